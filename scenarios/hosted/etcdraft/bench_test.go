@@ -86,9 +86,37 @@ func cpuTime() time.Duration {
 func BenchmarkBareLoop(b *testing.B) {
 	defer reportSpeed(b)()
 	for i := range b.N {
-		random := rand.NewPCG(1, uint64(i))
-		Lend(random, func() { newBareLoop(random, uint64(i)).run(int(60 * time.Second / tick)) })
+		runBare(uint64(i))
 	}
+}
+
+func runBare(seed uint64) {
+	random := rand.NewPCG(1, seed)
+	Lend(random, func() { newBareLoop(random, seed).run(int(60 * time.Second / tick)) })
+}
+
+// BenchmarkInTurn alternates between ten runs of BenchmarkRun and ten of BenchmarkBareLoop, so that the ratio of their
+// speeds does not depend on the load of the machine.
+func BenchmarkInTurn(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
+	ten := func(round int, run func(seed uint64)) time.Duration {
+		before := cpuTime()
+		for i := range 10 {
+			run(uint64(10*round + i + 1))
+		}
+		return cpuTime() - before
+	}
+	r := scenarios.NewRunner(standard())
+	var hosted, bare time.Duration
+	for round := range b.N {
+		hosted += ten(round, func(seed uint64) {
+			if id := r.Run(seed, scenarios.Options{NoDigest: true}).ID(); id != scenarios.Clean {
+				b.Fatalf("seed %d: %s", seed, id)
+			}
+		})
+		bare += ten(round, runBare)
+	}
+	b.ReportMetric(bare.Seconds()/hosted.Seconds(), "of-bare-speed")
 }
 
 // bareNode is a node with its storage and the replicated store.
@@ -180,7 +208,7 @@ func (l *bareLoop) run(ticks int) {
 		now := time.Duration(t) * tick
 		for len(l.flying) > 0 && l.flying[0].at <= now {
 			f := heap.Pop(&l.flying).(flight)
-			n := &l.nodes[NewLetter(f.message).to-1]
+			n := &l.nodes[NewLetter(f.message).to()-1]
 			_ = n.Step(f.message)
 			l.handle(n, f.at)
 		}

@@ -27,10 +27,31 @@ type clock struct {
 	// one of the library's counters. Then single is set, and every tick is an event until the role changes.
 	beat   uint64
 	single bool
+	// counter is nil if the release of the library has no such method.
+	counter tickCounter
+}
+
+// tickCounter is a library that can count a tick of a follower without looking whether an election is due.
+type tickCounter interface{ TickQuiesced() }
+
+// count gives an idle follower those of the due ticks that come before the one for which it wakes up, and returns the
+// number of the others.
+func (c *clock) count(s *Server, due int) (left int) {
+	if due == 0 || c.counter == nil || s.soft.RaftState != raft.StateFollower || !s.idle() {
+		return due
+	}
+	for ; due > 0 && c.ticks+1 < c.wake; due-- {
+		c.ticks++
+		c.counter.TickQuiesced()
+	}
+	return due
 }
 
 // due returns the number of ticks since the last event.
 func (c *clock) due(s *Server, now sim.Time) int {
+	if now.Sub(c.last) < s.cfg.Tick {
+		return 0
+	}
 	passed := now.Sub(c.last) / s.cfg.Tick
 	c.last = c.last.Add(passed * s.cfg.Tick)
 	return int(min(uint64(passed), c.wake-min(c.wake, c.ticks)))
@@ -44,7 +65,7 @@ func (c *clock) tick(s *Server, last bool) {
 		s.node.Tick()
 		return
 	}
-	idle := s.free() && !s.getting // everything else that was ready has been handled
+	idle := s.idle()
 	s.node.Tick()
 	switch {
 	case c.ticks < c.wake || !idle || !s.node.HasReady():
@@ -57,9 +78,9 @@ func (c *clock) tick(s *Server, last bool) {
 
 // heard notes the message l. Those of the leader restart the election timeout.
 func (c *clock) heard(s *Server, l *Letter) {
-	switch l.kind {
+	switch l.kind() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
-		if s.free() && !s.getting && l.term >= s.storage.state.term { // else the library may be in a later term
+		if s.idle() && l.term() >= s.storage.state.term { // else the library may be in a later term
 			c.quiet = c.ticks
 		}
 	case pb.MsgTransferLeader:

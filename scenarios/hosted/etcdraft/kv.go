@@ -18,6 +18,8 @@ type kv struct {
 	last map[sim.NodeID]done
 	// digest is the sum of the digests of last.
 	digest sim.Digest
+	// saved is the length of the last snapshot in bytes.
+	saved int
 
 	// writes and reads are the requests that this server must answer, in the order in which they came.
 	writes []waiting
@@ -99,18 +101,19 @@ func (w *waiting) propose(s *Server) bool {
 
 // command returns the operation with the name of its request, as it stands in the log.
 func (w *waiting) command() []byte {
-	b := wire.AppendNumber(wire.AppendNumber(nil, uint64(w.client)), uint64(w.request.Seq))
+	b := wire.AppendNumber(wire.AppendNumber(make([]byte, 0, 64), uint64(w.client)), uint64(w.request.Seq))
 	return kvapi.AppendOp(b, &w.request.Op)
 }
 
 // Apply implements [Store].
 func (k *kv) Apply(s *Server, data []byte, out *sim.Effects) {
-	client, seq, op, err := decodeCommand(data)
-	must(err)
-	if k.last[client].seq < seq {
-		k.do(s, client, seq, k.data.Apply(&op))
+	c := s.cfg.memory.decode(s.applied, data)
+	if k.last[c.client].seq < c.seq {
+		k.data.Use(&s.cfg.memory.store)
+		k.do(s, c.client, c.seq, k.data.Apply(&c.op))
+		s.cfg.memory.witness.record(&k.data)
 	}
-	k.settle(s, client, out)
+	k.settle(s, c.client, out)
 }
 
 // do notes that a write was done, with its result.
@@ -121,6 +124,9 @@ func (k *kv) do(s *Server, client sim.NodeID, seq kvapi.Seq, result kvapi.Result
 
 // settle answers the client if it waits for its last write.
 func (k *kv) settle(s *Server, client sim.NodeID, out *sim.Effects) {
+	if len(k.writes) == 0 {
+		return
+	}
 	last := k.last[client]
 	k.writes = slices.DeleteFunc(k.writes, func(w waiting) bool {
 		if w.client != client || w.request.Seq > last.seq {
@@ -164,7 +170,8 @@ func (w *waiting) refuse(s *Server, code kvapi.Code, out *sim.Effects) {
 
 func (w *waiting) answer(s *Server, o kvapi.Output, out *sim.Effects) {
 	r := w.request
-	m := &kvapi.Response{Session: r.Session, Seq: r.Seq, Attempt: r.Attempt, Op: r.Op.Kind, Out: o}
+	m := s.cfg.memory.responses.Take()
+	*m = kvapi.Response{Session: r.Session, Seq: r.Seq, Attempt: r.Attempt, Op: r.Op.Kind, Out: o}
 	if r.Op.Kind == kvapi.OpenSession {
 		m.Session = kvapi.Session(r.Seq)
 	}
@@ -176,13 +183,15 @@ func (w *waiting) answer(s *Server, o kvapi.Output, out *sim.Effects) {
 
 // Save implements [Store].
 func (k *kv) Save() []byte {
-	b := wire.AppendNumber(nil, uint64(len(k.last)))
+	b := wire.AppendNumber(make([]byte, 0, k.saved+k.saved/4+256), uint64(len(k.last)))
 	for _, c := range slices.Sorted(maps.Keys(k.last)) {
 		last := k.last[c]
 		b = wire.AppendNumber(wire.AppendNumber(b, uint64(c)), uint64(last.seq))
 		b = kvapi.AppendOutput(b, &last.out)
 	}
-	return k.data.AppendSnapshot(b)
+	b = k.data.AppendSnapshot(b)
+	k.saved = len(b)
+	return b
 }
 
 // Restore implements [Store].

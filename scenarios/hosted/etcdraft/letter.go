@@ -13,18 +13,7 @@ import (
 )
 
 // Letter is a message of the library between two servers.
-type Letter struct {
-	kind    pb.MessageType
-	to      uint64
-	term    uint64
-	message message
-}
-
-// NewLetter returns the message m as servers send it.
-func NewLetter(m message) *Letter {
-	l := letterOf(m)
-	return &l
-}
+type Letter pb.Message
 
 // Carrier is a message between servers that carries one of the library: a [Letter], or a message of your own transport.
 type Carrier interface {
@@ -36,7 +25,7 @@ type Carrier interface {
 func (l *Letter) Letter() *Letter { return l }
 
 // Kind implements [sim.Message]: "MsgApp".
-func (l *Letter) Kind() string { return kinds[l.kind] }
+func (l *Letter) Kind() string { return kinds[l.kind()] }
 
 // kinds has the names of the library for the kinds of messages, which it is slow to look up.
 var kinds = func() (names [64]string) {

@@ -1,6 +1,8 @@
 package etcdraft
 
 import (
+	"slices"
+
 	"go.etcd.io/raft/v3"
 
 	"schism/sim"
@@ -113,7 +115,7 @@ func (s *Log) install(c checkpoint, t sim.Token, out *sim.Effects) {
 func (s *Log) compact(c checkpoint, first uint64, t sim.Token, out *sim.Effects) {
 	if first > s.base.index {
 		term, n := s.sums[first-s.base.index-1].term, first-s.base.index
-		s.entries, s.sums = append([]entry(nil), s.entries[n:]...), append([]sum(nil), s.sums[n:]...)
+		s.entries, s.sums = s.entries[n:], slices.Delete(s.sums, 0, int(n))
 		s.base = place{first, term}
 	}
 	s.restart(c, t, out)
@@ -163,6 +165,9 @@ func (s *Log) Entries(lo, hi, maxSize uint64) ([]entry, error) {
 		return nil, raft.ErrUnavailable
 	}
 	from := lo - s.base.index - 1
+	if hi == lo+1 { // one entry is returned whatever its size
+		return s.entries[from : from+1 : from+1], nil
+	}
 	to, size := from+1, sizeOf(s.entries[from])
 	for ; to < hi-s.base.index-1; to++ {
 		if size += sizeOf(s.entries[to]); size > maxSize {

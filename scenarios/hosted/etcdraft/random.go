@@ -71,6 +71,9 @@ func (l lane) one(step func()) { (l >> 1).run(step) }
 
 // currentLane returns the lane on whose stack it is called.
 func currentLane() lane {
+	if taken := busy.Load(); bits.OnesCount32(taken) == 1 {
+		return lane(bits.TrailingZeros32(taken)) // the only step is that of the caller
+	}
 	var callers [20]uintptr // enough for most draws
 	l := lane(0)
 	for skip, n := 3, len(callers); n == len(callers); skip += n {

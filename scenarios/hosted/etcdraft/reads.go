@@ -51,7 +51,7 @@ func (s *Server) noteQuorum(context []byte, out *sim.Effects) {
 	id := Read(binary.LittleEndian.Uint64(context))
 	again := slices.Contains(s.quorums, id)
 	if len(s.quorums) == recentReads {
-		s.quorums = s.quorums[1:]
+		s.quorums = slices.Delete(s.quorums, 0, 1)
 	}
 	s.quorums = append(s.quorums, id)
 	if !out.Tracing() {

@@ -39,6 +39,9 @@ func (s *Server) ready(out *sim.Effects) {
 // free reports whether the library may return another Ready: without AsyncStorageWrites there is one at a time.
 func (s *Server) free() bool { return s.cfg.Options.AsyncStorageWrites || len(s.writes) == 0 }
 
+// idle reports whether everything that the library had ready after the last event has been handled.
+func (s *Server) idle() bool { return s.free() && !s.getting }
+
 // get handles everything that the library has ready.
 func (s *Server) get(out *sim.Effects) {
 	for s.free() && s.node.HasReady() {
@@ -105,9 +108,8 @@ func (s *Server) finish(committed []entry, out *sim.Effects) {
 // for the disk and the store.
 func (s *Server) deliver(messages []message, wait bool, out *sim.Effects) {
 	for _, m := range messages {
-		l := s.letters.Take()
-		*l = letterOf(m)
-		switch l.to {
+		l := NewLetter(m)
+		switch l.to() {
 		case raft.LocalAppendThread:
 			s.saveAsync(l, out)
 		case raft.LocalApplyThread:
@@ -115,9 +117,9 @@ func (s *Server) deliver(messages []message, wait bool, out *sim.Effects) {
 			s.commit(batch{entries, replies}, out)
 		default:
 			s.send(l, wait, out)
-			switch l.kind {
+			switch l.kind() {
 			case pb.MsgSnap:
-				s.snapshots = append(s.snapshots, sent{l.to, s.clock.ticks})
+				s.snapshots = append(s.snapshots, sent{l.to(), s.clock.ticks})
 			case pb.MsgReadIndexResp:
 				s.noteQuorum(l.context(), out)
 			}
@@ -131,7 +133,7 @@ func (s *Server) send(l *Letter, wait bool, out *sim.Effects) {
 	if s.cfg.Envelope != nil {
 		m = s.cfg.Envelope(l)
 	}
-	if to := sim.Server(int(l.to)); wait {
+	if to := sim.Server(int(l.to())); wait {
 		out.SendSafe(to, m)
 	} else {
 		out.Send(to, m)
@@ -147,7 +149,7 @@ func (s *Server) saveAsync(l *Letter, out *sim.Effects) {
 	}
 	w := write{snapshot: snapshot}
 	for _, m := range replies {
-		if r := NewLetter(m); r.to == uint64(s.cfg.ID.Number()) {
+		if r := NewLetter(m); r.to() == uint64(s.cfg.ID.Number()) {
 			w.replies = append(w.replies, m)
 		} else {
 			s.send(r, true, out)

@@ -72,7 +72,13 @@ func decodeMembers(data []byte) (*pb.ConfState, error) {
 	return c, c.Unmarshal(data)
 }
 
-func letterOf(m message) Letter { return Letter{kind: m.Type, to: m.To, term: m.Term, message: m} }
+// NewLetter returns the message m as servers send it.
+func NewLetter(m message) *Letter { return (*Letter)(&m) }
+
+func (l *Letter) message() pb.Message  { return pb.Message(*l) }
+func (l *Letter) kind() pb.MessageType { return l.Type }
+func (l *Letter) to() uint64           { return l.To }
+func (l *Letter) term() uint64         { return l.Term }
 
 // timeoutNow returns the message with which a leader makes another server campaign.
 func timeoutNow(from, to sim.NodeID, term uint64) *Letter {
@@ -82,7 +88,7 @@ func timeoutNow(from, to sim.NodeID, term uint64) *Letter {
 
 // save returns the parts of a message for the disk.
 func (l *Letter) save() (entries []entry, h hardState, p snapshot, replies []message) {
-	m := &l.message
+	m := l.message()
 	if m.Snapshot != nil {
 		p = *m.Snapshot
 	}
@@ -91,13 +97,13 @@ func (l *Letter) save() (entries []entry, h hardState, p snapshot, replies []mes
 
 // apply returns the parts of a message for the store.
 func (l *Letter) apply() (entries []entry, replies []message) {
-	return l.message.Entries, l.message.Responses
+	return l.message().Entries, l.message().Responses
 }
 
 // Open returns the message for RawNode.Step. The library changes the entries of requests, so it gets a copy of them.
 func (l *Letter) Open() message {
-	m := l.message
-	if l.kind == pb.MsgProp || l.kind == pb.MsgReadIndex {
+	m := l.message()
+	if l.kind() == pb.MsgProp || l.kind() == pb.MsgReadIndex {
 		m.Entries = slices.Clone(m.Entries)
 	}
 	return m
@@ -105,8 +111,8 @@ func (l *Letter) Open() message {
 
 // Fold implements [sim.Message].
 func (l *Letter) Fold(d sim.Digest) sim.Digest {
-	m := &l.message
-	d = d.Mix(uint64(l.kind)).Mix(m.From).Mix(l.to).Mix(m.Term).Mix(m.Index).Mix(m.LogTerm)
+	m := l.message()
+	d = d.Mix(uint64(l.kind())).Mix(m.From).Mix(l.to()).Mix(m.Term).Mix(m.Index).Mix(m.LogTerm)
 	d = d.Mix(m.Commit).Mix(m.Vote).Mix(m.RejectHint).Mix(sim.Bit(m.Reject))
 	d = d.MixBytes(m.Context).Mix(uint64(len(m.Entries)))
 	for _, e := range m.Entries {
@@ -119,7 +125,7 @@ func (l *Letter) Fold(d sim.Digest) sim.Digest {
 }
 
 // context returns the context of the read that a MsgReadIndexResp is about.
-func (l *Letter) context() []byte { return l.message.Entries[0].Data }
+func (l *Letter) context() []byte { return l.message().Entries[0].Data }
 
 // describe returns the description that the library gives of the message.
-func (l *Letter) describe() string { return raft.DescribeMessage(l.message, describeData) }
+func (l *Letter) describe() string { return raft.DescribeMessage(l.message(), describeData) }

@@ -72,9 +72,13 @@ func decodeMembers(data []byte) (*pb.ConfState, error) {
 	return c, proto.Unmarshal(data, c)
 }
 
-func letterOf(m message) Letter {
-	return Letter{kind: m.GetType(), to: m.GetTo(), term: m.GetTerm(), message: m}
-}
+// NewLetter returns the message m as servers send it.
+func NewLetter(m message) *Letter { return (*Letter)(m) }
+
+func (l *Letter) message() *pb.Message { return (*pb.Message)(l) }
+func (l *Letter) kind() pb.MessageType { return l.message().GetType() }
+func (l *Letter) to() uint64           { return l.message().GetTo() }
+func (l *Letter) term() uint64         { return l.message().GetTerm() }
 
 // timeoutNow returns the message with which a leader makes another server campaign.
 func timeoutNow(from, to sim.NodeID, term uint64) *Letter {
@@ -84,20 +88,20 @@ func timeoutNow(from, to sim.NodeID, term uint64) *Letter {
 
 // save returns the parts of a message for the disk.
 func (l *Letter) save() (entries []entry, h hardState, p snapshot, replies []message) {
-	m := l.message
+	m := l.message()
 	h = &pb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}
 	return m.GetEntries(), h, m.GetSnapshot(), m.GetResponses()
 }
 
 // apply returns the parts of a message for the store.
 func (l *Letter) apply() (entries []entry, replies []message) {
-	return l.message.GetEntries(), l.message.GetResponses()
+	return l.message().GetEntries(), l.message().GetResponses()
 }
 
 // Open returns the message for RawNode.Step. The library changes requests that it forwards, so it gets a copy of them.
 func (l *Letter) Open() message {
-	m := l.message
-	if l.kind != pb.MsgProp && l.kind != pb.MsgReadIndex {
+	m := l.message()
+	if l.kind() != pb.MsgProp && l.kind() != pb.MsgReadIndex {
 		return m
 	}
 	c := &pb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term, Context: m.Context}
@@ -109,8 +113,8 @@ func (l *Letter) Open() message {
 
 // Fold implements [sim.Message].
 func (l *Letter) Fold(d sim.Digest) sim.Digest {
-	m := l.message
-	d = d.Mix(uint64(l.kind)).Mix(m.GetFrom()).Mix(l.to).Mix(m.GetTerm()).Mix(m.GetIndex()).Mix(m.GetLogTerm())
+	m := l.message()
+	d = d.Mix(uint64(l.kind())).Mix(m.GetFrom()).Mix(l.to()).Mix(m.GetTerm()).Mix(m.GetIndex()).Mix(m.GetLogTerm())
 	d = d.Mix(m.GetCommit()).Mix(m.GetVote()).Mix(m.GetRejectHint()).Mix(sim.Bit(m.GetReject()))
 	d = d.MixBytes(m.GetContext()).Mix(uint64(len(m.GetEntries())))
 	for _, e := range m.GetEntries() {
@@ -123,7 +127,7 @@ func (l *Letter) Fold(d sim.Digest) sim.Digest {
 }
 
 // context returns the context of the read that a MsgReadIndexResp is about.
-func (l *Letter) context() []byte { return l.message.GetEntries()[0].GetData() }
+func (l *Letter) context() []byte { return l.message().GetEntries()[0].GetData() }
 
 // describe returns the description that the library gives of the message.
-func (l *Letter) describe() string { return raft.DescribeMessage(l.message, describeData) }
+func (l *Letter) describe() string { return raft.DescribeMessage(l.message(), describeData) }

@@ -31,6 +31,8 @@ type Config struct {
 	Envelope func(l *Letter) Carrier
 	// Random has the random numbers of the server.
 	Random *rand.PCG
+
+	memory *memory
 }
 
 // Store is the replicated state machine above the library.
@@ -85,7 +87,6 @@ type Server struct {
 	lastRead  Read
 	reads     []read
 	snapshots []sent
-	letters   sim.Slab[Letter]
 	// quorums are the reads that this server has confirmed as the leader.
 	quorums []Read
 }
@@ -103,6 +104,9 @@ const (
 
 // NewServer returns a server that waits for its Start.
 func NewServer(c Config) *Server {
+	if c.memory == nil {
+		c.memory = new(memory)
+	}
 	return &Server{cfg: &c, wrap: func(n *raft.RawNode) library { return n }}
 }
 
@@ -141,9 +145,10 @@ func (s *Server) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 		}
 	case sim.Receive:
 		switch m := ev.Msg.(type) {
+		case *Letter:
+			s.receive(m)
 		case Carrier:
-			s.clock.heard(s, m.Letter())
-			_ = s.node.Step(m.Letter().Open()) // an error means that the message had no effect
+			s.receive(m.Letter())
 		case snapshotNow:
 			s.changed = true
 		default:
@@ -152,6 +157,12 @@ func (s *Server) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	}
 	s.ready(out)
 	s.clock.set(s, now, out)
+}
+
+// receive hands the message of another server to the library.
+func (s *Server) receive(l *Letter) {
+	s.clock.heard(s, l)
+	_ = s.node.Step(l.Open()) // an error means that the message had no effect
 }
 
 // start reads the disk. The server takes part once the content is durable: after a crash of the process alone, a later
@@ -179,6 +190,7 @@ func (s *Server) join(now sim.Time) {
 		panic("etcdraft: the options are not valid: " + err.Error())
 	}
 	s.node = s.wrap(node)
+	s.clock.counter, _ = s.node.(tickCounter)
 	s.clock.last = now.Add(-time.Duration(s.cfg.Random.Uint64() % uint64(s.cfg.Tick)))
 	s.lastRead = Read(s.cfg.Random.Uint64()) // the numbers of reads differ from those before a crash
 }
@@ -188,7 +200,7 @@ const retryEvery = 45
 
 // tick gives the library the ticks since the last event.
 func (s *Server) tick(now sim.Time, out *sim.Effects) {
-	for left := s.clock.due(s, now); left > 0; left-- {
+	for left := s.clock.count(s, s.clock.due(s, now)); left > 0; left-- {
 		if s.clock.tick(s, left == 1); s.waiting && s.clock.ticks%retryEvery == 0 {
 			s.waiting = false
 			s.leave()

@@ -54,18 +54,23 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 	if len(r.Servers) < len(y.Members.Servers) {
 		panic("etcdraft: the membership needs all servers, so the shrinker must not remove any")
 	}
-	c, w := y.config(r), &witness{}
+	c := y.config(r)
+	if r.Reuse == nil {
+		r.Reuse = new(memory)
+	}
+	c.memory = r.Reuse.(*memory)
+	c.memory.reset()
 	return scenarios.System{
 		Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
 			c := c
 			c.ID, c.Random = id, r.Rand(id)
 			return NewServer(c)
 		},
-		Service:   y.service(r),
-		Bounds:    bounds(r, &c.Options),
-		Observers: func() []sim.Observer { return []sim.Observer{w} },
+		Service: y.service(r, c.memory),
+		Bounds:  bounds(r, &c.Options),
 		Judge: func(history []sim.Op, budget checker.Budget) []checker.Report {
-			reports := append(kvspec.JudgeKnowing(history, w.told, budget), kvspec.JudgeHashes(history))
+			reports := kvspec.JudgeKnowing(history, c.memory.witness.told, budget)
+			reports = append(reports, kvspec.JudgeHashes(history))
 			if m := &y.Members; m.Ops > 0 {
 				first := kvspec.FirstMembers(m.Servers[:m.Voters]...)
 				reports = append(reports, kvspec.JudgeMembers(history, first, budget))

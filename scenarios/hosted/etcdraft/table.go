@@ -84,7 +84,7 @@ const (
 )
 
 // service returns the clients of schism's own store.
-func (y *Setup) service(r *scenarios.Run) scenarios.Service {
+func (y *Setup) service(r *scenarios.Run, m *memory) scenarios.Service {
 	c := scenarios.Clients[kvserver.Operation, kvapi.Op, kvapi.Output]{
 		Draw: func(ops []kvserver.Operation, c sim.Chooser, id sim.NodeID) []kvserver.Operation {
 			if y.Members.Ops > 0 && id.Number() == len(r.Clients) {
@@ -98,7 +98,7 @@ func (y *Setup) service(r *scenarios.Run) scenarios.Service {
 		Machine: func(id sim.NodeID, servers []sim.NodeID,
 			s scenarios.Script[kvserver.Operation, kvapi.Op, kvapi.Output]) sim.Machine {
 			c := kvserver.DefaultClientConfig(id, servers, s.Ops)
-			c.Sessions, c.RoundRobin = true, true
+			c.Sessions, c.RoundRobin, c.Requests = true, true, &m.requests
 			c.NotBefore, c.Timeout, c.Patience = s.NotBefore, giveUp, patience
 			return kvserver.NewClient(c)
 		},

@@ -7,27 +7,21 @@ import (
 	"schism/sim"
 )
 
-// witness is an observer that records all changes of the stores in the order of revisions. They show the judge which
-// operations without an answer were done.
+// witness records all changes of the stores in the order of revisions. They show the judge which operations without
+// an answer were done.
 type witness struct {
 	seen   kvapi.Revision
 	events []kvapi.Event
 }
 
-// Observe implements [sim.Observer].
-func (w *witness) Observe(v sim.View, s *sim.StepInfo) error {
-	server, ok := v.Machine(s.Node).(hosted)
-	if !ok {
-		return nil
+// record adds the changes of a store that no other store has made before.
+func (w *witness) record(store *mvcc.Store) {
+	if store.Revision() <= w.seen {
+		return
 	}
-	k, ok := server.Hosted().store.(*kv)
-	if !ok || k.data.Revision() <= w.seen {
-		return nil
-	}
-	news := mvcc.Window{From: max(w.seen, k.data.Compacted()) + 1, To: k.data.Revision(), Span: kvapi.Prefix("")}
-	w.events, _ = k.data.Events(news, w.events)
+	news := mvcc.Window{From: max(w.seen, store.Compacted()) + 1, To: store.Revision(), Span: kvapi.Prefix("")}
+	w.events, _ = store.Events(news, w.events)
 	w.seen = news.To
-	return nil
 }
 
 // told returns the changes in the form of one watch response.
