@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,31 +16,28 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"schism/cmd/schism/mutation"
+	"schism/scenarios"
 )
 
-// mutable has the packages into which bugs can be planted, with the patterns of the scenarios that hunt for them.
-var mutable = map[string][]string{
-	"raft": {"raft/...", "etcd/..."}, "raft/kvserver": {"raft/...", "etcd/..."}, "raft/mvcc": {"raft/...", "etcd/..."},
-	"zab": {"zab/..."}, "zab/zkserver": {"zab/..."}, "zab/ztree": {"zab/..."},
-}
+// mutable has the packages into which bugs can be planted.
+var mutable = []string{"raft", "raft/kvserver", "raft/mvcc", "zab", "zab/zkserver", "zab/ztree"}
 
 // notServers matches the files of these packages that are no part of a server: clients, checks, and the handling of
 // memory.
 var notServers = regexp.MustCompile(`_test\.go$|/(ghost\w*|invariants\w*|clone|digest|memory|slab|mail|config|` +
-	`message|types|doc|plainer|\w*work|workload|client\w*|recipe|lock|contest|bank|queue)\.go$|` +
+	`message|types|doc|plainer|\w*work|workload\w*|client\w*|recipe|lock|contest|bank|queue)\.go$|` +
 	`^raft/kvserver/(election|subscription)\.go$|^zab/zkserver/(link|members)\.go$`)
 
 // mutants are the options of the command.
 type mutants struct {
 	packages []string
-	// Of the bugs whose description contains text, every n-th is tried. Each hunt ends after the time budget.
-	text           string
+	// Of the bugs whose description contains one of texts, about one in every is tried. budget is the CPU time for each.
+	texts          []string
 	every, workers int
 	budget         time.Duration
 	// listAll lists the bugs that were found, too.
@@ -52,47 +50,31 @@ func (p *program) newMutate() *cobra.Command {
 		Use:   "mutate [PACKAGE...]",
 		Short: "Plant small bugs into Raft and ZAB, and list those that no hunt finds",
 		Long: "Mutate changes the source of packages in many places: it skips a condition that guards a return,\n" +
-			"moves a bound by one, or drops a call or the update of a field. For each such bug it hunts in the\n" +
-			"scenarios of the protocol. A bug that survives changes nothing that matters, or shows a hole in the\n" +
-			"checks. Without a package, all are changed: " + strings.Join(mutableNames(), ", ") + ".\n" +
+			"moves a bound by one, drops a call or the update of a field, swaps two effects, or returns early.\n" +
+			"For each such bug it hunts in the scenarios of the protocol. A bug that survives changes nothing\n" +
+			"that matters, or shows a hole: in the checks if runs reach it, else in the workloads or faults.\n" +
+			"Without a package, all are changed: " + strings.Join(mutable, ", ") + ".\n" +
 			"The command needs the source of schism and the go command, which it runs once. The source stays as\n" +
 			"it is.\n" +
 			"Exit code: 0 every bug was hunted for, also if some survived, 130 interrupted.",
 		Example: p.example("mutate raft --every 20 --time 10s", "mutate raft --only transfer.go:27 --list"),
-		Args:    cobra.OnlyValidArgs, ValidArgs: mutableNames(),
+		Args:    cobra.OnlyValidArgs, ValidArgs: mutable,
 		RunE: func(c *cobra.Command, args []string) error {
 			if m.every < 1 || m.workers < 1 || m.budget <= 0 {
 				return errors.New("--every, --workers and --time must be positive")
 			}
 			if m.packages = args; len(args) == 0 {
-				m.packages = mutableNames()
+				m.packages = mutable
 			}
 			return p.mutate(c, &m)
 		},
 	}
-	c.Flags().StringVar(&m.text, "only", "", "try only bugs whose description contains `TEXT`")
-	c.Flags().IntVar(&m.every, "every", 1, "try each `N`-th bug only")
+	c.Flags().StringArrayVar(&m.texts, "only", nil, "try only bugs whose description contains `TEXT`; may be repeated")
+	c.Flags().IntVar(&m.every, "every", 1, "try a fixed sample of about each `N`-th bug")
 	c.Flags().BoolVar(&m.listAll, "list", false, "list the bugs that were found, too, and how")
 	c.Flags().IntVar(&m.workers, "workers", runtime.GOMAXPROCS(0), "the number of hunts at once")
-	c.Flags().DurationVar(&m.budget, "time", time.Minute, "the time for the hunt for each bug")
+	c.Flags().DurationVar(&m.budget, "time", time.Minute, "the CPU time for the hunt for each bug")
 	return c
-}
-
-func mutableNames() []string {
-	var names []string
-	for name := range mutable {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
-
-// hunted is a planted bug with the result of its hunt.
-type hunted struct {
-	mutation.Bug
-	patterns []string
-	// found is the violation that showed the bug, "" if it survived.
-	found string
 }
 
 // mutate plants the bugs, hunts for each, and prints those that survive.
@@ -107,35 +89,31 @@ func (p *program) mutate(c *cobra.Command, m *mutants) error {
 	if err != nil {
 		return err
 	}
-	var chosen []*hunted
-	for i := range all {
-		if strings.Contains(all[i].String(), m.text) {
-			chosen = append(chosen, &all[i])
-		}
+	chosen := slices.DeleteFunc(slices.Clone(all), func(b mutation.Bug) bool { return !m.chooses(&b) })
+	if len(chosen) == 0 {
+		return fmt.Errorf("--only and --every leave none of the %d bugs", len(all))
 	}
-	chosen = everyNth(chosen, m.every)
 	progress, end := p.report(c.ErrOrStderr(), "mutate", 0)
 	progress.counts("bug")
-	m.huntAll(c.Context(), binary, chosen, func(done, survivors int) {
+	h := &mutantHunter{run: processOf(binary), table: scenarios.All, budget: m.budget}
+	fates, err := h.huntAll(c.Context(), chosen, m.workers, func(done, survivors int) {
 		progress.set(done, len(chosen)-done, fmt.Sprintf("%d survive", survivors))
 	})
 	end()
 	if c.Context().Err() != nil {
-		return exitInterrupted
+		err = exitInterrupted
 	}
-	return m.write(c.OutOrStdout(), chosen, len(all))
+	return cmp.Or(m.write(c.OutOrStdout(), fates, len(all)), err)
 }
 
-// everyNth returns the elements of list at the places n, 2n, ….
-func everyNth[T any](list []T, n int) (some []T) {
-	for i := n - 1; i < len(list); i += n {
-		some = append(some, list[i])
-	}
-	return some
+// chooses reports whether the options ask for the bug b.
+func (m *mutants) chooses(b *mutation.Bug) bool {
+	describes := func(text string) bool { return strings.Contains(b.String(), text) }
+	return b.InSample(m.every) && (len(m.texts) == 0 || slices.ContainsFunc(m.texts, describes))
 }
 
 // buildMutants builds schism with bugs in the packages, and returns the binary and the bugs.
-func buildMutants(ctx context.Context, dir string, packages []string) (binary string, all []hunted, err error) {
+func buildMutants(ctx context.Context, dir string, packages []string) (binary string, bugs []mutation.Bug, err error) {
 	s, err := findSource(ctx)
 	if err != nil {
 		return "", nil, fmt.Errorf("the source of schism is needed: %w", err)
@@ -146,7 +124,6 @@ func buildMutants(ctx context.Context, dir string, packages []string) (binary st
 		overlay.Replace[file] = changed
 		return os.WriteFile(changed, text, 0o644)
 	}
-	var bugs []mutation.Bug
 	for _, pkg := range packages {
 		files, err := filepath.Glob(filepath.Join(s.dir, pkg, "*.go"))
 		if err != nil {
@@ -163,9 +140,6 @@ func buildMutants(ctx context.Context, dir string, packages []string) (binary st
 			changed, now, err := mutation.Plant(pkg+"/"+filepath.Base(file), text, bugs)
 			if err != nil {
 				return "", nil, err
-			}
-			for _, b := range now[len(bugs):] {
-				all = append(all, hunted{Bug: b, patterns: mutable[pkg]})
 			}
 			bugs = now
 			if err := replace(file, changed); err != nil {
@@ -191,93 +165,23 @@ func buildMutants(ctx context.Context, dir string, packages []string) (binary st
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", nil, fmt.Errorf("the changed source does not build: %w\n%s", err, out)
 	}
-	return binary, all, nil
-}
-
-// huntAll hunts for all bugs, m.workers at a time, and reports its progress.
-func (m *mutants) huntAll(ctx context.Context, binary string, bugs []*hunted, report func(done, survivors int)) {
-	next := make(chan *hunted)
-	var group sync.WaitGroup
-	var lock sync.Mutex
-	done, survivors := 0, 0
-	for range m.workers {
-		group.Go(func() {
-			for b := range next {
-				b.hunt(ctx, binary, m.budget)
-				lock.Lock()
-				if done++; b.found == "" {
-					survivors++
-				}
-				report(done, survivors)
-				lock.Unlock()
-			}
-		})
-	}
-	for _, b := range bugs {
-		if ctx.Err() != nil {
-			break
-		}
-		next <- b
-	}
-	close(next)
-	group.Wait()
-}
-
-// hunt runs the scenarios with the bug until a violation shows it, or the time is over.
-func (b *hunted) hunt(ctx context.Context, binary string, budget time.Duration) {
-	share := budget / time.Duration(len(b.patterns))
-	for _, pattern := range b.patterns {
-		limited, cancel := context.WithTimeout(ctx, 2*share+10*time.Second)
-		run := exec.CommandContext(limited, binary, "hunt", pattern, "--seeds", "1-100", "--workers", "1",
-			"--time", share.String(), "--json")
-		run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(b.Number), "GOMAXPROCS=1")
-		var out bytes.Buffer
-		run.Stdout = &out
-		err := run.Run()
-		hangs := limited.Err() != nil && ctx.Err() == nil
-		cancel()
-		if b.found = verdictOfHunt(out.Bytes(), err, hangs); b.found != "" || ctx.Err() != nil {
-			return
-		}
-	}
-}
-
-// verdictOfHunt returns what a hunt has found, "" for nothing.
-func verdictOfHunt(out []byte, err error, hangs bool) string {
-	var result struct {
-		Findings []struct {
-			ID       string `json:"id"`
-			Expected bool   `json:"expected"`
-		} `json:"findings"`
-	}
-	switch {
-	case hangs:
-		return "hangs"
-	case json.Unmarshal(out, &result) != nil:
-		return fmt.Sprintf("the hunt fails: %v", err)
-	}
-	for _, f := range result.Findings {
-		if !f.Expected {
-			return f.ID
-		}
-	}
-	return ""
+	return binary, bugs, nil
 }
 
 // write prints the number of bugs that were found, and the list of the others.
-func (m *mutants) write(w io.Writer, bugs []*hunted, all int) error {
+func (m *mutants) write(w io.Writer, fates []fate, all int) error {
 	var text bytes.Buffer
 	survivors := 0
-	for _, b := range bugs {
-		if b.found == "" {
+	for _, f := range fates {
+		if f.found == "" {
 			survivors++
-			fmt.Fprintf(&text, "survives  %s\n", &b.Bug)
+			fmt.Fprintf(&text, "survives  %s\n          %s\n", &f.bug, f.trace)
 		} else if m.listAll {
-			fmt.Fprintf(&text, "found     %s\n          as %s\n", &b.Bug, b.found)
+			fmt.Fprintf(&text, "found     %s\n          after %.1f s: %s\n", &f.bug, f.spent.Seconds(), f.found)
 		}
 	}
-	fmt.Fprintf(&text, "%d of %d bugs were hunted for, %d were found, %d survive\n", len(bugs), all,
-		len(bugs)-survivors, survivors)
+	fmt.Fprintf(&text, "%d of %d bugs were hunted for, %d were found, %d survive\n", len(fates), all,
+		len(fates)-survivors, survivors)
 	_, err := w.Write(text.Bytes())
 	return err
 }

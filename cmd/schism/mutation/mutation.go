@@ -4,7 +4,7 @@
 // program behaves as before, until the variable of [Switch] in its environment has the number of a [Bug]. So thousands
 // of bugs need one build.
 //
-//	if term < n.term { return }      becomes      if (mutated != 7 && (term < n.term)) { return }
+//	if term < n.term { return }      becomes      if ((term < n.term) && !mutated(7)) { return }
 //
 // The package does not run anything; the command mutate does.
 package mutation
@@ -14,12 +14,19 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"slices"
-	"strings"
+	"hash/crc32"
+	"strconv"
 )
 
 // Switch is the environment variable with the number of the bug that is on. No number, or 0, is none.
 const Switch = "SCHISM_MUTANT"
+
+// Survey is the value of [Switch] with which no bug is on, and the program prints [Reached] and the number of a bug to
+// standard error when that bug would first have made a difference to the statements that are executed.
+const (
+	Survey  = -1
+	Reached = "reached "
+)
 
 // Kind is the kind of a bug.
 type Kind string
@@ -34,6 +41,10 @@ const (
 	CallDropped Kind = "call dropped"
 	// UpdateDropped: a field keeps its old value.
 	UpdateDropped Kind = "update dropped"
+	// EffectsSwapped: two calls in a row that both have effects on the world happen in the other order.
+	EffectsSwapped Kind = "effects swapped"
+	// ReturnsEarly: a function without results leaves out the second half of its statements.
+	ReturnsEarly Kind = "returns before"
 )
 
 // Bug is a planted bug.
@@ -53,6 +64,12 @@ func (b *Bug) String() string {
 	return fmt.Sprintf("%s:%d %s: %s: %s", b.File, b.Line, b.Func, b.Kind, b.Code)
 }
 
+// InSample reports whether the bug is one of a sample of about each n-th bug. The answer does not depend on its line or
+// its number, so a sample stays the same while other code changes.
+func (b *Bug) InSample(n int) bool {
+	return int(crc32.ChecksumIEEE([]byte(b.File+b.Func+string(b.Kind)+b.Code))>>1)%n == 0
+}
+
 // Plant returns the source of a file with bugs, and appends them to bugs. Their numbers follow that of the last element
 // of bugs. name is the name of the file in their descriptions. The package needs the declaration of [Declaration], too.
 func Plant(name string, source []byte, bugs []Bug) ([]byte, []Bug, error) {
@@ -65,13 +82,14 @@ func Plant(name string, source []byte, bugs []Bug) ([]byte, []Bug, error) {
 	for _, d := range file.Decls {
 		if f, ok := d.(*ast.FuncDecl); ok && f.Body != nil && !onlyDescribes(f) {
 			p.function = f.Name.Name
+			p.returnEarly(f)
 			ast.Inspect(f.Body, p.visit)
 		}
 	}
 	return p.rewritten(), p.bugs, nil
 }
 
-// Declaration returns a file that declares, in the package with the given name, the variable that the bugs check.
+// Declaration returns a file that declares, in the package with the given name, the function that the bugs call.
 func Declaration(pkg string) []byte {
 	return []byte("package " + pkg + `
 
@@ -80,169 +98,17 @@ import (
 	"strconv"
 )
 
-var mutated, _ = strconv.Atoi(os.Getenv("` + Switch + `"))
+var (
+	mutantOn, _    = strconv.Atoi(os.Getenv("` + Switch + `"))
+	mutantsReached [1 << 16]bool
+)
+
+func mutated(number int) bool {
+	if mutantOn == ` + strconv.Itoa(Survey) + ` && !mutantsReached[number] {
+		mutantsReached[number] = true
+		print("` + Reached + `", number, "\n")
+	}
+	return number == mutantOn
+}
 `)
-}
-
-// onlyDescribes reports whether a function only makes text: bugs in it change no behaviour.
-func onlyDescribes(f *ast.FuncDecl) bool {
-	return slices.Contains([]string{"String", "Error", "Kind", "GoString", "init"}, f.Name.Name)
-}
-
-// planter plants the bugs of one file.
-type planter struct {
-	set            *token.FileSet
-	source         []byte
-	name, function string
-	bugs           []Bug
-	inserts        []insert
-}
-
-// insert is text that is put before the byte at the offset at. Of two at the same place, order decides.
-type insert struct {
-	at, order int
-	text      string
-}
-
-// visit plants the bugs of a node of the syntax tree. It skips what cannot be changed.
-func (p *planter) visit(n ast.Node) bool {
-	switch n := n.(type) {
-	case *ast.GenDecl:
-		return false // constants must stay constant
-	case *ast.IfStmt:
-		if n.Else == nil && leaves(n.Body) {
-			number := p.add(GuardSkipped, n.Cond)
-			p.around(n.Cond, fmt.Sprintf("(mutated != %d && (", number), "))")
-		}
-	case *ast.BinaryExpr:
-		p.comparison(n)
-	case *ast.BlockStmt:
-		p.statements(n.List)
-	case *ast.CaseClause:
-		p.statements(n.Body)
-	}
-	return true
-}
-
-// comparison moves the bound of a comparison without calls.
-func (p *planter) comparison(n *ast.BinaryExpr) {
-	text, ok := map[token.Token][2]string{
-		token.LSS: {"(", " || mutated == %d && %s == %s)"}, token.GTR: {"(", " || mutated == %d && %s == %s)"},
-		token.LEQ: {"(", " && !(mutated == %d && %s == %s))"}, token.GEQ: {"(", " && !(mutated == %d && %s == %s))"},
-	}[n.Op]
-	if !ok || !plain(n.X) || !plain(n.Y) {
-		return
-	}
-	number := p.add(BoundMoved, n)
-	p.around(n, text[0], fmt.Sprintf(text[1], number, p.text(n.X), p.text(n.Y)))
-}
-
-// statements drops calls and updates of fields, one at a time.
-func (p *planter) statements(list []ast.Stmt) {
-	for _, s := range list {
-		kind := Kind("")
-		switch s := s.(type) {
-		case *ast.ExprStmt:
-			if call, ok := s.X.(*ast.CallExpr); ok && !onlyTells(call) {
-				kind = CallDropped
-			}
-		case *ast.AssignStmt:
-			if _, field := s.Lhs[0].(*ast.SelectorExpr); field && len(s.Lhs) == 1 && s.Tok != token.DEFINE {
-				kind = UpdateDropped
-			}
-		case *ast.IncDecStmt:
-			if _, field := s.X.(*ast.SelectorExpr); field {
-				kind = UpdateDropped
-			}
-		}
-		if kind != "" {
-			number := p.add(kind, s)
-			p.around(s, fmt.Sprintf("if mutated != %d { ", number), " }")
-		}
-	}
-}
-
-// onlyTells reports whether a call only explains what the code does, or must not be left out.
-func onlyTells(call *ast.CallExpr) bool {
-	name := ""
-	switch f := call.Fun.(type) {
-	case *ast.Ident:
-		name = f.Name
-	case *ast.SelectorExpr:
-		name = f.Sel.Name
-	}
-	return slices.Contains([]string{"panic", "Decide", "Mark", "clear"}, name)
-}
-
-// leaves reports whether a block ends by leaving the code around it.
-func leaves(b *ast.BlockStmt) bool {
-	if len(b.List) == 0 {
-		return false
-	}
-	switch s := b.List[len(b.List)-1].(type) {
-	case *ast.ReturnStmt, *ast.BranchStmt:
-		return true
-	case *ast.ExprStmt:
-		call, ok := s.X.(*ast.CallExpr)
-		if !ok {
-			return false
-		}
-		f, ok := call.Fun.(*ast.Ident)
-		return ok && f.Name == "panic"
-	}
-	return false
-}
-
-// plain reports whether an expression can be evaluated twice: it has no calls and no function literals.
-func plain(e ast.Expr) bool {
-	is := true
-	ast.Inspect(e, func(n ast.Node) bool {
-		switch n.(type) {
-		case *ast.CallExpr, *ast.FuncLit:
-			is = false
-		}
-		return is
-	})
-	return is
-}
-
-// add appends a bug that changes n, and returns its number.
-func (p *planter) add(kind Kind, n ast.Node) int {
-	number := 1
-	if len(p.bugs) > 0 {
-		number = p.bugs[len(p.bugs)-1].Number + 1
-	}
-	p.bugs = append(p.bugs, Bug{Number: number, Kind: kind, File: p.name, Line: p.set.Position(n.Pos()).Line,
-		Func: p.function, Code: strings.Join(strings.Fields(p.text(n)), " ")})
-	return number
-}
-
-// text returns the source of n.
-func (p *planter) text(n ast.Node) string {
-	return string(p.source[p.set.Position(n.Pos()).Offset:p.set.Position(n.End()).Offset])
-}
-
-// around puts text before and after n. Nodes are visited from the outside to the inside, so of several texts before one
-// place the first is the outermost, and of several after it the last is the innermost.
-func (p *planter) around(n ast.Node, before, after string) {
-	order := len(p.inserts)
-	p.inserts = append(p.inserts, insert{p.set.Position(n.Pos()).Offset, order, before},
-		insert{p.set.Position(n.End()).Offset, -order - 1, after})
-}
-
-// rewritten returns the source with all inserts.
-func (p *planter) rewritten() []byte {
-	slices.SortFunc(p.inserts, func(a, b insert) int {
-		if a.at != b.at {
-			return a.at - b.at
-		}
-		return a.order - b.order // what ends here comes before what begins here
-	})
-	var out []byte
-	done := 0
-	for _, i := range p.inserts {
-		out = append(append(out, p.source[done:i.at]...), i.text...)
-		done = i.at
-	}
-	return append(out, p.source[done:]...)
 }

@@ -38,16 +38,16 @@ const after = `package p
 
 type node struct{ term, votes int }
 
-func (n *node) reset()         { if mutated != 1 { n.votes = 0 } }
+func (n *node) reset()         { if !mutated(1) { n.votes = 0 } }
 func (n *node) String() string { if n.term < 1 { return "new" }; return "old" }
 
 func (n *node) vote(term int) bool {
-	if (mutated != 3 && ((term < n.term || mutated == 4 && term == n.term))) {
+	if (((term < n.term || term == n.term && mutated(4))) && !mutated(3)) {
 		return false
 	}
-	if mutated != 2 { n.reset() }
+	if !mutated(2) { n.reset() }
 	if n.votes++; len(n.String()) > 3 {
-		if mutated != 5 { n.term = term }
+		if !mutated(5) { n.term = term }
 	}
 	return true
 }
@@ -74,6 +74,33 @@ func TestPlant(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, all); diff != "" {
 		t.Errorf("bugs, -want +got:\n%s", diff)
+	}
+}
+
+func TestEffectsAreSwappedAndFunctionsCutShort(t *testing.T) {
+	got, _, err := Plant("p.go", []byte("package p\nfunc f() {\na := 1\nb := 2\nwrite(a, out)\nout.Sync(b)\n}"), nil)
+	want := "package p\nfunc f() {\na := 1\nb := 2\nif mutated(1) { return }; " +
+		"if mutated(2) { out.Sync(b); write(a, out) } else { if !mutated(3) { write(a, out) }\n" +
+		"if !mutated(4) { out.Sync(b) } }\n}"
+	if diff := cmp.Diff(want, string(got)); err != nil || diff != "" {
+		t.Errorf("%v, -want +got:\n%s", err, diff)
+	}
+}
+
+func TestSampleStaysWhenLinesMove(t *testing.T) {
+	_, bugs, _ := Plant("a.go", []byte(before), nil)
+	_, both, _ := Plant("a.go", []byte("\n"+before), bugs)
+	chosen := 0
+	for i, b := range bugs {
+		if b.InSample(2) != both[len(bugs)+i].InSample(2) || !b.InSample(1) {
+			t.Errorf("%s leaves or enters the sample", &b)
+		}
+		if b.InSample(2) {
+			chosen++
+		}
+	}
+	if chosen == 0 || chosen == len(bugs) {
+		t.Errorf("%d of %d bugs are in a sample of each second", chosen, len(bugs))
 	}
 }
 
