@@ -20,7 +20,7 @@ func (v View) Condition(n NodeID) Condition {
 	switch {
 	case p == nil || p.machine == nil || p.paused:
 		return Broken
-	case v.w.impairedNode(p) != "":
+	case v.w.impairment(p) != "":
 		return Impaired
 	}
 	return Sound

@@ -117,6 +117,9 @@ func (d *Disk) append(i int, data []byte) {
 func (d *Disk) replace(i int, data []byte, immutable bool) {
 	f := d.begin(i, EffectReplace)
 	d.used += int64(len(data) - len(f.data))
+	if !immutable && len(data) < SectorSize { // not worth a spare array, which a log can use
+		data, immutable = append([]byte{}, data...), true
+	}
 	if immutable {
 		data = data[:len(data):len(data)]
 	} else {

@@ -1,5 +1,7 @@
 package sim
 
+import "math/bits"
+
 // pendingKind tells what happens when a pending entry is due.
 type pendingKind uint8
 
@@ -128,8 +130,10 @@ func (q *queue) pop() uint32 {
 		if child >= n {
 			break
 		}
-		if right := child + 1; right < n && h[right].key < h[child].key {
-			child = right
+		if right := child + 1; right < n {
+			// The borrow is 1 if the right child is earlier. A branch would be mispredicted half of the time.
+			_, borrow := bits.Sub64(h[right].key, h[child].key, 0)
+			child += int(borrow)
 		}
 		h[hole] = h[child]
 		hole = child

@@ -49,7 +49,11 @@ func (w *World) step(n *process) {
 	ev := &w.event
 	ev.Wall = n.clock.wallAt(w.now)
 	now := n.clock.monotonic(w.now)
-	w.begin(n.id, ev.Kind, eventSum(ev, now)^w.arriving)
+	var sum Digest
+	if !w.cfg.NoDigest {
+		sum = eventSum(ev, now) ^ w.arriving
+	}
+	w.begin(n.id, ev.Kind, sum)
 	w.stepping = true
 	if w.cfg.ExitOnPanic {
 		w.stepOrExit(n, now)

@@ -186,21 +186,29 @@ func (w *World) impairedLink(i int) string {
 
 // impairedNode says what is wrong with n, "" if nothing is.
 func (w *World) impairedNode(n *process) string {
+	if format := w.impairment(n); format != "" {
+		return fmt.Sprintf(format, n.id)
+	}
+	return ""
+}
+
+// impairment is impairedNode with %s in the place of the name of the node.
+func (w *World) impairment(n *process) string {
 	switch {
 	case n.profile != w.cfg.Disk:
-		return fmt.Sprintf("the disk of %s has other properties than at the start", n.id)
+		return "the disk of %s has other properties than at the start"
 	case n.taskMin != w.cfg.TaskMin || n.taskMax != w.cfg.TaskMax:
-		return fmt.Sprintf("the tasks of %s wait otherwise than at the start", n.id)
+		return "the tasks of %s wait otherwise than at the start"
 	case n.stepMax > 0:
-		return fmt.Sprintf("every step of %s takes a while", n.id)
+		return "every step of %s takes a while"
 	case n.doomed:
-		return fmt.Sprintf("%s is about to crash", n.id)
+		return "%s is about to crash"
 	case n.clock.step > 0:
-		return fmt.Sprintf("the wall clock of %s goes in steps", n.id)
+		return "the wall clock of %s goes in steps"
 	case n.clock.frozen:
-		return fmt.Sprintf("the clocks of %s stand still", n.id)
+		return "the clocks of %s stand still"
 	case n.clock.ppm != clampDrift(n.clockAtStart.DriftPPM):
-		return fmt.Sprintf("the clocks of %s drift otherwise than at the start", n.id)
+		return "the clocks of %s drift otherwise than at the start"
 	}
 	return ""
 }
