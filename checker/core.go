@@ -19,10 +19,12 @@ func (c core) emptied() core { return core{sound: c.sound[:0], reaches: c.reache
 func (c *core) update(v sim.View, quorum func(ServerSet) bool) (same bool) {
 	servers := v.Servers()
 	c.sound, c.reaches = c.sound[:0], c.reaches[:0]
+	conditions := make([]sim.Condition, 0, maxCoreServers)
 	for i, a := range servers {
+		conditions = append(conditions, v.Condition(a))
 		c.sound, c.reaches = append(c.sound, 0), append(c.reaches, 0)
 		for j, b := range servers[:i+1] {
-			if both := between(v, a, b); both != sim.Broken {
+			if both := between(v, a, b, max(conditions[i], conditions[j])); both != sim.Broken {
 				c.reaches[i] |= 1 << j
 				c.reaches[j] |= 1 << i
 				if both == sim.Sound {
@@ -39,9 +41,9 @@ func (c *core) update(v sim.View, quorum func(ServerSet) bool) (same bool) {
 	return false
 }
 
-// between returns the condition of two nodes and of the links between them, which is that of the worst part.
-func between(v sim.View, a, b sim.NodeID) sim.Condition {
-	worst := max(v.Condition(a), v.Condition(b))
+// between returns the condition of two nodes and of the links between them, which is that of the worst part. worst is
+// that of the nodes.
+func between(v sim.View, a, b sim.NodeID, worst sim.Condition) sim.Condition {
 	if a != b && worst != sim.Broken {
 		worst = max(worst, v.LinkCondition(a, b), v.LinkCondition(b, a))
 	}

@@ -29,7 +29,9 @@ type Service struct {
 	split *SplitBrain
 	Availability
 
-	core core
+	// replicas has the log of each server that runs.
+	replicas []Replica
+	core     core
 	// leader is the server that leads the core, 0 if there is none, and reign is its reign. since is the time since
 	// which leader has been the same.
 	leader sim.NodeID
@@ -58,6 +60,8 @@ type request struct {
 	// open is set until the operation returns. counts is cleared once the client may wait for another reason than the
 	// core.
 	open, counts bool
+	// linked is set if the client was seen to reach the core since the last fault.
+	linked bool
 	// losses is the number of messages that the client had lost before the call.
 	losses uint64
 	// answers is the account of the client.
@@ -72,7 +76,7 @@ func NewService(adapt Adapter, split *SplitBrain) *Service {
 // Reset makes s ready for a run of a system that achieves a.
 func (s *Service) Reset(a Availability) {
 	*s = Service{adapt: s.adapt, split: s.split, Availability: a, core: s.core.emptied(), calls: s.calls[:0],
-		gaps: s.gaps[:0], elections: account{Allowance: a.Leader}}
+		replicas: s.replicas[:0], gaps: s.gaps[:0], elections: account{Allowance: a.Leader}}
 }
 
 // pollEvery is the time between two looks at the network while there is no core or no leader: clogs and rules end
@@ -84,6 +88,10 @@ func (s *Service) Observe(v sim.View, st *sim.StepInfo) error {
 	if st.Event.Kind >= sim.Crashed || st.Event.Kind == sim.Start {
 		if st.Node.IsClient() && st.Node.Number() <= len(s.calls) {
 			s.calls[st.Node.Number()-1].open = false
+		}
+		s.replicas = s.replicas[:0]
+		for _, n := range v.Servers() {
+			s.replicas = append(s.replicas, replicaOf(v, s.adapt, n))
 		}
 		s.disturbed = st.At
 		s.lag.restart()
@@ -125,7 +133,8 @@ func (s *Service) update(v sim.View) {
 		s.since = v.Now()
 	}
 	for i := range s.calls {
-		if r := &s.calls[i]; r.open && r.counts {
+		r := &s.calls[i]
+		if r.linked = false; r.open && r.counts {
 			r.counts = s.reaches(v, v.Clients()[i])
 		}
 	}
@@ -133,7 +142,7 @@ func (s *Service) update(v sim.View) {
 
 // server notices a new leader, and the end of the old one. It returns a violation if the old one had no reason to go.
 func (s *Service) server(v sim.View, st *sim.StepInfo) *sim.Violation {
-	r := s.adapt(st.Machine)
+	r := s.replicas[st.Node.Number()-1]
 	reign, leads := r.Reign()
 	switch {
 	case st.Node == s.leader:
@@ -189,11 +198,11 @@ func (s *Service) lead(v sim.View, n sim.NodeID, reign sim.Reign) {
 // reaches reports whether the client c has sound links with the whole core.
 func (s *Service) reaches(v sim.View, c sim.NodeID) bool {
 	for i, n := range v.Servers() {
-		if s.core.servers.has(i) && between(v, c, n) != sim.Sound {
+		if s.core.servers.has(i) && max(v.LinkCondition(c, n), v.LinkCondition(n, c)) != sim.Sound {
 			return false
 		}
 	}
-	return s.core.servers != 0
+	return s.core.servers != 0 && v.Condition(c) == sim.Sound
 }
 
 // client records which operations the client calls in the step st, to which servers it sends requests, and which
@@ -208,8 +217,8 @@ func (s *Service) client(v sim.View, st *sim.StepInfo) {
 		switch f.Kind {
 		case sim.EffectInvoke:
 			r.input, r.since, r.losses, r.open = f.Value, st.At, v.Losses(st.Node), true
-			r.counts = s.Answer.Reserve > 0 && s.leader != 0 && (s.Except == nil || !s.Except(f.Value)) &&
-				s.reaches(v, st.Node)
+			r.linked = r.linked || s.reaches(v, st.Node)
+			r.counts = s.Answer.Reserve > 0 && s.leader != 0 && (s.Except == nil || !s.Except(f.Value)) && r.linked
 			s.next = 0
 		case sim.EffectSend, sim.EffectSendSafe, sim.EffectDial:
 			r.counts = r.counts && s.serves(f.To)

@@ -84,6 +84,10 @@ type shadow struct {
 	// Reads: the ones answered so far, and for each pending one the lowest index that is not stale.
 	finished  uint64
 	watermark []Index
+	// rewrites counts the rewrites of the log since a file was last removed.
+	rewrites int
+	// leaseRound is the round of the first heartbeat of a leader, 0 before it.
+	leaseRound Round
 }
 
 // castVote is a vote that leaves when the write seq is durable.
@@ -262,7 +266,7 @@ func (s *shadow) crash() {
 	}
 	s.pending, s.head = s.pending[:0], 0
 	s.node, s.role, s.watermark = nil, Follower, s.watermark[:0]
-	s.commit, s.applied, s.finished, s.ownMatch = 0, 0, 0, 0
+	s.commit, s.applied, s.finished, s.ownMatch, s.rewrites = 0, 0, 0, 0, 0
 }
 
 // start takes what the new incarnation has read from its disk as what is written there.
@@ -310,8 +314,11 @@ func (g *Ghost) effects(s *shadow, n *Node, info *sim.StepInfo) {
 			if f.Name == SnapshotFile {
 				g.savedFile(s, f.Data)
 			}
-		case sim.EffectTruncate, sim.EffectRemove:
+		case sim.EffectTruncate:
 			g.seq++
+		case sim.EffectRemove:
+			g.seq++
+			s.rewrites = 0
 		case sim.EffectSend, sim.EffectSendSafe:
 			if f.Msg != seen {
 				seen = f.Msg
@@ -336,6 +343,7 @@ func (g *Ghost) record(rec []byte) bool {
 			return false
 		}
 	case recordBase:
+		s.rewrites++
 		w.index = r.base.Index
 		w.link.hash, _ = g.Committed(w.index)
 		w.link.config = g.committedConfig(w.index)

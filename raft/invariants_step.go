@@ -38,6 +38,7 @@ func (g *Ghost) compare(s *shadow, n *Node, ev *sim.Event) {
 	if n.reads.finished != s.finished || len(n.reads.pending) != len(s.watermark) {
 		g.checkReads(s, n)
 	}
+	g.checkUpkeep(s, n, ev)
 	s.node, s.term, s.role = n, n.term, n.role
 }
 

@@ -12,8 +12,10 @@ import (
 	"strings"
 	"testing"
 
+	"schism/checker/zkspec"
 	"schism/cmd/schism/mutation"
 	"schism/raft"
+	"schism/raft/kvserver"
 	"schism/zab"
 )
 
@@ -88,6 +90,46 @@ var slips = []slip{
 		{"zab/quorum.go", "func (e *Ensemble) Quorum(have Servers) bool",
 			"return 2*(have&e.Voters).Len() >= e.Voters.Len()"},
 	}},
+	{mutant[struct{}]{"", "a watch that is canceled stays", nil,
+		"etcd/crowd", 2, []string{kvserver.WatchNeglected}}, []change{
+		{"raft/kvserver/watch.go", "func (s *Server) cancel(i int, id kvapi.WatchID, out *sim.Effects)",
+			"return"},
+	}},
+	{mutant[struct{}]{"", "a leader never has a lease", nil,
+		"etcd/lease-reads", 1, []string{raft.Upkeep}}, []change{
+		{"raft/lease.go", "func (n *Node) renewLease()",
+			"return"},
+	}},
+	{mutant[struct{}]{"", "the ensemble in force is not written down", nil,
+		"zab/zk/reconfig-crowd", 2, []string{zab.ActiveCommitted}}, []change{
+		{"zab/reconfig.go", "func (p *Peer) logActive(out *sim.Effects)",
+			"return"},
+	}},
+	{mutant[struct{}]{"", "each reconfig is refused", nil,
+		"zab/zk/reconfig-crowd", 1, []string{zkspec.ReconfigArguments}}, []change{
+		{"zab/reconfig.go", "func (p *Peer) Refuses(next *Ensemble, from Zxid) Refusal",
+			"return BadArguments"},
+	}},
+	{mutant[struct{}]{"", "a reconfig may name a server twice", nil,
+		"zab/zk/reconfig-crowd", 2, []string{zkspec.LinearizableWrites, zkspec.ReconfigArguments}}, []change{
+		{"zab/zkserver/reconfig.go", "func (s *Server) ensemble(members []zkapi.Member) (zab.Ensemble, bool)",
+			"if n := len(members); n > 1 && members[0] == members[n-1] { members = members[1:] }"},
+	}},
+	{mutant[struct{}]{"", "each client sees the digests in an access list", nil,
+		"zab/zk/crowd", 2, []string{zkspec.Access}}, []change{
+		{"zab/ztree/apply.go", "func shown(acl []zkapi.ACL, ids []zkapi.Identity) []zkapi.ACL",
+			"if acl != nil { return acl }"},
+	}},
+	{mutant[struct{}]{"", "a read overtakes an open write of its client", nil,
+		"zab/zk/crowd", 1, []string{zkspec.ReplyOrder}}, []change{
+		{"zab/zkserver/request.go", "func (s *Server) advance(c *connection, out *sim.Effects)",
+			"if n := len(c.queue); n > 1 && s.ready(&c.queue[n-1]) { slices.Reverse(c.queue) }"},
+	}},
+	{mutant[struct{}]{"", "a learner that has got a snapshot waits for the next election", nil,
+		"zab/zk/crowd", 1, []string{zab.HandshakeMoves}}, []change{
+		{"zab/synchronization.go", "func (p *Peer) acceptHistory(out *sim.Effects)",
+			"if p.learn.sync.Mode == Snap { return }"},
+	}},
 }
 
 // planted returns the sources with the slips, by the names of their files. The environment variable [mutation.Switch]
@@ -109,7 +151,7 @@ func planted(t *testing.T) map[string]string {
 			if !ok {
 				t.Fatalf("%s has no %s", c.file, c.function)
 			}
-			texts[c.file] = fmt.Sprintf("%s%s {\nif mutated == %d { %s }\n%s", before, c.function, i+1, c.code,
+			texts[c.file] = fmt.Sprintf("%s%s {\nif mutated(%d) { %s }\n%s", before, c.function, i+1, c.code,
 				after)
 			pkg := filepath.Dir(c.file)
 			texts[filepath.Join(pkg, "mutated.go")] = string(mutation.Declaration(filepath.Base(pkg)))

@@ -91,7 +91,7 @@ var memberMutants = []raftMutant{
 	{"E24", "a leader waits for ever for a successor that was never told", inRaft(raft.Rules{
 		TransferOver:    func(_, _ time.Duration) bool { return false },
 		TransferRepeats: func() bool { return false },
-	}), "etcd/leader-removal", 2, []string{"service-answer"}},
+	}), "etcd/leader-removal", 2, []string{raft.Upkeep}},
 	{"", "servers report a membership that is not committed", inServers(kvserver.Rules{
 		Tells: func(_, inForce raft.Membership) raft.Membership { return inForce },
 	}), "etcd/member-add", 7, []string{kvspec.Members}},

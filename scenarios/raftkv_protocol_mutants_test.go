@@ -90,7 +90,7 @@ var protocolMutants = []raftMutant{
 		NeedsSnapshot: func(bool) bool { return false },
 	}), "etcd/far-behind", 1, []string{"panic:raft.(*Log).Entries"}},
 	{"R11", "a follower obeys a leader of an older term", around(newObedient),
-		"etcd/late-messages", 3, []string{"panic:raft.(*Node).accept"}},
+		"etcd/late-messages", 1, []string{raft.LeaderStays}},
 
 	{"C01", "entries of older terms are committed by counting", inRaft(raft.Rules{
 		CommitAllowed: func(_, _ raft.Term) bool { return true },

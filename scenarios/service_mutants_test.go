@@ -40,7 +40,7 @@ var serviceMutants = []raftMutant{
 		},
 	}), "raft/kv/crash-storm", 38, []string{"service-answer"}},
 	{"", "a read is answered only when the client asks again", around(newSilent),
-		"raft/kv/split-2-3", 12, []string{"service-answer"}},
+		"raft/kv/split-2-3", 1, []string{kvserver.RequestDropped}},
 	{"", "a follower takes each hundredth heartbeat for a request to campaign", around(newRestless),
 		"raft/kv/calm", 1, []string{"service-steady"}},
 	{"", "no snapshot is ever made, and the log grows",
@@ -137,7 +137,7 @@ var zabServiceMutants = []zabMutant{
 		configured(func(c *zkserver.Config) { c.SnapshotEvery = 1 << 30 }),
 		"zab/zk/power-cuts", 1, []string{"liveness-converge"}},
 	{"", "a follower commits with the next proposal or the tenth ping", decorated(newLazyZK),
-		"zab/zk/calm", 3, []string{"service-lag"}},
+		"zab/zk/calm", 1, []string{zab.Upkeep}},
 }
 
 // lazyZK is a follower that handles a commit only with the next proposal, or with the tenth ping after it.

@@ -68,7 +68,7 @@ var checkMutants = []zabMutant{
 	}, "zab/zk/sequential-queue", 1, []string{zkspec.QueueLost}},
 	{"", "an observer that joins misses proposals that are not committed yet", zabRules(zab.Rules{
 		Informed: func(_, last zab.Index) zab.Index { return last },
-	}), "zab/zk/observer-join", 7, []string{zab.Contiguous}},
+	}), "zab/zk/observer-join", 1, []string{zab.LeaderStays}},
 }
 
 func TestEachCheckFindsItsBug(t *testing.T) {

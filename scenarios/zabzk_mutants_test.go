@@ -95,7 +95,7 @@ var zabMutants = []zabMutant{
 	{"S15", "a log that cannot be cut stays as it is", decorated(newNoTrunc),
 		"zab/zk/swarm", 2, []string{zab.CommitQuorum}},
 	{"S17", "learners get new proposals only after they have accepted the history", decorated(newLateForwarding),
-		"zab/zk/busy", 11, []string{"liveness-down"}},
+		"zab/zk/busy", 11, []string{zab.Upkeep, zab.LeaderStays}},
 	{"S21", "a learner older than the leader's cache gets only the cache", zabRules(zab.Rules{
 		ChooseSync: func(last zab.Zxid, h zab.LogView) zab.SyncChoice {
 			if c := zab.DefaultRules().ChooseSync(last, h); c.Mode != zab.Snap {
@@ -135,7 +135,7 @@ var zabMutants = []zabMutant{
 		OuterCheck: func(op *zkapi.Op) *zkapi.Op {
 			return &zkapi.Op{Kind: zkapi.SetData, Path: op.Path, Version: op.Version}
 		}},
-	), "zab/zk/fuzzy-snapshots", 1, []string{zkspec.LinearizableWrites}},
+	), "zab/zk/fuzzy-snapshots", 1, []string{zkspec.ReplyOrder}},
 	{"W2", "a watch event comes after an answer that shows the change", storeRules(zkserver.Rules{
 		EventsFirst: func() bool { return false }},
 	), "zab/zk/watches", 1, []string{zkspec.WatchLost}},

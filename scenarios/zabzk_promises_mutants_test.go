@@ -13,13 +13,16 @@ import (
 var promiseMutants = []zabMutant{
 	{"", "sessions end after half of their timeout", storeRules(zkserver.Rules{
 		Lasts: func(timeout zkapi.Millis) zkapi.Millis { return timeout / 2 },
-	}), "zab/zk/swarm", 2, []string{zkspec.SessionEarly}},
+	}), "zab/zk/swarm", 1, []string{zkserver.Upkeep}},
 	{"", "sessions last four times as long as they should", storeRules(zkserver.Rules{
 		Lasts: func(timeout zkapi.Millis) zkapi.Millis { return 4 * timeout },
 	}), "zab/zk/swarm", 5, []string{zkspec.SessionLate}},
 	{"", "followers do not tell their leader which clients they hear", storeRules(zkserver.Rules{
 		Reports: func() bool { return false },
 	}), "zab/zk/calm", 1, []string{zkspec.SessionEarly}},
+	{"", "any password takes up a session", storeRules(zkserver.Rules{
+		Resumes: func(_, _ zkapi.Password) bool { return true },
+	}), "zab/zk/crowd", 1, []string{zkspec.SessionRefused}},
 	{"", "nodes live half of their time", treeRules(ztree.Rules{
 		Abandoned: func(owner zkapi.SessionID, had bool, age zkapi.Millis) bool {
 			return owner == zkapi.ContainerOwner && had || owner.TTL() > 0 && age > owner.TTL()/2

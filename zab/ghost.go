@@ -68,6 +68,12 @@ type shadow struct {
 	// promised is the last epoch that the server has promised, to the server to, in any of its lives.
 	promised Epoch
 	to       sim.NodeID
+	// rewrites counts the rewrites of the log since a file was last removed.
+	rewrites int
+	// toLeader is the channel of a learner, announced the last commit that has come over it.
+	toLeader  sim.ChanID
+	announced Zxid
+	inForce   remembered
 }
 
 // NewGhost returns a ghost that has seen nothing.
@@ -135,6 +141,13 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 		return nil
 	}
 	p, s := host.Zab(), g.shadow(info.Node)
+	_, leads := p.Reign()
+	if info.Event.Kind == sim.Receive && onlyPings(info.Effects) && leads == s.led && p.committed == s.committed &&
+		p.applied == s.applied { // nobody can see yet what else it changed: that is looked at with its next step
+		g.hears(s, p, info)
+		s.open = p.state == Leading && !p.lead.decided
+		return nil
+	}
 	g.world, g.cur, g.err, g.seq = v, s, nil, 0
 	if info.Event.Kind == sim.Start {
 		if before := v.Replaced(s.id); before != s.replaced {
@@ -143,13 +156,6 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 		}
 		g.start(s, p)
 	}
-	_, leads := p.Reign()
-	if info.Event.Kind == sim.Receive && len(info.Effects) == 0 && leads == s.led && p.committed == s.committed &&
-		p.applied == s.applied { // nobody can see yet what else it changed: that is looked at with its next step
-		g.hears(s, p, info)
-		s.open = p.state == Leading && !p.lead.decided
-		return nil
-	}
 	g.settle(s)
 	if leads && !s.led {
 		g.established(s, p)
@@ -157,6 +163,7 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	g.activated, g.saved = nil, Position{}
 	g.hears(s, p, info)
 	g.effects(s, p, info)
+	active, committed := s.active, s.committed
 	g.compare(s, p)
 	if g.activated != nil {
 		g.activates(s)
@@ -164,8 +171,25 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	if g.saved != (Position{}) {
 		g.holdsCommitted(s, "writes", g.saved)
 	}
+	reconfigured := len(g.reconfigs) > 0
+	if reconfigured {
+		g.checkInForce(s, p, info.Event, committed)
+	}
+	g.checkUpkeep(s, p, info.Event, reconfigured && p.ensemble != active)
+	if p.phase == Discovery || p.phase == Synchronization {
+		g.checkHandshake(s, p, info)
+	}
 	s.led, s.open = leads, p.state == Leading && !p.lead.decided
 	return g.err
+}
+
+// onlyPings reports whether a step does nothing but answer a ping and wait for the next one, or nothing at all.
+func onlyPings(effects []sim.Effect) bool {
+	if len(effects) != 2 {
+		return len(effects) == 0
+	}
+	_, answers := effects[1].Msg.(*Ping)
+	return answers && effects[0].Kind == sim.EffectSetTimer
 }
 
 // fail keeps the first violation of a step.
@@ -197,6 +221,7 @@ func (s *shadow) crash() {
 	}
 	s.pending, s.head = s.pending[:0], 0
 	s.up, s.led, s.open, s.committed, s.applied, s.ownAck = false, false, false, 0, 0, 0
+	s.rewrites, s.toLeader, s.announced = 0, 0, 0
 }
 
 // start takes what the new incarnation has read from its disk as what is written there.

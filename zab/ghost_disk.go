@@ -21,8 +21,11 @@ func (g *Ghost) effects(s *shadow, p *Peer, info *sim.StepInfo) {
 		case sim.EffectReplace:
 			g.number(s)
 			g.replaced(s, f)
-		case sim.EffectTruncate, sim.EffectRemove:
+		case sim.EffectTruncate:
 			g.number(s)
+		case sim.EffectRemove:
+			g.number(s)
+			s.rewrites = 0
 		case sim.EffectSendOn:
 			g.sent(s, p, f)
 		}
@@ -96,6 +99,7 @@ func (g *Ghost) record(rec []byte) bool {
 		}
 	case recordBase:
 		w.kind = wroteBase
+		s.rewrites++
 		if s.durable.snapshot < r.at.Index {
 			g.fail(SnapshotFirst, "%s begins its log after %v, its disk has a snapshot up to %d", s.id, r.at,
 				s.durable.snapshot)

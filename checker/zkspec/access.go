@@ -16,12 +16,13 @@ const Access = "access"
 // JudgeAccess judges Access in the replies of a history. commits has the transactions that gave nodes their lists.
 func JudgeAccess(history []sim.Op, commits *Commits) checker.Report {
 	report := checker.Passed(Access, 0)
-	replies, err := answered(history)
-	switch {
-	case err != nil:
-		return checker.NotTold(Access, err.Error())
-	case commits.gap || !slices.ContainsFunc(history, func(op sim.Op) bool { return setsACL(op.Input.(*zkapi.Op)) }):
+	guarding := func(op sim.Op) bool { in, ok := op.Input.(*zkapi.Op); return !ok || setsACL(in) }
+	if commits.gap || !slices.ContainsFunc(history, guarding) {
 		return report
+	}
+	replies, err := answered(history)
+	if err != nil {
+		return checker.NotTold(Access, err.Error())
 	}
 	a := access{people: map[sim.NodeID][]zkapi.Identity{}}
 	a.lists.reset()
@@ -68,6 +69,9 @@ func (a *access) judge(r *reply) string {
 	if r.updates() {
 		seen-- // it was checked before it was done
 	}
+	if r.in.Kind == zkapi.GetACL && r.out.Code == zkapi.OK && !a.shows(r) {
+		return "the node has another access list, or the client may not see its digests"
+	}
 	if r.in.Kind != zkapi.Multi {
 		return a.one(r.client, r.in, r.out.Code, seen)
 	}
@@ -79,6 +83,29 @@ func (a *access) judge(r *reply) string {
 		}
 	}
 	return ""
+}
+
+// shows reports whether the reply to a GetACL has the list of the node: as it is for a client that may administer the
+// node, and with x in the place of each digest for the others.
+func (a *access) shows(r *reply) bool {
+	list := a.lists.at(r.in.Path, r.zxid).acl
+	if list == nil {
+		list = zkapi.OpenACL()
+	}
+	hidden := slices.Clone(list)
+	for i, entry := range hidden {
+		if user, _, _ := strings.Cut(entry.ID, ":"); entry.Scheme == "digest" {
+			hidden[i].ID = user + ":x"
+		}
+	}
+	known := evident(r.client)
+	return slices.Equal(r.out.ACL, list) && allows(list, zkapi.PermAdmin, append(known, a.people[r.client]...)) ||
+		slices.Equal(r.out.ACL, hidden) && !allows(list, zkapi.PermAdmin, known)
+}
+
+// evident returns the identities that a client has without asking for them.
+func evident(client sim.NodeID) []zkapi.Identity {
+	return []zkapi.Identity{zkapi.Anyone, {Scheme: "ip", ID: client.String()}}
 }
 
 // moved reports whether one of the operations, which come before in the same Multi, may have changed which node is at
@@ -100,7 +127,7 @@ func (a *access) one(client sim.NodeID, in *zkapi.Op, code zkapi.Code, seen zkap
 		return ""
 	}
 	a.judged++
-	known := []zkapi.Identity{zkapi.Anyone, {Scheme: "ip", ID: client.String()}}
+	known := evident(client)
 	need := permissionFor[in.Kind]
 	switch {
 	case code == zkapi.OK && !allows(node.acl, need, append(known, a.people[client]...)):

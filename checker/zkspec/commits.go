@@ -37,7 +37,7 @@ func (c *Commits) Reset() {
 
 // Observe implements [sim.Observer].
 func (c *Commits) Observe(_ sim.View, s *sim.StepInfo) error {
-	if s.Machine == nil || s.Node.IsClient() {
+	if len(s.Effects) == 0 || s.Node.IsClient() { // a server that commits sends or applies
 		return nil
 	}
 	log := c.logOf(s.Machine)

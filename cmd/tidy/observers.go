@@ -26,7 +26,8 @@ type observer struct {
 var observers = []observer{
 	{
 		files: []string{
-			"raft/ghost*.go", "raft/invariants*.go", "scenarios/internal/raftkv/membership.go",
+			"raft/ghost*.go", "raft/invariants*.go", "raft/kvserver/ghost*.go",
+			"scenarios/internal/raftkv/membership.go",
 			"scenarios/internal/raftkv/journal.go", "scenarios/internal/raftkv/judge.go",
 			"scenarios/internal/raftkv/replica.go", "scenarios/internal/raftkv/witness.go",
 		},
@@ -45,13 +46,13 @@ var observers = []observer{
 	},
 	{
 		files: []string{
-			"zab/ghost*.go", "zab/invariants*.go", "scenarios/internal/zabzk/judge.go",
+			"zab/ghost*.go", "zab/invariants*.go", "zab/zkserver/ghost*.go", "scenarios/internal/zabzk/judge.go",
 			"scenarios/internal/zabzk/replica.go",
 		},
 		judges: "zab", language: "zab/zkapi",
 		reads: []string{
 			"(zab.Host).Zab", "(*zab/zkserver.Server).Zab", "(*zab/zkserver.Server).StateHash",
-			"(*zab/zkserver.Server).Orphans",
+			"(*zab/zkserver.Server).Orphans", "(*zab/ztree.Prep).Outstanding",
 			"(*zab.Peer).AppliedIndex", "(*zab.Peer).CommittedIndex", "(*zab.Peer).CurrentEpoch",
 			"(*zab.Peer).History", "(*zab.Peer).Leader", "(*zab.Peer).Reign", "(*zab.settings).slot",
 			"(*zab.History).At", "(*zab.History).Base", "(*zab.History).Last", "(*zab.History).LastIndex",

@@ -59,7 +59,9 @@ type Mix struct {
 type Workload struct {
 	// Ops is the number of operations of one client, Keys that of the keys: x, y, z, a, b, ….
 	Ops, Keys int
-	Mix       Mix
+	// Prefix stands before the name of each key.
+	Prefix string
+	Mix    Mix
 	// TTL is that of the leases; 0 is 2.
 	TTL kvapi.Seconds
 	// ThinkMin and ThinkMax bound the pauses.
@@ -147,7 +149,7 @@ func (w Workload) DrawInto(ops []Operation, c sim.Chooser, id sim.NodeID) []Oper
 		panic("kvserver: Workload: no keys, or nothing to do")
 	}
 	k := sim.Key{Decision: sim.DecideWorkload, From: id}
-	d := drawing{id: id.Number(), keys: w.Keys, ttl: cmp.Or(w.TTL, 2), puts: make([]int64, w.Keys)}
+	d := drawing{id: id.Number(), keys: w.Keys, prefix: w.Prefix, ttl: cmp.Or(w.TTL, 2), puts: make([]int64, w.Keys)}
 	g := grammar{chooser: c, key: k, drawing: &d}
 	ops = slices.Grow(ops[:0], w.Ops)[:w.Ops]
 	for i := range ops {
@@ -169,6 +171,7 @@ func (w Workload) DrawInto(ops []Operation, c sim.Chooser, id sim.NodeID) []Oper
 // drawing is what Draw keeps in mind between two operations.
 type drawing struct {
 	id, number, keys int
+	prefix           string
 	ttl              kvapi.Seconds
 	// leases counts those that the client has asked for, each with a name of its own.
 	leases int
@@ -178,9 +181,12 @@ type drawing struct {
 	watches []kvapi.WatchID
 }
 
+// key returns the i-th key from 0.
+func (d *drawing) key(i int) string { return d.prefix + key(i) }
+
 // op returns the operation of a kind on the i-th key.
 func (d *drawing) op(kind drawn, i int) kvapi.Op {
-	one := kvapi.Span{Key: key(i)}
+	one := kvapi.Span{Key: d.key(i)}
 	get := kvapi.Op{Kind: kvapi.Range, Span: one}
 	switch kind {
 	case drawRange:
@@ -200,7 +206,7 @@ func (d *drawing) op(kind drawn, i int) kvapi.Op {
 		there := func(key string) kvapi.Compare {
 			return kvapi.Compare{Result: kvapi.Greater, Span: kvapi.Span{Key: key}} // its version is above 0
 		}
-		txn := kvapi.Op{Kind: kvapi.Txn, If: []kvapi.Compare{there(key(i)), there(key(other))},
+		txn := kvapi.Op{Kind: kvapi.Txn, If: []kvapi.Compare{there(d.key(i)), there(d.key(other))},
 			Then: []kvapi.Op{{Kind: kvapi.DeleteRange, Span: one}}, Else: []kvapi.Op{get}}
 		if other != i {
 			txn.Then = append(txn.Then, d.put(other))
@@ -247,7 +253,7 @@ func (d *drawing) watch(i int) kvapi.Op {
 	d.watches = append(d.watches, id)
 	op := kvapi.Op{Kind: kvapi.Watch, Span: kvapi.Prefix(""), WatchID: id}
 	if n%3 == 0 {
-		op.Span = kvapi.Span{Key: key(i)}
+		op.Span = kvapi.Span{Key: d.key(i)}
 	}
 	if n%2 == 0 {
 		op.Revision = kvapi.Revision(max(d.number-n, 1))
@@ -263,13 +269,13 @@ func (d *drawing) lease() kvapi.LeaseID { return kvapi.LeaseID(d.id<<8 | max(d.l
 // put returns a Put of the i-th key.
 func (d *drawing) put(i int) kvapi.Op {
 	d.puts[i]++
-	return kvapi.Op{Kind: kvapi.Put, Span: kvapi.Span{Key: key(i)},
+	return kvapi.Op{Kind: kvapi.Put, Span: kvapi.Span{Key: d.key(i)},
 		Value: strconv.Itoa(d.id) + "." + strconv.Itoa(d.number)}
 }
 
 // putIf returns a Txn that puts the i-th key if what target says of it is number, and reads it if not.
 func (d *drawing) putIf(i int, target kvapi.CompareTarget, number int64) kvapi.Op {
-	one := kvapi.Span{Key: key(i)}
+	one := kvapi.Span{Key: d.key(i)}
 	return kvapi.Op{Kind: kvapi.Txn, If: []kvapi.Compare{{Target: target, Span: one, Number: number}},
 		Then: []kvapi.Op{d.put(i)}, Else: []kvapi.Op{{Kind: kvapi.Range, Span: one}}}
 }

@@ -70,9 +70,9 @@ func (g *grammar) op(kind drawn) kvapi.Op {
 // name returns the name of a key: one of the keys of the workload, or, rarely, one that is hardly ever there.
 func (g *grammar) name() string {
 	if g.once(12) {
-		return key(g.keys)
+		return g.drawing.key(g.keys)
 	}
-	return key(g.index(g.keys))
+	return g.drawing.key(g.index(g.keys))
 }
 
 // span returns the keys that an operation is about: one key, all of them, those from one to another, which may be none,

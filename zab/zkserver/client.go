@@ -36,6 +36,11 @@ type ClientConfig struct {
 	Brings func(all zkapi.WatchList) zkapi.WatchList
 	// Close makes it close its session when every operation has ended.
 	Close bool
+	// Impolite makes it send further requests before and behind each operation without waiting for their replies, some
+	// of which make no sense, and now and then a wrong password. These requests are not in the history.
+	Impolite bool
+	// Mail is the memory of its requests; nil is one of its own.
+	Mail *Mail
 }
 
 // DefaultClientConfig returns the configuration of a client that asks for a session of 4 s, gives an operation up
@@ -95,7 +100,7 @@ type Client struct {
 	doubtful bool
 	link     link
 	watches  zkapi.WatchList
-	requests sim.Slab[zkapi.Request]
+	mail     *Mail
 }
 
 // NewClient returns a client that waits for its Start. It panics if c breaks a numbered property.
@@ -108,6 +113,7 @@ func NewClient(c ClientConfig) *Client {
 	}
 	return &Client{
 		cfg: &c, player: recipe.NewPlayer(c.Recipe), link: link{server: max(c.ID.Number()-1, 0) % len(c.Servers)},
+		mail: c.Mail.orNew(),
 	}
 }
 
@@ -199,14 +205,16 @@ func (c *Client) ask(out *sim.Effects) {
 		return
 	}
 	if op := c.open(); op != nil {
+		c.sendAsides(out)
 		c.sent, c.doubtful = c.send(*op, out), true
+		c.sendAsides(out)
 	}
 }
 
 // send sends a request, and returns its number.
 func (c *Client) send(op zkapi.Op, out *sim.Effects) zkapi.Xid {
 	c.link.xid++
-	m := c.requests.Take()
+	m := c.mail.requests.Take()
 	m.Xid, m.Op = c.link.xid, op
 	out.SendOn(c.link.channel, m)
 	c.pingLater(out)

@@ -43,7 +43,7 @@ func (s *Server) CloneInto(old sim.Machine) sim.Cloner {
 			waiting:  append(d.lead.waiting[:0], s.lead.waiting...),
 			syncs:    append(d.lead.syncs[:0], s.lead.syncs...),
 		},
-		report: s.report, changes: d.changes, events: d.events, replies: d.replies, pongs: d.pongs,
+		report: s.report, changes: d.changes, events: d.events, mail: d.mail.forClone(),
 	}
 	return d
 }
@@ -179,9 +179,9 @@ func (c *Client) CloneInto(old sim.Machine) sim.Cloner {
 	if !ok {
 		d = &Client{}
 	}
-	requests := d.requests
+	mail := d.mail.forClone()
 	*d = *c
-	d.requests = requests
+	d.mail = mail
 	d.player = c.player.Clone()
 	// The lists are not copied into those of old: a request on its way may still be made of them.
 	w := &c.watches

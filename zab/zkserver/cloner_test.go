@@ -104,6 +104,7 @@ func TestEveryFieldOfAServerReachesCloneAndHash(t *testing.T) {
 		simtest.Ignore("zkserver.Server.changes", "written before it is read"),
 		simtest.Ignore("zkserver.Server.events", "written before it is read"),
 		simtest.Ignore("sim.Slab", "memory for messages that have not been made yet"),
+		simtest.Ignore("zkserver.Server.mail", "memory for messages that have not been made yet"),
 		simtest.Ignore("zkserver.Server.report", "a message, which is as good as another that says the same"),
 		simtest.Shared("zkserver.pending.op", "part of a message, which is immutable"),
 		simtest.CopyOnWrite("ztree.Request.Identities", "never changed: a connection gets a new list"),
@@ -149,5 +150,5 @@ func TestEveryFieldOfAClientReachesCloneAndHash(t *testing.T) {
 		simtest.Ignore("recipe.Player.recipe", "none here; see TestEveryFieldOfALockReachesCloneAndHash"),
 		simtest.Ignore("zkapi.WatchList.Relative", "set in what is sent only"),
 		simtest.Ignore("zkserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("sim.Slab", "memory for messages that have not been made yet"))
+		simtest.Ignore("zkserver.Client.mail", "memory for messages that have not been made yet"))
 }

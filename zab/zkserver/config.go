@@ -30,6 +30,8 @@ type Config struct {
 	QuorumSync bool
 	// ReconfigEnabled lets clients change the membership, all of them: there is no administrator here.
 	ReconfigEnabled bool
+	// Mail is the memory of its replies; nil is one of its own.
+	Mail *Mail
 	// Rules are the server's decisions, Tree those of its tree; nil, or a nil field, is the right one.
 	Rules *Rules
 	Tree  *ztree.Rules

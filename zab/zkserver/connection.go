@@ -109,7 +109,7 @@ func (s *Server) receive(ev *sim.Event, out *sim.Effects) {
 	case *zkapi.PingRequest:
 		if c.stage == connected {
 			s.touch(c.session)
-			pong := s.pongs.Take()
+			pong := s.mail.pongs.Take()
 			pong.Zxid = s.tree.LastProcessed()
 			out.SendOn(c.channel, pong)
 			return

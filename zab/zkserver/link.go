@@ -58,7 +58,7 @@ func (c *Client) opened(ev *sim.Event, out *sim.Effects) {
 	}
 	l.state, l.channel = connecting, ev.Chan
 	out.SendOn(l.channel, &zkapi.ConnectRequest{
-		Session: l.session, Password: l.password, Timeout: c.cfg.SessionTimeout, LastZxidSeen: l.seen,
+		Session: l.session, Password: c.password(), Timeout: c.cfg.SessionTimeout, LastZxidSeen: l.seen,
 	})
 }
 

@@ -21,6 +21,9 @@ type MemberWork struct {
 	MinVoters int
 	// ThinkMin and ThinkMax bound the pauses.
 	ThinkMin, ThinkMax time.Duration
+	// Any makes half of the changes name an ensemble of any kind: with observers, groups and weights, or with a mistake
+	// for which it must be refused.
+	Any bool
 }
 
 // memberChange is a kind of change.
@@ -44,6 +47,8 @@ type memberRound struct {
 	pick int
 	// blind changes replace whatever is in force.
 	blind bool
+	// members, if not nil, is the whole ensemble, whatever kind is.
+	members []zkapi.Member
 }
 
 // Draw draws the recipe of the client id from c. It panics if the bounds of w are wrong.
@@ -56,9 +61,36 @@ func (w MemberWork) Draw(c sim.Chooser, id sim.NodeID) Recipe {
 	for range w.Rounds {
 		m.rounds = append(m.rounds, memberRound{c.Span(key, w.ThinkMin, w.ThinkMax),
 			memberChange(c.Index(key, int(memberChanges))), c.Index(key, len(w.Servers)),
-			c.Chance(key, 25*sim.Percent)})
+			c.Chance(key, 25*sim.Percent), w.drawMembers(c, key)})
 	}
 	return m
+}
+
+// drawMembers draws the ensemble of a round with Any; nil leaves the change to the kind of the round.
+func (w *MemberWork) drawMembers(c sim.Chooser, key sim.Key) (members []zkapi.Member) {
+	if !w.Any || c.Index(key, 2) == 0 {
+		return nil
+	}
+	all := len(w.Servers)
+	first, voters, groups := c.Index(key, all), w.MinVoters+c.Index(key, all-w.MinVoters+1), max(0, c.Index(key, 6)-2)
+	for i := range voters + c.Index(key, all-voters+1) {
+		m := zkapi.Member{Server: w.Servers[(first+i)%all], Observer: i >= voters}
+		if groups > 0 && !m.Observer {
+			m.Group, m.Weight = uint8(1+i%groups), uint8(1+c.Index(key, 2))
+		}
+		members = append(members, m)
+	}
+	switch c.Index(key, 12) {
+	case 8:
+		members = append(members, members[0])
+	case 9:
+		members[0].Server = slices.Max(w.Servers) + 1
+	case 10:
+		members = []zkapi.Member{{Server: members[0].Server, Observer: true}}
+	case 11:
+		members[0].Group, members[0].Weight = 1, 1 // a mistake if the others have no group
+	}
+	return members
 }
 
 // members is the recipe of MemberWork.
@@ -97,6 +129,9 @@ func (w *MemberWork) change(r *memberRound, now *zkapi.Membership) *zkapi.Change
 	c := &zkapi.Change{From: now.Version}
 	if r.blind {
 		c.From = zkapi.AnyMembership
+	}
+	if c.Members = r.members; c.Members != nil {
+		return c
 	}
 	var voters, others []sim.NodeID
 	for _, id := range w.Servers {

@@ -81,7 +81,7 @@ func TestEveryFieldOfMembersReachesCloneAndHash(t *testing.T) {
 	simtest.CheckCloner(t, simtest.Harvest(changing(1), []sim.NodeID{sim.Client(1)}, 400, 600, 800, 1200, 2000),
 		simtest.Ignore("zkapi.WatchList.Relative", "set in what is sent only"),
 		simtest.Ignore("zkserver.ClientConfig", "never changes; clones share it"),
-		simtest.Ignore("sim.Slab", "memory for messages that have not been made yet"),
+		simtest.Ignore("zkserver.Client.mail", "memory for messages that have not been made yet"),
 		simtest.Ignore("zkserver.members.work", "never changes; clones share it"),
 		simtest.Ignore("zkserver.members.rounds", "never changes; clones share it"),
 		simtest.Shared("recipe.Player.move", "never changed: the next one is another"))

@@ -70,8 +70,7 @@ type Server struct {
 	result  zkapi.Result
 	changes []ztree.Change
 	events  []ztree.Event
-	replies sim.Slab[zkapi.Reply]
-	pongs   sim.Slab[zkapi.PingReply]
+	mail    *Mail
 	// report is the last Touch, which is sent again as long as it says the same.
 	report *Touch
 }
@@ -80,7 +79,7 @@ type Server struct {
 func NewServer(c Config) *Server {
 	p := newPolicy(&c)
 	return &Server{
-		policy: p, peer: zab.New(c.Zab),
+		policy: p, peer: zab.New(c.Zab), mail: c.Mail.orNew(),
 		tree: ztree.New(c.Tree, p.config), watches: ztree.NewWatches(c.Tree),
 		lead: leading{prep: ztree.NewPrep(c.Tree)},
 	}

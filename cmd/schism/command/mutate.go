@@ -36,7 +36,8 @@ var notServers = regexp.MustCompile(`_test\.go$|/(ghost\w*|invariants\w*|clone|d
 // mutants are the options of the command.
 type mutants struct {
 	packages []string
-	// Of the bugs whose description contains one of texts, about one in every is tried. budget is the CPU time for each.
+	// Of the bugs whose description contains one of texts, about one in every is tried. budget is the CPU time of a
+	// hunt.
 	texts          []string
 	every, workers int
 	budget         time.Duration

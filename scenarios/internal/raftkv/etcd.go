@@ -24,6 +24,16 @@ var EtcdScenarios = []*harness.Scenario{
 		System: NewRaftKV(RaftSetup{Workload: watchingAnything(40), varied: true, SnapshotEvery: 20, journal: true}),
 	},
 	{
+		Name: "etcd/crowd", Servers: 5, Clients: 5,
+		Doc:    "Requests of all kinds follow each other closely, on long keys with leases, amid short faults",
+		Plan:   nemesis.Swarm(crowdFaults),
+		Swarm:  &crowdFaults,
+		Budget: faultplan.ShortBudget,
+		HealAt: crowdFaults.Until, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
+		Want:   []string{"watch-behind", "snapshot-installed", "lease-expired"},
+		System: NewRaftKV(crowded()),
+	},
+	{
 		Name: "etcd/watch", Servers: 5, Clients: 4,
 		Doc: "Watch: each event arrives once and in order, through partitions, crashes and compactions",
 		Plan: nemesis.Swarm(nemesis.SwarmConfig{
@@ -53,6 +63,19 @@ func watchingAnything(ops int) kvserver.Workload {
 	w := anything(ops)
 	w.Mix.Watch, w.Mix.Unwatch, w.Mix.Progress = 6, 3, 2
 	return w
+}
+
+// crowdFaults are the faults of etcd/crowd.
+var crowdFaults = faultplan.ShortFaults()
+
+// crowded is the setup of etcd/crowd. Its keys differ in the 3rd, the 11th or the 30th byte.
+func crowded() RaftSetup {
+	w := watchingAnything(60)
+	w.Mix.Grant, w.Mix.Attach, w.Mix.Keep, w.Mix.Left = 5, 8, 5, 3
+	w.ThinkMin, w.ThinkMax = 0, 200*time.Millisecond
+	return RaftSetup{Workload: w, varied: true, drawLimits: true, SnapshotEvery: 20, journal: true,
+		prefixes: []string{"r/", "/registry/", "/registry/services/endpoints/"},
+		Tune:     func(c *kvserver.Config) { c.WatchBatch, c.FragmentEvents = 3, 1 }}
 }
 
 // watchingRevisions is the setup of etcd/watch: operations follow each other closely, and servers compact soon and send

@@ -2,10 +2,12 @@ package raftkv
 
 import (
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/checker/kvspec"
 	"schism/raft"
+	"schism/raft/kvapi"
 	"schism/scenarios/internal/locks"
 	"schism/sim"
 )
@@ -56,6 +58,17 @@ func (k *RaftKV) calmPeriod(v sim.View, live checker.Verdict) kvspec.Calm {
 	}
 	return kvspec.Calm{
 		From: max(j.termSince, k.run.Healed.Add(k.parts.Bounds.Leader)), Until: v.Now(),
-		Late: raftElectionMax + raftLeaseEvery + 2*k.parts.Bounds.Answer,
+		Late: raftElectionMax + raftLeaseEvery + 2*k.parts.Bounds.Answer + k.revocationDelay(v.History()),
 	}
+}
+
+// revocationDelay returns how long an expired lease can wait for its turn: a leader with small queues ends
+// smallUncommitted leases each time that it looks for them, and all leases of the history may have expired at once.
+func (k *RaftKV) revocationDelay(history []sim.Op) (delay time.Duration) {
+	for i := range history {
+		if op, ok := history[i].Input.(*kvapi.Op); ok && op.Kind == kvapi.LeaseGrant && k.isSmall[smallQueues] {
+			delay += raftLeaseEvery / smallUncommitted
+		}
+	}
+	return delay
 }

@@ -66,7 +66,8 @@ var EtcdMemberScenarios = []*harness.Scenario{
 	{
 		Name: "etcd/member-swarm", Servers: 5, Clients: 5,
 		Doc:    "Membership: two administrators at once, whose requests arrive twice, amid random faults",
-		Plan:   nemesis.Swarm(raftProtocol.Faults(nemesis.Common())),
+		Plan:   nemesis.Merge(repeatedRequests, nemesis.Swarm(RaftSwarm)),
+		Swarm:  &RaftSwarm,
 		Budget: faultplan.CommonFaults,
 		HealAt: 30 * time.Second, Settle: time.Minute, Network: repeating, Disk: faultplan.SSD,
 		Want: []string{harness.MarkMajorityAcked, "config-applied", "snapshot-installed",
@@ -101,7 +102,12 @@ var EtcdMemberScenarios = []*harness.Scenario{
 	},
 }
 
-// repeating is a network on which one message of 20 arrives twice.
+// repeatedRequests lets the requests of the administrators arrive again: before their entries are committed, or after.
+var repeatedRequests = faultplan.Script(`
+	0s rule duplicate Request by 3ms from c4 to *
+	0s rule duplicate Request by 900ms from c5 to *`)
+
+// repeating is a network on which one of 20 messages between servers arrives twice.
 var repeating = func() sim.Link {
 	l := faultplan.LAN
 	l.Duplicate, l.DuplicateMax = 5*sim.Percent, 100*time.Millisecond

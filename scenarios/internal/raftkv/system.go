@@ -28,8 +28,9 @@ type RaftKV struct {
 	isSmall       [limitCount]bool
 	applyConfigAt raft.ConfigTime
 	snapshotEvery int
-	// mix is that of the workload in this run.
-	mix kvserver.Mix
+	// mix and prefix are those of the workload in this run.
+	mix    kvserver.Mix
+	prefix string
 	// leaseReads reports whether leaders answer reads by their leases.
 	leaseReads bool
 
@@ -53,6 +54,8 @@ type RaftSetup struct {
 	varied bool
 	// mortal is set if servers can fail for good: the clients of a run do not ask all servers in turn then.
 	mortal bool
+	// prefixes, if any, are those of which each run draws one for its keys.
+	prefixes []string
 	// drawOps, if not nil, draws the operations of a client in place of Workload.
 	drawOps func(c sim.Chooser, id sim.NodeID) []kvserver.Operation
 	// Recipe, if not nil, draws a recipe for each client, which chooses each operation by the results of earlier ones.
@@ -178,13 +181,16 @@ func (k *RaftKV) drawSettings() {
 	}
 	k.snapshotEvery = harness.Pick(k.run, harness.SnapshotEvery, k.Setup.SnapshotEvery)
 	k.drawVariants()
+	if p := k.Setup.prefixes; len(p) > 0 {
+		k.prefix = harness.Pick(k.run, "key-prefix", p[0], p[1:]...)
+	}
 }
 
 // system returns the parts of the system.
 func (k *RaftKV) system() harness.System {
 	bounds := k.timing().Bounds()
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
-	watch := []sim.Observer{k.ghost, k.sessionGhost, &k.Witness}
+	watch := []sim.Observer{k.ghost, k.sessionGhost, &k.Witness, &kvserver.Duties{Server: raftServerOf}}
 	if k.journal != nil {
 		watch = append(watch, k.journal)
 	}
@@ -272,6 +278,9 @@ const (
 	smallQueues = 6
 )
 
+// smallUncommitted is the number of entries that a leader with small queues may have uncommitted.
+const smallUncommitted = 4
+
 // smallLimits are settings that each make one limit of a server so small that ordinary runs reach it all the time.
 var smallLimits = [limitCount]struct {
 	name string
@@ -284,7 +293,7 @@ var smallLimits = [limitCount]struct {
 	{"no-trailing-log", func(c *kvserver.Config) { c.Raft.SnapshotTrailing = 0 }},
 	{"frequent-snapshots", func(c *kvserver.Config) { c.SnapshotEvery = 5 }},
 	smallQueues: {"small-queues", func(c *kvserver.Config) {
-		c.Raft.MaxUncommitted, c.Raft.MaxUncommittedBytes, c.Raft.MaxReads = 4, 100, 2
+		c.Raft.MaxUncommitted, c.Raft.MaxUncommittedBytes, c.Raft.MaxReads = smallUncommitted, 100, 2
 	}},
 	{"small-committed-bytes", func(c *kvserver.Config) { c.Raft.MaxCommittedBytes = 50 }},
 }
@@ -330,7 +339,7 @@ func (k *RaftKV) draw(ops []kvserver.Operation, c sim.Chooser, id sim.NodeID) []
 			}
 		}
 		w := k.Setup.Workload
-		w.Mix = k.mix
+		w.Mix, w.Prefix = k.mix, k.prefix
 		ops = w.DrawInto(ops, c, id)
 	}
 	if w := k.Setup.members; w.Ops > 0 && id.Number() > len(k.run.Clients)-max(1, k.Setup.administrators) {

@@ -19,11 +19,11 @@ type raftWitness struct {
 func (w *raftWitness) reset() { w.Seen, w.Events = 0, w.Events[:0] }
 
 // Observe implements [sim.Observer].
-func (w *raftWitness) Observe(v sim.View, s *sim.StepInfo) error {
-	if s.Node == 0 || s.Node.IsClient() {
+func (w *raftWitness) Observe(_ sim.View, s *sim.StepInfo) error {
+	if s.Event.Kind != sim.TaskRun { // stores apply entries in tasks
 		return nil
 	}
-	server := raftServerOf(v.Machine(s.Node))
+	server := raftServerOf(s.Machine)
 	if server == nil || server.Store().Revision() <= w.Seen {
 		return nil
 	}

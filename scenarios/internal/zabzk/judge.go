@@ -28,6 +28,9 @@ func (k *ZabZK) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	reports = append(reports, zkspec.JudgeKnowing(history, k.Commits, searchFactor*budget)...)
 	reports = append(reports, zkspec.JudgeSameTree(history), zkspec.JudgeAccess(history, k.Commits),
 		zkspec.JudgeLifetimes(k.Commits, k.containerEvery, k.calmFrom(), v.Now()))
+	if k.Setup.ensemble.Voters != 0 {
+		reports = append(reports, zkspec.JudgeReconfigs(history, k.run.Servers))
+	}
 	if len(history) <= smallHistory {
 		again := zkspec.SearchOrdered(history, budget)
 		again.Title = "the same by search"

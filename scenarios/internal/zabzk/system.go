@@ -32,10 +32,12 @@ type ZabZK struct {
 	ensemble zab.Ensemble
 	variants [variantCount]bool
 
+	mail  zkserver.Mail
 	ghost *zab.Ghost
 	// watchEvents checks the watch events that clients receive, expiry the sessions that leaders close.
-	watchEvents *zkspec.Events
-	expiry      *zkspec.Expiry
+	watchEvents   *zkspec.Events
+	expiry        *zkspec.Expiry
+	conversations zkspec.Conversations
 	// Commits helps the checkers to find the updates without a reply that were done, and when.
 	Commits *zkspec.Commits
 	// memberChanges is used only in scenarios with an ensemble.
@@ -70,6 +72,10 @@ type ZabSetup struct {
 	tick time.Duration
 	// ensemble is the membership at the start. The zero value means that all servers vote.
 	ensemble zab.Ensemble
+	// leaderMoves is the number of reconfigs that may remove a leader after the last fault, each with a new epoch.
+	leaderMoves int
+	// impolite makes clients pipeline requests, see [zkserver.ClientConfig.Impolite].
+	impolite bool
 	// anyLeader lets any server win an election, whatever its history is. Then only safety is judged.
 	anyLeader bool
 	// Tune, if not nil, changes the configuration of each server.
@@ -131,9 +137,11 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	if k.ensemble = setup.ensemble; setup.varied {
 		k.drawVariants()
 	}
+	k.mail.Reset()
 	k.ghost.Reset()
 	k.watchEvents.Reset()
 	k.expiry.Reset()
+	k.conversations.Reset()
 	k.Commits.Reset()
 	k.memberChanges.Reset()
 	return k.parts
@@ -141,7 +149,7 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 
 // system returns the parts of the system.
 func (k *ZabZK) system() harness.System {
-	watch := []sim.Observer{k.ghost, k.watchEvents, k.Commits}
+	watch := []sim.Observer{k.ghost, k.watchEvents, k.Commits, &k.conversations, &zkserver.Ghost{Server: zabServerOf}}
 	if !k.run.ToLimit {
 		watch = append(watch, k.expiry)
 	}
@@ -150,6 +158,7 @@ func (k *ZabZK) system() harness.System {
 	}
 	bounds := k.timing().Bounds()
 	bounds.All = true
+	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	return harness.System{
 		Server: k.server, Service: k.clients(), Bounds: bounds, Availability: k.availability(),
 		SafetyOnly: k.Setup.anyLeader,
@@ -187,7 +196,7 @@ func (k *ZabZK) availability() checker.Availability {
 // server returns the machine of a server.
 func (k *ZabZK) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	c := zkserver.DefaultConfig(id, servers)
-	c.SnapshotEvery = k.snapshotEvery
+	c.SnapshotEvery, c.Mail = k.snapshotEvery, &k.mail
 	c.Zab.Tick, c.Zab.NotifyMax, c.Zab.SnapshotTrailing = k.Setup.tick, zabNotifyMax, c.SnapshotEvery/2
 	if k.ensemble.Voters != 0 {
 		c.Zab.Ensemble = k.ensemble
@@ -265,8 +274,8 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 		return recipe.NewResource(k.Setup.fenced)
 	}
 	c := zkserver.DefaultClientConfig(id, servers, s.Ops)
-	c.Recipe, c.NotBefore = s.Recipe, s.NotBefore
-	c.Timeout, c.ConnectTimeout = cmp.Or(k.Setup.GiveUp, zabTimeout), zabConnect
+	c.Recipe, c.NotBefore, c.Impolite = s.Recipe, s.NotBefore, k.Setup.impolite
+	c.Timeout, c.ConnectTimeout, c.Mail = cmp.Or(k.Setup.GiveUp, zabTimeout), zabConnect, &k.mail
 	if k.Setup.MutateClient != nil {
 		k.Setup.MutateClient(&c)
 	}

@@ -1,0 +1,67 @@
+package zkspec
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/sim"
+	"schism/zab/zkapi"
+)
+
+// ReconfigArguments is the ID of the violation that a Reconfig which names a sound ensemble is refused as BadArguments,
+// or that one which does not is done.
+const ReconfigArguments = "reconfig-arguments"
+
+// JudgeReconfigs judges [ReconfigArguments] for the requests that name all members. servers are all that there are.
+func JudgeReconfigs(history []sim.Op, servers []sim.NodeID) checker.Report {
+	replies, err := answered(history)
+	if err != nil {
+		return checker.NotTold(ReconfigArguments, err.Error())
+	}
+	report, judged := checker.Passed(ReconfigArguments, 0), 0
+	for i := range replies {
+		r := &replies[i]
+		if r.in.Kind != zkapi.Reconfig || r.in.Change.Members == nil {
+			continue
+		}
+		judged++
+		flaw, why := flawOf(r.in.Change.Members, servers), ""
+		switch {
+		case flaw == "" && r.out.Code == zkapi.BadArguments:
+			why = "the ensemble is sound"
+		case flaw != "" && (r.out.Code == zkapi.OK || r.out.Code == zkapi.NewConfigNoQuorum):
+			why = flaw
+		}
+		if why != "" && report.Verdict == checker.Valid {
+			report.Verdict, report.Reason = checker.Invalid, why+": "+r.String()
+			report.Core, report.Blocked = []sim.Op{*r.op}, 0
+		}
+	}
+	report.Examined(judged, "reconfigs that name all members")
+	return report
+}
+
+// flawOf returns why the members are no ensemble, "" if they are one.
+func flawOf(members []zkapi.Member, servers []sim.NodeID) string {
+	voters, grouped, weight := 0, 0, 0
+	for i, m := range members {
+		switch {
+		case !slices.Contains(servers, m.Server):
+			return "there is no server " + m.Server.String()
+		case slices.ContainsFunc(members[:i], func(x zkapi.Member) bool { return x.Server == m.Server }):
+			return m.Server.String() + " is named twice"
+		case m.Observer:
+			continue
+		case m.Group != 0:
+			grouped, weight = grouped+1, weight+int(m.Weight)
+		}
+		voters++
+	}
+	switch {
+	case voters == 0 || grouped > 0 && weight == 0:
+		return "no server has a vote"
+	case grouped > 0 && grouped < voters:
+		return "only some voters have a group"
+	}
+	return ""
+}
