@@ -135,7 +135,7 @@ func (s *Service) update(v sim.View) {
 	for i := range s.calls {
 		r := &s.calls[i]
 		if r.linked = false; r.open && r.counts {
-			r.counts = s.reaches(v, v.Clients()[i])
+			r.counts = s.leadsSoundly() && s.reaches(v, v.Clients()[i])
 		}
 	}
 }
@@ -195,6 +195,12 @@ func (s *Service) lead(v sim.View, n sim.NodeID, reign sim.Reign) {
 	s.leader, s.reign, s.since, s.next = n, reign, v.Now(), 0
 }
 
+// leadsSoundly reports whether there is a leader that works and has sound links with the whole core. Servers of the
+// core pass requests on to their leader, and cannot be faster than it.
+func (s *Service) leadsSoundly() bool {
+	return s.leader != 0 && s.core.sound[s.leader.Number()-1]&s.core.servers == s.core.servers
+}
+
 // reaches reports whether the client c has sound links with the whole core.
 func (s *Service) reaches(v sim.View, c sim.NodeID) bool {
 	for i, n := range v.Servers() {
@@ -218,7 +224,7 @@ func (s *Service) client(v sim.View, st *sim.StepInfo) {
 		case sim.EffectInvoke:
 			r.input, r.since, r.losses, r.open = f.Value, st.At, v.Losses(st.Node), true
 			r.linked = r.linked || s.reaches(v, st.Node)
-			r.counts = s.Answer.Reserve > 0 && s.leader != 0 && (s.Except == nil || !s.Except(f.Value)) && r.linked
+			r.counts = s.Answer.Reserve > 0 && s.leadsSoundly() && (s.Except == nil || !s.Except(f.Value)) && r.linked
 			s.next = 0
 		case sim.EffectSend, sim.EffectSendSafe, sim.EffectDial:
 			r.counts = r.counts && s.serves(f.To)

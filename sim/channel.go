@@ -192,13 +192,18 @@ func (w *World) enqueue(id ChanID, end int, it item) {
 	it.due = max(st.last, it.due.Add(d), w.now.Add(d))
 	st.last = it.due
 	if late || it.due.Sub(w.now) >= stallMin {
-		a, b := w.node(from), w.node(to)
-		a.stalled, b.stalled = max(a.stalled, it.due), max(b.stalled, it.due)
+		w.noteStall(from, to, it.due)
 	}
 	st.items = append(st.items, it)
 	if !st.moving && !st.stalled {
 		w.move(id, end, it.due)
 	}
+}
+
+// noteStall records for [View.Stalled] that a channel between two nodes is held up until the given time.
+func (w *World) noteStall(from, to NodeID, until Time) {
+	a, b := w.node(from), w.node(to)
+	a.stalled, b.stalled = max(a.stalled, until), max(b.stalled, until)
 }
 
 // move schedules the head of a stream.
@@ -218,7 +223,11 @@ func (w *World) moveStalled(a, b NodeID) {
 		for end := range c.streams {
 			from, to := c.ends[end], c.ends[1-end]
 			if st := &c.streams[end]; st.stalled && (from == a && (b == 0 || to == b) || b == 0 && to == a) {
-				w.move(ChanID(i+1), end, w.now.Add(w.latency(w.linkFrom(c, end), from, to)))
+				d := w.latency(w.linkFrom(c, end), from, to)
+				if w.isLate(d, from, to) {
+					w.noteStall(from, to, w.now.Add(d))
+				}
+				w.move(ChanID(i+1), end, w.now.Add(d))
 			}
 		}
 	}

@@ -74,7 +74,7 @@ func (g *Ghost) checkLearnerUpkeep(s *shadow, p *Peer, m sim.Message, activates 
 	if t, _ := p.history.At(p.committed); t.Zxid < s.announced {
 		g.fail(Upkeep, "%s has committed up to %v, its leader has announced %v", s.id, t.Zxid, s.announced)
 	}
-	if (p.state == Observing) != p.ensemble.Observers.Has(p.self) {
+	if p.proposed == nil && (p.state == Observing) != p.ensemble.Observers.Has(p.self) {
 		g.fail(Upkeep, "%s is %v, and has another role in the ensemble %v", s.id, p.state, p.ensemble.Version)
 	}
 }

@@ -92,6 +92,8 @@ type session struct {
 	queued bool
 	// client has the session, as far as it knows; 0 if none does.
 	client sim.NodeID
+	// left is the last sign of life of a client that has given the session up, as after a wrong password.
+	left sim.Time
 }
 
 // proposed is a transaction with its place in the log of the leader that has proposed it.
@@ -163,6 +165,7 @@ func (e *Expiry) own(client sim.NodeID, id zkapi.SessionID) {
 		case s.id == id:
 			s.client = client
 		case s.client == client:
+			s.left = e.lastContact(s).at
 			s.client = 0
 		}
 	}
@@ -273,7 +276,7 @@ func (e *Expiry) late(sound bool, now sim.Time) *sim.Violation {
 
 // lastSign returns the last time from which on the leader may have counted the timeout of a session.
 func (e *Expiry) lastSign(s *session) sim.Time {
-	return max(e.since, e.calm, s.heard, e.lastContact(s).at)
+	return max(e.since, e.calm, s.heard, s.left, e.lastContact(s).at)
 }
 
 // lastContact returns the last sign of life of the client that has the session.
