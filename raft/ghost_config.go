@@ -121,6 +121,9 @@ func (g *Ghost) checkVoter(s *shadow, n *Node) {
 // checkRetired checks that s, which the node's own step has left a leader, is a voter of the membership that was in
 // force for good before.
 func (g *Ghost) checkRetired(s *shadow, n *Node, ev *sim.Event) {
+	if ev.Kind == sim.SyncFailed || ev.Kind == sim.WriteFailed {
+		return // it exits
+	}
 	c := &g.configs[s.config]
 	if !votersOf(&c.Membership).Has(s.slot) && c.at.Index <= s.commit && s.term == n.term && n.Handles(ev) {
 		g.fail(ConfigSafety, "%s still leads, and has had no vote in %v", s.id, c.Membership)

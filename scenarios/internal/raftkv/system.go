@@ -222,6 +222,12 @@ func (k *RaftKV) availability() checker.Availability {
 		a.Answer.Reserve *= 2 // a leader accepts no writes while it hands its leadership over
 	}
 	a.Except = changesServers
+	if k.isSmall[smallQueues] { // a keep-alive of an expired lease waits for its end, see revocationDelay
+		a.Except = func(input any) bool {
+			op, ok := input.(*kvapi.Op)
+			return changesServers(input) || ok && op.Kind == kvapi.LeaseKeepAlive
+		}
+	}
 	return a
 }
 

@@ -185,7 +185,9 @@ func (k *ZabZK) availability() checker.Availability {
 		return checker.Availability{}
 	}
 	a := k.timing().Availability()
-	a.Leader = checker.Allowance{Usual: 8 * k.Setup.tick, Reserve: 2*zabNotifyMax + 10*k.Setup.tick}
+	// Each follower that a quorum needs may miss a vote, and wait for its repetition.
+	followers := time.Duration(max(2, len(k.run.Servers)/2))
+	a.Leader = checker.Allowance{Usual: 8 * k.Setup.tick, Reserve: followers*zabNotifyMax + 10*k.Setup.tick}
 	a.Misled = true                        // a server may vote for one that it does not reach
 	a.Lag = k.Setup.tick + k.run.RoundTrip // commits are sent at once
 	a.Answer.Reserve *= 2                  // a client may be connected to a follower that has just lost its leader
