@@ -37,7 +37,7 @@ var zabRequestMutants = []zabMutant{
 	{"", "more than half of the servers are a quorum, whatever they weigh", configured(func(c *zkserver.Config) {
 		most := func(e *zab.Ensemble, have zab.Servers) bool { return 2*(have&e.Voters).Len() > e.Voters.Len() }
 		c.Zab.Rules = &zab.Rules{Quorum: most, MayLead: most}
-	}), "zab/zk/swarm", 12, []string{zab.CommitQuorum}},
+	}), "zab/zk/swarm", 4, []string{zab.CommitQuorum, zab.HandshakeMoves}},
 }
 
 func TestBugsThatFewRequestsShowAreFound(t *testing.T) {
