@@ -221,6 +221,9 @@ func (k *RaftKV) availability() checker.Availability {
 		a.Moves = true
 		a.Answer.Reserve *= 2 // a leader accepts no writes while it hands its leadership over
 	}
+	if k.variants[forwarding] {
+		a.Answer.Usual += raftHeartbeat // a follower learns with the next heartbeat that its write is committed
+	}
 	a.Except = changesServers
 	if k.isSmall[smallQueues] { // a keep-alive of an expired lease waits for its end, see revocationDelay
 		a.Except = func(input any) bool {
