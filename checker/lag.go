@@ -49,6 +49,9 @@ func (s *Service) follow(v sim.View, n sim.NodeID, r Replica) {
 		l.fresh |= 1 << i &^ l.level
 		l.level |= 1 << i
 		l.missing &^= 1 << i
+	case l.missing.has(i) && receives(r):
+		l.level &^= 1 << i
+		l.missing &^= 1 << i
 	}
 	if l.missing == 0 && l.ahead != 0 {
 		l.goal, l.since, l.ahead = l.ahead, l.aheadAt, 0
