@@ -220,6 +220,9 @@ func (s *Server) answerSyncs(out *sim.Effects) {
 func (s *Server) collectContainers(out *sim.Effects) {
 	out.SetTimer(timerContainer, s.policy.containerEvery, s.policy.containerEvery)
 	for _, path := range s.tree.Abandoned(s.wall) {
+		if s.lead.prep.Changes(path) {
+			continue // it may be another node by now, which ZooKeeper would delete
+		}
 		op := &zkapi.Op{Kind: zkapi.DeleteContainer, Path: path}
 		s.propose(&ztree.Request{Time: s.wall, Op: op}, out)
 	}

@@ -1,6 +1,10 @@
 package ztree
 
-import "schism/zab/zkapi"
+import (
+	"slices"
+
+	"schism/zab/zkapi"
+)
 
 // Request is what the leader turns into a transaction.
 type Request struct {
@@ -147,4 +151,9 @@ func (q *preparation) one(op *zkapi.Op) zkapi.Delta {
 		return failure(c)
 	}
 	return d
+}
+
+// Changes reports whether an outstanding transaction changes the node at path.
+func (p *Prep) Changes(path string) bool {
+	return slices.ContainsFunc(p.changes, func(c change) bool { return c.path == path })
 }
