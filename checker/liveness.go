@@ -80,6 +80,8 @@ type Liveness struct {
 	// since the heal.
 	writes func(input any) bool
 	wrote  bool
+	// postponed is set if the heal counts from a later time than clients know of: they may have made all their writes.
+	postponed bool
 
 	// membership returns the membership in force; nil if all servers are members.
 	membership func() Membership
@@ -159,6 +161,7 @@ type liveView interface {
 	IsCut(from, to sim.NodeID) bool
 	Impaired() string
 	Stalled(n sim.NodeID) sim.Time
+	Late(n sim.NodeID) sim.Time
 }
 
 // Observe implements [sim.Observer].
@@ -204,7 +207,7 @@ func (l *Liveness) heal(v liveView) {
 		return
 	}
 	l.healed, l.begun, l.led, l.settled = max(v.Now(), l.after), false, false, false
-	l.wrote, l.aimed = false, false
+	l.wrote, l.aimed, l.postponed = false, false, false
 	l.next = l.healed
 }
 
@@ -299,6 +302,9 @@ func (l *Liveness) due(v liveView, now sim.Time) *sim.Violation {
 	} else if !l.led {
 		l.lookForLeader(v)
 	}
+	if !l.led && now >= l.healed.Add(l.bounds.Leader) {
+		l.postpone(v)
+	}
 	if lead := l.healed.Add(l.bounds.Leader); now < lead {
 		l.next = lead
 		return nil
@@ -333,6 +339,16 @@ func (l *Liveness) due(v liveView, now sim.Time) *sim.Violation {
 		return nil
 	}
 	return l.converge(v, now)
+}
+
+// postpone moves the heal to the arrival of the last late message, if some servers stay broken: as long as copies of
+// the heartbeats of such a leader arrive, its followers elect no other.
+func (l *Liveness) postpone(v liveView) {
+	for i, n := range v.Servers() {
+		if l.core != AllServers && l.core.has(i) && v.Late(n) > l.healed {
+			l.healed, l.postponed = v.Late(n), true
+		}
+	}
 }
 
 // converge checks that the members become equal when nobody waits for anything.
@@ -401,7 +417,7 @@ func (l *Liveness) unsettled(v liveView) string {
 			return fmt.Sprintf("%s waits for %s since %s", sim.Client(i+1), fmt.Sprint(w.input), w.since)
 		}
 	}
-	if l.writes != nil && !l.wrote {
+	if l.writes != nil && !l.wrote && !l.postponed {
 		return "no write was answered since"
 	}
 	return l.lag(v)
@@ -482,7 +498,7 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 	if lacks == "" && found == nil {
 		r.Verdict, r.Effort.Operations = Valid, len(v.Servers())
 		then := "every answer"
-		if l.writes != nil {
+		if l.wrote {
 			then = "a write, " + then
 		}
 		if _, leads := l.adapt(v.Machine(v.Servers()[0])).(logless); leads {

@@ -27,6 +27,7 @@ func (v *living) Now() sim.Time               { return v.now }
 func (v *living) Paused(n sim.NodeID) bool    { return n == v.paused }
 func (v *living) Dead(sim.NodeID) bool        { return false }
 func (v *living) Impaired() string            { return v.impaired }
+func (v *living) Late(sim.NodeID) sim.Time    { return 0 }
 func (v *living) Stalled(sim.NodeID) sim.Time { return v.stalled }
 func (v *living) Machine(n sim.NodeID) sim.Machine {
 	if n.IsClient() {
