@@ -12,7 +12,8 @@ import (
 // All is the table of the built-in scenarios, in the order in which they are listed.
 var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipes, raftkv.EtcdMemberScenarios,
 	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
-	zabzk.ZabZKCrowds, raftkv.RaftKVElections, zabzk.ZabZKElections, damageScenarios, raftkv.Outages, zabzk.Outages)
+	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
+	damageScenarios, raftkv.Outages, zabzk.Outages)
 
 // allTools are the functions of this package that methods of [Case] and [Report] call.
 var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}

@@ -33,7 +33,7 @@ type change struct{ file, function, code string }
 // slips are such mistakes.
 var slips = []slip{
 	{mutant[struct{}]{"", "a longer log is up to date, whatever its last term", nil,
-		"raft/kv/swarm", 4, []string{raft.VoteUpToDate}}, []change{
+		"raft/kv/swarm", 5, []string{raft.VoteUpToDate}}, []change{
 		{"raft/rules.go", "func upToDate(candidate, own Position) bool", "return candidate.Index >= own.Index"},
 	}},
 	{mutant[struct{}]{"", "a log that lacks the last entry is up to date", nil,
@@ -101,7 +101,7 @@ var slips = []slip{
 			"return"},
 	}},
 	{mutant[struct{}]{"", "the ensemble in force is not written down", nil,
-		"zab/zk/reconfig-crowd", 2, []string{zab.ActiveCommitted}}, []change{
+		"zab/zk/reconfig-crowd", 1, []string{zab.ActiveCommitted}}, []change{
 		{"zab/reconfig.go", "func (p *Peer) logActive(out *sim.Effects)",
 			"return"},
 	}},
@@ -111,7 +111,7 @@ var slips = []slip{
 			"return BadArguments"},
 	}},
 	{mutant[struct{}]{"", "a reconfig may name a server twice", nil,
-		"zab/zk/reconfig-crowd", 2, []string{zkspec.LinearizableWrites, zkspec.ReconfigArguments}}, []change{
+		"zab/zk/reconfig-crowd", 5, []string{zkspec.LinearizableWrites, zkspec.ReconfigArguments}}, []change{
 		{"zab/zkserver/reconfig.go", "func (s *Server) ensemble(members []zkapi.Member) (zab.Ensemble, bool)",
 			"if n := len(members); n > 1 && members[0] == members[n-1] { members = members[1:] }"},
 	}},

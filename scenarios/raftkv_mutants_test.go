@@ -30,13 +30,13 @@ func inStores(r mvcc.Rules) func(*raftkv.RaftSetup) {
 var raftMutants = []raftMutant{
 	{"D01", "a leader reads before it has committed anything in its term", inRaft(raft.Rules{
 		ReadAllowed: func(_, _ raft.Term) bool { return true },
-	}), "raft/kv/swarm", 4, []string{"raft-read-fresh"}},
+	}), "raft/kv/swarm", 5, []string{"raft-read-fresh"}},
 	{"D02", "an answer to an earlier heartbeat confirms a read", inRaft(raft.Rules{
 		ReadConfirmed: func(_, _ raft.Round) bool { return true },
 	}), "raft/kv/swarm", 3, []string{"raft-read-fresh", "minority-ack"}},
 	{"D03", "a read does not wait until earlier entries are applied", inServers(kvserver.Rules{
 		Serves: func(_, _ raft.Index) bool { return true },
-	}), "raft/kv/swarm", 18, []string{"dual-serve"}},
+	}), "raft/kv/swarm", 22, []string{"dual-serve"}},
 	{"D04", "a server reads without making sure that it leads", inServers(kvserver.Rules{
 		Confirms: func(op *kvapi.Op) bool { return op.Kind != kvapi.Range },
 	}), "raft/kv/isolate-leader", 1, []string{"minority-ack", "dual-serve"}},

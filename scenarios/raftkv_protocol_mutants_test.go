@@ -147,7 +147,7 @@ var protocolMutants = []raftMutant{
 	}), "etcd/late-messages", 2, []string{raft.SnapshotPrefix}},
 	{"S03", "a snapshot is installed that is older than the state", inRaft(raft.Rules{
 		SnapshotStale: func(_, _ raft.Index) bool { return false },
-	}), "raft/kv/swarm", 13, []string{raft.IndexOrder}},
+	}), "raft/kv/swarm", 15, []string{raft.IndexOrder}},
 	{"S06", "pieces of two snapshots are put together", inRaft(raft.Rules{
 		SnapshotSame: func(_, _ raft.SnapshotID) bool { return true },
 	}), "etcd/far-behind", 1, []string{"panic:raft.(*Node).receivedChunk"}},

@@ -51,7 +51,7 @@ var recipeMutants = []raftMutant{
 	}), "etcd/lease-checkpoint", 1, []string{kvspec.LeaseOver}},
 	{"", "a new leader extends leases by 15 s too much", inServers(kvserver.Rules{
 		Promoted: func(left, grace time.Duration) time.Duration { return left + grace + 15*time.Second },
-	}), "etcd/swarm", 5, []string{kvspec.LeaseOver}},
+	}), "etcd/swarm", 8, []string{kvspec.LeaseOver}},
 }
 
 func TestBugsOfRecipesAreFound(t *testing.T) {

@@ -24,7 +24,7 @@ var watchMutants = []raftMutant{
 	}), "etcd/watch", 1, []string{kvspec.WatchReliable, kvspec.WatchBookmarkable, kvspec.WatchComplete}},
 	{"etcd 15220", "a watch that is behind gets a progress notification", inServers(kvserver.Rules{
 		Progresses: func(_, _ kvapi.Revision) bool { return true },
-	}), "etcd/watch", 122, []string{kvspec.WatchBookmarkable}},
+	}), "etcd/watch", 203, []string{kvspec.WatchBookmarkable}},
 	{"etcd 19179", "a watch from the compacted revision misses a delete at that revision", inStores(mvcc.Rules{
 		Keeps: func(deleted bool, _, _ kvapi.Revision) bool { return !deleted },
 	}), "etcd/watch", 11, []string{kvspec.WatchResumable, kvspec.WatchReliable, kvspec.WatchAtomic}},
@@ -62,7 +62,7 @@ var watchMutants = []raftMutant{
 			}
 			return apart
 		},
-	}), "etcd/watch", 16, []string{kvspec.WatchFaithful}},
+	}), "etcd/watch", 7, []string{kvspec.WatchFaithful}},
 }
 
 func TestBugsOfWatchesAreFound(t *testing.T) {

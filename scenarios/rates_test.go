@@ -77,7 +77,8 @@ func (c counts) changes(now counts) (list []string) {
 			list = append(list, fmt.Sprintf("%s ends %d of %d runs, before %d", what, after, ratedSeeds, before))
 		}
 	}
-	ids, sum := maps.Clone(c), [2]int{}
+	ids, sum := counts{}, [2]int{}
+	maps.Copy(ids, c)
 	maps.Copy(ids, now)
 	for _, id := range slices.Sorted(maps.Keys(ids)) {
 		check(id, c[id], now[id])

@@ -88,6 +88,9 @@ func TestRefusalsAreShort(t *testing.T) {
 		name, text, _ := strings.Cut(entry, ":")
 		parse := parsers[name]
 		long := strings.Repeat(letter, 60_000)
+		if name == "zk" || name == "zab case" {
+			long = strings.Repeat(letter, zkapi.MaxPath+1)
+		}
 		err := parse(strings.ReplaceAll(text, "§", long))
 		if err == nil {
 			t.Errorf("%q is not refused", entry)

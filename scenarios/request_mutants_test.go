@@ -17,16 +17,16 @@ import (
 var requestMutants = []raftMutant{
 	{"", "the revision before the compacted one can be read", inStores(mvcc.Rules{
 		Compacted: func(r, compacted kvapi.Revision) bool { return r+1 < compacted },
-	}), "raft/kv/swarm", 79, []string{checker.Linearizability}},
+	}), "raft/kv/swarm", 86, []string{checker.Linearizability}},
 	{"", "a transaction may put a key twice", inStores(mvcc.Rules{
 		Disjoint: func(bool) bool { return true },
-	}), "raft/kv/swarm", 4, []string{checker.Linearizability}},
+	}), "raft/kv/swarm", 5, []string{checker.Linearizability}},
 	{"", "a transaction is done up to the part that fails", inStores(mvcc.Rules{
 		Checked: func(kvapi.Code) kvapi.Code { return kvapi.OK },
 	}), "raft/kv/swarm", 4, []string{checker.Linearizability}},
 	{"", "a put that keeps the lease of a key detaches it", inStores(mvcc.Rules{
 		Attached: func(_, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return given },
-	}), "raft/kv/swarm", 128, []string{checker.Linearizability}},
+	}), "raft/kv/swarm", 101, []string{checker.Linearizability}},
 }
 
 // zabRequestMutants are bugs of ZAB and its store that only some requests or settings show.

@@ -11,6 +11,7 @@ import (
 	"schism/nemesis"
 	"schism/raft/kvapi"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/raftkv"
 	"schism/scenarios/internal/zabzk"
 	"schism/sim"
 	"schism/zab/zkapi"
@@ -166,6 +167,13 @@ func filling(name string) *harness.Scenario {
 	return &s
 }
 
+// askingAboutLeases makes the clients of s ask about leases more often. Few of these requests are lost, since they may
+// need no quorum.
+func askingAboutLeases(s *harness.Scenario) *harness.Scenario {
+	s.System = systemWith(s, func(setup *raftkv.RaftSetup) { setup.Workload.Mix.Left = 30 })
+	return s
+}
+
 // reconfiguring returns zab/zk/reconfig with clients that draw all requests.
 func reconfiguring() *harness.Scenario {
 	s := *Must("zab/zk/reconfig")
@@ -186,13 +194,14 @@ func TestEachRequestMeetsEachCondition(t *testing.T) {
 		view      *requestView
 		scenarios []*harness.Scenario
 	}{
-		{&kvRequests, []*harness.Scenario{Must("etcd/swarm"), Must("etcd/member-swarm"), filling("etcd/swarm")}},
+		{&kvRequests, []*harness.Scenario{Must("etcd/swarm"), Must("etcd/member-swarm"), filling("etcd/swarm"),
+			askingAboutLeases(filling("etcd/swarm"))}},
 		{&treeRequests, []*harness.Scenario{Must("zab/zk/swarm"), reconfiguring(), filling("zab/zk/swarm")}},
 	} {
 		table := requestTable{}
 		for _, s := range service.scenarios {
 			runner := harness.NewRunner(s)
-			for seed := uint64(1); seed <= 60; seed++ {
+			for seed := uint64(1); seed <= 100; seed++ {
 				table.count(runner.Run(seed, harness.Options{}), service.view)
 			}
 		}

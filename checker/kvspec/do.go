@@ -107,6 +107,8 @@ func (c *change) get(op *kvapi.Op) (r kvapi.Result) {
 	}
 	if op.Bounds != (kvapi.Bounds{}) {
 		list = slices.DeleteFunc(list, func(kv *kvapi.KeyValue) bool { return !within(op.Bounds, kv) })
+	} else if op.Order == kvapi.Unsorted && op.Limit > 0 && int64(len(list)) > op.Limit {
+		list = list[:op.Limit+1]
 	}
 	if op.By != kvapi.ByKey || op.Order == kvapi.Descend {
 		slices.SortStableFunc(list, func(a, b *kvapi.KeyValue) int { return inOrder(op, a, b) })

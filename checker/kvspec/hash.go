@@ -23,8 +23,14 @@ func JudgeHashes(history []sim.Op) checker.Report {
 	if err != nil {
 		return checker.NotTold(SameHash, err.Error())
 	}
+	// After a compaction at revision 0, etcd answers with the hash that it remembers of that, not the current one.
+	hidden := slices.ContainsFunc(history, func(op sim.Op) bool {
+		in, _ := op.Input.(*kvapi.Op)
+		return in != nil && in.Kind == kvapi.Compact && in.Revision == 0
+	})
 	hashes := checker.Chosen(replies, func(r *reply) bool {
-		return r.in.Kind == kvapi.HashKV && r.kind == local && r.out.Code == kvapi.OK
+		return r.in.Kind == kvapi.HashKV && r.kind == local && r.out.Code == kvapi.OK &&
+			!(hidden && r.in.Revision == 0 && r.out.Compacted == 0)
 	}, end)
 	slices.SortStableFunc(hashes, func(a, b *reply) int {
 		return cmp.Or(cmp.Compare(a.hashed(), b.hashed()), cmp.Compare(a.out.Compacted, b.out.Compacted))

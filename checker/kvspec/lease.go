@@ -2,6 +2,7 @@ package kvspec
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/checker"
@@ -156,4 +157,23 @@ func (j *leases) compare(l *lease, dead *reply) {
 // renews reports whether the reply says that a lease has all its time to live.
 func (r *reply) renews() bool {
 	return r.in.Kind == kvapi.LeaseGrant || r.in.Kind == kvapi.LeaseKeepAlive
+}
+
+// WithoutDeposed returns the history without the replies to LeaseKeepAlive and LeaseTimeToLive whose leader may have
+// been deposed already, since no write that was called later is of its term. etcd answers both without a quorum, so
+// only the others promise anything. The history itself is not changed.
+func WithoutDeposed(history []sim.Op) []sim.Op {
+	// led has for each term the last call of a write that was done in it.
+	led := map[uint64]uint64{}
+	_ = checker.EachTyped(history, func(op *sim.Op, in *kvapi.Op, out *kvapi.Output) { // judges report other types
+		if out != nil && out.Code.Answered() && writes(in) {
+			led[out.Term] = max(led[out.Term], op.CallSeq)
+		}
+	})
+	return slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool {
+		in, _ := op.Input.(*kvapi.Op)
+		out, _ := op.Output.(*kvapi.Output)
+		return in != nil && out != nil && (in.Kind == kvapi.LeaseKeepAlive || in.Kind == kvapi.LeaseTimeToLive) &&
+			led[out.Term] < op.ReturnSeq
+	})
 }

@@ -25,14 +25,17 @@ func (s *store) shows(x *reply, compacts []*reply) bool {
 	case got.Code == kvapi.ErrCompacted:
 		return x.compacted(x.in, compacts)
 	case x.in.Kind == kvapi.LeaseTimeToLive:
-		attached := s.now.keys.attached(x.in.Lease, nil)
-		return (x.in.Flags&kvapi.FlagKeys == 0 || slices.Equal(attached, got.Keys)) &&
+		var attached []string
+		if x.in.Lease != 0 { // keys without a lease are attached to none
+			attached = s.now.keys.attached(x.in.Lease, nil)
+		}
+		return (x.in.Flags&kvapi.FlagKeys == 0 || slices.Equal(attached, slices.Sorted(slices.Values(got.Keys)))) &&
 			(got.TTL >= 0 || len(attached) == 0)
 	case x.in.Kind == kvapi.HashKV:
 		return (got.Code == kvapi.ErrFutureRev) == (x.in.Revision > s.now.revision)
 	}
-	if s.compacted > 0 {
-		s = s.compact(0)
+	if s.compacted >= 0 {
+		s = s.compact(never)
 	}
 	_, right := s.answerKeys(x.in, got)
 	return right
@@ -48,7 +51,11 @@ func (x *reply) compacted(in *kvapi.Op, compacts []*reply) bool {
 		}
 	}
 	told := x.out.Compacted
-	return in.Revision > 0 && slices.ContainsFunc(compacts, func(c *reply) bool {
+	negative := in != x.in && in.Revision < 0 // inside a Txn
+	if negative && in.Revision < never {
+		return true
+	}
+	return (in.Revision > 0 || negative) && slices.ContainsFunc(compacts, func(c *reply) bool {
 		return c.called < x.returned && in.Revision < c.in.Revision && (told == 0 || told == c.in.Revision)
 	})
 }

@@ -107,7 +107,8 @@ func newLog(r *replay) *Log {
 	l.certain[0] = true
 	for _, x := range r.ops {
 		revokes := x.revision > kvapi.FirstRevision && l.stores[x.revision-2].revokes(x)
-		if x.kind == changing || revokes {
+		// The revocation of a lease whose last key a write has deleted shows the revision of that write.
+		if x.kind == changing || revokes && l.changes[x.revision-1] == nil {
 			l.changes[x.revision-1] = x
 		}
 		l.certain[x.revision-1] = l.certain[x.revision-1] || x.kind == changing || x.kind == event || revokes
@@ -213,5 +214,5 @@ func wants(w *kvapi.Op, e *kvapi.Event) bool {
 	if e.Type == kvapi.EventDelete {
 		filter = kvapi.FlagNoDelete
 	}
-	return covers(w.Span, e.KV.Key) && w.Flags&filter == 0
+	return covers(kvapi.Span{Key: cmp.Or(w.Span.Key, "\x00"), End: w.Span.End}, e.KV.Key) && w.Flags&filter == 0
 }

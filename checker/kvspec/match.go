@@ -38,6 +38,12 @@ func sameKVs(op *kvapi.Op, want, got []kvapi.KeyValue) bool {
 	if len(want) != len(got) {
 		return false
 	}
+	leased := func(kv kvapi.KeyValue) bool { return kv.Lease != 0 }
+	if op.Flags&kvapi.FlagKeysOnly != 0 && !slices.ContainsFunc(got, leased) { // etcd 3.7 leaves the leases out
+		for i := range want {
+			want[i].Lease = 0
+		}
+	}
 	if op.By == kvapi.ByKey {
 		return slices.Equal(want, got)
 	}

@@ -27,7 +27,7 @@ func refused(op *kvapi.Op) (errs codes) {
 	case kvapi.LeaseGrant:
 		return when(op.TTL > kvapi.MaxTTL, kvapi.ErrLeaseTTLTooLarge)
 	case kvapi.Txn:
-		errs = when(max(len(op.If), len(op.Then), len(op.Else)) > kvapi.MaxTxnOps, kvapi.ErrTooManyOps)
+		errs = when(breadth(op) > kvapi.MaxTxnOps, kvapi.ErrTooManyOps)
 		for i := range op.If {
 			errs |= when(op.If[i].Span.Key == "", kvapi.ErrEmptyKey)
 		}
@@ -39,6 +39,17 @@ func refused(op *kvapi.Op) (errs codes) {
 		}
 	}
 	return errs
+}
+
+// breadth returns the length of the longest list of a Txn, plus the greatest breadth of a Txn in it.
+func breadth(op *kvapi.Op) int {
+	nested := 0
+	for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
+		for i := range branch {
+			nested = max(nested, breadth(&branch[i]))
+		}
+	}
+	return max(len(op.If), len(op.Then), len(op.Else)) + nested
 }
 
 // twice reports whether a key that one operation of a branch puts is put or deleted by another.
@@ -67,6 +78,8 @@ func clash(a, b *kvapi.Op) bool {
 		return false
 	case b.Kind == kvapi.Txn:
 		return clash(b, a)
+	case a.Span.End == "\x00" || b.Span.End == "\x00":
+		return false // etcd takes this end literally
 	case a.Kind == kvapi.Put:
 		return (b.Kind == kvapi.Put || b.Kind == kvapi.DeleteRange) && covers(b.Span, a.Span.Key)
 	}
@@ -86,7 +99,7 @@ func (s *store) refuses(op *kvapi.Op) (errs codes) {
 	case kvapi.Txn:
 		branch, _ := s.branch(op)
 		for i := range branch {
-			errs |= s.refuses(&branch[i])
+			errs |= s.refuses(&branch[i]) | when(branch[i].Revision < min(0, s.compacted), kvapi.ErrCompacted)
 		}
 	}
 	return errs

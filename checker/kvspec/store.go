@@ -12,12 +12,15 @@ import (
 // store is a single copy of the store. It is never changed.
 //
 //  1. leases are those that were granted and are not known to be gone, ascending; every lease of a key is among them.
-//  2. compacted is the least revision that can be asked for, 0 if nothing was compacted.
+//  2. compacted is the least revision that can be asked for, or never.
 type store struct {
 	now       *version
 	compacted kvapi.Revision
 	leases    []kvapi.LeaseID
 }
+
+// never is the compacted revision of a store before its first compaction, which may be at revision 0.
+const never kvapi.Revision = -1
 
 // version is the keys as they were at a revision.
 //
@@ -35,7 +38,7 @@ type version struct {
 func newStore() *store {
 	v := &version{revision: kvapi.FirstRevision}
 	v.jump = v
-	return &store{now: v}
+	return &store{now: v, compacted: never}
 }
 
 // at returns the version of a revision that is not after v.

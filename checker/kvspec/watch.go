@@ -164,7 +164,7 @@ func (j *watches) broken(w *watching, level string, revision kvapi.Revision, wha
 // read reads the next response.
 func (j *watches) read(t *Told) {
 	m := t.Response
-	if m.WatchID == 0 && len(m.Events) == 0 && !m.Created && !m.Canceled {
+	if (m.WatchID == kvapi.NoWatch || m.WatchID == 0) && len(m.Events) == 0 && !m.Created && !m.Canceled {
 		for _, w := range j.all {
 			if w.client == t.Client && w.server == m.Server && j.goes(w, t.Seq) {
 				j.progress(w, m.Revision)
@@ -197,7 +197,7 @@ func (j *watches) canceled(w *watching, t *Told) {
 	m := t.Response
 	if m.Compacted == 0 {
 		j.examine(WatchCanceled)
-		if !w.op.Span.Empty() && j.goes(w, t.Seq) {
+		if !w.op.Span.Empty() && w.op.Revision >= 0 && j.goes(w, t.Seq) {
 			j.broken(w, WatchCanceled, 0, "was canceled, and nobody had asked for that: "+m.String())
 		}
 	} else {

@@ -60,11 +60,29 @@ func (e *Events) answer(a *audience, m *zkapi.Reply) *sim.Violation {
 	if found := e.show(a, m.Out.Zxid); found != nil || op == nil {
 		return found
 	}
+	if op.Watcher != 0 {
+		return e.selects(a, op, m.Out.Code)
+	}
 	if k := left(op, m.Out.Code); k != 0 {
 		if a.watches == nil {
 			a.watches = watches{}
 		}
 		a.watches[op.Path] |= k
+	}
+	return nil
+}
+
+// selects judges the code of a CheckWatches or a RemoveWatches. A watch at a node that the client may not read is spent
+// without an event.
+func (e *Events) selects(a *audience, op *zkapi.Op, code zkapi.Code) *sim.Violation {
+	has := a.watches[op.Path] & kindsOf[op.Watcher]
+	switch {
+	case has == 0 && code == zkapi.OK:
+		return sim.Violatef(WatchUnasked, "%v of %s succeeds, and the client watches %s", op, a.id, a.watches)
+	case has != 0 && code != zkapi.OK && !e.journal.now(op.Path).guarded:
+		return sim.Violatef(WatchLost, "%v of %s fails, and the client watches %s", op, a.id, a.watches)
+	case op.Kind == zkapi.RemoveWatches:
+		a.watches.remove(has, op.Path)
 	}
 	return nil
 }
@@ -196,7 +214,7 @@ func (e *Events) ask(a *audience, s *sim.StepInfo) *sim.Violation {
 			a.channel = 0
 		}
 		m, ok := f.Msg.(*zkapi.Request)
-		if !ok || !m.Op.Watch && m.Op.Kind != zkapi.AddWatch && m.Op.Kind != zkapi.SetWatches {
+		if !ok || !m.Op.Watch && m.Op.Kind != zkapi.AddWatch && m.Op.Kind != zkapi.SetWatches && m.Op.Watcher == 0 {
 			continue
 		}
 		a.asked = append(a.asked, m)

@@ -9,10 +9,14 @@ import (
 
 // begin returns the tree that all begin with. What ConfigPath says at first is for the servers to know.
 func begin() *node {
-	config := &node{name: zkapi.Base(zkapi.ConfigPath), guarded: true, untold: true}
+	config := &node{name: zkapi.Base(zkapi.ConfigPath), guarded: true, untold: true,
+		stat: facts{Version: -1, Aversion: -1}}
 	system := &node{name: zkapi.Base(zkapi.SystemPath), children: []*node{config.seal()}}
 	return (&node{children: []*node{system.seal()}}).seal()
 }
+
+// reconfigured stands for the data of ConfigPath after a Reconfig whose reply is lost.
+const reconfigured = "?"
 
 // reconfig returns the tree after a Reconfig at z with the result r, and whether the tree allows it. If r is nil nobody
 // knows it, and what ConfigPath says then is not known, either. Whether a quorum is in line, and which servers there
@@ -25,13 +29,13 @@ func (n *node) reconfig(c *zkapi.Change, r *zkapi.Result, z zkapi.Zxid) (*node, 
 	set := func(data string, untold bool) *node {
 		return n.edit(zkapi.ConfigPath, func(at *node) {
 			at.data, at.untold = data, untold
-			at.stat.Version, at.stat.Mzxid = following(at.stat.Version), z
+			at.stat.Mzxid = z
 			right = at.learn(r, z)
 		})
 	}
 	switch {
 	case r == nil:
-		return set("", true), true
+		return set(reconfigured, true), true
 	case r.Code == zkapi.BadVersion:
 		return n, c.From != zkapi.AnyMembership && (!known || c.From != before.Version)
 	case r.Code == zkapi.ReconfigInProgress:
@@ -103,5 +107,5 @@ func (n *node) says(out *zkapi.Output) bool {
 		return n.data == out.Data
 	}
 	m, err := zkapi.ParseMembership(out.Data)
-	return err == nil && m.Version == out.Stat.Mzxid && (m.Version == 0) == (out.Stat.Version == 0)
+	return err == nil && m.Version == out.Stat.Mzxid && (m.Version != 0) == (n.data == reconfigured)
 }

@@ -122,7 +122,7 @@ func judgeListing(report *checker.Report, r *reply, names []string, items map[st
 		if it.put.out.Zxid > r.out.Zxid {
 			return
 		}
-		_, shown := slices.BinarySearch(r.out.Children, name[strings.LastIndexByte(name, '/')+1:])
+		shown := slices.Contains(r.out.Children, name[strings.LastIndexByte(name, '/')+1:])
 		taken := it.taken != nil && it.taken.out.Zxid <= r.out.Zxid
 		switch {
 		case taken && shown:

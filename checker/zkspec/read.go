@@ -40,9 +40,10 @@ func (n *node) read(op *zkapi.Op, out *zkapi.Output) (*node, bool) {
 // lists returns the tree in which the children of path are those of the reply, and whether they may be.
 func (n *node) lists(path string, out *zkapi.Output) (*node, bool) {
 	at, listed := n.find(path), 0
+	names := sorted(out.Children)
 	var kept []*node
 	for _, c := range at.children {
-		if listed < len(out.Children) && c.name == out.Children[listed] {
+		if listed < len(out.Children) && c.name == names[listed] {
 			kept = append(kept, c)
 			listed++
 		} else if !c.mayGo() {
@@ -57,3 +58,6 @@ func (n *node) lists(path string, out *zkapi.Output) (*node, bool) {
 	}
 	return n.edit(path, func(at *node) { at.children = slices.Clip(kept) }), true
 }
+
+// sorted returns a sorted copy of the names of children, which servers list in any order.
+func sorted(names []string) []string { return slices.Sorted(slices.Values(names)) }

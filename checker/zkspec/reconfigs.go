@@ -27,7 +27,7 @@ func JudgeReconfigs(history []sim.Op, servers []sim.NodeID) checker.Report {
 		judged++
 		flaw, why := flawOf(r.in.Change.Members, servers), ""
 		switch {
-		case flaw == "" && r.out.Code == zkapi.BadArguments:
+		case flaw == "" && r.out.Code == zkapi.BadArguments && voters(r.in.Change.Members) > 1: // one needs a setting
 			why = "the ensemble is sound"
 		case flaw != "" && (r.out.Code == zkapi.OK || r.out.Code == zkapi.NewConfigNoQuorum):
 			why = flaw
@@ -43,25 +43,32 @@ func JudgeReconfigs(history []sim.Op, servers []sim.NodeID) checker.Report {
 
 // flawOf returns why the members are no ensemble, "" if they are one.
 func flawOf(members []zkapi.Member, servers []sim.NodeID) string {
-	voters, grouped, weight := 0, 0, 0
+	grouped, weight := 0, 0
 	for i, m := range members {
 		switch {
 		case !slices.Contains(servers, m.Server):
 			return "there is no server " + m.Server.String()
 		case slices.ContainsFunc(members[:i], func(x zkapi.Member) bool { return x.Server == m.Server }):
 			return m.Server.String() + " is named twice"
-		case m.Observer:
-			continue
 		case m.Group != 0:
 			grouped, weight = grouped+1, weight+int(m.Weight)
 		}
-		voters++
 	}
 	switch {
-	case voters == 0 || grouped > 0 && weight == 0:
+	case voters(members) == 0 || grouped > 0 && weight == 0:
 		return "no server has a vote"
-	case grouped > 0 && grouped < voters:
+	case grouped > 0 && grouped < voters(members):
 		return "only some voters have a group"
 	}
 	return ""
+}
+
+// voters returns the number of members that are no observers.
+func voters(members []zkapi.Member) (n int) {
+	for _, m := range members {
+		if !m.Observer {
+			n++
+		}
+	}
+	return n
 }

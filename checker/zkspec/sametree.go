@@ -68,5 +68,6 @@ func (s *sight) like(o *sight) bool {
 	if a.Code != b.Code || a.Stat != b.Stat {
 		return false
 	}
-	return s.by.in.Kind != o.by.in.Kind || !s.by.reads() || a.Data == b.Data && slices.Equal(a.Children, b.Children)
+	return s.by.in.Kind != o.by.in.Kind || !s.by.reads() ||
+		a.Data == b.Data && slices.Equal(sorted(a.Children), sorted(b.Children))
 }

@@ -190,7 +190,7 @@ func (n *node) allows(shown *zkapi.Stat, z zkapi.Zxid) bool {
 	known := &n.stat
 	count := int(shown.NumChildren)
 	return shown.Version == known.Version && shown.Aversion == known.Aversion &&
-		(n.untold || int(shown.DataLength) == len(n.data)) && n.owns(shown.EphemeralOwner) &&
+		(n.untold || int(shown.DataLength) == zkapi.DataLength(n.data)) && n.owns(shown.EphemeralOwner) &&
 		n.certain() <= count && count <= len(n.children) &&
 		shown.Cversion == 2*n.creates-zkapi.Version(count) &&
 		fits(known.Czxid, shown.Czxid) && fits(known.Mzxid, shown.Mzxid) && known.Pzxid <= shown.Pzxid &&

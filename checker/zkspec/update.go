@@ -46,6 +46,9 @@ func (n *node) multi(ops []zkapi.Op, r *zkapi.Result, z zkapi.Zxid) (*node, bool
 			}
 			sub = nil // as it would have been
 		}
+		if sub != nil && ops[i].Kind == zkapi.Create && sub.Stat == (zkapi.Stat{}) && sub.Path == next.named(&ops[i]) {
+			sub = nil // before 3.9 a Create in a Multi has no stat (ZK-4026)
+		}
 		var right bool
 		if next, right = next.one(&ops[i], sub, z); !right {
 			return n, false
@@ -138,10 +141,8 @@ func (n *node) create(op *zkapi.Op, r *zkapi.Result, z zkapi.Zxid) (*node, bool)
 	switch {
 	case op.Mode.IsEphemeral():
 		c.lifetime = ephemeral
-	case op.Mode.IsTTL():
-		c.lifetime, c.stat.EphemeralOwner = emptied, zkapi.TTLOwner(op.TTL)
-	case op.Mode == zkapi.Container:
-		c.lifetime, c.stat.EphemeralOwner = emptied, zkapi.ContainerOwner
+	case op.Mode.IsTTL() || op.Mode == zkapi.Container:
+		c.lifetime = emptied
 	}
 	if r != nil && r.Path != path || !c.learn(r, z) {
 		return n, false

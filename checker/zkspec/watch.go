@@ -63,8 +63,17 @@ func once(what zkapi.EventType) kinds {
 }
 
 // spend takes away what an event spends.
-func (w watches) spend(what zkapi.EventType, path string) {
-	if k := w[path] &^ once(what); k != 0 {
+func (w watches) spend(what zkapi.EventType, path string) { w.remove(once(what), path) }
+
+// kindsOf has the kinds of watches of each type.
+var kindsOf = map[zkapi.WatcherType]kinds{
+	zkapi.ChildWatcher: childWatch, zkapi.DataWatcher: dataWatch | existWatch, zkapi.AnyWatcher: ^kinds(0),
+	zkapi.PersistentWatcher: persistentWatch, zkapi.RecursiveWatcher: recursiveWatch,
+}
+
+// remove takes away the given kinds of watches at path.
+func (w watches) remove(gone kinds, path string) {
+	if k := w[path] &^ gone; k != 0 {
 		w[path] = k
 	} else {
 		delete(w, path)

@@ -7,14 +7,17 @@ import (
 
 // The bounds of what servers take. Texts are in bytes.
 const (
-	MaxKey   = 1 << 10
-	MaxValue = 1 << 20
+	// MaxRequest is the size of the largest write that etcd takes by default. Keys and values have no limit of their
+	// own but that of a gRPC message.
+	MaxRequest = 3 << 19
+	MaxKey     = 2 << 20
+	MaxValue   = 2 << 20
 	// MaxTxnOps is how many conditions, and how many operations in a branch, a store takes in a Txn (MaxTxnOps of
 	// etcd); the longest of the three lists comes off what it takes in a Txn that is nested in this one. MaxDepth is
 	// how deep Txns are nested. Nobody sends lists longer than maxList.
 	MaxTxnOps = 128
-	MaxDepth  = 4
-	maxList   = 2 * MaxTxnOps
+	MaxDepth  = 2 * MaxTxnOps
+	maxList   = 1 << 14
 	// MaxTTL is the longest time to live of a lease (lease.maxLeaseTTL). One that is asked for with less than MinTTL
 	// gets that.
 	MaxTTL Seconds = 9_000_000_000

@@ -44,13 +44,15 @@ const (
 	ErrNotSupportedForLearner
 	// ErrTooManyRequests: the server has too much to do.
 	ErrTooManyRequests
-	// ErrRequestTooLarge: no store of this kind does this.
+	// ErrRequestTooLarge: a write is larger than MaxRequest, or no store of this kind does this.
 	ErrRequestTooLarge
 	// ErrSessionExpired: the session is forgotten, and with it whether this request was done in it.
 	ErrSessionExpired
 	// ErrLeaderChanged and ErrTimeout: the operation was taken, and may be done.
 	ErrLeaderChanged
 	ErrTimeout
+	// ErrTooManyLearners: there are as many learners as there may be. The store has answered, and did nothing.
+	ErrTooManyLearners
 	codes
 )
 
@@ -58,13 +60,14 @@ var codeNames = [...]string{"ok", "ErrEmptyKey", "ErrKeyNotFound", "ErrValueProv
 	"ErrTooManyOps", "ErrDuplicateKey", "ErrCompacted", "ErrFutureRev", "ErrNoSpace", "ErrLeaseNotFound",
 	"ErrLeaseExist", "ErrLeaseTTLTooLarge", "ErrMemberExist", "ErrMemberNotFound", "ErrMemberNotLearner",
 	"ErrLearnerNotReady", "ErrUnhealthy", "ErrBadLeaderTransferee", "ErrNotLeader", "ErrNotSupportedForLearner",
-	"ErrTooManyRequests", "ErrRequestTooLarge", "ErrSessionExpired", "ErrLeaderChanged", "ErrTimeout"}
+	"ErrTooManyRequests", "ErrRequestTooLarge", "ErrSessionExpired", "ErrLeaderChanged", "ErrTimeout",
+	"ErrTooManyLearners"}
 
 // String returns the error's name, "ErrCompacted", or "ok".
 func (c Code) String() string { return nameOf("Code", codeNames[:], int(c)) }
 
 // Answered reports whether the store has answered with this code, and so the operation has ended.
-func (c Code) Answered() bool { return c <= ErrBadLeaderTransferee }
+func (c Code) Answered() bool { return c <= ErrBadLeaderTransferee || c == ErrTooManyLearners }
 
 // Untaken reports whether the server that says this has done nothing with what it was asked.
-func (c Code) Untaken() bool { return c != OK && c <= ErrRequestTooLarge }
+func (c Code) Untaken() bool { return c != OK && c <= ErrRequestTooLarge || c == ErrTooManyLearners }

@@ -45,7 +45,7 @@ var uses = [opKinds]use{
 	LeaseKeepAlive:  {usesLease, 0},
 	LeaseTimeToLive: {usesLease, FlagKeys},
 	Watch: {usesSpan | usesRevision | usesWatch,
-		FlagPrevKV | FlagNoPut | FlagNoDelete | FlagProgress | FlagFragment},
+		FlagPrevKV | FlagNoPut | FlagNoDelete | FlagProgress | FlagFragment | FlagRequireLeader},
 	CancelWatch:     {usesWatch, 0},
 	MemberAdd:       {usesNode, FlagLearner},
 	MemberPromote:   {usesNode, 0},

@@ -42,9 +42,9 @@ type Response struct {
 //  1. Events are of one watch, ascending, of revisions that no response before had; all events of one revision are in
 //     one response. Messages of which Fragment says that more follow are one response together with the next one.
 //  2. Without events, and neither Created nor Canceled, Header.Revision is a progress notification: everything up to
-//     there has been told. WatchID 0 then stands for all watches of the channel.
+//     there has been told. NoWatch then stands for all watches of the channel.
 //  3. Canceled is the last response of a watch. Compacted is the least revision from which it could begin again, if the
-//     one that it needs is compacted. Created and Canceled at once means that the watch is about no key.
+//     one that it needs is compacted. Created and Canceled at once means that the watch is refused.
 type WatchResponse struct {
 	Header
 	WatchID           WatchID

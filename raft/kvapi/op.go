@@ -18,7 +18,8 @@ const (
 	DeleteRange
 	// Txn does all of Then if all of If hold, all of Else if not, in order, as one: each sees what those before it have
 	// done, and what all change has one revision. The conditions, those of nested Txns too, are asked before anything
-	// is done. No key may be changed twice, in whichever branch of a nested Txn.
+	// is done. No key may be changed twice, in whichever branch of a nested Txn; only a delete of all keys from one on
+	// is not held against puts. A Txn with nothing but conditions and serializable Ranges is serializable.
 	Txn
 	// Compact forgets what was before Revision: from then on only what is there at Revision or later can be seen. What
 	// is forgotten is gone when that is answered, as with etcd's option physical.
@@ -36,11 +37,12 @@ const (
 	// Leases returns the names of all leases.
 	Leases
 	// Watch begins to send the events of a range, from Revision on, or from the next one if that is 0. One of an empty
-	// range is canceled at once.
+	// range, or from a negative revision, is canceled at once. The key "" means "\x00".
 	Watch
 	// CancelWatch ends the watch WatchID.
 	CancelWatch
-	// ProgressRequest asks for a progress notification of all of the client's watches on this channel.
+	// ProgressRequest asks for a progress notification of all of the client's watches on this channel. There is none if
+	// one of them is behind, or begins at a revision that is still to come.
 	ProgressRequest
 	// MemberAdd adds Node, as a learner with FlagLearner.
 	MemberAdd
@@ -60,13 +62,15 @@ const (
 	OpenSession
 	// LeaseCheckpoint keeps what a lease has left across a change of leaders. Only leaders ask for it.
 	LeaseCheckpoint
+	// Disarm ends the alarm NOSPACE, which a store raises when it reaches its quota.
+	Disarm
 	opKinds
 )
 
 var opNames = [...]string{"", "get", "put", "delete", "txn", "compact", "hash", "lease-grant", "lease-revoke",
 	"lease-keep-alive", "lease-ttl", "leases", "watch", "cancel-watch", "progress", "member-add", "member-promote",
 	"member-remove", "member-replace", "member-demote", "member-list", "move-leader", "open-session",
-	"lease-checkpoint"}
+	"lease-checkpoint", "disarm"}
 
 // String returns the operation's name as workloads write it, "lease-grant".
 func (k OpKind) String() string { return nameOf("OpKind", opNames[:], int(k)) }
@@ -97,13 +101,17 @@ const (
 	FlagFragment
 	// FlagLearner (MemberAdd) adds a member without a vote.
 	FlagLearner
+	// FlagRequireLeader (Watch) makes a server without a leader close the stream. Without it, a watch at a server that
+	// is cut off stays open and silent.
+	FlagRequireLeader
 	flagsEnd
 )
 
 var flagNames = [...]string{"serializable", "keys-only", "count-only", "prev-kv", "ignore-value", "ignore-lease",
-	"keys", "no-put", "no-delete", "progress-notify", "fragment", "learner"}
+	"keys", "no-put", "no-delete", "progress-notify", "fragment", "learner", "require-leader"}
 
-// SortTarget is by what a Range sorts. Keys that are equal in that are in ascending order, whichever way it sorts.
+// SortTarget is by what a Range sorts. Of up to 12 keys, equal ones are in ascending order, whichever way it sorts;
+// of more, they are in no fixed order.
 type SortTarget uint8
 
 // The targets (RangeRequest.SortTarget).
@@ -124,7 +132,8 @@ func (t SortTarget) String() string { return nameOf("SortTarget", sortNames[:], 
 // SortOrder is which way a Range sorts.
 type SortOrder uint8
 
-// The orders (RangeRequest.SortOrder). Unsorted is ascending by key, too; with another target than ByKey it is Ascend.
+// The orders (RangeRequest.SortOrder). Unsorted is ascending by key, too; with another target than ByKey it is Ascend,
+// but with a Limit and without Bounds only the first Limit+1 keys are sorted.
 const (
 	Unsorted SortOrder = iota
 	Ascend
@@ -202,7 +211,8 @@ type Op struct {
 	Limit int64
 	// Bounds are those of Range.
 	Bounds Bounds
-	// WatchID names the watch that Watch begins or CancelWatch ends.
+	// WatchID names the watch that Watch begins or CancelWatch ends. With 0, Watch lets the server choose a name,
+	// counting from 0.
 	WatchID WatchID
 	// If, Then and Else are those of Txn.
 	If         []Compare
@@ -274,12 +284,24 @@ type Compare struct {
 func (op *Op) Writes() bool {
 	switch op.Kind {
 	case Put, DeleteRange, Compact, LeaseGrant, LeaseRevoke, LeaseCheckpoint, OpenSession, MemberAdd, MemberPromote,
-		MemberRemove, MemberReplace, MemberDemote:
+		MemberRemove, MemberReplace, MemberDemote, Disarm:
 		return true
 	case Txn:
 		return !ReadOnly(op.Then) || !ReadOnly(op.Else)
 	}
 	return false
+}
+
+// Serializable reports whether any server may answer op from its own state, which may be old (IsTxnSerializable).
+func (op *Op) Serializable() bool {
+	for _, branch := range [...][]Op{op.Then, op.Else} {
+		for i := range branch {
+			if branch[i].Flags&FlagSerializable == 0 {
+				return false
+			}
+		}
+	}
+	return op.Kind == Txn || op.Flags&FlagSerializable != 0
 }
 
 // ReadOnly reports whether no operation of the list, which is a branch of a Txn, can change anything.

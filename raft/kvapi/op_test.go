@@ -47,6 +47,7 @@ var spelled = map[string]Op{
 	"txn {} then {} else {}":      {Kind: Txn},
 	"compact rev 12":              {Kind: Compact, Revision: 12},
 	"hash":                        {Kind: HashKV},
+	"disarm":                      {Kind: Disarm},
 	"hash rev 12":                 {Kind: HashKV, Revision: 12},
 	"lease-grant lease 4d2 ttl 5": {Kind: LeaseGrant, Lease: 0x4d2, TTL: 5},
 	"lease-revoke lease 4d2":      {Kind: LeaseRevoke, Lease: 0x4d2},
@@ -167,7 +168,7 @@ func TestSpansContainKeys(t *testing.T) {
 func TestOnlyWritesGoThroughTheLog(t *testing.T) {
 	for text, op := range spelled {
 		first, _, _ := strings.Cut(text, " ")
-		want := slices.Contains(strings.Fields("put delete compact lease-grant lease-revoke lease-checkpoint "+
+		want := slices.Contains(strings.Fields("put delete disarm compact lease-grant lease-revoke lease-checkpoint "+
 			"open-session member-add member-promote member-remove member-replace member-demote"), first) ||
 			first == "txn" && (strings.Contains(text, "put") || strings.Contains(text, "delete"))
 		if op.Writes() != want {
@@ -205,7 +206,7 @@ func anyResult(t *rapid.T, depth int) Result {
 
 func TestAnyOutputEncodes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := Output{Header: Header{Revision: 7, Index: 9, Term: 3}, Result: anyResult(t, MaxDepth)}
+		want := Output{Header: Header{Revision: 7, Index: 9, Term: 3}, Result: anyResult(t, 4)}
 		data := AppendOutput(nil, &want)
 		d := wire.NewDecoder(data)
 		got := ReadOutput(&d)

@@ -33,7 +33,7 @@ type Result struct {
 	Succeeded bool
 	Responses []Result
 	// Lease and TTL are those of LeaseGrant, LeaseKeepAlive and LeaseTimeToLive, which has -1 for a lease that is not
-	// there; GrantedTTL and Keys are of LeaseTimeToLive alone.
+	// there; GrantedTTL and Keys, which have no order, are of LeaseTimeToLive alone.
 	Lease           LeaseID
 	TTL, GrantedTTL Seconds
 	Keys            []string

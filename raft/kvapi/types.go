@@ -25,6 +25,10 @@ type Seconds int64
 // WatchID names a watch of one client.
 type WatchID int64
 
+// NoWatch is the WatchID of a response that is about no single watch: a progress notification for all watches of a
+// stream, or the refusal of a name that is taken (clientv3.InvalidWatchID).
+const NoWatch WatchID = -1
+
 // KeyValue is a key as it is at some revision (mvccpb.KeyValue).
 type KeyValue struct {
 	Key, Value string

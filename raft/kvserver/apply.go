@@ -75,7 +75,14 @@ func (s *Server) applyCommand(e *raft.Entry, c *Command, out *sim.Effects) *kvap
 
 // do does an operation on the store, and says in o what came of it, without the server.
 func (s *Server) do(e *raft.Entry, op *kvapi.Op, o *kvapi.Output, out *sim.Effects) {
-	o.Result = s.store.Apply(op)
+	switch {
+	case op.Kind == kvapi.Compact:
+		o.Result = s.compact(op)
+	case op.Kind == kvapi.LeaseGrant && op.TTL < s.policy.minTTL:
+		o.Result = s.store.Apply(&kvapi.Op{Kind: kvapi.LeaseGrant, Lease: op.Lease, TTL: s.policy.minTTL})
+	default:
+		o.Result = s.store.Apply(op)
+	}
 	s.leases.applied(s, op, &o.Result, out)
 	o.Header = s.headerAt(e)
 }
@@ -139,4 +146,5 @@ func (s *Server) restore(snap *raft.Snapshot) {
 	}
 	s.store, s.served, s.sessions, s.applied, s.saved = store, served, sessions, snap.Index, snap.Index
 	s.store.Use(&s.memory.store)
+	s.store.Configure(s.policy.options)
 }

@@ -37,6 +37,9 @@ type ClientConfig struct {
 	// RoundRobin makes each operation begin at the next server, as the balancer of clientv3 does. Any server must then
 	// be able to answer; without it a client stays with the server that answers.
 	RoundRobin bool
+	// WatchWithoutLeader leaves FlagRequireLeader out of its watches, as clientv3 does by default. They then wait for
+	// ever at a server that is cut off.
+	WatchWithoutLeader bool
 	// Requests makes the client's requests; nil is one of its own. Clients of one world may share one.
 	Requests *raft.Slab[kvapi.Request]
 }
@@ -160,6 +163,9 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	case sim.Receive:
 		if m, ok := ev.Msg.(*kvapi.WatchResponse); ok && ev.Chan == c.link.channel {
 			c.handleWatch(m, out)
+		}
+		if _, ok := ev.Msg.(*Ping); ok && ev.Chan == c.link.channel {
+			c.heardServer(out)
 		}
 		if r, ok := ev.Msg.(*kvapi.Response); ok && c.busy() && r.Seq == c.seq {
 			c.handleResponse(r, out)

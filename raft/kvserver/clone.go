@@ -42,6 +42,7 @@ func (s *Server) CloneInto(old sim.Machine) sim.Cloner {
 		notifying: s.notifying,
 		moving:    s.moving,
 		movingTo:  s.movingTo,
+		hashes:    append(d.hashes[:0], s.hashes...),
 		memory:    memory,
 	}
 	d.store.Use(&memory.store)
@@ -77,6 +78,11 @@ func (s *Server) AppendHash(b []byte) []byte {
 		b = binary.AppendVarint(binary.AppendVarint(b, int64(d.id)), int64(d.at))
 		b = binary.AppendUvarint(binary.AppendVarint(b, int64(d.kept)), uint64(d.pending))
 	}
+	b = binary.AppendUvarint(b, uint64(len(s.hashes)))
+	for _, c := range s.hashes {
+		b = binary.AppendVarint(binary.AppendVarint(b, int64(c.revision)), int64(c.before))
+		b = binary.AppendUvarint(b, c.hash)
+	}
 	for i := range s.streams {
 		b = s.streams[i].append(b)
 	}
@@ -100,11 +106,11 @@ func cloneStreams(streams, old []stream) []stream {
 
 // append appends every field.
 func (st *stream) append(b []byte) []byte {
-	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(st.channel)), sim.Bit(st.asked))
-	b = binary.AppendUvarint(b, uint64(len(st.watches)))
+	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(st.channel)), sim.Bit(st.needsLeader))
+	b = binary.AppendUvarint(binary.AppendVarint(b, int64(st.nextID)), uint64(len(st.watches)))
 	for i := range st.watches {
 		w := &st.watches[i]
-		b = binary.AppendVarint(binary.AppendUvarint(b, sim.Bit(w.quiet)), int64(w.next))
+		b = binary.AppendVarint(binary.AppendUvarint(b, sim.Bit(w.quiet)|sim.Bit(w.compacted)<<1), int64(w.next))
 		b = binary.LittleEndian.AppendUint64(b, uint64(w.op.Fold(0)))
 	}
 	return b

@@ -84,6 +84,8 @@ func TestEveryFieldOfAServerReachesCloneAndHash(t *testing.T) {
 		simtest.Ignore("mvcc.Rules", "never change; clones share them"),
 		simtest.Ignore("mvcc.Store.keys", "follow from the log (Store, property 2)"),
 		simtest.Ignore("mvcc.Store.attached", "follow from the log (Store, property 3)"),
+		simtest.Ignore("mvcc.Store.options", "never change"),
+		simtest.Ignore("mvcc.Store.size", "follows from the log"),
 		simtest.Ignore("mvcc.Store.logSum", "follows from the log (Store, property 4)"),
 		simtest.Ignore("mvcc.Store.leaseSum", "follows from the leases (Store, property 4)"),
 		simtest.Ignore("mvcc.Store.transcript", "follows from the log (Store, property 5)"),

@@ -37,6 +37,13 @@ type Config struct {
 	// CheckpointEvery is how often what a lease has left is kept for the next leader, which else gives it all its time
 	// again; 0 is never.
 	CheckpointEvery time.Duration
+	// ConfirmLeases makes LeaseKeepAlive, LeaseTimeToLive and Leases linearizable. Without it they are as in etcd: a
+	// leader answers the first two until it notices that it is cut off, and any voter answers the third.
+	ConfirmLeases bool
+	// MaxLearners is the number of learners beyond which MemberAdd adds none; 0 is 1, as in etcd.
+	MaxLearners int
+	// Options are those of the store: its quota, and the release of etcd that it follows.
+	Options mvcc.Options
 	// Memory is what the server takes from; nil is one of its own. The servers of one world may share one; a clone gets
 	// one of its own.
 	Memory *Memory
@@ -70,10 +77,15 @@ type policy struct {
 	// checkpointEvery is 0 for never.
 	checkpointEvery time.Duration
 	// grace is what a new leader gives every lease beyond its time: one election timeout, as in etcd.
-	grace  time.Duration
-	memory *Memory
-	rules  Rules
-	store  *mvcc.Rules
+	grace time.Duration
+	// minTTL is the shortest time to live of a lease: 1.5 election timeouts, rounded up.
+	minTTL        kvapi.Seconds
+	confirmLeases bool
+	maxLearners   int
+	options       mvcc.Options
+	memory        *Memory
+	rules         Rules
+	store         *mvcc.Rules
 }
 
 // newPolicy checks c and returns its policy. It panics if a bound is wrong.
@@ -89,7 +101,9 @@ func newPolicy(c *Config) *policy {
 		maxSessions: c.MaxSessions, maxReads: c.MaxReads,
 		watchBatch: kvapi.Revision(c.WatchBatch), fragment: c.FragmentEvents, progressEvery: c.ProgressEvery,
 		leaseReads: c.LeaseReads, leaseEvery: c.LeaseEvery, checkpointEvery: c.CheckpointEvery,
-		grace:  c.Raft.ElectionMax,
+		grace:         c.Raft.ElectionMax,
+		minTTL:        kvapi.Seconds((3*c.Raft.ElectionMin/2 + time.Second - 1) / time.Second),
+		confirmLeases: c.ConfirmLeases, maxLearners: max(1, c.MaxLearners), options: c.Options,
 		memory: c.Memory, rules: c.Rules.complete(), store: c.Store,
 	}
 }

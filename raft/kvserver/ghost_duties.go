@@ -60,6 +60,9 @@ func (g *Duties) Observe(_ sim.View, st *sim.StepInfo) error {
 	if len(d.proposals) > 0 && d.proposals[0].index <= d.applied {
 		return sim.Violatef(RequestDropped, "%s waits for entry %d, which it has passed", st.Node, d.proposals[0].index)
 	}
+	if _, ok := st.Event.Msg.(*Relayed); ok {
+		d.waiting++
+	}
 	if d.waiting > 0 || st.Event.From.IsClient() {
 		if err := d.checkRequests(st); err != nil {
 			return err
@@ -81,7 +84,8 @@ func (d *duties) checkRequests(st *sim.StepInfo) error {
 		owed++
 	}
 	for i := range st.Effects {
-		if _, ok := st.Effects[i].Msg.(*kvapi.Response); ok {
+		switch st.Effects[i].Msg.(type) {
+		case *kvapi.Response, *Relayed:
 			owed--
 		}
 	}
@@ -127,9 +131,10 @@ func (d *duties) checkWatches(st *sim.StepInfo) error {
 			switch {
 			case cancels && request.Op.WatchID == w.op.WatchID:
 				return sim.Violatef(WatchNeglected, "%s keeps a watch that is canceled: %v", st.Node, w.op)
+			case w.compacted && w.next < d.store.Compacted():
 			case w.next <= d.store.Revision() && !d.tells:
 				return sim.Violatef(WatchNeglected, "%s leaves a watch at revision %d: %v", st.Node, w.next-1, w.op)
-			case w.op.Flags&kvapi.FlagProgress == 0:
+			case w.op.Flags&kvapi.FlagProgress == 0 || w.op.Revision > d.store.Revision():
 			case !d.notifies, due && !d.tells && !slices.Contains(d.informed, watchName{s.channel, w.op.WatchID}):
 				return sim.Violatef(WatchNeglected, "%s sends no progress notification: %v", st.Node, w.op)
 			}

@@ -85,6 +85,8 @@ func (s *Server) change(op *kvapi.Op) (raft.Change, kvapi.Code) {
 		return raft.Change{}, kvapi.ErrMemberExist
 	case op.Kind != kvapi.MemberAdd && !member:
 		return raft.Change{}, kvapi.ErrMemberNotFound
+	case op.Flags&kvapi.FlagLearner != 0 && learners.Len() >= s.policy.maxLearners:
+		return raft.Change{}, kvapi.ErrTooManyLearners
 	case op.Kind == kvapi.MemberPromote && !learners.Has(node):
 		return raft.Change{}, kvapi.ErrMemberNotLearner
 	}

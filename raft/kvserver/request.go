@@ -1,6 +1,7 @@
 package kvserver
 
 import (
+	"cmp"
 	"slices"
 
 	"schism/raft"
@@ -12,7 +13,7 @@ import (
 func (s *Server) handleRequest(client sim.NodeID, r *kvapi.Request, out *sim.Effects) {
 	from := caller{client, r.Session, r.Seq, r.Attempt, r.Op.Kind}
 	switch op := &r.Op; {
-	case op.Check() != nil || !supported(op.Kind):
+	case op.Check() != nil || !supported(op.Kind) || op.Writes() && payload(op) > kvapi.MaxRequest:
 		s.refuse(from, kvapi.ErrRequestTooLarge, out)
 	case s.learns() && !(op.Kind == kvapi.Range && s.local(op)):
 		s.refuse(from, kvapi.ErrNotSupportedForLearner, out)
@@ -20,6 +21,8 @@ func (s *Server) handleRequest(client sim.NodeID, r *kvapi.Request, out *sim.Eff
 		s.answerRead(from, op, out)
 	case !s.leads() && s.forwards(op):
 		s.forward(from, op, out)
+	case !s.leads() && s.relays(op):
+		out.Send(s.raft.Leader(), &Relayed{client, r})
 	case !s.leads():
 		s.refuse(from, kvapi.ErrNotLeader, out)
 	case op.Kind == kvapi.MoveLeader:
@@ -35,7 +38,24 @@ func (s *Server) handleRequest(client sim.NodeID, r *kvapi.Request, out *sim.Eff
 
 // local reports whether any voter answers an operation from what it has.
 func (s *Server) local(op *kvapi.Op) bool {
-	return !op.Writes() && op.Kind != kvapi.MoveLeader && !s.policy.rules.Confirms(op)
+	return op.Kind == kvapi.Leases && !s.policy.confirmLeases ||
+		!op.Writes() && op.Kind != kvapi.MoveLeader && !s.policy.rules.Confirms(op)
+}
+
+// payload returns about how many bytes the request for op has in etcd: those of its keys and values, and a few for
+// each part.
+func payload(op *kvapi.Op) int {
+	const perPart = 24
+	size := perPart + len(op.Span.Key) + len(op.Span.End) + len(op.Value)
+	for _, c := range op.If {
+		size += perPart + len(c.Span.Key) + len(c.Span.End) + len(c.Value)
+	}
+	for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
+		for i := range branch {
+			size += payload(&branch[i])
+		}
+	}
+	return size
 }
 
 // supported reports whether servers do operations of this kind for who asks by a datagram.
@@ -67,6 +87,12 @@ func (s *Server) readSafely(from caller, op *kvapi.Op, out *sim.Effects) {
 		return
 	}
 	s.lastRead++
+	aboutLease := op.Kind == kvapi.LeaseKeepAlive || op.Kind == kvapi.LeaseTimeToLive
+	if aboutLease && !s.policy.confirmLeases && s.leases.promoted {
+		out.Decide("believes that it leads", "answer without a quorum")
+		s.reads = append(s.reads, read{s.lastRead, true, s.raft.CommitIndex(), op, from})
+		return
+	}
 	var ok bool
 	if s.policy.leaseReads {
 		ok = s.raft.LeaseRead(s.now, s.lastRead, out)
@@ -125,6 +151,11 @@ func (s *Server) answerRead(from caller, op *kvapi.Op, out *sim.Effects) {
 		}
 		r = s.store.Read(op)
 		s.leases.left(s.now, &r)
+		slices.SortStableFunc(r.Keys, func(a, b string) int { // etcd has them in a hash table
+			return cmp.Compare(sim.Digest(s.now).MixString(a), sim.Digest(s.now).MixString(b))
+		})
+	case kvapi.HashKV:
+		r = s.hash(op)
 	case kvapi.MemberList:
 		r.Members = s.members()
 	default:

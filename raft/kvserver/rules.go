@@ -70,7 +70,7 @@ var right = Rules{
 
 // confirms is the right Confirms: hashes are about one server, and serializable reads may be old.
 func confirms(op *kvapi.Op) bool {
-	return op.Kind != kvapi.HashKV && op.Flags&kvapi.FlagSerializable == 0
+	return op.Kind != kvapi.HashKV && !op.Serializable()
 }
 
 // complete returns r with its nil fields filled in; r may be nil.

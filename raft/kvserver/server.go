@@ -59,6 +59,8 @@ type Server struct {
 	// moving is who waits until movingTo leads, no client for nobody.
 	moving   caller
 	movingTo sim.NodeID
+	// hashes are those of the last compactions, in order.
+	hashes []compaction
 
 	memory *Memory
 }
@@ -99,6 +101,7 @@ func NewServer(c Config) *Server {
 		s.memory = &Memory{}
 	}
 	s.store.Use(&s.memory.store)
+	s.store.Configure(p.options)
 	return s
 }
 
@@ -107,6 +110,9 @@ func (s *Server) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	s.now = now
 	switch {
 	case s.raft.Handles(&ev):
+		if len(s.streams) > 0 && ev.Kind == sim.Timeout && s.raft.Leader() == 0 {
+			s.dropLeaderless(out) // an election has ended without a leader
+		}
 		s.raft.Step(now, ev, out)
 	case ev.Kind == sim.Receive:
 		s.receive(&ev, out)
@@ -137,6 +143,12 @@ func (s *Server) receive(ev *sim.Event, out *sim.Effects) {
 			s.handleStream(ev, m, out)
 		} else {
 			s.handleRequest(ev.From, m, out)
+		}
+	case *Relayed:
+		s.handleRelayed(m, out)
+	case *Ping:
+		if s.stream(ev.Chan) >= 0 {
+			out.SendOn(ev.Chan, m)
 		}
 	case *TakeSnapshot:
 		s.takeSnapshot(out)

@@ -100,6 +100,9 @@ func (c *Client) sendOn(op *kvapi.Op, out *sim.Effects) {
 	if c.link.state == streaming {
 		r := c.requests.Take()
 		r.Op = *op
+		if op.Kind == kvapi.Watch && !c.cfg.WatchWithoutLeader {
+			r.Op.Flags |= kvapi.FlagRequireLeader
+		}
 		out.SendOn(c.link.channel, r)
 	}
 }
@@ -152,6 +155,9 @@ func (c *Client) linkTimeout(out *sim.Effects) {
 	case l.state == streaming && !l.awaited:
 		l.awaited = true
 		c.sendOn(&kvapi.Op{Kind: kvapi.ProgressRequest}, out)
+		if slices.ContainsFunc(l.subscriptions, func(s subscription) bool { return s.next == s.op.Revision }) {
+			out.SendOn(l.channel, &Ping{}) // there is no progress while a watch waits for its first revision
+		}
 		c.linkLater(c.cfg.Patience, out)
 	default:
 		out.Decide("nothing heard from the server", "watch at the next one")
@@ -171,20 +177,27 @@ func (c *Client) lost(out *sim.Effects) {
 	c.linkLater(c.cfg.Backoff, out)
 }
 
+// heardServer notes a sign of life on the stream.
+func (c *Client) heardServer(out *sim.Effects) {
+	if c.link.awaited {
+		c.link.awaited = false
+		c.linkLater(c.cfg.Patience, out)
+	}
+}
+
 // handleWatch handles what the server tells of a watch, or of all of them.
 func (c *Client) handleWatch(m *kvapi.WatchResponse, out *sim.Effects) {
 	l := &c.link
-	if l.awaited {
-		l.awaited = false
-		c.linkLater(c.cfg.Patience, out)
-	}
+	c.heardServer(out)
 	for i := range l.subscriptions {
-		if s := &l.subscriptions[i]; m.WatchID == 0 || m.WatchID == s.op.WatchID {
+		if s := &l.subscriptions[i]; m.WatchID == kvapi.NoWatch || m.WatchID == s.op.WatchID {
 			s.heard(m)
 		}
 	}
-	if i := l.find(m.WatchID); m.Canceled && i >= 0 {
-		c.unsubscribe(i, out)
+	if i := l.find(m.WatchID); m.Canceled && i >= 0 && (m.Created || l.subscriptions[i].created) {
+		if c.unsubscribe(i, out); m.Compacted != 0 {
+			c.sendOn(&kvapi.Op{Kind: kvapi.CancelWatch, WatchID: m.WatchID}, out)
+		}
 	}
 }
 

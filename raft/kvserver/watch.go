@@ -1,6 +1,7 @@
 package kvserver
 
 import (
+	"cmp"
 	"slices"
 
 	"schism/raft/kvapi"
@@ -13,19 +14,24 @@ type stream struct {
 	channel sim.ChanID
 	// watches are in the order in which they began.
 	watches []watch
-	// asked says that the client waits for a progress notification, which comes when all watches are synced.
-	asked bool
+	// needsLeader is set once a watch with FlagRequireLeader has come over it.
+	needsLeader bool
+	// nextID is the next name that the server tries for a watch without one.
+	nextID kvapi.WatchID
 }
 
 // watch is what one watch has to be told.
 //
 //  1. The client has been told everything that it wants of revisions below next, and nothing of next or later ones.
 type watch struct {
-	// op belongs to the client's message and is shared.
+	// op never changes; clones share it.
 	op   *kvapi.Op
 	next kvapi.Revision
 	// quiet says that nothing was told since timerProgress ran out last.
 	quiet bool
+	// compacted is set once a compaction has ended it. As in etcd, it keeps its name, and holds back the progress of
+	// its stream, until the client cancels it.
+	compacted bool
 }
 
 // accept handles a new channel with a client.
@@ -43,6 +49,15 @@ func (s *Server) hangUp(i int, reason string, out *sim.Effects) {
 	s.forgetStream(i)
 }
 
+// dropLeaderless closes the streams that require a leader.
+func (s *Server) dropLeaderless(out *sim.Effects) {
+	for i := len(s.streams) - 1; i >= 0; i-- {
+		if s.streams[i].needsLeader {
+			s.hangUp(i, "there is no leader", out)
+		}
+	}
+}
+
 // forgetStream forgets a stream and its watches.
 func (s *Server) forgetStream(i int) { s.streams = slices.Delete(s.streams, i, i+1) }
 
@@ -55,14 +70,13 @@ func (s *Server) handleStream(ev *sim.Event, r *kvapi.Request, out *sim.Effects)
 		s.hangUp(i, "the client makes no sense", out)
 	case s.learns():
 		s.hangUp(i, "learners tell no watches", out)
-	case s.raft.Leader() == 0:
-		s.hangUp(i, "there is no leader", out) // ErrNoLeader, as for WithRequireLeader
+	case s.raft.Leader() == 0 && (s.streams[i].needsLeader || op.Flags&kvapi.FlagRequireLeader != 0):
+		s.hangUp(i, "there is no leader", out) // ErrNoLeader
 	case op.Kind == kvapi.Watch:
-		s.begin(i, op, out)
+		s.begin(i, *op, out)
 	case op.Kind == kvapi.CancelWatch:
 		s.cancel(i, op.WatchID, out)
 	case op.Kind == kvapi.ProgressRequest:
-		s.streams[i].asked = true
 		s.answerProgress(&s.streams[i], out)
 	default:
 		s.hangUp(i, "the client makes no sense", out)
@@ -71,20 +85,30 @@ func (s *Server) handleStream(ev *sim.Event, r *kvapi.Request, out *sim.Effects)
 
 // begin begins a watch, or refuses one that would never be told anything. From a revision that is still to come it
 // waits for that.
-func (s *Server) begin(i int, op *kvapi.Op, out *sim.Effects) {
+func (s *Server) begin(i int, op kvapi.Op, out *sim.Effects) {
 	st := &s.streams[i]
-	if op.WatchID == 0 || st.find(op.WatchID) >= 0 {
-		s.hangUp(i, "the watch has no name of its own", out)
-		return
+	st.needsLeader = st.needsLeader || op.Flags&kvapi.FlagRequireLeader != 0
+	op.Span.Key = cmp.Or(op.Span.Key, "\x00")
+	refused := op.Span.Empty() || op.Revision < 0
+	switch {
+	case refused:
+	case op.WatchID == 0:
+		for st.find(st.nextID) >= 0 {
+			st.nextID++
+		}
+		op.WatchID = st.nextID
+		st.nextID++
+	case st.find(op.WatchID) >= 0:
+		op.WatchID, refused = kvapi.NoWatch, true // ErrWatcherDuplicateID
 	}
 	m := s.told(op.WatchID)
-	m.Created, m.Canceled = true, op.Span.Empty() // ErrEmptyWatcherRange
+	m.Created, m.Canceled = true, refused
 	out.SendOn(st.channel, m)
-	if m.Canceled {
+	if refused {
 		return
 	}
 	next := s.policy.rules.Begins(op.Revision, s.store.Revision())
-	st.watches = append(st.watches, watch{op: op, next: next, quiet: true})
+	st.watches = append(st.watches, watch{op: &op, next: next, quiet: true})
 	s.tell(out)
 	s.armProgress(out)
 }
@@ -113,16 +137,11 @@ func (s *Server) tell(out *sim.Effects) {
 	behind := false
 	for i := range s.streams {
 		st := &s.streams[i]
-		kept := st.watches[:0]
-		for _, w := range st.watches {
-			if s.tellWatch(st, &w, out) {
-				kept = append(kept, w)
-				behind = behind || w.next <= s.store.Revision()
-			}
+		for k := range st.watches {
+			w := &st.watches[k]
+			w.compacted = w.compacted || !s.tellWatch(st, w, out)
+			behind = behind || !w.compacted && w.next <= s.store.Revision()
 		}
-		clear(st.watches[len(kept):])
-		st.watches = kept
-		s.answerProgress(st, out)
 	}
 	if behind && !s.telling {
 		s.telling = true
@@ -168,18 +187,17 @@ func (s *Server) sendEvents(st *stream, w *watch, events []kvapi.Event, out *sim
 	}
 }
 
-// answerProgress tells a client that asked for it that all its watches are synced, if they are.
+// answerProgress answers a ProgressRequest, unless there is no watch, or one that is behind or has not begun yet
+// (watchableStore.progressIfSync).
 func (s *Server) answerProgress(st *stream, out *sim.Effects) {
-	if !st.asked {
-		return
+	if len(st.watches) > 0 && !slices.ContainsFunc(st.watches, func(w watch) bool { return !s.synced(&w) }) {
+		out.SendOn(st.channel, s.told(kvapi.NoWatch))
 	}
-	for i := range st.watches {
-		if !s.policy.rules.Progresses(st.watches[i].next, s.store.Revision()) {
-			return
-		}
-	}
-	st.asked = false
-	out.SendOn(st.channel, s.told(0))
+}
+
+// synced reports whether w has begun, and has got all its events.
+func (s *Server) synced(w *watch) bool {
+	return w.op.Revision <= s.store.Revision() && s.policy.rules.Progresses(w.next, s.store.Revision())
 }
 
 // armProgress sets the timer of progress notifications, if it does not run and a watch wants them.
@@ -200,8 +218,7 @@ func (s *Server) notify(out *sim.Effects) {
 		st := &s.streams[i]
 		for k := range st.watches {
 			w := &st.watches[k]
-			if w.quiet && w.op.Flags&kvapi.FlagProgress != 0 &&
-				s.policy.rules.Progresses(w.next, s.store.Revision()) {
+			if w.quiet && w.op.Flags&kvapi.FlagProgress != 0 && s.synced(w) {
 				out.SendOn(st.channel, s.told(w.op.WatchID))
 			}
 			w.quiet = true
@@ -210,7 +227,7 @@ func (s *Server) notify(out *sim.Effects) {
 	s.armProgress(out)
 }
 
-// told returns a new message about a watch, 0 for all of a stream.
+// told returns a new message about a watch.
 func (s *Server) told(id kvapi.WatchID) *kvapi.WatchResponse {
 	m := &kvapi.WatchResponse{WatchID: id}
 	m.Header = s.header()

@@ -101,7 +101,7 @@ func TestAWatchGoesBackAndIsCanceledByCompaction(t *testing.T) {
 		0s watch x rev 7 id 3
 		1s cancel-watch id 1`)
 	heard(t, e, 2, "watch 1 created", "watch 1 PUT x=3 r4 PUT x=4 r5", "watch 2 created",
-		"watch 2 canceled compacted r4", "watch 3 created", "watch 1 canceled")
+		"watch 2 canceled compacted r4", "watch 3 created", "watch 2 canceled", "watch 1 canceled")
 }
 
 func TestAWatchOfNoKeysIsRefused(t *testing.T) {
@@ -190,7 +190,7 @@ func TestProgressIsTold(t *testing.T) {
 			}
 		}
 	}
-	if marks[0] == 0 || marks[1] == 0 || marks[2] != 0 {
+	if marks[kvapi.NoWatch] == 0 || marks[1] == 0 || marks[2] != 0 {
 		t.Errorf("progress was told by watch %v", marks)
 	}
 }

@@ -189,7 +189,11 @@ func (g *grammar) part(depth int) kvapi.Op {
 	case 3, 4, 5:
 		return g.write()
 	case 6:
-		return g.erase()
+		op := g.erase()
+		if op.Span.End == "\x00" {
+			op.Span.End = "\xff" // else the Txn could change a key twice, for which watches promise nothing
+		}
+		return op
 	case 7:
 		if depth > 1 {
 			return g.txn(depth - 1)

@@ -84,12 +84,14 @@ func (s *Store) each(span kvapi.Span, r kvapi.Revision, f func(*kvapi.KeyValue))
 func (s *Store) enter(c *change) {
 	s.log.Load(c.at(), c)
 	s.logSum += c.digest()
+	s.size += c.size()
 }
 
 // drop takes c, which is not the last change of its key, out of the log.
 func (s *Store) drop(c *change) {
 	s.log.Delete(c.at())
 	s.logSum -= c.digest()
+	s.size -= c.size()
 	s.transcript = s.transcript.without(c.at())
 }
 

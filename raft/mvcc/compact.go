@@ -7,6 +7,9 @@ import "schism/raft/kvapi"
 // costs as much as there are changes from the compacted revision to r.
 func (s *Store) compact(r kvapi.Revision) kvapi.Result {
 	switch {
+	case r == 0 && s.firstRevision() < 0:
+		s.flags |= compactedAtZero
+		return kvapi.Result{}
 	case r <= s.compacted:
 		return s.failed(kvapi.ErrCompacted)
 	case r > s.revision:
@@ -35,4 +38,12 @@ func (s *Store) compact(r kvapi.Revision) kvapi.Result {
 		}
 	}
 	return kvapi.Result{}
+}
+
+// firstRevision returns the revision of the last compaction, -1 if there was none (ReadView.FirstRev).
+func (s *Store) firstRevision() kvapi.Revision {
+	if s.compacted == 0 && s.flags&compactedAtZero == 0 {
+		return -1
+	}
+	return s.compacted
 }

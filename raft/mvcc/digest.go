@@ -21,7 +21,8 @@ func (c *change) digest() Digest {
 // Digest returns the digest of everything that the store has: servers that have applied the same operations have the
 // same. It costs the same however large the store is.
 func (s *Store) Digest() Digest {
-	return s.logSum.Mix(uint64(s.leaseSum)).Mix(uint64(s.revision)).Mix(uint64(s.compacted)).Mix(uint64(s.named))
+	d := s.logSum + Digest(s.flags)
+	return d.Mix(uint64(s.leaseSum)).Mix(uint64(s.revision)).Mix(uint64(s.compacted)).Mix(uint64(s.named))
 }
 
 // hash does a HashKV: of all changes that can be seen and were made until revision r. So it is the same at all servers

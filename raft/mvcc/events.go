@@ -45,8 +45,8 @@ func (s *Store) event(c *change, flags kvapi.Flags) kvapi.Event {
 		e.Type = kvapi.EventDelete
 	}
 	if flags&kvapi.FlagPrevKV != 0 {
-		if before := s.earlier(c); before != nil && !before.deleted {
-			kv := before.kv
+		if before := s.seenAt(c, c.kv.ModRevision-1); before != nil {
+			kv := *before
 			e.Prev = &kv
 		}
 	}

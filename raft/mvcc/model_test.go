@@ -14,10 +14,11 @@ type state map[string]kvapi.KeyValue
 // model is a store that keeps a full copy of every state: slow and plain.
 type model struct {
 	// states has one for each revision; the first has none.
-	states    []state
-	compacted kvapi.Revision
-	leases    map[kvapi.LeaseID][2]kvapi.Seconds
-	named     kvapi.LeaseID
+	states      []state
+	compacted   kvapi.Revision
+	compactions int
+	leases      map[kvapi.LeaseID][2]kvapi.Seconds
+	named       kvapi.LeaseID
 }
 
 func newModel() *model {
@@ -63,12 +64,13 @@ func (m *model) apply(op *kvapi.Op) (r kvapi.Result) {
 		}
 	case kvapi.Compact:
 		switch {
-		case op.Revision <= m.compacted:
+		case op.Revision < 0, op.Revision <= m.compacted && m.compactions > 0:
 			r.Code = kvapi.ErrCompacted
 		case op.Revision > m.revision():
 			r.Code = kvapi.ErrFutureRev
 		default:
 			m.compacted = op.Revision
+			m.compactions++
 		}
 	default:
 		r = a.lease(op)
@@ -200,6 +202,9 @@ func (a *attempt) get(op *kvapi.Op) (r kvapi.Result) {
 			r.KVs = append(r.KVs, kv)
 		}
 	}
+	if op.Order == kvapi.Unsorted && op.Limit > 0 && op.Bounds == (kvapi.Bounds{}) {
+		r.KVs = r.KVs[:min(len(r.KVs), int(op.Limit)+1)]
+	}
 	slices.SortStableFunc(r.KVs, func(x, y kvapi.KeyValue) int {
 		c := []int64{0, x.Version - y.Version, int64(x.CreateRevision - y.CreateRevision),
 			int64(x.ModRevision - y.ModRevision), int64(strings.Compare(x.Value, y.Value))}[op.By]
@@ -216,7 +221,9 @@ func (a *attempt) get(op *kvapi.Op) (r kvapi.Result) {
 	}
 	if op.Flags&kvapi.FlagKeysOnly != 0 {
 		for i := range r.KVs {
-			r.KVs[i].Value = ""
+			if r.KVs[i].Value = ""; op.By != kvapi.ByValue {
+				r.KVs[i].Lease = 0
+			}
 		}
 	}
 	if op.Flags&kvapi.FlagCountOnly != 0 {

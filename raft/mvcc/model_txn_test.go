@@ -114,7 +114,7 @@ func firstError(a attempt, op *kvapi.Op, before state) kvapi.Code {
 			c = firstError(a, sub, before)
 		case sub.Kind != kvapi.DeleteRange:
 			scratch := attempt{model: a.model, next: maps.Clone(before)}
-			if c = scratch.do(sub, before).Code; c == kvapi.OK && sub.Lease != 0 && !found {
+			if c = scratch.do(sub, before).Code; sub.Lease != 0 && !found {
 				c = kvapi.ErrLeaseNotFound
 			}
 		}

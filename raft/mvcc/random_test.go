@@ -139,6 +139,19 @@ func anyPart(s source, last kvapi.Revision, depth int) kvapi.Op {
 	return anyRange(s, last)
 }
 
+// closed gives the deletes in a Txn an end. One without may change a key twice in a revision, and the events of the
+// model and of the specification are the differences of two revisions.
+func closed(op kvapi.Op) kvapi.Op {
+	for _, branch := range [...][]kvapi.Op{op.Then, op.Else} {
+		for i := range branch {
+			if part := closed(branch[i]); part.Kind == kvapi.DeleteRange && part.Span.End == "\x00" {
+				branch[i].Span.End = "\xff"
+			}
+		}
+	}
+	return op
+}
+
 // anyOp draws any operation of the store.
 func anyOp(s source, last kvapi.Revision) kvapi.Op {
 	switch n := s.pick(40); {
@@ -168,7 +181,7 @@ func history(s source, rules *Rules, n int) error {
 	hashes := map[[2]kvapi.Revision]uint64{}
 	var told []string
 	for range n {
-		op := anyOp(s, m.revision())
+		op := closed(anyOp(s, m.revision()))
 		got, want := store.Apply(&op), m.apply(&op)
 		told = append(told, op.Explain(&kvapi.Output{Result: got}))
 		if !reflect.DeepEqual(got, want) {

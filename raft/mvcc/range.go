@@ -33,6 +33,8 @@ func (s *Store) readRange(op *kvapi.Op, r *kvapi.Result) {
 	room := int64(-1)
 	if op.Limit > 0 && op.By == kvapi.ByKey && op.Order != kvapi.Descend {
 		room = op.Limit
+	} else if op.Limit > 0 && op.Order == kvapi.Unsorted && op.Bounds == (kvapi.Bounds{}) {
+		room = op.Limit + 1 // etcd cuts by key before it sorts
 	}
 	s.each(op.Span, at, func(kv *kvapi.KeyValue) {
 		r.Count++
@@ -55,6 +57,9 @@ func (s *Store) readRange(op *kvapi.Op, r *kvapi.Result) {
 	if op.Flags&kvapi.FlagKeysOnly != 0 {
 		for i := range r.KVs {
 			r.KVs[i].Value = ""
+			if s.options.Model == Etcd37 && op.By != kvapi.ByValue {
+				r.KVs[i].Lease = 0 // etcd 3.7 answers from its index, which has no leases
+			}
 		}
 	}
 }
@@ -68,13 +73,19 @@ func within(kv *kvapi.KeyValue, b *kvapi.Bounds) bool {
 // between reports whether r is from lo to hi, each of which is no bound if it is 0.
 func between(r, lo, hi kvapi.Revision) bool { return (lo == 0 || r >= lo) && (hi == 0 || r <= hi) }
 
-// arrange sorts kvs, which are in the order of keys. Equal ones stay in that order, whichever way it sorts.
+// stableUpTo is the greatest number of keys for which the sort of etcd keeps the order of equal ones.
+const stableUpTo = 12
+
+// arrange sorts kvs, which are in the order of keys.
 func arrange(kvs []kvapi.KeyValue, by kvapi.SortTarget, order kvapi.SortOrder) {
 	if by == kvapi.ByKey {
 		if order == kvapi.Descend {
 			slices.Reverse(kvs)
 		}
 		return
+	}
+	if len(kvs) > stableUpTo {
+		slices.SortStableFunc(kvs, func(a, b kvapi.KeyValue) int { return cmp.Compare(a.Fold(0), b.Fold(0)) })
 	}
 	sign := 1
 	if order == kvapi.Descend {

@@ -40,6 +40,11 @@ func decodeBody(body []byte, rules *Rules) (Store, bool) {
 	for range r.Count(math.MaxInt) {
 		r.change()
 	}
+	if !r.Done() {
+		if r.store.flags = flags(r.Byte(byte(noSpace | compactedAtZero))); r.store.flags == 0 {
+			r.Fail()
+		}
+	}
 	return r.store, r.Done()
 }
 

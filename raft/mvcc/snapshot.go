@@ -19,7 +19,7 @@ func (s *Store) Encode() []byte { return s.AppendSnapshot(nil) }
 func (s *Store) AppendSnapshot(b []byte) []byte {
 	s.transcript.extend(s)
 	b = s.appendHead(append(b, snapshotVersion))
-	b = append(b, s.transcript.text...)
+	b = s.appendFlags(append(b, s.transcript.text...))
 	return binary.LittleEndian.AppendUint64(b, uint64(s.Digest()))
 }
 
@@ -59,7 +59,15 @@ func (s *Store) AppendState(b []byte) []byte {
 		b = c.append(b)
 		return true
 	})
-	return b
+	return s.appendFlags(b)
+}
+
+// appendFlags appends the flags, if any is set.
+func (s *Store) appendFlags(b []byte) []byte {
+	if s.flags == 0 {
+		return b
+	}
+	return append(b, byte(s.flags))
 }
 
 // appendHead appends the part of the state that comes before the changes: the revisions, the leases, and the number of

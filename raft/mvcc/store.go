@@ -19,7 +19,11 @@ import (
 //  6. What the trees hold is never changed, so that clones share it; the trees copy their nodes before they change
 //     them.
 type Store struct {
-	rules *Rules
+	rules   *Rules
+	options Options
+	flags   flags
+	// size is the sum of the sizes of the changes in log.
+	size int64
 	// revision is the last one that was made, compacted the one before which nothing can be seen; 0 at first.
 	revision, compacted kvapi.Revision
 	keys                keys
@@ -33,6 +37,16 @@ type Store struct {
 	logSum, leaseSum Digest
 	transcript       transcript
 }
+
+// flags are the rare parts of the state.
+type flags uint8
+
+const (
+	// noSpace is the alarm of a store that has reached its quota.
+	noSpace flags = 1 << iota
+	// compactedAtZero records a compaction at revision 0, which forgets nothing, and can be done once.
+	compactedAtZero
+)
 
 // New returns an empty store. Where rules has a nil field, or is nil, the right rule holds.
 func New(rules *Rules) Store {
@@ -59,7 +73,13 @@ func (s *Store) Apply(op *kvapi.Op) kvapi.Result {
 	if c := s.refused(op); c != kvapi.OK {
 		return s.failed(c)
 	}
+	if !s.admits(op) {
+		return s.failed(kvapi.ErrNoSpace)
+	}
 	switch op.Kind {
+	case kvapi.Disarm:
+		s.flags &^= noSpace
+		return kvapi.Result{}
 	case kvapi.Put:
 		return s.put(op)
 	case kvapi.DeleteRange:

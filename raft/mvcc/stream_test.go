@@ -36,7 +36,7 @@ func streamed(s source, rules *Rules, n int) error {
 	x := &streaming{source: s, store: New(rules), log: kvspec.NewLog()}
 	for range n {
 		x.seq++
-		op := anyOp(s, x.store.Revision())
+		op := closed(anyOp(s, x.store.Revision()))
 		if r := x.store.Apply(&op); op.Kind == kvapi.LeaseGrant && r.Code == kvapi.OK {
 			op.Lease = r.Lease
 		}

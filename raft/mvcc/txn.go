@@ -83,9 +83,11 @@ func (s *Store) check(p *plan) kvapi.Code {
 		c := kvapi.OK
 		switch op := &p.ops[i]; op.Kind {
 		case kvapi.Range:
-			c = s.checkRange(op)
+			if c = s.checkRange(op); op.Revision < min(0, s.firstRevision()) {
+				c = kvapi.ErrCompacted // outside a Txn, a negative revision is the last one
+			}
 		case kvapi.Put:
-			c = cmp.Or(s.checkKept(op), s.checkLease(op))
+			c = s.checkPart(op)
 		case kvapi.Txn:
 			c, nested = s.check(&nested[0]), nested[1:]
 		}
@@ -116,4 +118,12 @@ func (w *writer) do(p *plan) kvapi.Result {
 		}
 	}
 	return r
+}
+
+// checkPart returns the error of a Put in a Txn.
+func (s *Store) checkPart(put *kvapi.Op) kvapi.Code {
+	if s.options.Model == Etcd36 {
+		return cmp.Or(s.checkKept(put), s.checkLease(put))
+	}
+	return cmp.Or(s.checkLease(put), s.checkKept(put))
 }

@@ -52,7 +52,7 @@ func TestTxnAsksAndChecksFirst(t *testing.T) {
 		"get b -> r2 b=1(2 2 v1)",
 		"txn {} then {put a 3; put b 3 lease 1} else {} -> r2 ErrLeaseNotFound",
 		"txn {} then {put a 3; put x \"\" ignore-value} else {} -> r2 ErrKeyNotFound",
-		"txn {} then {put x 1; txn {} then {put y \"\" lease 1 ignore-value} else {}} else {} -> r2 ErrKeyNotFound",
+		"txn {} then {put x 1; txn {} then {put y \"\" lease 1 ignore-value} else {}} else {} -> r2 ErrLeaseNotFound",
 		"txn {} then {put a 3; get b rev 3} else {} -> r2 ErrFutureRev",
 		"compact rev 2 -> r2 ok",
 		"txn {} then {put a 3; get b rev 1} else {} -> r2 ErrCompacted",
@@ -64,7 +64,7 @@ func TestTxnAsksAndChecksFirst(t *testing.T) {
 func TestTxnChangesAKeyOnce(t *testing.T) {
 	for text, ok := range map[string]bool{
 		"put a 1; put b 1": true, "put a 1; put a 1": false, "put a 1; delete a": false, "delete a; put a 1": false,
-		"put c 1; delete a to c": true, "put b 1; delete a to c": false, "delete a on; put x 1": false,
+		"put c 1; delete a to c": true, "put b 1; delete a to c": false, "delete a on; put x 1": true,
 		"delete a; delete a to c": true, "put a 1; get a": true,
 		"txn {} then {put a 1} else {put a 2}":                                       true,
 		"txn {} then {put a 1} else {delete a}":                                      true,
@@ -155,5 +155,17 @@ func TestTxnOfManyPuts(t *testing.T) {
 	op.Then[15].Then[15].Then[15].Then[15] = kvapi.Op{Kind: kvapi.DeleteRange, Span: kvapi.Prefix("k0000")}
 	if r := store.Apply(&op); r.Code != kvapi.ErrDuplicateKey {
 		t.Errorf("a delete of what is put: %v", r.Code)
+	}
+}
+
+func TestEtcd36ShowsLeasesAndMissesKeysFirst(t *testing.T) {
+	store := New(nil)
+	store.Configure(Options{Model: Etcd36})
+	say(t, &store, "lease-grant ttl 5")
+	say(t, &store, "put a 1 lease 1")
+	read := store.Read(&kvapi.Op{Kind: kvapi.Range, Span: kvapi.Span{Key: "a"}, Flags: kvapi.FlagKeysOnly})
+	txn, _ := kvapi.ParseOp(`txn {} then {put y "" lease 2 ignore-value} else {}`)
+	if code := store.Apply(&txn).Code; code != kvapi.ErrKeyNotFound || read.KVs[0].Lease != 1 {
+		t.Errorf("%v, lease %v", code, read.KVs[0].Lease)
 	}
 }

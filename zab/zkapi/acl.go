@@ -4,8 +4,10 @@ import (
 	"crypto/sha1"
 	"encoding/base64"
 	"fmt"
+	"strconv"
 	"strings"
 
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -106,4 +108,23 @@ func DigestIdentity(userPassword string) Identity {
 	user, _, _ := strings.Cut(userPassword, ":")
 	sum := sha1.Sum([]byte(userPassword))
 	return Identity{"digest", user + ":" + base64.StdEncoding.EncodeToString(sum[:])}
+}
+
+// IsAddress reports whether id can be that of the scheme ip: the name of a simulated node, such as c1, or an IPv4
+// address with or without the bits of its network, such as 10.0.0.0/8.
+func IsAddress(id string) bool {
+	if _, ok := sim.ParseNodeID(id); ok {
+		return true
+	}
+	upTo := func(text string, most uint64) bool {
+		n, err := strconv.ParseUint(text, 10, 8)
+		return err == nil && n <= most
+	}
+	address, bits, network := strings.Cut(id, "/")
+	for part := range strings.SplitSeq(address, ".") {
+		if !upTo(part, 255) {
+			return false
+		}
+	}
+	return strings.Count(address, ".") == 3 && (!network || upTo(bits, 32))
 }

@@ -7,14 +7,15 @@ import (
 	"schism/sim/printable"
 )
 
-// The bounds of what servers take. Texts are in bytes.
+// The bounds of an operation as text or bytes. Texts are in bytes. Servers limit the whole request, to [MaxRequest],
+// and no request within that reaches one of these.
 const (
-	MaxPath    = 1 << 10
-	MaxData    = 1 << 20
-	MaxACL     = 16
-	MaxACLText = 1 << 8
-	MaxOps     = 1 << 8
-	MaxWatches = 1 << 12
+	MaxPath    = 2 << 20
+	MaxData    = 2 << 20
+	MaxACL     = 1 << 17
+	MaxACLText = 1 << 20
+	MaxOps     = 1 << 16
+	MaxWatches = 1 << 18
 	// MaxTimeout is the longest timeout that a session can have.
 	MaxTimeout Millis = 1<<31 - 1
 )
@@ -34,6 +35,7 @@ const (
 	usesWatches
 	usesOps
 	usesChange
+	usesWatcher
 )
 
 // uses says which fields an operation uses beside its kind. TTL goes with some modes.
@@ -56,12 +58,14 @@ var uses = [...]fields{
 	AddAuth:         usesData,
 	CreateSession:   usesTimeout,
 	CloseSession:    0,
+	CheckWatches:    usesPath | usesWatcher,
+	RemoveWatches:   usesPath | usesWatcher,
 }
 
 // Check returns what is wrong with op, if anything, apart from what a server answers with an error of its own: no
 // such operation, a field that it does not use, or one that is too long.
 func (op *Op) Check() error {
-	if op.Kind < Create || op.Kind > CloseSession {
+	if op.Kind < Create || op.Kind > RemoveWatches {
 		return fmt.Errorf("no operation %v", op.Kind)
 	}
 	f := uses[op.Kind]
@@ -76,6 +80,7 @@ func (op *Op) Check() error {
 		{op.Version != 0, usesVersion, "a version"},
 		{op.Timeout != 0, usesTimeout, "a timeout"},
 		{op.WatchMode != 0, usesWatchMode, "a watch mode"},
+		{op.Watcher != 0, usesWatcher, "a type of watches"},
 		{op.Watch, usesWatch, "a watch"},
 		{op.ACL != nil, usesACL, "an access list"},
 		{op.Watches != nil, usesWatches, "watches"},
@@ -98,6 +103,8 @@ func (op *Op) checkBounds() error {
 		return fmt.Errorf("%v with a time to live", op.Mode)
 	case op.Kind == AddWatch && (op.WatchMode < PersistentWatch || op.WatchMode > PersistentRecursiveWatch):
 		return fmt.Errorf("no mode %v", op.WatchMode)
+	case uses[op.Kind]&usesWatcher != 0 && (op.Watcher < ChildWatcher || op.Watcher > RecursiveWatcher):
+		return fmt.Errorf("no type of watches %v", op.Watcher)
 	case op.Timeout < 0 || op.Timeout > MaxTimeout:
 		return fmt.Errorf("timeout of %v, at most %v are allowed", op.Timeout, MaxTimeout)
 	case len(op.Path) > MaxPath:

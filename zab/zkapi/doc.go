@@ -9,5 +9,5 @@
 //
 // [Op] and [Output] are also what a history records, so what each operation means is said here, once, for the tree
 // that does it and for the specification that judges it; the two share nothing else. Names, numbers and errors are
-// ZooKeeper's. Left out are the quota and configuration nodes below /zookeeper: a new tree is empty.
+// those of ZooKeeper 3.9. A new tree has /zookeeper/config; /zookeeper/quota is left out.
 package zkapi

@@ -39,8 +39,8 @@ const (
 	// GetACL returns access list and stat of Path. Who may neither read nor administer the node is refused, who may
 	// not administer it sees no digests.
 	GetACL
-	// GetChildren returns the names of the children of Path, sorted, and the stat. With Watch it leaves a watch for
-	// the list of children.
+	// GetChildren returns the names of the children of Path, in no order, and the stat. With Watch it leaves a watch
+	// for the list of children.
 	GetChildren
 	// Sync is answered after everything that the leader had proposed when it saw it.
 	Sync
@@ -55,11 +55,15 @@ const (
 	CreateSession
 	// CloseSession closes the session and deletes its ephemeral nodes.
 	CloseSession
+	// CheckWatches fails with NoWatcher unless the connection has a watch of the type Watcher at Path. RemoveWatches
+	// does the same, and removes these watches.
+	CheckWatches
+	RemoveWatches
 )
 
 var opNames = [...]string{"", "create", "delete", "set", "set-acl", "check", "multi", "delete-container",
 	"reconfig", "exists", "get", "get-acl", "children", "sync", "add-watch", "set-watches", "add-auth",
-	"create-session", "close-session"}
+	"create-session", "close-session", "check-watches", "remove-watches"}
 
 // String returns the operation's name as workloads write it, "set-acl".
 func (k OpKind) String() string { return nameOf("OpKind", opNames[:], int(k)) }
@@ -78,6 +82,8 @@ type Op struct {
 	Watch bool
 	// WatchMode is what AddWatch adds.
 	WatchMode WatchMode
+	// Watcher is the type of the watches that CheckWatches and RemoveWatches are about.
+	Watcher WatcherType
 	// Version is what Delete, SetData, SetACL and Check expect; AnyVersion is always right. Mind that the zero value
 	// expects a node whose data was never set.
 	Version Version
@@ -122,7 +128,7 @@ type Result struct {
 	Data string
 	// Stat is the node's after Create, SetData, SetACL and Reconfig, and as it is for Exists and the gets.
 	Stat Stat
-	// Children are the names that GetChildren found, sorted.
+	// Children are the names that GetChildren found, in no order.
 	Children []string
 	// ACL is the access list that GetACL found.
 	ACL []ACL
@@ -151,7 +157,7 @@ func (op *Op) Writes() bool { return op.Kind.Writes() }
 
 // Fold mixes every field into d.
 func (op *Op) Fold(d sim.Digest) sim.Digest {
-	flags := uint64(op.Kind)<<24 | uint64(op.Mode)<<16 | uint64(op.WatchMode)<<8
+	flags := uint64(op.Kind)<<24 | uint64(op.Mode)<<16 | uint64(op.WatchMode)<<8 | uint64(op.Watcher)<<1
 	if op.Watch {
 		flags |= 1
 	}

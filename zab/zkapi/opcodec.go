@@ -34,6 +34,9 @@ func AppendOp(b []byte, op *Op) []byte {
 	if f&usesWatchMode != 0 {
 		b = append(b, byte(op.WatchMode))
 	}
+	if f&usesWatcher != 0 {
+		b = append(b, byte(op.Watcher))
+	}
 	if f&usesWatch != 0 {
 		b = append(b, bit(op.Watch))
 	}
@@ -72,7 +75,7 @@ var ErrOp = errors.New("not an operation")
 // DecodeOp reads what AppendOp writes. The operation shares no memory with data, and passes Check.
 func DecodeOp(data []byte) (Op, error) {
 	d := NewDecoder(data)
-	op := d.op(CloseSession)
+	op := d.op(RemoveWatches)
 	if !d.Done() {
 		return Op{}, fmt.Errorf("%w: %v", ErrOp, op.Kind)
 	}
@@ -106,6 +109,9 @@ func (d *Decoder) op(last OpKind) Op {
 	}
 	if f&usesWatchMode != 0 {
 		op.WatchMode = WatchMode(d.Byte(byte(PersistentRecursiveWatch)))
+	}
+	if f&usesWatcher != 0 {
+		op.Watcher = WatcherType(d.Byte(byte(RecursiveWatcher)))
 	}
 	if f&usesWatch != 0 {
 		op.Watch = d.Byte(1) == 1

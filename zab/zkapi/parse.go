@@ -45,6 +45,9 @@ func (p *parser) op() Op {
 	if f&usesWatchMode != 0 {
 		op.WatchMode = WatchMode(p.OneOf(watchModeNames[:], "a mode"))
 	}
+	if f&usesWatcher != 0 {
+		op.Watcher = WatcherType(p.OneOf(watcherNames[:], "a type of watches"))
+	}
 	if f&usesWatches != 0 {
 		op.Watches = p.watches()
 	}

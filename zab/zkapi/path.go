@@ -16,7 +16,7 @@ var ErrPath = errors.New("no path")
 //  1. begins with a slash, and does not end with one unless it is "/", the root;
 //  2. has no empty name and none that is "." or "..";
 //  3. has no control characters, surrogates, private or special characters, nor anything that is not UTF-8 (which
-//     reads as a special character).
+//     reads as a special character) or beyond U+FFFF (which is two surrogates in Java).
 func CheckPath(path string) error {
 	switch {
 	case path == "":
@@ -48,7 +48,7 @@ func CheckPath(path string) error {
 
 // allowed reports whether a path may contain the character r, which must be U+007F or above.
 func allowed(r rune) bool {
-	return r > 0x9f && (r < 0xd800 || r > 0xf8ff) && (r < 0xfff0 || r > 0xffff)
+	return r > 0x9f && (r < 0xd800 || r > 0xf8ff) && r < 0xfff0
 }
 
 // Parent returns the path of the parent of path, "/" for "/a" and for "/" itself. The path must be valid.

@@ -24,6 +24,8 @@ import (
 //	sync /a
 //	add-watch /a persistent-recursive
 //	set-watches 1:7 data /a exist /b child /a persistent /c recursive /d
+//	check-watches /a data
+//	remove-watches /a any
 //	add-auth alice:secret
 //	create-session 4000ms
 //	close-session
@@ -59,6 +61,9 @@ func (op *Op) appendText(b []byte) []byte {
 	}
 	if f&usesWatchMode != 0 {
 		b = words.Append(b, op.WatchMode.String())
+	}
+	if f&usesWatcher != 0 {
+		b = words.Append(b, op.Watcher.String())
 	}
 	if op.Watch {
 		b = append(b, " watch"...)

@@ -93,11 +93,12 @@ type Stat struct {
 	Czxid, Mzxid, Pzxid Zxid
 	// Ctime and Mtime are when, by the leader's clock, Czxid and Mzxid were proposed.
 	Ctime, Mtime Millis
-	// Version counts the changes of the data, Aversion those of the access list. Neither is ever -1.
+	// Version counts the changes of the data, Aversion those of the access list. Both are -1 for ConfigPath only.
 	Version, Aversion Version
 	// Cversion counts the changes of the list of children: twice the children ever created, less those there.
 	Cversion Version
-	// EphemeralOwner is the session with which the node goes; 0 if it stays; or ContainerOwner or a TTLOwner.
+	// EphemeralOwner is the session with which the node goes. Clients see 0 for all other nodes, containers and those
+	// with a time to live included; only servers know their ContainerOwner or TTLOwner.
 	EphemeralOwner SessionID
 	// DataLength is the number of bytes of the data, NumChildren that of the children.
 	DataLength, NumChildren int32
@@ -162,6 +163,24 @@ var watchModeNames = [...]string{"", "persistent", "persistent-recursive"}
 
 // String returns the mode's name, "persistent-recursive".
 func (m WatchMode) String() string { return nameOf("WatchMode", watchModeNames[:], int(m)) }
+
+// WatcherType selects watches at a path, with ZooKeeper's numbers.
+type WatcherType uint8
+
+// The types: the watches that GetChildren leaves, those of Exists and GetData, all, and those of the two modes of
+// AddWatch.
+const (
+	ChildWatcher WatcherType = iota + 1
+	DataWatcher
+	AnyWatcher
+	PersistentWatcher
+	RecursiveWatcher
+)
+
+var watcherNames = [...]string{"", "children", "data", "any", "persistent", "persistent-recursive"}
+
+// String returns the name of the type, "children".
+func (t WatcherType) String() string { return nameOf("WatcherType", watcherNames[:], int(t)) }
 
 // nameOf returns names[i], or, if it has no name, the number with its type.
 func nameOf(typ string, names []string, i int) string {

@@ -11,7 +11,7 @@ import (
 func TestCheckPath(t *testing.T) {
 	for path, valid := range map[string]bool{
 		"/": true, "/a": true, "/this is / a valid/path": true, "/name/with.period.": true, "/test\u00e9": true,
-		"/.name": true, "/..name": true, "/...": true, "/a/.b/c..": true, "/test\uff11": true, "/\U0001f980": true,
+		"/.name": true, "/..name": true, "/...": true, "/a/.b/c..": true, "/test\uff11": true, "/\U0001f980": false,
 		"": false, "not/valid": false, "/ends/with/slash/": false, "//": false, "/double//slash": false,
 		"/test\u0000": false, "/double/./period": false, "/double/../period": false, "/name/.": false,
 		"/name/..":    false,

@@ -14,6 +14,8 @@ func (c *Client) observe(op *zkapi.Op, code zkapi.Code) {
 		add(&w.Recursive, op.Path)
 	case op.Kind == zkapi.AddWatch && code == zkapi.OK:
 		add(&w.Persistent, op.Path)
+	case op.Kind == zkapi.RemoveWatches:
+		c.removed(op)
 	case !op.Watch:
 	case op.Kind == zkapi.Exists && code == zkapi.NoNode:
 		add(&w.Exist, op.Path)
@@ -22,6 +24,21 @@ func (c *Client) observe(op *zkapi.Op, code zkapi.Code) {
 		add(&w.Child, op.Path)
 	default:
 		add(&w.Data, op.Path)
+	}
+}
+
+// removed forgets the watches that a RemoveWatches names.
+func (c *Client) removed(op *zkapi.Op) {
+	w := &c.watches
+	for watcher, lists := range [...][]*[]string{
+		zkapi.ChildWatcher: {&w.Child}, zkapi.DataWatcher: {&w.Data, &w.Exist},
+		zkapi.PersistentWatcher: {&w.Persistent}, zkapi.RecursiveWatcher: {&w.Recursive},
+	} {
+		for _, list := range lists {
+			if op.Watcher == zkapi.AnyWatcher || op.Watcher == zkapi.WatcherType(watcher) {
+				drop(list, op.Path)
+			}
+		}
 	}
 }
 

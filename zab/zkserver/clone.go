@@ -126,7 +126,7 @@ func (l *leading) append(b []byte) []byte {
 		b = binary.AppendUvarint(b, uint64(r.Session))
 		b = binary.AppendUvarint(b, uint64(r.Xid))
 		b = wire.AppendSigned(b, int64(r.Time))
-		b = wire.AppendSigned(b, int64(r.Refused))
+		b = append(wire.AppendSigned(b, int64(r.Refused)), byte(flag(r.WithoutTTL)))
 		b = appendOp(wire.AppendText(appendIdentities(b, r.Identities), r.Config), r.Op)
 	}
 	b = binary.AppendUvarint(b, uint64(len(l.syncs)))

@@ -1,6 +1,7 @@
 package zkserver
 
 import (
+	"cmp"
 	"time"
 
 	"schism/sim"
@@ -30,6 +31,12 @@ type Config struct {
 	QuorumSync bool
 	// ReconfigEnabled lets clients change the membership, all of them: there is no administrator here.
 	ReconfigEnabled bool
+	// ExtendedTypes allows nodes with a time to live (extendedTypesEnabled).
+	ExtendedTypes bool
+	// SingleVoter lets a Reconfig leave one voter (standaloneEnabled=false).
+	SingleVoter bool
+	// MaxRequestBytes is the size beyond which a request closes its connection; 0 is [zkapi.MaxRequest].
+	MaxRequestBytes int
 	// Mail is the memory of its replies; nil is one of its own.
 	Mail *Mail
 	// Rules are the server's decisions, Tree those of its tree; nil, or a nil field, is the right one.
@@ -60,6 +67,9 @@ type policy struct {
 	containerEvery time.Duration
 	quorumSync     bool
 	reconfigs      bool
+	extendedTypes  bool
+	singleVoter    bool
+	maxRequest     int
 	// config is the first membership, as the tree has it.
 	config string
 	rules  Rules
@@ -85,6 +95,9 @@ func newPolicy(c *Config) *policy {
 		containerEvery: c.ContainerEvery,
 		quorumSync:     c.QuorumSync,
 		reconfigs:      c.ReconfigEnabled,
+		extendedTypes:  c.ExtendedTypes,
+		singleVoter:    c.SingleVoter,
+		maxRequest:     cmp.Or(c.MaxRequestBytes, zkapi.MaxRequest),
 		config:         membership(&c.Zab.Ensemble, c.Zab.Servers).String(),
 		rules:          c.Rules.complete(),
 		tree:           c.Tree,

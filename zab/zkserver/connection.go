@@ -122,6 +122,7 @@ func (s *Server) receive(ev *sim.Event, out *sim.Effects) {
 // connect handles what a client says first (ZooKeeperServer.processConnectRequest). Who has seen more than this
 // server is sent away: it would go back in time.
 func (s *Server) connect(c *connection, m *zkapi.ConnectRequest, out *sim.Effects) {
+	timeout := min(max(m.Timeout, s.policy.minTimeout), s.policy.maxTimeout)
 	switch {
 	case !s.policy.rules.Serves(m.LastZxidSeen, s.tree.LastProcessed()):
 		out.Decide("the client has seen more", "close")
@@ -129,7 +130,6 @@ func (s *Server) connect(c *connection, m *zkapi.ConnectRequest, out *sim.Effect
 		s.cut(c, out)
 	case m.Session == 0:
 		c.stage, c.session = creating, s.nameSession()
-		timeout := min(max(m.Timeout, s.policy.minTimeout), s.policy.maxTimeout)
 		op := &zkapi.Op{Kind: zkapi.CreateSession, Timeout: timeout}
 		s.ask(&LearnerRequest{Session: c.session, Op: op}, out)
 	case !s.policy.rules.Resumes(m.Password, passwordOf(m.Session)):
@@ -142,7 +142,7 @@ func (s *Server) connect(c *connection, m *zkapi.ConnectRequest, out *sim.Effect
 			c = s.on(channel)
 		}
 		c.stage, c.session = reopening, m.Session
-		s.ask(&Revalidate{m.Session}, out)
+		s.ask(&Revalidate{m.Session, timeout}, out)
 	}
 }
 

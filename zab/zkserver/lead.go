@@ -1,6 +1,8 @@
 package zkserver
 
 import (
+	"cmp"
+
 	"schism/sim"
 	"schism/zab"
 	"schism/zab/zkapi"
@@ -72,8 +74,9 @@ func (s *Server) handleLearner(from sim.NodeID, m sim.Message, out *sim.Effects)
 	case *Revalidate:
 		answer := &Revalidated{Session: m.Session}
 		if t := s.lead.tracked(m.Session); t != nil && !t.closing {
-			t.owner, answer.Timeout = from, t.timeout
-			s.extend(t)
+			t.timeout = cmp.Or(m.Timeout, t.timeout)
+			t.owner, t.deadline, answer.Timeout = from, s.deadline(t.timeout), t.timeout
+			s.setAlarm(out)
 		}
 		s.tellLearner(from, answer, out)
 	case *Touch:
@@ -113,7 +116,8 @@ func (s *Server) own(from sim.NodeID, id zkapi.SessionID, out *sim.Effects) zkap
 
 // handleRequest makes a transaction of a request (PrepRequestProcessor).
 func (s *Server) handleRequest(from sim.NodeID, m *LearnerRequest, out *sim.Effects) {
-	r := ztree.Request{Session: m.Session, Xid: m.Xid, Time: s.wall, Identities: m.Identities, Op: m.Op}
+	r := ztree.Request{Session: m.Session, Xid: m.Xid, Time: s.wall, Identities: m.Identities, Op: m.Op,
+		WithoutTTL: !s.policy.extendedTypes}
 	if m.Op.Kind == zkapi.CreateSession {
 		s.track(tracked{id: m.Session, timeout: m.Op.Timeout, owner: from, deadline: s.deadline(m.Op.Timeout)}, out)
 	} else if c := s.own(from, m.Session, out); c == zkapi.SessionMoved {

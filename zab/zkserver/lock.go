@@ -108,7 +108,7 @@ func (l *lock) Next(last Ended) (Move, bool) {
 		}
 	case lockList:
 		if ok {
-			return l.look(last.Out.Children)
+			return l.look(slices.Sorted(slices.Values(last.Out.Children)))
 		}
 	case lockWrite:
 		l.written++

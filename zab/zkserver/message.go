@@ -30,7 +30,11 @@ type LearnerSynced struct {
 }
 
 // Revalidate asks the leader whether a session may be taken up at the server that asks (REVALIDATE).
-type Revalidate struct{ Session zkapi.SessionID }
+type Revalidate struct {
+	Session zkapi.SessionID
+	// Timeout is that of the session from now on; 0 keeps it.
+	Timeout zkapi.Millis
+}
 
 // Revalidated answers a Revalidate. Timeout is that of the session, 0 if it has expired.
 type Revalidated struct {
@@ -87,7 +91,9 @@ func (m *LearnerSynced) Fold(d sim.Digest) sim.Digest {
 }
 
 // Fold mixes every field into d.
-func (m *Revalidate) Fold(d sim.Digest) sim.Digest { return d.Mix(4).Mix(uint64(m.Session)) }
+func (m *Revalidate) Fold(d sim.Digest) sim.Digest {
+	return d.Mix(4).Mix(uint64(m.Session)).Mix(uint64(m.Timeout))
+}
 
 // Fold mixes every field into d.
 func (m *Revalidated) Fold(d sim.Digest) sim.Digest {

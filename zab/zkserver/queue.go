@@ -2,6 +2,7 @@ package zkserver
 
 import (
 	"encoding/binary"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,6 +23,8 @@ type QueueWork struct {
 	TTL zkapi.Millis
 	// Choose returns the index of the one to take among the items, which are sorted and not none; nil is the first.
 	Choose func(items []string) int
+	// Unsorted leaves the items in the order of the server, as a naive client does.
+	Unsorted bool
 }
 
 // Draw draws the recipe of the client id from c.
@@ -76,6 +79,9 @@ func (q *queue) Next(last Ended) (Move, bool) {
 
 // take deletes an item.
 func (q *queue) take(items []string) Move {
+	if !q.work.Unsorted {
+		items = slices.Sorted(slices.Values(items))
+	}
 	i := 0
 	if q.work.Choose != nil {
 		i = q.work.Choose(items)

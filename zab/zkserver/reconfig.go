@@ -23,11 +23,14 @@ func (s *Server) validateReconfig(z zab.Zxid, r *ztree.Request) zab.Ensemble {
 	}
 	change := r.Op.Change
 	next, ok := s.changed(change)
-	if !ok {
-		r.Refused = zkapi.BadArguments
-		return next
+	why := s.peer.Refuses(s.peer.Ensemble(), zab.Zxid(change.From)) // these two come before a look at the members
+	if why != zab.ReconfigInProgress && why != zab.BadVersion {
+		why = zab.BadArguments
+		if ok && (next.Voters.Len() > 1 || s.policy.singleVoter) {
+			why = s.peer.Refuses(&next, zab.Zxid(change.From))
+		}
 	}
-	switch s.peer.Refuses(&next, zab.Zxid(change.From)) {
+	switch why {
 	case zab.BadArguments:
 		r.Refused = zkapi.BadArguments
 	case zab.ReconfigInProgress:

@@ -22,9 +22,9 @@ func TestClientsChangeTheMembership(t *testing.T) {
 		1s sync /`)
 	r := run(t, 1, c)
 	want(t, r.History, 1,
-		`get /zookeeper/config watch -> "n1,n2,n3,n4,n5 version 0:0" version 0`,
+		`get /zookeeper/config watch -> "n1,n2,n3,n4,n5 version 0:0" version -1`,
 		`reconfig leaving n1,n2 from 0:0 -> "n3,n4,n5 version 1:2"`,
-		`get /zookeeper/config -> "n3,n4,n5 version 1:2" version 1`,
+		`get /zookeeper/config -> "n3,n4,n5 version 1:2" version -1`,
 		"reconfig joining n1 from 0:0 -> BadVersion",
 		`reconfig joining n1:observer -> "n1:observer,n3,n4,n5 version 1:4"`,
 		`reconfig members n3:g1:w2,n4:g1:w1,n5:g3:w1 -> "n3:g1:w2,n4:g1:w1,n5:g2:w1 version 1:5"`,
@@ -110,7 +110,7 @@ func TestLeadersHandOverWhenTheyAreRemoved(t *testing.T) {
 	c.Observers = append(c.Observers, zab.NewGhost(), p)
 	r := run(t, 3, c)
 	lines := said(r.History, 1)
-	if got := lines[len(lines)-1]; got != `get /zookeeper/config -> "n1,n2 version 3:2" version 3` {
+	if got := lines[len(lines)-1]; got != `get /zookeeper/config -> "n1,n2 version 3:2" version -1` {
 		t.Errorf("%q", lines)
 	}
 	var first zab.Index
@@ -119,5 +119,13 @@ func TestLeadersHandOverWhenTheyAreRemoved(t *testing.T) {
 		if first = max(first, at); at != first {
 			t.Errorf("%s has applied %d, others %d", id, at, first)
 		}
+	}
+}
+
+func TestOneVoterIsLeftOnlyIfThatIsAllowed(t *testing.T) {
+	for allowed, reply := range map[bool]string{false: "BadArguments", true: `"n5 version 1:2"`} {
+		c := scripted(t, 1, tuning{server: func(c *zkserver.Config) { c.SingleVoter = allowed }},
+			"1s reconfig members n5")
+		want(t, run(t, 1, c).History, 1, "reconfig members n5 -> "+reply)
 	}
 }

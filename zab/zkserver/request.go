@@ -2,7 +2,6 @@ package zkserver
 
 import (
 	"slices"
-	"strings"
 
 	"schism/sim"
 	"schism/zab"
@@ -40,26 +39,27 @@ func (s *Server) syncs(p *pending) bool {
 func (s *Server) request(c *connection, m *zkapi.Request, out *sim.Effects) {
 	p := pending{xid: m.Xid, op: &m.Op}
 	switch {
+	case m.Op.Size() > s.policy.maxRequest:
+		out.Decide("the request is too large", "close")
+		s.cut(c, out)
+		return
 	case m.Op.Check() != nil:
 		p.code, p.settled = zkapi.MarshallingError, true
 	case m.Op.Kind == zkapi.CreateSession || m.Op.Kind == zkapi.DeleteContainer:
 		p.code, p.settled = zkapi.Unimplemented, true
 	case m.Op.Kind == zkapi.AddAuth:
-		p.code, p.settled = c.authenticate(m.Op.Data), true
+		c.authenticate(m.Op.Data)
+		p.settled = true
 	}
 	c.queue = append(c.queue, p)
 	s.advance(c, out)
 }
 
 // authenticate makes the connection speak for "user:password".
-func (c *connection) authenticate(text string) zkapi.Code {
-	if !strings.Contains(text, ":") {
-		return zkapi.AuthFailed
-	}
+func (c *connection) authenticate(text string) {
 	if id := zkapi.DigestIdentity(text); !slices.Contains(c.identities, id) {
 		c.identities = append(slices.Clip(c.identities), id) // requests have the old one
 	}
-	return zkapi.OK
 }
 
 // advance answers the requests at the head of the queue that can be answered, and passes on what the leader has to
@@ -124,6 +124,8 @@ func (s *Server) answer(c *connection, p *pending, out *sim.Effects) {
 			r.Code = zkapi.BadArguments
 		}
 		s.watches.Observe(op, r.Code, watcher)
+	case op.Kind == zkapi.CheckWatches || op.Kind == zkapi.RemoveWatches:
+		r.Code = s.watches.Select(op, watcher)
 	case op.Kind == zkapi.SetWatches:
 		s.events = s.watches.Set(&s.tree, op.Watches, watcher, s.events[:0])
 		s.tell(s.events, out)

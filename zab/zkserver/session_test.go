@@ -52,7 +52,9 @@ func said(history []sim.Op, client int) []string {
 			lines = append(lines, op.Input.(*zkapi.Op).String()+" -> "+op.Outcome.String())
 		default:
 			in, out := output(op)
-			line, _, _ := strings.Cut(in.Explain(out), " (")
+			sorted := *out
+			sorted.Children = slices.Sorted(slices.Values(out.Children))
+			line, _, _ := strings.Cut(in.Explain(&sorted), " (")
 			lines = append(lines, line)
 		}
 	}
@@ -234,7 +236,8 @@ func TestAServerThatLosesItsLeaderSendsItsClientsAway(t *testing.T) {
 }
 
 func TestContainersGoWhenTheyAreEmpty(t *testing.T) {
-	c := scripted(t, 1, tuning{server: func(c *zkserver.Config) { c.ContainerEvery = time.Second }},
+	extended := func(c *zkserver.Config) { c.ContainerEvery, c.ExtendedTypes = time.Second, true }
+	c := scripted(t, 1, tuning{server: extended},
 		"1s create /c 1 container\n0s create /new 1 container\n0s create /c/x 1\n"+
 			"0s create /t 1 persistent-ttl ttl 1500ms\n2s children /\n0s delete /c/x\n3s children /")
 	r := run(t, 1, c)
@@ -251,7 +254,7 @@ func TestAnIdentityIsWhoAuthenticates(t *testing.T) {
 		"2s get /a\n0s set /a 2\n0s add-auth alice:secret\n0s set /a 2\n0s get /a")
 	c, _ = watched(c)
 	r := sim.Run(c)
-	got, wanted := said(r.History, 1)[2:], []string{"get /a -> 1 version 0", "add-auth nobody -> AuthFailed"}
+	got, wanted := said(r.History, 1)[2:], []string{"get /a -> 1 version 0", "add-auth nobody -> ok"}
 	if !slices.Equal(got, wanted) {
 		t.Errorf("c1: %q, want %q", got, wanted)
 	}

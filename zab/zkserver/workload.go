@@ -67,6 +67,8 @@ type Workload struct {
 	SyncedGets bool
 	// Watches makes reads leave watches.
 	Watches bool
+	// Unwatches makes some of the operations of Mix.Read check or remove watches.
+	Unwatches bool
 }
 
 // StandardWorkload returns the workload with which the speed of systems is compared: in 60 simulated seconds, each of

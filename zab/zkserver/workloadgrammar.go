@@ -103,6 +103,12 @@ func (g *grammar) read() zkapi.Op {
 	case 5:
 		op.Kind = zkapi.Sync
 		return op
+	case 6:
+		if g.w.Unwatches {
+			op.Kind, op.Watcher = zkapi.RemoveWatches-zkapi.OpKind(g.index(2)), zkapi.WatcherType(1+g.index(5))
+			return op
+		}
+		fallthrough
 	default:
 		op.Kind = zkapi.GetData
 	}

@@ -67,10 +67,9 @@ func valid(id zkapi.Identity) bool {
 	case "world":
 		return id == zkapi.Anyone
 	case "digest":
-		user, hash, found := strings.Cut(id.ID, ":")
-		return found && user != "" && hash != "" && !strings.Contains(hash, ":")
+		return strings.Count(strings.TrimRight(id.ID, ":"), ":") == 1
 	case "ip":
-		return id.ID != ""
+		return zkapi.IsAddress(id.ID)
 	}
 	return false
 }

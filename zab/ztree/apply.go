@@ -1,6 +1,8 @@
 package ztree
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"schism/zab/zkapi"
@@ -91,7 +93,8 @@ func (a *application) do(x *zkapi.Delta) {
 	case zkapi.CreateSessionTxn:
 		a.openSession(session{a.txn.Session, x.Timeout})
 	case zkapi.CloseSessionTxn:
-		for _, path := range a.rules.ClosedPaths(a.Tree, a.txn.Session, x.Paths) {
+		paths := a.rules.ClosedPaths(a.Tree, a.txn.Session, x.Paths)
+		for _, path := range scattered(paths, Digest(a.txn.Time).Text) {
 			a.delete(path)
 		}
 		a.dropSession(a.txn.Session)
@@ -200,13 +203,32 @@ func (t *Tree) Read(op *zkapi.Op, ids []zkapi.Identity) zkapi.Result {
 	case zkapi.GetACL:
 		r.ACL = shown(n.acl, ids)
 	case zkapi.GetChildren:
-		for _, c := range n.children {
+		for _, c := range scattered(n.children, func(c *node) Digest { return Digest(c.stat.Ctime).Text(c.name) }) {
 			r.Children = append(r.Children, c.name)
 		}
 	default:
 		panic("ztree: read: " + op.Kind.String() + " reads nothing")
 	}
 	return r
+}
+
+// scattered returns a copy of list in the order of hashes, as the sets of ZooKeeper have it. Callers mix the time of a
+// transaction into the hash, so that the order is the same on all servers, and another one with each seed.
+func scattered[T any](list []T, hash func(T) Digest) []T {
+	type hashed struct {
+		hash    Digest
+		element T
+	}
+	all := make([]hashed, len(list))
+	for i, x := range list {
+		all[i] = hashed{hash(x), x}
+	}
+	slices.SortStableFunc(all, func(a, b hashed) int { return cmp.Compare(a.hash, b.hash) })
+	list = slices.Clone(list)
+	for i := range all {
+		list[i] = all[i].element
+	}
+	return list
 }
 
 // shown returns the access list as it is shown to ids: digests only to who may administer the node.

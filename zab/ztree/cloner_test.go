@@ -55,7 +55,7 @@ func TestEveryFieldReachesCloneAndHash(t *testing.T) {
 	machines := []sim.Cloner{
 		grown(t), grown(t, "create-session 5ms", "create /a 1", "create /b 1", "close-session"),
 		grown(t, "create-session 5ms", "create /a 1 acl world:anyone:rc", "create /a/b 2 ephemeral", "create /c 3",
-			"set /a 4", "create /d 5 acl ip:1:r", "set /c 6", "close-session"),
+			"set /a 4", "create /d 5 acl ip:10.0.0.1:r", "set /c 6", "close-session"),
 	}
 	simtest.CheckCloner(t, machines,
 		simtest.Ignore("ztree.Rules", "never change; clones share them"),

@@ -26,7 +26,8 @@ type modelNode struct {
 func newModel() *model {
 	return &model{map[string]*modelNode{
 		"/": {}, "/zookeeper": {},
-		"/zookeeper/config": {acl: []zkapi.ACL{{Identity: zkapi.Anyone, Perms: zkapi.PermRead}}},
+		"/zookeeper/config": {acl: []zkapi.ACL{{Identity: zkapi.Anyone, Perms: zkapi.PermRead}},
+			stat: zkapi.Stat{Version: -1, Aversion: -1}},
 	}, map[zkapi.SessionID]bool{}}
 }
 
@@ -56,6 +57,9 @@ func (m *model) stat(path string) zkapi.Stat {
 	s, children := n.stat, m.children(path)
 	s.DataLength, s.NumChildren = int32(len(n.data)), int32(len(children))
 	s.Cversion = zkapi.Version(n.creates*2 - int32(len(children)))
+	if s.EphemeralOwner >= 1<<63 {
+		s.EphemeralOwner = 0
+	}
 	return s
 }
 
@@ -104,7 +108,6 @@ func (m *model) do(z zkapi.Zxid, r *Request) zkapi.Result {
 	case op.Kind == zkapi.Reconfig:
 		n := m.nodes["/zookeeper/config"]
 		n.data = r.Config
-		n.stat.Version++
 		n.stat.Mzxid, n.stat.Mtime = z, r.Time
 		return zkapi.Result{Data: r.Config, Stat: m.stat("/zookeeper/config")}
 	case op.Kind != zkapi.Multi:

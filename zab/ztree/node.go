@@ -56,7 +56,10 @@ func (n *node) child(name string) (int, bool) {
 // status returns the stat with everything in it.
 func (n *node) status() zkapi.Stat {
 	s := n.stat
-	s.DataLength, s.NumChildren = int32(len(n.data)), int32(len(n.children))
+	s.DataLength, s.NumChildren = int32(zkapi.DataLength(n.data)), int32(len(n.children))
+	if !s.EphemeralOwner.IsSession() {
+		s.EphemeralOwner = 0 // DataNode.getClientEphemeralOwner
+	}
 	s.Cversion = 2*n.creates - zkapi.Version(len(n.children))
 	return s
 }

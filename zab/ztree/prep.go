@@ -19,6 +19,8 @@ type Request struct {
 	// Refused, if it is not OK, makes the request fail with it: SessionMoved is the server's to find out, as is what
 	// speaks against a Reconfig.
 	Refused zkapi.Code
+	// WithoutTTL makes a Create of a node with a time to live fail as Unimplemented.
+	WithoutTTL bool
 	// Config is what a Reconfig makes the data of ConfigPath.
 	Config string
 }

@@ -18,6 +18,8 @@ func (q *preparation) create(op *zkapi.Op) (zkapi.Delta, zkapi.Code) {
 	slash := strings.LastIndexByte(path, '/')
 	parent := q.view(parentOf(path, slash))
 	switch {
+	case op.Mode.IsTTL() && q.request.WithoutTTL:
+		return zkapi.Delta{}, zkapi.Unimplemented
 	case op.Mode.IsTTL() && (op.TTL <= 0 || op.TTL > zkapi.MaxTTL):
 		return zkapi.Delta{}, zkapi.BadArguments
 	case q.expired():
@@ -131,7 +133,6 @@ func (q *preparation) reconfig() zkapi.Delta {
 		return failure(zkapi.SessionExpired)
 	}
 	n := q.view(zkapi.ConfigPath)
-	n.version = next(n.version)
 	q.add(zkapi.ConfigPath, n)
 	return zkapi.Delta{Kind: zkapi.ReconfigTxn, Data: q.request.Config, Version: n.version}
 }

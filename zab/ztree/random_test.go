@@ -2,6 +2,7 @@ package ztree
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -145,7 +146,9 @@ func compare(t *rapid.T, tree *Tree, m *model) {
 		for _, path := range paths {
 			for _, ids := range [][]zkapi.Identity{nil, {alice}, {bob}} {
 				op := &zkapi.Op{Kind: kind, Path: path}
-				if d := cmp.Diff(m.read(op, &Request{Identities: ids}), tree.Read(op, ids)); d != "" {
+				got := tree.Read(op, ids)
+				slices.Sort(got.Children)
+				if d := cmp.Diff(m.read(op, &Request{Identities: ids}), got); d != "" {
 					t.Fatalf("%v by %v (-model +tree):\n%s", op.String(), ids, d)
 				}
 			}

@@ -45,7 +45,8 @@ func New(rules *Rules, config string) Tree {
 	t.count(t.root, 1)
 	system := &node{name: zkapi.Base(zkapi.SystemPath)}
 	t.insert(t.root, system, 0)
-	t.insert(system, &node{name: zkapi.Base(zkapi.ConfigPath), data: config, acl: zkapi.ConfigACL()}, 0)
+	t.insert(system, &node{name: zkapi.Base(zkapi.ConfigPath), data: config, acl: zkapi.ConfigACL(),
+		stat: zkapi.Stat{Version: -1, Aversion: -1}}, 0)
 	return t
 }
 

@@ -248,7 +248,8 @@ func TestDigestSeesEverything(t *testing.T) {
 	for _, text := range []string{
 		"create /x 1", "create /x 2", "create /y 1", "create /x 1 ephemeral", "create /x 1 container", "create /p/x 1",
 		"create /x 1 persistent-ttl ttl 5ms", "create /x 1 persistent-ttl ttl 6ms", "create /x 1 acl world:anyone:r",
-		"create /x 1 acl world:anyone:w", "create /x 1 acl ip:1:r", "create /x 1 acl ip:2:r", "set / 1", "set / 2",
+		"create /x 1 acl world:anyone:w", "create /x 1 acl ip:10.0.0.1:r", "create /x 1 acl ip:10.0.0.2:r",
+		"set / 1", "set / 2",
 		`create /x ""`, "create /x 12345678", "create /x 123456789", "delete /p", "create-session 4000ms",
 		"close-session", "sync /",
 	} {

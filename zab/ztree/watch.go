@@ -127,6 +127,27 @@ func (w *Watches) Remove(who Watcher) {
 	w.list = slices.DeleteFunc(w.list, func(x watch) bool { return x.watcher == who })
 }
 
+// selected has the kinds of watches of each type.
+var selected = [...]kinds{
+	zkapi.ChildWatcher: onceChild, zkapi.DataWatcher: onceData, zkapi.PersistentWatcher: persistent,
+	zkapi.RecursiveWatcher: recursive, zkapi.AnyWatcher: onceChild | onceData | persistent | recursive,
+}
+
+// Select does a CheckWatches or a RemoveWatches for the watcher who.
+func (w *Watches) Select(op *zkapi.Op, who Watcher) zkapi.Code {
+	i, found := w.find(op.Path, who)
+	if !found || w.list[i].kinds&selected[op.Watcher] == 0 {
+		return zkapi.NoWatcher
+	}
+	if op.Kind == zkapi.RemoveWatches {
+		w.own()
+		if w.list[i].kinds &^= selected[op.Watcher]; w.list[i].kinds == 0 {
+			w.list = slices.Delete(w.list, i, i+1)
+		}
+	}
+	return zkapi.OK
+}
+
 // Trigger appends to events what the changes of the transaction z fire, in the order of the changes, the node before
 // its parent, and watchers in ascending order. Whatever it watches, a watcher is told once of one thing: a node was
 // created, deleted or has other data, or its list of children is another.

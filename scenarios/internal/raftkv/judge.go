@@ -24,14 +24,22 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	if k.Setup.strictReads { // the history has no serializable reads any more
 		reports = slices.DeleteFunc(reports, func(r checker.Report) bool { return r.Check == kvspec.SerializableReads })
 	}
+	binding := history
+	if !k.confirmsLeases {
+		binding = kvspec.WithoutDeposed(history)
+	}
 	if k.journal != nil {
-		reports = append(reports, k.journal.judge(history, k.run.Drift, k.Setup.Workload.Mix.Watch > 0)...)
+		watched := k.Setup.Workload.Mix.Watch > 0 || k.Setup.judgeEvents != nil
+		reports = append(reports, k.journal.judge(binding, k.run.Drift, watched)...)
 		reports = append(reports, kvspec.JudgeLeaseEnds(history, k.journal.log, k.calmPeriod(v, live)))
 	} else {
-		reports = append(reports, kvspec.JudgeLeases(history, nil, k.run.Drift)...)
+		reports = append(reports, kvspec.JudgeLeases(binding, nil, k.run.Drift)...)
 	}
 	reports = append(reports, kvspec.JudgeHashes(history))
 	reports = append(reports, locks.Judge(k.Setup.Checks, all)...)
+	if k.Setup.judgeEvents != nil {
+		reports = append(reports, k.Setup.judgeEvents(history, k.journal.watchResponses))
+	}
 	if w := &k.Setup.members; w.Ops > 0 {
 		first := kvspec.FirstMembers(k.run.Servers[:w.Voters]...)
 		reports = append(reports, kvspec.JudgeMembers(all, first, budget))

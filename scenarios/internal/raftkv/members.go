@@ -80,7 +80,7 @@ var EtcdMemberScenarios = []*harness.Scenario{
 					Move: 1},
 				ThinkMin: 200 * time.Millisecond, ThinkMax: 2 * memberThink,
 			},
-			administrators: 2, SnapshotEvery: 20, drawLimits: true,
+			administrators: 2, maxLearners: 1, SnapshotEvery: 20, drawLimits: true,
 		}),
 	},
 	{

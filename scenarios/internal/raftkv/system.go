@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/kvspec"
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
@@ -33,6 +34,8 @@ type RaftKV struct {
 	prefix string
 	// leaseReads reports whether leaders answer reads by their leases.
 	leaseReads bool
+	// confirmsLeases reports whether requests about leases are linearizable.
+	confirmsLeases bool
 
 	mail         raft.Mail
 	requests     raft.Slab[kvapi.Request]
@@ -72,6 +75,10 @@ type RaftSetup struct {
 	// administrators is the number of clients that change the membership, the last ones; 0 is one. Each supposes that
 	// it is the only one, so that many of their changes are refused.
 	administrators int
+	// maxLearners bounds the learners that can be added; 0 is no bound.
+	maxLearners int
+	// watchWithoutLeader lets clients watch at servers that have no leader.
+	watchWithoutLeader bool
 	// SnapshotEvery is the number of entries between two snapshots.
 	SnapshotEvery int
 	// Sessions opens a session for each client. With one, a client can safely repeat a write whose result it does not
@@ -96,6 +103,8 @@ type RaftSetup struct {
 	strictReads bool
 	// Checks are further checks of the history, for this scenario only.
 	Checks []func([]sim.Op) checker.Report
+	// judgeEvents, if not nil, is a further check of the responses to watches. It needs the journal.
+	judgeEvents func([]sim.Op, []kvspec.Told) checker.Report
 	// MayStop leaves out the checks of the service during faults, for runs whose configuration does without it.
 	MayStop bool
 	// Mutate, if not nil, adds a bug to each server.
@@ -250,6 +259,7 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	c.Raft.ElectionMin, c.Raft.ElectionMax, c.Raft.Heartbeat = raftElectionMin, raftElectionMax, raftHeartbeat
 	c.Raft.Mail, c.Memory = &k.mail, &k.memory
 	c.SnapshotEvery = k.Setup.SnapshotEvery
+	c.ConfirmLeases, c.MaxLearners = true, cmp.Or(k.Setup.maxLearners, len(servers))
 	c.MaxSessions, c.LeaseEvery = maxSessions(len(k.run.Clients)), raftLeaseEvery
 	for i, limit := range smallLimits {
 		if k.isSmall[i] {
@@ -273,7 +283,7 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	if k.Setup.badElections {
 		electOften(&c.Raft, k.run.Rand(id).Uint64())
 	}
-	k.leaseReads = c.LeaseReads
+	k.leaseReads, k.confirmsLeases = c.LeaseReads, c.ConfirmLeases
 	s := kvserver.NewServer(c)
 	if k.Setup.Decorate != nil {
 		return k.Setup.Decorate(s)
@@ -367,6 +377,7 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	c.Recipe, c.NotBefore = s.Recipe, s.NotBefore
 	c.Timeout, c.Patience, c.Requests = cmp.Or(k.Setup.GiveUp, raftTimeout), raftPatience, &k.requests
 	c.Sessions, c.RoundRobin = k.Setup.Sessions, k.variants[forwarding]
+	c.WatchWithoutLeader = k.Setup.watchWithoutLeader
 	return kvserver.NewClient(c)
 }
 
@@ -470,12 +481,16 @@ func raftWriteOutcome(m sim.Message) sim.Outcome {
 func (k *RaftKV) replies(input, output any) (checker.Reply, bool) {
 	in, ok := input.(*kvapi.Op)
 	out, answered := output.(*kvapi.Output)
-	if !ok || !answered || in.Flags&kvapi.FlagSerializable != 0 || out.Server == 0 {
+	if !ok || !answered || in.Serializable() || out.Server == 0 {
 		return checker.Reply{}, false
 	}
 	switch in.Kind {
 	case kvapi.HashKV, kvapi.MoveLeader:
 		return checker.Reply{}, false
+	case kvapi.LeaseKeepAlive, kvapi.LeaseTimeToLive, kvapi.Leases:
+		if !k.confirmsLeases {
+			return checker.Reply{}, false
+		}
 	case kvapi.MemberAdd, kvapi.MemberPromote, kvapi.MemberRemove, kvapi.MemberReplace, kvapi.MemberDemote:
 		if out.Code != kvapi.OK {
 			return checker.Reply{}, false

@@ -8,7 +8,7 @@ import (
 )
 
 // variantCount is the number of variants.
-const variantCount = 5
+const variantCount = 6
 
 // variants are settings that a user of Raft may choose otherwise. Where a run has one, all guarantees that the scenario
 // checks hold nevertheless.
@@ -28,6 +28,8 @@ var variants = [variantCount]struct {
 	}, func(c *kvserver.Config) { c.Raft.ForwardProposals = true }},
 	{"lease-checkpoints", 3, nil, func(c *kvserver.Config) { c.CheckpointEvery = 500 * time.Millisecond }},
 	{"small-segments", 2, nil, func(c *kvserver.Config) { c.Raft.SegmentBytes = 700 }},
+	unconfirmedLeases: {"unconfirmed-leases", 2, func(k *RaftKV) bool { return k.Setup.journal },
+		func(c *kvserver.Config) { c.ConfirmLeases = false }},
 }
 
 // The variants that clients and checks must know of.
@@ -37,10 +39,12 @@ var variants = [variantCount]struct {
 //   - Forwarding loses writes on the way from a follower to the leader, and those for which a leader with small queues
 //     has no room. Only a client with a session can repeat them. It asks another server each time, and gives up if too
 //     many of them are gone.
+//   - Without a quorum for requests about leases, as in etcd, the answers of a deposed leader promise nothing.
 const (
-	noPreVote     = 0
-	noCheckQuorum = 1
-	forwarding    = 2
+	noPreVote         = 0
+	noCheckQuorum     = 1
+	forwarding        = 2
+	unconfirmedLeases = 5
 )
 
 // allReturn reports whether no server stays broken after the last fault. One that does would depose leaders again and

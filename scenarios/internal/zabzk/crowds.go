@@ -49,5 +49,6 @@ var ZabZKCrowds = []*harness.Scenario{
 func crowded() zkserver.Workload {
 	w := anything(60)
 	w.Keys, w.Mix.Access, w.ThinkMin, w.ThinkMax = 2, 6, 0, 200*time.Millisecond
+	w.Unwatches, w.Mix.Read, w.Mix.AddWatch = true, 10, 1
 	return w
 }

@@ -198,7 +198,7 @@ func (k *ZabZK) availability() checker.Availability {
 // server returns the machine of a server.
 func (k *ZabZK) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	c := zkserver.DefaultConfig(id, servers)
-	c.SnapshotEvery, c.Mail = k.snapshotEvery, &k.mail
+	c.SnapshotEvery, c.Mail, c.ExtendedTypes = k.snapshotEvery, &k.mail, true
 	c.Zab.Tick, c.Zab.NotifyMax, c.Zab.SnapshotTrailing = k.Setup.tick, zabNotifyMax, c.SnapshotEvery/2
 	if k.ensemble.Voters != 0 {
 		c.Zab.Ensemble = k.ensemble
