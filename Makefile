@@ -8,7 +8,7 @@ TIME      ?= 2m
 # All packages but the commands, for the race detector and the benchmarks.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test differential race lint bench fuzz hunt hosted unreached margins shrink zoo ci browser-test screenshots
+.PHONY: help build run test differential race lint bench fuzz hunt hosted unreached margins shrink zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -62,6 +62,9 @@ hosted: ## hunt in go.etcd.io/raft/v3, in its current release and in v3.6.0 (SCE
 	cd scenarios/hosted/etcdraft && GOWORK=off go run ./cmd/etcdraft --with go.etcd.io/raft/v3@v3.6.0 \
 		hunt $(if $(filter file,$(origin SCENARIO)),all,$(SCENARIO)) \
 		--seeds $(if $(filter file,$(origin SEEDS)),1-200,$(SEEDS))
+
+oracle: ## compare both services with a real etcd and a real ZooKeeper, which needs Java (ORACLE="-lists 2000")
+	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
 
 # The binary counts which statements of the protocols its runs reach.
 unreached: ## find what hunts never reach in the protocols, and has no reason in scenarios/testdata/unreached.txt
