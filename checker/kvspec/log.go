@@ -200,12 +200,17 @@ func (l *Log) of(w *kvapi.Op, r kvapi.Revision) (events []kvapi.Event) {
 // Owes reports whether a watch that was told everything of the revisions before next is still to be told something: an
 // event, or that what it needs is compacted.
 func (l *Log) Owes(w *kvapi.Op, next kvapi.Revision) bool {
+	return l.OwesEvent(w, next) || next < l.last().compacted
+}
+
+// OwesEvent reports whether the watch has an event at the revision next or later.
+func (l *Log) OwesEvent(w *kvapi.Op, next kvapi.Revision) bool {
 	for r := next; r <= l.Revision(); r++ {
 		if len(l.of(w, r)) > 0 {
 			return true
 		}
 	}
-	return next < l.last().compacted
+	return false
 }
 
 // wants reports whether a watch is to be told an event.

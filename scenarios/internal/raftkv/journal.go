@@ -103,8 +103,16 @@ func (j *raftJournal) owesEvents(v sim.View) bool {
 		if !ok {
 			continue // a resource has no watches
 		}
+		// While one of its watches has not begun, a client hears of no progress: it never learns that the others are
+		// beyond a compaction.
+		owes := (*kvspec.Log).Owes
+		c.Subscriptions(func(op *kvapi.Op, _ kvapi.Revision) {
+			if op.Revision > j.log.Revision() {
+				owes = (*kvspec.Log).OwesEvent
+			}
+		})
 		c.Subscriptions(func(op *kvapi.Op, next kvapi.Revision) {
-			owed = owed || next == 0 || j.log.Owes(op, next)
+			owed = owed || next == 0 || owes(j.log, op, next)
 		})
 	}
 	return owed
