@@ -21,8 +21,11 @@ build: ## build bin/schism, which has the teaching page in it
 run: ## make one run and print its story (SCENARIO=raft/kv/split-2-3 SEED=1)
 	go run ./cmd/schism run $(SCENARIO) --seed $(SEED)
 
-test: ## run every test
+test: ## run the quick tests
 	go test ./...
+
+test-all: ## run the quick tests and those with the build tag expensive
+	go test -tags expensive -timeout 1h ./...
 
 differential: ## compare the judges of histories with each other and with every order (DIFFERENTIAL=100000)
 	DIFFERENTIAL=$(or $(DIFFERENTIAL),100000) go test -count=1 -timeout 3h $$(go list ./checker/...)
@@ -78,11 +81,11 @@ margins: ## print how near healthy runs come to the bounds of availability (SEED
 	go run ./cmd/schism hunt all --seeds $(SEEDS) --margins
 
 shrink: ## shrink a failure of each mutant, and list those that stay large
-	go test ./scenarios -run TestFailuresOfMutantsShrink -schism.shrink -timeout 1h
+	go test ./scenarios/internal/zoo -run TestFailuresOfMutantsShrink -schism.shrink -timeout 1h
 
 zoo: ## measure how soon hunts find each planted bug, for docs/bugs.md, and how many small bugs survive (half an hour)
-	go test ./scenarios -run TestZoo -schism.zoo -v -timeout 2h
-	UPDATE_DOCS=1 go test ./scenarios -run TestPageListsAllBugs
+	go test ./scenarios/internal/zoo -run TestZoo -schism.zoo -v -timeout 2h
+	UPDATE_DOCS=1 go test ./scenarios/internal/zoo -run TestPageListsAllBugs
 	go run ./cmd/schism mutate --every 40
 	go run ./cmd/schism hunt all --seeds 1-300
 

@@ -1,3 +1,5 @@
+//go:build expensive
+
 package docs
 
 import (
@@ -19,11 +21,8 @@ const tagged = "v0.1.0"
 
 // hostModule commits this module to a local repository, which Git takes for the one at gitHost. Go takes other modules
 // from its cache, so that commands need no network.
-func (s *session) hostModule() {
+func (s *shell) hostModule() {
 	s.t.Helper()
-	if _, err := exec.LookPath("git"); err != nil {
-		s.t.Skip("there is no git command here")
-	}
 	cache, err := exec.Command("go", "env", "GOMODCACHE").Output()
 	if err != nil {
 		s.t.Fatal(err)

@@ -16,7 +16,9 @@
 //	<!-- prints -->                       the output of the commands before
 //	<!-- prints: What it needed -->       the paragraph of this output that begins so
 //
-// The files and commands of a page begin in an empty folder, next to which is a folder schism with this module.
+// The files and commands of a page begin in an empty folder, next to which is a folder schism with this module. They
+// compile the module again, so only tests with the build tag expensive run them.
+//
 // Blocks with other origins have tests of their own. UPDATE_DOCS=1 go test ./docs writes new outputs into the pages.
 package docs
 
@@ -46,12 +48,23 @@ var block = regexp.MustCompile("(?m)^<!-- (\\w+)( fails)?(?:: (.*))? -->\n```(\\
 // durations matches real time, which differs from run to run. Virtual time has six decimals.
 var durations = regexp.MustCompile(`\b\d+\.\d{1,3}s\b`)
 
+// performer produces the blocks of one page, in order.
+type performer interface {
+	// perform returns the text that a block must have. word and args are its origin, and shown is its text in the page.
+	perform(word, args, shown string, fails bool) string
+}
+
 func TestPagesShowRealOutput(t *testing.T) {
+	checkPages(t, func(t *testing.T) performer { return &session{t} })
+}
+
+// checkPages compares the blocks of each page with those of a new performer.
+func checkPages(t *testing.T, newPerformer func(*testing.T) performer) {
 	for _, file := range pages(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) {
 			t.Parallel()
 			text := read(t, file)
-			s := &session{t: t}
+			s := newPerformer(t)
 			fresh := block.ReplaceAllStringFunc(text, func(all string) string {
 				m := block.FindStringSubmatch(all)
 				shown := m[5]
@@ -68,7 +81,8 @@ func TestPagesShowRealOutput(t *testing.T) {
 				return
 			}
 			if diff := cmp.Diff(strings.Split(fresh, "\n"), strings.Split(text, "\n")); diff != "" {
-				t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test ./docs corrects it:\n%s", file, diff)
+				t.Errorf("%s is out of date (-real +page); run this test with UPDATE_DOCS=1 to correct it:\n%s",
+					file, diff)
 			}
 		})
 	}

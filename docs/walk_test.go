@@ -1,3 +1,5 @@
+//go:build expensive
+
 package docs
 
 import (
@@ -30,18 +32,12 @@ var (
 // walkPage is the page with the walk.
 const walkPage = "cases.md"
 
-// walker is the test whose message the page shows; others fail, too.
+// walker is the test whose message the page shows.
 const walker = "^TestScenarios$/^raft$/^kv$/^swarm$"
 
 // TestWalkFromARedRunToItsCause breaks a rule of Raft in a copy of the module, as the page says, and does what
 // the failing test tells it to do: each line fails in the same way.
 func TestWalkFromARedRunToItsCause(t *testing.T) {
-	if testing.Short() {
-		t.Skip("building the module takes long")
-	}
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("there is no go command here")
-	}
 	text := read(t, walkPage)
 	commands := walk.FindStringSubmatch(text)
 	if commands == nil {
@@ -96,8 +92,8 @@ func shows(t *testing.T, block *regexp.Regexp, want string) {
 		}
 		return
 	}
-	t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test ./docs corrects it:\n%s", walkPage,
-		cmp.Diff(want, text[at[2]:at[3]]))
+	t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test -tags expensive ./docs corrects it:\n%s",
+		walkPage, cmp.Diff(want, text[at[2]:at[3]]))
 }
 
 // fails runs a script that must fail and returns what it prints. It keeps cases in the directory kept.

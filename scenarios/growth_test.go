@@ -14,6 +14,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/locks"
+	"schism/scenarios/internal/variant"
 	"schism/scenarios/internal/zabzk"
 	"schism/sim"
 )
@@ -119,7 +120,7 @@ func TestSnapshotsAreCopiedOnce(t *testing.T) {
 	c := longCase("raft/kv/calm", 3000, raftWrite)
 	c.SnapshotEvery = 5
 	snapshots, observed := written(0), *c.Scenario
-	observed.System = rewired(observed.System, func(y *harness.System) {
+	observed.System = variant.Rewired(observed.System, func(y *harness.System) {
 		watch := y.Observers()
 		y.Observers = func() []sim.Observer { return append(watch, &snapshots) }
 	})

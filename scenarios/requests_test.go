@@ -12,6 +12,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/raftkv"
+	"schism/scenarios/internal/variant"
 	"schism/scenarios/internal/zabzk"
 	"schism/sim"
 	"schism/zab/zkapi"
@@ -170,14 +171,14 @@ func filling(name string) *harness.Scenario {
 // askingAboutLeases makes the clients of s ask about leases more often. Few of these requests are lost, since they may
 // need no quorum.
 func askingAboutLeases(s *harness.Scenario) *harness.Scenario {
-	s.System = systemWith(s, func(setup *raftkv.RaftSetup) { setup.Workload.Mix.Left = 30 })
+	s.System = variant.SystemWith(s, func(setup *raftkv.RaftSetup) { setup.Workload.Mix.Left = 30 })
 	return s
 }
 
 // reconfiguring returns zab/zk/reconfig with clients that draw all requests.
 func reconfiguring() *harness.Scenario {
 	s := *Must("zab/zk/reconfig")
-	s.System = systemWith(&s, func(setup *zabzk.ZabSetup) {
+	s.System = variant.SystemWith(&s, func(setup *zabzk.ZabSetup) {
 		m := &setup.Workload.Mix
 		m.Read, m.Change, m.Batch, m.Access = 8, 6, 4, 4
 	})

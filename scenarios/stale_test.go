@@ -10,6 +10,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/raftkv"
+	"schism/scenarios/internal/variant"
 	"schism/sim"
 )
 
@@ -43,7 +44,7 @@ func drawMore(y harness.System) harness.System {
 // later returns the scenario as it is after its servers were changed.
 func later(s *harness.Scenario, setup func(*raftkv.RaftSetup)) *harness.Scenario {
 	c := *s
-	c.System = systemWith(s, setup)
+	c.System = variant.SystemWith(s, setup)
 	return &c
 }
 

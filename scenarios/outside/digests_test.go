@@ -1,3 +1,7 @@
+//go:build expensive
+
+// Package outside tests schism in other programs: in a module of its users, with the race detector, and in WebAssembly.
+// Building them takes minutes, so the tests have the build tag expensive.
 package outside
 
 import (
@@ -7,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 
 	"schism/scenarios"
@@ -36,22 +41,27 @@ func digestTable(again bool) string {
 	return b.String()
 }
 
+// batchTable returns the table with which all others are compared.
+var batchTable = sync.OnceValue(func() string { return digestTable(true) })
+
 func TestPrintDigests(t *testing.T) {
 	if os.Getenv(printDigests) == "" {
 		t.Skip("for other processes: " + printDigests + " is not set")
 	}
-	fmt.Print(digestTable(true))
+	fmt.Print(batchTable())
 }
 
 func TestEqualDigestsAloneAndInABatch(t *testing.T) {
-	compareTables(t, digestTable(false), digestTable(true))
+	t.Parallel()
+	compareTables(t, digestTable(false), batchTable())
 }
 
 func TestEqualDigestsInOtherProcesses(t *testing.T) {
+	t.Parallel()
 	if runtime.GOOS == "js" {
 		t.Skip("there are no processes")
 	}
-	want := digestTable(true)
+	want := batchTable()
 	for _, procs := range []string{"1", "2"} {
 		t.Run("GOMAXPROCS="+procs, func(t *testing.T) {
 			compareTables(t, want, digestsOf(t, exec.Command(os.Args[0]), "GOMAXPROCS="+procs))
@@ -60,26 +70,22 @@ func TestEqualDigestsInOtherProcesses(t *testing.T) {
 }
 
 func TestEqualDigestsWithTheRaceDetector(t *testing.T) {
-	if testing.Short() {
-		t.Skip("building with the race detector takes long")
-	}
+	t.Parallel()
 	binary := filepath.Join(t.TempDir(), "race.test")
 	if out, err := goTool("test", "-race", "-c", "-o", binary, "."); err != nil {
-		t.Skipf("no race detector here: %v\n%s", err, out)
+		t.Fatalf("building with the race detector: %v\n%s", err, out)
 	}
-	compareTables(t, digestTable(true), digestsOf(t, exec.Command(binary)))
+	compareTables(t, batchTable(), digestsOf(t, exec.Command(binary)))
 }
 
 func TestEqualDigestsInWebAssembly(t *testing.T) {
-	if testing.Short() {
-		t.Skip("building for js/wasm takes long")
-	}
+	t.Parallel()
 	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("there is no Node here")
+		t.Fatalf("this test needs Node.js: %v", err)
 	}
 	root, err := goTool("env", "GOROOT")
 	if err != nil {
-		t.Skipf("there is no go command here: %v", err)
+		t.Fatal(err)
 	}
 	binary := filepath.Join(t.TempDir(), "wasm.test")
 	build := exec.Command("go", "test", "-c", "-o", binary, ".")
@@ -88,7 +94,7 @@ func TestEqualDigestsInWebAssembly(t *testing.T) {
 		t.Fatalf("building for js/wasm: %v\n%s", err, out)
 	}
 	runner := filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "go_js_wasm_exec")
-	compareTables(t, digestTable(true), digestsOf(t, exec.Command(runner, binary)))
+	compareTables(t, batchTable(), digestsOf(t, exec.Command(runner, binary)))
 }
 
 // goTool runs the go command and returns its output.

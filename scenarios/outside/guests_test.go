@@ -1,5 +1,5 @@
-// Package outside tests schism in other programs: in a module of its users, with the race detector, and in WebAssembly.
-// It builds them, which takes minutes.
+//go:build expensive
+
 package outside
 
 import (
@@ -14,12 +14,6 @@ import (
 // TestGuests runs the tests of the systems in ../testdata/guests, which are in a module of their own. So they can use
 // only what is exported.
 func TestGuests(t *testing.T) {
-	if testing.Short() {
-		t.Skip("building a module takes long")
-	}
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("there is no go command here")
-	}
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("../testdata/guests")); err != nil {
 		t.Fatal(err)
@@ -30,7 +24,7 @@ func TestGuests(t *testing.T) {
 	}
 	run := func(args ...string) (string, error) {
 		c := exec.Command("go", args...)
-		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=-trimpath", "TMPDIR="+t.TempDir())
+		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=", "TMPDIR="+t.TempDir())
 		out, err := c.CombinedOutput()
 		return string(out), err
 	}
@@ -72,7 +66,7 @@ func runsAsPrinted(t *testing.T, dir, out string, words []string) {
 			command = "go " + command
 		}
 		c := exec.Command("sh", "-c", command)
-		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=-trimpath")
+		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=")
 		if again, err := c.CombinedOutput(); err == nil || !strings.Contains(string(again), "linearizability") {
 			t.Errorf("%s: %v\n%s", command, err, again)
 		}

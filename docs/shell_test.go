@@ -1,0 +1,122 @@
+//go:build expensive
+
+package docs
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestShellCommandsOfPages writes the files that each page shows, runs its commands, and compares their output.
+func TestShellCommandsOfPages(t *testing.T) {
+	checkPages(t, func(t *testing.T) performer {
+		top, err := filepath.EvalSymlinks(t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &shell{t: t, top: top, dir: top}
+	})
+}
+
+// shell follows the instructions of one page, in order.
+type shell struct {
+	t *testing.T
+	// top is the empty folder in which the page begins. dir is the current one.
+	top, dir string
+	// env is the environment of commands, beside that of the test.
+	env []string
+	// printed is the output of the last commands.
+	printed string
+}
+
+func (s *shell) perform(word, args, shown string, fails bool) string {
+	s.t.Helper()
+	switch word {
+	case "file":
+		s.write(args, shown)
+	case "change":
+		s.change(args, shown)
+	case "sh":
+		s.run(shown, fails)
+	case "prints":
+		return s.part(args)
+	}
+	return shown
+}
+
+// part returns the last output, or its paragraph that begins with first.
+func (s *shell) part(first string) string {
+	s.t.Helper()
+	if first == "" {
+		return s.printed
+	}
+	_, after, found := strings.Cut("\n"+s.printed, "\n"+first)
+	if !found {
+		s.t.Fatalf("no line begins with %q:\n%s", first, s.printed)
+	}
+	rest, _, _ := strings.Cut(after, "\n\n")
+	return first + strings.TrimSuffix(rest, "\n") + "\n"
+}
+
+// write writes a file of the reader. Its name is relative to the current folder.
+func (s *shell) write(name, text string) {
+	s.t.Helper()
+	name = filepath.Join(s.dir, name)
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		s.t.Fatal(err)
+	}
+	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// change replaces the lines of a diff that begin with a blank or "-" by those that begin with a blank or "+".
+func (s *shell) change(name, diff string) {
+	s.t.Helper()
+	var before, after strings.Builder
+	for line := range strings.Lines(diff) {
+		if line[0] != '+' {
+			before.WriteString(line[1:])
+		}
+		if line[0] != '-' {
+			after.WriteString(line[1:])
+		}
+	}
+	text := read(s.t, filepath.Join(s.dir, name))
+	if n := strings.Count(text, before.String()); n != 1 {
+		s.t.Fatalf("%s has %d places for the change, want 1:\n%s", name, n, diff)
+	}
+	s.write(name, strings.Replace(text, before.String(), after.String(), 1))
+}
+
+// run runs commands in the current folder, which they can change.
+func (s *shell) run(script string, fails bool) {
+	s.t.Helper()
+	if strings.Contains(script, gitHost) && s.env == nil {
+		s.hostModule()
+	}
+	if _, err := os.Stat(filepath.Join(s.top, "schism")); err != nil { // there is no clone
+		root, err := filepath.Abs("..")
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		script = strings.ReplaceAll(script, "../schism", "'"+root+"'")
+	}
+	where := filepath.Join(s.t.TempDir(), "where")
+	cmd := exec.Command("sh", "-ec", "trap 'pwd >"+where+"' EXIT\n"+script)
+	cmd.Dir = s.dir
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "SCHISM_") })
+	cmd.Env = append(cmd.Env, "GOWORK=", "GOFLAGS=", "TMPDIR="+filepath.Dir(where))
+	cmd.Env = append(cmd.Env, s.env...)
+	out, err := cmd.CombinedOutput()
+	if (err != nil) != fails {
+		s.t.Fatalf("%s%v\n%s", script, err, out)
+	}
+	s.dir = strings.TrimSuffix(read(s.t, where), "\n")
+	s.printed = strings.NewReplacer(s.dir+"/", "$PWD/", filepath.Dir(where)+"/", "$TMPDIR/", "\t", "    ").
+		Replace(string(out))
+}

@@ -1,0 +1,130 @@
+package zoo
+
+import (
+	"schism/checker/zkspec"
+	"schism/raft"
+	"schism/raft/kvserver"
+	"schism/zab"
+)
+
+// slip is a mistake in a function by which servers decide, or start, and which no rule replaces. It is planted into the
+// source. An observer that called the same function would agree with it, so each slip also checks that observers decide
+// on their own.
+type slip struct {
+	mutant[struct{}]
+	changes []change
+}
+
+// change lets the function that begins with the text function, in a file, begin with code.
+type change struct{ file, function, code string }
+
+// slips are such mistakes.
+var slips = []slip{
+	{mutant[struct{}]{"", "a longer log is up to date, whatever its last term", nil,
+		"raft/kv/swarm", 5, []string{raft.VoteUpToDate}}, []change{
+		{"raft/rules.go", "func upToDate(candidate, own Position) bool", "return candidate.Index >= own.Index"},
+	}},
+	{mutant[struct{}]{"", "a log that lacks the last entry is up to date", nil,
+		"raft/kv/swarm", 2, []string{raft.VoteUpToDate}}, []change{
+		{"raft/rules.go", "func upToDate(candidate, own Position) bool",
+			"return candidate.Term > own.Term || candidate.Term == own.Term && candidate.Index+1 >= own.Index"},
+	}},
+	{mutant[struct{}]{"", "half of the members are a quorum", nil,
+		"etcd/member-remove", 1, []string{raft.CommitQuorum}}, []change{
+		{"raft/quorum/quorum.go", "func (m Members) Quorum() int", "return (m.Len() + 1) / 2"},
+	}},
+	{mutant[struct{}]{"", "the new half of a joint membership decides alone", nil,
+		"etcd/member-replace", 13, []string{raft.CommitQuorum}}, []change{
+		{"raft/quorum/quorum.go", "func (j Joint) VoteResult(yes, no Members) Result",
+			"return j.Incoming.VoteResult(yes, no)"},
+		{"raft/quorum/quorum.go", "func CommittedIndex[I ~uint64](j Joint, acked []I) I",
+			"return majorityIndex(j.Incoming, acked)"},
+	}},
+	{mutant[struct{}]{"", "a server that restarts has forgotten its vote", nil,
+		"raft/kv/swarm", 1, []string{raft.OneVote}}, []change{
+		{"raft/start.go", "func (n *Node) replay(rec []byte) error",
+			"if r, _ := decodeRecord(rec); r.kind == recordState { n.term = r.term; return nil }"},
+	}},
+	{mutant[struct{}]{"", "a server that restarts has lost the last entry of its log", nil,
+		"raft/kv/swarm", 1, []string{raft.Durability}}, []change{
+		{"raft/start.go", "func (n *Node) inferCommit()",
+			"if i := n.log.LastIndex(); i > max(n.log.base.Index, n.commit) { n.log.cut(i - 1) }"},
+	}},
+	{mutant[struct{}]{"", "the log is compacted before the snapshot is durable", nil,
+		"raft/kv/swarm", 1, []string{raft.SnapshotPrefix}}, []change{
+		{"raft/snapshot.go", "func (n *Node) saveSnapshot(m image, out *sim.Effects)",
+			"n.snapshots.saving = m; n.snapshotSaved(out); out.ReplaceImmutable(SnapshotFile, m.file); return"},
+	}},
+	{mutant[struct{}]{"", "the membership in a snapshot lacks the learners", nil,
+		"etcd/member-promote", 1, []string{raft.ConfigSafety}}, []change{
+		{"raft/snapshot.go", "func newImage(last Position, c config, state []byte) image", "c.Learners = 0"},
+	}},
+	{mutant[struct{}]{"", "a server that restarts has forgotten the epoch that it accepted last", nil,
+		"zab/zk/swarm", 1, []string{zab.EpochSanity}}, []change{
+		{"zab/start.go", "func readEpoch(d *sim.Disk, file string) (Epoch, error)",
+			"if file == AcceptedEpochFile { return readEpoch(d, CurrentEpochFile) }"},
+	}},
+	{mutant[struct{}]{"", "a server that restarts has lost the last transaction of its history", nil,
+		"zab/zk/swarm", 1, []string{zab.AckDurable}}, []change{
+		{"zab/start.go", "func (p *Peer) useSnapshot(m image) error",
+			"if h := &p.history; h.LastIndex() > max(h.base.Index, m.at.Index) { h.cut(h.LastIndex() - 1) }"},
+	}},
+	{mutant[struct{}]{"", "a server that restarts has forgotten a reconfig that is pending", nil,
+		"zab/zk/reconfig", 4, []string{zab.ActiveCommitted}}, []change{
+		{"zab/reconfig.go", "func (p *Peer) seen(e *Ensemble)", "if p.state == Looking { return }"},
+	}},
+	{mutant[struct{}]{"", "half of the voters are a quorum", nil,
+		"zab/zk/reconfig", 1, []string{zab.CommitQuorum}}, []change{
+		{"zab/quorum.go", "func (e *Ensemble) Quorum(have Servers) bool",
+			"return 2*(have&e.Voters).Len() >= e.Voters.Len()"},
+	}},
+	{mutant[struct{}]{"", "a watch that is canceled stays", nil,
+		"etcd/crowd", 2, []string{kvserver.WatchNeglected}}, []change{
+		{"raft/kvserver/watch.go", "func (s *Server) cancel(i int, id kvapi.WatchID, out *sim.Effects)",
+			"return"},
+	}},
+	{mutant[struct{}]{"", "a leader never has a lease", nil,
+		"etcd/lease-reads", 1, []string{raft.Upkeep}}, []change{
+		{"raft/lease.go", "func (n *Node) renewLease()",
+			"return"},
+	}},
+	{mutant[struct{}]{"", "the ensemble in force is not written down", nil,
+		"zab/zk/reconfig-crowd", 1, []string{zab.ActiveCommitted}}, []change{
+		{"zab/reconfig.go", "func (p *Peer) logActive(out *sim.Effects)",
+			"return"},
+	}},
+	{mutant[struct{}]{"", "each reconfig is refused", nil,
+		"zab/zk/reconfig-crowd", 1, []string{zkspec.ReconfigArguments}}, []change{
+		{"zab/reconfig.go", "func (p *Peer) Refuses(next *Ensemble, from Zxid) Refusal",
+			"return BadArguments"},
+	}},
+	{mutant[struct{}]{"", "a reconfig may name a server twice", nil,
+		"zab/zk/reconfig-crowd", 5, []string{zkspec.LinearizableWrites, zkspec.ReconfigArguments}}, []change{
+		{"zab/zkserver/reconfig.go", "func (s *Server) ensemble(members []zkapi.Member) (zab.Ensemble, bool)",
+			"if n := len(members); n > 1 && members[0] == members[n-1] { members = members[1:] }"},
+	}},
+	{mutant[struct{}]{"", "each client sees the digests in an access list", nil,
+		"zab/zk/crowd", 2, []string{zkspec.Access}}, []change{
+		{"zab/ztree/apply.go", "func shown(acl []zkapi.ACL, ids []zkapi.Identity) []zkapi.ACL",
+			"if acl != nil { return acl }"},
+	}},
+	{mutant[struct{}]{"", "a read overtakes an open write of its client", nil,
+		"zab/zk/crowd", 1, []string{zkspec.ReplyOrder}}, []change{
+		{"zab/zkserver/request.go", "func (s *Server) advance(c *connection, out *sim.Effects)",
+			"if n := len(c.queue); n > 1 && s.ready(&c.queue[n-1]) { slices.Reverse(c.queue) }"},
+	}},
+	{mutant[struct{}]{"", "a learner that has got a snapshot waits for the next election", nil,
+		"zab/zk/crowd", 1, []string{zab.HandshakeMoves}}, []change{
+		{"zab/synchronization.go", "func (p *Peer) acceptHistory(out *sim.Effects)",
+			"if p.learn.sync.Mode == Snap { return }"},
+	}},
+}
+
+// slipRows returns the slips as the page of bugs lists them.
+func slipRows() []mutant[struct{}] {
+	var all []mutant[struct{}]
+	for i := range slips {
+		all = append(all, slips[i].mutant)
+	}
+	return all
+}

@@ -1,0 +1,75 @@
+package zoo
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// promise is something that a service promises, and two bugs that break it: one does too little, the other too much.
+// They are names of mutants.
+type promise struct{ says, little, much string }
+
+// promises is the table of docs/bugs.md that shows that no check looks in one direction only.
+var promises = []promise{
+	{"a leader stays as long as it works", "a follower takes each hundredth heartbeat for a request to campaign",
+		"M10 a removed leader goes on leading"},
+	{"a request is done once", "P01 entries are acknowledged before they are durable",
+		"X01 a repeated request is done twice"},
+	{"a log keeps what servers need, and nothing else", "R09 a leader sends a follower entries that are compacted",
+		"no snapshot is ever made, and the log grows"},
+	{"a compaction drops old values, and nothing else",
+		"a watch from before the compaction gets the remaining events", "compaction removes current values"},
+	{"a lease lasts as long as its time", "a new leader does not extend leases",
+		"a leader does not look for expired leases"},
+	{"a key has the lease with which it was put", "a snapshot loses the leases of keys",
+		"a key that is put without a lease keeps the one that it had"},
+	{"a watch gets each event once", "etcd 17529 a watch that is behind skips to new events",
+		"etcd 20221 a watch from a future revision gets earlier events"},
+	{"one client holds the lock", "nobody ever holds the lock", "every client that waits for the lock holds it"},
+	{"a session lasts until its client is silent for the timeout", "sessions end after half of their timeout",
+		"sessions last four times as long as they should"},
+	{"ephemeral nodes go with their session", "M5 a session that is being closed may still write",
+		"M2 closing a session again deletes newer nodes, too"},
+	{"containers and nodes with a time to live go when nobody needs them", "containers are never deleted",
+		"containers that never had children are deleted"},
+	{"an access list allows what it says", "only the first entry of an access list counts",
+		"everybody may do everything"},
+	{"a watch of a node fires once", "watches of children get no events", "one-shot watches fire again"},
+	{"a client that reconnects gets the events that it missed",
+		"a client that reconnects does not get the events that it missed",
+		"a client that reconnects gets events that it has seen"},
+	{"each item of a queue is taken once", "items have a time to live",
+		"sequential names are numbered by the present children"},
+}
+
+// promiseRows returns the table of promises. It fails if there is no test of one of the bugs.
+func promiseRows(t *testing.T) string {
+	t.Helper()
+	checks := map[string]string{}
+	for _, table := range raftTables {
+		for _, m := range table.mutants {
+			checks[mutantName(m.id, m.bug)] = strings.Join(m.finds, "`, `")
+		}
+	}
+	for _, table := range zabTables {
+		for _, m := range table.mutants {
+			checks[mutantName(m.id, m.bug)] = strings.Join(m.finds, "`, `")
+		}
+	}
+	var rows strings.Builder
+	for _, p := range promises {
+		fmt.Fprintf(&rows, "| %s |", p.says)
+		for _, bug := range []string{p.little, p.much} {
+			if checks[bug] == "" {
+				t.Errorf("%s: there is no mutant %q", p.says, bug)
+			}
+			fmt.Fprintf(&rows, " %s: `%s` |", bug, checks[bug])
+		}
+		rows.WriteString("\n")
+	}
+	return "\n## Too little and too much\n\n" +
+		"Each promise can be broken in two directions, and a check must see both:\n\n" +
+		"| promise | a bug that does too little, and its check | a bug that does too much, and its check |\n" +
+		"|---|---|---|\n" + rows.String()
+}

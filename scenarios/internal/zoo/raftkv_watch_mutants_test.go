@@ -1,0 +1,64 @@
+package zoo
+
+import (
+	"schism/checker/kvspec"
+	"schism/raft/kvapi"
+	"schism/raft/kvserver"
+	"schism/raft/mvcc"
+)
+
+// watchMutants are bugs of watches, most of them etcd's.
+var watchMutants = []raftMutant{
+	{"etcd 20221", "a watch from a future revision gets earlier events", inServers(kvserver.Rules{
+		Begins: func(asked, revision kvapi.Revision) kvapi.Revision {
+			if asked == 0 || asked > revision {
+				return revision + 1
+			}
+			return asked
+		},
+	}), "etcd/watch", 1, []string{kvspec.WatchUnique, kvspec.WatchResumable}},
+	{"etcd 17529", "a watch that is behind skips to new events", inServers(kvserver.Rules{
+		Continues: func(_, revision kvapi.Revision) kvapi.Revision { return revision + 1 },
+	}), "etcd/watch", 1, []string{kvspec.WatchReliable, kvspec.WatchBookmarkable, kvspec.WatchComplete}},
+	{"etcd 15220", "a watch that is behind gets a progress notification", inServers(kvserver.Rules{
+		Progresses: func(_, _ kvapi.Revision) bool { return true },
+	}), "etcd/watch", 203, []string{kvspec.WatchBookmarkable}},
+	{"etcd 19179", "a watch from the compacted revision misses a delete at that revision", inStores(mvcc.Rules{
+		Keeps: func(deleted bool, _, _ kvapi.Revision) bool { return !deleted },
+	}), "etcd/watch", 11, []string{kvspec.WatchResumable, kvspec.WatchReliable, kvspec.WatchAtomic}},
+	{"", "watches never begin", around(newHeedless), "etcd/watch", 1, []string{kvspec.WatchComplete}},
+	{"", "watches are canceled without a reason", around(newFickle), "etcd/watch", 1, []string{kvspec.WatchCanceled}},
+	{"", "watches get events that they filter out", around(newUnfiltered),
+		"etcd/watch", 1, []string{kvspec.WatchFilter}},
+	{"", "events come in the order of their keys", around(newRetelling(byKey)),
+		"etcd/watch", 1, []string{kvspec.WatchOrdered}},
+	{"", "events lack the previous value", around(newRetelling(func(m *kvapi.WatchResponse) {
+		for i := range m.Events {
+			m.Events[i].Prev = nil
+		}
+	})), "etcd/watch", 1, []string{kvspec.WatchPrevKV}},
+	{"", "events have the new value as the previous one", around(newRetelling(func(m *kvapi.WatchResponse) {
+		for i := range m.Events {
+			if e := &m.Events[i]; e.Prev != nil {
+				e.Prev = &e.KV
+			}
+		}
+	})), "etcd/watch", 1, []string{kvspec.WatchPrevKV}},
+	{"", "a watch from before the compaction gets the remaining events", inStores(mvcc.Rules{
+		Compacted: func(_, _ kvapi.Revision) bool { return false },
+	}), "etcd/watch", 4, []string{kvspec.WatchResumable, kvspec.WatchReliable}},
+	{"", "the compacted revision itself can no longer be read", inStores(mvcc.Rules{
+		Compacted: func(r, compacted kvapi.Revision) bool { return r <= compacted },
+	}), "etcd/watch", 2, []string{kvspec.WatchCompacted, kvspec.SerializableReads}},
+	{"", "a renewed lease keeps its old checkpoint", inServers(kvserver.Rules{
+		Clears: func() bool { return false },
+	}), "etcd/lease-checkpoint", 95, []string{kvspec.LeaseKept}},
+	{"", "the keys of a lease are deleted one after the other", inStores(mvcc.Rules{
+		Revoked: func(keys []string) (apart [][]string) {
+			for i := range keys {
+				apart = append(apart, keys[i:i+1])
+			}
+			return apart
+		},
+	}), "etcd/watch", 7, []string{kvspec.WatchFaithful}},
+}

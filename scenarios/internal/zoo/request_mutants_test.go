@@ -1,0 +1,39 @@
+package zoo
+
+import (
+	"schism/checker"
+	"schism/checker/zkspec"
+	"schism/raft/kvapi"
+	"schism/raft/mvcc"
+	"schism/zab"
+	"schism/zab/zkserver"
+	"schism/zab/ztree"
+)
+
+// requestMutants are bugs of the store over Raft that only some requests show: reads of old revisions, transactions
+// that break a rule, puts that keep a part of the key.
+var requestMutants = []raftMutant{
+	{"", "the revision before the compacted one can be read", inStores(mvcc.Rules{
+		Compacted: func(r, compacted kvapi.Revision) bool { return r+1 < compacted },
+	}), "raft/kv/swarm", 86, []string{checker.Linearizability}},
+	{"", "a transaction may put a key twice", inStores(mvcc.Rules{
+		Disjoint: func(bool) bool { return true },
+	}), "raft/kv/swarm", 5, []string{checker.Linearizability}},
+	{"", "a transaction is done up to the part that fails", inStores(mvcc.Rules{
+		Checked: func(kvapi.Code) kvapi.Code { return kvapi.OK },
+	}), "raft/kv/swarm", 4, []string{checker.Linearizability}},
+	{"", "a put that keeps the lease of a key detaches it", inStores(mvcc.Rules{
+		Attached: func(_, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return given },
+	}), "raft/kv/swarm", 101, []string{checker.Linearizability}},
+}
+
+// zabRequestMutants are bugs of ZAB and its store that only some requests or settings show.
+var zabRequestMutants = []zabMutant{
+	{"", "requests are validated against the changes of a multi that has failed", treeRules(ztree.Rules{
+		Rollback: func(_, after int) int { return after },
+	}), "zab/zk/swarm", 117, []string{zkspec.LinearizableWrites}},
+	{"", "more than half of the servers are a quorum, whatever they weigh", configured(func(c *zkserver.Config) {
+		most := func(e *zab.Ensemble, have zab.Servers) bool { return 2*(have&e.Voters).Len() > e.Voters.Len() }
+		c.Zab.Rules = &zab.Rules{Quorum: most, MayLead: most}
+	}), "zab/zk/swarm", 4, []string{zab.CommitQuorum, zab.HandshakeMoves}},
+}

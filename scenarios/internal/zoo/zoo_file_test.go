@@ -1,0 +1,46 @@
+package zoo
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"testing"
+)
+
+// zooFile has what the last make zoo has measured, by the name of the mutant.
+const zooFile = "testdata/zoo.json"
+
+// catch tells how soon hunts find a mutant.
+type catch struct {
+	// Hunts is the number of hunts, Check the violation by which most found it.
+	Hunts int    `json:"hunts"`
+	Check string `json:"check"`
+	// Runs and Milliseconds are the quartiles of the runs and of the CPU time that the hunts took.
+	Runs         [3]int   `json:"runs"`
+	Milliseconds [3]int64 `json:"milliseconds"`
+}
+
+// readZoo reads the file that make zoo writes.
+func readZoo(t *testing.T) (zoo map[string]catch) {
+	t.Helper()
+	text, err := os.ReadFile(zooFile)
+	if err == nil {
+		err = json.Unmarshal(text, &zoo)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return zoo
+}
+
+// cells returns the cells of the table that tell how soon the mutant is found, empty if nobody has measured it.
+func (c *catch) cells() string {
+	if c.Hunts == 0 {
+		return " | "
+	}
+	runs := fmt.Sprint(c.Runs[1])
+	if c.Runs[0] != c.Runs[2] {
+		runs += fmt.Sprintf(" (%d to %d)", c.Runs[0], c.Runs[2])
+	}
+	return fmt.Sprintf("%s | %d ms", runs, max(c.Milliseconds[1], 1))
+}
