@@ -22,6 +22,8 @@ type link struct {
 	free Time
 	// flying counts the datagrams in flight.
 	flying int
+	// sent counts the datagrams that have left, copies included, modulo 2^16.
+	sent uint16
 	// parked is what arrived while the link was held: datagrams and resets of channels.
 	parked []pending
 }
@@ -151,6 +153,8 @@ func (w *World) fly(l *link, p *pending, to NodeID, extra time.Duration) {
 		w.dropFlying(p.from, p.dest, victim-1)
 	}
 	l.flying++
+	l.sent++
+	p.serial = l.sent
 	d := w.latency(l, p.from, to) + extra
 	if p.id &^= lateCopy; w.isLate(d, p.from, to) {
 		p.id |= lateCopy
@@ -171,11 +175,12 @@ func (w *World) isLate(d time.Duration, from, to NodeID) bool {
 	return d > max(usual.Max, usual.TailMax)+usual.ReorderMax+usual.DuplicateMax
 }
 
-// dropFlying drops the i-th datagram that is in flight on a link, counted in the order in which they were sent, of
-// those of one step in that of their digests, copies last: what else is scheduled has no say. Those that arrive only
-// after the limit come last and are nowhere.
+// dropFlying drops the i-th datagram in flight on a link, counted in the order of sending. The order depends neither on
+// the content of the messages nor on other events. Datagrams that would arrive after the time limit are not in the
+// queue, and count as the last ones.
 func (w *World) dropFlying(from NodeID, dest uint16, i int) {
-	w.linkAt(w.at(from), int(dest)).flying--
+	l := w.linkAt(w.at(from), int(dest))
+	l.flying--
 	slab, flying := w.queue.slab, w.flying[:0]
 	for s := range slab {
 		if p := &slab[s]; p.kind == pendDatagram && p.from == from && p.dest == dest {
@@ -188,7 +193,7 @@ func (w *World) dropFlying(from NodeID, dest uint16, i int) {
 	}
 	slices.SortFunc(flying, func(a, b uint32) int {
 		x, y := &slab[a], &slab[b]
-		return cmp.Or(cmp.Compare(x.aux, y.aux), cmp.Compare(x.sum, y.sum), cmp.Compare(x.id&^lateCopy, y.id&^lateCopy))
+		return cmp.Or(cmp.Compare(x.aux, y.aux), cmp.Compare(l.sent-y.serial, l.sent-x.serial))
 	})
 	p := &slab[flying[i]]
 	w.drop(p, "queue full")

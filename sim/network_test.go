@@ -1,6 +1,8 @@
 package sim_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 
 	"schism/sim"
@@ -157,5 +159,34 @@ func TestTieIsAChoice(t *testing.T) {
 	// 3! orders of the starts, times two of the arrivals.
 	if len(orders) != 2 || orders["1 11 2"] != 6 || orders["1 21 1"] != 6 {
 		t.Errorf("orders of arrival %v, want both, 6 times each", orders)
+	}
+}
+
+// TestVictimOfAFullQueueDoesNotDependOnDigests sends a burst in one step. The same messages must arrive without
+// digests, and with other contents.
+func TestVictimOfAFullQueueDoesNotDependOnDigests(t *testing.T) {
+	arrivals := func(seed uint64, noDigest bool, offset int) []string {
+		c := sim.Config{Servers: 2, Peers: sim.Link{Min: ms(1), Max: ms(100), Queue: 3}, NoDigest: noDigest,
+			Chooser: sim.NewSeeded(seed)}
+		var got []string
+		run(t, c, func(_ *diary, id sim.NodeID, now sim.Time, ev sim.Event, out *sim.Effects) {
+			if m, ok := ev.Msg.(*note); ok {
+				got = append(got, fmt.Sprint(now, m.n-offset))
+			} else if id == n1 {
+				for i := range 10 {
+					out.Send(n2, &note{offset + i})
+				}
+			}
+		})
+		return got
+	}
+	for seed := range uint64(20) {
+		want := arrivals(seed, false, 0)
+		if got := arrivals(seed, true, 0); !slices.Equal(got, want) || len(got) != 3 {
+			t.Errorf("seed %d without digests: %v, want %v", seed, got, want)
+		}
+		if got := arrivals(seed, false, 100); !slices.Equal(got, want) {
+			t.Errorf("seed %d with other contents: %v, want %v", seed, got, want)
+		}
 	}
 }

@@ -41,6 +41,8 @@ type pending struct {
 	kind pendingKind
 	// id is a timer, a task, an end of a channel, a kind of news, or which copy of a datagram it is.
 	id uint8
+	// serial is the value of link.sent when a datagram left.
+	serial uint16
 }
 
 // entry is one place in the heap: the packed key and the slot of the pending it stands for.
