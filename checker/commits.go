@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"fmt"
 	"math/bits"
 
 	"schism/sim"
@@ -12,6 +11,9 @@ import (
 func (s *SplitBrain) logged(g *ghost, n sim.NodeID, touched Position, safe sim.WriteSeq) *sim.Violation {
 	l := &g.log
 	first, last := g.replica.FirstPosition(), g.replica.LastPosition()
+	if first > last+1 {
+		return invalidReplica("the log of %s has the FirstPosition %d and the LastPosition %d", n, first, last)
+	}
 	from := min(l.last, last) + 1
 	if touched > 0 {
 		from = min(from, touched)
@@ -99,7 +101,7 @@ func (s *SplitBrain) rehash(g *ghost, n sim.NodeID, where span, safe sim.WriteSe
 	for p := where.from; p <= l.last; p++ {
 		reign, content, ok := g.replica.EntryAt(p)
 		if !ok {
-			panic(fmt.Sprintf("checker: the replica of %s holds %d…%d but has no entry at %d", n, l.first, l.last, p))
+			return invalidReplica("the log of %s holds %d…%d but has no entry at %d", n, l.first, l.last, p)
 		}
 		h = h.Mix(uint64(reign)).Mix(uint64(content))
 		if p <= where.shared && l.hashes[p] == h {

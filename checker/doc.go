@@ -42,9 +42,10 @@
 // for the stores over Raft and ZAB, and judge the operations that need not be linearizable.
 //
 // [SplitBrain] is an observer that ends a run at the event at which two sides both make progress. [Liveness] is an
-// observer that ends a run in which the system does not recover after the last fault.
+// observer that ends a run in which the system does not recover after the last fault. [Agreement] checks logs that
+// are unlike Raft's, and [Sessions] the histories of eventually consistent systems.
 //
 // This package has no protocol. It sees servers as a [Replica] and operations through a Spec, and shares no code with
-// the systems that it judges. It does not judge transactions over several keys, reads that may be stale, or anything
-// that clients and replicas do not show.
+// the systems that it judges. It does not judge transactions over several keys, or anything that clients and
+// replicas do not show.
 package checker

@@ -9,6 +9,18 @@ type Position uint64
 // Replica is what split-brain checks may see of a server: its claim to lead, its vote, its log and the
 // state that it has applied. An adapter for each protocol provides it. Every method is O(1), changes
 // nothing and allocates nothing.
+//
+// The checks assume a log like those of Raft and ZAB:
+//
+//  1. It has no holes: EntryAt returns an entry for each position from FirstPosition to LastPosition. For any other
+//     position, 0 included, it returns false.
+//  2. Log matching: two logs with an entry of the same reign at the same position are equal up to there.
+//  3. An entry has the same reign on every server and keeps it, even if a later leader sends it again.
+//  4. An entry is committed only once a quorum holds the whole log up to it durably.
+//  5. A server that claims to lead already holds all acknowledged entries.
+//
+// A view that breaks the first is reported as [InvalidView]. A breach of the others cannot be distinguished from a bug
+// in the protocol, and is reported as a violation of [SplitBrain]. Multi-Paxos breaks all five: use [Decisions] for it.
 type Replica interface {
 	sim.Leader
 	// FirstPosition is the lowest position that the log still holds, one more than LastPosition if it holds

@@ -189,7 +189,7 @@ type view interface {
 // Observe implements [sim.Observer].
 func (s *SplitBrain) Observe(v sim.View, st *sim.StepInfo) error {
 	if found := s.observe(v, st); found != nil { // a nil *Violation must not become a non-nil error
-		return found
+		return s.withAssumption(found)
 	}
 	return nil
 }
