@@ -22,11 +22,14 @@ type host struct {
 	clients   player
 	runConditions
 	bounds checker.Bounds
-	// judged is set if the system has a Service, a Replica or Bounds. revives is set if it must also come back after
+	// judged is set if the system has a Service, a view or Bounds. revives is set if it must also come back after
 	// the heal: then a run lasts until the system is live again, and that is judged.
 	judged, revives bool
 	// roles is set if checks may see only whether a server leads, and not its log; see Options.Outside.
 	roles bool
+
+	// agreement is nil unless the run checks System.Decisions.
+	agreement *checker.Agreement
 
 	split *checker.SplitBrain
 	live  *checker.Liveness
@@ -40,7 +43,7 @@ type host struct {
 func newHost(s *Scenario, servers, clients []sim.NodeID) *host {
 	h := &host{scenario: s, system: s.System}
 	h.Run = Run{Servers: servers, Clients: clients, RoundTrip: s.roundTrip(), ToLimit: s.Whole, tale: &h.tale}
-	h.split = checker.NewSplitBrain(h.claimant, h.reply)
+	h.split = checker.NewSplitBrain(h.claimant, h.replicaReply)
 	h.Run.split = h.split
 	h.service = checker.NewService(h.server, h.split)
 	return h
@@ -138,7 +141,8 @@ func withParts(y, run System) System {
 func (h *host) prepare(o *Options) {
 	y := &h.y
 	h.roles = o.Outside
-	h.judged = y.Service != nil || y.Replica != nil || y.Bounds != (checker.Bounds{})
+	h.judged = y.Service != nil || y.Replica != nil || y.Bounds != (checker.Bounds{}) ||
+		y.Decisions.Of != nil || y.Eventual.State != nil
 	h.revives = h.judged && !y.SafetyOnly
 	bounds := y.Bounds
 	if bounds == (checker.Bounds{}) {
@@ -173,6 +177,7 @@ func (h *host) prepare(o *Options) {
 	if y.Observers != nil && !o.Outside {
 		h.watch = append(h.watch, y.Observers()...)
 	}
+	h.watchDecisions(o)
 	if h.judged && !o.Outside {
 		h.watch = append(h.watch, h.split)
 	}
@@ -231,6 +236,9 @@ func (h *host) settled(v sim.View) bool {
 
 // pending returns why a run that is otherwise complete must go on, "" if it can end.
 func (h *host) pending(v sim.View) string {
+	if h.converging(v) {
+		return "the servers have not converged"
+	}
 	if h.y.Pending == nil {
 		return ""
 	}
@@ -252,7 +260,7 @@ func (h *host) judge(v sim.View, r *sim.Result) []Judgement {
 		list = append(list, Judgement{checker.ServiceCheck, h.service.Report()})
 	}
 	history := outputs(r.History)
-	reports := h.clients.judge(history, h.budget)
+	reports := append(h.clients.judge(history, h.budget), h.judgeViews(v, r)...)
 	if h.y.Judge != nil {
 		reports = append(reports, h.y.Judge(history, h.budget)...)
 	}

@@ -160,7 +160,7 @@ func (r *Runner) draw(c sim.Chooser, schedule nemesis.Schedule) {
 }
 
 // play makes a run with the given schedule, for which the host is already set up. c makes the remaining random choices.
-func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) *Report {
+func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (finished *Report) {
 	r.Host.budget = cmp.Or(o.Budget, r.Host.budget)
 	r.Host.prepare(&o)
 	config := r.config(c, schedule, o)
@@ -169,6 +169,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) *Repo
 	} else {
 		r.world.Reset(config)
 	}
+	defer r.recoverView(&finished, schedule)
 	if o.Turn != nil {
 		o.Turn.wait(r.world)
 	}

@@ -80,6 +80,7 @@ func (s Scenario) WithSystem(y System) *Scenario {
 
 // check panics if the system y lacks a part that s needs. y is complete: it has the parts that Setup returns.
 func (s *Scenario) check(y *System) {
+	s.checkViews(y)
 	switch {
 	case y.Server == nil && s.Servers > 0:
 		panic("the system of the scenario " + s.Name + " needs Server, or Setup that returns it")

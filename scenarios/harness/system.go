@@ -48,7 +48,15 @@ type System struct {
 	//   - A log may begin after position 1: once a snapshot has replaced the entries 1 to 40, FirstPosition is 41.
 	//   - CommittedPosition covers only entries that the server has written and that EntryAt returns. If a library has
 	//     committed entry 9 but not handed it out yet, CommittedPosition is 8.
+	//
+	// The log must behave as those of Raft and ZAB do: [checker.Replica] lists the assumptions.
 	Replica checker.Adapter
+	// Decisions is the view for all other logs, such as that of Multi-Paxos: the values that each server has decided or
+	// applied. It adds the checks of [checker.Agreement], and a run continues until all servers have all decisions.
+	// Unless Replica is set too, the positions of Replies refer to these decisions.
+	Decisions checker.Decisions
+	// Eventual lists the guarantees of an eventually consistent system.
+	Eventual Eventual
 	// Replies returns the position in the log that belongs to the answer of an operation. The checks that no
 	// acknowledged entry is lost or missed need it. Nil means [Reply].At of the ready client.
 	Replies checker.Replies
@@ -57,7 +65,7 @@ type System struct {
 	Members checker.Membership
 	// Bounds are the longest times for a leader, an answer and equal logs once all faults are healed. A run lasts until
 	// these are judged. The zero value is for election timeouts of up to 1 s; [checker.Timing] computes others. They
-	// are not checked for a system that has no Service, no Replica and no Bounds.
+	// are not checked for a system that has no Service, no view of its servers and no Bounds.
 	Bounds checker.Bounds
 	// Availability is how fast the system serves while a quorum of its servers works, whatever happens to the others.
 	// The zero value is for systems that may stop during faults. [checker.Timing.Availability] computes one for a

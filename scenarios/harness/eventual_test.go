@@ -1,0 +1,107 @@
+package harness
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// kvHistory returns consecutive operations on one key, such as "c1 n1 put a, c2 n1 get a". The server "?" stands for
+// an unknown outcome.
+func kvHistory(text string) (history []sim.Op) {
+	for i, line := range strings.Split(text, ", ") {
+		f := append(strings.Fields(line), "")
+		client, _ := sim.ParseNodeID(f[0])
+		op := sim.Op{Client: client, Process: client.Number(), Input: KVOp{Key: "x"},
+			CallSeq: uint64(2*i + 1), ReturnSeq: sim.StillOpen}
+		if f[2] == "put" {
+			op.Input = KVOp{Put: true, Key: "x", Value: f[3]}
+		}
+		if server, ok := sim.ParseNodeID(f[1]); ok {
+			op.Output, op.Outcome, op.ReturnSeq = &answered{output: f[3], server: server}, sim.OK, op.CallSeq+1
+		}
+		history = append(history, op)
+	}
+	return history
+}
+
+// kvHost returns a host for a key-value store with both session guarantees.
+func kvHost(scope SessionScope) *host {
+	return &host{y: System{Eventual: Eventual{ReadYourWrites: scope, MonotonicReads: scope}},
+		clients: KV(1).player(nil, &Run{})}
+}
+
+func TestEventualKV(t *testing.T) {
+	for _, c := range []struct {
+		scope                SessionScope
+		history, final, want string
+	}{
+		{SameServer, "c1 n1 put a, c1 n2 get, c1 n1 get a", "x=a", ""},
+		{AnyServer, "c1 n1 put a, c1 n2 get", "x=a", "read-your-writes"},
+		{AnyServer, "c1 n1 put a, c2 n1 get", "x=a", ""},
+		{SameServer, "c1 n1 put a, c1 n2 put b, c1 n2 get a", "x=a", ""},
+		{AnyServer, "c1 n1 put a, c1 n2 put b, c1 n2 get a", "x=b", "read-your-writes"},
+		{SameServer, "c2 n1 put a, c1 n1 put b, c1 n1 get a", "x=b", "read-your-writes"},
+		{SameServer, "c2 ? put a, c1 n1 put b, c1 n1 get a", "x=a", ""},
+		{SameServer, "c2 ? put a, c1 n1 get a, c1 n1 get", "", "monotonic-reads"},
+		{SameServer, "c2 n2 put a, c2 n2 put b, c1 n1 get b, c1 n1 get a", "x=b", "monotonic-reads"},
+		{SameServer, "c2 n2 put a, c2 n2 put b, c1 n1 get b, c1 n3 get a", "x=b", ""},
+		{SameServer, "c1 n1 put a, c1 n1 put b, c1 n1 put a, c1 n1 get a", "x=a", ""},
+		{SameServer, "c1 n1 put a, c2 n1 put b", "x=a", "update-lost"},
+		{SameServer, "c1 n1 put a", "y=a", "update-lost"},
+	} {
+		j, got := kvHost(c.scope).eventualJudge(kvHistory(c.history)), ""
+		for _, r := range append(j.sessions(), j.updatesKept([][]string{{c.final}})) {
+			if r.Verdict != checker.Valid {
+				got += r.Check
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s, then %s, in scope %d: got %q, want %q", c.history, c.final, c.scope, got, c.want)
+		}
+	}
+}
+
+func TestSessionsWithoutEvidenceHaveNoVerdict(t *testing.T) {
+	for want, input := range map[string]any{"Eventual.Sees": "read", "System.Replies": KVOp{}} {
+		for _, r := range kvHost(SameServer).eventualJudge([]sim.Op{{Input: input, Outcome: sim.OK}}).sessions() {
+			if r.Verdict != checker.Unknown || !strings.Contains(r.Reason, want) {
+				t.Errorf("got %v, want a request for %s", r, want)
+			}
+		}
+	}
+}
+
+func TestUncheckableGuaranteesAreRefused(t *testing.T) {
+	for want, y := range map[string]System{
+		"needs Of":           {Decisions: checker.Decisions{Partial: true}},
+		"SafetyOnly":         {SafetyOnly: true, Eventual: Eventual{State: func(sim.Machine) []string { return nil }}},
+		"Eventual.State":     {Eventual: Eventual{Holds: setHolds}},
+		"ReadYourWrites":     {Eventual: Eventual{Sees: setSees}},
+		"must be SameServer": {Eventual: Eventual{MonotonicReads: 3}},
+		"needs a Service":    {Eventual: Eventual{MonotonicReads: AnyServer}},
+	} {
+		t.Run(want, func(t *testing.T) {
+			defer func() {
+				if got := fmt.Sprint(recover()); !strings.Contains(got, want) {
+					t.Errorf("got %s", got)
+				}
+			}()
+			Scenario{}.WithSystem(y)
+		})
+	}
+}
+
+func FuzzParseSet(f *testing.F) {
+	for _, text := range []string{"read", " add  1.2", "add", "read x", ""} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if op, err := parseSet(text); err == nil && op.String() != strings.Join(strings.Fields(text), " ") {
+			t.Errorf("%q is read as %q", text, op)
+		}
+	})
+}

@@ -1,0 +1,108 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// watchDecisions adds the observer of System.Decisions to the run, if the system has that view.
+func (h *host) watchDecisions(o *Options) {
+	h.agreement = nil
+	if h.y.Decisions.Of != nil && !o.Outside {
+		h.agreement = checker.NewAgreement(h.y.Decisions, h.reply)
+		h.watch = append(h.watch, h.agreement)
+	}
+}
+
+// replicaReply is reply for the split-brain checks. It leaves out a position that refers to System.Decisions alone.
+func (h *host) replicaReply(input, output any) (checker.Reply, bool) {
+	reply, ok := h.reply(input, output)
+	if h.y.Decisions.Of != nil && h.y.Replica == nil {
+		reply.Position = 0
+	}
+	return reply, ok
+}
+
+// mustConverge reports whether the system has a view by which its servers are compared after the heal.
+func (h *host) mustConverge() bool {
+	return h.revives && (h.agreement != nil || h.y.Eventual.State != nil)
+}
+
+// converging reports whether the run must continue because its servers still differ. Without a bound of the system's
+// own, they get all the time that the scenario has.
+func (h *host) converging(v sim.View) bool {
+	if !h.mustConverge() || h.y.Bounds.Converge > 0 && h.overdue(v) {
+		return false
+	}
+	return slices.ContainsFunc(h.compareServers(v), func(r checker.Report) bool { return r.Verdict != checker.Valid })
+}
+
+// idleSince returns the time by which the system must have recovered from the last fault, or the end of the last
+// operation if that is later.
+func (h *host) idleSince(v sim.View) sim.Time {
+	since := h.healed.Add(h.bounds.Leader)
+	for _, op := range v.History() {
+		if op.Return != sim.Never {
+			since = max(since, op.Return)
+		}
+	}
+	return since
+}
+
+// overdue reports whether the servers have had the time of Bounds.Converge to become equal.
+func (h *host) overdue(v sim.View) bool { return v.Now() > h.idleSince(v).Add(h.bounds.Converge) }
+
+// compareServers returns the reports on convergence that would apply if the servers never changed again.
+func (h *host) compareServers(v sim.View) []checker.Report {
+	servers := slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool {
+		removed := h.y.Members != nil && h.membership().Members()>>(n.Number()-1)&1 == 0
+		return !v.Up(n) || h.without(n) || removed
+	})
+	var reports []checker.Report
+	if h.agreement != nil {
+		reports = append(reports, h.agreement.Converged(servers, h.idleSince(v)))
+	}
+	if h.y.Eventual.State != nil && len(servers) > 0 {
+		reports = append(reports, h.eventualJudge(v.History()).states(v, servers)...)
+	}
+	return reports
+}
+
+// judgeViews returns the reports on System.Decisions and System.Eventual for a finished run.
+func (h *host) judgeViews(v sim.View, r *sim.Result) []checker.Report {
+	var reports []checker.Report
+	if h.agreement != nil {
+		reports = append(reports, h.judgeAgreement(r.History))
+	}
+	if h.y.Eventual.hasSessions() {
+		reports = append(reports, h.eventualJudge(r.History).sessions()...)
+	}
+	if !h.mustConverge() || h.Run.live != checker.Valid {
+		return reports // if the system has not recovered, the run fails already
+	}
+	for _, report := range h.compareServers(v) {
+		switch {
+		case report.Verdict != checker.Invalid:
+		case r.Stop == sim.StopQuiet || h.overdue(v):
+			report.Seen, report.SeenAt = r.Events, r.End
+		default:
+			report = checker.NotTold(report.Check, fmt.Sprintf(
+				"the run ended before the servers had %v to converge: %s", h.bounds.Converge, report.Reason))
+		}
+		reports = append(reports, report)
+	}
+	return reports
+}
+
+// judgeAgreement returns the report on agreement. It has no verdict if the view is evidently not connected.
+func (h *host) judgeAgreement(history []sim.Op) checker.Report {
+	r := h.agreement.Report()
+	acknowledged := func(op sim.Op) bool { return op.Outcome == sim.OK && h.clients.isWrite(op.Input) }
+	if r.Effort.Operations == 0 && !h.y.Decisions.Partial && slices.ContainsFunc(history, acknowledged) {
+		return checker.NotTold(r.Check, "writes were acknowledged, but no server has reported a decision")
+	}
+	return r
+}
