@@ -1,0 +1,38 @@
+// Package paxos is an example of a system under test: a key-value store on Multi-Paxos, after Lamport's "Paxos Made
+// Simple". Its log has holes, and a new leader proposes old values again, so it uses the view [checker.Decisions].
+//
+// Every server is an acceptor, a proposer and a learner. Reads go through the log. There are no snapshots and no
+// membership changes. The package uses only the public API of schism, so it can be copied as a starting point.
+package paxos
+
+import (
+	"schism/checker"
+	"schism/scenarios"
+	"schism/sim"
+)
+
+// Table holds the store under the default faults.
+var Table scenarios.Table = scenarios.Usual("paxos", system())
+
+// system describes the store to the harness.
+func system() scenarios.System {
+	clients := scenarios.KV(2)
+	clients.Repeats = true // servers recognise a put that is sent again
+	return scenarios.System{
+		Server:    newServer,
+		Service:   clients,
+		Sizes:     []int{5, 3, 4},
+		Decisions: checker.Decisions{Of: func(m sim.Machine) []checker.Decision { return serverOf(m).decisions }},
+		Observers: func() []sim.Observer { return []sim.Observer{newInvariants()} },
+		Protocol: scenarios.Protocol{
+			Reign:       "ballot",
+			Messages:    []string{prepare, promise, accept, accepted, reject, heartbeat, fetch, decide},
+			Replication: []string{accept, decide},
+		},
+	}
+}
+
+// serverOf returns the server of m, which is a server or, for a planted bug, embeds one.
+func serverOf(m sim.Machine) *server { return m.(interface{ self() *server }).self() }
+
+func (s *server) self() *server { return s }
