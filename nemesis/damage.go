@@ -21,6 +21,7 @@ var damageFaults = family{"Damaged disks", []form{
 		for _, w := range []string{"disk", "as", "of"} {
 			p.expect(w)
 		}
+		p.absolute()
 		return RestoreDisk{t, p.length()}
 	}, []example{
 		{"restore n3 disk as of 10s", "gives a server that is down its files of 10 s", etcd13509},

@@ -44,7 +44,7 @@ func (n *Names) Check(s Schedule) error {
 		p, err := newParser(text, n)
 		if err == nil {
 			p.drawn = true
-			_, err = p.entry()
+			_, err = p.entry(nil)
 		}
 		if err != nil {
 			return fmt.Errorf("%w, in %s", err, printable.Excerpt(text))
@@ -61,7 +61,7 @@ func (n *Names) Unlisted(line string) []string {
 		return nil
 	}
 	p.drawn = true
-	if _, err := p.entry(); err != nil {
+	if _, err := p.entry(nil); err != nil {
 		return nil
 	}
 	return p.unlisted

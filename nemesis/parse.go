@@ -66,7 +66,7 @@ func parseSchedule(text string, names *Names) (Schedule, error) {
 		}
 		var e Entry
 		if err == nil {
-			e, err = p.entry()
+			e, err = p.entry(s)
 		}
 		if at := (*placed)(nil); errors.As(err, &at) {
 			return nil, &SyntaxError{number, at.column, at.error}
@@ -78,9 +78,10 @@ func parseSchedule(text string, names *Names) (Schedule, error) {
 	return s, nil
 }
 
-// entry reads the text of an Entry, to the end of the line.
-func (p *parser) entry() (Entry, error) {
+// entry reads the text of an Entry, to the end of the line. earlier holds the entries before it.
+func (p *parser) entry(earlier Schedule) (Entry, error) {
 	var e Entry
+	relative := p.relative()
 	e.When.After = p.instant()
 	switch {
 	case p.take("after"):
@@ -90,6 +91,8 @@ func (p *parser) entry() (Entry, error) {
 		if p.take("on") {
 			e.When.On = p.node()
 		}
+	case relative && len(earlier) > 0:
+		e.When = p.delayed(earlier[len(earlier)-1].When, e.When.After)
 	}
 	e.Do = p.fault()
 	p.checkBefore(e)
@@ -190,6 +193,7 @@ func (p *parser) fault() Fault {
 	if !strings.EqualFold(verb, wordBefore) {
 		return p.faultOf(verb)
 	}
+	p.absolute()
 	at := p.instant()
 	if verb = p.word("a fault"); strings.EqualFold(verb, wordBefore) {
 		p.fail("a second %q", verb)
@@ -214,7 +218,7 @@ func (p *parser) faultOf(verb string) Fault {
 	}
 	switch last := len(seconds) - 1; last {
 	case -1:
-		p.fail("unknown fault %s%s", printable.Excerpt(verb), printable.Suggest(verb, verbs()))
+		p.fail("unknown fault %s%s", printable.Excerpt(verb), suggestFault(verb))
 	case 0:
 		p.expect(seconds[0])
 	default:

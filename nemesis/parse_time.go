@@ -77,6 +77,25 @@ func (p *parser) instant() time.Duration {
 	return d
 }
 
+// relative reports whether the next word is a relative time, such as "+1s".
+func (p *parser) relative() bool { return strings.HasPrefix(p.peek(), "+") }
+
+// absolute refuses a relative time as the next word.
+func (p *parser) absolute() {
+	if p.relative() {
+		p.want("a time from the start of the run", p.word("a time"))
+	}
+}
+
+// delayed returns the trigger that fires d after t.
+func (p *parser) delayed(t sim.Trigger, d time.Duration) sim.Trigger {
+	if t.After > time.Duration(sim.MaxTime)-d {
+		p.fail("later than a run can last: %s after %s", d, t.After)
+	}
+	t.After += d
+	return t
+}
+
 // lengthAfter reads the word w, then a duration that is not negative.
 func (p *parser) lengthAfter(w string) time.Duration {
 	p.expect(w)

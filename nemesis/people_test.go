@@ -3,8 +3,10 @@ package nemesis_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
+	"schism/sim"
 )
 
 func TestSchedulesAreReadAsPeopleWriteThem(t *testing.T) {
@@ -53,11 +55,33 @@ func TestSchedulesAreReadAsPeopleWriteThem(t *testing.T) {
 		"1s slow n1 5..50ms":       `want a duration, not "5"; a unit is missing`,
 		"1s crash 2":               `want a node, not "2"; did you mean n2?`,
 		"1s crash n1 n2":           `column 13: unexpected "n2"`,
+		"1s KILL n1":               `unknown fault "KILL"; did you mean crash?`,
+		"1s partition {n1}":        `did you mean split?`,
+		"1s before +2s heal":       `want a time from the start of the run, not "+2s"`,
 		"1s crash n02":             `want a node, not "n02"`,
 		"1s after leader-elected:": `a fault is missing`,
 	} {
 		if s, err := nemesis.ParseSchedule(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is read as %q, %v; want the error %q", text, s, err, want)
+		}
+	}
+}
+
+func TestRelativeTimesCountFromTheLineBefore(t *testing.T) {
+	for _, test := range []struct{ text, want string }{
+		{"+1s heal", "1s heal"},
+		{"2s cut n1\n# wait\n\n+1s heal\n+500 ms recover", "2s cut n1\n3s heal\n3.5s recover"},
+		{"2s cut n1\n+1s after elected heal", "2s cut n1\n1s after elected heal"},
+		{"2s after elected#2 cut n1\n+1s heal", "2s after elected#2 cut n1\n3s after elected#2 heal"},
+	} {
+		if s, err := nemesis.ParseSchedule(test.text); err != nil || s.String() != test.want+"\n" {
+			t.Errorf("%q is read as %q, %v; want %q", test.text, s, err, test.want)
+		}
+	}
+	last := time.Duration(sim.MaxTime).String() + " heal\n"
+	for _, text := range []string{last + "+1s heal", "5s restore n1 disk as of +1s"} {
+		if s, err := nemesis.ParseSchedule(text); err == nil {
+			t.Errorf("%q is read as %q", text, s)
 		}
 	}
 }

@@ -126,6 +126,8 @@ const (
 // duration can be "1500 ms" or "2min", and a node "N2" or "node 2". The error names the line and the column; see
 // [SyntaxError].
 //
+// A line that begins with a relative time, "+1s heal", happens that long after the line before it.
+//
 // ParseSchedule accepts all names, since it has no run to check them against; see [Names.ParseSchedule].
 func ParseSchedule(text string) (Schedule, error) {
 	s, err := parseSchedule(text, nil)
