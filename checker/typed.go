@@ -8,27 +8,46 @@ import (
 	"schism/sim"
 )
 
-// EachTyped calls each with every operation of a history, in its order, whose inputs are of type *I and whose replies
-// are of type *O; out is nil where there is no reply. It returns an error if the history is malformed.
+// EachTyped calls each with every operation of a history, in order. Inputs must have the type I or *I, and replies the
+// type O or *O; out is nil if there is no reply. EachTyped returns an error if the history is malformed.
+//
+// The default client records inputs of type I, and lets servers acknowledge them with nil. Such a reply is the zero O.
 func EachTyped[I, O any](history []sim.Op, each func(op *sim.Op, in *I, out *O)) error {
 	if err := WellFormed(history); err != nil {
 		return fmt.Errorf("the history is malformed: %w", err)
 	}
 	for i := range history {
 		op := &history[i]
-		in, ok := op.Input.(*I)
+		in, ok := pointerTo[I](op.Input)
 		if !ok {
 			return fmt.Errorf("the history is malformed: operation %d has an input of type %T", i, op.Input)
 		}
 		var out *O
 		if op.Outcome == sim.OK {
-			if out, ok = op.Output.(*O); !ok {
+			reply := op.Output
+			if r, ok := reply.(interface{ ServiceOutput() any }); ok { // the default client adds the server's name
+				reply = r.ServiceOutput()
+			}
+			if _, pointer := op.Input.(*I); !pointer && reply == nil {
+				out = new(O)
+			} else if out, ok = pointerTo[O](reply); !ok {
 				return fmt.Errorf("the history is malformed: operation %d has no proper reply", i)
 			}
 		}
 		each(op, in, out)
 	}
 	return nil
+}
+
+// pointerTo returns v if it is a *T, and a pointer to a copy if it is a T.
+func pointerTo[T any](v any) (*T, bool) {
+	switch v := v.(type) {
+	case *T:
+		return v, true
+	case T:
+		return &v, true
+	}
+	return nil, false
 }
 
 // Chosen returns pointers to the elements of list that is wants, sorted by key. What has equal keys stays in order.

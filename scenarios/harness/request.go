@@ -115,6 +115,9 @@ type answered struct {
 // String returns the output without the other fields.
 func (a *answered) String() string { return outputText(a.output, a.reads) }
 
+// ServiceOutput returns the output, for checker.EachTyped.
+func (a *answered) ServiceOutput() any { return a.output }
+
 // Fold mixes the output into d.
 func (a *answered) Fold(d sim.Digest) sim.Digest { return d.MixString(fmt.Sprint(a.output)) }
 
