@@ -54,6 +54,9 @@ type Case struct {
 	// nil if there was none. Both are exported for schism's own packages only.
 	Settled *Report
 	Needed  *Slice
+
+	// workloadText is the source of Workload in a parsed case, for the line numbers of errors.
+	workloadText string
 }
 
 // Clean is the value of Case.Expect for a run without a violation.
@@ -150,7 +153,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 		return nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
 	if err := r.Host.clients.play(c.Workload); err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+		return nil, fmt.Errorf("%s: %w", c.Name(), c.Workload.locate(err, c.workloadText))
 	}
 	pinned.Losses = o.Losses
 	pinned.Now = func() sim.Time {

@@ -139,7 +139,8 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 	if err != nil {
 		return nil, err
 	}
-	if c.Workload, err = ParseWorkload(files[fileWorkload].inPlace()); err != nil {
+	c.workloadText = files[fileWorkload].inPlace()
+	if c.Workload, err = ParseWorkload(c.workloadText); err != nil {
 		return nil, fmt.Errorf("case: %w", err)
 	}
 	if c.Schedule, err = c.Names().ParseSchedule(files[fileSchedule].inPlace()); err != nil {

@@ -148,16 +148,17 @@ func (p *clientsPlayer[O, In, Out]) workload() Workload {
 
 // play implements player.
 func (p *clientsPlayer[O, In, Out]) play(w Workload) error {
-	if len(w) > len(p.parts) {
-		return fmt.Errorf("workload: no client %s: the scenario has %d", sim.Client(len(w)), len(p.parts))
+	if err := w.checkClients(len(p.parts)); err != nil {
+		return err
 	}
 	for i := range p.parts {
 		var lines []string
 		if i < len(w) {
 			lines = w[i]
 		}
-		if err := p.parts[i].play(lines, p.Parse); err != nil {
-			return fmt.Errorf("workload: %s: %w", sim.Client(i+1), err)
+		if at, err := p.parts[i].play(lines, p.Parse); err != nil {
+			client := sim.Client(i + 1)
+			return &workloadError{client, at, fmt.Errorf("%s: %w", client, err)}
 		}
 	}
 	return nil
@@ -165,7 +166,7 @@ func (p *clientsPlayer[O, In, Out]) play(w Workload) error {
 
 // plainer implements player.
 func (p *clientsPlayer[O, In, Out]) plainer(operation string) []string {
-	o, err := p.Parse(operation)
+	o, err := parseOperation(operation, p.Parse)
 	if err != nil || p.Plainer == nil {
 		return nil // the line of a recipe does not parse
 	}

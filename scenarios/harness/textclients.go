@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"fmt"
 	"time"
 
 	"schism/checker"
@@ -45,8 +44,8 @@ func (p *textPlayer) workload() Workload { return p.work.Clone() }
 
 // play implements player. It accepts every line, since only the machine of the client can parse its operations.
 func (p *textPlayer) play(w Workload) error {
-	if len(w) > len(p.work) {
-		return fmt.Errorf("workload: no client %s: the scenario has %d", sim.Client(len(w)), len(p.work))
+	if err := w.checkClients(len(p.work)); err != nil {
+		return err
 	}
 	p.work = append(w.Clone(), make(Workload, len(p.work)-len(w))...)
 	return nil

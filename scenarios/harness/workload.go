@@ -131,20 +131,21 @@ func (p *part[O, In, Out]) lines() []string {
 	return lines
 }
 
-// play replaces the part by the operations in lines; parse reads one operation.
-func (p *part[O, In, Out]) play(lines []string, parse func(string) (O, error)) error {
+// play replaces the part by the operations in lines; parse reads one operation. With an error, play returns the index
+// of the wrong line.
+func (p *part[O, In, Out]) play(lines []string, parse func(string) (O, error)) (int, error) {
 	p.ops, p.moves = nil, 0
 	if p.recipe != nil {
-		return p.playRecipe(lines)
+		return len(lines) - 1, p.playRecipe(lines)
 	}
-	for _, line := range lines {
-		op, err := parse(line)
+	for i, line := range lines {
+		op, err := parseOperation(line, parse)
 		if err != nil {
-			return err
+			return i, err
 		}
 		p.ops = append(p.ops, op)
 	}
-	return nil
+	return 0, nil
 }
 
 // playRecipe sets the number of moves that the client plays.
@@ -152,9 +153,9 @@ func (p *part[O, In, Out]) playRecipe(lines []string) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	words := strings.Fields(lines[0])
+	words := strings.Fields(withoutComment(lines[0]))
 	switch {
-	case len(lines) > 1 || words[0] != RecipeWord:
+	case len(lines) > 1 || len(words) == 0 || words[0] != RecipeWord:
 		return fmt.Errorf("this client plays a recipe: want %q or %q, not %s", RecipeWord, RecipeWord+" for 7 moves",
 			printable.Excerpt(lines[len(lines)-1]))
 	case len(words) == 1:

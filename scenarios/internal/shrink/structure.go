@@ -216,7 +216,7 @@ func (s *Shrinking) fewerMoves() bool {
 // recipeMoves returns the number of moves in a workload line that plays a recipe. recipeLine returns such a line.
 func recipeMoves(line string) int {
 	words := strings.Fields(line)
-	if len(words) < 3 {
+	if len(words) < 3 || words[1] != "for" {
 		return maxMoves
 	}
 	n, _ := strconv.Atoi(words[2])
