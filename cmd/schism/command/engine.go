@@ -9,8 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"schism/scenarios/page"
 	"schism/scenarios/wholefile"
@@ -24,7 +26,12 @@ var errNoEngine = errors.New("this binary has no page, and building one takes Go
 type builtEngine struct {
 	Source [sha256.Size]byte
 	Engine page.Engine
+	// Users holds the digests of the last binaries that used this engine. They can use it without the source.
+	Users [][sha256.Size]byte
 }
+
+// maxEngineUsers bounds builtEngine.Users.
+const maxEngineUsers = 16
 
 // newEngine returns the engine of the page. Binaries from "make build" have one. Others build it with the Go toolchain
 // of this machine, once for each state of the source.
@@ -35,13 +42,15 @@ func (p *program) newEngine(ctx context.Context, stderr io.Writer) (*page.Engine
 	}
 	source, err := findSource(ctx)
 	if err != nil {
+		if e := lastEngine(); e != nil {
+			return &e.Engine, nil
+		}
 		return nil, err
 	}
 	cache := engineCache(source.dir)
-	if data, err := os.ReadFile(cache); err == nil {
-		if e, err := decodeEngine(data); err == nil && e.Source == source.digest {
-			return &e.Engine, nil
-		}
+	if e, err := readEngine(cache); err == nil && e.Source == source.digest {
+		e.keep(cache)
+		return &e.Engine, nil
 	}
 	e := &builtEngine{Source: source.digest}
 	if e.Engine.Support, err = source.support(ctx); err != nil {
@@ -54,21 +63,78 @@ func (p *program) newEngine(ctx context.Context, stderr io.Writer) (*page.Engine
 	if e.Engine.Program, err = compress(program); err != nil {
 		return nil, err
 	}
-	if cache != "" && os.MkdirAll(filepath.Dir(cache), 0o777) == nil {
-		wholefile.Replace(cache, encodeEngine(e)) // if that fails, the next call builds the engine again
-	}
+	e.keep(cache)
 	return &e.Engine, nil
 }
 
-// engineCache returns the name of the file that keeps the engine which was built from the source in a directory. It
-// returns "" if the user has no cache folder: in a shared one, others could change what the browser runs.
-func engineCache(source string) string {
+// keep records in the cache file that this binary uses e. If that fails, a later call builds the engine again.
+func (e *builtEngine) keep(cache string) {
+	self, ok := binaryDigest()
+	if cache == "" || slices.Contains(e.Users, self) {
+		return
+	}
+	if ok {
+		e.Users = append(e.Users[max(0, len(e.Users)+1-maxEngineUsers):], self)
+	}
+	if os.MkdirAll(filepath.Dir(cache), 0o777) == nil {
+		wholefile.Replace(cache, encodeEngine(e))
+	}
+}
+
+// lastEngine returns a cached engine that this binary has used before, or nil. The engine of another binary may not
+// match the scripts of the page, which are part of the binary.
+func lastEngine() *builtEngine {
+	self, ok := binaryDigest()
+	dir := engineCacheDir()
+	if !ok || dir == "" {
+		return nil
+	}
+	files, _ := fs.Glob(os.DirFS(dir), "page-*.gob") // the pattern is well-formed
+	for _, file := range files {
+		if e, err := readEngine(filepath.Join(dir, file)); err == nil && slices.Contains(e.Users, self) {
+			return e
+		}
+	}
+	return nil
+}
+
+// binaryDigest returns the digest of the running binary, or false if its file cannot be read.
+func binaryDigest() (digest [sha256.Size]byte, ok bool) {
+	file, err := os.Executable()
+	if err != nil {
+		return digest, false
+	}
+	data, err := os.ReadFile(file)
+	return sha256.Sum256(data), err == nil
+}
+
+// readEngine reads a cache file.
+func readEngine(file string) (*builtEngine, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return decodeEngine(data)
+}
+
+// engineCacheDir returns the directory of the cached engines. It returns "" if the user has no cache folder: in a
+// shared one, others could change the code that the browser runs.
+func engineCacheDir() string {
 	dir, err := os.UserCacheDir()
 	if err != nil {
 		return ""
 	}
+	return filepath.Join(dir, "schism")
+}
+
+// engineCache returns the cache file of the engine that is built from the source in a directory, or "".
+func engineCache(source string) string {
+	dir := engineCacheDir()
+	if dir == "" {
+		return ""
+	}
 	hash := sha256.Sum256([]byte(source))
-	return filepath.Join(dir, "schism", fmt.Sprintf("page-%x.gob", hash[:8]))
+	return filepath.Join(dir, fmt.Sprintf("page-%x.gob", hash[:8]))
 }
 
 // compress compresses data with gzip.

@@ -52,7 +52,7 @@ func findSource(ctx context.Context) (*source, error) {
 	}
 	sum := sha256.New()
 	sum.Write(version)
-	for _, file := range strings.Fields(string(files)) {
+	for file := range strings.FieldsFuncSeq(string(files), func(r rune) bool { return r == '\n' }) {
 		data, err := os.ReadFile(file)
 		if err != nil {
 			return nil, err

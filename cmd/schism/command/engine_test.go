@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -11,9 +12,17 @@ import (
 )
 
 // TestEngineIsBuiltOnce: as long as its source stays the same, the engine comes from the cache folder of the user.
+// Once a binary has used it, that binary needs neither Go nor the source.
 func TestEngineIsBuiltOnce(t *testing.T) {
 	if len(embeddedEngine) > 0 {
 		t.Skip("the engine is in this binary")
+	}
+	for _, name := range []string{"GOMODCACHE", "GOCACHE"} { // by default, these move with the home directory
+		dir, err := exec.Command("go", "env", name).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv(name, string(bytes.TrimSpace(dir)))
 	}
 	home := t.TempDir() // from which all systems derive the cache folder
 	for _, name := range []string{"HOME", "XDG_CACHE_HOME", "LocalAppData"} {
@@ -31,10 +40,16 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	if err := wholefile.Replace(cache, encodeEngine(kept)); err != nil {
 		t.Fatal(err)
 	}
-	var stderr bytes.Buffer
-	e, err := schism.newEngine(t.Context(), &stderr)
-	if err != nil || string(e.Program) != "program" || stderr.Len() > 0 {
-		t.Errorf("got %v, %v and on stderr %q", e, err, &stderr)
+	if lastEngine() != nil {
+		t.Error("the engine of another binary is used without its source")
+	}
+	for _, path := range []string{os.Getenv("PATH"), t.TempDir()} {
+		t.Setenv("PATH", path)
+		var stderr bytes.Buffer
+		e, err := schism.newEngine(t.Context(), &stderr)
+		if err != nil || string(e.Program) != "program" || stderr.Len() > 0 {
+			t.Errorf("PATH=%s: got %v, %v and on stderr %q", path, e, err, &stderr)
+		}
 	}
 }
 
