@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -153,7 +154,7 @@ func writeAnnotations(w io.Writer, g *guard) error {
 		title := annotationProperty.Replace(oneLine(fmt.Sprintf("schism: %s: %s", f.name(), f.headline())))
 		file := ""
 		if name := cmp.Or(f.checked.file, f.failure.file); name != "" {
-			file = "file=" + annotationProperty.Replace(oneLine(name)) + ","
+			file = "file=" + annotationProperty.Replace(oneLine(inWorkspace(name))) + ","
 		}
 		message := annotationMessage.Replace(f.message())
 		if _, err := fmt.Fprintf(w, "::error %stitle=%s::%s\n", file, title, message); err != nil {
@@ -165,6 +166,28 @@ func writeAnnotations(w io.Writer, g *guard) error {
 		return err
 	}
 	return nil
+}
+
+// inWorkspace returns the path of a file relative to $GITHUB_WORKSPACE, where GitHub looks for the file of an
+// annotation. It returns other paths unchanged.
+func inWorkspace(file string) string {
+	workspace := os.Getenv("GITHUB_WORKSPACE")
+	relative, err := filepath.Rel(resolved(workspace), resolved(file))
+	if workspace == "" || err != nil || !filepath.IsLocal(relative) {
+		return file
+	}
+	return filepath.ToSlash(relative)
+}
+
+// resolved returns the absolute form of a path, without symbolic links if the file exists.
+func resolved(path string) string {
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	return path
 }
 
 // message returns the text of an annotation, without the end of a long one.

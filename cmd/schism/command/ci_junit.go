@@ -68,11 +68,21 @@ type junitProblem struct {
 
 // writeJUnit writes the report in the format of JUnit. Cases that failed, are open or are stale count as failures, and
 // those without a verdict as errors.
+//
+// Readers merge tests with equal names, so a shard that passes could hide one that fails. Each shard runs every
+// scenario, and therefore adds its number to their names. A saved case runs in one shard, and keeps its name.
 func writeJUnit(w io.Writer, g *guard) error {
-	s := junitSuite{Name: "schism", Time: junitSeconds(g.wall.Seconds()), Properties: []junitProperty{
+	shard := ""
+	if g.shard.Of > 1 {
+		shard = " (shard " + g.shard.String() + ")"
+	}
+	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(g.wall.Seconds()), Properties: []junitProperty{
 		{"commit", g.commit}, {"shard", g.shard.String()}, {"verdict", g.outcome()}}}
 	for i := range g.checked {
 		c := junitCaseOf(&g.checked[i])
+		if g.checked[i].file == "" {
+			c.Name += shard
+		}
 		s.Cases = append(s.Cases, c)
 		s.Tests++
 		switch {

@@ -21,6 +21,7 @@ import (
 // TestCIReportsReadBack: a program that parses a report gets the text of each failure unchanged, whatever characters it
 // has.
 func TestCIReportsReadBack(t *testing.T) {
+	t.Setenv("GITHUB_WORKSPACE", "")
 	text := "a <b> & \"c\"\n]]> 100%, d: e | f\x00\n"
 	g := &guard{commit: testCommit, runs: 1, shard: scenarios.Whole, checked: []checked{{
 		file: "cases/a,b:c.txtar", scenario: "raft/kv/calm", seeds: "7", runs: 1}}}
