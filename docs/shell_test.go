@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -93,6 +94,9 @@ func (s *shell) change(name, diff string) {
 	s.write(name, strings.Replace(text, before.String(), after.String(), 1))
 }
 
+// progress matches the lines that commands print only on a slow machine, or with an empty module cache.
+var progress = regexp.MustCompile(`(?m)^(\S+: .*: \d+ (of \d+ )?runs?, \d+ runs/s|go: downloading ).*\n`)
+
 // run runs commands in the current folder, which they can change.
 func (s *shell) run(script string, fails bool) {
 	s.t.Helper()
@@ -118,5 +122,5 @@ func (s *shell) run(script string, fails bool) {
 	}
 	s.dir = strings.TrimSuffix(read(s.t, where), "\n")
 	s.printed = strings.NewReplacer(s.dir+"/", "$PWD/", filepath.Dir(where)+"/", "$TMPDIR/", "\t", "    ").
-		Replace(string(out))
+		Replace(progress.ReplaceAllString(string(out), ""))
 }

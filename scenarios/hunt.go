@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"context"
+	"errors"
 	"math"
 	"runtime"
 	"slices"
@@ -73,6 +74,8 @@ type hunt struct {
 
 	mu    sync.Mutex
 	order jobOrder
+	// started is set once a job has been taken.
+	started bool
 	// running has the job of each worker, idle if it has none.
 	running []int
 	// found records for each scenario whether a run has found the planted bug.
@@ -100,9 +103,11 @@ func newHunt(all []*harness.Scenario, o HuntOptions) *hunt {
 func (h *hunt) take(ctx context.Context, worker int) (job int, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if ctx.Err() != nil {
+	// However busy the machine is, a time limit does not prevent the first run.
+	if err := ctx.Err(); err != nil && (h.started || !errors.Is(err, context.DeadlineExceeded)) {
 		return 0, false
 	}
+	h.started = true
 	if job, ok = h.order.next(); ok {
 		h.running[worker] = job
 	}

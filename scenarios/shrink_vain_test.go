@@ -3,7 +3,6 @@ package scenarios_test
 import (
 	"context"
 	"testing"
-	"time"
 
 	"schism/checker"
 	"schism/scenarios"
@@ -31,7 +30,7 @@ func TestShrinkingEndsWhereNothingHelps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Time: time.Minute})
+	small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 40_000})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,12 +18,12 @@ func TestLongSearchesReportThatTheyLive(t *testing.T) {
 	}
 	form := regexp.MustCompile(`^schism: [\w /-]+: \d+ (of \d+ )?runs?, \d+ runs/s(, [\dhms]+ left)?(, .*)?$`)
 	for _, args := range []string{
-		"hunt raft/kv/calm --seeds 1-1000 --time 200ms",
-		"ci raft/kv/calm --corpus= --time 200ms --commit " + testCommit,
+		"hunt raft/kv/calm --seeds 1-40",
+		"ci raft/kv/calm --corpus= --seeds-per-scenario 40 --commit " + testCommit,
 		"shrink raft/kv/canary --runs 200 -o -",
 		"explain raft/kv/canary --prefixes 2 --runs 20",
 	} {
-		for _, every := range []time.Duration{time.Millisecond, logEvery * 100} {
+		for _, every := range []time.Duration{time.Millisecond, 24 * time.Hour} {
 			p := &program{table: scenarios.All, name: builtInName, start: builtInStart, logEvery: every}
 			var stdout, stderr bytes.Buffer
 			p.run(strings.Fields(args), &stdout, &stderr)
