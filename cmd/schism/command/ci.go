@@ -34,7 +34,7 @@ type ciOptions struct {
 func (p *program) newCI() *cobra.Command {
 	o := ciOptions{corpus: p.corpusDir()}
 	c := &cobra.Command{
-		Use:   "ci [SCENARIO|PATTERN|all]",
+		Use:   "ci [SCENARIO|PATTERN|all ...]",
 		Short: "Test a commit: replay the saved cases, then try new seeds",
 		Long: "Ci replays the cases of the corpus, then runs each scenario with new seeds. The seeds follow\n" +
 			"from the hash of the commit: the first is the number in its first 12 digits. Without a commit it\n" +
@@ -49,13 +49,16 @@ func (p *program) newCI() *cobra.Command {
 			"counts.",
 		Example: p.example("ci --time 5m --junit junit.xml",
 			"ci raft/... --commit $(git rev-parse HEAD) --seeds-per-scenario 100 --shard 1/4"),
-		Args: takes(0, 1),
+		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.complete(c)
 			if !c.Flags().Changed("corpus") {
 				o.allowMissingCorpus()
 			}
-			g, err := p.newGuard(append(args, "all")[0], o)
+			if len(args) == 0 {
+				args = []string{"all"}
+			}
+			g, err := p.newGuard(args, o)
 			if err != nil {
 				return err
 			}
@@ -111,16 +114,16 @@ func (o *ciOptions) complete(c *cobra.Command) {
 }
 
 // newGuard checks the options and returns a run of ci that has not started.
-func (p *program) newGuard(pattern string, o ciOptions) (*guard, error) {
+func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 	switch {
 	case o.workers < 0 || o.time < 0 || o.perScenario < 0 || o.shrink < 0:
 		return nil, errors.New("--workers, --time, --seeds-per-scenario and --shrink-time must not be negative")
 	case o.time == 0 && o.perScenario == 0:
 		return nil, errors.New("--time 0 needs --seeds-per-scenario: nothing else ends the run")
 	}
-	g := &guard{program: p, ciOptions: o, pattern: pattern, seedless: o.perScenario == 0}
+	g := &guard{program: p, ciOptions: o, patterns: patterns, seedless: o.perScenario == 0}
 	var err error
-	if g.chosen, _, err = p.choose(pattern); err != nil {
+	if g.chosen, _, err = p.choose(patterns...); err != nil {
 		return nil, err
 	}
 	if g.shard, err = scenarios.ParseShard(o.shardText); err != nil {

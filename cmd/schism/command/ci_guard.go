@@ -21,10 +21,10 @@ import (
 type guard struct {
 	*program
 	ciOptions
-	pattern string
-	chosen  []*scenarios.Scenario
-	commit  string
-	shard   scenarios.Shard
+	patterns []string
+	chosen   []*scenarios.Scenario
+	commit   string
+	shard    scenarios.Shard
 	// seeds are the seeds of this shard. seedless is set if their number is open, because the time ends the run.
 	seeds    scenarios.Seeds
 	seedless bool

@@ -24,7 +24,7 @@ const testCommit = "710cbf4b16fe0000000000000000000000000000"
 // guardOf returns a run of ci over scenarios that need not be in the table, without a corpus.
 func guardOf(t *testing.T, seeds int, all ...*scenarios.Scenario) *guard {
 	t.Helper()
-	g, err := schism.newGuard("all", ciOptions{commit: testCommit, perScenario: seeds, shardText: "1/1",
+	g, err := schism.newGuard([]string{"all"}, ciOptions{commit: testCommit, perScenario: seeds, shardText: "1/1",
 		memoryText: "8GiB", artifacts: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)

@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"schism/sim/printable"
 )
@@ -95,7 +96,8 @@ func (g *guard) end(w io.Writer) {
 		p("%s found, as expected\n", printable.Count(g.mutants, "mutant"))
 	}
 	if g.most > 0 {
-		p("again   %s\n", g.again("hunt", g.pattern, "--seeds", g.seeds.Begin(g.most).String(), "--keep-going"))
+		flags := []string{"--seeds", g.seeds.Begin(g.most).String(), "--keep-going"}
+		p("again   %s\n", g.again("hunt", slices.Concat(g.patterns, flags)...))
 	}
 	if g.exhausted {
 		p("stopped, because more than %s of memory was in use\n", g.memoryText)

@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/exp/stats"
@@ -21,20 +19,21 @@ func (p *program) newHunt() *cobra.Command {
 	var o scenarios.HuntOptions
 	var asJSON, margins bool
 	c := &cobra.Command{
-		Use:   "hunt SCENARIO|PATTERN|all --seeds A-B",
+		Use:   "hunt SCENARIO|PATTERN|all ... --seeds A-B",
 		Short: "Make many runs, and stop at a violation",
 		Long: "Hunt runs a scenario with each seed of a range, and stops at the first violation. A pattern\n" +
 			"selects several scenarios: * stands for any text within one part of a name, as in\n" +
-			"raft/kv/split-*, and raft/... is each scenario whose name begins with raft/.\n" +
+			"raft/kv/split-*, and raft/... is each scenario whose name begins with raft/. A pattern that\n" +
+			"matches only groups, such as zab/*, selects their scenarios. Several arguments add up.\n" +
 			"Some scenarios have a known bug, a mutant, to show that it is found. A hunt of several scenarios\n" +
 			"expects this, and does not stop there. A mutant that 200 runs do not find is a failure.\n" +
 			seedText +
 			"Exit code: 0 no violation, 1 violation, 3 a run has no verdict, 130 interrupted.",
 		Example: p.example("hunt raft/kv/split-2-3 --seeds 1-10000",
 			"hunt raft/... --seeds 1-1000000 --time 10m --json"),
-		Args: takes(1, 1),
+		Args: takesPatterns,
 		RunE: func(c *cobra.Command, args []string) error {
-			chosen, several, err := p.choose(args[0])
+			chosen, several, err := p.choose(args...)
 			if err != nil {
 				return err
 			}
@@ -56,54 +55,6 @@ func (p *program) newHunt() *cobra.Command {
 	c.Flags().BoolVar(&margins, "margins", false, "print how near each scenario came to its bounds of availability")
 	c.Flags().BoolVar(&asJSON, "json", false, "print the result as a JSON object")
 	return c
-}
-
-// choose returns the scenarios that pattern names, and whether it could name several: then those that run a mutant
-// are among them only to show that it is found.
-func (p *program) choose(pattern string) (chosen []*scenarios.Scenario, several bool, err error) {
-	matches := func(name string) bool {
-		ok, _ := path.Match(pattern, name) // checked below
-		return ok
-	}
-	switch prefix, below := strings.CutSuffix(pattern, "..."); {
-	case pattern == "all":
-		return p.table, true, nil
-	case below:
-		matches = func(name string) bool { return strings.HasPrefix(name, prefix) }
-	case strings.ContainsAny(pattern, `*?[\`):
-		if _, err := path.Match(pattern, ""); err != nil {
-			return nil, false, fmt.Errorf("pattern: %w: %s", err, printable.Excerpt(pattern))
-		}
-	default:
-		if group := strings.TrimSuffix(pattern, "/") + "/..."; slices.Contains(p.groups(), group) {
-			return nil, false, fmt.Errorf("unknown scenario %s; did you mean %s?", printable.Excerpt(pattern), group)
-		}
-		s, err := p.find(pattern)
-		return []*scenarios.Scenario{s}, false, err
-	}
-	for _, s := range p.table {
-		if matches(s.Name) {
-			chosen = append(chosen, s)
-		}
-	}
-	if len(chosen) == 0 {
-		return nil, false, fmt.Errorf("no scenario matches %s%s", printable.Excerpt(pattern),
-			cmp.Or(p.longerPattern(pattern), printable.Suggest(pattern, p.groups()), "; see "+p.name+" list"))
-	}
-	return chosen, true, nil
-}
-
-// longerPattern suggests a pattern for whole names, such as */*/calm* for calm*. It returns "" if no name matches it.
-func (p *program) longerPattern(pattern string) string {
-	for range 3 {
-		pattern = "*/" + pattern
-		for _, s := range p.table {
-			if ok, _ := path.Match(pattern, s.Name); ok {
-				return "; did you mean " + pattern + "?"
-			}
-		}
-	}
-	return ""
 }
 
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.

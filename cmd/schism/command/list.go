@@ -27,13 +27,13 @@ type listed struct {
 func (p *program) newList() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use:   "list [SCENARIO|PATTERN]",
+		Use:   "list [SCENARIO|PATTERN ...]",
 		Short: "List the scenarios",
 		Long: "List prints the name and the point of each scenario, or of those that match a pattern. The title\n" +
 			"of a group, such as zab/..., is a pattern for all its scenarios.",
-		Args: takes(0, 1),
+		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
-			chosen, _, err := p.choose(append(args, "all")[0])
+			chosen, _, err := p.choose(args...)
 			if err != nil {
 				return err
 			}

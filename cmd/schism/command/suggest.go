@@ -83,7 +83,7 @@ func (p *program) groups() []string {
 // complete offers a shell the names of scenarios and case files that begin as the argument does. Where there are none,
 // the shell offers directories and case files itself.
 func (p *program) complete(c *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
-	if c.Name() == "page" || c.Name() == "serve" || len(args) > 0 {
+	if c.Name() == "page" || c.Name() == "serve" || c.ValidateArgs(append(args, begun)) != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	var names []string

@@ -1,0 +1,106 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/scenarios"
+	"schism/sim/printable"
+)
+
+// takesPatterns checks that a command has one argument or more.
+func takesPatterns(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return fmt.Errorf("%s takes at least 1 argument: %s %s", c.Name(), c.Parent().CommandPath(), c.Use)
+	}
+	return nil
+}
+
+// choose returns the scenarios that any of the patterns names, in the order of the table; without patterns, all of
+// them. several is false if the patterns are the name of one scenario: its mutant is then a failure like any other.
+func (p *program) choose(patterns ...string) (chosen []*scenarios.Scenario, several bool, err error) {
+	if len(patterns) == 0 {
+		return p.table, true, nil
+	}
+	named := map[string]bool{}
+	for _, pattern := range patterns {
+		matches, err := p.match(pattern)
+		if err != nil {
+			return nil, false, err
+		}
+		for _, s := range matches {
+			named[s.Name] = true
+			several = several || s.Name != pattern
+		}
+	}
+	return p.filter(func(name string) bool { return named[name] }), several || len(named) > 1, nil
+}
+
+// match returns the scenarios that one pattern names, or an error if there are none.
+func (p *program) match(pattern string) (matches []*scenarios.Scenario, err error) {
+	switch prefix, below := strings.CutSuffix(pattern, "..."); {
+	case pattern == "all":
+		return p.table, nil
+	case below:
+		matches = p.filter(func(name string) bool { return strings.HasPrefix(name, prefix) })
+	case strings.ContainsAny(pattern, `*?[\`):
+		if _, err := path.Match(pattern, ""); err != nil {
+			return nil, fmt.Errorf("pattern: %w: %s", err, printable.Excerpt(pattern))
+		}
+		matches = p.glob(pattern)
+	default:
+		if group := strings.TrimSuffix(pattern, "/") + "/..."; slices.Contains(p.groups(), group) {
+			return nil, fmt.Errorf("unknown scenario %s; did you mean %s?", printable.Excerpt(pattern), group)
+		}
+		s, err := p.find(pattern)
+		return []*scenarios.Scenario{s}, err
+	}
+	if len(matches) == 0 {
+		return nil, fmt.Errorf("no scenario matches %s%s", printable.Excerpt(pattern),
+			cmp.Or(p.longerPattern(pattern), printable.Suggest(pattern, p.groups()), "; see "+p.name+" list"))
+	}
+	return matches, nil
+}
+
+// glob returns the scenarios whose names match a well-formed pattern. If there are none, it returns the scenarios of
+// the groups that match: zab/* matches the group zab/zk.
+func (p *program) glob(pattern string) []*scenarios.Scenario {
+	matches := func(name string) bool {
+		ok, _ := path.Match(pattern, name)
+		return ok
+	}
+	if found := p.filter(matches); len(found) > 0 {
+		return found
+	}
+	return p.filter(func(name string) bool {
+		for i, r := range name {
+			if r == '/' && matches(name[:i]) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// filter returns the scenarios whose names satisfy keep.
+func (p *program) filter(keep func(name string) bool) []*scenarios.Scenario {
+	return slices.DeleteFunc(slices.Clone(p.table), func(s *scenarios.Scenario) bool { return !keep(s.Name) })
+}
+
+// longerPattern suggests a pattern for whole names, such as */*/calm* for calm*. It returns "" if no name matches it.
+func (p *program) longerPattern(pattern string) string {
+	for range 3 {
+		pattern = "*/" + pattern
+		for _, s := range p.table {
+			if ok, _ := path.Match(pattern, s.Name); ok {
+				return "; did you mean " + pattern + "?"
+			}
+		}
+	}
+	return ""
+}
