@@ -5,10 +5,10 @@ BENCHTIME ?= 1s
 FUZZTIME  ?= 20s
 TIME      ?= 2m
 
-# All packages but the commands, for the race detector and the benchmarks.
+# All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test differential race lint bench fuzz hunt hosted unreached margins shrink zoo ci browser-test screenshots oracle
+.PHONY: help build run test test-all differential race lint bench fuzz hunt hosted unreached margins shrink zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -24,21 +24,17 @@ run: ## make one run and print its story (SCENARIO=raft/kv/split-2-3 SEED=1)
 test: ## run the quick tests
 	go test ./...
 
-test-all: ## run the quick tests and those with the build tag expensive
-	go test -tags expensive -timeout 1h ./...
+test-all: ## run the quick tests, the expensive ones, and those of the nested modules
+	.ci/run test expensive modules
 
 differential: ## compare the judges of histories with each other and with every order (DIFFERENTIAL=100000)
 	DIFFERENTIAL=$(or $(DIFFERENTIAL),100000) go test -count=1 -timeout 3h $$(go list ./checker/...)
 
 race: ## run the short tests with the race detector
-	go test -race -short $(CORE)
+	go test -race -short -timeout 1h ./...
 
-lint: ## check format, go vet, the laws of the project and staticcheck
-	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then \
-		printf 'gofmt would change:\n%s\n' "$$unformatted" >&2; exit 1; fi
-	go vet ./...
-	go run ./cmd/tidy
-	GOWORK=off go tool -modfile=.ci/lint/go.mod staticcheck ./...
+lint: ## check format, the laws of the project, go vet and staticcheck, in all modules
+	.ci/run lint
 
 bench: ## run every benchmark (BENCHTIME=1s)
 	go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) $(CORE)
@@ -92,7 +88,7 @@ zoo: ## measure how soon hunts find each planted bug, for docs/bugs.md, and how 
 ci: ## replay the saved cases, then run new seeds for this commit (TIME=2m)
 	go run ./cmd/schism ci --commit $$(git rev-parse HEAD) --time $(TIME)
 
-browser-test: ## test the teaching page in Chromium or Chrome, if there is one (CHROMIUM=/usr/bin/chromium)
+browser-test: ## test the teaching page in Chromium or Chrome (CHROMIUM=/usr/bin/chromium)
 	@scenarios/page/browser/run.sh test
 
 screenshots: ## make the pictures of the docs from the teaching page

@@ -31,6 +31,9 @@ async function start() {
   return browser;
 }
 
+/** Waits until the page has drawn the changes so far. */
+export const nextFrame = (page) => page.evaluate(() => new Promise(requestAnimationFrame));
+
 /** Ends the browser. */
 export async function stop() {
   await (await browser)?.close();

@@ -17,7 +17,7 @@ async function startHere() {
   const page = readFileSync(fileURLToPath(pageFile), 'utf8');
   const [, program] = /id="program"[^>]*>([^<]+)</.exec(page);
   const [, support] = /<script>([^]*?)<\/script>/.exec(page);
-  (0, eval)(support);
+  (0, eval)(support); // oxlint-disable-line no-eval -- runs the script of the page
   const go = new globalThis.Go();
   const { instance } = await WebAssembly.instantiate(gunzipSync(Buffer.from(program, 'base64')), go.importObject);
   go.run(instance);
@@ -35,5 +35,6 @@ test('digests under Node', async () => {
 
 test('digests in the browser', async () => {
   const page = await open();
-  for (const { experiment, digest } of recorded) assert.equal(await page.evaluate(digestOf, experiment), digest, experiment.schedule);
+  for (const { experiment, digest } of recorded)
+    assert.equal(await page.evaluate(digestOf, experiment), digest, experiment.schedule);
 });

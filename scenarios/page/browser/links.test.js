@@ -2,15 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { open, pageFile, stop } from './browser.js';
+import { nextFrame, open, pageFile, stop } from './browser.js';
 import { drag, seek } from './reader.js';
 
 after(stop);
 
 /** Returns the address once it has the run that is shown. */
 async function address(page) {
-  await page.waitForTimeout(600); // the page writes it a moment after the last change
-  return page.url();
+  // The page writes it 400 ms after the last change. Its timers fire in order, however busy the machine is.
+  await nextFrame(page);
+  return page.evaluate(() => new Promise((done) => setTimeout(() => done(location.href), 600)));
 }
 
 test('P7: a link shows the same run in a fresh profile', async () => {

@@ -18,7 +18,8 @@ export function removeReports() {
   rmSync(folder, { recursive: true });
 }
 
-const schism = (...args) => execFileSync(process.env.SCHISM, args, { argv0: 'schism', cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
+const schism = (...args) =>
+  execFileSync(process.env.SCHISM, args, { argv0: 'schism', cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
 
 /** Writes the first run of a scenario as a case, and returns the name of the file. */
 export function save(scenario) {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
-import { stop } from './browser.js';
+import { nextFrame, stop } from './browser.js';
 import { removeReports, report, save } from './report.js';
 
 after(removeReports);
@@ -39,7 +39,10 @@ test('P15: without its fault the same case ends otherwise', async () => {
 
 test('text of a case stays text', async () => {
   const file = save('raft/kv/calm');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/put (\w) (\S+)/, 'put $1 </script><img/src=x/onerror=document.title=1>'));
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace(/put (\w) (\S+)/, 'put $1 </script><img/src=x/onerror=document.title=1>'),
+  );
   const page = await report([file, '--light']);
   assert.match(await page.locator('#story').textContent(), /<img\/src=x/);
   assert.equal(await page.locator('#story img').count(), 0);
@@ -52,10 +55,10 @@ test('the diagram is steered with the keyboard', async () => {
   const picture = () => page.evaluate(() => document.getElementById('diagram').toDataURL());
   const whole = await picture();
   await page.keyboard.press('+');
-  await page.waitForTimeout(50);
+  await nextFrame(page);
   assert.notEqual(await picture(), whole);
   await page.keyboard.press('0');
-  await page.waitForTimeout(50);
+  await nextFrame(page);
   assert.equal(await picture(), whole);
   await page.keyboard.press('.');
   assert.match(await page.locator('#event').textContent(), /Start/);
@@ -64,15 +67,21 @@ test('the diagram is steered with the keyboard', async () => {
 /** Writes a case whose clients do the same work many times, without a pause; returns its file. */
 function longCase() {
   const file = save('raft/kv/calm');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/(-- workload --\n)([^]*?)(?=-- )/, (_, head, work) =>
-    head + work.replace(/^(c\d) \S+/gm, '$1 1ms').repeat(80)));
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replace(
+      /(-- workload --\n)([^]*?)(?=-- )/,
+      (_, head, work) => head + work.replace(/^(c\d) \S+/gm, '$1 1ms').repeat(80),
+    ),
+  );
   return file;
 }
 
 test('a run of 100,000 events opens', async (t) => {
   const page = await report([longCase(), '--light']);
   const { ready, events } = await page.evaluate(() => ({
-    ready: performance.now(), events: JSON.parse(document.getElementById('data').textContent).events.at.length,
+    ready: performance.now(),
+    events: JSON.parse(document.getElementById('data').textContent).events.at.length,
   }));
   assert.ok(events > 100_000, `${events} events`);
   t.diagnostic(`${events} events: open after ${ready.toFixed(0)} ms (aim 2000)`);
@@ -82,7 +91,9 @@ test('a run of 100,000 events opens', async (t) => {
       document.getElementById('diagram').dispatchEvent(new KeyboardEvent('keydown', { key }));
       await new Promise(requestAnimationFrame);
       const begun = performance.now(); // the report draws in this frame, behind this function
-      await new Promise((done) => { setTimeout(done); });
+      await new Promise((done) => {
+        setTimeout(done);
+      });
       times.push(performance.now() - begun);
     }
     return times.sort((a, b) => a - b);

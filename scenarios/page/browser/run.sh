@@ -1,24 +1,38 @@
 #!/bin/sh
-# Runs the tests of the page (run.sh test) or makes the pictures of the docs (run.sh pictures) in a real browser. What
-# is missing of the packages is installed into this folder. Where no browser can be had, it says so and does nothing.
+# Runs a script of package.json, and installs its packages into this folder if they are missing or out of date.
+#
+#   run.sh test      test the pages in a browser
+#   run.sh pictures  make the pictures of the docs in a browser
+#   run.sh lint      check the format of all JavaScript, and lint it
+#   run.sh format    format all JavaScript
+#   run.sh which     print the path of the browser
 set -e
 cd "$(dirname "$0")"
 
-skip() {
-	echo "skipped: the page needs $1 to be tested"
-	exit 0
+missing() {
+	echo "$0: this needs $1" >&2
+	exit 1
 }
 
-command -v npm >/dev/null || skip "node and npm"
-for browser in "$CHROMIUM" chromium chromium-browser google-chrome; do
-	CHROMIUM=$(command -v "$browser" || true)
-	[ -z "$CHROMIUM" ] || break
-done
-[ -n "$CHROMIUM" ] || skip "Chromium or Chrome (its place can be given as CHROMIUM=...)"
+find_browser() {
+	for browser in "${CHROMIUM:-chromium}" chromium-browser google-chrome; do
+		command -v "$browser" && return
+	done
+	missing "Chromium or Chrome, in PATH or as CHROMIUM=FILE"
+}
 
-build=$(mktemp -d)
-trap 'rm -rf "$build"' EXIT
-[ -d node_modules ] || npm ci --no-audit --no-fund
-(cd ../../.. && go build -o "$build/schism" ./cmd/schism && "$build/schism" page -o "$build/page.html")
-export CHROMIUM SCHISM="$build/schism" SCHISM_PAGE="$build/page.html"
+if [ "$1" = which ]; then
+	find_browser
+	exit
+fi
+
+command -v npm >/dev/null || missing "Node.js and npm"
+[ -d node_modules ] && [ ! package-lock.json -nt node_modules ] || npm ci --no-audit --no-fund
+if [ "$1" = test ] || [ "$1" = pictures ]; then
+	CHROMIUM=$(find_browser)
+	build=$(mktemp -d)
+	trap 'rm -rf "$build"' EXIT
+	(cd ../../.. && go build -o "$build/schism" ./cmd/schism && "$build/schism" page -o "$build/page.html")
+	export CHROMIUM SCHISM="$build/schism" SCHISM_PAGE="$build/page.html"
+fi
 npm run --silent "$1"

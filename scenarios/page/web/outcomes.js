@@ -49,7 +49,7 @@ export function keyOf(op) {
 
 /** Tells whether a read has returned a value although a newer one had been saved before it was asked for. */
 export function isOld(film, op) {
-  if (op.outcome !== 'ok' || writeIn(op.text) || !/^get /.test(op.text)) return false;
+  if (op.outcome !== 'ok' || writeIn(op.text) || !op.text.startsWith('get ')) return false;
   const writes = savedWrites(film, keyOf(op));
   const seen = writes.findIndex((e) => writeIn(e.text) === `${keyOf(op)} = ${valueRead(op)}`);
   return writes.findLastIndex((e) => e.saved < op.called) > seen;
@@ -84,7 +84,7 @@ export function reasonOf(film, op, t) {
     const where = servers.length > 3 ? `${servers.length} servers` : servers.map(serverName).join(', ');
     return `on ${where}${saved || !missing ? '' : `: ${missing} missing`}`;
   }
-  if (!/^get /.test(op.text) || op.outcome !== 'ok' || op.return > t) return '';
+  if (!op.text.startsWith('get ') || op.outcome !== 'ok' || op.return > t) return '';
   if (!isOld(film, op)) return `${versionName(film)} ${op.version}, the newest`;
   const newest = versionOf(film, newestSaved(film, keyOf(op), op.called));
   return `${versionName(film)} ${op.version}${newest && `, newest is ${newest}`}`;

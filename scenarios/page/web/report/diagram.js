@@ -31,7 +31,7 @@ export function lane(node) {
 
 /** Returns the place of a time from the left edge. */
 export function across(t) {
-  return LEFT + (t - view.from) / (view.to - view.from) * (canvas.clientWidth - LEFT);
+  return LEFT + ((t - view.from) / (view.to - view.from)) * (canvas.clientWidth - LEFT);
 }
 
 /** Returns the part of the width, from 0 to 1, at a place from the left edge. */
@@ -223,7 +223,8 @@ function drawChosen() {
   const { run, event } = view;
   if (!event || !run.nodeOf(event)) return;
   const chain = [];
-  for (let cause = event; cause && run.isMessage(cause) && chain.length < CHAIN; cause = run.causeOf(cause)) chain.push(cause);
+  for (let cause = event; cause && run.isMessage(cause) && chain.length < CHAIN; cause = run.causeOf(cause))
+    chain.push(cause);
   arrows(chain, colour.focus, 2);
   pen.setLineDash([]);
   pen.lineWidth = 3;
@@ -236,13 +237,13 @@ function drawChosen() {
 /** Returns the event next to a place in the diagram, 0 if none is near. */
 export function eventNear(x, y) {
   const { run } = view;
-  const reach = 12 / (canvas.clientWidth - LEFT) * (view.to - view.from);
+  const reach = (12 / (canvas.clientWidth - LEFT)) * (view.to - view.from);
   const t = view.from + partAt(x) * (view.to - view.from);
   let nearest = 0;
   let least = 14;
   for (let event = run.eventsBefore(t - reach) + 1; event <= run.eventsBefore(t + reach); event++) {
     const node = run.nodeOf(event);
-    if (!node || run.isMessage(event) && !isShown(event)) continue;
+    if (!node || (run.isMessage(event) && !isShown(event))) continue;
     const distance = Math.hypot(across(run.timeOf(event)) - x, lane(node) - y);
     if (distance < least) [nearest, least] = [event, distance];
   }

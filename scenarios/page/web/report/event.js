@@ -12,22 +12,34 @@ export function drawEvent() {
   }
   const needed = run.needed.get(event);
   const name = run.recording.nodes[run.nodeOf(event)];
-  refill(part('event'),
+  refill(
+    part('event'),
     make('p', {}, make('b', {}, `${name} `.trimStart()), run.textOf(event)),
     ...(needed ? [make('p', {}, `Needed for the violation: ${needed.text}`)] : []),
     ...links('Because of', run.causeOf(event) ? [run.causeOf(event)] : []),
-    ...links('Its messages arrive', run.sentIn(event).slice(0, 12)));
+    ...links('Its messages arrive', run.sentIn(event).slice(0, 12)),
+  );
 }
 
 /** Returns a list of events that can be chosen, with a title; nothing if there are none. */
 function links(title, events) {
   if (!events.length) return [];
   const { run } = view;
-  return [make('h3', {}, title), make('ul', {}, ...events.map((event) => {
-    const button = make('button', { class: 'link', 'data-event': event, 'data-key': `event ${event}` },
-      `${run.recording.nodes[run.nodeOf(event)]} ${run.textOf(event)}`);
-    return make('li', {}, button);
-  }))];
+  return [
+    make('h3', {}, title),
+    make(
+      'ul',
+      {},
+      ...events.map((event) => {
+        const button = make(
+          'button',
+          { class: 'link', 'data-event': event, 'data-key': `event ${event}` },
+          `${run.recording.nodes[run.nodeOf(event)]} ${run.textOf(event)}`,
+        );
+        return make('li', {}, button);
+      }),
+    ),
+  ];
 }
 
 /** Lets each button with an event choose it. */

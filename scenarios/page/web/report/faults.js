@@ -12,8 +12,27 @@ let openCase = null;
 /** Offers the faults of the recording that the page came with. */
 export function offerFaults(recording) {
   saved = recording;
-  refill(part('faults'), ...recording.schedule.map((line, i) => make('li', {}, make('label', {},
-    make('input', { type: 'checkbox', checked: true, value: line, disabled: !openCase, 'data-key': `fault ${i}` }), ` ${line}`))));
+  refill(
+    part('faults'),
+    ...recording.schedule.map((line, i) =>
+      make(
+        'li',
+        {},
+        make(
+          'label',
+          {},
+          make('input', {
+            type: 'checkbox',
+            checked: true,
+            value: line,
+            disabled: !openCase,
+            'data-key': `fault ${i}`,
+          }),
+          ` ${line}`,
+        ),
+      ),
+    ),
+  );
   part('none').hidden = recording.schedule.length > 0;
   part('steer').hidden = !openCase;
   part('noEngine').hidden = !!openCase;
@@ -44,8 +63,11 @@ function runOn() {
     recording.again = '';
     look(recording);
     const same = recording.digest === saved.digest;
-    part('outcome').textContent = same ? 'The same run again.'
-      : recording.found.length ? `Another run, which breaks ${recording.found[0].id}.` : `Another run: ${recording.verdict}.`;
+    part('outcome').textContent = same
+      ? 'The same run again.'
+      : recording.found.length
+        ? `Another run, which breaks ${recording.found[0].id}.`
+        : `Another run: ${recording.verdict}.`;
     part('back').hidden = same;
   } catch (error) {
     part('outcome').textContent = error.message;

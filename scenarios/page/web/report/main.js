@@ -33,7 +33,8 @@ function drawSoon() {
 
 async function start() {
   const recording = JSON.parse(part('data').textContent);
-  if (recording.format !== FORMAT) throw new Error(`the recording has the format ${recording.format}, and this page reads ${FORMAT}`);
+  if (recording.format !== FORMAT)
+    throw new Error(`the recording has the format ${recording.format}, and this page reads ${FORMAT}`);
   watch(drawSoon);
   look(recording);
   offerFaults(recording);
@@ -46,7 +47,8 @@ async function start() {
 
 await start().catch((error) => {
   part('notice').hidden = false;
-  part('notice').textContent = view.run ? `The case cannot be run again here: ${error.message}.`
+  part('notice').textContent = view.run
+    ? `The case cannot be run again here: ${error.message}.`
     : `This report cannot be shown: ${error.message}. Write it again with schism show.`;
 });
 part('page').removeAttribute('aria-busy');

@@ -25,7 +25,8 @@ export class Run {
     this.stays = recording.states.map((states) => this.#staysOf(states));
     this.flight = 0; // the longest time that a message has taken
     for (let event = 1; event <= this.count; event++) {
-      if (this.isMessage(event)) this.flight = Math.max(this.flight, this.timeOf(event) - this.timeOf(this.causeOf(event)));
+      if (this.isMessage(event))
+        this.flight = Math.max(this.flight, this.timeOf(event) - this.timeOf(this.causeOf(event)));
     }
   }
 

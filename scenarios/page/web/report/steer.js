@@ -24,7 +24,17 @@ const ACTS = {
   },
 };
 
-const KEYS = { '+': 'closer', '=': 'closer', '-': 'farther', 0: 'all', ArrowLeft: 'left', ArrowRight: 'right', ',': 'before', '.': 'next', v: 'violation' };
+const KEYS = {
+  '+': 'closer',
+  '=': 'closer',
+  '-': 'farther',
+  0: 'all',
+  ArrowLeft: 'left',
+  ArrowRight: 'right',
+  ',': 'before',
+  '.': 'next',
+  v: 'violation',
+};
 
 /** Draws the buttons and filters as they are now. */
 export function drawSteering() {
@@ -36,7 +46,10 @@ export function drawSteering() {
   if (part('kinds').dataset.run !== run.recording.digest) {
     part('kinds').dataset.run = run.recording.digest;
     refill(part('kinds'), ...run.messageKinds().map((kind) => box('kind', kind, kind, !hidden.has(kind))));
-    refill(part('nodes'), ...run.recording.nodes.slice(1).map((name, i) => box('node', i + 1, name, !view.muted.has(i + 1))));
+    refill(
+      part('nodes'),
+      ...run.recording.nodes.slice(1).map((name, i) => box('node', i + 1, name, !view.muted.has(i + 1))),
+    );
   }
 }
 
@@ -50,19 +63,25 @@ export function useSteering() {
   document.addEventListener('click', ({ target }) => ACTS[target.closest('[data-do]')?.dataset.do]?.());
   diagram.addEventListener('keydown', (event) => {
     const act = !event.ctrlKey && !event.metaKey && !event.altKey && ACTS[KEYS[event.key]];
-    if (!act || act === ACTS.violation && !view.run.recording.found.length) return;
+    if (!act || (act === ACTS.violation && !view.run.recording.found.length)) return;
     event.preventDefault();
     act();
   });
-  diagram.addEventListener('wheel', (event) => {
-    if (!event.ctrlKey && Math.abs(event.deltaX) <= Math.abs(event.deltaY) && !event.shiftKey) return; // the page scrolls
-    event.preventDefault();
-    if (event.ctrlKey) zoom(Math.exp(event.deltaY / 200), partAt(event.offsetX));
-    else pan((event.deltaX || event.deltaY) / diagram.clientWidth);
-  }, { passive: false });
+  diagram.addEventListener(
+    'wheel',
+    (event) => {
+      if (!event.ctrlKey && Math.abs(event.deltaX) <= Math.abs(event.deltaY) && !event.shiftKey) return; // the page scrolls
+      event.preventDefault();
+      if (event.ctrlKey) zoom(Math.exp(event.deltaY / 200), partAt(event.offsetX));
+      else pan((event.deltaX || event.deltaY) / diagram.clientWidth);
+    },
+    { passive: false },
+  );
   part('narrow').addEventListener('change', ({ target }) => change({ narrow: target.checked }));
   part('filters').addEventListener('change', ({ target }) => {
-    const [set, value] = target.dataset.kind ? [view.hidden, target.dataset.kind] : [view.muted, Number(target.dataset.node)];
+    const [set, value] = target.dataset.kind
+      ? [view.hidden, target.dataset.kind]
+      : [view.muted, Number(target.dataset.node)];
     if (target.checked) set.delete(value);
     else set.add(value);
     change({});
@@ -90,5 +109,7 @@ function useDragging(diagram) {
     const found = moved <= 4 && eventNear(event.offsetX, event.offsetY);
     if (found) choose(found);
   });
-  diagram.addEventListener('pointercancel', () => { last = null; });
+  diagram.addEventListener('pointercancel', () => {
+    last = null;
+  });
 }

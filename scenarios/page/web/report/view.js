@@ -82,6 +82,10 @@ export function choose(event) {
 /** Tells whether the diagram shows the message that arrives in an event. */
 export function isShown(event) {
   const { run, hidden, muted, narrow } = view;
-  return run.isMessage(event) && (narrow ? run.needed.has(event) : !hidden.has(run.kindOf(event)) &&
-    !muted.has(run.nodeOf(event)) && !muted.has(run.senderOf(event)));
+  return (
+    run.isMessage(event) &&
+    (narrow
+      ? run.needed.has(event)
+      : !hidden.has(run.kindOf(event)) && !muted.has(run.nodeOf(event)) && !muted.has(run.senderOf(event)))
+  );
 }
