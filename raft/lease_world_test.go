@@ -129,22 +129,6 @@ func deposal(d time.Duration, seed uint64) []sim.Planned {
 	}
 }
 
-func TestLeasesAreSafeWithinTheDriftBound(t *testing.T) {
-	for _, every := range []time.Duration{0, 250 * time.Millisecond} {
-		reads := 0
-		for seed := range uint64(100) {
-			r := sim.Run(leaseWorld(seed, leaseBug{transferEvery: every}, func() { reads++ }))
-			if r.Violation != nil {
-				t.Fatalf("transfers every %v, seed %d: %v at %v", every, seed, r.Violation, r.Violation.At)
-			}
-		}
-		t.Logf("transfers every %v: %d reads by lease", every, reads)
-		if reads < 100*1000 {
-			t.Errorf("transfers every %v: only %d reads were confirmed by a lease", every, reads)
-		}
-	}
-}
-
 // TestLeaseBugsAreFound breaks the lease in one place after the other.
 func TestLeaseBugsAreFound(t *testing.T) {
 	tests := []struct {

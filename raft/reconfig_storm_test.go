@@ -169,42 +169,6 @@ func TestMembershipChangesSurviveAStormWhereServersApplyLate(t *testing.T) {
 	}
 }
 
-func TestMembershipChangesSurviveAStorm(t *testing.T) {
-	for name, at := range modes {
-		t.Run(name, func(t *testing.T) {
-			var asked [raft.HandingOver + 1]int
-			entered, promoted, held := 0, 0, 0
-			for seed := range uint64(100) {
-				w := sim.NewWorld(changing(seed, at, nil))
-				if r := w.Run(); r.Violation != nil {
-					t.Errorf("seed %d: %v at %v", seed, r.Violation, r.Violation.At)
-					continue
-				}
-				if err := checkRest(w.View()); err != nil {
-					t.Errorf("seed %d: %v", seed, err)
-				}
-				for _, id := range w.View().Servers() {
-					s, _ := w.View().Machine(id).(*changer)
-					for i, n := range s.asked {
-						asked[i] += n
-					}
-					entered, promoted, held = entered+s.entered, promoted+s.promoted, held+s.held
-				}
-			}
-			for why, n := range asked {
-				if n == 0 {
-					t.Errorf("no change was ever answered: %v", raft.Refusal(why))
-				}
-			}
-			if entered == 0 || promoted == 0 || held == 0 {
-				t.Errorf("%d joint memberships were entered, %d times learners were promoted, %d reads found a lease",
-					entered, promoted, held)
-			}
-			t.Log(asked, entered, promoted, held)
-		})
-	}
-}
-
 // Whoever had no vote took each election timeout for news of the leader, and refused its vote to others.
 func TestWhoHasNoVoteForgetsTheLeader(t *testing.T) {
 	w := sim.NewWorld(changing(1793, raft.AtAppend, nil))

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,47 +37,5 @@ func TestCoverageDoesNotDependOnTheWorkers(t *testing.T) {
 		if diff := cmp.Diff(first, r.Coverage); diff != "" || len(first.Rows) == 0 {
 			t.Errorf("%d workers (-one +several):\n%s", workers, diff)
 		}
-	}
-}
-
-// TestEveryStateIsMet: for each state there is a scenario in which a fault hits a system in this state, for both
-// protocols if both have the state. The states are those just before the fault takes effect: a fault that isolates
-// the leader still finds one.
-func TestEveryStateIsMet(t *testing.T) {
-	seen := make(map[string]*harness.Coverage)
-	for _, test := range []struct{ scenario, fault, state string }{
-		{"raft/kv/split-2-3", "split leader", "one leader"},
-		{"raft/kv/split-2-2-1", "recover", "no leader"},
-		{"raft/kv/swarm", "crash", "two leaders"},
-		{"raft/kv/swarm", "crash", "election"},
-		{"raft/kv/swarm", "crash", "uncommitted"},
-		{"raft/kv/swarm", "crash", "operation"},
-		{"raft/kv/swarm", "crash", "write"},
-		{"raft/kv/swarm", "crash", "snapshot"},
-		{"etcd/joint-change", "split", "membership"},
-		{"zab/zk/split-2-3", "split leader", "one leader"},
-		{"zab/zk/swarm", "crash", "no leader"},
-		{"zab/zk/swarm", "crash", "two leaders"},
-		{"zab/zk/swarm", "crash", "election"},
-		{"zab/zk/swarm", "crash", "uncommitted"},
-		{"zab/zk/fuzzy-snapshots", "crash", "snapshot"},
-		{"zab/zk/swarm", "crash", "write"},
-		{"zab/zk/reconfig", "split", "membership"},
-	} {
-		c := seen[test.scenario]
-		if c == nil {
-			o := HuntOptions{Seeds: harness.Seeds{First: 1, Last: 30}, Coverage: true}
-			c = HuntAll(t.Context(), []*harness.Scenario{Must(test.scenario)}, o).Coverage
-			seen[test.scenario] = c
-		}
-		row := slices.IndexFunc(c.Rows, func(r harness.CoverageRow) bool { return r.Fault == test.fault })
-		if row < 0 || c.Rows[row].In[slices.Index(c.States, test.state)] == 0 {
-			t.Errorf("%s: no %q met the state %q", test.scenario, test.fault, test.state)
-		}
-	}
-	r := Must("raft/kv/split-2-3").Run(1, harness.Options{Coverage: true})
-	if hit := r.Hits[0]; hit.Fault != "split leader" ||
-		!slices.Contains(hit.States(), "one leader") || slices.Contains(hit.States(), "no leader") {
-		t.Errorf("the first fault is a %q in the states %q", hit.Fault, hit.States())
 	}
 }

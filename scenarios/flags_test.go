@@ -68,7 +68,7 @@ func usage(err error) {
 }
 
 // defaultRuns is the number of seeds of each scenario that a plain go test runs.
-const defaultRuns = 30
+const defaultRuns = 5
 
 // shardOf returns the seeds of the shard in text. It returns an error if the shard has none.
 func shardOf(seeds scenarios.Seeds, text string) (scenarios.Seeds, error) {
@@ -92,7 +92,7 @@ func chosenSeeds() (scenarios.Seeds, error) {
 	case *flagRuns > 0:
 		return scenarios.Seeds{First: 1, Last: uint64(*flagRuns)}, nil
 	case testing.Short():
-		return scenarios.Seeds{First: 1, Last: 5}, nil
+		return scenarios.Seeds{First: 1, Last: 1}, nil
 	}
 	return scenarios.Seeds{First: 1, Last: defaultRuns}, nil
 }

@@ -144,23 +144,6 @@ func liveHeap() uint64 {
 	return m.HeapAlloc
 }
 
-// TestHuntKeepsNoRunnerOfEachScenario: a worker keeps the memory of one scenario at a time. Runners of all scenarios
-// take more than 50 MB after a single run each.
-func TestHuntKeepsNoRunnerOfEachScenario(t *testing.T) {
-	const most, every = 16 << 20, 10
-	before := liveHeap()
-	o := HuntOptions{Seeds: harness.Seeds{First: 1, Last: 1}, Workers: 1, KeepGoing: true, ExpectMutants: true}
-	o.Progress = func(done, all int, _ *HuntReport) {
-		if done%every != 0 && done != all {
-			return
-		}
-		if now := liveHeap(); now > before+most {
-			t.Errorf("%d MB are in use after %d runs, want at most %d", (now-before)>>20, done, most>>20)
-		}
-	}
-	HuntAll(t.Context(), All, o)
-}
-
 // TestHuntKeepsLittleOfARun: a hunt may have millions of runs, so it keeps at most 32 bytes of each.
 func TestHuntKeepsLittleOfARun(t *testing.T) {
 	const runs, most = 100_000, 32

@@ -1,3 +1,5 @@
+//go:build expensive
+
 package scenarios
 
 import (
@@ -188,9 +190,6 @@ func reconfiguring() *harness.Scenario {
 // TestEachRequestMeetsEachCondition makes a standard hunt, and looks for empty cells in the table of requests. A cell
 // may be empty only if neverMet has the reason.
 func TestEachRequestMeetsEachCondition(t *testing.T) {
-	if testing.Short() {
-		t.Skip("makes hundreds of runs")
-	}
 	for _, service := range []struct {
 		view      *requestView
 		scenarios []*harness.Scenario

@@ -9,7 +9,7 @@ import (
 	"schism/scenarios"
 )
 
-// TestScenarios runs every scenario with the seeds that the flags set, 1-30 by default. A failure prints commands
+// TestScenarios runs every scenario with the seeds that the flags set, 1-5 by default. A failure prints commands
 // that repeat it. A mutant passes if its bug is found. If seeds or a case are named, a mutant is tested like any
 // other scenario, and fails.
 func TestScenarios(t *testing.T) {

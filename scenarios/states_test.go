@@ -92,19 +92,6 @@ func TestCasesWithImpossibleFaultsFail(t *testing.T) {
 	}
 }
 
-// TestDrawnSchedulesAreAccepted: a run accepts every schedule that its scenario draws.
-func TestDrawnSchedulesAreAccepted(t *testing.T) {
-	for _, s := range All {
-		for seed := range uint64(100) {
-			c := harness.DrawCase(s, seed+1, sim.NewSeeded(seed+1))
-			if err := c.Names().Check(c.Schedule); err != nil {
-				t.Errorf("%s: %v", c.Name(), err)
-				break
-			}
-		}
-	}
-}
-
 // TestProtocolsListTheirNames: the lists of marks and of kinds of messages have all those in the sources.
 func TestProtocolsListTheirNames(t *testing.T) {
 	mark := regexp.MustCompile(`\.Mark\("([\w-]+)"\)`)

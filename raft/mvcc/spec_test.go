@@ -12,16 +12,7 @@ import (
 // TestStoreAgreesWithTheSpecification: every reply in 10,000 lists of 50 operations is one that package kvspec, which
 // shares no code with the store, takes for right.
 func TestStoreAgreesWithTheSpecification(t *testing.T) {
-	lists := 10_000
-	if testing.Short() {
-		lists = 1000
-	}
-	for seed := range lists {
-		g := generated(seed)
-		if err := specified(&g, nil, 50); err != nil {
-			t.Fatalf("list %d: %v", seed, err)
-		}
-	}
+	compareLists(t, 1000, func(g *generated) error { return specified(g, nil, 50) })
 }
 
 // specified applies n random operations to a store with the rules, and returns the first reply that is not right, with

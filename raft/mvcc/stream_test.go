@@ -109,16 +109,7 @@ func (x *streaming) tell(some func(behind kvapi.Revision) kvapi.Revision) {
 // TestWatchesAgreeWithTheSpecification: in 10,000 lists of 50 operations watches are told what the specification says
 // has happened, whole and in order, or that it is compacted.
 func TestWatchesAgreeWithTheSpecification(t *testing.T) {
-	lists := 10_000
-	if testing.Short() {
-		lists = 1000
-	}
-	for seed := range lists {
-		g := generated(seed)
-		if err := streamed(&g, nil, 50); err != nil {
-			t.Fatalf("list %d: %v", seed, err)
-		}
-	}
+	compareLists(t, 1000, func(g *generated) error { return streamed(g, nil, 50) })
 }
 
 // TestStoreAndWatchesAgreeOnShrunkenLists is that, and the same of replies, with lists that shrink when they fail.

@@ -2,7 +2,10 @@
 
 package zoo
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 // TestSeedsAreTheFirst checks that no seed before that of a mutant finds its bug.
 func TestSeedsAreTheFirst(t *testing.T) {
@@ -13,5 +16,13 @@ func TestSeedsAreTheFirst(t *testing.T) {
 				t.Errorf("%s first fails with seed %d, not %d: %v", m.scenario.Name, r.Seed, m.seed, r.Violations)
 			}
 		})
+	}
+}
+
+func TestBugsWithSlowRunsAreFound(t *testing.T) {
+	for _, m := range failingMutants() {
+		if slices.Contains(slowBugs, m.bug) {
+			t.Run(m.name(), m.test)
+		}
 	}
 }

@@ -88,24 +88,35 @@ func (m *failingMutant) foundBy(r *harness.Report) bool {
 	return slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return slices.Contains(m.finds, v.ID) })
 }
 
-// TestBugsAreFound runs the seed of each mutant with and without its bug. If the seed does not find the bug, the test
-// prints the first one that does.
+// test runs the seed of the mutant with and without its bug. If the seed does not find the bug, it prints the first one
+// that does.
+func (m *failingMutant) test(t *testing.T) {
+	t.Parallel()
+	name := m.scenario.Name
+	if m.seed == 0 || !m.foundBy(m.scenario.Run(m.seed, harness.Options{})) {
+		r := m.firstFailure(searched)
+		if r == nil {
+			t.Fatalf("%s: none of %d seeds fails, want %v", name, searched, m.finds)
+		}
+		t.Fatalf("%s first fails with seed %d: %v, want %v with seed %d", name, r.Seed, r.Violations,
+			m.finds, m.seed)
+	}
+	if r := scenarios.Must(name).Run(m.seed, harness.Options{}); r.Verdict != checker.Valid {
+		t.Errorf("%s seed %d without the bug: %s %v", name, m.seed, r.Verdict, r.Violations)
+	}
+}
+
+// slowBugs are the bugs whose one run takes seconds. They are tested with the build tag expensive.
+var slowBugs = []string{
+	"the keys of a lease are deleted one after the other",
+	"a transaction may put a key twice",
+	"votes for the same transaction are ordered by server, even if their epochs differ",
+}
+
 func TestBugsAreFound(t *testing.T) {
 	for _, m := range failingMutants() {
-		t.Run(m.name(), func(t *testing.T) {
-			t.Parallel()
-			name := m.scenario.Name
-			if m.seed == 0 || !m.foundBy(m.scenario.Run(m.seed, harness.Options{})) {
-				r := m.firstFailure(searched)
-				if r == nil {
-					t.Fatalf("%s: none of %d seeds fails, want %v", name, searched, m.finds)
-				}
-				t.Fatalf("%s first fails with seed %d: %v, want %v with seed %d", name, r.Seed, r.Violations,
-					m.finds, m.seed)
-			}
-			if r := scenarios.Must(name).Run(m.seed, harness.Options{}); r.Verdict != checker.Valid {
-				t.Errorf("%s seed %d without the bug: %s %v", name, m.seed, r.Verdict, r.Violations)
-			}
-		})
+		if !slices.Contains(slowBugs, m.bug) {
+			t.Run(m.name(), m.test)
+		}
 	}
 }

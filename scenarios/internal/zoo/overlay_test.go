@@ -44,14 +44,13 @@ func planted(t *testing.T) map[string]string {
 	return texts
 }
 
-// buildSlips builds the command with all slips, and returns its path.
-func buildSlips(t *testing.T) string {
+// buildSlips builds the command with all slips in dir, and returns its path.
+func buildSlips(t *testing.T, dir string) string {
 	t.Helper()
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir := t.TempDir()
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
 	write := func(name string, text []byte) string {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
@@ -75,9 +74,9 @@ func buildSlips(t *testing.T) string {
 	return binary
 }
 
-// TestObserversDecideOnTheirOwn hunts for each slip in a program of its own, and checks its first seed.
-func TestObserversDecideOnTheirOwn(t *testing.T) {
-	binary := buildSlips(t)
+// TestBugsInTheSourceAreFound hunts for each slip in a program of its own, and checks its first seed.
+func TestBugsInTheSourceAreFound(t *testing.T) {
+	dir, binary := t.TempDir(), ""
 	hunt := func(scenario string, slip int, seeds string) (id string, seed uint64) {
 		run := exec.Command(binary, "hunt", scenario, "--seeds", seeds, "--workers", "1", "--json")
 		run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip))
@@ -100,6 +99,9 @@ func TestObserversDecideOnTheirOwn(t *testing.T) {
 	for i := range slips {
 		s := &slips[i]
 		t.Run(s.bug, func(t *testing.T) {
+			if binary == "" { // not before, since -run may select no slip
+				binary = buildSlips(t, dir)
+			}
 			last := s.seed
 			if last == 0 {
 				last = searched

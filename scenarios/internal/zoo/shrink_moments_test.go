@@ -1,3 +1,5 @@
+//go:build expensive
+
 package zoo
 
 import (
@@ -41,9 +43,6 @@ func withHoldUps(name string) *harness.Scenario {
 // TestFailureThatNeedsAMomentShrinks: the failure needs the loss of three segments in a row shortly before a call.
 // Which operations were made does not matter.
 func TestFailureThatNeedsAMomentShrinks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("makes a thousand runs")
-	}
 	c, err := harness.CaseOf(withHoldUps("zab/zk/watches"), 577)
 	if err != nil {
 		t.Fatal(err)

@@ -1,0 +1,83 @@
+//go:build expensive
+
+package scenarios
+
+import (
+	"slices"
+	"testing"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// TestDrawnSchedulesAreAccepted: a run accepts every schedule that its scenario draws.
+func TestDrawnSchedulesAreAccepted(t *testing.T) {
+	for _, s := range All {
+		for seed := range uint64(100) {
+			c := harness.DrawCase(s, seed+1, sim.NewSeeded(seed+1))
+			if err := c.Names().Check(c.Schedule); err != nil {
+				t.Errorf("%s: %v", c.Name(), err)
+				break
+			}
+		}
+	}
+}
+
+// TestEveryStateIsMet: for each state there is a scenario in which a fault hits a system in this state, for both
+// protocols if both have the state. The states are those just before the fault takes effect: a fault that isolates
+// the leader still finds one.
+func TestEveryStateIsMet(t *testing.T) {
+	seen := make(map[string]*harness.Coverage)
+	for _, test := range []struct{ scenario, fault, state string }{
+		{"raft/kv/split-2-3", "split leader", "one leader"},
+		{"raft/kv/split-2-2-1", "recover", "no leader"},
+		{"raft/kv/swarm", "crash", "two leaders"},
+		{"raft/kv/swarm", "crash", "election"},
+		{"raft/kv/swarm", "crash", "uncommitted"},
+		{"raft/kv/swarm", "crash", "operation"},
+		{"raft/kv/swarm", "crash", "write"},
+		{"raft/kv/swarm", "crash", "snapshot"},
+		{"etcd/joint-change", "split", "membership"},
+		{"zab/zk/split-2-3", "split leader", "one leader"},
+		{"zab/zk/swarm", "crash", "no leader"},
+		{"zab/zk/swarm", "crash", "two leaders"},
+		{"zab/zk/swarm", "crash", "election"},
+		{"zab/zk/swarm", "crash", "uncommitted"},
+		{"zab/zk/fuzzy-snapshots", "crash", "snapshot"},
+		{"zab/zk/swarm", "crash", "write"},
+		{"zab/zk/reconfig", "split", "membership"},
+	} {
+		c := seen[test.scenario]
+		if c == nil {
+			o := HuntOptions{Seeds: harness.Seeds{First: 1, Last: 30}, Coverage: true}
+			c = HuntAll(t.Context(), []*harness.Scenario{Must(test.scenario)}, o).Coverage
+			seen[test.scenario] = c
+		}
+		row := slices.IndexFunc(c.Rows, func(r harness.CoverageRow) bool { return r.Fault == test.fault })
+		if row < 0 || c.Rows[row].In[slices.Index(c.States, test.state)] == 0 {
+			t.Errorf("%s: no %q met the state %q", test.scenario, test.fault, test.state)
+		}
+	}
+	r := Must("raft/kv/split-2-3").Run(1, harness.Options{Coverage: true})
+	if hit := r.Hits[0]; hit.Fault != "split leader" ||
+		!slices.Contains(hit.States(), "one leader") || slices.Contains(hit.States(), "no leader") {
+		t.Errorf("the first fault is a %q in the states %q", hit.Fault, hit.States())
+	}
+}
+
+// TestHuntKeepsNoRunnerOfEachScenario: a worker keeps the memory of one scenario at a time. Runners of all scenarios
+// take more than 50 MB after a single run each.
+func TestHuntKeepsNoRunnerOfEachScenario(t *testing.T) {
+	const most, every = 16 << 20, 10
+	before := liveHeap()
+	o := HuntOptions{Seeds: harness.Seeds{First: 1, Last: 1}, Workers: 1, KeepGoing: true, ExpectMutants: true}
+	o.Progress = func(done, all int, _ *HuntReport) {
+		if done%every != 0 && done != all {
+			return
+		}
+		if now := liveHeap(); now > before+most {
+			t.Errorf("%d MB are in use after %d runs, want at most %d", (now-before)>>20, done, most>>20)
+		}
+	}
+	HuntAll(t.Context(), All, o)
+}
