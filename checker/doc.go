@@ -45,7 +45,9 @@
 // observer that ends a run in which the system does not recover after the last fault. [Agreement] checks logs that
 // are unlike Raft's, and [Sessions] the histories of eventually consistent systems.
 //
+// [Service] checks availability during the faults, whenever a quorum of servers is healthy.
+//
 // This package has no protocol. It sees servers as a [Replica] and operations through a Spec, and shares no code with
-// the systems that it judges. It does not judge transactions over several keys, or anything that clients and
-// replicas do not show.
+// the systems that it judges. [JudgeOrdering] judges weaker guarantees, under which reads may be stale, and package txn
+// judges transactions over several keys.
 package checker

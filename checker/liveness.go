@@ -47,7 +47,7 @@ type Bounds struct {
 
 // Bounds returns generous bounds for a system with this timing: ten elections for a leader, for all the
 // votes that are split and lost on the way; then for an answer one election more, a few messages, and two
-// attempts of the client to find the leader; and five elections to bring AllServers up to date.
+// attempts of the client to find the leader; and five elections to bring all servers up to date.
 func (t Timing) Bounds() Bounds {
 	return Bounds{
 		Leader:   10 * t.Election,

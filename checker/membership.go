@@ -7,7 +7,7 @@ type Membership interface {
 	// Quorum reports whether the servers in have are enough to commit. Any two sets that are have a server in common.
 	// More than enough is enough.
 	Quorum(have ServerSet) bool
-	// Members is AllServers who is to have the log, with or without a vote.
+	// Members are the servers that replicate the log, with or without a vote.
 	Members() ServerSet
 	// Passing reports whether the system has to leave it by itself: it is half of a change.
 	Passing() bool

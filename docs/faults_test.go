@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,6 +20,7 @@ var faultTables = regexp.MustCompile(`(?s)(<!-- examples of package nemesis -->\
 func TestFaultsHaveTheirExamples(t *testing.T) {
 	const page = "faults.md"
 	var b strings.Builder
+	var incidents footnotes
 	family := ""
 	for _, e := range nemesis.Examples() {
 		f, err := nemesis.ParseFault(e.Text)
@@ -29,14 +31,18 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 		if e.Family != family {
 			family = e.Family
 			fmt.Fprintf(&b, "\n### %s\n\n", family)
-			b.WriteString("| fault | effect | takes | an incident of this kind |\n|---|---|---|---|\n")
+			b.WriteString("| fault | effect | takes | [incident](#incidents) |\n|---|---|---|---|\n")
 		}
 		takes := ""
 		if f.Takes() != 0 {
 			takes = f.Takes().String()
 		}
 		text := strings.ReplaceAll(e.Text, "|", `\|`)
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", text, e.Effect, takes, e.Incident)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", text, e.Effect, takes, incidents.cite(e.Incident))
+	}
+	b.WriteString("\n### Incidents\n\n")
+	for i, text := range incidents {
+		fmt.Fprintf(&b, "%d. %s\n", i+1, text)
 	}
 	text := read(t, page)
 	fresh := faultTables.ReplaceAllStringFunc(text, func(all string) string {
@@ -54,4 +60,18 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 		t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test ./docs corrects it:\n%s", page,
 			diff.Diff(strings.Split(fresh, "\n"), strings.Split(text, "\n")))
 	}
+}
+
+// footnotes is a numbered list of texts without duplicates.
+type footnotes []string
+
+// cite adds a text to the list, and returns its number. It returns "" for an empty text.
+func (f *footnotes) cite(text string) string {
+	if text == "" {
+		return ""
+	}
+	if !slices.Contains(*f, text) {
+		*f = append(*f, text)
+	}
+	return fmt.Sprint(slices.Index(*f, text) + 1)
 }

@@ -61,8 +61,8 @@ const (
 	Durability = "raft-durability"
 )
 
-// Invariants lists the IDs of all invariants. The numbers are those of the project's notes on Raft,
-// of which I18, about sessions, is checked by package kvserver, which has them.
+// Invariants lists the IDs above, each with a number that never changes. Ghost also checks [Upkeep] and [LeaderStays].
+// Number 18, about sessions, is checked by package kvserver.
 var Invariants = [...]struct {
 	Number int
 	ID     string

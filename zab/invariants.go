@@ -51,8 +51,8 @@ const (
 	IndexOrder = "zab-index-order"
 )
 
-// Invariants lists the IDs of the invariants with the numbers of the project's notes on ZAB, whose I8 and I9 are
-// about the service and are checked with it.
+// Invariants groups the IDs of the main invariants by numbers that never change. Ghost also checks [Integrity],
+// [IndexOrder], [HandshakeMoves], [Upkeep] and [LeaderStays]. Numbers 8 and 9 are checked with the service.
 var Invariants = [...]struct {
 	Number int
 	ID     string

@@ -4,6 +4,8 @@
 //	err := picture.Write(file, h)
 //
 // Equal histories give equal pages. A page has no scripts and loads nothing, and all texts in it stay texts.
+//
+// This package serves schism's other packages, and is not stable API.
 package picture
 
 import (

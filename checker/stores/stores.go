@@ -5,6 +5,8 @@
 //	reports := store.Judge(history.Ops, checker.DefaultBudget)
 //
 // The judges see only what clients saw. In a run, schism also checks the servers.
+//
+// This package serves schism's other packages, and is not stable API.
 package stores
 
 import (

@@ -4,6 +4,8 @@
 //
 // The events are compared with the replies to writes and with each other. That a write without a reply took effect only
 // once, and that watches get events in time, is not checked.
+//
+// This package serves schism's other packages, and is not stable API.
 package watches
 
 import (

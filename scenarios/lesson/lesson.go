@@ -1,5 +1,7 @@
 // Package lesson runs the clusters of the teaching page: a few servers, clients that write and read, and the faults
 // that the reader chooses. It also has the tour and the challenges, and grades a challenge by the recorded run.
+//
+// This package serves schism's other packages, and is not stable API.
 package lesson
 
 import (

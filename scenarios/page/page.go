@@ -1,5 +1,7 @@
 // Package page writes the page on which people cut a cluster in two and watch which half may go on, and the reports of
 // single runs. A page is one file that needs no network.
+//
+// This package serves schism's other packages, and is not stable API.
 package page
 
 import (

@@ -6,6 +6,8 @@
 //	json.NewEncoder(file).Encode(film)
 //
 // A recording does not need the system that was run: a page can show it without the program that made it.
+//
+// This package serves schism's other packages, and is not stable API.
 package recording
 
 import (

@@ -3,6 +3,8 @@
 //
 // The new text is written beside the file, as ".NAME.schism-PROCESS-NUMBER.tmp", and then takes its name. A process
 // that is killed in between leaves that file behind; the next write to the directory removes it.
+//
+// This package serves schism's other packages, and is not stable API.
 package wholefile
 
 import (

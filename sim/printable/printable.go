@@ -1,6 +1,8 @@
 // Package printable makes text of unknown origin fit to be shown. An error quotes an Excerpt of the text
 // that it refuses, and Suggest names those that may have been meant. All output to terminals and reports goes through
 // Text, so that no character acts on them.
+//
+// This package serves schism's other packages, and is not stable API.
 package printable
 
 import (

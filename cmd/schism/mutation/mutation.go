@@ -7,6 +7,8 @@
 //	if term < n.term { return }      becomes      if ((term < n.term) && !mutated(7)) { return }
 //
 // The package does not run anything; the command mutate does.
+//
+// This package serves schism's other packages, and is not stable API.
 package mutation
 
 import (

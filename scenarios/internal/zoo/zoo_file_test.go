@@ -33,9 +33,15 @@ func readZoo(t *testing.T) (zoo map[string]catch) {
 	return zoo
 }
 
-// cells returns the cells of the table that tell how soon the mutant is found, empty if nobody has measured it.
+// A hunt without a find ends after zooRuns runs. A median needs leastHunts hunts.
+const (
+	zooRuns    = 1000
+	leastHunts = 5
+)
+
+// cells returns the runs and the time to find the mutant, as cells of a table. They are empty if there is no median.
 func (c *catch) cells() string {
-	if c.Hunts == 0 {
+	if c.Hunts < leastHunts || c.Runs[1] >= zooRuns {
 		return " | "
 	}
 	runs := fmt.Sprint(c.Runs[1])

@@ -20,10 +20,9 @@ import (
 
 var flagZoo = flag.Bool("schism.zoo", false, "hunt often for each mutant, which takes minutes, and write "+zooFile)
 
-// Each mutant is hunted for zooHunts times, each time with zooRuns other seeds, unless this takes longer than zooTime.
+// Each mutant gets zooHunts hunts with different seeds, or as few as leastHunts if they take longer than zooTime.
 const (
 	zooHunts = 50
-	zooRuns  = 1000
 	zooTime  = 3 * time.Second
 )
 
@@ -56,7 +55,7 @@ func (m *failingMutant) hunted(t *testing.T) catch {
 	var times []int64
 	checks := map[string]int{}
 	runner, start := harness.NewRunner(m.scenario), cpuTime(t)
-	for i := 0; i < zooHunts && cpuTime(t)-start < zooTime; i++ {
+	for i := 0; i < leastHunts || i < zooHunts && cpuTime(t)-start < zooTime; i++ {
 		before, n := cpuTime(t), 1
 		for ; n < zooRuns; n++ {
 			if r := runner.Run(uint64(i*zooRuns+n), harness.Options{}); r.Verdict == checker.Invalid {
