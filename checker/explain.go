@@ -8,6 +8,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Bounds of an explanation: it is for people, and worth some effort but not all.
@@ -167,8 +168,9 @@ func (f *finder[S, I, O]) explain(found []operation[I, O], p *part[I, O], histor
 		}
 	}
 	culprit := report.Core[report.Blocked]
-	report.Reason = fmt.Sprintf("%s: %s by %s cannot be placed; %d of %d operations show it", keyed(p.key),
-		f.spec.describe(core[report.Blocked]), culprit.Client, len(core), len(p.ops))
+	report.Reason = fmt.Sprintf("%s: %s by %s cannot be placed; %d of %s %s it", keyed(p.key),
+		f.spec.describe(core[report.Blocked]), culprit.Client, len(core), printable.Count(len(p.ops), "operation"),
+		printable.Plural(len(core), "shows", "show"))
 	report.Explanation = f.tell(core, report)
 	report.Verdict, report.Key, report.By = Invalid, p.key, f.by
 	report.confirm(f.spec.plain(core, confirmSteps, f.effort))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Fencing is the ID of the violation that a resource takes a write of who does not hold its lock any more.
@@ -31,7 +32,7 @@ type Access struct {
 func JudgeFencing(accesses []Access) Report {
 	list := slices.Clone(accesses)
 	slices.SortStableFunc(list, func(a, b Access) int { return cmp.Compare(a.Place, b.Place) })
-	r := Report{Check: Fencing, Verdict: Valid, Reason: fmt.Sprintf("%d writes", len(list)), Blocked: -1}
+	r := Report{Check: Fencing, Verdict: Valid, Reason: printable.Count(len(list), "write"), Blocked: -1}
 	r.Effort.Operations = len(list)
 	owners := map[uint64]*Access{}
 	for i := range list {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Linearizability is the name of what Judge checks, and the ID of its violations.
@@ -48,8 +49,9 @@ func (s *Spec[S, I, O]) judge(history []sim.Op, limit int, audit bool) Report {
 			len(p.ops), s.advice(p.ops))
 	}
 	if report.Verdict == Valid {
-		report.Reason = fmt.Sprintf("%d operations on %d keys have an explanation",
-			report.Effort.Operations, report.Effort.Keys)
+		report.Reason = fmt.Sprintf("%s on %s %s an explanation",
+			printable.Count(report.Effort.Operations, "operation"), printable.Count(report.Effort.Keys, "key"),
+			printable.Plural(report.Effort.Operations, "has", "have"))
 		if audit {
 			s.audit(parts, limit, &report)
 		}

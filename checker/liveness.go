@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // LivenessCheck is the name of the reports of [Liveness].
@@ -445,8 +446,8 @@ func (l *Liveness) long(v liveView) string {
 		}
 		r := replicaOf(v, l.adapt, n)
 		if applied, first := r.AppliedPosition(), r.FirstPosition(); applied >= first+l.bounds.Log {
-			return fmt.Sprintf("%s keeps %d applied entries in its log, from %d on, and may keep %d",
-				n, applied-first+1, first, l.bounds.Log)
+			return fmt.Sprintf("%s keeps %s in its log, from %d on, and may keep %d", n,
+				printable.Count(uint64(applied-first+1), "applied entry"), first, l.bounds.Log)
 		}
 	}
 	return ""

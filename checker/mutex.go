@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // What JudgeMutex checks, and the IDs of the violations.
@@ -37,7 +38,7 @@ func (h *Holding) String() string { return fmt.Sprintf("%s from %v to %v", h.Hol
 func JudgeMutex(check string, holdings []Holding) Report {
 	list := slices.DeleteFunc(slices.Clone(holdings), func(h Holding) bool { return h.Since >= h.Until })
 	slices.SortStableFunc(list, func(a, b Holding) int { return cmp.Compare(a.Since, b.Since) })
-	r := Report{Check: check, Verdict: Valid, Reason: fmt.Sprintf("%d holdings", len(list)), Blocked: -1}
+	r := Report{Check: check, Verdict: Valid, Reason: printable.Count(len(list), "holding"), Blocked: -1}
 	r.Effort.Operations = len(list)
 	last := 0 // of those that began so far, the one that ends last
 	for i := 1; i < len(list); i++ {

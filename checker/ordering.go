@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Ordering is the order in which the operations of a history must appear to take effect.
@@ -61,7 +62,8 @@ func JudgeOrdering[S, I, O any](spec *Spec[S, I, O], history []sim.Op, ordering 
 	report.Effort.Steps = min(s.meter.steps, int(budget))
 	switch report.Verdict {
 	case Valid:
-		report.Reason = fmt.Sprintf("%d operations on %d keys have an explanation", len(ops), len(parts))
+		report.Reason = fmt.Sprintf("%s on %s %s an explanation", printable.Count(len(ops), "operation"),
+			printable.Count(len(parts), "key"), printable.Plural(len(ops), "has", "have"))
 	case Unknown:
 		report.Reason = fmt.Sprintf("the history: no answer after %d steps over %d operations", budget, len(ops))
 	case Invalid:
@@ -69,7 +71,8 @@ func JudgeOrdering[S, I, O any](spec *Spec[S, I, O], history []sim.Op, ordering 
 		for _, op := range core {
 			report.Core = append(report.Core, history[op.index])
 		}
-		report.Reason = fmt.Sprintf("no order explains all replies; %d of %d operations show it", len(core), len(ops))
+		report.Reason = fmt.Sprintf("no order explains all replies; %d of %s %s it", len(core),
+			printable.Count(len(ops), "operation"), printable.Plural(len(core), "shows", "show"))
 	}
 	return report
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // RegisterAccess is one read or write of a register, for [JudgeRegisters] and [Spec].Access. A compare-and-set whose
@@ -62,7 +63,8 @@ func JudgeRegisters(history []sim.Op, access func(*sim.Op) (RegisterAccess, bool
 		}
 	}
 	r.Effort.Keys, r.By = len(order), ByChains
-	r.Reason = fmt.Sprintf("%d operations on %d keys have an explanation", r.Effort.Operations, len(order))
+	r.Reason = fmt.Sprintf("%s on %s %s an explanation", printable.Count(r.Effort.Operations, "operation"),
+		printable.Count(len(order), "key"), printable.Plural(r.Effort.Operations, "has", "have"))
 	for _, c := range order {
 		if found := c.judge(); found != nil {
 			ended, called := &history[found.ended], &history[found.called]

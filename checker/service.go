@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // ServiceCheck is the name of the reports of [Service].
@@ -352,7 +353,8 @@ func (s *Service) Report() Report {
 	case 1:
 		r.Reason = fmt.Sprintf("an election of %s", s.gaps[0].Round(time.Millisecond))
 	default:
-		r.Reason = fmt.Sprintf("%d elections, the longest %s", n, slices.Max(s.gaps).Round(time.Millisecond))
+		r.Reason = fmt.Sprintf("%s, the longest %s", printable.Count(n, "election"),
+			slices.Max(s.gaps).Round(time.Millisecond))
 	}
 	r.Reason += fmt.Sprintf("; an answer within %s", s.slowest.Round(time.Millisecond))
 	return r

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // SplitBrain is an observer that ends a run at the event at which two parts of a system have both acted.
@@ -142,8 +143,8 @@ func (d DualLeads) String() string {
 	if d.Times == 0 {
 		return "never two leaders at once"
 	}
-	return fmt.Sprintf("%s leads reign %d while %s still leads reign %d, first at %s, %d times in all",
-		d.New, d.NewReign, d.Old, d.OldReign, d.First, d.Times)
+	return fmt.Sprintf("%s leads reign %d while %s still leads reign %d, first at %s, %s in all", d.New, d.NewReign,
+		d.Old, d.OldReign, d.First, printable.Count(d.Times, "time"))
 }
 
 // NewSplitBrain returns an observer that sees servers through adapt and operations through replies, which

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // VersionedOp is a read or a write of a store with versions, such as revisions or zxids.
@@ -141,9 +142,10 @@ func VersionedOps(history []sim.Op) (ops []VersionedOp) {
 // String returns the staleness in one line.
 func (s Staleness) String() string {
 	if s.Stale == 0 {
-		return fmt.Sprintf("none of %d reads was stale", s.Reads)
+		return fmt.Sprintf("none of %s was stale", printable.Count(s.Reads, "read"))
 	}
-	text := fmt.Sprintf("%d of %d reads were stale; writes missed: %s", s.Stale, s.Reads, s.Versions)
+	text := fmt.Sprintf("%d of %s %s stale; writes missed: %s", s.Stale, printable.Count(s.Reads, "read"),
+		printable.Plural(s.Stale, "was", "were"), s.Versions)
 	if s.Time.Max > 0 {
 		text += "; time behind: " + s.Time.String()
 	}

@@ -54,12 +54,12 @@ func TestStalenessHasPercentiles(t *testing.T) {
 		{Version: 0, CallSeq: 5, ReturnSeq: 6, Call: sim.Time(5 * time.Second)},
 		{Version: 2, CallSeq: 7, ReturnSeq: 8, Call: sim.Time(7 * time.Second)},
 	}
-	want := "1 of 2 reads were stale; writes missed: p50 0, p90 2, p99 2, max 2; " +
+	want := "1 of 2 reads was stale; writes missed: p50 0, p90 2, p99 2, max 2; " +
 		"time behind: p50 0s, p90 3s, p99 3s, max 3s"
 	if got := StalenessOf(ops).String(); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	if got := StalenessOf(ops[:2], ops[3:]).String(); got != "none of 1 reads was stale" {
+	if got := StalenessOf(ops[:2], ops[3:]).String(); got != "none of 1 read was stale" {
 		t.Errorf("got %s", got)
 	}
 }

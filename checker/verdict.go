@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Verdict is what a check says about a run. The zero value is Unknown, so that a verdict that nobody
@@ -108,16 +109,16 @@ func (c Checks) String() string {
 
 // Passed returns a report on so many replies, those that its check has looked at, with which nothing is wrong.
 func Passed(check string, replies int) Report {
-	r := Report{Check: check, Verdict: Valid, Reason: fmt.Sprintf("%d replies", replies), Blocked: -1}
+	r := Report{Check: check, Verdict: Valid, Reason: printable.Count(replies, "reply"), Blocked: -1}
 	r.Effort.Operations = replies
 	return r
 }
 
-// Examined says what r rests on: so many of what its check looks at, in words.
+// Examined records that the check has examined n items. what describes them, beginning with a plural noun.
 func (r *Report) Examined(n int, what string) {
 	r.Effort.Operations = n
 	if r.Verdict == Valid {
-		r.Reason = fmt.Sprintf("%d %s", n, what)
+		r.Reason = printable.Plural(n, what+" (1 examined)", fmt.Sprintf("%d %s", n, what))
 	}
 }
 

@@ -155,7 +155,7 @@ func (p *parser) checkNode(n sim.NodeID) {
 	case count == 1:
 		p.fail("there is no %s: the run has one %s, %s1", n, kind, letter)
 	default:
-		p.fail("there is no %s: the run has %d %ss, %s1 to %[4]s%[2]d", n, count, kind, letter)
+		p.fail("there is no %s: the run has %s, %s1 to %[3]s%d", n, printable.Count(count, kind), letter, count)
 	}
 }
 

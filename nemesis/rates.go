@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // PerMinute is an expected number per simulated minute, in thousandths.
@@ -113,8 +114,8 @@ func (c SwarmConfig) Describe(servers, clients int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "a swarm from %s to %s, all undone at %s; a fault lasts %s\n", c.Start, c.end(), c.Until,
 		between(c.MinFor, c.MaxFor))
-	fmt.Fprintf(&b, "drift up to %dppm, wild up to %dppm, jumps up to %s, leases of %s, damage to at most %d servers\n",
-		c.DriftPPM, c.WildPPM, c.MaxJump, c.Lease, max(1, c.Victims))
+	fmt.Fprintf(&b, "drift up to %dppm, wild up to %dppm, jumps up to %s, leases of %s, damage to at most %s\n",
+		c.DriftPPM, c.WildPPM, c.MaxJump, c.Lease, printable.Count(max(1, c.Victims), "server"))
 	b.WriteString("expected in a simulated minute:")
 	const columns = 110
 	width := 0

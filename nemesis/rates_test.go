@@ -77,7 +77,7 @@ func TestSwarmsDescribeAllTheirParameters(t *testing.T) {
 		Rates: []nemesis.Rate{{Kind: nemesis.KindPause, PerMinute: 6000}}}
 	text := c.Describe(5, 2)
 	for _, want := range []string{"from 0s to 10m0s, all undone at 10m1s; a fault lasts 500ms..8s",
-		"drift up to 500ppm", "wild up to 100000ppm", "jumps up to 10s", "leases of 1s", "at most 1 servers",
+		"drift up to 500ppm", "wild up to 100000ppm", "jumps up to 10s", "leases of 1s", "at most 1 server",
 		"expected in a simulated minute:"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not said in\n%s", want, text)

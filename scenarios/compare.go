@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/raftkv"
 	"schism/scenarios/internal/zabzk"
+	"schism/sim/printable"
 )
 
 // comparePrefix is the beginning of the name of every comparison.
@@ -128,5 +129,6 @@ func outcomes(r *harness.Report) string {
 
 // cutReplies returns the answers to writes that servers on one side gave during partitions, as text.
 func cutReplies(r *harness.Report, s harness.Side) string {
-	return fmt.Sprintf("%d writes acknowledged, %d refused during cuts", r.CutAcked[s], r.CutRefused[s])
+	return fmt.Sprintf("%s acknowledged, %d refused during cuts", printable.Count(r.CutAcked[s], "write"),
+		r.CutRefused[s])
 }

@@ -175,7 +175,7 @@ func TestHuntTellsHowARegisterLosesWrites(t *testing.T) {
 	t.Log(said)
 	for _, want := range []string{
 		`(?m)^VIOLATION linearizability: `,
-		`(?m)^shrunk   \d+ -> [1-3] faults, 60 -> [12] operations, `,
+		`(?m)^shrunk   \d+ -> [1-3] faults?, 60 -> [12] operations?, `,
 		`(?m)^  t=\S+ +crash \S+ losing 100%( \(n1\))?$`,
 		`(?m)^  t=\S+ +c\d +<- n1: get -> `,
 		`(?m)^replay   SCHISM_SEED=\d+ go test schism/scenarios -run '\^TestHuntTellsHowARegisterLosesWrites\$'$`,

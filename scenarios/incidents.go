@@ -101,7 +101,7 @@ func elections(moments []harness.TimelineEvent) string {
 		since := time.Duration(first.At)
 		return fmt.Sprintf("1 election: %s leads from %.1f s to the end\n", first.Node, since.Seconds())
 	}
-	return fmt.Sprintf("%d elections\n", n)
+	return printable.Count(n, "election") + "\n"
 }
 
 // keptPromises are the guarantees of a run without a violation.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // established checks a server that a quorum has just accepted as the leader of its epoch.
@@ -165,8 +166,8 @@ func (g *Ghost) commits(s *shadow, p *Peer) {
 // of the peer say.
 func (g *Ghost) held(s *shadow, p *Peer, i Index) {
 	if have := g.holders(p, i); !IsQuorum(g.active, have) {
-		g.fail(CommitQuorum, "%s in epoch %d commits %v, which %d disks hold", s.id, p.currentEpoch,
-			Position{g.at(i).zxid, i}, have.Len())
+		g.fail(CommitQuorum, "%s in epoch %d commits %v, which %s %s", s.id, p.currentEpoch, Position{g.at(i).zxid, i},
+			printable.Count(have.Len(), "disk"), printable.Plural(have.Len(), "holds", "hold"))
 	}
 }
 

@@ -108,8 +108,8 @@ func saveTail(s *server, out *sim.Effects) {
 }
 
 // TestInvariantsBite breaks the protocol in one place after the other, and sees that the ghost names what is broken.
-// Several invariants can be the first to notice a bug; each of them has a bug here that it notices. The names in
-// brackets are those of docs/bugs.md.
+// Several invariants can be the first to notice a bug; each of them has a bug here that it notices. The IDs in
+// brackets follow the scheme of docs/bugs.md.
 func TestInvariantsBite(t *testing.T) {
 	half := zab.Rules{Quorum: few, MayLead: few,
 		EpochOpen: func(e *zab.Ensemble, have zab.Servers, self zab.Slot) bool {

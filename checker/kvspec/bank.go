@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/raft/kvapi"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // BankWhole is what JudgeBank checks: whoever reads the whole bank sees every coin, and each in one account.
@@ -50,7 +51,8 @@ func JudgeBank(history []sim.Op, bank kvapi.Span, coins int) checker.Report {
 	case r.Verdict == checker.Valid && r.Effort.Operations == 0:
 		return checker.NotTold(BankWhole, "nobody has seen the bank open")
 	case r.Verdict == checker.Valid:
-		r.Reason = fmt.Sprintf("%d reads show the whole bank", r.Effort.Operations)
+		r.Reason = fmt.Sprintf("%s %s the whole bank", printable.Count(r.Effort.Operations, "read"),
+			printable.Plural(r.Effort.Operations, "shows", "show"))
 	}
 	return r
 }
@@ -93,7 +95,7 @@ func countCoins(kvs []kvapi.KeyValue, coins int) string {
 		}
 	}
 	if len(in) > coins {
-		return fmt.Sprintf("there are %d coins of %d", len(in), coins)
+		return fmt.Sprintf("the bank has %s of %d", printable.Count(len(in), "coin"), coins)
 	}
 	return ""
 }

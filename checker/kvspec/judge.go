@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/raft/kvapi"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Judge returns one report for each level: the order of revisions, fresh reads, the order of each client,
@@ -101,7 +102,7 @@ func (r *replay) passed(check string, about func(*reply) bool) checker.Report {
 		}
 	}
 	report := checker.Passed(check, n)
-	report.Reason = fmt.Sprintf("the order of revisions explains %d replies", n)
+	report.Reason = fmt.Sprintf("the order of revisions explains %s", printable.Count(n, "reply"))
 	return report
 }
 

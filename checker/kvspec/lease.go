@@ -1,13 +1,13 @@
 package kvspec
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"schism/checker"
 	"schism/raft/kvapi"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // What JudgeLeases checks, and the IDs of the violations. That a lease takes all its keys along with one revision is
@@ -69,7 +69,7 @@ func JudgeLeases(history []sim.Op, log *Log, drift checker.PPM) []checker.Report
 	}
 	for _, r := range [...]*checker.Report{&j.kept, &j.gone} {
 		if r.Effort.Operations = judged; r.Verdict == checker.Valid {
-			r.Reason = fmt.Sprintf("%d leases", judged)
+			r.Reason = printable.Count(judged, "lease")
 		}
 	}
 	return []checker.Report{j.kept, j.gone}

@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/raft/kvapi"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // LeaseOver is the ID of the violation that a lease which nobody keeps alive is not over in the end.
@@ -50,7 +51,7 @@ func JudgeLeaseEnds(history []sim.Op, log *Log, calm Calm) checker.Report {
 		}
 	}
 	if report.Effort.Operations = judged; report.Verdict == checker.Valid {
-		report.Reason = fmt.Sprintf("%d leases that were there after %v", judged, calm.From)
+		report.Reason = fmt.Sprintf("%s that existed after %v", printable.Count(judged, "lease"), calm.From)
 	}
 	return report
 }

@@ -21,6 +21,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"schism/sim/printable"
 )
 
 // Request is the input of an operation. It prints as "cas x 1 2", or "cas 1 2" without a key.
@@ -147,7 +149,8 @@ func ParseRequest(text string) (Request, error) {
 		r.Key, words = words[0], words[1:]
 	}
 	if len(words) != count {
-		return r, fmt.Errorf("%s takes %d values, after a key if there is one, not %d words", r.Do, count, len(words))
+		return r, fmt.Errorf("%s takes %s, after a key if there is one, not %s", r.Do, printable.Count(count, "value"),
+			printable.Count(len(words), "word"))
 	}
 	switch count {
 	case 1:

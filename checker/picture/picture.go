@@ -16,6 +16,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"schism/sim/printable"
 )
 
 // History is a history as it is drawn.
@@ -95,7 +97,7 @@ func Write(w io.Writer, histories ...History) error {
 func (h *History) write(b *bufio.Writer) {
 	fmt.Fprintf(b, "<h2>%s</h2>\n<pre>%s</pre>\n", html.EscapeString(h.Title), html.EscapeString(h.Verdict))
 	if len(h.Ops) < h.Total {
-		fmt.Fprintf(b, "<p>The picture has %d of %d operations.\n", len(h.Ops), h.Total)
+		fmt.Fprintf(b, "<p>The picture has %d of %s.\n", len(h.Ops), printable.Count(h.Total, "operation"))
 	}
 	rows := rowsOf(h.Ops, h.Notes)
 	columns, names := columnsOf(h.Ops)

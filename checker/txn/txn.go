@@ -18,6 +18,7 @@ import (
 
 	"schism/checker"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Object is the kind of the objects that transactions use.
@@ -127,7 +128,8 @@ func analyse(objects Object, level Level, history []Txn) (*analysis, error) {
 // valid returns the report on a history that has the level.
 func (a *analysis) valid() Report {
 	return Report{Verdict: checker.Valid,
-		Reason: fmt.Sprintf("%d transactions on %d keys are %s", len(a.txns), len(a.objects), a.level.Name)}
+		Reason: fmt.Sprintf("%s on %s %s %s", printable.Count(len(a.txns), "transaction"),
+			printable.Count(len(a.objects), "key"), printable.Plural(len(a.txns), "is", "are"), a.level.Name)}
 }
 
 // orderSteps is the number of steps for each transaction that the search for an order always has.

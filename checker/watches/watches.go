@@ -16,6 +16,7 @@ import (
 	"schism/checker/model"
 	"schism/checker/record"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Check is the name of the check.
@@ -68,7 +69,8 @@ func Judge(history []sim.Op, all []record.Watch) checker.Report {
 		}
 	}
 	report := checker.Passed(Check, events)
-	report.Reason = fmt.Sprintf("%d events of %d watches are right", events, len(all))
+	report.Reason = fmt.Sprintf("%s of %s %s right", printable.Count(events, "event"),
+		printable.Count(len(all), "watch"), printable.Plural(events, "is", "are"))
 	return report
 }
 

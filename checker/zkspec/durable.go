@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/sim"
+	"schism/sim/printable"
 	"schism/zab/zkapi"
 )
 
@@ -31,8 +32,8 @@ func JudgeDurable(history []sim.Op, log Log) checker.Report {
 	slices.Reverse(kept)
 	whole := int(log.CommittedPosition()) == len(kept)
 	report := checker.Passed(Durable, len(replies))
-	report.Reason = fmt.Sprintf("what %d replies show is among the last %d transactions, or forgotten", len(replies),
-		len(kept))
+	report.Reason = fmt.Sprintf("what %s %s is among the last %s, or forgotten", printable.Count(len(replies), "reply"),
+		printable.Plural(len(replies), "shows", "show"), printable.Count(len(kept), "transaction"))
 	for i := range replies {
 		r := &replies[i]
 		there := func(z zkapi.Zxid) bool {

@@ -5,6 +5,7 @@ import (
 
 	"schism/checker"
 	"schism/sim"
+	"schism/sim/printable"
 	"schism/zab/zkapi"
 )
 
@@ -43,7 +44,7 @@ type Events struct {
 	journal  journal
 	// blind says that a transaction was committed that no server could show.
 	blind bool
-	// Told counts the events, Missed those that make up for what a client has missed while it was away.
+	// Told counts the events, Missed those that making up for what a client has missed while it was away.
 	Told, Missed int
 }
 
@@ -149,7 +150,7 @@ func (e *Events) Owes() string {
 // run must not end before.
 func (e *Events) Report() checker.Report {
 	r := checker.Report{Check: Watches, Verdict: checker.Valid, Blocked: -1,
-		Reason: fmt.Sprintf("%d events, %d of them make up for what was missed", e.Told, e.Missed)}
+		Reason: fmt.Sprintf("%s, %d of them make up for what was missed", printable.Count(e.Told, "event"), e.Missed)}
 	r.Effort.Operations = e.Told
 	owes := e.Owes()
 	if e.blind {

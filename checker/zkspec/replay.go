@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/checker"
+	"schism/sim/printable"
 )
 
 // unchanging returns the reads, and the updates that never became transactions, in the order of zxids.
@@ -49,7 +50,8 @@ func replayed(replies []reply) (writes, sequential checker.Report) {
 	}
 	writes, sequential = checker.Passed(LinearizableWrites, updates), checker.Passed(OrderedSequential, updates+reads)
 	writes.Reason = "the order that explains updates and reads"
-	sequential.Reason = fmt.Sprintf("the order of zxids explains %d updates and %d reads", updates, reads)
+	sequential.Reason = fmt.Sprintf("the order of zxids explains %s and %s", printable.Count(updates, "update"),
+		printable.Count(reads, "read"))
 	sequential.Effort.Keys, sequential.Effort.Witnessed = 1, 1
 	return writes, sequential
 }

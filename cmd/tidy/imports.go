@@ -40,7 +40,7 @@ var layers = []layer{
 	{"zab", append([]string{"zab/..."}, forMachines...)},
 	{"zab/ztree", []string{"zab/zkapi", "sim/digest", "sim/rules", "sim/wire"}},
 	{"nemesis", []string{"sim", "sim/printable"}},
-	{"checker", []string{"sim", "checker/...", "raft/kvapi", "zab/zkapi"}},
+	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker"}},
 	{"scenarios/internal/faultplan", []string{"sim", "nemesis", "scenarios/harness"}},

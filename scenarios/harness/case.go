@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Case is one run as data: everything that determines the run besides the code, and the result that it must have.
@@ -217,11 +218,11 @@ func (c *Case) Drift(r *Report) []string {
 		}
 	}
 	if r.Events != c.Events {
-		add("it has %d events, not %d", r.Events, c.Events)
+		add("it has %s, not %d", printable.Count(r.Events, "event"), c.Events)
 	}
 	for d := range c.Draws {
 		if c.Draws[d] != r.Draws[d] {
-			add("%d choices of %s, not %d", r.Draws[d], sim.Decision(d), c.Draws[d])
+			add("%s of %s, not %d", printable.Count(r.Draws[d], "choice"), sim.Decision(d), c.Draws[d])
 		}
 	}
 	return drift

@@ -2,13 +2,13 @@ package harness
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"schism/nemesis"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // missedFaults finds out which faults of a run met nothing: they found all their nodes in a state in which they have no
@@ -140,7 +140,7 @@ func (f *metFault) reason() string {
 		links = append(links, endOf(l.From)+" -> "+endOf(l.To))
 	}
 	if more := len(f.links) - few; more > 0 {
-		links = append(links, fmt.Sprintf("%d more links", more))
+		links = append(links, printable.Count(more, "more link"))
 	}
 	return "no " + what + " passed " + strings.Join(links, ", ") + " while it lasted"
 }

@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Marks about leaders and partitions, which the harness records for every system.
@@ -241,8 +242,8 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			if f.Kind == sim.EffectSendOn {
 				client = v.OtherEnd(s.Node, f.Chan)
 			}
-			c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s, which reaches %d of %d servers, %s a write of %s: %s",
-				s.Node, reach, c.servers, verb, client, f.Msg))
+			c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s, which reaches %d of %s, %s a write of %s: %s", s.Node,
+				reach, printable.Count(c.servers, "server"), verb, client, f.Msg))
 		}
 	}
 }

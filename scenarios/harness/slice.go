@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Slice has the causes of a violation: the events without which it would not have happened, as far as the order of
@@ -55,9 +56,11 @@ func (s *Slice) String() string {
 	}
 	left := ""
 	if s.Left > 0 {
-		left = fmt.Sprintf("%d lines that matter less are left out; ", s.Left)
+		left = fmt.Sprintf("%d %s left out; ", s.Left,
+			printable.Plural(s.Left, "line that matters less is", "lines that matter less are"))
 	}
-	fmt.Fprintf(&b, "  (%s%d of %d events go before the violation)\n", left, s.Past, s.Events)
+	fmt.Fprintf(&b, "  (%s%d of %s %s before the violation)\n", left, s.Past, printable.Count(s.Events, "event"),
+		printable.Plural(s.Past, "goes", "go"))
 	return b.String()
 }
 

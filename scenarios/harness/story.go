@@ -95,7 +95,7 @@ func (r *Report) timeline() string {
 	} else {
 		half := maxMoments / 2
 		tell(m[:half])
-		fmt.Fprintf(&b, "  … %d moments left out …\n", len(m)-2*half)
+		fmt.Fprintf(&b, "  … %s left out …\n", printable.Count(len(m)-2*half, "moment"))
 		tell(m[len(m)-half:])
 	}
 	return b.String()
@@ -156,7 +156,7 @@ func (r *Report) writeAtMost(b *strings.Builder, width int, label string, lines 
 		fmt.Fprintf(b, "  %-*s %s\n", width, label, line)
 	}
 	if more := len(lines) - maxMissed; more > 0 {
-		fmt.Fprintf(b, "  %-*s %d more faults\n", width, label, more)
+		fmt.Fprintf(b, "  %-*s %s\n", width, label, printable.Count(more, "more fault"))
 	}
 }
 

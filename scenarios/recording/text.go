@@ -5,13 +5,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+
+	"schism/sim/printable"
 )
 
 // WriteText writes the recording as text: the story, the events that led to a violation, and the results of the checks.
 func (r *Recording) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
-	fmt.Fprintf(b, "%s, seed %s: %d servers, %d clients, %.0f s\n%s\n", r.Scenario, r.Seed, r.Servers,
-		len(r.Nodes)-1-r.Servers, r.End.Sub(0).Seconds(), r.Doc)
+	fmt.Fprintf(b, "%s, seed %s: %s, %s, %.0f s\n%s\n", r.Scenario, r.Seed, printable.Count(r.Servers, "server"),
+		printable.Count(len(r.Nodes)-1-r.Servers, "client"), r.End.Sub(0).Seconds(), r.Doc)
 	for _, v := range r.Found {
 		fmt.Fprintf(b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Event, v.At)
 	}

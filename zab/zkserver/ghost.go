@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 	"schism/zab"
 	"schism/zab/zkapi"
 )
@@ -32,8 +33,8 @@ func (g *Ghost) Observe(_ sim.View, st *sim.StepInfo) error {
 	case s == nil:
 		return nil
 	case s.applied == s.peer.History().LastIndex() && s.lead.prep.Outstanding() > 0:
-		return sim.Violatef(Upkeep, "%s has applied all transactions, and has %d changes outstanding", st.Node,
-			s.lead.prep.Outstanding())
+		return sim.Violatef(Upkeep, "%s has applied all transactions, and has %s outstanding", st.Node,
+			printable.Count(s.lead.prep.Outstanding(), "change"))
 	case s.policy.snapshotEvery > 0 && s.applied >= s.saved+s.policy.snapshotEvery:
 		return sim.Violatef(Upkeep, "%s has applied %d, and takes %d for its last snapshot", st.Node, s.applied,
 			s.saved)

@@ -11,6 +11,7 @@ import (
 	"schism/checker/picture"
 	"schism/checker/record"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // judgedFile is the verdict on a file, as check prints it.
@@ -70,8 +71,9 @@ func newJudgedFile(file string, o *checkOptions, h *record.History, r *checker.R
 		return f
 	}
 	blocked := f.Core[r.Blocked]
-	f.Reason = fmt.Sprintf("line %d: %s by %s cannot be placed; %d of %d operations show it", blocked.Line,
-		blocked.Operation, blocked.Client, len(f.Core), len(h.Ops))
+	f.Reason = fmt.Sprintf("line %d: %s by %s cannot be placed; %d of %s %s it", blocked.Line, blocked.Operation,
+		blocked.Client, len(f.Core), printable.Count(len(h.Ops), "operation"),
+		printable.Plural(len(f.Core), "shows", "show"))
 	if strings.HasSuffix(r.Reason, checker.Unconfirmed) {
 		f.Reason += "; " + checker.Unconfirmed
 	}
@@ -147,7 +149,7 @@ func (f *judgedFile) text() string {
 	fmt.Fprintf(&b, "%s: %s: %s\n", f.File, f.Verdict, f.Reason)
 	hidden := max(0, len(f.Core)-shownCore)
 	if hidden > 0 {
-		fmt.Fprintf(&b, "    (%d earlier operations)\n", hidden)
+		fmt.Fprintf(&b, "    (%s)\n", printable.Count(hidden, "earlier operation"))
 	}
 	for _, op := range f.Core[hidden:] {
 		pointer := " "

@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/checker/stores"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // judgeStore judges the history of a store of schism.
@@ -22,7 +23,8 @@ func judgeStore(from io.Reader, file string, o *checkOptions) (*judgedFile, erro
 		return f, nil
 	}
 	verdict := checker.Valid
-	f.Reason = fmt.Sprintf("%d operations are right", len(h.Ops))
+	f.Reason = fmt.Sprintf("%s %s right", printable.Count(len(h.Ops), "operation"),
+		printable.Plural(len(h.Ops), "is", "are"))
 	for _, report := range store.Judge(h.Ops, checker.Budget(o.budget)) {
 		if worse := verdict.And(report.Verdict); worse != verdict {
 			verdict, f.Reason, f.Core = worse, report.Check+": "+report.Reason, nil

@@ -205,8 +205,8 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 		w("events in a run: least %.0f, median %.0f, most %.0f\n", q[0], q[1], q[2])
 	}
 	if e := r.Elections; e.Count() > 1 {
-		w("a new leader: half of %d elections within %v, 99 %% within %v, all within %v\n", e.Count(), e.Within(0.5),
-			e.Within(0.99), e.Within(1))
+		w("a new leader: half of %s within %v, 99 %% within %v, all within %v\n",
+			printable.Count(e.Count(), "election"), e.Within(0.5), e.Within(0.99), e.Within(1))
 	}
 	for i, mark := range r.Unreached {
 		if left := len(r.Unreached) - i; i == maxMarks && left > 1 && r.Coverage == nil {

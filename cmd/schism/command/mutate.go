@@ -22,6 +22,7 @@ import (
 
 	"schism/cmd/schism/mutation"
 	"schism/scenarios"
+	"schism/sim/printable"
 )
 
 // mutable has the packages into which bugs can be planted.
@@ -92,7 +93,7 @@ func (p *program) mutate(c *cobra.Command, m *mutants) error {
 	}
 	chosen := slices.DeleteFunc(slices.Clone(all), func(b mutation.Bug) bool { return !m.chooses(&b) })
 	if len(chosen) == 0 {
-		return fmt.Errorf("--only and --every leave none of the %d bugs", len(all))
+		return fmt.Errorf("--only and --every leave none of the %s", printable.Count(len(all), "bug"))
 	}
 	progress, end := p.report(c.ErrOrStderr(), "mutate", 0)
 	progress.counts("bug")
@@ -181,8 +182,8 @@ func (m *mutants) write(w io.Writer, fates []fate, all int) error {
 			fmt.Fprintf(&text, "found     %s\n          after %.1f s: %s\n", &f.bug, f.spent.Seconds(), f.found)
 		}
 	}
-	fmt.Fprintf(&text, "%d of %d bugs were hunted for, %d were found, %d survive\n", len(fates), all,
-		len(fates)-survivors, survivors)
+	fmt.Fprintf(&text, "%d of %s %s hunted for, %d were found, %d survive\n", len(fates), printable.Count(all, "bug"),
+		printable.Plural(len(fates), "was", "were"), len(fates)-survivors, survivors)
 	_, err := w.Write(text.Bytes())
 	return err
 }

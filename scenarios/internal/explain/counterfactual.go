@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/pool"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // ExplainOptions configures the searches of [NearestPassing] and [NoReturn]. Workers and Progress do not affect the
@@ -291,7 +292,8 @@ func (n *Neighbours) String() string {
 		}
 	}
 	if n.Left > 0 {
-		fmt.Fprintf(&b, "  %d more changes were not tried\n", n.Left)
+		fmt.Fprintf(&b, "  %s %s not tried\n", printable.Count(n.Left, "more change"),
+			printable.Plural(n.Left, "was", "were"))
 	}
 	if !n.Done {
 		b.WriteString("  stopped before the end\n")

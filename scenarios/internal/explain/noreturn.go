@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/pool"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Prefix is the beginning of a run, together with the results of runs that begin with it and continue at random.
@@ -204,8 +205,9 @@ func (f *PointOfNoReturn) String() string {
 	case f.Point == nil:
 		fmt.Fprintf(&b, "  there is no point of no return: up to event %d it takes another fault, or luck\n", f.Last)
 	default:
-		fmt.Fprintf(&b, "  after event %d at t=%s, %d of %d continuations fail although nothing breaks any more\n",
-			f.Point.Events, f.Point.At, f.Point.Calm.Failed, f.Point.Calm.Runs)
+		fmt.Fprintf(&b, "  after event %d at t=%s, %d of %s %s although nothing breaks any more\n", f.Point.Events,
+			f.Point.At, f.Point.Calm.Failed, printable.Count(f.Point.Calm.Runs, "continuation"),
+			printable.Plural(f.Point.Calm.Failed, "fails", "fail"))
 		if f.Event != nil {
 			fmt.Fprintf(&b, "  the last notable event until then: t=%s  %s  %s\n",
 				f.Event.At, f.Event.Who(), f.Event.Words())

@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // MaxSliceLines is the maximum number of lines of a slice.
@@ -142,7 +143,8 @@ func (t *causalTrace) describeFaults(r *harness.Report) {
 		case n == 1:
 			e.Said = append(e.Said, "a message is lost")
 		case n > 1:
-			e.Said = append(e.Said, fmt.Sprintf("%d messages are lost", n))
+			e.Said = append(e.Said, fmt.Sprintf("%s %s lost", printable.Count(n, "message"),
+				printable.Plural(n, "is", "are")))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faultplan"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // EtcdIncidents are scenarios after incidents and bugs of real systems. Faults come at the critical moments, and the
@@ -106,7 +107,7 @@ func judgeReigns(history []sim.Op) checker.Report {
 		}
 	}
 	r := checker.Passed(FewReigns, served)
-	r.Reason = fmt.Sprintf("clients were served in %d terms, of at most %d", len(reigns), maxReigns)
+	r.Reason = fmt.Sprintf("clients were served in %s, of at most %d", printable.Count(len(reigns), "term"), maxReigns)
 	if len(reigns) > maxReigns {
 		r.Verdict = checker.Invalid
 	}

@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/pool"
+	"schism/sim/printable"
 )
 
 // ShrinkOptions configures [Shrink].
@@ -61,9 +62,10 @@ func sizeOf(c *harness.Case, r *harness.Report) Size {
 
 // String returns "214 -> 4 faults, 61 -> 3 operations, 5 -> 3 servers, 2944 -> 120 events (1180 runs, 0.9s)".
 func (s *Shrunk) String() string {
-	return fmt.Sprintf("%d -> %d faults, %d -> %d operations, %d -> %d servers, %d -> %d events (%d runs, %.1fs)",
-		s.From.Faults, s.To.Faults, s.From.Ops, s.To.Ops, s.From.Servers, s.To.Servers, s.From.Events, s.To.Events,
-		s.Runs, s.Wall.Seconds())
+	return fmt.Sprintf("%d -> %s, %d -> %s, %d -> %s, %d -> %s (%s, %.1fs)", s.From.Faults,
+		printable.Count(s.To.Faults, "fault"), s.From.Ops, printable.Count(s.To.Ops, "operation"), s.From.Servers,
+		printable.Count(s.To.Servers, "server"), s.From.Events, printable.Count(s.To.Events, "event"),
+		printable.Count(s.Runs, "run"), s.Wall.Seconds())
 }
 
 // Shrink searches for a smaller case whose first violation has the same ID as that of c. First it removes faults,

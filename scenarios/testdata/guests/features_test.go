@@ -107,7 +107,7 @@ var features = []feature{
 // shrinks tries what makes a run small and says why it fails.
 func shrinks(t *testing.T, g *guest) {
 	out := run(t, failed, "shrink", g.buggy, "--seed", g.seed, "--runs", "4000", "--time", "0", "-o", "small.txtar")
-	size := regexp.MustCompile(`shrunk +(\d+) -> (\d+) faults, (\d+) -> (\d+) operations, (\d+) -> (\d+) servers`)
+	size := regexp.MustCompile(`shrunk +(\d+) -> (\d+) faults?, (\d+) -> (\d+) operations?, (\d+) -> (\d+) servers?`)
 	var n [6]int
 	for i, text := range size.FindStringSubmatch(out)[1:] {
 		fmt.Sscan(text, &n[i])
