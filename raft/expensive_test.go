@@ -61,3 +61,14 @@ func TestMembershipChangesSurviveAStorm(t *testing.T) {
 		})
 	}
 }
+
+func TestMembershipChangesSurviveAStormWhereServersApplyLate(t *testing.T) {
+	for seed := range uint64(100) {
+		w := sim.NewWorld(lazily(seed, nil))
+		if r := w.Run(); r.Violation != nil {
+			t.Errorf("seed %d: %v at %v", seed, r.Violation, r.Violation.At)
+		} else if err := checkRest(w.View()); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+	}
+}

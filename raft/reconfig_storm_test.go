@@ -158,17 +158,6 @@ func checkRest(v sim.View) error {
 	return nil
 }
 
-func TestMembershipChangesSurviveAStormWhereServersApplyLate(t *testing.T) {
-	for seed := range uint64(100) {
-		w := sim.NewWorld(lazily(seed, nil))
-		if r := w.Run(); r.Violation != nil {
-			t.Errorf("seed %d: %v at %v", seed, r.Violation, r.Violation.At)
-		} else if err := checkRest(w.View()); err != nil {
-			t.Errorf("seed %d: %v", seed, err)
-		}
-	}
-}
-
 // Whoever had no vote took each election timeout for news of the leader, and refused its vote to others.
 func TestWhoHasNoVoteForgetsTheLeader(t *testing.T) {
 	w := sim.NewWorld(changing(1793, raft.AtAppend, nil))

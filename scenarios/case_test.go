@@ -9,9 +9,13 @@ import (
 	"schism/sim"
 )
 
-// TestCasesReplayTheRunsThatTheyWereMadeOf saves a run of every scenario, reads it back and runs it.
-func TestCasesReplayTheRunsThatTheyWereMadeOf(t *testing.T) {
-	for _, s := range scenarios.All {
+// TestCasesReplayTheRunsThatTheyWereMadeOf saves a run of some scenarios, reads it back and runs it.
+func TestCasesReplayTheRunsThatTheyWereMadeOf(t *testing.T) { testRoundTrips(t, 8) }
+
+// testRoundTrips saves and replays a run of every nth scenario.
+func testRoundTrips(t *testing.T, n int) {
+	for i := 0; i < len(scenarios.All); i += n {
+		s := scenarios.All[i]
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			want := s.Run(1, scenarios.Options{})

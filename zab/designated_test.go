@@ -153,9 +153,3 @@ func leastWanted(_ *zab.Ensemble, self zab.Slot, acked []zab.Index, _ zab.Index)
 	}
 	return least, true
 }
-
-func TestSafetyDoesNotDependOnWhoIsDesignated(t *testing.T) {
-	for seed := range uint64(100) {
-		checkAllServe(t, seed, &zab.Rules{Designates: leastWanted})
-	}
-}

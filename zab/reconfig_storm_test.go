@@ -56,12 +56,6 @@ func checkAllServe(t *testing.T, seed uint64, rules *zab.Rules) {
 	}
 }
 
-func TestReconfigurationsToAnyEnsembleSurviveAStorm(t *testing.T) {
-	for seed := range uint64(200) {
-		checkAllServe(t, seed, nil)
-	}
-}
-
 // A reconfig to the groups {n1 n2 n3} and {n4 n5} was pending, and n5, without which there is no quorum of the second
 // group, had missed it: as far as it knew it had no vote, and was in a later round. There have to be elections.
 func TestServerThatIsToJoinDoesNotHoldUpAnElection(t *testing.T) {

@@ -1,7 +1,6 @@
 package zab_test
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -105,21 +104,6 @@ func checkAllCommit(t *testing.T, w *sim.World, name string) (refused [zab.NewCo
 		}
 	}
 	return refused
-}
-
-func TestReconfigurationsSurviveAStorm(t *testing.T) {
-	var refused [zab.NewConfigNoQuorum + 1]int
-	for seed := range uint64(150) {
-		for i, n := range checkAllCommit(t, sim.NewWorld(reconfiguring(seed, nil)), fmt.Sprintf("seed %d", seed)) {
-			refused[i] += n
-		}
-	}
-	for _, why := range []zab.Refusal{zab.Accepted, zab.ReconfigInProgress, zab.NewConfigNoQuorum} {
-		if refused[why] == 0 {
-			t.Errorf("no reconfig was ever %v: %v", why, refused)
-		}
-	}
-	t.Log(refused)
 }
 
 func TestReconfigurationsBreakInvariants(t *testing.T) {

@@ -119,7 +119,7 @@ func TestCheckKnowsWeakerLevels(t *testing.T) {
 		if code := schism.run(args, &stdout, &stderr); code != test.code {
 			t.Errorf("%s: exit code %d, want %d\n%s%s", test.level, code, test.code, &stdout, &stderr)
 		}
-		if !strings.Contains(stdout.String(), "read was stale") {
+		if !strings.Contains(stdout.String(), " stale; writes missed") {
 			t.Errorf("%s: the verdict has no staleness:\n%s", test.level, &stdout)
 		}
 		text, err := os.ReadFile(page)

@@ -20,3 +20,5 @@ func TestEveryScenarioReachesItsMarks(t *testing.T) {
 		})
 	}
 }
+
+func TestCasesOfEveryScenarioReplay(t *testing.T) { testRoundTrips(t, 1) }
