@@ -54,6 +54,9 @@ func FuzzParseCase(f *testing.F) {
 	f.Add(c.Text())
 	c.Pins = []sim.Pin{{Decision: sim.DecideLatency, From: sim.Server(1), To: sim.Server(2), Nth: 3, Value: 7}}
 	f.Add(c.Text())
+	original := *c
+	c.Expect, c.Guard.Original = scenarios.Clean, &original
+	f.Add(c.Text())
 	f.Fuzz(func(t *testing.T, text []byte) {
 		c, err := scenarios.ParseCase(text)
 		if err != nil {

@@ -219,6 +219,9 @@ const (
 // events and messages shows. Of these it has only the events that decided or changed something.
 type Slice = harness.Slice
 
+// TimelineEvent is one event of a run as a story prints it.
+type TimelineEvent = harness.TimelineEvent
+
 // SliceLine is one event, or several alike: servers that received the same and did the same.
 type SliceLine = harness.SliceLine
 

@@ -1,7 +1,9 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,7 +20,7 @@ const CasesDir = "testdata/cases"
 // CorpusCase is a case of a corpus, with the name of its file.
 type CorpusCase struct {
 	File string
-	Case *harness.Case
+	Case *Case
 }
 
 // Name returns the name of the file without directory and extension.
@@ -28,8 +30,9 @@ func (k *CorpusCase) Name() string {
 
 // Replay runs the case. It returns the report, and the differences between this run and the result that the case
 // expects; nil if there are none. If there are some, and a repetition of the run differs as well, the system is not
-// deterministic, and Replay returns an [Unrepeatable] error.
-func (k *CorpusCase) Replay() (*harness.Report, []string, error) {
+// deterministic, and Replay returns an [Unrepeatable] error. [CorpusCase.Check] also runs the variants of a regression
+// case.
+func (k *CorpusCase) Replay() (*Report, []string, error) {
 	r, err := k.Case.Run(harness.Options{Story: true})
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", k.File, err)
@@ -46,7 +49,7 @@ func (k *CorpusCase) Replay() (*harness.Report, []string, error) {
 // KeepFailure writes the case c, which fails, to a new file in the directory dir and returns the file's name: run, then
 // the violation, "raft-kv-swarm-7-raft-commit-quorum.txtar". So it never has the name of a case that guards against
 // that violation. No file is replaced: if the name is taken by another text, a number is added.
-func KeepFailure(c *harness.Case, dir, run string) (string, error) {
+func KeepFailure(c *Case, dir, run string) (string, error) {
 	return wholefile.Create(dir, run+"-"+wholefile.Stem(c.Expect), harness.CaseExtension, c.Text())
 }
 
@@ -61,9 +64,9 @@ func (k *CorpusCase) Open() bool {
 func ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, Find) }
 
 // readCorpus is ReadCorpus with a function that returns the scenario of a name.
-func readCorpus(dir string, find func(name string) (*harness.Scenario, error)) ([]CorpusCase, error) {
-	files, err := filepath.Glob(filepath.Join(dir, "*"+harness.CaseExtension))
-	if err != nil {
+func readCorpus(dir string, find func(name string) (*Scenario, error)) ([]CorpusCase, error) {
+	files, err := CaseFiles(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var all []CorpusCase
@@ -77,11 +80,23 @@ func readCorpus(dir string, find func(name string) (*harness.Scenario, error)) (
 	return all, nil
 }
 
+// CaseFiles returns the case files in a directory, sorted by name. It does not enter subdirectories.
+func CaseFiles(dir string) ([]string, error) {
+	entries, err := os.ReadDir(filepath.Clean(dir))
+	var files []string
+	for _, e := range entries {
+		if strings.EqualFold(filepath.Ext(e.Name()), harness.CaseExtension) {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	return files, err
+}
+
 // ReadCase reads the case in the file with the given name.
-func ReadCase(name string) (*harness.Case, error) { return readCase(name, Find) }
+func ReadCase(name string) (*Case, error) { return readCase(name, Find) }
 
 // readCase is ReadCase with a function that returns the scenario of a name.
-func readCase(name string, find func(name string) (*harness.Scenario, error)) (*harness.Case, error) {
+func readCase(name string, find func(name string) (*Scenario, error)) (*Case, error) {
 	f, err := os.Stat(name)
 	if err != nil {
 		return nil, err

@@ -1,13 +1,12 @@
 package scenarios_test
 
 import (
-	"slices"
 	"testing"
 
 	"schism/scenarios"
 )
 
-// TestCorpus replays the cases of the corpus. Each must have the same run as when it was saved.
+// TestCorpus replays the cases of the corpus. Each must pass, or reproduce the planted bug of its scenario.
 func TestCorpus(t *testing.T) {
 	all, err := scenarios.ReadCorpus(scenarios.CasesDir)
 	if err != nil {
@@ -18,16 +17,13 @@ func TestCorpus(t *testing.T) {
 	}
 	for _, k := range all {
 		t.Run(k.Name(), func(t *testing.T) {
-			r, drift, err := k.Replay()
+			t.Parallel()
+			r, err := k.Check(t.Context(), false)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, line := range drift {
-				t.Errorf("%s is stale: %s", k.File, line)
-			}
-			mutant := slices.Contains(k.Case.Scenario.Finds, r.ID())
-			if r.ID() != scenarios.Clean && !mutant {
-				t.Errorf("%s still fails:\n%s", k.File, r.Failure())
+			if r.Status != scenarios.CasePassed && (r.Status != scenarios.CaseReproduced || k.Open()) {
+				t.Errorf("%s: %s\n%s", k.File, r.Summary(k.Case), r.Report.Story())
 			}
 		})
 	}

@@ -8,7 +8,7 @@ import (
 
 // Moment is one event of a run as a story prints it.
 //
-// Deprecated: Use [harness.TimelineEvent].
+// Deprecated: Use [TimelineEvent].
 type Moment = harness.TimelineEvent
 
 // Kept is a case of a corpus, with the name of its file.

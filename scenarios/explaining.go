@@ -8,18 +8,36 @@ import (
 
 // ExplainOptions configures the searches of [NearestPassing] and [NoReturn]. Workers and Progress do not affect the
 // results.
+//
+//	Workers       int                 // parallel runs; 0 is one for each processor
+//	Progress      func(done, all int) // called after each run
+//	Prefixes      int                 // points from which NoReturn continues the run; 0 is 16
+//	Continuations int                 // runs from each point; 0 is 40
 type ExplainOptions = explain.ExplainOptions
 
 // Change is a single change to a case, and the result of running the changed case.
+//
+//	What string // the change, such as "340ms split leader+2: at 374ms"
+//	ID   string // the first violation, Clean, or "unknown"
 type Change = explain.Change
 
 // Neighbours is the result of [NearestPassing]: the cases that differ from the given one by a single change.
+//
+//	Nearest *Change  // the smallest change that passes, or nil
+//	Tried   []Change // all changes that were tried, the smallest first
+//	Left    int      // changes beyond the limit
+//	Done    bool     // the search was not interrupted
 type Neighbours = explain.Neighbours
 
 // Prefix is the beginning of a run, together with the results of runs that begin with it and continue at random.
+//
+//	Events    uint64   // the length of the prefix
+//	At        sim.Time // the time of its last event
+//	Calm      Share    // continuations without further faults
+//	Scheduled Share    // continuations with the remaining faults
 type Prefix = explain.Prefix
 
-// Share counts runs, and those among them that failed.
+// Share counts Runs, and those among them that Failed. Its method Interval returns a 95 % confidence interval.
 type Share = explain.Share
 
 // NoReturn searches for the point of no return of a case: the event after which the violation needs neither another
@@ -33,7 +51,7 @@ type Share = explain.Share
 //
 // A continuation ends without the violation once it has twice as many events as the case, and 2000 more. If the
 // violation is a livelock, a continuation has only the limits of an ordinary run, which takes long.
-func NoReturn(ctx context.Context, c *Case, o ExplainOptions) (*Fate, error) {
+func NoReturn(ctx context.Context, c *Case, o ExplainOptions) (*PointOfNoReturn, error) {
 	return explain.NoReturn(ctx, c, o)
 }
 
@@ -60,4 +78,10 @@ func NearestPassing(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours
 }
 
 // PointOfNoReturn is the result of [NoReturn]: the event after which the violation was inevitable.
+//
+//	Prefixes []Prefix   // evenly spaced prefixes of the run
+//	Point    *Prefix    // the shortest prefix after which nearly all runs fail, or nil
+//	Last     uint64     // the event at which the search ends
+//	Event    *SliceLine // the last cause within Point, or nil
+//	Done     bool       // the search was not interrupted
 type PointOfNoReturn = explain.PointOfNoReturn

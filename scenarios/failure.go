@@ -18,7 +18,7 @@ import (
 // Failure is the message about a failing run, with commands to repeat and explain the run.
 type Failure struct {
 	// Report is the report of the failing run.
-	Report *harness.Report
+	Report *Report
 	// Shrunk is the result of shrinking the run, nil if it was not shrunk. File is the file that has the shrunk case,
 	// or else the case of the run itself; "" if there is none.
 	Shrunk *shrink.Shrunk
@@ -30,7 +30,11 @@ type Failure struct {
 	Test, Package string
 	// first is the case that failed, if the run was not made from a seed alone; else it is nil. kept is the case in
 	// File.
-	first, kept *harness.Case
+	first, kept *Case
+	// seed is the value of SCHISM_SEED with which the test draws first, "" if there is none. noReplay is set if the
+	// test cannot replay a case file.
+	seed     string
+	noReplay bool
 	// shrinkTime bounds the real time for shrinking; 0 is no bound.
 	shrinkTime time.Duration
 	// trouble has the errors that occurred while the run was shrunk and saved.
@@ -60,6 +64,9 @@ func (f *Failure) String() string {
 	}
 	if f.Shrunk != nil {
 		fmt.Fprintf(&b, "shrunk   %s\n", f.Shrunk)
+		if note := f.Shrunk.Note(); note != "" {
+			fmt.Fprintf(&b, "         %s\n", note)
+		}
 	}
 	told := r
 	if f.kept != nil && f.kept.Settled != nil {
@@ -114,7 +121,7 @@ func (f *Failure) commands() []string {
 	}
 	listed := scenario.InTable()
 	pkg, test := f.Package, f.Test
-	if pkg == "" || f.first != nil && listed {
+	if pkg == "" || f.noReplay && listed {
 		pkg, test = "schism/scenarios", "TestScenarios/"+r.Scenario.Name
 	}
 	command := r.Command
@@ -124,9 +131,13 @@ func (f *Failure) commands() []string {
 	goTest := fmt.Sprintf("go test %s -run '%s'", pkg, testPattern(test))
 	if r.Seeded && (listed || f.Test != "") {
 		add("replay   SCHISM_SEED=%d %s", r.Seed, goTest)
+	} else if f.seed != "" {
+		add("replay   SCHISM_SEED=%s %s", f.seed, goTest)
 	}
 	if f.File != "" {
-		if f.first == nil || listed { // a property test draws cases and replays none
+		if f.noReplay && !listed {
+			add("file     %s", f.File)
+		} else {
 			add("case     SCHISM_CASE=%s %s", f.File, goTest)
 		}
 		if command != "" {
@@ -150,7 +161,7 @@ func testPattern(name string) string {
 }
 
 // timeline returns the faults and the operations of the run in order, as text.
-func timeline(r *harness.Report) []string {
+func timeline(r *Report) []string {
 	type line struct {
 		seq  uint64
 		at   sim.Time
@@ -181,4 +192,4 @@ func timeline(r *harness.Report) []string {
 }
 
 // failureOf returns the message about a run that was not shrunk.
-func failureOf(r *harness.Report) string { return (&Failure{Report: r}).String() }
+func failureOf(r *Report) string { return (&Failure{Report: r}).String() }

@@ -4,10 +4,10 @@ import "schism/scenarios/harness"
 
 // ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.
 // The operations of the workload are read when the case is run, since only the system can parse them.
-func ParseCase(data []byte) (*harness.Case, error) { return harness.ParseCase(data, Find) }
+func ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, Find) }
 
 // Find returns the scenario in [All] with the given name. The error suggests similar names.
-func Find(name string) (*harness.Scenario, error) { return Table(All).Find(name) }
+func Find(name string) (*Scenario, error) { return Table(All).Find(name) }
 
 // Must is Find for names that certainly exist. It panics if there is no such scenario.
-func Must(name string) *harness.Scenario { return Table(All).Must(name) }
+func Must(name string) *Scenario { return Table(All).Must(name) }

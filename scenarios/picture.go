@@ -2,7 +2,9 @@ package scenarios
 
 import (
 	"bytes"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
@@ -16,8 +18,9 @@ const maxPictured = 200_000
 
 // KeepReport writes a page that shows the run of the case c, beside the file of the case, and returns its name. The
 // name is "" for a run that is too long. No file is replaced. The page holds the run, and needs neither schism nor the
-// tested system.
-func KeepReport(c *harness.Case, file, command string) (string, error) {
+// tested system. A directory in testdata is meant to be committed, so the page of a case there becomes a temporary
+// file.
+func KeepReport(c *Case, file, command string) (string, error) {
 	if c.Events > maxPictured {
 		return "", nil
 	}
@@ -34,5 +37,8 @@ func KeepReport(c *harness.Case, file, command string) (string, error) {
 		return "", err
 	}
 	dir, name := filepath.Split(file)
+	if slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata") {
+		dir = os.TempDir()
+	}
 	return wholefile.Create(dir, strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
 }

@@ -34,7 +34,8 @@ func TestRewriteKeepsWhatPeopleWrote(t *testing.T) {
 		t.Errorf("written again it differs:\n%s", cmp.Diff(text, again))
 	}
 	at := 0
-	results := []string{"raft/kv/calm seed 3", "expect ", "digest ", "checkpoint ", "old line", "another old line"}
+	results := []string{"schema ", "raft/kv/calm seed 3", "expect ", "digest ", "checkpoint ", "old line",
+		"another old line"}
 	for line := range strings.Lines(edited) {
 		if hasAnyPrefix(line, results) {
 			continue

@@ -14,7 +14,7 @@ import (
 
 // Table is a list of scenarios with distinct names. Its methods work like the functions with the same names, which use
 // [All].
-type Table []*harness.Scenario
+type Table []*Scenario
 
 // Check returns an error if the table is empty, if a scenario was not made by [Hosting], or if its name cannot be used
 // in commands, in patterns and in names of files.
@@ -62,7 +62,7 @@ func (t Table) BuiltIn() bool { return slices.Equal(t, All) }
 const maxNamed = 8
 
 // Find returns the scenario with that name. The error suggests names that are near, or else names of the table.
-func (t Table) Find(name string) (*harness.Scenario, error) {
+func (t Table) Find(name string) (*Scenario, error) {
 	var names []string
 	for _, s := range t {
 		if s.Name == name {
@@ -93,7 +93,7 @@ func (t Table) Find(name string) (*harness.Scenario, error) {
 }
 
 // Must is Find for names that are known to exist. It panics if there is no such scenario.
-func (t Table) Must(name string) *harness.Scenario {
+func (t Table) Must(name string) *Scenario {
 	s, err := t.Find(name)
 	if err != nil {
 		panic("scenarios: " + err.Error())
@@ -109,16 +109,16 @@ func (t Table) Comparisons() []Comparison {
 }
 
 // ParseCase reads the text of a case of a scenario of t.
-func (t Table) ParseCase(data []byte) (*harness.Case, error) { return harness.ParseCase(data, t.Find) }
+func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.Find) }
 
 // ReadCase reads the case in a file. Its scenario must be one of t.
-func (t Table) ReadCase(name string) (*harness.Case, error) { return readCase(name, t.Find) }
+func (t Table) ReadCase(name string) (*Case, error) { return readCase(name, t.Find) }
 
 // ReadCorpus reads all cases in a directory, in the order of their names. A missing directory has no cases.
 func (t Table) ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, t.Find) }
 
-// Replay repeats the case in a file, as a test: it fails if the run of the case is not valid, or if the case is stale.
+// Replay checks the case in a file, or all cases in a directory, as a test; see the function [Replay].
 func (t Table) Replay(tb TB, file string) {
 	tb.Helper()
-	replayCase(tb, file, t.Find)
+	replayPath(tb, file, t.Find)
 }

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -25,13 +27,51 @@ type archivedFile struct {
 // a parser are those of the whole archive.
 func (f archivedFile) inPlace() string { return strings.Repeat("\n", f.before) + f.text }
 
+// archive maps names to the files of an archive that have not been read yet.
+type archive map[string]archivedFile
+
+// caseFiles lists the names of all files that Case.Text writes.
+var caseFiles = []string{fileCase, fileWorkload, fileSchedule, filePins, fileStory, fileFailure,
+	originalDir + fileCase, originalDir + fileWorkload, originalDir + fileSchedule, originalDir + filePins}
+
+// take removes a file and returns it. A missing file is empty.
+func (a archive) take(name string) archivedFile {
+	f := a[name]
+	delete(a, name)
+	return f
+}
+
+// hasAny reports whether a has a file with one of the names.
+func (a archive) hasAny(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { _, ok := a[name]; return ok })
+}
+
+// names returns the sorted names of the files.
+func (a archive) names() []string { return slices.Sorted(maps.Keys(a)) }
+
+// checkNames returns an error for a file whose name is a misspelling of a missing input. Other additional files, such
+// as notes, are allowed.
+func (a archive) checkNames() error {
+	missing := slices.DeleteFunc([]string{fileCase, fileWorkload, fileSchedule, filePins},
+		func(name string) bool { return a.hasAny(name) })
+	for _, name := range a.names() {
+		if len(name) < len("pin") || strings.ContainsAny(name, "./") || slices.Contains(caseFiles, name) {
+			continue
+		}
+		if near := printable.Suggest(name, missing); near != "" {
+			return fmt.Errorf("case: line %d: unknown file %s%s", a[name].before, printable.Excerpt(name), near)
+		}
+	}
+	return nil
+}
+
 // archived returns the files of an archive by name.
-func archived(data []byte) (files map[string]archivedFile, err error) {
+func archived(data []byte) (files archive, err error) {
 	a, err := parseArchive(plainText(data))
 	if err != nil {
 		return nil, err
 	}
-	files = make(map[string]archivedFile)
+	files = make(archive)
 	line := bytes.Count(a.Comment, []byte("\n"))
 	for _, f := range a.Files {
 		line++ // the line with the name
@@ -88,7 +128,7 @@ func fileMarker(line []byte) string {
 	if len(words) != 3 || words[0] != "--" || words[2] != "--" {
 		return ""
 	}
-	for _, name := range []string{fileCase, fileWorkload, fileSchedule, filePins, fileStory} {
+	for _, name := range caseFiles {
 		if strings.EqualFold(name, words[1]) {
 			return "-- " + name + " --"
 		}

@@ -40,7 +40,7 @@ type Case struct {
 	// otherwise.
 	Pins []sim.Pin
 
-	// Expect is the ID of the first violation of the run, or [Clean].
+	// Expect is the ID of the first violation of the run, or [Clean]. It is "" in a case that was never settled.
 	Expect string
 	// Events is the number of events of the run, Digest the digest of all of them. Checkpoints has the digest after
 	// every 1024 events, and Draws the number of random choices.
@@ -50,6 +50,12 @@ type Case struct {
 	Draws       Draws
 	// Story describes the run to people. It has no part in the comparison of two runs.
 	Story string
+	// Build is the System.Build with which the case was settled.
+	Build string
+	// Guard describes the failure for which the case was saved. It is nil for the case of a passing run.
+	Guard *Guard
+	// Unread lists the additional parts of the file from which the case was parsed. They have no effect on the run.
+	Unread []string
 
 	// Settled is the report of the run that the last call of Settle made. Needed has the causes of its violation; it is
 	// nil if there was none. Both are exported for schism's own packages only.
@@ -86,7 +92,7 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 }
 
 // Settle runs the case, makes it expect the result of that run, and writes its story anew. It returns an error if the
-// run has no verdict, or differs from its repetition.
+// run has no verdict, or differs from its repetition. A case that fails, or has failed until now, gets a [Guard].
 func (c *Case) Settle() error {
 	r, err := c.Run(Options{Story: true})
 	if err != nil {
@@ -98,6 +104,9 @@ func (c *Case) Settle() error {
 	if err := c.Repeats(r); err != nil {
 		return err
 	}
+	before := *c
+	defer c.updateGuard(&before)
+	c.Build = c.Scenario.System.Build
 	c.Expect, c.Events, c.Digest, c.Draws = r.ID(), r.Events, r.Digest, r.Draws
 	c.Checkpoints = append([]sim.Digest(nil), r.Checkpoints...)
 	c.Settled, c.Needed = r, nil
@@ -200,6 +209,9 @@ func (r *Report) Reasons() string {
 func (c *Case) Drift(r *Report) []string {
 	var drift []string
 	add := func(format string, args ...any) { drift = append(drift, fmt.Sprintf(format, args...)) }
+	if c.Expect == "" {
+		return []string{"it has no expected result yet"}
+	}
 	if id := r.ID(); id != c.Expect {
 		add("its result is %s, not %s", id, c.Expect)
 	}
@@ -210,6 +222,9 @@ func (c *Case) Drift(r *Report) []string {
 		return drift
 	}
 	add("its digest is %s, not %s", r.Digest, c.Digest)
+	if build := c.Scenario.System.Build; c.Build != "" && build != c.Build {
+		add("it was saved with the build %q, and this is %q", c.Build, build)
+	}
 	for i, d := range c.Checkpoints {
 		if i >= len(r.Checkpoints) || r.Checkpoints[i] != d {
 			const every = sim.DefaultCheckpoint

@@ -1,20 +1,19 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
-// CaseSchema is the version of the text format of cases. Cases with another version are refused.
-const CaseSchema = 1
+// CaseSchema is the version of the text format of cases. Schema 2 adds the [Guard] and the build to schema 1. Both are
+// read; later versions are refused.
+const CaseSchema = 2
 
 // MaxCaseBytes is the size of the longest case that ParseCase reads, in bytes.
 const MaxCaseBytes = 16 << 20
@@ -35,27 +34,31 @@ const (
 	fileStory    = "story"
 )
 
-// Text returns the case as a txtar archive with a file for its parameters and its expected result, and one each for the
-// workload, the schedule, the pins and the story. ParseCase reads it back.
+// Text returns the case as a txtar archive with a file for its parameters and its expected result, and files for the
+// workload, the schedule, the pins, the story and the guard. ParseCase reads it back.
 func (c *Case) Text() []byte {
-	a := &txtar.Archive{Comment: []byte(c.Name() + ": " + c.Expect + "\n")}
-	add := func(name, text string) {
-		a.Files = append(a.Files, txtar.File{Name: name, Data: []byte(text)})
-	}
-	add(fileCase, c.head())
-	add(fileWorkload, c.Workload.String())
-	add(fileSchedule, c.Schedule.String())
-	if len(c.Pins) > 0 {
-		var b strings.Builder
-		for _, p := range c.Pins {
-			b.WriteString(p.String() + "\n")
-		}
-		add(filePins, b.String())
-	}
+	a := &txtar.Archive{Comment: []byte(c.Name() + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
+	a.Files = c.inputFiles("", c.head())
 	if c.Story != "" {
-		add(fileStory, c.Story)
+		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: []byte(c.Story)})
+	}
+	if c.Guard != nil {
+		a.Files = append(a.Files, c.guardFiles()...)
 	}
 	return txtar.Format(a)
+}
+
+// inputFiles returns the files that determine the run, with dir before their names. head is the text of the first.
+func (c *Case) inputFiles(dir, head string) []txtar.File {
+	files := []txtar.File{
+		{Name: dir + fileCase, Data: []byte(head)},
+		{Name: dir + fileWorkload, Data: []byte(c.Workload.String())},
+		{Name: dir + fileSchedule, Data: []byte(c.Schedule.String())},
+	}
+	if len(c.Pins) > 0 {
+		files = append(files, txtar.File{Name: dir + filePins, Data: []byte(pinLines(c.Pins))})
+	}
+	return files
 }
 
 // FileName returns the usual name of the file for this case, such as "raft-kv-canary-7.txtar".
@@ -77,10 +80,20 @@ func (c *Case) TestSnippet(file string) string {
 // head returns the parameters and the expected result of the case. Each line is a keyword and its value, such as
 // "seed 7".
 func (c *Case) head() string {
+	text := fmt.Sprintf("schema %d\nscenario %s\n%s", CaseSchema, c.Scenario.Name, c.parameters())
+	if c.Guard != nil {
+		text += c.Guard.head()
+	}
+	if c.Expect != "" {
+		text += c.expectation()
+	}
+	return text
+}
+
+// parameters returns the lines of the head that determine the run.
+func (c *Case) parameters() string {
 	var b strings.Builder
 	line := func(word, format string, args ...any) { fmt.Fprintf(&b, word+" "+format+"\n", args...) }
-	line("schema", "%d", CaseSchema)
-	line("scenario", "%s", c.Scenario.Name)
 	line("seed", "%d", c.Seed)
 	line("servers", "%d", c.Servers)
 	line("world", "%s", WholeLink(c.Network))
@@ -92,7 +105,17 @@ func (c *Case) head() string {
 	for _, s := range c.Settings {
 		line("setting", "%s", s)
 	}
+	return b.String()
+}
+
+// expectation returns the lines of the head with the expected result.
+func (c *Case) expectation() string {
+	var b strings.Builder
+	line := func(word, format string, args ...any) { fmt.Fprintf(&b, word+" "+format+"\n", args...) }
 	line("expect", "%s", c.Expect)
+	if build := strings.Join(strings.Fields(c.Build), " "); build != "" {
+		line("build", "%s", build)
+	}
 	line("events", "%d", c.Events)
 	line("digest", "%s", c.Digest)
 	for i, d := range c.Checkpoints[:min(len(c.Checkpoints), maxShownCheckpoints)] {
@@ -129,26 +152,42 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range []string{fileCase, fileWorkload, fileSchedule} {
-		if _, ok := files[name]; !ok {
-			return nil, fmt.Errorf("case: no file %q: want an archive with %q, %q and %q", name, fileCase, fileWorkload,
-				fileSchedule)
-		}
-	}
-	c, err := parseHead(files[fileCase].inPlace(), find)
-	if err != nil {
+	c := &Case{Probe: true}
+	if err := files.checkNames(); err != nil {
 		return nil, err
 	}
-	c.workloadText = files[fileWorkload].inPlace()
+	if err := c.parseInputs(files, "", find); err != nil {
+		return nil, err
+	}
+	if c.Story = files.take(fileStory).text; c.Guard != nil {
+		if err := c.parseGuardFiles(files); err != nil {
+			return nil, err
+		}
+	}
+	c.Unread = files.names()
+	return c, nil
+}
+
+// parseInputs reads the files that inputFiles writes. find is nil for the original run, whose scenario is already set.
+func (c *Case) parseInputs(files archive, dir string, find func(name string) (*Scenario, error)) (err error) {
+	for _, name := range []string{fileCase, fileWorkload, fileSchedule} {
+		if !files.hasAny(dir + name) {
+			return fmt.Errorf("case: no file %q: want an archive with %q, %q and %q", dir+name, dir+fileCase,
+				dir+fileWorkload, dir+fileSchedule)
+		}
+	}
+	if err := c.parseHead(files.take(dir+fileCase).inPlace(), find); err != nil {
+		return err
+	}
+	c.workloadText = files.take(dir + fileWorkload).inPlace()
 	if c.Workload, err = ParseWorkload(c.workloadText); err != nil {
-		return nil, fmt.Errorf("case: %w", err)
+		return fmt.Errorf("case: %w", err)
 	}
-	if c.Schedule, err = c.Names().ParseSchedule(files[fileSchedule].inPlace()); err != nil {
-		return nil, fmt.Errorf("case: %w", err)
+	if c.Schedule, err = c.Names().ParseSchedule(files.take(dir + fileSchedule).inPlace()); err != nil {
+		return fmt.Errorf("case: %w", err)
 	}
-	c.Pins, err = parsePins(files[filePins].inPlace())
-	c.Story = files[fileStory].text
-	return c, err
+	c.Pins, err = parsePins(files.take(dir + filePins).inPlace())
+	return err
 }
 
 // parsePins reads one pin from each line.
@@ -170,184 +209,6 @@ func parsePins(text string) ([]sim.Pin, error) {
 		}
 	}
 	return pins, nil
-}
-
-// parseHead reads the text that Case.head writes.
-func parseHead(text string, find func(name string) (*Scenario, error)) (*Case, error) {
-	c := &Case{Probe: true}
-	seen := make(map[string]bool)
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
-		word, value := cutWord(line)
-		word = strings.ToLower(word)
-		read, known := headWords[word]
-		switch {
-		case !known:
-			return nil, fmt.Errorf("case: line %d: unknown word %s", number, printable.Excerpt(word))
-		case c.Scenario == nil && word != "schema" && word != "scenario":
-			return nil, fmt.Errorf("case: line %d: want the scenario before %q", number, word)
-		case seen[word] && !strings.Contains("world setting checkpoint draws", word):
-			return nil, fmt.Errorf("case: line %d: a second %q", number, word)
-		}
-		err := read(c, value)
-		if word == "scenario" {
-			err = headScenario(c, value, find)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("case: line %d: %w", number, err)
-		}
-		seen[word] = true
-	}
-	for _, word := range []string{"schema", "scenario", "seed", "expect", "digest"} {
-		if !seen[word] {
-			return nil, fmt.Errorf("case: the line with the %s is missing", word)
-		}
-	}
-	return c, nil
-}
-
-// headWords has, for each keyword, the function that parses its value.
-var headWords = map[string]func(c *Case, value string) error{
-	"schema": func(_ *Case, value string) error {
-		if value != strconv.Itoa(CaseSchema) {
-			return fmt.Errorf("schema: want %d, not %s", CaseSchema, printable.Excerpt(value))
-		}
-		return nil
-	},
-	"scenario": func(*Case, string) error { return nil }, // see parseHead
-	"seed":     headNumber(func(c *Case) *uint64 { return &c.Seed }),
-	"servers":  headServers,
-	"world":    headWorld,
-	"probe":    headProbe,
-	"expect":   headExpect,
-
-	"snapshot-every": headSnapshotEvery,
-	"setting":        headSetting,
-	"events":         headNumber(func(c *Case) *uint64 { return &c.Events }),
-	"digest":         func(c *Case, value string) (err error) { c.Digest, err = sim.ParseDigest(value); return err },
-	"checkpoint":     headCheckpoint,
-	"draws":          headDraws,
-}
-
-// headNumber returns a parser for a number, which it stores where field points.
-func headNumber(field func(c *Case) *uint64) func(c *Case, value string) error {
-	return func(c *Case, value string) (err error) {
-		*field(c), err = headUint(value)
-		return err
-	}
-}
-
-// headUint reads a number of up to 64 bits.
-func headUint(value string) (uint64, error) {
-	n, err := strconv.ParseUint(value, 10, 64)
-	if err != nil {
-		return 0, fmt.Errorf("want a number below 2^64, not %s", printable.Excerpt(value))
-	}
-	return n, nil
-}
-
-func headProbe(c *Case, value string) error {
-	probe, err := strconv.ParseBool(value)
-	if err != nil {
-		return fmt.Errorf("probe: want true or false, not %s", printable.Excerpt(value))
-	}
-	c.Probe = probe
-	return nil
-}
-
-func headScenario(c *Case, value string, find func(name string) (*Scenario, error)) error {
-	s, err := find(value)
-	if err != nil {
-		return err
-	}
-	c.Scenario, c.Servers, c.Network, c.Disk = s, s.Servers, s.Network, s.Disk
-	return nil
-}
-
-func headServers(c *Case, value string) error {
-	most := c.Scenario.mostServers()
-	n, err := strconv.Atoi(value)
-	if err != nil || n < 1 || n > most {
-		return fmt.Errorf("servers: want 1 to %d, not %s", most, printable.Excerpt(value))
-	}
-	c.Servers = n
-	return nil
-}
-
-func headSnapshotEvery(c *Case, value string) error {
-	n, err := strconv.Atoi(value)
-	if err != nil || n < 1 {
-		return fmt.Errorf("snapshot-every: want a number from 1, not %s", printable.Excerpt(value))
-	}
-	c.SnapshotEvery = n
-	return nil
-}
-
-func headSetting(c *Case, value string) error {
-	s, err := parseSetting(value)
-	if slices.ContainsFunc(c.Settings, func(other Setting) bool { return other.Name == s.Name }) {
-		err = fmt.Errorf("a second setting %s", printable.Excerpt(s.Name))
-	}
-	c.Settings = append(c.Settings, s)
-	return err
-}
-
-// maxID is the length of the longest violation ID that a case may expect, in bytes. Ordinary IDs have about 20.
-const maxID = 200
-
-func headExpect(c *Case, value string) error {
-	if value == "" || len(value) > maxID || strings.ContainsAny(value, " \t") || printable.Text(value) != value {
-		return fmt.Errorf("expect: want %s, or the ID of a violation, not %s", Clean, printable.Excerpt(value))
-	}
-	if c.Expect = value; strings.EqualFold(value, Clean) {
-		c.Expect = Clean
-	}
-	return nil
-}
-
-func headWorld(c *Case, value string) error {
-	f, err := nemesis.ParseFault(value)
-	if err != nil {
-		return err
-	}
-	switch f := f.(type) {
-	case nemesis.SetLinks:
-		c.Network = f.Link
-	case nemesis.SetDisk:
-		c.Disk = f.Disk
-	default:
-		return fmt.Errorf("world: want links or disk, not %s", printable.Excerpt(value))
-	}
-	return nil
-}
-
-func headCheckpoint(c *Case, value string) error {
-	at, digest := cutWord(value)
-	if at != strconv.Itoa((len(c.Checkpoints)+1)*sim.DefaultCheckpoint) {
-		return fmt.Errorf("checkpoint: want one every %d events, not %s", sim.DefaultCheckpoint, printable.Excerpt(at))
-	}
-	d, err := sim.ParseDigest(digest)
-	c.Checkpoints = append(c.Checkpoints, d)
-	return err
-}
-
-func headDraws(c *Case, value string) error {
-	word, count := cutWord(value)
-	d, ok := sim.ParseDecision(word)
-	if word == sim.DecideUser.String() {
-		d, ok = sim.DecideUser, true
-	}
-	if !ok {
-		return fmt.Errorf("draws of an unknown decision %s", printable.Excerpt(word))
-	}
-	var err error
-	c.Draws[d], err = headUint(count)
-	return err
 }
 
 // CaseExtension is the extension of the names of case files.

@@ -19,6 +19,10 @@ type Hit struct {
 	// entry is the fault with the time at which it happened, "3s crash n4".
 	entry string
 	in    stateSet
+	// index is the position of the fault in the schedule. leaderless is set if it aimed at the leader between two
+	// leaders, and hit the first running server instead.
+	index      int
+	leaderless bool
 	// of is the scenario of the run.
 	of *Scenario
 }
@@ -39,14 +43,15 @@ func (r *Runner) watchFaults(faults []sim.Planned) {
 	r.hits = r.hits[:0]
 	r.missed.reset(r.Scenario.Network)
 	for i := range faults {
-		faults[i].Do = watchedFault{faults[i].Do, r}
+		faults[i].Do = watchedFault{faults[i].Do, r, i}
 	}
 }
 
 // watchedFault is a fault that records a [Hit] when it is applied.
 type watchedFault struct {
 	sim.Action
-	r *Runner
+	r     *Runner
+	index int
 }
 
 // Apply implements [sim.Action].
@@ -59,8 +64,14 @@ func (w watchedFault) Apply(f sim.Faults) {
 		}
 	}
 	hit := Hit{Fault: FaultKind(do.String()), in: w.r.Host.situation(w.r.world.View()), of: w.r.Scenario}
+	elects := reportsLeaders(w.r.world.View())
+	hit.index, hit.leaderless = w.index, w.r.missed.apply(w.Action, f).leaderless && elects
 	w.r.hits = append(w.r.hits, hit)
-	w.r.missed.apply(w.Action, f)
+}
+
+// reportsLeaders reports whether a running server implements [sim.Leader].
+func reportsLeaders(v sim.View) bool {
+	return slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool { _, ok := v.Machine(n).(sim.Leader); return ok })
 }
 
 // DiskTime implements [sim.Rewinder].
@@ -78,7 +89,7 @@ func diskTime(a sim.Action) (sim.Time, bool) {
 func (r *Runner) watchedHits(result *sim.Result) []Hit {
 	hits := slices.Clone(r.hits)
 	for i, f := range r.missed.faults {
-		if hits[i].Missed = f.reason(); hits[i].Missed != "" {
+		if hits[i].Missed = f.reason(); hits[i].Missed != "" || hits[i].leaderless {
 			hits[i].entry = time.Duration(f.at).String() + " " + f.what.String()
 		}
 	}

@@ -227,3 +227,10 @@ func (e *effects) Freeze(n sim.NodeID, on bool) {
 	e.fault.met = true
 	e.Faults.Freeze(n, on)
 }
+
+// Leader records whether the fault aims at a leader while there is none.
+func (e *effects) Leader() (sim.NodeID, bool) {
+	leader, ok := e.Faults.Leader()
+	e.fault.leaderless = !ok
+	return leader, ok
+}

@@ -30,6 +30,8 @@ type metFault struct {
 	// met is set once the fault had an effect. missed has the reason for each node on which it had none.
 	met    bool
 	missed []string
+	// leaderless is set if the fault asked for the leader while there was none.
+	leaderless bool
 	// links are the links that the fault has changed.
 	links []changedLink
 }

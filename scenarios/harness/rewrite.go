@@ -35,16 +35,23 @@ func (c *Case) Rewrite(old []byte) []byte {
 		text := string(a.Files[at].Data)
 		switch {
 		case f.Name == fileCase:
-			text = rewriteHead(text, before.head(), string(f.Data))
+			_, known, _ := strings.Cut(before.head(), "\n") // without the schema, which may be older in the text
+			text = rewriteHead(text, known, string(f.Data))
 		case !sameMeaning(f.Name, text, string(f.Data)):
 			text = withRemarks(text, string(f.Data))
 		}
 		a.Files[at].Data = []byte(text)
 	}
-	if len(c.Pins) == 0 && len(before.Pins) > 0 {
-		a.Files = slices.DeleteFunc(a.Files, func(f txtar.File) bool { return f.Name == filePins })
-	}
+	was := txtar.Parse(before.Text())
+	a.Files = slices.DeleteFunc(a.Files, func(f txtar.File) bool {
+		return hasFile(was, f.Name) && !hasFile(now, f.Name)
+	})
 	return txtar.Format(a)
+}
+
+// hasFile reports whether the archive has a file with the given name.
+func hasFile(a *txtar.Archive, name string) bool {
+	return slices.ContainsFunc(a.Files, func(f txtar.File) bool { return f.Name == name })
 }
 
 // retitled returns the opening comment with now in the place of its title, which is the line that Case.Text writes
@@ -72,7 +79,7 @@ func isTitle(line []byte) bool {
 
 // sameMeaning reports whether the texts old and now of a file in the archive differ only in spelling, order or remarks.
 func sameMeaning(file, old, now string) bool {
-	switch file {
+	switch strings.TrimPrefix(file, originalDir) {
 	case fileWorkload:
 		w, err := ParseWorkload(old)
 		return err == nil && w.String() == now
@@ -117,6 +124,10 @@ func rewriteHead(text, before, now string) string {
 	for line := range strings.Lines(text) {
 		word := headWord(line)
 		left[word]--
+		if word == "expect" && left["guards"]+left["needs"] == 0 { // a new guard goes above the result
+			write("guards", len(fresh["guards"]))
+			write("needs", len(fresh["needs"]))
+		}
 		switch {
 		case fresh[word] == nil && was[word] == nil:
 			b.WriteString(line) // a remark, or a line with the same meaning

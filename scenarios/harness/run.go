@@ -192,7 +192,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 	case result.Violation != nil:
 		report.conclude(nil)
 	default:
-		report.conclude(r.judge(result))
+		report.conclude(append(report.judgeProperties(), r.judge(result)...))
 	}
 	return report
 }

@@ -43,7 +43,9 @@ type Scenario struct {
 	// System is the system under test. Use scenarios.Hosting to set it.
 	System System
 
-	tools Tools
+	// properties are the additional conditions on a finished run; see WithProperty.
+	properties []property
+	tools      Tools
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
 }

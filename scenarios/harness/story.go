@@ -70,6 +70,7 @@ func (r *Report) tell(happened, again string) string {
 	}
 	r.writeOutcomes(&b, width)
 	r.writeMissed(&b, width)
+	r.writeLeaderless(&b, width)
 	for _, j := range r.Judgements {
 		fmt.Fprintf(&b, "  %-*s %s: %s\n", width, j.Name, j.Verdict, j.Reason)
 		if j.Verdict != checker.Valid && j.Explanation != "" {
@@ -138,6 +139,17 @@ func (r *Report) writeMissed(b *strings.Builder, width int) {
 		}
 	}
 	r.writeAtMost(b, width, "met nothing", missed)
+}
+
+// writeLeaderless lists the faults that aimed at the leader while there was none.
+func (r *Report) writeLeaderless(b *strings.Builder, width int) {
+	var lines []string
+	for _, h := range r.Hits {
+		if h.leaderless {
+			lines = append(lines, h.entry+": the first running server stood in for the leader")
+		}
+	}
+	r.writeAtMost(b, width, "no leader", lines)
 }
 
 // unchecked returns a remark for the story if a fault in vain has a name that may be wrong: the system does not list

@@ -29,7 +29,7 @@ func (p *program) caseOf(c *cobra.Command, arg string, seed uint64) (*scenarios.
 		if c.Flags().Changed("seed") {
 			return nil, errors.New("a case file has its own seed: leave out --seed")
 		}
-		return p.table.ReadCase(arg)
+		return p.readCase(c, arg)
 	}
 	s, err := p.find(arg)
 	if err != nil {
@@ -70,7 +70,7 @@ func staleCase(file string, kept *scenarios.Case) (string, error) {
 	case report.Verdict == checker.Unknown:
 		return "", fmt.Errorf("%s: the run has no verdict: %s", file, report.Reasons())
 	}
-	if mismatches := kept.Drift(report); len(mismatches) > 0 {
+	if mismatches := kept.Drift(report); len(mismatches) > 0 && kept.Expect != "" && !kept.Regression() {
 		return mismatches[0], kept.Repeats(report)
 	}
 	return "", nil

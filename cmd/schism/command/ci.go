@@ -27,6 +27,8 @@ type ciOptions struct {
 	memoryText, shardText                     string
 	// bounded is set if the flags name a time.
 	bounded bool
+	// strict insists on the digests of regression cases.
+	strict bool
 	// missing is the usual directory of the corpus if that does not exist and the flags name no other; else it is "".
 	missing string
 }
@@ -39,10 +41,11 @@ func (p *program) newCI() *cobra.Command {
 		Long: "Ci replays the cases of the corpus, then runs each scenario with new seeds. The seeds follow\n" +
 			"from the hash of the commit: the first is the number in its first 12 digits. Without a commit it\n" +
 			"is 1. Ci prints the seeds, with which hunt repeats the runs.\n" +
-			"Each failure becomes a case file in the directory of the artifacts, as small as the time allows.\n" +
+			"Each failure becomes a shrunk case file in the directory of the artifacts.\n" +
 			"The report has its text and the command that replays it, even if ci is interrupted.\n" +
 			"A case in the corpus that expects a violation, and still has it, is an open bug, and so a\n" +
 			"failure. A known bug in a scenario, a mutant, must be found within 200 runs.\n" +
+			"A regression case is also run with other seeds and times, and fails only with a violation.\n" +
 			"With --shard 1/4, ci does the first of four equal parts of the cases and seeds.\n" +
 			"Exit code: 0 no failure, 130 interrupted, 1 a violation or a missed mutant, 4 a case is stale, 3\n" +
 			"something has no verdict, was not run or took too much memory. If several apply, the first\n" +
@@ -81,7 +84,8 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.StringVar(&o.shardText, "shard", "1/1", "do only one of n equal parts of the work, `i/n`")
 	f.StringVar(&o.memoryText, "memory", leastMemory,
 		"stop, without a verdict, if more memory is in use; by default at least 256MiB for each worker")
-	f.DurationVar(&o.shrink, "shrink-time", 10*time.Second, "the time to make one failure smaller")
+	f.DurationVar(&o.shrink, "shrink-time", 10*time.Second, "abort shrinking a failure after this real time")
+	f.BoolVar(&o.strict, "strict", false, strictUsage)
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	f.StringVar(&o.artifacts, "artifacts", "schism-artifacts", "the `directory` for the cases of failures")
 	f.StringVar(&o.junit, "junit", "", "write a JUnit report to this `file`")

@@ -46,11 +46,16 @@ func (g *guard) keep(ctx context.Context, c *checked, f *failure) error {
 	shrunk := ""
 	if g.shrunk < maxShrunk && g.shrink > 0 && ctx.Err() == nil {
 		g.shrunk++
-		s, err := g.makeSmaller(ctx, g.stderr, small, scenarios.ShrinkOptions{Time: g.shrink, Workers: g.workers})
+		o := scenarios.ShrinkBudget(small.Scenario)
+		o.Time, o.Workers = g.shrink, g.workers
+		s, err := g.makeSmaller(ctx, g.stderr, small, o)
 		if err != nil {
 			return err
 		}
 		small, shrunk = s.Case, "shrunk   "+s.String()+"\n"
+		if note := s.Note(); note != "" {
+			shrunk += "         " + note + "\n"
+		}
 	}
 	file, err := scenarios.KeepFailure(small, g.artifacts, run)
 	if err != nil {

@@ -157,12 +157,13 @@ func writeAnnotations(w io.Writer, g *guard) error {
 			file = "file=" + annotationProperty.Replace(oneLine(inWorkspace(name))) + ","
 		}
 		message := annotationMessage.Replace(f.message())
-		if _, err := fmt.Fprintf(w, "::error %stitle=%s::%s\n", file, title, message); err != nil {
+		if _, err := fmt.Fprintf(w, "::%s %stitle=%s::%s\n", f.level(), file, title, message); err != nil {
 			return err
 		}
 	}
 	if others := len(all) - len(shown); others > 0 {
-		_, err := fmt.Fprintf(w, "::error title=schism%%3A %d more failures::The log has their text.\n", others)
+		_, err := fmt.Fprintf(w, "::%s title=schism%%3A %d more failures::The log has their text.\n",
+			all[len(shown)].level(), others)
 		return err
 	}
 	return nil
@@ -188,6 +189,14 @@ func resolved(path string) string {
 		return target
 	}
 	return path
+}
+
+// level returns the kind of the annotation for f.
+func (f *failure) level() string {
+	if f.result == weakened {
+		return "warning"
+	}
+	return "error"
 }
 
 // message returns the text of an annotation, without the end of a long one.

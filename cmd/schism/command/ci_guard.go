@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -51,6 +52,8 @@ type result uint8
 // The results, from the least to the most severe.
 const (
 	passed result = iota
+	// weakened is a regression case that passes, but may no longer reach its bug. It is a warning.
+	weakened
 	skipped
 	unknown
 	stale
@@ -59,7 +62,7 @@ const (
 	failed
 )
 
-var resultNames = [...]string{"passed", "not finished", "unknown", "stale", "open", "failed"}
+var resultNames = [...]string{"passed", "weakened", "not finished", "unknown", "stale", "open", "failed"}
 
 // String returns the result's name.
 func (r result) String() string { return resultNames[r] }
@@ -118,7 +121,7 @@ func (g *guard) readCorpus() error {
 		return fmt.Errorf("the corpus %s is not a directory; --corpus '' runs without a corpus",
 			printable.Excerpt(g.corpus))
 	}
-	files, err := filepath.Glob(filepath.Join(g.corpus, "*"+caseExtension))
+	files, err := scenarios.CaseFiles(g.corpus)
 	if err != nil {
 		return err
 	}
@@ -160,7 +163,7 @@ func (g *guard) replayCorpus(ctx context.Context) {
 	for range min(g.processes(), g.cases) {
 		wg.Go(func() {
 			for i := int(next.Add(1)) - 1; i < g.cases && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				g.checked[i].replay(g.program)
+				g.checked[i].replay(ctx, g)
 				n := int(done.Add(1))
 				s.set(n, g.cases-n, "")
 			}
@@ -173,42 +176,57 @@ func (g *guard) replayCorpus(ctx context.Context) {
 	}
 }
 
-// replay replays a case of a scenario of p.
-func (c *checked) replay(p *program) {
+// replay replays a case of the corpus.
+func (c *checked) replay(ctx context.Context, g *guard) {
 	start := time.Now()
 	c.result, c.runs = passed, 1
 	defer func() { c.spent = time.Since(start) }()
-	again := p.again("replay", c.file)
-	kept, err := p.table.ReadCase(c.file)
+	again := g.again("replay", c.file)
+	if g.strict {
+		again += " --strict"
+	}
+	kept, err := g.table.ReadCase(c.file)
 	if err != nil {
 		c.fail(failure{result: stale, id: "unreadable", times: 1, text: err.Error() + "\n", replay: again})
 		return
 	}
-	c.compare(scenarios.Kept{File: c.file, Case: kept}, again)
+	c.compare(ctx, scenarios.CorpusCase{File: c.file, Case: kept}, g.strict, again)
 }
 
-// compare runs a kept case, and compares the run with the one that was kept. The command again repeats it.
-func (c *checked) compare(k scenarios.Kept, again string) {
+// compare checks a saved case, and records the result. The command again repeats the check.
+func (c *checked) compare(ctx context.Context, k scenarios.CorpusCase, strict bool, again string) {
 	kept := k.Case
-	report, mismatches, err := k.Replay()
+	r, err := k.Check(ctx, strict)
+	if err != nil && ctx.Err() != nil {
+		c.result = skipped
+		return
+	}
 	if err != nil {
 		c.fail(failure{result: stale, id: "unplayable", times: 1, text: err.Error() + "\n", replay: again})
 		return
 	}
-	f := failure{id: "stale", seed: kept.Seed, seeded: true, times: 1, replay: again}
-	switch id := report.ID(); {
-	case len(mismatches) == 0 && !k.Open():
+	c.runs = r.Runs
+	f := failure{result: stale, id: "stale", seed: r.Run.Seed, seeded: true, times: 1, replay: again}
+	switch id := r.Report.ID(); {
+	case r.Status == scenarios.CasePassed || r.Status == scenarios.CaseReproduced && !k.Open():
 		return
-	case len(mismatches) == 0:
+	case r.Status == scenarios.CaseWeakened:
+		f.result, f.id = weakened, "weakened"
+	case r.Status == scenarios.CaseReproduced:
 		f.result, f.id, f.text = open, id, "still fails as saved: not fixed\n"
-	case report.Verdict == checker.Invalid && id != kept.Expect:
-		f.result, f.id, f.kept = failed, id, kept
-	case report.Verdict == checker.Unknown:
+	case r.Report.Verdict == checker.Invalid && id != kept.Expect:
+		f.result, f.id, f.kept = failed, id, r.Run
+	case r.Report.Verdict == checker.Unknown:
 		f.result, f.id = unknown, id
-	default:
-		f.result = stale
 	}
-	f.mismatches, f.whole = mismatchLines(mismatches), report.Failure()
+	switch {
+	case len(r.Weaknesses) > 0:
+		f.text = strings.Join(r.Weaknesses, "\n") + "\n"
+	case kept.Regression() && f.result != stale:
+		f.text, f.whole = r.Summary(kept)+"\n", r.Report.Failure()
+	default:
+		f.mismatches, f.whole = mismatchLines(r.Mismatches), r.Report.Failure()
+	}
 	c.fail(f)
 }
 

@@ -124,6 +124,10 @@ func junitCaseOf(c *checked) junitCase {
 	problem := &junitProblem{}
 	for i := range c.failures {
 		f := &c.failures[i]
+		if f.result == weakened {
+			fact("weakened", f.text)
+			continue
+		}
 		if f.seeded {
 			fact("seed", strconv.FormatUint(f.seed, 10))
 		}

@@ -24,7 +24,7 @@ func (g *guard) exitCode() exitCode {
 		return exitViolation
 	case worst == stale:
 		return exitStale
-	case worst != passed:
+	case worst > weakened:
 		return exitUnknown
 	}
 	return exitValid

@@ -4,36 +4,59 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/sim"
 )
 
+// replayOptions control how case files are replayed.
+type replayOptions struct {
+	aligned, strict bool
+	// brief prints one line for a case in place of its story, unless it has a violation that it does not expect.
+	brief bool
+}
+
+// strictUsage describes the flag --strict.
+const strictUsage = "a regression case is stale if its digest has changed or if it is weakened"
+
 func (p *program) newReplay() *cobra.Command {
 	var seed uint64
 	var digest string
-	var aligned bool
+	var o replayOptions
 	c := &cobra.Command{
-		Use:   "replay FILE | SCENARIO --seed N --digest H",
-		Short: "Repeat a saved run, and check that it is the same",
+		Use:   "replay FILE|DIR... | SCENARIO --seed N --digest H",
+		Short: "Repeat saved runs, and check their results",
 		Long: "Replay repeats the run of a case file, or a run of a scenario with a known digest, and prints\n" +
-			"its story. If the digest has changed, the case is stale: the code has changed since the run was\n" +
-			"saved. Replay then prints the differences.\n" +
-			"With --aligned, a case may have another digest if the run still has the result that the case\n" +
-			"expects. If the digest changes from run to run, the code is not deterministic: replay prints the\n" +
-			"first event that differs between two runs.\n" +
+			"its story. If the digest has changed, the case is stale, and replay prints the differences. With\n" +
+			"--aligned, the digest may change if the result does not.\n" +
+			"A regression case, which was saved again after its bug was fixed, is also run with other seeds and\n" +
+			"times. A violation in any of these runs is a regression. Its digest counts only with --strict.\n" +
+			"For several files or a directory, replay prints one line for each case, and the story of each\n" +
+			"regression. If the digest changes from run to run, the code is not deterministic: replay prints\n" +
+			"the first event that differs between two runs.\n" +
 			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 stale or not deterministic.",
-		Args: takes(1, 1),
+		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
-			if namesCase(args[0]) {
+			if o.aligned && o.strict {
+				return errors.New("--aligned accepts another digest, and --strict does not: leave out one")
+			}
+			if !p.namesScenario(args) {
 				if c.Flags().Changed("seed") || c.Flags().Changed("digest") {
 					return errors.New("a case file has its own seed and digest: leave out --seed and --digest")
 				}
-				return p.replayCase(c, args[0], aligned, display{})
+				files, err := caseFiles(args)
+				if err != nil {
+					return err
+				}
+				o.brief = len(args) > 1 || isDir(args[0])
+				return p.eachFile(c, files, func(file string) error { return p.replayCase(c, file, o) })
 			}
-			if aligned || !c.Flags().Changed("seed") || !c.Flags().Changed("digest") {
+			if o.aligned || !c.Flags().Changed("seed") || !c.Flags().Changed("digest") {
 				if _, err := p.find(args[0]); err != nil {
 					return err
 				}
@@ -45,7 +68,8 @@ func (p *program) newReplay() *cobra.Command {
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
 	c.Flags().StringVar(&digest, "digest", "", "the digest that the run must have, 16 hexadecimal digits")
-	c.Flags().BoolVar(&aligned, "aligned", false, "accept another digest if the result is the same")
+	c.Flags().BoolVar(&o.aligned, "aligned", false, "accept another digest if the result is the same")
+	c.Flags().BoolVar(&o.strict, "strict", false, strictUsage)
 	return c
 }
 
@@ -77,18 +101,82 @@ func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, dige
 	return verdictCode(report.Verdict)
 }
 
-// replayCase repeats the case in a file, and fails if the result is not the one that the case expects.
-func (p *program) replayCase(c *cobra.Command, file string, aligned bool, d display) error {
-	kept, err := p.table.ReadCase(file)
+// replayCase checks the case in a file, and prints the result.
+func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) error {
+	kept, err := p.readCase(c, file)
 	if err != nil {
 		return err
 	}
+	r, err := (&scenarios.CorpusCase{File: file, Case: kept}).Check(c.Context(), o.strict)
+	if err != nil {
+		return err
+	}
+	out := c.OutOrStdout()
+	if !o.brief || r.Status == scenarios.CaseRegressed {
+		if err := p.shows(r.Report).WriteStory(out); err != nil {
+			return err
+		}
+	}
+	if r.Status == scenarios.CaseRegressed && r.Run != kept {
+		p.keepVariant(c, file, r.Run)
+	}
+	if r.Status == scenarios.CaseStale && !o.brief {
+		io.WriteString(out, mismatchLines(r.Mismatches))
+	}
+	summary, stale := r.Summary(kept), r.Status == scenarios.CaseStale
+	if stale && o.aligned && r.Report.ID() == kept.Expect {
+		summary, stale = "another run with the same result: "+kept.Expect, false
+	}
+	if o.brief || kept.Regression() || r.Status == scenarios.CaseRegressed {
+		fmt.Fprintf(out, "%s: %s\n", file, summary)
+	}
+	for _, weakness := range r.Weaknesses {
+		if !strings.HasSuffix(summary, weakness) {
+			fmt.Fprintf(out, "%s: weakened: %s\n", file, weakness)
+		}
+	}
+	switch {
+	case !stale:
+		return verdictCode(r.Report.Verdict)
+	case o.brief || len(r.Mismatches) == 0:
+		return exitStale
+	}
+	return p.stale(c, file, r.Mismatches[0])
+}
+
+// keepVariant writes the failing variant of the regression case in file to a temporary file, and prints its name.
+func (p *program) keepVariant(c *cobra.Command, file string, variant *scenarios.Case) {
+	name, err := "", variant.Settle()
+	if err == nil {
+		name, err = scenarios.KeepFailure(variant, os.TempDir(), variant.RunName())
+	}
+	if err != nil {
+		p.warn(c, file, "the variant was not saved: "+err.Error())
+		return
+	}
+	fmt.Fprintf(c.OutOrStdout(), "explain %s\n", p.again("explain", name, "--shrink"))
+}
+
+// stale reports that the run of a case has changed, and returns the exit code.
+func (p *program) stale(c *cobra.Command, file, mismatch string) error {
+	fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if this change is intended, run %s\n", p.name, file, mismatch,
+		p.again("save", file, "-o", file))
+	return exitStale
+}
+
+// runCase makes the one run of the case in a file, and prints it in the form d.
+func (p *program) runCase(c *cobra.Command, file string, d display) error {
+	kept, err := p.readCase(c, file)
+	if err != nil {
+		return err
+	}
+	var mismatches []string
 	report, err := p.show(c, d, func(o scenarios.Options) (*scenarios.Report, error) {
 		r, err := kept.Run(o)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		if !d.past && len(kept.Drift(r)) > 0 {
+		if mismatches = kept.Drift(r); !d.past && len(mismatches) > 0 {
 			return r, kept.Repeats(r)
 		}
 		return r, nil
@@ -96,17 +184,12 @@ func (p *program) replayCase(c *cobra.Command, file string, aligned bool, d disp
 	if err != nil {
 		return err
 	}
-	mismatches := kept.Drift(report)
-	if len(mismatches) == 0 || d.past {
+	unexpected := report.Verdict == checker.Invalid && kept.Expect == scenarios.Clean
+	if len(mismatches) == 0 || d.past || unexpected || kept.Expect == "" || kept.Regression() {
 		return verdictCode(report.Verdict)
 	}
 	if !d.json {
 		io.WriteString(c.OutOrStdout(), mismatchLines(mismatches))
 	}
-	if aligned && report.ID() == kept.Expect {
-		return verdictCode(report.Verdict)
-	}
-	fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if this change is intended, run %s\n", p.name, file,
-		mismatches[0], p.again("save", file, "-o", file))
-	return exitStale
+	return p.stale(c, file, mismatches[0])
 }

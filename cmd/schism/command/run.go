@@ -46,7 +46,7 @@ func (p *program) newRun() *cobra.Command {
 				if c.Flags().Changed("seed") {
 					return errors.New("a case file has its own seed: leave out --seed")
 				}
-				return p.replayCase(c, args[0], false, show)
+				return p.runCase(c, args[0], show)
 			}
 			s, err := p.find(args[0])
 			if err != nil {

@@ -4,51 +4,134 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
+
+	"schism/scenarios"
+	"schism/sim/printable"
 )
 
+// saveOptions holds the flags of save.
+type saveOptions struct {
+	seed           uint64
+	output, guards string
+}
+
 func (p *program) newSave() *cobra.Command {
-	var seed uint64
-	var output string
+	var o saveOptions
 	c := &cobra.Command{
-		Use:   "save SCENARIO --seed N | FILE -o FILE",
+		Use:   "save SCENARIO --seed N | FILE -o FILE | FILE|DIR... -o DIR",
 		Short: "Save a run as a case file",
 		Long: "Save writes a run of a scenario to a case file: the settings, the operations, the faults, the\n" +
-			"expected result and the story, as text. Given a case file, which may be edited or stale, save\n" +
-			"runs it and writes it with its new result; your comments and other files in it stay.\n" +
-			"Save replaces a file only if --output names it.\n" +
-			"Exit code: 0 the case is written, also if the run fails, 2 the run has no verdict.",
-		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar"),
-		Args:    takes(1, 1),
+			"expected result and the story, as text. Given case files, which may be handwritten, edited or\n" +
+			"stale, save runs each and writes it with its new result; your comments and other files in it stay.\n" +
+			"The case of a failure that now passes becomes a regression case. With --guards, so does a case\n" +
+			"that has always expected a clean run.\n" +
+			"Save replaces a file only if --output names it or its directory.\n" +
+			"Exit code: 0 the cases are written, also if a run fails, 2 a run has no verdict.",
+		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
+		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
-			if namesCase(args[0]) && output == "" {
-				return errors.New("to save a case file again, name the new file with --output; it may be the same file")
+			if o.output != "" && o.output != "-" && !namesCase(o.output) && !isDir(o.output) {
+				return fmt.Errorf("--output %s is not a directory: want a name that ends in %s",
+					printable.Excerpt(o.output), caseExtension)
 			}
-			kept, err := p.caseOf(c, args[0], seed)
+			if p.namesScenario(args) {
+				return p.save(c, args[0], o)
+			}
+			files, err := caseFiles(args)
+			if err == nil {
+				err = o.checkOutput(files)
+			}
 			if err != nil {
 				return err
 			}
-			text := kept.Text
-			if namesCase(args[0]) {
-				old, err := os.ReadFile(args[0])
-				if err == nil {
-					err = kept.Settle()
-				}
-				if err != nil {
-					return err
-				}
-				text = func() []byte { return kept.Rewrite(old) }
-			}
-			file, err := targetOf(output, kept.FileName(), c.OutOrStdout()).write(text())
-			if err != nil || file == "-" {
-				return err
-			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", file, kept.Expect)
-			return err
+			return p.eachFile(c, files, func(file string) error { return p.save(c, file, o) })
 		},
 	}
-	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
-	outputFlag(c, &output)
+	c.Flags().Uint64Var(&o.seed, "seed", 1, "the seed of the run")
+	c.Flags().StringVarP(&o.output, "output", "o", "",
+		"the `file`, a directory, or - for standard output; by default a new file named after scenario and seed")
+	c.Flags().StringVar(&o.guards, "guards", "", "make a regression case against the violation with this `ID`")
 	return c
+}
+
+// checkOutput returns an error unless each of the files has a destination of its own.
+func (o *saveOptions) checkOutput(files []string) error {
+	switch {
+	case len(files) > 1 && !isDir(o.output):
+		return errors.New("to save several case files again, name a directory with --output; it may be their own")
+	case o.output == "":
+		return errors.New("to save a case file again, name the new file with --output; it may be the same file")
+	}
+	for i, file := range files {
+		same := func(other string) bool { return strings.EqualFold(filepath.Base(other), filepath.Base(file)) }
+		if j := slices.IndexFunc(files[:i], same); j >= 0 {
+			return fmt.Errorf("%s and %s would be written to the same file", files[j], file)
+		}
+	}
+	return nil
+}
+
+// target returns the destination of the case that the argument arg names.
+func (o *saveOptions) target(c *cobra.Command, arg string, kept *scenarios.Case) caseTarget {
+	switch {
+	case o.output == "-" || !isDir(o.output):
+		return targetOf(o.output, kept.FileName(), c.OutOrStdout())
+	case namesCase(arg):
+		return targetOf(filepath.Join(o.output, filepath.Base(arg)), "", c.OutOrStdout())
+	}
+	return targetOf("", filepath.Join(o.output, kept.FileName()), c.OutOrStdout())
+}
+
+// save saves the case in the file arg, or a run of the scenario arg.
+func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
+	kept, err := p.caseOf(c, arg, o.seed)
+	var old []byte
+	if err == nil && namesCase(arg) {
+		old, err = os.ReadFile(arg)
+	}
+	if err == nil && c.Flags().Changed("guards") {
+		err = p.setGuard(kept, o.guards)
+	}
+	if err != nil {
+		return err
+	}
+	guarded := kept.Regression()
+	result, err := (&scenarios.CorpusCase{File: arg, Case: kept}).Accept(c.Context())
+	if err != nil {
+		return err
+	}
+	file, err := o.target(c, arg, kept).write(kept.Rewrite(old))
+	if err != nil {
+		return err
+	}
+	switch {
+	case guarded && !kept.Regression():
+		p.warn(c, file, "the regression case fails, and now expects "+kept.Expect)
+	case result.Status == scenarios.CaseRegressed:
+		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s: see %s", result.Report.ID(),
+			p.again("replay", file)))
+	case result.Status == scenarios.CaseWeakened || result.Status == scenarios.CaseUnknown:
+		p.warn(c, file, result.Summary(kept))
+	}
+	if file != "-" {
+		_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", file, kept.Expect)
+	}
+	return err
+}
+
+// setGuard makes the case guard against the violation id.
+func (p *program) setGuard(kept *scenarios.Case, id string) error {
+	if kept.Guard == nil {
+		kept.Guard = new(scenarios.Guard)
+	}
+	kept.Guard.Violation = id
+	if back, err := p.table.ParseCase(kept.Text()); err != nil || back.Guard.Violation != id {
+		return fmt.Errorf("--guards: want the ID of a violation, not %s", printable.Excerpt(id))
+	}
+	return nil
 }

@@ -26,10 +26,12 @@ func (p *program) newShrink() *cobra.Command {
 		Long: "Shrink searches for a smaller run with the same violation: with fewer faults, operations,\n" +
 			"clients and servers, then with a simpler network and disk, then with shorter and rounder times.\n" +
 			"The seed may change. It writes the smallest run to a case file, and prints its story and the\n" +
-			"command that replays it. Exit code: 1 done, since the run still fails, 2 the run does not fail\n" +
-			"or has no verdict, 3 stopped by --time or --runs, 130 interrupted. The case is written in the\n" +
-			"last two cases, too.",
-		Example: p.example("shrink raft/kv/canary --seed 1", "shrink my.txtar -o small.txtar --time 10s"),
+			"command that replays it. The file also holds the original run.\n" +
+			"--runs and --events are a budget, with which the result is the same on every machine. --time only\n" +
+			"aborts the search.\n" +
+			"Exit code: 1 done, since the run still fails, 2 the run does not fail or has no verdict, 3 stopped\n" +
+			"by the budget or the time, 130 interrupted. The case is written in the last two cases, too.",
+		Example: p.example("shrink raft/kv/canary --seed 1", "shrink my.txtar -o small.txtar --runs 3000"),
 		Args:    takes(1, 1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.Workers < 0 || o.Time < 0 || o.Runs < 0 {
@@ -77,8 +79,9 @@ func (p *program) newShrink() *cobra.Command {
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
 	outputFlag(c, &output)
-	c.Flags().DurationVar(&o.Time, "time", time.Minute, "stop after this time; 0 is no bound")
+	c.Flags().DurationVar(&o.Time, "time", time.Minute, "abort after this real time; 0 is no bound")
 	c.Flags().IntVar(&o.Runs, "runs", 0, "stop after this number of runs; 0 is no bound")
+	c.Flags().Uint64Var(&o.Events, "events", 0, "stop after this number of events in all runs; 0 is no bound")
 	c.Flags().IntVar(&o.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	return c
 }
@@ -112,7 +115,7 @@ func (p *program) makeSmaller(ctx context.Context, stderr io.Writer, large *scen
 func (p *program) writeShrunk(w io.Writer, s *scenarios.Shrunk, file string) error {
 	bound := ""
 	if !s.Done {
-		bound = ", stopped before the end"
+		bound = ", stopped before the end\n        " + s.Note()
 	}
 	text := fmt.Sprintf("replay  %s\nshrunk  %s%s\n", p.again("replay", file), s, bound)
 	if slices.Contains(scenarios.All, s.Case.Scenario) {

@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/caseedit"
 	"schism/scenarios/internal/pool"
 	"schism/sim"
 	"schism/sim/printable"
@@ -129,8 +130,7 @@ func (s *neighbourSearch) addRecovery() {
 	c := s.base
 	c.Schedule = slices.Clone(c.Schedule)
 	if s.endsRun {
-		late := max(s.at+time.Millisecond, min(2*s.at+time.Second, s.base.Scenario.HealAt))
-		c.Schedule = append(c.Schedule, nemesis.Entry{When: sim.Trigger{After: late}, Do: nemesis.Recover{}})
+		caseedit.RecoverLate(&c, sim.Time(s.at))
 	} else if len(c.Schedule) > 0 {
 		c.Recover()
 	}

@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,16 +9,20 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/caseedit"
+	"schism/scenarios/internal/cost"
 	"schism/scenarios/internal/pool"
 	"schism/sim/printable"
 )
 
 // ShrinkOptions configures [Shrink].
 type ShrinkOptions struct {
-	// Time limits the search in real time, Runs the number of runs; 0 is no limit. At a limit, Shrink returns the
-	// smallest case found until then.
+	// Time aborts the search after this real time; 0 is no limit. It has no influence on a search that ends earlier.
 	Time time.Duration
-	Runs int
+	// Runs and Events are the budget: the number of runs, and of events in all runs; 0 is no limit. The search divides
+	// the budget between its phases, so that the result is simplified even if the budget is too small.
+	Runs   int
+	Events uint64
 	// Workers is the number of parallel runs; 0 is one for each processor. The result does not depend on it, unless
 	// Time ends the search.
 	Workers int
@@ -38,6 +43,20 @@ type Shrunk struct {
 	// Done reports whether the search is complete: no limit or interruption has ended it, and none of its steps makes
 	// the case smaller.
 	Done bool
+	// Aborted reports whether the time limit or the context has ended the search. Only then can the result differ
+	// between two machines.
+	Aborted bool
+}
+
+// Note returns the reason why the search is not complete, "" if it is.
+func (s *Shrunk) Note() string {
+	switch {
+	case s.Aborted:
+		return "shrinking was interrupted or ran out of time: another machine may get another case"
+	case !s.Done:
+		return "shrinking used up its budget: a smaller case may exist"
+	}
+	return ""
 }
 
 // Size is the size of a case.
@@ -71,7 +90,8 @@ func (s *Shrunk) String() string {
 // Shrink searches for a smaller case whose first violation has the same ID as that of c. First it removes faults,
 // operations, clients and servers. Then it simplifies the network, the disks and the faults, and finally it makes times
 // shorter and rounder. If the violation needs bad luck, such as several losses in a row, the result has them as pins.
-// It may have another seed, and the violation may come about in another way: only its ID is preserved.
+// It may have another seed, and the violation may come about in another way: only its ID is preserved. It ends with a
+// recovery, so that it passes once the bug is fixed, and its guard holds the original run.
 func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, error) {
 	crew := pool.New(o.Workers)
 	o.Workers = crew.Workers()
@@ -82,15 +102,19 @@ func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, err
 	}
 	s := &Shrinking{Ctx: ctx, O: o, start: time.Now(), Crew: crew}
 	var err error
-	for _, s.Careful = range []bool{false, true} {
+	runs := 0
+	for _, s.again = range []bool{false, true} {
+		s.Careful, s.Result.Runs, s.events = s.again, 0, 0
 		if err := s.Begin(c); err != nil {
 			return nil, err
 		}
 		want := s.Best.Expect
 		s.search()
+		runs += s.Result.Runs
 		if err = s.finish(want); err == nil {
+			s.Result.Runs = runs
 			return &s.Result, nil
-		} // the quick checks took another result for the violation: search again, with full checks
+		} // the quick checks took another result for the violation: search again, with full checks and a new budget
 	}
 	return nil, err
 }
@@ -98,15 +122,40 @@ func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, err
 // finish runs the result with full checks, and records the story of the run. It fails if the run does not have the
 // violation wanted.
 func (s *Shrinking) finish(want string) error {
-	small := s.Result.Case
+	small := s.recovered()
+	if small == nil {
+		return fmt.Errorf("%s: the smaller case fails only without a recovery", s.Best.Name())
+	}
+	small.Guard = &harness.Guard{Violation: want, Original: caseedit.Inputs(s.original)}
+	if g := s.original.Guard; g != nil && g.Original != nil {
+		small.Guard.Original = g.Original
+	}
 	if err := small.Settle(); err != nil {
 		return err
 	}
 	if small.Expect != want {
 		return fmt.Errorf("%s: with full checks, the result of the smaller case is %s", small.Name(), small.Expect)
 	}
+	s.Result.Case = small
 	s.Result.To.Events, s.Result.Wall = small.Events, time.Since(s.start)
 	return nil
+}
+
+// recovered returns a copy of the best case that ends with a recovery: a quick search drops the recovery if the
+// violation comes before it. The result is nil if the case then passes, and a careful search could do better.
+func (s *Shrinking) recovered() *harness.Case {
+	c := caseedit.Inputs(s.Best)
+	if caseedit.Recovers(c) {
+		return c
+	}
+	caseedit.RecoverLate(c, cmp.Or(s.failedAt(), s.report.End))
+	if r := s.Crew.Run(0, c, harness.Options{}); r != nil && r.ID() == s.Best.Expect {
+		return c
+	}
+	if caseedit.Recovers(s.original) && !s.again {
+		return nil
+	}
+	return caseedit.Inputs(s.Best)
 }
 
 // spareEvents is the number of events that a smaller case may have beyond one and a half times those of the previous
@@ -161,6 +210,11 @@ type Shrinking struct {
 	Ctx   context.Context
 	O     ShrinkOptions
 	start time.Time
+	// original is the case with which the search began. again is set in a second search, after finish has failed.
+	original *harness.Case
+	again    bool
+	// faultless caches the results of withoutFaults.
+	faultless map[int]string
 	// Best is the smallest failing case so far, report the report of its run.
 	Best   *harness.Case
 	report *harness.Report
@@ -171,7 +225,7 @@ type Shrinking struct {
 	budget checker.Budget
 	Result Shrunk
 	Crew   *pool.Pool
-	// Part is the share of the limits Time and Runs, in percent, that the current phase of the search may use up.
+	// Part is the share of the budget, in percent, that the current phase of the search may use up.
 	Part int
 	// Spin is the number of events after which the search assumes that a run is a livelock.
 	Spin int
@@ -190,6 +244,7 @@ type Shrinking struct {
 // one.
 func (s *Shrinking) Begin(c *harness.Case) error {
 	first := *c
+	s.original, s.faultless = c, make(map[int]string)
 	s.Best, s.snapshots = &first, c.Runner().Picks(harness.SnapshotEvery)
 	budgets := []checker.Budget{harness.QuickBudget, 0}
 	if s.Careful {
@@ -207,7 +262,7 @@ func (s *Shrinking) Begin(c *harness.Case) error {
 			return err
 		case r.Verdict == checker.Invalid:
 			s.Best.Expect, s.Best.Events = r.ID(), r.Events
-			s.report = r
+			s.report = detach(s.Best, r)
 			size := sizeOf(s.Best, r)
 			s.Result = Shrunk{Case: s.Best, From: size, To: size, Runs: s.Result.Runs}
 			return nil
@@ -248,7 +303,7 @@ func (s *Shrinking) search() {
 		s.Part, s.sampledInVain = part, 0
 		s.resume(from)
 		s.loop(steps)
-		over, smaller := s.over(), s.Result.To.things() < smallest.result.To.things()
+		over, smaller := s.over(), s.Result.To.less(smallest.result.To)
 		confirmed := smaller && s.Confirmed()
 		if confirmed {
 			smallest, cutShort = s.state(), over
@@ -256,13 +311,23 @@ func (s *Shrinking) search() {
 		s.resume(smallest)
 		return !over && confirmed == smaller
 	}
-	cutShort = !searchFrom(first, structureSteps, orderlyPart)
+	if cost.High(s.Best.Scenario) {
+		cutShort = !searchFrom(first, frugalSteps, searchPart)
+	} else {
+		cutShort = !searchFrom(first, structureSteps, orderlyPart)
+	}
 	if smallest.result.To.things() > fewThings {
 		searchFrom(first, randomSteps, randomPart)
 	}
 	if cutShort {
 		searchFrom(smallest, structureSteps, searchPart)
 	}
+	// A smaller cluster may need other faults than those that are left.
+	s.Part = searchPart
+	if s.resume(first); s.tryServers(smallest.best.Servers, restartSeeds) {
+		searchFrom(s.state(), structureSteps, searchPart)
+	}
+	s.resume(smallest)
 	for n := 0; n < extraSearches && smallest.result.To.things() > fewThings && !s.over(); n++ {
 		if n >= vainSearches && smallest.result.To.things() == first.result.To.things() {
 			break
@@ -284,6 +349,8 @@ func (s *Shrinking) search() {
 	}
 	s.Result.Done = complete && !s.over()
 	s.usualSnapshots()
+	s.Result.Aborted = s.Ctx.Err() != nil
+	s.Result.Done = s.Result.Done && !s.Result.Aborted
 }
 
 // searchState is the part of a search's state that a later search can resume.
@@ -332,6 +399,11 @@ func (s *Shrinking) Confirmed() bool {
 // things returns the number of faults and operations, which the search minimizes first.
 func (z Size) things() int { return z.Faults + z.Ops }
 
+// less reports whether z has fewer faults and operations than other, or as many on fewer servers.
+func (z Size) less(other Size) bool {
+	return cmp.Or(cmp.Compare(z.things(), other.things()), cmp.Compare(z.Servers, other.Servers)) < 0
+}
+
 // loop repeats the steps until none of them improves the case any more.
 func (s *Shrinking) loop(steps []step) {
 	for improved := true; improved; {
@@ -345,27 +417,18 @@ func (s *Shrinking) loop(steps []step) {
 	}
 }
 
-// runs returns the number of runs at the end of the current phase, if there is a limit.
-func (s *Shrinking) runs() int { return s.O.Runs * s.Part / WholePart }
-
-// over reports whether the current phase has used up its share of a limit, or the search was interrupted.
-func (s *Shrinking) over() bool {
-	return s.Ctx.Err() != nil || s.O.Runs > 0 && s.Result.Runs >= s.runs() ||
-		s.O.Time > 0 && time.Since(s.start) >= s.O.Time*time.Duration(s.Part)/WholePart
-}
-
 // firstFailing runs the candidates and returns the index of the first one that fails with the violation, or -1 if there
 // is none. That one becomes the best case. Candidates that are nil are skipped, and have no index.
 func (s *Shrinking) firstFailing(candidates []*harness.Case) int {
 	candidates = slices.DeleteFunc(candidates, func(c *harness.Case) bool { return c == nil })
 	for from := 0; from < len(candidates) && !s.over(); from += s.O.Workers {
 		some := candidates[from:min(from+s.O.Workers, len(candidates))]
-		if s.O.Runs > 0 {
-			some = some[:min(len(some), s.runs()-s.Result.Runs)]
-		}
 		reports := make([]*harness.Report, len(some))
 		s.Crew.All(context.WithoutCancel(s.Ctx), len(some), func(worker, i int) { reports[i] = s.run(worker, some[i]) })
 		for i, r := range reports { // runs after the first failing one do not count, so that Workers has no influence
+			if s.spent() {
+				return -1
+			}
 			s.Result.Runs++
 			if r == nil {
 				continue
@@ -383,14 +446,24 @@ func (s *Shrinking) firstFailing(candidates []*harness.Case) int {
 // accept makes c the best case. r is the report of its run.
 func (s *Shrinking) accept(c *harness.Case, r *harness.Report) {
 	c.Events = r.Events
-	s.Best, s.report = c, r
+	s.Best, s.report = c, detach(c, r)
 	s.Result.Case, s.Result.To, s.Result.Wall = c, sizeOf(c, r), time.Since(s.start)
 	if s.O.Progress != nil {
 		s.O.Progress(&s.Result)
 	}
 }
 
+// detach returns r, the report of c, with the inputs of the probe's operations as text. The inputs may refer to memory
+// that the worker's next run overwrites.
+func detach(c *harness.Case, r *harness.Report) *harness.Report {
+	for _, op := range probeOps(c, r) {
+		op.Input = fmt.Sprint(op.Input)
+	}
+	return r
+}
+
 // run runs c on a worker, only as long as the search needs. It returns nil if c cannot be run.
 func (s *Shrinking) run(worker int, c *harness.Case) *harness.Report {
-	return s.Crew.Run(worker, c, harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience()})
+	o := harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true}
+	return s.Crew.Run(worker, c, o)
 }

@@ -4,14 +4,16 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/caseedit"
 )
 
 // The steps of a search, in the order in which they are tried. Each reports whether it has improved the case.
 // structureSteps and randomSteps remove faults, operations and servers, in order first or at random first. polishSteps
-// simplify what remains.
+// simplify the rest. frugalSteps are for expensive runs: they begin with the faults, and try nothing at random.
 var (
 	structureSteps = slices.Concat(boldSteps, orderlySteps, []step{(*Shrinking).fewerAtRandom})
 	randomSteps    = slices.Concat(boldSteps, []step{(*Shrinking).fewerAtRandom}, orderlySteps)
+	frugalSteps    = slices.Concat([]step{(*Shrinking).cutTail, (*Shrinking).probeAsOps}, orderlySteps)
 
 	boldSteps = []step{
 		(*Shrinking).cutTail,
@@ -54,18 +56,19 @@ var (
 // step is a step of a search.
 type step = func(*Shrinking) bool
 
-// changed returns a copy of the best case to which f has been applied, nil if its schedule has become longer. If the
-// violation is found after the end of the run, the copy ends with a recovery, which the checkers need.
+// changed returns a copy of the best case to which f has been applied, nil if its schedule has become longer or its
+// cluster is not viable. If the violation is found after the end of the run, the copy ends with a recovery, which the
+// checkers need. So it does in a second search, if the original case has one.
 func (s *Shrinking) changed(f func(c *harness.Case)) *harness.Case {
 	c := *s.Best
 	c.Workload, c.Schedule = c.Workload.Clone(), slices.Clone(c.Schedule)
 	c.Settings, c.Pins = slices.Clone(c.Settings), slices.Clone(c.Pins)
 	f(&c)
 	c.Schedule.Sort()
-	if s.report.Violation == nil && len(c.Schedule) > 0 {
+	if (s.report.Violation == nil || s.again && caseedit.Recovers(s.original)) && len(c.Schedule) > 0 {
 		c.Recover()
 	}
-	if len(c.Schedule) > len(s.Best.Schedule) {
+	if len(c.Schedule) > len(s.Best.Schedule) || !s.viable(&c) {
 		return nil
 	}
 	return &c

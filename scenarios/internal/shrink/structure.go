@@ -228,7 +228,7 @@ func recipeLine(moves int) string {
 }
 
 // probeOps returns the operations of the probe in r, the run of c.
-func probeOps(c *harness.Case, r *harness.Report) (ops []sim.Op) {
+func probeOps(c *harness.Case, r *harness.Report) (ops []*sim.Op) {
 	if !c.Probe || len(c.Workload) == 0 {
 		return nil
 	}
@@ -236,7 +236,7 @@ func probeOps(c *harness.Case, r *harness.Report) (ops []sim.Op) {
 	for i := range r.History {
 		if op := &r.History[i]; op.Client == sim.Client(1) {
 			if left--; left < 0 {
-				ops = append(ops, *op)
+				ops = append(ops, op)
 			}
 		}
 	}
@@ -268,15 +268,6 @@ func (s *Shrinking) probeAsOps() bool {
 // noProbe removes the probe, that is, the writes after the recovery.
 func (s *Shrinking) noProbe() bool {
 	return s.Best.Probe && s.try(func(c *harness.Case) { c.Probe = false })
-}
-
-// fewerServers removes servers, those with the highest numbers first.
-func (s *Shrinking) fewerServers() bool {
-	var candidates []*harness.Case
-	for n := 1; n < s.Best.Servers; n++ {
-		candidates = append(candidates, s.changed(func(c *harness.Case) { c.Servers = n }))
-	}
-	return s.firstFailing(candidates) >= 0
 }
 
 // soonerSnapshots makes servers take snapshots after fewer entries.

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"testing"
-	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/explain"
@@ -14,9 +13,9 @@ import (
 
 var flagShrink = flag.Bool("schism.shrink", false, "shrink the failures of all mutants, which takes minutes")
 
-// The size to which 95 % of the failures must shrink within shrinkBound, on one processor.
+// The size to which 95 % of the failures must shrink within shrinkEvents, which take about 10 CPU seconds.
 const (
-	shrinkBound   = 10 * time.Second
+	shrinkEvents  = 20_000_000
 	smallFaults   = 3
 	smallOps      = 5
 	smallEvents   = explain.MaxSliceLines
@@ -49,7 +48,7 @@ func (m *failingMutant) shrinks(t *testing.T) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := shrink.Shrink(context.Background(), c, shrink.ShrinkOptions{Time: shrinkBound, Workers: 1})
+	s, err := shrink.Shrink(context.Background(), c, shrink.ShrinkOptions{Events: shrinkEvents})
 	if err != nil {
 		t.Fatal(err)
 	}

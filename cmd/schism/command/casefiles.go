@@ -1,0 +1,107 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/scenarios"
+	"schism/sim/printable"
+)
+
+// takesSome accepts one or more arguments.
+func takesSome(c *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return nil
+	}
+	return fmt.Errorf("%s takes at least 1 argument: %s %s", c.Name(), c.Parent().CommandPath(), c.Use)
+}
+
+// isDir reports whether name is a directory.
+func isDir(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir()
+}
+
+// namesScenario reports whether the arguments are meant as one scenario, and not as case files. A scenario has
+// precedence over a directory with its name.
+func (p *program) namesScenario(args []string) bool {
+	_, err := p.table.Find(args[0])
+	return len(args) == 1 && !namesCase(args[0]) && (err == nil || !isDir(args[0]))
+}
+
+// caseFiles returns the case files that the arguments name, directly or by their directory.
+func caseFiles(args []string) ([]string, error) {
+	var all []string
+	for _, arg := range args {
+		if !isDir(arg) {
+			if !namesCase(arg) {
+				return nil, fmt.Errorf("%s: want a directory, or a name that ends in %s", arg, caseExtension)
+			}
+			all = append(all, arg)
+			continue
+		}
+		files, err := scenarios.CaseFiles(arg)
+		if err != nil {
+			return nil, err
+		}
+		if len(files) == 0 {
+			return nil, fmt.Errorf("there is no case file in the directory %s", arg)
+		}
+		all = append(all, files...)
+	}
+	return all, nil
+}
+
+// bySeverity lists the exit codes for one file, from the least to the most severe.
+var bySeverity = []exitCode{exitValid, exitUnknown, exitStale, exitUsage, exitViolation}
+
+// eachFile calls do for each file, also after an error, and returns the most severe exit code.
+func (p *program) eachFile(c *cobra.Command, files []string, do func(file string) error) error {
+	worst := exitValid
+	for _, file := range files {
+		err := do(file)
+		var code exitCode
+		switch {
+		case c.Context().Err() != nil:
+			return exitInterrupted
+		case len(files) == 1:
+			return err
+		case err != nil && !errors.As(err, &code):
+			code = exitUsage
+			if _, differs := errors.AsType[*scenarios.Unrepeatable](err); differs {
+				code = exitStale
+			}
+			p.warn(c, file, strings.TrimPrefix(err.Error(), file+": "))
+		}
+		if slices.Index(bySeverity, code) > slices.Index(bySeverity, worst) {
+			worst = code
+		}
+	}
+	return worst
+}
+
+// warn prints a message about a file on standard error.
+func (p *program) warn(c *cobra.Command, file, message string) {
+	fmt.Fprintf(c.ErrOrStderr(), "%s: %s: %s\n", p.name, file, message)
+}
+
+// readCase reads a case file. It warns of additional parts that look like input: those without an extension.
+func (p *program) readCase(c *cobra.Command, file string) (*scenarios.Case, error) {
+	kept, err := p.table.ReadCase(file)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range kept.Unread {
+		if path.Ext(name) == "" {
+			p.warn(c, file,
+				"the part "+printable.Excerpt(name)+" has no effect; name notes with an extension, such as .txt")
+		}
+	}
+	return kept, nil
+}

@@ -1,0 +1,79 @@
+package harness
+
+import (
+	"slices"
+	"strings"
+
+	"schism/sim/printable"
+)
+
+// Guard describes the failure for which a case was saved. It stays in the case after the bug is fixed, and then makes
+// it a regression case. Copies of a case share their Guard, so replace it instead of changing it.
+type Guard struct {
+	// Violation is the ID of the failure. Story is the story of the failing run, "" if it was not recorded.
+	Violation, Story string
+	// Original is the failing run before it was shrunk, without its result; nil if the case was not shrunk.
+	Original *Case
+	// Marks lists the marks that the runs of the case must reach, and Faults is the number of its faults that must have
+	// an effect. A regression case that falls short of either is weakened.
+	Marks  []string
+	Faults int
+}
+
+// Regression reports whether c is a regression case: it was saved for a failure, and now expects a clean run.
+func (c *Case) Regression() bool { return c.Guard != nil && c.Expect == Clean }
+
+// updateGuard sets the guard of a case that was just settled. before is the case as it was until then.
+func (c *Case) updateGuard(before *Case) {
+	var g Guard
+	switch {
+	case c.Guard != nil:
+		g = *c.Guard
+	case c.Expect != Clean:
+		g.Violation = c.Expect
+	case before.Expect != Clean && before.Expect != "": // a failure of schema 1, after its fix
+		g.Violation, g.Story = before.Expect, before.Story
+	default:
+		return
+	}
+	fails := c.Expect == g.Violation
+	if fails {
+		g.Story = c.Story
+	}
+	if fails || g.Marks == nil && g.Faults == 0 {
+		g.Marks, g.Faults = c.Settled.marksBeforeViolation(), len(c.Settled.EffectiveFaults())
+	}
+	c.Guard = &g
+}
+
+// marksBeforeViolation returns the sorted names of the marks that the run reached up to its first violation, or up to
+// its end. It leaves out names that do not fit on one line of a case.
+func (r *Report) marksBeforeViolation() []string {
+	var marks []string
+	for _, m := range r.Reached {
+		late := len(r.Violations) > 0 && r.Violations[0].Seq > 0 && m.Seq > r.Violations[0].Seq
+		if !late && isOneLine(m.Mark) {
+			marks = append(marks, m.Mark)
+		}
+	}
+	slices.Sort(marks)
+	return slices.Compact(marks)
+}
+
+// isOneLine reports whether text can be the value of a keyword in a case.
+func isOneLine(text string) bool {
+	return text != "" && len(text) <= maxID && text == strings.TrimSpace(text) && printable.Text(text) == text &&
+		!strings.ContainsAny(text, "\r\n")
+}
+
+// EffectiveFaults returns the indices in r.Schedule of the faults that happened and hit their target. Entries that only
+// undo faults do not count. The run must have been made with Options.Story or Options.Coverage.
+func (r *Report) EffectiveFaults() []int {
+	var effective []int
+	for _, h := range r.Hits {
+		if h.Missed == "" && !h.leaderless && h.index < len(r.Schedule) && r.Schedule[h.index].Do.Takes() != 0 {
+			effective = append(effective, h.index)
+		}
+	}
+	return effective
+}

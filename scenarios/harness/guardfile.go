@@ -1,0 +1,92 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"schism/sim/printable"
+)
+
+// The parts of a case file that schema 2 adds.
+const (
+	// originalDir is the prefix of the files of Guard.Original.
+	originalDir = "original/"
+	// fileFailure holds Guard.Story once it differs from the story of the case.
+	fileFailure = "failure/story"
+)
+
+// head returns the lines of g in the head of a case.
+func (g *Guard) head() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "guards %s\n", g.Violation)
+	if g.Faults > 0 {
+		fmt.Fprintf(&b, "needs faults %d\n", g.Faults)
+	}
+	for _, mark := range g.Marks {
+		fmt.Fprintf(&b, "needs mark %s\n", mark)
+	}
+	return b.String()
+}
+
+// guardFiles returns the files of the archive that hold c.Guard.
+func (c *Case) guardFiles() []txtar.File {
+	var files []txtar.File
+	if g := c.Guard; g.Story != "" && c.Expect != g.Violation {
+		files = append(files, txtar.File{Name: fileFailure, Data: []byte(g.Story)})
+	}
+	if o := c.Guard.Original; o != nil {
+		files = append(files, o.inputFiles(originalDir, o.parameters())...)
+	}
+	return files
+}
+
+// parseGuardFiles reads the files that guardFiles writes.
+func (c *Case) parseGuardFiles(files archive) error {
+	g := c.Guard
+	if g.Violation == "" {
+		return errors.New(`case: a line with "needs" requires one with "guards"`)
+	}
+	if g.Story = files.take(fileFailure).text; g.Story == "" && c.Expect == g.Violation {
+		g.Story = c.Story
+	}
+	if !files.hasAny(originalDir+fileCase, originalDir+fileWorkload, originalDir+fileSchedule, originalDir+filePins) {
+		return nil
+	}
+	g.Original = &Case{Probe: true}
+	g.Original.setScenario(c.Scenario)
+	return g.Original.parseInputs(files, originalDir, nil)
+}
+
+// guard returns c.Guard for the parser, which creates it with its first line.
+func (c *Case) guard() *Guard {
+	if c.Guard == nil {
+		c.Guard = new(Guard)
+	}
+	return c.Guard
+}
+
+func headGuards(c *Case, value string) error {
+	if !isID(value) || strings.EqualFold(value, Clean) {
+		return fmt.Errorf("guards: want the ID of a violation, not %s", printable.Excerpt(value))
+	}
+	c.guard().Violation = value
+	return nil
+}
+
+func headNeeds(c *Case, value string) error {
+	g := c.guard()
+	kind, rest := cutWord(value)
+	switch n, err := strconv.Atoi(rest); {
+	case strings.EqualFold(kind, "faults") && err == nil && n >= 0:
+		g.Faults = n
+	case strings.EqualFold(kind, "mark") && isOneLine(rest):
+		g.Marks = append(g.Marks, rest)
+	default:
+		return fmt.Errorf(`needs: want "faults 2" or "mark leader-elected", not %s`, printable.Excerpt(value))
+	}
+	return nil
+}

@@ -1,0 +1,46 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/sim/printable"
+)
+
+// property is a condition on finished runs; see [Scenario.WithProperty].
+type property struct {
+	id    string
+	check func(*Report) error
+}
+
+// WithProperty returns a copy of s whose runs must also satisfy a property. If check returns an error for a finished
+// run, the run has a violation with the given ID. The name of the copy is that of s, "+" and the ID.
+//
+// The report that check gets has the history, the applied faults and the marks, but no verdict yet. The result must
+// depend on the report alone: the shrinker calls check for runs with other faults, operations and servers.
+//
+// WithProperty panics unless the ID is one word.
+func (s *Scenario) WithProperty(id string, check func(*Report) error) *Scenario {
+	if !isID(id) || id == Clean || id == UnknownID {
+		panic("the ID of a property: want one word such as no-stale-read, not " + printable.Excerpt(id))
+	}
+	c := *s
+	c.Name += "+" + id
+	c.properties = append(slices.Clip(c.properties), property{id, check})
+	return &c
+}
+
+// judgeProperties returns a judgement for each property of the scenario.
+func (r *Report) judgeProperties() []Judgement {
+	var all []Judgement
+	for _, p := range r.Scenario.properties {
+		result := checker.Passed(p.id, len(r.History))
+		result.Reason = "the property holds"
+		if err := p.check(r); err != nil {
+			result.Verdict, result.Reason = checker.Invalid, err.Error()
+			result.Seen, result.SeenAt = r.Events, r.End
+		}
+		all = append(all, Judgement{p.id, result})
+	}
+	return all
+}

@@ -1,0 +1,62 @@
+// Package caseedit has the edits of cases that shrinking, explaining and regression cases share.
+package caseedit
+
+import (
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// Inputs returns an independent copy of the parts of c that determine its run. The copy has no expected result and no
+// guard.
+func Inputs(c *harness.Case) *harness.Case {
+	return &harness.Case{
+		Scenario: c.Scenario, Seed: c.Seed, Servers: c.Servers, Network: c.Network, Disk: c.Disk, Probe: c.Probe,
+		SnapshotEvery: c.SnapshotEvery, Settings: slices.Clone(c.Settings), Workload: c.Workload.Clone(),
+		Schedule: slices.Clone(c.Schedule), Pins: slices.Clone(c.Pins),
+	}
+}
+
+// Recovers reports whether the schedule of c is empty, or has a recovery after all its faults. Otherwise even a correct
+// system may not pass the checks at the end of the run.
+func Recovers(c *harness.Case) bool {
+	var lastFault, recovery time.Duration = -1, -1
+	for _, e := range c.Schedule {
+		_, core := e.Do.(nemesis.Core)
+		_, recovers := e.Do.(nemesis.Recover)
+		switch {
+		case core:
+			return true
+		case e.When.Waits():
+			lastFault = max(lastFault, c.Scenario.HealAt-1)
+		case recovers:
+			recovery = max(recovery, e.When.After)
+		case e.Do.Takes() != 0:
+			lastFault = max(lastFault, e.When.After)
+		}
+	}
+	return lastFault < 0 || recovery > lastFault
+}
+
+// RecoverLate adds a recovery to the schedule of c, unless it has one. The recovery comes well after all faults and
+// after the time of the violation, so that a slower system still reaches the violation.
+func RecoverLate(c *harness.Case, violation sim.Time) {
+	if Recovers(c) {
+		return
+	}
+	last := time.Duration(max(violation, harness.LastInstant(c.Schedule)))
+	at := min((2*last + 2*time.Second).Truncate(time.Second), c.Scenario.HealAt)
+	if Waits(c) {
+		at = c.Scenario.HealAt
+	}
+	at = max(at, last.Truncate(time.Millisecond)+time.Millisecond)
+	c.Schedule = append(slices.Clip(c.Schedule), nemesis.Entry{When: sim.Trigger{After: at}, Do: nemesis.Recover{}})
+}
+
+// Waits reports whether a fault of c waits for a mark or a state.
+func Waits(c *harness.Case) bool {
+	return slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return e.When.Waits() })
+}

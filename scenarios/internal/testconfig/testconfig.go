@@ -1,0 +1,118 @@
+// Package testconfig holds the settings of a hunt in a test, from its options and from the SCHISM_* variables.
+package testconfig
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+
+	"schism/scenarios/harness"
+)
+
+// Config is the configuration of one hunt in a test.
+type Config struct {
+	// Seeds are the seeds to run. SeedsGiven is set if they come from an option or a variable.
+	Seeds      harness.Seeds
+	SeedsGiven bool
+	// Time bounds the search in real time; 0 is no bound.
+	Time time.Duration
+	// ShrinkRuns is the number of runs for shrinking a failure; nil is the default budget.
+	ShrinkRuns *int
+	// Artifacts is the directory for the cases of failures.
+	Artifacts string
+	// CaseFile, if not "", names a case that is replayed in place of the search.
+	CaseFile string
+	// Table lists the scenarios to which CaseFile can belong, for tests that do not name one.
+	Table []*harness.Scenario
+	// Package is the import path of the test.
+	Package string
+	// CaseOf, if not nil, returns the run for one of Seeds, in place of the scenario's own.
+	CaseOf func(seed uint64) *harness.Case
+	// Search, if not nil, replaces the loop over Seeds, unless it returns false. It calls try for each run, and stops
+	// after an error. The hunt then reports the run that failed, even if Search ends the test's goroutine.
+	Search func(try func(Trial) error) bool
+}
+
+// Trial is one run of a hunt.
+type Trial struct {
+	// Case is the run; nil is the run of the scenario with Seed.
+	Case *harness.Case
+	// Seed is the value of SCHISM_SEED that repeats the run, unless Drawn is set: then there is no such value.
+	Seed  uint64
+	Drawn bool
+	// Unreported keeps the hunt from shrinking and reporting a failure of this run.
+	Unreported bool
+}
+
+// ReadEnvironment applies the SCHISM_* variables.
+func (c *Config) ReadEnvironment() error {
+	err := c.readSeeds()
+	if err != nil {
+		return err
+	}
+	if bound := os.Getenv("SCHISM_TIME"); bound != "" {
+		if c.Time, err = time.ParseDuration(bound); err != nil {
+			return fmt.Errorf("SCHISM_TIME: %w", err)
+		}
+	}
+	if dir := os.Getenv("SCHISM_ARTIFACTS"); dir != "" {
+		c.Artifacts = dir
+	}
+	c.CaseFile = os.Getenv("SCHISM_CASE")
+	return nil
+}
+
+// Strict returns the value of SCHISM_STRICT.
+func Strict() (bool, error) {
+	value := os.Getenv("SCHISM_STRICT")
+	strict, err := strconv.ParseBool(value)
+	if err != nil && value != "" {
+		return false, fmt.Errorf("SCHISM_STRICT=%q: want 1 or 0", value)
+	}
+	return strict, nil
+}
+
+// readSeeds applies the variables that choose the seeds.
+func (c *Config) readSeeds() (err error) {
+	if runs := os.Getenv("SCHISM_RUNS"); runs != "" {
+		if c.Seeds, err = harness.ParseSeeds("1-" + runs); err != nil {
+			return fmt.Errorf("SCHISM_RUNS=%q: want a number from 1", runs)
+		}
+		c.SeedsGiven = true
+	}
+	for _, name := range []string{"SCHISM_SEEDS", "SCHISM_SEED"} {
+		if seeds := os.Getenv(name); seeds != "" {
+			if c.Seeds, err = harness.ParseSeeds(seeds); err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			c.SeedsGiven = true
+		}
+	}
+	if share := os.Getenv("SCHISM_SHARD"); share != "" {
+		shard, err := harness.ParseShard(share)
+		if err != nil {
+			return fmt.Errorf("SCHISM_SHARD: %w", err)
+		}
+		if c.Seeds.Shard(shard).Count() == 0 {
+			return fmt.Errorf("SCHISM_SHARD=%s: there are only %d seeds", share, c.Seeds.Count())
+		}
+		c.Seeds, c.SeedsGiven = c.Seeds.Shard(shard), true
+	}
+	return nil
+}
+
+// CallingPackage returns the import path of the package that has called the caller.
+func CallingPackage() string {
+	var pcs [8]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
+	f, _ := frames.Next()
+	dir, name := "", f.Function
+	if i := strings.LastIndexByte(name, '/'); i >= 0 {
+		dir, name = name[:i+1], name[i+1:]
+	}
+	name, _, _ = strings.Cut(name, ".")
+	return dir + strings.TrimSuffix(name, "_test")
+}

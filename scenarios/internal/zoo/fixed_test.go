@@ -1,0 +1,38 @@
+//go:build expensive
+
+package zoo
+
+import (
+	"testing"
+
+	"schism/scenarios"
+)
+
+// TestShrunkCasesPassOnceFixed shrinks the failure of every eighth bug, or of each with -schism.shrink. Without the
+// bug, the case and all its variants must pass.
+func TestShrunkCasesPassOnceFixed(t *testing.T) {
+	for i, m := range failingMutants() {
+		if i%8 != 0 && !*flagShrink {
+			continue
+		}
+		t.Run(m.name(), func(t *testing.T) {
+			c, err := scenarios.CaseOf(m.scenario, m.seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 1000, Events: 1_000_000})
+			if err != nil {
+				t.Fatal(err)
+			}
+			k := scenarios.CorpusCase{Case: small.Case}
+			k.Case.Scenario = scenarios.Must(m.scenario.Name)
+			r, err := k.Accept(t.Context())
+			if err != nil {
+				t.Fatalf("%v\n%s%s", err, k.Case.Schedule, k.Case.Workload)
+			}
+			if r.Status != scenarios.CasePassed {
+				t.Errorf("%s: %v\n%.1500s", r.Summary(k.Case), r.Report.Violations, r.Run.Text())
+			}
+		})
+	}
+}
