@@ -24,6 +24,10 @@ var (
 	forSystems = append([]string{"scenarios/internal/faultplan", "scenarios/internal/locks"}, forTools...)
 )
 
+// forSearches lists the imports of packages that run many variants of a case.
+var forSearches = append([]string{"scenarios/internal/pool", "scenarios/internal/caseedit", "scenarios/internal/cost"},
+	forTools...)
+
 // layers is the dependency law. It does not apply to tests, whose imports do not become imports of the package.
 var layers = []layer{
 	{"sim", []string{"sim/printable"}},
@@ -46,8 +50,12 @@ var layers = []layer{
 	{"scenarios/internal/faultplan", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
 	{"scenarios/internal/pool", []string{"sim", "nemesis", "scenarios/harness"}},
-	{"scenarios/internal/shrink", append([]string{"scenarios/internal/pool"}, forTools...)},
-	{"scenarios/internal/explain", append([]string{"scenarios/internal/pool"}, forTools...)},
+	{"scenarios/internal/caseedit", forTools},
+	{"scenarios/internal/cost", forTools},
+	{"scenarios/internal/testconfig", forTools},
+	{"scenarios/internal/shrink", forSearches},
+	{"scenarios/internal/explain", forSearches},
+	{"scenarios/internal/regression", forSearches},
 	{"scenarios/internal/raftkv", append([]string{"raft/...", "checker/kvspec"}, forSystems...)},
 	{"scenarios/internal/zabzk", append([]string{"zab/...", "checker/zkspec"}, forSystems...)},
 	{"scenarios/recording", forTools},
@@ -137,7 +145,7 @@ func mayImport(from, to string) bool {
 }
 
 // testSupport lists the packages that are for tests, though not in test files.
-var testSupport = []string{"sim/simtest"}
+var testSupport = []string{"sim/simtest", "scenarios/rapidtest"}
 
 // libraryOf returns the library that the package with the path p belongs to, or nil.
 func libraryOf(p string) *library {

@@ -1,0 +1,94 @@
+package rapidtest
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/internal/testconfig"
+)
+
+// Check runs s with seeds that rapid draws, and fails the test at the first run that is not valid.
+//
+// It obeys rapid's flags, such as -rapid.checks and -rapid.seed, and the options and variables of [scenarios.Hunt]. If
+// these name the seeds or their number, they replace rapid's draws.
+func Check(t *testing.T, s *scenarios.Scenario, options ...scenarios.Option) {
+	t.Helper()
+	check(t, s, nil, inPackage(testconfig.CallingPackage(), options))
+}
+
+// CheckCases is [Check] for runs that a generator draws. The cases must belong to s. For a seed that an option or a
+// variable names, the case is the generator's example with that seed.
+func CheckCases(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenarios.Case],
+	options ...scenarios.Option) {
+	t.Helper()
+	check(t, s, cases, inPackage(testconfig.CallingPackage(), options))
+}
+
+// inPackage returns the options with one more, which sets the import path of the test.
+func inPackage(pkg string, options []scenarios.Option) []scenarios.Option {
+	return append(slices.Clip(options), func(c *testconfig.Config) { c.Package = pkg })
+}
+
+// check is CheckCases, or Check if cases is nil.
+func check(t rapid.TB, s *scenarios.Scenario, cases *rapid.Generator[*scenarios.Case], options []scenarios.Option) {
+	t.Helper()
+	scenarios.Hunt(t, s, append(options, func(c *testconfig.Config) {
+		draw := func(t *rapid.T) testconfig.Trial { return testconfig.Trial{Seed: seeds.Draw(t, "seed")} }
+		if cases != nil {
+			c.CaseOf = func(seed uint64) *scenarios.Case { return cases.Example(int(seed)) }
+			draw = func(t *rapid.T) testconfig.Trial {
+				return testconfig.Trial{Case: cases.Draw(t, "case"), Drawn: true}
+			}
+		}
+		c.Search = func(try func(testconfig.Trial) error) bool {
+			t.Helper()
+			if c.SeedsGiven {
+				return false
+			}
+			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time}
+			rapid.Check(t, p.run)
+			if p.skipped > 0 {
+				t.Logf("the time limit has ended the search: %d of these tests were not run", p.skipped)
+			}
+			return true
+		}
+	})...)
+}
+
+// property is the function that rapid checks, with its state.
+type property struct {
+	draw func(*rapid.T) testconfig.Trial
+	try  func(testconfig.Trial) error
+	// limit bounds the real time since start, 0 is no bound. skipped counts the calls after it.
+	start   time.Time
+	limit   time.Duration
+	runs    int
+	skipped int
+	// failure is the error of the first failing run. confirmed is set once rapid has repeated its draws.
+	failure   error
+	confirmed bool
+}
+
+// run is one call of the property. After a failure, rapid repeats the same draws once, and then tries to shrink them,
+// which would take thousands of runs. So the repetition fails again, and all later calls pass at once.
+func (p *property) run(t *rapid.T) {
+	switch {
+	case p.confirmed:
+		return
+	case p.failure != nil:
+		p.draw(t)
+		p.confirmed = true
+	case p.limit > 0 && p.runs > 0 && time.Since(p.start) > p.limit:
+		p.skipped++
+	default:
+		p.failure = p.try(p.draw(t))
+		p.runs++
+	}
+	if p.failure != nil {
+		t.Fatal(p.failure)
+	}
+}

@@ -1,0 +1,128 @@
+package rapidtest_test
+
+import (
+	"errors"
+	"flag"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/rapidtest"
+)
+
+// TestMain fixes rapid's seed unless one is given: the suite must make the same runs each time.
+func TestMain(m *testing.M) {
+	if flag.Parse(); flag.Lookup("rapid.seed").Value.String() == "0" {
+		flag.Set("rapid.seed", "1")
+	}
+	os.Exit(m.Run())
+}
+
+func TestSwarmsAreSurvived(t *testing.T) {
+	for _, name := range []string{"raft/kv/swarm", "zab/zk/swarm"} {
+		t.Run(name, func(t *testing.T) { rapidtest.Check(t, scenarios.Must(name)) })
+	}
+}
+
+func FuzzSwarm(f *testing.F) { rapidtest.Fuzz(f, scenarios.Must("raft/kv/swarm")) }
+
+// failing skips a test that must fail, unless a parent test has started it. It returns a scenario that fails in each
+// run with a fault.
+func failing(t testing.TB) *scenarios.Scenario {
+	if os.Getenv("RAPIDTEST_CHILD") == "" {
+		t.Skip("TestFailuresAreShrunkAndReplay runs this")
+	}
+	return scenarios.Must("raft/kv/split-2-3").WithProperty("no-fault", func(r *scenarios.Report) error {
+		if r.Schedule.Takes() != 0 {
+			return errors.New("there is a fault")
+		}
+		return nil
+	})
+}
+
+var quickly = scenarios.WithShrinking(60)
+
+func TestChildCheck(t *testing.T) { rapidtest.Check(t, failing(t), quickly) }
+func FuzzChild(f *testing.F)      { rapidtest.Fuzz(f, failing(f), quickly) }
+func TestChildCases(t *testing.T) {
+	s := failing(t)
+	rapidtest.CheckCases(t, s, partitions(s), quickly)
+}
+
+func TestChildOtherScenario(t *testing.T) {
+	rapidtest.CheckCases(t, failing(t), rapid.Just(rapidtest.Case(scenarios.Must("raft/kv/calm")).Example(1)))
+}
+
+// child runs a test of this binary in dir. Arguments with "SCHISM_" before them are variables.
+func child(t *testing.T, dir, test string, args ...string) (out string, passed bool) {
+	binary, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := exec.Command(binary, "-test.run=^"+test+"$")
+	c.Dir, c.Env = dir, []string{"RAPIDTEST_CHILD=1", "SCHISM_ARTIFACTS=" + dir}
+	for _, arg := range args {
+		if strings.HasPrefix(arg, "SCHISM_") {
+			c.Env = append(c.Env, arg)
+		} else {
+			c.Args = append(c.Args, arg)
+		}
+	}
+	text, err := c.CombinedOutput()
+	return string(text), err == nil
+}
+
+func TestFailuresAreShrunkAndReplay(t *testing.T) {
+	identity := regexp.MustCompile(`identity .*`)
+	for _, args := range [][]string{
+		{"TestChildCheck"}, {"TestChildCases"}, {"TestChildCases", "SCHISM_SEEDS=5-9"}, {"FuzzChild"},
+	} {
+		dir := t.TempDir()
+		out, passed := child(t, dir, args[0], args[1:]...)
+		for _, want := range []string{"VIOLATION no-fault: ", " -> 1 fault", "SCHISM_CASE=" + dir,
+			"go test schism/scenarios/rapidtest -run '^" + args[0] + "$'"} {
+			if passed || !strings.Contains(out, want) || strings.Contains(out, "] draw") {
+				t.Fatalf("%v: want a failure with %q and without draws:\n%s", args, want, out)
+			}
+		}
+		ways := regexp.MustCompile(`SCHISM_CASE=\S+|SCHISM_SEED=\d+|-rapid.seed=\d+`).FindAllString(out, -1)
+		if slices.Sort(ways); len(ways) < 2 {
+			t.Errorf("%v: want a seed and a case:\n%s", args, out)
+		}
+		for _, way := range slices.Compact(ways) {
+			want := identity.FindString(out)
+			if strings.HasPrefix(way, "SCHISM_CASE") {
+				want = "fails as saved: no-fault"
+			}
+			if again, passed := child(t, t.TempDir(), args[0], way); passed || !strings.Contains(again, want) {
+				t.Errorf("%v with %s: want a failure with %q:\n%s", args, way, want, again)
+			}
+		}
+	}
+}
+
+func TestFlagsAndVariablesAreObeyed(t *testing.T) {
+	for _, test := range []struct {
+		name, arg, want string
+		passes          bool
+	}{
+		{"TestSwarmsAreSurvived", "-rapid.checks=3", "passed 3 tests", true},
+		{"TestSwarmsAreSurvived", "SCHISM_TIME=1ns", "99 of these tests were not run", true},
+		{"TestSwarmsAreSurvived", "SCHISM_RUNS=many", "want a number from 1", false},
+		{"TestSwarmsAreSurvived", "SCHISM_CASE=../testdata/cases/zab-zk-swarm-7.txtar",
+			"SKIP: TestSwarmsAreSurvived/raft", true},
+		{"FuzzSwarm", "SCHISM_RUNS=12", "FuzzSwarm/seed#11", true},
+		{"TestChildOtherScenario", "-rapid.nofailfile", "must draw cases of the test's scenario", false},
+	} {
+		if out, passed := child(t, ".", test.name, "-test.v", test.arg); passed != test.passes ||
+			!strings.Contains(out, test.want) {
+			t.Errorf("%s with %s: passed %v, want %q:\n%s", test.name, test.arg, passed, test.want, out)
+		}
+	}
+}
