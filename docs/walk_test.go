@@ -15,18 +15,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The walk from a red run to its cause, as cases.md has it: the commands, the block that they print, and what the
-// last line of that prints of the cause.
+// The walk from a red run to its cause, as cases.md has it: the commands, and the block that they print.
 var (
-	walk      = regexp.MustCompile("<!-- walk -->\n```sh\n((?s:.*?))```\n")
-	walked    = regexp.MustCompile("<!-- walked -->\n```\n((?s:.*?))```\n")
-	explained = regexp.MustCompile("<!-- explained -->\n```\n((?s:.*?))```\n")
+	walk   = regexp.MustCompile("<!-- walk -->\n```sh\n((?s:.*?))```\n")
+	walked = regexp.MustCompile("<!-- walked -->\n```\n((?s:.*?))```\n")
 	// failed is the message of the test that fails.
 	failed = regexp.MustCompile(`(?m)^ +(VIOLATION (?s:.*?)\n +identity .*\n)`)
 	// copied is a line of it that can be copied.
 	copied = regexp.MustCompile(`(?m)^(replay|case|see|explain) +(.*)$`)
-	// needed is the part of an explanation that says what the violation needed.
-	needed = regexp.MustCompile(`(?m)^What it needed\n(?s:.*?)\n\n`)
 )
 
 // walkPage is the page with the walk.
@@ -64,7 +60,6 @@ func TestWalkFromARedRunToItsCause(t *testing.T) {
 			t.Errorf("%s does not show %s:\n%s", line[2], violation, said)
 		}
 	}
-	cause := strings.TrimSuffix(needed.FindString(said), "\n")
 	canary := "SCHISM_CASE=$PWD/scenarios/testdata/cases/raft-kv-canary-1.txtar go test schism/scenarios " +
 		"-run '^TestScenarios$/^raft$/^kv$/^canary$'" // as README.md shows it of a mutant
 	if said := fails(t, dir, kept, canary); !strings.Contains(said, "VIOLATION raft-leader-completeness:") {
@@ -72,7 +67,6 @@ func TestWalkFromARedRunToItsCause(t *testing.T) {
 	}
 	message = strings.ReplaceAll(message, kept+"/", "$TMPDIR/")
 	shows(t, walked, message)
-	shows(t, explained, cause)
 }
 
 // shows fails if the page shows another text than want in the given block, or corrects it.

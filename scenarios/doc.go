@@ -42,17 +42,37 @@
 //		// invalid [linearizability: c2 read "" after "2.2" had replaced it]
 //	}
 //
-// To test your own system, write each server as a [sim.Machine], whose method Step handles one event at a time, and
-// describe the system as a [System]. The fields and methods of System, [ServiceOf], [Protocol] and the other parts of
-// this contract are in package schism/scenarios/harness. This is a whole test:
+// # Describe a system
+//
+// Write each server as a [sim.Machine], whose method Step handles one event at a time, and describe the system as a
+// [System]. [KV] provides clients and a judge for a key-value store. [ServiceOf] does so for operations of your own,
+// and [Clients] is for clients that are machines of your own. [Usual] returns the default scenarios of a system, and
+// [Hosting] makes one from your own plan. The fields of these types are documented in [schism/scenarios/harness].
+//
+// # Test it
+//
+// This is a whole test:
 //
 //	func TestStore(t *testing.T) {
 //		scenarios.HuntEach(t, scenarios.Usual("store", scenarios.System{Server: newStore, Service: scenarios.KV(3)}))
 //	}
 //
-// It runs each scenario with 100 seeds. For a failure it prints the few events that are needed, with commands to
-// repeat and explain it.
+// [HuntEach] calls [Hunt], which runs each scenario with 100 seeds. It shrinks a failing run, saves it as a [Case], and
+// prints its causes with the commands that repeat it.
 //
-// [All] is the table of the scenarios that come with schism, for a Raft with an etcd-like store and for a ZAB with a
-// ZooKeeper-like tree. The example of [Must] runs the partition above with this Raft, which loses nothing.
+// # Replay a case
+//
+// [Table.Replay] checks saved cases in a test. Once its bug is fixed, a case becomes a regression case; see
+// [CorpusCase.Accept] and [CorpusCase.Check].
+//
+// # Property tests
+//
+// Package [schism/scenarios/rapidtest] runs a scenario under rapid or the fuzzer, and generates faults and workloads.
+// [harness.Scenario.WithProperty] adds a property of your own.
+//
+// # Build tools
+//
+// [HuntAll] runs many seeds in parallel. [Shrink], [NearestPassing] and [NoReturn] analyze a failure. Package
+// [schism/cmd/schism/command] offers all of them as a command for your [Table]. [All] is the built-in table: a Raft
+// with an etcd-like store, and a ZAB with a ZooKeeper-like tree.
 package scenarios

@@ -1,0 +1,19 @@
+package docs
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestPropertiesPageQuotesTheTest compares the code in properties.md with the test that runs it. A test in
+// scenarios/outside runs the first block.
+func TestPropertiesPageQuotesTheTest(t *testing.T) {
+	source := read(t, "../scenarios/rapidtest/quorum_test.go")
+	for _, block := range regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(read(t, "properties.md"),
+		-1)[1:] {
+		if !strings.Contains(source, block[1]) {
+			t.Errorf("quorum_test.go does not have\n%s", block[1])
+		}
+	}
+}

@@ -1,0 +1,48 @@
+//go:build expensive
+
+package outside
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestPropertyTestsFindTheTutorialsBug puts the register of the tutorial and the first tests of properties.md into an
+// empty module. Both tests must find the bug, and print commands that repeat it.
+func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
+	dir := t.TempDir()
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for page, file := range map[string]string{"getting-started.md": "register.go",
+		"properties.md": "property_test.go"} {
+		text, err := os.ReadFile(filepath.Join(root, "docs", page))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, file), firstGoBlock.FindSubmatch(text)[1], 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("SCHISM_ARTIFACTS", dir)
+	for _, script := range []string{
+		`go mod init register && go work init . "$0" && go test -run TestRegisterProperty -rapid.seed 1`,
+		// The seed corpus is a single seed that passes, so that a worker process has to find the bug.
+		`SCHISM_SEED=1 go test -run '^$' -fuzz FuzzRegister -fuzztime 2000x; ls testdata/fuzz/FuzzRegister/* && false`,
+	} {
+		c := exec.Command("sh", "-c", script, root)
+		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=")
+		out, _ := c.CombinedOutput()
+		if t.Logf("%s", out); c.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), " shrunk  ") {
+			t.Fatalf("%s has not found and shrunk the bug", script)
+		}
+		runsAsPrinted(t, dir, string(out), []string{"replay", "case"})
+	}
+}
+
+var firstGoBlock = regexp.MustCompile("```go\n((?s:.*?))```\n")
