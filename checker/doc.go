@@ -1,5 +1,5 @@
-// Package checker judges runs: whether the history of the clients has an explanation, whether two parts of a divided
-// system both acted, and whether the system recovered after it was healed.
+// Package checker judges runs: whether the history of the clients is linearizable, whether two parts of a divided
+// system both acted, and whether the system made progress whenever it could.
 //
 //	// register is the specification of a register that holds 0 at first. The input of an operation is "read" or the
 //	// value to write. A write returns "ok", and a read returns the value that was written last.
@@ -41,11 +41,14 @@
 // package take turns. [Report] has the checks that decided and those that agreed. Packages kvspec and zkspec use Judge
 // for the stores over Raft and ZAB, and judge the operations that need not be linearizable.
 //
-// [SplitBrain] is an observer that ends a run at the event at which two sides both make progress. [Liveness] is an
-// observer that ends a run in which the system does not recover after the last fault. [Agreement] checks logs that
-// are unlike Raft's, and [Sessions] the histories of eventually consistent systems.
+// [SplitBrain] is an observer that ends a run at the event at which two sides both make progress. [Agreement] checks
+// logs that are unlike Raft's, and [Sessions] the histories of eventually consistent systems.
 //
-// [Service] checks availability during the faults, whenever a quorum of servers is healthy.
+// Two observers check progress: [Service] while a quorum is healthy, whatever happens to the other servers, and
+// [Liveness] after the last fault. A [Ledger] counts their [Obligations] as met, waived or missed, and confirms by a
+// rerun that a system is stuck.
+//
+// Further checks cover the staleness of reads, mutual exclusion and fencing tokens.
 //
 // This package has no protocol. It sees servers as a [Replica] and operations through a Spec, and shares no code with
 // the systems that it judges. [JudgeOrdering] judges weaker guarantees, under which reads may be stale, and package txn

@@ -15,20 +15,24 @@ var timing = Timing{Election: 300 * time.Millisecond, RoundTrip: 20 * time.Milli
 // living is a stage whose servers a liveness check watches, in seconds.
 type living struct {
 	*stage
-	l        *Liveness
-	now      sim.Time
-	paused   sim.NodeID
-	absent   sim.NodeID // a client that is down
-	impaired string
-	stalled  sim.Time
+	l          *Liveness
+	now        sim.Time
+	paused     sim.NodeID
+	absent     sim.NodeID // a client that is down
+	impaired   string
+	timeliness sim.Timeliness
 }
 
-func (v *living) Now() sim.Time               { return v.now }
-func (v *living) Paused(n sim.NodeID) bool    { return n == v.paused }
-func (v *living) Dead(sim.NodeID) bool        { return false }
-func (v *living) Impaired() string            { return v.impaired }
-func (v *living) Late(sim.NodeID) sim.Time    { return 0 }
-func (v *living) Stalled(sim.NodeID) sim.Time { return v.stalled }
+func (v *living) Now() sim.Time            { return v.now }
+func (v *living) Paused(n sim.NodeID) bool { return n == v.paused }
+func (v *living) Dead(sim.NodeID) bool     { return false }
+func (v *living) Impaired() string         { return v.impaired }
+func (v *living) Seq() uint64              { return v.seq }
+
+func (v *living) Condition(sim.NodeID) sim.Condition          { return sim.Sound }
+func (v *living) LinkCondition(_, _ sim.NodeID) sim.Condition { return sim.Sound }
+func (v *living) Timeliness(...sim.NodeID) sim.Timeliness     { return v.timeliness }
+
 func (v *living) Machine(n sim.NodeID) sim.Machine {
 	if n.IsClient() {
 		if n == v.absent {
@@ -191,7 +195,7 @@ func TestLivenessStaysSilent(t *testing.T) {
 		},
 		"no answer because a channel was held up": func(v *living) {
 			v.wait(4)
-			v.stalled = v.now.Add(-sim.RetransmitDelay)
+			v.timeliness.Timely = v.now + 1
 			v.invoke()
 			v.wait(2)
 			v.returns(sim.Unknown)

@@ -139,7 +139,8 @@ func (s *SplitBrain) heed(g *ghost, seq uint64, before int) {
 }
 
 // Suffices reports whether the servers in have are a quorum of the membership in force, and of each one that a running
-// server goes by or has in its log.
+// server goes by or has in its log. A membership may have a method Passive() ServerSet, for members that receive only
+// committed entries, such as ZAB's observers. They do not count towards the next membership until it is committed.
 func (s *SplitBrain) Suffices(have ServerSet) bool {
 	if len(s.members) == 0 || !s.settled().is.Quorum(have) {
 		return false
@@ -149,7 +150,13 @@ func (s *SplitBrain) Suffices(have ServerSet) bool {
 		if g.changes == nil {
 			continue
 		}
-		if !s.asOf(g, g.log.last).is.Quorum(have) || g.governed != nil && !s.asOf(g, g.heeds).is.Quorum(have) {
+		last, helping := s.asOf(g, g.log.last), have
+		if last.from > g.committed {
+			if before, ok := s.asOf(g, last.from-1).is.(interface{ Passive() ServerSet }); ok {
+				helping &^= before.Passive()
+			}
+		}
+		if !last.is.Quorum(helping) || g.governed != nil && !s.asOf(g, g.heeds).is.Quorum(have) {
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ import (
 var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipes, raftkv.EtcdMemberScenarios,
 	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
 	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
-	damageScenarios, raftkv.Outages, zabzk.Outages)
+	raftkv.AvailabilityScenarios, damageScenarios, raftkv.Outages, zabzk.Outages)
 
 // allTools are the functions of this package that methods of [Case] and [Report] call.
 var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}

@@ -75,7 +75,7 @@ var damageScenarios = []*harness.Scenario{
 	badSectors.On("raft/kv", raftkv.Usual(40), "start-refused", harness.MarkMajorityAcked),
 	mustFind(wiped.On("raft/kv", raftkv.Usual(40)), raft.TermSanity),
 	mustFind(rebuilt.On("raft/kv", raftkv.Usual(40)), raft.TermSanity, raft.Durability, raft.ElectionSafety,
-		"committed-truncated", "vote-forgotten", "liveness-converge", "service-answer"),
+		"committed-truncated", "vote-forgotten", "liveness-converge", "service-answer", "service-lag"),
 	mustFind(lyingDisk.On("raft/kv", raftkv.Usual(40)), raft.MatchSanity, raft.CommitQuorum, raft.SnapshotPrefix),
 	mustFind(rottenDisk.On("raft/kv", raftkv.Usual(40)), raft.TermSanity, raft.Durability, "committed-truncated"),
 	badSectors.On("zab/zk", zabzk.UsualZK(40), "start-refused", harness.MarkMajorityAcked),

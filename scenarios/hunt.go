@@ -154,6 +154,7 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 	h.running[worker] = idle
 	d := doneJob{job: job, events: r.Events, virtual: r.Virtual, spent: spent,
 		finding: h.findingOf(r), gaps: r.Gaps, used: r.Used, hits: h.results.kinds.Pack(r.Hits)}
+	d.seed, d.obligations = r.Seed, r.Obligations
 	if !same {
 		d.finding = &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
 	}

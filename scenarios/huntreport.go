@@ -71,16 +71,19 @@ type Tally struct {
 	Spent time.Duration
 	// Used is how near the runs without a violation came to the bounds of the Availability.
 	Used checker.Used
+	// Obligations has one element for each kind of obligation in the valid runs.
+	Obligations []ObligationTally
 }
 
-// Verdict returns Invalid if there is an unexpected violation or a missed mutant, Unknown if a run had no verdict or
+// Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline,
+// Unknown if a run had no verdict or
 // there were no runs, and Valid otherwise.
 func (r *HuntReport) Verdict() checker.Verdict {
 	verdict := checker.Valid
 	if r.Runs == 0 {
 		verdict = checker.Unknown
 	}
-	if len(r.Missed) > 0 {
+	if len(r.Missed) > 0 || len(r.Slow()) > 0 {
 		verdict = checker.Invalid
 	}
 	for _, f := range r.Findings {
@@ -148,6 +151,7 @@ func (t *Tally) count(d *doneJob) {
 	switch f := d.finding; {
 	case f == nil:
 		t.Used = t.Used.Max(d.used)
+		t.addObligations(d.seed, d.obligations)
 	case f.Unknown():
 		t.Unknown++
 	case f.Expected:

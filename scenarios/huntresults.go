@@ -18,6 +18,9 @@ type doneJob struct {
 	finding *Finding
 	gaps    []time.Duration
 	used    checker.Used
+	// obligations are those of the run with the given seed.
+	seed        uint64
+	obligations []checker.Obligations
 	// marks are those that the scenario wants and the run reached.
 	marks []string
 	hits  []harness.PackedHit

@@ -50,6 +50,9 @@ type testHunt struct {
 	// runs is the number of runs so far, and reached holds their marks.
 	runs    int
 	reached map[string]bool
+	// tally counts the obligations of the runs, and slow holds the seeds of those with a miss.
+	tally Tally
+	slow  []uint64
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
 }
@@ -166,6 +169,7 @@ func (h *testHunt) try(trial testconfig.Trial) error {
 		}
 		return errors.New(h.s.Name + ": " + r.ID())
 	}
+	h.countObligations(trial, r)
 	for _, m := range r.Reached {
 		h.reached[m.Mark] = true
 	}
@@ -196,6 +200,9 @@ func (h *testHunt) conclude() {
 	h.t.Helper()
 	if h.report != nil {
 		h.t.Fatalf("\n%s", h.report())
+	}
+	for _, slow := range h.tally.Slow() {
+		h.t.Errorf("%v", slow)
 	}
 }
 

@@ -13,6 +13,7 @@ func (w *World) breakChannels(a, b NodeID) {
 func (w *World) breakChannel(id ChanID) {
 	c := &w.channels[id-1]
 	c.broken = true
+	w.disturbLink(c.ends[0], c.ends[1])
 	for end := range c.ends {
 		st := &c.streams[end]
 		clear(st.items)
@@ -39,6 +40,7 @@ func (w *World) breakHoled(from, to NodeID) {
 // forgetChannels lets the node at forget its channels with another node, which believes in them until it sends
 // something: then it is told that nobody is there.
 func (w *World) forgetChannels(at, with NodeID) {
+	w.disturbLink(at, with)
 	for i := range w.channels {
 		c := &w.channels[i]
 		for end := range c.ends {

@@ -37,7 +37,7 @@ func (v View) LinkCondition(from, to NodeID) Condition {
 	}
 	for i := range v.w.rules {
 		r := &v.w.rules[i]
-		if r.inForce(v.w.now) && (r.From == 0 || r.From == from) && (r.To == 0 || r.To == to) {
+		if r.inForce(v.w.now) && r.covers(from, to) {
 			return Impaired
 		}
 	}

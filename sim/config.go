@@ -23,6 +23,9 @@ type Config struct {
 	TaskMin, TaskMax time.Duration
 	// Faults are applied as their triggers say.
 	Faults []Planned
+	// Healed, if not 0, is the time at which all faults have ended and all nodes were restarted. The error of a faulty
+	// disk can reach a process later, for example after a pause. If the process exits then, the world restarts it.
+	Healed Time
 	// Provoke, if not nil, returns a message that makes the server n do something that a fault names, and who is to
 	// have sent it; false if there is none. It must be a function of the world and its arguments.
 	Provoke func(v View, n NodeID, what string) (from NodeID, m Message, ok bool)

@@ -47,6 +47,10 @@ func (w *World) passed(i int) {
 
 // applyFault applies the planned fault i.
 func (w *World) applyFault(i int) {
+	if w.stable {
+		return
+	}
+	w.recordFaulty()
 	when, a := w.triggers[i].When, w.triggers[i].Do
 	w.apply(a)
 	w.result.Applied = append(w.result.Applied,
@@ -110,7 +114,7 @@ func (c control) SetLink(from, to NodeID, props Link) {
 func (c control) DefaultLink(from, to NodeID) Link { return c.w.cfg.defaultLink(from, to) }
 
 func (c control) Clog(from, to NodeID, d time.Duration) {
-	if l := c.w.link(from, to); l != nil {
+	if l := c.w.link(from, to); l != nil && (d > 0 || l.clogged > c.w.now) {
 		l.clogged = c.w.now.Add(d)
 	}
 }
@@ -138,6 +142,7 @@ func (c control) HalfOpen(at, with NodeID) { c.w.forgetChannels(at, with) }
 func (c control) Provoke(id NodeID, what string) {
 	if n := c.w.node(id); n != nil && n.machine != nil && c.w.cfg.Provoke != nil {
 		if from, m, ok := c.w.cfg.Provoke(c.w.View(), id, what); ok {
+			n.faultyAt = c.w.now
 			c.w.deliver(from, id, m)
 		}
 	}

@@ -26,6 +26,8 @@ type link struct {
 	sent uint16
 	// parked is what arrived while the link was held: datagrams and resets of channels.
 	parked []pending
+	// faultyAt is the last time at which the link was recorded as faulty, lostAt the time of its last loss.
+	faultyAt, lostAt Time
 }
 
 // rule is a Rule in force.
@@ -252,6 +254,9 @@ func (w *World) drop(p *pending, why string) {
 
 // countLoss counts a lost message, or a lost segment of a channel, for both of its ends.
 func (w *World) countLoss(from, to NodeID) {
+	if l := w.link(from, to); l != nil {
+		l.lostAt = w.now
+	}
 	for _, id := range [...]NodeID{from, to} {
 		if n := w.node(id); n != nil {
 			n.losses++
@@ -314,7 +319,12 @@ func (w *World) applyRules(from, to NodeID, m Message) treatment {
 }
 
 func (r *rule) matches(from, to NodeID, m Message, now Time) bool {
-	return (r.From == 0 || r.From == from) && (r.To == 0 || r.To == to) && r.inForce(now) && r.IsAbout(m)
+	return r.covers(from, to) && r.inForce(now) && r.IsAbout(m)
+}
+
+// covers reports whether the rule applies to the directed link.
+func (r *rule) covers(from, to NodeID) bool {
+	return (r.From == 0 || r.From == from) && (r.To == 0 || r.To == to)
 }
 
 // IsAbout reports whether m is one of the messages that r treats, on whatever link and at whatever time.

@@ -22,6 +22,8 @@ type process struct {
 	stalled Time
 	// late is the time at which the last datagram arrived that was late, see isLate.
 	late Time
+	// faultyAt is the last time at which the node was recorded as faulty.
+	faultyAt Time
 	// doomed says that the process ends in the middle of its next step that writes, and doom how.
 	doomed bool
 	doom   PowerLoss
@@ -89,7 +91,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.id, n.machine, n.life, n.starting, n.paused, n.dark = id, nil, 1, true, false, false
 	n.doomed, n.busy, n.blocked, n.stepMin, n.stepMax = false, false, false, 0, 0
 	n.dead, n.replaced, n.losses, n.lostAt, n.stalled, n.late = false, 0, 0, 0, 0, 0
-	n.backlog = n.backlog[:0]
+	n.backlog, n.faultyAt = n.backlog[:0], 0
 	n.clearTimers()
 	n.taskMin, n.taskMax = c.TaskMin, c.TaskMax
 	n.profile = c.Disk
@@ -138,7 +140,7 @@ func (w *World) node(id NodeID) *process {
 
 // start makes the machine of n, which is about to be stepped with Start.
 func (n *process) start(w *World) {
-	n.starting = false
+	n.starting, n.faultyAt = false, w.now
 	if n.id.IsClient() {
 		n.machine = w.cfg.NewClient(n.id)
 	} else {
@@ -186,10 +188,14 @@ func (w *World) crash(n *process, loss PowerLoss) {
 
 // exit ends the process n at its own wish.
 func (w *World) exit(n *process) {
+	outlived := w.diskFaultOutlived(n)
 	w.end(n)
 	w.crashChannels(n, true)
 	w.event = Event{Kind: Crashed}
 	w.tell(n.id, nil)
+	if outlived {
+		w.restart(n)
+	}
 }
 
 // tell counts the event w.event, which no machine sees, and shows it to the observers and the trace.

@@ -148,7 +148,7 @@ func (w *World) chance(d Decision, from, to NodeID, p Ratio) bool {
 	if p == 0 || p >= Always {
 		return p > 0
 	}
-	return w.chooser.Chance(Key{d, from, to}, p)
+	return !w.stable && w.chooser.Chance(Key{d, from, to}, p)
 }
 
 // syncDone ends the running sync and fills in the first answer.

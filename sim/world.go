@@ -48,6 +48,8 @@ type World struct {
 	// kinds caches the digests of message kinds, indexed by the length of the kind's name.
 	kinds [32]kindSum
 
+	// stable is set by Stabilize.
+	stable bool
 	// beyond says that something was due only after the limit.
 	beyond    bool
 	askUntil  bool
@@ -79,6 +81,7 @@ func (w *World) Reset(c Config) {
 		w.maxEvents = math.MaxUint64
 	}
 	w.now, w.beyond, w.askUntil, w.processes = 0, false, false, 0
+	w.stable = false
 	w.queue.reset()
 	w.instant, w.lasting = w.instant[:0], 0
 	w.info = StepInfo{Event: &w.event}

@@ -25,13 +25,6 @@ type Proposer interface {
 	LastPosition() checker.Position
 }
 
-// conditions is the part of [sim.View] that Expiry looks at.
-type conditions interface {
-	Condition(n sim.NodeID) sim.Condition
-	LinkCondition(from, to sim.NodeID) sim.Condition
-	Stalled(n sim.NodeID) sim.Time
-}
-
 // Queueing is a [Proposer] that makes requests wait while too much is outstanding. When it proposes them, it may have
 // heard of the client long before.
 type Queueing interface {
@@ -63,10 +56,11 @@ type Expiry struct {
 	contact []contact
 	// fault is the time of the last fault, crash or start.
 	fault sim.Time
-	// calm is the time since which the leader works well, step that of its last step, and look when to look for late
-	// sessions next.
-	calm, step, look sim.Time
-	view             conditions
+	// look is the time of the next search for late sessions.
+	look sim.Time
+	view sim.View
+	// closing counts the obligations to close a silent session.
+	closing checker.Obligations
 	// Expired counts the sessions that were closed for silence.
 	Expired int
 }
@@ -94,6 +88,8 @@ type session struct {
 	client sim.NodeID
 	// left is the last sign of life of a client that has given the session up, as after a wrong password.
 	left sim.Time
+	// waived is set once the session has outlived its deadline because its leader was not healthy.
+	waived bool
 }
 
 // proposed is a transaction with its place in the log of the leader that has proposed it.
@@ -149,8 +145,8 @@ func (e *Expiry) Observe(v sim.View, s *sim.StepInfo) error {
 	if q, ok := p.(Queueing); ok && s.Node == e.leader {
 		e.queues = q.Queues()
 	}
-	if _, leads := p.Reign(); leads && found == nil && s.Node == e.leader {
-		found = e.late(v.Condition(s.Node) == sim.Sound, s.At)
+	if _, leads := p.Reign(); leads && found == nil && s.Node == e.leader && s.At >= e.look {
+		found = e.late(v.Timeliness(s.Node).Healthy, s.At)
 	}
 	if found != nil { // a nil *Violation must not become a non-nil error
 		return found
@@ -220,7 +216,9 @@ func (e *Expiry) read(txn *zkapi.Txn, x proposed, now sim.Time) *sim.Violation {
 	s := &e.sessions[i]
 	switch {
 	case txn.Kind == zkapi.CloseSessionTxn && txn.Xid == 0:
-		e.Expired++
+		if e.Expired++; !s.waived {
+			e.closing.Met++
+		}
 		if silence := now.Sub(max(e.since, s.heard)); !s.queued && silence < s.lasts()*4/5 {
 			return sim.Violatef(SessionEarly, "%s closes the session %v, silent for %v at most, with the timeout %v",
 				e.leader, s.id, silence, s.timeout)
@@ -244,39 +242,41 @@ func (s *session) close(x proposed) { s.closings, s.isClosed = append(s.closings
 // lasts returns the timeout.
 func (s *session) lasts() time.Duration { return time.Duration(s.timeout) * time.Millisecond }
 
-const (
-	// lookEvery is how often Expiry looks for late sessions.
-	lookEvery = 500 * time.Millisecond
-	// pause is the time without a step after which a leader has not worked well.
-	pause = time.Second
-)
+// lookEvery is how often Expiry looks for late sessions.
+const lookEvery = 500 * time.Millisecond
 
 // lateAfter returns how long a leader may keep a session with the given timeout from the last sign of life on: that may
 // reach it late, and it closes sessions at the end of a tick.
 func lateAfter(timeout time.Duration) time.Duration { return 2*timeout + time.Second }
 
-// late looks for sessions that should be closed by now. sound says that the leader works well.
-func (e *Expiry) late(sound bool, now sim.Time) *sim.Violation {
-	if !sound || now.Sub(e.step) > pause {
-		e.calm = now
-	}
-	if e.step = now; now < e.look {
-		return nil
-	}
+// late looks for sessions that should be closed by now. The leader has been healthy since the given time.
+func (e *Expiry) late(healthy, now sim.Time) *sim.Violation {
 	e.look = now.Add(lookEvery)
 	for i := range e.sessions {
 		s := &e.sessions[i]
-		if silence := now.Sub(e.lastSign(s)); !s.isClosed && silence > lateAfter(s.lasts()) {
+		sign := max(e.since, s.heard, s.left, e.lastContact(s).at)
+		switch silence := now.Sub(max(sign, healthy)); {
+		case s.isClosed || now.Sub(sign) <= lateAfter(s.lasts()):
+		case silence > lateAfter(s.lasts()):
+			e.closing.Missed++
 			return sim.Violatef(SessionLate, "%s keeps the session %v, silent for %v, with the timeout %v",
 				e.leader, s.id, silence, s.timeout)
+		case !s.waived:
+			s.waived = true
+			e.closing.Add(checker.Obligations{Waivers: []checker.Waiver{{Reason: "fault", Count: 1}}})
 		}
 	}
 	return nil
 }
 
-// lastSign returns the last time from which on the leader may have counted the timeout of a session.
-func (e *Expiry) lastSign(s *session) sim.Time {
-	return max(e.since, e.calm, s.heard, s.left, e.lastContact(s).at)
+// Obligations returns the counts of the obligations to close a silent session, nil if there was none.
+func (e *Expiry) Obligations() []checker.Obligations {
+	c := e.closing
+	if c.Met+c.Waived+c.Missed == 0 {
+		return nil
+	}
+	c.ID = SessionLate
+	return []checker.Obligations{c}
 }
 
 // lastContact returns the last sign of life of the client that has the session.
@@ -294,12 +294,5 @@ func (e *Expiry) learns(c contact, timeout time.Duration, now sim.Time) bool {
 	if e.fault > quiet || e.since > quiet || now.Sub(c.at) > timeout/2 {
 		return false
 	}
-	for _, n := range []sim.NodeID{c.by, e.leader} {
-		end := e.view.Stalled(n)
-		if e.view.Condition(n) != sim.Sound || end > 0 && end.Add(sim.RetransmitDelay) > quiet {
-			return false
-		}
-	}
-	return c.by == e.leader ||
-		e.view.LinkCondition(c.by, e.leader) == sim.Sound && e.view.LinkCondition(e.leader, c.by) == sim.Sound
+	return e.view.Timeliness(c.by, e.leader).Timely <= quiet
 }

@@ -23,11 +23,10 @@ func (e *Events) Read(l Log) { e.read(l) }
 // See lets e look at the server n at the time now. It was never paused.
 func (e *Expiry) See(n sim.NodeID, p Proposer, now sim.Time) *sim.Violation {
 	found := e.follow(n, p, now)
-	if _, leads := p.Reign(); found != nil || !leads || n != e.leader {
+	if _, leads := p.Reign(); found != nil || !leads || n != e.leader || now < e.look {
 		return found
 	}
-	e.step = now
-	return e.late(true, now)
+	return e.late(0, now)
 }
 
 // CommitsOf returns transactions with the zxids 1, 2, ….

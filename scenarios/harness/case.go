@@ -159,7 +159,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	pinned := sim.NewPinned(r.chooser, c.Pins)
 	f := r.forecast(c.Schedule)
 	f.probe = c.Probe
-	if err := r.Host.setUpCase(pinned, f, c); err != nil {
+	if err := r.Host.setUpCase(r.origin.begin(pinned, c), f, c); err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
 	if err := r.Host.clients.play(c.Workload); err != nil {
@@ -176,7 +176,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	if o.Turn != nil {
 		o.Turn.chooser = chooser
 	}
-	report := r.play(chooser, c.Schedule, o)
+	report := r.play(r.origin.record(chooser), c.Schedule, o)
 	report.Seed, report.Draws = c.Seed, pinned.Asked
 	report.Idle = pinned.Idle()
 	return report, nil

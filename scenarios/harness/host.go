@@ -35,6 +35,7 @@ type host struct {
 	live  *checker.Liveness
 	// service is observing if the system has an Availability.
 	service *checker.Service
+	ledger  checker.Ledger
 	tale    narrator
 	watch   []sim.Observer
 }
@@ -148,6 +149,7 @@ func (h *host) prepare(o *Options) {
 	if bounds == (checker.Bounds{}) {
 		bounds = checker.Timing{Election: time.Second, RoundTrip: h.Run.RoundTrip, Retry: h.clients.retry()}.Bounds()
 		bounds.Reigns = 0 // some protocols skip numbers
+		bounds.Baseline = checker.DefaultBaseline
 	}
 	if h.live == nil || bounds != h.bounds {
 		h.bounds, h.live = bounds, checker.NewLiveness(h.server, bounds, 0)
@@ -156,6 +158,7 @@ func (h *host) prepare(o *Options) {
 	h.split.Reset()
 	h.service.Reset(y.Availability)
 	h.live.Reset(h.healed)
+	h.ledger.Keep(h.service, h.live)
 	h.tale.begin(&y.Protocol, len(h.Run.Servers), o.Story)
 	h.tale.ops = opTale{isWrite: h.clients.isWrite, replica: h.Replica, told: map[int]bool{}, every: o.EveryOperation}
 	if h.tale.membership = nil; y.Members != nil {
@@ -178,13 +181,13 @@ func (h *host) prepare(o *Options) {
 		h.watch = append(h.watch, y.Observers()...)
 	}
 	h.watchDecisions(o)
-	if h.judged && !o.Outside {
+	if (h.judged || y.Availability.Promises()) && !o.Outside {
 		h.watch = append(h.watch, h.split)
 	}
 	if h.revives {
 		h.watch = append(h.watch, h.live)
 	}
-	if y.Availability.Leader.Reserve > 0 {
+	if y.Availability.Promises() && !o.Outside {
 		h.watch = append(h.watch, h.service)
 	}
 	h.watch = append(h.watch, &h.tale)
@@ -256,7 +259,7 @@ func (h *host) judge(v sim.View, r *sim.Result) []Judgement {
 	} else {
 		list = append(list, Judgement{"all done", checker.Passed("all done", max(1, len(r.History)))})
 	}
-	if h.y.Availability.Leader.Reserve > 0 {
+	if h.y.Availability.Promises() {
 		list = append(list, Judgement{checker.ServiceCheck, h.service.Report()})
 	}
 	history := outputs(r.History)
@@ -268,6 +271,17 @@ func (h *host) judge(v sim.View, r *sim.Result) []Judgement {
 		list = append(list, Judgement{cmp.Or(report.Title, report.Check), report})
 	}
 	return list
+}
+
+// obligations returns the counts of the ledger, and those of the system's observers that keep their own.
+func (h *host) obligations() []checker.Obligations {
+	all := h.ledger.Obligations()
+	for _, o := range h.watch {
+		if counter, ok := o.(interface{ Obligations() []checker.Obligations }); ok {
+			all = append(all, counter.Obligations()...)
+		}
+	}
+	return all
 }
 
 // allDone reports whether all clients are running and have finished their operations.

@@ -36,6 +36,8 @@ type Report struct {
 	Gaps []time.Duration
 	// Used is how near the run came to the bounds of the Availability.
 	Used checker.Used
+	// Obligations counts, for each kind of progress that was owed, how often it was met, waived and missed.
+	Obligations []checker.Obligations
 
 	// Hits has the faults of the run, in order. It is nil unless Options.Coverage or Options.Story is set.
 	Hits []Hit
@@ -131,6 +133,8 @@ type ReportJSON struct {
 	Schedule   string          `json:"schedule"`
 	// SeedText is Seed as text, for programs that round numbers beyond 2^53.
 	SeedText string `json:"seed_text"`
+	// Obligations is Report.Obligations.
+	Obligations []checker.Obligations `json:"obligations,omitempty"`
 }
 
 // OutcomesJSON has the number of operations with each outcome.
@@ -156,6 +160,7 @@ func (r *Report) JSON() *ReportJSON {
 		Violations: []ViolationJSON{}, Digest: r.Digest.String(), Events: r.Events,
 		Delivered: r.Delivered, Dropped: r.Dropped, VirtualS: r.Virtual.Seconds(),
 		Marks: map[string]int{}, Schedule: r.Schedule.String(), SeedText: strconv.FormatUint(r.Seed, 10),
+		Obligations: r.Obligations,
 	}
 	j.Operations.OK, j.Operations.Failed, j.Operations.Unknown = r.Outcomes()
 	for _, v := range r.Violations {

@@ -68,6 +68,9 @@ type Runner struct {
 	checked bool
 	// sized has the runners for other numbers of servers; see System.Sizes.
 	sized map[int]*Runner
+	// origin holds the inputs of the current run, and twin repeats it; see rerun.
+	origin origin
+	twin   *Runner
 }
 
 // NewRunner returns a runner for s.
@@ -80,6 +83,7 @@ func NewRunner(s *Scenario) *Runner {
 		r.clients = append(r.clients, sim.Client(i+1))
 	}
 	r.Host = newHost(s, r.servers, r.clients)
+	r.Host.ledger.Rerun = r.rerun
 	return r
 }
 
@@ -142,6 +146,7 @@ func (r *Runner) ofSize(servers int) *Runner {
 // choices, the faults and operations included.
 func (r *Runner) World(c sim.Chooser, o Options) *sim.World {
 	schedule := r.Scenario.Plan(c, r.servers, r.clients)
+	c = r.origin.begin(c, nil)
 	r.draw(c, schedule)
 	r.Host.prepare(&o)
 	return sim.NewWorld(r.config(c, schedule, o))
@@ -149,6 +154,7 @@ func (r *Runner) World(c sim.Chooser, o Options) *sim.World {
 
 // RunWith makes a run with the given schedule. c makes all random choices.
 func (r *Runner) RunWith(c sim.Chooser, schedule nemesis.Schedule, o Options) *Report {
+	c = r.origin.begin(c, nil)
 	r.draw(c, schedule)
 	return r.play(c, schedule, o)
 }
@@ -194,6 +200,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 	default:
 		report.conclude(append(report.judgeProperties(), r.judge(result)...))
 	}
+	report.Obligations = r.Host.obligations()
 	return report
 }
 
@@ -299,6 +306,7 @@ func (r *Runner) healed(schedule nemesis.Schedule) sim.Time {
 
 func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim.Config {
 	s := r.Scenario
+	r.origin.schedule, r.origin.options = schedule, o
 	config := sim.Config{
 		Servers: s.Servers, Clients: s.Clients,
 		NewServer: func(id sim.NodeID) sim.Machine { return r.Host.y.Server(id, r.servers) },
@@ -306,7 +314,7 @@ func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim
 		Chooser:   c, Peers: s.Network, Disk: s.Disk,
 		Faults: schedule.Planned(), Provoke: r.Host.provoke, States: r.Host.state,
 		Limit: sim.Time(s.Length()), MaxEvents: s.allowance(o.MaxEvents).stretch,
-		Trace: o.Trace, NoDigest: o.NoDigest, ExitOnPanic: o.Outside,
+		Trace: o.Trace, NoDigest: o.NoDigest, ExitOnPanic: o.Outside, Healed: r.Host.healed,
 	}
 	if o.Story && r.Host.y.Protocol.Marks == nil {
 		config.Trace = &reasons{&r.Host.tale, o.Trace}

@@ -66,6 +66,7 @@ func (s Scenario) WithSystem(y System) *Scenario {
 	}
 	if y.Setup == nil {
 		s.check(&y)
+		s.checkLogPromises(&y)
 	}
 	if y.Service != nil {
 		s.checkService(y.Service)
@@ -82,6 +83,7 @@ func (s Scenario) WithSystem(y System) *Scenario {
 
 // check panics if the system y lacks a part that s needs. y is complete: it has the parts that Setup returns.
 func (s *Scenario) check(y *System) {
+	s.checkPromises(y)
 	s.checkViews(y)
 	switch {
 	case y.Server == nil && s.Servers > 0:

@@ -162,6 +162,8 @@ const SnapshotEvery = "snapshot-every"
 // LongestLog returns how many applied entries a server may keep in its log that makes a snapshot after every n of them:
 // it keeps up to n more, or 16, for slow followers, and while one snapshot is saved after an outage it may apply all
 // that it has missed.
+//
+// Deprecated: The backlog does not depend on n. Use [checker.Bounds].Growth.
 func LongestLog(n int) checker.Position { return checker.Position(5*n + 50) }
 
 // drawn returns the settings that can differ from run to run, and those that do not have the usual value.

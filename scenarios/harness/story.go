@@ -69,6 +69,7 @@ func (r *Report) tell(happened, again string) string {
 		width = max(width, len(j.Name))
 	}
 	r.writeOutcomes(&b, width)
+	r.writeObligations(&b, width)
 	r.writeMissed(&b, width)
 	r.writeLeaderless(&b, width)
 	for _, j := range r.Judgements {
@@ -115,6 +116,23 @@ func (r *Report) writeOutcomes(b *strings.Builder, width int) {
 	}
 	if s := checker.StalenessOf(checker.VersionedOps(outputs(r.History))); s.Stale > 0 {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "staleness", s)
+	}
+}
+
+// writeObligations writes the sum of the obligations, and the first miss of each kind that is not the violation.
+func (r *Report) writeObligations(b *strings.Builder, width int) {
+	if len(r.Obligations) == 0 {
+		return
+	}
+	var sum checker.Obligations
+	for _, o := range r.Obligations {
+		sum.Add(o)
+	}
+	fmt.Fprintf(b, "  %-*s %s\n", width, "obligations", sum)
+	for _, o := range r.Obligations {
+		if o.FirstMiss != "" && o.ID != r.ID() {
+			fmt.Fprintf(b, "  %-*s %s: %s\n", width, "missed", o.ID, o.FirstMiss)
+		}
 	}
 }
 

@@ -65,11 +65,12 @@ type System struct {
 	Members checker.Membership
 	// Bounds are the longest times for a leader, an answer and equal logs once all faults are healed. A run lasts until
 	// these are judged. The zero value is for election timeouts of up to 1 s; [checker.Timing] computes others. They
-	// are not checked for a system that has no Service, no view of its servers and no Bounds.
+	// are not checked for a system that has no Service, no view of its servers and no Bounds. The zero value has
+	// [checker.DefaultBaseline]; bounds without a Baseline make every miss a violation.
 	Bounds checker.Bounds
 	// Availability is how fast the system serves while a quorum of its servers works, whatever happens to the others.
 	// The zero value is for systems that may stop during faults. [checker.Timing.Availability] computes one for a
-	// system that elects a leader.
+	// system that elects a leader. See docs/availability.md.
 	Availability checker.Availability
 	// SafetyOnly leaves out the checks that the system comes back after the last fault. A run ends once its clients are
 	// done.

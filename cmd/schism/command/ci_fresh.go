@@ -46,6 +46,10 @@ func (g *guard) fresh(ctx context.Context, t scenarios.Tally, report *scenarios.
 	c := checked{scenario: t.Scenario.Name}
 	c.count(t)
 	g.addFindings(&c, report.Findings)
+	for _, slow := range t.Slow() {
+		c.fail(failure{result: failed, id: "slow: " + slow.ID, times: slow.SlowRuns,
+			text: slow.String() + "\n", replay: g.huntCommand(t.Scenario, t.Seeds)})
+	}
 	short := !t.Scenario.Mutant() && !g.seedless && t.Runs < g.seeds.Count()
 	switch {
 	case t.Scenario.Mutant() && t.Mutants == 0:

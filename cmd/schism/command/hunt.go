@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/exp/stats"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/sim/printable"
 )
@@ -28,7 +29,8 @@ func (p *program) newHunt() *cobra.Command {
 			"Some scenarios have a known bug, a mutant, to show that it is found. A hunt of several scenarios\n" +
 			"expects this, and does not stop there. A mutant that 200 runs do not find is a failure.\n" +
 			seedText +
-			"Exit code: 0 no violation, 1 violation, 3 a run has no verdict, 130 interrupted.",
+			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
+			"3 a run has no verdict, 130 interrupted.",
 		Example: p.example("hunt raft/kv/split-2-3 --seeds 1-10000",
 			"hunt raft/... --seeds 1-1000000 --time 10m --json"),
 		Args: takesPatterns,
@@ -116,6 +118,9 @@ type huntJSON struct {
 	Unreached    []string            `json:"unreached_marks"`
 	Pending      []string            `json:"not_found_yet"` // mutants that had too few runs to count as missed
 	Coverage     *scenarios.Coverage `json:"coverage,omitempty"`
+	// Obligations holds the sums over all scenarios, Slow the kinds that exceed their baseline in one.
+	Obligations []checker.Obligations       `json:"obligations"`
+	Slow        []scenarios.ObligationTally `json:"slow"`
 }
 
 func huntObject(r *scenarios.HuntReport) *huntJSON {
@@ -128,6 +133,9 @@ func huntObject(r *scenarios.HuntReport) *huntJSON {
 		Pending:   append([]string{}, r.Pending...),
 		Unreached: append([]string{}, r.Unreached...),
 		Coverage:  r.Coverage,
+
+		Obligations: sumObligations(r),
+		Slow:        append([]scenarios.ObligationTally{}, r.Slow()...),
 	}
 }
 
@@ -171,6 +179,9 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 			w("    %s\n", p.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
 		}
 	}
+	for _, slow := range r.Slow() {
+		w("SLOW: %s\n    %s\n", slow, p.again("run", slow.Scenario, "--seed", fmt.Sprint(slow.Seed)))
+	}
 	for _, name := range r.Missed {
 		w("MISSED: the known bug of %s\n", name)
 	}
@@ -208,6 +219,7 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 		w("a new leader: half of %s within %v, 99 %% within %v, all within %v\n",
 			printable.Count(e.Count(), "election"), e.Within(0.5), e.Within(0.99), e.Within(1))
 	}
+	writeObligations(out, r)
 	for i, mark := range r.Unreached {
 		if left := len(r.Unreached) - i; i == maxMarks && left > 1 && r.Coverage == nil {
 			w("and %d more, which --coverage lists\n", left)

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"schism/checker"
 	"schism/scenarios"
 )
 
 // writeMargins prints how much of its reserves each scenario has used for elections and for answers, and of the time
-// that followers may lag behind, the most first. A scenario that has used nothing is left out.
+// that followers may lag behind, the most first. A scenario that has used nothing is left out. It then prints the
+// obligations by kind, and the slow runs of each scenario.
 func writeMargins(w io.Writer, r *scenarios.HuntReport) error {
 	tallies := slices.Clone(r.Tallies)
 	slices.SortStableFunc(tallies, func(a, b scenarios.Tally) int {
@@ -24,5 +26,42 @@ func writeMargins(w io.Writer, r *scenarios.HuntReport) error {
 			fmt.Fprintf(t, "%s\t%d %%\t%d %%\t%d %%\n", tally.Scenario.Name, u.Leader, u.Answer, u.Lag)
 		}
 	}
+	fmt.Fprintln(t)
+	for _, o := range sumObligations(r) {
+		fmt.Fprintf(t, "%s\t%v\n", o.ID, o)
+	}
+	for _, tally := range r.Tallies {
+		for _, o := range tally.Obligations {
+			if o.SlowRuns > 0 {
+				fmt.Fprintln(t, o)
+			}
+		}
+	}
 	return t.Flush()
+}
+
+// sumObligations returns the obligations of each kind, added up over all scenarios.
+func sumObligations(r *scenarios.HuntReport) []checker.Obligations {
+	sums := []checker.Obligations{}
+	for _, tally := range r.Tallies {
+		for _, o := range tally.Obligations {
+			i := slices.IndexFunc(sums, func(sum checker.Obligations) bool { return sum.ID == o.ID })
+			if i < 0 {
+				i, sums = len(sums), append(sums, checker.Obligations{ID: o.ID})
+			}
+			sums[i].Add(o.Obligations)
+		}
+	}
+	return sums
+}
+
+// writeObligations prints the sum of all obligations of a hunt, if it had any.
+func writeObligations(w io.Writer, r *scenarios.HuntReport) {
+	var sum checker.Obligations
+	for _, o := range sumObligations(r) {
+		sum.Add(o)
+	}
+	if sum.Waivers = nil; sum.Met+sum.Waived+sum.Missed > 0 {
+		fmt.Fprintf(w, "obligations in valid runs: %v\n", sum)
+	}
 }

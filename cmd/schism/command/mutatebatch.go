@@ -76,6 +76,8 @@ func (b batch) runProcess(ctx context.Context, binary string, bug int) (r batchR
 	} else if len(hunt.Findings) > 0 {
 		f := hunt.Findings[0]
 		r.failure = fmt.Sprintf("%s in %s, seed %d", f.ID, f.Scenario, f.Seed)
+	} else if len(hunt.Slow) > 0 {
+		r.failure = fmt.Sprintf("%s above its baseline in %s", hunt.Slow[0].ID, b.scenario)
 	}
 	r.events = hunt.Events
 	return r, nil

@@ -55,3 +55,8 @@ const (
 	LeaseDriftPPM = 100_000
 	WildDriftPPM  = 500_000
 )
+
+// LogGrowth returns how many entries a built-in server may apply without shortening its log, if it saves a snapshot
+// after every n. It keeps up to max(n, 16) entries for slow followers, begins the next snapshot at most n entries
+// beyond these, and may apply another n while it saves that one.
+func LogGrowth(n int) int { return max(n, 16) + 2*n }

@@ -11,6 +11,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faultplan"
 	"schism/sim"
 	"schism/sim/recipe"
 )
@@ -55,7 +56,7 @@ type RaftSetup struct {
 	// varied makes each run draw its number of servers, which variants it has, and how often each kind of operation of
 	// Workload comes, see [kvserver.Mix.Varied].
 	varied bool
-	// mortal is set if servers can fail for good: the clients of a run do not ask all servers in turn then.
+	// mortal keeps raft/kv/rare from drawing forwarding, which would change its runs. raft/kv/survivors draws it.
 	mortal bool
 	// prefixes, if any, are those of which each run draws one for its keys.
 	prefixes []string
@@ -105,6 +106,8 @@ type RaftSetup struct {
 	Checks []func([]sim.Op) checker.Report
 	// judgeEvents, if not nil, is a further check of the responses to watches. It needs the journal.
 	judgeEvents func([]sim.Op, []kvspec.Told) checker.Report
+	// Strict makes every missed deadline a violation, so that a slow run can be shrunk and explained.
+	Strict bool
 	// MayStop leaves out the checks of the service during faults, for runs whose configuration does without it.
 	MayStop bool
 	// Mutate, if not nil, adds a bug to each server.
@@ -157,7 +160,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	}
 	k.drawSettings()
 	if setup.Tune == nil { // else it may keep longer logs
-		k.parts.Bounds.Log = harness.LongestLog(k.snapshotEvery)
+		k.parts.Bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
 	k.mail.Reset()
 	k.requests.Reset()
@@ -198,6 +201,7 @@ func (k *RaftKV) drawSettings() {
 // system returns the parts of the system.
 func (k *RaftKV) system() harness.System {
 	bounds := k.timing().Bounds()
+	bounds.Baseline = k.Setup.baseline()
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	watch := []sim.Observer{k.ghost, k.sessionGhost, &k.Witness, &kvserver.Duties{Server: raftServerOf}}
 	if k.journal != nil {
@@ -214,6 +218,14 @@ func (k *RaftKV) system() harness.System {
 	}
 }
 
+// baseline returns the share of runs that may miss a deadline.
+func (s *RaftSetup) baseline() sim.Ratio {
+	if s.Strict {
+		return 0
+	}
+	return checker.DefaultBaseline
+}
+
 // timing returns the worst delays without faults, from which the bounds are computed.
 func (k *RaftKV) timing() checker.Timing {
 	return checker.Timing{Election: raftElectionMax, RoundTrip: k.run.RoundTrip, Retry: raftPatience,
@@ -222,31 +234,17 @@ func (k *RaftKV) timing() checker.Timing {
 
 // availability returns how fast the store serves while a quorum works.
 func (k *RaftKV) availability() checker.Availability {
-	if k.Setup.MayStop || k.Setup.badElections || k.variants[noPreVote] || k.variants[noCheckQuorum] {
+	if k.Setup.MayStop || k.Setup.badElections {
 		return checker.Availability{}
 	}
 	a := k.timing().Availability()
-	if k.Setup.leaderMoves > 0 || k.Setup.members.Ops > 0 {
-		a.Moves = true
-		a.Answer.Reserve *= 2 // a leader accepts no writes while it hands its leadership over
-	}
+	a.Baseline = k.Setup.baseline()
+	a.Lingers = k.variants[noCheckQuorum]
+	a.Moves = k.Setup.leaderMoves > 0 || k.Setup.members.Ops > 0 || k.variants[noPreVote] || k.variants[noCheckQuorum]
 	if k.variants[forwarding] {
 		a.Answer.Usual += raftHeartbeat // a follower learns with the next heartbeat that its write is committed
 	}
-	a.Except = changesServers
-	if k.isSmall[smallQueues] { // a keep-alive of an expired lease waits for its end, see revocationDelay
-		a.Except = func(input any) bool {
-			op, ok := input.(*kvapi.Op)
-			return changesServers(input) || ok && op.Kind == kvapi.LeaseKeepAlive
-		}
-	}
 	return a
-}
-
-// changesServers reports whether the input of an operation changes the membership or the leader.
-func changesServers(input any) bool {
-	op, ok := input.(*kvapi.Op)
-	return ok && op.Kind >= kvapi.MemberAdd && op.Kind <= kvapi.MoveLeader
 }
 
 // server returns the machine of a server.

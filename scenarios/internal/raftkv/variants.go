@@ -35,7 +35,7 @@ var variants = [variantCount]struct {
 // The variants that clients and checks must know of.
 //
 //   - Without pre-votes, a server that comes back deposes the leader, and without checks of the quorum, a leader that
-//     nobody answers stays: the service may stop during faults.
+//     nobody answers stays; see availability.
 //   - Forwarding loses writes on the way from a follower to the leader, and those for which a leader with small queues
 //     has no room. Only a client with a session can repeat them. It asks another server each time, and gives up if too
 //     many of them are gone.

@@ -40,7 +40,6 @@ var ZabZKCrowds = []*harness.Scenario{
 				ThinkMax: time.Second}.Draw,
 			recipeClients: 2,
 			leaderMoves:   16,
-			MayStop:       true, // each change of roles may need an election
 		}),
 	},
 }

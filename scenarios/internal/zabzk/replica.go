@@ -141,3 +141,6 @@ func (r zabReplica) EntryText(p checker.Position) string {
 
 // Follows implements [checker.Described].
 func (r zabReplica) Follows() sim.NodeID { return r.Zab().Leader() }
+
+// Passive returns the observers, which receive no proposals; see [checker.SplitBrain.Suffices].
+func (m zabMembership) Passive() checker.ServerSet { return checker.ServerSet(m.Observers) }

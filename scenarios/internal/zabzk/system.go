@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/checker/zkspec"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faultplan"
 	"schism/sim"
 	"schism/sim/recipe"
 	"schism/zab"
@@ -46,6 +47,8 @@ type ZabZK struct {
 
 // ZabSetup is the configuration of the system in one scenario.
 type ZabSetup struct {
+	// Strict makes every missed deadline a violation, so that a slow run can be shrunk and explained.
+	Strict bool
 	// MayStop leaves out the checks of the service during faults, for runs whose configuration does without it.
 	MayStop  bool
 	Workload zkserver.Workload
@@ -132,7 +135,7 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	}
 	k.snapshotEvery = harness.Pick(r, harness.SnapshotEvery, setup.SnapshotEvery)
 	if setup.Tune == nil { // else it may keep longer logs
-		k.parts.Bounds.Log = harness.LongestLog(k.snapshotEvery)
+		k.parts.Bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
 	if k.ensemble = setup.ensemble; setup.varied {
 		k.drawVariants()
@@ -157,7 +160,7 @@ func (k *ZabZK) system() harness.System {
 		watch = append(watch, &observerSyncs{observers: e.Observers, run: k.run}, &k.memberChanges)
 	}
 	bounds := k.timing().Bounds()
-	bounds.All = true
+	bounds.All, bounds.Baseline = true, k.Setup.baseline()
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	return harness.System{
 		Server: k.server, Service: k.clients(), Bounds: bounds, Availability: k.availability(),
@@ -167,6 +170,14 @@ func (k *ZabZK) system() harness.System {
 		Judge:      k.judge,
 		Pending:    k.pending,
 	}
+}
+
+// baseline returns the share of runs that may miss a deadline.
+func (s *ZabSetup) baseline() sim.Ratio {
+	if s.Strict {
+		return 0
+	}
+	return checker.DefaultBaseline
 }
 
 // timing returns the worst delays without faults, from which the bounds are computed. An election takes at most the
@@ -185,12 +196,10 @@ func (k *ZabZK) availability() checker.Availability {
 		return checker.Availability{}
 	}
 	a := k.timing().Availability()
-	// Each follower that a quorum needs may miss a vote, and wait for its repetition.
-	followers := time.Duration(max(2, len(k.run.Servers)/2))
-	a.Leader = checker.Allowance{Usual: 8 * k.Setup.tick, Reserve: followers*zabNotifyMax + 10*k.Setup.tick}
+	a.Baseline = k.Setup.baseline()
+	a.Leader = checker.Allowance{Usual: 8 * k.Setup.tick, Reserve: 2*zabNotifyMax + 10*k.Setup.tick}
 	a.Misled = true                        // a server may vote for one that it does not reach
 	a.Lag = k.Setup.tick + k.run.RoundTrip // commits are sent at once
-	a.Answer.Reserve *= 2                  // a client may be connected to a follower that has just lost its leader
 	a.Moves = k.Setup.ensemble.Voters != 0 // leaders are removed
 	return a
 }

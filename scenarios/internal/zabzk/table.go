@@ -124,9 +124,7 @@ var ZabZKScenarios = []*harness.Scenario{
 		Want:   []string{harness.MarkMajorityAcked, "quorum-lost", "history-truncated", "snapshot-installed"},
 		System: NewZabZK(ZabSetup{Workload: anything(40), varied: true, majority: true, SnapshotEvery: 20}),
 	},
-	// Each server that starts again can begin the election anew, so nobody says how long the service may stop.
-	faultplan.PowerCuts.On("zab/zk", NewZabZK(ZabSetup{Workload: anything(40), varied: true, SnapshotEvery: 8,
-		MayStop: true}),
+	faultplan.PowerCuts.On("zab/zk", NewZabZK(ZabSetup{Workload: anything(40), varied: true, SnapshotEvery: 8}),
 		"history-truncated"),
 	{
 		Name: "zab/zk/watches", Servers: 5, Clients: 4,
@@ -174,7 +172,7 @@ var ZabZKScenarios = []*harness.Scenario{
 		Budget: faultplan.Partitions,
 		HealAt: faultplan.EpisodeSlot, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
 		Finds: []string{zab.OneLeaderPerEpoch, zab.LeaderCompleteness, zab.CommitQuorum, zab.TotalOrder,
-			"liveness-converge"},
+			"liveness-converge", "service-lag"},
 		System: NewZabZK(ZabSetup{Workload: znodes(20), SnapshotEvery: 50, Mutate: HalfQuorum}),
 	},
 }

@@ -68,7 +68,7 @@ var protocolMutants = []raftMutant{
 	}), "raft/kv/calm", 1, []string{"service-leader"}},
 	{"E17", "leaders of older terms are not answered", inRaft(raft.Rules{
 		TellsTerm: func() bool { return false },
-	}), "etcd/move-leader", 3, []string{"liveness-leader"}},
+	}), "etcd/move-leader", 3, []string{"service-lag", "liveness-leader"}},
 	{"E18", "a server that hears from a leader votes for candidates", inRaft(raft.Rules{
 		Sticky: func(_, _ bool) bool { return false },
 	}), "etcd/partial-partition", 1, []string{raftkv.FewReigns}},
@@ -156,7 +156,7 @@ var protocolMutants = []raftMutant{
 
 	{"F01", "a probe that is lost is not repeated", inRaft(raft.Rules{
 		ProbePaused: func(paused bool) bool { return paused },
-	}), "raft/kv/split-2-3", 1, []string{"liveness-converge"}},
+	}), "raft/kv/split-2-3", 1, []string{"service-lag", "liveness-converge"}},
 	{"F02", "bytes count as under way when there are none any more", inRaft(raft.Rules{
 		InflightKept: func(bytes int) int { return bytes },
 	}), "raft/kv/calm", 1, []string{raft.Accounting}},

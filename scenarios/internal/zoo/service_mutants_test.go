@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/zabzk"
 	"schism/sim"
 	"schism/zab"
+	"schism/zab/zkapi"
 	"schism/zab/zkserver"
 )
 
@@ -27,26 +28,45 @@ var serviceMutants = []raftMutant{
 		},
 		Committed: func(_ quorum.Joint, acked []raft.Index) raft.Index { return slices.Min(acked) },
 	}), "raft/kv/split-2-3", 3, []string{"service-leader"}},
-	{"", "elections take seven times as long", inConfig(func(c *kvserver.Config) {
+	{"", "elections take seven times as long", strict(inConfig(func(c *kvserver.Config) {
 		c.Raft.ElectionMin, c.Raft.ElectionMax = 7*c.Raft.ElectionMin, 7*c.Raft.ElectionMax
-	}), "raft/kv/isolate-leader", 1, []string{"service-leader"}},
-	{"", "elections take three times as long", inConfig(func(c *kvserver.Config) {
+	})), "raft/kv/isolate-leader", 1, []string{"service-leader"}},
+	{"", "elections take three times as long", strict(inConfig(func(c *kvserver.Config) {
 		c.Raft.ElectionMin, c.Raft.ElectionMax = 3*c.Raft.ElectionMin, 3*c.Raft.ElectionMax
-	}), "raft/kv/crash-storm", 7, []string{"service-leader"}},
+	})), "raft/kv/crash-storm", 7, []string{"service-leader"}},
 	{"", "a leader stops when one follower lacks ten entries", inRaft(raft.Rules{
 		Committed: func(j quorum.Joint, acked []raft.Index) raft.Index {
 			return min(committedBy(j, acked), slices.Min(acked)+10)
 		},
-	}), "raft/kv/crash-storm", 38, []string{"service-answer"}},
-	{"", "a read is answered only when the client asks again", around(newSilent),
+	}), "raft/kv/crash-storm", 21, []string{"service-answer"}},
+	{"", "a read is answered only when the client asks again", strict(around(newSilent)),
 		"raft/kv/split-2-3", 1, []string{kvserver.RequestDropped}},
-	{"", "a follower takes each hundredth heartbeat for a request to campaign", around(newRestless),
+	{"", "a follower takes each hundredth heartbeat for a request to campaign", strict(around(newRestless)),
 		"raft/kv/calm", 1, []string{"service-steady"}},
 	{"", "no snapshot is ever made, and the log grows",
 		inConfig(func(c *kvserver.Config) { c.SnapshotEvery = 1 << 30 }),
-		"raft/kv/power-cuts", 1, []string{"liveness-converge"}},
-	{"", "nine of ten heartbeats do not say what is committed", around(newDiscreet),
-		"raft/kv/calm", 3, []string{"service-lag"}},
+		"raft/kv/swarm", 2, []string{"liveness-converge"}},
+	{"", "nine of ten heartbeats do not say what is committed", strict(around(newDiscreet)),
+		"raft/kv/calm", 1, []string{"service-lag"}},
+	{"", "without CheckQuorum, a candidate that cannot win holds up the election", around(newDeferential),
+		"raft/kv/deaf-candidate", 28, []string{"service-leader"}},
+}
+
+// strict plants a bug that only slows the system down, and removes the baseline, so that a single run shows the bug.
+// TestSlowBugsExceedTheBaseline finds these bugs with the baseline.
+func strict[Setup any](plant func(*Setup)) func(*Setup) {
+	return func(s *Setup) {
+		plant(s)
+		*strictField(s) = true
+	}
+}
+
+// strictField returns the field Strict of the setup of either system.
+func strictField(setup any) *bool {
+	if s, ok := setup.(*raftkv.RaftSetup); ok {
+		return &s.Strict
+	}
+	return &setup.(*zabzk.ZabSetup).Strict
 }
 
 // committedBy returns the index that a majority of the servers has.
@@ -117,15 +137,19 @@ func (d *discreet) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 // zabServiceMutants are such bugs of ZAB.
 var zabServiceMutants = []zabMutant{
-	{"", "elections take three times as long", configured(func(c *zkserver.Config) {
+	{"", "elections take three times as long", strict(configured(func(c *zkserver.Config) {
 		c.Zab.FinalizeWait = 1500 * time.Millisecond
-	}),
-		"zab/zk/crash-storm", 1, []string{"service-leader"}},
+	})),
+		"zab/zk/crash-storm", 2, []string{"service-leader"}},
 	{"", "no snapshot of the tree is ever made, and the log grows",
 		configured(func(c *zkserver.Config) { c.SnapshotEvery = 1 << 30 }),
-		"zab/zk/power-cuts", 1, []string{"liveness-converge"}},
-	{"", "a follower commits with the next proposal or the tenth ping", decorated(newLazyZK),
+		"zab/zk/swarm", 1, []string{"liveness-converge"}},
+	{"", "a follower commits with the next proposal or the tenth ping", strict(decorated(newLazyZK)),
 		"zab/zk/calm", 1, []string{zab.Upkeep}},
+	{"", "a follower applies commits only at each eighth ping", strict(decorated(newLaggingZK)),
+		"zab/zk/calm", 1, []string{"service-lag"}},
+	{"", "after a change of the leader, requests are not answered", decorated(newMuteZK),
+		"zab/zk/isolate-leader", 1, []string{"service-answer"}},
 }
 
 // lazyZK is a follower that handles a commit only with the next proposal, or with the tenth ping after it.
@@ -164,4 +188,45 @@ func (d *lazyZK) release(now sim.Time, ev sim.Event, out *sim.Effects) {
 		d.Server.Step(now, d.commit, out)
 	}
 	d.commit.Msg = nil
+}
+
+// laggingZK is a follower that runs its tasks, which apply transactions, only at each eighth ping.
+type laggingZK struct {
+	wrapped
+	tasks []sim.TaskID
+	pings int
+}
+
+func newLaggingZK(s *zkserver.Server) zabzk.Decorator { return &laggingZK{wrapped: wrapped{s}} }
+
+func (d *laggingZK) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.TaskRun && d.Zab().State() == zab.Following && d.Zab().Serving() && d.pings%8 > 0 {
+		d.tasks = append(d.tasks, ev.Task)
+		return
+	}
+	d.Server.Step(now, ev, out)
+	if _, ok := ev.Msg.(*zab.Ping); ok {
+		d.pings++
+	}
+	if d.pings%8 == 0 {
+		for _, task := range d.tasks {
+			out.Run(task)
+		}
+		d.tasks = nil
+	}
+}
+
+// muteZK is a server that sends no replies from the second epoch on.
+type muteZK struct{ wrapped }
+
+func newMuteZK(s *zkserver.Server) zabzk.Decorator { return muteZK{wrapped{s}} }
+
+func (d muteZK) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	before := len(out.List())
+	d.Server.Step(now, ev, out)
+	epoch, _ := d.Reign()
+	out.Rewrite(before, func(f sim.Effect) (sim.Effect, bool) {
+		_, reply := f.Msg.(*zkapi.Reply)
+		return f, !reply || epoch < 2
+	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/raftkv"
 	"schism/scenarios/internal/shrink"
 	"schism/scenarios/internal/variant"
 	"schism/sim"
@@ -52,6 +53,25 @@ func TestFailureThatNeedsAMomentShrinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c.Expect != "service-luck" || s.To.Ops > smallOps {
+		t.Errorf("%s: %s; %v, want at most %d operations", c.Name(), c.Expect, s, smallOps)
+	}
+}
+
+// TestFailureThatNeedsOnlyTimeShrinks: followers campaign after a number of heartbeats, whatever the operations are.
+// The check of availability is off, since it would report the first of these elections under another ID.
+func TestFailureThatNeedsOnlyTimeShrinks(t *testing.T) {
+	restless := raftMutant{scenario: "etcd/watch", plant: func(s *raftkv.RaftSetup) {
+		s.Decorate, s.Strict, s.MayStop = newRestless, true, true
+	}}
+	c, err := harness.CaseOf(restless.mutated(), 7)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := shrink.Shrink(context.Background(), c, shrink.ShrinkOptions{Runs: 4000})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c.Expect != "liveness-reigns" || s.To.Ops > smallOps {
 		t.Errorf("%s: %s; %v, want at most %d operations", c.Name(), c.Expect, s, smallOps)
 	}
 }

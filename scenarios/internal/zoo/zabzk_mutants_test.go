@@ -106,7 +106,7 @@ var zabMutants = []zabMutant{
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
 	{"B4", "a leader goes on without a quorum", zabRules(zab.Rules{
 		MayLead: func(*zab.Ensemble, zab.Servers) bool { return true }},
-	), "zab/zk/swarm", 1, []string{"liveness-converge"}},
+	), "zab/zk/swarm", 1, []string{"service-lag", "liveness-converge"}},
 	{"B7", "a server answers a sync without asking the leader", storeRules(zkserver.Rules{
 		AsksLeader: func() bool { return false }}), "zab/zk/busy", 1, []string{zkspec.StrictSync}},
 	{"B8", "proposals are applied before they are committed", decorated(newHasty),
@@ -153,5 +153,5 @@ var zabMutants = []zabMutant{
 	), "zab/zk/reconfig", 6, []string{zab.LeaderInEnsemble}},
 	{"R5", "a server that looks for a leader does not take over a newer ensemble", zabRules(zab.Rules{
 		Adopts: func(_, _ *zab.Ensemble) bool { return false }},
-	), "zab/zk/reconfig", 1, []string{"liveness-converge"}},
+	), "zab/zk/reconfig", 1, []string{"service-lag", "liveness-converge"}},
 }

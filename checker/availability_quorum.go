@@ -5,7 +5,7 @@ import "schism/sim"
 // core follows a quorum of servers that work and reach each other, whatever happens to the other servers.
 type core struct {
 	// servers is the core, empty if there is none. It stays the same for as long as all of its servers work: faults
-	// of other servers, and servers that come back, do not change it.
+	// of other servers, and servers that come back, do not change it, except by grow.
 	servers ServerSet
 	// sound[i] has the servers to which the i-th has sound links in both directions, itself included if it is sound.
 	// reaches[i] has those with which it can exchange messages at all.
@@ -19,7 +19,7 @@ func (c core) emptied() core { return core{sound: c.sound[:0], reaches: c.reache
 func (c *core) update(v sim.View, quorum func(ServerSet) bool) (same bool) {
 	servers := v.Servers()
 	c.sound, c.reaches = c.sound[:0], c.reaches[:0]
-	conditions := make([]sim.Condition, 0, maxCoreServers)
+	conditions := make([]sim.Condition, 0, MaxServers)
 	for i, a := range servers {
 		conditions = append(conditions, v.Condition(a))
 		c.sound, c.reaches = append(c.sound, 0), append(c.reaches, 0)
@@ -41,6 +41,15 @@ func (c *core) update(v sim.View, quorum func(ServerSet) bool) (same bool) {
 	return false
 }
 
+// grow adds those of the candidates to the core that reach all of its servers.
+func (c *core) grow(candidates ServerSet) {
+	for i := range c.sound {
+		if candidates.has(i) && c.isWhole(c.servers|1<<i) {
+			c.servers |= 1 << i
+		}
+	}
+}
+
 // between returns the condition of two nodes and of the links between them, which is that of the worst part. worst is
 // that of the nodes.
 func between(v sim.View, a, b sim.NodeID, worst sim.Condition) sim.Condition {
@@ -60,33 +69,41 @@ func (c *core) isWhole(set ServerSet) bool {
 	return true
 }
 
-// divided reports whether a server outside the core exchanges messages with some of its servers, and not with all.
-func (c *core) divided() bool {
-	for i, reaches := range c.reaches {
-		if some := reaches & c.servers; !c.servers.has(i) && some != 0 && some != c.servers {
-			return true
-		}
-	}
-	return false
-}
+// maxCoreSteps bounds the search for a core, which is a search for a clique. It is exhaustive for up to 24 servers.
+const maxCoreSteps = 1 << 15
 
-// maxCoreServers bounds the search for a core, which tries all sets of servers.
-const maxCoreServers = 12
-
-// largest returns the largest quorum of servers that work and reach each other, none if there is no such quorum, or if
-// there are more than maxCoreServers servers.
+// largest returns the largest quorum of healthy servers that reach each other, or none. After maxCoreSteps steps it
+// returns the largest one so far.
 func (c *core) largest(quorum func(ServerSet) bool) (best ServerSet) {
 	var working ServerSet
 	for i := range c.sound {
 		working |= c.sound[i] & (1 << i)
 	}
-	if len(c.sound) > maxCoreServers || !quorum(working) {
-		return 0
-	}
-	for set := working; set != 0; set = (set - 1) & working { // all subsets of working, from itself down
-		if set.Len() > best.Len() && c.isWhole(set) && quorum(set) {
+	steps := 0
+	var search func(set ServerSet)
+	search = func(set ServerSet) {
+		if steps++; steps > maxCoreSteps || set.Len() <= best.Len() || !quorum(set) {
+			return
+		}
+		i := c.leastConnected(set)
+		if i < 0 {
 			best = set
+			return
+		}
+		search(set &^ (1 << i))
+		search(set & c.sound[i])
+	}
+	search(working)
+	return best
+}
+
+// leastConnected returns the index of the server of set that reaches the fewest others, -1 if all reach each other.
+func (c *core) leastConnected(set ServerSet) int {
+	least, reached := -1, set.Len()
+	for i := range c.sound {
+		if n := (set & c.sound[i]).Len(); set.has(i) && n < reached {
+			least, reached = i, n
 		}
 	}
-	return best
+	return least
 }

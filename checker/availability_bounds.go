@@ -1,9 +1,15 @@
 package checker
 
-import "time"
+import (
+	"errors"
+	"fmt"
+	"time"
 
-// Availability says how fast a system serves while a quorum of its servers works, whatever happens to the others. A
-// zero Leader or Answer promises nothing.
+	"schism/sim"
+)
+
+// Availability bounds how fast a system serves while a quorum of its servers is healthy, whatever happens to the
+// others. Leader, Answer and Lag are independent promises; a zero value promises nothing.
 type Availability struct {
 	// Leader is for the time without a leader, after an election became necessary.
 	Leader Allowance
@@ -12,15 +18,48 @@ type Availability struct {
 	// Lag is the longest time that a follower may take to apply an entry after the leader has committed it. 0 promises
 	// nothing.
 	Lag time.Duration
-	// Misled is set if servers may elect one that not all of them reach, or that has done nothing to be elected. Then
-	// the core needs a leader only while each other server reaches the whole core or none of it, and while no server
-	// that it hears has clocks that stand still.
+	// Misled is set if a server that is partly connected to the quorum may keep it from making progress, as in ZAB.
+	// Deadlines then hold only while each other server reaches all of the quorum or none.
 	Misled bool
 	// Moves is set if leaders may step down without a fault, for example because a client asks them to.
 	Moves bool
 	// Except reports whether an operation may take longer, such as a change of the membership. Nil means that none may.
 	Except func(input any) bool
+	// Lingers is Misled for leaders only. It is set if a leader without a quorum does not step down, as in Raft without
+	// CheckQuorum.
+	Lingers bool
+	// Baseline is the share of runs that may miss a deadline of one kind. If it is 0, every miss is a violation.
+	// Otherwise the bounds are estimates: a run fails only if a rerun confirms that the system is stuck, and a hunt
+	// fails if significantly more of its runs have a miss.
+	Baseline sim.Ratio
 }
+
+// DefaultBaseline is a baseline for the bounds that [Timing] derives.
+const DefaultBaseline = sim.Percent
+
+// Promises reports whether a has any bound.
+func (a Availability) Promises() bool { return a.longest() > 0 }
+
+// Check returns an error if a cannot be checked in a run with the given number of servers.
+func (a Availability) Check(servers int) error {
+	switch {
+	case min(a.Leader.Usual, a.Leader.Reserve, a.Answer.Usual, a.Answer.Reserve, a.Lag) < 0:
+		return errors.New("a bound is negative")
+	case a.Baseline > sim.Always:
+		return fmt.Errorf("the Baseline is %v: want at most 100%%", a.Baseline)
+	case a.Baseline > 0 && !a.Promises():
+		return errors.New("it has a Baseline but no bound: set Leader, Answer or Lag")
+	case a.Promises() && servers > MaxServers:
+		return fmt.Errorf("there are %d servers: want at most %d", servers, MaxServers)
+	}
+	return nil
+}
+
+// longest returns the longest of the bounds.
+func (a *Availability) longest() time.Duration { return max(a.Leader.total(), a.Answer.total(), a.Lag) }
+
+// grace returns the time within which the system nearly always recovers from a disturbance.
+func (a *Availability) grace() time.Duration { return a.longest() / 2 }
 
 // Allowance bounds how long something takes that happens again and again, and whose duration is partly luck. Each time
 // may take Usual. What it takes longer is taken from Reserve, and what it takes less is put back, up to the whole
@@ -31,7 +70,7 @@ type Allowance struct {
 }
 
 // Used is the greatest part of each [Allowance.Reserve], and of [Availability.Lag], that a run or a hunt has used, in
-// percent. More than 100 is a violation.
+// percent. More than 100 is a miss.
 type Used struct {
 	Leader, Answer, Lag int
 }
@@ -43,6 +82,9 @@ func (u Used) Max(other Used) Used {
 
 // Most returns the greatest of the parts.
 func (u Used) Most() int { return max(u.Leader, u.Answer, u.Lag) }
+
+// total returns the longest time that a allows.
+func (a Allowance) total() time.Duration { return a.Usual + a.Reserve }
 
 // used returns the part of the reserve that a has used at most, in percent.
 func (a *Allowance) used(spent time.Duration) int { return int(100 * spent / max(a.Reserve, 1)) }
@@ -57,6 +99,9 @@ type account struct {
 func (a *account) settle(took time.Duration) {
 	a.spent = max(0, a.spent+took-a.Usual)
 	a.most = max(a.most, a.spent)
+	if a.spent > a.Reserve { // the miss is counted, and must not cause another one
+		a.spent = 0
+	}
 }
 
 // left returns the longest time that the next one may take.

@@ -7,9 +7,9 @@ import (
 	"schism/sim"
 )
 
-// wound says what keeps the system from being whole, "" if nothing does. Nothing is asked of servers that are not in
+// unhealthy returns why the system is not healthy, "" if it is. It ignores servers that are not in
 // core.
-func wound(v liveView, core ServerSet) string {
+func unhealthy(v liveView, core ServerSet) string {
 	servers, clients := core.of(v.Servers()), v.Clients()
 	for _, nodes := range [...][]sim.NodeID{servers, clients} {
 		for _, n := range nodes {
@@ -60,8 +60,8 @@ func replicaOf(v liveView, adapt Adapter, n sim.NodeID) Replica {
 	return nil
 }
 
-// roll says of every server where it is.
-func roll(v liveView, adapt Adapter) string {
+// describeServers returns the role and the log positions of every server.
+func describeServers(v liveView, adapt Adapter) string {
 	var b strings.Builder
 	for i, n := range v.Servers() {
 		if i > 0 {

@@ -1,0 +1,102 @@
+package checker
+
+import "schism/sim"
+
+// waiting is the last operation of a client. Its obligation is open only after the heal.
+type waiting struct {
+	obligation
+	// pending is set until the operation returns. since is the time of its call.
+	pending bool
+	since   sim.Time
+	input   any
+	// outside is set if the client has asked a server that is no member, or has failed for good.
+	outside bool
+}
+
+// client handles a step of a client. It returns a violation if the client gave up an operation that the healed system
+// should have answered.
+func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
+	w := &l.waiting[st.Node.Number()-1]
+	for i := range st.Effects {
+		switch f := &st.Effects[i]; f.Kind {
+		case sim.EffectInvoke:
+			*w = waiting{pending: true, since: st.At, input: f.Value}
+			l.settled, l.aimed = false, false
+			if l.whole && st.At >= l.healed {
+				l.awaitAnswer(v, st.Node, st.At)
+			}
+		case sim.EffectReturn:
+			if f.Outcome == sim.Unknown && w.open {
+				if found := l.gaveUp(v, w); found != nil {
+					return found
+				}
+			}
+			l.ledger.meet(&w.obligation)
+			l.wrote = l.wrote || l.writes != nil && l.whole && w.since >= l.healed && f.Outcome == sim.OK &&
+				l.writes(w.input)
+			w.pending, l.returned = false, st.At
+			l.next = min(l.next, max(st.At, l.healed))
+		default:
+			if w.open && !w.outside {
+				to := addressee(v, st.Node, f)
+				w.outside = to != 0 && !to.IsClient() && !l.members().has(to.Number()-1)
+			}
+		}
+	}
+	return nil
+}
+
+// awaitAnswer opens the obligation to answer the client c. Its time runs from since, or from when a leader is due.
+func (l *Liveness) awaitAnswer(v liveView, c sim.NodeID, since sim.Time) {
+	o := &l.waiting[c.Number()-1].obligation
+	l.owe(v, o, &l.promises.answer, max(since, l.healed.Add(l.bounds.Leader)))
+	o.node, l.next = c, min(l.next, o.due())
+}
+
+// gaveUp ends the obligation of w, whose outcome is unknown. An election explains that, unless the network of a rerun
+// has long been timely and the system has no reason to change its leader.
+func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
+	f := failure{grace: l.bounds.Leader / 4}
+	if l.bounds.Baseline > 0 && l.begun {
+		l.lookForLeader(v)
+		f.disturbed, f.conclusive = l.changed, l.leads && w.since >= l.changed.Add(f.grace)
+		switch t := l.ledger.trial; {
+		case w.outside:
+			l.ledger.waive(&w.obligation, waivedOutside)
+		case !f.conclusive && (l.ledger.moves || l.membership != nil):
+			l.ledger.waive(&w.obligation, waivedNoLeader)
+		case t != nil && w.since >= t.at.Add(l.bounds.Leader):
+			f.conclusive = true
+		}
+	}
+	if w.since < l.healed.Add(l.bounds.Leader) {
+		l.ledger.waive(&w.obligation, waivedUnknown)
+	}
+	return l.ledger.abandon(v, &w.obligation, f, func() string {
+		return l.describe(v, "%s gave up %v, called at %s", w.node, w.input, w.since)
+	})
+}
+
+// reviewCalls checks the pending operations, and reports whether there is none.
+func (l *Liveness) reviewCalls(v liveView, now sim.Time) (idle bool, found *sim.Violation) {
+	idle = true
+	for i := range l.waiting {
+		w, c := &l.waiting[i], sim.Client(i+1)
+		if !w.pending {
+			continue
+		}
+		if idle = false; !w.open { // it was called before the heal
+			l.awaitAnswer(v, c, w.since)
+		}
+		if found := l.ledger.review(v, now, &w.obligation, func() string {
+			return l.describe(v, "%s waits for %v since %s", c, w.input, w.since)
+		}); found != nil {
+			return false, found
+		}
+		if !w.open { // it was waived, and its time begins anew
+			l.awaitAnswer(v, c, v.Now())
+		}
+		l.next = min(l.next, w.due())
+	}
+	return idle, nil
+}

@@ -1,0 +1,133 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/sim"
+)
+
+// maxReruns bounds the reruns for one promise in one run. Further misses are only counted.
+const maxReruns = 12
+
+// trial is the state of a rerun after its stabilization. It decides whether one obligation is stuck.
+type trial struct {
+	// suspect is the obligation in the original run. seq and at are the event and the time of the stabilization.
+	suspect *obligation
+	seq     uint64
+	at      sim.Time
+	// failed is set once the suspect, an operation, was given up inconclusively. Later operations decide then.
+	failed bool
+	// over is set once the trial is decided. evidence is "" unless the suspect is stuck.
+	over     bool
+	evidence string
+}
+
+// concerns reports whether o is the suspect. t may be nil.
+func (t *trial) concerns(o *obligation) bool {
+	return t != nil && o.seq == t.suspect.seq && o.node == t.suspect.node && o.id == t.suspect.id
+}
+
+// abandoned records that a client has given up the operation o.
+func (t *trial) abandoned(o *obligation, conclusive bool) {
+	conclusive = conclusive && o.seq >= t.seq && o.id == t.suspect.id
+	switch {
+	case t.over:
+	case t.concerns(o) && conclusive:
+		t.over, t.evidence = true, "gives it up, too"
+	case t.concerns(o):
+		t.failed = true
+	case t.failed && conclusive:
+		t.over, t.evidence = true, fmt.Sprintf("gives it up, too, and also the call of %s at %s", o.node, o.start)
+	}
+}
+
+// confirm repeats the run and stabilizes it after the event seq. It returns a violation if o still makes no progress.
+func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() string) *sim.Violation {
+	if l.Rerun == nil || o.reruns == maxReruns {
+		return nil
+	}
+	o.reruns++
+	t := &trial{suspect: o, seq: seq}
+	l.Rerun(seq, t.run)
+	if t.evidence == "" {
+		return nil
+	}
+	if o.waiver != "" {
+		o.count.waive(o.waiver, -1)
+	}
+	if o.waiver != "" || !o.counted {
+		o.count.Missed++
+	}
+	o.counted, o.waiver = true, ""
+	return l.violation(v, o, fmt.Sprintf(
+		"%s; stuck, since a rerun with frozen faults and a timely network from %s on %s",
+		describe(), t.at, t.evidence))
+}
+
+// run stabilizes w, whose ledger is l, and runs it until the trial is decided. A rerun that ends with another violation
+// confirms nothing.
+func (t *trial) run(w *sim.World, l *Ledger) {
+	v, o := w.View(), t.suspect
+	l.trial, t.at = t, v.Now()
+	if !slices.ContainsFunc(l.held, func(same *obligation) bool { return same.open && t.concerns(same) }) {
+		return
+	}
+	w.Stabilize((l.intolerable(v, o.servers) | impaired(v, o.servers)).of(v.Servers())...)
+	for !t.over && v.Now() < t.at.Add(o.horizon) && w.Step() {
+	}
+	stop, waited := w.Result().Stop, o.horizon
+	if stop == sim.StopEvents { // without losses, a futile exchange of messages can grow into a storm
+		waited = v.Now().Sub(t.at)
+	}
+	if t.over || t.failed || stop == sim.StopViolation || waited < o.patience {
+		return
+	}
+	for _, poll := range l.polls {
+		poll(v)
+	}
+	if !t.over && l.timeliness(v, o).Healthy <= t.at {
+		t.evidence = fmt.Sprintf("waits %s in vain", waited.Truncate(time.Millisecond))
+	}
+}
+
+// intolerable returns the servers outside quorum that are partly connected to it, if the system does not promise
+// progress beside them; see Misled and Lingers of [Availability].
+func (l *Ledger) intolerable(v liveView, quorum ServerSet) (found ServerSet) {
+	if !l.misled && !l.lingers {
+		return 0
+	}
+	for i, n := range v.Servers() {
+		if quorum.has(i) || v.Condition(n) == sim.Broken {
+			continue
+		}
+		links := linksTo(v, n, quorum)
+		if _, leads := replicaOf(v, l.adapt, n).Reign(); (l.misled || leads) &&
+			links[sim.Broken] && (links[sim.Sound] || links[sim.Impaired]) {
+			found |= 1 << i
+		}
+	}
+	return found
+}
+
+// impaired returns the servers outside quorum that run or reach it, but not as configured. Their messages can be late
+// by any time, so a timely network excludes them.
+func impaired(v liveView, quorum ServerSet) (found ServerSet) {
+	for i, n := range v.Servers() {
+		if !quorum.has(i) && (v.Condition(n) == sim.Impaired || linksTo(v, n, quorum)[sim.Impaired]) {
+			found |= 1 << i
+		}
+	}
+	return found
+}
+
+// linksTo returns which conditions occur among the links between n and the servers of quorum.
+func linksTo(v liveView, n sim.NodeID, quorum ServerSet) (occurs [sim.Broken + 1]bool) {
+	for i, member := range v.Servers() {
+		if quorum.has(i) {
+			occurs[v.LinkCondition(n, member)], occurs[v.LinkCondition(member, n)] = true, true
+		}
+	}
+	return occurs
+}

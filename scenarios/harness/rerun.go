@@ -1,0 +1,125 @@
+package harness
+
+import (
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// origin holds the inputs of the current run, so that it can be repeated whatever its chooser is.
+type origin struct {
+	// of is the case of the run, nil if its workload was drawn.
+	of       *Case
+	schedule nemesis.Schedule
+	options  Options
+	// If seeded is set, start is the state of the chooser before the run. Otherwise answers lists all choices so far.
+	seeded  bool
+	start   sim.Seeded
+	answers []int64
+}
+
+// begin starts the record of a run of the case of, which may be nil. It returns the chooser to use in place of c.
+func (o *origin) begin(c sim.Chooser, of *Case) sim.Chooser {
+	s, seeded := c.(*sim.Seeded)
+	if o.of, o.answers, o.seeded = of, o.answers[:0], seeded; seeded {
+		s.CloneInto(&o.start)
+	}
+	return o.record(c)
+}
+
+// record returns a chooser that answers as c does, and whose answers replay repeats.
+func (o *origin) record(c sim.Chooser) sim.Chooser {
+	if o.seeded {
+		return c
+	}
+	return &recorder{c, o}
+}
+
+// replay returns a chooser that repeats the choices of the run so far.
+func (o *origin) replay() sim.Chooser {
+	if !o.seeded {
+		return &playback{o.answers}
+	}
+	c := new(sim.Seeded)
+	o.start.CloneInto(c)
+	return c
+}
+
+// recorder appends the answers of a chooser to an origin. Unlike [sim.Recorder] it keeps no questions and reuses its
+// memory, since it is part of every run of the shrinker.
+type recorder struct {
+	inner sim.Chooser
+	to    *origin
+}
+
+func (r *recorder) keep(answer int64) int64 {
+	r.to.answers = append(r.to.answers, answer)
+	return answer
+}
+
+func (r *recorder) Index(k sim.Key, n int) int { return int(r.keep(int64(r.inner.Index(k, n)))) }
+
+func (r *recorder) Chance(k sim.Key, p sim.Ratio) bool {
+	return r.keep(int64(sim.Bit(r.inner.Chance(k, p)))) == 1
+}
+
+func (r *recorder) Span(k sim.Key, lo, hi time.Duration) time.Duration {
+	return time.Duration(r.keep(int64(r.inner.Span(k, lo, hi))))
+}
+
+// playback is a chooser that repeats recorded answers. After the last one it gives the simplest answers.
+type playback struct{ answers []int64 }
+
+func (p *playback) next(lo, hi int64) int64 {
+	if len(p.answers) == 0 {
+		return lo
+	}
+	answer := p.answers[0]
+	p.answers = p.answers[1:]
+	return min(max(lo, answer), hi)
+}
+
+func (p *playback) Index(_ sim.Key, n int) int     { return int(p.next(0, int64(n-1))) }
+func (p *playback) Chance(sim.Key, sim.Ratio) bool { return p.next(0, 1) == 1 }
+
+func (p *playback) Span(_ sim.Key, lo, hi time.Duration) time.Duration {
+	return time.Duration(p.next(int64(lo), int64(hi)))
+}
+
+// rerun implements [checker.Ledger].Rerun. The current run is suspended in an observer meanwhile, so the rerun has a
+// runner of its own. Its choices after the event seq depend on seq alone: a seed and its case get the same verdict.
+func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
+	if r.twin == nil {
+		r.twin = NewRunner(r.Scenario)
+		r.twin.Host.ledger.Rerun, r.twin.world = nil, new(sim.World)
+	}
+	twin, from := r.twin, &r.origin
+	chooser := sim.NewSwitch(from.replay())
+	if from.of == nil {
+		twin.draw(chooser, from.schedule)
+	} else if twin.Host.setUpCase(chooser, r.Host.runConditions, from.of) != nil ||
+		twin.Host.clients.play(from.of.Workload) != nil {
+		return // the original run has accepted the case, so the system is not deterministic
+	}
+	o := Options{Outside: from.options.Outside, NoDigest: true}
+	if t := from.options.Turn; t != nil {
+		o.Turn = &ForkPoint{After: t.After, Calm: t.Calm}
+	}
+	twin.Host.prepare(&o)
+	config := twin.config(chooser, from.schedule, o)
+	config.Until, config.Limit = nil, sim.MaxTime
+	config.MaxEvents += seq
+	twin.world.Reset(config)
+	for v := twin.world.View(); v.Seq() < seq; {
+		if o.Turn != nil {
+			o.Turn.passed = v.Seq() >= o.Turn.After
+		}
+		if !twin.world.Step() {
+			return
+		}
+	}
+	chooser.To(sim.NewSeeded(seq))
+	resume(twin.world, &twin.Host.ledger)
+}

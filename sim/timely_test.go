@@ -1,0 +1,76 @@
+package sim_test
+
+import (
+	"testing"
+	"time"
+
+	"schism/sim"
+)
+
+// faultFunc is an action without a text form.
+type faultFunc func(sim.Faults)
+
+func (f faultFunc) Apply(to sim.Faults) { f(to) }
+func (f faultFunc) String() string      { return "fault" }
+
+// chatter returns a world of three servers and a client, in which n1 sends n2 a datagram every 10 ms for a second. The
+// faults happen at 100 ms, 200 ms and so on.
+func chatter(peers sim.Link, faults ...faultFunc) *sim.World {
+	machine := func(id sim.NodeID) sim.Machine {
+		return stepFunc(func(_ sim.Time, _ sim.Event, out *sim.Effects) {
+			if id == n1 {
+				out.Send(n2, &note{})
+				out.SetTimer(0, ms(10), ms(10))
+			}
+		})
+	}
+	c := sim.Config{Servers: 3, Clients: 1, NewServer: machine, NewClient: machine, Chooser: sim.NewSeeded(1),
+		Limit: at(1000), Peers: peers}
+	for i, f := range faults {
+		c.Faults = append(c.Faults, sim.Planned{When: sim.Trigger{After: ms(100) * time.Duration(i+1)}, Do: f})
+	}
+	return sim.NewWorld(c)
+}
+
+func TestTimeliness(t *testing.T) {
+	third := sim.Server(3)
+	cut, mend := func(f sim.Faults) { f.Cut(n1, n2) }, func(f sim.Faults) { f.Mend(n1, n2) }
+	since := func(t sim.Time) sim.Timeliness { return sim.Timeliness{Healthy: t, Timely: t, Lossless: t} }
+	for _, c := range []struct {
+		name   string
+		of     []sim.NodeID
+		peers  sim.Link
+		faults []faultFunc
+		want   sim.Timeliness
+	}{
+		{name: "no fault"},
+		{name: "an active cut", faults: []faultFunc{cut}, want: since(at(1000))},
+		{name: "a cut that has ended", faults: []faultFunc{cut, mend, mend}, want: since(at(200))},
+		{name: "a cut elsewhere", of: []sim.NodeID{n1, third}, faults: []faultFunc{cut}},
+		{name: "a clog", faults: []faultFunc{func(f sim.Faults) { f.Clog(n2, n1, ms(50)) }}, want: since(at(150))},
+		{name: "a restart", want: since(at(200)), faults: []faultFunc{
+			func(f sim.Faults) { f.Crash(n2, sim.PowerLoss{}) }, func(f sim.Faults) { f.Restart(n2) }}},
+		{name: "configured loss", peers: sim.Link{Loss: sim.Always}, want: sim.Timeliness{Lossless: at(1000)}},
+		{name: "a frozen outsider", faults: []faultFunc{func(f sim.Faults) { f.Freeze(third, true) }},
+			want: sim.Timeliness{Timely: at(1000), Lossless: at(1000)}},
+		{name: "late messages of an outsider", of: []sim.NodeID{n2, third}, faults: []faultFunc{func(f sim.Faults) {
+			f.AddRule(sim.Rule{From: n1, Action: sim.RuleDelay, Share: sim.Always, Delay: ms(500), Until: at(125)})
+		}}, want: sim.Timeliness{Timely: at(620), Lossless: at(620)}},
+	} {
+		w := chatter(c.peers, c.faults...)
+		if w.Run(); c.of == nil {
+			c.of = []sim.NodeID{n1, n2}
+		}
+		if got := w.View().Timeliness(c.of...); got != c.want {
+			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestStableWorldHasNoNewFaultsAndNoLosses(t *testing.T) {
+	w := chatter(sim.Link{Loss: 50 * sim.Percent}, func(f sim.Faults) { f.Cut(n1, n2) })
+	w.Stabilize(sim.Server(3))
+	if r := w.Run(); r.Dropped > 0 || r.Delivered == 0 || len(r.Applied) > 0 || !w.View().IsCut(sim.Server(3), n1) {
+		t.Errorf("%d lost, %d delivered, faults %v", r.Dropped, r.Delivered, r.Applied)
+	}
+}
