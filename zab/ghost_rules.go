@@ -125,3 +125,13 @@ func readSnapshot(file []byte) (at Position, ok bool) {
 	at = Position{Zxid(binary.LittleEndian.Uint64(file[4:])), Index(binary.LittleEndian.Uint64(file[12:]) &^ flag)}
 	return at, true
 }
+
+// readSavedEnsemble returns the ensemble in the file of a snapshot. If there is none, the result has the version 0.
+func readSavedEnsemble(file []byte) *Ensemble {
+	if len(file) > 20 && file[19]>>7 != 0 {
+		if e, _ := readEnsemble(file[20:]); e != nil {
+			return e
+		}
+	}
+	return &Ensemble{}
+}

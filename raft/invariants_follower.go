@@ -1,0 +1,76 @@
+package raft
+
+import "schism/sim"
+
+// follows checks the reaction to a message from the leader of the term t, and reports whether that term is current
+// (Raft §5.1, §5.2).
+func (m *monitor) follows(t Term) bool {
+	n, from := m.n, m.step.Event.From
+	m.adopts(t)
+	m.restartsTimeout(t >= m.was.term)
+	if t < m.was.term {
+		if r := answer[*AppendEntriesResponse](m.step); r == nil || r.Success || r.Round != 0 {
+			m.fail(termRule, "is in term %d, and does not reject %s, the leader of term %d", n.term, from, t)
+		}
+		return false
+	}
+	if n.role != Follower || n.leader != from {
+		m.fail(followerRule, "hears from %s, the leader of its term, and is a %v under %s", from, n.role, n.leader)
+	}
+	if n.Lease > 0 {
+		m.loyal = n.now.Add(n.Lease)
+	}
+	return true
+}
+
+// appended checks the log, the commit index and the answer after an AppendEntries of the current term (Raft figure 2).
+func (m *monitor) appended(a *AppendEntries) {
+	n, r := m.n, answer[*AppendEntriesResponse](m.step)
+	end := a.Prev
+	if k := len(a.Entries); k > 0 {
+		end = at(&a.Entries[k-1])
+	}
+	commit := m.was.commit
+	switch {
+	case r == nil || r.Round != a.Round || r.Session != a.Session:
+		m.fail(followerRule, "does not answer %v in its round and session", a)
+	case a.Prev.Index < n.log.base.Index:
+		if !r.Success {
+			m.fail(followerRule, "rejects %v, although its snapshot covers the previous entry", a)
+		}
+	case !m.holds(a.Prev):
+		if r.Success || r.Prev != a.Prev.Index || r.Hint.Index > r.Prev || !m.holds(r.Hint) {
+			m.fail(followerRule, "lacks the entry %v, and answers %v", a.Prev, r)
+		}
+	case !r.Success || r.Match < end.Index || !m.holds(end):
+		m.fail(followerRule, "has a log up to %v after %v, and answers %v", n.log.Last(), a, r)
+	default:
+		commit = max(commit, min(a.Commit, end.Index))
+	}
+	if n.commit != commit {
+		m.fail(followerRule, "has the commit index %d after %v, want %d", n.commit, a, commit)
+	}
+}
+
+// acknowledged checks that r, which the effect f sends, covers only entries that are known to match the leader's and
+// that are durable when it leaves. later holds the effects after f.
+func (m *monitor) acknowledged(f *sim.Effect, r *AppendEntriesResponse, later []sim.Effect) {
+	n := m.n
+	matched := n.commit
+	if a, ok := m.step.Event.Msg.(*AppendEntries); ok && a.Prev.Index >= n.log.base.Index {
+		matched = max(matched, a.Prev.Index+Index(len(a.Entries)))
+	}
+	waits := f.Kind == sim.EffectSendSafe
+	for i := range later {
+		waits = waits && later[i].Kind != sim.EffectAppend
+	}
+	switch {
+	case r.Term != n.term:
+		m.fail(termRule, "is in term %d, and answers %v", n.term, r)
+	case !r.Success:
+	case r.Match > matched:
+		m.fail(followerRule, "acknowledges %d, and its log is known to match only up to %d", r.Match, matched)
+	case !waits && (r.Match > n.disk.durable || m.ghost.shadow(m.step.Node).durable.term != n.term):
+		m.fail(followerRule, "acknowledges %d in term %d before both are durable", r.Match, n.term)
+	}
+}
