@@ -13,7 +13,7 @@ import (
 var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipes, raftkv.EtcdMemberScenarios,
 	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
 	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
-	raftkv.AvailabilityScenarios, damageScenarios, raftkv.Outages, zabzk.Outages)
+	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages)
 
 // allTools are the functions of this package that methods of [Case] and [Report] call.
 var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}
@@ -23,6 +23,7 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	all := slices.Concat(lists...)
 	for _, s := range all {
 		s.Equip(allTools, true)
+		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
 	}
 	return all
 }

@@ -44,6 +44,7 @@ func finds(t *testing.T, name string, setup zabzk.ZabSetup, id string) {
 	t.Helper()
 	s := *Must(name)
 	s.System = zabzk.NewZabZK(setup)
+	s.System.HarmOnly = true
 	const within = 50
 	runner := harness.NewRunner(&s)
 	for seed := uint64(1); seed <= within; seed++ {

@@ -117,7 +117,8 @@ func (w watches) above(path string) bool {
 }
 
 // missed returns the events that make up for what the one-shot watches in l have missed after seen, told by a server
-// that has applied up to z (DataTree.setWatches). A node that was created and deleted meanwhile goes unnoticed.
+// that has applied up to z (DataTree.setWatches). A node that was created and deleted meanwhile goes unnoticed. A
+// change that an access list has hidden from the client may be made up for, too.
 func missed(l *zkapi.WatchList, j *journal, seen, z zkapi.Zxid) (list []due) {
 	add := func(what zkapi.EventType, path string, m *stage) {
 		list = append(list, due{what, path, !m.guarded})
@@ -126,7 +127,7 @@ func missed(l *zkapi.WatchList, j *journal, seen, z zkapi.Zxid) (list []due) {
 		switch m := j.at(path, z); {
 		case !m.there:
 			add(zkapi.NodeDeleted, path, &m)
-		case m.mzxid > seen:
+		case m.mzxid > seen || m.guarded && m.mzxid > l.Relative:
 			add(zkapi.NodeDataChanged, path, &m)
 		}
 	}
@@ -139,7 +140,7 @@ func missed(l *zkapi.WatchList, j *journal, seen, z zkapi.Zxid) (list []due) {
 		switch m := j.at(path, z); {
 		case !m.there:
 			add(zkapi.NodeDeleted, path, &m)
-		case m.pzxid > seen:
+		case m.pzxid > seen || m.guarded && m.pzxid > l.Relative:
 			add(zkapi.NodeChildrenChanged, path, &m)
 		}
 	}

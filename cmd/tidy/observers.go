@@ -27,7 +27,7 @@ var observers = []observer{
 	{
 		files: []string{
 			"raft/ghost*.go", "raft/invariants*.go", "raft/kvserver/ghost*.go",
-			"scenarios/internal/raftkv/membership.go",
+			"scenarios/internal/raftkv/membership.go", "scenarios/internal/kvcheck/*.go",
 			"scenarios/internal/raftkv/journal.go", "scenarios/internal/raftkv/judge.go",
 			"scenarios/internal/raftkv/replica.go", "scenarios/internal/raftkv/witness.go",
 		},
@@ -38,6 +38,7 @@ var observers = []observer{
 			"(*raft/mvcc.Store).Revision", "(*raft/kvserver.Client).Subscriptions",
 			"(*raft.Node).AppliedIndex", "(*raft.Node).CommitIndex", "(*raft.Node).LastIndex", "(*raft.Node).Leader",
 			"(*raft.Node).Log", "(*raft.Node).Receiving", "(*raft.Node).Role", "(*raft.Node).Term", "(*raft.Node).Vote",
+			"(*raft.Node).Membership", "(*raft.Node).Transferee", "(*raft/kvserver.Server).Now",
 			"(*raft.Node).Handles", "(*raft.settings).slot", "raft.at", "raft.slots",
 			"(*raft.Log).Base", "(*raft.Log).Entries", "(*raft.Log).Entry", "(*raft.Log).Last", "(*raft.Log).LastIndex",
 			"(raft/quorum.Members).Has", "(raft/quorum.Members).Len", "(raft/quorum.Members).With",
@@ -47,12 +48,14 @@ var observers = []observer{
 	{
 		files: []string{
 			"zab/ghost*.go", "zab/invariants*.go", "zab/zkserver/ghost*.go", "scenarios/internal/zabzk/judge.go",
-			"scenarios/internal/zabzk/replica.go",
+			"scenarios/internal/zabzk/replica.go", "scenarios/internal/zkcheck/*.go",
 		},
 		judges: "zab", language: "zab/zkapi",
 		reads: []string{
 			"(zab.Host).Zab", "(*zab/zkserver.Server).Zab", "(*zab/zkserver.Server).StateHash",
 			"(*zab/zkserver.Server).Orphans", "(*zab/ztree.Prep).Outstanding",
+			"(*zab/zkserver.Server).Queues", "(*zab/zkserver.Server).Tree", "(*zab.Peer).Phase",
+			"(*zab/ztree.Tree).Len", "(*zab/ztree.Tree).Sessions", "(*zab/ztree.Tree).LastProcessed",
 			"(*zab.Peer).AppliedIndex", "(*zab.Peer).CommittedIndex", "(*zab.Peer).CurrentEpoch",
 			"(*zab.Peer).History", "(*zab.Peer).Leader", "(*zab.Peer).Reign", "(*zab.settings).slot",
 			"(*zab.History).At", "(*zab.History).Base", "(*zab.History).Last", "(*zab.History).LastIndex",

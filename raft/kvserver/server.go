@@ -209,6 +209,9 @@ func (s *Server) Raft() *raft.Node { return s.raft }
 // Reign returns the term, and whether the server believes that it leads it.
 func (s *Server) Reign() (sim.Reign, bool) { return s.raft.Reign() }
 
+// Now returns the reading of the server's clock in its last step.
+func (s *Server) Now() sim.Time { return s.now }
+
 // Store returns the store, to be read only.
 func (s *Server) Store() *mvcc.Store { return &s.store }
 

@@ -184,6 +184,7 @@ func (h *host) prepare(o *Options) {
 	if (h.judged || y.Availability.Promises()) && !o.Outside {
 		h.watch = append(h.watch, h.split)
 	}
+	h.watchConformance(o)
 	if h.revives {
 		h.watch = append(h.watch, h.live)
 	}
@@ -191,6 +192,19 @@ func (h *host) prepare(o *Options) {
 		h.watch = append(h.watch, h.service)
 	}
 	h.watch = append(h.watch, &h.tale)
+}
+
+// watchConformance adds the checks of conformance, unless the run is to show harm only.
+func (h *host) watchConformance(o *Options) {
+	if o.Outside || h.y.HarmOnly || h.scenario.Mutant() {
+		return
+	}
+	if h.y.Conformance != nil {
+		h.watch = append(h.watch, h.y.Conformance()...)
+	}
+	if h.judged {
+		h.watch = append(h.watch, h.split.Conformance())
+	}
 }
 
 // membership returns the last committed membership, or the first one if no check follows the logs.

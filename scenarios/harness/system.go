@@ -80,6 +80,12 @@ type System struct {
 
 	// Observers returns new checks for one run. They see each step before the checks of the harness.
 	Observers func() []sim.Observer
+	// Conformance returns new checks for one run that report a broken rule of the protocol even if it does no harm in
+	// that run. They see each step after the safety checks, beside [checker.SplitBrain.Conformance].
+	Conformance func() []sim.Observer
+	// HarmOnly leaves out all checks of conformance, so that a run shows the consequences of a known bug. A scenario
+	// with Finds implies it.
+	HarmOnly bool
 	// Judge returns reports on the history of a finished run, the most important first. They come after those of
 	// Service. budget bounds each search. [Run.End] returns the world at the end of the run.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report

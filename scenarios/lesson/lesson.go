@@ -74,6 +74,7 @@ func (x *Experiment) Case() (*harness.Case, error) {
 		return nil, err
 	}
 	system, err := systemOf(x.Protocol, x.Switches)
+	system.HarmOnly = true // a switch breaks a rule on purpose
 	if err != nil {
 		return nil, err
 	}

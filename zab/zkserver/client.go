@@ -39,6 +39,10 @@ type ClientConfig struct {
 	// Impolite makes it send further requests before and behind each operation without waiting for their replies, some
 	// of which make no sense, and now and then a wrong password. These requests are not in the history.
 	Impolite bool
+	// Pipelines makes it go on without the reply to a write if the next operation of Ops has no pause and is not held
+	// back. The outcome of such a write is Unknown. After one in eight of them the client reconnects, so that its
+	// session moves while requests are in flight.
+	Pipelines bool
 	// Mail is the memory of its requests; nil is one of its own.
 	Mail *Mail
 }
@@ -181,6 +185,11 @@ func (c *Client) handleTimeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 		c.phase, c.sent, c.doubtful = asking, 0, false
 		c.ask(out)
 		c.write(out)
+	case t == timerCall && c.phase == asking && c.pipelines():
+		c.end(nil, sim.Unknown, out)
+		if c.whim(8) == 0 {
+			c.hangUp(out)
+		}
 	case t == timerCall && c.phase == asking:
 		c.giveUp(out)
 	case t == timerLink:
@@ -189,6 +198,13 @@ func (c *Client) handleTimeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 		out.SendOn(c.link.channel, &zkapi.PingRequest{})
 		c.pingLater(out)
 	}
+}
+
+// pipelines reports whether the open operation is a write that was sent, and whose reply the client does not await.
+func (c *Client) pipelines() bool {
+	ops := c.cfg.Ops
+	return c.cfg.Pipelines && c.sent != 0 && !c.player.Plays() && c.next+1 < len(ops)-len(c.cfg.NotBefore) &&
+		ops[c.next].In.Writes() && ops[c.next+1].Think == 0
 }
 
 // early returns for how long the next operation is held back.
@@ -208,6 +224,9 @@ func (c *Client) ask(out *sim.Effects) {
 		c.sendAsides(out)
 		c.sent, c.doubtful = c.send(*op, out), true
 		c.sendAsides(out)
+	}
+	if c.pipelines() {
+		out.SetTimer(timerCall, 0, 0)
 	}
 }
 

@@ -8,32 +8,22 @@ import (
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
+	"schism/scenarios/internal/kvcheck"
 	"schism/sim"
 )
 
 // raftJournal is an observer that records the commands that the servers commit, in order and without repeated requests,
 // and the watch responses that the clients receive.
 type raftJournal struct {
-	log *kvspec.Log
-	// lastRead is the index of the last entry read, term the highest term so far, and termSince the time at which the
-	// first entry of that term was read.
-	lastRead  raft.Index
-	term      raft.Term
-	termSince sim.Time
-	// lastSeq holds the last request of each client without a session, lastSeqInSession that of each session.
-	lastSeq          map[sim.NodeID]kvapi.Seq
-	lastSeqInSession map[kvapi.Session]kvapi.Seq
-	watchResponses   []kvspec.Told
-	// gap is the reason why the journal is incomplete, "" if it is complete.
-	gap string
-	// maxSessions is the number of sessions that the servers remember.
-	maxSessions int
+	log            *kvspec.Log
+	ledger         *kvcheck.Ledger
+	watchResponses []kvspec.Told
 }
 
 // reset prepares j for another run.
 func (j *raftJournal) reset() {
-	*j = raftJournal{log: kvspec.NewLog(), watchResponses: j.watchResponses[:0], maxSessions: j.maxSessions,
-		lastSeq: map[sim.NodeID]kvapi.Seq{}, lastSeqInSession: map[kvapi.Session]kvapi.Seq{}}
+	j.log, j.watchResponses = kvspec.NewLog(), j.watchResponses[:0]
+	j.ledger.Done = j.log.Add
 }
 
 // Observe implements [sim.Observer].
@@ -44,50 +34,10 @@ func (j *raftJournal) Observe(v sim.View, s *sim.StepInfo) error {
 	if s.Node == 0 || s.Node.IsClient() {
 		return nil
 	}
-	host, ok := v.Machine(s.Node).(raft.Host)
-	if !ok {
-		return nil
-	}
-	for n := host.Raft(); j.lastRead < n.CommitIndex() && j.gap == ""; {
-		e, ok := n.Log().Entry(j.lastRead + 1)
-		if !ok {
-			j.gap = fmt.Sprintf("%s has committed entry %d and does not have it", s.Node, j.lastRead+1)
-			break
-		}
-		if j.lastRead++; e.Term > j.term {
-			j.term, j.termSince = e.Term, s.At
-		}
-		j.add(&e, s.At)
+	if host, ok := v.Machine(s.Node).(raft.Host); ok {
+		j.ledger.Read(host.Raft(), s.At)
 	}
 	return nil
-}
-
-// add adds an entry that was committed at the time at, unless it repeats a request.
-func (j *raftJournal) add(e *raft.Entry, at sim.Time) {
-	if e.Type != raft.EntryNormal {
-		if n, ok := kvserver.NameOf(e); ok {
-			j.lastSeq[n.Client] = max(j.lastSeq[n.Client], n.Seq)
-		}
-		return
-	}
-	c, err := kvserver.DecodeCommand(e.Data)
-	switch {
-	case err != nil:
-		j.gap = err.Error()
-	case c.Op.Kind == kvapi.OpenSession:
-		j.lastSeqInSession[kvapi.Session(e.Index)] = 0
-		if len(j.lastSeqInSession) > j.maxSessions {
-			j.gap = "there are so many sessions that some are forgotten"
-		}
-	case c.Session != 0:
-		if last, known := j.lastSeqInSession[c.Session]; known && c.Seq > last {
-			j.lastSeqInSession[c.Session] = c.Seq
-			j.log.Add(&c.Op, at)
-		}
-	case c.Client == 0 || c.Seq > j.lastSeq[c.Client]:
-		j.lastSeq[c.Client] = c.Seq
-		j.log.Add(&c.Op, at)
-	}
 }
 
 // maxSessions returns the number of sessions that the servers remember: 16 for each client, and at least 64. A client
@@ -120,8 +70,8 @@ func (j *raftJournal) owesEvents(v sim.View) bool {
 
 // judge returns the reports on leases, according to the committed commands, and on watches if the workload has any.
 func (j *raftJournal) judge(history []sim.Op, drift checker.PPM, watched bool) []checker.Report {
-	if j.gap != "" {
-		return []checker.Report{{Check: kvspec.WatchComplete, Reason: j.gap, Blocked: -1}}
+	if j.ledger.Gap != "" {
+		return []checker.Report{{Check: kvspec.WatchComplete, Reason: j.ledger.Gap, Blocked: -1}}
 	}
 	list := kvspec.JudgeLeases(history, j.log, drift)
 	if watched {

@@ -56,17 +56,19 @@ func (k *RaftKV) calmPeriod(v sim.View, live checker.Verdict) kvspec.Calm {
 	j, leads := k.journal, false
 	for _, id := range k.run.Servers {
 		s := raftServerOf(v.Machine(id))
-		if s == nil || s.Raft().Term() > j.term {
+		if s == nil || s.Raft().Term() > j.ledger.Term {
 			return kvspec.Calm{From: sim.Never} // a new leader may be about to take over
 		}
-		leads = leads || s.Raft().Term() == j.term && s.Raft().Role() == raft.Leader
+		leads = leads || s.Raft().Term() == j.ledger.Term && s.Raft().Role() == raft.Leader
 	}
-	if !leads || live != checker.Valid || j.gap != "" {
+	if !leads || live != checker.Valid || j.ledger.Gap != "" {
 		return kvspec.Calm{From: sim.Never}
 	}
+	c := &k.Ledger.Config.Raft
+	raised := (3 * c.ElectionMin / 2).Truncate(time.Second) // the shortest time to live, less kvapi.MinTTL
 	return kvspec.Calm{
-		From: max(j.termSince, k.run.Healed.Add(k.parts.Bounds.Leader)), Until: v.Now(),
-		Late: raftElectionMax + raftLeaseEvery + 2*k.parts.Bounds.Answer + k.revocationDelay(v.History()),
+		From: max(j.ledger.TermSince, k.run.Healed.Add(k.parts.Bounds.Leader)), Until: v.Now(),
+		Late: c.ElectionMax + raised + raftLeaseEvery + 2*k.parts.Bounds.Answer + k.revocationDelay(v.History()),
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faultplan"
+	"schism/scenarios/internal/kvcheck"
 	"schism/sim"
 	"schism/sim/recipe"
 )
@@ -44,6 +45,10 @@ type RaftKV struct {
 	ghost        *raft.Ghost
 	sessionGhost *kvserver.Ghost
 	Witness      raftWitness
+	// Ledger executes the committed log, and holds the intended configuration of the servers.
+	Ledger kvcheck.Ledger
+	// corners holds the corner settings of this run.
+	corners []func(*kvserver.Config)
 	// journal is nil unless a check needs it.
 	journal *raftJournal
 	// memberChanges is used only if the membership changes.
@@ -58,6 +63,8 @@ type RaftSetup struct {
 	varied bool
 	// mortal keeps raft/kv/rare from drawing forwarding, which would change its runs. raft/kv/survivors draws it.
 	mortal bool
+	// corners adds rare settings and requests, see Corners.
+	corners bool
 	// prefixes, if any, are those of which each run draws one for its keys.
 	prefixes []string
 	// drawOps, if not nil, draws the operations of a client in place of Workload.
@@ -151,7 +158,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	if k == nil {
 		k = &RaftKV{run: r, Setup: setup, ghost: raft.NewGhost(), sessionGhost: kvserver.NewGhost()}
 		if setup.journal || setup.Workload.Mix.Watch > 0 {
-			k.journal = &raftJournal{maxSessions: maxSessions(len(r.Clients))}
+			k.journal = &raftJournal{ledger: &k.Ledger}
 		}
 		k.memberChanges = harness.Changes{Run: r, Proposed: "config-proposed", Done: "config-applied",
 			Promotes: kvapi.MemberPromote.String() + "-"}
@@ -159,6 +166,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 		r.Reuse = k
 	}
 	k.drawSettings()
+	k.drawCorners()
 	if setup.Tune == nil { // else it may keep longer logs
 		k.parts.Bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
@@ -166,6 +174,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.requests.Reset()
 	k.memory.Reset()
 	k.ghost.Reset()
+	k.Ledger.Reset()
 	k.sessionGhost.Reset()
 	k.memberChanges.Reset()
 	k.parts.Availability = k.availability()
@@ -212,9 +221,10 @@ func (k *RaftKV) system() harness.System {
 	}
 	return harness.System{
 		Server: k.server, Service: k.clients(), Replies: k.replies, Bounds: bounds,
-		SafetyOnly: k.Setup.badElections,
-		Observers:  func() []sim.Observer { return watch },
-		Judge:      k.judge, Pending: k.pending,
+		SafetyOnly:  k.Setup.badElections,
+		Observers:   func() []sim.Observer { return watch },
+		Conformance: k.conformance,
+		Judge:       k.judge, Pending: k.pending,
 	}
 }
 
@@ -226,9 +236,14 @@ func (s *RaftSetup) baseline() sim.Ratio {
 	return checker.DefaultBaseline
 }
 
+// conformance returns the checks of the rules of Raft and of the store.
+func (k *RaftKV) conformance() []sim.Observer {
+	return []sim.Observer{raft.NewConformance(k.ghost), kvcheck.New(&k.Ledger, raftServerOf)}
+}
+
 // timing returns the worst delays without faults, from which the bounds are computed.
 func (k *RaftKV) timing() checker.Timing {
-	return checker.Timing{Election: raftElectionMax, RoundTrip: k.run.RoundTrip, Retry: raftPatience,
+	return checker.Timing{Election: k.Setup.longestElection(), RoundTrip: k.run.RoundTrip, Retry: raftPatience,
 		Heartbeat: raftHeartbeat}
 }
 
@@ -273,10 +288,14 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 			variants[i].set(&c)
 		}
 	}
-	for _, change := range []func(*kvserver.Config){k.Setup.Tune, k.Setup.Mutate} {
-		if change != nil {
-			change(&c)
-		}
+	if k.Setup.Tune != nil {
+		k.Setup.Tune(&c)
+	}
+	for _, set := range k.corners {
+		set(&c)
+	}
+	if k.Ledger.Config = c; k.Setup.Mutate != nil {
+		k.Setup.Mutate(&c)
 	}
 	if k.Setup.badElections {
 		electOften(&c.Raft, k.run.Rand(id).Uint64())
@@ -361,6 +380,9 @@ func (k *RaftKV) draw(ops []kvserver.Operation, c sim.Chooser, id sim.NodeID) []
 	}
 	if w := k.Setup.members; w.Ops > 0 && id.Number() > len(k.run.Clients)-max(1, k.Setup.administrators) {
 		ops = w.Draw(c, id) // the operations drawn before are unused, but without them later draws would change
+	}
+	if k.Setup.corners {
+		addCorners(ops, c, id)
 	}
 	return ops
 }

@@ -25,13 +25,17 @@ func (k *ZabZK) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 		reports = append(reports, k.watchEvents.Report())
 	}
 	history := locks.OfService(all)
-	reports = append(reports, zkspec.JudgeKnowing(history, k.Commits, searchFactor*budget)...)
+	if k.Setup.corners {
+		reports = append(reports, k.referenceReport())
+	} else {
+		reports = append(reports, zkspec.JudgeKnowing(history, k.Commits, searchFactor*budget)...)
+	}
 	reports = append(reports, zkspec.JudgeSameTree(history), zkspec.JudgeAccess(history, k.Commits),
 		zkspec.JudgeLifetimes(k.Commits, k.containerEvery, k.calmFrom(), v.Now()))
 	if k.Setup.ensemble.Voters != 0 {
 		reports = append(reports, zkspec.JudgeReconfigs(history, k.run.Servers))
 	}
-	if len(history) <= smallHistory {
+	if len(history) <= smallHistory && !k.Setup.corners {
 		again := zkspec.SearchOrdered(history, budget)
 		again.Title = "the same by search"
 		reports = append(reports, again)
@@ -41,6 +45,17 @@ func (k *ZabZK) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	}
 	reports = append(reports, locks.Judge(k.Setup.Checks, all)...)
 	return reports
+}
+
+// referenceReport returns the report on the replies that were compared with the reference tree during the run.
+func (k *ZabZK) referenceReport() checker.Report {
+	const check = "reference-tree"
+	if k.reference == nil {
+		return checker.NotTold(check, "pipelined writes need the checks of conformance")
+	}
+	r := checker.Passed(check, 0)
+	r.Examined(k.reference.Replies, "replies")
+	return r
 }
 
 // calmFrom returns the time from which on nothing delays the leader any more.

@@ -9,6 +9,7 @@ import (
 	"schism/checker/zkspec"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faultplan"
+	"schism/scenarios/internal/zkcheck"
 	"schism/sim"
 	"schism/sim/recipe"
 	"schism/zab"
@@ -39,6 +40,13 @@ type ZabZK struct {
 	watchEvents   *zkspec.Events
 	expiry        *zkspec.Expiry
 	conversations zkspec.Conversations
+	// Config is the intended configuration of the servers, and corners holds the corner settings of this run.
+	Config  zkserver.Config
+	corners []func(*zkserver.Config)
+	// contended is set if the clients of this run compete for a few nodes.
+	contended bool
+	// reference is nil unless the run checks conformance.
+	reference *zkcheck.Checker
 	// Commits helps the checkers to find the updates without a reply that were done, and when.
 	Commits *zkspec.Commits
 	// memberChanges is used only in scenarios with an ensemble.
@@ -79,6 +87,8 @@ type ZabSetup struct {
 	leaderMoves int
 	// impolite makes clients pipeline requests, see [zkserver.ClientConfig.Impolite].
 	impolite bool
+	// corners adds pipelined writes, rare settings and rare requests, see Corners.
+	corners bool
 	// anyLeader lets any server win an election, whatever its history is. Then only safety is judged.
 	anyLeader bool
 	// Tune, if not nil, changes the configuration of each server.
@@ -140,6 +150,8 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	if k.ensemble = setup.ensemble; setup.varied {
 		k.drawVariants()
 	}
+	k.drawCorners()
+	k.reference = nil
 	k.mail.Reset()
 	k.ghost.Reset()
 	k.watchEvents.Reset()
@@ -164,11 +176,12 @@ func (k *ZabZK) system() harness.System {
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	return harness.System{
 		Server: k.server, Service: k.clients(), Bounds: bounds, Availability: k.availability(),
-		SafetyOnly: k.Setup.anyLeader,
-		Replies:    func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
-		Observers:  func() []sim.Observer { return watch },
-		Judge:      k.judge,
-		Pending:    k.pending,
+		SafetyOnly:  k.Setup.anyLeader,
+		Replies:     func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
+		Observers:   func() []sim.Observer { return watch },
+		Conformance: k.conformance,
+		Judge:       k.judge,
+		Pending:     k.pending,
 	}
 }
 
@@ -178,6 +191,14 @@ func (s *ZabSetup) baseline() sim.Ratio {
 		return 0
 	}
 	return checker.DefaultBaseline
+}
+
+// conformance returns the checks of the rules of ZAB and of the tree.
+func (k *ZabZK) conformance() []sim.Observer {
+	protocol := zab.NewConformance(k.ghost)
+	protocol.AnyLeader = k.Setup.anyLeader
+	k.reference = zkcheck.New(&k.Config, zabServerOf)
+	return []sim.Observer{protocol, k.reference}
 }
 
 // timing returns the worst delays without faults, from which the bounds are computed. An election takes at most the
@@ -220,7 +241,10 @@ func (k *ZabZK) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	if k.Setup.Tune != nil {
 		k.Setup.Tune(&c)
 	}
-	k.containerEvery = c.ContainerEvery
+	for _, set := range k.corners {
+		set(&c)
+	}
+	k.Config, k.containerEvery = c, c.ContainerEvery
 	if k.Setup.Mutate != nil {
 		k.Setup.Mutate(&c)
 	}
@@ -275,7 +299,10 @@ func (k *ZabZK) draw(ops []zkserver.Operation, c sim.Chooser, id sim.NodeID) []z
 	}
 	w := k.Setup.Workload
 	w.Mix = k.mix
-	return w.Draw(c, id)
+	if ops = w.Draw(c, id); k.Setup.corners {
+		k.addCorners(ops, c, id)
+	}
+	return ops
 }
 
 // client returns the machine of a client.
@@ -285,8 +312,11 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 		return recipe.NewResource(k.Setup.fenced)
 	}
 	c := zkserver.DefaultClientConfig(id, servers, s.Ops)
-	c.Recipe, c.NotBefore, c.Impolite = s.Recipe, s.NotBefore, k.Setup.impolite
+	c.Recipe, c.NotBefore, c.Impolite, c.Pipelines = s.Recipe, s.NotBefore, k.Setup.impolite, k.Setup.corners
 	c.Timeout, c.ConnectTimeout, c.Mail = cmp.Or(k.Setup.GiveUp, zabTimeout), zabConnect, &k.mail
+	if k.Setup.corners && id.Number() == 1 {
+		c.Servers = twice(servers)
+	}
 	if k.Setup.MutateClient != nil {
 		k.Setup.MutateClient(&c)
 	}

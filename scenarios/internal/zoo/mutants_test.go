@@ -37,6 +37,7 @@ type (
 func (m *mutant[Setup]) mutated() *harness.Scenario {
 	s := *scenarios.Must(m.scenario)
 	s.System = variant.SystemWith(&s, m.plant)
+	s.System.HarmOnly = true // the checks of conformance would leave those of the harm untested
 	return &s
 }
 

@@ -16,13 +16,16 @@ import (
 	"schism/cmd/schism/mutation"
 )
 
+// harmOnly leaves out the checks of conformance, as for all other mutants.
+var harmOnly = change{"scenarios/harness/host.go", "func (h *host) watchConformance(o *Options)", "return"}
+
 // planted returns the sources with the slips, by the names of their files. The environment variable [mutation.Switch]
 // switches a slip on, by its place in the table, from 1.
 func planted(t *testing.T) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
 	for i := range slips {
-		for _, c := range slips[i].changes {
+		for _, c := range append(slips[i].changes, harmOnly) {
 			text := texts[c.file]
 			if text == "" {
 				source, err := os.ReadFile(filepath.Join("../../..", c.file))
@@ -44,8 +47,8 @@ func planted(t *testing.T) map[string]string {
 	return texts
 }
 
-// buildSlips builds the command with all slips in dir, and returns its path.
-func buildSlips(t *testing.T, dir string) string {
+// buildWith builds the command in dir, with the sources in place of the files with their names, and returns its path.
+func buildWith(t *testing.T, dir string, sources map[string]string) string {
 	t.Helper()
 	root, err := filepath.Abs("../../..")
 	if err != nil {
@@ -58,7 +61,7 @@ func buildSlips(t *testing.T, dir string) string {
 		}
 		return filepath.Join(dir, name)
 	}
-	for name, text := range planted(t) {
+	for name, text := range sources {
 		overlay.Replace[filepath.Join(root, name)] = write(strings.ReplaceAll(name, "/", "-"), []byte(text))
 	}
 	text, err := json.Marshal(overlay)
@@ -77,42 +80,45 @@ func buildSlips(t *testing.T, dir string) string {
 // TestBugsInTheSourceAreFound hunts for each slip in a program of its own, and checks its first seed.
 func TestBugsInTheSourceAreFound(t *testing.T) {
 	dir, binary := t.TempDir(), ""
-	hunt := func(scenario string, slip int, seeds string) (id string, seed uint64) {
-		run := exec.Command(binary, "hunt", scenario, "--seeds", seeds, "--workers", "1", "--json")
-		run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip))
-		out, _ := run.Output() // a hunt that finds something fails
-		var result struct {
-			Runs     int
-			Findings []struct {
-				ID   string
-				Seed uint64
-			}
-		}
-		if err := json.Unmarshal(out, &result); err != nil || result.Runs == 0 {
-			t.Fatalf("%v in %q", err, out)
-		}
-		if len(result.Findings) == 0 {
-			return "", 0
-		}
-		return result.Findings[0].ID, result.Findings[0].Seed
-	}
 	for i := range slips {
 		s := &slips[i]
 		t.Run(s.bug, func(t *testing.T) {
 			if binary == "" { // not before, since -run may select no slip
-				binary = buildSlips(t, dir)
+				binary = buildWith(t, dir, planted(t))
 			}
 			last := s.seed
 			if last == 0 {
 				last = searched
 			}
-			id, seed := hunt(s.scenario, i+1, fmt.Sprintf("1-%d", last))
+			id, seed := firstFinding(t, binary, s.scenario, i+1, fmt.Sprintf("1-%d", last))
 			if seed != s.seed || !slices.Contains(s.finds, id) {
 				t.Errorf("%s seed %d: %s, want %v with seed %d", s.scenario, seed, id, s.finds, s.seed)
 			}
-			if id, _ := hunt(s.scenario, 0, fmt.Sprintf("%d-%d", max(seed, 1), max(seed, 1))); id != "" {
+			if id, _ := firstFinding(t, binary, s.scenario, 0, fmt.Sprintf("%d-%[1]d", max(seed, 1))); id != "" {
 				t.Errorf("without the bug: %s", id)
 			}
 		})
 	}
+}
+
+// firstFinding hunts with the bug of the given number switched on. The seed is 0 if there is no violation.
+func firstFinding(t *testing.T, binary, scenario string, slip int, seeds string) (id string, seed uint64) {
+	t.Helper()
+	run := exec.Command(binary, "hunt", scenario, "--seeds", seeds, "--workers", "1", "--json")
+	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip))
+	out, _ := run.Output() // a hunt that finds something fails
+	var result struct {
+		Runs     int
+		Findings []struct {
+			ID   string
+			Seed uint64
+		}
+	}
+	if err := json.Unmarshal(out, &result); err != nil || result.Runs == 0 {
+		t.Fatalf("%v in %q", err, out)
+	}
+	if len(result.Findings) == 0 {
+		return "", 0
+	}
+	return result.Findings[0].ID, result.Findings[0].Seed
 }

@@ -1,0 +1,160 @@
+package checker
+
+import (
+	"math/bits"
+
+	"schism/sim"
+)
+
+// Conformance returns an observer for one run that checks the rules which prevent split-brain, whether or not their
+// breach does harm in that run. It must see each step after s. It applies once a leader has voted for itself according
+// to [Replica].Vote, and reports:
+//
+//	elected-without-quorum  a server leads, and those that have not voted for it in its reign are a quorum
+//	leader-incomplete       a server leads without an entry that an earlier reign has committed
+//	served-without-quorum   an operation without a lease is answered, and the servers from which no chain of messages
+//	                        has reached its server since the call are a quorum
+//
+// Votes and confirmations only have to intersect every commit quorum, so flexible quorums pass. The first leader may be
+// appointed without an election.
+func (s *SplitBrain) Conformance() sim.Observer {
+	return &quorumRules{split: s, voters: map[vote]ServerSet{}}
+}
+
+// The IDs of the violations that [SplitBrain.Conformance] reports.
+const (
+	electedWithoutQuorum = "elected-without-quorum"
+	leaderIncomplete     = "leader-incomplete"
+	servedWithoutQuorum  = "served-without-quorum"
+)
+
+// quorumRules is the observer that [SplitBrain.Conformance] returns.
+type quorumRules struct {
+	split *SplitBrain
+	// elects is set once a leader has voted for itself.
+	elects bool
+	// voters maps each vote to the servers that have cast it.
+	voters  map[vote]ServerSet
+	servers []quorumServer
+	calls   []quorumCall
+}
+
+// quorumCall is the open operation of a client, with the event of its call and the last membership committed by then.
+type quorumCall struct {
+	input      any
+	seq        uint64
+	membership int
+}
+
+// quorumServer holds the last vote of a server, whether it leads, and the event of its last message from each server.
+type quorumServer struct {
+	vote  vote
+	leads bool
+	heard []uint64
+}
+
+// Observe implements [sim.Observer].
+func (q *quorumRules) Observe(_ sim.View, st *sim.StepInfo) error {
+	s := q.split
+	if st.Machine == nil || len(s.ghosts) > MaxServers {
+		return nil
+	}
+	if q.servers == nil {
+		q.servers, q.calls = make([]quorumServer, len(s.ghosts)), make([]quorumCall, len(s.calls))
+		for i := range q.servers {
+			q.servers[i].heard = make([]uint64, len(q.servers))
+		}
+	}
+	if st.Node.IsClient() {
+		return q.client(st)
+	}
+	i := st.Node.Number() - 1
+	g, server := &s.ghosts[i], &q.servers[i]
+	if from := st.Event.From; from != 0 && !from.IsClient() {
+		server.heard[from.Number()-1] = st.Seq
+	}
+	cast := g.vote
+	if g.waiting {
+		cast = g.pending
+	}
+	if cast != server.vote {
+		server.vote = cast
+		q.voters[cast] |= 1 << i
+	}
+	begins := g.leads && !server.leads
+	if server.leads = g.leads; begins && cast == (vote{g.reign, st.Node}) {
+		return q.elected(g, cast)
+	}
+	return nil
+}
+
+// elected checks a server that has begun to lead by the vote own.
+func (q *quorumRules) elected(g *ghost, own vote) error {
+	s := q.split
+	q.elects = true
+	others := upTo(len(s.ghosts)) &^ q.voters[own]
+	if len(s.leaderOf) > 1 && s.settled().is.Quorum(others) &&
+		(g.changes == nil || s.asOf(g, q.governing(g)).is.Quorum(others)) {
+		return sim.Violatef(electedWithoutQuorum, "%s leads reign %d with the votes of %v; the others are a quorum",
+			own.node, own.reign, q.voters[own])
+	}
+	p := s.highest()
+	for p > 0 && s.chain[p].reign >= own.reign {
+		p--
+	}
+	if p > 0 && !g.log.holds(p, s.chain[p].hash) {
+		return sim.Violatef(leaderIncomplete, "%s leads reign %d without entry %d, which reign %d has committed",
+			own.node, own.reign, p, s.chain[p].reign)
+	}
+	return nil
+}
+
+// governing returns the position whose membership g uses.
+func (q *quorumRules) governing(g *ghost) Position {
+	if g.governed != nil {
+		return g.heeds
+	}
+	return g.committed
+}
+
+// client checks the operations that a step of a client completes.
+func (q *quorumRules) client(st *sim.StepInfo) error {
+	s, c := q.split, &q.calls[st.Node.Number()-1]
+	for i := range st.Effects {
+		switch f := &st.Effects[i]; {
+		case f.Kind == sim.EffectInvoke:
+			*c = quorumCall{f.Value, st.Seq, len(s.members) - 1}
+		case f.Kind == sim.EffectReturn && f.Outcome == sim.OK && q.elects && s.replies != nil:
+			if r, ok := s.replies(c.input, f.Value); ok && !r.Leased && r.Position > 0 {
+				if err := q.served(c, r.Server); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// served checks that the answer of the server to c can depend on a member of every quorum.
+func (q *quorumRules) served(c *quorumCall, server sim.NodeID) error {
+	if server == 0 || server.Number() > len(q.servers) {
+		return nil
+	}
+	reached := ServerSet(1) << (server.Number() - 1)
+	for done := ServerSet(0); done != reached; {
+		next := bits.TrailingZeros64(uint64(reached &^ done))
+		done |= 1 << next
+		for from, seq := range q.servers[next].heard {
+			if seq > c.seq {
+				reached |= 1 << from
+			}
+		}
+	}
+	for _, m := range q.split.members[c.membership:] {
+		if !m.is.Quorum(upTo(len(q.servers)) &^ reached) {
+			return nil
+		}
+	}
+	return sim.Violatef(servedWithoutQuorum, "%s answers an operation called at event %d, and since then only %v "+
+		"can have influenced it; the others are a quorum", server, c.seq, reached)
+}
