@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"hosted/etcdraft/lease"
-	"schism/cmd/schism/command"
+	cli "schism/cmd/schism/command"
 	"schism/scenarios"
 	"schism/sim"
 )
@@ -77,7 +77,7 @@ func (g greeter) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 func schism(s *scenarios.Scenario, args ...string) (int, string) {
 	var out bytes.Buffer
-	code := command.Run(scenarios.Table{s}, args, &out, &out)
+	code := cli.Run(scenarios.Table{s}, args, &out, &out)
 	return code, out.String()
 }
 
