@@ -77,6 +77,7 @@ func (w *World) carry(n *process, i int) {
 	case EffectReturn:
 		w.returned(n, f.Value, f.Outcome)
 	case EffectMark:
+		w.ownMarks.add(f.Name)
 		w.mark(n.id, f.Name)
 	}
 }

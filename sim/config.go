@@ -52,6 +52,9 @@ type Config struct {
 	// CheckMessages digests every message when it is sent and again when it is delivered, and panics if somebody
 	// changed it in between.
 	CheckMessages bool
+	// LeaderMarks records [MarkLeaderElected] and [MarkLeaderSteppedDown] for servers that implement [Leader]. Once a
+	// machine has recorded one of these marks itself, the world leaves that mark to the machines.
+	LeaderMarks bool
 }
 
 // MaxTime is the longest run: about two hours and a half of virtual time.

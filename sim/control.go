@@ -9,9 +9,13 @@ type trigger struct {
 	seen int
 }
 
+// fired reports whether the mark or the state has come as often as t waits for.
+func (t *trigger) fired() bool { return t.seen >= max(1, t.When.Nth) }
+
 // planFaults schedules the faults that happen at an instant, and keeps those that wait.
 func (w *World) planFaults() {
 	w.triggers, w.watches, w.backups = w.triggers[:0], w.watches[:0], nil
+	w.ownMarks = ownMarks{}
 	for i, p := range w.cfg.Faults {
 		w.planBackup(p.Do)
 		w.triggers = append(w.triggers, trigger{Planned: p})

@@ -38,6 +38,7 @@ type process struct {
 	stepMin, stepMax time.Duration
 	// backlog is what became due during a pause, or while the node was busy.
 	backlog []pending
+	last    lastStep
 
 	clock clock
 	// clockAtStart is how the clocks were configured.

@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // The states of a server that every world knows, for triggers; Config.States knows those of a protocol.
 const (
 	// StateWritePending means that something is written that a loss of power can take back.
@@ -18,8 +20,10 @@ type State func(v View, n NodeID) bool
 type watch struct {
 	trigger int
 	place   int
-	in      State
-	was     bool
+	// in is the state, or nil if the trigger waits for window.
+	in     State
+	window windowSet
+	was    bool
 }
 
 // state returns the state with that name, nil if nobody knows it.
@@ -38,30 +42,42 @@ func (c *Config) state(name string) State {
 	return c.States(name)
 }
 
-// watchFor lets the trigger i wait for its state.
+// watchFor lets the trigger i wait for its state. A state of the protocol hides a window with the same name.
 func (w *World) watchFor(i int, t Trigger) {
 	in := w.cfg.state(t.State)
 	for place := range w.cfg.Servers {
 		if t.On == 0 || t.On == w.ids[place] {
-			w.watches = append(w.watches, watch{trigger: i, place: place, in: in})
+			w.watches = append(w.watches, watch{trigger: i, place: place, in: in, window: windowNamed(t.State)})
 		}
 	}
 }
 
 // lookAtStates lets the faults happen, when they are due, that wait for a state into which n has just come.
 func (w *World) lookAtStates(n *process) {
-	place := w.at(n.id)
+	place, fired := w.at(n.id), false
 	for i := range w.watches {
 		s := &w.watches[i]
 		if s.place != place {
 			continue
 		}
-		is := n.machine != nil && s.in(View{w}, n.id)
-		if is && !s.was {
+		if n.machine != nil && s.entered(View{w}, n) {
 			w.passed(s.trigger)
+			fired = fired || w.triggers[s.trigger].fired()
 		}
-		s.was = is
 	}
+	if fired {
+		w.watches = slices.DeleteFunc(w.watches, func(s watch) bool { return w.triggers[s.trigger].fired() })
+	}
+}
+
+// entered reports whether the running server n has come into the state with its last step.
+func (s *watch) entered(v View, n *process) bool {
+	if s.in == nil {
+		return n.last.windows&s.window != 0
+	}
+	was := s.was
+	s.was = s.in(v, n.id)
+	return s.was && !was
 }
 
 // leaveStates says that n, which is down, is in no state.

@@ -68,6 +68,9 @@ func (w *World) step(n *process) {
 			w.traceStep()
 		}
 		w.carryOut(n)
+		if len(w.watches) > 0 || w.cfg.LeaderMarks {
+			w.afterStep(n)
+		}
 	} else if w.cfg.Trace != nil {
 		w.traceStep()
 	}

@@ -25,6 +25,7 @@ type World struct {
 	channels []channel
 	triggers []trigger
 	watches  []watch
+	ownMarks ownMarks
 	storage  storage
 	backups  []backup
 
@@ -114,7 +115,7 @@ func (c *Config) check() {
 		panic("sim: Config: Limit must be positive and at most MaxTime")
 	}
 	for _, p := range c.Faults {
-		if p.When.State != "" && c.state(p.When.State) == nil {
+		if p.When.State != "" && c.state(p.When.State) == nil && windowNamed(p.When.State) == 0 {
 			panic("sim: Config: nobody knows the state " + p.When.State)
 		}
 	}

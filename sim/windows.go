@@ -1,0 +1,134 @@
+package sim
+
+import "slices"
+
+// Windows are states that last from one step of a server to its next. The world recognizes them without help from the
+// machine. For a trigger, every step that opens a window counts, also if the step before opened the same one.
+const (
+	// StateStarted follows the first step after a start or a restart.
+	StateStarted = "started"
+	// StateWrote follows a step that wrote to the disk.
+	StateWrote = "wrote"
+	// StateSynced follows the end of a sync, when the messages that waited for it have just left.
+	StateSynced = "synced"
+	// StateSentUnsynced follows a step that sent a message while a write of the server was not durable.
+	StateSentUnsynced = "sent-unsynced"
+	// StateReplied follows a step at which a message left for a client.
+	StateReplied = "replied"
+	// StateReignRaised follows a step in which a [Leader] entered a higher reign, as candidates and their voters do.
+	StateReignRaised = "reign-raised"
+)
+
+// The marks that a world records for servers that implement [Leader]; see Config.LeaderMarks.
+const (
+	// MarkLeaderElected means that a server has begun to lead a reign.
+	MarkLeaderElected = "leader-elected"
+	// MarkLeaderSteppedDown means that a running server has ceased to lead.
+	MarkLeaderSteppedDown = "leader-stepped-down"
+)
+
+// windowSet is a set of windows. Bit i is the window windowNames[i].
+type windowSet uint8
+
+const (
+	windowStarted windowSet = 1 << iota
+	windowWrote
+	windowSynced
+	windowSentUnsynced
+	windowReplied
+	windowReignRaised
+)
+
+var windowNames = [...]string{StateStarted, StateWrote, StateSynced, StateSentUnsynced, StateReplied, StateReignRaised}
+
+// windowNamed returns the window with the given name, or 0 if there is none.
+func windowNamed(name string) windowSet {
+	if i := slices.Index(windowNames[:], name); i >= 0 {
+		return 1 << i
+	}
+	return 0
+}
+
+// lastStep describes a server after its last step. It is up to date only while a trigger waits for a state, or with
+// Config.LeaderMarks.
+type lastStep struct {
+	windows windowSet
+	reign   Reign
+	leads   bool
+	// heldReplies is the number of messages to clients that wait for a sync.
+	heldReplies int
+}
+
+// ownMarks records which of the marks about leaders the machines of a run have recorded themselves.
+type ownMarks struct{ elected, steppedDown bool }
+
+// afterStep updates n.last once the effects of a step of n are carried out.
+func (w *World) afterStep(n *process) {
+	if n.machine == nil || n.id.IsClient() {
+		return
+	}
+	switch n.last.windows = 0; w.event.Kind {
+	case Start:
+		n.last = lastStep{windows: windowStarted}
+	case Synced:
+		n.last.windows = windowSynced
+	case SyncFailed:
+		n.last.heldReplies = 0 // they were dropped
+	}
+	if len(w.watches) > 0 {
+		w.openWindows(n)
+	}
+	if l, ok := n.machine.(Leader); ok {
+		w.followLeader(n, l)
+	}
+}
+
+// openWindows adds the windows that the effects of the current step open.
+func (w *World) openWindows(n *process) {
+	replies := n.last.heldReplies
+	for i := range w.out.list {
+		switch f := &w.out.list[i]; {
+		case f.Msg != nil:
+			if f.To.IsClient() || f.Kind == EffectSendOn && w.View().OtherEnd(n.id, f.Chan).IsClient() {
+				replies++
+			}
+			if f.Kind != EffectSendSafe && n.disk.pendingWrites() {
+				n.last.windows |= windowSentUnsynced
+			}
+		case writes(*f):
+			n.last.windows |= windowWrote
+		}
+	}
+	n.last.heldReplies = 0
+	for i := range n.storage.outbox {
+		if n.storage.outbox[i].to.IsClient() {
+			n.last.heldReplies++
+		}
+	}
+	if replies > n.last.heldReplies {
+		n.last.windows |= windowReplied
+	}
+}
+
+// followLeader compares the reign and the role of n with those before the step, and records the marks that follow.
+func (w *World) followLeader(n *process, l Leader) {
+	before := n.last
+	reign, leads := l.Reign()
+	n.last.reign, n.last.leads = reign, leads
+	if reign > before.reign && w.event.Kind != Start {
+		n.last.windows |= windowReignRaised
+	}
+	switch {
+	case !w.cfg.LeaderMarks:
+	case leads && (!before.leads || reign != before.reign) && !w.ownMarks.elected:
+		w.mark(n.id, MarkLeaderElected)
+	case !leads && before.leads && !w.ownMarks.steppedDown:
+		w.mark(n.id, MarkLeaderSteppedDown)
+	}
+}
+
+// add notes that a machine has recorded the mark with the given name.
+func (m *ownMarks) add(name string) {
+	m.elected = m.elected || name == MarkLeaderElected
+	m.steppedDown = m.steppedDown || name == MarkLeaderSteppedDown
+}

@@ -1,0 +1,103 @@
+package sim_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"schism/sim"
+)
+
+// stepper is a leader that performs the next of its actions every 10 ms.
+type stepper struct {
+	actions []func(s *stepper, out *sim.Effects)
+	reign   sim.Reign
+	leads   bool
+}
+
+func (s *stepper) Reign() (sim.Reign, bool) { return s.reign, s.leads }
+
+func (s *stepper) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Timeout {
+		s.actions[0](s, out)
+		s.actions = s.actions[1:]
+	}
+	if (ev.Kind == sim.Start || ev.Kind == sim.Timeout) && len(s.actions) > 0 {
+		out.SetTimer(0, ms(10), ms(10))
+	}
+}
+
+// runStepper runs c with one stepper, a silent client, and syncs of 3 ms.
+func runStepper(c sim.Config, actions ...func(*stepper, *sim.Effects)) *sim.Result {
+	c.Servers, c.Clients, c.Chooser, c.Limit = 1, 1, dull(), at(1000)
+	c.Disk = sim.DiskProfile{SyncMin: ms(3), SyncMax: ms(3)}
+	c.NewServer = func(sim.NodeID) sim.Machine { return &stepper{actions: actions} }
+	c.NewClient = func(sim.NodeID) sim.Machine { return &stepper{} }
+	return sim.Run(c)
+}
+
+// uponEach returns faults without an effect for the first five times that a server enters the state.
+func uponEach(state string) (faults []sim.Planned) {
+	for nth := 1; nth <= 5; nth++ {
+		faults = append(faults, sim.Planned{When: sim.Trigger{State: state, Nth: nth},
+			Do: action{"nothing", func(sim.Faults) {}}})
+	}
+	return faults
+}
+
+func TestWindowsOpenAtTheirSteps(t *testing.T) {
+	write := func(_ *stepper, out *sim.Effects) { out.Append("log", []byte("x")) }
+	reply := func(_ *stepper, out *sim.Effects) { out.Send(sim.Client(1), &note{}) }
+	replySafely := func(_ *stepper, out *sim.Effects) { out.Sync(0); out.SendSafe(sim.Client(1), &note{}) }
+	campaign := func(s *stepper, out *sim.Effects) { s.reign++; out.Send(n1, &note{}) }
+	for state, want := range map[string][]sim.Time{ // order: the cases are independent
+		sim.StateStarted:      {0},
+		sim.StateWrote:        {at(10), at(20)},
+		sim.StateSentUnsynced: {at(30)},
+		sim.StateSynced:       {at(43)},
+		sim.StateReplied:      {at(30), at(43), at(50)},
+		sim.StateReignRaised:  {at(60)},
+	} {
+		r := runStepper(sim.Config{Faults: uponEach(state)}, write, write, reply, replySafely, reply, campaign)
+		var got []sim.Time
+		for _, f := range r.Applied {
+			got = append(got, f.At)
+		}
+		if d := cmp.Diff(want, got); d != "" {
+			t.Errorf("%s (-want +got):\n%s", state, d)
+		}
+	}
+}
+
+func TestStateOfTheProtocolHidesAWindow(t *testing.T) {
+	never := func(string) sim.State { return func(sim.View, sim.NodeID) bool { return false } }
+	if r := runStepper(sim.Config{Faults: uponEach(sim.StateStarted), States: never}); len(r.Applied) > 0 {
+		t.Errorf("applied %v", r.Applied)
+	}
+}
+
+func TestLeaderMarks(t *testing.T) {
+	lead := func(s *stepper, _ *sim.Effects) { s.reign, s.leads = s.reign+1, true }
+	stay := func(*stepper, *sim.Effects) {}
+	resign := func(s *stepper, _ *sim.Effects) { s.leads = false }
+	announce := func(s *stepper, out *sim.Effects) { lead(s, out); out.Mark(sim.MarkLeaderElected) }
+	for _, test := range []struct {
+		name  string
+		on    bool
+		first func(*stepper, *sim.Effects)
+		want  []string
+	}{
+		{"off", false, lead, nil},
+		{"on", true, lead, []string{"10ms leader-elected", "30ms leader-elected", "40ms leader-stepped-down"}},
+		{"own mark", true, announce, []string{"10ms leader-elected", "40ms leader-stepped-down"}},
+	} {
+		var got []string
+		for _, m := range runStepper(sim.Config{LeaderMarks: test.on}, test.first, stay, lead, resign).Reached {
+			got = append(got, fmt.Sprint(m.At.Sub(0), " ", m.Mark))
+		}
+		if d := cmp.Diff(test.want, got); d != "" {
+			t.Errorf("%s (-want +got):\n%s", test.name, d)
+		}
+	}
+}
