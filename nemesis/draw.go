@@ -28,6 +28,10 @@ const (
 	aspectStates sim.NodeID = 1 << 10
 	aspectRates  sim.NodeID = 1<<10 + 1
 	aspectCore   sim.NodeID = 1<<10 + 2
+
+	aspectConditions sim.NodeID = 1<<10 + 3
+	aspectFewKinds   sim.NodeID = 1<<10 + 4
+	aspectAims       sim.NodeID = 1<<10 + 5
 )
 
 // aspectOf returns the draw for an aspect; part tells several of one aspect apart.
@@ -40,6 +44,9 @@ const half = 50 * sim.Percent
 
 // index returns 0 … n-1.
 func (d draw) index(n int) int { return d.chooser.Index(d.key, n) }
+
+// oneOf returns one of the values.
+func oneOf[T any](d draw, values ...T) T { return values[d.index(len(values))] }
 
 // coin returns true half of the time.
 func (d draw) coin() bool { return d.chooser.Chance(d.key, half) }

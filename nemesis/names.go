@@ -108,7 +108,7 @@ func (p *parser) known(kind, name string) string {
 }
 
 // maxListed is the greatest number of names that an error lists.
-const maxListed = 12
+const maxListed = 18
 
 // suggestOrList returns the end of an error about an unknown name: names that are similar, or all if there are few.
 func suggestOrList(name string, known []string) string {

@@ -64,7 +64,7 @@ func (e Entry) later(d time.Duration) Entry {
 }
 
 // leaderElected is the mark that plans wait for unless they are told another one.
-const leaderElected = "leader-elected"
+const leaderElected = sim.MarkLeaderElected
 
 // What plans do upon a mark: for how many passings of it they draw a fault, and how soon after it that comes at
 // the latest.

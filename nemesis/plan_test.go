@@ -24,6 +24,8 @@ var damaging = []nemesis.Kind{nemesis.KindWipe, nemesis.KindRot, nemesis.KindLyi
 
 // plans holds plans of half a minute.
 var plans = map[string]nemesis.Plan{
+	"dense": nemesis.Dense(nemesis.SwarmConfig{Start: 22 * time.Second, Until: 30 * time.Second}),
+	"aimed": nemesis.Aimed(nemesis.SwarmConfig{Until: 30 * time.Second, States: []string{"leader"}}),
 	"swarm": nemesis.Swarm(nemesis.SwarmConfig{Start: time.Second, Until: 30 * time.Second,
 		MessageKinds: []string{"Ping", "AppendEntries"}, Replication: []string{"Ping"},
 		Provocations: []string{"timeout-now"}, States: []string{"leader"}}),
@@ -35,7 +37,7 @@ var plans = map[string]nemesis.Plan{
 }
 
 // planNames lists the plans in order.
-var planNames = []string{"swarm", "swarm of every kind", "storm", "skew"}
+var planNames = []string{"swarm", "swarm of every kind", "storm", "skew", "dense", "aimed"}
 
 func drawn(name string, seed uint64) nemesis.Schedule {
 	return plans[name](sim.NewSeeded(seed), servers(5), []sim.NodeID{c1, c2})
@@ -100,7 +102,7 @@ func inTime(t *testing.T, s nemesis.Schedule, until time.Duration) {
 			if f.At >= until || !undone {
 				t.Errorf("%q is not before the end or never undone", e)
 			}
-		case nemesis.Restart, nemesis.Resume, nemesis.Mend:
+		case nemesis.Restart, nemesis.Resume, nemesis.Mend, nemesis.Release:
 		default:
 			t.Errorf("%q may break a world that has recovered", e)
 		}

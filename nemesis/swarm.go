@@ -133,11 +133,21 @@ type swarm struct {
 // switchOn draws which kinds of fault the run has.
 func (s *swarm) switchOn() {
 	for k := range kinds {
-		if slices.Contains(s.Kinds, k) && !slices.Contains(s.Without, k) && s.possible(k) {
+		if s.allows(k) {
 			s.on[k] = aspectOf(s.chooser, aspectKinds, sim.NodeID(k)).coin()
 		}
 	}
+	s.drawVictims()
+}
+
+// drawVictims draws the servers that faults may hit which are not survivable.
+func (s *swarm) drawVictims() {
 	s.struck = aspectOf(s.chooser, aspectVictims, 0).some(s.servers, 1, max(1, s.Victims))
+}
+
+// allows reports whether the run can have faults of the kind k.
+func (s *swarm) allows(k Kind) bool {
+	return slices.Contains(s.Kinds, k) && !slices.Contains(s.Without, k) && s.possible(k)
 }
 
 // possible reports whether there is something for k to act on.
