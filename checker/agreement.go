@@ -59,6 +59,8 @@ type slot struct {
 	// appliedBy is the first server that applied the position, and stateBy the first that reported a state there.
 	appliedBy, stateBy sim.NodeID
 	state              sim.Digest
+	// redecided is set if a crash has withdrawn an earlier decision here. Later positions may be applied already.
+	redecided bool
 }
 
 // NewAgreement returns an observer for one run. replies may be nil.
@@ -131,6 +133,7 @@ func (a *Agreement) decide(v sim.View, st *sim.StepInfo, d Decision) error {
 			s.needs = v.Written(st.Node)
 		}
 		a.slots[d.Position], a.ordered = s, append(a.ordered, s)
+		s.redecided = a.withdrawn[d.Position]
 		delete(a.withdrawn, d.Position)
 	case s.value != d.Value:
 		return sim.Violatef("agreement", "%s decides %q at position %d, where %s decided %q at %s",
@@ -150,8 +153,8 @@ func (a *Agreement) apply(n sim.NodeID, p Position) error {
 	switch i, _ := slices.BinarySearch(a.applied, next); {
 	case p < next:
 		return sim.Violatef("apply-order", "%s applies position %d after position %d", n, p, next-1)
-	case i == len(a.applied):
-		a.applied, a.slots[p].appliedBy = append(a.applied, p), n
+	case i == len(a.applied), a.applied[i] > p && a.slots[p].redecided:
+		a.applied, a.slots[p].appliedBy = slices.Insert(a.applied, i, p), n
 	case a.applied[i] < p:
 		return sim.Violatef("apply-order", "%s applies position %d, but has neither applied nor restored position %d, "+
 			"which %s applied", n, p, a.applied[i], a.slots[a.applied[i]].appliedBy)

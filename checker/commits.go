@@ -200,7 +200,8 @@ func (s *SplitBrain) commits(g *ghost, n sim.NodeID, c Position) *sim.Violation 
 func (s *SplitBrain) holders(p Position) (have ServerSet) {
 	for i := range s.ghosts[:min(len(s.ghosts), MaxServers)] {
 		g := &s.ghosts[i]
-		if g.log.holds(p, s.chain[p].hash) && g.log.isDurable(p, g.durable) {
+		h := s.chain[p].hash
+		if g.log.holds(p, h) && g.log.isDurable(p, g.durable) || g.log.wasDurable(p, h, g.durable) {
 			have |= 1 << i
 		}
 	}

@@ -67,6 +67,12 @@ func (l *ghostLog) isSurelyDurable(p Position, durable sim.WriteSeq) bool {
 	return p == 0 || l.sure[p] <= durable
 }
 
+// wasDurable reports whether a snapshot has replaced the durable entry p, whose digest is h. The entry stays on the
+// disk until the snapshot is durable.
+func (l *ghostLog) wasDurable(p Position, h sim.Digest, durable sim.WriteSeq) bool {
+	return p < l.first && int(p) < len(l.hashes) && l.hashes[p] == h && l.safe[p] <= durable
+}
+
 // kept returns the position that is as durable as p: what was compacted is as durable as what replaced it.
 func (l *ghostLog) kept(p Position) Position { return max(p, l.first-min(l.first, 1)) }
 

@@ -122,7 +122,7 @@ func (s *SplitBrain) confine(g *ghost, seq uint64, anew bool) {
 
 // heed follows what the event seq has changed about memberships: of all servers if there are more of them than before,
 // else of g. A leader is not cut off as long as it has a quorum of the membership that it goes by, which may be one
-// that is not committed yet, or one before the last.
+// that is not committed yet, or one before the last. Nor are the servers on its side, which can forward requests to it.
 func (s *SplitBrain) heed(g *ghost, seq uint64, before int) {
 	if len(s.members) > before {
 		for i := range s.ghosts {
@@ -133,8 +133,13 @@ func (s *SplitBrain) heed(g *ghost, seq uint64, before int) {
 		return
 	}
 	g.heeds = g.governed.GovernedUpTo()
-	if g.cutSince > 0 && g.leads && s.asOf(g, g.heeds).is.Quorum(g.side) {
-		g.cutSince = seq
+	if g.cutSince == 0 || !g.leads || !s.asOf(g, g.heeds).is.Quorum(g.side) {
+		return
+	}
+	for i := range s.ghosts {
+		if other := &s.ghosts[i]; other.cutSince > 0 && g.side.has(i) {
+			other.cutSince = seq
+		}
 	}
 }
 
