@@ -13,7 +13,8 @@ import (
 var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipes, raftkv.EtcdMemberScenarios,
 	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
 	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
-	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages)
+	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages,
+	raftkv.Dense, zabzk.Dense)
 
 // allTools are the functions of this package that methods of [Case] and [Report] call.
 var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}

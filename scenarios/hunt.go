@@ -38,11 +38,16 @@ type HuntOptions struct {
 	// Progress, if not nil, is called after every run. done is the number of runs that are finished or not needed any
 	// more, all the number of all runs, and soFar the results so far. Calls do not overlap.
 	Progress func(done, all int, soFar *HuntReport)
+	// ShareTime gives each scenario a share of the workers' time, by Scenario.Weight, instead of the same number of
+	// seeds. It is for hunts that Time ends. Each scenario runs its seeds in order, but how far it gets depends on the
+	// machine. So does the failure that ends the hunt, if several scenarios fail.
+	ShareTime bool
 }
 
-// HuntAll runs every scenario with every seed until a run fails. The report does not depend on the order in which the
-// workers make the runs: it has the first failure by seed, then by the order of the scenarios. The first run of each
-// scenario is made twice; if the two differ, the scenario fails as [NotDeterministic].
+// HuntAll runs every scenario with every seed until a run fails. Without o.ShareTime, the report does not depend on the
+// order in which the workers make the runs: it has the first failure by seed, then by the order of the scenarios. A run
+// that matches Scenario.Known is no failure. The first run of each scenario is made twice; if the two differ, the
+// scenario fails as [NotDeterministic].
 func HuntAll(ctx context.Context, all []*harness.Scenario, o HuntOptions) *HuntReport {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -76,6 +81,8 @@ type hunt struct {
 	order jobOrder
 	// started is set once a job has been taken.
 	started bool
+	// shares is nil unless the scenarios share the time.
+	shares *timeShares
 	// running has the job of each worker, idle if it has none.
 	running []int
 	// found records for each scenario whether a run has found the planted bug.
@@ -94,9 +101,13 @@ const idle = math.MaxInt
 func newHunt(all []*harness.Scenario, o HuntOptions) *hunt {
 	seeds := o.Seeds.Count()
 	workers := min(o.Workers, seeds*len(all))
-	return &hunt{scenarios: all, o: o, jobs: seeds * len(all), found: make([]bool, len(all)),
+	h := &hunt{scenarios: all, o: o, jobs: seeds * len(all), found: make([]bool, len(all)),
 		order: newJobOrder(len(all), seeds, seedsPerRunner*workers), running: slices.Repeat([]int{idle}, workers),
 		results: newResults(all, o.ExpectMutants)}
+	if o.ShareTime && len(all) > 1 {
+		h.shares = newTimeShares(all, workers)
+	}
+	return h
 }
 
 // take returns the next job for a worker, or false if there is none.
@@ -108,10 +119,35 @@ func (h *hunt) take(ctx context.Context, worker int) (job int, ok bool) {
 		return 0, false
 	}
 	h.started = true
-	if job, ok = h.order.next(); ok {
+	if job, ok = h.next(worker); ok {
 		h.running[worker] = job
 	}
 	return job, ok
+}
+
+// next chooses the next job of a worker. A hunt that shares its time ends at a failure, without the lower seeds of the
+// other scenarios.
+func (h *hunt) next(worker int) (job int, ok bool) {
+	if h.shares == nil {
+		return h.order.next()
+	}
+	i, ok := h.shares.next(worker, h.order.hasSeeds)
+	if !ok || h.order.stopAt < h.jobs {
+		return 0, false
+	}
+	return h.order.take(i), true
+}
+
+// countable returns the condition under which a finished job can be counted: all jobs that precede it in the report are
+// done. In a hunt that shares its time, these are only the jobs of its own scenario.
+func (h *hunt) countable() func(job int) bool {
+	if h.shares == nil {
+		before := min(slices.Min(h.running), h.order.lowest(), h.order.stopAt)
+		return func(job int) bool { return job < before }
+	}
+	return func(job int) bool {
+		return !slices.ContainsFunc(h.running, func(j int) bool { return j < job && (job-j)%len(h.scenarios) == 0 })
+	}
 }
 
 // work does jobs until none is left. It keeps only the runner of its current scenario: the runners of all scenarios
@@ -148,11 +184,15 @@ func runAgain(runner *harness.Runner, r *harness.Report, o harness.Options) (aga
 // add adds the report of the job that a worker has done. The parameter same is false if the run was repeated and the
 // two runs differ.
 func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration) {
+	fired := firingOf(r)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	job := h.running[worker]
 	h.running[worker] = idle
-	d := doneJob{job: job, events: r.Events, virtual: r.Virtual, spent: spent,
+	if h.shares != nil {
+		h.shares.charge(worker, spent)
+	}
+	d := doneJob{job: job, events: r.Events, virtual: r.Virtual, spent: spent, fired: fired,
 		finding: h.findingOf(r), gaps: r.Gaps, used: r.Used, hits: h.results.kinds.Pack(r.Hits)}
 	d.seed, d.obligations = r.Seed, r.Obligations
 	if !same {
@@ -164,7 +204,7 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 		}
 	}
 	switch i, f := job%len(h.scenarios), d.finding; {
-	case f == nil || f.Unknown():
+	case f == nil || f.Unknown() || f.Known:
 	case f.Expected && !h.found[i]:
 		h.found[i] = true
 		h.skipped += h.order.finish(i)
@@ -174,7 +214,7 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 	h.runs++
 	h.results.waiting = append(h.results.waiting, d)
 	if len(h.results.waiting) >= h.results.enough {
-		h.results.count(min(slices.Min(h.running), h.order.lowest(), h.order.stopAt))
+		h.results.count(h.countable())
 	}
 	if h.o.Progress != nil {
 		h.soFar.count(&d)
@@ -193,15 +233,18 @@ func (h *hunt) findingOf(r *harness.Report) *Finding {
 	default:
 		f.ID = r.Violations[0].ID
 		f.Expected = h.o.ExpectMutants && r.Scenario.Mutant() && r.Scenario.Found(r)
+		if r.Known != nil && !f.Expected {
+			return knownFinding(r)
+		}
 	}
 	return f
 }
 
-// finish returns the report of the hunt. It covers only the jobs before stopAt, because it depends on the workers
-// which later jobs were done.
+// finish returns the report of the hunt. Unless the hunt shares its time, it covers only the jobs before stopAt,
+// because it depends on the workers which later jobs were done.
 func (h *hunt) finish(ctx context.Context, wall time.Duration) *HuntReport {
 	_, left := h.order.next()
-	h.results.count(h.order.stopAt)
+	h.results.count(func(job int) bool { return job < h.order.stopAt || h.shares != nil })
 	r := &h.results.report
 	r.Wall, r.Interrupted = wall, ctx.Err() != nil && left
 	if h.o.Coverage {

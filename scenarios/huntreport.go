@@ -18,6 +18,9 @@ type Finding struct {
 	ID string `json:"id"`
 	// Expected is set if the scenario is a mutant that must cause this violation.
 	Expected bool `json:"expected,omitempty"`
+	// Known is set if the run matches a [KnownFinding], whose Reason is copied.
+	Known  bool   `json:"known,omitempty"`
+	Reason string `json:"reason,omitempty"`
 }
 
 // MarshalJSON writes the seed as a number, seed, and also as text, seed_text: jq 1.6, JavaScript and others store
@@ -31,7 +34,7 @@ func (f Finding) MarshalJSON() ([]byte, error) {
 }
 
 // HuntReport is the result of a hunt. Except for Wall it does not depend on the number of workers, unless a time
-// bound or an interrupt ended the hunt.
+// bound or an interrupt ended the hunt, or a failure ended one with HuntOptions.ShareTime.
 type HuntReport struct {
 	Runs int
 	// Violations is the number of runs with an unexpected violation, Mutants the number of those with the expected
@@ -59,6 +62,11 @@ type HuntReport struct {
 	Tallies []Tally
 	// Coverage is nil unless HuntOptions.Coverage is set.
 	Coverage *harness.Coverage
+	// Known is the number of runs that match a [KnownFinding]. They are in Findings, and do not count as Violations.
+	Known int
+	// NeverFired lists the faults that 20 or more runs of a scenario planned and none applied, as "scenario: faults":
+	// all faults that wait for one mark or state, or a single fault that is in every schedule.
+	NeverFired []string
 }
 
 // Tally has the results of one scenario in a hunt.
@@ -67,6 +75,8 @@ type Tally struct {
 	// Seeds are the seeds of the runs. It is not valid if Runs is 0.
 	Seeds                              harness.Seeds
 	Runs, Violations, Mutants, Unknown int
+	// Known is the number of runs that match a [KnownFinding].
+	Known int
 	// Spent is the real time that workers spent on the runs.
 	Spent time.Duration
 	// Used is how near the runs without a violation came to the bounds of the Availability.
@@ -90,7 +100,7 @@ func (r *HuntReport) Verdict() checker.Verdict {
 		switch {
 		case f.Unknown():
 			verdict = verdict.And(checker.Unknown)
-		case !f.Expected:
+		case !f.Expected && !f.Known:
 			verdict = checker.Invalid
 		}
 	}
@@ -100,7 +110,7 @@ func (r *HuntReport) Verdict() checker.Verdict {
 // First returns the first unexpected violation, nil if there is none.
 func (r *HuntReport) First() *Finding {
 	for i := range r.Findings {
-		if f := &r.Findings[i]; !f.Unknown() && !f.Expected {
+		if f := &r.Findings[i]; !f.Unknown() && !f.Expected && !f.Known {
 			return f
 		}
 	}
@@ -116,6 +126,8 @@ func (f Finding) String() string {
 	switch {
 	case f.Expected:
 		label = "mutant found"
+	case f.Known:
+		return fmt.Sprintf("known: %s seed %d: %s: %s", f.Scenario, f.Seed, f.ID, f.Reason)
 	case f.Unknown():
 		return fmt.Sprintf("no verdict: %s seed %d", f.Scenario, f.Seed)
 	}
@@ -139,6 +151,8 @@ func (r *HuntReport) count(d *doneJob) {
 		r.Unknown++
 	case d.finding.Expected:
 		r.Mutants++
+	case d.finding.Known:
+		r.Known++
 	default:
 		r.Violations++
 	}
@@ -156,6 +170,8 @@ func (t *Tally) count(d *doneJob) {
 		t.Unknown++
 	case f.Expected:
 		t.Mutants++
+	case f.Known:
+		t.Known++
 	default:
 		t.Violations++
 	}

@@ -24,6 +24,7 @@ type doneJob struct {
 	// marks are those that the scenario wants and the run reached.
 	marks []string
 	hits  []harness.PackedHit
+	fired firing
 }
 
 // results adds up the runs of a hunt in the order of their jobs, so that the sums do not depend on the workers. A run
@@ -43,6 +44,8 @@ type results struct {
 	reached map[string]bool
 	kinds   harness.FaultKinds
 	covered harness.Coverage
+	// firings holds a tally for each scenario.
+	firings []firingTally
 }
 
 // fewWaiting is the number of runs for which counting is not worth the sorting.
@@ -50,21 +53,22 @@ const fewWaiting = 256
 
 func newResults(all []*harness.Scenario, expectMutants bool) results {
 	r := results{scenarios: all, expectMutants: expectMutants, enough: fewWaiting, found: make([]bool, len(all)),
-		reached: make(map[string]bool), covered: harness.NewCoverage(all)}
+		reached: make(map[string]bool), covered: harness.NewCoverage(all), firings: make([]firingTally, len(all))}
 	for _, s := range all {
 		r.report.Tallies = append(r.report.Tallies, Tally{Scenario: s})
 	}
 	return r
 }
 
-// count counts the runs of the jobs before the given one, all of which must be done or not needed.
-func (r *results) count(before int) {
+// count counts the waiting runs whose jobs are ready, in the order of the jobs.
+func (r *results) count(ready func(job int) bool) {
 	slices.SortFunc(r.waiting, func(a, b doneJob) int { return cmp.Compare(a.job, b.job) })
-	n, _ := slices.BinarySearchFunc(r.waiting, before, func(d doneJob, job int) int { return cmp.Compare(d.job, job) })
-	for i := range r.waiting[:n] {
-		r.countRun(&r.waiting[i])
+	for i := range r.waiting {
+		if d := &r.waiting[i]; ready(d.job) {
+			r.countRun(d)
+		}
 	}
-	r.waiting = slices.Delete(r.waiting, 0, n)
+	r.waiting = slices.DeleteFunc(r.waiting, func(d doneJob) bool { return ready(d.job) })
 	r.enough = 2*len(r.waiting) + fewWaiting
 }
 
@@ -79,6 +83,7 @@ func (r *results) countRun(d *doneJob) {
 	r.report.Tallies[i].count(d)
 	r.report.EventsPerRun = append(r.report.EventsPerRun, float64(d.events))
 	r.covered.Count(&r.kinds, r.scenarios[i], d.hits)
+	r.firings[i].add(d.fired)
 	for _, m := range d.marks {
 		r.reached[r.scenarios[i].Name+": "+m] = true
 	}
@@ -98,7 +103,12 @@ const MutantRuns = 200
 
 // close completes the report of a hunt over the given seeds. Whole means that every run was made.
 func (r *results) close(seeds harness.Seeds, whole bool) {
+	place := make(map[string]int)
 	for i, s := range r.scenarios {
+		place[s.Name] = i
+		for _, faults := range r.firings[i].neverFired() {
+			r.report.NeverFired = append(r.report.NeverFired, s.Name+": "+faults)
+		}
 		t := &r.report.Tallies[i]
 		if t.Runs > 0 {
 			t.Seeds = seeds.Begin(t.Runs)
@@ -116,4 +126,7 @@ func (r *results) close(seeds harness.Seeds, whole bool) {
 			}
 		}
 	}
+	slices.SortStableFunc(r.report.Findings, func(a, b Finding) int { // a hunt that shares its time needs this
+		return cmp.Or(cmp.Compare(a.Seed, b.Seed), cmp.Compare(place[a.Scenario], place[b.Scenario]))
+	})
 }

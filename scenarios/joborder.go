@@ -38,9 +38,8 @@ func newJobOrder(scenarios, seeds, widest int) jobOrder {
 func (r *jobOrder) next() (job int, ok bool) {
 	for r.needed > 0 {
 		i := r.at
-		if job := r.first(i); r.taken[i] < r.end && job < r.stopAt {
-			r.taken[i]++
-			return job, true
+		if r.taken[i] < r.end && r.first(i) < r.stopAt {
+			return r.take(i), true
 		}
 		if r.at++; r.at < r.scenarios {
 			continue
@@ -52,6 +51,16 @@ func (r *jobOrder) next() (job int, ok bool) {
 		r.end = min(r.seeds, r.end+min(r.end, r.widest))
 	}
 	return 0, false
+}
+
+// hasSeeds reports whether scenario i has seeds that were not handed out.
+func (r *jobOrder) hasSeeds(i int) bool { return r.taken[i] < r.seeds }
+
+// take hands out the next job of scenario i, which must have seeds.
+func (r *jobOrder) take(i int) int {
+	job := r.first(i)
+	r.taken[i]++
+	return job
 }
 
 // first returns the first job of scenario i that was not handed out.

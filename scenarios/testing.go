@@ -53,6 +53,7 @@ type testHunt struct {
 	// tally counts the obligations of the runs, and slow holds the seeds of those with a miss.
 	tally Tally
 	slow  []uint64
+	notes huntNotes
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
 }
@@ -71,6 +72,8 @@ const (
 // Hunt then shrinks the run, saves it as a case in a file, and prints the causes of the failure with commands to
 // repeat it. If there were 30 seeds or more, Hunt also fails if no run has reached one of the marks in s.Want. One run
 // in 50 is made twice; if the two differ, Hunt fails with the first event that does.
+//
+// Runs that match s.Known do not fail the test. Hunt logs them, and the faults that never fired.
 //
 // Environment variables override the options:
 //
@@ -163,7 +166,7 @@ func (h *testHunt) try(trial testconfig.Trial) error {
 		h.report = err.Error
 		return err
 	}
-	if r.Verdict != checker.Valid {
+	if h.notes.add(r); r.Verdict != checker.Valid && r.Known == nil {
 		if !trial.Unreported {
 			h.report = func() string { return h.failure(trial, r) }
 		}
@@ -195,9 +198,10 @@ func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
 	return DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
 }
 
-// conclude fails the test if a run has failed.
+// conclude logs the notes, and fails the test if a run has failed.
 func (h *testHunt) conclude() {
 	h.t.Helper()
+	h.notes.log(h.t)
 	if h.report != nil {
 		h.t.Fatalf("\n%s", h.report())
 	}

@@ -11,8 +11,10 @@ import (
 )
 
 // Usual returns the usual scenarios for the system y: calm, split-2-3, split-2-2-1, isolate-leader, one-way, bridge,
-// ring, crash-storm, clock-skew, and swarm, which has many kinds of faults at once. Their names begin with name, as
-// in "name/calm". Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists. The
+// ring, crash-storm, clock-skew, swarm, which has many kinds of faults at once, and dense and aimed, which have fast
+// clients and the faults of [nemesis.Dense] and [nemesis.Aimed]. Their names begin with name, as in "name/calm".
+//
+// Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists. The
 // scenarios have five servers, or the numbers in y.Sizes. They have four clients, or none if y describes none.
 func Usual(name string, y harness.System) []*harness.Scenario {
 	clients := usualClients
@@ -41,6 +43,10 @@ func Usual(name string, y harness.System) []*harness.Scenario {
 		Plan: nemesis.Swarm(swarm), Swarm: &swarm, Budget: faultplan.CommonFaults,
 		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
 	}, y))
+	for _, o := range []faultplan.Template{faultplan.Dense(swarm), faultplan.Aimed(swarm)} {
+		o.Clients = clients
+		all = append(all, Hosting(harness.Scenario(o), y))
+	}
 	for _, s := range all {
 		s.Name, s.Plan = name+"/"+s.Name, fitting(s.Plan)
 		if len(y.Sizes) > 0 {

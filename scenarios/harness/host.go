@@ -45,7 +45,7 @@ func newHost(s *Scenario, servers, clients []sim.NodeID) *host {
 	h := &host{scenario: s, system: s.System}
 	h.Run = Run{Servers: servers, Clients: clients, RoundTrip: s.roundTrip(), ToLimit: s.Whole, tale: &h.tale}
 	h.split = checker.NewSplitBrain(h.claimant, h.replicaReply)
-	h.Run.split = h.split
+	h.Run.split, h.Run.pace = h.split, s.Pace
 	h.service = checker.NewService(h.server, h.split)
 	return h
 }

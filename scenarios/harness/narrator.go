@@ -127,7 +127,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		before := c.split
 		if c.split = c.sides(v); c.split != before {
 			c.note(s, MomentFault, "%s%s", nemesis.Happened(s.When, s.Action), c.split)
-		} else {
+		} else if !expired(s.Action, s.At) {
 			c.note(s, MomentFault, "%s", nemesis.Happened(s.When, s.Action))
 		}
 		c.told, c.gaveUp = [2][3]int{}, 0
@@ -151,6 +151,15 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		}
 	}
 	return nil
+}
+
+// expired reports whether the trigger of a fault has come at a time at which the fault does nothing any more.
+func expired(a sim.Action, at sim.Time) bool {
+	if w, ok := a.(watchedFault); ok {
+		a = w.Action
+	}
+	b, limited := a.(nemesis.Before)
+	return limited && at >= sim.Time(b.At)
 }
 
 // note adds an event to the timeline if telling is set.

@@ -24,6 +24,9 @@ type Report struct {
 	Verdict  checker.Verdict
 	// Violations has all violations that were found. If one ended the run, it is the only one.
 	Violations []*sim.Violation
+	// Known is the element of Scenario.Known that matches the first violation. It is nil unless all violations of the
+	// run are known. The verdict is Invalid nevertheless.
+	Known *KnownFinding
 	// Virtual is the length of the run in virtual time.
 	Virtual time.Duration
 	// Moments is the timeline of the story, in order. It is empty unless Options.Story is set.

@@ -201,6 +201,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 		report.conclude(append(report.judgeProperties(), r.judge(result)...))
 	}
 	report.Obligations = r.Host.obligations()
+	report.matchKnown(r.Host.Run.settings)
 	return report
 }
 
@@ -315,6 +316,7 @@ func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim
 		Faults: schedule.Planned(), Provoke: r.Host.provoke, States: r.Host.state,
 		Limit: sim.Time(s.Length()), MaxEvents: s.allowance(o.MaxEvents).stretch,
 		Trace: o.Trace, NoDigest: o.NoDigest, ExitOnPanic: o.Outside, Healed: r.Host.healed,
+		LeaderMarks: !s.System.Protocol.marksLeaders(),
 	}
 	if o.Story && r.Host.y.Protocol.Marks == nil {
 		config.Trace = &reasons{&r.Host.tale, o.Trace}

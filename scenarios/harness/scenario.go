@@ -39,6 +39,12 @@ type Scenario struct {
 	// the bug causes: a hunt must find at least one of them, and reports every other violation that is first in its run
 	// as unexpected.
 	Finds []string
+	// Known lists bugs that are not fixed yet. Their violations do not fail a hunt, and a hunt need not find them.
+	Known []KnownFinding
+	// Weight is the scenario's share of the time in a hunt that shares its time, relative to the others; 0 is 1.
+	Weight int
+	// Pace makes the clients of a [ServiceOf] faster: their longest pause is Pause divided by Pace; 0 is 1.
+	Pace int
 
 	// System is the system under test. Use scenarios.Hosting to set it.
 	System System
@@ -64,6 +70,10 @@ func (s Scenario) WithSystem(y System) *Scenario {
 		panic(fmt.Sprintf("the scenario %s has %d Servers and %d Clients: want no negative numbers", s.Name, s.Servers,
 			s.Clients))
 	}
+	if s.Weight < 0 || s.Pace < 0 {
+		panic("the Weight and the Pace of the scenario " + s.Name + " must not be negative")
+	}
+	s.checkKnown()
 	if y.Setup == nil {
 		s.check(&y)
 		s.checkLogPromises(&y)

@@ -111,6 +111,7 @@ const (
 // player implements Service.
 func (y ServiceOf[I, O]) player(before player, r *Run) player {
 	y.PerClient, y.Pause = cmp.Or(y.PerClient, defaultPerClient), cmp.Or(y.Pause, defaultPause)
+	y.Pause /= time.Duration(max(1, r.pace))
 	y.Patience, y.GiveUp = cmp.Or(y.Patience, defaultPatience), cmp.Or(y.GiveUp, defaultGiveUp)
 	if y.Probes == nil && y.Op != nil {
 		y.Probes = y.writesByOp()

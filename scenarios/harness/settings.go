@@ -36,6 +36,7 @@ type Run struct {
 	given []Setting
 	// replays is set if the run is that of a case.
 	replays bool
+	pace    int // see Scenario.Pace
 	tale    *narrator
 	split   *checker.SplitBrain
 	view    sim.View

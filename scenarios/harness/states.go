@@ -25,7 +25,10 @@ func (r *Runner) names(c *Case) *nemesis.Names {
 		Provocations: nemesis.NameList{Names: r.Host.provocationNames()},
 	}
 	if n.Marks.More {
-		n.Marks.Names = append(slices.Sorted(maps.Keys(p.Marks)), markLeaderElected)
+		n.Marks.Names = slices.Sorted(maps.Keys(p.Marks))
+	}
+	if !p.marksLeaders() {
+		n.Marks.Names = append(slices.Clip(n.Marks.Names), sim.MarkLeaderElected, sim.MarkLeaderSteppedDown)
 	}
 	if n.Messages.More {
 		n.Messages.Names = p.Messages
@@ -37,12 +40,16 @@ func (r *Runner) names(c *Case) *nemesis.Names {
 	return n
 }
 
-// markLeaderElected is the mark that random plans of faults wait for.
-const markLeaderElected = "leader-elected"
+// marksLeaders reports whether the protocol declares that its machines mark elections. If not, the world does it.
+func (p *Protocol) marksLeaders() bool {
+	_, described := p.Marks[sim.MarkLeaderElected]
+	return described || slices.Contains(p.MarkNames, sim.MarkLeaderElected)
+}
 
 // stateNames returns the names of all states that a schedule can wait for.
 func (h *host) stateNames() []string {
-	names := []string{sim.StateWritePending, sim.StateSyncPending, sim.StateSendPending}
+	names := []string{sim.StateWritePending, sim.StateSyncPending, sim.StateSendPending, sim.StateStarted,
+		sim.StateWrote, sim.StateSynced, sim.StateSentUnsynced, sim.StateReplied, sim.StateReignRaised}
 	for _, s := range h.system.Protocol.States {
 		if s.Name != "" {
 			names = append(names, s.Name)

@@ -51,6 +51,9 @@ func (r *Report) tell(happened, again string) string {
 	for _, v := range r.Violations {
 		fmt.Fprintf(&b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Seq, v.At)
 	}
+	if r.Known != nil {
+		fmt.Fprintf(&b, "known   %s\n", r.Known.Reason)
+	}
 	if len(r.Violations) > 0 {
 		b.WriteString(again)
 		again = ""

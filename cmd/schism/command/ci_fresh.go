@@ -20,7 +20,7 @@ func (g *guard) runFresh(ctx context.Context) {
 		o.Time = g.time
 	}
 	report := g.hunt(ctx, "fresh seeds", g.chosen, o)
-	g.unreached = report.Unreached
+	g.unreached, g.neverFired, g.known = report.Unreached, report.NeverFired, report.KnownSummary()
 	for _, t := range report.Tallies {
 		g.checked = append(g.checked, g.fresh(ctx, t, report))
 	}
@@ -81,7 +81,7 @@ func (c *checked) count(t scenarios.Tally) {
 // runs.
 func (g *guard) addFindings(c *checked, all []scenarios.Finding) {
 	for _, f := range all {
-		if f.Scenario == c.scenario && !f.Expected {
+		if f.Scenario == c.scenario && !f.Expected && !f.Known {
 			g.addFinding(c, f)
 		}
 	}

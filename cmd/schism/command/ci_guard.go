@@ -41,7 +41,9 @@ type guard struct {
 	wall         time.Duration
 	// unreached lists the marks that no new run has reached. They are reported, but are no failure.
 	unreached []string
-	stderr    io.Writer
+	// neverFired and known are reported likewise: the faults that never fired, and the known findings.
+	neverFired, known []string
+	stderr            io.Writer
 	// interrupted and exhausted are set if a signal, or a lack of memory, ended the run early.
 	interrupted, exhausted bool
 }

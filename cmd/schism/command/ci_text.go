@@ -90,6 +90,12 @@ func (g *guard) end(w io.Writer) {
 	for _, mark := range g.unreached {
 		p("not reached by any run: %s\n", mark)
 	}
+	for _, faults := range g.neverFired {
+		p("never fired: %s\n", faults)
+	}
+	for _, line := range g.known {
+		p("%s\n", line)
+	}
 	p("corpus  %s\n", g.counts(true))
 	p("fresh   %s\n", g.counts(false))
 	if g.mutants > 0 {

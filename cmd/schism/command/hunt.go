@@ -28,6 +28,8 @@ func (p *program) newHunt() *cobra.Command {
 			"matches only groups, such as zab/*, selects their scenarios. Several arguments add up.\n" +
 			"Some scenarios have a known bug, a mutant, to show that it is found. A hunt of several scenarios\n" +
 			"expects this, and does not stop there. A mutant that 200 runs do not find is a failure.\n" +
+			"With --time, the scenarios share the time by their weights, and get different numbers of seeds.\n" +
+			"Violations that the table lists as known are counted, and do not fail the hunt.\n" +
 			seedText +
 			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
 			"3 a run has no verdict, 130 interrupted.",
@@ -39,7 +41,7 @@ func (p *program) newHunt() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			o.ExpectMutants = several
+			o.ExpectMutants, o.ShareTime = several, o.Time > 0
 			if o.Seeds, err = scenarios.ParseSeeds(seeds); err != nil {
 				return err
 			}
@@ -117,6 +119,8 @@ type huntJSON struct {
 	Missed       []string            `json:"missed"`
 	Unreached    []string            `json:"unreached_marks"`
 	Pending      []string            `json:"not_found_yet"` // mutants that had too few runs to count as missed
+	Known        int                 `json:"known"`
+	NeverFired   []string            `json:"never_fired"`
 	Coverage     *scenarios.Coverage `json:"coverage,omitempty"`
 	// Obligations holds the sums over all scenarios, Slow the kinds that exceed their baseline in one.
 	Obligations []checker.Obligations       `json:"obligations"`
@@ -128,11 +132,13 @@ func huntObject(r *scenarios.HuntReport) *huntJSON {
 		Runs: r.Runs, Violations: r.Violations, MutantsFound: r.Mutants, Unknown: r.Unknown,
 		Events: r.Events, VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
 		Verdict: r.Verdict().String(), Interrupted: r.Interrupted, First: r.First(),
-		Findings:  append([]scenarios.Finding{}, r.Findings...),
-		Missed:    append([]string{}, r.Missed...),
-		Pending:   append([]string{}, r.Pending...),
-		Unreached: append([]string{}, r.Unreached...),
-		Coverage:  r.Coverage,
+		Findings:   append([]scenarios.Finding{}, r.Findings...),
+		Missed:     append([]string{}, r.Missed...),
+		Pending:    append([]string{}, r.Pending...),
+		Unreached:  append([]string{}, r.Unreached...),
+		Coverage:   r.Coverage,
+		Known:      r.Known,
+		NeverFired: append([]string{}, r.NeverFired...),
 
 		Obligations: sumObligations(r),
 		Slow:        append([]scenarios.ObligationTally{}, r.Slow()...),
@@ -147,13 +153,13 @@ func showing(f scenarios.Finding) string {
 	return "run"
 }
 
-// maxMarks is the number of marks that are listed without --coverage.
+// maxMarks is the number of marks, and of faults that never fired, that are listed without --coverage.
 const maxMarks = 5
 
 // maxListed is the number of findings that are printed one by one.
 const maxListed = 20
 
-// rank orders the findings of a hunt in its report.
+// rank orders the findings of a hunt in its report: violations, runs without a verdict, mutants.
 func rank(f scenarios.Finding) int {
 	switch {
 	case f.Expected:
@@ -167,11 +173,11 @@ func rank(f scenarios.Finding) int {
 // writeHunt prints the result of a hunt.
 func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
-	findings := slices.Clone(r.Findings) // violations first, then runs without a verdict, then mutants
+	findings := slices.DeleteFunc(slices.Clone(r.Findings), func(f scenarios.Finding) bool { return f.Known })
 	slices.SortStableFunc(findings, func(a, b scenarios.Finding) int { return cmp.Compare(rank(a), rank(b)) })
 	for i, f := range findings {
 		if i == maxListed {
-			w("… and %d more\n", len(r.Findings)-maxListed)
+			w("… and %d more\n", len(findings)-maxListed)
 			break
 		}
 		w("%v\n", f)
@@ -181,6 +187,9 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 	}
 	for _, slow := range r.Slow() {
 		w("SLOW: %s\n    %s\n", slow, p.again("run", slow.Scenario, "--seed", fmt.Sprint(slow.Seed)))
+	}
+	for _, line := range r.KnownSummary() {
+		w("%s\n", line)
 	}
 	for _, name := range r.Missed {
 		w("MISSED: the known bug of %s\n", name)
@@ -201,11 +210,15 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 	if r.Unknown > 0 {
 		unknown = fmt.Sprintf(", %s without a verdict", printable.Count(r.Unknown, "run"))
 	}
-	w("%s%s: %s\n", printable.Count(r.Violations, "violation"), unknown, r.Verdict())
+	violations := printable.Count(r.Violations, "violation")
+	if r.Known > 0 {
+		violations = fmt.Sprintf("%s, %d known", printable.Count(r.Violations, "new violation"), r.Known)
+	}
+	w("%s%s: %s\n", violations, unknown, r.Verdict())
 	return p.writeHuntDetails(out, r)
 }
 
-// writeHuntDetails prints the figures of a hunt, the marks that it did not reach, and its coverage.
+// writeHuntDetails prints the figures of a hunt, the marks and faults that it did not reach, and its coverage.
 func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error {
 	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
 	seconds := r.Wall.Seconds()
@@ -220,13 +233,17 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 			printable.Count(e.Count(), "election"), e.Within(0.5), e.Within(0.99), e.Within(1))
 	}
 	writeObligations(out, r)
-	for i, mark := range r.Unreached {
-		if left := len(r.Unreached) - i; i == maxMarks && left > 1 && r.Coverage == nil {
-			w("and %d more, which --coverage lists\n", left)
-			break
+	list := func(label string, items []string) {
+		for i, item := range items {
+			if left := len(items) - i; i == maxMarks && left > 1 && r.Coverage == nil {
+				w("and %d more, which --coverage lists\n", left)
+				break
+			}
+			w("%s: %s\n", label, item)
 		}
-		w("not reached by any run: %s\n", mark)
 	}
+	list("not reached by any run", r.Unreached)
+	list("never fired", r.NeverFired)
 	if r.Coverage == nil {
 		return nil
 	}

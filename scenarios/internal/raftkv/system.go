@@ -61,6 +61,8 @@ type RaftSetup struct {
 	// varied makes each run draw its number of servers, which variants it has, and how often each kind of operation of
 	// Workload comes, see [kvserver.Mix.Varied].
 	varied bool
+	// sizes, if not nil, lists the numbers of servers that each run draws from.
+	sizes []int
 	// mortal keeps raft/kv/rare from drawing forwarding, which would change its runs. raft/kv/survivors draws it.
 	mortal bool
 	// corners adds rare settings and requests, see Corners.
@@ -143,7 +145,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 		Protocol: raftProtocol,
 		Setup:    func(r *harness.Run) harness.System { return setUpRaft(r, &setup) },
 	}
-	if setup.varied {
+	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
 	if setup.members.Ops > 0 {

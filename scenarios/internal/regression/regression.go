@@ -65,6 +65,8 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, o harness.Opt
 		switch {
 		case err != nil:
 			continue // the seed decides which clients play recipes, and this one does not fit the workload
+		case report.Known != nil:
+			continue // a known finding is not the bug that the case guards against
 		case o.Coverage:
 			r.add(v, report)
 		default:

@@ -434,7 +434,8 @@ func (s *Shrinking) firstFailing(candidates []*harness.Case) int {
 				continue
 			}
 			s.events += r.Events
-			if r.Verdict == checker.Invalid && r.ID() == s.Best.Expect {
+			// A new finding must not shrink into a known one with the same ID.
+			if r.Verdict == checker.Invalid && r.ID() == s.Best.Expect && (r.Known == nil) == (s.report.Known == nil) {
 				s.accept(some[i], r)
 				return from + i
 			}

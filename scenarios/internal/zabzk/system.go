@@ -26,6 +26,8 @@ type ZabZK struct {
 	parts harness.System
 	// snapshotEvery is the number of transactions between two snapshots.
 	snapshotEvery int
+	// sessionTimeout is the timeout that clients ask for; 0 is their default.
+	sessionTimeout time.Duration
 	// containerEvery is how often leaders look for nodes that they delete of their own accord.
 	containerEvery time.Duration
 	// mix is that of the workload in this run, ensemble its membership at the start; the zero value means that all
@@ -64,6 +66,8 @@ type ZabSetup struct {
 	// Workload comes, see [zkserver.Mix.Varied]. If majority is set, more than half of the servers are a quorum in each
 	// run, so that it survives the loss of the others.
 	varied, majority bool
+	// sizes, if not nil, replaces the numbers of servers that a varied run draws from.
+	sizes []int
 	// readerWorkload replaces Workload for the last clients, readers in number.
 	readerWorkload zkserver.Workload
 	readers        int
@@ -79,6 +83,8 @@ type ZabSetup struct {
 	SnapshotEvery int
 	// GiveUp is the time after which a client gives an operation up; 0 is zabTimeout.
 	GiveUp time.Duration
+	// shortSessions makes each run draw the timeout of its sessions, so that short faults expire them, too.
+	shortSessions bool
 	// tick is the tick of the servers; 0 is zabTick.
 	tick time.Duration
 	// ensemble is the membership at the start. The zero value means that all servers vote.
@@ -121,7 +127,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 		Protocol: zabProtocol,
 		Setup:    func(r *harness.Run) harness.System { return setUpZab(r, &setup) },
 	}
-	if setup.varied {
+	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
 	if setup.ensemble.Voters != 0 {
@@ -152,6 +158,9 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	}
 	k.drawCorners()
 	k.reference = nil
+	if setup.shortSessions {
+		k.sessionTimeout = harness.Pick(r, "session-timeout", 4*time.Second, 1500*time.Millisecond, time.Second)
+	}
 	k.mail.Reset()
 	k.ghost.Reset()
 	k.watchEvents.Reset()
@@ -317,6 +326,7 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 	if k.Setup.corners && id.Number() == 1 {
 		c.Servers = twice(servers)
 	}
+	c.SessionTimeout = cmp.Or(zkapi.Millis(k.sessionTimeout.Milliseconds()), c.SessionTimeout)
 	if k.Setup.MutateClient != nil {
 		k.Setup.MutateClient(&c)
 	}

@@ -69,7 +69,7 @@ func ensembleOf(name string, n int) zab.Ensemble {
 		g.Weights[0] = 2
 		return zab.Ensemble{Voters: all, Groups: []zab.Group{g}}
 	case hierarchy:
-		groups := make([]zab.Group, 3)
+		groups := make([]zab.Group, min(3, n))
 		for i := range n {
 			g := &groups[i%len(groups)]
 			g.Members, g.Weights[i] = g.Members.With(zab.Slot(i)), 1

@@ -1,0 +1,92 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/sim"
+)
+
+// KnownFinding describes the violations of a bug that is not fixed yet. Hunts count and list the runs that match it,
+// and continue. A violation matches if it meets all conditions that are set. Set as many as the bug allows: another bug
+// whose violations match is hidden, too.
+type KnownFinding struct {
+	// ID is the ID of the violation. It is required.
+	ID string
+	// Detail is a text that the detail of the violation must contain, such as the message of a panic.
+	Detail string
+	// Settings are settings that the run must have, each a name and a value: "pre-vote false". See [Pick].
+	Settings []string
+	// Servers is the number of servers that the run must have; 0 is any.
+	Servers int
+	// Marks are marks that the run must have reached. If Within is not 0, each must have been reached at most this long
+	// before the end of the run, which is the time of the violation unless a judge of the history found it.
+	Marks  []string
+	Within time.Duration
+	// Reason names the bug in reports, for instance by the address of its issue. It is required.
+	Reason string
+}
+
+// check returns an error if k is incomplete or malformed.
+func (k *KnownFinding) check() error {
+	switch {
+	case k.ID == "" || k.Reason == "":
+		return errors.New("want an ID and a Reason")
+	case k.ID == UnknownID || k.ID == NotDeterministic || k.ID == Clean:
+		return fmt.Errorf("%q is not the ID of a violation", k.ID)
+	case k.Servers < 0:
+		return errors.New("want no negative number of Servers")
+	case k.Within < 0 || k.Within > 0 && len(k.Marks) == 0:
+		return errors.New("want Marks and a positive duration for Within")
+	}
+	for _, text := range k.Settings {
+		if _, err := parseSetting(text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkKnown panics if a known finding of s is not valid.
+func (s *Scenario) checkKnown() {
+	for i := range s.Known {
+		if err := s.Known[i].check(); err != nil {
+			panic(fmt.Sprintf("known finding %d of the scenario %s: %v", i+1, s.Name, err))
+		}
+	}
+}
+
+// matches reports whether k describes the violation v of the run r, which has the given settings.
+func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) bool {
+	lacksSetting := func(text string) bool {
+		name, value := cutWord(text)
+		return !slices.ContainsFunc(settings, func(s Setting) bool { return s.Name == name && s.Value == value })
+	}
+	lacksMark := func(name string) bool {
+		return !slices.ContainsFunc(r.Reached, func(m sim.Reached) bool {
+			return m.Mark == name && (k.Within == 0 || r.End.Sub(m.At) <= k.Within)
+		})
+	}
+	return v.ID == k.ID && strings.Contains(v.Detail, k.Detail) &&
+		(k.Servers == 0 || k.Servers == r.Scenario.Servers) &&
+		!slices.ContainsFunc(k.Settings, lacksSetting) && !slices.ContainsFunc(k.Marks, lacksMark)
+}
+
+// matchKnown sets r.Known if all violations of the run are known. Otherwise it moves the first new violation to the
+// front, so that reports name that one. settings are all settings of the run.
+func (r *Report) matchKnown(settings []Setting) {
+	known := r.Scenario.Known
+	for i, v := range r.Violations {
+		at := slices.IndexFunc(known, func(k KnownFinding) bool { return k.matches(v, r, settings) })
+		if at < 0 {
+			r.Known, r.Violations[0], r.Violations[i] = nil, v, r.Violations[0]
+			return
+		}
+		if i == 0 {
+			r.Known = &known[at]
+		}
+	}
+}
