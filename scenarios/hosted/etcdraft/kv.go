@@ -59,6 +59,10 @@ func (k *kv) Receive(s *Server, from sim.NodeID, m sim.Message, out *sim.Effects
 		w.refuse(s, kvapi.ErrRequestTooLarge, out)
 	case op.Kind == kvapi.OpenSession:
 		w.answer(s, kvapi.Output{Header: k.header(s)}, out) // every client has a session
+	case s.refuses():
+		w.refuse(s, kvapi.ErrNotLeader, out)
+	case s.cfg.RequireLeader && op.Kind == kvapi.MoveLeader && !s.votes(op.Node):
+		w.refuse(s, kvapi.ErrBadLeaderTransferee, out)
 	case op.Writes() || op.Kind == kvapi.MoveLeader:
 		if !w.propose(s) {
 			w.refuse(s, kvapi.ErrNotLeader, out)
@@ -74,17 +78,29 @@ func (k *kv) Receive(s *Server, from sim.NodeID, m sim.Message, out *sim.Effects
 
 // Retry implements [Store].
 func (k *kv) Retry(s *Server, out *sim.Effects) {
+	k.answerMoves(s, out)
 	k.writes = slices.DeleteFunc(k.writes, func(w waiting) bool {
-		moved := w.request.Op.Kind == kvapi.MoveLeader && s.Leader() == w.request.Op.Node
-		if moved {
-			w.answer(s, kvapi.Output{Header: k.header(s)}, out)
+		abandoned := w.retries == maxRetries || s.refuses()
+		if abandoned && s.cfg.RequireLeader {
+			w.refuse(s, kvapi.ErrNotLeader, out) // the client repeats the request elsewhere, and it counts once
 		}
-		return moved || w.retries == maxRetries
+		return abandoned
 	})
 	for i := range k.writes {
 		k.writes[i].retries++
 		k.writes[i].propose(s)
 	}
+}
+
+// answerMoves answers the requests for a transfer of the leadership whose target leads.
+func (k *kv) answerMoves(s *Server, out *sim.Effects) {
+	k.writes = slices.DeleteFunc(k.writes, func(w waiting) bool {
+		moved := w.request.Op.Kind == kvapi.MoveLeader && s.Leader() == w.request.Op.Node
+		if moved {
+			w.answer(s, kvapi.Output{Header: k.header(s)}, out)
+		}
+		return moved
+	})
 }
 
 // propose asks the library for what the request needs. It returns false if this surely will not happen.
@@ -175,7 +191,7 @@ func (w *waiting) answer(s *Server, o kvapi.Output, out *sim.Effects) {
 	if r.Op.Kind == kvapi.OpenSession {
 		m.Session = kvapi.Session(r.Seq)
 	}
-	if leader := s.Leader(); !o.Code.Answered() && leader != s.ID() {
+	if leader := s.Leader(); !o.Code.Answered() && leader != s.ID() && !s.refuses() {
 		m.Leader = leader
 	}
 	out.Send(w.client, m)

@@ -18,6 +18,7 @@ type library interface {
 	ApplyConfChange(c pb.ConfChangeI) *pb.ConfState
 	ReadIndex(context []byte)
 	ReportSnapshot(id uint64, status raft.SnapshotStatus)
+	ReportUnreachable(id uint64)
 	TransferLeader(to uint64)
 	WithProgress(visit func(id uint64, kind raft.ProgressType, p tracker.Progress))
 }

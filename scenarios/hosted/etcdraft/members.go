@@ -81,10 +81,15 @@ func (s *Server) applyChange(r record, out *sim.Effects) {
 	apply(true)
 }
 
+// votes reports whether the server id is a voter as of the last applied entry, and does not leave.
+func (s *Server) votes(id sim.NodeID) bool {
+	return slices.Contains(s.members.Voters, uint64(id.Number()))
+}
+
 // leave hands the leadership over if this server leads without being a voter any more. It goes on leading until then,
 // so that the others learn that its removal is committed. The server of etcd does the same.
 func (s *Server) leave() {
-	if s.soft.RaftState != raft.StateLeader || slices.Contains(s.members.Voters, uint64(s.cfg.ID.Number())) {
+	if s.soft.RaftState != raft.StateLeader || s.votes(s.ID()) {
 		return
 	}
 	next := s.members.Voters[0]
@@ -121,15 +126,23 @@ func (k *kv) Change(s *Server, context []byte, apply func(accept bool), out *sim
 	if k.last[client].seq >= seq {
 		apply(false)
 	} else {
-		code := refusal(s.Members(), &op)
+		code := refusal(s.Members(), &op, s.cfg.minVoters())
 		apply(code == kvapi.OK)
 		k.do(s, client, seq, kvapi.Result{Code: code, Members: s.Members()})
 	}
 	k.settle(s, client, out)
 }
 
+// minVoters returns the least number of voters that a change of the membership may leave.
+func (c *Config) minVoters() int {
+	if c.singleVoter {
+		return 1
+	}
+	return 2
+}
+
 // refusal returns the reason why the members cannot be changed by op, or OK.
-func refusal(members []kvapi.Member, op *kvapi.Op) kvapi.Code {
+func refusal(members []kvapi.Member, op *kvapi.Op, minVoters int) kvapi.Code {
 	find := func(id sim.NodeID) int {
 		return slices.IndexFunc(members, func(m kvapi.Member) bool { return m.Node == id })
 	}
@@ -150,7 +163,8 @@ func refusal(members []kvapi.Member, op *kvapi.Op) kvapi.Code {
 		return kvapi.ErrMemberExist
 	case op.Kind == kvapi.MemberPromote && !members[at].Learner:
 		return kvapi.ErrMemberNotLearner
-	case (op.Kind == kvapi.MemberRemove || op.Kind == kvapi.MemberDemote) && !members[at].Learner && voters <= 2:
+	case (op.Kind == kvapi.MemberRemove || op.Kind == kvapi.MemberDemote) && !members[at].Learner &&
+		voters <= minVoters:
 		return kvapi.ErrUnhealthy
 	}
 	return kvapi.OK

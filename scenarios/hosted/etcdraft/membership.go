@@ -36,9 +36,9 @@ func (m member) ChangeAt(p checker.Position, before checker.Membership) (checker
 	if len(context) == 0 {
 		return membership{voters: is.voters, learners: is.learners, served: is.served}, true // ends a joint membership
 	}
-	client, seq, op, err := decodeCommand(context)
+	_, seq, op, err := decodeCommand(context)
 	must(err)
-	return is.after(client, seq, &op)
+	return is.after(seq, &op, m.cfg.minVoters())
 }
 
 // membership is the membership according to the operations that have changed it. The library has no part in it.
@@ -62,7 +62,7 @@ func (m membership) Members() checker.ServerSet { return m.voters | m.outgoing |
 func (m membership) Passing() bool { return m.outgoing != 0 }
 
 // after returns the membership after a change, false if the change has no effect.
-func (m membership) after(_ sim.NodeID, seq kvapi.Seq, op *kvapi.Op) (checker.Membership, bool) {
+func (m membership) after(seq kvapi.Seq, op *kvapi.Op, minVoters int) (checker.Membership, bool) {
 	node, other := setOf(op.Node), setOf(op.Other)
 	next := m
 	next.served = seq
@@ -75,9 +75,9 @@ func (m membership) after(_ sim.NodeID, seq kvapi.Seq, op *kvapi.Op) (checker.Me
 		next.voters |= node
 	case op.Kind == kvapi.MemberPromote && m.learners&node != 0:
 		next.voters, next.learners = m.voters|node, m.learners&^node
-	case op.Kind == kvapi.MemberDemote && m.spares(node):
+	case op.Kind == kvapi.MemberDemote && m.spares(node, minVoters):
 		next.voters, next.learners = m.voters&^node, m.learners|node
-	case op.Kind == kvapi.MemberRemove && m.spares(node):
+	case op.Kind == kvapi.MemberRemove && m.spares(node, minVoters):
 		next.voters, next.learners = m.voters&^node, m.learners&^node
 	case op.Kind == kvapi.MemberReplace && m.Members()&node != 0 && m.Members()&other == 0:
 		next.voters, next.learners, next.outgoing = m.voters&^node|other, m.learners&^node, m.voters
@@ -87,9 +87,9 @@ func (m membership) after(_ sim.NodeID, seq kvapi.Seq, op *kvapi.Op) (checker.Me
 	return next, true
 }
 
-// spares reports whether the server can cease to vote: it does not, or more than two do.
-func (m membership) spares(node checker.ServerSet) bool {
-	return m.Members()&node != 0 && (m.voters&node == 0 || m.voters.Len() > 2)
+// spares reports whether the server can cease to vote: it does not, or more than minVoters do.
+func (m membership) spares(node checker.ServerSet, minVoters int) bool {
+	return m.Members()&node != 0 && (m.voters&node == 0 || m.voters.Len() > minVoters)
 }
 
 // setOf returns the set of one server, the empty set for none.

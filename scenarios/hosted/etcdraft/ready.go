@@ -118,6 +118,8 @@ func (s *Server) deliver(messages []message, wait bool, out *sim.Effects) {
 		default:
 			s.send(l, wait, out)
 			switch l.kind() {
+			case pb.MsgHeartbeat:
+				s.checkReachable(l.to())
 			case pb.MsgSnap:
 				s.snapshots = append(s.snapshots, sent{l.to(), s.clock.ticks})
 			case pb.MsgReadIndexResp:

@@ -31,8 +31,16 @@ type Config struct {
 	Envelope func(l *Letter) Carrier
 	// Random has the random numbers of the server.
 	Random *rand.PCG
+	// ReportUnreachable makes a leader report followers to the library that do not answer its heartbeats.
+	ReportUnreachable bool
+	// RequireLeader makes the store of [NewKV] refuse requests while the server is out of touch with a leader, as etcd
+	// does for clients that ask for it. The store also refuses to transfer the leadership to a server without a vote.
+	// Without RequireLeader, such requests get no answer.
+	RequireLeader bool
 
-	memory *memory
+	// singleVoter allows changes of the membership that leave one voter.
+	singleVoter bool
+	memory      *memory
 }
 
 // Store is the replicated state machine above the library.
@@ -58,13 +66,14 @@ type Store interface {
 //  2. The library learns that a write is done after it is durable.
 //  3. The store has the entries up to applied, in order.
 type Server struct {
-	cfg     *Config
-	node    library // nil until the content of the disk is durable
-	wrap    func(*raft.RawNode) library
-	storage Log
-	store   Store
-	journal Journal
-	clock   clock
+	cfg      *Config
+	node     library // nil until the content of the disk is durable
+	wrap     func(*raft.RawNode) library
+	storage  Log
+	store    Store
+	journal  Journal
+	clock    clock
+	contacts contacts
 
 	// asked is the token of the last sync. writes are the writes whose end the library waits for.
 	asked  sim.Token
@@ -130,6 +139,7 @@ func (s *Server) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	case s.node == nil:
 		return
 	}
+	s.contacts.now = now
 	s.compact(out)
 	s.tick(now, out)
 	switch ev.Kind {
@@ -146,8 +156,10 @@ func (s *Server) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	case sim.Receive:
 		switch m := ev.Msg.(type) {
 		case *Letter:
+			s.contacts.heard(ev.From)
 			s.receive(m)
 		case Carrier:
+			s.contacts.heard(ev.From)
 			s.receive(m.Letter())
 		case snapshotNow:
 			s.changed = true
@@ -229,6 +241,9 @@ func (s *Server) turn(now raft.SoftState, out *sim.Effects) {
 		s.clock.beat, s.clock.single = 0, false
 	}
 	s.soft = now
+	if k, ok := s.store.(*kv); ok && s.cfg.RequireLeader {
+		k.answerMoves(s, out)
+	}
 }
 
 // Leader returns the server that leads, as far as this one knows; 0 if there is none.

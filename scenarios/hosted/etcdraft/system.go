@@ -34,6 +34,9 @@ type Setup struct {
 	Workload kvserver.Workload
 	// Members, if it has operations, are those of the last client, which changes the membership.
 	Members kvserver.MemberWork
+	// Dense makes each run also draw small limits and further options, and whether the membership may shrink to one
+	// voter. Snapshots are frequent, and servers have Config.RequireLeader.
+	Dense bool
 }
 
 // System returns the system with the given setup.
@@ -55,6 +58,9 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 		panic("etcdraft: the membership needs all servers, so the shrinker must not remove any")
 	}
 	c := y.config(r)
+	if y.Dense {
+		y.drawDense(r, &c)
+	}
 	if r.Reuse == nil {
 		r.Reuse = new(memory)
 	}
@@ -66,8 +72,14 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 			c.ID, c.Random = id, r.Rand(id)
 			return NewServer(c)
 		},
-		Service: y.service(r, c.memory),
-		Bounds:  bounds(r, &c.Options),
+		Service: y.service(r, &c),
+		Bounds:  y.bounds(r, &c.Options),
+		Observers: func() []sim.Observer {
+			if y.Members.Ops == 0 {
+				return nil
+			}
+			return []sim.Observer{deadlocks{r}}
+		},
 		Judge: func(history []sim.Op, budget checker.Budget) []checker.Report {
 			reports := kvspec.JudgeKnowing(history, c.memory.witness.told, budget)
 			reports = append(reports, kvspec.JudgeHashes(history))
@@ -84,10 +96,14 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 // [raft.Config].
 func (y *Setup) config(r *scenarios.Run) Config {
 	yes := func(name string) bool { return pick(r, y.Defaults, name, false, true) }
+	snapshotEvery := 20
+	if y.Dense {
+		snapshotEvery = denseSnapshots
+	}
 	c := Config{
 		Voters: len(r.Servers), Tick: tick, Store: y.Store, Envelope: y.Envelope,
 		ReadyLater: yes("ready-later"), ApplyLater: yes("apply-later"),
-		SnapshotEvery: uint64(scenarios.Pick(r, scenarios.SnapshotEvery, 20)),
+		SnapshotEvery: uint64(scenarios.Pick(r, scenarios.SnapshotEvery, snapshotEvery)),
 		Trailing:      uint64(pick(r, y.Defaults, "trailing-entries", 10, 0)),
 	}
 	careful := y.Members.Ops > 0 || y.Leases // leases need it, and servers that were removed disturb the others without
@@ -119,10 +135,16 @@ func pick[T scenarios.Settable](r *scenarios.Run, fixed bool, name string, usual
 }
 
 // bounds returns the longest times after the heal.
-func bounds(r *scenarios.Run, o *raft.Config) checker.Bounds {
+func (y *Setup) bounds(r *scenarios.Run, o *raft.Config) checker.Bounds {
 	b := checker.Timing{Election: electionMax, RoundTrip: r.RoundTrip, Retry: patience}.Bounds()
 	if !o.PreVote {
 		b.Reigns += 10 // of the ten elections until there must be a leader, each takes a term
+	}
+	if y.Members.Ops > 0 {
+		// Changes may continue after the heal. Each can take a term, and an operation may have to wait until a removed
+		// leader hands over at its next retry, and for the election.
+		b.Reigns += sim.Reign(y.Members.Ops)
+		b.Answer += retryEvery*tick + electionMax
 	}
 	return b
 }

@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,9 +13,12 @@ import (
 	"schism/sim"
 )
 
-// Table has the library with the store like etcd's under the usual faults.
-var Table scenarios.Table = append(scenarios.Usual("etcdraft", System(Setup{Store: NewKV, Workload: mixed})),
-	late, members, leases)
+// Table has the library with the store like etcd's under the usual faults, and in dense scenarios.
+var Table scenarios.Table = scenarios.Table(slices.Concat(
+	slices.DeleteFunc(scenarios.Usual("etcdraft", System(Setup{Store: NewKV, Workload: mixed})), isDense),
+	scenarios.Table{late, members, leases},
+	denseScenarios(),
+)).WithKnown(known...)
 
 // mixed has all operations of the store. reading is mostly reads, which follow each other closely.
 var (
@@ -84,11 +88,15 @@ const (
 )
 
 // service returns the clients of schism's own store.
-func (y *Setup) service(r *scenarios.Run, m *memory) scenarios.Service {
+func (y *Setup) service(r *scenarios.Run, servers *Config) scenarios.Service {
+	m, changes := servers.memory, y.Members
+	if servers.singleVoter {
+		changes.MinVoters = 1
+	}
 	c := scenarios.Clients[kvserver.Operation, kvapi.Op, kvapi.Output]{
 		Draw: func(ops []kvserver.Operation, c sim.Chooser, id sim.NodeID) []kvserver.Operation {
 			if y.Members.Ops > 0 && id.Number() == len(r.Clients) {
-				return y.Members.Draw(c, id)
+				return changes.Draw(c, id)
 			}
 			return y.Workload.DrawInto(ops, c, id)
 		},
@@ -100,6 +108,9 @@ func (y *Setup) service(r *scenarios.Run, m *memory) scenarios.Service {
 			c := kvserver.DefaultClientConfig(id, servers, s.Ops)
 			c.Sessions, c.RoundRobin, c.Requests = true, true, &m.requests
 			c.NotBefore, c.Timeout, c.Patience = s.NotBefore, giveUp, patience
+			if y.Dense && y.Members.Ops > 0 {
+				c.Timeout = 2 * giveUp // longer than Bounds.Answer
+			}
 			return kvserver.NewClient(c)
 		},
 		Retry: patience,

@@ -1,0 +1,24 @@
+package etcdraft
+
+import "schism/scenarios"
+
+// The reasons of the known findings.
+const (
+	singleServerRead = "https://github.com/etcd-io/raft/pull/105"
+	leaseRead        = "https://github.com/etcd-io/raft/issues/166"
+	electionDeadlock = "https://github.com/etcd-io/etcd/issues/12359"
+	unreported       = "a bug of the library with no public report that we know of"
+)
+
+// known lists the violations that release 3.7.0 of the library causes.
+var known = []scenarios.KnownFinding{
+	{ID: "dual-serve", Servers: 1, Reason: singleServerRead},
+	{ID: "dual-serve", Settings: []string{"single-voter true", "step-down-on-removal false"}, Reason: unreported},
+	{ID: "minority-ack", Settings: []string{"single-voter true", "step-down-on-removal false"}, Reason: unreported},
+	{ID: "liveness-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},
+	{ID: "liveness-answer", Marks: []string{markDeadlock}, Reason: electionDeadlock},
+	{ID: "liveness-converge", Marks: []string{markDeadlock}, Reason: electionDeadlock},
+}
+
+// knownLeaseRead is the known finding of lease reads under faults.
+var knownLeaseRead = scenarios.KnownFinding{ID: "dual-serve", Reason: leaseRead}
