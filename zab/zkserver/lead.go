@@ -2,6 +2,8 @@ package zkserver
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"schism/sim"
 	"schism/zab"
@@ -224,10 +226,22 @@ func (s *Server) answerSyncs(out *sim.Effects) {
 func (s *Server) collectContainers(out *sim.Effects) {
 	out.SetTimer(timerContainer, s.policy.containerEvery, s.policy.containerEvery)
 	for _, path := range s.tree.Abandoned(s.wall) {
-		if s.lead.prep.Changes(path) {
+		queued := func(r ztree.Request) bool { return renews(r.Op, path) }
+		if s.lead.prep.Changes(path) || slices.ContainsFunc(s.lead.waiting, queued) {
 			continue // it may be another node by now, which ZooKeeper would delete
 		}
 		op := &zkapi.Op{Kind: zkapi.DeleteContainer, Path: path}
 		s.propose(&ztree.Request{Time: s.wall, Op: op}, out)
 	}
+}
+
+// renews reports whether op may create a node at path, or set its data.
+func renews(op *zkapi.Op, path string) bool {
+	switch {
+	case op.Mode.IsSequential():
+		return strings.HasPrefix(path, op.Path)
+	case op.Kind == zkapi.Create || op.Kind == zkapi.SetData:
+		return op.Path == path
+	}
+	return slices.ContainsFunc(op.Ops, func(part zkapi.Op) bool { return renews(&part, path) })
 }
