@@ -195,6 +195,7 @@ func (m *monitor) checkBroadcast() {
 	}
 	if p.ensemble != m.was.active {
 		m.checkCommit(m.was.active, p.ensemble.Version)
+		m.checkDesignated()
 	}
 	if p.proposed != nil && p.proposed != m.was.proposed {
 		m.checkReconfig(p.proposed)

@@ -53,3 +53,13 @@ func (m *monitor) checkReconfig(next *Ensemble) {
 			next.Version, m.names(synced))
 	}
 }
+
+// checkDesignated checks that a leader which has committed a reconfig designates itself if it may lead the new
+// ensemble, and otherwise a server that may and that has the reconfig (Leader.getDesignatedLeader).
+func (m *monitor) checkDesignated() {
+	p, e := m.p, m.p.ensemble
+	slot, ok := p.slot(p.lead.designated)
+	if !ok || !mayLead(e, slot) || slot != p.self && (mayLead(e, p.self) || !m.holders(e.Version).Has(slot)) {
+		m.fail(reconfigRule, "designates %s to lead the ensemble %v", p.lead.designated, e.Version)
+	}
+}

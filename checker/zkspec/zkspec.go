@@ -40,8 +40,8 @@
 //	C13 reads are not older than a bound                               nobody
 //	C14 once all is well again, writes are answered                    checker.Liveness, with NeedsWrite
 //
-// Of C7 the weaker level, a sync that only flushes the pipe to a leader, is not checked: who that leader was no reply
-// says. Of C9, clients with one operation at a time show only what lost answers and new connections can bring out of
+// Of C7 the weaker level, a sync that only flushes the pipe to a leader, needs a view of the servers: see
+// docs/rules.md. Of C9, clients with one operation at a time show only what lost answers and new connections can bring out of
 // order. C13 nobody promises: a server that nothing reaches serves what it has until it notices.
 //
 // What watches tell is no part of a history either: [Events] looks on.

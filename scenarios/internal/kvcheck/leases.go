@@ -19,9 +19,18 @@ type lessor struct {
 	checkpoints map[kvapi.LeaseID]raft.Index
 }
 
+// leaseTimer is the timer by which a leader looks at its leases: the first one that does not belong to Raft.
+const leaseTimer = raft.MaxTimer + 1
+
 // roundUp returns d in whole seconds, rounded up.
 func roundUp(d time.Duration) kvapi.Seconds {
 	return kvapi.Seconds((d + time.Second - 1) / time.Second)
+}
+
+// leases returns the leases after e.
+func (e *entry) leases() []kvapi.LeaseID {
+	_, r := e.store.Apply(&kvapi.Op{Kind: kvapi.Leases})
+	return r.Leases
 }
 
 // timeToLive returns the granted time of a lease after e, and the remainder at its last checkpoint.
@@ -55,14 +64,30 @@ func (m *monitor) checkLeases() {
 			m.checkOwnProposal(&c.Op, i)
 		}
 	}
+	idle := m.node.LastIndex() == m.node.AppliedIndex() && m.node.Transferee() == 0
+	if ev := m.step.Event; ev.Kind == sim.Timeout && ev.Timer == leaseTimer && idle && l.deadlines != nil {
+		m.checkNothingDue()
+	}
+}
+
+// checkNothingDue checks a leader that has looked at its leases and proposed nothing, although it could. A checkpoint
+// is rounded up to a second, and may be one interval old.
+func (m *monitor) checkNothingDue() {
+	every := m.ledger.Config.CheckpointEvery
+	for _, id := range m.current().leases() {
+		granted, checkpoint := m.current().timeToLive(id)
+		left := m.lessor.deadlines[id].Sub(m.server.Now())
+		if left <= 0 || every > 0 && min(granted, checkpoint)-left > every+time.Second {
+			m.fail(leaseRule, "neither revokes nor checkpoints lease %v, which has %v left", id, left)
+		}
+	}
 }
 
 // promote gives each lease its remaining time and one election timeout (lessor.Promote).
 func (m *monitor) promote(e *entry) {
 	l := &m.lessor
 	l.deadlines, l.checkpoints = map[kvapi.LeaseID]sim.Time{}, map[kvapi.LeaseID]raft.Index{}
-	_, all := e.store.Apply(&kvapi.Op{Kind: kvapi.Leases})
-	for _, id := range all.Leases {
+	for _, id := range e.leases() {
 		_, left := e.timeToLive(id)
 		l.deadlines[id] = m.server.Now().Add(left + m.node.ElectionMax)
 	}

@@ -20,7 +20,7 @@ func (m *monitor) members(e *entry) (list []kvapi.Member) {
 // isLearner reports whether the server is a learner, by a membership that was in force before the step.
 func (m *monitor) isLearner() bool {
 	in, since := m.node.Membership()
-	return in.Learners&setOf(m.step.Node) != 0 && (since <= m.last || m.current().learners&setOf(m.step.Node) != 0)
+	return in.Learners&setOf(m.step.Node) != 0 && since <= m.last
 }
 
 // changed returns the right result for the membership change op, which the entry e makes or refuses with the code got.

@@ -163,15 +163,16 @@ func (m *monitor) bar(op *kvapi.Op) kvapi.Code {
 func (m *monitor) mayRefuse(r *request, code kvapi.Code) bool {
 	op := &r.Op
 	untaken := r.event == m.step.Seq && !m.proposes(r)
+	deposed := r.led == 0 || r.led != m.led()
 	switch code {
 	case kvapi.ErrRequestTooLarge:
 		return code == r.barred || untaken && (op.Check() != nil || len(op.String()) > kvapi.MaxRequest/2)
 	case kvapi.ErrNotLeader:
-		return !m.isLocal(op) && (untaken || !op.Writes()) && (r.led == 0 || r.led != m.led())
+		return !m.isLocal(op) && (untaken || !op.Writes()) && deposed
 	case kvapi.ErrTooManyRequests:
 		return !m.isLocal(op) && untaken && m.isBusy()
 	case kvapi.ErrLeaderChanged:
-		return op.Writes() && r.led != m.led()
+		return op.Writes() && deposed
 	case kvapi.ErrTimeout:
 		return op.Kind == kvapi.MoveLeader && m.node.Leader() != op.Node && m.node.Transferee() == 0
 	}

@@ -125,7 +125,7 @@ func toCorner(op *kvapi.Op, index func(int) int) {
 		op.Revision *= kvapi.Revision(index(3))
 	case kvapi.LeaseGrant:
 		op.Lease, op.TTL = op.Lease*kvapi.LeaseID(1-index(3)/2), kvapi.Seconds(index(7)-1)
-	case kvapi.LeaseKeepAlive, kvapi.LeaseRevoke, kvapi.LeaseTimeToLive:
+	case kvapi.LeaseKeepAlive, kvapi.LeaseTimeToLive:
 		op.Lease = kvapi.LeaseID(index(3)) // none, or one that the store has named
 	case kvapi.DeleteRange, kvapi.HashKV:
 		*op = kvapi.Op{Kind: kvapi.Disarm}

@@ -88,9 +88,10 @@ func (c *Checker) Observe(_ sim.View, st *sim.StepInfo) error {
 	}
 	m := &c.servers[st.Node.Number()-1]
 	m.step, m.err = st, nil
-	if _, ping := st.Event.Msg.(*zab.Ping); ping && len(st.Effects) <= 2 {
-		m.checkTouched()
-		return m.err
+	if _, ping := st.Event.Msg.(*zab.Ping); ping {
+		if m.checkTouched(); len(st.Effects) <= 2 { // a timer and the answer
+			return m.err
+		}
 	}
 	m.readCommits()
 	m.received(st.Event)

@@ -103,10 +103,10 @@ func (m *monitor) executeRequest(u *update, r *request, txn *zkapi.Txn) zkapi.Re
 		return m.reconfigured(u, txn)
 	}
 	// AddAuth overtakes requests that still wait at their server.
-	for known := r.identities; ; known++ {
+	for known := len(r.conn.identities); ; known-- {
 		u.ids = r.conn.identities[:known]
-		if result := u.do(&r.Op); known == len(r.conn.identities) || agrees(&r.Op, &result, &txn.Delta) &&
-			u.hasACLs(&txn.Delta) {
+		result := u.do(&r.Op)
+		if known == r.identities || agrees(&r.Op, &result, &txn.Delta) && u.hasACLs(&txn.Delta) {
 			return result
 		}
 		u.undo()

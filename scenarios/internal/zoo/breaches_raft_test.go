@@ -144,6 +144,8 @@ var raftBreaches = []breach{
 		statement("raft/kvserver/server.go", "s.leases.reset()", "s.leases.armed = false")},
 	{"a deposed leader reports the time of a lease", "etcd/corners", "kv-lease-rule",
 		expression("raft/kvserver/request.go", "!s.leases.promoted", "false")},
+	{"no checkpoint is written", "raft/kv/swarm", "kv-lease-rule",
+		statement("raft/kvserver/lease.go", "ok = s.checkpoint(d, out)", "")},
 	{"a write that may still commit is reported as not taken", "raft/kv/swarm", "kv-refusal-rule",
 		expression("raft/kvserver/request.go", "s.refuse(p.from, «kvapi.ErrLeaderChanged»", "kvapi.ErrNotLeader")},
 	{"a client may write lease checkpoints", "etcd/corners", "kv-refusal-rule",

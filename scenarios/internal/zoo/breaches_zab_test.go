@@ -57,6 +57,8 @@ var zabBreaches = []breach{
 		statement("zab/start.go", "p.seen(r.ensemble)", "p.adopt(r.ensemble)")},
 	{"a reconfig needs no synchronized quorum", "zab/zk/reconfig-corners", "zab-reconfig-rule",
 		expression("zab/reconfig.go", "!r.Next.Quorum(r.Synced &^ r.Active.Observers)", "false")},
+	{"a removed server is designated to lead", "zab/zk/reconfig", "zab-reconfig-rule",
+		expression("zab/designated.go", "e.Weight(s) > 0", "true")},
 	{"a peer continues after a disk error", "zab/zk/rare", "zab-step-down-rule",
 		statement("zab/peer.go", `out.Exit("disk: " + ev.Err.Error())`, "")},
 	{"observers keep a leader in office", "zab/zk/reconfig", "zab-step-down-rule",
