@@ -1,6 +1,9 @@
 package sim
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // carryOut does what the step of n asked for, up to where n ends.
 func (w *World) carryOut(n *process) {
@@ -12,6 +15,9 @@ func (w *World) carryOut(n *process) {
 	for i := range w.out.list {
 		if w.out.list[i].Kind == EffectExit {
 			w.exit(n)
+			if delay := w.out.list[i].Min; delay > 0 {
+				w.respawn(n, time.Duration(delay))
+			}
 			return
 		}
 		w.carry(n, i)
@@ -40,7 +46,7 @@ func (w *World) carryOutHalf(n *process) {
 // writes reports whether f changes the disk.
 func writes(f Effect) bool {
 	switch f.Kind {
-	case EffectAppend, EffectReplace, EffectTruncate, EffectRemove:
+	case EffectAppend, EffectReplace, EffectTruncate, EffectRemove, EffectChange:
 		return true
 	}
 	return false
@@ -62,6 +68,8 @@ func (w *World) carry(n *process, i int) {
 		w.runTask(n, f.Task)
 	case EffectAppend, EffectReplace, EffectTruncate, EffectRemove:
 		w.write(n, f)
+	case EffectChange:
+		f.Value.(VolumeChange).Apply()
 	case EffectSync:
 		w.sync(n, f.Token)
 	case EffectRead:

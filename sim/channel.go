@@ -24,6 +24,7 @@ type channel struct {
 	dialing bool
 	// broken says that it was reset: nothing is sent or received on it any more.
 	broken bool
+	connection
 	// streams[i] carries what ends[i] sends.
 	streams [2]stream
 }
@@ -166,6 +167,8 @@ func (w *World) closeChannel(n *process, id ChanID) {
 	if c, end := w.endOf(n, id); end >= 0 {
 		c.open[end] = false
 		w.enqueue(id, end, item{kind: itemEnd, by: w.sending})
+	} else if c != nil && c.tcp && c.ends[0] == n.id {
+		c.dialing = false
 	}
 }
 
@@ -251,13 +254,16 @@ func (w *World) streamArrives(p *pending) bool {
 	case l.cut || l.held || n.waits():
 		st.stalled = true
 		return false
+	case c.tcp && c.repeats(&st.items[0], l, n):
+		w.move(id, end, w.now.Add(retryDelay))
+		return false
 	}
 	it := st.pop()
 	w.cause = it.by
 	if len(st.items) > 0 {
 		w.move(id, end, st.items[0].due)
 	}
-	if l.undialable && it.kind == itemDial {
+	if it.kind == itemDial && (l.undialable || c.tcp && !c.dialing) {
 		return false
 	}
 	if l.blackhole {
@@ -273,7 +279,7 @@ func (w *World) receiveItem(p *pending, it *item, n *process, end int) bool {
 	id := ChanID(p.aux)
 	c := &w.channels[id-1]
 	if it.kind == itemDial {
-		if n.machine == nil {
+		if n.machine == nil || c.refuses(n) {
 			if !n.dark {
 				w.enqueue(id, 1, item{kind: itemRefuse})
 			}
@@ -285,7 +291,8 @@ func (w *World) receiveItem(p *pending, it *item, n *process, end int) bool {
 	}
 	if c.lives[end] != n.life || !c.open[end] && !(end == 0 && c.dialing) {
 		w.dropItem(p, it, "closed")
-		if !n.dark {
+		// On a connection, a reset must not overtake the data that was sent before the close.
+		if !n.dark && (!c.tcp || len(c.streams[end].items) == 0) {
 			w.sendReset(id, end)
 		}
 		return false
@@ -363,7 +370,7 @@ func (w *World) resetArrives(p *pending) bool {
 		return false
 	}
 	if _, end := w.endOf(n, ChanID(p.aux)); end >= 0 {
-		c.open[end] = false
+		c.open[end], c.reset[end] = false, true
 		return told(p, Closed)
 	}
 	return false

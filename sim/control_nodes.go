@@ -34,7 +34,7 @@ func (c control) Restart(id NodeID) {
 
 func (c control) Wipe(id NodeID) {
 	if n := c.w.node(id); n != nil && n.machine == nil {
-		n.disk.wipe()
+		c.w.files(n).Wipe()
 		n.storage.settled(&n.disk)
 	}
 }
@@ -50,21 +50,21 @@ func (c control) Replace(id NodeID) {
 func (c control) RestoreDisk(id NodeID, asOf Time) {
 	n, b := c.w.node(id), c.w.backup(asOf)
 	if n != nil && n.machine == nil && b != nil && b.disks != nil {
-		n.disk.restore(&b.disks[c.w.at(id)])
+		b.restore(n, c.w.at(id))
 		n.storage.settled(&n.disk)
 	}
 }
 
 func (c control) LoseFile(id NodeID, file string) {
 	if n := c.w.node(id); n != nil && n.machine == nil {
-		n.disk.loseFile(file)
+		c.w.files(n).LoseFile(file)
 		n.storage.settled(&n.disk)
 	}
 }
 
 func (c control) CutFile(id NodeID, file string, bytes int) {
 	if n := c.w.node(id); n != nil && n.machine == nil {
-		n.disk.cutFile(file, bytes)
+		c.w.files(n).CutFile(file, bytes)
 		n.storage.settled(&n.disk)
 	}
 }
@@ -105,25 +105,25 @@ func (c control) DefaultDisk() DiskProfile { return c.w.cfg.Disk }
 
 func (c control) Rot(id NodeID, count int) {
 	if n := c.w.node(id); n != nil {
-		n.disk.rot(count, c.w.chooser, id)
+		c.w.files(n).Rot(count)
 	}
 }
 
 func (c control) BreakSectors(id NodeID, count int) {
 	if n := c.w.node(id); n != nil {
-		n.disk.breakSectors(count, c.w.chooser, id)
+		c.w.files(n).BreakSectors(count)
 	}
 }
 
 func (c control) Misdirect(id NodeID, count int) {
 	if n := c.w.node(id); n != nil {
-		n.disk.misdirect(count, c.w.chooser, id)
+		c.w.files(n).Misdirect(count)
 	}
 }
 
 func (c control) Repair(id NodeID) {
 	if n := c.w.node(id); n != nil {
-		n.disk.repair()
+		c.w.files(n).Repair()
 	}
 }
 

@@ -14,6 +14,9 @@ type filling struct {
 // fill lets others fill the disk of n from now on, as p says.
 func (n *process) fill(p *DiskProfile, now Time) {
 	n.filling = filling{now, n.disk.used, max(0, p.Free), p.FullIn}
+	if n.volume != nil {
+		n.filling.used = n.volume.Used()
+	}
 }
 
 // capacity returns the size up to which the files of the node can grow at the time now; ok is false if the disk is not

@@ -12,6 +12,8 @@ type Rewinder interface {
 type backup struct {
 	at    Time
 	disks []Disk
+	// volumes holds the results of [Volume].Backup.
+	volumes []func()
 }
 
 // planBackup makes sure that the disks are copied at the time that a needs, if it needs one.
@@ -39,12 +41,25 @@ func (w *World) backup(at Time) *backup {
 // makeBackup copies all disks, with the writes that are not durable. It copies no byte of the files: the disks write
 // elsewhere from now on.
 func (w *World) makeBackup(i int) {
-	disks := make([]Disk, len(w.nodes))
+	disks, volumes := make([]Disk, len(w.nodes)), make([]func(), len(w.nodes))
 	for k := range disks {
 		w.nodes[k].disk.cloneInto(&disks[k])
 		disks[k].settleAll()
+		volumes[k] = w.files(&w.nodes[k]).Backup()
 	}
-	w.backups[i].disks = disks
+	w.backups[i].disks, w.backups[i].volumes = disks, volumes
+}
+
+// restore gives n, the node at the given place, its files of the backup.
+func (b *backup) restore(n *process, place int) {
+	switch {
+	case b.volumes[place] != nil:
+		b.volumes[place]()
+	case n.volume != nil: // it was mounted after the backup
+		n.volume.Wipe()
+	default:
+		n.disk.restore(&b.disks[place])
+	}
 }
 
 // restore gives d the files of from, all of them durable.

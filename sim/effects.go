@@ -25,6 +25,7 @@ const (
 	EffectReturn
 	EffectMark
 	EffectExit
+	EffectChange // added by [Host.Change]
 )
 
 // Effect is one thing that a step asks of the world. Effects are data, so that decorators can drop,
@@ -43,7 +44,7 @@ type Effect struct {
 	Min, Max int64
 	Token    Token
 	Msg      Message
-	// Value is the input of Invoke or the output of Return.
+	// Value is the input of Invoke, the output of Return, or a [VolumeChange].
 	Value any
 	// Name is a file, a mark, or the reason of an Exit.
 	Name string

@@ -89,6 +89,8 @@ func (n *process) forkInto(dst *process) {
 		dst.machine = c.CloneInto(old)
 	case Cloner:
 		dst.machine = c.Clone()
+	case External:
+		panic(fmt.Sprintf("sim: Fork: %s is a whole program or another External machine, which cannot be copied", n.id))
 	default:
 		panic(fmt.Sprintf("sim: Fork: the machine of %s, a %T, is not a Cloner", n.id, n.machine))
 	}

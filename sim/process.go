@@ -56,6 +56,10 @@ type process struct {
 	// number under which it calls, -1 before the first call and after an unknown outcome.
 	open          int
 	processNumber int
+
+	// external is the machine while it is an attached [External]. volume is the file system that one has mounted.
+	external External
+	volume   Volume
 }
 
 // timer is one timer of a node. At most one pending entry stands for it: setting it later than that entry
@@ -95,7 +99,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.backlog, n.faultyAt = n.backlog[:0], 0
 	n.clearTimers()
 	n.taskMin, n.taskMax = c.TaskMin, c.TaskMax
-	n.profile = c.Disk
+	n.profile, n.volume = c.Disk, nil
 	n.disk.reset(c.Disk)
 	n.fill(&n.profile, 0)
 	n.storage.reset()
@@ -147,11 +151,15 @@ func (n *process) start(w *World) {
 	} else {
 		n.machine = w.cfg.NewServer(n.id)
 	}
+	if n.external, _ = n.machine.(External); n.external != nil {
+		n.external.Attach(Host{w, n})
+	}
 }
 
 // end throws away the machine of n and everything that was meant for it.
 func (w *World) end(n *process) {
 	n.machine, n.starting, n.paused, n.busy, n.blocked, n.doomed = nil, false, false, false, false, false
+	n.detach()
 	n.life++
 	n.clearTimers()
 	w.leaveStates(n)
@@ -172,14 +180,14 @@ func (w *World) crash(n *process, loss PowerLoss) {
 	if n.machine == nil && !n.starting {
 		if loss != (PowerLoss{}) && !n.dark { // its machine stops, too
 			n.dark = true
-			n.disk.crash(loss, w.chooser, n.id)
+			w.files(n).LosePower(loss)
 			n.storage.settled(&n.disk)
 		}
 		return
 	}
 	w.end(n)
 	if loss != (PowerLoss{}) {
-		n.disk.crash(loss, w.chooser, n.id)
+		w.files(n).LosePower(loss)
 		n.storage.settled(&n.disk)
 	}
 	w.crashChannels(n, loss == (PowerLoss{}))

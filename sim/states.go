@@ -30,7 +30,10 @@ type watch struct {
 func (c *Config) state(name string) State {
 	switch name {
 	case StateWritePending:
-		return func(v View, n NodeID) bool { return v.w.node(n).disk.pendingWrites() }
+		return func(v View, id NodeID) bool {
+			n := v.w.node(id)
+			return n.disk.pendingWrites() || n.volume != nil && n.volume.Dirty()
+		}
 	case StateSyncPending:
 		return func(v View, n NodeID) bool { return v.w.node(n).storage.busy }
 	case StateSendPending:

@@ -63,7 +63,7 @@ func (w *World) step(n *process) {
 	w.stepping = false
 	w.info.Machine, w.info.Effects = n.machine, w.out.list
 	w.foldEffects()
-	if w.observe() {
+	if (n.external == nil || w.result.Violation == nil) && w.observe() {
 		if w.cfg.Trace != nil {
 			w.traceStep()
 		}
@@ -202,7 +202,7 @@ func foldEffect(d Digest, f *Effect, sum Digest) Digest {
 		d = d.Mix(uint64(f.Token))
 	case EffectRead:
 		d = d.Mix(uint64(f.Token)).Mix(uint64(f.Min)).Mix(uint64(f.Max)).MixString(f.Name)
-	case EffectInvoke, EffectReturn:
+	case EffectInvoke, EffectReturn, EffectChange:
 		d = foldValue(d, f.Value)
 	}
 	return d

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -176,6 +177,8 @@ func (f *Effect) String() string {
 			return "return " + f.Outcome.String()
 		}
 		return fmt.Sprintf("return %s: %v", f.Outcome, f.Value)
+	case EffectChange:
+		return cmp.Or(fmt.Sprint(f.Value), "changes the attributes of a file")
 	case EffectMark:
 		return "mark " + f.Name
 	case EffectExit:

@@ -60,7 +60,11 @@ type World struct {
 
 // Run makes the world that c describes, runs it to its end and returns what it leaves. It panics if c is
 // not valid, with a message that says why.
-func Run(c Config) *Result { return NewWorld(c).Run() }
+func Run(c Config) *Result {
+	w := NewWorld(c)
+	defer w.Close()
+	return w.Run()
+}
 
 // NewWorld returns the world that c describes, before its first event. It panics if c is not valid.
 func NewWorld(c Config) *World {
@@ -73,6 +77,7 @@ func NewWorld(c Config) *World {
 // go faster in one world. Results that w has returned stay as they are. It panics if c is not valid.
 func (w *World) Reset(c Config) {
 	c.check()
+	w.Close()
 	if c.Checkpoint == 0 {
 		c.Checkpoint = DefaultCheckpoint
 	}

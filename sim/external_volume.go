@@ -1,0 +1,75 @@
+package sim
+
+// Volume is the file system of a node with [External] machines. It takes the place of the node's [Disk] for all faults;
+// its methods are those of [Faults] and [Accidents]. [Effects.Sync] still decides when a sync ends and if it fails.
+type Volume interface {
+	// Used returns the size of all files. Dirty reports whether a loss of power can undo a change.
+	Used() int64
+	Dirty() bool
+	// Backup returns a function that restores the present files.
+	Backup() (restore func())
+
+	LosePower(loss PowerLoss)
+	Wipe()
+	LoseFile(file string)
+	CutFile(file string, bytes int)
+	Rot(count int)
+	BreakSectors(count int)
+	Misdirect(count int)
+	Repair()
+}
+
+// VolumeChange is a write to a [Volume], or the start or end of a sync.
+type VolumeChange interface {
+	// Apply performs the change.
+	Apply()
+	// Fold mixes the change into d.
+	Fold(d Digest) Digest
+	// String describes the change, "writes data/log". It is "" for one that is not worth showing.
+	String() string
+}
+
+// Mount gives the node a volume for the rest of the run.
+func (h Host) Mount(v Volume) { h.n.volume = v }
+
+// Volume returns the volume of the node, or nil.
+func (h Host) Volume() Volume { return h.n.volume }
+
+// Change adds c to the effects of the step.
+func (h Host) Change(c VolumeChange) { h.w.out.add(EffectChange).Value = c }
+
+// Disk returns the current profile of the disk. If the disk is being filled, Capacity is the part that is left to the
+// node.
+func (h Host) Disk() DiskProfile {
+	p := h.n.profile
+	if size, ok := h.n.filling.capacity(h.w.now); ok {
+		p.Capacity = max(1, size)
+	}
+	return p
+}
+
+// files returns the target of the disk faults of n.
+func (w *World) files(n *process) Volume {
+	if n.volume != nil {
+		return n.volume
+	}
+	return &ownDisk{w, n}
+}
+
+// ownDisk is the [Disk] of a node as a [Volume].
+type ownDisk Host
+
+func (d *ownDisk) Used() int64 { return d.n.disk.used }
+func (d *ownDisk) Dirty() bool { return d.n.disk.pendingWrites() }
+
+// Backup returns nil: the world copies disks as data, so that it can be forked.
+func (d *ownDisk) Backup() func() { return nil }
+
+func (d *ownDisk) LosePower(loss PowerLoss)       { d.n.disk.crash(loss, d.w.chooser, d.n.id) }
+func (d *ownDisk) Wipe()                          { d.n.disk.wipe() }
+func (d *ownDisk) LoseFile(file string)           { d.n.disk.loseFile(file) }
+func (d *ownDisk) CutFile(file string, bytes int) { d.n.disk.cutFile(file, bytes) }
+func (d *ownDisk) Rot(count int)                  { d.n.disk.rot(count, d.w.chooser, d.n.id) }
+func (d *ownDisk) BreakSectors(count int)         { d.n.disk.breakSectors(count, d.w.chooser, d.n.id) }
+func (d *ownDisk) Misdirect(count int)            { d.n.disk.misdirect(count, d.w.chooser, d.n.id) }
+func (d *ownDisk) Repair()                        { d.n.disk.repair() }
