@@ -77,7 +77,9 @@ func fitting(plan nemesis.Plan) nemesis.Plan {
 						groups = append(groups, g)
 					}
 				}
-				s[i].Do = nemesis.Split{Groups: groups}
+				if s[i].Do = (nemesis.Split{Groups: groups}); len(groups) < 2 {
+					s[i].Do = nemesis.Heal{} // the run has too few servers for this split
+				}
 			case nemesis.Bridge:
 				f.Over.Nodes = there(f.Over.Nodes)
 				s[i].Do = f
