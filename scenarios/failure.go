@@ -25,6 +25,8 @@ type Failure struct {
 	File   string
 	// Picture is the file of a page that shows the case in File, "" if there is none.
 	Picture string
+	// logs is the directory with the attachments of the case in File, "" if there is none.
+	logs string
 	// Test is the name of the test that has failed, and Package the import path of its package. If Package is "", the
 	// commands run the test of all scenarios in this package.
 	Test, Package string
@@ -93,6 +95,9 @@ func (f *Failure) String() string {
 		b.WriteString("drawn by\n" + harness.Indent(s.Swarm.Describe(s.Servers, s.Clients)))
 	}
 	b.WriteString(strings.Join(commands, ""))
+	if f.logs != "" {
+		fmt.Fprintf(&b, "logs     %s\n", f.logs)
+	}
 	if f.Picture != "" {
 		fmt.Fprintf(&b, "picture  %s\n", f.Picture)
 	}

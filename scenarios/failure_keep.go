@@ -52,6 +52,9 @@ func (f *Failure) KeepCase(c *Case, runs int, dir string) {
 		f.trouble = append(f.trouble, err.Error())
 		return
 	}
+	if f.logs, err = KeepAttachments(c, f.File); err != nil {
+		f.trouble = append(f.trouble, "no logs were kept: "+err.Error())
+	}
 	if f.Picture, err = KeepReport(c, f.File, f.replayCase()); err != nil {
 		f.trouble = append(f.trouble, "no picture was kept: "+err.Error())
 	}

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -50,6 +51,12 @@ type readyClient[I, O any] struct {
 	// token of the last channel. channel is that channel once it is open, else 0.
 	dial    sim.Token
 	channel sim.ChanID
+}
+
+// DefaultClient returns the machine that y uses if its field Client is nil, for clients that wrap it.
+func (y ServiceOf[I, O]) DefaultClient(id sim.NodeID, servers []sim.NodeID, s Script[Call[I], I, O]) sim.Machine {
+	y.Patience, y.GiveUp = cmp.Or(y.Patience, defaultPatience), cmp.Or(y.GiveUp, defaultGiveUp)
+	return y.ready(id, servers, s)
 }
 
 // ready returns the ready client with the given id.

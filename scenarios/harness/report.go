@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"bytes"
 	"strconv"
 	"time"
 
@@ -49,6 +50,9 @@ type Report struct {
 	// choice.
 	Draws Draws
 	Idle  []sim.Pin
+
+	// Attachments holds the files of [Run.Attachment] by their names. It is nil unless Options.Attachments is set.
+	Attachments map[string]*bytes.Buffer
 
 	// Command is the command at the beginning of the lines that a user can copy, such as "./mine"; "" is that of
 	// schism's own module, "go run ./cmd/schism".

@@ -112,6 +112,7 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 	config.Until, config.Limit = nil, sim.MaxTime
 	config.MaxEvents += seq
 	twin.world.Reset(config)
+	defer twin.world.Close()
 	for v := twin.world.View(); v.Seq() < seq; {
 		if o.Turn != nil {
 			o.Turn.passed = v.Seq() >= o.Turn.After

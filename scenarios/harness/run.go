@@ -32,6 +32,8 @@ type Options struct {
 	// bound is a livelock. It has no verdict instead if clients were still answered at the end.
 	MaxEvents int
 
+	// Attachments collects the files that the system writes about the run, such as logs, in Report.Attachments.
+	Attachments bool
 	// EveryOperation makes the timeline show each operation from the call to the answer. Otherwise it has only some of
 	// those that end during a partition.
 	EveryOperation bool
@@ -143,7 +145,7 @@ func (r *Runner) ofSize(servers int) *Runner {
 }
 
 // World returns the world of a run before its first event, for programs that step or fork it. c makes all random
-// choices, the faults and operations included.
+// choices, the faults and operations included. Close the world if the system has whole programs.
 func (r *Runner) World(c sim.Chooser, o Options) *sim.World {
 	schedule := r.Scenario.Plan(c, r.servers, r.clients)
 	c = r.origin.begin(c, nil)
@@ -168,6 +170,7 @@ func (r *Runner) draw(c sim.Chooser, schedule nemesis.Schedule) {
 // play makes a run with the given schedule, for which the host is already set up. c makes the remaining random choices.
 func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (finished *Report) {
 	r.Host.budget = cmp.Or(o.Budget, r.Host.budget)
+	r.Host.Run.collect(o.Attachments)
 	r.Host.prepare(&o)
 	config := r.config(c, schedule, o)
 	if r.world == nil {
@@ -176,6 +179,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 		r.world.Reset(config)
 	}
 	defer r.recoverView(&finished, schedule)
+	defer r.world.Close()
 	if o.Turn != nil {
 		o.Turn.wait(r.world)
 	}
@@ -188,6 +192,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 		report.Hits = r.watchedHits(result)
 	}
 	report.Gaps, report.Used = slices.Clone(r.Host.service.Gaps()), r.Host.service.Used()
+	report.Attachments = r.Host.Run.attachments
 	report.addNarration(&r.Host.tale)
 	switch {
 	case o.NoChecks:

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -41,6 +42,8 @@ type Run struct {
 	split   *checker.SplitBrain
 	view    sim.View
 	live    checker.Verdict
+
+	attachments map[string]*bytes.Buffer
 }
 
 // NewRun returns a run of s without faults, for tests that call System.Setup themselves. The seed decides the settings.

@@ -70,7 +70,14 @@ func (g *guard) keep(ctx context.Context, c *checked, f *failure) error {
 	if err != nil {
 		return err
 	}
+	logs, err := scenarios.KeepAttachments(small, file)
+	if err != nil {
+		return err
+	}
 	f.text += report.Failure() + shrunk
+	if logs != "" {
+		f.text += "logs     " + filepath.ToSlash(logs) + "\n"
+	}
 	if picture != "" {
 		f.text += "picture  " + filepath.ToSlash(picture) + "\n"
 	}

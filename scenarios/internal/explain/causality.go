@@ -34,6 +34,8 @@ type event struct {
 	reasons string
 	// wrote reports whether the node wrote to its disk.
 	wrote bool
+	// quietSince is the event that holds the text of this one, or 0 if the node has sent something; see foldSync.
+	quietSince uint64
 	// isAnswer reports whether the input answers a message that the node itself had sent.
 	isAnswer bool
 	// serves reports whether the server sent the answer to an operation that the violation is about, or the message

@@ -98,9 +98,10 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 		}
 	}
 	client, decided := r.Node, didRedirect
+	_, external := r.Machine.(sim.External) // its notes are about the process, not about requests
 	if r.Node.IsClient() {
 		t.describeClient(r, add)
-	} else if client = r.Event.From; !client.IsClient() {
+	} else if client = r.Event.From; !client.IsClient() || external {
 		decided = didDecide
 	}
 	// Decisions about a client's request matter only while its operation is in progress.
@@ -116,6 +117,9 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	if r.Violation != nil {
 		e.addOutcome(didViolate)
 		e.violation = r.Violation.ID
+	}
+	if external {
+		t.foldSync(e, r)
 	}
 	e.wrote = writesToDisk(r.Effects)
 	if e.wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
@@ -150,7 +154,7 @@ func answersClient(effects []sim.Effect) bool {
 func writesToDisk(effects []sim.Effect) bool {
 	for i := range effects {
 		switch effects[i].Kind {
-		case sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate, sim.EffectRemove:
+		case sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate, sim.EffectRemove, sim.EffectChange:
 			return true
 		}
 	}
@@ -239,7 +243,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		t.describeLog(s, replica, e, add)
 		t.describeCommit(s, replica, e)
 	case writesToDisk(r.Effects): // its log cannot be read, so its writes are all that can be shown
-		add(didAppend, "writes")
+		describeWrites(r.Effects, add)
 	}
 }
 

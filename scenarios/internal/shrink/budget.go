@@ -26,3 +26,6 @@ func (s *Shrinking) spent() bool {
 
 // over reports whether the current phase must end: its budget is spent, or the whole search was aborted.
 func (s *Shrinking) over() bool { return s.Ctx.Err() != nil || s.spent() }
+
+// hangRuns is the budget for a program that hangs: each run that still fails takes seconds.
+const hangRuns = 6

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/checker"
@@ -109,6 +110,9 @@ func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, err
 			return nil, err
 		}
 		want := s.Best.Expect
+		if strings.HasPrefix(want, "hang:") {
+			s.O.Runs = min(cmp.Or(s.O.Runs, hangRuns), hangRuns)
+		}
 		s.search()
 		runs += s.Result.Runs
 		if err = s.finish(want); err == nil {
