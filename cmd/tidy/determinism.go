@@ -12,6 +12,12 @@ import (
 // are those that are type-checked.
 var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenarios"}
 
+// operating lists the directories among these that may use the operating system: they build and run whole programs, or
+// are compiled into them. Tests that repeat runs check their determinism.
+var operating = []string{"scenarios/programs/examples", "scenarios/programs/internal/build",
+	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
+	"scenarios/programs/internal/guest/kernel"}
+
 // exact lists the directories whose code may not use floating point, since it makes decisions or judges runs.
 // Scenarios may print such numbers.
 var exact = []string{"sim", "raft", "zab", "nemesis", "checker"}
@@ -42,7 +48,7 @@ var bannedNames = map[string]rule{
 
 // checkDeterminism checks one file against the determinism law.
 func (c *checker) checkDeterminism(f *file) {
-	if !within(f.dir, deterministic...) {
+	if !within(f.dir, deterministic...) || within(f.dir, operating...) {
 		return
 	}
 	for _, spec := range f.syntax.Imports {

@@ -65,6 +65,8 @@ var layers = []layer{
 	{"scenarios/internal/zabzk", append([]string{"zab/...", "checker/zkspec",
 		"scenarios/internal/zkcheck"}, forSystems...)},
 	{"scenarios/recording", forTools},
+	{"scenarios/programs", append([]string{"scenarios/programs/..."}, forTools...)},
+	{"scenarios/programs/internal/guest", []string{"scenarios/programs/internal/guest/..."}},
 	{"scenarios/lesson", append([]string{"scenarios/recording", "scenarios/internal/raftkv",
 		"scenarios/internal/zabzk", "raft/...", "zab/..."}, forSystems...)},
 	{"scenarios/page", []string{"scenarios/lesson", "scenarios/recording"}},

@@ -1,0 +1,171 @@
+package programs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+	"schism/sim"
+)
+
+// Cluster describes servers and their clients. Server and Clients are required.
+type Cluster struct {
+	// Server is the program of the servers n1, n2 and so on.
+	Server Program
+	// Nodes holds the programs of the servers that do not run Server, by their names: "n3".
+	Nodes map[string]Program
+	// Clients is an [HTTP], or the result of [Client].
+	Clients Clients
+	// Sizes lists the numbers of servers from which each run draws one, the default first. Nil means 3.
+	Sizes []int
+	// Settings maps names to the values from which each run draws one. The shrinker prefers the first. A template gets
+	// the value by {name}. Four names control the simulation instead, and have these defaults:
+	//
+	//	yield        0, 16, 3         one in n scheduling points switches to another goroutine; 0 is none
+	//	lag          0s, 5ms, 100ms   the longest virtual time for which a goroutine is delayed at such a point
+	//	split        0, 4             one in n writes to a connection arrives in two parts; 0 is none
+	//	strict-sync  false            only a sync of its own directory makes a name durable, not any later sync
+	Settings map[string][]string
+}
+
+// TB has the methods of *testing.T that [Cluster.System] needs.
+type TB interface {
+	Helper()
+	Fatalf(format string, args ...any)
+}
+
+// System is [Cluster.Build] for a test, which fails if there is an error.
+func (c Cluster) System(t TB) harness.System {
+	t.Helper()
+	y, err := c.Build()
+	if err != nil {
+		t.Fatalf("%v", err)
+	}
+	return y
+}
+
+// Build checks the cluster, builds its programs, and returns it as a system for scenarios.Usual or scenarios.Hosting.
+// The caller may change Bounds, SafetyOnly, Assumes, Cost, Observers and Judge of the result.
+//
+// Builds are cached, and a long one reports its progress on standard error. If the platform or the release of Go is
+// not supported, the error wraps [errors.ErrUnsupported].
+func (c Cluster) Build() (harness.System, error) {
+	b, err := c.check()
+	if err != nil {
+		return harness.System{}, fmt.Errorf("programs: %w", err)
+	}
+	y := harness.System{
+		Sizes: b.sizes, Setup: b.setUp, Cost: defaultCost,
+		Protocol: harness.Protocol{
+			Reign: "term", Marks: map[string]string{},
+			Provocations: []harness.Provocation{{Name: "sigterm", Message: terminate}},
+		},
+	}
+	var builds []string
+	for _, p := range b.all {
+		if err := p.build(); err != nil {
+			return harness.System{}, fmt.Errorf("programs: building %s: %w", p.Package, err)
+		}
+		for _, part := range []string{p.binary.Release, "linux/" + p.binary.Arch, p.binary.Name + "@" + p.binary.Hash} {
+			if !slices.Contains(builds, part) {
+				builds = append(builds, part)
+			}
+		}
+		if b.leaders = b.leaders || p.Log.Leads != ""; p.Log.Applied != "" {
+			y.Decisions = checker.Decisions{Of: node.Applied, Partial: true}
+		}
+	}
+	y.Build = strings.Join(builds, " ")
+	return y, nil
+}
+
+// defaultCost is the System.Cost of a small program.
+const defaultCost = 5
+
+func terminate(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) { return id, node.Terminate{} }
+
+// blueprint is a checked Cluster.
+type blueprint struct {
+	sizes    []int
+	settings *settings
+	clients  Clients
+	// all lists server, the programs in nodes, and client, which may be nil.
+	all            []*compiled
+	server, client *compiled
+	nodes          map[sim.NodeID]*compiled
+	leaders        bool
+}
+
+func (c Cluster) check() (_ *blueprint, err error) {
+	b := &blueprint{sizes: slices.Clone(c.Sizes), clients: c.Clients, nodes: map[sim.NodeID]*compiled{}}
+	if len(b.sizes) == 0 {
+		b.sizes = []int{3}
+	}
+	if slices.Min(b.sizes) < 1 || slices.Max(b.sizes) > maxServers {
+		return nil, fmt.Errorf("want Sizes from 1 to %d, not %v", maxServers, b.sizes)
+	}
+	if c.Clients == nil {
+		return nil, errors.New("want Clients: a programs.HTTP, or the result of programs.Client")
+	}
+	if b.settings, err = parseSettings(c.Settings); err != nil {
+		return nil, err
+	}
+	sample := scope{id: sim.Server(1), servers: []sim.NodeID{sim.Server(1)}, settings: map[string]string{}}
+	for name, values := range b.settings.own { // order: fills a map
+		sample.settings[name] = values[0]
+	}
+	var errs []error
+	add := func(field string, p Program) *compiled {
+		checked, err := compile(p, sample)
+		if b.all = append(b.all, checked); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", field, err))
+		}
+		return checked
+	}
+	b.server = add("Server", c.Server)
+	for _, name := range slices.Sorted(maps.Keys(c.Nodes)) {
+		id, ok := sim.ParseNodeID(name)
+		if !ok || id.IsClient() || id.Number() > slices.Max(b.sizes) {
+			return nil, fmt.Errorf("want names from n1 to n%d in Nodes, not %q", slices.Max(b.sizes), name)
+		}
+		b.nodes[id] = add(fmt.Sprintf("Nodes[%q]", name), c.Nodes[name])
+	}
+	client, err := c.Clients.check()
+	if client != nil {
+		b.client = add("Clients", *client)
+	}
+	return b, errors.Join(append(errs, err)...)
+}
+
+// maxServers is the size of a checker.ServerSet.
+const maxServers = 64
+
+func (b *blueprint) setUp(r *harness.Run) harness.System {
+	if max(len(r.Servers), len(r.Clients)) > node.MaxNodes {
+		panic(fmt.Sprintf("programs: there are addresses for %d servers and as many clients", node.MaxNodes))
+	}
+	run, settings := b.settings.draw(r)
+	if os.Getenv("SCHISM_LOG") != "" {
+		run.Log = os.Stderr
+	}
+	configure := func(c *compiled, id sim.NodeID) *node.Program {
+		p, err := c.configure(scope{id: id, servers: r.Servers, clients: r.Clients, settings: settings})
+		if err != nil {
+			panic(fmt.Sprintf("programs: %s on %s: %v", c.Package, id, err))
+		}
+		return p
+	}
+	return harness.System{
+		Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
+			return node.NewServer(run, id, configure(cmp.Or(b.nodes[id], b.server), id), b.leaders)
+		},
+		Service: b.clients.service(run, func(id sim.NodeID) *node.Program { return configure(b.client, id) }),
+	}
+}

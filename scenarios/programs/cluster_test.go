@@ -1,0 +1,74 @@
+package programs
+
+import (
+	"strings"
+	"testing"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
+	for want, spoil := range map[string]func(*Cluster){
+		"Server: want a main":     func(c *Cluster) { c.Server.Package = "" },
+		"placeholder {host}":      func(c *Cluster) { c.Server.Args = []string{"{peers:{host}}"} },
+		"no closing brace":        func(c *Cluster) { c.Server.Args = []string{"{peers:{ip}"} },
+		"want NAME=value":         func(c *Cluster) { c.Server.Env = []string{"DEBUG"} },
+		"/a in Files is both":     func(c *Cluster) { c.Server.Files = map[string]string{"a": "", "a/b/c": ""} },
+		"/ in Files is both":      func(c *Cluster) { c.Server.Files = map[string]string{".": ""} },
+		"has 1 groups, want 2":    func(c *Cluster) { c.Server.Log.Applied = `(\d+)` },
+		"Log.Show: error parsing": func(c *Cluster) { c.Server.Log.Show = "(" },
+		"Log.Follows, or none":    func(c *Cluster) { c.Server.Log.Leads = `(\d+)` },
+		"at least 64 MiB":         func(c *Cluster) { c.Server.Limits.Memory = 512 },
+		"want Sizes from 1":       func(c *Cluster) { c.Sizes = []int{3, 0} },
+		"n1 to n3 in Nodes":       func(c *Cluster) { c.Nodes = map[string]Program{"n4": c.Server} },
+		"of type time.Duration":   func(c *Cluster) { c.Settings = map[string][]string{"lag": {"5"}} },
+		"not negative":            func(c *Cluster) { c.Settings = map[string][]string{"split": {"-1"}} },
+		"one or more values":      func(c *Cluster) { c.Settings = map[string][]string{"mode": nil} },
+		`["ip"]: want a name`:     func(c *Cluster) { c.Settings = map[string][]string{"ip": {"x"}} },
+		"want Clients":            func(c *Cluster) { c.Clients = nil },
+		"HTTP.Port":               func(c *Cluster) { c.Clients = HTTP{} },
+		"HTTP.Get":                func(c *Cluster) { c.Clients = HTTP{Port: 1, Get: "/{key}"} },
+		"HTTP.Put":                func(c *Cluster) { c.Clients = HTTP{Port: 1, Get: "GET /{key}", Put: "PUT /"} },
+		"needs Op or Draw":        func(c *Cluster) { c.Clients = Client(c.Server, harness.ServiceOf[int, int]{}) },
+	} {
+		c := Cluster{Server: Program{Package: "./server"}, Clients: Client(Program{Package: "./client"}, harness.KV(1))}
+		spoil(&c)
+		if _, err := c.Build(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+var templates = map[string]string{
+	"{name} {number} {index} {ip} {size} {mode}": "n2 2 1 127.0.1.2 3 {fast}",
+	"{servers}; {peers}":                         "n1,n2,n3; n1,n3",
+	`[{peers:{"id": {number}}}] {name}`:          `[{"id": 1},{"id": 3}] n2`,
+	"{{name}} {name} ${HOME} {} {a b}":           "{name} n2 ${HOME} {} {a b}",
+}
+
+func secondOfThree() scope {
+	return scope{id: 2, servers: []sim.NodeID{1, 2, 3}, settings: map[string]string{"mode": "{fast}"},
+		files: map[string]string{}}
+}
+
+func TestTemplates(t *testing.T) {
+	for template, want := range templates {
+		if got, err := secondOfThree().expand(template); got != want {
+			t.Errorf("%s: got %s, %v; want %s", template, got, err, want)
+		}
+	}
+}
+
+func FuzzTemplates(f *testing.F) {
+	for template := range templates {
+		f.Add(template)
+	}
+	f.Fuzz(func(t *testing.T, template string) {
+		template = template[:min(len(template), 80)] // nested lists grow exponentially
+		got, err := secondOfThree().expand(template)
+		if longer, _ := secondOfThree().expand(template + " {name}"); err == nil && longer != got+" n2" {
+			t.Errorf("got %q, but %q with a suffix", got, longer)
+		}
+	})
+}

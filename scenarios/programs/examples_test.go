@@ -1,0 +1,268 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/sim"
+)
+
+var seeds = flag.Uint64("schism.runs", 20,
+	"runs of each example in TestHealthyExamples, TestRunsRepeat and TestNothingLeaks")
+
+// examples returns the cluster of each example with a planted bug, or healthy for "".
+var examples = map[string]func(bug string) programs.Cluster{"kv": kv, "counter": counter, "raft": raft}
+
+func kv(bug string) programs.Cluster {
+	return programs.Cluster{
+		Server:  programs.Program{Package: "./examples/kv", Args: []string{"-bug", bug}},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"},
+		Sizes:   []int{1},
+	}
+}
+
+func counter(bug string) programs.Cluster {
+	spec := &checker.Spec[int, string, int]{
+		Init: func() int { return 0 },
+		Step: func(n int, in *string, out *int) (int, bool) {
+			if *in == "add 25" {
+				n += 25
+			}
+			return n, out == nil || *out == n
+		},
+	}
+	return programs.Cluster{
+		Server: programs.Program{Package: "./examples/counter", Args: []string{"-bug", bug}},
+		Clients: programs.Client(programs.Program{Package: "./examples/counter/client"},
+			scenarios.ServiceOf[string, int]{
+				Op:       func(pick func(int) int, _ string) string { return [...]string{"read", "add 25"}[pick(2)] },
+				ReadOnly: func(op string) bool { return op == "read" },
+				Judge:    scenarios.Linearizable(spec),
+			}),
+		Sizes: []int{1},
+	}
+}
+
+func raft(bug string) programs.Cluster {
+	return programs.Cluster{
+		Server: programs.Program{
+			Package: "./examples/raft", Args: []string{"-name", "{name}", "-peers", "{peers}", "-bug", bug},
+			Log: programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`, Applied: `applied (\d+): (.*)`},
+		},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Refused: []int{503}},
+	}
+}
+
+// usual returns one of the default scenarios of a cluster.
+func usual(t testing.TB, c programs.Cluster, title string) *scenarios.Scenario {
+	t.Helper()
+	return scenarios.Table(scenarios.Usual("example", c.System(t))).Must("example/" + title)
+}
+
+// mixed returns a function that runs a seed: an odd one in the swarm, the even ones in all default scenarios in turn.
+func mixed(t *testing.T, c programs.Cluster) func(seed uint64) *scenarios.Report {
+	swarm, all := usual(t, c, "swarm"), scenarios.Usual("example", c.System(t))
+	return func(seed uint64) *scenarios.Report {
+		if seed%2 == 1 {
+			return swarm.Run(seed, scenarios.Options{})
+		}
+		return all[int(seed/2)%len(all)].Run(seed, scenarios.Options{})
+	}
+}
+
+func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
+	for _, tt := range []struct{ example, bug, scenario, story string }{
+		{"kv", "no-directory-sync", "crash-storm", `(?s)PUT /.*undid the rename of data/new to data/values.*GET /`},
+		{"counter", "ignored-fsync-error", "swarm", `(?s)fsync journal -> input/output error.*lost the write`},
+		{"counter", "short-read", "calm", `"add 25\\n" \(first \d of 7 bytes\): short read`},
+		{"counter", "lost-update", "calm", `a goroutine at main.go:\d+ -> lags`},
+		{"raft", "any-log-wins", "isolate-leader", `(?s)leads term.*VIOLATION agreement`},
+		{"raft", "local-reads", "isolate-leader", `(?s)leads term.*GET /`},
+		{"raft", "unsaved-entries", "crash-storm", `(?s)crash.*VIOLATION agreement`},
+	} {
+		t.Run(tt.bug, func(t *testing.T) {
+			s := usual(t, examples[tt.example](tt.bug), tt.scenario)
+			r := firstFailure(t, s)
+			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
+			c.Expect = r.ID()
+			small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 600})
+			if err != nil {
+				t.Fatal(err)
+			}
+			shrunk, story, err := small.Case.Explain()
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Logf("seed %d: %s, %v\n%s", r.Seed, r.ID(), small, story)
+			if len(shrunk.Schedule) > 6 || len(shrunk.History) > 30 ||
+				!regexp.MustCompile(tt.story).MatchString(story.String()) {
+				t.Errorf("want at most 6 faults, 30 operations, and a story with %s", tt.story)
+			}
+		})
+	}
+}
+
+func firstFailure(t *testing.T, s *scenarios.Scenario) *scenarios.Report {
+	t.Helper()
+	for seed := range uint64(100) {
+		if r := s.Run(seed+1, scenarios.Options{}); r.Verdict == checker.Invalid {
+			return r
+		}
+	}
+	t.Fatalf("%s: no violation in 100 seeds", s.Name)
+	return nil
+}
+
+func TestHealthyExamples(t *testing.T) {
+	for name, cluster := range examples {
+		t.Run(name, func(t *testing.T) {
+			c := cluster("")
+			c.Settings = map[string][]string{"strict-sync": {"false", "true"}}
+			run, succeeded, all := mixed(t, c), 0, 0
+			for seed := range *seeds {
+				r := run(seed + 1)
+				if r.Verdict != checker.Valid {
+					t.Errorf("%s seed %d: %s %v %v", r.Scenario.Name, r.Seed, r.Verdict, r.Violations, r.Judgements)
+				}
+				for _, op := range r.History {
+					if all++; op.Outcome == sim.OK {
+						succeeded++
+					}
+				}
+			}
+			if t.Logf("%d of %d operations succeeded", succeeded, all); succeeded < all/2 {
+				t.Error("want at least half")
+			}
+		})
+	}
+}
+
+// elsewhere returns a directory in which the examples are built from another path.
+func elsewhere(t *testing.T) string {
+	root := t.TempDir()
+	for _, dir := range []string{"sim", "nemesis", "checker", "scenarios"} {
+		if err := os.CopyFS(filepath.Join(root, dir), os.DirFS("../../"+dir)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, file := range []string{"go.mod", "go.sum"} {
+		writeFile(t, filepath.Join(root, file), readFile(t, "../../"+file))
+	}
+	return filepath.Join(root, "scenarios", "programs")
+}
+
+func TestRunsRepeat(t *testing.T) {
+	other := elsewhere(t)
+	for name, cluster := range examples {
+		t.Run(name, func(t *testing.T) {
+			var digests []sim.Digest
+			run := mixed(t, cluster(""))
+			for seed := range *seeds {
+				digests = append(digests, run(seed+1).Digest)
+			}
+			t.Chdir(other)
+			run = mixed(t, cluster(""))
+			t.Setenv("GOGC", "30")
+			t.Setenv("GOMAXPROCS", "2")
+			for i, want := range digests {
+				if r := run(uint64(i + 1)); r.Digest != want {
+					t.Errorf("%s seed %d: digest %s, then %s", r.Scenario.Name, r.Seed, want, r.Digest)
+				}
+			}
+		})
+	}
+}
+
+func TestObservingChangesNoRun(t *testing.T) {
+	s := usual(t, raft(""), "swarm")
+	observed := s.Run(1, scenarios.Options{Story: true, Attachments: true,
+		Trace: sim.NewTextTrace(new(strings.Builder))})
+	if plain := s.Run(1, scenarios.Options{}); plain.Digest != observed.Digest {
+		t.Errorf("digest %s, but %s when observed", plain.Digest, observed.Digest)
+	}
+}
+
+func TestNothingLeaks(t *testing.T) {
+	runner := scenarios.NewRunner(usual(t, kv(""), "swarm"))
+	measure := func(runs uint64) (descriptors int, bytes uint64) {
+		for seed := range runs {
+			runner.Run(seed, scenarios.Options{})
+		}
+		open, _ := os.ReadDir("/proc/self/fd") // before finalizers close any
+		runtime.GC()
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		return len(open), m.HeapAlloc + m.StackInuse
+	}
+	descriptors, bytes := measure(10)
+	laterDescriptors, laterBytes := measure(*seeds)
+	t.Logf("descriptors %d, then %d; bytes %d, then %d", descriptors, laterDescriptors, bytes, laterBytes)
+	if laterDescriptors > descriptors || laterBytes > bytes+2<<20 {
+		t.Error("want no more descriptors, and at most 2 MiB more")
+	}
+	if pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil); err != syscall.ECHILD {
+		t.Errorf("a child is left: %d, %v", pid, err)
+	}
+}
+
+// BenchmarkSwarm reports the CPU time of a run, with that of its processes.
+func BenchmarkSwarm(b *testing.B) {
+	cpu := func() (ns int64) {
+		for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
+			var u syscall.Rusage
+			_ = syscall.Getrusage(who, &u)
+			ns += u.Utime.Nano() + u.Stime.Nano()
+		}
+		return ns
+	}
+	for _, name := range []string{"kv", "counter", "raft"} {
+		b.Run(name, func(b *testing.B) {
+			runner := scenarios.NewRunner(usual(b, examples[name](""), "swarm"))
+			start, seed := cpu(), uint64(0)
+			for b.Loop() {
+				seed++
+				runner.Run(seed, scenarios.Options{})
+			}
+			b.ReportMetric(float64(cpu()-start)/1e6/float64(seed), "cpu-ms/op")
+		})
+	}
+}
+
+func readFile(t *testing.T, name string) string {
+	t.Helper()
+	b, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+func writeFile(t *testing.T, name, content string) {
+	t.Helper()
+	if err := os.WriteFile(name, []byte(content), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// contains checks that text matches each pattern.
+func contains(t *testing.T, text any, patterns ...string) {
+	t.Helper()
+	for _, p := range patterns {
+		if !regexp.MustCompile(p).MatchString(fmt.Sprint(text)) {
+			t.Errorf("want %s in\n%.3000s", p, fmt.Sprint(text))
+		}
+	}
+}

@@ -1,0 +1,130 @@
+// Package build compiles main packages for the simulator, and caches the binaries.
+package build
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"time"
+)
+
+// Source names a main package as the go command would in the directory Dir. Tags are separated by commas.
+type Source struct{ Package, Dir, Tags string }
+
+// Binary is a program that was built with the overlay.
+type Binary struct {
+	// File never changes its content. Name is the name of the command, and Hash identifies the content.
+	File, Name, Hash string
+	// Release and Arch are those of the toolchain: "go1.26.8", "amd64".
+	Release, Arch string
+
+	goroot string
+}
+
+// maxUnused is the time after which an unused binary is removed from the cache, as in Go's build cache.
+const maxUnused = 5 * 24 * time.Hour
+
+// Build builds a program. If that takes a while, it reports its progress to w.
+func Build(s Source, w io.Writer) (*Binary, error) {
+	if err := CheckPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
+		return nil, err
+	}
+	t, err := findToolchain(s.Dir)
+	if err != nil {
+		return nil, err
+	}
+	b := &Binary{Release: t.GOVERSION, Arch: t.GOARCH, goroot: t.GOROOT}
+	packages, err := t.list(s)
+	if err != nil {
+		return nil, t.blameCgo(s, err)
+	}
+	main := packages[len(packages)-1]
+	b.Name = path.Base(regexp.MustCompile(`/v\d+$`).ReplaceAllString(main.ImportPath, ""))
+	cache, err := openCache()
+	if err != nil {
+		return nil, err
+	}
+	work, err := os.MkdirTemp(cache, "build-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(work)
+	overlay, err := t.writeOverlay(work)
+	if err != nil {
+		return nil, err
+	}
+	// The go command does not link again if its output is up to date, and replaces the file if it is not. So each build
+	// starts from a hard link to the latest one, and concurrent builds need no lock.
+	file := filepath.Join(work, "program")
+	latest := filepath.Join(cache, "latest-"+hash(fmt.Append(nil, main.Dir, s.Tags, b.Release, b.Arch)))
+	_ = os.Link(latest, file)
+	cmd := t.command("build", "-v", "-overlay", overlay, "-trimpath", "-buildvcs=false", "-buildmode=exe",
+		"-race=false",
+		"-cover=false", "-ldflags=-compressdwarf=false", "-tags", s.Tags, "-o", file, "--", s.Package)
+	if err := runWithProgress(cmd, main.ImportPath, len(packages), w); err != nil {
+		return nil, t.blameCgo(s, err)
+	}
+	if err := b.store(file, cache); err != nil {
+		return nil, err
+	}
+	_ = os.Remove(latest)
+	_ = os.Link(b.File, latest)
+	return b, nil
+}
+
+// store checks a new binary, and moves it to a name in the cache that depends on its content.
+func (b *Binary) store(file, cache string) error {
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	// Without the hooks, the program would run on the real machine.
+	if !regexp.MustCompile(`runtime\.simPassOn`).Match(content) {
+		return errors.New("the go command has ignored the overlay; check GOFLAGS and GOROOT")
+	}
+	b.Hash = hash(content)
+	b.File = filepath.Join(cache, b.Name+"-"+b.Hash)
+	return os.Rename(file, b.File)
+}
+
+func hash(b []byte) string { return fmt.Sprintf("%.6x", sha256.Sum256(b)) }
+
+// openCache returns the directory for binaries, and removes the unused ones.
+func openCache() (string, error) {
+	dir := os.Getenv("SCHISM_CACHE")
+	if dir == "" {
+		base, err := os.UserCacheDir()
+		if err != nil {
+			return "", fmt.Errorf("%w; set SCHISM_CACHE to a directory for binaries", err)
+		}
+		dir = filepath.Join(base, "schism")
+	}
+	dir, err := filepath.Abs(filepath.Join(dir, "programs"))
+	if err != nil {
+		return "", err
+	}
+	ours := regexp.MustCompile(`^build-\d+$|-[0-9a-f]{12}$`)
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && ours.MatchString(e.Name()) && time.Since(info.ModTime()) > maxUnused {
+			_ = os.RemoveAll(filepath.Join(dir, e.Name()))
+		}
+	}
+	return dir, os.MkdirAll(dir, 0o777)
+}
+
+// SystemCall returns the name of a system call on the architecture of b, or its number if Go has no name for it.
+func (b *Binary) SystemCall(number int64) string {
+	table, _ := os.ReadFile(filepath.Join(b.goroot, "src", "syscall", "zsysnum_linux_"+b.Arch+".go"))
+	if m := regexp.MustCompile(fmt.Sprintf(`SYS_(\w+) += %d\n`, number)).FindSubmatch(table); m != nil {
+		return strings.ToLower(string(m[1]))
+	}
+	return fmt.Sprint(number)
+}

@@ -1,0 +1,23 @@
+package build
+
+import (
+	"errors"
+	"strings"
+	"testing"
+)
+
+func TestUnsupportedSetupsGetARemedy(t *testing.T) {
+	for want, err := range map[string]error{
+		"not on darwin/arm64. Use a container":       CheckPlatform("darwin", "arm64"),
+		"not on linux/386":                           CheckPlatform("linux", "386"),
+		"not go1.99.0; select one with GOTOOLCHAIN=": checkRelease("go1.99.0"),
+		"not devel": checkRelease("devel go1.26-0123abc"),
+	} {
+		if !errors.Is(err, errors.ErrUnsupported) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+	if err := errors.Join(CheckPlatform("linux", "arm64"), checkRelease("go1.26.3 X:nodwarf5")); err != nil {
+		t.Error(err)
+	}
+}

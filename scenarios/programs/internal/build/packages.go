@@ -1,0 +1,108 @@
+package build
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// listed is a package as go list prints it.
+type listed struct {
+	ImportPath, Name, Dir string
+	Standard, DepOnly     bool
+	EmbedFiles            []string
+	Module                struct{ GoMod string }
+}
+
+// list returns the packages of a program, the main package last.
+func (t *toolchain) list(s Source) ([]listed, error) {
+	out, err := output(t.command("list", "-deps", "-json=ImportPath,Name,Dir,Standard,DepOnly,EmbedFiles,Module",
+		"-race=false", "-buildvcs=false", "-tags", s.Tags, "--", s.Package))
+	if err != nil {
+		return nil, err
+	}
+	var all []listed
+	named := 0
+	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
+		var p listed
+		if err := d.Decode(&p); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		if all = append(all, p); !p.DepOnly {
+			named++
+		}
+		if !p.Standard {
+			p.touch()
+		}
+	}
+	switch {
+	case named != 1:
+		return nil, fmt.Errorf("the pattern matches %d packages, want one main package", named)
+	case all[len(all)-1].Name != "main":
+		return nil, fmt.Errorf("it is package %s, want a main package", all[len(all)-1].Name)
+	case !slices.ContainsFunc(all, func(p listed) bool { return p.ImportPath == "os" }):
+		return nil, errors.New("the program does not depend on the package os, so there is nothing to simulate")
+	}
+	return all, nil
+}
+
+// touch makes the sources of p inputs of the running test. Otherwise go test would repeat a cached result after a
+// change of the program, which the test does not import.
+func (p *listed) touch() {
+	if dir, err := os.Open(p.Dir); err == nil {
+		dir.Close()
+	}
+	_, _ = os.Stat(p.Module.GoMod)
+	for _, name := range p.EmbedFiles {
+		_, _ = os.Stat(filepath.Join(p.Dir, name))
+	}
+}
+
+// blameCgo adds the packages that use cgo, if there are any, to the error of a build.
+func (t *toolchain) blameCgo(s Source, err error) error {
+	cmd := t.command("list", "-e", "-deps", "-f", "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}",
+		"-tags", s.Tags, "--", s.Package)
+	cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
+	out, _ := output(cmd)
+	if names := strings.Fields(out); len(names) > 0 {
+		return fmt.Errorf("%w\ncgo cannot be simulated, and is used by %s: choose a pure Go replacement, "+
+			"for example with Program.Tags", err, strings.Join(names, ", "))
+	}
+	return err
+}
+
+const progressInterval = 5 * time.Second
+
+// runWithProgress runs go build -v for a program with the given number of packages.
+func runWithProgress(cmd *exec.Cmd, name string, packages int, w io.Writer) error {
+	stderr, err := cmd.StderrPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	var messages []string
+	compiled, reported := 0, time.Now()
+	for lines := bufio.NewScanner(stderr); lines.Scan(); {
+		if strings.ContainsAny(lines.Text(), " \t") { // a line with only a package has no space
+			messages = append(messages, lines.Text())
+		} else if compiled++; time.Since(reported) >= progressInterval {
+			fmt.Fprintf(w, "schism: building %s: package %d of at most %d\n", name, compiled, max(compiled, packages))
+			reported = time.Now()
+		}
+	}
+	_, _ = io.Copy(io.Discard, stderr) // after a line that was too long
+	if err := cmd.Wait(); err != nil {
+		return fmt.Errorf("go build: %w\n%s", err, strings.Join(messages, "\n"))
+	}
+	return nil
+}

@@ -1,0 +1,103 @@
+package build
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"schism/scenarios/programs/internal/overlay"
+)
+
+// toolchain is the Go toolchain that a directory selects.
+type toolchain struct {
+	GOROOT, GOVERSION, GOARCH, GOMODCACHE string
+
+	dir string
+}
+
+// CheckPlatform returns an error if programs cannot be simulated on a platform.
+func CheckPlatform(goos, goarch string) error {
+	if goos == "linux" && (goarch == "amd64" || goarch == "arm64") {
+		return nil
+	}
+	return fmt.Errorf("%w: whole programs run on linux/amd64 and linux/arm64, not on %s/%s. Use a container:\n"+
+		"\tdocker run --rm -v \"${PWD}:/src\" -w /src golang:1.26 go test ./...\n"+
+		"in the root of your module or workspace",
+		errors.ErrUnsupported, goos, goarch)
+}
+
+func checkRelease(release string) error {
+	if name, _, _ := strings.Cut(release, " "); slices.Contains(overlay.Releases, version.Lang(name)) {
+		return nil
+	}
+	return fmt.Errorf("%w: whole programs need %s, not %s; select one with GOTOOLCHAIN=%s.0", errors.ErrUnsupported,
+		strings.Join(overlay.Releases, " or "), release, overlay.Releases[len(overlay.Releases)-1])
+}
+
+func findToolchain(dir string) (*toolchain, error) {
+	cmd := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOARCH", "GOMODCACHE")
+	cmd.Dir = dir
+	out, err := output(cmd)
+	if err != nil {
+		return nil, err
+	}
+	t := &toolchain{dir: dir}
+	if err := json.Unmarshal([]byte(out), t); err != nil {
+		return nil, fmt.Errorf("go env: %w", err)
+	}
+	return t, errors.Join(CheckPlatform("linux", t.GOARCH), checkRelease(t.GOVERSION))
+}
+
+// command returns a call of the go command, without cgo.
+func (t *toolchain) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(filepath.Join(t.GOROOT, "bin", "go"), args...)
+	cmd.Dir = t.dir
+	cmd.Env = append(cmd.Environ(), "GOROOT="+t.GOROOT, "GOTOOLCHAIN=local", "GOOS=linux", "CGO_ENABLED=0")
+	return cmd
+}
+
+// output runs cmd. The error includes the messages of the command.
+func output(cmd *exec.Cmd) (string, error) {
+	out, err := cmd.Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
+		err = errors.New(string(bytes.TrimSpace(exit.Stderr)))
+	}
+	return string(out), err
+}
+
+// writeOverlay writes the overlay into dir, and returns the argument for -overlay.
+func (t *toolchain) writeOverlay(dir string) (string, error) {
+	// The go command refuses to overlay files in the module cache, where downloaded toolchains are.
+	if t.GOMODCACHE != "" && strings.HasPrefix(t.GOROOT, t.GOMODCACHE) {
+		link := filepath.Join(dir, "goroot")
+		if err := os.Symlink(t.GOROOT, link); err != nil {
+			return "", err
+		}
+		t.GOROOT = link
+	}
+	src := filepath.Join(t.GOROOT, "src")
+	files, err := overlay.Files(os.DirFS(src))
+	if err != nil {
+		return "", fmt.Errorf("%w: the standard library of %s has unknown changes (%v); select another release with "+
+			"GOTOOLCHAIN", errors.ErrUnsupported, t.GOVERSION, err)
+	}
+	replace := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		file := filepath.Join(dir, strings.ReplaceAll(name, "/", "-"))
+		if err := os.WriteFile(file, []byte(files[name]), 0o666); err != nil {
+			return "", err
+		}
+		replace[filepath.Join(src, name)] = file
+	}
+	list, _ := json.Marshal(map[string]any{"Replace": replace})
+	file := filepath.Join(dir, "overlay.json")
+	return file, os.WriteFile(file, list, 0o666)
+}

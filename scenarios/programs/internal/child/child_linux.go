@@ -1,0 +1,115 @@
+package child
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"sync"
+	"syscall"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// Process is a running program. It ends with the process that has started it, however that ends.
+type Process struct {
+	cmd                   *exec.Cmd
+	stdin, stdout, stderr *os.File
+	buffer                []byte
+	watchdog              watchdog
+}
+
+// spawner returns a channel to a thread that never ends. Linux sends the parent-death signal when the thread ends that
+// has started the child, and any other thread of a Go program may do so early.
+var spawner = sync.OnceValue(func() chan<- func() {
+	jobs := make(chan func())
+	go func() {
+		runtime.LockOSThread()
+		for job := range jobs {
+			job()
+		}
+	}()
+	return jobs
+})
+
+// command returns the command for c. Its environment is for the Go runtime only, and has no effect on the run.
+func command(c Config) *exec.Cmd {
+	cmd := exec.Command(c.File, wire.Confined)
+	if emulator := os.Getenv("SCHISM_EMULATOR"); emulator != "" {
+		cmd = exec.Command(emulator, c.File, wire.Unconfined) // emulators do not implement seccomp
+	}
+	cmd.Env = []string{
+		"GOMAXPROCS=" + cmp.Or(os.Getenv("GOMAXPROCS"), "1"), "GOGC=" + cmp.Or(os.Getenv("GOGC"), "600"),
+		fmt.Sprint("GOMEMLIMIT=", c.Memory/2),
+	}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
+	return cmd
+}
+
+// Start starts a process, which waits for its first step.
+func Start(c Config) (*Process, error) {
+	p := &Process{cmd: command(c)}
+	// The pipes block, which is faster than the poller.
+	var theirs [3]*os.File
+	for i, ours := range []**os.File{&p.stdin, &p.stdout, &p.stderr} {
+		var fds [2]int
+		if err := syscall.Pipe2(fds[:], syscall.O_CLOEXEC); err != nil {
+			p.closePipes()
+			return nil, fmt.Errorf("pipe: %w", err)
+		}
+		switch ours {
+		case &p.stdin:
+			slices.Reverse(fds[:])
+		case &p.stderr: // it is read only after the end, so a long report must be cut off
+			_ = syscall.SetNonblock(fds[1], true)
+		}
+		*ours, theirs[i] = os.NewFile(uintptr(fds[0]), "pipe"), os.NewFile(uintptr(fds[1]), "pipe")
+		defer theirs[i].Close()
+	}
+	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = theirs[0], theirs[1], theirs[2]
+	started := make(chan error)
+	spawner() <- func() { started <- p.cmd.Start() }
+	if err := <-started; err != nil {
+		p.closePipes()
+		return nil, err
+	}
+	p.watchdog.start(p.cmd.Process, c.StepTime)
+	return p, nil
+}
+
+// Step sends a frame and returns the answer, which is valid until the next step. The error is a [*Death].
+func (p *Process) Step(in wire.Frame) (wire.Frame, error) {
+	p.watchdog.beat.Add(1)
+	defer p.watchdog.beat.Add(1)
+	_, err := p.stdin.Write(in)
+	for b := p.buffer[:0]; err == nil; {
+		var n int
+		b = slices.Grow(b, 4096)
+		n, err = p.stdout.Read(b[len(b):cap(b)])
+		b = b[:len(b)+n]
+		if out, _ := wire.Cut(b); out != nil {
+			p.buffer = b
+			return out, nil
+		}
+	}
+	report, _ := io.ReadAll(p.stderr)
+	_ = p.cmd.Wait()
+	return nil, &Death{Hung: p.watchdog.fired.Load(), Status: p.cmd.ProcessState.String(), Stderr: string(report)}
+}
+
+// Kill ends the process and frees its resources.
+func (p *Process) Kill() {
+	p.watchdog.stop()
+	_ = p.cmd.Process.Kill()
+	_ = p.cmd.Wait()
+	p.closePipes()
+}
+
+func (p *Process) closePipes() {
+	p.stdin.Close()
+	p.stdout.Close()
+	p.stderr.Close()
+}

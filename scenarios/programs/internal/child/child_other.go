@@ -1,0 +1,21 @@
+//go:build !linux
+
+package child
+
+import (
+	"errors"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// Process cannot be started on this platform.
+type Process struct{}
+
+// Start fails.
+func Start(Config) (*Process, error) { return nil, errors.ErrUnsupported }
+
+// Step fails.
+func (*Process) Step(wire.Frame) (wire.Frame, error) { return nil, errors.ErrUnsupported }
+
+// Kill does nothing.
+func (*Process) Kill() {}

@@ -1,0 +1,88 @@
+//go:build linux && (amd64 || arm64)
+
+// Package boot connects the kernel of a simulated program to the Go runtime and to the world. It links only with the
+// overlay, and is the only part of a program outside the runtime that makes real system calls.
+package boot
+
+import (
+	"runtime"
+	"slices"
+	"syscall"
+	"unsafe"
+
+	"schism/scenarios/programs/internal/guest/kernel"
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// Main is called by the runtime before it initializes any package. It returns in the first step of the program.
+//
+//go:linkname Main runtime.simBoot
+var Main = boot
+
+func boot() {
+	var k *kernel.Kernel
+	controls, args := simInit(func(c *kernel.Call) (uintptr, syscall.Errno) { return k.Call(c) })
+	k = kernel.New(goRuntime{}, controls)
+	if len(args) != 2 {
+		fail("this program was built for the simulator; its only argument is a file of recorded steps")
+	}
+	drive := serve
+	if args[1] != wire.Confined && args[1] != wire.Unconfined {
+		drive = load(args[1]).replay
+	}
+	if args[1] != wire.Unconfined {
+		confine()
+	}
+	go func() {
+		for joined := false; !joined; runtime.Gosched() { // on a second thread, this goroutine can be ahead of main
+			_, joined = simRun(1)
+		}
+		drive(k)
+		syscall.Exit(0)
+	}()
+	simJoin()
+}
+
+// serve takes steps from the real standard input until the world closes it.
+func serve(k *kernel.Kernel) {
+	var in []byte
+	for read(0, &in) {
+		if frame, _ := wire.Cut(in); frame != nil {
+			write(k.Step(frame))
+			in = in[:0]
+		}
+	}
+}
+
+// read appends input to b, and reports whether more may follow.
+func read(fd int, b *[]byte) bool {
+	*b = slices.Grow(*b, 16<<10)
+	n := transfer(syscall.SYS_READ, fd, (*b)[len(*b):cap(*b)])
+	*b = (*b)[:len(*b)+n]
+	return n > 0
+}
+
+// write writes to the real standard output.
+func write(b []byte) {
+	for len(b) > 0 {
+		b = b[transfer(syscall.SYS_WRITE, 1, b):]
+	}
+}
+
+// transfer reads or writes without a call to the scheduler: no other goroutine has work between two steps.
+func transfer(trap uintptr, fd int, b []byte) int {
+	for {
+		n, _, errno := syscall.RawSyscall(trap, uintptr(fd), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)))
+		if errno == 0 {
+			return int(n)
+		}
+		if errno != syscall.EINTR {
+			fail(errno.Error())
+		}
+	}
+}
+
+func fail(message string) {
+	println("schism:", message)
+	syscall.Exit(2)
+}

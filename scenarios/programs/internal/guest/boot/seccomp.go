@@ -1,0 +1,60 @@
+//go:build linux && (amd64 || arm64)
+
+package boot
+
+import (
+	"runtime"
+	"syscall"
+	"unsafe"
+)
+
+// runtimeCalls lists the real system calls of the Go runtime. None of them opens a file or a socket.
+var runtimeCalls = [...]uint32{
+	syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_FUTEX, syscall.SYS_MMAP, syscall.SYS_MUNMAP, syscall.SYS_MADVISE,
+	syscall.SYS_EXIT, syscall.SYS_EXIT_GROUP, syscall.SYS_GETTID, syscall.SYS_GETPID, syscall.SYS_TGKILL,
+	syscall.SYS_RT_SIGACTION, syscall.SYS_RT_SIGPROCMASK, syscall.SYS_RT_SIGRETURN, syscall.SYS_SIGALTSTACK,
+	syscall.SYS_SCHED_YIELD, syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_GETTIME, syscall.SYS_EPOLL_CREATE1,
+	syscall.SYS_EPOLL_CTL, syscall.SYS_EPOLL_PWAIT, syscall.SYS_EVENTFD2, syscall.SYS_PRCTL, syscall.SYS_FCNTL,
+	syscall.SYS_RESTART_SYSCALL,
+}
+
+// zeroCalls lists the calls that golang.org/x/sys/unix makes from assembly, and that return 0 without any effect.
+var zeroCalls = [...]uint32{
+	syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID, syscall.SYS_GETPPID,
+	syscall.SYS_UMASK,
+}
+
+// confine installs a seccomp filter. Any other system call, which can only come from assembly code, then ends the
+// process with SIGSYS and a stack trace.
+func confine() {
+	const (
+		load, ifEqual, ifSet, result  = 0x20, 0x15, 0x45, 0x06 // instructions
+		number, architecture, arg0    = 0, 4, 16               // offsets in seccomp_data
+		allow, zero, trap             = 0x7fff0000, 0x50000, 0x30000
+		noNewPrivileges, archPrctl    = 38, 158
+		setModeFilter, syncAllThreads = 1, 1
+	)
+	seccomp, audit, allowed := uintptr(277), uint32(0xc00000b7), runtimeCalls[:]
+	if runtime.GOARCH == "amd64" {
+		seccomp, audit, allowed = 317, 0xc000003e, append(allowed, archPrctl)
+	}
+	type op = syscall.SockFilter
+	f := []op{{Code: load, K: architecture}, {Code: ifEqual, K: audit, Jt: 1}, {Code: result, K: trap},
+		{Code: load, K: number}}
+	for _, n := range allowed {
+		f = append(f, op{Code: ifEqual, K: n, Jf: 1}, op{Code: result, K: allow})
+	}
+	for _, n := range zeroCalls {
+		f = append(f, op{Code: ifEqual, K: n, Jf: 1}, op{Code: result, K: zero})
+	}
+	// clone may start a thread, but no process.
+	f = append(f, op{Code: ifEqual, K: syscall.SYS_CLONE, Jf: 3}, op{Code: load, K: arg0},
+		op{Code: ifSet, K: syscall.CLONE_THREAD, Jf: 1}, op{Code: result, K: allow}, op{Code: result, K: trap})
+	program := syscall.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
+	syscall.RawSyscall(syscall.SYS_PRCTL, noNewPrivileges, 1, 0)
+	r, _, errno := syscall.RawSyscall(seccomp, setModeFilter, syncAllThreads, uintptr(unsafe.Pointer(&program)))
+	if r != 0 {
+		fail("cannot install a seccomp filter: " + errno.Error() +
+			"; in a container, use an image for the processor of the host, not an emulated one")
+	}
+}

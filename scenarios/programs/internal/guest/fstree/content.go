@@ -1,0 +1,83 @@
+package fstree
+
+import (
+	"iter"
+	"maps"
+	"slices"
+)
+
+// SectorSize is the unit in which a disk tears writes and becomes unreadable.
+const SectorSize = 512
+
+const pageSize = 4096
+
+// Content is the data of a sparse file.
+type Content struct {
+	Size int64
+	// Bad lists the sectors that cannot be read until they are written again.
+	Bad []int64
+	// pages holds the written pages by their numbers. The rest of a short page is zero.
+	pages map[int64][]byte
+}
+
+// Read fills b from an offset, and returns the number of bytes before the end of the file.
+func (c *Content) Read(b []byte, offset int64) int {
+	b = b[:max(0, min(int64(len(b)), c.Size-offset))]
+	clear(b)
+	for at := offset; at < offset+int64(len(b)); at += pageSize - at%pageSize {
+		if page := c.pages[at/pageSize]; at%pageSize < int64(len(page)) {
+			copy(b[at-offset:], page[at%pageSize:])
+		}
+	}
+	return len(b)
+}
+
+// Write stores b at an offset.
+func (c *Content) Write(b []byte, offset int64) {
+	if c.pages == nil {
+		c.pages = map[int64][]byte{}
+	}
+	c.Bad = slices.DeleteFunc(c.Bad, overlaps(offset, len(b)))
+	for len(b) > 0 {
+		page, from := c.pages[offset/pageSize], int(offset%pageSize)
+		page = append(page, make([]byte, max(0, min(from+len(b), pageSize)-len(page)))...)
+		c.pages[offset/pageSize] = page
+		n := copy(page[from:], b)
+		b, offset = b[n:], offset+int64(n)
+		c.Size = max(c.Size, offset)
+	}
+}
+
+// Readable reports whether a range of the file has no bad sector.
+func (c *Content) Readable(offset int64, size int) bool {
+	return !slices.ContainsFunc(c.Bad, overlaps(offset, size))
+}
+
+func overlaps(offset int64, size int) func(sector int64) bool {
+	return func(s int64) bool { return max(s*SectorSize, offset) < min((s+1)*SectorSize, offset+int64(size)) }
+}
+
+func (c *Content) resize(size int64) {
+	if size < c.Size {
+		for at, data := range c.Extents() {
+			if at >= size {
+				delete(c.pages, at/pageSize)
+			} else {
+				c.pages[at/pageSize] = data[:min(int64(len(data)), size-at)]
+			}
+		}
+		c.Bad = slices.DeleteFunc(c.Bad, func(s int64) bool { return s*SectorSize >= size })
+	}
+	c.Size = size
+}
+
+// Extents returns the parts of the file that are no holes, with their offsets, in order. Each begins with a sector.
+func (c *Content) Extents() iter.Seq2[int64, []byte] {
+	return func(yield func(int64, []byte) bool) {
+		for _, number := range slices.Sorted(maps.Keys(c.pages)) {
+			if !yield(number*pageSize, c.pages[number]) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,117 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"syscall"
+	"unsafe"
+)
+
+// Call is a system call. The overlay declares the same layout.
+//
+// A Call is on the stack of the caller, and its buffers may be too. No pointer to either may be stored in the heap.
+type Call struct {
+	trap uintptr
+	arg  [6]uintptr
+	// moving holds the arguments that point into the stack, as pointers, which the runtime adjusts if the stack moves.
+	moving [6]unsafe.Pointer
+}
+
+type errno = syscall.Errno
+
+// The calls of the runtime, in the order of the overlay's constants.
+const (
+	pollOpen = 1000 + iota
+	pollReset
+	pollWait
+	pollDeadline
+	pollUnblock
+	trapExit
+	trapPanic
+	trapSignalAction
+	trapSignalWait
+	trapWatch
+)
+
+// Recent system calls, which have the same number on all architectures.
+const (
+	sysPidfdOpen  = 434
+	sysOpenat2    = 437
+	sysFaccessat2 = 439
+	sysFchmodat2  = 452
+)
+
+// pointer returns the argument i as a pointer.
+func pointer[T any](c *Call, i int) *T {
+	if c.moving[i] != nil {
+		return (*T)(c.moving[i])
+	}
+	return *(**T)(unsafe.Pointer(&c.arg[i]))
+}
+
+// bytes returns the buffer whose address and size are the arguments i and i+1.
+func (c *Call) bytes(i int) []byte { return unsafe.Slice(pointer[byte](c, i), c.arg[i+1]) }
+
+// text returns a copy of the C string in the argument i.
+func (c *Call) text(i int) string {
+	p, n := pointer[byte](c, i), 0
+	for p != nil && *(*byte)(unsafe.Add(unsafe.Pointer(p), n)) != 0 {
+		n++
+	}
+	return string(unsafe.Slice(p, n))
+}
+
+// Call performs a system call. It may block the calling goroutine.
+func (k *Kernel) Call(c *Call) (uintptr, syscall.Errno) {
+	n, err := k.dispatch(c)
+	if err != 0 {
+		n = -1
+	}
+	return uintptr(n), err
+}
+
+func (k *Kernel) dispatch(c *Call) (int, errno) {
+	switch c.trap {
+	case trapWatch:
+		k.schedulingPoint([2]uintptr(c.arg[:2]))
+		return 0, 0
+	case pollOpen, pollReset, pollWait, pollDeadline, pollUnblock:
+		return k.pollCall(c), 0
+	case syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_READV, syscall.SYS_WRITEV, syscall.SYS_CLOSE,
+		syscall.SYS_FCNTL, syscall.SYS_DUP, sysDup2, syscall.SYS_DUP3, syscall.SYS_FSTAT, syscall.SYS_IOCTL:
+		return k.descriptorCall(c)
+	case syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_LSEEK, syscall.SYS_FTRUNCATE, syscall.SYS_FALLOCATE,
+		syscall.SYS_FSYNC, syscall.SYS_FDATASYNC, syscall.SYS_GETDENTS64, syscall.SYS_FLOCK, syscall.SYS_FCHMOD,
+		syscall.SYS_FCHOWN, syscall.SYS_FCHDIR, syscall.SYS_FSTATFS, syscall.SYS_FADVISE64, syscall.SYS_READAHEAD,
+		syscall.SYS_SYNC_FILE_RANGE:
+		return k.fileCall(c)
+	case syscall.SYS_OPENAT:
+		return k.open(c)
+	case syscall.SYS_MKDIRAT, syscall.SYS_UNLINKAT, syscall.SYS_RENAMEAT, sysRenameat2, syscall.SYS_LINKAT,
+		syscall.SYS_SYMLINKAT:
+		return 0, k.nameCall(c)
+	case sysFstatat, syscall.SYS_READLINKAT, syscall.SYS_FCHMODAT, syscall.SYS_FCHOWNAT, syscall.SYS_FACCESSAT,
+		syscall.SYS_UTIMENSAT, syscall.SYS_TRUNCATE, syscall.SYS_CHDIR, syscall.SYS_STATFS:
+		return k.inodeCall(c)
+	case syscall.SYS_SOCKET, syscall.SYS_SOCKETPAIR, syscall.SYS_PIPE2:
+		return k.newSocket(c)
+	case syscall.SYS_BIND, syscall.SYS_LISTEN, syscall.SYS_ACCEPT4, syscall.SYS_CONNECT, syscall.SYS_SHUTDOWN,
+		syscall.SYS_GETSOCKNAME, syscall.SYS_GETPEERNAME, syscall.SYS_SETSOCKOPT, syscall.SYS_GETSOCKOPT,
+		syscall.SYS_SENDTO, syscall.SYS_RECVFROM, syscall.SYS_SENDMSG, syscall.SYS_RECVMSG:
+		return k.socketCall(c)
+	case syscall.SYS_MMAP:
+		return k.mmap(c)
+	case syscall.SYS_MUNMAP:
+		return 0, k.munmap(c.arg[0])
+	case syscall.SYS_MADVISE, syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL, syscall.SYS_MSYNC:
+		return 0, 0
+	case trapExit, trapPanic, trapSignalAction, trapSignalWait, syscall.SYS_KILL, syscall.SYS_RT_SIGACTION:
+		return k.processCall(c)
+	// Callers of these fall back on other calls.
+	case sysCopyFileRange, sysStatx, sysPidfdOpen, sysOpenat2, sysFaccessat2, sysFchmodat2, syscall.SYS_SENDFILE:
+		return 0, syscall.ENOSYS
+	case syscall.SYS_SPLICE:
+		return 0, syscall.EINVAL
+	}
+	return k.infoCall(c)
+}

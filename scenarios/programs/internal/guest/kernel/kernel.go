@@ -1,0 +1,129 @@
+//go:build linux && (amd64 || arm64)
+
+// Package kernel answers the system calls of one simulated program as Linux would. It is linked into the program and
+// holds its descriptors, sockets and page cache, so that a step costs one round trip to the world however many calls it
+// has. It never passes a call on to the real kernel.
+//
+// Only one goroutine runs at a time, so there are no locks.
+package kernel
+
+import (
+	"math/rand/v2"
+	"runtime"
+	"syscall"
+	"unsafe"
+
+	"schism/scenarios/programs/internal/guest/fstree"
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// Runtime is the Go runtime of the program.
+type Runtime interface {
+	// Exec sets the arguments and the environment.
+	Exec(args, env []string)
+	// Run runs the goroutines until all block, or until the fuel is spent: then busy is true. next is the time of the
+	// next timer, or 0.
+	Run(now int64) (next int64, busy bool)
+	// Park stores the calling goroutine in slot, and blocks until it is passed to Ready.
+	Park(slot *unsafe.Pointer)
+	Ready(g unsafe.Pointer)
+	// Printed returns the output of print and println since the last call.
+	Printed() []byte
+	// Map returns zeroed memory outside the heap, or nil. Unmap frees it.
+	Map(size uintptr) []byte
+	Unmap([]byte)
+}
+
+// Controls are the variables of the runtime that the kernel sets. The overlay declares the same layout.
+type Controls struct {
+	// The states of the random numbers for the scheduler, for math/rand and for maps.
+	sched, user, maps uint64
+	// fuel is the number of scheduling points that are left in this step. memory bounds the heap, in bytes.
+	wall, fuel, memory int64
+	// One in yield scheduling points passes the turn on; 0 is none.
+	yield uint32
+	// watch makes each scheduling point call the kernel.
+	watch bool
+}
+
+// Kernel is the state of the operating system for one process.
+type Kernel struct {
+	runtime  Runtime
+	controls *Controls
+	now      int64
+	out      wire.Frame
+	fds      []*descriptor
+	mappings []mapping
+
+	process
+	scheduler
+	fileSystem
+	network
+}
+
+// New returns the kernel of a process that has not started.
+func New(r Runtime, c *Controls) *Kernel {
+	k := &Kernel{runtime: r, controls: c}
+	k.tree = fstree.New()
+	k.cwd, k.umask = k.tree.Inodes[fstree.Root], 0o022
+	k.connections, k.sites = map[int64]*socket{}, map[[2]uintptr]*site{}
+	k.install(nullDevice, syscall.O_RDONLY)
+	k.install(logDevice, syscall.O_WRONLY)
+	k.install(logDevice, syscall.O_WRONLY)
+	return k
+}
+
+// Step handles a frame from the world and runs the program until it blocks. The result is valid until the next call.
+func (k *Kernel) Step(in wire.Frame) wire.Frame {
+	for r := range in.Records() {
+		k.handle(r)
+	}
+	next := k.run()
+	k.log(nil)
+	k.out.Add(wire.Record{Op: wire.Idle, A: next, B: k.tree.Used})
+	out := k.out
+	k.out = k.out[:0]
+	return out
+}
+
+func (k *Kernel) handle(r wire.Record) {
+	switch r.Op {
+	case wire.Clock:
+		k.now, k.controls.wall = r.A, r.B
+	case wire.Limits:
+		k.controls.memory, k.logLimit, k.tolerant = r.A, r.B, r.C != 0
+	case wire.Schedule:
+		stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(uint64(r.A), n)) }
+		k.entropy, k.lagRandom, k.diskRandom = stream(1), stream(2), stream(3)
+		k.controls.sched, k.controls.user, k.controls.maps = k.entropy.Uint64(), k.entropy.Uint64(), k.entropy.Uint64()
+		k.controls.yield, k.maxLag = uint32(r.B), r.C
+	case wire.Arg:
+		k.args = append(k.args, r.S)
+	case wire.Env:
+		k.env = append(k.env, r.S)
+	case wire.Boot:
+		k.host, k.hostName = uint32(r.A), r.S
+		k.runtime.Exec(k.args, k.env)
+	case wire.Disk:
+		k.writeErrorPPM, k.capacity = r.A, r.B
+	case wire.Synced:
+		k.synced(r.A != 0)
+	case wire.Signal:
+		k.signal(uintptr(r.A))
+	case wire.Control:
+		k.control = append(k.control, r.Data...)
+		k.wake(&k.controlReaders)
+	case wire.Stacks:
+		b := make([]byte, 1<<20)
+		k.out.Add(wire.Record{Op: wire.Stacks, Data: b[:runtime.Stack(b, true)]})
+	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.BadSector:
+		k.tree.Apply(r)
+	default:
+		k.arrive(r)
+	}
+}
+
+// note adds a line to explanations.
+func (k *Kernel) note(subject, text string) {
+	k.out.Add(wire.Record{Op: wire.Note, S: subject, Data: []byte(text)})
+}

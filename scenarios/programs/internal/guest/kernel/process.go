@@ -1,0 +1,171 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"math/rand/v2"
+	"path"
+	"runtime"
+	"strings"
+	"syscall"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+const pid = 100
+
+// The actions for a signal; any other value is a handler.
+const (
+	signalDefault = iota
+	signalIgnore
+)
+
+// process holds the identity, the signals and the standard streams of the program.
+type process struct {
+	args, env []string
+	hostName  string
+	entropy   *rand.Rand
+	exited    bool
+	// tolerant makes unsupported calls return ENOSYS instead of ending the process.
+	tolerant bool
+
+	actions       [65]uintptr
+	signals       []uintptr
+	signalReaders queue
+
+	logged, logLimit int64
+	control          []byte
+	controlReaders   queue
+}
+
+// stop ends the process with an Exit record. No goroutine gets the turn again.
+func (k *Kernel) stop(r wire.Record) {
+	k.log(nil)
+	r.Op = wire.Exit
+	k.out.Add(r)
+	k.exited, k.controls.fuel = true, 0
+}
+
+// exit ends the process with the stack of the calling goroutine. It does not return.
+func (k *Kernel) exit(cause, number int64, text string) {
+	stack := make([]byte, 32<<10)
+	k.stop(wire.Record{A: cause, B: number, S: text, Data: stack[:runtime.Stack(stack, false)]})
+	k.wait(new(queue))
+}
+
+// unsupported refuses a system call, or the given variant of it.
+func (k *Kernel) unsupported(c *Call, variant string) errno {
+	if !k.tolerant {
+		k.exit(wire.Unsupported, int64(c.trap), variant)
+	}
+	return syscall.ENOSYS
+}
+
+func (k *Kernel) signal(number uintptr) {
+	switch k.actions[number] {
+	case signalIgnore:
+	case signalDefault:
+		switch s := syscall.Signal(number); s { // a Go program ignores the others
+		case syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGKILL, syscall.SIGTERM:
+			k.stop(wire.Record{A: wire.Signaled, B: int64(number), S: s.String()})
+		}
+	default:
+		k.signals = append(k.signals, number)
+		k.wake(&k.signalReaders)
+	}
+}
+
+func (k *Kernel) setAction(number, action uintptr) {
+	if number > 0 && number < uintptr(len(k.actions)) && syscall.Signal(number) != syscall.SIGKILL {
+		k.actions[number] = action
+	}
+}
+
+// processCall handles exits and signals.
+func (k *Kernel) processCall(c *Call) (int, errno) {
+	switch c.trap {
+	case trapExit:
+		k.exit(wire.Exited, int64(c.arg[0]), "")
+	case trapPanic: // the runtime has printed the value, from the given offset on
+		printed := k.runtime.Printed()
+		k.log(printed)
+		k.exit(wire.Panicked, 0, strings.TrimSuffix(string(printed[c.arg[0]:]), "\n"))
+	case trapSignalAction:
+		k.setAction(c.arg[0], c.arg[1])
+	case syscall.SYS_RT_SIGACTION:
+		if handler := pointer[uintptr](c, 1); handler != nil {
+			k.setAction(c.arg[0], *handler)
+		}
+	case trapSignalWait:
+		for len(k.signals) == 0 {
+			k.wait(&k.signalReaders)
+		}
+		first := k.signals[0]
+		k.signals = k.signals[1:]
+		return int(first), 0
+	case syscall.SYS_KILL:
+		if c.arg[0] != pid && c.arg[0] != 0 {
+			return 0, syscall.ESRCH
+		}
+		if c.arg[1] >= uintptr(len(k.actions)) {
+			return 0, syscall.EINVAL
+		}
+		if k.signal(c.arg[1]); k.exited {
+			k.wait(new(queue))
+		}
+	}
+	return 0, 0
+}
+
+// infoCall handles questions about the process and its host. The process belongs to root.
+func (k *Kernel) infoCall(c *Call) (int, errno) {
+	switch c.trap {
+	case syscall.SYS_GETPID, syscall.SYS_GETTID:
+		return pid, 0
+	case syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID, syscall.SYS_GETGROUPS,
+		syscall.SYS_GETPPID, syscall.SYS_SETRLIMIT, syscall.SYS_SCHED_YIELD:
+	case sysGetrandom:
+		return randomDevice.read(k, c.bytes(0))
+	case syscall.SYS_UMASK:
+		old := k.umask
+		k.umask = c.arg[0] & 0o777
+		return int(old), 0
+	case syscall.SYS_GETCWD:
+		name := path.Clean("/"+k.cwd.Path()) + "\x00"
+		if len(name) > len(c.bytes(0)) {
+			return 0, syscall.ERANGE
+		}
+		return copy(c.bytes(0), name), 0
+	case syscall.SYS_UNAME:
+		for i, s := range [...]string{"Linux", k.hostName, "6.0.0", "schism", machineName} {
+			copy(pointer[[6][65]byte](c, 0)[i][:], s+"\x00")
+		}
+	case syscall.SYS_PRLIMIT64:
+		if l := pointer[syscall.Rlimit](c, 3); l != nil {
+			if l.Max = ^uint64(0); c.arg[1] == syscall.RLIMIT_NOFILE {
+				l.Max = maxDescriptors
+			}
+			l.Cur = l.Max
+		}
+	case syscall.SYS_GETRUSAGE:
+		*pointer[syscall.Rusage](c, 1) = syscall.Rusage{}
+	case syscall.SYS_SYSINFO:
+		memory := uint64(k.controls.memory)
+		*pointer[syscall.Sysinfo_t](c, 0) = syscall.Sysinfo_t{Uptime: k.now / second, Totalram: memory, Freeram: memory,
+			Procs: 1, Unit: 1}
+	case syscall.SYS_GETTIMEOFDAY:
+		*pointer[syscall.Timeval](c, 0) = syscall.NsecToTimeval(k.controls.wall)
+	case syscall.SYS_CLOCK_GETTIME:
+		const realtime, realtimeCoarse = 0, 5
+		now := k.now
+		if c.arg[0] == realtime || c.arg[0] == realtimeCoarse {
+			now = k.controls.wall
+		}
+		*pointer[syscall.Timespec](c, 1) = syscall.NsecToTimespec(now)
+	case syscall.SYS_NANOSLEEP:
+		k.sleep(pointer[syscall.Timespec](c, 0).Nano())
+	default:
+		return 0, k.unsupported(c, "")
+	}
+	return 0, 0
+}

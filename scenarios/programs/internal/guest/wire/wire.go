@@ -1,0 +1,155 @@
+// Package wire is the protocol between the world and the kernel of a simulated program. For each step, the world sends
+// one frame of records, and the kernel answers with one. Both sides are always built from the same source.
+package wire
+
+import (
+	"encoding/binary"
+	"iter"
+)
+
+// Op is the kind of a record.
+type Op byte
+
+// The kinds of records, with the fields that they use.
+const (
+	// From the world.
+	Clock    Op = iota + 1 // A monotonic time, B wall time
+	Limits                 // A bytes of memory, B bytes of log, C 1 if unsupported calls return ENOSYS
+	Schedule               // A seed, B one in B scheduling points yields, C longest lag
+	Arg                    // S argument
+	Env                    // S variable
+	Boot                   // A host, S host name
+	Disk                   // A failing writes per million, B capacity or 0
+	Synced                 // A 1 if the oldest sync has failed
+	Signal                 // A number
+
+	// From the kernel.
+	Idle      // A time of the next timer or 0, B bytes in files; the last record of a step
+	Log       // Data
+	Note      // S subject, Data text; for explanations
+	DiskError // S call, Data error
+	Exit      // A Cause, B number, S text, Data stack
+	Listen    // A port, B 1 if other hosts can now connect to it
+
+	// In both directions.
+	Control  // Data of ControlDevice
+	Stacks   // Data stacks of all goroutines; empty in the request
+	Datagram // B host, C Ports, Data
+
+	// About the connection A. The kernel numbers those that it dials from 1; the others have negative numbers.
+	Dial      // B host, C Ports
+	Connected // the dial has succeeded
+	Bytes     // Data
+	Window    // B bytes that the receiver has read
+	Fin       // the sender writes no more
+	Probe     // keep-alive
+	Reset     // the connection was refused or aborted
+	Close     // the sender has closed its socket
+
+	// About the inode A. S is a path, of which only the last element has an effect.
+	Inode     // B mode, C time, Data target of a symbolic link; creates the inode or sets its attributes
+	Link      // B directory
+	Unlink    // B directory
+	Rename    // B old directory, C new directory, Data new path
+	Write     // B offset, C time, Data
+	Resize    // B size, C time
+	BadSector // B sector
+	Sync      // answered by Synced
+)
+
+// The causes in an Exit record, with the meaning of its number.
+const (
+	Exited      = iota // status
+	Signaled           // signal
+	Panicked           // none
+	Unsupported        // system call
+	Spinning           // scheduling points passed
+	LogFlood           // limit
+)
+
+// The first argument of a program that takes steps from the world, with and without the seccomp filter.
+const (
+	Confined   = "-schism.confined"
+	Unconfined = "-schism.unconfined"
+)
+
+// ControlDevice is the file through which a client program gets its operations.
+const ControlDevice = "/dev/schism"
+
+// A host is an IPv4 address as a number. Server N is Servers+N, and client N is Clients+N.
+const (
+	Servers = 127<<24 | 1<<8
+	Clients = 127<<24 | 2<<8
+)
+
+// WindowSize is the number of bytes that a connection takes before the receiver must read.
+const WindowSize = 256 << 10
+
+// Ports packs the ports of a sender and a receiver.
+func Ports(from, to uint16) int64 { return int64(from)<<16 | int64(to) }
+
+// Record is one message. Its Op defines the other fields.
+type Record struct {
+	Op      Op
+	A, B, C int64
+	S       string
+	Data    []byte
+}
+
+// Ports unpacks the field C.
+func (r Record) Ports() (from, to uint16) { return uint16(r.C >> 16), uint16(r.C) }
+
+// Frame is a list of records after a header, which holds the size of the whole frame. An empty slice has no records.
+type Frame []byte
+
+// HeaderSize is the size of the header of a frame.
+const HeaderSize = 8
+
+// Add appends a record.
+func (f *Frame) Add(r Record) {
+	b := *f
+	if len(b) == 0 {
+		b = append(b, make([]byte, HeaderSize)...)
+	}
+	b = append(b, byte(r.Op))
+	for _, n := range [...]int64{r.A, r.B, r.C, int64(len(r.S)), int64(len(r.Data))} {
+		b = binary.AppendVarint(b, n)
+	}
+	b = append(append(b, r.S...), r.Data...)
+	binary.LittleEndian.PutUint64(b, uint64(len(b)))
+	*f = b
+}
+
+// Cut splits b after its first frame. The frame is nil if b does not begin with a complete one.
+func Cut(b []byte) (f Frame, rest []byte) {
+	if len(b) >= HeaderSize {
+		if n := binary.LittleEndian.Uint64(b); n >= HeaderSize && n <= uint64(len(b)) {
+			return b[:n], b[n:]
+		}
+	}
+	return nil, b
+}
+
+// Records returns the records of f, up to the first malformed one. Their Data are parts of f.
+func (f Frame) Records() iter.Seq[Record] {
+	return func(yield func(Record) bool) {
+		for b := f[min(HeaderSize, len(f)):]; len(b) > 0; {
+			op := Op(b[0])
+			b = b[1:]
+			var n [5]int64
+			for i := range n {
+				v, size := binary.Varint(b)
+				if size <= 0 {
+					return
+				}
+				n[i], b = v, b[size:]
+			}
+			text, end := n[3], n[3]+n[4]
+			if text < 0 || end < text || end > int64(len(b)) ||
+				!yield(Record{op, n[0], n[1], n[2], string(b[:text]), b[text:end:end]}) {
+				return
+			}
+			b = b[end:]
+		}
+	}
+}

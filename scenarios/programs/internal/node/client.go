@@ -1,0 +1,124 @@
+package node
+
+import (
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// Transport performs the attempts of a client: each passes one operation to one server.
+type Transport interface {
+	Attach(h sim.Host)
+	Detach()
+	Listens(port uint16) bool
+	// step handles an event. If next is not nil, it replaces the current attempt. step returns the result of the
+	// current attempt once it has one.
+	step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) *result
+}
+
+// attempt is an operation for one server. The zero value is no attempt.
+type attempt struct {
+	number sim.Token
+	server sim.NodeID
+	op     any
+}
+
+type result struct {
+	outcome sim.Outcome
+	output  any
+	// problem explains an outcome other than OK.
+	problem string
+}
+
+// client wraps the harness's default client, which decides when to call, retry and give up. Each channel that it dials
+// becomes an attempt of a transport.
+type client[I any] struct {
+	Transport
+	inner   sim.Machine
+	current attempt
+	request *harness.Request[I]
+	// changed is set if the transport has not got current yet.
+	changed bool
+	// doubts counts the attempts of the open operation that may have taken effect.
+	doubts int
+	// held is a result that came in the step that began its attempt. An operation must not end in that step.
+	held *result
+}
+
+// NewClient returns the machine of a client. inner is the default client of a service with operations of type I.
+func NewClient[I any](inner sim.Machine, t Transport) sim.Machine {
+	return &client[I]{Transport: t, inner: inner}
+}
+
+// Done reports whether all operations have ended.
+func (c *client[I]) Done() bool { return c.inner.(interface{ Done() bool }).Done() }
+
+// Step implements [sim.Machine].
+func (c *client[I]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	switch {
+	case ev.Kind == sim.Start || ev.Kind == sim.Timeout && ev.Timer < timerAnswer:
+		if c.stepInner(now, ev, out); ev.Kind == sim.Start && c.Done() {
+			return // a client without operations needs no process
+		}
+	case ev.Kind == sim.Timeout && ev.Timer == timerAnswer:
+		c.conclude(now, c.held, out)
+		return
+	}
+	if !c.changed {
+		c.conclude(now, c.step(now, &ev, out, nil), out)
+		return
+	}
+	c.changed = false
+	if c.held = c.step(now, &ev, out, &c.current); c.held != nil {
+		out.SetTimer(timerAnswer, 0, 0)
+	}
+}
+
+// conclude passes the result of the current attempt, if there is one, to the default client.
+func (c *client[I]) conclude(now sim.Time, r *result, out *sim.Effects) {
+	if c.held = nil; r == nil {
+		return
+	}
+	ev := sim.Event{Kind: sim.Receive, From: c.current.server, Chan: sim.ChanID(c.current.number)}
+	switch r.outcome {
+	case sim.OK:
+		ev.Msg = c.request.Answer(r.output)
+	case sim.Failed:
+		ev.Msg = c.request.Refuse()
+		c.doubts--
+	default:
+		ev.Kind = sim.Closed
+	}
+	if r.outcome != sim.OK && out.Tracing() {
+		out.Decide("request to "+ev.From.String(), readable(r.problem))
+	}
+	c.stepInner(now, ev, out)
+}
+
+// stepInner steps the default client, and takes over its effects on channels.
+func (c *client[I]) stepInner(now sim.Time, ev sim.Event, out *sim.Effects) {
+	from, dialed := len(out.List()), false
+	c.inner.Step(now, ev, out)
+	out.Rewrite(from, func(f sim.Effect) (_ sim.Effect, keep bool) {
+		switch f.Kind {
+		case sim.EffectDial:
+			c.current, dialed = attempt{number: f.Token, server: f.To}, true
+		case sim.EffectSendOn:
+			c.request = f.Msg.(*harness.Request[I])
+			c.current.op, c.changed = c.request.Op, true
+			c.doubts++
+		case sim.EffectCloseChan:
+			c.current, c.changed = attempt{}, true
+		case sim.EffectReturn:
+			if f.Outcome == sim.Unknown && c.doubts == 0 {
+				f.Outcome = sim.Failed
+			}
+			c.doubts, keep = 0, true
+		default:
+			keep = true
+		}
+		return f, keep
+	})
+	if a := c.current; dialed {
+		c.stepInner(now, sim.Event{Kind: sim.Opened, From: a.server, Token: a.number, Chan: sim.ChanID(a.number)}, out)
+	}
+}

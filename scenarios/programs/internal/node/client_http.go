@@ -1,0 +1,144 @@
+package node
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+const maxRedirects = 5
+
+// HTTP maps operations to HTTP requests.
+type HTTP struct {
+	Port    int
+	Header  http.Header
+	Request func(op any) (method, target, body string)
+	// Result interprets a response that is no redirect.
+	Result func(op any, status int, body []byte) (output any, o sim.Outcome, err error)
+}
+
+// httpTransport speaks HTTP/1.1 without a process, over one connection for each request.
+type httpTransport struct {
+	base
+	*HTTP
+	op        any
+	url       *url.URL
+	redirects int
+	dials     uint16
+
+	channel  sim.ChanID
+	sent     bool
+	received []byte
+}
+
+// NewHTTPTransport returns the transport of an HTTP client.
+func NewHTTPTransport(r *Run, id sim.NodeID, h *HTTP) Transport {
+	return &httpTransport{base: base{id: id, run: r}, HTTP: h}
+}
+
+func (*httpTransport) Detach()             {}
+func (*httpTransport) Listens(uint16) bool { return false }
+
+func (t *httpTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) (r *result) {
+	t.out = out
+	s, _ := ev.Msg.(*segment)
+	switch {
+	case next != nil && next.number == 0:
+		t.hangUp()
+	case next != nil:
+		_, target, _ := t.Request(next.op)
+		t.op, t.redirects, t.url = next.op, 0, &url.URL{Scheme: "http", Host: fmt.Sprint(next.server, ":", t.Port)}
+		r = t.connect(target)
+	case t.channel == 0 || ev.Chan != t.channel:
+	case ev.Kind == sim.Opened:
+		t.send()
+	case !t.sent:
+		r = &result{outcome: sim.Failed, problem: "connection to " + t.url.Host + " refused"}
+	case s == nil && t.host.WasReset(t.channel) || s != nil && s.op == wire.Reset:
+		r = &result{outcome: sim.Unknown, problem: "connection reset"}
+	case s == nil || s.op == wire.Fin:
+		r = t.parse(true)
+	case s.op == wire.Bytes:
+		t.received = append(t.received, s.data...)
+		r = t.parse(false)
+	}
+	if r != nil {
+		t.hangUp()
+	}
+	return r
+}
+
+func (t *httpTransport) hangUp() {
+	if t.channel != 0 {
+		t.out.Close(t.channel)
+	}
+	t.channel, t.sent, t.received = 0, false, t.received[:0]
+}
+
+// connect opens a connection for a URL, which may be relative to the previous one. It returns nil on success.
+func (t *httpTransport) connect(location string) *result {
+	t.hangUp()
+	u, err := t.url.Parse(location)
+	if err != nil {
+		return &result{outcome: sim.Failed, problem: err.Error()}
+	}
+	i := slices.IndexFunc(t.run.Servers, func(n sim.NodeID) bool {
+		return u.Hostname() == n.String() || u.Hostname() == IP(n)
+	})
+	if i < 0 || u.Scheme != "http" || t.redirects > maxRedirects {
+		return &result{outcome: sim.Failed, problem: "cannot follow the redirect to " + location}
+	}
+	port, err := strconv.ParseUint(u.Port(), 10, 16)
+	if err != nil {
+		port = 80
+	}
+	t.dials++
+	t.url, t.channel = u, t.host.Connect(t.run.Servers[i], 1<<15|t.dials, uint16(port))
+	return nil
+}
+
+func (t *httpTransport) send() {
+	method, _, body := t.Request(t.op)
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: %d\r\n",
+		method, t.url.RequestURI(), t.url.Host, len(body))
+	_ = t.Header.Write(&b)
+	b.WriteString("\r\n" + body)
+	t.sent = true
+	t.write(t.channel, b.Bytes())
+}
+
+// parse returns the result of the response, or nil if the attempt continues.
+func (t *httpTransport) parse(closed bool) *result {
+	var body []byte
+	response, err := http.ReadResponse(bufio.NewReaderSize(bytes.NewReader(t.received), 256), nil)
+	if err == nil {
+		body, err = io.ReadAll(response.Body)
+	}
+	switch {
+	case !closed && (err != nil || response.ContentLength < 0 && response.TransferEncoding == nil):
+		return nil
+	case err != nil:
+		return &result{outcome: sim.Unknown, problem: err.Error()}
+	}
+	// 303 See Other follows a request that was carried out, and the other redirects one that was not.
+	if to := response.Header.Get("Location"); to != "" && response.StatusCode/100 == 3 &&
+		response.StatusCode != http.StatusSeeOther {
+		t.redirects++
+		return t.connect(to)
+	}
+	output, outcome, err := t.Result(t.op, response.StatusCode, body)
+	if err == nil {
+		err = errors.New(response.Status)
+	}
+	return &result{outcome, output, err.Error()}
+}

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+// Request is a line of JSON that a client program reads from the control device. It cancels the previous request. One
+// with the number 0 does nothing else.
+type Request struct {
+	Number     sim.Token
+	Server, Op string
+	Servers    []string
+}
+
+// Response is a line of JSON that a client program writes to the control device.
+type Response struct {
+	Number  sim.Token
+	Outcome sim.Outcome
+	Output  json.RawMessage
+	Error   string
+}
+
+// programTransport passes attempts to a program, whose outputs have the type O.
+type programTransport[O any] struct {
+	*process
+	// open is the number of the attempt in progress, or 0.
+	open sim.Token
+}
+
+// NewProgramTransport returns the transport of a client program whose outputs have the type O.
+func NewProgramTransport[O any](r *Run, id sim.NodeID, p *Program) Transport {
+	return &programTransport[O]{process: newProcess(r, id, p)}
+}
+
+func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) (r *result) {
+	t.begin(now, ev, out)
+	if next != nil && next.number != t.open {
+		request := Request{Number: next.number, Server: next.server.String(), Op: fmt.Sprint(next.op)}
+		for _, id := range t.run.Servers {
+			request.Servers = append(request.Servers, id.String())
+		}
+		line, _ := json.Marshal(request)
+		t.in.Add(wire.Record{Op: wire.Control, Data: append(line, '\n')})
+		t.open = next.number
+	}
+	t.exchange()
+	for line := range bytes.Lines(t.control) {
+		var response Response
+		var output O
+		err := json.Unmarshal(line, &response)
+		if err == nil && response.Outcome == sim.OK {
+			err = json.Unmarshal(response.Output, &output)
+		}
+		if err != nil {
+			t.fail("client-output", fmt.Sprintf("its output is not of the service's type %T: %v", output, err), nil)
+		} else if response.Number == t.open {
+			t.open, r = 0, &result{response.Outcome, output, response.Error}
+		}
+	}
+	t.control = t.control[:0]
+	return r
+}

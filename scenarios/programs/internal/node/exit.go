@@ -1,0 +1,125 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"schism/scenarios/programs/internal/child"
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+const (
+	sigkill, sigterm = 9, 15
+	// gracePeriod is the time from SIGTERM to SIGKILL, as in Docker.
+	gracePeriod = 10 * time.Second
+	// restartDelay is the time from an expected exit to the next start.
+	restartDelay = 500 * time.Millisecond
+)
+
+// Terminate is the message that makes a server restart gracefully.
+type Terminate struct{}
+
+// Kind implements [sim.Message].
+func (Terminate) Kind() string { return "Signal" }
+
+// Fold implements [sim.Message].
+func (Terminate) Fold(d sim.Digest) sim.Digest { return d }
+
+// String implements [sim.Message].
+func (Terminate) String() string { return "SIGTERM" }
+
+func (p *process) terminate() {
+	if !p.terminating {
+		p.terminating = true
+		p.in.Add(wire.Record{Op: wire.Signal, A: sigterm})
+		p.out.SetTimer(timerGrace, gracePeriod, gracePeriod)
+	}
+}
+
+// exited handles the end of the program as its kernel reports it. A server may exit or panic after a disk fault, and
+// may exit after SIGTERM; every other end is a violation.
+func (p *process) exited(r wire.Record) {
+	if len(p.partial) > 0 {
+		p.output([]byte("\n"))
+	}
+	s := parseStack(string(r.Data))
+	id, reason := "exit:"+s.culprit(), fmt.Sprint("exit status ", r.B)
+	switch r.A {
+	case wire.Unsupported:
+		name := p.program.Binary.SystemCall(r.B)
+		if reason = "the system call " + name; r.S != "" {
+			reason += " with " + r.S
+		}
+		p.fail("unsupported:"+name, reason+" is not simulated; turn off the feature that needs it, or set "+
+			"Program.AllowUnsupported to make it fail with ENOSYS", s)
+		return
+	case wire.Spinning:
+		p.fail("hang:busy", fmt.Sprintf("it passed %d locks, channel operations, clock readings and system calls "+
+			"without ever waiting", r.B), s)
+		return
+	case wire.LogFlood:
+		p.fail("limit:log", fmt.Sprintf("it has logged more than %d bytes (Limits.Log)", r.B), s)
+		return
+	case wire.Signaled:
+		id, reason = "exit:signal", "signal: "+r.S
+	case wire.Panicked:
+		id, reason = "panic:"+s.culprit(), "panic: "+readable(r.S)
+	}
+	switch server := !p.id.IsClient(); {
+	case server && (p.diskFailed || r.A != wire.Panicked && (p.terminating || p.program.MayExit)):
+		p.host.Respawn(reason, restartDelay)
+	case server && p.volume.Damaged:
+		p.out.Exit(reason)
+	default:
+		for _, line := range p.tail {
+			if r.A != wire.Panicked {
+				reason += "\n    log: " + readable(line)
+			}
+		}
+		p.fail(id, reason, s)
+		return
+	}
+	p.save("--- ends: " + reason)
+	p.kill()
+}
+
+var fatalError = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
+
+// died handles the end of a process that its kernel could not report.
+func (p *process) died(err error) {
+	d, ok := errors.AsType[*child.Death](err)
+	if !ok {
+		d = new(child.Death)
+	}
+	if d.Stderr != "" {
+		p.save(d.Stderr)
+	}
+	s := parseStack(d.Stderr)
+	switch fatal := fatalError.FindString(d.Stderr); {
+	case d.Hung:
+		p.fail("hang:cpu", fmt.Sprintf("it was stopped after %v of real CPU time without waiting (Limits.Step)",
+			p.program.StepTime), s)
+	case strings.HasSuffix(fatal, "memory limit exceeded") || strings.HasSuffix(fatal, "out of memory"):
+		p.fail("limit:memory", fmt.Sprintf("its heap and files need more than %d bytes (Limits.Memory)",
+			p.program.Memory), s)
+	case strings.HasPrefix(d.Stderr, "SIGSYS"):
+		p.fail("unsupported:assembly", "a system call from assembly code was blocked; make it through the package "+
+			"syscall, or turn off the feature that needs it", s)
+	case fatal != "":
+		p.fail("fatal:"+s.culprit(), readable(fatal), s)
+	default:
+		p.fail("process-lost", "its process failed outside the simulation: "+readable(strings.TrimSpace(err.Error())),
+			s)
+	}
+}
+
+// fail ends the process, and the run with a violation.
+func (p *process) fail(id, reason string, s stack) {
+	p.save("--- ends: " + reason + s.String())
+	p.host.Fail(sim.Violatef(id, "%s (%s): %s%s", p.id, p.program.Binary.Name, reason, s))
+	p.kill()
+}

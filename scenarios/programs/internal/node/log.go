@@ -1,0 +1,131 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"regexp"
+	"strconv"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// Patterns is programs.Log in compiled form. Only Show is never nil.
+type Patterns struct{ Leads, Follows, Applied, Show *regexp.Regexp }
+
+const (
+	// maxShown is the number of log lines of one process in a story, and maxLine their width.
+	maxShown, maxLine = 5, 200
+	// tailLines is the number of log lines in the report of an exit.
+	tailLines = 3
+)
+
+// log holds the state that is derived from the output of a process. The output is no part of the digest.
+type log struct {
+	partial []byte
+	tail    []string
+	shown   int
+	logFile io.Writer
+
+	reign   sim.Reign
+	leads   bool
+	applied []checker.Decision
+}
+
+// output handles bytes from the standard output or error.
+func (p *process) output(b []byte) {
+	for part := range bytes.Lines(b) {
+		p.partial = append(p.partial, part...)
+		if line, complete := bytes.CutSuffix(p.partial, []byte("\n")); complete {
+			p.partial = p.partial[:0]
+			p.line(string(line))
+		}
+	}
+}
+
+// save writes a line to the logs, with the virtual time.
+func (p *process) save(line string) {
+	if p.logFile != nil {
+		fmt.Fprintf(p.logFile, "%-12s %s\n", p.host.View().Now(), line)
+	}
+	if p.run.Log != nil {
+		fmt.Fprintf(p.run.Log, "%-12s %s %s\n", p.host.View().Now(), p.id, line)
+	}
+}
+
+func (p *process) line(line string) {
+	patterns := &p.program.Patterns
+	p.save(line)
+	p.tail = append(p.tail[max(0, len(p.tail)+1-tailLines):], line)
+	if (p.out.Tracing() || p.run.Told()) && patterns.Show.MatchString(line) {
+		if p.shown++; p.shown <= maxShown {
+			p.narrate("log", readable(line))
+		} else {
+			p.out.Decide("log", readable(line))
+		}
+	}
+	if m := match(patterns.Leads, line); m != nil {
+		p.reign, p.leads = sim.Reign(p.number(m, "Leads")), true
+		p.out.Mark("leader-elected")
+	} else if match(patterns.Follows, line) != nil {
+		p.leads = false
+	}
+	if m := match(patterns.Applied, line); m != nil {
+		p.applied = append(p.applied,
+			checker.Decision{Kind: checker.Applied, Position: checker.Position(p.number(m, "Applied")), Value: m[2]})
+	}
+}
+
+func match(pattern *regexp.Regexp, line string) []string {
+	if pattern == nil {
+		return nil
+	}
+	return pattern.FindStringSubmatch(line)
+}
+
+// number returns the first group of a match of the named pattern.
+func (p *process) number(m []string, pattern string) uint64 {
+	n, err := strconv.ParseUint(m[1], 10, 63)
+	if err != nil {
+		p.host.Fail(sim.Violatef("log-pattern", "the first group of Log.%s must match a number, not %q in %q",
+			pattern, m[1], m[0]))
+	}
+	return n
+}
+
+var (
+	// address matches a printed pointer, which differs from run to run.
+	address   = regexp.MustCompile(`0x[0-9a-f]{10,12}\b`)
+	timestamp = regexp.MustCompile(`(time=|"(ts|time)":")?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.]+Z?(",|\s+)`)
+)
+
+// readable returns a line of a program for a story: short, and without time stamps and addresses.
+func readable(line string) string {
+	return shorten(timestamp.ReplaceAllString(address.ReplaceAllString(shorten(line, 4*maxLine), "0x…"), ""), maxLine)
+}
+
+// leader is a server whose log shows whether it leads.
+type leader struct{ *process }
+
+// Reign implements [sim.Leader].
+func (l leader) Reign() (sim.Reign, bool) { return l.reign, l.leads }
+
+// NewServer returns the machine of a server. It is a [sim.Leader] if the cluster has leaders.
+func NewServer(r *Run, id sim.NodeID, p *Program, leaders bool) sim.Machine {
+	if leaders {
+		return leader{newProcess(r, id, p)}
+	}
+	return newProcess(r, id, p)
+}
+
+// Applied returns the entries that a server has applied according to its log.
+func Applied(m sim.Machine) []checker.Decision {
+	switch m := m.(type) {
+	case leader:
+		return m.applied
+	case *process:
+		return m.applied
+	}
+	return nil
+}

@@ -1,0 +1,277 @@
+// Package node makes programs the servers and clients of a simulated world. It turns the events of the world into
+// records for the program's kernel, and the kernel's records into effects.
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/child"
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/volume"
+	"schism/sim"
+)
+
+// The clocks of a program at the start of a run, in nanoseconds. Epoch is 2027-01-15 08:00 UTC.
+const (
+	Epoch  = 1_800_000_000 * int64(time.Second)
+	uptime = int64(time.Hour)
+)
+
+// The timers of a node. Those below are the default client's.
+const (
+	timerProgram sim.TimerID = sim.MaxTimers - 1 - iota
+	timerGrace
+	timerAnswer
+)
+
+// The decisions of a node, as values of sim.Key.To.
+const (
+	decideSeed sim.NodeID = iota + 1
+	decideSplit
+)
+
+// Run holds the settings of one run.
+type Run struct {
+	*harness.Run
+	// One in Yield scheduling points passes the turn, and one in Split writes to a connection is cut in two; 0 is none.
+	Yield, Split int
+	Lag          time.Duration
+	StrictSync   bool
+	// Log, if not nil, gets the logs of all nodes.
+	Log io.Writer
+}
+
+// Program is a binary with the configuration of one node. See programs.Program for the fields.
+type Program struct {
+	Binary    *build.Binary
+	Args, Env []string
+	Files     map[string]string
+	Patterns  Patterns
+
+	Memory, LogSize           int64
+	StepTime                  time.Duration
+	MayExit, AllowUnsupported bool
+}
+
+// base is the part that all machines of this package have.
+type base struct {
+	id   sim.NodeID
+	run  *Run
+	host sim.Host
+	// out is set during a step.
+	out *sim.Effects
+}
+
+// Attach implements [sim.External].
+func (b *base) Attach(h sim.Host) { b.host = h }
+
+func (b *base) key(decision sim.NodeID) sim.Key {
+	return sim.Key{Decision: sim.DecideUser, From: b.id, To: decision}
+}
+
+// narrate adds a line to the story, and to explanations.
+func (b *base) narrate(subject, text string) {
+	b.out.Decide(subject, text)
+	if v := b.host.View(); b.run.Told() {
+		b.run.Note(&sim.StepInfo{Seq: v.Seq(), At: v.Now(), Node: b.id}, fmt.Sprintf("%s: %s: %s", b.id, subject, text))
+	}
+}
+
+// process is one life of a program.
+type process struct {
+	base
+	program *Program
+	child   *child.Process // nil once it has ended
+	volume  *volume.Volume
+	// steps, if not nil, records the frames for a replay.
+	steps io.Writer
+
+	now sim.Time
+	in  wire.Frame
+	// phase offsets the wall clock by less than 1 µs, so that nodes that seed from it draw different numbers.
+	phase int64
+	// wake is the setting of timerProgram, on the program's clock; 0 if it is not set.
+	wake  int64
+	syncs sim.Token
+	// control holds the output to the control device.
+	control []byte
+	// diskFailed is set once a call has returned a disk fault, and terminating once SIGTERM was sent.
+	diskFailed, terminating bool
+
+	connections
+	log
+}
+
+func newProcess(r *Run, id sim.NodeID, p *Program) *process {
+	return &process{base: base{id: id, run: r}, program: p, connections: newConnections()}
+}
+
+// Step implements [sim.Machine].
+func (p *process) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	p.begin(now, &ev, out)
+	p.exchange()
+	acts := func(f sim.Effect) bool { return f.Kind != sim.EffectSetTimer && f.Kind != sim.EffectStopTimer }
+	if s, ok := ev.Msg.(*segment); ok && s.part == "first" && slices.ContainsFunc(out.List(), acts) {
+		out.Decide("short read", "acts before the rest arrives")
+	}
+}
+
+// begin adds the records for an event to the next frame.
+func (p *process) begin(now sim.Time, ev *sim.Event, out *sim.Effects) {
+	p.now, p.out, p.in = now, out, p.in[:0]
+	if ev.Kind == sim.Start {
+		p.start()
+	}
+	disk := p.host.Disk()
+	p.in.Add(wire.Record{Op: wire.Clock, A: uptime + int64(now), B: Epoch + p.phase + int64(ev.Wall)})
+	p.in.Add(wire.Record{Op: wire.Disk, A: int64(disk.WriteError), B: disk.Capacity})
+	switch {
+	case ev.Kind == sim.Synced || ev.Kind == sim.SyncFailed:
+		file, ok := p.volume.EndSync(ev.Kind == sim.SyncFailed, disk)
+		if p.in.Add(wire.Record{Op: wire.Synced, A: flag(!ok)}); ok {
+			p.host.Change(&volume.Change{Record: wire.Record{Op: wire.Synced, S: file}})
+		}
+	case ev.Kind == sim.Timeout && ev.Timer == timerProgram:
+		p.wake = 0
+	case ev.Kind == sim.Timeout && ev.Timer == timerGrace:
+		p.in.Add(wire.Record{Op: wire.Signal, A: sigkill})
+	case ev.Msg == Terminate{}:
+		p.terminate()
+	default:
+		p.arrive(ev)
+	}
+}
+
+func flag(b bool) int64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// start starts the process, and adds its files and configuration to the first frame.
+func (p *process) start() {
+	program, chooser := p.program, p.host.Chooser()
+	if p.volume, _ = p.host.Volume().(*volume.Volume); p.volume == nil {
+		p.volume = volume.New(volume.Config{Node: p.id, Chooser: chooser, Files: program.Files,
+			Strict: p.run.StrictSync})
+		p.host.Mount(p.volume)
+	}
+	for _, l := range p.volume.Losses {
+		p.narrate(l.Cause, l.Effect)
+	}
+	p.volume.Losses = nil
+	p.volume.Open(p.in.Add)
+	// The number of the node and of its life keep the seeds apart even if the shrinker makes all choices 0.
+	life := p.host.View().Incarnation(p.id)
+	seed := sim.Digest(chooser.Span(p.key(decideSeed), 0, math.MaxInt64)).Mix(uint64(p.id)).Mix(uint64(life))
+	p.phase = int64(seed % 1000)
+	p.in.Add(wire.Record{Op: wire.Schedule, A: int64(seed), B: int64(p.run.Yield), C: int64(p.run.Lag)})
+	p.in.Add(wire.Record{Op: wire.Limits, A: program.Memory, B: program.LogSize, C: flag(program.AllowUnsupported)})
+	for _, arg := range program.Args {
+		p.in.Add(wire.Record{Op: wire.Arg, S: arg})
+	}
+	for _, variable := range program.Env {
+		p.in.Add(wire.Record{Op: wire.Env, S: variable})
+	}
+	p.in.Add(wire.Record{Op: wire.Boot, A: hostOf(p.id), S: p.id.String()})
+
+	steps := fmt.Sprintf("%s-%d.steps", p.id, life)
+	if p.steps, p.logFile = p.run.Attachment(steps), p.run.Attachment(p.id.String()+".log"); p.steps != nil {
+		p.save(fmt.Sprintf("--- starts; to replay this process alone: %s %s", program.Binary.File, steps))
+	}
+	var err error
+	p.child, err = child.Start(child.Config{File: program.Binary.File, Memory: program.Memory,
+		StepTime: program.StepTime})
+	if err != nil {
+		p.died(err)
+	}
+}
+
+// exchange sends the frame to the process, and carries out its answer.
+func (p *process) exchange() {
+	if p.child == nil {
+		return
+	}
+	answer, err := p.child.Step(p.in)
+	if p.steps != nil {
+		_, _ = p.steps.Write(append(p.in, answer...))
+	}
+	if err != nil {
+		p.died(err)
+	}
+	for r := range answer.Records() {
+		if p.child != nil {
+			p.carry(r)
+		}
+	}
+}
+
+// carry turns a record of the kernel into effects.
+func (p *process) carry(r wire.Record) {
+	switch r.Op {
+	case wire.Idle:
+		if d := time.Duration(r.A - uptime - int64(p.now)); r.A != p.wake && r.A != 0 {
+			p.out.SetTimer(timerProgram, d, d)
+		} else if r.A != p.wake {
+			p.out.StopTimer(timerProgram)
+		}
+		p.wake, p.volume.Size = r.A, r.B
+	case wire.Log:
+		p.output(r.Data)
+	case wire.Note:
+		p.out.Decide(r.S, string(r.Data))
+	case wire.DiskError:
+		if p.diskFailed {
+			p.out.Decide(r.S, string(r.Data))
+		} else {
+			p.narrate(r.S, string(r.Data))
+		}
+		p.diskFailed = true
+	case wire.Exit:
+		p.exited(r)
+	case wire.Control:
+		p.control = append(p.control, r.Data...)
+	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.Sync:
+		r.Data = bytes.Clone(r.Data)
+		if p.host.Change(&volume.Change{Volume: p.volume, Record: r}); r.Op == wire.Sync {
+			p.syncs++
+			p.out.Sync(p.syncs)
+		}
+	default:
+		p.transmit(r)
+	}
+}
+
+// Detach implements [sim.External]. At the end of a run it saves the stacks of all goroutines, which show a deadlock.
+func (p *process) Detach() {
+	switch {
+	case p.child == nil || p.logFile == nil:
+	case !p.host.View().Up(p.id):
+		p.save("--- crashes")
+	default:
+		var request wire.Frame
+		request.Add(wire.Record{Op: wire.Stacks})
+		answer, _ := p.child.Step(request)
+		for r := range answer.Records() {
+			if r.Op == wire.Stacks {
+				_, _ = p.run.Attachment(p.id.String() + ".stacks").Write(r.Data)
+			}
+		}
+	}
+	p.kill()
+}
+
+func (p *process) kill() {
+	if p.child != nil {
+		p.child.Kill()
+		p.child = nil
+	}
+}

@@ -1,0 +1,63 @@
+package node
+
+import (
+	"path"
+	"regexp"
+	"strings"
+)
+
+// maxFrames is the number of frames in a violation.
+const maxFrames = 12
+
+// stack is a stack trace without the parts that differ from run to run: arguments, offsets and goroutine numbers.
+type stack []frame
+
+type frame struct{ function, place string }
+
+var (
+	framePattern = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(\S+:\d+)`)
+	// machinery matches the functions of the runtime and the kernel. messenger matches those that end a program on
+	// behalf of their caller.
+	machinery = regexp.MustCompile(`^(runtime\.|internal/|panic$)`)
+	messenger = regexp.MustCompile(`^(os|log|log/slog|sync|syscall)\.|/(zap|zapcore|logrus|zerolog|klog|glog)[./]|` +
+		`(?i)\.(panic|fatal|must|check|assert)(f|ln)?(\[\.\.\.\])?$`)
+)
+
+// parseStack returns the stack of the running goroutine in a report of the Go runtime.
+func parseStack(report string) (s stack) {
+	for goroutine := range strings.SplitSeq(report, "\n\n") {
+		if !strings.Contains(goroutine, " [running") {
+			continue
+		}
+		for _, m := range framePattern.FindAllStringSubmatch(goroutine, -1) {
+			if m[1] == "panic" { // the frames so far are deferred calls that have panicked again
+				s = nil
+			}
+			if !machinery.MatchString(m[1]) {
+				s = append(s, frame{m[1], m[2]})
+			}
+		}
+		if s != nil {
+			break
+		}
+	}
+	return s
+}
+
+// culprit returns the function that has decided to end the program.
+func (s stack) culprit() string {
+	for _, f := range s {
+		if !messenger.MatchString(f.function) {
+			return path.Base(f.function)
+		}
+	}
+	return "main.main"
+}
+
+func (s stack) String() string {
+	var b strings.Builder
+	for _, f := range s[:min(len(s), maxFrames)] {
+		b.WriteString("\n    at " + path.Base(f.function) + " (" + f.place + ")")
+	}
+	return b.String()
+}

@@ -1,0 +1,94 @@
+// Package overlay computes the files for "go build -overlay" that make a stock Go toolchain build simulated programs.
+// They add a deterministic scheduler to the runtime, and send system calls to the simulated kernel.
+package overlay
+
+import (
+	"embed"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"strings"
+
+	"schism/scenarios/programs/internal/guest"
+)
+
+// Releases lists the supported releases of Go. That all edits apply proves too little: add a release only after the
+// tests of the package programs have passed on it.
+var Releases = []string{"go1.26", "go1.27"}
+
+//go:embed hooks
+var hooks embed.FS
+
+// A rewrite replaces each match of a regular expression in the files that match a pattern.
+type rewrite struct{ files, old, text string }
+
+var rewrites = []rewrite{
+	// Go 1.27 hashes keys of 8 bytes in line.
+	{"internal/runtime/maps/*.go", `memHash64(AES|Fallback)\((.*), m\.seed\)`,
+		"func(k uint64) uintptr { return typ.Hasher(abi.NoEscape(unsafe.Pointer(&k)), m.seed) }($2)"},
+	{"internal/runtime/maps/*.go", `([\w.]+)\.Hasher\(`, "simMapHash($1, "},
+	{"syscall/zsyscall_linux_a??64.go", `rawSyscallNoError\(`, "simNoError("},
+	// On amd64 this call bypasses the kernel.
+	{"syscall/syscall_linux_amd64.go", `:= gettimeofday\(`, ":= simGettimeofday("},
+}
+
+// Files returns the new and changed files of the standard library in src, by their names in it.
+func Files(src fs.FS) (map[string]string, error) {
+	files := added()
+	change := func(name string, apply func(string) (string, error)) error {
+		old, ok := files[name]
+		if !ok {
+			b, err := fs.ReadFile(src, name)
+			if err != nil {
+				return err
+			}
+			old = string(b)
+		}
+		text, err := apply(old)
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		if text != old {
+			files[name] = text
+		}
+		return nil
+	}
+	for _, r := range rewrites {
+		old := regexp.MustCompile(r.old)
+		replace := func(s string) (string, error) { return old.ReplaceAllString(s, r.text), nil }
+		names, _ := fs.Glob(src, r.files)
+		for _, name := range names {
+			if err := change(name, replace); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, e := range edits {
+		if err := change(e.file, e.apply); err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}
+
+// added returns the new files. The package os links the kernel in. It does so through an empty package, whose export
+// data never changes, so that a new kernel does not invalidate the build cache for all that imports os.
+func added() map[string]string {
+	files := map[string]string{
+		"os/schism.go":            "package os\n\nimport _ \"internal/schism\"\n",
+		"internal/schism/link.go": "package schism\n\nimport _ \"internal/schism/boot\"\n",
+	}
+	for _, pkg := range []string{"runtime", "syscall", "sync", "internal/runtime/maps"} {
+		text, _ := hooks.ReadFile("hooks/" + path.Base(pkg) + ".txt")
+		files[pkg+"/schism.go"] = string(text)
+	}
+	names, _ := fs.Glob(guest.Sources, "*/*.go")
+	for _, name := range names {
+		if !strings.HasSuffix(name, "_test.go") {
+			text, _ := guest.Sources.ReadFile(name)
+			files["internal/schism/"+name] = strings.ReplaceAll(string(text), guest.Path, "internal/schism")
+		}
+	}
+	return files
+}

@@ -1,0 +1,63 @@
+package volume
+
+import (
+	"fmt"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+// Change is a record about files as an effect of a step. One of the kind Synced only shows that a sync has ended.
+type Change struct {
+	Volume *Volume
+	Record wire.Record
+}
+
+// Apply implements [sim.VolumeChange].
+func (c *Change) Apply() {
+	if c.Record.Op != wire.Synced {
+		c.Volume.Apply(c.Record)
+	}
+}
+
+// Fold implements [sim.VolumeChange].
+func (c *Change) Fold(d sim.Digest) sim.Digest {
+	r := &c.Record
+	return d.Mix(uint64(r.Op)).Mix(uint64(r.A)).Mix(uint64(r.B)).Mix(uint64(r.C)).MixString(r.S).MixBytes(r.Data)
+}
+
+// String implements [sim.VolumeChange].
+func (c *Change) String() string {
+	switch r := &c.Record; r.Op {
+	case wire.Link:
+		return "creates " + r.S
+	case wire.Unlink:
+		return "removes " + r.S
+	case wire.Rename:
+		return fmt.Sprintf("renames %s to %s", r.S, r.Data)
+	case wire.Write:
+		return "writes " + r.S
+	case wire.Resize:
+		return fmt.Sprintf("resizes %s to %d bytes", r.S, r.B)
+	case wire.Sync:
+		return "starts fsync " + r.S
+	case wire.Synced:
+		return "ends fsync " + r.S
+	}
+	return ""
+}
+
+// noun names a pending change.
+func noun(r wire.Record) string {
+	switch r.Op {
+	case wire.Link:
+		return "the creation of " + r.S
+	case wire.Unlink:
+		return "the removal of " + r.S
+	case wire.Rename:
+		return fmt.Sprintf("the rename of %s to %s", r.S, r.Data)
+	case wire.Resize:
+		return fmt.Sprintf("the resizing of %s to %d bytes", r.S, r.B)
+	}
+	return fmt.Sprintf("the write of %d bytes to %s at %d", len(r.Data), r.S, r.B)
+}

@@ -1,0 +1,100 @@
+package volume
+
+import (
+	"fmt"
+
+	"schism/scenarios/programs/internal/guest/fstree"
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+// The decisions about a loss of power, as values of sim.Key.To.
+const (
+	decideDrop sim.NodeID = iota + 1
+	decideTear
+	decideSector
+	decideGarbage
+	decideBytes
+)
+
+const powerLoss = "the power loss"
+
+// outage is a loss of power whose effects are being decided. If every choice is 0, nothing is lost.
+type outage struct {
+	*Volume
+	loss sim.PowerLoss
+	// stopped holds the files and directories, and stale the sectors of files, that get no more changes because an
+	// earlier one was lost.
+	stopped map[int64]bool
+	stale   map[[2]int64]bool
+}
+
+// LosePower implements [sim.Volume].
+func (v *Volume) LosePower(loss sim.PowerLoss) {
+	o := outage{v, loss, map[int64]bool{}, map[[2]int64]bool{}}
+	for _, c := range v.take(all) {
+		a, b := c.A, c.A
+		if !c.isData() {
+			a, b = v.directories(&c)
+		}
+		stopped := o.stopped[a] || o.stopped[b]
+		switch {
+		case !stopped && c.Op == wire.Write:
+			o.write(c.Record)
+		case stopped || o.chance(decideDrop, loss.Drop):
+			o.stopped[a], o.stopped[b] = true, true
+			v.lose(powerLoss, "undid "+noun(c.Record))
+		default:
+			v.store(c.Record)
+		}
+	}
+	v.Size = v.durable.Used
+}
+
+func (o *outage) key(decision sim.NodeID) sim.Key {
+	return sim.Key{Decision: sim.DecideCrash, From: o.config.Node, To: decision}
+}
+
+func (o *outage) chance(decision sim.NodeID, p sim.Ratio) bool {
+	return p >= sim.Always || p > 0 && o.config.Chooser.Chance(o.key(decision), p)
+}
+
+// write decides which sectors of a write reach the disk. Garbage can only appear beyond the old end of the file.
+func (o *outage) write(r wire.Record) {
+	n := o.durable.Inodes[r.A]
+	if n == nil {
+		return
+	}
+	dropped := o.chance(decideDrop, o.loss.Drop)
+	torn := !dropped && o.chance(decideTear, o.loss.Tear)
+	lost := 0
+	for part, rest := r, r.Data; len(rest) > 0; part.B += int64(len(part.Data)) {
+		size := min(len(rest), int(fstree.SectorSize-part.B%fstree.SectorSize))
+		part.Data, rest = rest[:size], rest[size:]
+		sector := [2]int64{r.A, part.B / fstree.SectorSize}
+		if !dropped && !o.stale[sector] && !(torn && o.chance(decideSector, sim.Always/2)) {
+			o.store(part)
+			continue
+		}
+		o.stale[sector], lost = true, lost+size
+		if torn && part.B >= n.Size && o.chance(decideGarbage, o.loss.Garbage) {
+			part.Data = noise(size, o.config.Chooser.Index(o.key(decideBytes), 1<<16))
+			o.store(part)
+			o.lose(powerLoss, fmt.Sprintf("left garbage in %s at %d", r.S, part.B))
+		}
+	}
+	if lost == len(r.Data) {
+		o.lose(powerLoss, "undid "+noun(r))
+	} else if lost > 0 {
+		o.lose(powerLoss, fmt.Sprintf("tore %s, losing %d", noun(r), lost))
+	}
+}
+
+func noise(size, seed int) []byte {
+	b, d := make([]byte, size), sim.Digest(seed)
+	for i := range b {
+		d = d.Mix(uint64(i))
+		b[i] = byte(d >> 32)
+	}
+	return b
+}

@@ -1,0 +1,265 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"bufio"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/sim"
+)
+
+// probe returns the probe with the given arguments.
+func probe(args string) programs.Program {
+	return programs.Program{Package: "./testdata/probe", Args: strings.Fields(args)}
+}
+
+func pair(p programs.Program) programs.Cluster {
+	return programs.Cluster{Server: p, Clients: kv("").Clients, Sizes: []int{2},
+		Settings: map[string][]string{"yield": {"3"}, "lag": {"1ms"}, "split": {"4"}}}
+}
+
+// play runs a cluster for 140 s, with faults that are separated by semicolons.
+func play(t *testing.T, c programs.Cluster, faults string) *scenarios.Report {
+	t.Helper()
+	y := c.System(t)
+	y.SafetyOnly = true
+	return scenarios.Hosting(scenarios.Scenario{
+		Name: "probe", Servers: 2, Clients: 1, Whole: true, HealAt: 140 * time.Second,
+		Plan:    scenarios.Scripted(strings.ReplaceAll(faults, ";", "\n")),
+		Network: sim.Link{Min: time.Millisecond, Max: 5 * time.Millisecond},
+	}, y).Run(1, scenarios.Options{Attachments: true})
+}
+
+func TestProbesRepeatUnderTheCollector(t *testing.T) {
+	for _, args := range []string{"goroutines", "maps", "timers", "collector", "polling", "bulk",
+		"tls {tls-ca} {tls-cert} {tls-key}"} {
+		t.Run(strings.Fields(args)[0], func(t *testing.T) {
+			run := func() string {
+				r := play(t, pair(probe(args)), "")
+				return fmt.Sprint(r.Attachments["n1.log"], r.Digest)
+			}
+			calm := run()
+			contains(t, calm, "done")
+			t.Setenv("GOGC", "10")
+			t.Setenv("GOMAXPROCS", "4")
+			if stressed := run(); stressed != calm {
+				t.Errorf("got\n%s\nthen\n%s", calm, stressed)
+			}
+		})
+	}
+}
+
+func TestProgramsObserve(t *testing.T) {
+	const outage = "2s crash n1 losing 100%;"
+	for _, tt := range []struct{ name, args, faults, log string }{
+		{"open port", "dial n2:8080 localhost:8080", "", `(?s)n2:8080 <nil>.*localhost:8080 <nil>`},
+		{"closed port", "dial n2:1", "", `connection refused`},
+		{"crashed peer", "dial n2:8080", "1ms crash n2", `connection refused`},
+		{"peer without power", "dial n2:8080", "1ms crash n2 losing 100%", `127\.5.*connection timed out`},
+		{"peer that returns", "dial n2:8080", "1ms crash n2 losing 100%;4s restart n2", `\n4\.5.*<nil>`},
+		{"healed partition", "dial n2:8080", "1ms isolate n2;4s heal", `\n4\.0.*<nil>`},
+		{"unknown name", "dial n9:1", "", `no such host`},
+		{"EOF after a crash", "read", "2s crash n2", `\n2\.0.* 0 <nil>`},
+		{"reset by a fault", "read", "2s reset channels n1 -> n2", `connection reset by peer`},
+		{"reset by keep-alive", "read", "2s crash n2 losing 100%;3s restart n2", `\n15\.5.*connection reset by peer`},
+		{"reset by linger", "abort", "", `connection reset by peer`},
+		{"back-pressure", "deadline", "", `262144 write .* i/o timeout`},
+		{"half-close", "bulk", "", `3145728 <nil>`},
+		{"UDP", "udp", "", `ping from 127.0.1.2:7000`},
+		{"Unix socket", "unix", "", `hello`},
+		{"TLS", "tls {tls-ca} {tls-cert} {tls-key}", "", `HTTP/2.0 CN=n1`},
+
+		{"package os", "library", "", `___\.0\.0\.1 <nil> \[\] /etc`},
+		{"process crash", "disk", "2s crash n1;3s restart n1", `unsynced="data"`},
+		{"power loss", "disk", outage + "3s restart n1", `unsynced="" <nil>\n.* synced="data"`},
+		{"write error", "disk", "1ms disk n1 write-error 100%", `open synced: input/output error`},
+		{"sync error", "disk", "1ms disk n1 sync-error 100%", `sync synced: input/output error`},
+		{"full disk", "disk", "1ms disk n1 capacity 1", `write synced: no space left on device`},
+		{"lost file", "disk", outage + "3s lose n1 file syn*;4s restart n1", `\n4.* open synced: no such file`},
+		{"wipe", "disk", outage + "3s wipe n1;4s restart n1", `\n4.* open synced: no such file`},
+		{"cut file", "disk", outage + "3s lose n1 file synced bytes 1;4s restart n1", ` synced="dat" `},
+		{"bad sector", "disk", outage + "3s break n1 sectors 1;4s restart n1", `read synced: input/output error`},
+		{"backup", "disk", "2s crash n1;3s restart n1;5s crash n1;6s restore n1 disk as of 2s;7s restart n1",
+			`\n7.* synced="data" `},
+
+		{"SIGTERM", "graceful 1s", "2s provoke n1 sigterm", `got terminated\n3.*exit status 0\n3\.5.*starts`},
+		{"SIGTERM without handler", "none", "2s provoke n1 sigterm", `signal: terminated\n2\.5.*starts`},
+		{"SIGTERM too slow", "graceful 1h", "2s provoke n1 sigterm", `\n12.*signal: killed\n12\.5.*starts`},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := play(t, pair(probe(tt.args)), tt.faults)
+			if contains(t, r.Attachments["n1.log"], tt.log); r.Violation != nil {
+				t.Error(r.Violation)
+			}
+		})
+	}
+}
+
+func TestConfigurationReachesEachProgram(t *testing.T) {
+	p := probe("configuration {peers:{ip}:1} {mode}")
+	p.Env, p.Files = []string{"ID={number}"}, map[string]string{"conf/a.json": `{"name":"{name}"}`}
+	c := pair(p)
+	c.Nodes, c.Settings["mode"] = map[string]programs.Program{"n2": kv("").Server}, []string{"fast"}
+	r := play(t, c, "")
+	contains(t, r.Attachments["n1.log"], "by println",
+		regexp.QuoteMeta(`["probe" "configuration" "127.0.1.2:1" "fast"] `+
+			`["ID=1" "HOME=/" "HOSTNAME=n1" "USER=root" "TZ=UTC"] {"name":"n1"}`))
+	contains(t, r.Attachments["n2.log"], "found map")
+	contains(t, r.Scenario.System.Build, `^go1\S+ linux/\w+ probe@\w{12} kv@\w{12}$`)
+}
+
+func TestHTTPClientFollowsRedirects(t *testing.T) {
+	c := pair(probe("redirect"))
+	c.Clients = programs.HTTP{Port: 80, Get: "GET /{key}", Put: `POST / {"{key}": "{value}"}`,
+		Value: func(body []byte) (string, error) { return strings.ToUpper(string(body)), nil }}
+	r := play(t, c, "")
+	contains(t, r.Attachments["n1.log"], `POST application/json {"x": "1\.\d+"}`)
+	for _, op := range r.History {
+		contains(t, fmt.Sprint(op.Input, op.Output), `^(put .* ok|get . FIRST SECOND)$`)
+	}
+}
+
+func TestFailuresAreViolations(t *testing.T) {
+	for _, tt := range []struct{ args, id, detail string }{
+		{"panic", "panic:main.index", `index out of range.*\n +at main.index \(\S+/failing.go:\d+\)`},
+		{"nil", "panic:main.dereference", `nil pointer`},
+		{"exit", "exit:main.giveUp", `(?s)exit status 1.*log: no configuration.*at log.Fatal`},
+		{"unlock", "fatal:main.unlock", `unlock of unlocked mutex`},
+		{"recursion", "fatal:main.recurse", `stack overflow`},
+		{"spin", "hang:cpu", `(?s)Limits.Step.*at main.spin`},
+		{"busy", "hang:busy", `at main.busy`},
+		{"memory", "limit:memory", `Limits.Memory`},
+		{"flood", "limit:log", `(?s)Limits.Log.*at fmt.Println`},
+		{"inotify", "unsupported:inotify_init1", `AllowUnsupported`},
+		{"exec", "unsupported:execve", `at exec.\(\*Cmd\).Run`},
+		{"mmap", "unsupported:mmap", `a writable mapping`},
+		{"assembly", "unsupported:assembly", `RawSyscallNoError`},
+	} {
+		t.Run(tt.args, func(t *testing.T) {
+			p := probe(tt.args)
+			p.Limits = programs.Limits{Memory: 64 << 20, Log: 1 << 20, Step: time.Second}
+			r := play(t, pair(p), "")
+			if contains(t, r.Violation, tt.detail); r.ID() != tt.id {
+				t.Errorf("got %s, want %s", r.ID(), tt.id)
+			}
+		})
+	}
+}
+
+func TestFailuresCanBeAllowed(t *testing.T) {
+	for args, log := range map[string]string{"inotify": "function not implemented", "exit": `status 1\n0\.5.*starts`} {
+		p := probe(args)
+		p.AllowUnsupported, p.MayExit = true, true
+		r := play(t, pair(p), "1200ms crash all")
+		if contains(t, r.Attachments["n1.log"], log); r.Violation != nil {
+			t.Error(r.Violation)
+		}
+	}
+}
+
+func TestStacksShowADeadlock(t *testing.T) {
+	contains(t, play(t, pair(probe("deadlock")), "").Attachments["n1.stacks"], `(?s)sync.Mutex.Lock.*main.deadlock`)
+}
+
+func TestRealFilesAndSocketsAreOutOfReach(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	contains(t, play(t, pair(probe("dial "+l.Addr().String())), "").Attachments["n1.log"], "connection refused")
+
+	dir := t.TempDir()
+	p := probe("create " + dir + "/file")
+	p.Files = map[string]string{dir + "/": ""}
+	contains(t, play(t, pair(p), "").Attachments["n1.log"], "<nil>")
+	if files, _ := os.ReadDir(dir); len(files) > 0 {
+		t.Errorf("the program has created %v", files)
+	}
+}
+
+// The program spins, so it does not notice that its pipes are closed.
+func TestNoChildOutlivesAKilledTest(t *testing.T) {
+	if os.Getenv("SCHISM_TEST_VICTIM") != "" {
+		p := probe("spin")
+		p.Limits.Step = time.Hour
+		play(t, pair(p), "")
+	}
+	victim := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	victim.Env = append(os.Environ(), "SCHISM_TEST_VICTIM=1", "SCHISM_LOG=1")
+	log, _ := victim.StderrPipe()
+	if err := victim.Start(); err != nil {
+		t.Fatal(err)
+	}
+	for lines := bufio.NewScanner(log); !strings.Contains(lines.Text(), "starts"); {
+		if !lines.Scan() {
+			t.Fatal("the victim has started no program")
+		}
+	}
+	// In /proc/PID/stat: the name, the state, the parent, nine more fields, and at least ten ticks of CPU time.
+	spinning := regexp.MustCompile(fmt.Sprintf(`\(probe-.*\) \w %d (\S+ ){9}\d\d`, victim.Process.Pid))
+	child := ""
+	for ; child == ""; time.Sleep(20 * time.Millisecond) {
+		files, _ := filepath.Glob("/proc/[0-9]*/stat")
+		for _, file := range files {
+			if stat, _ := os.ReadFile(file); spinning.Match(stat) {
+				child = file
+			}
+		}
+	}
+	_ = victim.Process.Kill()
+	_ = victim.Wait()
+	for range 6000 {
+		if stat, err := os.ReadFile(child); err != nil || strings.Contains(string(stat), ") Z ") {
+			return
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	t.Errorf("%s is still there", child)
+}
+
+func TestOneProcessReplaysAlone(t *testing.T) {
+	r := usual(t, raft(""), "isolate-leader").Run(1, scenarios.Options{Attachments: true})
+	header, log, _ := strings.Cut(r.Attachments["n2.log"].String(), "\n")
+	command := regexp.MustCompile(`alone: (.*) (\S+)`).FindStringSubmatch(header)
+	steps, file := r.Attachments[command[2]].String(), filepath.Join(t.TempDir(), "steps")
+	writeFile(t, file, steps)
+	got, err := exec.Command(command[1], file).Output()
+	want := regexp.MustCompile(`(?m)^\S+ +`).ReplaceAllString(log, "")
+	if err != nil || string(got) != want || want == "" {
+		t.Errorf("%v; got\n%s\nwant\n%s", err, got, want)
+	}
+	for content, want := range map[string]string{
+		strings.Replace(steps, "n1,n3", "n3,n3", 1): "differs from the recording", "text": "not a complete recording",
+	} {
+		writeFile(t, file, content)
+		got, _ = exec.Command(command[1], file).CombinedOutput()
+		contains(t, string(got), want)
+	}
+}
+
+func TestBuildErrorsNameTheCause(t *testing.T) {
+	for source, want := range map[string]string{
+		"package main\nimport \"C\"\nfunc main() {}":             "cgo cannot be simulated, and is used by mine",
+		"package main\nimport \"os\"\nfunc main() { os.Quit() }": "main.go:3.*undefined: os.Quit",
+		"package main\nfunc main() {}":                           "does not depend on the package os",
+		"package library":                                        "want a main package",
+	} {
+		dir := t.TempDir()
+		writeFile(t, dir+"/go.mod", "module mine\ngo 1.26\n")
+		writeFile(t, dir+"/main.go", source)
+		_, err := pair(programs.Program{Package: ".", Dir: dir}).Build()
+		contains(t, err, want)
+	}
+}

@@ -1,0 +1,197 @@
+package programs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/node"
+)
+
+// Program is a main package with its configuration. Only Package is required.
+//
+// Args, Env and Files are templates with these placeholders:
+//
+//	{name}                           the host name of the node: n2, or c2 for a client
+//	{number}, {index}                its number from 1 and from 0: 2, 1
+//	{ip}                             its address: 127.0.1.2
+//	{size}                           the number of servers
+//	{servers:{name}={ip}:80}         the text after the colon for each server, joined by commas
+//	{peers:{name}:80}                the same without the node itself
+//	{tls-cert}, {tls-key}, {tls-ca}  the paths of PEM files: a certificate for the node, its key, and their issuer
+//	{NAME}                           the value of a setting of the cluster
+//
+// Another lowercase word in braces is an error; write {{word}} to get {word}. All other braces stay as they are.
+type Program struct {
+	// Package is the main package as go build would take it: "./cmd/server", "go.etcd.io/etcd/server/v3".
+	Package string
+	// Dir is the directory in which Package is built, and so selects the module. The default is the current one.
+	Dir string
+	// Tags lists build tags.
+	Tags []string
+
+	// Args lists the arguments after the name of the command.
+	Args []string
+	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ.
+	Env []string
+	// Files maps the paths of the node's initial files to their content. A path that ends with a slash is a directory.
+	// The working directory is the root. Content that is not UTF-8 is no template.
+	Files map[string]string
+
+	Log    Log
+	Limits Limits
+	// MayExit allows a server to exit at any time; it is then started again. By default, an exit is a violation unless
+	// it follows SIGTERM or a disk fault.
+	MayExit bool
+	// AllowUnsupported makes a system call that is not simulated fail with ENOSYS. By default it is a violation.
+	AllowUnsupported bool
+}
+
+// Log holds regular expressions for the lines of a program's standard output and error. All are optional.
+type Log struct {
+	// Leads matches when the server becomes the leader. Its first group is the term: `became leader at term (\d+)`.
+	// Follows matches when it does not lead any more. Set both or none. With them, faults can aim at the leader, and
+	// two leaders of one term are a violation.
+	Leads, Follows string
+	// Applied matches when the server applies an entry. Its groups are the index and the entry: `applied (\d+): (.*)`.
+	// Different entries at one index are a violation.
+	Applied string
+	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
+	Show string
+}
+
+// Limits bounds the resources of one process. A process that exceeds a limit ends the run with a violation.
+type Limits struct {
+	// Memory bounds the heap, which includes the node's files, in bytes. The default is 1 GiB, the minimum 64 MiB.
+	Memory int64
+	// Log bounds the standard output and error, in bytes. The default is 16 MiB.
+	Log int64
+	// Step bounds the real CPU time for which the program computes without waiting. The default is 5 s.
+	Step time.Duration
+}
+
+const (
+	defaultMemory, minMemory = 1 << 30, 64 << 20
+	defaultLog               = 16 << 20
+	defaultStep              = 5 * time.Second
+	defaultShow              = `(?i)\b(panic|fatal|corrupt)|\berror\b([^"=]|",|$)`
+)
+
+// compiled is a checked Program. binary is set once it is built.
+type compiled struct {
+	Program
+	patterns node.Patterns
+	binary   *build.Binary
+}
+
+// compile checks p. sample is a node on which its templates are tried.
+func compile(p Program, sample scope) (*compiled, error) {
+	switch l := p.Limits; {
+	case p.Package == "":
+		return nil, errors.New(`want a main package in Package, such as "./cmd/server"`)
+	case l.Log < 0 || l.Step < 0 || l.Memory != 0 && l.Memory < minMemory:
+		return nil, errors.New("want Limits that are not negative, and at least 64 MiB of Memory")
+	case (p.Log.Leads == "") != (p.Log.Follows == ""):
+		return nil, errors.New("want both of Log.Leads and Log.Follows, or none")
+	}
+	var errs []error
+	pattern := func(field, text string, groups int) *regexp.Regexp {
+		if text == "" {
+			return nil
+		}
+		re, err := regexp.Compile(text)
+		if err == nil && re.NumSubexp() < groups {
+			err = fmt.Errorf("`%s` has %d groups, want %d", text, re.NumSubexp(), groups)
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("Log.%s: %w", field, err))
+		}
+		return re
+	}
+	p.Args, p.Env, p.Files = slices.Clone(p.Args), slices.Clone(p.Env), maps.Clone(p.Files)
+	c := &compiled{Program: p, binary: new(build.Binary), patterns: node.Patterns{
+		Leads: pattern("Leads", p.Log.Leads, 1), Follows: pattern("Follows", p.Log.Follows, 0),
+		Applied: pattern("Applied", p.Log.Applied, 2), Show: pattern("Show", cmp.Or(p.Log.Show, defaultShow), 0),
+	}}
+	_, err := c.configure(sample)
+	return c, errors.Join(append(errs, err)...)
+}
+
+// builds maps each build.Source to a function that builds it once.
+var builds sync.Map
+
+func (c *compiled) build() error {
+	dir, err := filepath.Abs(c.Dir)
+	if err != nil {
+		return err
+	}
+	s := build.Source{Package: c.Package, Dir: dir, Tags: strings.Join(c.Tags, ",")}
+	once, _ := builds.LoadOrStore(s, sync.OnceValues(func() (*build.Binary,
+		error) {
+		return build.Build(s, os.Stderr)
+	}))
+	c.binary, err = once.(func() (*build.Binary, error))()
+	return err
+}
+
+// configure expands the templates for one node.
+func (c *compiled) configure(s scope) (*node.Program, error) {
+	s.files = s.systemFiles()
+	p := &node.Program{
+		Binary: c.binary, Args: []string{c.binary.Name}, Files: s.files, Patterns: c.patterns,
+		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
+		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
+	}
+	var errs []error
+	expand := func(field, template string) string {
+		text, err := s.expand(template)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", field, err))
+		}
+		return text
+	}
+	for _, arg := range c.Args {
+		p.Args = append(p.Args, expand("Args", arg))
+	}
+	for _, variable := range slices.Backward(c.Env) { // Go uses the first of two variables with one name
+		if p.Env = append(p.Env, expand("Env", variable)); strings.Index(variable, "=") < 1 {
+			errs = append(errs, fmt.Errorf("want NAME=value in Env, not %q", variable))
+		}
+	}
+	p.Env = append(p.Env, "HOME=/", "HOSTNAME="+s.id.String(), "USER=root", "TZ=UTC")
+	for _, name := range slices.Sorted(maps.Keys(c.Files)) {
+		file, content := path.Clean("/"+expand("Files", name)), c.Files[name]
+		if strings.HasSuffix(name, "/") {
+			file += "/"
+		}
+		if utf8.ValidString(content) {
+			content = expand("Files: "+name, content)
+		}
+		p.Files[file] = content
+	}
+	return p, errors.Join(append(errs, checkFiles(p.Files))...)
+}
+
+// checkFiles returns an error if a path is both a file and a directory.
+func checkFiles(files map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		for dir := name; dir != "/"; {
+			dir = path.Dir(dir)
+			if _, isFile := files[dir]; isFile {
+				return fmt.Errorf("%s in Files is both a file and a directory", dir)
+			}
+		}
+	}
+	return nil
+}

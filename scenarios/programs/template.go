@@ -1,0 +1,122 @@
+package programs
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/scenarios/programs/internal/node"
+	"schism/sim"
+)
+
+// scope is the node for which templates are expanded.
+type scope struct {
+	id               sim.NodeID
+	servers, clients []sim.NodeID
+	settings         map[string]string
+	// files holds the initial files of the node. Placeholders add those that they name.
+	files map[string]string
+}
+
+// placeholders lists the words that scope.value and scope.list define.
+var placeholders = []string{"name", "number", "index", "ip", "size", "servers", "peers", "tls-cert", "tls-key",
+	"tls-ca"}
+
+// tempDir is the result of os.TempDir in a program.
+const tempDir = "/tmp"
+
+const word = `[a-z][a-z0-9-]*`
+
+// placeholder matches an escaped word, a word, or the start of a list.
+var placeholder = regexp.MustCompile(`\{(\{` + word + `\})\}|\{(` + word + `)\}|\{(servers|peers):`)
+
+func (s scope) expand(template string) (string, error) {
+	var b strings.Builder
+	for {
+		m := placeholder.FindStringSubmatch(template)
+		if m == nil {
+			return b.String() + template, nil
+		}
+		before, rest, _ := strings.Cut(template, m[0])
+		text, err := m[1], error(nil)
+		if m[2] != "" {
+			text, err = s.value(m[2])
+		} else if m[3] != "" {
+			text, rest, err = s.list(m[3], rest)
+		}
+		if err != nil {
+			return "", err
+		}
+		b.WriteString(before + text)
+		template = rest
+	}
+}
+
+func (s scope) value(name string) (string, error) {
+	switch name {
+	case "name":
+		return s.id.String(), nil
+	case "number":
+		return strconv.Itoa(s.id.Number()), nil
+	case "index":
+		return strconv.Itoa(s.id.Number() - 1), nil
+	case "ip":
+		return node.IP(s.id), nil
+	case "size":
+		return strconv.Itoa(len(s.servers)), nil
+	case "servers", "peers":
+		return s.expand("{" + name + ":{name}}")
+	case "tls-cert", "tls-key", "tls-ca":
+		file := fmt.Sprintf("/etc/schism/%s-%s.pem", s.id, name)
+		s.files[file] = credentials(s.id)[name]
+		return file, nil
+	}
+	if value, ok := s.settings[name]; ok {
+		return value, nil
+	}
+	known := slices.Concat(placeholders, slices.Sorted(maps.Keys(s.settings)))
+	return "", fmt.Errorf("unknown placeholder {%s}: want one of %s; write {{%[1]s}} for the text itself", name,
+		strings.Join(known, ", "))
+}
+
+// list expands template, up to its unmatched closing brace, for all servers or all peers.
+func (s scope) list(of, template string) (text, rest string, err error) {
+	depth := 1
+	end := strings.IndexFunc(template, func(r rune) bool {
+		switch r {
+		case '{':
+			depth++
+		case '}':
+			depth--
+		}
+		return depth == 0
+	})
+	if end < 0 {
+		return "", "", fmt.Errorf("{%s: has no closing brace", of)
+	}
+	var items []string
+	for _, id := range s.servers {
+		other := s
+		other.id = id
+		item, err := other.expand(template[:end])
+		if err != nil {
+			return "", "", err
+		}
+		if of == "servers" || id != s.id {
+			items = append(items, item)
+		}
+	}
+	return strings.Join(items, ","), template[end+1:], nil
+}
+
+// systemFiles returns the files that every node has.
+func (s scope) systemFiles() map[string]string {
+	hosts := "127.0.0.1 localhost\n"
+	for _, id := range slices.Concat(s.servers, s.clients) {
+		hosts += node.IP(id) + " " + id.String() + "\n"
+	}
+	return map[string]string{"/etc/hosts": hosts, "/etc/nsswitch.conf": "hosts: files\n", tempDir + "/": ""}
+}

@@ -1,0 +1,32 @@
+// Command probe does things that might not repeat, might hang, or must be refused. Its first argument names one.
+package main
+
+import (
+	"crypto/rand"
+	"fmt"
+	mathrand "math/rand"
+	"net/http"
+	"os"
+	"time"
+)
+
+var atInit = fmt.Sprint(time.Now(), mathrand.Int(), rand.Text(), os.Getpid(), os.Getuid())
+
+func main() {
+	fmt.Println(atInit)
+	go http.ListenAndServe(":8080", http.NotFoundHandler())
+	for _, probes := range []map[string]func(){repeating, failing, network, system} {
+		if probe := probes[os.Args[1]]; probe != nil {
+			probe()
+			fmt.Println("done")
+		}
+	}
+	select {}
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
