@@ -64,6 +64,7 @@ var layers = []layer{
 		"scenarios/internal/kvcheck"}, forSystems...)},
 	{"scenarios/internal/zabzk", append([]string{"zab/...", "checker/zkspec",
 		"scenarios/internal/zkcheck"}, forSystems...)},
+	{"scenarios/examples", append([]string{"nemesis", "checker", "scenarios"}, forMachines...)},
 	{"scenarios/recording", forTools},
 	{"scenarios/programs", append([]string{"scenarios/programs/..."}, forTools...)},
 	{"scenarios/programs/internal/guest", []string{"scenarios/programs/internal/guest/..."}},

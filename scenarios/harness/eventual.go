@@ -154,7 +154,11 @@ func (j *eventualJudge) states(v sim.View, servers []sim.NodeID) []checker.Repor
 	for i, n := range servers {
 		states[i] = slices.Sorted(slices.Values(j.State(v.Machine(n))))
 	}
-	return []checker.Report{j.updatesKept(states), equalStates(servers, states)}
+	equal := equalStates(servers, states)
+	if j.Holds == nil && equal.Verdict == checker.Valid {
+		equal.Reason += "; lost updates are not checked without Eventual.Holds"
+	}
+	return []checker.Report{j.updatesKept(states), equal}
 }
 
 // updatesKept checks that each acknowledged update is in at least one of the states.
