@@ -186,8 +186,7 @@ func (a *Agreement) crashed(n sim.NodeID) {
 			continue
 		}
 		if s.needs > l.durable {
-			delete(a.slots, s.position)
-			a.withdrawn[s.position] = true
+			a.withdraw(s)
 		}
 		s.needs = 0
 	}
@@ -195,6 +194,17 @@ func (a *Agreement) crashed(n sim.NodeID) {
 	a.applied = slices.DeleteFunc(a.applied, func(p Position) bool { return a.slots[p] == nil })
 	clear(l.decided)
 	*l = learner{decided: l.decided}
+}
+
+// withdraw forgets the decision s, and the states that its server has built on it.
+func (a *Agreement) withdraw(s *slot) {
+	delete(a.slots, s.position)
+	a.withdrawn[s.position] = true
+	for _, later := range a.ordered {
+		if later.position > s.position && later.stateBy == s.by {
+			later.stateBy = 0
+		}
+	}
 }
 
 // client checks the positions of the replies that a client has received.

@@ -79,6 +79,8 @@ func TestAgreement(t *testing.T) {
 		{"n1 applied 1 x, n1 applied 2 y, n2 restored 1, n2 applied 2 y", "", ""},
 		{"n1 applied 1 x, n2 applied 1 x, n1 crash, n1 applied 1 x", "", ""},
 		{"n1 write, n1 applied 1 x, n1 crash, n1 applied 1 y, n2 applied 1 y", "", ""},
+		{"n2 decided 2 z, n1 write, n1 applied 1 x 1, n1 applied 2 z 2, n1 crash, " +
+			"n2 applied 1 y 3, n2 applied 2 z 4, n1 restored 2 - 4", "", ""},
 		{"n1 decided 1 x, n2 applied 1 y", "agreement", "agreement"},
 		{"n1 decided 1 x, n1 crash, n1 decided 1 y", "agreement", "agreement"},
 		{"n1 write, n1 decided 1 x, n1 sync, n1 crash, n1 decided 1 y", "agreement", "agreement"},

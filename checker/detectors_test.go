@@ -110,6 +110,9 @@ func TestEachDetectorOfSplitBrainIsNeeded(t *testing.T) {
 	files, _ := filepath.Glob("*.go")
 	named := 0
 	for _, file := range files {
+		if file == "agreement.go" { // another observer; see TestAgreement
+			continue
+		}
 		source, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
