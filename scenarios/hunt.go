@@ -192,7 +192,7 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 	if h.shares != nil {
 		h.shares.charge(worker, spent)
 	}
-	d := doneJob{job: job, events: r.Events, virtual: r.Virtual, spent: spent, fired: fired,
+	d := doneJob{job: job, events: r.Events, virtual: r.Virtual, spent: spent, ops: operationsOf(r), fired: fired,
 		finding: h.findingOf(r), gaps: r.Gaps, used: r.Used, hits: h.results.kinds.Pack(r.Hits)}
 	d.seed, d.obligations = r.Seed, r.Obligations
 	if !same {

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -58,6 +59,8 @@ type HuntReport struct {
 	EventsPerRun []float64
 	// Elections has the times without a leader, for systems with an Availability.
 	Elections Elections
+	// Operations counts the operations of all runs.
+	Operations Operations
 	// Tallies has one element for each scenario, in the given order.
 	Tallies []Tally
 	// Coverage is nil unless HuntOptions.Coverage is set.
@@ -77,6 +80,8 @@ type Tally struct {
 	Runs, Violations, Mutants, Unknown int
 	// Known is the number of runs that match a [KnownFinding].
 	Known int
+	// Operations counts the operations of the runs.
+	Operations Operations
 	// Spent is the real time that workers spent on the runs.
 	Spent time.Duration
 	// Used is how near the runs without a violation came to the bounds of the Availability.
@@ -86,11 +91,11 @@ type Tally struct {
 }
 
 // Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline,
-// Unknown if a run had no verdict or
-// there were no runs, and Valid otherwise.
+// Unknown if a run had no verdict,
+// a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise.
 func (r *HuntReport) Verdict() checker.Verdict {
 	verdict := checker.Valid
-	if r.Runs == 0 {
+	if r.Runs == 0 || slices.ContainsFunc(r.Tallies, func(t Tally) bool { return t.Vacuous() }) {
 		verdict = checker.Unknown
 	}
 	if len(r.Missed) > 0 || len(r.Slow()) > 0 {
@@ -137,6 +142,7 @@ func (f Finding) String() string {
 // count adds one job to the sums of the report.
 func (r *HuntReport) count(d *doneJob) {
 	r.Runs++
+	r.Operations.add(d.ops)
 	r.Events += d.events
 	r.Virtual += d.virtual
 	for _, gap := range d.gaps {
@@ -161,6 +167,7 @@ func (r *HuntReport) count(d *doneJob) {
 // count adds one job to the tally.
 func (t *Tally) count(d *doneJob) {
 	t.Runs++
+	t.Operations.add(d.ops)
 	t.Spent += d.spent
 	switch f := d.finding; {
 	case f == nil:

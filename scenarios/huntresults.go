@@ -21,6 +21,7 @@ type doneJob struct {
 	// obligations are those of the run with the given seed.
 	seed        uint64
 	obligations []checker.Obligations
+	ops         Operations
 	// marks are those that the scenario wants and the run reached.
 	marks []string
 	hits  []harness.PackedHit

@@ -54,6 +54,7 @@ type testHunt struct {
 	tally Tally
 	slow  []uint64
 	notes huntNotes
+	ops   Operations
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
 }
@@ -166,6 +167,7 @@ func (h *testHunt) try(trial testconfig.Trial) error {
 		h.report = err.Error
 		return err
 	}
+	h.ops.add(operationsOf(r))
 	if h.notes.add(r); r.Verdict != checker.Valid && r.Known == nil {
 		if !trial.Unreported {
 			h.report = func() string { return h.failure(trial, r) }
@@ -198,12 +200,17 @@ func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
 	return DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
 }
 
-// conclude logs the notes, and fails the test if a run has failed.
+// conclude logs the notes, and fails the test if a run has failed, or if no operation has succeeded.
 func (h *testHunt) conclude() {
 	h.t.Helper()
 	h.notes.log(h.t)
-	if h.report != nil {
+	switch {
+	case h.report != nil:
 		h.t.Fatalf("\n%s", h.report())
+	case h.ops.noneSucceeded():
+		h.t.Fatalf("%s has no verdict: %v", h.s.Name, h.ops)
+	case h.ops.Called > 0:
+		logf(h.t, "%v", h.ops)
 	}
 	for _, slow := range h.tally.Slow() {
 		h.t.Errorf("%v", slow)

@@ -40,6 +40,8 @@ type player interface {
 	isWrite(input any) bool
 	// retry returns the longest time that a client waits before it tries another server.
 	retry() time.Duration
+	// hasJudge reports whether the service has a judge.
+	hasJudge() bool
 	// judge returns the reports of the service on a finished run.
 	judge(history []sim.Op, budget checker.Budget) []checker.Report
 }
@@ -219,6 +221,9 @@ func (p *clientsPlayer[O, In, Out]) isWrite(input any) bool {
 
 // retry implements player.
 func (p *clientsPlayer[O, In, Out]) retry() time.Duration { return p.Retry }
+
+// hasJudge implements player.
+func (p *clientsPlayer[O, In, Out]) hasJudge() bool { return p.Judge != nil }
 
 // judge implements player.
 func (p *clientsPlayer[O, In, Out]) judge(history []sim.Op, budget checker.Budget) []checker.Report {

@@ -22,7 +22,7 @@ type Eventual struct {
 	// State returns the replicated data of a server as a list of items, in any order: the elements for Set, and
 	// "key=value" for KV. Leave out data that need not become equal. A run continues until all states are equal and
 	// hold all acknowledged updates, so System.Judge sees the final state. The limit is Bounds.Converge if the system
-	// sets it, and otherwise the end of the scenario.
+	// sets it without a Baseline, and otherwise the end of the scenario.
 	State func(m sim.Machine) []string
 	// Holds reports whether state, which is sorted, reflects an acknowledged update or one that supersedes it. If it is
 	// nil and has no default, lost updates are not checked.

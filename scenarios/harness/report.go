@@ -60,6 +60,8 @@ type Report struct {
 
 	// Judgements has the result of each check on the finished run. It is empty if a violation ended the run.
 	Judgements []Judgement
+	// NotJudged is set if the run finished with successful operations, and the system has no judge for their answers.
+	NotJudged bool
 }
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or
@@ -140,6 +142,8 @@ type ReportJSON struct {
 	Schedule   string          `json:"schedule"`
 	// SeedText is Seed as text, for programs that round numbers beyond 2^53.
 	SeedText string `json:"seed_text"`
+	// NotJudged is Report.NotJudged.
+	NotJudged bool `json:"not_judged,omitempty"`
 	// Obligations is Report.Obligations.
 	Obligations []checker.Obligations `json:"obligations,omitempty"`
 }
@@ -169,6 +173,7 @@ func (r *Report) JSON() *ReportJSON {
 		Marks: map[string]int{}, Schedule: r.Schedule.String(), SeedText: strconv.FormatUint(r.Seed, 10),
 		Obligations: r.Obligations,
 	}
+	j.NotJudged = r.NotJudged
 	j.Operations.OK, j.Operations.Failed, j.Operations.Unknown = r.Outcomes()
 	for _, v := range r.Violations {
 		j.Violations = append(j.Violations, ViolationJSON{v.ID, v.Detail, v.Node.String(),

@@ -204,6 +204,8 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 		report.conclude(nil)
 	default:
 		report.conclude(append(report.judgeProperties(), r.judge(result)...))
+		ok, _, _ := report.Outcomes()
+		report.NotJudged = ok > 0 && !r.Host.judgesAnswers()
 	}
 	report.Obligations = r.Host.obligations()
 	report.matchKnown(r.Host.Run.settings)

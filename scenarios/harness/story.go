@@ -111,6 +111,9 @@ func (r *Report) writeOutcomes(b *strings.Builder, width int) {
 	ok, failed, unknown := r.Outcomes()
 	fmt.Fprintf(b, "  %-*s %d: %d ok, %d failed, %d unknown\n", width,
 		"operations", ok+failed+unknown, ok, failed, unknown)
+	if r.NotJudged {
+		fmt.Fprintf(b, "  %-*s not judged: the system has no Judge\n", width, "answers")
+	}
 	if r.CutAcked != [2]int{} || r.CutRefused != [2]int{} {
 		for side, who := range []string{"with a quorum", "without one"} {
 			fmt.Fprintf(b, "  %-*s servers %s acknowledged %s and refused %d\n", width,

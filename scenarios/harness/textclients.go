@@ -68,5 +68,8 @@ func (*textPlayer) isWrite(any) bool { return false }
 // retry implements player.
 func (*textPlayer) retry() time.Duration { return defaultPatience }
 
+// hasJudge implements player.
+func (*textPlayer) hasJudge() bool { return false }
+
 // judge implements player.
 func (*textPlayer) judge([]sim.Op, checker.Budget) []checker.Report { return nil }

@@ -31,10 +31,10 @@ func (h *host) mustConverge() bool {
 	return h.revives && (h.agreement != nil || h.y.Eventual.State != nil)
 }
 
-// converging reports whether the run must continue because its servers still differ. Without a bound of the system's
-// own, they get all the time that the scenario has.
+// converging reports whether the run must continue because its servers still differ. Unless the system sets a
+// strict bound, they get all the time that the scenario has.
 func (h *host) converging(v sim.View) bool {
-	if !h.mustConverge() || h.y.Bounds.Converge > 0 && h.overdue(v) {
+	if !h.mustConverge() || h.bounds.Converge > 0 && h.bounds.Baseline == 0 && h.overdue(v) {
 		return false
 	}
 	return slices.ContainsFunc(h.compareServers(v), func(r checker.Report) bool { return r.Verdict != checker.Valid })
@@ -69,6 +69,11 @@ func (h *host) compareServers(v sim.View) []checker.Report {
 		reports = append(reports, h.eventualJudge(v.History()).states(v, servers)...)
 	}
 	return reports
+}
+
+// judgesAnswers reports whether any judge receives the answers of the system.
+func (h *host) judgesAnswers() bool {
+	return h.clients.hasJudge() || h.y.Judge != nil || h.y.Eventual.hasSessions() || len(h.scenario.properties) > 0
 }
 
 // judgeViews returns the reports on System.Decisions and System.Eventual for a finished run.

@@ -32,6 +32,7 @@ func (r *Runner) recoverView(report **Report, schedule nemesis.Schedule) {
 		*report = &Report{Scenario: r.Scenario, Schedule: schedule, Result: result,
 			Virtual: time.Duration(result.End), Moments: r.Host.tale.story(), Settings: r.Host.Run.drawn()}
 		(*report).conclude(nil)
+		(*report).matchKnown(r.Host.Run.settings)
 		return
 	}
 }

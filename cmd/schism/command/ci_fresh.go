@@ -20,6 +20,7 @@ func (g *guard) runFresh(ctx context.Context) {
 		o.Time = g.time
 	}
 	report := g.hunt(ctx, "fresh seeds", g.chosen, o)
+	g.operations = report.Operations
 	g.unreached, g.neverFired, g.known = report.Unreached, report.NeverFired, report.KnownSummary()
 	for _, t := range report.Tallies {
 		g.checked = append(g.checked, g.fresh(ctx, t, report))
@@ -56,6 +57,9 @@ func (g *guard) fresh(ctx context.Context, t scenarios.Tally, report *scenarios.
 		g.huntMutant(ctx, &c, t)
 	case t.Runs == 0, short && ctx.Err() != nil:
 		c.result = max(c.result, skipped)
+	case t.Vacuous():
+		c.fail(failure{result: unknown, id: "no operation succeeded", times: 1,
+			text: t.Operations.String() + "\n", replay: g.huntCommand(t.Scenario, t.Seeds)})
 	case short:
 		c.fail(failure{result: unknown, id: "out of time", times: 1,
 			text:   fmt.Sprintf("%d of %s were run\n", t.Runs, printable.Count(g.seeds.Count(), "seed")),

@@ -41,6 +41,8 @@ type guard struct {
 	wall         time.Duration
 	// unreached lists the marks that no new run has reached. They are reported, but are no failure.
 	unreached []string
+	// operations counts the operations of the runs with fresh seeds.
+	operations scenarios.Operations
 	// neverFired and known are reported likewise: the faults that never fired, and the known findings.
 	neverFired, known []string
 	stderr            io.Writer

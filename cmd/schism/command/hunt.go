@@ -32,7 +32,7 @@ func (p *program) newHunt() *cobra.Command {
 			"Violations that the table lists as known are counted, and do not fail the hunt.\n" +
 			seedText +
 			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
-			"3 a run has no verdict, 130 interrupted.",
+			"3 no verdict, 130 interrupted.",
 		Example: p.example("hunt raft/kv/split-2-3 --seeds 1-10000",
 			"hunt raft/... --seeds 1-1000000 --time 10m --json"),
 		Args: takesPatterns,
@@ -122,13 +122,23 @@ type huntJSON struct {
 	Known        int                 `json:"known"`
 	NeverFired   []string            `json:"never_fired"`
 	Coverage     *scenarios.Coverage `json:"coverage,omitempty"`
+
+	Operations scenarios.Operations `json:"operations"`
+	Vacuous    []string             `json:"vacuous"` // scenarios in which no operation succeeded
 	// Obligations holds the sums over all scenarios, Slow the kinds that exceed their baseline in one.
 	Obligations []checker.Obligations       `json:"obligations"`
 	Slow        []scenarios.ObligationTally `json:"slow"`
 }
 
 func huntObject(r *scenarios.HuntReport) *huntJSON {
+	vacuous := []string{}
+	for _, t := range r.Tallies {
+		if t.Vacuous() {
+			vacuous = append(vacuous, t.Scenario.Name)
+		}
+	}
 	return &huntJSON{
+		Operations: r.Operations, Vacuous: vacuous,
 		Runs: r.Runs, Violations: r.Violations, MutantsFound: r.Mutants, Unknown: r.Unknown,
 		Events: r.Events, VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
 		Verdict: r.Verdict().String(), Interrupted: r.Interrupted, First: r.First(),
@@ -195,6 +205,10 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 		w("MISSED: the known bug of %s\n", name)
 	}
 	for _, t := range r.Tallies {
+		if t.Vacuous() {
+			w("no verdict: %s: %v\n    %s\n", t.Scenario.Name, t.Operations,
+				p.again("run", t.Scenario.Name, "--seed", fmt.Sprint(t.Seeds.First)))
+		}
 		if slices.Contains(r.Pending, t.Scenario.Name) && !r.Interrupted {
 			w("not found yet: the known bug of %s (%s; a rare bug takes up to %d)\n", t.Scenario.Name,
 				printable.Count(t.Runs, "seed"), scenarios.MutantRuns)
@@ -227,6 +241,9 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 	if len(r.EventsPerRun) > 1 {
 		q := stats.Quantiles(r.EventsPerRun, 0, 0.5, 1)
 		w("events in a run: least %.0f, median %.0f, most %.0f\n", q[0], q[1], q[2])
+	}
+	if r.Operations.Called > 0 {
+		w("%v\n", r.Operations)
 	}
 	if e := r.Elections; e.Count() > 1 {
 		w("a new leader: half of %s within %v, 99 %% within %v, all within %v\n",

@@ -103,7 +103,7 @@ func TestDecisionsAloneFindBugs(t *testing.T) {
 	} {
 		t.Run(c.violation, func(t *testing.T) {
 			y := c.bug.system()
-			y.Observers = nil
+			y.HarmOnly = true
 			planted.Find(t, y, c.scenario, c.violation)
 		})
 	}
@@ -126,7 +126,7 @@ func TestInvariantsFindBugs(t *testing.T) {
 func TestLossOfAllDecisionsIsFound(t *testing.T) {
 	y, clients := forgetsVotes.system(), scenarios.KV(1)
 	clients.PerClient, clients.Probes = 3, []scenarios.KVOp{}
-	y.Service, y.Observers = clients, nil
+	y.Service, y.HarmOnly = clients, true
 	if r := planted.Run(t, y, "10s crash all\n11s recover"); r.ID() != "decision-lost" {
 		t.Errorf("want decision-lost:\n%s", r.Story())
 	}

@@ -23,7 +23,8 @@ func system() scenarios.System {
 		Service:   clients,
 		Sizes:     []int{5, 3, 4},
 		Decisions: checker.Decisions{Of: func(m sim.Machine) []checker.Decision { return serverOf(m).decisions }},
-		Observers: func() []sim.Observer { return []sim.Observer{newInvariants()} },
+
+		Conformance: func() []sim.Observer { return []sim.Observer{newInvariants()} },
 		Protocol: scenarios.Protocol{
 			Reign:       "ballot",
 			Messages:    []string{prepare, promise, accept, accepted, reject, heartbeat, fetch, decide},

@@ -1,0 +1,71 @@
+package command
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/sim"
+)
+
+// constant is a server that gives the same answer to every request, or none if it is silent.
+type constant struct{ silent bool }
+
+func (c constant) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if r, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp]); ok && !c.silent {
+		out.Send(r.Client, r.Answer("42"))
+	}
+}
+
+// unjudged returns a scenario of two operations in which only safety is checked, and no answer is judged.
+func unjudged(name string, server constant) *scenarios.Scenario {
+	clients := scenarios.KV(1)
+	clients.PerClient, clients.Judge = 2, nil
+	return scenarios.Hosting(scenarios.Scenario{Name: name, Servers: 1, Clients: 1}, scenarios.System{
+		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return server }, Service: clients, SafetyOnly: true})
+}
+
+func TestCommandsReportMissingEvidence(t *testing.T) {
+	t.Chdir(t.TempDir())
+	table := []*scenarios.Scenario{unjudged("silent", constant{true}), unjudged("answers", constant{})}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"hunt all --seeds 1-3", 3, "no verdict: silent: 0 of 6 operations succeeded"},
+		{"hunt all --seeds 1-3", 3, "6 of 12 operations succeeded (50.0 %)"},
+		{"hunt all --seeds 1-3 --json", 3, `{"called":12,"succeeded":6,"not_judged":6},"vacuous":["silent"]`},
+		{"hunt answers --seeds 1-3", 0, "6 answers not judged"},
+		{"ci silent --seeds-per-scenario 3", 3, "no operation succeeded"},
+		{"ci answers --seeds-per-scenario 3", 0, "(100.0 %); 6 answers not judged"},
+		{"run answers", 0, "not judged: the system has no Judge"},
+		{"run answers --json", 0, `"not_judged":true`},
+	} {
+		var out bytes.Buffer
+		code := Run(table, strings.Fields(c.args), &out, &out)
+		if code != c.code || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%s: exit code %d, want %d and %q:\n%s", c.args, code, c.code, c.want, &out)
+		}
+	}
+}
+
+// fatalRecorder is a test that records its failure.
+type fatalRecorder struct {
+	*testing.T
+	message string
+}
+
+func (r *fatalRecorder) Fatalf(format string, args ...any) { r.message = fmt.Sprintf(format, args...) }
+
+func TestHuntInATestFailsIfNoOperationSucceeds(t *testing.T) {
+	for _, silent := range []bool{true, false} {
+		r := &fatalRecorder{T: t}
+		scenarios.Hunt(r, unjudged("one", constant{silent}))
+		if strings.Contains(r.message, "no verdict: 0 of 200 operations succeeded") != silent {
+			t.Errorf("silent %t: the failure is %q", silent, r.message)
+		}
+	}
+}
