@@ -522,3 +522,16 @@ func BenchmarkSplitBrainEntry(b *testing.B) {
 		}
 	}
 }
+
+func TestEntryStaysDurableUntilItsSnapshotIs(t *testing.T) {
+	st := newStage(t, NewSplitBrain(asReplica, asReply))
+	calm(st)
+	st.write(3, entries(1, 1, 1), 1, 2, 4)
+	st.commit(3, 1)
+	a := st.at(3)
+	a.base, a.log, a.committed, a.applied, a.state = 3, nil, 3, 3, sim.Digest(0).Mix(3)
+	st.step(3, true)
+	if before, only := st.s.holders(2), st.s.holders(3); !before.has(2) || only.has(2) {
+		t.Errorf("the entry that n3 had is held by %v, the one in its unsynced snapshot by %v", before, only)
+	}
+}
