@@ -23,15 +23,15 @@ var denseSizes = []int{5, 3, 3, 3, 3, 3, 5, 4, 2, 1}
 // denseScenarios returns the scenarios with rapid or aimed faults: for a fixed membership, for rapid changes of the
 // membership, and for lease reads.
 func denseScenarios() scenarios.Table {
-	fixed := System(Setup{Store: NewKV, Dense: true, Workload: hurried(mixed)})
+	fixed := System(Setup{Store: NewKV, Available: true, Dense: true, Workload: hurried(mixed)})
 	fixed.Sizes = denseSizes
 
 	changes := administered
 	changes.Ops, changes.ThinkMin, changes.ThinkMax = 30, 0, denseThink
 	changes.Mix.Retire, changes.Mix.Relegate = 1, 1
-	changing := System(Setup{Store: NewKV, Dense: true, Workload: hurried(mixed), Members: changes})
+	changing := System(Setup{Store: NewKV, Available: true, Dense: true, Workload: hurried(mixed), Members: changes})
 
-	leased := System(Setup{Store: NewKV, Dense: true, Workload: hurried(reading), Leases: true})
+	leased := System(Setup{Store: NewKV, Available: true, Dense: true, Workload: hurried(reading), Leases: true})
 	leased.Sizes = []int{5, 3, 3}
 	// The library documents that its leases rely on clocks. Its clock is the ticks, which a paused server misses.
 	leased.Assumes = nemesis.TakesRate | nemesis.TakesRunning | nemesis.TakesSpeed | nemesis.TakesCause

@@ -10,11 +10,16 @@ const (
 	unreported       = "a bug of the library with no public report that we know of"
 )
 
+var unreportedSettings = []string{"single-voter true", "step-down-on-removal false"}
+
 // known lists the violations that release 3.7.0 of the library causes.
 var known = []scenarios.KnownFinding{
 	{ID: "dual-serve", Servers: 1, Reason: singleServerRead},
-	{ID: "dual-serve", Settings: []string{"single-voter true", "step-down-on-removal false"}, Reason: unreported},
-	{ID: "minority-ack", Settings: []string{"single-voter true", "step-down-on-removal false"}, Reason: unreported},
+	{ID: "dual-serve", Settings: unreportedSettings, Reason: unreported},
+	{ID: "minority-ack", Settings: unreportedSettings, Reason: unreported},
+	{ID: "served-without-quorum", Settings: unreportedSettings, Reason: unreported},
+	{ID: "log-matching", Settings: []string{"async-storage-writes true"}, Reason: unreported},
+	{ID: "service-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},
 	{ID: "liveness-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},
 	{ID: "liveness-answer", Marks: []string{markDeadlock}, Reason: electionDeadlock},
 	{ID: "liveness-converge", Marks: []string{markDeadlock}, Reason: electionDeadlock},

@@ -7,6 +7,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"schism/checker"
 	"schism/scenarios"
 	"schism/sim"
 	"schism/sim/wal"
@@ -125,6 +126,7 @@ func (m *mistake) mistaken(y scenarios.System) scenarios.System {
 	setup := y.Setup
 	y.Setup = func(r *scenarios.Run) scenarios.System {
 		parts := setup(r)
+		parts.Availability, parts.Bounds.Baseline = checker.Availability{}, 0 // the IDs are those of fixed bounds
 		server := parts.Server
 		parts.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 			return m.make(server(id, servers).(*Server))

@@ -37,6 +37,8 @@ type Setup struct {
 	// Dense makes each run also draw small limits and further options, and whether the membership may shrink to one
 	// voter. Snapshots are frequent, and servers have Config.RequireLeader.
 	Dense bool
+	// Available requires that a healthy quorum serves during faults, too; see [checker.Availability].
+	Available bool
 }
 
 // System returns the system with the given setup.
@@ -72,8 +74,9 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 			c.ID, c.Random = id, r.Rand(id)
 			return NewServer(c)
 		},
-		Service: y.service(r, &c),
-		Bounds:  y.bounds(r, &c.Options),
+		Service:      y.service(r, &c),
+		Bounds:       y.bounds(r, &c.Options),
+		Availability: y.availability(r, &c.Options),
 		Observers: func() []sim.Observer {
 			if y.Members.Ops == 0 {
 				return nil
@@ -134,9 +137,28 @@ func pick[T scenarios.Settable](r *scenarios.Run, fixed bool, name string, usual
 	return scenarios.Pick(r, name, usual, other)
 }
 
+// timing returns the worst delays without faults.
+func timing(r *scenarios.Run) checker.Timing {
+	return checker.Timing{Election: electionMax, RoundTrip: r.RoundTrip, Retry: patience,
+		Heartbeat: heartbeatTicks * tick}
+}
+
+// availability returns how fast the store serves while a quorum works.
+func (y *Setup) availability(r *scenarios.Run, o *raft.Config) checker.Availability {
+	if !y.Available {
+		return checker.Availability{}
+	}
+	a := timing(r).Availability()
+	a.Baseline, a.Lingers = checker.DefaultBaseline, !o.CheckQuorum
+	a.Moves = y.Members.Ops > 0 || !o.PreVote || !o.CheckQuorum
+	a.Answer.Usual += retryEvery * tick // the library drops forwarded requests without notice
+	return a
+}
+
 // bounds returns the longest times after the heal.
 func (y *Setup) bounds(r *scenarios.Run, o *raft.Config) checker.Bounds {
-	b := checker.Timing{Election: electionMax, RoundTrip: r.RoundTrip, Retry: patience}.Bounds()
+	b := timing(r).Bounds()
+	b.Baseline = checker.DefaultBaseline
 	if !o.PreVote {
 		b.Reigns += 10 // of the ten elections until there must be a leader, each takes a term
 	}

@@ -15,7 +15,8 @@ import (
 
 // Table has the library with the store like etcd's under the usual faults, and in dense scenarios.
 var Table scenarios.Table = scenarios.Table(slices.Concat(
-	slices.DeleteFunc(scenarios.Usual("etcdraft", System(Setup{Store: NewKV, Workload: mixed})), isDense),
+	slices.DeleteFunc(scenarios.Usual("etcdraft", System(Setup{Store: NewKV, Available: true, Workload: mixed})),
+		isDense),
 	scenarios.Table{late, members, leases},
 	denseScenarios(),
 )).WithKnown(known...)
@@ -47,7 +48,7 @@ var late = scenarios.Hosting(scenarios.Scenario{
 	Plan: nemesis.Swarm(lateFaults), Swarm: &lateFaults, Budget: scenarios.CommonFaults(),
 	HealAt: 30 * time.Second, Settle: time.Minute, Network: scenarios.LAN(), Disk: scenarios.SSD(),
 	Want: []string{scenarios.MarkTwoLeaders, "read-confirmed", "snapshot-installed"},
-}, System(Setup{Store: NewKV, Defaults: true, Workload: reading}))
+}, System(Setup{Store: NewKV, Available: true, Defaults: true, Workload: reading}))
 
 // administered has three voters at first, of five servers.
 var administered = kvserver.MemberWork{
@@ -71,7 +72,7 @@ var members = scenarios.Hosting(scenarios.Scenario{
 	Plan: nemesis.Swarm(memberFaults), Swarm: &memberFaults, Budget: scenarios.CommonFaults(),
 	HealAt: 30 * time.Second, Settle: time.Minute, Network: scenarios.LAN(), Disk: scenarios.SSD(),
 	Want: []string{scenarios.MarkTwoLeaders, "snapshot-installed", "joint-entered"},
-}, System(Setup{Store: NewKV, Workload: mixed, Members: administered}))
+}, System(Setup{Store: NewKV, Available: true, Workload: mixed, Members: administered}))
 
 // leases has reads that leaders answer without a quorum.
 var leases = scenarios.Hosting(scenarios.Scenario{
@@ -79,7 +80,7 @@ var leases = scenarios.Hosting(scenarios.Scenario{
 	Doc:    "No faults: leaders answer reads by their leases, without a quorum",
 	Settle: time.Minute, Network: scenarios.LAN(), Disk: scenarios.SSD(),
 	Want: []string{"read-confirmed"},
-}, System(Setup{Store: NewKV, Workload: reading, Leases: true}))
+}, System(Setup{Store: NewKV, Available: true, Workload: reading, Leases: true}))
 
 // Clients ask another server after patience, and give an operation up after giveUp.
 const (

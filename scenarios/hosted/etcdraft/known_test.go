@@ -1,0 +1,42 @@
+package etcdraft
+
+import (
+	"testing"
+
+	"schism/scenarios"
+)
+
+// TestKnownFindingsAreStillFound fails when a release of the library has fixed a bug. Then remove its known finding.
+func TestKnownFindingsAreStillFound(t *testing.T) {
+	for _, test := range []struct{ scenario, id, reason string }{
+		{"etcdraft/aimed", "dual-serve", singleServerRead},
+		{"etcdraft/dense-leases", "dual-serve", leaseRead},
+		{"etcdraft/dense-members", "service-leader", electionDeadlock},
+		{"etcdraft/dense-members", "served-without-quorum", unreported},
+	} {
+		const seeds = 500
+		runner, found := scenarios.NewRunner(Table.Must(test.scenario)), false
+		for seed := uint64(1); seed <= seeds && !found; seed++ {
+			k := runner.Run(seed, scenarios.Options{NoDigest: true}).Known
+			found = k != nil && k.ID == test.id && k.Reason == test.reason
+		}
+		if !found {
+			t.Errorf("%d runs of %s do not find: %s", seeds, test.scenario, test.reason)
+		}
+	}
+}
+
+func TestFormerFalseAlarmsAreClean(t *testing.T) {
+	for _, test := range []struct {
+		scenario string
+		seed     uint64
+		why      string
+	}{
+		{"etcdraft/members", 701479, "a follower answers through a leader that has not applied the last change"},
+		{"etcdraft/members", 701730, "a client asks three removed servers in a row"},
+	} {
+		if r := Table.Must(test.scenario).Run(test.seed, scenarios.Options{}); r.ID() != scenarios.Clean {
+			t.Errorf("%s: %v", test.why, r.Violations)
+		}
+	}
+}
