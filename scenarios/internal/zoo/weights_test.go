@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"testing"
 
 	"schism/checker"
@@ -51,7 +50,7 @@ func hardestBugs(t *testing.T) []spreadBug {
 // spreadAll plants each bug of the tables in all scenarios of its system that have no bug of their own.
 func spreadAll[Setup any](tables []mutantTable[Setup]) (all []spreadBug) {
 	skip := regexp.MustCompile(*flagSkip)
-	overZAB := func(scenario string) bool { return strings.HasPrefix(scenario, "zab/") }
+	overZAB := func(scenario string) bool { return scenarios.Must(scenario).System.Protocol.Reign == "epoch" }
 	for _, table := range tables {
 		for _, m := range table.mutants {
 			bug := spreadBug{name: mutantName(m.id, m.bug)}
