@@ -39,10 +39,16 @@ export async function stop() {
   await (await browser)?.close();
 }
 
+/** Gives all frames the same time, so that the instant of an action does not depend on the speed of the machine. */
+function freezeFrames() {
+  const request = globalThis.requestAnimationFrame;
+  globalThis.requestAnimationFrame = (draw) => request(() => draw(0));
+}
+
 /**
  * Opens the page in a fresh profile, and waits until it is ready.
  * @param {{url?: string, width?: number, height?: number, dark?: boolean, motion?: boolean, script?: () => void}} [options]
- * script runs in the page before its own scripts
+ * script runs in the page before its own scripts; without motion, the player does not advance with real time
  * @returns {Promise<import('playwright-core').Page & {errors: string[]}>} errors has what went wrong in the page
  */
 export async function open({ url = pageFile, width = 1280, height = 800, dark = false, motion = false, script } = {}) {
@@ -58,6 +64,7 @@ export async function open({ url = pageFile, width = 1280, height = 800, dark = 
   page.errors = [];
   page.on('pageerror', (error) => page.errors.push(String(error)));
   page.on('console', (message) => message.type() === 'error' && page.errors.push(message.text()));
+  if (!motion) await context.addInitScript(freezeFrames);
   if (script) await context.addInitScript(script);
   await page.goto(url);
   await page.waitForSelector('#page:not([aria-busy])', { state: 'attached' });

@@ -94,25 +94,29 @@ onPage('P5: Raft and ZAB side by side, on one timeline', async (page) => {
   assert.match(await page.locator('#help').textContent(), /term.*epoch.*index.*zxid/);
 });
 
-onPage('P6: time goes on and back, by events, milliseconds and kinds of events', async (page) => {
-  const at = async () => Number(await page.locator('#scrubber').inputValue());
-  const start = await at();
-  await page.keyboard.press('>');
-  assert.equal((await at()).toFixed(3), (start + 0.001).toFixed(3));
-  await seek(page, 0);
-  for (const [key, words] of [
-    ['l', /to lead term 1/],
-    ['s', /is saved/],
-    ['d', /drop/],
-  ]) {
-    await page.keyboard.press(key);
-    assert.match(await said(page), words);
-  }
-  await seek(page, 1);
-  await page.keyboard.press(' ');
-  await page.waitForFunction(() => document.getElementById('scrubber').value > 1.2);
-  await page.keyboard.press(' ');
-});
+onPage(
+  'P6: time goes on and back, by events, milliseconds and kinds of events',
+  async (page) => {
+    const at = async () => Number(await page.locator('#scrubber').inputValue());
+    const start = await at();
+    await page.keyboard.press('>');
+    assert.equal((await at()).toFixed(3), (start + 0.001).toFixed(3));
+    await seek(page, 0);
+    for (const [key, words] of [
+      ['l', /to lead term 1/],
+      ['s', /is saved/],
+      ['d', /drop/],
+    ]) {
+      await page.keyboard.press(key);
+      assert.match(await said(page), words);
+    }
+    await seek(page, 1);
+    await page.keyboard.press(' ');
+    await page.waitForFunction(() => document.getElementById('scrubber').value > 1.2);
+    await page.keyboard.press(' ');
+  },
+  { motion: true },
+);
 
 onPage('P6: an act in the past makes a branch, and the old run is kept', async (page) => {
   const before = await page.locator('#ribbon').textContent();

@@ -2,10 +2,9 @@
 
 /** Moves a server to a side, from 0, by dragging it across the cut. */
 export async function drag(page, server, side) {
-  const from = await page
-    .getByRole('button', { name: new RegExp(`^${server}\\b`) })
-    .first()
-    .boundingBox();
+  const button = page.getByRole('button', { name: new RegExp(`^${server}\\b`) }).first();
+  await button.scrollIntoViewIfNeeded(); // the mouse reaches only the visible part of the page
+  const from = await button.boundingBox();
   const to = await page.locator(`.verdict[data-side="${side}"]`).boundingBox();
   await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2);
   await page.mouse.down();
