@@ -119,6 +119,8 @@ func copyModule(t *testing.T) string {
 			return err
 		case e.IsDir() && e.Name() == ".git":
 			return fs.SkipDir
+		case e.Name() == ".git": // in a linked worktree; with it, Git commands in the copy would change the original
+			return nil
 		case e.IsDir():
 			return os.MkdirAll(filepath.Join(dir, to), 0o755)
 		case !e.Type().IsRegular():
