@@ -51,8 +51,11 @@ func (n *process) detach() {
 	}
 }
 
-// respawn starts n, which has just exited, after a delay.
+// respawn starts n, which has just exited, after a delay, unless the world has already decided to start it.
 func (w *World) respawn(n *process, delay time.Duration) {
+	if n.starting {
+		return
+	}
 	n.starting = true
 	w.schedule(w.now.Add(delay), &pending{kind: pendStart, dest: uint16(w.at(n.id)), life: n.life})
 }

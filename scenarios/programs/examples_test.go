@@ -20,8 +20,10 @@ import (
 	"schism/sim"
 )
 
-var seeds = flag.Uint64("schism.runs", 20,
-	"runs of each example in TestHealthyExamples, TestRunsRepeat and TestNothingLeaks")
+var (
+	first = flag.Uint64("schism.first", 1, "the first seed of the healthy examples")
+	seeds = flag.Uint64("schism.runs", 24, "the number of runs of each healthy example")
+)
 
 // examples returns the cluster of each example with a planted bug, or healthy for "".
 var examples = map[string]func(bug string) programs.Cluster{"kv": kv, "counter": counter, "raft": raft}
@@ -72,14 +74,21 @@ func usual(t testing.TB, c programs.Cluster, title string) *scenarios.Scenario {
 	return scenarios.Table(scenarios.Usual("example", c.System(t))).Must("example/" + title)
 }
 
-// mixed returns a function that runs a seed: an odd one in the swarm, the even ones in all default scenarios in turn.
+// mixed returns a function that runs a seed of a healthy cluster, and requires the run to be valid. Odd seeds are in
+// the swarm, and the even ones in all default scenarios in turn.
 func mixed(t *testing.T, c programs.Cluster) func(seed uint64) *scenarios.Report {
+	c.Settings = map[string][]string{"strict-sync": {"false", "true"}}
 	swarm, all := usual(t, c, "swarm"), scenarios.Usual("example", c.System(t))
 	return func(seed uint64) *scenarios.Report {
-		if seed%2 == 1 {
-			return swarm.Run(seed, scenarios.Options{})
+		s := swarm
+		if seed%2 == 0 {
+			s = all[int(seed/2)%len(all)]
 		}
-		return all[int(seed/2)%len(all)].Run(seed, scenarios.Options{})
+		r := s.Run(seed, scenarios.Options{})
+		if r.Verdict != checker.Valid {
+			t.Errorf("%s seed %d: %s %v %v", s.Name, seed, r.Verdict, r.Violations, r.Judgements)
+		}
+		return r
 	}
 }
 
@@ -129,15 +138,9 @@ func firstFailure(t *testing.T, s *scenarios.Scenario) *scenarios.Report {
 func TestHealthyExamples(t *testing.T) {
 	for name, cluster := range examples {
 		t.Run(name, func(t *testing.T) {
-			c := cluster("")
-			c.Settings = map[string][]string{"strict-sync": {"false", "true"}}
-			run, succeeded, all := mixed(t, c), 0, 0
+			run, succeeded, all := mixed(t, cluster("")), 0, 0
 			for seed := range *seeds {
-				r := run(seed + 1)
-				if r.Verdict != checker.Valid {
-					t.Errorf("%s seed %d: %s %v %v", r.Scenario.Name, r.Seed, r.Verdict, r.Violations, r.Judgements)
-				}
-				for _, op := range r.History {
+				for _, op := range run(*first + seed).History {
 					if all++; op.Outcome == sim.OK {
 						succeeded++
 					}
@@ -168,19 +171,18 @@ func TestRunsRepeat(t *testing.T) {
 	other := elsewhere(t)
 	for name, cluster := range examples {
 		t.Run(name, func(t *testing.T) {
-			var digests []sim.Digest
-			run := mixed(t, cluster(""))
-			for seed := range *seeds {
-				digests = append(digests, run(seed+1).Digest)
-			}
+			here := mixed(t, cluster(""))
 			t.Chdir(other)
-			run = mixed(t, cluster(""))
-			t.Setenv("GOGC", "30")
-			t.Setenv("GOMAXPROCS", "2")
-			for i, want := range digests {
-				if r := run(uint64(i + 1)); r.Digest != want {
-					t.Errorf("%s seed %d: digest %s, then %s", r.Scenario.Name, r.Seed, want, r.Digest)
-				}
+			there := mixed(t, cluster(""))
+			for seed := *first; seed < *first+*seeds; seed++ {
+				r := here(seed)
+				t.Run(fmt.Sprint(seed), func(t *testing.T) {
+					t.Setenv("GOGC", "30")
+					t.Setenv("GOMAXPROCS", "2")
+					if again := there(seed); again.Digest != r.Digest {
+						t.Errorf("%s: digest %s, then %s", r.Scenario.Name, r.Digest, again.Digest)
+					}
+				})
 			}
 		})
 	}
@@ -196,7 +198,13 @@ func TestObservingChangesNoRun(t *testing.T) {
 }
 
 func TestNothingLeaks(t *testing.T) {
-	runner := scenarios.NewRunner(usual(t, kv(""), "swarm"))
+	c, short := kv(""), scenarios.KV(1)
+	clients := c.Clients.(programs.HTTP)
+	short.PerClient, clients.Service = 1, &short
+	c.Clients = clients
+	s := usual(t, c, "calm")
+	s.Plan = scenarios.Scripted("500ms crash all losing 50%\n600ms restart all")
+	runner := scenarios.NewRunner(s)
 	measure := func(runs uint64) (descriptors int, bytes uint64) {
 		for seed := range runs {
 			runner.Run(seed, scenarios.Options{})

@@ -168,6 +168,15 @@ func TestFailuresCanBeAllowed(t *testing.T) {
 	}
 }
 
+func TestServerMayPanicAfterADiskFault(t *testing.T) {
+	faults := "1ms disk n1 sync-error 100%;1500ms recover"
+	p := probe("late-exit")
+	log := play(t, pair(p), faults).Attachments["n1.log"].String()
+	if strings.Count(log, "--- starts") != 2 || strings.Count(log, "--- ends") != 1 {
+		t.Error(log)
+	}
+}
+
 func TestStacksShowADeadlock(t *testing.T) {
 	contains(t, play(t, pair(probe("deadlock")), "").Attachments["n1.stacks"], `(?s)sync.Mutex.Lock.*main.deadlock`)
 }

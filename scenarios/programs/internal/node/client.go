@@ -75,9 +75,10 @@ func (c *client[I]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 // conclude passes the result of the current attempt, if there is one, to the default client.
 func (c *client[I]) conclude(now sim.Time, r *result, out *sim.Effects) {
-	if c.held = nil; r == nil {
+	if r == nil {
 		return
 	}
+	c.held = nil
 	ev := sim.Event{Kind: sim.Receive, From: c.current.server, Chan: sim.ChanID(c.current.number)}
 	switch r.outcome {
 	case sim.OK:

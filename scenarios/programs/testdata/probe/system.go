@@ -39,6 +39,12 @@ var system = map[string]func(){
 			fmt.Println(err)
 		}
 	},
+	"late-exit": func() {
+		time.Sleep(time.Second)
+		err := must(os.Open(".")).Sync()
+		time.Sleep(time.Second)
+		must(0, err)
+	},
 	"library": func() {
 		dir := must(os.MkdirTemp("", ""))
 		must(0, os.CopyFS(dir+"/a/b", os.DirFS("/etc")))
