@@ -27,6 +27,8 @@ type host struct {
 	judged, revives bool
 	// roles is set if checks may see only whether a server leads, and not its log; see Options.Outside.
 	roles bool
+	// hard is set if the case has the setting hardDeadlines.
+	hard bool
 
 	// agreement is nil unless the run checks System.Decisions.
 	agreement *checker.Agreement
@@ -100,6 +102,9 @@ func (h *host) setUp(c sim.Chooser, f runConditions, given []Setting) {
 		h.y = withParts(h.y, h.y.Setup(r))
 		h.scenario.check(&h.y)
 	}
+	if h.hard = r.hasHardDeadlines(); h.hard {
+		h.y.Availability.Baseline = 0
+	}
 	service := h.y.Service
 	if service == nil {
 		service = textClients{h.y.Workload, h.y.Client}
@@ -150,6 +155,9 @@ func (h *host) prepare(o *Options) {
 		bounds = checker.Timing{Election: time.Second, RoundTrip: h.Run.RoundTrip, Retry: h.clients.retry()}.Bounds()
 		bounds.Reigns = 0 // some protocols skip numbers
 		bounds.Baseline = checker.DefaultBaseline
+	}
+	if h.hard {
+		bounds.Baseline = 0
 	}
 	if h.live == nil || bounds != h.bounds {
 		h.bounds, h.live = bounds, checker.NewLiveness(h.server, bounds, 0)

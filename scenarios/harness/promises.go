@@ -35,3 +35,14 @@ func (s *Scenario) checkLogPromises(y *System) {
 			" needs Replica, or else Availability.Lag, Bounds.Log and Bounds.Growth cannot be checked and must be 0")
 	}
 }
+
+// hardDeadlines is the name of a setting that every case can have. It removes the baselines, so that each missed
+// obligation is a violation.
+const hardDeadlines = "hard-deadlines"
+
+// hasHardDeadlines returns the value of the setting hardDeadlines. Other runs do not call Pick for it, which would
+// renumber later settings.
+func (r *Run) hasHardDeadlines() bool {
+	return slices.ContainsFunc(r.given, func(s Setting) bool { return s.Name == hardDeadlines }) &&
+		Pick(r, hardDeadlines, false)
+}
