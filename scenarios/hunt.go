@@ -48,7 +48,7 @@ type HuntOptions struct {
 // order in which the workers make the runs: it has the first failure by seed, then by the order of the scenarios. A run
 // that matches Scenario.Known is no failure. The first run of each scenario is made twice; if the two differ, the
 // scenario fails as [NotDeterministic].
-func HuntAll(ctx context.Context, all []*harness.Scenario, o HuntOptions) *HuntReport {
+func HuntAll(ctx context.Context, all []*Scenario, o HuntOptions) *HuntReport {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}

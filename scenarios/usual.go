@@ -16,7 +16,7 @@ import (
 //
 // Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists. The
 // scenarios have five servers, or the numbers in y.Sizes. They have four clients, or none if y describes none.
-func Usual(name string, y harness.System) []*harness.Scenario {
+func Usual(name string, y System) []*Scenario {
 	clients := usualClients
 	if y.Service == nil && y.Client == nil && y.Setup == nil {
 		clients = 0
