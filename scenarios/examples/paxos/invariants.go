@@ -17,6 +17,7 @@ import (
 //	vote-lost         an acceptor forgets a proposal that it accepted, or omits it from a promise
 //	unsafe-proposal   a proposal does not follow from the promises of a quorum (P2c)
 //	not-chosen        a server decides a command that no quorum has accepted in one ballot
+//	wrong-state       a store is not the result of executing each chosen command at most once
 //
 // A message binds its sender once it is received, since a crash may prevent it from leaving.
 type invariants struct {
@@ -25,9 +26,12 @@ type invariants struct {
 	accepted map[sim.NodeID]map[slot]proposal
 	rounds   map[ballot]*round
 	votes    map[proposal]checker.ServerSet
-	chosen   map[slot]string
+	chosen   map[slot]command
 	// checked counts the decisions of each server that have been checked.
 	checked map[sim.NodeID]int
+	// stores holds the expected store after each slot, and newest the highest command number of each client so far.
+	stores []map[string]string
+	newest map[sim.NodeID]uint64
 }
 
 // round is the progress of a ballot.
@@ -40,8 +44,8 @@ type round struct {
 
 func newInvariants() *invariants {
 	return &invariants{promised: map[sim.NodeID]ballot{}, accepted: map[sim.NodeID]map[slot]proposal{},
-		rounds: map[ballot]*round{}, votes: map[proposal]checker.ServerSet{}, chosen: map[slot]string{},
-		checked: map[sim.NodeID]int{}}
+		rounds: map[ballot]*round{}, votes: map[proposal]checker.ServerSet{}, chosen: map[slot]command{},
+		checked: map[sim.NodeID]int{}, stores: []map[string]string{{}}, newest: map[sim.NodeID]uint64{}}
 }
 
 // Observe implements [sim.Observer].
@@ -86,7 +90,7 @@ func (c *invariants) record(from sim.NodeID, m *message) {
 		c.accepted[from] = keepHighest(c.accepted[from], m.proposals)
 		for _, p := range m.proposals {
 			if c.votes[p] |= sender; c.votes[p].Len() == c.quorum {
-				c.chosen[p.slot] = p.command.String()
+				c.chosen[p.slot] = p.command
 			}
 		}
 	}
@@ -148,11 +152,29 @@ func (c *invariants) checkState(s *server, started bool) error {
 		return c.checkVotes(s.id, 0, s.accepted)
 	}
 	for ; c.checked[s.id] < len(s.decisions); c.checked[s.id]++ {
-		if d := s.decisions[c.checked[s.id]]; c.chosen[d.Position] != d.Value {
+		d := s.decisions[c.checked[s.id]]
+		if want, ok := c.chosen[d.Position]; !ok || want != s.chosen[d.Position].command {
 			return sim.Violatef("not-chosen", "%s decides %q for slot %d without a quorum", s.id, d.Value, d.Position)
 		}
 	}
+	if want := c.storeAfter(s.applied); !maps.Equal(s.values, want) {
+		return sim.Violatef("wrong-state", "%s has %v after slot %d instead of %v", s.id, s.values, s.applied, want)
+	}
 	return nil
+}
+
+// storeAfter returns the expected store after the slot n.
+func (c *invariants) storeAfter(n slot) map[string]string {
+	for i := slot(len(c.stores)); i <= n; i++ {
+		next, store := c.chosen[i], c.stores[i-1]
+		if next.op.Put && next.number > c.newest[next.client] {
+			store = maps.Clone(store)
+			store[next.op.Key] = next.op.Value
+		}
+		c.newest[next.client] = max(c.newest[next.client], next.number)
+		c.stores = append(c.stores, store)
+	}
+	return c.stores[n]
 }
 
 // keepHighest adds the proposals to highest, which may be nil, and keeps the one of the highest ballot for each slot.

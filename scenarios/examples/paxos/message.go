@@ -51,6 +51,7 @@ const (
 	heartbeat = "Heartbeat" // announces the last slot that the leader has applied
 	fetch     = "Fetch"     // asks for the decisions after a slot
 	decide    = "Decide"    // lists chosen proposals
+	takeOver  = "TakeOver"  // makes a server campaign at once
 )
 
 // message goes between servers. Fetch and Decide have no ballot, since decisions are final.
@@ -69,6 +70,8 @@ func (m *message) String() string {
 		return fmt.Sprint(m.proposals)
 	case promise:
 		return fmt.Sprintf("ballot %d %v", m.ballot, m.proposals)
+	case takeOver:
+		return ""
 	case reject:
 		return fmt.Sprintf("ballot %d", m.ballot)
 	case fetch:

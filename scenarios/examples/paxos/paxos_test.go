@@ -65,6 +65,7 @@ var (
 			votes[s.id] = true
 		}
 	})
+	forgetsClients = before(decide, func(s *server, _ *message) { clear(s.executed) })
 	reusesSlots    = before(heartbeat, func(s *server, _ *message) { s.last = s.applied })
 	forgetsVotes   = afterStart(func(s *server) { clear(s.accepted) })
 	forgetsPromise = afterStart(func(s *server) { s.promised = 0 })
@@ -117,6 +118,7 @@ func TestInvariantsFindBugs(t *testing.T) {
 		{forgetsVotes, "crash-storm", "vote-lost"},
 		{ignoresPromises, "crash-storm", "unsafe-proposal"},
 		{countsAbsentVote, "swarm", "not-chosen"},
+		{forgetsClients, "dense", "wrong-state"},
 	} {
 		t.Run(c.violation, func(t *testing.T) { planted.Find(t, c.bug.system(), c.scenario, c.violation) })
 	}

@@ -91,6 +91,8 @@ func (s *server) receive(from sim.NodeID, m *message, out *sim.Effects) {
 		s.joinBallot(m.ballot, out)
 	}
 	switch {
+	case m.kind == takeOver:
+		s.campaign(out)
 	case m.kind == fetch:
 		out.Send(from, &message{kind: decide, proposals: after(m.slot, s.chosen)})
 	case m.kind == decide:

@@ -29,8 +29,20 @@ func system() scenarios.System {
 			Reign:       "ballot",
 			Messages:    []string{prepare, promise, accept, accepted, reject, heartbeat, fetch, decide},
 			Replication: []string{accept, decide},
+			States: []scenarios.State{
+				{Name: "candidate", In: func(m sim.Machine) bool { return serverOf(m).role == candidate }},
+				{Name: "proposing", In: func(m sim.Machine) bool {
+					return serverOf(m).role == leader && len(serverOf(m).pending) > 0
+				}},
+			},
+			Provocations: []scenarios.Provocation{{Name: "campaign", Message: provokeCampaign}},
 		},
 	}
+}
+
+// provokeCampaign lets a fault start a new ballot at any moment, while messages of the old one are in flight.
+func provokeCampaign(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) {
+	return id, &message{kind: takeOver}
 }
 
 // serverOf returns the server of m, which is a server or, for a planted bug, embeds one.
