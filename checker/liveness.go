@@ -256,6 +256,9 @@ func (l *Liveness) lookForLeader(v liveView) {
 	case leads && !l.led:
 		l.led, l.ledAt = true, max(v.Now(), l.healed)
 		l.next = min(l.next, l.healed.Add(l.bounds.Leader))
+		if l.bounds.Baseline > 0 && highest > l.reign { // attempts before the heal may have used up numbers unseen
+			l.reign = highest - 1
+		}
 		fallthrough
 	case leads:
 		l.ledger.meet(&l.election)
