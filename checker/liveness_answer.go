@@ -1,6 +1,10 @@
 package checker
 
-import "schism/sim"
+import (
+	"time"
+
+	"schism/sim"
+)
 
 // waiting is the last operation of a client. Its obligation is open only after the heal.
 type waiting struct {
@@ -9,8 +13,19 @@ type waiting struct {
 	pending bool
 	since   sim.Time
 	input   any
-	// outside is set if the client has asked a server that is no member, or has failed for good.
+	// asked is the time at which the client last turned to a server. outside is set if that server is no member, or has
+	// failed for good. wasted is the time that the client has spent on such servers before.
+	asked   sim.Time
 	outside bool
+	wasted  time.Duration
+}
+
+// turn records that the client turns to another server.
+func (w *waiting) turn(now sim.Time, outside bool) {
+	if w.outside {
+		w.wasted += now.Sub(w.asked)
+	}
+	w.asked, w.outside = now, outside
 }
 
 // client handles a step of a client. It returns a violation if the client gave up an operation that the healed system
@@ -37,9 +52,8 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 			w.pending, l.returned = false, st.At
 			l.next = min(l.next, max(st.At, l.healed))
 		default:
-			if w.open && !w.outside {
-				to := addressee(v, st.Node, f)
-				w.outside = to != 0 && !to.IsClient() && !l.members().has(to.Number()-1)
+			if to := addressee(v, st.Node, f); w.open && to != 0 && !to.IsClient() {
+				w.turn(st.At, !l.members().has(to.Number()-1))
 			}
 		}
 	}
@@ -61,7 +75,7 @@ func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
 		l.lookForLeader(v)
 		f.disturbed, f.conclusive = l.changed, l.leads && w.since >= l.changed.Add(f.grace)
 		switch t := l.ledger.trial; {
-		case w.outside:
+		case w.outside || w.wasted > v.Now().Sub(w.since)/3:
 			l.ledger.waive(&w.obligation, waivedOutside)
 		case !f.conclusive && (l.ledger.moves || l.membership != nil):
 			l.ledger.waive(&w.obligation, waivedNoLeader)

@@ -99,7 +99,7 @@ func (o *obligation) excuse(reason string) {
 // Ledger keeps the obligations of one run for [Service] and [Liveness], and decides how each of them ends. The zero
 // value is ready for use.
 type Ledger struct {
-	// Rerun repeats the current run in a new world without a time limit, up to the event seq. It then calls resume with
+	// Rerun repeats the current run in a new world with KeepBeyondLimit, up to the event seq. It then calls resume with
 	// that world and its ledger. If Rerun is nil, no obligation is ever found to be stuck.
 	Rerun func(seq uint64, resume func(*sim.World, *Ledger))
 

@@ -87,7 +87,7 @@ func (t *trial) run(w *sim.World, l *Ledger) {
 	for _, poll := range l.polls {
 		poll(v)
 	}
-	if !t.over && l.timeliness(v, o).Healthy <= t.at {
+	if since := l.timeliness(v, o); !t.over && since.Healthy <= t.at && since.Timely <= t.at.Add(waited/2) {
 		t.evidence = fmt.Sprintf("waits %s in vain", waited.Truncate(time.Millisecond))
 	}
 }

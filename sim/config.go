@@ -41,6 +41,9 @@ type Config struct {
 	// many events; 0 is no bound.
 	Limit     Time
 	MaxEvents uint64
+	// KeepBeyondLimit keeps the events that are due after Limit, so that [World.Stabilize] can lift it. A greater Limit
+	// is no substitute, since it can change which message a full queue drops.
+	KeepBeyondLimit bool
 	// Trace, if not nil, gets every event, with its effects and notes.
 	Trace Tracer
 	// Checkpoint keeps the digest after every so many events; 0 is DefaultCheckpoint.

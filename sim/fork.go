@@ -14,7 +14,7 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.cfg, into.chooser, into.maxEvents = w.cfg, chooser, w.maxEvents
 	into.cfg.Chooser, into.cfg.Observers, into.cfg.Until, into.cfg.Trace = chooser, observers, nil, nil
 	into.now, into.beyond, into.askUntil, into.processes = w.now, w.beyond, w.askUntil, w.processes
-	into.stable = w.stable
+	into.stable, into.deferred = w.stable, append(into.deferred[:0], w.deferred...)
 	w.queue.copyInto(&into.queue)
 	into.instant, into.lasting = append(into.instant[:0], w.instant...), w.lasting
 	into.ids = append(into.ids[:0], w.ids...)

@@ -210,6 +210,8 @@ func (w *World) arrive(p *pending) bool {
 	switch {
 	case l.cut:
 		w.drop(p, "cut")
+	case w.stable && p.id > lateCopy:
+		w.drop(p, "late duplicate")
 	case l.held:
 		l.parked = append(l.parked, *p)
 	case l.clogged > w.now:

@@ -93,11 +93,26 @@ func (w *World) disturbLink(from, to NodeID) {
 	}
 }
 
+// deferredEvent is an event that is due after the limit.
+type deferredEvent struct {
+	at Time
+	pending
+}
+
 // Stabilize makes the present the global stabilization time of the run. No further planned action happens, so active
-// faults stay unless they end by themselves, and nothing is lost, held back or duplicated by chance any more. The nodes
-// in isolate are cut off from all others. Stabilize must not be called during a step.
+// faults stay unless they end by themselves, and nothing is lost, held back or duplicated by chance any more. Late
+// duplicates that are in flight are dropped. The nodes in isolate are cut off from all others. Stabilize must not be
+// called during a step.
+//
+// With Config.KeepBeyondLimit, the limit becomes MaxTime.
 func (w *World) Stabilize(isolate ...NodeID) {
 	w.stable = true
+	if w.cfg.KeepBeyondLimit {
+		w.cfg.Limit, w.cfg.KeepBeyondLimit, w.beyond = MaxTime, false, false
+		for i := range w.deferred {
+			w.schedule(w.deferred[i].at, &w.deferred[i].pending)
+		}
+	}
 	for _, a := range isolate {
 		for _, b := range w.ids {
 			control{w}.Cut(a, b)

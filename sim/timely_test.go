@@ -74,3 +74,32 @@ func TestStableWorldHasNoNewFaultsAndNoLosses(t *testing.T) {
 		t.Errorf("%d lost, %d delivered, faults %v", r.Dropped, r.Delivered, r.Applied)
 	}
 }
+
+func TestStableWorldDropsLateDuplicates(t *testing.T) {
+	w := chatter(sim.Link{}, func(f sim.Faults) {
+		f.AddRule(sim.Rule{Action: sim.RuleDuplicate, Share: sim.Always, Delay: ms(500), Count: 3})
+	})
+	for w.View().Now() < at(200) && w.Step() {
+	}
+	w.Stabilize()
+	if r := w.Run(); r.Dropped != 3 || w.View().Late(n2) != 0 {
+		t.Errorf("%d dropped, a late message at %s", r.Dropped, w.View().Late(n2))
+	}
+}
+
+func TestStabilizeLiftsTheLimit(t *testing.T) {
+	sleeper := stepFunc(func(_ sim.Time, ev sim.Event, out *sim.Effects) {
+		if ev.Kind == sim.Start {
+			out.SetTimer(0, ms(50), ms(50))
+		}
+	})
+	for keep, end := range map[bool]sim.Time{false: at(10), true: at(50)} {
+		w := sim.NewWorld(sim.Config{Servers: 1, NewServer: func(sim.NodeID) sim.Machine { return sleeper },
+			Chooser: sim.NewSeeded(1), Limit: at(10), KeepBeyondLimit: keep})
+		w.Step()
+		w.Stabilize()
+		if got := w.Run().End; got != end {
+			t.Errorf("KeepBeyondLimit %v: the run ends at %s, want %s", keep, got, end)
+		}
+	}
+}

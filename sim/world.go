@@ -51,6 +51,8 @@ type World struct {
 
 	// stable is set by Stabilize.
 	stable bool
+	// deferred lists the events after the limit; see Config.KeepBeyondLimit.
+	deferred []deferredEvent
 	// beyond says that something was due only after the limit.
 	beyond    bool
 	askUntil  bool
@@ -87,7 +89,7 @@ func (w *World) Reset(c Config) {
 		w.maxEvents = math.MaxUint64
 	}
 	w.now, w.beyond, w.askUntil, w.processes = 0, false, false, 0
-	w.stable = false
+	w.stable, w.deferred = false, nil
 	w.queue.reset()
 	w.instant, w.lasting = w.instant[:0], 0
 	w.info = StepInfo{Event: &w.event}
@@ -191,6 +193,9 @@ func (w *World) schedule(at Time, p *pending) {
 	switch at = max(at, w.now); {
 	case at > w.cfg.Limit:
 		w.beyond = true
+		if w.cfg.KeepBeyondLimit {
+			w.deferred = append(w.deferred, deferredEvent{at, *p})
+		}
 	case at == w.now:
 		w.instant = append(w.instant, w.queue.store(p))
 	default:

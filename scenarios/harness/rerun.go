@@ -109,7 +109,7 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 	}
 	twin.Host.prepare(&o)
 	config := twin.config(chooser, from.schedule, o)
-	config.Until, config.Limit = nil, sim.MaxTime
+	config.Until, config.KeepBeyondLimit = nil, true
 	config.MaxEvents += seq
 	twin.world.Reset(config)
 	defer twin.world.Close()

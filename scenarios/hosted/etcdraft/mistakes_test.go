@@ -126,7 +126,7 @@ func (m *mistake) mistaken(y scenarios.System) scenarios.System {
 	setup := y.Setup
 	y.Setup = func(r *scenarios.Run) scenarios.System {
 		parts := setup(r)
-		parts.Availability, parts.Bounds.Baseline = checker.Availability{}, 0 // the IDs are those of fixed bounds
+		parts.Availability = checker.Availability{} // the IDs are those of the checks after the heal
 		server := parts.Server
 		parts.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 			return m.make(server(id, servers).(*Server))
