@@ -15,6 +15,9 @@ type audience struct {
 	// shown is the highest zxid that an answer on the channel has shown, told that of its events.
 	shown, told zkapi.Zxid
 	watches     watches
+	// leftover holds watches that only the server still has. A client from which an access list has hidden an event can
+	// bring along watches both for a node and for its absence. The event for one of them spends all at the client.
+	leftover watches
 	// asked are the requests on the channel that are about watches and not answered.
 	asked []*zkapi.Request
 	// armed says that the server knows the watches. Up to the transaction at the client was told of everything, but
@@ -33,6 +36,7 @@ func (a *audience) use(channel sim.ChanID) {
 	if a.channel != channel {
 		a.channel, a.shown, a.told, a.armed = channel, 0, 0, false
 		a.asked, a.due, a.madeUp, a.at = nil, a.due[:0], nil, 0
+		a.leftover = nil
 	}
 }
 
@@ -77,7 +81,7 @@ func (e *Events) answer(a *audience, m *zkapi.Reply) *sim.Violation {
 func (e *Events) selects(a *audience, op *zkapi.Op, code zkapi.Code) *sim.Violation {
 	has := a.watches[op.Path] & kindsOf[op.Watcher]
 	switch {
-	case has == 0 && code == zkapi.OK:
+	case has == 0 && code == zkapi.OK && a.leftover[op.Path]&kindsOf[op.Watcher] == 0:
 		return sim.Violatef(WatchUnasked, "%v of %s succeeds, and the client watches %s", op, a.id, a.watches)
 	case has != 0 && code != zkapi.OK && !e.journal.now(op.Path).guarded:
 		return sim.Violatef(WatchLost, "%v of %s fails, and the client watches %s", op, a.id, a.watches)
@@ -144,6 +148,10 @@ func (e *Events) tell(a *audience, m *zkapi.WatchEvent) *sim.Violation {
 		}
 	}
 	i := slices.IndexFunc(a.due, func(d due) bool { return d.what == m.Type && d.path == m.Path })
+	leftover := a.leftover[m.Path]&once(m.Type) != 0
+	if a.leftover.spend(m.Type, m.Path); i < 0 && leftover {
+		return nil
+	}
 	if i < 0 {
 		return sim.Violatef(WatchUnasked, "%s is told %v, which nothing that it watches has seen", a.id, m)
 	}
@@ -161,6 +169,12 @@ func (e *Events) makeUp(a *audience, m *zkapi.WatchEvent) *sim.Violation {
 		return sim.Violatef(WatchUnasked, "%s is told %v, and has asked for nothing that was missed", a.id, m)
 	}
 	a.madeUp = append(a.madeUp, *m)
+	if has := a.watches[m.Path]; has&existWatch != 0 && has&(dataWatch|childWatch) != 0 {
+		if a.leftover == nil {
+			a.leftover = watches{}
+		}
+		a.leftover[m.Path] = existWatch
+	}
 	a.watches.spend(m.Type, m.Path)
 	return nil
 }
