@@ -19,6 +19,7 @@ const (
 	stepDownRule    = "raft-step-down-rule"
 	transferRule    = "raft-transfer-rule"
 	membershipRule  = "raft-membership-rule"
+	snapshotRule    = "raft-snapshot-rule"
 	readRule        = "raft-read-rule"
 	leaseRule       = "raft-lease-rule"
 )
@@ -126,6 +127,8 @@ func (m *monitor) check() {
 		if ev.Timer == electionTimer && m.was.role != Leader {
 			m.timedOut()
 		}
+	case sim.Synced:
+		m.checkCompaction()
 	case sim.SyncFailed, sim.WriteFailed:
 		if !slices.ContainsFunc(m.step.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectExit }) {
 			m.fail(stepDownRule, "continues after a disk error")
@@ -174,7 +177,9 @@ func (m *monitor) received(slot quorum.Slot, msg sim.Message) {
 			m.appended(msg)
 		}
 	case *InstallSnapshot:
-		m.follows(msg.Term)
+		if m.follows(msg.Term) {
+			m.chunkReceived(msg)
+		}
 	case *AppendEntriesResponse:
 		m.followerAnswered(slot, msg)
 	case *InstallSnapshotResponse:

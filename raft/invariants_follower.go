@@ -74,3 +74,30 @@ func (m *monitor) acknowledged(f *sim.Effect, r *AppendEntriesResponse, later []
 		m.fail(followerRule, "acknowledges %d in term %d before both are durable", r.Match, n.term)
 	}
 }
+
+// chunkReceived checks the answer to a chunk of the current leader's snapshot (Raft figure 13).
+func (m *monitor) chunkReceived(c *InstallSnapshot) {
+	if c.ID.Last.Index <= m.was.commit {
+		r := answer[*AppendEntriesResponse](m.step)
+		if r == nil || r.Match < c.ID.Last.Index || r.Session != c.Session {
+			m.fail(snapshotRule, "does not acknowledge a snapshot up to %v, which it has committed", c.ID.Last)
+		}
+		return
+	}
+	r := answer[*InstallSnapshotResponse](m.step)
+	if m.n.snapshots.saving.file == nil && (r == nil || r.ID != c.ID || r.Session != c.Session) {
+		m.fail(snapshotRule, "does not answer the chunk %v", c)
+	}
+}
+
+// checkCompaction checks the end of a sync, at which a snapshot may have become durable: the log on the disk is cut
+// like the one in memory, and an installed snapshot is acknowledged.
+func (m *monitor) checkCompaction() {
+	n := m.n
+	if base := m.ghost.shadow(m.step.Node).written.log.base; base != n.log.base.Index {
+		m.fail(snapshotRule, "has compacted its log up to %d, and on its disk up to %d", n.log.base.Index, base)
+	}
+	if slot, ok := n.slot(n.leader); ok && n.commit > m.was.commit && !m.recipients().Has(slot) {
+		m.fail(snapshotRule, "does not acknowledge the snapshot up to %d that it has installed", n.commit)
+	}
+}

@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"slices"
+
 	"schism/raft/quorum"
 	"schism/sim"
 )
@@ -87,10 +89,23 @@ func (m *monitor) led() {
 	if n.Lease > 0 {
 		m.checkLeaseEnd()
 	}
-	if to := n.transfer.to; to != m.was.transferee && to != 0 {
-		if slot, _ := n.slot(to); !m.was.members.Voters.Incoming.Has(slot) {
-			m.fail(transferRule, "hands its leadership to %s, which is no voter or is about to lose its vote", to)
-		}
+	if n.transfer.to != 0 {
+		m.checkTransfer()
+	}
+}
+
+// checkTransfer checks that the successor is a voter, and that it gets a TimeoutNow with each heartbeat once it has the
+// whole log.
+func (m *monitor) checkTransfer() {
+	to, ev := m.n.transfer.to, m.step.Event
+	slot, _ := m.n.slot(to)
+	if to != m.was.transferee && !m.was.members.Voters.Incoming.Has(slot) {
+		m.fail(transferRule, "hands its leadership to %s, which is no voter or is about to lose its vote", to)
+	}
+	due := !m.reign.handedOver || ev.Kind == sim.Timeout && ev.Timer == heartbeatTimer
+	sends := slices.ContainsFunc(m.step.Effects, func(f sim.Effect) bool { _, ok := f.Msg.(*TimeoutNow); return ok })
+	if due && !sends && m.holders(m.n.log.LastIndex()).Has(slot) {
+		m.fail(transferRule, "sends no TimeoutNow to its successor %s, which has the whole log", to)
 	}
 }
 
@@ -126,7 +141,7 @@ func (m *monitor) checkQuorumCheck() {
 	r.heard, r.heardBefore = 0, r.heard
 }
 
-// followerAnswered counts the answer of the follower at slot, and checks that the leader commits if it can.
+// followerAnswered counts the answer of the follower at slot, and checks that the leader acts on it.
 func (m *monitor) followerAnswered(slot quorum.Slot, a *AppendEntriesResponse) {
 	n, r := m.n, &m.reign
 	m.adopts(a.Term)
@@ -146,6 +161,13 @@ func (m *monitor) followerAnswered(slot quorum.Slot, a *AppendEntriesResponse) {
 	m.checkEvidence(slot)
 	if e.match > n.commit && e.match >= r.first && isQuorum(&m.was.members, m.holders(e.match)) {
 		m.fail(replicationRule, "does not commit %d, which %s have acknowledged", e.match, slots(m.holders(e.match)))
+	}
+	p := &n.peers[slot]
+	if p.flow == replicating && p.next == e.match+1 && p.next <= m.was.last.Index && n.followers.Has(slot) {
+		m.fail(replicationRule, "has nothing in flight to %s, and does not send entry %d", n.Servers[slot], p.next)
+	}
+	if len(n.reads.pending) > 0 {
+		m.checkPendingRead()
 	}
 }
 

@@ -29,6 +29,16 @@ func (m *monitor) checkConfirmations() {
 	}
 }
 
+// checkPendingRead checks that the oldest pending read has a reason to wait.
+func (m *monitor) checkPendingRead() {
+	n := m.n
+	round := n.reads.pending[0].round
+	have := m.reign.those(func(e *evidence) bool { return e.round >= round }).With(n.self)
+	if n.commit >= m.reign.first && isQuorum(&m.was.members, have) {
+		m.fail(readRule, "does not confirm a read, although %s have answered its round %d", slots(have), round)
+	}
+}
+
 // checkLeaseRead checks that the leader may rely on its lease (thesis §6.4.1).
 func (m *monitor) checkLeaseRead() {
 	switch n := m.n; {

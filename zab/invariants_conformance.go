@@ -14,6 +14,7 @@ const (
 	syncRule      = "zab-sync-rule"
 	broadcastRule = "zab-broadcast-rule"
 	stepDownRule  = "zab-step-down-rule"
+	snapshotRule  = "zab-snapshot-rule"
 	reconfigRule  = "zab-reconfig-rule"
 )
 
@@ -141,6 +142,16 @@ func (m *monitor) check() {
 		}
 	}
 	m.checkTimer()
+	if ev.Kind == sim.Synced {
+		m.checkCompaction()
+	}
+}
+
+// checkCompaction checks that the log on the disk is cut like the history in memory.
+func (m *monitor) checkCompaction() {
+	if base := m.ghost.shadow(m.step.Node).written.history.base; base != m.p.history.base.Index {
+		m.fail(snapshotRule, "has compacted its history up to %d, and its log up to %d", m.p.history.base.Index, base)
+	}
 }
 
 // checkTimer checks that the timer runs which gets the peer out of its phase if the others stay silent.

@@ -83,7 +83,9 @@ func (m *monitor) checkVote(n *Notification) {
 		m.fail(electionRule, "votes for %v in round %d, want %v", e.vote, e.round, want)
 	}
 	for i := range p.links {
-		if r := p.links[i].queued; Slot(i) != p.self && votersOf(p).Has(Slot(i)) && (r == nil || r.Vote != e.vote) {
+		l := &p.links[i]
+		sends := l.queued != nil && l.queued.Vote == e.vote && (l.channel != 0 || l.dialing)
+		if Slot(i) != p.self && votersOf(p).Has(Slot(i)) && !sends {
 			m.fail(electionRule, "does not send its new vote to %s", p.Servers[i])
 		}
 	}

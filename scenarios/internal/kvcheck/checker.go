@@ -43,7 +43,9 @@ type monitor struct {
 	// applied and last are the applied index and the end of the log before the step.
 	applied, last raft.Index
 	// open holds the requests without a response, in the order of their arrival.
-	open    []request
+	open []request
+	// moves is set while one of them is a MoveLeader.
+	moves   bool
 	lessor  lessor
 	watches []watch
 
@@ -123,11 +125,15 @@ func (m *monitor) check() {
 			m.open = slices.DeleteFunc(m.open, func(r request) bool { return r.event == m.step.Seq })
 		}
 	}
+	if m.moves {
+		m.checkMove()
+	}
 }
 
 // arrived records a request.
 func (m *monitor) arrived(client sim.NodeID, r *kvapi.Request, barred kvapi.Code) {
 	m.open = append(m.open, request{r, client, m.step.Seq, m.ledger.committed(), m.led(), barred})
+	m.moves = m.moves || r.Op.Kind == kvapi.MoveLeader
 }
 
 // led returns the term that the server leads, or 0.

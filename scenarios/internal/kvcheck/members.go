@@ -66,3 +66,11 @@ func (m *monitor) moved(to sim.NodeID) kvapi.Result {
 	}
 	return kvapi.Result{Code: kvapi.ErrBadLeaderTransferee}
 }
+
+// checkMove checks that a MoveLeader waits only during the transfer and the election after it.
+func (m *monitor) checkMove() {
+	m.moves = slices.ContainsFunc(m.open, func(r request) bool { return r.Op.Kind == kvapi.MoveLeader })
+	if m.moves && m.node.Leader() != 0 && m.node.Transferee() == 0 {
+		m.fail(replyRule, "does not answer a request to move the leadership, although the transfer has ended")
+	}
+}

@@ -125,6 +125,9 @@ func toCorner(op *kvapi.Op, index func(int) int) {
 		op.Revision *= kvapi.Revision(index(3))
 	case kvapi.LeaseGrant:
 		op.Lease, op.TTL = op.Lease*kvapi.LeaseID(1-index(3)/2), kvapi.Seconds(index(7)-1)
+		if op.Lease == 0 && index(2) == 1 { // a run waits only for the end of leases that clients have named
+			op.TTL = kvapi.MaxTTL
+		}
 	case kvapi.LeaseKeepAlive, kvapi.LeaseTimeToLive:
 		op.Lease = kvapi.LeaseID(index(3)) // none, or one that the store has named
 	case kvapi.DeleteRange, kvapi.HashKV:
