@@ -4,9 +4,9 @@
 package audit
 
 import (
+	"reflect"
 	"regexp"
 	"slices"
-	"testing"
 
 	"schism/scenarios"
 	"schism/scenarios/harness"
@@ -58,15 +58,5 @@ func unexcused(gaps []string, exceptions []exception) []string {
 	return gaps
 }
 
-// checkGaps fails for each gap without an exception, and for each exception without a gap.
-func checkGaps(t *testing.T, problem string, gaps []string, exceptions []exception) {
-	t.Helper()
-	for _, gap := range unexcused(gaps, exceptions) {
-		t.Errorf("%s: %s", problem, gap)
-	}
-	for _, e := range exceptions {
-		if !slices.ContainsFunc(gaps, e.matcher()) {
-			t.Errorf("the exception %q is not needed", e.items)
-		}
-	}
-}
+// item returns the name of a field of the struct that p points to, such as "kvapi.Request Op.Limit".
+func item(p any, path string) string { return reflect.TypeOf(p).Elem().String() + " " + path }

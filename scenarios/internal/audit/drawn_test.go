@@ -1,3 +1,5 @@
+//go:build expensive
+
 package audit
 
 import (
@@ -71,9 +73,6 @@ func newCensus() *census {
 	return c
 }
 
-// item returns the name of a field of the struct that p points to, such as "kvapi.Request Op.Limit".
-func item(p any, path string) string { return reflect.TypeOf(p).Elem().String() + " " + path }
-
 // see records the settings of a server that starts, and its messages from and to clients.
 func (c *census) see(r *harness.Run, st *sim.StepInfo) {
 	if st.Event.Kind == sim.Start {
@@ -126,6 +125,19 @@ func (c *census) seeSettings(config any) {
 			delete(c.missing, name)
 		}
 	})
+}
+
+// checkGaps fails for each gap without an exception, and for each exception without a gap.
+func checkGaps(t *testing.T, problem string, gaps []string, exceptions []exception) {
+	t.Helper()
+	for _, gap := range unexcused(gaps, exceptions) {
+		t.Errorf("%s: %s", problem, gap)
+	}
+	for _, e := range exceptions {
+		if !slices.ContainsFunc(gaps, e.matcher()) {
+			t.Errorf("the exception %q is not needed", e.items)
+		}
+	}
 }
 
 func TestEverythingIsDrawn(t *testing.T) {
