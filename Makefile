@@ -8,7 +8,7 @@ TIME      ?= 2m
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test test-all differential race lint bench fuzz hunt hosted unreached margins shrink zoo ci browser-test screenshots oracle
+.PHONY: help build run test test-all differential race lint bench fuzz hunt hosted unreached margins shrink weights zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -78,6 +78,10 @@ margins: ## print how near healthy runs come to the bounds of availability (SEED
 
 shrink: ## shrink a failure of each mutant, and list those that stay large
 	go test ./scenarios/internal/zoo -run TestFailuresOfMutantsShrink -schism.shrink -timeout 1h
+
+weights: ## measure the weights in scenarios/weights.go, and how soon hunts find the hardest planted bugs (10 minutes)
+	go test ./scenarios/internal/zoo -run TestWeights -schism.weights 200ms -v -timeout 2h
+	go test ./scenarios/internal/zoo -run TestHardest -schism.hardest 5s -schism.first 2000001 -v -timeout 2h
 
 zoo: ## measure how soon hunts find each planted bug, for docs/bugs.md, and how many small bugs survive (half an hour)
 	go test ./scenarios/internal/zoo -run TestZoo -schism.zoo -v -timeout 2h

@@ -23,6 +23,7 @@ var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	all := slices.Concat(lists...)
 	for _, s := range all {
+		s.Weight = weightOf(s)
 		s.Equip(allTools, true)
 		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
 	}

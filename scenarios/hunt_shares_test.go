@@ -46,3 +46,11 @@ func TestCompleteHuntIsTheSameWithSharedTime(t *testing.T) {
 		t.Errorf("without KeepGoing: %v", got.Findings)
 	}
 }
+
+func TestWeightsBelongToScenarios(t *testing.T) {
+	for name, weight := range weights { // order: the checks are independent
+		if s, err := Find(name); err != nil || s.Weight < weight {
+			t.Errorf("%s does not have the weight %d: %v", name, weight, err)
+		}
+	}
+}

@@ -48,6 +48,7 @@ func Usual(name string, y System) []*Scenario {
 		all = append(all, Hosting(harness.Scenario(o), y))
 	}
 	for _, s := range all {
+		s.Weight = weightOf(s)
 		s.Name, s.Plan = name+"/"+s.Name, fitting(s.Plan)
 		if len(y.Sizes) > 0 {
 			s.Servers = y.Sizes[0]

@@ -33,7 +33,8 @@ const hardestCount = 30
 
 // spreadBug is a bug that is planted in all scenarios of its system.
 type spreadBug struct {
-	name      string
+	// own is the scenario that the table of the bug names.
+	name, own string
 	scenarios []*harness.Scenario
 }
 
@@ -53,7 +54,7 @@ func spreadAll[Setup any](tables []mutantTable[Setup]) (all []spreadBug) {
 	overZAB := func(scenario string) bool { return scenarios.Must(scenario).System.Protocol.Reign == "epoch" }
 	for _, table := range tables {
 		for _, m := range table.mutants {
-			bug := spreadBug{name: mutantName(m.id, m.bug)}
+			bug := spreadBug{name: mutantName(m.id, m.bug), own: m.scenario}
 			for _, s := range scenarios.All {
 				if !s.Mutant() && overZAB(s.Name) == overZAB(m.scenario) && !skip.MatchString(s.Name) {
 					m.scenario = s.Name
@@ -68,18 +69,23 @@ func spreadAll[Setup any](tables []mutantTable[Setup]) (all []spreadBug) {
 
 // TestWeights measures the weights of the built-in scenarios. Each bug has pointsPerBug points, which the scenarios
 // share in proportion to their finds per CPU second. The weight of a scenario is the sum of its points, at least 1.
+// For a bug's own scenario, zooFile has a more precise rate. Livelocks are left out, since their runs take seconds.
 func TestWeights(t *testing.T) {
 	if *flagWeights == 0 {
 		t.Skip("ask for it by -schism.weights 200ms")
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
 	const pointsPerBug = 10
-	points := map[string]float64{}
+	points, zoo := map[string]float64{}, readZoo(t)
 	for _, bug := range hardestBugs(t) {
+		if zoo[bug.name].Check == harness.Livelock {
+			continue
+		}
 		t.Run(bug.name, func(t *testing.T) {
-			rates, sum := map[string]float64{}, 0.0
+			sum := 1000 * math.Ln2 / float64(zoo[bug.name].Milliseconds[1])
+			rates := map[string]float64{bug.own: sum}
 			for _, s := range bug.scenarios {
-				if rate := findsPerSecond(t, s); rate > 0 {
+				if rate := findsPerSecond(t, s); rate > 0 && s.Name != bug.own {
 					rates[s.Name], sum = rate, sum+rate
 				}
 			}

@@ -1,0 +1,68 @@
+package scenarios
+
+// The least weights of dense and aimed scenarios, and of swarms. Measured weights favour the scenarios that were
+// written for a planted bug; a new bug has no such scenario, and depends on the random ones. denseWeight is about the
+// mean of the measured weights of dense and aimed scenarios.
+const (
+	denseWeight = 7
+	swarmWeight = 3
+)
+
+// weightOf returns the weight of a built-in scenario, or of one of [Usual] before it gets its full name.
+func weightOf(s *Scenario) int {
+	least := 1
+	switch {
+	case s.Pace > 1:
+		least = denseWeight
+	case s.Swarm != nil:
+		least = swarmWeight
+	}
+	return max(least, weights[s.Name])
+}
+
+// weights holds the weights above 1 that "make weights" has measured on the planted bugs that are hardest to find.
+var weights = map[string]int{
+	"etcd/careful-lock-check": 3,
+	"etcd/corners":            6,
+	"etcd/crowd":              3,
+	"etcd/dense":              2,
+	"etcd/dense-leases":       7,
+	"etcd/dense-members":      11,
+	"etcd/entries-lost":       2,
+	"etcd/joint-change":       3,
+	"etcd/late-apply":         17,
+	"etcd/late-messages":      11,
+	"etcd/leader-removal":     3,
+	"etcd/lease-checkpoint":   13,
+	"etcd/lease-reads":        10,
+	"etcd/lease-under-pause":  2,
+	"etcd/member-add":         4,
+	"etcd/member-corners":     8,
+	"etcd/member-demote":      5,
+	"etcd/member-promote":     2,
+	"etcd/member-remove":      7,
+	"etcd/member-replace":     8,
+	"etcd/member-swarm":       2,
+	"etcd/watch":              17,
+	"outage/zalando-2015":     2,
+	"raft/kv/aimed":           9,
+	"raft/kv/bad-elections":   5,
+	"raft/kv/bad-sectors":     3,
+	"raft/kv/catalogue":       2,
+	"raft/kv/crash-storm":     5,
+	"raft/kv/dense":           2,
+	"raft/kv/isolate-leader":  2,
+	"raft/kv/lost-leaders":    2,
+	"raft/kv/split-2-3":       5,
+	"raft/kv/standard":        3,
+	"zab/zk/aimed":            5,
+	"zab/zk/clock-skew":       4,
+	"zab/zk/core":             5,
+	"zab/zk/crash-storm":      10,
+	"zab/zk/dense":            7,
+	"zab/zk/dense-reconfig":   15,
+	"zab/zk/fuzzy-snapshots":  10,
+	"zab/zk/power-cuts":       3,
+	"zab/zk/rare":             2,
+	"zab/zk/reconfig-corners": 12,
+}
