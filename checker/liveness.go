@@ -249,6 +249,9 @@ func (l *Liveness) begin(v liveView) {
 // election.
 func (l *Liveness) lookForLeader(v liveView) {
 	highest, leads := highestReign(v, l.adapt, l.members())
+	if !l.led && l.highest == l.reign && highest > l.reign {
+		l.reign = highest - 1 // the first reign may skip numbers that failed attempts have used up before the heal
+	}
 	if highest != l.highest || leads != l.leads {
 		l.highest, l.leads, l.changed = highest, leads, v.Now()
 	}
