@@ -43,7 +43,7 @@ func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *nod
 // over returns the service with clients that use a transport.
 func over[I, O any](y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
 	y.Client = func(id sim.NodeID, servers []sim.NodeID, s harness.Script[harness.Call[I], I, O]) sim.Machine {
-		return node.NewClient[I](y.DefaultClient(id, servers, s), transport(id))
+		return node.NewClient(y.DefaultClient(id, servers, s), y.ReadOnly, transport(id))
 	}
 	return y
 }

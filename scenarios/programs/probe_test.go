@@ -177,6 +177,16 @@ func TestServerMayPanicAfterADiskFault(t *testing.T) {
 	}
 }
 
+func TestWrongPortIsExplained(t *testing.T) {
+	c := kv("")
+	c.Clients = programs.HTTP{Port: 9000, Get: "GET /{key}", Put: "PUT /{key} {value}"}
+	r, story, err := scenarios.DrawCase(usual(t, c, "calm"), 1, sim.NewSeeded(1)).Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, r.ID()+story.String(), "^liveness-answer", "connection to n1:9000 refused")
+}
+
 func TestStacksShowADeadlock(t *testing.T) {
 	contains(t, play(t, pair(probe("deadlock")), "").Attachments["n1.stacks"], `(?s)sync.Mutex.Lock.*main.deadlock`)
 }

@@ -33,9 +33,10 @@ type result struct {
 // becomes an attempt of a transport.
 type client[I any] struct {
 	Transport
-	inner   sim.Machine
-	current attempt
-	request *harness.Request[I]
+	inner    sim.Machine
+	readOnly func(I) bool
+	current  attempt
+	request  *harness.Request[I]
 	// changed is set if the transport has not got current yet.
 	changed bool
 	// doubts counts the attempts of the open operation that may have taken effect.
@@ -44,9 +45,10 @@ type client[I any] struct {
 	held *result
 }
 
-// NewClient returns the machine of a client. inner is the default client of a service with operations of type I.
-func NewClient[I any](inner sim.Machine, t Transport) sim.Machine {
-	return &client[I]{Transport: t, inner: inner}
+// NewClient returns the machine of a client. inner is the default client of a service, and readOnly, which may be nil,
+// its ReadOnly.
+func NewClient[I any](inner sim.Machine, readOnly func(I) bool, t Transport) sim.Machine {
+	return &client[I]{Transport: t, inner: inner, readOnly: readOnly}
 }
 
 // Done reports whether all operations have ended.
@@ -110,7 +112,8 @@ func (c *client[I]) stepInner(now sim.Time, ev sim.Event, out *sim.Effects) {
 		case sim.EffectCloseChan:
 			c.current, c.changed = attempt{}, true
 		case sim.EffectReturn:
-			if f.Outcome == sim.Unknown && c.doubts == 0 {
+			// A write that was always refused has failed. A read stays unknown: for liveness, a failure is an answer.
+			if f.Outcome == sim.Unknown && c.doubts == 0 && (c.readOnly == nil || !c.readOnly(c.request.Op)) {
 				f.Outcome = sim.Failed
 			}
 			c.doubts, keep = 0, true

@@ -46,6 +46,7 @@ var system = map[string]func(){
 		must(0, err)
 	},
 	"library": func() {
+		must(os.Stat(os.DevNull))
 		dir := must(os.MkdirTemp("", ""))
 		must(0, os.CopyFS(dir+"/a/b", os.DirFS("/etc")))
 		f := must(must(os.OpenRoot(dir)).OpenFile("a/b/hosts", os.O_RDWR, 0))

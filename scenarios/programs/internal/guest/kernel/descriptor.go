@@ -111,7 +111,7 @@ func (k *Kernel) descriptorCall(c *Call) (int, errno) {
 	case syscall.SYS_IOCTL:
 		return 0, syscall.ENOTTY
 	case syscall.SYS_FSTAT:
-		st := syscall.Stat_t{Mode: syscall.S_IFCHR | 0o666, Nlink: 1}
+		st := deviceStat()
 		switch o := d.object.(type) {
 		case *file:
 			st = stat(o.inode)

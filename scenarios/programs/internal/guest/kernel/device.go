@@ -2,7 +2,11 @@
 
 package kernel
 
-import "schism/scenarios/programs/internal/guest/wire"
+import (
+	"syscall"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
 
 // device is a character device.
 type device uint8
@@ -25,6 +29,8 @@ func deviceAt(path string) (device, bool) {
 	}
 	return controlDevice, path == wire.ControlDevice
 }
+
+func deviceStat() syscall.Stat_t { return syscall.Stat_t{Mode: syscall.S_IFCHR | 0o666, Nlink: 1} }
 
 func (d device) read(k *Kernel, b []byte) (n int, _ errno) {
 	switch d {

@@ -128,6 +128,12 @@ func (k *Kernel) inodeCall(c *Call) (int, errno) {
 	if c.trap == syscall.SYS_READLINKAT && c.text(1) == "/proc/self/exe" {
 		return copy(c.bytes(2), "/"+k.args[0]), 0
 	}
+	if c.trap == sysFstatat {
+		if _, ok := deviceAt(c.text(1)); ok {
+			*pointer[syscall.Stat_t](c, 2) = deviceStat()
+			return 0, 0
+		}
+	}
 	n, err := k.operand(c)
 	if err != 0 {
 		return 0, err
