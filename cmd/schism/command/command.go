@@ -111,7 +111,9 @@ func (p *program) newRoot() *cobra.Command {
 		c.GroupID = "Teach and learn"
 		m := p.newMutate()
 		m.GroupID = "Run scenarios"
-		root.AddCommand(c, m)
+		starter := newInit()
+		starter.GroupID = "Run scenarios"
+		root.AddCommand(c, m, starter)
 	} else {
 		root.PersistentFlags().String("with", "", withText)
 	}
