@@ -8,7 +8,7 @@ TIME      ?= 2m
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test test-all differential race lint bench fuzz hunt hosted unreached margins shrink weights zoo ci browser-test screenshots oracle
+.PHONY: help build run test test-all differential race lint bench fuzz hunt hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -61,6 +61,13 @@ hosted: ## hunt in go.etcd.io/raft/v3, in its current release and in v3.6.0 (SCE
 	cd scenarios/hosted/etcdraft && GOWORK=off go run ./cmd/etcdraft --with go.etcd.io/raft/v3@v3.6.0 \
 		hunt $(if $(filter file,$(origin SCENARIO)),all,$(SCENARIO)) \
 		--seeds $(if $(filter file,$(origin SEEDS)),1-200,$(SEEDS))
+
+platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
+	@set -e; dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; cd scenarios/programs; \
+		go test -tags expensive -c -o "$$dir/test"; \
+		GOTOOLCHAIN=go1.27.1 "$$dir/test" -test.run 'Probes|Programs|Failures|Real|Replays|RunsRepeat/(kv|raft)'; \
+		GOARCH=arm64 SCHISM_EMULATOR=qemu-aarch64 "$$dir/test" -schism.runs 2 \
+			-test.run 'Probes|Programs|Violations/(panic|nil|exit|unlock|inotify)|Real|RunsRepeat/(kv|raft)'
 
 oracle: ## compare both services with a real etcd and a real ZooKeeper, which needs Java (ORACLE="-lists 2000")
 	cd scenarios/oracle/real && GOWORK=off go run . $(ORACLE)
