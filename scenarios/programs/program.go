@@ -115,7 +115,7 @@ func compile(p Program, sample scope) (*compiled, error) {
 			err = fmt.Errorf("`%s` has %d groups, want %d", text, re.NumSubexp(), groups)
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("Log.%s: %w", field, err))
+			errs = append(errs, fmt.Errorf("in Log.%s: %w", field, err))
 		}
 		return re
 	}

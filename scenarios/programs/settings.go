@@ -46,7 +46,7 @@ func parseSettings(given map[string][]string) (*settings, error) {
 			s.own[name] = slices.Clone(values)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("Settings[%q]: %w", name, err)
+			return nil, fmt.Errorf("in Settings[%q]: %w", name, err)
 		}
 	}
 	return s, nil
