@@ -15,7 +15,7 @@ import (
 // SCHISM_RUNS sets the number of seeds.
 func TestHuntsMakeTheSameRunsAsSeedsAlone(t *testing.T) {
 	for _, s := range slices.Concat(scenarios.All, paxos.Table, gossip.Table) {
-		if s.Swarm == nil {
+		if s.Swarm == nil && s.Pace == 0 { // neither a swarm nor dense
 			continue
 		}
 		hunt := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},

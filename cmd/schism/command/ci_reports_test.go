@@ -157,7 +157,7 @@ func TestSummaryFitsIntoAStep(t *testing.T) {
 					shown--
 				}
 			}
-			want := test.failures + 4 // open, failed, stale and unknown
+			want := test.failures + 5 // open, failed, stale, unknown and weakened
 			if kind.each == "\n| " {
 				want += 3 // the head of the table, passed and not run
 			}
@@ -173,7 +173,7 @@ func TestSummaryFitsIntoAStep(t *testing.T) {
 }
 
 func TestAnnotationsAreAsManyAsGitHubShows(t *testing.T) {
-	for failures, want := range map[int]int{0: 4, 6: 10, 7: 10, 100: 10} {
+	for failures, want := range map[int]int{0: 5, 5: 10, 6: 10, 100: 10} {
 		var b strings.Builder
 		if err := writeAnnotations(&b, manyFailures(failures, strings.Repeat("é", 5000)+"\n")); err != nil {
 			t.Fatal(err)
@@ -182,8 +182,8 @@ func TestAnnotationsAreAsManyAsGitHubShows(t *testing.T) {
 		if len(lines) != want || !strings.Contains(lines[0], "of/failed") {
 			t.Errorf("%d failures: %d annotations, the first is %.80s", failures, len(lines), lines[0])
 		}
-		others := fmt.Sprintf("::error title=schism%%3A %d more failures::", failures+4-9)
-		if last := lines[len(lines)-1]; strings.HasPrefix(last, others) != (failures > 6) {
+		others := fmt.Sprintf("::error title=schism%%3A %d more failures::", failures+5-9)
+		if last := lines[len(lines)-1]; strings.HasPrefix(last, others) != (failures > 5) {
 			t.Errorf("%d failures: the last annotation is %.80s", failures, last)
 		}
 		if _, message, _ := strings.Cut(lines[0], "id%2C seed 7::"); len(message) > 4096+len("%0A%0A") ||
