@@ -44,6 +44,8 @@ type CaseResult struct {
 	// Mismatches lists the differences between the case's own run and the saved one; see [harness.Case.Drift].
 	// Weaknesses lists the reasons why a regression case is weakened.
 	Mismatches, Weaknesses []string
+	// replaced is the number of variants without a verdict, which Runs does not count.
+	replaced int
 }
 
 // Check replays the case as tests and the subcommands replay and ci do.
@@ -81,7 +83,7 @@ func (k *CorpusCase) check(ctx context.Context, strict bool) (*CaseResult, *regr
 
 // addVariants adds the runs of a regression case to the result of its own run.
 func (r *CaseResult) addVariants(runs *regression.Result) (err error) {
-	r.Runs = runs.Runs
+	r.Runs, r.replaced = runs.Runs, runs.Replaced
 	switch runs.Failed {
 	case nil:
 		r.Weaknesses = runs.Weaknesses(r.Run)
@@ -136,6 +138,9 @@ func (r *CaseResult) Summary(c *Case) string {
 		return "stale: " + r.Mismatches[0]
 	case len(r.Weaknesses) > 0:
 		return "weakened: " + r.Weaknesses[0]
+	case r.replaced > 0:
+		return fmt.Sprintf("passed: %d runs are valid, and %d more had no verdict; the case guards against %s", r.Runs,
+			r.replaced, c.Guard.Violation)
 	case c.Regression():
 		return fmt.Sprintf("passed: %d runs are valid; the case guards against %s", r.Runs, c.Guard.Violation)
 	}

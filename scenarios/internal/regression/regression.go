@@ -17,6 +17,8 @@ import (
 type Result struct {
 	// Runs is the number of runs, the saved one included.
 	Runs int
+	// Replaced is the number of variants that had no verdict, and were replaced by further ones.
+	Replaced int
 	// Failed is the first run with a violation, or else the first one without a verdict; nil if all are valid.
 	Failed *harness.Case
 
@@ -55,7 +57,7 @@ const triesPerVariant = 100
 // runVariants runs the variants of c. With o.Coverage, it also records their marks and effective faults.
 func (r *Result) runVariants(ctx context.Context, c *harness.Case, o harness.Options) {
 	runner := c.Runner()
-	left := variants(c)
+	left, spare := variants(c), variants(c)/2
 	for n := range uint64(left * triesPerVariant) {
 		if left == 0 || r.violated || ctx.Err() != nil {
 			return
@@ -67,6 +69,10 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, o harness.Opt
 			continue // the seed decides which clients play recipes, and this one does not fit the workload
 		case report.Known != nil:
 			continue // a known finding is not the bug that the case guards against
+		case report.Verdict == checker.Unknown && spare > 0: // with other times, a judge may have nothing to examine
+			spare--
+			r.Replaced++
+			continue
 		case o.Coverage:
 			r.add(v, report)
 		default:
