@@ -21,7 +21,7 @@ var AvailabilityScenarios = []*harness.Scenario{
 		HealAt: 14 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
 		Want: []string{"pre-vote-refused"},
 		System: NewRaftKV(RaftSetup{SnapshotEvery: 50, Workload: kvserver.Workload{
-			Ops: 10, Keys: 1, Mix: kvserver.Mix{Get: 1}, ThinkMin: time.Second, ThinkMax: time.Second}}),
+			Ops: 13, Keys: 1, Mix: kvserver.Mix{Get: 1}, ThinkMin: time.Second, ThinkMax: time.Second}}),
 	},
 	{
 		Name: "raft/kv/deaf-candidate", Servers: 5, Clients: 2,

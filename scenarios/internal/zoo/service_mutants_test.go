@@ -27,7 +27,7 @@ var serviceMutants = []raftMutant{
 			return j.VoteResult(yes, no)
 		},
 		Committed: func(_ quorum.Joint, acked []raft.Index) raft.Index { return slices.Min(acked) },
-	}), "raft/kv/split-2-3", 3, []string{"service-leader"}},
+	}), "raft/kv/split-2-3", 1, []string{"service-leader"}},
 	{"", "elections take seven times as long", strict(inConfig(func(c *kvserver.Config) {
 		c.Raft.ElectionMin, c.Raft.ElectionMax = 7*c.Raft.ElectionMin, 7*c.Raft.ElectionMax
 	})), "raft/kv/isolate-leader", 1, []string{"service-leader"}},
@@ -45,7 +45,7 @@ var serviceMutants = []raftMutant{
 		"raft/kv/calm", 1, []string{"service-steady"}},
 	{"", "no snapshot is ever made, and the log grows",
 		inConfig(func(c *kvserver.Config) { c.SnapshotEvery = 1 << 30 }),
-		"raft/kv/swarm", 2, []string{"liveness-converge"}},
+		"raft/kv/swarm", 1, []string{"liveness-converge"}},
 	{"", "nine of ten heartbeats do not say what is committed", strict(around(newDiscreet)),
 		"raft/kv/calm", 1, []string{"service-lag"}},
 	{"", "without CheckQuorum, a candidate that cannot win holds up the election", around(newDeferential),
@@ -140,7 +140,7 @@ var zabServiceMutants = []zabMutant{
 	{"", "elections take three times as long", strict(configured(func(c *zkserver.Config) {
 		c.Zab.FinalizeWait = 1500 * time.Millisecond
 	})),
-		"zab/zk/crash-storm", 2, []string{"service-leader"}},
+		"zab/zk/crash-storm", 1, []string{"service-leader"}},
 	{"", "no snapshot of the tree is ever made, and the log grows",
 		configured(func(c *zkserver.Config) { c.SnapshotEvery = 1 << 30 }),
 		"zab/zk/swarm", 1, []string{"liveness-converge"}},

@@ -14,8 +14,8 @@ import (
 
 // guest is a system with what its features are tried on.
 type guest struct {
-	// sound is a scenario that holds, buggy one that some run of the first 20 seeds breaks, wavering one of a system that
-	// is not deterministic.
+	// sound is a scenario that holds, buggy one that some run of the first 20 seeds breaks, wavering one of a system
+	// that is not deterministic.
 	sound, buggy, wavering string
 	// reason is a line of the story of sound, message a kind of message, and state a state of the protocol.
 	reason, message, state string
@@ -35,7 +35,8 @@ var features = []feature{
 			`linearizability valid: [0-9]+ operations`)
 	}},
 	{"a trace has every event with its reasons", func(t *testing.T, g *guest) {
-		shows(t, run(t, 0, "run", g.sound, "--trace"), `Receive `+g.message+` from n[1-5]: `, ` {28}[a-z ]+ -> [a-z ]+\n`,
+		shows(t, run(t, 0, "run", g.sound, "--trace"), `Receive `+g.message+` from n[1-5]: `,
+			` {28}[a-z ]+ -> [a-z ]+\n`,
 			` {28}send Reply to c[1-4]: #[0-9]+ put [xyz] [0-9.]+ -> `)
 	}},
 	{"the history is judged", func(t *testing.T, g *guest) {
@@ -45,11 +46,13 @@ var features = []feature{
 	{"a replay insists on the digest", func(t *testing.T, g *guest) {
 		again := regexp.MustCompile(`again +guests (replay .*)`).FindStringSubmatch(run(t, 0, "run", g.sound))
 		run(t, 0, strings.Fields(again[1])...)
-		shows(t, run(t, 4, "replay", g.sound, "--seed", "1", "--digest", "0123456789abcdef"), `: stale: the digest of this run`)
+		shows(t, run(t, 4, "replay", g.sound, "--seed", "1", "--digest", "0123456789abcdef"),
+			`: stale: the digest of this run`)
 	}},
 	{"two runs are compared", func(t *testing.T, g *guest) {
 		shows(t, run(t, 0, "diverge", g.sound), `both runs are equal`)
-		shows(t, run(t, 4, "diverge", g.sound, "--other", "2"), `(?s)the runs differ first at record.*  left .*  right `)
+		shows(t, run(t, 4, "diverge", g.sound, "--other", "2"),
+			`(?s)the runs differ first at record.*  left .*  right `)
 	}},
 	{"an edited case is stale until it is saved again", func(t *testing.T, g *guest) {
 		run(t, 0, "save", g.sound, "-o", "my.txtar")
@@ -68,7 +71,8 @@ var features = []feature{
 		schedule("1ms when " + g.state + " before 3s crash n1\n2s rule drop " + g.message + " from n2 to *")
 		run(t, 0, "save", "my.txtar", "-o", "my.txtar")
 		shows(t, run(t, 0, "run", g.sound, "--trace"), g.message)
-		shows(t, run(t, 0, "replay", "my.txtar"), `t=[0-9.]+s +when `+g.state+`: crash n1\n`, `t=2.000000s +rule drop `+g.message)
+		shows(t, run(t, 0, "replay", "my.txtar"), `t=[0-9.]+s +when `+g.state+`: crash n1\n`,
+			`t=2.000000s +rule drop `+g.message)
 		schedule("1ms when " + g.state + "#99999 crash n1")
 		shows(t, run(t, 4, "replay", "my.txtar"), `did not happen +1ms when `+g.state+`#99999 crash n1\n`)
 		schedule("1ms when asleep crash n1")
@@ -85,7 +89,8 @@ var features = []feature{
 		}
 		run(t, 0, "save", g.sound, "-o", "testdata/cases/sound.txtar")
 		const commit = "710cbf4b16fe0000000000000000000000000000"
-		shows(t, run(t, 0, "ci", g.sound, "--commit", commit, "--seeds-per-scenario", "5"), `corpus +1 case, 1 passed\n`,
+		shows(t, run(t, 0, "ci", g.sound, "--commit", commit, "--seeds-per-scenario", "5"),
+			`corpus +1 case, 1 passed\n`,
 			`fresh +5 runs of 1 scenario, 1 passed\n`)
 		run(t, 0, "save", g.buggy, "--seed", g.seed, "-o", "testdata/cases/buggy.txtar")
 		shows(t, run(t, 1, "ci", g.buggy, "--commit", commit, "--seeds-per-scenario", "1", "--shrink-time", "1s"),
@@ -115,7 +120,7 @@ func shrinks(t *testing.T, g *guest) {
 	if n[1] > 2 || n[3] > 4 || n[5] > 4 {
 		t.Errorf("much is left:\n%s", out)
 	}
-	small := read(t, "small.txtar")
+	small, _, _ := strings.Cut(read(t, "small.txtar"), "-- original/")
 	if strings.Contains(out, "\nsetting ") || regexp.MustCompile(`(?m)^c\d .* [yz]\b`).MatchString(small) {
 		t.Errorf("settings or operations are not the plainest:\n%s", small)
 	}
@@ -130,7 +135,8 @@ func TestFeatures(t *testing.T) {
 		{sound: "register/split-2-3", buggy: "careless/lost-stores", wavering: "restless-register/calm",
 			reason: `n1 has asked for a second, and no majority has answered`, message: "Store", state: "storing"},
 		{sound: "lease/split-2-3", buggy: "late/isolate-leader", wavering: "restless-lease/calm",
-			reason: `n\d leads reign \d+: a majority has the newest state -> lead`, message: "Claim", state: "claiming"},
+			reason: `n\d leads reign \d+: a majority has the newest state -> lead`, message: "Claim",
+			state: "claiming"},
 	} {
 		t.Chdir(t.TempDir())
 		found := regexp.MustCompile(`VIOLATION: .* seed (\d+): linearizability`)
