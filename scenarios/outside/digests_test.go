@@ -72,7 +72,7 @@ func TestEqualDigestsInOtherProcesses(t *testing.T) {
 func TestEqualDigestsWithTheRaceDetector(t *testing.T) {
 	t.Parallel()
 	binary := filepath.Join(t.TempDir(), "race.test")
-	if out, err := goTool("test", "-race", "-c", "-o", binary, "."); err != nil {
+	if out, err := goTool("test", "-tags", "expensive", "-race", "-c", "-o", binary, "."); err != nil {
 		t.Fatalf("building with the race detector: %v\n%s", err, out)
 	}
 	compareTables(t, batchTable(), digestsOf(t, exec.Command(binary)))
@@ -88,7 +88,7 @@ func TestEqualDigestsInWebAssembly(t *testing.T) {
 		t.Fatal(err)
 	}
 	binary := filepath.Join(t.TempDir(), "wasm.test")
-	build := exec.Command("go", "test", "-c", "-o", binary, ".")
+	build := exec.Command("go", "test", "-tags", "expensive", "-c", "-o", binary, ".")
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("building for js/wasm: %v\n%s", err, out)
