@@ -17,7 +17,7 @@ async function startHere() {
   const page = readFileSync(fileURLToPath(pageFile), 'utf8');
   const [, program] = /id="program"[^>]*>([^<]+)</.exec(page);
   const [, support] = /<script>([^]*?)<\/script>/.exec(page);
-  (0, eval)(support); // oxlint-disable-line no-eval -- runs the script of the page
+  (0, eval)(support); // eslint-disable-line no-eval -- runs the script of the page
   const go = new globalThis.Go();
   const { instance } = await WebAssembly.instantiate(gunzipSync(Buffer.from(program, 'base64')), go.importObject);
   go.run(instance);

@@ -3,7 +3,7 @@
 #
 #   run.sh test      test the pages in a browser
 #   run.sh pictures  make the pictures of the docs in a browser
-#   run.sh lint      check the format of all JavaScript, and lint it
+#   run.sh lint      check the format of all JavaScript, lint it, and check the types of the pages
 #   run.sh format    format all JavaScript
 #   run.sh which     print the path of the browser
 set -e

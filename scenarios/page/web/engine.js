@@ -1,5 +1,8 @@
 // The engine: schism itself, as WebAssembly.
 
+/** The global object, to which Go's runtime and the engine add their functions. @type {any} */
+const goGlobals = globalThis;
+
 /** Waits until the page is read to its end, where the program is. What is before it is shown by then. */
 async function wholePage() {
   if (document.readyState === 'loading')
@@ -8,7 +11,7 @@ async function wholePage() {
 
 /** Reads the program out of the page, or from the server that the page came from. */
 async function program() {
-  const element = document.getElementById('program');
+  const element = /** @type {HTMLElement} */ (document.getElementById('program'));
   if (element.dataset.url) return WebAssembly.compileStreaming(fetch(element.dataset.url));
   const text = atob(element.textContent);
   const packed = new Uint8Array(text.length);
@@ -17,9 +20,9 @@ async function program() {
   return WebAssembly.compileStreaming(new Response(unpacked, { headers: { 'Content-Type': 'application/wasm' } }));
 }
 
-/** Asks a function of the engine, and returns its answer. */
+/** Calls a function of the engine, and throws its error. @param {string} name @param {object} question */
 function consult(name, question) {
-  const answer = JSON.parse(globalThis[name](JSON.stringify(question)));
+  const answer = JSON.parse(goGlobals[name](JSON.stringify(question)));
   if (answer.error) throw new Error(answer.error);
   return answer;
 }
@@ -31,11 +34,12 @@ function consult(name, question) {
  */
 export async function startEngine() {
   await wholePage();
-  const go = new globalThis.Go();
+  const go = new goGlobals.Go();
   go.run(await WebAssembly.instantiate(await program(), go.importObject));
   return {
-    run: (experiment) => consult('schismRun', experiment),
-    open: (text, schedule = null) => consult('schismOpen', { case: text, schedule }),
-    lessons: JSON.parse(globalThis.schismLessons()),
+    run: (/** @type {object} */ experiment) => consult('schismRun', experiment),
+    open: (/** @type {string} */ text, /** @type {?string} */ schedule = null) =>
+      consult('schismOpen', { case: text, schedule }),
+    lessons: JSON.parse(goGlobals.schismLessons()),
   };
 }
