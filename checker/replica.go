@@ -6,6 +6,9 @@ import "schism/sim"
 // Index; for ZAB it is the place of a Zxid in the history.
 type Position uint64
 
+// Fact returns the entry at p as evidence; see [sim.Violatef].
+func (p Position) Fact() sim.Fact { return sim.Fact{Kind: sim.FactEntry, Number: uint64(p)} }
+
 // Replica is what split-brain checks may see of a server: its claim to lead, its vote, its log and the
 // state that it has applied. An adapter for each protocol provides it. Every method is O(1), changes
 // nothing and allocates nothing.

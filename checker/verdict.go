@@ -64,6 +64,14 @@ type Report struct {
 	// Blocked is the index in Core of the operation that could not be placed: everything that had
 	// returned before it has an explanation, and with it there is none. It is -1 if Core is empty.
 	Blocked int
+	// Order holds indexes into Core: a linearization that would be legal without the reply of the blocked operation. It
+	// is empty if there is none, or if the check does not search for one.
+	Order []int
+	// Evidence lists further facts on which the violation rests; see [sim.Violation].
+	Evidence []sim.Fact
+	// Indirect is set if the operations in Core contradict each other only in their versions, such as revisions, and
+	// not in their values. The shrinker does not replace a direct witness by an indirect one.
+	Indirect bool
 	// Seen is the event at which it was seen that something is wrong, if Core does not say that, with the true time:
 	// that a client was told what it must not be told. It is sim.StillOpen if something was missing in the end, and 0
 	// if Core says it all.
@@ -163,7 +171,7 @@ func (r Report) Violation() *sim.Violation {
 	if r.Verdict != Invalid {
 		return nil
 	}
-	v := sim.Violatef(r.Check, "%s", r.Reason)
+	v := sim.Violatef(r.Check, "%s", r.Reason).Cite(r.Evidence...)
 	if r.Blocked >= 0 && r.Blocked < len(r.Core) {
 		op := &r.Core[r.Blocked]
 		v.Node, v.At, v.Seq = op.Client, op.Return, op.ReturnSeq

@@ -124,12 +124,25 @@ func (w *World) recoverMachine() {
 	cause := recover()
 	w.stepping = false
 	where := panicPath()
-	w.fail(&Violation{ID: "panic:" + where[0],
+	w.fail(&Violation{ID: "panic:" + panicSite(where),
 		Detail: fmt.Sprintf("%v, in %s", cause, strings.Join(where, " < "))})
 	if w.cfg.Trace != nil {
 		w.info.Effects = w.out.list
 		w.traceStep()
 	}
+}
+
+// panicSite returns the first function of a panic's path that is not a logger's, such as Panicf: all assertions of a
+// library may end in that one.
+func panicSite(path []string) string {
+	for _, f := range path {
+		switch f[strings.LastIndexByte(f, '.')+1:] {
+		case "Panic", "Panicf", "Panicln", "Fatal", "Fatalf", "Fatalln":
+		default:
+			return f
+		}
+	}
+	return path[0]
 }
 
 // panicPath returns the functions from the one that panicked outwards to the step of the machine.

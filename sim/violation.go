@@ -13,11 +13,21 @@ type Violation struct {
 	Node   NodeID
 	At     Time
 	Seq    uint64
+	// Evidence lists the facts that contradict each other, followed by zero values. Reports begin with their steps. It
+	// is an array, so that violations can be compared.
+	Evidence [6]Fact `json:"-"`
 }
 
-// Violatef returns a violation with the given ID; the world fills in node, time and event number.
+// Violatef returns a violation with the given ID; the world fills in node, time and event number. It cites
+// each argument that has a method Fact() Fact, such as a [Reign] or a checker.Position.
 func Violatef(id, format string, args ...any) *Violation {
-	return &Violation{ID: id, Detail: fmt.Sprintf(format, args...)}
+	v := &Violation{ID: id, Detail: fmt.Sprintf(format, args...)}
+	for _, arg := range args {
+		if a, ok := arg.(interface{ Fact() Fact }); ok {
+			v.Cite(a.Fact())
+		}
+	}
+	return v
 }
 
 // Error returns "ID: detail".
