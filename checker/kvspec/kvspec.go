@@ -104,6 +104,13 @@ func Step(s State, op *kvapi.Op, out *kvapi.Output) (next State, right bool) {
 
 // each tells of all stores that the operation can leave, with every way in which leases can have ended before.
 func (s *store) each(op *kvapi.Op, out *kvapi.Output, yield func(*store)) {
+	if s.unnamed > 0 {
+		for _, l := range s.leasesOf(op, []kvapi.LeaseID{op.Lease}) {
+			if l != 0 && !s.live(l) {
+				s.name(l).each(op, out, yield)
+			}
+		}
+	}
 	if out == nil {
 		yield(s.assume(op))
 	} else if next, right := s.step(op, out); right {

@@ -220,3 +220,14 @@ func TestTheStoreRefutes(t *testing.T) {
 		}
 	}
 }
+
+func TestLostGrantWithoutIDExplainsOneLease(t *testing.T) {
+	s, _ := kvspec.Step(kvspec.New().Init(), &kvapi.Op{Kind: kvapi.LeaseGrant, TTL: 5}, nil)
+	s, right := kvspec.Step(s, &kvapi.Op{Kind: kvapi.LeaseRevoke, Lease: 1}, ok(1))
+	if !right {
+		t.Error("the lease of the lost grant cannot be revoked")
+	}
+	if _, right = kvspec.Step(s, &kvapi.Op{Kind: kvapi.LeaseRevoke, Lease: 2}, ok(1)); right {
+		t.Error("one lost grant explains two leases")
+	}
+}

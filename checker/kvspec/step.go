@@ -154,6 +154,9 @@ func (s *store) assume(op *kvapi.Op) *store {
 		if op.Lease != 0 {
 			return s.grant(op.Lease)
 		}
+		c := *s
+		c.unnamed++
+		return &c
 	case kvapi.LeaseRevoke:
 		return s.end(op.Lease)
 	}

@@ -13,10 +13,12 @@ import (
 //
 //  1. leases are those that were granted and are not known to be gone, ascending; every lease of a key is among them.
 //  2. compacted is the least revision that can be asked for, or never.
+//  3. unnamed counts further leases, whose IDs the store chose and sent in replies that were lost.
 type store struct {
 	now       *version
 	compacted kvapi.Revision
 	leases    []kvapi.LeaseID
+	unnamed   int
 }
 
 // never is the compacted revision of a store before its first compaction, which may be at revision 0.
@@ -70,7 +72,7 @@ func (s *store) with(keys *node) *store {
 	both := &struct {
 		store
 		version
-	}{store{compacted: s.compacted, leases: s.leases}, version{revision: was.revision + 1, keys: keys, before: was,
+	}{*s, version{revision: was.revision + 1, keys: keys, before: was,
 		jump: was, hash: was.hash.Mix(uint64(keys.digest()))}} // one piece of memory
 	if j := was.jump; was.revision-j.revision == j.revision-j.jump.revision {
 		both.jump = j.jump
@@ -113,6 +115,13 @@ func (s *store) grant(lease kvapi.LeaseID) *store {
 	return &c
 }
 
+// name returns the store in which one of the unnamed leases has turned out to have the given ID.
+func (s *store) name(lease kvapi.LeaseID) *store {
+	c := s.grant(lease)
+	c.unnamed--
+	return c
+}
+
 // end returns the store without a lease and its keys, which all go with one revision.
 func (s *store) end(lease kvapi.LeaseID) *store {
 	c := *s
@@ -132,12 +141,13 @@ func (s *store) end(lease kvapi.LeaseID) *store {
 
 // equal reports whether nothing can tell s and o apart.
 func (s *store) equal(o *store) bool {
-	return s == o || s.compacted == o.compacted && slices.Equal(s.leases, o.leases) && s.now.equal(o.now)
+	return s == o || s.compacted == o.compacted && s.unnamed == o.unnamed &&
+		slices.Equal(s.leases, o.leases) && s.now.equal(o.now)
 }
 
 // digest returns a hash of the store.
 func (s *store) digest() sim.Digest {
-	d := s.now.hash.Mix(uint64(s.now.revision)).Mix(uint64(s.compacted))
+	d := s.now.hash.Mix(uint64(s.now.revision)).Mix(uint64(s.compacted)) + sim.Digest(s.unnamed)
 	for _, l := range s.leases {
 		d = d.Mix(uint64(l))
 	}

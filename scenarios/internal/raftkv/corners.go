@@ -128,15 +128,13 @@ func toCorner(op *kvapi.Op, index func(int) int) {
 		if op.Lease == 0 && index(2) == 1 { // a run waits only for the end of leases that clients have named
 			op.TTL = kvapi.MaxTTL
 		}
-	case kvapi.LeaseKeepAlive, kvapi.LeaseTimeToLive:
+	case kvapi.LeaseKeepAlive, kvapi.LeaseTimeToLive, kvapi.LeaseRevoke:
 		op.Lease = kvapi.LeaseID(index(3)) // none, or one that the store has named
 	case kvapi.DeleteRange, kvapi.HashKV:
 		*op = kvapi.Op{Kind: kvapi.Disarm}
 	case kvapi.Leases:
 		*op = kvapi.Op{Kind: kvapi.LeaseCheckpoint, Lease: 1, TTL: 1} // only a leader may ask for it
-	case kvapi.MemberAdd:
-		op.Node = sim.Server(1 + index(5))
-	case kvapi.MemberPromote, kvapi.MemberReplace, kvapi.MoveLeader:
+	case kvapi.MemberAdd, kvapi.MemberPromote, kvapi.MemberReplace, kvapi.MoveLeader:
 		op.Node = sim.Server(1 + index(6)) // there is no n6
 	}
 }

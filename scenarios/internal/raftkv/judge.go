@@ -42,9 +42,19 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	}
 	if w := &k.Setup.members; w.Ops > 0 {
 		first := kvspec.FirstMembers(k.run.Servers[:w.Voters]...)
-		reports = append(reports, kvspec.JudgeMembers(all, first, budget))
+		reports = append(reports, kvspec.JudgeMembers(slices.DeleteFunc(slices.Clone(all), k.refusesStranger), first,
+			budget))
 	}
 	return reports
+}
+
+// refusesStranger reports whether op is the refusal to add a server that does not exist, which is right whatever the
+// membership is.
+func (k *RaftKV) refusesStranger(op sim.Op) bool {
+	in, _ := op.Input.(*kvapi.Op)
+	out, _ := op.Output.(*kvapi.Output)
+	return in != nil && out != nil && in.Kind == kvapi.MemberAdd && out.Code == kvapi.ErrMemberNotFound &&
+		!slices.Contains(k.run.Servers, in.Node)
 }
 
 // calmPeriod returns the last part of the run, in which leases must end on time. It begins once the current leader has
