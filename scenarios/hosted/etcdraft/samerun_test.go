@@ -18,7 +18,7 @@ func TestHuntsMakeTheSameRunsAsSeedsAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, s := range Table {
-		if s.Swarm == nil {
+		if s.Swarm == nil && s.Pace == 0 { // neither a swarm nor dense
 			continue
 		}
 		hunt := scenarios.HuntAll(t.Context(), scenarios.Table{s},

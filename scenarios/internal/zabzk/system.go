@@ -159,7 +159,8 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	k.drawCorners()
 	k.reference = nil
 	if setup.shortSessions {
-		k.sessionTimeout = harness.Pick(r, "session-timeout", 4*time.Second, 1500*time.Millisecond, time.Second)
+		k.sessionTimeout = harness.Pick(r, "session-timeout", 4*time.Second, 1500*time.Millisecond, time.Second,
+			600*time.Millisecond)
 	}
 	k.mail.Reset()
 	k.ghost.Reset()
@@ -207,7 +208,7 @@ func (k *ZabZK) conformance() []sim.Observer {
 	protocol := zab.NewConformance(k.ghost)
 	protocol.AnyLeader = k.Setup.anyLeader
 	k.reference = zkcheck.New(&k.Config, zabServerOf)
-	return []sim.Observer{protocol, k.reference}
+	return []sim.Observer{protocol, k.reference, &zkserver.Conformance{Server: zabServerOf}}
 }
 
 // timing returns the worst delays without faults, from which the bounds are computed. An election takes at most the
