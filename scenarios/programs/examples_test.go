@@ -226,8 +226,21 @@ func TestNothingLeaks(t *testing.T) {
 	}
 }
 
-// BenchmarkSwarm reports the CPU time of a run, with that of its processes.
 func BenchmarkSwarm(b *testing.B) {
+	for _, name := range []string{"kv", "counter", "raft"} {
+		b.Run(name, func(b *testing.B) { benchmarkRuns(b, usual(b, examples[name](""), "swarm")) })
+	}
+}
+
+// BenchmarkFixedFaults has the same faults in every run and release, for comparisons.
+func BenchmarkFixedFaults(b *testing.B) {
+	s := usual(b, kv(""), "crash-storm")
+	s.Plan = scenarios.Scripted("3s crash all\n4s restart all\n9s crash all\n10s restart all\n30s recover")
+	benchmarkRuns(b, s)
+}
+
+// benchmarkRuns reports the CPU time of a run, with that of its processes.
+func benchmarkRuns(b *testing.B, s *scenarios.Scenario) {
 	cpu := func() (ns int64) {
 		for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
 			var u syscall.Rusage
@@ -236,17 +249,13 @@ func BenchmarkSwarm(b *testing.B) {
 		}
 		return ns
 	}
-	for _, name := range []string{"kv", "counter", "raft"} {
-		b.Run(name, func(b *testing.B) {
-			runner := scenarios.NewRunner(usual(b, examples[name](""), "swarm"))
-			start, seed := cpu(), uint64(0)
-			for b.Loop() {
-				seed++
-				runner.Run(seed, scenarios.Options{})
-			}
-			b.ReportMetric(float64(cpu()-start)/1e6/float64(seed), "cpu-ms/op")
-		})
+	runner := scenarios.NewRunner(s)
+	start, seed := cpu(), uint64(0)
+	for b.Loop() {
+		seed++
+		runner.Run(seed, scenarios.Options{})
 	}
+	b.ReportMetric(float64(cpu()-start)/1e6/float64(seed), "cpu-ms/op")
 }
 
 func readFile(t *testing.T, name string) string {
