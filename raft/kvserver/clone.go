@@ -55,7 +55,8 @@ func (s *Server) AppendHash(b []byte) []byte {
 	b = s.sessions.append(b, func(kvapi.Session) bool { return true })
 	for _, v := range [...]uint64{uint64(s.applied), uint64(s.saved), sim.Bit(s.applying), uint64(s.reign),
 		uint64(s.lastRead), uint64(len(s.proposals)), uint64(len(s.reads)), uint64(len(s.leases.deadlines)),
-		sim.Bit(s.leases.armed), sim.Bit(s.leases.promoted), uint64(len(s.streams)), sim.Bit(s.telling),
+		sim.Bit(s.leases.armed), sim.Bit(s.leases.promoted), sim.Bit(s.leases.behind),
+		uint64(len(s.streams)), sim.Bit(s.telling),
 		sim.Bit(s.notifying)} {
 		b = binary.AppendUvarint(b, v)
 	}

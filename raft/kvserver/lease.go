@@ -20,6 +20,9 @@ type lessor struct {
 	deadlines []deadline
 	// armed says that timerLease runs.
 	armed bool
+	// behind is set if Raft's queue was full before all expired leases were proposed. Checkpoints then yield to
+	// revocations: they recur, and could fill the queue for ever.
+	behind bool
 }
 
 // deadline is when the time of a lease is over.
@@ -36,7 +39,7 @@ type deadline struct {
 func seconds(s kvapi.Seconds) time.Duration { return time.Duration(s) * time.Second }
 
 // reset forgets everything.
-func (l *lessor) reset() { l.deadlines, l.armed, l.promoted = l.deadlines[:0], false, false }
+func (l *lessor) reset() { *l = lessor{deadlines: l.deadlines[:0]} }
 
 // clone returns an independent copy that may use the memory of old.
 func (l *lessor) clone(old *lessor) lessor {
@@ -101,17 +104,21 @@ func (s *Server) arm(out *sim.Effects) {
 // expire asks for the end of the leases whose time is over (EtcdServer.revokeExpiredLeases). What is asked for twice
 // is done once.
 func (s *Server) expire(out *sim.Effects) {
-	s.leases.armed = false
-	for i := range s.leases.deadlines {
-		d := &s.leases.deadlines[i]
+	l := &s.leases
+	expired := func(d deadline) bool { return d.at <= s.now }
+	yields := l.behind && slices.ContainsFunc(l.deadlines, expired)
+	l.armed, l.behind = false, false
+	for i := range l.deadlines {
+		d := &l.deadlines[i]
 		ok := true
-		if d.at <= s.now {
+		if expired(*d) {
 			out.Mark("lease-expired")
 			_, ok = s.proposeOwn(&kvapi.Op{Kind: kvapi.LeaseRevoke, Lease: d.id}, out)
-		} else if every := s.policy.checkpointEvery; every > 0 && s.now.Sub(d.kept) >= every {
+		} else if every := s.policy.checkpointEvery; every > 0 && !yields && s.now.Sub(d.kept) >= every {
 			ok = s.checkpoint(d, out)
 		}
 		if !ok {
+			l.behind = slices.ContainsFunc(l.deadlines[i:], expired)
 			break
 		}
 	}
