@@ -69,7 +69,7 @@ func (p *program) run(args []string, stdout, stderr io.Writer) int {
 	if err := p.table.Check(); err != nil {
 		return p.exit(err, args, out, errOut)
 	}
-	if with, others := cutWith(args); with != "" && !p.table.BuiltIn() {
+	if with, others := cutFlag("with", args); with != "" && !p.table.BuiltIn() {
 		return p.exit(p.runWith(ctx, with, others, out, errOut), args, out, errOut)
 	}
 	root := p.newRoot()
@@ -116,6 +116,9 @@ func (p *program) newRoot() *cobra.Command {
 		root.AddCommand(c, m, starter)
 	} else {
 		root.PersistentFlags().String("with", "", withText)
+	}
+	if p.flag.name != "" {
+		root.PersistentFlags().String(p.flag.name, "", p.flag.usage)
 	}
 	root.AddCommand(newVersion())
 	root.InitDefaultHelpCmd()

@@ -15,6 +15,7 @@ import (
 // program is the command for one table of scenarios.
 type program struct {
 	table scenarios.Table
+	flag  tableFlag
 	// name begins its messages: "schism". start begins the commands that it prints, which a shell can run: "./schism".
 	name, start string
 	// logEvery is the time between two lines of progress in a log; 0 is none.

@@ -26,16 +26,16 @@ var startedWith string
 // withText describes the flag --with.
 const withText = "do this with another release of a module, `MODULE@VERSION`; hunt compares both"
 
-// cutWith returns the value of the flag --with among args, "" if there is none, and the other arguments.
-func cutWith(args []string) (with string, others []string) {
+// cutFlag returns the value of the named flag among args, "" if there is none, and the other arguments.
+func cutFlag(name string, args []string) (_ string, others []string) {
 	for i, arg := range args {
-		value, found := strings.CutPrefix(arg, "--with=")
+		value, found := strings.CutPrefix(arg, "--"+name+"=")
 		switch {
 		case arg == "--":
 			return "", args
 		case found:
 			return value, slices.Delete(slices.Clone(args), i, i+1)
-		case arg == "--with" && i+1 < len(args):
+		case arg == "--"+name && i+1 < len(args):
 			return args[i+1], slices.Delete(slices.Clone(args), i, i+2)
 		}
 	}

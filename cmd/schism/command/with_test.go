@@ -18,7 +18,7 @@ func TestWithIsCutFromAnyPlace(t *testing.T) {
 		{"run x --with", "", "run x --with"},
 		{"run -- --with m@v1", "", "run -- --with m@v1"},
 	} {
-		with, others := cutWith(strings.Fields(c.args))
+		with, others := cutFlag("with", strings.Fields(c.args))
 		if with != c.with || strings.Join(others, " ") != c.others {
 			t.Errorf("%q: %q and %q, want %q and %q", c.args, with, others, c.with, c.others)
 		}
