@@ -21,23 +21,35 @@ type Clients interface {
 // Client returns clients that each run the program p, whose main function calls [Serve]. The service, such as
 // scenarios.KV(3), draws their operations and judges the outputs, which must survive encoding as JSON.
 func Client[I, O any](p Program, service harness.ServiceOf[I, O]) Clients {
-	return programClients[I, O]{p, service}
+	return programClients[I, O]{p, func(*harness.Run) harness.ServiceOf[I, O] { return service }, checkService(service)}
+}
+
+// ClientFor is [Client] for a service that depends on the run, for example on the number of its servers.
+func ClientFor[I, O any](p Program, service func(*harness.Run) harness.ServiceOf[I, O]) Clients {
+	return programClients[I, O]{program: p, of: service}
 }
 
 type programClients[I, O any] struct {
 	program Program
-	of      harness.ServiceOf[I, O]
+	of      func(*harness.Run) harness.ServiceOf[I, O]
+	err     error
 }
 
-func (c programClients[I, O]) check() (*Program, error) {
-	if c.of.Op == nil && c.of.Draw == nil || c.of.Client != nil {
-		return nil, errors.New("the service of Client needs Op or Draw, and must not have a Client of its own")
+func checkService[I, O any](y harness.ServiceOf[I, O]) error {
+	if y.Op == nil && y.Draw == nil || y.Client != nil {
+		return errors.New("the service of Client needs Op or Draw, and must not have a Client of its own")
 	}
-	return &c.program, nil
+	return nil
 }
+
+func (c programClients[I, O]) check() (*Program, error) { return &c.program, c.err }
 
 func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *node.Program) harness.Service {
-	return over(c.of, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
+	y := c.of(r.Run)
+	if err := checkService(y); err != nil {
+		panic("programs: " + err.Error())
+	}
+	return over(y, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
 }
 
 // over returns the service with clients that use a transport.

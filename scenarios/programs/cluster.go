@@ -21,6 +21,9 @@ type Cluster struct {
 	Server Program
 	// Nodes holds the programs of the servers that do not run Server, by their names: "n3".
 	Nodes map[string]Program
+	// Upgrade, if not nil, is the next release. After the fault "provoke n2 upgrade", n2 gets SIGTERM, and from then on
+	// starts this program on its old disk. See [RollingUpgrade].
+	Upgrade *Program
 	// Clients is an [HTTP], or the result of [Client].
 	Clients Clients
 	// Sizes lists the numbers of servers from which each run draws one, the default first. Nil means 3.
@@ -68,12 +71,18 @@ func (c Cluster) Build() (harness.System, error) {
 			Provocations: []harness.Provocation{{Name: "sigterm", Message: terminate}},
 		},
 	}
+	if b.upgrade != nil {
+		y.Protocol.Provocations = append(y.Protocol.Provocations, harness.Provocation{Name: upgrade,
+			Message: node.Upgrade})
+		y.Protocol.Marks[node.MarkUpgraded] = "starts the next release"
+	}
 	var builds []string
 	for _, p := range b.all {
 		if err := p.build(); err != nil {
 			return harness.System{}, fmt.Errorf("programs: building %s: %w", p.Package, err)
 		}
-		for _, part := range []string{p.binary.Release, "linux/" + p.binary.Arch, p.binary.Name + "@" + p.binary.Hash} {
+		name := strings.TrimSuffix(p.binary.Name+"-"+p.binary.Version, "-") + "@" + p.binary.Hash
+		for _, part := range []string{p.binary.Release, "linux/" + p.binary.Arch, name} {
 			if !slices.Contains(builds, part) {
 				builds = append(builds, part)
 			}
@@ -96,11 +105,11 @@ type blueprint struct {
 	sizes    []int
 	settings *settings
 	clients  Clients
-	// all lists server, the programs in nodes, and client, which may be nil.
-	all            []*compiled
-	server, client *compiled
-	nodes          map[sim.NodeID]*compiled
-	leaders        bool
+	// all lists server, the programs in nodes, and upgrade and client, which may be nil.
+	all                     []*compiled
+	server, upgrade, client *compiled
+	nodes                   map[sim.NodeID]*compiled
+	leaders                 bool
 }
 
 func (c Cluster) check() (_ *blueprint, err error) {
@@ -137,6 +146,9 @@ func (c Cluster) check() (_ *blueprint, err error) {
 		}
 		b.nodes[id] = add(fmt.Sprintf("Nodes[%q]", name), c.Nodes[name])
 	}
+	if c.Upgrade != nil {
+		b.upgrade = add("Upgrade", *c.Upgrade)
+	}
 	client, err := c.Clients.check()
 	if client != nil {
 		b.client = add("Clients", *client)
@@ -164,7 +176,11 @@ func (b *blueprint) setUp(r *harness.Run) harness.System {
 	}
 	return harness.System{
 		Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
-			return node.NewServer(run, id, configure(cmp.Or(b.nodes[id], b.server), id), b.leaders)
+			program := cmp.Or(b.nodes[id], b.server)
+			if run.Upgrading(id) {
+				program = b.upgrade
+			}
+			return node.NewServer(run, id, configure(program, id), b.leaders)
 		},
 		Service: b.clients.service(run, func(id sim.NodeID) *node.Program { return configure(b.client, id) }),
 	}

@@ -19,6 +19,8 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"has 1 groups, want 2":    func(c *Cluster) { c.Server.Log.Applied = `(\d+)` },
 		"Log.Show: error parsing": func(c *Cluster) { c.Server.Log.Show = "(" },
 		"Log.Follows, or none":    func(c *Cluster) { c.Server.Log.Leads = `(\d+)` },
+		`Log.Marks["A b"]`:        func(c *Cluster) { c.Server.Log.Marks = map[string]string{"A b": "x"} },
+		"Upgrade: want a main":    func(c *Cluster) { c.Upgrade = new(Program) },
 		"at least 64 MiB":         func(c *Cluster) { c.Server.Limits.Memory = 512 },
 		"want Sizes from 1":       func(c *Cluster) { c.Sizes = []int{3, 0} },
 		"n1 to n3 in Nodes":       func(c *Cluster) { c.Nodes = map[string]Program{"n4": c.Server} },

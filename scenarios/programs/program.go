@@ -21,7 +21,7 @@ import (
 
 // Program is a main package with its configuration. Only Package is required.
 //
-// Args, Env and Files are templates with these placeholders:
+// Args, JoinArgs, Env and Files are templates with these placeholders:
 //
 //	{name}                           the host name of the node: n2, or c2 for a client
 //	{number}, {index}                its number from 1 and from 0: 2, 1
@@ -34,7 +34,8 @@ import (
 //
 // Another lowercase word in braces is an error; write {{word}} to get {word}. All other braces stay as they are.
 type Program struct {
-	// Package is the main package as go build would take it: "./cmd/server", "go.etcd.io/etcd/server/v3".
+	// Package is the main package as go build would take it: "./cmd/server", "go.etcd.io/etcd/server/v3". With a
+	// version, "go.etcd.io/etcd/server/v3@v3.5.4", it is downloaded and built with that release's own dependencies.
 	Package string
 	// Dir is the directory in which Package is built, and so selects the module. The default is the current one.
 	Dir string
@@ -43,6 +44,8 @@ type Program struct {
 
 	// Args lists the arguments after the name of the command.
 	Args []string
+	// JoinArgs follow Args once the server was replaced, by [Replace] or by the fault "replace".
+	JoinArgs []string
 	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ.
 	Env []string
 	// Files maps the paths of the node's initial files to their content. A path that ends with a slash is a directory.
@@ -69,6 +72,9 @@ type Log struct {
 	Applied string
 	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
 	Show string
+	// Marks maps the names of marks to the lines that record them. Faults can wait for a mark, scenarios can want it,
+	// and known findings can require it.
+	Marks map[string]string
 }
 
 // Limits bounds the resources of one process. A process that exceeds a limit ends the run with a violation.
@@ -119,11 +125,19 @@ func compile(p Program, sample scope) (*compiled, error) {
 		}
 		return re
 	}
+	p.JoinArgs = slices.Clone(p.JoinArgs)
 	p.Args, p.Env, p.Files = slices.Clone(p.Args), slices.Clone(p.Env), maps.Clone(p.Files)
 	c := &compiled{Program: p, binary: new(build.Binary), patterns: node.Patterns{
 		Leads: pattern("Leads", p.Log.Leads, 1), Follows: pattern("Follows", p.Log.Follows, 0),
 		Applied: pattern("Applied", p.Log.Applied, 2), Show: pattern("Show", cmp.Or(p.Log.Show, defaultShow), 0),
 	}}
+	for _, name := range slices.Sorted(maps.Keys(p.Log.Marks)) {
+		text := p.Log.Marks[name]
+		if text == "" || !isWord(name) {
+			errs = append(errs, fmt.Errorf("in Log.Marks[%q]: want a lowercase name and a pattern", name))
+		}
+		c.patterns.Marks = append(c.patterns.Marks, node.Mark{Name: name, Pattern: pattern("Marks", text, 0)})
+	}
 	_, err := c.configure(sample)
 	return c, errors.Join(append(errs, err)...)
 }
@@ -163,6 +177,9 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 	}
 	for _, arg := range c.Args {
 		p.Args = append(p.Args, expand("Args", arg))
+	}
+	for _, arg := range c.JoinArgs {
+		p.JoinArgs = append(p.JoinArgs, expand("JoinArgs", arg))
 	}
 	for _, variable := range slices.Backward(c.Env) { // Go uses the first of two variables with one name
 		if p.Env = append(p.Env, expand("Env", variable)); strings.Index(variable, "=") < 1 {

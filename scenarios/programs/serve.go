@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log"
 	"os"
 
@@ -22,8 +23,31 @@ type Call struct {
 }
 
 // ErrRefused is the error for an operation that has surely not taken effect and never will, for example because the
-// dial failed or the server does not lead.
+// server does not lead.
 var ErrRefused = errors.New("refused")
+
+// ErrUnreachable is [ErrRefused] for a request that was not sent, for example because the dial failed. Stories do not
+// count it as an answer of the server.
+var ErrUnreachable = fmt.Errorf("no connection: %w", ErrRefused)
+
+// Redirect is [ErrRefused] with a hint: the host name of the server that gets the operation next.
+type Redirect string
+
+// Error implements error.
+func (r Redirect) Error() string { return "redirected to " + string(r) }
+
+// Unwrap returns ErrRefused.
+func (Redirect) Unwrap() error { return ErrRefused }
+
+// Replace acts as an operator who sets a server up anew. At its next event the server is killed; it then starts with
+// its initial files and its JoinArgs. A client program calls it once it has prepared the membership.
+func Replace(server string) {
+	control := openControl()
+	defer control.Close()
+	if err := json.NewEncoder(control).Encode(node.Response{Replace: server}); err != nil {
+		log.Fatal("programs.Replace: ", err)
+	}
+}
 
 // Serve is the main loop of a client program; see [Client]. It does not return.
 //
@@ -37,10 +61,7 @@ var ErrRefused = errors.New("refused")
 // unknown. ctx is canceled when the attempt is given up. Each call has its own goroutine, and the next one may begin
 // before a canceled one has returned.
 func Serve[O any](do func(ctx context.Context, call Call) (O, error)) {
-	control, err := os.OpenFile(wire.ControlDevice, os.O_RDWR, 0)
-	if err != nil {
-		log.Fatal("this program is a simulated client; pass it to programs.Client in a test")
-	}
+	control := openControl()
 	requests := json.NewDecoder(control)
 	next := func() (r node.Request) {
 		if err := requests.Decode(&r); err != nil {
@@ -49,8 +70,15 @@ func Serve[O any](do func(ctx context.Context, call Call) (O, error)) {
 		return r
 	}
 	perform := func(ctx context.Context, r node.Request) {
-		output, err := do(ctx, Call{Op: r.Op, Server: r.Server, Servers: r.Servers})
-		if err := respond(control, r.Number, output, err); err != nil {
+		try := func() (O, error) { return do(ctx, Call{Op: r.Op, Server: r.Server, Servers: r.Servers}) }
+		output, err := try()
+		for range node.MaxRedirects {
+			if hint, ok := errors.AsType[Redirect](err); ok {
+				r.Server = string(hint)
+				output, err = try()
+			}
+		}
+		if err := respond(control, r, output, err); err != nil {
 			log.Fatal("programs.Serve: ", err)
 		}
 	}
@@ -64,8 +92,19 @@ func Serve[O any](do func(ctx context.Context, call Call) (O, error)) {
 	}
 }
 
-func respond(control *os.File, number sim.Token, output any, failure error) (err error) {
-	r := node.Response{Number: number, Outcome: sim.OK}
+func openControl() *os.File {
+	control, err := os.OpenFile(wire.ControlDevice, os.O_RDWR, 0)
+	if err != nil {
+		log.Fatal("this program is a simulated client; pass it to programs.Client in a test")
+	}
+	return control
+}
+
+func respond(control *os.File, to node.Request, output any, failure error) (err error) {
+	r := node.Response{Number: to.Number, Outcome: sim.OK}
+	if !errors.Is(failure, ErrUnreachable) {
+		r.Server = to.Server
+	}
 	switch {
 	case errors.Is(failure, ErrRefused):
 		r.Outcome, r.Error = sim.Failed, failure.Error()

@@ -40,7 +40,7 @@ func parseSettings(given map[string][]string) (*settings, error) {
 			s.lag, err = parseAll(values, time.ParseDuration)
 		case name == "strict-sync":
 			s.strictSync, err = parseAll(values, strconv.ParseBool)
-		case slices.Contains(placeholders, name) || !regexp.MustCompile("^"+word+"$").MatchString(name):
+		case slices.Contains(placeholders, name) || !isWord(name):
 			err = fmt.Errorf("want a name of lowercase letters, digits and dashes, other than %v", placeholders)
 		default:
 			s.own[name] = slices.Clone(values)
@@ -51,6 +51,8 @@ func parseSettings(given map[string][]string) (*settings, error) {
 	}
 	return s, nil
 }
+
+func isWord(name string) bool { return regexp.MustCompile("^" + word + "$").MatchString(name) }
 
 func unfitForCase(value string) bool {
 	return value == "" || value != strings.TrimSpace(value) || strings.Contains(value, "\n")

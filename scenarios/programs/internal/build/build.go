@@ -22,6 +22,8 @@ type Source struct{ Package, Dir, Tags string }
 type Binary struct {
 	// File never changes its content. Name is the name of the command, and Hash identifies the content.
 	File, Name, Hash string
+	// Version is the version that the source has named after an @, or "".
+	Version string
 	// Release and Arch are those of the toolchain: "go1.26.8", "amd64".
 	Release, Arch string
 
@@ -41,16 +43,22 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 		return nil, err
 	}
 	b := &Binary{Release: t.GOVERSION, Arch: t.GOARCH, goroot: t.GOROOT}
+	cache, err := openCache()
+	if err != nil {
+		return nil, err
+	}
+	if pkg, version, ok := strings.Cut(s.Package, "@"); ok && !filepath.IsAbs(pkg) && !strings.HasPrefix(pkg, ".") {
+		if err := t.selectRelease(cache, pkg, version); err != nil {
+			return nil, err
+		}
+		s.Package, b.Version = pkg, version
+	}
 	packages, err := t.list(s)
 	if err != nil {
 		return nil, t.blameCgo(s, err)
 	}
 	main := packages[len(packages)-1]
 	b.Name = path.Base(regexp.MustCompile(`/v\d+$`).ReplaceAllString(main.ImportPath, ""))
-	cache, err := openCache()
-	if err != nil {
-		return nil, err
-	}
 	work, err := os.MkdirTemp(cache, "build-")
 	if err != nil {
 		return nil, err
@@ -63,7 +71,7 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 	// The go command does not link again if its output is up to date, and replaces the file if it is not. So each build
 	// starts from a hard link to the latest one, and concurrent builds need no lock.
 	file := filepath.Join(work, "program")
-	latest := filepath.Join(cache, "latest-"+hash(fmt.Append(nil, main.Dir, s.Tags, b.Release, b.Arch)))
+	latest := filepath.Join(cache, "latest-"+hash(fmt.Append(nil, main.Dir, b.Version, s.Tags, b.Release, b.Arch)))
 	_ = os.Link(latest, file)
 	cmd := t.command("build", "-v", "-overlay", overlay, "-trimpath", "-buildvcs=false", "-buildmode=exe",
 		"-race=false",

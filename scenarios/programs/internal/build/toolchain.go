@@ -21,6 +21,7 @@ type toolchain struct {
 	GOROOT, GOVERSION, GOARCH, GOMODCACHE string
 
 	dir string
+	env []string
 }
 
 // CheckPlatform returns an error if programs cannot be simulated on a platform.
@@ -61,6 +62,7 @@ func (t *toolchain) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(filepath.Join(t.GOROOT, "bin", "go"), args...)
 	cmd.Dir = t.dir
 	cmd.Env = append(cmd.Environ(), "GOROOT="+t.GOROOT, "GOTOOLCHAIN=local", "GOOS=linux", "CGO_ENABLED=0")
+	cmd.Env = append(cmd.Env, t.env...)
 	return cmd
 }
 

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"schism/scenarios/harness"
 	"schism/sim"
 )
@@ -10,6 +12,7 @@ type Transport interface {
 	Attach(h sim.Host)
 	Detach()
 	Listens(port uint16) bool
+	node() *base
 	// step handles an event. If next is not nil, it replaces the current attempt. step returns the result of the
 	// current attempt once it has one.
 	step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) *result
@@ -27,6 +30,8 @@ type result struct {
 	output  any
 	// problem explains an outcome other than OK.
 	problem string
+	// server has answered or refused; 0 if none was reached.
+	server sim.NodeID
 }
 
 // client wraps the harness's default client, which decides when to call, retry and give up. Each channel that it dials
@@ -43,6 +48,8 @@ type client[I any] struct {
 	doubts int
 	// held is a result that came in the step that began its attempt. An operation must not end in that step.
 	held *result
+	// cuts identifies the partition in which current began.
+	cuts sim.Digest
 }
 
 // NewClient returns the machine of a client. inner is the default client of a service, and readOnly, which may be nil,
@@ -69,7 +76,7 @@ func (c *client[I]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		c.conclude(now, c.step(now, &ev, out, nil), out)
 		return
 	}
-	c.changed = false
+	c.changed, c.cuts = false, cutsOf(c.node().host.View())
 	if c.held = c.step(now, &ev, out, &c.current); c.held != nil {
 		out.SetTimer(timerAnswer, 0, 0)
 	}
@@ -91,10 +98,24 @@ func (c *client[I]) conclude(now sim.Time, r *result, out *sim.Effects) {
 	default:
 		ev.Kind = sim.Closed
 	}
+	// A reply that has crossed the start or the end of a partition belongs to neither side.
+	if b := c.node(); ev.Msg != nil && slices.Contains(b.run.Servers, r.server) && c.cuts == cutsOf(b.host.View()) {
+		b.run.Relay(b.host.View(), r.server, b.id, ev.Msg.(*harness.Reply))
+	}
 	if r.outcome != sim.OK && out.Tracing() {
 		out.Decide("request to "+ev.From.String(), readable(r.problem))
 	}
 	c.stepInner(now, ev, out)
+}
+
+// cutsOf returns a hash of the running servers and the cuts between them.
+func cutsOf(v sim.View) (d sim.Digest) {
+	for _, from := range v.Servers() {
+		for _, to := range v.Servers() {
+			d = d.Mix(uint64(1 + flag(v.Up(from) && !v.IsCut(from, to))))
+		}
+	}
+	return d
 }
 
 // stepInner steps the default client, and takes over its effects on channels.

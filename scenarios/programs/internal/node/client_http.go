@@ -15,7 +15,8 @@ import (
 	"schism/sim"
 )
 
-const maxRedirects = 5
+// MaxRedirects is the number of redirects that one attempt follows.
+const MaxRedirects = 5
 
 // HTTP maps operations to HTTP requests.
 type HTTP struct {
@@ -32,6 +33,7 @@ type httpTransport struct {
 	*HTTP
 	op        any
 	url       *url.URL
+	server    sim.NodeID
 	redirects int
 	dials     uint16
 
@@ -94,7 +96,7 @@ func (t *httpTransport) connect(location string) *result {
 	i := slices.IndexFunc(t.run.Servers, func(n sim.NodeID) bool {
 		return u.Hostname() == n.String() || u.Hostname() == IP(n)
 	})
-	if i < 0 || u.Scheme != "http" || t.redirects > maxRedirects {
+	if i < 0 || u.Scheme != "http" || t.redirects > MaxRedirects {
 		return &result{outcome: sim.Failed, problem: "cannot follow the redirect to " + location}
 	}
 	port, err := strconv.ParseUint(u.Port(), 10, 16)
@@ -102,7 +104,8 @@ func (t *httpTransport) connect(location string) *result {
 		port = 80
 	}
 	t.dials++
-	t.url, t.channel = u, t.host.Connect(t.run.Servers[i], 1<<15|t.dials, uint16(port))
+	t.server = t.run.Servers[i]
+	t.url, t.channel = u, t.host.Connect(t.server, 1<<15|t.dials, uint16(port))
 	return nil
 }
 
@@ -140,5 +143,5 @@ func (t *httpTransport) parse(closed bool) *result {
 	if err == nil {
 		err = errors.New(response.Status)
 	}
-	return &result{outcome, output, err.Error()}
+	return &result{outcome, output, err.Error(), t.server}
 }

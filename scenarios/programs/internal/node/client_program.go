@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
@@ -23,6 +24,10 @@ type Response struct {
 	Outcome sim.Outcome
 	Output  json.RawMessage
 	Error   string
+	// Server is the server that has answered or refused, if any.
+	Server string
+	// Replace names a server to replace. Such a response has no other field.
+	Replace string
 }
 
 // programTransport passes attempts to a program, whose outputs have the type O.
@@ -53,15 +58,28 @@ func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects
 		var response Response
 		var output O
 		err := json.Unmarshal(line, &response)
-		if err == nil && response.Outcome == sim.OK {
+		if err == nil && response.Replace == "" && response.Outcome == sim.OK {
 			err = json.Unmarshal(response.Output, &output)
 		}
 		if err != nil {
 			t.fail("client-output", fmt.Sprintf("its output is not of the service's type %T: %v", output, err), nil)
+		} else if response.Replace != "" {
+			t.replace(response.Replace)
 		} else if response.Number == t.open {
-			t.open, r = 0, &result{response.Outcome, output, response.Error}
+			server, _ := sim.ParseNodeID(response.Server)
+			t.open, r = 0, &result{response.Outcome, output, response.Error, server}
 		}
 	}
 	t.control = t.control[:0]
 	return r
+}
+
+func (t *programTransport[O]) replace(name string) {
+	id, _ := sim.ParseNodeID(name)
+	if !slices.Contains(t.run.Servers, id) {
+		t.fail("client-output", fmt.Sprintf("it replaces %q, which is no server", name), nil)
+		return
+	}
+	t.run.installation(id).replace = true
+	t.narrate(name, "replace")
 }

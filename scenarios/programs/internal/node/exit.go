@@ -20,8 +20,8 @@ const (
 	restartDelay = 500 * time.Millisecond
 )
 
-// Terminate is the message that makes a server restart gracefully.
-type Terminate struct{}
+// Terminate is the message that makes a server restart gracefully, with the next release if Upgrade is set.
+type Terminate struct{ Upgrade bool }
 
 // Kind implements [sim.Message].
 func (Terminate) Kind() string { return "Signal" }

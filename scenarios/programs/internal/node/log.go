@@ -12,7 +12,16 @@ import (
 )
 
 // Patterns is programs.Log in compiled form. Only Show is never nil.
-type Patterns struct{ Leads, Follows, Applied, Show *regexp.Regexp }
+type Patterns struct {
+	Leads, Follows, Applied, Show *regexp.Regexp
+	Marks                         []Mark
+}
+
+// Mark is a mark with the pattern of the lines that record it.
+type Mark struct {
+	Name    string
+	Pattern *regexp.Regexp
+}
 
 const (
 	// maxShown is the number of log lines of one process in a story, and maxLine their width.
@@ -63,6 +72,11 @@ func (p *process) line(line string) {
 			p.narrate("log", readable(line))
 		} else {
 			p.out.Decide("log", readable(line))
+		}
+	}
+	for _, m := range patterns.Marks {
+		if m.Pattern.MatchString(line) {
+			p.out.Mark(m.Name)
 		}
 	}
 	if m := match(patterns.Leads, line); m != nil {
@@ -121,11 +135,17 @@ func NewServer(r *Run, id sim.NodeID, p *Program, leaders bool) sim.Machine {
 
 // Applied returns the entries that a server has applied according to its log.
 func Applied(m sim.Machine) []checker.Decision {
-	switch m := m.(type) {
-	case leader:
-		return m.applied
-	case *process:
-		return m.applied
+	if p := processOf(m); p != nil {
+		return p.applied
 	}
 	return nil
+}
+
+// processOf returns the process of a server, or nil for another machine.
+func processOf(m sim.Machine) *process {
+	if l, ok := m.(leader); ok {
+		return l.process
+	}
+	p, _ := m.(*process)
+	return p
 }

@@ -46,14 +46,16 @@ type Run struct {
 	StrictSync   bool
 	// Log, if not nil, gets the logs of all nodes.
 	Log io.Writer
+
+	installations map[sim.NodeID]*installation
 }
 
 // Program is a binary with the configuration of one node. See programs.Program for the fields.
 type Program struct {
-	Binary    *build.Binary
-	Args, Env []string
-	Files     map[string]string
-	Patterns  Patterns
+	Binary              *build.Binary
+	Args, JoinArgs, Env []string
+	Files               map[string]string
+	Patterns            Patterns
 
 	Memory, LogSize           int64
 	StepTime                  time.Duration
@@ -72,6 +74,8 @@ type base struct {
 // Attach implements [sim.External].
 func (b *base) Attach(h sim.Host) { b.host = h }
 
+func (b *base) node() *base { return b }
+
 func (b *base) key(decision sim.NodeID) sim.Key {
 	return sim.Key{Decision: sim.DecideUser, From: b.id, To: decision}
 }
@@ -87,9 +91,10 @@ func (b *base) narrate(subject, text string) {
 // process is one life of a program.
 type process struct {
 	base
-	program *Program
-	child   *child.Process // nil once it has ended
-	volume  *volume.Volume
+	program   *Program
+	installed *installation
+	child     *child.Process // nil once it has ended
+	volume    *volume.Volume
 	// steps, if not nil, records the frames for a replay.
 	steps io.Writer
 
@@ -110,11 +115,16 @@ type process struct {
 }
 
 func newProcess(r *Run, id sim.NodeID, p *Program) *process {
-	return &process{base: base{id: id, run: r}, program: p, connections: newConnections()}
+	return &process{base: base{id: id, run: r}, program: p, installed: r.installation(id),
+		connections: newConnections()}
 }
 
 // Step implements [sim.Machine].
 func (p *process) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if p.installed.replace && ev.Kind != sim.Start {
+		p.host.Respawn("a client replaces it", restartDelay)
+		return
+	}
 	p.begin(now, &ev, out)
 	p.exchange()
 	acts := func(f sim.Effect) bool { return f.Kind != sim.EffectSetTimer && f.Kind != sim.EffectStopTimer }
@@ -127,7 +137,7 @@ func (p *process) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 func (p *process) begin(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	p.now, p.out, p.in = now, out, p.in[:0]
 	if ev.Kind == sim.Start {
-		p.start()
+		p.start(p.install(ev))
 	}
 	disk := p.host.Disk()
 	p.in.Add(wire.Record{Op: wire.Clock, A: uptime + int64(now), B: Epoch + p.phase + int64(ev.Wall)})
@@ -142,6 +152,9 @@ func (p *process) begin(now sim.Time, ev *sim.Event, out *sim.Effects) {
 		p.wake = 0
 	case ev.Kind == sim.Timeout && ev.Timer == timerGrace:
 		p.in.Add(wire.Record{Op: wire.Signal, A: sigkill})
+	case ev.Msg == Terminate{Upgrade: true}:
+		p.installed.upgrade = true
+		p.terminate()
 	case ev.Msg == Terminate{}:
 		p.terminate()
 	default:
@@ -157,7 +170,7 @@ func flag(b bool) int64 {
 }
 
 // start starts the process, and adds its files and configuration to the first frame.
-func (p *process) start() {
+func (p *process) start(args []string) {
 	program, chooser := p.program, p.host.Chooser()
 	if p.volume, _ = p.host.Volume().(*volume.Volume); p.volume == nil {
 		p.volume = volume.New(volume.Config{Node: p.id, Chooser: chooser, Files: program.Files,
@@ -175,7 +188,7 @@ func (p *process) start() {
 	p.phase = int64(seed % 1000)
 	p.in.Add(wire.Record{Op: wire.Schedule, A: int64(seed), B: int64(p.run.Yield), C: int64(p.run.Lag)})
 	p.in.Add(wire.Record{Op: wire.Limits, A: program.Memory, B: program.LogSize, C: flag(program.AllowUnsupported)})
-	for _, arg := range program.Args {
+	for _, arg := range args {
 		p.in.Add(wire.Record{Op: wire.Arg, S: arg})
 	}
 	for _, variable := range program.Env {

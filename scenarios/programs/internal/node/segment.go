@@ -53,8 +53,12 @@ func (s *segment) String() string {
 // maxExcerpt is the number of characters of a payload that a story shows.
 const maxExcerpt = 48
 
-// summary describes a payload: HTTP/1 by its first line and body, text as it is, and other data by the words in it.
+// summary describes a payload: HTTP/1 by its first line and body, HTTP/2 by its frames, text as it is, and other data
+// by the words in it.
 func summary(data []byte) string {
+	if text := http2Summary(data); text != "" {
+		return text
+	}
 	line, _, _ := bytes.Cut(data, []byte("\r\n"))
 	if before, after, ok := bytes.Cut(line, []byte("HTTP/1.1")); ok && !bytes.ContainsFunc(line, isBinary) {
 		text := shorten(strings.TrimSpace(string(before)+string(after)), 2*maxExcerpt)
@@ -85,7 +89,7 @@ func excerpt(data []byte) string {
 	return fmt.Sprintf("%d bytes with %q", len(data), shorten(strings.Join(words, " "), maxExcerpt))
 }
 
-func isBinary(r rune) bool { return (r < ' ' || r > '~') && r != '\n' && r != '\r' && r != '\t' }
+func isBinary(r rune) bool { return isUnprintable(r) && r != '\n' && r != '\r' && r != '\t' }
 
 func shorten(text string, limit int) string {
 	if short := fmt.Sprintf("%.*s", limit, text); short != text {

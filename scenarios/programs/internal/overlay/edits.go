@@ -88,6 +88,9 @@ var edits = []edit{
 	{"runtime/sigqueue.go", "signalWaitUntilIdle", "", skip},
 	{"runtime/sigqueue.go", "signal_recv", "", "if simOn() { return uint32(simTrap(simSignalWait, 0, 0, 0)) }"},
 
+	// Most processes are short-lived, so the page faults of a growing heap would be much of their cost.
+	{"runtime/mem_linux.go", "sysMapOS", "setVMAName(p, n, vmaName)", "$; sysHugePageOS(v, n)"},
+
 	// System calls and the poller go to the simulated kernel.
 	{"syscall/syscall_linux.go", "Syscall", "", call3},
 	{"syscall/syscall_linux.go", "Syscall6", "", call6},

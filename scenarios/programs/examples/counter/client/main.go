@@ -13,7 +13,7 @@ func main() {
 	programs.Serve(func(ctx context.Context, call programs.Call) (value int, err error) {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", call.Server+":7000")
 		if err != nil {
-			return 0, fmt.Errorf("%w: %v", programs.ErrRefused, err)
+			return 0, fmt.Errorf("%w: %v", programs.ErrUnreachable, err)
 		}
 		defer conn.Close()
 		defer context.AfterFunc(ctx, func() { conn.Close() })()

@@ -1,0 +1,60 @@
+package node
+
+import (
+	"slices"
+
+	"schism/sim"
+)
+
+// The marks of a server that starts for the first time after an upgrade or a replacement.
+const (
+	MarkUpgraded = "upgraded"
+	MarkReplaced = "replaced"
+)
+
+// installation is the state of a server that outlasts its processes.
+type installation struct {
+	// upgrade and replace are requests for the next start.
+	upgrade, replace bool
+	// upgraded and joins stay set from that start on.
+	upgraded, joins bool
+}
+
+func (r *Run) installation(id sim.NodeID) *installation {
+	if r.installations == nil {
+		r.installations = map[sim.NodeID]*installation{}
+	}
+	if r.installations[id] == nil {
+		r.installations[id] = new(installation)
+	}
+	return r.installations[id]
+}
+
+// Upgrading reports whether a server has got the request to upgrade.
+func (r *Run) Upgrading(id sim.NodeID) bool { return r.installation(id).upgrade }
+
+// Upgrade is the provocation that restarts a server with the next release, unless it has that already.
+func Upgrade(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {
+	if processOf(m).installed.upgrade {
+		return 0, nil
+	}
+	return id, Terminate{Upgrade: true}
+}
+
+// install carries out the requests for this start, and returns the arguments of the program.
+func (p *process) install(start *sim.Event) []string {
+	i := p.installed
+	if i.upgrade && !i.upgraded {
+		i.upgraded = true
+		p.out.Mark(MarkUpgraded)
+	}
+	if i.replace {
+		i.replace, i.joins = false, true
+		p.host.Mount(nil)
+		p.out.Mark(MarkReplaced)
+	}
+	if i.joins = i.joins || start.Joins; i.joins {
+		return slices.Concat(p.program.Args, p.program.JoinArgs)
+	}
+	return p.program.Args
+}
