@@ -161,7 +161,7 @@ func (s *Service) update(v sim.View) {
 		}
 		s.ledger.waive(&s.election, waivedFault)
 		s.vacate(v, waivedFault)
-	case s.leader != 0 && !s.split.Suffices(s.core.reaches[s.leader.Number()-1]):
+	case s.leader != 0 && !s.keepsQuorum(s.leader.Number()-1):
 		s.vacate(v, waivedFault)
 	case s.leader == 0:
 		s.findLeader(v)
@@ -197,7 +197,7 @@ func (s *Service) server(v sim.View, st *sim.StepInfo) (found *sim.Violation) {
 	case st.Node == s.leader && (!leads || reign != s.reign):
 		found = s.deposed(v)
 		s.vacate(v, waivedNoLeader)
-	case leads && (s.leader == 0 || reign > s.reign) && s.split.Suffices(s.core.reaches[i]):
+	case leads && (s.leader == 0 || reign > s.reign) && s.keepsQuorum(i):
 		s.lead(v, st.Node, reign)
 	}
 	if s.Lag > 0 && s.leader != 0 {
@@ -249,6 +249,9 @@ func (s *Service) release(reason string) {
 	s.committed = 0
 }
 
+// keepsQuorum reports whether the i-th server reaches enough others to remain the leader.
+func (s *Service) keepsQuorum(i int) bool { return s.split.sustains(i, s.core.reaches[i]) }
+
 // findLeader finds the leader of the highest reign that can exchange messages with a quorum.
 func (s *Service) findLeader(v sim.View) {
 	for i, r := range s.replicas {
@@ -256,7 +259,7 @@ func (s *Service) findLeader(v sim.View) {
 			continue
 		}
 		reign, leads := r.Reign()
-		if leads && (s.leader == 0 || reign > s.reign) && s.split.Suffices(s.core.reaches[i]) {
+		if leads && (s.leader == 0 || reign > s.reign) && s.keepsQuorum(i) {
 			s.lead(v, sim.Server(i+1), reign)
 		}
 	}

@@ -151,19 +151,29 @@ func (s *SplitBrain) Suffices(have ServerSet) bool {
 		return false
 	}
 	for i := range s.ghosts {
-		g := &s.ghosts[i]
-		if g.changes == nil {
-			continue
-		}
-		last, helping := s.asOf(g, g.log.last), have
-		if last.from > g.committed {
-			if before, ok := s.asOf(g, last.from-1).is.(interface{ Passive() ServerSet }); ok {
-				helping &^= before.Passive()
-			}
-		}
-		if !last.is.Quorum(helping) || g.governed != nil && !s.asOf(g, g.heeds).is.Quorum(have) {
+		if !s.sufficesFor(&s.ghosts[i], have) {
 			return false
 		}
 	}
 	return true
+}
+
+// sustains reports whether the servers in have can keep the i-th server in office. Unlike an election, that does not
+// depend on the outdated memberships of other servers.
+func (s *SplitBrain) sustains(i int, have ServerSet) bool {
+	return len(s.members) > 0 && s.settled().is.Quorum(have) && s.sufficesFor(&s.ghosts[i], have)
+}
+
+// sufficesFor reports whether have is a quorum of the memberships that g uses, or is about to use.
+func (s *SplitBrain) sufficesFor(g *ghost, have ServerSet) bool {
+	if g.changes == nil {
+		return true
+	}
+	last, helping := s.asOf(g, g.log.last), have
+	if last.from > g.committed {
+		if before, ok := s.asOf(g, last.from-1).is.(interface{ Passive() ServerSet }); ok {
+			helping &^= before.Passive()
+		}
+	}
+	return last.is.Quorum(helping) && (g.governed == nil || s.asOf(g, g.heeds).is.Quorum(have))
 }
