@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"maps"
 	"slices"
 
 	"schism/nemesis"
@@ -13,42 +12,65 @@ import (
 const enoughPlanned = 20
 
 // condition is the mark or the state that a trigger waits for.
-type condition struct{ mark, state string }
-
-func conditionOf(t sim.Trigger) condition { return condition{t.Mark, t.State} }
+type condition struct {
+	Mark  string `json:"mark,omitempty"`
+	State string `json:"state,omitempty"`
+}
 
 // String returns a description of the faults with this condition.
 func (c condition) String() string {
-	if c.mark != "" {
-		return "faults that wait for the mark " + c.mark
+	if c.Mark != "" {
+		return "faults that wait for the mark " + c.Mark
 	}
-	return "faults that wait for the state " + c.state
+	return "faults that wait for the state " + c.State
 }
 
-// firing records which faults of one run fired.
-type firing struct {
-	// conditions maps each condition in the schedule to whether a fault fired upon it.
-	conditions map[condition]bool
-	// unfired lists the faults whose trigger did not come, or came after the limit of a [nemesis.Before].
-	unfired nemesis.Schedule
+// needsLeader reports whether the world raises the condition only for servers that implement [sim.Leader].
+func (c condition) needsLeader() bool {
+	return c.Mark == sim.MarkLeaderElected || c.Mark == sim.MarkLeaderSteppedDown || c.State == sim.StateReignRaised
 }
 
-// firingOf returns the firing of a run. It leaves out entries that only undo faults.
-func firingOf(r *harness.Report) firing {
-	f := firing{conditions: make(map[condition]bool)}
+// firingTally records which faults fired in runs of one scenario. The zero value has no runs.
+type firingTally struct {
+	Runs       int              `json:"runs"`
+	Conditions []conditionTally `json:"conditions,omitempty"`
+	// Unfired lists the faults that were in the schedule of every run and fired in none: their trigger did not come, or
+	// came after the limit of a [nemesis.Before].
+	Unfired []unfiredFault `json:"unfired,omitempty"`
+}
+
+// conditionTally counts the runs that planned a fault upon a condition, and records whether one fired.
+type conditionTally struct {
+	When    condition `json:"when"`
+	Planned int       `json:"planned"`
+	Fired   bool      `json:"fired,omitempty"`
+}
+
+// unfiredFault is a line of a schedule, with its condition.
+type unfiredFault struct {
+	When  condition `json:"when"`
+	Entry string    `json:"entry"`
+}
+
+// firingOf returns the tally of one run. It leaves out entries that only undo faults, and those that wait for a leader
+// in a system without leaders.
+func firingOf(r *harness.Report) firingTally {
+	t := firingTally{Runs: 1}
 	for _, e := range r.Schedule {
-		if e.Do.Takes() == 0 {
+		when := condition{e.When.Mark, e.When.State}
+		if e.Do.Takes() == 0 || r.Leaderless && when.needsLeader() {
 			continue
 		}
 		fired := hasFired(e, r.Result)
 		if !fired {
-			f.unfired = append(f.unfired, e)
+			t.Unfired = append(t.Unfired, unfiredFault{when, e.String()})
 		}
-		if c := conditionOf(e.When); e.When.Waits() {
-			f.conditions[c] = f.conditions[c] || fired
+		if e.When.Waits() {
+			c := t.tallyOf(when)
+			c.Planned, c.Fired = 1, c.Fired || fired
 		}
 	}
-	return f
+	return t
 }
 
 // hasFired reports whether the fault of e was applied in the run with the result r.
@@ -65,44 +87,44 @@ func hasFired(e nemesis.Entry, r *sim.Result) bool {
 	return at <= r.End && (!limited || at < sim.Time(b.At))
 }
 
-// firingTally adds up the firings of the runs of one scenario. The zero value is ready for use.
-type firingTally struct {
-	runs int
-	// planned counts the runs that had each condition, and fired holds the conditions upon which a fault fired.
-	planned map[condition]int
-	fired   map[condition]bool
-	// unfired lists the faults that were in the schedule of every run, and fired in none.
-	unfired nemesis.Schedule
+// tallyOf returns the tally of a condition, and adds it if it is new.
+func (t *firingTally) tallyOf(when condition) *conditionTally {
+	i := slices.IndexFunc(t.Conditions, func(c conditionTally) bool { return c.When == when })
+	if i < 0 {
+		i, t.Conditions = len(t.Conditions), append(t.Conditions, conditionTally{When: when})
+	}
+	return &t.Conditions[i]
 }
 
-// add adds the firing of a run.
-func (t *firingTally) add(f firing) {
-	if t.runs++; t.runs == 1 {
-		t.planned, t.fired, t.unfired = make(map[condition]int), make(map[condition]bool), slices.Clone(f.unfired)
-	}
-	t.unfired = slices.DeleteFunc(t.unfired, func(e nemesis.Entry) bool {
-		return !slices.ContainsFunc(f.unfired, func(other nemesis.Entry) bool {
-			return other.When == e.When && other.Do.String() == e.Do.String()
+// add adds the runs of other.
+func (t *firingTally) add(other firingTally) {
+	switch {
+	case t.Runs == 0:
+		t.Unfired = slices.Clone(other.Unfired)
+	case other.Runs > 0:
+		t.Unfired = slices.DeleteFunc(t.Unfired, func(f unfiredFault) bool {
+			return !slices.Contains(other.Unfired, f)
 		})
-	})
-	for c, fired := range f.conditions { // order: each condition has counts of its own
-		t.planned[c]++
-		t.fired[c] = t.fired[c] || fired
+	}
+	t.Runs += other.Runs
+	for _, o := range other.Conditions {
+		c := t.tallyOf(o.When)
+		c.Planned, c.Fired = c.Planned+o.Planned, c.Fired || o.Fired
 	}
 }
 
 // neverFired returns sorted descriptions of the conditions and the single faults that never fired.
-func (t *firingTally) neverFired() []string {
-	never := make(map[string]bool)
-	for c, runs := range t.planned { // order: the result is sorted
-		if runs >= enoughPlanned && !t.fired[c] {
-			never[c.String()] = true
+func (t *firingTally) neverFired() (never []string) {
+	for _, c := range t.Conditions {
+		if c.Planned >= enoughPlanned && !c.Fired {
+			never = append(never, c.When.String())
 		}
 	}
-	for _, e := range t.unfired {
-		if t.runs >= enoughPlanned && !never[conditionOf(e.When).String()] {
-			never[e.String()] = true
+	for _, f := range t.Unfired {
+		if t.Runs >= enoughPlanned && !slices.Contains(never, f.When.String()) {
+			never = append(never, f.Entry)
 		}
 	}
-	return slices.Sorted(maps.Keys(never))
+	slices.Sort(never)
+	return slices.Compact(never)
 }

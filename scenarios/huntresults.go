@@ -25,7 +25,7 @@ type doneJob struct {
 	// marks are those that the scenario wants and the run reached.
 	marks []string
 	hits  []harness.PackedHit
-	fired firing
+	fired firingTally
 }
 
 // results adds up the runs of a hunt in the order of their jobs, so that the sums do not depend on the workers. A run

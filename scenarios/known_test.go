@@ -179,3 +179,19 @@ func TestHuntReportsFaultsThatNeverFired(t *testing.T) {
 		t.Errorf("the timeline has a fault that came after its limit:\n%s", story)
 	}
 }
+
+func TestHuntDoesNotExpectLeadersOfALeaderlessSystem(t *testing.T) {
+	s := eagerScenario()
+	s.System.Setup = nil
+	s.System.Server = func(sim.NodeID, []sim.NodeID) sim.Machine { return struct{ sim.Machine }{&eagerRegister{}} }
+	s.Plan = scenarios.Scripted(`
+		1s after leader-elected pause n1
+		1s after leader-stepped-down crash n1
+		0s when reign-raised crash n1
+		0s after compacted crash n1
+		3s recover`)
+	want := []string{"eager/aimed: faults that wait for the mark compacted"}
+	if d := cmp.Diff(want, huntTwenty(t, s).NeverFired); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+}

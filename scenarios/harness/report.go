@@ -62,6 +62,8 @@ type Report struct {
 	Judgements []Judgement
 	// NotJudged is set if the run finished with successful operations, and the system has no judge for their answers.
 	NotJudged bool
+	// Leaderless is set if no server that was running at the end implements [sim.Leader].
+	Leaderless bool
 }
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or

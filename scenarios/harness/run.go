@@ -193,6 +193,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 	}
 	report.Gaps, report.Used = slices.Clone(r.Host.service.Gaps()), r.Host.service.Used()
 	report.Attachments = r.Host.Run.attachments
+	report.Leaderless = !reportsLeaders(r.world.View())
 	report.addNarration(&r.Host.tale)
 	switch {
 	case o.NoChecks:
