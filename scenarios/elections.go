@@ -25,6 +25,14 @@ func (e *Elections) add(wait time.Duration) {
 	(*e)[i]++
 }
 
+// merge adds the counts of other.
+func (e *Elections) merge(other Elections) {
+	*e = append(*e, make([]int, max(0, len(other)-len(*e)))...)
+	for i, n := range other {
+		(*e)[i] += n
+	}
+}
+
 // Count returns the number of waits.
 func (e Elections) Count() int {
 	n := 0

@@ -11,7 +11,6 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/sim"
 )
 
 // HuntGCPercent is the setting of the garbage collector (GOGC) with which hunts are fast, in percent. Runs allocate
@@ -42,6 +41,33 @@ type HuntOptions struct {
 	// seeds. It is for hunts that Time ends. Each scenario runs its seeds in order, but how far it gets depends on the
 	// machine. So does the failure that ends the hunt, if several scenarios fail.
 	ShareTime bool
+	// Shard limits the hunt to one part of the work; the zero value is all of it. The shards divide the seeds of each
+	// scenario. An expected mutant, whose runs end at its first finding, belongs to one shard with all its seeds
+	// instead, and the reports of the other shards leave it out. So the shards add up to the unsharded hunt.
+	Shard Shard
+	// NoRepeat leaves out the repetition of the first run of each scenario. It is for small parts of a larger hunt.
+	NoRepeat bool
+}
+
+// share returns the scenarios that the shard runs, and the seeds of each.
+func (o *HuntOptions) share(all []*Scenario) (own []*Scenario, seeds []Seeds) {
+	mutants := 0
+	for _, s := range all {
+		part := o.Seeds
+		switch {
+		case o.Shard.Of <= 1:
+		case o.ExpectMutants && s.Mutant():
+			if mutants++; !o.Shard.Has(mutants - 1) {
+				continue
+			}
+		case o.Shard.Index > o.Seeds.Count():
+			continue
+		default:
+			part = part.Shard(o.Shard)
+		}
+		own, seeds = append(own, s), append(seeds, part)
+	}
+	return own, seeds
 }
 
 // HuntAll runs every scenario with every seed until a run fails. Without o.ShareTime, the report does not depend on the
@@ -75,7 +101,11 @@ const seedsPerRunner = 16
 type hunt struct {
 	scenarios []*harness.Scenario
 	o         HuntOptions
-	jobs      int
+	// seeds holds the seeds of each scenario, and jobs is their total number.
+	seeds []Seeds
+	jobs  int
+	// end is the number after that of the last job.
+	end int
 
 	mu    sync.Mutex
 	order jobOrder
@@ -99,11 +129,16 @@ type hunt struct {
 const idle = math.MaxInt
 
 func newHunt(all []*harness.Scenario, o HuntOptions) *hunt {
+	all, own := o.share(all)
 	seeds := o.Seeds.Count()
 	workers := min(o.Workers, seeds*len(all))
-	h := &hunt{scenarios: all, o: o, jobs: seeds * len(all), found: make([]bool, len(all)),
+	h := &hunt{scenarios: all, o: o, seeds: own, end: seeds * len(all), found: make([]bool, len(all)),
 		order: newJobOrder(len(all), seeds, seedsPerRunner*workers), running: slices.Repeat([]int{idle}, workers),
-		results: newResults(all, o.ExpectMutants)}
+		results: newResults(all)}
+	for i, s := range own {
+		h.order.limit(i, s.Count())
+		h.jobs += s.Count()
+	}
 	if o.ShareTime && len(all) > 1 {
 		h.shares = newTimeShares(all, workers)
 	}
@@ -132,7 +167,7 @@ func (h *hunt) next(worker int) (job int, ok bool) {
 		return h.order.next()
 	}
 	i, ok := h.shares.next(worker, h.order.hasSeeds)
-	if !ok || h.order.stopAt < h.jobs {
+	if !ok || h.order.stopAt < h.end {
 		return 0, false
 	}
 	return h.order.take(i), true
@@ -162,9 +197,9 @@ func (h *hunt) work(ctx context.Context, worker int) {
 		if s := h.scenarios[job%len(h.scenarios)]; runner == nil || runner.Scenario != s {
 			runner = harness.NewRunner(s)
 		}
-		seed := h.o.Seeds.At(job / len(h.scenarios))
+		seed := h.seeds[job%len(h.scenarios)].At(job / len(h.scenarios))
 		start := time.Now()
-		first := job < len(h.scenarios)
+		first := job < len(h.scenarios) && !h.o.NoRepeat
 		o := harness.Options{Coverage: h.o.Coverage, NoDigest: !first} // only the first run of a scenario is compared
 		r, same := runner.Run(seed, o), true
 		if first {
@@ -184,7 +219,11 @@ func runAgain(runner *harness.Runner, r *harness.Report, o harness.Options) (aga
 // add adds the report of the job that a worker has done. The parameter same is false if the run was repeated and the
 // two runs differ.
 func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration) {
-	fired := firingOf(r)
+	f := h.findingOf(r)
+	if !same {
+		f = &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
+	}
+	sum := summaryOf(r, f)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	job := h.running[worker]
@@ -192,18 +231,8 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 	if h.shares != nil {
 		h.shares.charge(worker, spent)
 	}
-	d := doneJob{job: job, events: r.Events, virtual: r.Virtual, spent: spent, ops: operationsOf(r), fired: fired,
-		finding: h.findingOf(r), gaps: r.Gaps, used: r.Used, hits: h.results.kinds.Pack(r.Hits)}
-	d.seed, d.obligations = r.Seed, r.Obligations
-	if !same {
-		d.finding = &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
-	}
-	for _, m := range r.Scenario.Want {
-		if slices.ContainsFunc(r.Reached, func(x sim.Reached) bool { return x.Mark == m }) {
-			d.marks = append(d.marks, m)
-		}
-	}
-	switch i, f := job%len(h.scenarios), d.finding; {
+	d := doneJob{job: job, sum: sum, spent: spent, hits: h.results.kinds.Pack(r.Hits)}
+	switch i := job % len(h.scenarios); {
 	case f == nil || f.Unknown() || f.Known:
 	case f.Expected && !h.found[i]:
 		h.found[i] = true
@@ -217,7 +246,7 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 		h.results.count(h.countable())
 	}
 	if h.o.Progress != nil {
-		h.soFar.count(&d)
+		h.soFar.count(sum)
 		h.o.Progress(h.runs+h.skipped, h.jobs, &h.soFar)
 	}
 }
@@ -245,11 +274,16 @@ func (h *hunt) findingOf(r *harness.Report) *Finding {
 func (h *hunt) finish(ctx context.Context, wall time.Duration) *HuntReport {
 	_, left := h.order.next()
 	h.results.count(func(job int) bool { return job < h.order.stopAt || h.shares != nil })
-	r := &h.results.report
-	r.Wall, r.Interrupted = wall, ctx.Err() != nil && left
+	r := reportOf(h.scenarios, h.results.sums, MergeOptions{ExpectMutants: h.o.ExpectMutants,
+		Interrupted: ctx.Err() != nil && left, Stopped: h.order.stopAt < h.end, Findings: h.results.findings})
+	r.Wall, r.EventsPerRun = wall, h.results.eventsPerRun
+	for i := range r.Tallies {
+		if t := &r.Tallies[i]; t.Runs > 0 {
+			t.Seeds, t.Spent = h.seeds[i].Begin(t.Runs), h.results.spent[i]
+		}
+	}
 	if h.o.Coverage {
 		r.Coverage = h.results.covered.Table(h.scenarios)
 	}
-	h.results.close(h.o.Seeds, h.order.stopAt == h.jobs && !r.Interrupted)
 	return r
 }

@@ -48,24 +48,35 @@ func (t ObligationTally) String() string {
 		t.Scenario, t.ID, t.SlowRuns, t.Runs, t.Baseline, t.Seed, printable.Text(t.FirstMiss))
 }
 
-// addObligations counts the obligations of the valid run with the given seed.
-func (t *Tally) addObligations(seed uint64, run []checker.Obligations) {
-	for _, o := range run {
-		i := slices.IndexFunc(t.Obligations, func(sum ObligationTally) bool { return sum.ID == o.ID })
-		if i < 0 {
-			i = len(t.Obligations)
-			t.Obligations = append(t.Obligations,
-				ObligationTally{Scenario: t.Scenario.Name, Obligations: checker.Obligations{ID: o.ID}})
-		}
-		sum := &t.Obligations[i]
-		sum.Add(o)
-		sum.Runs++
+// obligationsOf returns the tallies of the valid run r, which has the given seed.
+func obligationsOf(r *Report, seed uint64) []ObligationTally {
+	tallies := make([]ObligationTally, len(r.Obligations))
+	for i, o := range r.Obligations {
+		tallies[i] = ObligationTally{Scenario: r.Scenario.Name, Obligations: o, Runs: 1}
 		if o.Missed > 0 {
-			if sum.SlowRuns++; sum.SlowRuns == 1 {
-				sum.Seed = seed
-			}
+			tallies[i].SlowRuns, tallies[i].Seed = 1, seed
 		}
 	}
+	return tallies
+}
+
+// addObligations adds more to sums, and returns the result. The slow run with the lowest seed counts as the first.
+func addObligations(sums, more []ObligationTally) []ObligationTally {
+	for _, o := range more {
+		i := slices.IndexFunc(sums, func(sum ObligationTally) bool { return sum.ID == o.ID })
+		if i < 0 {
+			i = len(sums)
+			sums = append(sums, ObligationTally{Scenario: o.Scenario, Obligations: checker.Obligations{ID: o.ID}})
+		}
+		sum := &sums[i]
+		sum.Add(o.Obligations)
+		if o.SlowRuns > 0 && (sum.SlowRuns == 0 || o.Seed < sum.Seed) {
+			sum.Seed, sum.FirstMiss = o.Seed, o.FirstMiss
+		}
+		sum.Runs += o.Runs
+		sum.SlowRuns += o.SlowRuns
+	}
+	return sums
 }
 
 // Slow returns the kinds of obligations that exceed their baseline. A mutant has none, since its bug is known.
@@ -97,5 +108,5 @@ func (h *testHunt) countObligations(trial testconfig.Trial, r *Report) {
 		h.slow = append(h.slow, trial.Seed)
 	}
 	h.tally.Scenario = h.s
-	h.tally.addObligations(trial.Seed, r.Obligations)
+	h.tally.Obligations = addObligations(h.tally.Obligations, obligationsOf(r, trial.Seed))
 }

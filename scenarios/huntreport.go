@@ -70,6 +70,8 @@ type HuntReport struct {
 	// NeverFired lists the faults that 20 or more runs of a scenario planned and none applied, as "scenario: faults":
 	// all faults that wait for one mark or state, or a single fault that is in every schedule.
 	NeverFired []string
+	// Summaries has one element for each of Tallies, for [MergeHunts].
+	Summaries []HuntSummary
 }
 
 // Tally has the results of one scenario in a hunt.
@@ -137,49 +139,4 @@ func (f Finding) String() string {
 		return fmt.Sprintf("no verdict: %s seed %d", f.Scenario, f.Seed)
 	}
 	return fmt.Sprintf("%s: %s seed %d: %s", label, f.Scenario, f.Seed, f.ID)
-}
-
-// count adds one job to the sums of the report.
-func (r *HuntReport) count(d *doneJob) {
-	r.Runs++
-	r.Operations.add(d.ops)
-	r.Events += d.events
-	r.Virtual += d.virtual
-	for _, gap := range d.gaps {
-		r.Elections.add(gap)
-	}
-	if d.finding == nil {
-		return
-	}
-	r.Findings = append(r.Findings, *d.finding)
-	switch {
-	case d.finding.Unknown():
-		r.Unknown++
-	case d.finding.Expected:
-		r.Mutants++
-	case d.finding.Known:
-		r.Known++
-	default:
-		r.Violations++
-	}
-}
-
-// count adds one job to the tally.
-func (t *Tally) count(d *doneJob) {
-	t.Runs++
-	t.Operations.add(d.ops)
-	t.Spent += d.spent
-	switch f := d.finding; {
-	case f == nil:
-		t.Used = t.Used.Max(d.used)
-		t.addObligations(d.seed, d.obligations)
-	case f.Unknown():
-		t.Unknown++
-	case f.Expected:
-		t.Mutants++
-	case f.Known:
-		t.Known++
-	default:
-		t.Violations++
-	}
 }

@@ -1,6 +1,9 @@
 package scenarios
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // jobOrder hands out the jobs of a hunt. Job number j runs scenario j % scenarios with seed number j / scenarios. In
 // this order, seed by seed, findings are reported and the first violation counts. Jobs are handed out in another order,
@@ -19,26 +22,27 @@ import "math"
 //     early, few earlier jobs are left to be done.
 type jobOrder struct {
 	scenarios, seeds, widest int
-	// taken counts the seeds of each scenario that were handed out or are not needed.
-	taken []int
+	// taken counts the seeds of each scenario that were handed out, and limits those that are needed in all.
+	taken, limits []int
 	// at is the index of the next scenario, end the number of the first seed after the current round.
 	at, end int
 	// stopAt is the number of the first job that is not needed.
 	stopAt int
-	// needed counts the scenarios that were not finished early.
+	// needed counts the scenarios that have seeds left.
 	needed int
 }
 
 func newJobOrder(scenarios, seeds, widest int) jobOrder {
 	return jobOrder{scenarios: scenarios, seeds: seeds, widest: widest, taken: make([]int, scenarios),
-		end: min(1, seeds), stopAt: scenarios * seeds, needed: scenarios}
+		limits: slices.Repeat([]int{seeds}, scenarios), end: min(1, seeds), stopAt: scenarios * seeds,
+		needed: scenarios}
 }
 
 // next returns the next job, or false if there is none.
 func (r *jobOrder) next() (job int, ok bool) {
 	for r.needed > 0 {
 		i := r.at
-		if r.taken[i] < r.end && r.first(i) < r.stopAt {
+		if r.hasSeeds(i) && r.taken[i] < r.end && r.first(i) < r.stopAt {
 			return r.take(i), true
 		}
 		if r.at++; r.at < r.scenarios {
@@ -54,12 +58,14 @@ func (r *jobOrder) next() (job int, ok bool) {
 }
 
 // hasSeeds reports whether scenario i has seeds that were not handed out.
-func (r *jobOrder) hasSeeds(i int) bool { return r.taken[i] < r.seeds }
+func (r *jobOrder) hasSeeds(i int) bool { return r.taken[i] < r.limits[i] }
 
 // take hands out the next job of scenario i, which must have seeds.
 func (r *jobOrder) take(i int) int {
 	job := r.first(i)
-	r.taken[i]++
+	if r.taken[i]++; !r.hasSeeds(i) {
+		r.needed--
+	}
 	return job
 }
 
@@ -69,19 +75,23 @@ func (r *jobOrder) first(i int) int { return r.taken[i]*r.scenarios + i }
 // lowest returns the lowest job that was not handed out and may be needed, or math.MaxInt if there is none.
 func (r *jobOrder) lowest() int {
 	lowest := math.MaxInt
-	for i, taken := range r.taken {
-		if taken < r.seeds {
+	for i := range r.taken {
+		if r.hasSeeds(i) {
 			lowest = min(lowest, r.first(i))
 		}
 	}
 	return lowest
 }
 
-// finish ends the runs of scenario i, which must not be finished yet, and returns the number of its jobs that are left
-// out.
-func (r *jobOrder) finish(i int) int {
-	left := r.seeds - r.taken[i]
-	r.taken[i] = r.seeds
-	r.needed--
+// finish ends the runs of scenario i, and returns the number of its jobs that are left out.
+func (r *jobOrder) finish(i int) int { return r.limit(i, r.taken[i]) }
+
+// limit reduces scenario i to its first n seeds, which must include those that were handed out. It returns the number
+// of jobs that are left out.
+func (r *jobOrder) limit(i, n int) int {
+	left := r.limits[i] - n
+	if r.limits[i] = n; left > 0 && !r.hasSeeds(i) {
+		r.needed--
+	}
 	return left
 }

@@ -3,6 +3,7 @@
 //	schism list                                   the scenarios
 //	schism run raft/kv/split-2-3 --seed 7         one run, as a story
 //	schism hunt all --seeds 1-2000                many runs, up to the first violation
+//	schism merge shard-*.json                     the sum of the shards of a hunt
 //	schism ci --junit junit.xml                   the saved cases and new seeds, for each commit
 //	schism save raft/kv/canary --seed 7           a run as a case file
 //	schism replay raft-kv-canary-7.txtar          the same run again, checked event by event

@@ -75,7 +75,8 @@ var layers = []layer{
 	{"cmd", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"cmd/schism", []string{"cmd/schism/command", "scenarios"}},
 	{"cmd/schism/engine", []string{"nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"}},
-	{"cmd/schism/command", []string{"sim/...", "checker/...", "scenarios/...", "cmd/schism/mutation"}},
+	{"cmd/schism/command", []string{"sim/...", "checker/...", "scenarios/...", "cmd/schism/mutation",
+		"cmd/internal/extension"}},
 	{"cmd/tidy", nil},
 }
 

@@ -81,7 +81,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.DurationVar(&o.time, "time", 2*time.Minute, "the time for new seeds")
 	f.IntVar(&o.perScenario, "seeds-per-scenario", 0,
 		"run this number of seeds, without a bound on time unless --time is given")
-	f.StringVar(&o.shardText, "shard", "1/1", "do only one of n equal parts of the work, `i/n`")
+	f.StringVar(&o.shardText, "shard", "1/1", shardHelp)
 	f.StringVar(&o.memoryText, "memory", leastMemory,
 		"stop, without a verdict, if more memory is in use; by default at least 256MiB for each worker")
 	f.DurationVar(&o.shrink, "shrink-time", 10*time.Second, "abort shrinking a failure after this real time")
@@ -130,7 +130,7 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 	if g.chosen, _, err = p.choose(patterns...); err != nil {
 		return nil, err
 	}
-	if g.shard, err = scenarios.ParseShard(o.shardText); err != nil {
+	if g.shard, err = parseShard(o.shardText, os.Getenv); err != nil {
 		return nil, err
 	}
 	if g.memory, err = parseMemory(o.memoryText); err != nil {

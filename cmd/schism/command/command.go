@@ -95,7 +95,7 @@ func (p *program) newRoot() *cobra.Command {
 		title string
 		verbs []*cobra.Command
 	}{
-		{"Run scenarios", []*cobra.Command{p.newList(), p.newRun(), p.newHunt(), p.newCI()}},
+		{"Run scenarios", []*cobra.Command{p.newList(), p.newRun(), p.newHunt(), p.newMerge(), p.newCI()}},
 		{"Study a failure", []*cobra.Command{p.newReplay(), p.newSave(), p.newShrink(), p.newExplain(),
 			p.newShow(), p.newDiverge(), p.newCheck()}},
 		{"Teach and learn", []*cobra.Command{p.newPage(), p.newServe()}},
@@ -120,6 +120,7 @@ func (p *program) newRoot() *cobra.Command {
 	if p.flag.name != "" {
 		root.PersistentFlags().String(p.flag.name, "", p.flag.usage)
 	}
+	p.addExtension(root)
 	root.AddCommand(newVersion())
 	root.InitDefaultHelpCmd()
 	if help, _, err := root.Find([]string{"help"}); err == nil {

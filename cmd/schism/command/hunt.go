@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -16,7 +17,7 @@ import (
 )
 
 func (p *program) newHunt() *cobra.Command {
-	var seeds string
+	var seeds, shard string
 	var o scenarios.HuntOptions
 	var asJSON, margins bool
 	c := &cobra.Command{
@@ -30,6 +31,7 @@ func (p *program) newHunt() *cobra.Command {
 			"expects this, and does not stop there. A mutant that 200 runs do not find is a failure.\n" +
 			"With --time, the scenarios share the time by their weights, and get different numbers of seeds.\n" +
 			"Violations that the table lists as known are counted, and do not fail the hunt.\n" +
+			"With --shard 1/4, hunt does the first of four parts; merge adds up their results from --json.\n" +
 			seedText +
 			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
 			"3 no verdict, 130 interrupted.",
@@ -48,10 +50,16 @@ func (p *program) newHunt() *cobra.Command {
 			if o.Workers < 0 || o.Time < 0 {
 				return fmt.Errorf("--workers and --time must not be negative")
 			}
+			if c.Flags().Changed("shard") {
+				if o.Shard, err = parseShard(shard, os.Getenv); err != nil {
+					return err
+				}
+			}
 			return p.hunt(c, chosen, o, asJSON, margins)
 		},
 	}
 	c.Flags().StringVar(&seeds, "seeds", "1-100", "the seeds from A to B, `A-B`; A-B/4 is every fourth of them")
+	c.Flags().StringVar(&shard, "shard", "", shardHelp)
 	c.Flags().DurationVar(&o.Time, "time", 0, "stop after this time, such as 10m")
 	c.Flags().IntVar(&o.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	c.Flags().BoolVar(&o.KeepGoing, "keep-going", false, "do not stop at a violation")
@@ -64,7 +72,11 @@ func (p *program) newHunt() *cobra.Command {
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
 func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions,
 	asJSON, margins bool) error {
-	if o.ExpectMutants && !asJSON {
+	shard, err := p.describeShard(chosen, &o)
+	if err != nil {
+		return err
+	}
+	if o.ExpectMutants && !asJSON && shard == nil {
 		if err := writePlan(c.Context(), c.OutOrStdout(), chosen, &o); err != nil {
 			return err
 		}
@@ -72,9 +84,15 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	end := p.reportHunt(c.ErrOrStderr(), "hunt", &o)
 	r := scenarios.HuntAll(c.Context(), chosen, o)
 	end()
-	var err error
+	aborted := r.Interrupted && c.Context().Err() != nil
 	if asJSON {
-		err = json.NewEncoder(c.OutOrStdout()).Encode(huntObject(r))
+		object := huntObject(r)
+		if object.Shard = shard; shard != nil {
+			if shard.Summaries = r.Summaries; aborted {
+				shard.Aborted = shard.Indexes
+			}
+		}
+		err = json.NewEncoder(c.OutOrStdout()).Encode(object)
 	} else {
 		err = p.writeHunt(c.OutOrStdout(), r)
 		if margins && err == nil {
@@ -84,7 +102,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	switch {
 	case err != nil:
 		return err
-	case r.Interrupted && c.Context().Err() != nil:
+	case aborted:
 		return exitInterrupted
 	}
 	return verdictCode(r.Verdict())
@@ -128,6 +146,9 @@ type huntJSON struct {
 	// Obligations holds the sums over all scenarios, Slow the kinds that exceed their baseline in one.
 	Obligations []checker.Obligations       `json:"obligations"`
 	Slow        []scenarios.ObligationTally `json:"slow"`
+	// Best holds the shortest run of each violation.
+	Best  []scenarios.FindingGroup `json:"best"`
+	Shard *shardJSON               `json:"shard,omitempty"`
 }
 
 func huntObject(r *scenarios.HuntReport) *huntJSON {
@@ -152,6 +173,7 @@ func huntObject(r *scenarios.HuntReport) *huntJSON {
 
 		Obligations: sumObligations(r),
 		Slow:        append([]scenarios.ObligationTally{}, r.Slow()...),
+		Best:        append([]scenarios.FindingGroup{}, r.Groups()...),
 	}
 }
 
@@ -169,10 +191,10 @@ const maxMarks = 5
 // maxListed is the number of findings that are printed one by one.
 const maxListed = 20
 
-// rank orders the findings of a hunt in its report: violations, runs without a verdict, mutants.
+// rank orders the findings of a hunt in its report: violations, runs without a verdict, expected findings.
 func rank(f scenarios.Finding) int {
 	switch {
-	case f.Expected:
+	case f.Expected, f.Known:
 		return 2
 	case f.Unknown():
 		return 1
@@ -195,12 +217,23 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 			w("    %s\n", p.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
 		}
 	}
-	for _, slow := range r.Slow() {
-		w("SLOW: %s\n    %s\n", slow, p.again("run", slow.Scenario, "--seed", fmt.Sprint(slow.Seed)))
-	}
+	p.writeSlow(out, r)
 	for _, line := range r.KnownSummary() {
 		w("%s\n", line)
 	}
+	return p.writeVerdict(out, r, r.Verdict())
+}
+
+// writeSlow prints the obligations that exceed their baseline.
+func (p *program) writeSlow(out io.Writer, r *scenarios.HuntReport) {
+	for _, slow := range r.Slow() {
+		fmt.Fprintf(out, "SLOW: %s\n    %s\n", slow, p.again("run", slow.Scenario, "--seed", fmt.Sprint(slow.Seed)))
+	}
+}
+
+// writeVerdict prints the part of the result of a hunt that follows its findings.
+func (p *program) writeVerdict(out io.Writer, r *scenarios.HuntReport, verdict checker.Verdict) error {
+	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
 	for _, name := range r.Missed {
 		w("MISSED: the known bug of %s\n", name)
 	}
@@ -228,14 +261,14 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 	if r.Known > 0 {
 		violations = fmt.Sprintf("%s, %d known", printable.Count(r.Violations, "new violation"), r.Known)
 	}
-	w("%s%s: %s\n", violations, unknown, r.Verdict())
+	w("%s%s: %s\n", violations, unknown, verdict)
 	return p.writeHuntDetails(out, r)
 }
 
 // writeHuntDetails prints the figures of a hunt, the marks and faults that it did not reach, and its coverage.
 func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error {
 	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
-	seconds := r.Wall.Seconds()
+	seconds := max(r.Wall, 1).Seconds()
 	w("%s in %.1f s: %.0f runs/s, %.2f million events/s, %.0f s of virtual time\n", printable.Count(r.Runs, "run"),
 		seconds, float64(r.Runs)/seconds, float64(r.Events)/seconds/1e6, r.Virtual.Seconds())
 	if len(r.EventsPerRun) > 1 {

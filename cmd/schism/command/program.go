@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"schism/cmd/internal/extension"
 	"schism/scenarios"
 )
 
@@ -20,6 +21,8 @@ type program struct {
 	name, start string
 	// logEvery is the time between two lines of progress in a log; 0 is none.
 	logEvery time.Duration
+	// extension holds the subcommands of [MainExtended].
+	extension extension.Group
 }
 
 // The name of the command with the built-in table, how to start it from the root of schism's module, and from other

@@ -86,6 +86,9 @@ func (p *program) complete(c *cobra.Command, args []string, begun string) ([]str
 	if c.Name() == "page" || c.Name() == "serve" || c.ValidateArgs(append(args, begun)) != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
+	if c.Name() == "merge" {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
 	var names []string
 	for _, s := range p.table {
 		names = append(names, s.Name+"\t"+s.Doc)

@@ -1,0 +1,115 @@
+package command
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+
+	"schism/scenarios"
+	"schism/sim/printable"
+)
+
+// shardHelp is the help of the flag --shard.
+const shardHelp = "do only one of n equal parts of the work, `i/n`; auto in Kubernetes and Slurm"
+
+// parseShard reads the value of --shard: "2/4", or "auto" for the shard that the environment assigns.
+func parseShard(text string, getenv func(string) string) (scenarios.Shard, error) {
+	if text != "auto" {
+		return scenarios.ParseShard(text)
+	}
+	index, count, err := assignedShard(getenv)
+	if err != nil {
+		return scenarios.Shard{}, fmt.Errorf("--shard auto: %w", err)
+	}
+	return scenarios.ParseShard(fmt.Sprintf("%d/%d", index+1, count))
+}
+
+// assignedShard returns the index, counted from 0, and the number of the tasks of a Slurm array or a Kubernetes Job.
+func assignedShard(getenv func(string) string) (index, count int, err error) {
+	number := func(name string) int {
+		n, wrong := strconv.ParseUint(getenv(name), 10, 31)
+		if wrong != nil && err == nil {
+			err = fmt.Errorf("want a number in %s, not %s", name, printable.Excerpt(getenv(name)))
+		}
+		return int(n)
+	}
+	switch {
+	case getenv("SLURM_ARRAY_TASK_ID") != "":
+		first, step := number("SLURM_ARRAY_TASK_MIN"), 1
+		if getenv("SLURM_ARRAY_TASK_STEP") != "" {
+			step = max(1, number("SLURM_ARRAY_TASK_STEP"))
+		}
+		offset, span := number("SLURM_ARRAY_TASK_ID")-first, number("SLURM_ARRAY_TASK_MAX")-first
+		index, count = offset/step, number("SLURM_ARRAY_TASK_COUNT")
+		if err == nil && (offset%step != 0 || span != (count-1)*step) {
+			err = errors.New("the indexes of the Slurm array are not evenly spaced; use --shard i/n")
+		}
+	case getenv("JOB_COMPLETION_INDEX") == "":
+		err = errors.New("neither JOB_COMPLETION_INDEX nor SLURM_ARRAY_TASK_ID is set")
+	case getenv("SCHISM_SHARDS") == "":
+		err = errors.New("set SCHISM_SHARDS to the completions of the Job, which Kubernetes does not pass to its pods")
+	default:
+		index, count = number("JOB_COMPLETION_INDEX"), number("SCHISM_SHARDS")
+	}
+	return index, count, err
+}
+
+// shardJSON is the part of the result of a sharded hunt that merge needs.
+type shardJSON struct {
+	// These fields are equal in all shards of a hunt.
+	Build         string   `json:"build"`
+	Scenarios     []string `json:"scenarios"`
+	Seeds         string   `json:"seeds"`
+	ExpectMutants bool     `json:"expect_mutants"`
+	KeepGoing     bool     `json:"keep_going"`
+	Of            int      `json:"of"`
+
+	// Indexes lists the shards in this result, and Aborted those of them that a signal ended.
+	Indexes []int `json:"indexes"`
+	Aborted []int `json:"aborted,omitempty"`
+	// Missing lists the shards that a merged result lacks.
+	Missing   []int                   `json:"missing,omitempty"`
+	Summaries []scenarios.HuntSummary `json:"summaries"`
+}
+
+// describeShard returns the description of the shard in o, without results. It returns nil if o has no shard.
+func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntOptions) (*shardJSON, error) {
+	if o.Shard.Of == 0 {
+		return nil, nil
+	}
+	if o.Seeds.Count() < o.Shard.Of {
+		return nil, fmt.Errorf("--seeds %v is too small: each of the %d shards needs a seed", o.Seeds, o.Shard.Of)
+	}
+	build, err := p.build()
+	s := &shardJSON{Build: build, Seeds: o.Seeds.String(), ExpectMutants: o.ExpectMutants, KeepGoing: o.KeepGoing,
+		Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
+	for _, c := range chosen {
+		s.Scenarios = append(s.Scenarios, c.Name)
+	}
+	return s, err
+}
+
+// build identifies the code that makes the runs: it hashes the executable, and the builds of the whole programs in the
+// table. A commit would miss local changes, and go run records none.
+func (p *program) build() (string, error) {
+	name, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	h := sha256.New()
+	if _, err := io.Copy(h, f); err != nil {
+		return "", err
+	}
+	for _, s := range p.table {
+		fmt.Fprintln(h, s.Name, s.System.Build)
+	}
+	return fmt.Sprintf("%.8x", h.Sum(nil)), nil
+}

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/sim/printable"
+)
+
+func (p *program) newMerge() *cobra.Command {
+	var asJSON bool
+	c := &cobra.Command{
+		Use:   "merge FILE...",
+		Short: "Add up the results of the shards of a hunt",
+		Long: "Merge reads the output of hunt --shard --json, or of merge --json, and prints the result of the\n" +
+			"whole hunt with the shortest run of each violation. It refuses a shard that is given twice, and\n" +
+			"shards of different hunts or builds. An empty file counts as a missing shard.\n" +
+			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
+			"3 no verdict, as when a shard is missing or was interrupted.",
+		Example: p.example("hunt raft/... --seeds 1-10000 --keep-going --shard 1/4 --json > shard-1.json",
+			"merge shard-*.json"),
+		Args: takesSome,
+		RunE: func(c *cobra.Command, files []string) error {
+			m := merger{table: p.table}
+			for _, file := range files {
+				data, err := os.ReadFile(file)
+				if err != nil {
+					return err
+				}
+				if err := m.add(file, data); err != nil {
+					return fmt.Errorf("%s: %w", file, err)
+				}
+			}
+			return p.merge(c.OutOrStdout(), &m, asJSON)
+		},
+	}
+	c.Flags().BoolVar(&asJSON, "json", false, "print the result as a JSON object")
+	return c
+}
+
+// merge prints the sum of the shards in m.
+func (p *program) merge(w io.Writer, m *merger, asJSON bool) error {
+	r, shards := m.result()
+	verdict := r.Verdict()
+	if len(shards.Missing)+len(shards.Aborted) > 0 {
+		verdict = verdict.And(checker.Unknown)
+	}
+	if asJSON {
+		object := huntObject(r)
+		object.Shard, object.Verdict = shards, verdict.String()
+		return cmp.Or(json.NewEncoder(w).Encode(object), verdictCode(verdict))
+	}
+	if shards.Of == 0 {
+		fmt.Fprintln(w, "no verdict: all files are empty")
+		return exitUnknown
+	}
+	fmt.Fprintf(w, "%d of %s, seeds %s\n", len(shards.Indexes), printable.Count(shards.Of, "shard"), shards.Seeds)
+	list := func(label string, indexes []int) {
+		if len(indexes) > 0 {
+			fmt.Fprintf(w, "%s shards: %s\n", label, strings.Trim(fmt.Sprint(indexes), "[]"))
+		}
+	}
+	list("missing", shards.Missing)
+	list("interrupted", shards.Aborted)
+	return cmp.Or(p.writeMerged(w, r, verdict), verdictCode(verdict))
+}
+
+// writeMerged prints the result of a hunt, with the best finding for each violation.
+func (p *program) writeMerged(w io.Writer, r *scenarios.HuntReport, verdict checker.Verdict) error {
+	groups := slices.DeleteFunc(r.Groups(), func(g scenarios.FindingGroup) bool { return g.Best.Expected })
+	slices.SortStableFunc(groups, func(a, b scenarios.FindingGroup) int { return rank(a.Best) - rank(b.Best) })
+	for _, g := range groups {
+		f := g.Best
+		fmt.Fprintf(w, "%v (%s)\n", f, printable.Count(g.Runs, "run"))
+		if !f.Known {
+			fmt.Fprintf(w, "    %s\n", p.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
+		}
+	}
+	p.writeSlow(w, r)
+	return p.writeVerdict(w, r, verdict)
+}

@@ -1,0 +1,166 @@
+package command
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/sim/printable"
+)
+
+// merger collects the results of the shards of one hunt.
+type merger struct {
+	table scenarios.Table
+	// chosen lists the scenarios of the hunt.
+	chosen  []*scenarios.Scenario
+	results []*huntJSON
+	// files maps the index of each shard to its file.
+	files map[int]string
+}
+
+// add adds the content of a file. It ignores an empty one, which is left by a shard that was killed.
+func (m *merger) add(file string, data []byte) error {
+	if len(bytes.TrimSpace(data)) == 0 {
+		return nil
+	}
+	r, err := parseShardResult(data)
+	if err != nil {
+		return err
+	}
+	if len(m.results) == 0 {
+		m.files = make(map[int]string)
+		for _, name := range r.Shard.Scenarios {
+			s, err := m.table.Find(name)
+			if err != nil {
+				return fmt.Errorf("merge with the program that ran the hunt: %w", err)
+			}
+			m.chosen = append(m.chosen, s)
+		}
+	} else if difference := compareShards(r, m.results[0]); difference != "" {
+		return fmt.Errorf("differs from %s in %s", m.files[m.results[0].Shard.Indexes[0]], difference)
+	}
+	for _, i := range r.Shard.Indexes {
+		if other, duplicate := m.files[i]; duplicate {
+			return fmt.Errorf("shard %d/%d is also in %s", i, r.Shard.Of, other)
+		}
+		m.files[i] = file
+	}
+	m.results = append(m.results, r)
+	return nil
+}
+
+// parseShardResult reads the output of hunt --shard --json.
+func parseShardResult(data []byte) (*huntJSON, error) {
+	const want = "want the output of hunt --shard i/n --json"
+	var r huntJSON
+	if err := json.Unmarshal(data, &r); err != nil {
+		return nil, fmt.Errorf("%s: %w", want, err)
+	}
+	if r.Shard == nil || len(r.Shard.Indexes) == 0 {
+		return nil, errors.New(want)
+	}
+	for _, i := range r.Shard.Indexes {
+		if _, err := scenarios.ParseShard(scenarios.Shard{Index: i, Of: r.Shard.Of}.String()); err != nil {
+			return nil, err
+		}
+	}
+	runs, findings := 0, 0
+	for _, s := range r.Shard.Summaries {
+		if !slices.Contains(r.Shard.Scenarios, s.Scenario) || s.Runs < len(s.Groups) ||
+			slices.ContainsFunc(s.Groups, func(g scenarios.FindingGroup) bool { return g.Runs < 1 }) {
+			return nil, fmt.Errorf("the summary of %s is damaged", printable.Excerpt(s.Scenario))
+		}
+		runs += s.Runs
+		for _, g := range s.Groups {
+			findings += g.Runs
+		}
+	}
+	if runs != r.Runs || findings != len(r.Findings) {
+		return nil, errors.New("the summaries do not add up to the runs and findings")
+	}
+	return &r, nil
+}
+
+// compareShards names the first property in which the hunts of two shards differ, or returns "".
+func compareShards(x, y *huntJSON) string {
+	switch a, b := x.Shard, y.Shard; {
+	case a.Build != b.Build:
+		return fmt.Sprintf("the build: %s, not %s", printable.Excerpt(a.Build), printable.Excerpt(b.Build))
+	case a.Seeds != b.Seeds:
+		return fmt.Sprintf("the seeds: %s, not %s", printable.Excerpt(a.Seeds), printable.Excerpt(b.Seeds))
+	case a.Of != b.Of:
+		return fmt.Sprintf("the number of shards: %d, not %d", a.Of, b.Of)
+	case !slices.Equal(a.Scenarios, b.Scenarios) || a.ExpectMutants != b.ExpectMutants:
+		return "the scenarios"
+	case a.KeepGoing != b.KeepGoing:
+		return "--keep-going"
+	case (x.Coverage == nil) != (y.Coverage == nil):
+		return "--coverage"
+	}
+	return ""
+}
+
+// result returns the report of the whole hunt, and the description of its shards. The real time is that of the slowest
+// shard.
+func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
+	if len(m.results) == 0 {
+		return &scenarios.HuntReport{}, &shardJSON{}
+	}
+	slices.SortFunc(m.results, func(a, b *huntJSON) int { return a.Shard.Indexes[0] - b.Shard.Indexes[0] })
+	sum := *m.results[0].Shard
+	sum.Indexes, sum.Aborted, sum.Missing = nil, nil, nil
+	for i := 1; i <= sum.Of; i++ {
+		if _, ok := m.files[i]; ok {
+			sum.Indexes = append(sum.Indexes, i)
+		} else {
+			sum.Missing = append(sum.Missing, i)
+		}
+	}
+	o := scenarios.MergeOptions{ExpectMutants: sum.ExpectMutants}
+	var parts []scenarios.HuntSummary
+	var seconds float64
+	for _, r := range m.results {
+		parts = append(parts, r.Shard.Summaries...)
+		sum.Aborted = append(sum.Aborted, r.Shard.Aborted...)
+		o.Findings = append(o.Findings, r.Findings...)
+		o.Interrupted = o.Interrupted || r.Interrupted
+		o.Stopped = o.Stopped || r.Violations > 0 && !sum.KeepGoing
+		seconds = max(seconds, r.WallS)
+	}
+	o.Stopped = o.Stopped || len(sum.Missing) > 0
+	r := scenarios.MergeHunts(m.chosen, parts, o)
+	r.Wall, r.Coverage = time.Duration(seconds*float64(time.Second)), m.coverage()
+	sum.Summaries = r.Summaries
+	return r, &sum
+}
+
+// coverage returns the sum of the coverage tables, or nil if the hunt has none. Each shard has only the rows and
+// columns that it reached.
+func (m *merger) coverage() *scenarios.Coverage {
+	if m.results[0].Coverage == nil {
+		return nil
+	}
+	sum := harness.NewCoverage(m.chosen)
+	for _, r := range m.results {
+		for _, row := range r.Coverage.Rows {
+			i := slices.IndexFunc(sum.Rows, func(other harness.CoverageRow) bool { return other.Fault == row.Fault })
+			if i < 0 {
+				i = len(sum.Rows)
+				sum.Rows = append(sum.Rows, harness.CoverageRow{Fault: row.Fault, In: make([]int, len(sum.States))})
+			}
+			sum.Rows[i].Times += row.Times
+			sum.Rows[i].Met += row.Met
+			for to, state := range sum.States {
+				if from := slices.Index(r.Coverage.States, state); 0 <= from && from < len(row.In) {
+					sum.Rows[i].In[to] += row.In[from]
+				}
+			}
+		}
+	}
+	return sum.Table(m.chosen)
+}

@@ -1,0 +1,149 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+)
+
+// mixedTable returns a table with new and known violations, mutants, unreached marks and faults that never fire.
+func mixedTable() scenarios.Table {
+	variant := func(name string, change func(*scenarios.Scenario)) *scenarios.Scenario {
+		s := *mine[0]
+		s.Name = "mine/" + name
+		change(&s)
+		return scenarios.Hosting(s, s.System)
+	}
+	return scenarios.Table{
+		variant("found", func(s *scenarios.Scenario) { s.Finds = []string{"linearizability"} }),
+		variant("pending", func(s *scenarios.Scenario) { s.Finds = []string{"other"} }),
+		variant("known", func(s *scenarios.Scenario) {
+			s.Known = []scenarios.KnownFinding{{ID: "linearizability", Reason: "no sync"}}
+		}),
+		variant("idle", func(s *scenarios.Scenario) {
+			s.Plan = nemesis.Merge(s.Plan, scenarios.Scripted("0s after compacted crash n1"))
+			s.Want = []string{"compacted"}
+		}),
+		scenarios.Must("raft/kv/aimed"),
+	}
+}
+
+// outputOf returns the output of a subcommand, whatever its exit code.
+func outputOf(ctx context.Context, p *program, args string) []byte {
+	var out bytes.Buffer
+	root := p.newRoot()
+	root.SetArgs(strings.Fields(args))
+	root.SetOut(&out)
+	_ = root.ExecuteContext(ctx)
+	return out.Bytes()
+}
+
+// merged returns the output and the exit code of merge --json for files with the given contents.
+func merged(t *testing.T, p *program, files ...[]byte) ([]byte, error) {
+	t.Helper()
+	m := merger{table: p.table}
+	for i, data := range files {
+		if err := m.add(fmt.Sprint(i), data); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var out bytes.Buffer
+	code := p.merge(&out, &m, true)
+	return out.Bytes(), code
+}
+
+func TestMergedShardsEqualTheHunt(t *testing.T) {
+	p := newProgram(mixedTable(), "mine")
+	parse := func(data []byte) (r huntJSON) {
+		if err := json.Unmarshal(data, &r); err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	const hunt = "hunt all --seeds 9007199254740993-9007199254741050/2 --keep-going --coverage --json"
+	want := parse(outputOf(t.Context(), p, hunt))
+	if min(want.Violations, want.Known, want.MutantsFound, len(want.Pending), len(want.NeverFired),
+		len(want.Unreached), len(want.Obligations)) == 0 {
+		t.Fatalf("the hunt lacks a kind of result: %+v", want)
+	}
+	var shards [][]byte
+	for i := range 3 {
+		shards = append(shards, outputOf(t.Context(), p, fmt.Sprintf("%s --shard %d/3", hunt, i+1)))
+	}
+	two, _ := merged(t, p, shards[2], shards[0])
+	for _, files := range [][][]byte{shards, {shards[1], two}} {
+		got, code := merged(t, p, files...)
+		diff := cmp.Diff(want, parse(got), cmpopts.IgnoreFields(want, "WallS", "Shard"),
+			cmpopts.SortSlices(func(a, b checker.Obligations) bool { return a.ID < b.ID }))
+		if diff != "" || code != exitViolation {
+			t.Errorf("%d files: %v (-hunt +merge):\n%s", len(files), code, diff)
+		}
+	}
+}
+
+func TestMergeHasNoVerdictIfASignalEndedAShard(t *testing.T) {
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	const hunt = "hunt raft/kv/calm --seeds 1-2 --json --shard "
+	got, code := merged(t, schism, outputOf(t.Context(), schism, hunt+"1/2"), outputOf(ended, schism, hunt+"2/2"))
+	if code != exitUnknown || !bytes.Contains(got, []byte(`"aborted":[2]`)) {
+		t.Errorf("%v: %s", code, got)
+	}
+}
+
+func TestShardFromTheEnvironment(t *testing.T) {
+	for variables, want := range map[string]string{
+		"JOB_COMPLETION_INDEX=0 SCHISM_SHARDS=4":  "1/4",
+		"JOB_COMPLETION_INDEX=3 SCHISM_SHARDS=4":  "4/4",
+		"JOB_COMPLETION_INDEX=4 SCHISM_SHARDS=4":  `not "5/4"`,
+		"JOB_COMPLETION_INDEX=-1 SCHISM_SHARDS=4": "want a number in JOB_COMPLETION_INDEX",
+		"JOB_COMPLETION_INDEX=0":                  "set SCHISM_SHARDS",
+		"ID=0 MIN=0 MAX=31 COUNT=32 STEP=1":       "1/32",
+		"ID=3 MIN=1 MAX=3 COUNT=3":                "3/3",
+		"ID=5 MIN=1 MAX=7 COUNT=4 STEP=2":         "3/4",
+		"ID=2 MIN=1 MAX=7 COUNT=3 STEP=1":         "not evenly spaced",
+		"ID=2":                                    "want a number in SLURM_ARRAY_TASK_MIN",
+		"":                                        "neither",
+	} {
+		env := make(map[string]string)
+		for _, v := range strings.Fields(variables) {
+			name, value, _ := strings.Cut(v, "=")
+			env[name] = value
+		}
+		got, err := parseShard("auto", func(name string) string {
+			return env[strings.TrimPrefix(name, "SLURM_ARRAY_TASK_")]
+		})
+		if got.String() != want && (err == nil || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%s: got %v and %v, want %s", variables, got, err, want)
+		}
+	}
+}
+
+// FuzzMerge checks that merge accepts its own output for any file that it accepts.
+func FuzzMerge(f *testing.F) {
+	p := newProgram(mine, "mine")
+	f.Add(outputOf(f.Context(), p, "hunt all --seeds 1-8 --keep-going --coverage --json --shard 1/2"))
+	f.Add([]byte(`{"shard":{"of":1,"indexes":[1]},"coverage":{"states":["write"],"faults":[{"times":1}]}}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		m := merger{table: mine}
+		if m.add("file", data) != nil || len(m.results) == 0 {
+			return
+		}
+		_ = p.merge(io.Discard, &m, false)
+		out, code := merged(t, p, data)
+		if _, again := merged(t, p, out); again != code {
+			t.Errorf("%v, and %v for the output %s", code, again, out)
+		}
+	})
+}

@@ -1,0 +1,140 @@
+package scenarios
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// HuntSummary adds up runs of one scenario. It can be stored as JSON, and its size does not grow with the number of
+// runs. Processes that divide a hunt exchange summaries, and [MergeHunts] turns them into one report.
+type HuntSummary struct {
+	Scenario string `json:"scenario"`
+	Runs     int    `json:"runs"`
+	// FirstSeed is the lowest seed of the runs.
+	FirstSeed  uint64        `json:"first_seed,string"`
+	Events     uint64        `json:"events"`
+	Virtual    time.Duration `json:"virtual_ns"`
+	Operations Operations    `json:"operations"`
+	Elections  Elections     `json:"elections,omitempty"`
+	// Used and Obligations cover the valid runs, as in [Tally].
+	Used        checker.Used      `json:"used,omitzero"`
+	Obligations []ObligationTally `json:"obligations,omitempty"`
+	// Groups covers the other runs.
+	Groups []FindingGroup `json:"groups,omitempty"`
+	// Reached lists the marks in Scenario.Want that a run reached.
+	Reached []string `json:"reached,omitempty"`
+	// Faults is opaque. HuntReport.NeverFired follows from it.
+	Faults firingTally `json:"faults"`
+}
+
+// FindingGroup counts the runs that have the same violation, or no verdict.
+type FindingGroup struct {
+	// Best is the finding of the shortest run, which has the given number of Events. Ties go to the lower seed.
+	Best   Finding `json:"finding"`
+	Events uint64  `json:"events"`
+	Runs   int     `json:"runs"`
+}
+
+// summaryOf returns the summary of one run with its finding, which is nil if the run is valid.
+func summaryOf(r *Report, finding *Finding) *HuntSummary {
+	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: r.Seed, Events: r.Events, Virtual: r.Virtual,
+		Operations: operationsOf(r), Faults: firingOf(r)}
+	for _, gap := range r.Gaps {
+		s.Elections.add(gap)
+	}
+	for _, m := range r.Scenario.Want {
+		if slices.ContainsFunc(r.Reached, func(x sim.Reached) bool { return x.Mark == m }) {
+			s.Reached = append(s.Reached, m)
+		}
+	}
+	if finding != nil {
+		s.Groups = []FindingGroup{{Best: *finding, Events: r.Events, Runs: 1}}
+	} else {
+		s.Used, s.Obligations = r.Used, obligationsOf(r, r.Seed)
+	}
+	return s
+}
+
+// Add adds other runs of the same scenario to s. It keeps no reference to other.
+func (s *HuntSummary) Add(other *HuntSummary) {
+	if other.Runs == 0 {
+		return
+	}
+	if s.Runs == 0 || other.FirstSeed < s.FirstSeed {
+		s.FirstSeed = other.FirstSeed
+	}
+	s.Runs += other.Runs
+	s.Events += other.Events
+	s.Virtual += other.Virtual
+	s.Operations.add(other.Operations)
+	s.Elections.merge(other.Elections)
+	s.Used = s.Used.Max(other.Used)
+	s.Obligations = addObligations(s.Obligations, other.Obligations)
+	s.Groups = addGroups(s.Groups, other.Groups)
+	s.Faults.add(other.Faults)
+	for _, m := range other.Reached {
+		if i, found := slices.BinarySearch(s.Reached, m); !found {
+			s.Reached = slices.Insert(s.Reached, i, m)
+		}
+	}
+}
+
+// tally returns the counts of s, without Seeds and Spent.
+func (s *HuntSummary) tally(of *Scenario) Tally {
+	t := Tally{Scenario: of, Runs: s.Runs, Operations: s.Operations, Used: s.Used, Obligations: s.Obligations}
+	for _, g := range s.Groups {
+		switch {
+		case g.Best.Unknown():
+			t.Unknown += g.Runs
+		case g.Best.Expected:
+			t.Mutants += g.Runs
+		case g.Best.Known:
+			t.Known += g.Runs
+		default:
+			t.Violations += g.Runs
+		}
+	}
+	return t
+}
+
+// Groups returns the findings of all scenarios, grouped and sorted by violation ID. Each mutant and each known finding
+// has a group of its own.
+func (r *HuntReport) Groups() (groups []FindingGroup) {
+	for i := range r.Summaries {
+		groups = addGroups(groups, r.Summaries[i].Groups)
+	}
+	return groups
+}
+
+// addGroups adds more to groups, which is sorted, and returns the result.
+func addGroups(groups, more []FindingGroup) []FindingGroup {
+	for _, g := range more {
+		i, found := slices.BinarySearchFunc(groups, g, compareGroups)
+		if !found {
+			groups = slices.Insert(groups, i, g)
+			continue
+		}
+		sum := &groups[i]
+		sum.Runs += g.Runs
+		if cmp.Or(cmp.Compare(g.Events, sum.Events), cmp.Compare(g.Best.Seed, sum.Best.Seed)) < 0 {
+			sum.Best, sum.Events = g.Best, g.Events
+		}
+	}
+	return groups
+}
+
+// compareGroups orders groups, and returns 0 for those that belong together.
+func compareGroups(a, b FindingGroup) int {
+	mutant := func(f Finding) string {
+		if f.Expected {
+			return f.Scenario
+		}
+		return ""
+	}
+	return cmp.Or(cmp.Compare(a.Best.ID, b.Best.ID), cmp.Compare(a.Best.Reason, b.Best.Reason),
+		cmp.Compare(mutant(a.Best), mutant(b.Best)))
+}
