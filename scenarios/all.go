@@ -6,6 +6,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/explain"
 	"schism/scenarios/internal/raftkv"
+	"schism/scenarios/internal/updatedelete"
 	"schism/scenarios/internal/zabzk"
 )
 
@@ -14,7 +15,7 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
 	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
 	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages,
-	raftkv.Dense, zabzk.Dense)
+	raftkv.Dense, zabzk.Dense, updatedelete.Scenarios)
 
 // allTools are the functions of this package that methods of [Case] and [Report] call.
 var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/raftkv"
+	"schism/scenarios/internal/updatedelete"
 	"schism/scenarios/internal/zabzk"
 	"schism/sim/printable"
 )
@@ -34,7 +35,7 @@ func Comparisons() []Comparison {
 			all = append(all, Comparison{comparePrefix + what, s, zabzk.ZabZKScenarios[i]})
 		}
 	}
-	return all
+	return append(all, Comparison{comparePrefix + "update-delete", updatedelete.Raft, updatedelete.ZAB})
 }
 
 // FindComparison returns the comparison with the given name; false if there is none.

@@ -146,6 +146,7 @@ func withParts(y, run System) System {
 // prepare makes the observers ready for the run.
 func (h *host) prepare(o *Options) {
 	y := &h.y
+	o.Outside = o.Outside || h.scenario.System.Outside
 	h.roles = o.Outside
 	h.judged = y.Service != nil || y.Replica != nil || y.Bounds != (checker.Bounds{}) ||
 		y.Decisions.Of != nil || y.Eventual.State != nil

@@ -71,11 +71,17 @@ func (r *Report) tell(happened, again string) string {
 	for _, j := range r.Judgements {
 		width = max(width, len(j.Name))
 	}
-	r.writeOutcomes(&b, width)
-	r.writeObligations(&b, width)
+	short := s.System.Timeline != nil
+	if !short {
+		r.writeOutcomes(&b, width)
+		r.writeObligations(&b, width)
+	}
 	r.writeMissed(&b, width)
 	r.writeLeaderless(&b, width)
 	for _, j := range r.Judgements {
+		if short && j.Verdict == checker.Valid && !strings.HasPrefix(j.Check, "lineariz") {
+			continue
+		}
 		fmt.Fprintf(&b, "  %-*s %s: %s\n", width, j.Name, j.Verdict, j.Reason)
 		if j.Verdict != checker.Valid && j.Explanation != "" {
 			b.WriteString(Indent(j.Explanation))

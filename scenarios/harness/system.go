@@ -86,6 +86,11 @@ type System struct {
 	// HarmOnly leaves out all checks of conformance, so that a run shows the consequences of a known bug. A scenario
 	// with Finds implies it.
 	HarmOnly bool
+	// Outside sets [Options].Outside for every run. Setup cannot set it.
+	Outside bool
+	// Timeline, if not nil, shortens the story of a run. Its result replaces Report.Moments, and the story omits the
+	// statistics and all passed checks except linearizability. Setup cannot set it.
+	Timeline func(r *Report) []TimelineEvent
 	// Judge returns reports on the history of a finished run, the most important first. They come after those of
 	// Service. budget bounds each search. [Run.End] returns the world at the end of the run.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report

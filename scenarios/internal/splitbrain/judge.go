@@ -1,0 +1,142 @@
+package splitbrain
+
+import (
+	"cmp"
+
+	"schism/checker"
+	"schism/raft/kvapi"
+	"schism/sim"
+	"schism/zab/zkapi"
+)
+
+// access is an operation of either store on one record. The empty value stands for a missing record.
+type access struct {
+	text, key string
+	reads     bool
+	// value is the result of a write. If requires is not nil, the write takes effect only on values that it accepts.
+	value    string
+	requires func(old string) bool
+}
+
+// String returns the operation in the words of its store.
+func (a *access) String() string { return a.text }
+
+// reply is the value that a read returned, or else applied or rejected.
+type reply string
+
+const (
+	applied  reply = "ok"
+	rejected reply = "no effect"
+)
+
+// String returns the value, or "not found".
+func (r *reply) String() string { return cmp.Or(string(*r), "not found") }
+
+func exists(value string) bool { return value != "" }
+
+// records is the sequential specification of independent records.
+var records = checker.Spec[string, access, reply]{
+	Init:          func() string { return "" },
+	Key:           func(a *access) string { return a.key },
+	ReadOnly:      func(a *access) bool { return a.reads },
+	DescribeState: func(value string) string { return cmp.Or(value, "no record") },
+	Describe: func(a *access, r *reply) string {
+		if r == nil {
+			return a.text
+		}
+		return a.text + " -> " + r.String()
+	},
+	Step: func(old string, a *access, r *reply) (string, bool) {
+		switch {
+		case a.reads:
+			return old, r == nil || string(*r) == old
+		case a.requires != nil && !a.requires(old):
+			return old, r == nil || *r == rejected
+		}
+		return a.value, r == nil || *r == applied
+	},
+}
+
+// Judge checks that the operations on single records are linearizable, by their values alone: unlike the stores' own
+// checks, it ignores revisions and zxids. A ZooKeeper read counts together with the sync before it. Reads that may be
+// stale, and writes with a lease or of ephemeral znodes, are left out.
+func Judge(history []sim.Op, budget checker.Budget) checker.Report {
+	var judged []sim.Op
+	previous := map[sim.NodeID]sim.Op{}
+	for _, op := range history {
+		before := previous[op.Client]
+		previous[op.Client] = op
+		var a *access
+		var r reply
+		switch in := op.Input.(type) {
+		case *kvapi.Op:
+			out, _ := op.Output.(*kvapi.Output)
+			a, r = etcdAccess(in, cmp.Or(out, &kvapi.Output{}))
+		case *zkapi.Op:
+			if in.Kind == zkapi.GetData {
+				if sync, ok := before.Input.(*zkapi.Op); !ok || sync.Kind != zkapi.Sync || before.Outcome != sim.OK {
+					continue
+				}
+				op.Call, op.CallSeq = before.Call, before.CallSeq
+			}
+			out, _ := op.Output.(*zkapi.Output)
+			a, r = zooKeeperAccess(in, cmp.Or(out, &zkapi.Output{}))
+		}
+		if a == nil {
+			continue
+		}
+		if op.Input, op.Output = a, nil; op.Outcome == sim.OK {
+			op.Output = &r
+		}
+		judged = append(judged, op)
+	}
+	return checker.Judge(&records, judged, budget)
+}
+
+// etcdAccess translates an operation of etcd. It returns nil for one that is not judged.
+func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, reply) {
+	a := &access{text: in.String(), key: in.Span.Key, value: in.Value}
+	switch {
+	case out.Code != kvapi.OK:
+	case in.Kind == kvapi.Range && !in.Serializable() && in.Revision == 0:
+		if a.reads = true; len(out.KVs) == 0 {
+			return a, ""
+		}
+		return a, reply(out.KVs[0].Value)
+	case in.Kind == kvapi.Put && in.Lease == 0:
+		return a, applied
+	case in.Kind == kvapi.DeleteRange:
+		a.requires = exists
+		return a, appliedIf(out.Deleted > 0)
+	case in.Kind == kvapi.Txn && len(in.If) == 1 && len(in.Then) == 1: // a compare-and-swap
+		a.key, a.value = in.Then[0].Span.Key, in.Then[0].Value
+		a.requires = func(old string) bool { return old == in.If[0].Value }
+		return a, appliedIf(out.Succeeded)
+	}
+	return nil, ""
+}
+
+// zooKeeperAccess translates an operation of ZooKeeper. It returns nil for one that is not judged.
+func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, reply) {
+	a := &access{text: in.String(), key: in.Path, value: in.Data, requires: exists}
+	found := out.Code == zkapi.OK
+	switch {
+	case in.Kind == zkapi.Create && in.Mode == zkapi.Persistent && (found || out.Code == zkapi.NodeExists):
+		a.requires = func(old string) bool { return !exists(old) }
+		return a, appliedIf(found)
+	case !found && out.Code != zkapi.NoNode:
+	case in.Kind == zkapi.GetData:
+		a.reads, a.text = true, "sync, "+a.text
+		return a, reply(out.Data)
+	case in.Kind == zkapi.SetData || in.Kind == zkapi.Delete:
+		return a, appliedIf(found)
+	}
+	return nil, ""
+}
+
+func appliedIf(ok bool) reply {
+	if ok {
+		return applied
+	}
+	return rejected
+}

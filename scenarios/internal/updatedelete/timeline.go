@@ -1,0 +1,65 @@
+package updatedelete
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"schism/raft/kvapi"
+	"schism/scenarios/harness"
+	"schism/sim"
+	"schism/zab/zkapi"
+)
+
+// timeline keeps the faults, the leaders and the copies of writes, and adds one line for each operation, at its call.
+func timeline(r *harness.Report) []harness.TimelineEvent {
+	kept := []harness.MomentKind{harness.MomentFault, harness.MomentLead, harness.MomentCopies, harness.MomentExit}
+	var events []harness.TimelineEvent
+	prefix := map[sim.NodeID]string{}
+	for i, op := range r.History {
+		if in, ok := op.Input.(*zkapi.Op); ok && in.Kind == zkapi.Sync {
+			if op.Outcome == sim.OK {
+				prefix[op.Client] = "sync, "
+			}
+			continue
+		}
+		events = append(events, harness.TimelineEvent{At: op.Call, Node: op.Client, Kind: harness.MomentAsk, Op: i + 1,
+			Text: fmt.Sprintf("%s: %s%v -> %s", op.Client, prefix[op.Client], op.Input, result(&op))})
+		delete(prefix, op.Client)
+	}
+	for _, m := range r.Moments {
+		if slices.Contains(kept, m.Kind) {
+			events = append(events, m)
+		}
+	}
+	slices.SortStableFunc(events, func(a, b harness.TimelineEvent) int { return cmp.Compare(a.At, b.At) })
+	return events
+}
+
+// result returns the answer to an operation, and the server that gave it.
+func result(op *sim.Op) string {
+	text, server := "ok", sim.NodeID(0)
+	switch out := op.Output.(type) {
+	case *kvapi.Output:
+		switch server = out.Server; {
+		case out.Code != kvapi.OK:
+			text = out.Code.String()
+		case len(out.KVs) > 0:
+			text = out.KVs[0].Value
+		case op.Input.(*kvapi.Op).Kind == kvapi.Range:
+			text = "not found"
+		}
+	case *zkapi.Output:
+		switch server = out.Server; out.Code {
+		case zkapi.OK:
+			text = cmp.Or(out.Data, text)
+		case zkapi.NoNode:
+			text = "not found"
+		default:
+			text = out.Code.String()
+		}
+	default:
+		return "no result: the client gives up"
+	}
+	return fmt.Sprintf("%s (from %s)", text, server)
+}
