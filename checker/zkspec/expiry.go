@@ -65,10 +65,39 @@ type Expiry struct {
 	Expired int
 }
 
-// contact is a sign of life of a client.
+// contact is the last sign of life of a client: its time, and the server that received it.
 type contact struct {
 	at sim.Time
 	by sim.NodeID
+	// since is the start of the series of signs that this server has received, less than reportDelay apart. before is
+	// its last sign before that series, 0 if another server received that.
+	since, before sim.Time
+}
+
+// reportDelay is the time in which a timely server passes a sign of life on: it waits for the leader's next ping, and
+// both the ping and the answer may be retransmitted once.
+const reportDelay = 100*time.Millisecond + 2*sim.RetransmitDelay
+
+// add records a sign of life.
+func (c *contact) add(at sim.Time, by sim.NodeID) {
+	switch {
+	case by != c.by:
+		c.since, c.before = at, 0
+	case at.Sub(c.at) >= reportDelay:
+		c.since, c.before = at, c.at
+	}
+	c.at, c.by = at, by
+}
+
+// reported returns a time at or after which the server received a sign that it must have passed on by now.
+func (c *contact) reported(now sim.Time) sim.Time {
+	switch due := now.Add(-reportDelay); {
+	case c.at <= due:
+		return c.at
+	case c.since <= due:
+		return max(c.since, due.Add(-reportDelay))
+	}
+	return c.before
 }
 
 // session is what the transactions of leaders say of a session.
@@ -134,7 +163,7 @@ func (e *Expiry) Observe(v sim.View, s *sim.StepInfo) error {
 		for len(e.contact) <= s.Event.From.Number() {
 			e.contact = append(e.contact, contact{})
 		}
-		e.contact[s.Event.From.Number()] = contact{s.At, s.Node}
+		e.contact[s.Event.From.Number()].add(s.At, s.Node)
 	}
 	p := e.proposerOf(v.Machine(s.Node))
 	if p == nil {
@@ -291,6 +320,9 @@ func (e *Expiry) lastContact(s *session) contact {
 // alive: the server that has heard it tells the leader with each ping, and nothing has disturbed that.
 func (e *Expiry) learns(c contact, timeout time.Duration, now sim.Time) bool {
 	quiet := now.Add(-timeout - time.Second)
+	if c.by != e.leader {
+		c.at = c.reported(now)
+	}
 	if e.fault > quiet || e.since > quiet || now.Sub(c.at) > timeout/2 {
 		return false
 	}
