@@ -16,6 +16,15 @@ type Commits struct {
 	list  []commit
 	// gap says that a server had dropped some before they were seen.
 	gap bool
+	// sent lists the updates that clients have sent, and last holds the latest values for each client, by its number.
+	sent, last []sentUpdate
+}
+
+// sentUpdate links the name of a request, which its transaction repeats, to the event that invoked its operation.
+type sentUpdate struct {
+	session zkapi.SessionID
+	xid     zkapi.Xid
+	called  uint64
 }
 
 // commit is a committed transaction as a server shows it.
@@ -33,11 +42,16 @@ func NewCommits(logOf LogOf) *Commits { return &Commits{logOf: logOf} }
 func (c *Commits) Reset() {
 	clear(c.list)
 	c.place, c.list, c.gap = 0, c.list[:0], false
+	c.sent, c.last = c.sent[:0], c.last[:0]
 }
 
 // Observe implements [sim.Observer].
 func (c *Commits) Observe(_ sim.View, s *sim.StepInfo) error {
-	if len(s.Effects) == 0 || s.Node.IsClient() { // a server that commits sends or applies
+	if s.Node.IsClient() {
+		c.observeClient(s)
+		return nil
+	}
+	if len(s.Effects) == 0 { // a server that commits sends or applies
 		return nil
 	}
 	log := c.logOf(s.Machine)
@@ -54,6 +68,36 @@ func (c *Commits) Observe(_ sim.View, s *sim.StepInfo) error {
 		c.list = append(c.list, commit{z, data, s.At})
 	}
 	return nil
+}
+
+// observeClient records the updates that a step of a client sends.
+func (c *Commits) observeClient(s *sim.StepInfo) {
+	for len(c.last) <= s.Node.Number() {
+		c.last = append(c.last, sentUpdate{})
+	}
+	u := &c.last[s.Node.Number()]
+	if m, ok := s.Event.Msg.(*zkapi.ConnectResponse); ok {
+		u.session = m.Session
+	}
+	for i := range s.Effects {
+		if f := &s.Effects[i]; f.Kind == sim.EffectInvoke {
+			u.called = s.Seq
+		} else if m, ok := f.Msg.(*zkapi.Request); ok && m.Op.Kind.Writes() {
+			u.xid = m.Xid
+			c.sent = append(c.sent, *u)
+		}
+	}
+}
+
+// origin returns the index of the candidate that txn comes from: the one that was sent under its name, else the first
+// one of the given client, else 0.
+func (c *Commits) origin(txn *zkapi.Txn, client sim.NodeID, candidates []*reply) int {
+	for i, u := range candidates {
+		if slices.Contains(c.sent, sentUpdate{txn.Session, txn.Xid, u.called}) {
+			return i
+		}
+	}
+	return max(0, slices.IndexFunc(candidates, func(u *reply) bool { return u.client == client }))
 }
 
 // placeLost returns updates, which are in the order of zxids, and among them those updates of the history without a
@@ -84,9 +128,8 @@ func (c *Commits) placeLost(history []sim.Op, updates []*reply) []*reply {
 		if effect == "" {
 			continue
 		}
-		same, client := lost[effect], clients[txn.Session]
-		i := max(0, slices.IndexFunc(same, func(u *reply) bool { return u.client == client }))
-		if i < len(same) {
+		same := lost[effect]
+		if i := c.origin(&txn, clients[txn.Session], same); i < len(same) {
 			same[i].zxid = t.zxid
 			placed, lost[effect] = append(placed, same[i]), slices.Delete(same, i, i+1)
 		}
@@ -106,6 +149,8 @@ func effectOf(in *zkapi.Op) string {
 		return "set " + in.Path + " " + in.Data
 	case zkapi.SetACL:
 		return "acl " + in.Path
+	case zkapi.Reconfig:
+		return "reconfig"
 	case zkapi.Multi:
 		all := "multi"
 		for i := range in.Ops {
@@ -113,7 +158,7 @@ func effectOf(in *zkapi.Op) string {
 		}
 		return all
 	}
-	return "" // nothing that a read shows, or the membership
+	return "" // nothing that a read shows
 }
 
 // effectOfTxn is effectOf for a transaction.
@@ -127,6 +172,8 @@ func effectOfTxn(x *zkapi.Delta) string {
 		return "set " + x.Path + " " + x.Data
 	case zkapi.SetACLTxn:
 		return "acl " + x.Path
+	case zkapi.ReconfigTxn:
+		return "reconfig"
 	case zkapi.MultiTxn:
 		all := "multi"
 		for i := range x.Subs {
