@@ -1,5 +1,7 @@
 package raft
 
+import "slices"
+
 // checkStart checks that a restart has found what was durable, and of the writes of the log that were pending at the
 // crash the first few. The snapshot is a file of its own, which may be older or newer: s.written is what was found, and
 // snapshot the last entry of the snapshot. The pending writes that were found are pending again: a process that stops
@@ -39,7 +41,7 @@ func (h *holdings) explains(read *holdings, snapshot Position) bool {
 	if h.term != read.term || h.vote != read.vote {
 		return false
 	}
-	if i := snapshot.Index; i > 0 && (i < h.log.base || i > h.log.last() || h.log.at(i).term != snapshot.Term) {
+	if h.log.misses(snapshot) {
 		return read.log.end() == snapshot
 	}
 	last := read.log.last()
@@ -99,4 +101,16 @@ func (g *Ghost) checkNode(s *shadow, n *Node) {
 				s.durable.log.end())
 		}
 	}
+}
+
+// misses reports whether the log lacks the last entry of a snapshot.
+func (c *chain) misses(snapshot Position) bool {
+	i := snapshot.Index
+	return i > 0 && (i < c.base || i > c.last() || c.at(i).term != snapshot.Term)
+}
+
+// foundGap reports whether the log that s has just found on its disk surely misses the snapshot.
+func (s *shadow) foundGap(snapshot Position) bool {
+	return s.durable.log.misses(snapshot) &&
+		!slices.ContainsFunc(s.unsure, func(w written) bool { return w.kind != recordSaved })
 }

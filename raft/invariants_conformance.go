@@ -158,6 +158,9 @@ func (m *monitor) started() {
 	if n.term > 0 && n.Lease > 0 {
 		m.loyal = n.now.Add(n.Lease) // it may have answered a leader just before the crash
 	}
+	if at := n.snapshots.last.last; m.ghost.shadow(m.step.Node).foundGap(at) && !n.disk.unfit {
+		m.fail(snapshotRule, "continues a log on its disk that does not reach its snapshot at %v", at)
+	}
 	changes := 0
 	for _, e := range n.log.entries {
 		if e.Type == EntryConfig && e.Index > n.commit {

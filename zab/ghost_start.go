@@ -53,11 +53,23 @@ func (g *Ghost) findsHistory(s *shadow, snapshot Position) bool {
 // explains reports whether a restart that finds the log of c, with a snapshot up to the given position, has the history
 // read. A log that does not have the last transaction of the snapshot is replaced by it.
 func (c *chain) explains(read *chain, snapshot Position) bool {
-	if i := snapshot.Index; i > 0 && (i < c.base || i > c.last() || c.links[i-c.base].zxid != snapshot.Zxid) {
+	if c.misses(snapshot) {
 		return read.end() == snapshot
 	}
 	last := read.last()
 	return last == c.last() && c.holds(last, read.links[last-read.base])
+}
+
+// misses reports whether the log lacks the last transaction of a snapshot.
+func (c *chain) misses(snapshot Position) bool {
+	i := snapshot.Index
+	return i > 0 && (i < c.base || i > c.last() || c.links[i-c.base].zxid != snapshot.Zxid)
+}
+
+// foundGap reports whether the log that s has just found on its disk surely misses the snapshot.
+func (s *shadow) foundGap(snapshot Position) bool {
+	return s.durable.history.misses(snapshot) &&
+		!slices.ContainsFunc(s.unsure, func(w written) bool { return w.kind != wroteSnapshot })
 }
 
 // checkPeer checks the numbered properties of [Peer] that hold for its memory alone, and that the disk has what the

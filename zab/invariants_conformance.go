@@ -116,6 +116,9 @@ func (m *monitor) check() {
 		}
 		return
 	}
+	if at := p.snapshots.last.at; ev.Kind == sim.Start && m.ghost.shadow(m.step.Node).foundGap(at) && !p.disk.unfit {
+		m.fail(snapshotRule, "continues a log on its disk that does not reach its snapshot at %v", at)
+	}
 	if !m.AnyLeader && !p.disk.unfit {
 		m.checkElection()
 	}

@@ -14,6 +14,7 @@ type watch struct {
 	channel sim.ChanID
 	id      kvapi.WatchID
 	flags   kvapi.Flags
+	start   kvapi.Revision
 	// compacted is set once a compaction has ended it.
 	compacted bool
 }
@@ -37,6 +38,11 @@ func (m *monitor) streamRequested(op *kvapi.Op) {
 	switch i := m.findWatch(channel, op.WatchID); {
 	case op.Kind == kvapi.ProgressRequest:
 		want.WatchID = kvapi.NoWatch
+		for _, w := range m.watches {
+			if w.channel == channel && !w.compacted {
+				m.checkProgress(&w, got)
+			}
+		}
 	case op.Kind == kvapi.CancelWatch && i >= 0:
 		want.Canceled, m.watches = true, slices.Delete(m.watches, i, i+1)
 	case op.Span.Empty() || op.Revision < 0:
@@ -47,7 +53,7 @@ func (m *monitor) streamRequested(op *kvapi.Op) {
 		if op.WatchID == 0 && m.findWatch(channel, got.WatchID) < 0 {
 			want.WatchID = got.WatchID
 		}
-		m.watches = append(m.watches, watch{channel: channel, id: want.WatchID, flags: op.Flags})
+		m.watches = append(m.watches, watch{channel: channel, id: want.WatchID, flags: op.Flags, start: op.Revision})
 	}
 	m.compareResponse(got, &want)
 }
@@ -78,7 +84,9 @@ func (m *monitor) notified(channel sim.ChanID, got *kvapi.WatchResponse, later [
 	switch next := firstResponse(later); {
 	case len(got.Events) == 0 && (got.Canceled || w.flags&kvapi.FlagProgress == 0):
 		want.Canceled, want.Compacted, w.compacted = true, max(compacted, 1), true
-	case len(got.Events) > 0 && w.flags&kvapi.FlagFragment != 0:
+	case len(got.Events) == 0:
+		m.checkProgress(w, got)
+	case w.flags&kvapi.FlagFragment != 0:
 		want.Events = got.Events[:min(len(got.Events), m.ledger.Config.FragmentEvents)]
 		want.Fragment = next != nil && next.WatchID == w.id && later[0].Chan == channel
 	}
@@ -95,5 +103,12 @@ func (m *monitor) notified(channel sim.ChanID, got *kvapi.WatchResponse, later [
 func (m *monitor) compareResponse(got, want *kvapi.WatchResponse) {
 	if got.Fold(0) != want.Fold(0) {
 		m.fail(streamRule, "sends %v: %s", got, fields.Difference(*got, *want))
+	}
+}
+
+// checkProgress checks that a progress notification does not take the watch w back before its start.
+func (m *monitor) checkProgress(w *watch, got *kvapi.WatchResponse) {
+	if got.Revision < w.start {
+		m.fail(streamRule, "reports progress up to revision %d to a watch that starts at %d", got.Revision, w.start)
 	}
 }

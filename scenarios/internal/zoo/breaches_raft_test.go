@@ -4,6 +4,10 @@ package zoo
 
 // raftBreaches break the rules of Raft and of the store over it.
 var raftBreaches = []breach{
+	{"a log that misses its snapshot is continued", "raft/kv/aimed", "raft-snapshot-rule",
+		statement("raft/start.go", "n.disk.unfit = true", "")},
+	{"progress is reported before a watch starts", "etcd/corners", "kv-stream-rule",
+		expression("raft/kvserver/watch.go", "w.op.Revision <= s.store.Revision()", "true")},
 	{"a learner campaigns", "etcd/joint-change", "raft-campaign-rule",
 		expression("raft/election.go", "n.needed()", "true")},
 	{"a server does not campaign while its removal is uncommitted", "etcd/joint-change", "raft-campaign-rule",

@@ -58,6 +58,8 @@ var zabBreaches = []breach{
 			"parent.creates++; a.renew(parent); return zkapi.NodeExists")},
 	{"a replayed delete lowers the parent's pzxid", "zab/zk/fuzzy-snapshots", "zk-snapshot-rule",
 		expression("zab/ztree/apply.go", "a.zxid > parent.stat.Pzxid", "true")},
+	{"a history that misses its snapshot is continued", "zab/zk/aimed", "zab-snapshot-rule",
+		statement("zab/start.go", "p.disk.unfit = true", "")},
 	{"a truncated reconfig stays pending", "zab/zk/reconfig", "zab-reconfig-rule",
 		statement("zab/storage.go", "p.unseen()", "")},
 	{"a restart activates a pending reconfig", "zab/zk/reconfig-corners", "zab-reconfig-rule",
