@@ -9,7 +9,12 @@ import (
 // analysis derives the order of transactions from their reads and writes.
 type analysis struct {
 	txns  []Txn
+	kind  Object
 	level Level
+	// stop reports whether the work must end.
+	stop func() bool
+	// retried is set if a value of an aborted transaction is written again.
+	retried *RepeatedWriteError
 	// happened has the transactions that were committed: those with the outcome OK, and those with an unknown outcome
 	// whose writes were read.
 	happened []bool
@@ -29,6 +34,8 @@ type object struct {
 	key string
 	// writes has the index of each write in analysis.writes, by its value.
 	writes map[string]int32
+	// lastWrite is the last write to the object in the analysis so far, or none.
+	lastWrite int32
 	// visitor is the last transaction that used the object, in the analysis so far, and visit is its use.
 	visitor int32
 	visit   visit
@@ -55,12 +62,18 @@ type object struct {
 type visit struct {
 	// length is the number of versions that it has read, or -1; appended counts its own writes since then.
 	length, appended int32
+	// longest is the highest length so far.
+	longest int32
 }
 
 // write is a write of a transaction.
 type write struct {
 	txn, object int32
 	value       string
+	// previous is the preceding write of the transaction to the object, or none.
+	previous int32
+	// position is the number of versions of a list up to this one, or 0 if it is in no list that was read.
+	position int32
 	// final is set if the transaction does not write the object again.
 	final bool
 	// read is set if a transaction read the value.
@@ -73,7 +86,8 @@ func (a *analysis) objectOf(key string) (*object, int32) {
 	if !ok {
 		at = int32(len(a.objects))
 		a.names[key] = at
-		a.objects = append(a.objects, object{key: key, visitor: none, reader: none, writes: make(map[string]int32)})
+		a.objects = append(a.objects, object{key: key, visitor: none, reader: none, lastWrite: none,
+			writes: make(map[string]int32)})
 	}
 	return &a.objects[at], at
 }
@@ -89,29 +103,48 @@ func (a *analysis) findWrites() error {
 			return fmt.Errorf("transaction %d is %s and returns at %d", i, t.Outcome, t.ReturnSeq)
 		}
 		a.happened[i] = t.Outcome == sim.OK
-		first := len(a.writes)
 		for k := range t.Ops {
-			op := &t.Ops[k]
-			if !op.Write {
-				continue
-			}
-			o, at := a.objectOf(op.Key)
-			if earlier, ok := o.writes[op.Value]; ok {
-				return &RepeatedWriteError{Key: op.Key, Value: op.Value, Txns: [2]int{int(a.writes[earlier].txn), i}}
-			}
-			o.writes[op.Value] = int32(len(a.writes))
-			a.writes = append(a.writes, write{txn: int32(i), object: at, value: op.Value})
-		}
-		for w := len(a.writes) - 1; w >= first; w-- {
-			if o := &a.objects[a.writes[w].object]; o.visitor != int32(i) {
-				o.visitor, a.writes[w].final = int32(i), true
+			if op := &t.Ops[k]; op.Write {
+				if err := a.addWrite(int32(i), op); err != nil {
+					return err
+				}
 			}
 		}
-	}
-	for i := range a.objects {
-		a.objects[i].visitor = none
 	}
 	return nil
+}
+
+// addWrite adds a write of a transaction. A value that an aborted transaction wrote, too, belongs to the other one.
+func (a *analysis) addWrite(txn int32, op *Op) error {
+	if a.kind == Registers && op.Value == "" {
+		return ErrEmptyValue
+	}
+	o, at := a.objectOf(op.Key)
+	if earlier, ok := o.writes[op.Value]; ok {
+		other := a.writes[earlier].txn
+		a.retried = &RepeatedWriteError{Key: op.Key, Value: op.Value, Txns: [2]int{int(other), int(txn)}}
+		if a.txns[txn].Outcome == sim.Failed {
+			return nil
+		}
+		if a.txns[other].Outcome != sim.Failed {
+			return a.retried
+		}
+	}
+	w := write{txn: txn, object: at, value: op.Value, previous: none, final: true}
+	if o.lastWrite != none && a.writes[o.lastWrite].txn == txn {
+		w.previous, a.writes[o.lastWrite].final = o.lastWrite, false
+	}
+	o.lastWrite = int32(len(a.writes))
+	o.writes[op.Value] = o.lastWrite
+	a.writes = append(a.writes, w)
+	return nil
+}
+
+// reportFutureRead reports that a transaction read a value before it wrote it, unless the level allows that.
+func (a *analysis) reportFutureRead(txn int32, o *object, value string) {
+	if !a.level.dirty {
+		a.report("future-read", []int32{txn}, "T1 read %s in %s before it wrote it", name(value), name(o.key))
+	}
 }
 
 // RepeatedWriteError is the error of a history that cannot be judged, because two writes to one key have the same

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -40,6 +41,22 @@ func ordered(t, u *Txn, level Level) bool {
 		t.CallSeq < u.CallSeq
 }
 
+// judgement is the question that a brute-force search answers.
+type judgement struct {
+	objects Object
+	level   Level
+}
+
+// waits reports whether the transaction i must follow one that is not done.
+func (j judgement) waits(txns []Txn, i int, done func(int) bool) bool {
+	for k := range txns {
+		if !done(k) && txns[k].Outcome == sim.OK && ordered(&txns[k], &txns[i], j.level) {
+			return true
+		}
+	}
+	return false
+}
+
 // serial reports whether some order of the transactions explains their reads, by trying each. Transactions with an
 // unknown outcome may be left out.
 func serial(txns []Txn, done []bool, state store, level Level, objects Object) bool {
@@ -72,7 +89,7 @@ func serial(txns []Txn, done []bool, state store, level Level, objects Object) b
 
 // snapshots reports whether the transactions can have run under snapshot isolation, by trying each order of their
 // starts and commits. begun has the snapshot of each transaction that has started.
-func snapshots(txns []Txn, begun []store, commits []int, state store, objects Object) bool {
+func snapshots(txns []Txn, begun []store, commits []int, state store, j judgement) bool {
 	over := true
 	for i := range txns {
 		t := &txns[i]
@@ -81,11 +98,14 @@ func snapshots(txns []Txn, begun []store, commits []int, state store, objects Ob
 		}
 		over = over && t.Outcome == sim.Unknown && begun[i] == nil
 		if begun[i] == nil {
+			if j.waits(txns, i, func(k int) bool { return commits[k] > 0 }) {
+				continue
+			}
 			begun[i] = store{"": {strconv.Itoa(slices.Max(commits))}}
 			for key, list := range state {
 				begun[i][key] = list
 			}
-			if snapshots(txns, begun, commits, state, objects) {
+			if maps.Clone(state).run(t, j.objects) && snapshots(txns, begun, commits, state, j) {
 				begun[i] = nil
 				return true
 			}
@@ -100,7 +120,7 @@ func snapshots(txns []Txn, begun []store, commits []int, state store, objects Ob
 		for key, list := range state {
 			next[key] = list
 		}
-		if !view.run(t, objects) || conflicts(txns, commits, i, start) {
+		if !view.run(t, j.objects) || conflicts(txns, commits, i, start) {
 			continue
 		}
 		for _, op := range t.Ops {
@@ -109,7 +129,7 @@ func snapshots(txns []Txn, begun []store, commits []int, state store, objects Ob
 			}
 		}
 		commits[i] = slices.Max(commits) + 1
-		found := snapshots(txns, begun, commits, next, objects)
+		found := snapshots(txns, begun, commits, next, j)
 		commits[i] = 0
 		if found {
 			return true
@@ -139,11 +159,12 @@ func randomHistory(r *rand.Rand, n int, objects Object) []Txn {
 	n = 2 + r.IntN(n-1)
 	txns := make([]Txn, n)
 	var ends []*uint64
+	keys, staleness := 1+r.IntN(3), 2+r.IntN(8)
 	for i := range txns {
 		t := &txns[i]
 		t.Process = i
-		for range 1 + r.IntN(3) {
-			t.Ops = append(t.Ops, Op{Key: []string{"x", "y"}[r.IntN(2)], Write: r.IntN(2) == 0})
+		for range 1 + r.IntN(4) {
+			t.Ops = append(t.Ops, Op{Key: []string{"x", "y", "z"}[r.IntN(keys)], Write: r.IntN(2) == 0})
 		}
 		ends = append(ends, &t.CallSeq, &t.ReturnSeq)
 	}
@@ -180,7 +201,7 @@ func randomHistory(r *rand.Rand, n int, objects Object) []Txn {
 		seen := state
 		for k := range t.Ops {
 			op := &t.Ops[k]
-			if r.IntN(5) == 0 {
+			if r.IntN(staleness) == 0 {
 				seen = states[r.IntN(len(states))]
 			} else if r.IntN(3) == 0 {
 				seen = state
@@ -234,8 +255,12 @@ func differential(usual int) int {
 
 // allows reports whether some order of the transactions gives them the level, by trying each.
 func allows(objects Object, level Level, history []Txn) bool {
-	if level.Name == SnapshotIsolation.Name {
-		return snapshots(history, make([]store, len(history)), make([]int, len(history)), store{}, objects)
+	j := judgement{objects, level}
+	if level.unrepeatable {
+		return j.weak(history, nil)
+	}
+	if level.shapes < len(shapes) {
+		return snapshots(history, make([]store, len(history)), make([]int, len(history)), store{}, j)
 	}
 	return serial(history, make([]bool, len(history)), store{}, level, objects)
 }
@@ -245,9 +270,13 @@ func TestVerdictsAgreeWithAllOrders(t *testing.T) {
 	for objects, name := range map[Object]string{Lists: "lists", Registers: "registers"} {
 		t.Run(name, func(t *testing.T) {
 			counts := make(map[string]int)
-			for seed := range differential(4000) {
-				history := randomHistory(rand.New(rand.NewPCG(uint64(seed), 1)), 4, objects)
-				for _, level := range Levels()[2:] {
+			for seed := range differential(1000) {
+				r := rand.New(rand.NewPCG(uint64(seed), 1))
+				history := randomHistory(r, 4, objects)
+				if seed%2 == 0 {
+					damage(r, history, objects)
+				}
+				for _, level := range NamedLevels() {
 					report, err := Judge(objects, level, history, checker.DefaultBudget)
 					if err != nil {
 						t.Fatal(err)
@@ -255,9 +284,6 @@ func TestVerdictsAgreeWithAllOrders(t *testing.T) {
 					counts[level.Name+" "+report.Verdict.String()]++
 					for _, anomaly := range report.Anomalies {
 						counts[anomaly.Name]++
-					}
-					if report.Verdict == checker.Unknown && objects == Registers && level.shapes < len(shapes) {
-						continue
 					}
 					want := checker.Invalid
 					if allows(objects, level, history) {

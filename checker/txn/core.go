@@ -13,7 +13,7 @@ const (
 	coreSteps = 20_000
 )
 
-// core returns a small part of a history on registers for which no order exists, given that the history has none.
+// core returns a small part of a history for which no order exists, given that the history has none.
 func (a *analysis) core() Anomaly {
 	rest := make([]int, len(a.txns))
 	for i := range rest {
@@ -30,8 +30,8 @@ func (a *analysis) isInvalid(part []int) bool {
 	for i, t := range part {
 		history[i] = a.txns[t]
 	}
-	b, err := analyse(Registers, a.level, history)
-	return err == nil && (len(b.found) > 0 || newSchedule(b).search(coreSteps) == checker.Invalid)
+	b, err := analyse(a.kind, a.level, history, a.stop)
+	return err == nil && b.verdict(coreSteps) == checker.Invalid
 }
 
 // without returns the transactions in rest without those from the index from up to the index to. Those whose writes the
@@ -41,16 +41,20 @@ func (a *analysis) without(rest []int, from, to int) []int {
 	for _, t := range rest[from:to] {
 		goes[t] = true
 	}
-	for settled := false; !settled; {
-		settled = true
-		for _, t := range rest {
-			if goes[t] || a.txns[t].Outcome != sim.OK {
+	stay := slices.Concat(rest[:from], rest[to:])
+	for i := 0; i < len(stay); i++ {
+		t := &a.txns[stay[i]]
+		for _, op := range t.Ops {
+			if op.Write || t.Outcome != sim.OK {
 				continue
 			}
-			for _, op := range a.txns[t].Ops {
-				at, written := a.objects[a.names[op.Key]].writes[op.Value]
-				if !op.Write && written && goes[int(a.writes[at].txn)] {
-					goes[int(a.writes[at].txn)], settled = false, false
+			values := op.List
+			if a.kind == Registers {
+				values = []string{op.Value}
+			}
+			for _, value := range values {
+				if at, written := a.objects[a.names[op.Key]].writes[value]; written && goes[int(a.writes[at].txn)] {
+					goes[int(a.writes[at].txn)], stay = false, append(stay, int(a.writes[at].txn))
 				}
 			}
 		}

@@ -30,22 +30,47 @@ var (
 	StrictSerializable = Level{Name: "strict-serializable", shapes: 5, orders: 3}
 )
 
-// Levels returns all levels, from the weakest to the strongest.
+// Levels returns the levels above, from the weakest to the strongest. [NamedLevels] has more.
 func Levels() []Level {
 	return []Level{ReadUncommitted, ReadCommitted, SnapshotIsolation, Serializable, SessionSerializable,
 		StrictSerializable}
 }
 
-// proof returns a stronger level whose order of transactions on registers proves the level, and is quicker to find if
-// there is one: an order that keeps that in time, or a serial one.
-func (l Level) proof() (stronger Level, ok bool) {
-	switch l.Name {
-	case SnapshotIsolation.Name:
-		return Serializable, true
-	case Serializable.Name, SessionSerializable.Name:
-		return StrictSerializable, true
+// NamedLevels returns [Levels] and the other levels of Elle that Judge supports. The prefix "strong-session-" adds the
+// order within each process to a level, and "strong-" the order in time. Without reads of predicates, repeatable-read
+// equals serializable.
+func NamedLevels() []Level {
+	all := Levels()
+	for _, l := range []Level{ReadUncommitted, ReadCommitted, SnapshotIsolation} {
+		all = append(all, l.variant("strong-session-"+l.Name, 2), l.variant("strong-"+l.Name, 3))
 	}
-	return l, false
+	return append(all, Serializable.variant("repeatable-read", 1), Serializable.variant("strong-serializable", 3))
+}
+
+// variant returns l with another name and another number of [orders].
+func (l Level) variant(name string, orders int) Level {
+	l.Name, l.orders = name, orders
+	return l
+}
+
+// RealTime reports whether the level depends on the order of calls and returns in time.
+func (l Level) RealTime() bool { return l.orders == len(orders) }
+
+// proofs returns stronger levels that are quicker to prove if they hold, because they leave fewer orders to search.
+func (l Level) proofs(objects Object) (stronger []Level) {
+	if objects == Lists || l.unrepeatable {
+		return nil
+	}
+	if !l.RealTime() {
+		stronger = append(stronger, StrictSerializable)
+	}
+	if l.shapes < len(shapes) {
+		if !l.RealTime() {
+			stronger = append(stronger, l.variant(l.Name, len(orders)))
+		}
+		stronger = append(stronger, Serializable.variant(l.Name, l.orders))
+	}
+	return stronger
 }
 
 // kinds is a set of kinds of edges.

@@ -82,6 +82,8 @@ func (a *analysis) orderVersions(o *object) {
 		default:
 			a.writes[w].read, a.happened[a.writes[w].txn] = true, true
 			o.versions = append(o.versions, w)
+			a.writes[w].position = int32(len(o.versions))
+			a.checkAppendOrder(o, &a.writes[w])
 			if o.counts != nil {
 				o.counts = append(o.counts, int32(len(o.versions)))
 			}
@@ -94,6 +96,16 @@ func (a *analysis) orderVersions(o *object) {
 		}
 		o.counts = append(o.counts, int32(len(o.versions)))
 	}
+}
+
+// checkAppendOrder reports a version that does not follow the preceding append of its own transaction.
+func (a *analysis) checkAppendOrder(o *object, w *write) {
+	if w.previous == none || a.writes[w.previous].read {
+		return
+	}
+	txns := slices.Compact([]int32{o.reader, w.txn})
+	a.report("reordered-appends", txns, "T1 read %s in %s without %s before it, which T%d had appended first",
+		name(w.value), name(o.key), name(a.writes[w.previous].value), len(txns))
 }
 
 // dependWrites adds the dependencies between the writes of an object.
@@ -140,6 +152,11 @@ func (a *analysis) dependReads(i int32) {
 			o.visitor, *v = i, visit{length: -1}
 		}
 		if ops[k].Write {
+			if v.longest > 0 {
+				if w := &a.writes[o.writes[ops[k].Value]]; w.position > 0 && w.position <= v.longest {
+					a.reportFutureRead(i, o, w.value)
+				}
+			}
 			v.appended++
 			continue
 		}
@@ -151,7 +168,7 @@ func (a *analysis) dependReads(i int32) {
 		if !a.level.unrepeatable && !a.repeats(i, o, v, length) {
 			a.report("internal", []int32{i}, "T1 read %s in contradiction to its own operations before", name(o.key))
 		}
-		v.length, v.appended = length, 0
+		v.length, v.appended, v.longest = length, 0, max(v.longest, length)
 	}
 }
 

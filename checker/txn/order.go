@@ -186,8 +186,8 @@ func (s *schedule) undo(txn int32, before []int32) {
 // that returned first are tried first.
 func (s *schedule) choices() []int32 {
 	var all []int32
-	s.steps += len(s.ready)
 	for _, txn := range s.ready {
+		s.steps++
 		writes, allowed := false, true
 		for _, u := range s.uses[txn] {
 			if u.written == none {
@@ -225,7 +225,7 @@ func (s *schedule) search(limit int) checker.Verdict {
 	stack := []frame{{txn: none, choices: s.choices()}}
 	for s.left > 0 {
 		top := &stack[len(stack)-1]
-		if s.steps > limit {
+		if s.steps > limit || s.a.stop() {
 			return checker.Unknown
 		}
 		if len(top.choices) > 0 {

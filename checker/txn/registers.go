@@ -31,12 +31,7 @@ var ErrEmptyValue = errors.New("want writes of values that are not empty")
 
 // readRegisters adds the dependencies of transactions on registers. The order of the versions of a register is known in
 // parts only.
-func (a *analysis) readRegisters() error {
-	for i := range a.writes {
-		if a.writes[i].value == "" {
-			return ErrEmptyValue
-		}
-	}
+func (a *analysis) readRegisters() {
 	for i := range a.txns {
 		if a.txns[i].Outcome == sim.OK {
 			a.findVersions(int32(i))
@@ -54,7 +49,6 @@ func (a *analysis) readRegisters() error {
 			a.dependVersions(&a.objects[i], r)
 		}
 	}
-	return nil
 }
 
 // findVersions finds the versions that the transaction i read.
@@ -89,6 +83,12 @@ func (a *analysis) findVersions(i int32) {
 		}
 		o.value = op.Value
 		if own {
+			if slices.ContainsFunc(ops[k:], func(w Op) bool {
+				return w.Write && w.Key == op.Key &&
+					w.Value == op.Value
+			}) {
+				a.reportFutureRead(i, o, op.Value)
+			}
 			continue
 		}
 		if place := a.versionRead(i, o, r, op.Value); place != none {
@@ -145,6 +145,9 @@ func (a *analysis) dependVersions(o *object, r *register) {
 			}
 		}
 		a.dependUpdates(o, v)
+	}
+	if a.level.unrepeatable {
+		return // a read may show any committed version
 	}
 	switch a.level.orders {
 	case 2:

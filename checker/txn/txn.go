@@ -5,16 +5,15 @@
 //
 //	report, err := txn.Judge(txn.Lists, txn.StrictSerializable, history, checker.DefaultBudget)
 //
-// All values that are written to a key must differ. A list shows its whole past with each read, so that the verdict on
-// lists is exact. Registers show less: for them, Judge also looks for a serial order, and is unknown if it finds
-// neither an order nor a cycle.
+// All values that are written to a key must differ, except those of aborted transactions. A list shows the order of its
+// writes with each read. Registers show less: for them, and for unread appends under snapshot isolation, Judge also
+// searches for an order. The verdict is unknown if that search reaches its bound.
 //
 // Reads of ranges and predicates are no part of the package.
 package txn
 
 import (
 	"fmt"
-	"strings"
 
 	"schism/checker"
 	"schism/sim"
@@ -58,8 +57,8 @@ type Txn struct {
 type Anomaly struct {
 	// Name is the name in the literature: "G0", "G1a", "G1b", "G1c", "G-single", "G-nonadjacent" or "G2". A cycle that
 	// needs the order within processes has the suffix "-process", and one that needs the order in time "-realtime".
-	// Other names are "internal", "lost-update", "incompatible-order", "duplicate-element", "unwritten-value" and
-	// "no-order".
+	// Other names are "internal", "lost-update", "incompatible-order", "duplicate-element", "unwritten-value",
+	// "reordered-appends", "future-read" and "no-order".
 	Name string
 	// Txns has the transactions, by their index in the history. In a cycle, each must come before the next one, and the
 	// last before the first.
@@ -86,42 +85,61 @@ const maxAnomalies = 10
 // Judge returns an error if the history is no history, or if two writes to one key have the same value. A register must
 // not be written with an empty value, which is the first one.
 func Judge(objects Object, level Level, history []Txn, budget checker.Budget) (Report, error) {
-	if stronger, ok := level.proof(); ok && objects == Registers {
-		report, err := Judge(objects, stronger, history, budget)
-		if err != nil || report.Verdict == checker.Valid {
-			report.Reason = strings.Replace(report.Reason, stronger.Name, level.Name, 1)
-			return report, err
+	return JudgeUntil(objects, level, history, budget, func() bool { return false })
+}
+
+// JudgeUntil is like [Judge], but calls stop between its phases and during searches. Once stop returns true, it must
+// keep doing so, and the verdict is unknown unless an anomaly has been found.
+func JudgeUntil(objects Object, level Level, history []Txn, budget checker.Budget, stop func() bool) (Report, error) {
+	steps := int(budget) + orderSteps*len(history)
+	for _, stronger := range level.proofs(objects) {
+		a, err := analyse(objects, stronger, history, stop)
+		if err != nil {
+			return Report{}, err
+		}
+		if a.verdict(steps) == checker.Valid {
+			a.level = level
+			return a.valid(), nil
 		}
 	}
-	a, err := analyse(objects, level, history)
+	a, err := analyse(objects, level, history, stop)
 	if err != nil {
 		return Report{}, err
 	}
-	switch {
-	case len(a.found) > 0:
-		return Report{Verdict: checker.Invalid, Reason: a.reason(), Anomalies: a.found}, nil
-	case objects == Registers && level.shapes > 2:
-		return a.judgeOrder(budget), nil
+	switch a.verdict(steps) {
+	case checker.Valid:
+		return a.valid(), nil
+	case checker.Unknown:
+		return Report{Reason: fmt.Sprintf("no anomaly was found, but no proof that %d transactions are %s",
+			len(history), level.Name)}, nil
 	}
-	return a.valid(), nil
+	if level.dirty && a.retried != nil {
+		return Report{}, a.retried // a read may show either write
+	}
+	if len(a.found) == 0 {
+		a.found = []Anomaly{a.core()}
+	}
+	return Report{Verdict: checker.Invalid, Reason: a.reason(), Anomalies: a.found}, nil
 }
 
 // analyse finds the anomalies of a history.
-func analyse(objects Object, level Level, history []Txn) (*analysis, error) {
-	a := &analysis{txns: history, level: level, happened: make([]bool, len(history)), names: make(map[string]int32)}
+func analyse(objects Object, level Level, history []Txn, stop func() bool) (*analysis, error) {
+	a := &analysis{txns: history, kind: objects, level: level, stop: stop, happened: make([]bool, len(history)),
+		names: make(map[string]int32)}
 	if err := a.findWrites(); err != nil {
 		return nil, err
 	}
 	a.graph.txns = int32(len(history))
 	a.graph.size = a.graph.txns
-	if objects == Lists {
-		a.readLists()
-	} else if err := a.readRegisters(); err != nil {
-		return nil, err
+	read := a.readLists
+	if objects == Registers {
+		read = a.readRegisters
 	}
-	a.orderProcesses()
-	a.orderTimes()
-	a.findCycles()
+	for _, phase := range []func(){read, a.orderProcesses, a.orderTimes, a.findCycles} {
+		if !stop() {
+			phase()
+		}
+	}
 	return a, nil
 }
 
@@ -135,22 +153,26 @@ func (a *analysis) valid() Report {
 // orderSteps is the number of steps for each transaction that the search for an order always has.
 const orderSteps = 100
 
-// judgeOrder judges transactions on registers that have no anomaly. Their dependencies are known in parts only, so that
-// this is no proof: a serial order is. An order that also keeps that in time is the quickest to find.
-func (a *analysis) judgeOrder(budget checker.Budget) Report {
-	verdict := checker.Unknown
-	if a.level.shapes == len(shapes) {
-		verdict = newSchedule(a).search(int(budget) + orderSteps*len(a.txns))
+// verdict returns the verdict on the history. Where the order of writes is known in parts only, the absence of
+// anomalies is no proof, and a search of at most the given steps decides.
+func (a *analysis) verdict(steps int) checker.Verdict {
+	serial := a.level.shapes == len(shapes)
+	switch {
+	case len(a.found) > 0:
+		return checker.Invalid
+	case a.stop():
+		return checker.Unknown
+	case a.level.unrepeatable || a.kind == Lists && serial:
+		return checker.Valid
+	case serial:
+		return newSchedule(a).search(steps)
+	case a.kind == Registers:
+		return newSchedule(a.split(a.registerRivals())).search(steps)
 	}
-	switch verdict {
-	case checker.Valid:
-		return a.valid()
-	case checker.Invalid:
-		a.found = []Anomaly{a.core()}
-		return Report{Verdict: checker.Invalid, Reason: a.reason(), Anomalies: a.found}
+	if rivals := a.listRivals(); len(rivals) > 0 {
+		return newSchedule(a.split(rivals)).search(steps)
 	}
-	return Report{Reason: fmt.Sprintf("no anomaly was found, but no proof that %d transactions on registers are %s; "+
-		"lists show more", len(a.txns), a.level.Name)}
+	return checker.Valid
 }
 
 // reason returns the names of the anomalies that were found.

@@ -72,7 +72,10 @@ func TestEachAnomalyOfLists(t *testing.T) {
 		{"rx1 | ax1", "G1c-realtime", StrictSerializable, []int{0, 1}},
 		{"ax1 rx1,rx", "internal", SnapshotIsolation, []int{1}},
 		{"ax1,rx", "internal", SnapshotIsolation, []int{0}},
-		{"rx1,ax1", "internal", SnapshotIsolation, []int{0}},
+		{"rx1,ax1", "future-read", ReadCommitted, []int{0}},
+		{"ax1,ax2 ax3 rx213", "reordered-appends", ReadUncommitted, []int{2, 0}},
+		{"ax1,ax2,rx21", "reordered-appends", ReadUncommitted, []int{0}},
+		{"rx,ay1,az1 ry,ax1,az2", "no-order", SnapshotIsolation, []int{0, 1}},
 		{"ax1 ax2 rx12 rx21", "incompatible-order", ReadUncommitted, []int{3, 2}},
 		{"ax1 rx11", "duplicate-element", ReadUncommitted, []int{1}},
 		{"rx7", "unwritten-value", ReadUncommitted, []int{0}},
@@ -94,6 +97,7 @@ func TestEachAnomalyOfRegisters(t *testing.T) {
 		{"wx1 | wx2 | rx1", "G-single-realtime", StrictSerializable, []int{2, 1}},
 		{"wx1 wx2 | rx1 | rx2 | rx1", "G0-realtime", StrictSerializable, []int{0, 1}},
 		{"rx1 | wx1", "G1c-realtime", StrictSerializable, []int{0, 1}},
+		{"rx1,wx1", "future-read", ReadCommitted, []int{0}},
 		{"wx1,rx", "internal", SnapshotIsolation, []int{0}},
 	})
 }
@@ -117,9 +121,6 @@ func expectAnomalies(t *testing.T, objects Object, tests []anomalyTest) {
 			}
 			switch want := checker.Valid; {
 			case !forbidden:
-				if objects == Registers && level.Name == SnapshotIsolation.Name && test.anomaly == "G2" {
-					want = checker.Unknown // there is no serial order as a proof
-				}
 				if report.Verdict != want {
 					t.Errorf("%q at %s is %s: %s", test.history, level.Name, report.Verdict, report.Reason)
 				}
@@ -139,7 +140,7 @@ func expectAnomalies(t *testing.T, objects Object, tests []anomalyTest) {
 func TestHealthyHistoriesOfLists(t *testing.T) {
 	for _, history := range []string{
 		"", "rx", "ax1,rx1 rx1 | rx1", "ax1? | rx | rx1 | rx1", "ax1! | rx", "rx,ax1 rx1,ax2 rx12", "rx,ax1 ax2 ax3",
-		"ax1,ax2 rx12 | ax3,rx123,ax4,rx1234", "7:ax1? | 8:rx",
+		"ax1,ax2 rx12 | ax3,rx123,ax4,rx1234", "7:ax1? | 8:rx", "ax1! | ax1 | ax1! | rx1",
 	} {
 		report, err := Judge(Lists, StrictSerializable, parse(history), checker.DefaultBudget)
 		if err != nil || report.Verdict != checker.Valid {
