@@ -65,7 +65,7 @@ func (s *Spec[S, I, O]) frontierSearch(
 		}
 	}
 	slices.SortStableFunc(ends, func(a, b end) int { return cmp.Compare(a.at, b.at) })
-	f := frontier[S, I, O]{spec: s, width: width, meter: meter{limit: limit}}
+	f := frontier[S, I, O]{spec: s, width: width, meter: meter{limit: limit, stop: s.stop}}
 	f.current, f.next, f.waiting = newFamily(s, &f.meter), newFamily(s, &f.meter), newFamily(s, &f.meter)
 	f.current.add(&configuration[S]{state: s.Init()})
 	defer func() { effort.Steps += min(f.meter.steps, limit) }()

@@ -39,11 +39,14 @@ func OrderingNamed(name string) (Ordering, bool) {
 // JudgeOrdering is [Judge] for any ordering. Unlike linearizability, the others are no property of single keys: all
 // operations are judged at once. The report has the ordering as its check.
 func JudgeOrdering[S, I, O any](spec *Spec[S, I, O], history []sim.Op, ordering Ordering, budget Budget) Report {
-	if ordering == Linearizable {
-		return Judge(spec, history, budget)
-	}
+	return JudgeWith(spec, history, Options{Ordering: ordering, Budget: budget})
+}
+
+// judgeSessions judges a history by an ordering below Linearizable.
+func (s *Spec[S, I, O]) judgeSessions(history []sim.Op, o Options) Report {
+	ordering, budget := o.Ordering, o.Budget
 	report := Report{Check: ordering.String(), Verdict: Valid, Blocked: -1}
-	parts, err := spec.read(history)
+	parts, err := s.read(history)
 	if err != nil {
 		report.Verdict, report.Reason = Unknown, "the history is malformed: "+err.Error()
 		return report
@@ -52,14 +55,18 @@ func JudgeOrdering[S, I, O any](spec *Spec[S, I, O], history []sim.Op, ordering 
 	var ops []sessionOp[I, O]
 	for key := range parts {
 		for _, op := range parts[key].ops {
-			ops = append(ops, sessionOp[I, O]{operation: op, key: key, process: history[op.index].Process})
+			process := history[op.index].Process
+			if o.Sessions != nil {
+				process = o.Sessions[op.index]
+			}
+			ops = append(ops, sessionOp[I, O]{operation: op, key: key, process: process})
 		}
 	}
 	slices.SortFunc(ops, func(a, b sessionOp[I, O]) int { return a.index - b.index })
 	report.Effort.Operations, report.Effort.Searched = len(ops), 1
-	s := &sessionSearch[S, I, O]{spec: spec, ordering: ordering}
-	report.Verdict = s.search(ops, int(budget))
-	report.Effort.Steps = min(s.meter.steps, int(budget))
+	sessions := &sessionSearch[S, I, O]{spec: s, ordering: ordering}
+	report.Verdict = sessions.search(ops, int(budget))
+	report.Effort.Steps = min(sessions.meter.steps, int(budget))
 	switch report.Verdict {
 	case Valid:
 		report.Reason = fmt.Sprintf("%s on %s %s an explanation", printable.Count(len(ops), "operation"),
@@ -67,7 +74,7 @@ func JudgeOrdering[S, I, O any](spec *Spec[S, I, O], history []sim.Op, ordering 
 	case Unknown:
 		report.Reason = fmt.Sprintf("the history: no answer after %d steps over %d operations", budget, len(ops))
 	case Invalid:
-		core := s.smallest(ops, int(budget))
+		core := sessions.smallest(ops, int(budget))
 		for _, op := range core {
 			report.Core = append(report.Core, history[op.index])
 		}

@@ -34,7 +34,7 @@ func (s *Spec[S, I, O]) ask(
 	ops []*operation[I, O], limit int, effort *Effort, change func(porcupine.Model) porcupine.Model,
 ) Verdict {
 	limit = min(limit, searchMemory/max(1, len(ops)))
-	m := meter{limit: limit}
+	m := meter{limit: limit, stop: s.stop}
 	legal := porcupine.CheckOperations(change(s.model(&m)), erase(ops))
 	effort.Steps += min(m.steps, limit)
 	switch {
@@ -60,7 +60,11 @@ const (
 // decide reports whether ops are linearizable, and which search found that out. Accesses to a register are searched as
 // such, because most of their states are alike.
 func (s *Spec[S, I, O]) decide(ops []*operation[I, O], limit int, effort *Effort) (v Verdict, by Checks) {
+	if s.stop != nil && s.stop() {
+		return Unknown, 0
+	}
 	if register, accesses, ok := s.asRegister(ops); ok {
+		register.stop = s.stop
 		return register.searchInTurns(accesses, limit, effort)
 	}
 	return s.searchInTurns(ops, limit, effort)

@@ -53,7 +53,7 @@ const (
 
 // search reports whether ops have an order, with at most limit steps.
 func (s *sessionSearch[S, I, O]) search(ops []sessionOp[I, O], limit int) Verdict {
-	*s = sessionSearch[S, I, O]{spec: s.spec, ordering: s.ordering, meter: meter{limit: limit},
+	*s = sessionSearch[S, I, O]{spec: s.spec, ordering: s.ordering, meter: meter{limit: limit, stop: s.spec.stop},
 		failed: make(map[uint64][]sessionPlace[S])}
 	queues := make(map[int]int)
 	for id, op := range ops {

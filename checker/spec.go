@@ -46,6 +46,9 @@ type Spec[S, I, O any] struct {
 	Describe func(in *I, out *O) string
 	// DescribeState returns a state in a few words; nil prints the value.
 	DescribeState func(s S) string
+
+	// stop is Options.Stop.
+	stop func() bool
 }
 
 // operation is one operation of a history, typed.
@@ -76,12 +79,17 @@ type meter struct {
 	steps, limit int
 	// tenths counts what takes a tenth of the time of a step.
 	tenths int
+	// stop, if not nil, reports whether the search must end before the limit.
+	stop func() bool
 }
 
 // take counts a step and reports whether it may be taken.
 func (m *meter) take() bool {
 	m.steps += 1 + m.tenths/10
 	m.tenths %= 10
+	if m.stop != nil && m.stop() {
+		m.limit = 0
+	}
 	return m.steps <= m.limit
 }
 
