@@ -12,11 +12,15 @@ import (
 )
 
 // Queue returns the specification of queues with the operations "enqueue" and "dequeue". Elements leave in the order in
-// which they came. "dequeue" returns the Value "" if the queue is empty.
+// which they came. "dequeue" returns the Value "" if the queue is empty. "drain" removes all elements at once, and
+// returns them as Values.
 func Queue() *checker.Spec[[]string, Request, Reply] {
 	s := lists(func(queue []string, in *Request, out *Reply) (next []string, allowed bool) {
 		if in.Do == "enqueue" {
 			return append(slices.Clip(queue), in.Value), out == nil || !out.No
+		}
+		if in.Do == "drain" {
+			return nil, out == nil || slices.Equal(queue, out.Values)
 		}
 		if len(queue) == 0 {
 			return queue, out == nil || out.Value == ""
@@ -24,7 +28,8 @@ func Queue() *checker.Spec[[]string, Request, Reply] {
 		return queue[1:], out == nil || out.Value == queue[0]
 	})
 	s.Observes = func(w, in *Request, out *Reply) bool {
-		return w.Do == "dequeue" || in.Do == "dequeue" && out != nil && out.Value == w.Value
+		return w.Do != "enqueue" || in.Do != "enqueue" && out != nil &&
+			(out.Value == w.Value || slices.Contains(out.Values, w.Value))
 	}
 	return s
 }
@@ -66,7 +71,7 @@ func lists(step func([]string, *Request, *Reply) ([]string, bool)) *checker.Spec
 }
 
 // Set returns the specification of sets with the operations "add", "remove" and "read". "read" returns all Values, in
-// any order, each once.
+// any order, each once. The reply No means that an added element was present, or a removed one absent.
 func Set() *checker.Spec[map[string]string, Request, Reply] {
 	return &checker.Spec[map[string]string, Request, Reply]{
 		Init:     func() map[string]string { return nil },
@@ -76,6 +81,9 @@ func Set() *checker.Spec[map[string]string, Request, Reply] {
 		Key:      keyOf,
 		ReadOnly: isRead,
 		Observes: func(w, in *Request, out *Reply) bool {
+			if out != nil && out.No {
+				return in.Value == w.Value
+			}
 			return in.Do == "read" && out != nil && slices.Contains(out.Values, w.Value) == (w.Do == "add")
 		},
 		Describe:      Describe,
@@ -94,7 +102,7 @@ func stepSet(set map[string]string, in *Request, out *Reply) (next map[string]st
 		} else {
 			delete(next, in.Value)
 		}
-		return next, out == nil || !out.No
+		return next, out == nil || !out.No || len(next) == len(set)
 	}
 	if out == nil {
 		return set, true

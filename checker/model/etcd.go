@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ type EtcdRequest struct {
 	Lease int64
 	// Revision is that of a "range" which reads the past, and 0 for the present.
 	Revision int64
+	// Compact is the revision of a "compact".
+	Compact int64
 }
 
 // EtcdCondition is a condition of a transaction. Version counts if it is not 0, otherwise Revision does.
@@ -34,6 +37,8 @@ type EtcdOp struct {
 	// End ends the keys of a "range"; "" is for a single key. Limit bounds their number; 0 is all.
 	End          string
 	Limit, Lease int64
+	// KeysOnly is set if a "range" returns no values.
+	KeysOnly bool
 }
 
 // EtcdReply is the answer to an [EtcdRequest]. A Revision below 1 says nothing.
@@ -42,6 +47,8 @@ type EtcdReply struct {
 	// Failed is set if a condition did not hold.
 	Failed  bool
 	Results []EtcdResult
+	// Refusal is the error with which the server rejected a revision as compacted or as a future one.
+	Refusal string
 }
 
 // EtcdResult is the result of an [EtcdOp].
@@ -65,7 +72,7 @@ type EtcdStore struct {
 }
 
 // Etcd returns the specification of etcd's store, as far as the robustness tests use it. Reads of the past and
-// compactions are always allowed.
+// compactions are always allowed here; package checker/files judges them.
 func Etcd() *checker.Spec[EtcdStore, Request, Reply] {
 	return &checker.Spec[EtcdStore, Request, Reply]{
 		Init: func() EtcdStore { return EtcdStore{Revision: 1} },
@@ -96,7 +103,7 @@ func Etcd() *checker.Spec[EtcdStore, Request, Reply] {
 func stepEtcd(s EtcdStore, in *Request, out *Reply) (next EtcdStore, allowed bool) {
 	e := in.Etcd
 	next = s
-	if e.Do == "compact" || e.Revision != 0 {
+	if e.Do == "compact" || e.Do == "defragment" || e.Revision != 0 {
 		return s, true
 	}
 	ops, failed := e.Then, false
@@ -124,6 +131,14 @@ func stepEtcd(s EtcdStore, in *Request, out *Reply) (next EtcdStore, allowed boo
 	r := out.Etcd
 	return next, (r.Revision < 1 || r.Revision == next.Revision) && r.Failed == failed &&
 		slices.EqualFunc(r.Results, results, sameResult)
+}
+
+// Branch returns the operations that a request performs on s: Then if its conditions hold, and otherwise Else.
+func (s *EtcdStore) Branch(e *EtcdRequest) []EtcdOp {
+	if s.holds(e.Conditions) {
+		return e.Then
+	}
+	return e.Else
 }
 
 // holds reports whether all conditions hold.
@@ -155,6 +170,9 @@ func (s *EtcdStore) do(op *EtcdOp, result *EtcdResult, revision int64) (changed 
 				break
 			}
 			if result.Count++; op.Limit == 0 || result.Count <= op.Limit {
+				if op.KeysOnly {
+					k.Value = ""
+				}
 				result.Keys = append(result.Keys, k)
 			}
 		}
@@ -168,11 +186,12 @@ func (s *EtcdStore) do(op *EtcdOp, result *EtcdResult, revision int64) (changed 
 			return false
 		}
 		k := EtcdKey{Key: op.Key, Value: op.Value, Revision: revision, Version: 1, Lease: op.Lease}
-		if s.Keys = slices.Clone(s.Keys); found {
+		if found {
+			s.Keys = slices.Clone(s.Keys)
 			k.Version += s.Keys[at].Version
 			s.Keys[at] = k
 		} else {
-			s.Keys = slices.Insert(s.Keys, at, k)
+			s.Keys = slices.Concat(s.Keys[:at], []EtcdKey{k}, s.Keys[at:])
 		}
 		return true
 	}
@@ -191,6 +210,9 @@ func sameResult(reply, store EtcdResult) bool {
 // String returns the request in a few words.
 func (e *EtcdRequest) String() string {
 	text := e.Do
+	if e.Do == "range" && len(e.Then) > 0 {
+		text = "" // the operation has the name
+	}
 	if len(e.Conditions) > 0 {
 		text += fmt.Sprintf(" if %v", e.Conditions)
 	}
@@ -200,11 +222,17 @@ func (e *EtcdRequest) String() string {
 	if e.Lease != 0 {
 		text += fmt.Sprintf(" %d", e.Lease)
 	}
-	return text
+	if at := max(e.Revision, e.Compact); at != 0 {
+		text += fmt.Sprintf(" at r%d", at)
+	}
+	return strings.TrimSpace(text)
 }
 
 // String returns the reply in a few words.
 func (r *EtcdReply) String() string {
+	if r.Revision < 1 && len(r.Results) == 0 {
+		return cmp.Or(r.Refusal, "ok")
+	}
 	text := fmt.Sprintf("r%d", r.Revision)
 	if r.Failed {
 		text += " else"

@@ -55,6 +55,8 @@ var objects = map[string]func() object{
 		return func(in *Request) (out Reply) {
 			if in.Do == "enqueue" {
 				queue = append(queue, in.Value)
+			} else if in.Do == "drain" {
+				out.Values, queue = queue, nil
 			} else if len(queue) > 0 {
 				out.Value, queue = queue[0], queue[1:]
 			}
@@ -204,7 +206,7 @@ func TestModelsAgreeWithEveryOrder(t *testing.T) {
 	}
 	for _, m := range models {
 		if m.Name == "etcd" {
-			continue // its requests are judged in package record
+			continue // its requests are judged in package etcdreport
 		}
 		t.Run(m.Name, func(t *testing.T) {
 			invalid := 0

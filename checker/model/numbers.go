@@ -15,9 +15,9 @@ func Counter() *checker.Spec[int64, Request, Reply] {
 		Step: func(n int64, in *Request, out *Reply) (next int64, allowed bool) {
 			if in.Do == "add" {
 				n += number(in.Value, 1)
-				return n, out == nil || !out.No && (out.Value == "" || number(out.Value, 0) == n)
+				return n, out == nil || !out.No && (out.Value == "" || isNumber(out.Value, n))
 			}
-			return n, out == nil || number(out.Value, 0) == n
+			return n, out == nil || isNumber(out.Value, n)
 		},
 		Key:      keyOf,
 		ReadOnly: isRead,
@@ -31,6 +31,12 @@ func number(text string, usual int64) int64 {
 		return n
 	}
 	return usual
+}
+
+// isNumber reports whether text is the number n. No value counts as 0.
+func isNumber(text string, n int64) bool {
+	got, err := strconv.ParseInt(text, 10, 64)
+	return got == n && (err == nil || text == "")
 }
 
 // Bank returns the specification of accounts with the operations "transfer" and "read". A transfer is refused with the
@@ -69,7 +75,7 @@ func stepBank(accounts map[string]string, in *Request, out *Reply) (next map[str
 func sameBalances(accounts map[string]string, read []string) bool {
 	seen := make(map[string]string, len(read)/2)
 	for i := 0; i+1 < len(read); i += 2 {
-		if _, twice := seen[read[i]]; twice || number(read[i+1], 0) != number(accounts[read[i]], 0) {
+		if _, twice := seen[read[i]]; twice || !isNumber(read[i+1], number(accounts[read[i]], 0)) {
 			return false
 		}
 		seen[read[i]] = ""
@@ -88,6 +94,8 @@ type Lock struct {
 	Holder string
 	// Token is the highest token so far.
 	Token int64
+	// fenced is set once a token has been issued.
+	fenced bool
 }
 
 // String returns the state in a few words.
@@ -100,7 +108,7 @@ func (l Lock) String() string {
 
 // Mutex returns the specification of locks with the operations "acquire" and "release", in which Request.Client is the
 // client. An "acquire" with the reply No found the lock held, and a "release" with the reply No was not from the
-// holder. If the reply to "acquire" has a Value, that is a fencing token: a number that is higher than all before.
+// holder. If the reply to "acquire" is an integer, that is a fencing token, which must be higher than all before.
 func Mutex() *checker.Spec[Lock, Request, Reply] {
 	return &checker.Spec[Lock, Request, Reply]{
 		Init:     func() Lock { return Lock{} },
@@ -128,9 +136,12 @@ func stepMutex(l Lock, in *Request, out *Reply) (next Lock, allowed bool) {
 		return l, true
 	}
 	next.Holder = in.Client
-	if out != nil && out.Value != "" {
-		next.Token = number(out.Value, 0)
-		return next, next.Token > l.Token
+	if out == nil {
+		return next, true
+	}
+	if token, err := strconv.ParseInt(out.Value, 10, 64); err == nil {
+		next.Token, next.fenced = token, true
+		return next, token > l.Token || !l.fenced && l.Token == 0
 	}
 	return next, true
 }

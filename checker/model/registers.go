@@ -16,7 +16,7 @@ func Register() *checker.Spec[string, Request, Reply] { return registers("", equ
 func CASRegister() *checker.Spec[string, Request, Reply] { return registers("", equal) }
 
 // KV returns the specification of a store with the operations "read", "write", "cas", "append" and "delete" on the
-// values of keys. A key without a value has the value "".
+// values of keys. A key without a value has the value "". A "delete" with the reply No found no value.
 func KV() *checker.Spec[string, Request, Reply] { return registers("", strings.Contains) }
 
 // equal reports whether a value shows that another one was written.
@@ -61,6 +61,8 @@ func access(initial string, in *Request, out *Reply) (a checker.RegisterAccess, 
 		a.Write, a.Value, a.Extend = true, in.Value, true
 	case in.Do == "delete" && !refused:
 		a.Write, a.Value = true, value("")
+	case in.Do == "delete":
+		a.Value = value("")
 	case in.Do == "cas" && !refused:
 		a.Write, a.Value, a.Swap, a.Old = true, value(in.Value), true, value(in.Old)
 	case in.Do == "cas" && out.Value == "":
@@ -80,6 +82,8 @@ func stepRegister(value string, in *Request, out *Reply) (next string, allowed b
 		return value, out == nil || out.Value == value && !out.No
 	case "cas":
 		return stepCAS(value, in, out)
+	case "delete":
+		return "", out == nil || !out.No || value == ""
 	case "append":
 		next = value + in.Value
 	case "write":
@@ -106,6 +110,8 @@ func observesWrite(w, in *Request, out *Reply, shows func(seen, written string) 
 	switch {
 	case in.Do == "read":
 		return out != nil && shows(out.Value, w.Value)
+	case in.Do == "delete":
+		return out != nil && out.No && w.Value == ""
 	case in.Do != "cas":
 		return false
 	case out == nil || !out.No:

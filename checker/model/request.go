@@ -53,7 +53,7 @@ type Access struct {
 // Reply is the answer to a [Request].
 type Reply struct {
 	// No is set if the operation was refused and changed nothing: a compare-and-set found another value, a lock was
-	// held, an account had not enough money.
+	// held, an account had not enough money, an added element was present, or a removed one was absent.
 	No bool
 	// Value is the value that was read, removed or seen; "" stands for no value.
 	Value string
@@ -67,7 +67,7 @@ type Reply struct {
 // arguments has the number of arguments of each operation, without the key.
 var arguments = map[string]int{
 	"read": 0, "write": 1, "cas": 2, "append": 1, "delete": 0, "acquire": 0, "release": 0, "enqueue": 1, "dequeue": 0,
-	"add": 1, "remove": 1, "transfer": 3,
+	"add": 1, "remove": 1, "transfer": 3, "drain": 0,
 }
 
 // synonyms has other names of the operations.
@@ -75,6 +75,7 @@ var synonyms = map[string]string{
 	"get": "read", "r": "read", "put": "write", "w": "write", "set": "write", "compare-and-set": "cas",
 	"compare-and-swap": "cas", "del": "delete", "lock": "acquire", "unlock": "release", "inc": "add",
 	"increment": "add", "push": "enqueue", "offer": "enqueue", "pop": "dequeue", "poll": "dequeue",
+	"incr": "add", "broadcast": "add",
 }
 
 // Operation returns the name of an operation as [Request].Do has it. For instance, "get" and "r" are "read".
@@ -219,6 +220,8 @@ func Describe(in *Request, out *Reply) string {
 		return text + " -> no, " + word(out.Value)
 	case out.No:
 		return text + " -> no"
+	case strings.IndexAny(out.Value, "[{#") == 0: // a collection from a file
+		return text + " -> " + printable.Text(out.Value)
 	case out.Value != "":
 		return text + " -> " + word(out.Value)
 	case slices.Contains([]string{"read", "dequeue"}, in.Do):

@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"schism/checker"
@@ -17,20 +18,19 @@ type Model struct {
 	judge      judge
 }
 
-// judge judges a history that begins with the state initial, "" for the usual one.
-type judge func(history []sim.Op, initial string, ordering checker.Ordering, budget checker.Budget) (
-	checker.Report, error)
+// judge judges a history that begins with the state initial, "" for the default.
+type judge func(history []sim.Op, initial string, o checker.Options) (checker.Report, error)
 
 // models is the table of all models.
 var models = []Model{
 	{"register", []string{"read", "write"}, ofRegisters(equal)},
 	{"cas-register", []string{"read", "write", "cas"}, ofRegisters(equal)},
 	{"kv", []string{"read", "write", "cas", "append", "delete"}, ofRegisters(strings.Contains)},
-	{"multi-register", []string{"txn", "read", "write"}, of(MultiRegister)},
+	{"multi-register", []string{"txn", "read", "write"}, ofMultiRegister},
 	{"mutex", []string{"acquire", "release"}, of(Mutex)},
-	{"queue", []string{"enqueue", "dequeue"}, of(Queue)},
+	{"queue", []string{"enqueue", "dequeue", "drain"}, of(Queue)},
 	{"set", []string{"add", "remove", "read"}, of(Set)},
-	{"counter", []string{"add", "read"}, of(Counter)},
+	{"counter", []string{"add", "read"}, ofCounter},
 	{"log", []string{"append", "read"}, of(Log)},
 	{"bank", []string{"transfer", "read"}, ofBank},
 	{"etcd", []string{"etcd"}, of(Etcd)},
@@ -61,6 +61,11 @@ func (m Model) Check(r *Request) error {
 		return fmt.Errorf("the model %s has no operation %.40q; want %s", m.Name, r.Do,
 			strings.Join(m.Operations, ", "))
 	}
+	if r.Do == "transfer" || m.Name == "counter" && r.Do == "add" && r.Value != "" {
+		if _, err := strconv.ParseInt(r.Value, 10, 64); err != nil {
+			return fmt.Errorf("want an integer of at most 64 bits as the amount of %s, not %.40q", r.Do, r.Value)
+		}
+	}
 	return nil
 }
 
@@ -68,48 +73,17 @@ func (m Model) Check(r *Request) error {
 // *Reply. initial is the state before the first operation, as text; "" is the usual one. Judge returns an error if the
 // model cannot begin with initial.
 func (m Model) Judge(history []sim.Op, initial string, budget checker.Budget) (checker.Report, error) {
-	return m.judge(history, initial, checker.Linearizable, budget)
+	return m.judge(history, initial, checker.Options{Budget: budget})
 }
 
 // JudgeOrdering is like Judge, for any ordering of the operations.
 func (m Model) JudgeOrdering(history []sim.Op, initial string, ordering checker.Ordering, budget checker.Budget) (
 	checker.Report, error) {
 
-	return m.judge(history, initial, ordering, budget)
+	return m.judge(history, initial, checker.Options{Ordering: ordering, Budget: budget})
 }
 
-// of returns the judge of a specification that has one initial state only.
-func of[S any](spec func() *checker.Spec[S, Request, Reply]) judge {
-	return func(history []sim.Op, initial string, ordering checker.Ordering, budget checker.Budget) (
-		checker.Report, error) {
-
-		if initial != "" {
-			return checker.Report{}, fmt.Errorf("this model has no other initial state than the empty one")
-		}
-		return checker.JudgeOrdering(spec(), history, ordering, budget), nil
-	}
-}
-
-// ofRegisters returns the judge of the specifications whose state is one value.
-func ofRegisters(shows func(seen, written string) bool) judge {
-	return func(history []sim.Op, initial string, ordering checker.Ordering, budget checker.Budget) (
-		checker.Report, error) {
-
-		return checker.JudgeOrdering(registers(initial, shows), history, ordering, budget), nil
-	}
-}
-
-// ofBank is the judge of [Bank]. initial is a text such as "a=10 b=20".
-func ofBank(history []sim.Op, initial string, ordering checker.Ordering, budget checker.Budget) (
-	checker.Report, error) {
-
-	balances := make(map[string]string)
-	for _, part := range strings.FieldsFunc(initial, func(r rune) bool { return r == ' ' || r == ',' }) {
-		account, balance, ok := strings.Cut(part, "=")
-		if !ok || number(balance, -1) < 0 {
-			return checker.Report{}, fmt.Errorf("want balances such as \"a=10 b=20\", not %.40q", part)
-		}
-		balances[account] = balance
-	}
-	return checker.JudgeOrdering(Bank(balances), history, ordering, budget), nil
+// JudgeWith is like Judge, with further options.
+func (m Model) JudgeWith(history []sim.Op, initial string, o checker.Options) (checker.Report, error) {
+	return m.judge(history, initial, o)
 }

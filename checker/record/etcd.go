@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,7 +17,7 @@ func etcdRequest(v *value) (*model.Request, error) {
 	}
 	switch e.Do {
 	case "range":
-		e.Then, e.Revision = []model.EtcdOp{etcdRange(body)}, integer(body, "revision")
+		e.Then, e.Revision = []model.EtcdOp{etcdRange(body)}, max(0, integer(body, "revision"))
 	case "txn":
 		for _, c := range list(body, "conditions") {
 			e.Conditions = append(e.Conditions, model.EtcdCondition{Key: text(&c, "key"),
@@ -25,9 +26,16 @@ func etcdRequest(v *value) (*model.Request, error) {
 		e.Then, e.Else = etcdOps(list(body, "operationsonsuccess")), etcdOps(list(body, "operationsonfailure"))
 	case "leaseGrant", "leaseRevoke":
 		e.Lease = integer(body, "leaseid")
-	case "defragment", "compact":
+	case "compact":
+		e.Compact = integer(body, "revision")
+	case "defragment":
 	default:
 		return nil, wrong(v.line, "unknown request to etcd: %s", quote(e.Do))
+	}
+	for _, op := range slices.Concat(e.Then, e.Else) {
+		if op.Do != "range" && op.Do != "put" && op.Do != "delete" {
+			return nil, wrong(v.line, "unknown operation in a transaction of etcd: %s", quote(op.Do))
+		}
 	}
 	return &model.Request{Do: "etcd", Etcd: e}, nil
 }
@@ -51,17 +59,23 @@ func etcdOps(all []value) (ops []model.EtcdOp) {
 
 // etcdRange returns a read of keys.
 func etcdRange(v *value) model.EtcdOp {
-	return model.EtcdOp{Do: "range", Key: text(v, "start"), End: text(v, "end"), Limit: integer(v, "limit")}
+	return model.EtcdOp{Do: "range", Key: text(v, "start"), End: text(v, "end"), Limit: integer(v, "limit"),
+		KeysOnly: flag(v, "keysonly")}
+}
+
+// etcdReplyLost reports whether the output v leaves the outcome of its request unknown.
+func etcdReplyLost(v *value) bool {
+	return v.empty() || text(v, "error") != "" || flag(v, "persisted") || flag(v, "partialresponse")
 }
 
 // etcdReply returns the reply to a request. Replies without results of operations have none.
 func etcdReply(v *value) *model.Reply {
-	e := &model.EtcdReply{Revision: integer(v, "revision")}
+	e := &model.EtcdReply{Revision: integer(v, "revision"), Refusal: text(v, "clienterror")}
 	if r := v.field("range"); r != nil && r.kind == kindMap {
 		e.Results = []model.EtcdResult{etcdResult(r)}
 	}
 	if txn := v.field("txn"); txn != nil && txn.kind == kindMap {
-		e.Failed = text(txn, "failure") == "true"
+		e.Failed = flag(txn, "failure")
 		for _, r := range list(txn, "results") {
 			e.Results = append(e.Results, etcdResult(&r))
 		}
@@ -73,10 +87,15 @@ func etcdReply(v *value) *model.Reply {
 func etcdResult(v *value) model.EtcdResult {
 	r := model.EtcdResult{Count: integer(v, "count"), Deleted: integer(v, "deleted")}
 	for _, k := range list(v, "kvs") {
-		r.Keys = append(r.Keys, model.EtcdKey{Key: text(&k, "key"), Value: etcdValue(&k),
-			Revision: integer(&k, "modrevision"), Version: integer(&k, "version")})
+		r.Keys = append(r.Keys, etcdKey(text(&k, "key"), &k))
 	}
 	return r
+}
+
+// etcdKey returns a key with the value, the revision and the version in v.
+func etcdKey(key string, v *value) model.EtcdKey {
+	return model.EtcdKey{Key: key, Value: etcdValue(v), Revision: integer(v, "modrevision"),
+		Version: integer(v, "version")}
 }
 
 // etcdValue returns the value in v. Reports have only the hash of a long value.
@@ -92,12 +111,10 @@ func etcdValue(v *value) string {
 }
 
 // text returns a field as text, "" if there is none.
-func text(v *value, name string) string {
-	if f := v.field(name); f != nil {
-		return f.String()
-	}
-	return ""
-}
+func text(v *value, name string) string { return v.field(name).String() }
+
+// flag reports whether a field is true.
+func flag(v *value, name string) bool { return text(v, name) == "true" }
 
 // integer returns a field as a number, 0 if it is none.
 func integer(v *value, name string) int64 {

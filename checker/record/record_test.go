@@ -49,7 +49,7 @@ func TestReadTakesEachFormat(t *testing.T) {
 		"tags and comments": {`; a comment {:process
 [#jepsen.history.Op{:process 3 :type :invoke :f :write :value #{1} :jepsen/error #_[a] nil} #_ {:hidden 1}
 {:process :nemesis, :type :info, :f :kill}
-{:process 3, :type :ok, :f :write, :value #{1}, :time 1e9,},]`, "3:2 write [1] -> ok ok [1 3]\n"},
+{:process 3, :type :ok, :f :write, :value #{1}, :time 1e9,},]`, "3:2 write #{1} -> ok ok [1 3]\n"},
 		"keys in the value": {`{:process 0 :type :invoke :f :read :value [x nil]}
 {:process 0 :type :ok :f :read :value [x 3]}
 {:process 0 :type :invoke :f :cas :value [x [3 4]]}`, "0:1 read x -> 3 ok [1 2]\n" +
@@ -117,7 +117,7 @@ func TestReadTakesFilesAsTheyAreSaved(t *testing.T) {
 
 func TestReadExplainsErrors(t *testing.T) {
 	for _, test := range []struct{ file, want string }{
-		{"hello\nworld", `1: want a history in EDN, JSON or a log of Jepsen, not "hello"`},
+		{"hello\nworld", `1: want a history in EDN, JSON or CSV, or a Jepsen log, not "hello"`},
 		{edn + "{:process 0, :type :ok, :f :read", "7: the file ends within a list or map that begins in line 7"},
 		{"[" + edn, "7: the file ends within the list that begins in line 1"},
 		{"{:process 0, :type :ok, :f :read}", "1: process 0 ends an operation that it has not called"},

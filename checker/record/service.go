@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"io"
 
-	"schism/checker/model"
 	"schism/sim"
 )
 
@@ -21,10 +20,11 @@ type Service struct {
 // types of the service. Errors are like those of [Read].
 func ReadService(r io.Reader, s Service) (*History, error) {
 	b := &serviceBuilder{builder: newBuilder(), service: s}
-	if err := readInto(b, r); err != nil {
+	skipped, err := readEntries(r, b.add)
+	if err != nil {
 		return nil, err
 	}
-	return b.finish()
+	return b.finish(skipped)
 }
 
 // serviceBuilder makes a history of the entries of a file.
@@ -33,33 +33,32 @@ type serviceBuilder struct {
 	service Service
 }
 
-// add implements sink.
-func (b *serviceBuilder) add(v *value) error {
-	input, reply := v.field("input"), v.field("reply")
+// add adds an entry.
+func (b *serviceBuilder) add(e *entry) error {
+	input, reply := e.input, e.reply
 	switch {
-	case v.field("note") != nil:
-		return b.note(v)
-	case v.field("call") == nil || input == nil:
-		return wrong(v.line, "want a line of JSON with client, call and input, not %s", v.excerpt())
+	case e.isNote():
+		return b.note(e)
+	case e.call == nil || input == nil:
+		return wrong(e.line, "want a line of JSON with client, call and input, not %s", e.all.excerpt())
 	}
-	b.timed = true
 	in, err := b.service.ParseInput(input.String())
 	if err != nil {
 		return wrong(input.line, "%v", err)
 	}
 	if in == nil {
+		b.h.Skipped++
 		return nil
 	}
-	op, err := b.appendTimed(v, &model.Request{}, false)
+	op, err := b.appendTimed(e, in, false)
 	if err != nil {
 		return err
 	}
-	op.Input = in
 	if op.Outcome != sim.OK {
 		return nil
 	}
 	if reply == nil {
-		return wrong(v.line, "want the reply to %s as a JSON object", input.excerpt())
+		return wrong(e.line, "want the reply to %s as a JSON object", input.excerpt())
 	}
 	op.Output = b.service.NewOutput()
 	if err := json.Unmarshal(reply.json(nil), op.Output); err != nil {
@@ -68,19 +67,14 @@ func (b *serviceBuilder) add(v *value) error {
 	return nil
 }
 
-// event implements sink.
-func (b *serviceBuilder) event(e *event) error {
-	return wrong(e.line, "want lines of JSON with client, call and input")
-}
-
 // json appends v as JSON to text.
 func (v *value) json(text []byte) []byte {
 	switch v.kind {
 	case kindNil:
 		return append(text, "null"...)
-	case kindWord:
-		return append(text, whole(v.text)...)
-	case kindText:
+	case kindNumber, kindBool, kindSymbol:
+		return append(text, v.String()...)
+	case kindText, kindKeyword:
 		quoted, _ := json.Marshal(v.text) // a text has no error
 		return append(text, quoted...)
 	}

@@ -20,7 +20,7 @@ const (
 	maxText = 8 << 30
 	// maxDepth is the deepest nesting of lists and maps.
 	maxDepth = 100
-	// window is the size of the beginning of a file in which its format is recognised.
+	// window is the size of the buffers.
 	window = 64 << 10
 )
 
@@ -41,7 +41,7 @@ func decoded(r io.Reader) (*bufio.Reader, error) {
 			if err != nil {
 				return nil, fmt.Errorf("want a file that gzip can unpack: %w", err)
 			}
-			b = bufio.NewReaderSize(io.LimitReader(unpacked, maxText), window)
+			b = bufio.NewReaderSize(&bounded{unpacked, maxText}, window)
 		case bytes.HasPrefix(head, []byte{0xef, 0xbb, 0xbf}):
 			b.Discard(3)
 			return b, nil
@@ -59,6 +59,21 @@ func decoded(r io.Reader) (*bufio.Reader, error) {
 			return b, nil
 		}
 	}
+}
+
+// bounded fails after a number of bytes. To end silently would hide the rest of a history.
+type bounded struct {
+	from io.Reader
+	left int64
+}
+
+// Read implements io.Reader.
+func (b *bounded) Read(p []byte) (int, error) {
+	n, err := b.from.Read(p)
+	if b.left -= int64(n); b.left < 0 {
+		return n, fmt.Errorf("want a file of at most %d GB, unpacked", maxText>>30)
+	}
+	return n, err
 }
 
 // wide reads UTF-16 as UTF-8.

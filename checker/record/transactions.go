@@ -1,8 +1,9 @@
 package record
 
 import (
+	"cmp"
 	"io"
-	"strings"
+	"slices"
 
 	"schism/checker/model"
 	"schism/checker/txn"
@@ -20,125 +21,127 @@ type Transactions struct {
 	Faults []Fault
 	// Untimed is set if the file has the ends of the transactions only, so that their order in time is unknown.
 	Untimed bool
+	// Skipped is like History.Skipped.
+	Skipped int
 }
 
 // ReadTransactions reads the history of transactions in r, as Elle takes them: a transaction is a list such as
 // [[:append x 1] [:r x nil]] for lists, and [[:w x 1] [:r x nil]] for registers. In lines of JSON, input is such a
 // list; output is the list with the values that were read. Errors are like those of [Read].
 func ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
-	b := &transactionBuilder{events: newBuilder(), objects: objects, lists: make(map[string][]string)}
-	if err := readInto(b, r); err != nil {
+	b := &transactionBuilder{builder: newBuilder(), objects: objects, values: names{}, keys: names{},
+		lists: make(map[string][]string)}
+	skipped, err := readEntries(r, b.add)
+	if err != nil {
 		return nil, err
 	}
-	h, err := b.events.finish()
+	h, err := b.finish(skipped)
 	if err != nil {
 		return nil, err
 	}
 	t := &Transactions{Txns: make([]txn.Txn, len(h.Ops)), Lines: h.Lines, Clients: h.Clients, Faults: h.Faults,
-		Untimed: b.untimed}
+		Untimed: b.untimed, Skipped: h.Skipped}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		t.Txns[i] = txn.Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
-			Ops: op.Output.([]txn.Op)}
+			Ops: op.Input.([]txn.Op)}
+		if h.Sessions != nil {
+			t.Txns[i].Process = h.Sessions[i]
+		}
 	}
 	return t, nil
 }
 
-// transactionBuilder makes a history of transactions of the entries of a file.
+// transactionBuilder makes a history of transactions. The inputs of its operations are of the type []txn.Op.
 type transactionBuilder struct {
-	// events has the operations. Their outputs are of the type []txn.Op, whatever their outcome.
-	events  *builder
-	objects txn.Object
-	// lists has the longest list that was read, by its key. Shorter ones share its memory.
+	*builder
+	objects      txn.Object
+	values, keys names
+	// lists holds the longest list that was read, by its key. Shorter ones share its memory.
 	lists map[string][]string
 	// called is set if the file has calls, and untimed if it began with the end of a transaction.
 	called, untimed bool
 }
 
-// inTransaction is the input of all operations of a transactionBuilder.
-var inTransaction = &model.Request{Do: "txn"}
-
-// add implements sink.
-func (b *transactionBuilder) add(v *value) error {
+// add adds an entry.
+func (b *transactionBuilder) add(e *entry) error {
 	switch {
-	case v.field("note") != nil:
-		return b.events.note(v)
-	case v.field("call") != nil:
-		b.events.timed = true
-		return b.operation(v)
+	case e.isNote():
+		return b.note(e)
+	case e.call != nil:
+		return b.operation(e)
+	case e.clientName() == nil:
+		e.process = &value{kind: kindNumber, text: "0"}
 	}
-	b.events.untimed = true
-	if v.kind == kindMap && v.field("process") == nil {
-		v.items = append(v.items, value{text: "process"}, value{text: "0", kind: kindWord})
-	}
-	e, err := eventOf(v)
+	ev, err := eventOf(e)
 	if err != nil {
 		return err
 	}
-	return b.event(&e)
+	return b.event(&ev)
 }
 
 // operation adds a whole transaction.
-func (b *transactionBuilder) operation(v *value) error {
-	op, err := b.events.appendTimed(v, inTransaction, false)
+func (b *transactionBuilder) operation(e *entry) error {
+	op, err := b.appendTimed(e, nil, false)
 	if err != nil {
 		return err
 	}
-	accesses := first(v, "input", "value")
-	if output := v.field("output"); op.Outcome == sim.OK && output != nil && output.kind == kindList {
-		accesses = output
+	input, answered := cmp.Or(e.input, e.value), op.Outcome == sim.OK && e.output.is(kindList)
+	if answered && !input.is(kindList) {
+		input = e.output
 	}
-	if accesses == nil {
-		return wrong(v.line, "want client and input in %s", v.excerpt())
+	if input == nil {
+		return wrong(e.line, "want client and input in %s", e.all.excerpt())
 	}
-	op.Output, err = b.accesses(accesses, op.Outcome == sim.OK)
-	return err
+	b.fields.observe(e, "output", e.output != nil, isTransaction)
+	if op.Input, err = b.accesses(input, op.Outcome == sim.OK); err != nil || !answered {
+		return err
+	}
+	return b.complete(op, e.output, e.line)
 }
 
-// event implements sink.
+// isTransaction reports whether v begins like a list of accesses.
+func isTransaction(v *value) bool {
+	return v.is(kindList) && len(v.items) > 0 && len(v.items[0].items) > 1 && isOperation(v.items[0].items[0].word())
+}
+
+// event adds one of Jepsen's events.
 func (b *transactionBuilder) event(e *event) error {
-	events := b.events
-	events.seq++
-	if e.byNemesis() {
-		events.fault(e)
+	if e.mayBeFault() && (isNemesis(e.process) || !isTransaction(e.value)) && b.isFault(e, e.do == "txn") {
+		b.fault(e)
 		return nil
 	}
-	at, open := events.open[e.process]
-	b.called = b.called || e.kind == "invoke"
-	switch {
-	case e.kind == "invoke" && open:
-		return wrong(e.line, "process %s calls a transaction before the one in line %d has ended", e.process,
-			events.h.Lines[at])
-	case e.kind != "invoke" && e.kind != "ok" && e.kind != "fail" && e.kind != "info":
-		return wrong(e.line, "want the type invoke, ok, fail or info, not %s", quote(e.kind))
-	case e.kind != "invoke" && !open && b.called:
-		return wrong(e.line, "process %s ends a transaction that it has not called", e.process)
+	if b.called = b.called || e.kind == "invoke"; e.kind == "invoke" || !b.called {
+		ops, err := b.accesses(e.value, false)
+		if err != nil {
+			return err
+		}
+		if b.called {
+			return b.call(e, ops, "a transaction")
+		}
+		b.untimed, b.open[e.process] = true, openCall{index: len(b.h.Ops)}
+		b.append(ops, e.process, e.line)
 	}
-	ops, err := b.accesses(e.value, e.kind == "ok")
+	at, err := b.end(e, "a transaction")
+	if err != nil || b.h.Ops[at].Outcome != sim.OK {
+		return err
+	}
+	return b.complete(&b.h.Ops[at], e.value, b.h.Lines[at])
+}
+
+// complete adds the values that were read to the transaction op from the line called.
+func (b *transactionBuilder) complete(op *sim.Op, v *value, called int) error {
+	ops, err := b.accesses(v, true)
 	if err != nil {
 		return err
 	}
-	if !open {
-		at = len(events.h.Ops)
-		events.append(inTransaction, e.process, e.line)
-		events.h.Ops[at].Output = ops
-		if e.kind == "invoke" {
-			events.open[e.process] = at
-			events.h.Ops[at].CallSeq = events.seq
-			return nil
-		}
-		b.untimed = true
+	invoked := op.Input.([]txn.Op)
+	if !slices.EqualFunc(invoked, ops, func(in, out txn.Op) bool {
+		return in.Write == out.Write && in.Key == out.Key && (!in.Write || in.Value == "" || in.Value == out.Value)
+	}) {
+		return differs(v.line, "list of accesses", called)
 	}
-	delete(events.open, e.process)
-	op := &events.h.Ops[at]
-	if e.kind == "info" {
-		delete(events.current, e.process)
-		return nil
-	}
-	op.ReturnSeq, op.Outcome = events.seq, sim.Failed
-	if e.kind == "ok" {
-		op.Outcome, op.Output = sim.OK, ops
-	}
+	op.Input = ops
 	return nil
 }
 
@@ -154,16 +157,19 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example(), a.excerpt())
 		}
 		op := &ops[i]
-		op.Key = a.items[1].String()
-		do := model.Operation(strings.TrimSpace(a.items[0].String()))
+		var err error
+		if op.Key, err = b.keys.key(&a.items[1]); err != nil {
+			return nil, err
+		}
+		do := model.Operation(a.items[0].word())
 		switch {
 		case len(a.items) == 3 && do == b.write():
-			op.Write, op.Value = true, a.items[2].String()
+			op.Write, op.Value = true, b.values.of(&a.items[2])
 		case do != "read":
 			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example(), a.excerpt())
 		case !read || len(a.items) < 3 || a.items[2].kind == kindNil:
 		case b.objects == txn.Registers:
-			op.Value = a.items[2].String()
+			op.Value = b.values.of(&a.items[2])
 		case a.items[2].kind != kindList:
 			return nil, wrong(a.line, "want a list as the value that was read, not %s", a.items[2].excerpt())
 		default:
@@ -194,7 +200,7 @@ func (b *transactionBuilder) example() string {
 func (b *transactionBuilder) share(key string, items []value) []string {
 	longest := b.lists[key]
 	same := 0
-	for same < len(items) && same < len(longest) && items[same].String() == longest[same] {
+	for same < len(items) && same < len(longest) && b.values.of(&items[same]) == longest[same] {
 		same++
 	}
 	switch {
@@ -205,7 +211,7 @@ func (b *transactionBuilder) share(key string, items []value) []string {
 		same = 0
 	}
 	for i := same; i < len(items); i++ {
-		longest = append(longest, items[i].String())
+		longest = append(longest, b.values.of(&items[i]))
 	}
 	b.lists[key] = longest
 	return longest[:len(items):len(items)]

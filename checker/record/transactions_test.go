@@ -85,7 +85,7 @@ func FuzzReadTransactions(f *testing.F) {
 		"{:process 0, :type :invoke, :value [[:append :x 1] [:r :y nil]]}\n" +
 			"{:process 0, :type :ok, :value [[:append :x 1] [:r :y [2]]]}",
 		`[{"type":"invoke","value":[["w","x",2]]},{"type":"ok","value":[["w","x",2]]}]`,
-		`{"client": "a", "call": 2, "return": 5, "input": [["append", "x", 1]], "output": [["r", "x", [1]]]}`,
+		`{"client": "a", "call": 2, "return": 5, "input": [["append", "x", 1]], "output": [["append", "x", 1]]}`,
 		"{:type :ok, :value [[:r x [1 2]] [:append x 3]]} {:type :info, :value [[:append x 1]]}",
 	} {
 		f.Add([]byte(file), false)

@@ -3,6 +3,8 @@ package record
 import (
 	"io"
 	"strings"
+
+	"schism/checker/model"
 )
 
 // Watch is a watch in a report of etcd's robustness tests.
@@ -17,6 +19,15 @@ type Watch struct {
 	From int64
 	// Events has the events in the order in which the client got them.
 	Events []WatchEvent
+	// Responses holds the same events by response, and the progress notifications.
+	Responses []WatchResponse
+}
+
+// WatchResponse is a response to a watch.
+type WatchResponse struct {
+	Events []WatchEvent
+	// Progress is the revision of a progress notification, and 0 for other responses.
+	Progress int64
 }
 
 // WatchEvent is a change of a key.
@@ -25,37 +36,51 @@ type WatchEvent struct {
 	Delete     bool
 	Key, Value string
 	Revision   int64
+	// Create is the field IsCreate, and HasCreate is set if the event has that field. Old reports never have it, and
+	// new ones omit it if it is false.
+	Create, HasCreate bool
+	// Previous is the key before the change, if the event has it.
+	Previous *model.EtcdKey
 }
 
 // ReadWatches reads the file watch.json of a report of etcd's robustness tests. Errors are like those of [Read].
 func ReadWatches(r io.Reader) ([]Watch, error) {
-	b := &watchBuilder{}
-	err := readInto(b, r)
-	return b.watches, err
-}
-
-// watchBuilder makes watches of the entries of a file.
-type watchBuilder struct{ watches []Watch }
-
-// add implements sink.
-func (b *watchBuilder) add(v *value) error {
-	request := v.field("request")
-	if request == nil || request.kind != kindMap {
-		return wrong(v.line, "want a watch with Request and Responses, not %s", v.excerpt())
-	}
-	w := Watch{Line: v.line, Key: text(request, "key"), Prefix: text(request, "withprefix") == "true",
-		From: integer(request, "revision")}
-	for _, response := range list(v, "responses") {
-		for _, e := range list(&response, "events") {
-			w.Events = append(w.Events, WatchEvent{Delete: strings.HasPrefix(text(&e, "type"), "delete"),
-				Key: text(&e, "key"), Value: etcdValue(&e), Revision: integer(&e, "revision")})
+	var all []Watch
+	_, err := readEntries(r, func(e *entry) error {
+		request := e.all.field("request")
+		if !request.is(kindMap) {
+			return wrong(e.line, "want a watch with Request and Responses, not %s", e.all.excerpt())
 		}
-	}
-	b.watches = append(b.watches, w)
-	return nil
+		w := Watch{Line: e.line, Key: text(request, "key"), Prefix: flag(request, "withprefix"),
+			From: integer(request, "revision")}
+		for _, v := range list(e.all, "responses") {
+			response := watchResponse(&v)
+			w.Events, w.Responses = append(w.Events, response.Events...), append(w.Responses, response)
+		}
+		all = append(all, w)
+		return nil
+	})
+	return all, err
 }
 
-// event implements sink.
-func (b *watchBuilder) event(e *event) error {
-	return wrong(e.line, "want the file watch.json of a report")
+// watchResponse returns a response to a watch.
+func watchResponse(v *value) (r WatchResponse) {
+	if flag(v, "isprogressnotify") {
+		r.Progress = integer(v, "revision")
+	}
+	for _, e := range list(v, "events") {
+		event := WatchEvent{Delete: strings.HasPrefix(text(&e, "type"), "delete"), Key: text(&e, "key"),
+			Value: etcdValue(&e), Revision: integer(&e, "revision"), Create: flag(&e, "iscreate"),
+			HasCreate: e.field("iscreate") != nil}
+		if previous := e.field("prevvalue"); previous.is(kindMap) {
+			event.Previous = new(etcdKey(event.Key, previous))
+		}
+		r.Events = append(r.Events, event)
+	}
+	return r
+}
+
+// Matches reports whether the watch covers a key.
+func (w *Watch) Matches(key string) bool {
+	return key == w.Key || w.Prefix && strings.HasPrefix(key, w.Key)
 }

@@ -2,15 +2,14 @@
 //
 //	report := watches.Judge(history.Ops, watched)
 //
-// The events are compared with the replies to writes and with each other. That a write without a reply took effect only
-// once, and that watches get events in time, is not checked.
+// The events are compared with the replies to writes and with each other. The guarantees that need the state at each
+// revision are judged by package checker/files.
 //
 // This package serves schism's other packages, and is not stable API.
 package watches
 
 import (
 	"fmt"
-	"strings"
 
 	"schism/checker"
 	"schism/checker/model"
@@ -32,7 +31,10 @@ type change struct {
 //
 //  1. revisions never go back, and no event comes twice;
 //  2. an event is what the reply to its write says, and what other watches show;
-//  3. no write with a reply is missing between two events.
+//  3. no write with a reply is missing between two events;
+//  4. events match the key and the first revision of their watch;
+//  5. a revision is not split over responses;
+//  6. a progress notification follows all events up to its revision, and no later ones.
 //
 // The inputs and outputs of the history are those of [model.Etcd].
 func Judge(history []sim.Op, all []record.Watch) checker.Report {
@@ -48,9 +50,12 @@ func Judge(history []sim.Op, all []record.Watch) checker.Report {
 		seen := make(map[change]bool, len(w.Events))
 		last := int64(0)
 		for _, e := range w.Events {
+			e = record.WatchEvent{Delete: e.Delete, Key: e.Key, Value: e.Value, Revision: e.Revision}
 			at := change{e.Revision, e.Key}
 			shown, written := known[at]
 			switch {
+			case !w.Matches(e.Key) || e.Revision < w.From:
+				return invalid(w, "revision %d of %q was not requested", e.Revision, e.Key)
 			case e.Revision < last:
 				return invalid(w, "revision %d of %q comes after revision %d", e.Revision, e.Key, last)
 			case seen[at]:
@@ -64,6 +69,9 @@ func Judge(history []sim.Op, all []record.Watch) checker.Report {
 			}
 			seen[at], known[at], last = true, e, e.Revision
 		}
+		if problem := responseProblem(w); problem != "" {
+			return invalid(w, "%s", problem)
+		}
 		if missing, found := missingIn(w, order, seen); found {
 			return invalid(w, "revision %d of %q is missing", missing.revision, missing.key)
 		}
@@ -72,6 +80,31 @@ func Judge(history []sim.Op, all []record.Watch) checker.Report {
 	report.Reason = fmt.Sprintf("%s of %s %s right", printable.Count(events, "event"),
 		printable.Count(len(all), "watch"), printable.Plural(events, "is", "are"))
 	return report
+}
+
+// responseProblem describes the first violation of the rules 5 and 6 in a watch whose events are in order, or returns
+// "".
+func responseProblem(w *record.Watch) string {
+	var event, progress int64 // the last revisions
+	for _, r := range w.Responses {
+		if len(r.Events) > 0 {
+			switch first := r.Events[0].Revision; {
+			case first < 2:
+				return fmt.Sprintf("an event has the revision %d, but the first change has 2", first)
+			case first == event:
+				return fmt.Sprintf("revision %d is split over two responses", first)
+			case first <= progress:
+				return fmt.Sprintf("revision %d comes after the progress notification for revision %d", first, progress)
+			}
+			event = r.Events[len(r.Events)-1].Revision
+		}
+		if r.Progress != 0 && r.Progress < max(event, progress) {
+			return fmt.Sprintf("the progress notification for revision %d comes after revision %d", r.Progress,
+				max(event, progress))
+		}
+		progress = max(progress, r.Progress)
+	}
+	return ""
 }
 
 // writes returns the changes that the replies to writes show, and their places in the order of the history.
@@ -110,8 +143,7 @@ func missingIn(w *record.Watch, order []change, seen map[change]bool) (missing c
 		first = w.Events[0].Revision
 	}
 	for _, c := range order {
-		watched := c.key == w.Key || w.Prefix && strings.HasPrefix(c.key, w.Key)
-		if !watched || c.revision < first || c.revision >= last || seen[c] {
+		if c.revision < first || c.revision >= last || !w.Matches(c.key) || seen[c] {
 			continue
 		}
 		if !found || c.revision < missing.revision {

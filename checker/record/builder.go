@@ -1,0 +1,140 @@
+package record
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"sort"
+
+	"schism/sim"
+)
+
+// builder collects the operations of a file with their clients, outcomes and order, whatever their inputs and outputs.
+type builder struct {
+	h *History
+	// current maps the name of each client to the number of its process.
+	current map[string]int
+
+	// seq is the number of events so far, and open maps each client to the operation that it has called.
+	seq   uint64
+	open  map[string]openCall
+	clock eventClock
+
+	// spans holds the times of whole operations, and notes those of History.Faults. form is the form of these times.
+	spans []span
+	notes []moment
+	form  clock
+	// fields finds fields with wrong names.
+	fields fieldCheck
+}
+
+// span holds the times of the call and the return of an operation.
+type span struct{ call, ret moment }
+
+func newBuilder() *builder {
+	return &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
+		fields: fieldCheck{innocent: make(map[[2]string]bool)}}
+}
+
+// maxClients is the number of clients that can have different numbers. Names have no bound.
+const maxClients = 1 << 14
+
+// append adds an operation of a client that has not ended.
+func (b *builder) append(in any, client string, line int) *sim.Op {
+	process, ok := b.current[client]
+	if !ok {
+		process = len(b.h.Clients)
+		b.current[client] = process
+		b.h.Clients = append(b.h.Clients, client)
+	}
+	b.h.Ops = append(b.h.Ops, sim.Op{Client: sim.Client(process%maxClients + 1), Process: process, Input: in,
+		ReturnSeq: sim.StillOpen, Return: sim.Never})
+	b.h.Lines = append(b.h.Lines, line)
+	return &b.h.Ops[len(b.h.Ops)-1]
+}
+
+// finish returns the history of a file in which the reader of the format has left out skipped operations.
+func (b *builder) finish(skipped int) (*History, error) {
+	b.h.Skipped += skipped
+	if b.form == "" {
+		return b.h, nil
+	}
+	if b.seq > 0 {
+		return nil, errors.New("want either events with :type or operations with call and return, not both")
+	}
+	if err := b.fields.err(); err != nil {
+		return nil, err
+	}
+	sort.Stable(byCall{b})
+	b.number()
+	b.divideProcesses()
+	return b.h, nil
+}
+
+// byCall sorts whole operations by the times of their calls, and then by those of their returns.
+type byCall struct{ *builder }
+
+// Len implements sort.Interface.
+func (b byCall) Len() int { return len(b.spans) }
+
+// Less implements sort.Interface.
+func (b byCall) Less(i, j int) bool {
+	return cmp.Or(b.spans[i].call.compare(b.spans[j].call), b.spans[i].ret.compare(b.spans[j].ret)) < 0
+}
+
+// Swap implements sort.Interface.
+func (b byCall) Swap(i, j int) {
+	b.spans[i], b.spans[j] = b.spans[j], b.spans[i]
+	b.h.Ops[i], b.h.Ops[j] = b.h.Ops[j], b.h.Ops[i]
+	b.h.Lines[i], b.h.Lines[j] = b.h.Lines[j], b.h.Lines[i]
+}
+
+// number numbers notes, calls and returns in the order of their times, and in this order at equal times. So a call and
+// a return at the same time count as concurrent.
+func (b *builder) number() {
+	type end struct {
+		at   moment
+		rank int
+		seq  *uint64
+	}
+	ends := make([]end, 0, 2*len(b.h.Ops)+len(b.notes))
+	for i, at := range b.notes {
+		ends = append(ends, end{at, len(ends), &b.h.Faults[i].Seq})
+	}
+	for i := range b.h.Ops {
+		ends = append(ends, end{b.spans[i].call, len(ends), &b.h.Ops[i].CallSeq})
+	}
+	for i := range b.h.Ops {
+		if b.h.Ops[i].Outcome != sim.Unknown {
+			ends = append(ends, end{b.spans[i].ret, len(ends), &b.h.Ops[i].ReturnSeq})
+		}
+	}
+	slices.SortFunc(ends, func(a, b end) int { return cmp.Or(a.at.compare(b.at), a.rank-b.rank) })
+	for i, e := range ends {
+		*e.seq = uint64(i + 1)
+	}
+	slices.SortStableFunc(b.h.Faults, func(f, g Fault) int { return cmp.Compare(f.Seq, g.Seq) })
+}
+
+// divideProcesses gives a client another process where its operations overlap, and after an unknown outcome. A call at
+// the time of the last return continues the session.
+func (b *builder) divideProcesses() {
+	names, ops := b.h.Clients, b.h.Ops
+	b.h.Clients = nil
+	last, sessions := make(map[int]int), make([]int, len(ops))
+	for i := range ops {
+		op := &ops[i]
+		before, known := last[op.Process]
+		last[op.Process] = i
+		if known && ops[before].ReturnSeq < op.CallSeq {
+			op.Process, sessions[i] = ops[before].Process, sessions[before]
+			continue
+		}
+		b.h.Clients = append(b.h.Clients, names[op.Process])
+		op.Process = len(b.h.Clients) - 1
+		sessions[i] = op.Process
+		if known && ops[before].Outcome != sim.Unknown && b.spans[before].ret == b.spans[i].call {
+			sessions[i], b.h.Sessions = sessions[before], sessions
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package record
+
+import (
+	"encoding/csv"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+)
+
+// tableHeader returns the separator of the columns if line is the header of a history in CSV.
+func tableHeader(line []byte) (separator rune, ok bool) {
+	for _, separator := range ",;\t|" {
+		var e entry
+		for column := range strings.SplitSeq(string(line), string(separator)) {
+			if slot := e.slot(strings.ToLower(strings.Trim(column, "\" \u00a0"))); slot != nil {
+				*slot = &value{}
+			}
+		}
+		if e.clientName() != nil && (e.call != nil || e.kind != nil) {
+			return separator, true
+		}
+	}
+	return 0, false
+}
+
+// readTable reads CSV whose columns are the fields of lines of JSON, or those of Jepsen's events.
+func (f *file) readTable(separator rune) error {
+	r := csv.NewReader(newlines{&f.cursor})
+	r.Comma, r.Comment, r.FieldsPerRecord, r.TrimLeadingSpace = separator, '#', -1, separator != '\t'
+	title, cells := f.line-1, &scanner{}
+	var header []string
+	for {
+		f.beginEntry()
+		row, err := r.Read()
+		if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
+			return wrong(title+syntax.Line, "want CSV: %v", syntax.Err)
+		} else if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		line, _ := r.FieldPos(0)
+		f.line = title + line
+		for i := range row {
+			row[i] = strings.TrimSpace(row[i])
+		}
+		if header == nil {
+			header = row
+		}
+		if slices.Equal(row, header) || strings.Join(row, "") == "" {
+			continue
+		}
+		if err := f.addRow(header, row, cells); err != nil {
+			return err
+		}
+	}
+}
+
+// addRow passes on the entry of a row. Missing cells at its end are empty.
+func (f *file) addRow(header, row []string, cells *scanner) error {
+	if len(row) > len(header) && strings.Join(row[len(header):], "") != "" {
+		return wrong(f.line, "the row has %d cells and the header %d; put cells with a separator in quotes", len(row),
+			len(header))
+	}
+	row = append(row, make([]string, len(header))...)
+	v := value{kind: kindMap, line: f.line}
+	for i, column := range header {
+		v.items = append(v.items, value{kind: kindText, text: column}, cells.cell(row[i], f.line))
+	}
+	return f.addMap(&v, true)
+}
+
+// cell returns the value of a cell: a collection in JSON or EDN, or a scalar.
+func (s *scanner) cell(text string, line int) value {
+	if strings.IndexAny(text, "[{#") == 0 {
+		s.reset([]byte(text), line)
+		s.json = strings.Contains(text, `":`)
+		if v, err := s.next(0); err == nil && len(s.rest) == 0 {
+			return *v.clone()
+		}
+	}
+	return scalar(text, line)
+}
+
+// newlines turns each lone carriage return into a line feed, which package csv requires.
+type newlines struct{ from *cursor }
+
+// Read implements io.Reader.
+func (r newlines) Read(p []byte) (int, error) {
+	n, err := r.from.Read(p)
+	for i, c := range p[:n] {
+		if c == '\r' && (i+1 < n && p[i+1] != '\n' || i+1 == n && !r.from.followed("\n")) {
+			p[i] = '\n'
+		}
+	}
+	return n, err
+}

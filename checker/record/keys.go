@@ -1,0 +1,106 @@
+package record
+
+import (
+	"cmp"
+
+	"schism/checker/model"
+)
+
+// shape is the form of the values in the events of a file.
+type shape uint8
+
+const (
+	// undecided means that all values so far are pairs, which may be values as a whole.
+	undecided shape = iota
+	// plain values have no key.
+	plain
+	// keyed values are [KEY VALUE], as jepsen.independent writes them.
+	keyed
+)
+
+// shapeOf returns the shape that the event e proves.
+func shapeOf(e *event) shape {
+	do := model.Operation(e.do)
+	switch {
+	case e.kind != "invoke" || e.mayBeFault() && (isNemesis(e.process) || !isOperation(do)):
+		return undecided
+	case e.key != nil || do == "txn":
+		return undecided
+	case !e.value.isPair(), do == "cas" && !e.value.items[1].isPair():
+		return plain
+	case returnsValue(do) && e.value.items[1].empty():
+		return keyed
+	}
+	return undecided
+}
+
+// shapeEvent adds an event as soon as the shape of its value is known.
+func (b *requestBuilder) shapeEvent(e *event) error {
+	switch s := shapeOf(e); {
+	case s != undecided && b.shape == undecided:
+		if err := b.setShape(s, e.line); err != nil {
+			return err
+		}
+	case s == plain && b.shape == keyed:
+		return mixedKeys(e.line, b.shapeLine, e.line)
+	case s == keyed && b.shape == plain:
+		return mixedKeys(e.line, e.line, b.shapeLine)
+	case b.shape == undecided && (len(b.pending) > 0 || e.key == nil && e.do != "txn" && e.value.isPair()):
+		e.key, e.value = e.key.clone(), e.value.clone()
+		b.pending = append(b.pending, *e)
+		return nil
+	}
+	return b.event(e)
+}
+
+// setShape decides the shape, which a line showed, and adds the events that waited for that.
+func (b *requestBuilder) setShape(s shape, line int) error {
+	b.shape, b.shapeLine = s, line
+	for i := range b.pending {
+		if err := b.event(&b.pending[i]); err != nil {
+			return err
+		}
+	}
+	b.pending = nil
+	return nil
+}
+
+// keyAndValue returns the key of an event, which may be nil, and its value without the key.
+func (b *requestBuilder) keyAndValue(e *event) (key, v *value) {
+	if e.key == nil && b.shape == keyed && e.do != "txn" && e.value.isPair() {
+		return &e.value.items[0], &e.value.items[1]
+	}
+	return e.key, e.value
+}
+
+// checkKeys refuses a history that has operations with and without keys, unless both groups have reads and writes.
+// Otherwise "write x=1" or "write hello world" would reach another object than the reads, and a lost write would pass.
+func (b *requestBuilder) checkKeys() error {
+	var with, without struct {
+		line          int
+		reads, writes bool
+	}
+	for i := range b.h.Ops {
+		in, group := requestOf(&b.h.Ops[i]), &with
+		if in.Do == "txn" {
+			continue
+		}
+		if in.Key == "" {
+			group = &without
+		}
+		group.line = cmp.Or(group.line, b.h.Lines[i])
+		group.reads = group.reads || returnsValue(in.Do) || in.Do == "cas" || in.Do == "release"
+		group.writes = group.writes || !returnsValue(in.Do) && in.Do != "release"
+	}
+	if with.line == 0 || without.line == 0 || with.reads && with.writes && without.reads && without.writes {
+		return nil
+	}
+	return mixedKeys(max(with.line, without.line), with.line, without.line)
+}
+
+// mixedKeys returns the error at a line about two operations, one with a key and one without.
+func mixedKeys(line, with, without int) error {
+	return wrong(line,
+		"the operation in line %d has a key, and that in line %d has none; give a key to all or to none, "+
+			"and put a value with spaces in quotes", with, without)
+}

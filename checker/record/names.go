@@ -1,0 +1,97 @@
+package record
+
+import (
+	"schism/checker/internal/literal"
+)
+
+// names gives each value of a file a text of its own, because models compare values as texts.
+type names map[string]namedValue
+
+// namedValue identifies the value that has a name.
+type namedValue struct {
+	name string
+	kind kind
+	// suffixes is the number of times that the kind was appended to make the name unique.
+	suffixes int32
+}
+
+// of returns the name of v. It is v.String(), unless a value of another kind has that name already.
+func (n names) of(v *value) string {
+	if v.empty() {
+		return ""
+	}
+	want := namedValue{name: v.String(), kind: v.kind}
+	for {
+		switch got, taken := n[want.name]; {
+		case !taken:
+			n[want.name] = want
+			return want.name
+		case got == want:
+			return got.name
+		}
+		want.name += "(" + v.kind.String() + ")"
+		want.suffixes++
+	}
+}
+
+// key returns the name of the key v. Keys such as 1 and "1" in one file are an error: to take them for one object may
+// cause a false violation, and to take them for two may hide one.
+func (n names) key(v *value) (string, error) {
+	name := n.of(v)
+	if plain := v.String(); name != plain {
+		return "", wrong(v.line, "the key %s is a %s here and a %s earlier; write it with one type", quote(plain),
+			v.kind,
+			n[plain].kind)
+	}
+	return name, nil
+}
+
+// spellings matches the numbers in outputs with the words of inputs, which have no type. The output 41.0 is the word
+// "41.0" if that was written, and otherwise the written word that is the same number. The words "1.1" and "1.10" stay
+// different values.
+type spellings struct {
+	// unusual maps the canonical form of a number to another spelling in an input, or to "" if there are several.
+	unusual map[string]string
+	outputs []spelledOutput
+}
+
+// spelledOutput is a number in an output.
+type spelledOutput struct {
+	text *string
+	line int
+}
+
+// input records a word of an input.
+func (s *spellings) input(word string) {
+	if number, ok := literal.Number(word); ok && number != word {
+		if other, seen := s.unusual[number]; seen && other != word {
+			word = ""
+		}
+		s.unusual[number] = word
+	}
+}
+
+// resolve rewrites the outputs. eachInput calls its argument for all words of the inputs.
+func (s *spellings) resolve(eachInput func(func(word string))) error {
+	if len(s.outputs) == 0 {
+		return nil
+	}
+	s.unusual = make(map[string]string)
+	written := make(map[string]bool)
+	if eachInput(s.input); len(s.unusual) > 0 {
+		eachInput(func(word string) { written[word] = true })
+	}
+	for _, o := range s.outputs {
+		number, _ := literal.Number(*o.text)
+		switch other, found := s.unusual[number]; {
+		case written[*o.text]:
+		case written[number] || !found:
+			*o.text = number
+		case other == "":
+			return wrong(o.line, "the inputs spell the number %s in several ways; write the output as a text", number)
+		default:
+			*o.text = other
+		}
+	}
+	return nil
+}

@@ -1,0 +1,236 @@
+package record
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker/internal/literal"
+	"schism/checker/model"
+	"schism/sim"
+)
+
+// done is the reply that has no values. Many operations share it, to save memory.
+var done = &model.Reply{}
+
+// answers maps the words with which servers accept and refuse a change.
+var answers = map[string]bool{
+	"ok": true, "true": true, "yes": true, "success": true, "succeeded": true, "done": true, "ack": true,
+	"swapped": true, "acquired": true, "released": true,
+	"false": false, "no": false, "fail": false, "failed": false, "failure": false, "refused": false, "rejected": false,
+	"mismatch": false, "conflict": false, "denied": false, "busy": false,
+}
+
+// printedReply matches a model.Reply as fmt prints it, and so as the history of a run holds it.
+var printedReply = regexp.MustCompile(`^&?\{(true|false) (.*) \[(.*)\] <nil>\}$`)
+
+// setOutput sets the reply to a whole operation from its field output, which may also show that it did not succeed.
+func (b *requestBuilder) setOutput(op *sim.Op, v *value) (err error) {
+	in := requestOf(op)
+	if strings.HasSuffix(v.text, "<nil>}") {
+		if m := printedReply.FindStringSubmatch(v.text); m != nil {
+			op.Output = &model.Reply{No: m[1] == "true", Value: m[2], Values: strings.Fields(m[3])}
+			return nil
+		}
+	}
+	v, refused := b.openOutput(in, v)
+	outcome, isOutcome := outcomes[v.word()]
+	switch {
+	case refused && in.Do == "read":
+		return wrong(v.line, `a read with "ok": false may have failed or found nothing; `+
+			`write "outcome": "failed" or "output": null`)
+	case returnsValue(in.Do):
+		op.Output, err = b.result(in, v)
+	case isOutcome && outcome != sim.OK && !refused && v.text != in.Value:
+		op.Outcome = outcome
+	case refused && !b.mayRefuse(in):
+		op.Outcome = sim.Failed
+	case refused:
+		out := &model.Reply{No: true}
+		b.assign(&out.Value, v)
+		op.Output = out
+	default:
+		op.Output, err = b.acknowledgement(in, v)
+	}
+	return err
+}
+
+// openOutput returns the value in an output, and whether the output is a refusal.
+func (b *requestBuilder) openOutput(in *model.Request, v *value) (content *value, refused bool) {
+	if b.isEnvelope(v) {
+		refused = v.field("ok", "success", "swapped").word() == "false" || flag(v, "no")
+		if content = v.field("values"); content.empty() {
+			content = v.field("value")
+		}
+		if content == nil || v.field("found", "exists").word() == "false" || refused && in.Do == "dequeue" {
+			content = &value{line: v.line}
+		}
+		return content, refused
+	}
+	yes, isAnswer := answers[v.word()]
+	if returnsValue(in.Do) || !isAnswer {
+		return v, false
+	}
+	echo := v.text == in.Value && in.Do != "cas"
+	return &value{line: v.line}, !yes && !echo
+}
+
+// envelopeFields lists the fields of the structs in which programs return a value.
+var envelopeFields = []string{"value", "values", "success", "swapped", "no", "found", "exists", "error", "err", "etcd"}
+
+// isEnvelope reports whether v is a struct around a reply, such as {"ok": true, "value": 1}, and not a written value.
+func (b *requestBuilder) isEnvelope(v *value) bool {
+	if !v.is(kindMap) || b.values[v.String()].kind == kindMap {
+		return false
+	}
+	if v.field("ok") != nil {
+		return true
+	}
+	known := 0
+	for i := 0; i < len(v.items); i += 2 {
+		if slices.Contains(envelopeFields, v.items[i].word()) {
+			known += 2
+		}
+	}
+	return known == len(v.items) || known > 0 && b.untyped // a text input cannot write a map
+}
+
+// mayRefuse reports whether a refusal of a request reveals the state. Other refused requests simply failed.
+func (b *requestBuilder) mayRefuse(in *model.Request) bool {
+	switch in.Do {
+	case "cas", "delete", "remove", "acquire", "release", "transfer":
+		return true
+	}
+	return in.Do == "add" && !b.is("counter")
+}
+
+// acknowledgement returns the reply with the value v to a change that took place.
+func (b *requestBuilder) acknowledgement(in *model.Request, v *value) (*model.Reply, error) {
+	switch {
+	case in.Do == "txn":
+		return b.transactionResult(in, v, v.line)
+	case v.empty():
+	case in.Do == "acquire":
+		return b.token(in, v)
+	case in.Do == "add" && b.is("counter"), in.Do == "append" && b.is("log"):
+		number, err := numberOf(v)
+		return &model.Reply{Value: number}, err
+	case in.Do == "cas" && v.text != "1" && v.String() != in.Value && v.String() != in.Old:
+		return nil, wrong(v.line, `want true, false or {"ok": false, "value": 3} as the output of cas, not %s`,
+			v.excerpt())
+	case in.Do != "write" && in.Do != "cas":
+		return &model.Reply{Value: v.String()}, nil
+	}
+	return done, nil
+}
+
+// token returns the reply to acquire. Only an integer that the call did not have is a fencing token.
+func (b *requestBuilder) token(in *model.Request, v *value) (*model.Reply, error) {
+	number, ok := literal.Number(v.text)
+	if !ok || number == in.Value {
+		return done, nil
+	}
+	if _, err := strconv.ParseInt(number, 10, 64); err != nil {
+		return nil, wrong(v.line, "want an integer of at most 64 bits as the fencing token, not %s", v.excerpt())
+	}
+	return &model.Reply{Value: number}, nil
+}
+
+// numberOf returns the number that v is, or "" for no value.
+func numberOf(v *value) (string, error) {
+	number, ok := literal.Number(strings.TrimSpace(v.text))
+	if !ok && !v.empty() {
+		return "", wrong(v.line,
+			"want a number as the output, not %s; for an error, set the outcome to failed or unknown",
+			v.excerpt())
+	}
+	return number, nil
+}
+
+// assign sets a text of a reply to the name of v.
+func (b *requestBuilder) assign(text *string, v *value) {
+	if *text = b.name(v); b.untyped && v.is(kindNumber) {
+		b.spellings.outputs = append(b.spellings.outputs, spelledOutput{text, v.line})
+	}
+}
+
+// result returns the reply with the value v to a read, a dequeue or a drain.
+func (b *requestBuilder) result(in *model.Request, v *value) (out *model.Reply, err error) {
+	if v.empty() {
+		return done, nil
+	}
+	out = &model.Reply{}
+	switch {
+	case b.is("counter"):
+		out.Value, err = numberOf(v)
+	case b.is("bank"):
+		out.Values, err = balances(v)
+	case b.is("set", "log") || in.Do == "drain":
+		if v.kind != kindList && v.kind != kindSet {
+			return nil, wrong(v.line, "want a list of elements as the result of %s, not %s", in.Do, v.excerpt())
+		}
+		out.Values = b.elements(v.items)
+	case b.is(""): // the model may use either
+		b.assign(&out.Value, v)
+		out.Values = b.elements(v.items)
+	default:
+		b.assign(&out.Value, v)
+	}
+	return out, err
+}
+
+// elements returns the names of values.
+func (b *requestBuilder) elements(items []value) []string {
+	all := slices.Grow([]string(nil), len(items))[:len(items)]
+	for i := range items {
+		b.assign(&all[i], &items[i])
+	}
+	return all
+}
+
+// balances returns the accounts and balances of a read in turn. A list of numbers alone is ambiguous: older tests of
+// Jepsen list the balances without the accounts.
+func balances(v *value) ([]string, error) {
+	if v.kind < kindList || len(v.items)%2 != 0 || v.kind != kindMap && len(v.items) > 0 &&
+		(v.items[0].kind == kindNumber || v.items[0].kind >= kindList) {
+		return nil, wrong(v.line, "want a map from accounts to balances as the result of read, not %s", v.excerpt())
+	}
+	all := make([]string, 0, len(v.items))
+	for pair := range slices.Chunk(v.items, 2) {
+		balance, err := numberOf(&pair[1])
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, pair[0].String(), cmp.Or(balance, "nil"))
+	}
+	return all, nil
+}
+
+// transactionResult returns the reply to the transaction in from the line called. v repeats its accesses with the
+// values that were read, or lists one value for each access.
+func (b *requestBuilder) transactionResult(in *model.Request, v *value, called int) (*model.Reply, error) {
+	results := slices.Clone(v.items)
+	if len(results) > 0 && results[0].kind == kindList {
+		accesses, err := b.transaction(v)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Equal(accesses, in.Txn) {
+			return nil, differs(v.line, "list of accesses", called)
+		}
+		for i, a := range v.items {
+			if results[i] = (value{}); len(a.items) > 2 {
+				results[i] = a.items[2]
+			}
+		}
+	} else if v.kind < kindList {
+		results = []value{*v}
+	}
+	unanswered := in.Txn[min(len(results), len(in.Txn)):]
+	if v.kind > kindList || slices.ContainsFunc(unanswered, func(a model.Access) bool { return !a.Write }) {
+		return nil, wrong(v.line, "want a list with a value for each access of the transaction, not %s", v.excerpt())
+	}
+	return &model.Reply{Values: b.elements(results)}, nil
+}

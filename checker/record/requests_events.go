@@ -1,0 +1,89 @@
+package record
+
+import (
+	"schism/checker/model"
+	"schism/sim"
+)
+
+// event adds one of Jepsen's events.
+func (b *requestBuilder) event(e *event) error {
+	if e.mayBeFault() && b.isFault(e, isOperation(e.do)) {
+		b.fault(e)
+		return nil
+	}
+	if e.kind == "invoke" {
+		return b.invoke(e)
+	}
+	at, err := b.end(e, "an operation")
+	if err != nil {
+		return err
+	}
+	op := &b.h.Ops[at]
+	in := requestOf(op)
+	switch {
+	case model.Operation(e.do) != in.Do:
+		return wrong(e.line, "process %s ends %s, but has called %s in line %d", e.process, quote(e.do), in.Do,
+			b.h.Lines[at])
+	case op.Outcome == sim.Failed && e.legacy && in.Do == "cas" && e.value.is(kindList):
+		op.Outcome, op.Output = sim.OK, &model.Reply{No: true}
+	case op.Outcome == sim.OK:
+		op.Output, err = b.completion(in, e, b.h.Lines[at])
+	}
+	return err
+}
+
+// invoke adds the call of an operation.
+func (b *requestBuilder) invoke(e *event) error {
+	if e.do == "" {
+		return wrong(e.line, "want the name of the operation as :f")
+	}
+	key, v := b.keyAndValue(e)
+	in, err := b.request(e.do, key, v)
+	if err == nil {
+		in, err = b.admit(in, e.process, e.line)
+	}
+	if err == nil {
+		err = b.call(e, in, "an operation")
+	}
+	return err
+}
+
+// completion returns the reply in the event e, which completes the request in from the line called. The completion of a
+// write repeats its argument, or supplies it if the call had none.
+func (b *requestBuilder) completion(in *model.Request, e *event, called int) (*model.Reply, error) {
+	key, v := b.keyAndValue(e)
+	if key != nil && key.String() != in.Key {
+		return nil, differs(e.line, "key", called)
+	}
+	switch in.Do {
+	case "read", "dequeue", "drain":
+		return b.result(in, v)
+	case "txn":
+		return b.transactionResult(in, v, called)
+	case "acquire":
+		return b.token(in, v)
+	case "cas":
+		if v.isPair() && (b.name(&v.items[0]) != in.Old || b.name(&v.items[1]) != in.Value) {
+			return nil, differs(e.line, "value", called)
+		}
+		if v.is(kindBool) && v.text == "false" {
+			return &model.Reply{No: true}, nil
+		}
+	case "write", "enqueue", "add":
+		_, isAnswer := answers[v.word()]
+		switch {
+		case v.empty() || isAnswer || v.String() == in.Value || in.Do == "add" && !b.is("set"):
+		case in.Value == "":
+			in.Value = b.name(v)
+		case b.values[in.Value].kind == v.kind && b.name(v) != in.Value:
+			return nil, differs(e.line, "value", called)
+		}
+	}
+	return done, nil
+}
+
+// differs returns the error of a completion that contradicts its call in some part.
+func differs(line int, part string, called int) error {
+	return wrong(line, "the completion has another %s than its call in line %d; it must repeat the call, "+
+		"with the values that were read", part, called)
+}
