@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/checker/files"
 )
 
 // linearizableLogs has the numbers of the logs of etcd that are linearizable, as porcupine's tests have them.
@@ -53,7 +54,7 @@ func expectVerdicts(t *testing.T, args []string, want map[string]checker.Verdict
 	}
 	decoder, judged := json.NewDecoder(&stdout), 0
 	for ; decoder.More(); judged++ {
-		var f judgedFile
+		var f files.Result
 		if err := decoder.Decode(&f); err != nil {
 			t.Fatal(err)
 		}
@@ -84,8 +85,8 @@ func TestCheckJudgesTransactions(t *testing.T) {
 		{[]string{"--model", "list-append"}, 1, "invalid: not strict-serializable: G2"},
 		{[]string{"--model", "list-append", "--level", "snapshot-isolation"}, 0, "2 transactions on 2 keys"},
 		{[]string{"--model", "rw-register"}, 2, "want [:w KEY VALUE] or [:r KEY nil] in a transaction"},
-		{[]string{"--model", "list-append", "--level", "none"}, 2, "unknown level \"none\" for transactions"},
-		{[]string{"--model", "register", "--level", "serializable"}, 2, "want linearizable, osc or sequential"},
+		{[]string{"--model", "list-append", "--level", "none"}, 2, "unknown level \"none\" for the model list-append"},
+		{[]string{"--model", "register", "--level", "serializable"}, 2, "want one of linearizable, osc, sequential"},
 	} {
 		var stdout, stderr bytes.Buffer
 		code := schism.run(append([]string{"check", file}, test.args...), &stdout, &stderr)
@@ -139,8 +140,9 @@ func TestCheckJudgesRuns(t *testing.T) {
 		if code := schism.run([]string{"run", scenario, "--history", file}, &stdout, &stderr); code != 0 {
 			t.Fatalf("exit code %d: %s", code, &stderr)
 		}
-		check := []string{"check", file, "--model", filepath.Dir(scenario)}
-		if code := schism.run(check, &stdout, &stderr); code != 0 {
+		check := []string{"check", file}
+		code := schism.run(check, &stdout, &stderr)
+		if code != 0 || !strings.Contains(stdout.String(), "model "+filepath.Dir(scenario)) {
 			t.Errorf("%s: exit code %d\n%s%s", scenario, code, &stdout, &stderr)
 		}
 		history, err := os.ReadFile(file)

@@ -195,7 +195,7 @@ func runCI(c *cobra.Command, g *guard) error {
 	}
 	ctx, stop := context.WithCancelCause(c.Context())
 	defer stop(nil)
-	defer g.limitMemory(stop)()
+	defer limitMemory(g.memory, stop)()
 	g.stderr = c.ErrOrStderr()
 	g.replayCorpus(ctx)
 	g.runFresh(ctx)

@@ -57,15 +57,15 @@ const memoryEvery = 50 * time.Millisecond
 
 // limitMemory makes the garbage collector keep the memory below seven eighths of the bound. If the process exceeds the
 // bound nevertheless, it calls stop. The function that it returns ends both.
-func (g *guard) limitMemory(stop context.CancelCauseFunc) func() {
-	before := debug.SetMemoryLimit(g.memory - g.memory/8)
+func limitMemory(bound int64, stop context.CancelCauseFunc) func() {
+	before := debug.SetMemoryLimit(bound - bound/8)
 	ended := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		tick := time.NewTicker(memoryEvery)
 		defer tick.Stop()
 		for {
-			if overMemory(g.memory) {
+			if overMemory(bound) {
 				stop(errMemory)
 				return
 			}

@@ -72,6 +72,13 @@ func (s *progress) counts(unit string) {
 	s.unit = unit
 }
 
+// phase records the phase of a work that does not consist of runs, and its count.
+func (s *progress) phase(title string, count int, unit string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.title, s.runs, s.unit = title, count, unit
+}
+
 // set records how far the search is.
 func (s *progress) set(runs, left int, found string) {
 	s.mu.Lock()

@@ -1,0 +1,95 @@
+package files
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"schism/checker/internal/direct"
+	"schism/checker/txn"
+	"schism/sim/printable"
+)
+
+// Model is a specification by which files are judged.
+type Model struct {
+	Name string
+	// Levels lists its levels, the default first. It is empty if the model has no choice of levels.
+	Levels []string
+	// initial is set if the model takes an initial state.
+	initial bool
+	// decider returns the decider of a level, if package model has the model.
+	decider func(level string) decider
+	judge   func(*job, io.Reader) (*Result, error)
+}
+
+// Models returns all models.
+func Models() []Model {
+	return []Model{
+		object{initial: true, staleness: true}.named("register"),
+		object{initial: true, staleness: true}.named("cas-register"),
+		object{initial: true, staleness: true}.named("kv"),
+		object{initial: true}.named("multi-register"),
+		object{weak: []level{{"unowned", unownedMutex}}}.named("mutex"),
+		object{decide: directFirst(fixed(direct.Queue), searchQueue), weak: []level{
+			{"total-queue", directOnly(fixed(direct.TotalQueue))},
+		}}.named("queue"),
+		object{decide: directFirst(fixed(direct.Set), search), weak: []level{
+			{"set-full", directOnly(fixed(direct.SetFull))},
+			{"final-read", directOnly(fixed(direct.SetFinalRead))},
+		}}.named("set"),
+		object{initial: true, decide: directFirst(counter(direct.Counter), search), weak: []level{
+			{"bounds", directOnly(counter(direct.CounterBounds))},
+			{"eventual", directOnly(eventualCounter)},
+		}}.named("counter"),
+		object{}.named("log"),
+		object{initial: true, decide: judgeBank, weak: []level{
+			{"total", directOnly(bankTotal(false))},
+			{"total-overdraft", directOnly(bankTotal(true))},
+		}}.named("bank"),
+		object{decide: judgeEtcd}.named("etcd"),
+		transactions("list-append", txn.Lists),
+		transactions("rw-register", txn.Registers),
+		{Name: "raft/kv", judge: judgeStore},
+		{Name: "zab/zk", judge: judgeStore},
+	}
+}
+
+// find returns the model with a name, or nil.
+func find(name string) *Model {
+	for _, m := range Models() {
+		if m.Name == name {
+			return &m
+		}
+	}
+	return nil
+}
+
+// modelNames returns the names of all models.
+func modelNames() (names []string) {
+	for _, m := range Models() {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// Check returns an error if an option is wrong for every file.
+func (o *Options) Check() error {
+	switch m := find(o.Model); {
+	case o.Steps < 0:
+		return errors.New("--steps must be positive")
+	case o.Model == "":
+	case m == nil:
+		return fmt.Errorf("unknown model %s%s; want one of %s", printable.Excerpt(o.Model),
+			printable.Suggest(o.Model, modelNames()), strings.Join(modelNames(), ", "))
+	case o.Initial != "" && !m.initial:
+		return fmt.Errorf("--init: the model %s has no other initial state than the empty one", o.Model)
+	case o.Level != "" && m.Levels == nil:
+		return fmt.Errorf("--level: the model %s has its own level", o.Model)
+	case o.Level != "" && !slices.Contains(m.Levels, o.Level):
+		return fmt.Errorf("unknown level %s for the model %s%s; want one of %s", printable.Excerpt(o.Level), o.Model,
+			printable.Suggest(o.Level, m.Levels), strings.Join(m.Levels, ", "))
+	}
+	return nil
+}

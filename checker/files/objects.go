@@ -1,0 +1,205 @@
+package files
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/checker/record"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// object describes how a model of package model is judged.
+type object struct {
+	// initial is set if it takes an initial state, and staleness if verdicts measure stale reads.
+	initial, staleness bool
+	// decide judges the three orderings; nil is search.
+	decide decider
+	// weak lists the meanings that the model has in Jepsen and Maelstrom.
+	weak []level
+}
+
+// level is a level that is no ordering.
+type level struct {
+	name   string
+	decide decider
+}
+
+// decider judges a history by the options of a job.
+type decider func(*job, *record.History) (decision, error)
+
+// decision is the result of a decider.
+type decision struct {
+	checker.Report
+	// by names the check if it is none of package checker. Reason is then a clause about the blocked operation, if
+	// there is one.
+	by string
+	// also is a further finding, or "".
+	also string
+}
+
+// named returns the model with a name.
+func (o object) named(name string) Model {
+	m := Model{Name: name, initial: o.initial, decider: o.decider, judge: o.judge}
+	for ordering := range checker.Sequential + 1 {
+		m.Levels = append(m.Levels, ordering.String())
+	}
+	for _, l := range o.weak {
+		m.Levels = append(m.Levels, l.name)
+	}
+	return m
+}
+
+// decider is Model.decider.
+func (o object) decider(name string) decider {
+	for _, l := range o.weak {
+		if l.name == name {
+			return l.decide
+		}
+	}
+	if o.decide == nil {
+		return search
+	}
+	return o.decide
+}
+
+// judge is Model.judge.
+func (o object) judge(j *job, r io.Reader) (*Result, error) {
+	m, _ := model.Find(j.Model)
+	h, err := record.ReadModel(r, m)
+	if err != nil {
+		return nil, atLine(j.source, err)
+	}
+	j.Level = cmp.Or(j.Level, checker.Linearizable.String())
+	f := j.resultOf(h)
+	d, err := o.decider(j.Level)(j, h)
+	if err != nil {
+		return nil, err
+	}
+	f.addDecision(h, &d)
+	_, isOrdering := checker.OrderingNamed(j.Level)
+	if isOrdering && d.Verdict != checker.Valid && f.Counts.OK > 0 && !j.stopped() {
+		f.Weaker = o.weakerLevel(j, h)
+	}
+	if o.staleness && !j.stopped() {
+		f.addStaleness(versionsOf(h), j.Level != checker.Linearizable.String())
+	}
+	if j.Picture {
+		f.picture = f.drawHistory(h, describeRequest)
+	}
+	return f, nil
+}
+
+// weakerLevel returns the first of the weak levels at which a history is valid, or "".
+func (o object) weakerLevel(j *job, h *record.History) string {
+	for _, l := range o.weak {
+		weaker := *j
+		weaker.Level = l.name
+		if d, err := l.decide(&weaker, h); err == nil && d.Verdict == checker.Valid {
+			return l.name
+		}
+	}
+	return ""
+}
+
+// searchOptions returns the options of a search in h. A level that is no ordering counts as linearizable.
+func (j *job) searchOptions(h *record.History) checker.Options {
+	ordering, _ := checker.OrderingNamed(j.Level)
+	return checker.Options{Ordering: ordering, Budget: checker.Budget(j.Steps), Sessions: h.Sessions, Stop: j.step}
+}
+
+// search is the decider that uses the general checks of package checker.
+func search(j *job, h *record.History) (decision, error) {
+	m, _ := model.Find(j.Model)
+	report, err := m.JudgeWith(h.Ops, j.Initial, j.searchOptions(h))
+	if err != nil {
+		return decision{}, fmt.Errorf("--init: %w", err)
+	}
+	if report.Verdict == checker.Unknown && report.Disagreed == 0 {
+		report.Reason = j.advice(h.Ops, report.Key)
+	}
+	return decision{Report: report}, nil
+}
+
+// advice returns the reason of a search on a key that reached its bound, with the remedies that fit the history.
+func (j *job) advice(history []sim.Op, key string) string {
+	unknown, repeated, written := 0, false, make(map[[2]string]bool)
+	for i := range history {
+		in := history[i].Input.(*model.Request)
+		if history[i].Outcome == sim.Failed || in.Do == "read" || key != "" && in.Key != key {
+			continue
+		}
+		if history[i].Outcome == sim.Unknown {
+			unknown++
+		}
+		if value := [2]string{in.Key, in.Value}; slices.Contains([]string{"write", "cas", "append", "enqueue"}, in.Do) {
+			repeated, written[value] = repeated || written[value], true
+		}
+	}
+	text := fmt.Sprintf("no answer within %s; raise --steps, or test with fewer clients at once",
+		printable.Count(j.Steps, "step"))
+	if unknown > 0 {
+		text += fmt.Sprintf(", or with fewer than %s", printable.Count(unknown, "unknown outcome"))
+	}
+	if repeated {
+		text += ", or with unique values"
+	}
+	if key != "" {
+		text = fmt.Sprintf("key %.40q: %s", key, text)
+	}
+	return text
+}
+
+// addDecision sets the verdict on the history h.
+func (f *Result) addDecision(h *record.History, d *decision) {
+	f.setVerdict(d.Verdict, d.Reason)
+	f.By, f.Agreed, f.Steps = cmp.Or(d.by, d.By.String()), d.Agreed.String(), d.Effort.Steps
+	f.addCore(h, &d.Report, describeRequest)
+	holds, fails := "valid at the level "+f.Level, "violates the level "+f.Level
+	if f.Level == checker.Linearizable.String() {
+		holds, fails = f.Level, "cannot be linearized"
+	}
+	switch n := d.Effort.Operations; {
+	case d.Verdict == checker.Valid:
+		f.Reason = printable.Count(n, "operation")
+		if d.Effort.Keys > 0 {
+			f.Reason += " on " + printable.Count(d.Effort.Keys, "key")
+		}
+		f.Reason += printable.Plural(n, " is ", " are ") + holds
+	case d.Verdict == checker.Invalid && len(f.Core) > 0 && d.Blocked >= 0:
+		blocked := f.Core[d.Blocked]
+		f.Reason = fmt.Sprintf("line %d: %s by %s %s", blocked.Line, clip(blocked.Operation), clip(blocked.Client),
+			fails)
+		f.explain(d)
+	}
+	if d.also != "" {
+		f.Reason += "; " + d.also
+	}
+}
+
+// explain adds to the reason why the blocked operation is wrong.
+func (f *Result) explain(d *decision) {
+	if d.by != "" {
+		f.Reason += ": " + d.Reason
+		return
+	}
+	f.Reason += fmt.Sprintf("; %d of %s %s it", len(f.Core), printable.Count(f.Operations, "operation"),
+		printable.Plural(len(f.Core), "shows", "show"))
+	if strings.HasSuffix(d.Reason, checker.Unconfirmed) {
+		f.Reason += "; " + checker.Unconfirmed
+	}
+	if parts := strings.SplitAfterN(d.Explanation, "\n", len(d.Core)+1); len(parts) > len(d.Core) {
+		f.Order = strings.TrimSuffix(parts[len(d.Core)], "\n")
+	}
+}
+
+// describeRequest returns an operation of a model with its reply.
+func describeRequest(op *sim.Op) string {
+	out, _ := op.Output.(*model.Reply)
+	return model.Describe(op.Input.(*model.Request), out)
+}

@@ -1,0 +1,89 @@
+package files
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/checker/record"
+	"schism/checker/stores"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// runLine matches an operation as checker.WriteHistory writes it.
+var runLine = regexp.MustCompile(`\{"client":"c\d+","call":\d+,.*"outcome":"(unknown"\}|\w+","seconds":)`)
+
+// detectModel sets the model of a history that schism wrote: the first one that has all its operations and replies. It
+// returns a reader of the whole history.
+func (j *job) detectModel(r io.Reader) (io.Reader, error) {
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return nil, atLine(j.source, err)
+	}
+	if runLine.Match(text) {
+		for _, name := range append(stores.Names(), model.Names()...) {
+			if fits(name, text) {
+				j.Model = name
+				return bytes.NewReader(text), nil
+			}
+		}
+	}
+	return nil, fmt.Errorf("%s: want --model, one of %s", j.source, strings.Join(modelNames(), ", "))
+}
+
+// fits reports whether the history of a run can be read with a model. Reads of lists are not those of registers.
+func fits(name string, history []byte) bool {
+	if store, ok := stores.Find(name); ok {
+		_, err := store.Read(bytes.NewReader(history))
+		return err == nil && !bytes.Contains(history, []byte(`"output":"&{`)) // the replies of stores have texts
+	}
+	m, _ := model.Find(name)
+	h, err := record.ReadModel(bytes.NewReader(history), m)
+	return err == nil && !slices.ContainsFunc(h.Ops, func(op sim.Op) bool {
+		out, _ := op.Output.(*model.Reply)
+		if out == nil || op.Input.(*model.Request).Do != "read" || out.Value == "" && len(out.Values) == 0 {
+			return false
+		}
+		isList := len(out.Values) > 0 || strings.HasPrefix(out.Value, "[")
+		return isList != slices.Contains([]string{"set", "log", "bank"}, name)
+	})
+}
+
+// judgeStore judges the history of a store of schism.
+func judgeStore(j *job, r io.Reader) (*Result, error) {
+	store, _ := stores.Find(j.Model)
+	h, err := store.Read(r)
+	if err != nil {
+		return nil, atLine(j.source, err)
+	}
+	f := j.resultOf(h)
+	verdict := checker.Valid
+	f.Reason = fmt.Sprintf("%s %s right", printable.Count(len(h.Ops), "operation"),
+		printable.Plural(len(h.Ops), "is", "are"))
+	for _, report := range store.Judge(h.Ops, checker.Budget(j.Steps)) {
+		if worse := verdict.And(report.Verdict); worse != verdict {
+			verdict, f.Reason, f.Core = worse, report.Check+": "+report.Reason, nil
+			f.addCore(h, &report, describeRun)
+		}
+	}
+	f.Verdict = verdict.String()
+	f.addStaleness([][]checker.VersionedOp{checker.VersionedOps(h.Ops)}, false)
+	if j.Picture {
+		f.picture = f.drawHistory(h, describeRun)
+	}
+	return f, nil
+}
+
+// describeRun returns an operation of a run of schism with its reply.
+func describeRun(op *sim.Op) string {
+	if op.Outcome != sim.OK {
+		return fmt.Sprintf("%v -> ?", op.Input)
+	}
+	return fmt.Sprintf("%v -> %v", op.Input, op.Output)
+}

@@ -1,0 +1,185 @@
+// Package direct judges histories of sets, queues, counters and banks in about linear time.
+//
+// A check of linearizability refutes a history by a rule of its data type, or builds an order and replays it as a
+// witness. It leaves all other histories to the general search of package checker. The weaker checks of Jepsen and
+// Maelstrom are here, too. Inputs are of the type *model.Request, and outputs of the type *model.Reply.
+package direct
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/sim"
+)
+
+// Check judges the operations on one key.
+type Check func(*part) finding
+
+// part holds the operations on one key that may have taken effect, in the order of their calls.
+type part struct {
+	ops []*op
+	// budget and stop bound the search for a witness.
+	budget int
+	stop   func() bool
+}
+
+// op is an operation.
+type op struct {
+	in *model.Request
+	// out is nil if the outcome is unknown.
+	out *model.Reply
+	// Calls are odd and returns even, so that they are never equal.
+	call, ret uint64
+	// index is the index in the history, and id that in part.ops.
+	index, id int
+}
+
+// never is the return of an operation with an unknown outcome.
+const never = math.MaxUint64 - 1
+
+// isRead reports whether o is a read. A part has no reads with unknown outcomes.
+func (o *op) isRead() bool { return o.in.Do == "read" }
+
+// refused reports whether o has the reply No.
+func (o *op) refused() bool { return o.out != nil && o.out.No }
+
+// finding is the result of a check. The zero value is no verdict.
+type finding struct {
+	verdict checker.Verdict
+	reason  string
+	// core holds the operations that show a violation. The first is the one with the wrong reply.
+	core []*op
+}
+
+var valid = finding{verdict: checker.Valid}
+
+// violation returns the finding that the first operation of core is wrong. Elements of core may be nil.
+func violation(core []*op, format string, args ...any) finding {
+	return finding{checker.Invalid, fmt.Sprintf(format, args...), core}
+}
+
+// Judge applies a check to each key of a well-formed history. The Reason of a violation refers to the blocked operation
+// as "it". If the verdict is unknown, rest holds the operations on the undecided keys.
+func Judge(check Check, history []sim.Op, o checker.Options) (report checker.Report, rest []sim.Op) {
+	report = checker.Report{Verdict: checker.Valid, Blocked: -1}
+	for _, p := range divide(history) {
+		p.budget, p.stop = int(o.Budget), o.Stop
+		report.Effort.Keys++
+		report.Effort.Operations += len(p.ops)
+		f := check(p)
+		report.Verdict, report.Reason = report.Verdict.And(f.verdict), cmp.Or(f.reason, report.Reason)
+		switch f.verdict {
+		case checker.Invalid:
+			report.Core, report.Blocked = f.coreIn(history)
+			return report, nil
+		case checker.Unknown:
+			for _, o := range p.ops {
+				rest = append(rest, history[o.index])
+				rest[len(rest)-1].Process = len(rest) - 1
+			}
+		}
+	}
+	return report, rest
+}
+
+// coreIn returns the core of f in the order of the history, and the place of the wrong operation in it.
+func (f *finding) coreIn(history []sim.Op) (core []sim.Op, blocked int) {
+	var indexes []int
+	for _, o := range f.core {
+		if o != nil {
+			indexes = append(indexes, o.index)
+		}
+	}
+	slices.Sort(indexes)
+	indexes = slices.Compact(indexes)
+	for _, i := range indexes {
+		core = append(core, history[i])
+	}
+	return core, slices.Index(indexes, f.core[0].index)
+}
+
+// divide divides a history by key.
+func divide(history []sim.Op) (parts []*part) {
+	all := make([]op, 0, len(history))
+	for i := range history {
+		h := &history[i]
+		o := op{in: h.Input.(*model.Request), call: 2*h.CallSeq + 1, ret: never, index: i}
+		if h.Outcome == sim.OK {
+			o.out, o.ret = h.Output.(*model.Reply), 2*h.ReturnSeq
+		}
+		if h.Outcome == sim.OK || h.Outcome == sim.Unknown && !o.isRead() {
+			all = append(all, o)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b op) int { return cmp.Compare(a.call, b.call) })
+	byKey := make(map[string]*part)
+	for i := range all {
+		p := byKey[all[i].in.Key]
+		if p == nil {
+			p = &part{}
+			byKey[all[i].in.Key], parts = p, append(parts, p)
+		}
+		all[i].id, p.ops = len(p.ops), append(p.ops, &all[i])
+	}
+	return parts
+}
+
+// filter returns the items that satisfy keep.
+func filter[T any](items []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
+}
+
+// sortedBy returns a copy of items, stably sorted by a number.
+func sortedBy[T any](items []T, key func(T) uint64) []T {
+	items = slices.Clone(items)
+	slices.SortStableFunc(items, func(a, b T) int { return cmp.Compare(key(a), key(b)) })
+	return items
+}
+
+// byReturn returns ops in the order of their returns.
+func byReturn(ops []*op) []*op { return sortedBy(ops, func(o *op) uint64 { return o.ret }) }
+
+// sweep calls called and returned in the order of the events, until returned has a finding.
+func (p *part) sweep(called func(*op), returned func(*op) finding) finding {
+	calls := p.ops
+	for _, o := range byReturn(filter(p.ops, func(o *op) bool { return o.out != nil })) {
+		for ; len(calls) > 0 && calls[0].call < o.ret; calls = calls[1:] {
+			called(calls[0])
+		}
+		if f := returned(o); f.verdict != checker.Unknown {
+			return f
+		}
+	}
+	return finding{}
+}
+
+// firstOf returns the finding of the first check that has a verdict, or that of the last one.
+func (p *part) firstOf(checks ...Check) (f finding) {
+	for _, check := range checks {
+		if f = check(p); f.verdict != checker.Unknown {
+			break
+		}
+	}
+	return f
+}
+
+// placed is an operation with the time at which it takes effect.
+type placed struct {
+	*op
+	at uint64
+}
+
+// replay returns valid if the order by time is a linearization: each operation lies between its call and its return,
+// and apply allows each reply. The order must contain every operation with a reply.
+func replay(order []placed, apply func(*op) bool) finding {
+	for _, o := range sortedBy(order, func(o placed) uint64 { return o.at }) {
+		if o.at < o.call || o.at > o.ret || !apply(o.op) {
+			return finding{}
+		}
+	}
+	return valid
+}
