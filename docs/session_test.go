@@ -31,7 +31,7 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 			s.t.Error(err)
 		}
 		return shown
-	case "faults", "walk", "walked", "bugs", "file", "change", "sh", "prints": // other tests check these
+	case "faults", "farm", "walk", "walked", "bugs", "file", "change", "sh", "prints": // other tests check these
 		return shown
 	}
 	if !strings.HasPrefix(word, "guest") { // the modules in scenarios/hosted test these

@@ -1,0 +1,147 @@
+// Package queue keeps a hunt in NATS JetStream. A hunt with the name N uses
+//
+//	the stream schism_N_queue       tasks and results, until they are acknowledged
+//	the stream schism_N_state       the ledger, and the findings of each counted task
+//	the object store schism_N       shrunk cases and reports
+//	the subject schism.N.heartbeat  requests of workers to the coordinator, which are not stored
+//
+// Messages are JSON, compressed with S2. Requests are repeated during an outage, so each may take effect twice.
+package queue
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"regexp"
+	"time"
+
+	"github.com/klauspost/compress/s2"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// Config describes the connection to a hunt.
+type Config struct {
+	// URL lists servers, separated by commas. Name is the name of the hunt.
+	URL, Name string
+	Options   []nats.Option
+	// Patience is the time after which a failing request is given up.
+	Patience time.Duration
+	Log      *log.Logger
+}
+
+// Conn is a connection to a hunt. It is safe for concurrent use, except for Load, Save and Findings.
+type Conn struct {
+	Config
+	nc *nats.Conn
+	js jetstream.JetStream
+	// writer marks the ledgers that this connection saves. revision is the sequence number of the last ledger that it
+	// loaded or saved.
+	writer   string
+	revision uint64
+}
+
+var validName = regexp.MustCompile(`^[A-Za-z0-9-]{1,64}$`)
+
+// Connect connects to a server, and waits if none is reachable. The connection outlasts restarts of servers.
+func Connect(ctx context.Context, config Config) (*Conn, error) {
+	if !validName.MatchString(config.Name) {
+		return nil, fmt.Errorf("the name of a hunt has 1 to 64 letters, digits and dashes, unlike %q", config.Name)
+	}
+	c := &Conn{Config: config, writer: rand.Text()}
+	options := append([]nats.Option{
+		nats.Name("schism " + c.Name), nats.MaxReconnects(-1), nats.ReconnectWait(pause), nats.Timeout(maxTimeout / 4),
+		nats.PingInterval(10 * time.Second),
+		nats.ReconnectBufSize(-1), // a buffered request would be sent after its caller has given up
+		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { c.Log.Print(err) }),
+	}, c.Options...)
+	err := c.retry(ctx, "connecting", func(context.Context) (err error) {
+		c.nc, err = nats.Connect(c.URL, options...)
+		_, network := errors.AsType[*net.OpError](err)
+		if err == nil || network || errors.Is(err, nats.ErrNoServers) || errors.Is(err, io.EOF) {
+			return err
+		}
+		return permanent{err}
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.js, err = jetstream.New(c.nc)
+	return c, err
+}
+
+// Close sends the buffered messages, and closes the connection.
+func (c *Conn) Close() { c.nc.Close() }
+
+func (c *Conn) subject(suffix string) string { return "schism." + c.Name + "." + suffix }
+func (c *Conn) bucket() string               { return "schism_" + c.Name }
+func (c *Conn) queueStream() string          { return c.bucket() + "_queue" }
+func (c *Conn) stateStream() string          { return c.bucket() + "_state" }
+
+// Create creates the streams of the hunt, unless they exist. Zero replicas means 3 in a cluster, and else 1.
+// A message that is neither acknowledged nor extended within ackWait is delivered again.
+func (c *Conn) Create(ctx context.Context, replicas int, ackWait time.Duration) error {
+	if replicas == 0 && c.nc.ConnectedClusterName() != "" {
+		replicas = 3
+	}
+	return c.retry(ctx, "creating the streams", func(ctx context.Context) error {
+		for _, config := range []jetstream.StreamConfig{
+			{Name: c.queueStream(), Subjects: []string{c.subject(tasks + ".*"), c.subject(results + ".*")},
+				Replicas: replicas, Retention: jetstream.WorkQueuePolicy},
+			{Name: c.stateStream(), Subjects: []string{c.subject("ledger"), c.subject("findings.*")},
+				Replicas: replicas, MaxMsgsPerSubject: 1},
+		} {
+			if _, err := c.js.CreateOrUpdateStream(ctx, config); err != nil {
+				return err
+			}
+		}
+		for _, name := range []string{tasks, results} {
+			// The default limits, 1,000 unacknowledged messages and 512 waiting requests, would bound the slots.
+			_, err := c.js.CreateOrUpdateConsumer(ctx, c.queueStream(), jetstream.ConsumerConfig{Durable: name,
+				FilterSubject: c.subject(name + ".*"), AckWait: ackWait, MaxAckPending: -1, MaxWaiting: 1 << 16})
+			if err != nil {
+				return err
+			}
+		}
+		_, err := c.js.CreateOrUpdateObjectStore(ctx,
+			jetstream.ObjectStoreConfig{Bucket: c.bucket(), Replicas: replicas})
+		return err
+	})
+}
+
+// publish stores a message.
+func (c *Conn) publish(ctx context.Context, suffix string, v any) error {
+	data := encode(v)
+	return c.retry(ctx, "storing "+suffix, func(ctx context.Context) error {
+		_, err := c.js.Publish(ctx, c.subject(suffix), data)
+		return err
+	})
+}
+
+// isConflict reports whether a conditional write failed because the subject has another last message.
+func isConflict(err error) bool {
+	e, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && (e.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence ||
+		e.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequenceConstant)
+}
+
+func encode(v any) []byte {
+	text, err := json.Marshal(v)
+	if err != nil {
+		panic("queue: a message is not plain data: " + err.Error())
+	}
+	return s2.Encode(nil, text)
+}
+
+func decode(data []byte, v any) error {
+	text, err := s2.Decode(nil, data)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, v)
+}

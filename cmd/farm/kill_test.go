@@ -1,0 +1,88 @@
+//go:build unix
+
+package farm
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/cmd/farm/internal/ledger"
+)
+
+// brisk are flags of serve for small tasks and quick redelivery.
+const brisk = "--json --task-time 20ms --ack-wait 3s"
+
+// killHunt is a hunt of about 6,000 runs.
+const killHunt = "all --seeds 1-2000"
+
+// killDuringHunt runs three workers. Each time that more runs are counted, it kills and replaces a random one, and
+// calls strike, which may replace serve. Then it checks the result.
+func (s site) killDuringHunt(url, serveFlags string, rounds int, strike func(serve *process) *process) {
+	s.hold()
+	serve := s.start("serve", killHunt, brisk, serveFlags)
+	var workers [3]*process
+	for i := range workers {
+		workers[i] = s.start("work --slots 1 --url", url)
+	}
+	conn, counted := s.connect(url), 0
+	for range rounds {
+		goal, left := counted+1+rand.IntN(200), 0
+		serve.await(conn, func(l *ledger.Ledger) bool {
+			s.allow(20)
+			counted, left = l.Progress()
+			return counted >= goal
+		})
+		if left == 0 {
+			s.Fatal("the hunt is complete before the kills")
+		}
+		s.allow(100)
+		time.Sleep(rand.N(30 * time.Millisecond))
+		i := rand.IntN(len(workers))
+		workers[i].kill()
+		workers[i] = s.start(workers[i].args)
+		serve = strike(serve)
+	}
+	s.release()
+	got := serve.equalsHunt(killHunt)
+	if h := got.Hunt; h.Known == 0 || h.Mutants != 1 || len(got.Cases) != 2 {
+		s.Errorf("the planted bugs gave %d known findings, %d mutants and the cases %v", h.Known, h.Mutants, got.Cases)
+	}
+}
+
+func TestHuntSurvivesKillsOfTheEmbeddedServer(t *testing.T) {
+	t.Parallel()
+	s, address := newSite(t, "planted"), freeAddress()
+	s.killDuringHunt(address, "--listen "+address, 5, func(serve *process) *process {
+		serve.kill()
+		return s.start(serve.args)
+	})
+}
+
+// TestHuntSurvivesKillsInACluster kills each of three servers once, in random order, so that every stream loses its
+// leader. One server is down from the first kill on.
+func TestHuntSurvivesKillsInACluster(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "planted")
+	routes, clients := []string{freeAddress(), freeAddress(), freeAddress()}, make([]string, 3)
+	var servers []*process
+	for _, i := range rand.Perm(3) {
+		name := fmt.Sprint("n", i)
+		clients[i] = freeAddress()
+		s.write(name+".conf", fmt.Sprintf(`server_name: %s, listen: %q, jetstream {store_dir: %[1]s}
+			cluster {name: test, listen: %[3]q, routes: ["nats://%s"]}`,
+			name, clients[i], routes[i], strings.Join(routes, `", "nats://`)))
+		servers = append(servers, s.start("nats-server", name+".conf"))
+	}
+	url, killed := strings.Join(clients, ","), 0
+	s.killDuringHunt(url, "--url "+url, len(servers), func(serve *process) *process {
+		servers[killed].kill()
+		if killed > 0 {
+			s.start(servers[killed-1].args)
+		}
+		killed++
+		return serve
+	})
+}
