@@ -92,7 +92,7 @@ func (q *quorumRules) Observe(_ sim.View, st *sim.StepInfo) error {
 func (q *quorumRules) elected(g *ghost, own vote) error {
 	s := q.split
 	q.elects = true
-	others := upTo(len(s.ghosts)) &^ q.voters[own]
+	others := upTo(len(s.ghosts)) &^ q.voters[own] &^ q.unseenVoters(own.reign)
 	if len(s.leaderOf) > 1 && s.settled().is.Quorum(others) &&
 		(g.changes == nil || s.asOf(g, q.governing(g)).is.Quorum(others)) {
 		return sim.Violatef(electedWithoutQuorum, "%s leads reign %d with the votes of %v; the others are a quorum",
@@ -107,6 +107,20 @@ func (q *quorumRules) elected(g *ghost, own vote) error {
 			own.node, own.reign, p, s.chain[p].reign)
 	}
 	return nil
+}
+
+// unseenVoters returns the servers that have left a reign without showing a vote in it. They may still have cast one: a
+// server can handle several messages before its view changes.
+func (q *quorumRules) unseenVoters(reign sim.Reign) (set ServerSet) {
+	for i := range q.servers {
+		if q.servers[i].vote.reign > reign {
+			set |= 1 << i
+		}
+	}
+	for i := range q.servers {
+		set &^= q.voters[vote{reign, sim.Server(i + 1)}]
+	}
+	return set
 }
 
 // governing returns the position whose membership g uses.
