@@ -7,6 +7,7 @@ const (
 	singleServerRead = "https://github.com/etcd-io/raft/pull/105"
 	leaseRead        = "https://github.com/etcd-io/raft/issues/166"
 	electionDeadlock = "https://github.com/etcd-io/etcd/issues/12359"
+	overtakenChange  = "https://github.com/etcd-io/etcd/issues/11510"
 	unreported       = "a bug of the library with no public report that we know of"
 )
 
@@ -15,6 +16,8 @@ var unreportedSettings = []string{"single-voter true", "step-down-on-removal fal
 // known lists the violations that release 3.7.0 of the library causes.
 var known = []scenarios.KnownFinding{
 	{ID: "dual-serve", Servers: 1, Reason: singleServerRead},
+	{ID: "serializable-reads", Servers: 1, Reason: singleServerRead},
+	{ID: "panic:v3.(*raft).applyConfChange", Marks: []string{markOvertaken}, Reason: overtakenChange},
 	{ID: "dual-serve", Settings: unreportedSettings, Reason: unreported},
 	{ID: "minority-ack", Settings: unreportedSettings, Reason: unreported},
 	{ID: "served-without-quorum", Settings: unreportedSettings, Reason: unreported},

@@ -26,6 +26,13 @@ func TestKnownFindingsAreStillFound(t *testing.T) {
 	}
 }
 
+func TestOvertakenChangeIsKnown(t *testing.T) {
+	r := Table.Must("etcdraft/dense-members").Run(1002073, scenarios.Options{})
+	if r.Known == nil || r.Known.Reason != overtakenChange {
+		t.Errorf("known: %v, violations: %v", r.Known, r.Violations)
+	}
+}
+
 func TestFormerFalseAlarmsAreClean(t *testing.T) {
 	for _, test := range []struct {
 		scenario string
@@ -33,6 +40,7 @@ func TestFormerFalseAlarmsAreClean(t *testing.T) {
 		why      string
 	}{
 		{"etcdraft/members", 701479, "a follower answers through a leader that has not applied the last change"},
+		{"etcdraft/late", 1000021, "a voter passes two terms in one Ready, so its view never shows the first vote"},
 		{"etcdraft/members", 701730, "a client asks three removed servers in a row"},
 	} {
 		if r := Table.Must(test.scenario).Run(test.seed, scenarios.Options{}); r.ID() != scenarios.Clean {

@@ -81,7 +81,7 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 			if y.Members.Ops == 0 {
 				return nil
 			}
-			return []sim.Observer{deadlocks{r}}
+			return []sim.Observer{deadlocks{r}, overtakings{r}}
 		},
 		Judge: func(history []sim.Op, budget checker.Budget) []checker.Report {
 			reports := kvspec.JudgeKnowing(history, c.memory.witness.told, budget)
