@@ -2,8 +2,10 @@ package lesson
 
 import (
 	"slices"
+	"time"
 
-	"schism/scenarios/recording"
+	"schism/scenarios/lesson/internal/film"
+	"schism/sim"
 )
 
 // Challenge is a task for the reader of the page. Whether it is solved is decided by the run.
@@ -17,7 +19,7 @@ type Challenge struct {
 	Question string   `json:"question"`
 	Answers  []string `json:"answers"`
 	Right    int      `json:"right"`
-	// Par is the smallest number of faults that solves it.
+	// Par is the number of moves in the solution.
 	Par int `json:"par"`
 	// Why explains the result, once it is solved.
 	Why string `json:"why"`
@@ -26,8 +28,12 @@ type Challenge struct {
 	Start    Experiment `json:"start"`
 	Solution Experiment `json:"solution"`
 
-	// solved reports whether a run solves the challenge, and describes the run in one sentence.
-	solved func(s scene) (bool, string)
+	// goal grades a run. The reader begins at the time begin, and moves lead from Start to Solution.
+	goal  func(f *film.Film) result
+	begin time.Duration
+	moves []move
+	// panel is the view beside the stage; see step.
+	panel string
 }
 
 // Grade is the result of a try.
@@ -37,13 +43,18 @@ type Grade struct {
 	Text string `json:"text"`
 }
 
-// Grade decides whether the recorded run of x solves the challenge.
-func (c *Challenge) Grade(x *Experiment, r *recording.Recording) Grade {
+// result is a grade, with the time at which the goal is reached.
+type result struct {
+	Grade
+	At sim.Time `json:"at"`
+}
+
+// grade decides whether f, the run of x, solves the challenge.
+func (c *Challenge) grade(x *Experiment, f *film.Film) result {
 	for _, s := range x.Switches {
-		if !slices.Contains(c.Start.Switches, s) && !slices.Contains(c.Solution.Switches, s) {
-			return Grade{Text: "This challenge is about servers that work in another way: put the switches back."}
+		if !slices.Contains(c.Start.Switches, s) {
+			return hint("This challenge needs its own rules: put the switches back.")
 		}
 	}
-	solved, text := c.solved(scene{r, len(x.Work)})
-	return Grade{solved, text}
+	return c.goal(f)
 }

@@ -1,33 +1,58 @@
 package lesson
 
-import "testing"
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
 
-// TestChallenges checks that each challenge is unsolved at first, and that its solution solves it.
+	"schism/scenarios/lesson/internal/film"
+)
+
+func filmOf(t *testing.T, x Experiment) *film.Film {
+	t.Helper()
+	f, err := x.film()
+	if err != nil {
+		t.Fatalf("%v: %+v", err, x)
+	}
+	return f
+}
+
+// TestChallenges checks that each challenge needs all moves of its solution, and pins the hints and the explanation.
 func TestChallenges(t *testing.T) {
-	for i := range Challenges {
-		c := &Challenges[i]
-		t.Run(c.Name, func(t *testing.T) {
-			for _, try := range []struct {
-				name   string
-				x      *Experiment
-				solved bool
-			}{{"start", &c.Start, false}, {"solution", &c.Solution, true}} {
-				r, err := try.x.Run()
-				if err != nil {
-					t.Fatalf("%s: %v", try.name, err)
-				}
-				g := c.Grade(try.x, r)
-				if g.Solved != try.solved || g.Text == "" {
-					t.Errorf("%s: solved is %v, want %v: %s", try.name, g.Solved, try.solved, g.Text)
-					for _, m := range r.Moments {
-						t.Log(m.At, m.Text)
-					}
-					for _, o := range r.Ops {
-						t.Log(o)
-					}
-				}
-				t.Log(try.name, g.Text)
+	var b strings.Builder
+	for _, c := range Challenges {
+		fmt.Fprintf(&b, "%s: %s\n", c.Name, c.Task)
+		for i, m := range c.moves {
+			g := c.Grade(new(c.Start.with(c.moves[:i]...)), nil)
+			if fmt.Fprintf(&b, "  hint: %s\n  %s\n", g.Text, m.text); g.Solved {
+				t.Errorf("%s is solved after %d moves", c.Name, i)
 			}
-		})
+		}
+		f := filmOf(t, c.Solution)
+		g := c.grade(&c.Solution, f)
+		if !g.Solved {
+			t.Errorf("%s is not solved: %v", c.Name, f.Beats)
+		}
+		fmt.Fprintf(&b, "  solved: %s\n  digest: %s\n%s", g.Text, f.Digest, facts(f, g.At, c.panel, false))
+	}
+	compareWithFile(t, "challenges.txt", b.String())
+}
+
+func TestGradesOfOtherTries(t *testing.T) {
+	locked := blue("zab", 5).with(ask(1500, 1, "lock"), ask(1700, 1, "put color green"), split(2000, 1))
+	for _, try := range []struct {
+		challenge, want string
+		x               Experiment
+	}{
+		{"lock", "before c1 heard of its expiry", locked.with(ask(7000, 2, "lock"))},
+		{"lock", "c1 learnt of the expiry first", locked.with(heal(5000), ask(7000, 2, "lock"))},
+		{"lose-unsaved", "Cut the leader off", first("raft")}, // the client repeats the dropped write
+		{"freeze", "put the switches back", opening.on(halfIsEnough)},
+	} {
+		i := slices.IndexFunc(Challenges, func(c Challenge) bool { return c.Name == try.challenge })
+		if g := Challenges[i].Grade(&try.x, nil); !strings.Contains(g.Text, try.want) {
+			t.Errorf("%s: got %q, want %q", try.challenge, g.Text, try.want)
+		}
 	}
 }

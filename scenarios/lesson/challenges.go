@@ -1,210 +1,178 @@
 package lesson
 
-import "slices"
+import (
+	"cmp"
+	"time"
 
-// cluster returns an experiment with five servers and two clients. Each client writes once, a second after the start.
-func cluster(protocol string) Experiment {
-	return Experiment{Protocol: protocol, Servers: 5, Seed: 1, Seconds: 9,
-		Work: [][]string{{"1s put z 1.1"}, {"1s put y 2.1"}}}
-}
-
-// with returns x with more faults, one a line, and more work for the clients.
-func (x Experiment) with(schedule string, work ...[]string) Experiment {
-	x.Schedule += schedule
-	x.Work = slices.Clone(x.Work)
-	for i, more := range work {
-		x.Work[i] = append(slices.Clip(x.Work[i]), more...)
-	}
-	return x
-}
-
-// on returns x with more switches on.
-func (x Experiment) on(switches ...string) Experiment {
-	x.Switches = append(slices.Clip(x.Switches), switches...)
-	return x
-}
-
-// halves is the fault that separates the leader n5, n1 and the client c1 from all others.
-const halves = "2.5s split {n1 n5 c1} | {n2 n3 n4 c2}\n"
+	"schism/scenarios/lesson/internal/film"
+)
 
 // Challenges lists the challenges in their order.
-var Challenges = []Challenge{
+var Challenges = withSolutions([]Challenge{
 	{
-		Name: "freeze", Title: "Freeze the minority", Par: 1, solved: frozen,
-		Task:     "Cut the servers in two so that a write waits on one side and is saved on the other.",
-		Question: "Which side can go on?",
+		Name: "freeze", Title: "Freeze the minority", goal: frozen, Start: blue("raft", 5),
+		Task: "Partition the servers so that a write is stuck on one side, and another one commits on the " +
+			"other.",
+		Question: "Which side can continue?",
 		Answers:  []string{"The side with the leader", "The side with more than half", "Both"}, Right: 1,
-		Why: "A write is saved once more than half of all servers have it. Two of five cannot reach that number, " +
-			"whoever leads them.",
-		Start:    cluster("raft"),
-		Solution: cluster("raft").with(halves, []string{"2s put z 1.2"}, []string{"3s put x 2.2"}),
+		Why: "A leader commits its entry once a quorum has acknowledged it. A minority cannot, even with the " +
+			"leader.",
+		moves: []move{drag(2000, 1, 5), ask(2000, 1, "put color green"), ask(2000, 2, "delete color")},
 	},
 	{
-		Name: "two-leaders", Title: "Two leaders at once", Par: 1, solved: twoLeaders,
+		Name: "two-leaders", Title: "Two leaders at once", goal: twoLeaders, Start: blue("raft", 5).paper(),
 		Task:     "Make two servers believe at the same time that they lead.",
-		Question: "Does it do harm?",
-		Answers:  []string{"Yes: both save writes", "No: only one of them can save anything"}, Right: 1,
-		Why: "They lead different terms, and every vote belongs to one term. The older leader reaches no majority, " +
-			"so it saves nothing, and steps down as soon as it notices.",
-		Start:    cluster("raft"),
-		Solution: cluster("raft").with(halves),
+		Question: "Is that split-brain?",
+		Answers:  []string{"Yes: both commit", "No: only one can commit new writes"}, Right: 1,
+		Why: "A quorum has moved to the new term and rejects the old leader, which therefore commits no new " +
+			"write.",
+		moves: []move{drag(2000, 5)},
 	},
 	{
-		Name: "lose-unsaved", Title: "Lose a write that was not saved", Par: 1, solved: dropped,
-		Task:     "Make a leader take a write, and make all servers forget it.",
-		Question: "Is that a fault of the cluster?",
-		Answers:  []string{"Yes: the write was in a log", "No: nobody was told that it was saved"}, Right: 1,
-		Why: "An entry in a log is a wish. Only a majority makes it a fact, and only then the client is told. The " +
-			"new " +
-			"leader's log replaces the wish.",
-		Start: cluster("raft"),
-		Solution: cluster("raft").with(halves+"8s split {c1} | {n1 n2 n3 n4 n5 c2}\n4s heal\n",
-			[]string{"1.6s put z 1.2"}, []string{"2s put x 2.2"}),
+		Name: "lose-unsaved", Title: "Lose an uncommitted write", goal: dropped, Start: blue("raft", 5),
+		Task:     "Make a leader append a write, and then make it vanish from every log.",
+		Question: "Is that a bug?",
+		Answers:  []string{"Yes: the write was in a log", "No: it was never confirmed"}, Right: 1,
+		Why:   "An entry is only a proposal until it is committed. The log of the new leader overwrites it.",
+		moves: []move{drag(2000, 1, 5), ask(2000, 1, "put color green"), heal(4000)},
 	},
 	{
-		Name: "lose-saved", Title: "Try to lose a saved write", Par: 2, solved: kept,
-		Task:     "A client was told that its write is saved. Choose who goes on, so that the write is lost.",
+		Name: "lose-saved", Title: "Try to lose a committed write", goal: kept, Start: greenOnThree,
+		Task:     "n2, n3 and n4 have committed color = green. Choose three servers to continue without it.",
 		Question: "Can you do it?",
-		Answers:  []string{"Yes, with the right three servers", "No, not with any three"}, Right: 1,
-		Why: "Three have the write, and three go on. That makes six, and there are five servers: one is in both. It " +
-			"votes for nobody who knows less than itself.",
-		Start: cluster("raft").with(halves, nil, []string{"2.5s put x 2.2"}),
-		Solution: cluster("raft").with(halves+"5.5s heal\n5.501s split {n1 n5 n2 c1} | {n3 n4 c2}\n", nil,
-			[]string{"2.5s put x 2.2"}),
+		Answers:  []string{"Yes, with the right three", "No, not with any three"}, Right: 1,
+		Why: "Any three include one that has the write, and it refuses to vote for a server whose log is " +
+			"behind.",
+		begin: 4 * time.Second, panel: "overlap", moves: []move{split(4000, 1, 3, 5).byDragging(4000, "left", 3)},
 	},
 	{
-		Name: "old-leader", Title: "An old answer from a leader", Par: 1, solved: oldFromLeader,
-		Task:     "These leaders answer reads without asking whether they still lead. Make a client read an old value.",
-		Question: "How can a leader not know that it was replaced?",
-		Answers:  []string{"Its messages are late or lost", "It has crashed", "It has voted for another"}, Right: 0,
-		Why: "The other side can elect a leader and write without a word to the old one. A leader that answers from " +
-			"its own copy tells what was true once.",
-		Start: cluster("raft").on("unchecked-reads", "no-check-quorum"),
-		Solution: cluster("raft").on("unchecked-reads", "no-check-quorum").with(halves,
-			[]string{"4s get y"}, []string{"2s put y 2.2"}),
+		Name: "old-leader", Title: "A stale read from a leader", goal: staleFromLeader,
+		Start:    blue("raft", 5).on("unchecked-reads", "no-check-quorum"),
+		Task:     "These leaders answer reads without consulting a quorum. Make a client read a stale value.",
+		Question: "How can a leader miss that it was replaced?",
+		Answers:  []string{"Messages are late or lost", "It has voted for another"}, Right: 0,
+		Why:   "The other side elects a leader and commits without the old leader, whose copy becomes stale.",
+		moves: readAtOldLeader,
 	},
 	{
-		Name: "fresh-reads", Title: "No old answer", Par: 1, solved: freshOrNothing,
-		Task:     "Now leaders ask a majority before they answer. Do the same, and see what the client gets.",
-		Question: "What does a client get that asks the old leader?",
-		Answers:  []string{"The old value", "The new value", "Nothing until the cut is mended"}, Right: 2,
-		Why: "Before it answers, the leader asks a majority whether it still leads (ReadIndex). On the smaller side " +
-			"nobody can say yes, so the read waits. An old answer would have been quicker, and wrong.",
-		Start: cluster("raft").on("no-check-quorum"),
-		Solution: cluster("raft").on("no-check-quorum").with(halves,
-			[]string{"4s get y"}, []string{"2s put y 2.2"}),
+		Name: "fresh-reads", Title: "No stale read", goal: freshOrNothing, Start: blue("raft", 5).on("no-check-quorum"),
+		Task:     "These leaders consult a quorum before each read. Try to read a stale value from a replaced leader.",
+		Question: "What does the client get?",
+		Answers:  []string{"The old value", "The new value", "No value"}, Right: 2,
+		Why:   "A quorum must first confirm that the server still leads (ReadIndex). A minority cannot.",
+		moves: readAtOldLeader,
 	},
 	{
-		Name: "sync", Title: "ZooKeeper: an old value, and the cure", Par: 1, solved: oldThenSynced,
-		Task:     "Make a client read an old value from a server that lags, and then the newest one.",
-		Question: "Is ZooKeeper wrong to answer with an old value?",
-		Answers:  []string{"Yes", "No: it promises each client its own order, not the newest value"}, Right: 1,
-		Why: "Every ZooKeeper server answers reads from its own copy, which is quick. A sync makes the server catch " +
-			"up with the leader first.",
-		Start: cluster("zab"),
-		Solution: cluster("zab").with("3s links n5 -> n1 latency 400ms\n", []string{"2.1s put y 1.2"},
-			[]string{"2.2s get y", "0s get y synced"}),
+		Name: "sync", Title: "ZooKeeper: a stale read, and sync", goal: staleThenSynced, Start: blue("zab", 5),
+		Task:     "Make c2 read a stale value from a server that lags, and then the newest one.",
+		Question: "Is the stale read a bug?",
+		Answers:  []string{"Yes", "No: reads are not promised to be fresh"}, Right: 1,
+		Why: "Sync makes the server catch up with its leader. It consults no quorum, so a read can still be " +
+			"stale if that leader has just been replaced.",
+		moves: laggingRead,
 	},
 	{
-		Name: "three-by-three", Title: "Nine servers, and nobody goes on", Par: 1, solved: nobodyGoesOn,
-		Task:     "Cut nine servers so that no side can save a write.",
-		Question: "How many servers does a write need, of nine?",
-		Answers:  []string{"3", "4", "5"}, Right: 2,
-		Why:   "Five of nine. More servers bear more losses, but not more cuts: three threes have no majority.",
-		Start: nine(cluster("raft")),
-		Solution: nine(cluster("raft")).with("2.5s split {n1 n2 n3 c1} | {n4 n5 n6 c2} | {n7 n8 n9}\n",
-			[]string{"2s put z 1.2"}),
+		Name: "three-by-three", Title: "Nine servers, all frozen", goal: allFrozen, Start: blue("raft", 9),
+		Task:     "Partition nine servers so that no side can commit, and show it with a write.",
+		Question: "How many parts does that take?",
+		Answers:  []string{"Two", "Three", "Five"}, Right: 1,
+		Why: "Of two parts, one always has five. More servers tolerate more crashes, but not every partition.",
+		moves: []move{fault(2000, "split {n1 n2 n3 c1} | {n4 n5 n6 c2} | {n7 n8 n9 c3}").
+			instruction(2000, "choose “three” parts in the headline"), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "four", Title: "Four servers are no better than three", Par: 1, solved: nobodyGoesOn,
-		Task:     "Cut four servers with one cut so that both sides freeze. Then try the same with five.",
-		Question: "How many of four servers may fail?",
-		Answers:  []string{"1, as of three", "2"}, Right: 0,
-		Why: "More than half of four is three. The fourth server costs money and bears no further loss; the fifth " +
-			"does.",
-		Start:    four(cluster("raft")),
-		Solution: four(cluster("raft")).with("2.5s split {n1 n2 c1} | {n3 n4 c2}\n", []string{"2s put z 1.2"}),
+		Name: "four", Title: "Four servers are no better than three", goal: allFrozen, Start: blue("raft", 4),
+		Task:     "Freeze four servers with a single cut, and show it with a write.",
+		Question: "Could a single cut freeze five?",
+		Answers:  []string{"No", "Yes"}, Right: 0,
+		Why:   "An even number can split into equal halves. Of five servers, one side always has three.",
+		moves: []move{drag(2000, 1, 4), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "comes-back", Title: "The one that comes back", Par: 2, solved: deposed,
-		Task:     "These servers campaign without asking first. Make one that was alone depose a healthy leader.",
-		Question: "Why does a leader obey a server that was cut off?",
-		Answers:  []string{"Because its term is higher", "Because its log is longer"}, Right: 0,
-		Why: "A server that is alone starts one election after the other, each with a higher term. When it comes " +
-			"back, everybody takes over that term. With pre-vote it asks first whether it could win, and stays quiet.",
-		Start: cluster("raft").on("no-pre-vote", "no-check-quorum"),
-		Solution: cluster("raft").on("no-pre-vote", "no-check-quorum").with("2.5s split {n1} | {n2 n3 n4 n5 c1 " +
-			"c2}\n5s heal\n"),
+		Name: "comes-back", Title: "The server that comes back", goal: deposed, Start: blue("raft", 5).paper(),
+		Task:     "These servers have no pre-vote. Make a server that was cut off depose a healthy leader.",
+		Question: "Why would the leader yield?",
+		Answers:  []string{"The other's term is higher", "The other's log is longer"}, Right: 0,
+		Why: "Each failed election raises the lone server's term. With pre-vote it first asks whether it could " +
+			"win, and keeps its term.",
+		moves: []move{drag(2000, 1), heal(4000)},
 	},
 	{
-		Name: "deaf", Title: "A leader that hears nobody", Par: 1, solved: deaf,
-		Task:     "Stop all five servers with a cut in one direction only. These leaders do not check their majority.",
+		Name: "deaf", Title: "A leader that hears nothing", goal: deaf, Start: blue("raft", 5).on("no-check-quorum"),
+		Task:     "These leaders never step down on their own. Freeze all five by cutting links in one direction.",
 		Question: "Which links do you cut?",
 		Answers:  []string{"Those from the leader", "Those to the leader"}, Right: 1,
-		Why: "The others hear the leader and wait. The leader never hears that anybody has its entries. A leader " +
-			"that " +
-			"checks its majority steps down, and the others elect one that hears.",
-		Start:    cluster("raft").on("no-check-quorum"),
-		Solution: cluster("raft").on("no-check-quorum").with("2.5s cut {n1 n2 n3 n4} -> n5\n"),
+		Why: "Its heartbeats prevent an election, but no acknowledgment reaches it. With check-quorum it would " +
+			"step down.",
+		moves: []move{fault(2000, "cut {n1 n2 n3 n4} -> n5").
+			instruction(2000, "click n5 and let the messages to it “never arrive”")},
 	},
 	{
-		Name: "old-terms", Title: "A saved write that is lost after all", Par: 2, solved: lost,
-		Task: "These leaders count copies of entries from earlier terms, too. x = 1.2 is from term 1, and saved by " +
-			"the " +
-			"leader of term 3. Find the moment at which a new cut makes all servers forget it.",
-		Question: "How can three of five have an entry, and a server without it win?",
+		Name: "old-terms", Title: "Figure 8: a committed write is lost", Start: figureEight,
+		goal: violates(film.LeaderCompleteness,
+			"Step to the commit of green. Then give n3 a quorum, before the entry of term 3 spreads."),
+		Task: "These leaders wrongly commit entries of earlier terms by counting copies. Let n5 commit green, " +
+			"and then elect a leader without it.",
+		Question: "How could n3 win?",
 		Answers:  []string{"Its last entry has a later term", "It votes twice"}, Right: 0,
-		Why: "A server votes for whoever has the later last entry, and n3 has one of term 2. So a leader must not " +
-			"count copies of old entries: it commits them together with one of its own term (Raft, figure 8).",
-		Start:    figureEight(""),
-		Solution: figureEight("1.935s heal\n1.9351s split {n2 n3 n4 c2} | {n1 n5 c1}\n"),
+		Why: "n3's no-op of term 2 beats green of term 1. So Raft commits an old entry only together with one " +
+			"of the leader's own term (figure 8 of the paper).",
+		begin: 2500 * time.Millisecond, panel: "logs", moves: []move{split(2513, 1, 5).byDragging(2513, "right", 2, 4)},
 	},
 	{
-		Name: "truncate", Title: "ZooKeeper: a proposal that never was", Par: 2, solved: truncated,
-		Task: "Make a ZAB leader propose a write that it cannot copy, and watch what happens to it when it comes " +
-			"back.",
+		Name: "truncate", Title: "ZooKeeper: a discarded proposal", goal: dropped, Start: blue("zab", 5),
+		Task:     "Make a ZAB leader propose a write that reaches no quorum, and let it rejoin under a new leader.",
 		Question: "What happens to the proposal?",
-		Answers:  []string{"The new leader takes it over", "Its server removes it"}, Right: 1,
-		Why: "The new leader tells everybody who follows it to cut off what its own history does not have (TRUNC). " +
-			"Nobody was told that the write was saved.",
-		Start:    cluster("zab"),
-		Solution: cluster("zab").with(halves+"5s heal\n", []string{"1.6s put z 1.2"}, []string{"2s put x 2.2"}),
+		Answers:  []string{"The new leader adopts it", "It is removed"}, Right: 1,
+		Why: "Before a follower serves clients, the leader brings its log in line, and discards entries that " +
+			"the leader lacks.",
+		panel: "logs", moves: []move{drag(2000, 1, 5), ask(2000, 1, "put color green"), heal(4000)},
 	},
 	{
-		Name: "lock", Title: "Two clients hold the lock", Par: 1, solved: twoHolders,
-		Task: "A client holds a lock as long as its session lives. Give the lock to a second one while the first " +
-			"believes in it.",
-		Question: "Can a lock service alone keep two clients apart?",
-		Answers:  []string{"Yes", "No: whatever they write to has to check, too"}, Right: 1,
-		Why: "The session ends on the side with the majority, and the first client cannot hear of it. So let " +
-			"whatever " +
-			"the lock protects remember the newest zxid that it has seen, and refuse older ones: a fencing token.",
-		Start:    cluster("zab").with("", []string{"0s lock"}),
-		Solution: cluster("zab").with(halves, []string{"0s lock"}, []string{"6s lock"}),
+		Name: "lock", Title: "Two clients hold the lock", goal: twoHolders,
+		Start:    blue("zab", 5).with(ask(1500, 1, "lock")),
+		Task:     "c1 holds the lock as long as its session lives. Give the lock to c2 before c1 hears of losing it.",
+		Question: "Can a lock alone keep them apart?",
+		Answers:  []string{"Yes", "No: the storage must check, too"}, Right: 1,
+		Why:   "The quorum ends the session without c1. The storage must refuse the older zxid: a fencing token.",
+		panel: "data", moves: []move{drag(2000, 1), ask(5000, 2, "lock")},
 	},
 	{
-		Name: "half", Title: "When half is enough", Par: 1, solved: broken,
-		Task:     "Here half of the servers count as a majority. Find a run in which a guarantee breaks.",
-		Question: "What breaks?",
-		Answers:  []string{"Both sides save writes", "Nobody can save a write"}, Right: 0,
-		Why: "Two groups of more than half always share a server. Two halves need not: each goes on without the " +
-			"other.",
-		Start: four(cluster("raft")).on("half-is-enough"),
-		Solution: four(cluster("raft")).on("half-is-enough").with(
-			"2.5s split {n1 n2 c1} | {n3 n4 c2}\n", []string{"2s put z 1.2"}, []string{"2s put z 2.2"}),
+		Name: "half", Title: "Split-brain: when half is enough", Start: blue("raft", 4).on(halfIsEnough),
+		goal: violates(film.StateMachineSafety,
+			"Give each side two servers, and let the old leader's client write."),
+		Task:     "Here two of four servers count as a quorum. Make the committed logs differ.",
+		Question: "What goes wrong in a 2 | 2 partition?",
+		Answers:  []string{"Both sides commit", "Neither side commits"}, Right: 0,
+		Why:   "Two majorities always share a server. Two halves need not, so each continues without the other.",
+		panel: "logs", moves: []move{drag(2000, 1, 4), ask(2000, 1, "put color green")},
 	},
-}
+})
 
-// nine returns x with nine servers, four with four.
-func nine(x Experiment) Experiment { x.Servers = 9; return x }
-func four(x Experiment) Experiment { x.Servers = 4; return x }
+var (
+	greenOnThree    = blue("raft", 5).with(split(2200, 1, 5), ask(3400, 2, "put color green"))
+	readAtOldLeader = []move{drag(2000, 5), ask(3000, 2, "put color green"), ask(4000, 1, "get color")}
+	laggingRead     = []move{delayToN2(2000), ask(3000, 1, "put color green"), ask(3200, 2, "get color"),
+		ask(3300, 2, "get color synced")}
+)
 
-// figureEight returns the run of figure 8 of the Raft paper up to its last step, with more faults.
+// figureEight is figure 8 of the Raft paper up to its last step.
 //
-//  1. The leader n5 takes a write, which only n1 gets.
-//  2. n3 wins an election, and is cut off before it has told anybody of its first entry.
-//  3. n5 leads again and copies the old write to n2 and n4.
-func figureEight(more string) Experiment {
-	return cluster("raft").on("commit-old-terms").with("1.2s split {n1 n5 c1} | {n2 n3 n4 c2}\n"+
-		"1.5211s heal\n1.5212s split {n3 c2} | {n1 n2 n4 n5 c1}\n"+more, []string{"300ms put x 1.2"})
+//  1. The leader n5 appends a write, which only n1 gets.
+//  2. n3 wins term 2, and is cut off before its first entry has reached another server.
+//  3. n5 wins term 3, and copies the old write to n2 and n4.
+var figureEight = blue("raft", 5).paper().on("commit-old-terms").with(
+	split(2000, 1, 5), ask(2000, 1, "put color green"), fault(2200, "provoke n3 timeout"),
+	split(2227, 1, 2, 4, 5), fault(2450, "provoke n5 timeout"))
+
+// withSolutions completes challenges from their moves.
+func withSolutions(all []Challenge) []Challenge {
+	for i := range all {
+		c := &all[i]
+		c.Solution, c.begin = c.Start.with(c.moves...), cmp.Or(c.begin, 2*time.Second)
+		for _, m := range c.moves {
+			c.Par += m.count
+		}
+	}
+	return all
 }

@@ -4,49 +4,29 @@ import (
 	"encoding/json"
 	"os"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 )
 
-// digestsFile has the digests of the solutions of all challenges. The tests of the page in a browser and under Node
-// read it, too: a run is the same everywhere.
-const digestsFile = "testdata/digests.json"
-
-// solved is an experiment with the digest of its run.
-type solved struct {
-	Experiment Experiment `json:"experiment"`
-	Digest     string     `json:"digest"`
-}
-
-// TestDigestsAreTheSameEverywhere compares the runs of this machine with those that were recorded.
-// UPDATE_DIGESTS=1 writes new ones, after a change that is meant to change runs.
+// TestDigestsAreTheSameEverywhere runs released experiments, for the page and under the harness. The tests of the page
+// read the same file in a browser and under Node. A link stores its digest, so these runs must not change.
 func TestDigestsAreTheSameEverywhere(t *testing.T) {
-	var got []solved
-	for _, c := range Challenges {
-		r, err := c.Solution.Run()
-		if err != nil {
-			t.Fatalf("%s: %v", c.Name, err)
-		}
-		got = append(got, solved{c.Solution, r.Digest})
-	}
-	if os.Getenv("UPDATE_DIGESTS") != "" {
-		text, err := json.MarshalIndent(got, "", "  ")
-		if err == nil {
-			err = os.WriteFile(digestsFile, append(text, '\n'), 0o644)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	text, err := os.ReadFile(digestsFile)
+	text, err := os.ReadFile("testdata/digests.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var want []solved
-	if err := json.Unmarshal(text, &want); err != nil {
+	var recorded []struct {
+		Experiment Experiment
+		Digest     string
+	}
+	if err := json.Unmarshal(text, &recorded); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("the runs are not the recorded ones (-recorded +now):\n%s", diff)
+	for _, want := range recorded {
+		r, err := want.Experiment.Run()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if f := filmOf(t, want.Experiment); f.Digest != want.Digest || r.Digest != want.Digest {
+			t.Errorf("got %s on the page and %s under the harness, want %+v", f.Digest, r.Digest, want)
+		}
 	}
 }

@@ -3,331 +3,263 @@ package lesson
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/scenarios/lesson/internal/film"
+	"schism/sim"
 )
 
-// The goals of the challenges, one function each. They examine only the run: a challenge is solved by any faults that
-// lead to the situation.
+// The goals of the challenges. They examine only the run, so any moves that lead to the situation are a solution.
 
-// frozen: during one cut, a write on the side without a majority waits, and one on the other side is saved.
-func frozen(s scene) (bool, string) {
-	said := "Cut the servers in two, and let a client write on each side."
-	for _, cut := range s.spans() {
-		waits, saved := "", ""
-		for i := range s.Ops {
-			o := &s.Ops[i]
-			key, value, writes := write(o.Text)
-			if !writes || o.Called < cut.from || o.Called >= cut.to {
-				continue
-			}
-			majority := s.most(len(s.side(o.Client, &cut)))
-			if done(o, cut.to) && majority {
-				saved = key + " = " + value
-			} else if !majority && !done(o, cut.to) {
-				waits = key + " = " + value
-			}
-		}
-		if waits != "" && saved != "" {
-			return yes("%s waits, and %s is saved.", waits, saved)
-		}
-	}
-	return false, said
+func solved(at sim.Time, format string, args ...any) result {
+	return result{Grade{true, fmt.Sprintf(format, args...)}, at}
 }
 
-// twoLeaders: two servers believe at the same time that they lead.
-func twoLeaders(s scene) (bool, string) {
-	all := s.rules()
-	for i, a := range all {
-		for _, b := range all[i+1:] {
-			if from, to := max(a.from, b.from), min(a.to, b.to); a.server != b.server && from < to {
-				both := s.at(min(to, s.last())).Sub(s.at(from))
-				return yes("%s (%s %d) and %s (%s %d) both lead for %.2f s.", s.Nodes[a.server], s.Reign,
-					a.reign, s.Nodes[b.server], s.Reign, b.reign, both.Seconds())
+func hint(format string, args ...any) result {
+	return result{Grade: Grade{Text: fmt.Sprintf(format, args...)}}
+}
+
+// beats returns the beats of one kind.
+func beats(f *film.Film, kind film.Kind) []film.Beat {
+	return slices.DeleteFunc(slices.Clone(f.Beats), func(b film.Beat) bool { return b.Kind != kind })
+}
+
+// stuckFor is the time without an answer that shows that an operation is stuck.
+const stuckFor = 500 * time.Millisecond
+
+// stuck reports whether the client of an operation was on a frozen side, and had no answer after stuckFor.
+func stuck(f *film.Film, op *film.Op) bool {
+	until := op.Call.Add(stuckFor)
+	for _, at := range []sim.Time{op.Call, until} {
+		if n := f.Network.At(at); n.Homes[op.Client] == film.None || n.Sides[n.Homes[op.Client]].Live {
+			return false
+		}
+	}
+	return until <= f.End && (op.Outcome != sim.OK || op.Return > until)
+}
+
+func updates(op *film.Op) bool { return op.Work.Verb == cluster.Put || op.Work.Verb == cluster.Delete }
+
+// frozen: a write is stuck on one side of a partition, and another one commits during a partition.
+func frozen(f *film.Film) result {
+	i := slices.IndexFunc(f.Ops, func(op *film.Op) bool { return updates(op) && stuck(f, op) })
+	if i < 0 {
+		return hint("Drag a server aside. Then click the client on the smaller side, and let it write.")
+	}
+	for _, op := range f.Ops {
+		if waits := f.Ops[i]; op != waits && updates(op) && op.Succeeded() && len(f.Network.At(op.Return).Sides) > 1 {
+			return solved(max(op.Return, waits.Call.Add(stuckFor)), "%s could not %s, but %s could %s.", waits.Name(),
+				waits.Text, op.Name(), op.Text)
+		}
+	}
+	return hint("Now let the client on the other side write.")
+}
+
+// twoLeaders: a server is elected while another one believes that it leads.
+func twoLeaders(f *film.Film) result {
+	for _, b := range beats(f, film.KindLead) {
+		for i, track := range f.Servers {
+			if old := track.At(b.At); i != b.Who && old.Role == film.Leader {
+				return solved(b.At, "%s was elected in %s %d while %s still led %[2]s %[5]d.", film.Names(b.Who),
+					f.Reign, f.Servers[b.Who].At(b.At).Reign, film.Names(i), old.Reign)
 			}
 		}
 	}
-	return false, "One server leads at a time. Cut the leader off from the majority."
+	return hint("The others elect a new leader only if they stop hearing the old one.")
 }
 
-// dropped: an entry that was never committed was in a log, and is in none at the end.
-func dropped(s scene) (bool, string) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		key, value, writes := write(e.Text)
-		if !writes || e.Saved != 0 {
+// dropped: a write is removed from the last log that had it, and is never committed.
+func dropped(f *film.Film) result {
+	for _, b := range beats(f, film.KindDrop) {
+		op := b.Entry.Op
+		if slices.ContainsFunc(f.Entries, func(e *film.Entry) bool { return e.Op == op && e.Committed != film.Never }) {
 			continue
 		}
-		held := false
-		for server := 1; server <= s.Servers; server++ {
-			held = held || s.has(server, s.last(), i)
-		}
-		if !held {
-			return yes("%s = %s was in a log, and no server has that entry any more. "+
-				"No client was told that it was saved.", key, value)
+		if f.Holders(b.Entry, b.At) == nil {
+			return solved(b.At, "%s was removed from every log, and was never confirmed to %s.", b.Entry, op.Name())
 		}
 	}
-	return false, "Every write that reached a log is still there. Let the leader take one that it cannot copy to a " +
-		"majority."
+	for _, e := range f.Entries {
+		if e.Op != nil && e.Committed == film.Never && f.Holders(e, f.End) != nil {
+			return hint("Play until the other side has a leader, and then heal.")
+		}
+	}
+	return hint("Cut the leader off, and let its client write before it steps down.")
 }
 
-// kept: after a write was committed, a new leader is elected with the votes of servers that had never heard of it. The
-// new leader has it all the same.
-func kept(s scene) (bool, string) {
-	all := s.rules()
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		key, value, writes := write(e.Text)
-		if !writes || e.Saved == 0 {
-			continue
-		}
-		for _, r := range all {
-			if r.from <= e.Saved {
-				continue
-			}
-			var with, without []string
-			for server := 1; server <= s.Servers; server++ {
-				switch state := s.state(server, r.from); {
-				case server != r.server && (state.Vote != r.server || state.Reign != r.reign):
-				case s.hasWrite(server, r.from, e.Text):
-					with = append(with, s.Nodes[server])
-				default:
-					without = append(without, s.Nodes[server])
+// kept: a side in which some servers lack a committed write gets a leader, which has it.
+func kept(f *film.Film) result {
+	for _, n := range f.Network {
+		for _, side := range n.Is.Sides {
+			for _, e := range f.Entries {
+				if e.Op == nil || e.Committed >= n.At || side.Status != film.CanCommit || len(n.Is.Sides) == 1 {
+					continue
 				}
-			}
-			if len(without) > 0 && slices.Contains(with, s.Nodes[r.server]) {
-				return yes("%s did not have %s = %s, but %s leads, and has it.", list(without), key, value,
-					s.Nodes[r.server])
-			}
-		}
-	}
-	return false, "After a write is saved, choose three servers to go on, of which some have never heard of it."
-}
-
-// hasWrite reports whether the log of a server has an entry with the given text after an event.
-func (s scene) hasWrite(server int, event uint64, text string) bool {
-	return slices.ContainsFunc(s.log(server, event), func(i int) bool { return s.Entries[i].Text == text })
-}
-
-// oldFromLeader: a server that believes that it leads answers with a value that is no longer the newest.
-func oldFromLeader(s scene) (bool, string) {
-	for i := range s.Ops {
-		o := &s.Ops[i]
-		newest, old := s.old(o)
-		if !old {
-			continue
-		}
-		for _, r := range s.rules() {
-			if r.from < o.Returned && o.Returned <= r.to && strings.Contains(o.Answer, " "+s.Nodes[r.server]+")") {
-				return yes("%s leads %s %d and answers %s. The newest value is %s.", s.Nodes[r.server],
-					s.Reign, r.reign, o.Answer, newest)
-			}
-		}
-	}
-	return false, "Let a client read from a leader that does not know that there is a newer one."
-}
-
-// freshOrNothing: a client on the side without a majority asks for the newest value, which has changed on the other
-// side, and gets no old answer.
-func freshOrNothing(s scene) (bool, string) {
-	for _, cut := range s.spans() {
-		for i := range s.Ops {
-			o := &s.Ops[i]
-			key, reads := read(o.Text)
-			if !reads || strings.Contains(o.Text, "serializable") || o.Called < cut.from || o.Called >= cut.to ||
-				s.most(len(s.side(o.Client, &cut))) || done(o, cut.to) {
-				continue
-			}
-			if now := s.newest(key, o.Called); now != "" && now != s.newest(key, cut.from) {
-				return yes("%s asks for %s and waits: no server on its side can know that it is %s.",
-					s.Nodes[o.Client], key, now)
-			}
-		}
-	}
-	return false, "Let one side write a value, and then let a client on the other side ask for it."
-}
-
-// oldThenSynced: a client reads an old value from a server that lags, and then the newest after a sync.
-func oldThenSynced(s scene) (bool, string) {
-	for i := range s.Ops {
-		newest, old := s.old(&s.Ops[i])
-		if !old {
-			continue
-		}
-		synced := false
-		for _, o := range s.Ops[i+1:] {
-			if o.Client != s.Ops[i].Client || o.Outcome != "ok" {
-				continue
-			}
-			if strings.HasPrefix(o.Text, "sync ") {
-				synced = true
-			} else if synced && strings.Contains(o.Answer, newest) {
-				return yes("%s reads %s, and after a sync %s.", s.Nodes[o.Client], s.Ops[i].Answer, o.Answer)
-			}
-		}
-		return false, fmt.Sprintf("%s has read an old value. Now let it read the newest.", s.Nodes[s.Ops[i].Client])
-	}
-	return false, "No client has read an old value. Keep a server from hearing of a write, and read there at once."
-}
-
-// nobodyGoesOn: the cut leaves no side with a majority, and a write waits for at least a second.
-func nobodyGoesOn(s scene) (bool, string) {
-	for _, cut := range s.spans() {
-		sizes, seen := []string{}, map[int]bool{}
-		whole := false
-		for server := 1; server <= s.Servers; server++ {
-			if seen[server] {
-				continue
-			}
-			side := s.side(server, &cut)
-			for _, n := range side {
-				seen[n] = true
-			}
-			whole = whole || s.most(len(side))
-			sizes = append(sizes, fmt.Sprint(len(side)))
-		}
-		if whole || s.length(&cut) < time.Second {
-			continue
-		}
-		for i := range s.Ops {
-			if o := &s.Ops[i]; o.Called >= cut.from && o.Called < cut.to && !done(o, cut.to) {
-				return yes("%s of %d: no side has a majority, and nobody goes on.",
-					strings.Join(sizes, " | "), s.Servers)
-			}
-		}
-	}
-	return false, "Some side still has a majority, or nobody has asked for a write yet."
-}
-
-// deposed: when a cut is mended, a server that was alone makes a leader of the majority step down.
-func deposed(s scene) (bool, string) {
-	cuts := s.spans()
-	for _, r := range s.rules() {
-		for _, cut := range cuts {
-			if r.from >= cut.to || r.to <= cut.to || r.to > s.last() || s.at(r.to).Sub(s.at(cut.to)) > time.Second ||
-				!s.most(len(s.side(r.server, &cut))) {
-				continue
-			}
-			for server := 1; server <= s.Servers; server++ {
-				if at := s.state(server, cut.to-1); !s.most(len(s.side(server, &cut))) && at.Reign > r.reign {
-					return yes("%s comes back with %s %d, and %s, which led %s %d without any trouble, "+
-						"steps "+
-						"down.", s.Nodes[server], s.Reign, at.Reign, s.Nodes[r.server], s.Reign, r.reign)
+				then := f.Network.At(e.Committed)
+				without := slices.DeleteFunc(slices.Clone(side.Members), func(i int) bool {
+					return then.SideOf(i) == then.SideOf(e.Holders[0])
+				})
+				if len(without) > 0 && slices.Contains(f.Holders(e, n.At), side.Leader) {
+					return solved(n.At, "%s had missed %s, but the leader of that side, %s, has it.",
+						film.Names(without...), e, film.Names(side.Leader))
 				}
 			}
 		}
 	}
-	return false, "No leader with a majority had to step down. Cut off one server that does not lead, wait, and mend."
+	return hint("Choose three servers that include n1 or n5.")
 }
 
-// deaf: a leader that hears nobody goes on leading for two seconds, since the others hear it.
-func deaf(s scene) (bool, string) {
-	for _, cut := range s.spans() {
-		for _, r := range s.rules() {
-			from, to := max(r.from, cut.from), min(r.to, cut.to)
-			if from >= to || s.at(min(to, s.last())).Sub(s.at(from)) < 2*time.Second {
-				continue
-			}
-			hears, heard := 1, 1
-			for server := 1; server <= s.Servers; server++ {
-				if server != r.server && !cut.cut[[2]int{server, r.server}] {
-					hears++
-				}
-				if server != r.server && !cut.cut[[2]int{r.server, server}] {
-					heard++
-				}
-			}
-			if !s.most(hears) && s.most(heard) {
-				return yes("%s leads for %.1f s and hears %d of %d servers. The others hear it, and "+
-					"elect nobody.",
-					s.Nodes[r.server], s.at(min(to, s.last())).Sub(s.at(from)).Seconds(), hears, s.Servers)
-			}
+// changedInPartition returns the first write that was committed during a partition, or nil.
+func changedInPartition(f *film.Film) *film.Entry {
+	for _, e := range f.Entries {
+		if e.Op != nil && e.Committed != film.Never && len(f.Network.At(e.Committed).Sides) > 1 {
+			return e
 		}
 	}
-	return false, "Cut only the links to the leader, not those from it."
+	return nil
 }
 
-// broken: the checks have found a violation.
-func broken(s scene) (bool, string) {
-	if len(s.Found) == 0 {
-		return false, "Every guarantee still holds in this run."
+// hintAtRead returns the next step towards a read at a deposed leader.
+func hintAtRead(f *film.Film) result {
+	if e := changedInPartition(f); e != nil {
+		return hint("Play until %s is committed. Then let the client on the old leader's side read.", e)
 	}
-	return true, s.Found[0].ID + ": " + s.Found[0].Detail
+	return hint("Cut the leader off, and let the client on the other side write.")
 }
 
-// lost: a write was committed, and a later leader does not have it.
-func lost(s scene) (bool, string) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		key, value, writes := write(e.Text)
-		if !writes || e.Saved == 0 {
+// staleFromLeader: a server that believes that it leads answers a default read with a stale value.
+func staleFromLeader(f *film.Film) result {
+	for _, op := range f.Ops {
+		if op.Missed != nil && op.Work.Verb == cluster.Get && f.Servers[op.Server].At(op.Return).Role == film.Leader {
+			return solved(op.Return, "%s answered that %s, after %s was committed.", film.Names(op.Server), op.Result(),
+				op.Missed)
+		}
+	}
+	return hintAtRead(f)
+}
+
+// freshOrNothing: a default read is stuck after the other side has changed the record.
+func freshOrNothing(f *film.Film) result {
+	e := changedInPartition(f)
+	for _, op := range f.Ops {
+		if e != nil && e.Committed < op.Call && op.Work.Verb == cluster.Get && stuck(f, op) {
+			return solved(op.Call.Add(stuckFor), "%s's read had to wait, so it did not miss %s.", op.Name(), e)
+		}
+	}
+	return hintAtRead(f)
+}
+
+// staleThenSynced: a client reads a stale value, and then the newest one after a sync.
+func staleThenSynced(f *film.Film) result {
+	next := hint("Delay the messages to the server that c2 is connected to: click that server.")
+	if len(f.Network.At(f.End).Links) > 0 {
+		next = hint("c2's server must lag. Let c1 write, and let c2 read right after the confirmation.")
+	}
+	for i, stale := range f.Ops {
+		if stale.Missed == nil {
 			continue
 		}
-		for _, r := range s.rules() {
-			if r.from > e.Saved && r.reign > e.Reign && !s.hasWrite(r.server, r.from, e.Text) {
-				return yes("%s = %s was saved, and %s, which leads %s %d, does not have it.", key, value,
-					s.Nodes[r.server], s.Reign, r.reign)
+		next = hint("Now let %s sync and read.", stale.Name())
+		for _, op := range f.Ops[i+1:] {
+			if op.Client == stale.Client && op.Work.Verb == cluster.GetSynced && op.Succeeded() && op.Missed == nil {
+				return solved(op.Return, "%s read %s, and after a sync %s.", op.Name(), stale.Result(), op.Result())
 			}
 		}
 	}
-	return false, "Every leader has what was saved before it. Cut in the moment after x = 1.2 is saved."
+	return next
 }
 
-// truncated: a server that comes back removes a transaction of an earlier epoch.
-func truncated(s scene) (bool, string) {
-	for i, states := range s.States {
-		for j := 1; j < len(states); j++ {
-			now := &states[j]
-			log := s.log(i+1, now.Event-1)
-			if !now.Up || now.First != states[j-1].First || now.Keep >= len(log) {
-				continue
+// allFrozen: a write is stuck while no side of a partition is large enough for a quorum.
+func allFrozen(f *film.Film) result {
+	sizes := func(at sim.Time) (text []string) {
+		for _, side := range f.Network.At(at).Sides {
+			if len(side.Members) >= f.Quorum {
+				return nil
 			}
-			for _, entry := range log[now.Keep:] {
-				if e := &s.Entries[entry]; e.Saved == 0 && e.Text != "" {
-					return yes("%s removes %q of %s %d: the new leader never had it.", s.Nodes[i+1], e.Text,
-						s.Reign, e.Reign)
-				}
-			}
+			text = append(text, strconv.Itoa(len(side.Members)))
+		}
+		return text
+	}
+	for _, op := range f.Ops {
+		if s := sizes(op.Call); s != nil && updates(op) && stuck(f, op) {
+			return solved(op.Call.Add(stuckFor), "%s: no side had the quorum of %d.", strings.Join(s, " | "), f.Quorum)
 		}
 	}
-	return false, "No server has removed a transaction. Let a leader take a write that it cannot copy, and then come " +
-		"back."
+	if sizes(f.End) != nil {
+		return hint("Now let a client write.")
+	}
+	return hint("One side is still large enough. Drag servers, or change the number of parts in the headline.")
 }
 
-// twoHolders: two clients have created the node /lock, and the first one does not know yet that it lost it.
-func twoHolders(s scene) (bool, string) {
-	first := -1
-	for i := range s.Ops {
-		o := &s.Ops[i]
-		if !strings.HasPrefix(o.Text, "create /lock") || !strings.HasPrefix(o.Answer, "/lock") {
-			continue
+// deposed: a leader with a quorum steps down for a term that never had a leader.
+func deposed(f *film.Film) result {
+	for _, b := range beats(f, film.KindStepDown) {
+		was, now := f.Servers[b.Who].At(b.At-1), f.Servers[b.Who].At(b.At)
+		replaced := slices.ContainsFunc(beats(f, film.KindLead), func(l film.Beat) bool {
+			return l.At < b.At && f.Servers[l.Who].At(l.At).Reign > was.Reign
+		})
+		earlier := f.Network.At(b.At.Add(-200 * time.Millisecond))
+		if now.Reign > was.Reign && !replaced && len(earlier.Links) > 0 && earlier.Reach[b.Who] >= f.Quorum {
+			return solved(b.At, "%s led term %d with a quorum, and stepped down for term %d.", film.Names(b.Who),
+				was.Reign, now.Reign)
 		}
-		if first < 0 {
-			first = i
-			continue
-		}
-		a := &s.Ops[first]
-		if a.Client == o.Client {
-			continue
-		}
-		for _, later := range s.Ops[first+1:] {
-			if later.Client == a.Client && later.Returned != 0 && later.Returned < o.Returned {
-				return false, fmt.Sprintf("%s has been told that its session is over.", s.Nodes[a.Client])
-			}
-		}
-		return yes("%s has the lock with %s, and %s has it with %s.", s.Nodes[a.Client], a.Answer,
-			s.Nodes[o.Client], o.Answer)
 	}
-	return false, "Only one client has the lock. Let both ask for it, and cut off the one that has it."
+	if len(f.Network.At(f.End).Sides) > 1 {
+		return hint("Play until the term of a cut-off follower has grown, and then heal.")
+	}
+	return hint("Cut off one follower.")
 }
 
-// yes returns true, for a solved challenge, and a text about the run.
-func yes(format string, args ...any) (bool, string) { return true, fmt.Sprintf(format, args...) }
-
-// list joins names as in a sentence: "n1, n2 and n3".
-func list(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
+// deaf: for a second, a leader that all others hear stays in office without a quorum.
+func deaf(f *film.Film) result {
+	leader := func(n film.Network) int {
+		s := n.Sides[0]
+		if s.Live || len(n.Links) == 0 ||
+			slices.ContainsFunc(n.Links, func(l film.Link) bool { return l.To != s.Leader }) {
+			return film.None
+		}
+		return s.Leader
 	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+	for _, n := range f.Network {
+		later := n.At.Add(time.Second)
+		if i := leader(n.Is); i != film.None && later <= f.End && leader(f.Network.At(later)) == i {
+			return solved(later, "%s heard no quorum for a second, and no other server was elected.", film.Names(i))
+		}
+	}
+	return hint("Click the leader, and choose which of its messages never arrive.")
+}
+
+// violates returns the goal of violating a guarantee.
+func violates(check int, advice string) func(*film.Film) result {
+	return func(f *film.Film) result {
+		if c := f.Checks[check]; c.Broken != film.Never {
+			return solved(c.Broken, "%s", c.Detail)
+		}
+		return hint("%s", advice)
+	}
+}
+
+// twoHolders: a client gets the lock before the previous holder has learnt that its session has expired.
+func twoHolders(f *film.Film) result {
+	next := hint("Cut c1 off from the quorum, play until its session expires, and let c2 take the lock.")
+	var holder *film.Op
+	for _, op := range f.Ops {
+		if op.Work.Verb != cluster.Lock || !op.Succeeded() {
+			continue
+		}
+		if holder != nil && holder.Client != op.Client {
+			if !slices.ContainsFunc(beats(f, film.KindExpired), func(b film.Beat) bool {
+				return b.Who == holder.Client && holder.Return < b.At && b.At < op.Return
+			}) {
+				return solved(op.Return, "%s got the lock with %s, and %s with %s, before %[1]s heard of its expiry.",
+					holder.Name(), holder.Version, op.Name(), op.Version)
+			}
+			next = hint("%s learnt of the expiry first. Keep it cut off.", holder.Name())
+		}
+		holder = op
+	}
+	return next
 }

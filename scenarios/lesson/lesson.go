@@ -1,18 +1,20 @@
-// Package lesson runs the clusters of the teaching page: a few servers, clients that write and read, and the faults
-// that the reader chooses. It also has the tour and the challenges, and grades a challenge by the recorded run.
+// Package lesson has the chapters and the challenges of the teaching page, and runs its experiments.
+//
+// The build tag lessononly leaves out the methods that need the harness, so that the engine of the page stays small.
 //
 // This package serves schism's other packages, and is not stable API.
 package lesson
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/harness"
-	"schism/scenarios/internal/faultplan"
-	"schism/scenarios/recording"
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/scenarios/lesson/internal/film"
+	"schism/sim/printable"
 )
 
 // Experiment is one run of a cluster, as the page asks for it.
@@ -23,20 +25,27 @@ type Experiment struct {
 	Servers int `json:"servers"`
 	// Seed draws delays and timeouts.
 	Seed uint64 `json:"seed,string"`
-	// Schedule has the faults, in the fault language.
+	// Schedule has the faults, in the fault language. "provoke n2 timeout" ends an election timeout in Raft.
 	Schedule string `json:"schedule"`
-	// Work has the operations of each client, in order: each is a pause and an operation.
+	// Work has the operations of each client, in order. Each follows a pause, "970ms", or an earliest time, "at 2s".
+	// The keys are color, x, y and z. A store skips the operations of the other store.
 	//
-	//	970ms put x 2.7
-	//	0s get x          by the protocol's usual read: of the newest value in Raft, of a server's own copy in ZAB
-	//	0s get x local    from the copy of the server that is asked
-	//	0s get x synced   of the newest value
-	//	0s lock           create the node /lock, which lasts as long as the session of the client (ZAB only)
+	//	create color blue, put color green, delete color
+	//	get color            the default read: linearizable in etcd, of one server's copy in ZooKeeper
+	//	get color local      read one server's copy
+	//	get color synced     read the newest value
+	//	watch color
+	//	join                 register under workers/, with a lease or as an ephemeral znode
+	//	get color rev 2, swap color blue green, compact 3   (etcd)
+	//	lock, store          create the ephemeral znode /lock; write to a storage with its zxid (ZooKeeper)
 	Work [][]string `json:"work"`
 	// Switches change how the servers work, see [Switches].
 	Switches []string `json:"switches"`
 	// Seconds is the length of the run, at most 60.
 	Seconds int `json:"seconds"`
+	// Classroom makes a run easier to follow: no message is lost by chance, the last server leads first, election
+	// timers are recorded, and no client repeats a write. The page sets it, except for links of version 1.
+	Classroom bool `json:"classroom,omitempty"`
 }
 
 // The bounds of an experiment.
@@ -44,47 +53,76 @@ const (
 	maxServers = 9
 	maxClients = 4
 	maxSeconds = 60
+	maxLines   = 200
 )
 
-// Run runs the experiment. It returns an error if the experiment is out of bounds or has a part that cannot be read.
-func (x *Experiment) Run() (*recording.Recording, error) {
-	c, err := x.Case()
+// Play answers a request of the page: an experiment as JSON, with the name of a challenge or without. The result is for
+// encoding/json. It holds the facts and sentences of the run, and the grade.
+func Play(request []byte) (any, error) {
+	var x struct {
+		Experiment
+		Challenge string `json:"challenge"`
+	}
+	var answer struct {
+		Film  *film.Film `json:"film"`
+		Grade *result    `json:"grade"`
+	}
+	err := json.Unmarshal(request, &x)
+	if err == nil {
+		answer.Film, err = x.film()
+	}
 	if err != nil {
 		return nil, err
 	}
-	// Where a guarantee can fail, the run goes on after that, so that its clients feel the consequences.
-	breaks := slices.ContainsFunc(Switches(), func(s Switch) bool {
-		return s.Breaks && slices.Contains(x.Switches, s.Name)
-	})
-	return recording.Of(c, harness.Options{Outside: breaks})
+	if i := slices.IndexFunc(Challenges, func(c Challenge) bool { return c.Name == x.Challenge }); i >= 0 {
+		answer.Grade = new(Challenges[i].grade(&x.Experiment, answer.Film))
+	}
+	return answer, nil
 }
 
-// Case returns the experiment as a case.
-func (x *Experiment) Case() (*harness.Case, error) {
+// film runs the experiment.
+func (x *Experiment) film() (*film.Film, error) {
+	c, err := x.cluster()
+	if err != nil {
+		return nil, err
+	}
+	open := nemesis.NameList{More: true}
+	names := nemesis.Names{Servers: c.Servers, Clients: c.Clients(), End: c.Length, Marks: open, Messages: open,
+		Provocations: nemesis.NameList{Names: []string{cluster.Timeout}}}
+	if err := names.Check(c.Schedule); err != nil {
+		return nil, err
+	}
+	return film.Of(c)
+}
+
+// cluster checks the experiment and returns its cluster.
+func (x *Experiment) cluster() (*cluster.Cluster, error) {
 	switch {
+	case x.Protocol != "raft" && x.Protocol != "zab":
+		return nil, fmt.Errorf("want the protocol raft or zab, not %s", printable.Excerpt(x.Protocol))
 	case x.Servers < 1 || x.Servers > maxServers:
 		return nil, fmt.Errorf("want 1 to %d servers, not %d", maxServers, x.Servers)
 	case len(x.Work) < 1 || len(x.Work) > maxClients:
 		return nil, fmt.Errorf("want 1 to %d clients, not %d", maxClients, len(x.Work))
 	case x.Seconds < 1 || x.Seconds > maxSeconds:
 		return nil, fmt.Errorf("want 1 to %d seconds, not %d", maxSeconds, x.Seconds)
+	case x.Classroom && len(slices.Concat(x.Work...)) > maxLines:
+		return nil, fmt.Errorf("want at most %d operations", maxLines)
 	}
-	schedule, err := nemesis.ParseSchedule(x.Schedule)
-	if err != nil {
+	c := &cluster.Cluster{ZAB: x.Protocol == "zab", Servers: x.Servers, Seed: x.Seed, Classroom: x.Classroom,
+		Length: time.Duration(x.Seconds) * time.Second, Work: make([][]cluster.Line, len(x.Work))}
+	for i, lines := range x.Work {
+		for _, text := range lines {
+			l, err := cluster.ParseLine(text)
+			if err != nil {
+				return nil, err
+			}
+			c.Work[i] = append(c.Work[i], l)
+		}
+	}
+	var err error
+	if c.Schedule, err = nemesis.ParseSchedule(x.Schedule); err != nil {
 		return nil, err
 	}
-	system, err := systemOf(x.Protocol, x.Switches)
-	system.HarmOnly = true // a switch breaks a rule on purpose
-	if err != nil {
-		return nil, err
-	}
-	work, err := x.workload()
-	if err != nil {
-		return nil, err
-	}
-	s := harness.Scenario{Name: "page/" + x.Protocol, Doc: "The cluster of the teaching page",
-		Servers: x.Servers, Clients: len(work), HealAt: time.Duration(x.Seconds) * time.Second, Whole: true,
-		Network: faultplan.LAN, Disk: faultplan.SSD}.WithSystem(system)
-	return &harness.Case{Scenario: s, Seed: x.Seed, Servers: x.Servers, Network: s.Network, Disk: s.Disk,
-		Schedule: schedule, Workload: work}, nil
+	return c, turnOn(c, x.Switches)
 }

@@ -8,7 +8,7 @@ import (
 	"schism/scenarios/recording"
 )
 
-// first is the experiment with which the page opens.
+// first is an experiment without Classroom, as in links of version 1.
 func first(protocol string) Experiment {
 	return Experiment{Protocol: protocol, Servers: 5, Seed: 1, Seconds: 9,
 		Schedule: "2.74169s split {n1 n5 c1} | {n2 n3 n4 c2}\n6.121565s heal\n",

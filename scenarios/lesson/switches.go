@@ -1,12 +1,15 @@
 package lesson
 
 import (
+	"fmt"
 	"slices"
 
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
-	"schism/raft/quorum"
+	"schism/scenarios/internal/splitbrain"
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/sim/printable"
 	"schism/zab"
 	"schism/zab/zkserver"
 )
@@ -37,11 +40,11 @@ func Switches() []Switch {
 }
 
 var switches = []Switch{
-	{Name: "no-pre-vote", Text: "Servers campaign without asking first whether they could win",
+	{Name: "no-pre-vote", Text: "No pre-vote: servers start an election without asking whether they could win",
 		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) { c.Raft.PreVote = false }},
-	{Name: "no-check-quorum", Text: "A leader that hears from no majority goes on leading",
+	{Name: "no-check-quorum", Text: "No check-quorum: a leader that hears from no quorum does not step down",
 		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) { c.Raft.CheckQuorum = false }},
-	{Name: "lease-reads", Text: "A leader answers reads without asking while the others have promised to follow it",
+	{Name: "lease-reads", Text: "Lease reads: a leader answers alone while a quorum has promised to follow it",
 		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) {
 			c.LeaseReads, c.Raft.Lease = true, c.Raft.ElectionMin
 		}},
@@ -54,37 +57,41 @@ var switches = []Switch{
 			c.Raft.MaxBatchEntries = 1 // so that there is a moment between an old entry and a new one
 			r.CommitAllowed = func(_, _ raft.Term) bool { return true }
 		}},
-	{Name: "half-is-enough", Text: "Half of the servers, rounded down, count as a majority", Breaks: true,
-		tuneRaft: func(_ *kvserver.Config, r *raft.Rules) { r.VoteResult, r.Committed = halfWins, halfCommits },
-		tuneZAB: func(c *zkserver.Config, r *zab.Rules) {
-			r.Quorum, r.MayLead = halfServes, halfServes
-			r.EpochOpen = func(e *zab.Ensemble, connected zab.Servers, self zab.Slot) bool {
-				return connected.Has(self) && halfServes(e, connected)
-			}
-		}},
+	{Name: halfIsEnough, Text: "No quorum rule: half of the servers, rounded down, are enough", Breaks: true,
+		tuneRaft: func(_ *kvserver.Config, r *raft.Rules) { splitbrain.WeakenRaft(r) },
+		tuneZAB:  func(_ *zkserver.Config, r *zab.Rules) { splitbrain.WeakenZAB(r) }},
 }
 
-// halfWins is a wrong [raft.Rules].VoteResult: half of the votes, rounded down, win an election.
-func halfWins(j quorum.Joint, yes, no quorum.Members) quorum.Result {
-	if 2*yes.Len() >= j.Members().Len()-1 {
-		return quorum.Won
-	}
-	return j.VoteResult(yes, no)
-}
+const halfIsEnough = "half-is-enough"
 
-// halfCommits is a wrong [raft.Rules].Committed: the copies of half of the servers, rounded down, commit an entry.
-func halfCommits(j quorum.Joint, acked []raft.Index) raft.Index {
-	var have []raft.Index
-	for slot, index := range acked {
-		if j.Members().Has(quorum.Slot(slot)) {
-			have = append(have, index)
+// turnOn configures the servers of c with the named switches.
+func turnOn(c *cluster.Cluster, names []string) error {
+	if c.Quorum = c.Servers/2 + 1; slices.Contains(names, halfIsEnough) {
+		if c.Quorum = splitbrain.Half(c.Servers); c.Classroom {
+			names = append(slices.Clip(names), "no-check-quorum") // that check counts a majority
 		}
 	}
-	slices.Sort(have)
-	return have[len(have)-max(1, len(have)/2)]
-}
-
-// halfServes is a wrong [zab.Rules].Quorum: half of the servers, rounded down, are a quorum.
-func halfServes(e *zab.Ensemble, have zab.Servers) bool {
-	return (have & e.Voters).Len() >= max(1, e.Voters.Len()/2)
+	var on []Switch
+	for _, name := range names {
+		i := slices.IndexFunc(switches, func(s Switch) bool { return s.Name == name })
+		if i < 0 {
+			return fmt.Errorf("there is no switch %s", printable.Excerpt(name))
+		}
+		on = append(on, switches[i])
+	}
+	c.TuneRaft = func(config *kvserver.Config) {
+		config.Raft.Rules = &raft.Rules{}
+		for _, s := range on {
+			s.tuneRaft(config, config.Raft.Rules)
+		}
+	}
+	c.TuneZAB = func(config *zkserver.Config) {
+		config.Zab.Rules = &zab.Rules{}
+		for _, s := range on {
+			if s.tuneZAB != nil {
+				s.tuneZAB(config, config.Zab.Rules)
+			}
+		}
+	}
+	return nil
 }

@@ -7,14 +7,17 @@ package page
 import (
 	"encoding/json"
 	"io"
+
+	"schism/scenarios/lesson"
 )
 
 // scripts are the modules of the page, each after those that it imports. They become one module, so no two may declare
 // the same name at their top level, and an import stands on one line.
-var scripts = []string{"engine.js", "words.js", "dom.js", "film.js", "troubles.js", "outcomes.js", "story.js",
-	"experiment.js", "state.js", "layout.js", "ground.js", "links.js", "verdicts.js", "clients.js", "servers.js",
-	"wires.js", "stage.js", "timeline.js", "telling.js", "player.js", "notes.js", "questions.js", "card.js", "hand.js",
-	"tour.js", "lose.js", "solved.js", "challenge.js", "rules.js", "teacher.js", "address.js", "commands.js", "main.js"}
+var scripts = []string{"engine.js", "words.js", "dom.js", "controls.js", "film.js", "catalog.js", "experiment.js",
+	"state.js", "player.js", "layout.js", "ground.js", "links.js", "verdicts.js", "clients.js", "servers.js",
+	"wires.js",
+	"stage.js", "timeline.js", "panels.js", "notes.js", "questions.js", "card.js", "hand.js", "chapter.js", "solved.js",
+	"challenge.js", "telling.js", "settings.js", "teacher.js", "address.js", "commands.js", "main.js"}
 
 // Page is the teaching page.
 type Page struct {
@@ -27,11 +30,11 @@ type Page struct {
 
 // Write writes the page as one HTML file.
 func (p *Page) Write(w io.Writer) error {
-	run, err := opening.Run()
+	catalog, err := lesson.Catalog()
 	if err != nil {
 		return err
 	}
-	data, err := json.Marshal(run) // which escapes <, so that no text ends the element
+	data, err := json.Marshal(catalog) // which escapes <, so that no text ends the element
 	if err != nil {
 		return err
 	}

@@ -68,7 +68,7 @@ func TestPageNeedsNoNetwork(t *testing.T) {
 	if !strings.Contains(text.String(), "<title>a &lt;title&gt;</title>") {
 		t.Error("the title is not escaped")
 	}
-	banned := regexp.MustCompile(`(?:src|href)="|@import|<link|<img| style="| on\w+="`)
+	banned := regexp.MustCompile(`src="|@import (?:url|")|<link|<img| style="| on\w+="`)
 	if found := banned.FindString(text.String()); found != "" {
 		t.Errorf("the page has %q", found)
 	}

@@ -26,6 +26,8 @@ var errNoEngine = errors.New("this binary has no page, and building one takes Go
 type builtEngine struct {
 	Source [sha256.Size]byte
 	Engine page.Engine
+	// Lesson is a smaller Engine.Program for the teaching page, which cannot open cases.
+	Lesson []byte
 	// Users holds the digests of the last binaries that used this engine. They can use it without the source.
 	Users [][sha256.Size]byte
 }
@@ -33,38 +35,51 @@ type builtEngine struct {
 // maxEngineUsers bounds builtEngine.Users.
 const maxEngineUsers = 16
 
-// newEngine returns the engine of the page. Binaries from "make build" have one. Others build it with the Go toolchain
-// of this machine, once for each state of the source.
+// forLesson returns the engine of the teaching page.
+func (e *builtEngine) forLesson() *page.Engine {
+	return &page.Engine{Program: e.Lesson, Support: e.Engine.Support}
+}
+
+// newEngine returns the engine of reports.
 func (p *program) newEngine(ctx context.Context, stderr io.Writer) (*page.Engine, error) {
+	e, err := p.engines(ctx, stderr)
+	if err != nil {
+		return nil, err
+	}
+	return &e.Engine, nil
+}
+
+// engines returns both engines. Binaries from "make build" have them. Others build them with the Go toolchain of this
+// machine, once for each state of the source.
+func (p *program) engines(ctx context.Context, stderr io.Writer) (*builtEngine, error) {
 	if len(embeddedEngine) > 0 {
-		e, err := decodeEngine(embeddedEngine)
-		return &e.Engine, err
+		return decodeEngine(embeddedEngine)
 	}
 	source, err := findSource(ctx)
 	if err != nil {
 		if e := lastEngine(); e != nil {
-			return &e.Engine, nil
+			return e, nil
 		}
 		return nil, err
 	}
 	cache := engineCache(source.dir)
 	if e, err := readEngine(cache); err == nil && e.Source == source.digest {
 		e.keep(cache)
-		return &e.Engine, nil
+		return e, nil
 	}
 	e := &builtEngine{Source: source.digest}
 	if e.Engine.Support, err = source.support(ctx); err != nil {
 		return nil, err
 	}
-	program, err := p.buildEngine(ctx, stderr, source)
-	if err != nil {
+	fmt.Fprintf(stderr, "%s: building the page, which takes up to a minute the first time\n", p.name)
+	if e.Engine.Program, err = p.buildEngine(ctx, stderr, source, ""); err != nil {
 		return nil, err
 	}
-	if e.Engine.Program, err = compress(program); err != nil {
+	if e.Lesson, err = p.buildEngine(ctx, stderr, source, "lessononly"); err != nil {
 		return nil, err
 	}
 	e.keep(cache)
-	return &e.Engine, nil
+	return e, nil
 }
 
 // keep records in the cache file that this binary uses e. If that fails, a later call builds the engine again.

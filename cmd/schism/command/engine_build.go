@@ -82,8 +82,8 @@ func (s *source) support(ctx context.Context) ([]byte, error) {
 	return os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
 }
 
-// buildEngine builds the engine, and reports its progress on stderr.
-func (p *program) buildEngine(ctx context.Context, stderr io.Writer, s *source) ([]byte, error) {
+// buildEngine builds and compresses the engine with the given build tags, and reports its progress on stderr.
+func (p *program) buildEngine(ctx context.Context, stderr io.Writer, s *source, tags string) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "schism-page-")
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (p *program) buildEngine(ctx context.Context, stderr io.Writer, s *source) 
 	defer os.RemoveAll(dir)
 	file := filepath.Join(dir, "engine.wasm")
 	build := s.goCommand(ctx, "build", "-v", "-o", file, "-trimpath", "-gcflags=all=-l", "-ldflags=-s -w",
-		enginePackage)
+		"-tags="+tags, enginePackage)
 	log, err := build.StderrPipe()
 	if err != nil {
 		return nil, err
@@ -99,7 +99,6 @@ func (p *program) buildEngine(ctx context.Context, stderr io.Writer, s *source) 
 	if err := build.Start(); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(stderr, "%s: building the page, which takes up to a minute the first time\n", p.name)
 	progress, end := p.report(stderr, "building the page", 0)
 	defer end()
 	progress.counts("package")
@@ -119,5 +118,9 @@ func (p *program) buildEngine(ctx context.Context, stderr io.Writer, s *source) 
 		}
 		return nil, fmt.Errorf("the page cannot be built: %w\n%s", err, &problems)
 	}
-	return os.ReadFile(file)
+	program, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return compress(program)
 }

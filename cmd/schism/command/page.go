@@ -23,14 +23,15 @@ func (p *program) newPage() *cobra.Command {
 		Example: p.example("page -o quorum.html"),
 		Args:    takes(0, 0),
 		RunE: func(c *cobra.Command, _ []string) error {
-			engine, err := p.newEngine(c.Context(), c.ErrOrStderr())
+			engine, err := p.engines(c.Context(), c.ErrOrStderr())
 			if err != nil {
 				return err
 			}
 			if engineFile != "" {
-				return wholefile.Replace(engineFile, encodeEngine(&builtEngine{Engine: *engine}))
+				return wholefile.Replace(engineFile, encodeEngine(&builtEngine{Engine: engine.Engine,
+					Lesson: engine.Lesson}))
 			}
-			return writePage(c, &page.Page{Title: pageTitle, Engine: engine}, output, "quorum")
+			return writePage(c, &page.Page{Title: pageTitle, Engine: engine.forLesson()}, output, "quorum")
 		},
 	}
 	pageOutputFlag(c, &output)

@@ -34,11 +34,11 @@ func (p *program) newServe() *cobra.Command {
 				return err
 			}
 			defer listener.Close()
-			engine, err := p.newEngine(c.Context(), c.ErrOrStderr())
+			engine, err := p.engines(c.Context(), c.ErrOrStderr())
 			if err != nil {
 				return err
 			}
-			handler, err := pageHandler(engine)
+			handler, err := pageHandler(engine.forLesson())
 			if err != nil {
 				return err
 			}

@@ -1,4 +1,4 @@
-//go:build js && wasm
+//go:build js && wasm && !lessononly
 
 package main
 
@@ -9,6 +9,8 @@ import (
 	"schism/scenarios/recording"
 )
 
+func init() { define("schismOpen", open) }
+
 // opening is the argument of schismOpen: the text of a case file, and the schedule with which the case runs instead of
 // its own, if it is not null.
 type opening struct {
@@ -17,20 +19,20 @@ type opening struct {
 }
 
 // open runs a case.
-func open(text []byte) (answer, error) {
+func open(text []byte) (any, error) {
 	var o opening
 	if err := json.Unmarshal(text, &o); err != nil {
-		return answer{}, err
+		return nil, err
 	}
 	c, err := scenarios.ParseCase([]byte(o.Case))
 	if err != nil {
-		return answer{}, err
+		return nil, err
 	}
 	if o.Schedule != nil {
 		if c.Schedule, err = c.Names().ParseSchedule(*o.Schedule); err != nil {
-			return answer{}, err
+			return nil, err
 		}
 	}
 	r, err := recording.Of(c, scenarios.Options{})
-	return answer{Recording: r}, err
+	return map[string]any{"recording": r}, err
 }

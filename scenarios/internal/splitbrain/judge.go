@@ -116,9 +116,12 @@ func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, reply) {
 	return nil, ""
 }
 
+// noData is the value of a znode that exists and is empty.
+const noData = `""`
+
 // zooKeeperAccess translates an operation of ZooKeeper. It returns nil for one that is not judged.
 func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, reply) {
-	a := &access{text: in.String(), key: in.Path, value: in.Data, requires: exists}
+	a := &access{text: in.String(), key: in.Path, value: cmp.Or(in.Data, noData), requires: exists}
 	found := out.Code == zkapi.OK
 	switch {
 	case in.Kind == zkapi.Create && in.Mode == zkapi.Persistent && (found || out.Code == zkapi.NodeExists):
@@ -127,8 +130,14 @@ func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, reply) {
 	case !found && out.Code != zkapi.NoNode:
 	case in.Kind == zkapi.GetData:
 		a.reads, a.text = true, "sync, "+a.text
-		return a, reply(out.Data)
-	case in.Kind == zkapi.SetData || in.Kind == zkapi.Delete:
+		if !found {
+			return a, ""
+		}
+		return a, reply(cmp.Or(out.Data, noData))
+	case in.Kind == zkapi.Delete:
+		a.value = ""
+		return a, appliedIf(found)
+	case in.Kind == zkapi.SetData:
 		return a, appliedIf(found)
 	}
 	return nil, ""

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
 import { open, stop } from './browser.js';
-import { openCard, said } from './reader.js';
+import { onPage, openCard, press, shows, visit } from './reader.js';
 
 after(stop);
 
@@ -13,24 +13,19 @@ const STATES = {
   'the first screen': () => {},
   'the notes of a server': (page) => openCard(page, 'n4'),
   'the questions of a client': (page) => openCard(page, 'c1'),
-  'the tour': async (page) => {
-    await page.keyboard.press('t');
-    await page.getByRole('button', { name: 'Next' }).click();
-  },
-  'a challenge': (page) => page.getByRole('button', { name: 'Freeze the minority' }).click(),
-  'the ten ways': async (page) => {
-    await page.getByRole('button', { name: 'Try to lose it' }).click();
-    await page.getByRole('button', { name: 'I can lose it' }).click();
-    await page.locator('[data-three="0"]').click();
-  },
+  'a prediction': (page) => visit(page, '#v=2&chapter=split-brain&step=2'),
+  'a violation': (page) => visit(page, '#v=2&chapter=split-brain&step=5'),
+  'messages and logs': (page) => visit(page, '#v=2&chapter=replication&step=1'),
+  'the comparison': (page) => visit(page, '#v=2&chapter=comparison&step=8'),
+  'a challenge': (page) => press(page, 'Try to lose a committed write'),
   'the rules': (page) => page.getByText('Rules of the servers').click(),
   'the keys': (page) => page.keyboard.press('?'),
-  'the page for teachers': (page) => page.getByRole('button', { name: /a lesson of 45 minutes/ }).click(),
-  'Raft and ZAB': (page) => page.getByLabel('Both').check(),
+  'the page for teachers': (page) => page.getByRole('button', { name: /two lesson plans/ }).click(),
+  'Raft and ZAB': (page) => page.locator('#both').check(),
 };
 
 for (const dark of [false, true]) {
-  test(`P13: axe-core finds nothing, ${dark ? 'dark' : 'light'}`, async (t) => {
+  test(`axe-core finds nothing, ${dark ? 'dark' : 'light'}`, async (t) => {
     const page = await open({ dark });
     for (const [state, enter] of Object.entries(STATES)) {
       await t.test(state, async () => {
@@ -42,8 +37,7 @@ for (const dark of [false, true]) {
   });
 }
 
-test('P13: the first lesson with the keyboard alone', async () => {
-  const page = await open();
+onPage('the keyboard alone', async (page) => {
   const focus = () =>
     page.evaluate(() => document.activeElement.getAttribute('aria-label') ?? document.activeElement.textContent);
   const tabTo = async (name) => {
@@ -59,13 +53,28 @@ test('P13: the first lesson with the keyboard alone', async () => {
   await page.keyboard.press('Escape');
   assert.match(await focus(), /^n2\b/, 'the focus comes back from the notes');
   await page.keyboard.press('m');
-  assert.match(await said(page), /mended/);
-  await tabTo(/^Freeze the minority/);
+  await shows(page, '#say', /heals/);
+  await tabTo(/^Two leaders/);
+  for (const key of ['Enter', 'Tab']) await page.keyboard.press(key);
+  assert.match(await focus(), /^Yes: both commit/, 'the answers follow the start of a challenge');
   await page.keyboard.press('Enter');
-  await tabTo(/^Both/);
-  await page.keyboard.press('Enter');
-  await page.keyboard.press('m');
-  assert.match(await page.locator('#when').textContent(), /✓ solved/);
+  await tabTo(/^n5\b/);
+  for (const key of ['ArrowLeft', 'l']) await page.keyboard.press(key);
+  await shows(page, '#when', /✓ Solved · The answer is/);
+});
+
+onPage('controls keep their own keys, and pass on the others', async (page) => {
+  await page.locator('#zab').check();
+  await page.keyboard.press('>');
+  await shows(page, '#when', /3\.301 s/);
+  await page.getByText('What is checked').press(' ');
+  assert.ok(await page.locator('#checks').isVisible());
+  await shows(page, '#player', /Play/);
+  await openCard(page, 'n4');
+  await page.locator('#trouble').press('ArrowDown');
+  assert.equal(await page.locator('#trouble').inputValue(), 'loss');
+  for (const key of ['t', '.']) await page.keyboard.press(key);
+  await shows(page, '#say', /^The network is partitioned/);
 });
 
 /** Returns the texts that are not wholly between the left and the right edge of the window. */
@@ -83,12 +92,14 @@ function textsCutOff() {
 }
 
 for (const width of [360, 390, 768]) {
-  test(`P13: at a width of ${width} pixels nothing is cut off`, async () => {
-    const page = await open({ width, height: 800 });
+  onPage(`at a width of ${width} pixels nothing is cut off`, async (page) => {
+    await page.setViewportSize({ width, height: 800 });
+    await page.waitForFunction((wanted) => innerWidth === wanted, width);
+    await visit(page, '');
     for (const state of [
       'the first screen',
       'the notes of a server',
-      'the tour',
+      'a prediction',
       'the keys',
       'the page for teachers',
     ]) {

@@ -1,89 +1,76 @@
-// Each challenge is unsolved at first, and can be solved with the mouse alone.
+// Solves each challenge with the mouse, by following the sentences on the teacher's sheet.
 
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import { open, stop } from './browser.js';
-import { ask, cut, drag, next, seek, trouble } from './reader.js';
+import { readFileSync } from 'node:fs';
+import { after } from 'node:test';
+import { stop } from './browser.js';
+import { catalog, choose, drag, onPage, press, seek, shows, text, trouble, until } from './reader.js';
+import { inspect } from './screens.js';
 
 after(stop);
 
-/** What a reader does to solve each challenge, by its title. */
-const SOLUTIONS = {
-  'Freeze the minority': cut,
-  'Two leaders at once': cut,
-  async 'Lose a write that was not saved'(page) {
-    await cut(page);
-    await seek(page, 5);
-    await cut(page);
-  },
-  'Try to lose a saved write': async (page) => {
-    await seek(page, 5.5);
-    await drag(page, 'n2', 0);
-  },
-  async 'An old answer from a leader'(page) {
-    await cut(page);
-    await next(page, 'tells c2 that it is saved');
-    await ask(page, 'c1', /^Read .$/);
-  },
-  async 'No old answer'(page) {
-    await cut(page);
-    await next(page, 'tells c2 that it is saved');
-    await ask(page, 'c1', /^Read .$/);
-  },
-  async 'ZooKeeper: an old value, and the cure'(page) {
-    await trouble(page, 'n1', 'in', 'latency');
-    await next(page, 'tells c1 that it is saved');
-    await ask(page, 'c2', /^Read .$/);
-    await next(page, 'That is old');
-    await ask(page, 'c2', /^Sync/);
-  },
-  async 'Nine servers, and nobody goes on'(page) {
-    await page.getByLabel('Number of parts').selectOption('3');
-  },
-  async 'Four servers are no better than three'(page) {
-    await cut(page);
-    await drag(page, 'n1', 0);
-  },
-  async 'The one that comes back'(page) {
-    await cut(page);
-    await drag(page, 'n5', 1);
-    await seek(page, 5);
-    await cut(page);
-  },
-  'A leader that hears nobody': (page) => trouble(page, 'n5', 'in', 'cut'),
-  async 'A saved write that is lost after all'(page) {
-    await next(page, 'x = 1.2, so it is saved');
-    await drag(page, 'n2', 0);
-    await page.getByRole('button', { name: 'Pause' }).click();
-    await drag(page, 'n4', 0);
-  },
-  async 'ZooKeeper: a proposal that never was'(page) {
-    await cut(page);
-    await seek(page, 5);
-    await cut(page);
-  },
-  async 'Two clients hold the lock'(page) {
-    await cut(page);
-    await seek(page, 7);
-    await ask(page, 'c2', 'Ask for the lock');
-  },
-  async 'When half is enough'(page) {
-    await cut(page);
-    await drag(page, 'n1', 0);
-  },
-};
+/** The explanations that the Go tests have pinned. */
+const explanations = readFileSync(new URL('../../lesson/testdata/challenges.txt', import.meta.url), 'utf8').match(
+  /(?<=solved: ).*/g,
+);
 
-for (const [title, solve] of Object.entries(SOLUTIONS)) {
-  test(title, async () => {
-    const page = await open();
-    const status = () => page.locator('#when').textContent();
-    await page.getByRole('button', { name: title, exact: true }).click();
-    await page.locator('[data-do=answer]').first().click();
-    assert.doesNotMatch(await status(), /solved/);
-    await solve(page);
-    assert.match(await status(), /✓ solved/, await page.locator('#more').textContent());
-    assert.match(await page.locator('#challenges').textContent(), new RegExp(`${title.replaceAll('?', '.')} ✓ solved`));
-    assert.deepEqual(page.errors, []);
-    await page.context().close();
-  });
+async function follow(page, move) {
+  const [, at, verb] = /^At (\S+) s, (\w+)/.exec(move);
+  const nodes = move.match(/[nc]\d/g);
+  const label = /“(.*)”/.exec(move)?.[1];
+  if (Number(await page.locator('#scrubber').inputValue()) < Number(at)) await seek(page, at);
+  if (verb === 'drag') for (const node of nodes) await drag(page, node, /left|right/.exec(move)[0]);
+  else if (verb === 'press') await press(page, label);
+  else if (verb === 'choose') await page.getByLabel('Number of parts').selectOption({ label });
+  else await (move.includes('messages') ? trouble : choose)(page, nodes[0], label);
 }
+
+onPage("the teacher's solutions run, and do not count as the reader's", async (page) => {
+  for (const [i, explanation] of explanations.entries()) {
+    await press(page, 'two lesson plans, and all answers');
+    await page.locator('#answers button').nth(i).click();
+    assert.equal(await text(page, '#say b'), explanation);
+  }
+  assert.doesNotMatch(await text(page, '#challenges'), /solved/);
+});
+
+catalog.challenges.forEach(({ title, answers, right, moves, why }, i) => {
+  onPage(title, async (page) => {
+    const name = `challenge-${String(i + 1).padStart(2, '0')}`;
+    await press(page, title);
+    const defects = await inspect(page, `${name}-start`);
+    await press(page, answers[right]);
+    for (const move of moves) {
+      await shows(page, '#when', /^Moves/);
+      await follow(page, move);
+    }
+    await until(page, /Solved · Your prediction was right/, '#when');
+    assert.equal(await text(page, '#say'), `${explanations[i]} ${why}`);
+    assert.ok((await text(page, '#challenges')).includes(`${title} ✓ solved`));
+    assert.deepEqual([...defects, ...(await inspect(page, `${name}-solved`))], []);
+  });
+});
+
+onPage('no other quorum loses the committed write', async (page) => {
+  await press(page, 'Try to lose a committed write');
+  const others = await page.locator('[data-do=three]:not([data-with="123"])').all();
+  assert.equal(others.length, 9);
+  for (const quorum of others) {
+    await quorum.click();
+    await shows(page, '#say', /the leader of that side, n[234], has it/);
+  }
+});
+
+onPage('the recipe against "unknown means failed" works', async (page) => {
+  await press(page, 'Lose an uncommitted write');
+  await trouble(page, 'n5', 'never arrive');
+  await choose(page, 'c1', 'Write color = green');
+  await until(page, /\? unknowncommitted/, '[data-client="0"]');
+});
+
+onPage("the teacher's sheet prints in full", async (page) => {
+  await press(page, 'two lesson plans, and all answers');
+  const path = process.env.SCREENSHOTS && `${process.env.SCREENSHOTS}/sheet.pdf`;
+  const pages = String(await page.pdf({ format: 'A4', path })).match(/\/Type \/Page\b/g).length;
+  assert.ok(pages >= 3, `${pages} pages cannot hold all answers`);
+});

@@ -25,7 +25,7 @@ async function startHere() {
 
 /** Returns the digest of an experiment; it runs here and in the page. */
 function digestOf(experiment) {
-  return JSON.parse(globalThis.schismRun(JSON.stringify(experiment))).recording.digest;
+  return JSON.parse(globalThis.schismRun(JSON.stringify(experiment))).film.digest;
 }
 
 test('digests under Node', async () => {

@@ -1,62 +1,72 @@
-// Links show the same run to everybody, and say so if they cannot.
+// A link shows the same run to everybody, or explains why it cannot.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
-import { nextFrame, open, pageFile, stop } from './browser.js';
-import { drag, seek } from './reader.js';
+import { open, stop } from './browser.js';
+import { drag, onPage, press, seek, shows, text, visit } from './reader.js';
 
 after(stop);
 
-/** Returns the address once it has the run that is shown. */
-async function address(page) {
-  // The page writes it 400 ms after the last change. Its timers fire in order, however busy the machine is.
-  await nextFrame(page);
-  return page.evaluate(() => new Promise((done) => setTimeout(() => done(location.href), 600)));
+async function sharedLink(page) {
+  await press(page, 'Share');
+  const link = await page.locator('#link').inputValue();
+  await press(page, 'Close');
+  return link;
 }
 
-test('P7: a link shows the same run in a fresh profile', async () => {
-  const page = await open();
-  await drag(page, 'n2', 0);
-  await page.getByRole('button', { name: 'Pause' }).click();
-  await seek(page, 5.5);
-  const link = await address(page);
-  const other = await open({ url: link });
-  assert.equal(await address(other), link);
-  assert.match(link, /run=[0-9a-f]{8}/);
-  for (const id of ['stage', 'say', 'ribbon', 'verdict']) {
-    assert.equal(await other.locator(`#${id}`).textContent(), await page.locator(`#${id}`).textContent());
-  }
-  assert.equal(await other.locator('#notice').isVisible(), false);
-});
-
-test('the recording in the page is what its engine runs', async () => {
-  const page = await open({ url: await address(await open()) });
-  assert.equal(await page.locator('#notice').isVisible(), false);
-});
-
-test('P7: a link made by another version of schism says so', async () => {
-  const link = (await address(await open())).replace(/run=[0-9a-f]+/, 'run=00000000');
-  const page = await open({ url: link });
-  assert.match(await page.locator('#notice').textContent(), /another version of schism/);
-});
-
-for (const [what, hash] of Object.entries({
-  'of another form': 'v=99&protocol=raft',
-  'with a part missing': 'v=1&protocol=raft',
-  'with a fault that is none':
-    'v=1&protocol=raft&servers=5&seed=1&at=1&seconds=8&schedule=1s+explode+n1&work=1s+put+x+1',
-  'with markup': 'v=1&protocol=<img src=x onerror=alert(1)>',
-})) {
-  test(`a link ${what} is announced, and the first lesson is shown`, async () => {
-    const page = await open({ url: `${pageFile}#${hash}` });
-    assert.match(await page.locator('#notice').textContent(), /Here is the first lesson/);
-    assert.match(await page.locator('#stage').textContent(), /2 of 5/);
-    assert.deepEqual(page.errors, []);
+for (const { name, link, sides } of JSON.parse(readFileSync(new URL('released-links.json', import.meta.url)))) {
+  onPage(`a released link opens with the same digest: ${name}`, async (page) => {
+    await visit(page, link);
+    assert.equal(await text(page, '#notice'), '');
+    assert.equal(await text(page, '.verdict b'), sides.join(' | '));
+    assert.equal(await page.locator('[data-mode=challenge]').count(), Number(link.includes('challenge=')));
   });
 }
 
-test('without WebAssembly the page shows the first lesson, and says what is missing', async () => {
+onPage('a link shows the same run in a fresh profile', async (page) => {
+  await drag(page, 'n2', 'left');
+  await page.locator('#logs').check();
+  await seek(page, 5.5);
+  const url = await sharedLink(page);
+  await page.waitForFunction((link) => location.href === link, url);
+  const parts = '.server, #panel, #say, #ribbon, #verdict, #notice';
+  assert.equal(await text(await open({ url }), parts), await text(page, parts));
+});
+
+onPage("a link to another computer's file can be pasted", async (page) => {
+  await press(page, 'Share');
+  assert.ok(await page.locator('#local').isVisible());
+  await page.locator('#link').fill('file:///elsewhere/quorum.html#v=2&chapter=etcd&step=3');
+  await press(page, 'Open a pasted link');
+  assert.match(await sharedLink(page), /#v=2&chapter=etcd&step=3$/);
+});
+
+test('the film in the page is the one that its engine records', async () => {
+  const page = await open();
+  const link = await sharedLink(page);
+  await visit(page, link.replace('seed=1', 'seed=2'));
+  await shows(page, '#notice', /the link was edited, or is from another version/);
+  await visit(page, link);
+  assert.equal(await text(page, '#notice'), '');
+});
+
+for (const [what, hash] of Object.entries({
+  'of another version': 'v=99&protocol=raft',
+  'with a part missing': 'v=1&protocol=raft',
+  'with an unknown fault': 'v=1&protocol=raft&servers=5&seed=1&at=1&seconds=8&schedule=1s+explode+n1&work=1s+put+x+1',
+  'with markup': 'v=1&at=1&protocol=<img src=x onerror=alert(1)>',
+  'to an unknown step': 'v=2&chapter=etcd&step=99',
+})) {
+  onPage(`a link ${what} is reported`, async (page) => {
+    await visit(page, `#${hash}`);
+    await shows(page, '#notice', /Here is the first screen/);
+    await shows(page, '#stage', /2 of 5/);
+  });
+}
+
+test('without WebAssembly the page shows the first run and a notice', async () => {
   const page = await open({ script: () => delete globalThis.WebAssembly });
-  assert.match(await page.locator('#notice').textContent(), /takes WebAssembly.*schism run/);
-  assert.match(await page.locator('#stage').textContent(), /2 of 5/);
+  await shows(page, '#notice', /takes WebAssembly.*schism run/);
+  await shows(page, '#stage', /2 of 5/);
 });

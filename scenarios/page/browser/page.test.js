@@ -1,213 +1,164 @@
-// The page does what it promises: points P1 to P14 of its design, each on its own, as a reader would try them.
+// Free play: each control of the page, as a reader would try it.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import { open, pageFile, stop } from './browser.js';
-import { ask, cut, drag, next, openCard, said, seek, trouble } from './reader.js';
+import { choose, drag, onPage, openCard, press, seek, shows, text, trouble, until, visit } from './reader.js';
+import { inspect } from './screens.js';
 
 after(stop);
 
-/** Defines a test that opens the page, and checks in the end that nothing went wrong in it. */
-function onPage(name, check, options) {
-  test(name, async () => {
-    const page = await open(options);
-    await check(page);
-    assert.deepEqual(page.errors, []);
-    await page.context().close();
-  });
-}
+const sidesAre = async (page, ...sides) => assert.equal(await text(page, '.verdict b'), sides.join(' | '));
 
-/** Returns the verdicts of the sides from left to right, such as "2 of 5: frozen". */
-async function verdicts(page) {
-  return (await page.locator('.verdict:visible b').allTextContents()).map((text) => text.replaceAll('\u00a0', ' '));
-}
-
-onPage('the first screen is cut, and says what each side may do', async (page) => {
-  assert.deepEqual(await verdicts(page), ['2 of 5: frozen', '3 of 5: can commit']);
-  assert.match(await page.locator('.client[data-client="0"]').textContent(), /z = 1\.2.*waits.*n1, n5: 1 missing/);
-  assert.match(await page.locator('.client[data-client="1"]').textContent(), /x = 2\.2.*saved.*n2, n3, n4/);
-  assert.match(await page.locator('#hint').textContent(), /drag a server across/);
+onPage('the first screen shows the update and the delete', async (page) => {
+  await sidesAre(page, '2 of 5: frozen', '3 of 5: can commit');
+  await shows(
+    page,
+    '.client',
+    /color = green… waitsuncommitted, on n1 and n5.*delete color✓ committedon n2, n3 and n4/,
+  );
+  assert.ok(await page.locator('#hint').isVisible());
+  assert.deepEqual(await inspect(page, '0-first-screen'), []);
 });
 
-onPage('P1: servers move across the cut by mouse and by keyboard', async (page) => {
-  await drag(page, 'n2', 0);
-  assert.deepEqual(await verdicts(page), ['3 of 5: can commit', '2 of 5: frozen']);
-  await page.getByRole('button', { name: /^n2\b/ }).press('ArrowRight');
-  assert.deepEqual(await verdicts(page), ['2 of 5: frozen', '3 of 5: can commit']);
+onPage('servers move across the cut, also into three parts', async (page) => {
+  await drag(page, 'n2', 'left');
+  await sidesAre(page, '3 of 5: can commit', '2 of 5: frozen');
   await page.getByLabel('Number of parts').selectOption('3');
-  assert.equal((await verdicts(page)).length, 3);
+  await sidesAre(page, '2 of 5: frozen', '2 of 5: frozen', '1 of 5: frozen');
 });
 
-onPage('P1: one to nine servers', async (page) => {
-  for (const count of [1, 2, 4, 9]) {
+onPage('one to nine servers', async (page) => {
+  for (const [count, ...sides] of [
+    [1, '1 of 1: can commit'],
+    [2, '1 of 2: frozen', '1 of 2: frozen'],
+    [4, '2 of 4: frozen', '2 of 4: frozen'],
+    [7, '3 of 7: frozen', '4 of 7: can commit'],
+    [9, '4 of 9: frozen', '5 of 9: can commit'],
+  ]) {
     await page.getByLabel('Number of servers').selectOption(String(count));
-    assert.equal(await page.locator('.server').count(), count);
-    assert.match((await verdicts(page)).join(), new RegExp(`of ${count}: `));
+    await sidesAre(page, ...sides);
   }
+  await page.locator('#both').check();
+  assert.equal(await page.locator('.server').count(), 18);
+  await shows(page, '#ribbon', /n9 leads term 1.*n9 leads epoch 1/);
+  assert.deepEqual(await inspect(page, 'nine-servers'), []);
 });
 
-for (const [kind, words] of Object.entries({
-  cut: 'does not hear',
-  loss: 'lost half',
-  latency: '400 ms',
-  duplicate: 'twice',
-  reorder: 'overtake',
+for (const [label, sentence] of Object.entries({
+  'never arrive': /n4 does not hear n2 and n3/,
+  'are lost half of the time': /to n4 are lost half/,
+  'take 400 ms': /to n4 take 400 ms/,
+  'arrive twice': /to n4 arrive twice/,
+  'overtake each other': /to n4 may overtake/,
 })) {
-  onPage(`P2: messages in one direction: ${kind}`, async (page) => {
-    await trouble(page, 'n4', 'in', kind);
-    assert.match(await said(page), new RegExp(words));
+  onPage(`messages ${label}`, async (page) => {
+    await trouble(page, 'n4', label);
+    await shows(page, '#say', sentence);
+    assert.equal(await page.locator('.trouble').count(), 2);
+    await trouble(page, 'n4', 'arrive normally');
+    assert.equal(await page.locator('.trouble').count(), 0);
   });
 }
 
-onPage('P2: a server crashes, starts again, stands still and has a wrong clock', async (page) => {
-  for (const [button, words] of [
-    ['Crash', 'crashes'],
-    ['Start again', 'starts again'],
-    ['Stand still', 'stands still'],
-    ['Go on', 'goes on'],
-  ]) {
-    await openCard(page, 'n3');
-    await page.locator('#card').getByRole('button', { name: button }).click();
-    assert.match(await said(page), new RegExp(`n3 ${words}`));
+onPage('a server crashes, restarts, pauses and has a wrong clock', async (page) => {
+  for (const action of ['Crash', 'Restart', 'Pause', 'Resume']) {
+    await choose(page, 'n3', action);
+    await shows(page, '#say', new RegExp(`n3 ${action}`, 'i'));
   }
-  await openCard(page, 'n3');
-  await page.getByLabel('Its clock').selectOption({ label: 'runs twice as fast' });
-  assert.match(await said(page), /clock of n3 runs twice as fast/);
+  await choose(page, 'n3', 'Set');
+  await shows(page, '#say', /clock of n3 runs at 200%/);
 });
 
-onPage('P4: the notes of a server have its role, term, vote and log', async (page) => {
-  await openCard(page, 'n5');
-  const card = page.locator('#card');
-  assert.match(await card.textContent(), /term 1, voted for.*x = 2\.1.*saved.*z = 1\.2.*2 of 5 have it/);
-  await page.keyboard.press('Escape');
-  await next(page, 'drop');
-  await openCard(page, 'n5');
-  assert.match(await card.textContent(), /n5 follows n4.*z = 1\.2.*dropped/);
+onPage('the card of a server has its role, term, vote, timer and log', async (page) => {
+  await openCard(page, 'n1');
+  await shows(page, '#card', /follower.*term 1, voted for n5.*Commit index 2.*timeout in \d+ ms.*greent1, pending/);
+  assert.deepEqual(await inspect(page, 'card'), []);
+  await until(page, /n1 removes “color = green”/);
+  assert.doesNotMatch(await text(page, '#card'), /green/);
 });
 
-onPage('P5: Raft and ZAB side by side, on one timeline', async (page) => {
-  await page.getByLabel('Both').check();
-  assert.equal(await page.locator('.server').count(), 10);
-  assert.match(await page.locator('#ribbon').textContent(), /leads term.*leads epoch/);
-  assert.match(await page.locator('.client[data-client="1"]').textContent(), /Raft ✓ saved.*ZAB ✓ saved/);
-  await page.keyboard.press('?');
-  assert.match(await page.locator('#help').textContent(), /term.*epoch.*index.*zxid/);
-});
-
-onPage(
-  'P6: time goes on and back, by events, milliseconds and kinds of events',
-  async (page) => {
-    const at = async () => Number(await page.locator('#scrubber').inputValue());
-    const start = await at();
-    await page.keyboard.press('>');
-    assert.equal((await at()).toFixed(3), (start + 0.001).toFixed(3));
-    await seek(page, 0);
-    for (const [key, words] of [
-      ['l', /to lead term 1/],
-      ['s', /is saved/],
-      ['d', /drop/],
-    ]) {
-      await page.keyboard.press(key);
-      assert.match(await said(page), words);
-    }
-    await seek(page, 1);
-    await page.keyboard.press(' ');
-    await page.waitForFunction(() => document.getElementById('scrubber').value > 1.2);
-    await page.keyboard.press(' ');
-  },
-  { motion: true },
-);
-
-onPage('P6: an act in the past makes a branch, and the old run is kept', async (page) => {
-  const before = await page.locator('#ribbon').textContent();
-  await seek(page, 3);
-  await cut(page);
-  assert.notEqual(await page.locator('#ribbon').textContent(), before);
-  await page.getByRole('button', { name: 'Undo' }).click();
-  assert.equal(await page.locator('#ribbon').textContent(), before);
-});
-
-onPage('P8: a client that hears no answer cannot know, and the history is checked', async (page) => {
-  await page.getByLabel('ZAB').check();
-  assert.match(await page.locator('.client[data-client="0"]').textContent(), /\? unknown/);
-  assert.match(await page.locator('#verdict').textContent(), /✓ What the clients were told fits one history/);
-});
-
-onPage('P9: an old answer in three clicks, with what it saw and the newest', async (page) => {
-  await openCard(page, 'c1');
-  await page.locator('#card').getByRole('button', { name: 'Read x from any copy' }).click();
-  await next(page, 'That is old');
-  assert.match(await said(page), /x is 2\.1 \(revision 3\)\. That is old: x = 2\.2 \(4\)/);
-  assert.match(await page.locator('.client[data-client="2"]').textContent(), /2\.1, old.*revision 3, newest is 4/);
-});
-
-onPage('P9: ZooKeeper reads old data, and the newest after a sync', async (page) => {
-  await page.getByLabel('ZAB').check();
-  await ask(page, 'c2', /^Sync, then read/);
-  await next(page, 'Nothing newer was saved');
-});
-
-onPage('P10: a broken guarantee is named, and can be seen', async (page) => {
-  await page.getByLabel('Number of servers').selectOption('4');
-  await page.getByText('Rules of the servers').click();
-  await page.getByLabel(/Half of the servers/).check();
-  await seek(page, 2);
-  await cut(page);
-  await drag(page, 'n1', 0);
-  assert.match(await page.locator('#verdict').textContent(), /✕/);
-  await page.locator('#verdict').getByRole('button', { name: 'Show me' }).click();
-});
-
-onPage('P11: each event has a sentence, which is announced', async (page) => {
-  assert.equal(await page.locator('#say').getAttribute('aria-live'), 'polite');
-  const sentences = new Set();
+onPage('time moves by events, milliseconds and kinds of events', async (page) => {
+  await page.keyboard.press('>');
+  await shows(page, '#when', /Now 3\.301 s/);
   await seek(page, 0);
-  for (let i = 0; i < 8; i++) {
-    sentences.add(await said(page));
-    await page.keyboard.press('.');
+  for (const [key, sentence] of Object.entries({
+    '.': /timeout runs out/,
+    l: /leads term 1/,
+    s: /commits/,
+    d: /removes/,
+    ',': /heals/,
+  })) {
+    await page.keyboard.press(key);
+    await shows(page, '#say[aria-live=polite]', sentence);
   }
-  assert.equal(sentences.size, 8);
 });
 
-onPage('P12: the tour has 8 to 10 steps, and can be left', async (page) => {
-  await page.getByRole('button', { name: /tour/i }).first().click();
-  const count = Number(/of (\d+)/.exec(await page.locator('#when').textContent())[1]);
-  assert.ok(count >= 8 && count <= 10);
-  const texts = new Set([await said(page)]);
-  for (let i = 1; i < count; i++) {
-    await page.getByRole('button', { name: 'Next' }).click();
-    texts.add(await said(page));
-  }
-  assert.equal(texts.size, count);
-  await page.keyboard.press('Escape');
-  assert.doesNotMatch(await page.locator('#when').textContent(), /Tour/);
+test('the player runs, and a step glides to its instant', async () => {
+  const page = await open({ motion: true });
+  await seek(page, 1.1);
+  await page.keyboard.press(' ');
+  await page.waitForFunction(() => document.getElementById('scrubber').value > 1.2);
+  await visit(page, '#v=2&chapter=election&step=2');
+  await press(page, 'Next');
+  await page.waitForSelector('.server.candidate');
+  await shows(page, '#say', /The first to time out/);
+  assert.deepEqual(page.errors, []);
+  await page.context().close();
 });
 
-onPage('all ten ways to lose a saved write fail', async (page) => {
-  await page.getByRole('button', { name: 'Try to lose it' }).click();
-  await page.getByRole('button', { name: 'It cannot be done' }).click();
-  for (let i = 0; i < 10; i++) {
-    await page.locator(`[data-three="${i}"]`).click();
-    assert.doesNotMatch(await said(page), /is lost/);
+onPage('an action in the past, and a new seed, can be undone', async (page) => {
+  const ribbon = () => page.locator('#ribbon').innerHTML();
+  const before = await ribbon();
+  await page.getByText('Rules of the servers').click();
+  const seed = page.locator('#seed');
+  for (const action of [() => press(page, 'heal'), () => seed.fill('7').then(() => seed.press('Enter'))]) {
+    await action();
+    assert.notEqual(await ribbon(), before);
+    await press(page, 'Undo');
+    assert.equal(await ribbon(), before);
   }
-  assert.match(await said(page), /All ten.*You guessed right/);
 });
 
-onPage('teachers find a lesson, and a solution of each challenge', async (page) => {
-  const open = () => page.getByRole('button', { name: /a lesson of 45 minutes/ }).click();
-  await open();
-  const count = await page.locator('#answers li').count();
-  assert.equal(count, 15);
-  for (let i = 0; i < count; i++) {
-    if (i) await open();
-    await page.locator('#answers').getByRole('button').nth(i).click();
-    assert.match(await page.locator('#when').textContent(), /✓ solved/);
-  }
-  assert.doesNotMatch(await page.locator('#challenges').textContent(), /solved/);
+onPage('a stale serializable read is explained', async (page) => {
+  await choose(page, 'c1', 'Serializable read');
+  await until(page, /color = blue \(revision 2\)\. That is stale: “delete color” was committed/);
+  await shows(page, '#verdict', /^✓.*stale read is allowed/);
 });
 
-test('P14: the page asks the network for nothing', async () => {
-  const page = await open();
+onPage('ZooKeeper: two events of one instant, an unknown outcome, and a sync', async (page) => {
+  await page.locator('#zab').check();
+  await seek(page, 2.3);
+  await until(page, /n5 has not heard from a majority/);
+  await seek(page, 5);
+  await shows(page, '[data-client="0"]', /\? unknown/);
+  await choose(page, 'c2', 'Sync and read color');
+  await until(page, /color does not exist/);
+});
+
+onPage('an error of ZooKeeper is not shown as a commit', async (page) => {
+  await visit(page, '#v=1&protocol=zab&servers=5&at=4&seconds=8&work=1s+put+color+red');
+  await shows(page, '.client', /✕ refusedthe znode does not exist/);
+});
+
+for (const protocol of ['raft', 'zab']) {
+  onPage(`${protocol} without the quorum rule commits on both sides, and a check fails`, async (page) => {
+    await page.locator(`#${protocol}`).check();
+    await page.getByText('Rules of the servers').click();
+    await page.getByLabel(/^ ?No quorum rule/).check();
+    await seek(page, 4);
+    await shows(page, '.client', /green✓ committed.*delete color✓ committed/);
+    await choose(page, 'c1', protocol === 'zab' ? 'Sync and read color' : 'Read color');
+    await until(page, /✕ Linearizability/, '#verdict');
+    await page.getByText('What is checked').click();
+    await press(page, 'Show me');
+    await shows(page, '#say', /Linearizability is violated/);
+  });
+}
+
+onPage('the page needs no network', async (page) => {
   const asked = [];
   page.on('request', (request) => asked.push(request.url()));
   await page.reload();
@@ -216,5 +167,10 @@ test('P14: the page asks the network for nothing', async () => {
     asked.filter((url) => !url.startsWith('blob:')),
     [pageFile],
   );
-  await page.context().close();
+});
+
+test('the page has at most 3.1 MB when compressed', (t) => {
+  const { length } = gzipSync(readFileSync(new URL(pageFile)));
+  t.diagnostic(`${length} bytes`);
+  assert.ok(length <= 3.1e6);
 });

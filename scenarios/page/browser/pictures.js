@@ -3,26 +3,16 @@
 import { mkdirSync } from 'node:fs';
 import { open, stop } from './browser.js';
 import { removeReports, report } from './report.js';
-import { drag, next, openCard } from './reader.js';
+import { visit } from './reader.js';
+import { SIZES } from './screens.js';
 
 const FOLDER = new URL('../../../docs/pictures/', import.meta.url).pathname;
 
 /** The pictures: the size and colours of the window, and what a reader has done. One of a report has its run as of. */
 const PICTURES = {
-  'first-screen': { width: 1280, height: 800 },
-  'notes-of-a-server': { width: 1280, height: 800, dark: true, act: (page) => openCard(page, 'n5') },
-  'raft-and-zab': { width: 1280, height: 1000, act: (page) => page.getByLabel('Both').check() },
-  challenge: {
-    width: 1280,
-    height: 800,
-    async act(page) {
-      await page.getByRole('button', { name: 'Try to lose a saved write' }).click();
-      await page.getByRole('button', { name: 'No, not with any three' }).click();
-      await next(page, 'x = 2.2: three of five');
-      await drag(page, 'n2', 0);
-      await next(page, 'to lead');
-    },
-  },
+  'first-screen': SIZES.projector,
+  election: { ...SIZES.projector, dark: true, act: (page) => visit(page, '#v=2&chapter=election&step=8') },
+  'raft-and-zab': { ...SIZES.projector, act: (page) => visit(page, '#v=2&chapter=comparison&step=6') },
   report: { width: 1280, height: 900, of: ['raft/kv/canary', '--seed', '1'] },
 };
 

@@ -1,54 +1,74 @@
-// What a reader does on the page, with the mouse and the menus.
+// The actions of a reader. The page draws synchronously, and time stands still unless a test moves it.
 
-/** Moves a server to a side, from 0, by dragging it across the cut. */
-export async function drag(page, server, side) {
-  const button = page.getByRole('button', { name: new RegExp(`^${server}\\b`) }).first();
-  await button.scrollIntoViewIfNeeded(); // the mouse reaches only the visible part of the page
-  const from = await button.boundingBox();
-  const to = await page.locator(`.verdict[data-side="${side}"]`).boundingBox();
-  await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2);
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { open, pageFile } from './browser.js';
+
+/** The chapters and challenges of the page. */
+export const catalog = JSON.parse(/id="catalog">([^<]+)</.exec(readFileSync(new URL(pageFile), 'utf8'))[1]);
+
+let shared = null;
+
+/** Defines a test that begins on the first screen. The tests of a file share a page, since the engine is slow to start. */
+export function onPage(name, check) {
+  test(name, async () => {
+    const page = await (shared ??= open({ height: 720 }));
+    await visit(page, '');
+    await check(page);
+    assert.deepEqual(page.errors.splice(0), []);
+  });
+}
+
+/** Follows a link within the open page. */
+export const visit = (page, fragment) =>
+  page.evaluate((hash) => {
+    for (const element of document.querySelectorAll('[open]')) element.close ? element.close() : (element.open = false);
+    document.activeElement.blur();
+    scrollTo(0, 0);
+    history.replaceState(null, '', hash || '#');
+    dispatchEvent(new HashChangeEvent('hashchange'));
+  }, fragment);
+
+/** Returns the text of the matching elements. */
+export const text = async (page, selector) =>
+  (await page.locator(selector).allTextContents()).join(' | ').replaceAll('\u00a0', ' ');
+
+export const shows = async (page, selector, pattern) => assert.match(await text(page, selector), pattern);
+
+export const press = (page, name) => page.getByRole('button', { name, exact: true }).first().click();
+
+const nodeOf = (page, name) => page.locator('.server, .client button').filter({ hasText: name }).first();
+
+export const openCard = (page, name) => nodeOf(page, name).click();
+
+/** Presses a button on the card of a server or a client. */
+export async function choose(page, name, label) {
+  await openCard(page, name);
+  await page.locator('#card').getByRole('button', { name: label, exact: true }).click();
+}
+
+/** Drags a server to the 'left' or the 'right'. */
+export async function drag(page, server, direction) {
+  await nodeOf(page, server).hover();
+  const { y, width, height } = await page.locator('#stage').boundingBox();
   await page.mouse.down();
-  await page.mouse.move(to.x + to.width / 2, from.y + from.height / 2, { steps: 4 });
+  await page.mouse.move(direction === 'left' ? 10 : width - 10, y + height / 2, { steps: 2 });
   await page.mouse.up();
 }
 
-/** Cuts the network in two, or mends it. */
-export async function cut(page) {
-  await page.locator('#mend').click();
-}
-
-/** Stops time and goes to an instant, in seconds. */
-export async function seek(page, seconds) {
-  await page.locator('#scrubber').fill(String(seconds));
-}
-
-/** Goes to the next event that says something. */
-export async function next(page, text) {
-  for (let i = 0; i < 60 && !(await said(page)).includes(text); i++) await page.keyboard.press('.');
-}
-
-/** Returns the sentence below the stage. */
-export async function said(page) {
-  return (await page.locator('#say').textContent()).replaceAll('\u00a0', ' ');
-}
-
-/** Chooses what happens to the messages between a server and the others. @param {'in'|'out'} direction */
-export async function trouble(page, server, direction, kind) {
+/** Chooses what happens to the messages to a server. */
+export async function trouble(page, server, label) {
   await openCard(page, server);
-  await page.getByLabel('Direction').selectOption(direction);
-  await page.getByLabel('What happens to them').selectOption(kind);
+  await page.getByLabel('What happens to them').selectOption({ label });
+  await press(page, 'Apply');
 }
 
-/** Opens the notes of a server, or the questions of a client. */
-export async function openCard(page, name) {
-  await page
-    .getByRole('button', { name: new RegExp(`^${name}\\b`) })
-    .first()
-    .click();
-}
+/** Stops time at an instant, in seconds. */
+export const seek = (page, seconds) => page.locator('#scrubber').fill(String(seconds));
 
-/** Lets a client ask for something, by the words on its card. */
-export async function ask(page, client, words) {
-  await openCard(page, client);
-  await page.locator('#card').getByRole('button', { name: words }).click();
+/** Steps through the events until an element has a text. */
+export async function until(page, pattern, selector = '#say') {
+  for (let i = 0; i < 80 && !pattern.test(await text(page, selector)); i++) await page.keyboard.press('.');
+  await shows(page, selector, pattern);
 }

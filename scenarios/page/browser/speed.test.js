@@ -31,7 +31,6 @@ test('second load', { skip: !process.env.SCHISM && 'SCHISM does not name the com
   const server = spawn(process.env.SCHISM, ['serve']);
   const url = String(await once(server.stdout, 'data')).trim();
   const page = await open({ url, script: noteTimes });
-  await page.waitForTimeout(3000); // the browser keeps the compiled program a moment later
   const again = await page.context().newPage();
   await again.goto(url);
   await again.waitForSelector('#page:not([aria-busy])');

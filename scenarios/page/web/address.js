@@ -1,82 +1,104 @@
-// The address: holds the experiment and the instant that is shown, so that a link shows them again.
+// Links. One names a step of a chapter, or holds an experiment and an instant. In version 2, the experiment has the
+// classroom settings; version 1 has not.
 
-import { firstExperiment } from './experiment.js';
-import { changed, view } from './state.js';
+import { catalog } from './catalog.js';
+import { isOnStep, openChapter } from './chapter.js';
+import { dialog, field } from './controls.js';
+import { part } from './dom.js';
+import { halt } from './player.js';
+import { FIRST_TIME, changed, startOver, view } from './state.js';
+import { SECOND } from './words.js';
 
-/** The version of the form of links. */
-const FORM = '1';
+/** Returns the beginnings of the digests of the runs. */
+const identity = () => view.films.map((film) => film.digest.slice(0, 8)).join('-');
 
-/** Returns how a link names the runs that it was made from: the beginnings of their digests. */
-function identity() {
-  return view.films.map((film) => film.recording.digest.slice(0, 8)).join('-');
+/** Returns the fragment of a link to the current view. */
+function fragment() {
+  if (view.chapter && isOnStep()) return `#v=2&chapter=${view.chapter.name}&step=${view.step + 1}`;
+  const x = view.experiment;
+  const fields = new URLSearchParams({
+    v: x.classroom ? '2' : '1',
+    protocol: x.protocol,
+    servers: String(x.servers),
+    seed: x.seed,
+    at: String(view.t / SECOND),
+    seconds: String(x.seconds),
+    schedule: x.schedule,
+    run: identity(),
+  });
+  if (x.challenge) fields.set('challenge', x.challenge);
+  if (view.panel) fields.set('panel', view.panel);
+  if (view.messages) fields.set('messages', 'on');
+  for (const name of x.switches) fields.append('switch', name);
+  for (const lines of x.work) fields.append('work', lines.join('\n'));
+  return `#${fields}`;
 }
 
 let writing = 0;
 
-/** Writes the address, a moment after the last change. */
+/** Writes the address a moment after the last change, since browsers limit how often a page may do so. */
 export function writeAddress() {
+  const { hash } = location;
   clearTimeout(writing);
-  writing = setTimeout(() => {
-    const x = view.experiment;
-    const fields = new URLSearchParams({
-      v: FORM,
-      protocol: x.protocol,
-      servers: x.servers,
-      seed: x.seed,
-      at: (view.t / 1e9).toFixed(6),
-      seconds: x.seconds,
-      schedule: x.schedule.join('\n'),
-      run: identity(),
-    });
-    if (x.challenge) fields.set('challenge', x.challenge);
-    for (const name of x.switches) fields.append('switch', name);
-    for (const lines of x.work) fields.append('work', lines.join('\n'));
-    try {
-      history.replaceState(null, '', `#${fields}`);
-    } catch {
-      /* some browsers allow it only so many times a minute */
-    }
-  }, 400);
+  writing = setTimeout(() => hash === location.hash && history.replaceState(null, '', fragment()), 400);
 }
 
-/**
- * Reads the address. Returns null if it has nothing, and throws an error that the reader can understand if it is
- * broken.
- * @returns {?{experiment: import('./experiment.js').Experiment, t: number, run: string}}
- */
-export function readAddress() {
-  const text = location.hash.slice(1);
-  if (!text) return null;
-  const fields = new URLSearchParams(text);
-  if (fields.get('v') !== FORM) throw new Error('This link was made by another version of this page.');
-  const lines = (value) => (value ?? '').split('\n').filter(Boolean);
+/** Offers a link to the current view. */
+export function share() {
+  const link = new URL(fragment(), location.href).href;
+  field('link').value = link;
+  part('local').hidden = !/^(|localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname);
+  part('copied').textContent = 'Copy this link.';
+  dialog('share').showModal();
+  field('link').select();
+  navigator.clipboard?.writeText(link).then(
+    () => (part('copied').textContent = 'The link is copied.'),
+    () => {}, // the reader copies the selected text
+  );
+}
+
+/** Shows the view of a link, or the first screen with a notice if the link is broken. @param {string} link */
+export function openLink(link) {
+  halt();
+  if (!link) return startOver(catalog.opening, FIRST_TIME);
+  try {
+    openFields(new URLSearchParams(link.slice(link.indexOf('#') + 1).trim()));
+  } catch (error) {
+    const notice = `This link cannot be opened: ${/** @type {Error} */ (error).message}. Here is the first screen.`;
+    startOver(catalog.opening, FIRST_TIME, { notice });
+  }
+}
+
+/** @param {URLSearchParams} fields */
+function openFields(fields) {
+  const {
+    v,
+    chapter,
+    step = '1',
+    protocol,
+    servers,
+    seed = '1',
+    at,
+    schedule = '',
+    ...rest
+  } = Object.fromEntries(fields);
+  if (v !== '1' && v !== '2') throw new Error('it is not from this version of the page');
+  if (chapter) return openChapter(chapter, Number(step) - 1);
+  if (!(Number(at) >= 0) || !/^\d+$/.test(seed)) throw new Error('a part of it is missing');
   const experiment = {
-    ...firstExperiment(),
-    protocol: fields.get('protocol'),
-    servers: Number(fields.get('servers')),
-    seed: fields.get('seed') ?? '1',
-    schedule: lines(fields.get('schedule')),
-    work: fields.getAll('work').map(lines),
-    seconds: Number(fields.get('seconds')),
+    protocol,
+    servers: Number(servers),
+    seed,
+    schedule,
+    seconds: Number(rest.seconds),
+    work: fields.getAll('work').map((text) => text.split('\n').filter(Boolean)),
     switches: fields.getAll('switch'),
-    challenge: fields.get('challenge') ?? undefined,
+    challenge: rest.challenge,
+    classroom: v === '2',
   };
-  const t = Number(fields.get('at')) * 1e9;
-  const whole =
-    /^(raft|zab|both)$/.test(experiment.protocol) &&
-    experiment.servers >= 1 &&
-    experiment.servers <= 9 &&
-    /^\d+$/.test(experiment.seed) &&
-    experiment.work.length > 0 &&
-    experiment.seconds >= 1 &&
-    t >= 0;
-  if (!whole) throw new Error('A part of this link is missing.');
-  return { experiment, t, run: fields.get('run') ?? '' };
-}
-
-/** Says so if the run of a link is not the run that it was made from. */
-export function checkIdentity(run) {
-  if (run === identity()) return;
-  view.notice = 'This link was made by another version of schism: what you see is not the run that was sent.';
+  startOver(experiment, Number(at) * SECOND, { panel: rest.panel ?? '', messages: 'messages' in rest });
+  if (!rest.run || rest.run === identity()) return;
+  view.notice =
+    'This run differs from the one that was shared: the link was edited, or is from another version of schism.';
   changed();
 }

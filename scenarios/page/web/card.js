@@ -1,47 +1,39 @@
-// The card: what one can see and do of one server or one client. It stands beside it on the stage.
+// The card of a server, a client or a message, which opens beside it.
 
-import { make, refill, part } from './dom.js';
+/** @import {Card} from './state.js' */
+import { button, labelled } from './controls.js';
+import { keyed, part, refill } from './dom.js';
+import { messageCard, serverCard } from './notes.js';
+import { halt } from './player.js';
+import { clientCard } from './questions.js';
 import { changed, view } from './state.js';
-import { layout } from './stage.js';
-import { notesOf } from './notes.js';
-import { questionsOf } from './questions.js';
 
-/**
- * Opens the card of a server or a client, or closes it if it is open or node is null.
- * @param {?{film: number, node: number}} which a node as recordings count them
- */
+/** Returns the button of a card on the stage. @param {Card} card */
+const ownerOf = ({ kind, row, index }) => keyed(`card${kind} ${row} ${index}`);
+
+/** Stops time and opens a card. @param {string} which its kind, row and index, such as "server 0 2" */
 export function openCard(which) {
-  const old = view.card;
-  const same = which && old && old.film === which.film && old.node === which.node;
-  view.card = same ? null : which;
+  const [kind, row, index] = which.split(' ');
+  halt();
+  view.card = { kind, row: Number(row), index: Number(index) };
   changed();
-  if (view.card) part('card').querySelector('.close').focus({ preventScroll: true, focusVisible: false });
-  else if (old) part('things').querySelector(`[data-key="${old.film}-${old.node}"]`)?.focus({ preventScroll: true });
+  keyed('close')?.focus({ preventScroll: true });
 }
 
-/** Draws the card that is open. */
+export function closeCard() {
+  if (view.card) ownerOf(view.card)?.focus({ preventScroll: true });
+  view.card = null;
+  changed();
+}
+
 export function drawCard() {
   const element = part('card');
-  const film = view.card && view.films[Math.min(view.card.film, view.films.length - 1)];
-  element.hidden = !film || view.card.node > film.count + film.clients;
-  if (element.hidden) return;
-  const { node } = view.card;
-  const isServer = node <= film.count;
-  refill(
-    element,
-    make('button', { class: 'close', 'data-do': 'close', 'data-key': 'close', 'aria-label': 'Close' }, '×'),
-    ...(isServer ? notesOf(film, node - 1) : questionsOf(node - film.count - 1)),
-  );
-  const at = part('things')
-    .querySelector(`[data-key="${view.films.indexOf(film)}-${node}"]`)
-    .getBoundingClientRect();
-  const stage = part('stage').getBoundingClientRect();
-  const [x, y] = [at.left - stage.left + at.width / 2, at.top - stage.top + at.height / 2];
-  const [wide, high] = [element.offsetWidth, element.offsetHeight];
-  const left = isServer ? layout.spot(node - 1, view.films.indexOf(film))[0] : x;
-  const away = layout.disc * 0.7;
-  const fit = (value, room) => Math.max(8, Math.min(room - 8, value));
-  element.style.transform =
-    `translate(${fit(left > layout.width / 2 ? left - wide - away : left + away, layout.width - wide)}px,` +
-    `${fit((isServer ? layout.spot(node - 1, view.films.indexOf(film))[1] : y) - 60, layout.height - high)}px)`;
+  const owner = view.card && ownerOf(view.card)?.getBoundingClientRect();
+  element.hidden = !owner;
+  if (!view.card || !owner) return element.replaceChildren();
+  const { kind, row, index } = view.card;
+  const content = { server: serverCard, client: clientCard }[kind] ?? messageCard;
+  refill(element, labelled('Close', button('close', '×', 'close')), ...content(view.films[row], index));
+  const left = owner.left > innerWidth / 2 ? owner.left - element.offsetWidth - 24 : owner.right + 24;
+  element.style.transform = `translateX(${Math.max(8, Math.min(left, innerWidth - element.offsetWidth - 8))}px)`;
 }

@@ -1,130 +1,72 @@
-// The challenges: tasks that the run itself decides. First a guess, then the reader breaks things, then the reason.
+// The challenges: a prediction, then the reader's own moves, which the engine grades, and then the explanation.
 
-import { make, refill, part } from './dom.js';
-import { timeIn } from './film.js';
-import { KEYS } from './experiment.js';
+/** @import {Challenge} from './catalog.js' */
+/** @import {Speech} from './telling.js' */
+import { catalog } from './catalog.js';
+import { answerButtons, feedback } from './chapter.js';
+import { button } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { regroupTo } from './hand.js';
+import { glideTo, goTo, halt } from './player.js';
 import { isSolved, noteSolved } from './solved.js';
-import { beatNow, show, view } from './state.js';
+import { startOver, view } from './state.js';
+import { range } from './words.js';
 
-/** The challenges of the engine, in their order. */
-let challenges = [];
+/** Returns a challenge, by default the open one. */
+export const challengeNamed = (name = view.experiment.challenge) => catalog.challenges.find((c) => c.name === name);
 
-/** The place of the answer that the reader has guessed; -1 before that. */
-let guessed = -1;
+/** Reports whether the run has been played up to its goal. */
+const goalReached = () => Boolean(view.grade?.solved && view.t >= view.grade.at);
 
-/** Keeps the challenges of the engine. */
-export function offerChallenges(all) {
-  challenges = all;
+/** @param {string} name @param {'start'|'solution'} run */
+export function openChallenge(name, run, guess = -1) {
+  const c = challengeNamed(name);
+  if (!c) return;
+  halt();
+  startOver({ ...c[run], challenge: name }, c.begin, { panel: c.panel, guess });
+  if (view.grade?.solved) goTo(view.grade.at);
 }
 
-/** Lists the challenges with those that are solved. One that is solved by acts of the reader is noted as such. */
-export function drawChallenges() {
-  if (view.grade?.solved && view.before.length) noteSolved(view.experiment.challenge);
-  refill(
-    part('challenges'),
-    ...challenges.map((c) =>
-      make(
-        'li',
-        {},
-        make(
-          'button',
-          { class: 'link', 'data-do': 'challenge', 'data-name': c.name, 'data-key': `challenge-${c.name}` },
-          c.title,
-        ),
-        isSolved(c.name) ? ' ✓ solved' : '',
-      ),
-    ),
-  );
-  const count = challenges.filter((c) => isSolved(c.name)).length;
-  part('progress').textContent = count ? `You have solved ${count} of ${challenges.length}.` : '';
+/** Restarts the challenge with three servers on one side. @param {string} three their indexes, such as "024" */
+export function tryQuorum(three) {
+  openChallenge(view.experiment.challenge ?? '', 'start', view.guess);
+  regroupTo(range(5).map((i) => Number(three.includes(String(i)))));
+  if (view.grade?.solved) glideTo(view.grade.at);
 }
 
-/** Returns the challenge with a name. */
-export function challengeNamed(name) {
-  return challenges.find((c) => c.name === name);
-}
-
-/** Returns the name of the challenge after the one with a name. */
-export function challengeAfter(name) {
-  return challenges[challenges.indexOf(challengeNamed(name)) + 1].name;
-}
-
-/** The instant at which a challenge starts that has no faults yet: everybody has written once. */
-const START = 2e9;
-
-/** Starts a challenge. */
-export function startChallenge(name) {
-  const { start } = challengeNamed(name);
-  const faults = start.schedule.split('\n').filter(Boolean).map(timeIn);
-  attempt(name, start, faults.at(-1) ?? START);
-}
-
-/** Shows a run that solves a challenge, from its end. */
-export function showSolution(name) {
-  const { solution } = challengeNamed(name);
-  attempt(name, solution, solution.seconds * 1e9);
-}
-
-function attempt(name, x, t) {
-  guessed = -1;
-  guideChallenge();
-  view.before = [];
-  view.after = [];
-  show(
-    {
-      protocol: x.protocol,
-      servers: x.servers,
-      seed: x.seed,
-      seconds: x.seconds,
-      switches: x.switches ?? [],
-      schedule: x.schedule.split('\n').filter(Boolean),
-      work: KEYS.map((_, c) => x.work[c] ?? []),
-      challenge: name,
-    },
-    t,
-  );
-}
-
-/** Lets the challenge of the experiment speak below the stage. */
-export function guideChallenge() {
-  view.guide = { tell: tellChallenge, acted() {} };
-}
-
-/** Notes the reader's guess. */
-export function guessChallenge(answer) {
-  guessed = Number(answer);
-}
-
-/** Tells the task, then what happens, and the reason once it is solved. */
-function tellChallenge() {
-  const c = challengeNamed(view.experiment.challenge);
-  const place = challenges.indexOf(c) + 1;
-  const { solved, text } = view.grade ?? {};
-  const acted = view.before.length > 0;
-  const title = `Challenge ${place} of ${challenges.length}: ${c.title}${solved ? ' ✓ solved' : ''}`;
-  if (guessed < 0 && !acted && !solved) {
+/** @param {Challenge} c @returns {Speech} */
+export function challengeSpeech(c) {
+  const again = button('plain', 'Restart', 'challenge', c.name);
+  if (goalReached()) {
+    const next = catalog.challenges[catalog.challenges.indexOf(c) + 1];
     return {
-      title,
-      text: `${c.task} But first, a guess: ${c.question}`,
-      buttons: [['leave', 'Leave']],
-      more: c.answers.map((answer, i) =>
-        make('button', { class: 'plain', 'data-do': 'answer', 'data-answer': i, 'data-key': `answer${i}` }, answer),
-      ),
+      title: `✓ Solved${feedback(c)}`,
+      text: `*${view.grade?.text}* ${c.why}`,
+      buttons: [again, ...(next ? [button('plain main', 'Next', 'challenge', next.name)] : [])],
     };
   }
-  const buttons = [
-    ['leave', 'Leave'],
-    ...(solved && place < challenges.length ? [['nextChallenge', 'Next challenge']] : []),
-    ['play', 'Play'],
-  ];
-  const more = solved
-    ? [make('b', {}, text), ` ${c.why}${guessInWords(c)}`]
-    : [make('b', {}, c.task), acted ? ` Not yet. ${text}` : ''];
-  return { title, text: beatNow().text, buttons, more: [make('p', {}, ...more)] };
+  const acted = view.before.length > 0;
+  if (view.guess < 0 && !acted) return { title: 'Predict', text: `${c.task} *${c.question}*`, more: answerButtons(c) };
+  const begun = acted || view.t !== c.begin;
+  const advice = view.grade?.solved ? 'Now press Play.' : `Hint: ${view.grade?.text}`;
+  return {
+    title: `Moves: ${view.before.length}, par ${c.par}`,
+    text: begun ? '' : c.task,
+    more: [
+      begun
+        ? make('p', {}, `${c.task} `, make('b', {}, advice))
+        : make('p', {}, 'Drag a server sideways, or click a server or a client. Time waits until you press Play.'),
+    ],
+    buttons: [again],
+  };
 }
 
-/** Returns what became of the reader's guess. */
-function guessInWords({ answers, right }) {
-  if (guessed < 0) return '';
-  return guessed === right ? ' You guessed right.' : ` The right guess was: ${answers[right]}.`;
+/** Lists the challenges. One counts as solved only after the reader's own moves. */
+export function drawChallenges() {
+  const open = challengeNamed();
+  if (open && goalReached() && view.before.length) noteSolved(open.name);
+  const items = catalog.challenges.map((c) =>
+    make('li', {}, button('link', c.title, 'challenge', c.name), isSolved(c.name) ? ' ✓ solved' : ''),
+  );
+  refill(part('challenges'), ...items);
 }

@@ -1,72 +1,51 @@
-// The clients on the stage: what each asks for, what it was told, and why.
+// The clients on the stage, each with its latest operation.
 
-import { make, refill, part } from './dom.js';
-import { askedFor, clientName, writeIn } from './words.js';
-import { reasonOf, standing } from './outcomes.js';
-import { view } from './state.js';
+/** @import {Layout} from './layout.js' */
+import { button, labelled, prose, rem } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { opsOf } from './film.js';
+import { current, systemName, view } from './state.js';
+import { sidesNow } from './verdicts.js';
+import { clientName, range, serverName } from './words.js';
 
-/** Returns the last operation that a client has asked for at the instant shown. */
-export function opNow(film, client) {
-  return film.opsOf(client).findLast((o) => o.call <= view.t);
-}
+/** The time after which a result is marked as old. */
+const RECENT = 0.9e9;
 
-/** Returns the clients that are shown: the first two, and others that ask for something in this run. */
-function shownClients(scene) {
-  return scene.home.flatMap((_, c) => (c < 2 || view.films.some((film) => film.opsOf(c).length) ? [c] : []));
-}
-
-/**
- * Returns the place of a client below its side, which it shares with others.
- * @param {import('./film.js').Scene} scene @param {import('./layout.js').Layout} layout
- */
-export function placeOf(scene, layout, c) {
-  const home = scene.home[c];
-  const here = shownClients(scene).filter((other) => scene.home[other] === home);
-  const width = (layout.edges[home + 1] - layout.edges[home]) / here.length;
-  const left = layout.edges[home] + width * here.indexOf(c) - layout.lean / 2;
-  return { left: Math.max(0, left), width };
-}
-
-/** Draws all clients. @param {boolean[]} live whether each side can commit */
-export function drawClients(scene, layout, live) {
-  const shown = shownClients(scene);
-  scene.home.forEach((home, c) => {
-    const element = part('things').querySelector(`[data-client="${c}"]`);
-    element.hidden = !shown.includes(c);
-    if (element.hidden) return;
-    const { left, width } = placeOf(scene, layout, c);
-    element.style.width = `${width}px`;
-    element.style.transform = `translateX(${left}px)`;
-    element.classList.toggle('slim', width < 135);
-    element.classList.toggle('tiny', width < 100);
-    element.classList.toggle('live', live[home]);
-    refill(element, buttonOf(c), make('div', {}, ...wordsOf(c)));
-  });
-}
-
-function buttonOf(c) {
-  const node = view.films[0].count + 1 + c;
-  return make(
-    'button',
-    {
-      'data-node': node,
-      'data-key': `0-${node}`,
-      'aria-label': `${clientName(c)}: what it was told, and what it can ask for`,
-    },
-    clientName(c),
+/** Draws the first two clients, and any other that has a side of its own or has been used. @param {Layout} layout */
+export function drawClients({ edges }) {
+  const { homes } = current(view.films[0].network);
+  const sides = sidesNow();
+  const shown = range(homes.length).filter((c) => c < 2 || homes[c] === c || opsOf(view.films[0], c, view.t).length);
+  const boxes = [...Map.groupBy(shown, (c) => Math.max(0, homes[c]))].flatMap(([k, here]) =>
+    here.map((c, place) => {
+      const width = (edges[k + 1] - edges[k]) / here.length;
+      const box = make(
+        'div',
+        { class: `client ${sides[k].live ? 'live' : ''}`, 'data-client': c },
+        labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
+        make('div', {}, ...clientLines(c, homes[c] < 0)),
+      );
+      Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
+      box.classList.toggle('slim', width < 17 * rem());
+      return box;
+    }),
   );
+  refill(part('clients'), ...boxes);
 }
 
-/** Returns what a client asks for and how that stands, with the reason if one protocol is shown. */
-function wordsOf(c) {
-  const ops = view.films.map((film) => ({ film, op: opNow(film, c) })).filter(({ op }) => op);
-  if (!ops.length) return [make('span', {}, make('span', { class: 'extra' }, 'asks for '), 'nothing yet')];
-  const asked = askedFor(ops[0].op);
-  const verb = writeIn(ops[0].op.text) ? 'writes ' : asked.endsWith('?') ? 'reads ' : 'asks for ';
-  const both = view.films.length > 1;
-  return [
-    make('span', {}, make('span', { class: 'extra' }, verb), asked.replace('?', '')),
-    ...ops.map(({ film, op }) => make('strong', {}, `${both ? `${film.name} ` : ''}${standing(film, op, view.t)}`)),
-    ...(both ? [] : [make('small', {}, reasonOf(ops[0].film, ops[0].op, view.t))]),
-  ];
+/** @param {number} c @param {boolean} cutOff */
+function clientLines(c, cutOff) {
+  const ops = view.films.map((film) => opsOf(film, c, view.t).at(-1));
+  const server = current(view.films[0].connections[c]);
+  const connection = cutOff ? '✕ cut off from all servers' : server < 0 ? '' : `connected to ${serverName(server)}`;
+  const latest = ops.filter((op) => op !== undefined).sort((a, b) => b.line - a.line)[0];
+  if (!latest) return [make('span', {}, 'an idle client'), make('small', {}, connection)];
+  const old = ops.every((op) => !op || op.return < view.t - RECENT);
+  const request = make('span', { class: old && 'old' }, ...prose(latest.text));
+  if (ops.length > 1) {
+    const states = ops.map((op) => (op?.line === latest.line ? current(op.badge).state : 'not asked'));
+    return [request, ...view.films.map((film, row) => make('strong', {}, `${systemName(film)} ${states[row]}`))];
+  }
+  const { state, reason } = current(latest.badge);
+  return [request, make('strong', {}, old ? `${state}, earlier` : state), make('small', {}, reason || connection)];
 }

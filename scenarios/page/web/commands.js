@@ -1,196 +1,167 @@
-// The commands: what buttons and keys do.
+// The commands of buttons and keys.
 
-import { calm, part } from './dom.js';
-import { COUNT } from './words.js';
-import { firstExperiment, halves, thirds } from './experiment.js';
-import { FIRST_TIME, act, ask, changed, sceneNow, seek, show, travel, view } from './state.js';
+import { openLink, share } from './address.js';
+import { closeCard, openCard } from './card.js';
+import { catalog } from './catalog.js';
+import { openChallenge, tryQuorum } from './challenge.js';
+import { openChapter, turnStep } from './chapter.js';
+import { dialog, field, targetOf } from './controls.js';
+import { keyed, part } from './dom.js';
+import { halves, withFaults } from './experiment.js';
+import { opsOf } from './film.js';
 import { regroupTo } from './hand.js';
-import { openCard } from './card.js';
-import { TROUBLES } from './troubles.js';
-import { chooseLink, chosenLink } from './links.js';
-import { goToStep, startTour, tourExperiment } from './tour.js';
-import { chooseThree, guessLosing, startLosing } from './lose.js';
-import { challengeAfter, guessChallenge, showSolution, startChallenge } from './challenge.js';
-import { turnSwitch } from './rules.js';
-import { hurry, jump, play, playOn, step, toggle } from './player.js';
+import { chosenLinkFaults } from './links.js';
+import { goTo, halt, jump, nextEvent, playOn, player, previousEvent, toggle } from './player.js';
+import { isCut } from './stage.js';
+import { act, ask, branch, changed, isGuided, show, travel, view } from './state.js';
+import { serverName } from './words.js';
 
-/** What a button with data-do does, by its name. */
-export const commands = {
+/**
+ * The commands by the data-do of their buttons. The argument is the data-with.
+ * @type {Record<string, (argument: string) => unknown>}
+ */
+const COMMANDS = {
   play: toggle,
-  back: () => step(false),
-  next: () => step(true),
-  mend() {
-    const { side, sides } = sceneNow();
-    regroupTo(sides.length > 1 ? side.map(() => 0) : halves(side.length));
-  },
+  previous: previousEvent,
+  next: nextEvent,
+  jump,
+  goto: (at) => goTo(Number(at)),
+  shift: (ms) => goTo(view.t + Number(ms) * 1e6),
+  speed: (factor) => (player.speed = Math.min(8, Math.max(1 / 16, player.speed * Number(factor)))),
   undo() {
-    play(false);
-    travel(true);
+    halt();
+    travel(view.before, view.after);
   },
   redo() {
-    play(false);
-    travel(false);
+    halt();
+    travel(view.after, view.before);
   },
-  tour: () => begin(startTour),
-  stepOn: () => goToStep(1),
-  stepBack: () => goToStep(-1),
-  lose: () => begin(startLosing),
-  guess({ guess }) {
-    guessLosing(guess);
-    changed();
+
+  card: openCard,
+  close: closeCard,
+  heal: () => (isCut() ? strike(['heal']) : view.grade || regroupTo(halves(view.experiment.servers))),
+  fault: (fault) => strike([fault]),
+  impair: () => strike(chosenLinkFaults()),
+  clock: () => strike([field('clock').value]),
+  timeout(name) {
+    view.messages = true;
+    strike([`provoke ${name} timeout`]);
+    goTo(view.t + 6e6); // its requests are then in flight
   },
-  three({ three }) {
-    chooseThree(Number(three));
-    changed();
+  drop() {
+    if (!view.card) return;
+    const { kind, from, to, sent } = view.films[view.card.row].messages[view.card.index];
+    const rule = `rule drop ${kind} from ${serverName(from)} to ${serverName(to)} count 1`;
+    branch(withFaults(view.experiment, sent - 1, [rule]), view.t);
+    focusText();
   },
-  challenge: ({ name }) => begin(() => startChallenge(name)),
-  nextChallenge: () => begin(() => startChallenge(challengeAfter(view.experiment.challenge))),
-  answer({ answer }) {
-    guessChallenge(answer);
-    changed();
+  ask(argument) {
+    const client = parseInt(argument);
+    closeCard();
+    ask(client, argument.slice(2));
+    const answered = Math.max(...view.films.map((film) => opsOf(film, client, view.t).at(-1)?.return ?? 0));
+    if (isGuided() && !view.messages && answered > view.t && answered < view.t + 0.15e9) goTo(answered);
+    else playOn();
   },
-  leave() {
-    view.guide = null;
-    if (view.experiment.challenge) show({ ...view.experiment, challenge: undefined }, view.t);
+
+  chapter(argument) {
+    const [name, step] = argument.split(' ');
+    openChapter(name, Number(step));
+    focusText();
+  },
+  forward: () => (view.chapter ? turnStep(1) || COMMANDS.challenge(catalog.challenges[0].name) : nextEvent()),
+  backward: () => (view.chapter ? turnStep(-1) || openLink('') : previousEvent()),
+  guess(answer) {
+    if (!keyed(`guess${answer}`)) return;
+    view.guess = Number(answer);
+    if (view.chapter) turnStep(1);
     else changed();
+    focusText();
   },
-  twoLeaders: () => begin(() => showTour((b) => b.kind === 'lead' && / still /.test(b.text))),
-  oldAnswer: () => begin(() => showTour((b) => b.kind === 'read')),
-  goto: ({ at }) => seek(Number(at)),
-  earlier: () => seek(view.t - 1e6),
-  later: () => seek(view.t + 1e6),
-  leader: () => jump('lead'),
-  saved: () => jump('saved'),
-  dropped: () => jump('drop'),
-  broken: () => jump('broken'),
-  faster: () => hurry(1.5),
-  slower: () => hurry(1 / 1.5),
-  ask({ client, op }) {
-    openCard(null);
-    ask(Number(client), op);
-    playOn();
+  challenge(name) {
+    openChallenge(name, 'start');
+    focusText();
   },
-  fault: ({ fault }) => strike([fault]),
-  close: () => openCard(null),
-  help: () => part('help').showModal(),
-  teacher: () => part('teacher').showModal(),
-  solution({ name }) {
-    part('teacher').close();
-    begin(() => showSolution(name));
+  solution(name) {
+    dialog('teacher').close();
+    openChallenge(name, 'solution');
+    focusText();
   },
+  three: tryQuorum,
+  leave() {
+    halt();
+    show({ ...view.experiment, challenge: undefined }, view.t, { chapter: null, panel: '' });
+  },
+  escape: () => (view.card ? closeCard() : COMMANDS.leave('')),
+
+  open: (id) => dialog(id).showModal(),
+  print: () => print(),
+  share,
+  follow: () => openLink(field('link').value),
 };
 
-/** Starts something new on the stage, and brings the stage into view. */
-function begin(start) {
-  play(false);
-  view.guide = null;
-  view.card = null;
-  start();
-  changed();
-  scrollTo({ top: 0, behavior: calm.matches ? 'auto' : 'smooth' });
+/**
+ * The command and the argument of each key. PageDown and PageUp are a presenter's remote.
+ * @type {Record<string, string[]>}
+ */
+const SHORTCUTS = {
+  ' ': ['play'],
+  ',': ['previous'],
+  '.': ['next'],
+  '<': ['shift', '-1'],
+  '>': ['shift', '1'],
+  ArrowRight: ['forward'],
+  ArrowLeft: ['backward'],
+  PageDown: ['forward'],
+  PageUp: ['backward'],
+  Escape: ['escape'],
+  1: ['guess', '0'],
+  2: ['guess', '1'],
+  3: ['guess', '2'],
+  l: ['jump', 'lead'],
+  s: ['jump', 'commit'],
+  d: ['jump', 'drop'],
+  v: ['jump', 'broken'],
+  '+': ['speed', '2'],
+  '-': ['speed', '0.5'],
+  '?': ['open', 'help'],
+  m: ['heal'],
+  t: ['chapter', 'split-brain 0'],
+  z: ['undo'],
+  y: ['redo'],
+};
+
+/** Brings the stage into view, with the focus just before the buttons of a prediction. */
+function focusText() {
+  scrollTo(0, 0);
+  part('say').focus({ preventScroll: true });
 }
 
-/** Shows the run of the tour at the first beat that fits. */
-function showTour(fits) {
-  show(tourExperiment(), 0);
-  const beat = view.beats.find(fits);
-  if (beat) seek(beat.at);
-}
-
-/** Lets faults happen that were chosen on the card. */
+/** @param {string[]} faults */
 function strike(faults) {
-  openCard(null);
+  closeCard();
   act(faults);
   playOn();
 }
 
-/** Does what was chosen in a menu of the card: the clock, or something about the messages. */
-function chooseOnCard({ dataset, value }) {
-  if (dataset.key === 'clock') return strike([value]);
-  if (dataset.key === 'trouble') return strike(TROUBLES[value].faults(chosenLink(view.card.node)));
-  chooseLink(dataset.key, value);
-  changed();
+/** Reports whether the focused control, or the browser, needs a key itself. @param {KeyboardEvent} event */
+function isTaken(event) {
+  if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true;
+  if (document.querySelector('dialog[open]') || targetOf(event, '#seed')) return true;
+  if (event.key === ' ') return targetOf(event, 'button, summary, select, [type=checkbox]') !== null;
+  if (event.key.startsWith('Arrow')) return targetOf(event, 'select, [type=radio], [type=range]') !== null;
+  return event.key.startsWith('Page') && !isGuided();
 }
 
-/** The keys of the page and their commands. */
-const KEYS_OF = {
-  ' ': 'play',
-  ',': 'back',
-  '.': 'next',
-  '<': 'earlier',
-  '>': 'later',
-  l: 'leader',
-  s: 'saved',
-  d: 'dropped',
-  v: 'broken',
-  '+': 'faster',
-  '-': 'slower',
-  '?': 'help',
-  m: 'mend',
-  t: 'tour',
-  z: 'undo',
-  y: 'redo',
-};
-
-function keyOnPage(event) {
-  if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog[open]')) return;
-  if (event.key === 'Escape') return view.card ? commands.close() : view.guide && commands.leave();
-  if (event.target.matches('input:not([type=range]), select') || (event.key === ' ' && event.target.matches('button')))
-    return;
-  const name = KEYS_OF[event.key];
-  if (!name) return;
-  event.preventDefault();
-  commands[name]();
-}
-
-/** Fills the menus in the headline. */
-export function drawHeadline() {
-  const { length } = sceneNow().sides;
-  choose('servers', view.films[0].count, 1, 9);
-  choose('parts', Math.max(2, length), 2, Math.max(3, length));
-  part('noun').textContent = view.films[0].count > 1 ? 'servers' : 'server';
-  part('which').textContent = `Which ${length > 2 ? 'part' : 'half'} may go on?`;
-  document.querySelector(`#protocol [value=${view.experiment.protocol}]`).checked = true;
-}
-
-/** Shows one of the numbers from first to last in a menu, and its word in the headline. */
-function choose(id, number, first, last) {
-  const menu = part(id);
-  if (menu.length !== last - first + 1) {
-    menu.replaceChildren(...COUNT.slice(first, last + 1).map((word, i) => new Option(word, String(first + i))));
-  }
-  menu.value = String(number);
-  menu.previousSibling.textContent = COUNT[number];
-}
-
-/** Makes the page listen. */
 export function useCommands() {
-  document.addEventListener('keydown', keyOnPage);
+  document.addEventListener('keydown', (event) => {
+    const [name, argument = ''] = SHORTCUTS[event.key] ?? [];
+    if (!name || isTaken(event)) return;
+    event.preventDefault();
+    COMMANDS[name](argument);
+  });
   document.addEventListener('click', (event) => {
-    const data = event.target.closest('[data-do]')?.dataset;
-    if (data) commands[data.do](data);
-  });
-  part('card').addEventListener('change', (event) => chooseOnCard(event.target));
-  part('things').addEventListener('click', (event) => {
-    const client = event.target.closest('.client button');
-    if (client) openCard({ film: 0, node: Number(client.dataset.node) });
-  });
-  part('switches').addEventListener('change', ({ target }) => turnSwitch(target.value, target.checked));
-  part('servers').addEventListener('change', (event) => {
-    play(false);
-    view.guide = null;
-    show(firstExperiment(view.experiment.protocol, Number(event.target.value)), FIRST_TIME);
-  });
-  part('parts').addEventListener('change', (event) => {
-    const { length } = sceneNow().side;
-    regroupTo(event.target.value === '2' ? halves(length) : thirds(length));
-  });
-  part('protocol').addEventListener('change', (event) => {
-    view.guide = null;
-    show({ ...view.experiment, protocol: event.target.value, challenge: undefined }, view.t);
-  });
-  part('scrubber').addEventListener('input', (event) => {
-    play(false);
-    seek(Number(event.target.value) * 1e9);
+    const data = targetOf(event, '[data-do]')?.dataset;
+    if (data?.do) COMMANDS[data.do](data.with ?? '');
   });
 }

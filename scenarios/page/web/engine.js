@@ -28,9 +28,8 @@ function consult(name, question) {
 }
 
 /**
- * Starts the engine. Its run returns the recording of an experiment, with its grade if it tries to solve a challenge;
- * open returns the recording of a case, with another schedule if there is one; lessons are the switches and the
- * challenges that there are.
+ * Starts the engine. Its run returns the film of an experiment, with its grade if it tries to solve a challenge;
+ * open returns the recording of a case, with another schedule if there is one.
  */
 export async function startEngine() {
   await wholePage();
@@ -40,6 +39,5 @@ export async function startEngine() {
     run: (/** @type {object} */ experiment) => consult('schismRun', experiment),
     open: (/** @type {string} */ text, /** @type {?string} */ schedule = null) =>
       consult('schismOpen', { case: text, schedule }),
-    lessons: JSON.parse(goGlobals.schismLessons()),
   };
 }

@@ -1,169 +1,124 @@
-// The experiment: what the engine is asked to run, and how acts of the reader change it.
+// The experiment that the engine runs, and the changes that the reader makes to it.
 
-import { timeIn } from './film.js';
-import { SECOND, serverName, clientName } from './words.js';
+/** @import {Film} from './film.js' */
+import { catalog } from './catalog.js';
+import { opsOf } from './film.js';
+import { SECOND, clientName, range, serverName } from './words.js';
 
 /**
- * @typedef {object} Experiment
- * @property {'raft'|'zab'|'both'} protocol
- * @property {number} servers
- * @property {string} seed
- * @property {string[]} schedule lines of the fault language, in the order of time
- * @property {string[][]} work the operations of each client, such as "970ms put x 2.7"
- * @property {number} seconds the length of the run
- * @property {string[]} switches how the servers differ from the usual ones
- * @property {string} [challenge] the name of the challenge that it tries to solve
+ * See lesson/lesson.go. The protocol may also be "both", and challenge names the challenge to grade.
+ * @typedef {{protocol: string, servers: number, seed: string, schedule: string, work: string[][], seconds: number,
+ *   switches: string[], classroom?: boolean, challenge?: string}} Experiment
  */
 
-/** The keys that the clients write; each has its own. */
-export const KEYS = ['z', 'x', 'y'];
+const COLORS = ['green', 'red', 'pink', 'gold', 'teal', 'gray', 'lime', 'navy', 'plum', 'cyan'];
 
-/** Returns the experiment with which the page opens, for any number of servers. @returns {Experiment} */
-export function firstExperiment(protocol = 'raft', servers = 5) {
-  const side = halves(servers);
+/** Returns the first experiment for any number of servers. @param {string} protocol @param {number} servers */
+export function firstExperiment(protocol, servers) {
+  const x = { ...catalog.opening, protocol, servers };
   return {
-    protocol,
-    servers,
-    seed: '1',
-    seconds: 8,
-    switches: [],
-    schedule: servers > 1 ? [`2.5s ${splitFault(side)}`, '6s heal'] : [],
-    work: [['950ms put z 1.1', '1.85s put z 1.2'], ['1.3s put x 2.1', '2.2s put x 2.2'], []],
+    ...x,
+    schedule: servers > 1 ? x.schedule.replace(/split .*/, splitFault(groupsOf(x, halves(servers)))) : '',
   };
 }
 
-/** Returns how many servers it takes to save a write: more than half, unless a switch has changed that. */
-export function quorumOf({ servers, switches }) {
-  return switches.includes('half-is-enough') ? Math.max(1, servers >> 1) : (servers >> 1) + 1;
-}
+/**
+ * Returns the side of each server in an even cut. The last server, which leads first, is on the left.
+ * @param {number} servers
+ */
+export const halves = (servers) => range(servers).map((i) => (i === servers - 1 || i < (servers >> 1) - 1 ? 0 : 1));
 
-/** Returns the sides of a cut in two that leaves the smaller side the last server, who leads first, and the first. */
-export function halves(servers) {
-  const small = Math.max(1, Math.ceil(servers / 2) - 1);
-  return Array.from({ length: servers }, (_, i) => (i === servers - 1 || i < small - 1 ? 0 : 1));
-}
-
-/** Returns the sides of a cut in three that are as equal as can be. */
-export function thirds(servers) {
-  return Array.from({ length: servers }, (_, i) => Math.floor((i * 3) / servers));
-}
-
-/** Returns the sides without numbers that no server has. */
-export function tidySides(side) {
-  const used = [...new Set(side)].sort();
-  return side.map((s) => used.indexOf(s));
-}
+/** @param {number} servers */
+export const thirds = (servers) => range(servers).map((i) => Math.floor((i * 3) / servers));
 
 /**
- * Returns the side of each client. The third has a side of its own if there are three, and is on the left otherwise.
+ * Returns the nodes of each side. A client without a side of its own is on the left.
+ * @param {Experiment} x
+ * @param {number[]} side
  */
-function homes(parts) {
-  return KEYS.map((_, c) => (c < parts ? c : 0));
-}
-
-/** Returns the nodes of each side, as the fault language names them. */
-function groupsOf(side) {
+function groupsOf(x, side) {
   const parts = Math.max(...side) + 1;
-  const home = homes(parts);
-  return Array.from({ length: parts }, (_, k) => [
-    ...side.flatMap((s, i) => (s === k ? [serverName(i)] : [])),
-    ...home.flatMap((h, c) => (h === k ? [clientName(c)] : [])),
+  return range(parts).map((k) => [
+    ...range(side.length)
+      .filter((i) => side[i] === k)
+      .map(serverName),
+    ...range(x.work.length)
+      .filter((c) => (c < parts ? c : 0) === k)
+      .map(clientName),
   ]);
 }
 
-function splitFault(side) {
-  return `split ${groupsOf(side)
-    .map((names) => `{${names.join(' ')}}`)
-    .join(' | ')}`;
-}
+/** @param {string[]} names */
+export const nodeSet = (names) => `{${names.join(' ')}}`;
+
+/** @param {string[][]} groups */
+const splitFault = (groups) => `split ${groups.map(nodeSet).join(' | ')}`;
 
 /**
- * Returns the faults that bring the servers to new sides. A split only adds cuts, so the links that were cut before and
- * lie within a side now are mended, in the same instant.
- */
-export function regroup(before, after) {
-  if (Math.max(...after) === 0) return ['heal'];
-  const faults = [splitFault(after)];
-  if (Math.max(...before) === 0) return faults;
-  const old = groupsOf(before);
-  for (const group of groupsOf(after)) {
-    const pieces = old.map((names) => names.filter((n) => group.includes(n))).filter((names) => names.length);
-    for (const from of pieces) {
-      for (const to of pieces) if (from !== to) faults.push(`mend {${from.join(' ')}} -> {${to.join(' ')}}`);
-    }
-  }
-  return faults;
-}
-
-/** Returns lines of a schedule in which faults happen at time t. */
-export function scheduleAt(t, faults) {
-  return faults.map((fault) => `${+(t / SECOND).toFixed(6)}s ${fault}`);
-}
-
-/** Returns the length of a run in which something new happens at time t: long enough to see what it leads to. */
-export function lengthFor(t) {
-  return Math.min(60, Math.max(7, Math.ceil(t / SECOND + 4)));
-}
-
-/**
- * Returns the experiment in which faults happen at time t, in place of all that the schedule had after it. What clients
- * have asked for by then stays, and each asks for one thing more, so that one can see what the faults do.
+ * Returns the faults that bring the servers to new sides. A split only adds cuts, so the links within each side are mended.
  * @param {Experiment} x
- * @param {import('./film.js').Film[]} films the runs of x
- * @param {number} t
- * @param {string[]} faults
- * @param {number} parts the number of sides after the faults
- * @returns {Experiment}
+ * @param {number[]} side
  */
-export function withFaults(x, films, t, faults, parts) {
-  const past = x.schedule.filter((line) => timeIn(line) < t);
+export function regroup(x, side) {
+  const groups = groupsOf(x, side);
+  if (groups.length === 1) return ['heal'];
+  const sets = groups.filter((names) => names.length > 1).map(nodeSet);
+  return [splitFault(groups), ...sets.map((set) => `mend ${set} -> ${set}`)];
+}
+
+/** Returns the time at the beginning of a line. @param {string} line */
+function timeIn(line) {
+  /** @type {Record<string, number>} */
+  const units = { m: 60e9, s: 1e9, ms: 1e6, µs: 1e3, us: 1e3, ns: 1 };
+  const terms = [...line.split(' ')[0].matchAll(/([\d.]+)(ms|m|s|µs|us|ns)/g)];
+  return Math.round(terms.reduce((sum, [, number, unit]) => sum + Number(number) * units[unit], 0));
+}
+
+/** @param {number} t */
+const duration = (t) => `${+(t / SECOND).toFixed(9)}s`;
+
+/** Returns a length of x that shows the effects of an action at time t. @param {Experiment} x @param {number} t */
+const lengthFor = (x, t) => Math.min(60, Math.max(x.seconds, Math.ceil(t / SECOND + 4)));
+
+/**
+ * Returns x without the operations that begin after time t.
+ * @param {Experiment} x
+ * @param {Film[]} films
+ * @param {number} t
+ */
+export function withoutLaterWork(x, films, t) {
   const work = x.work.map((lines, c) => {
-    const begun = Math.max(...films.map((film) => linesBegun(film, c, t)));
-    const last = lastAsked(films[0], c, t);
-    const kept = lines.slice(0, begun);
-    if (c >= Math.max(2, parts) && !begun) return kept;
-    const waits = last && (last.return < 0 || last.return > t);
-    const pause = waits ? 0.7 * SECOND : t - (last?.return ?? 0) + (0.3 + 0.1 * c) * SECOND;
-    const read = /get .*/.exec(kept.at(-1))?.[0];
-    return [...kept, after(pause, read ?? nextWrite(c, begun))];
+    const begun = films.flatMap((film) => opsOf(film, c, t)).map((op) => op.line + 1);
+    return lines.slice(0, Math.max(0, ...begun));
   });
-  return { ...x, schedule: [...past, ...scheduleAt(t, faults)], work, seconds: lengthFor(t) };
+  return { ...x, work };
 }
 
-/**
- * Returns the experiment in which a client, who waits for nothing, asks for something at time t, and for nothing later.
- * @param {Experiment} x
- * @param {import('./film.js').Film[]} films the runs of x
- * @param {number} t
- * @param {number} client
- * @param {string} op such as "get x local"; "put" is the next write of the client
- * @returns {Experiment}
- */
-export function withQuestion(x, films, t, client, op) {
-  const begun = linesBegun(films[0], client, t);
-  const pause = t - (lastAsked(films[0], client, t)?.return ?? 0) + 0.05 * SECOND;
-  const asked = after(pause, op === 'put' ? nextWrite(client, begun) : op);
-  const work = x.work.map((lines, c) => (c === client ? [...lines.slice(0, begun), asked] : lines));
-  return { ...x, work, seconds: Math.max(x.seconds, lengthFor(t) - 1) };
+/** Returns x without the faults after time t. @param {Experiment} x @param {number} t */
+export function withoutLaterFaults(x, t) {
+  return {
+    ...x,
+    schedule: x.schedule
+      .split('\n')
+      .filter((line) => timeIn(line) <= t)
+      .join('\n'),
+  };
 }
 
-/** Returns the last operation that a client has asked for at time t. */
-function lastAsked(film, client, t) {
-  return film.opsOf(client).findLast((op) => op.call <= t);
+/** @param {Experiment} x @param {number} t @param {string[]} faults */
+export function withFaults(x, t, faults) {
+  const lines = [x.schedule.trim(), ...faults.map((fault) => `${duration(t)} ${fault}`)];
+  return { ...x, schedule: lines.join('\n').trim(), seconds: lengthFor(x, t) };
 }
 
-/** Returns how many lines of its work a client has begun at time t. A sync and the read after it are one line. */
-function linesBegun(film, client, t) {
-  const ops = film.opsOf(client).filter((op) => op.call <= t);
-  return ops.filter((_, i) => !ops[i - 1]?.text.startsWith('sync ')).length;
+/** @param {Experiment} x @param {number} t @param {number} client @param {string} op */
+export function withOp(x, t, client, op) {
+  const work = x.work.map((lines, c) => (c === client ? [...lines, `at ${duration(t)} ${op}`] : lines));
+  return { ...x, work, seconds: lengthFor(x, t) };
 }
 
-/** Returns a line of work: an operation after a pause. */
-function after(pause, op) {
-  return `${Math.round(pause / 1e6)}ms ${op}`;
-}
-
-/** Returns the next write of a client that has asked for some operations already. All values differ. */
-function nextWrite(c, asked) {
-  return `put ${KEYS[c]} ${c + 1}.${asked + 1}`;
+/** Returns a value that x does not write yet. @param {Experiment} x */
+export function freshValue(x) {
+  const lines = x.work.flat();
+  return COLORS.find((color) => !lines.some((line) => line.endsWith(` ${color}`))) ?? `shade${lines.length}`;
 }

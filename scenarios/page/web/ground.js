@@ -4,9 +4,15 @@ import { make, refill, part, calm } from './dom.js';
 
 const SLIDE = 480; // milliseconds
 
-/** Where each cut is now: its place at half of the height, and half of its width. */
+/** The slant of a cut, as a share of the height. */
+export const LEAN = 0.045;
+
+/** The place of each cut at half of the height, and half of its width. @type {{x: number, gap: number}[]} */
 let blades = [];
 let slides = 0;
+
+/** The arguments of the last slide. */
+let target = '';
 
 /**
  * Lets the cuts slide to where a layout has them.
@@ -14,6 +20,9 @@ let slides = 0;
  * @param {boolean[]} live
  */
 export function slideGround(layout, live) {
+  const wanted = [layout.edges, layout.height, live].join();
+  if (wanted === target) return;
+  target = wanted;
   const gap = layout.wide ? 9 : 6;
   const goal = layout.edges.slice(1, -1).map((x) => ({ x, gap }));
   const start = goal.map((g, i) => blades[i] ?? { x: blades.length ? layout.width + 60 : g.x, gap: 0 });
@@ -28,7 +37,7 @@ export function slideGround(layout, live) {
     start.every((s, i) => Math.abs(s.x - goal[i].x) + Math.abs(s.gap - goal[i].gap) < 0.5);
   const id = ++slides;
   const begin = performance.now();
-  const step = (now) => {
+  const step = (/** @type {number} */ now) => {
     if (id !== slides) return;
     const share = still ? 1 : Math.min(1, Math.max(0, now - begin) / SLIDE);
     const eased = 1 - (1 - share) ** 3;
@@ -43,9 +52,9 @@ export function slideGround(layout, live) {
   step(begin);
 }
 
-/** Paints the areas and the cuts where they are now. */
-export function paintGround(layout, live) {
-  const { width, height, lean } = { ...layout, lean: layout.height * 0.045 };
+/** Paints the areas and the cuts. @param {import('./layout.js').Layout} layout @param {boolean[]} live */
+function paintGround({ width, height }, live) {
+  const lean = height * LEAN;
   const edges = [{ x: -99, gap: 0 }, ...blades, { x: width + 99, gap: 0 }];
   refill(
     part('areas'),

@@ -1,89 +1,85 @@
-// The hand: moves servers across the cut, by pointer and by keyboard.
+// Moves servers across the cut, by pointer and by keyboard.
 
+import { targetOf } from './controls.js';
 import { part } from './dom.js';
-import { move, sceneNow, view } from './state.js';
-import { layout, drawHeld, drawStage } from './stage.js';
-import { sideAt } from './layout.js';
-import { play, playOn } from './player.js';
-import { openCard } from './card.js';
+import { regroup } from './experiment.js';
+import { goTo, playOn } from './player.js';
+import { layoutNow } from './stage.js';
+import { act, changed, sideOfEach, view } from './state.js';
 
-const SLACK = 6; // pixels that a pointer may move in a click
+/** The pixels that a pointer may move in a click. */
+const SLACK = 8;
 
-/** The server under the pointer, while its button is down. */
+/** The server under the pointer, while its button is down. @type {?{element: HTMLElement, x: number, y: number}} */
 let grip = null;
 
+/** Whether the last press was a drag, whose click opens no card. */
+let dragged = false;
+
+/** Returns the sides after a server has moved to side k. @param {HTMLElement} server @param {number} k */
+const movedTo = (server, k) => sideOfEach().with(Number(server.dataset.with?.split(' ')[2]), k);
+
+/** Brings the servers to new sides. @param {number[]} side any numbers, which order the sides from left to right */
+export function regroupTo(side) {
+  const used = [...new Set(side)].sort((a, b) => a - b);
+  const next = side.map((k) => used.indexOf(k));
+  if (next.join() === sideOfEach().join()) return changed();
+  view.moved = true;
+  act(regroup(view.experiment, next));
+  playOn();
+}
+
+/** @param {PointerEvent} event */
 function take(event) {
-  const element = event.target.closest('.server');
+  const element = targetOf(event, '.server');
   if (!element || event.button) return;
   element.setPointerCapture(event.pointerId);
-  grip = { element, server: Number(element.dataset.node) - 1, x: event.clientX, y: event.clientY, moved: false };
+  grip = { element, x: event.clientX, y: event.clientY };
+  dragged = false;
 }
 
-function carry(event) {
-  if (!grip) return;
-  if (!grip.moved) {
-    if (Math.hypot(event.clientX - grip.x, event.clientY - grip.y) < SLACK) return;
-    grip.moved = true;
-    grip.element.classList.add('held');
-    part('stage').classList.add('holding');
-    if (view.card) openCard(null);
-    play(false);
-  }
-  const box = part('stage').getBoundingClientRect();
-  const [x, y] = [event.clientX - box.left, event.clientY - box.top];
-  grip.element.style.transform = `translate(${x}px,${y}px) scale(1.08)`;
-  const side = [...sceneNow().side];
-  side[grip.server] = sideAt(layout, x, y);
-  if (side.join() === (view.held ?? sceneNow().side).join()) return;
-  view.held = side;
-  drawHeld();
+/** In a healthy network, a drag makes a new side in its direction. @param {PointerEvent} event */
+function carry({ clientX, clientY }) {
+  if (!grip || (!dragged && Math.hypot(clientX - grip.x, clientY - grip.y) < SLACK)) return;
+  dragged = true;
+  const { left, top } = part('stage').getBoundingClientRect();
+  const cuts = layoutNow().edges.slice(1, -1);
+  grip.element.classList.add('held');
+  grip.element.style.transform = `translate(${clientX - left}px,${clientY - top}px) scale(1.08)`;
+  view.held = movedTo(
+    grip.element,
+    cuts.length ? cuts.filter((x) => x < clientX - left).length : Math.sign(clientX - grip.x),
+  );
+  view.card = null;
+  goTo(view.t);
 }
 
+/** @param {PointerEvent} event */
 function putDown(event) {
-  if (!grip) return;
-  const { element, server, moved } = grip;
   const side = view.held;
-  grip = null;
-  view.held = null;
-  element.classList.remove('held');
-  part('stage').classList.remove('holding');
-  if (!moved) return event.type === 'pointerup' && openCard({ film: Number(element.dataset.row), node: server + 1 });
-  if (event.type === 'pointerup' && side) regroupTo(side);
-  else drawStage();
+  grip?.element.classList.remove('held');
+  grip = view.held = null;
+  if (side) regroupTo(event.type === 'pointerup' ? side : sideOfEach());
 }
 
-/** Brings the servers to new sides and lets time run on. */
-export function regroupTo(side) {
-  view.moved = true;
-  if (move(side)) playOn();
-  else drawStage();
-}
-
+/** @param {KeyboardEvent} event */
 function keyOnServer(event) {
-  const element = event.target.closest('.server');
-  if (!element) return;
-  const server = Number(element.dataset.node) - 1;
-  if (event.key === 'Enter' || event.key === ' ') {
-    event.preventDefault();
-    event.stopPropagation();
-    openCard({ film: Number(element.dataset.row), node: server + 1 });
-  }
+  const element = targetOf(event, '.server');
   const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-  if (!step) return;
+  if (!element || !step) return;
   event.preventDefault();
-  const side = [...sceneNow().side];
-  const goal = side[server] + step;
-  if (goal < 0 || goal >= Math.max(2, layout.parts)) return;
-  side[server] = goal;
-  regroupTo(side);
+  const side = sideOfEach();
+  const goal = side[Number(element.dataset.with?.split(' ')[2])] + step;
+  if (side.includes(goal) || !side.includes(1)) regroupTo(movedTo(element, goal));
 }
 
-/** Makes the stage listen. */
 export function useHand() {
   const things = part('things');
   things.addEventListener('pointerdown', take);
   things.addEventListener('pointermove', carry);
   things.addEventListener('pointerup', putDown);
   things.addEventListener('pointercancel', putDown);
+  things.addEventListener('click', (event) => dragged && event.detail && event.stopPropagation());
   things.addEventListener('keydown', keyOnServer);
+  part('mail').addEventListener('pointerdown', () => goTo(view.t)); // a moving message would slip from under the click
 }

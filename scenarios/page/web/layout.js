@@ -1,73 +1,89 @@
-// The layout: where everything stands on the stage.
+// The places on the stage. Servers stand in a row, with their links as arcs above and their labels below, so that no
+// line crosses a text.
+
+import { rem } from './controls.js';
+import { range } from './words.js';
 
 /**
  * @typedef {object} Layout
  * @property {number} width
  * @property {number} height
  * @property {boolean} wide whether there is room for long words
- * @property {number} parts
- * @property {number[]} edges where the sides begin and end, at half of the height
- * @property {number} lean how far a cut leans to the right at the top, and to the left at the bottom
+ * @property {number[]} edges the borders of the sides, at half of the height
+ * @property {number} lines the number of lines that a row of servers takes
  * @property {number} disc the diameter of a server
- * @property {(server: number, row: number) => [number, number]} spot the centre of a server
+ * @property {number} arch the greatest height of an arc
+ * @property {(row: number) => number} top the upper edge of a protocol's row
+ * @property {(server: number, row: number) => number[]} spot the centre of a server
  */
 
-/** The width below which a stage is narrow. */
-const NARROW = 700;
+/** The heights of the parts of the stage, in rem, for one protocol and for two. */
+const HEIGHTS = {
+  wide: [
+    { head: 5.4, arch: 3.7, disc: 4.8, label: 3.2, foot: 5.2 },
+    { head: 2.9, arch: 1.3, disc: 3.5, label: 2.6, foot: 4.6 },
+  ],
+  narrow: [
+    { head: 5, arch: 2, disc: 3.4, label: 4.4, foot: 8 },
+    { head: 4.8, arch: 1.2, disc: 3.4, label: 5.1, foot: 7 },
+  ],
+};
 
 /**
- * Lays out servers by their sides. A side is as wide as its share of the servers.
- * @param {{width: number, height: number}} stage
+ * Lays out the servers. A side is about as wide as its share of them.
+ * @param {number} width
  * @param {number[]} side the side of each server
  * @param {number} rows the number of protocols
  * @returns {Layout}
  */
-export function layOut({ width, height }, side, rows) {
-  const parts = Math.max(...side) + 1;
-  const wide = width > NARROW;
-  const sizes = Array.from({ length: parts }, (_, k) => side.filter((s) => s === k).length);
-  const edges = [0];
-  for (const size of sizes) edges.push(edges.at(-1) + (width * (size + 1)) / (side.length + parts));
-  const lean = height * 0.045;
-  const top = wide ? 122 : 104;
-  const bottom = wide ? (rows > 1 ? 92 : 78) : 142;
-  const disc = (wide ? Math.min(92, height * 0.19) : 50) * (rows > 1 ? 0.8 : 1) * (side.length > 6 ? 0.78 : 1);
-  const tall = (height - top - bottom) / rows;
-
-  const spot = (server, row) => {
-    const k = side[server];
-    const members = side.flatMap((s, i) => (s === k ? [i] : []));
-    const room = edges[k + 1] - edges[k];
-    const middle = top + tall * (row + 0.5) - 6;
-    const [x, y] =
-      rows > 1 || members.length < 3
-        ? inLine(members.indexOf(server), members.length, disc, room - disc - (wide ? 24 : 48))
-        : inRing(members.indexOf(server), members.length, room / 2 - disc / 2 - 14, disc, tall / 2 - disc / 2 - 12);
-    const slant = parts > 1 ? lean * (1 - (2 * middle) / height) : 0;
-    return [(edges[k] + edges[k + 1]) / 2 + x + slant, middle + y];
-  };
-  return { width, height, wide, parts, edges, lean: parts > 1 ? lean : 0, disc, spot };
-}
-
-/** Returns the place of one of some servers side by side, from their middle; many of them stand alternately higher. */
-function inLine(i, count, disc, room) {
-  return [
-    (i - (count - 1) / 2) * Math.min(disc * 2.3, room / Math.max(1, count - 1)),
-    count > 3 ? (i % 2 ? 14 : -14) : 0,
-  ];
-}
-
-/** Returns the place of one of some servers on an ellipse, from its middle. */
-function inRing(i, count, room, disc, high) {
-  const angle = (2 * Math.PI * i) / count - Math.PI / 2 + (count % 2 ? 0 : Math.PI / count);
-  return [Math.cos(angle) * Math.min(room, disc * (count > 4 ? 3.4 : 2.1)), Math.sin(angle) * high];
-}
-
-/** Returns the side on which a point lies. */
-export function sideAt(layout, x, y) {
-  const level = x - layout.lean * (1 - (2 * y) / layout.height);
-  return Math.max(
-    0,
-    layout.edges.findLastIndex((edge, k) => k < layout.parts && level > edge),
+export function layOut(width, side, rows) {
+  const unit = rem();
+  const wide = width > 40 * unit;
+  const { head, arch, disc, label, foot } = HEIGHTS[wide ? 'wide' : 'narrow'][rows - 1];
+  const groups = range(Math.max(...side) + 1).map((k) => range(side.length).filter((i) => side[i] === k));
+  const widths = groups.map((group) => (width * (group.length + 1)) / (side.length + groups.length));
+  const edges = widths.reduce((all, w) => [...all, all[all.length - 1] + w], [0]);
+  const columns = groups.map((group, k) =>
+    Math.max(1, Math.min(group.length, Math.floor(widths[k] / ((wide ? 7.6 : 4.2) * unit)))),
   );
+  const lines = Math.max(...groups.map((group, k) => Math.ceil(group.length / columns[k])));
+  const line = (arch + disc + label) * unit;
+  const top = (/** @type {number} */ row) => head * unit + row * lines * line;
+  return {
+    width,
+    wide,
+    edges,
+    lines,
+    top,
+    height: top(rows) + foot * unit,
+    disc: disc * unit,
+    arch: arch * unit,
+    spot(server, row) {
+      const k = side[server];
+      const place = groups[k].indexOf(server);
+      const gap = Math.min(12 * unit, (widths[k] - (wide ? 1.5 : 0.5) * unit) / columns[k]);
+      return [
+        edges[k] + widths[k] / 2 + ((place % columns[k]) - (columns[k] - 1) / 2) * gap,
+        top(row) + Math.floor(place / columns[k]) * line + (arch + disc / 2) * unit,
+      ];
+    },
+  };
+}
+
+/**
+ * Returns the arc between two servers: its path, and a function for the point at a share of the way.
+ * @param {Layout} layout
+ * @param {number} row
+ * @param {{from: number, to: number}} link
+ */
+export function arcOf(layout, row, { from, to }) {
+  const [[x0, y0], [x1, y1]] = [from, to].map((i) => layout.spot(i, row)).map(([x, y]) => [x, y - layout.disc / 2]);
+  const rise = layout.arch * Math.min(1.25, 0.2 + (1.6 * Math.abs(x1 - x0)) / layout.width);
+  return {
+    path: `M${x0} ${y0}C${x0} ${y0 - rise} ${x1} ${y1 - rise} ${x1} ${y1}`,
+    point(/** @type {number} */ share) {
+      const along = share * share * (3 - 2 * share);
+      return [x0 + (x1 - x0) * along, y0 + (y1 - y0) * along - 3 * rise * share * (1 - share)];
+    },
+  };
 }

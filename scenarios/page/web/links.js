@@ -1,96 +1,55 @@
-// The links: what happens to messages on their way from one server to another.
+// The faults of links, and their menu on the card of a server.
 
+import { button, field, menu } from './controls.js';
 import { make } from './dom.js';
-import { serverName } from './words.js';
-import { TROUBLES, readLinkFault } from './troubles.js';
-import { sceneNow, view } from './state.js';
+import { nodeSet } from './experiment.js';
+import { sideOfEach } from './state.js';
+import { range, serverName } from './words.js';
 
-/** The link that the menu is about, apart from the server whose card it is on. 0 is all others on its side. */
-const chosen = { outward: true, other: 0 };
+/**
+ * The text in the menu, the mark on the stage, and the faults.
+ * @type {Record<string, {text: string, mark: string, faults: string[]}>}
+ */
+export const TROUBLES = {
+  cut: { text: 'never arrive', mark: '✕', faults: ['cut LINK'] },
+  loss: { text: 'are lost half of the time', mark: 'lossy', faults: ['links LINK loss 50%'] },
+  latency: { text: 'take 400 ms', mark: 'slow', faults: ['links LINK latency 400ms'] },
+  duplicate: { text: 'arrive twice', mark: 'twice', faults: ['links LINK duplicate 100% within 50ms'] },
+  reorder: { text: 'overtake each other', mark: 'mixed', faults: ['links LINK reorder 50% within 200ms'] },
+  none: { text: 'arrive normally', mark: '', faults: ['mend LINK', 'reset links LINK'] },
+};
 
-/** Chooses the direction or the other end of the link that the menu is about. */
-export function chooseLink(name, value) {
-  if (name === 'direction') chosen.outward = value === 'out';
-  if (name === 'other') chosen.other = Number(value);
-}
-
-/** Returns the link of the menu in the fault language. @param {number} node the server whose card it is on */
-export function chosenLink(node) {
-  const other =
-    chosen.other && chosen.other !== node
-      ? `n${chosen.other}`
-      : `{${nearTo(node)
-          .map((i) => `n${i}`)
-          .join(' ')}}`;
-  return chosen.outward ? `n${node} -> ${other}` : `${other} -> n${node}`;
-}
-
-/** Returns the other servers on the side of one, or all others if it is alone. */
-function nearTo(node) {
-  const { side } = sceneNow();
-  const others = side.map((_, i) => i + 1).filter((other) => other !== node);
-  const near = others.filter((other) => side[other - 1] === side[node - 1]);
-  return near.length ? near : others;
-}
-
-/** Returns the trouble of a link at the instant that is shown, as a key of TROUBLES. Nodes count from 1. */
-function troubleOf(film, from, to) {
-  if (sceneNow(film).cut(from, to)) return 'cut';
-  let trouble = 'none';
-  for (const fault of film.faultsUntil(view.t)) {
-    const found = readLinkFault(fault);
-    if (fault === 'recover') trouble = 'none';
-    if (found && targets(found.from, from) && targets(found.to, to)) trouble = found.trouble;
-  }
-  return trouble;
-}
-
-/** Tells whether names of the fault language mean a server. */
-function targets(names, node) {
-  return names.some((name) => ['all', '*', serverName(node - 1)].includes(name));
-}
-
-/** Returns the menus of a server's links, which read as a sentence. */
-export function messageMenu(film, i) {
-  const node = i + 1;
-  const rest = film.servers.map((_, j) => j + 1).filter((other) => other !== node);
-  const other = rest.includes(chosen.other) ? chosen.other : 0;
-  const ends = other ? [other] : nearTo(node);
-  const troubles = new Set(
-    ends.map((end) => (chosen.outward ? troubleOf(film, node, end) : troubleOf(film, end, node))),
-  );
-  const now = troubles.size === 1 ? [...troubles][0] : '';
-  const menu = (name, label, value, options) =>
-    make(
-      'select',
-      { 'data-key': name, 'aria-label': label },
-      ...options.map(([key, text]) => make('option', { value: key, selected: String(key) === String(value) }, text)),
-    );
-  return [
+/** Returns the menus for the links of a server within its side. They read as a sentence. @param {number} i */
+export function linkMenu(i) {
+  const side = sideOfEach();
+  const others = range(side.length)
+    .filter((j) => j !== i && side[j] === side[i])
+    .map(serverName);
+  if (!others.length) return '';
+  const name = serverName(i);
+  return make(
+    'p',
+    { class: 'menus' },
     'Messages ',
-    menu('direction', 'Direction', chosen.outward ? 'out' : 'in', [
-      ['out', `from ${serverName(i)} to`],
-      ['in', `to ${serverName(i)} from`],
+    menu('direction', 'Direction', [
+      [`OTHER -> ${name}`, `to ${name} from`],
+      [`${name} -> OTHER`, `from ${name} to`],
     ]),
     ' ',
-    menu('other', 'Other server', other, [[0, 'the others'], ...rest.map((j) => [j, serverName(j - 1)])]),
+    menu('other', 'Other server', [[nodeSet(others), 'the others'], ...others.map((other) => [other, other])]),
     ' ',
-    menu('trouble', 'What happens to them', now, [
-      ...(now ? [] : [['', 'differ']]),
-      ...Object.entries(TROUBLES).map(([key, { text }]) => [key, text]),
-    ]),
-  ];
+    menu(
+      'trouble',
+      'What happens to them',
+      Object.entries(TROUBLES).map(([key, { text }]) => [key, text]),
+    ),
+    ' ',
+    button('plain', 'Apply', 'impair'),
+  );
 }
 
-/** Returns the links within the sides that have a trouble, for the stage. */
-export function troubledLinks(film) {
-  const { side } = sceneNow(film);
-  const found = [];
-  side.forEach((a, i) =>
-    side.forEach((b, j) => {
-      const trouble = i !== j && a === b ? troubleOf(film, i + 1, j + 1) : 'none';
-      if (trouble !== 'none') found.push({ from: i, to: j, mark: TROUBLES[trouble].mark });
-    }),
-  );
-  return found;
+/** Returns the faults that the menus describe. */
+export function chosenLinkFaults() {
+  const link = field('direction').value.replace('OTHER', field('other').value);
+  return TROUBLES[field('trouble').value].faults.map((fault) => fault.replace('LINK', link));
 }

@@ -1,90 +1,74 @@
-// The notes of a server: its role, its term or epoch, its vote, its log, and what one can do to it.
+// The cards of servers and messages.
 
+/** @import {Film} from './film.js' */
+import { button, menu } from './controls.js';
 import { make } from './dom.js';
+import { isDown } from './film.js';
+import { linkMenu } from './links.js';
+import { roleOf, timeLeft } from './servers.js';
+import { current } from './state.js';
 import { serverName } from './words.js';
-import { copiesOf } from './outcomes.js';
-import { clocksOf } from './troubles.js';
-import { sceneNow, view } from './state.js';
-import { messageMenu } from './links.js';
 
-/** Returns the notes of a server as the content of a card. @param {import('./film.js').Film} film @param {number} i */
-export function notesOf(film, i) {
-  const scene = sceneNow(film);
-  const server = scene.servers[i];
+/** @param {Film} film @param {number} i */
+export function serverCard(film, i) {
+  const server = current(film.servers[i]);
+  const name = serverName(i);
+  const facts = [
+    `${film.name}, ${film.reign} ${server.reign}${server.vote < 0 ? '' : `, voted for ${serverName(server.vote)}`}.`,
+    `Reaches ${current(film.network).reach[i]} of ${film.servers.length} servers.`,
+    `Commit index ${server.commit}.`,
+    timeLeft(film, i) ? `Election timeout in ${Math.ceil(timeLeft(film, i) / 1e6)} ms.` : '',
+    server.driftPPM ? `Clock at ${100 + server.driftPPM / 1e4}% speed.` : '',
+  ];
+  const log = server.log
+    .map((id) => film.entries[id])
+    .slice(-4)
+    .map(({ index, text, stamp }) =>
+      make(
+        'li',
+        {},
+        `${index}. ${text}`,
+        make('small', {}, `${stamp}, ${index <= server.commit ? 'committed' : 'pending'}`),
+      ),
+    );
+  const clocks = [
+    [`drift ${name} 1000000ppm`, 'runs twice as fast'],
+    [`drift ${name} -500000ppm`, 'runs half as fast'],
+    [`undrift ${name}`, 'is right'],
+  ];
+  const actions = isDown(server) ? ['Restart'] : ['Crash', server.paused ? 'Resume' : 'Pause'];
+  const timed = film.name === 'Raft' && !isDown(server) && !server.paused && server.role !== 'leader';
   return [
-    make('h2', {}, `${serverName(i)} ${roleInWords(scene, i)}`),
-    make('p', {}, ...factsOf(film, scene, i)),
-    logOf(film, server),
-    make('p', { class: 'buttons' }, ...actsOn(server, serverName(i))),
+    make('h2', {}, `${name}: ${roleOf(film, i)}`),
+    make('p', {}, facts.join(' ')),
+    make('ul', { 'aria-label': 'The end of its log' }, ...log),
+    make(
+      'p',
+      { class: 'buttons' },
+      ...actions.map((action) => button('plain', action, 'fault', `${action.toLowerCase()} ${name}`)),
+      timed ? button('plain', 'Force timeout', 'timeout', name) : '',
+    ),
+    linkMenu(i),
     make(
       'p',
       { class: 'menus' },
       'Its clock ',
-      clockMenu(film, i),
-      ...(film.count > 1 ? [make('br'), ...messageMenu(film, i)] : []),
+      menu('clock', 'Its clock', clocks),
+      ' ',
+      button('plain', 'Set', 'clock'),
     ),
   ];
 }
 
-function roleInWords(scene, i) {
-  const server = scene.servers[i];
-  const side = scene.sides[scene.side[i]];
-  if (!server.up) return 'has crashed';
-  if (server.paused) return 'stands still';
-  if (server.leads) return side.live && side.leader === i ? 'leads' : 'believes it leads';
-  if (server.follows) return `follows ${serverName(server.follows - 1)}`;
-  return server.in.some((name) => name.endsWith('candidate')) ? 'asks for votes' : 'hears no leader';
-}
-
-function factsOf(film, scene, i) {
-  const server = scene.servers[i];
-  const reign = film.recording.reign;
-  const vote = server.vote ? `, voted for ${server.vote === i + 1 ? 'itself' : serverName(server.vote - 1)}` : '';
+/** @param {Film} film @param {number} index */
+export function messageCard(film, index) {
+  const { kind, from, to, text, lost } = film.messages[index];
   return [
-    `${film.name}, ${reign} ${server.reign}${vote}.`,
-    make('br'),
-    `Reaches ${scene.reach[i]} of ${film.count} servers, itself included.`,
+    make('h2', {}, kind),
+    make('p', {}, `From ${serverName(from)} to ${serverName(to)}: “${text}”`),
+    lost ? make('p', {}, 'This message will not arrive.') : button('plain', 'Drop it', 'drop'),
+    !lost && film.name === 'ZAB'
+      ? make('p', {}, 'ZAB runs over TCP, so dropping a message breaks its connection.')
+      : '',
   ];
-}
-
-/** Returns the writes of a log: saved ones, others, and those that the server has dropped. */
-function logOf(film, server) {
-  const event = film.eventAt(view.t);
-  const { entries, reign } = film.recording;
-  const row = (e, word, gone) =>
-    make(
-      'li',
-      {},
-      make(gone ? 's' : 'b', {}, film.write(e)),
-      make('span', {}, `${word}, ${reign} ${entries[e].reign}`),
-    );
-  const copies = (e) => `… ${copiesOf(film, film.write(e), event).servers.length} of ${film.count} have it`;
-  const rows = [
-    ...film.writes(server.log).map((e) => row(e, film.saved(e, event) ? '✓ saved' : copies(e), false)),
-    ...film.writes(server.gone).map((e) => row(e, 'dropped', true)),
-  ];
-  return make(
-    'ol',
-    { tabindex: rows.length > 6 ? 0 : undefined, 'aria-label': 'Its writes' },
-    ...(rows.length ? rows : [make('li', {}, make('span', {}, 'No writes yet'))]),
-  );
-}
-
-function actsOn(server, name) {
-  const button = (fault, text) =>
-    make('button', { 'data-do': 'fault', 'data-fault': `${fault} ${name}`, 'data-key': fault }, text);
-  if (!server.up) return [button('restart', 'Start again')];
-  return [button('crash', 'Crash'), server.paused ? button('resume', 'Go on') : button('pause', 'Stand still')];
-}
-
-/** Returns the menu of the clock of a server. */
-function clockMenu(film, i) {
-  const clocks = clocksOf(serverName(i));
-  const now =
-    film.faultsUntil(view.t).findLast((fault) => clocks.some((clock) => clock.fault === fault)) ?? clocks[0].fault;
-  return make(
-    'select',
-    { 'data-key': 'clock', 'aria-label': 'Its clock' },
-    ...clocks.map(({ text, fault }) => make('option', { value: fault, selected: fault === now }, text)),
-  );
 }

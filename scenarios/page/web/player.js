@@ -1,123 +1,106 @@
-// The player: time runs between beats, and rests on each so that its sentence can be read.
+// The player: time runs between events, and rests on each so that its sentence can be read.
 
-import { make, refill, part, calm } from './dom.js';
-import { beatNow, seek, view } from './state.js';
-import { drawHead } from './timeline.js';
+import { calm } from './dom.js';
+import { changed, isGuided, seek, sentenceNow, story, view } from './state.js';
+import { SECOND } from './words.js';
 
-/** Nanoseconds of the run that pass in a second. */
-let speed = 0.9e9;
+export const player = { playing: false, gliding: false, speed: 1 };
 
-let playing = false;
-let last = 0;
-let rest = 0;
+/** The duration of a glide, in seconds. */
+const GLIDE = 1.8;
 
-/** Lets time run, or stops it. */
-export function play(on) {
-  if (on && view.t >= view.beats.at(-1).at) on = false;
-  if (on && !playing) requestAnimationFrame(tick);
-  playing = on;
-  last = 0;
-  rest = 0;
-  drawButtons();
+let frame = 0;
+
+/** Stops time, without drawing. */
+export function halt() {
+  cancelAnimationFrame(frame);
+  player.playing = player.gliding = false;
 }
 
-/** Lets time run on after an act of the reader, who can read first what it has done, and act again. */
+/**
+ * Calls advance for each frame until halt, with the seconds since the last one.
+ * @param {(passed: number) => void} advance
+ */
+function animate(advance) {
+  let last = 0;
+  frame = requestAnimationFrame(function tick(now) {
+    frame = requestAnimationFrame(tick);
+    advance(last && Math.min(0.1, (now - last) / 1000));
+    last = now;
+  });
+}
+
+/** Returns the next instant with a sentence, a solved challenge, or the end of the run. */
+function nextStop() {
+  const stops = [story().find((beat) => beat.at > view.t)?.at ?? 0, view.grade?.at ?? 0];
+  return Math.min(view.films[0].end, ...stops.filter((at) => at > view.t));
+}
+
+/** Returns the simulated time that passes in a second. Messages are shown in slow motion. */
+function pace() {
+  if (!view.messages) return 0.9 * SECOND;
+  const near = 4e6;
+  const busy = view.films.some((film) =>
+    film.messages.some((m) => m.sent - near <= view.t && view.t < m.sent + 3 * near),
+  );
+  return (busy ? 0.02 : 0.2) * SECOND;
+}
+
+const timeToRead = () => 0.8 + sentenceNow().text.length * 0.025;
+
+/** Lets time run, after a rest of some seconds. */
+function play(rest = 0) {
+  halt();
+  player.playing = true;
+  animate((passed) => {
+    rest -= passed * player.speed;
+    if (rest > 0 || !passed) return;
+    const stop = nextStop();
+    const t = calm.matches ? stop : Math.min(stop, view.t + passed * player.speed * pace());
+    if (t === view.films[0].end || t === view.grade?.at) halt();
+    seek(t);
+    if (t === stop) rest = timeToRead();
+  });
+  changed();
+}
+
+/** Continues after an action. In a chapter or a challenge, and among messages, time waits for the reader. */
 export function playOn() {
-  play(true);
-  if (beatNow().at >= view.t - 1e6) rest = timeToRead(beatNow());
-}
-
-/** Returns the seconds for which time rests on a beat. */
-function timeToRead(beat) {
-  return (1 + beat.text.length * 0.022) * Math.min(1, 0.9e9 / speed);
+  if (isGuided() || view.messages) goTo(view.t);
+  else play(timeToRead());
 }
 
 /** Plays or pauses. At the end it plays from the beginning. */
 export function toggle() {
-  if (!playing && view.t >= view.beats.at(-1).at) seek(0);
-  play(!playing);
+  if (player.playing) return goTo(view.t);
+  if (view.t >= view.films[0].end) seek(0);
+  play();
 }
 
-/** Goes to the next beat, or to the one before. */
-export function step(forward) {
-  play(false);
-  const beat = forward ? view.beats.find((b) => b.at > view.t) : view.beats.findLast((b) => b.at < beatNow().at);
-  if (beat) seek(beat.at);
+/** Stops time at an instant. @param {number} t */
+export function goTo(t) {
+  halt();
+  seek(t);
 }
 
-/** Goes to the next beat of a kind. */
-export function jump(kind) {
-  play(false);
-  const beat = view.beats.find((b) => b.kind === kind && b.at > view.t);
-  if (beat) seek(beat.at);
+/** Runs to an instant, and slows down towards it. @param {number} goal */
+export function glideTo(goal) {
+  const distance = goal - view.t;
+  if (calm.matches || distance <= 0) return goTo(goal);
+  let left = 1;
+  halt();
+  player.gliding = true;
+  animate((passed) => {
+    left -= passed / GLIDE;
+    if (left > 0) seek(goal - distance * left ** 3);
+    else goTo(goal);
+  });
+  changed();
 }
 
-/** Plays faster or slower. */
-export function hurry(factor) {
-  speed = Math.min(9e9, Math.max(0.05e9, speed * factor));
-}
+export const nextEvent = () => goTo(nextStop());
 
-function tick(now) {
-  if (!playing) return;
-  const passed = last ? Math.min(0.05, (now - last) / 1000) : 0;
-  last = now;
-  rest -= passed;
-  if (rest <= 0) {
-    const next = view.beats.find((b) => b.at > view.t);
-    if (!next) return play(false);
-    const t = calm.matches ? next.at : view.t + passed * speed;
-    if (t >= next.at) {
-      rest = timeToRead(next);
-      seek(next.at);
-    } else {
-      view.t = t;
-      drawHead();
-    }
-  }
-  requestAnimationFrame(tick);
-}
+export const previousEvent = () => goTo(story().findLast((beat) => beat.at < view.t)?.at ?? 0);
 
-const ICONS = {
-  back: 'M3 2h2v12H3zM14 2v12L6 8z',
-  next: 'M11 2h2v12h-2zM2 2v12l8-6z',
-  play: 'M4 2l10 6-10 6z',
-  pause: 'M3 2h4v12H3zM9 2h4v12H9z',
-};
-
-/** Makes an icon. */
-function icon(name) {
-  return make('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, make('path', { d: ICONS[name] }));
-}
-
-/** Draws the buttons of the player. */
-export function drawButtons() {
-  const guide = view.guide?.tell();
-  if (guide) {
-    refill(
-      part('buttons'),
-      ...guide.buttons.map(([name, label], i) =>
-        make(
-          'button',
-          { class: i && i === guide.buttons.length - 1 ? 'main' : '', 'data-do': name, 'data-key': name },
-          name === 'play' && playing ? 'Pause' : label,
-        ),
-      ),
-    );
-    return;
-  }
-  refill(
-    part('buttons'),
-    make(
-      'button',
-      { class: 'icon', 'data-do': 'back', 'data-key': 'back', 'aria-label': 'Event before' },
-      icon('back'),
-    ),
-    make(
-      'button',
-      { class: 'main', 'data-do': 'play', 'data-key': 'play' },
-      icon(playing ? 'pause' : 'play'),
-      playing ? 'Pause' : 'Play',
-    ),
-    make('button', { class: 'icon', 'data-do': 'next', 'data-key': 'next', 'aria-label': 'Next event' }, icon('next')),
-  );
-}
+/** Goes to the next event of a kind. @param {string} kind */
+export const jump = (kind) => goTo(story().find((beat) => beat.kind === kind && beat.at > view.t)?.at ?? view.t);

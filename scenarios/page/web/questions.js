@@ -1,82 +1,59 @@
-// The questions of a client: what it has asked for and was told, and what it can ask for next.
+// The card of a client: its latest operations, and those that it can call next.
 
+/** @import {Film} from './film.js' */
+import { button } from './controls.js';
 import { make } from './dom.js';
-import { askedFor, clientName, writeIn } from './words.js';
-import { reasonOf, standing } from './outcomes.js';
-import { sceneNow, view } from './state.js';
-import { KEYS } from './experiment.js';
+import { freshValue, withoutLaterWork } from './experiment.js';
+import { opsOf } from './film.js';
+import { current, view } from './state.js';
+import { clientName } from './words.js';
 
-/** The kinds of reads of each protocol: the operation of the engine, and what it promises. */
-const READS = {
-  Raft: [
-    ['get KEY', 'Read KEY', 'the newest value: the leader asks a majority first'],
-    ['get KEY local', 'Read KEY from any copy', 'quick, and perhaps old'],
-  ],
-  ZAB: [
-    ['get KEY', 'Read KEY', 'from the copy of one server: perhaps old'],
-    ['get KEY synced', 'Sync, then read KEY', 'the server catches up first'],
-    ['lock', 'Ask for the lock', 'a node that lasts as long as the session'],
-  ],
-};
-
-/** Returns the client of a side that is free to ask: the given one, or another that waits for nothing. -1 is none. */
-function freeClient(client) {
-  const film = view.films[0];
-  const home = sceneNow().home;
-  const busy = (c) =>
-    view.films.some((f) => f.opsOf(c).some((o) => o.call <= view.t && (o.return < 0 || o.return > view.t)));
-  return [client, ...home.keys()].find((c) => home[c] === home[client] && c < film.clients && !busy(c)) ?? -1;
-}
-
-/** Returns what a client was told and what it can ask for, as the content of a card. */
-export function questionsOf(client) {
-  const film = view.films[0];
-  return [make('h2', {}, clientName(client)), ...toldTo(film, client), ...choicesOf(film, client)];
-}
-
-/** Returns all that a client has asked for until now, with the answers. */
-function toldTo(film, client) {
-  const ops = film.opsOf(client).filter((o) => o.call <= view.t);
-  if (!ops.length) return [];
-  const row = (op) =>
-    make(
-      'li',
-      {},
-      make('b', {}, askedFor(op)),
-      make('span', {}, [standing(film, op, view.t), reasonOf(film, op, view.t)].filter(Boolean).join(', ')),
-    );
-  return [make('ol', { tabindex: ops.length > 6 ? 0 : undefined, 'aria-label': 'What it was told' }, ...ops.map(row))];
-}
-
-/** Returns what a client can ask for now. While it waits, another client of its side asks. */
-function choicesOf(film, client) {
-  const free = freeClient(client);
-  if (free < 0) return [make('p', {}, 'Everybody here waits for an answer. A client asks for one thing at a time.')];
-  const key = newestKey(film);
-  const reads = READS[film.name].map(([op, text, promise]) => [
-    op.replace('KEY', key),
-    text.replace('KEY', key),
-    promise,
-  ]);
-  const choices = [...reads, ['put', `Write ${KEYS[free]}`, 'saved once a majority has it']];
-  const button = ([op, text, promise]) =>
-    make(
-      'li',
-      {},
-      make('button', { 'data-do': 'ask', 'data-op': op, 'data-client': free, 'data-key': op }, text),
-      make('span', {}, promise),
-    );
-  return [
-    make('p', {}, free === client ? 'It can ask for more:' : `While it waits, ${clientName(free)} can ask:`),
-    make('ul', { class: 'questions' }, ...choices.map(button)),
+/** Returns the label and the operation of each choice. @param {Film} film */
+function choicesOf({ key, name, stores }) {
+  const value = freshValue(withoutLaterWork(view.experiment, view.films, view.t));
+  const common = [
+    [`Write ${key} = ${value}`, `put ${key} ${value}`],
+    [`Delete ${key}`, `delete ${key}`],
+    [`Read ${key}`, `get ${key}`],
+    [`Watch ${key}`, `watch ${key}`],
+    ['Register as a worker', 'join'],
   ];
+  const local = ['Serializable read', `get ${key} local`];
+  const synced = [`Sync and read ${key}`, `get ${key} synced`];
+  if (view.films.length > 1) return [...common, local, synced];
+  if (name === 'ZAB') {
+    const storage = view.experiment.classroom ? [['Write to the storage', 'store']] : [];
+    return [...common, synced, ['Take the lock', 'lock'], ...storage];
+  }
+  const revision = Math.max(1, ...stores.map((store) => current(store).revision));
+  const past = [revision - 2, revision - 1]
+    .filter((r) => r > 1)
+    .map((r) => [`Read at revision ${r}`, `get ${key} rev ${r}`]);
+  return [...common, local, ...past, ['Compact the history', `compact ${revision}`]];
 }
 
-/** Returns the key of the newest saved write: an old copy does not have it. */
-function newestKey(film) {
-  const event = film.eventAt(view.t);
-  const saved = film.recording.entries
-    .filter((e) => writeIn(e.text) && e.saved && e.saved <= event)
-    .sort((a, b) => a.saved - b.saved);
-  return saved.length ? writeIn(saved.at(-1).text).split(' ')[0] : KEYS[0];
+/** While a client waits, another one on its side calls the next operation. @param {Film} film @param {number} client */
+export function clientCard(film, client) {
+  const { homes } = current(film.network);
+  const free = [client, ...homes.keys()].find(
+    (c) =>
+      homes[c] === homes[client] && view.films.every((f) => opsOf(f, c, view.t).every((op) => op.return <= view.t)),
+  );
+  const past = opsOf(film, client, view.t)
+    .slice(-4)
+    .map((op) => make('li', {}, op.text, make('small', {}, current(op.badge).state)));
+  const head = [
+    make('h2', {}, `${clientName(client)}: a client`),
+    make('ul', { 'aria-label': 'Its latest operations' }, ...past),
+  ];
+  if (free === undefined) return [...head, make('p', {}, 'It is waiting for an answer. Let time run first.')];
+  return [
+    ...head,
+    free === client ? '' : make('p', {}, `While it waits, ${clientName(free)} can ask:`),
+    make(
+      'p',
+      { class: 'choices' },
+      ...choicesOf(film).map(([label, op]) => button('link', label, 'ask', `${free} ${op}`)),
+    ),
+  ];
 }

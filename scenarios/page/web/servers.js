@@ -1,69 +1,61 @@
-// The servers on the stage: their places, their roles and the writes that they have.
+// The servers on the stage: their roles, their timers and their copies of the record.
 
-import { make, refill, part } from './dom.js';
-import { serverName } from './words.js';
-import { sceneNow, view } from './state.js';
+/** @import {Film} from './film.js' */
+/** @import {Layout} from './layout.js' */
+import { keyed, make, refill } from './dom.js';
+import { isDown } from './film.js';
+import { current, view } from './state.js';
 import { sidesNow } from './verdicts.js';
+import { serverName } from './words.js';
 
-/** The width of the square of a write, with its gap. A server shows as many as fit, the last ones. */
-const SQUARE = 10;
-
-/** The room that the name of a row needs at the left; where there is less, it stands above the row. */
-const ROW_NAME = 110;
-
-/** Returns the words below a server. */
-function roleOf(film, scene, i) {
-  const server = scene.servers[i];
-  const side = scene.sides[scene.side[i]];
-  if (!server.up) return 'crashed';
-  if (server.paused) return 'stands still';
-  if (!server.leads) return '';
-  return side.live && side.leader === i ? `leads ${film.recording.reign}\u00a0${server.reign}` : 'believes it leads';
+/** Returns the role of a server in words. @param {Film} film @param {number} i */
+export function roleOf(film, i) {
+  const { role, paused, vote, votes = [], follows } = current(film.servers[i]);
+  if (paused) return 'paused';
+  if (role === 'leader') {
+    const accepted = current(film.network).sides.some((side) => side.leader === i && side.status === 'can commit');
+    return accepted ? 'leader' : 'believes it leads';
+  }
+  if (!view.messages) return role === 'pre-candidate' || role === 'looking' ? 'seeks a leader' : role;
+  if (role === 'candidate') return `candidate, ${votes.length} ${votes.length === 1 ? 'vote' : 'votes'}`;
+  if (role === 'looking') return `looking, votes ${serverName(vote)}`;
+  return role === 'follower' && follows < 0 && vote >= 0 ? `voted for ${serverName(vote)}` : role;
 }
 
-/**
- * Draws the servers of a run.
- * @param {import('./layout.js').Layout} layout
- * @param {import('./film.js').Film} film
- * @param {number} row the place of the run among those that are shown
- */
+/** Returns the time that is left of an election timeout, 0 if none runs. @param {Film} film @param {number} i */
+export const timeLeft = (film, i) => Math.max(0, current(film.timers[i]).end - view.t);
+
+/** The longest election timeout, which fills a ring. */
+const FULL_RING = 600e6;
+
+/** @param {Layout} layout @param {Film} film @param {number} row */
 export function drawServers(layout, film, row) {
-  const scene = sceneNow(film);
-  const sides = sidesNow(film);
-  const event = film.eventAt(view.t);
-  scene.servers.forEach((server, i) => {
-    const element = part('things').querySelector(`[data-key="${row}-${i + 1}"]`);
+  const sides = sidesNow();
+  film.servers.map(current).forEach((server, i) => {
+    const element = keyed(`cardserver ${row} ${i}`);
+    if (!element) return;
     const [x, y] = layout.spot(i, row);
-    const role = roleOf(film, scene, i);
-    const live = sides.find((side) => side.members.includes(i))?.live;
+    const role = roleOf(film, i);
     if (!element.classList.contains('held')) element.style.transform = `translate(${x}px,${y}px)`;
-    element.classList.toggle('leads', role.startsWith('leads'));
+    element.style.setProperty('--timer', `${view.messages ? timeLeft(film, i) / FULL_RING : 0}turn`);
+    const { copy } = current(film.stores[i]);
+    const votesByZxid = view.messages && server.role === 'looking';
+    const data = votesByZxid ? `last zxid ${film.entries[server.log[server.log.length - 1]]?.stamp ?? '0:0'}` : copy;
+    const value = copy.split(' = ')[1] ?? '';
+    element.style.setProperty('--value', CSS.supports('color', value) ? value : 'transparent');
+    element.classList.toggle('leads', role === 'leader');
     element.classList.toggle('believes', role === 'believes it leads');
-    element.classList.toggle('down', !server.up || server.paused);
-    element.classList.toggle('lit', !!live);
-    element.querySelector('small').textContent = role;
-    refill(
-      element.querySelector('.entries'),
-      ...film
-        .writes(server.log)
-        .slice(-Math.floor((layout.disc * 0.8) / SQUARE))
-        .map((e) => make('i', { class: film.saved(e, event) && e >= 0 ? 'saved' : '' })),
+    element.classList.toggle('candidate', server.role === 'candidate');
+    element.classList.toggle('down', isDown(server) || role === 'paused');
+    element.classList.toggle(
+      'lit',
+      sides.some((side) => side.live && side.members.includes(i)),
     );
-    const { reach } = scene.sides[scene.side[i]];
-    element.setAttribute(
-      'aria-label',
-      `${serverName(i)}${role && ` ${role}`}, ${film.name}, with ${reach} of ${film.count}. ` +
-        'Arrow keys move it across the cut, Enter opens its notes.',
+    refill(
+      element,
+      `${serverName(i)} `,
+      make('small', {}, `${film.reign} ${server.reign} `),
+      make('span', { class: 'label' }, make('b', {}, data), ` ${role}`),
     );
   });
-  drawRowName(layout, row, sides[0]);
-}
-
-/** Draws the name of the protocol beside its row, if there are several. */
-function drawRowName(layout, row, side) {
-  const name = part('things').querySelectorAll('.row')[row];
-  if (!name) return;
-  const [x, y] = layout.spot(side.members[0], row);
-  name.style.transform = `translateY(${y - (x - layout.disc / 2 > ROW_NAME ? 10 : layout.disc / 2 + 22)}px)`;
-  name.classList.toggle('live', side.live);
 }

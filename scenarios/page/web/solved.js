@@ -6,18 +6,18 @@ const solved = new Set(load());
 
 function load() {
   try {
-    return JSON.parse(localStorage.getItem(PLACE)) ?? [];
+    return JSON.parse(localStorage.getItem(PLACE) ?? '[]');
   } catch {
     return []; // no storage, or not ours
   }
 }
 
-/** Tells whether a challenge was solved. */
+/** Reports whether a challenge was solved. @param {string} name */
 export function isSolved(name) {
   return solved.has(name);
 }
 
-/** Notes that a challenge is solved. */
+/** Notes that a challenge is solved. @param {string} name */
 export function noteSolved(name) {
   solved.add(name);
   try {

@@ -1,183 +1,153 @@
 // The state of the page: the experiment, its films, and the instant that is shown.
 
-import { Film } from './film.js';
-import { storyOf } from './story.js';
-import { firstExperiment, quorumOf, regroup, tidySides, withFaults, withQuestion } from './experiment.js';
+/** @import {Chapter} from './catalog.js' */
+/** @import {Experiment} from './experiment.js' */
+/** @import {Film, Track} from './film.js' */
+import { catalog } from './catalog.js';
+import { freshValue, withFaults, withOp, withoutLaterFaults, withoutLaterWork } from './experiment.js';
+import { STORES, valueAt } from './film.js';
 
 /**
- * What a guide says.
- * @typedef {object} Speech
- * @property {string} title
- * @property {string} text
- * @property {string[][]} buttons the command and the label of each
- * @property {Node[]} [more] what stands below the text
- * @property {number[]} [spot] the nodes that it speaks of, as recordings count them
+ * @typedef {{solved: boolean, text: string, at: number}} Grade
+ * @typedef {{kind: string, row: number, index: number}} Card a server, client or message of one of the films
+ * @typedef {{experiment: Experiment, t: number}} Branch
  */
 
-/** The protocols, by their names in an experiment. */
-const PROTOCOLS = { raft: 'Raft', zab: 'ZAB' };
+/** The instant of the first screen: one write is committed, and one waits. */
+export const FIRST_TIME = 3.3e9;
 
-/** The instant that the page opens with: the network is cut, one write is saved and one waits. */
-export const FIRST_TIME = 4.7e9;
-
-/** What the page shows. Modules read it freely; only the functions of this module change the experiment. */
 export const view = {
-  /** @type {import('./experiment.js').Experiment} */
-  experiment: firstExperiment(),
-  /** @type {Film[]} one film for each protocol shown */
-  films: [],
-  /** @type {import('./story.js').Beat[]} what happens in all films */
-  beats: [],
-  /** The length of the run and the instant that is shown, in nanoseconds. */
-  end: 0,
+  experiment: catalog.opening,
+  /** One film for each protocol shown. */
+  films: [catalog.film],
   t: FIRST_TIME,
-  /** The sides while a server is held over another one; null at other times. @type {?number[]} */
-  held: null,
-  /** The server or client whose card is open. @type {?{film: number, node: number}} */
-  card: null,
+  /** The view beside the stage, and whether messages and timers are drawn. */
+  panel: '',
+  messages: false,
+  /** The side of each server while one is dragged. */
+  held: /** @type {?number[]} */ (null),
+  card: /** @type {?Card} */ (null),
   /** Whether the reader has moved a server, and needs no hint any more. */
   moved: false,
-  /** Experiments that the reader has left by acting, the last one last, and those left by going back. */
-  before: [],
-  after: [],
-  /**
-   * Who speaks below the stage in place of the story, such as the tour. One without acted ends when the reader acts.
-   * @type {?{tell: () => Speech, acted?: () => void}}
-   */
-  guide: null,
-  /** The result of the challenge, if the experiment is for one. @type {?{solved: boolean, text: string}} */
-  grade: null,
-  /** Something that the page has to say about a link. */
+  /** The experiments for undo and redo. */
+  before: /** @type {Branch[]} */ ([]),
+  after: /** @type {Branch[]} */ ([]),
+  chapter: /** @type {?Chapter} */ (null),
+  step: 0,
+  /** The reader's prediction in a chapter or a challenge, -1 for none. */
+  guess: -1,
+  grade: /** @type {?Grade} */ (null),
   notice: '',
 };
 
-let engine = null;
-const listeners = [];
+/** The engine and the function that draws the view. main.js sets both. */
+export const hooks = {
+  /** @type {(x: Experiment) => {film: Film, grade: ?Grade}} */
+  run() {
+    throw new Error('the servers have not started');
+  },
+  draw() {},
+};
 
-/** Calls listener after each change of the view. */
-export function onChange(listener) {
-  listeners.push(listener);
+/** Draws the view after a change. */
+export const changed = () => hooks.draw();
+
+/**
+ * Returns the value of a track at the instant that is shown.
+ * @template T
+ * @param {Track<T>} track
+ */
+export const current = (track) => valueAt(track, view.t);
+
+/** Returns the side of each server. All films have the same cuts. */
+export function sideOfEach() {
+  const { sides, reach } = current(view.films[0].network);
+  return reach.map((_, i) => sides.findIndex((side) => side.members.includes(i)));
 }
 
-/** Says that the view has changed. @param {{films?: boolean}} what */
-export function changed(what = {}) {
-  for (const listener of listeners) listener(what);
+/** Returns the name of a film's store, or that of its protocol if the rules are changed. @param {Film} film */
+export const systemName = ({ name }) => (view.experiment.switches.length ? name : STORES[name]);
+
+/** Reports whether a chapter or a challenge is open. */
+export const isGuided = () => Boolean(view.chapter ?? view.grade);
+
+/** Returns the sentences of all films in order. Those that the films do not share name their protocol. */
+export function story() {
+  const both = view.films.length > 1;
+  return view.films
+    .flatMap(({ beats, name }) =>
+      beats.map((beat) => ({ ...beat, label: both && beat.kind !== 'fault' ? `${name}: ` : '' })),
+    )
+    .filter((beat) => view.messages || beat.kind !== 'detail')
+    .sort((a, b) => a.at - b.at);
 }
 
-/** Sets the function that runs experiments. */
-export function useEngine(run) {
-  engine = run;
-}
-
-/** Runs an experiment and shows it at time t. Throws an error, and changes nothing, if it cannot be run. */
-export function show(experiment, t) {
-  showAnswers(experiment, run(experiment), t);
-}
-
-/** Runs an experiment. Returns the answers of the engine, one for each protocol. */
-function run(experiment) {
-  if (!engine) throw new Error('The servers have not started.');
-  return protocolsOf(experiment).map((protocol) =>
-    engine({
-      protocol,
-      servers: experiment.servers,
-      seed: experiment.seed,
-      seconds: experiment.seconds,
-      schedule: experiment.schedule.join('\n'),
-      work: experiment.work,
-      switches: experiment.switches,
-      challenge: experiment.challenge,
-    }),
-  );
-}
-
-function protocolsOf({ protocol }) {
-  return protocol === 'both' ? ['raft', 'zab'] : [protocol];
-}
-
-/** Shows an experiment with the answers of the engine, one for each protocol, at time t. */
-export function showAnswers(experiment, answers, t) {
-  view.experiment = experiment;
-  view.films = answers.map(
-    ({ recording }, i) =>
-      new Film(recording, PROTOCOLS[protocolsOf(experiment)[i]], experiment.work.length, quorumOf(experiment)),
-  );
-  view.grade = answers[0].grade ?? null;
-  view.beats = view.films
-    .flatMap(storyOf)
-    .sort((a, b) => a.at - b.at)
-    .filter((beat, i, all) => !(i && ['cut', 'start'].includes(beat.kind) && all[i - 1].text === beat.text));
-  view.end = experiment.seconds * 1e9;
-  view.t = Math.min(t, view.end);
-  view.held = null;
-  changed({ films: true });
-}
-
-/** Shows another instant. */
-export function seek(t) {
-  view.t = Math.max(0, Math.min(view.end, t));
-  changed();
-}
-
-/** Returns what is shown: the scene of the first film, whose cuts are those of all. */
-export function sceneNow(film = view.films[0]) {
-  return film.sceneAt(view.t);
-}
-
-/** Returns the beat that is told at the instant shown. */
-export function beatNow() {
-  return view.beats.findLast((b) => b.at <= view.t) ?? view.beats[0];
+/** Returns the sentences about the latest instant that has any. */
+export function sentenceNow() {
+  const past = story().filter((beat) => beat.at <= view.t);
+  const { at } = past[past.length - 1];
+  const texts = past.filter((beat) => beat.at === at).map((beat) => beat.label + beat.text);
+  return { at, text: [...new Set(texts)].join(' ') };
 }
 
 /**
- * Lets faults happen at the instant that is shown. What the schedule had after it is given up; the experiment as it was
- * is kept as a branch.
- * @param {string[]} faults @param {number} [parts] the number of sides after it
+ * Runs an experiment and shows it at time t. It throws an error, and changes nothing, if the experiment cannot be run.
+ * @param {Experiment} experiment
+ * @param {number} t
+ * @param {Partial<typeof view>} [more] further changes of the view
  */
-export function act(faults, parts = sceneNow().sides.length) {
-  const t = justAfter();
-  branch(withFaults(view.experiment, view.films, t, faults, parts), t);
-  if (view.guide) {
-    view.guide.acted();
-    changed();
+export function show(experiment, t, more = {}) {
+  if (JSON.stringify(experiment) !== JSON.stringify(view.experiment)) {
+    const protocols = experiment.protocol === 'both' ? ['raft', 'zab'] : [experiment.protocol];
+    const answers = protocols.map((protocol) => hooks.run({ ...experiment, protocol }));
+    view.films = answers.map((answer) => answer.film);
+    view.grade = answers[0].grade;
   }
+  Object.assign(view, { experiment, held: null, card: null, notice: '' }, more);
+  seek(t);
 }
 
-/** Lets a client, who waits for nothing, ask for an operation at the instant that is shown. The faults stay. */
-export function ask(client, op) {
+/** Is like show, but resets the guide, the panel and the undo history. @type {typeof show} */
+export function startOver(experiment, t, more = {}) {
+  show(experiment, t, { chapter: null, guess: -1, panel: '', messages: false, before: [], after: [], ...more });
+}
+
+/** Shows another instant. @param {number} t */
+export function seek(t) {
+  view.t = Math.max(0, Math.min(view.films[0].end, Math.round(t)));
+  changed();
+}
+
+/** Shows another experiment, and keeps the current one for undo. @param {Experiment} experiment @param {number} t */
+export function branch(experiment, t) {
+  show(experiment, t, { before: [...view.before, { experiment: view.experiment, t: view.t }], after: [] });
+}
+
+/** Returns the first whole microsecond after the instant that is shown. */
+const justAfter = () => Math.ceil(view.t / 1e3) * 1e3 + 1e3;
+
+/**
+ * Replaces the future by faults that happen now. In free play, two clients then write, to show the effect.
+ * @param {string[]} faults
+ */
+export function act(faults) {
   const t = justAfter();
-  branch(withQuestion(view.experiment, view.films, t, client, op), t);
+  let x = withFaults(withoutLaterFaults(withoutLaterWork(view.experiment, view.films, view.t), view.t), t, faults);
+  for (const c of isGuided() ? [] : [0, 1]) {
+    x = withOp(x, t + (c + 1) * 0.3e9, c, `put ${view.films[0].key} ${freshValue(x)}`);
+  }
+  branch(x, t);
 }
 
-/** Returns the first instant, in microseconds, that comes after everything that is shown. */
-function justAfter() {
-  return Math.ceil(view.t / 1e3) * 1e3 + 1e3;
+/** Replaces the future operations by one that a client calls now. @param {number} client @param {string} op */
+export function ask(client, op) {
+  branch(withOp(withoutLaterWork(view.experiment, view.films, view.t), justAfter(), client, op), justAfter());
 }
 
-/** Runs and shows another experiment, and keeps the one before it, to come back to it. */
-function branch(experiment, t) {
-  const answers = run(experiment);
-  view.before.push({ experiment: view.experiment, t: view.t });
-  view.after = [];
-  view.notice = '';
-  if (!view.guide?.acted) view.guide = null;
-  showAnswers(experiment, answers, t);
-}
-
-/** Brings the servers to new sides. Returns false if they are there already. */
-export function move(side) {
-  const now = sceneNow().side;
-  const next = tidySides(side);
-  if (next.join() === now.join()) return false;
-  act(regroup(now, next), Math.max(...next) + 1);
-  return true;
-}
-
-/** Goes back to the experiment before the last act, or forward again. */
-export function travel(back) {
-  const [from, to] = back ? [view.before, view.after] : [view.after, view.before];
-  const branch = from.pop();
-  if (!branch) return;
+/** Undoes or redoes an action. @param {Branch[]} from @param {Branch[]} to */
+export function travel(from, to) {
+  const goal = from.pop();
+  if (!goal) return;
   to.push({ experiment: view.experiment, t: view.t });
-  show(branch.experiment, branch.t);
+  show(goal.experiment, goal.t);
 }

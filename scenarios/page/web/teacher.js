@@ -1,43 +1,34 @@
-// The page for teachers: beside the lesson plan, which is in index.html, it has the answers to all challenges.
+// The answers on the teacher's sheet. The lesson plans are in index.html.
 
-import { make, refill, part } from './dom.js';
-import { seconds } from './words.js';
-import { timeIn } from './film.js';
+import { catalog } from './catalog.js';
+import { button, prose } from './controls.js';
+import { make, part, refill } from './dom.js';
 
-/** Writes the answers to the challenges. @param {object[]} challenges those of the engine */
-export function writeAnswers(challenges) {
-  refill(
-    part('answers'),
-    ...challenges.map((c) =>
+export function writeAnswers() {
+  const chapters = catalog.chapters.map(({ title, steps, answers, right, outcome }) =>
+    make(
+      'li',
+      {},
+      make('h3', {}, title),
+      make('p', {}, ...prose(`${steps.find((step) => step.asks)?.text.replaceAll('*', '')} *${answers[right]}.*`)),
+      make('p', {}, ...prose(`${steps.at(-1)?.text} *${outcome}*`)),
+    ),
+  );
+  const challenges = catalog.challenges.map((c) =>
+    make(
+      'li',
+      {},
+      make('h3', {}, c.title),
+      make('p', {}, ...prose(`${c.task} ${c.question} *${c.answers[c.right]}.* ${c.why}`)),
       make(
-        'li',
+        'p',
         {},
-        make('h3', {}, c.title),
-        make('p', {}, c.task),
-        make('p', {}, `${c.question} `, make('b', {}, `${c.answers[c.right]}.`), ` ${c.why}`),
-        make(
-          'p',
-          {},
-          'One way: ',
-          ...wayOf(c),
-          ' ',
-          make(
-            'button',
-            { class: 'link', 'data-do': 'solution', 'data-name': c.name, 'data-key': `solution-${c.name}` },
-            'Show it',
-          ),
-        ),
+        ...c.moves.map((move) => make('span', { class: 'move' }, `${move} `)),
+        'Then play. ',
+        button('link', 'Show it', 'solution', c.name),
       ),
     ),
   );
-}
-
-/** Returns the faults of the solution that the challenge does not start with. */
-function wayOf({ start, solution }) {
-  const faults = solution.schedule.slice(start.schedule.length).split('\n').filter(Boolean);
-  return faults.flatMap((line, i) => [
-    i ? ', then ' : '',
-    make('code', {}, line.slice(line.indexOf(' ') + 1)),
-    ` at ${seconds(timeIn(line))}`,
-  ]);
+  refill(part('outcomes'), ...chapters);
+  refill(part('answers'), ...challenges);
 }

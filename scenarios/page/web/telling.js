@@ -1,93 +1,75 @@
-// The sentence below the stage, and the verdict on what the clients were told.
+// The text below the stage, the buttons beside it, and the verdict.
 
-import { make, refill, part } from './dom.js';
-import { listed, seconds, writeIn } from './words.js';
-import { LIVENESS } from './story.js';
-import { beatNow, view } from './state.js';
+import { challengeNamed, challengeSpeech } from './challenge.js';
+import { chapterSpeech } from './chapter.js';
+import { button, labelled, prose } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { player } from './player.js';
+import { current, isGuided, sentenceNow, view } from './state.js';
+import { seconds } from './words.js';
 
-/** Tells what has just happened. */
-export function tell() {
+/**
+ * The contribution of a chapter or a challenge. Without a text, the sentence of the run is shown.
+ * @typedef {{title?: string, text?: string, more?: Node[], buttons?: Node[]}} Speech
+ */
+
+const ICONS = {
+  back: 'M3 2h2v12H3zM14 2v12L6 8z',
+  next: 'M11 2h2v12h-2zM2 2v12l8-6z',
+  play: 'M4 2l10 6-10 6z',
+  pause: 'M3 2h4v12H3zM9 2h4v12H9z',
+};
+
+/** @param {keyof typeof ICONS} name */
+const icon = (name) => make('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, make('path', { d: ICONS[name] }));
+
+export function drawText() {
+  const challenge = challengeNamed();
+  /** @type {Speech} */
+  const speech = view.chapter ? chapterSpeech(view.chapter) : challenge ? challengeSpeech(challenge) : {};
+  const sentence = sentenceNow();
+  const time = `Now ${seconds(view.t)}${sentence.at < view.t ? `, last event at ${seconds(sentence.at)}` : ''}`;
   part('notice').hidden = !view.notice;
-  part('notice').textContent = view.notice;
-  const beat = beatNow();
-  const guide = view.guide?.tell();
-  const ofOne = view.films.length > 1 && !['cut', 'start'].includes(beat.kind);
-  const when = `${seconds(beat.at)}${ofOne ? `, ${beat.film.name}` : ''}`;
+  refill(part('notice'), view.notice);
+  refill(part('when'), [speech.title, !speech.text && time].filter(Boolean).join(' · '));
   refill(
-    part('when'),
-    guide?.title ?? when,
-    ...(view.before.length && (!guide || view.experiment.challenge) ? [' · your own run ', link('undo', 'Undo')] : []),
-    ...(view.after.length ? [' ', link('redo', 'Redo')] : []),
+    part('history'),
+    view.before.length ? button('link', 'Undo', 'undo') : '',
+    ' ',
+    view.after.length ? button('link', 'Redo', 'redo') : '',
   );
-  const text = unbroken(guide?.text ?? beat.text);
-  if (part('say').textContent !== text) part('say').textContent = text;
-  refill(part('more'), ...(guide?.more ?? []));
-  pointAt(guide?.spot ?? []);
-  refill(part('verdict'), ...verdict());
-  refill(part('checks'), ...checksInWords());
-}
-
-/** Returns text in which no write, such as "x = 2.7", is broken over two lines. */
-function unbroken(text) {
-  return text.replaceAll(' = ', '\u00a0=\u00a0');
-}
-
-/** Lets the nodes stand out of which a guide speaks. */
-function pointAt(spot) {
-  part('things').classList.toggle('pointing', spot.length > 0);
-  for (const element of part('things').querySelectorAll('[data-node]')) {
-    (element.closest('.client') ?? element).classList.toggle('spot', spot.includes(Number(element.dataset.node)));
-  }
-}
-
-function link(name, text) {
-  return make('button', { class: 'link', 'data-do': name, 'data-key': name }, text);
-}
-
-/** The check that asks for progress after the last fault. The reader may leave things broken. */
-const LIVE_AGAIN = 'live again';
-
-/** Returns the verdict of the engine on the whole run, in words. */
-function verdict() {
-  const found = view.films.flatMap((film) => film.recording.found).filter((v) => !v.id.startsWith(LIVENESS));
-  const judged = checksNow();
-  const wrong = judged.find((c) => c.verdict === 'invalid');
-  if (found.length || wrong) {
-    return [
-      make('b', {}, '✕ What the clients were told does not fit one history.'),
-      ` ${found[0]?.detail ?? wrong.reason} `,
-      ...(found[0]?.at
-        ? [make('button', { class: 'link', 'data-do': 'goto', 'data-at': found[0].at, 'data-key': 'goto' }, 'Show me')]
-        : []),
-    ];
-  }
-  if (judged.some((c) => c.verdict !== 'valid')) return [make('b', {}, '? The check of this run came to no result.')];
-  const open = openWrites();
-  return [
-    make('b', {}, '✓ What the clients were told fits one history.'),
-    open.length ? ` Nothing was promised yet about ${listed(open)}.` : ' Every write that was called saved is in it.',
-  ];
-}
-
-/** Returns the writes of which no client knows, at the instant shown, whether they are saved. */
-function openWrites() {
-  const isOpen = (op) => op.call <= view.t && (op.return < 0 || op.return > view.t || op.outcome === 'unknown');
-  const ops = view.films.flatMap((film) => film.recording.ops.filter(isOpen));
-  return [...new Set(ops.map((op) => writeIn(op.text)).filter(Boolean))];
-}
-
-/** Returns the checks that mean something for a run in which the reader may leave things broken. */
-function checksNow() {
-  return view.films.flatMap((film) =>
-    film.recording.checks.filter((c) => c.name !== LIVE_AGAIN).map((c) => ({ ...c, film })),
+  refill(part('say'), ...prose(speech.text || sentence.text));
+  refill(part('more'), ...(speech.more ?? []));
+  refill(part('guide'), ...(speech.buttons ?? []));
+  const play = button(isGuided() ? 'plain' : 'plain main', icon(player.playing ? 'pause' : 'play'), 'play');
+  play.append(player.playing ? 'Pause' : 'Play');
+  refill(
+    part('player'),
+    labelled('Previous event', button('plain icon', icon('back'), 'previous')),
+    play,
+    labelled('Next event', button('plain icon', icon('next'), 'next')),
   );
+  drawChecks();
 }
 
-const SIGNS = { valid: '✓', invalid: '✕', unknown: '?' };
-
-/** Returns all checks with their results, for those who want to know what was checked. */
-function checksInWords() {
-  return checksNow().map(({ film, name, verdict: result, reason }) =>
-    make('li', {}, `${SIGNS[result]} ${film.name}, ${name.replaceAll('-', ' ')}: ${reason}`),
+/** Draws the verdict and the checks up to the instant that is shown. */
+function drawChecks() {
+  const verdicts = view.films.map((film) => current(film.verdict));
+  const worst = verdicts.find((v) => v.broken) ?? verdicts.find((v) => !v.title.startsWith('✓'));
+  const { broken, title, text } = worst ?? verdicts.find((v) => v.text.includes('stale')) ?? verdicts[0];
+  part('verdict').classList.toggle('broken', broken);
+  refill(part('verdict'), make('b', {}, title), ` ${text}`);
+  const items = view.films.flatMap((film) =>
+    film.checks.map((check) => {
+      const failed = check.broken <= view.t;
+      return make(
+        'li',
+        {},
+        make('b', {}, `${failed ? '✕' : check.unknown ? '?' : '✓'} ${check.name} (${film.name}): `),
+        check.rule,
+        ...(failed ? [` ${check.detail} `, button('link', 'Show me', 'goto', check.broken)] : []),
+      );
+    }),
   );
+  refill(part('checks'), ...items);
 }

@@ -1,155 +1,118 @@
-// The timeline: the cluster as a ribbon that splits where the network does, then one row for each client.
+// The timeline: the cluster as a ribbon that splits with the network, then one row for each client.
 
-import { make, refill, part } from './dom.js';
-import { askedFor, clientName, serverName } from './words.js';
-import { standing } from './outcomes.js';
-import { verdictsInWords } from './verdicts.js';
-import { beatNow, view } from './state.js';
+/** @import {Film} from './film.js' */
+import { field, rem } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { opsOf, valueAt } from './film.js';
+import { isGuided, sentenceNow, view } from './state.js';
+import { SECOND, clientName, seconds, serverName } from './words.js';
 
-const GAP = 6; // between the strands of the ribbon
-const LETTER = 6.6; // the width of a letter
+// All lengths are in sixteenths of a rem.
+const STRAND_GAP = 3;
+const LETTER = 8;
+const ROW = 18;
 
-/** Draws the runs from their beginning to their end. */
+/** The films, the width and the last instant of the current drawing. */
+let plotted = { films: /** @type {Film[]} */ ([]), width: 0, until: 0 };
+
+/** @param {number} t */
+const xOf = (t) => (Math.min(t, plotted.until) / view.films[0].end) * plotted.width;
+
 export function drawTimeline() {
-  const width = part('time').clientWidth;
-  const x = (t) => (t / view.end) * width;
-  const marks = [];
-  let y = 16;
-  view.films.forEach((film, row) => {
-    if (row) y += 26;
-    if (view.films.length > 1) marks.push(make('text', { class: 'name', x: 0, y: y - 6 }, film.name));
-    y = drawRibbon(film, marks, x, y);
-    for (let c = 0; c < film.clients; c++) {
-      if (film.opsOf(c).length) y = drawOps(film, c, marks, { x, y, width });
-    }
-  });
-  marks.push(...drawActs(x));
-  part('ribbon').setAttribute('height', y + 4);
-  refill(
-    part('ribbon'),
-    ...marks,
-    make(
-      'g',
-      { id: 'head' },
-      make('path', { class: 'line', d: `M0 0V${y + 4}` }),
-      make('path', { d: 'M-6 -2H6L0 8z' }),
-    ),
-  );
-  part('scrubber').max = view.end / 1e9;
+  const width = (part('time').clientWidth * 16) / rem();
+  const { end } = view.films[0];
+  const until = isGuided() ? view.t : end; // the future would spoil a prediction
+  if (plotted.until !== until || plotted.films !== view.films || plotted.width !== width) {
+    plotted = { films: view.films, width, until };
+    plot();
+  }
+  part('time').style.setProperty('--now', `${(100 * view.t) / end}%`);
+  Object.assign(field('scrubber'), { max: end / SECOND, value: view.t / SECOND });
+  part('scrubber').setAttribute('aria-valuetext', `${seconds(view.t)}. ${sentenceNow().text}`);
 }
 
-/** Writes above the ribbon what was done to the cluster, where there is room. */
-function drawActs(x) {
+function plot() {
+  const [first, second] = view.films;
+  const clients = first.connections.map((_, c) => c).filter((c) => !second && opsOf(first, c, first.end).length);
+  const height = second ? 38 : 42;
+  const rows = ROW + view.films.length * (height + 4);
+  part('ribbon').setAttribute('viewBox', `0 0 ${plotted.width} ${rows + clients.length * ROW}`);
+  refill(
+    part('ribbon'),
+    make('path', { class: 'span idle', d: `M${xOf(first.end)} ${ROW + height / 2}H${plotted.width}` }),
+    ...faultMarks(first),
+    ...view.films.flatMap((film, row) => ribbonOf(film, ROW + row * (height + 4), height)),
+    ...(second ? view.films : []).map(({ name }, row) =>
+      make('text', { x: 4, y: ROW + 24 + row * (height + 4) }, plotted.width > 900 ? name : ''),
+    ),
+    ...clients.flatMap((c, row) => opBars(first, c, rows + row * ROW)),
+  );
+}
+
+/** Returns the labels of the faults that have room. @param {Film} film */
+function faultMarks(film) {
   let free = 0;
-  return view.beats
-    .filter((beat) => beat.mark)
-    .flatMap(({ at, mark }) => {
-      const half = (mark.length * LETTER) / 2;
-      if (x(at) - half < free) return [];
-      free = x(at) + half + 4;
-      return [make('text', { x: x(at), y: 10, 'text-anchor': 'middle' }, mark)];
+  const marked = Map.groupBy(
+    film.beats.filter((beat) => beat.mark),
+    (beat) => beat.at,
+  );
+  return [...marked].flatMap(([at, beats]) => {
+    const mark = [...new Set(beats.map((beat) => beat.mark))].join(', ');
+    if (at > plotted.until || xOf(at) < free || xOf(at) + mark.length * LETTER > plotted.width) return [];
+    free = xOf(at) + (mark.length + 1) * LETTER;
+    return [make('text', { x: xOf(at), y: 13 }, mark)];
+  });
+}
+
+/** Returns the periods in which a side keeps its place and its leader. @param {Film} film */
+function strandsOf(film) {
+  /** @type {{key: string, from: number, to: number, offset: number, size: number, look: string, label: string}[]} */
+  const strands = [];
+  film.network.forEach(({ at, is }, n) => {
+    const to = film.network[n + 1]?.at ?? film.end;
+    let offset = 0;
+    for (const { members, leader, live } of is.sides) {
+      const reign = leader < 0 ? '' : `leads ${film.reign} ${valueAt(film.servers[leader], at).reign}`;
+      const label = reign ? `${serverName(leader)} ${live ? reign : 'believes it leads'}` : 'no\u00a0leader';
+      const look = !live ? 'frozen' : reign ? 'live' : 'idle';
+      const key = [offset, members, look, label].join();
+      const open = strands.findLast((strand) => strand.key === key && strand.to === at);
+      if (open) open.to = to;
+      else strands.push({ key, from: at, to, offset, size: members.length, look, label });
+      offset += members.length;
+    }
+  });
+  return strands;
+}
+
+/** @param {Film} film @param {number} top @param {number} height */
+function ribbonOf(film, top, height) {
+  const unit = (height + STRAND_GAP) / film.servers.length;
+  return strandsOf(film)
+    .filter(({ from }) => from < plotted.until)
+    .flatMap(({ from, to, offset, size, look, label }) => {
+      const [y, high, long] = [top + offset * unit, size * unit - STRAND_GAP, Math.max(0, xOf(to) - xOf(from) - 2)];
+      const x = xOf(from) + (height / 2 - offset * unit) * 0.2;
+      const text = [label, label.split(' ')[0]].find((words) => high > 12 && words.length * LETTER + 8 < long) ?? '';
+      return [
+        make('path', { class: `span ${look}`, d: `M${x} ${y}h${long}l${-high * 0.2} ${high}h${-long}z` }),
+        make('text', { class: look, x: xOf(from) + 8, y: y + high / 2 + 5 }, text),
+      ];
     });
 }
 
-/** Draws the strands of the ribbon: as thick as their servers are many, with the leader written on them. */
-function drawRibbon(film, marks, x, top) {
-  const unit = (view.films.length > 1 ? 34 : 45) / Math.max(film.count, 2);
-  const tall = unit * film.count + 2 * GAP;
-  const middle = top + tall / 2;
-  const tilt = (y) => (middle - y) * 0.22;
-  for (const piece of pieces(film)) {
-    let y = top + (tall - unit * film.count - GAP * (piece.strands.length - 1)) / 2;
-    for (const strand of piece.strands) {
-      const high = strand.size * unit;
-      strand.spans.forEach((span, i) => {
-        const from = x(span.at);
-        const to = x(strand.spans[i + 1]?.at ?? piece.to);
-        const [a, b] = [tilt(y), tilt(y + high)];
-        marks.push(
-          make('path', {
-            class: `span ${!span.live ? 'frozen' : span.label ? 'live' : 'idle'}`,
-            d:
-              `M${from + a + 1} ${y}H${Math.max(from + a + 1, to + a - 1)}L${Math.max(from + b + 1, to + b - 1)} ` +
-              `${y + high}H${from + b + 1}z`,
-          }),
-        );
-        const words = span.label.split(' ');
-        const label = [span.label, words.slice(0, 2).join(' '), words[0]].find(
-          (l) => l && l.length * LETTER + 14 < to - from,
-        );
-        if (label && high > 11)
-          marks.push(
-            make('text', { class: span.live ? 'on-live' : 'on-ice', x: from + 9, y: y + high / 2 + 4 }, label),
-          );
-      });
-      y += high + GAP;
-    }
-  }
-  return top + tall + 8;
-}
-
-/** Returns the pieces of a run between changes of the cuts, each with one strand for each side. */
-function pieces(film) {
-  const turns = [{ at: 0, event: 0 }, ...film.recording.cuts];
-  return turns.map((turn, i) => {
-    const to = turns[i + 1]?.at ?? view.end;
-    const events = new Set([turn.event]);
-    for (const states of film.servers) {
-      for (const { event } of states)
-        if (event > turn.event && event < (turns[i + 1]?.event ?? Infinity)) events.add(event);
-    }
-    const scenes = [...events]
-      .sort((a, b) => a - b)
-      .map((event) => ({ at: Math.max(turn.at, film.timeOf(event)), scene: film.sceneAfter(event) }));
-    const strands = scenes[0].scene.sides.map((side, k) => ({
-      size: side.members.length,
-      spans: spansOf(film, scenes, k),
-    }));
-    return { to, strands };
+/** Returns a bar from each call to its return. @param {Film} film @param {number} client @param {number} y */
+function opBars(film, client, y) {
+  const bars = opsOf(film, client, plotted.until).flatMap((op, i, ops) => {
+    const [from, to] = [xOf(op.call), Math.max(xOf(op.call) + 3, xOf(op.return))];
+    const { state } = valueAt(op.badge, plotted.until);
+    const word = op.text.split(' = ')[1] ?? op.text.split(' ')[0];
+    const room = (ops[i + 1] ? xOf(ops[i + 1].call) : plotted.width) - to - 8;
+    const text = [`${op.text} ${state}`, `${word} ${state}`, word].find((words) => words.length * LETTER < room);
+    return [
+      make('path', { class: to - from < 20 ? 'op brief' : 'op', d: `M${from} ${y + 8}H${to}` }),
+      make('text', { x: to + 6, y: y + 13 }, text ?? ''),
+    ];
   });
-}
-
-/** Returns who leads a side, over the time of some scenes. */
-function spansOf(film, scenes, k) {
-  const spans = [];
-  for (const { at, scene } of scenes) {
-    const side = scene.sides[k];
-    const name = side.leader < 0 ? '' : serverName(side.leader);
-    let label = name && `${name} leads ${film.recording.reign} ${scene.servers[side.leader].reign}`;
-    if (!side.live) label = name ? `${name} believes it leads` : 'nobody leads';
-    const last = spans.at(-1);
-    if (last?.label !== label || last.live !== side.live) spans.push({ at, label, live: side.live });
-  }
-  return spans;
-}
-
-/** Draws the operations of a client, each from the question to the answer. */
-function drawOps(film, client, marks, { x, y, width }) {
-  const ops = film.opsOf(client);
-  let free = 22;
-  ops.forEach((op, i) => {
-    const from = x(op.call);
-    const to = Math.max(from + 3, x(op.return < 0 ? view.end : op.return));
-    const short = to - from < 20;
-    const label = `${askedFor(op)} ${standing(film, op, view.end)}`;
-    const long = label.length * LETTER + 8;
-    const after = to + long < Math.min(width, ops[i + 1] ? x(ops[i + 1].call) : width);
-    marks.push(make('path', { class: `op ${short ? 'brief' : ''}`.trim(), d: `M${from} ${y + 8}H${to}` }));
-    if (after || from - long > free)
-      marks.push(
-        make('text', { x: after ? to + 6 : from - 6, y: y + 12, 'text-anchor': after ? 'start' : 'end' }, label),
-      );
-    free = after ? to + long : to;
-  });
-  marks.push(make('text', { class: 'soft', x: 0, y: y + 12 }, clientName(client)));
-  return y + 20;
-}
-
-/** Moves the mark of the instant that is shown. */
-export function drawHead() {
-  const x = (view.t / view.end) * part('time').clientWidth;
-  part('head').setAttribute('transform', `translate(${x} 0)`);
-  const scrubber = part('scrubber');
-  scrubber.value = view.t / 1e9;
-  scrubber.setAttribute('aria-valuetext', `${verdictsInWords()} ${beatNow().text}`);
+  return [make('text', { x: 0, y: y + 13 }, clientName(client)), ...bars];
 }

@@ -1,60 +1,48 @@
-// The verdict of each side: how many servers it has, and whether they can commit.
+// The heading of each side: its number of servers, and whether they can commit.
 
-import { make, refill, part } from './dom.js';
-import { listed, seconds, serverName } from './words.js';
-import { sceneNow, view } from './state.js';
+/** @import {Side} from './film.js' */
+/** @import {Layout} from './layout.js' */
+import { rem } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { current, view } from './state.js';
+import { range } from './words.js';
 
-/** Returns the sides of the cluster, or those that it would have if the server that is held were put down. */
-export function sidesNow(film = view.films[0]) {
-  const scene = sceneNow(film);
-  if (!view.held) return scene.sides;
-  return scene.sides.map((_, k) => {
-    const members = view.held.flatMap((s, i) => (s === k ? [i] : []));
-    const reach = members.filter((i) => scene.servers[i].up && !scene.servers[i].paused).length;
-    return { members, reach, live: reach >= film.quorum, leader: -1 };
+/** Returns the sides. While a server is dragged, they are a preview. @returns {Side[]} */
+export function sidesNow() {
+  const { held, films } = view;
+  const { sides, reach } = current(films[0].network);
+  return sides.map((side, k) => {
+    if (held && sides.length > 1) {
+      const members = range(held.length).filter((i) => held[i] === k);
+      const running = members.filter((i) => reach[i] > 0).length;
+      const live = running >= films[0].quorum;
+      return { members, leader: -1, reach: running, live, status: live ? 'a quorum' : 'no quorum' };
+    }
+    const other = current(films[films.length - 1].network).sides[k] ?? side;
+    if (other.status === side.status) return side;
+    return { ...side, status: side.live && other.live ? 'a quorum' : `${side.status} in Raft` };
   });
 }
 
-/** Writes the verdicts above their sides. @param {import('./layout.js').Layout} layout */
-export function drawVerdicts(layout) {
-  const sides = sidesNow();
-  part('things')
-    .querySelectorAll('.verdict')
-    .forEach((element, k) => {
-      element.hidden = !sides[k]?.members.length;
-      if (element.hidden) return;
-      const width = layout.edges[k + 1] - layout.edges[k];
-      element.classList.toggle('live', sides[k].live);
-      element.classList.toggle('slim', width < 135);
-      element.classList.toggle('tall', width < Math.min(470, layout.width * 0.32));
-      element.style.width = `${width}px`;
-      element.style.transform = `translateX(${layout.edges[k] + layout.lean / 2}px)`;
-      refill(element, ...verdictOf(sides[k]));
-    });
-}
-
-/** Returns a verdict in words, and as a row of dots with a line behind the last one that is needed. */
-function verdictOf({ reach, live }) {
-  const { count, quorum } = view.films[0];
-  const pips = Array.from({ length: count }, (_, i) =>
-    make('i', { class: `${i < reach ? 'on' : ''} ${i === quorum - 1 ? 'need' : ''}`.trim() }),
-  );
-  const needs = make('span', { class: 'extra' }, `needs ${quorum}`);
-  return [
-    make('b', {}, `${reach} of ${count}: `, make('span', {}, wordFor(live))),
-    make('span', { class: 'pips', 'aria-hidden': 'true' }, ...pips, needs),
-  ];
-}
-
-function wordFor(live) {
-  return live ? 'can commit' : 'frozen';
-}
-
-/** Returns all verdicts in words, for those who cannot see the stage. */
-export function verdictsInWords() {
-  const { count } = view.films[0];
-  const sides = sceneNow().sides.map(
-    ({ members, reach, live }) => `${listed(members.map(serverName))}: ${reach} of ${count}, ${wordFor(live)}`,
-  );
-  return `${seconds(view.t)}. ${sides.join('. ')}.`;
+/** @param {Layout} layout */
+export function drawVerdicts({ edges }) {
+  const { servers, quorum } = view.films[0];
+  const rule = 2 * quorum > servers.length ? `quorum: ${quorum}` : `no quorum rule: ${quorum} will do`;
+  const headings = sidesNow().map(({ reach, live, status }, k) => {
+    const pips = servers.map((_, i) =>
+      make('i', { class: `${i < reach ? 'on' : ''} ${i === quorum - 1 ? 'need' : ''}` }),
+    );
+    const heading = make(
+      'div',
+      { class: `verdict ${live ? 'live' : ''}`, 'data-side': k },
+      make('b', {}, `${reach} of ${servers.length}: `, make('span', {}, status)),
+      make('span', { class: 'pips' }, make('span', {}, ...pips), rule),
+    );
+    const width = edges[k + 1] - edges[k];
+    Object.assign(heading.style, { left: `${edges[k]}px`, width: `${width}px` });
+    heading.style.setProperty('--letters', String(`2 of 5: ${status}`.length));
+    heading.classList.toggle('slim', width < 8 * rem());
+    return heading;
+  });
+  refill(part('sides'), ...headings);
 }

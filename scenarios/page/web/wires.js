@@ -1,74 +1,68 @@
-// The wires on the stage: who hears whom, what happens to messages, and which server a client asks.
+// The links from each leader to its followers, the impaired links, and the messages in flight.
 
-import { make, refill, part } from './dom.js';
-import { sceneNow, view } from './state.js';
-import { troubledLinks } from './links.js';
-import { opNow, placeOf } from './clients.js';
+/** @import {Film, Network} from './film.js' */
+/** @import {Layout} from './layout.js' */
+import { button, labelled, rem } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { arcOf } from './layout.js';
+import { TROUBLES } from './links.js';
+import { current, view } from './state.js';
+import { serverName } from './words.js';
 
-/** Draws all wires. @param {import('./layout.js').Layout} layout */
+/** @param {Layout} layout */
 export function drawWires(layout) {
-  const lines = view.films.flatMap((film, row) => [...hearing(layout, film, row), ...troubles(layout, film, row)]);
-  if (view.films.length === 1) lines.push(...requests(layout));
-  refill(part('wires'), make('g', { class: 'fade' }, ...lines));
+  refill(part('wires'), ...view.films.flatMap((film, row) => wiresOf(layout, film, row)));
+  refill(part('mail'), ...(view.messages ? view.films.flatMap((film, row) => mailOf(layout, film, row)) : []));
 }
 
-/** Returns a line between two points. It is solid if something goes on there, and dotted if not. */
-function wire(from, to, live, solid) {
-  return make('path', { class: `${live ? 'live' : ''} ${solid ? 'solid' : ''}`.trim(), d: `M${from}L${to}` });
-}
+/** @param {Network} network @param {number} from @param {number} to */
+const troubleOf = ({ links }, from, to) => links.find((link) => link.from === from && link.to === to)?.trouble;
 
-/** Returns the lines between neighbours that hear each other. Servers that stand in a ring have one more. */
-function hearing(layout, film, row) {
-  const { sides, servers, cut } = sceneNow(film);
-  const hear = (i, j) => servers[i].up && servers[j].up && !cut(i + 1, j + 1) && !cut(j + 1, i + 1);
-  return sides.flatMap(({ members, live, leader }) => {
-    const ring = members.length > 2 && view.films.length === 1;
-    const pairs = members.map((i, j) => [i, members.at(j - 1)]).slice(ring ? 0 : 1);
-    return pairs
-      .filter(([i, j]) => hear(i, j))
-      .map(([i, j]) => wire(layout.spot(i, row), layout.spot(j, row), live, live && leader >= 0));
+/** @param {Layout} layout @param {Film} film @param {number} row */
+function wiresOf(layout, film, row) {
+  const network = current(film.network);
+  return network.sides.map(({ members, leader, live }) => {
+    const followers = members.filter((i) => leader >= 0 && i !== leader && current(film.servers[i]).follows === leader);
+    const impaired = network.links.filter(({ from, to }) => members.includes(from) && members.includes(to));
+    return make(
+      'g',
+      { class: live ? 'live' : '' },
+      ...followers
+        .filter((to) => !troubleOf(network, leader, to))
+        .map((to) => make('path', { d: arcOf(layout, row, { from: leader, to }).path })),
+      ...impaired.map((link) => make('path', { class: 'trouble', d: arcOf(layout, row, link).path })),
+      ...impaired.map((link) => {
+        const [x, y] = arcOf(layout, row, link).point(0.45);
+        const { mark } = TROUBLES[link.trouble];
+        return make('text', { x, y }, link.from < link.to ? `${mark} →` : `← ${mark}`);
+      }),
+    );
   });
 }
 
-/** Returns an arrow for each link whose messages have a trouble. What it is stands at the first one, a loss at each. */
-function troubles(layout, film, row) {
-  const { side, sides } = sceneNow(film);
-  const told = new Set();
-  return troubledLinks(film).map(({ from, to, mark }) => {
-    const word = told.has(mark) ? '' : mark;
-    if (mark !== '✕') told.add(mark);
-    const arrow = arrowOf(layout.spot(from, row), layout.spot(to, row), layout.disc, word);
-    return make('g', { class: sides[side[from]].live ? 'over-live' : '' }, ...arrow);
-  });
-}
-
-/** Returns the arrow from one server to another, beside the line between them, with a word or a cross at its end. */
-function arrowOf([x, y], [toX, toY], disc, word) {
-  const lost = word === '✕';
-  const far = Math.hypot(toX - x, toY - y);
-  const [dx, dy] = [(toX - x) / far, (toY - y) / far];
-  const at = (way, aside) => [x + dx * way - dy * aside, y + dy * way + dx * aside];
-  const end = far - disc / 2 - (lost ? 34 : 8);
-  const head = `M${at(end - 9, 4)}L${at(end, 9)}L${at(end - 9, 14)}`;
-  const [textX, textY] = lost ? at(end + 12, 9) : at((end + disc / 2) / 2, 24);
-  return [
-    make('path', { class: 'trouble', d: `M${at(disc / 2 + 4, 9)}L${at(end, 9)}${head}` }),
-    make('text', { x: textX, y: textY + 5, 'text-anchor': 'middle' }, word),
-  ];
-}
-
-/** Returns the line from each client to the server that answers it, or to the leader of its side while none has. */
-function requests(layout) {
-  const scene = sceneNow();
-  return scene.home.flatMap((home, c) => {
-    const op = opNow(view.films[0], c);
-    const box = part('things').querySelector(`.client[data-client="${c}"]`);
-    if (!op || box.hidden) return [];
-    const { members, leader, live } = scene.sides[home];
-    const icon = box.firstChild;
-    const x = placeOf(scene, layout, c).left + icon.offsetLeft + icon.offsetWidth / 2;
-    const server = members.includes(op.server - 1) ? op.server - 1 : leader < 0 ? members.at(-1) : leader;
-    const answered = op.return >= 0 && op.return <= view.t && op.outcome === 'ok';
-    return [wire([x, box.offsetTop + icon.offsetTop], layout.spot(server, 0), live, answered)];
+/**
+ * Returns a button for each message in flight. None covers another, and a lost one gets half of the way.
+ * @param {Layout} layout
+ * @param {Film} film
+ * @param {number} row
+ */
+function mailOf(layout, film, row) {
+  const network = current(film.network);
+  const size = 1.6 * rem();
+  /** @type {number[][]} */
+  const taken = [];
+  return film.messages.flatMap((m, index) => {
+    if (view.t < m.sent || view.t >= m.end) return [];
+    if (!m.lost && troubleOf(network, m.from, m.to) === 'cut') return []; // it waits in a TCP connection
+    const arc = arcOf(layout, row, m);
+    const spot = arc.point(Math.min(m.lost ? 0.5 : 1, (view.t - m.sent) / (m.end - m.sent)));
+    while (taken.some(([x, y]) => Math.hypot(x - spot[0], y - spot[1]) < size)) spot[0] += Math.sign(m.to - m.from);
+    taken.push(spot);
+    const element = button(`message ${m.lost ? 'lost' : ''}`, m.sign, 'card', `message ${row} ${index}`);
+    element.style.transform = `translate(${spot[0]}px,${spot[1]}px)`;
+    return [
+      make('svg', { 'aria-hidden': 'true' }, make('path', { d: arc.path })),
+      labelled(`${m.kind} from ${serverName(m.from)} to ${serverName(m.to)}`, element),
+    ];
   });
 }

@@ -1,0 +1,79 @@
+//go:build !lessononly
+
+package lesson
+
+import (
+	"slices"
+	"time"
+
+	"schism/raft/kvserver"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/raftkv"
+	"schism/scenarios/internal/zabzk"
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/scenarios/recording"
+	"schism/sim"
+)
+
+// Run runs the experiment under the harness, with its checks. The run has the same digest as on the page. Run returns
+// an error if the experiment is out of bounds or has a part that cannot be read.
+func (x *Experiment) Run() (*recording.Recording, error) {
+	c, err := x.Case()
+	if err != nil {
+		return nil, err
+	}
+	// Where a guarantee can fail, the run continues after that, so that its clients see the consequences.
+	return recording.Of(c, harness.Options{Outside: x.breaks()})
+}
+
+// breaks reports whether a switch of x makes the protocol wrong.
+func (x *Experiment) breaks() bool {
+	return slices.ContainsFunc(switches, func(s Switch) bool { return s.Breaks && slices.Contains(x.Switches, s.Name) })
+}
+
+// Case returns the experiment as a case.
+func (x *Experiment) Case() (*harness.Case, error) {
+	c, err := x.cluster()
+	if err != nil {
+		return nil, err
+	}
+	s := harness.Scenario{Name: "page/" + x.Protocol, Doc: "The cluster of the teaching page", Servers: c.Servers,
+		Clients: c.Clients(), HealAt: c.Length, Whole: true, Network: c.Network(), Disk: cluster.Disk}
+	return &harness.Case{Scenario: s.WithSystem(systemOf(c)), Seed: c.Seed, Servers: c.Servers, Network: s.Network,
+		Disk: s.Disk, Schedule: c.Schedule, Workload: slices.Clone(x.Work)}, nil
+}
+
+// systemOf returns the built-in system of a cluster's protocol, with the clients of the page.
+func systemOf(c *cluster.Cluster) harness.System {
+	y := raftkv.NewRaftKV(raftkv.RaftSetup{MayStop: true, Tune: c.TuneRaft,
+		Decorate: func(s *kvserver.Server) raftkv.RaftDecorator { return c.Decorate(s) }})
+	if c.ZAB {
+		y = zabzk.NewZabZK(zabzk.ZabSetup{MayStop: true, Tune: c.TuneZAB})
+	}
+	y.HarmOnly = true // a switch breaks a rule on purpose
+	y.Protocol.Provocations = append(slices.Clip(y.Protocol.Provocations),
+		harness.Provocation{Name: cluster.Timeout, Message: cluster.Expire})
+	setup := y.Setup
+	y.Setup = func(r *harness.Run) harness.System {
+		parts := setup(r)
+		parts.Service = harness.Clients[cluster.Line, any, any]{
+			Draw:  func(none []cluster.Line, _ sim.Chooser, _ sim.NodeID) []cluster.Line { return none },
+			Parse: cluster.ParseLine, Retry: 500 * time.Millisecond,
+			Writes: func(input any) bool { op, ok := input.(interface{ Writes() bool }); return ok && op.Writes() },
+			Machine: func(id sim.NodeID, servers []sim.NodeID, s harness.Script[cluster.Line, any, any]) sim.Machine {
+				return c.Client(id, servers, s.Ops)
+			},
+		}
+		return parts
+	}
+	return y
+}
+
+// Grade decides whether the run of x solves the challenge. It repeats the run, and does not need the recording.
+func (c *Challenge) Grade(x *Experiment, _ *recording.Recording) Grade {
+	f, err := x.film()
+	if err != nil {
+		return Grade{Text: err.Error()}
+	}
+	return c.grade(x, f).Grade
+}

@@ -1,0 +1,113 @@
+package lesson
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/lesson/internal/film"
+	"schism/sim"
+)
+
+// chapter is a short sequence of steps. One of them asks for a prediction, and the last one sets a task.
+type chapter struct {
+	Name  string `json:"name"`
+	Title string `json:"title"`
+	Steps []step `json:"steps"`
+	// Answers are the possible predictions, and Right is the index of the right one.
+	Answers []string `json:"answers"`
+	Right   int      `json:"right"`
+	// Outcome is the result of the task, for teachers.
+	Outcome string `json:"outcome"`
+}
+
+// step is a text about one instant of a run. testdata/chapters.txt lists each text beside the facts of that instant.
+type step struct {
+	// Text marks new terms with asterisks.
+	Text string `json:"text"`
+	// Run may have the protocol "both". Without a protocol, it is the run of the step before.
+	Run Experiment `json:"run"`
+	// At is ms milliseconds after the first sentence of the run that contains cue. The empty cue matches at the start.
+	At  sim.Time `json:"at"`
+	cue string
+	ms  int
+	// Panel is the view beside the stage: "logs", "data", "sizes", "overlap", "comparison", or none.
+	Panel    string `json:"panel"`
+	Messages bool   `json:"messages"`
+	// Asks marks the step with the prediction, and Reveals the one with its answer.
+	Asks    bool `json:"asks"`
+	Reveals bool `json:"reveals"`
+	// Row is the row of the comparison that the step shows: the topic, etcd, ZooKeeper.
+	Row []string `json:"row"`
+}
+
+// films runs the experiment of a step with each of its protocols.
+func (s *step) films() ([]*film.Film, error) {
+	var films []*film.Film
+	for _, protocol := range []string{"raft", "zab"} {
+		if x := s.Run; x.Protocol == protocol || x.Protocol == "both" {
+			x.Protocol = protocol
+			f, err := x.film()
+			if err != nil {
+				return nil, err
+			}
+			films = append(films, f)
+		}
+	}
+	return films, nil
+}
+
+// chapters returns the chapters, with the run and the time of each step.
+func chapters() (all []chapter, err error) {
+	all = []chapter{splitBrainChapter(), quorumChapter(), electionChapter(), replicationChapter(), etcdChapter(),
+		zooKeeperChapter(), comparisonChapter()}
+	for _, c := range all {
+		var films []*film.Film
+		for i := range c.Steps {
+			s := &c.Steps[i]
+			if s.Run.Protocol == "" {
+				s.Run = c.Steps[i-1].Run
+			} else if films, err = s.films(); err != nil {
+				return nil, fmt.Errorf("chapter %s, step %d: %w", c.Name, i+1, err)
+			}
+			story := films[len(films)-1].Beats
+			found := slices.IndexFunc(story, func(b film.Beat) bool { return strings.Contains(b.Text, s.cue) })
+			if found < 0 {
+				return nil, fmt.Errorf("chapter %s, step %d: the run has no sentence with %q", c.Name, i+1, s.cue)
+			}
+			s.At = story[found].At.Add(time.Duration(s.ms) * time.Millisecond)
+		}
+	}
+	return all, nil
+}
+
+// opening is the run of the first screen.
+var opening = blue("raft", 5).with(split(2200, 1, 5), ask(2300, 1, "put color green"), ask(3000, 2, "delete color"),
+	heal(6500))
+
+// Catalog returns the content of the page, for encoding/json: the chapters, challenges and switches, and the first run,
+// which the page shows before its engine has started.
+func Catalog() (any, error) {
+	type challenge struct {
+		Challenge
+		Begin time.Duration `json:"begin"`
+		Panel string        `json:"panel"`
+		Moves []string      `json:"moves"`
+	}
+	var challenges []challenge
+	for _, c := range Challenges {
+		var moves []string
+		for _, m := range c.moves {
+			moves = append(moves, m.text)
+		}
+		challenges = append(challenges, challenge{c, c.begin, c.panel, moves})
+	}
+	all, err := chapters()
+	if err != nil {
+		return nil, err
+	}
+	first, err := opening.film()
+	return map[string]any{"chapters": all, "challenges": challenges, "switches": Switches(), "opening": opening,
+		"film": first}, err
+}

@@ -1,0 +1,188 @@
+package lesson
+
+func splitBrainChapter() chapter {
+	safe := opening.with(ask(3800, 2, "get color synced"), ask(4200, 1, "get color synced"))
+	return chapter{
+		Name: "split-brain", Title: "Split-brain",
+		Answers: []string{"Both succeed", "Only the update", "Only the delete"}, Right: 0,
+		Outcome: "The left side now has three servers. It elects n3, the only one there with the delete, and " +
+			"can commit. The right side freezes.",
+		Steps: []step{
+			{Run: safe.on(halfIsEnough), ms: 2000,
+				Text: "Five servers keep copies of one record, so that it survives a crash. The clients c1 and " +
+					"c2 write through the *leader*, which passes each write to its *followers*. When enough have " +
+					"it, the leader *commits* it: it is final."},
+			{ms: 2200, Asks: true,
+				Text: "A *partition* cuts the network, and each side sees only silence. Suppose that two " +
+					"servers are enough to elect a leader and to commit. c1 will update the record, and c2 will " +
+					"delete it. What happens?"},
+			{ms: 3500, Reveals: true,
+				Text: "Both succeed. The right side has elected its own leader, as the timeline below shows, " +
+					"and each leader commits without the other. This is *split-brain*: the record is green on the " +
+					"left, and deleted on the right."},
+			{cue: "answers c1",
+				Text: "After both writes are confirmed, both read: c1 gets green, and c2 finds nothing. A " +
+					"single server would never do that. No order of the operations that respects real time " +
+					"explains it: the history is not *linearizable*."},
+			{ms: 7000, Panel: "logs",
+				Text: "The network heals, but the damage stays. Each server lists its writes in a *log*, and " +
+					"the committed logs differ from index 3 on. To follow the newer leader, n1 and n5 would have " +
+					"to undo a commit. These servers shut down instead."},
+			{Run: safe, ms: 3300,
+				Text: "The same again, with one rule: electing and committing take a *quorum*, more than half " +
+					"of all servers. The three continue and commit the delete. The two freeze: c1's update is not " +
+					"committed."},
+			{ms: 7000, Panel: "logs",
+				Text: "After the heal, the uncommitted green is discarded, and all logs are equal. c1 got no " +
+					"answer during the partition, but never a wrong one. Agreeing on one log despite failures is " +
+					"*consensus*. Raft and ZAB are protocols for it."},
+			{ms: 3600, Text: "Drag n3 across the cut, and press Play. Which side continues now? Does the " +
+				"record come back?"},
+		},
+	}
+}
+
+func quorumChapter() chapter {
+	return chapter{
+		Name: "quorum", Title: "Quorum", Answers: []string{"Yes", "No"}, Right: 1,
+		Outcome: "Five servers commit after two crashes, once they have a leader, and freeze at the third.",
+		Steps: []step{
+			{Run: blue("raft", 3).with(fault(2000, "crash n1"), ask(2500, 2, "put color green")), ms: 3000,
+				Text: "A *quorum* of N servers is floor(N/2) + 1: half of them, rounded down, plus one. " +
+					"Crashed servers still count in N. Of three, two are a quorum, so this cluster commits " +
+					"although n1 has crashed."},
+			{Run: blue("raft", 4).with(fault(2000, "crash {n1 n2}"), ask(2100, 2, "put color green")), ms: 1900,
+				Asks: true,
+				Text: "Three servers tolerate one crash. Here are four. Can they still commit after two " +
+					"crashes?"},
+			{ms: 2600, Reveals: true, Panel: "sizes",
+				Text: "They cannot. A crash looks like a partition: if two were enough, the other two might be " +
+					"committing as well. So four tolerate one failure, as three do. That is why clusters usually " +
+					"have an odd size."},
+			{Run: greenOnThree.with(split(4100, 1, 3, 5)), ms: 4000, Panel: "overlap",
+				Text: "Why more than half? Here n2, n3 and n4 have committed green. Any later quorum also " +
+					"takes three of the five, and 3 + 3 is more than 5. So *any two quorums overlap* in at least " +
+					"one server."},
+			{cue: "n3 leads", Panel: "overlap",
+				Text: "n3 has moved across the cut, and is the only one there with green. Leaders are elected " +
+					"by vote, and n3 votes for no server whose log is older than its own. So only n3 could win. It " +
+					"will now copy green to the others."},
+			{Run: blue("raft", 5), ms: 2000, Panel: "sizes",
+				Text: "Click a server and crash it, then another one. How many crashes does it take to freeze " +
+					"five servers?"},
+		},
+	}
+}
+
+func electionChapter() chapter {
+	healthy := blue("raft", 5).paper()
+	behind := healthy.with(fault(1900, "rule drop * with entries from n5 to n4"), ask(2000, 1, "put color green"),
+		fault(2150, "crash n5"), fault(2200, "provoke n4 timeout"))
+	restarted := func(protocol string) Experiment {
+		return blue(protocol, 5).paper().with(fault(1500, "crash n4"), ask(1700, 1, "put color green"),
+			fault(2100, "crash n5", "restart n4"))
+	}
+	c := chapter{
+		Name: "election", Title: "Leader election",
+		Answers: []string{"The lowest number", "The first whose timer runs out", "All at once"}, Right: 1,
+		Outcome: "The follower becomes a candidate in term 2. It still wins with one or two of its four " +
+			"requests dropped, but not with three.",
+		Steps: []step{
+			{Run: healthy.with(fault(2000, "crash n5")), cue: "n5 leads", ms: 1505,
+				Text: "In Raft, the leader sends *heartbeats* (♥) to its followers. The ring around a follower " +
+					"is its *election timeout* running down. Each heartbeat restarts it with a random length, here " +
+					"300 to 600 ms."},
+			{ms: 2150, Asks: true,
+				Text: "The leader has crashed, and the heartbeats have stopped. Which follower will try to " +
+					"replace it?"},
+			{cue: "candidate in term 2", ms: 7, Reveals: true,
+				Text: "The first to time out becomes a *candidate*. It starts a new *term*, a numbered period " +
+					"with at most one leader. It votes for itself, and asks the others for their votes (?). The " +
+					"dashed request will not arrive."},
+			{cue: "candidate in term 2", ms: 17,
+				Text: "The votes are in flight (✓). Each server has one vote per term, and gives it to the " +
+					"first candidate whose log is not behind its own. So two candidates cannot both collect a " +
+					"quorum in the same term."},
+			{cue: "leads term 2", ms: 5,
+				Text: "Three votes are a quorum: the candidate leads term 2, and announces it with a first log " +
+					"entry (+). If the old leader returns, it sees the higher term and follows."},
+			{Run: healthy.with(fault(2000, "crash n5"), fault(2200, "provoke {n2 n3} timeout")), ms: 2240,
+				Text: "In this run, two followers time out together. Each gets two votes, and neither has a " +
+					"quorum: a *split vote*. Term 2 will have no leader."},
+			{cue: "leads term 3", ms: 50,
+				Text: "The timers run down again. Their lengths are random, so one server is usually well " +
+					"ahead of the others. It has now won term 3."},
+			{Run: behind, ms: 2217, Panel: "logs",
+				Text: "Here n4 has missed green, and times out first. The others refuse it (✕), because their " +
+					"logs are more *up to date*. They compare the term of the last entry, and then the length. So " +
+					"a new leader has every committed entry."},
+			{Run: opening, ms: 4500,
+				Text: "etcd adds two rules to the paper's Raft. *Check-quorum*: n5 heard from no quorum, and " +
+					"stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they raise their term, " +
+					"so they cannot disrupt a leader later."},
+			{Run: restarted("zab"), ms: 2115,
+				Text: "*ZAB*, ZooKeeper Atomic Broadcast, calls a term an *epoch*, and numbers each entry with " +
+					"a *zxid*, epoch:counter. A server that has lost its leader is *looking*. It first votes for " +
+					"itself, and sends that vote to the others (?)."},
+			{ms: 2200,
+				Text: "Each server switches to the best vote that it hears: highest epoch, then last zxid, " +
+					"then server number. n4 has an older zxid, and n3 beats n1 and n2 by number. The election ends " +
+					"when a quorum agrees."},
+			{Run: restarted("both"), ms: 3250,
+				Text: "Changing a vote is safe, because n3 leads only after a quorum has promised to follow " +
+					"its new epoch, and has copied its log. Above is Raft after the same faults: its timers chose " +
+					"among the same three servers."},
+			{Run: healthy, ms: 2000,
+				Text: "Click a follower and force its timeout. Then click a request (?) to open or drop it, " +
+					"and press Play. How many can you drop before the candidate fails?"},
+		},
+	}
+	for i := range c.Steps {
+		c.Steps[i].Messages = true
+	}
+	return c
+}
+
+func replicationChapter() chapter {
+	slow := blue("raft", 5).paper().with(fault(990, "links n5 -> {n3 n4} latency 40ms"))
+	run := blue("raft", 5).paper().with(split(2200, 1, 5), ask(2300, 1, "put color green"),
+		ask(3000, 2, "put color red"), heal(4000))
+	c := chapter{
+		Name: "replication", Title: "Replication",
+		Answers: []string{"It is committed late", "It is overwritten", "It replaces red"}, Right: 1,
+		Outcome: "Green is committed: n5 is still the only leader, and now reaches a quorum. An uncommitted " +
+			"entry can go either way.",
+		Steps: []step{
+			{Run: slow, cue: "appends “color = blue”", ms: 5, Messages: true,
+				Text: "The leader appends each write to its log on disk, and sends it to the followers (+). An " +
+					"entry has an *index* and a term. For each follower, the leader tracks the *next* index to " +
+					"send, which it advances at once here, as etcd does."},
+			{cue: "commits “color = blue”", Messages: true,
+				Text: "*Match* is the last index that a follower has acknowledged. With n1, n2 and the leader, " +
+					"a quorum has blue. The leader moves its *commit index* to 2 and answers the client, without " +
+					"waiting for the slower n3 and n4."},
+			{ms: 1300,
+				Text: "Heartbeats carry the commit index, and each server *applies* committed entries to its " +
+					"copy, in order. A leader commits older entries only together with one of its own term, so it " +
+					"begins with an empty one, a *no-op*."},
+			{Run: run, ms: 3500, Asks: true,
+				Text: "In a partition, n5 has appended green, which only n1 received. A new leader has " +
+					"committed red. What happens to green when the network heals?"},
+			{ms: 4400, Reveals: true,
+				Text: "It is overwritten. The new leader searched backwards for an index with the same term in " +
+					"both logs, and replaced the rest. That is safe: green was never committed. c1's outcome is " +
+					"*unknown*, so it must check before it retries."},
+			{Run: blue("zab", 5), cue: "commits “color = blue”", ms: 5, Messages: true,
+				Text: "ZAB replicates in much the same way. The leader *proposes* an entry, and a quorum " +
+					"*acknowledges* it. Then the leader sends a separate *commit* message (·). Here the first two " +
+					"entries have opened the clients' sessions."},
+			{Run: run, ms: 2350,
+				Text: "Back to just after green was appended. Press “heal” now, before the others elect a " +
+					"leader, and then Play. What becomes of green this time?"},
+		},
+	}
+	for i := range c.Steps {
+		c.Steps[i].Panel = "logs"
+	}
+	return c
+}

@@ -1,0 +1,288 @@
+// Package film runs a cluster of the teaching page, and records every fact and sentence that the page shows about the
+// run. The page only draws them; web/film.js declares the same types.
+//
+// Servers, clients and entries are indexes from 0, and None stands for none. Times are nanoseconds.
+package film
+
+import (
+	"reflect"
+	"sort"
+
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/sim"
+)
+
+// None is the index of no server or entry, and Never the time of an event that does not happen.
+const (
+	None           = -1
+	Never sim.Time = 1 << 52
+)
+
+// Film is a recorded run.
+type Film struct {
+	// Name is "Raft" or "ZAB", and Reign "term" or "epoch".
+	Name   string   `json:"name"`
+	Reign  string   `json:"reign"`
+	Digest string   `json:"digest"`
+	Quorum int      `json:"quorum"`
+	End    sim.Time `json:"end"`
+	// Key is the record whose copies the servers show.
+	Key string `json:"key"`
+
+	Servers []Track[Server] `json:"servers"`
+	Stores  []Track[Store]  `json:"stores"`
+	Timers  []Track[Timer]  `json:"timers"`
+	// Connections holds the server of each ZooKeeper client.
+	Connections []Track[int]   `json:"connections"`
+	Network     Track[Network] `json:"network"`
+	Verdict     Track[Verdict] `json:"verdict"`
+
+	Entries  []*Entry  `json:"entries"`
+	Ops      []*Op     `json:"ops"`
+	Messages []Message `json:"messages"`
+	Beats    []Beat    `json:"beats"`
+	Checks   []Check   `json:"checks"`
+}
+
+// Track is a value over time, as the list of its changes.
+type Track[T any] []Change[T]
+
+// Change is the value of a track after all events of an instant.
+type Change[T any] struct {
+	At sim.Time `json:"at"`
+	Is T        `json:"is"`
+}
+
+// At returns the value at a time. Before the first change, that is the first value.
+func (t Track[T]) At(at sim.Time) T {
+	return t[max(0, sort.Search(len(t), func(i int) bool { return t[i].At > at })-1)].Is
+}
+
+// set records the value from a time on, and reports whether it has changed.
+func (t *Track[T]) set(at sim.Time, value T) bool {
+	switch n := len(*t); {
+	case n > 0 && reflect.DeepEqual((*t)[n-1].Is, value):
+		return false
+	case n > 0 && (*t)[n-1].At == at:
+		(*t)[n-1].Is = value
+	default:
+		*t = append(*t, Change[T]{at, value})
+	}
+	return true
+}
+
+// Role is the role of a server.
+type Role string
+
+// The roles. Looking and Syncing are those of ZAB before a server serves. A Halted server has stopped by itself.
+const (
+	Follower     Role = "follower"
+	PreCandidate Role = "pre-candidate"
+	Candidate    Role = "candidate"
+	Leader       Role = "leader"
+	Looking      Role = "looking"
+	Syncing      Role = "syncing"
+	Crashed      Role = "crashed"
+	Halted       Role = "halted"
+)
+
+// Server is the state of a server's protocol.
+type Server struct {
+	Role    Role      `json:"role"`
+	Paused  bool      `json:"paused,omitempty"`
+	Reign   sim.Reign `json:"reign"`
+	Vote    int       `json:"vote"`
+	Follows int       `json:"follows"`
+	// Votes lists the servers whose votes a Raft candidate or leader has received, itself included.
+	Votes []int `json:"votes,omitempty"`
+	// Log lists the entries. The server has learnt that the first Commit of them are committed.
+	Log    []int `json:"log"`
+	Commit int   `json:"commit"`
+	// Match and Next hold a Raft leader's indexes for each server.
+	Match []int `json:"match,omitempty"`
+	Next  []int `json:"next,omitempty"`
+	// DriftPPM is the deviation of the clock.
+	DriftPPM int32 `json:"driftPPM"`
+}
+
+// Up reports whether the process exists.
+func (s Server) Up() bool { return s.Role != Crashed && s.Role != Halted }
+
+// Store is the data that a server has applied.
+type Store struct {
+	// Copy describes the record Film.Key: "color = blue" or "no color".
+	Copy    string `json:"copy"`
+	Applied int    `json:"applied"`
+	// Revision and Compacted are etcd's current revision and the oldest readable one.
+	Revision  int `json:"revision"`
+	Compacted int `json:"compacted"`
+	// Rows lists the kept versions of etcd's keys in order, or the znodes in preorder.
+	Rows []Row `json:"rows"`
+}
+
+// Row is a version of a key, or a znode.
+type Row struct {
+	// Version is a revision or a zxid.
+	Version string `json:"version"`
+	Key     string `json:"key"`
+	Value   string `json:"value"`
+	Note    string `json:"note"`
+}
+
+// Timer is an election timeout that runs from Start to End. The zero value is none.
+type Timer struct {
+	Start sim.Time `json:"start"`
+	End   sim.Time `json:"end"`
+}
+
+// Network describes which nodes reach each other.
+type Network struct {
+	// Sides are the connected groups of servers, from left to right.
+	Sides []Side `json:"sides"`
+	// Reach counts for each server the running servers that it reaches in both directions, itself included.
+	Reach []int `json:"reach"`
+	// Homes holds the side of each client, None if it reaches no server.
+	Homes []int `json:"homes"`
+	// Links lists the impaired links between servers.
+	Links []Link `json:"links"`
+}
+
+// Side is a connected group of servers.
+type Side struct {
+	Members []int `json:"members"`
+	// Leader is the running member that claims the highest reign.
+	Leader int `json:"leader"`
+	// Reach is that of the leader, or the greatest one if there is no leader. Live is set if that is a quorum.
+	Reach  int    `json:"reach"`
+	Live   bool   `json:"live"`
+	Status string `json:"status"`
+}
+
+// The values of Side.Status. A side is NotReady if its leader reaches a quorum that does not accept it.
+const (
+	Frozen    = "frozen"
+	NoLeader  = "no leader yet"
+	NotReady  = "not ready yet"
+	CanCommit = "can commit"
+)
+
+// Link is a directed link. Trouble is "cut", or a property such as "latency".
+type Link struct {
+	From    int    `json:"from"`
+	To      int    `json:"to"`
+	Trouble string `json:"trouble"`
+}
+
+// Entry is an entry of the replicated log.
+type Entry struct {
+	Index int       `json:"index"`
+	Reign sim.Reign `json:"reign"`
+	// Stamp is the term, "t2", or the zxid, "2:1".
+	Stamp string `json:"stamp"`
+	// Text describes the entry, "color = blue", and Short fits a cell of a grid, "blue".
+	Text  string `json:"text"`
+	Short string `json:"short"`
+	// Committed is the time of the first commit, and Holders lists the servers that had the entry then.
+	Committed sim.Time `json:"committed"`
+	Holders   []int    `json:"holders,omitempty"`
+	// Op is the operation that wrote the entry, or nil.
+	Op *Op `json:"-"`
+
+	parent      int
+	committedIn sim.Reign
+	// news is the sentence for the commit of an entry that the leader made by itself.
+	news string
+}
+
+// Op is a line of work that a client has begun.
+type Op struct {
+	Client int `json:"client"`
+	// Line is the index of Work among the lines of the client.
+	Line int          `json:"line"`
+	Work cluster.Line `json:"-"`
+	// Text is an imperative, "write color = blue".
+	Text   string       `json:"text"`
+	Call   sim.Time     `json:"call"`
+	Return sim.Time     `json:"return"`
+	Badge  Track[Badge] `json:"badge"`
+	Answer `json:"-"`
+}
+
+// Answer is the end of an operation.
+type Answer struct {
+	Outcome sim.Outcome
+	Server  int
+	// Refusal is the reason why an answered operation had no effect, or "".
+	Refusal string
+	// Value is the result of a read, "" for a missing record. Version is "revision 3", "zxid 1:4" or "token 1:4".
+	Value, Version string
+	// Missed is the newest committed write if a read was stale, or nil.
+	Missed *Entry
+}
+
+// Badge is the state of an operation, "… waits", with its reason.
+type Badge struct {
+	State  string `json:"state"`
+	Reason string `json:"reason"`
+}
+
+// Message is a message between two servers.
+type Message struct {
+	From int      `json:"from"`
+	To   int      `json:"to"`
+	Sent sim.Time `json:"sent"`
+	End  sim.Time `json:"end"`
+	Lost bool     `json:"lost,omitempty"`
+	// Kind is the protocol's name of the message, Sign its symbol on the stage, and Text its meaning.
+	Kind string `json:"kind"`
+	Sign string `json:"sign"`
+	Text string `json:"text"`
+}
+
+// Beat is a sentence about an event.
+type Beat struct {
+	At   sim.Time `json:"at"`
+	Kind Kind     `json:"kind"`
+	Text string   `json:"text"`
+	// Mark is a label for the timeline.
+	Mark string `json:"mark,omitempty"`
+	// Who is the server or the client that the sentence is about, and Entry the entry of a drop.
+	Who   int    `json:"-"`
+	Entry *Entry `json:"-"`
+}
+
+// Kind is the kind of a beat.
+type Kind string
+
+// The kinds of beats. The page shows those of KindDetail only together with the messages.
+const (
+	KindFault    Kind = "fault"
+	KindCampaign Kind = "campaign"
+	KindDetail   Kind = "detail"
+	KindLead     Kind = "lead"
+	KindStepDown Kind = "step-down"
+	KindAsk      Kind = "ask"
+	KindCommit   Kind = "commit"
+	KindAnswer   Kind = "answer"
+	KindDrop     Kind = "drop"
+	KindWatch    Kind = "watch"
+	KindExpired  Kind = "expired"
+	KindBroken   Kind = "broken"
+)
+
+// Check is a guarantee. If the run violates it, Broken is the time and Detail the evidence.
+type Check struct {
+	Name   string   `json:"name"`
+	Rule   string   `json:"rule"`
+	Broken sim.Time `json:"broken"`
+	Detail string   `json:"detail"`
+	// Unknown is set if the check was inconclusive.
+	Unknown bool `json:"unknown"`
+}
+
+// Verdict summarizes the checks up to an instant.
+type Verdict struct {
+	Broken bool   `json:"broken"`
+	Title  string `json:"title"`
+	Text   string `json:"text"`
+}

@@ -1,0 +1,132 @@
+package film
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/sim"
+)
+
+// narrateOp adds the sentences and the badges of an operation, after the run.
+func (r *recorder) narrateOp(op *Op) {
+	_, entry := r.describe(op)
+	text, n := fmt.Sprintf("%s asks to %s.", op.Name(), op.Text), r.Network.At(op.Call)
+	if home := n.Homes[op.Client]; entry != "" && home != None && !n.Sides[home].Live {
+		side := n.Sides[home]
+		who := "no server on its side is in contact with more than"
+		if side.Leader != None {
+			who = Names(side.Leader) + " is in contact with only"
+		}
+		text += fmt.Sprintf(" A commit needs %d of %d, and %s %d, itself included.", r.Quorum, len(r.Servers), who,
+			side.Reach)
+	}
+	// The call precedes its effects, which can happen in the same instant.
+	r.Beats = slices.Insert(r.Beats, 0, Beat{At: op.Call, Kind: KindAsk, Who: op.Client, Text: text})
+	r.setBadge(op, Badge{State: "… waits"}, op.Call, op.Return)
+	if op.Return == Never {
+		return
+	}
+	if op.Reads() && op.Succeeded() {
+		op.Missed = r.missed(op)
+	}
+	badge, text := r.outcome(op, entry != "" || op.Work.Verb == cluster.Store)
+	r.now = op.Return
+	r.say(KindAnswer, op.Client, "%s", text)
+	r.setBadge(op, badge, op.Return, Never)
+}
+
+// setBadge sets the badge of an operation during a period. A write without a reason gets the state of its copies.
+func (r *recorder) setBadge(op *Op, b Badge, from, to sim.Time) {
+	if _, entry := r.describe(op); entry == "" || b.Reason != "" {
+		op.Badge.set(from, b)
+		return
+	}
+	op.Badge.set(from, Badge{b.State, r.copies(op, from)})
+	for _, at := range r.changes {
+		if from < at && at < to {
+			op.Badge.set(at, Badge{b.State, r.copies(op, at)})
+		}
+	}
+}
+
+// copies describes the logs that have a write. Of several entries, a committed one counts, or else the latest.
+func (r *recorder) copies(op *Op, at sim.Time) string {
+	text := "in no log"
+	for _, e := range r.Entries {
+		if e.Op != op {
+			continue
+		}
+		holders := r.Holders(e, at)
+		where := "on " + Names(holders...)
+		if len(holders) > 3 {
+			where = fmt.Sprintf("on %d servers", len(holders))
+		}
+		switch {
+		case holders == nil:
+		case e.Committed > at:
+			text = "uncommitted, " + where
+		case op.Succeeded() && op.Return <= at:
+			return where
+		default:
+			return "committed, " + where
+		}
+	}
+	return text
+}
+
+// missed returns the last write that was committed before a read began, if the read returned neither its value nor that
+// of a write committed during the read.
+func (r *recorder) missed(op *Op) *Entry {
+	var newest *Entry
+	for _, e := range r.writes[op.Work.Key] {
+		if e.Committed <= op.Return && e.Op.Work.Value == op.Value {
+			newest = nil
+		} else if e.Committed < op.Call {
+			newest = e
+		}
+	}
+	return newest
+}
+
+// outcome returns the final badge and sentence of an operation.
+func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
+	client, server := op.Name(), "The storage"
+	if op.Server != None {
+		server = Names(op.Server)
+	}
+	request := fmt.Sprintf("%s's request to %s", client, op.Text)
+	switch verb := op.Work.Verb; {
+	case op.Outcome != sim.OK && !writes:
+		return Badge{State: "✕ timed out"}, request + " gets no result in time."
+	case op.Outcome == sim.Failed:
+		return Badge{State: "✕ failed"}, request + " fails: no server has accepted it."
+	case op.Outcome != sim.OK:
+		return Badge{State: "? unknown"}, request + " ends without a result. It may or may not take effect."
+	case op.Refusal != "":
+		state := "✕ refused"
+		if verb == cluster.Swap || verb == cluster.Delete {
+			state = "✕ no effect"
+		}
+		return Badge{state, op.Refusal}, fmt.Sprintf("%s refuses %s: %s.", server, request, op.Refusal)
+	case verb == cluster.Store:
+		return Badge{"✓ accepted", op.Version}, fmt.Sprintf("The storage accepts %s's write with %s.", client,
+			op.Version)
+	case verb == cluster.Watch:
+		return Badge{State: "✓ watch was set"}, fmt.Sprintf("%s has set a watch on %s.", client, op.Work.Key)
+	case verb == cluster.Lock:
+		return Badge{"✓ got the lock", op.Version}, fmt.Sprintf("%s gets the lock, with %s.", client, op.Version)
+	case writes:
+		return Badge{State: "✓ committed"}, fmt.Sprintf("%s confirms %s (%s).", server, request, op.Version)
+	}
+	value, source := op.Value, fmt.Sprintf("from %s, %s", server, op.Version)
+	if value == "" {
+		value = "not found"
+	}
+	text := fmt.Sprintf("%s answers %s: %s (%s).", server, client, op.Result(), op.Version)
+	if op.Missed == nil {
+		return Badge{"→ " + value, source}, text
+	}
+	return Badge{"→ " + value + ", stale", source},
+		fmt.Sprintf("%s That is stale: %s was committed before %s asked.", text, op.Missed, client)
+}

@@ -1,0 +1,144 @@
+package film
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"schism/raft"
+	"schism/raft/kvapi"
+	"schism/raft/kvserver"
+	"schism/raft/mvcc"
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/sim"
+)
+
+var raftRoles = map[raft.Role]Role{
+	raft.Follower: Follower, raft.PreCandidate: PreCandidate, raft.Candidate: Candidate, raft.Leader: Leader,
+}
+
+// raftState updates s and the store from the machine of server i.
+func (r *recorder) raftState(i int, m *cluster.RaftServer, s *Server) {
+	n := m.Raft()
+	s.Role, s.Reign, s.Vote, s.Follows = raftRoles[n.Role()], sim.Reign(n.Term()), index(n.Vote()), index(n.Leader())
+	s.Commit, s.Log, s.Match, s.Next = int(n.CommitIndex()), make([]int, 0, n.LastIndex()), nil, nil
+	for at := range n.LastIndex() {
+		e, _ := n.Log().Entry(at + 1)
+		s.Log = r.extend(i, s.Log, raft.Extend(0, &e), func() *Entry { return r.raftEntry(&e) })
+	}
+	if s.Role == Leader {
+		for _, id := range r.view.Servers() {
+			s.Match, s.Next = append(s.Match, int(n.MatchIndex(id))), append(s.Next, int(n.NextIndex(id)))
+		}
+	}
+	if applied := int(n.AppliedIndex()); applied != r.Stores[i].At(r.now).Applied {
+		r.Stores[i].set(r.now, r.versions(m.Store(), applied))
+	}
+}
+
+// raftEntry describes a new entry.
+func (r *recorder) raftEntry(raw *raft.Entry) *Entry {
+	e := &Entry{Reign: sim.Reign(raw.Term), Stamp: fmt.Sprintf("t%d", raw.Term), Text: "no-op", Short: "no-op"}
+	c, err := kvserver.DecodeCommand(raw.Data)
+	if raw.Type != raft.EntryNormal || err != nil {
+		return e
+	}
+	switch op := &c.Op; op.Kind {
+	case kvapi.Put:
+		e.Text, e.Short = record(op.Span.Key, op.Value), op.Value
+	case kvapi.DeleteRange:
+		e.Text, e.Short = "delete "+op.Span.Key, "delete"
+	case kvapi.Txn:
+		e.Text, e.Short = swapText(op.Then[0].Span.Key, op.If[0].Value, op.Then[0].Value), "txn"
+	case kvapi.Compact:
+		e.Text, e.Short = fmt.Sprintf("compact to revision %d", op.Revision), "compact"
+	case kvapi.LeaseGrant:
+		e.Text, e.Short = "grant a lease", "lease"
+	case kvapi.LeaseRevoke:
+		e.Text, e.Short = "revoke a lease", "revoke"
+		e.news = "A lease was not renewed and has expired. The leader commits its revocation, which deletes its keys."
+	default:
+		e.Text, e.Short = "open a session", "session"
+	}
+	e.Op = r.writer(c.Client.String(), e.Text)
+	return e
+}
+
+// versions returns the versions that an etcd store has kept.
+func (r *recorder) versions(live *mvcc.Store, applied int) Store {
+	store := live.Clone()
+	s := Store{Copy: record(r.Key, ""), Applied: applied, Revision: int(store.Revision()),
+		Compacted: max(0, int(store.Compacted())), Rows: []Row{}}
+	add := func(kv kvapi.KeyValue) {
+		row := Row{Version: strconv.Itoa(int(kv.ModRevision)), Key: kv.Key, Value: kv.Value}
+		if kv.Value == "" {
+			row.Note = "tombstone: deleted"
+		} else if kv.Lease != 0 {
+			row.Note = "attached to a lease"
+		}
+		if s.Rows = append(s.Rows, row); kv.Key == r.Key {
+			s.Copy = record(kv.Key, kv.Value)
+		}
+	}
+	all, oldest := kvapi.Prefix(""), kvapi.Revision(max(1, s.Compacted))
+	for _, kv := range store.Read(&kvapi.Op{Kind: kvapi.Range, Span: all, Revision: oldest}).KVs {
+		add(kv)
+	}
+	events, _ := store.Events(mvcc.Window{From: oldest + 1, To: store.Revision(), Span: all}, nil)
+	for _, e := range events {
+		add(e.KV)
+	}
+	return s
+}
+
+// raftElection counts the votes of server i, and describes its campaigns and its own votes.
+func (r *recorder) raftElection(i int, t *sim.Record, before Server, s *Server) {
+	cause := fmt.Sprintf("%s's election timeout runs out", t.Node)
+	if timer := r.Timers[i].At(r.now - 1); timer.End != 0 {
+		cause += fmt.Sprintf(" after %d ms", r.now.Sub(timer.Start).Milliseconds())
+	}
+	_, forced := t.Event.Msg.(*cluster.Expired)
+	switch m := t.Event.Msg.(type) {
+	case *cluster.Expired:
+		cause = fmt.Sprintf("%s's election timeout is forced to run out", t.Node)
+	case *raft.RequestVote:
+		r.raftVote(t, m, s)
+	case *raft.RequestVoteResponse:
+		cause = fmt.Sprintf("%s wins the pre-vote", t.Node)
+		if m.Granted && !m.PreVote && before.Role == Candidate && sim.Reign(m.Term) == s.Reign {
+			s.Votes = r.where(func(j int) bool { return j == index(t.Event.From) || slices.Contains(before.Votes, j) })
+		}
+	}
+	switch {
+	case s.Role == Candidate && s.Reign > before.Reign:
+		s.Votes = []int{i}
+		r.say(KindCampaign, i, "%s. It becomes a candidate in term %d and asks for votes.", cause, s.Reign)
+	case s.Role == PreCandidate && (before.Role != PreCandidate || forced):
+		r.say(KindCampaign, i, "%s. Before it starts a new term, it asks whether it could win (pre-vote).", cause)
+	}
+	if s.Role != Candidate && s.Role != Leader {
+		s.Votes = nil
+	}
+}
+
+// raftVote describes the answer to a request for a vote.
+func (r *recorder) raftVote(t *sim.Record, m *raft.RequestVote, s *Server) {
+	i, candidate := index(t.Node), t.Event.From
+	for _, f := range t.Effects {
+		reply, ok := f.Msg.(*raft.RequestVoteResponse)
+		switch {
+		case !ok || m.PreVote && reply.Granted:
+		case m.PreVote:
+			r.say(KindDetail, i, "%s says no to the pre-vote of %s.", t.Node, candidate)
+		case reply.Granted:
+			r.say(KindDetail, i, "%s votes for %s in term %d.", t.Node, candidate, m.Term)
+		case sim.Reign(m.Term) < s.Reign:
+			r.say(KindDetail, i, "%s refuses %s: it is already in term %d.", t.Node, candidate, s.Reign)
+		case s.Vote != None && s.Vote != index(candidate):
+			r.say(KindDetail, i, "%s refuses %s: its vote in term %d went to %s.", t.Node, candidate, s.Reign,
+				Names(s.Vote))
+		default:
+			r.say(KindDetail, i, "%s refuses %s: its own log is more up to date.", t.Node, candidate)
+		}
+	}
+}

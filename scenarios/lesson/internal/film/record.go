@@ -1,0 +1,178 @@
+package film
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"schism/scenarios/lesson/internal/cluster"
+	"schism/sim"
+	"schism/sim/printable"
+	"schism/zab/zkapi"
+	"schism/zab/zkserver"
+)
+
+// recorder is the tracer of a run. It also wraps the chooser, which draws the election timeouts.
+type recorder struct {
+	*Film
+	sim.Chooser
+	cluster *cluster.Cluster
+	view    sim.View
+	now     sim.Time
+	// times holds the time of each event, and changes those at which a server or the network changed.
+	times, changes []sim.Time
+	entries        map[entryKey]int
+	// sessions maps ZooKeeper's sessions to the names of their clients.
+	sessions map[zkapi.SessionID]string
+	// open holds the latest operation of each client.
+	open []*Op
+	// writes holds the committed writes of each record that took effect, in the order of their commits.
+	writes map[string][]*Entry
+	// troubles, drifts and groups are the state of the faults: link properties, clocks, and the latest split.
+	troubles map[[2]int]string
+	drifts   map[int]int32
+	groups   [][]sim.NodeID
+	// leaders maps each reign to its first leader.
+	leaders map[sim.Reign]int
+}
+
+// Of runs a cluster and returns its film.
+func Of(c *cluster.Cluster) (*Film, error) {
+	r := &recorder{Film: blank(c), Chooser: sim.NewSeeded(c.Seed), cluster: c, times: []sim.Time{0},
+		entries: map[entryKey]int{}, sessions: map[zkapi.SessionID]string{}, open: make([]*Op, len(c.Work)),
+		writes: map[string][]*Entry{}, troubles: map[[2]int]string{}, drifts: map[int]int32{},
+		leaders: map[sim.Reign]int{}}
+	r.say(KindFault, None, "The cluster starts with %s and no leader.", printable.Count(c.Servers, "server"))
+	config := c.Config()
+	config.Chooser, config.Trace = r, r
+	world := sim.NewWorld(config)
+	r.view = world.View()
+	result := world.Run()
+	if result.Violation != nil {
+		return nil, fmt.Errorf("the run has failed: %s", result.Violation.Detail)
+	} else if result.Stop == sim.StopEvents {
+		return nil, errors.New("the run has too many events for the page")
+	}
+	r.Digest = result.Digest.String()
+	r.narrateNetwork()
+	for _, op := range r.Ops {
+		r.narrateOp(op)
+	}
+	r.judge(result.History)
+	sort.SliceStable(r.Beats, func(i, j int) bool { return r.Beats[i].At < r.Beats[j].At })
+	return r.Film, nil
+}
+
+// blank returns the film of a cluster before its first event.
+func blank(c *cluster.Cluster) *Film {
+	f := &Film{Name: "Raft", Reign: "term", Quorum: c.Quorum, End: sim.Time(c.Length), Key: "x",
+		Entries: []*Entry{}, Ops: []*Op{}, Messages: []Message{}}
+	if c.ZAB {
+		f.Name, f.Reign = "ZAB", "epoch"
+	}
+	if c.Classroom {
+		f.Key = "color"
+	}
+	f.Checks = guarantees(f.Reign)
+	for range c.Servers {
+		f.Servers = append(f.Servers, Track[Server]{{Is: Server{Role: Crashed, Vote: None, Log: []int{}}}})
+		f.Stores = append(f.Stores, Track[Store]{{Is: Store{Copy: record(f.Key, ""), Applied: None, Rows: []Row{}}}})
+		f.Timers = append(f.Timers, Track[Timer]{{}})
+	}
+	for range c.Work {
+		f.Connections = append(f.Connections, Track[int]{{Is: None}})
+	}
+	return f
+}
+
+// Span implements [sim.Chooser].
+func (r *recorder) Span(k sim.Key, lo, hi time.Duration) time.Duration {
+	d := r.Chooser.Span(k, lo, hi)
+	if k.Decision == sim.DecideTimer && sim.TimerID(k.To) == cluster.ElectionTimer && !k.From.IsClient() && lo < hi &&
+		r.cluster.Classroom && !r.cluster.ZAB {
+		i, now := index(k.From), r.view.Now()
+		r.Timers[i].set(now, Timer{now, now.Add(d * 1e6 / time.Duration(1e6+r.drifts[i]))})
+	}
+	return d
+}
+
+// Trace implements [sim.Tracer].
+func (r *recorder) Trace(t *sim.Record) {
+	if r.now = t.At; t.Lost != "" {
+		r.message(t, t.From, t.To, t.Msg)
+		return
+	}
+	r.times = append(r.times, t.At)
+	switch {
+	case t.Action != nil:
+		r.fault(t.Action)
+		for i := range r.Servers {
+			r.server(i, t)
+		}
+	case t.Node.IsClient():
+		r.client(t)
+		return
+	default:
+		if t.Event.Msg != nil {
+			r.message(t, t.Event.From, t.Node, t.Event.Msg)
+		}
+		if !r.server(index(t.Node), t) {
+			return
+		}
+	}
+	r.changes = append(r.changes, r.now)
+	r.Network.set(r.now, r.network())
+}
+
+// server records the state of a server after an event, and reports whether it has changed.
+func (r *recorder) server(i int, t *sim.Record) bool {
+	id, before := sim.Server(i+1), r.Servers[i].At(r.now)
+	s := before
+	s.Paused, s.DriftPPM = r.view.Paused(id), r.drifts[i]
+	exit := slices.IndexFunc(t.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectExit })
+	switch {
+	case exit >= 0:
+		s.Role, s.Follows = Halted, None
+		r.say(KindFault, i, "%s halts: %s.", id, haltReason(t.Effects[exit].Name))
+	case !r.view.Up(id) && before.Up():
+		s.Role, s.Follows = Crashed, None
+	case !r.view.Up(id):
+	default:
+		switch m := t.Machine.(type) {
+		case *cluster.RaftServer:
+			r.raftState(i, m, &s)
+			r.raftElection(i, t, before, &s)
+		case *zkserver.Server:
+			r.zabState(i, m, &s)
+			r.zabElection(i, t, before, &s)
+		}
+	}
+	if !r.Servers[i].set(r.now, s) {
+		return false
+	}
+	if s.Role == Leader || !s.Up() {
+		r.Timers[i].set(r.now, Timer{})
+	}
+	r.narrateProcess(i, before, s)
+	r.narrateLeader(i, t, before, s)
+	r.narrateLog(i, before, s)
+	return true
+}
+
+// say adds a sentence about the current instant. The result is valid until the next call.
+func (r *recorder) say(kind Kind, who int, format string, args ...any) *Beat {
+	r.Beats = append(r.Beats, Beat{At: r.now, Kind: kind, Who: who, Text: fmt.Sprintf(format, args...)})
+	return &r.Beats[len(r.Beats)-1]
+}
+
+// marked reports whether a step has reached one of the marks.
+func marked(t *sim.Record, names ...string) bool {
+	return slices.ContainsFunc(t.Effects, func(f sim.Effect) bool {
+		return f.Kind == sim.EffectMark && slices.Contains(names, f.Name)
+	})
+}
+
+// index returns the index of a server or a client, None for the zero ID.
+func index(id sim.NodeID) int { return id.Number() - 1 }

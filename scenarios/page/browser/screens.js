@@ -1,0 +1,51 @@
+// Checks the layout at three sizes. SCREENSHOTS=FOLDER also saves a picture at each size, and the visible text.
+
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+
+export const SIZES = {
+  phone: { width: 390, height: 844 },
+  desktop: { width: 1920, height: 1080 },
+  projector: { width: 1280, height: 720 },
+};
+
+/** Returns the defects of the layout. It runs in the page. */
+function layoutDefects() {
+  dispatchEvent(new Event('resize')); // the browser's own event may come later
+  const boxes = (selector) =>
+    [...document.querySelectorAll(selector)]
+      .map((element) => Object.assign(element.getBoundingClientRect(), { text: element.textContent }))
+      .filter((box) => box.width);
+  const meet = (a, b) => a.left + 2 < b.right && b.left + 2 < a.right && a.top + 2 < b.bottom && b.top + 2 < a.bottom;
+  const parts = boxes('.server, .label, .client > *, .verdict > *, .row');
+  const panel = document.getElementById('panel');
+  return [
+    ...parts.flatMap((a, i) =>
+      parts
+        .slice(0, i)
+        .filter((b) => meet(a, b))
+        .map((b) => `${a.text} covers ${b.text}`),
+    ),
+    ...boxes(innerWidth > innerHeight ? '#strip, #verdict' : '[data-do=guess]')
+      .filter((box) => box.bottom + scrollY > innerHeight)
+      .map((box) => `${box.text} is below the first screen`),
+    document.documentElement.scrollWidth > innerWidth && 'the page scrolls sideways',
+    (panel.scrollHeight > panel.clientHeight + 1 || panel.scrollWidth > panel.clientWidth + 1) && 'the panel scrolls',
+  ].filter(Boolean);
+}
+
+/** Returns the defects of the current view at all sizes. */
+export async function inspect(page, name) {
+  const folder = process.env.SCREENSHOTS;
+  const found = [];
+  for (const [size, viewport] of Object.entries(SIZES)) {
+    await page.setViewportSize(viewport);
+    await page.waitForFunction((width) => innerWidth === width, viewport.width);
+    found.push(...(await page.evaluate(layoutDefects)).map((defect) => `${name}, ${size}: ${defect}`));
+    if (folder) await page.screenshot({ path: `${folder}/${name}-${size}.png` });
+  }
+  const visible = (await page.locator('header, #stage:visible, #panel, #strip, #summary').allInnerTexts()).join('\n\n');
+  assert.doesNotMatch(visible, /undefined|NaN|\*/);
+  if (folder) writeFileSync(`${folder}/${name}.txt`, visible);
+  return found;
+}

@@ -1,0 +1,83 @@
+// The chapters. Each step shows one instant of a run. If the reader leaves that instant, the run's own sentences
+// replace the text of the step.
+
+/** @import {Chapter} from './catalog.js' */
+/** @import {Speech} from './telling.js' */
+import { catalog } from './catalog.js';
+import { button } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { glideTo, halt, player } from './player.js';
+import { startOver, view } from './state.js';
+
+/** Opens a step of a chapter. @param {string} name @param {number} step counts from 0 */
+export function openChapter(name, step) {
+  const chapter = catalog.chapters.find((c) => c.name === name);
+  if (!chapter?.steps[step]) throw new Error('there is no such chapter or step');
+  const { run, at, panel, messages } = chapter.steps[step];
+  const continues = JSON.stringify(run) === JSON.stringify(view.experiment);
+  halt();
+  startOver(run, continues ? Math.min(view.t, at) : at, {
+    chapter,
+    step,
+    panel,
+    messages,
+    guess: chapter === view.chapter ? view.guess : -1,
+  });
+  glideTo(at);
+}
+
+/**
+ * Goes to the next step or the one before, across chapters. Returns false if there is none.
+ * @param {number} direction
+ */
+export function turnStep(direction) {
+  const all = catalog.chapters.flatMap((chapter) => chapter.steps.map((_, step) => ({ chapter, step })));
+  const goal = all[all.findIndex(({ chapter, step }) => chapter === view.chapter && step === view.step) + direction];
+  if (goal) openChapter(goal.chapter.name, goal.step);
+  return Boolean(goal);
+}
+
+/** Reports whether the stage shows the instant of the current step. */
+export function isOnStep() {
+  const step = view.chapter?.steps[view.step];
+  return step?.run === view.experiment && (step.at === view.t || player.gliding);
+}
+
+/** Returns the buttons for a prediction. @param {{answers: string[]}} question */
+export const answerButtons = ({ answers }) => answers.map((answer, i) => button('plain', answer, 'guess', i));
+
+/** Returns the result of the reader's prediction. @param {{answers: string[], right: number}} question */
+export function feedback({ answers, right }) {
+  if (view.guess < 0) return '';
+  return view.guess === right
+    ? ' · Your prediction was right.'
+    : ` · The answer is “${answers[right]}”, not “${answers[view.guess]}”.`;
+}
+
+/** @param {Chapter} chapter @returns {Speech} */
+export function chapterSpeech(chapter) {
+  const { text, run, asks, reveals } = chapter.steps[view.step];
+  const last = view.step === chapter.steps.length - 1;
+  const remark = asks ? ' · Predict' : last ? ' · Your turn' : reveals ? feedback(chapter) : '';
+  const fresh = view.step > 0 && JSON.stringify(run) !== JSON.stringify(chapter.steps[view.step - 1].run);
+  const paper = run.protocol === 'raft' && run.switches.includes('no-pre-vote');
+  const setting = `${fresh ? ' · New run' : ''}${paper && !remark ? ' · Raft as in the paper' : ''}`;
+  const next = !last ? 'Next' : chapter === catalog.chapters.at(-1) ? 'Challenges' : 'Next chapter';
+  const back = button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`);
+  return {
+    title: `Step ${view.step + 1} of ${chapter.steps.length}${setting}${remark}`,
+    text: isOnStep() ? text : '',
+    more: !isOnStep() ? [make('p', {}, last ? `${text} ` : '', back)] : asks ? answerButtons(chapter) : [],
+    buttons: [button('plain', 'Back', 'backward'), button('plain main', next, 'forward')],
+  };
+}
+
+export function drawChapters() {
+  const items = catalog.chapters.map((chapter, i) => {
+    const item = button('', `${i + 1} `, 'chapter', `${chapter.name} 0`);
+    item.append(make('span', {}, chapter.title));
+    item.setAttribute('aria-current', String(chapter === view.chapter));
+    return item;
+  });
+  refill(part('chapters'), ...items);
+}

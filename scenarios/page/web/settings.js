@@ -1,0 +1,87 @@
+// The headline, whose numbers are menus, and the other settings of the experiment and the view.
+
+import { catalog } from './catalog.js';
+import { challengeNamed } from './challenge.js';
+import { field } from './controls.js';
+import { make, part, refill } from './dom.js';
+import { firstExperiment, halves, thirds } from './experiment.js';
+import { regroupTo } from './hand.js';
+import { goTo, halt } from './player.js';
+import { FIRST_TIME, branch, changed, isGuided, show, sideOfEach, startOver, view } from './state.js';
+import { COUNT, SECOND, range } from './words.js';
+
+/**
+ * Shows a number from 1 to last in a menu of the headline.
+ * @param {string} id
+ * @param {number} number
+ * @param {number} last
+ */
+function drawNumber(id, number, last) {
+  refill(part(id), ...range(last).map((i) => make('option', { value: i + 1 }, COUNT[i + 1])));
+  field(id).value = String(number);
+  refill(part(`${id}-word`), COUNT[number]);
+}
+
+export function drawSettings() {
+  const { servers, protocol, seed, switches } = view.experiment;
+  const parts = Math.max(...sideOfEach()) + 1;
+  const challenge = challengeNamed();
+  drawNumber('servers', servers, 9);
+  drawNumber('parts', parts, Math.max(3, parts));
+  refill(part('verb'), parts > 1 && !challenge ? 'Cut' : 'Now');
+  refill(part('noun'), servers > 1 ? 'servers' : 'server');
+  refill(part('unit'), parts === 1 ? ' part' : challenge ? ' parts' : '');
+  const question = parts === 1 ? '' : `Which ${parts > 2 ? 'part' : 'half'} may go on?`;
+  refill(
+    part('which'),
+    view.chapter?.title ?? (challenge ? `${catalog.challenges.indexOf(challenge) + 1}. ${challenge.title}` : question),
+  );
+  document.body.dataset.mode = view.chapter ? 'chapter' : challenge ? 'challenge' : 'free';
+  part('protocol').hidden = part('start').hidden = isGuided();
+  part('leave').hidden = !isGuided();
+  field(protocol).checked = true;
+  field('messages').checked = view.messages;
+  for (const panel of ['logs', 'data']) field(panel).checked = view.panel === panel;
+  if (document.activeElement !== field('seed')) field('seed').value = seed;
+  const items = catalog.switches
+    .filter((s) => s.zab || protocol !== 'zab')
+    .map((s) => {
+      const box = make('input', {
+        type: 'checkbox',
+        value: s.name,
+        checked: switches.includes(s.name),
+        'data-key': s.name,
+      });
+      return make('li', {}, make('label', {}, box, ` ${s.text}${s.breaks ? ' (breaks a guarantee)' : ''}`));
+    });
+  refill(part('switches'), ...items);
+}
+
+/** @param {string} id @param {(input: HTMLInputElement) => void} apply */
+function onChoice(id, apply) {
+  part(id).addEventListener('change', (event) => {
+    halt();
+    apply(/** @type {HTMLInputElement} */ (event.target));
+    changed();
+  });
+}
+
+export function useSettings() {
+  onChoice('servers', ({ value }) => startOver(firstExperiment(view.experiment.protocol, Number(value)), FIRST_TIME));
+  onChoice('parts', ({ value }) => {
+    const { servers } = view.experiment;
+    regroupTo({ 2: halves(servers), 3: thirds(servers) }[value] ?? Array(servers).fill(0));
+  });
+  onChoice('protocol', ({ id }) => show({ ...view.experiment, protocol: id }, view.t));
+  onChoice(
+    'seed',
+    (input) => input.reportValidity() && branch({ ...view.experiment, seed: String(Number(input.value)) }, view.t),
+  );
+  onChoice('switches', ({ value, checked }) => {
+    const others = view.experiment.switches.filter((name) => name !== value);
+    branch({ ...view.experiment, switches: checked ? [...others, value] : others }, view.t);
+  });
+  onChoice('messages', ({ checked }) => (view.messages = checked));
+  for (const panel of ['logs', 'data']) onChoice(panel, ({ checked }) => (view.panel = checked ? panel : ''));
+  part('scrubber').addEventListener('input', () => goTo(Number(field('scrubber').value) * SECOND));
+}
