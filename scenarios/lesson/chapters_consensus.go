@@ -117,7 +117,7 @@ func electionChapter() chapter {
 					"logs are more *up to date*. They compare the term of the last entry, and then the length. So " +
 					"a new leader has every committed entry."},
 			{Run: opening, ms: 4500,
-				Text: "etcd adds two rules to the paper's Raft. *Check-quorum*: n5 heard from no quorum, and " +
+				Text: "The store etcd adds two rules to Raft. *Check-quorum*: n5 heard from no quorum, and " +
 					"stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they raise their term, " +
 					"so they cannot disrupt a leader later."},
 			{Run: restarted("zab"), ms: 2115,
