@@ -56,14 +56,14 @@ func (b *builder) append(in any, client string, line int) *sim.Op {
 // finish returns the history of a file in which the reader of the format has left out skipped operations.
 func (b *builder) finish(skipped int) (*History, error) {
 	b.h.Skipped += skipped
+	if err := b.fields.err(); err != nil {
+		return nil, err
+	}
 	if b.form == "" {
 		return b.h, nil
 	}
 	if b.seq > 0 {
 		return nil, errors.New("want either events with :type or operations with call and return, not both")
-	}
-	if err := b.fields.err(); err != nil {
-		return nil, err
 	}
 	sort.Stable(byCall{b})
 	b.number()

@@ -62,6 +62,7 @@ type byteSet [256]bool
 // The bytes that end each kind of token.
 var (
 	endsLine     = newByteSet("\r\n")
+	endsLabel    = newByteSet("\r\n{")
 	endsText     = newByteSet("\r\n\"\\")
 	endsEDNWord  = newByteSet("\r\n\t\f\x00\x1a ,;\"[](){}")
 	endsJSONWord = newByteSet("\r\n\t\f\x00\x1a ,;\"[](){}:")

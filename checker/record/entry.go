@@ -88,6 +88,7 @@ func (e *entry) parse(v *value) error {
 			slot = e.slot(name)
 		}
 		switch {
+		case name == "index": // Jepsen numbers its events
 		case slot == nil:
 			e.others = append(e.others, i)
 		case *slot != nil && slot != &e.failure && (*slot).edn(true) != v.items[i+1].edn(true):

@@ -30,7 +30,7 @@ func eventOf(e *entry) (event, error) {
 		return event{}, wrong(e.line, "want :process and :type, or a time as call, in %s", e.all.excerpt())
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
-		value: e.value, line: e.line, legacy: e.legacy}
+		value: cmp.Or(e.value, e.output), line: e.line, legacy: e.legacy}
 	if !e.key.empty() {
 		ev.key = e.key
 	}

@@ -124,6 +124,8 @@ func (f *file) readData(end byte, depth int) error {
 		case err != nil:
 			return f.within(err, "the list", begun)
 		case f.labelled && end == 0 && c != '{':
+			f.token = f.token[:0]
+			err = f.collect(&endsLabel)
 		case c == '`' || c == '\'': // the end of a block of Markdown, or a quoted list
 		case c == '[' || c == '(':
 			err = f.readData(closing(c), depth+1)

@@ -27,7 +27,7 @@ func tableHeader(line []byte) (separator rune, ok bool) {
 // readTable reads CSV whose columns are the fields of lines of JSON, or those of Jepsen's events.
 func (f *file) readTable(separator rune) error {
 	r := csv.NewReader(newlines{&f.cursor})
-	r.Comma, r.Comment, r.FieldsPerRecord, r.TrimLeadingSpace = separator, '#', -1, separator != '\t'
+	r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = separator, -1, separator != '\t'
 	title, cells := f.line-1, &scanner{}
 	var header []string
 	for {
@@ -48,7 +48,13 @@ func (f *file) readTable(separator rune) error {
 		if header == nil {
 			header = row
 		}
-		if slices.Equal(row, header) || strings.Join(row, "") == "" {
+		if slices.Equal(row, header) || strings.Join(row, "") == "" || strings.HasPrefix(row[0], "```") {
+			continue
+		}
+		if strings.HasPrefix(row[0], "#") || strings.HasPrefix(row[0], "//") {
+			if len(row) == len(header) {
+				f.skipped++
+			}
 			continue
 		}
 		if err := f.addRow(header, row, cells); err != nil {

@@ -8,9 +8,10 @@ import (
 )
 
 // logOperation matches the process, the type and the function of an operation in a Jepsen log. Jepsen's log pattern
-// puts a time zone in braces before it. A process with a name is recognized at the beginning of a line only.
+// puts a time zone in braces before it. A process with a name must begin the line or the message.
 var logOperation = regexp.MustCompile(
-	`^(?:(?:(?:[^{"]|\{\w+\})*?\s)??(-?\d+|:[\w-]+)|"?(\w[\w.-]*)"?)\s+:((?i)invoke|ok|fail|info)\s+:(\S+)\s*`)
+	`^(?:(?:(?:[^{"]|\{\w+\})*?\s)??(-?\d+|:[\w-]+)|(?:.*jepsen\.(?:util|print):? )?"?(\w[\w.-]*)"?)` +
+		`\s+:((?i)invoke|ok|fail|info)\s+:(\S+)\s*`)
 
 // logLine is an operation in a Jepsen log.
 type logLine struct {
@@ -21,6 +22,9 @@ type logLine struct {
 
 // splitLogLine returns the operation in a line of a log, false if there is none.
 func splitLogLine(line []byte) (logLine, bool) {
+	if !bytes.Contains(line, []byte(`"`)) { // text that was copied from a web page
+		line = bytes.ReplaceAll(line, []byte("\u00a0"), []byte(" "))
+	}
 	m := logOperation.FindSubmatch(line[:min(len(line), 512)])
 	if m == nil || string(m[1]) == ":type" { // a part of a map
 		return logLine{}, false
@@ -50,7 +54,7 @@ func (f *file) readLog() error {
 			err = f.addLogLine(l, values, legacy)
 		case !ok && legacy:
 			err = wrong(number, "want an operation such as \"4 :invoke :read nil\", not %s", quote(string(line)))
-		case ok || bytes.Contains(line, []byte("jepsen.util: ")):
+		case ok || bytes.Contains(line, []byte("jepsen.util: ")) || bytes.Contains(line, []byte("\t:invoke\t")):
 			f.skipped++
 		}
 		if err != nil {

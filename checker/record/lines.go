@@ -74,9 +74,10 @@ func (b *builder) instant(v *value) (moment, error) {
 
 // outcomes maps the names of outcomes, here and in other tools. An error does not prove that nothing happened.
 var outcomes = map[string]sim.Outcome{
-	"ok": sim.OK, "success": sim.OK, "succeeded": sim.OK, "committed": sim.OK,
+	"ok": sim.OK, "success": sim.OK, "succeeded": sim.OK, "committed": sim.OK, "completed": sim.OK, "done": sim.OK,
 	"failed": sim.Failed, "fail": sim.Failed, "failure": sim.Failed, "aborted": sim.Failed,
 	"unknown": sim.Unknown, "info": sim.Unknown, "indeterminate": sim.Unknown, "error": sim.Unknown,
+	"pending": sim.Unknown,
 	"timeout": sim.Unknown, "timed-out": sim.Unknown, "timed out": sim.Unknown, "timed_out": sim.Unknown,
 }
 

@@ -45,6 +45,10 @@ func (b *requestBuilder) add(e *entry) error {
 	if err != nil {
 		return err
 	}
+	b.fields.observe(e, "value", e.value != nil || e.output != nil, func(v *value) bool {
+		do := model.Operation(ev.do)
+		return !v.empty() && (ev.kind == "ok" && returnsValue(do) || ev.kind == "invoke" && do == "write")
+	})
 	return b.shapeEvent(&ev)
 }
 

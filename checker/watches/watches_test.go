@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/checker/internal/etcdreport"
+	"schism/checker/model"
 	"schism/checker/record"
 )
 
@@ -34,16 +36,17 @@ func TestEachRuleOfWatches(t *testing.T) {
 		events []string
 		want   string // "" is valid
 	}{
-		"all events":                 {[]string{one, two, three}, ""},
-		"the beginning":              {[]string{one, two}, ""},
-		"a write without a reply":    {[]string{one, two, three, event("put", "y", "5", 5)}, ""},
-		"events go back":             {[]string{two, one}, "comes after revision 3"},
-		"an event comes twice":       {[]string{one, one}, "comes twice"},
-		"another value":              {[]string{event("put", "x", "9", 2)}, `is the value "9", but elsewhere`},
-		"a deletion that was none":   {[]string{event("delete", "x", "", 2)}, "is a deletion, but"},
-		"another key":                {[]string{event("put", "y", "1", 2)}, "the write with this revision did not"},
-		"a missing event":            {[]string{one, three}, `revision 3 of "x" is missing`},
-		"a missing event at the top": {[]string{two, three}, `revision 2 of "x" is missing`},
+		"all events":                  {[]string{one, two, three}, ""},
+		"the beginning":               {[]string{one, two}, ""},
+		"a write without a reply":     {[]string{one, two, three, event("put", "y", "5", 5)}, ""},
+		"events go back":              {[]string{two, one}, "comes after revision 3"},
+		"an event comes twice":        {[]string{one, one}, "comes twice"},
+		"another value":               {[]string{event("put", "x", "9", 2)}, `is the value "9", but elsewhere`},
+		"a deletion that was none":    {[]string{event("delete", "x", "", 2)}, "is a deletion, but"},
+		"another key":                 {[]string{event("put", "y", "1", 2)}, "the write with this revision did not"},
+		"a revision before the start": {[]string{event("put", "x", "1", 0)}, "was not requested"},
+		"a missing event":             {[]string{one, three}, `revision 3 of "x" is missing`},
+		"a missing event at the top":  {[]string{two, three}, `revision 2 of "x" is missing`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h, err := record.Read(strings.NewReader(operations))
@@ -69,7 +72,8 @@ func FuzzReadWatches(f *testing.F) {
 	f.Add([]byte(operations), []byte(`{"Request":{"Key":"","Revision":1,"WithPrefix":true},"Responses":[{"Events":[`+
 		event("put", "x", "1", 2)+`]}]}`))
 	f.Fuzz(func(t *testing.T, history, watched []byte) {
-		h, err := record.Read(bytes.NewReader(history))
+		etcd, _ := model.Find("etcd")
+		h, err := record.ReadModel(bytes.NewReader(history), etcd)
 		if err != nil {
 			return
 		}
@@ -77,6 +81,8 @@ func FuzzReadWatches(f *testing.F) {
 		if err != nil {
 			return
 		}
-		Judge(h.Ops, all)
+		if Judge(h.Ops, all).Verdict == checker.Valid && etcdreport.Replayable(h.Ops) {
+			etcdreport.Judge(h.Ops, all, checker.Options{Budget: 1000})
+		}
 	})
 }

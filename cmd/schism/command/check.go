@@ -65,7 +65,8 @@ func (p *program) newCheck() *cobra.Command {
 	f.StringVar(&o.Model, "model", "", "the `name` of the model; not needed for histories that run wrote")
 	f.StringVar(&o.Initial, "init", "", "the `state` before the first operation, such as 0 or 'a=10 b=10'")
 	f.IntVar(&o.Steps, "steps", files.DefaultSteps, "the bound of each search")
-	f.StringVar(&o.memoryText, "memory", "3GiB", "a history that needs more memory than this `size` has no verdict")
+	f.StringVar(&o.memoryText, "memory", "",
+		"the `size` past which a history has no verdict (default 3GiB, or less on a small machine)")
 	f.StringVar(&o.Level, "level", "", "the `level` that must hold, if not the default")
 	f.StringVar(&o.html, "html", "", "write a picture of the histories to this `file`, as a page")
 	f.BoolVar(&o.json, "json", false, "print a JSON object for each file")
@@ -101,6 +102,9 @@ func modelHelp() string {
 func (o *checkOptions) complete() (err error) {
 	if o.Steps < 1 {
 		return errors.New("--steps must be positive")
+	}
+	if o.memoryText == "" {
+		o.memoryText = checkMemory(os.DirFS("/"))
 	}
 	if o.memory, err = parseMemory(o.memoryText); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"schism/checker"
 	"schism/checker/files"
@@ -187,6 +188,19 @@ func TestCheckReadsReportsOfEtcd(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		if code := schism.run([]string{"check", dir, "--model", "etcd"}, &stdout, &stderr); code != want {
 			t.Errorf("a watch with %s: exit code %d, want %d\n%s%s", value, code, want, &stdout, &stderr)
+		}
+	}
+}
+
+func TestCheckFitsItsMemoryToTheMachine(t *testing.T) {
+	for _, test := range []struct{ file, text, want string }{
+		{"sys/fs/cgroup/memory.max", "max\n", "3072MiB"},
+		{"sys/fs/cgroup/memory.max", "1073741824\n", "768MiB"},
+		{"proc/meminfo", "MemTotal:  2097152 kB\n", "1536MiB"},
+		{"proc/self/limits", "Max data size  unlimited\nMax address space  4294967296  unlimited\n", "1433MiB"},
+	} {
+		if got := checkMemory(fstest.MapFS{test.file: {Data: []byte(test.text)}}); got != test.want {
+			t.Errorf("%q gives %s, want %s", test.text, got, test.want)
 		}
 	}
 }
