@@ -1,0 +1,58 @@
+// Package reference describes each violation ID: the rule that was broken, its usual causes, and where to look. Reports
+// quote it, "schism explain ID" prints it, and docs/violations.md is generated from it.
+//
+// This package serves schism's other packages, and is not stable API.
+package reference
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Entry describes one violation ID.
+type Entry struct {
+	// ID stands for a family of IDs if it ends with a colon, such as "panic:".
+	ID string `json:"id"`
+	// Rule is the guarantee that the violation breaks, as a sentence.
+	Rule string `json:"rule"`
+	// Causes lists common bugs that break the rule, and Look names the part of a run that distinguishes them.
+	Causes string `json:"causes"`
+	Look   string `json:"look"`
+}
+
+// Group holds the entries for one subject.
+type Group struct {
+	Title   string
+	Entries []Entry
+}
+
+// Table holds all entries.
+var Table = []Group{histories, logs, progress, runs, raft, etcd, zab, zookeeper, paxos}
+
+// Find returns the entry of a violation ID, or of its family. It returns false for the ID of a user's own check.
+func Find(id string) (Entry, bool) {
+	family, _, _ := strings.Cut(id, ":")
+	for _, g := range Table {
+		for _, e := range g.Entries {
+			if e.ID == id || e.ID == family+":" {
+				return e, true
+			}
+		}
+	}
+	return Entry{}, false
+}
+
+// IDs returns the IDs of all entries.
+func IDs() (all []string) {
+	for _, g := range Table {
+		for _, e := range g.Entries {
+			all = append(all, e.ID)
+		}
+	}
+	return all
+}
+
+// Advice returns the usual causes and where to look, on two lines with labels.
+func (e Entry) Advice() string {
+	return fmt.Sprintf("usually  %s\nlook at  %s\n", e.Causes, e.Look)
+}
