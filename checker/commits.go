@@ -187,7 +187,7 @@ func (s *SplitBrain) commits(g *ghost, n sim.NodeID, c Position) *sim.Violation 
 	}
 	by, why := s.decides(g, before, c)
 	if why != nil {
-		return sim.Violatef("commit-without-quorum", "%s in reign %d commits %d, which hold durably: %v",
+		return sim.Violatef("commit-without-quorum", "%s in reign %d commits %d, which is durable on %v",
 			n, g.reign, c, why)
 	}
 	for p := before + 1; p <= c; p++ {
@@ -238,7 +238,8 @@ func (s *SplitBrain) replied(c *call, reply Reply) *sim.Violation {
 	case s.ghosts[at].cutSince > 0 && !reply.Leased && c.seq > s.ghosts[at].cutSince:
 		return sim.Violatef("minority-ack",
 			"%s acknowledges an operation called at event %d, and since event %d it reaches only %v",
-			reply.Server, c.seq, s.ghosts[at].cutSince, s.ghosts[at].side)
+			reply.Server, c.seq, s.ghosts[at].cutSince, s.ghosts[at].side).
+			Cite(sim.Fact{Kind: sim.FactStep, Number: s.ghosts[at].cutSince})
 	}
 	switch {
 	case p == 0:
@@ -253,7 +254,7 @@ func (s *SplitBrain) replied(c *call, reply Reply) *sim.Violation {
 		return nil
 	}
 	if why := s.chain[p].decided.lacks(s.holders(p)); why != nil {
-		return sim.Violatef("ack-without-quorum", "%s acknowledges %d, which hold durably: %v", reply.Server, p, why)
+		return sim.Violatef("ack-without-quorum", "%s acknowledges %d, which is durable on %v", reply.Server, p, why)
 	}
 	s.acked = p
 	s.ack(s.chain[p].reign, p)

@@ -23,7 +23,7 @@
 //		}
 //		fmt.Print(checker.Judge(&register, history, checker.DefaultBudget))
 //		// Output:
-//		// linearizability: invalid: the history: read -> 0 by c2 cannot be placed; 2 of 2 operations show it
+//		// linearizability: invalid: the history: read -> 0 by c2 cannot be linearized; 2 of 2 operations show it
 //		//   [0.000000s … 0.000000s] c1 1 -> ok
 //		// > [0.000000s … 0.000000s] c2 read -> 0
 //		// without its reply, this order explains the others:

@@ -168,7 +168,7 @@ func (f *finder[S, I, O]) explain(found []operation[I, O], p *part[I, O], histor
 		}
 	}
 	culprit := report.Core[report.Blocked]
-	report.Reason = fmt.Sprintf("%s: %s by %s cannot be placed; %d of %s %s it", keyed(p.key),
+	report.Reason = fmt.Sprintf("%s: %s by %s cannot be linearized; %d of %s %s it", keyed(p.key),
 		f.spec.describe(core[report.Blocked]), culprit.Client, len(core), printable.Count(len(p.ops), "operation"),
 		printable.Plural(len(core), "shows", "show"))
 	report.Explanation = f.tell(core, report)
@@ -209,19 +209,36 @@ func (f *finder[S, I, O]) tell(core []*operation[I, O], report *Report) string {
 		fmt.Fprintf(&b, "without %s, this order explains the others:\n", f.suspect(blocked))
 		for _, op := range order {
 			state, _ = f.spec.Step(state, op.in, op.out)
+			report.Order = append(report.Order,
+				slices.IndexFunc(core, func(c *operation[I, O]) bool { return c.index == op.index }))
 			fmt.Fprintf(&b, "    %s, then %s\n", f.spec.describe(op), f.spec.describeState(state))
 		}
 	}
-	b.WriteString(f.tooLate(order, blocked))
+	b.WriteString(f.tooLate(order, blocked, report))
 	return b.String()
 }
 
-// tooLate says what had happened for certain before the blocked operation was called.
-func (f *finder[S, I, O]) tooLate(order []*operation[I, O], blocked *operation[I, O]) string {
-	for _, op := range slices.Backward(order) {
-		if op.ret < blocked.call && !f.spec.readOnly(op) {
-			return fmt.Sprintf("it was called after %#q had returned", f.spec.describe(op))
+// tooLate names the operation that rules out the reply of the blocked one: it had returned before the blocked one was
+// called, and no state after it in order allows that reply. It is the last such write, or else a read, which proves
+// that a concurrent write had taken effect.
+func (f *finder[S, I, O]) tooLate(order []*operation[I, O], blocked *operation[I, O], report *Report) string {
+	var culprit *operation[I, O]
+	state := f.spec.Init()
+	_, possible := f.spec.Step(state, blocked.in, blocked.out)
+	for _, op := range order {
+		state, _ = f.spec.Step(state, op.in, op.out)
+		if _, ok := f.spec.Step(state, blocked.in, blocked.out); ok {
+			possible, culprit = true, nil
+		} else if op.ret < blocked.call && (culprit == nil || !f.spec.readOnly(op)) {
+			culprit = op
 		}
+	}
+	switch {
+	case culprit != nil:
+		report.Evidence = []sim.Fact{{Kind: sim.FactStep, Number: culprit.ret / 2}}
+		return fmt.Sprintf("it was called after %#q had returned", f.spec.describe(culprit))
+	case possible:
+		return "its reply fits only where it contradicts another operation"
 	}
 	return "nothing that changes the state had returned before it was called"
 }

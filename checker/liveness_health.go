@@ -81,8 +81,11 @@ func describeServers(v liveView, adapt Adapter) string {
 		if leads {
 			role = "leads"
 		}
-		fmt.Fprintf(&b, "%s %s reign %d, log to %d, committed %d, applied %d",
-			n, role, reign, r.LastPosition(), r.CommittedPosition(), r.AppliedPosition())
+		fmt.Fprintf(&b, "%s %s reign %d", n, role, reign)
+		if _, plain := r.(logless); !plain {
+			fmt.Fprintf(&b, ", log to %d, committed %d, applied %d",
+				r.LastPosition(), r.CommittedPosition(), r.AppliedPosition())
+		}
 	}
 	return b.String()
 }

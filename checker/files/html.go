@@ -2,6 +2,7 @@ package files
 
 import (
 	"io"
+	"slices"
 
 	"schism/checker/picture"
 	"schism/checker/record"
@@ -36,7 +37,7 @@ func (f *Result) drawHistory(h *record.History, describe func(*sim.Op) string) p
 		ops = append(ops, picture.Op{Client: printable.Text(h.Clients[op.Process]),
 			Text: printable.Text(clip(describe(op))),
 			Line: h.Lines[i], Call: op.CallSeq, Return: op.ReturnSeq, Failed: op.Outcome == sim.Failed, Core: core,
-			Blocked: blocked})
+			Blocked: blocked, Order: slices.Index(f.order, op.CallSeq) + 1})
 	}
 	return f.draw(ops, len(h.Ops), h.Faults)
 }

@@ -41,6 +41,8 @@ type Result struct {
 	// core has the operations of the core by their CallSeq, or by the index of a transaction. It is true for the
 	// blocked one.
 	core map[uint64]bool
+	// order lists the CallSeq of each operation in Report.Order.
+	order []uint64
 	// picture is the picture of the history, if one is wanted.
 	picture picture.History
 	// Error is set by the command for a file that cannot be read.
@@ -131,6 +133,9 @@ func (f *Result) addCore(h *record.History, r *checker.Report, describe func(*si
 		if op.ReturnSeq != sim.StillOpen {
 			end = max(end, op.ReturnSeq)
 		}
+	}
+	for _, i := range r.Order {
+		f.order = append(f.order, r.Core[i].CallSeq)
 	}
 	f.Faults = lastFaults(h.Faults, end)
 }

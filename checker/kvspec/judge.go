@@ -133,7 +133,7 @@ func (r *replay) report(check string) checker.Report {
 		report.Reason = fmt.Sprintf("nothing that was called can make r%d", r.blocked.now.revision+1)
 	default:
 		x := r.ops[r.farthest]
-		report.Reason = fmt.Sprintf("%s cannot be placed after %s", x, r.blocked)
+		report.Reason = fmt.Sprintf("%s cannot be linearized after %s", x, r.blocked)
 		report.Core, report.Blocked = []sim.Op{*x.op}, 0
 	}
 	return report

@@ -2,6 +2,7 @@ package kvspec
 
 import (
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/raft/kvapi"
@@ -56,7 +57,30 @@ func judgeOrder(replies []reply) *orders {
 		o.compare(&before, r)
 	}
 	o.judgeChanges(replies)
+	if o.fresh.Verdict == checker.Invalid {
+		o.preferOldValue(replies)
+	}
 	return o
+}
+
+// preferOldValue replaces the witness of a stale reply by the first read that misses a change of one of its own keys,
+// if there is one.
+func (o *orders) preferOldValue(replies []reply) {
+	changes := checker.Chosen(replies, func(r *reply) bool { return r.kind == changing }, revision)
+	isRead := func(r *reply) bool { return r.kind == exact && r.in.Kind == kvapi.Range && r.in.Revision <= 0 }
+	for _, r := range checker.Chosen(replies, isRead, call) {
+		for _, w := range slices.Backward(changes) {
+			if w.revision <= r.revision {
+				break
+			}
+			if w.returned <= r.called && w.in.Kind != kvapi.Txn && covers(r.in.Span, w.in.Span.Key) {
+				o.fresh.Verdict = checker.Valid
+				broken(&o.fresh, w, r, "was called after, and is older than,")
+				return
+			}
+		}
+	}
+	o.fresh.Indirect = true
 }
 
 // highest are those with the highest revisions: of what changes keys, of the rest of what is linearized, and of all

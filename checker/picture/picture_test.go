@@ -9,7 +9,7 @@ import (
 func TestPageKeepsTextsAsTexts(t *testing.T) {
 	h := History{Title: `<b>"x"</b>`, Verdict: "a < b", Total: 9,
 		Ops: []Op{
-			{Client: "a&b", Text: "write <script>1</script>", Line: 3, Call: 1, Return: 4, Core: true},
+			{Client: "a&b", Text: "write <script>1</script>", Line: 3, Call: 1, Return: 4, Core: true, Order: 1},
 			{Client: "a&b", Text: "overlaps", Line: 4, Call: 2, Return: Never},
 		},
 		Notes: []Note{{3, "cut </div>"}}}
@@ -18,13 +18,16 @@ func TestPageKeepsTextsAsTexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"<h2>&lt;b&gt;&#34;x&#34;&lt;/b&gt;</h2>\n<pre>a &lt; b</pre>", "has 2 of 9 operations",
-		`<div class="op core" style="left:260px;top:40px;height:58px" title="line 3">write &lt;script&gt;1`,
-		`<div class="op unknown" style="left:450px;top:60px;height:18px"`, `<div class="note" style="top:80px"`,
+		"a &lt; b</strong> &lt;b&gt;&#34;x&#34;&lt;/b&gt;", "2 of 9 operations", "a&amp;b",
+		`<g class="op core"><title>line 3: write &lt;script&gt;1`, `<g class="note"><title>cut &lt;/div&gt;`,
+		`overlaps</title><rect x="30" y="73"`, `<circle cx="16" cy="57" r="8"/><text x="16" y="57">1<`,
 	} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("the page has no %s:\n%s", want, &page)
 		}
+	}
+	if strings.Contains(page.String(), "<script") {
+		t.Errorf("a text has become markup:\n%s", &page)
 	}
 	if err := Write(&again, h); err != nil || again.String() != page.String() {
 		t.Errorf("the same history has another page: %v", err)

@@ -125,7 +125,7 @@ func TestCheckKnowsWeakerLevels(t *testing.T) {
 			t.Errorf("%s: the verdict has no staleness:\n%s", test.level, &stdout)
 		}
 		text, err := os.ReadFile(page)
-		if err != nil || !bytes.Contains(text, []byte("write 2 -&gt; ok</div>")) {
+		if err != nil || !bytes.Contains(text, []byte("write 2 -&gt; ok</text>")) {
 			t.Errorf("%s: the page does not show the history: %v\n%s", test.level, err, text)
 		}
 	}
