@@ -110,7 +110,7 @@ func DecodeChange(data []byte) (c Change, context []byte, ok bool) {
 	return c, data[len(data)-len(d.Rest()):], true
 }
 
-// String prints the slots: "joint voters {3 4} learners {} removed {0}".
+// String prints the servers, with n1 for slot 0: "joint voters {n4 n5} learners {} removed {n1}".
 func (c Change) String() string {
 	if c.Transition == Leave {
 		return c.Transition.String()

@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"fmt"
+
 	"schism/raft/quorum"
 	"schism/sim"
 )
@@ -121,16 +123,30 @@ func (n *Node) countVote(slot quorum.Slot, yes bool, out *sim.Effects) {
 	}
 	switch n.rules.VoteResult(n.members, n.granted, n.refused&^n.granted) {
 	case quorum.Won:
-		out.Decide("a quorum said yes", "go on")
+		n.noteCount(n.granted, "yes", "win", out)
 		if n.role == PreCandidate {
 			n.becomeCandidate(false, out)
 		} else {
 			n.becomeLeader(out)
 		}
 	case quorum.Lost:
-		out.Decide("a quorum said no", "give up")
+		n.noteCount(n.refused&^n.granted, "no", "lose", out)
 		n.becomeFollower(n.term, 0, out)
 	}
+}
+
+// noteCount notes in the trace the answers that have decided a campaign.
+func (n *Node) noteCount(voters quorum.Members, answer, result string, out *sim.Effects) {
+	if !out.Tracing() {
+		return
+	}
+	campaign := " the election"
+	if n.role == PreCandidate {
+		campaign = " the pre-vote"
+	}
+	all := n.members.Members()
+	out.Decide(fmt.Sprintf("counts %s from %s, %d of %d", answer, slots(voters), (voters&all).Len(), all.Len()),
+		result+campaign)
 }
 
 // sticky reports whether this node disregards candidates: it leads, or hears from a leader.

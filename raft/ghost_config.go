@@ -101,7 +101,7 @@ func (g *Ghost) checkInForce(s *shadow, n *Node) {
 	}
 	s.config = log.at(i).config
 	if want := &g.configs[s.config]; n.configs.now.Membership != want.Membership {
-		g.fail(ConfigSafety, "%s has the membership %v in force, and %v after entry %d", s.id,
+		g.fail(ConfigSafety, "%s has the membership [%v] in force, want [%v] after entry %d", s.id,
 			n.configs.now.Membership, want.Membership, i)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/raft/quorum"
+	"schism/sim"
 	"schism/sim/wire"
 )
 
@@ -72,7 +73,7 @@ func decodeMembers(d *wire.Decoder) quorum.Members {
 	return quorum.Members(v)
 }
 
-// String prints the slots: "{0 1 2}", "{0 1 2} and {2 3 4}, learners {5}, {0} to learn, leaves".
+// String prints the servers, with n1 for slot 0: "{n1 n2 n3} and {n3 n4 n5}, learners {n6}, {n1} to learn, leaves".
 func (m Membership) String() string {
 	var s strings.Builder
 	s.WriteString(slots(m.Voters.Incoming))
@@ -91,12 +92,12 @@ func (m Membership) String() string {
 	return s.String()
 }
 
-// slots prints a set: "{0 2}".
+// slots prints a set, with n1 for slot 0: "{n1 n3}".
 func slots(m quorum.Members) string {
-	var all []quorum.Slot
+	var all []sim.NodeID
 	for s := range quorum.Slot(quorum.MaxMembers) {
 		if m.Has(s) {
-			all = append(all, s)
+			all = append(all, sim.Server(int(s)+1))
 		}
 	}
 	return "{" + strings.Trim(fmt.Sprint(all), "[]") + "}"

@@ -184,11 +184,11 @@ func FuzzDecodeMembership(f *testing.F) {
 func TestMembershipsReadWell(t *testing.T) {
 	m := Membership{Voters: quorum.Joint{Incoming: 0b11100, Outgoing: 0b00111}, LearnersNext: 1, Learners: 1 << 5,
 		AutoLeave: true}
-	if got, want := m.String(), "{2 3 4} and {0 1 2}, learners {5}, {0} to learn, leaves"; got != want {
+	if got, want := m.String(), "{n3 n4 n5} and {n1 n2 n3}, learners {n6}, {n1} to learn, leaves"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	c := Change{Transition: Joint, Voters: 0b11000, Removed: 1}
-	if got, want := c.String(), "joint voters {3 4} learners {} removed {0}"; got != want {
+	if got, want := c.String(), "joint voters {n4 n5} learners {} removed {n1}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

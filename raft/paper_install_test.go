@@ -337,13 +337,13 @@ func TestStaleSnapshotLeavesTheMembershipThatIsApplied(t *testing.T) {
 	applied := s.NextCommitted(2)
 	s.Applied(applied[len(applied)-1].Index)
 	s.sync()
-	s.wantMembership("{0 1 2}")
-	if m, last := s.AppliedMembership(); m.String() != "{0 1 2}" || last {
+	s.wantMembership("{n1 n2 n3}")
+	if m, last := s.AppliedMembership(); m.String() != "{n1 n2 n3}" || last {
 		t.Errorf("after entry %d the membership is %v, the last that is committed: %v", s.AppliedIndex(), m, last)
 	}
 	s.apply()
-	s.wantMembership("{0 1 2 3}")
+	s.wantMembership("{n1 n2 n3 n4}")
 	s.powerCut()
 	s.wantRestore(4, 1, stateAt(4))
-	s.wantMembership("{0 1 2 3}")
+	s.wantMembership("{n1 n2 n3 n4}")
 }

@@ -67,13 +67,13 @@ func TestFollowerUsesTheLastMembership(t *testing.T) {
 		s := newSolo(t, 3, fiveOf(at))
 		s.receive(2, &raft.AppendEntries{Term: 1, Entries: []raft.Entry{entries(1, 1)[0], changeAt(2, 1, add4)}})
 		s.sync()
-		before, after := "{0 1 2}", "{0 1 2 3}"
+		before, after := "{n1 n2 n3}", "{n1 n2 n3 n4}"
 		if at == raft.AtAppend {
 			before = after
 		}
 		s.wantMembership(before)
 		s.receive(3, &raft.AppendEntries{Term: 2, Prev: entryAt(1, 1), Entries: entries(2, 2)})
-		s.wantMembership("{0 1 2}")
+		s.wantMembership("{n1 n2 n3}")
 		s.receive(3, &raft.AppendEntries{Term: 2, Prev: entryAt(2, 2),
 			Entries: []raft.Entry{changeAt(3, 2, add4)}, Commit: 3})
 		s.wantMembership(before)
@@ -127,7 +127,7 @@ func TestLearnersDoNotCount(t *testing.T) {
 	s.wantCommit(i)
 	s.change(raft.Change{Voters: 0b10000}, raft.LearnerBehind)
 	i = s.change(raft.Change{Voters: 0b01000}, raft.Accepted)
-	s.wantMembership("{0 1 2 3}, learners {4}")
+	s.wantMembership("{n1 n2 n3 n4}, learners {n5}")
 	s.ack(i, 2)
 	s.wantCommit(22)
 	s.receive(4, &raft.AppendEntriesResponse{Term: 1, Session: 2, Success: true, Match: i})
@@ -202,14 +202,14 @@ func TestJointMembershipNeedsBothHalves(t *testing.T) {
 		s.receive(from, &raft.AppendEntriesResponse{Term: 1, Session: i, Success: true, Match: i})
 	}
 	joint := s.change(raft.Change{Transition: raft.Joint, Voters: 0b11000, Removed: 0b00110}, raft.Accepted)
-	s.wantMembership("{0 3 4} and {0 1 2}")
+	s.wantMembership("{n1 n4 n5} and {n1 n2 n3}")
 	s.ack(joint, 2)
 	s.wantCommit(i)
 	s.receive(4, &raft.AppendEntriesResponse{Term: 1, Session: i, Success: true, Match: joint})
 	s.wantCommit(joint)
 
 	s.powerCut()
-	s.wantMembership("{0 3 4} and {0 1 2}")
+	s.wantMembership("{n1 n4 n5} and {n1 n2 n3}")
 	s.campaign()
 	s.sync()
 	s.receive(2, &raft.RequestVoteResponse{Term: 2, Granted: true})
@@ -224,16 +224,16 @@ func TestNextLeaderLeavesTheJointMembership(t *testing.T) {
 	s := newSolo(t, 3, fiveOf(raft.AtAppend))
 	auto := raft.Change{Transition: raft.JointAuto, Voters: 0b01000}
 	s.receive(2, &raft.AppendEntries{Term: 1, Entries: []raft.Entry{changeAt(1, 1, auto)}})
-	s.wantMembership("{0 1 2 3} and {0 1 2}, leaves")
+	s.wantMembership("{n1 n2 n3 n4} and {n1 n2 n3}, leaves")
 	s.campaign()
 	s.sync()
 	s.receive(2, &raft.RequestVoteResponse{Term: 2, Granted: true})
 	s.receive(3, &raft.RequestVoteResponse{Term: 2, Granted: true})
 	s.want(raft.Leader, 2, 1)
 	s.sync()
-	s.wantMembership("{0 1 2 3} and {0 1 2}, leaves")
+	s.wantMembership("{n1 n2 n3 n4} and {n1 n2 n3}, leaves")
 	s.ack(2, 2, 3)
-	s.wantMembership("{0 1 2 3}")
+	s.wantMembership("{n1 n2 n3 n4}")
 }
 
 // A snapshot has the membership as of its last entry, not the one in force, and a restart has that of both.
@@ -245,11 +245,11 @@ func TestSnapshotsHaveTheirMembership(t *testing.T) {
 	s.snapshot(i, "state")
 	s.sync()
 	s.change(raft.Change{Learners: 0b10000}, raft.Accepted)
-	s.wantMembership("{0 1 2 3}, learners {4}")
+	s.wantMembership("{n1 n2 n3 n4}, learners {n5}")
 	s.powerCut()
-	s.wantMembership("{0 1 2 3}, learners {4}")
+	s.wantMembership("{n1 n2 n3 n4}, learners {n5}")
 	s.receive(2, &raft.AppendEntries{Term: 2, Prev: entryAt(i, 1), Entries: entries(i+1, 2)})
-	s.wantMembership("{0 1 2 3}")
+	s.wantMembership("{n1 n2 n3 n4}")
 }
 
 // A server that is removed and added again may have lost its disk between the two: what it acknowledged before does not
@@ -290,7 +290,7 @@ func TestCandidateLearnsWhatIsCommitted(t *testing.T) {
 	s.receive(2, &raft.RequestVoteResponse{Term: 2, Commit: entryAt(1, 1)})
 	s.want(raft.Follower, 2, 1)
 	s.use()
-	s.wantMembership("{0}")
+	s.wantMembership("{n1}")
 	s.campaign()
 	s.sync()
 	s.want(raft.Leader, 3, 1)

@@ -37,13 +37,13 @@ func Example() {
 	// Output:
 	// 2.741690s split leader+1 | rest: {n1 n2} | {n3 n4 n5}
 	// 2.804000s c4 asks n1: put z 4.5
-	// 2.804000s n1, which reaches 2 of 5 servers, acknowledges a write of c4: #5 put z 4.5 -> 4.5
+	// 2.804000s n1, which reaches 2 of 5 servers, acknowledges a write of c4: put z 4.5 -> 4.5
 	// 2.894000s c3 asks n2: put x 3.9
-	// 2.894000s n2, which reaches 2 of 5 servers, acknowledges a write of c3: #9 put x 3.9 -> 3.9
+	// 2.894000s n2, which reaches 2 of 5 servers, acknowledges a write of c3: put x 3.9 -> 3.9
 	// 3.798000s c1 asks n5: put z 1.5
-	// 3.798000s n5, which reaches 3 of 5 servers, acknowledges a write of c1: #5 put z 1.5 -> 1.5
+	// 3.798000s n5, which reaches 3 of 5 servers, acknowledges a write of c1: put z 1.5 -> 1.5
 	// 3.914000s c3 asks n4: put x 3.11
-	// 3.914000s n4, which reaches 3 of 5 servers, acknowledges a write of c3: #11 put x 3.11 -> 3.11
+	// 3.914000s n4, which reaches 3 of 5 servers, acknowledges a write of c3: put x 3.11 -> 3.11
 	// 6.121565s recover
 	// invalid [linearizability: c2 read "" after "2.2" had replaced it]
 }

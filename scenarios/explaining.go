@@ -3,6 +3,7 @@ package scenarios
 import (
 	"context"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/explain"
 )
 
@@ -85,3 +86,9 @@ func NearestPassing(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours
 //	Event    *SliceLine // the last cause within Point, or nil
 //	Done     bool       // the search was not interrupted
 type PointOfNoReturn = explain.PointOfNoReturn
+
+// CauseStep is one of the steps with which the report of a violation begins; see [harness.CauseStep].
+type CauseStep = harness.CauseStep
+
+// Notation explains an abbreviation in reports; see [harness.Notation].
+type Notation = harness.Notation

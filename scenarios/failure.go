@@ -50,9 +50,9 @@ const maxTimeline = 40
 func (f *Failure) String() string {
 	var b strings.Builder
 	r := f.Report
-	for _, v := range r.Violations {
-		fmt.Fprintf(&b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Seq, v.At)
-	}
+	told, causes := f.explained()
+	opening := told.Opening(causes)
+	b.WriteString(opening)
 	if len(r.Violations) == 0 {
 		fmt.Fprintf(&b, "verdict %s\n", r.Verdict)
 	}
@@ -65,32 +65,15 @@ func (f *Failure) String() string {
 		fmt.Fprintf(&b, "%s\n", trouble)
 	}
 	if f.Shrunk != nil {
-		fmt.Fprintf(&b, "shrunk   %s\n", f.Shrunk)
-		if note := f.Shrunk.Note(); note != "" {
-			fmt.Fprintf(&b, "         %s\n", note)
-		}
-	}
-	told := r
-	if f.kept != nil && f.kept.Settled != nil {
-		told = f.kept.Settled // the shrunk run, if there is one
+		f.writeShrinking(&b, told)
 	}
 	for _, setting := range told.Settings {
 		if setting != setting.Usual() {
 			fmt.Fprintf(&b, "setting  %s\n", setting)
 		}
 	}
-	if f.kept != nil && f.kept.Needed != nil {
-		fmt.Fprintf(&b, "needed\n%s", f.kept.Needed)
-	} else {
-		for _, line := range timeline(told) {
-			fmt.Fprintf(&b, "  %s\n", line)
-		}
-	}
-	for _, j := range told.Judgements {
-		if j.Verdict != checker.Valid {
-			b.WriteString(harness.Indent(j.Report.String()))
-		}
-	}
+	events := eventsOf(told, causes)
+	b.WriteString(events + r.Scenario.System.Protocol.Guide(opening+events, told.ID()))
 	if s := r.Scenario; s.Swarm != nil && f.Shrunk == nil {
 		b.WriteString("drawn by\n" + harness.Indent(s.Swarm.Describe(s.Servers, s.Clients)))
 	}
@@ -103,6 +86,50 @@ func (f *Failure) String() string {
 	}
 	fmt.Fprintf(&b, "identity digest=%s events=%d\n", r.Digest, r.Events)
 	return printable.Text(b.String())
+}
+
+// writeShrinking writes the result of shrinking, whose run is small. The original violation is a second example, which
+// can rule out causes that look alike in the smallest case.
+func (f *Failure) writeShrinking(b *strings.Builder, small *Report) {
+	fmt.Fprintf(b, "shrunk   %s\n", f.Shrunk)
+	if note := f.Shrunk.Note(); note != "" {
+		fmt.Fprintf(b, "         %s\n", note)
+	} else if f.Shrunk.To.Faults > 0 {
+		b.WriteString("         shrinking could not remove any of the remaining faults\n")
+	}
+	if was := f.Report.Violations; len(was) > 0 && len(small.Violations) > 0 &&
+		was[0].Detail != small.Violations[0].Detail {
+		first, _, _ := strings.Cut(was[0].Detail, "\n")
+		fmt.Fprintf(b, "original %s\n", first)
+	}
+}
+
+// explained returns the run that the message describes, which is the shrunk one if there is one, and the causes of its
+// violation, or nil.
+func (f *Failure) explained() (*Report, *Slice) {
+	if f.kept != nil && f.kept.Settled != nil {
+		return f.kept.Settled, f.kept.Needed
+	}
+	return f.Report, f.Report.Causes()
+}
+
+// eventsOf returns the causes of a run, or its timeline if they are nil, and the judgements that add to its violations.
+func eventsOf(r *Report, causes *Slice) string {
+	var b strings.Builder
+	if causes != nil {
+		fmt.Fprintf(&b, "needed\n%s", causes)
+	} else {
+		for _, line := range timeline(r) {
+			fmt.Fprintf(&b, "  %s\n", line)
+		}
+	}
+	for _, j := range r.Judgements {
+		if j.Verdict == checker.Unknown && len(r.Violations) == 0 || j.Verdict == checker.Invalid &&
+			j.Explanation != "" {
+			b.WriteString(harness.Indent(j.Report.String()))
+		}
+	}
+	return b.String()
 }
 
 // replayCase returns the command that repeats the case in File, "" if there is none.

@@ -23,11 +23,12 @@ var Incidents = []Incident{
 	{
 		Name: "github-2018", Seed: 1,
 		Where:  "Orchestrator at GitHub, October 2018",
-		Source: "https://byu-se.github.io/idb/incidents/13.html",
+		Source: "https://github.blog/2018-10-30-oct21-post-incident-analysis/",
 		There: "Two sites lost their link for 43 seconds. The majority, on one side, chose a new primary database. " +
 			"The old one had writes that the new one lacked. It took a day to reconcile them.",
 		Here: "The leader n5 is on the side with two of five servers. It still takes writes, but cannot commit " +
-			"them, and steps down. The three others elect n4 and go on. After the link is back, n5 and n1 remove " +
+			"them, and steps down. The three others elect n4 and go on. Only the links between servers are cut, so " +
+			"clients find n4 by asking one server after the other. After the link is back, n5 and n1 remove " +
 			"the writes that never committed. No client was told that they succeeded, so nothing is lost. The " +
 			"databases at GitHub had acknowledged such writes: only the choice of the primary went through Raft, " +
 			"not the data.",

@@ -45,23 +45,54 @@ func (i *Incident) Story() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n%s\n%s\n\n", i.Title(), i.Where, i.Source)
 	b.WriteString(folded("The outage: "+i.There) + "\n" + folded("This run: "+i.Here) + "\n")
+	prose := b.Len()
 	for _, m := range outageTimeline(r) {
 		fmt.Fprintf(&b, "  t=%-11s %s\n", m.At, m.Text)
 	}
 	ok, failed, unknown := r.Outcomes()
-	fmt.Fprintf(&b, "\n%s: %d ok, %d failed, %d without an answer\n",
+	fmt.Fprintf(&b, "\n%s: %d ok, %d failed, %d with an unknown outcome\n",
 		printable.Count(len(r.History), "operation"), ok, failed, unknown)
-	b.WriteString(elections(r.Moments))
+	b.WriteString(elections(r.Moments) + delays(r))
 	broken := slices.IndexFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == i.Shows })
 	switch stood := standstill(r.History); {
 	case broken >= 0:
 		fmt.Fprintf(&b, "VIOLATION %s: %s\n", i.Shows, r.Violations[broken].Detail)
+		if entry, found := r.Scenario.System.Protocol.Reference(i.Shows); found {
+			fmt.Fprintf(&b, "  rule: %s\n", entry.Rule)
+		}
 	case stood > 0:
 		fmt.Fprintf(&b, "Unavailable for %.1f s, but safe: %s.\n", stood.Seconds(), keptPromises)
 	default:
 		b.WriteString("Available and safe: " + keptPromises + ".\n")
 	}
+	b.WriteString("\n" + r.Scenario.System.Protocol.Guide(b.String()[prose:], ""))
 	return printable.Text(b.String())
+}
+
+// slowAnswer is the time from which a story counts an operation as delayed.
+const slowAnswer = 100 * time.Millisecond
+
+// delays returns a line about the operations that were called between the first and the last fault and had to wait, ""
+// if there are none.
+func delays(r *harness.Report) string {
+	var slow, others []time.Duration
+	during := 0
+	for _, op := range r.History {
+		took := min(op.Return, r.End).Sub(op.Call)
+		if op.Call < r.Applied[0].At || op.Call >= r.Applied[len(r.Applied)-1].At {
+			others = append(others, took)
+		} else if during++; took > slowAnswer {
+			slow = append(slow, took)
+		}
+	}
+	if slow == nil || others == nil {
+		return ""
+	}
+	slices.Sort(others)
+	return fmt.Sprintf("During the faults, %d of %d operations took over %v, up to %v; "+
+		"the median at other times is %v\n",
+		len(slow), during, slowAnswer, slices.Max(slow).Round(time.Millisecond),
+		others[len(others)/2].Round(time.Millisecond))
 }
 
 // storyWidth is the length of the longest line of text in a story.
@@ -129,11 +160,17 @@ func outageTimeline(r *harness.Report) []harness.TimelineEvent {
 		o := &r.History[i]
 		if in := fmt.Sprint(o.Input); strings.HasPrefix(in, "member-add") {
 			all = append(all, harness.TimelineEvent{At: o.Return, Node: o.Client,
-				Text: fmt.Sprintf("%s: %s -> the members are %s", o.Client, in, fmt.Sprint(o.Output))})
+				Text: fmt.Sprintf("%s gets the answer to %q: the members are %s", o.Client, in, resultOf(o))})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b harness.TimelineEvent) int { return int(a.At - b.At) })
 	return all
+}
+
+// resultOf returns the output of an operation without its revision and its server.
+func resultOf(op *sim.Op) string {
+	result, _, _ := strings.Cut(fmt.Sprint(op.Output), " (r")
+	return result
 }
 
 // lostLeases returns an event for each lease that was there, and is gone when its client wants to keep it.
@@ -142,7 +179,7 @@ func lostLeases(history []sim.Op) []harness.TimelineEvent {
 	there := make(map[string]bool)
 	for i := range history {
 		o := &history[i]
-		in, out := strings.Fields(fmt.Sprint(o.Input)), fmt.Sprint(o.Output)
+		in, out := strings.Fields(fmt.Sprint(o.Input)), resultOf(o)
 		if o.Outcome != sim.OK || len(in) < 3 || in[0] != "lease-grant" && in[0] != "lease-keep-alive" {
 			continue
 		}

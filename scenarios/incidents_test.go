@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -12,12 +13,14 @@ import (
 // told lists events of each incident's story on which its explanation relies, in order.
 var told = map[string][]string{
 	"cloudflare-2020": {
-		"n3 leads term 1", "n1 leads term 2", "n1 leads term 8", "n1 no longer leads", "n2 leads term 10",
-		"VIOLATION few-reigns",
+		"n3 leads term 1", "n1 leads term 2", "n3 starts an election for term 3", "n1 leads term 8",
+		"n1 no longer leads", "n2 leads term 10",
+		"operations took over 100ms", "VIOLATION few-reigns",
 	},
 	"github-2018": {
 		"n5 leads", "{n1 n5} | {n2 n3 n4}", "1 short of a majority", "n4 leads",
-		"n5 has not heard from a quorum", "recover", "n5 removes entries", "n1 removes entries",
+		"n5 has not heard from a quorum, and no longer leads", "so the outcome is unknown",
+		"n2 refuses a write of c1: it is not the leader", "recover", "n5 removes entries", "n1 removes entries",
 		"safe: no acknowledged write is lost",
 	},
 	"roblox-2021": {
@@ -60,6 +63,12 @@ func TestIncidentsHappenAsTheyAreExplained(t *testing.T) {
 			story := incident.Story()
 			if len(told[incident.Name]) == 0 {
 				t.Error("nothing is checked")
+			}
+			events, legend, _ := strings.Cut(story, "\nnotation ")
+			for _, short := range []string{`#\d`, `\(r\d`, `\d\^\d`, `\bs\d`, `\d:\d`, `leader\+`, `drag `} {
+				if pattern := regexp.MustCompile(short); pattern.MatchString(events) && !pattern.MatchString(legend) {
+					t.Errorf("%s is not explained:\n%s", short, story)
+				}
 			}
 			rest := story
 			for _, want := range told[incident.Name] {

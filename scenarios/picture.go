@@ -24,14 +24,12 @@ func KeepReport(c *Case, file, command string) (string, error) {
 	if c.Events > maxPictured {
 		return "", nil
 	}
-	film, err := recording.Of(c, harness.Options{Budget: harness.QuickBudget})
+	film, err := recording.Report(c, harness.Options{Budget: harness.QuickBudget})
 	if err != nil {
 		return "", err
 	}
 	film.Again = command
-	if c.Needed != nil {
-		film.Explain(c.Needed)
-	}
+	film.Compare(c)
 	var text bytes.Buffer
 	if err := (&page.Report{Recording: film}).Write(&text); err != nil {
 		return "", err

@@ -96,7 +96,7 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 func (r *CaseResult) story() string {
 	if r.Report.Verdict == checker.Invalid {
 		if _, needed, err := r.Run.Explain(); err == nil {
-			return r.Report.Tell(needed.String())
+			return r.Report.Explained(needed)
 		}
 	}
 	return r.Report.Story()

@@ -20,7 +20,7 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 // forTools lists the imports of packages that work with runs of any system. forSystems lists those of the built-in
 // systems: the harness, and nothing that is closed to the systems of users.
 var (
-	forTools   = []string{"sim/...", "nemesis", "checker", "scenarios/harness"}
+	forTools   = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness"}
 	forSystems = append([]string{"scenarios/internal/faultplan", "scenarios/internal/locks"}, forTools...)
 )
 
@@ -46,7 +46,7 @@ var layers = []layer{
 	{"nemesis", []string{"sim", "sim/printable"}},
 	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
-	{"scenarios/harness", []string{"sim/...", "nemesis", "checker"}},
+	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference"}},
 	{"scenarios/internal/faultplan", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
 	{"scenarios/internal/pool", []string{"sim", "nemesis", "scenarios/harness"}},

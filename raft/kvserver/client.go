@@ -308,7 +308,7 @@ func (c *Client) handleResponse(r *kvapi.Response, out *sim.Effects) {
 	case code.Answered():
 		c.end(&r.Out, sim.OK, out)
 	case code == kvapi.ErrSessionExpired:
-		out.Decide("the session is gone", "nobody knows whether it was done")
+		out.Decide("the session is gone", "the outcome is unknown")
 		c.giveUp(out)
 	case code == kvapi.ErrRequestTooLarge:
 		c.end(nil, sim.Failed, out)
@@ -316,7 +316,7 @@ func (c *Client) handleResponse(r *kvapi.Response, out *sim.Effects) {
 	case code.Untaken() || c.repeats():
 		c.handleRefusal(r, out)
 	default:
-		out.Decide(code.String(), "nobody knows whether it was done")
+		out.Decide(code.String(), "the outcome is unknown")
 		c.giveUp(out)
 	}
 }

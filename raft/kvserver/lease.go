@@ -113,6 +113,9 @@ func (s *Server) expire(out *sim.Effects) {
 		ok := true
 		if expired(*d) {
 			out.Mark("lease-expired")
+			if out.Tracing() {
+				out.Decide("lease "+d.id.String()+" has reached its deadline", "revoke it")
+			}
 			_, ok = s.proposeOwn(&kvapi.Op{Kind: kvapi.LeaseRevoke, Lease: d.id}, out)
 		} else if every := s.policy.checkpointEvery; every > 0 && !yields && s.now.Sub(d.kept) >= every {
 			ok = s.checkpoint(d, out)

@@ -116,7 +116,7 @@ func (c *Case) Settle() error {
 	}
 	r, slice, err := c.Explain()
 	if err == nil {
-		c.Needed, c.Story = slice, r.Tell(slice.String())
+		c.Needed, c.Story = slice, r.Explained(slice)
 	}
 	return err
 }
@@ -178,7 +178,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	}
 	report := r.play(r.origin.record(chooser), c.Schedule, o)
 	report.Seed, report.Draws = c.Seed, pinned.Asked
-	report.Idle = pinned.Idle()
+	report.Idle, report.of = pinned.Idle(), c
 	return report, nil
 }
 

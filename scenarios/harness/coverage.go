@@ -69,6 +69,9 @@ func (w watchedFault) Apply(f sim.Faults) {
 	w.r.hits = append(w.r.hits, hit)
 }
 
+// Takes returns the assumptions that the fault violates.
+func (w watchedFault) Takes() nemesis.Takes { return w.Action.(nemesis.Fault).Takes() }
+
 // reportsLeaders reports whether a running server implements [sim.Leader].
 func reportsLeaders(v sim.View) bool {
 	return slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool { _, ok := v.Machine(n).(sim.Leader); return ok })

@@ -61,6 +61,23 @@ func (h *host) Replica(m sim.Machine) checker.Replica {
 	return r
 }
 
+// System returns the parts of the system. They change with each run.
+func (h *host) System() *System { return &h.y }
+
+// Entry returns the name and the operation of a server's entry at p, as far as the system describes them.
+func (h *host) Entry(m sim.Machine, p checker.Position) (name, text string) {
+	r := h.Replica(m)
+	described, isDescribed := r.(checker.Described)
+	switch {
+	case p < r.FirstPosition() || p > r.LastPosition():
+	case h.y.Entry != nil:
+		return h.y.Entry(m, p)
+	case isDescribed:
+		return "", described.EntryText(p)
+	}
+	return "", ""
+}
+
 // claimant returns the server as the split-brain checks see it: with its log, or, if it shows none, with its role
 // alone. It returns nil for a machine that has neither.
 func (h *host) claimant(m sim.Machine) checker.Replica {

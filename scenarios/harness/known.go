@@ -70,7 +70,8 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 			return m.Mark == name && (k.Within == 0 || r.End.Sub(m.At) <= k.Within)
 		})
 	}
-	return v.ID == k.ID && strings.Contains(v.Detail, k.Detail) &&
+	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)
+	return v.ID == k.ID && (strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
 		(k.Servers == 0 || k.Servers == r.Scenario.Servers) &&
 		!slices.ContainsFunc(k.Settings, lacksSetting) && !slices.ContainsFunc(k.Marks, lacksMark)
 }

@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -80,11 +81,14 @@ type narrator struct {
 	replyOf func(m sim.Message) reply
 	marks   map[string]string
 	reign   string
+	// resultOf is Protocol.WriteResult.
+	resultOf func(m sim.Message) string
 	// membership decides which servers are a quorum; nil means a majority of all servers.
 	membership func() checker.Membership
 
 	telling bool
-	// turn is the number of the last event at which a server began or ceased to lead, turnAt the index of its moment.
+	// turn is the number of the last event at which a server began or ceased to lead or refused a write, turnAt the
+	// index of its moment.
 	turn    uint64
 	turnAt  int
 	servers int
@@ -97,10 +101,13 @@ type narrator struct {
 	// split is how the network separated the servers then, as sides returns it.
 	split string
 	// acked and refused count the answers to writes during partitions, by side. told counts those since the last fault,
-	// by side and result, and gaveUp the operations that clients gave up since then.
-	acked, refused [2]int
-	told           [2][3]int
-	gaveUp         int
+	// by side and result, gaveUp the operations that clients gave up, and undecided the answers without an outcome.
+	acked, refused    [2]int
+	told              [2][3]int
+	gaveUp, undecided int
+	// marked is the last event with a mark in the story, and campaign the latest election.
+	marked   uint64
+	campaign campaign
 	// syncs has the oldest open sync of each server.
 	syncs []syncBegun
 	ops   opTale
@@ -108,7 +115,7 @@ type narrator struct {
 
 // begin resets c for a run of the protocol p with the given number of servers.
 func (c *narrator) begin(p *Protocol, servers int, telling bool) {
-	*c = narrator{replyOf: p.replyTo, marks: p.Marks, reign: cmp.Or(p.Reign, "reign"),
+	*c = narrator{replyOf: p.replyTo, resultOf: p.WriteResult, marks: p.Marks, reign: cmp.Or(p.Reign, "reign"),
 		telling: telling, servers: servers,
 		reigns:  append(c.reigns[:0], make([]sim.Reign, servers)...),
 		leads:   append(c.leads[:0], make([]bool, servers)...),
@@ -125,12 +132,13 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 	case s.Event.Kind == sim.Faulted:
 		c.cuts = c.anyCut(v)
 		before := c.split
-		if c.split = c.sides(v); c.split != before {
+		if c.split = c.sides(v); c.split != before &&
+			!strings.HasSuffix(s.Action.String(), strings.TrimPrefix(c.split, ":")) {
 			c.note(s, MomentFault, "%s%s", nemesis.Happened(s.When, s.Action), c.split)
 		} else if !expired(s.Action, s.At) {
 			c.note(s, MomentFault, "%s", nemesis.Happened(s.When, s.Action))
 		}
-		c.told, c.gaveUp = [2][3]int{}, 0
+		c.told, c.gaveUp, c.undecided = [2][3]int{}, 0, 0
 	case s.Node == 0:
 	case s.Node.IsClient():
 		if c.telling {
@@ -140,6 +148,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		c.leads[s.Node.Number()-1] = false
 	default:
 		if c.telling {
+			c.watchCampaign(s)
 			c.watchMarks(s) // first, since they are the reasons for the rest
 		}
 		c.watchLeader(s)
@@ -198,11 +207,7 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 	c.turn, c.turnAt = s.Seq, len(c.moments)
 	if !leads {
 		c.leads[i] = false
-		why := ""
-		if s.Event.Kind == sim.Receive && reign > c.reigns[i] {
-			why = fmt.Sprintf(", since it hears of %s %d from %s", c.reign, reign, s.Event.From)
-		}
-		c.note(s, MomentStepDown, "%s no longer leads %s %d%s", s.Node, c.reign, c.reigns[i], why)
+		c.noteStepDown(s, c.reigns[i], reign)
 		return
 	}
 	c.leads[i], c.reigns[i] = true, reign
@@ -229,6 +234,7 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 		}
 		said := c.replyOf(f.Msg)
 		if said == replyNone {
+			c.watchUndecided(v, s, f)
 			continue
 		}
 		reach, side := c.reach(v, s.Node)
@@ -247,14 +253,50 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 			c.mark(s, MarkMinorityRefused)
 		}
 		if c.told[on][said]++; c.telling && (c.ops.every || c.told[on][said] <= toldPerCut) {
-			client := f.To
-			if f.Kind == sim.EffectSendOn {
-				client = v.OtherEnd(s.Node, f.Chan)
+			who := fmt.Sprintf("%s, which reaches %d of %s,", s.Node, reach, printable.Count(c.servers, "server"))
+			if said == replyRefused {
+				c.turn, c.turnAt = s.Seq, len(c.moments)
+				if on == Majority { // the partition is not the reason
+					who = s.Node.String()
+				}
 			}
-			c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s, which reaches %d of %s, %s a write of %s: %s", s.Node,
-				reach, printable.Count(c.servers, "server"), verb, client, f.Msg))
+			client := receiver(v, s, f)
+			c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s %s a write of %s: %s", who, verb, client,
+				c.result(f.Msg)))
 		}
 	}
+}
+
+// watchUndecided records an answer to a write that neither acknowledges nor refuses it.
+func (c *narrator) watchUndecided(v sim.View, s *sim.StepInfo, f *sim.Effect) {
+	if !c.telling || c.resultOf == nil || c.resultOf(f.Msg) == "" {
+		return
+	}
+	if c.undecided++; c.ops.every || c.undecided <= toldPerCut {
+		client := receiver(v, s, f)
+		c.noteOp(s, c.tell(client), MomentAnswer,
+			fmt.Sprintf("%s cannot finish a write of %s: %s", s.Node, client, c.resultOf(f.Msg)))
+	}
+}
+
+// receiver returns the node to which the effect f of a step sends its message.
+func receiver(v sim.View, s *sim.StepInfo, f *sim.Effect) sim.NodeID {
+	if f.Kind == sim.EffectSendOn {
+		return v.OtherEnd(s.Node, f.Chan)
+	}
+	return f.To
+}
+
+// result returns the text of the answer to a write.
+func (c *narrator) result(m sim.Message) string {
+	if r, ready := m.(*Reply); ready {
+		_, text, _ := strings.Cut(r.String(), " ") // without the number of the request
+		return strings.TrimSuffix(text, " refused")
+	}
+	if c.resultOf != nil {
+		return c.resultOf(m)
+	}
+	return m.String()
 }
 
 // watchClient records the operations of a client, and those that it gives up during a partition.
@@ -270,7 +312,7 @@ func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
 				what = quoted(o.text)
 			}
 			c.noteOp(s, c.tell(s.Node), MomentGiveUp,
-				fmt.Sprintf("%s gives up %s: nobody knows whether it will be done", s.Node, what))
+				fmt.Sprintf("%s gives up %s: it may or may not take effect", s.Node, what))
 		}
 	}
 	c.watchReturns(s)
@@ -286,6 +328,7 @@ func (c *narrator) watchMarks(s *sim.StepInfo) {
 		}
 		if words, ok := c.marks[f.Name]; ok {
 			c.note(s, MomentMark, "%s %s", s.Node, words)
+			c.marked = s.Seq
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // reasons is a tracer that adds the decisions of a step to the moment of a story at which a server begins or ceases to
-// lead in that step.
+// lead, or refuses a write, in that step.
 type reasons struct {
 	tale *narrator
 	// next is the tracer of the caller, which gets the same records; it may be nil.

@@ -64,6 +64,9 @@ type Report struct {
 	NotJudged bool
 	// Leaderless is set if no server that was running at the end implements [sim.Leader].
 	Leaderless bool
+
+	// of is the case of the run, nil if it was not made from one.
+	of *Case
 }
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or
@@ -88,7 +91,7 @@ func (r *Report) livelock() {
 func (r *Report) conclude(all []Judgement) {
 	if r.Violation != nil {
 		r.Verdict = checker.Invalid
-		r.Violations = append(r.Violations, r.Violation)
+		r.addViolation(r.Violation)
 		return
 	}
 	r.Judgements = all
@@ -99,7 +102,8 @@ func (r *Report) conclude(all []Judgement) {
 		}
 		r.Verdict = r.Verdict.And(j.Verdict)
 		if v := j.Violation(); v != nil {
-			r.Violations = append(r.Violations, v)
+			r.addViolation(v)
+			all[i].Reason = v.Detail
 		}
 	}
 }

@@ -2,6 +2,8 @@ package harness
 
 import (
 	"fmt"
+	"reflect"
+	"strings"
 
 	"schism/checker"
 	"schism/sim"
@@ -82,7 +84,7 @@ func (r *Reply) String() string {
 
 // outputText returns an output as people read it. An empty one is "ok" for a write, and two quotes for a read.
 func outputText(output any, reads bool) string {
-	text := fmt.Sprint(output)
+	text := withoutZeroFields(output)
 	switch {
 	case !reads && (output == nil || text == ""):
 		return "ok"
@@ -90,6 +92,26 @@ func outputText(output any, reads bool) string {
 		return `""`
 	}
 	return text
+}
+
+// withoutZeroFields returns a value as text. Of a struct that has no text of its own it shows the fields that are set,
+// with their names: "Value:7".
+func withoutZeroFields(value any) string {
+	switch value.(type) {
+	case fmt.Stringer, fmt.Formatter, error:
+		return fmt.Sprint(value)
+	}
+	v := reflect.Indirect(reflect.ValueOf(value))
+	if v.Kind() != reflect.Struct {
+		return fmt.Sprint(value)
+	}
+	var set []string
+	for field, content := range v.Fields() {
+		if !content.IsZero() {
+			set = append(set, fmt.Sprintf("%s:%v", field.Name, reflect.Indirect(content)))
+		}
+	}
+	return strings.Join(set, " ")
 }
 
 // outcome returns the outcome of a write that the reply reports. For reads it is Unknown.

@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"schism/sim"
 	"schism/sim/printable"
@@ -11,6 +12,10 @@ import (
 // Slice has the causes of a violation: the events without which it would not have happened, as far as the order of
 // events and messages shows. Of these it has only the events that decided or changed something.
 type Slice struct {
+	// Cause holds up to three steps that produced the contradicting facts, in order.
+	Cause []CauseStep
+	// Loop holds the steps that recur at the end of a run that makes no progress, each once.
+	Loop []SliceLine
 	// Lines are in the order of their first events.
 	Lines []SliceLine
 	// Events is the number of events in the run, Past the number of those that are causes of the violation. Left is the
@@ -30,38 +35,62 @@ type SliceLine struct {
 	What string
 	// Text is the result of the event: "its log is up to date -> grant".
 	Text string
-	// Times is the number of times that the event happened, if only the last time is shown; else it is 0 or 1. Varied
-	// is set if there were other numbers in it the other times.
+	// Times is a lower bound on the number of times that the event happened, if only the last time is shown; else it is
+	// 0 or 1. Varied is set if there were other numbers in it the other times.
 	Times  int
 	Varied bool
+	// Steps lists the events on the line, without earlier repetitions. Since and Until are the times of the first event
+	// or repetition, and of the last.
+	Steps        []uint64
+	Since, Until sim.Time
 }
 
 // String returns the lines, and the number of events that they stand for.
 func (s *Slice) String() string {
 	var b strings.Builder
-	width := 2
-	for i := range s.Lines {
-		width = max(width, len(s.Lines[i].Who()))
+	writeLines(&b, s.Lines)
+	fmt.Fprintf(&b, "  (%s)\n", s.Summary())
+	if len(s.Loop) > 0 {
+		b.WriteString("  In the end, these steps repeat:\n")
+		writeLines(&b, s.Loop)
 	}
-	for i := range s.Lines {
-		l := &s.Lines[i]
-		times := ""
-		switch {
-		case l.Times > 1 && l.Varied:
-			times = fmt.Sprintf(" (%d times, with other numbers)", l.Times)
-		case l.Times > 1:
-			times = fmt.Sprintf(" (%d times)", l.Times)
-		}
-		fmt.Fprintf(&b, "  t=%-11s %-*s  %s%s\n", l.At, width, l.Who(), l.Words(), times)
-	}
+	return b.String()
+}
+
+// Summary returns the number of lines that are left out, and of the events in the run.
+func (s *Slice) Summary() string {
 	left := ""
 	if s.Left > 0 {
-		left = fmt.Sprintf("%d %s left out; ", s.Left,
-			printable.Plural(s.Left, "line that matters less is", "lines that matter less are"))
+		left = fmt.Sprintf("%d less relevant %s left out; ", s.Left, printable.Plural(s.Left, "line is", "lines are"))
 	}
-	fmt.Fprintf(&b, "  (%s%d of %s %s before the violation)\n", left, s.Past, printable.Count(s.Events, "event"),
-		printable.Plural(s.Past, "goes", "go"))
-	return b.String()
+	return left + "the run has " + printable.Count(s.Events, "event")
+}
+
+// writeLines writes lines in columns.
+func writeLines(b *strings.Builder, lines []SliceLine) {
+	width := 2
+	for i := range lines {
+		width = max(width, len(lines[i].Who()))
+	}
+	for i := range lines {
+		l := &lines[i]
+		fmt.Fprintf(b, "  t=%-11s %-*s  %s%s\n", l.At, width, l.Who(), l.Words(), l.Extent())
+	}
+}
+
+// Extent returns a remark for a line whose events did not all happen at its time, such as " (3 steps within 2ms)",
+// or "".
+func (l *SliceLine) Extent() string {
+	switch {
+	case l.Times > 1 && l.Varied:
+		return fmt.Sprintf(" (at least %d times since %s, with other numbers)", l.Times, l.Since)
+	case l.Times > 1:
+		return fmt.Sprintf(" (at least %d times since %s)", l.Times, l.Since)
+	case l.Since != l.Until:
+		return fmt.Sprintf(" (%d steps within %v)", len(l.Steps),
+			l.Until.Sub(l.Since).Truncate(time.Millisecond)+time.Millisecond)
+	}
+	return ""
 }
 
 // Words returns the text of the line: the senders, the message, and the result.

@@ -18,9 +18,10 @@ const maxMoments = 60
 const minLabel = 15
 
 // WriteStory writes the story of the run for people: violations, the faults and the leaders in order, the outcomes of
-// the operations, the verdict, and a command that repeats the run, which follows the violations if there are any.
+// the operations, the verdict, and a command that repeats the run, which follows the violations if there are any. It
+// repeats a failing run to find its [Report.Causes].
 func (r *Report) WriteStory(w io.Writer) error {
-	_, err := io.WriteString(w, r.tell(r.timeline(), r.again()))
+	_, err := io.WriteString(w, r.tell(r.Causes(), r.timeline(), r.again()))
 	return err
 }
 
@@ -33,24 +34,26 @@ func (r *Report) again() string {
 		r.Scenario.Name, r.Seed, r.Digest)
 }
 
-// Story returns the text that WriteStory writes, without the command that repeats the run.
+// Story returns the text that WriteStory writes, without the causes and the command that repeats the run.
 func (r *Report) Story() string {
 	return r.Tell(r.timeline())
 }
 
 // Tell returns the story of the run, with happened in the place of the timeline. It replaces unprintable characters,
 // which the messages and reports of a hosted system may contain. Tell is exported for schism's own packages only.
-func (r *Report) Tell(happened string) string { return r.tell(happened, "") }
+func (r *Report) Tell(happened string) string { return r.tell(nil, happened, "") }
 
-// tell is Tell with the line that again returns, or "".
-func (r *Report) tell(happened, again string) string {
+// Explained returns the story of the run, with the causes of its violation in the place of the timeline.
+func (r *Report) Explained(causes *Slice) string { return r.tell(causes, causes.String(), "") }
+
+// tell is Tell with the causes of the violation, or nil, and with the line that again returns, or "".
+func (r *Report) tell(causes *Slice, happened, again string) string {
 	var b strings.Builder
 	s := r.Scenario
 	fmt.Fprintf(&b, "%s, seed %d: %s, %s, %.0f s\n%s\n", s.Name, r.Seed, printable.Count(s.Servers, "server"),
 		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), s.Doc)
-	for _, v := range r.Violations {
-		fmt.Fprintf(&b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Seq, v.At)
-	}
+	opening := r.Opening(causes)
+	b.WriteString(opening)
 	if r.Known != nil {
 		fmt.Fprintf(&b, "known   %s\n", r.Known.Reason)
 	}
@@ -67,11 +70,14 @@ func (r *Report) tell(happened, again string) string {
 	if happened != "" {
 		b.WriteString(happened + "\n")
 	}
+	short := s.System.Timeline != nil
+	if guide := s.System.Protocol.Guide(opening+happened, r.ID()); guide != "" && (!short || opening != "") {
+		b.WriteString(guide + "\n")
+	}
 	width := minLabel
 	for _, j := range r.Judgements {
 		width = max(width, len(j.Name))
 	}
-	short := s.System.Timeline != nil
 	if !short {
 		r.writeOutcomes(&b, width)
 		r.writeObligations(&b, width)

@@ -55,6 +55,11 @@ type System struct {
 	// applied. It adds the checks of [checker.Agreement], and a run continues until all servers have all decisions.
 	// Unless Replica is set too, the positions of Replies refer to these decisions.
 	Decisions checker.Decisions
+	// Contents returns the applied state of a server by key, so that a report can show where two states differ. Entry
+	// returns the protocol's name for the entry at a position in the log, such as "2:1", and the operation in it. Only
+	// reports call them.
+	Contents func(m sim.Machine) map[string]string
+	Entry    func(m sim.Machine, p checker.Position) (name, text string)
 	// Eventual lists the guarantees of an eventually consistent system.
 	Eventual Eventual
 	// Replies returns the position in the log that belongs to the answer of an operation. The checks that no
@@ -133,6 +138,11 @@ type Protocol struct {
 	// sim.Failed for a refusal, and sim.Unknown for all other messages. With it the story shows the answers of each
 	// side of a partition. It is not needed for the messages of type [Reply].
 	WriteOutcome func(m sim.Message) sim.Outcome
+	// WriteResult returns the result of a write, or the reason for its refusal, in plain words for the story: "it is
+	// not the leader". It returns "" for other messages. Nil means the text of the message.
+	WriteResult func(m sim.Message) string
+	// Notation explains the abbreviations in the texts of messages. Reports list those that they contain.
+	Notation []Notation
 }
 
 // State is a named state of a server, such as "candidate".

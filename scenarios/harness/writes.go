@@ -179,7 +179,8 @@ func (c *narrator) watchReturns(s *sim.StepInfo) {
 			continue
 		}
 		if c.ops.every && f.Outcome == sim.OK {
-			c.noteOp(s, o.number, MomentAnswer, fmt.Sprintf("%s is told about %s: %v", s.Node, quoted(o.text), f.Value))
+			c.noteOp(s, o.number, MomentAnswer, fmt.Sprintf("%s gets the answer to %s: %v", s.Node, quoted(o.text),
+				f.Value))
 		}
 		c.ops.open = slices.DeleteFunc(c.ops.open, func(other openOp) bool { return other.number == o.number })
 	}

@@ -29,21 +29,15 @@ func Of(c *harness.Case, o harness.Options) (*Recording, error) {
 		r.film.Nodes = append(r.film.Nodes, sim.Client(i+1).String())
 	}
 	r.logs = make([]serverLog, c.Servers)
-	o.Story, o.EveryOperation, o.Trace, o.Watch = true, true, r, r
+	details := &detailer{r, runner, map[sim.NodeID]int{}}
+	o.Story, o.EveryOperation, o.Trace, o.Watch = true, true, details, r
 	report, err := runner.RunCase(c, o)
 	if err != nil {
 		return nil, err
 	}
 	r.conclude(c, report)
+	details.finish(report)
 	return &r.film, nil
-}
-
-// Explain adds the events that the violation needed, which [harness.Case.Explain] returned.
-func (r *Recording) Explain(needed *harness.Slice) {
-	for i := range needed.Lines {
-		l := &needed.Lines[i]
-		r.Needed = append(r.Needed, Cause{l.Seq, l.At, printable.Text(l.Who() + "  " + l.Words())})
-	}
 }
 
 // recorder is a tracer and an observer, which fills a recording.
@@ -268,7 +262,7 @@ func (r *recorder) conclude(c *harness.Case, report *harness.Report) {
 		f.Found = append(f.Found, Violation{v.ID, printable.Text(v.Detail), v.At, v.Seq, r.number(v.Node)})
 	}
 	for _, m := range report.Moments {
-		f.Moments = append(f.Moments, Moment{m.At, r.number(m.Node), m.Kind, m.Op, printable.Text(m.Text)})
+		f.Moments = append(f.Moments, Moment{m.At, r.number(m.Node), m.Kind, m.Op, printable.Text(m.Text), m.Seq})
 	}
 	r.ops(report.History)
 }

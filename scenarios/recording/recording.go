@@ -52,6 +52,9 @@ type Recording struct {
 	Lost    []Loss    `json:"lost"`
 	// Words are the texts to which Events and Lost refer by index.
 	Words []string `json:"words"`
+
+	Details
+	Explanation
 }
 
 // Check is the result of one check on the finished run.
@@ -77,6 +80,8 @@ type Cause struct {
 	Event uint64   `json:"event"`
 	At    sim.Time `json:"at"`
 	Text  string   `json:"text"`
+	// Steps lists all events that the text is about.
+	Steps []uint64 `json:"steps,omitempty"`
 }
 
 // Moment is one sentence of the story.
@@ -84,9 +89,10 @@ type Moment struct {
 	At   sim.Time `json:"at"`
 	Node int      `json:"node"`
 	// Kind is the kind of the moment, such as "ask". Op is the number of its operation in Ops, from 1; 0 is none.
-	Kind harness.MomentKind `json:"kind"`
-	Op   int                `json:"op,omitempty"`
-	Text string             `json:"text"`
+	Kind  harness.MomentKind `json:"kind"`
+	Op    int                `json:"op,omitempty"`
+	Text  string             `json:"text"`
+	Event uint64             `json:"event"`
 }
 
 // Op is one operation of a client.
@@ -176,4 +182,6 @@ type Loss struct {
 	// What is the message and Why the reason, such as "cut", both as indexes into Words.
 	What int `json:"what"`
 	Why  int `json:"why"`
+	// After is the last event before the loss.
+	After uint64 `json:"after"`
 }

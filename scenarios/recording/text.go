@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 
 	"schism/sim/printable"
 )
@@ -14,8 +15,11 @@ func (r *Recording) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s, seed %s: %s, %s, %.0f s\n%s\n", r.Scenario, r.Seed, printable.Count(r.Servers, "server"),
 		printable.Count(len(r.Nodes)-1-r.Servers, "client"), r.End.Sub(0).Seconds(), r.Doc)
-	for _, v := range r.Found {
+	for i, v := range r.Found {
 		fmt.Fprintf(b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Event, v.At)
+		if i == 0 {
+			r.writeCause(b)
+		}
 	}
 	b.WriteByte('\n')
 	for _, m := range r.Moments {
@@ -24,8 +28,14 @@ func (r *Recording) WriteText(w io.Writer) error {
 	if len(r.Needed) > 0 {
 		b.WriteString("\nWhat the violation needed\n")
 	}
-	for _, c := range r.Needed {
+	for _, c := range slices.Concat(r.Needed, r.Loop) {
 		fmt.Fprintf(b, "  t=%-11s %s\n", c.At, c.Text)
+	}
+	if r.Summary != "" {
+		fmt.Fprintf(b, "  (%s)\n", r.Summary)
+	}
+	for _, a := range r.Analyses {
+		fmt.Fprintf(b, "\n%s\n%s", a[0], a[1])
 	}
 	b.WriteByte('\n')
 	for _, c := range r.Checks {
@@ -38,7 +48,17 @@ func (r *Recording) WriteText(w io.Writer) error {
 	return b.Flush()
 }
 
-// Host returns the name of a node, "faults" for the world.
+// writeCause writes the rule of the first violation, and the steps that broke it.
+func (r *Recording) writeCause(w io.Writer) {
+	if r.Rule != nil {
+		fmt.Fprintf(w, "  rule: %s\n", r.Rule.Rule)
+	}
+	for _, step := range r.Cause {
+		fmt.Fprintf(w, "  at %s %s\n", step.At, step.Text)
+	}
+}
+
+// host returns the name of a node, "faults" for the world.
 func (r *Recording) host(node int) string {
 	if node == 0 {
 		return "faults"

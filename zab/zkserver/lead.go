@@ -215,6 +215,7 @@ func (s *Server) answerSyncs(out *sim.Effects) {
 	}
 	n := 0
 	for ; n < len(l.syncs) && l.syncs[n].upTo <= s.peer.CommittedIndex(); n++ {
+		out.Decide("believes that it leads", "answer the sync without asking a quorum")
 		answer := l.syncs[n].answer
 		s.tellLearner(l.syncs[n].from, &answer, out)
 	}

@@ -147,7 +147,7 @@ func (c *Client) lost(out *sim.Effects) {
 	if c.phase == asking && c.sent != 0 {
 		c.sent = 0
 		if c.open().Kind.Writes() {
-			out.Decide("the connection is lost", "nobody knows whether it was done")
+			out.Decide("the connection is lost", "the outcome is unknown")
 			c.end(nil, sim.Unknown, out)
 		}
 	}

@@ -4,10 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"schism/checker/reference"
 	"schism/scenarios"
+	"schism/sim/printable"
 )
 
 func (p *program) newExplain() *cobra.Command {
@@ -15,7 +20,7 @@ func (p *program) newExplain() *cobra.Command {
 	var shrink bool
 	var o scenarios.ExplainOptions
 	c := &cobra.Command{
-		Use:   "explain SCENARIO --seed N | FILE",
+		Use:   "explain SCENARIO --seed N | FILE | VIOLATION",
 		Short: "Show the causes of a violation, and when it became inevitable",
 		Long: "Explain prints three things about a failing run:\n" +
 			"- the events that led to the violation, with the reason of each decision\n" +
@@ -23,15 +28,20 @@ func (p *program) newExplain() *cobra.Command {
 			"- the point of no return: the time from which the run fails with nearly all other seeds, even if\n" +
 			"  no further fault happens\n" +
 			"With --shrink, it makes the run smaller first, so that there is less to explain.\n" +
+			"For the ID of a violation, it prints the rule, its usual causes and where to look, and exits with 0.\n" +
 			"Exit code: 1 done, since the run fails, 2 the run does not fail, 4 the case is stale, 130\n" +
 			"interrupted.",
-		Example: p.example("explain raft/kv/canary --seed 1 --shrink", "explain raft-kv-canary-1.txtar"),
-		Args:    takes(1, 1),
+		Example: p.example("explain raft/kv/canary --seed 1 --shrink", "explain raft-kv-canary-1.txtar",
+			"explain dual-commit"),
+		Args: takes(1, 1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.Workers < 0 || o.Prefixes < 1 || o.Continuations < 1 {
 				return errors.New("--prefixes and --runs must be positive, and --workers not negative")
 			}
 			kept, err := p.caseOf(c, args[0], seed)
+			if _, missing := os.Stat(args[0]); err != nil && missing != nil {
+				return explainID(c.OutOrStdout(), args[0], err)
+			}
 			if err == nil && shrink && namesCase(args[0]) {
 				_, err = staleCase(args[0], kept)
 			}
@@ -56,6 +66,20 @@ func (p *program) newExplain() *cobra.Command {
 	return c
 }
 
+// explainID prints the reference for a violation ID. If there is none, it returns noRun, the error for id as the name
+// of a run, with any similar ID.
+func explainID(out io.Writer, id string, noRun error) error {
+	entry, found := reference.Find(id)
+	if !found {
+		if similar := printable.Suggest(id, reference.IDs()); similar != "" && !strings.ContainsAny(id, "/.") {
+			return fmt.Errorf("%s is no scenario, file or violation%s", printable.Excerpt(id), similar)
+		}
+		return noRun
+	}
+	_, err := fmt.Fprintf(out, "%s\nrule     %s\n%s", printable.Text(id), entry.Rule, entry.Advice())
+	return err
+}
+
 // explain explains a case. It prints each part as soon as it is found.
 func (p *program) explain(c *cobra.Command, kept *scenarios.Case, o scenarios.ExplainOptions) error {
 	out := c.OutOrStdout()
@@ -75,9 +99,28 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, o scenarios.Ex
 	if err != nil {
 		return err
 	}
-	v := report.Violations[0]
-	fmt.Fprintf(out, "%s, seed %d\nVIOLATION %s: %s   step %d  t=%s\n\nWhat it needed\n%s\n", kept.Scenario.Name,
-		kept.Seed, v.ID, v.Detail, v.Seq, v.At, slice)
+	text := fmt.Sprintf("%s\nWhat it needed\n%s", report.Opening(slice), slice)
+	fmt.Fprintf(out, "%s, seed %d\n%s\n", kept.Scenario.Name, kept.Seed,
+		printable.Text(text+kept.Scenario.System.Protocol.Guide(text, report.ID())))
+	err = p.analyze(c, kept, o, func(title, text string) error {
+		_, err := fmt.Fprintf(out, "%s\n%s\n", title, text)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if mismatches := kept.Drift(report); len(mismatches) > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is stale: %s; it is explained as it is now\n", p.name,
+			mismatches[0])
+		return exitStale
+	}
+	return exitViolation
+}
+
+// analyze makes the searches around a failing case, and passes each result to emit as soon as it is found.
+func (p *program) analyze(
+	c *cobra.Command, kept *scenarios.Case, o scenarios.ExplainOptions, emit func(title, text string) error,
+) error {
 	parts := []struct {
 		title string
 		find  func(context.Context, *scenarios.Case, scenarios.ExplainOptions) (fmt.Stringer, error)
@@ -96,19 +139,14 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, o scenarios.Ex
 		if err != nil {
 			return err
 		}
-		if _, err := fmt.Fprintf(out, "%s\n%s\n", part.title, found); err != nil {
+		if err := emit(part.title, found.String()); err != nil {
 			return err
 		}
 	}
 	if c.Context().Err() != nil {
 		return exitInterrupted
 	}
-	if mismatches := kept.Drift(report); len(mismatches) > 0 {
-		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is stale: %s; it is explained as it is now\n", p.name,
-			mismatches[0])
-		return exitStale
-	}
-	return exitViolation
+	return nil
 }
 
 func neighbours(ctx context.Context, c *scenarios.Case, o scenarios.ExplainOptions) (fmt.Stringer, error) {

@@ -55,7 +55,8 @@ func (p *program) tellIncident(out io.Writer, name string) error {
 	}
 	i := &scenarios.Incidents[at]
 	run := []string{i.Scenario().Name, "--seed", fmt.Sprint(i.Seed)}
-	_, err := fmt.Fprintf(out, "%s\nall events   %s\nto change it %s\n", i.Story(),
+	_, err := fmt.Fprintf(out, "%s\nas a diagram %s\nall events   %s\nto change it %s\n", i.Story(), p.again("show",
+		run...),
 		p.again("run", append(run, "--trace")...), p.again("save", append(run, "-o", name+".txtar")...))
 	return err
 }

@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/page"
 	"schism/scenarios/recording"
 	"schism/scenarios/wholefile"
+	"schism/sim/printable"
 )
 
 // reportFormats lists the formats of a report with the extension of the file and the function that writes it. For html
@@ -33,7 +34,7 @@ var reportFormats = []struct {
 func (p *program) newShow() *cobra.Command {
 	var seed uint64
 	var format, output string
-	var light bool
+	var light, analyze bool
 	names := make([]string, len(reportFormats))
 	for i := range reportFormats {
 		names[i] = reportFormats[i].name
@@ -58,7 +59,7 @@ func (p *program) newShow() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			film, err := p.record(kept, args[0])
+			film, err := p.record(c, kept, args[0], analyze)
 			if err != nil {
 				return err
 			}
@@ -82,27 +83,40 @@ func (p *program) newShow() *cobra.Command {
 	c.Flags().StringVar(&format, "format", "html", "the form of the report: "+strings.Join(names, ", "))
 	pageOutputFlag(c, &output)
 	c.Flags().BoolVar(&light, "light", false, "leave out the engine, with which a page can run the case again")
+	c.Flags().BoolVar(&analyze, "explain", false,
+		"add the nearest passing run and the point of no return, which takes many runs")
 	return c
 }
 
-// record returns the recording of a case. If there is a violation, it includes the events that led to it.
-func (p *program) record(kept *scenarios.Case, arg string) (*recording.Recording, error) {
-	film, err := recording.Of(kept, scenarios.Options{})
+// record returns the recording of a case, with the commands that continue from it. If analyze is set and there is a
+// violation, it includes the results of the searches of explain.
+func (p *program) record(c *cobra.Command, kept *scenarios.Case, arg string, analyze bool) (*recording.Recording,
+	error) {
+	film, err := recording.Report(kept, scenarios.Options{})
 	if err != nil {
 		return nil, err
 	}
-	film.Again = p.again("replay", arg)
-	if !namesCase(arg) {
-		film.Again = p.again("run", arg, "--seed", film.Seed)
+	run := []string{arg}
+	if film.Again = p.again("replay", arg); !namesCase(arg) {
+		run = append(run, "--seed", film.Seed)
+		film.Again = p.again("run", run...)
 	}
-	if len(film.Found) > 0 {
-		_, needed, err := kept.Explain()
-		if err != nil {
-			return nil, err
-		}
-		film.Explain(needed)
+	if len(film.Found) == 0 {
+		return film, nil
 	}
-	return film, nil
+	film.Compare(kept)
+	if kept.Guard == nil || kept.Guard.Original == nil {
+		film.Commands = append(film.Commands, [2]string{"Shrink it for a shorter report", p.again("shrink", run...)})
+	}
+	if !analyze {
+		film.Commands = append(film.Commands,
+			[2]string{"Add the point of no return", p.again("show", append(run, "--explain")...)})
+		return film, nil
+	}
+	return film, p.analyze(c, kept, scenarios.ExplainOptions{}, func(title, text string) error {
+		film.Analyses = append(film.Analyses, [2]string{title, printable.Text(text)})
+		return nil
+	})
 }
 
 // writeReport writes the report as a page. The page of a built-in scenario includes the engine, which is schism as

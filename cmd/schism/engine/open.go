@@ -33,6 +33,6 @@ func open(text []byte) (any, error) {
 			return nil, err
 		}
 	}
-	r, err := recording.Of(c, scenarios.Options{})
+	r, err := recording.Report(c, scenarios.Options{})
 	return map[string]any{"recording": r}, err
 }

@@ -1,6 +1,7 @@
 package paxos
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -141,5 +142,19 @@ func TestViewWithoutDecisionsHasNoVerdict(t *testing.T) {
 	r := planted.Run(t, y, "")
 	if r.Verdict != checker.Unknown || !strings.Contains(r.Story(), "no server has reported a decision") {
 		t.Errorf("want no verdict:\n%s", r.Story())
+	}
+}
+
+func TestReportsShowTheContradictingSteps(t *testing.T) {
+	for want, c := range map[string]plantedBug{
+		`at .* decides (\d+) .*\n(.*\n)?  at .* decides \d+ `: {ignoresPromises, "crash-storm", "agreement"},
+		`then [xy] is .*\n(.*\n)?.*then it has no [xy]|no [xy].*\n(.*\n)?.*then [xy] is`: {
+			before(decide, func(s *server, _ *message) { clear(s.values) }), "calm", "state-divergence"},
+	} {
+		y := c.bug.system()
+		y.HarmOnly = true
+		if text := planted.Find(t, y, c.scenario, c.violation).Failure(); !regexp.MustCompile(want).MatchString(text) {
+			t.Errorf("the report lacks %s:\n%s", want, text)
+		}
 	}
 }

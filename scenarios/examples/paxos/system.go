@@ -23,6 +23,7 @@ func system() scenarios.System {
 		Service:   clients,
 		Sizes:     []int{5, 3, 4},
 		Decisions: checker.Decisions{Of: func(m sim.Machine) []checker.Decision { return serverOf(m).decisions }},
+		Contents:  func(m sim.Machine) map[string]string { return serverOf(m).values },
 
 		Conformance: func() []sim.Observer { return []sim.Observer{newInvariants()} },
 		Protocol: scenarios.Protocol{

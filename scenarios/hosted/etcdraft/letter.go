@@ -39,17 +39,26 @@ var kinds = func() (names [64]string) {
 func (l *Letter) String() string {
 	text := strings.Join(strings.Fields(l.describe()), " ")
 	_, text, _ = strings.Cut(text, l.Kind())
+	switch context := l.heartbeatContext(); l.kind() {
+	case pb.MsgReadIndex, pb.MsgReadIndexResp:
+		text, _, _ = strings.Cut(text, " Entries:")
+		text += " for " + describeRead(l.context())
+	case pb.MsgHeartbeat, pb.MsgHeartbeatResp:
+		if len(context) > 0 {
+			text += " for " + describeRead(context)
+		}
+	}
 	return strings.TrimSpace(text)
 }
 
-// describeData returns the text of the data of an entry: the operation in it, the number of a read, or the data if it
+// describeData returns the text of the data of an entry: the operation in it, or the data if it
 // is text.
 func describeData(data []byte) string {
 	if len(data) == 0 {
 		return "-"
 	}
-	if client, _, op, err := decodeCommand(data); err == nil {
-		return client.String() + " " + op.String()
+	if client, seq, op, err := decodeCommand(data); err == nil {
+		return fmt.Sprintf("%s #%d %s", client, seq, &op)
 	}
 	if strings.ContainsFunc(string(data), func(c rune) bool { return !unicode.IsPrint(c) }) {
 		return fmt.Sprintf("%x", data)

@@ -33,6 +33,18 @@ func (s *Server) Read() Read {
 // context returns the number as the library carries it.
 func (r Read) context() []byte { return binary.LittleEndian.AppendUint64(nil, uint64(r)) }
 
+// describeRead returns the text for the context of a read or a heartbeat: "read 7". Of a long number it shows the end.
+func describeRead(context []byte) string {
+	if len(context) != 8 {
+		return fmt.Sprintf("read %x", context)
+	}
+	number := fmt.Sprint(binary.LittleEndian.Uint64(context))
+	if len(number) > 6 {
+		number = "…" + number[len(number)-4:]
+	}
+	return "read " + number
+}
+
 // retryReads repeats the requests for reads that are not confirmed, under the same numbers, as the server of etcd does.
 func (s *Server) retryReads() {
 	for len(s.reads) > 0 && s.clock.ticks-s.reads[0].since > forgetRead {
@@ -57,11 +69,11 @@ func (s *Server) noteQuorum(context []byte, out *sim.Effects) {
 	if !out.Tracing() {
 		return
 	}
+	decision := "confirm it"
 	if again {
-		out.Decide(fmt.Sprintf("a quorum has answered for read %x again", context), "confirm it a second time")
-	} else {
-		out.Decide(fmt.Sprintf("a quorum has answered for read %x", context), "confirm it")
+		decision += " a second time"
 	}
+	out.Decide("the library releases "+describeRead(context), decision)
 }
 
 // recentReads is the number of confirmed reads that a leader remembers.

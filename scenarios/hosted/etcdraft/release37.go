@@ -129,5 +129,8 @@ func (l *Letter) Fold(d sim.Digest) sim.Digest {
 // context returns the context of the read that a MsgReadIndexResp is about.
 func (l *Letter) context() []byte { return l.message().GetEntries()[0].GetData() }
 
+// heartbeatContext returns the bytes by which a leader matches the response to a heartbeat with its reads.
+func (l *Letter) heartbeatContext() []byte { return l.Context }
+
 // describe returns the description that the library gives of the message.
 func (l *Letter) describe() string { return raft.DescribeMessage(l.message(), describeData) }

@@ -47,6 +47,8 @@ func System(y Setup) scenarios.System {
 		Setup:    func(r *scenarios.Run) scenarios.System { return y.setUp(r) },
 		Replies:  y.replies,
 		Protocol: protocol,
+		Contents: contents,
+		Entry:    describeEntry,
 	}
 	if y.Members.Ops > 0 {
 		system.Replica, system.Members = memberOf, membership{voters: 1<<y.Members.Voters - 1}
@@ -173,7 +175,7 @@ func (y *Setup) bounds(r *scenarios.Run, o *raft.Config) checker.Bounds {
 
 // protocol has the names and states of the library.
 var protocol = scenarios.Protocol{
-	Reign: "term",
+	Reign: "term", Notation: notation,
 	Messages: []string{"MsgApp", "MsgAppResp", "MsgVote", "MsgVoteResp", "MsgPreVote", "MsgPreVoteResp", "MsgSnap",
 		"MsgHeartbeat", "MsgHeartbeatResp", "MsgReadIndex", "MsgReadIndexResp", "MsgProp", "MsgTimeoutNow"},
 	Replication: []string{"MsgApp", "MsgSnap"},

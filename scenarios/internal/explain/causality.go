@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -18,8 +17,7 @@ type event struct {
 	Node sim.NodeID
 	rank rank
 	// input describes the message that the node received, "RequestVote t2 last 1^1", or the channel that was opened or
-	// closed, or the write that failed. It is empty if the outcomes include it, and if a server handled the event
-	// without any outcome.
+	// closed, or the write that failed. It is empty if the outcomes include it.
 	input string
 	kind  sim.EventKind
 	// from is the node that sent the input; 0 if no node did, as for a timer.
@@ -32,8 +30,17 @@ type event struct {
 	// reasons holds the reasons of the node's decisions, one a line. It is empty if the event had outcomes other than
 	// decisions, calls and returns, or if the node wrote to its disk.
 	reasons string
+	// decision is the last decision of the step, with its reason.
+	decision string
+	// finally lists the outcomes that are shown only for the violating step and its context.
+	finally []string
+	// pinned is set for evidence, which is always shown. breaks is set for a fault that does not only undo others.
+	pinned, breaks bool
 	// wrote reports whether the node wrote to its disk.
 	wrote bool
+	// disk describes these writes. waits is set if a reply to a client waits until they are durable.
+	disk  string
+	waits bool
 	// quietSince is the event that holds the text of this one, or 0 if the node has sent something; see foldSync.
 	quietSince uint64
 	// isAnswer reports whether the input answers a message that the node itself had sent.
@@ -44,9 +51,11 @@ type event struct {
 	// appended are the entries that the server appended, committed those that it was the first server to commit, and
 	// learned those that it learned to be committed after another server had committed them.
 	appended, committed, learned span
+	// newEntries and committedEntries show the operations in appended and committed: " (put x 1)".
+	newEntries, committedEntries string
 	// holders are the other running servers that had the committed entries at that time.
 	holders []sim.NodeID
-	// merged are earlier events that are not shown because this one stands for them as well.
+	// merged are other events that are not shown because this one stands for them as well.
 	merged []*event
 	// violation is the ID of the violation that ended the run at this event.
 	violation string
@@ -75,36 +84,63 @@ type causalTrace struct {
 	Events []event
 	// last is the number of each node's last event.
 	last map[sim.NodeID]uint64
-	// lossFaults maps a node or a link to the fault that causes the loss of messages there. pendingFaults lists for
-	// each node the faults that will be causes of its next event.
-	lossFaults    map[faultTouch]uint64
+	// pendingFaults lists for each node the faults that will be causes of its next event.
 	pendingFaults map[sim.NodeID][]uint64
-	// lostByFault counts the messages that each fault lost. If several faults act at the same place, the latest one
-	// counts.
-	lostByFault map[uint64]int
+	faults        faultLog
+	// view is the world of the run, nil unless the trace also observes it.
+	view *sim.View
+	// changes lists the changes of logs and reigns, in order.
+	changes []change
+	// entries holds the operation of each log entry, and decided the latest value at each position of a system with
+	// [checker.Decisions].
+	entries map[entryKey]string
+	decided map[checker.Position]string
+	// marks counts the steps that have reached each mark.
+	marks map[string]int
+	// voters lists the servers that have cast each vote.
+	voters map[ballot][]sim.NodeID
 	// states holds the last known state of each server.
 	states map[sim.NodeID]*serverState
-	// openCalls holds the text of the operation that each client has in progress, "" if it has none.
-	openCalls map[sim.NodeID]string
+	// openCalls holds the operation that each client has in progress, and returns the finished ones, with their
+	// results, by the event of the return.
+	openCalls map[sim.NodeID]operation
+	returns   map[uint64]operation
 	// highestCommit is the highest position that any server has committed. FurthestAt is the event that committed it
 	// first.
 	highestCommit checker.Position
 	FurthestAt    uint64
 }
 
+// operation is the text of an operation, with the event of its call.
+type operation struct {
+	text string
+	call uint64
+}
+
 // newCausalTrace returns an empty trace.
 func newCausalTrace(w words) *causalTrace {
 	return &causalTrace{
-		Words: w, Events: make([]event, 1), last: make(map[sim.NodeID]uint64), lossFaults: make(map[faultTouch]uint64),
-		pendingFaults: make(map[sim.NodeID][]uint64), lostByFault: make(map[uint64]int),
-		states: make(map[sim.NodeID]*serverState), openCalls: make(map[sim.NodeID]string),
+		Words: w, Events: make([]event, 1), last: map[sim.NodeID]uint64{}, pendingFaults: map[sim.NodeID][]uint64{},
+		faults: faultLog{outages: map[sim.Touch]*outage{}, byFault: map[uint64][]*outage{},
+			lastDropped: map[string]dropped{}},
+		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
+		marks:  map[string]int{},
+		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},
 	}
+}
+
+// Observe implements [sim.Observer].
+func (t *causalTrace) Observe(v sim.View, _ *sim.StepInfo) error {
+	if t.view == nil {
+		t.view = new(v)
+	}
+	return nil
 }
 
 // Trace implements [sim.Tracer].
 func (t *causalTrace) Trace(r *sim.Record) {
 	if r.Lost != "" {
-		t.traceLoss(r)
+		t.faults.addLoss(r)
 		return
 	}
 	e := event{seq: r.Seq, at: r.At, Node: r.Node, SentBy: r.SentBy}
@@ -117,7 +153,12 @@ func (t *causalTrace) Trace(r *sim.Record) {
 		if sent := t.Happening(r.SentBy); sent != nil {
 			e.isAnswer = sent.from == r.Node && !sent.isAnswer
 		}
+		t.faults.addStep(r)
 		t.describe(&e, r)
+	}
+	if r.Violation != nil {
+		e.addOutcome(didViolate)
+		e.violation, e.reasons = r.Violation.ID, ""
 	}
 	t.Events = append(t.Events, e)
 }
@@ -127,9 +168,11 @@ func (t *causalTrace) Trace(r *sim.Record) {
 func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 	e.rank, e.Said = RankPlot, []string{nemesis.Happened(r.When, r.Action)}
 	broken := brokenBy(r.Action)
+	if e.breaks = broken != 0; t.view != nil {
+		t.faults.addFault(*t.view, r)
+	}
 	var nodes []sim.NodeID
 	for _, touch := range r.Touched {
-		t.recordTouch(touch, broken, r.Seq)
 		switch {
 		case touch.To != 0:
 			t.addPendingFault(touch.To, r.Seq)
@@ -146,6 +189,9 @@ func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 	}
 	if text := r.Action.String(); len(nodes) == 1 && !strings.Contains(text, nodes[0].String()) {
 		e.target = " (" + nodes[0].String() + ")"
+		if s := t.states[nodes[0]]; s != nil && !s.leads && slices.Contains(strings.Fields(text), "leader") {
+			e.target = " (" + nodes[0].String() + ", which does not lead)"
+		}
 	}
 }
 
@@ -153,49 +199,6 @@ func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 func (t *causalTrace) addPendingFault(n sim.NodeID, fault uint64) {
 	if !slices.Contains(t.pendingFaults[n], fault) {
 		t.pendingFaults[n] = append(t.pendingFaults[n], fault)
-	}
-}
-
-// brokenBy returns the assumptions that a fault breaks. For an action that does not declare them it returns all.
-func brokenBy(a sim.Action) nemesis.Takes {
-	if f, ok := a.(nemesis.Fault); ok {
-		return f.Takes()
-	}
-	return ^nemesis.Takes(0)
-}
-
-// faultTouch is a place where a fault can lose messages: a node or a link, and whether they are lost because the
-// receiver is down or on their way to it.
-type faultTouch struct {
-	sim.Touch
-	down bool
-}
-
-// recordTouch records that the fault causes the loss of messages at touch from now on. A fault that breaks nothing,
-// such as a heal, ends all losses there.
-func (t *causalTrace) recordTouch(touch sim.Touch, broken nemesis.Takes, fault uint64) {
-	if broken == 0 {
-		delete(t.lossFaults, faultTouch{touch, false})
-		delete(t.lossFaults, faultTouch{touch, true})
-	}
-	if broken&(nemesis.TakesDelivery|nemesis.TakesStreams|nemesis.TakesLatency) != 0 {
-		t.lossFaults[faultTouch{touch, false}] = fault
-	}
-	if broken&nemesis.TakesProcesses != 0 {
-		t.lossFaults[faultTouch{touch, true}] = fault
-	}
-}
-
-// traceLoss counts the loss of a message for the fault that caused it. A loss without a fault, by a poor network, is
-// not counted.
-func (t *causalTrace) traceLoss(r *sim.Record) {
-	f := max(t.lossFaults[faultTouch{sim.Touch{From: r.From, To: r.To}, false}],
-		t.lossFaults[faultTouch{sim.Touch{From: r.To}, false}])
-	if r.Lost == "down" {
-		f = t.lossFaults[faultTouch{sim.Touch{From: r.To}, true}]
-	}
-	if f != 0 {
-		t.lostByFault[f]++
 	}
 }
 
@@ -242,14 +245,8 @@ func (t *causalTrace) withCauses(roots map[uint64]rank) []bool {
 func (t *causalTrace) Roots(r *harness.Report) map[uint64]rank {
 	roots := make(map[uint64]rank)
 	if v := r.Violation; v != nil {
-		for word := range strings.FieldsFuncSeq(v.Detail, notInNodeName) {
-			if n, ok := sim.ParseNodeID(word); ok {
-				roots[t.last[n]] = rankNone
-			}
-		}
-		if e := t.Happening(v.Seq); e != nil && v.ID == harness.Livelock {
-			e.addOutcome(didViolate)
-			e.Said = append(e.Said, fmt.Sprintf("repeats %s without end", e.kind))
+		for _, n := range namedNodes(v.Detail) {
+			roots[t.last[n]] = rankNone
 		}
 		roots[t.FurthestAt], roots[v.Seq] = RankTurn, RankPlot
 		return roots
@@ -282,8 +279,8 @@ func (t *causalTrace) showServers(roots map[uint64]rank) {
 		if e == nil || e.outcomes&didReturn == 0 {
 			continue
 		}
-		answer := t.Happening(e.SentBy)
-		if answer == nil || answer.Node.IsClient() {
+		answer := t.answerOf(e)
+		if answer == nil || e.kind == sim.Closed {
 			continue
 		}
 		answer.rank = max(answer.rank, rankStep)
@@ -305,6 +302,16 @@ func (t *causalTrace) raiseSimilar(e *event) {
 			earlier.rank = max(earlier.rank, rankStep)
 		}
 	}
+}
+
+// namedNodes returns the nodes that a text names, in order.
+func namedNodes(text string) (nodes []sim.NodeID) {
+	for word := range strings.FieldsFuncSeq(text, notInNodeName) {
+		if n, ok := sim.ParseNodeID(word); ok && n != 0 {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
 }
 
 // notInNodeName reports whether c cannot be part of a node's name, such as "n1".

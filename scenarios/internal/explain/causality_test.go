@@ -4,53 +4,31 @@ import (
 	"strings"
 	"testing"
 
-	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/sim"
 )
 
-func TestSliceNamesTheEventOfALivelock(t *testing.T) {
-	trace := newCausalTrace(words{})
-	trace.Events = append(trace.Events, event{seq: 1, Node: sim.Server(1), kind: sim.TaskRun})
-	v := &sim.Violation{ID: harness.Livelock, Seq: 1}
-	r := &harness.Report{Result: &sim.Result{Violation: v}, Violations: []*sim.Violation{v}}
-	if text := trace.slice(r).String(); !strings.Contains(text, "n1  repeats TaskRun without end\n") {
-		t.Errorf("the slice does not name the event of the livelock:\n%s", text)
-	}
-}
-
-func TestLossesCountForTheLatestFaultOnTheWay(t *testing.T) {
+func TestALivelockShowsItsLoopOnce(t *testing.T) {
 	n1, n2 := sim.Server(1), sim.Server(2)
-	trace := newCausalTrace(words{})
-	fault := uint64(0)
-	hit := func(text string, touched ...sim.Touch) uint64 {
-		f, err := nemesis.ParseFault(text)
-		if err != nil {
-			t.Fatal(err)
+	for want, loop := range map[string][]event{
+		"n1  TaskRun (at least 99 times since 0.000000s)\n": {{Node: n1, kind: sim.TaskRun}},
+		"n1  <- n2 Refusal (at least 49 times since 0.000000s)\n" +
+			"  t=0.000000s   n2  <- n1 Chunk (at least 50 times since 0.000000s)\n": {
+			{Node: n2, from: n1, kind: sim.Receive, input: "Chunk"},
+			{Node: n1, from: n2, kind: sim.Receive, input: "Refusal"},
+		},
+	} {
+		trace := newCausalTrace(words{})
+		for i := range 100 {
+			e := loop[i%len(loop)]
+			e.seq = uint64(i + 1)
+			trace.Events = append(trace.Events, e)
 		}
-		fault++
-		trace.Trace(&sim.Record{StepInfo: &sim.StepInfo{Seq: fault, Action: f}, Touched: touched})
-		return fault
-	}
-	lose := func(why string) { trace.Trace(&sim.Record{StepInfo: &sim.StepInfo{}, Lost: why, From: n1, To: n2}) }
-	want := make(map[uint64]int)
-	link, node := sim.Touch{From: n1, To: n2}, sim.Touch{From: n2}
-	lose("lost")
-	cut := hit("cut n1 -> n2", link)
-	hit("drift n2 100ppm", node)
-	lose("cut")
-	crash := hit("crash n2", node)
-	lose("cut")
-	lose("down")
-	hit("restart n2", node)
-	lose("down")
-	lose("cut")
-	hit("heal", link)
-	lose("lost")
-	want[cut], want[crash] = 3, 1
-	for seq := range fault + 1 {
-		if trace.lostByFault[seq] != want[seq] {
-			t.Errorf("%d messages are lost by fault %d, want %d", trace.lostByFault[seq], seq, want[seq])
+		v := &sim.Violation{ID: harness.Livelock, Seq: 100}
+		s := trace.investigate(&harness.Report{Result: &sim.Result{Violation: v},
+			Violations: []*sim.Violation{v}}).slice()
+		if !strings.HasSuffix(s.String(), want) || len(s.Loop) != len(loop) || len(s.Cause) != len(loop) {
+			t.Errorf("the slice opens with %v, and does not end with %q:\n%s", s.Cause, want, s)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -39,6 +40,8 @@ const (
 	didAppend
 	// didCommit: a server was the first to commit an entry.
 	didCommit
+	// didLose: a lossy link or a rule dropped a message of the step.
+	didLose
 	// didCall, didReturn: an operation of a client began, or ended.
 	didCall
 	didReturn
@@ -56,7 +59,7 @@ func (kind outcomeSet) rank() rank {
 	switch kind {
 	case didRedirect, didLearn:
 		return rankDetail
-	case didAppend, didCommit:
+	case didAppend, didCommit, didLose:
 		return rankStep
 	case didCall, didReturn:
 		return rankAct
@@ -76,15 +79,24 @@ type words struct {
 	Marks map[string]string
 	// replica returns a view of a server's log, or nil if the log cannot be read.
 	replica checker.Adapter
+	// entry returns the name and the operation of a log entry.
+	entry func(sim.Machine, checker.Position) (name, text string)
+	// system holds the parts of the system in the current run.
+	system *harness.System
 }
 
 // serverState is the state of a server after its last event.
 type serverState struct {
-	starts          int
-	down            bool
-	reign           sim.Reign
-	leads           bool
-	last, committed checker.Position
+	starts                          int
+	down                            bool
+	reign                           sim.Reign
+	leads                           bool
+	first, last, committed, applied checker.Position
+	// items is its state according to [harness.Eventual], sorted.
+	items []string
+	vote  ballot
+	// decisions is the length of its list in [checker.Decisions].
+	decisions int
 	// reigns holds the reign of each entry, indexed by position.
 	reigns []sim.Reign
 }
@@ -105,29 +117,32 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 		decided = didDecide
 	}
 	// Decisions about a client's request matter only while its operation is in progress.
-	if decided == didDecide || t.openCalls[client] != "" {
+	if decided == didDecide || t.openCalls[client].call != 0 {
 		r.Notes(func(reason, decision string) {
 			add(decided, "%s -> %s", reason, decision)
-			e.reasons += reason + "\n"
+			e.reasons, e.decision = e.reasons+reason+"\n", Shortened(reason+" -> "+decision, maxSliceText)
 		})
 	}
 	if !r.Node.IsClient() {
 		t.describeServer(e, r, add)
 	}
-	if r.Violation != nil {
-		e.addOutcome(didViolate)
-		e.violation = r.Violation.ID
+	if r.Violation != nil && !isStall(r.Violation.ID) {
+		t.describeViolation(e, r)
 	}
-	if external {
+	if external && r.Violation == nil {
 		t.foldSync(e, r)
 	}
-	e.wrote = writesToDisk(r.Effects)
+	if e.wrote = writesToDisk(r.Effects); e.wrote {
+		e.disk = describeFiles(r.Effects)
+		e.waits = slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
+			return f.Kind == sim.EffectSendSafe && f.To.IsClient()
+		})
+	}
 	if e.wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
 		e.reasons = ""
 	}
-	if e.rank > rankNone || r.Node.IsClient() || answersClient(r.Effects) {
-		e.input = Shortened(describeInput(r), maxSliceText)
-	}
+	e.input = Shortened(describeInput(r), maxSliceText)
+	e.input += t.describeAge(e)
 }
 
 // addOutcome adds a kind of outcome, and raises the rank accordingly.
@@ -169,11 +184,15 @@ func describeInput(r *sim.Record) string {
 		if slices.ContainsFunc(r.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectReturn }) {
 			return "" // the operation returns the content of the message
 		}
-		return fmt.Sprintf("%s %s", r.Event.Msg.Kind(), r.Event.Msg)
+		return strings.TrimSpace(r.Event.Msg.Kind() + " " + r.Event.Msg.String())
 	case sim.Opened, sim.Closed:
 		return r.Event.Kind.String() + " channel"
 	case sim.SyncFailed, sim.WriteFailed:
 		return r.Event.String()
+	case sim.Synced, sim.Timeout:
+		if r.Violation != nil && !isStall(r.Violation.ID) {
+			return map[sim.EventKind]string{sim.Synced: "a sync ends", sim.Timeout: "a timer fires"}[r.Event.Kind]
+		}
 	}
 	return ""
 }
@@ -186,15 +205,18 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 	for i := range r.Effects {
 		switch f := &r.Effects[i]; f.Kind {
 		case sim.EffectInvoke:
-			t.openCalls[r.Node] = fmt.Sprint(f.Value)
+			t.openCalls[r.Node] = operation{fmt.Sprint(f.Value), r.Seq}
 			add(didCall, "calls %v", f.Value)
 		case sim.EffectReturn:
 			var got any = f.Outcome
 			if f.Outcome == sim.OK {
 				got = f.Value
 			}
-			add(didReturn, "%s -> %v", Shortened(t.openCalls[r.Node], MaxSliceCall), got)
-			t.openCalls[r.Node] = ""
+			op := t.openCalls[r.Node]
+			add(didReturn, "%s -> %v", Shortened(op.text, MaxSliceCall), got)
+			op.text = Shortened(op.text, maxSliceText) + " -> " + Shortened(fmt.Sprint(got), maxSliceText)
+			t.returns[r.Seq] = op
+			delete(t.openCalls, r.Node)
 		}
 	}
 }
@@ -208,51 +230,108 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 	}
 	switch r.Event.Kind {
 	case sim.Crashed:
-		s.leads, s.committed, s.down = false, 0, true
+		s.committed, s.down = 0, true // leads stays until the next start, for the text of the fault
 		return
 	case sim.Start:
-		s.down = false
+		s.down, s.leads, s.decisions = false, false, 0
 		if s.starts++; s.starts > 1 && !t.Restarts(e) {
 			add(didTurn, "starts again")
 		}
 	case sim.SyncFailed, sim.WriteFailed:
-		add(didTurn, "is told that its disk fails")
+		add(didTurn, "gets a disk error")
 	}
 	for i := range r.Effects {
 		switch f := &r.Effects[i]; f.Kind {
 		case sim.EffectMark:
-			if w, ok := t.Words.Marks[f.Name]; ok {
-				add(didTurn, "%s", w)
-			} else if t.Words.Marks == nil {
-				add(didTurn, "reaches %s", f.Name)
-			}
+			t.describeMark(f.Name, add)
 		case sim.EffectExit:
 			add(didTurn, "stops: %s", f.Name)
 		}
 	}
+	vote := s.vote
+	if r.Machine != nil && !r.RefusesStart() {
+		t.describeState(s, e, r, add)
+	}
+	promises := e.outcomes&didAppend != 0 || s.vote != vote
+	if promises && (!s.leads || e.from.IsClient()) && repliesEarly(r) { // a leader may replicate while it syncs
+		add(didDecide, "replies before its write is synced")
+	}
+}
+
+// rareMark is the number of times that a mark without a description counts as a turning point.
+const rareMark = 3
+
+// describeMark adds a mark that the step has reached.
+func (t *causalTrace) describeMark(name string, add addFunc) {
+	t.marks[name]++
+	switch text, described := t.Words.Marks[name]; {
+	case described:
+		add(didTurn, "%s", text)
+	case t.Words.Marks != nil:
+	case t.marks[name] <= rareMark:
+		add(didTurn, "reaches %s", name)
+	default:
+		add(didDecide, "reaches %s", name)
+	}
+}
+
+// describeState adds the changes of a running server's role and log.
+func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add addFunc) {
 	leader, _ := r.Machine.(sim.Leader)
 	replica := t.Words.replica(r.Machine)
 	if replica != nil {
 		leader = replica
+		t.traceVote(s, replica, e)
 	}
 	if leader != nil {
-		t.describeLeadership(s, leader, add)
+		t.describeLeadership(s, leader, e, add)
 	}
 	switch {
 	case replica != nil:
 		t.describeLog(s, replica, e, add)
+		t.describeEntries(s, r.Machine, e)
 		t.describeCommit(s, replica, e)
+		t.traceApplied(s, replica, e)
+		if e.kind == sim.Start && s.starts > 1 {
+			add(didTurn, "recovers %s %d and a log up to %d", t.Words.reign, s.reign, s.last)
+		}
 	case writesToDisk(r.Effects): // its log cannot be read, so its writes are all that can be shown
 		describeWrites(r.Effects, add)
 	}
+	if state := t.Words.system.Eventual.State; state != nil {
+		describeItems(s, state(r.Machine), add)
+	}
+	if decisions := t.Words.system.Decisions.Of; replica == nil && decisions != nil {
+		t.describeDecisions(s, decisions(r.Machine), e, add)
+	}
+}
+
+// describeEntries records the operations of the entries that the server has appended. They are shown if they are new,
+// and do not come from a client's message.
+func (t *causalTrace) describeEntries(s *serverState, m sim.Machine, e *event) {
+	if e.appended.to == 0 {
+		return
+	}
+	fresh := false
+	for p := e.appended.from; p <= e.appended.to; p++ {
+		if key := (entryKey{p, s.reigns[p]}); t.entries[key] == "" {
+			_, text := t.Words.entry(m, p)
+			t.entries[key], fresh = Shortened(text, maxSliceText), fresh || text != ""
+		}
+	}
+	if fresh && !e.from.IsClient() {
+		e.newEntries = t.contents(s, e.appended)
+	}
+	t.addChange(e, entryAppended, e.appended, "")
 }
 
 // describeLeadership adds an outcome if the server began or ceased to lead.
-func (t *causalTrace) describeLeadership(s *serverState, leader sim.Leader, add addFunc) {
+func (t *causalTrace) describeLeadership(s *serverState, leader sim.Leader, e *event, add addFunc) {
 	reign, leads := leader.Reign()
 	switch {
 	case leads && (!s.leads || reign != s.reign):
 		add(didTurn, "leads %s %d", t.Words.reign, reign)
+		t.traceElection(e, reign)
 	case s.leads && !leads:
 		add(didTurn, "no longer leads %s %d", t.Words.reign, s.reign)
 	}
@@ -270,7 +349,9 @@ func (t *causalTrace) describeLog(s *serverState, replica checker.Replica, e *ev
 		}
 	}
 	if agreed < s.last {
-		add(didTurn, "loses %s", span{agreed + 1, s.last})
+		lost := span{agreed + 1, s.last}
+		add(didTurn, "loses %s%s", lost, t.contents(s, lost))
+		t.addChange(e, entryRemoved, lost, "")
 	}
 	if last > agreed {
 		e.addOutcome(didAppend)
@@ -292,7 +373,9 @@ func (t *causalTrace) describeCommit(s *serverState, replica checker.Replica, e 
 	case c > t.highestCommit:
 		e.addOutcome(didCommit)
 		e.committed, e.holders = span{t.highestCommit + 1, c}, t.holders(s, c, e.Node)
-		t.highestCommit, t.FurthestAt = c, e.seq
+		t.highestCommit, t.FurthestAt, e.committedEntries = c, e.seq, t.contents(s, e.committed)
+		t.addChange(e, entryCommitted, e.committed, fmt.Sprintf("commits entry %s%s, in the log of %s", e.committed,
+			e.committedEntries, t.count(t.holders(s, c, 0))))
 	case c > s.committed:
 		e.addOutcome(didLearn)
 		e.learned = span{s.committed + 1, c}

@@ -14,7 +14,9 @@ func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return r, trace.slice(r), nil
+	q := trace.investigate(r)
+	q.showDivergence(c)
+	return r, q.slice(), nil
 }
 
 // Follow runs the case and returns the report and the causal trace of the run. It fails if the run has no verdict or no
@@ -22,7 +24,7 @@ func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
 func Follow(c *harness.Case) (*harness.Report, *causalTrace, error) {
 	runner := c.Runner()
 	trace := TrailOf(runner)
-	r, err := runner.RunCase(c, harness.Options{Story: true, Trace: trace})
+	r, err := runner.RunCase(c, harness.Options{Story: true, Trace: trace, Watch: trace})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -38,5 +40,6 @@ func Follow(c *harness.Case) (*harness.Report, *causalTrace, error) {
 // TrailOf returns an empty causal trace, to be passed to the next run of runner.
 func TrailOf(runner *harness.Runner) *causalTrace {
 	p := &runner.Scenario.System.Protocol
-	return newCausalTrace(words{reign: cmp.Or(p.Reign, "reign"), Marks: p.Marks, replica: runner.Host.Replica})
+	return newCausalTrace(words{reign: cmp.Or(p.Reign, "reign"), Marks: p.Marks, replica: runner.Host.Replica,
+		entry: runner.Host.Entry, system: runner.Host.System()})
 }

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -20,11 +21,31 @@ func changesOf(effects []sim.Effect) (texts []string) {
 	return slices.Compact(texts)
 }
 
-// describeWrites adds the last changes that a step made to a volume, or only that it wrote to its disk.
+// describeFiles lists the files that a step changes, and its syncs, in order: "writes log, starts a sync".
+func describeFiles(effects []sim.Effect) string {
+	var texts []string
+	for _, f := range effects {
+		switch f.Kind {
+		case sim.EffectAppend, sim.EffectReplace:
+			texts = append(texts, "writes "+f.Name)
+		case sim.EffectTruncate:
+			texts = append(texts, "truncates "+f.Name)
+		case sim.EffectRemove:
+			texts = append(texts, "removes "+f.Name)
+		case sim.EffectSync:
+			if texts != nil {
+				texts = append(texts, "starts a sync")
+			}
+		}
+	}
+	return Shortened(strings.Join(slices.Compact(texts), ", "), maxSliceText)
+}
+
+// describeWrites adds the last changes that a step made to a volume, or else the files that it wrote.
 func describeWrites(effects []sim.Effect, add addFunc) {
 	changes := changesOf(effects)
 	if len(changes) == 0 {
-		add(didAppend, "writes")
+		add(didAppend, "%s", cmp.Or(describeFiles(effects), "writes"))
 	} else if excess := len(changes) - maxChanges; excess > 0 {
 		add(didAppend, "makes %d changes to files", excess+1)
 		changes = changes[excess+1:]
@@ -52,6 +73,7 @@ func (t *causalTrace) foldSync(e *event, r *sim.Record) {
 	}
 	if last := len(head.Said) - 1; last >= 0 && head.Said[last] == "starts fsync "+file {
 		head.Said = slices.Concat(head.Said[:last], []string{"syncs " + file}, e.Said[1:])
+		head.merged = append(head.merged, &event{seq: e.seq, at: e.at, Node: e.Node})
 		e.Said, e.outcomes, e.rank, e.quietSince = nil, 0, rankNone, min(e.quietSince, head.seq)
 	}
 }

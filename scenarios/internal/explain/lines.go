@@ -11,10 +11,11 @@ import (
 
 // lineKey is the key by which events are put on one line: the line shows several nodes that received and did the same.
 // Events on one line have the same text, and their inputs were sent by the same event. Events without a sender share a
-// line if they happened at the same instant. Decisions that led to nothing but messages share a line whatever sent
-// their inputs, and at any time, as long as there is no turning point between them.
+// line if they happened at the same instant. Decisions that led to nothing but messages share a line if their
+// inputs came from the same node, as long as there is no turning point between them.
 type lineKey struct {
 	sentBy uint64
+	from   sim.NodeID
 	at     sim.Time
 	// turns is the number of turning points before the event.
 	turns       int
@@ -45,7 +46,8 @@ func linesOf(events []*event) []sliceLine {
 		l := newLine(alike)
 		if n := len(all); n > 0 && all[n-1].continuesWith(&l) {
 			all[n-1].Text += "; " + l.Text
-			all[n-1].rank = max(all[n-1].rank, l.rank)
+			all[n-1].rank, all[n-1].pinned = max(all[n-1].rank, l.rank), all[n-1].pinned || l.pinned
+			all[n-1].Until, all[n-1].Steps = max(all[n-1].Until, l.Until), append(all[n-1].Steps, l.Steps...)
 			continue
 		}
 		all = append(all, l)
@@ -57,9 +59,9 @@ func linesOf(events []*event) []sliceLine {
 // lines would otherwise mislead: if a later line already shows an event of the same node, or the event that sent the
 // input of e. Faults and events of clients never share a line.
 func (t *lineBuilder) place(e *event) {
-	key := lineKey{sentBy: e.SentBy, input: e.input, text: e.outcomeText()}
+	key := lineKey{sentBy: e.SentBy, from: e.from, input: e.input, text: e.outcomeText()}
 	switch {
-	case e.outcomes == didDecide && e.reasons != "" && e.rank < RankTurn:
+	case e.outcomes == didDecide && e.reasons != "" && e.from != 0 && e.rank < RankTurn:
 		key.sentBy, key.turns = 0, t.turns
 	case e.SentBy == 0:
 		key.at = e.at
@@ -88,8 +90,10 @@ func newLine(events []*event) sliceLine {
 	first := events[0]
 	l := sliceLine{first: first}
 	l.Seq, l.At, l.What, l.Text = first.seq, first.at, first.input, first.outcomeText()
+	l.Since = first.at
 	for _, e := range slices.Concat(events, first.merged) {
-		l.rank = max(l.rank, e.rank)
+		l.rank, l.pinned, l.Steps = max(l.rank, e.rank), l.pinned || e.pinned, append(l.Steps, e.seq)
+		l.Since, l.Until = min(l.Since, e.at), max(l.Until, e.at)
 		if e.Node != 0 {
 			l.Nodes = append(l.Nodes, e.Node)
 		}
@@ -105,9 +109,9 @@ func newLine(events []*event) sliceLine {
 func (e *event) outcomeText() string {
 	said := slices.Clone(e.Said)
 	if e.appended.to > 0 {
-		said = append(said, "appends "+e.appended.String())
+		said = append(said, "appends "+e.appended.String()+e.newEntries)
 	}
-	switch text := e.committed.String(); {
+	switch text := e.committed.String() + e.committedEntries; {
 	case e.committed.to == 0:
 	case len(e.holders) > 0:
 		said = append(said, fmt.Sprintf("commits %s with %s", text, harness.Names(e.holders)))
@@ -117,10 +121,11 @@ func (e *event) outcomeText() string {
 	switch text := e.learned.String(); {
 	case e.learned.to == 0:
 	case e.learned.from == e.learned.to:
-		said = append(said, fmt.Sprintf("knows that %s is committed", text))
+		said = append(said, fmt.Sprintf("learns that %s is committed", text))
 	default:
-		said = append(said, fmt.Sprintf("knows that %s are committed", text))
+		said = append(said, fmt.Sprintf("learns that %s are committed", text))
 	}
+	said = append(said, e.finally...)
 	if e.violation != "" {
 		said = append(said, "VIOLATION "+e.violation)
 	}

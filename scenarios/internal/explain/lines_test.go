@@ -41,12 +41,13 @@ func TestEqualDecisionsShareALineUntilATurningPoint(t *testing.T) {
 			rank: rankDecision, reasons: "a better vote", Said: []string{"a better vote -> vote for n3"}}
 	}
 	wantLines(t, []*event{
-		votes(n1, n3, 1), votes(n2, n1, 2),
+		votes(n1, n3, 1), votes(n2, n3, 2), votes(n2, n1, 2),
 		{Node: n3, outcomes: didTurn, rank: RankTurn, Said: []string{"leads"}},
 		votes(n1, n3, 3),
 		{Node: n1, at: 1, Said: []string{"closes"}},
 		votes(n1, n3, 3), votes(n2, n3, 3),
-	}, "n1 n2 | <- n1 n3 vote n3: a better vote -> vote for n3", "n3 | leads",
+	}, "n1 n2 | <- n3 vote n3: a better vote -> vote for n3", "n2 | <- n1 vote n3: a better vote -> vote for n3",
+		"n3 | leads",
 		"n1 | <- n3 vote n3: a better vote -> vote for n3", "n1 | closes",
 		"n1 n2 | <- n3 vote n3: a better vote -> vote for n3")
 }

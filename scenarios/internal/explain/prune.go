@@ -77,7 +77,7 @@ func (t *pruner) implied(e *event) bool {
 	case e.rank == rankNone: // it is here only because the node wrote to its disk
 		later.addDecision(e)
 		return true
-	case e.rank > rankDecision || e.serves:
+	case e.rank > rankDecision || e.serves || e.pinned:
 	case e.reasons != "" && (slices.Contains(later.reasons, e.reasons) || e.Node.IsClient() && later.reasons != nil):
 		return true
 	case e.outcomes == didRedirect && !e.Node.IsClient() && t.laterOf(e.from).any,
@@ -168,15 +168,33 @@ func (t *pruner) mergeIntoNext(e *event) bool {
 	}
 	next := t.events[len(t.events)-1]
 	switch {
-	case e.Node != next.Node || e.outcomes != next.outcomes:
+	case e.Node != next.Node || e.outcomes != next.outcomes || next.pinned:
 		return false
-	case e.outcomes == didCommit:
+	case e.outcomes == didCommit && e.committed.to+1 == next.committed.from &&
+		e.committedEntries+next.committedEntries == "":
 		next.committed.from = e.committed.from
+		next.merged = append(next.merged, &event{seq: e.seq, at: e.at, Node: e.Node})
 		return true
-	case e.outcomes == didAppend && e.input != "" && e.input == next.input:
+	case e.outcomes == didAppend && e.input != "" && e.input == next.input && next.newEntries == "" &&
+		e.appended.to+1 == next.appended.from:
 		next.appended.from = e.appended.from
 		next.merged = append(next.merged, e)
 		return true
 	}
 	return false
+}
+
+// withoutRepeatedContents removes the operations from the text of each commit whose append by the same server is among
+// the events, unless the commit is evidence.
+func withoutRepeatedContents(events []*event) []*event {
+	appended := map[checker.Position]sim.NodeID{}
+	for _, e := range events {
+		if e.newEntries != "" || e.from.IsClient() {
+			appended[e.appended.to] = e.Node
+		}
+		if !e.pinned && appended[e.committed.to] == e.Node {
+			e.committedEntries = ""
+		}
+	}
+	return events
 }

@@ -1,13 +1,11 @@
 package explain
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
 	"schism/sim"
-	"schism/sim/printable"
 )
 
 // MaxSliceLines is the maximum number of lines of a slice.
@@ -19,18 +17,27 @@ type sliceLine struct {
 	rank rank
 	// first is the first event on the line.
 	first *event
+	// score is the relevance to the violation. related is set if the line is about the same data, and pinned if it
+	// shows evidence.
+	score           int
+	related, pinned bool
 }
 
-// slice returns the slice of the first violation of r, the report of the run that t has recorded. It may be called only
-// once, since it completes the ranks and texts of the recorded events.
-func (t *causalTrace) slice(r *harness.Report) *harness.Slice {
+// slice returns the events that led to the violation. It may be called only once for a trace, since it completes the
+// ranks and texts of the recorded events.
+func (q *inquiry) slice() *harness.Slice {
+	t, r := q.causalTrace, q.report
+	loop := q.loop()
+	t.describeFaults(r)
 	roots := t.Roots(r)
+	q.pin(roots)
 	for seq, least := range roots { // order: each root is a different event
 		if e := t.Happening(seq); e != nil && e.rank > rankNone {
 			e.rank = max(e.rank, least)
 		}
 	}
 	t.showServers(roots)
+	q.showContext(roots)
 	in := t.withCauses(roots)
 	s := &harness.Slice{Events: len(t.Events) - 1}
 	var kept []*event
@@ -42,14 +49,20 @@ func (t *causalTrace) slice(r *harness.Report) *harness.Slice {
 			}
 		}
 	}
-	t.describeFaults(r)
-	lines := linesOf(t.prune(kept))
+	lines := linesOf(withoutRepeatedContents(t.prune(kept)))
+	q.score(lines)
 	if isAbsence(r) {
-		lines = foldRepeats(lines, func(k rank) bool { return k < RankPlot })
-	} else {
-		lines = foldRepeats(lines, func(k rank) bool { return k == rankAct })
+		lines = foldRepeats(lines, func(l sliceLine) bool { return l.rank < RankPlot })
+	} else if len(lines) > MaxSliceLines {
+		lines = foldRepeats(lines, func(l sliceLine) bool { return l.rank == rankAct || l.rank == rankDecision })
 	}
-	lines, s.Left = thin(lines)
+	if len(lines) > MaxSliceLines {
+		lines, s.Left = withoutRoutine(lines)
+	}
+	lines, left := thin(lines)
+	s.Left += left
+	s.Cause = q.cause(lines, loop)
+	lines, s.Loop = showOnce(lines, loop)
 	for _, l := range lines {
 		s.Lines = append(s.Lines, l.SliceLine)
 	}
@@ -60,35 +73,27 @@ func (t *causalTrace) slice(r *harness.Report) *harness.Slice {
 // leader.
 func isAbsence(r *harness.Report) bool {
 	if v := r.Violation; v != nil {
-		return v.ID == harness.Livelock || strings.HasPrefix(v.ID, "liveness-") || strings.HasPrefix(v.ID, "service-")
+		return isStall(v.ID)
 	}
 	judged := r.Judged()
 	return len(judged.Core) == 0 || judged.Seen == sim.StillOpen
 }
 
-// foldRepeats shows repeated lines once: of several lines that differ in numbers only, it keeps the last and counts the
-// others there. It does so for the ranks that folds accepts.
-//
-// These are operations that the violation is not about, such as a client's regular reads. If the violation is that
-// something never happened, they are all ranks below RankPlot: neither the number of failed attempts nor the servers
-// that made them explain it. It does matter who led and which client got an answer, so such lines must also agree in
-// their nodes.
-func foldRepeats(lines []sliceLine, folds func(k rank) bool) []sliceLine {
+// foldRepeats shows repeated lines once: of several lines with the same nodes and senders that differ in numbers only,
+// it keeps the last and counts the others there. It does so for the lines that folds accepts, unless they are pinned.
+func foldRepeats(lines []sliceLine, folds func(sliceLine) bool) []sliceLine {
 	last := make(map[string]int)
 	var kept []sliceLine
 	for _, l := range slices.Backward(lines) {
-		if !folds(l.rank) {
+		if l.pinned || !folds(l) {
 			kept = append(kept, l)
 			continue
 		}
-		key := strings.Map(dropDigit, l.Words())
-		if l.rank == RankTurn || l.Nodes[0].IsClient() {
-			key = l.Who() + key
-		}
+		key := l.Who() + harness.Names(l.From) + strings.Map(dropDigit, l.Words())
 		if i, ok := last[key]; ok {
 			kept[i].Times++
 			kept[i].Varied = kept[i].Varied || l.What != kept[i].What || l.Text != kept[i].Text
-			kept[i].Nodes, kept[i].From = union(kept[i].Nodes, l.Nodes), union(kept[i].From, l.From)
+			kept[i].Since = l.Since
 			continue
 		}
 		last[key] = len(kept)
@@ -120,48 +125,4 @@ func (t *causalTrace) Happening(seq uint64) *event {
 		return nil
 	}
 	return &t.Events[seq]
-}
-
-// describeFaults adds to the text of each fault what it did in this run: the groups of servers that it separated, and
-// the number of messages that it lost.
-func (t *causalTrace) describeFaults(r *harness.Report) {
-	i := 0
-	for _, f := range r.Applied {
-		e := t.Happening(f.Seq)
-		for i < len(r.Moments) && (r.Moments[i].Node != 0 || r.Moments[i].At < f.At) {
-			i++
-		}
-		if e == nil {
-			continue
-		}
-		if i < len(r.Moments) && strings.HasPrefix(r.Moments[i].Text, f.What.String()) {
-			e.Said[0] = r.Moments[i].Text
-			i++
-		}
-		e.Said[0] += e.target
-		switch n := t.lostByFault[f.Seq]; {
-		case n == 1:
-			e.Said = append(e.Said, "a message is lost")
-		case n > 1:
-			e.Said = append(e.Said, fmt.Sprintf("%s %s lost", printable.Count(n, "message"),
-				printable.Plural(n, "is", "are")))
-		}
-	}
-}
-
-// thin removes lines until at most [MaxSliceLines] are left, those of the lowest rank first, and among these the
-// earliest. It returns the remaining lines and the number of those removed.
-func thin(lines []sliceLine) ([]sliceLine, int) {
-	left := max(0, len(lines)-MaxSliceLines)
-	excess := left
-	for r := rankNone; excess > 0; r++ {
-		lines = slices.DeleteFunc(lines, func(l sliceLine) bool {
-			if l.rank != r || excess == 0 {
-				return false
-			}
-			excess--
-			return true
-		})
-	}
-	return lines, left
 }

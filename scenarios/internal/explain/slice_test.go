@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,7 +35,7 @@ func TestAbsencesAreViolationsOfWhatNeverHappened(t *testing.T) {
 	}
 }
 
-func TestThinRemovesTheLowestRanksFirst(t *testing.T) {
+func TestThinRemovesTheLowestScoresFirst(t *testing.T) {
 	var lines []sliceLine
 	for i := range MaxSliceLines + 5 {
 		r := RankPlot
@@ -43,7 +44,7 @@ func TestThinRemovesTheLowestRanksFirst(t *testing.T) {
 		} else if i == 7 {
 			r = rankDetail
 		}
-		lines = append(lines, sliceLine{SliceLine: harness.SliceLine{Seq: uint64(i)}, rank: r})
+		lines = append(lines, sliceLine{SliceLine: harness.SliceLine{Seq: uint64(i), Nodes: nodes(1)}, score: int(r)})
 	}
 	lines, left := thin(lines)
 	for _, l := range lines {
@@ -56,27 +57,45 @@ func TestThinRemovesTheLowestRanksFirst(t *testing.T) {
 	}
 }
 
-func TestRepeatedAttemptsAreShownOnce(t *testing.T) {
-	n1, n2, both, c1, c2 := nodes(1), nodes(2), nodes(1, 2), []sim.NodeID{sim.Client(1)}, []sim.NodeID{sim.Client(2)}
-	lines := []sliceLine{
-		{harness.SliceLine{Seq: 1, Text: "split 1"}, RankPlot, nil},
-		{harness.SliceLine{Seq: 2, Nodes: n1, From: n2, What: "RequestVote t1", Text: "no"}, rankDecision, nil},
-		{harness.SliceLine{Seq: 3, Nodes: n2, From: n1, What: "RequestVote t12", Text: "no"}, rankDecision, nil},
-		{harness.SliceLine{Seq: 4, Nodes: n1, Text: "leads term 1"}, RankTurn, nil},
-		{harness.SliceLine{Seq: 5, Nodes: n2, Text: "leads term 2"}, RankTurn, nil},
-		{harness.SliceLine{Seq: 6, Nodes: n1, From: n2, What: "RequestVote t12", Text: "yes"}, rankDecision, nil},
-		{harness.SliceLine{Seq: 7, Nodes: n1, From: n2, What: "RequestVote t13", Text: "no"}, rankDecision, nil},
-		{harness.SliceLine{Seq: 8, Nodes: n2, Text: "leads term 3"}, RankTurn, nil},
-		{harness.SliceLine{Seq: 9, Text: "split 2"}, RankPlot, nil},
-		{harness.SliceLine{Seq: 10, Nodes: c1, Text: "calls get x"}, rankAct, nil},
-		{harness.SliceLine{Seq: 11, Nodes: c2, Text: "calls get x"}, rankAct, nil},
-		{harness.SliceLine{Seq: 12, Nodes: c1, Text: "calls get x"}, rankAct, nil},
+func TestThinKeepsEvidenceAndLimitsFaults(t *testing.T) {
+	lines := []sliceLine{{SliceLine: harness.SliceLine{Nodes: nodes(1)}, pinned: true}}
+	for range MaxSliceLines {
+		lines = append(lines, sliceLine{score: 9}, sliceLine{SliceLine: harness.SliceLine{Nodes: nodes(2)}, score: 1})
 	}
-	want := []sliceLine{lines[0], lines[3], lines[5], lines[6], lines[7], lines[8], lines[10], lines[11]}
-	want[1].Times, want[2].Times, want[3].Times, want[4].Times, want[6].Times, want[7].Times = 1, 1, 3, 2, 1, 2
-	want[3].Nodes, want[3].From = both, both
-	want[3].Varied, want[4].Varied = true, true
-	got := foldRepeats(lines, func(k rank) bool { return k < RankPlot })
+	lines, _ = thin(lines)
+	pinned := lines[0].pinned
+	if faults := slices.DeleteFunc(lines, func(l sliceLine) bool { return l.Nodes != nil }); !pinned ||
+		len(faults) != maxFaults {
+		t.Errorf("the evidence is kept: %v; %d faults are kept", pinned, len(faults))
+	}
+}
+
+func TestRepeatedAttemptsAreShownOnce(t *testing.T) {
+	n1, n2, c1, c2 := nodes(1), nodes(2), []sim.NodeID{sim.Client(1)}, []sim.NodeID{sim.Client(2)}
+	lines := []sliceLine{
+		{SliceLine: harness.SliceLine{Seq: 1, Text: "split 1"}, rank: RankPlot},
+		{SliceLine: harness.SliceLine{Seq: 2, Nodes: n1, From: n2, What: "RequestVote t1", Text: "no"},
+			rank: rankDecision},
+		{SliceLine: harness.SliceLine{Seq: 3, Nodes: n2, From: n1, What: "RequestVote t12", Text: "no"},
+			rank: rankDecision},
+		{SliceLine: harness.SliceLine{Seq: 4, Nodes: n1, Text: "leads term 1"}, rank: RankTurn},
+		{SliceLine: harness.SliceLine{Seq: 5, Nodes: n2, Text: "leads term 2"}, rank: RankTurn},
+		{SliceLine: harness.SliceLine{Seq: 6, Nodes: n1, From: n2, What: "RequestVote t12", Text: "yes"},
+			rank: rankDecision},
+		{SliceLine: harness.SliceLine{Seq: 7, Nodes: n1, From: n2, What: "RequestVote t13", Text: "no"},
+			rank: rankDecision},
+		{SliceLine: harness.SliceLine{Seq: 8, Nodes: n2, Text: "leads term 3"}, rank: RankTurn},
+		{SliceLine: harness.SliceLine{Seq: 9, Text: "split 2"}, rank: RankPlot},
+		{SliceLine: harness.SliceLine{Seq: 10, Nodes: c1, Text: "calls get x"}, rank: rankAct},
+		{SliceLine: harness.SliceLine{Seq: 11, Nodes: c2, Text: "calls get x"}, rank: rankAct},
+		{SliceLine: harness.SliceLine{Seq: 12, Nodes: c1, Text: "calls get x"}, rank: rankAct},
+	}
+	want := []sliceLine{lines[0], lines[2], lines[3], lines[5], lines[6], lines[7], lines[8], lines[10], lines[11]}
+	for i, times := range []int{0, 1, 1, 1, 2, 2, 0, 1, 2} {
+		want[i].Times = times
+	}
+	want[4].Varied, want[5].Varied = true, true
+	got := foldRepeats(lines, func(l sliceLine) bool { return l.rank < RankPlot })
 	if diff := cmp.Diff(want, got, cmp.AllowUnexported(sliceLine{})); diff != "" {
 		t.Error(diff)
 	}
@@ -85,7 +104,8 @@ func TestRepeatedAttemptsAreShownOnce(t *testing.T) {
 		s.Lines = append(s.Lines, l.SliceLine)
 	}
 	text := s.String()
-	if !strings.Contains(text, "  n1 n2  <- n1 n2 RequestVote t13: no (3 times, with other numbers)\n") {
+	if !strings.Contains(text,
+		"  n1  <- n2 RequestVote t13: no (at least 2 times since 0.000000s, with other numbers)\n") {
 		t.Errorf("the slice does not show the number of repeats:\n%s", text)
 	}
 }

@@ -1,6 +1,7 @@
 package locks
 
 import (
+	"fmt"
 	"slices"
 
 	"schism/checker"
@@ -14,7 +15,13 @@ type Histories = func([]sim.Op) checker.Report
 // Exclusion returns a check with the given name that no two clients hold a lock at the same time. holdings returns the
 // times for which clients held it.
 func Exclusion(check string, holdings func([]sim.Op) []checker.Holding) Histories {
-	return func(history []sim.Op) checker.Report { return checker.JudgeMutex(check, holdings(history)) }
+	return func(history []sim.Op) checker.Report {
+		r := checker.JudgeMutex(check, holdings(history))
+		if r.Verdict == checker.Invalid {
+			r.Evidence = expiry(r.Core[1].ReturnSeq)
+		}
+		return r
+	}
 }
 
 // LockGiven is the ID of the violation that nobody gets a lock for which clients ask.
@@ -75,5 +82,36 @@ func JudgeFencing(history []sim.Op) checker.Report {
 			list = append(list, checker.Access{Op: op, Place: answer.Place, Token: uint64(w.Token)})
 		}
 	}
-	return checker.JudgeFencing(list)
+	r := checker.JudgeFencing(list)
+	if r.Verdict == checker.Invalid {
+		old, next := acquisition(history, &r.Core[1]), acquisition(history, &r.Core[0])
+		r.Evidence = slices.Concat([]sim.Fact{old, next}, expiry(next.Number))
+	}
+	return r
+}
+
+// acquisition returns the step at which the client of a write got its token: the return of its last operation before
+// its first write with that token.
+func acquisition(history []sim.Op, write *sim.Op) sim.Fact {
+	token := write.Input.(*recipe.Write).Token
+	fact := sim.Fact{Kind: sim.FactStep, Text: fmt.Sprintf("takes the lock with token %d", token)}
+	for i := range history {
+		op := &history[i]
+		switch w, ok := op.Input.(*recipe.Write); {
+		case op.Client != write.Client:
+		case ok && w.Token == token:
+			return fact
+		case !ok && op.Outcome == sim.OK:
+			fact.Number = op.ReturnSeq
+		}
+	}
+	return fact
+}
+
+// expiry returns the last end of a lease or a session before the event seq.
+func expiry(seq uint64) []sim.Fact {
+	return []sim.Fact{
+		{Kind: sim.FactMark, Number: seq, Text: "lease-expired"},
+		{Kind: sim.FactMark, Number: seq, Text: "session-expired"},
+	}
 }

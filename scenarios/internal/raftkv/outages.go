@@ -15,7 +15,7 @@ import (
 // their sources.
 var Outages = []*harness.Scenario{
 	faultplan.Outage("cloudflare-2020", 3,
-		"Two of three servers lose their link, and depose each other again and again (must be found)", `
+		"Two of three servers lose their link, and one deposes the other again and again (must be found)", `
 			3s  cut n1 -> n3
 			3s  cut n3 -> n1
 			15s recover`).

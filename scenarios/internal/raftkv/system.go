@@ -142,6 +142,8 @@ const (
 func NewRaftKV(setup RaftSetup) harness.System {
 	y := harness.System{
 		Replica:  raftReplicaOf,
+		Contents: raftContents,
+		Entry:    raftEntry,
 		Protocol: raftProtocol,
 		Setup:    func(r *harness.Run) harness.System { return setUpRaft(r, &setup) },
 	}
@@ -424,7 +426,7 @@ var raftProtocol = harness.Protocol{
 	MarkNames:   raftMarkNames, MessageKinds: raftMessageKinds,
 	Provocations: []harness.Provocation{{Name: timeoutNow, Message: campaignNow}, {Name: harness.TakeSnapshot,
 		Message: func(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) { return id, &kvserver.TakeSnapshot{} }}},
-	WriteOutcome: raftWriteOutcome,
+	WriteOutcome: raftWriteOutcome, WriteResult: raftWriteResult, Notation: raftNotation,
 }
 
 // raftStates are the states of a server in which faults can hit it. The random choices of a seed depend on the order of
@@ -472,14 +474,14 @@ const timeoutNow = "timeout-now"
 
 // raftMarks holds the marks of Raft that stories show, with their descriptions.
 var raftMarks = map[string]string{
-	"check-quorum-failed":         "has not heard from a quorum and steps down",
+	"check-quorum-failed":         "has not heard from a quorum",
 	"log-truncated":               "removes entries that its leader does not have",
-	"snapshot-installed":          "is so far behind that it takes over a snapshot",
+	"snapshot-installed":          "installs a snapshot from its leader",
 	"config-proposed":             "proposes another membership",
 	"joint-entered":               "has committed a joint membership",
 	"joint-left":                  "has ended the joint membership",
 	"learner-promoted":            "has given a learner a vote",
-	"removed-leader-stepped-down": "does not belong to its own membership any more and steps down",
+	"removed-leader-stepped-down": "does not belong to its own membership any more",
 	"transfer-begun":              "hands its leadership over",
 	"transfer-aborted":            "gives up handing its leadership over",
 }
@@ -491,7 +493,7 @@ func raftWriteOutcome(m sim.Message) sim.Outcome {
 	case !ok || r.Op < kvapi.Put || r.Op > kvapi.Txn:
 	case r.Out.Code.Answered():
 		return sim.OK
-	case r.Out.Code == kvapi.ErrNotLeader || r.Out.Code == kvapi.ErrLeaderChanged:
+	case r.Out.Code == kvapi.ErrNotLeader:
 		return sim.Failed
 	}
 	return sim.Unknown

@@ -438,14 +438,20 @@ func (s *Shrinking) firstFailing(candidates []*harness.Case) int {
 				continue
 			}
 			s.events += r.Events
-			// A new finding must not shrink into a known one with the same ID.
-			if r.Verdict == checker.Invalid && r.ID() == s.Best.Expect && (r.Known == nil) == (s.report.Known == nil) {
+			if s.sameFailure(r) {
 				s.accept(some[i], r)
 				return from + i
 			}
 		}
 	}
 	return -1
+}
+
+// sameFailure reports whether r fails as the best case does. A new finding must not shrink into a known one with the
+// same ID, nor a wrong value into a contradiction of versions alone.
+func (s *Shrinking) sameFailure(r *harness.Report) bool {
+	return r.Verdict == checker.Invalid && r.ID() == s.Best.Expect && (r.Known == nil) == (s.report.Known == nil) &&
+		(!r.Judged().Indirect || s.report.Judged().Indirect || s.report.Verdict != checker.Invalid)
 }
 
 // accept makes c the best case. r is the report of its run.

@@ -124,6 +124,8 @@ func NewZabZK(setup ZabSetup) harness.System {
 	setup.tick = cmp.Or(setup.tick, zabTick)
 	y := harness.System{
 		Replica:  zabReplicaOf,
+		Contents: zabContents,
+		Entry:    zabEntry,
 		Protocol: zabProtocol,
 		Setup:    func(r *harness.Run) harness.System { return setUpZab(r, &setup) },
 	}
@@ -343,7 +345,7 @@ var zabProtocol = harness.Protocol{
 	MarkNames:   zabMarkNames, MessageKinds: zabMessageKinds,
 	Provocations: []harness.Provocation{{Name: harness.TakeSnapshot,
 		Message: func(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) { return id, &zkserver.TakeSnapshot{} }}},
-	WriteOutcome: zabWriteOutcome,
+	WriteOutcome: zabWriteOutcome, WriteResult: zabWriteResult, Notation: zabNotation,
 }
 
 // zabStates are the states of a server in which faults can hit it. The random choices of a seed depend on the order of
@@ -374,11 +376,11 @@ func zabState(in func(*zab.Peer) bool) func(sim.Machine) bool {
 
 // zabMarks holds the marks of ZAB that stories show, with their descriptions.
 var zabMarks = map[string]string{
-	"quorum-lost":        "has not heard from a quorum and stops leading",
+	"quorum-lost":        "has not heard from a quorum",
 	"history-truncated":  "removes transactions that its leader does not have",
 	"session-expired":    "closes a session whose client has been silent for too long",
 	"reconfig-proposed":  "proposes another membership",
-	"snapshot-installed": "is so far behind that it takes over a snapshot",
+	"snapshot-installed": "installs a snapshot from its leader",
 }
 
 // zabWriteOutcome returns the outcome of a write according to a message from a server to a client.

@@ -1,6 +1,7 @@
 package zoo
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -22,5 +23,51 @@ func TestSliceTellsWhoWasSilenced(t *testing.T) {
 		if !strings.Contains(text, "  "+e.Do.String()+"\n") && !strings.Contains(text, "  "+e.Do.String()+";") {
 			t.Errorf("the slice does not tell of %q:\n%s", e.Do, text)
 		}
+	}
+}
+
+func TestLossesCountForTheFaultThatBeganTheOutage(t *testing.T) {
+	c := harness.DrawCase(scenarios.Must("raft/kv/calm"), 1, sim.NewSeeded(1))
+	schedule, err := nemesis.ParseSchedule("1s cut n5 -> n2\n1.5s drift n2 100ppm\n2s crash n2\n2.5s heal\n" +
+		"3s jump n2 by 1s\n4s restart n2\n5s crash all\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Schedule, c.Workload = schedule, make(harness.Workload, len(c.Workload))
+	var losing []string
+	for _, l := range told(c, t).Lines {
+		if l.Nodes == nil && strings.Contains(l.Text, " lost (") {
+			losing = append(losing, strings.Fields(l.Text)[0])
+		}
+	}
+	if got := strings.Join(losing, " "); got != "cut crash crash" {
+		t.Errorf("these faults lose messages: %s", got)
+	}
+}
+
+func TestReportsOpenWithTheirCause(t *testing.T) {
+	for _, test := range []struct {
+		scenario string
+		seed     uint64
+		want     string
+	}{
+		{"raft/kv/canary", 1, `rule: A leader has .*n5 commits entry 13 .*3 of 5 .*n4 leads term 2 .*n3 n4, 2 of 5`},
+		{"zab/zk/canary", 1, `commits entry .*leads epoch 2.* 2 of 5`},
+		{"zab/zk/pipe-sync", 1, `get /x -> 2.4 .* misses .set /x 2.10 -> ok .*sync /x .*only n5, 1 of 5`},
+		{"etcd/unsafe-lock", 3,
+			`c2 takes the lock.*lease 20002 has reached its deadline.*c2 is paused.*c4 takes the lock`},
+	} {
+		r := scenarios.Must(test.scenario).Run(test.seed, harness.Options{})
+		opening := strings.Join(strings.Split(r.Failure(), "\n")[:5], "\n")
+		if !regexp.MustCompile("(?s)" + test.want).MatchString(opening) {
+			t.Errorf("%s does not open with %s:\n%s", test.scenario, test.want, opening)
+		}
+	}
+}
+
+func TestShrinkingKeepsAnOldValue(t *testing.T) {
+	r := shrunken(t, scenarios.Must("zab/zk/pipe-sync"), 1, 150).Settled
+	if detail := r.Violations[0].Detail; r.Judged().Indirect || !strings.Contains(detail, "and misses") {
+		t.Errorf("no client sees an old value: %s", detail)
 	}
 }

@@ -30,15 +30,16 @@ func TestSliceTellsBothSidesOfASplit(t *testing.T) {
 		"n5           hears from no leader -> campaign\n",
 		"n1 n2 n3 n4  <- n5 RequestVote t1 last 0^0: its log is up to date -> grant\n",
 		"leads term 1; appends 1\n",
-		"n5           <- n2 AppendEntriesResponse t1 match 2: commits 2 with n1 n2\n",
+		"n5           <- n2 AppendEntriesResponse t1 match 2: commits 2 (lease-revoke lease 201) with n1 n2\n",
 		"n4           <- n3 RequestVote t2 last 1^1: its log is up to date -> grant\n",
-		"leads term 2; appends 2; VIOLATION raft-leader-completeness\n",
+		"leads term 2; appends 2; sends ",
+		"; VIOLATION raft-leader-completeness\n",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the slice does not say %q:\n%s", want, text)
 		}
 	}
-	for _, not := range []string{"Synced", "commit 1\n", "match 2: \n", "PreVoteResponse", "AppendEntries t"} {
+	for _, not := range []string{"Synced", "commit 1\n", "match 2: \n", "PreVoteResponse", "<- n5 AppendEntries t"} {
 		if strings.Contains(text, not) {
 			t.Errorf("the slice says %q:\n%s", not, text)
 		}
@@ -176,7 +177,8 @@ func TestOperationsThatTheViolationIsNotAboutAreToldOnce(t *testing.T) {
 	})
 	m := &recipeMutants[i]
 	s := told(shrunken(t, m.mutated(), m.seed, 300), t)
-	if text := s.String(); !regexp.MustCompile(`c\d +<- n\d: get election/ .* \(\d+ times.*\)\n`).MatchString(text) {
+	folded := regexp.MustCompile(`c\d +<- n\d: get election/ .* \(at least \d+ times.*\)\n`)
+	if text := s.String(); !folded.MatchString(text) {
 		t.Errorf("the slice tells of all reads:\n%s", text)
 	}
 }
@@ -185,7 +187,7 @@ func TestSliceOfAWatchSaysWhatItWasTold(t *testing.T) {
 	const toldValue = `c\d +<- n\d WatchResponse watch \d+ `
 	for bug, last := range map[string]string{
 		"events come in the order of their keys": toldValue + `created (?s:.*)` + toldValue + `(PUT|DELETE) `,
-		"watches never begin":                    `n\d +.*leads term \d+; .*`,
+		"watches never begin":                    `n\d +<- c\d Request #0 watch (?s:.*)Ping`,
 	} {
 		i := slices.IndexFunc(watchMutants, func(m raftMutant) bool { return m.bug == bug })
 		m := &watchMutants[i]
@@ -200,7 +202,7 @@ func TestSliceTellsOnceWhatWasTriedInVain(t *testing.T) {
 	i := slices.IndexFunc(protocolMutants, func(m raftMutant) bool { return m.id == "E20" })
 	m := &protocolMutants[i]
 	s := told(shrunken(t, m.mutated(), m.seed, 100), t)
-	often := regexp.MustCompile(`hears from no leader -> campaign.* \(\d+ times.*\)\n`)
+	often := regexp.MustCompile(`hears from no leader -> campaign.* \(at least \d+ times.*\)\n`)
 	if text := s.String(); !often.MatchString(text) {
 		t.Errorf("the slice tells of all campaigns:\n%s", text)
 	}

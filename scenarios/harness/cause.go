@@ -1,0 +1,92 @@
+package harness
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"schism/checker/reference"
+	"schism/sim"
+)
+
+// CauseStep is one of the few steps with which the report of a violation begins.
+type CauseStep struct {
+	Seq uint64   `json:"event"`
+	At  sim.Time `json:"at"`
+	// Text is a sentence about the step, with the values that matter.
+	Text string `json:"text"`
+}
+
+// Causes repeats the run and returns the events that led to its first violation. It returns nil if there is no
+// violation, or if the run cannot be repeated from its seed or its case.
+func (r *Report) Causes() *Slice {
+	if len(r.Violations) == 0 || !r.Seeded && r.of == nil {
+		return nil
+	}
+	c := r.of
+	if r.Seeded {
+		c = DrawCase(r.Scenario, r.Seed, sim.NewSeeded(r.Seed))
+	}
+	again, causes, err := c.Explain()
+	if err != nil || again.Digest != r.Digest || again.ID() != r.ID() {
+		return nil
+	}
+	return causes
+}
+
+// Opening returns the lines with which every report of the run begins: the first violation, the rule that it breaks,
+// the steps of causes, which may be nil, and any further violations. It is exported for schism's own packages only.
+func (r *Report) Opening(causes *Slice) string {
+	var b strings.Builder
+	for i, v := range r.Violations {
+		fmt.Fprintf(&b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Seq, v.At)
+		if i > 0 {
+			continue
+		}
+		if entry, found := r.Scenario.System.Protocol.Reference(v.ID); found {
+			fmt.Fprintf(&b, "  rule: %s\n", entry.Rule)
+		}
+		if causes != nil {
+			for _, step := range causes.Cause {
+				fmt.Fprintf(&b, "  at %s %s\n", step.At, step.Text)
+			}
+		}
+	}
+	return b.String()
+}
+
+// Reference returns the entry of a violation ID in the terms of the protocol. It is exported for schism's own packages
+// only.
+func (p *Protocol) Reference(id string) (reference.Entry, bool) {
+	e, found := reference.Find(id)
+	e.Rule, e.Causes, e.Look = p.inOwnTerms(e.Rule), p.inOwnTerms(e.Causes), p.inOwnTerms(e.Look)
+	return e, found
+}
+
+// reignWord matches the word "reign" with its indefinite article, but not as a part of an ID.
+var reignWord = regexp.MustCompile(`(^| )(a )?reign(s?\b)`)
+
+// inOwnTerms returns a text of a generic check with the protocol's name for a reign.
+func (p *Protocol) inOwnTerms(text string) string {
+	if p.Reign == "" {
+		return text
+	}
+	return reignWord.ReplaceAllStringFunc(text, func(match string) string {
+		if strings.ContainsAny(p.Reign[:1], "aeio") {
+			match = strings.Replace(match, "a ", "an ", 1)
+		}
+		return strings.Replace(match, "reign", p.Reign, 1)
+	})
+}
+
+// addViolation adds v to the report, in the terms of the protocol. A violation without a step is about the end of the
+// run.
+func (r *Report) addViolation(v *sim.Violation) {
+	if _, builtIn := reference.Find(v.ID); builtIn && !strings.Contains(v.ID, ":") {
+		v.Detail = r.Scenario.System.Protocol.inOwnTerms(v.Detail)
+	}
+	if v.Seq == 0 {
+		v.At, v.Seq = r.End, r.Events
+	}
+	r.Violations = append(r.Violations, v)
+}

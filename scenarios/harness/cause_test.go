@@ -1,0 +1,51 @@
+package harness
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/sim"
+)
+
+func TestViolationsUseTheTermsOfTheProtocolAndHaveAStep(t *testing.T) {
+	s := &Scenario{System: System{Protocol: Protocol{Reign: "epoch"}}}
+	r := &Report{Result: &sim.Result{Events: 7, End: 9}, Scenario: s}
+	r.addViolation(sim.Violatef("double-vote", "a reign, 3 reigns, few-reigns, foreign"))
+	r.addViolation(sim.Violatef("mine", "a reign"))
+	want := "VIOLATION double-vote: an epoch, 3 epochs, few-reigns, foreign   step 7  t=0.000000s\n" +
+		"  rule: A server votes for one candidate in an epoch.\n" +
+		"VIOLATION mine: a reign   step 7  t=0.000000s\n"
+	if got := r.Opening(nil); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+	if k := (KnownFinding{ID: "double-vote", Detail: "3 reigns"}); !k.matches(r.Violations[0], r, nil) {
+		t.Error("a known finding with the generic word no longer matches")
+	}
+}
+
+func TestLegendHasOnlyTheNotationOfItsText(t *testing.T) {
+	p := Protocol{Notation: []Notation{{`b(\d)`, "ballot $1"}, {`z(\d)`, "zxid $1"}}}
+	if got := p.Legend("Prepare b4, Prepare b5"); !slices.Equal(got, []string{`"b4": ballot 4`}) {
+		t.Errorf("the legend is %q", got)
+	}
+	p.Notation[0].Pattern = "("
+	if got := p.Legend(""); len(got) != 1 || !strings.HasPrefix(got[0], "Protocol.Notation: ") {
+		t.Errorf("the legend of a bad pattern is %q", got)
+	}
+}
+
+func TestOutputsShowTheFieldsThatAreSet(t *testing.T) {
+	type reply struct {
+		No    bool
+		Value string
+		next  *int
+	}
+	for want, output := range map[string]any{
+		"ok": reply{}, "Value:7": &reply{Value: "7"}, "No:true next:3": reply{No: true, next: new(3)}, "5": 5,
+	} {
+		if got := outputText(output, false); got != want {
+			t.Errorf("%+v is printed as %q, want %q", output, got, want)
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package harness
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Notation explains an abbreviation in the texts of messages, operations or faults.
+type Notation struct {
+	// Pattern is a regular expression that matches the abbreviation.
+	Pattern string
+	// Meaning describes the first match. $1 and ${1} stand for its first group.
+	Meaning string
+}
+
+// commonNotation covers the texts of the harness, and the faults whose names do not explain them.
+var commonNotation = []Notation{
+	{`<- ([nc]\d+)`, "receives a message from $1"},
+	{`\b(c\d+) asks (n\d+)`, "the client $1 sends an operation to the server $2"},
+	{`  (c\d+): (put|get|set|create|delete)\b`,
+		"the client $1 calls $2 at this time; the result after the arrow comes later"},
+	{`\b(?:put|set|create) (\S+) (\d+\.\d+)\b`, "writes the value $2 to $1"},
+	{`\B#(\d+)`, "request $1 of its client"},
+	{`\bsplit\b`, "cuts the links between the groups; clients in no group still reach every server"},
+	{`\bleader\+(\d+)`, "the leader and $1 more of the servers"},
+	{`\bcut (\w+) -> (\w+)`, "no message from $1 reaches $2"},
+	{`\bclog (\S+) -> (\S+)`, "holds back the messages from $1 to $2"},
+	{`\bblackhole\b`, "connections stay open, and lose their data"},
+	{`\bdrag (\w+) (\S+s)`, "$1 is busy for $2 after each step"},
+	{`\bslow (\w+) (\S+)\.\.(\S+s)`, "each of its background tasks waits $2 to $3"},
+	{`\blosing (\d+%)`, "the power fails, and each unsynced write is lost with a chance of $1"},
+	{`\bbreak (\w+) sectors (\d+)`, "reading fails for $2 of the sectors on the disk of $1"},
+	{`\brot (\w+) bits (\d+)`, "flips $2 of the bits on the disk of $1"},
+	{`\bstall disk (\w+)`, "the syncs of $1 do not end"},
+	{`\bdisk (\w+) capacity (\d+)`, "the disk of $1 is full at $2 bytes"},
+	{`\bjump (\w+) by (\S+s)`, "moves its wall clock by $2"},
+	{`\bfreeze (\w+)`, "stops its clocks"},
+	{`(?m)  heal$`, "restores all links"},
+	{`(?m)  recover$`, "ends all faults, and restarts crashed nodes"},
+}
+
+// Legend returns a line for each abbreviation in text. It is exported for schism's own packages only.
+func (p *Protocol) Legend(text string) (lines []string) {
+	for _, n := range slices.Concat(commonNotation, p.Notation) {
+		pattern, err := regexp.Compile(n.Pattern)
+		if err != nil {
+			lines = append(lines, "Protocol.Notation: "+err.Error())
+		} else if m := pattern.FindStringSubmatchIndex(text); m != nil {
+			lines = append(lines, fmt.Sprintf(`"%s": %s`, strings.TrimSpace(text[m[0]:m[1]]),
+				pattern.ExpandString(nil, n.Meaning, text, m)))
+		}
+	}
+	return lines
+}
+
+// Guide returns the lines that follow the events of a report: the legend of text, and the advice of the reference on
+// the violation id, if it has any. It is exported for schism's own packages only.
+func (p *Protocol) Guide(text, id string) string {
+	var b strings.Builder
+	if lines := p.Legend(text); lines != nil {
+		b.WriteString("notation " + strings.Join(lines, "\n         ") + "\n")
+	}
+	if entry, found := p.Reference(id); found {
+		b.WriteString(entry.Advice())
+	}
+	return b.String()
+}

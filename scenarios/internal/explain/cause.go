@@ -1,0 +1,146 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// cause returns the steps with which a report opens, in order. If the check has named too few, it adds the repeated
+// steps of a stall, the event that is closest in subject, the most relevant fault, and recurring turning points. lines
+// are those of the slice.
+func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []harness.CauseStep) {
+	for _, l := range loop[:min(len(loop), maxCause-1)] {
+		steps = append(steps, harness.CauseStep{Seq: l.Seq, At: l.At, Text: plainly(l) + l.Extent()})
+	}
+	q.addBest(lines, func(l sliceLine) bool { return l.related && l.Nodes != nil })
+	q.addBest(lines, func(l sliceLine) bool { return l.first.breaks || l.first.outcomes&didLose != 0 })
+	for range maxCause - 1 {
+		q.addBest(lines, func(l sliceLine) bool { return l.rank == RankTurn && l.Times > 1 })
+	}
+	for _, c := range q.clues {
+		step := q.sentence(c)
+		if len(steps) < maxCause &&
+			!slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == step.Seq }) {
+			steps = append(steps, step)
+		}
+	}
+	slices.SortFunc(steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
+	return steps
+}
+
+// addBest adds the most relevant of the accepted lines to the clues.
+func (q *inquiry) addBest(lines []sliceLine, accept func(sliceLine) bool) {
+	var best sliceLine
+	for _, l := range lines {
+		if (!l.pinned || l.Nodes == nil) && !q.has(l.first) && accept(l) && l.score >= best.score &&
+			l.first.outcomes != didCall &&
+			l.first.merged == nil {
+			best = l
+		}
+	}
+	q.add(best.Seq, "")
+}
+
+// sentence describes a clue. The return of an operation is described by the step that answered it.
+func (q *inquiry) sentence(c clue) harness.CauseStep {
+	e, text := c.event, ""
+	led, committed := q.lastChange(reignLed, e.seq, e.Node), q.lastChange(entryCommitted, e.seq, e.Node)
+	switch answer := q.answerOf(e); {
+	case c.text != "":
+		text = e.Node.String() + " " + c.text
+	case answer != nil && e.outcomes&didReturn != 0 && e.kind == sim.Receive:
+		e, text = answer, q.describeAnswer(answer, e)
+	case led.seq == e.seq:
+		text = e.Node.String() + " " + led.text
+	case committed.seq == e.seq && len(e.Said) == 0:
+		text = strings.Join(append([]string{e.Node.String() + " " + committed.text}, e.finally...), "; ")
+	default:
+		text = plainly(lineOf(*e))
+	}
+	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text + q.circumstances(e)}
+}
+
+// plainly describes the line of one event as a sentence.
+func plainly(l harness.SliceLine) string {
+	switch {
+	case l.Nodes == nil:
+		return "fault: " + l.Text
+	case l.From != nil && l.What != "":
+		return strings.TrimSuffix(fmt.Sprintf("%s receives from %s %s: %s", l.Who(), l.From[0], l.What, l.Text), ": ")
+	}
+	return fmt.Sprintf("%s: %s", l.Who(), strings.Trim(l.What+"; "+l.Text, "; "))
+}
+
+// lineOf returns the line of e alone, without its violation. An event without any text is named by its kind.
+func lineOf(e event) harness.SliceLine {
+	e.violation, e.merged = "", nil
+	l := newLine([]*event{&e}).SliceLine
+	if l.What+l.Text == "" {
+		l.What = e.kind.String()
+	}
+	return l
+}
+
+// describeAnswer describes the step answer, whose message ends an operation at the event returned: the result, how far
+// the server was behind, the servers that can have influenced it, and the last decision on the way.
+func (q *inquiry) describeAnswer(answer, returned *event) string {
+	op := q.returns[returned.seq]
+	text := fmt.Sprintf("%s answers %s: %s", answer.Node, returned.Node, op.text)
+	if answer.waits {
+		text += ", once its write is durable"
+	}
+	applied, committed := q.lastChange(entryApplied, answer.seq, answer.Node), q.lastChange(entryCommitted, op.call, 0)
+	if applied.seq != 0 && applied.to < committed.to {
+		text += fmt.Sprintf("; it has applied up to %d, but %d is committed", applied.to, committed.to)
+	}
+	quorums := len(q.states) > 1 && q.Words.system.Eventual.State == nil
+	if heard := q.influences(answer, op.call); quorums && 2*len(heard) <= len(q.states) {
+		text += "; this involved only " + q.count(heard)
+	}
+	for e := answer; e != nil && e.seq > op.call && !e.Node.IsClient(); e = q.Happening(e.SentBy) {
+		if e.decision != "" {
+			return fmt.Sprintf("%s (%s: %s)", text, e.Node, e.decision)
+		}
+	}
+	return text
+}
+
+// influences returns the servers with a step after the event since that is e or one of its causes.
+func (t *causalTrace) influences(e *event, since uint64) (servers []sim.NodeID) {
+	causes := map[uint64]bool{e.seq: true}
+	for seq := e.seq; seq > since; seq-- {
+		if c := &t.Events[seq]; causes[seq] && c.Node != 0 && !c.Node.IsClient() {
+			causes[c.Before], causes[c.SentBy], servers = true, true, append(servers, c.Node)
+		}
+	}
+	return union(servers, []sim.NodeID{e.Node})
+}
+
+// circumstances describes the faults that matter at the step e: the servers that its server cannot hear, and the
+// subjects that are paused.
+func (q *inquiry) circumstances(e *event) (text string) {
+	if e.Node == 0 {
+		return ""
+	}
+	now := q.faults.situationAt(e.seq)
+	var unheard []sim.NodeID
+	for _, link := range now.cut {
+		if link.To == e.Node && !e.Node.IsClient() {
+			unheard = append(unheard, link.From)
+		}
+	}
+	if unheard != nil {
+		text = fmt.Sprintf("; %s is cut off from %s", e.Node, harness.Names(unheard))
+	}
+	for _, n := range now.paused {
+		if slices.Contains(q.subjects, n) {
+			text += fmt.Sprintf("; %s is paused", n)
+		}
+	}
+	return text
+}

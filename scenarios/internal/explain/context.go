@@ -1,0 +1,98 @@
+package explain
+
+import (
+	"slices"
+	"strings"
+
+	"schism/sim"
+)
+
+// maxContext is the number of messages that each rule of showContext adds.
+const maxContext = 4
+
+// showContext adds steps that changed nothing, but whose messages bear on the violation: the step that sent the fatal
+// message, the other answers that its receiver has counted, and the last messages of the clients concerned. In a small
+// run, such as a shrunk one, it also adds all faults and operations.
+func (q *inquiry) showContext(roots map[uint64]rank) {
+	end := uint64(len(q.Events))
+	if last := q.Happening(q.violation.Seq); last != nil && !isAbsence(q.report) {
+		end = last.seq
+		if answer := q.answerOf(last); answer != nil {
+			last = answer
+		}
+		kind, _, _ := strings.Cut(last.input, " ")
+		q.showMessages(roots, last.seq, func(e *event) bool {
+			return e.seq == last.SentBy ||
+				last.isAnswer && e.Node == last.Node && !e.from.IsClient() && strings.HasPrefix(e.input, kind+" ")
+		})
+	}
+	q.showSmallRun(roots, end)
+	q.showDisk(roots, end)
+	q.showMessages(roots, end, func(e *event) bool {
+		return e.Node.IsClient() && slices.Contains(q.subjects, e.Node) && (q.report.Violation != nil ||
+			isAbsence(q.report)) ||
+			e.from.IsClient() && slices.Contains(q.subjects, e.from) && isAbsence(q.report)
+	})
+}
+
+// smallRun is the number of faults, and of operations, up to which a slice shows all.
+const smallRun = 6
+
+// showSmallRun makes the faults and the operations before the event end part of the slice, if they are few.
+func (q *inquiry) showSmallRun(roots map[uint64]rank, end uint64) {
+	for _, f := range q.report.Applied {
+		if e := q.Happening(f.Seq); len(q.report.Applied) <= smallRun && f.Seq < end && e.rank > rankNone {
+			roots[f.Seq], e.pinned = RankPlot, true
+		}
+	}
+	for _, op := range q.report.History {
+		if len(q.report.History) <= smallRun && op.ReturnSeq < end {
+			roots[op.ReturnSeq] = max(roots[op.ReturnSeq], rankAct)
+		}
+	}
+}
+
+// showDisk adds the last compaction of the server at fault. If the violation is about its disk, it adds its last writes
+// too.
+func (q *inquiry) showDisk(roots map[uint64]rank, end uint64) {
+	server := q.suspect()
+	if server == 0 {
+		return
+	}
+	show := func(e *event, text string) {
+		e.finally = slices.Insert(e.finally, 0, text)
+		e.rank, e.serves, roots[e.seq] = max(e.rank, rankDecision), true, max(roots[e.seq], rankDecision)
+	}
+	if c := q.lastChange(entryCompacted, end, server); c.seq != 0 {
+		show(q.Happening(c.seq), c.text)
+	}
+	writes := 0
+	for e := q.Happening(q.last[server]); e != nil && aboutDisk(q.violation); e = q.Happening(e.Before) {
+		if e.seq <= end && e.disk != "" && writes < maxContext-1 && !slices.Contains(e.Said, e.disk) {
+			show(e, e.disk)
+			writes++
+		}
+	}
+}
+
+// aboutDisk reports whether the text of a violation refers to durable state.
+func aboutDisk(v *sim.Violation) bool {
+	return strings.Contains(v.Detail, "disk") || strings.Contains(v.Detail, "durabl")
+}
+
+// showMessages makes the last accepted messages before the event end part of the slice. Of those between two nodes
+// that differ only in numbers it takes one.
+func (q *inquiry) showMessages(roots map[uint64]rank, end uint64, accept func(*event) bool) {
+	seen := map[string]bool{}
+	for seq := end - 1; seq > 0 && len(seen) < maxContext && end-seq < loopWindow; seq-- {
+		e := &q.Events[seq]
+		if e.kind != sim.Receive || e.input == "" || !accept(e) {
+			continue
+		}
+		shape := e.Node.String() + e.from.String() + strings.Map(dropDigit, e.input)
+		if !seen[shape] && e.rank == rankNone {
+			e.rank, roots[seq] = rankDecision, rankDecision
+		}
+		seen[shape] = true
+	}
+}

@@ -1,0 +1,236 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// maxCause is the number of steps with which a report opens, after the violation and its rule. maxClues is the number
+// of steps that are never left out of a slice.
+const (
+	maxCause = 3
+	maxClues = 12
+)
+
+// clue is a step that produced a fact of the violation. If text is not empty, it describes the step, following the name
+// of its node.
+type clue struct {
+	*event
+	text string
+}
+
+// inquiry finds the steps behind the first violation of a run.
+type inquiry struct {
+	*causalTrace
+	report    *harness.Report
+	violation *sim.Violation
+	// subjects are the nodes that the violation is about, the most important first.
+	subjects []sim.NodeID
+	// clues is ordered by importance.
+	clues []clue
+	// differing is the first key in which two states differ, if that is the violation.
+	differing string
+}
+
+// investigate returns the inquiry into the first violation of r, with the clues that its check has named.
+func (t *causalTrace) investigate(r *harness.Report) *inquiry {
+	v := r.Violations[0]
+	q := &inquiry{causalTrace: t, report: r, violation: v, subjects: namedNodes(v.Detail)}
+	switch {
+	case isStall(v.ID):
+		q.subjects = q.subjects[:min(1, len(q.subjects))] // the rest of the text lists all servers
+	case r.Violation != nil:
+		q.subjects = append(q.subjects, v.Node)
+		q.add(v.Seq, "")
+	}
+	q.addSteps()
+	q.addOperations()
+	q.addChanges()
+	return q
+}
+
+// add appends the event seq to the clues, unless it is among them or does not exist.
+func (q *inquiry) add(seq uint64, text string) {
+	e := q.Happening(seq)
+	if e != nil && len(q.clues) < maxClues && !q.has(e) {
+		q.clues = append(q.clues, clue{e, text})
+	}
+}
+
+// has reports whether e is among the clues.
+func (q *inquiry) has(e *event) bool {
+	return slices.ContainsFunc(q.clues, func(c clue) bool { return c.event == e })
+}
+
+// addSteps adds the steps and the marks that the check has cited.
+func (q *inquiry) addSteps() {
+	for _, f := range q.violation.Evidence {
+		switch f.Kind {
+		case sim.FactStep:
+			q.add(f.Number, f.Text)
+		case sim.FactMark:
+			for _, m := range slices.Backward(q.report.Reached) {
+				if m.Mark == f.Text && m.Seq < f.Number {
+					q.add(m.Seq, "")
+					break
+				}
+			}
+		}
+	}
+}
+
+// addOperations adds the ends of the operations that contradict each other: the blocked one, then the latest first.
+func (q *inquiry) addOperations() {
+	judged := q.report.Judged()
+	q.add(judged.Seen, "")
+	ops := slices.Clone(judged.Core)
+	if judged.Blocked >= 0 && judged.Blocked < len(ops) {
+		ops = append(ops, ops[judged.Blocked])
+	}
+	for _, op := range slices.Backward(ops) {
+		if op.ReturnSeq == sim.StillOpen {
+			q.add(op.CallSeq, "")
+		} else {
+			q.add(op.ReturnSeq, "")
+		}
+	}
+}
+
+// addChanges adds the steps that produced the cited entries and reigns, and the last turning point of the server at
+// fault.
+func (q *inquiry) addChanges() {
+	server := q.suspect()
+	if other := q.sameApplied(); other.seq != 0 {
+		q.add(other.seq, other.text)
+		q.addTurn(server)
+		q.addTurn(other.node)
+	}
+	if len(q.clues) > 0 && q.clues[0].Node != 0 && q.clues[0].kind == sim.Start {
+		q.addFaults()
+	}
+	q.addCited(sim.FactEntry, entryCommitted, 0)
+	if q.lastChange(reignLed, q.violation.Seq, server).seq == q.violation.Seq {
+		q.addCited(sim.FactReign, reignLed, 0)
+	} else {
+		q.addCited(sim.FactReign, reignVoted, server)
+	}
+	q.addCited(sim.FactEntry, entryRemoved, server)
+	q.addTurn(server)
+	q.addFaults()
+	q.addCited(sim.FactEntry, entryAppended, server)
+	q.addCited(sim.FactReign, reignLed, 0)
+}
+
+// addFaults adds the faults that are active at the first clues: the cuts around their servers, the pauses of subjects,
+// and the damage and the crash before a start.
+func (q *inquiry) addFaults() {
+	for _, c := range q.clues[:min(len(q.clues), maxCause)] {
+		e := cmp.Or(q.answerOf(c.event), c.event)
+		now := q.faults.situationAt(e.seq)
+		for _, link := range now.cut {
+			if link.To == e.Node {
+				q.add(now.since[link], "")
+			}
+		}
+		for _, n := range q.subjects {
+			q.add(now.since[sim.Touch{From: n}], "")
+		}
+		if e.Node != 0 && e.kind == sim.Start {
+			for _, f := range slices.Backward(e.Faults) {
+				if fault := &q.Events[f]; fault.breaks &&
+					slices.Contains(namedNodes(fault.Said[0]+fault.target), e.Node) {
+					q.add(f, "")
+				}
+			}
+			q.add(q.faults.crashBefore(e.Node, e.seq), "")
+		}
+	}
+}
+
+// suspect returns the server that the violation is mainly about, or 0.
+func (q *inquiry) suspect() sim.NodeID {
+	if e := q.Happening(q.violation.Seq); e != nil && !isAbsence(q.report) {
+		if answer := q.answerOf(e); answer != nil {
+			return answer.Node
+		}
+		if !e.Node.IsClient() {
+			return e.Node
+		}
+	}
+	for _, n := range q.subjects {
+		if !n.IsClient() {
+			return n
+		}
+	}
+	return 0
+}
+
+// addCited adds the last change before the violation for each cited fact of a kind, the highest number first.
+func (q *inquiry) addCited(fact sim.FactKind, kind changeKind, node sim.NodeID) {
+	facts := q.violation.Evidence
+	slices.SortFunc(facts[:], func(a, b sim.Fact) int { return cmp.Compare(b.Number, a.Number) })
+	for _, f := range facts {
+		if f.Kind != fact {
+			continue
+		}
+		changes := q.changesOf(kind, f.Number, node)
+		if i := slices.IndexFunc(changes, func(c change) bool { return c.seq < q.violation.Seq }); i >= 0 {
+			q.add(changes[i].seq, changes[i].text)
+		}
+	}
+}
+
+// addTurn adds the last turning point of a server before the violation, such as a restart. The first election of a run
+// explains nothing.
+func (q *inquiry) addTurn(server sim.NodeID) {
+	for e := q.Happening(q.last[server]); e != nil; e = q.Happening(e.Before) {
+		if e.seq >= q.violation.Seq || e.outcomes&didTurn == 0 {
+			continue
+		}
+		if q.lastChange(reignLed, e.seq, 0).seq != e.seq || q.lastChange(reignLed, e.seq-1, 0).seq != 0 {
+			q.add(e.seq, "")
+		}
+		return
+	}
+}
+
+// sameApplied returns the first step that ended at the same applied position as the violating one, if the violation is
+// that their states differ. Otherwise it returns the zero value.
+func (q *inquiry) sameApplied() change {
+	v := q.violation
+	if v.ID != "state-divergence" {
+		return change{}
+	}
+	position := q.lastChange(entryApplied, v.Seq, v.Node).to
+	for _, c := range slices.Backward(q.changesOf(entryApplied, position, 0)) {
+		if c.seq < v.Seq && q.lastChange(entryApplied, c.seq, c.node).to == position {
+			return c
+		}
+	}
+	return change{}
+}
+
+// answerOf returns the step of a server that sent the message which the client of e received, or nil.
+func (t *causalTrace) answerOf(e *event) *event {
+	if answer := t.Happening(e.SentBy); e.Node.IsClient() && answer != nil && answer.Node != 0 &&
+		!answer.Node.IsClient() {
+		return answer
+	}
+	return nil
+}
+
+// pin makes the clues roots of the slice that are always shown.
+func (q *inquiry) pin(roots map[uint64]rank) {
+	for _, c := range q.clues {
+		roots[c.seq], c.pinned, c.rank = RankPlot, true, RankPlot
+		if c.outcomeText() == "" && c.text != "" {
+			c.Said = append(c.Said, c.text)
+		}
+		if answer := q.answerOf(c.event); answer != nil && c.outcomes&didReturn != 0 {
+			answer.pinned = true
+		}
+	}
+}

@@ -1,0 +1,67 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// oldMessage is the age from which the text of a message includes its age.
+const oldMessage = 100 * time.Millisecond
+
+// describeAge returns a remark on a message that was long in flight, or "".
+func (t *causalTrace) describeAge(e *event) string {
+	sent := t.Happening(e.SentBy)
+	if sent == nil || e.kind != sim.Receive || e.input == "" || e.at.Sub(sent.at) < oldMessage {
+		return ""
+	}
+	return fmt.Sprintf(" (sent %v earlier)", e.at.Sub(sent.at).Round(time.Millisecond))
+}
+
+// repliesEarly reports whether a step starts a sync of its writes, and answers its sender without waiting for it.
+func repliesEarly(r *sim.Record) bool {
+	syncs := slices.ContainsFunc(r.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectSync })
+	return syncs && writesToDisk(r.Effects) &&
+		slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
+			return f.Kind == sim.EffectSend && f.To == r.Event.From
+		})
+}
+
+// maxSends is the number of different messages that are shown for the violating step.
+const maxSends = 3
+
+// describeViolation adds the outcomes that matter only for the violating step: the entries that it applies, and the
+// messages that it sends.
+func (t *causalTrace) describeViolation(e *event, r *sim.Record) {
+	if c := t.lastChange(entryApplied, e.seq, e.Node); c.seq == e.seq && c.to > 0 && !slices.Contains(e.Said, c.text) {
+		e.finally = append(e.finally, c.text)
+	}
+	if t.view != nil && aboutDisk(r.Violation) && t.view.Written(r.Node) > t.view.Durable(r.Node) {
+		e.finally = append(e.finally, "has earlier writes that are not durable")
+	}
+	var texts []string
+	receivers := map[string][]sim.NodeID{}
+	for _, f := range r.Effects {
+		if f.Msg == nil {
+			continue
+		}
+		if f.Kind == sim.EffectSendOn && t.view != nil {
+			f.To = t.view.OtherEnd(r.Node, f.Chan)
+		}
+		text := Shortened(strings.TrimSpace(f.Msg.Kind()+" "+f.Msg.String()), maxSliceText)
+		if f.Kind == sim.EffectSendSafe {
+			text += " once its writes are durable"
+		}
+		if receivers[text] == nil {
+			texts = append(texts, text)
+		}
+		receivers[text] = union(receivers[text], []sim.NodeID{f.To})
+	}
+	for _, text := range texts[:min(len(texts), maxSends)] {
+		e.finally = append(e.finally, fmt.Sprintf("sends %s %s", harness.Names(receivers[text]), text))
+	}
+}

@@ -1,0 +1,46 @@
+package zabzk
+
+import (
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/sim"
+	"schism/zab/zkapi"
+)
+
+// zabNotation explains the texts of ZAB's messages and of the store's replies.
+var zabNotation = []harness.Notation{
+	{Pattern: `\b([1-9]\d*):([1-9]\d*)\b`, Meaning: "a zxid: transaction $2 of epoch $1"},
+	{Pattern: `\b(\d+)=(\d+:\d+)`, Meaning: "position $1 of the history, with the zxid $2"},
+	{Pattern: `\((\d+:\d+) (n\d+)\)`, Meaning: "$2 answered, at the zxid $1"},
+	{Pattern: `\bAck (\d+):0\b`, Meaning: "acknowledges NewLeader for epoch $1"},
+	{Pattern: `\b0x[0-9a-f]+`, Meaning: "a session"},
+}
+
+// zabContents implements [harness.System].Contents.
+func zabContents(m sim.Machine) map[string]string { return zabServerOf(m).Tree().Contents() }
+
+// zabEntry implements [harness.System].Entry.
+func zabEntry(m sim.Machine, p checker.Position) (name, text string) {
+	zxid, data, _ := zabReplica{zabServerOf(m)}.TxnAt(p)
+	t, err := zkapi.DecodeTxn(data)
+	switch {
+	case err != nil:
+	case t.Kind == zkapi.CreateSessionTxn || t.Kind == zkapi.CloseSessionTxn:
+		text = t.Delta.String() + " of " + t.Session.String()
+	default:
+		text = t.Delta.String()
+	}
+	return zxid.String(), text
+}
+
+// zabWriteResult implements [harness.Protocol].WriteResult.
+func zabWriteResult(m sim.Message) string {
+	r, ok := m.(*zkapi.Reply)
+	switch {
+	case !ok || !r.Op.Writes():
+		return ""
+	case r.Out.Code != zkapi.OK:
+		return "the result is " + r.Out.Code.String()
+	}
+	return "committed"
+}

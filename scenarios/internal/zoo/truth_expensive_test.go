@@ -1,0 +1,26 @@
+//go:build expensive
+
+package zoo
+
+import (
+	"slices"
+	"testing"
+
+	"schism/scenarios/examples/gossip"
+	"schism/scenarios/examples/paxos"
+)
+
+func TestLinesAreTrueForManyMutants(t *testing.T) {
+	checked := auditMutants(t, 60)
+	for _, c := range claims {
+		if checked[c.pattern.String()] == 0 {
+			t.Errorf("no line matches %s", c.pattern)
+		}
+	}
+}
+
+func TestStoriesOfHostedSystemsAreTrue(t *testing.T) {
+	for i, s := range slices.Concat(paxos.Table, gossip.Table) {
+		t.Run(s.Name, func(t *testing.T) { audit(t, s, uint64(i+1), map[string]int{}) })
+	}
+}

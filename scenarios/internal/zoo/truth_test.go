@@ -1,0 +1,273 @@
+package zoo
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/checker/reference"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// step is an event with the state of the world after it, as an auditor records it.
+type step struct {
+	seq        uint64
+	at, sent   sim.Time
+	node, from sim.NodeID
+	// text is the event as a trace prints it, with its decisions and effects.
+	text, message string
+	leads         bool
+	reign         sim.Reign
+	// last, committed and applied are the positions of the node.
+	last, committed, applied checker.Position
+	// deaf lists the servers that the node cannot hear, reached those in contact with it, and holders those with the
+	// entry at committed.
+	deaf, reached, holders []sim.NodeID
+	// lost counts the messages that were lost in the outages that this fault began.
+	lost int
+}
+
+// auditor checks sentences against the trace of a run. It shares no code with the narrator and the slice.
+type auditor struct {
+	t       *testing.T
+	view    sim.View
+	replica checker.Adapter
+	steps   []*step
+	// began maps a cut link, or a node that is down, to the step that counts its losses.
+	began map[sim.Touch]*step
+	// crashes lists the nodes that have crashed since the last step of a node.
+	crashes []sim.NodeID
+	// checked counts the claims by pattern.
+	checked map[string]int
+}
+
+func (a *auditor) Observe(v sim.View, _ *sim.StepInfo) error { a.view = v; return nil }
+
+func (a *auditor) Trace(r *sim.Record) {
+	if r.Lost != "" {
+		place, counted := map[string]sim.Touch{"cut": {From: r.From, To: r.To}, "down": {From: r.To}}[r.Lost]
+		if counted {
+			a.began[place] = cmp.Or(a.began[place], new(step))
+			a.began[place].lost++
+		}
+		return
+	}
+	s := &step{seq: r.Seq, at: r.At, node: r.Node, from: r.Event.From, text: string(r.AppendText(nil))}
+	a.steps = append(a.steps, s)
+	switch r.Event.Kind {
+	case sim.Crashed:
+		a.crashes = append(a.crashes, r.Node)
+		return
+	case sim.Faulted:
+		a.fault(s)
+	case sim.Start:
+		delete(a.began, sim.Touch{From: r.Node})
+	case sim.Receive:
+		s.message, s.sent = r.Event.Msg.Kind()+" "+r.Event.Msg.String(), a.steps[r.SentBy].at
+	}
+	if a.crashes = nil; r.Node != 0 && !r.Node.IsClient() && a.view != (sim.View{}) && !r.RefusesStart() {
+		a.server(s, r.Machine)
+	}
+}
+
+func (a *auditor) fault(s *step) {
+	for _, n := range a.crashes {
+		s.lost += cmp.Or(a.began[sim.Touch{From: n}], new(step)).lost
+		a.began[sim.Touch{From: n}] = s
+	}
+	nodes := slices.Concat(a.view.Servers(), a.view.Clients())
+	for _, from := range nodes {
+		for _, to := range nodes {
+			if link := (sim.Touch{From: from, To: to}); a.view.IsCut(from, to) {
+				a.began[link] = cmp.Or(a.began[link], s)
+			} else {
+				delete(a.began, link)
+			}
+		}
+	}
+}
+
+func (a *auditor) server(s *step, m sim.Machine) {
+	for _, n := range a.view.Servers() {
+		if a.view.IsCut(n, s.node) {
+			s.deaf = append(s.deaf, n)
+		} else if a.view.Up(n) && !a.view.IsCut(s.node, n) {
+			s.reached = append(s.reached, n)
+		}
+	}
+	if l, ok := m.(sim.Leader); ok {
+		s.reign, s.leads = l.Reign()
+	}
+	own := a.replica(m)
+	if own == nil {
+		return
+	}
+	s.last, s.committed, s.applied = own.LastPosition(), own.CommittedPosition(), own.AppliedPosition()
+	_, want, _ := own.EntryAt(s.committed)
+	for _, n := range a.view.Servers() {
+		if other := a.replica(a.view.Machine(n)); other != nil && s.leads {
+			if _, got, ok := other.EntryAt(s.committed); ok && got == want {
+				s.holders = append(s.holders, n)
+			}
+		}
+	}
+}
+
+// claim is a kind of phrase, with the condition under which it is true of a step.
+type claim struct {
+	pattern *regexp.Regexp
+	holds   func(s *step, m []string) bool
+}
+
+func is[T any](value T, text string) bool { return strings.Trim(fmt.Sprint(value), "[]") == text }
+
+var claims = []claim{
+	{regexp.MustCompile(`(?:^|; |^n\d+:? )leads \w+ (\d+)`),
+		func(s *step, m []string) bool { return s.leads && is(s.reign, m[1]) }},
+	{regexp.MustCompile(`no longer leads`), func(s *step, _ []string) bool { return !s.leads }},
+	{regexp.MustCompile(`appends (?:\d+…)?(\d+)`), func(s *step, m []string) bool { return is(s.last, m[1]) }},
+	{regexp.MustCompile(`(?:commits|commits entry|learns that) (?:\d+…)?(\d+)`),
+		func(s *step, m []string) bool { return is(s.committed, m[1]) }},
+	{regexp.MustCompile(`(?:applies|applied up to) (?:\d+…)?(\d+)`),
+		func(s *step, m []string) bool { return s.last == 0 || is(s.applied, m[1]) }},
+	{regexp.MustCompile(`in the log of ([n\d ]+), (\d+) of`),
+		func(s *step, m []string) bool { return !s.leads || is(s.holders, m[1]) && is(len(s.holders), m[2]) }},
+	{regexp.MustCompile(`is cut off from ([n\d ]+)`), func(s *step, m []string) bool { return is(s.deaf, m[1]) }},
+	{regexp.MustCompile(`which reaches (\d+) of`), func(s *step, m []string) bool { return is(len(s.reached), m[1]) }},
+	{regexp.MustCompile(`(\d+) messages? \w+ lost`), func(s *step, m []string) bool { return is(s.lost, m[1]) }},
+	{regexp.MustCompile(`receives from (\w+) (\w+)`),
+		func(s *step, m []string) bool { return is(s.from, m[1]) && strings.HasPrefix(s.message, m[2]) }},
+	{regexp.MustCompile(`\(sent (\S+) earlier\)`),
+		func(s *step, m []string) bool { return is(s.at.Sub(s.sent).Round(time.Millisecond), m[1]) }},
+	{regexp.MustCompile(`(?:^|[;:] )([a-z](?:[\w {},'-]|:\d)+ -> [\w -]+)(?:;|$)`),
+		func(s *step, m []string) bool {
+			return s.node == 0 || s.node.IsClient() || strings.Contains(s.text, m[1])
+		}},
+	{regexp.MustCompile(`(?:calls|asks n\d+:) ([^;…]+)`),
+		func(s *step, m []string) bool { return strings.Contains(s.text, "invoke "+m[1]) }},
+	{regexp.MustCompile(`^c\d+ gives up`),
+		func(s *step, _ []string) bool { return strings.Contains(s.text, "return unknown") }},
+	{regexp.MustCompile(`it is not the leader`), func(s *step, _ []string) bool { return !s.leads }},
+}
+
+// sentence fails unless each claim in text is true of one of the steps.
+func (a *auditor) sentence(text string, steps ...*step) {
+	for _, c := range claims {
+		for _, m := range c.pattern.FindAllStringSubmatch(text, -1) {
+			if a.checked[c.pattern.String()]++; !slices.ContainsFunc(steps, func(s *step) bool {
+				return c.holds(s,
+					m)
+			}) {
+				a.t.Errorf("%q in %q is not true of %+v", m[0], text, *steps[0])
+			}
+		}
+	}
+}
+
+// event checks a sentence that begins with the node of one event, or is about a fault.
+func (a *auditor) event(seq uint64, at sim.Time, text string) {
+	s := a.steps[seq]
+	want := s.node.String()
+	if s.node == 0 {
+		want = regexp.MustCompile(`Faulted (?:before \S+ )?(.*)`).FindStringSubmatch(s.text)[1]
+	}
+	if s.at != at || !strings.Contains(text, want) {
+		a.t.Errorf("%q at %s is not about %s", text, at, s.text)
+	}
+	a.sentence(text, s)
+}
+
+// line checks that each node of a line received its message from one of its senders, and did what it says, as often.
+func (a *auditor) line(l harness.SliceLine) {
+	if l.Nodes == nil {
+		a.event(l.Seq, l.At, l.Text)
+		return
+	}
+	message, _, _ := strings.Cut(l.What, " (sent ")
+	kind, _, _ := strings.Cut(message, " ")
+	for _, n := range l.Nodes {
+		var own []*step
+		times := 0
+		for _, s := range a.steps {
+			if s.node != n || s.at < l.Since || s.at > l.Until {
+				continue
+			}
+			if slices.Contains(l.Steps, s.seq) {
+				own = append(own, s)
+			}
+			if (l.From == nil || slices.Contains(l.From, s.from)) && strings.Contains(s.text, kind) {
+				times++
+			}
+		}
+		received := slices.ContainsFunc(own, func(s *step) bool {
+			return (l.From == nil || slices.Contains(l.From, s.from)) &&
+				(s.message == "" || strings.HasPrefix(s.message, strings.TrimSuffix(message, "…")))
+		})
+		if !received || times < l.Times || a.steps[l.Seq].at != l.At || len(l.Nodes) > 1 && len(l.From) > 1 {
+			a.t.Fatalf("%s has no such steps: %+v", n, l)
+		}
+		a.sentence(l.Text+"; "+l.What[len(message):], own...)
+	}
+}
+
+// audit checks the story of a run and, if it fails, its explanation.
+func audit(t *testing.T, s *harness.Scenario, seed uint64, checked map[string]int) {
+	c := harness.DrawCase(s, seed, sim.NewSeeded(seed))
+	runner := c.Runner()
+	a := &auditor{t: t, replica: runner.Host.Replica, steps: []*step{{}}, began: map[sim.Touch]*step{},
+		checked: checked}
+	r, err := runner.RunCase(c, harness.Options{Story: true, Trace: a, Watch: a})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range r.Moments {
+		a.event(m.Seq, m.At, m.Text)
+	}
+	if r.Verdict != checker.Invalid {
+		return
+	}
+	causes := r.Causes()
+	if _, found := reference.Find(r.ID()); !found || causes == nil || r.Violations[0].Seq == 0 {
+		t.Fatalf("%v has no entry in the reference, no causes or no step", r.Violations[0])
+	}
+	if len(causes.Cause) > 3 || len(causes.Cause) == 0 && r.Violation != nil {
+		t.Errorf("the report opens with %d steps:\n%s", len(causes.Cause), r.Explained(causes))
+	}
+	for _, step := range causes.Cause {
+		a.event(step.Seq, step.At, step.Text)
+	}
+	for _, l := range slices.Concat(causes.Lines, causes.Loop) {
+		a.line(l)
+	}
+}
+
+// auditMutants audits the failing run, and a run with a random seed, of n random mutants. It returns the number of
+// claims of each kind.
+func auditMutants(t *testing.T, n int) map[string]int {
+	random, all, checked := rand.New(rand.NewPCG(1, uint64(n))), failingMutants(), map[string]int{}
+	all = slices.DeleteFunc(all, func(m failingMutant) bool {
+		return slices.Contains(slowBugs, m.bug) || slices.Contains(m.finds, harness.Livelock)
+	})
+	for _, i := range random.Perm(len(all))[:min(n, len(all))] {
+		for _, seed := range []uint64{all[i].seed, random.Uint64N(1e6)} {
+			t.Run(all[i].name()+"/"+strconv.FormatUint(seed, 10), func(t *testing.T) {
+				audit(t, all[i].scenario, seed, checked)
+			})
+		}
+	}
+	return checked
+}
+
+func TestLinesAreTrue(t *testing.T) {
+	if checked := auditMutants(t, 6); len(checked) < len(claims)/2 {
+		t.Errorf("only these claims were checked: %v", checked)
+	}
+}
