@@ -13,7 +13,7 @@ const PICTURES = {
   'first-screen': SIZES.projector,
   election: { ...SIZES.projector, dark: true, act: (page) => visit(page, '#v=2&chapter=election&step=8') },
   'raft-and-zab': { ...SIZES.projector, act: (page) => visit(page, '#v=2&chapter=comparison&step=6') },
-  report: { width: 1280, height: 900, of: ['raft/kv/canary', '--seed', '1'] },
+  report: { width: 1280, height: 720, of: ['raft/kv/canary', '--seed', '1'] },
 };
 
 mkdirSync(FOLDER, { recursive: true });

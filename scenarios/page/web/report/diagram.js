@@ -1,251 +1,136 @@
-// The diagram: time goes to the right, each node has a line, and messages go from line to line. Only what is in sight is
-// drawn, so the length of a run does not matter.
+// The diagram: a lane for each node, with the messages between them and the steps of the cause.
 
 import { part } from '../dom.js';
-import { colours } from './palette.js';
-import { isShown, view } from './view.js';
+import { drawAxis, drawFaults, drawLanes, drawOperations, drawPartitions } from './lanes.js';
+import { countBelow, kindOf } from './run.js';
+import { shape, Sheet, TOP } from './sheet.js';
+import { view } from './view.js';
 
-/** Measures in pixels. */
-const LEFT = 58;
-const TOP = 44;
-const BOTTOM = 26;
-const LANE = { server: 50, client: 34 };
-const BAR = 16;
+/** @import { Message } from './run.js' */
 
-/** If more messages than this are in sight, the reader has to come closer to see them. */
-const MOST = 4000;
+/** The greatest numbers of messages that are drawn, and that get labels. */
+const [MOST_DRAWN, MOST_LABELLED] = [900, 160];
 
-/** The greatest number of messages, each because of the one before, that are marked for the chosen event. */
-const CHAIN = 12;
+/** The least and the greatest height of a lane, and the room for the legend below them, in pixels. */
+const [LOW_LANE, HIGH_LANE, LEGEND] = [27, 64, 36];
 
-const canvas = part('diagram');
-const pen = canvas.getContext('2d');
-let colour = colours();
+/** The greatest length of a message that is its own label. Others are labelled with their kind. */
+const SHORT = 32;
 
-/** Returns the height of the line of a node, or the lower end for the node behind the last. */
-export function lane(node) {
-  const { servers } = view.run.recording;
-  const above = Math.min(node - 1, servers) * LANE.server + Math.max(0, node - 1 - servers) * LANE.client;
-  return TOP + above + (node <= servers ? LANE.server : LANE.client) / 2;
-}
+/** The radius of the circle around the number of a step, in pixels. */
+const BADGE = 10;
 
-/** Returns the place of a time from the left edge. */
-export function across(t) {
-  return LEFT + ((t - view.from) / (view.to - view.from)) * (canvas.clientWidth - LEFT);
-}
-
-/** Returns the part of the width, from 0 to 1, at a place from the left edge. */
-export function partAt(x) {
-  return Math.max(0, (x - LEFT) / (canvas.clientWidth - LEFT));
-}
-
-/** Draws the part of the run that is in sight. */
+/** Draws the diagram, as high as fits on the first screen. */
 export function drawDiagram() {
-  const { run } = view;
-  const height = lane(run.nodes) + LANE.client / 2 + BOTTOM;
-  const scale = devicePixelRatio;
-  const width = canvas.clientWidth;
-  canvas.height = height * scale;
-  canvas.width = width * scale;
-  canvas.style.height = `${height}px`;
-  colour = colours();
-  pen.scale(scale, scale);
-  pen.font = '12px system-ui, sans-serif';
-  pen.textBaseline = 'middle';
-  drawAxis(width, height);
-  pen.save();
-  pen.beginPath();
-  pen.rect(LEFT, 0, width - LEFT, height);
-  pen.clip();
-  drawFaults(height);
-  const stays = run.stays.flatMap((all, i) => all.map((stay) => ({ ...stay, server: i + 1 })));
-  stays.forEach(drawStay);
-  part('closer').hidden = drawMessages();
-  stays.forEach(nameStay);
-  run.recording.ops.forEach(drawOp);
-  drawViolations(height);
-  drawChosen();
-  pen.restore();
+  const svg = part('diagram');
+  const { top, width } = svg.getBoundingClientRect();
+  const room = (innerHeight - (top + scrollY) - TOP - LEGEND) / view.scene.lanes.length;
+  const sheet = new Sheet(width, Math.floor(Math.min(Math.max(room, LOW_LANE), HIGH_LANE)));
+  const badges = badgesOf(sheet);
+  for (const draw of [drawPartitions, drawLanes, drawViolation, drawCaptions]) draw(sheet);
+  for (const draw of [drawFaults, drawAxis, drawOperations, drawMessages, drawSteps]) draw(sheet);
+  svg.setAttribute('height', String(sheet.height));
+  svg.replaceChildren(sheet.shapes, sheet.labels, ...badges);
 }
 
-function line(x1, y1, x2, y2, style, thick = 1, dash = []) {
-  pen.strokeStyle = style;
-  pen.lineWidth = thick;
-  pen.setLineDash(dash);
-  pen.beginPath();
-  pen.moveTo(x1, y1);
-  pen.lineTo(x2, y2);
-  pen.stroke();
-}
+/**
+ * Returns the point of an event.
+ * @param {Sheet} sheet
+ * @param {number} event
+ */
+const pointOf = (sheet, event) => [sheet.x(event), sheet.y(view.run.nodeOf(event))];
 
-/** Writes text, shortened to a width; nothing if not even three letters fit. */
-function write(text, x, y, style, room = Infinity) {
-  let shown = text;
-  if (pen.measureText(text).width > room) {
-    const letters = Math.floor(room / 6.6) - 1;
-    if (letters < 3) return;
-    shown = `${text.slice(0, letters)}…`;
-  }
-  pen.fillStyle = style;
-  pen.fillText(shown, x, y);
-}
-
-/** Draws the lines and names of the nodes, and the times below. */
-function drawAxis(width, height) {
-  const { run, muted } = view;
-  for (let node = 1; node <= run.nodes; node++) {
-    line(LEFT, lane(node), width, lane(node), colour.rule);
-    write(run.recording.nodes[node], 16, lane(node), muted.has(node) ? colour.soft : colour.ink);
-  }
-  const step = niceStep((view.to - view.from) / (width / 130));
-  for (let t = Math.ceil(Math.max(0, view.from) / step) * step; t <= Math.min(view.to, run.end); t += step) {
-    line(across(t), height - BOTTOM, across(t), height - BOTTOM + 5, colour.soft);
-    write(timeText(t, step), across(t) + 4, height - BOTTOM / 2, colour.soft);
-  }
-}
-
-/** Returns the round number of nanoseconds next to one: 1, 2 or 5 times a power of ten. */
-function niceStep(ns) {
-  const power = 10 ** Math.floor(Math.log10(ns));
-  return power * [1, 2, 5, 10].find((n) => n * power >= ns);
-}
-
-function timeText(t, step) {
-  return `${(t / 1e9).toFixed(Math.max(0, 9 - Math.floor(Math.log10(step))))} s`;
-}
-
-/** Draws the faults as lines from top to bottom, with their names on the side that has more room. */
-function drawFaults(height) {
-  const faults = view.run.recording.moments.filter((m) => m.kind === 'fault');
-  const places = [LEFT, ...faults.map(({ at }) => across(at)), canvas.clientWidth];
-  faults.forEach(({ text }, i) => {
-    const [before, x, after] = places.slice(i, i + 3);
-    line(x, 4, x, height - BOTTOM, colour.soft, 1, [3, 4]);
-    const left = i === faults.length - 1 && after - x < Math.min(x - before, pen.measureText(text).width);
-    pen.textAlign = left ? 'right' : 'left';
-    write(text, left ? x - 6 : x + 6, 29, colour.ink, (left ? x - before : after - x) - 12);
+/** Returns a numbered circle for each visible step of the cause, and keeps labels away from it. @param {Sheet} sheet */
+function badgesOf(sheet) {
+  return view.run.cause.flatMap(({ event, text }, i) => {
+    if (!sheet.extent(event, event)) return [];
+    const [x, y] = pointOf(sheet, event);
+    sheet.taken.push([x - BADGE, x + BADGE, y]);
+    const content = [shape('circle', { cx: x, cy: y, r: BADGE }), shape('text', { x, y }, `${i + 1}`)];
+    return [shape('g', { class: 'badge', 'data-event': event }, shape('title', {}, text), ...content)];
   });
-  pen.textAlign = 'left';
 }
 
-/** Returns the left and the right end of a stay, as far as it is in sight. */
-function ends({ from, to }) {
-  const left = Math.max(across(from), LEFT - 2);
-  return [left, Math.max(Math.min(across(to), canvas.clientWidth), left + 1)];
-}
-
-/** Draws a time during which a server leads, is down or is paused. */
-function drawStay(stay) {
-  const [left, right] = ends(stay);
-  pen.fillStyle = stay.what === 'leads' ? colour.live : colour.ice;
-  pen.fillRect(left, lane(stay.server) - BAR / 2, right - left, BAR);
-}
-
-/** Writes what the server does, over the messages. */
-function nameStay(stay) {
-  const [left, right] = ends(stay);
-  const leads = stay.what === 'leads';
-  const text = leads ? `leads ${view.run.recording.reign} ${stay.reign}` : stay.what;
-  const width = pen.measureText(text).width + 10;
-  if (right - left < width) return;
-  pen.fillStyle = leads ? colour.live : colour.ice;
-  pen.fillRect(left, lane(stay.server) - BAR / 2, width, BAR);
-  write(text, left + 5, lane(stay.server) + 1, leads ? colour['on-live'] : colour['on-ice']);
-}
-
-/** Draws the messages; returns false if there are too many. */
-function drawMessages() {
-  const { run, narrow } = view;
-  const first = run.eventsBefore(view.from) + 1;
-  const last = run.eventsBefore(view.to + run.flight);
-  const shown = [];
-  for (let event = first; event <= last; event++) {
-    if (isShown(event) && run.timeOf(run.causeOf(event)) <= view.to) shown.push(event);
-  }
-  if (shown.length > MOST) return false;
-  const strong = shown.filter((event) => run.needed.has(event));
-  arrows(shown, colour.soft, narrow ? 1.5 : 0.6);
-  arrows(strong, colour.ink, 1.5);
-  return true;
-}
-
-/** Draws the messages that arrive in some events, all at once, which is much quicker than one by one. */
-function arrows(events, style, thick) {
-  const { run } = view;
-  const size = 2 + 2 * thick;
-  pen.strokeStyle = style;
-  pen.fillStyle = style;
-  pen.lineWidth = thick;
-  pen.setLineDash([]);
-  pen.beginPath();
-  for (const event of events) {
-    const x = across(run.timeOf(event));
-    const y = lane(run.nodeOf(event));
-    pen.moveTo(across(run.timeOf(run.causeOf(event))), lane(run.senderOf(event)));
-    pen.lineTo(x, y);
-    pen.fillRect(x - size / 2, y - size / 2, size, size);
-  }
-  pen.stroke();
-}
-
-/** Draws an operation of a client: filled if it was done, hollow if nobody knows. */
-function drawOp(op) {
-  const x = across(op.call);
-  const width = Math.max(across(op.return < 0 ? view.run.end : op.return) - x, 2);
-  if (x > canvas.clientWidth || x + width < LEFT) return;
-  const y = lane(op.client);
-  const done = op.outcome === 'ok';
-  pen.fillStyle = done ? colour.ink : colour.page;
-  pen.fillRect(x, y - BAR / 2, width, BAR);
-  pen.strokeStyle = colour.ink;
-  pen.lineWidth = 1;
-  pen.setLineDash(op.outcome === 'unknown' ? [4, 3] : []);
-  pen.strokeRect(x, y - BAR / 2, width, BAR);
-  write(`${op.text} → ${op.answer || op.outcome}`, x + 5, y + 1, done ? colour.page : colour.ink, width - 9);
-}
-
-function drawViolations(height) {
-  for (const { at, node, id } of view.run.recording.found) {
-    const x = across(at);
-    line(x, 4, x, height - BOTTOM, colour.wrong, 2);
-    pen.textAlign = 'right';
-    write(id, x - 6, 13, colour.wrong);
-    pen.textAlign = 'left';
-    if (!node) continue;
-    pen.beginPath();
-    pen.arc(x, lane(node), 9, 0, 7);
-    pen.stroke();
+/** Writes the first clause of each step of the cause beside its circle. @param {Sheet} sheet */
+function drawCaptions(sheet) {
+  for (const { event, text } of view.run.cause.toReversed()) {
+    if (!view.run.nodeOf(event) || !sheet.extent(event, event)) continue;
+    const [x, y] = pointOf(sheet, event);
+    const spots = [17, -17].flatMap((dy) => [0.5, 1, 0].map((share) => [x, y + dy, share]));
+    const visible = spots.filter((spot) => spot[1] < sheet.height - 5);
+    sheet.label(
+      text
+        .replace(/^\w+:? /, '')
+        .split('; ')[0]
+        .replace(/ \(.*\)/, ''),
+      'caption',
+      visible,
+      420,
+    );
   }
 }
 
-/** Draws the chosen event with the messages that led to it. */
-function drawChosen() {
-  const { run, event } = view;
-  if (!event || !run.nodeOf(event)) return;
-  const chain = [];
-  for (let cause = event; cause && run.isMessage(cause) && chain.length < CHAIN; cause = run.causeOf(cause))
-    chain.push(cause);
-  arrows(chain, colour.focus, 2);
-  pen.setLineDash([]);
-  pen.lineWidth = 3;
-  pen.strokeStyle = colour.focus;
-  pen.beginPath();
-  pen.arc(across(run.timeOf(event)), lane(run.nodeOf(event)), 6, 0, 7);
-  pen.stroke();
+/** @param {Sheet} sheet */
+function drawViolation(sheet) {
+  const { violation } = view.run;
+  if (!violation || !sheet.extent(violation.event, violation.event)) return;
+  const [x, y] = [sheet.x(violation.event), sheet.y(0)];
+  sheet.add('path', { d: `M${x} ${y - 6}V${sheet.height}`, class: 'violation' }, violation.detail);
+  const spots = [7, -7].map((offset) => [x + offset, y, offset < 0 ? 1 : 0]);
+  sheet.label('violation', 'caption', spots);
 }
 
-/** Returns the event next to a place in the diagram, 0 if none is near. */
-export function eventNear(x, y) {
-  const { run } = view;
-  const reach = (12 / (canvas.clientWidth - LEFT)) * (view.to - view.from);
-  const t = view.from + partAt(x) * (view.to - view.from);
-  let nearest = 0;
-  let least = 14;
-  for (let event = run.eventsBefore(t - reach) + 1; event <= run.eventsBefore(t + reach); event++) {
-    const node = run.nodeOf(event);
-    if (!node || (run.isMessage(event) && !isShown(event))) continue;
-    const distance = Math.hypot(across(run.timeOf(event)) - x, lane(node) - y);
-    if (distance < least) [nearest, least] = [event, distance];
+/**
+ * Draws the visible messages. Those of the cause and of the selected event get their labels first.
+ * @param {Sheet} sheet
+ */
+function drawMessages(sheet) {
+  const { scene, event } = view;
+  const first = scene.anchors[countBelow(scene.places, view.from)];
+  const last = scene.anchors[countBelow(scene.places, view.to) - 1];
+  const visible = scene.messages.filter((m) => m.ended >= first && m.sent <= last);
+  part('closer').hidden = visible.length <= MOST_DRAWN;
+  if (visible.length > MOST_DRAWN) return;
+  /** @param {Message} m */
+  const isKey = (m) => !m.lost && (m.ended === event || (scene.chain.has(m.ended) && scene.chain.has(m.sent)));
+  const labelled = new Set(); // a broadcast has one label
+  for (const m of visible.toSorted((a, b) => Number(isKey(b)) - Number(isKey(a)) || b.ended - a.ended)) {
+    const spots = drawArrow(sheet, m, isKey(m));
+    const style = m.lost ? 'lost' : isKey(m) ? 'strong' : 'soft';
+    const broadcast = `${m.sent} ${m.lost} ${kindOf(m)}`;
+    if (visible.length > MOST_LABELLED || labelled.has(broadcast)) continue;
+    const texts = isKey(m) && m.text.length <= SHORT ? [m.text, kindOf(m)] : [kindOf(m)];
+    if (texts.some((text) => sheet.label(text, style, spots))) labelled.add(broadcast);
   }
-  return nearest;
+}
+
+/**
+ * Draws a message, and returns the spots for its label. A lost message ends in a cross before its receiver.
+ * @param {Sheet} sheet
+ * @param {Message} m
+ * @param {boolean} key
+ */
+function drawArrow(sheet, m, key) {
+  const [x, y] = [sheet.x(m.sent), sheet.y(m.from)];
+  const [dx, dy] = [sheet.x(m.ended) - x, sheet.y(m.to) - y];
+  const badge = view.run.cause.some(({ event }) => event === m.ended);
+  const share = 1 - Math.min(0.4, (badge || m.lost ? BADGE + 1 : 3) / Math.hypot(dx, dy));
+  const d = `M${x} ${y}${dy ? 'l' : `q${dx / 2} ${-sheet.lane} `}${dx * share} ${dy * share}`;
+  const style = `message ${m.lost ? 'lost' : key ? 'key' : ''}`;
+  sheet.add('path', { d, class: style, 'data-event': m.lost ? m.sent : m.ended }, view.run.describe(m));
+  const crossed = Math.max(1, Math.round(Math.abs(dy) / sheet.lane));
+  return Array.from({ length: crossed }, (_, i) => (i + 0.5) / crossed).flatMap((along) =>
+    [0.5, 1, 0].map((side) => [x + dx * along, y + (dy ? dy * along : -sheet.lane / 2), side]),
+  );
+}
+
+/** Draws a dot for each event of the explanation, and a ring around the selected event. @param {Sheet} sheet */
+function drawSteps(sheet) {
+  for (const [event, { text }] of view.run.needed) {
+    const [cx, cy] = pointOf(sheet, event);
+    if (sheet.extent(event, event)) sheet.add('circle', { cx, cy, r: 3, class: 'step', 'data-event': event }, text);
+  }
+  if (!view.event) return;
+  const [cx, cy] = pointOf(sheet, view.event);
+  sheet.add('circle', { cx, cy, r: BADGE + 3, class: 'selected' });
 }

@@ -1,51 +1,28 @@
-// The event: what the chosen one was, what led to it, and what followed.
+// The selected event: its input and decisions, the step that sent it, and its own messages.
 
 import { make, part, refill } from '../dom.js';
-import { choose, view } from './view.js';
+import { lineItem } from './lines.js';
+import { seconds } from './run.js';
+import { view } from './view.js';
 
-/** Writes the chosen event. */
+/** Writes the selected event. */
 export function drawEvent() {
   const { run, event } = view;
   if (!event) {
-    refill(part('event'), make('p', { class: 'soft' }, 'Choose a point in the diagram to see what happened there.'));
+    refill(part('instant'), 'At the end');
+    refill(part('event'), make('p', { class: 'soft' }, 'Select a message or a line to see its step.'));
     return;
   }
-  const needed = run.needed.get(event);
-  const name = run.recording.nodes[run.nodeOf(event)];
-  refill(
-    part('event'),
-    make('p', {}, make('b', {}, `${name} `.trimStart()), run.textOf(event)),
-    ...(needed ? [make('p', {}, `Needed for the violation: ${needed.text}`)] : []),
-    ...links('Because of', run.causeOf(event) ? [run.causeOf(event)] : []),
-    ...links('Its messages arrive', run.sentIn(event).slice(0, 12)),
-  );
-}
-
-/** Returns a list of events that can be chosen, with a title; nothing if there are none. */
-function links(title, events) {
-  if (!events.length) return [];
-  const { run } = view;
-  return [
-    make('h3', {}, title),
-    make(
-      'ul',
-      {},
-      ...events.map((event) => {
-        const button = make(
-          'button',
-          { class: 'link', 'data-event': event, 'data-key': `event ${event}` },
-          `${run.recording.nodes[run.nodeOf(event)]} ${run.textOf(event)}`,
-        );
-        return make('li', {}, button);
-      }),
-    ),
+  refill(part('instant'), make('a', { href: `#e${event}` }, `Event ${event}`), `, at ${seconds(run.timeOf(event))} s`);
+  const cause = run.causeOf(event);
+  const sent = run.messages.filter((m) => m.sent === event);
+  const lines = [
+    ...(cause ? [{ event: cause, at: run.timeOf(cause), text: `sent by the step: ${run.textOf(cause)}` }] : []),
+    ...sent.map((m) => ({
+      event: m.lost ? 0 : m.ended,
+      at: run.timeOf(m.lost ? event : m.ended),
+      text: run.describe(m),
+    })),
   ];
-}
-
-/** Lets each button with an event choose it. */
-export function useEventLinks() {
-  document.addEventListener('click', ({ target }) => {
-    const event = Number(target.closest('[data-event]')?.dataset.event);
-    if (event) choose(event);
-  });
+  refill(part('event'), make('p', {}, run.textOf(event)), make('ol', { class: 'lines' }, ...lines.map(lineItem)));
 }

@@ -1,75 +1,63 @@
-// The faults: the schedule of the case. With an engine, the reader leaves some out or adds others, and runs it again.
+// The schedule of the case. With an engine, the reader can leave out faults or add one, and run the case again.
 
 import { make, part, refill } from '../dom.js';
+import { drawComparison } from './story.js';
 import { look } from './view.js';
 
-/** The recording that the page came with. */
-let saved = null;
+/** @import { Recording } from './recording.js' */
+/** @typedef {(text: string, schedule: string) => {recording: Recording}} OpenCase */
 
-/** Runs a case with another schedule. @type {(text: string, schedule: string) => {recording: object}} */
-let openCase = null;
-
-/** Offers the faults of the recording that the page came with. */
-export function offerFaults(recording) {
-  saved = recording;
-  refill(
-    part('faults'),
-    ...recording.schedule.map((line, i) =>
-      make(
-        'li',
-        {},
-        make(
-          'label',
-          {},
-          make('input', {
-            type: 'checkbox',
-            checked: true,
-            value: line,
-            disabled: !openCase,
-            'data-key': `fault ${i}`,
-          }),
-          ` ${line}`,
-        ),
-      ),
-    ),
-  );
-  part('none').hidden = recording.schedule.length > 0;
-  part('steer').hidden = !openCase;
-  part('noEngine').hidden = !!openCase;
+/** Lists the faults that happened up to the violation. The others stay in the schedule. @param {Recording} saved */
+export function offerFaults({ schedule, applied = [], found }, enabled = false) {
+  const items = schedule.flatMap((line, i) => {
+    if (!applied[i] || applied[i] > (found[0]?.event ?? Infinity)) return [];
+    const box = make('input', { type: 'checkbox', checked: true, value: i, disabled: !enabled });
+    return [make('li', {}, make('label', {}, box, ` ${line}`))];
+  });
+  refill(part('faults'), ...items);
+  part('none').hidden = items.length > 0;
+  part('steer').hidden = !enabled;
+  part('noEngine').hidden = enabled;
 }
 
-/** Lets the reader run the case again with an engine. */
-export function useEngine(open) {
-  openCase = open;
-  offerFaults(saved);
+/**
+ * Lets the reader run the saved case again.
+ * @param {Recording} saved
+ * @param {OpenCase} open
+ */
+export function useEngine(saved, open) {
+  offerFaults(saved, true);
   part('runOn').addEventListener('submit', (event) => {
     event.preventDefault();
-    runOn();
+    try {
+      part('outcome').textContent = runAgain(saved, open);
+    } catch (error) {
+      part('outcome').textContent = /** @type {Error} */ (error).message;
+    }
   });
-  part('back').addEventListener('click', () => {
+  part('runOn').addEventListener('reset', () => {
     part('outcome').textContent = '';
     part('back').hidden = true;
-    for (const box of part('faults').querySelectorAll('input')) box.checked = true;
     look(saved);
   });
 }
 
-/** Runs the case with the chosen faults, and says how it ended. */
-function runOn() {
-  const kept = [...part('faults').querySelectorAll('input:checked')].map((box) => box.value);
-  const added = part('added').value.trim();
-  try {
-    const { recording } = openCase(saved.case, [...kept, ...(added ? [added] : [])].join('\n'));
-    recording.again = '';
-    look(recording);
-    const same = recording.digest === saved.digest;
-    part('outcome').textContent = same
-      ? 'The same run again.'
-      : recording.found.length
-        ? `Another run, which breaks ${recording.found[0].id}.`
-        : `Another run: ${recording.verdict}.`;
-    part('back').hidden = same;
-  } catch (error) {
-    part('outcome').textContent = error.message;
-  }
+/**
+ * Shows the run with the chosen faults, and returns its result.
+ * @param {Recording} saved
+ * @param {OpenCase} open
+ */
+function runAgain(saved, open) {
+  const omitted = [...part('faults').querySelectorAll('input')].filter((box) => !box.checked).map((box) => box.value);
+  const kept = saved.schedule.filter((_, i) => !omitted.includes(String(i)));
+  const added = /** @type {HTMLInputElement} */ (part('added')).value;
+  const { recording } = open(saved.case, [...kept, added].join('\n').trim());
+  const same = recording.digest === saved.digest;
+  look(same ? saved : recording);
+  part('back').hidden = same;
+  if (same) return 'The same run again.';
+  drawComparison('The saved run', saved.moments);
+  return recording.found.length
+    ? `Another run, which breaks ${recording.found[0].id}.`
+    : `Another run: ${recording.verdict}.`;
 }

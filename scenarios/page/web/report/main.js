@@ -1,48 +1,43 @@
 // The report: shows the recorded run at once, and starts the engine afterwards, if there is one.
 
-import { startEngine } from '../engine.js';
 import { part } from '../dom.js';
-import { look, view, watch } from './view.js';
+import { startEngine } from '../engine.js';
 import { drawDiagram } from './diagram.js';
-import { drawServers } from './servers.js';
-import { drawEvent, useEventLinks } from './event.js';
-import { drawHeading, drawStory } from './story.js';
+import { drawEvent } from './event.js';
 import { offerFaults, useEngine } from './faults.js';
-import { drawSteering, useSteering } from './steer.js';
+import { drawAppendix, drawHeading } from './heading.js';
+import { FORMAT } from './recording.js';
+import { drawMatches } from './search.js';
+import { drawServers } from './servers.js';
+import { drawSteering, followAddress, useSteering } from './steer.js';
+import { drawComparison, drawStory } from './story.js';
+import { look, view, watch } from './view.js';
 
-/** The form of recordings that this page reads, see recording.go. */
-const FORMAT = 1;
-
-let waiting = false;
-let told = {};
-
-/** Draws what has changed before the next frame, however often the view changes until then. */
-function drawSoon() {
-  if (waiting) return;
-  waiting = true;
-  requestAnimationFrame(() => {
-    waiting = false;
-    const { run, event } = view;
-    drawDiagram();
-    drawSteering();
-    if (run !== told.run) drawHeading();
-    if (run !== told.run || event !== told.event) for (const tell of [drawServers, drawEvent, drawStory]) tell();
-    told = { run, event };
-  });
+/** Draws the parts that depend on the changed values. @param {Partial<import('./view.js').View>} changed */
+function drawChanges(changed) {
+  if (changed.run) {
+    const { passing } = changed.run.recording;
+    for (const draw of [drawHeading, drawAppendix, drawMatches]) draw();
+    drawComparison(`Without “${passing?.without}”, the run passes`, passing?.moments);
+  }
+  if (changed.filter) drawSteering();
+  if ('event' in changed) for (const draw of [drawServers, drawEvent, drawStory]) draw();
+  drawDiagram();
 }
 
 async function start() {
   const recording = JSON.parse(part('data').textContent);
   if (recording.format !== FORMAT)
     throw new Error(`the recording has the format ${recording.format}, and this page reads ${FORMAT}`);
-  watch(drawSoon);
+  watch(drawChanges);
   look(recording);
+  followAddress();
   offerFaults(recording);
   useSteering();
-  useEventLinks();
-  new ResizeObserver(drawSoon).observe(part('diagram').parentElement);
-  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawSoon);
-  if (part('program').textContent) useEngine((await startEngine()).open);
+  part('search').addEventListener('input', drawMatches);
+  part('wholeLogs').addEventListener('change', drawServers);
+  addEventListener('resize', drawDiagram);
+  if (part('program').textContent) useEngine(recording, (await startEngine()).open);
 }
 
 await start().catch((error) => {

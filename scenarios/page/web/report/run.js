@@ -1,126 +1,151 @@
-// The run: a recording, arranged so that any part of it is found at once. Events count from 1, nodes from 1.
+// The run: a recording with indexes for the questions that the report asks.
 
-/** The name of an event without a message, such as a timeout, is its kind alone. */
-const MESSAGE = 'Receive';
+/** @import { Recording } from './recording.js' */
 
 /**
- * A time during which a server does the same.
- * @typedef {object} Stay
- * @property {number} from in nanoseconds
+ * @typedef {object} Message
+ * @property {number} from
  * @property {number} to
- * @property {'leads'|'down'|'paused'} what
- * @property {number} reign
+ * @property {number} sent the event that sent it
+ * @property {number} ended the event of its arrival; for a lost message, halfway between two events
+ * @property {string} text
+ * @property {string} lost the reason for its loss, or ''
  */
 
-/** A recording with its answers. */
+/**
+ * Returns the number of elements of an ascending list that are less than value.
+ * @param {number[]} list
+ * @param {number} value
+ */
+export function countBelow(list, value) {
+  let [low, high] = [0, list.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (list[middle] < value) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Returns a time in seconds, with the digits that the terminal prints. @param {number} time */
+export const seconds = (time) => (Math.floor(time / 1e3) / 1e6).toFixed(6);
+
+/** Returns the kind of a message, such as "AppendEntries". @param {Message} message */
+export const kindOf = (message) => message.text.split(' ', 1)[0];
+
 export class Run {
-  /** @param {object} recording see recording.go */
+  /** @param {Recording} recording */
   constructor(recording) {
     this.recording = recording;
-    this.nodes = recording.nodes.length - 1;
     this.count = recording.events.at.length;
-    this.end = Math.max(recording.end, 1);
-    this.firstWords = recording.words.map((text) => text.split(' ', 1)[0]);
-    this.needed = new Map(recording.needed.map((cause) => [cause.event, cause]));
-    this.stays = recording.states.map((states) => this.#staysOf(states));
-    this.flight = 0; // the longest time that a message has taken
-    for (let event = 1; event <= this.count; event++) {
-      if (this.isMessage(event))
-        this.flight = Math.max(this.flight, this.timeOf(event) - this.timeOf(this.causeOf(event)));
-    }
+    this.violation = recording.found.at(0);
+    this.cause = recording.cause ?? [];
+    const lines = [...recording.needed, ...(recording.loop ?? [])];
+    /** The line of the explanation for each event on it. */
+    this.needed = new Map(lines.flatMap((line) => (line.steps ?? [line.event]).map((event) => [event, line])));
+    this.decisions = Map.groupBy(recording.decisions ?? [], ({ event }) => event);
+    this.messages = this.#messages();
+    this.reigns = this.#reigns();
   }
 
-  #staysOf(states) {
-    const stays = [];
-    let open = null;
-    for (const s of states) {
-      const what = !s.up && s.event ? 'down' : s.paused ? 'paused' : s.leads ? 'leads' : '';
-      if (open && open.what === what && (what !== 'leads' || open.reign === s.reign)) continue;
-      const at = this.timeOf(s.event);
-      if (open) open.to = at;
-      open = what ? { from: at, to: this.end, what, reign: s.reign } : null;
-      if (open) stays.push(open);
+  #messages() {
+    const { events, words, lost } = this.recording;
+    /** @type {Message[]} */
+    const all = [];
+    events.cause.forEach((sent, i) => {
+      if (sent && words[events.kind[i]] === 'Receive')
+        all.push({
+          from: events.from[i],
+          to: events.node[i],
+          sent,
+          ended: i + 1,
+          text: words[events.what[i]],
+          lost: '',
+        });
+    });
+    for (const { from, to, cause, after, what, why } of lost) {
+      if (cause && to) all.push({ from, to, sent: cause, ended: after + 0.5, text: words[what], lost: words[why] });
     }
-    return stays;
+    return all;
   }
 
+  /** Returns the periods in which a server believes that it leads. */
+  #reigns() {
+    /** @type {{node: number, reign: number, from: number, to: number}[]} */
+    const all = [];
+    for (const [i, states] of this.recording.states.entries()) {
+      for (const [k, { leads, reign, event }] of states.entries()) {
+        const before = states[k - 1];
+        if (leads && before?.leads && before.reign === reign) continue;
+        if (before?.leads) all[all.length - 1].to = event;
+        if (leads) all.push({ node: i + 1, reign, from: event, to: Infinity });
+      }
+    }
+    return all;
+  }
+
+  /** @param {number} event */
   timeOf(event) {
-    return event ? this.recording.events.at[event - 1] : 0;
+    return this.recording.events.at[Math.floor(event) - 1] ?? 0;
   }
 
+  /** Returns the node of an event, 0 for a fault. @param {number} event */
   nodeOf(event) {
     return this.recording.events.node[event - 1];
   }
 
-  senderOf(event) {
-    return this.recording.events.from[event - 1];
-  }
-
-  /** Returns the event whose step sent the message of an event, 0 if there is none. */
+  /** Returns the event whose step sent the message of an event, or 0. @param {number} event */
   causeOf(event) {
-    return this.recording.events.cause[event - 1];
+    return this.recording.events.cause[event - 1] ?? 0;
   }
 
-  isMessage(event) {
-    return this.senderOf(event) > 0 && this.causeOf(event) > 0;
+  /**
+   * Returns the cause of an event, or else the previous step of its node at the same instant, or 0.
+   * @param {number} event
+   */
+  triggerOf(event) {
+    if (this.causeOf(event) || !this.nodeOf(event)) return this.causeOf(event);
+    const before = event > 1 ? this.recording.events.node.lastIndexOf(this.nodeOf(event), event - 2) + 1 : 0;
+    return this.timeOf(before) === this.timeOf(event) ? before : 0;
   }
 
-  /** Returns the kind of the message, such as "AppendEntries", or of the event. */
-  kindOf(event) {
-    const { words, events } = this.recording;
-    const kind = words[events.kind[event - 1]];
-    return kind === MESSAGE ? this.firstWords[events.what[event - 1]] : kind;
+  /** Returns the last event up to a time. @param {number} time */
+  eventAt(time) {
+    return Math.max(1, countBelow(this.recording.events.at, time + 1));
   }
 
-  /** Says what an event was. */
+  /** Describes an event with its node and its decisions. @param {number} event */
   textOf(event) {
     const { words, events, nodes } = this.recording;
-    const kind = words[events.kind[event - 1]];
-    const what = words[events.what[event - 1]];
-    return kind === MESSAGE ? `receives from ${nodes[this.senderOf(event)]}: ${what}` : `${kind} ${what}`.trim();
+    const [kind, what] = [words[events.kind[event - 1]], words[events.what[event - 1]]];
+    if (kind === 'Faulted') return `fault: ${what}`;
+    const input = kind === 'Receive' ? `receives from ${nodes[events.from[event - 1]]}: ${what}` : `${kind} ${what}`;
+    const decisions = (this.decisions.get(event) ?? []).map(({ text }) => words[text]);
+    return [`${nodes[this.nodeOf(event)]} ${input}`.trim(), ...decisions].join('; ');
   }
 
-  /** Returns the number of events that have happened before time t. */
-  eventsBefore(t) {
-    const { at } = this.recording.events;
-    let low = 0;
-    let high = at.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (at[middle] < t) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+  /** Describes a message with its sender and its receiver. @param {Message} message */
+  describe({ from, to, text, lost }) {
+    return `${this.recording.nodes[from]} → ${this.recording.nodes[to]}: ${text}${lost && ` (not delivered: ${lost})`}`;
   }
 
-  /** Returns the events in which the messages arrived that were sent in an event. */
-  sentIn(event) {
-    const found = [];
-    const last = this.eventsBefore(this.timeOf(event) + this.flight + 1);
-    for (let next = event + 1; next <= last; next++) if (this.causeOf(next) === event) found.push(next);
-    return found;
-  }
-
-  /** Returns the state of a server after an event, with its log as places in recording.entries. */
+  /**
+   * Returns the state of a server after an event, with its log as indexes into recording.entries.
+   * @param {number} server
+   * @param {number} event
+   */
   stateAfter(server, event) {
+    const states = this.recording.states[server - 1];
+    /** @type {number[]} */
     let log = [];
-    let state = null;
-    for (const s of this.recording.states[server - 1]) {
+    let [state] = states;
+    for (const s of states) {
       if (s.event > event) break;
-      if (state && s.first > state.first) log = log.filter((e) => this.recording.entries[e].position >= s.first);
+      if (s.first > state.first) log = log.filter((e) => this.recording.entries[e].position >= s.first);
       log.length = Math.min(log.length, s.keep);
-      if (s.add) log.push(...s.add);
+      log.push(...(s.add ?? []));
       state = s;
     }
     return { ...state, log };
-  }
-
-  /** Returns the names of the kinds of messages, the most frequent first. */
-  messageKinds() {
-    const counts = new Map();
-    for (let event = 1; event <= this.count; event++) {
-      if (this.isMessage(event)) counts.set(this.kindOf(event), (counts.get(this.kindOf(event)) ?? 0) + 1);
-    }
-    return [...counts].sort((a, b) => b[1] - a[1]).map(([kind]) => kind);
   }
 }

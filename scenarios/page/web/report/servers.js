@@ -1,56 +1,59 @@
-// The servers: what each one is, and has in its log, after the chosen event.
+// The servers after the selected event: their roles, and their logs with one column for each position.
 
 import { make, part, refill } from '../dom.js';
 import { view } from './view.js';
 
-/** The number of entries at the end of a log that are shown. */
-const SHOWN = 4;
+/** @typedef {import('./recording.js').State & {log: number[]}} Server */
+
+/** The number of positions that are shown at the end of each log, and around the first conflict. */
+const NEAR = 3;
 
 /** Writes the table of the servers. */
 export function drawServers() {
   const { run } = view;
-  const { recording } = run;
-  const event = view.event || run.count;
-  part('instant').textContent = `After ${(run.timeOf(event) / 1e9).toFixed(6)} s`;
-  refill(
-    part('servers'),
-    ...recording.states.map((_, i) => {
-      const state = run.stateAfter(i + 1, event);
-      const entries = state.log.slice(-SHOWN).map((e) => {
-        const { position, reign, text } = recording.entries[e];
-        const saved = position <= state.committed;
-        return make(
-          'li',
-          { class: saved && 'saved', title: saved ? 'known to be committed' : 'not known to be committed' },
-          make('small', {}, `${position}·${reign}`),
-          ` ${text || '(no operation)'}`,
-        );
-      });
-      const before = state.log.length - entries.length;
-      return make(
-        'tr',
-        {},
-        make('th', { scope: 'row' }, recording.nodes[i + 1]),
-        make('td', {}, describe(state)),
-        make(
-          'td',
-          {},
-          make('ol', {}, ...(before > 0 ? [make('li', { class: 'more' }, `${before} before`)] : []), ...entries),
-        ),
-      );
-    }),
+  const servers = run.recording.states.map((_, i) => run.stateAfter(i + 1, view.event || run.count));
+  const ends = servers.map(({ first, log }) => first + log.length - 1);
+  const all = Array.from({ length: Math.max(0, ...ends) }, (_, i) => i + 1);
+  /** @param {number} position */
+  const conflicts = (position) => new Set(servers.flatMap((s) => s.log[position - s.first] ?? [])).size > 1;
+  const marks = [...ends, (all.find(conflicts) ?? -1) + 1];
+  const expanded = /** @type {HTMLInputElement} */ (part('wholeLogs')).checked;
+  const positions = all.filter((p) => expanded || marks.some((mark) => p <= mark && p > mark - NEAR));
+  part('entryKey').hidden = !all.length;
+  part('expand').hidden = !expanded && positions.length === all.length;
+  const titles = positions.map(
+    (p, i) => `${p > (positions[i - 1] ?? 0) + 1 ? '… ' : ''}${p}${conflicts(p) ? ': conflict' : ''}`,
   );
+  refill(part('positions'), ...['Server', 'State', ...titles].map((title) => make('th', { scope: 'col' }, title)));
+  const rows = servers.map((server, i) => [
+    make('th', { scope: 'row' }, run.recording.nodes[i + 1]),
+    make('td', {}, roleOf(server)),
+    ...positions.map((position) => entryCell(server, position, conflicts(position))),
+  ]);
+  refill(part('servers'), ...rows.map((cells) => make('tr', {}, ...cells)));
 }
 
-/** Says what a server does. */
-function describe(state) {
-  const { reign } = view.run.recording;
-  if (!state.up) return 'down';
-  if (state.paused) return 'paused';
-  const where = `${reign} ${state.reign}`;
-  return state.leads
-    ? `leads ${where}`
-    : state.follows
-      ? `follows ${view.run.recording.nodes[state.follows]}, ${where}`
-      : where;
+/**
+ * @param {Server} server
+ * @param {number} position
+ * @param {boolean} conflict
+ */
+function entryCell(server, position, conflict) {
+  if (position < server.first) return make('td', { class: 'entry committed' }, 'in snapshot');
+  const index = server.log.at(position - server.first);
+  if (index === undefined) return make('td');
+  const { entries, labels = [], reign } = view.run.recording;
+  const [name, text] = labels[index];
+  const state = position <= server.committed ? 'committed' : 'uncommitted';
+  const attributes = { class: `entry ${state}${conflict ? ' conflict' : ''}`, title: `${text} (${state} here)` };
+  return make('td', attributes, make('b', {}, name || `${reign || 'reign'} ${entries[index].reign}`), ` ${text}`);
+}
+
+/** @param {Server} server */
+function roleOf({ up, paused, leads, follows, reign, committed, applied }) {
+  const { recording } = view.run;
+  if (!up || paused) return up ? 'paused' : 'down';
+  const role = leads ? 'leads' : follows ? `follows ${recording.nodes[follows]} in` : 'is in';
+  const progress = recording.entries.length ? `; committed ${committed}, applied ${applied}` : '';
+  return (reign || leads ? `${role} ${recording.reign || 'reign'} ${reign}` : 'runs') + progress;
 }

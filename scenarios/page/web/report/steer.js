@@ -1,115 +1,95 @@
-// Steering: the mouse, fingers, the keyboard and the buttons of the diagram.
+// Steering: the buttons, keys, pointer and filters of the diagram, and the links to events.
 
 import { make, part, refill } from '../dom.js';
-import { eventNear, partAt } from './diagram.js';
-import { change, choose, pan, span, view, whole, zoom } from './view.js';
+import { kindOf } from './run.js';
+import { LEFT } from './sheet.js';
+import { choose, look, pan, setFilter, span, view, zoom } from './view.js';
 
-/** How far a step goes: a zoom, and a move as a part of the width. */
-const CLOSER = 0.6;
-const STEP = 0.2;
+/** The factor of one zoom, and the share of the width of one move. */
+const [CLOSER, STEP] = [0.6, 0.2];
 
-/** What the buttons and the keys do. */
-const ACTS = {
-  closer: () => zoom(CLOSER),
-  farther: () => zoom(1 / CLOSER),
-  all: () => change(whole(view.run)),
-  left: () => pan(-STEP),
-  right: () => pan(STEP),
-  before: () => choose(Math.max(1, view.event - 1)),
-  next: () => choose(Math.min(view.run.count, view.event + 1)),
-  violation: () => {
-    const [{ at, event }] = view.run.recording.found;
-    view.event = event;
-    span(at - 0.05e9, at + 0.01e9);
-  },
+/** The distance from which a press of the pointer is a drag and no click, in pixels. */
+const DRAG = 4;
+
+/** The action of each key. A button names the key whose action it has. @type {Record<string, () => void>} */
+const ACTIONS = {
+  '+': () => zoom(CLOSER),
+  '=': () => zoom(CLOSER),
+  '-': () => zoom(1 / CLOSER),
+  0: () => span(0, Infinity),
+  ArrowLeft: () => pan(-STEP),
+  ArrowRight: () => pan(STEP),
+  ',': () => select(view.event - 1),
+  '.': () => select(view.event + 1),
+  v: () => look(view.run.recording),
 };
 
-const KEYS = {
-  '+': 'closer',
-  '=': 'closer',
-  '-': 'farther',
-  0: 'all',
-  ArrowLeft: 'left',
-  ArrowRight: 'right',
-  ',': 'before',
-  '.': 'next',
-  v: 'violation',
-};
+/** Selects an event, and puts it into the address. @param {number} event */
+function select(event) {
+  choose(event);
+  history.replaceState(null, '', `#e${view.event}`);
+}
 
-/** Draws the buttons and filters as they are now. */
+/** Selects the event in the address, if there is one. */
+export function followAddress() {
+  choose(Number(/^#e(\d+)$/.exec(location.hash)?.[1]));
+}
+
+/** Draws the buttons and the filters. */
 export function drawSteering() {
-  const { run, narrow, hidden } = view;
-  part('toViolation').hidden = !run.recording.found.length;
-  part('narrow').checked = narrow;
-  part('narrow').closest('label').hidden = !run.needed.size;
-  part('filters').hidden = narrow;
-  if (part('kinds').dataset.run !== run.recording.digest) {
-    part('kinds').dataset.run = run.recording.digest;
-    refill(part('kinds'), ...run.messageKinds().map((kind) => box('kind', kind, kind, !hidden.has(kind))));
-    refill(
-      part('nodes'),
-      ...run.recording.nodes.slice(1).map((name, i) => box('node', i + 1, name, !view.muted.has(i + 1))),
-    );
-  }
+  const { run, filter } = view;
+  part('toViolation').hidden = !run.violation;
+  part('narrowing').hidden = !run.needed.size;
+  /** @type {HTMLInputElement} */ (part('narrow')).checked = filter.narrow;
+  part('filters').hidden = filter.narrow;
+  const names = [...[...new Set(run.messages.map(kindOf))].sort(), ...run.recording.nodes.slice(1)];
+  const boxes = names.map((value) => {
+    const box = make('input', { type: 'checkbox', value, checked: !filter.hidden.has(value), 'data-key': value });
+    return make('label', {}, box, ` ${value}`);
+  });
+  refill(part('kinds'), ...boxes);
 }
 
-function box(what, value, text, checked) {
-  return make('label', {}, make('input', { type: 'checkbox', [`data-${what}`]: value, checked }), ` ${text}`);
-}
-
-/** Connects everything with which the reader steers. */
+/** Connects all controls. */
 export function useSteering() {
-  const diagram = part('diagram');
-  document.addEventListener('click', ({ target }) => ACTS[target.closest('[data-do]')?.dataset.do]?.());
-  diagram.addEventListener('keydown', (event) => {
-    const act = !event.ctrlKey && !event.metaKey && !event.altKey && ACTS[KEYS[event.key]];
-    if (!act || (act === ACTS.violation && !view.run.recording.found.length)) return;
-    event.preventDefault();
-    act();
+  addEventListener('hashchange', followAddress);
+  document.addEventListener('click', (click) => {
+    const target = /** @type {Element} */ (click.target);
+    ACTIONS[target.closest('[data-do]')?.getAttribute('data-do') ?? '']?.();
+    const event = Number(target.closest('[data-event]')?.getAttribute('data-event'));
+    if (!event || click.ctrlKey || click.metaKey) return;
+    click.preventDefault();
+    select(event);
   });
-  diagram.addEventListener(
-    'wheel',
-    (event) => {
-      if (!event.ctrlKey && Math.abs(event.deltaX) <= Math.abs(event.deltaY) && !event.shiftKey) return; // the page scrolls
-      event.preventDefault();
-      if (event.ctrlKey) zoom(Math.exp(event.deltaY / 200), partAt(event.offsetX));
-      else pan((event.deltaX || event.deltaY) / diagram.clientWidth);
-    },
-    { passive: false },
-  );
-  part('narrow').addEventListener('change', ({ target }) => change({ narrow: target.checked }));
-  part('filters').addEventListener('change', ({ target }) => {
-    const [set, value] = target.dataset.kind
-      ? [view.hidden, target.dataset.kind]
-      : [view.muted, Number(target.dataset.node)];
-    if (target.checked) set.delete(value);
-    else set.add(value);
-    change({});
+  part('diagram').addEventListener('keydown', (press) => {
+    if (press.ctrlKey || press.metaKey || press.altKey || !ACTIONS[press.key]) return;
+    press.preventDefault();
+    ACTIONS[press.key]();
   });
-  useDragging(diagram);
+  part('narrow').addEventListener('change', () => setFilter({ ...view.filter, narrow: !view.filter.narrow }));
+  part('kinds').addEventListener('change', () => {
+    const unchecked = [...part('kinds').querySelectorAll('input')].filter((box) => !box.checked);
+    setFilter({ narrow: false, hidden: new Set(unchecked.map((box) => box.value)) });
+  });
+  usePointer(part('diagram'));
 }
 
-/** Lets the reader drag the diagram, and choose an event by a click. */
-function useDragging(diagram) {
-  let last = null;
-  let moved = 0;
-  diagram.addEventListener('pointerdown', (event) => {
-    [last, moved] = [event.clientX, 0];
-    diagram.setPointerCapture(event.pointerId);
+/** Lets the reader drag the diagram, and move or zoom it with the wheel. @param {HTMLElement} diagram */
+function usePointer(diagram) {
+  let last = 0;
+  diagram.addEventListener('pointerdown', ({ clientX }) => (last = clientX));
+  diagram.addEventListener('pointermove', ({ buttons, clientX, pointerId }) => {
+    if (buttons !== 1 || (!diagram.hasPointerCapture(pointerId) && Math.abs(clientX - last) < DRAG)) return;
+    diagram.setPointerCapture(pointerId);
+    pan((last - clientX) / (diagram.clientWidth - LEFT));
+    last = clientX;
   });
-  diagram.addEventListener('pointermove', (event) => {
-    if (last === null) return;
-    const way = event.clientX - last;
-    moved += Math.abs(way);
-    last = event.clientX;
-    if (moved > 4) pan(-way / diagram.clientWidth);
-  });
-  diagram.addEventListener('pointerup', (event) => {
-    last = null;
-    const found = moved <= 4 && eventNear(event.offsetX, event.offsetY);
-    if (found) choose(found);
-  });
-  diagram.addEventListener('pointercancel', () => {
-    last = null;
-  });
+  /** @param {WheelEvent} wheel */
+  const turn = (wheel) => {
+    if (!wheel.ctrlKey && !wheel.shiftKey && Math.abs(wheel.deltaX) <= Math.abs(wheel.deltaY)) return; // the page scrolls
+    wheel.preventDefault();
+    if (wheel.ctrlKey) zoom(Math.exp(wheel.deltaY / 200), (wheel.clientX - LEFT) / (diagram.clientWidth - LEFT));
+    else pan((wheel.deltaX || wheel.deltaY) / diagram.clientWidth);
+  };
+  diagram.addEventListener('wheel', turn, { passive: false });
 }

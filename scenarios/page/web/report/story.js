@@ -1,73 +1,51 @@
-// The story: what happened, in words. For a violation it is what it needed, otherwise each moment.
+// The run in words: the events that led to the violation, the story, the logs of programs, and a passing run.
 
-import { make, part, refill } from '../dom.js';
+import { part, refill } from '../dom.js';
+import { fillSection } from './heading.js';
+import { lineItem, lineItems, remark, scrollToEvent } from './lines.js';
 import { view } from './view.js';
 
-/** The greatest number of lines; more are left out at the beginning, since runs are read from their end. */
-const MOST_LINES = 400;
+/** @import { Line } from './recording.js' */
 
-let shown = null;
+/** The number of lines that a comparison shows of each run. */
+const COMPARED = 12;
 
-/** Writes the story of the run, unless it stands there already, and marks the line of the chosen event. */
+/** Returns the log lines of the programs. Their times are cut to microseconds. @returns {Line[]} */
+export function logLines() {
+  const { run } = view;
+  return (run.recording.logs ?? []).map(({ at, source, text }) => ({
+    at,
+    event: run.eventAt(at + 999),
+    text: `${source}: ${text}`,
+  }));
+}
+
+/** Writes the lists of lines, and marks those of the selected event. */
 export function drawStory() {
   const { run, event } = view;
-  const { needed, moments } = run.recording;
-  if (shown !== run) {
-    shown = run;
-    part('storyTitle').textContent = needed.length ? 'What the violation needed' : 'What happened';
-    const lines = needed.length
-      ? needed
-      : moments.map(({ at, text }) => ({ at, text, event: Math.max(1, run.eventsBefore(at + 1)) }));
-    const left = Math.max(0, lines.length - MOST_LINES);
-    refill(
-      part('story'),
-      ...(left ? [make('li', {}, `${left} moments before are left out; schism show --format text has them`)] : []),
-      ...lines
-        .slice(left)
-        .map((line) =>
-          make(
-            'li',
-            {},
-            make(
-              'button',
-              { 'data-event': line.event, 'data-key': `line ${line.event}` },
-              make('time', {}, (line.at / 1e9).toFixed(6)),
-              ` ${line.text}`,
-            ),
-          ),
-        ),
-    );
-  }
-  for (const button of part('story').querySelectorAll('button')) {
-    button.toggleAttribute('aria-current', Number(button.dataset.event) === event);
+  const { needed, loop = [], summary, moments } = run.recording;
+  fillSection('needed', [...needed.map(lineItem), ...remark(summary)]);
+  fillSection('loop', loop.map(lineItem));
+  fillSection('story', lineItems(moments, event));
+  fillSection('logs', lineItems(logLines(), event));
+  for (const id of ['needed', 'story', 'logs']) {
+    for (const link of part(id).querySelectorAll(`[data-event="${event}"]`)) link.setAttribute('aria-current', 'true');
+    scrollToEvent(part(id), event);
   }
 }
 
-/** Writes what the run came to: the violation or the verdict, the checks, and the command that repeats it. */
-export function drawHeading() {
-  const { recording } = view.run;
-  const [violation] = recording.found;
-  const wrong =
-    recording.checks.find((c) => c.verdict === 'invalid') ?? recording.checks.find((c) => c.verdict !== 'valid');
-  part('verdict').textContent = violation ? violation.id : recording.verdict;
-  part('verdict').className = recording.verdict;
-  part('title').textContent = violation?.detail || wrong?.reason || recording.doc;
-  part('which').textContent =
-    `${recording.scenario}, seed ${recording.seed}: ${recording.servers} servers, ` +
-    `${recording.nodes.length - 1 - recording.servers} clients, ${(recording.end / 1e9).toFixed(1)} s, digest ${recording.digest}`;
-  part('again').textContent = recording.again;
-  part('repeat').hidden = !recording.again;
-  refill(
-    part('checks'),
-    ...recording.checks.map((c) =>
-      make(
-        'li',
-        {},
-        make('b', {}, c.name),
-        ` ${c.verdict}: ${c.reason}`,
-        ...(c.text && c.verdict !== 'valid' ? [make('pre', {}, c.text)] : []),
-      ),
-    ),
-  );
-  part('checked').hidden = !recording.checks.length;
+/**
+ * Writes the stories of this run and of another side by side, from their first difference.
+ * @param {string} title
+ * @param {Line[]} [other]
+ */
+export function drawComparison(title, other) {
+  part('comparison').hidden = !other;
+  if (!other) return;
+  const { moments } = view.run.recording;
+  const differs = moments.findIndex(({ at, text }, i) => at !== other[i]?.at || text !== other[i].text);
+  const start = differs < 0 ? moments.length : differs;
+  part('otherTitle').textContent = title;
+  refill(part('thisRun'), ...moments.slice(start, start + COMPARED).map(lineItem));
+  refill(part('otherRun'), ...other.slice(start, start + COMPARED).map((line) => lineItem({ ...line, event: 0 })));
 }

@@ -1,91 +1,113 @@
-// The view: what part of which run the reader looks at, and what is chosen. Everything that draws hears of changes.
+// The view: the run, the visible part of its axis, and the selected event. Each change is drawn before it returns.
 
 import { Run } from './run.js';
+import { Scene } from './scene.js';
 
-/** The shortest time that the diagram can show across its width, in nanoseconds. */
-const SHORTEST = 20_000;
+/** @import { Recording } from './recording.js' */
+/** @import { Filter } from './scene.js' */
 
-/** The room before the first and behind the last event, as a part of the run. */
-const MARGIN = 0.01;
+/** Widths on the axis: the least that can be shown, the most at which messages are still readable, and a margin. */
+const [NARROWEST, READABLE, MARGIN] = [6, 70, 4];
 
-export const view = {
-  /** @type {Run} */
-  run: null,
-  // The times at the left and the right edge of the diagram, in nanoseconds.
-  from: 0,
-  to: 0,
-  // The chosen event, 0 for none.
-  event: 0,
-  // Whether only messages that the violation needed are shown.
-  narrow: false,
-  /** The kinds of messages that are left out. @type {Set<string>} */
-  hidden: new Set(),
-  /** Nodes whose messages are left out. @type {Set<number>} */
-  muted: new Set(),
-};
+/**
+ * @typedef {object} View
+ * @property {Run} run
+ * @property {Scene} scene
+ * @property {Filter} filter
+ * @property {number} from the place on the axis at the left edge of the diagram
+ * @property {number} to
+ * @property {number} event the selected event, or 0
+ */
 
-const listeners = [];
+/** The current view. It is complete after the first call of look. */
+export const view = /** @type {View} */ ({});
 
-/** Calls a function after each change. */
+/** @type {(changed: Partial<View>) => void} */
+let redraw = () => {};
+
+/** Sets the function that is called with each change. @param {typeof redraw} listener */
 export function watch(listener) {
-  listeners.push(listener);
+  redraw = listener;
 }
 
-/** Changes the view, and tells everything that draws. */
-export function change(values) {
+/** @param {Partial<View>} values */
+function change(values) {
   Object.assign(view, values);
-  for (const listener of listeners) listener();
+  redraw(values);
 }
 
-/** Shows a recording from the beginning. */
+/**
+ * Returns the edges for a part of the axis, moved into the run.
+ * @param {Scene} scene
+ * @param {number} from
+ * @param {number} to
+ */
+function edges(scene, from, to) {
+  const end = scene.length + MARGIN;
+  const width = Math.min(Math.max(to - from, NARROWEST), end);
+  const start = Math.min(Math.max(from, 0), end - width);
+  return { from: start, to: start + width };
+}
+
+/** Returns the edges that show the violation and its cause, or else the whole run. @param {Scene} scene */
+function opening(scene) {
+  if (!scene.run.violation) return edges(scene, 0, Infinity);
+  const to = scene.placeOf(Math.max(...scene.chain)) + MARGIN;
+  return edges(scene, Math.min(scene.placeOf(Math.min(...scene.chain)) - MARGIN, to - READABLE / 2), to);
+}
+
+/**
+ * Returns the edges that show the surroundings of an event.
+ * @param {Scene} scene
+ * @param {number} event
+ */
+function around(scene, event) {
+  return edges(scene, scene.placeOf(event) - READABLE * 0.7, scene.placeOf(event) + READABLE * 0.3);
+}
+
+/** Shows a recording at its violation. @param {Recording} recording */
 export function look(recording) {
   const run = new Run(recording);
-  const [violation] = recording.found;
-  change({ run, event: violation?.event ?? 0, narrow: recording.needed.length > 0, ...whole(run) });
+  const filter = { narrow: run.needed.size > 0, hidden: new Set() };
+  const scene = new Scene(run, filter);
+  change({ run, scene, filter, event: run.violation?.event ?? 0, ...opening(scene) });
 }
 
-/** Returns the edges that show all of a run. */
-export function whole(run) {
-  return { from: -run.end * MARGIN, to: run.end * (1 + MARGIN) };
+/** Draws other messages, around the selected event. @param {Filter} filter */
+export function setFilter(filter) {
+  const scene = new Scene(view.run, filter);
+  change({ scene, filter, ...(view.event ? around(scene, view.event) : opening(scene)) });
 }
 
-/** Shows a time span, as far as the run goes. */
+/**
+ * Shows a part of the axis.
+ * @param {number} from
+ * @param {number} to
+ */
 export function span(from, to) {
-  const all = whole(view.run);
-  const length = Math.min(Math.max(to - from, SHORTEST), all.to - all.from);
-  const start = Math.min(Math.max(from, all.from), all.to - length);
-  change({ from: start, to: start + length });
+  change(edges(view.scene, from, to));
 }
 
-/** Zooms by a factor; what is at the given part of the width stays there. */
-export function zoom(factor, part = 0.5) {
-  const length = (view.to - view.from) * factor;
-  const fixed = view.from + part * (view.to - view.from);
-  span(fixed - part * length, fixed + (1 - part) * length);
+/** Zooms by a factor around a share of the width. @param {number} factor */
+export function zoom(factor, share = 0.5) {
+  const width = (view.to - view.from) * factor;
+  const fixed = view.from + share * (view.to - view.from);
+  span(fixed - share * width, fixed + (1 - share) * width);
 }
 
-/** Moves by a part of the width. */
-export function pan(part) {
-  const way = part * (view.to - view.from);
-  span(view.from + way, view.to + way);
+/** Moves by a share of the width. @param {number} share */
+export function pan(share) {
+  const distance = share * (view.to - view.from);
+  span(view.from + distance, view.to + distance);
 }
 
-/** Chooses an event, and moves it into sight. */
+/** Selects an event, and makes it and its message visible. It ignores other numbers. @param {number} event */
 export function choose(event) {
-  const t = view.run.timeOf(event);
-  const length = view.to - view.from;
+  const { run, scene, filter } = view;
+  if (!Number.isInteger(event) || event < 1 || event > run.count) return;
   view.event = event;
-  if (t < view.from || t > view.to) span(t - length / 2, t + length / 2);
-  else change({});
-}
-
-/** Tells whether the diagram shows the message that arrives in an event. */
-export function isShown(event) {
-  const { run, hidden, muted, narrow } = view;
-  return (
-    run.isMessage(event) &&
-    (narrow
-      ? run.needed.has(event)
-      : !hidden.has(run.kindOf(event)) && !muted.has(run.nodeOf(event)) && !muted.has(run.senderOf(event)))
-  );
+  if (filter.narrow && run.causeOf(event) && !scene.anchors.includes(event)) setFilter({ ...filter, narrow: false });
+  const place = view.scene.placeOf(event);
+  const visible = place >= view.from && place <= view.to && view.to - view.from < 4 * READABLE;
+  change({ event, ...(visible ? {} : around(view.scene, event)) });
 }

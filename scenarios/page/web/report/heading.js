@@ -1,0 +1,60 @@
+// The parts of the report that depend on the run alone: its cause, the reference, the checks and the commands.
+
+import { make, part, refill } from '../dom.js';
+import { lineItem } from './lines.js';
+import { view } from './view.js';
+
+/**
+ * Fills a list, and hides its section if it is empty.
+ * @param {string} id
+ * @param {Element[]} children
+ */
+export function fillSection(id, children) {
+  refill(part(id), ...children);
+  part(id).closest('section')?.toggleAttribute('hidden', !children.length);
+}
+
+/** Writes the violation, its rule and the steps of its cause, or else the verdict. */
+export function drawHeading() {
+  const { recording, violation, cause } = view.run;
+  const undecided = recording.checks.find((c) => c.verdict !== 'valid');
+  const [title, ...stack] = (violation?.detail || undecided?.reason || recording.doc).split('\n');
+  part('verdict').textContent = violation?.id ?? recording.verdict;
+  part('verdict').className = recording.verdict;
+  part('rule').textContent = recording.rule?.rule ?? '';
+  part('which').textContent = `${recording.scenario}, seed ${recording.seed}`;
+  part('title').textContent = title;
+  part('title').classList.toggle('long', title.length > 80);
+  refill(part('cause'), ...cause.map(lineItem));
+  fillSection('stack', stack.length ? [make('pre', {}, stack.join('\n'))] : []);
+}
+
+/**
+ * Returns a term with its description.
+ * @param {string} term
+ * @param {(Node|string)[]} description
+ */
+const definition = (term, ...description) => [make('dt', {}, term), make('dd', {}, ...description)];
+
+/** Writes the sections below the story. */
+export function drawAppendix() {
+  const { rule, again, digest, checks, commands = [], analyses = [], legend = [] } = view.run.recording;
+  fillSection('next', [
+    ...(rule ? [...definition('Usual causes', rule.causes), ...definition('Look at', rule.look)] : []),
+    ...[...(again ? [[`Repeat the run (digest ${digest})`, again]] : []), ...commands].flatMap(([title, command]) =>
+      definition(title, make('code', {}, command)),
+    ),
+    ...analyses.flatMap(([title, text]) => definition(title, make('pre', {}, text))),
+  ]);
+  fillSection(
+    'notation',
+    legend.map((line) => make('li', {}, line)),
+  );
+  fillSection(
+    'checks',
+    checks.map(({ name, verdict, reason, text }) => {
+      const details = text && verdict !== 'valid' ? [make('pre', {}, text)] : [];
+      return make('li', {}, make('b', {}, name), ` ${verdict}: ${reason}`, ...details);
+    }),
+  );
+}
