@@ -2,17 +2,18 @@
 package main
 
 import (
-	"log"
+	"strings"
 
 	"hosted/etcd"
 
 	"schism/cmd/schism/command"
+	"schism/scenarios"
 )
 
 func main() {
-	table, err := etcd.Table()
-	if err != nil {
-		log.Fatal(err)
-	}
-	command.Main(table...)
+	const usage = "the `release` of etcd, such as 3.6 or 3.5.4; 3.6,3.7 is a rolling upgrade"
+	command.MainWithFlag("release", usage, func(value string) (scenarios.Table, error) {
+		release, upgrade, _ := strings.Cut(value, ",")
+		return etcd.Config{Release: release, Upgrade: upgrade}.Table()
+	})
 }

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"schism/raft/kvapi"
+	"schism/sim"
+)
+
+// catchUp is the time that watches get to resume. etcd serves those that are behind every 100 ms.
+const catchUp = 900 * time.Millisecond
+
+// watch begins a watch that lasts until the end of the run, and returns its first revision. clientv3 resumes it after
+// each loss of the connection.
+func (c *client) watch(member string, op *kvapi.Op) kvapi.Revision {
+	c.mu.Lock()
+	op.Revision = cmp.Or(op.Revision, c.seen+1)
+	c.mu.Unlock()
+	go func(op kvapi.Op) {
+		for c.follow(member, &op) {
+			time.Sleep(attemptPause)
+		}
+	}(*op)
+	return op.Revision
+}
+
+// follow records the responses of a watch, and advances its revision. It reports whether the watch must be created
+// again because the member is a learner, which clientv3 takes for a permanent error.
+func (c *client) follow(member string, op *kvapi.Op) (again bool) {
+	server, _ := sim.ParseNodeID(member)
+	watch := c.member(member).Watch(context.Background(), op.Span.Key, append(options(op),
+		clientv3.WithCreatedNotify())...)
+	for r := range watch {
+		switch {
+		case errors.Is(r.Err(), errLearner):
+			return true
+		case len(r.Events) > 0:
+			op.Revision = kvapi.Revision(r.Events[len(r.Events)-1].Kv.ModRevision + 1)
+		case r.IsProgressNotify():
+			op.Revision = kvapi.Revision(r.Header.Revision + 1)
+		}
+		c.mu.Lock()
+		c.watched = append(c.watched, kvapi.WatchResponse{
+			Header:  kvapi.Header{Revision: kvapi.Revision(r.Header.GetRevision()), Server: server},
+			WatchID: op.WatchID, Created: r.Created, Canceled: r.Canceled,
+			Compacted: kvapi.Revision(r.CompactRevision), Events: each(r.Events, event),
+		})
+		c.mu.Unlock()
+	}
+	return false
+}
+
+// responses returns the responses of all watches in the order of their arrival.
+func (c *client) responses() []kvapi.WatchResponse {
+	time.Sleep(catchUp)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.watched)
+}
+
+func event(e *clientv3.Event) kvapi.Event {
+	converted := kvapi.Event{Type: kvapi.EventType(e.Type), KV: keyValue(e.Kv)}
+	if e.PrevKv != nil {
+		converted.Prev = new(keyValue(e.PrevKv))
+	}
+	return converted
+}

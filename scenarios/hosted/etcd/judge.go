@@ -1,0 +1,107 @@
+package etcd
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"hosted/etcd/internal/operation"
+
+	"schism/checker"
+	"schism/checker/kvspec"
+	"schism/raft/kvapi"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// judge applies the specification of schism's own store to a history of etcd.
+func judge(history []sim.Op, budget checker.Budget, drift checker.PPM) []checker.Report {
+	e := collect(history)
+	reports := kvspec.JudgeKnowing(e.store, func() []kvspec.Told { return e.responses }, budget)
+	reports = append(reports, kvspec.JudgeHashes(e.store))
+	reports = append(reports, kvspec.JudgeLeases(kvspec.WithoutDeposed(e.withErrors), nil, drift)...)
+	if len(e.watches) > 0 {
+		reports = append(reports, e.judgeWatches(budget))
+	}
+	return reports
+}
+
+// evidence is a history in the types of package kvspec.
+type evidence struct {
+	// store lacks the operations that were answered with an error: they have no effect, and no revision that would
+	// place them. withErrors includes them.
+	store, withErrors []sim.Op
+	// watches lists the calls of the watches whose responses were collected.
+	watches   []sim.Op
+	responses []kvspec.Told
+	// settled is the revision up to which the responses must be complete.
+	settled kvapi.Revision
+}
+
+func collect(history []sim.Op) (e evidence) {
+	var watches []sim.Op
+	var reached []kvapi.Revision // by the final read of each member; 0 without an answer
+	for _, op := range history {
+		in := op.Input.(operation.Op)
+		out, _ := op.Output.(operation.Output)
+		in.KV.Revision = cmp.Or(out.At, in.KV.Revision)
+		if op.Input, op.Output = &in.KV, nil; out.KV != nil {
+			op.Output = ordered(*out.KV, in.KV.Kind, &op)
+		}
+		if in.On != 0 && in.KV.Kind == kvapi.Range {
+			reached = append(reached, cmp.Or(out.KV, new(kvapi.Output)).Revision)
+		}
+		switch {
+		case in.Task == operation.Watched && op.Outcome == sim.OK:
+			e.setWatches(&op, out.Watched, watches)
+			if reached != nil {
+				e.settled = slices.Min(reached)
+			}
+		case in.KV.Kind == kvapi.Watch && op.Outcome == sim.OK:
+			watches = append(watches, op)
+		case out.KV != nil && out.KV.Code != kvapi.OK:
+			e.withErrors = append(e.withErrors, op)
+		case out.KV != nil || in.KV.Writes():
+			if in.KV.Kind == kvapi.Compact && in.KV.Revision == 0 { // without an answer, it may have been any revision
+				in.KV.Revision = math.MaxInt64
+			}
+			e.store, e.withErrors = append(e.store, op), append(e.withErrors, op)
+		}
+	}
+	return e
+}
+
+// ordered returns out with a substitute for the log index, which etcd does not report. kvspec tries answers with equal
+// revisions in this order first. A compaction comes as late as possible, since it would make concurrent reads fail.
+func ordered(out kvapi.Output, kind kvapi.OpKind, op *sim.Op) *kvapi.Output {
+	if out.Index = op.CallSeq; kind == kvapi.Compact {
+		out.Index = op.ReturnSeq
+	}
+	return &out
+}
+
+// setWatches records the responses that op has collected, with those of calls that are its client's.
+func (e *evidence) setWatches(op *sim.Op, responses []kvapi.WatchResponse, calls []sim.Op) {
+	e.watches = slices.DeleteFunc(slices.Clone(calls), func(c sim.Op) bool { return c.Client != op.Client })
+	e.responses = nil
+	for i := range responses {
+		e.responses = append(e.responses,
+			kvspec.Told{Client: op.Client, Seq: op.ReturnSeq, At: op.Return, Response: &responses[i]})
+	}
+}
+
+// judgeWatches returns the worst of the reports on the guarantees of watches.
+func (e *evidence) judgeWatches(budget checker.Budget) checker.Report {
+	log, ok := kvspec.LogOf(e.store, e.responses, budget)
+	if !ok {
+		return checker.NotTold(kvspec.WatchReliable, "no order of the writes was found")
+	}
+	worst := checker.Passed(kvspec.WatchReliable, len(e.responses))
+	worst.Title, worst.Reason = "watches", printable.Count(len(e.responses), "response")
+	for _, r := range kvspec.JudgeWatches(log, e.watches, e.responses, e.settled) {
+		if worst.Verdict.And(r.Verdict) != worst.Verdict {
+			worst = r
+		}
+	}
+	return worst
+}

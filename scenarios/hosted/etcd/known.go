@@ -1,0 +1,32 @@
+package etcd
+
+import (
+	"strings"
+
+	"schism/checker"
+	"schism/checker/kvspec"
+	"schism/scenarios"
+)
+
+const (
+	// noMembers: a member that crashes just after it has created its log never campaigns.
+	noMembers = "https://github.com/etcd-io/etcd/issues/12578"
+	// skippedRead: before 3.7, only the member that answers a transaction performs its reads. If one of them fails,
+	// the other members still apply the writes.
+	skippedRead = "https://github.com/etcd-io/etcd/issues/18667"
+)
+
+// known returns the violations that even the latest patch of c's release causes.
+func (c Config) known() (all []scenarios.KnownFinding) {
+	add := func(reason, mark string, ids ...string) {
+		for _, id := range ids {
+			all = append(all, scenarios.KnownFinding{ID: id, Marks: []string{mark}, Reason: reason})
+		}
+	}
+	add(noMembers, markEmptyRestart, "service-leader", "liveness-leader")
+	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
+		add(skippedRead, markTxnRead, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
+			kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+	}
+	return all
+}

@@ -1,0 +1,28 @@
+package etcd
+
+// The marks that the log of a member records.
+const (
+	markTruncated    = "log-truncated"
+	markDefragments  = "defragments"
+	markSaved        = "snapshot-saved"
+	markInstalls     = "snapshot-installs"
+	markCompacts     = "compacts"
+	markPromoted     = "member-promoted"
+	markEmptyRestart = "restarts-without-members"
+)
+
+// marks lists each mark with the pattern of its line, and its text in stories if it appears there.
+var marks = []struct{ name, line, story string }{
+	{"quorum-lost", `stepped down to follower since quorum is not active`,
+		"has not heard from a quorum and steps down"},
+	{markTruncated, `found conflict at index`, "removes entries that its leader does not have"},
+	{markDefragments, `"msg":"defragmenting"`, "defragments its database"},
+	{markSaved, `"msg":"saved snapshot`, ""},
+	{markInstalls, `"msg":"applying snapshot"`, "installs a snapshot of the leader"},
+	{markCompacts, `"msg":"compact tree index"`, ""},
+	{markPromoted, `"msg":"promote member"`, ""},
+	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
+}
+
+// markTxnRead is a client's mark for a transaction that writes, and whose read at a revision may have failed.
+const markTxnRead = "txn-read-failed"
