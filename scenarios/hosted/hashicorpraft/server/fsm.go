@@ -1,0 +1,60 @@
+package main
+
+import (
+	"encoding/json"
+	"io"
+	"maps"
+	"strings"
+	"sync"
+
+	"github.com/hashicorp/raft"
+)
+
+// Replace this file with your own state machine.
+
+// store maps keys to values. Its command is "put KEY VALUE", and its query "get KEY".
+type store struct {
+	mu     sync.Mutex
+	values values
+}
+
+func newFSM() fsm { return &store{values: values{}} }
+
+func (s *store) IsQuery(op string) bool { return strings.HasPrefix(op, "get ") }
+
+func (s *store) Query(op string) any {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.values[strings.TrimPrefix(op, "get ")]
+}
+
+func (s *store) Apply(entry *raft.Log) any {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	key, value, _ := strings.Cut(strings.TrimPrefix(string(entry.Data), "put "), " ")
+	s.values[key] = value
+	return nil
+}
+
+func (s *store) Snapshot() (raft.FSMSnapshot, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.values), nil
+}
+
+func (s *store) Restore(r io.ReadCloser) error {
+	var restored values
+	if err := json.NewDecoder(r).Decode(&restored); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.values = restored
+	return nil
+}
+
+// values is a raft.FSMSnapshot.
+type values map[string]string
+
+func (v values) Persist(sink raft.SnapshotSink) error { return json.NewEncoder(sink).Encode(v) }
+func (values) Release()                               {}

@@ -1,0 +1,117 @@
+// Command server replicates a state machine with hashicorp/raft, its TCP transport, raft-boltdb and file snapshots. It
+// is an ordinary program, and does not import schism.
+package main
+
+import (
+	"errors"
+	"flag"
+	"log"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+)
+
+const raftPort, httpPort = ":7000", ":8080"
+
+// fsm is the application. Its results are sent to the client as JSON.
+type fsm interface {
+	raft.FSM
+	// IsQuery reports whether op changes nothing. Such an operation bypasses the log and goes to Query, which runs
+	// concurrently with Apply.
+	IsQuery(op string) bool
+	Query(op string) any
+}
+
+// logged prints each applied entry, for the check that all servers apply the same ones.
+type logged struct{ raft.FSM }
+
+func (l logged) Apply(entry *raft.Log) any {
+	log.Printf("applied %d: %q", entry.Index, entry.Data)
+	return l.FSM.Apply(entry)
+}
+
+func main() {
+	c := raft.DefaultConfig()
+	name := flag.String("name", "", "the host name of this server")
+	servers := flag.String("servers", "", "the host names of the first voters, separated by commas")
+	reads := flag.String("reads", "barrier", "how the leader prepares a read: barrier, verify, or memory (a bug)")
+	flag.DurationVar(&c.ElectionTimeout, "timeout", c.ElectionTimeout, "the heartbeat and election timeout")
+	flag.Uint64Var(&c.SnapshotThreshold, "snapshot-threshold", c.SnapshotThreshold, "the entries between snapshots")
+	flag.Uint64Var(&c.TrailingLogs, "trailing-logs", c.TrailingLogs, "the entries to keep after a snapshot")
+	flag.IntVar(&c.MaxAppendEntries, "max-append-entries", c.MaxAppendEntries, "the entries in one message")
+	flag.BoolVar(&c.PreVoteDisabled, "no-pre-vote", false, "campaign without a pre-vote")
+	flag.Parse()
+	c.LocalID, c.LogLevel, c.ShutdownOnRemove, c.SnapshotInterval = raft.ServerID(*name), "info", false, time.Second
+	c.HeartbeatTimeout, c.LeaderLeaseTimeout = c.ElectionTimeout, c.ElectionTimeout/2
+	c.CommitTimeout = c.ElectionTimeout / 2 // at the default of 50 ms, idle followers would cause most events of a run
+
+	s := &server{id: c.LocalID, fsm: newFSM(), prepareRead: readModes[*reads]}
+	if s.prepareRead == nil {
+		log.Fatalf("-reads: want barrier, verify or memory, not %q", *reads)
+	}
+	var err error
+	if s.raft, err = start(c, logged{s.fsm}, strings.Split(*servers, ",")); err != nil {
+		log.Fatal(err)
+	}
+	log.Fatal(http.ListenAndServe(*name+httpPort, s))
+}
+
+// start opens the stores and the transport, and founds the cluster if the stores are empty.
+func start(c *raft.Config, f raft.FSM, voters []string) (*raft.Raft, error) {
+	const retainedSnapshots, pooledConnections, ioTimeout = 2, 3, 2 * time.Second
+	snapshots, err := raft.NewFileSnapshotStore("data", retainedSnapshots, os.Stderr)
+	if err != nil {
+		return nil, err
+	}
+	transport, err := raft.NewTCPTransport(string(address(c.LocalID)), nil, pooledConnections, ioTimeout, os.Stderr)
+	if err != nil {
+		return nil, err
+	}
+	var first raft.Configuration
+	for _, name := range voters {
+		first.Servers = append(first.Servers, raft.Server{ID: raft.ServerID(name),
+			Address: address(raft.ServerID(name))})
+	}
+	db, err := openLog("data/raft.db", func(db *raftboltdb.BoltStore) error {
+		return raft.BootstrapCluster(c, db, db, snapshots, transport, first)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return raft.NewRaft(c, f, db, db, snapshots, transport)
+}
+
+// openLog opens the database. A new one is prepared under another name, since neither bbolt's first write nor
+// BootstrapCluster is atomic.
+func openLog(file string, bootstrap func(*raftboltdb.BoltStore) error) (*raftboltdb.BoltStore, error) {
+	if _, err := os.Stat(file); !errors.Is(err, os.ErrNotExist) {
+		return raftboltdb.NewBoltStore(file)
+	}
+	draft := file + ".new"
+	if err := os.RemoveAll(draft); err != nil {
+		return nil, err
+	}
+	db, err := raftboltdb.NewBoltStore(draft)
+	if err != nil {
+		return nil, err
+	}
+	if err := bootstrap(db); err != nil {
+		return nil, err
+	}
+	if err := os.Rename(draft, file); err != nil {
+		return nil, err
+	}
+	dir, err := os.Open(filepath.Dir(file))
+	if err != nil {
+		return nil, err
+	}
+	defer dir.Close()
+	return db, dir.Sync()
+}
+
+func address(id raft.ServerID) raft.ServerAddress { return raft.ServerAddress(id + raftPort) }

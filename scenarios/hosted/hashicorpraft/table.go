@@ -1,0 +1,110 @@
+// Package hashicorpraft tests a server on github.com/hashicorp/raft. It is a template: copy the module, and replace
+// server/fsm.go and service.go.
+package hashicorpraft
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+)
+
+const module = "hosted/hashicorpraft"
+
+// The marks that the log of a server records.
+const (
+	markInstalled    = "snapshot-installed"
+	markReconfigures = "reconfigures"
+	markTruncated    = "log-truncated"
+)
+
+var server = programs.Program{
+	Package: module + "/server",
+	Args: strings.Fields(`-name {name} -servers {servers} -reads {reads} -timeout {timeout} -no-pre-vote={no-pre-vote}
+		-snapshot-threshold {snapshot-threshold} -trailing-logs {trailing-logs}
+		-max-append-entries {max-append-entries}`),
+	Log: programs.Log{
+		Leads: `election won: term=(\d+)`, Follows: `entering (follower|candidate) state`,
+		Applied: `applied (\d+): (.*)`, Show: `failed to contact quorum|updating configuration`,
+		Marks: map[string]string{
+			markInstalled: `Installed remote snapshot`, markReconfigures: `updating configuration`,
+			markTruncated: `clearing log suffix`,
+		},
+	},
+}
+
+// Table builds the programs, and returns the default scenarios and two with an operator. reads is "barrier",
+// "verify", the planted bug "memory", or "" to draw one of the first two for each run.
+func Table(reads string) (scenarios.Table, error) {
+	modes := []string{"barrier", "verify"}
+	if reads == "memory" || slices.Contains(modes, reads) {
+		modes = []string{reads}
+	} else if reads != "" {
+		return nil, fmt.Errorf("want reads by barrier, verify or memory, not %q", reads)
+	}
+	steady, err := system(modes, nil)
+	if err != nil {
+		return nil, err
+	}
+	steady.Availability = checker.Availability{
+		Leader: checker.Allowance{Usual: 4 * time.Second, Reserve: recovery},
+		Answer: checker.Allowance{Usual: 2 * time.Second, Reserve: recovery}, Baseline: checker.DefaultBaseline,
+	}
+	table := scenarios.Table(scenarios.Usual("hashicorp", steady))
+	for _, name := range []string{"split-2-3", "split-2-2-1", "ring"} {
+		s := table.Must("hashicorp/" + name)
+		s.Servers, s.System.Sizes = 5, nil
+	}
+	for _, v := range []struct {
+		name, doc, want string
+		tasks           []string
+	}{
+		{"transfers", "Short faults, while an operator moves the leadership and takes snapshots", markInstalled,
+			maintenance},
+		{"membership", "Short faults, while an operator adds, demotes and removes servers", markReconfigures,
+			membership},
+	} {
+		y, err := system(modes, v.tasks)
+		if err != nil {
+			return nil, err
+		}
+		s := scenarios.Table(scenarios.Usual("hashicorp", y)).Must("hashicorp/dense")
+		s.Name, s.Doc, s.Want = "hashicorp/"+v.name, v.doc, []string{v.want}
+		table = append(table, s)
+	}
+	return table, nil
+}
+
+// recovery bounds the time from the last fault to a leader that serves. A leader waits up to about 10 s before it
+// retries a follower that it could not reach.
+const recovery = 12 * time.Second
+
+func system(reads, tasks []string) (scenarios.System, error) {
+	y, err := programs.Cluster{
+		Server: server, Sizes: []int{3, 3, 3, 5},
+		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
+			func(r *scenarios.Run) scenarios.ServiceOf[string, output] { return operated(tasks, r.Servers) }),
+		// The first values are the library's defaults, and the others make rare paths frequent.
+		Settings: map[string][]string{
+			"reads":              reads,
+			"timeout":            {"1s", "300ms", "300ms"},
+			"no-pre-vote":        {"false", "true"},
+			"snapshot-threshold": {"8192", "8"},
+			"trailing-logs":      {"10240", "4"},
+			"max-append-entries": {"64", "2"},
+		},
+	}.Build()
+	if err != nil {
+		return y, err
+	}
+	y.Protocol.Marks[markInstalled] = "has installed a snapshot of the leader"
+	y.Protocol.Marks[markTruncated] = "removes entries that its leader does not have"
+	y.Cost = 50
+	y.Bounds = checker.Bounds{Leader: recovery / 2, Answer: recovery, Converge: recovery,
+		Baseline: checker.DefaultBaseline}
+	return y, nil
+}

@@ -1,0 +1,64 @@
+//go:build expensive && linux
+
+package hashicorpraft
+
+import (
+	"flag"
+	"fmt"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+)
+
+func table(t *testing.T, reads string) scenarios.Table {
+	t.Helper()
+	all, err := Table(reads)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+var (
+	first = flag.Int("schism.first", 1, "the first seed of TestRunsAreValidAndRepeat")
+	runs  = flag.Int("schism.runs", 14, "its number of seeds, which take the scenarios in turn")
+)
+
+func TestRunsAreValidAndRepeat(t *testing.T) {
+	all := table(t, "")
+	for seed := *first; seed < *first+*runs; seed++ {
+		s := all[seed%len(all)]
+		t.Run(fmt.Sprint(s.Name, "/", seed), func(t *testing.T) {
+			r := s.Run(uint64(seed), scenarios.Options{Story: true})
+			if r.Known != nil {
+				t.Log("known:", r.Known.Reason)
+			} else if r.Verdict != checker.Valid {
+				t.Error(r.Story())
+			}
+			t.Setenv("GOGC", "30")
+			t.Setenv("GOMAXPROCS", "2")
+			if again := s.Run(uint64(seed), scenarios.Options{}); again.Digest != r.Digest {
+				t.Errorf("digest %s, then %s", r.Digest, again.Digest)
+			}
+		})
+	}
+}
+
+func TestReadsFromMemoryAreFound(t *testing.T) {
+	s := table(t, "memory").Must("hashicorp/crash-storm")
+	for seed := uint64(1); seed <= 50; seed++ {
+		if s.Run(seed, scenarios.Options{}).ID() == checker.Linearizability {
+			t.Log("found by seed", seed)
+			return
+		}
+	}
+	t.Error("50 seeds have not found the bug")
+}
+
+func TestClientsFindTheLeader(t *testing.T) {
+	r := table(t, "").Must("hashicorp/isolate-leader").Run(1, scenarios.Options{Story: true})
+	if ok, _, _ := r.Outcomes(); ok < len(r.History)*9/10 || r.CutAcked[0] == 0 {
+		t.Error(r.Story())
+	}
+}
