@@ -8,7 +8,7 @@ TIME      ?= 2m
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test test-all differential race lint bench farm-bench fuzz hunt hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
+.PHONY: help build run test test-all differential race lint bench farm-bench fuzz hunt etcd hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -60,10 +60,17 @@ fuzz: ## run every fuzz target for a time (FUZZTIME=20s) or a number of inputs (
 hunt: ## search every scenario for violations (SEEDS=1-2000)
 	go run ./cmd/schism hunt all --seeds $(SEEDS)
 
-hosted: ## hunt in go.etcd.io/raft/v3, in its current release and in v3.6.0 (SCENARIO=all SEEDS=1-200)
+etcd: ## split five real members of etcd 2|3, and print the story (Linux; SEED=1)
+	cd scenarios/hosted/etcd && GOWORK=off go run ./cmd/etcdsim run etcd/split-2-3 --seed $(SEED)
+
+# With SCENARIO or SEEDS, only the first part runs.
+hosted: ## hunt in two releases of go.etcd.io/raft/v3, then measure docs/track-record.md (Linux; RECORD="-seeds 500 13766")
 	cd scenarios/hosted/etcdraft && GOWORK=off go run ./cmd/etcdraft --with go.etcd.io/raft/v3@v3.6.0 \
 		hunt $(if $(filter file,$(origin SCENARIO)),all,$(SCENARIO)) \
 		--seeds $(if $(filter file,$(origin SEEDS)),1-200,$(SEEDS))
+ifeq ($(origin SCENARIO) $(origin SEEDS) $(shell uname),file file Linux)
+	cd scenarios/hosted/trackrecord && GOWORK=off go run . $(RECORD)
+endif
 
 platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
 	@set -e; dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; cd scenarios/programs; \

@@ -1,0 +1,42 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestRowsAreReplacedOrAppended(t *testing.T) {
+	const text = "title\n| a |\n| b |\n\n| c |"
+	for key, want := range map[string]string{
+		"a": "title\n| new |\n| b |\n\n| c |", "c": "title\n| a |\n| b |\n| new |\n\n| c |",
+	} {
+		if got := withRow(text, key, "| new |"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestPageAndHeadlineCoverAllBugs(t *testing.T) {
+	read := func(file string) string {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	table := read(page)
+	for _, b := range bugs {
+		if want := b.release + " | " + b.link(); !strings.Contains(table, want) {
+			t.Errorf("the page lacks %s", want)
+		}
+	}
+	found, missed := strings.Count(table, "| **found**"), strings.Count(table, "| missed")
+	headline := fmt.Sprintf("%d of %d publicly reported bugs", found, found+missed)
+	if !strings.Contains(read("../../../README.md"), headline) {
+		t.Errorf("README.md lacks %q", headline)
+	}
+}
