@@ -80,6 +80,9 @@ func plainly(l harness.SliceLine) string {
 func lineOf(e event) harness.SliceLine {
 	e.violation, e.merged = "", nil
 	l := newLine([]*event{&e}).SliceLine
+	if e.kind == sim.Opened || e.kind == sim.Closed { // no message was received
+		l.What, l.From = l.What+" with "+e.from.String(), nil
+	}
 	if l.What+l.Text == "" {
 		l.What = e.kind.String()
 	}

@@ -26,6 +26,9 @@ func (q *inquiry) showContext(roots map[uint64]rank) {
 				last.isAnswer && e.Node == last.Node && !e.from.IsClient() && strings.HasPrefix(e.input, kind+" ")
 		})
 	}
+	if led := q.lastChange(reignLed, end, 0); led.seq != 0 && q.lastChange(reignLed, led.seq-1, 0).seq != 0 {
+		roots[led.seq], q.Events[led.seq].pinned = RankTurn, true // the last change of leader is never routine
+	}
 	q.showSmallRun(roots, end)
 	q.showDisk(roots, end)
 	q.showMessages(roots, end, func(e *event) bool {
