@@ -29,6 +29,13 @@ func (g *Ghost) checkStart(s *shadow, snapshot Position) {
 			s.pending = append(s.pending, *w)
 		}
 	}
+	if disk.log.misses(snapshot) { // the snapshot hides how much of the log is there, and may itself be lost yet
+		for _, w := range s.unsure[i:] {
+			if w.kind != recordSaved && w.kind != recordWhole {
+				s.pending = append(s.pending, w)
+			}
+		}
+	}
 	if !saved {
 		g.fail(Durability, "%s restarts with a snapshot up to %v, one up to %d was durable", s.id, snapshot,
 			s.durable.saved)

@@ -38,13 +38,21 @@ func (g *Ghost) checkStart(s *shadow, snapshot Position) {
 func (g *Ghost) findsHistory(s *shadow, snapshot Position) bool {
 	disk := &g.found
 	disk.history.copyFrom(&s.durable.history)
-	for i := 0; !disk.history.explains(&s.written.history, snapshot); i++ {
+	i := 0
+	for ; !disk.history.explains(&s.written.history, snapshot); i++ {
 		if i == len(s.unsure) {
 			return false
 		}
 		if w := &s.unsure[i]; w.kind <= wroteBase {
 			disk.apply(w, nil)
 			s.pending = append(s.pending, *w)
+		}
+	}
+	if disk.history.misses(snapshot) { // the snapshot hides how much of the log is there, and may itself be lost yet
+		for _, w := range s.unsure[i:] {
+			if w.kind <= wroteBase {
+				s.pending = append(s.pending, w)
+			}
 		}
 	}
 	return true
