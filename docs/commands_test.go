@@ -20,7 +20,7 @@ var (
 	// inline matches a command with arguments in a line of text, in which variables may stand before it.
 	inline = regexp.MustCompile("`((?:[A-Z_]+=\\S+ )*(?:go \\w+|make|schism) [^`\n]+)`")
 	// testFunc matches the head of a test.
-	testFunc = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
+	testFunc = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark)\w+)\(`)
 )
 
 // shownCommands returns the commands of a page that no other test runs.
@@ -104,7 +104,7 @@ func trySchism(t *testing.T, args []string) {
 	}
 }
 
-// tryTest checks that go test finds the packages, and a test for the pattern of -run.
+// tryTest checks that go test finds the packages, and a function for the pattern of -bench or -run.
 func tryTest(t *testing.T, args []string) {
 	t.Helper()
 	for i, arg := range args {
@@ -115,7 +115,10 @@ func tryTest(t *testing.T, args []string) {
 		if err != nil || len(files) == 0 {
 			t.Errorf("%s has no tests: %v", arg, err)
 		}
-		at := slices.Index(args, "-run")
+		at := slices.Index(args, "-bench")
+		if at < 0 {
+			at = slices.Index(args, "-run")
+		}
 		if at < 0 || at == i {
 			continue
 		}
