@@ -1,6 +1,11 @@
 package etcdraft
 
-import "schism/scenarios"
+import (
+	"time"
+
+	"schism/scenarios"
+	"schism/sim"
+)
 
 // The reasons of the known findings.
 const (
@@ -21,6 +26,8 @@ var known = []scenarios.KnownFinding{
 	{ID: "dual-serve", Settings: unreportedSettings, Reason: unreported},
 	{ID: "minority-ack", Settings: unreportedSettings, Reason: unreported},
 	{ID: "served-without-quorum", Settings: unreportedSettings, Reason: unreported},
+	{ID: "dual-serve", Settings: []string{"single-voter true"}, Marks: []string{sim.MarkLeaderElected},
+		Within: 200 * time.Millisecond, Reason: singleServerRead},
 	{ID: "log-matching", Settings: []string{"async-storage-writes true"}, Reason: unreported},
 	{ID: "service-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},
 	{ID: "liveness-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},

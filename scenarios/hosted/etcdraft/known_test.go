@@ -41,6 +41,7 @@ func TestFormerFalseAlarmsAreClean(t *testing.T) {
 	}{
 		{"etcdraft/members", 701479, "a follower answers through a leader that has not applied the last change"},
 		{"etcdraft/late", 1000021, "a voter passes two terms in one Ready, so its view never shows the first vote"},
+		{"etcdraft/members", 2000477, "a transfer waits for a server beyond a partition"},
 		{"etcdraft/members", 701730, "a client asks three removed servers in a row"},
 	} {
 		if r := Table.Must(test.scenario).Run(test.seed, scenarios.Options{}); r.ID() != scenarios.Clean {

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/kvspec"
+	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios"
 	"schism/sim"
@@ -154,6 +155,10 @@ func (y *Setup) availability(r *scenarios.Run, o *raft.Config) checker.Availabil
 	a.Baseline, a.Lingers = checker.DefaultBaseline, !o.CheckQuorum
 	a.Moves = y.Members.Ops > 0 || !o.PreVote || !o.CheckQuorum
 	a.Answer.Usual += retryEvery * tick // the library drops forwarded requests without notice
+	a.Except = func(input any) bool {   // a transfer waits for its target, which may be outside the quorum
+		op, ok := input.(*kvapi.Op)
+		return ok && op.Kind == kvapi.MoveLeader
+	}
 	return a
 }
 
