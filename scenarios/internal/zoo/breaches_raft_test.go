@@ -13,7 +13,7 @@ var raftBreaches = []breach{
 	{"a server does not campaign while its removal is uncommitted", "etcd/joint-change", "raft-campaign-rule",
 		expression("raft/election.go", "n.needed()", "n.votes()")},
 	{"a candidate asks only the new half of a joint membership", "etcd/joint-change", "raft-campaign-rule",
-		expression("raft/election.go", "n.members.Members()", "n.members.Incoming")},
+		expression("raft/election.go", "voters := «n.members.Members()»", "n.members.Incoming")},
 	{"a candidate claims its own term for its last entry", "raft/kv/swarm", "raft-campaign-rule",
 		expression("raft/election.go", "r.Last, r.Commit = «n.log.Last()»", "Position{n.term, n.log.LastIndex()}")},
 	{"one half of a joint membership elects a leader", "etcd/joint-change", "raft-campaign-rule",
