@@ -89,13 +89,13 @@ func (c *Commits) observeClient(s *sim.StepInfo) {
 	}
 }
 
-// origin returns the index of the candidate that txn comes from: the one that was sent under its name, else the first
-// one of the given client, else 0.
+// origin returns the index of the candidate that was sent under the name of txn, or -1. If no requests were observed,
+// it guesses: the first candidate of the given client, else 0.
 func (c *Commits) origin(txn *zkapi.Txn, client sim.NodeID, candidates []*reply) int {
-	for i, u := range candidates {
-		if slices.Contains(c.sent, sentUpdate{txn.Session, txn.Xid, u.called}) {
-			return i
-		}
+	if len(c.sent) > 0 {
+		return slices.IndexFunc(candidates, func(u *reply) bool {
+			return slices.Contains(c.sent, sentUpdate{txn.Session, txn.Xid, u.called})
+		})
 	}
 	return max(0, slices.IndexFunc(candidates, func(u *reply) bool { return u.client == client }))
 }
@@ -129,7 +129,7 @@ func (c *Commits) placeLost(history []sim.Op, updates []*reply) []*reply {
 			continue
 		}
 		same := lost[effect]
-		if i := c.origin(&txn, clients[txn.Session], same); i < len(same) {
+		if i := c.origin(&txn, clients[txn.Session], same); i >= 0 && i < len(same) {
 			same[i].zxid = t.zxid
 			placed, lost[effect] = append(placed, same[i]), slices.Delete(same, i, i+1)
 		}
