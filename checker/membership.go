@@ -132,8 +132,9 @@ func (s *SplitBrain) heed(g *ghost, seq uint64, before int) {
 	if g.governed == nil {
 		return
 	}
+	heeded := g.heeds // that membership has held until this event
 	g.heeds = g.governed.GovernedUpTo()
-	if g.cutSince == 0 || !g.leads || !s.asOf(g, g.heeds).is.Quorum(g.side) {
+	if g.cutSince == 0 || !g.leads || !s.asOf(g, heeded).is.Quorum(g.side) && !s.asOf(g, g.heeds).is.Quorum(g.side) {
 		return
 	}
 	for i := range s.ghosts {
