@@ -8,7 +8,7 @@ TIME      ?= 2m
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test test-all differential race lint bench farm-bench fuzz hunt etcd hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
+.PHONY: help build run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -39,7 +39,7 @@ lint: ## check format, the laws of the project, go vet and staticcheck, in all m
 bench: ## run every benchmark (BENCHTIME=1s)
 	go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) $(CORE)
 
-farm-bench: ## measure the overhead and the capacity of a hunt on NATS (a minute on two idle cores)
+bench-nats: ## measure the overhead and the capacity of a hunt on NATS (a minute on two idle cores)
 	GOWORK=off go test -C cmd/farm -run '^$$' -bench . -benchtime 1x
 
 # Inputs of cases have thousands of bytes: to minimize each for a minute, as go test does, leaves no time to fuzz.
