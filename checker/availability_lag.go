@@ -50,6 +50,7 @@ func (s *Service) awaitEntry(v sim.View, i int) {
 		peers: 1 << (s.leader.Number() - 1), deadline: v.Now().Add(s.Lag)}
 	s.ledger.begin(v, &f.obligation)
 	s.next = min(s.next, f.due())
+	v.Revisit(n)
 }
 
 // replicates reports whether the server with the log r follows the leader entry by entry: it has joined the reign, and

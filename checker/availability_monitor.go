@@ -107,6 +107,7 @@ const pollEvery = 200 * time.Millisecond
 
 // Observe implements [sim.Observer].
 func (s *Service) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(s, sim.TopicClient|sim.TopicRole|sim.TopicCommit)
 	if st.Event.Kind >= sim.Crashed || st.Event.Kind == sim.Start {
 		s.fault(v, st)
 	}
@@ -124,6 +125,7 @@ func (s *Service) Observe(v sim.View, st *sim.StepInfo) error {
 	if found != nil { // a nil *Violation must not become a non-nil error
 		return found
 	}
+	v.RevisitAt(s.next)
 	return nil
 }
 
@@ -153,6 +155,7 @@ func (s *Service) fault(v sim.View, st *sim.StepInfo) {
 
 // update finds the core and its leader, and waives the obligations that they no longer have.
 func (s *Service) update(v sim.View) {
+	revisitAll(v)
 	switch {
 	case !s.core.update(v, s.split.Suffices):
 		if waited := v.Now().Sub(s.election.start); s.election.open && !s.election.counted && s.timelyElection &&
@@ -187,13 +190,23 @@ func (s *Service) update(v sim.View) {
 	}
 }
 
+// revisitAll asks for the next step of each server: after a change of the core or of its leader, the same state of a
+// server may have another meaning.
+func revisitAll(v sim.View) {
+	for _, n := range v.Servers() {
+		v.Revisit(n)
+	}
+}
+
 // server handles a step of a server. It returns a violation if the leader has stepped down without a reason.
 func (s *Service) server(v sim.View, st *sim.StepInfo) (found *sim.Violation) {
 	i := st.Node.Number() - 1
 	if len(st.Effects) == 0 && s.leader != 0 && !s.followers[i].open {
+		v.Revisit(st.Node)
 		return nil // a server that begins or ceases to lead has effects
 	}
-	switch reign, leads := s.replicas[i].Reign(); {
+	reign, leads := s.replicas[i].Reign()
+	switch {
 	case st.Node == s.leader && (!leads || reign != s.reign):
 		found = s.deposed(v)
 		s.vacate(v, waivedNoLeader)
@@ -202,6 +215,9 @@ func (s *Service) server(v sim.View, st *sim.StepInfo) (found *sim.Violation) {
 	}
 	if s.Lag > 0 && s.leader != 0 {
 		s.replicate(v, st.Node)
+	}
+	if leads && st.Node != s.leader || s.followers[i].open {
+		v.Revisit(st.Node)
 	}
 	return found
 }
@@ -221,6 +237,7 @@ func (s *Service) deposed(v sim.View) *sim.Violation {
 
 // vacate records that the core has lost its leader or has changed, and looks for another leader.
 func (s *Service) vacate(v sim.View, reason string) {
+	revisitAll(v)
 	s.release(reason)
 	s.leader, s.since, s.next = 0, v.Now(), 0
 	s.findLeader(v)
@@ -276,6 +293,7 @@ func (s *Service) lead(v sim.View, n sim.NodeID, reign sim.Reign) {
 	s.ledger.meet(&s.election)
 	s.release(waivedNoLeader)
 	s.leader, s.reign, s.since = n, reign, v.Now()
+	revisitAll(v)
 	s.beginTenure(v)
 }
 

@@ -150,6 +150,16 @@ func (l *Liveness) Observe(v sim.View, st *sim.StepInfo) error {
 	if found := l.observe(v, st); found != nil { // a nil *Violation must not become a non-nil error
 		return found
 	}
+	topics := sim.TopicClient
+	if l.bounds.Growth > 0 {
+		topics |= sim.TopicDisk
+	}
+	if l.election.open {
+		topics |= sim.TopicServer
+	}
+	if v.Subscribe(l, topics); l.whole {
+		v.RevisitAt(l.next)
+	}
 	return nil
 }
 

@@ -189,11 +189,21 @@ type view interface {
 
 // Observe implements [sim.Observer].
 func (s *SplitBrain) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(s, sim.TopicClient|sim.TopicDisk|sim.TopicRole|sim.TopicLog|sim.TopicCommit|sim.TopicApply)
 	if found := s.observe(v, st); found != nil { // a nil *Violation must not become a non-nil error
 		return s.withAssumption(found)
 	}
+	if st.Machine != nil && !st.Node.IsClient() {
+		// Any message can make a vote binding, and any step can extend the time for which a leader has had a quorum.
+		if g := &s.ghosts[st.Node.Number()-1]; isSilent(st) || g.waiting || g.leads && g.governed != nil {
+			v.Revisit(st.Node)
+		}
+	}
 	return nil
 }
+
+// isSilent reports whether a step receives a message and has no effect.
+func isSilent(st *sim.StepInfo) bool { return st.Event.Kind == sim.Receive && len(st.Effects) == 0 }
 
 func (s *SplitBrain) observe(v view, st *sim.StepInfo) *sim.Violation {
 	if len(s.members) == 0 {
@@ -208,7 +218,7 @@ func (s *SplitBrain) observe(v view, st *sim.StepInfo) *sim.Violation {
 		s.crashed(st.Node)
 	case st.RefusesStart():
 		// It is as down as before, and takes no part.
-	case st.Event.Kind == sim.Receive && len(st.Effects) == 0:
+	case isSilent(st):
 		// Nobody can see yet what it changed; the next step that asks for something is looked at.
 	default:
 		return s.server(v, st)

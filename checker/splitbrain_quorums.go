@@ -39,11 +39,12 @@ type quorumRules struct {
 	calls   []quorumCall
 }
 
-// quorumCall is the open operation of a client, with the event of its call and the last membership committed by then.
+// quorumCall is the last operation of a client, with the event of its call and the last membership committed by then.
 type quorumCall struct {
 	input      any
 	seq        uint64
 	membership int
+	open       bool
 }
 
 // quorumServer holds the last vote of a server, whether it leads, and the event of its last message from each server.
@@ -54,7 +55,7 @@ type quorumServer struct {
 }
 
 // Observe implements [sim.Observer].
-func (q *quorumRules) Observe(_ sim.View, st *sim.StepInfo) error {
+func (q *quorumRules) Observe(v sim.View, st *sim.StepInfo) error {
 	s := q.split
 	if st.Machine == nil || len(s.ghosts) > MaxServers {
 		return nil
@@ -66,7 +67,12 @@ func (q *quorumRules) Observe(_ sim.View, st *sim.StepInfo) error {
 		}
 	}
 	if st.Node.IsClient() {
-		return q.client(st)
+		err := q.client(st)
+		v.Subscribe(q, q.topics())
+		return err
+	}
+	if isSilent(st) {
+		v.Revisit(st.Node) // as SplitBrain does
 	}
 	i := st.Node.Number() - 1
 	g, server := &s.ghosts[i], &q.servers[i]
@@ -86,6 +92,16 @@ func (q *quorumRules) Observe(_ sim.View, st *sim.StepInfo) error {
 		return q.elected(g, cast)
 	}
 	return nil
+}
+
+// topics returns the steps that q needs. Messages between servers count only while an operation is open.
+func (q *quorumRules) topics() sim.Topics {
+	for i := range q.calls {
+		if q.calls[i].open {
+			return sim.TopicClient | sim.TopicRole | sim.TopicServer
+		}
+	}
+	return sim.TopicClient | sim.TopicRole
 }
 
 // elected checks a server that has begun to lead by the vote own.
@@ -137,8 +153,11 @@ func (q *quorumRules) client(st *sim.StepInfo) error {
 	for i := range st.Effects {
 		switch f := &st.Effects[i]; {
 		case f.Kind == sim.EffectInvoke:
-			*c = quorumCall{f.Value, st.Seq, len(s.members) - 1}
-		case f.Kind == sim.EffectReturn && f.Outcome == sim.OK && q.elects && s.replies != nil:
+			*c = quorumCall{f.Value, st.Seq, len(s.members) - 1, true}
+		case f.Kind == sim.EffectReturn:
+			if c.open = false; f.Outcome != sim.OK || !q.elects || s.replies == nil {
+				continue
+			}
 			if r, ok := s.replies(c.input, f.Value); ok && !r.Leased && r.Position > 0 {
 				if err := q.served(c, r.Server); err != nil {
 					return err

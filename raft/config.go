@@ -116,6 +116,8 @@ func (c *Config) check() {
 
 // settings is what a node never changes; clones share it.
 type settings struct {
+	// inOrder is the number of servers at the beginning of Servers that are n1, n2 and so on.
+	inOrder int
 	Config
 	rules Rules
 	self  quorum.Slot
@@ -131,6 +133,9 @@ func newSettings(c Config) *settings {
 	c.Servers = slices.Clone(c.Servers)
 	slices.Sort(c.Servers)
 	s := &settings{Config: c, rules: c.Rules.complete()}
+	for s.inOrder < len(s.Servers) && s.Servers[s.inOrder] == sim.Server(s.inOrder+1) {
+		s.inOrder++
+	}
 	s.self, _ = s.slot(c.ID)
 	s.initial.Voters.Incoming, s.initial.Learners = s.slots(c.Voters), s.slots(c.Learners)
 	return s
@@ -147,6 +152,9 @@ func (s *settings) slots(ids []sim.NodeID) (m quorum.Members) {
 
 // slot returns the slot of id; false if it is no server of the cluster.
 func (s *settings) slot(id sim.NodeID) (quorum.Slot, bool) {
+	if i := int(id) - 1; uint(i) < uint(s.inOrder) {
+		return quorum.Slot(i), true
+	}
 	for i, v := range s.Servers {
 		if v == id {
 			return quorum.Slot(i), true

@@ -161,7 +161,10 @@ type view interface {
 }
 
 // Observe implements [sim.Observer].
-func (g *Ghost) Observe(v sim.View, s *sim.StepInfo) error { return g.observe(v, s) }
+func (g *Ghost) Observe(v sim.View, s *sim.StepInfo) error {
+	v.Subscribe(g, sim.TopicServer)
+	return g.observe(v, s)
+}
 
 func (g *Ghost) observe(v view, info *sim.StepInfo) error {
 	if info.Node == 0 || info.Node.IsClient() || info.Event.Kind == sim.Faulted {

@@ -73,7 +73,8 @@ type nodeState struct {
 }
 
 // Observe implements [sim.Observer].
-func (c *Conformance) Observe(_ sim.View, st *sim.StepInfo) error {
+func (c *Conformance) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(c, sim.TopicServer)
 	if st.Machine == nil || st.Node.IsClient() {
 		return nil
 	}

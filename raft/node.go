@@ -107,7 +107,10 @@ func (n *Node) Handles(ev *sim.Event) bool {
 }
 
 // Step handles one event for which Handles is true.
-func (n *Node) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+func (n *Node) Step(now sim.Time, ev sim.Event, out *sim.Effects) { n.Handle(now, &ev, out) }
+
+// Handle is Step without a copy of the event.
+func (n *Node) Handle(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	n.now = now
 	n.reads.forget()
 	switch ev.Kind {

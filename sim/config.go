@@ -34,6 +34,10 @@ type Config struct {
 	States func(name string) State
 	// Observers see every step and end the run by returning an error.
 	Observers []Observer
+	// Topics, if not nil, is called after each step of a server, and returns those of the [Topics] from
+	// TopicReplication on that the step has. Without it, each such step has them all. It must compare states, and not
+	// rely on a server to announce its changes: the observers may not see a step whose topic it omits.
+	Topics func(*StepInfo) Topics
 	// Until, if not nil, is asked after every client operation that returns, every fault, and every 64th event;
 	// true ends the run.
 	Until func(View) bool

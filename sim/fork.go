@@ -5,7 +5,8 @@ import "fmt"
 // Fork makes into an independent copy of w: from equal choices both go on equally. It returns into, or a new
 // world if into is nil. What was in into is gone, and its memory is used: machines of into must not be looked at
 // any more. The copy asks chooser and is seen by observers, since those of w have a state of their own; for the
-// same reason it has no Until. It is not traced. Every machine must be a [Cloner]: Fork panics if one is not. Fork
+// same reason it has no Until and no Topics.
+// It is not traced. Every machine must be a [Cloner]: Fork panics if one is not. Fork
 // must not be called during a step.
 func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World {
 	if into == nil {
@@ -25,6 +26,8 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.storage.reads = append(into.storage.reads[:0], w.storage.reads...)
 	into.storage.failures = append(into.storage.failures[:0], w.storage.failures...)
 	into.info = StepInfo{Event: &into.event}
+	into.cfg.Topics = nil
+	into.audience.reset(len(observers))
 	into.out.Reset()
 	into.out.tracing = false
 	into.lastMsg, into.lastSum = nil, 0
@@ -75,6 +78,7 @@ func (w *World) forkNodes(into *World) {
 func (n *process) forkInto(dst *process) {
 	backlog, storage, disk, old := dst.backlog, dst.storage, dst.disk, dst.machine
 	*dst = *n
+	dst.revisits = 0
 	dst.backlog = append(backlog[:0], n.backlog...)
 	dst.storage.outbox = append(storage.outbox[:0], n.storage.outbox...)
 	dst.storage.waiting = append(storage.waiting[:0], n.storage.waiting...)

@@ -125,22 +125,22 @@ func (w *World) send(from, to NodeID, m Message, sum Digest) {
 		return
 	}
 	l := w.linkAt(w.at(from), dest)
-	p := pending{kind: pendDatagram, msg: m, sum: sum, aux: w.sending, from: from, dest: uint16(dest)}
+	p := &pending{kind: pendDatagram, msg: m, sum: sum, aux: w.sending, from: from, dest: uint16(dest)}
 	var t treatment
 	if len(w.rules) > 0 {
 		if t = w.applyRules(from, to, m); t.drop {
-			w.drop(&p, "rule")
+			w.drop(p, "rule")
 			return
 		}
 	}
-	w.fly(l, &p, to, t.delay)
+	w.fly(l, p, to, t.delay)
 	if t.duplicate {
 		p.id = 1
-		w.fly(l, &p, to, t.copyDelay)
+		w.fly(l, p, to, t.copyDelay)
 	}
 	p.id = 2
 	if l.Duplicate > 0 && w.chance(DecideDuplicate, from, to, l.Duplicate) {
-		w.fly(l, &p, to, w.span(DecideDuplicate, from, to, 0, l.DuplicateMax))
+		w.fly(l, p, to, w.span(DecideDuplicate, from, to, 0, l.DuplicateMax))
 	}
 }
 

@@ -2,15 +2,27 @@ package sim
 
 import "time"
 
-// process is one node as the world sees it: its machine, if it runs, and what surrounds it.
+// process is one node as the world sees it: its machine, if it runs, and what surrounds it. The fields that
+// each step reads come first, so that they share cache lines.
 type process struct {
 	id      NodeID
 	machine Machine // nil while the node is down
 	// life numbers the incarnations from 1 and is what pending entries are matched with; a crash ends it.
 	life uint32
+	// revisits holds the observers that have asked for the next step.
+	revisits observerSet
 	// starting is true from the decision to start the node until its Start event.
 	starting bool
 	paused   bool
+	// busy says that the last step still goes on; stepMin and stepMax bound how long steps do.
+	busy bool
+	// blocked says that the process waits for its running sync, see DiskProfile.SyncBlocks.
+	blocked          bool
+	stepMin, stepMax time.Duration
+	// external is the machine while it is an attached [External].
+	external External
+	clock    clock
+
 	// dark says that the node went down by a loss of power, so that not even its operating system answers.
 	dark bool
 	// losses counts the messages that the node has sent or should have got, and that were lost.
@@ -31,16 +43,10 @@ type process struct {
 	dead bool
 	// replaced counts the machines that had the name of the node before.
 	replaced int
-	// busy says that the last step still goes on; stepMin and stepMax bound how long steps do.
-	busy bool
-	// blocked says that the process waits for its running sync, see DiskProfile.SyncBlocks.
-	blocked          bool
-	stepMin, stepMax time.Duration
 	// backlog is what became due during a pause, or while the node was busy.
 	backlog []pending
 	last    lastStep
 
-	clock clock
 	// clockAtStart is how the clocks were configured.
 	clockAtStart ClockProfile
 	timers       [MaxTimers]timer
@@ -56,10 +62,8 @@ type process struct {
 	// number under which it calls, -1 before the first call and after an unknown outcome.
 	open          int
 	processNumber int
-
-	// external is the machine while it is an attached [External]. volume is the file system that one has mounted.
-	external External
-	volume   Volume
+	// volume is the file system that an [External] has mounted.
+	volume Volume
 }
 
 // timer is one timer of a node. At most one pending entry stands for it: setting it later than that entry
@@ -96,7 +100,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.id, n.machine, n.life, n.starting, n.paused, n.dark = id, nil, 1, true, false, false
 	n.doomed, n.busy, n.blocked, n.stepMin, n.stepMax = false, false, false, 0, 0
 	n.dead, n.replaced, n.losses, n.lostAt, n.stalled, n.late = false, 0, 0, 0, 0, 0
-	n.backlog, n.faultyAt = n.backlog[:0], 0
+	n.backlog, n.faultyAt, n.revisits = n.backlog[:0], 0, 0
 	n.clearTimers()
 	n.taskMin, n.taskMax = c.TaskMin, c.TaskMax
 	n.profile, n.volume = c.Disk, nil
@@ -210,13 +214,13 @@ func (w *World) exit(n *process) {
 // tell counts the event w.event, which no machine sees, and shows it to the observers and the trace.
 func (w *World) tell(node NodeID, a Action) {
 	sum := Digest(0)
-	if a != nil {
+	if a != nil && !w.cfg.NoDigest {
 		sum = sum.MixString(a.String())
 	}
 	w.begin(node, w.event.Kind, sum)
 	w.info.Action = a
 	if w.result.Stop == 0 {
-		w.observe()
+		w.observe(AllTopics, 0)
 	}
 	if w.cfg.Trace != nil {
 		w.traceStep()

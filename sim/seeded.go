@@ -12,11 +12,13 @@ import (
 // It is not for secrets, and it never changes: what a seed means is part of every kept result.
 type Seeded struct {
 	seed uint64
-	// keys and states form an open-addressed table; a zero key is a free place.
-	keys, states []uint64
-	used         int
-	shift        uint8
+	// streams is an open-addressed table; a zero key is a free place.
+	streams []seededStream
+	used    int
+	shift   uint8
 }
+
+type seededStream struct{ key, state uint64 }
 
 // NewSeeded returns the chooser of the given seed.
 func NewSeeded(seed uint64) *Seeded {
@@ -28,7 +30,7 @@ func NewSeeded(seed uint64) *Seeded {
 
 // Reset makes s equal to NewSeeded(seed), keeping its memory.
 func (s *Seeded) Reset(seed uint64) {
-	clear(s.keys)
+	clear(s.streams)
 	s.used, s.seed = 0, seed
 }
 
@@ -44,47 +46,46 @@ func scramble(x uint64) uint64 {
 func (s *Seeded) draw(k Key) uint64 {
 	packed := uint64(k.Decision)<<32 | uint64(k.From)<<16 | uint64(k.To)
 	i := packed * digestAdd >> s.shift
-	for s.keys[i] != packed {
-		if s.keys[i] == 0 {
+	for s.streams[i].key != packed {
+		if s.streams[i].key == 0 {
 			i = s.insert(packed, i)
 			break
 		}
-		i = (i + 1) & uint64(len(s.keys)-1)
+		i = (i + 1) & uint64(len(s.streams)-1)
 	}
-	s.states[i] += digestAdd
-	return scramble(s.states[i])
+	s.streams[i].state += digestAdd
+	return scramble(s.streams[i].state)
 }
 
 // insert starts the stream of the key at the free place i and returns the place where it is now.
 func (s *Seeded) insert(packed, i uint64) uint64 {
-	if 2*s.used >= len(s.keys) {
-		s.grow(2 * len(s.keys))
+	if 2*s.used >= len(s.streams) {
+		s.grow(2 * len(s.streams))
 		i = s.place(packed)
 	}
 	s.used++
-	s.keys[i] = packed
-	s.states[i] = scramble(s.seed ^ scramble(packed+digestAdd))
+	s.streams[i].key = packed
+	s.streams[i].state = scramble(s.seed ^ scramble(packed+digestAdd))
 	return i
 }
 
 // place returns the first free place for the key, which is not in the table.
 func (s *Seeded) place(packed uint64) uint64 {
 	i := packed * digestAdd >> s.shift
-	for s.keys[i] != 0 {
-		i = (i + 1) & uint64(len(s.keys)-1)
+	for s.streams[i].key != 0 {
+		i = (i + 1) & uint64(len(s.streams)-1)
 	}
 	return i
 }
 
 // grow moves the table into one of n places, a power of two.
 func (s *Seeded) grow(n int) {
-	keys, states := s.keys, s.states
-	s.keys, s.states = make([]uint64, n), make([]uint64, n)
+	old := s.streams
+	s.streams = make([]seededStream, n)
 	s.shift = uint8(64 - bits.TrailingZeros(uint(n)))
-	for j, k := range keys {
-		if k != 0 {
-			i := s.place(k)
-			s.keys[i], s.states[i] = k, states[j]
+	for _, stream := range old {
+		if stream.key != 0 {
+			s.streams[s.place(stream.key)] = stream
 		}
 	}
 }
@@ -109,6 +110,5 @@ func (s *Seeded) Span(k Key, lo, hi time.Duration) time.Duration {
 // CloneInto makes dst an independent copy of s that draws the same numbers from here on.
 func (s *Seeded) CloneInto(dst *Seeded) {
 	dst.seed, dst.used, dst.shift = s.seed, s.used, s.shift
-	dst.keys = append(dst.keys[:0], s.keys...)
-	dst.states = append(dst.states[:0], s.states...)
+	dst.streams = append(dst.streams[:0], s.streams...)
 }

@@ -32,6 +32,7 @@ func (s *Slab[T]) Take() *T {
 func (s *Slab[T]) refill() {
 	if s.chunk < len(s.chunks) {
 		s.free = s.chunks[s.chunk]
+		clear(s.free) // not in Reset, so that the chunk is loaded into the cache only once
 		s.chunk++
 		return
 	}
@@ -49,8 +50,5 @@ func (s *Slab[T]) refill() {
 
 // Reset takes back all values. None of them may be in use any more.
 func (s *Slab[T]) Reset() {
-	for _, c := range s.chunks[:s.chunk] {
-		clear(c)
-	}
 	s.keeps, s.chunk, s.free = true, 0, nil
 }

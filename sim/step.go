@@ -62,8 +62,10 @@ func (w *World) step(n *process) {
 	}
 	w.stepping = false
 	w.info.Machine, w.info.Effects = n.machine, w.out.list
-	w.foldEffects()
-	if (n.external == nil || w.result.Violation == nil) && w.observe() {
+	if w.sums = w.sums[:0]; !w.cfg.NoDigest || w.cfg.CheckMessages {
+		w.foldEffects()
+	}
+	if (n.external == nil || w.result.Violation == nil) && w.observeStep(n) {
 		if w.cfg.Trace != nil {
 			w.traceStep()
 		}
@@ -86,17 +88,6 @@ func (w *World) stepOrExit(n *process, now Time) {
 		}
 	}()
 	n.machine.Step(now, w.event, &w.out)
-}
-
-// observe shows the step to every observer. It returns false if one of them ended the run.
-func (w *World) observe() bool {
-	for _, o := range w.cfg.Observers {
-		if err := o.Observe(View{w}, &w.info); err != nil {
-			w.fail(err)
-			return false
-		}
-	}
-	return true
 }
 
 // fail ends the run with the violation err.
@@ -171,10 +162,6 @@ func panicPath() []string {
 
 // foldEffects digests the messages among what the step asked for, and folds everything into the digest.
 func (w *World) foldEffects() {
-	w.sums = w.sums[:0]
-	if w.cfg.NoDigest && !w.cfg.CheckMessages {
-		return
-	}
 	d := w.result.Digest
 	for i := range w.out.list {
 		f := &w.out.list[i]

@@ -34,6 +34,7 @@ type World struct {
 	info     StepInfo
 	out      Effects
 	stepping bool
+	audience audience
 	// arriving is the digest, made when it was sent, of the message that the event brings.
 	arriving Digest
 	// sending is the event for which messages are being sent, cause the one that sent what the event at hand brings;
@@ -93,6 +94,7 @@ func (w *World) Reset(c Config) {
 	w.queue.reset()
 	w.instant, w.lasting = w.instant[:0], 0
 	w.info = StepInfo{Event: &w.event}
+	w.audience.reset(len(c.Observers))
 	w.out.Reset()
 	w.out.tracing = c.Trace != nil
 	w.lastMsg, w.lastSum, w.touched = nil, 0, w.touched[:0]

@@ -72,6 +72,8 @@ func (c *Config) check() {
 
 // settings is what a peer never changes; clones share it.
 type settings struct {
+	// inOrder is the number of servers at the beginning of Servers that are n1, n2 and so on.
+	inOrder int
 	Config
 	rules Rules
 	self  Slot
@@ -81,14 +83,17 @@ func newSettings(c Config) *settings {
 	c.check()
 	c.Servers = slices.Clone(c.Servers)
 	s := &settings{Config: c, rules: c.Rules.complete()}
+	for s.inOrder < len(s.Servers) && s.Servers[s.inOrder] == sim.Server(s.inOrder+1) {
+		s.inOrder++
+	}
 	s.self, _ = s.slot(c.ID)
 	return s
 }
 
 // slot returns the slot of id; false if it is no server.
 func (s *settings) slot(id sim.NodeID) (Slot, bool) {
-	if i := id.Number() - 1; uint(i) < uint(len(s.Servers)) && s.Servers[i] == id {
-		return Slot(i), true // numbered in order, as mostly
+	if i := int(id) - 1; uint(i) < uint(s.inOrder) {
+		return Slot(i), true
 	}
 	for i, v := range s.Servers {
 		if v == id {

@@ -42,6 +42,8 @@ type Ghost struct {
 // shadow is what the ghost knows of one server.
 type shadow struct {
 	id sim.NodeID
+	// peer is valid while the server is up.
+	peer *Peer
 	// replaced counts the servers that had this name before, whose promises do not bind this one.
 	replaced int
 	// written is what is on the disk if nothing is lost, durable what surely is, and pending the writes between the
@@ -129,6 +131,7 @@ func (g *Ghost) shadow(id sim.NodeID) *shadow {
 
 // Observe implements [sim.Observer].
 func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
+	v.Subscribe(g, beyondPings)
 	if info.Node == 0 || info.Node.IsClient() || info.Event.Kind == sim.Faulted {
 		return nil
 	}
@@ -136,11 +139,15 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 		g.shadow(info.Node).crash()
 		return nil
 	}
-	host, ok := info.Machine.(Host)
-	if !ok {
-		return nil
+	s := g.shadow(info.Node)
+	if !s.up || info.Event.Kind == sim.Start {
+		host, ok := info.Machine.(Host)
+		if !ok {
+			return nil
+		}
+		s.peer = host.Zab()
 	}
-	p, s := host.Zab(), g.shadow(info.Node)
+	p := s.peer
 	_, leads := p.Reign()
 	if info.Event.Kind == sim.Receive && onlyPings(info.Effects) && leads == s.led && p.committed == s.committed &&
 		p.applied == s.applied { // nobody can see yet what else it changed: that is looked at with its next step
@@ -152,7 +159,7 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	if info.Event.Kind == sim.Start {
 		if before := v.Replaced(s.id); before != s.replaced {
 			s.forget()
-			s.replaced = before
+			s.peer, s.replaced = p, before
 		}
 		g.start(s, p)
 	}
@@ -182,6 +189,9 @@ func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
 	s.led, s.open = leads, p.state == Leading && !p.lead.decided
 	return g.err
 }
+
+// beyondPings selects all steps of servers but those in which a ping changes nothing.
+const beyondPings = sim.AllTopics &^ (sim.TopicClient | sim.TopicServer)
 
 // onlyPings reports whether a step does nothing but answer a ping and wait for the next one, or nothing at all.
 func onlyPings(effects []sim.Effect) bool {

@@ -67,7 +67,8 @@ type peerState struct {
 }
 
 // Observe implements [sim.Observer].
-func (c *Conformance) Observe(_ sim.View, st *sim.StepInfo) error {
+func (c *Conformance) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(c, beyondPings)
 	if st.Machine == nil || st.Node.IsClient() {
 		return nil
 	}
@@ -88,6 +89,9 @@ func (c *Conformance) Observe(_ sim.View, st *sim.StepInfo) error {
 		return nil
 	}
 	m.step, m.err = st, nil
+	if p.state == Leading {
+		v.Revisit(st.Node) // the pings of its learners count
+	}
 	if m.was.state == Leading && st.Event.Chan != 0 {
 		m.fromLearner(st.Event)
 	}
@@ -95,9 +99,16 @@ func (c *Conformance) Observe(_ sim.View, st *sim.StepInfo) error {
 		return m.err
 	}
 	m.check()
-	m.was = peerState{p.state, p.phase, p.acceptedEpoch, p.history.LastIndex(), p.committed, p.ensemble, p.proposed,
-		p.election.round, p.election.vote, p.disk.unfit}
+	m.remember()
 	return m.err
+}
+
+// remember records the state of the peer for the next step.
+func (m *monitor) remember() {
+	p, w := m.p, &m.was
+	w.state, w.phase, w.accepted = p.state, p.phase, p.acceptedEpoch
+	w.last, w.committed, w.active, w.proposed = p.history.LastIndex(), p.committed, p.ensemble, p.proposed
+	w.round, w.vote, w.deaf = p.election.round, p.election.vote, p.disk.unfit
 }
 
 // fail records the first violation of a step. The text follows the name of the server.
@@ -190,6 +201,11 @@ func (m *monitor) names(set Servers) (ids []sim.NodeID) {
 
 // zxidAt returns the zxid of the transaction at i in the peer's history.
 func (m *monitor) zxidAt(i Index) Zxid {
-	t, _ := m.p.history.At(i)
-	return t.Zxid
+	switch h := &m.p.history; {
+	case i <= h.base.Index:
+		return h.base.Zxid
+	case i <= h.LastIndex():
+		return h.txns[i-h.base.Index-1].Zxid
+	}
+	return 0
 }

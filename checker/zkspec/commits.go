@@ -46,12 +46,14 @@ func (c *Commits) Reset() {
 }
 
 // Observe implements [sim.Observer].
-func (c *Commits) Observe(_ sim.View, s *sim.StepInfo) error {
+func (c *Commits) Observe(v sim.View, s *sim.StepInfo) error {
+	v.Subscribe(c, sim.TopicClient|sim.TopicCommit)
 	if s.Node.IsClient() {
 		c.observeClient(s)
 		return nil
 	}
 	if len(s.Effects) == 0 { // a server that commits sends or applies
+		v.Revisit(s.Node)
 		return nil
 	}
 	log := c.logOf(s.Machine)

@@ -38,7 +38,8 @@ func (c *Conversations) Reset() {
 }
 
 // Observe implements [sim.Observer].
-func (c *Conversations) Observe(_ sim.View, st *sim.StepInfo) error {
+func (c *Conversations) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(c, sim.TopicMessage)
 	if st.Node.IsClient() {
 		return nil
 	}

@@ -68,6 +68,7 @@ func (e *Events) Reset() {
 
 // Observe implements sim.Observer.
 func (e *Events) Observe(v sim.View, s *sim.StepInfo) error {
+	v.Subscribe(e, sim.TopicClient|sim.TopicCommit)
 	if !s.Node.IsClient() {
 		if e.complete() && s.Node != 0 {
 			e.read(e.logOf(v.Machine(s.Node)))

@@ -71,7 +71,7 @@ func DecodeCommand(data []byte) (c Command, err error) {
 	if d.Failed() {
 		return c, kvapi.ErrOp
 	}
-	c.Op, err = kvapi.DecodeOp(data[len(data)-len(d.Rest()):])
+	c.Op, err = kvapi.ReadOp(&d)
 	return c, err
 }
 

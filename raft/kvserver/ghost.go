@@ -34,7 +34,8 @@ func NewGhost() *Ghost { return &Ghost{answers: map[request]answer{}} }
 func (g *Ghost) Reset() { clear(g.answers) }
 
 // Observe implements sim.Observer.
-func (g *Ghost) Observe(_ sim.View, s *sim.StepInfo) error {
+func (g *Ghost) Observe(v sim.View, s *sim.StepInfo) error {
+	v.Subscribe(g, sim.TopicMessage)
 	if s.Node == 0 || s.Node.IsClient() {
 		return nil
 	}

@@ -44,7 +44,8 @@ type watchName struct {
 }
 
 // Observe implements [sim.Observer]. The start of a server resets its state, so that one value serves many runs.
-func (g *Duties) Observe(_ sim.View, st *sim.StepInfo) error {
+func (g *Duties) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(g, sim.TopicMessage|sim.TopicTask|sim.TopicApply)
 	if st.Machine == nil || st.Node.IsClient() {
 		return nil
 	}
@@ -67,8 +68,10 @@ func (g *Duties) Observe(_ sim.View, st *sim.StepInfo) error {
 		if err := d.checkRequests(st); err != nil {
 			return err
 		}
+		v.Revisit(st.Node)
 	}
 	if len(d.streams) > 0 || d.tells || d.notifies {
+		v.Revisit(st.Node)
 		return d.checkWatches(st)
 	}
 	return nil

@@ -113,7 +113,7 @@ func (s *Server) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		if len(s.streams) > 0 && ev.Kind == sim.Timeout && s.raft.Leader() == 0 {
 			s.dropLeaderless(out) // an election has ended without a leader
 		}
-		s.raft.Step(now, ev, out)
+		s.raft.Handle(now, &ev, out)
 	case ev.Kind == sim.Receive:
 		s.receive(&ev, out)
 	case ev.Kind == sim.TaskRun && ev.Task == taskApply:

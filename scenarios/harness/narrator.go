@@ -125,18 +125,16 @@ func (c *narrator) begin(p *Protocol, servers int, telling bool) {
 
 // Observe implements [sim.Observer].
 func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
-	if c.telling && s.Node != 0 && !s.Node.IsClient() {
+	if !c.telling {
+		v.Subscribe(c, sim.TopicRole|sim.TopicMessage)
+	} else if s.Node != 0 && !s.Node.IsClient() {
 		c.watchDisk(s)
 	}
 	switch {
 	case s.Event.Kind == sim.Faulted:
 		c.cuts = c.anyCut(v)
-		before := c.split
-		if c.split = c.sides(v); c.split != before &&
-			!strings.HasSuffix(s.Action.String(), strings.TrimPrefix(c.split, ":")) {
-			c.note(s, MomentFault, "%s%s", nemesis.Happened(s.When, s.Action), c.split)
-		} else if !expired(s.Action, s.At) {
-			c.note(s, MomentFault, "%s", nemesis.Happened(s.When, s.Action))
+		if c.telling {
+			c.noteFault(v, s)
 		}
 		c.told, c.gaveUp, c.undecided = [2][3]int{}, 0, 0
 	case s.Node == 0:
@@ -160,6 +158,17 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 		}
 	}
 	return nil
+}
+
+// noteFault adds a fault to the timeline, with the sides of the partition if it has changed them.
+func (c *narrator) noteFault(v sim.View, s *sim.StepInfo) {
+	before := c.split
+	if c.split = c.sides(v); c.split != before &&
+		!strings.HasSuffix(s.Action.String(), strings.TrimPrefix(c.split, ":")) {
+		c.note(s, MomentFault, "%s%s", nemesis.Happened(s.When, s.Action), c.split)
+	} else if !expired(s.Action, s.At) {
+		c.note(s, MomentFault, "%s", nemesis.Happened(s.When, s.Action))
+	}
 }
 
 // expired reports whether the trigger of a fault has come at a time at which the fault does nothing any more.

@@ -339,7 +339,7 @@ func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim
 		o.Turn.gate(config.Faults)
 	}
 	if !o.NoChecks {
-		config.Observers = r.Host.watch
+		config.Observers, config.Topics = r.Host.watch, r.Host.y.Topics
 		if o.Coverage || o.Story {
 			config.Observers = append(slices.Clip(config.Observers), &r.missed)
 		}

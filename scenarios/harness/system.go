@@ -85,6 +85,9 @@ type System struct {
 
 	// Observers returns new checks for one run. They see each step before the checks of the harness.
 	Observers func() []sim.Observer
+	// Topics, if not nil, speeds up the checks by telling them what each step of a server has changed; see
+	// [sim.Config].Topics. Since it keeps the last state of each server, it must belong to one run at a time.
+	Topics func(*sim.StepInfo) sim.Topics
 	// Conformance returns new checks for one run that report a broken rule of the protocol even if it does no harm in
 	// that run. They see each step after the safety checks, beside [checker.SplitBrain.Conformance].
 	Conformance func() []sim.Observer

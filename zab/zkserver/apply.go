@@ -29,11 +29,7 @@ func (s *Server) apply(out *sim.Effects) bool {
 
 // applyTxn applies one transaction (FinalRequestProcessor).
 func (s *Server) applyTxn(t *zab.Txn, out *sim.Effects) {
-	var err error
-	if s.txn, err = zkapi.DecodeTxn(t.Data); err != nil {
-		panic("zkserver: apply: " + err.Error())
-	}
-	z, txn := zkapi.Zxid(t.Zxid), &s.txn
+	z, txn := zkapi.Zxid(t.Zxid), s.mail.decode(t)
 	var between func()
 	if s.savesWithin(txn) {
 		between = func() { s.saveWithin(z, out) }

@@ -22,7 +22,8 @@ type Conformance struct {
 }
 
 // Observe implements [sim.Observer].
-func (c *Conformance) Observe(_ sim.View, st *sim.StepInfo) error {
+func (c *Conformance) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(c, sim.TopicTask)
 	if st.Event.Kind != sim.TaskRun || st.Event.Task != taskApply {
 		return nil
 	}

@@ -22,7 +22,8 @@ type Ghost struct {
 }
 
 // Observe implements [sim.Observer].
-func (g *Ghost) Observe(_ sim.View, st *sim.StepInfo) error {
+func (g *Ghost) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(g, sim.TopicTask|sim.TopicMessage)
 	applies := st.Event.Kind == sim.TaskRun && st.Event.Task == taskApply
 	forward, _ := st.Event.Msg.(*zab.Forward)
 	if !applies && forward == nil && st.Event.Kind != sim.Closed {

@@ -1,7 +1,10 @@
 package zkserver
 
 import (
+	"bytes"
+
 	"schism/sim"
+	"schism/zab"
 	"schism/zab/zkapi"
 )
 
@@ -11,8 +14,29 @@ type Mail struct {
 	requests sim.Slab[zkapi.Request]
 	replies  sim.Slab[zkapi.Reply]
 	pongs    sim.Slab[zkapi.PingReply]
+	// txns holds the last decoded transactions, since the servers of a world apply each at about the same time.
+	txns [4]decodedTxn
 	// private is set if one machine has made it for itself.
 	private bool
+}
+
+// decodedTxn is a transaction with its binary form.
+type decodedTxn struct {
+	data []byte
+	txn  zkapi.Txn
+}
+
+// decode returns the content of t, which is valid until the next call.
+func (m *Mail) decode(t *zab.Txn) *zkapi.Txn {
+	d := &m.txns[t.Zxid%zab.Zxid(len(m.txns))]
+	if !bytes.Equal(d.data, t.Data) || len(t.Data) == 0 {
+		txn, err := zkapi.DecodeTxn(t.Data)
+		if err != nil {
+			panic("zkserver: apply: " + err.Error())
+		}
+		d.data, d.txn = append(d.data[:0], t.Data...), txn
+	}
+	return &d.txn
 }
 
 // Reset takes all messages back. The machines that have used m, and their histories, must not be used afterwards.

@@ -65,8 +65,7 @@ type Server struct {
 
 	lead leading
 
-	// txn, result, changes and events are those of the transaction that is being applied.
-	txn     zkapi.Txn
+	// result, changes and events are those of the transaction that is being applied.
 	result  zkapi.Result
 	changes []ztree.Change
 	events  []ztree.Event

@@ -68,7 +68,8 @@ type request struct {
 }
 
 // Observe implements [sim.Observer].
-func (c *Checker) Observe(_ sim.View, st *sim.StepInfo) error {
+func (c *Checker) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(c, sim.TopicMessage|sim.TopicTimer|sim.TopicRole|sim.TopicLog|sim.TopicCommit|sim.TopicApply)
 	if st.Machine == nil || st.Node.IsClient() || st.RefusesStart() {
 		return nil
 	}
@@ -85,7 +86,9 @@ func (c *Checker) Observe(_ sim.View, st *sim.StepInfo) error {
 	if c.ledger.Read(m.node, st.At); c.ledger.Gap != "" {
 		return sim.Violatef(stateRule, "%s", c.ledger.Gap)
 	}
-	m.check()
+	if m.check(); m.moves {
+		v.Revisit(st.Node)
+	}
 	m.applied, m.last = m.node.AppliedIndex(), m.node.LastIndex()
 	return m.err
 }

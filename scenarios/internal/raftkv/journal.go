@@ -28,6 +28,7 @@ func (j *raftJournal) reset() {
 
 // Observe implements [sim.Observer].
 func (j *raftJournal) Observe(v sim.View, s *sim.StepInfo) error {
+	v.Subscribe(j, sim.TopicClient|sim.TopicCommit)
 	if m, ok := s.Event.Msg.(*kvapi.WatchResponse); ok && s.Node.IsClient() && s.Event.Kind == sim.Receive {
 		j.watchResponses = append(j.watchResponses, kvspec.Told{Client: s.Node, Seq: s.Seq, At: s.At, Response: m})
 	}

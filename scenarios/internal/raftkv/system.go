@@ -227,6 +227,7 @@ func (k *RaftKV) system() harness.System {
 		Server: k.server, Service: k.clients(), Replies: k.replies, Bounds: bounds,
 		SafetyOnly:  k.Setup.badElections,
 		Observers:   func() []sim.Observer { return watch },
+		Topics:      new(changes).topics,
 		Conformance: k.conformance,
 		Judge:       k.judge, Pending: k.pending,
 	}

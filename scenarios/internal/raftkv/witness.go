@@ -19,7 +19,8 @@ type raftWitness struct {
 func (w *raftWitness) reset() { w.Seen, w.Events = 0, w.Events[:0] }
 
 // Observe implements [sim.Observer].
-func (w *raftWitness) Observe(_ sim.View, s *sim.StepInfo) error {
+func (w *raftWitness) Observe(v sim.View, s *sim.StepInfo) error {
+	v.Subscribe(w, sim.TopicTask)
 	if s.Event.Kind != sim.TaskRun { // stores apply entries in tasks
 		return nil
 	}

@@ -191,6 +191,7 @@ func (k *ZabZK) system() harness.System {
 		SafetyOnly:  k.Setup.anyLeader,
 		Replies:     func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
 		Observers:   func() []sim.Observer { return watch },
+		Topics:      new(changes).topics,
 		Conformance: k.conformance,
 		Judge:       k.judge,
 		Pending:     k.pending,

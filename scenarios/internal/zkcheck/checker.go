@@ -79,7 +79,8 @@ type conn struct {
 }
 
 // Observe implements [sim.Observer].
-func (c *Checker) Observe(_ sim.View, st *sim.StepInfo) error {
+func (c *Checker) Observe(v sim.View, st *sim.StepInfo) error {
+	v.Subscribe(c, sim.TopicMessage|sim.TopicRole|sim.TopicCommit|sim.TopicApply)
 	if st.Machine == nil || st.Node.IsClient() || st.RefusesStart() {
 		return nil
 	}
@@ -89,9 +90,7 @@ func (c *Checker) Observe(_ sim.View, st *sim.StepInfo) error {
 	m := &c.servers[st.Node.Number()-1]
 	m.step, m.err = st, nil
 	if _, ping := st.Event.Msg.(*zab.Ping); ping {
-		if m.checkTouched(); len(st.Effects) <= 2 { // a timer and the answer
-			return m.err
-		}
+		m.checkTouched()
 	}
 	m.readCommits()
 	m.received(st.Event)
@@ -106,6 +105,9 @@ func (c *Checker) Observe(_ sim.View, st *sim.StepInfo) error {
 		if m.owners, m.touched = nil, nil; len(m.conns) > 0 {
 			m.fail(sessionRule, "keeps a client's connection in the %v phase", m.peer.Phase())
 		}
+	}
+	if len(m.touched) > 0 {
+		v.Revisit(st.Node)
 	}
 	return m.err
 }
