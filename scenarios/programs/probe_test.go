@@ -81,6 +81,7 @@ func TestProgramsObserve(t *testing.T) {
 		{"TLS", "tls {tls-ca} {tls-cert} {tls-key}", "", `HTTP/2.0 CN=n1`},
 
 		{"package os", "library", "", `___\.0\.0\.1 <nil> \[\] /etc`},
+		{"no address is mapped twice", "remap", "", `20 addresses`},
 		{"process crash", "disk", "2s crash n1;3s restart n1", `unsynced="data"`},
 		{"power loss", "disk", outage + "3s restart n1", `unsynced="" <nil>\n.* synced="data"`},
 		{"write error", "disk", "1ms disk n1 write-error 100%", `open synced: input/output error`},

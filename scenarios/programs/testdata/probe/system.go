@@ -13,6 +13,15 @@ var system = map[string]func(){
 		fmt.Printf("%q %q %s\n", os.Args, os.Environ(), must(os.ReadFile("conf/a.json")))
 		println("by println")
 	},
+	"remap": func() {
+		seen := map[*byte]bool{}
+		for range 20 {
+			b := must(syscall.Mmap(-1, 0, 1<<20, syscall.PROT_READ, syscall.MAP_ANON|syscall.MAP_PRIVATE))
+			seen[&b[0]] = true
+			must(0, syscall.Munmap(b))
+		}
+		fmt.Println(len(seen), "addresses")
+	},
 	"create": func() { fmt.Println(os.WriteFile(os.Args[2], nil, 0o666)) },
 	"graceful": func() {
 		c := make(chan os.Signal, 1)

@@ -28,9 +28,12 @@ func (goRuntime) Map(size uintptr) []byte {
 	return unsafe.Slice(*(**byte)(unsafe.Pointer(&at)), size)
 }
 
+// Unmap frees the memory but keeps its addresses. If Linux could use them again, it would decide whether two pointers
+// are equal, and so the order of maps.
 func (goRuntime) Unmap(b []byte) {
 	defer simSwap(simSwap(nil))
-	syscall.RawSyscall(syscall.SYS_MUNMAP, uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), 0)
+	syscall.RawSyscall6(syscall.SYS_MMAP, uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), syscall.PROT_NONE,
+		syscall.MAP_FIXED|syscall.MAP_PRIVATE|syscall.MAP_ANON|syscall.MAP_NORESERVE, ^uintptr(0), 0)
 }
 
 //go:linkname simInit runtime.simInit
