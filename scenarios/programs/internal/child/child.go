@@ -10,6 +10,8 @@ type Config struct {
 	// Memory is the limit of the heap in bytes. StepTime is the limit of the CPU time of one step.
 	Memory   int64
 	StepTime time.Duration
+	// Group holds the other processes of the world.
+	Group *Group
 }
 
 // Death is the error of a step in which the process has ended.

@@ -20,6 +20,7 @@ type Process struct {
 	stdin, stdout, stderr *os.File
 	buffer                []byte
 	watchdog              watchdog
+	group                 *Group
 }
 
 // spawner returns a channel to a thread that never ends. Linux sends the parent-death signal when the thread ends that
@@ -51,7 +52,7 @@ func command(c Config) *exec.Cmd {
 
 // Start starts a process, which waits for its first step.
 func Start(c Config) (*Process, error) {
-	p := &Process{cmd: command(c)}
+	p := &Process{cmd: command(c), group: c.Group}
 	// The pipes block, which is faster than the poller.
 	var theirs [3]*os.File
 	for i, ours := range []**os.File{&p.stdin, &p.stdout, &p.stderr} {
@@ -76,12 +77,14 @@ func Start(c Config) (*Process, error) {
 		p.closePipes()
 		return nil, err
 	}
+	p.group.add(p.cmd.Process.Pid)
 	p.watchdog.start(p.cmd.Process, c.StepTime)
 	return p, nil
 }
 
 // Step sends a frame and returns the answer, which is valid until the next step. The error is a [*Death].
 func (p *Process) Step(in wire.Frame) (wire.Frame, error) {
+	p.group.step()
 	p.watchdog.beat.Add(1)
 	defer p.watchdog.beat.Add(1)
 	_, err := p.stdin.Write(in)
@@ -95,6 +98,7 @@ func (p *Process) Step(in wire.Frame) (wire.Frame, error) {
 			return out, nil
 		}
 	}
+	p.group.remove(p.cmd.Process.Pid)
 	report, _ := io.ReadAll(p.stderr)
 	_ = p.cmd.Wait()
 	return nil, &Death{Hung: p.watchdog.fired.Load(), Status: p.cmd.ProcessState.String(), Stderr: string(report)}
@@ -103,6 +107,7 @@ func (p *Process) Step(in wire.Frame) (wire.Frame, error) {
 // Kill ends the process and frees its resources.
 func (p *Process) Kill() {
 	p.watchdog.stop()
+	p.group.remove(p.cmd.Process.Pid)
 	_ = p.cmd.Process.Kill()
 	_ = p.cmd.Wait()
 	p.closePipes()

@@ -19,3 +19,6 @@ func (*Process) Step(wire.Frame) (wire.Frame, error) { return nil, errors.ErrUns
 
 // Kill does nothing.
 func (*Process) Kill() {}
+
+// Group holds the processes of one world.
+type Group struct{}

@@ -48,6 +48,7 @@ type Run struct {
 	Log io.Writer
 
 	installations map[sim.NodeID]*installation
+	group         child.Group
 }
 
 // Program is a binary with the configuration of one node. See programs.Program for the fields.
@@ -201,7 +202,7 @@ func (p *process) start(args []string) {
 		p.save(fmt.Sprintf("--- starts; to replay this process alone: %s %s", program.Binary.File, steps))
 	}
 	var err error
-	p.child, err = child.Start(child.Config{File: program.Binary.File, Memory: program.Memory,
+	p.child, err = child.Start(child.Config{File: program.Binary.File, Memory: program.Memory, Group: &p.run.group,
 		StepTime: program.StepTime})
 	if err != nil {
 		p.died(err)
