@@ -55,6 +55,11 @@ func (l *Log) Add(op *kvapi.Op, at sim.Time) {
 
 func (l *Log) last() *store { return l.stores[len(l.stores)-1] }
 
+// IsEmptyAt reports whether the log has the revision r, and the store has no key at it.
+func (l *Log) IsEmptyAt(r kvapi.Revision) bool {
+	return r > 0 && r <= l.Revision() && l.stores[r-1].now.keys == nil
+}
+
 // Revision returns the last revision.
 func (l *Log) Revision() kvapi.Revision { return l.last().now.revision }
 

@@ -105,6 +105,14 @@ func Vary[T Settable](r *Run, name string, usual T, others ...T) T {
 	return Pick(r, name, usual, others...)
 }
 
+// Setting returns the value of a setting that the run has drawn already, as stories print it, or "".
+func (r *Run) Setting(name string) string {
+	if i := slices.IndexFunc(r.settings, func(s Setting) bool { return s.Name == name }); i >= 0 {
+		return r.settings[i].Value
+	}
+	return ""
+}
+
 // badSetting is the value with which Pick panics if a case has a value that is not of the type of the setting.
 type badSetting string
 

@@ -18,10 +18,10 @@ import (
 func judge(history []sim.Op, budget checker.Budget, drift checker.PPM) []checker.Report {
 	e := collect(history)
 	reports := kvspec.JudgeKnowing(e.store, func() []kvspec.Told { return e.responses }, budget)
-	reports = append(reports, kvspec.JudgeHashes(e.store))
+	reports = append(reports, e.judgeHashes(budget))
 	reports = append(reports, kvspec.JudgeLeases(kvspec.WithoutDeposed(e.withErrors), nil, drift)...)
 	if len(e.watches) > 0 {
-		reports = append(reports, e.judgeWatches(budget))
+		reports = append(reports, e.judgeWatches(budget)...)
 	}
 	return reports
 }
@@ -90,18 +90,43 @@ func (e *evidence) setWatches(op *sim.Op, responses []kvapi.WatchResponse, calls
 	}
 }
 
-// judgeWatches returns the worst of the reports on the guarantees of watches.
-func (e *evidence) judgeWatches(budget checker.Budget) checker.Report {
+// withoutKeys ends the report on two hashes of a revision without keys.
+const withoutKeys = "; the store has no key at this revision"
+
+// judgeHashes compares the hashes. It reports those of revisions with keys first, which no known finding may hide.
+func (e *evidence) judgeHashes(budget checker.Budget) checker.Report {
+	all := kvspec.JudgeHashes(e.store)
+	if all.Verdict != checker.Invalid {
+		return all
+	}
 	log, ok := kvspec.LogOf(e.store, e.responses, budget)
 	if !ok {
-		return checker.NotTold(kvspec.WatchReliable, "no order of the writes was found")
+		return all
 	}
-	worst := checker.Passed(kvspec.WatchReliable, len(e.responses))
-	worst.Title, worst.Reason = "watches", printable.Count(len(e.responses), "response")
-	for _, r := range kvspec.JudgeWatches(log, e.watches, e.responses, e.settled) {
-		if worst.Verdict.And(r.Verdict) != worst.Verdict {
-			worst = r
-		}
+	withKeys := kvspec.JudgeHashes(slices.DeleteFunc(slices.Clone(e.store), func(op sim.Op) bool {
+		in := op.Input.(*kvapi.Op)
+		out, _ := op.Output.(*kvapi.Output)
+		return in.Kind == kvapi.HashKV && out != nil && log.IsEmptyAt(cmp.Or(in.Revision, out.Revision))
+	}))
+	if withKeys.Verdict == checker.Invalid {
+		return withKeys
 	}
-	return worst
+	all.Reason += withoutKeys
+	return all
+}
+
+// judgeWatches returns the reports on those guarantees of watches that do not hold, or one report if all do.
+func (e *evidence) judgeWatches(budget checker.Budget) []checker.Report {
+	log, ok := kvspec.LogOf(e.store, e.responses, budget)
+	if !ok {
+		return []checker.Report{checker.NotTold(kvspec.WatchReliable, "no order of the writes was found")}
+	}
+	failed := slices.DeleteFunc(kvspec.JudgeWatches(log, e.watches, e.responses, e.settled),
+		func(r checker.Report) bool { return r.Verdict == checker.Valid })
+	if len(failed) > 0 {
+		return failed
+	}
+	all := checker.Passed(kvspec.WatchReliable, len(e.responses))
+	all.Title, all.Reason = "watches", printable.Count(len(e.responses), "response")
+	return []checker.Report{all}
 }

@@ -68,6 +68,19 @@ func TestJudgeRejectsWrongAnswers(t *testing.T) {
 	}
 }
 
+func TestKnownFindingHidesNoHashOfKeys(t *testing.T) {
+	for revision, known := range map[kvapi.Revision]bool{1: true, 2: false} {
+		history, outputs := sample(t)
+		a, b := outputs["on n1 hash"].KV, outputs["on n2 hash"].KV
+		a.Revision, b.Revision, b.Hash = revision, revision, a.Hash+1
+		e := collect(history)
+		r := e.judgeHashes(checker.DefaultBudget)
+		if r.Verdict != checker.Invalid || strings.HasSuffix(r.Reason, withoutKeys) != known {
+			t.Errorf("revision %d: %v", revision, r)
+		}
+	}
+}
+
 func TestReleases(t *testing.T) {
 	for release, want := range map[string]string{"": "/v3", "3.6": "@v3.6.17", "v3.5.4": "@v3.5.4", "3.4.1": "",
 		"v": ""} {

@@ -14,6 +14,7 @@ const (
 	// skippedRead: before 3.7, only the member that answers a transaction performs its reads. If one of them fails,
 	// the other members still apply the writes.
 	skippedRead = "https://github.com/etcd-io/etcd/issues/18667"
+	unreported  = "a bug of etcd with no public report that we know of"
 )
 
 // known returns the violations that even the latest patch of c's release causes.
@@ -24,6 +25,10 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 		}
 	}
 	add(noMembers, markEmptyRestart, "service-leader", "liveness-leader")
+	all = append(all,
+		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
+			Reason: unreported},
+		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Reason: unreported})
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
 		add(skippedRead, markTxnRead, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
 			kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/programs"
+	"schism/sim"
 )
 
 const module = "hosted/hashicorpraft"
@@ -20,6 +21,7 @@ const (
 	markInstalled    = "snapshot-installed"
 	markReconfigures = "reconfigures"
 	markTruncated    = "log-truncated"
+	markDiskError    = "continues-after-disk-error"
 )
 
 var server = programs.Program{
@@ -32,7 +34,7 @@ var server = programs.Program{
 		Applied: `applied (\d+): (.*)`, Show: `failed to contact quorum|updating configuration`,
 		Marks: map[string]string{
 			markInstalled: `Installed remote snapshot`, markReconfigures: `updating configuration`,
-			markTruncated: `clearing log suffix`,
+			markTruncated: `clearing log suffix`, markDiskError: `\[ERROR\].*input/output error`,
 		},
 	},
 }
@@ -50,9 +52,11 @@ func Table(reads string) (scenarios.Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	steady.Availability = checker.Availability{
-		Leader: checker.Allowance{Usual: 4 * time.Second, Reserve: recovery},
-		Answer: checker.Allowance{Usual: 2 * time.Second, Reserve: recovery}, Baseline: checker.DefaultBaseline,
+	setUp := steady.Setup
+	steady.Setup = func(r *scenarios.Run) scenarios.System {
+		y := setUp(r)
+		y.Availability = availability(r)
+		return y
 	}
 	table := scenarios.Table(scenarios.Usual("hashicorp", steady))
 	for _, name := range []string{"split-2-3", "split-2-2-1", "ring"} {
@@ -76,7 +80,25 @@ func Table(reads string) (scenarios.Table, error) {
 		s.Name, s.Doc, s.Want = "hashicorp/"+v.name, v.doc, []string{v.want}
 		table = append(table, s)
 	}
-	return table, nil
+	return table.WithKnown(known...), nil
+}
+
+// known lists the violations that the libraries in go.mod cause with any state machine.
+var known = []scenarios.KnownFinding{
+	{ID: "panic:bbolt.(*Cursor).search", Marks: []string{markDiskError},
+		Reason: "a bug of the libraries with no public report that we know of"},
+}
+
+// availability returns the promises for the settings of a run. A leader may lose its role without a fault if its lease,
+// half of the timeout, is shorter than one retransmission, or if a server rejoins without pre-vote.
+func availability(r *scenarios.Run) checker.Availability {
+	timeout, _ := time.ParseDuration(r.Setting("timeout"))
+	return checker.Availability{
+		Leader:   checker.Allowance{Usual: 4 * time.Second, Reserve: recovery},
+		Answer:   checker.Allowance{Usual: 2 * time.Second, Reserve: recovery},
+		Moves:    timeout/2 < sim.RetransmitDelay || r.Setting("no-pre-vote") == "true",
+		Baseline: checker.DefaultBaseline,
+	}
 }
 
 // recovery bounds the time from the last fault to a leader that serves. A leader waits up to about 10 s before it
