@@ -19,19 +19,21 @@ const (
 
 // known returns the violations that even the latest patch of c's release causes.
 func (c Config) known() (all []scenarios.KnownFinding) {
-	add := func(reason, mark string, ids ...string) {
+	add := func(reason, mark string, servers int, ids ...string) {
 		for _, id := range ids {
-			all = append(all, scenarios.KnownFinding{ID: id, Marks: []string{mark}, Reason: reason})
+			all = append(all, scenarios.KnownFinding{ID: id, Servers: servers, Marks: []string{mark}, Reason: reason})
 		}
 	}
-	add(noMembers, markEmptyRestart, "service-leader", "liveness-leader")
+	add(noMembers, markEmptyRestart, 0, "service-leader", "liveness-leader")
 	all = append(all,
 		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Reason: unreported})
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
-		add(skippedRead, markTxnRead, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
-			kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+		for _, servers := range []int{3, 5} { // a single member has no other to disagree with
+			add(skippedRead, markTxnRead, servers, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
+				kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+		}
 	}
 	return all
 }

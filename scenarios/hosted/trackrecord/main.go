@@ -25,9 +25,9 @@ import (
 const page = "../../../docs/track-record.md"
 
 var (
-	seeds      = flag.Int("seeds", 100, "the seeds after which a bug counts as missed")
-	fixedSeeds = flag.Int("fixed", 40, "the seeds for the release with the fix")
-	shrinkRuns = flag.Int("shrink", 300, "the runs for shrinking")
+	seeds      = flag.Int("seeds", 500, "the seeds after which a bug counts as missed")
+	fixedSeeds = flag.Int("fixed", 100, "the seeds for the release with the fix")
+	shrinkRuns = flag.Int("shrink", 800, "the runs for shrinking")
 	cases      = flag.String("cases", os.TempDir(), "the `directory` for the shrunk cases")
 )
 
@@ -131,9 +131,14 @@ func (b *bug) tryFixed(seeds int) (string, error) {
 		return fmt.Sprintf("%s: same symptom in seed %d", b.fixed, r.Seed), nil
 	}
 	text := fmt.Sprintf("%s: absent in %d seeds", b.fixed, seeds)
-	valid := func(r *scenarios.Report) bool { return r.Verdict == checker.Valid }
-	if others := len(slices.DeleteFunc(slices.Clone(h.runs[:seeds]), valid)); others > 0 {
-		text += fmt.Sprintf(" (%s)", printable.Count(others, "other finding"))
+	var others []string
+	for _, r := range h.runs[:seeds] {
+		if r.Verdict != checker.Valid && r.Known == nil {
+			others = append(others, "`"+r.ID()+"`")
+		}
+	}
+	if slices.Sort(others); len(others) > 0 {
+		text += "; also " + strings.Join(slices.Compact(others), ", ")
 	}
 	return text, nil
 }
