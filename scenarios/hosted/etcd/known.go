@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"strings"
+	"time"
 
 	"schism/checker"
 	"schism/checker/kvspec"
@@ -26,6 +27,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 	}
 	add(noMembers, markEmptyRestart, 0, "service-leader", "liveness-leader")
 	all = append(all,
+		scenarios.KnownFinding{ID: "liveness-answer", Detail: "gave up on n",
+			Marks: []string{markSends, markUnpublished}, Within: 30 * time.Second, Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Reason: unreported})

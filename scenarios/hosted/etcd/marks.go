@@ -6,6 +6,8 @@ const (
 	markDefragments  = "defragments"
 	markSaved        = "snapshot-saved"
 	markInstalls     = "snapshot-installs"
+	markSends        = "snapshot-sends"
+	markUnpublished  = "publish-failed"
 	markCompacts     = "compacts"
 	markPromoted     = "member-promoted"
 	markEmptyRestart = "restarts-without-members"
@@ -19,6 +21,8 @@ var marks = []struct{ name, line, story string }{
 	{markDefragments, `"msg":"defragmenting"`, "defragments its database"},
 	{markSaved, `"msg":"saved snapshot`, ""},
 	{markInstalls, `"msg":"applying snapshot"`, "installs a snapshot of the leader"},
+	{markSends, `"msg":"sending merged snapshot"`, ""},
+	{markUnpublished, `"msg":"failed to publish local member`, ""},
 	{markCompacts, `"msg":"compact tree index"`, ""},
 	{markPromoted, `"msg":"promote member"`, ""},
 	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
