@@ -4,11 +4,12 @@ SEEDS     ?= 1-2000
 BENCHTIME ?= 1s
 FUZZTIME  ?= 20s
 TIME      ?= 2m
+PROFILE    = auto
 
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
+.PHONY: help build pgo run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -16,7 +17,13 @@ help: ## list the targets
 
 build: ## build bin/schism, which has the teaching page in it
 	go run ./cmd/schism page --engine cmd/schism/command/engine.gob
-	go build -tags page -o bin/schism ./cmd/schism
+	go build -pgo $(PROFILE) -tags page -o bin/schism ./cmd/schism
+
+pgo: ## the same with profile-guided optimization, for long hunts (three minutes)
+	@mkdir -p bin
+	go test ./scenarios -o bin/scenarios.test -run '^$$' -bench '^BenchmarkStandard$$/./nodigest' -benchtime 15s \
+		-cpuprofile bin/hunt.prof
+	$(MAKE) build PROFILE=bin/hunt.prof
 
 run: ## make one run and print its story (SCENARIO=raft/kv/split-2-3 SEED=1)
 	go run ./cmd/schism run $(SCENARIO) --seed $(SEED)
@@ -39,7 +46,7 @@ lint: ## check format, the laws of the project, go vet and staticcheck, in all m
 bench: ## run every benchmark (BENCHTIME=1s)
 	go test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) $(CORE)
 
-bench-nats: ## measure the overhead and the capacity of a hunt on NATS (a minute on two idle cores)
+bench-nats: ## measure the overhead and the capacity of a hunt on NATS (four minutes on two idle cores)
 	GOWORK=off go test -C cmd/farm -run '^$$' -bench . -benchtime 1x
 
 # Inputs of cases have thousands of bytes: to minimize each for a minute, as go test does, leaves no time to fuzz.

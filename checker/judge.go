@@ -49,9 +49,9 @@ func (s *Spec[S, I, O]) judge(history []sim.Op, limit int, audit bool) Report {
 			len(p.ops), s.advice(p.ops))
 	}
 	if report.Verdict == Valid {
-		report.Reason = fmt.Sprintf("%s on %s %s an explanation",
+		report.Reason = fmt.Sprintf("%s on %s %s linearizable",
 			printable.Count(report.Effort.Operations, "operation"), printable.Count(report.Effort.Keys, "key"),
-			printable.Plural(report.Effort.Operations, "has", "have"))
+			printable.Plural(report.Effort.Operations, "is", "are"))
 		if audit {
 			s.audit(parts, limit, &report)
 		}

@@ -399,10 +399,10 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 	}
 	switch {
 	case !l.whole:
-		r.Reason = "not to be told: " + cmp.Or(l.unhealthy(v), "nothing happened after what ended by itself")
+		r.Reason = "inconclusive: " + cmp.Or(l.unhealthy(v), "nothing happened after what ended by itself")
 		return r
 	case v.Now() < l.healed:
-		r.Reason = fmt.Sprintf("not to be told: the run ended before the heal at %s", l.healed)
+		r.Reason = fmt.Sprintf("inconclusive: the run ended before the heal at %s", l.healed)
 		return r
 	case !l.begun:
 		l.begin(v)
@@ -433,7 +433,7 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 		r.Verdict, r.Check, r.Reason = Invalid, found.ID, found.Detail
 		return r
 	}
-	r.Reason = fmt.Sprintf("not to be told: the run ended %s after the heal at %s, and %s",
+	r.Reason = fmt.Sprintf("inconclusive: the run ended %s after the heal at %s, and %s",
 		v.Now().Sub(l.healed), l.healed, lacks)
 	return r
 }

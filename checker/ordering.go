@@ -69,7 +69,7 @@ func (s *Spec[S, I, O]) judgeSessions(history []sim.Op, o Options) Report {
 	report.Effort.Steps = min(sessions.meter.steps, int(budget))
 	switch report.Verdict {
 	case Valid:
-		report.Reason = fmt.Sprintf("%s on %s %s an explanation", printable.Count(len(ops), "operation"),
+		report.Reason = fmt.Sprintf("%s on %s %s a valid order", printable.Count(len(ops), "operation"),
 			printable.Count(len(parts), "key"), printable.Plural(len(ops), "has", "have"))
 	case Unknown:
 		report.Reason = fmt.Sprintf("the history: no answer after %d steps over %d operations", budget, len(ops))

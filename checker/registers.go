@@ -63,8 +63,8 @@ func JudgeRegisters(history []sim.Op, access func(*sim.Op) (RegisterAccess, bool
 		}
 	}
 	r.Effort.Keys, r.By = len(order), ByChains
-	r.Reason = fmt.Sprintf("%s on %s %s an explanation", printable.Count(r.Effort.Operations, "operation"),
-		printable.Count(len(order), "key"), printable.Plural(r.Effort.Operations, "has", "have"))
+	r.Reason = fmt.Sprintf("%s on %s %s linearizable", printable.Count(r.Effort.Operations, "operation"),
+		printable.Count(len(order), "key"), printable.Plural(r.Effort.Operations, "is", "are"))
 	for _, c := range order {
 		if found := c.judge(); found != nil {
 			ended, called := &history[found.ended], &history[found.called]

@@ -39,7 +39,7 @@ var clockFaults = family{"Clocks", []form{
 		{"undrift n1", "gives clocks their configured drift", ""},
 	}},
 	{"freeze", func(p *parser) Fault { return Freeze{p.target()} }, []example{
-		{"freeze n1", "both clocks stand still", vmClock},
+		{"freeze n1", "both clocks stop", vmClock},
 	}},
 	{"thaw", func(p *parser) Fault { return Thaw{p.target()} }, []example{
 		{"thaw n1", "ends this", ""},

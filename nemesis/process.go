@@ -15,7 +15,7 @@ var processFaults = family{"Processes", []form{
 		{"restart n3", "starts the process with the data that is left", ""},
 	}},
 	{"pause", func(p *parser) Fault { return Pause{p.target()} }, []example{
-		{"pause leader", "the process stands still, and its clock goes on", vMotion},
+		{"pause leader", "the process is suspended, and its clock keeps running", vMotion},
 	}},
 	{"resume", func(p *parser) Fault { return Resume{p.target()} }, []example{
 		{"resume all", "ends pauses", ""},

@@ -30,8 +30,7 @@ type measured struct {
 	judge func(history []sim.Op) bool
 }
 
-// protocols returns the protocols that are measured. With all checks on, the standard workload must reach 300 runs/s
-// and 2.5 million events/s over Raft, 250 runs/s and 2 million events/s over ZAB.
+// protocols returns the protocols that are measured.
 func protocols() []measured {
 	raft, zab := kvserver.StandardWorkload(), zkserver.StandardWorkload()
 	raft.Ops, zab.Ops = 5000, 5000

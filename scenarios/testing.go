@@ -226,7 +226,7 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 		with = " with SCHISM_SEED=" + f.seed
 	}
 	if r.Verdict == checker.Invalid {
-		fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; making it smaller\n", h.t.Name(), with, r.ID())
+		fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; shrinking it\n", h.t.Name(), with, r.ID())
 		h.keep(f, h.caseOf(trial))
 	}
 	return f.String()

@@ -158,7 +158,7 @@ func (e *Events) Report() checker.Report {
 		owes = "no server could show a transaction"
 	}
 	if owes != "" {
-		r.Verdict, r.Reason = checker.Unknown, "not to be told: "+owes
+		r.Verdict, r.Reason = checker.Unknown, "inconclusive: "+owes
 	}
 	return r
 }

@@ -30,11 +30,13 @@ type timing struct {
 }
 
 // BenchmarkTwoWorkers compares serve and two workers with two independent hunts of 20 s, on as many runs. The metrics
-// are ratios of runs a second, and of runs per CPU second of all processes.
+// are ratios of runs a second, and of runs per CPU second of all processes. The two alternate, since the speed
+// of a shared machine changes by more than they differ.
 func BenchmarkTwoWorkers(b *testing.B) {
 	const scenario = "raft/kv/standard"
 	b.Setenv("GOMAXPROCS", "1")
-	for b.Loop() {
+	var wall, used [2]float64 // of the hunts, and of the farm
+	for range 5 * b.N {
 		s := newSite(b, "built-in")
 		const hunt = "hunt " + scenario + " --time 20s --json --seeds"
 		odd, even := s.start(hunt, "1-1000000000/2"), s.start(hunt, "2-1000000000/2")
@@ -43,9 +45,12 @@ func BenchmarkTwoWorkers(b *testing.B) {
 		serve, address := s.serve(scenario, fmt.Sprint("--json --seeds 1-", x.Runs+y.Runs))
 		one, two := s.start("work --slots 1 --url", address), s.start("work --slots 1 --url", address)
 		farm := parse[struct{ Hunt timing }](serve.exits(0)).Hunt
-		b.ReportMetric((x.Seconds+y.Seconds)/2/farm.Seconds, "wall-ratio")
-		b.ReportMetric(cpu(odd, even)/cpu(serve, one.exits(0), two.exits(0)), "cpu-ratio")
+		b.Logf("%d runs: %.1f s in the farm", x.Runs+y.Runs, farm.Seconds)
+		wall[0], wall[1] = wall[0]+(x.Seconds+y.Seconds)/2, wall[1]+farm.Seconds
+		used[0], used[1] = used[0]+cpu(odd, even), used[1]+cpu(serve, one.exits(0), two.exits(0))
 	}
+	b.ReportMetric(wall[0]/wall[1], "wall-ratio")
+	b.ReportMetric(used[0]/used[1], "cpu-ratio")
 }
 
 // synthetic answers each task at once, with the summary of a real one.

@@ -120,7 +120,7 @@ func progress(l *ledger.Ledger) string {
 	done, left := l.Progress()
 	text := fmt.Sprintf("%d of %s (%d %%)", done, printable.Count(done+left, "run"), 100*done/max(1, done+left))
 	if left > 0 {
-		text += fmt.Sprintf(", %.0f runs/s, %s", l.Rate, printable.Count(len(l.Workers), "worker"))
+		text += fmt.Sprintf(", %s, %s", printable.Rate(l.Rate), printable.Count(len(l.Workers), "worker"))
 	}
 	return text
 }

@@ -114,8 +114,8 @@ func (g *guard) end(w io.Writer) {
 	if g.interrupted {
 		p("stopped before the end\n")
 	}
-	p("%s in %.1f s, %.0f runs/s: %s\n", printable.Count(g.runs, "run"), g.wall.Seconds(),
-		float64(g.runs)/max(g.wall.Seconds(), 1e-9), g.outcome())
+	p("%s in %.1f s, %s: %s\n", printable.Count(g.runs, "run"), g.wall.Seconds(),
+		printable.Rate(float64(g.runs)/max(g.wall.Seconds(), 1e-9)), g.outcome())
 }
 
 // counts counts the results of the corpus, or of the scenarios.

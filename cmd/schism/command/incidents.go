@@ -38,7 +38,7 @@ func (p *program) listIncidents(out io.Writer) error {
 	if err := writeGroups(out, []group{g}); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "\nto tell one   %s\n", p.again("incidents", scenarios.Incidents[0].Name))
+	_, err := fmt.Fprintf(out, "\nto show one   %s\n", p.again("incidents", scenarios.Incidents[0].Name))
 	return err
 }
 

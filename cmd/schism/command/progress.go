@@ -99,7 +99,7 @@ func (s *progress) line(spent time.Duration) string {
 	if s.unit != "run" {
 		return fmt.Sprintf("%s: %s, %v", s.title, text, spent.Round(time.Second))
 	}
-	text = fmt.Sprintf("%s: %s, %.0f runs/s", s.title, text, float64(s.runs)/spent.Seconds())
+	text = fmt.Sprintf("%s: %s, %s", s.title, text, printable.Rate(float64(s.runs)/spent.Seconds()))
 	if left > 0 && s.runs > 0 {
 		text += fmt.Sprintf(", %v left", time.Duration(min(left, 1e9))*time.Second)
 	}

@@ -16,7 +16,7 @@ func TestLongSearchesReportThatTheyLive(t *testing.T) {
 	if logEvery > 5*time.Second {
 		t.Errorf("the first line comes after %v", logEvery)
 	}
-	form := regexp.MustCompile(`^schism: [\w /-]+: \d+ (of \d+ )?runs?, \d+ runs/s(, [\dhms]+ left)?(, .*)?$`)
+	form := regexp.MustCompile(`^schism: [\w /-]+: \d+ (of \d+ )?runs?, [\d.]+ runs/s(, [\dhms]+ left)?(, .*)?$`)
 	for _, args := range []string{
 		"hunt raft/kv/calm --seeds 1-40",
 		"ci raft/kv/calm --corpus= --seeds-per-scenario 40 --commit " + testCommit,
@@ -53,7 +53,7 @@ func TestProgressLine(t *testing.T) {
 		{0, 4 * time.Second, 800, 1200, "1 violation", "hunt: 800 of 2000 runs, 200 runs/s, 6s left, 1 violation"},
 		{10 * time.Second, 4 * time.Second, 800, 1 << 40, "", "hunt: 800 runs, 200 runs/s, 6s left"},
 		{time.Minute, 4 * time.Second, 800, 1200, "", "hunt: 800 of 2000 runs, 200 runs/s, 6s left"},
-		{0, 4 * time.Second, 1, -1, "", "hunt: 1 run, 0 runs/s"},
+		{0, 4 * time.Second, 1, -1, "", "hunt: 1 run, 0.25 runs/s"},
 		{0, 4 * time.Second, 0, 1 << 60, "", "hunt: 0 of 1152921504606846976 runs, 0 runs/s"},
 	} {
 		s := &progress{title: "hunt", bound: test.bound, unit: "run"}

@@ -95,9 +95,17 @@ func runBare(seed uint64) {
 	Lend(random, func() { newBareLoop(random, seed).run(int(60 * time.Second / tick)) })
 }
 
-// BenchmarkInTurn alternates between ten runs of BenchmarkRun and ten of BenchmarkBareLoop, so that the ratio of their
-// speeds does not depend on the load of the machine.
+// BenchmarkInTurn alternates between ten runs of a standard workload and ten of BenchmarkBareLoop, so that the ratio
+// of their speeds does not depend on the load of the machine.
 func BenchmarkInTurn(b *testing.B) {
+	raft, zab := scenarios.Must("raft/kv/standard"), scenarios.Must("zab/zk/standard")
+	for _, s := range []*scenarios.Scenario{standard(), raft, zab} {
+		b.Run(s.Name+"/checks", func(b *testing.B) { inTurn(b, s, false) })
+		b.Run(s.Name+"/none", func(b *testing.B) { inTurn(b, s, true) })
+	}
+}
+
+func inTurn(b *testing.B, s *scenarios.Scenario, noChecks bool) {
 	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
 	ten := func(round int, run func(seed uint64)) time.Duration {
 		before := cpuTime()
@@ -106,17 +114,18 @@ func BenchmarkInTurn(b *testing.B) {
 		}
 		return cpuTime() - before
 	}
-	r := scenarios.NewRunner(standard())
+	r, o := scenarios.NewRunner(s), scenarios.Options{NoDigest: true, NoChecks: noChecks}
 	var hosted, bare time.Duration
 	for round := range b.N {
 		hosted += ten(round, func(seed uint64) {
-			if id := r.Run(seed, scenarios.Options{NoDigest: true}).ID(); id != scenarios.Clean {
+			if id := r.Run(seed, o).ID(); id != scenarios.Clean && !noChecks {
 				b.Fatalf("seed %d: %s", seed, id)
 			}
 		})
 		bare += ten(round, runBare)
 	}
 	b.ReportMetric(bare.Seconds()/hosted.Seconds(), "of-bare-speed")
+	b.ReportMetric(float64(10*b.N)/hosted.Seconds(), "runs/cpu-s")
 }
 
 // bareNode is a node with its storage and the replicated store.
