@@ -57,6 +57,11 @@ func (m *monitor) take(client sim.NodeID, got *kvapi.Response) (request, bool) {
 	}
 	r := m.open[found]
 	m.open = slices.Delete(m.open, found, found+1)
+	for i := range m.open { // a refusal does not show which copy of a request it is for, so the earliest may remain
+		if o := &m.open[i]; !got.Out.Code.Answered() && o.client == client && o.Seq == r.Seq && o.Attempt == r.Attempt {
+			o.committed = min(o.committed, r.committed)
+		}
+	}
 	return r, true
 }
 
