@@ -34,6 +34,8 @@ type stream struct {
 	items []item
 	// last is when the item sent last is due; later ones are due no earlier.
 	last Time
+	// resent is when the last item is due that was lost at least once.
+	resent Time
 	// moving says that a pending entry stands for the head, stalled that the head waits for the link or
 	// for a paused receiver.
 	moving, stalled bool
@@ -193,7 +195,9 @@ func (w *World) enqueue(id ChanID, end int, it item) {
 	d += time.Duration(lost) * RetransmitDelay
 	st := &c.streams[end]
 	it.due = max(st.last, it.due.Add(d), w.now.Add(d))
-	st.last = it.due
+	if st.last = it.due; lost > 0 {
+		st.resent = it.due
+	}
 	if late || it.due.Sub(w.now) >= stallMin {
 		w.noteStall(from, to, it.due)
 	}

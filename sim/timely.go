@@ -107,6 +107,7 @@ type deferredEvent struct {
 // With Config.KeepBeyondLimit, the limit becomes MaxTime.
 func (w *World) Stabilize(isolate ...NodeID) {
 	w.stable = true
+	w.noteRetransmissions()
 	if w.cfg.KeepBeyondLimit {
 		w.cfg.Limit, w.cfg.KeepBeyondLimit, w.beyond = MaxTime, false, false
 		for i := range w.deferred {
@@ -117,6 +118,19 @@ func (w *World) Stabilize(isolate ...NodeID) {
 		for _, b := range w.ids {
 			control{w}.Cut(a, b)
 			control{w}.Cut(b, a)
+		}
+	}
+}
+
+// noteRetransmissions records each channel with a lost segment in flight as stalled. Once nothing is lost any more,
+// that segment is a late message.
+func (w *World) noteRetransmissions() {
+	for i := range w.channels {
+		c := &w.channels[i]
+		for end := range c.streams {
+			if st := &c.streams[end]; st.resent > w.now && len(st.items) > 0 {
+				w.noteStall(c.ends[0], c.ends[1], st.resent)
+			}
 		}
 	}
 }
