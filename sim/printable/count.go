@@ -2,7 +2,6 @@ package printable
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 )
 
@@ -28,12 +27,4 @@ func Plural[N int | uint64](n N, singular, plural string) string {
 		return singular
 	}
 	return plural
-}
-
-// Rate returns a number of runs a second: "410 runs/s", or "0.6 runs/s" below 10.
-func Rate(perSecond float64) string {
-	if perSecond < 10 {
-		return strconv.FormatFloat(perSecond, 'g', 2, 64) + " runs/s"
-	}
-	return strconv.FormatFloat(perSecond, 'f', 0, 64) + " runs/s"
 }

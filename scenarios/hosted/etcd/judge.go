@@ -18,12 +18,29 @@ import (
 func judge(history []sim.Op, budget checker.Budget, drift checker.PPM) []checker.Report {
 	e := collect(history)
 	reports := kvspec.JudgeKnowing(e.store, func() []kvspec.Told { return e.responses }, budget)
+	for i := range reports {
+		r := &reports[i]
+		if r.Check == checker.Linearizability && r.Verdict == checker.Invalid && slices.ContainsFunc(r.Core, overlaps) {
+			r.Reason += writesTwice
+		}
+	}
 	reports = append(reports, e.judgeHashes(budget))
 	reports = append(reports, kvspec.JudgeLeases(kvspec.WithoutDeposed(e.withErrors), nil, drift)...)
 	if len(e.watches) > 0 {
 		reports = append(reports, e.judgeWatches(budget)...)
 	}
 	return reports
+}
+
+// writesTwice ends the report on a counterexample with a transaction that etcd should have refused.
+const writesTwice = "; nested transactions write a key twice"
+
+// overlaps reports whether op is an accepted transaction that has several nested ones, and writes a key twice.
+func overlaps(op sim.Op) bool {
+	in := op.Input.(*kvapi.Op)
+	nested := slices.DeleteFunc(slices.Concat(in.Then, in.Else), func(o kvapi.Op) bool { return o.Kind != kvapi.Txn })
+	_, result := kvspec.NewReference(kvspec.Limits{}).Apply(in)
+	return op.Outcome == sim.OK && len(nested) > 1 && result.Code == kvapi.ErrDuplicateKey
 }
 
 // evidence is a history in the types of package kvspec.

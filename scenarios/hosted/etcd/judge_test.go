@@ -81,6 +81,19 @@ func TestKnownFindingHidesNoHashOfKeys(t *testing.T) {
 	}
 }
 
+func TestOnlyNestedTransactionsOverlap(t *testing.T) {
+	for parts, want := range map[string]bool{
+		"txn {} then {put y 1} else {}; txn {} then {delete y} else {}": true,
+		"txn {} then {put y 1} else {}; txn {} then {delete x} else {}": false,
+		"put y 1; delete y": false,
+	} {
+		op, err := operation.Parse("txn {} then {" + parts + "} else {}")
+		if err != nil || overlaps(sim.Op{Input: &op.KV, Outcome: sim.OK}) != want {
+			t.Errorf("%s: want %t; error %v", parts, want, err)
+		}
+	}
+}
+
 func TestReleases(t *testing.T) {
 	for release, want := range map[string]string{"": "/v3", "3.6": "@v3.6.17", "v3.5.4": "@v3.5.4", "3.4.1": "",
 		"v": ""} {

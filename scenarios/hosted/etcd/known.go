@@ -13,9 +13,11 @@ const (
 	// noMembers: a member that crashes just after it has created its log never campaigns.
 	noMembers = "https://github.com/etcd-io/etcd/issues/12578"
 	// skippedRead: before 3.7, only the member that answers a transaction performs its reads. If one of them fails,
-	// the other members still apply the writes.
+	// the other members still apply the writes, and so does a member that replays its log.
 	skippedRead = "https://github.com/etcd-io/etcd/issues/18667"
-	unreported  = "a bug of etcd with no public report that we know of"
+	// overlap: a nested transaction may delete a key that an earlier one puts.
+	overlap    = "https://github.com/etcd-io/etcd/issues/16380"
+	unreported = "a bug of etcd with no public report that we know of"
 )
 
 // known returns the violations that even the latest patch of c's release causes.
@@ -27,15 +29,16 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 	}
 	add(noMembers, markEmptyRestart, 0, "service-leader", "liveness-leader")
 	all = append(all,
+		scenarios.KnownFinding{ID: checker.Linearizability, Detail: writesTwice, Reason: overlap},
 		scenarios.KnownFinding{ID: "liveness-answer", Detail: "gave up on n",
 			Marks: []string{markSends, markUnpublished}, Within: 30 * time.Second, Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Reason: unreported})
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
-		for _, servers := range []int{3, 5} { // a single member has no other to disagree with
-			add(skippedRead, markTxnRead, servers, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
-				kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+		add(skippedRead, markTxnRead, 0, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+		for _, servers := range []int{3, 5} { // the revision of a single member can only rise by it
+			add(skippedRead, markTxnRead, servers, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder)
 		}
 	}
 	return all
