@@ -300,7 +300,7 @@ func TestLivenessReport(t *testing.T) {
 			v.paused = sim.Client(1)
 			v.fault()
 		}},
-		{"impaired", sim.StopLimit, Unknown, "to be told: a rule about messages is in force", func(v *living) {
+		{"impaired", sim.StopLimit, Unknown, "inconclusive: a rule about messages is in force", func(v *living) {
 			v.impaired = "a rule about messages is in force"
 			v.fault()
 		}},

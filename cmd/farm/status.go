@@ -11,6 +11,7 @@ import (
 
 	"schism/cmd/farm/internal/ledger"
 	"schism/cmd/farm/internal/queue"
+	"schism/cmd/internal/rate"
 	"schism/scenarios"
 	"schism/sim/printable"
 )
@@ -120,7 +121,7 @@ func progress(l *ledger.Ledger) string {
 	done, left := l.Progress()
 	text := fmt.Sprintf("%d of %s (%d %%)", done, printable.Count(done+left, "run"), 100*done/max(1, done+left))
 	if left > 0 {
-		text += fmt.Sprintf(", %s, %s", printable.Rate(l.Rate), printable.Count(len(l.Workers), "worker"))
+		text += fmt.Sprintf(", %s, %s", rate.Text(l.Rate), printable.Count(len(l.Workers), "worker"))
 	}
 	return text
 }

@@ -104,6 +104,7 @@ var libraries = []library{
 	{path: "golang.org/x/exp", dirs: []string{"scenarios", "cmd"}, oneFile: true},
 	{path: "github.com/spf13/cobra", dirs: []string{"cmd"}},
 	{path: "github.com/spf13/pflag", dirs: []string{"cmd"}},
+	{path: "golang.org/x/sys", dirs: []string{"scenarios/programs/internal/child"}},
 	{path: "golang.org/x/term", dirs: []string{"cmd"}},
 	{path: "github.com/rogpeppe/go-internal/testscript", dirs: []string{"cmd"}, testsOnly: true},
 	{path: "github.com/rogpeppe/go-internal/txtar", dirs: []string{"cmd", "scenarios"}},

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"schism/cmd/internal/rate"
 	"schism/sim/printable"
 )
 
@@ -115,7 +116,7 @@ func (g *guard) end(w io.Writer) {
 		p("stopped before the end\n")
 	}
 	p("%s in %.1f s, %s: %s\n", printable.Count(g.runs, "run"), g.wall.Seconds(),
-		printable.Rate(float64(g.runs)/max(g.wall.Seconds(), 1e-9)), g.outcome())
+		rate.Text(float64(g.runs)/max(g.wall.Seconds(), 1e-9)), g.outcome())
 }
 
 // counts counts the results of the corpus, or of the scenarios.

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/exp/stats"
 
 	"schism/checker"
+	"schism/cmd/internal/rate"
 	"schism/scenarios"
 	"schism/sim/printable"
 )
@@ -270,7 +271,7 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
 	seconds := max(r.Wall, 1).Seconds()
 	w("%s in %.1f s: %s, %.3g million events/s, %.0f s of virtual time\n", printable.Count(r.Runs, "run"),
-		seconds, printable.Rate(float64(r.Runs)/seconds), float64(r.Events)/seconds/1e6, r.Virtual.Seconds())
+		seconds, rate.Text(float64(r.Runs)/seconds), float64(r.Events)/seconds/1e6, r.Virtual.Seconds())
 	if len(r.EventsPerRun) > 1 {
 		q := stats.Quantiles(r.EventsPerRun, 0, 0.5, 1)
 		w("events in a run: least %.0f, median %.0f, most %.0f\n", q[0], q[1], q[2])

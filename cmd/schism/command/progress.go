@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/term"
 
+	"schism/cmd/internal/rate"
 	"schism/sim/printable"
 )
 
@@ -99,7 +100,7 @@ func (s *progress) line(spent time.Duration) string {
 	if s.unit != "run" {
 		return fmt.Sprintf("%s: %s, %v", s.title, text, spent.Round(time.Second))
 	}
-	text = fmt.Sprintf("%s: %s, %s", s.title, text, printable.Rate(float64(s.runs)/spent.Seconds()))
+	text = fmt.Sprintf("%s: %s, %s", s.title, text, rate.Text(float64(s.runs)/spent.Seconds()))
 	if left > 0 && s.runs > 0 {
 		text += fmt.Sprintf(", %v left", time.Duration(min(left, 1e9))*time.Second)
 	}

@@ -43,7 +43,7 @@ var features = []feature{
 		shows(t, run(t, 1, "run", g.buggy, "--seed", g.seed),
 			`linearizability invalid: c[1-4] read "[0-9.]*" after "[0-9.]+" had replaced it`)
 	}},
-	{"a replay insists on the digest", func(t *testing.T, g *guest) {
+	{"a replay verifies the digest", func(t *testing.T, g *guest) {
 		again := regexp.MustCompile(`again +guests (replay .*)`).FindStringSubmatch(run(t, 0, "run", g.sound))
 		run(t, 0, strings.Fields(again[1])...)
 		shows(t, run(t, 4, "replay", g.sound, "--seed", "1", "--digest", "0123456789abcdef"),
@@ -82,7 +82,7 @@ var features = []feature{
 		shows(t, run(t, 0, "hunt", strings.Split(g.sound, "/")[0]+"/*", "--seeds", "1-5", "--coverage"),
 			`fault +times .*(election|`+g.state+`)`, `crash +[1-9]`)
 	}},
-	{"a failing run is made smaller, and explained", shrinks},
+	{"a failing run is shrunk, and explained", shrinks},
 	{"a commit is guarded with a corpus", func(t *testing.T, g *guest) {
 		if err := os.MkdirAll("testdata/cases", 0o755); err != nil {
 			t.Fatal(err)
@@ -96,7 +96,7 @@ var features = []feature{
 		shows(t, run(t, 1, "ci", g.buggy, "--commit", commit, "--seeds-per-scenario", "1", "--shrink-time", "1s"),
 			`corpus +1 case, 1 open\n`)
 	}},
-	{"a system that is not deterministic is found out", func(t *testing.T, g *guest) {
+	{"a system that is not deterministic is detected", func(t *testing.T, g *guest) {
 		const first = `(?s)NOT DETERMINISTIC: .*the order of a map.*differ first at record .*  left .*Start\n.*send Greeting to n`
 		shows(t, run(t, 4, "save", g.wavering), first, `the system is not deterministic`)
 		shows(t, run(t, 1, "hunt", g.wavering), `not-deterministic\n    guests diverge `)
