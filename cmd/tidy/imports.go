@@ -80,7 +80,7 @@ var layers = []layer{
 	{"cmd/schism", []string{"cmd/schism/command", "scenarios"}},
 	{"cmd/schism/engine", []string{"nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"}},
 	{"cmd/schism/command", []string{"sim/...", "checker/...", "scenarios/...", "cmd/schism/mutation",
-		"cmd/internal/extension"}},
+		"cmd/internal/..."}},
 	{"cmd/tidy", nil},
 }
 

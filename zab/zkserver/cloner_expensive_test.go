@@ -13,7 +13,6 @@ func TestEveryFieldOfAServerReachesCloneAndHash(t *testing.T) {
 		simtest.Ignore("zkserver.policy", "the configuration, which never changes; clones share it"),
 		simtest.Ignore("zkserver.Server.now", "set at the beginning of every step"),
 		simtest.Ignore("zkserver.Server.wall", "set at the beginning of every step"),
-		simtest.Ignore("zkserver.Server.txn", "written before it is read"),
 		simtest.Ignore("zkserver.Server.result", "written before it is read"),
 		simtest.Ignore("zkserver.Server.changes", "written before it is read"),
 		simtest.Ignore("zkserver.Server.events", "written before it is read"),
