@@ -13,14 +13,15 @@ func (w *World) carryOut(n *process) {
 		return
 	}
 	for i := range w.out.list {
-		if w.out.list[i].Kind == EffectExit {
+		f := &w.out.list[i]
+		if f.Kind == EffectExit {
 			w.exit(n)
-			if delay := w.out.list[i].Min; delay > 0 {
-				w.respawn(n, time.Duration(delay))
+			if f.Min > 0 {
+				w.respawn(n, time.Duration(f.Min))
 			}
 			return
 		}
-		w.carry(n, i)
+		w.carry(n, f, w.sumOfEffect(i))
 	}
 }
 
@@ -37,7 +38,7 @@ func (w *World) carryOutHalf(n *process) {
 		case i < done && f.Kind == EffectExit:
 			done = i
 		case i < done:
-			w.carry(n, i)
+			w.carry(n, f, w.sumOfEffect(i))
 		}
 	}
 	w.crash(n, n.doom)
@@ -52,14 +53,13 @@ func writes(f Effect) bool {
 	return false
 }
 
-// carry does the i-th thing that the step of n asked for, which is not to end.
-func (w *World) carry(n *process, i int) {
-	f := &w.out.list[i]
+// carry carries out an effect of n other than an exit. sum is the digest of its message.
+func (w *World) carry(n *process, f *Effect, sum Digest) {
 	switch f.Kind {
 	case EffectSend:
-		w.send(n.id, f.To, f.Msg, w.sumOfEffect(i))
+		w.send(n.id, f.To, f.Msg, sum)
 	case EffectSendSafe:
-		w.sendSafe(n, safeMessage{to: f.To, msg: f.Msg, sum: w.sumOfEffect(i)})
+		w.sendSafe(n, safeMessage{to: f.To, msg: f.Msg, sum: sum})
 	case EffectSetTimer:
 		w.setTimer(n, f)
 	case EffectStopTimer:
@@ -77,7 +77,7 @@ func (w *World) carry(n *process, i int) {
 	case EffectDial:
 		w.dial(n, f.To, f.Token)
 	case EffectSendOn:
-		w.sendOn(n, f.Chan, f.Msg, w.sumOfEffect(i))
+		w.sendOn(n, f.Chan, f.Msg, sum)
 	case EffectCloseChan:
 		w.closeChannel(n, f.Chan)
 	case EffectInvoke:

@@ -14,6 +14,7 @@ const (
 // it closes. Loss on the link only delays it, a cut stalls it until it is mended. It can be half-open: one
 // side believes in it, the other has forgotten it.
 type channel struct {
+	id ChanID
 	// ends are the dialer and the accepter, places where they are in World.nodes; lives are the incarnations that own
 	// the ends. token is the dialer's.
 	ends    [2]NodeID
@@ -77,7 +78,7 @@ func (w *World) resetChannels() {
 
 // newChannel adds the channel that n dials to the node at the place to.
 func (w *World) newChannel(n *process, to int, t Token) ChanID {
-	c := channel{token: t, lives: [2]uint32{n.life, 0}, dialing: true,
+	c := channel{id: ChanID(len(w.channels) + 1), token: t, lives: [2]uint32{n.life, 0}, dialing: true,
 		ends: [2]NodeID{n.id, w.ids[to]}, places: [2]uint16{uint16(w.at(n.id)), uint16(to)}}
 	if i := len(w.channels); i < cap(w.channels) {
 		for end, old := range w.channels[:i+1][i].streams {
@@ -85,7 +86,7 @@ func (w *World) newChannel(n *process, to int, t Token) ChanID {
 		}
 	}
 	w.channels = append(w.channels, c)
-	return ChanID(len(w.channels))
+	return c.id
 }
 
 // pop removes the head of st, which is not empty, and returns it.
@@ -127,7 +128,7 @@ func (w *World) dial(n *process, to NodeID, t Token) {
 		return
 	}
 	id := w.newChannel(n, place, t)
-	w.enqueue(id, 0, item{kind: itemDial, by: w.sending})
+	w.enqueue(&w.channels[id-1], 0, item{kind: itemDial, by: w.sending})
 	w.schedule(w.now.Add(DialTimeout), &pending{kind: pendDialTimeout, aux: uint32(id), from: to, dest: self,
 		life: n.life})
 }
@@ -151,7 +152,7 @@ func (w *World) sendOn(n *process, id ChanID, m Message, sum Digest) {
 		}
 	}
 	it.due = w.now.Add(t.delay)
-	w.enqueue(id, end, it)
+	w.enqueue(c, end, it)
 }
 
 // upcoming is the number of the event about to happen.
@@ -168,7 +169,7 @@ func otherEnd(c *channel, n NodeID) NodeID {
 func (w *World) closeChannel(n *process, id ChanID) {
 	if c, end := w.endOf(n, id); end >= 0 {
 		c.open[end] = false
-		w.enqueue(id, end, item{kind: itemEnd, by: w.sending})
+		w.enqueue(c, end, item{kind: itemEnd, by: w.sending})
 	} else if c != nil && c.tcp && c.ends[0] == n.id {
 		c.dialing = false
 	}
@@ -180,12 +181,11 @@ func (w *World) closeChannel(n *process, id ChanID) {
 const stallMin = 2 * RetransmitDelay
 
 // enqueue puts it at the end of the stream that ends[end] sends on.
-func (w *World) enqueue(id ChanID, end int, it item) {
-	c := &w.channels[id-1]
+func (w *World) enqueue(c *channel, end int, it item) {
 	if c.broken {
 		return
 	}
-	from, to, l := c.ends[end], c.ends[1-end], w.linkFrom(c, end)
+	from, to, l, st := c.ends[end], c.ends[1-end], w.linkFrom(c, end), &c.streams[end]
 	d := w.latency(l, from, to)
 	late, lost := w.isLate(d, from, to), 0
 	for lost < MaxRetransmits && l.Loss > 0 && w.chance(DecideLoss, from, to, l.Loss) {
@@ -193,7 +193,6 @@ func (w *World) enqueue(id ChanID, end int, it item) {
 		w.countLoss(from, to)
 	}
 	d += time.Duration(lost) * RetransmitDelay
-	st := &c.streams[end]
 	it.due = max(st.last, it.due.Add(d), w.now.Add(d))
 	if st.last = it.due; lost > 0 {
 		st.resent = it.due
@@ -203,7 +202,7 @@ func (w *World) enqueue(id ChanID, end int, it item) {
 	}
 	st.items = append(st.items, it)
 	if !st.moving && !st.stalled {
-		w.move(id, end, it.due)
+		w.move(c, end, it.due)
 	}
 }
 
@@ -214,11 +213,10 @@ func (w *World) noteStall(from, to NodeID, until Time) {
 }
 
 // move schedules the head of a stream.
-func (w *World) move(id ChanID, end int, at Time) {
-	c := &w.channels[id-1]
+func (w *World) move(c *channel, end int, at Time) {
 	st := &c.streams[end]
 	st.moving, st.stalled = true, false
-	w.schedule(max(at, w.now), &pending{kind: pendStream, aux: uint32(id), id: uint8(end),
+	w.schedule(at, &pending{kind: pendStream, aux: uint32(c.id), id: uint8(end),
 		from: c.ends[end], dest: c.places[1-end]})
 }
 
@@ -227,6 +225,9 @@ func (w *World) move(id ChanID, end int, at Time) {
 func (w *World) moveStalled(a, b NodeID) {
 	for i := range w.channels {
 		c := &w.channels[i]
+		if !c.streams[0].stalled && !c.streams[1].stalled {
+			continue
+		}
 		for end := range c.streams {
 			from, to := c.ends[end], c.ends[1-end]
 			if st := &c.streams[end]; st.stalled && (from == a && (b == 0 || to == b) || b == 0 && to == a) {
@@ -234,7 +235,7 @@ func (w *World) moveStalled(a, b NodeID) {
 				if w.isLate(d, from, to) {
 					w.noteStall(from, to, w.now.Add(d))
 				}
-				w.move(ChanID(i+1), end, w.now.Add(d))
+				w.move(c, end, w.now.Add(d))
 			}
 		}
 	}
@@ -243,8 +244,7 @@ func (w *World) moveStalled(a, b NodeID) {
 // streamArrives handles the head of a stream, which is due. If the receiver is to be told something, p says
 // what, and it returns true.
 func (w *World) streamArrives(p *pending) bool {
-	id, end := ChanID(p.aux), int(p.id)
-	c, n := &w.channels[id-1], &w.nodes[p.dest]
+	c, n, end := &w.channels[p.aux-1], &w.nodes[p.dest], int(p.id&1)
 	st := &c.streams[end]
 	st.moving = false
 	if len(st.items) == 0 {
@@ -253,19 +253,19 @@ func (w *World) streamArrives(p *pending) bool {
 	l := w.linkFrom(c, end)
 	switch {
 	case l.clogged > w.now:
-		w.move(id, end, l.clogged)
+		w.move(c, end, l.clogged)
 		return false
 	case l.cut || l.held || n.waits():
 		st.stalled = true
 		return false
 	case c.tcp && c.repeats(&st.items[0], l, n):
-		w.move(id, end, w.now.Add(retryDelay))
+		w.move(c, end, w.now.Add(retryDelay))
 		return false
 	}
 	it := st.pop()
 	w.cause = it.by
 	if len(st.items) > 0 {
-		w.move(id, end, st.items[0].due)
+		w.move(c, end, st.items[0].due)
 	}
 	if it.kind == itemDial && (l.undialable || c.tcp && !c.dialing) {
 		return false
@@ -275,29 +275,28 @@ func (w *World) streamArrives(p *pending) bool {
 		st.holed = true
 		return false
 	}
-	return w.receiveItem(p, &it, n, 1-end)
+	return w.receiveItem(p, &it, c, n)
 }
 
-// receiveItem gives an item to n, at the given end of its channel.
-func (w *World) receiveItem(p *pending, it *item, n *process, end int) bool {
-	id := ChanID(p.aux)
-	c := &w.channels[id-1]
+// receiveItem gives an item of c to n, which is at the receiving end of the stream that p stands for.
+func (w *World) receiveItem(p *pending, it *item, c *channel, n *process) bool {
+	end := 1 - int(p.id&1)
 	if it.kind == itemDial {
 		if n.machine == nil || c.refuses(n) {
 			if !n.dark {
-				w.enqueue(id, 1, item{kind: itemRefuse})
+				w.enqueue(c, 1, item{kind: itemRefuse})
 			}
 			return false
 		}
 		c.lives[1], c.open[1] = n.life, true
-		w.enqueue(id, 1, item{kind: itemAccept, by: w.upcoming()})
+		w.enqueue(c, 1, item{kind: itemAccept, by: w.upcoming()})
 		return told(p, Opened)
 	}
 	if c.lives[end] != n.life || !c.open[end] && !(end == 0 && c.dialing) {
 		w.dropItem(p, it, "closed")
 		// On a connection, a reset must not overtake the data that was sent before the close.
 		if !n.dark && (!c.tcp || len(c.streams[end].items) == 0) {
-			w.sendReset(id, end)
+			w.sendReset(c.id, end)
 		}
 		return false
 	}
@@ -327,11 +326,10 @@ func (w *World) news(p *pending, ev *Event) {
 	kind := EventKind(p.id)
 	if kind == Receive {
 		w.received(p, ev)
-	}
-	ev.Kind, ev.Chan = kind, ChanID(p.aux)
-	if c := &w.channels[p.aux-1]; kind != Receive && c.ends[0] == w.ids[p.dest] {
+	} else if c := &w.channels[p.aux-1]; c.ends[0] == w.ids[p.dest] {
 		ev.Token = c.token
 	}
+	ev.Kind, ev.Chan = kind, ChanID(p.aux)
 }
 
 // dropItem counts the loss of it, if it is a message.
@@ -399,7 +397,7 @@ func (w *World) crashChannels(n *process, processOnly bool) {
 			}
 			c.open[end] = false
 			if processOnly {
-				w.enqueue(ChanID(i+1), end, item{kind: itemEnd, by: w.upcoming()})
+				w.enqueue(c, end, item{kind: itemEnd, by: w.upcoming()})
 			} else {
 				clear(c.streams[end].items)
 				c.streams[end].items = c.streams[end].items[:0]

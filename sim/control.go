@@ -111,7 +111,7 @@ func (c control) CutDials(from, to NodeID) {
 
 func (c control) SetLink(from, to NodeID, props Link) {
 	if l := c.w.link(from, to); l != nil {
-		l.Link, l.free = props, 0
+		l.Link, l.free, l.altered = props, 0, props != c.DefaultLink(from, to)
 	}
 }
 

@@ -23,7 +23,7 @@ func (h Host) Connect(to NodeID, fromPort, toPort uint16) ChanID {
 	}
 	id := w.newChannel(h.n, place, 0)
 	w.channels[id-1].connection = connection{tcp: true, ports: [2]uint16{fromPort, toPort}}
-	w.enqueue(id, 0, item{kind: itemDial, by: uint32(w.result.Events)})
+	w.enqueue(&w.channels[id-1], 0, item{kind: itemDial, by: uint32(w.result.Events)})
 	return id
 }
 

@@ -16,6 +16,8 @@ type link struct {
 	blackhole bool
 	// undialable says that no channel can be opened over the link.
 	undialable bool
+	// altered is set while Link differs from the configured properties.
+	altered bool
 	// clogged is when the clog ends, 0 for none.
 	clogged Time
 	// free is when the link can take the next message, if messages occupy it.

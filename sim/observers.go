@@ -33,8 +33,8 @@ const (
 // correct if it sees other steps too. Call it from the method Observe of o, which must be a pointer. It has no effect
 // if another observer wraps o.
 func (v View) Subscribe(o Observer, t Topics) {
-	if v.w != nil && v.w.audience.topics[v.w.audience.current%maxSubscribers] != t {
-		v.w.subscribe(o, t)
+	if v.w != nil && v.w.subscribed != t {
+		v.subscribe(o, t)
 	}
 }
 
@@ -86,9 +86,12 @@ func (a *audience) set(observer uint, t Topics) {
 	a.topics[observer] = t
 }
 
-func (w *World) subscribe(o Observer, t Topics) {
+//go:noinline
+func (v View) subscribe(o Observer, t Topics) {
+	w := v.w
 	if i := w.audience.current; i < uint(min(len(w.cfg.Observers), maxSubscribers)) && w.cfg.Observers[i] == o {
 		w.audience.set(i, t)
+		w.subscribed = t
 	}
 }
 
@@ -147,14 +150,19 @@ func (w *World) observe(t Topics, set observerSet) bool {
 		set |= a.waiting
 		a.due, a.waiting = Never, 0
 	}
-	for i := bits.TrailingZeros32(uint32(set)); i < len(w.cfg.Observers); {
-		a.current = uint(i)
+	for ; set != 0; set &= set - 1 {
+		i := uint(bits.TrailingZeros32(uint32(set)))
+		a.current, w.subscribed = i, a.topics[i%maxSubscribers]
 		if err := w.cfg.Observers[i].Observe(View{w}, &w.info); err != nil {
 			w.fail(err)
 			return false
 		}
-		set &= set - 1
-		i = max(i+1, bits.TrailingZeros32(uint32(set)))
+	}
+	for a.current = maxSubscribers; a.current < uint(len(w.cfg.Observers)); a.current++ {
+		if err := w.cfg.Observers[a.current].Observe(View{w}, &w.info); err != nil {
+			w.fail(err)
+			return false
+		}
 	}
 	return true
 }

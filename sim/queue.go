@@ -1,6 +1,9 @@
 package sim
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // pendingKind tells what happens when a pending entry is due.
 type pendingKind uint8
@@ -55,8 +58,14 @@ type entry struct {
 // an instant, only the order in which the chooser is offered them changes.
 const sequenceBits = 20
 
-// queue holds what is scheduled: a bottom-up binary heap of packed keys over a slab of values.
+// maxSoon bounds the sorted part of a queue, in which an insertion takes linear time.
+const maxSoon = 32
+
+// queue holds the scheduled events as packed keys over a slab of values. Most events are messages that are due before
+// almost all others, so the earliest keys are in a short sorted list, and the rest in a bottom-up binary heap.
 type queue struct {
+	// soon is sorted with the earliest entry last. No entry of heap is earlier than one of soon.
+	soon     []entry
 	heap     []entry
 	slab     []pending
 	free     []uint32
@@ -65,10 +74,11 @@ type queue struct {
 
 func (q *queue) reset() {
 	clear(q.slab)
-	q.heap, q.slab, q.free, q.sequence = q.heap[:0], q.slab[:0], q.free[:0], 0
+	q.soon, q.heap, q.slab, q.free, q.sequence = q.soon[:0], q.heap[:0], q.slab[:0], q.free[:0], 0
 }
 
 func (q *queue) copyInto(dst *queue) {
+	dst.soon = append(dst.soon[:0], q.soon...)
 	dst.heap = append(dst.heap[:0], q.heap...)
 	dst.slab = append(dst.slab[:0], q.slab...)
 	dst.free = append(dst.free[:0], q.free...)
@@ -95,35 +105,79 @@ func (q *queue) release(slot uint32) {
 
 // push schedules slot at the instant at, 0 ≤ at ≤ MaxTime.
 func (q *queue) push(at Time, slot uint32) {
-	key := uint64(at)<<sequenceBits | q.sequence&(1<<sequenceBits-1)
+	e := entry{uint64(at)<<sequenceBits | q.sequence&(1<<sequenceBits-1), slot}
 	q.sequence++
-	h := append(q.heap, entry{})
-	i := len(h) - 1
+	if len(q.soon) == maxSoon {
+		for i := range q.soon {
+			q.pushHeap(q.soon[maxSoon-1-i])
+		}
+		q.soon = q.soon[:0]
+	}
+	if len(q.heap) > 0 && q.heap[0].key <= e.key {
+		q.pushHeap(e)
+		return
+	}
+	q.soon = append(q.soon, e)
+	soon, i := q.soon, len(q.soon)-1
+	for ; i > 0 && soon[i-1].key <= e.key; i-- {
+		soon[i] = soon[i-1]
+	}
+	soon[i] = e
+}
+
+// first returns the instant of the earliest entry, or Never if the queue is empty.
+func (q *queue) first() Time {
+	if n := len(q.soon); n > 0 {
+		return Time(q.soon[n-1].key >> sequenceBits)
+	}
+	if len(q.heap) > 0 {
+		return Time(q.heap[0].key >> sequenceBits)
+	}
+	return Never
+}
+
+// pop removes the earliest entry and returns its slot; the queue must not be empty.
+func (q *queue) pop() uint32 {
+	if len(q.soon) == 0 {
+		q.refill()
+	}
+	n := len(q.soon) - 1
+	slot := q.soon[n].slot
+	q.soon = q.soon[:n]
+	return slot
+}
+
+// refill moves the earliest entries of the heap into the empty list, so that later timers find their place there too.
+func (q *queue) refill() {
+	for len(q.heap) > 0 && len(q.soon) < maxSoon/2 {
+		q.soon = append(q.soon, q.popHeap())
+	}
+	slices.Reverse(q.soon)
+}
+
+func (q *queue) pushHeap(e entry) {
+	q.heap = append(q.heap, e)
+	h, i := q.heap, len(q.heap)-1
 	for i > 0 {
 		parent := (i - 1) / 2
-		if h[parent].key <= key {
+		if h[parent].key <= e.key {
 			break
 		}
 		h[i] = h[parent]
 		i = parent
 	}
-	h[i] = entry{key, slot}
-	q.heap = h
+	h[i] = e
 }
 
-// first returns the instant of the earliest entry; the queue must not be empty.
-func (q *queue) first() Time { return Time(q.heap[0].key >> sequenceBits) }
-
-// pop removes the earliest entry and returns its slot; the queue must not be empty.
-func (q *queue) pop() uint32 {
+func (q *queue) popHeap() entry {
 	h := q.heap
-	slot := h[0].slot
+	top := h[0]
 	n := len(h) - 1
 	last := h[n]
 	h = h[:n]
 	q.heap = h
 	if n == 0 {
-		return slot
+		return top
 	}
 	// Walk the hole down to a leaf, then let the last entry rise from there: it mostly belongs low.
 	hole := 0
@@ -149,5 +203,5 @@ func (q *queue) pop() uint32 {
 		hole = parent
 	}
 	h[hole] = last
-	return slot
+	return top
 }

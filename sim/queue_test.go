@@ -37,8 +37,8 @@ func TestQueuePopsInOrderOfTimeAndInsertion(t *testing.T) {
 			model = append(model, scheduled{at, next})
 			next++
 		}
-		if len(q.heap) != len(model) {
-			t.Fatalf("%d entries are left, want %d", len(q.heap), len(model))
+		if left := len(q.soon) + len(q.heap); left != len(model) {
+			t.Fatalf("%d entries are left, want %d", left, len(model))
 		}
 	})
 }

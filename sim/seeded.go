@@ -45,20 +45,25 @@ func scramble(x uint64) uint64 {
 // draw returns the next 64 bits of the stream of k.
 func (s *Seeded) draw(k Key) uint64 {
 	packed := uint64(k.Decision)<<32 | uint64(k.From)<<16 | uint64(k.To)
-	i := packed * digestAdd >> s.shift
-	for s.streams[i].key != packed {
-		if s.streams[i].key == 0 {
-			i = s.insert(packed, i)
-			break
-		}
-		i = (i + 1) & uint64(len(s.streams)-1)
+	stream := &s.streams[s.home(packed)]
+	if stream.key != packed {
+		stream = s.find(packed)
 	}
-	s.streams[i].state += digestAdd
-	return scramble(s.streams[i].state)
+	stream.state += digestAdd
+	return scramble(stream.state)
 }
 
-// insert starts the stream of the key at the free place i and returns the place where it is now.
-func (s *Seeded) insert(packed, i uint64) uint64 {
+// home returns the place at which the search for a key begins.
+func (s *Seeded) home(packed uint64) uint64 { return packed * digestAdd >> (s.shift & 63) }
+
+// find returns the stream of a key, and starts it if it is new.
+func (s *Seeded) find(packed uint64) *seededStream {
+	i := s.home(packed)
+	for ; s.streams[i].key != 0; i = (i + 1) & uint64(len(s.streams)-1) {
+		if s.streams[i].key == packed {
+			return &s.streams[i]
+		}
+	}
 	if 2*s.used >= len(s.streams) {
 		s.grow(2 * len(s.streams))
 		i = s.place(packed)
@@ -66,12 +71,12 @@ func (s *Seeded) insert(packed, i uint64) uint64 {
 	s.used++
 	s.streams[i].key = packed
 	s.streams[i].state = scramble(s.seed ^ scramble(packed+digestAdd))
-	return i
+	return &s.streams[i]
 }
 
 // place returns the first free place for the key, which is not in the table.
 func (s *Seeded) place(packed uint64) uint64 {
-	i := packed * digestAdd >> s.shift
+	i := s.home(packed)
 	for s.streams[i].key != 0 {
 		i = (i + 1) & uint64(len(s.streams)-1)
 	}

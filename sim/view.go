@@ -176,7 +176,7 @@ func (w *World) impairedLink(i int) string {
 		how = "is clogged"
 	case l.blackhole:
 		how = "swallows what channels send"
-	case l.Link != w.cfg.defaultLink(from, to):
+	case l.altered:
 		how = "has other properties than at the start"
 	default:
 		return ""

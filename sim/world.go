@@ -35,6 +35,8 @@ type World struct {
 	out      Effects
 	stepping bool
 	audience audience
+	// subscribed holds the topics of the observer that is running.
+	subscribed Topics
 	// arriving is the digest, made when it was sent, of the message that the event brings.
 	arriving Digest
 	// sending is the event for which messages are being sent, cause the one that sent what the event at hand brings;
@@ -211,18 +213,25 @@ func (w *World) schedule(at Time, p *pending) {
 func (w *World) next() (slot uint32, ok bool) {
 	for {
 		if len(w.instant) == 0 {
-			if len(w.queue.heap) == 0 {
+			first := w.queue.first()
+			if first == Never {
 				return 0, false
 			}
-			w.now = w.queue.first()
+			w.now = first
 			slot := w.queue.pop()
-			if len(w.queue.heap) == 0 || w.queue.first() != w.now {
+			if w.queue.first() != first {
 				if w.settle(slot) {
 					return slot, true
 				}
 				continue
 			}
 			w.gather(slot)
+		} else if len(w.instant) == 1 && w.lasting == 0 {
+			slot := w.instant[0]
+			if w.instant = w.instant[:0]; w.settle(slot) {
+				return slot, true
+			}
+			continue
 		}
 		w.settleInstant()
 		if n := len(w.instant); n > 0 {
@@ -243,7 +252,7 @@ func (w *World) next() (slot uint32, ok bool) {
 // gather collects slot and everything else that is due now.
 func (w *World) gather(slot uint32) {
 	w.instant = append(w.instant, slot)
-	for len(w.queue.heap) > 0 && w.queue.first() == w.now {
+	for w.queue.first() == w.now {
 		w.instant = append(w.instant, w.queue.pop())
 	}
 }
