@@ -1,5 +1,7 @@
 package raft
 
+import "schism/sim"
+
 // Tampering breaks a node from inside, for tests that want to see an invariant fail.
 type Tampering struct{ *Node }
 
@@ -38,3 +40,34 @@ func IDOf(file []byte) SnapshotID {
 func ImageOf(last Position, state []byte) []byte {
 	return newImage(last, config{Membership: majority(0b111)}, state).file
 }
+
+// Corruptions changes one field of a follower each.
+var Corruptions = map[string]func(*Node){
+	"role":        func(n *Node) { n.role = Candidate },
+	"term":        func(n *Node) { n.term++ },
+	"vote":        func(n *Node) { n.vote = 99 },
+	"leader":      func(n *Node) { n.leader = 0 },
+	"contact":     func(n *Node) { n.contact-- },
+	"last":        func(n *Node) { n.log.entries[len(n.log.entries)-1].Term++ },
+	"saved":       func(n *Node) { n.snapshots.last.last.Index = n.commit + 1 },
+	"durable":     func(n *Node) { n.disk.durable++ },
+	"dirty":       func(n *Node) { n.disk.dirty = true },
+	"commit":      func(n *Node) { n.commit++ },
+	"handed":      func(n *Node) { n.handed = n.commit + 1 },
+	"applied":     func(n *Node) { n.applied-- },
+	"uncommitted": func(n *Node) { n.uncommitted-- },
+	"members":     func(n *Node) { n.configs.now.AutoLeave = true },
+}
+
+// FullChecks is an observer that makes the ghost, which follows it, check each step in full.
+type FullChecks struct{ Ghost *Ghost }
+
+func (f FullChecks) Observe(sim.View, *sim.StepInfo) error {
+	for i := range f.Ghost.shadows {
+		f.Ghost.shadows[i].rest.valid = false
+	}
+	return nil
+}
+
+// IsIdle reports whether the last step was an idle heartbeat.
+func (g *Ghost) IsIdle() bool { return g.idle }

@@ -33,8 +33,9 @@ type Ghost struct {
 	// found is the state of a disk that a restart may have found.
 	found holdings
 
-	// What the step in progress is about.
-	world view
+	// What the step in progress is about. idle is set if it is an idle heartbeat.
+	idle  bool
+	world sim.View
 	cur   *shadow
 	seq   sim.WriteSeq
 	err   error
@@ -88,6 +89,7 @@ type shadow struct {
 	rewrites int
 	// leaseRound is the round of the first heartbeat of a leader, 0 before it.
 	leaseRound Round
+	rest       followerState
 }
 
 // castVote is a vote that leaves when the write seq is durable.
@@ -108,7 +110,7 @@ func (g *Ghost) Reset() {
 	for i := range g.shadows {
 		g.shadows[i].forget()
 	}
-	g.err, g.cur, g.world = nil, nil, nil
+	g.err, g.cur, g.world = nil, nil, sim.View{}
 	g.configs, g.decided = g.configs[:0], g.decided[:0]
 	clear(g.leaderOf)
 	clear(g.lastOf)
@@ -153,28 +155,41 @@ func (g *Ghost) shadow(id sim.NodeID) *shadow {
 	return &g.shadows[id.Number()-1]
 }
 
-// view is the part of a world that a ghost looks at.
-type view interface {
-	Written(sim.NodeID) sim.WriteSeq
-	Durable(sim.NodeID) sim.WriteSeq
-	Replaced(sim.NodeID) int
-}
-
 // Observe implements [sim.Observer].
-func (g *Ghost) Observe(v sim.View, s *sim.StepInfo) error {
+func (g *Ghost) Observe(v sim.View, info *sim.StepInfo) error {
+	if i := uint(info.Node - 1); info.Event.Kind == sim.Receive && i < uint(len(g.shadows)) {
+		s := &g.shadows[i]
+		if g.idle = s.isIdle(info); g.idle {
+			return nil
+		}
+		if n := s.node; n != nil && len(info.Effects) == 0 && s.looksLike(n) {
+			return g.observeSilent(v, s, info.Event)
+		}
+	}
 	v.Subscribe(g, sim.TopicServer)
-	return g.observe(v, s)
+	g.idle = false
+	return g.observe(v, info)
 }
 
-func (g *Ghost) observe(v view, info *sim.StepInfo) error {
+// observeSilent checks a step in which a server receives a message, and neither changes visibly nor has an effect.
+func (g *Ghost) observeSilent(v sim.View, s *shadow, ev *sim.Event) error {
+	g.world, g.err, s.rest.valid = v, nil, false
+	if n := s.node; n.role == Leader {
+		g.checkRetired(s, n, ev)
+		g.checkMatch(s, n, ev.From)
+	}
+	return g.err
+}
+
+func (g *Ghost) observe(v sim.View, info *sim.StepInfo) error {
 	if info.Node == 0 || info.Node.IsClient() || info.Event.Kind == sim.Faulted {
 		return nil
 	}
+	s := g.shadow(info.Node)
 	if info.Event.Kind == sim.Crashed || info.RefusesStart() {
-		g.shadow(info.Node).crash()
+		s.crash()
 		return nil
 	}
-	s := g.shadow(info.Node)
 	n := s.node
 	if n == nil || info.Event.Kind == sim.Start {
 		host, ok := info.Machine.(Host)
@@ -184,13 +199,6 @@ func (g *Ghost) observe(v view, info *sim.StepInfo) error {
 		n = host.Raft()
 	}
 	g.world, g.cur, g.err, g.saved = v, s, nil, nil
-	if info.Event.Kind == sim.Receive && len(info.Effects) == 0 && s.looksLike(n) {
-		if n.role == Leader {
-			g.checkRetired(s, n, info.Event)
-			g.checkMatch(s, n, info.Event.From)
-		}
-		return g.err
-	}
 	if info.Event.Kind == sim.Start {
 		if before := v.Replaced(s.id); before != s.replaced {
 			s.forget()
@@ -212,6 +220,7 @@ func (g *Ghost) observe(v view, info *sim.StepInfo) error {
 	if g.saved != nil {
 		g.snapshotWritten(g.saved)
 	}
+	s.recordRest(n)
 	return g.err
 }
 
@@ -268,7 +277,7 @@ func (s *shadow) crash() {
 		s.unsure = append(s.unsure[:0], s.pending[s.head:]...)
 	}
 	s.pending, s.head = s.pending[:0], 0
-	s.node, s.role, s.watermark = nil, Follower, s.watermark[:0]
+	s.node, s.role, s.watermark, s.rest.valid = nil, Follower, s.watermark[:0], false
 	s.commit, s.applied, s.finished, s.ownMatch, s.rewrites = 0, 0, 0, 0, 0
 }
 

@@ -74,29 +74,40 @@ type nodeState struct {
 
 // Observe implements [sim.Observer].
 func (c *Conformance) Observe(v sim.View, st *sim.StepInfo) error {
-	v.Subscribe(c, sim.TopicServer)
-	if st.Machine == nil || st.Node.IsClient() {
+	if st.Event.Kind == sim.Start {
+		v.Subscribe(c, sim.TopicServer)
+		c.start(st)
+	}
+	i := uint(st.Node - 1)
+	if i >= uint(len(c.monitors)) || st.Machine == nil || c.monitors[i].n == nil {
 		return nil
 	}
-	i := st.Node.Number() - 1
-	for len(c.monitors) <= i {
-		c.monitors = append(c.monitors, monitor{})
-	}
 	m := &c.monitors[i]
-	if st.Event.Kind == sim.Start {
-		*m = monitor{ghost: c.ghost, joins: st.Event.Joins}
-		if host, ok := st.Machine.(Host); ok && !st.RefusesStart() {
-			m.n = host.Raft()
-			m.remember()
-		}
-	}
-	if m.n == nil {
+	if c.ghost.idle {
+		m.was.contact = m.n.contact
+		m.pledged()
 		return nil
 	}
 	m.step, m.err = st, nil
 	m.check()
 	m.remember()
 	return m.err
+}
+
+// start begins to check an incarnation of a server.
+func (c *Conformance) start(st *sim.StepInfo) {
+	if st.Node.IsClient() {
+		return
+	}
+	for len(c.monitors) < st.Node.Number() {
+		c.monitors = append(c.monitors, monitor{})
+	}
+	m := &c.monitors[st.Node.Number()-1]
+	*m = monitor{ghost: c.ghost, joins: st.Event.Joins}
+	if host, ok := st.Machine.(Host); ok && !st.RefusesStart() {
+		m.n = host.Raft()
+		m.remember()
+	}
 }
 
 // remember records the state of the node for the next step.

@@ -17,10 +17,15 @@ func (m *monitor) follows(t Term) bool {
 	if n.role != Follower || n.leader != from {
 		m.fail(followerRule, "hears from %s, the leader of its term, and is a %v under %s", from, n.role, n.leader)
 	}
-	if n.Lease > 0 {
+	m.pledged()
+	return true
+}
+
+// pledged records that the leader may derive a lease from the answer of this step.
+func (m *monitor) pledged() {
+	if n := m.n; n.Lease > 0 {
 		m.loyal = n.now.Add(n.Lease)
 	}
-	return true
 }
 
 // appended checks the log, the commit index and the answer after an AppendEntries of the current term (Raft figure 2).

@@ -49,6 +49,9 @@ func (n *Node) ReadIndex(id ReadID, out *sim.Effects) bool {
 // TakeReads returns the reads that have been answered since it was last called, in the order in which
 // they were asked, but for those that a lease has confirmed at once. The slice is valid until the next call or step.
 func (n *Node) TakeReads() []Read {
+	if n.reads.taken == len(n.reads.done) {
+		return nil
+	}
 	r := n.reads.done[n.reads.taken:]
 	n.reads.taken = len(n.reads.done)
 	return r

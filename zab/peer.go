@@ -324,6 +324,9 @@ func (p *Peer) Applied(i Index) {
 // TakeForwarded returns the application's messages that have come since it was last called. The slice is valid until
 // the next step.
 func (p *Peer) TakeForwarded() []Forwarded {
+	if p.taken == len(p.inbox) {
+		return nil
+	}
 	f := p.inbox[p.taken:]
 	p.taken = len(p.inbox)
 	return f
