@@ -63,8 +63,8 @@ func (l *Log) IsEmptyAt(r kvapi.Revision) bool {
 // Revision returns the last revision.
 func (l *Log) Revision() kvapi.Revision { return l.last().now.revision }
 
-// LogOf returns the log that explains a history, and with it what watches were told if any log does; false if none
-// explains the history alone, or none was found within the budget.
+// LogOf returns a log that explains a history. It prefers one that also has the events in told, and among those one in
+// which no write with a lost reply has further events. It returns false if it finds none within the budget.
 func LogOf(history []sim.Op, told []Told, budget checker.Budget) (*Log, bool) {
 	replies, err := answered(history)
 	if err != nil {
@@ -74,14 +74,13 @@ func LogOf(history []sim.Op, told []Told, budget checker.Budget) (*Log, bool) {
 	if o.revisions.Verdict.And(o.fresh.Verdict) != checker.Valid {
 		return nil, false
 	}
-	seen := append(slices.Clone(replies), sightings(told)...)
-	r, explained := replayed(seen, (*reply).sees, int(budget))
-	if !explained {
-		if r, explained = replayed(replies, (*reply).linearized, int(budget)); !explained {
-			return nil, false
+	events := sightings(told)
+	for _, seen := range [...][]reply{complete(events, replies), events, nil} {
+		if r, explained := replayed(slices.Concat(replies, seen), (*reply).sees, int(budget)); explained {
+			return newLog(r), true
 		}
 	}
-	return newLog(r), true
+	return nil, false
 }
 
 // ended returns the lease whose end has made a revision, 0 for none.
@@ -154,8 +153,35 @@ func sightings(told []Told) (replies []reply) {
 	return replies
 }
 
-// makes reports whether the last change of s has made an event.
+// complete returns a copy of events in which out.Count is the number of keys with an event at the same revision. It
+// stays 0 if one of replies has made that revision.
+func complete(events, replies []reply) []reply {
+	keys := map[kvapi.Revision][]string{}
+	for _, e := range events {
+		keys[e.revision] = append(keys[e.revision], e.out.Keys...)
+		for _, kv := range e.out.KVs {
+			keys[e.revision] = append(keys[e.revision], kv.Key)
+		}
+	}
+	for _, x := range replies {
+		if x.kind == changing {
+			delete(keys, x.revision)
+		}
+	}
+	events = slices.Clone(events)
+	for i := range events {
+		e := &events[i]
+		e.out = new(*e.out)
+		e.out.Count = int64(len(slices.Compact(slices.Sorted(slices.Values(keys[e.revision])))))
+	}
+	return events
+}
+
+// makes reports whether the last change of s has made the event x, and x.out.Count events in all unless that is 0.
 func (s *store) makes(x *reply) bool {
+	if n := x.out.Count; n > 0 && s.now.before != nil && n != int64(len(s.now.eventsSince(s.now.before))) {
+		return false
+	}
 	for i := range x.out.KVs {
 		if kv := s.now.keys.find(x.out.KVs[i].Key); kv == nil || *kv != x.out.KVs[i] {
 			return false
@@ -174,8 +200,13 @@ func (l *Log) at(r kvapi.Revision) []kvapi.Event {
 	if events, has := l.events[r]; has || r <= kvapi.FirstRevision || r > l.Revision() {
 		return events
 	}
-	was, is := l.stores[r-2].now.keys, l.stores[r-1].now.keys
-	var events []kvapi.Event
+	l.events[r] = l.stores[r-1].now.eventsSince(l.stores[r-2].now)
+	return l.events[r]
+}
+
+// eventsSince returns the events that lead from the previous version to v, in the order of keys.
+func (v *version) eventsSince(previous *version) (events []kvapi.Event) {
+	was, is, r := previous.keys, v.keys, v.revision
 	for _, kv := range is.all(everything, nil) {
 		if kv.ModRevision == r {
 			events = append(events, kvapi.Event{KV: *kv, Prev: was.find(kv.Key)})
@@ -188,7 +219,6 @@ func (l *Log) at(r kvapi.Revision) []kvapi.Event {
 		}
 	}
 	slices.SortFunc(events, func(a, b kvapi.Event) int { return cmp.Compare(a.KV.Key, b.KV.Key) })
-	l.events[r] = events
 	return events
 }
 

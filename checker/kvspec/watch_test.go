@@ -307,3 +307,20 @@ func TestWhatIsKnownForCertain(t *testing.T) {
 		}
 	}
 }
+
+// Either lost write explains the deletion of x. The transaction would have a second event, which the watch lacks.
+func TestLostWriteWithoutFurtherEventsIsPreferred(t *testing.T) {
+	const text = "created r1; x=1/2.2,1; y=1/3.3,1; -x/4"
+	txn := act{3, 6, 0, "txn {} then {delete x; delete y} else {}", nil}
+	for want, lost := range map[string][]act{"": {{2, 5, 0, "delete x", nil}, txn}, kvspec.WatchAtomic: {txn}} {
+		history := historyOf(t, append([]act{{1, 1, 2, "put x 1", ok(2)}, {1, 3, 4, "put y 1", ok(3)}}, lost...))
+		var told []kvspec.Told
+		for m := range strings.SplitSeq(text, ";") {
+			told = append(told, says(t, m))
+		}
+		log, _ := kvspec.LogOf(history, told, checker.DefaultBudget)
+		if got := brokenBy(watched(t, log, "watch x to z rev 1 id 1", text, 0)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
