@@ -34,7 +34,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 			Marks: []string{markSends, markUnpublished}, Within: 30 * time.Second, Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
 			Reason: unreported},
-		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Reason: unreported})
+		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Marks: []string{markNoPrevious},
+			Reason: unreported})
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
 		add(skippedRead, markTxnRead, 0, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
 		for _, servers := range []int{3, 5} { // the revision of a single member can only rise by it

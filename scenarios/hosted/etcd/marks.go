@@ -28,5 +28,10 @@ var marks = []struct{ name, line, story string }{
 	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
 }
 
-// markTxnRead is a client's mark for a transaction that writes, and whose read at a revision may have failed.
-const markTxnRead = "txn-read-failed"
+// The marks that the log of a client records.
+const (
+	// markTxnRead is a transaction that writes, and whose read at a revision may have failed.
+	markTxnRead = "txn-read-failed"
+	// markNoPrevious is a response without previous values that is not newer than the latest creation of a watch.
+	markNoPrevious = "no-previous-values"
+)

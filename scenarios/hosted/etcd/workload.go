@@ -49,7 +49,8 @@ type (
 func (w workload) clients() programs.Clients {
 	client := programs.Program{
 		Package: "hosted/etcd/client", Args: []string{"-moves-until", w.movesUntil.String()},
-		Log: programs.Log{Show: `member n\d+ is`, Marks: map[string]string{markTxnRead: `bad revision: txn .* rev `}},
+		Log: programs.Log{Show: `member n\d+ is`, Marks: map[string]string{
+			markTxnRead: `bad revision: txn .* rev `, markNoPrevious: `response without previous values`}},
 	}
 	return programs.ClientFor(client, func(r *scenarios.Run) service {
 		return service{

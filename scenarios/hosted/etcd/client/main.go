@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"log"
 	"net"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -52,6 +54,8 @@ type client struct {
 	// seen is the highest revision in an answer.
 	seen    kvapi.Revision
 	watched []kvapi.WatchResponse
+	// created is the highest revision at which a member has created or resumed a watch.
+	created atomic.Int64
 }
 
 func main() {
@@ -113,7 +117,8 @@ func (c *client) member(name string) *clientv3.Client {
 	defer c.mu.Unlock()
 	if c.members[name] == nil {
 		m, err := clientv3.New(clientv3.Config{
-			Endpoints: []string{name + ":2379"}, Logger: zap.NewNop(), MaxUnaryRetries: 1, DialOptions: dialOptions,
+			Endpoints: []string{name + ":2379"}, Logger: zap.NewNop(), MaxUnaryRetries: 1,
+			DialOptions: append(slices.Clone(dialOptions), recordCreations(&c.created)),
 		})
 		if err != nil {
 			log.Fatal(err)

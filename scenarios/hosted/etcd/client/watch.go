@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
 
 	"schism/raft/kvapi"
 	"schism/sim"
@@ -45,6 +49,9 @@ func (c *client) follow(member string, op *kvapi.Op) (again bool) {
 		case r.IsProgressNotify():
 			op.Revision = kvapi.Revision(r.Header.Revision + 1)
 		}
+		if op.Flags&kvapi.FlagPrevKV != 0 && r.Header.GetRevision() <= c.created.Load() && lacksPrevious(r.Events) {
+			log.Print("first response without previous values: ", op)
+		}
 		c.mu.Lock()
 		c.watched = append(c.watched, kvapi.WatchResponse{
 			Header:  kvapi.Header{Revision: kvapi.Revision(r.Header.GetRevision()), Server: server},
@@ -54,6 +61,37 @@ func (c *client) follow(member string, op *kvapi.Op) (again bool) {
 		c.mu.Unlock()
 	}
 	return false
+}
+
+// lacksPrevious reports whether one of events changes an existing key, and none has a previous value.
+func lacksPrevious(events []*clientv3.Event) bool {
+	return slices.ContainsFunc(events, func(e *clientv3.Event) bool { return !e.IsCreate() }) &&
+		!slices.ContainsFunc(events, func(e *clientv3.Event) bool { return e.PrevKv != nil })
+}
+
+// recordCreations stores the revision of each response that creates a watch. clientv3 hides those that resume one.
+func recordCreations(revision *atomic.Int64) grpc.DialOption {
+	return grpc.WithChainStreamInterceptor(func(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn,
+		method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
+		stream, err := open(ctx, desc, conn, method, options...)
+		if err != nil {
+			return nil, err
+		}
+		return recordingStream{stream, revision}, nil
+	})
+}
+
+type recordingStream struct {
+	grpc.ClientStream
+	created *atomic.Int64
+}
+
+func (s recordingStream) RecvMsg(m any) error {
+	err := s.ClientStream.RecvMsg(m)
+	if r, ok := m.(*pb.WatchResponse); ok && err == nil && r.Created {
+		s.created.Store(max(s.created.Load(), r.Header.GetRevision()))
+	}
+	return err
 }
 
 // responses returns the responses of all watches in the order of their arrival.
