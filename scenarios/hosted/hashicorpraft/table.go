@@ -21,7 +21,9 @@ const (
 	markInstalled    = "snapshot-installed"
 	markReconfigures = "reconfigures"
 	markTruncated    = "log-truncated"
-	markDiskError    = "continues-after-disk-error"
+	markSyncError    = "continues-after-sync-error"
+	markAbstains     = "does-not-campaign"
+	markRejects      = "rejects-older-log"
 )
 
 var server = programs.Program{
@@ -34,7 +36,10 @@ var server = programs.Program{
 		Applied: `applied (\d+): (.*)`, Show: `failed to contact quorum|updating configuration`,
 		Marks: map[string]string{
 			markInstalled: `Installed remote snapshot`, markReconfigures: `updating configuration`,
-			markTruncated: `clearing log suffix`, markDiskError: `\[ERROR\].*input/output error`,
+			markTruncated: `clearing log suffix`, markAbstains: `not triggering a leader election`,
+			markRejects: `vote request since our last (term|index) is greater`,
+			// The error of a write, unlike that of a sync, names the file.
+			markSyncError: `\[ERROR\].*error="([a-z ]+: )*input/output error`,
 		},
 	},
 }
@@ -83,10 +88,14 @@ func Table(reads string) (scenarios.Table, error) {
 	return table.WithKnown(known...), nil
 }
 
+const unreported = "a bug of the libraries with no public report that we know of"
+
 // known lists the violations that the libraries in go.mod cause with any state machine.
 var known = []scenarios.KnownFinding{
-	{ID: "panic:bbolt.(*Cursor).search", Marks: []string{markDiskError},
-		Reason: "a bug of the libraries with no public report that we know of"},
+	{ID: "panic:bbolt.(*Cursor).search", Detail: "invalid page type", Marks: []string{markSyncError},
+		Reason: unreported},
+	{ID: "liveness-leader", Detail: "stuck", Marks: []string{markReconfigures, markAbstains, markRejects},
+		Reason: unreported},
 }
 
 // availability returns the promises for the settings of a run. A leader may lose its role without a fault if its lease,
