@@ -207,6 +207,7 @@ var exceptions = []exception{
 	{"scenarios/programs/serve.go", ruleImport, "context", "runs inside a simulated program"},
 	{"scenarios/programs/serve.go", ruleImport, "log", "runs inside a simulated program"},
 	{"scenarios/programs/serve.go", ruleGoroutine, "go statement", "runs inside a simulated program"},
+	{"scenarios/hosted/etcd/client/watch.go", ruleParameters, "6 parameters", "gRPC defines this signature"},
 	{"scenarios/harness/", ruleImport, "math/rand/v2", "a source of random numbers with a seed that the run draws"},
 	{"scenarios/internal/pool/", ruleImport, "context", "a search can be interrupted; a run cannot"},
 	{"scenarios/internal/pool/", ruleImport, "runtime", "a search uses every processor; a run is one goroutine"},
