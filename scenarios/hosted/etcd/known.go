@@ -40,6 +40,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 		add(skippedRead, markTxnRead, 0, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
 		for _, servers := range []int{3, 5} { // the revision of a single member can only rise by it
 			add(skippedRead, markTxnRead, servers, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder)
+			// A watch on a member that has diverged shows the revisions of that member.
+			add(skippedRead, markTxnRead, servers, kvspec.WatchAtomic, kvspec.WatchFaithful)
 		}
 	}
 	return all
