@@ -35,6 +35,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Marks: []string{markNoPrevious},
+			Reason: unreported},
+		scenarios.KnownFinding{ID: kvspec.WatchBookmarkable, Detail: "is left out", Marks: []string{markEarlyProgress},
 			Reason: unreported})
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
 		add(skippedRead, markTxnRead, 0, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)

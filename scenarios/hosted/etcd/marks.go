@@ -34,4 +34,6 @@ const (
 	markTxnRead = "txn-read-failed"
 	// markNoPrevious is a response without previous values that is not newer than the latest creation of a watch.
 	markNoPrevious = "no-previous-values"
+	// markEarlyProgress is a progress notification that follows the creation of a watch, and is not newer than it.
+	markEarlyProgress = "early-progress"
 )

@@ -50,7 +50,8 @@ func (w workload) clients() programs.Clients {
 	client := programs.Program{
 		Package: "hosted/etcd/client", Args: []string{"-moves-until", w.movesUntil.String()},
 		Log: programs.Log{Show: `member n\d+ is`, Marks: map[string]string{
-			markTxnRead: `bad revision: txn .* rev `, markNoPrevious: `response without previous values`}},
+			markTxnRead: `bad revision: txn .* rev `, markNoPrevious: `response without previous values`,
+			markEarlyProgress: `right after the creation`}},
 	}
 	return programs.ClientFor(client, func(r *scenarios.Run) service {
 		return service{

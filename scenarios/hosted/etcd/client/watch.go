@@ -40,7 +40,13 @@ func (c *client) follow(member string, op *kvapi.Op) (again bool) {
 	server, _ := sim.ParseNodeID(member)
 	watch := c.member(member).Watch(context.Background(), op.Span.Key, append(options(op),
 		clientv3.WithCreatedNotify())...)
+	var last clientv3.WatchResponse
 	for r := range watch {
+		if last.Created && r.IsProgressNotify() && r.Header.Revision <= last.Header.GetRevision() &&
+			r.Header.Revision >= int64(op.Revision) {
+			log.Print("progress notification right after the creation: ", op)
+		}
+		last = r
 		switch {
 		case errors.Is(r.Err(), errLearner):
 			return true
