@@ -73,8 +73,13 @@ func describeServers(v liveView, adapt Adapter) string {
 			continue
 		}
 		reign, leads := r.Reign()
-		if l, plain := r.(logless); plain && l.Leader == sim.Leader(leaderless{}) {
+		l, plain := r.(logless)
+		if plain && l.Leader == sim.Leader(leaderless{}) {
 			fmt.Fprintf(&b, "%s runs", n)
+			continue
+		}
+		if _, program := l.Leader.(sim.External); program && !leads { // its output shows only the reigns that it leads
+			fmt.Fprintf(&b, "%s does not lead", n)
 			continue
 		}
 		role := "is in"
@@ -82,7 +87,7 @@ func describeServers(v liveView, adapt Adapter) string {
 			role = "leads"
 		}
 		fmt.Fprintf(&b, "%s %s reign %d", n, role, reign)
-		if _, plain := r.(logless); !plain {
+		if !plain {
 			fmt.Fprintf(&b, ", log to %d, committed %d, applied %d",
 				r.LastPosition(), r.CommittedPosition(), r.AppliedPosition())
 		}

@@ -476,3 +476,16 @@ func TestLivenessNeedsAWrite(t *testing.T) {
 		t.Errorf("a write that waits: %v", v.found)
 	}
 }
+
+// program is an external machine with the role of an actor.
+type program struct {
+	sim.External
+	sim.Leader
+}
+
+func TestProgramsThatDoNotLeadHaveNoKnownReign(t *testing.T) {
+	got := describeServers(newLiving(t), func(m sim.Machine) Replica { return logless{program{Leader: m.(*actor)}} })
+	if want := "n1 leads reign 1; n2 does not lead; "; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want the prefix %q", got, want)
+	}
+}
