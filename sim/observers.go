@@ -61,7 +61,7 @@ const maxSubscribers = 32
 
 // audience holds the subscriptions of the observers.
 type audience struct {
-	// current is the index of the observer that is running.
+	// current is the index of the observer that is running. Between events it is at least maxSubscribers.
 	current uint
 	// waiting holds the observers that see the first step at or after due.
 	due     Time
@@ -73,7 +73,7 @@ type audience struct {
 
 // reset subscribes the given number of observers to all topics.
 func (a *audience) reset(observers int) {
-	*a = audience{due: Never}
+	*a = audience{current: maxSubscribers, due: Never}
 	for i := range min(observers, maxSubscribers) {
 		a.set(uint(i), AllTopics)
 	}
@@ -86,6 +86,8 @@ func (a *audience) set(observer uint, t Topics) {
 	a.topics[observer] = t
 }
 
+// subscribe is the slow path of Subscribe, which stays small enough to be inlined only if this is not.
+//
 //go:noinline
 func (v View) subscribe(o Observer, t Topics) {
 	w := v.w

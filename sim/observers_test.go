@@ -73,3 +73,12 @@ func TestSubscriptions(t *testing.T) {
 		}
 	}
 }
+
+func TestRevisitsOutsideOfAnObserverHaveNoEffect(t *testing.T) {
+	w := NewWorld(Config{Servers: 1, NewServer: func(NodeID) Machine { return metronome{} }, Chooser: NewSeeded(1),
+		Limit: Time(time.Second), Faults: []Planned{{When: Trigger{After: 5}, Do: acting(func(Faults) {})}}})
+	w.View().RevisitAt(0)
+	if r := w.Run(); r.Violation != nil {
+		t.Error(r.Violation)
+	}
+}
