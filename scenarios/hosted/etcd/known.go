@@ -44,6 +44,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 			add(skippedRead, markTxnRead, servers, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder)
 			// A watch on a member that has diverged shows the revisions of that member.
 			add(skippedRead, markTxnRead, servers, kvspec.WatchAtomic, kvspec.WatchFaithful)
+			all = append(all, scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "was not there before",
+				Servers: servers, Marks: []string{markTxnRead}, Reason: skippedRead})
 		}
 	}
 	return all
