@@ -99,10 +99,25 @@ func Pick[T Settable](r *Run, name string, usual T, others ...T) T {
 // Vary is [Pick] for a setting that a system has gained after cases of its runs were saved: in a case that does not
 // have the setting, it has its usual value, and the case stays valid.
 func Vary[T Settable](r *Run, name string, usual T, others ...T) T {
-	if r.replays && !slices.ContainsFunc(r.given, func(s Setting) bool { return s.Name == name }) {
+	if r.predates(name) {
 		return Pick(r, name, usual)
 	}
 	return Pick(r, name, usual, others...)
+}
+
+// Version returns the version of a model whose mistakes were corrected after cases were saved. It is 1 in a case that
+// does not have the setting. Unlike with [Vary], neither a new run nor the shrinker ever chooses an old version, in
+// which a correct system could fail. It is exported for schism's own packages only.
+func Version(r *Run, name string, latest int) int {
+	if r.predates(name) {
+		return Pick(r, name, 1)
+	}
+	return Pick(r, name, latest, latest) // a setting without alternatives would not be saved
+}
+
+// predates reports whether the run is that of a case without the given setting.
+func (r *Run) predates(setting string) bool {
+	return r.replays && !slices.ContainsFunc(r.given, func(s Setting) bool { return s.Name == setting })
 }
 
 // Setting returns the value of a setting that the run has drawn already, as stories print it, or "".

@@ -10,22 +10,49 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/volume"
 )
+
+// hostVersion is the version of the simulated host. Version 1 differs from Linux in ways that a correct program can
+// notice, and serves only the cases that were saved with it.
+const hostVersion = 2
+
+// behaviour is a setting that selects one of several behaviours of Linux or Go. Its name has a dot, so that it cannot
+// collide with a setting of the user.
+type behaviour struct {
+	name string
+	// values begins with the mildest behaviour, which is also that of a case without the setting.
+	values []string
+	// set applies the value with the index i.
+	set func(r *node.Run, i int)
+}
+
+// behaviours must only grow at its end; see [harness.Pick].
+var behaviours = []behaviour{
+	{"go.scheduler", []string{"uniform", "newest", "pct"}, func(r *node.Run, i int) { r.Policy = wire.Policy(i) }},
+	{"disk.names", []string{"any-sync", "ext4", "xfs"}, func(r *node.Run, i int) { r.Disk.Names = volume.Names(i) }},
+	{"disk.failed-sync", []string{"dropped", "cached"}, func(r *node.Run, i int) { r.Disk.CachesFailed = i > 0 }},
+	{"disk.lost-append", []string{"short", "zeros"}, func(r *node.Run, i int) { r.Disk.Zeros = i > 0 }},
+	{"disk.listing", []string{"sorted", "hashed"}, func(r *node.Run, i int) { r.HashedListing = i > 0 }},
+	{"net.reads", []string{"separate", "merged"}, func(r *node.Run, i int) { r.MergedReads = i > 0 }},
+}
 
 // settings holds the values from which each run draws, the simplest first.
 type settings struct {
 	yield, split []int
 	lag          []time.Duration
 	strictSync   []bool
-	own          map[string][]string
+	// behaviours holds the behaviours that the user has restricted, and own the user's settings.
+	behaviours, own map[string][]string
 }
 
 func parseSettings(given map[string][]string) (*settings, error) {
 	s := &settings{
 		yield: []int{0, 16, 3}, split: []int{0, 4},
 		lag:        []time.Duration{0, 5 * time.Millisecond, 100 * time.Millisecond},
-		strictSync: []bool{false}, own: map[string][]string{},
+		strictSync: []bool{false}, behaviours: map[string][]string{}, own: map[string][]string{},
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		var err error
@@ -40,6 +67,8 @@ func parseSettings(given map[string][]string) (*settings, error) {
 			s.lag, err = parseAll(values, time.ParseDuration)
 		case name == "strict-sync":
 			s.strictSync, err = parseAll(values, strconv.ParseBool)
+		case strings.Contains(name, "."):
+			s.behaviours[name], err = slices.Clone(values), checkBehaviour(name, values)
 		case slices.Contains(placeholders, name) || !isWord(name):
 			err = fmt.Errorf("want a name of lowercase letters, digits and dashes, other than %v", placeholders)
 		default:
@@ -50,6 +79,22 @@ func parseSettings(given map[string][]string) (*settings, error) {
 		}
 	}
 	return s, nil
+}
+
+func checkBehaviour(name string, values []string) error {
+	var names []string
+	for _, b := range behaviours {
+		if names = append(names, b.name); b.name != name {
+			continue
+		}
+		for _, value := range values {
+			if !slices.Contains(b.values, value) {
+				return fmt.Errorf("want one of %s, not %q", strings.Join(b.values, ", "), value)
+			}
+		}
+		return nil
+	}
+	return fmt.Errorf("want a name without a dot, or one of %s", strings.Join(names, ", "))
 }
 
 func isWord(name string) bool { return regexp.MustCompile("^" + word + "$").MatchString(name) }
@@ -73,11 +118,19 @@ func parseAll[T any](texts []string, parse func(string) (T, error)) (values []T,
 func (s *settings) draw(r *harness.Run) (*node.Run, map[string]string) {
 	run := &node.Run{
 		Run: r, Yield: max(0, pick(r, "yield", s.yield)), Split: max(0, pick(r, "split", s.split)),
-		Lag: max(0, pick(r, "lag", s.lag)), StrictSync: pick(r, "strict-sync", s.strictSync),
+		Lag: max(0, pick(r, "lag", s.lag)), Disk: volume.Rules{Strict: pick(r, "strict-sync", s.strictSync)},
 	}
 	own := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(s.own)) {
 		own[name] = pick(r, name, s.own[name])
+	}
+	run.Legacy = harness.Version(r, "host.version", hostVersion) < hostVersion
+	for _, b := range behaviours {
+		values, restricted := s.behaviours[b.name]
+		if !restricted {
+			values = b.values
+		}
+		b.set(run, slices.Index(b.values, pick(r, b.name, values)))
 	}
 	return run, own
 }

@@ -43,7 +43,13 @@ type Run struct {
 	// One in Yield scheduling points passes the turn, and one in Split writes to a connection is cut in two; 0 is none.
 	Yield, Split int
 	Lag          time.Duration
-	StrictSync   bool
+	Policy       wire.Policy
+	Disk         volume.Rules
+	// HashedListing lists directories in an order that depends on the node. MergedReads lets several writes to a
+	// connection arrive in one read.
+	HashedListing, MergedReads bool
+	// Legacy selects version 1 of the host, for the cases that were saved with it.
+	Legacy bool
 	// Log, if not nil, gets the logs of all nodes.
 	Log io.Writer
 
@@ -174,8 +180,7 @@ func flag(b bool) int64 {
 func (p *process) start(args []string) {
 	program, chooser := p.program, p.host.Chooser()
 	if p.volume, _ = p.host.Volume().(*volume.Volume); p.volume == nil {
-		p.volume = volume.New(volume.Config{Node: p.id, Chooser: chooser, Files: program.Files,
-			Strict: p.run.StrictSync})
+		p.volume = volume.New(volume.Config{Node: p.id, Chooser: chooser, Files: program.Files, Rules: p.run.Disk})
 		p.host.Mount(p.volume)
 	}
 	for _, l := range p.volume.Losses {
@@ -187,6 +192,7 @@ func (p *process) start(args []string) {
 	life := p.host.View().Incarnation(p.id)
 	seed := sim.Digest(chooser.Span(p.key(decideSeed), 0, math.MaxInt64)).Mix(uint64(p.id)).Mix(uint64(life))
 	p.phase = int64(seed % 1000)
+	p.in.Add(wire.Record{Op: wire.Host, A: flag(p.run.Legacy), B: flag(p.run.HashedListing), C: int64(p.run.Policy)})
 	p.in.Add(wire.Record{Op: wire.Schedule, A: int64(seed), B: int64(p.run.Yield), C: int64(p.run.Lag)})
 	p.in.Add(wire.Record{Op: wire.Limits, A: program.Memory, B: program.LogSize, C: flag(program.AllowUnsupported)})
 	for _, arg := range args {

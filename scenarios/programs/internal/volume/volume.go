@@ -26,9 +26,18 @@ type Config struct {
 	Node    sim.NodeID
 	Chooser sim.Chooser
 	// Files maps the clean absolute paths of the initial files to their content. A directory has a slash at its end.
-	Files  map[string]string
-	Strict bool
+	Files map[string]string
+	Rules
 }
+
+// Rules selects the behaviour of the file system.
+type Rules struct {
+	Names                       Names
+	Strict, CachesFailed, Zeros bool
+}
+
+// Names is a rule for the changes of names that a sync covers.
+type Names uint8
 
 // Volume implements [sim.Volume].
 type Volume struct {

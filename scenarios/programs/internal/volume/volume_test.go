@@ -16,7 +16,7 @@ import (
 // It returns the files that a new process finds.
 func play(script string, strict bool, seed uint64) string {
 	const half = fstree.SectorSize / 2
-	v := New(Config{Chooser: sim.NewSeeded(seed), Strict: strict,
+	v := New(Config{Chooser: sim.NewSeeded(seed), Rules: Rules{Strict: strict},
 		Files: map[string]string{"/a": "", "/b": "", "/d/": ""}})
 	inodes := map[string]int64{".": fstree.Root, "a": 2, "b": 3, "d": 4}
 	var profile sim.DiskProfile

@@ -26,6 +26,8 @@ type fileSystem struct {
 	files       []*file
 	lockWaiters queue
 	syncs       []*pendingSync
+	// hashedListing lists directories by the hashes of their names, and not sorted.
+	hashedListing bool
 
 	writeErrorPPM, capacity int64
 	diskRandom              *rand.Rand

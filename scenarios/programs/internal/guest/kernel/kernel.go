@@ -54,6 +54,9 @@ type Kernel struct {
 	out      wire.Frame
 	fds      []*descriptor
 	mappings []mapping
+	// legacy selects version 1 of the host, for the cases that were saved with it. It turns off those corrections that
+	// would change the run of an ordinary program.
+	legacy bool
 
 	process
 	scheduler
@@ -92,6 +95,8 @@ func (k *Kernel) handle(r wire.Record) {
 		k.now, k.controls.wall = r.A, r.B
 	case wire.Limits:
 		k.controls.memory, k.logLimit, k.tolerant = r.A, r.B, r.C != 0
+	case wire.Host:
+		k.legacy, k.hashedListing = r.A != 0, r.B != 0
 	case wire.Schedule:
 		stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(uint64(r.A), n)) }
 		k.entropy, k.lagRandom, k.diskRandom = stream(1), stream(2), stream(3)

@@ -55,6 +55,20 @@ const (
 	Resize    // B size, C time
 	BadSector // B sector
 	Sync      // answered by Synced
+
+	// The numbers of the kinds above are part of the digests of saved cases, so new kinds follow here.
+
+	Host // from the world: A 1 for version 1 of the host, B 1 if directories are listed by hashes, C Policy
+)
+
+// Policy is the rule by which the scheduler chooses among the goroutines that can run.
+type Policy uint32
+
+// The policies of the scheduler.
+const (
+	Uniform    Policy = iota // each has the same chance
+	Newest                   // mostly the one that became ready last, as in Go's own scheduler
+	Priorities               // the one with the highest random priority (PCT)
 )
 
 // The causes in an Exit record, with the meaning of its number.
