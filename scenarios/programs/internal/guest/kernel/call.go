@@ -61,8 +61,28 @@ func (c *Call) text(i int) string {
 	return string(unsafe.Slice(p, n))
 }
 
+// argument is one argument of a [Call].
+type argument struct {
+	word   uintptr
+	moving unsafe.Pointer
+}
+
+func number(n uintptr) argument         { return argument{word: n} }
+func (c *Call) argument(i int) argument { return argument{c.arg[i], c.moving[i]} }
+
+// become turns c into an equivalent call. Its remaining arguments are 0.
+func (c *Call) become(trap uintptr, args ...argument) {
+	*c = Call{trap: trap}
+	for i, a := range args {
+		c.arg[i], c.moving[i] = a.word, a.moving
+	}
+}
+
 // Call performs a system call. It may block the calling goroutine.
 func (k *Kernel) Call(c *Call) (uintptr, syscall.Errno) {
+	if c.modernize(); c.trap == syscall.SYS_ACCEPT {
+		c.become(syscall.SYS_ACCEPT4, c.argument(0), c.argument(1), c.argument(2))
+	}
 	n, err := k.dispatch(c)
 	if err != 0 {
 		n = -1

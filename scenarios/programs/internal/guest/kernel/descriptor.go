@@ -71,6 +71,9 @@ func (k *Kernel) duplicate(d *description, fd uintptr) (int, errno) {
 func (k *Kernel) close(fd uintptr) {
 	if d := k.descriptor(fd); d != nil {
 		k.fds[fd] = nil
+		if f, ok := d.object.(*file); ok {
+			k.dropLocks(holder{inode: f.inode})
+		}
 		if d.refs--; d.refs == 0 {
 			d.close(k)
 		}
@@ -155,10 +158,7 @@ func (k *Kernel) block(d *descriptor, direction int, err errno) bool {
 }
 
 func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
-	const (
-		settable                          = syscall.O_APPEND | syscall.O_NONBLOCK
-		ofdGetLock, ofdLock, ofdLockAwait = 36, 37, 38
-	)
+	const settable = syscall.O_APPEND | syscall.O_NONBLOCK
 	switch c.arg[1] {
 	case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC:
 		return k.duplicate(d.description, c.arg[2])
@@ -167,16 +167,12 @@ func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
 	case syscall.F_SETFL:
 		d.flags = d.flags&^settable | c.arg[2]&settable
 	case syscall.F_GETFD, syscall.F_SETFD, syscall.F_SETPIPE_SZ:
-	case syscall.F_SETLK, syscall.F_SETLKW: // these locks exclude other processes only
-	case syscall.F_GETLK, ofdGetLock:
-		pointer[syscall.Flock_t](c, 2).Type = syscall.F_UNLCK
-	case ofdLock, ofdLockAwait:
-		l := pointer[syscall.Flock_t](c, 2)
+	case syscall.F_GETLK, syscall.F_SETLK, syscall.F_SETLKW, ofdGetLock, ofdSetLock, ofdSetLockWait:
 		f, ok := d.object.(*file)
-		if !ok || l.Start != 0 || l.Len != 0 {
-			return 0, k.unsupported(c, "a lock on a part of a file")
+		if !ok {
+			return 0, k.unsupported(c, "a lock on a socket, a pipe or a device")
 		}
-		return 0, k.lock(f, l.Type, c.arg[1] == ofdLockAwait)
+		return 0, k.lockCommand(f, c.arg[1], pointer[syscall.Flock_t](c, 2))
 	default:
 		return 0, k.unsupported(c, "this command")
 	}

@@ -24,6 +24,7 @@ type fileSystem struct {
 	cwd         *fstree.Inode
 	umask       uintptr
 	files       []*file
+	locks       []lock
 	lockWaiters queue
 	syncs       []*pendingSync
 	// hashedListing lists directories by the hashes of their names, and not sorted.

@@ -3,7 +3,9 @@
 package kernel
 
 import (
+	"fmt"
 	"hash/crc32"
+	"math"
 	"slices"
 	"strings"
 	"syscall"
@@ -23,6 +25,45 @@ func TestFilesBehaveAsOnLinux(t *testing.T) {
 		syscall.EINVAL, syscall.EPERM, syscall.EAGAIN)
 }
 
+func TestLocksBehaveAsOnLinux(t *testing.T) {
+	compare(t, func(s *system) {
+		for range 100 {
+			s.lockCall(s.slot())
+		}
+	}, syscall.EAGAIN, syscall.EBADF, syscall.EINVAL, syscall.EOVERFLOW)
+}
+
+// bytesOf returns the memory of *p.
+func bytesOf[T any](p *T) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(p)), unsafe.Sizeof(*p)) }
+
+func (s *system) lockCall(fd slot) {
+	l := &syscall.Flock_t{Type: int16(s.IntN(3)), Whence: int16(s.IntN(3)),
+		Start: s.Int64N(12) - 1, Len: s.Int64N(9) - 3}
+	switch n := s.IntN(16); {
+	case n == 0 || s.fds[fd] < 0:
+		mode := oneOf(s, syscall.O_RDWR, syscall.O_RDWR, syscall.O_RDONLY, syscall.O_WRONLY) | syscall.O_CREAT
+		s.keep(fd, s.call("open", syscall.SYS_OPENAT, cwd, oneOf(s, "a", "a", "a", "b"), mode, 0o666))
+	case n == 1:
+		s.keep(s.slot(), s.call("dup", syscall.SYS_DUP, fd))
+	case n == 2:
+		s.call("write", syscall.SYS_WRITE, fd, "", 1)
+	case n == 3:
+		s.call("flock", syscall.SYS_FLOCK, fd,
+			oneOf(s, syscall.LOCK_SH, syscall.LOCK_EX, syscall.LOCK_UN)|syscall.LOCK_NB)
+	case n < 10:
+		if s.IntN(30) == 0 {
+			l.Len = math.MaxInt64
+		}
+		s.call(fmt.Sprint("lock ", *l), syscall.SYS_FCNTL, fd, oneOf(s, syscall.F_SETLK, ofdSetLock), bytesOf(l))
+	default: // of several conflicts Linux may report any, but a write lock on one byte is the only one
+		l.Type, l.Len = int16(s.IntN(2)), 1
+		s.call(fmt.Sprint("query ", *l), syscall.SYS_FCNTL, fd, oneOf(s, syscall.F_GETLK, ofdGetLock), bytesOf(l))
+		if s.note("type %d", l.Type); l.Type != syscall.F_RDLCK {
+			s.note("from %d, %d bytes, POSIX %t", l.Start, l.Len, l.Pid > 0)
+		}
+	}
+}
+
 // path never leads out of the working directory.
 func (s *system) path() string {
 	return oneOf(s, "", "", "", "", "./", "a/", "b/", "a//b/") + oneOf(s, "a", "b", "c", "d") +
@@ -30,7 +71,6 @@ func (s *system) path() string {
 }
 
 func (s *system) pathCall() {
-	const removeDirectory = 0x200
 	b := make([]byte, 256)
 	switch s.IntN(14) {
 	case 0, 1, 2, 3:
@@ -43,7 +83,7 @@ func (s *system) pathCall() {
 	case 4:
 		s.call("mkdir", syscall.SYS_MKDIRAT, oneOf[any](s, cwd, cwd, s.slot()), s.path(), 0o777)
 	case 5, 6:
-		s.call("unlink", syscall.SYS_UNLINKAT, cwd, s.path(), oneOf(s, 0, removeDirectory))
+		s.call("unlink", syscall.SYS_UNLINKAT, cwd, s.path(), oneOf(s, 0, atRemoveDirectory))
 	case 7, 8:
 		if from, to := s.path(), s.path(); strings.HasSuffix(from, "/") || strings.HasSuffix(to, "/") {
 			n, _ := s.raw(syscall.SYS_RENAMEAT, cwd, from, cwd, to) // two errors may apply, and POSIX allows either

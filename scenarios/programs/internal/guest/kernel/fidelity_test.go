@@ -75,7 +75,7 @@ func (s *system) raw(trap uintptr, args ...any) (int, errno) {
 func (s *system) call(name string, trap uintptr, args ...any) int {
 	n, err := s.raw(trap, args...)
 	shown := n
-	if trap == syscall.SYS_OPENAT || trap == syscall.SYS_SOCKET || trap == syscall.SYS_ACCEPT4 ||
+	if name == "open" || trap == syscall.SYS_SOCKET || trap == syscall.SYS_ACCEPT4 ||
 		trap == syscall.SYS_DUP {
 		shown = min(n, 0)
 	}

@@ -18,8 +18,6 @@ type file struct {
 	offset int64
 	// listed is the last name that getdents has returned.
 	listed string
-	// lock is F_RDLCK, F_WRLCK or F_UNLCK.
-	lock int16
 }
 
 func (k *Kernel) open(c *Call) (int, errno) {
@@ -67,7 +65,7 @@ func (k *Kernel) open(c *Call) (int, errno) {
 	if err != 0 {
 		return 0, err
 	}
-	f := &file{inode: n, lock: syscall.F_UNLCK}
+	f := &file{inode: n}
 	f.description = description{object: f, flags: flags}
 	k.files = append(k.files, f)
 	return k.duplicate(&f.description, 0)
@@ -76,7 +74,8 @@ func (k *Kernel) open(c *Call) (int, errno) {
 func (f *file) close(k *Kernel) {
 	k.files = slices.DeleteFunc(k.files, func(other *file) bool { return other == f })
 	k.release(f.inode)
-	k.wake(&k.lockWaiters)
+	k.dropLocks(holder{f.inode, f, false})
+	k.dropLocks(holder{f.inode, f, true})
 }
 
 func (f *file) read(k *Kernel, b []byte) (int, errno)  { return f.readAt(k, b, &f.offset) }
@@ -172,13 +171,7 @@ func (f *file) call(k *Kernel, c *Call) (int, errno) {
 	case syscall.SYS_GETDENTS64:
 		return f.list(c.bytes(1))
 	case syscall.SYS_FLOCK:
-		kind := slices.Index([]uintptr{syscall.F_RDLCK: syscall.LOCK_SH, syscall.F_WRLCK: syscall.LOCK_EX,
-			syscall.F_UNLCK: syscall.LOCK_UN}, c.arg[1]&^syscall.LOCK_NB)
-		if kind < 0 {
-			return 0, syscall.EINVAL
-		}
-		k.lock(f, syscall.F_UNLCK, false) // flock gives up the old lock first
-		return 0, k.lock(f, int16(kind), c.arg[1]&syscall.LOCK_NB == 0)
+		return 0, k.flock(f, c.arg[1])
 	case syscall.SYS_FCHMOD:
 		k.setAttributes(f.inode, int64(c.arg[1]), f.inode.Modified)
 	case syscall.SYS_FCHDIR:
@@ -204,23 +197,6 @@ func (f *file) allocate(k *Kernel, mode uintptr, offset, size int64) errno {
 		return 0
 	}
 	return k.resize(f.inode, max(f.inode.Size, offset+size))
-}
-
-// lock sets the lock of f on its whole file.
-func (k *Kernel) lock(f *file, kind int16, wait bool) errno {
-	conflicts := func(other *file) bool {
-		return other != f && other.inode == f.inode && other.lock != syscall.F_UNLCK &&
-			(kind == syscall.F_WRLCK || other.lock == syscall.F_WRLCK)
-	}
-	for kind != syscall.F_UNLCK && slices.ContainsFunc(k.files, conflicts) {
-		if !wait {
-			return syscall.EAGAIN
-		}
-		k.wait(&k.lockWaiters)
-	}
-	f.lock = kind
-	k.wake(&k.lockWaiters)
-	return 0
 }
 
 // list fills b with the next entries of a directory, each a struct linux_dirent64.

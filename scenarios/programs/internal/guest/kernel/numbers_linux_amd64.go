@@ -6,9 +6,14 @@ import "syscall"
 const (
 	sysFstatat       = syscall.SYS_NEWFSTATAT
 	sysDup2          = syscall.SYS_DUP2
+	sysTime          = syscall.SYS_TIME
+	sysSyncfs        = 306
+	sysGetcpu        = 309
 	sysRenameat2     = 316
 	sysGetrandom     = 318
 	sysCopyFileRange = 326
+	sysPreadv2       = 327
+	sysPwritev2      = 328
 	sysStatx         = 332
 )
 

@@ -6,12 +6,20 @@ import "syscall"
 const (
 	sysFstatat       = syscall.SYS_FSTATAT
 	sysDup2          = 999 // arm64 has only dup3
+	sysTime          = 998 // and only clock_gettime
+	sysSyncfs        = 267
+	sysGetcpu        = 168
 	sysRenameat2     = 276
 	sysGetrandom     = 278
 	sysCopyFileRange = 285
+	sysPreadv2       = 286
+	sysPwritev2      = 287
 	sysStatx         = 291
 )
 
 const machineName = "aarch64"
 
 type linkCount = uint32
+
+// modernize does nothing, since arm64 has none of the older system calls.
+func (*Call) modernize() {}

@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	atCwd      = ^uintptr(99) // AT_FDCWD, -100
-	atNoFollow = 0x100
+	atCwd             = ^uintptr(99) // AT_FDCWD, -100
+	atNoFollow        = 0x100
+	atRemoveDirectory = 0x200
 
 	maxName     = 255
 	maxSymlinks = 40

@@ -162,6 +162,11 @@ func (k *Kernel) infoCall(c *Call) (int, errno) {
 			now = k.controls.wall
 		}
 		*pointer[syscall.Timespec](c, 1) = syscall.NsecToTimespec(now)
+	case sysTime:
+		if t := pointer[int64](c, 0); t != nil {
+			*t = k.controls.wall / second
+		}
+		return int(k.controls.wall / second), 0
 	case syscall.SYS_NANOSLEEP:
 		k.sleep(pointer[syscall.Timespec](c, 0).Nano())
 	default:
