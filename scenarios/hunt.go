@@ -45,7 +45,8 @@ type HuntOptions struct {
 	// scenario. An expected mutant, whose runs end at its first finding, belongs to one shard with all its seeds
 	// instead, and the reports of the other shards leave it out. So the shards add up to the unsharded hunt.
 	Shard Shard
-	// NoRepeat leaves out the repetition of the first run of each scenario. It is for small parts of a larger hunt.
+	// NoRepeat treats the first run of each scenario like any other, of which one in 50 is repeated. It is for small
+	// parts of a larger hunt.
 	NoRepeat bool
 }
 
@@ -72,8 +73,8 @@ func (o *HuntOptions) share(all []*Scenario) (own []*Scenario, seeds []Seeds) {
 
 // HuntAll runs every scenario with every seed until a run fails. Without o.ShareTime, the report does not depend on the
 // order in which the workers make the runs: it has the first failure by seed, then by the order of the scenarios. A run
-// that matches Scenario.Known is no failure. The first run of each scenario is made twice; if the two differ, the
-// scenario fails as [NotDeterministic].
+// that matches Scenario.Known is no failure. The first of o.Seeds, and one in 50 of the others, is run twice; if the
+// two runs differ, the scenario fails as [NotDeterministic].
 func HuntAll(ctx context.Context, all []*Scenario, o HuntOptions) *HuntReport {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -199,10 +200,10 @@ func (h *hunt) work(ctx context.Context, worker int) {
 		}
 		seed := h.seeds[job%len(h.scenarios)].At(job / len(h.scenarios))
 		start := time.Now()
-		first := job < len(h.scenarios) && !h.o.NoRepeat
-		o := harness.Options{Coverage: h.o.Coverage, NoDigest: !first} // only the first run of a scenario is compared
+		twice := seed == h.o.Seeds.First && !h.o.NoRepeat || repeats(runner.Scenario, seed)
+		o := harness.Options{Coverage: h.o.Coverage, NoDigest: !twice}
 		r, same := runner.Run(seed, o), true
-		if first {
+		if twice {
 			r, same = runAgain(runner, r, o)
 		}
 		h.add(worker, r, same, time.Since(start))
@@ -219,11 +220,11 @@ func runAgain(runner *harness.Runner, r *harness.Report, o harness.Options) (aga
 // add adds the report of the job that a worker has done. The parameter same is false if the run was repeated and the
 // two runs differ.
 func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration) {
-	f := h.findingOf(r)
+	f := findingOf(r, h.o.ExpectMutants)
 	if !same {
 		f = &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
 	}
-	sum := summaryOf(r, f)
+	sum := summaryOf(r, r.Seed, f)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	job := h.running[worker]
@@ -252,7 +253,7 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 }
 
 // findingOf returns the finding for a run with a violation or without a verdict, nil for a valid run.
-func (h *hunt) findingOf(r *harness.Report) *Finding {
+func findingOf(r *harness.Report, expectMutants bool) *Finding {
 	f := &Finding{Scenario: r.Scenario.Name, Seed: r.Seed}
 	switch r.Verdict {
 	case checker.Valid:
@@ -261,7 +262,7 @@ func (h *hunt) findingOf(r *harness.Report) *Finding {
 		f.ID = harness.UnknownID
 	default:
 		f.ID = r.Violations[0].ID
-		f.Expected = h.o.ExpectMutants && r.Scenario.Mutant() && r.Scenario.Found(r)
+		f.Expected = expectMutants && r.Scenario.Mutant() && r.Scenario.Found(r)
 		if r.Known != nil && !f.Expected {
 			return knownFinding(r)
 		}

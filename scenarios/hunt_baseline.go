@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/scenarios/internal/testconfig"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -96,17 +95,4 @@ func (r *HuntReport) Slow() (slow []ObligationTally) {
 		slow = append(slow, r.Tallies[i].Slow()...)
 	}
 	return slow
-}
-
-// countObligations adds the valid run r to the statistics of the test. They need independent runs, so it skips cases
-// that a search has drawn, and repetitions of a slow seed.
-func (h *testHunt) countObligations(trial testconfig.Trial, r *Report) {
-	if trial.Drawn || trial.Unreported || slices.Contains(h.slow, trial.Seed) {
-		return
-	}
-	if slices.ContainsFunc(r.Obligations, func(o checker.Obligations) bool { return o.Missed > 0 }) {
-		h.slow = append(h.slow, trial.Seed)
-	}
-	h.tally.Scenario = h.s
-	h.tally.Obligations = addObligations(h.tally.Obligations, obligationsOf(r, trial.Seed))
 }

@@ -103,8 +103,9 @@ func (r *HuntReport) conclude(s *Scenario, sum *HuntSummary, o MergeOptions) {
 	default:
 		r.Pending = append(r.Pending, s.Name)
 	}
+	endedEarly := o.Interrupted || o.Stopped || t.Mutants > 0
 	for _, m := range s.Want {
-		if !slices.Contains(sum.Reached, m) && (!o.Interrupted && !o.Stopped || t.Runs >= enoughRuns) {
+		if !slices.Contains(sum.Reached, m) && (!endedEarly || t.Runs >= enoughRuns) {
 			r.Unreached = append(r.Unreached, s.Name+": "+m)
 		}
 	}

@@ -39,9 +39,9 @@ type FindingGroup struct {
 	Runs   int     `json:"runs"`
 }
 
-// summaryOf returns the summary of one run with its finding, which is nil if the run is valid.
-func summaryOf(r *Report, finding *Finding) *HuntSummary {
-	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: r.Seed, Events: r.Events, Virtual: r.Virtual,
+// summaryOf returns the summary of one run, which the given seed repeats. Its finding is nil if the run is valid.
+func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
+	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
 		Operations: operationsOf(r), Faults: firingOf(r)}
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
@@ -54,7 +54,7 @@ func summaryOf(r *Report, finding *Finding) *HuntSummary {
 	if finding != nil {
 		s.Groups = []FindingGroup{{Best: *finding, Events: r.Events, Runs: 1}}
 	} else {
-		s.Used, s.Obligations = r.Used, obligationsOf(r, r.Seed)
+		s.Used, s.Obligations = r.Used, obligationsOf(r, seed)
 	}
 	return s
 }

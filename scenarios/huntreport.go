@@ -51,7 +51,7 @@ type HuntReport struct {
 	// had fewer runs. If the hunt was interrupted, Missed is empty.
 	Missed, Pending []string
 	// Unreached lists the marks in Scenario.Want that no run of the scenario reached, as "scenario: mark". A scenario
-	// is left out if the hunt ended early and it had fewer than 200 runs.
+	// with fewer than 200 runs is left out if the hunt ended early, or if its mutant was found.
 	Unreached []string
 	// Interrupted is set if the context or the time bound ended the hunt early.
 	Interrupted bool

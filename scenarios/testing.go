@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -47,14 +48,11 @@ type testHunt struct {
 	s *Scenario
 
 	runner *Runner
-	// runs is the number of runs so far, and reached holds their marks.
-	runs    int
-	reached map[string]bool
-	// tally counts the obligations of the runs, and slow holds the seeds of those with a miss.
-	tally Tally
-	slow  []uint64
-	notes huntNotes
-	ops   Operations
+	// sum adds up the runs so far, and known lists those that match a [KnownFinding].
+	sum   HuntSummary
+	known []Finding
+	// complete is set once each of Seeds has been run, with the scenario's own faults and workload.
+	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
 }
@@ -65,14 +63,13 @@ const (
 	leastTestSeeds   = 5
 	// enoughSeeds is the number of seeds after which every mark must have been reached.
 	enoughSeeds = 30
-	// One run in repeatEvery is made twice, to check that the system is deterministic.
-	repeatEvery = 50
 )
 
 // Hunt is a property test: it runs s with one seed after the other. The first run that is not valid fails the test.
 // Hunt then shrinks the run, saves it as a case in a file, and prints the causes of the failure with commands to
-// repeat it. If there were 30 seeds or more, Hunt also fails if no run has reached one of the marks in s.Want. One run
-// in 50 is made twice; if the two differ, Hunt fails with the first event that does.
+// repeat it. If there were 30 seeds or more, Hunt also fails if no run has reached one of the marks in s.Want. The
+// first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the two runs differ, Hunt fails with the
+// first event that does.
 //
 // Runs that match s.Known do not fail the test. Hunt logs them, and the faults that never fired.
 //
@@ -92,7 +89,7 @@ const (
 // The case in SCHISM_CASE is checked as by [Replay]. If it belongs to another scenario, the test is skipped.
 func Hunt(t TB, s *Scenario, options ...Option) {
 	t.Helper()
-	h := &testHunt{t: t, s: s, runner: NewRunner(s), reached: make(map[string]bool)}
+	h := &testHunt{t: t, s: s, runner: NewRunner(s)}
 	h.Package = testconfig.CallingPackage()
 	h.Seeds = Seeds{First: 1, Last: uint64(cost.Runs(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)
@@ -127,7 +124,7 @@ func (h *testHunt) configure(options []Option) {
 	}
 }
 
-// runSeeds runs one seed after the other. Then it checks that every mark was reached.
+// runSeeds runs one seed after the other.
 func (h *testHunt) runSeeds() {
 	h.t.Helper()
 	start := time.Now()
@@ -144,41 +141,55 @@ func (h *testHunt) runSeeds() {
 			return
 		}
 	}
-	for _, mark := range h.s.Want {
-		if !h.reached[mark] && h.runs >= enoughSeeds && h.CaseOf == nil {
-			h.t.Errorf("none of %d runs reached the mark %s", h.runs, mark)
-		}
-	}
+	h.complete = h.CaseOf == nil
 }
 
 // try makes one run. If the run fails the test, try returns a short error and leaves the rest to conclude. It does not
 // use h.t, which a fuzz target must not do.
 func (h *testHunt) try(trial testconfig.Trial) error {
 	r, err := h.run(trial)
-	if err == nil && h.runs%repeatEvery == 0 {
+	if err == nil && h.repeats(trial) {
 		digest := r.Digest
 		if r, err = h.run(trial); err == nil && r.Digest != digest {
 			c := h.caseOf(trial)
 			err = &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
 		}
 	}
-	h.runs++
 	if err != nil {
 		h.report = err.Error
 		return err
 	}
-	h.ops.add(operationsOf(r))
-	if h.notes.add(r); r.Verdict != checker.Valid && r.Known == nil {
+	if f := h.count(trial, r); f != nil && !f.Known {
 		if !trial.Unreported {
 			h.report = func() string { return h.failure(trial, r) }
 		}
 		return errors.New(h.s.Name + ": " + r.ID())
 	}
-	h.countObligations(trial, r)
-	for _, m := range r.Reached {
-		h.reached[m.Mark] = true
-	}
 	return nil
+}
+
+// repeats reports whether the run of a trial is made twice. A drawn case has no seed that identifies it, so the number
+// of its run takes that place.
+func (h *testHunt) repeats(trial testconfig.Trial) bool {
+	seed := trial.Seed
+	if trial.Drawn {
+		seed = uint64(h.sum.Runs)
+	}
+	return h.sum.Runs == 0 || repeats(h.s, seed)
+}
+
+// count adds the run of a trial to the summary. It returns the finding of the run, nil if the run is valid.
+func (h *testHunt) count(trial testconfig.Trial, r *Report) *Finding {
+	f := findingOf(r, false)
+	if f != nil && f.Known {
+		h.known = append(h.known, *f)
+	}
+	sum := summaryOf(r, trial.Seed, f)
+	if trial.Drawn || trial.Unreported || trial.Duplicate {
+		sum.Obligations = nil // the comparison with their baseline needs independent runs
+	}
+	h.sum.Add(sum)
+	return f
 }
 
 // run makes the run of a trial.
@@ -200,19 +211,31 @@ func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
 	return DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
 }
 
-// conclude logs the notes, and fails the test if a run has failed, or if no operation has succeeded.
+// conclude logs the known findings and the faults that never fired. It fails the test if a run has failed, no operation
+// has succeeded, a mark was not reached, or too many runs were slow.
 func (h *testHunt) conclude() {
 	h.t.Helper()
-	h.notes.log(h.t)
+	r := reportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Findings: h.known})
+	for _, line := range r.KnownSummary() {
+		logf(h.t, "%s", line)
+	}
+	for _, faults := range r.NeverFired {
+		logf(h.t, "never fired: %s", faults)
+	}
+	for _, mark := range h.s.Want {
+		if h.complete && r.Runs >= enoughSeeds && !slices.Contains(h.sum.Reached, mark) {
+			h.t.Errorf("none of %d runs reached the mark %s", r.Runs, mark)
+		}
+	}
 	switch {
 	case h.report != nil:
 		h.t.Fatalf("\n%s", h.report())
-	case h.ops.noneSucceeded():
-		h.t.Fatalf("%s has no verdict: %v", h.s.Name, h.ops)
-	case h.ops.Called > 0:
-		logf(h.t, "%v", h.ops)
+	case r.Operations.noneSucceeded():
+		h.t.Fatalf("%s has no verdict: %v", h.s.Name, r.Operations)
+	case r.Operations.Called > 0:
+		logf(h.t, "%v", r.Operations)
 	}
-	for _, slow := range h.tally.Slow() {
+	for _, slow := range r.Slow() {
 		h.t.Errorf("%v", slow)
 	}
 }

@@ -37,7 +37,12 @@ func inPackage(pkg string, options []scenarios.Option) []scenarios.Option {
 func check(t rapid.TB, s *scenarios.Scenario, cases *rapid.Generator[*scenarios.Case], options []scenarios.Option) {
 	t.Helper()
 	scenarios.Hunt(t, s, append(options, func(c *testconfig.Config) {
-		draw := func(t *rapid.T) testconfig.Trial { return testconfig.Trial{Seed: seeds.Draw(t, "seed")} }
+		draws := make(map[uint64]int)
+		draw := func(t *rapid.T) testconfig.Trial {
+			seed := seeds.Draw(t, "seed")
+			draws[seed]++
+			return testconfig.Trial{Seed: seed, Duplicate: draws[seed] > 1}
+		}
 		if cases != nil {
 			c.CaseOf = func(seed uint64) *scenarios.Case { return cases.Example(int(seed)) }
 			draw = func(t *rapid.T) testconfig.Trial {

@@ -29,6 +29,8 @@ type ciOptions struct {
 	bounded bool
 	// strict insists on the digests of regression cases.
 	strict bool
+	// requireMarks leaves a scenario without a verdict if no run reaches one of its marks.
+	requireMarks bool
 	// missing is the usual directory of the corpus if that does not exist and the flags name no other; else it is "".
 	missing string
 }
@@ -86,6 +88,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 		"stop, without a verdict, if more memory is in use; by default at least 256MiB for each worker")
 	f.DurationVar(&o.shrink, "shrink-time", 10*time.Second, "abort shrinking a failure after this real time")
 	f.BoolVar(&o.strict, "strict", false, strictUsage)
+	f.BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	f.StringVar(&o.artifacts, "artifacts", "schism-artifacts", "the `directory` for the cases of failures")
 	f.StringVar(&o.junit, "junit", "", "write a JUnit report to this `file`")

@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/scenarios"
@@ -64,6 +65,13 @@ func (g *guard) fresh(ctx context.Context, t scenarios.Tally, report *scenarios.
 		c.fail(failure{result: unknown, id: "out of time", times: 1,
 			text:   fmt.Sprintf("%d of %s were run\n", t.Runs, printable.Count(g.seeds.Count(), "seed")),
 			replay: g.huntCommand(t.Scenario, g.seeds)})
+	}
+	for _, mark := range t.Scenario.Want {
+		if g.requireMarks && slices.Contains(report.Unreached, c.scenario+": "+mark) {
+			c.fail(failure{result: unknown, id: "mark not reached", times: 1,
+				text:   fmt.Sprintf("%s did not reach the mark %s\n", printable.Count(t.Runs, "run"), mark),
+				replay: g.huntCommand(t.Scenario, t.Seeds) + " --require-marks"})
+		}
 	}
 	return c
 }

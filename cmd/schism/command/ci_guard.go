@@ -39,7 +39,7 @@ type guard struct {
 	// most is the largest number of runs of one scenario, shrunk the number of failures that were made smaller.
 	most, shrunk int
 	wall         time.Duration
-	// unreached lists the marks that no new run has reached. They are reported, but are no failure.
+	// unreached lists the marks that no new run has reached. They are a failure only with requireMarks.
 	unreached []string
 	// operations counts the operations of the runs with fresh seeds.
 	operations scenarios.Operations

@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -20,7 +21,7 @@ import (
 func (p *program) newHunt() *cobra.Command {
 	var seeds, shard string
 	var o scenarios.HuntOptions
-	var asJSON, margins bool
+	var out huntOutput
 	c := &cobra.Command{
 		Use:   "hunt SCENARIO|PATTERN|all ... --seeds A-B",
 		Short: "Make many runs, and stop at a violation",
@@ -56,7 +57,10 @@ func (p *program) newHunt() *cobra.Command {
 					return err
 				}
 			}
-			return p.hunt(c, chosen, o, asJSON, margins)
+			if out.requireMarks && o.Shard.Of > 1 {
+				return errors.New("another shard may reach a mark: give --require-marks to merge instead")
+			}
+			return p.hunt(c, chosen, o, out)
 		},
 	}
 	c.Flags().StringVar(&seeds, "seeds", "1-100", "the seeds from A to B, `A-B`; A-B/4 is every fourth of them")
@@ -65,19 +69,37 @@ func (p *program) newHunt() *cobra.Command {
 	c.Flags().IntVar(&o.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	c.Flags().BoolVar(&o.KeepGoing, "keep-going", false, "do not stop at a violation")
 	c.Flags().BoolVar(&o.Coverage, "coverage", false, "print how often each fault met each state of the cluster")
-	c.Flags().BoolVar(&margins, "margins", false, "print how near each scenario came to its bounds of availability")
-	c.Flags().BoolVar(&asJSON, "json", false, "print the result as a JSON object")
+	c.Flags().BoolVar(&out.margins, "margins", false, "print how near each scenario came to its bounds of availability")
+	out.addFlags(c)
 	return c
 }
 
+// huntOutput holds the flags of hunt and merge that shape the result.
+type huntOutput struct{ asJSON, margins, requireMarks bool }
+
+const requireMarksUsage = "end without a verdict if no run reaches a mark that its scenario wants"
+
+// addFlags adds the flags that hunt and merge have in common.
+func (o *huntOutput) addFlags(c *cobra.Command) {
+	c.Flags().BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
+	c.Flags().BoolVar(&o.asJSON, "json", false, "print the result as a JSON object")
+}
+
+// verdict returns the verdict of a hunt under the flags.
+func (o huntOutput) verdict(r *scenarios.HuntReport) checker.Verdict {
+	if o.requireMarks && len(r.Unreached) > 0 {
+		return r.Verdict().And(checker.Unknown)
+	}
+	return r.Verdict()
+}
+
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
-func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions,
-	asJSON, margins bool) error {
+func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput) error {
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err
 	}
-	if o.ExpectMutants && !asJSON && shard == nil {
+	if o.ExpectMutants && !out.asJSON && shard == nil {
 		if err := writePlan(c.Context(), c.OutOrStdout(), chosen, &o); err != nil {
 			return err
 		}
@@ -86,8 +108,10 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	r := scenarios.HuntAll(c.Context(), chosen, o)
 	end()
 	aborted := r.Interrupted && c.Context().Err() != nil
-	if asJSON {
+	verdict := out.verdict(r)
+	if out.asJSON {
 		object := huntObject(r)
+		object.Verdict = verdict.String()
 		if object.Shard = shard; shard != nil {
 			if shard.Summaries = r.Summaries; aborted {
 				shard.Aborted = shard.Indexes
@@ -95,8 +119,8 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		}
 		err = json.NewEncoder(c.OutOrStdout()).Encode(object)
 	} else {
-		err = p.writeHunt(c.OutOrStdout(), r)
-		if margins && err == nil {
+		err = p.writeHunt(c.OutOrStdout(), r, verdict)
+		if out.margins && err == nil {
 			err = writeMargins(c.OutOrStdout(), r)
 		}
 	}
@@ -106,7 +130,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	case aborted:
 		return exitInterrupted
 	}
-	return verdictCode(r.Verdict())
+	return verdictCode(verdict)
 }
 
 // reportHunt sets o.Progress so that the hunt reports its progress on stderr, until the returned function is called.
@@ -204,7 +228,7 @@ func rank(f scenarios.Finding) int {
 }
 
 // writeHunt prints the result of a hunt.
-func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
+func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport, verdict checker.Verdict) error {
 	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
 	findings := slices.DeleteFunc(slices.Clone(r.Findings), func(f scenarios.Finding) bool { return f.Known })
 	slices.SortStableFunc(findings, func(a, b scenarios.Finding) int { return cmp.Compare(rank(a), rank(b)) })
@@ -222,7 +246,7 @@ func (p *program) writeHunt(out io.Writer, r *scenarios.HuntReport) error {
 	for _, line := range r.KnownSummary() {
 		w("%s\n", line)
 	}
-	return p.writeVerdict(out, r, r.Verdict())
+	return p.writeVerdict(out, r, verdict)
 }
 
 // writeSlow prints the obligations that exceed their baseline.

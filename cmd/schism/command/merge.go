@@ -17,7 +17,7 @@ import (
 )
 
 func (p *program) newMerge() *cobra.Command {
-	var asJSON bool
+	var out huntOutput
 	c := &cobra.Command{
 		Use:   "merge FILE...",
 		Short: "Add up the results of the shards of a hunt",
@@ -40,21 +40,21 @@ func (p *program) newMerge() *cobra.Command {
 					return fmt.Errorf("%s: %w", file, err)
 				}
 			}
-			return p.merge(c.OutOrStdout(), &m, asJSON)
+			return p.merge(c.OutOrStdout(), &m, out)
 		},
 	}
-	c.Flags().BoolVar(&asJSON, "json", false, "print the result as a JSON object")
+	out.addFlags(c)
 	return c
 }
 
 // merge prints the sum of the shards in m.
-func (p *program) merge(w io.Writer, m *merger, asJSON bool) error {
+func (p *program) merge(w io.Writer, m *merger, out huntOutput) error {
 	r, shards := m.result()
-	verdict := r.Verdict()
+	verdict := out.verdict(r)
 	if len(shards.Missing)+len(shards.Aborted) > 0 {
 		verdict = verdict.And(checker.Unknown)
 	}
-	if asJSON {
+	if out.asJSON {
 		object := huntObject(r)
 		object.Shard, object.Verdict = shards, verdict.String()
 		return cmp.Or(json.NewEncoder(w).Encode(object), verdictCode(verdict))

@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -66,6 +67,39 @@ func TestHuntInATestFailsIfNoOperationSucceeds(t *testing.T) {
 		scenarios.Hunt(r, unjudged("one", constant{silent}))
 		if strings.Contains(r.message, "no verdict: 0 of 200 operations succeeded") != silent {
 			t.Errorf("silent %t: the failure is %q", silent, r.message)
+		}
+	}
+}
+
+func TestUnreachedMarksFailOnlyIfRequired(t *testing.T) {
+	t.Chdir(t.TempDir())
+	idle, mutant := unjudged("idle", constant{}), *mine[0]
+	idle.Want = []string{"compacted"}
+	mutant.Name, mutant.Want, mutant.Finds = "mutant", idle.Want, []string{"linearizability"}
+	p := newProgram(scenarios.Table{idle, unjudged("answers", constant{}), &mutant}, "mine")
+	if err := os.WriteFile("shard", outputOf(t.Context(), p, "hunt idle --shard 1/1 --json"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args string
+		code error
+		want string
+	}{
+		{"hunt idle", nil, "not reached by any run: idle: compacted"},
+		{"hunt idle --require-marks", exitUnknown, "not reached by any run: idle: compacted"},
+		{"hunt idle --require-marks --json", exitUnknown, `"verdict":"unknown"`},
+		{"hunt answers mutant --require-marks", nil, "1 mutant found"},
+		{"merge shard", nil, "not reached by any run: idle: compacted"},
+		{"merge shard --require-marks", exitUnknown, "0 violations: unknown"},
+		{"ci idle --seeds-per-scenario 3", nil, "not reached by any run: idle: compacted"},
+		{"ci idle --seeds-per-scenario 3 --require-marks", exitUnknown, "3 runs did not reach the mark compacted"},
+	} {
+		var out bytes.Buffer
+		root := p.newRoot()
+		root.SetArgs(strings.Fields(c.args))
+		root.SetOut(&out)
+		if code := root.ExecuteContext(t.Context()); code != c.code || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%s: %v, want %v and %q:\n%s", c.args, code, c.code, c.want, &out)
 		}
 	}
 }

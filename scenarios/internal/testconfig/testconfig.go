@@ -45,6 +45,8 @@ type Trial struct {
 	Drawn bool
 	// Unreported keeps the hunt from shrinking and reporting a failure of this run.
 	Unreported bool
+	// Duplicate is set if an earlier trial had the same Seed.
+	Duplicate bool
 }
 
 // ReadEnvironment applies the SCHISM_* variables.

@@ -13,7 +13,7 @@ type Task struct {
 	Build    string          `json:"build"`
 	Scenario string          `json:"scenario"`
 	Seeds    scenarios.Seeds `json:"seeds"`
-	// First is set for the first task of a scenario, which checks that a run is repeatable.
+	// First is set for the first task of a scenario, whose first run is repeated whatever its seed.
 	First bool `json:"first,omitempty"`
 	// Mutant is set if the planted bug of the scenario is expected. Its finding ends the task.
 	Mutant bool `json:"mutant,omitempty"`

@@ -1,0 +1,96 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"schism/sim"
+)
+
+// halfRepeating returns a scenario in which about half of the seeds give another run each time. It is for one worker.
+func halfRepeating() *Scenario {
+	s, runs := dice("restless", 2), 0
+	s.System.Judge = nil
+	s.System.Client = func(_ sim.NodeID, _ []sim.NodeID, operations []string) sim.Machine {
+		if runs++; operations[0] == "0" {
+			return thrower(fmt.Sprint(runs))
+		}
+		return thrower("steady")
+	}
+	return s
+}
+
+// failures is a test that records its failures.
+type failures struct {
+	*testing.T
+	text string
+}
+
+func (f *failures) Fatalf(format string, args ...any) { f.text += fmt.Sprintf(format, args...) }
+
+// TestHuntAllDetectsNondeterminism also checks that Hunt fails at the same seed.
+func TestHuntAllDetectsNondeterminism(t *testing.T) {
+	for first := uint64(1); first < 10_000; first += 1000 {
+		seeds := Seeds{First: first, Last: first + 699}
+		r := HuntAll(t.Context(), Table{halfRepeating()}, HuntOptions{Seeds: seeds, Workers: 1})
+		if f := r.First(); f == nil || f.ID != NotDeterministic {
+			t.Errorf("seeds %v: HuntAll is %v", seeds, r.Verdict())
+			continue
+		}
+		test := &failures{T: t}
+		Hunt(test, halfRepeating(), WithSeeds(seeds))
+		if want := fmt.Sprintf("seed %d: NOT DETERMINISTIC", r.First().Seed); !strings.Contains(test.text, want) {
+			t.Errorf("seeds %v: Hunt fails with %q, want %q", seeds, test.text, want)
+		}
+	}
+}
+
+// repeatedSeeds returns the seeds that a hunt runs twice.
+func repeatedSeeds(t *testing.T, o HuntOptions) (seeds []uint64) {
+	s, runs := halfRepeating(), 0
+	s.System.Client = func(sim.NodeID, []sim.NodeID, []string) sim.Machine {
+		runs++
+		return thrower(fmt.Sprint(runs))
+	}
+	o.Workers, o.KeepGoing = 1, true
+	for _, f := range HuntAll(t.Context(), Table{s}, o).Findings {
+		seeds = append(seeds, f.Seed)
+	}
+	return seeds
+}
+
+func TestPartsOfAHuntRepeatTheSameRunsAsTheWhole(t *testing.T) {
+	seeds := Seeds{First: 100, Last: 599}
+	want := repeatedSeeds(t, HuntOptions{Seeds: seeds})
+	if len(want) != 11 || want[0] != seeds.First {
+		t.Fatalf("seeds %v are repeated, want the first and 10 others", want)
+	}
+	var shards, tasks []uint64
+	for i := range 5 {
+		shards = append(shards, repeatedSeeds(t, HuntOptions{Seeds: seeds, Shard: Shard{Index: i + 1, Of: 5}})...)
+		tasks = append(tasks, repeatedSeeds(t, HuntOptions{Seeds: seeds.After(100*i, 100), NoRepeat: i > 0})...)
+	}
+	slices.Sort(shards)
+	if diff := cmp.Diff(want, shards) + cmp.Diff(want, tasks); diff != "" {
+		t.Errorf("-whole +parts:\n%s", diff)
+	}
+}
+
+func TestOneSeedInFiftyIsRepeatedWhateverTheStep(t *testing.T) {
+	const count, want = 50_000, 50_000 / repeatEvery
+	for _, step := range []uint64{1, 2, 3, 25, 50, 64, 100} {
+		got := 0
+		for i := range uint64(count) {
+			if repeats(&Scenario{Name: "raft/kv/dense"}, 7+i*step) {
+				got++
+			}
+		}
+		if got < want*85/100 || got > want*115/100 {
+			t.Errorf("step %d: %d of %d seeds are repeated, want about %d", step, got, count, want)
+		}
+	}
+}
