@@ -128,11 +128,14 @@ func openCache() (string, error) {
 	return dir, os.MkdirAll(dir, 0o777)
 }
 
-// SystemCall returns the name of a system call on the architecture of b, or its number if Go has no name for it.
+// SystemCall returns the name of a system call on the architecture of b, or its number if Go has no name for it. The
+// package syscall is frozen, so the names of recent calls come from the go command's copy of golang.org/x/sys.
 func (b *Binary) SystemCall(number int64) string {
-	table, _ := os.ReadFile(filepath.Join(b.goroot, "src", "syscall", "zsysnum_linux_"+b.Arch+".go"))
-	if m := regexp.MustCompile(fmt.Sprintf(`SYS_(\w+) += %d\n`, number)).FindSubmatch(table); m != nil {
-		return strings.ToLower(string(m[1]))
+	for _, dir := range []string{"syscall", "cmd/vendor/golang.org/x/sys/unix"} {
+		table, _ := os.ReadFile(filepath.Join(b.goroot, "src", dir, "zsysnum_linux_"+b.Arch+".go"))
+		if m := regexp.MustCompile(fmt.Sprintf(`SYS_(\w+) += %d\n`, number)).FindSubmatch(table); m != nil {
+			return strings.ToLower(string(m[1]))
+		}
 	}
 	return fmt.Sprint(number)
 }

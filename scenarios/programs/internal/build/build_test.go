@@ -2,6 +2,7 @@ package build
 
 import (
 	"errors"
+	"go/build"
 	"strings"
 	"testing"
 )
@@ -19,5 +20,14 @@ func TestUnsupportedSetupsGetARemedy(t *testing.T) {
 	}
 	if err := errors.Join(CheckPlatform("linux", "arm64"), checkRelease("go1.26.3 X:nodwarf5")); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestSystemCallsHaveNames(t *testing.T) {
+	b := &Binary{Arch: "amd64", goroot: build.Default.GOROOT}
+	for number, want := range map[int64]string{2: "open", 319: "memfd_create", 425: "io_uring_setup", 900: "900"} {
+		if got := b.SystemCall(number); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }

@@ -18,6 +18,8 @@ type installation struct {
 	upgrade, replace bool
 	// upgraded and joins stay set from that start on.
 	upgraded, joins bool
+	// salt selects the order in which directories are listed.
+	salt int64
 }
 
 func (r *Run) installation(id sim.NodeID) *installation {

@@ -35,6 +35,7 @@ const (
 const (
 	decideSeed sim.NodeID = iota + 1
 	decideSplit
+	decideSalt
 )
 
 // Run holds the settings of one run.
@@ -180,7 +181,8 @@ func flag(b bool) int64 {
 func (p *process) start(args []string) {
 	program, chooser := p.program, p.host.Chooser()
 	if p.volume, _ = p.host.Volume().(*volume.Volume); p.volume == nil {
-		p.volume = volume.New(volume.Config{Node: p.id, Chooser: chooser, Files: program.Files, Rules: p.run.Disk})
+		p.volume = volume.New(volume.Config{Node: p.id, Chooser: chooser, Files: program.Files, Rules: p.run.Disk,
+			Legacy: p.run.Legacy})
 		p.host.Mount(p.volume)
 	}
 	for _, l := range p.volume.Losses {
@@ -192,7 +194,7 @@ func (p *process) start(args []string) {
 	life := p.host.View().Incarnation(p.id)
 	seed := sim.Digest(chooser.Span(p.key(decideSeed), 0, math.MaxInt64)).Mix(uint64(p.id)).Mix(uint64(life))
 	p.phase = int64(seed % 1000)
-	p.in.Add(wire.Record{Op: wire.Host, A: flag(p.run.Legacy), B: flag(p.run.HashedListing), C: int64(p.run.Policy)})
+	p.in.Add(wire.Record{Op: wire.Host, A: flag(p.run.Legacy), B: p.listingSalt(), C: int64(p.run.Policy)})
 	p.in.Add(wire.Record{Op: wire.Schedule, A: int64(seed), B: int64(p.run.Yield), C: int64(p.run.Lag)})
 	p.in.Add(wire.Record{Op: wire.Limits, A: program.Memory, B: program.LogSize, C: flag(program.AllowUnsupported)})
 	for _, arg := range args {
@@ -213,6 +215,15 @@ func (p *process) start(args []string) {
 	if err != nil {
 		p.died(err)
 	}
+}
+
+// listingSalt returns 0 for sorted listings. Otherwise the node keeps its first salt, as a file system of ext4 does.
+func (p *process) listingSalt() int64 {
+	if p.run.HashedListing && p.installed.salt == 0 {
+		drawn := p.host.Chooser().Span(p.key(decideSalt), 0, math.MaxInt64)
+		p.installed.salt = int64(sim.Digest(drawn).Mix(uint64(p.id)) | 1)
+	}
+	return p.installed.salt
 }
 
 // exchange sends the frame to the process, and carries out its answer.
@@ -259,7 +270,7 @@ func (p *process) carry(r wire.Record) {
 		p.exited(r)
 	case wire.Control:
 		p.control = append(p.control, r.Data...)
-	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.Sync:
+	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.Reserve, wire.Punch, wire.Sync:
 		r.Data = bytes.Clone(r.Data)
 		if p.host.Change(&volume.Change{Volume: p.volume, Record: r}); r.Op == wire.Sync {
 			p.syncs++

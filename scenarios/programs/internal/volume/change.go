@@ -39,6 +39,10 @@ func (c *Change) String() string {
 		return "writes " + r.S
 	case wire.Resize:
 		return fmt.Sprintf("resizes %s to %d bytes", r.S, r.B)
+	case wire.Reserve:
+		return fmt.Sprintf("reserves %d bytes for %s at %d", r.C-r.B, r.S, r.B)
+	case wire.Punch:
+		return fmt.Sprintf("zeroes %d bytes of %s at %d", r.C-r.B, r.S, r.B)
 	case wire.Sync:
 		return "starts fsync " + r.S
 	case wire.Synced:
@@ -58,6 +62,10 @@ func noun(r wire.Record) string {
 		return fmt.Sprintf("the rename of %s to %s", r.S, r.Data)
 	case wire.Resize:
 		return fmt.Sprintf("the resizing of %s to %d bytes", r.S, r.B)
+	case wire.Reserve:
+		return fmt.Sprintf("the reservation of %d bytes for %s at %d", r.C-r.B, r.S, r.B)
+	case wire.Punch:
+		return fmt.Sprintf("the zeroing of %d bytes of %s at %d", r.C-r.B, r.S, r.B)
 	}
 	return fmt.Sprintf("the write of %d bytes to %s at %d", len(r.Data), r.S, r.B)
 }

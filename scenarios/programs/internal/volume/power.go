@@ -48,7 +48,7 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 			v.store(c.Record)
 		}
 	}
-	v.Size = v.durable.Used
+	v.Size = v.space(v.durable)
 }
 
 func (o *outage) key(decision sim.NodeID) sim.Key {

@@ -27,6 +27,8 @@ type Config struct {
 	Chooser sim.Chooser
 	// Files maps the clean absolute paths of the initial files to their content. A directory has a slash at its end.
 	Files map[string]string
+	// Legacy selects version 1 of the host, on which holes take space.
+	Legacy bool
 	Rules
 }
 
@@ -106,7 +108,14 @@ func (v *Volume) format() {
 }
 
 func (v *Volume) replace(t *fstree.Tree) {
-	v.durable, v.pending, v.dirty, v.flaws, v.Size = t, nil, 0, nil, t.Used
+	v.durable, v.pending, v.dirty, v.flaws, v.Size = t, nil, 0, nil, v.space(t)
+}
+
+func (v *Volume) space(t *fstree.Tree) int64 {
+	if v.config.Legacy {
+		return t.Sizes
+	}
+	return t.Used
 }
 
 // Used implements [sim.Volume].
@@ -118,6 +127,9 @@ func (v *Volume) Dirty() bool { return len(v.pending) > 0 }
 // Open calls emit with the records that give a new process its page cache.
 func (v *Volume) Open(emit func(wire.Record)) {
 	v.syncs = nil
+	for _, n := range v.durable.Inodes { // order: each inode is changed by itself
+		n.Mode &^= fstree.Linkable
+	}
 	v.collect()
 	v.image(emit)
 }
@@ -135,7 +147,7 @@ func (v *Volume) Apply(r wire.Record) {
 	c := change{r, v.changes}
 	switch r.Op {
 	case wire.Inode:
-		v.durable.Apply(r)
+		v.setAttributes(r)
 	case wire.Sync:
 		v.syncs = append(v.syncs, sync{change: c})
 	default:
@@ -149,8 +161,22 @@ func (v *Volume) Apply(r wire.Record) {
 	}
 }
 
-func (c *change) cost() int    { return changeCost + len(c.Data) }
-func (c *change) isData() bool { return c.Op == wire.Write || c.Op == wire.Resize }
+// setAttributes makes attributes durable at once. Pending writes must not bring back an earlier modification time.
+func (v *Volume) setAttributes(r wire.Record) {
+	if n := v.durable.Inodes[r.A]; n != nil && n.Is(fstree.Regular) && !v.config.Legacy {
+		for i := range v.pending {
+			if c := &v.pending[i]; c.A == r.A && (c.Op == wire.Write || c.Op == wire.Resize) {
+				c.C = r.C
+			}
+		}
+	}
+	v.durable.Apply(r)
+}
+
+func (c *change) cost() int { return changeCost + len(c.Data) }
+func (c *change) isData() bool {
+	return c.Op == wire.Write || c.Op == wire.Resize || c.Op == wire.Reserve || c.Op == wire.Punch
+}
 
 // directories returns the directories of a change of names. Unless the mode is strict, all directories count as one.
 func (v *Volume) directories(c *change) (from, to int64) {
@@ -225,7 +251,8 @@ func (v *Volume) store(r wire.Record) {
 	v.durable.Apply(r)
 	v.flaws = slices.DeleteFunc(v.flaws, func(f flaw) bool {
 		return f.inode.Number == r.A && f.at >= r.B &&
-			(r.Op == wire.Resize || r.Op == wire.Write && f.at < r.B+int64(len(r.Data)))
+			(r.Op == wire.Resize || r.Op == wire.Write && f.at < r.B+int64(len(r.Data)) ||
+				r.Op == wire.Punch && f.at < r.C)
 	})
 }
 
@@ -238,7 +265,7 @@ func (v *Volume) collect() {
 	}
 	// order: each inode is decided by itself
 	maps.DeleteFunc(v.durable.Inodes, func(number int64, n *fstree.Inode) bool {
-		return n.Links == 0 && !needed[number] && !n.Is(fstree.Directory)
+		return n.Links == 0 && !needed[number] && !n.Is(fstree.Directory) && n.Mode&fstree.Linkable == 0
 	})
 }
 

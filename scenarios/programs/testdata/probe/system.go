@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 var system = map[string]func(){
@@ -48,6 +50,8 @@ var system = map[string]func(){
 			fmt.Println(err)
 		}
 	},
+	"files":   files,
+	"listing": listing,
 	"late-exit": func() {
 		time.Sleep(time.Second)
 		err := must(os.Open(".")).Sync()
@@ -64,4 +68,41 @@ var system = map[string]func(){
 		must(0, os.Chdir("/etc"))
 		fmt.Printf("%s %v %v %s\n", mapped[:9], os.RemoveAll(dir), must(os.ReadDir(os.TempDir())), must(os.Getwd()))
 	},
+}
+
+// files describes a file. If there is none, it makes one without a name, with a hole and with reserved space, and syncs
+// it. After the world has had the chance to free that file, it gives it a name, and makes some unsynced changes.
+func files() {
+	const temporary, keepSize, punchHole, follow = 0x400000 | syscall.O_DIRECTORY, 1, 2, 0x400
+	if info, err := os.Stat("file"); err == nil {
+		st, data := info.Sys().(*syscall.Stat_t), must(os.ReadFile("file"))
+		fmt.Printf("%d of %d bytes in %d sectors, owner %d, accessed %d, modified %d\n",
+			bytes.Count(data, []byte{1}), len(data), st.Blocks, st.Uid, st.Atim.Sec, st.Mtim.Sec)
+		return
+	}
+	f := must(os.OpenFile(".", temporary|os.O_RDWR, 0o666))
+	must(f.Write(bytes.Repeat([]byte{1}, 3*4096)))
+	must(0, syscall.Fallocate(int(f.Fd()), punchHole|keepSize, 0, 4096))
+	must(0, syscall.Fallocate(int(f.Fd()), keepSize, 3*4096, 4*4096))
+	must(0, f.Sync())
+	other, large := must(os.Create("other")), make([]byte, 1<<20)
+	for range 65 {
+		must(other.WriteAt(large, 0))
+	}
+	from, to := must(syscall.BytePtrFromString(fmt.Sprint("/proc/self/fd/", f.Fd()))), []byte("/file\x00")
+	syscall.Syscall6(syscall.SYS_LINKAT, 0, uintptr(unsafe.Pointer(from)), 0,
+		uintptr(unsafe.Pointer(&to[0])), follow, 0)
+	must(0, f.Chown(7, 7))
+	must(0, os.Chtimes("file", time.Unix(5, 0), time.Unix(6, 0)))
+	syscall.Sync()
+	must(0, syscall.Fallocate(int(f.Fd()), punchHole|keepSize, 4096, 4096))
+	must(f.WriteAt([]byte{1}, 2*4096))
+	must(0, os.Chtimes("file", time.Unix(5, 0), time.Unix(6, 0)))
+}
+
+func listing() {
+	for _, name := range "abcdefghijkl" {
+		must(0, os.MkdirAll("list/"+string(name), 0o777))
+	}
+	fmt.Println(must(must(os.Open("list")).Readdirnames(0)))
 }

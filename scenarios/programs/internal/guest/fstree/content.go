@@ -3,13 +3,15 @@ package fstree
 import (
 	"iter"
 	"maps"
+	"math"
 	"slices"
 )
 
 // SectorSize is the unit in which a disk tears writes and becomes unreadable.
 const SectorSize = 512
 
-const pageSize = 4096
+// PageSize is the unit of holes and of reserved space.
+const PageSize = 4096
 
 // Content is the data of a sparse file.
 type Content struct {
@@ -18,15 +20,19 @@ type Content struct {
 	Bad []int64
 	// pages holds the written pages by their numbers. The rest of a short page is zero.
 	pages map[int64][]byte
+	// reserved lists the pages that have space whether they are written or not, in order. It can reach beyond Size.
+	reserved []span
+	// unreserved is the number of the other written pages.
+	unreserved int64
 }
 
 // Read fills b from an offset, and returns the number of bytes before the end of the file.
 func (c *Content) Read(b []byte, offset int64) int {
 	b = b[:max(0, min(int64(len(b)), c.Size-offset))]
 	clear(b)
-	for at := offset; at < offset+int64(len(b)); at += pageSize - at%pageSize {
-		if page := c.pages[at/pageSize]; at%pageSize < int64(len(page)) {
-			copy(b[at-offset:], page[at%pageSize:])
+	for at := offset; at < offset+int64(len(b)); at += PageSize - at%PageSize {
+		if page := c.pages[at/PageSize]; at%PageSize < int64(len(page)) {
+			copy(b[at-offset:], page[at%PageSize:])
 		}
 	}
 	return len(b)
@@ -39,9 +45,12 @@ func (c *Content) Write(b []byte, offset int64) {
 	}
 	c.Bad = slices.DeleteFunc(c.Bad, overlaps(offset, len(b)))
 	for len(b) > 0 {
-		page, from := c.pages[offset/pageSize], int(offset%pageSize)
-		page = append(page, make([]byte, max(0, min(from+len(b), pageSize)-len(page)))...)
-		c.pages[offset/pageSize] = page
+		page, from := c.pages[offset/PageSize], int(offset%PageSize)
+		if page == nil && !c.isReserved(offset/PageSize) {
+			c.unreserved++
+		}
+		page = append(page, make([]byte, max(0, min(from+len(b), PageSize)-len(page)))...)
+		c.pages[offset/PageSize] = page
 		n := copy(page[from:], b)
 		b, offset = b[n:], offset+int64(n)
 		c.Size = max(c.Size, offset)
@@ -61,12 +70,15 @@ func (c *Content) resize(size int64) {
 	if size < c.Size {
 		for at, data := range c.Extents() {
 			if at >= size {
-				delete(c.pages, at/pageSize)
+				delete(c.pages, at/PageSize)
 			} else {
-				c.pages[at/pageSize] = data[:min(int64(len(data)), size-at)]
+				c.pages[at/PageSize] = data[:min(int64(len(data)), size-at)]
 			}
 		}
 		c.Bad = slices.DeleteFunc(c.Bad, func(s int64) bool { return s*SectorSize >= size })
+	}
+	if size <= c.Size { // as on ext4, also if the size stays
+		c.setReserved(span{pagesOf(0, size).to, math.MaxInt64}, false)
 	}
 	c.Size = size
 }
@@ -75,7 +87,7 @@ func (c *Content) resize(size int64) {
 func (c *Content) Extents() iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
 		for _, number := range slices.Sorted(maps.Keys(c.pages)) {
-			if !yield(number*pageSize, c.pages[number]) {
+			if !yield(number*PageSize, c.pages[number]) {
 				return
 			}
 		}

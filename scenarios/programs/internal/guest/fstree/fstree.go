@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 
 	"schism/scenarios/programs/internal/guest/wire"
 )
@@ -19,33 +20,40 @@ const (
 	Socket    = 0o140000
 )
 
+// Linkable is set in the mode of a file that was created without a name, for as long as it can get one.
+const Linkable = 1 << 32
+
 // Root is the number of the root directory.
 const Root = 1
 
 // Tree is a file system.
 type Tree struct {
 	Inodes map[int64]*Inode
-	// Last is the highest number of an inode so far. Used is the sum of the sizes of the files that have a name.
-	Last, Used int64
+	// Last is the highest number of an inode so far.
+	Last int64
+	// Used is the space that the files with a name take, and Sizes the sum of their sizes, which includes holes.
+	Used, Sizes int64
 }
 
 // Inode is a file, a directory, a symbolic link or the name of a socket.
 type Inode struct {
 	Content
-	Number, Mode, Modified int64
+	Attributes
+	Number int64
 	// Links is the number of names. Parent and Name are the latest of them.
 	Links  int
 	Parent *Inode
 	Name   string
 	// Entries is nil unless the inode is a directory.
-	Entries map[string]*Inode
-	Target  string
+	Entries        map[string]*Inode
+	Subdirectories int
+	Target         string
 }
 
 // New returns a tree with an empty root directory.
 func New() *Tree {
-	root := &Inode{Number: Root, Mode: Directory | 0o755, Links: 1, Entries: map[string]*Inode{}}
-	root.Parent = root
+	root := &Inode{Number: Root, Links: 1, Entries: map[string]*Inode{}}
+	root.Mode, root.Parent = Directory|0o755, root
 	return &Tree{Inodes: map[int64]*Inode{Root: root}, Last: Root}
 }
 
@@ -59,6 +67,9 @@ func (n *Inode) Names() []string { return slices.Sorted(maps.Keys(n.Entries)) }
 func (n *Inode) Path() string {
 	if n.Number == Root {
 		return "."
+	}
+	if n.Parent == nil { // as Linux shows a file from O_TMPFILE
+		return "#" + strconv.FormatInt(n.Number, 10)
 	}
 	return n.Parent.Join(n.Name)
 }
@@ -75,18 +86,20 @@ func (n *Inode) Join(name string) string {
 func (t *Tree) Apply(r wire.Record) {
 	n := t.Inodes[r.A]
 	if n == nil && r.Op == wire.Inode {
-		if n = (&Inode{Number: r.A, Mode: r.B, Target: string(r.Data)}); n.Is(Directory) {
+		n = &Inode{Number: r.A, Attributes: attributesOf(r.B, r.C, nil), Target: string(r.Data)}
+		if n.Is(Directory) {
 			n.Entries = map[string]*Inode{}
 		}
 		t.Inodes[r.A], t.Last = n, max(t.Last, r.A)
+		return
 	}
 	if n == nil {
 		return
 	}
-	before := n.Size
+	size, space := n.Size, n.Space()
 	switch r.Op {
 	case wire.Inode:
-		n.Mode, n.Modified = r.B, r.C
+		n.Attributes = attributesOf(r.B, r.C, r.Data)
 	case wire.Link:
 		t.setEntry(r.B, r.S, n)
 	case wire.Unlink:
@@ -96,15 +109,19 @@ func (t *Tree) Apply(r wire.Record) {
 		t.setEntry(r.C, string(r.Data), n)
 	case wire.Write:
 		n.Write(r.Data, r.B)
-		n.Modified = r.C
+		n.Modified, n.Changed = r.C, r.C
 	case wire.Resize:
 		n.resize(r.B)
-		n.Modified = r.C
+		n.Modified, n.Changed = r.C, r.C
+	case wire.Reserve:
+		n.setReserved(pagesOf(r.B, r.C), true)
+	case wire.Punch:
+		n.punch(r.B, r.C)
 	case wire.BadSector:
 		n.Bad = append(n.Bad, r.B)
 	}
 	if n.Links > 0 {
-		t.Used += n.Size - before
+		t.Sizes, t.Used = t.Sizes+n.Size-size, t.Used+n.Space()-space
 	}
 }
 
@@ -116,15 +133,22 @@ func (t *Tree) setEntry(directory int64, file string, n *Inode) {
 	}
 	if old := dir.Entries[name]; old != nil {
 		delete(dir.Entries, name)
-		if old.Links--; old.Links == 0 {
-			t.Used -= old.Size
-		}
+		t.count(dir, old, -1)
 	}
 	if n != nil {
 		dir.Entries[name], n.Parent, n.Name = n, dir, name
-		if n.Links++; n.Links == 1 {
-			t.Used += n.Size
-		}
+		t.count(dir, n, +1)
+	}
+}
+
+// count updates the counters after dir has got an entry for n (sign is +1) or has lost one (-1).
+func (t *Tree) count(dir, n *Inode, sign int) {
+	if n.Is(Directory) {
+		dir.Subdirectories += sign
+	}
+	named := n.Links > 0
+	if n.Links += sign; named != (n.Links > 0) {
+		t.Sizes, t.Used = t.Sizes+int64(sign)*n.Size, t.Used+int64(sign)*n.Space()
 	}
 }
 
@@ -138,6 +162,10 @@ func (t *Tree) Image(emit func(wire.Record)) {
 			emit(wire.Record{Op: wire.Write, A: number, B: at, Data: data})
 		}
 		emit(wire.Record{Op: wire.Resize, A: number, B: n.Size, C: n.Modified})
+		for from, to := range n.reservations() {
+			emit(wire.Record{Op: wire.Reserve, A: number, B: from, C: to})
+		}
+		emit(n.Record(number))
 		for _, sector := range n.Bad {
 			emit(wire.Record{Op: wire.BadSector, A: number, B: sector})
 		}

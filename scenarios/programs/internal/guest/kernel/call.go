@@ -90,28 +90,47 @@ func (k *Kernel) Call(c *Call) (uintptr, syscall.Errno) {
 	return uintptr(n), err
 }
 
+// missingInLegacy reports whether version 1 of the host has answered a call with ENOSYS, on which callers fall back.
+func missingInLegacy(trap uintptr) bool {
+	return trap == sysCopyFileRange || trap == syscall.SYS_SENDFILE || trap == sysStatx || trap == sysOpenat2 ||
+		trap == sysFaccessat2 || trap == sysFchmodat2
+}
+
 func (k *Kernel) dispatch(c *Call) (int, errno) {
+	if k.legacy && missingInLegacy(c.trap) {
+		return 0, syscall.ENOSYS
+	}
 	switch c.trap {
 	case trapWatch:
 		k.schedulingPoint([2]uintptr(c.arg[:2]))
 		return 0, 0
 	case pollOpen, pollReset, pollWait, pollDeadline, pollUnblock:
 		return k.pollCall(c), 0
-	case syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_READV, syscall.SYS_WRITEV, syscall.SYS_CLOSE,
-		syscall.SYS_FCNTL, syscall.SYS_DUP, sysDup2, syscall.SYS_DUP3, syscall.SYS_FSTAT, syscall.SYS_IOCTL:
+	case syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_CLOSE, syscall.SYS_FCNTL, syscall.SYS_DUP, sysDup2,
+		syscall.SYS_DUP3, syscall.SYS_FSTAT, syscall.SYS_IOCTL:
 		return k.descriptorCall(c)
-	case syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_LSEEK, syscall.SYS_FTRUNCATE, syscall.SYS_FALLOCATE,
-		syscall.SYS_FSYNC, syscall.SYS_FDATASYNC, syscall.SYS_GETDENTS64, syscall.SYS_FLOCK, syscall.SYS_FCHMOD,
-		syscall.SYS_FCHOWN, syscall.SYS_FCHDIR, syscall.SYS_FSTATFS, syscall.SYS_FADVISE64, syscall.SYS_READAHEAD,
-		syscall.SYS_SYNC_FILE_RANGE:
+	case syscall.SYS_READV, syscall.SYS_WRITEV, syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_PREADV,
+		syscall.SYS_PWRITEV, sysPreadv2, sysPwritev2:
+		return k.vectorCall(c)
+	case syscall.SYS_LSEEK, syscall.SYS_FTRUNCATE, syscall.SYS_FALLOCATE, syscall.SYS_FSYNC, syscall.SYS_FDATASYNC,
+		syscall.SYS_GETDENTS64, syscall.SYS_FLOCK, syscall.SYS_FCHMOD, syscall.SYS_FCHOWN, syscall.SYS_FCHDIR,
+		syscall.SYS_FSTATFS, syscall.SYS_FADVISE64, syscall.SYS_READAHEAD, syscall.SYS_SYNC_FILE_RANGE, sysSyncfs:
 		return k.fileCall(c)
+	case syscall.SYS_SYNC:
+		k.syncAll() // it cannot report an error
+		return 0, 0
+	case syscall.SYS_SENDFILE:
+		return k.sendfile(c)
+	case sysCopyFileRange:
+		return k.copyFileRange(c)
 	case syscall.SYS_OPENAT:
 		return k.open(c)
 	case syscall.SYS_MKDIRAT, syscall.SYS_UNLINKAT, syscall.SYS_RENAMEAT, sysRenameat2, syscall.SYS_LINKAT,
 		syscall.SYS_SYMLINKAT:
 		return 0, k.nameCall(c)
 	case sysFstatat, syscall.SYS_READLINKAT, syscall.SYS_FCHMODAT, syscall.SYS_FCHOWNAT, syscall.SYS_FACCESSAT,
-		syscall.SYS_UTIMENSAT, syscall.SYS_TRUNCATE, syscall.SYS_CHDIR, syscall.SYS_STATFS:
+		syscall.SYS_UTIMENSAT, syscall.SYS_TRUNCATE, syscall.SYS_CHDIR, syscall.SYS_STATFS, sysStatx, sysFaccessat2,
+		sysFchmodat2:
 		return k.inodeCall(c)
 	case syscall.SYS_SOCKET, syscall.SYS_SOCKETPAIR, syscall.SYS_PIPE2:
 		return k.newSocket(c)
@@ -125,13 +144,13 @@ func (k *Kernel) dispatch(c *Call) (int, errno) {
 		return 0, k.munmap(c.arg[0])
 	case syscall.SYS_MADVISE, syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL, syscall.SYS_MSYNC:
 		return 0, 0
-	case trapExit, trapPanic, trapSignalAction, trapSignalWait, syscall.SYS_KILL, syscall.SYS_RT_SIGACTION:
+	case trapExit, trapPanic, trapSignalAction, trapSignalWait, syscall.SYS_KILL, syscall.SYS_TKILL,
+		syscall.SYS_TGKILL, syscall.SYS_RT_SIGACTION, syscall.SYS_EXIT_GROUP:
 		return k.processCall(c)
-	// Callers of these fall back on other calls.
-	case sysCopyFileRange, sysStatx, sysPidfdOpen, sysOpenat2, sysFaccessat2, sysFchmodat2, syscall.SYS_SENDFILE:
-		return 0, syscall.ENOSYS
+	case sysPidfdOpen:
+		return 0, k.probed(c, "", syscall.ENOSYS)
 	case syscall.SYS_SPLICE:
-		return 0, syscall.EINVAL
+		return 0, k.probed(c, "", syscall.EINVAL)
 	}
 	return k.infoCall(c)
 }

@@ -3,11 +3,12 @@
 package kernel
 
 import (
+	"strconv"
 	"syscall"
 	"unsafe"
-)
 
-const maxDescriptors = 1 << 16
+	"schism/scenarios/programs/internal/guest/fstree"
+)
 
 // object is a file, a socket or a device. Only a socket returns EAGAIN.
 type object interface {
@@ -21,15 +22,23 @@ type description struct {
 	object
 	flags uintptr
 	refs  int
+	// pseudo is the inode of a socket or a pipe, once a call has needed one.
+	pseudo *fstree.Inode
 }
 
-func (d *description) readable() bool { return d.flags&syscall.O_ACCMODE != syscall.O_WRONLY }
-func (d *description) writable() bool { return d.flags&syscall.O_ACCMODE != syscall.O_RDONLY }
+func (d *description) readable() bool { return d.allows(syscall.O_RDONLY) }
+func (d *description) writable() bool { return d.allows(syscall.O_WRONLY) }
+
+func (d *description) allows(mode uintptr) bool {
+	opened := d.flags & (syscall.O_ACCMODE | openPath)
+	return opened == mode || opened == syscall.O_RDWR
+}
 
 // descriptor is an entry of the table of file descriptors.
 type descriptor struct {
 	*description
 	poller
+	closeOnExec bool
 }
 
 // socket returns the socket of d, or nil if d is nil or another object.
@@ -41,6 +50,31 @@ func (d *descriptor) socket() *socket {
 	return s
 }
 
+// file returns the file of d, or nil if d is nil or another object.
+func (d *descriptor) file() *file {
+	if d == nil {
+		return nil
+	}
+	f, _ := d.object.(*file)
+	return f
+}
+
+func (k *Kernel) inodeOf(d *descriptor) *fstree.Inode {
+	switch o := d.object.(type) {
+	case *file:
+		return o.inode
+	case device:
+		return o.inode(k)
+	}
+	if d.pseudo == nil {
+		d.pseudo = k.newPseudo(syscall.S_IFSOCK | 0o777)
+		if d.flags&syscall.O_ACCMODE != syscall.O_RDWR && !k.legacy { // only a pipe has one direction
+			d.pseudo.Mode = syscall.S_IFIFO | 0o600
+		}
+	}
+	return d.pseudo
+}
+
 func (k *Kernel) descriptor(fd uintptr) *descriptor {
 	if fd >= uintptr(len(k.fds)) {
 		return nil
@@ -49,21 +83,32 @@ func (k *Kernel) descriptor(fd uintptr) *descriptor {
 }
 
 func (k *Kernel) install(o object, flags uintptr) (int, errno) {
-	return k.duplicate(&description{object: o, flags: flags}, 0)
+	return k.duplicate(&description{object: o, flags: flags &^ syscall.O_CLOEXEC}, 0, flags&syscall.O_CLOEXEC != 0)
 }
 
-// duplicate gives d the first free descriptor that is at least fd.
-func (k *Kernel) duplicate(d *description, fd uintptr) (int, errno) {
+func (k *Kernel) descriptorLimit() uintptr { return uintptr(k.limits[syscall.RLIMIT_NOFILE].Cur) }
+
+// freeDescriptor returns the first free descriptor that is at least fd.
+func (k *Kernel) freeDescriptor(fd uintptr) (uintptr, errno) {
 	for k.descriptor(fd) != nil {
 		fd++
 	}
-	if fd >= maxDescriptors {
+	if fd >= k.descriptorLimit() {
 		return 0, syscall.EMFILE
+	}
+	return fd, 0
+}
+
+// duplicate gives d the first free descriptor that is at least fd.
+func (k *Kernel) duplicate(d *description, fd uintptr, closeOnExec bool) (int, errno) {
+	fd, err := k.freeDescriptor(fd)
+	if err != 0 {
+		return 0, err
 	}
 	for uintptr(len(k.fds)) <= fd {
 		k.fds = append(k.fds, nil)
 	}
-	k.fds[fd] = &descriptor{description: d}
+	k.fds[fd] = &descriptor{description: d, closeOnExec: closeOnExec}
 	d.refs++
 	return int(fd), 0
 }
@@ -71,7 +116,7 @@ func (k *Kernel) duplicate(d *description, fd uintptr) (int, errno) {
 func (k *Kernel) close(fd uintptr) {
 	if d := k.descriptor(fd); d != nil {
 		k.fds[fd] = nil
-		if f, ok := d.object.(*file); ok {
+		if f := d.file(); f != nil && f.flags&openPath == 0 {
 			k.dropLocks(holder{inode: f.inode})
 		}
 		if d.refs--; d.refs == 0 {
@@ -91,39 +136,77 @@ func (k *Kernel) descriptorCall(c *Call) (int, errno) {
 		return k.read(d, c.bytes(1))
 	case syscall.SYS_WRITE:
 		return k.write(d, c.bytes(1))
-	case syscall.SYS_READV:
-		v := vector(unsafe.Slice(pointer[syscall.Iovec](c, 1), c.arg[2]))
-		b := v.gather()
-		n, err := k.read(d, b)
-		v.scatter(b[:n])
-		return n, err
-	case syscall.SYS_WRITEV:
-		return k.write(d, vector(unsafe.Slice(pointer[syscall.Iovec](c, 1), c.arg[2])).gather())
 	case syscall.SYS_CLOSE:
 		k.close(c.arg[0])
 	case syscall.SYS_DUP:
-		return k.duplicate(d.description, 0)
+		return k.duplicate(d.description, 0, false)
 	case sysDup2, syscall.SYS_DUP3:
-		if c.arg[0] == c.arg[1] {
+		switch same := c.arg[0] == c.arg[1]; {
+		case c.trap == syscall.SYS_DUP3 && (same || c.arg[2]&^syscall.O_CLOEXEC != 0):
+			return 0, syscall.EINVAL
+		case same:
 			return int(c.arg[0]), 0
+		case c.arg[1] >= k.descriptorLimit():
+			return 0, syscall.EBADF
 		}
 		k.close(c.arg[1])
-		return k.duplicate(d.description, c.arg[1])
+		return k.duplicate(d.description, c.arg[1], c.trap == syscall.SYS_DUP3 && c.arg[2] != 0)
 	case syscall.SYS_FCNTL:
 		return k.fcntl(d, c)
 	case syscall.SYS_IOCTL:
-		return 0, syscall.ENOTTY
+		return 0, k.ioctl(d, c)
 	case syscall.SYS_FSTAT:
-		st := deviceStat()
-		switch o := d.object.(type) {
-		case *file:
-			st = stat(o.inode)
-		case *socket:
-			st.Mode = syscall.S_IFSOCK | 0o777
-		}
-		*pointer[syscall.Stat_t](c, 1) = st
+		*pointer[syscall.Stat_t](c, 1) = k.stat(k.inodeOf(d))
 	}
 	return 0, 0
+}
+
+// vectorCall handles the reads and writes that take a list of buffers, an offset, or both.
+func (k *Kernel) vectorCall(c *Call) (int, errno) {
+	const maxBuffers = 1024
+	reads := c.trap == syscall.SYS_READV || c.trap == syscall.SYS_PREAD64 || c.trap == syscall.SYS_PREADV ||
+		c.trap == sysPreadv2
+	offset, positioned := int64(c.arg[3]), c.trap != syscall.SYS_READV && c.trap != syscall.SYS_WRITEV
+	if c.trap == sysPreadv2 || c.trap == sysPwritev2 {
+		if positioned = offset != -1; c.arg[5] != 0 {
+			return 0, k.unsupported(c, "flags")
+		}
+	}
+	d := k.descriptor(c.arg[0])
+	switch {
+	case positioned && offset < 0:
+		return 0, syscall.EINVAL
+	case d == nil:
+		return 0, syscall.EBADF
+	case positioned && d.file() == nil && !k.inodeOf(d).Is(syscall.S_IFCHR):
+		return 0, syscall.ESPIPE
+	case reads && !d.readable() || !reads && !d.writable():
+		return 0, syscall.EBADF
+	}
+	move := func(b []byte) (int, errno) {
+		switch f := d.file(); {
+		case f != nil && positioned && reads:
+			return f.readAt(k, b, &offset)
+		case f != nil && positioned:
+			return f.writeAt(k, b, &offset)
+		case reads:
+			return k.read(d, b)
+		}
+		return k.write(d, b)
+	}
+	switch {
+	case c.trap == syscall.SYS_PREAD64 || c.trap == syscall.SYS_PWRITE64:
+		return move(c.bytes(1))
+	case c.arg[2] > maxBuffers:
+		return 0, syscall.EINVAL
+	}
+	v := vector(unsafe.Slice(pointer[syscall.Iovec](c, 1), c.arg[2]))
+	b := v.gather()
+	n, err := move(b)
+	if reads {
+		v.scatter(b[:n])
+	}
+	return n, err
 }
 
 func (k *Kernel) read(d *descriptor, b []byte) (int, errno) {
@@ -158,25 +241,67 @@ func (k *Kernel) block(d *descriptor, direction int, err errno) bool {
 }
 
 func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
-	const settable = syscall.O_APPEND | syscall.O_NONBLOCK
+	const settable = syscall.O_APPEND | syscall.O_NONBLOCK | syscall.O_DIRECT | syscall.O_NOATIME
 	switch c.arg[1] {
 	case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC:
-		return k.duplicate(d.description, c.arg[2])
+		if c.arg[2] >= k.descriptorLimit() {
+			return 0, syscall.EINVAL
+		}
+		return k.duplicate(d.description, c.arg[2], c.arg[1] == syscall.F_DUPFD_CLOEXEC)
+	case syscall.F_GETFD:
+		if d.closeOnExec {
+			return syscall.FD_CLOEXEC, 0
+		}
+		return 0, 0
+	case syscall.F_SETFD:
+		d.closeOnExec = c.arg[2]&syscall.FD_CLOEXEC != 0
+		return 0, 0
 	case syscall.F_GETFL:
 		return int(d.flags), 0
+	}
+	if d.flags&openPath != 0 {
+		return 0, syscall.EBADF
+	}
+	switch c.arg[1] {
 	case syscall.F_SETFL:
+		if d.file() == nil && c.arg[2]&^d.flags&(syscall.O_ASYNC|syscall.O_DIRECT) != 0 {
+			return 0, k.unsupported(c, "O_ASYNC or O_DIRECT on a socket or a pipe")
+		}
 		d.flags = d.flags&^settable | c.arg[2]&settable
-	case syscall.F_GETFD, syscall.F_SETFD, syscall.F_SETPIPE_SZ:
+	case syscall.F_SETPIPE_SZ:
 	case syscall.F_GETLK, syscall.F_SETLK, syscall.F_SETLKW, ofdGetLock, ofdSetLock, ofdSetLockWait:
-		f, ok := d.object.(*file)
-		if !ok {
+		f := d.file()
+		if f == nil {
 			return 0, k.unsupported(c, "a lock on a socket, a pipe or a device")
 		}
 		return 0, k.lockCommand(f, c.arg[1], pointer[syscall.Flock_t](c, 2))
 	default:
-		return 0, k.unsupported(c, "this command")
+		return 0, k.unsupported(c, "the command "+itoa(int64(c.arg[1])))
 	}
 	return 0, 0
+}
+
+func (k *Kernel) ioctl(d *descriptor, c *Call) errno {
+	const unread, setNonblocking, clone, cloneRange = 0x541b, 0x5421, 0x40049409, 0x4020940d
+	const terminal, f2fs = 'T', 0xf5
+	request, f := uint32(c.arg[1]), d.file()
+	switch family := byte(request >> 8); {
+	case k.legacy:
+	case request == setNonblocking:
+		if d.flags &^= syscall.O_NONBLOCK; *pointer[int32](c, 2) != 0 {
+			d.flags |= syscall.O_NONBLOCK
+		}
+		return 0
+	case request == unread && f != nil && f.inode.Is(fstree.Regular):
+		*pointer[int32](c, 2) = int32(f.inode.Size - f.offset)
+		return 0
+	case request == clone || request == cloneRange: // ext4 shares no blocks between files
+		return syscall.EOPNOTSUPP
+	case family != terminal && family != f2fs,
+		f == nil && (request == unread || request == syscall.TIOCOUTQ), request >= 0x5450 && request <= 0x5460:
+		return k.unsupported(c, "the request 0x"+strconv.FormatUint(uint64(request), 16))
+	}
+	return syscall.ENOTTY
 }
 
 // vector is a list of buffers.

@@ -5,17 +5,20 @@ package kernel
 import (
 	"syscall"
 
+	"schism/scenarios/programs/internal/guest/fstree"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
-// device is a character device.
+// device is a character device, or the pipe that takes the output of the program.
 type device uint8
 
 const (
 	nullDevice device = iota
 	logDevice
 	randomDevice
+	zeroDevice
 	controlDevice
+	deviceCount
 )
 
 func deviceAt(path string) (device, bool) {
@@ -26,11 +29,23 @@ func deviceAt(path string) (device, bool) {
 		return logDevice, true
 	case "/dev/random", "/dev/urandom":
 		return randomDevice, true
+	case "/dev/zero":
+		return zeroDevice, true
 	}
 	return controlDevice, path == wire.ControlDevice
 }
 
-func deviceStat() syscall.Stat_t { return syscall.Stat_t{Mode: syscall.S_IFCHR | 0o666, Nlink: 1} }
+// inode returns the inode of d. The log is a pipe, as under a supervisor; to a character device, loggers write colours.
+func (d device) inode(k *Kernel) *fstree.Inode {
+	if k.devices[d] == nil {
+		n := k.newPseudo(syscall.S_IFCHR | 0o666)
+		n.Name = [...]string{"/dev/null", "/dev/stdout", "/dev/urandom", "/dev/zero", wire.ControlDevice}[d]
+		if k.devices[d] = n; d == logDevice && !k.legacy {
+			n.Mode = syscall.S_IFIFO | 0o600
+		}
+	}
+	return k.devices[d]
+}
 
 func (d device) read(k *Kernel, b []byte) (n int, _ errno) {
 	switch d {
@@ -38,6 +53,9 @@ func (d device) read(k *Kernel, b []byte) (n int, _ errno) {
 		for ; n < len(b); n++ {
 			b[n] = byte(k.entropy.Uint64())
 		}
+	case zeroDevice:
+		clear(b)
+		return len(b), 0
 	case controlDevice:
 		for len(k.control) == 0 {
 			k.wait(&k.controlReaders)

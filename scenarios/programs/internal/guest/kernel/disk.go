@@ -4,6 +4,7 @@ package kernel
 
 import (
 	"cmp"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"syscall"
@@ -12,11 +13,7 @@ import (
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
-const (
-	blockSize = 4096
-	// defaultCapacity is the size of a disk for which the scenario sets none.
-	defaultCapacity = 1 << 40
-)
+const blockSize = fstree.PageSize
 
 // fileSystem is the page cache. The world gets each change, and decides which of them survive a loss of power.
 type fileSystem struct {
@@ -27,8 +24,13 @@ type fileSystem struct {
 	locks       []lock
 	lockWaiters queue
 	syncs       []*pendingSync
-	// hashedListing lists directories by the hashes of their names, and not sorted.
-	hashedListing bool
+	// orphans holds the open files without a name. They still take space.
+	orphans []*fstree.Inode
+	// If listingSalt is not 0, directories are listed by the hashes of their names, and not sorted.
+	listingSalt uint64
+	proc        procFiles
+	// devices holds the inodes of the devices that were used.
+	devices [deviceCount]*fstree.Inode
 
 	writeErrorPPM, capacity int64
 	diskRandom              *rand.Rand
@@ -51,15 +53,16 @@ func (k *Kernel) diskError(call string, n *fstree.Inode, err errno) errno {
 	return err
 }
 
-// writeError draws whether a call that changes n fails.
+// writeError draws whether a call that changes n fails. /proc and the devices cannot be changed.
 func (k *Kernel) writeError(call string, n *fstree.Inode) errno {
+	if isPseudo(n) {
+		return syscall.EPERM
+	}
 	if k.writeErrorPPM > 0 && k.diskRandom.Int64N(1e6) < k.writeErrorPPM {
 		return k.diskError(call, n, syscall.EIO)
 	}
 	return 0
 }
-
-func (k *Kernel) free() int64 { return max(0, cmp.Or(k.capacity, defaultCapacity)-k.tree.Used) }
 
 // sync blocks until the world has made the changes of n durable.
 func (k *Kernel) sync(n *fstree.Inode) errno {
@@ -78,15 +81,49 @@ func (k *Kernel) synced(failed bool) {
 	k.syncs = k.syncs[1:]
 }
 
+// syncAll syncs each file that a program has written, and each directory.
+func (k *Kernel) syncAll() (err errno) {
+	for _, number := range slices.Sorted(maps.Keys(k.tree.Inodes)) {
+		n := k.tree.Inodes[number]
+		if n != nil && (n.Is(fstree.Directory) || n.Is(fstree.Regular) && n.Changed != 0) {
+			err = cmp.Or(k.sync(n), err)
+		}
+	}
+	return err
+}
+
 // release frees n if it has no name and is not open. n may be nil.
 func (k *Kernel) release(n *fstree.Inode) {
-	if n != nil && n.Links == 0 && !slices.ContainsFunc(k.files, func(f *file) bool { return f.inode == n }) {
+	if n == nil {
+		return
+	}
+	k.orphans = slices.DeleteFunc(k.orphans, func(other *fstree.Inode) bool { return other == n })
+	switch {
+	case n.Links > 0:
+	case slices.ContainsFunc(k.files, func(f *file) bool { return f.inode == n }):
+		k.orphans = append(k.orphans, n)
+	default:
+		k.endLinkable(n)
 		delete(k.tree.Inodes, n.Number)
 	}
 }
 
+// endLinkable records that a file from O_TMPFILE has got its first name or was closed. Until then the world keeps it.
+func (k *Kernel) endLinkable(n *fstree.Inode) {
+	if a := n.Attributes; a.Mode&fstree.Linkable != 0 {
+		a.Mode &^= fstree.Linkable
+		k.setAttributes(n, a)
+	}
+}
+
 func (k *Kernel) resize(n *fstree.Inode, size int64) errno {
-	if size == n.Size {
+	switch {
+	case isPseudo(n):
+		return syscall.EPERM
+	case size > maxFileSize:
+		return syscall.EFBIG
+	case size == n.Size && !n.ReservesBeyondEnd():
+		k.modified(n)
 		return 0
 	}
 	if err := k.writeError("truncate", n); err != 0 {
@@ -95,22 +132,4 @@ func (k *Kernel) resize(n *fstree.Inode, size int64) errno {
 	k.truncateMappings(n, size)
 	k.change(wire.Record{Op: wire.Resize, A: n.Number, B: size, C: k.controls.wall, S: n.Path()})
 	return 0
-}
-
-func (k *Kernel) setAttributes(n *fstree.Inode, permissions, modified int64) {
-	k.change(wire.Record{Op: wire.Inode, A: n.Number, B: n.Mode&fstree.TypeMask | permissions&0o7777, C: modified})
-}
-
-func stat(n *fstree.Inode) syscall.Stat_t {
-	t := syscall.NsecToTimespec(n.Modified)
-	return syscall.Stat_t{Dev: 1, Ino: uint64(n.Number), Nlink: linkCount(n.Links), Mode: uint32(n.Mode),
-		Size: n.Size + int64(len(n.Target)), Blksize: blockSize, Blocks: (n.Size + 511) / 512, Atim: t, Mtim: t,
-		Ctim: t}
-}
-
-func (k *Kernel) statfs() syscall.Statfs_t {
-	const ext4 = 0xef53
-	free := uint64(k.free() / blockSize)
-	return syscall.Statfs_t{Type: ext4, Bsize: blockSize, Frsize: blockSize, Namelen: maxName, Files: 1 << 20,
-		Ffree: 1 << 20, Blocks: uint64(cmp.Or(k.capacity, defaultCapacity) / blockSize), Bfree: free, Bavail: free}
 }

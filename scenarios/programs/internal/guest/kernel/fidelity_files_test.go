@@ -6,14 +6,17 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
+	"os"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"unsafe"
 )
 
-const cwd = -100
+const cwd, temporary = -100, openTemporary | syscall.O_DIRECTORY
 
 func TestFilesBehaveAsOnLinux(t *testing.T) {
 	compare(t, func(s *system) {
@@ -72,11 +75,12 @@ func (s *system) path() string {
 
 func (s *system) pathCall() {
 	b := make([]byte, 256)
-	switch s.IntN(14) {
+	switch s.IntN(19) {
 	case 0, 1, 2, 3:
 		flags := oneOf(s, syscall.O_RDONLY, syscall.O_WRONLY, syscall.O_RDWR, syscall.O_RDWR|syscall.O_APPEND,
 			syscall.O_RDWR|syscall.O_TRUNC) | oneOf(s, 0, syscall.O_CREAT, syscall.O_CREAT,
-			syscall.O_CREAT|syscall.O_EXCL, syscall.O_DIRECTORY, syscall.O_NOFOLLOW)
+			syscall.O_CREAT|syscall.O_EXCL, syscall.O_DIRECTORY, syscall.O_NOFOLLOW, syscall.O_CLOEXEC,
+			openPath|syscall.O_NOFOLLOW)
 		if fd := s.call("open", syscall.SYS_OPENAT, cwd, s.path(), flags, 0o666); fd >= 0 {
 			s.keep(s.slot(), fd)
 		}
@@ -103,6 +107,50 @@ func (s *system) pathCall() {
 		s.noteStat(b)
 	case 13:
 		s.call("truncate", syscall.SYS_TRUNCATE, s.path(), s.IntN(9000))
+	case 14:
+		s.call("access", syscall.SYS_FACCESSAT, cwd, s.path(), oneOf(s, 0, 1, 6))
+		s.call("chown", syscall.SYS_FCHOWNAT, cwd, s.path(), -1, -1, oneOf(s, 0, atNoFollow))
+	case 15:
+		s.call("stat", sysFstatat, s.slot(), "", b, atEmptyPath)
+		s.noteStat(b)
+	case 16:
+		s.timesCall()
+	case 17, 18:
+		s.optionalPathCall()
+	}
+}
+
+func (s *system) timesCall() {
+	const omit = 1<<30 - 2
+	name, flags, st := s.path(), oneOf(s, 0, atNoFollow), new(syscall.Stat_t)
+	first := &[2]syscall.Timespec{{Sec: 2e9}, {Sec: s.Int64N(1e9)}} // a later access does not change these
+	s.call("utimensat", syscall.SYS_UTIMENSAT, cwd, name, bytesOf(first), flags)
+	next := &[2]syscall.Timespec{{Sec: 2e9 + 1, Nsec: oneOf[int64](s, 0, omit)}, {Sec: 7}}
+	s.call("utimensat", syscall.SYS_UTIMENSAT, cwd, name, bytesOf(next), flags)
+	s.call("stat", sysFstatat, cwd, name, bytesOf(st), flags)
+	s.note("accessed %d, modified %d", st.Atim.Sec, st.Mtim.Sec)
+}
+
+// onExt4 reports whether the tests may use the features that some file systems lack.
+var onExt4 = sync.OnceValue(func() bool {
+	var st syscall.Statfs_t
+	return syscall.Statfs(os.TempDir(), &st) == nil && st.Type == 0xef53
+})
+
+func (s *system) optionalPathCall() {
+	const noReplace = 1
+	if !onExt4() {
+		return
+	}
+	switch name, fd := oneOf(s, "a", "b", "a/c"), s.slot(); s.IntN(3) {
+	case 0:
+		s.call("rename", sysRenameat2, cwd, oneOf(s, "a", "c"), cwd, name, noReplace)
+	case 1:
+		flags := temporary | oneOf(s, syscall.O_RDWR, syscall.O_RDWR, syscall.O_WRONLY|syscall.O_EXCL, syscall.O_RDONLY)
+		s.keep(fd, s.call("open", syscall.SYS_OPENAT, cwd, oneOf(s, ".", "a"), flags, 0o666))
+	case 2:
+		n, err := s.raw(syscall.SYS_LINKAT, cwd, fmt.Sprint("/proc/self/fd/", s.fds[fd]), cwd, name, atFollow)
+		s.note("link %d %s = %d, %v", fd, name, n, err)
 	}
 }
 
@@ -126,7 +174,7 @@ func (s *system) fileCall(fd slot) {
 		s.note("entries %v", slices.Sorted(slices.Values(names)))
 		return
 	}
-	switch b = s.data(6000); s.IntN(9) {
+	switch b = s.data(6000); s.IntN(14) {
 	case 0:
 		s.call("read", syscall.SYS_READ, fd, b, len(b))
 	case 1:
@@ -140,12 +188,46 @@ func (s *system) fileCall(fd slot) {
 	case 5:
 		s.call("ftruncate", syscall.SYS_FTRUNCATE, fd, offset)
 	case 6:
-		s.call("fallocate", syscall.SYS_FALLOCATE, fd, s.IntN(2), offset, len(b))
+		mode := oneOf(s, 0, keepSize)
+		if onExt4() {
+			mode |= oneOf(s, 0, punchHole, zeroRange)
+		}
+		s.call("fallocate", syscall.SYS_FALLOCATE, fd, mode, offset, len(b))
 	case 7:
 		s.call("flock", syscall.SYS_FLOCK, fd,
 			oneOf(s, syscall.LOCK_SH, syscall.LOCK_EX, syscall.LOCK_UN)|syscall.LOCK_NB)
 	case 8:
 		s.keep(s.slot(), s.call("dup", syscall.SYS_DUP, fd))
+	case 9:
+		var pinner runtime.Pinner
+		defer pinner.Unpin()
+		pinner.Pin(&b[0])
+		half := len(b) / 2
+		v := &[2]syscall.Iovec{{Base: &b[half], Len: uint64(len(b) - half)}, {Base: &b[0], Len: uint64(half)}}
+		trap := oneOf[uintptr](s, syscall.SYS_READV, syscall.SYS_WRITEV, syscall.SYS_PREADV, syscall.SYS_PWRITEV)
+		s.call(fmt.Sprint("vector call ", trap), trap, fd, bytesOf(v), len(v), offset)
+	case 10:
+		s.call("fcntl", syscall.SYS_FCNTL, fd, oneOf(s, syscall.F_GETFL, syscall.F_GETFD, syscall.F_SETFD), s.IntN(2))
+	case 11:
+		s.call("fcntl", syscall.SYS_FCNTL, fd, syscall.F_SETFL, oneOf(s, 0, syscall.O_APPEND))
+	case 12, 13:
+		s.copyCall(fd, len(b))
 	}
 	s.note("buffer %x", crc32.ChecksumIEEE(b))
+}
+
+// copyCall copies from one file to a new one, and reads that.
+func (s *system) copyCall(from slot, size int) {
+	to := s.call("open", syscall.SYS_OPENAT, cwd, "copy", syscall.O_CREAT|syscall.O_TRUNC|syscall.O_RDWR, 0o666)
+	defer s.raw(syscall.SYS_CLOSE, to)
+	offset := s.Int64N(5000)
+	at := oneOf[any](s, 0, bytesOf(&offset))
+	trap, args := uintptr(syscall.SYS_SENDFILE), []any{to, from, at, size}
+	if s.IntN(2) == 0 && onExt4() {
+		trap, args = sysCopyFileRange, []any{from, at, to, 0, size, 0}
+	}
+	n, err := s.raw(trap, args...)
+	b := make([]byte, size)
+	s.raw(syscall.SYS_PREAD64, to, b, len(b), 0)
+	s.note("copy call %d from %d = %d, %v; offset %d, buffer %x", trap, from, n, err, offset, crc32.ChecksumIEEE(b))
 }

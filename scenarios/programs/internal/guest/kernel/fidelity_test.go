@@ -33,7 +33,7 @@ type noRuntime struct{ Runtime }
 
 func simulated() func(uintptr, [6]uintptr) (uintptr, errno) {
 	k := New(noRuntime{}, new(Controls))
-	k.host = wire.Servers + 1
+	k.host, k.args = wire.Servers+1, []string{"test"}
 	return func(trap uintptr, args [6]uintptr) (uintptr, errno) { return k.Call(&Call{trap: trap, arg: args}) }
 }
 

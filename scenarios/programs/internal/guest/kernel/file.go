@@ -3,7 +3,7 @@
 package kernel
 
 import (
-	"encoding/binary"
+	"math"
 	"slices"
 	"syscall"
 
@@ -16,17 +16,47 @@ type file struct {
 	description
 	inode  *fstree.Inode
 	offset int64
-	// listed is the last name that getdents has returned.
+	// listed is the last name that getdents has returned since the last seek.
 	listed string
 }
 
+// The flags of open that the package syscall lacks. O_TMPFILE is openTemporary with O_DIRECTORY.
+const openPath, openTemporary = 0x200000, 0x400000
+
 func (k *Kernel) open(c *Call) (int, errno) {
-	const tmpfile = 0x400000
-	flags := c.arg[2]
-	if d, ok := deviceAt(c.text(1)); ok {
-		return k.install(d, flags)
+	flags := c.arg[2] | openLargeFile
+	if flags&openPath != 0 {
+		flags &= openPath | syscall.O_DIRECTORY | syscall.O_NOFOLLOW | syscall.O_CLOEXEC
 	}
-	create := flags&syscall.O_CREAT != 0
+	if _, err := k.freeDescriptor(0); err != 0 {
+		return 0, err
+	}
+	n, err := k.openInode(c, flags)
+	if err != 0 {
+		return 0, err
+	}
+	flags &^= syscall.O_CREAT | syscall.O_EXCL | syscall.O_NOCTTY | syscall.O_TRUNC
+	switch d := slices.Index(k.devices[:], n); {
+	case d >= 0:
+		return k.install(device(d), flags)
+	case isPseudo(n) && (n.Parent == nil || flags&syscall.O_ACCMODE != syscall.O_RDONLY):
+		return 0, k.unsupported(c, "a pipe, a socket or a writable file in /proc")
+	}
+	k.refresh(n)
+	f := &file{inode: n}
+	f.description = description{object: f, flags: flags &^ syscall.O_CLOEXEC}
+	if k.files = append(k.files, f); n.Links == 0 {
+		k.release(n)
+	}
+	return k.duplicate(&f.description, 0, flags&syscall.O_CLOEXEC != 0)
+}
+
+// openInode finds, creates or truncates the inode for a call of openat.
+func (k *Kernel) openInode(c *Call, flags uintptr) (*fstree.Inode, errno) {
+	create, mode := flags&syscall.O_CREAT != 0, fstree.Regular|c.arg[3]&0o7777&^k.umask
+	if flags&openTemporary != 0 {
+		return k.openUnnamed(c, flags, mode)
+	}
 	exclusive := create && flags&syscall.O_EXCL != 0
 	var links following
 	if !create {
@@ -39,12 +69,10 @@ func (k *Kernel) open(c *Call) (int, errno) {
 	n := e.inode
 	switch {
 	case err != 0:
-	case flags&tmpfile != 0:
-		err = syscall.EOPNOTSUPP
 	case create && e.slash:
 		err = syscall.EISDIR
 	case n == nil && create:
-		n, err = k.create(e, fstree.Regular|c.arg[3]&0o7777&^k.umask, "")
+		return k.create(e, mode, "")
 	case n == nil:
 		err = syscall.ENOENT
 	case exclusive:
@@ -55,20 +83,33 @@ func (k *Kernel) open(c *Call) (int, errno) {
 		}
 	case e.slash || flags&syscall.O_DIRECTORY != 0:
 		err = syscall.ENOTDIR
+	case flags&openPath != 0:
 	case n.Is(fstree.Symlink):
 		err = syscall.ELOOP
 	case n.Is(fstree.Socket):
 		err = syscall.ENXIO
-	case flags&syscall.O_TRUNC != 0:
+	case flags&syscall.O_TRUNC != 0 && !isPseudo(n):
 		err = k.resize(n, 0)
 	}
-	if err != 0 {
-		return 0, err
+	return n, err
+}
+
+// openUnnamed creates the inode for O_TMPFILE.
+func (k *Kernel) openUnnamed(c *Call, flags, mode uintptr) (*fstree.Inode, errno) {
+	if flags&(syscall.O_DIRECTORY|syscall.O_CREAT) != syscall.O_DIRECTORY ||
+		flags&syscall.O_ACCMODE == syscall.O_RDONLY {
+		return nil, syscall.EINVAL
 	}
-	f := &file{inode: n}
-	f.description = description{object: f, flags: flags}
-	k.files = append(k.files, f)
-	return k.duplicate(&f.description, 0)
+	dir, err := k.lookup(c.arg[0], c.text(1), flags&syscall.O_NOFOLLOW == 0)
+	switch {
+	case err != 0:
+		return nil, err
+	case !dir.Is(fstree.Directory):
+		return nil, syscall.ENOTDIR
+	case flags&syscall.O_EXCL == 0:
+		mode |= fstree.Linkable
+	}
+	return k.newInode(entry{dir: dir, name: "a temporary file"}, mode, "")
 }
 
 func (f *file) close(k *Kernel) {
@@ -86,6 +127,10 @@ func (f *file) readAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	if f.inode.Is(fstree.Directory) {
 		return 0, syscall.EISDIR
 	}
+	if *offset < f.inode.Size && f.misaligned(k, b, *offset) {
+		return 0, syscall.EINVAL
+	}
+	f.touch(k)
 	n := f.inode.Read(b, *offset)
 	if !f.inode.Readable(*offset, n) {
 		return 0, k.diskError("read", f.inode, syscall.EIO)
@@ -104,14 +149,20 @@ func (f *file) writeAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	if f.flags&syscall.O_APPEND != 0 {
 		at = n.Size
 	}
+	switch {
+	case at > math.MaxInt64-int64(len(b)) || f.misaligned(k, b, at):
+		return 0, syscall.EINVAL
+	case at >= maxFileSize:
+		return 0, syscall.EFBIG
+	}
 	if err := k.writeError("write", n); err != 0 {
 		return 0, err
 	}
-	room := n.Size + k.free() - at
-	if room <= 0 {
+	room := k.room(n, at, int(min(int64(len(b)), maxFileSize-at)))
+	if room == 0 {
 		return 0, k.diskError("write", n, syscall.ENOSPC)
 	}
-	b = b[:min(int64(len(b)), room)]
+	b = b[:room]
 	k.change(wire.Record{Op: wire.Write, A: n.Number, B: at, C: k.controls.wall, S: n.Path(), Data: b})
 	k.writeMappings(n, b, at)
 	if *offset = at + int64(len(b)); f.flags&syscall.O_DSYNC != 0 {
@@ -120,109 +171,105 @@ func (f *file) writeAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	return len(b), 0
 }
 
-// fileCall handles the calls that take the descriptor of a file.
+// misaligned reports whether O_DIRECT forbids a transfer. Linux also checks the address of the buffer, but that would
+// differ from run to run.
+func (f *file) misaligned(k *Kernel, b []byte, offset int64) bool {
+	return f.flags&syscall.O_DIRECT != 0 && len(b) > 0 && (offset|int64(len(b)))%fstree.SectorSize != 0 && !k.legacy
+}
+
+// fileCall handles the calls that are meant for the descriptor of a file.
 func (k *Kernel) fileCall(c *Call) (int, errno) {
-	positioned := c.trap == syscall.SYS_PREAD64 || c.trap == syscall.SYS_PWRITE64
-	if positioned && int64(c.arg[3]) < 0 || c.trap == syscall.SYS_FTRUNCATE && int64(c.arg[1]) < 0 {
+	if c.trap == syscall.SYS_FTRUNCATE && int64(c.arg[1]) < 0 {
 		return 0, syscall.EINVAL
 	}
 	d := k.descriptor(c.arg[0])
-	if d == nil {
+	if d == nil || d.flags&openPath != 0 && c.trap != syscall.SYS_FCHDIR && c.trap != syscall.SYS_FSTATFS {
 		return 0, syscall.EBADF
 	}
-	f, ok := d.object.(*file)
-	switch {
-	case ok:
-		return f.call(k, c)
-	case c.trap == syscall.SYS_LSEEK || positioned:
+	switch n := k.inodeOf(d); {
+	case c.trap == syscall.SYS_FCHMOD:
+		return 0, k.chmod(n, c.arg[1])
+	case c.trap == syscall.SYS_FCHOWN:
+		return 0, k.chown(n, c.arg[1], c.arg[2])
+	case c.trap == syscall.SYS_FCHDIR:
+		return 0, k.chdir(n)
+	case d.file() != nil:
+		return d.file().call(k, c)
+	case c.trap == syscall.SYS_GETDENTS64:
+		return 0, syscall.ENOTDIR
+	case c.trap == syscall.SYS_LSEEK && n.Is(syscall.S_IFCHR),
+		c.trap == syscall.SYS_FADVISE64 && !n.Is(syscall.S_IFIFO):
+		return 0, 0
+	case c.trap == syscall.SYS_LSEEK, c.trap == syscall.SYS_FADVISE64, c.trap == syscall.SYS_SYNC_FILE_RANGE,
+		c.trap == syscall.SYS_FALLOCATE && n.Is(syscall.S_IFIFO):
 		return 0, syscall.ESPIPE
+	case c.trap == syscall.SYS_FALLOCATE:
+		return 0, syscall.ENODEV
+	case c.trap == syscall.SYS_FLOCK, c.trap == syscall.SYS_FSTATFS, c.trap == sysSyncfs:
+		return 0, k.unsupported(c, "a socket, a pipe or a device")
 	}
 	return 0, syscall.EINVAL
 }
 
-// call ignores fchown and the calls that only give advice.
+// call ignores the calls that only give advice. sync_file_range is one of them, since it makes nothing durable.
 func (f *file) call(k *Kernel, c *Call) (int, errno) {
 	switch c.trap {
-	case syscall.SYS_PREAD64, syscall.SYS_PWRITE64:
-		switch offset := int64(c.arg[3]); {
-		case c.trap == syscall.SYS_PREAD64 && f.readable():
-			return f.readAt(k, c.bytes(1), &offset)
-		case c.trap == syscall.SYS_PWRITE64 && f.writable():
-			return f.writeAt(k, c.bytes(1), &offset)
-		}
-		return 0, syscall.EBADF
 	case syscall.SYS_LSEEK:
-		bases := [...]int64{0, f.offset, f.inode.Size}
-		if c.arg[2] >= uintptr(len(bases)) || bases[c.arg[2]]+int64(c.arg[1]) < 0 {
-			return 0, syscall.EINVAL
-		}
-		f.offset, f.listed = bases[c.arg[2]]+int64(c.arg[1]), ""
-		return int(f.offset), 0
+		return f.seek(k, int64(c.arg[1]), c.arg[2])
 	case syscall.SYS_FTRUNCATE:
 		if !f.writable() {
 			return 0, syscall.EINVAL
 		}
 		return 0, k.resize(f.inode, int64(c.arg[1]))
 	case syscall.SYS_FALLOCATE:
-		return 0, f.allocate(k, c.arg[1], int64(c.arg[2]), int64(c.arg[3]))
+		return 0, f.allocate(k, c)
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
+		if isPseudo(f.inode) {
+			return 0, syscall.EINVAL
+		}
 		k.lagBefore(syscall.SYS_FSYNC, "an fsync")
 		return 0, k.sync(f.inode)
+	case sysSyncfs:
+		return 0, k.syncAll()
 	case syscall.SYS_GETDENTS64:
-		return f.list(c.bytes(1))
+		return f.list(k, c.bytes(1))
 	case syscall.SYS_FLOCK:
 		return 0, k.flock(f, c.arg[1])
-	case syscall.SYS_FCHMOD:
-		k.setAttributes(f.inode, int64(c.arg[1]), f.inode.Modified)
-	case syscall.SYS_FCHDIR:
-		return 0, k.chdir(f.inode)
 	case syscall.SYS_FSTATFS:
-		*pointer[syscall.Statfs_t](c, 1) = k.statfs()
+		*pointer[syscall.Statfs_t](c, 1) = k.statfs(f.inode)
 	}
 	return 0, 0
 }
 
-func (f *file) allocate(k *Kernel, mode uintptr, offset, size int64) errno {
-	const keepSize = 1
-	switch {
-	case offset < 0 || size <= 0:
-		return syscall.EINVAL
-	case !f.writable():
-		return syscall.EBADF
-	case mode > keepSize:
-		return syscall.EOPNOTSUPP
-	case offset+size > f.inode.Size+k.free():
-		return k.diskError("fallocate", f.inode, syscall.ENOSPC)
-	case mode == keepSize:
-		return 0
-	}
-	return k.resize(f.inode, max(f.inode.Size, offset+size))
-}
-
-// list fills b with the next entries of a directory, each a struct linux_dirent64.
-func (f *file) list(b []byte) (used int, _ errno) {
-	const sizeAt, typeAt, nameAt = 16, 18, 19
-	switch {
-	case !f.inode.Is(fstree.Directory):
-		return 0, syscall.ENOTDIR
-	case f.inode.Links == 0:
-		return 0, syscall.ENOENT
-	}
-	for _, name := range f.inode.Names() {
-		if name <= f.listed {
-			continue
+func (f *file) seek(k *Kernel, offset int64, whence uintptr) (int, errno) {
+	const start, current, end, data, hole = 0, 1, 2, 3, 4
+	n := f.inode
+	switch whence {
+	case start:
+	case current:
+		if offset == 0 {
+			return int(f.offset), 0
 		}
-		size := (nameAt + len(name) + 8) &^ 7
-		if used+size > len(b) {
-			break
+		offset += f.offset
+	case end:
+		offset += n.Size
+	case data, hole:
+		if offset < 0 || offset >= n.Size {
+			return 0, syscall.ENXIO
 		}
-		entry, n := b[used:used+size], f.inode.Entries[name]
-		clear(entry)
-		binary.LittleEndian.PutUint64(entry, uint64(n.Number))
-		binary.LittleEndian.PutUint16(entry[sizeAt:], uint16(size))
-		entry[typeAt] = byte(n.Mode >> 12)
-		copy(entry[nameAt:], name)
-		used, f.listed = used+size, name
+		if whence == hole {
+			offset = n.NextHole(offset)
+		} else if offset = n.NextData(offset); offset == n.Size {
+			return 0, syscall.ENXIO
+		}
+	default:
+		return 0, syscall.EINVAL
 	}
-	return used, 0
+	if offset < 0 || offset > maxFileSize && !n.Is(fstree.Directory) {
+		return 0, syscall.EINVAL
+	}
+	if f.offset, f.listed = offset, ""; offset == 0 {
+		k.refresh(n)
+	}
+	return int(offset), 0
 }

@@ -8,6 +8,7 @@
 package kernel
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"runtime"
 	"syscall"
@@ -70,6 +71,7 @@ func New(r Runtime, c *Controls) *Kernel {
 	k.tree = fstree.New()
 	k.cwd, k.umask = k.tree.Inodes[fstree.Root], 0o022
 	k.connections, k.sites = map[int64]*socket{}, map[[2]uintptr]*site{}
+	k.limits = defaultLimits()
 	k.install(nullDevice, syscall.O_RDONLY)
 	k.install(logDevice, syscall.O_WRONLY)
 	k.install(logDevice, syscall.O_WRONLY)
@@ -83,7 +85,7 @@ func (k *Kernel) Step(in wire.Frame) wire.Frame {
 	}
 	next := k.run()
 	k.log(nil)
-	k.out.Add(wire.Record{Op: wire.Idle, A: next, B: k.tree.Used})
+	k.out.Add(wire.Record{Op: wire.Idle, A: next, B: k.used()})
 	out := k.out
 	k.out = k.out[:0]
 	return out
@@ -92,11 +94,11 @@ func (k *Kernel) Step(in wire.Frame) wire.Frame {
 func (k *Kernel) handle(r wire.Record) {
 	switch r.Op {
 	case wire.Clock:
-		k.now, k.controls.wall = r.A, r.B
+		k.now, k.controls.wall, k.started = r.A, r.B, cmp.Or(k.started, r.A)
 	case wire.Limits:
 		k.controls.memory, k.logLimit, k.tolerant = r.A, r.B, r.C != 0
 	case wire.Host:
-		k.legacy, k.hashedListing = r.A != 0, r.B != 0
+		k.legacy, k.listingSalt = r.A != 0, uint64(r.B)
 	case wire.Schedule:
 		stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(uint64(r.A), n)) }
 		k.entropy, k.lagRandom, k.diskRandom = stream(1), stream(2), stream(3)
@@ -121,7 +123,8 @@ func (k *Kernel) handle(r wire.Record) {
 	case wire.Stacks:
 		b := make([]byte, 1<<20)
 		k.out.Add(wire.Record{Op: wire.Stacks, Data: b[:runtime.Stack(b, true)]})
-	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.BadSector:
+	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.BadSector,
+		wire.Reserve, wire.Punch:
 		k.tree.Apply(r)
 	default:
 		k.arrive(r)

@@ -17,6 +17,9 @@ func (k *Kernel) nameCall(c *Call) errno {
 		if c.text(0) == "" {
 			return syscall.ENOENT
 		}
+		if len(c.text(0)) >= maxPath {
+			return syscall.ENAMETOOLONG
+		}
 		e, err := k.vacant(c.arg[1], c.text(2))
 		if err == 0 {
 			_, err = k.create(e, fstree.Symlink|0o777, c.text(0))
@@ -24,26 +27,51 @@ func (k *Kernel) nameCall(c *Call) errno {
 		return err
 	case syscall.SYS_LINKAT:
 		return k.link(c)
+	case syscall.SYS_RENAMEAT, sysRenameat2:
+		return k.renameCall(c)
 	}
 	e, err := k.resolve(c.arg[0], c.text(1), 0)
 	switch {
+	case c.trap == syscall.SYS_UNLINKAT && c.arg[2]&^atRemoveDirectory != 0:
+		return syscall.EINVAL
 	case err != 0:
 		return err
 	case c.trap == syscall.SYS_UNLINKAT:
 		return k.unlink(e, c.arg[2] != 0)
-	case c.trap == syscall.SYS_MKDIRAT && e.inode != nil:
+	case e.inode != nil:
 		return syscall.EEXIST
-	case c.trap == syscall.SYS_MKDIRAT:
-		_, err = k.create(e, fstree.Directory|c.arg[2]&0o1777&^k.umask, "")
-		return err
-	case c.trap == sysRenameat2 && c.arg[4] != 0:
-		return syscall.EINVAL // as on a file system without these flags
 	}
-	to, err := k.resolve(c.arg[2], c.text(3), 0)
+	_, err = k.create(e, fstree.Directory|c.arg[2]&0o1777&^k.umask, "")
+	return err
+}
+
+func (k *Kernel) renameCall(c *Call) errno {
+	const noReplace, exchange, whiteout = 1, 2, 4
+	var flags uintptr
+	if c.trap == sysRenameat2 {
+		flags = c.arg[4]
+	}
+	switch flags {
+	case 0, noReplace:
+	case exchange, whiteout, whiteout | noReplace:
+		return k.unsupported(c, "RENAME_EXCHANGE or RENAME_WHITEOUT")
+	default:
+		return syscall.EINVAL
+	}
+	from, err := k.resolve(c.arg[0], c.text(1), 0)
 	if err != 0 {
 		return err
 	}
-	return k.rename(e, to)
+	to, err := k.resolve(c.arg[2], c.text(3), 0)
+	switch {
+	case err != 0:
+		return err
+	case isPseudo(from.dir) != isPseudo(to.dir) || to.inode != nil && isPseudo(to.inode):
+		return syscall.EXDEV
+	case flags == noReplace && from.inode != nil && !from.isDots() && to.inode != nil:
+		return syscall.EEXIST
+	}
+	return k.rename(from, to)
 }
 
 // vacant is resolve for the new name of something that is no directory.
@@ -60,28 +88,65 @@ func (k *Kernel) vacant(fd uintptr, path string) (entry, errno) {
 
 // create makes a new inode with the name e. target is for a symbolic link.
 func (k *Kernel) create(e entry, mode uintptr, target string) (*fstree.Inode, errno) {
+	n, err := k.newInode(e, mode, target)
+	if err == 0 {
+		k.changeName(wire.Record{Op: wire.Link, A: n.Number, B: e.dir.Number, S: e.path()}, n, e.dir)
+	}
+	return n, err
+}
+
+// newInode makes an inode for the directory of e, and gives it no name.
+func (k *Kernel) newInode(e entry, mode uintptr, target string) (*fstree.Inode, errno) {
 	if err := k.writeError("create "+e.name+" in", e.dir); err != 0 {
 		return nil, err
 	}
 	number := k.tree.Last + 1
 	k.change(wire.Record{Op: wire.Inode, A: number, B: int64(mode), C: k.controls.wall, Data: []byte(target)})
-	k.change(wire.Record{Op: wire.Link, A: number, B: e.dir.Number, S: e.path()})
-	return k.tree.Inodes[number], 0
+	n := k.tree.Inodes[number]
+	if a := n.Attributes; e.dir.Mode&syscall.S_ISGID != 0 && !k.legacy {
+		if a.Group = e.dir.Group; n.Is(fstree.Directory) {
+			a.Mode |= syscall.S_ISGID
+		}
+		k.setAttributes(n, a)
+	}
+	return n, 0
+}
+
+// changeName makes a change to a name of n, and sets the times of n and of the directories.
+func (k *Kernel) changeName(r wire.Record, n *fstree.Inode, directories ...*fstree.Inode) {
+	k.change(r)
+	n.Changed = k.controls.wall // as the access time, this does not outlast the process
+	for _, dir := range directories {
+		k.modified(dir)
+	}
 }
 
 func (k *Kernel) link(c *Call) errno {
-	n, err := k.lookup(c.arg[0], c.text(1), c.arg[4] != 0)
+	flags := c.arg[4]
+	if flags&^(atFollow|atEmptyPath) != 0 {
+		return syscall.EINVAL
+	}
+	if flags&atFollow == 0 {
+		flags |= atNoFollow
+	}
+	n, err := k.lookupAt(c.arg[0], c.text(1), flags)
 	if err != 0 {
 		return err
 	}
 	e, err := k.vacant(c.arg[2], c.text(3))
-	if err != 0 {
+	switch {
+	case err != 0:
 		return err
-	}
-	if n.Is(fstree.Directory) {
+	case isPseudo(n) || isPseudo(e.dir):
+		return syscall.EXDEV
+	case n.Is(fstree.Directory):
 		return syscall.EPERM
+	case n.Links == 0 && n.Mode&fstree.Linkable == 0:
+		return syscall.ENOENT
 	}
-	k.change(wire.Record{Op: wire.Link, A: n.Number, B: e.dir.Number, S: e.path()})
+	k.changeName(wire.Record{Op: wire.Link, A: n.Number, B: e.dir.Number, S: e.path()}, n, e.dir)
+	k.endLinkable(n)
+	k.release(n)
 	return 0
 }
 
@@ -102,7 +167,7 @@ func (k *Kernel) unlink(e entry, rmdir bool) errno {
 	if err := k.writeError("remove", n); err != 0 {
 		return err
 	}
-	k.change(wire.Record{Op: wire.Unlink, A: n.Number, B: e.dir.Number, S: e.path()})
+	k.changeName(wire.Record{Op: wire.Unlink, A: n.Number, B: e.dir.Number, S: e.path()}, n, e.dir)
 	k.release(n)
 	return 0
 }
@@ -133,8 +198,8 @@ func (k *Kernel) rename(from, to entry) errno {
 	if err := k.writeError("rename", n); err != 0 {
 		return err
 	}
-	k.change(wire.Record{Op: wire.Rename, A: n.Number, B: from.dir.Number, C: to.dir.Number, S: from.path(),
-		Data: []byte(to.path())})
+	k.changeName(wire.Record{Op: wire.Rename, A: n.Number, B: from.dir.Number, C: to.dir.Number, S: from.path(),
+		Data: []byte(to.path())}, n, from.dir, to.dir)
 	k.release(old)
 	return 0
 }

@@ -17,6 +17,8 @@ const (
 	sysStatx         = 332
 )
 
+const openLargeFile = 0x8000
+
 const machineName = "x86_64"
 
 type linkCount = uint64

@@ -17,6 +17,8 @@ const (
 	sysStatx         = 291
 )
 
+const openLargeFile = 0x20000
+
 const machineName = "aarch64"
 
 type linkCount = uint32

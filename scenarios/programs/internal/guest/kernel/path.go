@@ -3,6 +3,8 @@
 package kernel
 
 import (
+	"path"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -13,8 +15,11 @@ const (
 	atCwd             = ^uintptr(99) // AT_FDCWD, -100
 	atNoFollow        = 0x100
 	atRemoveDirectory = 0x200
+	atFollow          = 0x400
+	atEmptyPath       = 0x1000
 
 	maxName     = 255
+	maxPath     = 4096
 	maxSymlinks = 40
 )
 
@@ -41,22 +46,30 @@ func (f following) applies(slash bool) bool {
 	return slash && f&followSlash != 0 || !slash && f&followPlain != 0
 }
 
+// origin returns the inode of a descriptor, which may be atCwd.
+func (k *Kernel) origin(fd uintptr) (*fstree.Inode, errno) {
+	if int32(fd) == -100 { // atCwd, with or without the upper half
+		return k.cwd, 0
+	}
+	if d := k.descriptor(fd); d != nil {
+		return k.inodeOf(d), 0
+	}
+	return nil, syscall.EBADF
+}
+
 // resolve finds the entry of a path that is relative to the descriptor of a directory.
 func (k *Kernel) resolve(fd uintptr, path string, follow following) (entry, errno) {
-	if path == "" {
+	switch {
+	case path == "":
 		return entry{}, syscall.ENOENT
+	case len(path) >= maxPath:
+		return entry{}, syscall.ENAMETOOLONG
+	case path[0] == '/':
+		fd = atCwd
 	}
-	dir := k.cwd
-	if fd != atCwd && path[0] != '/' {
-		d := k.descriptor(fd)
-		if d == nil {
-			return entry{}, syscall.EBADF
-		}
-		f, ok := d.object.(*file)
-		if !ok {
-			return entry{}, syscall.ENOTDIR
-		}
-		dir = f.inode
+	dir, err := k.origin(fd)
+	if err != 0 {
+		return entry{}, err
 	}
 	return k.walk(dir, path, follow)
 }
@@ -64,35 +77,63 @@ func (k *Kernel) resolve(fd uintptr, path string, follow following) (entry, errn
 func (k *Kernel) walk(dir *fstree.Inode, path string, follow following) (entry, errno) {
 	for links := 0; links <= maxSymlinks; {
 		if path[0] == '/' {
-			dir, path = k.tree.Inodes[fstree.Root], "."+path
+			if d, ok := deviceAt(path); ok {
+				return entry{dir: k.tree.Inodes[fstree.Root], inode: d.inode(k), name: path}, 0
+			}
+			dir, path = k.mount(path)
 		}
 		name, rest, slash := strings.Cut(path, "/")
 		rest = strings.TrimLeft(rest, "/")
-		n := dir.Entries[name]
-		switch {
-		case !dir.Is(fstree.Directory):
-			return entry{}, syscall.ENOTDIR
-		case len(name) > maxName:
-			return entry{}, syscall.ENAMETOOLONG
-		case name == ".":
-			n = dir
-		case name == "..":
-			n = dir.Parent
-		case dir.Links == 0:
-			return entry{}, syscall.ENOENT
+		n, err := k.child(dir, name)
+		if err != 0 {
+			return entry{}, err
+		}
+		if n != nil && n.Is(fstree.Symlink) && (rest != "" || follow.applies(slash)) {
+			if links++; dir != k.proc.descriptors {
+				path = n.Target + path[len(name):]
+				continue
+			}
+			fd, _ := strconv.Atoi(name)
+			n = k.inodeOf(k.fds[fd]) // these links lead to the open file, even if it has no name
 		}
 		switch {
-		case n != nil && n.Is(fstree.Symlink) && (rest != "" || follow.applies(slash)):
-			path, links = n.Target+path[len(name):], links+1
 		case rest == "":
 			return entry{dir, n, name, slash}, 0
 		case n == nil:
 			return entry{}, syscall.ENOENT
-		default:
-			dir, path = n, rest
 		}
+		dir, path = n, rest
 	}
 	return entry{}, syscall.ELOOP
+}
+
+// mount turns an absolute path into a directory and a path that is relative to it. A real /proc, which the program or
+// its initial files have created, hides the simulated one.
+func (k *Kernel) mount(path string) (*fstree.Inode, string) {
+	root := k.tree.Inodes[fstree.Root]
+	rest, ok := strings.CutPrefix(path, "/proc")
+	if ok && (rest == "" || rest[0] == '/') && root.Entries["proc"] == nil && !k.legacy {
+		return k.procRoot(), "." + rest
+	}
+	return root, "." + path
+}
+
+// child returns the inode for a name in dir, or nil.
+func (k *Kernel) child(dir *fstree.Inode, name string) (*fstree.Inode, errno) {
+	switch {
+	case !dir.Is(fstree.Directory):
+		return nil, syscall.ENOTDIR
+	case len(name) > maxName:
+		return nil, syscall.ENAMETOOLONG
+	case name == ".":
+		return dir, 0
+	case name == "..":
+		return dir.Parent, 0
+	case dir.Links == 0:
+		return nil, syscall.ENOENT
+	}
+	k.refresh(dir)
+	return dir.Entries[name], 0
 }
 
 // lookup is resolve for a path that must exist.
@@ -113,63 +154,12 @@ func (k *Kernel) lookup(fd uintptr, path string, follow bool) (*fstree.Inode, er
 	return e.inode, 0
 }
 
-// operand returns the inode that a call of inodeCall names.
-func (k *Kernel) operand(c *Call) (*fstree.Inode, errno) {
-	switch c.trap {
-	case syscall.SYS_TRUNCATE, syscall.SYS_CHDIR, syscall.SYS_STATFS:
-		return k.lookup(atCwd, c.text(0), true)
-	case sysFstatat, syscall.SYS_UTIMENSAT:
-		return k.lookup(c.arg[0], c.text(1), c.arg[3]&atNoFollow == 0)
+// lookupAt is lookup with the flags atNoFollow and atEmptyPath.
+func (k *Kernel) lookupAt(fd uintptr, path string, flags uintptr) (*fstree.Inode, errno) {
+	if path == "" && flags&atEmptyPath != 0 {
+		return k.origin(fd)
 	}
-	return k.lookup(c.arg[0], c.text(1), c.trap != syscall.SYS_READLINKAT)
-}
-
-// inodeCall handles the calls that take the path of an existing file. Owners and permissions have no effect.
-func (k *Kernel) inodeCall(c *Call) (int, errno) {
-	if c.trap == syscall.SYS_READLINKAT && c.text(1) == "/proc/self/exe" {
-		return copy(c.bytes(2), "/"+k.args[0]), 0
-	}
-	if c.trap == sysFstatat {
-		if _, ok := deviceAt(c.text(1)); ok {
-			*pointer[syscall.Stat_t](c, 2) = deviceStat()
-			return 0, 0
-		}
-	}
-	n, err := k.operand(c)
-	if err != 0 {
-		return 0, err
-	}
-	switch c.trap {
-	case sysFstatat:
-		*pointer[syscall.Stat_t](c, 2) = stat(n)
-	case syscall.SYS_STATFS:
-		*pointer[syscall.Statfs_t](c, 1) = k.statfs()
-	case syscall.SYS_READLINKAT:
-		if !n.Is(fstree.Symlink) {
-			return 0, syscall.EINVAL
-		}
-		return copy(c.bytes(2), n.Target), 0
-	case syscall.SYS_FCHMODAT:
-		k.setAttributes(n, int64(c.arg[2]), n.Modified)
-	case syscall.SYS_UTIMENSAT:
-		const now, omit = 1<<30 - 1, 1<<30 - 2
-		if times := pointer[[2]syscall.Timespec](c, 2); times == nil || times[1].Nsec == now {
-			k.setAttributes(n, n.Mode, k.controls.wall)
-		} else if times[1].Nsec != omit {
-			k.setAttributes(n, n.Mode, times[1].Nano())
-		}
-	case syscall.SYS_TRUNCATE:
-		if n.Is(fstree.Directory) {
-			return 0, syscall.EISDIR
-		}
-		if !n.Is(fstree.Regular) || int64(c.arg[1]) < 0 {
-			return 0, syscall.EINVAL
-		}
-		return 0, k.resize(n, int64(c.arg[1]))
-	case syscall.SYS_CHDIR:
-		return 0, k.chdir(n)
-	}
-	return 0, 0
+	return k.lookup(fd, path, flags&atNoFollow == 0)
 }
 
 func (k *Kernel) chdir(n *fstree.Inode) errno {
@@ -178,4 +168,17 @@ func (k *Kernel) chdir(n *fstree.Inode) errno {
 	}
 	k.cwd = n
 	return 0
+}
+
+func (k *Kernel) getcwd(b []byte) (int, errno) {
+	name := path.Clean("/"+k.cwd.Path()) + "\x00"
+	switch {
+	case k.cwd.Links == 0:
+		return 0, syscall.ENOENT
+	case len(name) > maxPath:
+		return 0, syscall.ENAMETOOLONG
+	case len(name) > len(b):
+		return 0, syscall.ERANGE
+	}
+	return copy(b, name), 0
 }

@@ -4,7 +4,6 @@ package kernel
 
 import (
 	"math/rand/v2"
-	"path"
 	"runtime"
 	"strings"
 	"syscall"
@@ -28,6 +27,9 @@ type process struct {
 	exited    bool
 	// tolerant makes unsupported calls return ENOSYS instead of ending the process.
 	tolerant bool
+	// started is the monotonic time of the first step.
+	started int64
+	limits  [resources]syscall.Rlimit
 
 	actions       [65]uintptr
 	signals       []uintptr
@@ -61,12 +63,37 @@ func (k *Kernel) unsupported(c *Call, variant string) errno {
 	return syscall.ENOSYS
 }
 
+// probed is unsupported for a call that Go's standard library tries first, and replaces by equivalent ones after err.
+func (k *Kernel) probed(c *Call, variant string, err errno) errno {
+	if k.legacy || calledByLibrary() {
+		return err
+	}
+	return k.unsupported(c, variant)
+}
+
+// calledByLibrary reports whether the first caller outside the kernel and the package syscall is an internal package of
+// the standard library.
+func calledByLibrary() bool {
+	var callers [16]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if !strings.HasPrefix(f.Function, "runtime.") && !strings.HasPrefix(f.Function, "syscall.") &&
+			!strings.HasPrefix(f.Function, "internal/schism/") {
+			return strings.HasPrefix(f.Function, "internal/")
+		}
+	}
+	return false
+}
+
 func (k *Kernel) signal(number uintptr) {
 	switch k.actions[number] {
 	case signalIgnore:
 	case signalDefault:
 		switch s := syscall.Signal(number); s { // a Go program ignores the others
-		case syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGKILL, syscall.SIGTERM:
+		case syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGKILL, syscall.SIGTERM,
+			syscall.SIGILL, syscall.SIGTRAP, syscall.SIGBUS, syscall.SIGFPE, syscall.SIGSEGV, syscall.SIGSYS:
 			k.stop(wire.Record{A: wire.Signaled, B: int64(number), S: s.String()})
 		}
 	default:
@@ -84,7 +111,7 @@ func (k *Kernel) setAction(number, action uintptr) {
 // processCall handles exits and signals.
 func (k *Kernel) processCall(c *Call) (int, errno) {
 	switch c.trap {
-	case trapExit:
+	case trapExit, syscall.SYS_EXIT_GROUP:
 		k.exit(wire.Exited, int64(c.arg[0]), "")
 	case trapPanic: // the runtime has printed the value, from the given offset on
 		printed := k.runtime.Printed()
@@ -93,8 +120,15 @@ func (k *Kernel) processCall(c *Call) (int, errno) {
 	case trapSignalAction:
 		k.setAction(c.arg[0], c.arg[1])
 	case syscall.SYS_RT_SIGACTION:
+		if c.arg[0] == 0 || c.arg[0] >= uintptr(len(k.actions)) {
+			return 0, syscall.EINVAL
+		}
+		before := k.actions[c.arg[0]]
 		if handler := pointer[uintptr](c, 1); handler != nil {
 			k.setAction(c.arg[0], *handler)
+		}
+		if old := pointer[[4]uintptr](c, 2); old != nil {
+			*old = [4]uintptr{before}
 		}
 	case trapSignalWait:
 		for len(k.signals) == 0 {
@@ -103,27 +137,39 @@ func (k *Kernel) processCall(c *Call) (int, errno) {
 		first := k.signals[0]
 		k.signals = k.signals[1:]
 		return int(first), 0
-	case syscall.SYS_KILL:
-		if c.arg[0] != pid && c.arg[0] != 0 {
-			return 0, syscall.ESRCH
-		}
-		if c.arg[1] >= uintptr(len(k.actions)) {
-			return 0, syscall.EINVAL
-		}
-		if k.signal(c.arg[1]); k.exited {
-			k.wait(new(queue))
-		}
+	case syscall.SYS_KILL, syscall.SYS_TKILL:
+		return 0, k.kill(c, c.arg[0], c.arg[1])
+	case syscall.SYS_TGKILL:
+		return 0, k.kill(c, c.arg[1], c.arg[2])
 	}
 	return 0, 0
+}
+
+// kill sends a signal. The process is the only one, and leads its group.
+func (k *Kernel) kill(c *Call, process, number uintptr) errno {
+	switch s := syscall.Signal(number); {
+	case !isSelf(process) && int32(process) != -pid:
+		return syscall.ESRCH
+	case number >= uintptr(len(k.actions)):
+		return syscall.EINVAL
+	case s == syscall.SIGSTOP || s > syscall.SIGSTOP && s <= syscall.SIGTTOU && k.actions[number] == signalDefault:
+		return k.unsupported(c, "a signal that stops the process")
+	}
+	if k.signal(number); k.exited {
+		k.wait(new(queue))
+	}
+	return 0
 }
 
 // infoCall handles questions about the process and its host. The process belongs to root.
 func (k *Kernel) infoCall(c *Call) (int, errno) {
 	switch c.trap {
-	case syscall.SYS_GETPID, syscall.SYS_GETTID:
+	case syscall.SYS_GETPID, syscall.SYS_GETTID, syscall.SYS_GETPGID, syscall.SYS_GETSID:
 		return pid, 0
 	case syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID, syscall.SYS_GETGROUPS,
-		syscall.SYS_GETPPID, syscall.SYS_SETRLIMIT, syscall.SYS_SCHED_YIELD:
+		syscall.SYS_GETPPID, syscall.SYS_SCHED_YIELD:
+	case syscall.SYS_GETRESUID, syscall.SYS_GETRESGID:
+		*pointer[uint32](c, 0), *pointer[uint32](c, 1), *pointer[uint32](c, 2) = 0, 0, 0
 	case sysGetrandom:
 		return randomDevice.read(k, c.bytes(0))
 	case syscall.SYS_UMASK:
@@ -131,21 +177,10 @@ func (k *Kernel) infoCall(c *Call) (int, errno) {
 		k.umask = c.arg[0] & 0o777
 		return int(old), 0
 	case syscall.SYS_GETCWD:
-		name := path.Clean("/"+k.cwd.Path()) + "\x00"
-		if len(name) > len(c.bytes(0)) {
-			return 0, syscall.ERANGE
-		}
-		return copy(c.bytes(0), name), 0
+		return k.getcwd(c.bytes(0))
 	case syscall.SYS_UNAME:
-		for i, s := range [...]string{"Linux", k.hostName, "6.0.0", "schism", machineName} {
+		for i, s := range [...]string{"Linux", k.hostName, kernelRelease, "schism", machineName} {
 			copy(pointer[[6][65]byte](c, 0)[i][:], s+"\x00")
-		}
-	case syscall.SYS_PRLIMIT64:
-		if l := pointer[syscall.Rlimit](c, 3); l != nil {
-			if l.Max = ^uint64(0); c.arg[1] == syscall.RLIMIT_NOFILE {
-				l.Max = maxDescriptors
-			}
-			l.Cur = l.Max
 		}
 	case syscall.SYS_GETRUSAGE:
 		*pointer[syscall.Rusage](c, 1) = syscall.Rusage{}
@@ -154,12 +189,13 @@ func (k *Kernel) infoCall(c *Call) (int, errno) {
 		*pointer[syscall.Sysinfo_t](c, 0) = syscall.Sysinfo_t{Uptime: k.now / second, Totalram: memory, Freeram: memory,
 			Procs: 1, Unit: 1}
 	case syscall.SYS_GETTIMEOFDAY:
-		*pointer[syscall.Timeval](c, 0) = syscall.NsecToTimeval(k.controls.wall)
+		if t := pointer[syscall.Timeval](c, 0); t != nil {
+			*t = syscall.NsecToTimeval(k.controls.wall)
+		}
 	case syscall.SYS_CLOCK_GETTIME:
-		const realtime, realtimeCoarse = 0, 5
-		now := k.now
-		if c.arg[0] == realtime || c.arg[0] == realtimeCoarse {
-			now = k.controls.wall
+		now, err := k.clock(c)
+		if err != 0 {
+			return 0, err
 		}
 		*pointer[syscall.Timespec](c, 1) = syscall.NsecToTimespec(now)
 	case sysTime:
@@ -167,10 +203,8 @@ func (k *Kernel) infoCall(c *Call) (int, errno) {
 			*t = k.controls.wall / second
 		}
 		return int(k.controls.wall / second), 0
-	case syscall.SYS_NANOSLEEP:
-		k.sleep(pointer[syscall.Timespec](c, 0).Nano())
 	default:
-		return 0, k.unsupported(c, "")
+		return k.resourceCall(c)
 	}
 	return 0, 0
 }

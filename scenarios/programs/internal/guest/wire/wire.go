@@ -47,7 +47,7 @@ const (
 	Close     // the sender has closed its socket
 
 	// About the inode A. S is a path, of which only the last element has an effect.
-	Inode     // B mode, C time, Data target of a symbolic link; creates the inode or sets its attributes
+	Inode     // B mode, C time; creates the inode with Data as its target, or sets its fstree.Attributes
 	Link      // B directory
 	Unlink    // B directory
 	Rename    // B old directory, C new directory, Data new path
@@ -58,7 +58,11 @@ const (
 
 	// The numbers of the kinds above are part of the digests of saved cases, so new kinds follow here.
 
-	Host // from the world: A 1 for version 1 of the host, B 1 if directories are listed by hashes, C Policy
+	Host // from the world: A 1 for version 1 of the host, B salt of listings or 0 for sorted ones, C Policy
+
+	// About the bytes from B to C-1 of the inode A, whose path is S.
+	Reserve // they get space on the disk
+	Punch   // they become a hole
 )
 
 // Policy is the rule by which the scheduler chooses among the goroutines that can run.
