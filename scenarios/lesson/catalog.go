@@ -3,6 +3,7 @@ package lesson
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,12 +19,17 @@ type chapter struct {
 	// Answers are the possible predictions, and Right is the index of the right one.
 	Answers []string `json:"answers"`
 	Right   int      `json:"right"`
-	// Outcome is the result of the task, for teachers.
-	Outcome string `json:"outcome"`
+	// Outcome is the answer to the task of the last step. Solution is a run that shows it, and Moves lead to that run.
+	Outcome  string     `json:"outcome"`
+	Solution Experiment `json:"solution"`
+	Moves    []string   `json:"moves"`
 }
 
 // step is a text about one instant of a run. testdata/chapters.txt lists each text beside the facts of that instant.
 type step struct {
+	// Link is the name of the step in links. The released steps are numbered from 1, so a step that is inserted among
+	// them needs a name.
+	Link string `json:"link"`
 	// Text marks new terms with asterisks.
 	Text string `json:"text"`
 	// Run may have the protocol "both". Without a protocol, it is the run of the step before.
@@ -62,10 +68,17 @@ func (s *step) films() ([]*film.Film, error) {
 func chapters() (all []chapter, err error) {
 	all = []chapter{splitBrainChapter(), quorumChapter(), electionChapter(), replicationChapter(), etcdChapter(),
 		zooKeeperChapter(), comparisonChapter()}
-	for _, c := range all {
+	for k, c := range all {
+		task := named(exercises, c.Name)
+		all[k].Outcome, all[k].Solution, all[k].Moves = task.Why, task.Solution, task.instructions()
 		var films []*film.Film
+		number := 0
 		for i := range c.Steps {
 			s := &c.Steps[i]
+			if s.Link == "" {
+				number++
+				s.Link = strconv.Itoa(number)
+			}
 			if s.Run.Protocol == "" {
 				s.Run = c.Steps[i-1].Run
 			} else if films, err = s.films(); err != nil {
@@ -97,11 +110,7 @@ func Catalog() (any, error) {
 	}
 	var challenges []challenge
 	for _, c := range Challenges {
-		var moves []string
-		for _, m := range c.moves {
-			moves = append(moves, m.text)
-		}
-		challenges = append(challenges, challenge{c, c.begin, c.panel, moves})
+		challenges = append(challenges, challenge{c, c.begin, c.panel, c.instructions()})
 	}
 	all, err := chapters()
 	if err != nil {

@@ -43,17 +43,35 @@ type Grade struct {
 	Text string `json:"text"`
 }
 
-// result is a grade, with the time at which the goal is reached.
+// result is a grade, with the time at which the goal is reached or missed.
 type result struct {
 	Grade
 	At sim.Time `json:"at"`
+	// Missed is set if the attempt has ended without reaching the goal. A hint, in contrast, names the next move.
+	Missed bool `json:"missed"`
+}
+
+// named returns the challenge with the given name in a list, or nil.
+func named(all []Challenge, name string) *Challenge {
+	if i := slices.IndexFunc(all, func(c Challenge) bool { return c.Name == name }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+// instructions returns the moves of the solution as sentences.
+func (c *Challenge) instructions() (texts []string) {
+	for _, m := range c.moves {
+		texts = append(texts, m.text)
+	}
+	return texts
 }
 
 // grade decides whether f, the run of x, solves the challenge.
 func (c *Challenge) grade(x *Experiment, f *film.Film) result {
 	for _, s := range x.Switches {
 		if !slices.Contains(c.Start.Switches, s) {
-			return hint("This challenge needs its own rules: put the switches back.")
+			return hint("This task needs its own rules: put the switches back.")
 		}
 	}
 	return c.goal(f)

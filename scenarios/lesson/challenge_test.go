@@ -2,7 +2,6 @@ package lesson
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -48,10 +47,11 @@ func TestGradesOfOtherTries(t *testing.T) {
 		{"lock", "before c1 heard of its expiry", locked.with(ask(7000, 2, "lock"))},
 		{"lock", "c1 learnt of the expiry first", locked.with(heal(5000), ask(7000, 2, "lock"))},
 		{"lose-unsaved", "Cut the leader off", first("raft")}, // the client repeats the dropped write
+		{"freeze", "does not test the question",
+			blue("raft", 5).with(drag(2000, 1, 2), ask(2000, 1, "put color green"), ask(2000, 2, "delete color"))},
 		{"freeze", "put the switches back", opening.on(halfIsEnough)},
 	} {
-		i := slices.IndexFunc(Challenges, func(c Challenge) bool { return c.Name == try.challenge })
-		if g := Challenges[i].Grade(&try.x, nil); !strings.Contains(g.Text, try.want) {
+		if g := named(Challenges, try.challenge).Grade(&try.x, nil); !strings.Contains(g.Text, try.want) {
 			t.Errorf("%s: got %q, want %q", try.challenge, g.Text, try.want)
 		}
 	}

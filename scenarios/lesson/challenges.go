@@ -10,9 +10,8 @@ import (
 // Challenges lists the challenges in their order.
 var Challenges = withSolutions([]Challenge{
 	{
-		Name: "freeze", Title: "Freeze the minority", goal: frozen, Start: blue("raft", 5),
-		Task: "Partition the servers so that a write is stuck on one side, and another one commits on the " +
-			"other.",
+		Name: "freeze", Title: "Cut off the leader", goal: frozen, Start: blue("raft", 5),
+		Task:     "Partition the servers with the leader on the smaller side, and let a client on each side write.",
 		Question: "Which side can continue?",
 		Answers:  []string{"The side with the leader", "The side with more than half", "Both"}, Right: 1,
 		Why: "A leader commits its entry once a quorum has acknowledged it. A minority cannot, even with the " +
@@ -55,7 +54,8 @@ var Challenges = withSolutions([]Challenge{
 		moves: readAtOldLeader,
 	},
 	{
-		Name: "fresh-reads", Title: "No stale read", goal: freshOrNothing, Start: blue("raft", 5).on("no-check-quorum"),
+		Name: "fresh-reads", Title: "A read that consults a quorum", goal: freshOrNothing,
+		Start:    blue("raft", 5).on("no-check-quorum"),
 		Task:     "These leaders consult a quorum before each read. Try to read a stale value from a replaced leader.",
 		Question: "What does the client get?",
 		Answers:  []string{"The old value", "The new value", "No value"}, Right: 2,
@@ -81,7 +81,7 @@ var Challenges = withSolutions([]Challenge{
 			instruction(2000, "choose “three” parts in the headline"), ask(2000, 1, "put color green")},
 	},
 	{
-		Name: "four", Title: "Four servers are no better than three", goal: allFrozen, Start: blue("raft", 4),
+		Name: "four", Title: "Four servers, all frozen", goal: allFrozen, Start: blue("raft", 4),
 		Task:     "Freeze four servers with a single cut, and show it with a write.",
 		Question: "Could a single cut freeze five?",
 		Answers:  []string{"No", "Yes"}, Right: 0,
@@ -98,7 +98,7 @@ var Challenges = withSolutions([]Challenge{
 		moves: []move{drag(2000, 1), heal(4000)},
 	},
 	{
-		Name: "deaf", Title: "A leader that hears nothing", goal: deaf, Start: blue("raft", 5).on("no-check-quorum"),
+		Name: "deaf", Title: "Cuts in one direction", goal: deaf, Start: blue("raft", 5).on("no-check-quorum"),
 		Task:     "These leaders never step down on their own. Freeze all five by cutting links in one direction.",
 		Question: "Which links do you cut?",
 		Answers:  []string{"Those from the leader", "Those to the leader"}, Right: 1,
@@ -120,7 +120,7 @@ var Challenges = withSolutions([]Challenge{
 		begin: 2500 * time.Millisecond, panel: "logs", moves: []move{split(2513, 1, 5).byDragging(2513, "right", 2, 4)},
 	},
 	{
-		Name: "truncate", Title: "ZooKeeper: a discarded proposal", goal: dropped, Start: blue("zab", 5),
+		Name: "truncate", Title: "ZooKeeper: a proposal without a quorum", goal: dropped, Start: blue("zab", 5),
 		Task:     "Make a ZAB leader propose a write that reaches no quorum, and let it rejoin under a new leader.",
 		Question: "What happens to the proposal?",
 		Answers:  []string{"The new leader adopts it", "It is removed"}, Right: 1,
@@ -132,18 +132,18 @@ var Challenges = withSolutions([]Challenge{
 		Name: "lock", Title: "Two clients hold the lock", goal: twoHolders,
 		Start:    blue("zab", 5).with(ask(1500, 1, "lock")),
 		Task:     "c1 holds the lock as long as its session lives. Give the lock to c2 before c1 hears of losing it.",
-		Question: "Can a lock alone keep them apart?",
-		Answers:  []string{"Yes", "No: the storage must check, too"}, Right: 1,
+		Question: "What can stop c1 from writing after that?",
+		Answers:  []string{"ZooKeeper", "The storage that c1 writes to"}, Right: 1,
 		Why:   "The quorum ends the session without c1. The storage must refuse the older zxid: a fencing token.",
 		panel: "data", moves: []move{drag(2000, 1), ask(5000, 2, "lock")},
 	},
 	{
-		Name: "half", Title: "Split-brain: when half is enough", Start: blue("raft", 4).on(halfIsEnough),
+		Name: "half", Title: "When half is enough", Start: blue("raft", 4).on(halfIsEnough),
 		goal: violates(film.StateMachineSafety,
 			"Give each side two servers, and let the old leader's client write."),
 		Task:     "Here two of four servers count as a quorum. Make the committed logs differ.",
-		Question: "What goes wrong in a 2 | 2 partition?",
-		Answers:  []string{"Both sides commit", "Neither side commits"}, Right: 0,
+		Question: "Which partition does it?",
+		Answers:  []string{"1 | 3", "2 | 2"}, Right: 1,
 		Why:   "Two majorities always share a server. Two halves need not, so each continues without the other.",
 		panel: "logs", moves: []move{drag(2000, 1, 4), ask(2000, 1, "put color green")},
 	},

@@ -5,8 +5,6 @@ func splitBrainChapter() chapter {
 	return chapter{
 		Name: "split-brain", Title: "Split-brain",
 		Answers: []string{"Both succeed", "Only the update", "Only the delete"}, Right: 0,
-		Outcome: "The left side now has three servers. It elects n3, the only one there with the delete, and " +
-			"can commit. The right side freezes.",
 		Steps: []step{
 			{Run: safe.on(halfIsEnough), ms: 2000,
 				Text: "Five servers keep copies of one record, so that it survives a crash. The clients c1 and " +
@@ -45,7 +43,6 @@ func splitBrainChapter() chapter {
 func quorumChapter() chapter {
 	return chapter{
 		Name: "quorum", Title: "Quorum", Answers: []string{"Yes", "No"}, Right: 1,
-		Outcome: "Five servers commit after two crashes, once they have a leader, and freeze at the third.",
 		Steps: []step{
 			{Run: blue("raft", 3).with(fault(2000, "crash n1"), ask(2500, 2, "put color green")), ms: 3000,
 				Text: "A *quorum* of N servers is floor(N/2) + 1: half of them, rounded down, plus one. " +
@@ -67,7 +64,7 @@ func quorumChapter() chapter {
 				Text: "n3 has moved across the cut, and is the only one there with green. Leaders are elected " +
 					"by vote, and n3 votes for no server whose log is older than its own. So only n3 could win. It " +
 					"will now copy green to the others."},
-			{Run: blue("raft", 5), ms: 2000, Panel: "sizes",
+			{Run: blue("raft", 5), ms: 2000,
 				Text: "Click a server and crash it, then another one. How many crashes does it take to freeze " +
 					"five servers?"},
 		},
@@ -85,8 +82,6 @@ func electionChapter() chapter {
 	c := chapter{
 		Name: "election", Title: "Leader election",
 		Answers: []string{"The lowest number", "The first whose timer runs out", "All at once"}, Right: 1,
-		Outcome: "The follower becomes a candidate in term 2. It still wins with one or two of its four " +
-			"requests dropped, but not with three.",
 		Steps: []step{
 			{Run: healthy.with(fault(2000, "crash n5")), cue: "n5 leads", ms: 1505,
 				Text: "In Raft, the leader sends *heartbeats* (♥) to its followers. The ring around a follower " +
@@ -117,9 +112,9 @@ func electionChapter() chapter {
 					"logs are more *up to date*. They compare the term of the last entry, and then the length. So " +
 					"a new leader has every committed entry."},
 			{Run: opening, ms: 4500,
-				Text: "The store etcd adds two rules to Raft. *Check-quorum*: n5 heard from no quorum, and " +
-					"stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they raise their term, " +
-					"so they cannot disrupt a leader later."},
+				Text: "Ongaro's thesis on Raft adds two rules, which etcd uses. *Check-quorum*: n5 heard from no " +
+					"quorum, and stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they raise " +
+					"their term, so they cannot disrupt a leader later."},
 			{Run: restarted("zab"), ms: 2115,
 				Text: "*ZAB*, ZooKeeper Atomic Broadcast, calls a term an *epoch*, and numbers each entry with " +
 					"a *zxid*, epoch:counter. A server that has lost its leader is *looking*. It first votes for " +
@@ -133,8 +128,8 @@ func electionChapter() chapter {
 					"its new epoch, and has copied its log. Above is Raft after the same faults: its timers chose " +
 					"among the same three servers."},
 			{Run: healthy, ms: 2000,
-				Text: "Click a follower and force its timeout. Then click a request (?) to open or drop it, " +
-					"and press Play. How many can you drop before the candidate fails?"},
+				Text: "Click a follower and force its timeout. Click its requests (?) to drop some, and press " +
+					"Play. What is the smallest number that makes the candidate fail?"},
 		},
 	}
 	for i := range c.Steps {
@@ -145,18 +140,17 @@ func electionChapter() chapter {
 
 func replicationChapter() chapter {
 	slow := blue("raft", 5).paper().with(fault(990, "links n5 -> {n3 n4} latency 40ms"))
-	run := blue("raft", 5).paper().with(split(2200, 1, 5), ask(2300, 1, "put color green"),
-		ask(3000, 2, "put color red"), heal(4000))
+	diverged := blue("raft", 5).paper().with(split(2200, 1, 5), ask(2300, 1, "put color green"),
+		ask(3000, 2, "put color red"))
+	run := diverged.with(heal(4000))
 	c := chapter{
 		Name: "replication", Title: "Replication",
 		Answers: []string{"It is committed late", "It is overwritten", "It replaces red"}, Right: 1,
-		Outcome: "Green is committed: n5 is still the only leader, and now reaches a quorum. An uncommitted " +
-			"entry can go either way.",
 		Steps: []step{
 			{Run: slow, cue: "appends “color = blue”", ms: 5, Messages: true,
 				Text: "The leader appends each write to its log on disk, and sends it to the followers (+). An " +
 					"entry has an *index* and a term. For each follower, the leader tracks the *next* index to " +
-					"send, which it advances at once here, as etcd does."},
+					"send."},
 			{cue: "commits “color = blue”", Messages: true,
 				Text: "*Match* is the last index that a follower has acknowledged. With n1, n2 and the leader, " +
 					"a quorum has blue. The leader moves its *commit index* to 2 and answers the client, without " +
@@ -169,9 +163,14 @@ func replicationChapter() chapter {
 				Text: "In a partition, n5 has appended green, which only n1 received. A new leader has " +
 					"committed red. What happens to green when the network heals?"},
 			{ms: 4400, Reveals: true,
-				Text: "It is overwritten. The new leader searched backwards for an index with the same term in " +
-					"both logs, and replaced the rest. That is safe: green was never committed. c1's outcome is " +
-					"*unknown*, so it must check before it retries."},
+				Text: "It is overwritten. The logs agreed up to index 2, so n1 and n5 replaced the rest with the " +
+					"new leader's entries. That is safe: green was never committed. c1's outcome is *unknown*, so it " +
+					"must check before it retries."},
+			{Link: "check", Run: diverged.with(fault(3350, "provoke n3 timeout"), heal(4060)),
+				cue: "n1 rejects the append", ms: 3, Messages: true,
+				Text: "Each append names the index and term of the entry before it: the *consistency check*. In this " +
+					"run n3 leads, and names index 4 of term 2. n1 and n5 lack it, and refuse (✕). n3 will search " +
+					"backwards until the logs agree."},
 			{Run: blue("zab", 5), cue: "commits “color = blue”", ms: 5, Messages: true,
 				Text: "ZAB replicates in much the same way. The leader *proposes* an entry, and a quorum " +
 					"*acknowledges* it. Then the leader sends a separate *commit* message (·). Here the first two " +

@@ -12,8 +12,6 @@ func etcdChapter() chapter {
 	green := blue("raft", 3).with(ask(1500, 1, "put color green"))
 	return chapter{
 		Name: "etcd", Title: "etcd and MVCC", Answers: []string{"Blue", "Green", "Nothing"}, Right: 0,
-		Outcome: "Revision 2 returns blue before the compaction, and an error after it. The current value " +
-			"stays readable.",
 		Steps: withData([]step{
 			{Run: green.with(ask(2000, 1, "delete color"), ask(2500, 2, "get color rev 2"), ask(3000, 1,
 				"put color red"),
@@ -61,8 +59,6 @@ func etcdChapter() chapter {
 func zooKeeperChapter() chapter {
 	return chapter{
 		Name: "zookeeper", Title: "ZooKeeper", Answers: []string{"None", "One", "Two"}, Right: 1,
-		Outcome: "c2 is refused while /lock exists. About two seconds after the cut, c1's session expires, and " +
-			"c2 can take the lock.",
 		Steps: withData([]step{
 			{Run: blue("zab", 3).with(ask(1300, 1, "join"), ask(1600, 2, "join"), split(2200, 1)), ms: 2000,
 				Text: "*ZooKeeper* runs on ZAB, and coordinates systems such as HBase. Its data is a tree of " +
@@ -97,7 +93,7 @@ func zooKeeperChapter() chapter {
 					"write, and then refuses c1's older token."},
 			{ms: 2500,
 				Text: "c1 holds the lock, and has just been cut off. Click c2 and take the lock. Play until " +
-					"c1's session expires, and try again."},
+					"c1's session expires, and try again. When does c2 get the lock?"},
 		}),
 	}
 }
@@ -113,8 +109,6 @@ func comparisonChapter() chapter {
 	return chapter{
 		Name: "comparison", Title: "etcd and ZooKeeper",
 		Answers: []string{"etcd", "ZooKeeper", "Both"}, Right: 1,
-		Outcome: "Both elect a leader on the side with the quorum, and commit c2's write. Neither commits on " +
-			"the other side.",
 		Steps: []step{
 			{Run: five.with(laggingRead[:3]...), ms: 3190, Asks: true,
 				Text: "etcd and ZooKeeper get the same operations and faults. Both have committed green, and " +

@@ -73,18 +73,29 @@ func TestChaptersFitTheirRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	text, err := os.ReadFile("testdata/released-steps.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	released := string(text)
 	var b strings.Builder
 	for _, c := range all {
-		for i, s := range c.Steps {
-			fmt.Fprintf(&b, "%s %d: %s\n", c.Name, i+1, s.Text)
+		for _, s := range c.Steps {
+			fmt.Fprintf(&b, "%s %s: %s\n", c.Name, s.Link, s.Text)
 			films, err := s.films()
 			if err != nil {
 				t.Fatal(err)
 			}
+			link := fmt.Sprintf("chapter=%s&step=%s", c.Name, s.Link)
 			for _, f := range films {
 				b.WriteString(facts(f, s.At, s.Panel, s.Messages))
+				link += " " + f.Digest
 			}
+			released = strings.Replace(released, link+"\n", "", 1)
 		}
+	}
+	if released != "" {
+		t.Errorf("these released links no longer open their runs:\n%s", released)
 	}
 	compareWithFile(t, "chapters.txt", b.String())
 }

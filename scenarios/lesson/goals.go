@@ -15,7 +15,11 @@ import (
 // The goals of the challenges. They examine only the run, so any moves that lead to the situation are a solution.
 
 func solved(at sim.Time, format string, args ...any) result {
-	return result{Grade{true, fmt.Sprintf(format, args...)}, at}
+	return result{Grade: Grade{true, fmt.Sprintf(format, args...)}, At: at}
+}
+
+func missed(at sim.Time, format string, args ...any) result {
+	return result{Grade: Grade{Text: fmt.Sprintf(format, args...)}, At: at, Missed: true}
 }
 
 func hint(format string, args ...any) result {
@@ -43,14 +47,34 @@ func stuck(f *film.Film, op *film.Op) bool {
 
 func updates(op *film.Op) bool { return op.Work.Verb == cluster.Put || op.Work.Verb == cluster.Delete }
 
-// frozen: a write is stuck on one side of a partition, and another one commits during a partition.
+// leaderCutOff reports whether the last server that could commit before the partition at a time is in a minority then.
+func leaderCutOff(f *film.Film, at sim.Time) bool {
+	leader, now := film.None, f.Network.At(at)
+	for _, n := range f.Network {
+		if n.At <= at && len(n.Is.Sides) == 1 && len(n.Is.Leaders) > 0 {
+			leader = n.Is.Leaders[0]
+		}
+	}
+	return leader != film.None && len(now.Sides[now.SideOf(leader)].Members) < f.Quorum
+}
+
+// frozen: a write is stuck on the side of the old leader, and another one commits during the partition. With the leader
+// in the majority, the run would fit the wrong prediction that the leader's side continues.
 func frozen(f *film.Film) result {
-	i := slices.IndexFunc(f.Ops, func(op *film.Op) bool { return updates(op) && stuck(f, op) })
-	if i < 0 {
-		return hint("Drag a server aside. Then click the client on the smaller side, and let it write.")
+	i := slices.IndexFunc(f.Ops, func(op *film.Op) bool {
+		return updates(op) && stuck(f, op) && leaderCutOff(f, op.Call)
+	})
+	switch {
+	case i >= 0:
+	case leaderCutOff(f, f.End):
+		return hint("Click the client on the smaller side, and let it write.")
+	case len(f.Network.At(f.End).Sides) > 1:
+		return hint("The leader is on the larger side, which does not test the question. Move it to the smaller one.")
+	default:
+		return hint("Drag the leader aside.")
 	}
 	for _, op := range f.Ops {
-		if waits := f.Ops[i]; op != waits && updates(op) && op.Succeeded() && len(f.Network.At(op.Return).Sides) > 1 {
+		if waits := f.Ops[i]; op != waits && updates(op) && op.Succeeded() && leaderCutOff(f, op.Return) {
 			return solved(max(op.Return, waits.Call.Add(stuckFor)), "%s could not %s, but %s could %s.", waits.Name(),
 				waits.Text, op.Name(), op.Text)
 		}

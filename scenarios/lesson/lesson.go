@@ -6,6 +6,7 @@
 package lesson
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -56,12 +57,13 @@ const (
 	maxLines   = 200
 )
 
-// Play answers a request of the page: an experiment as JSON, with the name of a challenge or without. The result is for
-// encoding/json. It holds the facts and sentences of the run, and the grade.
+// Play answers a request of the page: an experiment as JSON, which may name a challenge or the chapter of an exercise.
+// The result is for encoding/json. It holds the facts and sentences of the run, and the grade.
 func Play(request []byte) (any, error) {
 	var x struct {
 		Experiment
 		Challenge string `json:"challenge"`
+		Exercise  string `json:"exercise"`
 	}
 	var answer struct {
 		Film  *film.Film `json:"film"`
@@ -74,8 +76,8 @@ func Play(request []byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(Challenges, func(c Challenge) bool { return c.Name == x.Challenge }); i >= 0 {
-		answer.Grade = new(Challenges[i].grade(&x.Experiment, answer.Film))
+	if c := cmp.Or(named(Challenges, x.Challenge), named(exercises, x.Exercise)); c != nil {
+		answer.Grade = new(c.grade(&x.Experiment, answer.Film))
 	}
 	return answer, nil
 }

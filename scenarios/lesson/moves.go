@@ -60,6 +60,17 @@ func fault(ms int, faults ...string) move {
 // heal ends all partitions.
 func heal(ms int) move { return fault(ms, "heal").instruction(ms, "press “heal”") }
 
+// crash crashes a server.
+func crash(ms int, server string) move {
+	return fault(ms, "crash "+server).instruction(ms, "click %s and choose “Crash”", server)
+}
+
+// dropRequest drops the request for a vote that n1 is about to send to a server.
+func dropRequest(ms int, to string) move {
+	return fault(ms-1, "rule drop RequestVote from n1 to "+to+" count 1").
+		instruction(ms, "click the request to %s and choose “Drop it”", to)
+}
+
 // split replaces all cuts by a partition. The servers with the given numbers are on the left, with c1 and c3.
 func split(ms int, left ...int) move {
 	return move{apply: func(x *Experiment) {
@@ -91,7 +102,8 @@ func (m move) byDragging(ms int, direction string, numbers ...int) move {
 // buttons maps operations to the buttons on the card of a client.
 var buttons = map[string]string{
 	"put color green": "Write color = green", "delete color": "Delete color", "get color": "Read color",
-	"get color synced": "Sync and read color", "lock": "Take the lock",
+	"get color synced": "Sync and read color", "lock": "Take the lock", "get color rev 2": "Read at revision 2",
+	"compact 3": "Compact the history",
 }
 
 // ask lets the client with the given number call an operation.

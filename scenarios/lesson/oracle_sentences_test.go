@@ -20,7 +20,8 @@ type claim struct {
 func (c claim) has(part string) bool { return strings.Contains(c.text, part) }
 
 // general matches sentences that state a rule, and no fact of the run.
-var general = regexp.MustCompile(`^(Its disk survives|It may or may not take effect|The leader commits its )`)
+var general = regexp.MustCompile(`^(Its disk survives|It may or may not take effect|The leader commits its |` +
+	`ZooKeeper has no request)`)
 
 // sentence reports whether a sentence of a beat is true. One of an unknown form is not.
 func (o *oracle) sentence(text, beat string) bool {
@@ -47,6 +48,12 @@ func (o *oracle) aboutFaults(c claim) bool {
 		return o.servers(func(a int) bool { return o.servers(func(b int) bool { return o.cut(a, b) }) != nil }) == nil
 	case c.has(" crashes"), c.has(" halts"), c.has(" restarts"):
 		return o.state(c.subject, o.after).Up == c.has(" restarts")
+	case c.has("It rebuilds its copy"):
+		return o.copyOf(c.subject) == film.NotApplied
+	case c.has("has not rebuilt its copy"):
+		return o.copyOf(c.n[0]) == film.NotApplied
+	case c.has("cut off from all servers"):
+		return o.servers(func(n int) bool { return !o.cut(o.Servers+c.n[0], n) && !o.cut(n, o.Servers+c.n[0]) }) == nil
 	case c.has(" pauses"), c.has(" resumes"):
 		return o.state(c.subject, o.after).Paused == c.has(" pauses")
 	case c.has("From now on"), c.has("will be dropped"):
@@ -109,6 +116,11 @@ func (o *oracle) aboutElections(c claim) bool {
 }
 
 func (o *oracle) aboutLogs(c claim) bool {
+	if n := c.n; c.has(" rejects the append") {
+		log := o.log(n[0], o.before)
+		return o.event(n[0], n[1], o.before, "AppendEntries") &&
+			(len(log) < n[2] || int(o.Entries[log[n[2]-1]].Reign) != n[3])
+	}
 	return o.entry(c.beat, func(i int, e recording.Entry) bool {
 		holds := func(event uint64) bool { return slices.Contains(o.log(c.n[0], event), i) }
 		switch n := c.n; {
@@ -152,11 +164,11 @@ func (o *oracle) aboutClients(c claim) bool {
 	case c.has("The storage"):
 		return o.returned(n[0], func(p op) bool { return refusal.MatchString(p.Answer) == c.has("refuses") })
 	case c.has("color is not blue"):
-		return o.returned(n[1], func(p op) bool { return p.Server == n[0] && !strings.HasPrefix(p.Answer, "then") })
+		return o.returned(numbers(c.beat)[1], func(p op) bool { return !strings.HasPrefix(p.Answer, "then") })
+	case c.has("no key to delete"):
+		return o.returned(numbers(c.beat)[1], func(p op) bool { return strings.HasPrefix(p.Answer, "ok") })
 	case c.has(" refuses c"):
-		return o.returned(n[1], func(p op) bool {
-			return refusal.MatchString(p.Answer) || c.has("key does not exist") && strings.HasPrefix(p.Answer, "ok")
-		})
+		return o.returned(n[1], func(p op) bool { return refusal.MatchString(p.Answer) })
 	case c.has("no result"), c.has("without a result"):
 		return o.returned(n[0], func(p op) bool { return p.Outcome != "ok" })
 	case c.has(" fails: "):

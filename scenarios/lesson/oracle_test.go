@@ -19,6 +19,8 @@ type oracle struct {
 	film *film.Film
 	// correct is set if no switch breaks the protocol.
 	correct bool
+	// leadersStepDown is set if a leader without a quorum steps down by itself.
+	leadersStepDown bool
 	// The events of the instant now are those after before, up to after.
 	now           sim.Time
 	before, after uint64
@@ -50,11 +52,13 @@ func (o *oracle) checkAll() {
 		for _, s := range n.Is.Sides {
 			o.expect(n.At, fmt.Sprint(s), func() bool { return o.side(s) })
 		}
+		o.expect(n.At, fmt.Sprint("can commit: ", n.Is.Leaders), func() bool { return o.leaders(n.Is.Leaders) })
 	}
 	for _, op := range o.film.Ops {
 		for _, b := range op.Badge {
 			o.expect(b.At, fmt.Sprint(op.Text, b.Is), func() bool { return o.badge(op, b.Is) })
 		}
+		o.expect(op.Old-1, op.Text+" is recent", func() bool { return !o.faultSince(op.Return) })
 	}
 	for i, track := range o.film.Stores {
 		for _, s := range track {
@@ -181,23 +185,60 @@ func (o *oracle) event(node, from int, since uint64, text string) bool {
 	return false
 }
 
+// side checks the heading of a side. A side in which some server reaches a quorum is frozen only under a leader that
+// the server still hears, and that never steps down.
 func (o *oracle) side(s film.Side) bool {
+	leads := s.Leader != film.None && o.state(s.Leader+1, o.after).Leads
 	most := 0
 	for _, i := range s.Members {
 		most = max(most, o.reach(i+1))
+		if s.Status == film.Frozen && o.reach(i+1) >= o.film.Quorum &&
+			(!leads || o.leadersStepDown || o.cut(s.Leader+1, i+1)) {
+			return false
+		}
 	}
-	leads := s.Leader != film.None && o.state(s.Leader+1, o.after).Leads
-	if leads {
+	if leads && most >= o.film.Quorum {
 		most = o.reach(s.Leader + 1)
 	}
 	return s.Reach == most && (s.Status == film.Frozen) == (most < o.film.Quorum) && (leads ||
 		s.Status != film.CanCommit)
 }
 
-// copyOf executes the applied entries of a server.
+// leaders checks the list of the servers that can commit: it has each leader that reaches a quorum of its followers.
+func (o *oracle) leaders(listed []int) bool {
+	return o.servers(func(n int) bool {
+		leader := o.state(n, o.after)
+		followers := o.servers(func(m int) bool {
+			s := o.state(m, o.after)
+			return s.Up && !s.Paused && !o.cut(n, m) && !o.cut(m, n) &&
+				(m == n || s.Follows == n && s.Reign == leader.Reign)
+		})
+		if slices.Contains(listed, n-1) {
+			return !leader.Leads || o.reach(n) < o.film.Quorum
+		}
+		return leader.Leads && !leader.Paused && len(followers) >= o.film.Quorum
+	}) == nil
+}
+
+// faultSince reports whether a link between servers or a process has changed after a time, up to now.
+func (o *oracle) faultSince(at sim.Time) bool {
+	then := *o
+	then.after = uint64(sort.Search(len(o.Events.At), func(i int) bool { return o.Events.At[i] > at }))
+	return o.servers(func(n int) bool { return o.reach(n) != then.reach(n) }) != nil
+}
+
+// copyOf executes the applied entries of a server. It has no copy while its log has entries that it must apply again.
 func (o *oracle) copyOf(n int) string {
-	value, log := "no color", o.log(n, o.after)
-	for _, i := range log[:min(len(log), int(o.state(n, o.after).Applied))] {
+	value, log, applied, owed := "no color", o.log(n, o.after), o.state(n, o.after).Applied, 0
+	for _, s := range o.States[n-1] {
+		if s.Event <= o.after && s.Up {
+			owed = max(min(owed, int(s.First)-1+s.Keep+len(s.Add)), int(s.Applied))
+		}
+	}
+	if int(applied) < owed {
+		return film.NotApplied
+	}
+	for _, i := range log[:min(len(log), int(applied))] {
 		switch w := strings.Fields(strings.NewReplacer("/", "", "}", "").Replace(o.Entries[i].Text) + " . ."); {
 		case w[0] == "txn" && value == "color = blue":
 			value = "color = " + w[8]
@@ -221,6 +262,7 @@ func (o *oracle) badge(op *film.Op, b film.Badge) bool {
 	switch instant := op.Call == op.Return; {
 	case b.State == "… waits" && last.Return >= 0 && last.Return <= o.now,
 		b.State == "✓ committed" && !instant && last.Outcome != "ok",
+		b.State == "✕ refused" && !instant && !refusal.MatchString(last.Answer),
 		b.State == "? unknown" && last.Outcome != "unknown":
 		return false
 	case strings.HasPrefix(b.State, "→"):

@@ -1,43 +1,76 @@
-// Walks through each chapter, and checks that its task ends as the teacher's sheet says.
+// Walks through each chapter, and does its exercise.
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { stop } from './browser.js';
-import { catalog, choose, drag, onPage, press, seek, shows, text, until } from './reader.js';
+import { catalog, choose, drag, onPage, press, seek, shows, text, until, visit } from './reader.js';
 import { inspect } from './screens.js';
 
 after(stop);
 
-const TASKS = {
+/** Plays, and expects the attempt to fail with a reason. Then starts the exercise again. */
+async function fails(page, reason) {
+  await until(page, /Not solved/, '#when');
+  await shows(page, '#say', reason);
+  await press(page, 'Try again');
+}
+
+/** Expects a hint. Then starts the exercise again. */
+async function hints(page, hint) {
+  await shows(page, '#more', hint);
+  await press(page, 'Try again');
+}
+
+async function dropRequests(page, ...receivers) {
+  await choose(page, 'n1', 'Force timeout');
+  for (const to of receivers) {
+    await press(page, `RequestVote from n1 to ${to}`);
+    await shows(page, '#card', /Will you vote for me in term 2\?/);
+    await press(page, 'Drop it');
+  }
+}
+
+/** Wrong attempts at each exercise, and then a right one. */
+const EXERCISES = {
   async 'split-brain'(page) {
+    await drag(page, 'n1', 'right');
+    await hints(page, /The side of n5 has no quorum/);
+    await press(page, 'heal');
+    await fails(page, /never had its own quorum/);
     await drag(page, 'n3', 'left');
-    await until(page, /n3 leads term/);
+    await until(page, /n3 leads/);
     await shows(page, '.verdict b', /^3 of 5: can commit \| 2 of 5: frozen$/);
   },
   async quorum(page) {
+    for (const name of ['n1', 'n2', 'n3']) await choose(page, name, 'Pause');
+    await fails(page, /Use only crashes/);
     for (const name of ['n1', 'n2']) await choose(page, name, 'Crash');
     await shows(page, '.verdict b', /3 of 5: can commit/);
+    await shows(page, '#more', /Crash another one/);
     await choose(page, 'n3', 'Crash');
     await choose(page, 'c2', 'Delete color');
-    await shows(page, '#say', /needs 3 of 5, and n5 is in contact with only 2/);
+    await shows(page, '[data-client="1"]', /waits/);
   },
   async election(page) {
-    await choose(page, 'n1', 'Force timeout');
-    for (const to of ['n2', 'n3', 'n4']) {
-      await press(page, `RequestVote from n1 to ${to}`);
-      await shows(page, '#card', /Will you vote for me in term 2\?/);
-      await press(page, 'Drop it');
-    }
-    await seek(page, 2.1);
-    await shows(page, '.server.candidate', /n1 term 2.*2 votes/);
+    await dropRequests(page, 'n2', 'n3', 'n4', 'n5');
+    await fails(page, /Would fewer do/);
+    await dropRequests(page, 'n2', 'n3', 'n4');
     await press(page, 'Undo');
     await until(page, /n1 leads term 2, elected by n1, n4 and n5/);
+    await fails(page, /n1 won, with 2 of 4/);
+    await dropRequests(page, 'n2', 'n3', 'n4');
+    await seek(page, 2.1);
+    await shows(page, '.server.candidate', /n1 term 2.*2 votes/);
   },
   async replication(page) {
+    await seek(page, 3);
     await press(page, 'heal');
-    await until(page, /n5 commits “color = green”/);
+    await fails(page, /overwritten again/);
+    await press(page, 'heal');
   },
   async etcd(page) {
+    await choose(page, 'c2', 'Compact the history');
+    await fails(page, /compacted before you read it/);
     await choose(page, 'c2', 'Read at revision 2');
     await shows(page, '#say', /color = blue \(revision 2\)/);
     await choose(page, 'c2', 'Compact the history');
@@ -47,6 +80,9 @@ const TASKS = {
     await shows(page, '#say', /color = green/);
   },
   async zookeeper(page) {
+    await until(page, /session of c1 has expired/);
+    await choose(page, 'c2', 'Take the lock');
+    await fails(page, /first asked after/);
     await choose(page, 'c2', 'Take the lock');
     await shows(page, '#say', /already exists/);
     await until(page, /session of c1 has expired/);
@@ -54,17 +90,20 @@ const TASKS = {
     await shows(page, '#panel', /lock.*session of c2/);
   },
   async comparison(page) {
+    await press(page, 'Back');
+    await press(page, 'Default read');
+    await shows(page, '[data-client="1"]', /etcd → greenZooKeeper → blue, stale/);
+    await visit(page, '#v=2&chapter=comparison&step=9');
+    await drag(page, 'n1', 'left');
+    await hints(page, /n5 is not cut off/);
     await drag(page, 'n5', 'left');
     await seek(page, 4);
     await choose(page, 'c2', 'Write color = green');
     await until(page, /etcd ✓ committedZooKeeper ✓ committed/, '[data-client="1"]');
-    await press(page, 'Back');
-    await press(page, 'Default read');
-    await shows(page, '[data-client="1"]', /etcd → greenZooKeeper → blue, stale/);
   },
 };
 
-catalog.chapters.forEach(({ name, title, steps, answers, right }, place) => {
+catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place) => {
   onPage(title, async (page) => {
     const defects = [];
     await press(page, `${place + 1} ${title}`);
@@ -76,7 +115,15 @@ catalog.chapters.forEach(({ name, title, steps, answers, right }, place) => {
       if (step.asks) await press(page, answers[right]);
       else if (i + 1 < steps.length) await page.keyboard.press(i % 2 ? 'PageDown' : 'ArrowRight');
     }
-    await TASKS[name](page);
+    await press(page, 'Show the answer');
+    assert.ok((await text(page, '#say')).endsWith(outcome));
+    assert.doesNotMatch(await text(page, '#chapters [aria-current=true]'), /✓/, 'the answer is no attempt');
+    await press(page, 'Try again');
+    await EXERCISES[name](page);
+    await until(page, /✓ Solved/, '#when');
+    assert.ok((await text(page, '#say')).endsWith(outcome));
+    await shows(page, '#chapters [aria-current=true]', /✓/);
+    defects.push(...(await inspect(page, `${place + 1}-${name}-solved`)));
     assert.deepEqual(defects, []);
   });
 });

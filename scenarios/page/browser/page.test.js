@@ -49,7 +49,7 @@ onPage('one to nine servers', async (page) => {
 
 for (const [label, sentence] of Object.entries({
   'never arrive': /n4 does not hear n2 and n3/,
-  'are lost half of the time': /to n4 are lost half/,
+  'get lost half of the time': /to n4 are lost half/,
   'take 400 ms': /to n4 take 400 ms/,
   'arrive twice': /to n4 arrive twice/,
   'overtake each other': /to n4 may overtake/,
@@ -157,6 +157,63 @@ for (const protocol of ['raft', 'zab']) {
     await shows(page, '#say', /Linearizability is violated/);
   });
 }
+
+const played = (protocol, at, schedule, work) =>
+  `#v=2&seed=1&seconds=8&servers=5&${new URLSearchParams({ protocol, at, schedule, work })}&work=`;
+const CREATE = 'at 1s create color blue';
+
+for (const [name, link, selector, pattern] of [
+  [
+    'the others can replace a mute leader',
+    played('raft', 2.05, '2s cut n5 -> {n1 n2 n3 n4}', CREATE),
+    '.verdict b',
+    /^4 of 5: no leader yet$/,
+  ],
+  [
+    'a restarted server does not look as if its record were deleted',
+    played('raft', 4, '2s split {n1 c1} | {n2 n3 n4 n5 c2}\n3s crash n1\n3100ms restart n1', CREATE),
+    '.server',
+    /^n1 term 1 not applied yet/,
+  ],
+  [
+    'with both protocols, a commit from before the partition is marked as old',
+    played('both', 1.5, '1.4s split {n5 c1} | {n1 n2 n3 n4 c2}', CREATE),
+    '[data-client="0"]',
+    /etcd ✓ committed, earlierZooKeeper ✓ committed, earlier/,
+  ],
+  [
+    'etcd confirms the delete of a missing key',
+    played('raft', 2.2, '', 'at 2s delete color'),
+    '#say',
+    /confirms c1's request to delete color.*no key to delete/,
+  ],
+  [
+    'a leader that has stepped down is a follower',
+    `${played('raft', 3.35, '2.2s split {n1 n5 c1} | {n2 n3 n4 c2}', CREATE)}&messages=on`,
+    '.server',
+    /n5 term 1 color = blue follower/,
+  ],
+]) {
+  onPage(name, async (page) => {
+    await visit(page, link);
+    await shows(page, selector, pattern);
+  });
+}
+
+onPage('the menus of a server read as commands', async (page) => {
+  await openCard(page, 'n3');
+  await shows(page, '.menus', /^Make messages .* \| Make its clock /);
+});
+
+onPage('the writes that follow a fault are announced, and can be turned off', async (page) => {
+  for (const on of [false, true]) {
+    await page.getByLabel(/After each fault, c1 and c2 write/).setChecked(on);
+    await choose(page, 'n3', 'Crash');
+    await seek(page, 5);
+    assert.equal(/write color = pink/.test(await text(page, '[data-client="1"]')), on);
+    await press(page, 'Undo');
+  }
+});
 
 onPage('the page needs no network', async (page) => {
   const asked = [];

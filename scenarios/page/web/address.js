@@ -2,7 +2,7 @@
 // classroom settings; version 1 has not.
 
 import { catalog } from './catalog.js';
-import { isOnStep, openChapter } from './chapter.js';
+import { isOnStep, openLinkedStep } from './chapter.js';
 import { dialog, field } from './controls.js';
 import { part } from './dom.js';
 import { halt } from './player.js';
@@ -14,7 +14,7 @@ const identity = () => view.films.map((film) => film.digest.slice(0, 8)).join('-
 
 /** Returns the fragment of a link to the current view. */
 function fragment() {
-  if (view.chapter && isOnStep()) return `#v=2&chapter=${view.chapter.name}&step=${view.step + 1}`;
+  if (view.chapter && isOnStep()) return `#v=2&chapter=${view.chapter.name}&step=${view.chapter.steps[view.step].link}`;
   const x = view.experiment;
   const fields = new URLSearchParams({
     v: x.classroom ? '2' : '1',
@@ -83,7 +83,7 @@ function openFields(fields) {
     ...rest
   } = Object.fromEntries(fields);
   if (v !== '1' && v !== '2') throw new Error('it is not from this version of the page');
-  if (chapter) return openChapter(chapter, Number(step) - 1);
+  if (chapter) return openLinkedStep(chapter, step);
   if (!(Number(at) >= 0) || !/^\d+$/.test(seed)) throw new Error('a part of it is missing');
   const experiment = {
     protocol,

@@ -5,9 +5,10 @@
 import { part } from './dom.js';
 
 /**
- * @typedef {{text: string, run: Experiment, at: number, panel: string, messages: boolean, asks: boolean,
+ * @typedef {{link: string, text: string, run: Experiment, at: number, panel: string, messages: boolean, asks: boolean,
  *   reveals: boolean, row: ?string[]}} Step
- * @typedef {{name: string, title: string, steps: Step[], answers: string[], right: number, outcome: string}} Chapter
+ * @typedef {{name: string, title: string, steps: Step[], answers: string[], right: number, outcome: string,
+ *   solution: Experiment, moves: string[]}} Chapter
  * @typedef {{name: string, title: string, task: string, question: string, answers: string[], right: number,
  *   par: number, why: string, start: Experiment, solution: Experiment, begin: number, panel: string,
  *   moves: string[]}} Challenge

@@ -9,14 +9,11 @@ import { make, part, refill } from './dom.js';
 import { regroupTo } from './hand.js';
 import { glideTo, goTo, halt } from './player.js';
 import { isSolved, noteSolved } from './solved.js';
-import { startOver, view } from './state.js';
+import { isDecided, startOver, view } from './state.js';
 import { range } from './words.js';
 
 /** Returns a challenge, by default the open one. */
 export const challengeNamed = (name = view.experiment.challenge) => catalog.challenges.find((c) => c.name === name);
-
-/** Reports whether the run has been played up to its goal. */
-const goalReached = () => Boolean(view.grade?.solved && view.t >= view.grade.at);
 
 /** @param {string} name @param {'start'|'solution'} run */
 export function openChallenge(name, run, guess = -1) {
@@ -37,10 +34,10 @@ export function tryQuorum(three) {
 /** @param {Challenge} c @returns {Speech} */
 export function challengeSpeech(c) {
   const again = button('plain', 'Restart', 'challenge', c.name);
-  if (goalReached()) {
+  if (isDecided()) {
     const next = catalog.challenges[catalog.challenges.indexOf(c) + 1];
     return {
-      title: `✓ Solved${feedback(c)}`,
+      title: ['✓ Solved', feedback(c)].filter(Boolean).join(' · '),
       text: `*${view.grade?.text}* ${c.why}`,
       buttons: [again, ...(next ? [button('plain main', 'Next', 'challenge', next.name)] : [])],
     };
@@ -64,7 +61,7 @@ export function challengeSpeech(c) {
 /** Lists the challenges. One counts as solved only after the reader's own moves. */
 export function drawChallenges() {
   const open = challengeNamed();
-  if (open && goalReached() && view.before.length) noteSolved(open.name);
+  if (open && isDecided() && view.before.length) noteSolved(open.name);
   const items = catalog.challenges.map((c) =>
     make('li', {}, button('link', c.title, 'challenge', c.name), isSolved(c.name) ? ' ✓ solved' : ''),
   );

@@ -7,7 +7,14 @@ import { catalog } from './catalog.js';
 import { button } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { glideTo, halt, player } from './player.js';
-import { startOver, view } from './state.js';
+import { isSolved } from './solved.js';
+import { isExercise, startOver, view } from './state.js';
+
+/** Opens the step that a link names. @param {string} name @param {string} link */
+export function openLinkedStep(name, link) {
+  const chapter = catalog.chapters.find((c) => c.name === name);
+  openChapter(name, chapter?.steps.findIndex((step) => step.link === link) ?? -1);
+}
 
 /** Opens a step of a chapter. @param {string} name @param {number} step counts from 0 */
 export function openChapter(name, step) {
@@ -50,24 +57,27 @@ export const answerButtons = ({ answers }) => answers.map((answer, i) => button(
 export function feedback({ answers, right }) {
   if (view.guess < 0) return '';
   return view.guess === right
-    ? ' · Your prediction was right.'
-    : ` · The answer is “${answers[right]}”, not “${answers[view.guess]}”.`;
+    ? 'Your prediction was right.'
+    : `The answer is “${answers[right]}”, not “${answers[view.guess]}”.`;
 }
 
-/** @param {Chapter} chapter @returns {Speech} */
-export function chapterSpeech(chapter) {
+/** Returns the text of the current step, or a way back to it. @param {Chapter} chapter @returns {Speech} */
+export function stepSpeech(chapter) {
   const { text, run, asks, reveals } = chapter.steps[view.step];
-  const last = view.step === chapter.steps.length - 1;
-  const remark = asks ? ' · Predict' : last ? ' · Your turn' : reveals ? feedback(chapter) : '';
+  const remark = asks ? 'Predict' : reveals ? feedback(chapter) : '';
   const fresh = view.step > 0 && JSON.stringify(run) !== JSON.stringify(chapter.steps[view.step - 1].run);
-  const paper = run.protocol === 'raft' && run.switches.includes('no-pre-vote');
-  const setting = `${fresh ? ' · New run' : ''}${paper && !remark ? ' · Raft as in the paper' : ''}`;
-  const next = !last ? 'Next' : chapter === catalog.chapters.at(-1) ? 'Challenges' : 'Next chapter';
-  const back = button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`);
+  const basic = run.protocol === 'raft' && run.switches.includes('no-pre-vote');
+  const title = [fresh && 'New run', remark || (basic && 'Basic Raft')].filter(Boolean).join(' · ');
+  if (isOnStep()) return { title, text, more: asks ? answerButtons(chapter) : [] };
+  return { title, more: [button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`)] };
+}
+
+/** Adds the number of the step, and the buttons that turn it. @param {Chapter} chapter @param {Speech} speech */
+export function withSteps(chapter, speech) {
+  const next = !isExercise() ? 'Next' : chapter === catalog.chapters.at(-1) ? 'Challenges' : 'Next chapter';
   return {
-    title: `Step ${view.step + 1} of ${chapter.steps.length}${setting}${remark}`,
-    text: isOnStep() ? text : '',
-    more: !isOnStep() ? [make('p', {}, last ? `${text} ` : '', back)] : asks ? answerButtons(chapter) : [],
+    ...speech,
+    title: [`Step ${view.step + 1} of ${chapter.steps.length}`, speech.title].filter(Boolean).join(' · '),
     buttons: [button('plain', 'Back', 'backward'), button('plain main', next, 'forward')],
   };
 }
@@ -75,7 +85,7 @@ export function chapterSpeech(chapter) {
 export function drawChapters() {
   const items = catalog.chapters.map((chapter, i) => {
     const item = button('', `${i + 1} `, 'chapter', `${chapter.name} 0`);
-    item.append(make('span', {}, chapter.title));
+    item.append(make('span', {}, chapter.title), isSolved(`chapter ${chapter.name}`) ? ' ✓' : '');
     item.setAttribute('aria-current', String(chapter === view.chapter));
     return item;
   });

@@ -1,5 +1,6 @@
 // The clients on the stage, each with its latest operation.
 
+/** @import {Op} from './film.js' */
 /** @import {Layout} from './layout.js' */
 import { button, labelled, prose, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
@@ -7,9 +8,6 @@ import { opsOf } from './film.js';
 import { current, systemName, view } from './state.js';
 import { sidesNow } from './verdicts.js';
 import { clientName, range, serverName } from './words.js';
-
-/** The time after which a result is marked as old. */
-const RECENT = 0.9e9;
 
 /** Draws the first two clients, and any other that has a side of its own or has been used. @param {Layout} layout */
 export function drawClients({ edges }) {
@@ -40,12 +38,21 @@ function clientLines(c, cutOff) {
   const connection = cutOff ? '✕ cut off from all servers' : server < 0 ? '' : `connected to ${serverName(server)}`;
   const latest = ops.filter((op) => op !== undefined).sort((a, b) => b.line - a.line)[0];
   if (!latest) return [make('span', {}, 'an idle client'), make('small', {}, connection)];
-  const old = ops.every((op) => !op || op.return < view.t - RECENT);
-  const request = make('span', { class: old && 'old' }, ...prose(latest.text));
+  const request = make('span', {}, ...prose(latest.text));
   if (ops.length > 1) {
-    const states = ops.map((op) => (op?.line === latest.line ? current(op.badge).state : 'not asked'));
-    return [request, ...view.films.map((film, row) => make('strong', {}, `${systemName(film)} ${states[row]}`))];
+    return [request, ...view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `))];
   }
-  const { state, reason } = current(latest.badge);
-  return [request, make('strong', {}, old ? `${state}, earlier` : state), make('small', {}, reason || connection)];
+  return [request, resultOf(latest, latest.line, ''), make('small', {}, current(latest.badge).reason || connection)];
+}
+
+/**
+ * Returns the state of an operation, if that is the given line of the client's work.
+ * @param {Op|undefined} op
+ * @param {number} line
+ * @param {string} prefix
+ */
+function resultOf(op, line, prefix) {
+  if (op?.line !== line) return make('strong', {}, `${prefix}not asked`);
+  const old = view.t >= op.old;
+  return make('strong', { class: old && 'old' }, `${prefix}${current(op.badge).state}${old ? ', earlier' : ''}`);
 }

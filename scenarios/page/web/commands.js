@@ -7,6 +7,7 @@ import { openChallenge, tryQuorum } from './challenge.js';
 import { openChapter, turnStep } from './chapter.js';
 import { dialog, field, targetOf } from './controls.js';
 import { keyed, part } from './dom.js';
+import { showAnswer } from './exercise.js';
 import { halves, withFaults } from './experiment.js';
 import { opsOf } from './film.js';
 import { regroupTo } from './hand.js';
@@ -39,7 +40,7 @@ const COMMANDS = {
 
   card: openCard,
   close: closeCard,
-  heal: () => (isCut() ? strike(['heal']) : view.grade || regroupTo(halves(view.experiment.servers))),
+  heal: () => (isCut() ? strike(['heal']) : view.experiment.challenge || regroupTo(halves(view.experiment.servers))),
   fault: (fault) => strike([fault]),
   impair: () => strike(chosenLinkFaults()),
   clock: () => strike([field('clock').value]),
@@ -87,10 +88,14 @@ const COMMANDS = {
     openChallenge(name, 'solution');
     focusText();
   },
+  answer() {
+    showAnswer();
+    focusText();
+  },
   three: tryQuorum,
   leave() {
     halt();
-    show({ ...view.experiment, challenge: undefined }, view.t, { chapter: null, panel: '' });
+    show({ ...view.experiment, challenge: undefined, exercise: undefined }, view.t, { chapter: null, panel: '' });
   },
   escape: () => (view.card ? closeCard() : COMMANDS.leave('')),
 

@@ -6,9 +6,9 @@ import { opsOf } from './film.js';
 import { SECOND, clientName, range, serverName } from './words.js';
 
 /**
- * See lesson/lesson.go. The protocol may also be "both", and challenge names the challenge to grade.
+ * See lesson/lesson.go. The protocol may also be "both", and challenge or exercise names the task to grade.
  * @typedef {{protocol: string, servers: number, seed: string, schedule: string, work: string[][], seconds: number,
- *   switches: string[], classroom?: boolean, challenge?: string}} Experiment
+ *   switches: string[], classroom?: boolean, challenge?: string, exercise?: string}} Experiment
  */
 
 const COLORS = ['green', 'red', 'pink', 'gold', 'teal', 'gray', 'lime', 'navy', 'plum', 'cyan'];

@@ -12,9 +12,9 @@
  * @typedef {{copy: string, applied: number, revision: number, compacted: number, rows: Row[]}} Store
  * @typedef {{members: number[], leader: number, reach: number, live: boolean, status: string}} Side
  * @typedef {{from: number, to: number, trouble: string}} Link
- * @typedef {{sides: Side[], reach: number[], homes: number[], links: Link[]}} Network
+ * @typedef {{sides: Side[], reach: number[], leaders: number[], homes: number[], links: Link[]}} Network
  * @typedef {{index: number, stamp: string, text: string, short: string, committed: number, holders?: number[]}} Entry
- * @typedef {{client: number, line: number, text: string, call: number, return: number,
+ * @typedef {{client: number, line: number, text: string, call: number, return: number, old: number,
  *   badge: Track<{state: string, reason: string}>}} Op
  * @typedef {{from: number, to: number, sent: number, end: number, lost?: boolean, kind: string, sign: string,
  *   text: string}} Message

@@ -12,14 +12,14 @@ import { range, serverName } from './words.js';
  */
 export const TROUBLES = {
   cut: { text: 'never arrive', mark: '✕', faults: ['cut LINK'] },
-  loss: { text: 'are lost half of the time', mark: 'lossy', faults: ['links LINK loss 50%'] },
+  loss: { text: 'get lost half of the time', mark: 'lossy', faults: ['links LINK loss 50%'] },
   latency: { text: 'take 400 ms', mark: 'slow', faults: ['links LINK latency 400ms'] },
   duplicate: { text: 'arrive twice', mark: 'twice', faults: ['links LINK duplicate 100% within 50ms'] },
   reorder: { text: 'overtake each other', mark: 'mixed', faults: ['links LINK reorder 50% within 200ms'] },
   none: { text: 'arrive normally', mark: '', faults: ['mend LINK', 'reset links LINK'] },
 };
 
-/** Returns the menus for the links of a server within its side. They read as a sentence. @param {number} i */
+/** Returns the menus for the links of a server within its side. They read as a command. @param {number} i */
 export function linkMenu(i) {
   const side = sideOfEach();
   const others = range(side.length)
@@ -30,7 +30,7 @@ export function linkMenu(i) {
   return make(
     'p',
     { class: 'menus' },
-    'Messages ',
+    'Make messages ',
     menu('direction', 'Direction', [
       [`OTHER -> ${name}`, `to ${name} from`],
       [`${name} -> OTHER`, `from ${name} to`],

@@ -18,10 +18,10 @@ import { drawTimeline } from './timeline.js';
 
 function draw() {
   drawSettings();
-  drawChapters();
   drawPanel();
   drawStage();
   drawText();
+  drawChapters();
   drawTimeline();
   drawCard();
   drawChallenges();

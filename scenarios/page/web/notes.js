@@ -32,9 +32,9 @@ export function serverCard(film, i) {
       ),
     );
   const clocks = [
-    [`drift ${name} 1000000ppm`, 'runs twice as fast'],
-    [`drift ${name} -500000ppm`, 'runs half as fast'],
-    [`undrift ${name}`, 'is right'],
+    [`drift ${name} 1000000ppm`, 'run twice as fast'],
+    [`drift ${name} -500000ppm`, 'run half as fast'],
+    [`undrift ${name}`, 'run normally'],
   ];
   const actions = isDown(server) ? ['Restart'] : ['Crash', server.paused ? 'Resume' : 'Pause'];
   const timed = film.name === 'Raft' && !isDown(server) && !server.paused && server.role !== 'leader';
@@ -52,7 +52,7 @@ export function serverCard(film, i) {
     make(
       'p',
       { class: 'menus' },
-      'Its clock ',
+      'Make its clock ',
       menu('clock', 'Its clock', clocks),
       ' ',
       button('plain', 'Set', 'clock'),

@@ -96,7 +96,7 @@ function quorumSizes() {
 
 /** Returns the smallest quorums of five servers. In a challenge, each is a button that tries it. */
 function overlaps() {
-  const predicting = view.grade && view.guess < 0 && !view.grade.solved;
+  const predicting = view.experiment.challenge && view.guess < 0 && !view.grade?.solved;
   const holders = (!predicting && view.films[0].entries.find((entry) => entry.short === 'green')?.holders) || [];
   const quorums = range(32)
     .map((bits) => range(5).filter((i) => (bits >> i) & 1))
@@ -108,7 +108,7 @@ function overlaps() {
       {},
       ...set.flatMap((i) => [make(holders.includes(i) ? 'mark' : 'span', {}, serverName(i)), ' ']),
     );
-    return view.grade ? button('plain', names, 'three', set.join('')) : names;
+    return view.experiment.challenge ? button('plain', names, 'three', set.join('')) : names;
   });
   return [
     make('h2', {}, 'The ten smallest quorums of five'),

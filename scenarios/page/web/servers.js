@@ -10,16 +10,14 @@ import { serverName } from './words.js';
 
 /** Returns the role of a server in words. @param {Film} film @param {number} i */
 export function roleOf(film, i) {
-  const { role, paused, vote, votes = [], follows } = current(film.servers[i]);
+  const { role, paused, vote, votes = [], reign } = current(film.servers[i]);
   if (paused) return 'paused';
-  if (role === 'leader') {
-    const accepted = current(film.network).sides.some((side) => side.leader === i && side.status === 'can commit');
-    return accepted ? 'leader' : 'believes it leads';
-  }
+  if (role === 'leader') return current(film.network).leaders.includes(i) ? 'leader' : 'believes it leads';
   if (!view.messages) return role === 'pre-candidate' || role === 'looking' ? 'seeks a leader' : role;
   if (role === 'candidate') return `candidate, ${votes.length} ${votes.length === 1 ? 'vote' : 'votes'}`;
   if (role === 'looking') return `looking, votes ${serverName(vote)}`;
-  return role === 'follower' && follows < 0 && vote >= 0 ? `voted for ${serverName(vote)}` : role;
+  const chosen = vote >= 0 && current(film.servers[vote]);
+  return chosen && chosen.role === 'candidate' && chosen.reign === reign ? `voted for ${serverName(vote)}` : role;
 }
 
 /** Returns the time that is left of an election timeout, 0 if none runs. @param {Film} film @param {number} i */

@@ -37,10 +37,11 @@ export function drawSettings() {
     view.chapter?.title ?? (challenge ? `${catalog.challenges.indexOf(challenge) + 1}. ${challenge.title}` : question),
   );
   document.body.dataset.mode = view.chapter ? 'chapter' : challenge ? 'challenge' : 'free';
-  part('protocol').hidden = part('start').hidden = isGuided();
+  part('protocol').hidden = part('start').hidden = part('probing').hidden = isGuided();
   part('leave').hidden = !isGuided();
   field(protocol).checked = true;
   field('messages').checked = view.messages;
+  field('probes').checked = view.probes;
   for (const panel of ['logs', 'data']) field(panel).checked = view.panel === panel;
   if (document.activeElement !== field('seed')) field('seed').value = seed;
   const items = catalog.switches
@@ -81,6 +82,7 @@ export function useSettings() {
     const others = view.experiment.switches.filter((name) => name !== value);
     branch({ ...view.experiment, switches: checked ? [...others, value] : others }, view.t);
   });
+  onChoice('probes', ({ checked }) => (view.probes = checked));
   onChoice('messages', ({ checked }) => (view.messages = checked));
   for (const panel of ['logs', 'data']) onChoice(panel, ({ checked }) => (view.panel = checked ? panel : ''));
   part('scrubber').addEventListener('input', () => goTo(Number(field('scrubber').value) * SECOND));

@@ -1,4 +1,4 @@
-// The challenges that the reader has solved. The browser keeps them for the next visit, where it allows that.
+// The challenges and exercises that the reader has solved. The browser keeps them for the next visit, where it allows that.
 
 const PLACE = 'schism: solved challenges';
 
@@ -12,12 +12,12 @@ function load() {
   }
 }
 
-/** Reports whether a challenge was solved. @param {string} name */
+/** Reports whether a task was solved. @param {string} name */
 export function isSolved(name) {
   return solved.has(name);
 }
 
-/** Notes that a challenge is solved. @param {string} name */
+/** Notes that a task is solved. @param {string} name */
 export function noteSolved(name) {
   solved.add(name);
   try {

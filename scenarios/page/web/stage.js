@@ -59,7 +59,7 @@ export function drawStage() {
   refill(part('rows'), ...(both ? names : []));
   const heal = part('heal');
   heal.textContent = isCut() ? 'heal' : 'cut';
-  heal.hidden = view.experiment.servers < 2 || (!isCut() && view.grade !== null);
+  heal.hidden = view.experiment.servers < 2 || (!isCut() && Boolean(view.experiment.challenge));
   heal.style.left = `${live.length > 1 ? edges[live.length - 1] - height * LEAN : width / 2}px`;
   part('hint').hidden = view.moved || isGuided() || both || view.messages || live.length !== 2;
   Object.assign(part('hint').style, { left: `${edges[1]}px`, top: `${layout.top(0)}px` });

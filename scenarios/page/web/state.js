@@ -8,7 +8,7 @@ import { freshValue, withFaults, withOp, withoutLaterFaults, withoutLaterWork } 
 import { STORES, valueAt } from './film.js';
 
 /**
- * @typedef {{solved: boolean, text: string, at: number}} Grade
+ * @typedef {{solved: boolean, missed: boolean, text: string, at: number}} Grade
  * @typedef {{kind: string, row: number, index: number}} Card a server, client or message of one of the films
  * @typedef {{experiment: Experiment, t: number}} Branch
  */
@@ -29,6 +29,8 @@ export const view = {
   card: /** @type {?Card} */ (null),
   /** Whether the reader has moved a server, and needs no hint any more. */
   moved: false,
+  /** Whether two clients write after each fault in free play. */
+  probes: true,
   /** The experiments for undo and redo. */
   before: /** @type {Branch[]} */ ([]),
   after: /** @type {Branch[]} */ ([]),
@@ -69,7 +71,14 @@ export function sideOfEach() {
 export const systemName = ({ name }) => (view.experiment.switches.length ? name : STORES[name]);
 
 /** Reports whether a chapter or a challenge is open. */
-export const isGuided = () => Boolean(view.chapter ?? view.grade);
+export const isGuided = () => Boolean(view.chapter ?? view.experiment.challenge);
+
+/** Reports whether the last step of a chapter is open, which sets its exercise. */
+export const isExercise = () => view.step + 1 === view.chapter?.steps.length;
+
+/** Reports whether the run has been played up to the instant at which it reaches or misses its goal. */
+export const isDecided = () =>
+  Boolean(view.grade && (view.grade.solved || view.grade.missed) && view.t >= view.grade.at);
 
 /** Returns the sentences of all films in order. Those that the films do not share name their protocol. */
 export function story() {
@@ -101,7 +110,9 @@ export function show(experiment, t, more = {}) {
     const protocols = experiment.protocol === 'both' ? ['raft', 'zab'] : [experiment.protocol];
     const answers = protocols.map((protocol) => hooks.run({ ...experiment, protocol }));
     view.films = answers.map((answer) => answer.film);
-    view.grade = answers[0].grade;
+    // With both protocols, a task is solved once each has solved it.
+    const grades = answers.flatMap((answer) => answer.grade ?? []).sort((a, b) => b.at - a.at);
+    view.grade = grades.find((grade) => !grade.solved) ?? grades[0] ?? null;
   }
   Object.assign(view, { experiment, held: null, card: null, notice: '' }, more);
   seek(t);
@@ -120,20 +131,21 @@ export function seek(t) {
 
 /** Shows another experiment, and keeps the current one for undo. @param {Experiment} experiment @param {number} t */
 export function branch(experiment, t) {
-  show(experiment, t, { before: [...view.before, { experiment: view.experiment, t: view.t }], after: [] });
+  const before = [...view.before, { experiment: view.experiment, t: view.t }];
+  show({ ...experiment, exercise: isExercise() ? view.chapter?.name : undefined }, t, { before, after: [] });
 }
 
 /** Returns the first whole microsecond after the instant that is shown. */
 const justAfter = () => Math.ceil(view.t / 1e3) * 1e3 + 1e3;
 
 /**
- * Replaces the future by faults that happen now. In free play, two clients then write, to show the effect.
+ * Replaces the future by faults that happen now. In free play, two clients can then write, to show the effect.
  * @param {string[]} faults
  */
 export function act(faults) {
   const t = justAfter();
   let x = withFaults(withoutLaterFaults(withoutLaterWork(view.experiment, view.films, view.t), view.t), t, faults);
-  for (const c of isGuided() ? [] : [0, 1]) {
+  for (const c of isGuided() || !view.probes ? [] : [0, 1]) {
     x = withOp(x, t + (c + 1) * 0.3e9, c, `put ${view.films[0].key} ${freshValue(x)}`);
   }
   branch(x, t);

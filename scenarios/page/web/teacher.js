@@ -5,13 +5,14 @@ import { button, prose } from './controls.js';
 import { make, part, refill } from './dom.js';
 
 export function writeAnswers() {
-  const chapters = catalog.chapters.map(({ title, steps, answers, right, outcome }) =>
+  const chapters = catalog.chapters.map(({ title, steps, answers, right, outcome, moves }) =>
     make(
       'li',
       {},
       make('h3', {}, title),
       make('p', {}, ...prose(`${steps.find((step) => step.asks)?.text.replaceAll('*', '')} *${answers[right]}.*`)),
       make('p', {}, ...prose(`${steps.at(-1)?.text} *${outcome}*`)),
+      make('p', {}, moves.join(' ')),
     ),
   );
   const challenges = catalog.challenges.map((c) =>

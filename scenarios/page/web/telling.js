@@ -1,11 +1,12 @@
 // The text below the stage, the buttons beside it, and the verdict.
 
 import { challengeNamed, challengeSpeech } from './challenge.js';
-import { chapterSpeech } from './chapter.js';
+import { stepSpeech, withSteps } from './chapter.js';
 import { button, labelled, prose } from './controls.js';
 import { make, part, refill } from './dom.js';
+import { exerciseSpeech } from './exercise.js';
 import { player } from './player.js';
-import { current, isGuided, sentenceNow, view } from './state.js';
+import { current, isExercise, isGuided, sentenceNow, view } from './state.js';
 import { seconds } from './words.js';
 
 /**
@@ -23,10 +24,16 @@ const ICONS = {
 /** @param {keyof typeof ICONS} name */
 const icon = (name) => make('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, make('path', { d: ICONS[name] }));
 
-export function drawText() {
+/** @returns {Speech} */
+function speechNow() {
+  const { chapter } = view;
+  if (chapter) return withSteps(chapter, isExercise() ? exerciseSpeech(chapter) : stepSpeech(chapter));
   const challenge = challengeNamed();
-  /** @type {Speech} */
-  const speech = view.chapter ? chapterSpeech(view.chapter) : challenge ? challengeSpeech(challenge) : {};
+  return challenge ? challengeSpeech(challenge) : {};
+}
+
+export function drawText() {
+  const speech = speechNow();
   const sentence = sentenceNow();
   const time = `Now ${seconds(view.t)}${sentence.at < view.t ? `, last event at ${seconds(sentence.at)}` : ''}`;
   part('notice').hidden = !view.notice;

@@ -131,9 +131,9 @@ func (o *Op) read(output any) {
 		case out.Code != kvapi.OK:
 			o.Refusal = "error " + out.Code.String()
 		case verb == cluster.Swap && !out.Succeeded:
-			o.Refusal = o.Work.Key + " is not " + o.Work.Old
+			o.Unchanged = o.Work.Key + " is not " + o.Work.Old
 		case verb == cluster.Delete && out.Deleted == 0:
-			o.Refusal = "the key does not exist"
+			o.Unchanged = "there was no key to delete"
 		case len(out.KVs) > 0:
 			o.Value = out.KVs[0].Value
 		}
@@ -145,6 +145,8 @@ func (o *Op) read(output any) {
 		case out.Code == zkapi.OK || out.Code == zkapi.NoNode && (o.Reads() || verb == cluster.Watch):
 		case out.Code == zkapi.NoNode:
 			o.Refusal = "the znode does not exist"
+		case out.Code == zkapi.NodeExists && verb == cluster.Put: // its set found no znode, so it tried a create
+			o.Refusal = "another write has just created the znode"
 		case out.Code == zkapi.NodeExists:
 			o.Refusal = "the znode already exists"
 		default:

@@ -110,7 +110,7 @@ func (s Server) Up() bool { return s.Role != Crashed && s.Role != Halted }
 
 // Store is the data that a server has applied.
 type Store struct {
-	// Copy describes the record Film.Key: "color = blue" or "no color".
+	// Copy describes the record Film.Key: "color = blue", "no color" or NotApplied.
 	Copy    string `json:"copy"`
 	Applied int    `json:"applied"`
 	// Revision and Compacted are etcd's current revision and the oldest readable one.
@@ -119,6 +119,10 @@ type Store struct {
 	// Rows lists the kept versions of etcd's keys in order, or the znodes in preorder.
 	Rows []Row `json:"rows"`
 }
+
+// NotApplied is the copy of a restarted server until it has applied as many entries as before its crash. The stores
+// are rebuilt from the log, so "no color" would look like the loss of a committed write.
+const NotApplied = "not applied yet"
 
 // Row is a version of a key, or a znode.
 type Row struct {
@@ -141,6 +145,8 @@ type Network struct {
 	Sides []Side `json:"sides"`
 	// Reach counts for each server the running servers that it reaches in both directions, itself included.
 	Reach []int `json:"reach"`
+	// Leaders lists the leaders that can commit. Only a broken quorum rule allows more than one.
+	Leaders []int `json:"leaders"`
 	// Homes holds the side of each client, None if it reaches no server.
 	Homes []int `json:"homes"`
 	// Links lists the impaired links between servers.
@@ -150,15 +156,18 @@ type Network struct {
 // Side is a connected group of servers.
 type Side struct {
 	Members []int `json:"members"`
-	// Leader is the running member that claims the highest reign.
+	// Leader is the running member that claims the highest reign; one that can commit comes first. It is None if the
+	// status is NoLeader.
 	Leader int `json:"leader"`
-	// Reach is that of the leader, or the greatest one if there is no leader. Live is set if that is a quorum.
+	// Reach is that of the leader if the leader decides the status, or else the greatest one. Live is set if that is a
+	// quorum.
 	Reach  int    `json:"reach"`
 	Live   bool   `json:"live"`
 	Status string `json:"status"`
 }
 
-// The values of Side.Status. A side is NotReady if its leader reaches a quorum that does not accept it.
+// The values of Side.Status. A side is NotReady if its leader reaches a quorum that does not accept it. It is Frozen
+// only if it cannot recover while the faults last.
 const (
 	Frozen    = "frozen"
 	NoLeader  = "no leader yet"
@@ -205,6 +214,8 @@ type Op struct {
 	Call   sim.Time     `json:"call"`
 	Return sim.Time     `json:"return"`
 	Badge  Track[Badge] `json:"badge"`
+	// Old is the time from which the result belongs to the past: shortly after Return, or at the next fault.
+	Old    sim.Time `json:"old"`
 	Answer `json:"-"`
 }
 
@@ -212,8 +223,10 @@ type Op struct {
 type Answer struct {
 	Outcome sim.Outcome
 	Server  int
-	// Refusal is the reason why an answered operation had no effect, or "".
+	// Refusal is the error with which the operation was answered, or "".
 	Refusal string
+	// Unchanged is the reason why a write without an error changed nothing, or "".
+	Unchanged string
 	// Value is the result of a read, "" for a missing record. Version is "revision 3", "zxid 1:4" or "token 1:4".
 	Value, Version string
 	// Missed is the newest committed write if a read was stale, or nil.
@@ -246,7 +259,7 @@ type Beat struct {
 	Text string   `json:"text"`
 	// Mark is a label for the timeline.
 	Mark string `json:"mark,omitempty"`
-	// Who is the server or the client that the sentence is about, and Entry the entry of a drop.
+	// Who is the server or the client that the sentence is about, and Entry the entry of a commit or a drop.
 	Who   int    `json:"-"`
 	Entry *Entry `json:"-"`
 }

@@ -80,7 +80,8 @@ func meaning(body sim.Message) (sign, text string) {
 		if m.Success {
 			return signYes, fmt.Sprintf("My log matches yours up to index %d.", m.Match)
 		}
-		return signNo, fmt.Sprintf("Rejected: your term is old, or our logs do not match. I am in term %d.", m.Term)
+		return signNo, fmt.Sprintf("Rejected: your term is old, or our logs do not match at index %d. I am in term %d.",
+			m.Prev, m.Term)
 	case *zab.Notification:
 		return signVote, "My vote is for " + ballot(m.Vote) + "."
 	case *zab.Ping:

@@ -117,7 +117,7 @@ func (r *recorder) reached(i int) []int {
 
 // network returns the current state of the network.
 func (r *recorder) network() Network {
-	n := Network{Links: []Link{}}
+	n := Network{Links: []Link{}, Leaders: append([]int{}, r.where(r.canCommit)...)}
 	servers := r.view.Servers()
 	for i, from := range servers {
 		n.Reach = append(n.Reach, len(r.reached(i)))
@@ -154,31 +154,63 @@ func (n Network) IsCut(from, to int) bool { return slices.Contains(n.Links, Link
 
 // side returns the side of a server: all servers to which links lead in some direction, directly or through others.
 func (r *recorder) side(n *Network, first int) Side {
-	s := Side{Members: []int{first}, Leader: None, Status: NoLeader}
-	var reign sim.Reign
+	s := Side{Members: []int{first}}
 	for k := 0; k < len(s.Members); k++ {
 		i := s.Members[k]
 		s.Members = append(s.Members, r.where(func(j int) bool {
 			return !slices.Contains(s.Members, j) && !(n.IsCut(i, j) && n.IsCut(j, i))
 		})...)
 		s.Reach = max(s.Reach, n.Reach[i])
-		if server := r.Servers[i].At(r.now); server.Role == Leader && !server.Paused && server.Reign > reign {
-			s.Leader, reign = i, server.Reign
-		}
 	}
-	if slices.Sort(s.Members); s.Leader != None {
-		loyal := slices.DeleteFunc(r.reached(s.Leader), func(i int) bool {
-			server := r.Servers[i].At(r.now)
-			return server.Reign > reign || r.cluster.ZAB && i != s.Leader && server.Follows != s.Leader
-		})
-		if s.Reach, s.Status = n.Reach[s.Leader], NotReady; len(loyal) >= r.Quorum {
-			s.Status = CanCommit
-		}
-	}
-	if s.Live = s.Reach >= r.Quorum; !s.Live {
+	slices.Sort(s.Members)
+	able := r.newestLeader(r.where(func(i int) bool {
+		return slices.Contains(s.Members, i) && slices.Contains(n.Leaders, i)
+	}))
+	switch s.Leader = r.newestLeader(s.Members); {
+	case able != None:
+		s.Leader, s.Reach, s.Status = able, n.Reach[able], CanCommit
+	case s.Reach < r.Quorum:
 		s.Status = Frozen
+	case s.Leader != None && n.Reach[s.Leader] >= r.Quorum:
+		s.Reach, s.Status = n.Reach[s.Leader], NotReady
+	case s.Leader != None && r.preventsElection(n, s):
+		s.Reach, s.Status = n.Reach[s.Leader], Frozen
+	default:
+		s.Leader, s.Status = None, NoLeader
 	}
+	s.Live = s.Status != Frozen
 	return s
+}
+
+// newestLeader returns the running leader with the highest reign among some servers, or None.
+func (r *recorder) newestLeader(servers []int) int {
+	leader, reign := None, sim.Reign(0)
+	for _, i := range servers {
+		if s := r.Servers[i].At(r.now); s.Role == Leader && !s.Paused && s.Reign > reign {
+			leader, reign = i, s.Reign
+		}
+	}
+	return leader
+}
+
+// canCommit reports whether server i is a leader that reaches a quorum of servers that accept it.
+func (r *recorder) canCommit(i int) bool {
+	leader := r.Servers[i].At(r.now)
+	loyal := slices.DeleteFunc(r.reached(i), func(j int) bool {
+		s := r.Servers[j].At(r.now)
+		return s.Reign > leader.Reign || r.cluster.ZAB && j != i && s.Follows != i
+	})
+	return leader.Role == Leader && len(loyal) >= r.Quorum
+}
+
+// preventsElection reports whether the leader of a side, which reaches no quorum, keeps the others from replacing it.
+// That takes a leader that never steps down, and whose heartbeats arrive at every server that could win an election.
+func (r *recorder) preventsElection(n *Network, s Side) bool {
+	m, ok := r.view.Machine(sim.Server(s.Leader + 1)).(*cluster.RaftServer)
+	return ok && !m.Raft().CheckQuorum && !slices.ContainsFunc(s.Members, func(i int) bool {
+		newer := r.Servers[i].At(r.now).Reign > r.Servers[s.Leader].At(r.now).Reign
+		return n.Reach[i] >= r.Quorum && (n.IsCut(s.Leader, i) || newer)
+	})
 }
 
 // narrateNetwork describes each change of the cuts.

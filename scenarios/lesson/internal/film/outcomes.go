@@ -3,6 +3,7 @@ package film
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/sim"
@@ -14,12 +15,12 @@ func (r *recorder) narrateOp(op *Op) {
 	text, n := fmt.Sprintf("%s asks to %s.", op.Name(), op.Text), r.Network.At(op.Call)
 	if home := n.Homes[op.Client]; entry != "" && home != None && !n.Sides[home].Live {
 		side := n.Sides[home]
-		who := "no server on its side is in contact with more than"
+		who, reach := "no server on its side is in contact with more than", side.Reach
 		if side.Leader != None {
-			who = Names(side.Leader) + " is in contact with only"
+			who, reach = Names(side.Leader)+" is in contact with only", n.Reach[side.Leader]
 		}
 		text += fmt.Sprintf(" A commit needs %d of %d, and %s %d, itself included.", r.Quorum, len(r.Servers), who,
-			side.Reach)
+			reach)
 	}
 	// The call precedes its effects, which can happen in the same instant.
 	r.Beats = slices.Insert(r.Beats, 0, Beat{At: op.Call, Kind: KindAsk, Who: op.Client, Text: text})
@@ -104,11 +105,14 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 	case op.Outcome != sim.OK:
 		return Badge{State: "? unknown"}, request + " ends without a result. It may or may not take effect."
 	case op.Refusal != "":
-		state := "✕ refused"
-		if verb == cluster.Swap || verb == cluster.Delete {
-			state = "✕ no effect"
+		text := fmt.Sprintf("%s refuses %s: %s.", server, request, op.Refusal)
+		if verb == cluster.Put && r.cluster.ZAB {
+			text += " ZooKeeper has no request that either creates or updates, so a client must try again."
 		}
-		return Badge{state, op.Refusal}, fmt.Sprintf("%s refuses %s: %s.", server, request, op.Refusal)
+		return Badge{"✕ refused", op.Refusal}, text
+	case op.Unchanged != "":
+		return Badge{"✓ no change", op.Unchanged},
+			fmt.Sprintf("%s confirms %s (%s). It changed nothing: %s.", server, request, op.Version, op.Unchanged)
 	case verb == cluster.Store:
 		return Badge{"✓ accepted", op.Version}, fmt.Sprintf("The storage accepts %s's write with %s.", client,
 			op.Version)
@@ -124,9 +128,27 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 		value = "not found"
 	}
 	text := fmt.Sprintf("%s answers %s: %s (%s).", server, client, op.Result(), op.Version)
-	if op.Missed == nil {
-		return Badge{"→ " + value, source}, text
+	if op.Missed != nil {
+		value += ", stale"
+		text += fmt.Sprintf(" That is stale: %s was committed before %s asked.", op.Missed, client)
 	}
-	return Badge{"→ " + value + ", stale", source},
-		fmt.Sprintf("%s That is stale: %s was committed before %s asked.", text, op.Missed, client)
+	if op.Missed != nil && !r.cluster.ZAB && r.Stores[op.Server].At(op.Return).Copy == NotApplied {
+		text += fmt.Sprintf(" %s has not rebuilt its copy since its restart; real etcd keeps it on disk.", server)
+	}
+	return Badge{"→ " + value, source}, text
+}
+
+// recent is the longest time for which a result is shown as new.
+const recent = 900 * time.Millisecond
+
+// dateResults sets Op.Old. A fault ends the period early, or a side that has just frozen would show a new commit.
+func (r *recorder) dateResults() {
+	for _, op := range r.Ops {
+		op.Old = op.Return.Add(recent)
+		for _, b := range r.Beats {
+			if b.Kind == KindFault && b.At > op.Return {
+				op.Old = min(op.Old, b.At)
+			}
+		}
+	}
 }

@@ -32,7 +32,7 @@ func (r *recorder) raftState(i int, m *cluster.RaftServer, s *Server) {
 		}
 	}
 	if applied := int(n.AppliedIndex()); applied != r.Stores[i].At(r.now).Applied {
-		r.Stores[i].set(r.now, r.versions(m.Store(), applied))
+		r.setStore(i, s.Log, r.versions(m.Store(), applied))
 	}
 }
 
@@ -118,6 +118,17 @@ func (r *recorder) raftElection(i int, t *sim.Record, before Server, s *Server) 
 	}
 	if s.Role != Candidate && s.Role != Leader {
 		s.Votes = nil
+	}
+}
+
+// raftRefusal describes a failed consistency check (Raft §5.3).
+func (r *recorder) raftRefusal(t *sim.Record) {
+	m, ok := t.Event.Msg.(*raft.AppendEntries)
+	for _, f := range t.Effects {
+		if reply, is := f.Msg.(*raft.AppendEntriesResponse); ok && is && !reply.Success && reply.Term == m.Term {
+			r.say(KindDetail, index(t.Node), "%s rejects the append of %s: its log has no index %d from term %d.",
+				t.Node, t.Event.From, m.Prev.Index, m.Prev.Term)
+		}
 	}
 }
 

@@ -36,6 +36,8 @@ type recorder struct {
 	groups   [][]sim.NodeID
 	// leaders maps each reign to its first leader.
 	leaders map[sim.Reign]int
+	// applied holds the greatest number of entries that each server has applied.
+	applied []int
 }
 
 // Of runs a cluster and returns its film.
@@ -43,7 +45,7 @@ func Of(c *cluster.Cluster) (*Film, error) {
 	r := &recorder{Film: blank(c), Chooser: sim.NewSeeded(c.Seed), cluster: c, times: []sim.Time{0},
 		entries: map[entryKey]int{}, sessions: map[zkapi.SessionID]string{}, open: make([]*Op, len(c.Work)),
 		writes: map[string][]*Entry{}, troubles: map[[2]int]string{}, drifts: map[int]int32{},
-		leaders: map[sim.Reign]int{}}
+		leaders: map[sim.Reign]int{}, applied: make([]int, c.Servers)}
 	r.say(KindFault, None, "The cluster starts with %s and no leader.", printable.Count(c.Servers, "server"))
 	config := c.Config()
 	config.Chooser, config.Trace = r, r
@@ -60,6 +62,7 @@ func Of(c *cluster.Cluster) (*Film, error) {
 	for _, op := range r.Ops {
 		r.narrateOp(op)
 	}
+	r.dateResults()
 	r.judge(result.History)
 	sort.SliceStable(r.Beats, func(i, j int) bool { return r.Beats[i].At < r.Beats[j].At })
 	return r.Film, nil
@@ -144,6 +147,7 @@ func (r *recorder) server(i int, t *sim.Record) bool {
 		case *cluster.RaftServer:
 			r.raftState(i, m, &s)
 			r.raftElection(i, t, before, &s)
+			r.raftRefusal(t)
 		case *zkserver.Server:
 			r.zabState(i, m, &s)
 			r.zabElection(i, t, before, &s)

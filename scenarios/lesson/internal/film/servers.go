@@ -37,6 +37,15 @@ func (r *recorder) extend(i int, log []int, content sim.Digest, describe func() 
 	return append(log, r.entries[key])
 }
 
+// setStore records the data of server i, whose log is given.
+func (r *recorder) setStore(i int, log []int, s Store) {
+	// Only a broken rule can shorten the log to less than was applied.
+	if r.applied[i] = max(min(r.applied[i], len(log)), s.Applied); s.Applied < r.applied[i] {
+		s.Copy = NotApplied
+	}
+	r.Stores[i].set(r.now, s)
+}
+
 // where returns the servers that meet a condition.
 func (f *Film) where(meets func(i int) bool) []int {
 	var found []int
@@ -63,7 +72,9 @@ func (r *recorder) narrateProcess(i int, before, s Server) {
 	case before.Up() && s.Role == Crashed:
 		verb, more = "crashes", ". Its disk survives"
 	case !before.Up() && s.Up() && r.now > 0:
-		verb, more = "restarts", " and reads its log from disk"
+		if verb, more = "restarts", " and reads its log from disk"; r.Stores[i].At(r.now).Copy == NotApplied {
+			more += ". It rebuilds its copy once it learns which entries are committed"
+		}
 	case !before.Paused && s.Paused:
 		verb, more = "pauses", ", as in a long garbage collection: it neither sends nor handles messages"
 	case before.Paused && !s.Paused:
@@ -126,7 +137,7 @@ func (r *recorder) commit(i int, e *Entry) {
 		return
 	}
 	r.say(KindCommit, i, "%s commits %s: %s it, %d of %d.", Names(i), e, subject(e.Holders, "has", "have"),
-		len(e.Holders), len(r.Servers))
+		len(e.Holders), len(r.Servers)).Entry = e
 	l := e.Op.Work
 	past := r.writes[l.Key]
 	repeated := slices.ContainsFunc(past, func(other *Entry) bool { return other.Op == e.Op })

@@ -37,7 +37,7 @@ func (r *recorder) zabState(i int, m *zkserver.Server, s *Server) {
 	store := Store{Copy: record(r.Key, ""), Applied: int(p.AppliedIndex()), Rows: []Row{}}
 	if store.Applied != r.Stores[i].At(r.now).Applied || s.Role != r.Servers[i].At(r.now).Role {
 		r.walk(m.Tree(), "/", &store)
-		r.Stores[i].set(r.now, store)
+		r.setStore(i, s.Log, store)
 	}
 }
 
