@@ -191,17 +191,7 @@ func (r *Report) confirm(v Verdict) {
 // tell writes the explanation: the core, and an order of all but the blocked operation.
 func (f *finder[S, I, O]) tell(core []*operation[I, O], report *Report) string {
 	var b strings.Builder
-	for i := range report.Core {
-		h := &report.Core[i]
-		ended, pointer := h.Return.String(), "  "
-		if h.Outcome == sim.Unknown {
-			ended = "open"
-		}
-		if i == report.Blocked {
-			pointer = "> "
-		}
-		fmt.Fprintf(&b, "%s[%s … %s] %s %s\n", pointer, h.Call, ended, h.Client, f.spec.describe(core[i]))
-	}
+	b.WriteString(f.spec.coreLines(core, report) + "\n")
 	blocked := core[report.Blocked]
 	order := f.rest(core, blocked)
 	if len(order) > 0 {
@@ -216,6 +206,23 @@ func (f *finder[S, I, O]) tell(core []*operation[I, O], report *Report) string {
 	}
 	b.WriteString(f.tooLate(order, blocked, report))
 	return b.String()
+}
+
+// coreLines returns a line for each operation of report.Core, which core holds with their types.
+func (s *Spec[S, I, O]) coreLines(core []*operation[I, O], report *Report) string {
+	var lines []string
+	for i := range report.Core {
+		h := &report.Core[i]
+		ended, pointer := h.Return.String(), "  "
+		if h.Outcome == sim.Unknown {
+			ended = "open"
+		}
+		if i == report.Blocked {
+			pointer = "> "
+		}
+		lines = append(lines, fmt.Sprintf("%s[%s … %s] %s %s", pointer, h.Call, ended, h.Client, s.describe(core[i])))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // tooLate names the operation that rules out the reply of the blocked one: it had returned before the blocked one was

@@ -10,6 +10,9 @@ import (
 // Linearizability is the name of what Judge checks, and the ID of its violations.
 const Linearizability = "linearizability"
 
+// LevelCheck returns the ID of the violations of a level that is no [Ordering], such as "level:serializable".
+func LevelCheck(level string) string { return "level:" + level }
+
 // Judge reports whether history is linearizable with respect to spec: whether every operation can be
 // thought to happen at one instant between its call and its return, such that spec explains every reply.
 // Failed operations did not happen. An operation with an unknown outcome may have happened at any time
@@ -20,7 +23,8 @@ const Linearizability = "linearizability"
 // the system.
 //
 // Several checks share the work; [Report].By has those that decided. Porcupine alone judges the core of each violation
-// again, and one valid history of a hundred as a whole: the events of the history decide which.
+// again, unless Spec.Decide has found it, and one valid history of a hundred as a whole: the events of the history
+// decide which.
 func Judge[S, I, O any](spec *Spec[S, I, O], history []sim.Op, budget Budget) Report {
 	return spec.judge(history, int(budget), IsSample(history, AuditEvery))
 }
@@ -37,9 +41,9 @@ func (s *Spec[S, I, O]) judge(history []sim.Op, limit int, audit bool) Report {
 	for i := range parts {
 		report.Effort.Operations += len(parts[i].ops)
 	}
-	hard := parts
-	if len(parts) > 1 && limit > easySteps {
-		hard = s.judgeParts(parts, history, easySteps, &report)
+	hard := s.decideParts(parts, history, limit, &report)
+	if len(hard) > 1 && limit > easySteps {
+		hard = s.judgeParts(hard, history, easySteps, &report)
 	}
 	hard = s.judgeParts(hard, history, limit, &report)
 	if report.Effort.Searched += len(hard); report.Verdict == Valid && len(hard) > 0 {

@@ -63,10 +63,15 @@ func (s *Spec[S, I, O]) judgeSessions(history []sim.Op, o Options) Report {
 		}
 	}
 	slices.SortFunc(ops, func(a, b sessionOp[I, O]) int { return a.index - b.index })
-	report.Effort.Operations, report.Effort.Searched = len(ops), 1
+	report.Effort.Operations = len(ops)
 	sessions := &sessionSearch[S, I, O]{spec: s, ordering: ordering}
-	report.Verdict = sessions.search(ops, int(budget))
-	report.Effort.Steps = min(sessions.meter.steps, int(budget))
+	// A linearizable history has the weaker orderings, too, unless its sessions order more than its times do.
+	if o.Sessions == nil && s.decidesValid(parts, history, int(budget)) {
+		report.By = ByDirect
+	} else {
+		report.Verdict = sessions.search(ops, int(budget))
+		report.Effort.Searched, report.Effort.Steps = 1, min(sessions.meter.steps, int(budget))
+	}
 	switch report.Verdict {
 	case Valid:
 		report.Reason = fmt.Sprintf("%s on %s %s a valid order", printable.Count(len(ops), "operation"),

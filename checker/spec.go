@@ -41,6 +41,10 @@ type Spec[S, I, O any] struct {
 	// history has only such operations, and each write has another value, the verdict needs no search and is never
 	// unknown. With repeated values and appends, searches are shorter. Nil means that there are no such operations.
 	Access func(in *I, out *O) (RegisterAccess, bool)
+	// Decide, if not nil, judges the operations of one key by the rules of their data type, before any search. It gets
+	// this specification, and must not keep ops. If its verdict is Unknown, the search follows. If it is Invalid, the
+	// report should have a Core, Blocked and a Cause. Its other fields are ignored.
+	Decide func(s *Spec[S, I, O], ops []sim.Op, o Options) Report
 
 	// Describe returns an operation in a few words; nil prints the values.
 	Describe func(in *I, out *O) string

@@ -56,6 +56,9 @@ type Report struct {
 	Verdict Verdict
 	// Reason is one line for people.
 	Reason string
+	// Cause is the end of Reason if a direct check has found the violation: a clause in which "it" is the blocked
+	// operation, such as "it shows 5 twice".
+	Cause string
 	// Key is the key whose operations cannot be explained, if the specification has keys.
 	Key string
 	// Core is the smallest part of the history that was found to be inexplicable by itself, in order of
@@ -102,12 +105,14 @@ const (
 	ByWindows
 	// ByPorcupine is a search by porcupine.
 	ByPorcupine
+	// ByDirect applies the rules of a data type; see [Spec].Decide.
+	ByDirect
 )
 
 // String returns the names of the checks, such as "chains, porcupine".
 func (c Checks) String() string {
 	var names []string
-	for i, name := range [...]string{"positions", "chains", "frontier", "windows", "porcupine"} {
+	for i, name := range [...]string{"positions", "chains", "frontier", "windows", "porcupine", "direct"} {
 		if c>>i&1 != 0 {
 			names = append(names, name)
 		}

@@ -267,7 +267,7 @@ func TestVerdictsAgreeWithBruteForce(t *testing.T) {
 		number = 300
 	}
 	for _, m := range Models() {
-		if m.decider == nil || m.Name == "etcd" { // package etcdreport has its own search
+		if m.decide == nil || m.Name == "etcd" { // package etcdreport has its own search
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
@@ -275,7 +275,7 @@ func TestVerdictsAgreeWithBruteForce(t *testing.T) {
 			for seed := range number {
 				trial := newTrial(rand.New(rand.NewPCG(seed, 1)), m.Name)
 				for _, level := range m.Levels {
-					counts[level+" "+trial.compare(t, m.decider(level), level, seed).String()]++
+					counts[level+" "+trial.compare(t, m.decide, level, seed).String()]++
 				}
 			}
 			for _, level := range m.Levels {

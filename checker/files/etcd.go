@@ -40,7 +40,7 @@ func judgeEtcd(j *job, h *record.History) (d decision, err error) {
 			return d, nil
 		}
 	}
-	if d, err = search(j, h); d.Verdict == checker.Valid && (all != nil || slices.ContainsFunc(h.Ops, readsThePast)) {
+	if d, err = byModel(j, h); d.Verdict == checker.Valid && (all != nil || slices.ContainsFunc(h.Ops, readsThePast)) {
 		d.Verdict = checker.Unknown
 		d.Reason = "watches and reads of the past need a linearizable report with a revision in each reply"
 	}

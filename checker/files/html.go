@@ -56,7 +56,7 @@ func (f *Result) drawTransactions(h *record.Transactions, objects txn.Object) pi
 		t := &h.Txns[i]
 		_, core := f.core[uint64(i)]
 		op := picture.Op{Client: printable.Text(h.Clients[t.Process]),
-			Text: printable.Text(clip(describeTransaction(t, objects))), Line: h.Lines[i], Call: t.CallSeq,
+			Text: printable.Text(clip(t.Describe(objects))), Line: h.Lines[i], Call: t.CallSeq,
 			Return: t.ReturnSeq, Failed: t.Outcome == sim.Failed, Core: core}
 		if h.Untimed {
 			op.Call = uint64(i)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker/internal/direct"
 	"schism/checker/txn"
 	"schism/sim/printable"
 )
@@ -19,9 +18,9 @@ type Model struct {
 	Levels []string
 	// initial is set if the model takes an initial state.
 	initial bool
-	// decider returns the decider of a level, if package model has the model.
-	decider func(level string) decider
-	judge   func(*job, io.Reader) (*Result, error)
+	// decide is set if package model has the model.
+	decide decider
+	judge  func(*job, io.Reader) (*Result, error)
 }
 
 // Models returns all models.
@@ -31,23 +30,12 @@ func Models() []Model {
 		object{initial: true, staleness: true}.named("cas-register"),
 		object{initial: true, staleness: true}.named("kv"),
 		object{initial: true}.named("multi-register"),
-		object{weak: []level{{"unowned", unownedMutex}}}.named("mutex"),
-		object{decide: directFirst(fixed(direct.Queue), searchQueue), weak: []level{
-			{"total-queue", directOnly(fixed(direct.TotalQueue))},
-		}}.named("queue"),
-		object{decide: directFirst(fixed(direct.Set), search), weak: []level{
-			{"set-full", directOnly(fixed(direct.SetFull))},
-			{"final-read", directOnly(fixed(direct.SetFinalRead))},
-		}}.named("set"),
-		object{initial: true, decide: directFirst(counter(direct.Counter), search), weak: []level{
-			{"bounds", directOnly(counter(direct.CounterBounds))},
-			{"eventual", directOnly(eventualCounter)},
-		}}.named("counter"),
+		object{}.named("mutex"),
+		object{}.named("queue"),
+		object{}.named("set"),
+		object{initial: true}.named("counter"),
 		object{}.named("log"),
-		object{initial: true, decide: judgeBank, weak: []level{
-			{"total", directOnly(bankTotal(false))},
-			{"total-overdraft", directOnly(bankTotal(true))},
-		}}.named("bank"),
+		object{initial: true, decide: judgeBank}.named("bank"),
 		object{decide: judgeEtcd}.named("etcd"),
 		transactions("list-append", txn.Lists),
 		transactions("rw-register", txn.Registers),

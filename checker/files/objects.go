@@ -2,12 +2,14 @@ package files
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/direct"
 	"schism/checker/model"
 	"schism/checker/record"
 	"schism/sim"
@@ -18,15 +20,7 @@ import (
 type object struct {
 	// initial is set if it takes an initial state, and staleness if verdicts measure stale reads.
 	initial, staleness bool
-	// decide judges the three orderings; nil is search.
-	decide decider
-	// weak lists the meanings that the model has in Jepsen and Maelstrom.
-	weak []level
-}
-
-// level is a level that is no ordering.
-type level struct {
-	name   string
+	// decide judges a history; nil is byModel.
 	decide decider
 }
 
@@ -36,7 +30,7 @@ type decider func(*job, *record.History) (decision, error)
 // decision is the result of a decider.
 type decision struct {
 	checker.Report
-	// by names the check if it is none of package checker. Reason is then a clause about the blocked operation, if
+	// by names the check if it is no search of package checker. Reason is then a clause about the blocked operation, if
 	// there is one.
 	by string
 	// also is a further finding, or "".
@@ -45,27 +39,11 @@ type decision struct {
 
 // named returns the model with a name.
 func (o object) named(name string) Model {
-	m := Model{Name: name, initial: o.initial, decider: o.decider, judge: o.judge}
-	for ordering := range checker.Sequential + 1 {
-		m.Levels = append(m.Levels, ordering.String())
-	}
-	for _, l := range o.weak {
-		m.Levels = append(m.Levels, l.name)
-	}
-	return m
-}
-
-// decider is Model.decider.
-func (o object) decider(name string) decider {
-	for _, l := range o.weak {
-		if l.name == name {
-			return l.decide
-		}
-	}
 	if o.decide == nil {
-		return search
+		o.decide = byModel
 	}
-	return o.decide
+	m, _ := model.Find(name)
+	return Model{Name: name, Levels: m.Levels(), initial: o.initial, decide: o.decide, judge: o.judge}
 }
 
 // judge is Model.judge.
@@ -77,14 +55,14 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 	}
 	j.Level = cmp.Or(j.Level, checker.Linearizable.String())
 	f := j.resultOf(h)
-	d, err := o.decider(j.Level)(j, h)
+	d, err := o.decide(j, h)
 	if err != nil {
 		return nil, err
 	}
 	f.addDecision(h, &d)
 	_, isOrdering := checker.OrderingNamed(j.Level)
 	if isOrdering && d.Verdict != checker.Valid && f.Counts.OK > 0 && !j.stopped() {
-		f.Weaker = o.weakerLevel(j, h)
+		f.Weaker = o.weakerLevel(j, h, m.Levels())
 	}
 	if o.staleness && !j.stopped() {
 		f.addStaleness(versionsOf(h), j.Level != checker.Linearizable.String())
@@ -95,13 +73,16 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 	return f, nil
 }
 
-// weakerLevel returns the first of the weak levels at which a history is valid, or "".
-func (o object) weakerLevel(j *job, h *record.History) string {
-	for _, l := range o.weak {
+// weakerLevel returns the first of the levels that is no ordering and at which a history is valid, or "".
+func (o object) weakerLevel(j *job, h *record.History, levels []string) string {
+	for _, level := range levels {
+		if _, isOrdering := checker.OrderingNamed(level); isOrdering {
+			continue
+		}
 		weaker := *j
-		weaker.Level = l.name
-		if d, err := l.decide(&weaker, h); err == nil && d.Verdict == checker.Valid {
-			return l.name
+		weaker.Level = level
+		if d, err := o.decide(&weaker, h); err == nil && d.Verdict == checker.Valid {
+			return level
 		}
 	}
 	return ""
@@ -113,17 +94,33 @@ func (j *job) searchOptions(h *record.History) checker.Options {
 	return checker.Options{Ordering: ordering, Budget: checker.Budget(j.Steps), Sessions: h.Sessions, Stop: j.step}
 }
 
-// search is the decider that uses the general checks of package checker.
-func search(j *job, h *record.History) (decision, error) {
+// byModel is the decider that uses the judges of package model.
+func byModel(j *job, h *record.History) (decision, error) {
 	m, _ := model.Find(j.Model)
-	report, err := m.JudgeWith(h.Ops, j.Initial, j.searchOptions(h))
-	if err != nil {
+	report, err := m.JudgeLevel(h.Ops, j.Initial, j.Level, j.searchOptions(h))
+	switch {
+	case errors.Is(err, direct.ErrOverflow):
+		return decision{}, fmt.Errorf("%s: %w", j.source, err)
+	case err != nil:
 		return decision{}, fmt.Errorf("--init: %w", err)
-	}
-	if report.Verdict == checker.Unknown && report.Disagreed == 0 {
+	case report.Verdict == checker.Invalid && report.By == checker.ByDirect:
+		report.Reason = report.Cause
+		return decision{Report: report, by: report.By.String()}, nil
+	case report.Verdict == checker.Unknown && report.Effort.Searched > 0 && report.Disagreed == 0:
 		report.Reason = j.advice(h.Ops, report.Key)
 	}
 	return decision{Report: report}, nil
+}
+
+// judgeBank is byModel for a bank. Without an initial state, a violation of an ordering only shows that the bank was
+// not empty.
+func judgeBank(j *job, h *record.History) (decision, error) {
+	d, err := byModel(j, h)
+	_, isOrdering := checker.OrderingNamed(j.Level)
+	if err == nil && isOrdering && j.Initial == "" && d.Verdict != checker.Valid {
+		err = fmt.Errorf("%s: the initial balances are unknown; use --init 'a=10 b=20', or --level total", j.source)
+	}
+	return d, err
 }
 
 // advice returns the reason of a search on a key that reached its bound, with the remedies that fit the history.

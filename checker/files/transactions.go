@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"schism/checker"
 	"schism/checker/internal/literal"
@@ -118,7 +117,7 @@ func (f *Result) addAnomalies(h *record.Transactions, objects txn.Object, anomal
 		for _, t := range anomaly.Txns {
 			f.core[uint64(t)] = false
 			judged.Core = append(judged.Core, Op{Line: h.Lines[t], Client: h.Clients[h.Txns[t].Process],
-				Operation: describeTransaction(&h.Txns[t], objects)})
+				Operation: h.Txns[t].Describe(objects)})
 			if h.Txns[t].Outcome == sim.OK {
 				end = max(end, h.Txns[t].ReturnSeq)
 			}
@@ -126,27 +125,4 @@ func (f *Result) addAnomalies(h *record.Transactions, objects txn.Object, anomal
 		f.Anomalies = append(f.Anomalies, judged)
 	}
 	f.Faults = lastFaults(h.Faults, end)
-}
-
-// describeTransaction returns the operations of a transaction, such as "append x 1, read y -> [2 3]".
-func describeTransaction(t *txn.Txn, objects txn.Object) string {
-	var parts []string
-	for _, op := range t.Ops {
-		text := "read " + op.Key
-		switch {
-		case op.Write && objects == txn.Lists:
-			text = "append " + op.Key + " " + op.Value
-		case op.Write:
-			text = "write " + op.Key + " " + op.Value
-		case t.Outcome != sim.OK:
-		case objects == txn.Lists:
-			text += " -> [" + strings.Join(op.List, " ") + "]"
-		case op.Value == "":
-			text += " -> nothing"
-		default:
-			text += " -> " + op.Value
-		}
-		parts = append(parts, text)
-	}
-	return strings.Join(parts, ", ")
 }

@@ -15,23 +15,25 @@ import (
 // which they came. "dequeue" returns the Value "" if the queue is empty. "drain" removes all elements at once, and
 // returns them as Values.
 func Queue() *checker.Spec[[]string, Request, Reply] {
-	s := lists(func(queue []string, in *Request, out *Reply) (next []string, allowed bool) {
-		if in.Do == "enqueue" {
-			return append(slices.Clip(queue), in.Value), out == nil || !out.No
-		}
-		if in.Do == "drain" {
-			return nil, out == nil || slices.Equal(queue, out.Values)
-		}
-		if len(queue) == 0 {
-			return queue, out == nil || out.Value == ""
-		}
-		return queue[1:], out == nil || out.Value == queue[0]
-	})
+	s := lists(stepQueue)
 	s.Observes = func(w, in *Request, out *Reply) bool {
 		return w.Do != "enqueue" || in.Do != "enqueue" && out != nil &&
 			(out.Value == w.Value || slices.Contains(out.Values, w.Value))
 	}
-	return s
+	return withDirect(s, queueModel, queueCheck)
+}
+
+// stepQueue is the Step of Queue.
+func stepQueue(queue []string, in *Request, out *Reply) (next []string, allowed bool) {
+	switch {
+	case in.Do == "enqueue":
+		return append(slices.Clip(queue), in.Value), out == nil || !out.No
+	case in.Do == "drain":
+		return nil, out == nil || slices.Equal(queue, out.Values)
+	case len(queue) == 0:
+		return queue, out == nil || out.Value == ""
+	}
+	return queue[1:], out == nil || out.Value == queue[0]
 }
 
 // Log returns the specification of logs with the operations "append" and "read". "read" returns all Values in their
@@ -73,7 +75,7 @@ func lists(step func([]string, *Request, *Reply) ([]string, bool)) *checker.Spec
 // Set returns the specification of sets with the operations "add", "remove" and "read". "read" returns all Values, in
 // any order, each once. The reply No means that an added element was present, or a removed one absent.
 func Set() *checker.Spec[map[string]string, Request, Reply] {
-	return &checker.Spec[map[string]string, Request, Reply]{
+	return withDirect(&checker.Spec[map[string]string, Request, Reply]{
 		Init:     func() map[string]string { return nil },
 		Step:     stepSet,
 		Equal:    maps.Equal[map[string]string, map[string]string],
@@ -88,7 +90,7 @@ func Set() *checker.Spec[map[string]string, Request, Reply] {
 		},
 		Describe:      Describe,
 		DescribeState: func(set map[string]string) string { return fmt.Sprint(slices.Sorted(maps.Keys(set))) },
-	}
+	}, setModel, setCheck)
 }
 
 // stepSet is the Step of Set.

@@ -10,11 +10,13 @@ import (
 	"schism/sim"
 )
 
+var errOnlyEmpty = errors.New("this model has no other initial state than the empty one")
+
 // of returns the judge of a specification that has one initial state only.
 func of[S any](spec func() *checker.Spec[S, Request, Reply]) judge {
 	return func(history []sim.Op, initial string, o checker.Options) (checker.Report, error) {
 		if initial != "" {
-			return checker.Report{}, errors.New("this model has no other initial state than the empty one")
+			return checker.Report{}, errOnlyEmpty
 		}
 		return checker.JudgeWith(spec(), history, o), nil
 	}
@@ -29,6 +31,19 @@ func requestOf(op *sim.Op) *Request {
 		return &in
 	}
 	return &Request{}
+}
+
+// replyOf returns the output of op, or an empty reply if it has none, or one of another type.
+func replyOf(op *sim.Op) *Reply {
+	switch out := op.Output.(type) {
+	case *Reply:
+		if out != nil {
+			return out
+		}
+	case Reply:
+		return &out
+	}
+	return &Reply{}
 }
 
 // ofRegisters returns the judge of the specifications whose state is one value.

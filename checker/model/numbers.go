@@ -10,19 +10,22 @@ import (
 // Counter returns the specification of counters with the operations "read" and "add". Request.Value is the number that
 // is added, 1 if it is "". If the reply to "add" has a Value, that is the new number.
 func Counter() *checker.Spec[int64, Request, Reply] {
-	return &checker.Spec[int64, Request, Reply]{
-		Init: func() int64 { return 0 },
-		Step: func(n int64, in *Request, out *Reply) (next int64, allowed bool) {
-			if in.Do == "add" {
-				n += number(in.Value, 1)
-				return n, out == nil || !out.No && (out.Value == "" || isNumber(out.Value, n))
-			}
-			return n, out == nil || isNumber(out.Value, n)
-		},
+	return withDirect(&checker.Spec[int64, Request, Reply]{
+		Init:     func() int64 { return 0 },
+		Step:     stepCounter,
 		Key:      keyOf,
 		ReadOnly: isRead,
 		Describe: Describe,
+	}, counterModel, counterCheck)
+}
+
+// stepCounter is the Step of Counter.
+func stepCounter(n int64, in *Request, out *Reply) (next int64, allowed bool) {
+	if in.Do == "add" {
+		n += number(in.Value, 1)
+		return n, out == nil || !out.No && (out.Value == "" || isNumber(out.Value, n))
 	}
+	return n, out == nil || isNumber(out.Value, n)
 }
 
 // number returns the number that text is, and usual if text is "".
@@ -43,7 +46,7 @@ func isNumber(text string, n int64) bool {
 // reply No exactly if Request.From has not enough money. "read" returns all accounts with their balances in turn;
 // accounts without money may be left out. initial has the balances at first.
 func Bank(initial map[string]string) *checker.Spec[map[string]string, Request, Reply] {
-	return &checker.Spec[map[string]string, Request, Reply]{
+	return withDirect(&checker.Spec[map[string]string, Request, Reply]{
 		Init:          func() map[string]string { return initial },
 		Step:          stepBank,
 		Equal:         maps.Equal[map[string]string, map[string]string],
@@ -51,7 +54,7 @@ func Bank(initial map[string]string) *checker.Spec[map[string]string, Request, R
 		ReadOnly:      isRead,
 		Describe:      Describe,
 		DescribeState: tableText,
-	}
+	}, bankModel, bankCheck)
 }
 
 // stepBank is the Step of Bank.

@@ -21,6 +21,20 @@ type Model struct {
 // judge judges a history that begins with the state initial, "" for the default.
 type judge func(history []sim.Op, initial string, o checker.Options) (checker.Report, error)
 
+// The models whose specifications check their own requests, without the judges that use these specifications.
+var (
+	queueModel   = Model{Name: "queue", Operations: []string{"enqueue", "dequeue", "drain"}}
+	setModel     = Model{Name: "set", Operations: []string{"add", "remove", "read"}}
+	counterModel = Model{Name: "counter", Operations: []string{"add", "read"}}
+	bankModel    = Model{Name: "bank", Operations: []string{"transfer", "read"}}
+)
+
+// with returns m with a judge.
+func (m Model) with(j judge) Model {
+	m.judge = j
+	return m
+}
+
 // models is the table of all models.
 var models = []Model{
 	{"register", []string{"read", "write"}, ofRegisters(equal)},
@@ -28,11 +42,11 @@ var models = []Model{
 	{"kv", []string{"read", "write", "cas", "append", "delete"}, ofRegisters(strings.Contains)},
 	{"multi-register", []string{"txn", "read", "write"}, ofMultiRegister},
 	{"mutex", []string{"acquire", "release"}, of(Mutex)},
-	{"queue", []string{"enqueue", "dequeue", "drain"}, of(Queue)},
-	{"set", []string{"add", "remove", "read"}, of(Set)},
-	{"counter", []string{"add", "read"}, ofCounter},
+	queueModel.with(of(Queue)),
+	setModel.with(of(Set)),
+	counterModel.with(ofCounter),
 	{"log", []string{"append", "read"}, of(Log)},
-	{"bank", []string{"transfer", "read"}, ofBank},
+	bankModel.with(ofBank),
 	{"etcd", []string{"etcd"}, of(Etcd)},
 }
 

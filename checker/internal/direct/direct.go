@@ -2,7 +2,7 @@
 //
 // A check of linearizability refutes a history by a rule of its data type, or builds an order and replays it as a
 // witness. It leaves all other histories to the general search of package checker. The weaker checks of Jepsen and
-// Maelstrom are here, too. Inputs are of the type *model.Request, and outputs of the type *model.Reply.
+// Maelstrom are here, too. Package model applies the checks.
 package direct
 
 import (
@@ -12,9 +12,25 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/checker/model"
 	"schism/sim"
 )
+
+// Op is an operation of a history with its types. Out is the zero value unless the outcome is OK.
+type Op struct {
+	*sim.Op
+	In  Request
+	Out Reply
+}
+
+// Request holds the fields of a model.Request that the checks use.
+type Request struct{ Do, Key, Value, From, To string }
+
+// Reply holds the fields of a model.Reply that the checks use.
+type Reply struct {
+	No     bool
+	Value  string
+	Values []string
+}
 
 // Check judges the operations on one key.
 type Check func(*part) finding
@@ -29,9 +45,9 @@ type part struct {
 
 // op is an operation.
 type op struct {
-	in *model.Request
+	in *Request
 	// out is nil if the outcome is unknown.
-	out *model.Reply
+	out *Reply
 	// Calls are odd and returns even, so that they are never equal.
 	call, ret uint64
 	// index is the index in the history, and id that in part.ops.
@@ -62,32 +78,51 @@ func violation(core []*op, format string, args ...any) finding {
 	return finding{checker.Invalid, fmt.Sprintf(format, args...), core}
 }
 
-// Judge applies a check to each key of a well-formed history. The Reason of a violation refers to the blocked operation
-// as "it". If the verdict is unknown, rest holds the operations on the undecided keys.
-func Judge(check Check, history []sim.Op, o checker.Options) (report checker.Report, rest []sim.Op) {
+// Judge applies a check to each key of a well-formed history. A violation has a Cause, and an unknown verdict may have
+// a Reason. If the verdict is unknown, rest holds the operations on the undecided keys.
+func Judge(check Check, history []Op, o checker.Options) (report checker.Report, rest []sim.Op) {
 	report = checker.Report{Verdict: checker.Valid, Blocked: -1}
-	for _, p := range divide(history) {
-		p.budget, p.stop = int(o.Budget), o.Stop
-		report.Effort.Keys++
-		report.Effort.Operations += len(p.ops)
-		f := check(p)
-		report.Verdict, report.Reason = report.Verdict.And(f.verdict), cmp.Or(f.reason, report.Reason)
-		switch f.verdict {
-		case checker.Invalid:
-			report.Core, report.Blocked = f.coreIn(history)
-			return report, nil
-		case checker.Unknown:
+	for _, p := range divide(operations(history)) {
+		if p.judge(check, history, o, &report) == checker.Unknown {
 			for _, o := range p.ops {
-				rest = append(rest, history[o.index])
+				rest = append(rest, *history[o.index].Op)
 				rest[len(rest)-1].Process = len(rest) - 1
 			}
+		}
+		if report.Verdict == checker.Invalid {
+			return report, nil
 		}
 	}
 	return report, rest
 }
 
+// JudgeObject is Judge for operations on one object, whatever their keys.
+func JudgeObject(check Check, history []Op, o checker.Options) checker.Report {
+	report, p := checker.Report{Verdict: checker.Valid, Blocked: -1}, &part{}
+	all := operations(history)
+	for i := range all {
+		p.add(&all[i])
+	}
+	p.judge(check, history, o, &report)
+	return report
+}
+
+// judge applies a check to p, adds the finding to report, and returns its verdict.
+func (p *part) judge(check Check, history []Op, o checker.Options, report *checker.Report) checker.Verdict {
+	p.budget, p.stop = int(o.Budget), o.Stop
+	report.Effort.Keys++
+	report.Effort.Operations += len(p.ops)
+	f := check(p)
+	report.Verdict, report.Reason = report.Verdict.And(f.verdict), cmp.Or(f.reason, report.Reason)
+	if f.verdict == checker.Invalid {
+		report.Cause = f.reason
+		report.Core, report.Blocked = f.coreIn(history)
+	}
+	return f.verdict
+}
+
 // coreIn returns the core of f in the order of the history, and the place of the wrong operation in it.
-func (f *finding) coreIn(history []sim.Op) (core []sim.Op, blocked int) {
+func (f *finding) coreIn(history []Op) (core []sim.Op, blocked int) {
 	var indexes []int
 	for _, o := range f.core {
 		if o != nil {
@@ -97,25 +132,30 @@ func (f *finding) coreIn(history []sim.Op) (core []sim.Op, blocked int) {
 	slices.Sort(indexes)
 	indexes = slices.Compact(indexes)
 	for _, i := range indexes {
-		core = append(core, history[i])
+		core = append(core, *history[i].Op)
 	}
 	return core, slices.Index(indexes, f.core[0].index)
 }
 
-// divide divides a history by key.
-func divide(history []sim.Op) (parts []*part) {
+// operations returns the operations of a history that may have taken effect, in the order of their calls.
+func operations(history []Op) []op {
 	all := make([]op, 0, len(history))
 	for i := range history {
 		h := &history[i]
-		o := op{in: h.Input.(*model.Request), call: 2*h.CallSeq + 1, ret: never, index: i}
+		o := op{in: &h.In, call: 2*h.CallSeq + 1, ret: never, index: i}
 		if h.Outcome == sim.OK {
-			o.out, o.ret = h.Output.(*model.Reply), 2*h.ReturnSeq
+			o.out, o.ret = &h.Out, 2*h.ReturnSeq
 		}
 		if h.Outcome == sim.OK || h.Outcome == sim.Unknown && !o.isRead() {
 			all = append(all, o)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b op) int { return cmp.Compare(a.call, b.call) })
+	return all
+}
+
+// divide divides operations by key.
+func divide(all []op) (parts []*part) {
 	byKey := make(map[string]*part)
 	for i := range all {
 		p := byKey[all[i].in.Key]
@@ -123,10 +163,13 @@ func divide(history []sim.Op) (parts []*part) {
 			p = &part{}
 			byKey[all[i].in.Key], parts = p, append(parts, p)
 		}
-		all[i].id, p.ops = len(p.ops), append(p.ops, &all[i])
+		p.add(&all[i])
 	}
 	return parts
 }
+
+// add appends an operation to p.
+func (p *part) add(o *op) { o.id, p.ops = len(p.ops), append(p.ops, o) }
 
 // filter returns the items that satisfy keep.
 func filter[T any](items []T, keep func(T) bool) []T {

@@ -5,8 +5,6 @@ import (
 	"math/big"
 	"slices"
 
-	"schism/checker/model"
-	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -117,7 +115,7 @@ func ifRead(p *part) finding {
 // BankTotal returns the check of jepsen.tests.bank: all reads have the same total, and no negative balance unless
 // overdraft is set. If total is nil, the first read gives it.
 func BankTotal(total *big.Int, overdraft bool) Check {
-	return func(p *part) finding { return p.firstOf(totals(total, overdraft), ifRead) }
+	return func(p *part) finding { return p.firstOf(accountLists, totals(total, overdraft), ifRead) }
 }
 
 // CounterBounds returns jepsen.checker/counter: each read lies between the sum of the acknowledged adds and that of the
@@ -132,7 +130,7 @@ func CounterBounds(initial int64) Check {
 // CounterEventual returns the check of Maelstrom's counters in a history: each final read is the sum of the
 // acknowledged adds and some of those with unknown outcomes. A read is final if it follows all adds, and is the last
 // operation of its process on the key.
-func CounterEventual(initial int64, history []sim.Op) Check {
+func CounterEventual(initial int64, history []Op) Check {
 	last := lastOfProcess(history)
 	return func(p *part) finding {
 		l, sum, quiet := counterLedger(p, initial), initial, uint64(0)
@@ -168,14 +166,14 @@ func CounterEventual(initial int64, history []sim.Op) Check {
 }
 
 // lastOfProcess reports for each operation whether it is the last one of its process on its key.
-func lastOfProcess(history []sim.Op) []bool {
+func lastOfProcess(history []Op) []bool {
 	type use struct {
 		process int
 		key     string
 	}
 	last, later := make([]bool, len(history)), make(map[use]bool)
 	for i, o := range slices.Backward(history) {
-		u := use{o.Process, o.Input.(*model.Request).Key}
+		u := use{o.Process, o.In.Key}
 		last[i], later[u] = !later[u], true
 	}
 	return last

@@ -2,12 +2,12 @@ package direct
 
 import (
 	"cmp"
+	"errors"
 	"math/big"
 	"slices"
 	"strconv"
 
 	"schism/checker/internal/literal"
-	"schism/checker/model"
 	"schism/sim"
 )
 
@@ -22,9 +22,28 @@ func Counter(initial int64) Check {
 // Bank returns the check that a bank is linearizable.
 func Bank(initial []literal.Account) Check {
 	return func(p *part) finding {
-		l := bankLedger(p, initial)
-		return p.firstOf(l.integers, totals(Total(initial), l.negative), l.bounds, walking(l.reset, shortPart))
+		return p.firstOf(accountLists, func(p *part) finding {
+			l := bankLedger(p, initial)
+			return p.firstOf(l.integers, totals(Total(initial), l.negative), l.bounds, walking(l.reset, shortPart))
+		})
 	}
+}
+
+// accountLists refutes reads that do not list different accounts, each with a balance.
+func accountLists(p *part) finding {
+	reader := make(map[string]*op)
+	for _, o := range filter(p.ops, (*op).isRead) {
+		for pair := range slices.Chunk(o.out.Values, 2) {
+			switch {
+			case len(pair) < 2:
+				return violation([]*op{o}, "it shows the account %.40s without a balance", pair[0])
+			case reader[pair[0]] == o:
+				return violation([]*op{o}, "it shows the account %.40s twice", pair[0])
+			}
+			reader[pair[0]] = o
+		}
+	}
+	return finding{}
 }
 
 // Total returns the sum of the balances.
@@ -36,12 +55,15 @@ func Total(accounts []literal.Account) *big.Int {
 	return sum
 }
 
+// ErrOverflow is the error for a history for which Overflows is true.
+var ErrOverflow = errors.New("the amounts add up to more than 63 bits; test with smaller ones")
+
 // Overflows reports whether a sum of initial and of some amounts in a history may exceed 63 bits. The checks of
 // counters and banks require that none does.
-func Overflows(initial *big.Int, history []sim.Op) bool {
+func Overflows(initial *big.Int, history []Op) bool {
 	sum, amount := new(big.Int).Abs(initial), new(big.Int)
 	for i := range history {
-		if in := history[i].Input.(*model.Request); in.Do != "read" && history[i].Outcome != sim.Failed {
+		if in := &history[i].In; in.Do != "read" && history[i].Outcome != sim.Failed {
 			sum.Add(sum, amount.Abs(amount.SetInt64(amountOf(in))))
 		}
 	}
@@ -49,7 +71,7 @@ func Overflows(initial *big.Int, history []sim.Op) bool {
 }
 
 // amountOf returns the amount of an add or a transfer.
-func amountOf(in *model.Request) int64 {
+func amountOf(in *Request) int64 {
 	amount, _ := strconv.ParseInt(cmp.Or(in.Value, "1"), 10, 64) // model.Model.Check has accepted it
 	return amount
 }

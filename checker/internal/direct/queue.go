@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-
-	"schism/checker/model"
 )
 
 // Queue checks that a queue is linearizable. With unique values there are only four violations (Henzinger, Sezgin and
@@ -232,7 +230,7 @@ func step(o *op, value string) *op {
 	if o.out != nil && o.in.Do == "dequeue" {
 		return o
 	}
-	return &op{in: o.in, out: &model.Reply{Value: value}, call: o.call, ret: o.ret}
+	return &op{in: o.in, out: &Reply{Value: value}, call: o.call, ret: o.ret}
 }
 
 // witness replays the elements in their order. Each passes through the queue before the first empty moment that the

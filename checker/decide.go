@@ -1,0 +1,61 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/sim"
+)
+
+// decideParts applies Spec.Decide to parts until one is invalid, and returns those that it leaves to the search.
+func (s *Spec[S, I, O]) decideParts(parts []part[I, O], history []sim.Op, limit int, report *Report) []part[I, O] {
+	if s.Decide == nil {
+		return parts
+	}
+	var rest []part[I, O]
+	var ops []sim.Op
+	for _, p := range parts {
+		ops = slices.Grow(ops[:0], len(p.ops))
+		for _, op := range p.ops {
+			ops = append(ops, history[op.index])
+		}
+		switch r := s.Decide(s, ops, Options{Budget: Budget(limit), Stop: s.stop}); r.Verdict {
+		case Valid:
+			report.By |= ByDirect
+		case Invalid:
+			s.refute(p.key, &r, report)
+			return nil
+		default:
+			rest = append(rest, p)
+		}
+	}
+	return rest
+}
+
+// refute makes report invalid because of found, the violation that Spec.Decide has returned for a key.
+func (s *Spec[S, I, O]) refute(key string, found, report *Report) {
+	report.Verdict, report.Key, report.By = Invalid, key, ByDirect
+	report.Core, report.Blocked, report.Cause = slices.Clone(found.Core), found.Blocked, found.Cause
+	core := make([]*operation[I, O], len(found.Core))
+	for i, op := range found.Core {
+		core[i] = &operation[I, O]{}
+		if core[i].in, _ = pointerTo[I](op.Input); op.Outcome == sim.OK {
+			core[i].out, _ = pointerTo[O](op.Output)
+		}
+	}
+	report.Explanation = s.coreLines(core, report)
+	report.Reason = keyed(key) + " cannot be linearized"
+	if b := found.Blocked; 0 <= b && b < len(core) {
+		report.Reason = fmt.Sprintf("%s: %s by %s cannot be linearized", keyed(key), s.describe(core[b]),
+			found.Core[b].Client)
+	}
+	if found.Cause != "" {
+		report.Reason += ": " + found.Cause
+	}
+}
+
+// decidesValid reports whether Spec.Decide finds all parts linearizable.
+func (s *Spec[S, I, O]) decidesValid(parts []part[I, O], history []sim.Op, limit int) bool {
+	report := Report{Verdict: Valid}
+	return s.Decide != nil && len(s.decideParts(parts, history, limit, &report)) == 0 && report.Verdict == Valid
+}

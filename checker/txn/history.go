@@ -1,0 +1,78 @@
+package txn
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// JudgeHistory is [Judge] for the history of a run. accesses returns the reads and writes of an operation, with the
+// values that were read if its outcome is OK. The report describes the worst anomaly. It has no verdict if Judge
+// returns an error.
+func JudgeHistory(objects Object, level Level, history []sim.Op, accesses func(*sim.Op) []Op,
+	budget checker.Budget) checker.Report {
+
+	txns := make([]Txn, len(history))
+	for i := range history {
+		op := &history[i]
+		txns[i] = Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
+			Ops: accesses(op)}
+	}
+	found, err := Judge(objects, level, txns, budget)
+	if err != nil {
+		return checker.NotTold(checker.LevelCheck(level.Name), err.Error())
+	}
+	r := checker.Passed(checker.LevelCheck(level.Name), len(txns))
+	if r.Verdict, r.Reason = found.Verdict, found.Reason; len(found.Anomalies) == 0 {
+		return r
+	}
+	worst, lines := found.Anomalies[0], []string{found.Anomalies[0].Name}
+	for i, t := range worst.Txns {
+		lines = append(lines, fmt.Sprintf("  T%d  %s  %s", i+1, history[t].Client, txns[t].Describe(objects)))
+	}
+	for _, why := range worst.Why {
+		lines = append(lines, "  "+why)
+	}
+	r.Explanation = strings.Join(lines, "\n")
+	for i, t := range slices.Compact(slices.Sorted(slices.Values(worst.Txns))) {
+		r.Core = append(r.Core, history[t])
+		if r.Blocked < 0 || lastEvent(&history[t]) > lastEvent(&r.Core[r.Blocked]) {
+			r.Blocked = i
+		}
+	}
+	return r
+}
+
+// lastEvent returns the return of op, or its call if it has none.
+func lastEvent(op *sim.Op) uint64 {
+	if op.ReturnSeq == sim.StillOpen {
+		return op.CallSeq
+	}
+	return op.ReturnSeq
+}
+
+// Describe returns the operations of t, such as "append x 1, read y -> [2 3]".
+func (t *Txn) Describe(objects Object) string {
+	var parts []string
+	for _, op := range t.Ops {
+		text := "read " + op.Key
+		switch {
+		case op.Write && objects == Lists:
+			text = "append " + op.Key + " " + op.Value
+		case op.Write:
+			text = "write " + op.Key + " " + op.Value
+		case t.Outcome != sim.OK:
+		case objects == Lists:
+			text += " -> [" + strings.Join(op.List, " ") + "]"
+		case op.Value == "":
+			text += " -> nothing"
+		default:
+			text += " -> " + op.Value
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, ", ")
+}
