@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"schism/checker"
@@ -34,23 +33,6 @@ func stepQueue(queue []string, in *Request, out *Reply) (next []string, allowed 
 		return queue, out == nil || out.Value == ""
 	}
 	return queue[1:], out == nil || out.Value == queue[0]
-}
-
-// Log returns the specification of logs with the operations "append" and "read". "read" returns all Values in their
-// order. If the reply to "append" has a Value, that is the place of the new element, from 0.
-func Log() *checker.Spec[[]string, Request, Reply] {
-	s := lists(func(log []string, in *Request, out *Reply) (next []string, allowed bool) {
-		if in.Do == "read" {
-			return log, out == nil || slices.Equal(log, out.Values)
-		}
-		place := strconv.Itoa(len(log))
-		return append(slices.Clip(log), in.Value), out == nil || !out.No && (out.Value == "" || out.Value == place)
-	})
-	s.ReadOnly = isRead
-	s.Observes = func(w, in *Request, out *Reply) bool {
-		return out != nil && (in.Do == "append" && out.Value != "" || slices.Contains(out.Values, w.Value))
-	}
-	return s
 }
 
 // lists returns a specification whose state is a list.

@@ -22,6 +22,7 @@ type level struct {
 // weakLevels maps the name of a model to such levels. Most are the meanings of the model in Jepsen and Maelstrom.
 var weakLevels = map[string][]level{
 	"mutex": {{"unowned", unownedMutex}},
+	"log":   {{"gaps", of(logWithGaps)}},
 	"queue": {directLevel("total-queue", fixed(direct.TotalQueue))},
 	"set": {
 		directLevel("set-full", fixed(direct.SetFull)),

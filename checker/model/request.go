@@ -9,8 +9,8 @@
 //	}
 //
 // Each specification has its keys, hashes and conditions for a short search set. Most histories of [Queue], [Set],
-// [Counter] and [Bank] need no search at all, unless the program replaces their Step. The command schism check judges
-// files by the same specifications; [Find] returns them by name.
+// [Counter], [Log] and [Bank] need no search at all, unless the program replaces their Step. The command schism check
+// judges files by the same specifications; [Find] returns them by name.
 //
 // The package does not read files, and it has no model of stale reads or of leases that expire.
 package model

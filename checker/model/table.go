@@ -26,6 +26,7 @@ var (
 	queueModel   = Model{Name: "queue", Operations: []string{"enqueue", "dequeue", "drain"}}
 	setModel     = Model{Name: "set", Operations: []string{"add", "remove", "read"}}
 	counterModel = Model{Name: "counter", Operations: []string{"add", "read"}}
+	logModel     = Model{Name: "log", Operations: []string{"append", "read"}}
 	bankModel    = Model{Name: "bank", Operations: []string{"transfer", "read"}}
 )
 
@@ -45,7 +46,7 @@ var models = []Model{
 	queueModel.with(of(Queue)),
 	setModel.with(of(Set)),
 	counterModel.with(ofCounter),
-	{"log", []string{"append", "read"}, of(Log)},
+	logModel.with(of(Log)),
 	bankModel.with(ofBank),
 	{"etcd", []string{"etcd"}, of(Etcd)},
 }

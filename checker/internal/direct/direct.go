@@ -1,4 +1,4 @@
-// Package direct judges histories of sets, queues, counters and banks in about linear time.
+// Package direct judges histories of sets, queues, logs, counters and banks in about linear time.
 //
 // A check of linearizability refutes a history by a rule of its data type, or builds an order and replays it as a
 // witness. It leaves all other histories to the general search of package checker. The weaker checks of Jepsen and
