@@ -38,6 +38,8 @@ type step struct {
 	At  sim.Time `json:"at"`
 	cue string
 	ms  int
+	// Focus lists the things that the text is about, which the page highlights; see web/focus.js.
+	Focus string `json:"focus"`
 	// Panel is the view beside the stage: "logs", "data", "sizes", "overlap", "comparison", or none.
 	Panel    string `json:"panel"`
 	Messages bool   `json:"messages"`
@@ -95,12 +97,12 @@ func chapters() (all []chapter, err error) {
 	return all, nil
 }
 
-// opening is the run of the first screen.
+// opening is the run with which free play begins.
 var opening = blue("raft", 5).with(split(2200, 1, 5), ask(2300, 1, "put color green"), ask(3000, 2, "delete color"),
 	heal(6500))
 
-// Catalog returns the content of the page, for encoding/json: the chapters, challenges and switches, and the first run,
-// which the page shows before its engine has started.
+// Catalog returns the content of the page, for encoding/json: the chapters, challenges and switches, and the film of
+// the first step, which the page shows before its engine has started.
 func Catalog() (any, error) {
 	type challenge struct {
 		Challenge
@@ -116,7 +118,7 @@ func Catalog() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	first, err := opening.film()
+	first, err := all[0].Steps[0].Run.film()
 	return map[string]any{"chapters": all, "challenges": challenges, "switches": Switches(), "opening": opening,
 		"film": first}, err
 }

@@ -16,40 +16,50 @@ func etcdChapter() chapter {
 			{Run: green.with(ask(2000, 1, "delete color"), ask(2500, 2, "get color rev 2"), ask(3000, 1,
 				"put color red"),
 				ask(3500, 1, "compact 5"), ask(4000, 2, "get color rev 2")), ms: 1900,
+				Focus: "row:2 row:3",
 				Text: "*etcd* is a key-value store on Raft; Kubernetes keeps its state in it. Each change " +
 					"raises one counter, the *revision*, and adds a version without overwriting the old one: " +
 					"multi-version concurrency control, *MVCC*."},
 			{ms: 2400, Asks: true,
+				Focus: "c2 row:4",
 				Text: "The empty store was revision 1; only changes count, not log entries. c1's delete adds a " +
 					"version, too: a *tombstone*. What does c2 get if it reads at revision 2?"},
 			{ms: 2900, Reveals: true,
+				Focus: "c2 row:2",
 				Text: "Blue. A read at a revision sees the whole store as it was then. A client can thus read " +
 					"many keys consistently, without blocking the writers."},
 			{ms: 4400,
+				Focus: "c2 row:5",
 				Text: "History cannot grow forever. c1 has written red, and asked for a *compaction* to " +
 					"revision 5, which discards the versions superseded by then. The same read at revision 2 now " +
 					"fails."},
 			{Run: green.with(ask(1200, 2, "watch color"), fault(2000, "split {n1 n2 n3 c1 c3} | {c2}"),
 				ask(2500, 1, "put color red"), ask(3000, 1, "delete color"), heal(4000)), ms: 3500,
+				Focus: "c2 row:4 row:5",
 				Text: "A *watch* streams every change of a key to a client. In this run, c2 watches color and " +
 					"has received revision 3. Then it lost its connection, and missed two changes."},
 			{cue: "deleted (revision 5)",
+				Focus: "c2 row:4 row:5",
 				Text: "c2 reconnects and *resumes* its watch from revision 4. etcd replays both changes from " +
 					"its history, in order. Had they been compacted, c2 would get an error, and would have to read " +
 					"the current state afresh."},
 			{Run: blue("raft", 3).with(ask(1500, 1, "swap color blue green"), ask(1501, 2, "swap color blue red")),
-				ms: 2000,
+				ms:    2000,
+				Focus: "c1 c2 row:3",
 				Text: "A *transaction* compares and writes in one indivisible step. Both clients try at once " +
 					"to change color if it is still blue. Both requests enter the log, one after the other, so the " +
 					"second comparison fails and changes nothing."},
 			{Run: blue("raft", 3).with(ask(2500, 1, "join")), ms: 3000,
+				Focus: "c1 row:workers/c1",
 				Text: "A *lease* is a timer that a client must keep renewing. To announce that it is available " +
 					"for work, c1 has written the key workers/c1, attached to a lease of 2 seconds. Suppose that " +
 					"c1 now hangs, and does not renew it."},
 			{cue: "has expired", ms: 200,
+				Focus: "c1 row:4",
 				Text: "The lease has expired, and etcd has deleted the key. In this way, a dead client drops " +
 					"out of a list of workers, or loses a lock."},
 			{Run: green, ms: 2000,
+				Focus: "c2",
 				Text: "Click c2 and read at revision 2. Then compact the history, and read there again. Can " +
 					"you still read the current value?"},
 		}),
@@ -61,37 +71,46 @@ func zooKeeperChapter() chapter {
 		Name: "zookeeper", Title: "ZooKeeper", Answers: []string{"None", "One", "Two"}, Right: 1,
 		Steps: withData([]step{
 			{Run: blue("zab", 3).with(ask(1300, 1, "join"), ask(1600, 2, "join"), split(2200, 1)), ms: 2000,
+				Focus: "row:/workers/c1 row:/workers/c2",
 				Text: "*ZooKeeper* runs on ZAB, and coordinates systems such as HBase. Its data is a tree of " +
-					"*znodes*. Each client keeps a *session* alive with heartbeats, through any one server. An " +
+					"*znodes*. Each client keeps a session alive with heartbeats, through any one server. An " +
 					"*ephemeral* znode belongs to a session."},
 			{cue: "session of c1 has expired", ms: 100,
+				Focus: "c1 row:/workers",
 				Text: "c1 has been cut off from the quorum for longer than its session timeout, here 2 " +
 					"seconds. The leader has ended c1's session, and /workers/c1 is gone. So /workers lists the " +
 					"clients that are still in contact."},
 			{Run: watchedTwice("zab"), ms: 1900, Asks: true,
+				Focus: "c2",
 				Text: "c2 has set a *watch* on /color. Now c1 writes green, and then red. How many " +
 					"notifications does c2 get?"},
 			{ms: 3000, Reveals: true,
+				Focus: "c2",
 				Text: "One. A standard watch is *one-shot*, and does not carry the value. c2 must read again " +
 					"and set a new watch. It may never see green, because a znode keeps only its latest value."},
 			{Run: blue("zab", 5).with(laggingRead...), cue: "That is stale",
+				Focus: "n2 c2",
 				Text: "Writes go through the leader, but each server answers reads from its own copy, which is " +
 					"fast. Here the messages to n2 are delayed. Green is committed, and c2 still reads blue: a " +
 					"*stale read*. It is not linearizable, but allowed."},
 			{cue: "answers c2: color = green",
+				Focus: "n2 c2",
 				Text: "ZooKeeper still orders all writes, and a client never goes back in time. With *sync*, " +
 					"c2 makes its server catch up with the leader, and reads green. Sync consults no quorum, so " +
 					"under a replaced leader it can still be stale."},
 			{Run: blue("zab", 3).with(ask(1500, 1, "lock"), split(2200, 1), ask(5000, 2, "lock"), ask(5500, 2, "store"),
 				ask(6000, 1, "store")), ms: 5400,
+				Focus: "c1 c2 row:/lock",
 				Text: "A simple *lock* is an ephemeral znode, since a second create fails. (The full recipe " +
 					"queues clients in numbered znodes.) c1 held /lock, was cut off, and its session expired. Now " +
 					"c2 holds it, but c1 may still act as the holder."},
 			{ms: 6200,
+				Focus: "c1 storage",
 				Text: "Both write to a storage outside ZooKeeper, and send the zxid of their lock as a " +
 					"*fencing token*. The storage remembers the highest token that it has seen. It accepts c2's " +
 					"write, and then refuses c1's older token."},
 			{ms: 2500,
+				Focus: "c2",
 				Text: "c1 holds the lock, and has just been cut off. Click c2 and take the lock. Play until " +
 					"c1's session expires, and try again. When does c2 get the lock?"},
 		}),
@@ -111,11 +130,13 @@ func comparisonChapter() chapter {
 		Answers: []string{"etcd", "ZooKeeper", "Both"}, Right: 1,
 		Steps: []step{
 			{Run: five.with(laggingRead[:3]...), ms: 3190, Asks: true,
+				Focus: "n2 c2",
 				Text: "etcd and ZooKeeper get the same operations and faults. Both have committed green, and " +
 					"in both n2 lags. c2 now sends a default read to n2. Which system may answer blue?"},
 			{ms: 3300, Reveals: true,
 				Row: []string{"Default read", "linearizable: the leader consults a quorum",
 					"one server's copy: may be stale"},
+				Focus: "c2",
 				Text: "ZooKeeper, from n2's copy. etcd's default read is never stale: the leader first " +
 					"consults a quorum. Here the leader also answers; a real n2 would catch up, and then answer. " +
 					"The fast kind is etcd's optional *serializable* read."},
@@ -123,25 +144,31 @@ func comparisonChapter() chapter {
 				ms: 6100,
 				Row: []string{"Without a quorum", "no writes; serializable reads still work",
 					"no writes; by default no reads"},
+				Focus: "c1",
 				Text: "Both commit only on the side with a quorum. On the other side, etcd still answers c1 if " +
 					"it asks for a serializable read. A ZooKeeper server that has lost its leader disconnects its " +
 					"clients by default."},
 			{Run: five.with(fault(2200, "crash n5")), ms: 3700,
 				Row: []string{"Election", "Raft: random timeouts, one vote per term",
 					"ZAB: highest epoch, zxid, server number"},
+				Focus: "leader",
 				Text: "The leader crashes while all logs are equal. ZAB elects n4, the highest number. In " +
 					"Raft, the random timeouts decide."},
 			{Run: watchedTwice("both"), ms: 3000, Panel: "data",
-				Row: []string{"Data", "sorted keys with a history (MVCC)", "a tree of znodes, latest value only"},
+				Row:   []string{"Data", "sorted keys with a history (MVCC)", "a tree of znodes, latest value only"},
+				Focus: "row:color row:/color",
 				Text: "After the same three writes, etcd has three versions of the key, each readable by its " +
 					"revision. ZooKeeper has one znode with the latest value."},
 			{ms: 3000, Panel: "data",
-				Row: []string{"Watch", "a stream, resumable from a revision", "one-shot by default, without the value"},
+				Row: []string{"Watch", "a stream, resumable from a revision",
+					"one-shot by default, without the value"},
+				Focus: "c2",
 				Text: "c2 set one watch in each system. etcd delivered both changes with their values, and " +
 					"ZooKeeper one notification. ZooKeeper 3.6 added watches that keep firing, but they do not " +
 					"replay missed changes."},
 			{Run: blue("both", 3).with(ask(1500, 1, "join")), ms: 5000, Panel: "data",
-				Row: []string{"Temporary data", "a lease, renewed on request", "a session, renewed automatically"},
+				Row:   []string{"Temporary data", "a lease, renewed on request", "a session, renewed automatically"},
+				Focus: "c1 row:workers/c1 row:/workers/c1",
 				Text: "c1 registered in both, and then stayed idle. Its etcd key expired, because a client " +
 					"must ask for a lease to be kept alive. Its znode remains, because the ZooKeeper client renews " +
 					"its session automatically."},
@@ -150,6 +177,7 @@ func comparisonChapter() chapter {
 					"locks need fencing in both. etcd suits clients that must see every change; ZooKeeper suits " +
 					"many readers that can tolerate a lag."},
 			{Run: five, ms: 2000,
+				Focus: "n5",
 				Text: "Drag the leader n5 to the left, which cuts it off. Press Play, and then let c2 write. " +
 					"Do the two systems agree on which side continues?"},
 		},

@@ -60,6 +60,15 @@ func (o *oracle) checkAll() {
 		}
 		o.expect(op.Old-1, op.Text+" is recent", func() bool { return !o.faultSince(op.Return) })
 	}
+	for _, e := range o.film.Exchanges {
+		from, to := e.Server+1, o.Servers+e.Client+1
+		if e.Kind == "request" {
+			from, to = to, from
+		}
+		if !e.Lost && e.Server != film.None {
+			o.expect(e.End, fmt.Sprint(e), func() bool { return o.event(to, from, o.before, "") })
+		}
+	}
 	for i, track := range o.film.Stores {
 		for _, s := range track {
 			o.expect(s.At, s.Is.Copy, func() bool { return o.copyOf(i+1) == s.Is.Copy })

@@ -4,13 +4,14 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
 import { open, stop } from './browser.js';
-import { onPage, openCard, press, shows, visit } from './reader.js';
+import { freePlay, onPage, openCard, press, shows, visit } from './reader.js';
 
 after(stop);
 
 /** The states of the page that are checked, and how a reader gets from each to the next. */
 const STATES = {
   'the first screen': () => {},
+  'free play': freePlay,
   'the notes of a server': (page) => openCard(page, 'n4'),
   'the questions of a client': (page) => openCard(page, 'c1'),
   'a prediction': (page) => visit(page, '#v=2&chapter=split-brain&step=2'),
@@ -21,7 +22,7 @@ const STATES = {
   'the rules': (page) => page.getByText('Rules of the servers').click(),
   'the keys': (page) => page.keyboard.press('?'),
   'the page for teachers': (page) => page.getByRole('button', { name: /two lesson plans/ }).click(),
-  'Raft and ZAB': (page) => page.locator('#both').check(),
+  'Raft and ZAB': (page) => freePlay(page).then(() => page.locator('#both').check()),
 };
 
 for (const dark of [false, true]) {
@@ -74,7 +75,7 @@ onPage('controls keep their own keys, and pass on the others', async (page) => {
   await page.locator('#trouble').press('ArrowDown');
   assert.equal(await page.locator('#trouble').inputValue(), 'loss');
   for (const key of ['t', '.']) await page.keyboard.press(key);
-  await shows(page, '#say', /^The network is partitioned/);
+  await shows(page, '#say', /^The network is cut/);
 });
 
 /** Returns the texts that are not wholly between the left and the right edge of the window. */

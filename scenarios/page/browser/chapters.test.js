@@ -8,6 +8,19 @@ import { inspect } from './screens.js';
 
 after(stop);
 
+const ALL_STEPS = catalog.chapters.flatMap(({ steps }) => steps);
+const JARGON = 'term,no-op,revision,quorum,pre-vote,leader completeness,candidate,log,index,zxid,epoch,lease,tombstone';
+
+/** Returns the terms on the screen that only a later step teaches. */
+async function earlyTerms(page, step) {
+  const shown = `${await page.locator('#stage:visible, #panel, #strip, #summary').allInnerTexts()} ${await text(page, '#ribbon text')}`;
+  return JARGON.split(',').filter((term) => {
+    const taught = ALL_STEPS.findIndex((other) => other.text.toLowerCase().includes(`*${term}*`));
+    assert.ok(taught >= 0, `no step teaches ${term}`);
+    return ALL_STEPS.indexOf(step) < taught && new RegExp(`\\b${term}s?\\b`, 'i').test(shown);
+  });
+}
+
 /** Plays, and expects the attempt to fail with a reason. Then starts the exercise again. */
 async function fails(page, reason) {
   await until(page, /Not solved/, '#when');
@@ -110,7 +123,10 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
     for (const [i, step] of steps.entries()) {
       assert.equal(await text(page, '#say'), step.text.replaceAll('*', ''));
       if (step.reveals) await shows(page, '#when', /prediction was right/);
-      if (!step.run.switches.includes('half-is-enough')) await shows(page, '#verdict', /^✓/);
+      if (step.asks) assert.doesNotMatch(await text(page, '.verdict, #verdict'), /commit|frozen|violated/);
+      else if (!step.run.switches.includes('half-is-enough')) await shows(page, '#verdict', /^✓/);
+      if (step.focus) assert.ok(await page.locator('.marked, #frames rect').count(), `step ${i + 1} marks nothing`);
+      defects.push(...(await earlyTerms(page, step)));
       defects.push(...(await inspect(page, `${place + 1}-${name}-${String(i + 1).padStart(2, '0')}`)));
       if (step.asks) await press(page, answers[right]);
       else if (i + 1 < steps.length) await page.keyboard.press(i % 2 ? 'PageDown' : 'ArrowRight');
@@ -123,6 +139,7 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
     await until(page, /✓ Solved/, '#when');
     assert.ok((await text(page, '#say')).endsWith(outcome));
     await shows(page, '#chapters [aria-current=true]', /✓/);
+    defects.push(...(await earlyTerms(page, steps.at(-1))));
     defects.push(...(await inspect(page, `${place + 1}-${name}-solved`)));
     assert.deepEqual(defects, []);
   });

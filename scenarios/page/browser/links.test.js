@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { open, stop } from './browser.js';
-import { drag, onPage, press, seek, shows, text, visit } from './reader.js';
+import { choose, drag, onPage, press, seek, shows, text, visit } from './reader.js';
 
 after(stop);
 
@@ -44,6 +44,7 @@ onPage("a link to another computer's file can be pasted", async (page) => {
 
 test('the film in the page is the one that its engine records', async () => {
   const page = await open();
+  await seek(page, 1.2);
   const link = await sharedLink(page);
   await visit(page, link.replace('seed=1', 'seed=2'));
   await shows(page, '#notice', /the link was edited, or is from another version/);
@@ -61,12 +62,29 @@ for (const [what, hash] of Object.entries({
   onPage(`a link ${what} is reported`, async (page) => {
     await visit(page, `#${hash}`);
     await shows(page, '#notice', /Here is the first screen/);
-    await shows(page, '#stage', /2 of 5/);
+    await shows(page, '#when', /^Step 1 of 8/);
   });
 }
 
 test('without WebAssembly the page shows the first run and a notice', async () => {
   const page = await open({ script: () => delete globalThis.WebAssembly });
   await shows(page, '#notice', /takes WebAssembly.*schism run/);
-  await shows(page, '#stage', /2 of 5/);
+  await shows(page, '#stage', /5 of 5/);
+});
+
+onPage("Escape, Back and Learn keep the reader's place", async (page) => {
+  await visit(page, '#v=2&chapter=quorum&step=5');
+  await press(page, 'Next');
+  await choose(page, 'n1', 'Crash');
+  await page.keyboard.press('Escape');
+  await shows(page, '#when', /^Step 6 of 6/);
+  await press(page, 'Next chapter');
+  for (const step of ['Step 6 of 6', 'Step 5 of 6']) {
+    await page.evaluate(() => history.back());
+    await page.locator('#when').getByText(step).waitFor();
+    assert.equal(await page.locator('.server.down').count(), step === 'Step 6 of 6' ? 1 : 0);
+  }
+  await press(page, 'Free play');
+  await press(page, 'Learn');
+  await shows(page, '#when', /^Step 5 of 6/);
 });

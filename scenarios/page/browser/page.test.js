@@ -12,7 +12,7 @@ after(stop);
 
 const sidesAre = async (page, ...sides) => assert.equal(await text(page, '.verdict b'), sides.join(' | '));
 
-onPage('the first screen shows the update and the delete', async (page) => {
+onPage('free play begins with the update and the delete', async (page) => {
   await sidesAre(page, '2 of 5: frozen', '3 of 5: can commit');
   await shows(
     page,
@@ -85,8 +85,8 @@ onPage('time moves by events, milliseconds and kinds of events', async (page) =>
   await shows(page, '#when', /Now 3\.301 s/);
   await seek(page, 0);
   for (const [key, sentence] of Object.entries({
-    '.': /timeout runs out/,
     l: /leads term 1/,
+    '.': /asks to write/,
     s: /commits/,
     d: /removes/,
     ',': /heals/,
@@ -200,6 +200,28 @@ for (const [name, link, selector, pattern] of [
   });
 }
 
+onPage('the first screen begins the story, with a reply on its wire', async (page) => {
+  await visit(page, '');
+  await shows(page, '#say', /^Five servers keep copies of one record/);
+  assert.equal(await page.locator('#requests .reply').count(), 1);
+  await seek(page, 2.5);
+  await visit(page, '#v=2&chapter=split-brain&step=6');
+  assert.equal(await page.locator('#requests .request').count(), 1);
+});
+
+onPage('the lock, the storage and the lease have a picture', async (page) => {
+  await visit(page, '#v=2&chapter=zookeeper&step=8');
+  await shows(page, '.client', /believes it holds.*holds the lock.*storagetoken/);
+  await visit(page, '#v=2&chapter=etcd&step=8');
+  await shows(page, '.holding', /lease: 1\.\d s/);
+});
+
+onPage('a client can be dragged away from all servers', async (page) => {
+  await press(page, 'Two clients hold the lock');
+  await drag(page, 'c1', 'left');
+  await shows(page, '#say', /c1 is cut off from all servers/);
+});
+
 onPage('the menus of a server read as commands', async (page) => {
   await openCard(page, 'n3');
   await shows(page, '.menus', /^Make messages .* \| Make its clock /);
@@ -226,8 +248,8 @@ onPage('the page needs no network', async (page) => {
   );
 });
 
-test('the page has at most 3.1 MB when compressed', (t) => {
+test('the page has at most 2.2 MB when compressed', (t) => {
   const { length } = gzipSync(readFileSync(new URL(pageFile)));
   t.diagnostic(`${length} bytes`);
-  assert.ok(length <= 3.1e6);
+  assert.ok(length <= 2.2e6);
 });

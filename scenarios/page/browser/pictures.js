@@ -3,7 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { open, stop } from './browser.js';
 import { removeReports, report } from './report.js';
-import { visit } from './reader.js';
+import { freePlay, visit } from './reader.js';
 import { SIZES } from './screens.js';
 
 const FOLDER = new URL('../../../docs/pictures/', import.meta.url).pathname;
@@ -11,6 +11,7 @@ const FOLDER = new URL('../../../docs/pictures/', import.meta.url).pathname;
 /** The pictures: the size and colours of the window, and what a reader has done. One of a report has its run as of. */
 const PICTURES = {
   'first-screen': SIZES.projector,
+  partition: { ...SIZES.projector, act: freePlay },
   election: { ...SIZES.projector, dark: true, act: (page) => visit(page, '#v=2&chapter=election&step=8') },
   'raft-and-zab': { ...SIZES.projector, act: (page) => visit(page, '#v=2&chapter=comparison&step=6') },
   report: { width: 1280, height: 720, of: ['raft/kv/canary', '--seed', '1'] },

@@ -10,14 +10,20 @@ export const catalog = JSON.parse(/id="catalog">([^<]+)</.exec(readFileSync(new 
 
 let shared = null;
 
-/** Defines a test that begins on the first screen. The tests of a file share a page, since the engine is slow to start. */
+/** Defines a test that begins in free play. The tests of a file share a page, since the engine is slow to start. */
 export function onPage(name, check) {
   test(name, async () => {
     const page = await (shared ??= open({ height: 720 }));
-    await visit(page, '');
+    await freePlay(page);
     await check(page);
     assert.deepEqual(page.errors.splice(0), []);
   });
+}
+
+/** Goes to the first screen, and from there to free play. */
+export async function freePlay(page) {
+  await visit(page, '');
+  await page.locator('#leave').dispatchEvent('click');
 }
 
 /** Follows a link within the open page. */

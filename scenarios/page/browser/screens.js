@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 
 export const SIZES = {
-  phone: { width: 390, height: 844 },
+  phone: { width: 390, height: 664 },
   desktop: { width: 1920, height: 1080 },
   projector: { width: 1280, height: 720 },
 };
@@ -26,9 +26,12 @@ function layoutDefects() {
         .filter((b) => meet(a, b))
         .map((b) => `${a.text} covers ${b.text}`),
     ),
-    ...boxes(innerWidth > innerHeight ? '#strip, #verdict' : '[data-do=guess]')
+    ...boxes(innerWidth > innerHeight ? '#strip, #verdict' : '[data-do=guess], [data-mode=chapter] #say')
       .filter((box) => box.bottom + scrollY > innerHeight)
       .map((box) => `${box.text} is below the first screen`),
+    ...boxes('#guide button')
+      .filter((box) => box.top < 0 || box.bottom > innerHeight || box.right > innerWidth)
+      .map((box) => `${box.text} is off the screen`),
     document.documentElement.scrollWidth > innerWidth && 'the page scrolls sideways',
     (panel.scrollHeight > panel.clientHeight + 1 || panel.scrollWidth > panel.clientWidth + 1) && 'the panel scrolls',
   ].filter(Boolean);

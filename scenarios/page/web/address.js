@@ -1,12 +1,12 @@
 // Links. One names a step of a chapter, or holds an experiment and an instant. In version 2, the experiment has the
 // classroom settings; version 1 has not.
 
-import { catalog } from './catalog.js';
-import { isOnStep, openLinkedStep } from './chapter.js';
+import { openFirstScreen, openLinkedStep } from './chapter.js';
 import { dialog, field } from './controls.js';
 import { part } from './dom.js';
+import { isOnStep } from './focus.js';
 import { halt } from './player.js';
-import { FIRST_TIME, changed, startOver, view } from './state.js';
+import { branch, changed, startOver, view } from './state.js';
 import { SECOND } from './words.js';
 
 /** Returns the beginnings of the digests of the runs. */
@@ -26,6 +26,10 @@ function fragment() {
     schedule: x.schedule,
     run: identity(),
   });
+  if (view.chapter) {
+    fields.set('chapter', view.chapter.name);
+    fields.set('step', view.chapter.steps[view.step].link);
+  }
   if (x.challenge) fields.set('challenge', x.challenge);
   if (view.panel) fields.set('panel', view.panel);
   if (view.messages) fields.set('messages', 'on');
@@ -36,11 +40,40 @@ function fragment() {
 
 let writing = 0;
 
-/** Writes the address a moment after the last change, since browsers limit how often a page may do so. */
+/** The current entry of the browser's history. */
+let visit = { place: '', hash: '', progress: {} };
+
+/**
+ * Writes the address. Each step and each challenge gets an entry in the browser's history, so that Back returns to it.
+ * Other changes are written a moment after the last one, since browsers limit how often a page may do so.
+ */
 export function writeAddress() {
-  const { hash } = location;
+  const last = visit;
+  const place = view.chapter ? view.place : (view.experiment.challenge ?? 'free play');
+  const { guess, before, after } = view;
+  visit = { place, hash: fragment(), progress: { guess, before, after } };
   clearTimeout(writing);
-  writing = setTimeout(() => hash === location.hash && history.replaceState(null, '', fragment()), 400);
+  if (last.place && last.place !== place && !following) {
+    try {
+      history.replaceState(last.progress, '', last.hash);
+      history.pushState(visit.progress, '', visit.hash);
+    } catch {
+      // The limit is reached. The timer writes the address.
+    }
+  }
+  const { hash } = location;
+  writing = setTimeout(() => hash === location.hash && history.replaceState(visit.progress, '', visit.hash), 400);
+}
+
+let following = false;
+
+/** Shows the view of the address, with the prediction and the moves that the reader had made there. */
+export function followAddress() {
+  following = true;
+  openLink(location.hash);
+  if (history.state) Object.assign(view, history.state);
+  changed();
+  following = false;
 }
 
 /** Offers a link to the current view. */
@@ -60,12 +93,13 @@ export function share() {
 /** Shows the view of a link, or the first screen with a notice if the link is broken. @param {string} link */
 export function openLink(link) {
   halt();
-  if (!link) return startOver(catalog.opening, FIRST_TIME);
+  if (!link) return openFirstScreen();
   try {
     openFields(new URLSearchParams(link.slice(link.indexOf('#') + 1).trim()));
   } catch (error) {
-    const notice = `This link cannot be opened: ${/** @type {Error} */ (error).message}. Here is the first screen.`;
-    startOver(catalog.opening, FIRST_TIME, { notice });
+    openFirstScreen();
+    view.notice = `This link cannot be opened: ${/** @type {Error} */ (error).message}. Here is the first screen.`;
+    changed();
   }
 }
 
@@ -83,7 +117,8 @@ function openFields(fields) {
     ...rest
   } = Object.fromEntries(fields);
   if (v !== '1' && v !== '2') throw new Error('it is not from this version of the page');
-  if (chapter) return openLinkedStep(chapter, step);
+  if (chapter) openLinkedStep(chapter, step);
+  if (chapter && !protocol) return;
   if (!(Number(at) >= 0) || !/^\d+$/.test(seed)) throw new Error('a part of it is missing');
   const experiment = {
     protocol,
@@ -96,7 +131,12 @@ function openFields(fields) {
     challenge: rest.challenge,
     classroom: v === '2',
   };
-  startOver(experiment, Number(at) * SECOND, { panel: rest.panel ?? '', messages: 'messages' in rest });
+  const layers = { panel: rest.panel ?? '', messages: 'messages' in rest };
+  if (chapter) {
+    halt();
+    Object.assign(view, layers);
+    branch(experiment, Number(at) * SECOND);
+  } else startOver(experiment, Number(at) * SECOND, layers);
   if (!rest.run || rest.run === identity()) return;
   view.notice =
     'This run differs from the one that was shared: the link was edited, or is from another version of schism.';

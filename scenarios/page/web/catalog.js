@@ -5,7 +5,7 @@
 import { part } from './dom.js';
 
 /**
- * @typedef {{link: string, text: string, run: Experiment, at: number, panel: string, messages: boolean, asks: boolean,
+ * @typedef {{link: string, text: string, focus: string, run: Experiment, at: number, panel: string, messages: boolean, asks: boolean,
  *   reveals: boolean, row: ?string[]}} Step
  * @typedef {{name: string, title: string, steps: Step[], answers: string[], right: number, outcome: string,
  *   solution: Experiment, moves: string[]}} Chapter

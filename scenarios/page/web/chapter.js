@@ -6,9 +6,12 @@
 import { catalog } from './catalog.js';
 import { button } from './controls.js';
 import { make, part, refill } from './dom.js';
-import { glideTo, halt, player } from './player.js';
+import { isOnStep } from './focus.js';
+import { glideTo, halt } from './player.js';
 import { isSolved } from './solved.js';
 import { isExercise, startOver, view } from './state.js';
+
+export const openFirstScreen = () => openChapter(catalog.chapters[0].name, 0);
 
 /** Opens the step that a link names. @param {string} name @param {string} link */
 export function openLinkedStep(name, link) {
@@ -26,6 +29,7 @@ export function openChapter(name, step) {
   startOver(run, continues ? Math.min(view.t, at) : at, {
     chapter,
     step,
+    place: `${name} ${step}`,
     panel,
     messages,
     guess: chapter === view.chapter ? view.guess : -1,
@@ -42,12 +46,6 @@ export function turnStep(direction) {
   const goal = all[all.findIndex(({ chapter, step }) => chapter === view.chapter && step === view.step) + direction];
   if (goal) openChapter(goal.chapter.name, goal.step);
   return Boolean(goal);
-}
-
-/** Reports whether the stage shows the instant of the current step. */
-export function isOnStep() {
-  const step = view.chapter?.steps[view.step];
-  return step?.run === view.experiment && (step.at === view.t || player.gliding);
 }
 
 /** Returns the buttons for a prediction. @param {{answers: string[]}} question */
@@ -74,11 +72,12 @@ export function stepSpeech(chapter) {
 
 /** Adds the number of the step, and the buttons that turn it. @param {Chapter} chapter @param {Speech} speech */
 export function withSteps(chapter, speech) {
+  const first = chapter === catalog.chapters[0] && view.step === 0;
   const next = !isExercise() ? 'Next' : chapter === catalog.chapters.at(-1) ? 'Challenges' : 'Next chapter';
   return {
     ...speech,
     title: [`Step ${view.step + 1} of ${chapter.steps.length}`, speech.title].filter(Boolean).join(' · '),
-    buttons: [button('plain', 'Back', 'backward'), button('plain main', next, 'forward')],
+    buttons: [...(first ? [] : [button('plain', 'Back', 'backward')]), button('plain main', next, 'forward')],
   };
 }
 

@@ -5,28 +5,64 @@
 import { button, labelled, prose, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf } from './film.js';
+import { markOf } from './focus.js';
 import { current, systemName, view } from './state.js';
-import { sidesNow } from './verdicts.js';
-import { clientName, range, serverName } from './words.js';
+import { plain } from './terms.js';
+import { lookOf, sidesNow } from './verdicts.js';
+import { SECOND, clientName, range, serverName } from './words.js';
+
+/** Stands for the storage among the clients. */
+const STORAGE = -1;
+
+/** @param {string} look */
+const storageBox = (look) =>
+  make(
+    'div',
+    { class: `client ${look} ${markOf('storage')}` },
+    make('i', { id: 'storage' }),
+    make('div', {}, make('span', {}, 'storage'), make('strong', {}, current(view.films[0].token) || 'no token yet')),
+  );
+
+/** Returns the lock or the lease of a client, with the time that is left of a lease. @param {number} c */
+function holdingOf(c) {
+  const { holdings, end } = view.films[0];
+  const held = holdings.findLast(({ client, from }) => client === c && from <= view.t);
+  if (!held || view.t >= (held.kind === 'lock' ? held.noticed : held.until)) return [];
+  if (held.kind === 'lock') {
+    const lost = view.t >= held.until;
+    return [
+      make('small', { class: `holding lock ${lost ? 'lost' : ''}` }, lost ? 'believes it holds' : 'holds the lock'),
+    ];
+  }
+  if (held.until > end) return [];
+  const left = held.until - view.t;
+  const bar = make('progress', { max: held.until - held.from, value: left, 'aria-label': 'Time left of the lease' });
+  return [make('small', { class: 'holding' }, bar, ` lease: ${(left / SECOND).toFixed(1)} s`)];
+}
 
 /** Draws the first two clients, and any other that has a side of its own or has been used. @param {Layout} layout */
 export function drawClients({ edges }) {
   const { homes } = current(view.films[0].network);
   const sides = sidesNow();
   const shown = range(homes.length).filter((c) => c < 2 || homes[c] === c || opsOf(view.films[0], c, view.t).length);
-  const boxes = [...Map.groupBy(shown, (c) => Math.max(0, homes[c]))].flatMap(([k, here]) =>
-    here.map((c, place) => {
-      const width = (edges[k + 1] - edges[k]) / here.length;
-      const box = make(
-        'div',
-        { class: `client ${sides[k].live ? 'live' : ''}`, 'data-client': c },
-        labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
-        make('div', {}, ...clientLines(c, homes[c] < 0)),
-      );
-      Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
-      box.classList.toggle('slim', width < 17 * rem());
-      return box;
-    }),
+  if (view.films[0].exchanges.some((e) => e.server < 0 && e.sent <= view.t)) shown.push(STORAGE);
+  const boxes = [...Map.groupBy(shown, (c) => (c === STORAGE ? sides.length - 1 : Math.max(0, homes[c])))].flatMap(
+    ([k, here]) =>
+      here.map((c, place) => {
+        const width = (edges[k + 1] - edges[k]) / here.length;
+        const box =
+          c === STORAGE
+            ? storageBox(lookOf(sides[k]))
+            : make(
+                'div',
+                { class: `client ${lookOf(sides[k])} ${markOf(clientName(c))}`, 'data-client': c },
+                labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
+                make('div', {}, ...clientLines(c, homes[c] < 0), ...holdingOf(c)),
+              );
+        Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
+        box.classList.toggle('slim', width < 17 * rem());
+        return box;
+      }),
   );
   refill(part('clients'), ...boxes);
 }
@@ -37,12 +73,16 @@ function clientLines(c, cutOff) {
   const server = current(view.films[0].connections[c]);
   const connection = cutOff ? '✕ cut off from all servers' : server < 0 ? '' : `connected to ${serverName(server)}`;
   const latest = ops.filter((op) => op !== undefined).sort((a, b) => b.line - a.line)[0];
-  if (!latest) return [make('span', {}, 'an idle client'), make('small', {}, connection)];
+  if (!latest) return [make('span', {}, 'a client'), make('small', {}, connection)];
   const request = make('span', {}, ...prose(latest.text));
   if (ops.length > 1) {
     return [request, ...view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `))];
   }
-  return [request, resultOf(latest, latest.line, ''), make('small', {}, current(latest.badge).reason || connection)];
+  return [
+    request,
+    resultOf(latest, latest.line, ''),
+    make('small', {}, plain(current(latest.badge).reason) || connection),
+  ];
 }
 
 /**
@@ -54,5 +94,5 @@ function clientLines(c, cutOff) {
 function resultOf(op, line, prefix) {
   if (op?.line !== line) return make('strong', {}, `${prefix}not asked`);
   const old = view.t >= op.old;
-  return make('strong', { class: old && 'old' }, `${prefix}${current(op.badge).state}${old ? ', earlier' : ''}`);
+  return make('strong', { class: old && 'old' }, `${prefix}${plain(current(op.badge).state)}${old ? ', earlier' : ''}`);
 }

@@ -14,7 +14,7 @@ import { regroupTo } from './hand.js';
 import { chosenLinkFaults } from './links.js';
 import { goTo, halt, jump, nextEvent, playOn, player, previousEvent, toggle } from './player.js';
 import { isCut } from './stage.js';
-import { act, ask, branch, changed, isGuided, show, travel, view } from './state.js';
+import { FIRST_TIME, act, ask, branch, changed, isGuided, show, startOver, travel, view } from './state.js';
 import { serverName } from './words.js';
 
 /**
@@ -71,7 +71,7 @@ const COMMANDS = {
     focusText();
   },
   forward: () => (view.chapter ? turnStep(1) || COMMANDS.challenge(catalog.challenges[0].name) : nextEvent()),
-  backward: () => (view.chapter ? turnStep(-1) || openLink('') : previousEvent()),
+  backward: () => (view.chapter ? turnStep(-1) : previousEvent()),
   guess(answer) {
     if (!keyed(`guess${answer}`)) return;
     view.guess = Number(answer);
@@ -95,9 +95,10 @@ const COMMANDS = {
   three: tryQuorum,
   leave() {
     halt();
+    if (view.chapter && !view.before.length) return startOver(catalog.opening, FIRST_TIME);
     show({ ...view.experiment, challenge: undefined, exercise: undefined }, view.t, { chapter: null, panel: '' });
   },
-  escape: () => (view.card ? closeCard() : COMMANDS.leave('')),
+  learn: () => COMMANDS.chapter(view.place),
 
   open: (id) => dialog(id).showModal(),
   print: () => print(),
@@ -119,7 +120,7 @@ const SHORTCUTS = {
   ArrowLeft: ['backward'],
   PageDown: ['forward'],
   PageUp: ['backward'],
-  Escape: ['escape'],
+  Escape: ['close'],
   1: ['guess', '0'],
   2: ['guess', '1'],
   3: ['guess', '2'],
@@ -131,7 +132,7 @@ const SHORTCUTS = {
   '-': ['speed', '0.5'],
   '?': ['open', 'help'],
   m: ['heal'],
-  t: ['chapter', 'split-brain 0'],
+  t: ['learn'],
   z: ['undo'],
   y: ['redo'],
 };

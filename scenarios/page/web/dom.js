@@ -1,6 +1,6 @@
 // Elements: made from data, so that no text of a run or a link is ever read as markup.
 
-const SVG_TAGS = new Set(['svg', 'g', 'path', 'circle', 'text']);
+const SVG_TAGS = new Set(['svg', 'g', 'path', 'circle', 'rect', 'text']);
 
 /**
  * Makes an element. Attributes that are false or undefined are left out.

@@ -2,9 +2,10 @@
 
 /** @import {Chapter} from './catalog.js' */
 /** @import {Speech} from './telling.js' */
-import { isOnStep, openChapter } from './chapter.js';
+import { openChapter } from './chapter.js';
 import { button } from './controls.js';
 import { make } from './dom.js';
+import { isOnStep } from './focus.js';
 import { glideTo } from './player.js';
 import { noteSolved } from './solved.js';
 import { branch, isDecided, view } from './state.js';

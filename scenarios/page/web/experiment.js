@@ -66,6 +66,20 @@ export function regroup(x, side) {
   return [splitFault(groups), ...sets.map((set) => `mend ${set} -> ${set}`)];
 }
 
+/**
+ * Returns the faults that connect a client with the servers of side k only.
+ * @param {number} client
+ * @param {number[]} side
+ * @param {number} k
+ */
+export function moveClient(client, side, k) {
+  const name = nodeSet([clientName(client)]);
+  return range(side.length).flatMap((i) => {
+    const [verb, server] = [side[i] === k ? 'mend' : 'cut', serverName(i)];
+    return [`${verb} ${name} -> ${server}`, `${verb} ${server} -> ${name}`];
+  });
+}
+
 /** Returns the time at the beginning of a line. @param {string} line */
 function timeIn(line) {
   /** @type {Record<string, number>} */

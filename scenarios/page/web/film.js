@@ -18,6 +18,8 @@
  *   badge: Track<{state: string, reason: string}>}} Op
  * @typedef {{from: number, to: number, sent: number, end: number, lost?: boolean, kind: string, sign: string,
  *   text: string}} Message
+ * @typedef {{client: number, server: number, sent: number, end: number, lost?: boolean, kind: string}} Exchange
+ * @typedef {{client: number, kind: 'lock'|'lease', from: number, until: number, noticed: number}} Holding
  * @typedef {{at: number, kind: string, text: string, mark?: string}} Beat
  */
 
@@ -39,6 +41,9 @@
  * @property {Op[]} ops
  * @property {Message[]} messages
  * @property {Beat[]} beats
+ * @property {Exchange[]} exchanges
+ * @property {Holding[]} holdings
+ * @property {Track<string>} token
  * @property {{name: string, rule: string, broken: number, detail: string, unknown: boolean}[]} checks
  */
 

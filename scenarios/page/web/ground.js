@@ -17,10 +17,10 @@ let target = '';
 /**
  * Lets the cuts slide to where a layout has them.
  * @param {import('./layout.js').Layout} layout
- * @param {boolean[]} live
+ * @param {string[]} looks the class of each side
  */
-export function slideGround(layout, live) {
-  const wanted = [layout.edges, layout.height, live].join();
+export function slideGround(layout, looks) {
+  const wanted = [layout.edges, layout.height, looks].join();
   if (wanted === target) return;
   target = wanted;
   const gap = layout.wide ? 9 : 6;
@@ -46,14 +46,14 @@ export function slideGround(layout, live) {
       gap: start[i].gap + (g.gap - start[i].gap) * eased,
     }));
     if (share === 1) blades = blades.filter((b) => b.gap > 0);
-    paintGround(layout, live);
+    paintGround(layout, looks);
     if (share < 1) requestAnimationFrame(step);
   };
   step(begin);
 }
 
-/** Paints the areas and the cuts. @param {import('./layout.js').Layout} layout @param {boolean[]} live */
-function paintGround({ width, height }, live) {
+/** Paints the areas and the cuts. @param {import('./layout.js').Layout} layout @param {string[]} looks */
+function paintGround({ width, height }, looks) {
   const lean = height * LEAN;
   const edges = [{ x: -99, gap: 0 }, ...blades, { x: width + 99, gap: 0 }];
   refill(
@@ -61,7 +61,7 @@ function paintGround({ width, height }, live) {
     ...edges.slice(1).map((right, k) => {
       const left = edges[k];
       return make('path', {
-        class: `area ${live[Math.min(k, live.length - 1)] ? 'live' : ''}`,
+        class: `area ${looks[Math.min(k, looks.length - 1)]}`,
         d:
           `M${left.x + left.gap + lean} 0L${right.x - right.gap + lean + 0.6} ` +
           `0L${right.x - right.gap - lean + 0.6} ${height}L${left.x + left.gap - lean} ${height}z`,

@@ -1,11 +1,11 @@
-// Moves servers across the cut, by pointer and by keyboard.
+// Moves servers and clients across the cut, by pointer and by keyboard.
 
 import { targetOf } from './controls.js';
 import { part } from './dom.js';
-import { regroup } from './experiment.js';
+import { moveClient, regroup } from './experiment.js';
 import { goTo, playOn } from './player.js';
 import { layoutNow } from './stage.js';
-import { act, changed, sideOfEach, view } from './state.js';
+import { act, changed, current, sideOfEach, view } from './state.js';
 
 /** The pixels that a pointer may move in a click. */
 const SLACK = 8;
@@ -73,7 +73,50 @@ function keyOnServer(event) {
   if (side.includes(goal) || !side.includes(1)) regroupTo(movedTo(element, goal));
 }
 
+/** The client under the pointer, while its button is down. @type {?{element: HTMLElement, x: number}} */
+let heldClient = null;
+
+/**
+ * Moves a client to the neighbouring side. Beyond the last side, it is cut off from all servers, and from there it
+ * returns to the first side.
+ * @param {HTMLElement} element
+ * @param {number} direction
+ */
+function shiftClient(element, direction) {
+  const client = Number(element.dataset.with?.split(' ')[2]);
+  const home = current(view.films[0].network).homes[client];
+  act(moveClient(client, sideOfEach(), home < 0 ? 0 : home + direction));
+  playOn();
+}
+
+function useClients() {
+  const clients = part('clients');
+  clients.addEventListener('pointerdown', (event) => {
+    const element = targetOf(event, 'button');
+    if (!element || event.button) return;
+    goTo(view.t); // while time stands still, the button is not replaced
+    heldClient = element.isConnected ? { element, x: event.clientX } : null;
+    heldClient?.element.setPointerCapture(event.pointerId);
+    dragged = false;
+  });
+  clients.addEventListener('pointermove', ({ clientX }) => {
+    if (!heldClient || (!dragged && Math.abs(clientX - heldClient.x) < SLACK)) return;
+    dragged = true;
+    heldClient.element.style.translate = `${clientX - heldClient.x}px`;
+  });
+  clients.addEventListener('pointerup', ({ clientX }) => {
+    if (heldClient && dragged) shiftClient(heldClient.element, Math.sign(clientX - heldClient.x));
+    heldClient = null;
+  });
+  clients.addEventListener('pointercancel', () => {
+    heldClient = null;
+    changed();
+  });
+  clients.addEventListener('click', (event) => dragged && event.detail && event.stopPropagation());
+}
+
 export function useHand() {
+  useClients();
   const things = part('things');
   things.addEventListener('pointerdown', take);
   things.addEventListener('pointermove', carry);

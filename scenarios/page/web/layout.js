@@ -11,6 +11,8 @@ import { range } from './words.js';
  * @property {boolean} wide whether there is room for long words
  * @property {number[]} edges the borders of the sides, at half of the height
  * @property {number} lines the number of lines that a row of servers takes
+ * @property {number} line the height of a line
+ * @property {number} pitch the least distance between two servers
  * @property {number} disc the diameter of a server
  * @property {number} arch the greatest height of an arc
  * @property {(row: number) => number} top the upper edge of a protocol's row
@@ -20,12 +22,12 @@ import { range } from './words.js';
 /** The heights of the parts of the stage, in rem, for one protocol and for two. */
 const HEIGHTS = {
   wide: [
-    { head: 5.4, arch: 3.7, disc: 4.8, label: 3.2, foot: 5.2 },
-    { head: 2.9, arch: 1.3, disc: 3.5, label: 2.6, foot: 4.6 },
+    { head: 4.9, arch: 3.3, disc: 4.6, label: 3.2, foot: 5.9 },
+    { head: 2.7, arch: 1.1, disc: 3.4, label: 2.6, foot: 5.4 },
   ],
   narrow: [
-    { head: 5, arch: 2, disc: 3.4, label: 4.4, foot: 8 },
-    { head: 4.8, arch: 1.2, disc: 3.4, label: 5.1, foot: 7 },
+    { head: 1.7, arch: 1.6, disc: 2.7, label: 2.7, foot: 5.2 },
+    { head: 2.1, arch: 0.8, disc: 2.6, label: 2.9, foot: 6.6 },
   ],
 };
 
@@ -38,7 +40,7 @@ const HEIGHTS = {
  */
 export function layOut(width, side, rows) {
   const unit = rem();
-  const wide = width > 40 * unit;
+  const wide = width > Math.max(40, 7.6 * side.length) * unit;
   const { head, arch, disc, label, foot } = HEIGHTS[wide ? 'wide' : 'narrow'][rows - 1];
   const groups = range(Math.max(...side) + 1).map((k) => range(side.length).filter((i) => side[i] === k));
   const widths = groups.map((group) => (width * (group.length + 1)) / (side.length + groups.length));
@@ -54,6 +56,8 @@ export function layOut(width, side, rows) {
     wide,
     edges,
     lines,
+    line,
+    pitch: Math.min(...widths.map((w, k) => (w - (wide ? 1.5 : 0.5) * unit) / columns[k])),
     top,
     height: top(rows) + foot * unit,
     disc: disc * unit,
@@ -78,6 +82,14 @@ export function layOut(width, side, rows) {
  */
 export function arcOf(layout, row, { from, to }) {
   const [[x0, y0], [x1, y1]] = [from, to].map((i) => layout.spot(i, row)).map(([x, y]) => [x, y - layout.disc / 2]);
+  if (layout.arch < 1.2 * rem() && y0 === y1) {
+    // Arcs this flat would blur, so they share one bar.
+    const y = y0 - layout.arch / 2;
+    return {
+      path: `M${x0} ${y0}V${y}H${x1}V${y1}`,
+      point: (/** @type {number} */ share) => [x0 + (x1 - x0) * share, y],
+    };
+  }
   const rise = layout.arch * Math.min(1.25, 0.2 + (1.6 * Math.abs(x1 - x0)) / layout.width);
   return {
     path: `M${x0} ${y0}C${x0} ${y0 - rise} ${x1} ${y1 - rise} ${x1} ${y1}`,

@@ -1,22 +1,24 @@
-// The teaching page: shows the first run, starts the engine, and draws each change.
+// The teaching page: shows the first step, starts the engine, and draws each change.
 
-import { openLink, writeAddress } from './address.js';
+import { followAddress, writeAddress } from './address.js';
 import { drawCard } from './card.js';
 import { drawChallenges } from './challenge.js';
-import { drawChapters } from './chapter.js';
+import { drawChapters, openFirstScreen } from './chapter.js';
 import { useCommands } from './commands.js';
-import { calm, part } from './dom.js';
+import { part } from './dom.js';
 import { startEngine } from './engine.js';
+import { findFocus } from './focus.js';
 import { useHand } from './hand.js';
 import { drawPanel } from './panels.js';
 import { drawSettings, useSettings } from './settings.js';
 import { drawStage } from './stage.js';
-import { FIRST_TIME, hooks, seek, view } from './state.js';
+import { hooks, view } from './state.js';
 import { writeAnswers } from './teacher.js';
 import { drawText } from './telling.js';
 import { drawTimeline } from './timeline.js';
 
 function draw() {
+  findFocus();
   drawSettings();
   drawPanel();
   drawStage();
@@ -28,22 +30,19 @@ function draw() {
   writeAddress();
 }
 
-/** An instant of the first run just before its cut. */
-const BEFORE_CUT = 2.149e9;
-
 const linked = location.hash;
 hooks.draw = draw;
 if (!linked) {
-  seek(calm.matches ? FIRST_TIME : BEFORE_CUT);
-  setTimeout(() => view.t === BEFORE_CUT && seek(FIRST_TIME), 900);
+  view.t = 0.9e9; // just before the first write, so that the reader sees it travel
+  openFirstScreen();
 }
 writeAnswers();
 try {
   hooks.run = (await startEngine()).run;
-  if (linked) openLink(linked);
+  if (linked) followAddress();
 } catch (error) {
   view.notice =
-    'This browser cannot run the servers, so you can only watch this run. That takes WebAssembly. Try another ' +
+    'This browser cannot run the servers, so you can only see the first step. That takes WebAssembly. Try another ' +
     `browser, or the text version: schism run raft/kv/update-delete. (${error})`;
   draw();
 }
@@ -51,7 +50,7 @@ useHand();
 useCommands();
 useSettings();
 addEventListener('resize', draw);
-addEventListener('hashchange', () => openLink(location.hash));
+addEventListener('hashchange', followAddress);
 addEventListener('error', (event) => {
   view.notice = `That did not work: ${event.error?.message ?? event.message}`;
   draw();

@@ -7,6 +7,7 @@ import { isDown } from './film.js';
 import { linkMenu } from './links.js';
 import { roleOf, timeLeft } from './servers.js';
 import { current } from './state.js';
+import { isTaught, plain } from './terms.js';
 import { serverName } from './words.js';
 
 /** @param {Film} film @param {number} i */
@@ -27,8 +28,8 @@ export function serverCard(film, i) {
       make(
         'li',
         {},
-        `${index}. ${text}`,
-        make('small', {}, `${stamp}, ${index <= server.commit ? 'committed' : 'pending'}`),
+        `${index}. ${plain(text)}`,
+        make('small', {}, plain(`${stamp}, ${index <= server.commit ? 'committed' : 'pending'}`)),
       ),
     );
   const clocks = [
@@ -40,13 +41,13 @@ export function serverCard(film, i) {
   const timed = film.name === 'Raft' && !isDown(server) && !server.paused && server.role !== 'leader';
   return [
     make('h2', {}, `${name}: ${roleOf(film, i)}`),
-    make('p', {}, facts.join(' ')),
+    make('p', {}, plain(facts.join(' '))),
     make('ul', { 'aria-label': 'The end of its log' }, ...log),
     make(
       'p',
       { class: 'buttons' },
       ...actions.map((action) => button('plain', action, 'fault', `${action.toLowerCase()} ${name}`)),
-      timed ? button('plain', 'Force timeout', 'timeout', name) : '',
+      timed && isTaught('election timeout') ? button('plain', 'Force timeout', 'timeout', name) : '',
     ),
     linkMenu(i),
     make(
@@ -65,7 +66,7 @@ export function messageCard(film, index) {
   const { kind, from, to, text, lost } = film.messages[index];
   return [
     make('h2', {}, kind),
-    make('p', {}, `From ${serverName(from)} to ${serverName(to)}: “${text}”`),
+    make('p', {}, `From ${serverName(from)} to ${serverName(to)}: “${plain(text)}”`),
     lost ? make('p', {}, 'This message will not arrive.') : button('plain', 'Drop it', 'drop'),
     !lost && film.name === 'ZAB'
       ? make('p', {}, 'ZAB runs over TCP, so dropping a message breaks its connection.')

@@ -5,7 +5,9 @@ import { catalog } from './catalog.js';
 import { button, table } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { STORES } from './film.js';
+import { markOf } from './focus.js';
 import { current, view } from './state.js';
+import { isTaught, plain } from './terms.js';
 import { range, serverName } from './words.js';
 
 /** @type {Map<string, () => Node[]>} */
@@ -32,7 +34,11 @@ function logGrid(film) {
   const servers = film.servers.map(current);
   const places = range(Math.max(4, ...servers.map(({ log }) => log.length))).slice(-GRID_COLUMNS);
   const leader = servers.filter(({ role }) => role === 'leader').sort((a, b) => b.reign - a.reign)[0];
-  const progress = view.messages && leader?.match && leader.next ? [leader.match, leader.next] : [];
+  const commits = isTaught('commit index') || view.chapter?.name === 'replication';
+  const progress =
+    commits && view.messages && places.length < GRID_COLUMNS && leader?.match && leader.next
+      ? [leader.match, leader.next]
+      : [];
   const rows = servers.map((server, i) => [
     make('b', {}, serverName(i)),
     ...places.map((k) => {
@@ -41,31 +47,39 @@ function logGrid(film) {
       const conflict = servers.some(
         (other) => k < Math.min(other.commit, server.commit) && other.log[k] !== server.log[k],
       );
-      const look = `entry ${k < server.commit ? 'committed' : ''} ${conflict ? 'conflict' : ''}`;
+      const mark = markOf(`log:${entry.short}`, `index:${k + 1}`, `entry:${entry.text}`);
+      const look = `entry ${k < server.commit ? 'committed' : ''} ${conflict ? 'conflict' : ''} ${mark}`;
       return make(
         'span',
-        { class: look, title: entry.text },
-        entry.short,
-        make('small', {}, entry.stamp.replace('t', 'term ')),
+        { class: look, 'data-value': entry.short, title: plain(entry.text) },
+        plain(entry.short),
+        make('small', {}, plain(entry.stamp.replace('t', ' term '))),
       );
     }),
-    String(server.commit),
+    ...(commits ? [String(server.commit)] : []),
     ...progress.map((indexes) => (server === leader ? '' : String(indexes[i]))),
   ]);
-  const heads = ['index', ...places.map((k) => String(k + 1)), 'commit', ...(progress.length ? ['match', 'next'] : [])];
+  const heads = [
+    'index',
+    ...places.map((k) => String(k + 1)),
+    ...(commits ? ['commit'] : []),
+    ...(progress.length ? ['match', 'next'] : []),
+  ];
   return table(view.films.length > 1 ? `The logs of ${film.name}` : 'The logs', heads, rows);
 }
 
-const logLegend = () => make('p', {}, 'Filled: this server knows that the entry is committed.');
+const logLegend = () => make('p', {}, 'Solid: committed, as far as this server knows. ≠: conflict.');
 
 /** Returns the data of the server that has applied the most, and the latest watch events. @param {Film} film */
 function dataOf(film) {
   const stores = film.stores.map(current);
   const i = stores.findLastIndex((store) => stores.every((other) => other.applied <= store.applied));
   const { rows, revision, compacted } = stores[i];
-  const name = `${STORES[film.name]} on ${serverName(i)}`;
+  const name = `${STORES[film.name]} on ${serverName(i)}${stores[i].copy === 'not applied yet' ? ' (rebuilding)' : ''}`;
   const events = film.beats.filter((beat) => beat.kind === 'watch' && beat.at <= view.t).slice(-3);
   const indented = (/** @type {string} */ path) => `${'\u2003'.repeat(path.split('/').length - 2)}└\u00a0${path}`;
+  const keyOf = (/** @type {{version: string, key: string}} */ row, /** @type {string} */ text) =>
+    make('span', { class: markOf(`row:${row.version}`, `row:${row.key}`) }, text);
   const content = (/** @type {{value: string, note: string}} */ row) =>
     make('span', {}, row.value, ' ', make('em', {}, row.note));
   return [
@@ -73,12 +87,12 @@ function dataOf(film) {
       ? table(
           `${name}, at revision ${revision}${compacted ? `, compacted to ${compacted}` : ''}`,
           ['revision', 'key', 'value'],
-          rows.map((row) => [row.version, row.key, content(row)]),
+          rows.map((row) => [row.version, keyOf(row, row.key), content(row)]),
         )
       : table(
           `${name}: the tree below /`,
           ['znode', 'value', 'zxid'],
-          rows.map((row) => [indented(row.key), content(row), row.version]),
+          rows.map((row) => [keyOf(row, indented(row.key)), content(row), row.version]),
         ),
     ...events.map((beat) => make('p', {}, beat.text)),
   ];

@@ -6,7 +6,7 @@ import { SECOND } from './words.js';
 
 export const player = { playing: false, gliding: false, speed: 1 };
 
-/** The duration of a glide, in seconds. */
+/** The duration of a glide from one event to the next, in seconds. */
 const GLIDE = 1.8;
 
 let frame = 0;
@@ -46,7 +46,7 @@ function pace() {
   return (busy ? 0.02 : 0.2) * SECOND;
 }
 
-const timeToRead = () => 0.8 + sentenceNow().text.length * 0.025;
+const timeToRead = () => Math.min(2.5, 0.5 + sentenceNow().text.length * 0.02);
 
 /** Lets time run, after a rest of some seconds. */
 function play(rest = 0) {
@@ -67,7 +67,7 @@ function play(rest = 0) {
 /** Continues after an action. In a chapter or a challenge, and among messages, time waits for the reader. */
 export function playOn() {
   if (isGuided() || view.messages) goTo(view.t);
-  else play(timeToRead());
+  else play(0.5);
 }
 
 /** Plays or pauses. At the end it plays from the beginning. */
@@ -83,17 +83,21 @@ export function goTo(t) {
   seek(t);
 }
 
-/** Runs to an instant, and slows down towards it. @param {number} goal */
+/** Runs to an instant. It slows down at each new leader and each commit on the way. @param {number} goal */
 export function glideTo(goal) {
-  const distance = goal - view.t;
-  if (calm.matches || distance <= 0) return goTo(goal);
-  let left = 1;
+  if (calm.matches || goal <= view.t) return goTo(goal);
+  const passing = story().filter(({ at, kind }) => view.t < at && at < goal && ['lead', 'commit'].includes(kind));
+  const stops = [view.t, ...new Set(passing.map(({ at }) => at)), goal];
+  let legs = 0;
   halt();
   player.gliding = true;
   animate((passed) => {
-    left -= passed / GLIDE;
-    if (left > 0) seek(goal - distance * left ** 3);
-    else goTo(goal);
+    legs += (passed * player.speed) / GLIDE;
+    const [from, to] = stops.slice(Math.floor(legs));
+    if (to === undefined) return goTo(goal);
+    // A leg begins with a rest on the event that has just happened.
+    const share = legs < 1 ? legs : Math.max(0, 2 * (legs % 1) - 1);
+    seek(to - (to - from) * (1 - share) ** 3);
   });
   changed();
 }

@@ -6,6 +6,7 @@ import { make } from './dom.js';
 import { freshValue, withoutLaterWork } from './experiment.js';
 import { opsOf } from './film.js';
 import { current, view } from './state.js';
+import { plain } from './terms.js';
 import { clientName } from './words.js';
 
 /** Returns the label and the operation of each choice. @param {Film} film */
@@ -53,7 +54,9 @@ export function clientCard(film, client) {
     make(
       'p',
       { class: 'choices' },
-      ...choicesOf(film).map(([label, op]) => button('link', label, 'ask', `${free} ${op}`)),
+      ...choicesOf(film)
+        .filter(([label]) => plain(label))
+        .map(([label, op]) => button('link', label, 'ask', `${free} ${op}`)),
     ),
   ];
 }

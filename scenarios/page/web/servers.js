@@ -2,18 +2,22 @@
 
 /** @import {Film} from './film.js' */
 /** @import {Layout} from './layout.js' */
-import { keyed, make, refill } from './dom.js';
+import { rem } from './controls.js';
+import { keyed, make, part, refill } from './dom.js';
 import { isDown } from './film.js';
+import { isPredicting, markOf } from './focus.js';
 import { current, view } from './state.js';
-import { sidesNow } from './verdicts.js';
+import { plain } from './terms.js';
+import { lookOf, sidesNow } from './verdicts.js';
 import { serverName } from './words.js';
 
 /** Returns the role of a server in words. @param {Film} film @param {number} i */
 export function roleOf(film, i) {
   const { role, paused, vote, votes = [], reign } = current(film.servers[i]);
   if (paused) return 'paused';
-  if (role === 'leader') return current(film.network).leaders.includes(i) ? 'leader' : 'believes it leads';
-  if (!view.messages) return role === 'pre-candidate' || role === 'looking' ? 'seeks a leader' : role;
+  if (role === 'leader')
+    return isPredicting() || current(film.network).leaders.includes(i) ? 'leader' : 'believes it leads';
+  if (!view.messages) return role === 'pre-candidate' || role === 'looking' ? 'seeks a leader' : plain(role);
   if (role === 'candidate') return `candidate, ${votes.length} ${votes.length === 1 ? 'vote' : 'votes'}`;
   if (role === 'looking') return `looking, votes ${serverName(vote)}`;
   const chosen = vote >= 0 && current(film.servers[vote]);
@@ -45,15 +49,30 @@ export function drawServers(layout, film, row) {
     element.classList.toggle('believes', role === 'believes it leads');
     element.classList.toggle('candidate', server.role === 'candidate');
     element.classList.toggle('down', isDown(server) || role === 'paused');
-    element.classList.toggle(
-      'lit',
-      sides.some((side) => side.live && side.members.includes(i)),
-    );
+    const side = sides.find(({ members }) => members.includes(i));
+    element.classList.toggle('lit', Boolean(side && lookOf(side) === 'live'));
     refill(
       element,
       `${serverName(i)} `,
-      make('small', {}, `${film.reign} ${server.reign} `),
-      make('span', { class: 'label' }, make('b', {}, data), ` ${role}`),
+      make('small', {}, plain(` ${film.reign} ${server.reign}`).trim(), ' '),
+      make('span', { class: 'label' }, make('b', {}, layout.wide ? data : data.replace(/.* = |last /, '')), ` ${role}`),
     );
   });
+}
+
+/** Draws a frame behind each server that the text is about. @param {Layout} layout */
+export function drawFrames(layout) {
+  const unit = rem();
+  const half = Math.min(layout.wide ? 4.5 * unit : Infinity, layout.pitch / 2 - 2);
+  const frames = view.films.flatMap((film, row) =>
+    film.servers.flatMap((_, i) => {
+      if (view.held || !markOf(serverName(i), roleOf(film, i))) return [];
+      const [x, y] = layout.spot(i, row);
+      const margin = (view.films.length > 1 ? 0.2 : 0.6) * unit;
+      const [top, height] = [y - layout.disc / 2 - margin, layout.line - layout.arch + margin];
+      const lit = keyed(`cardserver ${row} ${i}`)?.classList.contains('lit');
+      return make('rect', { class: lit && 'live', x: x - half, y: top, width: 2 * half, height, rx: 10 });
+    }),
+  );
+  refill(part('frames'), ...frames);
 }

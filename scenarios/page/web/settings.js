@@ -8,6 +8,7 @@ import { firstExperiment, halves, thirds } from './experiment.js';
 import { regroupTo } from './hand.js';
 import { goTo, halt } from './player.js';
 import { FIRST_TIME, branch, changed, isGuided, show, sideOfEach, startOver, view } from './state.js';
+import { isTaught } from './terms.js';
 import { COUNT, SECOND, range } from './words.js';
 
 /**
@@ -39,6 +40,9 @@ export function drawSettings() {
   document.body.dataset.mode = view.chapter ? 'chapter' : challenge ? 'challenge' : 'free';
   part('protocol').hidden = part('start').hidden = part('probing').hidden = isGuided();
   part('leave').hidden = !isGuided();
+  for (const [id, term] of Object.entries({ messages: 'heartbeats', logs: 'log', data: 'revision' })) {
+    part(id).parentElement?.toggleAttribute('hidden', !isTaught(term));
+  }
   field(protocol).checked = true;
   field('messages').checked = view.messages;
   field('probes').checked = view.probes;

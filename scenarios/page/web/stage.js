@@ -1,13 +1,14 @@
 // The stage: the picture of the cluster at one instant.
 
 import { drawClients } from './clients.js';
-import { button } from './controls.js';
+import { button, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { LEAN, slideGround } from './ground.js';
 import { layOut } from './layout.js';
-import { drawServers } from './servers.js';
+import { drawRequests } from './requests.js';
+import { drawFrames, drawServers } from './servers.js';
 import { current, isGuided, sideOfEach, systemName, view } from './state.js';
-import { drawVerdicts, sidesNow } from './verdicts.js';
+import { drawVerdicts, lookOf, sidesNow } from './verdicts.js';
 import { drawWires } from './wires.js';
 
 export const layoutNow = () => layOut(part('stage').clientWidth, sideOfEach(), view.films.length);
@@ -37,7 +38,7 @@ export function drawStage() {
   if (stage.hidden) return;
   const layout = layoutNow();
   const { width, height, edges } = layout;
-  const live = sidesNow().map((side) => side.live);
+  const looks = sidesNow().map(lookOf);
   const both = view.films.length > 1;
   stage.classList.toggle('both', both);
   stage.classList.toggle('narrow', !layout.wide);
@@ -45,14 +46,16 @@ export function drawStage() {
   stage.style.height = `${height}px`;
   part('page').style.setProperty('--stage', `${height}px`);
   stage.style.setProperty('--disc', `${layout.disc}px`);
-  slideGround(layout, live);
+  slideGround(layout, looks);
   drawVerdicts(layout);
   drawClients(layout);
   furnish();
   view.films.forEach((film, row) => drawServers(layout, film, row));
+  drawFrames(layout);
+  drawRequests(layout);
   drawWires(layout);
   const names = view.films.map((film, row) => {
-    const label = make('div', { class: `row ${live[0] ? 'live' : ''}` }, systemName(film));
+    const label = make('div', { class: `row ${looks[0]}` }, systemName(film));
     label.style.top = `${layout.top(row)}px`;
     return label;
   });
@@ -60,7 +63,7 @@ export function drawStage() {
   const heal = part('heal');
   heal.textContent = isCut() ? 'heal' : 'cut';
   heal.hidden = view.experiment.servers < 2 || (!isCut() && Boolean(view.experiment.challenge));
-  heal.style.left = `${live.length > 1 ? edges[live.length - 1] - height * LEAN : width / 2}px`;
-  part('hint').hidden = view.moved || isGuided() || both || view.messages || live.length !== 2;
+  heal.style.left = `${looks.length > 1 ? edges[looks.length - 1] - height * LEAN : width - 2.4 * rem()}px`;
+  part('hint').hidden = view.moved || isGuided() || both || view.messages || looks.length !== 2;
   Object.assign(part('hint').style, { left: `${edges[1]}px`, top: `${layout.top(0)}px` });
 }

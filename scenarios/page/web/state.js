@@ -13,11 +13,11 @@ import { STORES, valueAt } from './film.js';
  * @typedef {{experiment: Experiment, t: number}} Branch
  */
 
-/** The instant of the first screen: one write is committed, and one waits. */
+/** The instant at which free play begins: one write is committed, and one waits. */
 export const FIRST_TIME = 3.3e9;
 
 export const view = {
-  experiment: catalog.opening,
+  experiment: catalog.chapters[0].steps[0].run,
   /** One film for each protocol shown. */
   films: [catalog.film],
   t: FIRST_TIME,
@@ -36,6 +36,8 @@ export const view = {
   after: /** @type {Branch[]} */ ([]),
   chapter: /** @type {?Chapter} */ (null),
   step: 0,
+  /** The chapter and the step at which "Learn" continues. */
+  place: `${catalog.chapters[0].name} 0`,
   /** The reader's prediction in a chapter or a challenge, -1 for none. */
   guess: -1,
   grade: /** @type {?Grade} */ (null),
@@ -87,7 +89,7 @@ export function story() {
     .flatMap(({ beats, name }) =>
       beats.map((beat) => ({ ...beat, label: both && beat.kind !== 'fault' ? `${name}: ` : '' })),
     )
-    .filter((beat) => view.messages || beat.kind !== 'detail')
+    .filter((beat) => view.messages || (beat.kind !== 'detail' && beat.kind !== 'campaign'))
     .sort((a, b) => a.at - b.at);
 }
 
@@ -95,8 +97,9 @@ export function story() {
 export function sentenceNow() {
   const past = story().filter((beat) => beat.at <= view.t);
   const { at } = past[past.length - 1];
-  const texts = past.filter((beat) => beat.at === at).map((beat) => beat.label + beat.text);
-  return { at, text: [...new Set(texts)].join(' ') };
+  const beats = past.filter((beat) => beat.at === at);
+  const text = [...new Set(beats.map((beat) => beat.label + beat.text))].join(' ');
+  return { at, text, texts: beats.map((beat) => beat.text) };
 }
 
 /**

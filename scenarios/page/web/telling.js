@@ -1,18 +1,25 @@
 // The text below the stage, the buttons beside it, and the verdict.
 
+import { catalog } from './catalog.js';
 import { challengeNamed, challengeSpeech } from './challenge.js';
 import { stepSpeech, withSteps } from './chapter.js';
 import { button, labelled, prose } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { exerciseSpeech } from './exercise.js';
+import { isOnStep, isPredicting } from './focus.js';
 import { player } from './player.js';
-import { current, isExercise, isGuided, sentenceNow, view } from './state.js';
+import { FIRST_TIME, current, isExercise, isGuided, sentenceNow, view } from './state.js';
+import { plain } from './terms.js';
 import { seconds } from './words.js';
 
 /**
  * The contribution of a chapter or a challenge. Without a text, the sentence of the run is shown.
  * @typedef {{title?: string, text?: string, more?: Node[], buttons?: Node[]}} Speech
  */
+
+const INVITATION =
+  'Five servers kept a record, color = blue, until the network was cut. The three have since deleted it, and the ' +
+  'two cannot update it. Drag a server, or click a server or a client.';
 
 const ICONS = {
   back: 'M3 2h2v12H3zM14 2v12L6 8z',
@@ -29,23 +36,28 @@ function speechNow() {
   const { chapter } = view;
   if (chapter) return withSteps(chapter, isExercise() ? exerciseSpeech(chapter) : stepSpeech(chapter));
   const challenge = challengeNamed();
-  return challenge ? challengeSpeech(challenge) : {};
+  if (challenge) return challengeSpeech(challenge);
+  return view.experiment === catalog.opening && view.t === FIRST_TIME ? { title: 'Free play', text: INVITATION } : {};
 }
 
 export function drawText() {
   const speech = speechNow();
   const sentence = sentenceNow();
   const time = `Now ${seconds(view.t)}${sentence.at < view.t ? `, last event at ${seconds(sentence.at)}` : ''}`;
+  const passing = `${plain(sentence.text).split(/[.:]/)[0]} …`;
   part('notice').hidden = !view.notice;
   refill(part('notice'), view.notice);
-  refill(part('when'), [speech.title, !speech.text && time].filter(Boolean).join(' · '));
+  refill(
+    part('when'),
+    [speech.title, speech.text ? isOnStep() && player.gliding && passing : time].filter(Boolean).join(' · '),
+  );
   refill(
     part('history'),
     view.before.length ? button('link', 'Undo', 'undo') : '',
     ' ',
     view.after.length ? button('link', 'Redo', 'redo') : '',
   );
-  refill(part('say'), ...prose(speech.text || sentence.text));
+  refill(part('say'), ...prose(speech.text || plain(sentence.text)));
   refill(part('more'), ...(speech.more ?? []));
   refill(part('guide'), ...(speech.buttons ?? []));
   const play = button(isGuided() ? 'plain' : 'plain main', icon(player.playing ? 'pause' : 'play'), 'play');
@@ -65,7 +77,8 @@ function drawChecks() {
   const worst = verdicts.find((v) => v.broken) ?? verdicts.find((v) => !v.title.startsWith('✓'));
   const { broken, title, text } = worst ?? verdicts.find((v) => v.text.includes('stale')) ?? verdicts[0];
   part('verdict').classList.toggle('broken', broken);
-  refill(part('verdict'), make('b', {}, title), ` ${text}`);
+  const routine = view.chapter && !broken && !text.includes('stale');
+  refill(part('verdict'), ...(isPredicting() ? [] : [make('b', {}, plain(title)), routine ? '' : ` ${plain(text)}`]));
   const items = view.films.flatMap((film) =>
     film.checks.map((check) => {
       const failed = check.broken <= view.t;

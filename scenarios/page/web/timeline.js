@@ -5,15 +5,16 @@ import { field, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf, valueAt } from './film.js';
 import { isGuided, sentenceNow, view } from './state.js';
+import { plain } from './terms.js';
 import { SECOND, clientName, seconds, serverName } from './words.js';
 
 // All lengths are in sixteenths of a rem.
 const STRAND_GAP = 3;
-const LETTER = 8;
+const LETTER = 8.4;
 const ROW = 18;
 
 /** The films, the width and the last instant of the current drawing. */
-let plotted = { films: /** @type {Film[]} */ ([]), width: 0, until: 0 };
+let plotted = { films: /** @type {Film[]} */ ([]), width: 0, until: 0, place: '' };
 
 /** @param {number} t */
 const xOf = (t) => (Math.min(t, plotted.until) / view.films[0].end) * plotted.width;
@@ -22,13 +23,18 @@ export function drawTimeline() {
   const width = (part('time').clientWidth * 16) / rem();
   const { end } = view.films[0];
   const until = isGuided() ? view.t : end; // the future would spoil a prediction
-  if (plotted.until !== until || plotted.films !== view.films || plotted.width !== width) {
-    plotted = { films: view.films, width, until };
+  if (
+    plotted.until !== until ||
+    plotted.place !== view.place ||
+    plotted.films !== view.films ||
+    plotted.width !== width
+  ) {
+    plotted = { films: view.films, width, until, place: view.place };
     plot();
   }
   part('time').style.setProperty('--now', `${(100 * view.t) / end}%`);
   Object.assign(field('scrubber'), { max: end / SECOND, value: view.t / SECOND });
-  part('scrubber').setAttribute('aria-valuetext', `${seconds(view.t)}. ${sentenceNow().text}`);
+  part('scrubber').setAttribute('aria-valuetext', `${seconds(view.t)}. ${plain(sentenceNow().text)}`);
 }
 
 function plot() {
@@ -49,18 +55,22 @@ function plot() {
   );
 }
 
-/** Returns the labels of the faults that have room. @param {Film} film */
+/** Returns the labels of the faults. Those that would touch become one. @param {Film} film */
 function faultMarks(film) {
-  let free = 0;
-  const marked = Map.groupBy(
-    film.beats.filter((beat) => beat.mark),
-    (beat) => beat.at,
-  );
-  return [...marked].flatMap(([at, beats]) => {
-    const mark = [...new Set(beats.map((beat) => beat.mark))].join(', ');
-    if (at > plotted.until || xOf(at) < free || xOf(at) + mark.length * LETTER > plotted.width) return [];
-    free = xOf(at) + (mark.length + 1) * LETTER;
-    return [make('text', { x: xOf(at), y: 13 }, mark)];
+  /** @type {{x: number, marks: Set<string>}[]} */
+  const labels = [];
+  // "n1 crashes, n2 crashes" becomes "n1, n2 crash".
+  const textOf = (/** @type {Set<string>} */ marks) =>
+    [...marks].join(', ').replace(/(?:n\d crashes, )+n\d crashes/g, (all) => `${all.replaceAll(' crashes', '')} crash`);
+  for (const { at, mark } of film.beats) {
+    if (!mark || at > plotted.until) continue;
+    const last = labels.at(-1);
+    if (last && xOf(at) < last.x + (textOf(last.marks).length + 1) * LETTER) last.marks.add(mark);
+    else labels.push({ x: xOf(at), marks: new Set([mark]) });
+  }
+  return labels.map(({ x, marks }) => {
+    const [text, room] = [textOf(marks), Math.floor((plotted.width - x) / LETTER)];
+    return make('text', { x, y: 12 }, text.length > room ? `${text.slice(0, Math.max(0, room - 1))}…` : text);
   });
 }
 
@@ -93,7 +103,8 @@ function ribbonOf(film, top, height) {
     .flatMap(({ from, to, offset, size, look, label }) => {
       const [y, high, long] = [top + offset * unit, size * unit - STRAND_GAP, Math.max(0, xOf(to) - xOf(from) - 2)];
       const x = xOf(from) + (height / 2 - offset * unit) * 0.2;
-      const text = [label, label.split(' ')[0]].find((words) => high > 12 && words.length * LETTER + 8 < long) ?? '';
+      const text =
+        [plain(label), label.split(' ')[0]].find((words) => high > 12 && words.length * LETTER + 8 < long) ?? '';
       return [
         make('path', { class: `span ${look}`, d: `M${x} ${y}h${long}l${-high * 0.2} ${high}h${-long}z` }),
         make('text', { class: look, x: xOf(from) + 8, y: y + high / 2 + 5 }, text),
@@ -107,8 +118,10 @@ function opBars(film, client, y) {
     const [from, to] = [xOf(op.call), Math.max(xOf(op.call) + 3, xOf(op.return))];
     const { state } = valueAt(op.badge, plotted.until);
     const word = op.text.split(' = ')[1] ?? op.text.split(' ')[0];
-    const room = (ops[i + 1] ? xOf(ops[i + 1].call) : plotted.width) - to - 8;
-    const text = [`${op.text} ${state}`, `${word} ${state}`, word].find((words) => words.length * LETTER < room);
+    const room = (ops[i + 1] ? xOf(ops[i + 1].call) : plotted.width) - to - 20;
+    const text = [...(view.chapter ? [] : [`${op.text} ${state}`]), `${word} ${plain(state)}`, word].find(
+      (words) => words.length * LETTER < room,
+    );
     return [
       make('path', { class: to - from < 20 ? 'op brief' : 'op', d: `M${from} ${y + 8}H${to}` }),
       make('text', { x: to + 6, y: y + 13 }, text ?? ''),

@@ -4,7 +4,9 @@
 /** @import {Layout} from './layout.js' */
 import { rem } from './controls.js';
 import { make, part, refill } from './dom.js';
+import { isPredicting } from './focus.js';
 import { current, view } from './state.js';
+import { isTaught } from './terms.js';
 import { range } from './words.js';
 
 /** Returns the sides. While a server is dragged, they are a preview. @returns {Side[]} */
@@ -24,18 +26,24 @@ export function sidesNow() {
   });
 }
 
+/** Returns the class of the ground of a side. During a prediction, all sides look alike. @param {Side} side */
+export const lookOf = ({ live, status }) =>
+  isPredicting() ? 'open' : !live ? '' : status === 'can commit' ? 'live' : 'open';
+
 /** @param {Layout} layout */
 export function drawVerdicts({ edges }) {
   const { servers, quorum } = view.films[0];
-  const rule = 2 * quorum > servers.length ? `quorum: ${quorum}` : `no quorum rule: ${quorum} will do`;
-  const headings = sidesNow().map(({ reach, live, status }, k) => {
+  const rule = isTaught('quorum') && 2 * quorum > servers.length ? `quorum: ${quorum}` : `${quorum} are enough`;
+  const headings = sidesNow().map((side, k, sides) => {
+    const { reach, status } = side;
+    const routine = view.chapter && sides.length === 1 && reach === servers.length && status === 'can commit';
     const pips = servers.map((_, i) =>
       make('i', { class: `${i < reach ? 'on' : ''} ${i === quorum - 1 ? 'need' : ''}` }),
     );
     const heading = make(
       'div',
-      { class: `verdict ${live ? 'live' : ''}`, 'data-side': k },
-      make('b', {}, `${reach} of ${servers.length}: `, make('span', {}, status)),
+      { class: `verdict ${lookOf(side)} ${routine ? 'routine' : ''}`, 'data-side': k },
+      make('b', {}, `${reach} of ${servers.length}`, ...(isPredicting() ? [] : [': ', make('span', {}, status)])),
       make('span', { class: 'pips' }, make('span', {}, ...pips), rule),
     );
     const width = edges[k + 1] - edges[k];

@@ -4,9 +4,11 @@
 /** @import {Layout} from './layout.js' */
 import { button, labelled, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
+import { markOf } from './focus.js';
 import { arcOf } from './layout.js';
 import { TROUBLES } from './links.js';
 import { current, view } from './state.js';
+import { lookOf } from './verdicts.js';
 import { serverName } from './words.js';
 
 /** @param {Layout} layout */
@@ -21,18 +23,23 @@ const troubleOf = ({ links }, from, to) => links.find((link) => link.from === fr
 /** @param {Layout} layout @param {Film} film @param {number} row */
 function wiresOf(layout, film, row) {
   const network = current(film.network);
-  return network.sides.map(({ members, leader, live }) => {
+  return network.sides.map((side) => {
+    const { members, leader } = side;
     const followers = members.filter((i) => leader >= 0 && i !== leader && current(film.servers[i]).follows === leader);
     const impaired = network.links.filter(({ from, to }) => members.includes(from) && members.includes(to));
+    /** The places of the labels. One that would cover another is left out. @type {number[][]} */
+    const labels = [];
     return make(
       'g',
-      { class: live ? 'live' : '' },
+      { class: lookOf(side) },
       ...followers
         .filter((to) => !troubleOf(network, leader, to))
         .map((to) => make('path', { d: arcOf(layout, row, { from: leader, to }).path })),
       ...impaired.map((link) => make('path', { class: 'trouble', d: arcOf(layout, row, link).path })),
-      ...impaired.map((link) => {
+      ...impaired.flatMap((link) => {
         const [x, y] = arcOf(layout, row, link).point(0.45);
+        if (labels.some(([a, b]) => Math.abs(a - x) < 4 * rem() && Math.abs(b - y) < rem())) return [];
+        labels.push([x, y]);
         const { mark } = TROUBLES[link.trouble];
         return make('text', { x, y }, link.from < link.to ? `${mark} →` : `← ${mark}`);
       }),
@@ -58,7 +65,8 @@ function mailOf(layout, film, row) {
     const spot = arc.point(Math.min(m.lost ? 0.5 : 1, (view.t - m.sent) / (m.end - m.sent)));
     while (taken.some(([x, y]) => Math.hypot(x - spot[0], y - spot[1]) < size)) spot[0] += Math.sign(m.to - m.from);
     taken.push(spot);
-    const element = button(`message ${m.lost ? 'lost' : ''}`, m.sign, 'card', `message ${row} ${index}`);
+    const mark = markOf(`message:${m.sign}`, `sent:${serverName(m.from)}`);
+    const element = button(`message ${m.lost ? 'lost' : ''} ${mark}`, m.sign, 'card', `message ${row} ${index}`);
     element.style.transform = `translate(${spot[0]}px,${spot[1]}px)`;
     return [
       make('svg', { 'aria-hidden': 'true' }, make('path', { d: arc.path })),

@@ -41,7 +41,12 @@ type Film struct {
 	Ops      []*Op     `json:"ops"`
 	Messages []Message `json:"messages"`
 	Beats    []Beat    `json:"beats"`
-	Checks   []Check   `json:"checks"`
+	// Exchanges lists the messages from and to clients, and Holdings their locks and leases.
+	Exchanges []Exchange `json:"exchanges"`
+	Holdings  []Holding  `json:"holdings"`
+	// Token is the highest fencing token that the storage has accepted, "" for none.
+	Token  Track[string] `json:"token"`
+	Checks []Check       `json:"checks"`
 }
 
 // Track is a value over time, as the list of its changes.
@@ -201,6 +206,8 @@ type Entry struct {
 	committedIn sim.Reign
 	// news is the sentence for the commit of an entry that the leader made by itself.
 	news string
+	// ends is the name of the client whose session or lease the entry ends.
+	ends string
 }
 
 // Op is a line of work that a client has begun.
@@ -250,6 +257,27 @@ type Message struct {
 	Kind string `json:"kind"`
 	Sign string `json:"sign"`
 	Text string `json:"text"`
+}
+
+// Exchange is a message between a client and a server. Server is None for the storage.
+type Exchange struct {
+	Client int      `json:"client"`
+	Server int      `json:"server"`
+	Sent   sim.Time `json:"sent"`
+	End    sim.Time `json:"end"`
+	Lost   bool     `json:"lost,omitempty"`
+	// Kind is "request", or from the server "reply", "error" or "event".
+	Kind string `json:"kind"`
+}
+
+// Holding is a "lock" or a "lease" that a client has from From until Until. A client that has lost its lock believes
+// that it holds it until Noticed.
+type Holding struct {
+	Client  int      `json:"client"`
+	Kind    string   `json:"kind"`
+	From    sim.Time `json:"from"`
+	Until   sim.Time `json:"until"`
+	Noticed sim.Time `json:"noticed"`
 }
 
 // Beat is a sentence about an event.

@@ -20,9 +20,9 @@ const (
 	signOther     = "·"
 )
 
-// message records a message between servers that has arrived or was lost.
+// message records a message that has arrived or was lost.
 func (r *recorder) message(t *sim.Record, from, to sim.NodeID, body sim.Message) {
-	if from.IsClient() || to.IsClient() || from == to || from == 0 || to == 0 || body == nil {
+	if from == to || from == 0 || to == 0 || body == nil {
 		return
 	}
 	m := Message{From: index(from), To: index(to), Sent: r.now, End: r.now, Lost: t.Lost != "", Kind: body.Kind()}
@@ -31,6 +31,10 @@ func (r *recorder) message(t *sim.Record, from, to sim.NodeID, body sim.Message)
 	}
 	if m.Lost {
 		m.End = m.Sent.Add(cluster.Latency)
+	}
+	if from.IsClient() || to.IsClient() {
+		r.exchange(m, body)
+		return
 	}
 	m.Sign, m.Text = meaning(body)
 	r.Messages = append(r.Messages, m)

@@ -56,6 +56,7 @@ func (r *recorder) raftEntry(raw *raft.Entry) *Entry {
 		e.Text, e.Short = "grant a lease", "lease"
 	case kvapi.LeaseRevoke:
 		e.Text, e.Short = "revoke a lease", "revoke"
+		e.ends = sim.Client(int(op.Lease % 16)).String() // the last hex digit of its ID; see cluster.Line.Requests
 		e.news = "A lease was not renewed and has expired. The leader commits its revocation, which deletes its keys."
 	default:
 		e.Text, e.Short = "open a session", "session"

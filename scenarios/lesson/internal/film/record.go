@@ -61,6 +61,7 @@ func Of(c *cluster.Cluster) (*Film, error) {
 	r.narrateNetwork()
 	for _, op := range r.Ops {
 		r.narrateOp(op)
+		r.hold(op)
 	}
 	r.dateResults()
 	r.judge(result.History)
@@ -71,7 +72,8 @@ func Of(c *cluster.Cluster) (*Film, error) {
 // blank returns the film of a cluster before its first event.
 func blank(c *cluster.Cluster) *Film {
 	f := &Film{Name: "Raft", Reign: "term", Quorum: c.Quorum, End: sim.Time(c.Length), Key: "x",
-		Entries: []*Entry{}, Ops: []*Op{}, Messages: []Message{}}
+		Entries: []*Entry{}, Ops: []*Op{}, Messages: []Message{}, Exchanges: []Exchange{},
+		Holdings: []Holding{}, Token: Track[string]{{}}}
 	if c.ZAB {
 		f.Name, f.Reign = "ZAB", "epoch"
 	}
@@ -115,6 +117,7 @@ func (r *recorder) Trace(t *sim.Record) {
 			r.server(i, t)
 		}
 	case t.Node.IsClient():
+		r.message(t, t.Event.From, t.Node, t.Event.Msg)
 		r.client(t)
 		return
 	default:

@@ -69,6 +69,7 @@ func (r *recorder) zabEntry(raw *zab.Txn) *Entry {
 		e.Text, e.Short = "open a session", "session"
 	case zkapi.CloseSessionTxn:
 		if e.Text, e.Short = "close a session", "close"; client != "" {
+			e.ends = client
 			e.news = fmt.Sprintf("The session of %s has expired. The leader commits its end, which deletes any "+
 				"ephemeral znodes of that session.", client)
 		}
