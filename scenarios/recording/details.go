@@ -84,9 +84,11 @@ func (d *detailer) Trace(t *sim.Record) {
 		d.setGap(t.Node, "down", t.Seq)
 	case sim.Faulted:
 		for _, touch := range t.Touched {
-			if n := touch.From; d.view.Paused(n) {
+			switch n := touch.From; {
+			case !d.hasView():
+			case d.view.Paused(n):
 				d.setGap(n, "paused", t.Seq)
-			} else if d.view.Up(n) {
+			case d.view.Up(n):
 				d.setGap(n, "", t.Seq)
 			}
 		}

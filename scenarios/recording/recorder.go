@@ -73,6 +73,10 @@ func (r *recorder) Observe(v sim.View, _ *sim.StepInfo) error {
 	return nil
 }
 
+// hasView reports whether r has observed the run. If the first event is a violation, it never does: the world traces
+// that event, and the run ends. The recording then has the event, and the nodes in their initial states.
+func (r *recorder) hasView() bool { return r.view != sim.View{} }
+
 // Trace implements [sim.Tracer].
 func (r *recorder) Trace(t *sim.Record) {
 	if t.Lost != "" {
@@ -85,7 +89,6 @@ func (r *recorder) Trace(t *sim.Record) {
 	switch {
 	case t.Action != nil:
 		what = t.Action.String()
-		r.cuts(t)
 	case t.Event.Msg != nil:
 		what = t.Event.Msg.Kind() + " " + t.Event.Msg.String()
 	default:
@@ -94,7 +97,12 @@ func (r *recorder) Trace(t *sim.Record) {
 	e.At, e.Node = append(e.At, t.At), append(e.Node, r.number(t.Node))
 	e.Kind, e.What = append(e.Kind, r.word(kind)), append(e.What, r.word(what))
 	e.From, e.Cause = append(e.From, r.number(t.Event.From)), append(e.Cause, t.SentBy)
-	if t.Action == nil && t.Node != 0 && !t.Node.IsClient() {
+	switch {
+	case !r.hasView():
+		return
+	case t.Action != nil:
+		r.cuts(t)
+	case t.Node != 0 && !t.Node.IsClient():
 		r.server(t.Node, t.Seq)
 		return
 	}
