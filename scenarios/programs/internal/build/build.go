@@ -11,17 +11,24 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
 
 // Source names a main package as the go command would in the directory Dir. Tags are separated by commas.
-type Source struct{ Package, Dir, Tags string }
+type Source struct {
+	Package, Dir, Tags string
+	// Test selects the test binary of the package, which then need not be a main package.
+	Test bool
+}
 
 // Binary is a program that was built with the overlay.
 type Binary struct {
 	// File never changes its content. Name is the name of the command, and Hash identifies the content.
 	File, Name, Hash string
+	// Dir is the directory of the package.
+	Dir string
 	// Version is the version that the source has named after an @, or "".
 	Version string
 	// Release and Arch are those of the toolchain: "go1.26.8", "amd64".
@@ -58,6 +65,7 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 		return nil, t.blameCgo(s, err)
 	}
 	main := packages[len(packages)-1]
+	b.Dir = main.Dir
 	b.Name = path.Base(regexp.MustCompile(`/v\d+$`).ReplaceAllString(main.ImportPath, ""))
 	work, err := os.MkdirTemp(cache, "build-")
 	if err != nil {
@@ -71,11 +79,11 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 	// The go command does not link again if its output is up to date, and replaces the file if it is not. So each build
 	// starts from a hard link to the latest one, and concurrent builds need no lock.
 	file := filepath.Join(work, "program")
-	latest := filepath.Join(cache, "latest-"+hash(fmt.Append(nil, main.Dir, b.Version, s.Tags, b.Release, b.Arch)))
+	latest := filepath.Join(cache, "latest-"+hash(fmt.Append(nil, main.Dir, b.Version, s.Tags, s.Test, b.Release,
+		b.Arch)))
 	_ = os.Link(latest, file)
-	cmd := t.command("build", "-v", "-overlay", overlay, "-trimpath", "-buildvcs=false", "-buildmode=exe",
-		"-race=false",
-		"-cover=false", "-ldflags=-compressdwarf=false", "-tags", s.Tags, "-o", file, "--", s.Package)
+	cmd := t.command(s.arguments("-overlay", overlay, "-trimpath", "-buildvcs=false", "-buildmode=exe", "-race=false",
+		"-cover=false", "-ldflags=-compressdwarf=false", "-tags", s.Tags, "-o", file)...)
 	if err := runWithProgress(cmd, main.ImportPath, len(packages), w); err != nil {
 		return nil, t.blameCgo(s, err)
 	}
@@ -85,6 +93,14 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 	_ = os.Remove(latest)
 	_ = os.Link(b.File, latest)
 	return b, nil
+}
+
+// arguments returns the arguments of the go command that builds s with the given flags.
+func (s Source) arguments(flags ...string) []string {
+	if s.Test { // go test takes no package after "--"; toolchain.list has refused a name that is a flag
+		return slices.Concat([]string{"test", "-c", "-vet=off"}, flags, []string{s.Package})
+	}
+	return slices.Concat([]string{"build", "-v"}, flags, []string{"--", s.Package})
 }
 
 // store checks a new binary, and moves it to a name in the cache that depends on its content.

@@ -17,15 +17,18 @@ import (
 // listed is a package as go list prints it.
 type listed struct {
 	ImportPath, Name, Dir string
-	Standard, DepOnly     bool
-	EmbedFiles            []string
-	Module                struct{ GoMod string }
+	// ForTest is set in a package that is compiled only for the tests of that package.
+	ForTest           string
+	Standard, DepOnly bool
+	EmbedFiles        []string
+	Module            struct{ GoMod string }
 }
 
 // list returns the packages of a program, the main package last.
 func (t *toolchain) list(s Source) ([]listed, error) {
-	out, err := output(t.command("list", "-deps", "-json=ImportPath,Name,Dir,Standard,DepOnly,EmbedFiles,Module",
-		"-race=false", "-buildvcs=false", "-tags", s.Tags, "--", s.Package))
+	out, err := output(t.command("list", "-deps",
+		"-json=ImportPath,Name,Dir,ForTest,Standard,DepOnly,EmbedFiles,Module",
+		fmt.Sprint("-test=", s.Test), "-race=false", "-buildvcs=false", "-tags", s.Tags, "--", s.Package))
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +39,7 @@ func (t *toolchain) list(s Source) ([]listed, error) {
 		if err := d.Decode(&p); err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
-		if all = append(all, p); !p.DepOnly {
+		if all = append(all, p); !p.DepOnly && p.ForTest == "" {
 			named++
 		}
 		if !p.Standard {
@@ -44,11 +47,13 @@ func (t *toolchain) list(s Source) ([]listed, error) {
 		}
 	}
 	switch {
-	case named != 1:
+	case s.Test && (named != 2 || !strings.HasSuffix(all[len(all)-1].ImportPath, ".test")):
+		return nil, errors.New("the pattern must match one package, which must have tests")
+	case !s.Test && named != 1:
 		return nil, fmt.Errorf("the pattern matches %d packages, want one main package", named)
 	case all[len(all)-1].Name != "main":
 		return nil, fmt.Errorf("it is package %s, want a main package", all[len(all)-1].Name)
-	case !slices.ContainsFunc(all, func(p listed) bool { return p.ImportPath == "os" }):
+	case !s.Test && !slices.ContainsFunc(all, func(p listed) bool { return p.ImportPath == "os" }):
 		return nil, errors.New("the program does not depend on the package os, so there is nothing to simulate")
 	}
 	return all, nil

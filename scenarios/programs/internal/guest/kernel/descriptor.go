@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"schism/scenarios/programs/internal/guest/fstree"
+	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // object is a file, a socket or a device. Only a socket returns EAGAIN.
@@ -201,6 +202,9 @@ func (k *Kernel) vectorCall(c *Call) (int, errno) {
 		return 0, syscall.EINVAL
 	}
 	v := vector(unsafe.Slice(pointer[syscall.Iovec](c, 1), c.arg[2]))
+	if d.socket() != nil {
+		v = v.head(4 * wire.WindowSize) // a socket takes less, and the list may repeat one large buffer
+	}
 	b := v.gather()
 	n, err := move(b)
 	if reads {
@@ -306,6 +310,17 @@ func (k *Kernel) ioctl(d *descriptor, c *Call) errno {
 
 // vector is a list of buffers.
 type vector []syscall.Iovec
+
+// head returns the first buffers, as many as are needed for size bytes.
+func (v vector) head(size uint64) vector {
+	for i, part := range v {
+		if part.Len >= size {
+			return v[:i+1]
+		}
+		size -= part.Len
+	}
+	return v
+}
 
 func (v vector) gather() (b []byte) {
 	for _, part := range v {

@@ -1,0 +1,118 @@
+//go:build expensive && linux
+
+package solo
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios/programs/internal/build"
+)
+
+const listName = "testdata/failures.txt"
+
+// tempDir is the result of os.TempDir in a simulated process.
+const tempDir = "/tmp"
+
+// expectedFailures returns an expression for the names of the tests of a package that the list has for a release.
+func expectedFailures(t *testing.T, pkg, release string) *regexp.Regexp {
+	list, err := os.ReadFile(listName)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var patterns []string
+	for line := range strings.Lines(string(list)) {
+		if fields := strings.Fields(line); len(fields) > 0 {
+			if name, only, _ := strings.Cut(fields[0], "@"); name == pkg && strings.HasPrefix(release, only) {
+				patterns = append(patterns, fields[1:]...)
+			}
+		}
+	}
+	return regexp.MustCompile("^Test(" + strings.Join(patterns, "|") + ")$")
+}
+
+// outside lists the files that the tests of a package read outside its folder.
+var outside = map[string][]string{
+	"net":  {"../testdata/Isaac.Newton-Opticks.txt"},
+	"time": {"../../lib/time/zoneinfo.zip"},
+}
+
+// suite is the test binary of a package, with its files.
+type suite struct{ Config }
+
+func buildSuite(t *testing.T, pkg string) suite {
+	binary, err := build.Build(build.Source{Package: pkg, Test: true}, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := Folder(os.DirFS(binary.Dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range outside[pkg] {
+		content, err := os.ReadFile(filepath.Join(binary.Dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[filepath.Join("/", name)] = string(content) // the root is its own parent
+	}
+	maps.Copy(files, map[string]string{tempDir + "/": "", "/usr/bin/": "", "/" + binary.Name: "",
+		"/etc/hosts": "127.0.0.1 localhost\n127.0.1.1 n1\n", "/etc/group": "root:x:0:\n", "/etc/passwd": ""})
+	return suite{Config{Binary: binary, Env: []string{"HOME=" + tempDir}, Files: files, Seed: 1,
+		Yield: 16, Timeout: 90 * time.Second, StepTime: 5 * time.Second, MaxSteps: 200_000}}
+}
+
+func (s suite) run(flags ...string) (output string, _ error) {
+	var log strings.Builder
+	s.Args, s.Log = append([]string{s.Binary.Name}, flags...), &log
+	err := Run(s.Config)
+	return log.String(), err
+}
+
+// outcome runs one test in a process of its own, so that a test that ends its process hides no other.
+func (s suite) outcome(test string) (outcome, output string) {
+	output, err := s.run("-test.short", "-test.v", "-test.run=^"+test+"$")
+	result := regexp.MustCompile(`(?m)^--- (PASS|SKIP): ` + test + ` `).FindStringSubmatch(output)
+	if err == nil && result == nil {
+		err = errors.New("it has printed no result")
+	}
+	if err != nil {
+		return "FAIL", fmt.Sprint(output[max(0, len(output)-4000):], err)
+	}
+	return result[1], output
+}
+
+// TestStandardLibrary runs the installed toolchain's own tests in a simulated process.
+func TestStandardLibrary(t *testing.T) {
+	for _, pkg := range []string{"context", "sync", "time", "os", "net", "net/http"} {
+		t.Run(strings.ReplaceAll(pkg, "/", "-"), func(t *testing.T) {
+			t.Parallel()
+			s := buildSuite(t, pkg)
+			listed, counts := expectedFailures(t, pkg, s.Binary.Release), map[string]int{}
+			names, err := s.run("-test.short", "-test.list=^Test")
+			if err != nil {
+				t.Fatal(names, err)
+			}
+			for _, test := range regexp.MustCompile(`(?m)^Test\w*$`).FindAllString(names, -1) {
+				outcome, output := s.outcome(test)
+				switch counts[outcome]++; {
+				case outcome == "FAIL" && !listed.MatchString(test):
+					t.Errorf("%s of %s fails, and is not in %s:\n%s", test, pkg, listName, output)
+				case outcome == "PASS" && listed.MatchString(test):
+					t.Errorf("%s of %s passes; remove it from %s", test, pkg, listName)
+				}
+			}
+			if t.Logf("%s of %s: %v", pkg, s.Binary.Release, counts); counts["PASS"] == 0 {
+				t.Error("no test has passed")
+			}
+		})
+	}
+}
