@@ -1,6 +1,7 @@
 // The things that the text is about, which are highlighted. They have these names:
 //
 //   n2, c1, storage, leader   a node, or each leader
+//   Raft: n2                  a server in one of two protocols
 //   log:green, index:3        the cells of the logs with that label, or at that index
 //   entry:color = green       the cells with that entry
 //   row:2, row:/lock          the rows of the data with that revision or key
@@ -30,11 +31,11 @@ export function findFocus() {
     focused = view.chapter?.steps[view.step].focus.split(' ') ?? [];
     return;
   }
-  const { at, texts } = sentenceNow();
-  focused = (view.t - at < FADED ? texts : []).flatMap((text) => {
+  const { at, beats } = sentenceNow();
+  focused = (view.t - at < FADED ? beats : []).flatMap(({ text, label }) => {
     const subject = /^(?:The (?:session of )?)?([nc]\d|storage)/.exec(text)?.[1];
     const clients = text.match(/\bc\d/g) ?? [];
-    return [subject ?? '', ...clients, `sent:${subject}`, `entry:${/“(.*?)”/.exec(text)?.[1]}`];
+    return [label + (subject ?? ''), ...clients, `sent:${subject}`, `entry:${/“(.*?)”/.exec(text)?.[1]}`];
   });
 }
 

@@ -17,6 +17,9 @@ function latestExchange(film, c) {
     .sort((a, b) => a.sent - b.sent)
     .at(-1);
   const op = opsOf(film, c, view.t).at(-1);
+  const { sides, homes } = current(film.network);
+  // A message to a server beyond a cut will not arrive, and its wire would look like a connection.
+  if (last && last.server >= 0 && !sides[homes[c]]?.members.includes(last.server)) return undefined;
   if (last?.kind === 'event') return view.t < last.end + EVENT_SHOWN ? last : undefined;
   return last && op && last.sent >= op.call && view.t < op.old ? last : undefined;
 }

@@ -99,7 +99,7 @@ export function sentenceNow() {
   const { at } = past[past.length - 1];
   const beats = past.filter((beat) => beat.at === at);
   const text = [...new Set(beats.map((beat) => beat.label + beat.text))].join(' ');
-  return { at, text, texts: beats.map((beat) => beat.text) };
+  return { at, text, beats };
 }
 
 /**
