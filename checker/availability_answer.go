@@ -19,7 +19,7 @@ type request struct {
 }
 
 // client handles a step of a client. An answer is owed only while the client sends its requests to the core.
-func (s *Service) client(v sim.View, st *sim.StepInfo) *sim.Violation {
+func (s *Service) client(v liveView, st *sim.StepInfo) *sim.Violation {
 	r := &s.calls[st.Node.Number()-1]
 	for i := range st.Effects {
 		switch f := &st.Effects[i]; {
@@ -52,7 +52,7 @@ func addressee(v liveView, n sim.NodeID, f *sim.Effect) sim.NodeID {
 }
 
 // call opens the obligation to answer the client c.
-func (s *Service) call(v sim.View, c sim.NodeID, input any) {
+func (s *Service) call(v liveView, c sim.NodeID, input any) {
 	r := &s.calls[c.Number()-1]
 	r.input, r.linked = input, r.linked || s.reaches(v, c)
 	r.obligation = obligation{promise: &s.promises.answer, node: c, start: v.Now(),
@@ -68,18 +68,18 @@ func (s *Service) call(v sim.View, c sim.NodeID, input any) {
 	default:
 		r.servers, s.next = s.serving(), min(s.next, r.due())
 		r.committed = s.replicas[s.leader.Number()-1].CommittedPosition()
-		if s.Baseline == 0 { // an explicit bound includes the time for losses between servers
+		if s.mode == hardDeadlines { // an explicit bound includes the time for losses between servers
 			r.peers = r.servers
 		}
 	}
 }
 
-// returned ends the obligation of r. With a baseline, an operation that fails after more than half of its allowance
+// returned ends the obligation of r. With estimates, an operation that fails after more than half of its allowance
 // counts as given up: clients time out, so a stuck operation never stays open for long.
-func (s *Service) returned(v sim.View, r *request, outcome sim.Outcome) (found *sim.Violation) {
+func (s *Service) returned(v liveView, r *request, outcome sim.Outcome) (found *sim.Violation) {
 	o, took := &r.obligation, v.Now().Sub(r.start)
 	switch {
-	case s.Baseline > 0 && outcome != sim.OK && took > s.Answer.total()/2:
+	case s.mode == estimatedDeadlines && outcome != sim.OK && took > s.Answer.total()/givenUpDivisor:
 		s.update(v)
 		f := failure{disturbed: max(s.disturbed, s.since), grace: s.grace()}
 		f.conclusive = r.open && r.start >= f.disturbed.Add(f.grace) && !s.busy(r)
@@ -103,14 +103,14 @@ func (s *Service) returned(v sim.View, r *request, outcome sim.Outcome) (found *
 // busy reports whether the open operation r may have waited behind a backlog: the leader has committed entries since
 // the call. In the second half of a rerun no backlog is left.
 func (s *Service) busy(r *request) bool {
-	if t := s.ledger.trial; t != nil && r.start >= t.at.Add(r.horizon/2) {
+	if t := s.ledger.trial; t != nil && r.start >= t.at.Add(r.horizon/settlingDivisor) {
 		return false
 	}
 	return s.replicas[s.leader.Number()-1].CommittedPosition() > r.committed
 }
 
 // reviewCalls checks the open operations.
-func (s *Service) reviewCalls(v sim.View) *sim.Violation {
+func (s *Service) reviewCalls(v liveView) *sim.Violation {
 	for i := range s.calls {
 		r := &s.calls[i]
 		if found := s.ledger.review(v, v.Now(), &r.obligation, func() string { return s.waits(r) }); found != nil {
@@ -126,7 +126,7 @@ func (s *Service) waits(r *request) string {
 }
 
 // reaches reports whether the client c is healthy and has healthy links with the whole core.
-func (s *Service) reaches(v sim.View, c sim.NodeID) bool {
+func (s *Service) reaches(v liveView, c sim.NodeID) bool {
 	links := linksTo(v, c, s.core.servers)
 	return s.core.servers != 0 && v.Condition(c) == sim.Sound && !links[sim.Impaired] && !links[sim.Broken]
 }

@@ -59,7 +59,7 @@ func (a Availability) Check(servers int) error {
 func (a *Availability) longest() time.Duration { return max(a.Leader.total(), a.Answer.total(), a.Lag) }
 
 // grace returns the time within which the system nearly always recovers from a disturbance.
-func (a *Availability) grace() time.Duration { return a.longest() / 2 }
+func (a *Availability) grace() time.Duration { return a.longest() / graceDivisor }
 
 // Allowance bounds how long something takes that happens again and again, and whose duration is partly luck. Each time
 // may take Usual. What it takes longer is taken from Reserve, and what it takes less is put back, up to the whole

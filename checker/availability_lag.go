@@ -13,7 +13,7 @@ type follower struct {
 }
 
 // replicate handles a step of the server n while the core has a leader.
-func (s *Service) replicate(v sim.View, n sim.NodeID) {
+func (s *Service) replicate(v liveView, n sim.NodeID) {
 	i := n.Number() - 1
 	switch f, r := &s.followers[i], s.replicas[i]; {
 	case n == s.leader:
@@ -34,13 +34,13 @@ func (s *Service) replicate(v sim.View, n sim.NodeID) {
 		f.caughtUp = took <= s.Lag && (f.caughtUp || s.replicates(r))
 		s.ledger.meet(&f.obligation)
 		s.awaitEntry(v, i)
-	case !f.counted && v.Now().Sub(f.start) > s.Lag/4 && !s.replicates(r):
+	case !f.counted && v.Now().Sub(f.start) > s.Lag/rejoinDivisor && !s.replicates(r):
 		f.excuse(waivedCatchingUp)
 	}
 }
 
 // awaitEntry opens an obligation for the server with the index i, if it is a follower that is behind and has none.
-func (s *Service) awaitEntry(v sim.View, i int) {
+func (s *Service) awaitEntry(v liveView, i int) {
 	f, n := &s.followers[i], sim.Server(i+1)
 	if f.open || n == s.leader || !s.serves(n) || s.replicas[i].AppliedPosition() >= s.committed {
 		return
@@ -67,7 +67,7 @@ func (s *Service) replicates(r Replica) bool {
 }
 
 // reviewFollowers checks the followers that are behind.
-func (s *Service) reviewFollowers(v sim.View) *sim.Violation {
+func (s *Service) reviewFollowers(v liveView) *sim.Violation {
 	for i := range s.followers {
 		f := &s.followers[i]
 		if v.Now() < f.due() {

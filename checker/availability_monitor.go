@@ -28,6 +28,7 @@ type Service struct {
 	adapt Adapter
 	split *SplitBrain
 	Availability
+	mode deadlineMode
 
 	ledger   *Ledger
 	promises struct{ leader, answer, steady, lag promise }
@@ -75,8 +76,9 @@ func NewService(adapt Adapter, split *SplitBrain) *Service {
 func (s *Service) Reset(a Availability) {
 	*s = Service{adapt: s.adapt, split: s.split, Availability: a, core: s.core.emptied(), calls: s.calls[:0],
 		followers: s.followers[:0], replicas: s.replicas[:0], gaps: s.gaps[:0], elections: account{Allowance: a.Leader}}
+	s.mode = modeOf(a.Baseline)
 	terms := func(id string, assumes assumption, margin time.Duration) promise {
-		return promise{id: id, assumes: assumes, margin: margin, baseline: a.Baseline,
+		return promise{id: id, assumes: assumes, margin: margin, mode: s.mode, baseline: a.Baseline,
 			patience: a.grace(), horizon: 10 * a.longest()}
 	}
 	p := &s.promises
@@ -108,10 +110,18 @@ const pollEvery = 200 * time.Millisecond
 // Observe implements [sim.Observer].
 func (s *Service) Observe(v sim.View, st *sim.StepInfo) error {
 	v.Subscribe(s, sim.TopicClient|sim.TopicRole|sim.TopicCommit)
+	if found := s.observe(v, st); found != nil { // a nil *Violation must not become a non-nil error
+		return found
+	}
+	v.RevisitAt(s.next)
+	return nil
+}
+
+// observe is Observe for any view.
+func (s *Service) observe(v liveView, st *sim.StepInfo) (found *sim.Violation) {
 	if st.Event.Kind >= sim.Crashed || st.Event.Kind == sim.Start {
 		s.fault(v, st)
 	}
-	var found *sim.Violation
 	switch {
 	case st.Machine == nil:
 	case st.Node.IsClient():
@@ -122,15 +132,11 @@ func (s *Service) Observe(v sim.View, st *sim.StepInfo) error {
 	if found == nil && st.At >= s.next {
 		found = s.review(v)
 	}
-	if found != nil { // a nil *Violation must not become a non-nil error
-		return found
-	}
-	v.RevisitAt(s.next)
-	return nil
+	return found
 }
 
 // fault handles a fault, the end of one, or the start of a node.
-func (s *Service) fault(v sim.View, st *sim.StepInfo) {
+func (s *Service) fault(v liveView, st *sim.StepInfo) {
 	for len(s.calls) < len(v.Clients()) {
 		s.calls = append(s.calls, request{answers: account{Allowance: s.Answer}})
 	}
@@ -147,14 +153,14 @@ func (s *Service) fault(v sim.View, st *sim.StepInfo) {
 	if st.At == 0 && s.core.servers != 0 { // the servers start one by one
 		s.core.grow(AllServers)
 	}
-	if s.Baseline > 0 { // explicit bounds do not allow for the time that a server needs to rejoin
+	if s.mode == estimatedDeadlines { // explicit bounds do not allow for the time that a server needs to rejoin
 		s.growAt = st.At.Add(s.grace())
 		s.next = min(s.next, s.growAt)
 	}
 }
 
 // update finds the core and its leader, and waives the obligations that they no longer have.
-func (s *Service) update(v sim.View) {
+func (s *Service) update(v liveView) {
 	revisitAll(v)
 	switch {
 	case !s.core.update(v, s.split.Suffices):
@@ -192,14 +198,14 @@ func (s *Service) update(v sim.View) {
 
 // revisitAll asks for the next step of each server: after a change of the core or of its leader, the same state of a
 // server may have another meaning.
-func revisitAll(v sim.View) {
+func revisitAll(v liveView) {
 	for _, n := range v.Servers() {
 		v.Revisit(n)
 	}
 }
 
 // server handles a step of a server. It returns a violation if the leader has stepped down without a reason.
-func (s *Service) server(v sim.View, st *sim.StepInfo) (found *sim.Violation) {
+func (s *Service) server(v liveView, st *sim.StepInfo) (found *sim.Violation) {
 	i := st.Node.Number() - 1
 	if len(st.Effects) == 0 && s.leader != 0 && !s.followers[i].open {
 		v.Revisit(st.Node)
@@ -222,11 +228,12 @@ func (s *Service) server(v sim.View, st *sim.StepInfo) (found *sim.Violation) {
 	return found
 }
 
-// deposed ends the tenure of the leader, which has stepped down. Without a baseline any recent fault excuses that. With
-// one, only a fault of the core does: a server that merely rejoins should not cause an election.
-func (s *Service) deposed(v sim.View) *sim.Violation {
+// deposed ends the tenure of the leader, which has stepped down. With hard deadlines any recent fault excuses that.
+// With estimates only a fault of the core does: a server that merely rejoins should not cause an election.
+func (s *Service) deposed(v liveView) *sim.Violation {
 	o, quiet := &s.tenure, v.Now().Sub(s.disturbed)
-	if s.Baseline == 0 && quiet <= s.Leader.total() || v.Now().Sub(s.since) <= s.Leader.Usual && s.Baseline > 0 {
+	if s.mode == hardDeadlines && quiet <= s.Leader.total() ||
+		s.mode == estimatedDeadlines && v.Now().Sub(s.since) <= s.Leader.Usual {
 		s.ledger.waive(o, waivedFault)
 	}
 	o.start = v.Now().Add(-s.grace())
@@ -236,7 +243,7 @@ func (s *Service) deposed(v sim.View) *sim.Violation {
 }
 
 // vacate records that the core has lost its leader or has changed, and looks for another leader.
-func (s *Service) vacate(v sim.View, reason string) {
+func (s *Service) vacate(v liveView, reason string) {
 	revisitAll(v)
 	s.release(reason)
 	s.leader, s.since, s.next = 0, v.Now(), 0
@@ -245,7 +252,7 @@ func (s *Service) vacate(v sim.View, reason string) {
 }
 
 // awaitLeader opens an election with the given start, if the core needs one.
-func (s *Service) awaitLeader(v sim.View, start sim.Time) {
+func (s *Service) awaitLeader(v liveView, start sim.Time) {
 	if s.leader == 0 && s.core.servers != 0 && s.Leader.total() > 0 {
 		s.election = obligation{promise: &s.promises.leader, servers: s.core.servers, start: start,
 			deadline: start.Add(s.elections.left())}
@@ -270,7 +277,7 @@ func (s *Service) release(reason string) {
 func (s *Service) keepsQuorum(i int) bool { return s.split.sustains(i, s.core.reaches[i]) }
 
 // findLeader finds the leader of the highest reign that can exchange messages with a quorum.
-func (s *Service) findLeader(v sim.View) {
+func (s *Service) findLeader(v liveView) {
 	for i, r := range s.replicas {
 		if r == nil || s.core.servers == 0 {
 			continue
@@ -283,7 +290,7 @@ func (s *Service) findLeader(v sim.View) {
 }
 
 // lead records that n leads the core from now on.
-func (s *Service) lead(v sim.View, n sim.NodeID, reign sim.Reign) {
+func (s *Service) lead(v liveView, n sim.NodeID, reign sim.Reign) {
 	if gap := v.Now().Sub(s.since); s.leader == 0 && gap > 0 {
 		s.gaps = append(s.gaps, gap)
 	} else if s.leader == 0 {
@@ -298,7 +305,7 @@ func (s *Service) lead(v sim.View, n sim.NodeID, reign sim.Reign) {
 }
 
 // grow adds the servers that have come back to the core, once they have had time to find its leader.
-func (s *Service) grow(v sim.View) {
+func (s *Service) grow(v liveView) {
 	if s.leader != 0 && v.Now() >= s.growAt {
 		s.growAt = sim.Never
 		s.core.grow(s.core.sound[s.leader.Number()-1])
@@ -308,7 +315,7 @@ func (s *Service) grow(v sim.View) {
 }
 
 // beginTenure opens the obligation to keep the leader, if the core has it and it is not open yet.
-func (s *Service) beginTenure(v sim.View) {
+func (s *Service) beginTenure(v liveView) {
 	if !s.tenure.open && !s.Moves && s.Leader.total() > 0 && s.core.servers.has(s.leader.Number()-1) {
 		s.tenure = obligation{promise: &s.promises.steady, servers: s.core.servers}
 		s.ledger.begin(v, &s.tenure)
@@ -316,7 +323,7 @@ func (s *Service) beginTenure(v sim.View) {
 }
 
 // charge charges the time of o, if it is open, to the account a, unless the environment was untimely.
-func (s *Service) charge(v sim.View, o *obligation, a *account) {
+func (s *Service) charge(v liveView, o *obligation, a *account) {
 	if o.open && o.waiver == "" {
 		took, reason := v.Now().Sub(o.start), ""
 		if took > a.Usual {
@@ -357,7 +364,7 @@ func (s *Service) due() sim.Time {
 }
 
 // review checks the obligations that are due, and computes the time of the next review.
-func (s *Service) review(v sim.View) (found *sim.Violation) {
+func (s *Service) review(v liveView) (found *sim.Violation) {
 	if s.leader == 0 || v.Now() >= s.due() {
 		s.update(v) // the membership may have changed, or a clog may have ended
 		s.grow(v)
@@ -372,7 +379,7 @@ func (s *Service) review(v sim.View) (found *sim.Violation) {
 }
 
 // reviewElection checks the election. If it was waived, another one begins when the environment became timely.
-func (s *Service) reviewElection(v sim.View) *sim.Violation {
+func (s *Service) reviewElection(v liveView) *sim.Violation {
 	o := &s.election
 	found := s.ledger.review(v, v.Now(), o, func() string {
 		if s.elections.spent > 0 {

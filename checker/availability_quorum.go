@@ -16,7 +16,7 @@ type core struct {
 func (c core) emptied() core { return core{sound: c.sound[:0], reaches: c.reaches[:0]} }
 
 // update finds out which servers reach each other now. It reports whether the core is the same as before.
-func (c *core) update(v sim.View, quorum func(ServerSet) bool) (same bool) {
+func (c *core) update(v liveView, quorum func(ServerSet) bool) (same bool) {
 	servers := v.Servers()
 	c.sound, c.reaches = c.sound[:0], c.reaches[:0]
 	conditions := make([]sim.Condition, 0, MaxServers)
@@ -52,7 +52,7 @@ func (c *core) grow(candidates ServerSet) {
 
 // between returns the condition of two nodes and of the links between them, which is that of the worst part. worst is
 // that of the nodes.
-func between(v sim.View, a, b sim.NodeID, worst sim.Condition) sim.Condition {
+func between(v liveView, a, b sim.NodeID, worst sim.Condition) sim.Condition {
 	if a != b && worst != sim.Broken {
 		worst = max(worst, v.LinkCondition(a, b), v.LinkCondition(b, a))
 	}

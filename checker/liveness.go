@@ -29,6 +29,7 @@ const LivenessCheck = "liveness"
 type Liveness struct {
 	adapt  Adapter
 	bounds Bounds
+	mode   deadlineMode
 	after  sim.Time
 
 	ledger   *Ledger
@@ -101,8 +102,9 @@ func (l *Liveness) Reset(after sim.Time) {
 	*l = Liveness{adapt: l.adapt, bounds: l.bounds, after: after, writes: l.writes, membership: l.membership,
 		waiting: l.waiting[:0], received: l.received, compactions: l.compactions, core: AllServers}
 	b, p := &l.bounds, &l.promises
+	l.mode = modeOf(b.Baseline)
 	terms := func(id string, assumes assumption, bound time.Duration) promise {
-		return promise{id: id, assumes: assumes, baseline: b.Baseline, patience: bound,
+		return promise{id: id, assumes: assumes, mode: l.mode, baseline: b.Baseline, patience: bound,
 			horizon: 5 * max(b.Leader, b.Answer, b.Converge)}
 	}
 	p.leader = terms("liveness-leader", timely, max(0, b.Leader-1))
@@ -128,7 +130,7 @@ func (l *Liveness) Core(core ServerSet, longer time.Duration) {
 	l.core, l.promises.answer.patience = core, l.bounds.Answer+longer
 }
 
-// liveView is the part of [sim.View] that liveness checks look at.
+// liveView is the part of [sim.View] that the checks of progress use.
 type liveView interface {
 	Now() sim.Time
 	Servers() []sim.NodeID
@@ -139,6 +141,7 @@ type liveView interface {
 	IsCut(from, to sim.NodeID) bool
 	Impaired() string
 	Seq() uint64
+	Revisit(n sim.NodeID)
 	OtherEnd(n sim.NodeID, c sim.ChanID) sim.NodeID
 	Condition(n sim.NodeID) sim.Condition
 	LinkCondition(from, to sim.NodeID) sim.Condition
@@ -255,7 +258,7 @@ func (l *Liveness) begin(v liveView) {
 	}
 }
 
-// lookForLeader records whether the highest reign has a leader. With a baseline, the loss of the leader opens another
+// lookForLeader records whether the highest reign has a leader. With estimates, the loss of the leader opens another
 // election.
 func (l *Liveness) lookForLeader(v liveView) {
 	highest, leads := highestReign(v, l.adapt, l.members())
@@ -269,8 +272,8 @@ func (l *Liveness) lookForLeader(v liveView) {
 	case leads && !l.led:
 		l.led, l.ledAt = true, max(v.Now(), l.healed)
 		l.next = min(l.next, l.healed.Add(l.bounds.Leader))
-		if l.bounds.Baseline > 0 && highest > l.reign { // attempts before the heal may have used up numbers unseen
-			l.reign = highest - 1
+		if l.mode == estimatedDeadlines && highest > l.reign {
+			l.reign = highest - 1 // attempts before the heal may have used up numbers unseen
 		}
 		fallthrough
 	case leads:
@@ -285,7 +288,7 @@ func (l *Liveness) due(v liveView, now sim.Time) *sim.Violation {
 	l.next = sim.Never
 	if !l.begun {
 		l.begin(v)
-	} else if !l.led || l.bounds.Baseline > 0 {
+	} else if !l.led || l.mode == estimatedDeadlines {
 		l.lookForLeader(v)
 	}
 	if found := l.reviewElection(v, now); found != nil || !l.led {

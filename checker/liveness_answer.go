@@ -70,12 +70,12 @@ func (l *Liveness) awaitAnswer(v liveView, c sim.NodeID, since sim.Time) {
 // gaveUp ends the obligation of w, whose outcome is unknown. An election explains that, unless the network of a rerun
 // has long been timely and the system has no reason to change its leader.
 func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
-	f := failure{grace: l.bounds.Leader / 4}
-	if l.bounds.Baseline > 0 && l.begun {
+	f := failure{grace: l.bounds.Leader / newLeaderDivisor}
+	if l.mode == estimatedDeadlines && l.begun {
 		l.lookForLeader(v)
 		f.disturbed, f.conclusive = l.changed, l.leads && w.since >= l.changed.Add(f.grace)
 		switch t := l.ledger.trial; {
-		case w.outside || w.wasted > v.Now().Sub(w.since)/3:
+		case w.outside || w.wasted > v.Now().Sub(w.since)/wastedDivisor:
 			l.ledger.waive(&w.obligation, waivedOutside)
 		case !f.conclusive && (l.ledger.moves || l.membership != nil):
 			l.ledger.waive(&w.obligation, waivedNoLeader)

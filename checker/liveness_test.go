@@ -27,6 +27,7 @@ func (v *living) Now() sim.Time            { return v.now }
 func (v *living) Paused(n sim.NodeID) bool { return n == v.paused }
 func (v *living) Dead(sim.NodeID) bool     { return false }
 func (v *living) Impaired() string         { return v.impaired }
+func (v *living) Revisit(sim.NodeID)       {}
 func (v *living) Seq() uint64              { return v.seq }
 
 func (v *living) Condition(sim.NodeID) sim.Condition          { return sim.Sound }

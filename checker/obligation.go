@@ -14,10 +14,11 @@ type promise struct {
 	// assumes is the level of [sim.Timeliness] that the deadline needs, from the time margin before the start on.
 	assumes assumption
 	margin  time.Duration
-	// baseline is the share of runs that may miss a deadline. If it is 0, every miss is a violation.
+	mode    deadlineMode
+	// baseline is the share of runs that may miss a deadline. It is only reported.
 	baseline sim.Ratio
 	// patience is the age at which an open obligation is suspected to be stuck, and horizon the time that a rerun waits
-	// for it. Both matter only with a baseline.
+	// for it. Both matter only with estimatedDeadlines.
 	patience, horizon time.Duration
 
 	// lasting is set if the obligations are to keep a state, not to reach one: the end of the run meets them.
@@ -58,7 +59,24 @@ const (
 // obligation is progress that some servers owe by a deadline, provided that their environment is timely.
 //
 //  1. It is counted exactly once: as met, as waived with a reason, or as missed.
-//  2. With a baseline it stays open after its deadline, until the progress is made or no longer owed.
+//  2. With estimatedDeadlines it stays open after its deadline, until the progress is made or no longer owed.
+//
+// Its states follow from open and counted:
+//
+//	state    open   counted  entered by                                 left by
+//	owed     true   false    begin                                      meet, waive, excuse, miss
+//	watched  true   true     excuse or miss, with estimatedDeadlines    meet, waive, abandon, or a stuck rerun
+//	ended    false  any      meet, waive, abandon; excuse if hard       nothing
+//
+// With hardDeadlines a miss is a violation, which ends the run. A stuck rerun is one, too, and turns a waiver into a
+// miss. An obligation that is still owed at the end of the run is waived, or met if its promise is lasting.
+//
+// For example, an election with an estimated deadline of 3 s and a patience of 1.5 s:
+//
+//	10.0 s  the leader crashes, and four servers reach each other: owed
+//	11.5 s  no leader yet; a stabilized rerun elects one, so the election is not stuck: still owed
+//	13.0 s  the deadline passes; it counts as missed, or as waived if a message was late since 10.0 s: watched
+//	13.4 s  n2 leads: ended, and the count stays as it is
 type obligation struct {
 	*promise
 	// servers and node are the nodes that it depends on. node is the client or follower that waits, or 0.
@@ -87,12 +105,12 @@ func (o *obligation) due() sim.Time {
 	return min(o.deadline+1, o.suspectAt)
 }
 
-// excuse counts o as waived, unless it is counted already. With a baseline it stays open, since it may still be stuck.
+// excuse counts o as waived, unless it is counted already. With estimates it stays open, since it may still be stuck.
 func (o *obligation) excuse(reason string) {
 	if o.open && !o.counted {
 		o.counted, o.waiver = true, reason
 		o.count.waive(reason, 1)
-		o.open = o.baseline > 0
+		o.open = o.mode == estimatedDeadlines
 	}
 }
 
@@ -145,7 +163,7 @@ func (l *Ledger) Obligations() []Obligations {
 // begin opens o, which has its promise, its nodes, its start and its deadline.
 func (l *Ledger) begin(v liveView, o *obligation) {
 	o.seq, o.open, o.suspectAt = v.Seq(), true, sim.Never
-	if o.baseline > 0 {
+	if o.mode == estimatedDeadlines {
 		o.suspectAt = o.start.Add(o.patience + 1)
 	}
 	o.opened++
@@ -216,7 +234,7 @@ func (l *Ledger) timeliness(v liveView, o *obligation) sim.Timeliness {
 }
 
 // miss counts o, whose progress has not come in time, as missed, or as waived if its environment was not timely. It
-// returns a violation if the promise has no baseline. describe returns the text of the violation.
+// returns a violation if the deadline is hard. describe returns the text of the violation.
 func (l *Ledger) miss(v liveView, o *obligation, describe func() string) *sim.Violation {
 	if !o.open || o.counted {
 		return nil
@@ -229,21 +247,21 @@ func (l *Ledger) miss(v liveView, o *obligation, describe func() string) *sim.Vi
 	if o.count.Missed++; o.count.Missed == 1 {
 		o.count.FirstMiss = "t=" + v.Now().String() + " " + describe()
 	}
-	if o.baseline > 0 || l.trial != nil {
+	if o.mode == estimatedDeadlines || l.trial != nil {
 		return nil
 	}
 	return l.violation(v, o, describe())
 }
 
-// review checks o, whose progress has not been made by the time now. It returns a violation if o has missed a deadline
-// without a baseline, or is stuck.
+// review checks o, whose progress has not been made by the time now. It returns a violation if o has missed a hard
+// deadline, or is stuck.
 func (l *Ledger) review(v liveView, now sim.Time, o *obligation, describe func() string) *sim.Violation {
 	if now > o.deadline {
 		if found := l.miss(v, o, describe); found != nil {
 			return found
 		}
 	}
-	if !o.open || o.baseline == 0 || now < o.suspectAt {
+	if !o.open || o.mode == hardDeadlines || now < o.suspectAt {
 		return nil
 	}
 	o.suspectAt = v.Now().Add(max(o.patience, v.Now().Sub(o.start)))
@@ -254,7 +272,7 @@ func (l *Ledger) review(v liveView, now sim.Time, o *obligation, describe func()
 func (l *Ledger) abandon(v liveView, o *obligation, f failure, describe func() string) *sim.Violation {
 	found := l.miss(v, o, describe)
 	switch {
-	case !o.open || o.baseline == 0:
+	case !o.open || o.mode == hardDeadlines:
 	case l.trial != nil:
 		l.trial.abandoned(o, f.conclusive && l.timeliness(v, o).Timely <= max(0, o.start.Add(-f.grace)))
 	case f.conclusive || o.triedAfter != f.disturbed+1:

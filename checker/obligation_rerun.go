@@ -87,7 +87,8 @@ func (t *trial) run(w *sim.World, l *Ledger) {
 	for _, poll := range l.polls {
 		poll(v)
 	}
-	if since := l.timeliness(v, o); !t.over && since.Healthy <= t.at && since.Timely <= t.at.Add(waited/2) {
+	since := l.timeliness(v, o)
+	if !t.over && since.Healthy <= t.at && since.Timely <= t.at.Add(waited/settlingDivisor) {
 		t.evidence = fmt.Sprintf("waits %s in vain", waited.Truncate(time.Millisecond))
 	}
 }

@@ -22,7 +22,8 @@ func TestObligationIsCountedOnce(t *testing.T) {
 	}{
 		{"at the deadline", promise{}, late, time.Second, "1 met, 0 waived, 0 missed", false},
 		{"after it", promise{}, sim.Timeliness{}, time.Second + 1, "0 met, 0 waived, 1 missed", true},
-		{"with a baseline", promise{baseline: 1}, sim.Timeliness{}, time.Hour, "0 met, 0 waived, 1 missed", false},
+		{"an estimate", promise{mode: estimatedDeadlines}, sim.Timeliness{}, time.Hour,
+			"0 met, 0 waived, 1 missed", false},
 		{"a fault", promise{}, sim.Timeliness{Healthy: during}, time.Hour,
 			"0 met, 1 waived (fault 1), 0 missed", false},
 		{"late", promise{assumes: timely}, late, time.Hour, "0 met, 1 waived (late message 1), 0 missed", false},
