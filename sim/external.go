@@ -5,6 +5,9 @@ import "time"
 // External is a machine whose state is outside the world, such as a process of the operating system. It must be as
 // deterministic as any machine. Its world cannot be forked, and must be closed. The package scenarios/programs is built
 // on it; other machines do not need it.
+//
+// A datagram may have a method PortUnreachable() Message. If it arrives at a node that is down but has power, the
+// result of that method, unless it is nil, travels back to the sender.
 type External interface {
 	Machine
 	// Attach is called before the Start event.

@@ -42,6 +42,48 @@ func (h Host) WasReset(id ChanID) bool {
 	return c.reset[1]
 }
 
+// Reaches reports whether a packet would now get to the other node, and the answer of its operating system back: that
+// node has power, and neither link is cut, held, clogged or a blackhole. Its process may be paused or down.
+func (h Host) Reaches(other NodeID) bool {
+	w := h.w
+	passes := func(l *link) bool { return !l.cut && !l.held && !l.blackhole && l.clogged <= w.now }
+	n := w.node(other)
+	return n != nil && !n.dark && passes(w.link(h.n.id, other)) && passes(w.link(other, h.n.id))
+}
+
+// Pending reports whether the next item of an open channel has reached this node too, and waits for its own step.
+func (h Host) Pending(id ChanID) bool {
+	c, end := h.w.endOf(h.n, id)
+	if end < 0 {
+		return false
+	}
+	items := c.streams[1-end].items
+	return len(items) > 0 && items[0].due <= h.w.now
+}
+
+// Abandon closes this node's end of a channel, and discards the items that it has in flight. The other node learns of
+// it by a reset, once it sends something.
+func (h Host) Abandon(id ChanID) {
+	if c, end := h.w.endOf(h.n, id); end >= 0 {
+		c.open[end] = false
+		clear(c.streams[end].items)
+		c.streams[end].items = c.streams[end].items[:0]
+	}
+}
+
+// refusable is a datagram that the operating system answers if no process takes it; see [External].
+type refusable interface{ PortUnreachable() Message }
+
+// refuseDatagram lets n, which is down, answer the datagram p if it has power.
+func (w *World) refuseDatagram(n *process, p *pending) {
+	if m, ok := p.msg.(refusable); ok && !n.dark {
+		if answer := m.PortUnreachable(); answer != nil {
+			w.sending = 0 // no step has sent it
+			w.send(n.id, p.from, answer, w.sumOf(answer))
+		}
+	}
+}
+
 // repeats reports whether the head of a stream of c, which arrives at n over l, is lost and sent again.
 func (c *channel) repeats(head *item, l *link, n *process) bool {
 	if head.kind == itemDial {

@@ -355,6 +355,7 @@ func (w *World) present(n *process, p *pending) bool {
 	case pendArrived:
 		if n.machine == nil {
 			w.drop(p, "down")
+			w.refuseDatagram(n, p)
 			return false
 		}
 		w.cause = p.aux

@@ -64,7 +64,7 @@ func (c *client[I]) Done() bool { return c.inner.(interface{ Done() bool }).Done
 // Step implements [sim.Machine].
 func (c *client[I]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	switch {
-	case ev.Kind == sim.Start || ev.Kind == sim.Timeout && ev.Timer < timerAnswer:
+	case ev.Kind == sim.Start || ev.Kind == sim.Timeout && ev.Timer < timerNetwork:
 		if c.stepInner(now, ev, out); ev.Kind == sim.Start && c.Done() {
 			return // a client without operations needs no process
 		}

@@ -35,7 +35,8 @@ type httpTransport struct {
 	url       *url.URL
 	server    sim.NodeID
 	redirects int
-	dials     uint16
+	// port is the offset of the last ephemeral port.
+	port int64
 
 	channel  sim.ChanID
 	sent     bool
@@ -60,12 +61,14 @@ func (t *httpTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next *
 		_, target, _ := t.Request(next.op)
 		t.op, t.redirects, t.url = next.op, 0, &url.URL{Scheme: "http", Host: fmt.Sprint(next.server, ":", t.Port)}
 		r = t.connect(target)
+	case s != nil && s.refusable:
+		out.Send(ev.From, s.PortUnreachable())
 	case t.channel == 0 || ev.Chan != t.channel:
 	case ev.Kind == sim.Opened:
 		t.send()
 	case !t.sent:
 		r = &result{outcome: sim.Failed, problem: "connection to " + t.url.Host + " refused"}
-	case s == nil && t.host.WasReset(t.channel) || s != nil && s.op == wire.Reset:
+	case s == nil && t.wasReset(t.channel) || s != nil && s.op == wire.Reset:
 		r = &result{outcome: sim.Unknown, problem: "connection reset"}
 	case s == nil || s.op == wire.Fin:
 		r = t.parse(true)
@@ -94,7 +97,7 @@ func (t *httpTransport) connect(location string) *result {
 		return &result{outcome: sim.Failed, problem: err.Error()}
 	}
 	i := slices.IndexFunc(t.run.Servers, func(n sim.NodeID) bool {
-		return u.Hostname() == n.String() || u.Hostname() == IP(n)
+		return u.Hostname() == n.String() || u.Hostname() == IP(n) || u.Hostname() == privateIP(n)
 	})
 	if i < 0 || u.Scheme != "http" || t.redirects > MaxRedirects {
 		return &result{outcome: sim.Failed, problem: "cannot follow the redirect to " + location}
@@ -103,10 +106,22 @@ func (t *httpTransport) connect(location string) *result {
 	if err != nil {
 		port = 80
 	}
-	t.dials++
-	t.server = t.run.Servers[i]
-	t.url, t.channel = u, t.host.Connect(t.server, 1<<15|t.dials, uint16(port))
+	t.url, t.server = u, t.run.Servers[i]
+	from, to := hostOf(t.id), hostOf(t.server)
+	if u.Hostname() == privateIP(t.server) {
+		from, to = wire.Private(from), wire.Private(to)
+	}
+	t.channel = t.dial(wire.Route{From: wire.NewEndpoint(from, t.nextPort()), To: wire.NewEndpoint(to, uint16(port))})
 	return nil
+}
+
+// nextPort returns the ephemeral port for a new connection.
+func (t *httpTransport) nextPort() uint16 {
+	if t.port == 0 && !t.run.Legacy {
+		t.port = t.run.portOffset(t.drawSeed())
+	}
+	t.port++
+	return uint16(wire.FirstPort + t.port%wire.Ports)
 }
 
 func (t *httpTransport) send() {

@@ -51,7 +51,7 @@ func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects
 		}
 		line, _ := json.Marshal(request)
 		t.in.Add(wire.Record{Op: wire.Control, Data: append(line, '\n')})
-		t.open = next.number
+		t.open, t.postponed = next.number, false
 	}
 	t.exchange()
 	for line := range bytes.Lines(t.control) {

@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
@@ -18,17 +19,69 @@ func hostOf(id sim.NodeID) int64 {
 	return wire.Servers + int64(id.Number())
 }
 
-func nodeOf(host int64) sim.NodeID {
-	if host >= wire.Clients {
-		return sim.Client(int(host - wire.Clients))
+// nodeOf returns the node that has either of its addresses in e.
+func nodeOf(e wire.Endpoint) sim.NodeID {
+	if host := wire.Private(e.Host()); host >= wire.Private(wire.Clients) {
+		return sim.Client(int(byte(host)))
 	}
-	return sim.Server(int(host - wire.Servers))
+	return sim.Server(int(byte(e.Host())))
 }
 
+func isPrivate(e wire.Endpoint) bool { return e.Host() == wire.Private(e.Host()) }
+
 // IP returns the address of a node.
-func IP(id sim.NodeID) string {
-	h := hostOf(id)
+func IP(id sim.NodeID) string { return dotted(hostOf(id)) }
+
+func privateIP(id sim.NodeID) string { return dotted(wire.Private(hostOf(id))) }
+
+func dotted(h int64) string {
 	return fmt.Sprintf("%d.%d.%d.%d", h>>24, byte(h>>16), byte(h>>8), byte(h))
+}
+
+// portOffset returns the place in the range of ephemeral ports at which a process with the given seed begins.
+func (r *Run) portOffset(seed sim.Digest) int64 {
+	if r.Legacy {
+		return 0
+	}
+	return int64(seed.MixString("port") % wire.Ports)
+}
+
+// channel holds the state of a connection that must outlast the processes at its ends.
+type channel struct {
+	route wire.Route
+	// ends holds the dialer's end, and the other.
+	ends [2]channelEnd
+}
+
+// channelEnd holds the reasons for which the end of a process resets a connection, and does not close it in order.
+type channelEnd struct {
+	// unread is the last report of the kernel.
+	unread bool
+	// queued is set while data waits for a paused process. On Linux, the kernel would have taken it.
+	queued bool
+}
+
+// ends returns the end of a channel that belongs to this node, and the other.
+func (b *base) ends(id sim.ChanID) (own, other *channelEnd) {
+	c := b.run.channels[id]
+	i := flag(nodeOf(c.route.To) == b.id)
+	return &c.ends[i], &c.ends[1-i]
+}
+
+// dial opens a channel. It returns 0 if the destination does not exist.
+func (b *base) dial(route wire.Route) sim.ChanID {
+	id := b.host.Connect(nodeOf(route.To), route.From.Port(), route.To.Port())
+	if b.run.channels == nil {
+		b.run.channels = map[sim.ChanID]*channel{}
+	}
+	b.run.channels[id] = &channel{route: route}
+	return id
+}
+
+// wasReset reports whether a channel that has just closed ends with a reset.
+func (b *base) wasReset(id sim.ChanID) bool {
+	_, other := b.ends(id)
+	return b.host.WasReset(id) || other.unread || other.queued
 }
 
 // connections maps the connections of a kernel to the channels of the world.
@@ -36,16 +89,21 @@ type connections struct {
 	listening map[uint16]bool
 	byNumber  map[int64]*connection
 	byChannel map[sim.ChanID]*connection
+	// nextCheck is the setting of timerNetwork, or 0 if it is not set.
+	nextCheck sim.Time
 }
 
 type connection struct {
 	number  int64
 	channel sim.ChanID
+	peer    sim.NodeID
 	open    bool
+	silence
 }
 
 func newConnections() connections {
-	return connections{map[uint16]bool{}, map[int64]*connection{}, map[sim.ChanID]*connection{}}
+	return connections{listening: map[uint16]bool{}, byNumber: map[int64]*connection{},
+		byChannel: map[sim.ChanID]*connection{}}
 }
 
 // Listens implements [sim.External].
@@ -63,21 +121,25 @@ func (p *process) arrive(ev *sim.Event) {
 	c := p.byChannel[ev.Chan]
 	s, _ := ev.Msg.(*segment)
 	switch {
-	case s != nil && s.op == wire.Datagram:
-		p.in.Add(wire.Record{Op: s.op, B: hostOf(ev.From), C: s.number, Data: s.data})
+	case ev.Kind == sim.Timeout && ev.Timer == timerNetwork:
+		p.checkConnections()
+	case s != nil && (s.op == wire.Datagram || s.op == wire.Refused):
+		p.in.Add(wire.Record{Op: s.op, A: flag(s.refusable), Data: s.data}.Along(s.route))
 	case c == nil && ev.Kind == sim.Opened:
-		c = &connection{number: -int64(ev.Chan), channel: ev.Chan, open: true}
+		c = &connection{number: -int64(ev.Chan), channel: ev.Chan, peer: ev.From, open: true}
 		p.add(c)
-		p.in.Add(wire.Record{Op: wire.Dial, A: c.number, B: hostOf(ev.From), C: wire.Ports(p.host.Ports(ev.Chan))})
+		p.hear(c)
+		p.in.Add(wire.Record{Op: wire.Dial, A: c.number}.Along(p.run.channels[ev.Chan].route))
 	case c == nil:
 	case s != nil:
-		p.in.Add(wire.Record{Op: s.op, A: c.number, B: s.number, Data: s.data})
+		p.receive(c, s)
 	case ev.Kind == sim.Opened:
 		c.open = true
+		p.hear(c)
 		p.in.Add(wire.Record{Op: wire.Connected, A: c.number})
 	case ev.Kind == sim.Closed:
 		op := wire.Close
-		if !c.open || p.host.WasReset(ev.Chan) {
+		if !c.open || p.wasReset(ev.Chan) {
 			op = wire.Reset
 		}
 		if c.open && op == wire.Reset {
@@ -88,25 +150,57 @@ func (p *process) arrive(ev *sim.Event) {
 	}
 }
 
+// receive adds a segment to the next frame. Segments that arrive together, as after a pause or a cut, reach the program
+// together if reads are merged.
+func (p *process) receive(c *connection, s *segment) {
+	own, _ := p.ends(c.channel)
+	own.queued = false
+	p.hear(c)
+	p.in.Add(wire.Record{Op: s.op, A: c.number, B: s.number, Data: s.data})
+	if p.run.MergedReads && s.op == wire.Bytes && !s.isIncomplete() && p.host.Pending(c.channel) {
+		p.postponed = true
+		p.out.Decide("more has arrived", "the program gets both at once")
+	}
+}
+
 // transmit carries out a record about the network.
 func (p *process) transmit(r wire.Record) {
-	switch c := p.byNumber[r.A]; {
+	switch c, route := p.byNumber[r.A], r.Route(); {
 	case r.Op == wire.Listen:
 		p.listening[uint16(r.A)] = r.B != 0
 	case r.Op == wire.Datagram:
-		p.out.Send(nodeOf(r.B), &segment{op: r.Op, number: r.C, data: bytes.Clone(r.Data)})
+		p.out.Send(nodeOf(route.To), &segment{op: r.Op, route: route, refusable: r.A != 0, data: bytes.Clone(r.Data)})
+	case r.Op == wire.Refused:
+		p.out.Send(nodeOf(route.From), &segment{op: r.Op, route: route})
 	case r.Op == wire.Dial:
-		from, to := r.Ports()
-		if channel := p.host.Connect(nodeOf(r.B), from, to); channel != 0 {
-			p.add(&connection{number: r.A, channel: channel})
+		if channel := p.dial(route); channel != 0 {
+			p.add(&connection{number: r.A, channel: channel, peer: nodeOf(route.To)})
 		}
-	case c == nil:
-	case r.Op == wire.Bytes:
+	case c != nil:
+		p.transmitOn(c, r)
+	}
+}
+
+// transmitOn carries out a record about the connection c.
+func (p *process) transmitOn(c *connection, r wire.Record) {
+	own, _ := p.ends(c.channel)
+	switch r.Op {
+	case wire.Timeouts:
+		c.TCPTimeouts = r.Timeouts()
+		p.watch(c)
+	case wire.Unread:
+		own.unread = r.B != 0
+	case wire.Bytes:
 		p.write(c.channel, bytes.Clone(r.Data))
-	case r.Op == wire.Reset || r.Op == wire.Close:
+		p.awaitAcknowledgment(c)
+	case wire.Fin:
+		p.out.SendOn(c.channel, &segment{op: r.Op})
+		p.awaitAcknowledgment(c)
+	case wire.Reset, wire.Close:
 		if r.Op == wire.Reset {
 			p.out.SendOn(c.channel, &segment{op: r.Op})
 		}
+		*own = channelEnd{}
 		p.out.Close(c.channel)
 		p.remove(c)
 	default:
@@ -116,12 +210,30 @@ func (p *process) transmit(r wire.Record) {
 
 // write sends data, perhaps in two segments, so that the receiver gets a short read.
 func (b *base) write(channel sim.ChanID, data []byte) {
+	v := b.host.View()
+	if peer := v.OtherEnd(b.id, channel); v.Paused(peer) && b.host.Reaches(peer) && !b.run.Legacy {
+		_, other := b.ends(channel)
+		other.queued = other.queued || v.OtherEnd(peer, channel) != 0
+	}
 	c, key := b.host.Chooser(), b.key(decideSplit)
 	if n := b.run.Split; n == 0 || len(data) < 2 || !c.Chance(key, sim.Always/sim.Ratio(n)) {
-		b.out.SendOn(channel, &segment{op: wire.Bytes, data: data})
+		b.sendPiece(channel, data, piece{data, "", len(data)})
 		return
 	}
 	cut := len(data) - 1 - c.Index(key, len(data)-1)
-	b.out.SendOn(channel, &segment{op: wire.Bytes, data: data[:cut], part: "first", whole: data})
-	b.out.SendOn(channel, &segment{op: wire.Bytes, data: data[cut:], part: "last", whole: data})
+	b.sendPiece(channel, data[:cut], piece{data, "first", cut})
+	b.sendPiece(channel, data[cut:], piece{data, "last", len(data) - cut})
+}
+
+// sendPiece sends data in a new segment. If reads are merged, it extends the segment of the previous write instead, but
+// only if no other effect lies between them: a crash in the middle of the step must not see the data overtake that.
+func (b *base) sendPiece(channel sim.ChanID, data []byte, p piece) {
+	if effects := b.out.List(); b.run.MergedReads && len(effects) > 0 {
+		last := effects[len(effects)-1]
+		if s, ok := last.Msg.(*segment); ok && last.Chan == channel && s.op == wire.Bytes && !s.isIncomplete() {
+			s.data, s.pieces = append(s.data, data...), append(s.pieces, p)
+			return
+		}
+	}
+	b.out.SendOn(channel, &segment{op: wire.Bytes, data: slices.Clip(data), pieces: []piece{p}})
 }

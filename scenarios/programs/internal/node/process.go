@@ -29,6 +29,7 @@ const (
 	timerProgram sim.TimerID = sim.MaxTimers - 1 - iota
 	timerGrace
 	timerAnswer
+	timerNetwork
 )
 
 // The decisions of a node, as values of sim.Key.To.
@@ -55,6 +56,7 @@ type Run struct {
 	Log io.Writer
 
 	installations map[sim.NodeID]*installation
+	channels      map[sim.ChanID]*channel
 	group         child.Group
 }
 
@@ -88,6 +90,13 @@ func (b *base) key(decision sim.NodeID) sim.Key {
 	return sim.Key{Decision: sim.DecideUser, From: b.id, To: decision}
 }
 
+// drawSeed returns the seed for this life of the node. The number of the node and of its life keep the seeds apart even
+// if the shrinker makes all choices 0.
+func (b *base) drawSeed() sim.Digest {
+	seed := sim.Digest(b.host.Chooser().Span(b.key(decideSeed), 0, math.MaxInt64))
+	return seed.Mix(uint64(b.id)).Mix(uint64(b.host.View().Incarnation(b.id)))
+}
+
 // narrate adds a line to the story, and to explanations.
 func (b *base) narrate(subject, text string) {
 	b.out.Decide(subject, text)
@@ -108,6 +117,8 @@ type process struct {
 
 	now sim.Time
 	in  wire.Frame
+	// postponed is set if this step does not run the program. The next step adds its records to the same frame.
+	postponed bool
 	// phase offsets the wall clock by less than 1 µs, so that nodes that seed from it draw different numbers.
 	phase int64
 	// wake is the setting of timerProgram, on the program's clock; 0 if it is not set.
@@ -136,14 +147,17 @@ func (p *process) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	p.begin(now, &ev, out)
 	p.exchange()
 	acts := func(f sim.Effect) bool { return f.Kind != sim.EffectSetTimer && f.Kind != sim.EffectStopTimer }
-	if s, ok := ev.Msg.(*segment); ok && s.part == "first" && slices.ContainsFunc(out.List(), acts) {
+	if s, ok := ev.Msg.(*segment); ok && s.isIncomplete() && slices.ContainsFunc(out.List(), acts) {
 		out.Decide("short read", "acts before the rest arrives")
 	}
 }
 
 // begin adds the records for an event to the next frame.
 func (p *process) begin(now sim.Time, ev *sim.Event, out *sim.Effects) {
-	p.now, p.out, p.in = now, out, p.in[:0]
+	if p.now, p.out = now, out; !p.postponed {
+		p.in = p.in[:0]
+	}
+	p.postponed = false
 	if ev.Kind == sim.Start {
 		p.start(p.install(ev))
 	}
@@ -190,9 +204,7 @@ func (p *process) start(args []string) {
 	}
 	p.volume.Losses = nil
 	p.volume.Open(p.in.Add)
-	// The number of the node and of its life keep the seeds apart even if the shrinker makes all choices 0.
-	life := p.host.View().Incarnation(p.id)
-	seed := sim.Digest(chooser.Span(p.key(decideSeed), 0, math.MaxInt64)).Mix(uint64(p.id)).Mix(uint64(life))
+	life, seed := p.host.View().Incarnation(p.id), p.drawSeed()
 	p.phase = int64(seed % 1000)
 	p.in.Add(wire.Record{Op: wire.Host, A: flag(p.run.Legacy), B: p.listingSalt(), C: int64(p.run.Policy)})
 	p.in.Add(wire.Record{Op: wire.Schedule, A: int64(seed), B: int64(p.run.Yield), C: int64(p.run.Lag)})
@@ -203,7 +215,7 @@ func (p *process) start(args []string) {
 	for _, variable := range program.Env {
 		p.in.Add(wire.Record{Op: wire.Env, S: variable})
 	}
-	p.in.Add(wire.Record{Op: wire.Boot, A: hostOf(p.id), S: p.id.String()})
+	p.in.Add(wire.Record{Op: wire.Boot, A: hostOf(p.id), B: p.run.portOffset(seed), S: p.id.String()})
 
 	steps := fmt.Sprintf("%s-%d.steps", p.id, life)
 	if p.steps, p.logFile = p.run.Attachment(steps), p.run.Attachment(p.id.String()+".log"); p.steps != nil {
@@ -228,7 +240,7 @@ func (p *process) listingSalt() int64 {
 
 // exchange sends the frame to the process, and carries out its answer.
 func (p *process) exchange() {
-	if p.child == nil {
+	if p.child == nil || p.postponed {
 		return
 	}
 	answer, err := p.child.Step(p.in)

@@ -12,25 +12,59 @@ import (
 // segment is a message between two kernels.
 type segment struct {
 	op wire.Op
-	// number is the size of a window update, or the ports of a datagram.
+	// number is the size of a window update.
 	number int64
-	data   []byte
-	// part is "first" or "last" if data is a part of the write whole.
+	// route is that of a datagram. If refusable is set, a closed port answers it.
+	route     wire.Route
+	refusable bool
+	data      []byte
+	// pieces lists the origins of the data of a connection.
+	pieces []piece
+}
+
+// piece is a write, or the "first" or "last" part of it.
+type piece struct {
+	write []byte
 	part  string
-	whole []byte
+	size  int
+}
+
+func (p piece) String() string {
+	if p.part == "" {
+		return summary(p.write)
+	}
+	return fmt.Sprintf("%s (%s %d of %d bytes)", summary(p.write), p.part, p.size, len(p.write))
+}
+
+// isIncomplete reports whether s ends in the middle of a write.
+func (s *segment) isIncomplete() bool {
+	return len(s.pieces) > 0 && s.pieces[len(s.pieces)-1].part == "first"
+}
+
+// PortUnreachable returns the answer of a closed port, or nil; see [sim.External].
+func (s *segment) PortUnreachable() sim.Message {
+	if !s.refusable {
+		return nil
+	}
+	return &segment{op: wire.Refused, route: s.route}
 }
 
 // Kind implements [sim.Message].
 func (s *segment) Kind() string {
-	if s.op == wire.Datagram {
+	switch s.op {
+	case wire.Datagram:
 		return "UDP"
+	case wire.Refused:
+		return "ICMP"
 	}
 	return "TCP"
 }
 
 // Fold implements [sim.Message].
 func (s *segment) Fold(d sim.Digest) sim.Digest {
-	return d.Mix(uint64(s.number)<<8 | uint64(s.op)).MixBytes(s.data)
+	from, to := s.route.From, s.route.To
+	route := flag(isPrivate(from))<<33 | flag(isPrivate(to))<<32 | int64(from.Port())<<16 | int64(to.Port())
+	return d.Mix(uint64(s.number|route)<<8 | uint64(s.op)).MixBytes(s.data)
 }
 
 // String implements [sim.Message].
@@ -44,11 +78,23 @@ func (s *segment) String() string {
 		return "RST"
 	case s.op == wire.Probe:
 		return "keep-alive"
-	case s.part != "":
-		return fmt.Sprintf("%s (%s %d of %d bytes)", summary(s.whole), s.part, len(s.data), len(s.whole))
+	case s.op == wire.Refused:
+		return fmt.Sprint("port ", s.route.To.Port(), " unreachable")
+	case s.op == wire.Datagram:
+		return summary(s.data)
 	}
-	return summary(s.data)
+	var texts []string
+	for _, p := range s.pieces[:min(len(s.pieces), maxPieces)] {
+		texts = append(texts, p.String())
+	}
+	if more := len(s.pieces) - maxPieces; more > 0 {
+		texts = append(texts, fmt.Sprint(more, " more"))
+	}
+	return strings.Join(texts, " + ")
 }
+
+// maxPieces is the number of writes in one segment that a story shows.
+const maxPieces = 3
 
 // maxExcerpt is the number of characters of a payload that a story shows.
 const maxExcerpt = 48

@@ -15,7 +15,7 @@ var atInit = fmt.Sprint(time.Now(), mathrand.Int(), rand.Text(), os.Getpid(), os
 func main() {
 	fmt.Println(atInit)
 	go http.ListenAndServe(":8080", http.NotFoundHandler())
-	for _, probes := range []map[string]func(){repeating, failing, network, system} {
+	for _, probes := range []map[string]func(){repeating, failing, network, tcp, addresses, system} {
 		if probe := probes[os.Args[1]]; probe != nil {
 			probe()
 			fmt.Println("done")

@@ -272,7 +272,8 @@ func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
 			return 0, k.unsupported(c, "O_ASYNC or O_DIRECT on a socket or a pipe")
 		}
 		d.flags = d.flags&^settable | c.arg[2]&settable
-	case syscall.F_SETPIPE_SZ:
+	case syscall.F_GETPIPE_SZ, syscall.F_SETPIPE_SZ:
+		return k.pipeSizeCommand(d.socket(), c)
 	case syscall.F_GETLK, syscall.F_SETLK, syscall.F_SETLKW, ofdGetLock, ofdSetLock, ofdSetLockWait:
 		f := d.file()
 		if f == nil {

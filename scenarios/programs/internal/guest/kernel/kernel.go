@@ -109,7 +109,7 @@ func (k *Kernel) handle(r wire.Record) {
 	case wire.Env:
 		k.env = append(k.env, r.S)
 	case wire.Boot:
-		k.host, k.hostName = uint32(r.A), r.S
+		k.host, k.nextPort, k.hostName = ip(r.A), uint16(r.B), r.S
 		k.runtime.Exec(k.args, k.env)
 	case wire.Disk:
 		k.writeErrorPPM, k.capacity = r.A, r.B

@@ -3,16 +3,19 @@
 package kernel
 
 import (
+	"iter"
 	"slices"
+	"strconv"
 	"syscall"
 
 	"schism/scenarios/programs/internal/guest/fstree"
 )
 
-// network holds the sockets of a host that has IPv4 and Unix sockets.
+// network holds the sockets of the host.
 type network struct {
-	host     uint32
-	bound    []*socket
+	host  ip
+	bound []*socket
+	// nextPort is the offset in the range of ephemeral ports at which the search for a free one begins.
 	nextPort uint16
 	// connections holds the sockets that are connected to other nodes, by their numbers in records.
 	connections map[int64]*socket
@@ -29,7 +32,7 @@ const (
 	disconnected
 )
 
-// socket is a TCP, UDP or Unix socket, or one end of a pipe.
+// socket is a TCP, UDP, Unix or netlink socket, or one end of a pipe.
 type socket struct {
 	family        uint16
 	kind          int
@@ -41,10 +44,34 @@ type socket struct {
 	// err is returned once, by the next call.
 	err     errno
 	events  [2]event
-	options map[[2]uintptr]int32
+	options map[option]int32
+	// wantsControl is set once an option has asked for control messages.
+	wantsControl bool
 
 	stream
 	datagrams []datagram
+}
+
+func (s *socket) isIP() bool { return s.family == syscall.AF_INET || s.family == syscall.AF_INET6 }
+
+// sockets returns the sockets that have a descriptor or wait in the backlog of a listener.
+func (k *Kernel) sockets() iter.Seq[*socket] {
+	return func(yield func(*socket) bool) {
+		for _, d := range k.fds {
+			s := d.socket()
+			if s == nil {
+				continue
+			}
+			if !yield(s) {
+				return
+			}
+			for _, waiting := range s.backlog {
+				if !yield(waiting) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func (s *socket) takeError() (err errno) {
@@ -74,29 +101,43 @@ func (s *socket) close(k *Kernel) {
 func (k *Kernel) newSocket(c *Call) (int, errno) {
 	flags := c.arg[1] & syscall.O_NONBLOCK
 	if c.trap == syscall.SYS_PIPE2 {
-		return 0, k.pair(pointer[[2]int32](c, 0), syscall.SOCK_STREAM, flags|syscall.O_RDONLY, flags|syscall.O_WRONLY)
+		return 0, k.newPipe(pointer[[2]int32](c, 0), flags)
 	}
 	flags |= syscall.O_RDWR
-	switch family, kind, protocol := uint16(c.arg[0]), int(c.arg[1]&0xf), c.arg[2]; {
-	case family != syscall.AF_INET && family != syscall.AF_UNIX:
+	s := &socket{family: uint16(c.arg[0]), kind: int(c.arg[1] & 0xf)}
+	switch protocol := int32(c.arg[2]); {
+	case s.family == syscall.AF_UNSPEC, k.legacy && s.family != syscall.AF_INET && s.family != syscall.AF_UNIX:
 		return 0, syscall.EAFNOSUPPORT
-	case kind != syscall.SOCK_STREAM && kind != syscall.SOCK_DGRAM:
+	case s.family == syscall.AF_NETLINK && protocol == syscall.NETLINK_ROUTE:
+		s.kind, s.local.port = syscall.SOCK_RAW, pid
+	case s.family == syscall.AF_NETLINK:
+		return 0, k.unsupported(c, "a netlink protocol other than NETLINK_ROUTE")
+	case !s.isIP() && s.family != syscall.AF_UNIX:
+		return 0, k.unsupported(c, "the address family "+strconv.Itoa(int(s.family)))
+	case s.kind != syscall.SOCK_STREAM && s.kind != syscall.SOCK_DGRAM:
 		return 0, k.unsupported(c, "a type other than SOCK_STREAM and SOCK_DGRAM")
-	case protocol != 0 && protocol != syscall.IPPROTO_TCP && protocol != syscall.IPPROTO_UDP:
+	case s.isIP() && s.kind == syscall.SOCK_DGRAM && !k.legacy &&
+		(protocol == syscall.IPPROTO_ICMP || protocol == syscall.IPPROTO_ICMPV6):
+		return 0, k.unsupported(c, "ICMP")
+	case protocol != 0 && protocol != s.protocol(): // MPTCP and SCTP are optional in Linux
 		return 0, syscall.EPROTONOSUPPORT
+	case s.family == syscall.AF_INET6:
+		s.local.host = any6
+	}
+	switch {
 	case c.trap == syscall.SYS_SOCKET:
-		return k.install(&socket{family: family, kind: kind}, flags)
-	case family == syscall.AF_UNIX:
-		return 0, k.pair(pointer[[2]int32](c, 3), kind, flags, flags)
+		return k.install(s, flags)
+	case s.family == syscall.AF_UNIX:
+		return 0, k.pair(pointer[[2]int32](c, 3), *s, flags, flags)
 	}
 	return 0, syscall.EOPNOTSUPP
 }
 
-// pair opens two connected Unix sockets with the given flags.
-func (k *Kernel) pair(fds *[2]int32, kind int, flags ...uintptr) errno {
-	ends := new([2]socket)
+// pair opens two connected copies of a new socket, with the given flags.
+func (k *Kernel) pair(fds *[2]int32, s socket, flags ...uintptr) errno {
+	ends := &[2]socket{s, s}
 	for i := range ends {
-		ends[i] = socket{family: syscall.AF_UNIX, kind: kind, state: connected, peer: &ends[1-i]}
+		ends[i].state, ends[i].peer = connected, &ends[1-i]
 		fd, err := k.install(&ends[i], flags[i])
 		if err != 0 {
 			return err
@@ -113,7 +154,7 @@ func (k *Kernel) socketCall(c *Call) (int, errno) {
 	switch {
 	case d == nil:
 		return 0, syscall.EBADF
-	case s == nil:
+	case s == nil || s.isPipe():
 		return 0, syscall.ENOTSOCK
 	}
 	switch c.trap {
@@ -124,10 +165,12 @@ func (k *Kernel) socketCall(c *Call) (int, errno) {
 			return 0, err
 		case c.trap == syscall.SYS_BIND:
 			return 0, k.bind(s, a)
-		case s.kind == syscall.SOCK_DGRAM:
-			return 0, k.associate(s, a)
+		case s.family == syscall.AF_UNIX && a.path == "":
+			return 0, syscall.EINVAL
+		case s.kind != syscall.SOCK_STREAM:
+			return 0, k.associate(s, s.destination(a))
 		}
-		return 0, k.connect(d, a)
+		return 0, k.connect(d, s.destination(a))
 	case syscall.SYS_LISTEN:
 		return 0, k.listen(s)
 	case syscall.SYS_ACCEPT4:
@@ -144,44 +187,9 @@ func (k *Kernel) socketCall(c *Call) (int, errno) {
 	case syscall.SYS_SETSOCKOPT:
 		return 0, k.setOption(s, c)
 	case syscall.SYS_GETSOCKOPT:
-		if *pointer[uint32](c, 4) != 4 {
-			return 0, syscall.ENOPROTOOPT
-		}
-		*pointer[int32](c, 3) = s.option(c.arg[1], c.arg[2])
+		return 0, k.getOption(s, c)
 	default:
 		return k.messageCall(d, c)
 	}
 	return 0, 0
-}
-
-// setOption stores an option. Only keep-alive and a linger time of 0 have an effect.
-func (k *Kernel) setOption(s *socket, c *Call) errno {
-	name := [2]uintptr{c.arg[1], c.arg[2]}
-	switch {
-	case name == [2]uintptr{syscall.IPPROTO_IP, syscall.IP_ADD_MEMBERSHIP}:
-		return k.unsupported(c, "multicast")
-	case c.arg[4] < 4:
-		return syscall.EINVAL
-	case name == [2]uintptr{syscall.SOL_SOCKET, syscall.SO_LINGER} && c.arg[4] >= syscall.SizeofLinger:
-		l := pointer[syscall.Linger](c, 3)
-		s.abortive = l.Onoff != 0 && l.Linger == 0 && s.family == syscall.AF_INET
-	}
-	if s.options == nil {
-		s.options = map[[2]uintptr]int32{}
-	}
-	s.options[name] = *pointer[int32](c, 3)
-	if s.keepAlive = 0; s.option(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE) != 0 {
-		s.keepAlive = int64(s.option(syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE)) * second
-	}
-	return 0
-}
-
-func (s *socket) option(level, name uintptr) int32 {
-	switch {
-	case level == syscall.SOL_SOCKET && name == syscall.SO_ERROR:
-		return int32(s.takeError())
-	case level == syscall.SOL_SOCKET && name == syscall.SO_TYPE:
-		return int32(s.kind)
-	}
-	return s.options[[2]uintptr{level, name}]
 }

@@ -3,122 +3,46 @@
 package kernel
 
 import (
-	"cmp"
 	"syscall"
 
 	"schism/scenarios/programs/internal/guest/wire"
 )
-
-// connectTimeout is the time after which Linux gives up a connection attempt, with its default of 6 retries.
-const connectTimeout = 127 * second
 
 // stream is the state of a stream socket. Its ends exchange the same records whether they are on one node or on two.
 type stream struct {
 	// id is the key in network.connections, or 0.
 	id      int64
 	backlog []*socket
-	in      []byte
+	// unaccepted is set while the socket is in a backlog.
+	unaccepted bool
+	in         []byte
 	// unread counts the bytes that were sent and that the other end has not reported as read. consumed counts those
 	// that this end has read and not reported.
 	unread, consumed int
 	// eof: the other end writes no more. orphaned: it has closed its socket.
 	eof, orphaned       bool
 	readShut, writeShut bool
-	// abortive makes close reset the connection.
-	abortive bool
+	linger              syscall.Linger
+	// resets is the value of the last Unread record.
+	resets bool
+	// pipeSize is the capacity of a pipe, and 0 for a socket.
+	pipeSize int
 	// heard is the time of the dial, of the last record from the other end, or of the last probe.
-	heard, keepAlive int64
+	heard int64
 }
 
-func (k *Kernel) listen(s *socket) errno {
-	switch {
-	case s.kind != syscall.SOCK_STREAM:
-		return syscall.EOPNOTSUPP
-	case s.state > listening || s.family == syscall.AF_UNIX && s.local.path == "":
-		return syscall.EINVAL
-	case s.local == address{}:
-		if err := k.bind(s, address{}); err != 0 {
-			return err
-		}
+// room returns the number of bytes that s takes of a write of n bytes.
+func (s *socket) room(n int) int {
+	if s.isPipe() {
+		return s.pipeRoom(n)
 	}
-	s.state = listening
-	if k.isPublic(s) {
-		k.out.Add(wire.Record{Op: wire.Listen, A: int64(s.local.port), B: 1})
-	} else if s.family == syscall.AF_INET {
-		k.note("listens on "+s.local.String(), "other nodes cannot connect")
-	}
-	return 0
+	return min(n, wire.WindowSize-s.unread)
 }
 
-// isPublic reports whether other nodes can reach the address of s.
-func (k *Kernel) isPublic(s *socket) bool {
-	return s.family == syscall.AF_INET && (s.local.host == 0 || s.local.host == k.host)
-}
-
-func (k *Kernel) accept(d *descriptor, c *Call) (int, errno) {
-	l := d.socket()
-	if l.state != listening {
-		return 0, syscall.EINVAL
-	}
-	for len(l.backlog) == 0 {
-		if !k.block(d, reading, syscall.EAGAIN) {
-			return 0, syscall.EAGAIN
-		}
-	}
-	s := l.backlog[0]
-	l.backlog = l.backlog[1:]
-	s.storeAddress(s.remote, pointer[byte](c, 1), pointer[uint32](c, 2))
-	return k.install(s, syscall.O_RDWR|c.arg[3]&syscall.O_NONBLOCK)
-}
-
-// incoming adds a connection to the backlog of its listener, and returns the new socket.
-func (k *Kernel) incoming(from, to address) (*socket, errno) {
-	l, err := k.receiver(syscall.SOCK_STREAM, to)
-	if err != 0 {
-		return nil, err
-	}
-	s := &socket{family: l.family, kind: l.kind, state: connected, local: to, remote: from}
-	s.heard, l.backlog = k.now, append(l.backlog, s)
-	k.notify(l, reading)
-	return s, 0
-}
-
-func (k *Kernel) connect(d *descriptor, to address) errno {
-	s := d.socket()
-	switch s.state {
-	case connecting:
-		return syscall.EALREADY
-	case connected, listening, disconnected:
-		return syscall.EISCONN
-	}
-	if s.family == syscall.AF_INET {
-		to.host = cmp.Or(to.host, localhost)
-	}
-	from, err := k.source(s, to)
-	if err != 0 {
-		return err
-	}
-	s.local, s.remote, s.heard, s.state = from, to, k.now, connecting
-	if !k.isLocal(to.host) {
-		k.lastDial++
-		s.id, k.connections[k.lastDial] = k.lastDial, s
-		k.send(s, wire.Record{Op: wire.Dial, B: int64(to.host), C: wire.Ports(from.port, to.port)})
-	} else if s.peer, err = k.incoming(from, to); err == 0 {
-		s.peer.peer = s
-		k.receive(s, wire.Record{Op: wire.Connected})
-	} else if s.family == syscall.AF_UNIX {
-		s.state = unconnected
-		return err
-	} else {
-		k.disconnect(s, err)
-	}
-	if s.family == syscall.AF_INET && d.flags&syscall.O_NONBLOCK != 0 {
-		return syscall.EINPROGRESS
-	}
-	for s.state == connecting {
-		k.wait(&s.events[writing].queue)
-	}
-	return s.takeError()
+// closeResets reports whether closing s would reset its connection.
+func (s *socket) closeResets() bool {
+	abortive := s.isIP() && s.linger.Onoff != 0 && s.linger.Linger == 0
+	return s.state == connected && !s.isPipe() && (len(s.in) > 0 || s.unaccepted || abortive)
 }
 
 // send passes r to the other end of s, if there is one.
@@ -127,6 +51,22 @@ func (k *Kernel) send(s *socket, r wire.Record) {
 		k.receive(s.peer, r)
 	} else if s.id != 0 {
 		k.out.Add(r)
+	}
+}
+
+// report passes a record about the connection of s to the world, if it leads to another node. Version 1 of the host has
+// no such reports, and hence no timeouts and no resets by the end of a process.
+func (k *Kernel) report(s *socket, r wire.Record) {
+	if r.A = s.id; s.id != 0 && !k.legacy {
+		k.out.Add(r)
+	}
+}
+
+// reportUnread must follow each change of closeResets, since a process that is killed has no last step.
+func (k *Kernel) reportUnread(s *socket) {
+	if resets := s.closeResets(); resets != s.resets {
+		s.resets = resets
+		k.report(s, wire.Record{Op: wire.Unread, B: int64(bit(resets))})
 	}
 }
 
@@ -144,17 +84,16 @@ func (k *Kernel) disconnect(s *socket, err errno) {
 
 // arrive handles a record from another node.
 func (k *Kernel) arrive(r wire.Record) {
-	from, to := address{host: uint32(r.B)}, address{host: k.host}
-	from.port, to.port = r.Ports()
+	from, to := addressOf(r.Route().From), addressOf(r.Route().To)
 	switch s := k.connections[r.A]; {
 	case r.Op == wire.Datagram:
-		k.deliver(from, to, r.Data)
-	case r.Op == wire.Dial:
-		if s, err := k.incoming(from, to); err == 0 {
-			s.id, k.connections[r.A] = r.A, s
-		} else {
-			k.out.Add(wire.Record{Op: wire.Reset, A: r.A})
+		if k.deliver(from, to, r.Data) != 0 && r.A != 0 {
+			k.out.Add(wire.Record{Op: wire.Refused}.Along(r.Route()))
 		}
+	case r.Op == wire.Refused:
+		k.refused(from, to)
+	case r.Op == wire.Dial:
+		k.dialed(r.A, from, to)
 	case s != nil:
 		k.receive(s, r)
 	}
@@ -165,9 +104,11 @@ func (k *Kernel) receive(s *socket, r wire.Record) {
 	switch s.heard = k.now; r.Op {
 	case wire.Connected:
 		s.state = connected
+		k.reportUnread(s)
 		k.notify(s, writing)
 	case wire.Bytes:
 		s.in = append(s.in, r.Data...)
+		k.reportUnread(s)
 		k.notify(s, reading)
 	case wire.Window:
 		s.unread -= int(r.B)
@@ -179,6 +120,8 @@ func (k *Kernel) receive(s *socket, r wire.Record) {
 		}
 		k.notify(s, reading, writing)
 		k.finish(s)
+	case wire.TimedOut:
+		k.disconnect(s, syscall.ETIMEDOUT)
 	case wire.Reset:
 		switch {
 		case s.state == connecting:
@@ -197,7 +140,7 @@ func (k *Kernel) receive(s *socket, r wire.Record) {
 
 // finish ends a TCP connection if both ends have stopped writing.
 func (k *Kernel) finish(s *socket) {
-	if s.family == syscall.AF_INET && s.eof && s.writeShut {
+	if s.isIP() && s.eof && s.writeShut {
 		s.state = disconnected
 	}
 }
@@ -225,7 +168,8 @@ func (k *Kernel) readStream(s *socket, b []byte, peek bool) (int, errno) {
 	} else {
 		s.in = s.in[n:]
 	}
-	if s.consumed += n; s.consumed >= wire.WindowSize/4 {
+	k.reportUnread(s)
+	if s.consumed += n; s.consumed >= wire.WindowSize/4 || s.isPipe() {
 		k.send(s, wire.Record{Op: wire.Window, B: int64(s.consumed)})
 		s.consumed = 0
 	}
@@ -250,10 +194,10 @@ func (k *Kernel) writeStream(s *socket, b []byte) (int, errno) {
 	case s.orphaned: // the write succeeds, and the other host answers with a reset
 		k.disconnect(s, syscall.EPIPE)
 		return min(len(b), wire.WindowSize), 0
-	case s.unread == wire.WindowSize:
+	case s.room(len(b)) == 0:
 		return 0, syscall.EAGAIN
 	}
-	b = b[:min(len(b), wire.WindowSize-s.unread)]
+	b = b[:s.room(len(b))]
 	s.unread += len(b)
 	k.send(s, wire.Record{Op: wire.Bytes, Data: b})
 	return len(b), 0
@@ -263,7 +207,7 @@ func (k *Kernel) shutdown(s *socket, how uintptr) errno {
 	switch {
 	case how > syscall.SHUT_RDWR:
 		return syscall.EINVAL
-	case s.state != connected && s.family == syscall.AF_INET:
+	case s.state != connected && s.isIP():
 		return syscall.ENOTCONN
 	}
 	s.readShut = s.readShut || how != syscall.SHUT_WR
@@ -279,34 +223,15 @@ func (k *Kernel) shutdown(s *socket, how uintptr) errno {
 // closeStream resets the connection if it has unread data, and all connections that a listener has not accepted.
 func (k *Kernel) closeStream(s *socket) {
 	if s.state == listening && k.isPublic(s) {
-		k.out.Add(wire.Record{Op: wire.Listen, A: int64(s.local.port)})
+		k.reportListeners(s.local.port)
 	}
 	for _, waiting := range s.backlog {
-		waiting.abortive = true
 		waiting.close(k)
 	}
-	if s.state == connected && (len(s.in) > 0 || s.abortive) {
+	if s.closeResets() {
 		k.send(s, wire.Record{Op: wire.Reset})
 	} else {
 		k.send(s, wire.Record{Op: wire.Close})
 	}
 	k.detach(s)
-}
-
-// expireConnection ends a dial or sends a keep-alive probe if it is due, and returns the next such time, or 0.
-func (k *Kernel) expireConnection(s *socket) int64 {
-	switch {
-	case s.state == connecting && k.now < s.heard+connectTimeout:
-		return s.heard + connectTimeout
-	case s.state == connecting:
-		k.send(s, wire.Record{Op: wire.Close})
-		k.disconnect(s, syscall.ETIMEDOUT)
-	case s.id != 0 && s.keepAlive > 0:
-		if s.heard+s.keepAlive <= k.now {
-			s.heard = k.now
-			k.send(s, wire.Record{Op: wire.Probe})
-		}
-		return s.heard + s.keepAlive
-	}
-	return 0
 }

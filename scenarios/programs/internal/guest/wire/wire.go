@@ -18,7 +18,7 @@ const (
 	Schedule               // A seed, B one in B scheduling points yields, C longest lag
 	Arg                    // S argument
 	Env                    // S variable
-	Boot                   // A host, S host name
+	Boot                   // A host, B offset of the first ephemeral port, S host name
 	Disk                   // A failing writes per million, B capacity or 0
 	Synced                 // A 1 if the oldest sync has failed
 	Signal                 // A number
@@ -34,10 +34,10 @@ const (
 	// In both directions.
 	Control  // Data of ControlDevice
 	Stacks   // Data stacks of all goroutines; empty in the request
-	Datagram // B host, C Ports, Data
+	Datagram // B and C Route, Data, A 1 if the sender is to learn of a closed port
 
 	// About the connection A. The kernel numbers those that it dials from 1; the others have negative numbers.
-	Dial      // B host, C Ports
+	Dial      // B and C Route
 	Connected // the dial has succeeded
 	Bytes     // Data
 	Window    // B bytes that the receiver has read
@@ -63,6 +63,11 @@ const (
 	// About the bytes from B to C-1 of the inode A, whose path is S.
 	Reserve // they get space on the disk
 	Punch   // they become a hole
+
+	Refused  // in both directions: B and C Route of a datagram that has met a closed port
+	Timeouts // from the kernel: B and C TCPTimeouts of the connection A
+	TimedOut // from the world: the connection A has ended, since its peer was silent
+	Unread   // from the kernel: B 1 if the end of the process would now reset the connection A
 )
 
 // Policy is the rule by which the scheduler chooses among the goroutines that can run.
@@ -94,18 +99,6 @@ const (
 // ControlDevice is the file through which a client program gets its operations.
 const ControlDevice = "/dev/schism"
 
-// A host is an IPv4 address as a number. Server N is Servers+N, and client N is Clients+N.
-const (
-	Servers = 127<<24 | 1<<8
-	Clients = 127<<24 | 2<<8
-)
-
-// WindowSize is the number of bytes that a connection takes before the receiver must read.
-const WindowSize = 256 << 10
-
-// Ports packs the ports of a sender and a receiver.
-func Ports(from, to uint16) int64 { return int64(from)<<16 | int64(to) }
-
 // Record is one message. Its Op defines the other fields.
 type Record struct {
 	Op      Op
@@ -113,9 +106,6 @@ type Record struct {
 	S       string
 	Data    []byte
 }
-
-// Ports unpacks the field C.
-func (r Record) Ports() (from, to uint16) { return uint16(r.C >> 16), uint16(r.C) }
 
 // Frame is a list of records after a header, which holds the size of the whole frame. An empty slice has no records.
 type Frame []byte

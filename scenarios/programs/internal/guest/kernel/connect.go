@@ -1,0 +1,179 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"maps"
+	"slices"
+	"syscall"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+func (k *Kernel) listen(s *socket) errno {
+	switch {
+	case s.kind != syscall.SOCK_STREAM:
+		return syscall.EOPNOTSUPP
+	case s.state > listening || s.family == syscall.AF_UNIX && s.local.path == "":
+		return syscall.EINVAL
+	case !s.isBound():
+		if err := k.bind(s, s.local); err != 0 {
+			return err
+		}
+	case s.isIP() && k.inUse(s):
+		return syscall.EADDRINUSE
+	}
+	s.state = listening
+	if k.isPublic(s) {
+		k.reportListeners(s.local.port)
+	} else if s.isIP() {
+		k.note("listens on "+s.local.String(), "other nodes cannot connect")
+	}
+	return 0
+}
+
+// isPublic reports whether other nodes can reach the address of s.
+func (k *Kernel) isPublic(s *socket) bool {
+	return s.isIP() && s.covers(address{host: k.host, port: s.local.port})
+}
+
+// reportListeners reports to the world whether other nodes can connect to a port.
+func (k *Kernel) reportListeners(port uint16) {
+	_, err := k.receiver(syscall.SOCK_STREAM, address{}, address{host: k.host, port: port})
+	k.out.Add(wire.Record{Op: wire.Listen, A: int64(port), B: int64(bit(err == 0))})
+}
+
+func (k *Kernel) accept(d *descriptor, c *Call) (int, errno) {
+	l := d.socket()
+	if l.state != listening {
+		return 0, syscall.EINVAL
+	}
+	for len(l.backlog) == 0 {
+		if !k.block(d, reading, syscall.EAGAIN) {
+			return 0, syscall.EAGAIN
+		}
+	}
+	s := l.backlog[0]
+	l.backlog, s.unaccepted = l.backlog[1:], false
+	k.reportUnread(s)
+	s.storeAddress(s.remote, pointer[byte](c, 1), pointer[uint32](c, 2))
+	return k.install(s, syscall.O_RDWR|c.arg[3]&syscall.O_NONBLOCK)
+}
+
+// incoming adds a connection to the backlog of its listener, and returns the new socket.
+func (k *Kernel) incoming(from, to address) (*socket, errno) {
+	l, err := k.receiver(syscall.SOCK_STREAM, from, to)
+	if err != 0 {
+		return nil, err
+	}
+	s := &socket{family: l.family, kind: l.kind, state: connected, local: to, remote: from}
+	if !k.legacy {
+		s.options, s.linger = maps.Clone(l.options), l.linger
+	}
+	if !l.isIP() || !l.local.host.isWildcard() {
+		s.local = l.local
+	}
+	s.heard, s.unaccepted, l.backlog = k.now, true, append(l.backlog, s)
+	k.notify(l, reading)
+	return s, 0
+}
+
+func (k *Kernel) connect(d *descriptor, to address) errno {
+	s := d.socket()
+	switch s.state {
+	case connecting:
+		return syscall.EALREADY
+	case connected, listening, disconnected:
+		return syscall.EISCONN
+	}
+	from, err := k.source(s, to)
+	if err != 0 {
+		return err
+	}
+	if s.isIP() && slices.ContainsFunc(k.bound, func(other *socket) bool { return other.joins(from, to) }) {
+		return syscall.EADDRNOTAVAIL
+	}
+	s.local, s.remote, s.heard, s.state = from, to, k.now, connecting
+	if !k.isLocal(to.host) {
+		k.lastDial++
+		s.id, k.connections[k.lastDial] = k.lastDial, s
+		k.send(s, wire.Record{Op: wire.Dial}.Along(k.route(from, to)))
+		k.reportTimeouts(s)
+	} else if s.peer, err = k.incoming(from, to); err == 0 {
+		if s.peer.peer = s; !s.isIP() {
+			s.remote = s.peer.local
+		}
+		k.receive(s, wire.Record{Op: wire.Connected})
+	} else if s.family == syscall.AF_UNIX {
+		s.state = unconnected
+		return err
+	} else {
+		k.disconnect(s, err)
+	}
+	if s.isIP() && d.flags&syscall.O_NONBLOCK != 0 {
+		return syscall.EINPROGRESS
+	}
+	for s.state == connecting {
+		k.wait(&s.events[writing].queue)
+	}
+	return s.takeError()
+}
+
+// joins reports whether s is a TCP connection between the given addresses, or dials one.
+func (s *socket) joins(local, remote address) bool {
+	return s.kind == syscall.SOCK_STREAM && (s.state == connecting || s.state == connected) && s.local.equal(local) &&
+		s.remote.equal(remote)
+}
+
+// dialed handles a connection from another node.
+func (k *Kernel) dialed(id int64, from, to address) {
+	// If the addresses are those of an old connection, the peer has lost that. Linux answers the dial with an
+	// acknowledgment for the old connection, the peer resets it, and the repeated dial succeeds (RFC 9293, 3.5.1).
+	for old := range k.sockets() {
+		if old.joins(to, from) && !k.legacy {
+			k.report(old, wire.Record{Op: wire.Close})
+			k.receive(old, wire.Record{Op: wire.Reset})
+		}
+	}
+	s, err := k.incoming(from, to)
+	if err != 0 {
+		k.out.Add(wire.Record{Op: wire.Reset, A: id})
+		return
+	}
+	s.id, k.connections[id] = id, s
+	k.reportTimeouts(s)
+	k.reportUnread(s)
+}
+
+// dialTimeout returns the time after which s gives up a dial. The pause between two attempts doubles from 1 s to at
+// most 120 s, so the default of 6 retries takes 127 s.
+func (k *Kernel) dialTimeout(s *socket) (total int64) {
+	if k.legacy {
+		return 127 * second
+	}
+	for i := range s.number(optionDialRetries) + 1 {
+		total += min(second<<min(i, 7), 120*second)
+	}
+	return earlier(total, int64(s.number(optionUserTimeout))*second/1000)
+}
+
+// expireConnection ends a dial if it is due, and returns the next such time, or 0. The timers of an established
+// connection are in the world; only version 1 of the host sends its keep-alive probes from here.
+func (k *Kernel) expireConnection(s *socket) int64 {
+	switch {
+	case s.state == connecting:
+		if end := s.heard + k.dialTimeout(s); k.now < end {
+			return end
+		}
+		k.send(s, wire.Record{Op: wire.Close})
+		k.disconnect(s, syscall.ETIMEDOUT)
+	case k.legacy && s.id != 0 && s.enabled(optionKeepAlive) && s.options[optionIdle] > 0:
+		idle := int64(s.options[optionIdle]) * second
+		if s.heard+idle <= k.now {
+			s.heard = k.now
+			k.send(s, wire.Record{Op: wire.Probe})
+		}
+		return s.heard + idle
+	}
+	return 0
+}
