@@ -67,12 +67,13 @@ func (f *Failure) String() string {
 	if f.Shrunk != nil {
 		f.writeShrinking(&b, told)
 	}
+	events := ""
 	for _, setting := range told.Settings {
 		if setting != setting.Usual() {
-			fmt.Fprintf(&b, "setting  %s\n", setting)
+			events += fmt.Sprintf("setting  %s\n", setting)
 		}
 	}
-	events := eventsOf(told, causes)
+	events += eventsOf(told, causes)
 	b.WriteString(events + r.Scenario.System.Protocol.Guide(opening+events, told.ID()))
 	if s := r.Scenario; s.Swarm != nil && f.Shrunk == nil {
 		b.WriteString("drawn by\n" + harness.Indent(s.Swarm.Describe(s.Servers, s.Clients)))

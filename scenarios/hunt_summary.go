@@ -27,6 +27,8 @@ type HuntSummary struct {
 	Groups []FindingGroup `json:"groups,omitempty"`
 	// Reached lists the marks in Scenario.Want that a run reached.
 	Reached []string `json:"reached,omitempty"`
+	// Notices lists the first texts of Run.Notice in sorted order.
+	Notices []string `json:"notices,omitempty"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
 }
@@ -42,7 +44,7 @@ type FindingGroup struct {
 // summaryOf returns the summary of one run, which the given seed repeats. Its finding is nil if the run is valid.
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
-		Operations: operationsOf(r), Faults: firingOf(r)}
+		Operations: operationsOf(r), Faults: firingOf(r), Notices: addNotices(nil, r.Notices)}
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
 	}
@@ -76,11 +78,24 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Obligations = addObligations(s.Obligations, other.Obligations)
 	s.Groups = addGroups(s.Groups, other.Groups)
 	s.Faults.add(other.Faults)
+	s.Notices = addNotices(s.Notices, other.Notices)
 	for _, m := range other.Reached {
 		if i, found := slices.BinarySearch(s.Reached, m); !found {
 			s.Reached = slices.Insert(s.Reached, i, m)
 		}
 	}
+}
+
+// maxNotices bounds the notices of a hunt.
+const maxNotices = 20
+
+// addNotices returns the first texts of both lists in sorted order, so that the order of the runs has no effect.
+func addNotices(notices, more []string) []string {
+	if len(more) == 0 {
+		return notices
+	}
+	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(notices, more))))
+	return all[:min(len(all), maxNotices)]
 }
 
 // tally returns the counts of s, without Seeds and Spent.

@@ -70,6 +70,8 @@ type HuntReport struct {
 	// NeverFired lists the faults that 20 or more runs of a scenario planned and none applied, as "scenario: faults":
 	// all faults that wait for one mark or state, or a single fault that is in every schedule.
 	NeverFired []string
+	// Notices lists up to 20 facts about the systems that are no violations, such as a loop that polls; see Run.Notice.
+	Notices []string
 	// Summaries has one element for each of Tallies, for [MergeHunts].
 	Summaries []HuntSummary
 }

@@ -219,6 +219,9 @@ func (h *testHunt) conclude() {
 	for _, line := range r.KnownSummary() {
 		logf(h.t, "%s", line)
 	}
+	for _, text := range r.Notices {
+		logf(h.t, "notice: %s", text)
+	}
 	for _, faults := range r.NeverFired {
 		logf(h.t, "never fired: %s", faults)
 	}

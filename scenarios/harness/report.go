@@ -22,7 +22,9 @@ type Report struct {
 	Schedule nemesis.Schedule
 	// Settings are the settings of the system that differ from run to run, or from the usual value; see [Pick].
 	Settings []Setting
-	Verdict  checker.Verdict
+	// Notices are the texts of [Run.Notice].
+	Notices []string
+	Verdict checker.Verdict
 	// Violations has all violations that were found. If one ended the run, it is the only one.
 	Violations []*sim.Violation
 	// Known is the element of Scenario.Known that matches the first violation. It is nil unless all violations of the

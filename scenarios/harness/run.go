@@ -187,6 +187,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 	report := &Report{
 		Scenario: r.Scenario, Schedule: schedule, Result: result,
 		Virtual: time.Duration(result.End), Moments: r.Host.tale.story(), Settings: r.Host.Run.drawn(),
+		Notices: r.Host.Run.notices,
 	}
 	if o.Coverage || o.Story {
 		report.Hits = r.watchedHits(result)

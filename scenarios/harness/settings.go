@@ -43,6 +43,7 @@ type Run struct {
 	view    sim.View
 	live    checker.Verdict
 
+	notices     []string
 	attachments map[string]*bytes.Buffer
 }
 
@@ -174,6 +175,14 @@ func (r *Run) Mark(s *sim.StepInfo, name string) { r.tale.mark(s, name) }
 
 // Note adds a line to the story of the run. It is for observers; machines call [sim.Effects.Decide].
 func (r *Run) Note(s *sim.StepInfo, line string) { r.tale.note(s, MomentMark, "%s", line) }
+
+// Notice records a fact about the system that is no violation, but that its author should see. A hunt prints each text
+// once, so it must not contain times or other details of one run.
+func (r *Run) Notice(text string) {
+	if !slices.Contains(r.notices, text) {
+		r.notices = append(r.notices, text)
+	}
+}
 
 // Told reports whether the story of the run is recorded. If it is not, observers need not create lines for Note.
 func (r *Run) Told() bool { return r.tale.telling }

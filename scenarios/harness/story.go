@@ -64,7 +64,13 @@ func (r *Report) tell(causes *Slice, happened, again string) string {
 	for _, setting := range r.Settings {
 		if setting != setting.Usual() {
 			fmt.Fprintf(&b, "setting %s\n", setting)
+			if opening != "" { // the notation explains the settings of a failure
+				opening += setting.String() + "\n"
+			}
 		}
+	}
+	for _, text := range r.Notices {
+		fmt.Fprintf(&b, "notice  %s\n", text)
 	}
 	b.WriteByte('\n')
 	if happened != "" {

@@ -23,6 +23,7 @@ func (g *guard) runFresh(ctx context.Context) {
 	report := g.hunt(ctx, "fresh seeds", g.chosen, o)
 	g.operations = report.Operations
 	g.unreached, g.neverFired, g.known = report.Unreached, report.NeverFired, report.KnownSummary()
+	g.notices = report.Notices
 	for _, t := range report.Tallies {
 		g.checked = append(g.checked, g.fresh(ctx, t, report))
 	}

@@ -45,6 +45,7 @@ type guard struct {
 	operations scenarios.Operations
 	// neverFired and known are reported likewise: the faults that never fired, and the known findings.
 	neverFired, known []string
+	notices           []string
 	stderr            io.Writer
 	// interrupted and exhausted are set if a signal, or a lack of memory, ended the run early.
 	interrupted, exhausted bool

@@ -91,6 +91,9 @@ func (g *guard) end(w io.Writer) {
 	for _, mark := range g.unreached {
 		p("not reached by any run: %s\n", mark)
 	}
+	for _, text := range g.notices {
+		p("notice: %s\n", text)
+	}
 	for _, faults := range g.neverFired {
 		p("never fired: %s\n", faults)
 	}

@@ -164,6 +164,7 @@ type huntJSON struct {
 	Pending      []string            `json:"not_found_yet"` // mutants that had too few runs to count as missed
 	Known        int                 `json:"known"`
 	NeverFired   []string            `json:"never_fired"`
+	Notices      []string            `json:"notices,omitempty"`
 	Coverage     *scenarios.Coverage `json:"coverage,omitempty"`
 
 	Operations scenarios.Operations `json:"operations"`
@@ -194,7 +195,7 @@ func huntObject(r *scenarios.HuntReport) *huntJSON {
 		Unreached:  append([]string{}, r.Unreached...),
 		Coverage:   r.Coverage,
 		Known:      r.Known,
-		NeverFired: append([]string{}, r.NeverFired...),
+		NeverFired: append([]string{}, r.NeverFired...), Notices: r.Notices,
 
 		Obligations: sumObligations(r),
 		Slow:        append([]scenarios.ObligationTally{}, r.Slow()...),
@@ -319,6 +320,9 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 	}
 	list("not reached by any run", r.Unreached)
 	list("never fired", r.NeverFired)
+	for _, text := range r.Notices {
+		w("notice: %s\n", text)
+	}
 	if r.Coverage == nil {
 		return nil
 	}
