@@ -82,7 +82,7 @@ endif
 platforms: ## test whole programs with Go 1.27, and for arm64 under qemu-aarch64
 	@set -e; dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; cd scenarios/programs; \
 		go test -tags expensive -c -o "$$dir/test"; \
-		GOTOOLCHAIN=go1.27.1 "$$dir/test" -test.run 'Probes|Programs|Failures|Real|Replays|RunsRepeat/(kv|raft)'; \
+		GOTOOLCHAIN=go1.27.3 "$$dir/test" -test.run 'Probes|Programs|Failures|Real|Replays|RunsRepeat/(kv|raft)'; \
 		GOARCH=arm64 SCHISM_EMULATOR=qemu-aarch64 "$$dir/test" -schism.runs 2 \
 			-test.run 'Probes|Programs|Violations/(panic|nil|exit|unlock|inotify)|Real|RunsRepeat/(kv|raft)'
 

@@ -35,6 +35,15 @@ type Cluster struct {
 	//	lag          0s, 5ms, 100ms   the longest virtual time for which a goroutine is delayed at such a point
 	//	split        0, 4             one in n writes to a connection arrives in two parts; 0 is none
 	//	strict-sync  false            only a sync of its own directory makes a name durable, not any later sync
+	//
+	// Names with a dot select behaviours of Linux and Go. By default, runs draw among all their values:
+	//
+	//	go.scheduler      uniform, newest, pct  the order in which goroutines run
+	//	disk.names        any-sync, ext4, xfs   the syncs that make new names durable
+	//	disk.failed-sync  dropped, cached       whether the next process can read the data of a failed fsync
+	//	disk.lost-append  short, zeros          whether a power loss can leave zeros in place of an append
+	//	disk.listing      sorted, hashed        the order of the names in a directory
+	//	net.reads         separate, merged      whether one read can return several writes
 	Settings map[string][]string
 }
 
@@ -67,7 +76,7 @@ func (c Cluster) Build() (harness.System, error) {
 	y := harness.System{
 		Sizes: b.sizes, Setup: b.setUp, Cost: defaultCost,
 		Protocol: harness.Protocol{
-			Reign: "term", Marks: map[string]string{},
+			Reign: "term", Marks: map[string]string{}, Notation: behaviourNotation(),
 			Provocations: []harness.Provocation{{Name: "sigterm", Message: terminate}},
 		},
 	}

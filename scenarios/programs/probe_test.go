@@ -26,7 +26,7 @@ func probe(args string) programs.Program {
 
 func pair(p programs.Program) programs.Cluster {
 	return programs.Cluster{Server: p, Clients: kv("").Clients, Sizes: []int{2},
-		Settings: map[string][]string{"yield": {"3"}, "lag": {"1ms"}, "split": {"4"}}}
+		Settings: map[string][]string{"yield": {"3"}, "lag": {"1ms"}, "split": {"4"}, "disk.lost-append": {"short"}}}
 }
 
 // play runs a cluster for 140 s, with faults that are separated by semicolons.
@@ -42,7 +42,8 @@ func play(t *testing.T, c programs.Cluster, faults string) *scenarios.Report {
 }
 
 func TestProbesRepeatUnderTheCollector(t *testing.T) {
-	for _, args := range []string{"goroutines", "maps", "timers", "collector", "polling", "bulk",
+	for _, args := range []string{"goroutines", "maps", "timers", "collector", "polling", "bulk", "statistics",
+		"poll-lock", "mapped-memory",
 		"tls {tls-ca} {tls-cert} {tls-key}"} {
 		t.Run(strings.Fields(args)[0], func(t *testing.T) {
 			run := func() string {
@@ -82,6 +83,13 @@ func TestProgramsObserve(t *testing.T) {
 
 		{"package os", "library", "", `___\.0\.0\.1 <nil> \[\] /etc`},
 		{"no address is mapped twice", "remap", "", `20 addresses`},
+		{"mapped file", "mapped-file", "", `storewrite storewrite Ptorewrite true true "sto\\x00" x permission denied`},
+		{"mapped memory", "mapped-memory", "", `1 0 0 1 1 0 true file exists\n.* address 200000000000`},
+		{"clock", "clock", "", `true true true true`},
+		{"intrinsics", "intrinsics", "", ` 1 0 true`},
+		{"GOMAXPROCS", "processors", "", ` 2 1 2`},
+		{"descriptors of the runtime", "descriptors", "", `<nil> <nil>`},
+		{"long computation", "compute", "", `\n0\.1\d+s +done`},
 		{"process crash", "disk", "2s crash n1;3s restart n1", `unsynced="data"`},
 		{"power loss", "disk", outage + "3s restart n1", `unsynced="" <nil>\n.* synced="data"`},
 		{"write error", "disk", "1ms disk n1 write-error 100%", `open synced: input/output error`},
@@ -104,6 +112,19 @@ func TestProgramsObserve(t *testing.T) {
 				t.Error(r.Violation)
 			}
 		})
+	}
+}
+
+// The sync of the first process fails. The second starts with the same page cache, and the third without.
+func TestDataOfAFailedSyncLastsUntilThePowerFails(t *testing.T) {
+	const faults = "1ms disk n1 sync-error 100%;2s recover;2s crash n1;3s restart n1;3500ms crash n1 losing 100%;" +
+		"4s restart n1"
+	for value, log := range map[string]string{
+		"cached": `(?s)\n3\.0\S+ +synced="data".*\n4\.0\S+ +(synced=""|unsynced="" open)`, "dropped": `\n3\.0\S+ +synced=""`,
+	} {
+		c := pair(probe("disk"))
+		c.Settings["disk.failed-sync"] = []string{value}
+		contains(t, play(t, c, faults).Attachments["n1.log"], log)
 	}
 }
 
@@ -140,11 +161,14 @@ func TestFailuresAreViolations(t *testing.T) {
 		{"recursion", "fatal:main.recurse", `stack overflow`},
 		{"spin", "hang:cpu", `(?s)Limits.Step.*at main.spin`},
 		{"busy", "hang:busy", `at main.busy`},
+		{"stuck", "hang:busy", `at main.stuck`},
 		{"memory", "limit:memory", `Limits.Memory`},
 		{"flood", "limit:log", `(?s)Limits.Log.*at fmt.Println`},
 		{"inotify", "unsupported:inotify_init1", `AllowUnsupported`},
 		{"exec", "unsupported:execve", `at exec.\(\*Cmd\).Run`},
-		{"mmap", "unsupported:mmap", `a writable mapping`},
+		{"mmap", "unsupported:mmap", `PROT_EXEC`},
+		{"beyond-the-end", "fatal:main.overrun", `SIGBUS`},
+		{"handler-bug", "panic:main.dereference", `nil pointer.*AllowHandlerPanics`},
 		{"assembly", "unsupported:assembly", `RawSyscallNoError`},
 	} {
 		t.Run(tt.args, func(t *testing.T) {
@@ -155,6 +179,38 @@ func TestFailuresAreViolations(t *testing.T) {
 				t.Errorf("got %s, want %s", r.ID(), tt.id)
 			}
 		})
+	}
+}
+
+// A loop that polls must see a change within 10 ms, and take far fewer steps than one for each millisecond.
+func TestPollingIsCheapAndNamed(t *testing.T) {
+	all := []string{"uniform", "newest", "pct"}
+	for kind, policies := range map[string][]string{"atomic": all, "lock": all, "value": {"uniform"}, "yield": {"pct"},
+		"channel": {"newest"}, "file": {"uniform"}, "clock": {"pct"}, "nap": {"newest"}} {
+		for _, policy := range policies {
+			t.Run(kind+"/"+policy, func(t *testing.T) {
+				c := pair(probe("poll-" + kind))
+				c.Nodes, c.Settings["go.scheduler"] = map[string]programs.Program{"n2": probe("none")}, []string{policy}
+				c.Settings["lag"] = []string{"0s"}
+				r := play(t, c, "")
+				contains(t, r.Attachments["n1.log"], `\n3\.00\d+s +done`)
+				if kind == "nap" { // it pauses, but for less than Linux can
+					contains(t, r.Events < 5000, "true")
+				} else if contains(t, r.Notices, `polls without a pause at scheduling.go`); r.Events > 2500 {
+					t.Errorf("%d events", r.Events)
+				}
+			})
+		}
+	}
+}
+
+func TestHandlersMayAbort(t *testing.T) {
+	for args, notices := range map[string]int{"handler-abort": 0, "handler-error": 1, "handler-bug": 1} {
+		p := probe(args)
+		p.AllowHandlerPanics = args == "handler-bug"
+		if r := play(t, pair(p), ""); r.Violation != nil || len(r.Notices) != notices {
+			t.Errorf("%s: violation %v, notices %q", args, r.Violation, r.Notices)
+		}
 	}
 }
 

@@ -59,6 +59,9 @@ type Program struct {
 	MayExit bool
 	// AllowUnsupported makes a system call that is not simulated fail with ENOSYS. By default it is a violation.
 	AllowUnsupported bool
+	// AllowHandlerPanics accepts the panics that net/http recovers in a handler. By default they are violations, unless
+	// the value is an ordinary error. Hunts name the accepted ones.
+	AllowHandlerPanics bool
 }
 
 // Log holds regular expressions for the lines of a program's standard output and error. All are optional.
@@ -166,6 +169,7 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		Binary: c.binary, Args: []string{c.binary.Name}, Files: s.files, Patterns: c.patterns,
 		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
 		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
+		AllowHandlerPanics: c.AllowHandlerPanics,
 	}
 	var errs []error
 	expand := func(field, template string) string {

@@ -25,18 +25,45 @@ type behaviour struct {
 	name string
 	// values begins with the mildest behaviour, which is also that of a case without the setting.
 	values []string
+	// meanings describes the other values, for the report of a failure that needs them.
+	meanings []string
 	// set applies the value with the index i.
 	set func(r *node.Run, i int)
 }
 
 // behaviours must only grow at its end; see [harness.Pick].
 var behaviours = []behaviour{
-	{"go.scheduler", []string{"uniform", "newest", "pct"}, func(r *node.Run, i int) { r.Policy = wire.Policy(i) }},
-	{"disk.names", []string{"any-sync", "ext4", "xfs"}, func(r *node.Run, i int) { r.Disk.Names = volume.Names(i) }},
-	{"disk.failed-sync", []string{"dropped", "cached"}, func(r *node.Run, i int) { r.Disk.CachesFailed = i > 0 }},
-	{"disk.lost-append", []string{"short", "zeros"}, func(r *node.Run, i int) { r.Disk.Zeros = i > 0 }},
-	{"disk.listing", []string{"sorted", "hashed"}, func(r *node.Run, i int) { r.HashedListing = i > 0 }},
-	{"net.reads", []string{"separate", "merged"}, func(r *node.Run, i int) { r.MergedReads = i > 0 }},
+	{"go.scheduler", []string{"uniform", "newest", "pct"}, []string{
+		"the goroutine that became ready last runs first, as in Go's own scheduler",
+		"goroutines run by random priorities, so one can be overtaken for long, as when its thread is preempted",
+	}, func(r *node.Run, i int) { r.Policy = wire.Policy(i) }},
+	{"disk.names", []string{"any-sync", "ext4", "xfs"}, []string{
+		"as on ext4, a sync of an unchanged file and an fdatasync of a renamed or overwritten one save no names",
+		"as on XFS, a sync of an unchanged file or directory and an fdatasync of an overwritten file save no names",
+	}, func(r *node.Run, i int) { r.Disk.Names = volume.Names(i) }},
+	{"disk.failed-sync", []string{"dropped", "cached"}, []string{
+		"as on ext4 and XFS, the data of a failed fsync stays readable until the power fails, and no fsync saves it",
+	}, func(r *node.Run, i int) { r.Disk.CachesFailed = i > 0 }},
+	{"disk.lost-append", []string{"short", "zeros"}, []string{
+		"as on ext4, a power loss can keep the size of an unsynced append, and leave zeros in place of its data",
+	}, func(r *node.Run, i int) { r.Disk.Zeros = i > 0 }},
+	{"disk.listing", []string{"sorted", "hashed"}, []string{
+		"as on ext4, a directory lists its names in the order of their hashes",
+	}, func(r *node.Run, i int) { r.HashedListing = i > 0 }},
+	{"net.reads", []string{"separate", "merged"}, []string{
+		"as on Linux, one read can return the data of several writes",
+	}, func(r *node.Run, i int) { r.MergedReads = i > 0 }},
+}
+
+// behaviourNotation explains the settings of the host that a report names.
+func behaviourNotation() (notation []harness.Notation) {
+	for _, b := range behaviours {
+		for i, meaning := range b.meanings {
+			notation = append(notation,
+				harness.Notation{Pattern: regexp.QuoteMeta(b.name + " " + b.values[i+1]), Meaning: meaning})
+		}
+	}
+	return notation
 }
 
 // settings holds the values from which each run draws, the simplest first.

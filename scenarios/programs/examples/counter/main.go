@@ -40,7 +40,7 @@ func record(n int) string { return fmt.Sprintf("%d %08x\n", n, crc32.ChecksumIEE
 
 // open reads the journal up to its first torn record, and makes that part durable.
 func open() *counter {
-	f, err := os.OpenFile("journal", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
+	f, err := os.OpenFile("journal", os.O_CREATE|os.O_RDWR, 0o644)
 	check(err)
 	b, err := io.ReadAll(f)
 	check(err)
@@ -53,6 +53,11 @@ func open() *counter {
 		c.value, size = c.value+n, size+len(line)
 	}
 	check(f.Truncate(int64(size)))
+	// After a failed fsync, Linux keeps the data readable, but no later fsync saves it unless it is written again.
+	_, err = f.Seek(0, io.SeekStart)
+	check(err)
+	_, err = f.Write(b[:size])
+	check(err)
 	check(f.Sync())
 	dir, err := os.Open(".")
 	check(err)

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"schism/scenarios/programs/internal/overlay"
 )
 
 // Source names a main package as the go command would in the directory Dir. Tags are separated by commas.
@@ -97,6 +99,7 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 
 // arguments returns the arguments of the go command that builds s with the given flags.
 func (s Source) arguments(flags ...string) []string {
+	flags = append(flags, overlay.Flags()...)
 	if s.Test { // go test takes no package after "--"; toolchain.list has refused a name that is a flag
 		return slices.Concat([]string{"test", "-c", "-vet=off"}, flags, []string{s.Package})
 	}

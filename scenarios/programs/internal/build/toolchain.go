@@ -39,8 +39,8 @@ func checkRelease(release string) error {
 	if name, _, _ := strings.Cut(release, " "); slices.Contains(overlay.Releases, version.Lang(name)) {
 		return nil
 	}
-	return fmt.Errorf("%w: whole programs need %s, not %s; select one with GOTOOLCHAIN=%s.0", errors.ErrUnsupported,
-		strings.Join(overlay.Releases, " or "), release, overlay.Releases[len(overlay.Releases)-1])
+	return fmt.Errorf("%w: whole programs need %s, not %s; set GOTOOLCHAIN to the latest patch release of one",
+		errors.ErrUnsupported, strings.Join(overlay.Releases, " or "), release)
 }
 
 func findToolchain(dir string) (*toolchain, error) {

@@ -58,8 +58,8 @@ func (p *process) exited(r wire.Record) {
 			"Program.AllowUnsupported to make it fail with ENOSYS", s)
 		return
 	case wire.Spinning:
-		p.fail("hang:busy", fmt.Sprintf("it passed %d locks, channel operations, clock readings and system calls "+
-			"without ever waiting", r.B), s)
+		p.fail("hang:busy", fmt.Sprintf("it passed %d scheduling points, such as locks, channel operations and "+
+			"system calls, without ever waiting", r.B), s)
 		return
 	case wire.LogFlood:
 		p.fail("limit:log", fmt.Sprintf("it has logged more than %d bytes (Limits.Log)", r.B), s)
@@ -69,22 +69,46 @@ func (p *process) exited(r wire.Record) {
 	case wire.Panicked:
 		id, reason = "panic:"+s.culprit(), "panic: "+readable(r.S)
 	}
-	switch server := !p.id.IsClient(); {
-	case server && (p.diskFailed || r.A != wire.Panicked && (p.terminating || p.program.MayExit)):
+	if p.excuse(reason, r.A == wire.Panicked) {
+		return
+	}
+	for _, line := range p.tail {
+		if r.A != wire.Panicked {
+			reason += "\n    log: " + readable(line)
+		}
+	}
+	p.fail(id, reason, s)
+}
+
+// excuse ends the process without a violation if it may end now, and reports whether it has done so.
+func (p *process) excuse(reason string, panicked bool) bool {
+	switch {
+	case p.id.IsClient():
+		return false
+	case p.diskFailed || !panicked && (p.terminating || p.program.MayExit):
 		p.host.Respawn(reason, restartDelay)
-	case server && p.volume.Damaged:
+	case p.volume.Damaged:
 		p.out.Exit(reason)
 	default:
-		for _, line := range p.tail {
-			if r.A != wire.Panicked {
-				reason += "\n    log: " + readable(line)
-			}
-		}
-		p.fail(id, reason, s)
-		return
+		return false
 	}
 	p.save("--- ends: " + reason)
 	p.kill()
+	return true
+}
+
+// recovered handles a panic of an HTTP handler, which its server has recovered. It is a violation like any other panic,
+// unless its value is an ordinary error: panic(err) is a common way to abort one request.
+func (p *process) recovered(r wire.Record) {
+	s := parseStack(string(r.Data))
+	if r.A == 0 && !p.diskFailed && !p.volume.Damaged && !p.program.AllowHandlerPanics {
+		p.fail("panic:"+s.culprit(), "panic: "+readable(r.S)+"; the HTTP server has recovered it, which "+
+			"Program.AllowHandlerPanics accepts", s)
+		return
+	}
+	p.run.Notice(fmt.Sprintf("an HTTP handler of %s has panicked in %s, and the server has recovered",
+		p.program.Binary.Name, s.culprit()))
+	p.out.Decide("a handler", "panics: "+readable(r.S))
 }
 
 var fatalError = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
@@ -109,6 +133,10 @@ func (p *process) died(err error) {
 	case strings.HasPrefix(d.Stderr, "SIGSYS"):
 		p.fail("unsupported:assembly", "a system call from assembly code was blocked; make it through the package "+
 			"syscall, or turn off the feature that needs it", s)
+	case strings.Contains(d.Stderr, "\n[signal SIGBUS"): // as bad as a panic, and so allowed after a disk fault
+		if reason := "SIGBUS: it has accessed a mapping beyond the end of its file"; !p.excuse(reason, true) {
+			p.fail("fatal:"+s.culprit(), reason, s)
+		}
 	case fatal != "":
 		p.fail("fatal:"+s.culprit(), readable(fatal), s)
 	default:

@@ -70,6 +70,7 @@ type Program struct {
 	Memory, LogSize           int64
 	StepTime                  time.Duration
 	MayExit, AllowUnsupported bool
+	AllowHandlerPanics        bool
 }
 
 // base is the part that all machines of this package have.
@@ -278,6 +279,11 @@ func (p *process) carry(r wire.Record) {
 			p.narrate(r.S, string(r.Data))
 		}
 		p.diskFailed = true
+	case wire.Polling:
+		p.run.Notice(fmt.Sprintf("%s polls without a pause at %s; it would use a whole core", p.program.Binary.Name, r.S))
+		p.narrate("a goroutine at "+r.S, "polls without a pause")
+	case wire.Recovered:
+		p.recovered(r)
 	case wire.Exit:
 		p.exited(r)
 	case wire.Control:

@@ -10,35 +10,48 @@ import (
 
 // An edit changes one declaration of the standard library, and moves no line. If old is empty, text becomes the first
 // statement of a function or the last field of a struct. Otherwise text replaces old, which must occur once in the
-// function; $ in text stands for old.
+// function; $ in text stands for old. A decl of the form "func name" excludes methods.
 type edit struct{ file, decl, old, text string }
 
 const (
 	point    = "simPoint()"
+	extended = "simExtendedPoint()"
 	skip     = "if simOn() { return }"
 	noBubble = "if bubble == &sim.bubble { return }"
-	call3    = "if simOn() { r, e := simCall(trap, a1, a2, a3, 0, 0, 0); return r, 0, Errno(e) }"
-	call6    = "if simOn() { r, e := simCall(trap, a1, a2, a3, a4, a5, a6); return r, 0, Errno(e) }"
+	call3    = "if simOn() { r, e := simCall(trap, a1, a2, a3, 0, 0, 0); return r, simR2(a2, a3), Errno(e) }"
+	call6    = "if simOn() { r, e := simCall(trap, a1, a2, a3, a4, a5, a6); return r, simR2(a2, a3), Errno(e) }"
 )
 
 var edits = []edit{
 	// One goroutine runs at a time.
-	{"runtime/runtime2.go", "g", "", "simParked, simInKernel, simPass bool"},
-	{"runtime/proc.go", "ready", "", "if gp.simParked { simReady(gp); return }"},
+	{"runtime/runtime2.go", "g", "", "simG"},
+	{"runtime/proc.go", "newproc1", "newg.gopc = callerpc", "$; newg.simG = simG{}"},
+	{"runtime/proc.go", "ready", "", "if gp.simParked { simWake(gp); return }"},
 	{"runtime/proc.go", "park_m", "", "simParking(gp)"},
-	{"runtime/proc.go", "goexit0", "", "getg().simPass = gp.bubble == &sim.bubble"},
+	{"runtime/proc.go", "goexit0", "", "simExiting(gp)"},
 	{"runtime/proc.go", "schedule", "", "if getg().simPass { simPassOn() }"},
 	{"runtime/proc.go", "newproc", "", "if simOn() { simGo(fn, sys.GetCallerPC()); return }"},
-	{"runtime/proc.go", "Gosched", "", "if simOn() { simPoint(); simYield(); return }"},
+	{"runtime/proc.go", "Gosched", "", "if simOn() { simPoint(); simYieldToAll(); return }"},
 	{"runtime/proc.go", "LockOSThread", "", skip},
 	{"runtime/sema.go", "poll_runtime_Semacquire", "waitReasonSemacquire", "waitReasonSyncMutexLock"},
+	{"internal/sync/mutex.go", "lockSlow", "runtime_canSpin(iter)", "false && $"},
+
+	// The scheduling points. More of them are among the rewrites.
 	{"runtime/chan.go", "chansend", "", point},
 	{"runtime/chan.go", "chanrecv", "", point},
 	{"runtime/select.go", "selectgo", "", point},
 	{"sync/mutex.go", "Lock", "", point},
 	{"sync/mutex.go", "TryLock", "", point},
 	{"sync/rwmutex.go", "RLock", "", point},
-	{"internal/sync/mutex.go", "lockSlow", "runtime_canSpin(iter)", "false && $"},
+	{"runtime/chan.go", "closechan", "", extended},
+	{"sync/mutex.go", "Unlock", "m.mu.Unlock()", "$; " + extended},
+	{"sync/rwmutex.go", "RUnlock", "", "defer " + extended},
+	{"sync/rwmutex.go", "TryRLock", "", extended},
+	{"runtime/atomic_pointer.go", "sync_atomic_StorePointer", "", extended},
+	{"runtime/atomic_pointer.go", "sync_atomic_SwapPointer", "", extended},
+	{"runtime/atomic_pointer.go", "sync_atomic_CompareAndSwapPointer", "", extended},
+	// The program is compiled without intrinsics, and crypto/subtle inlines this one into it.
+	{"crypto/internal/constanttime/constant_time.go", "boolToUint8", "", "if b { return 1 }; if !b { return 0 }"},
 
 	// Time is that of a synctest bubble, without the bubble's rules.
 	{"runtime/synctest.go", "changegstatus", "", noBubble},
@@ -71,8 +84,17 @@ var edits = []edit{
 	{"sync/pool.go", "Pool", "", "simItems []any"},
 	{"sync/pool.go", "Put", "", "if true { p.simPut(x); return }"},
 	{"sync/pool.go", "Get", "", "if true { return p.simGet() }"},
-	{"runtime/debug.go", "GOMAXPROCS", "", "if simActive() { return 2 }"},
-	{"runtime/debug.go", "NumCPU", "", "if simActive() { return 2 }"},
+	{"runtime/debug.go", "GOMAXPROCS", "", "if simActive() { return simMaxProcs(n) }"},
+	{"runtime/debug.go", "SetDefaultGOMAXPROCS", "", "if simActive() { simMaxProcs(simCPUs); return }"},
+	{"runtime/debug.go", "NumCPU", "", "if simActive() { return simCPUs }"},
+	{"runtime/mgcpacer.go", "func setGCPercent", "", "if simOn() { return simSetGCPercent(in) }"},
+	{"runtime/mgcpacer.go", "func setMemoryLimit", "", "if simOn() { return simSetMemoryLimit(in) }"},
+	{"runtime/mheap.go", "runtime_debug_freeOSMemory", "", skip},
+	{"runtime/mstats.go", "ReadMemStats", "", "if simActive() { simMemStats(m); return }"},
+	{"runtime/mstats.go", "readGCStats", "", "if simOn() { *pauses = append((*pauses)[:0], 0, 0, 0); return }"},
+	{"runtime/metrics.go", "readMetricsLocked", "data.compute(&agg, &sample.value)", "$; simMetric(sample)"},
+	{"runtime/mprof.go", "memProfileInternal", "", "if simOn() { return 0, true }"},
+	{"runtime/mprof.go", "threadCreateProfileInternal", "", "if simOn() { return 0, true }"},
 
 	// Start, exit, output and signals.
 	{"runtime/proc.go", "main", "if haveSysmon", "$ && false"},
@@ -80,6 +102,8 @@ var edits = []edit{
 	{"runtime/proc.go", "main", "\tfn()", "$; simTrap(simExit, 0, 0, 0)"},
 	{"runtime/runtime.go", "syscall_Exit", "", "if simOn() { simTrap(simExit, uintptr(code), 0, 0) }"},
 	{"runtime/panic.go", "preprintpanics", "", "if simOn() { simPanicking(p) }"},
+	{"runtime/panic.go", "gorecover", "p.recovered = true", "$; if simOn() { simRecovered(p.arg, sys.GetCallerPC()) }"},
+	{"runtime/runtime.go", "setCrashFD", "", "if simOn() { return ^uintptr(0) }"},
 	{"runtime/print.go", "gwrite", "", "if simPrint(b) { return }"},
 	{"runtime/mem.go", "sysMap", "", "simGrow(n)"},
 	{"runtime/sigqueue.go", "signal_disable", "", "if simOn() { simTrap(simSignalAction, uintptr(s), 0, 0); return }"},
@@ -88,13 +112,16 @@ var edits = []edit{
 	{"runtime/sigqueue.go", "signalWaitUntilIdle", "", skip},
 	{"runtime/sigqueue.go", "signal_recv", "", "if simOn() { return uint32(simTrap(simSignalWait, 0, 0, 0)) }"},
 
-	// Most processes are short-lived, so the page faults of a growing heap would be much of their cost.
+	// Most processes are short-lived, so growing the heap and the stacks would be much of their cost.
+	{"runtime/stack.go", "gcComputeStartingStackSize", "debug.adaptivestackstart == 0", "true || $"},
+	{"runtime/proc.go", "newproc1", "malg(stackMin)", "malg(int32(startingStackSize))"},
 	{"runtime/mem_linux.go", "sysMapOS", "setVMAName(p, n, vmaName)", "$; sysHugePageOS(v, n)"},
 
 	// System calls and the poller go to the simulated kernel.
 	{"syscall/syscall_linux.go", "Syscall", "", call3},
 	{"syscall/syscall_linux.go", "Syscall6", "", call6},
 	{"syscall/syscall_linux.go", "RawSyscall6", "", call6},
+	{"runtime/os_linux.go", "fcntl", "", "if simOn() { return simFileControl(fd, cmd, arg) }"},
 	{"syscall/exec_unix.go", "forkExec", "", "if simOn() { _, _, e := Syscall(SYS_EXECVE, 0, 0, 0); return 0, e }"},
 	{"runtime/netpoll.go", "poll_runtime_pollServerInit", "", skip},
 	{"runtime/netpoll.go", "poll_runtime_pollOpen", "", "if simOn() { return simOpen(fd) }"},
@@ -116,7 +143,8 @@ func (e edit) apply(src string) (string, error) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			if n.Name.Name == e.decl && n.Body != nil {
+			name, plain := strings.CutPrefix(e.decl, "func ")
+			if n.Name.Name == name && n.Body != nil && (!plain || n.Recv == nil) {
 				from, to, found = int(n.Body.Lbrace), int(n.Body.Rbrace), found+1
 			}
 			return false

@@ -31,7 +31,34 @@ var rewrites = []rewrite{
 	{"syscall/zsyscall_linux_a??64.go", `rawSyscallNoError\(`, "simNoError("},
 	// On amd64 this call bypasses the kernel.
 	{"syscall/syscall_linux_amd64.go", `:= gettimeofday\(`, ":= simGettimeofday("},
+
+	// Scheduling points at the start of methods.
+	{"sync/map.go", `(?m)^func \(m \*Map\) [A-Z].*\{$`, "$0 " + extended},
+	{"sync/cond.go", `(?m)^func \(c \*Cond\) [A-Z].*\{$`, "$0 " + extended},
+	{"sync/waitgroup.go", `(?m)^func \(wg \*WaitGroup\) (Add|Wait)\(.*\{$`, "$0 " + extended},
+	// The assembly of sync/atomic gets other names, and each function a body with a scheduling point; see [Flags]. The
+	// runtime defines those that store a pointer, and must have no point between its write barrier and the store.
+	{"sync/atomic/asm.s", `TEXT ·`, "TEXT ·sim"},
+	{"runtime/atomic_pointer.go", `sync/atomic\.(\w+Uintptr)`, "sync/atomic.sim$1"},
+	atomics(`Load\w+`, "return ", "addr"),
+	atomics(`Store`+integer, "", "addr, val"),
+	atomics(`Swap`+integer, "return ", "addr, new"),
+	atomics(`CompareAndSwap`+integer, "return ", "addr, old, new"),
+	atomics(`Add`+integer, "return ", "addr, delta"),
+	atomics(`(?:And|Or)`+integer, "return ", "addr, mask"),
 }
+
+const integer = `(?:Int|Uint)\w+`
+
+// atomics returns the rewrite for the functions of sync/atomic with the given names and arguments.
+func atomics(names, result, args string) rewrite {
+	return rewrite{"sync/atomic/doc*.go", `(?m)^func (` + names + `)(\(.*)$`,
+		"func sim$1$2\n\n//go:noinline\nfunc $1$2 { " + extended + "; " + result + "sim$1(" + args + ") }"}
+}
+
+// Flags returns the flags that the go command needs beside -overlay. The compiler would replace the calls of
+// sync/atomic with instructions, and so skip their scheduling points. It still does so in the standard library.
+func Flags() []string { return []string{"-gcflags=all=-d=ssa/intrinsics/off", "-gcflags=std="} }
 
 // Files returns the new and changed files of the standard library in src, by their names in it.
 func Files(src fs.FS) (map[string]string, error) {
@@ -79,10 +106,14 @@ func added() map[string]string {
 		"os/schism.go":            "package os\n\nimport _ \"internal/schism\"\n",
 		"internal/schism/link.go": "package schism\n\nimport _ \"internal/schism/boot\"\n",
 	}
-	for _, pkg := range []string{"runtime", "syscall", "sync", "internal/runtime/maps"} {
-		text, _ := hooks.ReadFile("hooks/" + path.Base(pkg) + ".txt")
-		files[pkg+"/schism.go"] = string(text)
-	}
+	// hooks/sync/pool.txt becomes sync/schism_pool.go.
+	_ = fs.WalkDir(hooks, "hooks", func(name string, _ fs.DirEntry, _ error) error {
+		if text, err := hooks.ReadFile(name); err == nil {
+			dir, file := path.Split(strings.TrimPrefix(name, "hooks/"))
+			files[dir+"schism_"+strings.TrimSuffix(file, ".txt")+".go"] = string(text)
+		}
+		return nil
+	})
 	names, _ := fs.Glob(guest.Sources, "*/*.go")
 	for _, name := range names {
 		if !strings.HasSuffix(name, "_test.go") {

@@ -15,11 +15,15 @@ const (
 	decideSector
 	decideGarbage
 	decideBytes
+	decideZeros
+	// decideSaved is about a page of a failed sync.
+	decideSaved
 )
 
 const powerLoss = "the power loss"
 
-// outage is a loss of power whose effects are being decided. If every choice is 0, nothing is lost.
+// outage is a loss of power whose effects are being decided. If every choice is 0, only the writes of
+// failed syncs are lost.
 type outage struct {
 	*Volume
 	loss sim.PowerLoss
@@ -32,6 +36,12 @@ type outage struct {
 // LosePower implements [sim.Volume].
 func (v *Volume) LosePower(loss sim.PowerLoss) {
 	o := outage{v, loss, map[int64]bool{}, map[[2]int64]bool{}}
+	stranded := v.stranded
+	v.stranded = nil
+	for _, r := range stranded {
+		v.lose(powerLoss, "undid "+noun(r)+", which a failed fsync had left in the page cache")
+		o.zeroFill(r)
+	}
 	for _, c := range v.take(all) {
 		a, b := c.A, c.A
 		if !c.isData() {
@@ -43,7 +53,11 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 			o.write(c.Record)
 		case stopped || o.chance(decideDrop, loss.Drop):
 			o.stopped[a], o.stopped[b] = true, true
-			v.lose(powerLoss, "undid "+noun(c.Record))
+			if effect := "undid " + noun(c.Record); c.spared == "" {
+				v.lose(powerLoss, effect)
+			} else {
+				v.lose(powerLoss, effect+", which the later "+c.spared+" did not cover")
+			}
 		default:
 			v.store(c.Record)
 		}
@@ -87,6 +101,17 @@ func (o *outage) write(r wire.Record) {
 		o.lose(powerLoss, "undid "+noun(r))
 	} else if lost > 0 {
 		o.lose(powerLoss, fmt.Sprintf("tore %s, losing %d", noun(r), lost))
+	}
+	o.zeroFill(r)
+}
+
+// zeroFill may give a file the size that it had after the write r, whose end was lost. ext4 can commit the size of an
+// append before it writes the data.
+func (o *outage) zeroFill(r wire.Record) {
+	n, end := o.durable.Inodes[r.A], r.B+int64(len(r.Data))
+	if o.config.Zeros && n != nil && n.Size < end && o.chance(decideZeros, sim.Always/2) {
+		o.lose(powerLoss, fmt.Sprintf("left %d zeros at the end of %s", end-n.Size, r.S))
+		o.store(wire.Record{Op: wire.Resize, A: r.A, B: end, C: r.C})
 	}
 }
 

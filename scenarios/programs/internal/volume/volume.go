@@ -2,10 +2,10 @@
 //
 //  1. The crash of a process loses nothing.
 //  2. A sync of a file makes its earlier writes and truncations durable, and those of no other file.
-//  3. Changes of names become durable in order, and any sync covers all earlier ones, as on ext4. In strict mode only a
+//  3. Changes of names become durable in order, when a sync commits the journal; see [Names]. In strict mode only a
 //     sync of their directory covers them, and they are ordered only within a directory. A rename is atomic.
 //  4. A loss of power keeps, for each sector, a prefix of its unsynced writes.
-//  5. A failed sync of a file discards the writes that it covered. Later syncs do not report that.
+//  5. After a failed sync of a file, later syncs neither save the writes that it covered nor report an error.
 package volume
 
 import (
@@ -34,12 +34,14 @@ type Config struct {
 
 // Rules selects the behaviour of the file system.
 type Rules struct {
-	Names                       Names
-	Strict, CachesFailed, Zeros bool
+	Names  Names
+	Strict bool
+	// CachesFailed keeps the writes of a failed sync readable until the power fails. Otherwise the next process does
+	// not find them, as if Linux had evicted their pages.
+	CachesFailed bool
+	// Zeros lets a lost append leave the new size, and zeros in place of its data.
+	Zeros bool
 }
-
-// Names is a rule for the changes of names that a sync covers.
-type Names uint8
 
 // Volume implements [sim.Volume].
 type Volume struct {
@@ -51,6 +53,9 @@ type Volume struct {
 	// call of collect.
 	changes, dirty, garbage int
 	flaws                   []flaw
+	journal                 journal
+	// stranded holds the writes that failed syncs have left in the page cache, each within one page.
+	stranded []wire.Record
 
 	// Size is the size of all files, as the program's kernel has last reported it.
 	Size int64
@@ -66,12 +71,16 @@ type Loss struct{ Cause, Effect string }
 type change struct {
 	wire.Record
 	serial int
+	// spared names the latest sync that has left this change of names pending, or is "".
+	spared string
 }
 
 // sync is a sync in progress. It covers the changes up to its own serial number.
 type sync struct {
 	change
 	failed bool
+	// commits is set if the sync commits the journal.
+	commits bool
 }
 
 // New returns a volume with the initial files.
@@ -109,6 +118,7 @@ func (v *Volume) format() {
 
 func (v *Volume) replace(t *fstree.Tree) {
 	v.durable, v.pending, v.dirty, v.flaws, v.Size = t, nil, 0, nil, v.space(t)
+	v.journal, v.stranded = journal{inodes: map[int64]logged{}}, nil
 }
 
 func (v *Volume) space(t *fstree.Tree) int64 {
@@ -122,7 +132,7 @@ func (v *Volume) space(t *fstree.Tree) int64 {
 func (v *Volume) Used() int64 { return v.Size }
 
 // Dirty implements [sim.Volume].
-func (v *Volume) Dirty() bool { return len(v.pending) > 0 }
+func (v *Volume) Dirty() bool { return len(v.pending) > 0 || len(v.stranded) > 0 }
 
 // Open calls emit with the records that give a new process its page cache.
 func (v *Volume) Open(emit func(wire.Record)) {
@@ -136,6 +146,9 @@ func (v *Volume) Open(emit func(wire.Record)) {
 
 func (v *Volume) image(emit func(wire.Record)) {
 	v.durable.Image(emit)
+	for _, r := range v.stranded {
+		emit(r)
+	}
 	for _, c := range v.pending {
 		emit(c.Record)
 	}
@@ -144,12 +157,13 @@ func (v *Volume) image(emit func(wire.Record)) {
 // Apply records a change or the start of a sync. It keeps r.Data.
 func (v *Volume) Apply(r wire.Record) {
 	v.changes++
-	c := change{r, v.changes}
+	c := change{Record: r, serial: v.changes}
+	v.log(&c)
 	switch r.Op {
 	case wire.Inode:
 		v.setAttributes(r)
 	case wire.Sync:
-		v.syncs = append(v.syncs, sync{change: c})
+		v.syncs = append(v.syncs, sync{change: c, commits: v.commits(r)})
 	default:
 		v.pending = append(v.pending, c)
 		if v.dirty += c.cost(); v.dirty > maxDirty {
@@ -199,26 +213,31 @@ func (v *Volume) EndSync(failed bool, p sim.DiskProfile) (file string, ok bool) 
 		for i := range v.syncs {
 			v.syncs[i].failed = v.syncs[i].failed || failed && v.syncs[i].A == s.A
 		}
-		for _, c := range v.take(func(c *change) bool { return ownData(c) && c.Op == wire.Write }) {
-			v.lose("the failed fsync", "lost "+noun(c.Record))
-		}
+		v.fail(ownData)
 		return s.S, false
 	}
 	v.Damaged = v.Damaged || p.SyncLies || p.NamesLie
-	synced := map[int64]bool{0: true, s.A: true}
+	if p.SyncLies {
+		return s.S, true
+	}
+	synced := map[int64]bool{0: s.commits, s.A: true}
 	covered := func(c *change) bool {
 		if c.isData() {
 			return ownData(c)
 		}
 		from, to := v.directories(c)
-		if p.NamesLie || c.serial > s.serial || !synced[from] && !synced[to] {
+		if p.NamesLie || c.serial > s.serial {
+			return false
+		}
+		if !synced[from] && !synced[to] {
+			c.spared = s.String()
 			return false
 		}
 		synced[from], synced[to] = true, true // the earlier changes of both directories go with it
 		return true
 	}
-	if !p.SyncLies {
-		v.commit(v.take(covered))
+	if v.commit(v.take(covered)); s.commits && !p.NamesLie {
+		v.commitJournal(s.serial)
 	}
 	return s.S, true
 }
@@ -248,6 +267,7 @@ func (v *Volume) flush() { v.commit(v.take(all)) }
 
 // store makes one change durable.
 func (v *Volume) store(r wire.Record) {
+	v.settleStranded(r)
 	v.durable.Apply(r)
 	v.flaws = slices.DeleteFunc(v.flaws, func(f flaw) bool {
 		return f.inode.Number == r.A && f.at >= r.B &&

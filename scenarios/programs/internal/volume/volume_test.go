@@ -14,9 +14,9 @@ import (
 
 // play runs commands on a volume with the empty files a and b and the directory d. A letter stands for half a sector.
 // It returns the files that a new process finds.
-func play(script string, strict bool, seed uint64) string {
+func play(script string, rules Rules, seed uint64) string {
 	const half = fstree.SectorSize / 2
-	v := New(Config{Chooser: sim.NewSeeded(seed), Rules: Rules{Strict: strict},
+	v := New(Config{Chooser: sim.NewSeeded(seed), Rules: rules,
 		Files: map[string]string{"/a": "", "/b": "", "/d/": ""}})
 	inodes := map[string]int64{".": fstree.Root, "a": 2, "b": 3, "d": 4}
 	var profile sim.DiskProfile
@@ -101,10 +101,39 @@ func TestPossibleOutcomes(t *testing.T) {
 	} {
 		seen := map[string]bool{}
 		for seed := range uint64(50) {
-			seen[play(tt.script, tt.strict, seed)] = true
+			seen[play(tt.script, Rules{Strict: tt.strict}, seed)] = true
 		}
 		if got := strings.Join(slices.Sorted(maps.Keys(seen)), " | "); got != tt.want {
 			t.Errorf("%s (strict: %v):\ngot  %s\nwant %s", tt.script, tt.strict, got, tt.want)
+		}
+	}
+}
+
+func TestOutcomesOfHarsherRules(t *testing.T) {
+	const synced, failed = "write a 0 x;sync a;done;", "write a 0 x;sync a;fail;"
+	cached, zeros := Rules{CachesFailed: true}, Rules{Zeros: true}
+	for _, tt := range []struct {
+		script string
+		rules  Rules
+		want   string
+	}{
+		{synced + "write a 1 y;drop", zeros, "a=x b= | a=x_ b= | a=xy b="},
+		{synced + "write a 0 y;drop", zeros, "a=x b= | a=y b="},
+		{failed + "sync a;done", cached, "a=x b="},
+		{failed + "sync a;done;drop", cached, "a= b= | a=x b="},
+		{failed + "drop", Rules{CachesFailed: true, Zeros: true}, "a= b= | a=_ b= | a=x b="},
+		{failed + "write a 1 y;sync a;done;drop", cached, "a=xy b="},
+		{failed + "write a 0 y;sync a;done;drop", cached, "a=y b="},
+		{failed + "truncate a;sync a;done", cached, "a= b="},
+		{synced + "truncate a;sync a;done;write a 0 y;sync a;fail", cached, "a=y b="},
+		{synced + "truncate a;write a 1 y;sync a;fail", cached, "a=_y b="},
+	} {
+		seen := map[string]bool{}
+		for seed := range uint64(50) {
+			seen[play(tt.script, tt.rules, seed)] = true
+		}
+		if got := strings.Join(slices.Sorted(maps.Keys(seen)), " | "); got != tt.want {
+			t.Errorf("%s (%+v):\ngot  %s\nwant %s", tt.script, tt.rules, got, tt.want)
 		}
 	}
 }

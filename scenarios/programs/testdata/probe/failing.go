@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"log"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
@@ -24,7 +23,7 @@ var failing = map[string]func(){
 	"inotify":  func() { fmt.Println(syscall.InotifyInit1(0)) },
 	"exec":     func() { exec.Command("./other").Run() },
 	"assembly": func() { unix.RawSyscallNoError(unix.SYS_SOCKET, unix.AF_INET, unix.SOCK_STREAM, 0) },
-	"mmap":     func() { syscall.Mmap(int(must(os.Create("f")).Fd()), 0, 1, syscall.PROT_WRITE, syscall.MAP_SHARED) },
+	"mmap":     func() { syscall.Mmap(-1, 0, 1, syscall.PROT_EXEC, syscall.MAP_PRIVATE|syscall.MAP_ANON) },
 }
 
 var nowhere *int
@@ -36,13 +35,19 @@ func unlock()           { new(sync.Mutex).Unlock() }
 func recurse(n int) int { return recurse(n+1) + 1 }
 
 func spin() {
-	for never := new(atomic.Bool); !never.Load(); {
+	for {
+		sum++
 	}
 }
 
 func busy() {
-	for mu := new(sync.Mutex); ; mu.Unlock() {
-		mu.Lock()
+	for {
+		syscall.Getpid()
+	}
+}
+
+func stuck() {
+	for never := new(atomic.Bool); !never.Load(); {
 	}
 }
 

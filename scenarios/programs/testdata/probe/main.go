@@ -14,8 +14,11 @@ var atInit = fmt.Sprint(time.Now(), mathrand.Int(), rand.Text(), os.Getpid(), os
 
 func main() {
 	fmt.Println(atInit)
+	if os.Args[1] == "stuck" { // before anything else could end the loop
+		stuck()
+	}
 	go http.ListenAndServe(":8080", http.NotFoundHandler())
-	for _, probes := range []map[string]func(){repeating, failing, network, tcp, addresses, system} {
+	for _, probes := range []map[string]func(){repeating, failing, network, tcp, addresses, system, scheduling, mappings} {
 		if probe := probes[os.Args[1]]; probe != nil {
 			probe()
 			fmt.Println("done")

@@ -35,7 +35,7 @@ func boot() {
 	}
 	go func() {
 		for joined := false; !joined; runtime.Gosched() { // on a second thread, this goroutine can be ahead of main
-			_, joined = simRun(1)
+			_, joined = simRun()
 		}
 		drive(k)
 		syscall.Exit(0)

@@ -12,28 +12,16 @@ import (
 // goRuntime implements [kernel.Runtime] with the functions that the overlay adds to the runtime.
 type goRuntime struct{}
 
-func (goRuntime) Exec(args, env []string)     { simExec(args, env) }
-func (goRuntime) Run(now int64) (int64, bool) { return simRun(now) }
-func (goRuntime) Park(slot *unsafe.Pointer)   { simPark(slot) }
-func (goRuntime) Ready(g unsafe.Pointer)      { simReady(g) }
-func (goRuntime) Printed() []byte             { return simPrinted() }
+func (goRuntime) Exec(args, env []string)   { simExec(args, env) }
+func (goRuntime) Run() (int64, bool)        { return simRun() }
+func (goRuntime) Park(slot *unsafe.Pointer) { simPark(slot) }
+func (goRuntime) Ready(g unsafe.Pointer)    { simReady(g) }
+func (goRuntime) Printed() []byte           { return simPrinted() }
 
-func (goRuntime) Map(size uintptr) []byte {
+func (goRuntime) Real(trap uintptr, a [6]uintptr) (uintptr, syscall.Errno) {
 	defer simSwap(simSwap(nil))
-	at, _, errno := syscall.RawSyscall6(syscall.SYS_MMAP, 0, size, syscall.PROT_READ|syscall.PROT_WRITE,
-		syscall.MAP_PRIVATE|syscall.MAP_ANON|syscall.MAP_NORESERVE, ^uintptr(0), 0)
-	if errno != 0 {
-		return nil
-	}
-	return unsafe.Slice(*(**byte)(unsafe.Pointer(&at)), size)
-}
-
-// Unmap frees the memory but keeps its addresses. If Linux could use them again, it would decide whether two pointers
-// are equal, and so the order of maps.
-func (goRuntime) Unmap(b []byte) {
-	defer simSwap(simSwap(nil))
-	syscall.RawSyscall6(syscall.SYS_MMAP, uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), syscall.PROT_NONE,
-		syscall.MAP_FIXED|syscall.MAP_PRIVATE|syscall.MAP_ANON|syscall.MAP_NORESERVE, ^uintptr(0), 0)
+	r, _, errno := syscall.RawSyscall6(trap, a[0], a[1], a[2], a[3], a[4], a[5])
+	return r, errno
 }
 
 //go:linkname simInit runtime.simInit
@@ -46,7 +34,7 @@ func simExec(args, env []string)
 func simJoin()
 
 //go:linkname simRun runtime.simRun
-func simRun(now int64) (next int64, busy bool)
+func simRun() (next int64, busy bool)
 
 //go:linkname simSwap runtime.simSwap
 func simSwap(unsafe.Pointer) unsafe.Pointer

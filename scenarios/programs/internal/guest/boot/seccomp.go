@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"syscall"
 	"unsafe"
+
+	"schism/scenarios/programs/internal/guest/kernel"
 )
 
 // runtimeCalls lists the real system calls of the Go runtime. None of them opens a file or a socket.
@@ -14,7 +16,7 @@ var runtimeCalls = [...]uint32{
 	syscall.SYS_EXIT, syscall.SYS_EXIT_GROUP, syscall.SYS_GETTID, syscall.SYS_GETPID, syscall.SYS_TGKILL,
 	syscall.SYS_RT_SIGACTION, syscall.SYS_RT_SIGPROCMASK, syscall.SYS_RT_SIGRETURN, syscall.SYS_SIGALTSTACK,
 	syscall.SYS_SCHED_YIELD, syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_GETTIME, syscall.SYS_EPOLL_CREATE1,
-	syscall.SYS_EPOLL_CTL, syscall.SYS_EPOLL_PWAIT, syscall.SYS_EVENTFD2, syscall.SYS_PRCTL, syscall.SYS_FCNTL,
+	syscall.SYS_EPOLL_CTL, syscall.SYS_EPOLL_PWAIT, syscall.SYS_EVENTFD2, syscall.SYS_PRCTL,
 	syscall.SYS_RESTART_SYSCALL,
 }
 
@@ -34,7 +36,7 @@ func confine() {
 		noNewPrivileges, archPrctl    = 38, 158
 		setModeFilter, syncAllThreads = 1, 1
 	)
-	seccomp, audit, allowed := uintptr(277), uint32(0xc00000b7), runtimeCalls[:]
+	seccomp, audit, allowed := uintptr(277), uint32(0xc00000b7), append(runtimeCalls[:], kernel.RealCalls[:]...)
 	if runtime.GOARCH == "amd64" {
 		seccomp, audit, allowed = 317, 0xc000003e, append(allowed, archPrctl)
 	}

@@ -150,3 +150,12 @@ func (c *Content) NextHole(offset int64) int64 {
 	}
 	return min(offset, c.Size)
 }
+
+// HasWritten reports whether all pages with the bytes from to to-1 are written.
+func (c *Content) HasWritten(from, to int64) bool {
+	pages := pagesOf(from, to)
+	for pages.from < pages.to && c.isWritten(pages.from) {
+		pages.from++
+	}
+	return pages.from >= pages.to
+}

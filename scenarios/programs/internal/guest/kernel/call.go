@@ -31,6 +31,10 @@ const (
 	trapSignalAction
 	trapSignalWait
 	trapWatch
+	trapSpin
+	trapGiveWay
+	trapRecover
+	trapFcntl
 )
 
 // Recent system calls, which have the same number on all architectures.
@@ -80,6 +84,7 @@ func (c *Call) become(trap uintptr, args ...argument) {
 
 // Call performs a system call. It may block the calling goroutine.
 func (k *Kernel) Call(c *Call) (uintptr, syscall.Errno) {
+	k.now = max(k.now, k.controls.now)
 	if c.modernize(); c.trap == syscall.SYS_ACCEPT {
 		c.become(syscall.SYS_ACCEPT4, c.argument(0), c.argument(1), c.argument(2))
 	}
@@ -101,9 +106,14 @@ func (k *Kernel) dispatch(c *Call) (int, errno) {
 		return 0, syscall.ENOSYS
 	}
 	switch c.trap {
-	case trapWatch:
-		k.schedulingPoint([2]uintptr(c.arg[:2]))
+	case trapWatch, trapSpin, trapGiveWay:
+		return k.schedulerCall(c), 0
+	case trapRecover:
+		k.recovered(c)
 		return 0, 0
+	case trapFcntl:
+		c.trap = syscall.SYS_FCNTL
+		return k.descriptorCall(c)
 	case pollOpen, pollReset, pollWait, pollDeadline, pollUnblock:
 		return k.pollCall(c), 0
 	case syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_CLOSE, syscall.SYS_FCNTL, syscall.SYS_DUP, sysDup2,
@@ -138,12 +148,10 @@ func (k *Kernel) dispatch(c *Call) (int, errno) {
 		syscall.SYS_GETSOCKNAME, syscall.SYS_GETPEERNAME, syscall.SYS_SETSOCKOPT, syscall.SYS_GETSOCKOPT,
 		syscall.SYS_SENDTO, syscall.SYS_RECVFROM, syscall.SYS_SENDMSG, syscall.SYS_RECVMSG:
 		return k.socketCall(c)
-	case syscall.SYS_MMAP:
-		return k.mmap(c)
-	case syscall.SYS_MUNMAP:
-		return 0, k.munmap(c.arg[0])
-	case syscall.SYS_MADVISE, syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL, syscall.SYS_MSYNC:
-		return 0, 0
+	case syscall.SYS_MMAP, syscall.SYS_MUNMAP, syscall.SYS_MREMAP, syscall.SYS_MPROTECT, syscall.SYS_MSYNC,
+		syscall.SYS_MADVISE, syscall.SYS_MINCORE, syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL,
+		syscall.SYS_MUNLOCKALL:
+		return k.memoryCall(c)
 	case trapExit, trapPanic, trapSignalAction, trapSignalWait, syscall.SYS_KILL, syscall.SYS_TKILL,
 		syscall.SYS_TGKILL, syscall.SYS_RT_SIGACTION, syscall.SYS_EXIT_GROUP:
 		return k.processCall(c)

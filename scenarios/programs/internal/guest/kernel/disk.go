@@ -44,6 +44,7 @@ type pendingSync struct {
 // change applies r to the page cache and passes it to the world.
 func (k *Kernel) change(r wire.Record) {
 	k.tree.Apply(r)
+	k.mirror(r)
 	k.out.Add(r)
 }
 
@@ -64,11 +65,22 @@ func (k *Kernel) writeError(call string, n *fstree.Inode) errno {
 	return 0
 }
 
+// syncKind distinguishes fsync from fdatasync.
+type syncKind int64
+
+const (
+	withMetadata syncKind = iota
+	dataOnly
+)
+
 // sync blocks until the world has made the changes of n durable.
-func (k *Kernel) sync(n *fstree.Inode) errno {
+func (k *Kernel) sync(n *fstree.Inode, kind syncKind) errno {
+	if k.collectStores(n, 0, n.Size); k.legacy {
+		kind = withMetadata
+	}
 	s := new(pendingSync)
 	k.syncs = append(k.syncs, s)
-	k.out.Add(wire.Record{Op: wire.Sync, A: n.Number, S: n.Path()})
+	k.out.Add(wire.Record{Op: wire.Sync, A: n.Number, B: int64(kind), S: n.Path()})
 	if k.wait(&s.queue); s.failed {
 		return k.diskError("fsync", n, syscall.EIO)
 	}
@@ -86,7 +98,7 @@ func (k *Kernel) syncAll() (err errno) {
 	for _, number := range slices.Sorted(maps.Keys(k.tree.Inodes)) {
 		n := k.tree.Inodes[number]
 		if n != nil && (n.Is(fstree.Directory) || n.Is(fstree.Regular) && n.Changed != 0) {
-			err = cmp.Or(k.sync(n), err)
+			err = cmp.Or(k.sync(n, withMetadata), err)
 		}
 	}
 	return err
@@ -129,7 +141,6 @@ func (k *Kernel) resize(n *fstree.Inode, size int64) errno {
 	if err := k.writeError("truncate", n); err != 0 {
 		return err
 	}
-	k.truncateMappings(n, size)
 	k.change(wire.Record{Op: wire.Resize, A: n.Number, B: size, C: k.controls.wall, S: n.Path()})
 	return 0
 }

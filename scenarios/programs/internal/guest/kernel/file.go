@@ -131,6 +131,7 @@ func (f *file) readAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 		return 0, syscall.EINVAL
 	}
 	f.touch(k)
+	k.collectStores(f.inode, *offset, min(*offset, f.inode.Size)+int64(len(b)))
 	n := f.inode.Read(b, *offset)
 	if !f.inode.Readable(*offset, n) {
 		return 0, k.diskError("read", f.inode, syscall.EIO)
@@ -164,9 +165,11 @@ func (f *file) writeAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	}
 	b = b[:room]
 	k.change(wire.Record{Op: wire.Write, A: n.Number, B: at, C: k.controls.wall, S: n.Path(), Data: b})
-	k.writeMappings(n, b, at)
 	if *offset = at + int64(len(b)); f.flags&syscall.O_DSYNC != 0 {
-		return len(b), k.sync(n)
+		if f.flags&syscall.O_SYNC == syscall.O_SYNC {
+			return len(b), k.sync(n, withMetadata)
+		}
+		return len(b), k.sync(n, dataOnly)
 	}
 	return len(b), 0
 }
@@ -228,7 +231,10 @@ func (f *file) call(k *Kernel, c *Call) (int, errno) {
 			return 0, syscall.EINVAL
 		}
 		k.lagBefore(syscall.SYS_FSYNC, "an fsync")
-		return 0, k.sync(f.inode)
+		if c.trap == syscall.SYS_FDATASYNC {
+			return 0, k.sync(f.inode, dataOnly)
+		}
+		return 0, k.sync(f.inode, withMetadata)
 	case sysSyncfs:
 		return 0, k.syncAll()
 	case syscall.SYS_GETDENTS64:
@@ -257,7 +263,7 @@ func (f *file) seek(k *Kernel, offset int64, whence uintptr) (int, errno) {
 		if offset < 0 || offset >= n.Size {
 			return 0, syscall.ENXIO
 		}
-		if whence == hole {
+		if k.collectStores(n, offset, n.Size); whence == hole {
 			offset = n.NextHole(offset)
 		} else if offset = n.NextData(offset); offset == n.Size {
 			return 0, syscall.ENXIO

@@ -2,14 +2,12 @@
 
 // Package kernel answers the system calls of one simulated program as Linux would. It is linked into the program and
 // holds its descriptors, sockets and page cache, so that a step costs one round trip to the world however many calls it
-// has. It never passes a call on to the real kernel.
+// has. It uses the real kernel only for memory; see memory.go.
 //
 // Only one goroutine runs at a time, so there are no locks.
 package kernel
 
 import (
-	"cmp"
-	"math/rand/v2"
 	"runtime"
 	"syscall"
 	"unsafe"
@@ -24,27 +22,32 @@ type Runtime interface {
 	Exec(args, env []string)
 	// Run runs the goroutines until all block, or until the fuel is spent: then busy is true. next is the time of the
 	// next timer, or 0.
-	Run(now int64) (next int64, busy bool)
+	Run() (next int64, busy bool)
 	// Park stores the calling goroutine in slot, and blocks until it is passed to Ready.
 	Park(slot *unsafe.Pointer)
 	Ready(g unsafe.Pointer)
 	// Printed returns the output of print and println since the last call.
 	Printed() []byte
-	// Map returns zeroed memory outside the heap, or nil. Unmap frees it.
-	Map(size uintptr) []byte
-	Unmap([]byte)
+	// Real makes a call to the real kernel, which must be one of [RealCalls].
+	Real(trap uintptr, args [6]uintptr) (uintptr, syscall.Errno)
 }
 
-// Controls are the variables of the runtime that the kernel sets. The overlay declares the same layout.
+// Controls are the variables that the runtime and the kernel share. The overlay declares the same layout.
 type Controls struct {
 	// The states of the random numbers for the scheduler, for math/rand and for maps.
 	sched, user, maps uint64
+	// now and wall are the clocks. Each reading and each system call advances them by tick.
+	now, wall, tick int64
 	// fuel is the number of scheduling points that are left in this step. memory bounds the heap, in bytes.
-	wall, fuel, memory int64
-	// One in yield scheduling points passes the turn on; 0 is none.
-	yield uint32
-	// watch makes each scheduling point call the kernel.
-	watch bool
+	fuel, memory int64
+	// waits counts the goroutines that have blocked or ended.
+	waits uint64
+	// One in yield scheduling points passes the turn on; 0 is none. policy is a [wire.Policy]. Under wire.Newest, one
+	// in stray choices is uniform. Under wire.Priorities, one in yield*stray points is a change point.
+	yield, policy, stray uint32
+	// watch makes each scheduling point call the kernel. extended turns on the scheduling points that version 1 of the
+	// host does not have, and the detection of polling loops.
+	watch, extended bool
 }
 
 // Kernel is the state of the operating system for one process.
@@ -54,13 +57,14 @@ type Kernel struct {
 	now      int64
 	out      wire.Frame
 	fds      []*descriptor
-	mappings []mapping
 	// legacy selects version 1 of the host, for the cases that were saved with it. It turns off those corrections that
 	// would change the run of an ordinary program.
 	legacy bool
 
 	process
 	scheduler
+	polling
+	addressSpace
 	fileSystem
 	network
 }
@@ -70,7 +74,7 @@ func New(r Runtime, c *Controls) *Kernel {
 	k := &Kernel{runtime: r, controls: c}
 	k.tree = fstree.New()
 	k.cwd, k.umask = k.tree.Inodes[fstree.Root], 0o022
-	k.connections, k.sites = map[int64]*socket{}, map[[2]uintptr]*site{}
+	k.connections = map[int64]*socket{}
 	k.limits = defaultLimits()
 	k.install(nullDevice, syscall.O_RDONLY)
 	k.install(logDevice, syscall.O_WRONLY)
@@ -84,6 +88,7 @@ func (k *Kernel) Step(in wire.Frame) wire.Frame {
 		k.handle(r)
 	}
 	next := k.run()
+	k.collectAllStores()
 	k.log(nil)
 	k.out.Add(wire.Record{Op: wire.Idle, A: next, B: k.used()})
 	out := k.out
@@ -94,16 +99,13 @@ func (k *Kernel) Step(in wire.Frame) wire.Frame {
 func (k *Kernel) handle(r wire.Record) {
 	switch r.Op {
 	case wire.Clock:
-		k.now, k.controls.wall, k.started = r.A, r.B, cmp.Or(k.started, r.A)
+		k.setClocks(r.A, r.B)
 	case wire.Limits:
 		k.controls.memory, k.logLimit, k.tolerant = r.A, r.B, r.C != 0
 	case wire.Host:
-		k.legacy, k.listingSalt = r.A != 0, uint64(r.B)
+		k.legacy, k.listingSalt, k.controls.policy = r.A != 0, uint64(r.B), uint32(r.C)
 	case wire.Schedule:
-		stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(uint64(r.A), n)) }
-		k.entropy, k.lagRandom, k.diskRandom = stream(1), stream(2), stream(3)
-		k.controls.sched, k.controls.user, k.controls.maps = k.entropy.Uint64(), k.entropy.Uint64(), k.entropy.Uint64()
-		k.controls.yield, k.maxLag = uint32(r.B), r.C
+		k.configureScheduler(r)
 	case wire.Arg:
 		k.args = append(k.args, r.S)
 	case wire.Env:

@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"cmp"
 	"slices"
 	"syscall"
 	"unsafe"
@@ -10,95 +11,317 @@ import (
 	"schism/scenarios/programs/internal/guest/fstree"
 )
 
-// mapping is real anonymous memory. If it maps a file, each write to the file is copied into it.
+// addressSpace holds the memory that the program has mapped itself.
+type addressSpace struct {
+	realMemory
+	mappings    []mapping
+	mappedFiles []*mappedFile
+}
+
+// mapping is a region with uniform properties. Mappings do not overlap.
 type mapping struct {
-	memory []byte
-	inode  *fstree.Inode
-	offset int64
+	region
+	protection uintptr
+	// file is nil for anonymous memory.
+	file *mappedFile
+	// shared is set if stores change the file, and readOnly if its descriptor has not allowed that.
+	shared, readOnly bool
 }
 
-func (m *mapping) address() uintptr { return uintptr(unsafe.Pointer(&m.memory[0])) }
+// wholePages rounds a size up. The result is 0 if it overflows.
+func wholePages(size uintptr) uintptr {
+	page := uintptr(syscall.Getpagesize())
+	return (size + page - 1) &^ (page - 1)
+}
 
-// write copies the part of b that m covers; at is the offset of b in the file.
-func (m *mapping) write(b []byte, at int64) {
-	if at -= m.offset; at < int64(len(m.memory)) && -at < int64(len(b)) {
-		copy(m.memory[max(at, 0):], b[max(-at, 0):])
+// memoryCall handles the calls on mappings.
+func (k *Kernel) memoryCall(c *Call) (int, errno) {
+	r := region{c.arg[0], wholePages(c.arg[1])}
+	switch c.trap {
+	case syscall.SYS_MMAP:
+		return k.mmap(c, r)
+	case syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL, syscall.SYS_MUNLOCKALL: // there is no swap
+		return 0, 0
 	}
-}
-
-func (k *Kernel) mmap(c *Call) (int, errno) {
-	size, protection, flags, d := c.arg[1], c.arg[2], c.arg[3], k.descriptor(c.arg[4])
-	m := mapping{offset: int64(c.arg[5])}
-	switch {
-	case size == 0 || m.offset%blockSize != 0:
+	if r.start != wholePages(r.start) || r.end() < r.start {
 		return 0, syscall.EINVAL
-	case flags&syscall.MAP_FIXED != 0 || protection&syscall.PROT_EXEC != 0:
-		return 0, k.unsupported(c, "MAP_FIXED or PROT_EXEC")
-	case flags&syscall.MAP_ANON != 0:
-		if int64(size) > k.controls.memory-k.anonymous() {
-			return 0, syscall.ENOMEM
+	}
+	switch c.trap {
+	case syscall.SYS_MUNMAP:
+		if r.size == 0 {
+			return 0, syscall.EINVAL
 		}
-	case protection&syscall.PROT_WRITE != 0:
-		return 0, k.unsupported(c, "a writable mapping of a file")
-	case d == nil:
-		return 0, syscall.EBADF
-	default:
-		f, ok := d.object.(*file)
-		if !ok || !f.inode.Is(fstree.Regular) {
-			return 0, syscall.ENODEV
-		}
-		if m.inode = f.inode; !m.inode.Readable(m.offset, int(size)) {
-			return 0, k.diskError("mmap", m.inode, syscall.EIO)
+		k.unmap(r)
+	case syscall.SYS_MREMAP:
+		return k.mremap(c, r)
+	case syscall.SYS_MPROTECT:
+		return 0, k.mprotect(c, r)
+	case syscall.SYS_MSYNC:
+		return 0, k.msync(r, c.arg[2])
+	case syscall.SYS_MADVISE:
+		return 0, k.madvise(c, r)
+	case syscall.SYS_MINCORE:
+		resident := unsafe.Slice(pointer[byte](c, 2), r.size/wholePages(1))
+		for i := range resident {
+			resident[i] = 1
 		}
 	}
-	if m.memory = k.runtime.Map(size); m.memory == nil {
+	return 0, 0
+}
+
+// isMapped reports whether the program has mapped all of r.
+func (k *Kernel) isMapped(r region) bool {
+	var mapped uintptr
+	for _, m := range k.mappings {
+		mapped += m.intersect(r).size
+	}
+	return mapped == r.size
+}
+
+// split divides the mappings at the bounds of r, and returns the indexes of those within it.
+func (k *Kernel) split(r region) (inside []int) {
+	for _, bound := range [...]uintptr{r.start, r.end()} {
+		i := slices.IndexFunc(k.mappings, func(m mapping) bool { return m.start < bound && bound < m.end() })
+		if i >= 0 {
+			tail := k.mappings[i]
+			tail.region, k.mappings[i].size = region{bound, tail.end() - bound}, bound-tail.start
+			k.mappings = slices.Insert(k.mappings, i+1, tail)
+		}
+	}
+	for i, m := range k.mappings {
+		if m.intersect(r).size > 0 {
+			inside = append(inside, i)
+		}
+	}
+	return inside
+}
+
+// forget removes r from the list of mappings.
+func (k *Kernel) forget(r region) {
+	k.split(r)
+	k.mappings = slices.DeleteFunc(k.mappings, func(m mapping) bool { return m.intersect(r).size > 0 })
+}
+
+func (k *Kernel) unmap(r region) {
+	for _, i := range k.split(r) {
+		k.real(syscall.SYS_MUNMAP, k.mappings[i].start, k.mappings[i].size)
+	}
+	k.forget(r)
+	k.releaseMappedFiles()
+}
+
+// charge returns the bytes of m that count against the limit of memory. Reserved addresses are free.
+func (m *mapping) charge() uintptr {
+	if m.file != nil || m.protection == syscall.PROT_NONE {
+		return 0
+	}
+	return m.size
+}
+
+// affords reports whether the limit of memory allows more bytes of anonymous mappings.
+func (k *Kernel) affords(more uintptr) bool {
+	used := more
+	for _, m := range k.mappings {
+		used += m.charge()
+	}
+	return more <= used && used <= uintptr(k.controls.memory)
+}
+
+func (k *Kernel) mmap(c *Call, wanted region) (int, errno) {
+	const (
+		sharing  = syscall.MAP_SHARED | syscall.MAP_PRIVATE
+		fixed    = syscall.MAP_FIXED | mapFixedNoReplace
+		mapSync  = 0x8_0000
+		harmless = syscall.MAP_NORESERVE | syscall.MAP_POPULATE | syscall.MAP_NONBLOCK | syscall.MAP_LOCKED |
+			syscall.MAP_STACK
+		simulated = sharing | fixed | harmless | syscall.MAP_ANON
+	)
+	flags, offset := c.arg[3], c.arg[5]
+	m := mapping{region: wanted, protection: c.arg[2], shared: flags&syscall.MAP_SHARED != 0}
+	switch {
+	case c.arg[1] == 0 || flags&sharing == 0 || offset != wholePages(offset):
+		return 0, syscall.EINVAL
+	case flags&fixed != 0 && m.start != wholePages(m.start):
+		return 0, syscall.EINVAL
+	case m.size == 0 || flags&syscall.MAP_HUGETLB != 0: // no huge pages are reserved
+		return 0, syscall.ENOMEM
+	case flags&mapSync != 0: // the disk is no persistent memory
+		return 0, syscall.EOPNOTSUPP
+	case m.protection&syscall.PROT_EXEC != 0:
+		return 0, k.unsupported(c, "PROT_EXEC")
+	case flags&^simulated != 0:
+		return 0, k.unsupported(c, "these flags")
+	case flags&syscall.MAP_ANON != 0 && !k.affords(m.charge()):
 		return 0, syscall.ENOMEM
 	}
-	if m.inode != nil {
-		for at, data := range m.inode.Extents() {
-			m.write(data, at)
-		}
+	defer k.releaseMappedFiles()
+	fd, kind := noDescriptor, uintptr(syscall.MAP_PRIVATE)
+	if m.shared {
+		kind = syscall.MAP_SHARED
 	}
+	if flags&syscall.MAP_ANON != 0 {
+		kind |= syscall.MAP_ANON
+	} else if err := k.attach(c, &m); err != 0 {
+		return 0, err
+	} else {
+		fd = uintptr(m.file.copy)
+	}
+	if err := k.place(c, &m.region); err != 0 {
+		return 0, err
+	}
+	_, err := k.real(syscall.SYS_MMAP, m.start, m.size, m.protection, kind|syscall.MAP_FIXED|syscall.MAP_NORESERVE, fd,
+		offset)
+	if err != 0 {
+		return 0, err
+	}
+	k.forget(m.region)
 	k.mappings = append(k.mappings, m)
-	return int(m.address()), 0
+	m.allowStores()
+	return int(m.start), 0
 }
 
-// anonymous returns the size of the mappings without a file.
-func (k *Kernel) anonymous() (size int64) {
-	for _, m := range k.mappings {
-		if m.inode == nil {
-			size += int64(len(m.memory))
-		}
+// attach sets the file of the new mapping m.
+func (k *Kernel) attach(c *Call, m *mapping) (err errno) {
+	d := k.descriptor(c.arg[4])
+	if d == nil {
+		return syscall.EBADF
 	}
-	return size
-}
-
-func (k *Kernel) munmap(address uintptr) errno {
-	i := slices.IndexFunc(k.mappings, func(m mapping) bool { return m.address() == address })
-	if i < 0 {
-		return syscall.EINVAL
+	f, ok := d.object.(*file)
+	switch m.readOnly = m.shared && !d.writable(); {
+	case !d.readable() || m.readOnly && m.protection&syscall.PROT_WRITE != 0:
+		return syscall.EACCES
+	case !ok || !f.inode.Is(fstree.Regular):
+		return syscall.ENODEV
+	case !f.inode.Readable(int64(c.arg[5]), int(c.arg[1])):
+		return k.diskError("mmap", f.inode, syscall.EIO)
 	}
-	k.runtime.Unmap(k.mappings[i].memory)
-	k.mappings = slices.Delete(k.mappings, i, i+1)
+	if m.file, err = k.mapFile(f.inode); err != 0 {
+		return k.unsupported(c, "more files than the real machine allows to be open")
+	}
 	return 0
 }
 
-func (k *Kernel) writeMappings(n *fstree.Inode, b []byte, at int64) {
-	for _, m := range k.mappings {
-		if m.inode == n {
-			m.write(b, at)
-		}
+// place claims the addresses of a new mapping. It chooses them unless the call has fixed them.
+func (k *Kernel) place(c *Call, r *region) (err errno) {
+	switch flags := c.arg[3]; {
+	case flags&(syscall.MAP_FIXED|mapFixedNoReplace) == 0:
+		*r, err = k.claimNew(r.size)
+	case flags&mapFixedNoReplace != 0 && len(k.split(*r)) > 0:
+		err = syscall.EEXIST
+	case k.wasClaimed(*r) || k.isMapped(*r):
+	case r.end() > lastAddress || !k.claim(*r):
+		err = k.unsupported(c, "a fixed address that the Go runtime may need")
+	}
+	return err
+}
+
+// allowStores makes the kernel look for stores to the file of m, if m can make them.
+func (m *mapping) allowStores() {
+	if m.file != nil && m.shared && m.protection&syscall.PROT_WRITE != 0 {
+		m.file.writable = true
 	}
 }
 
-// truncateMappings clears the data of n from the offset size on.
-func (k *Kernel) truncateMappings(n *fstree.Inode, size int64) {
-	if size >= n.Size || len(k.mappings) == 0 {
-		return
+// mremap grows a mapping only by moving it, as Linux must if the next addresses are taken.
+func (k *Kernel) mremap(c *Call, old region) (int, errno) {
+	const mayMove, fixed = 1, 2
+	size, flags := wholePages(c.arg[2]), c.arg[3]
+	switch {
+	case size == 0:
+		return 0, syscall.EINVAL
+	case flags&^mayMove != 0 || old.size == 0:
+		return 0, k.unsupported(c, "MREMAP_FIXED, MREMAP_DONTUNMAP or an old size of 0")
+	case !k.isMapped(old):
+		return 0, syscall.EFAULT
+	case size <= old.size:
+		k.unmap(region{old.start + size, old.size - size})
+		return int(old.start), 0
 	}
-	for at, data := range n.Extents() {
-		if from, end := max(at, size), at+int64(len(data)); from < end {
-			k.writeMappings(n, make([]byte, end-from), from)
+	m := k.mappings[k.split(old)[0]]
+	if flags&mayMove == 0 || m.charge() > 0 && !k.affords(size-old.size) {
+		return 0, syscall.ENOMEM
+	}
+	var err errno
+	if m.region, err = k.claimNew(size); err != 0 {
+		return 0, err
+	}
+	if _, err = k.real(syscall.SYS_MREMAP, old.start, old.size, size, mayMove|fixed, m.start); err != 0 {
+		return 0, err
+	}
+	k.forget(old)
+	k.mappings = append(k.mappings, m)
+	return int(m.start), 0
+}
+
+func (k *Kernel) mprotect(c *Call, r region) errno {
+	protection := c.arg[2]
+	switch {
+	case protection&syscall.PROT_EXEC != 0:
+		return k.unsupported(c, "PROT_EXEC")
+	case !k.isMapped(r) && k.wasClaimed(r):
+		return syscall.ENOMEM
+	case !k.isMapped(r):
+		return k.unsupported(c, "memory of the Go runtime")
+	}
+	for _, i := range k.split(r) {
+		m := k.mappings[i]
+		old := m.charge()
+		switch m.protection = protection; {
+		case m.readOnly && protection&syscall.PROT_WRITE != 0:
+			return syscall.EACCES
+		case m.charge() > old && !k.affords(m.size):
+			return syscall.ENOMEM
+		}
+		if _, err := k.real(syscall.SYS_MPROTECT, m.start, m.size, protection); err != 0 {
+			return err
+		}
+		k.mappings[i] = m
+		m.allowStores()
+	}
+	return 0
+}
+
+// msync is fdatasync for each file in r. As on Linux, MS_ASYNC does nothing.
+func (k *Kernel) msync(r region, flags uintptr) (err errno) {
+	const both = syscall.MS_SYNC | syscall.MS_ASYNC
+	switch {
+	case flags&^(both|syscall.MS_INVALIDATE) != 0 || flags&both == both:
+		return syscall.EINVAL
+	case !k.isMapped(r):
+		return syscall.ENOMEM
+	case flags&syscall.MS_SYNC == 0:
+		return 0
+	}
+	var files []*fstree.Inode
+	for _, m := range k.mappings {
+		if m.intersect(r).size > 0 && m.isSynced(k) && !slices.Contains(files, m.file.inode) {
+			files = append(files, m.file.inode)
 		}
 	}
+	for _, n := range files {
+		k.lagBefore(syscall.SYS_FSYNC, "an fsync")
+		err = cmp.Or(err, k.sync(n, dataOnly))
+	}
+	return err
+}
+
+// isSynced reports whether msync syncs the file of m. In version 1 of the host, which had no stores, it never did.
+func (m *mapping) isSynced(k *Kernel) bool {
+	return m.file != nil && m.shared && !m.readOnly && (m.file.writable || !k.legacy)
+}
+
+// madvise ignores the advice that cannot change any content.
+func (k *Kernel) madvise(c *Call, r region) (err errno) {
+	switch advice := c.arg[2]; {
+	case advice == syscall.MADV_REMOVE:
+		err = k.unsupported(c, "MADV_REMOVE")
+	case advice != syscall.MADV_DONTNEED:
+	case k.isMapped(r):
+		_, err = k.real(syscall.SYS_MADVISE, r.start, r.size, advice)
+	case k.wasClaimed(r):
+		err = syscall.ENOMEM
+	default:
+		err = k.unsupported(c, "MADV_DONTNEED for memory of the Go runtime")
+	}
+	return err
 }

@@ -10,6 +10,7 @@ const (
 	sysSyncfs        = 306
 	sysGetcpu        = 309
 	sysRenameat2     = 316
+	sysMemfdCreate   = 319
 	sysGetrandom     = 318
 	sysCopyFileRange = 326
 	sysPreadv2       = 327

@@ -10,6 +10,7 @@ const (
 	sysSyncfs        = 267
 	sysGetcpu        = 168
 	sysRenameat2     = 276
+	sysMemfdCreate   = 279
 	sysGetrandom     = 278
 	sysCopyFileRange = 285
 	sysPreadv2       = 286

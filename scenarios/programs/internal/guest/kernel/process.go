@@ -43,6 +43,7 @@ type process struct {
 // stop ends the process with an Exit record. No goroutine gets the turn again.
 func (k *Kernel) stop(r wire.Record) {
 	k.log(nil)
+	k.collectAllStores()
 	r.Op = wire.Exit
 	k.out.Add(r)
 	k.exited, k.controls.fuel = true, 0

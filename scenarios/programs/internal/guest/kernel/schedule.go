@@ -4,11 +4,7 @@ package kernel
 
 import (
 	"math/rand/v2"
-	"path"
-	"runtime"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 	"unsafe"
 
@@ -16,38 +12,38 @@ import (
 )
 
 const (
-	second = int64(time.Second)
+	second      = int64(time.Second)
+	millisecond = int64(time.Millisecond)
 	// fuel is the number of scheduling points in a step. A step that spends it takes busyStep of virtual time, so that
-	// a loop that polls a lock or the clock ends. After maxBusySteps of them in a row, the program counts as hung.
+	// a loop that never waits cannot stop the clock. After maxBusySteps of them in a row, the program counts as hung.
 	fuel         = 20_000
-	busyStep     = int64(time.Millisecond)
+	busyStep     = millisecond
 	maxBusySteps = 2000
+	// A process that has had namedBusySteps of them, and has been busy for most of its life, reports the place.
+	namedBusySteps = 500
+
+	// clockTick is the time of one reading of the clock, about as on Linux.
+	clockTick = 25
+	// timerSlack delays each timer, so that those which differ by a few ticks expire in one step. Linux allows 50 µs.
+	timerSlack = int64(10 * time.Microsecond)
+	// After maxNaps silent steps in a row that were less than a millisecond apart, the next one comes after a
+	// millisecond. On Linux, an idle Go process never sleeps for less, so time.Sleep(time.Microsecond) takes that long.
+	maxNaps = 100
+	// forever is a time that no run reaches, and to which a duration can still be added.
+	forever = 1 << 62
 )
 
-// Computing takes no virtual time, so a goroutine would never be overtaken by a message or a sync. Lags make up for
-// that. They are concentrated on a few places in each process, since a race usually needs a long delay at one place.
-const (
-	// One in slowSites places is slow. A goroutine that passes it lags with a chance of 1 in 2.
-	slowSites = 3
-	// All lags together take at most one part in lagShare of the time, and those of one place half of that.
-	lagShare = 4
-)
-
-// scheduler holds the state of lags and of busy steps.
+// scheduler holds the state of the kernel's part of scheduling.
 type scheduler struct {
-	maxLag    int64
-	lagRandom *rand.Rand
-	// sites maps the return addresses at a scheduling point to its place, or to nil if goroutines do not lag there.
-	sites     map[[2]uintptr]*site
-	nextLag   int64
-	sleepers  []*sleeper
-	busySteps int
-}
-
-// site is a place in the program at which goroutines lag.
-type site struct {
-	name    string
-	nextLag int64
+	lags
+	sleepers []*sleeper
+	// woken is set when the kernel makes a goroutine runnable.
+	woken bool
+	// entered is the time at which this step began.
+	entered int64
+	// busySteps counts the busy steps in a row, and allBusySteps all of them.
+	busySteps, allBusySteps int64
+	naps                    int
 }
 
 type sleeper struct {
@@ -66,6 +62,7 @@ func (k *Kernel) wait(q *queue) {
 func (k *Kernel) wake(q *queue) {
 	for _, g := range *q {
 		k.runtime.Ready(g)
+		k.woken = true
 	}
 	*q = (*q)[:0]
 }
@@ -76,25 +73,87 @@ func (k *Kernel) sleep(d int64) {
 	k.wait(&s.queue)
 }
 
+// configureScheduler handles a Schedule record.
+func (k *Kernel) configureScheduler(r wire.Record) {
+	stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(uint64(r.A), n)) }
+	k.entropy, k.lagRandom, k.diskRandom = stream(1), stream(2), stream(3)
+	k.maxLag, k.sites, k.loops = r.C, map[[2]uintptr]*site{}, map[[3]uintptr]*loop{}
+	c := k.controls
+	c.sched, c.user, c.maps = k.entropy.Uint64(), k.entropy.Uint64(), k.entropy.Uint64()
+	// A bug that needs a long chain of goroutines in one order needs few strays, and one that needs a switch at one
+	// place needs many. So each process draws its own rate.
+	c.yield, c.stray = uint32(r.B), [...]uint32{4, 32, 1024}[stream(100).IntN(3)]
+	if !k.legacy {
+		c.tick, c.extended = clockTick, true
+	}
+}
+
+// setClocks sets the clocks to those of the world, unless their ticks have already taken them further.
+func (k *Kernel) setClocks(now, wall int64) {
+	if k.started == 0 {
+		k.started = now
+	}
+	k.now = max(now, k.controls.now)
+	k.entered, k.controls.now, k.controls.wall = k.now, k.now, wall+k.now-now
+}
+
+// hasReadClock reports whether the program has read a clock or made a system call in this step.
+func (k *Kernel) hasReadClock() bool { return k.controls.now != k.entered }
+
 // run runs the program for one step, and returns the time of the next one, or 0 if it only waits for input.
 func (k *Kernel) run() int64 {
 	if k.exited {
 		return 0
 	}
 	k.expire()
-	k.controls.fuel, k.controls.watch = fuel, k.maxLag > 0 || k.busySteps >= maxBusySteps
-	next, busy := k.runtime.Run(k.now)
+	k.controls.fuel, k.controls.watch = fuel, k.watches()
+	next, busy := k.runUntilIdle()
 	if k.logged > k.logLimit && !k.exited { // by println, which makes no system call
 		k.stop(wire.Record{A: wire.LogFlood, B: k.logLimit})
 	}
 	if busy {
 		k.busySteps++
+		k.allBusySteps++
 		return k.now + busyStep
 	}
 	if len(k.sleepers) == 0 {
 		k.busySteps = 0
 	}
-	return earlier(next, k.expire())
+	if k.legacy {
+		return next
+	}
+	return earlier(k.withSlack(next), k.nextPoll(next != 0))
+}
+
+// runUntilIdle runs the goroutines until all block, or until the fuel is spent: then busy is true. next is the time of
+// the next timer of the runtime or the kernel, or 0.
+func (k *Kernel) runUntilIdle() (next int64, busy bool) {
+	for k.resumePollers(); ; {
+		if next, busy = k.runtime.Run(); busy {
+			return 0, true
+		}
+		k.now, k.woken = max(k.now, k.controls.now), false
+		if next = earlier(next, k.expire()); k.pollersHaveNews() {
+			k.resumePollers()
+		}
+		if !k.woken || k.exited {
+			return next, false
+		}
+	}
+}
+
+// withSlack returns the time of the step for a timer.
+func (k *Kernel) withSlack(timer int64) int64 {
+	if k.naps++; timer == 0 || timer >= k.now+millisecond || len(k.out) > 0 {
+		k.naps = 0
+	}
+	switch {
+	case timer == 0 || timer > forever:
+		return timer
+	case k.naps > maxNaps:
+		return k.now + millisecond
+	}
+	return max(timer, k.now) + timerSlack
 }
 
 // expire handles the timers of the kernel that are due, and returns the time of the next one, or 0.
@@ -123,58 +182,38 @@ func earlier(a, b int64) int64 {
 	return min(a, b)
 }
 
-// schedulingPoint is called before a lock, a channel operation, a reading of the clock or a system call.
+// watches reports whether the kernel needs to see the scheduling points.
+func (k *Kernel) watches() bool {
+	return k.maxLag > 0 && k.now >= k.nextLag || k.busySteps >= maxBusySteps || k.isMostlyBusy()
+}
+
+// isMostlyBusy reports whether the place of the busy steps is worth a report that has not been made.
+func (k *Kernel) isMostlyBusy() bool {
+	return k.allBusySteps >= namedBusySteps && 2*k.allBusySteps*busyStep > k.now-k.started && !k.named && !k.legacy
+}
+
+// schedulerCall handles the calls from scheduling points.
+func (k *Kernel) schedulerCall(c *Call) int {
+	switch c.trap {
+	case trapSpin:
+		return k.spin([3]uintptr(c.arg[:3]), int(c.arg[3]), int(c.arg[4]))
+	case trapGiveWay:
+		k.suspend()
+	default:
+		k.schedulingPoint([2]uintptr(c.arg[:2]))
+	}
+	return 0
+}
+
+// schedulingPoint is called at each scheduling point while the kernel watches them.
 func (k *Kernel) schedulingPoint(callers [2]uintptr) {
-	if k.busySteps >= maxBusySteps && k.controls.fuel < fuel/2 { // by now, only the culprits are running
-		k.exit(wire.Spinning, maxBusySteps*fuel, "")
-	}
-	k.lag(callers, func() string { return placeOf(callers) })
-}
-
-// lagBefore may delay a call that changes a file, so that a crash can fall between two such calls.
-func (k *Kernel) lagBefore(trap uintptr, name string) {
-	k.lag([2]uintptr{trap}, func() string { return "before " + name })
-}
-
-// lag may delay the calling goroutine. name describes the place with the given key, or returns "" to exclude it.
-func (k *Kernel) lag(key [2]uintptr, name func() string) {
-	if k.maxLag == 0 || k.now < k.nextLag {
-		return
-	}
-	s, seen := k.sites[key]
-	if !seen {
-		if k.lagRandom.IntN(slowSites) == 0 {
-			if name := name(); name != "" {
-				s = &site{name: name}
-			}
+	if k.controls.fuel < fuel/2 { // by now, only the culprits are running
+		if k.busySteps >= maxBusySteps {
+			k.exit(wire.Spinning, maxBusySteps*fuel, "")
 		}
-		k.sites[key] = s
-	}
-	if s == nil || k.now < s.nextLag || k.lagRandom.IntN(2) == 0 {
-		return
-	}
-	d := (1 + k.lagRandom.Int64N(100)) * k.maxLag / 100
-	k.nextLag, s.nextLag = k.now+lagShare*d, k.now+2*lagShare*d
-	k.note("a goroutine "+s.name, "lags "+time.Duration(d).String())
-	k.sleep(d)
-}
-
-// standardLibrary lists the top directories of the standard library that have scheduling points.
-const standardLibrary = " compress context crypto database encoding expvar go hash html internal io log math mime " +
-	"net os reflect regexp strings syscall text unique vendor "
-
-// placeOf returns "at store.go:31" for the caller of a scheduling point, or "" if it is in the standard library.
-func placeOf(callers [2]uintptr) string {
-	for frames, more := runtime.CallersFrames(callers[:]), true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		switch top, _, _ := strings.Cut(f.File, "/"); {
-		case top == "runtime" || top == "sync" || top == "time":
-		case top == "" || strings.Contains(standardLibrary, " "+top+" "):
-			return ""
-		default:
-			return "at " + path.Base(f.File) + ":" + strconv.Itoa(f.Line)
+		if k.isMostlyBusy() {
+			k.nameLoop()
 		}
 	}
-	return ""
+	k.lag(callers, func() string { return placeOf(callers[0], callers[1]) })
 }

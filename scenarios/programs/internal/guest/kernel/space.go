@@ -103,11 +103,6 @@ func (k *Kernel) punch(n *fstree.Inode, from, to int64) errno {
 		return err
 	}
 	to = min(to, (n.Size+blockSize-1)&^(blockSize-1))
-	for at, data := range n.Extents() {
-		if start, end := max(at, from), min(at+int64(len(data)), to); start < end {
-			k.writeMappings(n, make([]byte, end-start), start)
-		}
-	}
 	k.change(wire.Record{Op: wire.Punch, A: n.Number, B: from, C: to, S: n.Path()})
 	k.modified(n)
 	return 0

@@ -54,7 +54,7 @@ const (
 	Write     // B offset, C time, Data
 	Resize    // B size, C time
 	BadSector // B sector
-	Sync      // answered by Synced
+	Sync      // B 1 for fdatasync; answered by Synced
 
 	// The numbers of the kinds above are part of the digests of saved cases, so new kinds follow here.
 
@@ -68,6 +68,10 @@ const (
 	Timeouts // from the kernel: B and C TCPTimeouts of the connection A
 	TimedOut // from the world: the connection A has ended, since its peer was silent
 	Unread   // from the kernel: B 1 if the end of the process would now reset the connection A
+
+	// From the kernel.
+	Polling   // S place of a loop that polls without a pause
+	Recovered // A 1 if an HTTP handler has aborted with an error, S value of its panic, Data stack
 )
 
 // Policy is the rule by which the scheduler chooses among the goroutines that can run.

@@ -1,0 +1,85 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"math/rand/v2"
+	"path"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Computing takes no virtual time, so a goroutine would never be overtaken by a message or a sync. Lags make up for
+// that. They are concentrated on a few places in each process, since a race usually needs a long delay at one place.
+const (
+	// One in slowSites places is slow. A goroutine that passes it lags with a chance of 1 in 2.
+	slowSites = 3
+	// All lags together take at most one part in lagShare of the time, and those of one place half of that.
+	lagShare = 4
+)
+
+// lags holds the state of the setting lag.
+type lags struct {
+	maxLag    int64
+	lagRandom *rand.Rand
+	// sites maps the return addresses at a scheduling point to its place, or to nil if goroutines do not lag there.
+	sites   map[[2]uintptr]*site
+	nextLag int64
+}
+
+// site is a place in the program at which goroutines lag.
+type site struct {
+	name    string
+	nextLag int64
+}
+
+// lagBefore may delay a call that changes a file, so that a crash can fall between two such calls.
+func (k *Kernel) lagBefore(trap uintptr, name string) {
+	k.lag([2]uintptr{trap}, func() string { return "before " + name })
+}
+
+// lag may delay the calling goroutine. name describes the place with the given key, or returns "" to exclude it.
+func (k *Kernel) lag(key [2]uintptr, name func() string) {
+	if k.maxLag == 0 || k.now < k.nextLag {
+		return
+	}
+	s, seen := k.sites[key]
+	if !seen {
+		if k.lagRandom.IntN(slowSites) == 0 {
+			if name := name(); name != "" {
+				s = &site{name: name}
+			}
+		}
+		k.sites[key] = s
+	}
+	if s == nil || k.now < s.nextLag || k.lagRandom.IntN(2) == 0 {
+		return
+	}
+	d := (1 + k.lagRandom.Int64N(100)) * k.maxLag / 100
+	k.nextLag, s.nextLag = k.now+lagShare*d, k.now+2*lagShare*d
+	k.controls.watch = k.watches()
+	k.note("a goroutine "+s.name, "lags "+time.Duration(d).String())
+	k.sleep(d)
+}
+
+// standardLibrary lists the top directories of the standard library that have scheduling points.
+const standardLibrary = " compress context crypto database encoding expvar go hash html internal io log math mime " +
+	"net os reflect regexp strings syscall text unique vendor "
+
+// placeOf returns "at store.go:31" for the caller of a scheduling point, or "" if it is in the standard library.
+func placeOf(callers ...uintptr) string {
+	for frames, more := runtime.CallersFrames(callers), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		switch top, _, _ := strings.Cut(f.File, "/"); {
+		case top == "runtime" || top == "sync" || top == "time":
+		case top == "" || strings.Contains(standardLibrary, " "+top+" "):
+			return ""
+		default:
+			return "at " + path.Base(f.File) + ":" + strconv.Itoa(f.Line)
+		}
+	}
+	return ""
+}
