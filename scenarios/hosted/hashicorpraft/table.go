@@ -21,7 +21,6 @@ const (
 	markInstalled    = "snapshot-installed"
 	markReconfigures = "reconfigures"
 	markTruncated    = "log-truncated"
-	markSyncError    = "continues-after-sync-error"
 	markAbstains     = "does-not-campaign"
 	markRejects      = "rejects-older-log"
 )
@@ -38,8 +37,6 @@ var server = programs.Program{
 			markInstalled: `Installed remote snapshot`, markReconfigures: `updating configuration`,
 			markTruncated: `clearing log suffix`, markAbstains: `not triggering a leader election`,
 			markRejects: `vote request since our last (term|index) is greater`,
-			// The error of a write, unlike that of a sync, names the file.
-			markSyncError: `\[ERROR\].*error="([a-z ]+: )*input/output error`,
 		},
 	},
 }
@@ -92,8 +89,6 @@ const unreported = "a bug of the libraries with no public report that we know of
 
 // known lists the violations that the libraries in go.mod cause with any state machine.
 var known = []scenarios.KnownFinding{
-	{ID: "panic:bbolt.(*Cursor).search", Detail: "invalid page type", Marks: []string{markSyncError},
-		Reason: unreported},
 	{ID: "liveness-leader", Detail: "stuck", Marks: []string{markReconfigures, markAbstains, markRejects},
 		Reason: unreported},
 }

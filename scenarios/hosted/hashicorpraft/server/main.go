@@ -3,17 +3,14 @@
 package main
 
 import (
-	"errors"
 	"flag"
 	"log"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
 const raftPort, httpPort = ":7000", ":8080"
@@ -77,41 +74,13 @@ func start(c *raft.Config, f raft.FSM, voters []string) (*raft.Raft, error) {
 		first.Servers = append(first.Servers, raft.Server{ID: raft.ServerID(name),
 			Address: address(raft.ServerID(name))})
 	}
-	db, err := openLog("data/raft.db", func(db *raftboltdb.BoltStore) error {
+	db, err := openLog("data/raft.db", func(db logStore) error {
 		return raft.BootstrapCluster(c, db, db, snapshots, transport, first)
 	})
 	if err != nil {
 		return nil, err
 	}
 	return raft.NewRaft(c, f, db, db, snapshots, transport)
-}
-
-// openLog opens the database. A new one is prepared under another name, since neither bbolt's first write nor
-// BootstrapCluster is atomic.
-func openLog(file string, bootstrap func(*raftboltdb.BoltStore) error) (*raftboltdb.BoltStore, error) {
-	if _, err := os.Stat(file); !errors.Is(err, os.ErrNotExist) {
-		return raftboltdb.NewBoltStore(file)
-	}
-	draft := file + ".new"
-	if err := os.RemoveAll(draft); err != nil {
-		return nil, err
-	}
-	db, err := raftboltdb.NewBoltStore(draft)
-	if err != nil {
-		return nil, err
-	}
-	if err := bootstrap(db); err != nil {
-		return nil, err
-	}
-	if err := os.Rename(draft, file); err != nil {
-		return nil, err
-	}
-	dir, err := os.Open(filepath.Dir(file))
-	if err != nil {
-		return nil, err
-	}
-	defer dir.Close()
-	return db, dir.Sync()
 }
 
 func address(id raft.ServerID) raft.ServerAddress { return raft.ServerAddress(id + raftPort) }
