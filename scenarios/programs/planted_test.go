@@ -65,7 +65,7 @@ func TestBugsThatLinuxShowsAreFound(t *testing.T) {
 				if name, value, ok := strings.Cut(tt.needs, " "); ok {
 					for mild := range planted(t, tt.mode, r.Seed, map[string][]string{name: {value}}) {
 						if mild.Verdict != checker.Valid {
-							t.Errorf("with %s: %s seed %d: %v", tt.needs, mild.Scenario.Name, mild.Seed, mild.Violations)
+							t.Errorf("with %s: %s seed %d: %v", value, mild.Scenario.Name, mild.Seed, mild.Violations)
 						}
 					}
 				}

@@ -88,7 +88,7 @@ func TestProgramsObserve(t *testing.T) {
 		{"clock", "clock", "", `true true true true`},
 		{"intrinsics", "intrinsics", "", ` 1 0 true`},
 		{"GOMAXPROCS", "processors", "", ` 2 1 2`},
-		{"descriptors of the runtime", "descriptors", "", `<nil> <nil>`},
+		{"descriptors of the runtime", "descriptors", "", `<nil> <nil> <nil>`},
 		{"long computation", "compute", "", `\n0\.1\d+s +done`},
 		{"process crash", "disk", "2s crash n1;3s restart n1", `unsynced="data"`},
 		{"power loss", "disk", outage + "3s restart n1", `unsynced="" <nil>\n.* synced="data"`},
@@ -120,7 +120,8 @@ func TestDataOfAFailedSyncLastsUntilThePowerFails(t *testing.T) {
 	const faults = "1ms disk n1 sync-error 100%;2s recover;2s crash n1;3s restart n1;3500ms crash n1 losing 100%;" +
 		"4s restart n1"
 	for value, log := range map[string]string{
-		"cached": `(?s)\n3\.0\S+ +synced="data".*\n4\.0\S+ +(synced=""|unsynced="" open)`, "dropped": `\n3\.0\S+ +synced=""`,
+		"cached":  `(?s)\n3\.0\S+ +synced="data".*\n4\.0\S+ +(synced=""|unsynced="" open)`,
+		"dropped": `\n3\.0\S+ +synced=""`,
 	} {
 		c := pair(probe("disk"))
 		c.Settings["disk.failed-sync"] = []string{value}

@@ -280,7 +280,7 @@ func (p *process) carry(r wire.Record) {
 		}
 		p.diskFailed = true
 	case wire.Polling:
-		p.run.Notice(fmt.Sprintf("%s polls without a pause at %s; it would use a whole core", p.program.Binary.Name, r.S))
+		p.run.Notice(p.program.Binary.Name + " polls without a pause at " + r.S + "; it would use a whole core")
 		p.narrate("a goroutine at "+r.S, "polls without a pause")
 	case wire.Recovered:
 		p.recovered(r)

@@ -130,7 +130,8 @@ var scheduling = map[string]func(){
 	"descriptors": func() {
 		f := must(must(net.Listen("tcp", "localhost:0")).(*net.TCPListener).File())
 		_, err := net.FileListener(f)
-		fmt.Println(err, debug.SetCrashOutput(must(os.Create("crash")), debug.CrashOptions{}))
+		fmt.Println(err, debug.SetCrashOutput(must(os.Create("crash")), debug.CrashOptions{}),
+			syscall.FcntlFlock(0, syscall.F_GETLK, &syscall.Flock_t{Type: syscall.F_RDLCK}))
 	},
 }
 

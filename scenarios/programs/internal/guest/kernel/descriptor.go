@@ -275,11 +275,16 @@ func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
 	case syscall.F_GETPIPE_SZ, syscall.F_SETPIPE_SZ:
 		return k.pipeSizeCommand(d.socket(), c)
 	case syscall.F_GETLK, syscall.F_SETLK, syscall.F_SETLKW, ofdGetLock, ofdSetLock, ofdSetLockWait:
-		f := d.file()
-		if f == nil {
+		l := pointer[syscall.Flock_t](c, 2)
+		if f := d.file(); f != nil {
+			return 0, k.lockCommand(f, c.arg[1], l)
+		}
+		// etcd asks for the locks on its standard input, to learn whether the kernel has OFD locks.
+		if c.arg[1] == syscall.F_GETLK || c.arg[1] == ofdGetLock {
+			l.Type = syscall.F_UNLCK
+		} else if !k.legacy {
 			return 0, k.unsupported(c, "a lock on a socket, a pipe or a device")
 		}
-		return 0, k.lockCommand(f, c.arg[1], pointer[syscall.Flock_t](c, 2))
 	default:
 		return 0, k.unsupported(c, "the command "+itoa(int64(c.arg[1])))
 	}

@@ -190,6 +190,8 @@ func (k *Kernel) attach(c *Call, m *mapping) (err errno) {
 	switch m.readOnly = m.shared && !d.writable(); {
 	case !d.readable() || m.readOnly && m.protection&syscall.PROT_WRITE != 0:
 		return syscall.EACCES
+	case !ok && d.socket() == nil:
+		return k.unsupported(c, "a device")
 	case !ok || !f.inode.Is(fstree.Regular):
 		return syscall.ENODEV
 	case !f.inode.Readable(int64(c.arg[5]), int(c.arg[1])):
