@@ -89,6 +89,7 @@ func TestProgramsObserve(t *testing.T) {
 		{"intrinsics", "intrinsics", "", ` 1 0 true`},
 		{"GOMAXPROCS", "processors", "", ` 2 1 2`},
 		{"descriptors of the runtime", "descriptors", "", `<nil> <nil> <nil>`},
+		{"socket statistics", "socket-statistics", "", `\{0 0\} 10`},
 		{"long computation", "compute", "", `\n0\.1\d+s +done`},
 		{"process crash", "disk", "2s crash n1;3s restart n1", `unsynced="data"`},
 		{"power loss", "disk", outage + "3s restart n1", `unsynced="" <nil>\n.* synced="data"`},

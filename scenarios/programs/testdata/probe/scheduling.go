@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // poll calls done without a pause until it reports true, which set causes after 3 s.
@@ -127,6 +129,12 @@ var scheduling = map[string]func(){
 	"handler-bug":   handle(dereference),
 	"handler-error": handle(func() { panic(errors.New("no such key")) }),
 	"handler-abort": handle(func() { panic(http.ErrAbortHandler) }),
+	"socket-statistics": func() { // as gRPC reads them
+		fd := must(unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0))
+		must(0, unix.Listen(fd, 1))
+		fmt.Println(*must(unix.GetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_RCVTIMEO)),
+			must(unix.GetsockoptTCPInfo(fd, unix.SOL_TCP, unix.TCP_INFO)).State)
+	},
 	"descriptors": func() {
 		f := must(must(net.Listen("tcp", "localhost:0")).(*net.TCPListener).File())
 		_, err := net.FileListener(f)

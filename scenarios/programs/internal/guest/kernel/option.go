@@ -209,14 +209,34 @@ func (k *Kernel) getOption(s *socket, c *Call) errno {
 		store(s.linger.Onoff, s.linger.Linger)
 	case o == optionSendBuffer || o == optionReceiveBuffer:
 		store(cmp.Or(s.options[o], bufferSize))
+	case o == levelSocket|syscall.SO_RCVTIMEO || o == levelSocket|syscall.SO_SNDTIMEO: // they cannot be set
+		store(0, 0, 0, 0)
 	case s.family == syscall.AF_UNIX && o>>32<<32 != levelSocket, !s.hasLevel(o):
 		return syscall.EOPNOTSUPP
+	case o == levelTCP|syscall.TCP_INFO: // gRPC reads it for each connection; all but the state is 0
+		store(append([]int32{s.tcpState()}, make([]int32, syscall.SizeofTCPInfo/4-1)...)...)
 	case o.isKnown() && o != levelTCP|syscall.TCP_CONGESTION:
 		store(s.number(o))
 	default:
 		return k.unsupported(c, o.String())
 	}
 	return 0
+}
+
+// tcpState returns the number that Linux has for the state of s.
+func (s *socket) tcpState() int32 {
+	const established, synSent, closed, closeWait, listen = 1, 2, 7, 8, 10
+	switch {
+	case s.state == listening:
+		return listen
+	case s.state == connecting:
+		return synSent
+	case s.state != connected:
+		return closed
+	case s.eof:
+		return closeWait
+	}
+	return established
 }
 
 func (s *socket) protocol() int32 {
