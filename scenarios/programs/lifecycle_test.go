@@ -4,6 +4,7 @@ package programs_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +27,15 @@ func TestFaultsWaitForMarksOfTheLog(t *testing.T) {
 	c := pair(probe("disk"))
 	c.Server.Log.Marks = map[string]string{"finished": "^done$"}
 	contains(t, play(t, c, "1s after finished crash n1").Attachments["n1.log"], `\n2\.0.* crashes`)
+}
+
+func TestMarksCanMatchUndoneNames(t *testing.T) {
+	c := pair(probe("create file"))
+	c.Server.Log.Marks = map[string]string{"undone": "^--- .*undid the creation of file", "accident": "undid"}
+	r := play(t, c, "1s crash n1 losing 100%;2s restart n1")
+	if reached := fmt.Sprint(r.Reached); !strings.Contains(reached, "undone") || strings.Contains(reached, "accident") {
+		t.Error(reached)
+	}
 }
 
 func TestClientsReplaceServersAndFollowHints(t *testing.T) {

@@ -76,7 +76,8 @@ type Log struct {
 	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
 	Show string
 	// Marks maps the names of marks to the lines that record them. Faults can wait for a mark, scenarios can want it,
-	// and known findings can require it.
+	// and known findings can require it. A pattern that begins with "^--- " can also match the lines that the log has
+	// before a start, such as "--- the power loss undid the rename of data/new to data/values".
 	Marks map[string]string
 }
 

@@ -37,7 +37,14 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Marks: []string{markNoPrevious},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchBookmarkable, Detail: "is left out", Marks: []string{markEarlyProgress},
-			Reason: unreported})
+			Reason: unreported},
+		// A progress notification does not advance the revision from which a watch resumes after a snapshot.
+		scenarios.KnownFinding{ID: kvspec.WatchCompacted, Detail: "was canceled without",
+			Marks: []string{markInstalls, markNeedlessCancel}, Reason: unreported})
+	// A member renames a snapshot to its database without a sync of the directory, and closes the old database with
+	// the index of the snapshot. If a power loss undoes the rename, the member skips the entries in between.
+	add(unreported, markUninstalled, 0, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
+		kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
 		add(skippedRead, markTxnRead, 0, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
 		for _, servers := range []int{3, 5} { // the revision of a single member can only rise by it

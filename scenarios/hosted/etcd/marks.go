@@ -11,6 +11,7 @@ const (
 	markCompacts     = "compacts"
 	markPromoted     = "member-promoted"
 	markEmptyRestart = "restarts-without-members"
+	markUninstalled  = "snapshot-rename-undone"
 )
 
 // marks lists each mark with the pattern of its line, and its text in stories if it appears there.
@@ -26,6 +27,7 @@ var marks = []struct{ name, line, story string }{
 	{markCompacts, `"msg":"compact tree index"`, ""},
 	{markPromoted, `"msg":"promote member"`, ""},
 	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
+	{markUninstalled, `^--- .* undid the rename of \S+\.snap\.db to `, "restarts from the database before its snapshot"},
 }
 
 // The marks that the log of a client records.
@@ -36,4 +38,6 @@ const (
 	markNoPrevious = "no-previous-values"
 	// markEarlyProgress is a progress notification that follows the creation of a watch, and is not newer than it.
 	markEarlyProgress = "early-progress"
+	// markNeedlessCancel is a watch that is canceled for a compaction which a progress notification has covered.
+	markNeedlessCancel = "canceled-after-progress"
 )

@@ -51,7 +51,7 @@ func (w workload) clients() programs.Clients {
 		Package: "hosted/etcd/client", Args: []string{"-moves-until", w.movesUntil.String()},
 		Log: programs.Log{Show: `member n\d+ is`, Marks: map[string]string{
 			markTxnRead: `bad revision: txn .* rev `, markNoPrevious: `response without previous values`,
-			markEarlyProgress: `right after the creation`}},
+			markEarlyProgress: `right after the creation`, markNeedlessCancel: `notification has covered`}},
 	}
 	return programs.ClientFor(client, func(r *scenarios.Run) service {
 		return service{

@@ -46,6 +46,9 @@ func (c *client) follow(member string, op *kvapi.Op) (again bool) {
 			r.Header.Revision >= int64(op.Revision) {
 			log.Print("progress notification right after the creation: ", op)
 		}
+		if last.IsProgressNotify() && r.CompactRevision != 0 && r.CompactRevision <= int64(op.Revision) {
+			log.Print("canceled for a compaction that a progress notification has covered: ", op)
+		}
 		last = r
 		switch {
 		case errors.Is(r.Err(), errLearner):

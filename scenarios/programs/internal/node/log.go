@@ -6,6 +6,7 @@ import (
 	"io"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"schism/checker"
 	"schism/sim"
@@ -60,6 +61,17 @@ func (p *process) save(line string) {
 	}
 	if p.run.Log != nil {
 		fmt.Fprintf(p.run.Log, "%-12s %s %s\n", p.host.View().Now(), p.id, line)
+	}
+}
+
+// remark writes a line of the simulator to the logs. It records only the marks whose patterns ask for such lines, since
+// other patterns could match it by accident.
+func (p *process) remark(line string) {
+	p.save(line)
+	for _, m := range p.program.Patterns.Marks {
+		if strings.HasPrefix(m.Pattern.String(), "^--- ") && m.Pattern.MatchString(line) && !p.run.Legacy {
+			p.out.Mark(m.Name)
+		}
 	}
 }
 

@@ -222,6 +222,10 @@ func (p *process) start(args []string) {
 	if p.steps, p.logFile = p.run.Attachment(steps), p.run.Attachment(p.id.String()+".log"); p.steps != nil {
 		p.save(fmt.Sprintf("--- starts; to replay this process alone: %s %s", program.Binary.File, steps))
 	}
+	for _, text := range p.volume.Undone {
+		p.remark("--- " + text)
+	}
+	p.volume.Undone = nil
 	var err error
 	p.child, err = child.Start(child.Config{File: program.Binary.File, Memory: program.Memory, Group: &p.run.group,
 		StepTime: program.StepTime})

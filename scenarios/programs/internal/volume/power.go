@@ -22,6 +22,9 @@ const (
 
 const powerLoss = "the power loss"
 
+// maxUndone bounds Volume.Undone.
+const maxUndone = 100
+
 // outage is a loss of power whose effects are being decided. If every choice is 0, only the writes of
 // failed syncs are lost.
 type outage struct {
@@ -53,6 +56,9 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 			o.write(c.Record)
 		case stopped || o.chance(decideDrop, loss.Drop):
 			o.stopped[a], o.stopped[b] = true, true
+			if !c.isData() && len(v.Undone) < maxUndone {
+				v.Undone = append(v.Undone, powerLoss+" undid "+noun(c.Record))
+			}
 			if effect := "undid " + noun(c.Record); c.spared == "" {
 				v.lose(powerLoss, effect)
 			} else {

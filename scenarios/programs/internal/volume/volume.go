@@ -63,6 +63,8 @@ type Volume struct {
 	Damaged bool
 	// Losses describes the effects of faults, for stories. The reader empties it.
 	Losses []Loss
+	// Undone describes the first changes of names that power losses have undone, for the log. The reader empties it.
+	Undone []string
 }
 
 // Loss is a cause with its effect: "power loss", "undoes the rename of a to b".
