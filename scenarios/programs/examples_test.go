@@ -104,7 +104,7 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
 			s := usual(t, examples[tt.example](tt.bug), tt.scenario)
-			r := firstFailure(t, s)
+			r := shortestFailure(t, s)
 			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 			c.Expect = r.ID()
 			small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 600})
@@ -124,15 +124,21 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 	}
 }
 
-func firstFailure(t *testing.T, s *scenarios.Scenario) *scenarios.Report {
+// shortestFailure returns the failing run with the fewest events, as a hunt does. It searches 100 seeds, but only five
+// more after the first failure.
+func shortestFailure(t *testing.T, s *scenarios.Scenario) (best *scenarios.Report) {
 	t.Helper()
-	for seed := range uint64(100) {
-		if r := s.Run(seed+1, scenarios.Options{}); r.Verdict == checker.Invalid {
-			return r
+	for seed, last := uint64(1), uint64(100); seed <= last; seed++ {
+		if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
+			if last = min(last, seed+5); best == nil || r.Events < best.Events {
+				best = r
+			}
 		}
 	}
-	t.Fatalf("%s: no violation in 100 seeds", s.Name)
-	return nil
+	if best == nil {
+		t.Fatalf("%s: no violation in 100 seeds", s.Name)
+	}
+	return best
 }
 
 func TestHealthyExamples(t *testing.T) {

@@ -118,7 +118,7 @@ func TestProgramsObserve(t *testing.T) {
 
 // The sync of the first process fails. The second starts with the same page cache, and the third without.
 func TestDataOfAFailedSyncLastsUntilThePowerFails(t *testing.T) {
-	const faults = "1ms disk n1 sync-error 100%;2s recover;2s crash n1;3s restart n1;3500ms crash n1 losing 100%;" +
+	const faults = "1ms disk n1 sync-error 100%;1500ms recover;2s crash n1;3s restart n1;3500ms crash n1 losing 100%;" +
 		"4s restart n1"
 	for value, log := range map[string]string{
 		"cached":  `(?s)\n3\.0\S+ +synced="data".*\n4\.0\S+ +(synced=""|unsynced="" open)`,
@@ -188,7 +188,7 @@ func TestFailuresAreViolations(t *testing.T) {
 func TestPollingIsCheapAndNamed(t *testing.T) {
 	all := []string{"uniform", "newest", "pct"}
 	for kind, policies := range map[string][]string{"atomic": all, "lock": all, "value": {"uniform"}, "yield": {"pct"},
-		"channel": {"newest"}, "file": {"uniform"}, "clock": {"pct"}, "nap": {"newest"}} {
+		"channel": {"newest"}, "file": {"uniform"}, "clock": {"pct"}, "nap": {"newest"}, "context": {"pct"}} {
 		for _, policy := range policies {
 			t.Run(kind+"/"+policy, func(t *testing.T) {
 				c := pair(probe("poll-" + kind))

@@ -39,7 +39,7 @@ func checkRelease(release string) error {
 	if name, _, _ := strings.Cut(release, " "); slices.Contains(overlay.Releases, version.Lang(name)) {
 		return nil
 	}
-	return fmt.Errorf("%w: whole programs need %s, not %s; set GOTOOLCHAIN to the latest patch release of one",
+	return fmt.Errorf("%w: whole programs need %s, not %s; select one with GOTOOLCHAIN=VERSION",
 		errors.ErrUnsupported, strings.Join(overlay.Releases, " or "), release)
 }
 

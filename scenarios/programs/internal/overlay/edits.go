@@ -47,6 +47,7 @@ var edits = []edit{
 	{"sync/mutex.go", "Unlock", "m.mu.Unlock()", "$; " + extended},
 	{"sync/rwmutex.go", "RUnlock", "", "defer " + extended},
 	{"sync/rwmutex.go", "TryRLock", "", extended},
+	{"sync/atomic/value.go", "Load", "", extended}, // also for the standard library: a loop may poll ctx.Err
 	{"runtime/atomic_pointer.go", "sync_atomic_StorePointer", "", extended},
 	{"runtime/atomic_pointer.go", "sync_atomic_SwapPointer", "", extended},
 	{"runtime/atomic_pointer.go", "sync_atomic_CompareAndSwapPointer", "", extended},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"crypto/subtle"
 	"errors"
 	"fmt"
@@ -40,6 +41,10 @@ var scheduling = map[string]func(){
 	"poll-value": func() {
 		var v atomic.Value
 		poll(func() { v.Store(1) }, func() bool { return v.Load() != nil })
+	},
+	"poll-context": func() {
+		ctx, cancel := context.WithCancel(context.Background())
+		poll(cancel, func() bool { return ctx.Err() != nil })
 	},
 	"poll-yield": func() {
 		var b atomic.Bool
