@@ -27,7 +27,7 @@ var marks = []struct{ name, line, story string }{
 	{markCompacts, `"msg":"compact tree index"`, ""},
 	{markPromoted, `"msg":"promote member"`, ""},
 	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
-	{markUninstalled, `^--- .* undid the rename of \S+\.snap\.db to `, "restarts from the database before its snapshot"},
+	{markUninstalled, `^--- .* undid the rename of \S+\.snap\.db to `, "restarts from the database before a snapshot"},
 }
 
 // The marks that the log of a client records.
