@@ -112,7 +112,11 @@ func (k *Kernel) dispatch(c *Call) (int, errno) {
 		k.recovered(c)
 		return 0, 0
 	case trapFcntl:
-		c.trap = syscall.SYS_FCNTL
+		// In version 1 of the host, the real standard error has answered. That it does not block changes the start of
+		// the package os, and so the places at which goroutines lag.
+		if c.trap = syscall.SYS_FCNTL; k.legacy && c.arg[0] == 2 && c.arg[1] == syscall.F_GETFL {
+			return syscall.O_WRONLY | syscall.O_NONBLOCK, 0
+		}
 		return k.descriptorCall(c)
 	case pollOpen, pollReset, pollWait, pollDeadline, pollUnblock:
 		return k.pollCall(c), 0
