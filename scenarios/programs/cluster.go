@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
@@ -96,10 +95,8 @@ func (c Cluster) Build() (harness.System, error) {
 				builds = append(builds, part)
 			}
 		}
-		if b.leaders = b.leaders || p.Log.Leads != ""; p.Log.Applied != "" {
-			y.Decisions = checker.Decisions{Of: node.Applied, Partial: true}
-		}
 	}
+	b.readLogs(&y)
 	y.Build = strings.Join(builds, " ")
 	return y, nil
 }
@@ -118,7 +115,7 @@ type blueprint struct {
 	all                     []*compiled
 	server, upgrade, client *compiled
 	nodes                   map[sim.NodeID]*compiled
-	leaders                 bool
+	leaders                 node.Leaders
 }
 
 func (c Cluster) check() (_ *blueprint, err error) {

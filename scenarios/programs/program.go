@@ -8,7 +8,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -64,23 +63,6 @@ type Program struct {
 	AllowHandlerPanics bool
 }
 
-// Log holds regular expressions for the lines of a program's standard output and error. All are optional.
-type Log struct {
-	// Leads matches when the server becomes the leader. Its first group is the term: `became leader at term (\d+)`.
-	// Follows matches when it does not lead any more. Set both or none. With them, faults can aim at the leader, and
-	// two leaders of one term are a violation.
-	Leads, Follows string
-	// Applied matches when the server applies an entry. Its groups are the index and the entry: `applied (\d+): (.*)`.
-	// Different entries at one index are a violation.
-	Applied string
-	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
-	Show string
-	// Marks maps the names of marks to the lines that record them. Faults can wait for a mark, scenarios can want it,
-	// and known findings can require it. A pattern that begins with "^--- " can also match the lines that the log has
-	// before a start, such as "--- the power loss undid the rename of data/new to data/values".
-	Marks map[string]string
-}
-
 // Limits bounds the resources of one process. A process that exceeds a limit ends the run with a violation.
 type Limits struct {
 	// Memory bounds the heap, which includes the node's files, in bytes. The default is 1 GiB, the minimum 64 MiB.
@@ -95,7 +77,6 @@ const (
 	defaultMemory, minMemory = 1 << 30, 64 << 20
 	defaultLog               = 16 << 20
 	defaultStep              = 5 * time.Second
-	defaultShow              = `(?i)\b(panic|fatal|corrupt)|\berror\b([^"=]|",|$)`
 )
 
 // compiled is a checked Program. binary is set once it is built.
@@ -112,38 +93,13 @@ func compile(p Program, sample scope) (*compiled, error) {
 		return nil, errors.New(`want a main package in Package, such as "./cmd/server"`)
 	case l.Log < 0 || l.Step < 0 || l.Memory != 0 && l.Memory < minMemory:
 		return nil, errors.New("want Limits that are not negative, and at least 64 MiB of Memory")
-	case (p.Log.Leads == "") != (p.Log.Follows == ""):
-		return nil, errors.New("want both of Log.Leads and Log.Follows, or none")
 	}
-	var errs []error
-	pattern := func(field, text string, groups int) *regexp.Regexp {
-		if text == "" {
-			return nil
-		}
-		re, err := regexp.Compile(text)
-		if err == nil && re.NumSubexp() < groups {
-			err = fmt.Errorf("`%s` has %d groups, want %d", text, re.NumSubexp(), groups)
-		}
-		if err != nil {
-			errs = append(errs, fmt.Errorf("in Log.%s: %w", field, err))
-		}
-		return re
-	}
+	patterns, logErr := p.Log.compile()
 	p.JoinArgs = slices.Clone(p.JoinArgs)
 	p.Args, p.Env, p.Files = slices.Clone(p.Args), slices.Clone(p.Env), maps.Clone(p.Files)
-	c := &compiled{Program: p, binary: new(build.Binary), patterns: node.Patterns{
-		Leads: pattern("Leads", p.Log.Leads, 1), Follows: pattern("Follows", p.Log.Follows, 0),
-		Applied: pattern("Applied", p.Log.Applied, 2), Show: pattern("Show", cmp.Or(p.Log.Show, defaultShow), 0),
-	}}
-	for _, name := range slices.Sorted(maps.Keys(p.Log.Marks)) {
-		text := p.Log.Marks[name]
-		if text == "" || !isWord(name) {
-			errs = append(errs, fmt.Errorf("in Log.Marks[%q]: want a lowercase name and a pattern", name))
-		}
-		c.patterns.Marks = append(c.patterns.Marks, node.Mark{Name: name, Pattern: pattern("Marks", text, 0)})
-	}
+	c := &compiled{Program: p, binary: new(build.Binary), patterns: patterns}
 	_, err := c.configure(sample)
-	return c, errors.Join(append(errs, err)...)
+	return c, errors.Join(logErr, err)
 }
 
 // builds maps each build.Source to a function that builds it once.

@@ -38,6 +38,7 @@ type log struct {
 	shown   int
 	logFile io.Writer
 
+	leaders Leaders
 	reign   sim.Reign
 	leads   bool
 	applied []checker.Decision
@@ -92,8 +93,7 @@ func (p *process) line(line string) {
 		}
 	}
 	if m := match(patterns.Leads, line); m != nil {
-		p.reign, p.leads = sim.Reign(p.number(m, "Leads")), true
-		p.out.Mark("leader-elected")
+		p.lead(m)
 	} else if match(patterns.Follows, line) != nil {
 		p.leads = false
 	}
@@ -101,6 +101,19 @@ func (p *process) line(line string) {
 		p.applied = append(p.applied,
 			checker.Decision{Kind: checker.Applied, Position: checker.Position(p.number(m, "Applied")), Value: m[2]})
 	}
+}
+
+// lead handles a match of Patterns.Leads.
+func (p *process) lead(m []string) {
+	switch {
+	case p.leaders == LeadersWithTerms:
+		p.reign = sim.Reign(p.number(m, "Leads"))
+	case !p.leads:
+		p.run.reigns++
+		p.reign = p.run.reigns
+	}
+	p.leads = true
+	p.out.Mark("leader-elected")
 }
 
 func match(pattern *regexp.Regexp, line string) []string {
@@ -131,6 +144,18 @@ func readable(line string) string {
 	return shorten(timestamp.ReplaceAllString(address.ReplaceAllString(shorten(line, 4*maxLine), "0x…"), ""), maxLine)
 }
 
+// Leaders is the information about leaders in the logs of a cluster.
+type Leaders uint8
+
+// If the programs of a cluster differ, the greatest of their values holds.
+const (
+	NoLeaders Leaders = iota
+	LeadersWithTerms
+	// LeadersWithoutTerms numbers the leaders of a run in the order in which they announce themselves. So no two have
+	// the same reign, and faults aim at the latest.
+	LeadersWithoutTerms
+)
+
 // leader is a server whose log shows whether it leads.
 type leader struct{ *process }
 
@@ -138,11 +163,12 @@ type leader struct{ *process }
 func (l leader) Reign() (sim.Reign, bool) { return l.reign, l.leads }
 
 // NewServer returns the machine of a server. It is a [sim.Leader] if the cluster has leaders.
-func NewServer(r *Run, id sim.NodeID, p *Program, leaders bool) sim.Machine {
-	if leaders {
-		return leader{newProcess(r, id, p)}
+func NewServer(r *Run, id sim.NodeID, p *Program, leaders Leaders) sim.Machine {
+	server := newProcess(r, id, p)
+	if server.leaders = leaders; leaders != NoLeaders {
+		return leader{server}
 	}
-	return newProcess(r, id, p)
+	return server
 }
 
 // Applied returns the entries that a server has applied according to its log.

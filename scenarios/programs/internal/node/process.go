@@ -58,6 +58,8 @@ type Run struct {
 	installations map[sim.NodeID]*installation
 	channels      map[sim.ChanID]*channel
 	group         child.Group
+	// reigns counts the leaders so far, if their logs have no terms.
+	reigns sim.Reign
 }
 
 // Program is a binary with the configuration of one node. See programs.Program for the fields.

@@ -1,0 +1,81 @@
+package programs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+)
+
+// Log holds regular expressions for the lines of a program's standard output and error. All are optional.
+type Log struct {
+	// Leads matches when the server becomes the leader. Its first group is the term: `became leader at term (\d+)`.
+	// Follows matches when it does not lead any more. Set both or none. With them, faults can aim at the leader, and
+	// two leaders of one term are a violation. If Leads has no group, the leaders of a run are numbered in the order of
+	// their lines, and that check is off.
+	Leads, Follows string
+	// Applied matches when the server applies an entry. Its groups are the index and the entry: `applied (\d+): (.*)`.
+	// Different entries at one index are a violation.
+	Applied string
+	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
+	Show string
+	// Marks maps the names of marks to the lines that record them. Faults can wait for a mark, scenarios can want it,
+	// and known findings can require it. A pattern that begins with "^--- " can also match the lines that the log has
+	// before a start, such as "--- the power loss undid the rename of data/new to data/values".
+	Marks map[string]string
+}
+
+const defaultShow = `(?i)\b(panic|fatal|corrupt)|\berror\b([^"=]|",|$)`
+
+// compile checks the patterns, and returns them in compiled form.
+func (l Log) compile() (node.Patterns, error) {
+	var errs []error
+	if (l.Leads == "") != (l.Follows == "") {
+		errs = append(errs, errors.New("want both of Log.Leads and Log.Follows, or none"))
+	}
+	pattern := func(field, text string, groups int) *regexp.Regexp {
+		if text == "" {
+			return nil
+		}
+		re, err := regexp.Compile(text)
+		if err == nil && re.NumSubexp() < groups {
+			err = fmt.Errorf("`%s` has %d groups, want %d", text, re.NumSubexp(), groups)
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("in Log.%s: %w", field, err))
+		}
+		return re
+	}
+	patterns := node.Patterns{
+		Leads: pattern("Leads", l.Leads, 0), Follows: pattern("Follows", l.Follows, 0),
+		Applied: pattern("Applied", l.Applied, 2), Show: pattern("Show", cmp.Or(l.Show, defaultShow), 0),
+	}
+	for _, name := range slices.Sorted(maps.Keys(l.Marks)) {
+		text := l.Marks[name]
+		if text == "" || !isWord(name) {
+			errs = append(errs, fmt.Errorf("in Log.Marks[%q]: want a lowercase name and a pattern", name))
+		}
+		patterns.Marks = append(patterns.Marks, node.Mark{Name: name, Pattern: pattern("Marks", text, 0)})
+	}
+	return patterns, errors.Join(errs...)
+}
+
+// readLogs adds to y the views that the log patterns of the programs allow.
+func (b *blueprint) readLogs(y *harness.System) {
+	for _, p := range b.all {
+		if leads := p.patterns.Leads; leads != nil && leads.NumSubexp() == 0 {
+			b.leaders, y.Protocol.Reign = node.LeadersWithoutTerms, "reign"
+		} else if leads != nil {
+			b.leaders = max(b.leaders, node.LeadersWithTerms)
+		}
+		if p.patterns.Applied != nil {
+			y.Decisions = checker.Decisions{Of: node.Applied, Partial: true}
+		}
+	}
+}
