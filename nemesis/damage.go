@@ -30,13 +30,17 @@ var damageFaults = family{"Damaged disks", []form{
 		{"lose n3 file raft-*", "removes the newest such file of a server that is down", etcd19601},
 		{"lose n3 file raft-* bytes 100", "removes its last 100 bytes", etcd11488},
 	}},
-	{"rot", func(p *parser) Fault { t, n := p.damage("bits"); return Rot{t, n} }, []example{
+	{"rot", func(p *parser) Fault { t, n, file := p.damage("bits"); return Rot{t, n, file} }, []example{
 		{"rot n1 bits 3", "flips 3 bits", corruption},
+		{"rot n1 file raft-* bits 3", "the same in the newest such file; also for break and misdirect", corruption},
 	}},
-	{"break", func(p *parser) Fault { t, n := p.damage("sectors"); return BreakSectors{t, n} }, []example{
+	{"break", func(p *parser) Fault { t, n, file := p.damage("sectors"); return BreakSectors{t, n, file} }, []example{
 		{"break n1 sectors 2", "2 sectors of 512 bytes cannot be read", corruption},
 	}},
-	{"misdirect", func(p *parser) Fault { t, n := p.damage("sectors"); return Misdirect{t, n} }, []example{
+	{"misdirect", func(p *parser) Fault {
+		t, n, file := p.damage("sectors")
+		return Misdirect{t, n, file}
+	}, []example{
 		{"misdirect n1 sectors 2", "2 sectors are in the place of others", corruption},
 	}},
 	{"repair", func(p *parser) Fault { return Repair{p.target()} }, []example{
@@ -44,13 +48,31 @@ var damageFaults = family{"Damaged disks", []form{
 	}},
 }}
 
-// damage reads a target, the given unit, and a number of them: "n1 bits 3".
-func (p *parser) damage(unit string) (Target, int) {
-	t := p.target()
+// damage reads a target, an optional file, the given unit, and a number of them: "n1 file raft-* bits 3".
+func (p *parser) damage(unit string) (t Target, n int, file string) {
+	if t = p.target(); p.take("file") {
+		file = p.plain("the name of a file")
+	}
 	p.expect(unit)
-	n := p.number(maxDamage)
+	n = p.number(maxDamage)
 	p.checkEffect(n == 0, "a number of "+unit)
-	return t, n
+	return t, n, file
+}
+
+// damageText returns the text that damage reads.
+func damageText(t Target, file, unit string, n int) string {
+	if file != "" {
+		unit = "file " + file + " " + unit
+	}
+	return t.String() + " " + unit + " " + strconv.Itoa(n)
+}
+
+// inFile restricts the damage that f does to one file, unless file is "".
+func inFile(f sim.Faults, file string) sim.Faults {
+	if c, ok := f.(sim.Control); ok {
+		return c.InFile(file)
+	}
+	return f
 }
 
 // Wipe empties the disks of nodes that are down; nodes that run keep theirs. No quorum protocol survives it on a
@@ -196,15 +218,17 @@ func (l LoseFile) Plainer() []Fault {
 type Rot struct {
 	Target Target
 	Bits   int
+	// File, if not "", restricts the damage to one file, which is named as in [LoseFile].
+	File string
 }
 
 // Apply implements [Fault].
 func (r Rot) Apply(f sim.Faults) {
-	each(f, r.Target, func(n sim.NodeID) { f.Rot(n, r.Bits) })
+	each(f, r.Target, func(n sim.NodeID) { inFile(f, r.File).Rot(n, r.Bits) })
 }
 
-// String returns "rot n1 bits 3".
-func (r Rot) String() string { return "rot " + r.Target.String() + " bits " + strconv.Itoa(r.Bits) }
+// String returns "rot n1 bits 3" or "rot n1 file raft-* bits 3".
+func (r Rot) String() string { return "rot " + damageText(r.Target, r.File, "bits", r.Bits) }
 
 // Takes implements [Fault].
 func (Rot) Takes() Takes { return TakesDurable }
@@ -213,24 +237,26 @@ func (r Rot) damages() Target { return r.Target }
 
 // Plainer implements [Fault].
 func (r Rot) Plainer() []Fault {
-	return append(smaller(r.Bits, func(n int) Fault { return Rot{r.Target, n} }),
-		fewer(r.Target, func(t Target) Fault { return Rot{t, r.Bits} })...)
+	return append(smaller(r.Bits, func(n int) Fault { return Rot{r.Target, n, r.File} }),
+		fewer(r.Target, func(t Target) Fault { return Rot{t, r.Bits, r.File} })...)
 }
 
 // BreakSectors makes the given number of sectors of each node's files unreadable until they are written anew.
 type BreakSectors struct {
 	Target  Target
 	Sectors int
+	// File is as in [Rot].
+	File string
 }
 
 // Apply implements [Fault].
 func (b BreakSectors) Apply(f sim.Faults) {
-	each(f, b.Target, func(n sim.NodeID) { f.BreakSectors(n, b.Sectors) })
+	each(f, b.Target, func(n sim.NodeID) { inFile(f, b.File).BreakSectors(n, b.Sectors) })
 }
 
 // String returns "break n1 sectors 2".
 func (b BreakSectors) String() string {
-	return "break " + b.Target.String() + " sectors " + strconv.Itoa(b.Sectors)
+	return "break " + damageText(b.Target, b.File, "sectors", b.Sectors)
 }
 
 // Takes implements [Fault].
@@ -240,8 +266,8 @@ func (b BreakSectors) damages() Target { return b.Target }
 
 // Plainer implements [Fault].
 func (b BreakSectors) Plainer() []Fault {
-	return append(smaller(b.Sectors, func(n int) Fault { return BreakSectors{b.Target, n} }),
-		fewer(b.Target, func(t Target) Fault { return BreakSectors{t, b.Sectors} })...)
+	return append(smaller(b.Sectors, func(n int) Fault { return BreakSectors{b.Target, n, b.File} }),
+		fewer(b.Target, func(t Target) Fault { return BreakSectors{t, b.Sectors, b.File} })...)
 }
 
 // Misdirect moves the contents of the given number of sectors of each node's files to other sectors, and leaves zeros
@@ -249,16 +275,18 @@ func (b BreakSectors) Plainer() []Fault {
 type Misdirect struct {
 	Target  Target
 	Sectors int
+	// File is as in [Rot].
+	File string
 }
 
 // Apply implements [Fault].
 func (m Misdirect) Apply(f sim.Faults) {
-	each(f, m.Target, func(n sim.NodeID) { f.Misdirect(n, m.Sectors) })
+	each(f, m.Target, func(n sim.NodeID) { inFile(f, m.File).Misdirect(n, m.Sectors) })
 }
 
 // String returns "misdirect n1 sectors 2".
 func (m Misdirect) String() string {
-	return "misdirect " + m.Target.String() + " sectors " + strconv.Itoa(m.Sectors)
+	return "misdirect " + damageText(m.Target, m.File, "sectors", m.Sectors)
 }
 
 // Takes implements [Fault].
@@ -268,8 +296,8 @@ func (m Misdirect) damages() Target { return m.Target }
 
 // Plainer implements [Fault].
 func (m Misdirect) Plainer() []Fault {
-	return append(smaller(m.Sectors, func(n int) Fault { return Misdirect{m.Target, n} }),
-		fewer(m.Target, func(t Target) Fault { return Misdirect{t, m.Sectors} })...)
+	return append(smaller(m.Sectors, func(n int) Fault { return Misdirect{m.Target, n, m.File} }),
+		fewer(m.Target, func(t Target) Fault { return Misdirect{t, m.Sectors, m.File} })...)
 }
 
 // Repair undoes Rot, BreakSectors and Misdirect in all sectors that have not been written since.

@@ -102,9 +102,9 @@ func (s *swarm) damage(t turn) {
 		s.during(t, Crash{Target: v}, Restart{v})
 		s.add(middle, Wipe{v})
 	case KindRot:
-		s.corrupt(t, v, Rot{v, 1 + t.index(16)})
+		s.corrupt(t, v, Rot{Target: v, Bits: 1 + t.index(16)})
 	case KindBreakSectors:
-		s.corrupt(t, v, BreakSectors{v, 1 + t.index(8)})
+		s.corrupt(t, v, BreakSectors{Target: v, Sectors: 1 + t.index(8)})
 	case KindLyingSync:
 		s.add(t.at, SetDisk{Target: v, Disk: sim.DiskProfile{SyncLies: true}})
 		s.add(middle, Crash{v, sim.PowerLoss{Drop: sim.Always}})

@@ -90,7 +90,7 @@ func (s *swarm) misplace(t turn) {
 	v := t.one(s.struck)
 	middle := t.middle()
 	if t.kind == KindMisdirect {
-		s.corrupt(t, v, Misdirect{v, 1 + t.index(4)})
+		s.corrupt(t, v, Misdirect{Target: v, Sectors: 1 + t.index(4)})
 		return
 	}
 	s.add(t.at, SetDisk{Target: v, Disk: sim.DiskProfile{NamesLie: true}})

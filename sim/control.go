@@ -2,97 +2,55 @@ package sim
 
 import "time"
 
-// trigger is a planned fault that has not been applied yet.
-type trigger struct {
-	Planned
-	// seen counts the passings of its mark, or how often its state has come.
-	seen int
+// Control is the [Faults] that an [Action] gets from a world: f.(sim.Control). It also implements [Accidents]. Both
+// interfaces are complete, so that other implementations stay valid: newer abilities are methods of Control alone.
+type Control struct {
+	w *World
+	// records is set if the acts are needed; see [Act].
+	records bool
+	// file restricts damage to one file; see InFile.
+	file string
 }
-
-// fired reports whether the mark or the state has come as often as t waits for.
-func (t *trigger) fired() bool { return t.seen >= max(1, t.When.Nth) }
-
-// planFaults schedules the faults that happen at an instant, and keeps those that wait.
-func (w *World) planFaults() {
-	w.triggers, w.watches, w.backups = w.triggers[:0], w.watches[:0], nil
-	w.ownMarks = ownMarks{}
-	for i, p := range w.cfg.Faults {
-		w.planBackup(p.Do)
-		w.triggers = append(w.triggers, trigger{Planned: p})
-		switch {
-		case p.When.State != "":
-			w.watchFor(i, p.When)
-		case p.When.Mark == "":
-			w.scheduleFault(i, Time(0).Add(max(0, p.When.After)))
-		}
-	}
-}
-
-func (w *World) scheduleFault(i int, at Time) {
-	w.schedule(at, &pending{kind: pendFault, aux: uint32(i)})
-}
-
-// markTriggers lets the faults that wait for this passing of the mark happen when they are due.
-func (w *World) markTriggers(name string) {
-	for i := range w.triggers {
-		if w.triggers[i].When.Mark == name && name != "" {
-			w.passed(i)
-		}
-	}
-}
-
-// passed counts that what the trigger i waits for has happened once more.
-func (w *World) passed(i int) {
-	t := &w.triggers[i]
-	if t.seen++; t.seen == max(1, t.When.Nth) {
-		w.scheduleFault(i, w.now.Add(max(0, t.When.After)))
-	}
-}
-
-// applyFault applies the planned fault i.
-func (w *World) applyFault(i int) {
-	if w.stable {
-		return
-	}
-	w.recordFaulty()
-	when, a := w.triggers[i].When, w.triggers[i].Do
-	w.apply(a)
-	w.result.Applied = append(w.result.Applied,
-		AppliedFault{At: w.now, Seq: w.result.Events + 1, When: when, What: a})
-	w.event = Event{Kind: Faulted}
-	if w.result.Stop == 0 {
-		w.info.When = when
-		w.tell(0, a)
-		w.info.When = Trigger{}
-	}
-	if w.result.Stop == 0 && w.cfg.Until != nil && w.cfg.Until(View{w}) {
-		w.result.Stop = StopUntil
-	}
-}
-
-// control is what faults may do to the world.
-type control struct{ w *World }
 
 var (
-	_ Faults    = control{}
-	_ Accidents = control{}
+	_ Faults    = Control{}
+	_ Accidents = Control{}
 )
 
-func (c control) Now() Time              { return c.w.now }
-func (c control) Servers() []NodeID      { return c.w.View().Servers() }
-func (c control) Clients() []NodeID      { return c.w.View().Clients() }
-func (c control) Leader() (NodeID, bool) { return c.w.View().Leader() }
-func (c control) Leaders() []NodeID      { return c.w.View().Leaders() }
-func (c control) Up(n NodeID) bool       { return c.w.View().Up(n) }
+// Now implements [Faults].
+func (c Control) Now() Time { return c.w.now }
 
-func (c control) Cut(from, to NodeID) {
-	if l := c.w.link(from, to); l != nil && from != to {
+// Servers implements [Faults].
+func (c Control) Servers() []NodeID { return c.w.View().Servers() }
+
+// Clients implements [Faults].
+func (c Control) Clients() []NodeID { return c.w.View().Clients() }
+
+// Leaders implements [Faults].
+func (c Control) Leaders() []NodeID { return c.w.View().Leaders() }
+
+// Up implements [Faults].
+func (c Control) Up(n NodeID) bool { return c.w.View().Up(n) }
+
+// Leader implements [Faults].
+func (c Control) Leader() (NodeID, bool) {
+	leader, ok := c.w.View().Leader()
+	if !ok {
+		c.record(Act{Kind: ActNoLeader})
+	}
+	return leader, ok
+}
+
+// Cut implements [Faults].
+func (c Control) Cut(from, to NodeID) {
+	if l := c.link(from, to, Act{Kind: ActCut}); l != nil && from != to {
 		l.cut = true
 	}
 }
 
-func (c control) Mend(from, to NodeID) {
-	l := c.w.link(from, to)
+// Mend implements [Faults].
+func (c Control) Mend(from, to NodeID) {
+	l := c.link(from, to, Act{Kind: ActCut, Undoes: true})
 	if l == nil {
 		return
 	}
@@ -103,48 +61,75 @@ func (c control) Mend(from, to NodeID) {
 	}
 }
 
-func (c control) CutDials(from, to NodeID) {
-	if l := c.w.link(from, to); l != nil && from != to {
+// CutDials implements [Accidents].
+func (c Control) CutDials(from, to NodeID) {
+	if l := c.link(from, to, Act{Kind: ActAtOnce}); l != nil && from != to {
 		l.undialable = true
 	}
 }
 
-func (c control) SetLink(from, to NodeID, props Link) {
-	if l := c.w.link(from, to); l != nil {
+// SetLink implements [Faults].
+func (c Control) SetLink(from, to NodeID, props Link) {
+	if l := c.link(from, to, Act{Kind: ActSetLink}); l != nil {
 		l.Link, l.free, l.altered = props, 0, props != c.DefaultLink(from, to)
 	}
 }
 
-func (c control) DefaultLink(from, to NodeID) Link { return c.w.cfg.defaultLink(from, to) }
+// DefaultLink implements [Faults].
+func (c Control) DefaultLink(from, to NodeID) Link { return c.w.cfg.defaultLink(from, to) }
 
-func (c control) Clog(from, to NodeID, d time.Duration) {
-	if l := c.w.link(from, to); l != nil && (d > 0 || l.clogged > c.w.now) {
+// Clog implements [Faults].
+func (c Control) Clog(from, to NodeID, d time.Duration) {
+	act := Act{Kind: ActClog, Rule: Rule{Until: c.w.now.Add(d)}}
+	if l := c.link(from, to, act); l != nil && (d > 0 || l.clogged > c.w.now) {
 		l.clogged = c.w.now.Add(d)
 	}
 }
 
-func (c control) Hold(from, to NodeID) {
-	if l := c.w.link(from, to); l != nil {
+// Hold implements [Faults].
+func (c Control) Hold(from, to NodeID) {
+	if l := c.link(from, to, Act{Kind: ActHold}); l != nil {
 		l.held = true
 	}
 }
 
-func (c control) Release(from, to NodeID) {
-	if l := c.w.link(from, to); l != nil && l.held {
+// Release implements [Faults].
+func (c Control) Release(from, to NodeID) {
+	if l := c.link(from, to, Act{Kind: ActHold, Undoes: true}); l != nil && l.held {
 		c.w.release(l)
 		c.w.moveStalled(from, to)
 	}
 }
 
-func (c control) AddRule(r Rule) { c.w.rules = append(c.w.rules, rule{Rule: r}) }
-func (c control) ClearRules()    { c.w.rules = c.w.rules[:0] }
+// AddRule implements [Faults].
+func (c Control) AddRule(r Rule) {
+	c.record(Act{Kind: ActRule, Touch: Touch{r.From, r.To}, Rule: r})
+	c.w.rules = append(c.w.rules, rule{Rule: r})
+}
 
-func (c control) ResetChannels(a, b NodeID) { c.w.breakChannels(a, b) }
+// ClearRules implements [Faults].
+func (c Control) ClearRules() {
+	c.record(Act{Kind: ActRule, Undoes: true})
+	c.w.rules = c.w.rules[:0]
+}
 
-func (c control) HalfOpen(at, with NodeID) { c.w.forgetChannels(at, with) }
+// ResetChannels implements [Faults].
+func (c Control) ResetChannels(a, b NodeID) {
+	c.link(a, b, Act{Kind: ActAtOnce})
+	c.link(b, a, Act{Kind: ActAtOnce})
+	c.w.breakChannels(a, b)
+}
 
-func (c control) Provoke(id NodeID, what string) {
-	if n := c.w.node(id); n != nil && n.machine != nil && c.w.cfg.Provoke != nil {
+// HalfOpen implements [Faults].
+func (c Control) HalfOpen(at, with NodeID) {
+	c.node(at)
+	c.link(at, with, Act{Kind: ActAtOnce})
+	c.w.forgetChannels(at, with)
+}
+
+// Provoke implements [Faults].
+func (c Control) Provoke(id NodeID, what string) {
+	if n := c.running(id); n != nil && n.machine != nil && c.w.cfg.Provoke != nil {
 		if from, m, ok := c.w.cfg.Provoke(c.w.View(), id, what); ok {
 			n.faultyAt = c.w.now
 			c.w.deliver(from, id, m)
@@ -152,8 +137,9 @@ func (c control) Provoke(id NodeID, what string) {
 	}
 }
 
-func (c control) Blackhole(from, to NodeID, on bool) {
-	if l := c.w.link(from, to); l != nil && l.blackhole != on {
+// Blackhole implements [Faults].
+func (c Control) Blackhole(from, to NodeID, on bool) {
+	if l := c.link(from, to, Act{Kind: ActBlackhole, Undoes: !on}); l != nil && l.blackhole != on {
 		l.blackhole = on
 		if !on {
 			c.w.breakHoled(from, to)

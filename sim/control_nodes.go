@@ -2,165 +2,213 @@ package sim
 
 import "time"
 
-// What follows is what faults may do to nodes: to their processes, disks and clocks.
+// downForever is the state of a node after CrashForever; see Act.Missed.
+const downForever = "was down forever"
 
-func (c control) Crash(id NodeID, loss PowerLoss) {
-	if n := c.w.node(id); n != nil {
+// Crash implements [Faults].
+func (c Control) Crash(id NodeID, loss PowerLoss) {
+	if n := c.running(id); n != nil {
 		c.w.crash(n, loss)
 	}
 }
 
-func (c control) CrashForever(id NodeID, loss PowerLoss) {
-	if n := c.w.node(id); n != nil {
+// CrashForever implements [Accidents].
+func (c Control) CrashForever(id NodeID, loss PowerLoss) {
+	if n := c.nodeUnless(id, c.Dead(id), downForever); n != nil {
 		n.dead, n.doomed = true, false
 		c.w.crash(n, loss)
 	}
 }
 
-func (c control) Dead(id NodeID) bool { return c.w.View().Dead(id) }
+// Dead implements [Accidents].
+func (c Control) Dead(id NodeID) bool { return c.w.View().Dead(id) }
 
-func (c control) CrashMidway(id NodeID, loss PowerLoss) {
-	if n := c.w.node(id); n != nil && (n.machine != nil || n.starting) {
+// CrashMidway implements [Faults].
+func (c Control) CrashMidway(id NodeID, loss PowerLoss) {
+	if n := c.running(id); n != nil && (n.machine != nil || n.starting) {
 		n.doomed, n.doom = true, loss
 	}
 }
 
-func (c control) Restart(id NodeID) {
-	if n := c.w.node(id); n != nil {
+// Restart implements [Faults].
+func (c Control) Restart(id NodeID) {
+	state := "was running"
+	if c.Dead(id) {
+		state = downForever
+	}
+	if n := c.nodeUnless(id, c.Dead(id) || c.Up(id), state); n != nil {
 		n.doomed = false
 		c.w.restart(n)
 	}
 }
 
-func (c control) Wipe(id NodeID) {
-	if n := c.w.node(id); n != nil && n.machine == nil {
+// Wipe implements [Faults].
+func (c Control) Wipe(id NodeID) {
+	if n := c.stopped(id); n != nil && n.machine == nil {
 		c.w.files(n).Wipe()
 		n.storage.settled(&n.disk)
 	}
 }
 
-func (c control) Replace(id NodeID) {
-	if n := c.w.node(id); n != nil && n.machine == nil {
+// Replace implements [Accidents].
+func (c Control) Replace(id NodeID) {
+	if n := c.stopped(id); n != nil && n.machine == nil {
 		c.Wipe(id)
 		n.replaced++
 		n.dead = false
 	}
 }
 
-func (c control) RestoreDisk(id NodeID, asOf Time) {
-	n, b := c.w.node(id), c.w.backup(asOf)
+// RestoreDisk implements [Accidents].
+func (c Control) RestoreDisk(id NodeID, asOf Time) {
+	n, b := c.stopped(id), c.w.backup(asOf)
 	if n != nil && n.machine == nil && b != nil && b.disks != nil {
 		b.restore(n, c.w.at(id))
 		n.storage.settled(&n.disk)
 	}
 }
 
-func (c control) LoseFile(id NodeID, file string) {
-	if n := c.w.node(id); n != nil && n.machine == nil {
+// LoseFile implements [Accidents].
+func (c Control) LoseFile(id NodeID, file string) {
+	if n := c.stopped(id); n != nil && n.machine == nil {
 		c.w.files(n).LoseFile(file)
 		n.storage.settled(&n.disk)
 	}
 }
 
-func (c control) CutFile(id NodeID, file string, bytes int) {
-	if n := c.w.node(id); n != nil && n.machine == nil {
+// CutFile implements [Accidents].
+func (c Control) CutFile(id NodeID, file string, bytes int) {
+	if n := c.stopped(id); n != nil && n.machine == nil {
 		c.w.files(n).CutFile(file, bytes)
 		n.storage.settled(&n.disk)
 	}
 }
 
-func (c control) Pause(id NodeID) {
-	if n := c.w.node(id); n != nil && n.machine != nil {
+// Pause implements [Faults].
+func (c Control) Pause(id NodeID) {
+	if n := c.running(id); n != nil && n.machine != nil {
 		n.paused = true
 	}
 }
 
-func (c control) Resume(id NodeID) {
-	if n := c.w.node(id); n != nil {
+// Resume implements [Faults].
+func (c Control) Resume(id NodeID) {
+	if n := c.node(id); n != nil {
 		c.w.resume(n)
 	}
 }
 
-func (c control) SetTaskDelay(id NodeID, min, max time.Duration) {
-	if n := c.w.node(id); n != nil {
+// SetTaskDelay implements [Faults].
+func (c Control) SetTaskDelay(id NodeID, min, max time.Duration) {
+	if n := c.node(id); n != nil {
 		n.taskMin, n.taskMax = min, max
 	}
 }
 
-func (c control) SetStepDelay(id NodeID, min, max time.Duration) {
-	if n := c.w.node(id); n != nil {
+// SetStepDelay implements [Faults].
+func (c Control) SetStepDelay(id NodeID, min, max time.Duration) {
+	if n := c.node(id); n != nil {
 		n.stepMin, n.stepMax = min, max
 	}
 }
 
-func (c control) DefaultTaskDelay() (min, max time.Duration) { return c.w.cfg.TaskMin, c.w.cfg.TaskMax }
+// DefaultTaskDelay implements [Faults].
+func (c Control) DefaultTaskDelay() (min, max time.Duration) { return c.w.cfg.TaskMin, c.w.cfg.TaskMax }
 
-func (c control) SetDisk(id NodeID, p DiskProfile) {
-	if n := c.w.node(id); n != nil {
+// SetDisk implements [Faults].
+func (c Control) SetDisk(id NodeID, p DiskProfile) {
+	if n := c.node(id); n != nil {
 		c.w.setDisk(n, p)
 	}
 }
 
-func (c control) DefaultDisk() DiskProfile { return c.w.cfg.Disk }
+// DefaultDisk implements [Faults].
+func (c Control) DefaultDisk() DiskProfile { return c.w.cfg.Disk }
 
-func (c control) Rot(id NodeID, count int) {
-	if n := c.w.node(id); n != nil {
-		c.w.files(n).Rot(count)
+// InFile returns a Control whose Rot, BreakSectors and Misdirect hit only one file, which is named as for LoseFile. ""
+// is all files. A [Volume] needs a method InFile(string) Volume for it, or else all its files are hit.
+func (c Control) InFile(file string) Control {
+	c.file = file
+	return c
+}
+
+// damaged returns the files of n that Rot, BreakSectors and Misdirect hit.
+func (c Control) damaged(n *process) Volume {
+	files := c.w.files(n)
+	if v, ok := files.(interface{ InFile(string) Volume }); ok && c.file != "" {
+		return v.InFile(c.file)
+	}
+	return files
+}
+
+// Rot implements [Faults].
+func (c Control) Rot(id NodeID, count int) {
+	if n := c.node(id); n != nil {
+		c.damaged(n).Rot(count)
 	}
 }
 
-func (c control) BreakSectors(id NodeID, count int) {
-	if n := c.w.node(id); n != nil {
-		c.w.files(n).BreakSectors(count)
+// BreakSectors implements [Faults].
+func (c Control) BreakSectors(id NodeID, count int) {
+	if n := c.node(id); n != nil {
+		c.damaged(n).BreakSectors(count)
 	}
 }
 
-func (c control) Misdirect(id NodeID, count int) {
-	if n := c.w.node(id); n != nil {
-		c.w.files(n).Misdirect(count)
+// Misdirect implements [Faults].
+func (c Control) Misdirect(id NodeID, count int) {
+	if n := c.node(id); n != nil {
+		c.damaged(n).Misdirect(count)
 	}
 }
 
-func (c control) Repair(id NodeID) {
-	if n := c.w.node(id); n != nil {
+// Repair implements [Faults].
+func (c Control) Repair(id NodeID) {
+	if n := c.node(id); n != nil {
 		c.w.files(n).Repair()
 	}
 }
 
-func (c control) JumpWall(id NodeID, by time.Duration) {
-	if n := c.w.node(id); n != nil {
+// JumpWall implements [Faults].
+func (c Control) JumpWall(id NodeID, by time.Duration) {
+	if n := c.node(id); n != nil {
 		n.clock.jumpWall(by)
 	}
 }
 
-func (c control) SlewWall(id NodeID, by, over time.Duration) {
-	if n := c.w.node(id); n != nil {
+// SlewWall implements [Faults].
+func (c Control) SlewWall(id NodeID, by, over time.Duration) {
+	if n := c.node(id); n != nil {
 		n.clock.slewWall(by, over, c.w.now)
 	}
 }
 
-func (c control) CoarsenWall(id NodeID, step time.Duration) {
-	if n := c.w.node(id); n != nil {
+// CoarsenWall implements [Faults].
+func (c Control) CoarsenWall(id NodeID, step time.Duration) {
+	if n := c.node(id); n != nil {
 		n.clock.step = step
 	}
 }
 
-func (c control) Drift(id NodeID, ppm int32) {
-	if n := c.w.node(id); n != nil {
+// Drift implements [Faults].
+func (c Control) Drift(id NodeID, ppm int32) {
+	if n := c.node(id); n != nil {
 		n.clock.setDrift(ppm, c.w.now)
 		c.w.requeueTimers(n)
 	}
 }
 
-func (c control) DefaultClock(id NodeID) ClockProfile {
+// DefaultClock implements [Faults].
+func (c Control) DefaultClock(id NodeID) ClockProfile {
 	if n := c.w.node(id); n != nil {
 		return n.clockAtStart
 	}
 	return ClockProfile{}
 }
 
-func (c control) Freeze(id NodeID, on bool) {
-	if n := c.w.node(id); n != nil {
+// Freeze implements [Faults].
+func (c Control) Freeze(id NodeID, on bool) {
+	if n := c.node(id); n != nil {
 		n.clock.setFrozen(on, c.w.now)
 		c.w.requeueTimers(n)
 	}

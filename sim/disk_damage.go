@@ -11,9 +11,8 @@ const (
 	rotTo   // where it has gone
 )
 
-// rot flips count bits, chosen over all durable bytes.
-func (d *Disk) rot(count int, c Chooser, id NodeID) {
-	order := d.sorted()
+// rot flips count bits, chosen over the durable bytes of the files in the slots order.
+func (d *Disk) rot(order []int, count int, c Chooser, id NodeID) {
 	total := 0
 	for _, i := range order {
 		total += len(d.durableContent(i).data)
@@ -36,8 +35,8 @@ func (d *Disk) rot(count int, c Chooser, id NodeID) {
 }
 
 // breakSectors makes count sectors unreadable, chosen over all that hold durable bytes.
-func (d *Disk) breakSectors(count int, c Chooser, id NodeID) {
-	order, total := d.sectorsInOrder()
+func (d *Disk) breakSectors(order []int, count int, c Chooser, id NodeID) {
+	total := d.sectorsOf(order)
 	for range count {
 		if total == 0 {
 			return
@@ -49,8 +48,8 @@ func (d *Disk) breakSectors(count int, c Chooser, id NodeID) {
 
 // misdirect lets count sectors, chosen over all that hold durable bytes, go where another one should be: that one is
 // overwritten, and they themselves are zero, as if they had never been written.
-func (d *Disk) misdirect(count int, c Chooser, id NodeID) {
-	order, total := d.sectorsInOrder()
+func (d *Disk) misdirect(order []int, count int, c Chooser, id NodeID) {
+	total := d.sectorsOf(order)
 	if total < 2 {
 		return
 	}
@@ -106,13 +105,12 @@ func (c *content) overwrite(at int, data []byte) {
 	}
 }
 
-// sectorsInOrder returns the slots in use in order of their names, and how many sectors hold durable bytes.
-func (d *Disk) sectorsInOrder() (order []int, total int) {
-	order = d.sorted()
+// sectorsOf returns the number of sectors that hold durable bytes of the files in the given slots.
+func (d *Disk) sectorsOf(order []int) (total int) {
 	for _, i := range order {
 		total += sectors(d.durableContent(i))
 	}
-	return order, total
+	return total
 }
 
 // sector returns where the n-th sector that holds durable bytes is: the slot of its file and its offset there.

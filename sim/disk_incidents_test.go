@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -190,4 +191,17 @@ func TestDisksFillUp(t *testing.T) {
 			}
 		})
 	d.want(t, "125 append new: no space left on device", "150 append new: no space left on device")
+}
+
+func TestDamageCanHitOneFile(t *testing.T) {
+	for pattern, want := range map[string]string{"log-*": "log-2", "log-1": "log-1", "none": ""} {
+		rot := plan(11, "rot", func(f sim.Faults) { f.(sim.Control).InFile(pattern).Rot(n1, 9) })
+		d, _ := run(t, sim.Config{Servers: 1, Faults: []sim.Planned{crashAt(10), rot, restartAt(12)}},
+			writer(appendTo("log-1", "one"), appendTo("log-2", "one"), appendTo("mark", "one"), syncWith(1)))
+		for _, file := range []string{"log-1", "log-2", "mark"} {
+			if intact := slices.Contains(d.lines, "12 n1 has "+file+": one"); intact == (file == want) {
+				t.Errorf("rot in %s: %q, want damage in %q alone", pattern, d.lines, want)
+			}
+		}
+	}
 }

@@ -260,7 +260,7 @@ func TestRotIsUnderWhatACrashBringsBack(t *testing.T) {
 			w.write(t)
 		}
 		healthy := CloneDisk(w.d)
-		w.d.rot(1, drawn{t}, n1)
+		w.d.rot(w.d.sorted(), 1, drawn{t}, n1)
 		cut := CloneDisk(w.d)
 		PowerCut(cut, PowerLoss{Drop: Always}, nil)
 		PowerCut(healthy, PowerLoss{Drop: Always}, nil)

@@ -348,7 +348,7 @@ func TestBadSectorsFailReadsUntilTheFileIsWrittenAnew(t *testing.T) {
 	d := &Disk{}
 	appended(d, "f", text('x', 2000))
 	SyncAll(d)
-	d.breakSectors(1, answers{Key{DecideRot, n1, rotSector}: 2}, n1)
+	d.breakSectors(d.sorted(), 1, answers{Key{DecideRot, n1, rotSector}: 2}, n1)
 	if _, err := d.ReadFile("f"); !errors.Is(err, ErrIO) {
 		t.Errorf("ReadFile: %v", err)
 	}
@@ -382,17 +382,17 @@ func TestRotFlipsDurableBits(t *testing.T) {
 	SyncAll(d)
 	appended(d, "b", "bbbb")
 	seen, _ := d.ReadFile("b")
-	d.rot(1, answers{Key{DecideRot, n1, rotByte}: 5}, n1) // the second byte of b
+	d.rot(d.sorted(), 1, answers{Key{DecideRot, n1, rotByte}: 5}, n1) // the second byte of b
 	wantFiles(t, d, map[string]string{"a": "aaaa", "b": "bcbbbbbb"})
 	if string(seen) != "bbbbbbbb" {
 		t.Error("bytes that were read have changed")
 	}
-	d.rot(1, answers{Key{DecideRot, n1, rotByte}: 1000}, n1) // the last durable one
+	d.rot(d.sorted(), 1, answers{Key{DecideRot, n1, rotByte}: 1000}, n1) // the last durable one
 	PowerCut(d, PowerLoss{Drop: Always}, nil)
 	wantFiles(t, d, map[string]string{"a": "aaaa", "b": "bcbc"})
 	d.wipe()
-	d.rot(3, answers{}, n1)
-	d.breakSectors(3, answers{}, n1)
+	d.rot(d.sorted(), 3, answers{}, n1)
+	d.breakSectors(d.sorted(), 3, answers{}, n1)
 	wantFiles(t, d, map[string]string{})
 }
 

@@ -53,11 +53,29 @@ func (w *World) files(n *process) Volume {
 	if n.volume != nil {
 		return n.volume
 	}
-	return &ownDisk{w, n}
+	return &ownDisk{Host: Host{w, n}}
 }
 
 // ownDisk is the [Disk] of a node as a [Volume].
-type ownDisk Host
+type ownDisk struct {
+	Host
+	// file restricts damage to one file; "" is all.
+	file string
+}
+
+// InFile is for [Control.InFile].
+func (d *ownDisk) InFile(file string) Volume { return &ownDisk{d.Host, file} }
+
+// exposed returns the slots of the files that damage can hit, in order of their names.
+func (d *ownDisk) exposed() []int {
+	if d.file == "" {
+		return d.n.disk.sorted()
+	}
+	if i := d.n.disk.last(d.file); i >= 0 {
+		return []int{i}
+	}
+	return nil
+}
 
 func (d *ownDisk) Used() int64 { return d.n.disk.used }
 func (d *ownDisk) Dirty() bool { return d.n.disk.pendingWrites() }
@@ -69,7 +87,9 @@ func (d *ownDisk) LosePower(loss PowerLoss)       { d.n.disk.crash(loss, d.w.cho
 func (d *ownDisk) Wipe()                          { d.n.disk.wipe() }
 func (d *ownDisk) LoseFile(file string)           { d.n.disk.loseFile(file) }
 func (d *ownDisk) CutFile(file string, bytes int) { d.n.disk.cutFile(file, bytes) }
-func (d *ownDisk) Rot(count int)                  { d.n.disk.rot(count, d.w.chooser, d.n.id) }
-func (d *ownDisk) BreakSectors(count int)         { d.n.disk.breakSectors(count, d.w.chooser, d.n.id) }
-func (d *ownDisk) Misdirect(count int)            { d.n.disk.misdirect(count, d.w.chooser, d.n.id) }
-func (d *ownDisk) Repair()                        { d.n.disk.repair() }
+func (d *ownDisk) Rot(count int)                  { d.n.disk.rot(d.exposed(), count, d.w.chooser, d.n.id) }
+func (d *ownDisk) BreakSectors(count int) {
+	d.n.disk.breakSectors(d.exposed(), count, d.w.chooser, d.n.id)
+}
+func (d *ownDisk) Misdirect(count int) { d.n.disk.misdirect(d.exposed(), count, d.w.chooser, d.n.id) }
+func (d *ownDisk) Repair()             { d.n.disk.repair() }

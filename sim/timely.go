@@ -116,8 +116,8 @@ func (w *World) Stabilize(isolate ...NodeID) {
 	}
 	for _, a := range isolate {
 		for _, b := range w.ids {
-			control{w}.Cut(a, b)
-			control{w}.Cut(b, a)
+			Control{w: w}.Cut(a, b)
+			Control{w: w}.Cut(b, a)
 		}
 	}
 }

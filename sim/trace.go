@@ -47,7 +47,7 @@ func (r *Record) Notes(f func(reason, decision string)) {
 func (w *World) traceStep() {
 	r := Record{StepInfo: &w.info, Violation: w.result.Violation, Digest: w.result.Digest, notes: w.out.notes}
 	if w.info.Action != nil {
-		r.Touched = w.touched
+		r.Touched = w.touched()
 	} else if w.event.Kind != Crashed {
 		r.SentBy = uint64(w.cause)
 	}

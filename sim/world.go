@@ -45,8 +45,8 @@ type World struct {
 	// lastMsg is the last message that was sent, and lastSum its digest: a broadcast sends one message several times.
 	lastMsg Message
 	lastSum Digest
-	// touched is what the fault at hand has touched, if anybody wants to know.
-	touched []Touch
+	// acts records the current fault, if a trace or Control.Record needs it.
+	acts []Act
 	// sums are the digests of the messages of the step's effects, by their places.
 	sums []Digest
 	// kinds caches the digests of message kinds, indexed by the length of the kind's name.
@@ -99,7 +99,7 @@ func (w *World) Reset(c Config) {
 	w.audience.reset(len(c.Observers))
 	w.out.Reset()
 	w.out.tracing = c.Trace != nil
-	w.lastMsg, w.lastSum, w.touched = nil, 0, w.touched[:0]
+	w.lastMsg, w.lastSum = nil, 0
 	w.result = Result{
 		History: w.result.History[:0], Reached: w.result.Reached[:0],
 		Applied: w.result.Applied[:0], Checkpoints: w.result.Checkpoints[:0],

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"schism/nemesis"
 	"schism/sim"
@@ -41,7 +40,7 @@ func (h Hit) States() []string {
 // watchFaults makes every fault record its effect in r.missed when it is applied, and a [Hit] in r.hits.
 func (r *Runner) watchFaults(faults []sim.Planned) {
 	r.hits = r.hits[:0]
-	r.missed.reset(r.Scenario.Network)
+	r.missed.Reset(r.Scenario.Network)
 	for i := range faults {
 		faults[i].Do = watchedFault{faults[i].Do, r, i}
 	}
@@ -65,7 +64,7 @@ func (w watchedFault) Apply(f sim.Faults) {
 	}
 	hit := Hit{Fault: FaultKind(do.String()), in: w.r.Host.situation(w.r.world.View()), of: w.r.Scenario}
 	elects := reportsLeaders(w.r.world.View())
-	hit.index, hit.leaderless = w.index, w.r.missed.apply(w.Action, f).leaderless && elects
+	hit.index, hit.leaderless = w.index, w.r.missed.Apply(w.Action, f.(sim.Control)).Leaderless && elects
 	w.r.hits = append(w.r.hits, hit)
 }
 
@@ -91,9 +90,9 @@ func diskTime(a sim.Action) (sim.Time, bool) {
 // watchedHits returns the hits of the run, and makes its faults those of the schedule again.
 func (r *Runner) watchedHits(result *sim.Result) []Hit {
 	hits := slices.Clone(r.hits)
-	for i, f := range r.missed.faults {
-		if hits[i].Missed = f.reason(); hits[i].Missed != "" || hits[i].leaderless {
-			hits[i].entry = time.Duration(f.at).String() + " " + f.what.String()
+	for i, f := range r.missed.Faults {
+		if hits[i].Missed = f.Reason(); hits[i].Missed != "" || hits[i].leaderless {
+			hits[i].entry = f.String()
 		}
 	}
 	for i := range result.Applied {
@@ -141,12 +140,12 @@ type FaultKinds struct {
 
 // PackedHit is a [Hit] in 4 bytes, since a hunt keeps very many of them. It is exported for schism's own packages only.
 type PackedHit struct {
-	// kind is the number of the kind of the fault, plus missed if the fault met nothing.
+	// kind is the number of the kind of the fault, plus missedBit if the fault met nothing.
 	kind uint16
 	in   stateSet
 }
 
-const missed = 1 << 15
+const missedBit = 1 << 15
 
 // Pack returns hits in their packed form, nil if there are none.
 func (k *FaultKinds) Pack(hits []Hit) []PackedHit {
@@ -165,7 +164,7 @@ func (k *FaultKinds) Pack(hits []Hit) []PackedHit {
 			k.names = append(k.names, h.Fault)
 		}
 		if h.Missed != "" {
-			n |= missed
+			n |= missedBit
 		}
 		packed[i] = PackedHit{n, h.in}
 	}
@@ -219,9 +218,9 @@ func (c *Coverage) Count(k *FaultKinds, s *Scenario, hits []PackedHit) {
 	}
 	columns := s.columns()
 	for _, h := range hits {
-		row := &c.Rows[h.kind&^missed]
+		row := &c.Rows[h.kind&^missedBit]
 		row.Times++
-		if h.kind&missed == 0 {
+		if h.kind&missedBit == 0 {
 			row.Met++
 		}
 		for i, name := range columns {

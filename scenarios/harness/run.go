@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/missed"
 	"schism/sim"
 )
 
@@ -65,7 +66,7 @@ type Runner struct {
 	clients []sim.NodeID
 	// hits has the faults of the run if Options.Coverage is set.
 	hits   []Hit
-	missed missedFaults
+	missed missed.Tracker
 	// checked is set once a schedule was checked.
 	checked bool
 	// sized has the runners for other numbers of servers; see System.Sizes.

@@ -56,12 +56,35 @@ func (v *Volume) index(n int) int {
 	return v.config.Chooser.Index(sim.Key{Decision: sim.DecideRot, From: v.config.Node}, n)
 }
 
-// victims draws count sectors of the files that the program has written, or none if there are no such files.
-func (v *Volume) victims(count int) (drawn []sector) {
+// oneFile is a volume in which damage hits only the file that pattern names; "" is all that the program has written.
+type oneFile struct {
+	*Volume
+	pattern string
+}
+
+// InFile is for [sim.Control.InFile].
+func (v *Volume) InFile(pattern string) sim.Volume { return oneFile{v, pattern} }
+
+// Rot implements [sim.Volume].
+func (v *Volume) Rot(count int) { oneFile{Volume: v}.Rot(count) }
+
+// BreakSectors implements [sim.Volume].
+func (v *Volume) BreakSectors(count int) { oneFile{Volume: v}.BreakSectors(count) }
+
+// Misdirect implements [sim.Volume].
+func (v *Volume) Misdirect(count int) { oneFile{Volume: v}.Misdirect(count) }
+
+// victims draws count durable sectors, or none if there are none.
+func (v oneFile) victims(count int) (drawn []sector) {
 	var sectors []sector
-	files := v.files()
+	files, only := v.files(), ""
+	if v.pattern != "" {
+		if only = v.match(files, v.pattern); only == "" {
+			return nil
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if n := files[name]; n.Modified != 0 {
+		if n := files[name]; name == only || only == "" && n.Modified != 0 {
 			for at, extent := range n.Extents() {
 				for data := range slices.Chunk(extent, fstree.SectorSize) {
 					sectors, at = append(sectors, sector{name, n, at, data}), at+fstree.SectorSize
@@ -82,7 +105,7 @@ func (v *Volume) spoil(s sector, i int, mask byte) {
 }
 
 // Rot implements [sim.Volume].
-func (v *Volume) Rot(count int) {
+func (v oneFile) Rot(count int) {
 	for _, s := range v.victims(count) {
 		i := v.index(len(s.data))
 		v.spoil(s, i, 1<<v.index(8))
@@ -91,7 +114,7 @@ func (v *Volume) Rot(count int) {
 }
 
 // BreakSectors implements [sim.Volume].
-func (v *Volume) BreakSectors(count int) {
+func (v oneFile) BreakSectors(count int) {
 	for _, s := range v.victims(count) {
 		s.inode.Bad = append(s.inode.Bad, s.at/fstree.SectorSize)
 		v.lose(damage, fmt.Sprintf("made %s unreadable at %d", s.file, s.at))
@@ -99,7 +122,7 @@ func (v *Volume) BreakSectors(count int) {
 }
 
 // Misdirect implements [sim.Volume].
-func (v *Volume) Misdirect(count int) {
+func (v oneFile) Misdirect(count int) {
 	for pair := range slices.Chunk(v.victims(2*count), 2) {
 		from, to := pair[0], pair[1]
 		for i, b := range from.data {
@@ -163,18 +186,24 @@ func (v *Volume) CutFile(pattern string, bytes int) {
 	}
 }
 
-// find makes everything durable, and returns the file that a fault names, or nil. A pattern that ends with * names the
-// last file with that prefix.
+// find makes everything durable, and returns the file that a fault names, or nil.
 func (v *Volume) find(pattern string) (string, *fstree.Inode) {
 	v.flush()
 	files := v.files()
+	name := v.match(files, pattern)
+	v.Damaged = v.Damaged || name != ""
+	return name, files[name]
+}
+
+// match returns the name of the file that a fault names, or "". A pattern that ends with * names the last file with
+// that prefix.
+func (v *Volume) match(files map[string]*fstree.Inode, pattern string) string {
 	prefix, several := strings.CutSuffix(strings.TrimPrefix(pattern, "/"), "*")
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
 		if name == prefix || several && strings.HasPrefix(name, prefix) {
-			v.Damaged = true
-			return name, files[name]
+			return name
 		}
 	}
 	v.lose(damage, "found no file "+pattern)
-	return "", nil
+	return ""
 }

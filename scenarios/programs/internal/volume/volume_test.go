@@ -44,6 +44,8 @@ func play(script string, rules Rules, seed uint64) string {
 			v.LosePower(sim.PowerLoss{Tear: sim.Always, Garbage: sim.Always})
 		case "rot":
 			v.Rot(1)
+		case "rot-in":
+			v.InFile(f[1]).Rot(1)
 		case "misdirect":
 			v.Misdirect(1)
 		case "repair":
@@ -96,6 +98,8 @@ func TestPossibleOutcomes(t *testing.T) {
 		{"rename a c;rename b d/e;sync d;done;drop", true, "c= d/e="},
 
 		{synced + "rot", false, "a=? b="},
+		{synced + "write b 0 y;sync b;done;rot-in b*", false, "a=x b=?"},
+		{synced + "rot-in c", false, "a=x b="},
 		{synced + "write b 0 y;sync b;done;rot;misdirect;repair", false, "a=x b=y"},
 		{synced + "rot;write a 0 y;sync a;done;repair", false, "a=y b="},
 	} {

@@ -6,17 +6,20 @@ import (
 	"testing"
 )
 
-// TestEverythingThatAFaultMayDoIsNoted calls each method of Faults: whatever changes a world has touched something.
+// TestEverythingThatAFaultMayDoIsNoted calls each method of Control: whatever changes a world has touched something.
 func TestEverythingThatAFaultMayDoIsNoted(t *testing.T) {
 	asks := []string{"Now", "Servers", "Clients", "Leader", "Leaders", "Up", "Dead", "DefaultLink", "DefaultTaskDelay",
-		"DefaultDisk", "DefaultClock"}
+		"DefaultDisk", "DefaultClock", "InFile"}
 	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: 1,
 		NewServer: func(NodeID) Machine { return idle{} }})
-	methods := slices.Collect(reflect.TypeFor[Faults]().Methods())
-	for _, m := range slices.AppendSeq(methods, reflect.TypeFor[Accidents]().Methods()) {
+	control := reflect.ValueOf(Control{w: w, records: true})
+	for m := range control.Type().Methods() {
+		if m.Name == "Record" {
+			continue
+		}
 		node := Server(1)
 		var args []reflect.Value
-		for a := range m.Type.NumIn() {
+		for a := 1; a < m.Type.NumIn(); a++ {
 			arg := reflect.New(m.Type.In(a)).Elem()
 			if arg.Type() == reflect.TypeFor[NodeID]() {
 				arg.Set(reflect.ValueOf(node))
@@ -24,10 +27,10 @@ func TestEverythingThatAFaultMayDoIsNoted(t *testing.T) {
 			}
 			args = append(args, arg)
 		}
-		w.touched = w.touched[:0]
-		reflect.ValueOf(witness{control{w}}).MethodByName(m.Name).Call(args)
-		if touches := len(w.touched) > 0; touches == slices.Contains(asks, m.Name) {
-			t.Errorf("%s touches %v", m.Name, w.touched)
+		w.acts = w.acts[:0]
+		control.Method(m.Index).Call(args)
+		if touches := len(w.touched()) > 0; touches == slices.Contains(asks, m.Name) {
+			t.Errorf("%s touches %v", m.Name, w.touched())
 		}
 	}
 }

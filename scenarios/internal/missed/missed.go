@@ -1,0 +1,166 @@
+// Package missed finds the faults of a run that had no effect: they found all their nodes in a state in which they do
+// nothing, or no message was sent over their links while they lasted.
+package missed
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/nemesis"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// Tracker follows the faults of one run after the other. It is an observer of the run.
+type Tracker struct {
+	// Faults lists the faults of the run, in the order in which they happened.
+	Faults []*Fault
+	// open lists the faults of links that have met no message yet.
+	open []*Fault
+	// sent has the time of the last message on each link, and inFlight the longest time that one usually travels.
+	sent     map[sim.Touch]sim.Time
+	inFlight time.Duration
+}
+
+// Fault is one fault that happened, with its effect.
+type Fault struct {
+	at   sim.Time
+	what sim.Action
+	// Leaderless is set if the fault asked for the leader while there was none.
+	Leaderless bool
+	// met is set once the fault had an effect. missed has the reason for each node on which it had none.
+	met    bool
+	missed []string
+	// links are the links that the fault has changed.
+	links []changedLink
+}
+
+// changedLink is a link that a fault has changed. over is set once the change was undone.
+type changedLink struct {
+	sim.Act
+	over bool
+}
+
+// Reset begins a run in which messages usually travel for the times of link.
+func (m *Tracker) Reset(link sim.Link) {
+	*m = Tracker{sent: make(map[sim.Touch]sim.Time), inFlight: max(link.Max, link.TailMax) + link.ReorderMax}
+}
+
+// Apply lets a fault happen, and returns its record.
+func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
+	f := &Fault{at: c.Now(), what: do}
+	for _, a := range c.Record(do) {
+		switch {
+		case a.Kind == sim.ActNoLeader:
+			f.Leaderless = true
+		case a.Missed != "":
+			f.missed = append(f.missed, a.From.String()+" "+a.Missed)
+		case a.Kind == sim.ActAtOnce:
+			f.met = true
+		case a.Undoes:
+			m.undo(a)
+		default:
+			m.change(f, a)
+		}
+	}
+	if m.Faults = append(m.Faults, f); len(f.links) > 0 && !f.met {
+		m.open = append(m.open, f)
+	}
+	return f
+}
+
+// change adds a link to f. Except for a rule, the change also meets the messages that are in flight.
+func (m *Tracker) change(f *Fault, a sim.Act) {
+	if a.Kind == sim.ActSetLink {
+		m.undo(a) // new properties replace the old ones
+	}
+	if last, ok := m.sent[a.Touch]; ok && a.Kind != sim.ActRule && last.Add(m.inFlight) >= f.at {
+		f.met = true
+	}
+	f.links = append(f.links, changedLink{Act: a})
+}
+
+// Observe implements [sim.Observer].
+func (m *Tracker) Observe(v sim.View, s *sim.StepInfo) error {
+	for i := range s.Effects {
+		e := &s.Effects[i]
+		to := e.To
+		switch e.Kind {
+		case sim.EffectSend, sim.EffectSendSafe:
+		case sim.EffectSendOn:
+			to = v.OtherEnd(s.Node, e.Chan)
+		default:
+			continue
+		}
+		m.sent[sim.Touch{From: s.Node, To: to}] = s.At
+		m.open = slices.DeleteFunc(m.open, func(f *Fault) bool {
+			f.met = slices.ContainsFunc(f.links, func(l changedLink) bool {
+				lasts := !l.over && (l.Rule.Until == 0 || s.At < l.Rule.Until)
+				return lasts && l.isOn(s.Node, to) && l.Rule.IsAbout(e.Msg)
+			})
+			return f.met
+		})
+	}
+	return nil
+}
+
+// isOn reports whether l is the link between two nodes. The node 0 of a rule stands for all.
+func (l *changedLink) isOn(from, to sim.NodeID) bool {
+	return (l.From == 0 || l.From == from) && (l.To == 0 || l.To == to)
+}
+
+// undo ends the open changes that have the kind and the link of a. The node 0 stands for all.
+func (m *Tracker) undo(a sim.Act) {
+	for _, f := range m.open {
+		for i := range f.links {
+			if l := &f.links[i]; l.Kind == a.Kind && (a.From == 0 || l.Touch == a.Touch) {
+				l.over = true
+			}
+		}
+	}
+}
+
+// String returns the fault with the time at which it happened, "3s crash n4".
+func (f *Fault) String() string { return time.Duration(f.at).String() + " " + f.what.String() }
+
+// Reason returns the reason why the fault met nothing, "" if it met something. A fault that only undoes others need not
+// meet anything, unless it is a restart.
+func (f *Fault) Reason() string {
+	do, ok := f.what.(nemesis.Fault)
+	if b, bounded := do.(nemesis.Before); bounded {
+		do = b.Do
+	}
+	_, restarts := do.(nemesis.Restart)
+	switch {
+	case !ok || f.met || do.Takes() == 0 && !restarts:
+		return ""
+	case len(f.missed) > 0:
+		return strings.Join(f.missed, ", ")
+	case len(f.links) == 0:
+		return "there was no such node or link"
+	}
+	rule := &f.links[0].Rule
+	what := cmp.Or(rule.MessageKind, "message")
+	if rule.WithEntries {
+		what += " with entries"
+	}
+	const few = 2
+	var links []string
+	for _, l := range f.links[:min(few, len(f.links))] {
+		links = append(links, endOf(l.From)+" -> "+endOf(l.To))
+	}
+	if more := len(f.links) - few; more > 0 {
+		links = append(links, printable.Count(more, "more link"))
+	}
+	return "no " + what + " passed " + strings.Join(links, ", ") + " while it lasted"
+}
+
+// endOf returns the name of a node at the end of a link, "*" for all nodes.
+func endOf(n sim.NodeID) string {
+	if n == 0 {
+		return "*"
+	}
+	return n.String()
+}
