@@ -23,6 +23,12 @@ type Source struct {
 	Package, Dir, Tags string
 	// Test selects the test binary of the package, which then need not be a main package.
 	Test bool
+	// Race adds the race detector, which needs a C compiler. Its runs differ from those of the plain binary.
+	Race bool
+	// Cover adds counters to the packages that match CoverPackages, a list as for -coverpkg. The default is the tested
+	// package, or else the packages of the main modules and of the program's own module.
+	Cover         bool
+	CoverPackages string
 }
 
 // Binary is a program that was built with the overlay.
@@ -35,6 +41,8 @@ type Binary struct {
 	Version string
 	// Release and Arch are those of the toolchain: "go1.26.8", "amd64".
 	Release, Arch string
+	// Race and Cover are those of the source.
+	Race, Cover bool
 
 	goroot string
 }
@@ -51,7 +59,7 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Binary{Release: t.GOVERSION, Arch: t.GOARCH, goroot: t.GOROOT}
+	b := &Binary{Release: t.GOVERSION, Arch: t.GOARCH, Race: s.Race, Cover: s.Cover, goroot: t.GOROOT}
 	cache, err := openCache()
 	if err != nil {
 		return nil, err
@@ -61,6 +69,11 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 			return nil, err
 		}
 		s.Package, b.Version = pkg, version
+	}
+	if s.Race {
+		if err := t.prepareRace(&s); err != nil {
+			return nil, err
+		}
 	}
 	packages, err := t.list(s)
 	if err != nil {
@@ -74,7 +87,7 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(work)
-	overlay, err := t.writeOverlay(work)
+	overlay, err := t.writeOverlay(work, s.mode())
 	if err != nil {
 		return nil, err
 	}
@@ -82,10 +95,11 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 	// starts from a hard link to the latest one, and concurrent builds need no lock.
 	file := filepath.Join(work, "program")
 	latest := filepath.Join(cache, "latest-"+hash(fmt.Append(nil, main.Dir, b.Version, s.Tags, s.Test, b.Release,
-		b.Arch)))
+		b.Arch, s.Race, s.Cover, s.CoverPackages)))
 	_ = os.Link(latest, file)
-	cmd := t.command(s.arguments("-overlay", overlay, "-trimpath", "-buildvcs=false", "-buildmode=exe", "-race=false",
-		"-cover=false", "-ldflags=-compressdwarf=false", "-tags", s.Tags, "-o", file)...)
+	flags := append(s.coverFlags(packages), "-overlay", overlay, "-trimpath", "-buildvcs=false", "-buildmode=exe",
+		fmt.Sprint("-race=", s.Race), "-ldflags=-compressdwarf=false", "-tags", s.Tags, "-o", file)
+	cmd := t.command(s.arguments(flags...)...)
 	if err := runWithProgress(cmd, main.ImportPath, len(packages), w); err != nil {
 		return nil, t.blameCgo(s, err)
 	}

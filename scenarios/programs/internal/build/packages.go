@@ -18,17 +18,21 @@ import (
 type listed struct {
 	ImportPath, Name, Dir string
 	// ForTest is set in a package that is compiled only for the tests of that package.
-	ForTest           string
-	Standard, DepOnly bool
-	EmbedFiles        []string
-	Module            struct{ GoMod string }
+	ForTest              string
+	Standard, DepOnly    bool
+	EmbedFiles, CgoFiles []string
+	Module               struct {
+		GoMod string
+		Main  bool
+	}
 }
 
 // list returns the packages of a program, the main package last.
 func (t *toolchain) list(s Source) ([]listed, error) {
 	out, err := output(t.command("list", "-deps",
-		"-json=ImportPath,Name,Dir,ForTest,Standard,DepOnly,EmbedFiles,Module",
-		fmt.Sprint("-test=", s.Test), "-race=false", "-buildvcs=false", "-tags", s.Tags, "--", s.Package))
+		"-json=ImportPath,Name,Dir,ForTest,Standard,DepOnly,EmbedFiles,CgoFiles,Module",
+		fmt.Sprint("-test=", s.Test), fmt.Sprint("-race=", s.Race), "-buildvcs=false", "-tags", s.Tags, "--",
+		s.Package))
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +60,7 @@ func (t *toolchain) list(s Source) ([]listed, error) {
 	case !s.Test && !slices.ContainsFunc(all, func(p listed) bool { return p.ImportPath == "os" }):
 		return nil, errors.New("the program does not depend on the package os, so there is nothing to simulate")
 	}
-	return all, nil
+	return all, refuseCgo(all)
 }
 
 // touch makes the sources of p inputs of the running test. Otherwise go test would repeat a cached result after a

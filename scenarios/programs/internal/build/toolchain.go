@@ -57,7 +57,7 @@ func findToolchain(dir string) (*toolchain, error) {
 	return t, errors.Join(CheckPlatform("linux", t.GOARCH), checkRelease(t.GOVERSION))
 }
 
-// command returns a call of the go command, without cgo.
+// command returns a call of the go command, without cgo unless t.env turns it on.
 func (t *toolchain) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(filepath.Join(t.GOROOT, "bin", "go"), args...)
 	cmd.Dir = t.dir
@@ -76,7 +76,7 @@ func output(cmd *exec.Cmd) (string, error) {
 }
 
 // writeOverlay writes the overlay into dir, and returns the argument for -overlay.
-func (t *toolchain) writeOverlay(dir string) (string, error) {
+func (t *toolchain) writeOverlay(dir string, mode overlay.Mode) (string, error) {
 	// The go command refuses to overlay files in the module cache, where downloaded toolchains are.
 	if t.GOMODCACHE != "" && strings.HasPrefix(t.GOROOT, t.GOMODCACHE) {
 		link := filepath.Join(dir, "goroot")
@@ -86,7 +86,7 @@ func (t *toolchain) writeOverlay(dir string) (string, error) {
 		t.GOROOT = link
 	}
 	src := filepath.Join(t.GOROOT, "src")
-	files, err := overlay.Files(os.DirFS(src))
+	files, err := overlay.Files(os.DirFS(src), mode)
 	if err != nil {
 		return "", fmt.Errorf("%w: the standard library of %s has unknown changes (%v); select another release with "+
 			"GOTOOLCHAIN", errors.ErrUnsupported, t.GOVERSION, err)

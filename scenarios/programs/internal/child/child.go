@@ -1,7 +1,11 @@
 // Package child runs a simulated program as a process of the operating system, one step at a time.
 package child
 
-import "time"
+import (
+	"time"
+
+	"schism/scenarios/internal/cover"
+)
 
 // Config describes a process.
 type Config struct {
@@ -12,6 +16,10 @@ type Config struct {
 	StepTime time.Duration
 	// Group holds the other processes of the world.
 	Group *Group
+	// Race is set if the binary has the race detector.
+	Race bool
+	// Cover, if not nil, gets the counters of the process when it is killed. The binary must have counters.
+	Cover *cover.Profile
 }
 
 // Death is the error of a step in which the process has ended.

@@ -11,11 +11,14 @@ import (
 	"sync"
 	"syscall"
 
+	"golang.org/x/sys/unix"
+
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // Process is a running program. It ends with the process that has started it, however that ends.
 type Process struct {
+	config                Config
 	cmd                   *exec.Cmd
 	stdin, stdout, stderr *os.File
 	buffer                []byte
@@ -52,7 +55,7 @@ func command(c Config) *exec.Cmd {
 
 // Start starts a process, which waits for its first step.
 func Start(c Config) (*Process, error) {
-	p := &Process{cmd: command(c), group: c.Group}
+	p := &Process{config: c, cmd: command(c), group: c.Group}
 	// The pipes block, which is faster than the poller.
 	var theirs [3]*os.File
 	for i, ours := range []**os.File{&p.stdin, &p.stdout, &p.stderr} {
@@ -104,8 +107,21 @@ func (p *Process) Step(in wire.Frame) (wire.Frame, error) {
 	return nil, &Death{Hung: p.watchdog.fired.Load(), Status: p.cmd.ProcessState.String(), Stderr: string(report)}
 }
 
+// Races returns the reports that the race detector has written since the last call, or "". The process continues after
+// a race, so the answer of that step is complete. Reports in the step of a [Death] are part of its Stderr.
+func (p *Process) Races() string {
+	if !p.config.Race {
+		return ""
+	}
+	size, _ := unix.IoctlGetInt(int(p.stderr.Fd()), unix.TIOCINQ)
+	report := make([]byte, size)
+	n, _ := io.ReadFull(p.stderr, report)
+	return string(report[:n])
+}
+
 // Kill ends the process and frees its resources.
 func (p *Process) Kill() {
+	p.collect()
 	p.watchdog.stop()
 	p.group.remove(p.cmd.Process.Pid)
 	_ = p.cmd.Process.Kill()

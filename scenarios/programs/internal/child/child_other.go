@@ -17,6 +17,9 @@ func Start(Config) (*Process, error) { return nil, errors.ErrUnsupported }
 // Step fails.
 func (*Process) Step(wire.Frame) (wire.Frame, error) { return nil, errors.ErrUnsupported }
 
+// Races returns nothing.
+func (*Process) Races() string { return "" }
+
 // Kill does nothing.
 func (*Process) Kill() {}
 

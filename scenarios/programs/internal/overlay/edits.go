@@ -10,7 +10,8 @@ import (
 
 // An edit changes one declaration of the standard library, and moves no line. If old is empty, text becomes the first
 // statement of a function or the last field of a struct. Otherwise text replaces old, which must occur once in the
-// function; $ in text stands for old. A decl of the form "func name" excludes methods.
+// function; $ in text stands for old, and $$ for $. A decl of the form "func name" excludes methods, and an empty one
+// stands for the whole file.
 type edit struct{ file, decl, old, text string }
 
 const (
@@ -134,13 +135,16 @@ var edits = []edit{
 		"if simOn() { simPoll(simPollDeadline, pd, mode, d); return }"},
 }
 
-// apply returns the source of a file with the edit.
-func (e edit) apply(src string) (string, error) {
+// locate returns the offsets of the body of e.decl in src.
+func (e edit) locate(src string) (from, to int, _ error) {
+	if e.decl == "" {
+		return 0, len(src), nil
+	}
 	f, err := parser.ParseFile(token.NewFileSet(), "", src, parser.SkipObjectResolution)
 	if err != nil {
-		return "", err
+		return 0, 0, err
 	}
-	var from, to, found int // positions count from 1, so that of a brace is the offset after it
+	found := 0 // positions count from 1, so that of a brace is the offset after it
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
@@ -157,7 +161,16 @@ func (e edit) apply(src string) (string, error) {
 		return true
 	})
 	if found != 1 {
-		return "", fmt.Errorf("%d declarations of %s, want 1", found, e.decl)
+		return 0, 0, fmt.Errorf("%d declarations of %s, want 1", found, e.decl)
+	}
+	return from, to, nil
+}
+
+// apply returns the source of a file with the edit.
+func (e edit) apply(src string) (string, error) {
+	from, to, err := e.locate(src)
+	if err != nil {
+		return "", err
 	}
 	if e.old == "" {
 		return src[:from] + e.text + ";" + src[from:], nil
@@ -165,5 +178,6 @@ func (e edit) apply(src string) (string, error) {
 	if n := strings.Count(src[from:to], e.old); n != 1 {
 		return "", fmt.Errorf("%q occurs %d times in %s, want 1", e.old, n, e.decl)
 	}
-	return src[:from] + strings.Replace(src[from:], e.old, strings.ReplaceAll(e.text, "$", e.old), 1), nil
+	text := strings.NewReplacer("$$", "$", "$", e.old).Replace(e.text)
+	return src[:from] + strings.Replace(src[from:], e.old, text, 1), nil
 }

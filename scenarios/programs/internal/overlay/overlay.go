@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"schism/scenarios/programs/internal/guest"
@@ -61,8 +62,14 @@ func atomics(names, result, args string) rewrite {
 func Flags() []string { return []string{"-gcflags=all=-d=ssa/intrinsics/off", "-gcflags=std="} }
 
 // Files returns the new and changed files of the standard library in src, by their names in it.
-func Files(src fs.FS) (map[string]string, error) {
-	files := added()
+func Files(src fs.FS, mode Mode) (map[string]string, error) {
+	files, rewrites, edits := added(mode), rewrites, edits
+	if mode.Race {
+		rewrites, edits = slices.Concat(rewrites, raceRewrites), slices.Concat(edits, raceEdits)
+	}
+	if mode.Cover {
+		edits = slices.Concat(edits, coverEdits)
+	}
 	change := func(name string, apply func(string) (string, error)) error {
 		old, ok := files[name]
 		if !ok {
@@ -101,14 +108,14 @@ func Files(src fs.FS) (map[string]string, error) {
 
 // added returns the new files. The package os links the kernel in. It does so through an empty package, whose export
 // data never changes, so that a new kernel does not invalidate the build cache for all that imports os.
-func added() map[string]string {
+func added(mode Mode) map[string]string {
 	files := map[string]string{
 		"os/schism.go":            "package os\n\nimport _ \"internal/schism\"\n",
 		"internal/schism/link.go": "package schism\n\nimport _ \"internal/schism/boot\"\n",
 	}
 	// hooks/sync/pool.txt becomes sync/schism_pool.go.
 	_ = fs.WalkDir(hooks, "hooks", func(name string, _ fs.DirEntry, _ error) error {
-		if text, err := hooks.ReadFile(name); err == nil {
+		if text, err := hooks.ReadFile(name); err == nil && mode.includes(name) {
 			dir, file := path.Split(strings.TrimPrefix(name, "hooks/"))
 			files[dir+"schism_"+strings.TrimSuffix(file, ".txt")+".go"] = string(text)
 		}
@@ -116,7 +123,7 @@ func added() map[string]string {
 	})
 	names, _ := fs.Glob(guest.Sources, "*/*.go")
 	for _, name := range names {
-		if !strings.HasSuffix(name, "_test.go") {
+		if !strings.HasSuffix(name, "_test.go") && mode.includes(name) {
 			text, _ := guest.Sources.ReadFile(name)
 			files["internal/schism/"+name] = strings.ReplaceAll(string(text), guest.Path, "internal/schism")
 		}

@@ -19,7 +19,7 @@ import (
 // types, and the names in each group of constants by its first name. Each also has the value of that first constant.
 func declarations(t *testing.T, prefix string) map[string][]string {
 	found := map[string][]string{}
-	for name, text := range added() {
+	for name, text := range added(Mode{}) {
 		if !strings.HasPrefix(name, prefix) {
 			continue
 		}

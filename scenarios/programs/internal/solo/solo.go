@@ -3,6 +3,8 @@
 package solo
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -10,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/internal/cover"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/child"
 	"schism/scenarios/programs/internal/guest/wire"
@@ -40,6 +43,8 @@ type Config struct {
 	MaxSteps int
 	// Log gets the output of the program.
 	Log io.Writer
+	// Cover, if not nil, gets the counters of a binary that was built for coverage.
+	Cover *cover.Profile
 }
 
 // Folder returns the files of a package for [Config.Files]: those in dir itself, and all below dir/testdata. Other
@@ -63,19 +68,28 @@ func Folder(dir fs.FS) (map[string]string, error) {
 	})
 }
 
+// ErrRace is the result of a program that has exited with the status 0 after a data race. The report is in its log.
+var ErrRace = errors.New("the race detector has found a data race")
+
 // Run runs a program. It returns nil if that exits with the status 0, and otherwise describes its end.
 func Run(c Config) error {
 	p, err := child.Start(child.Config{File: c.Binary.File, Memory: memory, StepTime: c.StepTime,
-		Group: new(child.Group)})
+		Group: new(child.Group), Race: c.Binary.Race, Cover: c.Cover})
 	if err != nil {
 		return err
 	}
 	defer p.Kill()
+	var raced error
 	now, in := uptime, c.boot()
 	for range c.MaxSteps {
 		out, err := p.Step(in)
 		if err != nil {
 			return err
+		}
+		races := p.Races()
+		_, _ = io.WriteString(c.Log, races)
+		if races != "" {
+			raced = ErrRace
 		}
 		var next int64
 		syncs := 0
@@ -88,7 +102,7 @@ func Run(c Config) error {
 			case wire.Idle:
 				next = r.A
 			case wire.Exit:
-				return c.describe(r)
+				return cmp.Or(c.describe(r), raced)
 			}
 		}
 		if syncs > 0 && (next == 0 || next > now+syncTime) {

@@ -1,0 +1,64 @@
+package build
+
+import (
+	"errors"
+	"fmt"
+	"os/exec"
+	"strings"
+
+	"schism/scenarios/programs/internal/overlay"
+)
+
+func (s Source) mode() overlay.Mode { return overlay.Mode{Race: s.Race, Cover: s.Cover} }
+
+// prepareRace turns on cgo, which the race detector needs. The tags keep the standard library from using it.
+func (t *toolchain) prepareRace(s *Source) error {
+	t.env = append(t.env, "CGO_ENABLED=1")
+	s.Tags = strings.TrimPrefix(s.Tags+",netgo,osusergo", ",")
+	out, err := output(t.command("env", "CC"))
+	if err != nil {
+		return err
+	}
+	compiler, _, _ := strings.Cut(strings.TrimSpace(out), " ")
+	if _, err := exec.LookPath(compiler); err != nil && !strings.ContainsAny(compiler, `"'`) {
+		return fmt.Errorf("%w: the race detector needs a C compiler, and %q is not installed; install gcc or clang, "+
+			"or name another one in CC", errors.ErrUnsupported, compiler)
+	}
+	return nil
+}
+
+// refuseCgo returns an error if a package outside the runtime uses cgo, which only a build for the race detector would
+// accept. C code bypasses the simulated kernel.
+func refuseCgo(packages []listed) error {
+	for _, p := range packages {
+		if len(p.CgoFiles) > 0 && !strings.HasPrefix(p.ImportPath, "runtime/") {
+			return fmt.Errorf("the race detector turns on cgo, and so the C code of %s", p.ImportPath)
+		}
+	}
+	return nil
+}
+
+// coverFlags returns the flags that instrument the packages which s.CoverPackages selects.
+func (s Source) coverFlags(packages []listed) []string {
+	if !s.Cover {
+		return []string{"-cover=false"}
+	}
+	flags := []string{"-covermode=count"}
+	if s.Race {
+		flags = []string{"-covermode=atomic"} // the go command insists; the overlay makes them plain again
+	}
+	patterns := s.CoverPackages
+	if patterns == "" && !s.Test {
+		main, own := packages[len(packages)-1], []string(nil)
+		for _, p := range packages {
+			if p.Module.Main || p.Module.GoMod == main.Module.GoMod && !p.Standard {
+				own = append(own, p.ImportPath)
+			}
+		}
+		patterns = strings.Join(own, ",")
+	}
+	if patterns == "" {
+		return flags
+	}
+	return append(flags, "-coverpkg="+patterns)
+}
