@@ -118,6 +118,11 @@ var forms = []struct {
 	{"rot n1 file raft-* bits 3", nemesis.Rot{Target: nemesis.Nodes(n1), Bits: 3, File: "raft-*"}},
 	{"break n1 file log sectors 2", nemesis.BreakSectors{Target: nemesis.Nodes(n1), Sectors: 2, File: "log"}},
 	{"misdirect n1 file log sectors 2", nemesis.Misdirect{Target: nemesis.Nodes(n1), Sectors: 2, File: "log"}},
+	{"stall goroutine n1 at store.go:31 from apply.go:7 pass 3 for 1s then crash", nemesis.StallGoroutine{
+		Target: nemesis.Nodes(n1), Stall: sim.Stall{At: "store.go:31", From: "apply.go:7", Pass: 3, For: time.Second,
+			Crash: true}}},
+	{"stall goroutine leader draw 4711 for 1s", nemesis.StallGoroutine{Target: nemesis.Leader,
+		Stall: sim.Stall{Draw: 4711, For: time.Second}}},
 	{"break n1 sectors 2", nemesis.BreakSectors{Target: nemesis.Nodes(n1), Sectors: 2}},
 	{"misdirect n1 sectors 2", nemesis.Misdirect{Target: nemesis.Nodes(n1), Sectors: 2}},
 	{"repair all", nemesis.Repair{Target: nemesis.All}},

@@ -201,10 +201,12 @@ func (p *parser) checkBefore(e Entry) {
 	if p.names == nil {
 		return
 	}
-	if end := p.names.End; end > 0 && e.When.After > end {
-		p.failAt(1, "the run is over by %s: it takes at most %s", e.When.After, end)
+	if end := p.names.End; end > 0 && e.When.Since+e.When.After > end {
+		p.failAt(1, "the run is over by %s: it takes at most %s", e.When.Since+e.When.After, end)
 	}
 	if b, ok := e.Do.(Before); ok && !e.When.Waits() && e.When.After >= b.At {
 		p.failAt(1, "%s is not before %s", e.When.After, b.At)
+	} else if ok && e.When.Since > 0 && e.When.Since >= b.At {
+		p.failAt(1, "since %s is not before %s", e.When.Since, b.At)
 	}
 }

@@ -94,6 +94,10 @@ func (p *parser) entry(earlier Schedule) (Entry, error) {
 	case relative && len(earlier) > 0:
 		e.When = p.delayed(earlier[len(earlier)-1].When, e.When.After)
 	}
+	if e.When.Waits() && p.take("since") {
+		p.absolute()
+		e.When.Since = p.length()
+	}
 	e.Do = p.fault()
 	p.checkBefore(e)
 	return e, p.end()

@@ -23,6 +23,7 @@ var synonyms = []struct{ faults, names string }{
 	{"links all reorder 10% within 20ms", "reorder"},
 	{"links all spacing 20ms", "throttle bandwidth"},
 	{"jump, drift", "clock skew bump strobe"},
+	{"stall goroutine n2 at store.go:31 for 1s", "failpoint gofail"},
 	{"thaw", "unfreeze"},
 	{"rot", "corrupt bitflip"},
 	{"wipe, lose", "erase delete truncate"},

@@ -41,13 +41,16 @@ func (Heal) Takes() Takes { return 0 }
 func (Heal) Plainer() []Fault { return nil }
 
 // Recover undoes every fault that can be undone. It heals; gives links, disks, task delays and the drift of clocks
-// their configured values; clears all rules; lets every clock run evenly and steps take no time; resumes every paused
-// node, and restarts every node that is down. Four effects stay: wiped disks, damage to disks, which only Repair
-// undoes, jumps of wall clocks, and the absence of nodes after [CrashForever].
+// their configured values; clears all rules; lets every clock run evenly and steps take no time; ends stalls; resumes
+// every paused node, and restarts every node that is down. Four effects stay: wiped disks, damage to disks, which only
+// Repair undoes, jumps of wall clocks, and the absence of nodes after [CrashForever].
 type Recover struct{}
 
 // Apply implements [Fault].
 func (Recover) Apply(f sim.Faults) {
+	if c, ok := f.(sim.Control); ok {
+		each(f, All, c.EndStalls)
+	}
 	for _, r := range []Fault{
 		ClearRules{},
 		ResetLinks{Everyone, Everyone},

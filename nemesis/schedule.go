@@ -20,7 +20,7 @@ type Entry struct {
 }
 
 // String returns "400ms heal", "30ms after leader-elected#2 crash leader", without the number if it is 0, or
-// "0s when write-pending#7 on n3 crash n3", without the server if it is any.
+// "0s when write-pending#7 on n3 since 2s crash n3", without the server if it is any and the time if it is 0.
 func (e Entry) String() string {
 	return e.When.After.String() + condition(e.When) + " " + e.Do.String()
 }
@@ -41,6 +41,9 @@ func condition(w sim.Trigger) string {
 	}
 	if w.State != "" && w.On != 0 {
 		s += " on " + w.On.String()
+	}
+	if w.Since > 0 {
+		s += " since " + w.Since.String()
 	}
 	return s
 }

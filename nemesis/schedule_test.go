@@ -20,7 +20,7 @@ const leaderDies = `
   # with comments and empty lines
 30ms after leader-elected#2 before 20s crash leader
 1s after leader-elected restart all
-0s when write-pending#7 on n3 crash n3 losing 100%
+0s when write-pending#7 on n3 since 2s crash n3 losing 100%
 5ms when entry-uncommitted pause n1
 25s recover
 `
@@ -35,8 +35,8 @@ func TestScheduleReadsEntries(t *testing.T) {
 		{When: sim.Trigger{Mark: "leader-elected", Nth: 2, After: 30 * ms},
 			Do: nemesis.Before{At: 20 * time.Second, Do: nemesis.Crash{Target: nemesis.Leader}}},
 		{When: sim.Trigger{Mark: "leader-elected", After: time.Second}, Do: nemesis.Restart{Target: nemesis.All}},
-		{When: sim.Trigger{State: "write-pending", Nth: 7, On: n3}, Do: nemesis.Crash{Target: nemesis.Nodes(n3),
-			Loss: sim.PowerLoss{Drop: sim.Always}}},
+		{When: sim.Trigger{State: "write-pending", Nth: 7, On: n3, Since: 2 * time.Second},
+			Do: nemesis.Crash{Target: nemesis.Nodes(n3), Loss: sim.PowerLoss{Drop: sim.Always}}},
 		{When: sim.Trigger{State: "entry-uncommitted", After: 5 * ms}, Do: nemesis.Pause{Target: nemesis.Nodes(n1)}},
 		{When: sim.Trigger{After: 25 * time.Second}, Do: nemesis.Recover{}},
 	}
@@ -57,12 +57,14 @@ func TestScheduleErrorsNameTheLine(t *testing.T) {
 		"1s heal\n\n# fine\nnow heal\n":   `line 4, column 1: want a duration, not "now"`,
 		"1s heal\n2s crash n1 loosing 5%": `line 2, column 13: unexpected "loosing"`,
 		"1s after #2 heal":                `line 1, column 10: want a mark, not "#2"`,
-		"1s after x#0 heal":               `line 1, column 10: want a number from 1, not "0"`,
-		"1s after { heal":                 `line 1, column 10: want a mark, not "{"`,
-		"1s when #2 heal":                 `line 1, column 9: want a state, not "#2"`,
-		"1s when x on y heal":             `line 1, column 14: want a node, not "y"`,
-		"1s when x on n1":                 `line 1, column 16: a fault is missing after "n1"`,
-		"1s":                              `line 1, column 3: a fault is missing after "1s"`,
+		"1s stall goroutine n1 at a/b.go:1 for 1s": `line 1, column 26: want a place such as store.go:31, ` +
+			`not "a/b.go:1"`,
+		"1s after x#0 heal":   `line 1, column 10: want a number from 1, not "0"`,
+		"1s after { heal":     `line 1, column 10: want a mark, not "{"`,
+		"1s when #2 heal":     `line 1, column 9: want a state, not "#2"`,
+		"1s when x on y heal": `line 1, column 14: want a node, not "y"`,
+		"1s when x on n1":     `line 1, column 16: a fault is missing after "n1"`,
+		"1s":                  `line 1, column 3: a fault is missing after "1s"`,
 		strings.Repeat("1s heal\n", nemesis.MaxScheduleEntries+1): "line 100001: more than 100000 entries",
 		strings.Repeat("#", nemesis.MaxScheduleBytes+1):           "bytes, more than",
 	} {

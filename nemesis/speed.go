@@ -28,6 +28,12 @@ var speedFaults = family{"Slow servers", []form{
 	{"undrag", func(p *parser) Fault { return Undrag{p.target()} }, []example{
 		{"undrag n2", "ends this", ""},
 	}},
+	{"stall goroutine", (*parser).stallGoroutine, []example{
+		{"stall goroutine n2 at store.go:31 for 1s", "in a whole program, the next goroutine that reaches this line " +
+			"stops for 1 s", etcd13967},
+		{"stall goroutine n2 draw 7 pass 3 for 1s then crash", "the same at the third pass of a random line; then " +
+			"the process crashes, and restarts", etcd13967},
+	}},
 }}
 
 // Slow delays every task that a node queues for itself by Min to Max, 0 ≤ Min ≤ Max.

@@ -204,6 +204,11 @@ func timeline(r *Report) []string {
 	for _, f := range r.Applied {
 		lines = append(lines, line{f.Seq, f.At, f.What.String()})
 	}
+	for _, s := range r.Stalls {
+		if f := r.Applied[s.Fault]; !strings.Contains(f.What.String(), s.At) {
+			lines[s.Fault].text += fmt.Sprintf(" (%s stalls at %s)", s.Node, s.At)
+		}
+	}
 	for i := range r.History {
 		op := &r.History[i]
 		text := fmt.Sprintf("%s %v -> %s", op.Client, op.Input, op.Outcome)

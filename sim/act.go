@@ -16,6 +16,8 @@ type Act struct {
 	Rule Rule
 	// Missed is the state in which the node was, if the act has no effect in it: "was down".
 	Missed string
+	// Fault is the index of the fault in Result.Applied.
+	Fault int
 }
 
 // ActKind is the kind of an [Act]. It is exported for schism's own packages only.
@@ -25,6 +27,7 @@ type ActKind uint8
 const (
 	ActNoLeader ActKind = iota // the fault has asked for the leader, and there was none
 	ActAtOnce                  // a change of a node, or of the channels on a link
+	ActStall                   // it has an effect only if Result.Stalls gets an entry for its fault
 	ActCut
 	ActSetLink
 	ActClog
@@ -49,6 +52,7 @@ func (w *World) apply(a Action) {
 
 func (c Control) record(a Act) {
 	if c.records {
+		a.Fault = len(c.w.result.Applied)
 		c.w.acts = append(c.w.acts, a)
 	}
 }

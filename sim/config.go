@@ -32,6 +32,9 @@ type Config struct {
 	// States, if not nil, returns the state of servers with the given name, or nil if there is none. It is called
 	// before the run, for each trigger that waits for a state.
 	States func(name string) State
+	// Writes, if not nil, reports whether the input of an operation is a write, for [StateAcknowledged]. Without it,
+	// every operation is one.
+	Writes func(input any) bool
 	// Observers see every step and end the run by returning an error.
 	Observers []Observer
 	// Topics, if not nil, is called after each step of a server, and returns those of the [Topics] from
@@ -90,6 +93,8 @@ type Trigger struct {
 	On    NodeID
 	Nth   int
 	After time.Duration
+	// Since is the time of the run from which on the mark or the state counts.
+	Since time.Duration
 }
 
 // Waits reports whether t waits for something, so that nobody knows when it comes.
@@ -161,6 +166,8 @@ type Result struct {
 	History   []Op
 	Reached   []Reached
 	Applied   []AppliedFault
+	// Stalls lists the goroutines that faults have stopped.
+	Stalls []Stalled
 	// Digest covers every event and effect of the run; Checkpoints are its values along the way.
 	Digest      Digest
 	Checkpoints []Digest

@@ -39,6 +39,8 @@ type process struct {
 	// doomed says that the process ends in the middle of its next step that writes, and doom how.
 	doomed bool
 	doom   PowerLoss
+	// stalls counts the goroutines that are stalled; see [Control.Stall].
+	stalls int
 	// dead says that the node never starts again.
 	dead bool
 	// replaced counts the machines that had the name of the node before.
@@ -100,7 +102,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.id, n.machine, n.life, n.starting, n.paused, n.dark = id, nil, 1, true, false, false
 	n.doomed, n.busy, n.blocked, n.stepMin, n.stepMax = false, false, false, 0, 0
 	n.dead, n.replaced, n.losses, n.lostAt, n.stalled, n.late = false, 0, 0, 0, 0, 0
-	n.backlog, n.faultyAt, n.revisits = n.backlog[:0], 0, 0
+	n.backlog, n.faultyAt, n.revisits, n.stalls, n.last.heard = n.backlog[:0], 0, 0, 0, 0
 	n.clearTimers()
 	n.taskMin, n.taskMax = c.TaskMin, c.TaskMax
 	n.profile, n.volume = c.Disk, nil
@@ -165,6 +167,7 @@ func (w *World) end(n *process) {
 	n.machine, n.starting, n.paused, n.busy, n.blocked, n.doomed = nil, false, false, false, false, false
 	n.detach()
 	n.life++
+	n.stalls = 0
 	n.clearTimers()
 	w.leaveStates(n)
 	n.storage.reset()

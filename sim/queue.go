@@ -27,6 +27,7 @@ const (
 	pendNews                           // a node learns something about a channel
 	pendIdle                           // a node is not busy any more
 	pendBackup                         // all disks are copied
+	pendStall                          // a goroutine has stopped, or continues
 )
 
 // pending is one scheduled happening. Which fields matter depends on kind.

@@ -10,6 +10,8 @@ const (
 	StateSyncPending = "sync-pending"
 	// StateSendPending means that a message waits for its sender's writes to be durable.
 	StateSendPending = "send-pending"
+	// StateStalled means that a goroutine is stalled; see [Control.Stall].
+	StateStalled = "stalled"
 )
 
 // State reports whether the server n, which runs, is in some state. It looks at the world as it is between two events,
@@ -39,10 +41,14 @@ func (c *Config) state(name string) State {
 	case StateSendPending:
 		return func(v View, n NodeID) bool { return len(v.w.node(n).storage.outbox) > 0 }
 	}
-	if c.States == nil {
-		return nil
+	var in State
+	if c.States != nil {
+		in = c.States(name)
 	}
-	return c.States(name)
+	if in == nil && name == StateStalled { // protocols may have had a state of this name before the world did
+		return func(v View, n NodeID) bool { return v.w.node(n).stalls > 0 }
+	}
+	return in
 }
 
 // watchFor lets the trigger i wait for its state. A state of the protocol hides a window with the same name.
@@ -57,13 +63,18 @@ func (w *World) watchFor(i int, t Trigger) {
 
 // lookAtStates lets the faults happen, when they are due, that wait for a state into which n has just come.
 func (w *World) lookAtStates(n *process) {
+	w.lookAt(n, func(s *watch) bool { return n.machine != nil && s.entered(View{w}, n) })
+}
+
+// lookAt counts a passing for each watch of the server n that has entered its state.
+func (w *World) lookAt(n *process, entered func(*watch) bool) {
 	place, fired := w.at(n.id), false
 	for i := range w.watches {
 		s := &w.watches[i]
 		if s.place != place {
 			continue
 		}
-		if n.machine != nil && s.entered(View{w}, n) {
+		if entered(s) {
 			w.passed(s.trigger)
 			fired = fired || w.triggers[s.trigger].fired()
 		}

@@ -281,6 +281,9 @@ func (w *World) returned(n *process, output any, o Outcome) {
 	} else {
 		op.ReturnSeq = w.result.Events
 	}
+	if o == OK && len(w.watches) > 0 {
+		w.acknowledged(n, op.Input)
+	}
 	n.open = -1
 	w.askUntil = true
 }

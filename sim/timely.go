@@ -101,8 +101,8 @@ type deferredEvent struct {
 
 // Stabilize makes the present the global stabilization time of the run. No further planned action happens, so active
 // faults stay unless they end by themselves, and nothing is lost, held back or duplicated by chance any more. Late
-// duplicates that are in flight are dropped. The nodes in isolate are cut off from all others. Stabilize must not be
-// called during a step.
+// duplicates that are in flight are dropped, and stalls end. The nodes in isolate are cut off from all others.
+// Stabilize must not be called during a step.
 //
 // With Config.KeepBeyondLimit, the limit becomes MaxTime.
 func (w *World) Stabilize(isolate ...NodeID) {
@@ -113,6 +113,9 @@ func (w *World) Stabilize(isolate ...NodeID) {
 		for i := range w.deferred {
 			w.schedule(w.deferred[i].at, &w.deferred[i].pending)
 		}
+	}
+	for _, n := range w.ids {
+		Control{w: w}.EndStalls(n)
 	}
 	for _, a := range isolate {
 		for _, b := range w.ids {

@@ -13,7 +13,7 @@ func (t *trigger) fired() bool { return t.seen >= max(1, t.When.Nth) }
 // planFaults schedules the faults that happen at an instant, and keeps those that wait.
 func (w *World) planFaults() {
 	w.triggers, w.watches, w.backups = w.triggers[:0], w.watches[:0], nil
-	w.ownMarks = ownMarks{}
+	w.ownMarks, w.serving = ownMarks{}, incarnation{}
 	for i, p := range w.cfg.Faults {
 		w.planBackup(p.Do)
 		w.triggers = append(w.triggers, trigger{Planned: p})
@@ -42,6 +42,9 @@ func (w *World) markTriggers(name string) {
 // passed counts that what the trigger i waits for has happened once more.
 func (w *World) passed(i int) {
 	t := &w.triggers[i]
+	if w.now < Time(t.When.Since) {
+		return
+	}
 	if t.seen++; t.seen == max(1, t.When.Nth) {
 		w.scheduleFault(i, w.now.Add(max(0, t.When.After)))
 	}

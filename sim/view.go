@@ -201,6 +201,8 @@ func (w *World) impairment(n *process) string {
 		return "the tasks of %s wait otherwise than at the start"
 	case n.stepMax > 0:
 		return "every step of %s takes a while"
+	case n.stalls > 0:
+		return "a goroutine of %s is stalled"
 	case n.doomed:
 		return "%s is about to crash"
 	case n.clock.step > 0:

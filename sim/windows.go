@@ -17,6 +17,12 @@ const (
 	StateReplied = "replied"
 	// StateReignRaised follows a step in which a [Leader] entered a higher reign, as candidates and their voters do.
 	StateReignRaised = "reign-raised"
+	// StateAcknowledged follows the step of a client in which a write succeeded; see Config.Writes. It belongs to the
+	// server from which the client has last received a message.
+	StateAcknowledged = "acknowledged"
+	// StateTookOver follows a step in which a [Leader] began to lead. For another machine it is a StateAcknowledged
+	// that follows one of another server, or of an earlier incarnation: the first sign of a new leader from outside.
+	StateTookOver = "took-over"
 )
 
 // The marks that a world records for servers that implement [Leader]; see Config.LeaderMarks.
@@ -37,9 +43,12 @@ const (
 	windowSentUnsynced
 	windowReplied
 	windowReignRaised
+	windowAcknowledged
+	windowTookOver
 )
 
-var windowNames = [...]string{StateStarted, StateWrote, StateSynced, StateSentUnsynced, StateReplied, StateReignRaised}
+var windowNames = [...]string{StateStarted, StateWrote, StateSynced, StateSentUnsynced, StateReplied, StateReignRaised,
+	StateAcknowledged, StateTookOver}
 
 // windowNamed returns the window with the given name, or 0 if there is none.
 func windowNamed(name string) windowSet {
@@ -57,6 +66,14 @@ type lastStep struct {
 	leads   bool
 	// heldReplies is the number of messages to clients that wait for a sync.
 	heldReplies int
+	// heard, of a client, is the server from which it has last received a message.
+	heard NodeID
+}
+
+// incarnation is one life of a server.
+type incarnation struct {
+	id   NodeID
+	life uint32
 }
 
 // ownMarks records which of the marks about leaders the machines of a run have recorded themselves.
@@ -64,6 +81,9 @@ type ownMarks struct{ elected, steppedDown bool }
 
 // afterStep updates n.last once the effects of a step of n are carried out.
 func (w *World) afterStep(n *process) {
+	if n.id.IsClient() {
+		w.hear(n)
+	}
 	if n.machine == nil || n.id.IsClient() {
 		return
 	}
@@ -81,6 +101,28 @@ func (w *World) afterStep(n *process) {
 	if l, ok := n.machine.(Leader); ok {
 		w.followLeader(n, l)
 	}
+}
+
+// hear updates last.heard of a client by the current event.
+func (w *World) hear(client *process) {
+	if from := w.event.From; w.event.Kind == Receive && !from.IsClient() {
+		client.last.heard = from
+	}
+}
+
+// acknowledged opens the windows that the success of an operation of a client opens on its server.
+func (w *World) acknowledged(client *process, input any) {
+	w.hear(client)
+	n := w.node(client.last.heard)
+	if n == nil || n.machine == nil || w.cfg.Writes != nil && !w.cfg.Writes(input) {
+		return
+	}
+	windows := windowAcknowledged
+	if _, shows := n.machine.(Leader); !shows && w.serving != (incarnation{n.id, n.life}) {
+		windows |= windowTookOver
+	}
+	w.serving = incarnation{n.id, n.life}
+	w.lookAt(n, func(s *watch) bool { return s.in == nil && s.window&windows != 0 })
 }
 
 // openWindows adds the windows that the effects of the current step open.
@@ -118,9 +160,13 @@ func (w *World) followLeader(n *process, l Leader) {
 	if reign > before.reign && w.event.Kind != Start {
 		n.last.windows |= windowReignRaised
 	}
+	elected := leads && (!before.leads || reign != before.reign)
+	if elected {
+		n.last.windows |= windowTookOver
+	}
 	switch {
 	case !w.cfg.LeaderMarks:
-	case leads && (!before.leads || reign != before.reign) && !w.ownMarks.elected:
+	case elected && !w.ownMarks.elected:
 		w.mark(n.id, MarkLeaderElected)
 	case !leads && before.leads && !w.ownMarks.steppedDown:
 		w.mark(n.id, MarkLeaderSteppedDown)

@@ -101,3 +101,64 @@ func TestLeaderMarks(t *testing.T) {
 		}
 	}
 }
+
+// asker is a client that performs one operation every 10 ms, at the servers in its script. A negative number is a read.
+type asker struct{ script []int }
+
+func (a *asker) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Receive {
+		out.Return(nil, sim.OK)
+		a.script = a.script[1:]
+	}
+	switch {
+	case ev.Kind == sim.Timeout:
+		out.Invoke(a.script[0] > 0)
+		out.Send(sim.Server(max(a.script[0], -a.script[0])), &note{})
+	case len(a.script) > 0:
+		out.SetTimer(0, ms(10), ms(10))
+	}
+}
+
+// answerer is a server that returns each message.
+type answerer struct{}
+
+func (answerer) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Receive {
+		out.Send(ev.From, ev.Msg)
+	}
+}
+
+func TestWritesShowWhichServerServes(t *testing.T) {
+	for when, want := range map[sim.Trigger][]sim.Time{ // order: the cases are independent
+		{State: sim.StateAcknowledged}:                {at(10), at(20), at(40), at(50), at(60)},
+		{State: sim.StateAcknowledged, On: n2}:        {at(40)},
+		{State: sim.StateAcknowledged, Since: ms(40)}: {at(40), at(50), at(60)},
+		{State: sim.StateTookOver}:                    {at(10), at(40), at(50), at(60)},
+	} {
+		faults := uponEach(when.State)
+		for i := range faults {
+			faults[i].When.On, faults[i].When.Since = when.On, when.Since
+		}
+		r := sim.Run(sim.Config{Servers: 2, Clients: 1, Chooser: dull(), Limit: at(1000),
+			Faults: append(faults, crashAt(53), restartAt(54)), Writes: func(input any) bool { return input.(bool) },
+			NewServer: func(sim.NodeID) sim.Machine { return answerer{} },
+			NewClient: func(sim.NodeID) sim.Machine { return &asker{[]int{1, 1, -2, 2, 1, 1}} }})
+		var got []sim.Time
+		for _, f := range r.Applied {
+			if f.When.Waits() {
+				got = append(got, f.At)
+			}
+		}
+		if d := cmp.Diff(want, got); d != "" {
+			t.Errorf("%+v (-want +got):\n%s", when, d)
+		}
+	}
+}
+
+func TestLeaderTakesOverWhenItIsElected(t *testing.T) {
+	lead := func(s *stepper, _ *sim.Effects) { s.reign, s.leads = s.reign+1, true }
+	r := runStepper(sim.Config{Faults: uponEach(sim.StateTookOver)}, lead, func(*stepper, *sim.Effects) {}, lead)
+	if len(r.Applied) != 2 || r.Applied[0].At != at(10) || r.Applied[1].At != at(30) {
+		t.Errorf("faults %v, want them at 10 ms and 30 ms", r.Applied)
+	}
+}

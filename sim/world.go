@@ -26,6 +26,7 @@ type World struct {
 	triggers []trigger
 	watches  []watch
 	ownMarks ownMarks
+	serving  incarnation
 	storage  storage
 	backups  []backup
 
@@ -297,6 +298,9 @@ func (w *World) handle(p *pending) {
 	switch p.kind {
 	case pendFault:
 		w.applyFault(int(p.aux))
+		return
+	case pendStall:
+		w.tellStall(p)
 		return
 	case pendBackup:
 		w.makeBackup(int(p.aux))

@@ -90,6 +90,7 @@ func diskTime(a sim.Action) (sim.Time, bool) {
 // watchedHits returns the hits of the run, and makes its faults those of the schedule again.
 func (r *Runner) watchedHits(result *sim.Result) []Hit {
 	hits := slices.Clone(r.hits)
+	r.missed.End(result)
 	for i, f := range r.missed.Faults {
 		if hits[i].Missed = f.Reason(); hits[i].Missed != "" || hits[i].leaderless {
 			hits[i].entry = f.String()
@@ -110,6 +111,7 @@ var kindWords = map[string][]string{
 	"reset": {"links", "channels", "disk"},
 	"rule":  {"drop", "delay", "duplicate"},
 	"clear": {"rules"},
+	"stall": {"goroutine"},
 	"crash": {"midway", "forever", "losing"},
 	"links": {"loss", "latency", "tail", "duplicate", "reorder", "spacing", "queue"},
 	"disk": {"sync", "read", "sync-error", "write-error", "capacity", "lying", "honest",

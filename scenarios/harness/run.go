@@ -331,6 +331,9 @@ func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim
 		Trace: o.Trace, NoDigest: o.NoDigest, ExitOnPanic: o.Outside, Healed: r.Host.healed,
 		LeaderMarks: !s.System.Protocol.marksLeaders(),
 	}
+	if r.Host.y.Service != nil {
+		config.Writes = r.Host.clients.isWrite
+	}
 	if o.Story && r.Host.y.Protocol.Marks == nil {
 		config.Trace = &reasons{&r.Host.tale, o.Trace}
 	}

@@ -49,7 +49,11 @@ func (p *Protocol) marksLeaders() bool {
 // stateNames returns the names of all states that a schedule can wait for.
 func (h *host) stateNames() []string {
 	names := []string{sim.StateWritePending, sim.StateSyncPending, sim.StateSendPending, sim.StateStarted,
-		sim.StateWrote, sim.StateSynced, sim.StateSentUnsynced, sim.StateReplied, sim.StateReignRaised}
+		sim.StateWrote, sim.StateSynced, sim.StateSentUnsynced, sim.StateReplied, sim.StateReignRaised,
+		sim.StateAcknowledged, sim.StateTookOver}
+	if h.system.Protocol.Goroutines {
+		names = append(names, sim.StateStalled)
+	}
 	for _, s := range h.system.Protocol.States {
 		if s.Name != "" {
 			names = append(names, s.Name)

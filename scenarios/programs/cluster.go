@@ -75,7 +75,7 @@ func (c Cluster) Build() (harness.System, error) {
 	y := harness.System{
 		Sizes: b.sizes, Setup: b.setUp, Cost: defaultCost,
 		Protocol: harness.Protocol{
-			Reign: "term", Marks: map[string]string{}, Notation: behaviourNotation(),
+			Reign: "term", Goroutines: true, Marks: map[string]string{}, Notation: behaviourNotation(),
 			Provocations: []harness.Provocation{{Name: "sigterm", Message: terminate}},
 		},
 	}

@@ -33,6 +33,9 @@ type Fault struct {
 	// met is set once the fault had an effect. missed has the reason for each node on which it had none.
 	met    bool
 	missed []string
+	// stalls is set if the fault has prepared a stall. applied is its index in sim.Result.Applied.
+	stalls  bool
+	applied int
 	// links are the links that the fault has changed.
 	links []changedLink
 }
@@ -59,6 +62,8 @@ func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
 			f.missed = append(f.missed, a.From.String()+" "+a.Missed)
 		case a.Kind == sim.ActAtOnce:
 			f.met = true
+		case a.Kind == sim.ActStall:
+			f.stalls, f.applied = true, a.Fault
 		case a.Undoes:
 			m.undo(a)
 		default:
@@ -106,6 +111,15 @@ func (m *Tracker) Observe(v sim.View, s *sim.StepInfo) error {
 	return nil
 }
 
+// End adds the stalls of the finished run.
+func (m *Tracker) End(r *sim.Result) {
+	for _, f := range m.Faults {
+		if f.stalls {
+			f.met = slices.ContainsFunc(r.Stalls, func(s sim.Stalled) bool { return s.Fault == f.applied })
+		}
+	}
+}
+
 // isOn reports whether l is the link between two nodes. The node 0 of a rule stands for all.
 func (l *changedLink) isOn(from, to sim.NodeID) bool {
 	return (l.From == 0 || l.From == from) && (l.To == 0 || l.To == to)
@@ -136,6 +150,8 @@ func (f *Fault) Reason() string {
 	switch {
 	case !ok || f.met || do.Takes() == 0 && !restarts:
 		return ""
+	case f.stalls:
+		return "no goroutine reached the place and the pass"
 	case len(f.missed) > 0:
 		return strings.Join(f.missed, ", ")
 	case len(f.links) == 0:

@@ -24,6 +24,7 @@ var (
 		(*Shrinking).lastOps,
 	}
 	orderlySteps = []step{
+		(*Shrinking).pinStalls,
 		(*Shrinking).fewerFaults,
 		(*Shrinking).fewerWaits,
 		(*Shrinking).noProbe,

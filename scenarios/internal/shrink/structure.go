@@ -80,6 +80,31 @@ func (s *Shrinking) atInstants() bool {
 	})
 }
 
+// pinStalls removes the stalls that did not happen, and gives the others the places and the passes that they drew.
+func (s *Shrinking) pinStalls() bool {
+	var pinned nemesis.Schedule
+	changes := false
+	for _, e := range s.Best.Schedule {
+		do, bounded := e.Do.(nemesis.Before)
+		if !bounded {
+			do.Do = e.Do
+		}
+		g, stalls := do.Do.(nemesis.StallGoroutine)
+		if !stalls || g.Stall.At != "" {
+			pinned = append(pinned, e)
+			continue
+		}
+		changes = true
+		for _, stalled := range s.report.Stalls {
+			if f := s.report.Applied[stalled.Fault]; f.When == e.When && f.What.String() == e.Do.String() {
+				pinned = append(pinned, nemesis.Entry{When: sim.Trigger{After: time.Duration(f.At)},
+					Do: nemesis.StallGoroutine{Target: nemesis.Nodes(stalled.Node), Stall: stalled.Stall}})
+			}
+		}
+	}
+	return changes && s.try(func(c *harness.Case) { c.Schedule = pinned })
+}
+
 // fewerFaults removes entries of the schedule.
 func (s *Shrinking) fewerFaults() bool {
 	before := len(s.Best.Schedule)
@@ -106,7 +131,9 @@ func (s *Shrinking) fewerWaits() bool {
 // a state, faults that wait for later occurrences then wait for one occurrence less.
 func leaveOutTrigger(c *harness.Case, when sim.Trigger) {
 	nth := max(1, when.Nth)
-	same := func(t sim.Trigger) bool { return t.Mark == when.Mark && t.State == when.State && t.On == when.On }
+	same := func(t sim.Trigger) bool {
+		return t.Mark == when.Mark && t.State == when.State && t.On == when.On && t.Since == when.Since
+	}
 	c.Schedule = slices.DeleteFunc(c.Schedule, func(e nemesis.Entry) bool {
 		if !when.Waits() {
 			return e.When == when

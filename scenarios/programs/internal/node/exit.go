@@ -57,6 +57,9 @@ func (p *process) exited(r wire.Record) {
 		p.fail("unsupported:"+name, reason+" is not simulated; turn off the feature that needs it, or set "+
 			"Program.AllowUnsupported to make it fail with ENOSYS", s)
 		return
+	case wire.CrashedInStall:
+		p.crashInStall(r.S, s)
+		return
 	case wire.Spinning:
 		p.fail("hang:busy", fmt.Sprintf("it passed %d scheduling points, such as locks, channel operations and "+
 			"system calls, without ever waiting", r.B), s)

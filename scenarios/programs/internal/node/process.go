@@ -134,6 +134,7 @@ type process struct {
 
 	connections
 	log
+	stalls
 }
 
 func newProcess(r *Run, id sim.NodeID, p *Program) *process {
@@ -167,7 +168,9 @@ func (p *process) begin(now sim.Time, ev *sim.Event, out *sim.Effects) {
 	disk := p.host.Disk()
 	p.in.Add(wire.Record{Op: wire.Clock, A: uptime + int64(now), B: Epoch + p.phase + int64(ev.Wall)})
 	p.in.Add(wire.Record{Op: wire.Disk, A: int64(disk.WriteError), B: disk.Capacity})
+	p.sendOrders()
 	switch {
+	case ev.Msg == wakeUp{}:
 	case ev.Kind == sim.Synced || ev.Kind == sim.SyncFailed:
 		file, ok := p.volume.EndSync(ev.Kind == sim.SyncFailed, disk)
 		if p.in.Add(wire.Record{Op: wire.Synced, A: flag(!ok)}); ok {
@@ -288,6 +291,8 @@ func (p *process) carry(r wire.Record) {
 	case wire.Polling:
 		p.run.Notice(p.program.Binary.Name + " polls without a pause at " + r.S + "; it would use a whole core")
 		p.narrate("a goroutine at "+r.S, "polls without a pause")
+	case wire.Stalled, wire.Unstalled:
+		p.stallChanged(r)
 	case wire.Recovered:
 		p.recovered(r)
 	case wire.Exit:

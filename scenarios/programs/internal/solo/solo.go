@@ -37,6 +37,8 @@ type Config struct {
 	Seed  int64
 	// One in Yield scheduling points passes the turn; 0 is none.
 	Yield int
+	// Stalls are ordered at the start. Those that happen are written to Log.
+	Stalls []wire.GoroutineStall
 	// Timeout bounds the virtual time of the run, and StepTime the real CPU time of one step.
 	Timeout, StepTime time.Duration
 	// MaxSteps bounds the number of steps. A ticker of 1 ns would need a billion for each virtual second.
@@ -97,6 +99,9 @@ func Run(c Config) error {
 			switch r.Op {
 			case wire.Log:
 				_, _ = c.Log.Write(r.Data)
+			case wire.Stalled:
+				s := wire.StallOf(r)
+				fmt.Fprintf(c.Log, "--- a goroutine stalls at %s for %v\n", s.At, time.Duration(s.For))
 			case wire.Sync:
 				syncs++
 			case wire.Idle:
@@ -140,6 +145,9 @@ func (c *Config) boot() (in wire.Frame) {
 	}
 	in.Add(wire.Record{Op: wire.Boot, A: wire.Servers + 1, S: "n1"})
 	in.Add(clock(uptime))
+	for _, s := range c.Stalls {
+		in.Add(s.Record(wire.Stall))
+	}
 	return in
 }
 
@@ -157,6 +165,8 @@ func (c *Config) describe(r wire.Record) error {
 		return fmt.Errorf("panic: %s\n%s", r.S, r.Data)
 	case wire.Unsupported:
 		return fmt.Errorf("unsupported:%s %s\n%s", c.Binary.SystemCall(r.B), r.S, r.Data)
+	case wire.CrashedInStall:
+		return fmt.Errorf("it has crashed in a stall at %s", r.S)
 	case wire.Spinning:
 		return fmt.Errorf("it has passed %d scheduling points without waiting\n%s", r.B, r.Data)
 	}

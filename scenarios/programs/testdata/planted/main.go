@@ -60,7 +60,7 @@ func openLog() {
 		if size > len(b)-good-8 || size == 0 && mode != "zero-tail" || crc32.ChecksumIEEE(b[good+8:good+8+size]) != sum {
 			break
 		}
-		apply(string(b[good+8 : good+8+size]))
+		applyCounted(string(b[good+8 : good+8+size]))
 		good += 8 + size
 	}
 	wal, err = os.OpenFile("wal", os.O_CREATE|os.O_WRONLY, 0o644)
@@ -261,7 +261,11 @@ func main() {
 	if files {
 		openFiles()
 	} else {
+		loadCheckpoint()
 		openLog()
+	}
+	if checkpoints {
+		go saveCheckpoints()
 	}
 	if mode == "reader-per-message" || mode == "session-by-address" {
 		go peers()
@@ -297,8 +301,11 @@ func main() {
 				w.WriteHeader(503)
 				return
 			}
-			check(err)
-			apply(record)
+			if check(err); checkpoints { // the record is durable, and reads wait for the lock
+				w.Header().Set("Content-Length", "0")
+				w.(http.Flusher).Flush()
+			}
+			applyCounted(record)
 		}
 	})
 	log.Fatal(http.ListenAndServe(":8080", nil))

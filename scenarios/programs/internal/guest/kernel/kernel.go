@@ -64,6 +64,7 @@ type Kernel struct {
 	process
 	scheduler
 	polling
+	stalls stalls
 	addressSpace
 	fileSystem
 	network
@@ -117,6 +118,10 @@ func (k *Kernel) handle(r wire.Record) {
 		k.writeErrorPPM, k.capacity = r.A, r.B
 	case wire.Synced:
 		k.synced(r.A != 0)
+	case wire.Stall:
+		k.arm(r)
+	case wire.EndStalls:
+		k.endStalls()
 	case wire.Signal:
 		k.signal(uintptr(r.A))
 	case wire.Control:

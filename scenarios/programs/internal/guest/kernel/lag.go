@@ -37,6 +37,7 @@ type site struct {
 
 // lagBefore may delay a call that changes a file, so that a crash can fall between two such calls.
 func (k *Kernel) lagBefore(trap uintptr, name string) {
+	k.stallBeforeCall()
 	k.lag([2]uintptr{trap}, func() string { return "before " + name })
 }
 
@@ -64,9 +65,10 @@ func (k *Kernel) lag(key [2]uintptr, name func() string) {
 	k.sleep(d)
 }
 
-// standardLibrary lists the top directories of the standard library that have scheduling points.
-const standardLibrary = " compress context crypto database encoding expvar go hash html internal io log math mime " +
-	"net os reflect regexp strings syscall text unique vendor "
+// standardLibrary lists the top directories of the standard library that have scheduling points, or make
+// system calls for their callers.
+const standardLibrary = " archive bufio bytes compress context crypto database encoding expvar fmt go hash html " +
+	"internal io log math mime net os reflect regexp runtime strings sync syscall text time unique vendor "
 
 // placeOf returns "at store.go:31" for the caller of a scheduling point, or "" if it is in the standard library.
 func placeOf(callers ...uintptr) string {
@@ -75,11 +77,20 @@ func placeOf(callers ...uintptr) string {
 		f, more = frames.Next()
 		switch top, _, _ := strings.Cut(f.File, "/"); {
 		case top == "runtime" || top == "sync" || top == "time":
-		case top == "" || strings.Contains(standardLibrary, " "+top+" "):
-			return ""
+		case isProgram(f):
+			return "at " + lineOf(f)
 		default:
-			return "at " + path.Base(f.File) + ":" + strconv.Itoa(f.Line)
+			return ""
 		}
 	}
 	return ""
 }
+
+// isProgram reports whether f is outside the standard library.
+func isProgram(f runtime.Frame) bool {
+	top, _, _ := strings.Cut(f.File, "/")
+	return top != "" && !strings.Contains(standardLibrary, " "+top+" ")
+}
+
+// lineOf returns "store.go:31".
+func lineOf(f runtime.Frame) string { return path.Base(f.File) + ":" + strconv.Itoa(f.Line) }

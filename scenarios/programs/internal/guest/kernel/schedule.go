@@ -184,7 +184,8 @@ func earlier(a, b int64) int64 {
 
 // watches reports whether the kernel needs to see the scheduling points.
 func (k *Kernel) watches() bool {
-	return k.maxLag > 0 && k.now >= k.nextLag || k.busySteps >= maxBusySteps || k.isMostlyBusy()
+	return k.maxLag > 0 && k.now >= k.nextLag || k.stalls.surveyed != 0 || k.busySteps >= maxBusySteps ||
+		k.isMostlyBusy()
 }
 
 // isMostlyBusy reports whether the place of the busy steps is worth a report that has not been made.
@@ -215,5 +216,6 @@ func (k *Kernel) schedulingPoint(callers [2]uintptr) {
 			k.nameLoop()
 		}
 	}
+	k.stallAtPoint(callers)
 	k.lag(callers, func() string { return placeOf(callers[0], callers[1]) })
 }

@@ -72,6 +72,11 @@ const (
 	// From the kernel.
 	Polling   // S place of a loop that polls without a pause
 	Recovered // A 1 if an HTTP handler has aborted with an error, S value of its panic, Data stack
+
+	Stall     // from the world: a GoroutineStall
+	EndStalls // from the world: cancels all stalls, and lets stalled goroutines continue
+	Stalled   // from the kernel: a GoroutineStall that has begun, with its place and its pass
+	Unstalled // from the kernel: A ID of a stall whose goroutine continues
 )
 
 // Policy is the rule by which the scheduler chooses among the goroutines that can run.
@@ -86,12 +91,13 @@ const (
 
 // The causes in an Exit record, with the meaning of its number.
 const (
-	Exited      = iota // status
-	Signaled           // signal
-	Panicked           // none
-	Unsupported        // system call
-	Spinning           // scheduling points passed
-	LogFlood           // limit
+	Exited         = iota // status
+	Signaled              // signal
+	Panicked              // none
+	Unsupported           // system call
+	Spinning              // scheduling points passed
+	LogFlood              // limit
+	CrashedInStall        // none; the text is the place
 )
 
 // The first argument of a program that takes steps from the world, with and without the seccomp filter.

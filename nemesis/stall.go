@@ -1,0 +1,113 @@
+package nemesis
+
+import (
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"schism/sim"
+)
+
+// StallGoroutine stops one goroutine in each of the servers, which must be whole programs, when it next reaches a
+// place. It is a failpoint that needs no change of the program. [Recover] ends it, and so does the end of the process.
+type StallGoroutine struct {
+	Target Target
+	Stall  sim.Stall
+}
+
+// stallGoroutine reads what follows "stall goroutine".
+func (p *parser) stallGoroutine() Fault {
+	g := StallGoroutine{Target: p.target()}
+	s := &g.Stall
+	if p.take("draw") {
+		s.Draw = p.number(math.MaxInt32)
+	} else {
+		p.expect("at")
+		if s.At = p.place(); p.take("from") {
+			s.From = p.place()
+		}
+	}
+	if p.take("pass") {
+		s.Pass = p.number(math.MaxInt32)
+	}
+	s.For = p.lengthAfter("for")
+	if s.Crash = p.take("then"); s.Crash {
+		p.expect("crash")
+	}
+	return g
+}
+
+// place reads a file without its directory, and a line.
+func (p *parser) place() string {
+	const want = "a place such as store.go:31"
+	w := p.plain(want)
+	file, line, _ := strings.Cut(w, ":")
+	if n, _ := strconv.Atoi(line); file == "" || strings.Contains(file, "/") || n < 1 || strconv.Itoa(n) != line {
+		p.want(want, w)
+	}
+	return w
+}
+
+// Apply implements [Fault].
+func (g StallGoroutine) Apply(f sim.Faults) {
+	if c, ok := f.(sim.Control); ok {
+		each(f, g.Target, func(n sim.NodeID) { c.Stall(n, g.Stall) })
+	}
+}
+
+// String returns "stall goroutine n2 at store.go:31 from apply.go:7 pass 3 for 1s then crash", without the parts that
+// are not set, or "stall goroutine n2 draw 4711 for 1s".
+func (g StallGoroutine) String() string {
+	s := g.Stall
+	text := "stall goroutine " + g.Target.String()
+	switch {
+	case s.At == "":
+		text += " draw " + strconv.Itoa(s.Draw)
+	case s.From == "":
+		text += " at " + s.At
+	default:
+		text += " at " + s.At + " from " + s.From
+	}
+	if s.Pass > 0 {
+		text += " pass " + strconv.Itoa(s.Pass)
+	}
+	if text += " for " + s.For.String(); s.Crash {
+		text += " then crash"
+	}
+	return text
+}
+
+// Takes implements [Fault].
+func (g StallGoroutine) Takes() Takes {
+	if g.Stall.Crash {
+		return TakesSpeed | TakesProcesses
+	}
+	return TakesSpeed
+}
+
+// Plainer implements [Fault]: without the crash or the caller, at an earlier pass, shorter, or in fewer servers.
+func (g StallGoroutine) Plainer() []Fault {
+	with := func(change func(s *sim.Stall)) Fault {
+		plain := g
+		change(&plain.Stall)
+		return plain
+	}
+	var list []Fault
+	if g.Stall.Crash {
+		list = append(list, with(func(s *sim.Stall) { s.Crash = false }))
+	}
+	if g.Stall.From != "" {
+		list = append(list, with(func(s *sim.Stall) { s.From = "" }))
+	}
+	if g.Stall.Pass > 0 {
+		list = append(list, with(func(s *sim.Stall) { s.Pass = 0 }))
+	}
+	if half := g.Stall.Pass / 2; half > 1 {
+		list = append(list, with(func(s *sim.Stall) { s.Pass = half }))
+	}
+	list = append(list, shorter(g.Stall.For, func(d time.Duration) Fault {
+		return with(func(s *sim.Stall) { s.For = d })
+	})...)
+	return append(list, fewer(g.Target, func(t Target) Fault { return StallGoroutine{t, g.Stall} })...)
+}

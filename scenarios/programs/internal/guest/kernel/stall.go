@@ -1,0 +1,173 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"runtime"
+	"slices"
+	"strings"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// A stall stops one goroutine at one place, for longer than the program's timeouts, and may end in a crash. Unlike a
+// lag, it is a fault that the world orders. A place is a line of the program together with the line that has called its
+// function, so that the lock of a store is another place for each of its users.
+
+// surveyTime is the time for which a process counts its places before it draws among them; see wire.GoroutineStall.
+const surveyTime = second / 2
+
+// stalls holds the stalls of a process, and the places that it has passed since the first one was ordered.
+type stalls struct {
+	armed   []*stall
+	stalled []*sleeper
+	// surveyed is the end of the survey, and 0 while places are not counted.
+	surveyed int64
+	// places maps return addresses to their place, or to nil in the standard library. named holds each place once.
+	places map[[2]uintptr]*place
+	named  map[[2]string]*place
+}
+
+// place is a line at which a goroutine can stall.
+type place struct {
+	at, from string
+	// hash depends on the names alone, so a draw selects the same place in a run with fewer faults or operations.
+	hash   uint64
+	passes int64
+}
+
+// stall is a stall that has not happened yet.
+type stall struct {
+	wire.GoroutineStall
+	// before holds the passes of each place at the time of the order, for a drawn stall. passed counts the passes
+	// since then, for one with a named place.
+	before map[*place]int64
+	passed int64
+}
+
+// arm handles a Stall record.
+func (k *Kernel) arm(r wire.Record) {
+	s := &k.stalls
+	if s.surveyed == 0 {
+		*s = stalls{surveyed: k.now + surveyTime, places: map[[2]uintptr]*place{}, named: map[[2]string]*place{}}
+	}
+	armed := &stall{GoroutineStall: wire.StallOf(r), before: map[*place]int64{}}
+	for _, p := range s.named { // order: fills a map
+		armed.before[p] = p.passes
+	}
+	s.armed = append(s.armed, armed)
+}
+
+// endStalls handles an EndStalls record.
+func (k *Kernel) endStalls() {
+	for _, s := range k.stalls.stalled {
+		s.until = 0
+	}
+	k.stalls = stalls{}
+}
+
+// stallAtPoint may stall the calling goroutine at a scheduling point with the given return addresses.
+func (k *Kernel) stallAtPoint(callers [2]uintptr) {
+	if k.stalls.surveyed == 0 {
+		return
+	}
+	p, seen := k.stalls.places[callers]
+	if !seen {
+		if placeOf(callers[0], callers[1]) != "" {
+			p = k.stalls.placeIn(callers[0], callers[1])
+		}
+		k.stalls.places[callers] = p
+	}
+	k.pass(p)
+}
+
+// stallBeforeCall may stall the calling goroutine at the line of the program from which it has made a system call.
+func (k *Kernel) stallBeforeCall() {
+	if k.stalls.surveyed != 0 {
+		callers := make([]uintptr, 32)
+		k.pass(k.stalls.placeIn(callers[:runtime.Callers(0, callers)]...))
+	}
+}
+
+// placeIn returns the place of the innermost two frames of the program, or nil if there are none.
+func (s *stalls) placeIn(callers ...uintptr) *place {
+	var names []string
+	for frames, more := runtime.CallersFrames(callers), true; more && len(names) < 2; {
+		var f runtime.Frame
+		// A schedule could not name a file with one of these characters.
+		if f, more = frames.Next(); isProgram(f) && !strings.ContainsAny(lineOf(f), " {}|#") {
+			names = append(names, lineOf(f))
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	key := [2]string(append(names, ""))
+	if s.named[key] == nil {
+		p := &place{at: key[0], from: key[1]}
+		for _, b := range []byte(p.at + p.from) {
+			p.hash = scramble(p.hash + uint64(b))
+		}
+		s.named[key] = p
+	}
+	return s.named[key]
+}
+
+// scramble is the output function of SplitMix64.
+func scramble(x uint64) uint64 {
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+// pass counts a pass of p, which may be nil, and carries out the first stall that is due.
+func (k *Kernel) pass(p *place) {
+	if p == nil {
+		return
+	}
+	p.passes++
+	due, pass := -1, int64(0)
+	for i, s := range k.stalls.armed {
+		if n := k.passesFor(s, p); n >= max(1, s.Pass) && due < 0 {
+			due, pass = i, n
+		}
+	}
+	if due >= 0 {
+		s := k.stalls.armed[due].GoroutineStall
+		k.stalls.armed = slices.Delete(k.stalls.armed, due, due+1)
+		s.At, s.From, s.Draw, s.Pass = p.at, p.from, 0, pass
+		k.stall(s)
+	}
+}
+
+// passesFor counts a pass of p for s. It returns the passes since s was ordered, or 0 if s does not select p.
+func (k *Kernel) passesFor(s *stall, p *place) int64 {
+	if s.At != "" {
+		if s.At != p.at || s.From != "" && s.From != p.from {
+			return 0
+		}
+		s.passed++
+		return s.passed
+	}
+	oneIn := uint64(s.OneIn)
+	if oneIn == 0 && k.now >= k.stalls.surveyed {
+		oneIn = uint64(len(k.stalls.named))
+	}
+	// A threshold, unlike a remainder, selects mostly the same places while oneIn grows.
+	if oneIn == 0 || scramble(p.hash+uint64(s.Draw))>>32*oneIn >= 1<<32 {
+		return 0
+	}
+	return p.passes - s.before[p]
+}
+
+// stall stops the calling goroutine.
+func (k *Kernel) stall(s wire.GoroutineStall) {
+	k.out.Add(s.Record(wire.Stalled))
+	asleep := &sleeper{until: k.now + max(s.For, 1)}
+	k.sleepers, k.stalls.stalled = append(k.sleepers, asleep), append(k.stalls.stalled, asleep)
+	k.wait(&asleep.queue)
+	if cancelled := asleep.until == 0; s.Crash && !cancelled {
+		k.exit(wire.CrashedInStall, 0, s.At)
+	}
+	k.out.Add(wire.Record{Op: wire.Unstalled, A: s.ID})
+}

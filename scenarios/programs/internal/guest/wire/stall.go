@@ -1,0 +1,39 @@
+package wire
+
+import "strings"
+
+// GoroutineStall is the content of a Stall or a Stalled record. The first fields are those of sim.Stall.
+type GoroutineStall struct {
+	At, From   string
+	Draw, Pass int64
+	// For is in nanoseconds.
+	For   int64
+	Crash bool
+	// OneIn is the chance of each place to be drawn. With 0 it is one in the number of places that the process has
+	// passed, so that a stall hits about one place in a program of any size; but then no place is drawn in the first
+	// half second from the first stall of the process.
+	OneIn int64
+	// ID comes back in the records about this stall.
+	ID int64
+}
+
+// Record returns s as a record of the kind Stall or Stalled. Its Data is one nested record with the other fields.
+func (s GoroutineStall) Record(op Op) Record {
+	var more Frame
+	nested := Record{A: s.Draw, B: s.OneIn}
+	if s.Crash {
+		nested.C = 1
+	}
+	more.Add(nested)
+	return Record{Op: op, A: s.ID, B: s.Pass, C: s.For, S: s.At + " " + s.From, Data: more}
+}
+
+// StallOf returns the content of a Stall or a Stalled record.
+func StallOf(r Record) GoroutineStall {
+	s := GoroutineStall{ID: r.A, Pass: r.B, For: r.C}
+	s.At, s.From, _ = strings.Cut(r.S, " ")
+	for nested := range Frame(r.Data).Records() {
+		s.Draw, s.OneIn, s.Crash = nested.A, nested.B, nested.C != 0
+	}
+	return s
+}

@@ -1,0 +1,76 @@
+package node
+
+import (
+	"time"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+// crashDelay is the time from a crash in a stall to the next start.
+const crashDelay = 100 * time.Millisecond
+
+// stalls holds the state of the fault "stall goroutine".
+type stalls struct {
+	// orders holds the records for the next step. An order is no step itself, so that a stall which never happens
+	// leaves the run as it is, and the shrinker can remove it.
+	orders []wire.Record
+	// ordered is set while the kernel may have stalls, and stalled counts the goroutines that are stalled.
+	ordered bool
+	stalled int
+}
+
+// Stall is for [sim.Control.Stall].
+func (p *process) Stall(fault int, s sim.Stall) {
+	order := wire.GoroutineStall{ID: int64(fault), At: s.At, From: s.From, Draw: int64(s.Draw), Pass: int64(s.Pass),
+		For: int64(s.For), Crash: s.Crash}
+	p.orders, p.ordered = append(p.orders, order.Record(wire.Stall)), true
+}
+
+// EndStalls is for [sim.Control.EndStalls].
+func (p *process) EndStalls() sim.Message {
+	if p.ordered {
+		p.orders, p.ordered = []wire.Record{{Op: wire.EndStalls}}, false
+	}
+	if p.stalled == 0 {
+		return nil
+	}
+	return wakeUp{}
+}
+
+// sendOrders adds the orders to the frame of this step.
+func (p *process) sendOrders() {
+	for _, r := range p.orders {
+		p.in.Add(r)
+	}
+	p.orders = nil
+}
+
+// stallChanged handles a Stalled or an Unstalled record.
+func (p *process) stallChanged(r wire.Record) {
+	if r.Op == wire.Unstalled {
+		p.stalled--
+		p.host.Unstalled(int(r.A))
+		return
+	}
+	s := wire.StallOf(r)
+	p.stalled++
+	p.save("--- a goroutine stalls at " + s.At + " for " + time.Duration(s.For).String())
+	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID),
+		Stall: sim.Stall{At: s.At, From: s.From, Pass: int(s.Pass), For: time.Duration(s.For), Crash: s.Crash}})
+}
+
+// crashInStall handles the crash with which a stall ends at the given place.
+func (p *process) crashInStall(place string, s stack) {
+	reason := "it crashes while a goroutine is stalled at " + place
+	p.save("--- ends: " + reason + s.String())
+	p.host.Respawn(reason, crashDelay)
+	p.kill()
+}
+
+// wakeUp is the message that gives a process a step, in which its stalled goroutines continue.
+type wakeUp struct{}
+
+func (wakeUp) Kind() string                 { return "EndOfStalls" }
+func (wakeUp) Fold(d sim.Digest) sim.Digest { return d }
+func (wakeUp) String() string               { return "the end of its stalls" }

@@ -1,0 +1,117 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+)
+
+// Stall describes where and for how long one goroutine of a whole program stops; see [Control.Stall].
+type Stall struct {
+	// At is the place, "store.go:31": a lock, a channel or atomic operation, or a call that changes a file. From, if
+	// not "", is the place from which its function must have been called.
+	At, From string
+	// Draw selects the place if At is "". Each number selects about one of the places that the process passes, and all
+	// places have the same chance, however often they are passed.
+	Draw int
+	// Pass is the number of the pass of that place at which the goroutine stops, counted from the fault; 0 is 1.
+	Pass int
+	For  time.Duration
+	// Crash ends the process before the goroutine continues. The process starts again after a moment.
+	Crash bool
+}
+
+// Stalled is a [Stall] that has happened. Its At, From and Pass name the place and the pass, also if they were drawn.
+type Stalled struct {
+	Stall
+	Node NodeID
+	// Fault is the index of its fault in Result.Applied.
+	Fault int
+}
+
+// place returns "store.go:31 from apply.go:7".
+func (s *Stalled) place() string {
+	if s.From == "" {
+		return s.At
+	}
+	return s.At + " from " + s.From
+}
+
+// staller is an [External] machine with goroutines.
+type staller interface {
+	// Stall prepares s, and reports it to [Host.Stalled] with the given fault once it happens.
+	Stall(fault int, s Stall)
+	// EndStalls cancels the prepared stalls. If a goroutine is stalled, it returns a message that makes it continue.
+	EndStalls() Message
+}
+
+// Stall prepares a stall in the process of the server id, which must run a whole program. It happens at most once, and
+// is cancelled if the process ends. While a goroutine is stalled, its node is [Impaired].
+func (c Control) Stall(id NodeID, s Stall) {
+	m, ok := c.w.View().Machine(id).(staller)
+	switch {
+	case !c.Up(id):
+		c.running(id)
+	case !ok:
+		c.nodeUnless(id, true, "was no server with a whole program")
+	default:
+		c.record(Act{Kind: ActStall, Touch: Touch{From: id}})
+		m.Stall(len(c.w.result.Applied), s)
+	}
+}
+
+// EndStalls cancels the stalls of the server id that have not happened, and lets its stalled goroutines continue.
+func (c Control) EndStalls(id NodeID) {
+	c.node(id)
+	if m, ok := c.w.View().Machine(id).(staller); ok {
+		if wake := m.EndStalls(); wake != nil {
+			c.w.deliver(id, id, wake)
+		}
+	}
+}
+
+// Stalled records that a goroutine has stopped, and Unstalled that it continues. Observers see each as a fault.
+func (h Host) Stalled(s Stalled) {
+	h.w.result.Stalls = append(h.w.result.Stalls, s)
+	h.n.stalls++
+	h.announce(len(h.w.result.Stalls)-1, stallBegins)
+}
+
+// Unstalled ends the stall of the given fault; see Stalled.
+func (h Host) Unstalled(fault int) {
+	for i, s := range h.w.result.Stalls {
+		if s.Fault == fault && s.Node == h.n.id {
+			h.n.stalls, h.n.faultyAt = h.n.stalls-1, h.w.now
+			h.announce(i, stallEnds)
+		}
+	}
+}
+
+// The values of pending.id for a pendStall, whose aux is an index in Result.Stalls.
+const (
+	stallBegins = iota
+	stallEnds
+)
+
+// announce schedules the event that shows the observers the beginning or the end of a stall. It cannot be part of the
+// current step, since they review the conditions of nodes only at faults.
+func (h Host) announce(stall int, phase uint8) {
+	h.w.schedule(h.w.now, &pending{kind: pendStall, aux: uint32(stall), id: phase})
+}
+
+// tellStall is the event of a pendStall.
+func (w *World) tellStall(p *pending) {
+	s := &w.result.Stalls[p.aux]
+	text := fmt.Sprintf("a goroutine of %s stalls at %s for %v", s.Node, s.place(), s.For)
+	if p.id == stallEnds {
+		text = fmt.Sprintf("the goroutine of %s continues at %s", s.Node, s.At)
+	}
+	w.acts = append(w.acts[:0], Act{Kind: ActAtOnce, Touch: Touch{From: s.Node}})
+	w.event = Event{Kind: Faulted}
+	w.tell(0, announcement(text))
+}
+
+// announcement is an [Action] that has already happened.
+type announcement string
+
+func (announcement) Apply(Faults)     {}
+func (a announcement) String() string { return string(a) }
