@@ -16,7 +16,7 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 // are compiled into them. Tests that repeat runs check their determinism.
 var operating = []string{"scenarios/programs/examples", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
-	"scenarios/programs/internal/guest/kernel"}
+	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/solo", "scenarios/programs/gotest"}
 
 // exact lists the directories whose code may not use floating point, since it makes decisions or judges runs.
 // Scenarios may print such numbers.

@@ -77,8 +77,7 @@ type settings struct {
 
 func parseSettings(given map[string][]string) (*settings, error) {
 	s := &settings{
-		yield: []int{0, 16, 3}, split: []int{0, 4},
-		lag:        []time.Duration{0, 5 * time.Millisecond, 100 * time.Millisecond},
+		yield: node.Yields(), split: []int{0, 4}, lag: node.Lags(),
 		strictSync: []bool{false}, behaviours: map[string][]string{}, own: map[string][]string{},
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {

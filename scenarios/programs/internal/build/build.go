@@ -135,6 +135,12 @@ func (b *Binary) store(file, cache string) error {
 	return os.Rename(file, b.File)
 }
 
+// Save writes a file into the cache beside b, where it stays for five days, and returns its path.
+func (b *Binary) Save(name string, content []byte) (string, error) {
+	file := filepath.Join(filepath.Dir(b.File), name+"-"+hash(content))
+	return file, os.WriteFile(file, content, 0o666)
+}
+
 func hash(b []byte) string { return fmt.Sprintf("%.6x", sha256.Sum256(b)) }
 
 // openCache returns the directory for binaries, and removes the unused ones.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -75,17 +76,26 @@ func (p *listed) touch() {
 	}
 }
 
+// ErrCgo is part of the error of a build that has failed, if some of its packages use cgo.
+var ErrCgo = errors.New("cgo cannot be simulated")
+
 // blameCgo adds the packages that use cgo, if there are any, to the error of a build.
 func (t *toolchain) blameCgo(s Source, err error) error {
-	cmd := t.command("list", "-e", "-deps", "-f", "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}",
-		"-tags", s.Tags, "--", s.Package)
-	cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
-	out, _ := output(cmd)
-	if names := strings.Fields(out); len(names) > 0 {
-		return fmt.Errorf("%w\ncgo cannot be simulated, and is used by %s: choose a pure Go replacement, "+
-			"for example with Program.Tags", err, strings.Join(names, ", "))
+	if names := t.cgoUsers(s); len(names) > 0 {
+		return fmt.Errorf("%w\n%w, and is used by %s: choose a pure Go replacement, for example with build tags",
+			err, ErrCgo, strings.Join(names, ", "))
 	}
 	return err
+}
+
+func (t *toolchain) cgoUsers(s Source) []string {
+	cmd := t.command("list", "-e", "-deps", "-f", "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}",
+		fmt.Sprint("-test=", s.Test), "-tags", s.Tags, "--", s.Package)
+	cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
+	out, _ := output(cmd)
+	names := strings.Fields(regexp.MustCompile(` \[.*\]`).ReplaceAllString(out, "")) // "p [p.test]" is p again
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 const progressInterval = 5 * time.Second

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -118,6 +119,12 @@ func (p *Process) Races() string {
 	n, _ := io.ReadFull(p.stderr, report)
 	return string(report[:n])
 }
+
+// CPUTime returns the CPU time that the process has used.
+func (p *Process) CPUTime() time.Duration { return cpuTime(p.cmd.Process.Pid) }
+
+// Interrupt makes the current or the next step fail. Unlike the other methods, any goroutine may call it.
+func (p *Process) Interrupt() { _ = p.cmd.Process.Kill() }
 
 // Kill ends the process and frees its resources.
 func (p *Process) Kill() {

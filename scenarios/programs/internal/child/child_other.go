@@ -4,6 +4,7 @@ package child
 
 import (
 	"errors"
+	"time"
 
 	"schism/scenarios/programs/internal/guest/wire"
 )
@@ -19,6 +20,12 @@ func (*Process) Step(wire.Frame) (wire.Frame, error) { return nil, errors.ErrUns
 
 // Races returns nothing.
 func (*Process) Races() string { return "" }
+
+// CPUTime returns 0.
+func (*Process) CPUTime() time.Duration { return 0 }
+
+// Interrupt does nothing.
+func (*Process) Interrupt() {}
 
 // Kill does nothing.
 func (*Process) Kill() {}

@@ -62,6 +62,12 @@ type Run struct {
 	reigns sim.Reign
 }
 
+// Yields returns the values from which a run draws Run.Yield by default, the simplest first.
+func Yields() []int { return []int{0, 16, 3} }
+
+// Lags is [Yields] for Run.Lag.
+func Lags() []time.Duration { return []time.Duration{0, 5 * time.Millisecond, 100 * time.Millisecond} }
+
 // Program is a binary with the configuration of one node. See programs.Program for the fields.
 type Program struct {
 	Binary              *build.Binary

@@ -26,9 +26,10 @@ const (
 var edits = []edit{
 	// One goroutine runs at a time.
 	{"runtime/runtime2.go", "g", "", "simG"},
-	{"runtime/proc.go", "newproc1", "newg.gopc = callerpc", "$; newg.simG = simG{}"},
+	{"runtime/proc.go", "newproc1", "newg.goid = pp.goidcache", "newg.goid = simCreate(newg, callergp, pp.goidcache)"},
 	{"runtime/proc.go", "ready", "", "if gp.simParked { simWake(gp); return }"},
 	{"runtime/proc.go", "park_m", "", "simParking(gp)"},
+	{"runtime/proc.go", "park_m", "if !ok {", "$ gp.simParked, getg().simPass = false, false;"},
 	{"runtime/proc.go", "goexit0", "", "simExiting(gp)"},
 	{"runtime/proc.go", "schedule", "", "if getg().simPass { simPassOn() }"},
 	{"runtime/proc.go", "newproc", "", "if simOn() { simGo(fn, sys.GetCallerPC()); return }"},
@@ -59,12 +60,27 @@ var edits = []edit{
 	{"runtime/synctest.go", "changegstatus", "", noBubble},
 	{"runtime/synctest.go", "incActive", "", noBubble},
 	{"runtime/synctest.go", "decActive", "", noBubble},
-	{"runtime/synctest.go", "synctest_isInBubble", "", "if simOn() { return false }"},
-	{"runtime/chan.go", "makechan", "b != nil", "$ && !simOn()"},
-	{"runtime/time.go", "newTimer", "", "if simOn() && c != nil { c.bubble = &sim.bubble }"},
+	{"runtime/synctest.go", "synctest_isInBubble", "", "if !simIsNested(getg().bubble) { return false }"},
+	{"runtime/chan.go", "makechan", "b != nil", "simIsNested(b)"},
+	{"runtime/time.go", "maybeRunChan", "getg().bubble != c.bubble", "c.bubble != nil && $"},
+	{"runtime/time.go", "maybeRunChan", "getg().bubble.now", "simClock(c).now"},
+	{"runtime/time.go", "maybeRunChan", "now, c.bubble", "now, simClock(c)"},
+	{"runtime/time.go", "blockTimerChan", "c.bubble != getg().bubble", "c.bubble != nil && $"},
+	{"runtime/time.go", "maybeAdd", "ts = &bubble.timers", "$; if t.isChan { ts = &simClock(t.hchan()).timers }"},
 	{"runtime/time.go", "cleanHead", "gp.preemptStop", "$ && !simOn()"},
-	{"runtime/time.go", "time_runtimeNow", "", "if simOn() { simPoint(); return simNow() }"},
+	{"runtime/time.go", "time_runtimeNow", "", "if simPoint(); getg().bubble == &sim.bubble { return simNow() }"},
 	{"runtime/sema.go", "internal_sync_nanotime", "", "if simOn() { return sim.bubble.now }"},
+
+	// The program can start bubbles of its own.
+	{"runtime/synctest.go", "synctestRun", "gp.bubble != nil", "simTrap(simBubble, 0, 0, 0); simIsNested(gp.bubble)"},
+	{"runtime/synctest.go", "synctestRun", "gp.bubble = nil", "gp.bubble = &sim.bubble"},
+	{"runtime/synctest.go", "synctestRun", "newproc1(fv, gp, pc, false, waitReasonZero)", "simStart(fv, gp, pc)"},
+	{"runtime/synctest.go", "synctestRun", "runqput(pp, bubble.main, true)", "_ = pp"},
+	{"runtime/synctest.go", "synctestRun", "gp.timer.isFake", "false"},
+	{"runtime/synctest.go", "synctestWait", "gp.bubble == nil", "!simIsNested(gp.bubble)"},
+	{"runtime/sema.go", "notifyListNotifyAll", "s.g.bubble != nil", "simIsNested(s.g.bubble)"},
+	{"runtime/sema.go", "notifyListNotifyOne", "s.g.bubble != nil", "simIsNested(s.g.bubble)"},
+	{"testing/testing.go", "Fail", "", "if c.parent == nil { simFailing() }"},
 
 	// Random numbers come from the seed, and no order depends on an address.
 	{"runtime/rand.go", "randinit", "globalRand.state.Init(", "*seed = [32]byte{1}; $"},
@@ -95,6 +111,11 @@ var edits = []edit{
 	{"runtime/mstats.go", "ReadMemStats", "", "if simActive() { simMemStats(m); return }"},
 	{"runtime/mstats.go", "readGCStats", "", "if simOn() { *pauses = append((*pauses)[:0], 0, 0, 0); return }"},
 	{"runtime/metrics.go", "readMetricsLocked", "data.compute(&agg, &sample.value)", "$; simMetric(sample)"},
+	{"runtime/traceback.go", "tracebackothers", "func(*g) bool { return true }",
+		"func(gp *g) bool { return gp != sim.driver.ptr() }"}, // or checks for leaks would find it
+	{"runtime/traceback.go", "goroutineheader", "bubble != nil &&", "simIsNested(bubble) &&"},
+	{"runtime/traceback.go", "goroutineheader", "bubble != nil {", "simIsNested(bubble) {"},
+	{"runtime/traceback.go", "goroutineheader", "waitfor >= 1", "false && $"},
 	{"runtime/mprof.go", "memProfileInternal", "", "if simOn() { return 0, true }"},
 	{"runtime/mprof.go", "threadCreateProfileInternal", "", "if simOn() { return 0, true }"},
 

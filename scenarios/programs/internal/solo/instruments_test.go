@@ -20,12 +20,14 @@ func instrumented(t *testing.T, race bool) func(test string) (log string, _ *cov
 		t.Fatal(err)
 	}
 	return func(test string) (string, *cover.Profile, error) {
-		var log strings.Builder
-		c := Config{Binary: binary, Args: []string{"test", "-test.run=" + test}, Seed: 1, Yield: 3, Log: &log,
-			Files: map[string]string{"/etc/hosts": "127.0.0.1 localhost\n"}, Cover: new(cover.Profile),
-			Env: []string{"HOME=/"}, Timeout: time.Minute, StepTime: time.Minute, MaxSteps: 1000}
-		err := Run(c)
-		return log.String(), c.Cover, err
+		c := Config{Binary: binary, Args: []string{"test", "-test.run=" + test}, Seed: 1, Settings: Settings{Yield: 3},
+			Disk: Files{"/etc/hosts": "127.0.0.1 localhost\n"}.Image(), Cover: new(cover.Profile),
+			Env: []string{"HOME=/"}, Timeout: time.Minute, CPUTime: time.Minute, MaxSteps: 1000}
+		r, err := Run(t.Context(), c)
+		if err == nil && r.End != Succeeded {
+			err = errors.New(r.Reason)
+		}
+		return r.Races + r.Output, c.Cover, err
 	}
 }
 

@@ -3,6 +3,7 @@
 package solo
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -18,9 +19,6 @@ import (
 )
 
 const listName = "testdata/failures.txt"
-
-// tempDir is the result of os.TempDir in a simulated process.
-const tempDir = "/tmp"
 
 // expectedFailures returns an expression for the names of the tests of a package that the list has for a release.
 func expectedFailures(t *testing.T, pkg, release string) *regexp.Regexp {
@@ -53,8 +51,8 @@ func buildSuite(t *testing.T, pkg string) suite {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := Folder(os.DirFS(binary.Dir))
-	if err != nil {
+	files := Files{}
+	if err := files.AddPackage("/", os.DirFS(binary.Dir)); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range outside[pkg] {
@@ -66,15 +64,17 @@ func buildSuite(t *testing.T, pkg string) suite {
 	}
 	maps.Copy(files, map[string]string{tempDir + "/": "", "/usr/bin/": "", "/" + binary.Name: "",
 		"/etc/hosts": "127.0.0.1 localhost\n127.0.1.1 n1\n", "/etc/group": "root:x:0:\n", "/etc/passwd": ""})
-	return suite{Config{Binary: binary, Env: []string{"HOME=" + tempDir}, Files: files, Seed: 1,
-		Yield: 16, Timeout: 90 * time.Second, StepTime: 5 * time.Second, MaxSteps: 200_000}}
+	return suite{Config{Binary: binary, Env: []string{"HOME=" + tempDir}, Disk: files.Image(), Dir: "/", Seed: 1,
+		Settings: Settings{Yield: 16}, Timeout: 90 * time.Second, CPUTime: time.Minute, MaxSteps: 200_000}}
 }
 
 func (s suite) run(flags ...string) (output string, _ error) {
-	var log strings.Builder
-	s.Args, s.Log = append([]string{s.Binary.Name}, flags...), &log
-	err := Run(s.Config)
-	return log.String(), err
+	s.Args = append([]string{s.Binary.Name}, flags...)
+	r, err := Run(context.Background(), s.Config)
+	if err == nil && r.End != Succeeded {
+		err = errors.New(r.Reason + "\n" + r.Stack)
+	}
+	return r.Output, err
 }
 
 // outcome runs one test in a process of its own, so that a test that ends its process hides no other.
@@ -92,7 +92,7 @@ func (s suite) outcome(test string) (outcome, output string) {
 
 // TestStandardLibrary runs the installed toolchain's own tests in a simulated process.
 func TestStandardLibrary(t *testing.T) {
-	for _, pkg := range []string{"context", "sync", "time", "os", "net", "net/http"} {
+	for pkg := range strings.FieldsSeq("context sync time os net net/http testing/synctest internal/synctest") {
 		t.Run(strings.ReplaceAll(pkg, "/", "-"), func(t *testing.T) {
 			t.Parallel()
 			s := buildSuite(t, pkg)

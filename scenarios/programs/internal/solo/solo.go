@@ -3,12 +3,10 @@
 package solo
 
 import (
-	"cmp"
-	"errors"
+	"context"
 	"fmt"
 	"io"
-	"io/fs"
-	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +15,6 @@ import (
 	"schism/scenarios/programs/internal/child"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"
-	"schism/scenarios/programs/internal/volume"
 )
 
 const (
@@ -25,150 +22,179 @@ const (
 	uptime, syncTime = int64(time.Hour), int64(time.Millisecond)
 
 	memory, logSize = 2 << 30, 64 << 20
+	// checkEvery is the number of steps between two looks at the CPU time.
+	checkEvery = 256
 )
+
+// Settings holds the settings of the host that apply to a single process. docs/programs.md describes them.
+type Settings struct {
+	Policy wire.Policy
+	Yield  int
+	Lag    time.Duration
+	// Stalls are ordered at the start, unless the mode is [wire.Listed]. None may end in a crash.
+	Stalls []wire.GoroutineStall
+}
 
 // Config describes a run.
 type Config struct {
 	Binary *build.Binary
 	// Args begins with the name of the program.
 	Args, Env []string
-	// Files maps clean absolute paths to their content. A directory has a slash at its end.
-	Files map[string]string
-	Seed  int64
-	// One in Yield scheduling points passes the turn; 0 is none.
-	Yield int
-	// Stalls are ordered at the start. Those that happen are written to Log.
-	Stalls []wire.GoroutineStall
-	// Timeout bounds the virtual time of the run, and StepTime the real CPU time of one step.
-	Timeout, StepTime time.Duration
-	// MaxSteps bounds the number of steps. A ticker of 1 ns would need a billion for each virtual second.
-	MaxSteps int
-	// Log gets the output of the program.
-	Log io.Writer
+	// Disk is a result of [Files.Image], and Dir the working directory on it.
+	Disk wire.Frame
+	Dir  string
+
+	Seed int64
+	Settings
+	// Mode selects the interruptions. Listed holds those of the mode [wire.Listed].
+	Mode   wire.Mode
+	Listed []Interruption
+
+	// Timeout bounds the virtual time of the run, and MaxSteps its steps; 0 is no bound. CPUTime bounds its real time.
+	Timeout, CPUTime time.Duration
+	MaxSteps         int
+	// Steps, if not nil, gets the recording with which the binary repeats the run alone.
+	Steps io.Writer
 	// Cover, if not nil, gets the counters of a binary that was built for coverage.
 	Cover *cover.Profile
 }
 
-// Folder returns the files of a package for [Config.Files]: those in dir itself, and all below dir/testdata. Other
-// directories are empty. All are placed in the root, which is the working directory.
-func Folder(dir fs.FS) (map[string]string, error) {
-	files := map[string]string{}
-	return files, fs.WalkDir(dir, ".", func(name string, e fs.DirEntry, err error) error {
-		switch top, _, _ := strings.Cut(name, "/"); {
-		case err != nil || name == ".":
-		case e.IsDir() && top != "testdata":
-			files[path.Join("/", name)+"/"] = ""
-			return fs.SkipDir
-		case e.IsDir():
-			files[path.Join("/", name)+"/"] = ""
-		case e.Type().IsRegular():
-			var content []byte
-			content, err = fs.ReadFile(dir, name)
-			files[path.Join("/", name)] = string(content)
-		}
-		return err
-	})
+// run is a run in progress.
+type run struct {
+	Config
+	Result
+	process *child.Process
+	output  strings.Builder
+	now     int64
 }
 
-// ErrRace is the result of a program that has exited with the status 0 after a data race. The report is in its log.
-var ErrRace = errors.New("the race detector has found a data race")
-
-// Run runs a program. It returns nil if that exits with the status 0, and otherwise describes its end.
-func Run(c Config) error {
-	p, err := child.Start(child.Config{File: c.Binary.File, Memory: memory, StepTime: c.StepTime,
+// Run runs a program. The error is that of ctx, or of a real process that has failed for a reason outside the program.
+func Run(ctx context.Context, c Config) (Result, error) {
+	p, err := child.Start(child.Config{File: c.Binary.File, Memory: memory, StepTime: c.CPUTime,
 		Group: new(child.Group), Race: c.Binary.Race, Cover: c.Cover})
 	if err != nil {
-		return err
+		return Result{}, err
 	}
 	defer p.Kill()
-	var raced error
-	now, in := uptime, c.boot()
-	for range c.MaxSteps {
-		out, err := p.Step(in)
-		if err != nil {
-			return err
-		}
-		races := p.Races()
-		_, _ = io.WriteString(c.Log, races)
-		if races != "" {
-			raced = ErrRace
-		}
-		var next int64
-		syncs := 0
-		for r := range out.Records() {
-			switch r.Op {
-			case wire.Log:
-				_, _ = c.Log.Write(r.Data)
-			case wire.Stalled:
-				s := wire.StallOf(r)
-				fmt.Fprintf(c.Log, "--- a goroutine stalls at %s for %v\n", s.At, time.Duration(s.For))
-			case wire.Sync:
-				syncs++
-			case wire.Idle:
-				next = r.A
-			case wire.Exit:
-				return cmp.Or(c.describe(r), raced)
-			}
-		}
-		if syncs > 0 && (next == 0 || next > now+syncTime) {
-			next = now + syncTime
-		}
-		if next == 0 {
-			return fmt.Errorf("all goroutines are blocked after %v", time.Duration(now-uptime))
-		}
-		if now, in = max(now, next), in[:0]; now-uptime > int64(c.Timeout) {
-			return fmt.Errorf("it has not ended within %v of virtual time", c.Timeout)
-		}
-		in.Add(clock(now))
-		for range syncs {
-			in.Add(wire.Record{Op: wire.Synced})
-		}
+	defer context.AfterFunc(ctx, p.Interrupt)()
+	r := &run{Config: c, process: p, now: uptime}
+	for in := r.boot(); r.End == running && err == nil; {
+		in, err = r.step(in)
 	}
-	return fmt.Errorf("it has not ended within %d steps", c.MaxSteps)
+	if err != nil {
+		err = r.died(err)
+	} else if r.End != Succeeded && r.End != Failed {
+		r.Stacks = r.allStacks()
+	}
+	if r.Output, r.Elapsed = r.output.String(), r.elapsed(); ctx.Err() != nil {
+		err = ctx.Err()
+	}
+	return r.Result, err
 }
 
-func clock(now int64) wire.Record {
-	return wire.Record{Op: wire.Clock, A: now, B: node.Epoch + now - uptime}
+func (r *run) elapsed() time.Duration { return time.Duration(r.now - uptime) }
+
+// clock returns the Clock record. The wall clock depends on the seed, since programs seed their random numbers from it.
+func (r *run) clock() wire.Record {
+	phase := int64(uint64(r.Seed) % uint64(time.Second))
+	return wire.Record{Op: wire.Clock, A: r.now, B: node.Epoch + phase + r.now - uptime}
 }
 
 // boot returns the first frame.
-func (c *Config) boot() (in wire.Frame) {
-	volume.New(volume.Config{Files: c.Files}).Open(in.Add)
-	in.Add(wire.Record{Op: wire.Host, B: c.Seed | 1})
-	in.Add(wire.Record{Op: wire.Schedule, A: c.Seed, B: int64(c.Yield)})
+func (r *run) boot() wire.Frame {
+	in := slices.Clone(r.Disk)
+	in.Add(wire.Record{Op: wire.Host, B: r.Seed | 1, C: int64(r.Policy)})
+	in.Add(wire.Record{Op: wire.Schedule, A: r.Seed, B: int64(r.Yield), C: int64(r.Lag)})
 	in.Add(wire.Record{Op: wire.Limits, A: memory, B: logSize})
-	for _, arg := range c.Args {
+	in.Add(wire.Record{Op: wire.Solo, A: int64(r.Mode), S: r.Dir})
+	for _, i := range r.Listed {
+		in.Add(wire.Record{Op: wire.Interruption, A: i.Point, B: int64(i.Delay)})
+	}
+	for _, arg := range r.Args {
 		in.Add(wire.Record{Op: wire.Arg, S: arg})
 	}
-	for _, variable := range c.Env {
+	for _, variable := range r.Env {
 		in.Add(wire.Record{Op: wire.Env, S: variable})
 	}
-	in.Add(wire.Record{Op: wire.Boot, A: wire.Servers + 1, S: "n1"})
-	in.Add(clock(uptime))
-	for _, s := range c.Stalls {
-		in.Add(s.Record(wire.Stall))
+	in.Add(wire.Record{Op: wire.Boot, A: wire.Servers + 1, B: int64(uint64(r.Seed) % wire.Ports), S: "n1"})
+	in.Add(r.clock())
+	for i := 0; i < len(r.Stalls) && r.Mode != wire.Listed; i++ {
+		in.Add(r.Stalls[i].Record(wire.Stall))
 	}
 	return in
 }
 
-// describe turns an Exit record into the result of [Run].
-func (c *Config) describe(r wire.Record) error {
-	switch r.A {
-	case wire.Exited:
-		if r.B == 0 {
-			return nil
-		}
-		return fmt.Errorf("exit status %d", r.B)
-	case wire.Signaled:
-		return fmt.Errorf("signal: %s", r.S)
-	case wire.Panicked:
-		return fmt.Errorf("panic: %s\n%s", r.S, r.Data)
-	case wire.Unsupported:
-		return fmt.Errorf("unsupported:%s %s\n%s", c.Binary.SystemCall(r.B), r.S, r.Data)
-	case wire.CrashedInStall:
-		return fmt.Errorf("it has crashed in a stall at %s", r.S)
-	case wire.Spinning:
-		return fmt.Errorf("it has passed %d scheduling points without waiting\n%s", r.B, r.Data)
+// LongestDelay returns the duration of the longest lag or stall that s allows.
+func (s Settings) LongestDelay() time.Duration {
+	longest := s.Lag
+	for _, stall := range s.Stalls {
+		longest = max(longest, time.Duration(stall.For))
 	}
-	return fmt.Errorf("it has logged more than %d bytes", r.B)
+	return longest
+}
+
+// step carries out one step, and returns the input of the next one.
+func (r *run) step(in wire.Frame) (wire.Frame, error) {
+	out, err := r.process.Step(in)
+	if r.StepCount++; r.Steps != nil {
+		_, _ = r.Steps.Write(append(in, out...))
+	}
+	if err == nil {
+		r.Races += r.process.Races()
+	}
+	var next int64
+	syncs := 0
+	for record := range out.Records() {
+		switch record.Op {
+		case wire.Sync:
+			syncs++
+		case wire.Idle:
+			next = record.A
+		default:
+			r.observe(record)
+		}
+	}
+	if err != nil || r.End != running {
+		return nil, err
+	}
+	if syncs > 0 && (next == 0 || next > r.now+syncTime) {
+		next = r.now + syncTime
+	}
+	r.advance(next)
+	in = in[:0]
+	in.Add(r.clock())
+	for range syncs {
+		in.Add(wire.Record{Op: wire.Synced})
+	}
+	return in, nil
+}
+
+// advance sets the clock to the time of the next step, or ends the run if there is none within the limits.
+func (r *run) advance(next int64) {
+	const never = 1 << 62 // timers of the longest duration overflow to beyond this
+	switch {
+	case next == 0 || next > never:
+		r.end(Deadlocked, "deadlock: all goroutines are blocked, and no timer is pending")
+	case r.Timeout > 0 && next-uptime > int64(r.Timeout):
+		r.now = uptime + int64(r.Timeout)
+		r.end(TimedOut, fmt.Sprintf("it has not ended within %v of virtual time", r.Timeout))
+	case r.StepCount == r.MaxSteps:
+		r.end(Exhausted, fmt.Sprintf("it has not ended within %d steps", r.MaxSteps))
+	case r.StepCount%checkEvery == 0 && r.process.CPUTime() > r.CPUTime:
+		r.outOfCPU()
+	default:
+		r.now = max(r.now, next)
+	}
+}
+
+func (r *run) allStacks() string {
+	var request wire.Frame
+	request.Add(wire.Record{Op: wire.Stacks})
+	answer, _ := r.process.Step(request)
+	for record := range answer.Records() {
+		if record.Op == wire.Stacks {
+			return string(record.Data)
+		}
+	}
+	return ""
 }

@@ -17,6 +17,12 @@ func (goRuntime) Run() (int64, bool)        { return simRun() }
 func (goRuntime) Park(slot *unsafe.Pointer) { simPark(slot) }
 func (goRuntime) Ready(g unsafe.Pointer)    { simReady(g) }
 func (goRuntime) Printed() []byte           { return simPrinted() }
+func (goRuntime) Restart()                  { simRestart() }
+
+func (goRuntime) Current() (g kernel.Goroutine) {
+	g.Number, g.Point, g.Creator, g.InBubble, g.Timed = simCurrent()
+	return g
+}
 
 func (goRuntime) Real(trap uintptr, a [6]uintptr) (uintptr, syscall.Errno) {
 	defer simSwap(simSwap(nil))
@@ -44,6 +50,12 @@ func simPark(*unsafe.Pointer)
 
 //go:linkname simReady runtime.simReady
 func simReady(unsafe.Pointer)
+
+//go:linkname simRestart runtime.simRestart
+func simRestart()
+
+//go:linkname simCurrent runtime.simCurrent
+func simCurrent() (number, point uint64, creator uintptr, nested, timed bool)
 
 //go:linkname simPrinted runtime.simPrinted
 func simPrinted() []byte

@@ -137,7 +137,7 @@ func (s *socket) storeAddress(a address, to *byte, size *uint32) {
 
 // isLocal reports whether h is an address of this node.
 func (k *Kernel) isLocal(h ip) bool {
-	if h.isNode() {
+	if h.isNode() && !(k.isSolo && h>>24 == localhost>>24) {
 		return h.canonical() == k.host
 	}
 	return h.isWildcard() || h == localhost6 || h>>24 == localhost>>24
@@ -172,7 +172,8 @@ func (k *Kernel) source(s *socket, to address) (from address, err errno) {
 	if !s.isIP() {
 		return s.local, 0
 	}
-	outside := !k.isLocal(to.host) && !to.host.isNode()
+	outside := !k.isLocal(to.host) && (!to.host.isNode() || k.isSolo)
+	k.noteDestination(s, to, outside)
 	if outside && (to.host.is6() || s.kind == syscall.SOCK_STREAM || k.legacy) || !s.speaks(to.host) {
 		return from, syscall.ENETUNREACH
 	}

@@ -84,6 +84,7 @@ func (k *Kernel) operand(c *Call) (*fstree.Inode, errno) {
 	if flags&^(atNoFollow|atEmptyPath|ignored) != 0 {
 		return nil, syscall.EINVAL
 	}
+	k.noteStatus(c.text(1))
 	return k.lookupAt(c.arg[0], c.text(1), flags)
 }
 

@@ -35,6 +35,9 @@ const (
 	trapGiveWay
 	trapRecover
 	trapFcntl
+	trapSwitch
+	trapBubble
+	trapFail
 )
 
 // Recent system calls, which have the same number on all architectures.
@@ -108,6 +111,8 @@ func (k *Kernel) dispatch(c *Call) (int, errno) {
 	switch c.trap {
 	case trapWatch, trapSpin, trapGiveWay:
 		return k.schedulerCall(c), 0
+	case trapSwitch, trapBubble, trapFail:
+		return k.soloCall(c), 0
 	case trapRecover:
 		k.recovered(c)
 		return 0, 0

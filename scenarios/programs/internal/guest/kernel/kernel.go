@@ -26,10 +26,24 @@ type Runtime interface {
 	// Park stores the calling goroutine in slot, and blocks until it is passed to Ready.
 	Park(slot *unsafe.Pointer)
 	Ready(g unsafe.Pointer)
+	// Current describes the calling goroutine.
+	Current() Goroutine
+	// Restart gives the calling goroutine the same points as after each earlier call.
+	Restart()
 	// Printed returns the output of print and println since the last call.
 	Printed() []byte
 	// Real makes a call to the real kernel, which must be one of [RealCalls].
 	Real(trap uintptr, args [6]uintptr) (uintptr, syscall.Errno)
+}
+
+// Goroutine describes a goroutine of the program.
+type Goroutine struct {
+	// Number is that in stack traces. Point identifies the goroutine together with its latest scheduling point.
+	Number, Point uint64
+	// Creator is the address of its go statement.
+	Creator uintptr
+	// InBubble is set in a bubble of testing/synctest. Timed is set if a timer has ended its latest wait.
+	InBubble, Timed bool
 }
 
 // Controls are the variables that the runtime and the kernel share. The overlay declares the same layout.
@@ -48,6 +62,10 @@ type Controls struct {
 	// watch makes each scheduling point call the kernel. extended turns on the scheduling points that version 1 of the
 	// host does not have, and the detection of polling loops.
 	watch, extended bool
+	// If key is not 0, the scheduler's random numbers at a point depend only on key and on Goroutine.Point.
+	key uint64
+	// asks makes each switch at a scheduling point call the kernel, which may refuse it.
+	asks bool
 }
 
 // Kernel is the state of the operating system for one process.
@@ -68,6 +86,7 @@ type Kernel struct {
 	addressSpace
 	fileSystem
 	network
+	solo
 }
 
 // New returns the kernel of a process that has not started.
@@ -107,6 +126,8 @@ func (k *Kernel) handle(r wire.Record) {
 		k.legacy, k.listingSalt, k.controls.policy = r.A != 0, uint64(r.B), uint32(r.C)
 	case wire.Schedule:
 		k.configureScheduler(r)
+	case wire.Solo, wire.Interruption:
+		k.configureSolo(r)
 	case wire.Arg:
 		k.args = append(k.args, r.S)
 	case wire.Env:

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // Computing takes no virtual time, so a goroutine would never be overtaken by a message or a sync. Lags make up for
@@ -43,6 +45,10 @@ func (k *Kernel) lagBefore(trap uintptr, name string) {
 
 // lag may delay the calling goroutine. name describes the place with the given key, or returns "" to exclude it.
 func (k *Kernel) lag(key [2]uintptr, name func() string) {
+	if k.mode == wire.Listed {
+		k.delayIfListed(momentOf(key), name)
+		return
+	}
 	if k.maxLag == 0 || k.now < k.nextLag {
 		return
 	}
@@ -62,13 +68,14 @@ func (k *Kernel) lag(key [2]uintptr, name func() string) {
 	k.nextLag, s.nextLag = k.now+lagShare*d, k.now+2*lagShare*d
 	k.controls.watch = k.watches()
 	k.note("a goroutine "+s.name, "lags "+time.Duration(d).String())
-	k.sleep(d)
+	k.delay(momentOf(key), s.name, d)
 }
 
 // standardLibrary lists the top directories of the standard library that have scheduling points, or make
 // system calls for their callers.
 const standardLibrary = " archive bufio bytes compress context crypto database encoding expvar fmt go hash html " +
-	"internal io log math mime net os reflect regexp runtime strings sync syscall text time unique vendor "
+	"internal io log math mime net os reflect regexp runtime strings sync syscall testing text time unique " +
+	"vendor _testmain.go "
 
 // placeOf returns "at store.go:31" for the caller of a scheduling point, or "" if it is in the standard library.
 func placeOf(callers ...uintptr) string {

@@ -36,6 +36,8 @@ const (
 // scheduler holds the state of the kernel's part of scheduling.
 type scheduler struct {
 	lags
+	// schedule is the record from which the random numbers were seeded.
+	schedule wire.Record
 	sleepers []*sleeper
 	// woken is set when the kernel makes a goroutine runnable.
 	woken bool
@@ -75,6 +77,7 @@ func (k *Kernel) sleep(d int64) {
 
 // configureScheduler handles a Schedule record.
 func (k *Kernel) configureScheduler(r wire.Record) {
+	k.schedule = r
 	stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(uint64(r.A), n)) }
 	k.entropy, k.lagRandom, k.diskRandom = stream(1), stream(2), stream(3)
 	k.maxLag, k.sites, k.loops = r.C, map[[2]uintptr]*site{}, map[[3]uintptr]*loop{}
@@ -185,7 +188,7 @@ func earlier(a, b int64) int64 {
 // watches reports whether the kernel needs to see the scheduling points.
 func (k *Kernel) watches() bool {
 	return k.maxLag > 0 && k.now >= k.nextLag || k.stalls.surveyed != 0 || k.busySteps >= maxBusySteps ||
-		k.isMostlyBusy()
+		k.isMostlyBusy() || k.listsDelays
 }
 
 // isMostlyBusy reports whether the place of the busy steps is worth a report that has not been made.

@@ -163,9 +163,10 @@ func (k *Kernel) passesFor(s *stall, p *place) int64 {
 // stall stops the calling goroutine.
 func (k *Kernel) stall(s wire.GoroutineStall) {
 	k.out.Add(s.Record(wire.Stalled))
-	asleep := &sleeper{until: k.now + max(s.For, 1)}
+	asleep := &sleeper{until: k.now + k.beginDelay(atPoint, "at "+s.At, max(s.For, 1))}
 	k.sleepers, k.stalls.stalled = append(k.sleepers, asleep), append(k.stalls.stalled, asleep)
 	k.wait(&asleep.queue)
+	k.delayed--
 	if cancelled := asleep.until == 0; s.Crash && !cancelled {
 		k.exit(wire.CrashedInStall, 0, s.At)
 	}

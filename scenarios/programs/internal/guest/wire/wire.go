@@ -77,6 +77,32 @@ const (
 	EndStalls // from the world: cancels all stalls, and lets stalled goroutines continue
 	Stalled   // from the kernel: a GoroutineStall that has begun, with its place and its pass
 	Unstalled // from the kernel: A ID of a stall whose goroutine continues
+
+	// For a process without a world.
+	Solo // from the world: A Mode, S working directory
+	// Interruption is a switch or a delay, in both directions: A point, B duration or 0 for a switch. The kernel adds C
+	// goroutine, S place, Data place of the go statement.
+	Interruption
+	Failed  // from the kernel, once: A 1 if the test has met a timeout during a delay, S place
+	Outside // from the kernel, once: S the program or host that the process has looked for
+)
+
+// Mode selects the interruptions of a process without a world.
+type Mode int64
+
+// The modes.
+const (
+	Drawn    Mode = iota // the seed draws them
+	Reported             // as Drawn, and the kernel reports each
+	Listed               // only those of the first frame happen, and the kernel reports each
+)
+
+// Special paths of a process without a world. No file exists there.
+const (
+	// ProgramDir is the only directory in PATH, so a look into it is the first step to a child process.
+	ProgramDir = "/schism/bin"
+	// RestartPath restarts the random numbers when the process asks for its status.
+	RestartPath = "/schism/restart"
 )
 
 // Policy is the rule by which the scheduler chooses among the goroutines that can run.

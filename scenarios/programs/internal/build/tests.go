@@ -1,0 +1,67 @@
+package build
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"runtime"
+	"strings"
+)
+
+// Package is a package that may have tests.
+type Package struct {
+	ImportPath, Dir           string
+	TestGoFiles, XTestGoFiles []string
+	// Module.Dir is "" outside a module.
+	Module struct{ Dir string }
+	// Error is set if the package cannot be loaded.
+	Error *struct{ Err string }
+}
+
+// Packages returns the packages that go test would select by the patterns, including those that need cgo.
+func Packages(patterns []string, tags string) ([]Package, error) {
+	if err := CheckPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
+		return nil, err
+	}
+	t, err := findToolchain("")
+	if err != nil {
+		return nil, err
+	}
+	t.env = append(t.env, "CGO_ENABLED=1")
+	out, err := output(t.command(append([]string{"list", "-e", "-find", "-buildvcs=false", "-tags", tags,
+		"-json=ImportPath,Dir,TestGoFiles,XTestGoFiles,Module,Error", "--"}, patterns...)...))
+	if err != nil {
+		return nil, err
+	}
+	var all []Package
+	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
+		var p Package
+		if err := d.Decode(&p); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		if p.Dir == "" && p.Error != nil {
+			return nil, errors.New(p.Error.Err)
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// CgoUsers returns the packages outside the standard library that s needs, and that have C code if cgo is on.
+func CgoUsers(s Source) []string {
+	t, err := findToolchain(s.Dir)
+	if err != nil {
+		return nil
+	}
+	return t.cgoUsers(s)
+}
+
+// IsStandard reports whether a file in a stack trace of b belongs to the standard library or to the overlay.
+func (b *Binary) IsStandard(file string) bool {
+	_, err := os.Stat(filepath.Join(b.goroot, "src", file))
+	return err == nil || file == "_testmain.go" || strings.HasPrefix(file, "internal/schism/") ||
+		strings.HasPrefix(path.Base(file), "schism_") && b.IsStandard(path.Dir(file))
+}
