@@ -11,6 +11,7 @@
 //	schism explain raft/kv/canary --seed 7        the causes of a violation, and when it became inevitable
 //	schism diverge raft/kv/swarm --seed 7         two runs with one seed, which must be equal
 //	schism check history.edn --model register     the verdict on a history from any tool
+//	schism test ./...                             existing Go tests, by seed and in virtual time
 //	schism init ./cmd/myserver                    a starter test for an unmodified Go server
 //	schism incidents                              published outages, each told as a run
 //	schism serve                                  the teaching page, in a browser

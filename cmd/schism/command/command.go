@@ -113,7 +113,9 @@ func (p *program) newRoot() *cobra.Command {
 		m.GroupID = "Run scenarios"
 		starter := newInit()
 		starter.GroupID = "Run scenarios"
-		root.AddCommand(c, m, starter)
+		tests := p.newTest()
+		tests.GroupID = "Run scenarios"
+		root.AddCommand(c, m, starter, tests)
 	} else {
 		root.PersistentFlags().String("with", "", withText)
 	}

@@ -1,0 +1,49 @@
+package command
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"schism/scenarios"
+	"schism/scenarios/programs/gotest"
+)
+
+func (p *program) newTest() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "test [PACKAGE ...]",
+		Short: "Run existing Go tests by seed, in virtual time",
+		Long: "Test runs the unmodified tests of Go packages as go test does, but each in a simulated process and\n" +
+			"with many seeds. A seed decides the order of goroutines, their delays, and all random numbers, and\n" +
+			"sleeping takes no real time. A failure is shrunk, and comes with a command that repeats it.\n" +
+			"Other flags go to the tests; put them after the packages.\n" +
+			"Exit code: 0 all pass, 1 a test fails, 3 a test is not simulated or has no verdict, 130 interrupted.",
+		Example: p.example("test ./...", "test -run TestElection -seeds 1-1000 ./raft",
+			"test -race -time 10m -json ./..."),
+		DisableFlagParsing: true, // they are those of go test, with one dash
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		verdict, err := gotest.Command{
+			Stdout: c.OutOrStdout(), Stderr: c.ErrOrStderr(), Quote: shellWord,
+			Format:     func(args ...string) string { return p.again("test", args...) },
+			ParseShard: func(text string) (scenarios.Shard, error) { return parseShard(text, os.Getenv) },
+		}.Run(c.Context(), args)
+		switch {
+		case errors.Is(err, flag.ErrHelp):
+			return c.Help()
+		case c.Context().Err() != nil:
+			return exitInterrupted
+		case err != nil:
+			return err
+		}
+		return verdictCode(verdict)
+	}
+	c.SetHelpFunc(func(c *cobra.Command, _ []string) {
+		fmt.Fprintf(c.OutOrStdout(), "%s\n\nUsage:\n  %s\n\nExamples:\n%s\n\nFlags:\n", c.Long, c.UseLine(), c.Example)
+		gotest.Command{Stdout: c.OutOrStdout()}.PrintFlags()
+	})
+	return c
+}

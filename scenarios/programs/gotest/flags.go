@@ -1,0 +1,172 @@
+package gotest
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/harness"
+)
+
+// options holds the arguments of the command.
+type options struct {
+	patterns  []string
+	run, skip pattern
+	tags      string
+	// own holds the arguments for the test binary that the command does not interpret.
+	own, env []string
+
+	verbose, json, failFast, short, race, plain, cover bool
+	coverPackages, coverProfile                        string
+	parallel                                           int
+
+	seeds                           harness.Seeds
+	shard                           harness.Shard
+	time, timeout, cpuTime, delay   time.Duration
+	workers, shrinkRuns, seedsCount int
+
+	// repeated holds the flags that a command must repeat to get the same runs.
+	repeated []string
+}
+
+// The flags that can change a run, beside -run and -skip, and the flags of go test that cannot be simulated.
+var (
+	changeRuns = strings.Fields("tags short race cover coverpkg parallel env delay timeout cputime shrink")
+	refused    = strings.Fields("bench benchmem benchtime fuzz fuzztime cpu cpuprofile memprofile blockprofile " +
+		"mutexprofile trace exec c o msan asan gcflags ldflags overlay toolexec list mod modfile C")
+)
+
+// manySeeds is the number of seeds that -time may use if -seeds is not given.
+const manySeeds = 1 << 30
+
+func (c Command) newFlagSet(o *options) *flag.FlagSet {
+	f := flag.NewFlagSet("test", flag.ContinueOnError)
+	f.SetOutput(io.Discard)
+	seeds := func(s string) (err error) { o.seeds, err = harness.ParseSeeds(s); return err }
+	f.Func("seeds", "run each test with the seeds `A-B` (default 1-20)", seeds)
+	f.Func("seed", "run each test with the seed `N` only", seeds)
+	f.IntVar(&o.seedsCount, "count", 0, "the same as -seeds 1-`N`, if N is more than 1")
+	f.DurationVar(&o.time, "time", 0, "start new seeds for this `duration` of real time")
+	f.Func("shard", "do only one of n equal parts of the runs, `i/n`; auto in Kubernetes and Slurm",
+		func(s string) (err error) { o.shard, err = c.ParseShard(s); return err })
+	f.IntVar(&o.workers, "p", 0, "the `number` of runs at once; 0 is one for each processor")
+	f.DurationVar(&o.delay, "delay", longestDelay, "the longest `duration` by which a goroutine is delayed; 0 is none")
+	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "fail a run after this `duration` of virtual time; 0 is never")
+	f.DurationVar(&o.cpuTime, "cputime", time.Minute, "end a run without a verdict after this `duration` of CPU time")
+	f.IntVar(&o.shrinkRuns, "shrink", 200, "the most `runs` for shrinking a failure")
+	f.BoolVar(&o.plain, "plain", true, "if a test fails in every seed, run it once under the real go test")
+	f.Func("env", "set a variable for the tests, `NAME=VALUE`; they see no others", func(s string) error {
+		if o.env = append(o.env, s); strings.Index(s, "=") < 1 {
+			return errors.New("want NAME=VALUE")
+		}
+		return nil
+	})
+
+	f.Func("run", "run only the tests that match the `regexp`", o.run.set)
+	f.Func("skip", "do not run the tests that match the `regexp`", o.skip.set)
+	f.StringVar(&o.tags, "tags", "", "a `list` of build tags")
+	f.BoolVar(&o.verbose, "v", false, "print the output of one run of each test")
+	f.BoolVar(&o.json, "json", false, "print the events of go test -json")
+	f.BoolVar(&o.failFast, "failfast", false, "stop at the first run that fails")
+	f.BoolVar(&o.short, "short", false, "set testing.Short")
+	f.IntVar(&o.parallel, "parallel", 0, "the `number` of parallel subtests at once; 0 is the default, 2")
+	f.BoolVar(&o.race, "race", false, "turn on the race detector")
+	f.BoolVar(&o.cover, "cover", false, "print the coverage of all runs together")
+	f.StringVar(&o.coverPackages, "coverpkg", "", "measure the coverage of these `packages`")
+	f.StringVar(&o.coverProfile, "coverprofile", "", "write the coverage to this `file`")
+	for _, name := range []string{"covermode", "shuffle", "vet"} {
+		f.String(name, "", "a `value` is accepted, and has no effect")
+	}
+	return f
+}
+
+// PrintFlags describes the flags on c.Stdout. It needs no other field.
+func (c Command) PrintFlags() {
+	f := c.newFlagSet(new(options))
+	f.SetOutput(c.Stdout)
+	f.PrintDefaults()
+}
+
+// parseFlags reads arguments as go test does: flags may follow the packages, and unknown ones go to the test binary.
+func (c Command) parseFlags(args []string) (*options, error) {
+	o := &options{shard: harness.Whole, seeds: harness.Seeds{First: 1}} // no seeds
+	f := c.newFlagSet(o)
+	for len(args) > 0 {
+		arg := args[0]
+		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimLeft(arg, "-"), "test."), "=")
+		known := f.Lookup(name)
+		switch args = args[1:]; {
+		case arg == "-args" || arg == "--args" || arg == "--":
+			o.own, args = append(o.own, args...), nil
+		case !strings.HasPrefix(arg, "-") && o.own == nil:
+			o.patterns = append(o.patterns, arg)
+		case !strings.HasPrefix(arg, "-"):
+			o.own = append(o.own, arg)
+		case name == "h" || name == "help":
+			return nil, flag.ErrHelp
+		case slices.Contains(refused, name):
+			return nil, fmt.Errorf("-%s is not supported; a flag of the tests with this name can follow -args", name)
+		case known == nil:
+			o.own = append(o.own, arg)
+		default:
+			if _, isBool := known.Value.(interface{ IsBoolFlag() bool }); isBool && !hasValue {
+				value = "true"
+			} else if !hasValue && len(args) == 0 {
+				return nil, fmt.Errorf("-%s needs a value", name)
+			} else if !hasValue {
+				value, args = args[0], args[1:]
+			}
+			if err := o.set(f, name, value); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return o, o.complete()
+}
+
+func (o *options) set(f *flag.FlagSet, name, value string) error {
+	if err := f.Set(name, value); err != nil {
+		return fmt.Errorf("invalid value %q for -%s: %w", value, name, err)
+	}
+	switch {
+	case name == "coverprofile": // counters can change inlining, and so the places of delays
+		o.repeated = append(o.repeated, "-cover")
+	case !slices.Contains(changeRuns, name):
+	case value == "true" && name != "tags":
+		o.repeated = append(o.repeated, "-"+name)
+	case value == "false" && name != "tags":
+		o.repeated = append(o.repeated, "-"+name+"=false")
+	default:
+		o.repeated = append(o.repeated, "-"+name, value)
+	}
+	return nil
+}
+
+// complete checks the options, and fills in the defaults that depend on other flags.
+func (o *options) complete() error {
+	if min(o.time, o.timeout, o.delay) < 0 || min(o.workers, o.shrinkRuns, o.seedsCount, o.parallel) < 0 {
+		return errors.New("numbers and durations must not be negative")
+	}
+	if o.cpuTime <= 0 {
+		return errors.New("-cputime must be positive")
+	}
+	switch {
+	case o.seeds.Count() > 0:
+	case o.seedsCount > 1:
+		o.seeds = harness.Seeds{First: 1, Last: uint64(o.seedsCount)}
+	case o.time > 0:
+		o.seeds = harness.Seeds{First: 1, Last: manySeeds}
+	default:
+		o.seeds = harness.Seeds{First: 1, Last: 20}
+	}
+	if o.workers == 0 {
+		o.workers = runtime.GOMAXPROCS(0)
+	}
+	o.cover = o.cover || o.coverPackages != "" || o.coverProfile != ""
+	return nil
+}

@@ -1,0 +1,91 @@
+// Package gotest is the command "schism test". It runs the unmodified tests of Go packages in a simulated process, each
+// with many seeds and in virtual time, and shrinks the runs that fail. docs/go-tests.md describes it.
+//
+// The package exists for cmd/schism, and is not a stable interface.
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/cover"
+	"schism/scenarios/programs/internal/build"
+)
+
+// Command connects the tests to the program that runs them. All fields are required.
+type Command struct {
+	Stdout, Stderr io.Writer
+	// Format returns the text for a shell that runs this command again with other arguments.
+	Format func(args ...string) string
+	// Quote returns a word as it is written for a shell.
+	Quote func(word string) string
+	// ParseShard reads the value of -shard.
+	ParseShard func(text string) (harness.Shard, error)
+}
+
+// Run runs the tests that the arguments select. The error is flag.ErrHelp if they ask for help.
+func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error) {
+	o, err := c.parseFlags(args)
+	if err != nil {
+		return checker.Unknown, err
+	}
+	packages, err := build.Packages(o.patterns, o.tags)
+	if err != nil {
+		return checker.Unknown, err
+	}
+	if len(packages) == 0 {
+		return checker.Unknown, fmt.Errorf("no package matches %s", strings.Join(o.patterns, " "))
+	}
+	if packages[0].ImportPath == "command-line-arguments" {
+		return checker.Unknown, errors.New("want packages, not files; select tests with -run")
+	}
+	s := &session{Command: c, options: o, timeLeft: o.time}
+	verdict, err := s.testAll(ctx, packages)
+	if o.coverProfile != "" {
+		err = errors.Join(err, os.WriteFile(o.coverProfile, s.profile.Text(), 0o666))
+	}
+	return verdict, err
+}
+
+// session is one call of the command.
+type session struct {
+	Command
+	*options
+	// timeLeft is the part of -time that the packages so far have not used.
+	timeLeft time.Duration
+	profile  cover.Profile
+}
+
+func hasTests(p build.Package) bool {
+	return len(p.TestGoFiles)+len(p.XTestGoFiles) > 0 || p.Error != nil
+}
+
+// testAll tests one package after the other. Each gets an equal share of the time that is left.
+func (s *session) testAll(ctx context.Context, packages []build.Package) (checker.Verdict, error) {
+	left := 0
+	for _, p := range packages {
+		if hasTests(p) {
+			left++
+		}
+	}
+	verdict := checker.Valid
+	for _, p := range packages {
+		out := newPrinter(s.Stdout, p.ImportPath, s.options)
+		if !hasTests(p) {
+			out.endPackage(skip, "?   \t"+p.ImportPath+"\t[no test files]")
+			continue
+		}
+		v, err := (&suite{session: s, pkg: p, out: out}).test(ctx, s.timeLeft/time.Duration(left))
+		if verdict, left = verdict.And(v), left-1; err != nil || s.failFast && v == checker.Invalid {
+			return verdict, err
+		}
+	}
+	return verdict, nil
+}

@@ -1,0 +1,73 @@
+package gotest
+
+import (
+	"regexp"
+	"strings"
+)
+
+// pattern is a value of -run or -skip. As in the package testing, it has alternatives, and each of them has one regular
+// expression for the test and one for each level of subtests.
+type pattern []alternative
+
+type alternative struct {
+	test *regexp.Regexp
+	// subtests is the rest of the alternative from its first slash on, or "".
+	subtests string
+}
+
+func (p *pattern) set(text string) error {
+	if *p = nil; text == "" {
+		return nil
+	}
+	for _, one := range splitOutside(text, '|') {
+		levels := splitOutside(one, '/')
+		for _, level := range levels {
+			if _, err := regexp.Compile(level); err != nil {
+				return err
+			}
+		}
+		*p = append(*p, alternative{regexp.MustCompile(levels[0]), one[len(levels[0]):]})
+	}
+	return nil
+}
+
+// splitOutside splits a regular expression at each separator that is not escaped, in brackets or in parentheses.
+func splitOutside(text string, separator byte) (parts []string) {
+	start, brackets, parentheses := 0, 0, 0
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '[':
+			brackets++
+		case c == ']':
+			brackets = max(0, brackets-1)
+		case brackets > 0:
+		case c == '(':
+			parentheses++
+		case c == ')':
+			parentheses--
+		case c == separator && parentheses == 0:
+			parts, start = append(parts, text[start:i]), i+1
+		}
+	}
+	return append(parts, text[start:])
+}
+
+// restrict returns the pattern that matches the same parts of one test as p, and no other test. It is "" if p matches
+// no part, and whole is set if p matches all of them. So the arguments of a run do not depend on the other tests.
+func (p pattern) restrict(test string) (text string, whole bool) {
+	var parts []string
+	for _, a := range p {
+		if !a.test.MatchString(test) {
+			continue
+		}
+		if a.subtests == "" {
+			return exactly(test), true
+		}
+		parts = append(parts, exactly(test)+a.subtests)
+	}
+	return strings.Join(parts, "|"), false
+}
+
+func exactly(test string) string { return "^" + test + "$" }
