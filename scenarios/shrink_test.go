@@ -117,3 +117,79 @@ func TestShrinkingKeepsTheServersThatACorrectSystemNeeds(t *testing.T) {
 		}
 	}
 }
+
+// forgetful is a server that panics at its third start.
+type forgetful struct{}
+
+func (forgetful) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind != sim.Start {
+		return
+	}
+	starts := len(ev.Disk.Files())
+	if starts == 2 {
+		panic("third start")
+	}
+	out.Replace(fmt.Sprint("start", starts), nil)
+}
+
+// storm returns a scenario of forgetful servers in which two crashes among 60 faults cause the violation.
+func storm(y scenarios.System) *scenarios.Scenario {
+	var plan strings.Builder
+	for i := 1; i <= 60; i++ {
+		do, undo := "isolate n2", "heal"
+		if i == 17 || i == 44 {
+			do, undo = "crash n1", "restart n1"
+		}
+		fmt.Fprintf(&plan, "%dms %s\n%dms %s\n", 100*i, do, 100*i+50, undo)
+	}
+	y.Server = func(sim.NodeID, []sim.NodeID) sim.Machine { return forgetful{} }
+	return scenarios.Hosting(scenarios.Scenario{Name: "storm", Servers: 5, HealAt: 7 * time.Second,
+		Settle: time.Second, Plan: scenarios.Scripted(plan.String() + "7s recover")}, y)
+}
+
+func TestShrinkingStaysWithinSizes(t *testing.T) {
+	for _, cost := range []int{0, 100} {
+		for want, sizes := range map[int][]int{1: nil, 3: {5, 3}, 5: {5}} {
+			s := storm(scenarios.System{Cost: cost, Sizes: sizes})
+			c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+			c.Servers = 5
+			if small := must(scenarios.Shrink(t.Context(), c, scenarios.ShrinkBudget(s))); small.To.Servers != want {
+				t.Errorf("cost %d, sizes %v: %v", cost, sizes, small)
+			}
+		}
+	}
+}
+
+func TestExpensiveRunsShrinkInGroupsWithAnyNumberOfWorkers(t *testing.T) {
+	c := must(scenarios.CaseOf(storm(scenarios.System{Cost: 100, Sizes: []int{5}}), 1))
+	var first string
+	for workers := 1; workers <= 3; workers++ {
+		runs := 0 // until the two faults are left
+		small := must(scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Workers: workers,
+			Progress: func(s *scenarios.Shrunk) {
+				if s.To.Faults == 2 && runs == 0 {
+					runs = s.Runs
+				}
+			}}))
+		text := fmt.Sprintf("%d runs\n%s", small.Runs, small.Case.Text())
+		if first == "" {
+			first = text
+		}
+		if diff := cmp.Diff(first, text); diff != "" || !small.Done || small.To.Faults != 2 || runs > 30 {
+			t.Errorf("%d workers: %v, two faults after %d runs, done %v\n%s", workers, small, runs, small.Done, diff)
+		}
+	}
+}
+
+// The budget may end at any step, also at one that has left pins for later steps to remove.
+func TestShrunkCasesAreNotStale(t *testing.T) {
+	c := failing(t, "raft/kv/canary")
+	c.Pins = []sim.Pin{{Decision: sim.DecideLoss, Since: sim.Time(time.Hour), Times: 1, Value: 1}}
+	for _, runs := range []int{1, 3, 30} {
+		small := must(scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: runs}))
+		saved := must(scenarios.ParseCase(small.Case.Text()))
+		if drift := saved.Drift(must(saved.Run(scenarios.Options{}))); drift != nil {
+			t.Errorf("%d runs: %q", runs, drift)
+		}
+	}
+}

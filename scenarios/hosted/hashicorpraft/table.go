@@ -63,7 +63,7 @@ func Table(reads string) (scenarios.Table, error) {
 	table := scenarios.Table(scenarios.Usual("hashicorp", steady))
 	for _, name := range []string{"split-2-3", "split-2-2-1", "ring"} {
 		s := table.Must("hashicorp/" + name)
-		s.Servers, s.System.Sizes = 5, nil
+		s.Servers, s.System.Sizes = 5, []int{5}
 	}
 	for _, v := range []struct {
 		name, doc, want string

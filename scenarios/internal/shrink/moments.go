@@ -20,20 +20,23 @@ func (s *Shrinking) onlyTime() bool {
 	}
 	var candidates []*harness.Case
 	for _, times := range []time.Duration{1, 2, 4} {
-		candidates = append(candidates, s.changed(func(c *harness.Case) {
-			kept := false
-			for client, lines := range c.Workload {
-				c.Workload[client] = nil
-				if len(lines) == 0 || kept {
-					continue
-				}
-				pause, _ := harness.CutPause(lines[0])
-				line := harness.WithPause(lines[0], times*time.Duration(at)+time.Second-pause)
-				c.Workload[client], kept = []string{line}, line != lines[0]
-			}
-		}))
+		candidates = append(candidates, s.changed(func(c *harness.Case) { oneOpAfter(c, times*time.Duration(at)) }))
 	}
 	return s.firstFailing(candidates) >= 0
+}
+
+// oneOpAfter keeps only the first operation of c, and delays it until a second after the time d.
+func oneOpAfter(c *harness.Case, d time.Duration) {
+	kept := false
+	for client, lines := range c.Workload {
+		c.Workload[client] = nil
+		if len(lines) == 0 || kept {
+			continue
+		}
+		pause, _ := harness.CutPause(lines[0])
+		line := harness.WithPause(lines[0], d+time.Second-pause)
+		c.Workload[client], kept = []string{line}, line != lines[0]
+	}
 }
 
 // lastOps keeps only the last operations before the failure: one, two, four and so on, up to half of all. They are

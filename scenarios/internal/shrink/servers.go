@@ -11,6 +11,22 @@ import (
 // fewerServers removes servers, those with the highest numbers first.
 func (s *Shrinking) fewerServers() bool { return s.tryServers(s.Best.Servers, 1) }
 
+// allows reports whether the system may run on n servers. Without System.Sizes it may on any number.
+func (s *Shrinking) allows(n int) bool {
+	sizes := s.Best.Scenario.System.Sizes
+	return len(sizes) == 0 || slices.Contains(sizes, n)
+}
+
+// smallerSizes returns the allowed numbers of servers below that of the best case, in ascending order.
+func (s *Shrinking) smallerSizes() (sizes []int) {
+	for n := 1; n < s.Best.Servers; n++ {
+		if s.allows(n) {
+			sizes = append(sizes, n)
+		}
+	}
+	return sizes
+}
+
 // restartSeeds is the number of seeds with which the original case is tried on each smaller cluster.
 const restartSeeds = 8
 
@@ -28,13 +44,14 @@ func (s *Shrinking) tryServers(limit int, seeds uint64) bool {
 // viable reports whether a correct system could pass c with its number of servers. Otherwise a smaller cluster may
 // fail for a reason of its own, and the case would still fail after the fix.
 //
-// A cluster is not viable if it loses servers or synced data for good, since the plan has sized these faults for the
-// original cluster. Nor is it if it fails without any fault, unless the original cluster fails in the same way.
+// A cluster is not viable if System.Sizes lacks its size, or if it loses servers or synced data for good, since the
+// plan has sized these faults for the original cluster. Nor is it if it fails without any fault, unless the original
+// cluster fails in the same way.
 func (s *Shrinking) viable(c *harness.Case) bool {
 	if c.Servers == s.original.Servers {
 		return true
 	}
-	if !c.Scenario.Mutant() && slices.ContainsFunc(c.Schedule, permanent) {
+	if !s.allows(c.Servers) || !c.Scenario.Mutant() && slices.ContainsFunc(c.Schedule, permanent) {
 		return false
 	}
 	result := s.withoutFaults(c.Servers)

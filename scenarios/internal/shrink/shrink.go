@@ -73,7 +73,7 @@ type Size struct {
 func sizeOf(c *harness.Case, r *harness.Report) Size {
 	faults := 0
 	for _, e := range c.Schedule {
-		if e.Do.Takes() != 0 {
+		if isFault(e) {
 			faults++
 		}
 	}
@@ -113,7 +113,17 @@ func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, err
 		if strings.HasPrefix(want, "hang:") {
 			s.O.Runs = min(cmp.Or(s.O.Runs, hangRuns), hangRuns)
 		}
-		s.search()
+		if s.Spin = SpinEvents; s.Careful {
+			s.Spin = s.maxSpin()
+		}
+		if cost.High(c.Scenario) {
+			s.searchFrugally()
+		} else {
+			s.search()
+		}
+		s.usualSnapshots()
+		s.Result.Aborted = s.Ctx.Err() != nil
+		s.Result.Done = s.Result.Done && !s.Result.Aborted
 		runs += s.Result.Runs
 		if err = s.finish(want); err == nil {
 			s.Result.Runs = runs
@@ -134,7 +144,7 @@ func (s *Shrinking) finish(want string) error {
 	if g := s.original.Guard; g != nil && g.Original != nil {
 		small.Guard.Original = g.Original
 	}
-	if err := small.Settle(); err != nil {
+	if err := settle(small); err != nil {
 		return err
 	}
 	if small.Expect != want {
@@ -143,6 +153,25 @@ func (s *Shrinking) finish(want string) error {
 	s.Result.Case = small
 	s.Result.To.Events, s.Result.Wall = small.Events, time.Since(s.start)
 	return nil
+}
+
+// settle settles c without the pins that have no effect, which would make it stale. The search leaves such pins if its
+// budget ends between pinLosses and fewerLosses.
+func settle(c *harness.Case) error {
+	for {
+		if err := c.Settle(); err != nil || len(c.Settled.Idle) == 0 {
+			return err
+		}
+		for _, idle := range c.Settled.Idle {
+			// Of equal pins the first one answers, so the last one is idle.
+			for i, p := range slices.Backward(c.Pins) {
+				if p == idle {
+					c.Pins = slices.Delete(c.Pins, i, i+1)
+					break
+				}
+			}
+		}
+	}
 }
 
 // recovered returns a copy of the best case that ends with a recovery: a quick search drops the recovery if the
@@ -219,6 +248,8 @@ type Shrinking struct {
 	again    bool
 	// faultless caches the results of withoutFaults.
 	faultless map[int]string
+	// rejected, if not nil, holds the inputs of the cases that were run and did not fail; see inputs.
+	rejected map[string]bool
 	// Best is the smallest failing case so far, report the report of its run.
 	Best   *harness.Case
 	report *harness.Report
@@ -277,204 +308,10 @@ func (s *Shrinking) Begin(c *harness.Case) error {
 	return fmt.Errorf("%s: the run has no verdict", s.Best.Name())
 }
 
-// A search that ends with more than fewThings faults and operations is repeated from the original case, up to
-// extraSearches times, with other random choices: up to vainSearches times if no search has made the case smaller.
-const (
-	fewThings     = 3
-	extraSearches = 8
-	vainSearches  = 2
-)
-
-// The share of the limits, in percent, that is used up at the end of each phase: of the first search, which goes in
-// order, of the one that begins with random changes, and of the further searches. The rest is for simplifying the
-// result. Some cases shrink best in order, others at random.
-const (
-	orderlyPart = 30
-	randomPart  = 60
-	searchPart  = 88
-	WholePart   = 100
-)
-
-// search searches several times for the smallest failing case, and then simplifies it.
-func (s *Shrinking) search() {
-	s.Spin = SpinEvents
-	if s.Careful {
-		s.Spin = s.maxSpin()
-	}
-	first := s.state()
-	smallest, cutShort := first, false
-	searchFrom := func(from searchState, steps []step, part int) (complete bool) {
-		s.Part, s.sampledInVain = part, 0
-		s.resume(from)
-		s.loop(steps)
-		over, smaller := s.over(), s.Result.To.less(smallest.result.To)
-		confirmed := smaller && s.Confirmed()
-		if confirmed {
-			smallest, cutShort = s.state(), over
-		}
-		s.resume(smallest)
-		return !over && confirmed == smaller
-	}
-	if cost.High(s.Best.Scenario) {
-		cutShort = !searchFrom(first, frugalSteps, searchPart)
-	} else {
-		cutShort = !searchFrom(first, structureSteps, orderlyPart)
-	}
-	if smallest.result.To.things() > fewThings {
-		searchFrom(first, randomSteps, randomPart)
-	}
-	if cutShort {
-		searchFrom(smallest, structureSteps, searchPart)
-	}
-	// A smaller cluster may need other faults than those that are left.
-	s.Part = searchPart
-	if s.resume(first); s.tryServers(smallest.best.Servers, restartSeeds) {
-		searchFrom(s.state(), structureSteps, searchPart)
-	}
-	s.resume(smallest)
-	for n := 0; n < extraSearches && smallest.result.To.things() > fewThings && !s.over(); n++ {
-		if n >= vainSearches && smallest.result.To.things() == first.result.To.things() {
-			break
-		}
-		steps := structureSteps
-		if n%2 == 1 {
-			steps = randomSteps
-		}
-		searchFrom(first, steps, searchPart)
-	}
-	s.Part = searchPart
-	complete := !s.over()
-	s.Part = WholePart
-	s.loop(polishSteps)
-	s.loop(slices.Concat(structureSteps, polishSteps))
-	if !s.Confirmed() {
-		s.resume(smallest)
-		s.loop(polishSteps)
-	}
-	s.Result.Done = complete && !s.over()
-	s.usualSnapshots()
-	s.Result.Aborted = s.Ctx.Err() != nil
-	s.Result.Done = s.Result.Done && !s.Result.Aborted
-}
-
-// searchState is the part of a search's state that a later search can resume.
-type searchState struct {
-	best   *harness.Case
-	report *harness.Report
-	result Shrunk
-}
-
-// state returns the current state.
-func (s *Shrinking) state() searchState { return searchState{s.Best, s.report, s.Result} }
-
-// resume continues the search from an earlier state. The number of runs goes on counting.
-func (s *Shrinking) resume(from searchState) {
-	runs := s.Result.Runs
-	s.Best, s.report, s.Result = from.best, from.report, from.result
-	s.Result.Runs = runs
-}
-
-// fullCheckThings is the maximum number of faults and operations of a case that Confirmed checks in full. With more,
-// that would take too long.
-const fullCheckThings = 64
-
-// Confirmed runs the best case again with full checks and reports whether it really fails with the violation. If not,
-// it makes the rest of the search more careful: a livelock takes more events, or every run gets full checks.
-func (s *Shrinking) Confirmed() bool {
-	if s.Careful {
-		return true
-	}
-	o := harness.Options{Budget: s.budget}
-	if s.Best.Things() <= fullCheckThings {
-		o.Budget = 0
-	}
-	s.Result.Runs++
-	if r := s.Crew.Run(0, s.Best, o); r != nil && r.ID() == s.Best.Expect {
-		return true
-	}
-	if s.Spin < s.maxSpin() && s.Best.Expect == harness.Livelock {
-		s.Spin = min(s.maxSpin(), SpinMore*s.Spin)
-	} else {
-		s.Careful = true
-	}
-	return false
-}
-
 // things returns the number of faults and operations, which the search minimizes first.
 func (z Size) things() int { return z.Faults + z.Ops }
 
 // less reports whether z has fewer faults and operations than other, or as many on fewer servers.
 func (z Size) less(other Size) bool {
 	return cmp.Or(cmp.Compare(z.things(), other.things()), cmp.Compare(z.Servers, other.Servers)) < 0
-}
-
-// loop repeats the steps until none of them improves the case any more.
-func (s *Shrinking) loop(steps []step) {
-	for improved := true; improved; {
-		improved = false
-		for _, step := range steps {
-			improved = step(s) || improved
-			if s.over() {
-				return
-			}
-		}
-	}
-}
-
-// firstFailing runs the candidates and returns the index of the first one that fails with the violation, or -1 if there
-// is none. That one becomes the best case. Candidates that are nil are skipped, and have no index.
-func (s *Shrinking) firstFailing(candidates []*harness.Case) int {
-	candidates = slices.DeleteFunc(candidates, func(c *harness.Case) bool { return c == nil })
-	for from := 0; from < len(candidates) && !s.over(); from += s.O.Workers {
-		some := candidates[from:min(from+s.O.Workers, len(candidates))]
-		reports := make([]*harness.Report, len(some))
-		s.Crew.All(context.WithoutCancel(s.Ctx), len(some), func(worker, i int) { reports[i] = s.run(worker, some[i]) })
-		for i, r := range reports { // runs after the first failing one do not count, so that Workers has no influence
-			if s.spent() {
-				return -1
-			}
-			s.Result.Runs++
-			if r == nil {
-				continue
-			}
-			s.events += r.Events
-			if s.sameFailure(r) {
-				s.accept(some[i], r)
-				return from + i
-			}
-		}
-	}
-	return -1
-}
-
-// sameFailure reports whether r fails as the best case does. A new finding must not shrink into a known one with the
-// same ID, nor a wrong value into a contradiction of versions alone.
-func (s *Shrinking) sameFailure(r *harness.Report) bool {
-	return r.Verdict == checker.Invalid && r.ID() == s.Best.Expect && (r.Known == nil) == (s.report.Known == nil) &&
-		(!r.Judged().Indirect || s.report.Judged().Indirect || s.report.Verdict != checker.Invalid)
-}
-
-// accept makes c the best case. r is the report of its run.
-func (s *Shrinking) accept(c *harness.Case, r *harness.Report) {
-	c.Events = r.Events
-	s.Best, s.report = c, detach(c, r)
-	s.Result.Case, s.Result.To, s.Result.Wall = c, sizeOf(c, r), time.Since(s.start)
-	if s.O.Progress != nil {
-		s.O.Progress(&s.Result)
-	}
-}
-
-// detach returns r, the report of c, with the inputs of the probe's operations as text. The inputs may refer to memory
-// that the worker's next run overwrites.
-func detach(c *harness.Case, r *harness.Report) *harness.Report {
-	for _, op := range probeOps(c, r) {
-		op.Input = fmt.Sprint(op.Input)
-	}
-	return r
-}
-
-// run runs c on a worker, only as long as the search needs. It returns nil if c cannot be run.
-func (s *Shrinking) run(worker int, c *harness.Case) *harness.Report {
-	o := harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true}
-	return s.Crew.Run(worker, c, o)
 }

@@ -9,11 +9,12 @@ import (
 
 // The steps of a search, in the order in which they are tried. Each reports whether it has improved the case.
 // structureSteps and randomSteps remove faults, operations and servers, in order first or at random first. polishSteps
-// simplify the rest. frugalSteps are for expensive runs: they begin with the faults, and try nothing at random.
+// simplify the rest. frugalSteps are for expensive runs: they remove large groups first.
 var (
 	structureSteps = slices.Concat(boldSteps, orderlySteps, []step{(*Shrinking).fewerAtRandom})
 	randomSteps    = slices.Concat(boldSteps, []step{(*Shrinking).fewerAtRandom}, orderlySteps)
-	frugalSteps    = slices.Concat([]step{(*Shrinking).cutTail, (*Shrinking).probeAsOps}, orderlySteps)
+	frugalSteps    = slices.Concat([]step{(*Shrinking).probeAsOps, (*Shrinking).inGroups, (*Shrinking).cutTail},
+		orderlySteps)
 
 	boldSteps = []step{
 		(*Shrinking).cutTail,

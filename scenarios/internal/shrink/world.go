@@ -9,16 +9,18 @@ import (
 	"schism/sim"
 )
 
+// evenLink has a constant delay and no faults.
+var evenLink = sim.Link{Min: time.Millisecond, Max: time.Millisecond}
+
 // plainerWorld replaces the network and the disks by ones without faults and, if possible, with constant delays.
 func (s *Shrinking) plainerWorld() bool {
 	was := *s.Best
 	link, disk := s.Best.Network, s.Best.Disk
-	even := sim.Link{Min: time.Millisecond, Max: time.Millisecond}
 	sound := sim.Link{Min: link.Min, Max: link.Max}
 	lossless := link
 	lossless.Loss = 0
 	var candidates []*harness.Case
-	for _, l := range []sim.Link{even, sound, lossless} {
+	for _, l := range []sim.Link{evenLink, sound, lossless} {
 		if l != link {
 			candidates = append(candidates, s.changed(func(c *harness.Case) { c.Network = l }))
 		}

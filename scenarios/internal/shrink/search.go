@@ -1,0 +1,228 @@
+package shrink
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+)
+
+// A search that ends with more than fewThings faults and operations is repeated from the original case, up to
+// extraSearches times, with other random choices: up to vainSearches times if no search has made the case smaller.
+const (
+	fewThings     = 3
+	extraSearches = 8
+	vainSearches  = 2
+)
+
+// The share of the limits, in percent, that is used up at the end of each phase: of the first search, which goes in
+// order, of the one that begins with random changes, and of the further searches. The rest is for simplifying the
+// result. Some cases shrink best in order, others at random.
+const (
+	orderlyPart = 30
+	randomPart  = 60
+	searchPart  = 88
+	WholePart   = 100
+)
+
+// search searches several times for the smallest failing case, and then simplifies it.
+func (s *Shrinking) search() {
+	first := s.state()
+	smallest, cutShort := first, false
+	searchFrom := func(from searchState, steps []step, part int) (complete bool) {
+		s.Part, s.sampledInVain = part, 0
+		s.resume(from)
+		s.loop(steps)
+		over, smaller := s.over(), s.Result.To.less(smallest.result.To)
+		confirmed := smaller && s.Confirmed()
+		if confirmed {
+			smallest, cutShort = s.state(), over
+		}
+		s.resume(smallest)
+		return !over && confirmed == smaller
+	}
+	cutShort = !searchFrom(first, structureSteps, orderlyPart)
+	if smallest.result.To.things() > fewThings {
+		searchFrom(first, randomSteps, randomPart)
+	}
+	if cutShort {
+		searchFrom(smallest, structureSteps, searchPart)
+	}
+	// A smaller cluster may need other faults than those that are left.
+	s.Part = searchPart
+	if s.resume(first); s.tryServers(smallest.best.Servers, restartSeeds) {
+		searchFrom(s.state(), structureSteps, searchPart)
+	}
+	s.resume(smallest)
+	for n := 0; n < extraSearches && smallest.result.To.things() > fewThings && !s.over(); n++ {
+		if n >= vainSearches && smallest.result.To.things() == first.result.To.things() {
+			break
+		}
+		steps := structureSteps
+		if n%2 == 1 {
+			steps = randomSteps
+		}
+		searchFrom(first, steps, searchPart)
+	}
+	s.Part = searchPart
+	complete := !s.over()
+	s.Part = WholePart
+	s.loop(polishSteps)
+	s.loop(slices.Concat(structureSteps, polishSteps))
+	if !s.Confirmed() {
+		s.resume(smallest)
+		s.loop(polishSteps)
+	}
+	s.Result.Done = complete && !s.over()
+}
+
+// searchFrugally is search for a system with expensive runs: it searches once, and never repeats a run.
+func (s *Shrinking) searchFrugally() {
+	for first := s.state(); ; s.resume(first) {
+		s.Part, s.rejected = searchPart, map[string]bool{}
+		s.loop(frugalSteps)
+		complete := !s.over()
+		s.Part = WholePart
+		s.loop(slices.Concat(polishSteps, orderlySteps))
+		s.Result.Done = complete && !s.over()
+		if s.Confirmed() { // or else the next round is more careful
+			return
+		}
+	}
+}
+
+// searchState is the part of a search's state that a later search can resume.
+type searchState struct {
+	best   *harness.Case
+	report *harness.Report
+	result Shrunk
+}
+
+// state returns the current state.
+func (s *Shrinking) state() searchState { return searchState{s.Best, s.report, s.Result} }
+
+// resume continues the search from an earlier state. The number of runs goes on counting.
+func (s *Shrinking) resume(from searchState) {
+	runs := s.Result.Runs
+	s.Best, s.report, s.Result = from.best, from.report, from.result
+	s.Result.Runs = runs
+}
+
+// fullCheckThings is the maximum number of faults and operations of a case that Confirmed checks in full. With more,
+// that would take too long.
+const fullCheckThings = 64
+
+// Confirmed runs the best case again with full checks and reports whether it really fails with the violation. If not,
+// it makes the rest of the search more careful: a livelock takes more events, or every run gets full checks.
+func (s *Shrinking) Confirmed() bool {
+	if s.Careful {
+		return true
+	}
+	o := harness.Options{Budget: s.budget}
+	if s.Best.Things() <= fullCheckThings {
+		o.Budget = 0
+	}
+	s.Result.Runs++
+	if r := s.Crew.Run(0, s.Best, o); r != nil && r.ID() == s.Best.Expect {
+		return true
+	}
+	if s.Spin < s.maxSpin() && s.Best.Expect == harness.Livelock {
+		s.Spin = min(s.maxSpin(), SpinMore*s.Spin)
+	} else {
+		s.Careful = true
+	}
+	return false
+}
+
+// loop repeats the steps until none of them improves the case any more.
+func (s *Shrinking) loop(steps []step) {
+	for improved := true; improved; {
+		improved = false
+		for _, step := range steps {
+			improved = step(s) || improved
+			if s.over() {
+				return
+			}
+		}
+	}
+}
+
+// firstFailing runs the candidates and returns the index of the first one that fails with the violation, or -1 if there
+// is none. That one becomes the best case. Candidates that are nil are skipped, and have no index.
+func (s *Shrinking) firstFailing(candidates []*harness.Case) int {
+	candidates = slices.DeleteFunc(candidates, func(c *harness.Case) bool { return c == nil })
+	for from := 0; from < len(candidates) && !s.over(); from += s.O.Workers {
+		some := candidates[from:min(from+s.O.Workers, len(candidates))]
+		reports := make([]*harness.Report, len(some))
+		s.Crew.All(context.WithoutCancel(s.Ctx), len(some), func(worker, i int) {
+			if !s.isRejected(some[i]) {
+				reports[i] = s.run(worker, some[i])
+			}
+		})
+		for i, r := range reports { // runs after the first failing one do not count, so that Workers has no influence
+			if s.spent() {
+				return -1
+			}
+			if s.isRejected(some[i]) {
+				continue
+			}
+			if s.Result.Runs++; r != nil {
+				s.events += r.Events
+			}
+			if r != nil && s.sameFailure(r) {
+				s.accept(some[i], r)
+				return from + i
+			}
+			if s.rejected != nil {
+				s.rejected[inputs(some[i])] = true
+			}
+		}
+	}
+	return -1
+}
+
+// isRejected reports whether a run of c is known not to fail.
+func (s *Shrinking) isRejected(c *harness.Case) bool {
+	return s.rejected != nil && s.rejected[inputs(c)]
+}
+
+// inputs returns a text that differs between cases with different runs.
+func inputs(c *harness.Case) string {
+	return fmt.Sprint(c.Seed, c.Servers, c.Network, c.Disk, c.Probe, c.SnapshotEvery, c.Settings, c.Workload,
+		c.Schedule, c.Pins)
+}
+
+// sameFailure reports whether r fails as the best case does. A new finding must not shrink into a known one with the
+// same ID, nor a wrong value into a contradiction of versions alone.
+func (s *Shrinking) sameFailure(r *harness.Report) bool {
+	return r.Verdict == checker.Invalid && r.ID() == s.Best.Expect && (r.Known == nil) == (s.report.Known == nil) &&
+		(!r.Judged().Indirect || s.report.Judged().Indirect || s.report.Verdict != checker.Invalid)
+}
+
+// accept makes c the best case. r is the report of its run.
+func (s *Shrinking) accept(c *harness.Case, r *harness.Report) {
+	c.Events = r.Events
+	s.Best, s.report = c, detach(c, r)
+	s.Result.Case, s.Result.To, s.Result.Wall = c, sizeOf(c, r), time.Since(s.start)
+	if s.O.Progress != nil {
+		s.O.Progress(&s.Result)
+	}
+}
+
+// detach returns r, the report of c, with the inputs of the probe's operations as text. The inputs may refer to memory
+// that the worker's next run overwrites.
+func detach(c *harness.Case, r *harness.Report) *harness.Report {
+	for _, op := range probeOps(c, r) {
+		op.Input = fmt.Sprint(op.Input)
+	}
+	return r
+}
+
+// run runs c on a worker, only as long as the search needs. It returns nil if c cannot be run.
+func (s *Shrinking) run(worker int, c *harness.Case) *harness.Report {
+	o := harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true}
+	return s.Crew.Run(worker, c, o)
+}
