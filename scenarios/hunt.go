@@ -34,6 +34,9 @@ type HuntOptions struct {
 	ExpectMutants bool
 	// Coverage counts which faults hit which states of the systems.
 	Coverage bool
+	// CodeCoverage counts the statements that the servers of whole programs run, in HuntReport.Code. The programs are
+	// built again with counters before Time begins; HuntAll panics if that fails.
+	CodeCoverage bool
 	// Progress, if not nil, is called after every run. done is the number of runs that are finished or not needed any
 	// more, all the number of all runs, and soFar the results so far. Calls do not overlap.
 	Progress func(done, all int, soFar *HuntReport)
@@ -48,6 +51,9 @@ type HuntOptions struct {
 	// NoRepeat treats the first run of each scenario like any other, of which one in 50 is repeated. It is for small
 	// parts of a larger hunt.
 	NoRepeat bool
+
+	// stopAtUnknown makes a run without a verdict end the hunt, as it fails a test.
+	stopAtUnknown bool
 }
 
 // share returns the scenarios that the shard runs, and the seeds of each.
@@ -78,6 +84,11 @@ func (o *HuntOptions) share(all []*Scenario) (own []*Scenario, seeds []Seeds) {
 func HuntAll(ctx context.Context, all []*Scenario, o HuntOptions) *HuntReport {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	if o.CodeCoverage {
+		if err := harness.PrepareCodeCoverage(all...); err != nil && err != harness.ErrNoPrograms {
+			panic("HuntAll with CodeCoverage: " + err.Error())
+		}
 	}
 	if o.Time > 0 {
 		var cancel context.CancelFunc
@@ -201,7 +212,7 @@ func (h *hunt) work(ctx context.Context, worker int) {
 		seed := h.seeds[job%len(h.scenarios)].At(job / len(h.scenarios))
 		start := time.Now()
 		twice := seed == h.o.Seeds.First && !h.o.NoRepeat || repeats(runner.Scenario, seed)
-		o := harness.Options{Coverage: h.o.Coverage, NoDigest: !twice}
+		o := harness.Options{Coverage: h.o.Coverage, CodeCoverage: h.o.CodeCoverage, NoDigest: !twice}
 		r, same := runner.Run(seed, o), true
 		if twice {
 			r, same = runAgain(runner, r, o)
@@ -232,9 +243,9 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 	if h.shares != nil {
 		h.shares.charge(worker, spent)
 	}
-	d := doneJob{job: job, sum: sum, spent: spent, hits: h.results.kinds.Pack(r.Hits)}
+	d := doneJob{job: job, sum: sum, spent: spent, hits: h.results.kinds.Pack(r.Hits), code: harness.ProfileOf(r)}
 	switch i := job % len(h.scenarios); {
-	case f == nil || f.Unknown() || f.Known:
+	case f == nil || f.Unknown() && !h.o.stopAtUnknown || f.Known:
 	case f.Expected && !h.found[i]:
 		h.found[i] = true
 		h.skipped += h.order.finish(i)
@@ -285,6 +296,9 @@ func (h *hunt) finish(ctx context.Context, wall time.Duration) *HuntReport {
 	}
 	if h.o.Coverage {
 		r.Coverage = h.results.covered.Table(h.scenarios)
+	}
+	if h.o.CodeCoverage {
+		r.Code = &h.results.code
 	}
 	return r
 }

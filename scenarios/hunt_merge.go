@@ -18,8 +18,8 @@ type MergeOptions struct {
 }
 
 // MergeHunts returns the report of a hunt in the given scenarios from the summaries of its parts, which must not have a
-// run in common. It ignores summaries of other scenarios. The report has no real times, EventsPerRun or Coverage, and
-// each Tally.Seeds is only the first seed.
+// run in common. It ignores summaries of other scenarios. The report has no real times, EventsPerRun, Coverage or Code,
+// and each Tally.Seeds is only the first seed.
 func MergeHunts(all []*Scenario, parts []HuntSummary, o MergeOptions) *HuntReport {
 	sums, place := emptySummaries(all), places(all)
 	for i := range parts {
@@ -76,6 +76,7 @@ func (r *HuntReport) count(s *HuntSummary) {
 	r.Events += s.Events
 	r.Virtual += s.Virtual
 	r.Operations.add(s.Operations)
+	r.Activity.add(s.Activity)
 	r.Elections.merge(s.Elections)
 	for _, g := range s.Groups {
 		r.Findings = append(r.Findings, g.Best)

@@ -19,6 +19,7 @@ type HuntSummary struct {
 	Events     uint64        `json:"events"`
 	Virtual    time.Duration `json:"virtual_ns"`
 	Operations Operations    `json:"operations"`
+	Activity   Activity      `json:"activity,omitzero"`
 	Elections  Elections     `json:"elections,omitempty"`
 	// Used and Obligations cover the valid runs, as in [Tally].
 	Used        checker.Used      `json:"used,omitzero"`
@@ -44,7 +45,8 @@ type FindingGroup struct {
 // summaryOf returns the summary of one run, which the given seed repeats. Its finding is nil if the run is valid.
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
-		Operations: operationsOf(r), Faults: firingOf(r), Notices: addNotices(nil, r.Notices)}
+		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r),
+		Notices: addNotices(nil, r.Notices)}
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
 	}
@@ -73,6 +75,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Events += other.Events
 	s.Virtual += other.Virtual
 	s.Operations.add(other.Operations)
+	s.Activity.add(other.Activity)
 	s.Elections.merge(other.Elections)
 	s.Used = s.Used.Max(other.Used)
 	s.Obligations = addObligations(s.Obligations, other.Obligations)

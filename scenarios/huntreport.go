@@ -61,6 +61,10 @@ type HuntReport struct {
 	Elections Elections
 	// Operations counts the operations of all runs.
 	Operations Operations
+	// Activity counts the leader changes, restarts and power losses of all runs.
+	Activity Activity
+	// Code is nil unless HuntOptions.CodeCoverage is set.
+	Code *CodeCoverage
 	// Tallies has one element for each scenario, in the given order.
 	Tallies []Tally
 	// Coverage is nil unless HuntOptions.Coverage is set.

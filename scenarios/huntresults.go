@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cover"
 )
 
 // doneJob is the part of a run's report that a hunt keeps until the run is counted.
@@ -14,6 +15,7 @@ type doneJob struct {
 	sum   *HuntSummary
 	spent time.Duration
 	hits  []harness.PackedHit
+	code  *cover.Profile
 }
 
 // results adds up the runs of a hunt in the order of their jobs, so that the sums do not depend on the workers. A run
@@ -35,6 +37,7 @@ type results struct {
 	eventsPerRun []float64
 	kinds        harness.FaultKinds
 	covered      harness.Coverage
+	code         CodeCoverage
 }
 
 // fewWaiting is the number of runs for which counting is not worth the sorting.
@@ -68,6 +71,7 @@ func (r *results) countRun(d *doneJob) {
 	r.spent[i] += d.spent
 	r.eventsPerRun = append(r.eventsPerRun, float64(d.sum.Events))
 	r.covered.Count(&r.kinds, r.scenarios[i], d.hits)
+	r.code.profile.Add(d.code)
 	for _, g := range d.sum.Groups {
 		r.findings, r.found[i] = append(r.findings, g.Best), g.Best.Expected
 	}

@@ -6,13 +6,16 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/cost"
 	"schism/scenarios/internal/testconfig"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // TB has the methods of a test that [Hunt] needs. *testing.T has them.
@@ -51,6 +54,9 @@ type testHunt struct {
 	// sum adds up the runs so far, and known lists those that match a [KnownFinding].
 	sum   HuntSummary
 	known []Finding
+	// code is nil unless the hunt counts statements. total, if not nil, adds up the hunts of a [HuntEach].
+	code  *CodeCoverage
+	total *HuntReport
 	// complete is set once each of Seeds has been run, with the scenario's own faults and workload.
 	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
@@ -71,7 +77,8 @@ const (
 // first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the two runs differ, Hunt fails with the
 // first event that does.
 //
-// Runs that match s.Known do not fail the test. Hunt logs them, and the faults that never fired.
+// Runs that match s.Known do not fail the test. Hunt logs them, the faults that never fired, and
+// [HuntReport.Covered].
 //
 // Environment variables override the options:
 //
@@ -84,32 +91,48 @@ const (
 //	SCHISM_CASE       the file of a case, which is replayed instead
 //	SCHISM_STRICT     1 fails a regression case whose run has changed
 //
+// SCHISM_COVERPROFILE names a file for the statement coverage of whole programs, summed over all hunts of the package.
 // SCHISM_SEED has precedence over SCHISM_SEEDS, and SCHISM_SEEDS over SCHISM_RUNS.
 //
 // The case in SCHISM_CASE is checked as by [Replay]. If it belongs to another scenario, the test is skipped.
 func Hunt(t TB, s *Scenario, options ...Option) {
 	t.Helper()
-	h := &testHunt{t: t, s: s, runner: NewRunner(s)}
+	h := &testHunt{t: t, s: s}
 	h.Package = testconfig.CallingPackage()
+	h.hunt(options)
+}
+
+// hunt is the body of [Hunt].
+func (h *testHunt) hunt(options []Option) {
+	h.t.Helper()
+	s := h.s
+	h.runner = NewRunner(s)
 	h.Seeds = Seeds{First: 1, Last: uint64(cost.Runs(s, defaultTestSeeds, leastTestSeeds))}
 	h.configure(options)
 	if h.CaseFile != "" {
 		h.replay(Table{s})
 		return
 	}
+	h.prepareCoverage()
 	defer h.conclude()
 	if h.Search == nil || !h.Search(h.try) {
 		h.runSeeds()
 	}
 }
 
-// HuntEach calls [Hunt] for each scenario of a table, in a subtest with the name of the scenario.
+// HuntEach calls [Hunt] for each scenario of a table, in a subtest with the name of the scenario. It then logs
+// [HuntReport.Covered] for all of them together.
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
-	pkg := testconfig.CallingPackage()
-	options = append([]Option{func(c *testconfig.Config) { c.Package = pkg }}, options...)
+	config, total := testconfig.Config{Package: testconfig.CallingPackage()}, new(HuntReport)
 	for _, s := range table {
-		t.Run(s.Name, func(t *testing.T) { t.Helper(); Hunt(t, s, options...) })
+		t.Run(s.Name, func(t *testing.T) {
+			t.Helper()
+			(&testHunt{Config: config, t: t, s: s, total: total}).hunt(options)
+		})
+	}
+	if total.Runs > 0 {
+		t.Logf("%s in all:\n%s", printable.Count(total.Runs, "run"), strings.Join(total.Covered(), "\n"))
 	}
 }
 
@@ -127,6 +150,10 @@ func (h *testHunt) configure(options []Option) {
 // runSeeds runs one seed after the other.
 func (h *testHunt) runSeeds() {
 	h.t.Helper()
+	if h.AllCores && h.CaseOf == nil {
+		h.runOnAllCores()
+		return
+	}
 	start := time.Now()
 	for i := range h.Seeds.Count() {
 		trial := testconfig.Trial{Seed: h.Seeds.At(i)}
@@ -188,19 +215,22 @@ func (h *testHunt) count(trial testconfig.Trial, r *Report) *Finding {
 	if trial.Drawn || trial.Unreported || trial.Duplicate {
 		sum.Obligations = nil // the comparison with their baseline needs independent runs
 	}
-	h.sum.Add(sum)
+	if h.sum.Add(sum); h.code != nil {
+		h.code.profile.Add(harness.ProfileOf(r))
+	}
 	return f
 }
 
 // run makes the run of a trial.
 func (h *testHunt) run(trial testconfig.Trial) (*Report, error) {
+	o := Options{CodeCoverage: h.code != nil}
 	switch c := trial.Case; {
 	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
 		return nil, fmt.Errorf("the generator must draw cases of the test's scenario, %s", h.s.Name)
 	case c != nil:
-		return c.Run(Options{})
+		return c.Run(o)
 	}
-	return h.runner.Run(trial.Seed, Options{}), nil
+	return h.runner.Run(trial.Seed, o), nil
 }
 
 // caseOf returns the run of a trial as a case.
@@ -216,6 +246,11 @@ func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
 func (h *testHunt) conclude() {
 	h.t.Helper()
 	r := reportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Findings: h.known})
+	if h.saveCoverage(); h.total != nil {
+		h.addTo(h.total)
+	} else {
+		r.Code = h.code // the functions that one scenario of many has not reached are of no interest
+	}
 	for _, line := range r.KnownSummary() {
 		logf(h.t, "%s", line)
 	}
@@ -235,8 +270,9 @@ func (h *testHunt) conclude() {
 		h.t.Fatalf("\n%s", h.report())
 	case r.Operations.noneSucceeded():
 		h.t.Fatalf("%s has no verdict: %v", h.s.Name, r.Operations)
-	case r.Operations.Called > 0:
-		logf(h.t, "%v", r.Operations)
+	}
+	for _, line := range r.Covered() {
+		logf(h.t, "%s", line)
 	}
 	for _, slow := range r.Slow() {
 		h.t.Errorf("%v", slow)

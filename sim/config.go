@@ -175,6 +175,8 @@ type Result struct {
 	// whatever reason, Syncs the syncs completed.
 	Events, Delivered, Dropped, Syncs uint64
 	End                               Time
+	// LossyOutages counts the times that a server lost power, and with it an un-synced change.
+	LossyOutages int
 }
 
 // AppliedFault is one fault that was applied.

@@ -1,5 +1,7 @@
 package sim
 
+import "bytes"
+
 // The crash decisions of one node, told apart by Key.To.
 const (
 	crashDrop    NodeID = iota + 1 // whether a pending write is lost
@@ -13,8 +15,8 @@ const (
 
 // crash decides the fate of every pending write of the node id. What is left afterwards is durable.
 //
-// If every answer is 0, nothing is lost.
-func (d *Disk) crash(loss PowerLoss, c Chooser, id NodeID) {
+// If every answer is 0, nothing is lost. crash reports whether it has undone a write, or a part of one.
+func (d *Disk) crash(loss PowerLoss, c Chooser, id NodeID) (undid bool) {
 	for i := d.head; i < len(d.pending) && loss != (PowerLoss{}); i++ {
 		p := &d.pending[i]
 		if d.files[p.file].lost {
@@ -23,14 +25,17 @@ func (d *Disk) crash(loss PowerLoss, c Chooser, id NodeID) {
 		switch {
 		case ask(c, Key{DecideCrash, id, crashDrop}, loss.Drop):
 			d.undo(p)
+			undid = true
 		case p.kind == EffectAppend && ask(c, Key{DecideCrash, id, crashTear}, loss.Tear):
 			left := d.torn(i, tearing{c, id, loss.Garbage})
+			undid = undid || !bytes.Equal(left.data, d.after(i))
 			d.undo(p)
 			d.files[p.file].content, d.files[p.file].own = left, true
 		}
 	}
 	d.dropLost()
 	d.settleAll()
+	return undid
 }
 
 // settleAll makes everything durable.

@@ -2,6 +2,7 @@ package sim
 
 // Volume is the file system of a node with [External] machines. It takes the place of the node's [Disk] for all faults;
 // its methods are those of [Faults] and [Accidents]. [Effects.Sync] still decides when a sync ends and if it fails.
+// If a volume has the method Undid() bool, the world calls it after LosePower, for Result.LossyOutages.
 type Volume interface {
 	// Used returns the size of all files. Dirty reports whether a loss of power can undo a change.
 	Used() int64
@@ -61,10 +62,12 @@ type ownDisk struct {
 	Host
 	// file restricts damage to one file; "" is all.
 	file string
+	// undid is set if LosePower has undone a write.
+	undid bool
 }
 
 // InFile is for [Control.InFile].
-func (d *ownDisk) InFile(file string) Volume { return &ownDisk{d.Host, file} }
+func (d *ownDisk) InFile(file string) Volume { return &ownDisk{Host: d.Host, file: file} }
 
 // exposed returns the slots of the files that damage can hit, in order of their names.
 func (d *ownDisk) exposed() []int {
@@ -83,7 +86,8 @@ func (d *ownDisk) Dirty() bool { return d.n.disk.pendingWrites() }
 // Backup returns nil: the world copies disks as data, so that it can be forked.
 func (d *ownDisk) Backup() func() { return nil }
 
-func (d *ownDisk) LosePower(loss PowerLoss)       { d.n.disk.crash(loss, d.w.chooser, d.n.id) }
+func (d *ownDisk) LosePower(loss PowerLoss)       { d.undid = d.n.disk.crash(loss, d.w.chooser, d.n.id) }
+func (d *ownDisk) Undid() bool                    { return d.undid }
 func (d *ownDisk) Wipe()                          { d.n.disk.wipe() }
 func (d *ownDisk) LoseFile(file string)           { d.n.disk.loseFile(file) }
 func (d *ownDisk) CutFile(file string, bytes int) { d.n.disk.cutFile(file, bytes) }

@@ -182,20 +182,28 @@ func (w *World) end(n *process) {
 	n.backlog = n.backlog[:0]
 }
 
+// losePower lets loss decide about the un-synced writes of n.
+func (w *World) losePower(n *process, loss PowerLoss) {
+	files := w.files(n)
+	files.LosePower(loss)
+	n.storage.settled(&n.disk)
+	if f, ok := files.(interface{ Undid() bool }); ok && f.Undid() && !n.id.IsClient() {
+		w.result.LossyOutages++
+	}
+}
+
 // crash ends the process n and lets loss decide about its un-synced writes.
 func (w *World) crash(n *process, loss PowerLoss) {
 	if n.machine == nil && !n.starting {
 		if loss != (PowerLoss{}) && !n.dark { // its machine stops, too
 			n.dark = true
-			w.files(n).LosePower(loss)
-			n.storage.settled(&n.disk)
+			w.losePower(n, loss)
 		}
 		return
 	}
 	w.end(n)
 	if loss != (PowerLoss{}) {
-		w.files(n).LosePower(loss)
-		n.storage.settled(&n.disk)
+		w.losePower(n, loss)
 	}
 	w.crashChannels(n, loss == (PowerLoss{}))
 	w.event = Event{Kind: Crashed}

@@ -105,6 +105,9 @@ type narrator struct {
 	acked, refused    [2]int
 	told              [2][3]int
 	gaveUp, undecided int
+	// leaders is Report.Leaders, and leader the latest of them.
+	leaders int
+	leader  sim.NodeID
 	// marked is the last event with a mark in the story, and campaign the latest election.
 	marked   uint64
 	campaign campaign
@@ -220,6 +223,9 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 		return
 	}
 	c.leads[i], c.reigns[i] = true, reign
+	if s.Node != c.leader {
+		c.leader, c.leaders = s.Node, c.leaders+1
+	}
 	beside := ""
 	for j, other := range c.leads {
 		if !other || j == i || c.reigns[j] == reign {

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cover"
 	"schism/sim"
 )
 
@@ -66,7 +67,11 @@ type Report struct {
 	NotJudged bool
 	// Leaderless is set if no server that was running at the end implements [sim.Leader].
 	Leaderless bool
+	// Leaders is the number of successive leaders; a server that follows itself counts once. Restarts counts the starts
+	// of servers after their first.
+	Leaders, Restarts int
 
+	profile *cover.Profile
 	// of is the case of the run, nil if it was not made from one.
 	of *Case
 }
@@ -79,6 +84,17 @@ const LivenessDown = "liveness-down"
 func (r *Report) addNarration(c *narrator) {
 	r.Reached = append(r.Reached, c.reached...)
 	r.CutAcked, r.CutRefused = c.acked, c.refused
+	r.Leaders = c.leaders
+}
+
+// restarts returns the number of starts of servers after their first.
+func restarts(v sim.View) (n int) {
+	for _, id := range v.Servers() {
+		if n += v.Incarnation(id) - 1; !v.Up(id) && v.Incarnation(id) > 1 {
+			n-- // its next incarnation has not begun
+		}
+	}
+	return n
 }
 
 // livelock makes the verdict on a run that used up its events without progress.

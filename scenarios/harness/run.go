@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/cover"
 	"schism/scenarios/internal/missed"
 	"schism/sim"
 )
@@ -29,6 +30,8 @@ type Options struct {
 	Budget checker.Budget
 	// Coverage records the states that the system was in when faults happened, in Report.Hits.
 	Coverage bool
+	// CodeCoverage counts the statements that whole programs run. It is for schism's own packages only.
+	CodeCoverage bool
 	// MaxEvents bounds the events of the run; 0 is a bound that grows with the size of the run. A run that reaches the
 	// bound is a livelock. It has no verdict instead if clients were still answered at the end.
 	MaxEvents int
@@ -172,6 +175,9 @@ func (r *Runner) draw(c sim.Chooser, schedule nemesis.Schedule) {
 func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (finished *Report) {
 	r.Host.budget = cmp.Or(o.Budget, r.Host.budget)
 	r.Host.Run.collect(o.Attachments)
+	if r.Host.Run.profile = nil; o.CodeCoverage {
+		r.Host.Run.profile = new(cover.Profile)
+	}
 	r.Host.prepare(&o)
 	config := r.config(c, schedule, o)
 	if r.world == nil {
@@ -188,7 +194,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 	report := &Report{
 		Scenario: r.Scenario, Schedule: schedule, Result: result,
 		Virtual: time.Duration(result.End), Moments: r.Host.tale.story(), Settings: r.Host.Run.drawn(),
-		Notices: r.Host.Run.notices,
+		Notices: r.Host.Run.notices, Restarts: restarts(r.world.View()), profile: r.Host.Run.profile,
 	}
 	if o.Coverage || o.Story {
 		report.Hits = r.watchedHits(result)

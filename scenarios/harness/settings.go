@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/cover"
 	"schism/sim"
 )
 
@@ -45,6 +46,7 @@ type Run struct {
 
 	notices     []string
 	attachments map[string]*bytes.Buffer
+	profile     *cover.Profile
 }
 
 // NewRun returns a run of s without faults, for tests that call System.Setup themselves. The seed decides the settings.

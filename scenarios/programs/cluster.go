@@ -43,6 +43,9 @@ type Cluster struct {
 	//	disk.lost-append  short, zeros          whether a power loss can leave zeros in place of an append
 	//	disk.listing      sorted, hashed        the order of the names in a directory
 	//	net.reads         separate, merged      whether one read can return several writes
+	//
+	// The setting go.race runs the servers under Go's race detector: {"on"} in all runs, {"off", "on"} in half of them.
+	// It is off by default, and needs a C compiler.
 	Settings map[string][]string
 }
 
@@ -98,7 +101,7 @@ func (c Cluster) Build() (harness.System, error) {
 	}
 	b.readLogs(&y)
 	y.Build = strings.Join(builds, " ")
-	return y, nil
+	return y, b.buildInstruments(b.settings.race, false)
 }
 
 // defaultCost is the System.Cost of a small program.
@@ -170,6 +173,7 @@ func (b *blueprint) setUp(r *harness.Run) harness.System {
 		panic(fmt.Sprintf("programs: there are addresses for %d servers and as many clients", node.MaxNodes))
 	}
 	run, settings := b.settings.draw(r)
+	race := b.drawInstruments(r)
 	if os.Getenv("SCHISM_LOG") != "" {
 		run.Log = os.Stderr
 	}
@@ -186,7 +190,7 @@ func (b *blueprint) setUp(r *harness.Run) harness.System {
 			if run.Upgrading(id) {
 				program = b.upgrade
 			}
-			return node.NewServer(run, id, configure(program, id), b.leaders)
+			return node.NewServer(run, id, program.instrument(configure(program, id), r, race), b.leaders)
 		},
 		Service: b.clients.service(run, func(id sim.NodeID) *node.Program { return configure(b.client, id) }),
 	}

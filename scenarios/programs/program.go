@@ -40,6 +40,9 @@ type Program struct {
 	Dir string
 	// Tags lists build tags.
 	Tags []string
+	// CoverPackages lists patterns of the packages whose statements a hunt with code coverage counts, as for the flag
+	// -coverpkg: "github.com/hashicorp/raft/...". The default is the module in Dir, and that of Package.
+	CoverPackages []string
 
 	// Args lists the arguments after the name of the command.
 	Args []string
@@ -105,18 +108,24 @@ func compile(p Program, sample scope) (*compiled, error) {
 // builds maps each build.Source to a function that builds it once.
 var builds sync.Map
 
-func (c *compiled) build() error {
-	dir, err := filepath.Abs(c.Dir)
-	if err != nil {
-		return err
+func (c *compiled) build() (err error) {
+	if c.Dir, err = filepath.Abs(c.Dir); err == nil {
+		c.binary, err = c.buildWith(instruments{})
 	}
-	s := build.Source{Package: c.Package, Dir: dir, Tags: strings.Join(c.Tags, ",")}
+	return err
+}
+
+// buildWith returns the binary of c with the given instruments. It must follow a call of build.
+func (c *compiled) buildWith(i instruments) (*build.Binary, error) {
+	s := build.Source{Package: c.Package, Dir: c.Dir, Tags: strings.Join(c.Tags, ","), Race: i.race, Cover: i.cover}
+	if i.cover {
+		s.CoverPackages = strings.Join(c.CoverPackages, ",")
+	}
 	once, _ := builds.LoadOrStore(s, sync.OnceValues(func() (*build.Binary,
 		error) {
 		return build.Build(s, os.Stderr)
 	}))
-	c.binary, err = once.(func() (*build.Binary, error))()
-	return err
+	return once.(func() (*build.Binary, error))()
 }
 
 // configure expands the templates for one node.

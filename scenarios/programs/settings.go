@@ -71,6 +71,8 @@ type settings struct {
 	yield, split []int
 	lag          []time.Duration
 	strictSync   []bool
+	// race is nil unless the user has given values for raceSetting.
+	race []string
 	// behaviours holds the behaviours that the user has restricted, and own the user's settings.
 	behaviours, own map[string][]string
 }
@@ -93,6 +95,8 @@ func parseSettings(given map[string][]string) (*settings, error) {
 			s.lag, err = parseAll(values, time.ParseDuration)
 		case name == "strict-sync":
 			s.strictSync, err = parseAll(values, strconv.ParseBool)
+		case name == raceSetting:
+			s.race, err = slices.Clone(values), checkRace(values...)
 		case strings.Contains(name, "."):
 			s.behaviours[name], err = slices.Clone(values), checkBehaviour(name, values)
 		case slices.Contains(placeholders, name) || !isWord(name):
@@ -120,7 +124,7 @@ func checkBehaviour(name string, values []string) error {
 		}
 		return nil
 	}
-	return fmt.Errorf("want a name without a dot, or one of %s", strings.Join(names, ", "))
+	return fmt.Errorf("want a name without a dot, or one of %s", strings.Join(append(names, raceSetting), ", "))
 }
 
 func isWord(name string) bool { return regexp.MustCompile("^" + word + "$").MatchString(name) }

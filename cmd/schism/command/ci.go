@@ -25,6 +25,7 @@ type ciOptions struct {
 	perScenario, workers                      int
 	time, shrink                              time.Duration
 	memoryText, shardText                     string
+	profile                                   coverProfile
 	// bounded is set if the flags name a time.
 	bounded bool
 	// strict insists on the digests of regression cases.
@@ -94,6 +95,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.StringVar(&o.junit, "junit", "", "write a JUnit report to this `file`")
 	f.StringVar(&o.summary, "summary", "",
 		"write a summary in Markdown to this `file`; by default to $GITHUB_STEP_SUMMARY")
+	o.profile.addFlag(c)
 }
 
 // corpusDir returns the usual directory of the corpus. The built-in table has it from the root of its module, other
@@ -192,6 +194,9 @@ func runCI(c *cobra.Command, g *guard) error {
 	if err != nil {
 		return err
 	}
+	if err := g.profile.prepare(g.chosen); err != nil {
+		return err
+	}
 	signal.Ignore(brokenPipe) // it would end the process before the reports are written
 	if err := g.begin(c.OutOrStdout()); err != nil {
 		return err
@@ -208,7 +213,7 @@ func runCI(c *cobra.Command, g *guard) error {
 	g.interrupted = c.Context().Err() != nil
 	g.exhausted = context.Cause(ctx) == errMemory || overMemory(g.memory)
 	g.end(c.OutOrStdout())
-	if err := writeReports(files, g, c.OutOrStdout()); err != nil {
+	if err := cmp.Or(writeReports(files, g, c.OutOrStdout()), g.profile.save(g.code)); err != nil {
 		return err
 	}
 	if code := g.exitCode(); code != exitValid {

@@ -16,12 +16,13 @@ const maxKinds = 3
 // runFresh runs the scenarios with the seeds of the commit. A mutant that these do not find is hunted further, in the
 // seeds that follow.
 func (g *guard) runFresh(ctx context.Context) {
-	o := scenarios.HuntOptions{Seeds: g.seeds, Workers: g.workers, KeepGoing: true, ExpectMutants: true}
+	o := scenarios.HuntOptions{Seeds: g.seeds, Workers: g.workers, KeepGoing: true, ExpectMutants: true,
+		CodeCoverage: g.profile != ""}
 	if g.bounded {
 		o.Time = g.time
 	}
 	report := g.hunt(ctx, "fresh seeds", g.chosen, o)
-	g.operations = report.Operations
+	g.covered, g.code = report.Covered(), report.Code
 	g.unreached, g.neverFired, g.known = report.Unreached, report.NeverFired, report.KnownSummary()
 	g.notices = report.Notices
 	for _, t := range report.Tallies {

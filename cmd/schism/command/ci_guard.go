@@ -41,8 +41,9 @@ type guard struct {
 	wall         time.Duration
 	// unreached lists the marks that no new run has reached. They are a failure only with requireMarks.
 	unreached []string
-	// operations counts the operations of the runs with fresh seeds.
-	operations scenarios.Operations
+	// covered describes the work of the runs with fresh seeds, and code counts their statements on request.
+	covered []string
+	code    *scenarios.CodeCoverage
 	// neverFired and known are reported likewise: the faults that never fired, and the known findings.
 	neverFired, known []string
 	notices           []string

@@ -102,8 +102,8 @@ func (g *guard) end(w io.Writer) {
 	}
 	p("corpus  %s\n", g.counts(true))
 	p("fresh   %s\n", g.counts(false))
-	if g.operations.Called > 0 {
-		p("        %v\n", g.operations)
+	for _, line := range g.covered {
+		p("        %s\n", line)
 	}
 	if g.mutants > 0 {
 		p("%s found, as expected\n", printable.Count(g.mutants, "mutant"))

@@ -75,7 +75,10 @@ func (p *program) newHunt() *cobra.Command {
 }
 
 // huntOutput holds the flags of hunt and merge that shape the result.
-type huntOutput struct{ asJSON, margins, requireMarks bool }
+type huntOutput struct {
+	asJSON, margins, requireMarks bool
+	profile                       coverProfile
+}
 
 const requireMarksUsage = "end without a verdict if no run reaches a mark that its scenario wants"
 
@@ -83,6 +86,7 @@ const requireMarksUsage = "end without a verdict if no run reaches a mark that i
 func (o *huntOutput) addFlags(c *cobra.Command) {
 	c.Flags().BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
 	c.Flags().BoolVar(&o.asJSON, "json", false, "print the result as a JSON object")
+	o.profile.addFlag(c)
 }
 
 // verdict returns the verdict of a hunt under the flags.
@@ -99,6 +103,10 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if err != nil {
 		return err
 	}
+	if err := out.profile.prepare(chosen); err != nil {
+		return err
+	}
+	o.CodeCoverage = out.profile != ""
 	if o.ExpectMutants && !out.asJSON && shard == nil {
 		if err := writePlan(c.Context(), c.OutOrStdout(), chosen, &o); err != nil {
 			return err
@@ -124,7 +132,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 			err = writeMargins(c.OutOrStdout(), r)
 		}
 	}
-	switch {
+	switch err = cmp.Or(err, out.profile.save(r.Code)); {
 	case err != nil:
 		return err
 	case aborted:
@@ -167,8 +175,10 @@ type huntJSON struct {
 	Notices      []string            `json:"notices,omitempty"`
 	Coverage     *scenarios.Coverage `json:"coverage,omitempty"`
 
-	Operations scenarios.Operations `json:"operations"`
-	Vacuous    []string             `json:"vacuous"` // scenarios in which no operation succeeded
+	Operations scenarios.Operations    `json:"operations"`
+	Activity   scenarios.Activity      `json:"activity,omitzero"`
+	Code       *scenarios.CodeCoverage `json:"code,omitempty"`
+	Vacuous    []string                `json:"vacuous"` // scenarios in which no operation succeeded
 	// Obligations holds the sums over all scenarios, Slow the kinds that exceed their baseline in one.
 	Obligations []checker.Obligations       `json:"obligations"`
 	Slow        []scenarios.ObligationTally `json:"slow"`
@@ -185,7 +195,7 @@ func huntObject(r *scenarios.HuntReport) *huntJSON {
 		}
 	}
 	return &huntJSON{
-		Operations: r.Operations, Vacuous: vacuous,
+		Operations: r.Operations, Activity: r.Activity, Code: r.Code, Vacuous: vacuous,
 		Runs: r.Runs, Violations: r.Violations, MutantsFound: r.Mutants, Unknown: r.Unknown,
 		Events: r.Events, VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
 		Verdict: r.Verdict().String(), Interrupted: r.Interrupted, First: r.First(),
@@ -301,8 +311,8 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 		q := stats.Quantiles(r.EventsPerRun, 0, 0.5, 1)
 		w("events in a run: least %.0f, median %.0f, most %.0f\n", q[0], q[1], q[2])
 	}
-	if r.Operations.Called > 0 {
-		w("%v\n", r.Operations)
+	for _, line := range r.Covered() {
+		w("%s\n", line)
 	}
 	if e := r.Elections; e.Count() > 1 {
 		w("a new leader: half of %s within %v, 99 %% within %v, all within %v\n",

@@ -50,6 +50,9 @@ func (p *program) newMerge() *cobra.Command {
 // merge prints the sum of the shards in m.
 func (p *program) merge(w io.Writer, m *merger, out huntOutput) error {
 	r, shards := m.result()
+	if err := out.profile.save(r.Code); err != nil && shards.Of > 0 {
+		return err
+	}
 	verdict := out.verdict(r)
 	if len(shards.Missing)+len(shards.Aborted) > 0 {
 		verdict = verdict.And(checker.Unknown)

@@ -101,6 +101,8 @@ func compareShards(x, y *huntJSON) string {
 		return "--keep-going"
 	case (x.Coverage == nil) != (y.Coverage == nil):
 		return "--coverage"
+	case (x.Code == nil) != (y.Code == nil):
+		return "--coverprofile"
 	}
 	return ""
 }
@@ -135,6 +137,12 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	o.Stopped = o.Stopped || len(sum.Missing) > 0
 	r := scenarios.MergeHunts(m.chosen, parts, o)
 	r.Wall, r.Coverage = time.Duration(seconds*float64(time.Second)), m.coverage()
+	if m.results[0].Code != nil {
+		r.Code = new(scenarios.CodeCoverage)
+		for _, part := range m.results {
+			r.Code.Add(part.Code)
+		}
+	}
 	sum.Summaries = r.Summaries
 	return r, &sum
 }

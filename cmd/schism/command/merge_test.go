@@ -74,7 +74,7 @@ func TestMergedShardsEqualTheHunt(t *testing.T) {
 	const hunt = "hunt all --seeds 9007199254740993-9007199254741050/2 --keep-going --coverage --json"
 	want := parse(outputOf(t.Context(), p, hunt))
 	if min(want.Violations, want.Known, want.MutantsFound, len(want.Pending), len(want.NeverFired),
-		len(want.Unreached), len(want.Obligations)) == 0 {
+		len(want.Unreached), len(want.Obligations), want.Activity.LeaderChanges, want.Activity.LossyOutages) == 0 {
 		t.Fatalf("the hunt lacks a kind of result: %+v", want)
 	}
 	var shards [][]byte

@@ -19,6 +19,10 @@ type Config struct {
 	SeedsGiven bool
 	// Time bounds the search in real time; 0 is no bound.
 	Time time.Duration
+	// AllCores makes one run at a time on each processor.
+	AllCores bool
+	// CoverProfile, if not "", is the file for the code coverage of whole programs.
+	CoverProfile string
 	// ShrinkRuns is the number of runs for shrinking a failure; nil is the default budget.
 	ShrinkRuns *int
 	// Artifacts is the directory for the cases of failures.
@@ -63,7 +67,7 @@ func (c *Config) ReadEnvironment() error {
 	if dir := os.Getenv("SCHISM_ARTIFACTS"); dir != "" {
 		c.Artifacts = dir
 	}
-	c.CaseFile = os.Getenv("SCHISM_CASE")
+	c.CaseFile, c.CoverProfile = os.Getenv("SCHISM_CASE"), os.Getenv("SCHISM_COVERPROFILE")
 	return nil
 }
 

@@ -9,13 +9,14 @@ import (
 	"net"
 	"net/http"
 	"net/rpc"
+	"strconv"
 	"strings"
 )
 
 var (
 	name  = flag.String("name", "", "the host name of this server")
 	peers = flag.String("peers", "", "the host names of the other servers, separated by commas")
-	bug   = flag.String("bug", "", "the bug to plant: any-log-wins, local-reads or unsaved-entries")
+	bug   = flag.String("bug", "", "the bug to plant: any-log-wins, data-race, local-reads or unsaved-entries")
 )
 
 func main() {
@@ -55,6 +56,9 @@ func (r *Raft) serve(w http.ResponseWriter, request *http.Request) {
 		r.propose(e)
 	}
 	r.mu.Unlock()
+	if *bug == "data-race" {
+		w.Header().Set("Commit", strconv.Itoa(r.commitIndex))
+	}
 	select {
 	case o, ok := <-done:
 		if !ok || o.term != e.Term {

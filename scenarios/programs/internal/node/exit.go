@@ -122,6 +122,9 @@ func (p *process) died(err error) {
 	if !ok {
 		d = new(child.Death)
 	}
+	if p.raced(d.Stderr, nil) {
+		return
+	}
 	if d.Stderr != "" {
 		p.save(d.Stderr)
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/cover"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/child"
 	"schism/scenarios/programs/internal/guest/wire"
@@ -79,6 +80,8 @@ type Program struct {
 	StepTime                  time.Duration
 	MayExit, AllowUnsupported bool
 	AllowHandlerPanics        bool
+	// Cover gets the counters of a binary that has them.
+	Cover *cover.Profile
 }
 
 // base is the part that all machines of this package have.
@@ -239,7 +242,7 @@ func (p *process) start(args []string) {
 	p.volume.Undone = nil
 	var err error
 	p.child, err = child.Start(child.Config{File: program.Binary.File, Memory: program.Memory, Group: &p.run.group,
-		StepTime: program.StepTime})
+		StepTime: program.StepTime, Race: program.Binary.Race, Cover: program.Cover})
 	if err != nil {
 		p.died(err)
 	}
@@ -265,6 +268,8 @@ func (p *process) exchange() {
 	}
 	if err != nil {
 		p.died(err)
+	} else if p.raced(p.child.Races(), answer) {
+		return
 	}
 	for r := range answer.Records() {
 		if p.child != nil {

@@ -52,7 +52,7 @@ const (
 // coverEdits let the world ask for the counters. The program itself writes no files of coverage, and its package
 // testing reports that there is none, so that it runs as it does without counters.
 var coverEdits = []edit{
-	{"internal/schism/boot/boot.go", "serve", "k.Step(frame)", "StepOrCover(k, frame)"},
+	{"internal/schism/kernel/kernel.go", "Step", "", "if out := Cover(in); out != nil { return out }"},
 	{"internal/coverage/cfile/hooks.go", "InitHook", "", "if true { simRegistered = true; return }"},
 	{"testing/internal/testdeps/deps.go", "InitRuntimeCoverage", "", "if true { return }"},
 }

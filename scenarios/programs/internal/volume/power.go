@@ -40,7 +40,7 @@ type outage struct {
 func (v *Volume) LosePower(loss sim.PowerLoss) {
 	o := outage{v, loss, map[int64]bool{}, map[[2]int64]bool{}}
 	stranded := v.stranded
-	v.stranded = nil
+	v.stranded, v.undid = nil, false
 	for _, r := range stranded {
 		v.lose(powerLoss, "undid "+noun(r)+", which a failed fsync had left in the page cache")
 		o.zeroFill(r)
@@ -70,6 +70,9 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 	}
 	v.Size = v.space(v.durable)
 }
+
+// Undid reports whether the latest loss of power has undone a change.
+func (v *Volume) Undid() bool { return v.undid }
 
 func (o *outage) key(decision sim.NodeID) sim.Key {
 	return sim.Key{Decision: sim.DecideCrash, From: o.config.Node, To: decision}

@@ -65,6 +65,8 @@ type Volume struct {
 	Losses []Loss
 	// Undone describes the first changes of names that power losses have undone, for the log. The reader empties it.
 	Undone []string
+	// undid is set if the latest loss of power has had an effect.
+	undid bool
 }
 
 // Loss is a cause with its effect: "power loss", "undoes the rename of a to b".
@@ -295,6 +297,7 @@ func (v *Volume) collect() {
 const maxLosses = 4
 
 func (v *Volume) lose(cause, effect string) {
+	v.undid = v.undid || cause == powerLoss
 	switch {
 	case len(v.Losses) < maxLosses:
 		v.Losses = append(v.Losses, Loss{cause, effect})

@@ -1,23 +1,23 @@
 //go:build linux && (amd64 || arm64)
 
-package boot
+package kernel
 
 import (
 	"encoding/binary"
 	_ "unsafe" // for go:linkname
 
-	"schism/scenarios/programs/internal/guest/kernel"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
-// StepOrCover takes the place of k.Step in a binary that is built for coverage.
-func StepOrCover(k *kernel.Kernel, in wire.Frame) (out wire.Frame) {
+// Cover answers a frame that asks for the counters, and returns nil for any other. In a binary that is built for
+// coverage, Step calls it first. In the package boot it would make such a build compile the standard library again.
+func Cover(in wire.Frame) (out wire.Frame) {
 	var request wire.Record
 	for request = range in.Records() {
 		break
 	}
 	if request.Op != wire.Counts {
-		return k.Step(in)
+		return nil
 	}
 	var counts []byte
 	simBlocks(func(file, function string, span [4]uint32, statements, count uint32) {

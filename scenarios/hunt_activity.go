@@ -1,0 +1,57 @@
+package scenarios
+
+import "schism/sim/printable"
+
+// Activity counts the events that test a replicated system. A clean hunt with few of them proves little.
+type Activity struct {
+	// Runs is the number of runs that were counted. The results of earlier releases have none.
+	Runs int `json:"runs"`
+	// RunsWithLeader is the number of runs in which a server has claimed to lead.
+	RunsWithLeader int `json:"runs_with_leader"`
+	// LeaderChanges counts the times that a server began to lead, and the previous leader of its run was another one.
+	LeaderChanges int `json:"leader_changes"`
+	// Restarts counts the starts of servers after their first.
+	Restarts int `json:"restarts"`
+	// LossyOutages counts the times that a server lost power, and with it an unsynced change of its disk.
+	LossyOutages int `json:"lossy_outages"`
+}
+
+// activityOf counts the events of one run.
+func activityOf(r *Report) Activity {
+	return Activity{Runs: 1, RunsWithLeader: min(r.Leaders, 1), LeaderChanges: max(r.Leaders-1, 0),
+		Restarts: r.Restarts, LossyOutages: r.LossyOutages}
+}
+
+// add adds the counts of other to a.
+func (a *Activity) add(other Activity) {
+	a.Runs += other.Runs
+	a.RunsWithLeader += other.RunsWithLeader
+	a.LeaderChanges += other.LeaderChanges
+	a.Restarts += other.Restarts
+	a.LossyOutages += other.LossyOutages
+}
+
+// String returns the counts on one line: "9 leader changes, 30 restarts, 2 power losses that undid changes". It omits
+// the first if no server has claimed to lead, since the system may not show its leaders.
+func (a Activity) String() string {
+	text := printable.Count(a.Restarts, "restart") + ", " + printable.Count(a.LossyOutages, "power loss") +
+		" that undid changes"
+	if a.RunsWithLeader == 0 {
+		return text
+	}
+	return printable.Count(a.LeaderChanges, "leader change") + ", " + text
+}
+
+// Covered returns a few lines on the work of the hunt: its Operations, its Activity, and its Code if that was counted.
+func (r *HuntReport) Covered() (lines []string) {
+	if r.Operations.Called > 0 {
+		lines = append(lines, r.Operations.String())
+	}
+	if r.Runs > 0 && r.Activity.Runs == r.Runs {
+		lines = append(lines, r.Activity.String())
+	}
+	if r.Code != nil {
+		lines = append(lines, r.Code.summary()...)
+	}
+	return lines
+}

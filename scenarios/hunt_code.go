@@ -1,0 +1,51 @@
+package scenarios
+
+import (
+	"fmt"
+
+	"schism/scenarios/internal/cover"
+	"schism/scenarios/wholefile"
+	"schism/sim/printable"
+)
+
+// CodeCoverage counts how often each statement of whole programs has run, in all their processes. It can be stored as
+// JSON. The zero value is empty.
+type CodeCoverage struct{ profile cover.Profile }
+
+// Add adds the counts of other, which may be nil.
+func (c *CodeCoverage) Add(other *CodeCoverage) {
+	if other != nil {
+		c.profile.Add(&other.profile)
+	}
+}
+
+// Save writes a profile that "go tool cover" reads.
+func (c *CodeCoverage) Save(file string) error { return wholefile.Replace(file, c.profile.Text()) }
+
+// MarshalJSON writes a list of blocks with their counts.
+func (c *CodeCoverage) MarshalJSON() ([]byte, error) { return c.profile.MarshalJSON() }
+
+// UnmarshalJSON reads the form of MarshalJSON.
+func (c *CodeCoverage) UnmarshalJSON(b []byte) error { return c.profile.UnmarshalJSON(b) }
+
+// maxUnreached is the number of functions in a summary.
+const maxUnreached = 5
+
+// summary returns lines with the share of the statements that have run, and the largest functions that have not.
+func (c *CodeCoverage) summary() []string {
+	run, all := c.profile.Statements()
+	if all == 0 {
+		return []string{"no statements were counted; check Program.CoverPackages"}
+	}
+	perMille := 1000 * run / all
+	line := fmt.Sprintf("%d of %s ran (%d.%d %%)", run, printable.Count(all, "statement"), perMille/10, perMille%10)
+	unreached := c.profile.Unreached()
+	if len(unreached) > 0 {
+		line += "; " + printable.Count(len(unreached), "function") + " never ran"
+	}
+	lines := []string{line}
+	for _, f := range unreached[:min(len(unreached), maxUnreached)] {
+		lines = append(lines, fmt.Sprintf("never ran: %v (%s)", f, printable.Count(f.Statements, "statement")))
+	}
+	return lines
+}
