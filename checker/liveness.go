@@ -44,6 +44,9 @@ type Liveness struct {
 	// postponed is set if the heal counts from a later time than clients know of: they may have made all their writes.
 	postponed bool
 
+	// disrupts reports whether an operation is a fault of its own; nil if none is.
+	disrupts func(input any) bool
+
 	// membership returns the membership in force; nil if all servers are members.
 	membership func() Membership
 	// core holds the servers of which anything is asked. dead are those that never come back.
@@ -90,6 +93,10 @@ func NewLiveness(adapt Adapter, bounds Bounds, after sim.Time) *Liveness {
 // NeedsWrite makes l ask for a write since the heal that was answered, where writes says which inputs are writes: a
 // system to which nobody writes any more does not show that it could. Whoever does not write is not to be told.
 func (l *Liveness) NeedsWrite(writes func(input any) bool) { l.writes = writes }
+
+// DisruptedBy makes l treat the operations that disrupts selects as faults, which last from their call to their return.
+// An example is an operator's request to remove the leader. disrupts may be nil.
+func (l *Liveness) DisruptedBy(disrupts func(input any) bool) { l.disrupts = disrupts }
 
 // Among limits the checks to the servers of the current membership, such as [SplitBrain.Membership]. A removed server
 // need not learn of later changes, and its reign does not count. The system must also leave a joint membership in time.
@@ -231,6 +238,11 @@ func (l *Liveness) excludeDead(v liveView) {
 
 // unhealthy returns the reason why the system is not whole, "" if it is. Without a quorum it never is again.
 func (l *Liveness) unhealthy(v liveView) string {
+	for i := range l.waiting {
+		if w := &l.waiting[i]; w.pending && w.disrupts {
+			return fmt.Sprintf("%s waits for %v, which disrupts the system", sim.Client(i+1), w.input)
+		}
+	}
 	if l.dead != 0 {
 		var m Membership
 		if l.membership != nil {

@@ -13,6 +13,8 @@ type waiting struct {
 	pending bool
 	since   sim.Time
 	input   any
+	// disrupts is set if the operation counts as a fault.
+	disrupts bool
 	// asked is the time at which the client last turned to a server. outside is set if that server is no member, or has
 	// failed for good. wasted is the time that the client has spent on such servers before.
 	asked   sim.Time
@@ -36,7 +38,10 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 		switch f := &st.Effects[i]; f.Kind {
 		case sim.EffectInvoke:
 			*w = waiting{pending: true, since: st.At, input: f.Value}
-			l.settled, l.aimed = false, false
+			w.disrupts = l.disrupts != nil && l.disrupts(f.Value)
+			if l.settled, l.aimed = false, false; w.disrupts {
+				l.heal(v)
+			}
 			if l.whole && st.At >= l.healed {
 				l.awaitAnswer(v, st.Node, st.At)
 			}
@@ -49,7 +54,10 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 			l.ledger.meet(&w.obligation)
 			l.wrote = l.wrote || l.writes != nil && l.whole && w.since >= l.healed && f.Outcome == sim.OK &&
 				l.writes(w.input)
-			w.pending, l.returned = false, st.At
+			if w.pending, l.returned = false, st.At; w.disrupts {
+				l.heal(v)
+				l.postponed = st.At > l.after
+			}
 			l.next = min(l.next, max(st.At, l.healed))
 		default:
 			if to := addressee(v, st.Node, f); w.open && to != 0 && !to.IsClient() {

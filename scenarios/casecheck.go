@@ -177,7 +177,8 @@ func addMissingRecovery(c *Case) {
 		return
 	}
 	recovered := caseedit.Inputs(c)
-	caseedit.RecoverLate(recovered, sim.Time(c.Scenario.HealAt/4)) // the file does not record the time of the violation
+	// The file does not record the time of the violation.
+	caseedit.RecoverLate(recovered, sim.Time(c.Scenario.System.Startup+c.Scenario.HealAt/4))
 	if r, err := recovered.Run(Options{}); err == nil && r.ID() == Clean {
 		c.Schedule = recovered.Schedule
 	}

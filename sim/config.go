@@ -23,6 +23,8 @@ type Config struct {
 	TaskMin, TaskMax time.Duration
 	// Faults are applied as their triggers say.
 	Faults []Planned
+	// WaitsFrom is the time from which marks and states count for the triggers that wait for them.
+	WaitsFrom Time
 	// Healed, if not 0, is the time at which all faults have ended and all nodes were restarted. The error of a faulty
 	// disk can reach a process later, for example after a pause. If the process exits then, the world restarts it.
 	Healed Time

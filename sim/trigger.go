@@ -41,6 +41,9 @@ func (w *World) markTriggers(name string) {
 
 // passed counts that what the trigger i waits for has happened once more.
 func (w *World) passed(i int) {
+	if w.now < w.cfg.WaitsFrom {
+		return
+	}
 	t := &w.triggers[i]
 	if w.now < Time(t.When.Since) {
 		return

@@ -260,16 +260,22 @@ func (t *trial) String() (text string) {
 	return text
 }
 
+// differentialTrials returns the number of histories for each model.
+func differentialTrials() uint64 {
+	if number, err := strconv.ParseUint(os.Getenv("DIFFERENTIAL"), 10, 64); err == nil {
+		return number
+	}
+	return 300
+}
+
 // TestVerdictsAgreeWithBruteForce compares each level of each model of objects with an exhaustive search.
 func TestVerdictsAgreeWithBruteForce(t *testing.T) {
-	number, err := strconv.ParseUint(os.Getenv("DIFFERENTIAL"), 10, 64)
-	if err != nil {
-		number = 300
-	}
+	number := differentialTrials()
 	for _, m := range Models() {
 		if m.decide == nil || m.Name == "etcd" { // package etcdreport has its own search
 			continue
 		}
+		m.Levels = slices.DeleteFunc(m.Levels, func(level string) bool { return needsFinalReads(m.Name, level) })
 		t.Run(m.Name, func(t *testing.T) {
 			counts := make(map[string]uint64)
 			for seed := range number {

@@ -2,6 +2,7 @@ package files
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -19,12 +20,19 @@ import (
 // runLine matches an operation as checker.WriteHistory writes it.
 var runLine = regexp.MustCompile(`\{"client":"c\d+","call":\d+,.*"outcome":"(unknown"\}|\w+","seconds":)`)
 
-// detectModel sets the model of a history that schism wrote: the first one that has all its operations and replies. It
-// returns a reader of the whole history.
+// modelLine matches the first line of a history that names its model, level and initial state.
+var modelLine = regexp.MustCompile(`^\W*\{"at":0,"kind":"model","note":"(\S+) ([^\s"]+) ?([^"]*)"\}`)
+
+// detectModel sets the model of a history that schism wrote: the one that it names, or else the first one that has all
+// its operations and replies. It returns a reader of the whole history.
 func (j *job) detectModel(r io.Reader) (io.Reader, error) {
 	text, err := io.ReadAll(r)
 	if err != nil {
 		return nil, atLine(j.source, err)
+	}
+	if m := modelLine.FindSubmatch(text); m != nil {
+		j.Model, j.Level, j.Initial = string(m[1]), cmp.Or(j.Level, string(m[2])), cmp.Or(j.Initial, string(m[3]))
+		return bytes.NewReader(text), nil
 	}
 	if runLine.Match(text) {
 		for _, name := range append(stores.Names(), model.Names()...) {

@@ -52,7 +52,7 @@ func directOps(history []sim.Op) []direct.Op {
 	for i := range history {
 		in, out := requestOf(&history[i]), replyOf(&history[i])
 		ops[i] = direct.Op{Op: &history[i],
-			In:  direct.Request{Do: in.Do, Key: in.Key, Value: in.Value, From: in.From, To: in.To},
+			In:  direct.Request{Do: in.Do, Key: in.Key, Value: in.Value, From: in.From, To: in.To, Server: in.Server},
 			Out: direct.Reply{No: out.No, Value: out.Value, Values: out.Values}}
 	}
 	return ops

@@ -41,13 +41,32 @@ func (m Model) Levels() (names []string) {
 	for _, l := range weakLevels[m.Name] {
 		names = append(names, l.name)
 	}
-	return names
+	return append(names, m.finalLevels()...)
 }
 
 // JudgeLevel is [Model.JudgeWith] for one of [Model.Levels], which replaces o.Ordering. It is the judge of the command
 // schism check. Unlike [Queue], it takes a drain as a series of dequeues. It returns an error if m does not have the
 // level, or if the amounts in the history add up to more than 63 bits.
+//
+// If the history has final reads, see [Request].Server, then every level but "convergent" includes "eventual".
 func (m Model) JudgeLevel(history []sim.Op, initial, level string, o checker.Options) (checker.Report, error) {
+	hasFinals := m.hasFinalReads(history)
+	if slices.Contains(m.finalLevels(), level) || level == eventual && m.Name == "counter" && hasFinals {
+		return m.judgeFinal(history, initial, level, o)
+	}
+	r, err := m.judgeLevel(history, initial, level, o)
+	if err != nil || r.Verdict == checker.Invalid || !hasFinals || level == checker.Linearizable.String() {
+		return r, err
+	}
+	final, err := m.judgeFinal(history, initial, eventual, o)
+	if final.Verdict != checker.Valid {
+		return final, err
+	}
+	return r, nil
+}
+
+// judgeLevel is JudgeLevel for the levels that need no final reads.
+func (m Model) judgeLevel(history []sim.Op, initial, level string, o checker.Options) (checker.Report, error) {
 	var isOrdering bool
 	if o.Ordering, isOrdering = checker.OrderingNamed(level); isOrdering {
 		return m.judgeOrdering(history, initial, o)
@@ -132,16 +151,22 @@ func directLevel(name string, newCheck checkFor) level {
 func judgeDirectly(check direct.Check, history []sim.Op, level string, o checker.Options) (
 	r checker.Report, rest []sim.Op) {
 
+	return judgeOps(check, history, directOps(history), level, o)
+}
+
+// judgeOps is judgeDirectly for a history that has been converted to ops.
+func judgeOps(check direct.Check, history []sim.Op, ops []direct.Op, level string, o checker.Options) (
+	r checker.Report, rest []sim.Op) {
+
 	id := checker.LevelCheck(level)
 	if err := checker.EachTyped(history, func(*sim.Op, *Request, *Reply) {}); err != nil {
 		return checker.NotTold(id, err.Error()), nil
 	}
-	r, rest = direct.Judge(check, directOps(history), o)
+	r, rest = direct.Judge(check, ops, o)
 	r.Check, r.By = id, checker.ByDirect
-	switch n := r.Effort.Operations; r.Verdict {
+	switch r.Verdict {
 	case checker.Valid:
-		r.Reason = fmt.Sprintf("%s %s valid at the level %s", printable.Count(n, "operation"),
-			printable.Plural(n, "is", "are"), level)
+		r.Reason = validAt(level, r.Effort.Operations)
 	case checker.Invalid:
 		op, out := &r.Core[r.Blocked], (*Reply)(nil)
 		if op.Outcome == sim.OK {
@@ -151,6 +176,12 @@ func judgeDirectly(check direct.Check, history []sim.Op, level string, o checker
 			r.Cause)
 	}
 	return r, rest
+}
+
+// validAt returns the reason of a valid history with n operations.
+func validAt(level string, n int) string {
+	return fmt.Sprintf("%s %s valid at the level %s", printable.Count(n, "operation"), printable.Plural(n, "is", "are"),
+		level)
 }
 
 // fixed returns a check that begins with the empty state.

@@ -16,6 +16,7 @@
 package model
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -42,6 +43,11 @@ type Request struct {
 	Txn []Access
 	// Etcd is the request of an operation "etcd", which ParseRequest does not read.
 	Etcd *EtcdRequest
+	// Appends is set if the writes in Txn append to lists: "txn read x append y 1".
+	Appends bool
+	// Server is set in a final read only. It names the server that is asked after all other operations have ended,
+	// and prints as "read x at n2". A server answers such a read like any other.
+	Server string
 }
 
 // Access is a read or a write in a transaction.
@@ -59,7 +65,8 @@ type Reply struct {
 	// Value is the value that was read, removed or seen; "" stands for no value.
 	Value string
 	// Values has the elements that were read from a set or a log, or the accounts and balances in turn. For a
-	// transaction it has one value for each access, which is ignored for writes.
+	// transaction it has one value for each access, which is ignored for writes. The value of a list is its elements,
+	// separated by spaces.
 	Values []string
 	// Etcd is the reply to an operation "etcd".
 	Etcd *EtcdReply
@@ -93,10 +100,16 @@ func (r Request) String() string {
 	if r.Etcd != nil {
 		return r.Etcd.String()
 	}
+	if server := r.Server; server != "" {
+		r.Server = ""
+		return r.String() + " at " + word(server)
+	}
 	words := []string{r.Do}
 	if r.Do == "txn" {
 		for _, a := range r.Txn {
-			if a.Write {
+			if a.Write && r.Appends {
+				words = append(words, "append", word(a.Key), word(a.Value))
+			} else if a.Write {
 				words = append(words, "write", word(a.Key), word(a.Value))
 			} else {
 				words = append(words, "read", word(a.Key))
@@ -140,8 +153,14 @@ func ParseRequest(text string) (Request, error) {
 	r := Request{Do: Operation(words[0])}
 	words = words[1:]
 	if r.Do == "txn" {
-		r.Txn, err = accesses(words)
+		if err = r.setAccesses(words); err != nil && endsWithServer(words) {
+			r = Request{Do: r.Do, Server: words[len(words)-1]}
+			err = r.setAccesses(words[:len(words)-2])
+		}
 		return r, err
+	}
+	if (r.Do == "read" || r.Do == "dequeue") && endsWithServer(words) {
+		r.Server, words = words[len(words)-1], words[:len(words)-2]
 	}
 	count, known := arguments[r.Do]
 	if !known {
@@ -165,19 +184,27 @@ func ParseRequest(text string) (Request, error) {
 	return r, nil
 }
 
-// accesses reads the words of a transaction.
-func accesses(words []string) (all []Access, err error) {
+// endsWithServer reports whether words end as those of a final read do.
+func endsWithServer(words []string) bool {
+	return len(words) >= 2 && words[len(words)-2] == "at" && words[len(words)-1] != ""
+}
+
+// setAccesses reads the words of a transaction.
+func (r *Request) setAccesses(words []string) error {
+	writes := ""
 	for len(words) > 0 {
 		switch do := Operation(words[0]); {
 		case do == "read" && len(words) > 1:
-			all, words = append(all, Access{Key: words[1]}), words[2:]
-		case do == "write" && len(words) > 2:
-			all, words = append(all, Access{Write: true, Key: words[1], Value: words[2]}), words[3:]
+			r.Txn, words = append(r.Txn, Access{Key: words[1]}), words[2:]
+		case (do == "write" || do == "append") && len(words) > 2 && (writes == "" || writes == do):
+			r.Txn, words = append(r.Txn, Access{Write: true, Key: words[1], Value: words[2]}), words[3:]
+			writes, r.Appends = do, do == "append"
 		default:
-			return nil, fmt.Errorf("want \"read KEY\" or \"write KEY VALUE\" in a transaction, not %.40q", words[0])
+			return fmt.Errorf(`want "read KEY" or "%s KEY VALUE" in a transaction, not %.40q`, cmp.Or(writes, "write"),
+				words[0])
 		}
 	}
-	return all, nil
+	return nil
 }
 
 // blank reports whether r stands between words.

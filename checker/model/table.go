@@ -76,6 +76,9 @@ func (m Model) Check(r *Request) error {
 		return fmt.Errorf("the model %s has no operation %.40q; want %s", m.Name, r.Do,
 			strings.Join(m.Operations, ", "))
 	}
+	if r.Appends {
+		return fmt.Errorf("the model %s has no append in a transaction; want the model list-append", m.Name)
+	}
 	if r.Do == "transfer" || m.Name == "counter" && r.Do == "add" && r.Value != "" {
 		if _, err := strconv.ParseInt(r.Value, 10, 64); err != nil {
 			return fmt.Errorf("want an integer of at most 64 bits as the amount of %s, not %.40q", r.Do, r.Value)

@@ -51,6 +51,9 @@ func (b *builder) appendTimed(e *entry, in any, lost bool) (*sim.Op, error) {
 
 // note adds a line about a fault or another event, such as {"at": 5, "kind": "fault", "note": "heal"}.
 func (b *builder) note(e *entry) error {
+	if text(e.all, "kind") == "model" { // it is no event, and package files reads it
+		return nil
+	}
 	at, err := b.instant(cmp.Or(e.all.field("at"), &value{line: e.line}))
 	if err != nil {
 		return err

@@ -172,6 +172,9 @@ func (b *requestBuilder) admit(in *model.Request, client string, line int) (*mod
 	}
 	switch in.Do {
 	case "read":
+		if in.Server != "" {
+			break
+		}
 		b.reads[in.Key] = cmp.Or(b.reads[in.Key], in)
 		return b.reads[in.Key], nil
 	case "release":

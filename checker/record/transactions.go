@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"slices"
+	"strings"
 
 	"schism/checker/model"
 	"schism/checker/txn"
@@ -27,10 +28,11 @@ type Transactions struct {
 
 // ReadTransactions reads the history of transactions in r, as Elle takes them: a transaction is a list such as
 // [[:append x 1] [:r x nil]] for lists, and [[:w x 1] [:r x nil]] for registers. In lines of JSON, input is such a
-// list; output is the list with the values that were read. Errors are like those of [Read].
+// list; output is the list with the values that were read. The history of a run has the texts of
+// [model.Request] instead. Errors are like those of [Read].
 func ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
 	b := &transactionBuilder{builder: newBuilder(), objects: objects, values: names{}, keys: names{},
-		lists: make(map[string][]string)}
+		lists: make(map[string][]string), servers: make(map[int]string)}
 	skipped, err := readEntries(r, b.add)
 	if err != nil {
 		return nil, err
@@ -44,7 +46,7 @@ func ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		t.Txns[i] = txn.Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
-			Ops: op.Input.([]txn.Op)}
+			Ops: op.Input.([]txn.Op), Server: b.servers[h.Lines[i]]}
 		if h.Sessions != nil {
 			t.Txns[i].Process = h.Sessions[i]
 		}
@@ -59,6 +61,8 @@ type transactionBuilder struct {
 	values, keys names
 	// lists holds the longest list that was read, by its key. Shorter ones share its memory.
 	lists map[string][]string
+	// servers maps the line of each final read to its server.
+	servers map[int]string
 	// called is set if the file has calls, and untimed if it began with the end of a transaction.
 	called, untimed bool
 }
@@ -86,6 +90,9 @@ func (b *transactionBuilder) operation(e *entry) error {
 	if err != nil {
 		return err
 	}
+	if b.objects == txn.Lists && e.input.is(kindText) && strings.HasPrefix(e.input.text, "txn ") {
+		return b.textOperation(op, e)
+	}
 	input, answered := cmp.Or(e.input, e.value), op.Outcome == sim.OK && e.output.is(kindList)
 	if answered && !input.is(kindList) {
 		input = e.output
@@ -98,6 +105,29 @@ func (b *transactionBuilder) operation(e *entry) error {
 		return err
 	}
 	return b.complete(op, e.output, e.line)
+}
+
+// textOperation sets the accesses of op from an input such as "txn read x append y 1", and an output with one text for
+// each access.
+func (b *transactionBuilder) textOperation(op *sim.Op, e *entry) error {
+	in, err := model.ParseRequest(e.input.text)
+	if err != nil {
+		return wrong(e.line, "%v", err)
+	}
+	var out model.Reply
+	for i := 0; e.output.is(kindList) && i < len(e.output.items) && e.output.items[i].kind == kindText; i++ {
+		out.Values = append(out.Values, e.output.items[i].text)
+	}
+	for i, a := range in.Txn {
+		switch {
+		case a.Write && !in.Appends:
+			return wrong(e.line, "want append in a transaction on lists, not write")
+		case !a.Write && op.Outcome == sim.OK && i >= len(out.Values):
+			return wrong(e.line, `want a text for each access as the output, such as ["1 2", ""]`)
+		}
+	}
+	op.Input, b.servers[e.line] = txn.ListAccesses(&sim.Op{Input: in, Output: out}), in.Server
+	return nil
 }
 
 // isTransaction reports whether v begins like a list of accesses.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/sim"
 )
 
@@ -20,6 +21,9 @@ func JudgeHistory(objects Object, level Level, history []sim.Op, accesses func(*
 		op := &history[i]
 		txns[i] = Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
 			Ops: accesses(op)}
+		if in, ok := op.Input.(model.Request); ok {
+			txns[i].Server = in.Server
+		}
 	}
 	found, err := Judge(objects, level, txns, budget)
 	if err != nil {
@@ -44,6 +48,20 @@ func JudgeHistory(objects Object, level Level, history []sim.Op, accesses func(*
 		}
 	}
 	return r
+}
+
+// ListAccesses returns the accesses of a transaction on lists whose input is a [model.Request], and whose output is a
+// [model.Reply] or nil.
+func ListAccesses(op *sim.Op) []Op {
+	in, _ := op.Input.(model.Request)
+	out, _ := op.Output.(model.Reply)
+	ops := make([]Op, len(in.Txn))
+	for i, a := range in.Txn {
+		if ops[i] = (Op{Write: a.Write, Key: a.Key, Value: a.Value}); !a.Write && i < len(out.Values) {
+			ops[i].List = strings.Fields(out.Values[i])
+		}
+	}
+	return ops
 }
 
 // lastEvent returns the return of op, or its call if it has none.

@@ -51,6 +51,9 @@ type Txn struct {
 	// Outcome is sim.Failed if the transaction surely was aborted. Reads count if it is sim.OK.
 	Outcome sim.Outcome
 	Ops     []Op
+	// Server is set in a final read of lists. It names the server that is asked after all other transactions have
+	// ended.
+	Server string
 }
 
 // Anomaly is a contradiction between transactions.
@@ -58,7 +61,7 @@ type Anomaly struct {
 	// Name is the name in the literature: "G0", "G1a", "G1b", "G1c", "G-single", "G-nonadjacent" or "G2". A cycle that
 	// needs the order within processes has the suffix "-process", and one that needs the order in time "-realtime".
 	// Other names are "internal", "lost-update", "incompatible-order", "duplicate-element", "unwritten-value",
-	// "reordered-appends", "future-read" and "no-order".
+	// "reordered-appends", "future-read", "no-order", and for final reads "divergence" and "lost-append".
 	Name string
 	// Txns has the transactions, by their index in the history. In a cycle, each must come before the next one, and the
 	// last before the first.
@@ -135,7 +138,7 @@ func analyse(objects Object, level Level, history []Txn, stop func() bool) (*ana
 	if objects == Registers {
 		read = a.readRegisters
 	}
-	for _, phase := range []func(){read, a.orderProcesses, a.orderTimes, a.findCycles} {
+	for _, phase := range []func(){read, a.orderProcesses, a.orderTimes, a.findCycles, a.checkFinalReads} {
 		if !stop() {
 			phase()
 		}

@@ -85,7 +85,7 @@ func CaseOf(s *Scenario, seed uint64) (*Case, error) {
 func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	r := NewRunner(s.withServers(s.size(c)))
 	drawn := &Case{Scenario: s, Seed: seed, Servers: len(r.servers), Network: s.Network, Disk: s.Disk, Probe: true,
-		Schedule: s.Plan(c, r.servers, r.clients)}
+		Schedule: s.DrawSchedule(c, r.servers, r.clients)}
 	r.draw(c, drawn.Schedule)
 	drawn.Settings, drawn.Workload = r.Host.Run.drawn(), r.Host.clients.workload()
 	return drawn

@@ -85,6 +85,8 @@ type Script[O fmt.Stringer, In, Out any] struct {
 	NotBefore []sim.Time
 	// Recipe is nil for a client with a list of operations.
 	Recipe recipe.Recipe[In, Out]
+
+	stage *stage
 }
 
 // check implements Service.
@@ -104,6 +106,7 @@ type clientsPlayer[O fmt.Stringer, In, Out any] struct {
 	// probes are the operations that the first client calls after its part; probed has the earliest time of each.
 	probes []O
 	probed []sim.Time
+	stage  *stage
 }
 
 // player implements Service.
@@ -112,7 +115,7 @@ func (y Clients[O, In, Out]) player(before player, r *Run) player {
 	if clients := len(r.Clients); !ok || len(p.parts) != clients {
 		p = &clientsPlayer[O, In, Out]{parts: make([]part[O, In, Out], clients)}
 	}
-	p.Clients, p.probes, p.probed = y, p.probes[:0], p.probed[:0]
+	p.Clients, p.probes, p.probed, p.stage = y, p.probes[:0], p.probed[:0], r.stage
 	return p
 }
 
@@ -207,7 +210,7 @@ func (p *clientsPlayer[O, In, Out]) probe(healed, leader sim.Time) bool {
 // machine implements player.
 func (p *clientsPlayer[O, In, Out]) machine(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	part := &p.parts[id.Number()-1]
-	s := Script[O, In, Out]{Ops: part.ops, Recipe: part.played()}
+	s := Script[O, In, Out]{Ops: part.ops, Recipe: part.played(), stage: p.stage}
 	if id.Number() == 1 && len(p.probes) > 0 {
 		s.Ops, s.NotBefore = append(append([]O(nil), part.ops...), p.probes...), p.probed
 	}

@@ -29,7 +29,7 @@ func (c *Case) Recover() {
 			return
 		}
 		if e.When.Waits() {
-			last = max(last, c.Scenario.HealAt)
+			last = max(last, c.Scenario.HealTime())
 		} else if e.Do != nemesis.Fault(nemesis.Recover{}) {
 			last = max(last, e.When.After)
 		}

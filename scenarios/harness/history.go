@@ -2,19 +2,41 @@ package harness
 
 import (
 	"io"
+	"slices"
 
 	"schism/checker"
+	"schism/checker/model"
+	"schism/sim"
 )
 
 // WriteHistory writes the operations of the clients as lines of JSON, which other tools can judge; see
 // [checker.WriteHistory]. If the run has a story, the faults and the changes of leaders are written, too.
 func (r *Report) WriteHistory(w io.Writer) error {
 	var notes []checker.Note
+	history := outputs(r.History)
+	if r.model != "" {
+		notes, history = append(notes, checker.Note{Kind: "model", Text: r.model}), withListOutputs(history)
+	}
 	for i := range r.Moments {
 		switch m := &r.Moments[i]; m.Kind {
 		case MomentFault, MomentLead, MomentStepDown:
 			notes = append(notes, checker.Note{Seq: m.Seq, Kind: string(m.Kind), Text: m.Text})
 		}
 	}
-	return checker.WriteAnnotated(w, outputs(r.History), notes)
+	return checker.WriteAnnotated(w, history, notes)
+}
+
+// withListOutputs returns a copy of history in which the output of a transaction is a list with one text for each
+// access. A printed [model.Reply] would not show where one ends.
+func withListOutputs(history []sim.Op) []sim.Op {
+	history = slices.Clone(history)
+	for i := range history {
+		if in, _ := history[i].Input.(model.Request); in.Do == "txn" && history[i].Outcome == sim.OK {
+			out, _ := history[i].Output.(model.Reply)
+			values := make([]string, len(in.Txn))
+			copy(values, out.Values)
+			history[i].Output = values
+		}
+	}
+	return history
 }

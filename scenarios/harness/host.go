@@ -40,6 +40,7 @@ type host struct {
 	ledger  checker.Ledger
 	tale    narrator
 	watch   []sim.Observer
+	stage   stage
 }
 
 // newHost returns a host for runs of s with the given servers and clients.
@@ -47,7 +48,7 @@ func newHost(s *Scenario, servers, clients []sim.NodeID) *host {
 	h := &host{scenario: s, system: s.System}
 	h.Run = Run{Servers: servers, Clients: clients, RoundTrip: s.roundTrip(), ToLimit: s.Whole, tale: &h.tale}
 	h.split = checker.NewSplitBrain(h.claimant, h.replicaReply)
-	h.Run.split, h.Run.pace = h.split, s.Pace
+	h.Run.split, h.Run.pace, h.Run.stage = h.split, s.Pace, &h.stage
 	h.service = checker.NewService(h.server, h.split)
 	return h
 }
@@ -114,6 +115,7 @@ func (h *host) setUp(c sim.Chooser, f runConditions, given []Setting) {
 	r.Healed, r.Drift, r.Core = f.healed, f.drift, f.core
 	r.chooser, r.given, r.replays, r.settings = c, given, given != nil, r.settings[:0]
 	r.view, r.live, r.notices = sim.View{}, checker.Unknown, nil
+	r.model, r.hasFinalReads, r.disrupts = "", false, nil
 	h.y = h.system
 	if h.y.Setup != nil {
 		h.y = withParts(h.y, h.y.Setup(r))
@@ -198,6 +200,8 @@ func (h *host) prepare(o *Options) {
 		}
 		h.live.Core(core, time.Duration(h.outside(len(h.Run.Servers)))*h.clients.retry())
 	}
+	h.prepareStage()
+	h.live.DisruptedBy(h.Run.disrupts)
 	h.live.NeedsWrite(nil)
 	if h.revives && h.probe && !h.scenario.Whole && h.clients.probe(h.healed, h.healed.Add(h.bounds.Leader)) {
 		h.live.NeedsWrite(h.clients.isWrite)
@@ -303,7 +307,7 @@ func (h *host) judge(v sim.View, r *sim.Result) []Judgement {
 		list = append(list, Judgement{checker.ServiceCheck, h.service.Report()})
 	}
 	history := outputs(r.History)
-	reports := append(h.clients.judge(history, h.budget), h.judgeViews(v, r)...)
+	reports := slices.Concat(h.clients.judge(history, h.budget), h.judgeFinalReads(), h.judgeViews(v, r))
 	if h.y.Judge != nil {
 		reports = append(reports, h.y.Judge(history, h.budget)...)
 	}

@@ -51,6 +51,8 @@ type readyClient[I, O any] struct {
 	// token of the last channel. channel is that channel once it is open, else 0.
 	dial    sim.Token
 	channel sim.ChanID
+	// final is nil unless the client makes the final reads. They follow its script.
+	final *finalReader[I]
 }
 
 // DefaultClient returns the machine that y uses if its field Client is nil, for clients that wrap it.
@@ -61,8 +63,12 @@ func (y ServiceOf[I, O]) DefaultClient(id sim.NodeID, servers []sim.NodeID, s Sc
 
 // ready returns the ready client with the given id.
 func (y ServiceOf[I, O]) ready(id sim.NodeID, servers []sim.NodeID, s Script[Call[I], I, O]) sim.Machine {
-	return &readyClient[I, O]{service: &y, id: id, servers: servers, script: s, player: recipe.NewPlayer(s.Recipe),
+	c := &readyClient[I, O]{service: &y, id: id, servers: servers, script: s, player: recipe.NewPlayer(s.Recipe),
 		server: (id.Number() - 1) % len(servers)}
+	if id.Number() == 1 && s.stage != nil && s.stage.window > 0 && y.Final.Reads != nil {
+		c.final = &finalReader[I]{FinalReads: y.Final, stage: s.stage}
+	}
+	return c
 }
 
 // messageKinds returns the kinds of messages between clients and servers, nil if the clients are other machines.
@@ -74,11 +80,14 @@ func (y ServiceOf[I, O]) messageKinds() []string {
 }
 
 // Done reports whether all operations have ended.
-func (c *readyClient[I, O]) Done() bool {
+func (c *readyClient[I, O]) Done() bool { return c.scriptDone() && (c.final == nil || c.final.done) }
+
+// scriptDone reports whether all operations but the final reads have ended.
+func (c *readyClient[I, O]) scriptDone() bool {
 	if c.player.Plays() {
 		return c.born > 0 && !c.player.Open()
 	}
-	return c.next == len(c.script.Ops)
+	return c.next >= len(c.script.Ops)
 }
 
 // Step implements [sim.Machine].
@@ -101,7 +110,9 @@ func (c *readyClient[I, O]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		if c.open == nil || ev.Chan != c.channel {
 			return
 		}
-		if c.channel = 0; c.open.reads || c.service.Repeats {
+		if c.channel = 0; c.scriptDone() && c.open.reads {
+			c.end(now, nil, sim.Failed, out)
+		} else if c.open.reads || c.service.Repeats {
 			out.SetTimer(timerPatience, refusedMin, refusedMax)
 		}
 	case sim.Receive:
@@ -117,17 +128,27 @@ func (c *readyClient[I, O]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 func (c *readyClient[I, O]) timeout(now sim.Time, timer sim.TimerID, out *sim.Effects) {
 	switch timer {
 	case timerPause:
-		c.call(out)
+		if early := c.probeIsEarly(); early > 0 {
+			out.SetTimer(timerPause, early, early)
+		} else if c.scriptDone() {
+			c.callFinal(out)
+		} else {
+			c.call(out)
+		}
 	case timerPatience:
 		if c.sent && !c.open.reads && !c.service.Repeats {
 			return // the server may have done the write, so the client waits for this server, or for timerGiveUp
+		}
+		if c.scriptDone() { // a final read stays with its server
+			c.end(now, nil, c.finalFailure(), out)
+			return
 		}
 		c.server = (c.server + 1) % len(c.servers)
 		c.sent = false
 		c.ask(out)
 	case timerGiveUp:
 		outcome := sim.Failed
-		if c.doubtful {
+		if c.doubtful && !(c.scriptDone() && c.open.reads) {
 			outcome = sim.Unknown
 		}
 		c.end(now, nil, outcome, out)
@@ -139,31 +160,69 @@ func (c *readyClient[I, O]) pause(now sim.Time, out *sim.Effects) {
 	if c.Done() {
 		return
 	}
-	wait := time.Duration(0)
-	if c.player.Plays() {
+	var start, wait time.Duration
+	if s := c.script.stage; s != nil && now < s.begin && c.next == 0 {
+		now, start = s.begin, s.begin.Sub(now)
+	}
+	switch {
+	case c.scriptDone():
+	case c.player.Plays():
 		wait = c.player.Think()
-	} else {
+	default:
 		wait = c.script.Ops[c.next].Pause
 		if i := c.next - (len(c.script.Ops) - len(c.script.NotBefore)); i >= 0 {
 			wait = max(wait, c.script.NotBefore[i].Sub(now))
 		}
 	}
-	out.SetTimer(timerPause, wait, wait)
+	out.SetTimer(timerPause, start+wait, start+wait)
+}
+
+// probeIsEarly returns the time until the heal if the next operation is the last write among the probes, and else 0.
+// A fast clock of the client would otherwise leave the run without any write after the heal, and so without a verdict.
+func (c *readyClient[I, O]) probeIsEarly() time.Duration {
+	s, ops := c.script.stage, c.script.Ops
+	if s == nil || c.next >= len(ops) || c.next < len(ops)-len(c.script.NotBefore) || c.service.reads(ops[c.next].Op) ||
+		c.next+1 < len(ops) && !c.service.reads(ops[c.next+1].Op) {
+		return 0
+	}
+	return s.healed.Sub(s.view.Now())
+}
+
+// callFinal begins the next final read, or waits for it.
+func (c *readyClient[I, O]) callFinal(out *sim.Effects) {
+	if call, wait := c.final.next(); call != nil {
+		c.server = call.First.Number() - 1
+		c.invoke(call.Op, out)
+	} else if wait > 0 {
+		out.SetTimer(timerPause, wait, wait)
+	}
+}
+
+// finalFailure returns the outcome of a final read without an answer. A read has no effect, so Failed is true, and the
+// checks of liveness do not hold it against a server that need not answer.
+func (c *readyClient[I, O]) finalFailure() sim.Outcome {
+	if c.sent && !c.open.reads {
+		return sim.Unknown
+	}
+	return sim.Failed
 }
 
 // call begins the next operation.
 func (c *readyClient[I, O]) call(out *sim.Effects) {
-	c.open = &Request[I]{Client: c.id, Number: c.born + uint64(c.next)}
 	if c.player.Plays() {
-		c.open.Op = *c.player.Op()
-	} else {
-		call := &c.script.Ops[c.next]
-		c.open.Op = call.Op
-		if call.First != 0 {
-			c.server = (call.First.Number() - 1) % len(c.servers)
-		}
+		c.invoke(*c.player.Op(), out)
+		return
 	}
-	c.open.reads = c.service.reads(c.open.Op)
+	call := &c.script.Ops[c.next]
+	if call.First != 0 {
+		c.server = (call.First.Number() - 1) % len(c.servers)
+	}
+	c.invoke(call.Op, out)
+}
+
+// invoke begins an operation at the current server.
+func (c *readyClient[I, O]) invoke(op I, out *sim.Effects) {
+	c.open = &Request[I]{Client: c.id, Number: c.born + uint64(c.next), Op: op, reads: c.service.reads(op)}
 	c.sent, c.doubtful = false, false
 	out.Invoke(c.open.Op)
 	out.SetTimer(timerGiveUp, c.service.GiveUp, c.service.GiveUp)
@@ -210,11 +269,14 @@ func (c *readyClient[I, O]) end(now sim.Time, a *answered, outcome sim.Outcome, 
 		out.Return(a, outcome)
 	}
 	c.hangUp(out)
+	final := c.scriptDone()
 	c.open = nil
 	c.next++
 	out.StopTimer(timerPatience)
 	out.StopTimer(timerGiveUp)
-	if c.player.Plays() {
+	if final {
+		c.final.record(a)
+	} else if c.player.Plays() {
 		var last any
 		if a != nil {
 			if output, ok := a.output.(O); ok {

@@ -74,6 +74,8 @@ type Report struct {
 	profile *cover.Profile
 	// of is the case of the run, nil if it was not made from one.
 	of *Case
+	// model is ServiceOf.Model.
+	model string
 }
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or

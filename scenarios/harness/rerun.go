@@ -112,6 +112,7 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 	config.Until, config.KeepBeyondLimit = nil, true
 	config.MaxEvents += seq
 	twin.world.Reset(config)
+	twin.Host.stage.view = twin.world.View()
 	defer twin.world.Close()
 	for v := twin.world.View(); v.Seq() < seq; {
 		if o.Turn != nil {

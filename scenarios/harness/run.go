@@ -97,7 +97,7 @@ func NewRunner(s *Scenario) *Runner {
 func (r *Runner) Run(seed uint64, o Options) *Report {
 	r.chooser.Reset(seed)
 	of := r.ofSize(r.Scenario.size(r.chooser))
-	schedule := of.Scenario.Plan(r.chooser, of.servers, of.clients)
+	schedule := of.Scenario.DrawSchedule(r.chooser, of.servers, of.clients)
 	if !of.checked {
 		of.check(schedule)
 	}
@@ -151,11 +151,13 @@ func (r *Runner) ofSize(servers int) *Runner {
 // World returns the world of a run before its first event, for programs that step or fork it. c makes all random
 // choices, the faults and operations included. Close the world if the system has whole programs.
 func (r *Runner) World(c sim.Chooser, o Options) *sim.World {
-	schedule := r.Scenario.Plan(c, r.servers, r.clients)
+	schedule := r.Scenario.DrawSchedule(c, r.servers, r.clients)
 	c = r.origin.begin(c, nil)
 	r.draw(c, schedule)
 	r.Host.prepare(&o)
-	return sim.NewWorld(r.config(c, schedule, o))
+	w := sim.NewWorld(r.config(c, schedule, o))
+	r.Host.stage.view = w.View()
+	return w
 }
 
 // RunWith makes a run with the given schedule. c makes all random choices.
@@ -185,6 +187,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 	} else {
 		r.world.Reset(config)
 	}
+	r.Host.stage.view = r.world.View()
 	defer r.recoverView(&finished, schedule)
 	defer r.world.Close()
 	if o.Turn != nil {
@@ -195,6 +198,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 		Scenario: r.Scenario, Schedule: schedule, Result: result,
 		Virtual: time.Duration(result.End), Moments: r.Host.tale.story(), Settings: r.Host.Run.drawn(),
 		Notices: r.Host.Run.notices, Restarts: restarts(r.world.View()), profile: r.Host.Run.profile,
+		model: r.Host.Run.model,
 	}
 	if o.Coverage || o.Story {
 		report.Hits = r.watchedHits(result)
@@ -319,9 +323,9 @@ func LastInstant(schedule nemesis.Schedule) sim.Time {
 // returns Scenario.HealAt, by which all faults must have ended.
 func (r *Runner) healed(schedule nemesis.Schedule) sim.Time {
 	if slices.ContainsFunc(schedule, func(e nemesis.Entry) bool { return e.When.Waits() }) {
-		return sim.Time(r.Scenario.HealAt)
+		return sim.Time(r.Scenario.HealTime())
 	}
-	return LastInstant(schedule)
+	return max(LastInstant(schedule), sim.Time(r.Scenario.System.Startup))
 }
 
 func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim.Config {
@@ -333,9 +337,9 @@ func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim
 		NewClient: func(id sim.NodeID) sim.Machine { return r.Host.clients.machine(id, r.servers) },
 		Chooser:   c, Peers: s.Network, Disk: s.Disk,
 		Faults: schedule.Planned(), Provoke: r.Host.provoke, States: r.Host.state,
-		Limit: sim.Time(s.Length()), MaxEvents: s.allowance(o.MaxEvents).stretch,
+		Limit: sim.Time(s.Length() + 2*r.Host.stage.window), MaxEvents: s.allowance(o.MaxEvents).stretch,
 		Trace: o.Trace, NoDigest: o.NoDigest, ExitOnPanic: o.Outside, Healed: r.Host.healed,
-		LeaderMarks: !s.System.Protocol.marksLeaders(),
+		LeaderMarks: !s.System.Protocol.marksLeaders(), WaitsFrom: sim.Time(s.faultsBegin()),
 	}
 	if r.Host.y.Service != nil {
 		config.Writes = r.Host.clients.isWrite

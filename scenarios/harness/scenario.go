@@ -46,6 +46,9 @@ type Scenario struct {
 	Weight int
 	// Pace makes the clients of a [ServiceOf] faster: their longest pause is Pause divided by Pace; 0 is 1.
 	Pace int
+	// DuringStartup makes the times of Plan and HealAt count from the start of the run even if the system has a
+	// Startup.
+	DuringStartup bool
 
 	// System is the system under test. Use scenarios.Hosting to set it.
 	System System
@@ -129,14 +132,14 @@ func (s *Scenario) Equipped() bool { return s.tools.Explain != nil }
 // InTable reports whether s is in the built-in table; a copy is not. It is exported for schism's own packages only.
 func (s *Scenario) InTable() bool { return s.listed == s }
 
-// Length returns the longest virtual time that a run takes.
-func (s *Scenario) Length() time.Duration { return s.HealAt + s.Settle }
+// Length returns the longest virtual time that a run takes, apart from its final reads.
+func (s *Scenario) Length() time.Duration { return s.HealTime() + s.Settle }
 
 // Schedule returns the faults of the run with the given seed.
 func (s *Scenario) Schedule(seed uint64) nemesis.Schedule {
 	c := sim.NewSeeded(seed)
 	r := NewRunner(s.withServers(s.size(c)))
-	return s.Plan(c, r.servers, r.clients)
+	return s.DrawSchedule(c, r.servers, r.clients)
 }
 
 // mostServers returns the greatest number of servers that a run can have.

@@ -71,6 +71,17 @@ type ServiceOf[I, O any] struct {
 	Repeats          bool
 	// Client, if not nil, returns a client machine of your own in the place of the ready client; see Clients.Machine.
 	Client func(id sim.NodeID, servers []sim.NodeID, s Script[Call[I], I, O]) sim.Machine
+
+	// Final, if it has Reads, makes the ready client read everything from every server at the end of a run.
+	Final FinalReads[I]
+	// Disrupts reports whether op is a fault of its own, such as an operator's request to remove the leader. The time
+	// that the system has to recover begins anew when such an operation ends. It may be nil.
+	Disrupts func(op I) bool
+	// Setup, if not nil, is called before each run with a copy of the service, which it may change. It can call [Pick].
+	Setup func(r *Run, y *ServiceOf[I, O])
+	// Model names the model, level and initial state with which the subcommand check judges as Judge does, such as
+	// "bank total a=10 b=10". A history file then begins with it, and needs no flags. It may be empty.
+	Model string
 }
 
 // Call is one operation of a client, with the pause before it. It prints as "120ms n3 put x 1.2".
@@ -110,6 +121,13 @@ const (
 
 // player implements Service.
 func (y ServiceOf[I, O]) player(before player, r *Run) player {
+	if y.Setup != nil {
+		y.Setup(r, &y)
+	}
+	r.model, r.hasFinalReads = y.Model, y.Final.Reads != nil
+	if y.Disrupts != nil {
+		r.disrupts = func(input any) bool { op, ok := input.(I); return ok && y.Disrupts(op) }
+	}
 	y.PerClient, y.Pause = cmp.Or(y.PerClient, defaultPerClient), cmp.Or(y.Pause, defaultPause)
 	y.Pause /= time.Duration(max(1, r.pace))
 	y.Patience, y.GiveUp = cmp.Or(y.Patience, defaultPatience), cmp.Or(y.GiveUp, defaultGiveUp)

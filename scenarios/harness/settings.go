@@ -44,6 +44,12 @@ type Run struct {
 	view    sim.View
 	live    checker.Verdict
 
+	// These are set by a ServiceOf.
+	model         string
+	hasFinalReads bool
+	disrupts      func(input any) bool
+	stage         *stage
+
 	notices     []string
 	attachments map[string]*bytes.Buffer
 	profile     *cover.Profile

@@ -34,6 +34,12 @@ type System struct {
 	// Build identifies the compiled code, if runs depend on it. Cases record it, and a replay that differs names both
 	// builds. Set it here, not in Setup.
 	Build string
+	// Startup is the time that the servers have to form a cluster. The ready client begins after it, and the times of a
+	// scenario's Plan and HealAt count from its end. Cases have the times of the run. Set it here, not in Setup.
+	Startup time.Duration
+	// Trial, if not nil, is called before a hunt of s. It can make a run to find mistakes in the test itself, which
+	// the hunt would report as bugs of the system. An error ends the hunt. Set it here, not in Setup.
+	Trial func(s *Scenario) (warnings []string, err error)
 	// Setup, if not nil, is called before each run. The parts of the System that it returns replace those here for this
 	// run; a part that is not set stays as it is here. Use it for settings that differ from run to run, for random
 	// numbers, and for state that several parts share; see [Run]. Sizes, Assumes and Protocol are needed before a run

@@ -55,12 +55,17 @@ func (h *host) idleSince(v sim.View) sim.Time {
 // overdue reports whether the servers have had the time of Bounds.Converge to become equal.
 func (h *host) overdue(v sim.View) bool { return v.Now() > h.idleSince(v).Add(h.bounds.Converge) }
 
-// compareServers returns the reports on convergence that would apply if the servers never changed again.
-func (h *host) compareServers(v sim.View) []checker.Report {
-	servers := slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool {
+// remaining returns the running servers that have neither failed for good nor left the membership.
+func (h *host) remaining(v sim.View) []sim.NodeID {
+	return slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool {
 		removed := h.y.Members != nil && h.membership().Members()>>(n.Number()-1)&1 == 0
 		return !v.Up(n) || h.without(n) || removed
 	})
+}
+
+// compareServers returns the reports on convergence that would apply if the servers never changed again.
+func (h *host) compareServers(v sim.View) []checker.Report {
+	servers := h.remaining(v)
 	var reports []checker.Report
 	if h.agreement != nil {
 		reports = append(reports, h.agreement.Converged(servers, h.idleSince(v)))

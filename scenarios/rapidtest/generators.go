@@ -46,7 +46,9 @@ func Case(s *scenarios.Scenario) *rapid.Generator[*scenarios.Case] {
 // Schedule generates schedules for c from the plan of its scenario.
 func Schedule(c *scenarios.Case) *rapid.Generator[nemesis.Schedule] {
 	servers, clients := nodes(c)
-	return seeded(func(random sim.Chooser) nemesis.Schedule { return c.Scenario.Plan(random, servers, clients) })
+	return seeded(func(random sim.Chooser) nemesis.Schedule {
+		return c.Scenario.DrawSchedule(random, servers, clients)
+	})
 }
 
 // ScheduleOf has one episode for each episodeTime of a scenario's faults, or up to maxDensity. defaultHealAt is the end
@@ -74,7 +76,7 @@ func ScheduleOf[F nemesis.Fault](c *scenarios.Case, faults *rapid.Generator[F]) 
 			add(i*slot+slot/10, i*slot+slot*3/10, faults.Draw(t, "fault"))
 			add(i*slot+slot*7/10, (i+1)*slot, nemesis.Recover{})
 		}
-		return schedule
+		return c.Scenario.Postpone(schedule)
 	})
 }
 

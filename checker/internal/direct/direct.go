@@ -23,7 +23,7 @@ type Op struct {
 }
 
 // Request holds the fields of a model.Request that the checks use.
-type Request struct{ Do, Key, Value, From, To string }
+type Request struct{ Do, Key, Value, From, To, Server string }
 
 // Reply holds the fields of a model.Reply that the checks use.
 type Reply struct {

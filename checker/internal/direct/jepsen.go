@@ -133,36 +133,38 @@ func CounterBounds(initial int64) Check {
 func CounterEventual(initial int64, history []Op) Check {
 	last := lastOfProcess(history)
 	return func(p *part) finding {
-		l, sum, quiet := counterLedger(p, initial), initial, uint64(0)
-		var optional []int64
-		for _, o := range filter(p.ops, func(o *op) bool { return !o.isRead() }) {
-			if amount := l.postings[o.id].amount; o.out == nil {
-				optional, quiet = append(optional, amount), max(quiet, o.call)
-			} else {
-				sum, quiet = sum+amount, max(quiet, o.ret)
-			}
-		}
-		finals, sums := filter(p.ops, func(o *op) bool {
-			return o.call > quiet &&
-				last[o.index]
-		}), subsetSums(sum, optional)
-		switch {
-		case l.malformed.core != nil:
-			return l.malformed
-		case len(finals) == 0:
-			return finding{reason: "no process ends with a read after the last add"}
-		case sums == nil:
-			return finding{reason: "the adds with unknown outcomes have too many different sums"}
-		}
-		for _, o := range finals {
-			seen := l.postings[o.id].seen[0]
-			if !slices.ContainsFunc(sums, func(r span) bool { return r.low <= seen && seen <= r.high }) {
-				return violation([]*op{o}, "it is a final read; the acknowledged adds give %d, and %s with an unknown "+
-					"outcome cannot make up the difference", sum, printable.Count(len(optional), "add"))
-			}
-		}
-		return valid
+		return finalSums(p, initial, func(o *op, quiet uint64) bool { return o.call > quiet && last[o.index] })
 	}
+}
+
+// finalSums checks that each final read of a counter is a possible sum. isFinal gets the time of the last add.
+func finalSums(p *part, initial int64, isFinal func(o *op, quiet uint64) bool) finding {
+	l, sum, quiet := counterLedger(p, initial), initial, uint64(0)
+	var optional []int64
+	for _, o := range filter(p.ops, func(o *op) bool { return !o.isRead() }) {
+		if amount := l.postings[o.id].amount; o.out == nil {
+			optional, quiet = append(optional, amount), max(quiet, o.call)
+		} else {
+			sum, quiet = sum+amount, max(quiet, o.ret)
+		}
+	}
+	finals, sums := filter(p.ops, func(o *op) bool { return isFinal(o, quiet) }), subsetSums(sum, optional)
+	switch {
+	case l.malformed.core != nil:
+		return l.malformed
+	case len(finals) == 0:
+		return finding{reason: "no process ends with a read after the last add"}
+	case sums == nil:
+		return finding{reason: "the adds with unknown outcomes have too many different sums"}
+	}
+	for _, o := range finals {
+		seen := l.postings[o.id].seen[0]
+		if !slices.ContainsFunc(sums, func(r span) bool { return r.low <= seen && seen <= r.high }) {
+			return violation([]*op{o}, "it is a final read; the acknowledged adds give %d, and %s with an unknown "+
+				"outcome cannot make up the difference", sum, printable.Count(len(optional), "add"))
+		}
+	}
+	return valid
 }
 
 // lastOfProcess reports for each operation whether it is the last one of its process on its key.

@@ -31,7 +31,7 @@ func Recovers(c *harness.Case) bool {
 		case core:
 			return true
 		case e.When.Waits():
-			lastFault = max(lastFault, c.Scenario.HealAt-1)
+			lastFault = max(lastFault, c.Scenario.HealTime()-1)
 		case recovers:
 			recovery = max(recovery, e.When.After)
 		case e.Do.Takes() != 0:
@@ -48,9 +48,9 @@ func RecoverLate(c *harness.Case, violation sim.Time) {
 		return
 	}
 	last := time.Duration(max(violation, harness.LastInstant(c.Schedule)))
-	at := min((2*last + 2*time.Second).Truncate(time.Second), c.Scenario.HealAt)
+	at := min((2*last + 2*time.Second).Truncate(time.Second), c.Scenario.HealTime())
 	if Waits(c) {
-		at = c.Scenario.HealAt
+		at = c.Scenario.HealTime()
 	}
 	at = max(at, last.Truncate(time.Millisecond)+time.Millisecond)
 	c.Schedule = append(slices.Clip(c.Schedule), nemesis.Entry{When: sim.Trigger{After: at}, Do: nemesis.Recover{}})

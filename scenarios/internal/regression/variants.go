@@ -72,7 +72,7 @@ func retime(c *harness.Case, below func(limit int) int) {
 		return after[i]
 	}
 	last := before[len(before)-1]
-	if caseedit.Waits(c) || moved(last) > max(last, c.Scenario.HealAt) {
+	if caseedit.Waits(c) || moved(last) > max(last, c.Scenario.HealTime()) {
 		return
 	}
 	for i := range c.Schedule {

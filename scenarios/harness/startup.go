@@ -1,0 +1,55 @@
+package harness
+
+import (
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// DrawSchedule calls s.Plan, and postpones its faults by System.Startup. It is exported for schism's own packages only.
+func (s *Scenario) DrawSchedule(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+	return s.Postpone(s.Plan(c, servers, clients))
+}
+
+// Postpone turns a schedule whose times count from the end of System.Startup into one for a run. It is exported for
+// schism's own packages only.
+func (s *Scenario) Postpone(schedule nemesis.Schedule) nemesis.Schedule {
+	d := s.faultsBegin()
+	if d == 0 {
+		return schedule
+	}
+	schedule = slices.Clone(schedule)
+	for i := range schedule {
+		e := &schedule[i]
+		if e.Do = postponed(e.Do, d); !e.When.Waits() {
+			e.When.After += d
+		}
+	}
+	return schedule
+}
+
+// postponed adds d to the instants in an action.
+func postponed(a nemesis.Fault, d time.Duration) nemesis.Fault {
+	switch a := a.(type) {
+	case nemesis.Before:
+		a.At, a.Do = a.At+d, postponed(a.Do, d)
+		return a
+	case nemesis.RestoreDisk:
+		a.AsOf += d
+		return a
+	}
+	return a
+}
+
+// faultsBegin returns the time from which the times of Plan and HealAt count.
+func (s *Scenario) faultsBegin() time.Duration {
+	if s.DuringStartup {
+		return 0
+	}
+	return s.System.Startup
+}
+
+// HealTime returns HealAt as a time of the run. It is exported for schism's own packages only.
+func (s *Scenario) HealTime() time.Duration { return max(s.faultsBegin()+s.HealAt, s.System.Startup) }

@@ -1,0 +1,83 @@
+// Package padding converts between large values and the short form in which cases and histories hold them. The short
+// form "1.2~4096B" stands for 4,096 bytes: itself, followed by letters that derive from it and do not compress well.
+package padding
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker/model"
+	"schism/sim"
+)
+
+// short matches a short form. Its groups are the unique part and the size, of at most 7 digits.
+var short = regexp.MustCompile(`(\d+(?:\.\d+)+)~(\d{1,7})B`)
+
+// Short returns the short form of a value of the given size, or unique if the size is 0.
+func Short(unique string, size int) string {
+	if size == 0 {
+		return unique
+	}
+	return fmt.Sprintf("%s~%dB", unique, size)
+}
+
+// Remove returns a value without its size.
+func Remove(value string) string { return short.ReplaceAllString(value, "$1") }
+
+// filler returns the letters that follow a short form.
+func filler(form string) string {
+	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	size, _ := strconv.Atoi(short.FindStringSubmatch(form)[2])
+	b, d := make([]byte, max(0, size-len(form))), sim.Digest(0).MixString(form)
+	for i := range b {
+		d = d.Mix(uint64(i))
+		b[i] = letters[uint64(d)>>32%uint64(len(letters))]
+	}
+	return string(b)
+}
+
+// Expand returns r with its values in full.
+func Expand(r model.Request) model.Request {
+	expand := func(value string) string {
+		return short.ReplaceAllStringFunc(value, func(form string) string { return form + filler(form) })
+	}
+	r.Value, r.Old, r.Txn = expand(r.Value), expand(r.Old), slices.Clone(r.Txn)
+	for i := range r.Txn {
+		r.Txn[i].Value = expand(r.Txn[i].Value)
+	}
+	return r
+}
+
+// Contract returns r with its values in their short forms.
+func Contract(r model.Reply) model.Reply {
+	r.Value, r.Values = contract(r.Value), slices.Clone(r.Values)
+	for i := range r.Values {
+		r.Values[i] = contract(r.Values[i])
+	}
+	return r
+}
+
+// contract shortens each value in a text. The first whose letters are wrong ends the result, with a remark that makes
+// it differ from every written value: "1.2~4096B(differs-at-byte-512)".
+func contract(text string) string {
+	var b strings.Builder
+	for {
+		at := short.FindStringIndex(text)
+		if at == nil {
+			return b.String() + text
+		}
+		form, rest := text[at[0]:at[1]], text[at[1]:]
+		b.WriteString(text[:at[1]])
+		want, same := filler(form), 0
+		for same < min(len(want), len(rest)) && want[same] == rest[same] {
+			same++
+		}
+		if same < len(want) {
+			return fmt.Sprintf("%s(differs-at-byte-%d)", b.String(), len(form)+same)
+		}
+		text = rest[same:]
+	}
+}

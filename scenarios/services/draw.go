@@ -1,0 +1,150 @@
+package services
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker/model"
+	"schism/scenarios/internal/padding"
+)
+
+// drawer draws the operations of one run.
+type drawer struct {
+	*service
+	keys, valueSize int
+	// last maps the number of a client to its last write or acquire. Operations are drawn before the run, so that is
+	// the best guess for a cas or a release that succeeds.
+	last map[string]model.Request
+}
+
+func (s *service) newDrawer(keys, valueSize int) *drawer {
+	return &drawer{s, keys, valueSize, map[string]model.Request{}}
+}
+
+const (
+	// maxAmount bounds a transfer, so that some find too little money. maxAdd bounds an addition to a counter.
+	maxAmount, maxAdd = 80, 9
+	maxAccesses       = 4
+	// probeKey is the key of the probes. They come last, and on other keys would overwrite the evidence of a loss.
+	probeKey = "probe"
+	probes   = 6
+)
+
+// keyName returns the name of the i-th key: x, y, z, k4, k5 and so on.
+func keyName(i int) string {
+	if i < 3 {
+		return string(rune('x' + i))
+	}
+	return "k" + strconv.Itoa(i+1)
+}
+
+// draw implements ServiceOf.Op. unique has the form "CLIENT.NUMBER".
+func (d *drawer) draw(pick func(int) int, unique string) model.Request {
+	client, _, _ := strings.Cut(unique, ".")
+	r := d.request(d.Operations[pick(len(d.Operations))], pick, unique)
+	last, hasLast := d.last[client]
+	switch {
+	case r.Do == "cas" && hasLast:
+		r.Key, r.Old = last.Key, last.Value
+	case r.Do == "cas" && slices.Contains(d.Operations, "write"):
+		r.Do = "write"
+	case d.Model == "mutex" && last.Do == "acquire" && pick(4) > 0: // or else the lock would seldom be free
+		r.Do, r.Key = "release", last.Key
+	}
+	if r.Do == "write" || r.Do == "cas" || d.Model == "mutex" {
+		d.last[client] = r
+	}
+	return r
+}
+
+// request draws the arguments of an operation.
+func (d *drawer) request(do string, pick func(int) int, unique string) model.Request {
+	r := model.Request{Do: do, Key: keyName(pick(d.keys))}
+	switch {
+	case do == "txn":
+		return d.transaction(pick, unique)
+	case d.Model == "bank" && do == "read":
+		r.Key = ""
+	case do == "transfer":
+		from := pick(len(accounts))
+		to := (from + 1 + pick(len(accounts)-1)) % len(accounts)
+		r = model.Request{Do: do, From: accounts[from], To: accounts[to], Value: strconv.Itoa(1 + pick(maxAmount))}
+	case do == "increment":
+		r.Do, r.Value = "add", "1"
+	case do == "add" && d.Model == "counter":
+		r.Value = strconv.Itoa(1 + pick(maxAdd))
+	case do == "append" && d.Model == "kv" && d.valueSize == 0:
+		r.Value = unique + "_" // which separates it from the next one
+	case slices.Contains([]string{"write", "cas", "append", "add", "enqueue"}, do):
+		r.Value = padding.Short(unique, d.valueSize)
+	}
+	return r
+}
+
+// transaction draws a transaction on lists.
+func (d *drawer) transaction(pick func(int) int, unique string) model.Request {
+	r := model.Request{Do: "txn"}
+	for i := range 1 + pick(maxAccesses) {
+		a := model.Access{Key: keyName(pick(d.keys)), Write: pick(2) == 1}
+		if a.Write {
+			a.Value, r.Appends = padding.Short(fmt.Sprint(unique, ".", i+1), d.valueSize), true
+		}
+		r.Txn = append(r.Txn, a)
+	}
+	return r
+}
+
+// probes returns the updates that show that the system answers again after the heal.
+func (s *service) probes() []model.Request {
+	ops := []model.Request{}
+	do := s.operations[0]
+	if !slices.Contains(s.Operations, do) {
+		i := slices.IndexFunc(s.Operations, func(name string) bool { return name != "read" })
+		if i < 0 {
+			return ops
+		}
+		do = s.Operations[i]
+	}
+	for i := range probes {
+		// The choice 1 makes an access of a transaction an append.
+		r := s.newDrawer(s.Keys[0], 0).request(do, func(n int) int { return min(1, n-1) }, fmt.Sprint("0.", i+1))
+		if s.Model == "kv" {
+			r.Key = probeKey
+		}
+		ops = append(ops, r)
+	}
+	return ops
+}
+
+// simpler implements ServiceOf.Plainer.
+func (s *service) simpler(op model.Request) (all []model.Request) {
+	add := func(change func(r *model.Request)) {
+		r := op
+		r.Txn = slices.Clone(r.Txn)
+		if change(&r); r.String() != op.String() {
+			all = append(all, r)
+		}
+	}
+	if op.Do == "cas" && slices.Contains(s.Operations, "write") {
+		add(func(r *model.Request) { r.Do, r.Old = "write", "" })
+	}
+	if op.Key != "" {
+		add(func(r *model.Request) { r.Key = keyName(0) })
+	}
+	if op.Do == "transfer" || op.Do == "add" && s.Model == "counter" {
+		add(func(r *model.Request) { r.Value = "1" })
+	}
+	if s.Model != "kv" || !slices.Contains(s.Operations, "append") { // there the size also ends the value
+		add(func(r *model.Request) { r.Value = padding.Remove(r.Value) })
+	}
+	for i := range op.Txn {
+		if len(op.Txn) > 1 {
+			add(func(r *model.Request) { r.Txn = slices.Delete(r.Txn, i, i+1) })
+		}
+		add(func(r *model.Request) { r.Txn[i].Key = keyName(0) })
+		add(func(r *model.Request) { r.Txn[i].Value = padding.Remove(r.Txn[i].Value) })
+	}
+	return all
+}

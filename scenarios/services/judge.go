@@ -1,0 +1,149 @@
+package services
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/checker/txn"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// judge implements ServiceOf.Judge.
+func (s *service) judge(history []sim.Op, budget checker.Budget) []checker.Report {
+	r := s.judgeAt(s.Level, history, budget)
+	if r.Title == "" && r.Check != checker.Linearizability {
+		r.Title = s.Level
+	}
+	return []checker.Report{r}
+}
+
+// judgeAt judges a history at a level.
+func (s *service) judgeAt(level string, history []sim.Op, budget checker.Budget) checker.Report {
+	if err := checker.EachTyped(history, func(*sim.Op, *model.Request, *model.Reply) {}); err != nil {
+		return checker.NotTold(checker.LevelCheck(level), err.Error()+"; a server must answer with a model.Reply")
+	}
+	history = typed(history)
+	m, ok := model.Find(s.Model)
+	if !ok {
+		levels := txn.NamedLevels()
+		i := slices.IndexFunc(levels, func(l txn.Level) bool { return l.Name == level })
+		return txn.JudgeHistory(txn.Lists, levels[i], history, txn.ListAccesses, budget)
+	}
+	r, err := m.JudgeLevel(history, s.initial, level, checker.Options{Budget: budget})
+	if err != nil {
+		return checker.NotTold(checker.LevelCheck(level), err.Error())
+	}
+	return r
+}
+
+// typed returns a copy of a history in which requests name their client, and no reply is a pointer.
+func typed(history []sim.Op) []sim.Op {
+	history = slices.Clone(history)
+	for i := range history {
+		op := &history[i]
+		if in := op.Input.(model.Request); in.Do == "acquire" || in.Do == "release" {
+			in.Client = op.Client.String()
+			op.Input = in
+		}
+		if out, ok := op.Output.(*model.Reply); ok && out != nil {
+			op.Output = *out
+		}
+	}
+	return history
+}
+
+// final returns the final reads of the model. A mutex has none.
+func (s *service) final() harness.FinalReads[model.Request] {
+	switch s.Model {
+	case "mutex":
+		return harness.FinalReads[model.Request]{}
+	case "queue":
+		return harness.FinalReads[model.Request]{Reads: drain, Settled: isDrained}
+	}
+	return harness.FinalReads[model.Request]{Reads: s.readAll, Settled: s.hasConverged}
+}
+
+// updatedKeys returns the keys that an operation may have changed, in the order of their first updates.
+func updatedKeys(history []sim.Op) (keys []string) {
+	seen := map[string]bool{}
+	add := func(key string) {
+		if !seen[key] {
+			seen[key], keys = true, append(keys, key)
+		}
+	}
+	for _, op := range history {
+		in := op.Input.(model.Request)
+		if in.Do != "txn" && !isRead(in) {
+			add(in.Key)
+		}
+		for _, a := range in.Txn {
+			if a.Write {
+				add(a.Key)
+			}
+		}
+	}
+	return keys
+}
+
+// readAll implements FinalReads.Reads.
+func (s *service) readAll(history []sim.Op, server sim.NodeID) (reads []model.Request) {
+	for _, key := range updatedKeys(history) {
+		r := model.Request{Do: "read", Key: key}
+		if s.Model == "list-append" {
+			r = model.Request{Do: "txn", Txn: []model.Access{{Key: key}}}
+		}
+		r.Server = server.String()
+		reads = append(reads, r)
+	}
+	return reads
+}
+
+// hasConverged implements FinalReads.Settled. Where reads may be stale, answers that agree can all still lack the last
+// update, so the level itself decides.
+func (s *service) hasConverged(history []sim.Op) bool {
+	level := s.Level
+	switch level {
+	case txn.StrictSerializable.Name:
+		return true
+	case checker.Linearizable.String():
+		level = "convergent"
+	}
+	return s.judgeAt(level, history, checker.DefaultBudget).Verdict != checker.Invalid
+}
+
+// drain implements FinalReads.Reads for queues. It dequeues once more than each queue can have elements.
+func drain(history []sim.Op, server sim.NodeID) (dequeues []model.Request) {
+	left := map[string]int{}
+	for _, op := range typed(history) {
+		in := op.Input.(model.Request)
+		switch out, _ := op.Output.(model.Reply); {
+		case in.Do == "enqueue" && op.Outcome != sim.Failed:
+			left[in.Key]++
+		case in.Do == "dequeue" && out.Value != "":
+			left[in.Key]--
+		case in.Server != "" && op.Outcome == sim.OK:
+			left[in.Key] = 0
+		}
+	}
+	for _, key := range updatedKeys(history) {
+		r := model.Request{Do: "dequeue", Key: key, Server: server.String()}
+		dequeues = append(dequeues, slices.Repeat([]model.Request{r}, max(0, left[key])+1)...)
+	}
+	return dequeues
+}
+
+// isDrained implements FinalReads.Settled for queues: the last answer from each queue is that it is empty.
+func isDrained(history []sim.Op) bool {
+	seen := map[string]bool{}
+	for _, op := range slices.Backward(typed(history)) {
+		if in := op.Input.(model.Request); in.Server != "" && op.Outcome == sim.OK && !seen[in.Key] {
+			if out, _ := op.Output.(model.Reply); out.Value != "" {
+				return false
+			}
+			seen[in.Key] = true
+		}
+	}
+	return true
+}

@@ -1,0 +1,112 @@
+package services_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker/model"
+	"schism/scenarios"
+	"schism/scenarios/internal/objects"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// variant selects the behaviour of the servers. By default, n1 saves each update before it answers, and the others
+// refuse all requests.
+type variant struct {
+	localReads bool // the others copy the log of n1, and answer reads
+	forgets    bool // n1 does not save every third update
+	deaf       bool // n3 ignores the log of n1
+}
+
+func system(w services.Workload, v variant) scenarios.System {
+	service := w.Service()
+	return scenarios.System{Sizes: []int{3}, Service: service, Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
+		return &server{variant: v, id: id, model: w.Model, reads: service.ReadOnly, store: objects.New(w.Model)}
+	}}
+}
+
+type server struct {
+	variant
+	id    sim.NodeID
+	model string
+	reads func(model.Request) bool
+	store *objects.Store
+	log   []string
+}
+
+type logMessage struct{ log []string }
+
+func (*logMessage) Kind() string                   { return "Log" }
+func (m *logMessage) String() string               { return fmt.Sprint(len(m.log), " entries") }
+func (m *logMessage) Fold(d sim.Digest) sim.Digest { return d.Mix(uint64(len(m.log))) }
+
+func (s *server) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	switch ev.Kind {
+	case sim.Start:
+		data, err := ev.Disk.ReadFile("log")
+		if err != nil && !errors.Is(err, sim.ErrNotExist) {
+			out.Exit(err.Error())
+		} else if s.id == sim.Server(1) {
+			s.replay(strings.FieldsFunc(string(data), func(r rune) bool { return r == '\n' }))
+			s.save(out)
+			out.SetTimer(0, 0, 0)
+		}
+	case sim.WriteFailed, sim.SyncFailed:
+		out.Exit("the disk fails")
+	case sim.Timeout:
+		if s.localReads {
+			out.SendSafe(sim.Server(2), &logMessage{slices.Clip(s.log)})
+			out.SendSafe(sim.Server(3), &logMessage{slices.Clip(s.log)})
+			out.SetTimer(0, 100*time.Millisecond, 3*time.Second)
+		}
+	case sim.Receive:
+		switch m := ev.Msg.(type) {
+		case *logMessage:
+			if !s.deaf || s.id != sim.Server(3) {
+				s.store = objects.New(s.model)
+				s.replay(m.log)
+			}
+		case *scenarios.Request[model.Request]:
+			s.serve(m, out)
+		}
+	}
+}
+
+func (s *server) replay(log []string) {
+	s.log = log
+	for _, line := range log {
+		client, text, _ := strings.Cut(line, " ")
+		r, _ := model.ParseRequest(text)
+		r.Client = client
+		s.store.Apply(r)
+	}
+}
+
+func (s *server) serve(r *scenarios.Request[model.Request], out *sim.Effects) {
+	op := r.Op
+	op.Client = r.Client.String()
+	switch reads := s.reads(op); {
+	case s.id != sim.Server(1) && !(reads && s.localReads):
+		out.Send(r.Client, r.Refuse())
+		return
+	case !reads:
+		s.log = append(s.log, fmt.Sprint(r.Client, " ", op))
+		s.save(out)
+	}
+	out.SendSafe(r.Client, r.Answer(s.store.Apply(op)))
+}
+
+func (s *server) save(out *sim.Effects) {
+	var data []byte
+	for i, line := range s.log {
+		if !s.forgets || i%3 != 2 {
+			data = append(data, line+"\n"...)
+		}
+	}
+	out.Replace("log", data)
+	out.Sync(0)
+}

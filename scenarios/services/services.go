@@ -1,0 +1,169 @@
+// Package services has ready services for machines and whole programs: clients that draw operations on a common kind of
+// object, with the judges and levels of the command schism check.
+//
+//	system.Service = services.Workload{Model: "log", Level: "local-reads"}.Service()
+//
+// A server gets a [model.Request] and answers with a [model.Reply]; package model describes both for each model.
+// Written values are unique. Each run ends with final reads from every server; see [harness.FinalReads].
+package services
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker/model"
+	"schism/scenarios/harness"
+	"schism/sim/printable"
+)
+
+// Workload selects a ready service. The zero value reads and writes registers, which must be linearizable.
+type Workload struct {
+	// Model is the kind of object. These are the models, with the operations that are drawn by default, and the others:
+	//
+	//	kv           read, write; cas, delete, append  a value for each key; the default
+	//	log          append, read                      a list; an append may return its position
+	//	counter      add, read; increment              an increment adds 1
+	//	set          add, read
+	//	queue        enqueue, dequeue
+	//	bank         transfer, read                    the accounts a, b, c and d must begin with 100 each
+	//	mutex        acquire, release                  the owner is the client that sends the request
+	//	list-append  txn                               reads of lists and appends to them, as one transaction
+	Model string
+	// Level is the guarantee that the system gives. The default is "linearizable", or "strict-serializable" for
+	// list-append. These are for systems that answer reads from the state of any server:
+	//
+	//	local-reads  updates are linearizable, but a read may show any earlier state
+	//	eventual     the servers converge, and keep every acknowledged update; any write to a key may win
+	//	convergent   the servers converge, but may lose updates
+	//
+	// docs/workloads.md lists all levels.
+	Level string
+	// Operations lists the operations to draw. One that is listed twice is twice as frequent.
+	Operations []string
+
+	// Each run draws one value from each of the following lists, and the shrinker prefers the first.
+
+	// Keys is the number of objects. By default kv and list-append have 3, and the others 1. At the three levels above,
+	// kv mostly has 100, so that few lost writes are overwritten before the final reads.
+	Keys []int
+	// PerClient is the number of operations of each client; the default is 30. More operations get shorter pauses.
+	PerClient []int
+	// ValueSize is the size of the written values in bytes, at most 1 MiB; 0, the default, is as short as possible. A
+	// history has a value of 4,096 bytes as "1.2~4096B". The clients of whole programs send it in full, and check it
+	// when they read it. Machines get the short form.
+	ValueSize []int
+}
+
+// The limits of a Workload.
+const (
+	maxKeys      = 10_000
+	maxPerClient = 10_000
+	maxValueSize = 1 << 20
+)
+
+const (
+	defaultPerClient = 30
+	// pauses is the sum of the longest pauses of a client, whatever the number of its operations.
+	pauses = defaultPerClient * time.Second
+)
+
+// Check returns an error if w names an unknown model, level or operation, or has a number out of range.
+func (w Workload) Check() error {
+	_, err := w.complete()
+	return err
+}
+
+// Service returns the service. It panics if [Workload.Check] returns an error.
+func (w Workload) Service() harness.ServiceOf[model.Request, model.Reply] {
+	s, err := w.complete()
+	if err != nil {
+		panic("services: " + err.Error())
+	}
+	return harness.ServiceOf[model.Request, model.Reply]{
+		Op: func(pick func(int) int, unique string) model.Request {
+			return s.newDrawer(s.Keys[0], s.ValueSize[0]).draw(pick, unique)
+		},
+		Parse: s.parse, Plainer: s.simpler, ReadOnly: isRead, Probes: s.probes(), Judge: s.judge, Setup: s.setUp,
+		Final: s.final(), Model: strings.TrimSpace(strings.Join([]string{s.Model, s.Level, s.initial}, " ")),
+	}
+}
+
+// service is a Workload with its defaults, and the description of its model.
+type service struct {
+	Workload
+	kind
+}
+
+// complete checks w, and fills in the defaults.
+func (w Workload) complete() (*service, error) {
+	w.Model = cmp.Or(w.Model, "kv")
+	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == w.Model })
+	if i < 0 {
+		return nil, unknown("Model", w.Model, kindNames())
+	}
+	s := &service{w, kinds[i]}
+	levels := s.levels()
+	if s.Level = cmp.Or(s.Level, levels[0]); !slices.Contains(levels, s.Level) {
+		return nil, unknown("Level", s.Level, levels)
+	}
+	s.Operations = orDefault(s.Operations, s.defaultOperations()...)
+	for _, name := range s.Operations {
+		if !slices.Contains(s.operations, name) {
+			return nil, unknown("Operations", name, s.operations)
+		}
+	}
+	s.Keys = orDefault(s.Keys, s.defaultKeys()...)
+	s.PerClient, s.ValueSize = orDefault(s.PerClient, defaultPerClient), orDefault(s.ValueSize, 0)
+	return s, cmp.Or(inRange("Keys", s.Keys, 1, s.maxKeys), inRange("PerClient", s.PerClient, 1, maxPerClient),
+		inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))
+}
+
+func orDefault[T any](list []T, defaults ...T) []T {
+	if len(list) == 0 {
+		return defaults
+	}
+	return slices.Clone(list)
+}
+
+func unknown(field, name string, known []string) error {
+	return fmt.Errorf("unknown name %s in Workload.%s%s; want one of %s", printable.Excerpt(name), field,
+		printable.Suggest(name, known), strings.Join(known, ", "))
+}
+
+func inRange(field string, values []int, least, most int) error {
+	if slices.Min(values) < least || slices.Max(values) > most {
+		return fmt.Errorf("want Workload.%s from %d to %d for this model, not %v", field, least, most, values)
+	}
+	return nil
+}
+
+// setUp implements ServiceOf.Setup. A number of operations or a pause that the caller has set in y stays.
+func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, model.Reply]) {
+	pick := func(name string, values []int) int { return harness.Pick(r, name, values[0], values[1:]...) }
+	y.Op = s.newDrawer(pick("workload.keys", s.Keys), pick("workload.value-size", s.ValueSize)).draw
+	y.PerClient = cmp.Or(y.PerClient, pick("workload.per-client", s.PerClient))
+	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
+}
+
+// parse implements ServiceOf.Parse.
+func (s *service) parse(text string) (model.Request, error) {
+	r, err := model.ParseRequest(text)
+	switch m, isModel := model.Find(s.Model); {
+	case err != nil:
+	case r.Server != "":
+		err = fmt.Errorf("%s is a final read, which a run adds by itself", printable.Excerpt(text))
+	case isModel:
+		err = m.Check(&r)
+	case r.Do != "txn" || !r.Appends && !isRead(r):
+		err = fmt.Errorf(`want a transaction such as "txn read x append y 1.2", not %s`, printable.Excerpt(text))
+	}
+	return r, err
+}
+
+// isRead reports whether r changes nothing.
+func isRead(r model.Request) bool {
+	return r.Do == "read" || r.Do == "txn" && !slices.ContainsFunc(r.Txn, func(a model.Access) bool { return a.Write })
+}
