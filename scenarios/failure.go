@@ -3,13 +3,12 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
 	"schism/scenarios/internal/shrink"
 	"schism/sim"
 	"schism/sim/printable"
@@ -37,8 +36,8 @@ type Failure struct {
 	// test cannot replay a case file.
 	seed     string
 	noReplay bool
-	// shrinkTime bounds the real time for shrinking; 0 is no bound.
-	shrinkTime time.Duration
+	// replay is SaveOptions.Replay.
+	replay func(file string) string
 	// trouble has the errors that occurred while the run was shrunk and saved.
 	trouble []string
 }
@@ -86,7 +85,7 @@ func (f *Failure) String() string {
 		fmt.Fprintf(&b, "picture  %s\n", f.Picture)
 	}
 	fmt.Fprintf(&b, "identity digest=%s events=%d\n", r.Digest, r.Events)
-	return printable.Text(b.String())
+	return printable.Log(b.String())
 }
 
 // writeShrinking writes the result of shrinking, whose run is small. The original violation is a second example, which
@@ -135,62 +134,64 @@ func eventsOf(r *Report, causes *Slice) string {
 
 // replayCase returns the command that repeats the case in File, "" if there is none.
 func (f *Failure) replayCase() string {
-	for _, line := range f.commands() {
-		if command, found := strings.CutPrefix(line, "case     "); found {
-			return strings.TrimSuffix(command, "\n")
-		}
+	switch {
+	case f.File == "":
+		return ""
+	case f.replay != nil:
+		return f.replay(f.File)
+	case f.noReplay && !f.listed():
+		return ""
 	}
-	return ""
+	return "SCHISM_CASE=" + printable.ShellWord(f.File) + " " + f.goTest()
+}
+
+// listed reports whether the scenario is in the built-in table.
+func (f *Failure) listed() bool {
+	if f.first != nil {
+		return f.first.Scenario.InTable() // that of the run is a copy
+	}
+	return f.Report.Scenario.InTable()
+}
+
+// goTest returns the command that runs the test which can repeat the failure.
+func (f *Failure) goTest() string {
+	if f.Package == "" || f.noReplay && f.listed() {
+		return inflight.GoTest("schism/scenarios", "TestScenarios/"+f.Report.Scenario.Name)
+	}
+	return inflight.GoTest(f.Package, f.Test)
 }
 
 // commands returns lines with commands: the first repeats the run, the others show more of it.
-func (f *Failure) commands() []string {
-	var lines []string
+func (f *Failure) commands() (lines []string) {
+	if f.replay != nil {
+		return nil
+	}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format+"\n", args...)) }
-	r := f.Report
-	scenario := r.Scenario
-	if f.first != nil {
-		scenario = f.first.Scenario // that of the run is a copy
-	}
-	listed := scenario.InTable()
-	pkg, test := f.Package, f.Test
-	if pkg == "" || f.noReplay && listed {
-		pkg, test = "schism/scenarios", "TestScenarios/"+r.Scenario.Name
-	}
+	r, file := f.Report, printable.ShellWord(f.File)
 	command := r.Command
-	if command == "" && listed {
+	if command == "" && f.listed() {
 		command = "go run schism/cmd/schism"
 	}
-	goTest := fmt.Sprintf("go test %s -run '%s'", pkg, testPattern(test))
-	if r.Seeded && (listed || f.Test != "") {
-		add("replay   SCHISM_SEED=%d %s", r.Seed, goTest)
+	if r.Seeded && (f.listed() || f.Test != "") {
+		add("replay   SCHISM_SEED=%d %s", r.Seed, f.goTest())
 	} else if f.seed != "" {
-		add("replay   SCHISM_SEED=%s %s", f.seed, goTest)
+		add("replay   SCHISM_SEED=%s %s", f.seed, f.goTest())
 	}
-	if f.File != "" {
-		if f.noReplay && !listed {
-			add("file     %s", f.File)
-		} else {
-			add("case     SCHISM_CASE=%s %s", f.File, goTest)
-		}
-		if command != "" {
-			add("see      %s replay %s", command, f.File)
-			add("explain  %s explain %s", command, f.File)
-		}
-	} else if command != "" && r.Seeded {
+	if replay := f.replayCase(); replay != "" {
+		add("case     %s", replay)
+	} else if f.File != "" {
+		add("file     %s", f.File)
+	}
+	switch {
+	case command == "":
+	case f.File != "":
+		add("see      %s replay %s", command, file)
+		add("explain  %s explain %s", command, file)
+	case r.Seeded:
 		add("see      %s run %s --seed %d", command, r.Scenario.Name, r.Seed)
 		add("shrink   %s shrink %s --seed %d", command, r.Scenario.Name, r.Seed)
 	}
 	return lines
-}
-
-// testPattern returns the pattern for go test -run that matches only the test with the given name.
-func testPattern(name string) string {
-	parts := strings.Split(name, "/")
-	for i, p := range parts {
-		parts[i] = "^" + regexp.QuoteMeta(p) + "$"
-	}
-	return strings.Join(parts, "/")
 }
 
 // timeline returns the faults and the operations of the run in order, as text.

@@ -1,13 +1,96 @@
 package scenarios
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
+	"strings"
+	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/shrink"
+	"schism/scenarios/wholefile"
 	"schism/sim"
 )
+
+// SaveOptions configures [Failure.Save].
+type SaveOptions struct {
+	// Shrink is the budget for shrinking the run; nil leaves the run as it is.
+	Shrink *ShrinkOptions
+	// Dir is the directory for the files. Name begins their names, and the violation follows; the default is the
+	// scenario and the seed. File, if not "", is the whole name of the case instead, and replaces such a file.
+	Dir, Name, File string
+	// Replay, if not nil, returns the command that replays the case in a file. The page shows it. The message of the
+	// failure then leaves all commands to the caller; by default it has those for go test.
+	Replay func(file string) string
+}
+
+// Save shrinks the failing run, which was made from the case c, and writes its case, its page and its logs. Tests and
+// all subcommands get their files this way.
+//
+// A step that fails does not prevent the others: a run that cannot be shrunk is saved as it is. All errors become part
+// of the message, beside the failure itself. Save returns one only if no case was written; it is an [*Unrepeatable] if
+// the system is not deterministic.
+func (f *Failure) Save(ctx context.Context, c *Case, o SaveOptions) error {
+	f.replay = o.Replay
+	name := cmp.Or(o.Name, c.RunName()) // shrinking may change the seed
+	c, err := f.smallest(ctx, c, o.Shrink)
+	if err == nil {
+		f.kept = c
+		f.File, err = o.write(c, name)
+	}
+	if err != nil {
+		f.File = ""
+		f.note("no case was kept", err)
+		return err
+	}
+	f.logs, err = KeepAttachments(c, f.File)
+	f.note("no logs were kept", err)
+	f.Picture, err = KeepReport(c, f.File, f.replayCase())
+	f.note("no picture was kept", err)
+	return nil
+}
+
+// smallest returns the settled case that is saved for c: the shrunk one if there is a budget and shrinking succeeds.
+func (f *Failure) smallest(ctx context.Context, c *Case, budget *ShrinkOptions) (*Case, error) {
+	settled := c.Settled == f.Report
+	if !settled {
+		c.Expect = f.Report.ID()
+		again, err := c.Run(harness.Options{Budget: harness.QuickBudget})
+		if err != nil {
+			return nil, err
+		}
+		if again.Digest != f.Report.Digest {
+			return nil, &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
+		}
+	}
+	if budget != nil {
+		var err error
+		if f.Shrunk, err = Shrink(ctx, c, *budget); err == nil {
+			return f.Shrunk.Case, nil
+		}
+		f.note("not shrunk", err)
+	}
+	if settled {
+		return c, nil
+	}
+	return c, c.Settle()
+}
+
+// write writes the file of a case, and returns its name.
+func (o *SaveOptions) write(c *Case, name string) (string, error) {
+	if o.File == "" {
+		return KeepFailure(c, o.Dir, name)
+	}
+	file := filepath.Join(o.Dir, o.File)
+	return file, wholefile.Replace(file, c.Text())
+}
+
+// note adds the consequence of an error to the message. It does nothing if err is nil.
+func (f *Failure) note(consequence string, err error) {
+	if err != nil {
+		f.trouble = append(f.trouble, consequence+": "+strings.TrimSuffix(err.Error(), "\n"))
+	}
+}
 
 // Keep shrinks the failing run, with the given number of runs at most, and saves the result in a new file in the
 // directory dir. If that fails, the error becomes part of the message, beside the failure itself.
@@ -16,46 +99,19 @@ func (f *Failure) Keep(runs int, dir string) {
 }
 
 // KeepCase is Keep for a run that was made from the case c.
-func (f *Failure) KeepCase(c *Case, runs int, dir string) {
-	name := c.RunName() // shrinking may change the seed
-	c.Expect = f.Report.ID()
-	again, err := c.Run(harness.Options{Budget: harness.QuickBudget})
-	switch {
-	case err != nil:
-		f.trouble = append(f.trouble, err.Error())
-		return
-	case again.Digest != f.Report.Digest:
-		f.trouble = append(f.trouble, c.Divergence())
-		return
+func (f *Failure) KeepCase(c *Case, runs int, dir string) { f.keepWithin(c, runs, dir, 0) }
+
+// keepWithin is KeepCase with a bound on the real time for shrinking; 0 is no bound.
+func (f *Failure) keepWithin(c *Case, runs int, dir string, limit time.Duration) {
+	o := SaveOptions{Dir: dir}
+	if absolute, err := filepath.Abs(dir); err == nil { // the commands must work in every directory
+		o.Dir = absolute
 	}
 	if runs > 0 {
-		o := shrink.Budget(c.Scenario)
-		o.Events = max(o.Events, o.Events/uint64(o.Runs)*uint64(runs))
-		o.Runs, o.Time = runs, f.shrinkTime
-		if f.Shrunk, err = shrink.Shrink(context.Background(), c, o); err == nil {
-			c = f.Shrunk.Case
-		}
-	} else {
-		err = c.Settle()
+		budget := ShrinkBudget(c.Scenario)
+		budget.Events = max(budget.Events, budget.Events/uint64(budget.Runs)*uint64(runs))
+		budget.Runs, budget.Time = runs, limit
+		o.Shrink = &budget
 	}
-	if err != nil {
-		f.trouble = append(f.trouble, err.Error())
-		return
-	}
-	f.kept = c
-	dir, err = filepath.Abs(dir) // the commands must work in every directory
-	if err == nil {
-		f.File, err = KeepFailure(c, dir, name)
-	}
-	if err != nil {
-		f.File = ""
-		f.trouble = append(f.trouble, err.Error())
-		return
-	}
-	if f.logs, err = KeepAttachments(c, f.File); err != nil {
-		f.trouble = append(f.trouble, "no logs were kept: "+err.Error())
-	}
-	if f.Picture, err = KeepReport(c, f.File, f.replayCase()); err != nil {
-		f.trouble = append(f.trouble, "no picture was kept: "+err.Error())
-	}
+	_ = f.Save(context.Background(), c, o) // the message has the error
 }

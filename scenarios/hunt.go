@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
 )
 
 // HuntGCPercent is the setting of the garbage collector (GOGC) with which hunts are fast, in percent. Runs allocate
@@ -213,10 +214,13 @@ func (h *hunt) work(ctx context.Context, worker int) {
 		start := time.Now()
 		twice := seed == h.o.Seeds.First && !h.o.NoRepeat || repeats(runner.Scenario, seed)
 		o := harness.Options{Coverage: h.o.Coverage, CodeCoverage: h.o.CodeCoverage, NoDigest: !twice}
-		r, same := runner.Run(seed, o), true
-		if twice {
-			r, same = runAgain(runner, r, o)
-		}
+		var r *harness.Report
+		same := true
+		inflight.Do(inflight.Run{Scenario: runner.Scenario.Name, Seed: seed}, func() {
+			if r = runner.Run(seed, o); twice {
+				r, same = runAgain(runner, r, o)
+			}
+		})
 		h.add(worker, r, same, time.Since(start))
 	}
 }
@@ -234,6 +238,9 @@ func (h *hunt) add(worker int, r *harness.Report, same bool, spent time.Duration
 	f := findingOf(r, h.o.ExpectMutants)
 	if !same {
 		f = &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: harness.NotDeterministic}
+	}
+	if f != nil && !f.Expected && !f.Known {
+		inflight.Found(inflight.Run{Scenario: f.Scenario, Seed: f.Seed, Violation: f.ID})
 	}
 	sum := summaryOf(r, r.Seed, f)
 	h.mu.Lock()

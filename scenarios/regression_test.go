@@ -177,7 +177,7 @@ func TestCasesInTests(t *testing.T) {
 
 // TestReleasedCasesAreConvertedWhole saves the cases of earlier releases again. Only their results may change.
 func TestReleasedCasesAreConvertedWhole(t *testing.T) {
-	files := must(scenarios.CaseFiles("testdata/schema1"))
+	files := must(scenarios.CaseFiles("testdata/_schema1"))
 	if len(files) == 0 {
 		t.Fatal("there are no cases")
 	}
@@ -205,7 +205,7 @@ func TestReleasedCasesAreConvertedWhole(t *testing.T) {
 func TestOldShrunkCasesBecomeRegressionCases(t *testing.T) {
 	for file, healthy := range map[string]string{"raft-kv-canary-1": "raft/kv/split-2-3",
 		"zab-zk-canary-1": "zab/zk/split-2-3"} {
-		k := scenarios.CorpusCase{Case: must(scenarios.ReadCase("testdata/schema1/" + file + ".txtar"))}
+		k := scenarios.CorpusCase{Case: must(scenarios.ReadCase("testdata/_schema1/" + file + ".txtar"))}
 		before := *k.Case
 		k.Case.Scenario = scenarios.Must(healthy)
 		if r := must(k.Accept(t.Context())); r.Status != scenarios.CasePassed || k.Case.Guard.Story != before.Story {

@@ -12,6 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cost"
 	"schism/scenarios/internal/testconfig"
 	"schism/sim"
@@ -51,6 +52,8 @@ type testHunt struct {
 	s *Scenario
 
 	runner *Runner
+	// test has the fields that all runs of the hunt have in common, for the watcher.
+	test inflight.Run
 	// sum adds up the runs so far, and known lists those that match a [KnownFinding].
 	sum   HuntSummary
 	known []Finding
@@ -77,6 +80,9 @@ const (
 // first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the two runs differ, Hunt fails with the
 // first event that does.
 //
+// A run that exits, overflows its stack or is stuck ends the test process. A second process of the test binary, the
+// watcher, then prints the seed of that run, and the command that repeats it.
+//
 // Runs that match s.Known do not fail the test. Hunt logs them, the faults that never fired, and
 // [HuntReport.Covered].
 //
@@ -90,6 +96,9 @@ const (
 //	SCHISM_ARTIFACTS  the directory for cases
 //	SCHISM_CASE       the file of a case, which is replayed instead
 //	SCHISM_STRICT     1 fails a regression case whose run has changed
+//	SCHISM_SAVE       1 saves a replayed case again, with the result that it has now
+//	SCHISM_HANG       the real time after which a run that is stuck in one event is aborted; 30s by default
+//	SCHISM_WATCH      0 starts no watcher
 //
 // SCHISM_COVERPROFILE names a file for the statement coverage of whole programs, summed over all hunts of the package.
 // SCHISM_SEED has precedence over SCHISM_SEEDS, and SCHISM_SEEDS over SCHISM_RUNS.
@@ -145,6 +154,7 @@ func (h *testHunt) configure(options []Option) {
 	if err := h.ReadEnvironment(); err != nil {
 		h.t.Fatalf("%v", err)
 	}
+	h.test = watchTest(h.t, h.Package)
 }
 
 // runSeeds runs one seed after the other.
@@ -222,15 +232,17 @@ func (h *testHunt) count(trial testconfig.Trial, r *Report) *Finding {
 }
 
 // run makes the run of a trial.
-func (h *testHunt) run(trial testconfig.Trial) (*Report, error) {
+func (h *testHunt) run(trial testconfig.Trial) (r *Report, err error) {
 	o := Options{CodeCoverage: h.code != nil}
 	switch c := trial.Case; {
 	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
 		return nil, fmt.Errorf("the generator must draw cases of the test's scenario, %s", h.s.Name)
 	case c != nil:
-		return c.Run(o)
+		inflight.Do(h.flight(trial), func() { r, err = c.Run(o) })
+	default:
+		inflight.Do(h.flight(trial), func() { r = h.runner.Run(trial.Seed, o) })
 	}
-	return h.runner.Run(trial.Seed, o), nil
+	return r, err
 }
 
 // caseOf returns the run of a trial as a case.
@@ -267,7 +279,7 @@ func (h *testHunt) conclude() {
 	}
 	switch {
 	case h.report != nil:
-		h.t.Fatalf("\n%s", h.report())
+		h.t.Fatalf("\n%s", printable.Log(h.report()))
 	case r.Operations.noneSucceeded():
 		h.t.Fatalf("%s has no verdict: %v", h.s.Name, r.Operations)
 	}
@@ -289,30 +301,37 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	}
 	if r.Verdict == checker.Invalid {
 		fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; shrinking it\n", h.t.Name(), with, r.ID())
-		h.keep(f, h.caseOf(trial))
+		if err := checkName(h.s.Name); err != nil {
+			f.note("only go test can replay the case", err)
+		}
+		h.keep(f, trial)
 	}
 	return f.String()
 }
 
 // keep shrinks and saves the case of a failure. Shrinking is aborted after a third of the time until the deadline of
 // the test, so that the message is not lost.
-func (h *testHunt) keep(f *Failure, c *Case) {
-	if t, ok := h.t.(interface{ Deadline() (time.Time, bool) }); ok {
-		if end, bounded := t.Deadline(); bounded {
-			f.shrinkTime = max(time.Millisecond, time.Until(end)/3)
-		}
+func (h *testHunt) keep(f *Failure, trial testconfig.Trial) {
+	var limit time.Duration
+	if end, bounded := testconfig.Deadline(h.t); bounded {
+		limit = max(time.Millisecond, time.Until(end)/3)
 	}
+	c, run := h.caseOf(trial), h.flight(trial)
 	runs := ShrinkBudget(c.Scenario).Runs
 	if h.ShrinkRuns != nil {
 		runs = *h.ShrinkRuns
 	}
-	f.KeepCase(c, runs, cmp.Or(h.Artifacts, os.TempDir()))
+	run.Violation = f.Report.ID()
+	inflight.Do(run, func() { f.keepWithin(c, runs, h.artifacts(), limit) })
 }
+
+// artifacts returns the directory for the cases of failures.
+func (h *testHunt) artifacts() string { return cmp.Or(h.Artifacts, os.TempDir()) }
 
 // logf logs a message if t has a log.
 func logf(t TB, format string, args ...any) {
 	t.Helper()
 	if t, ok := t.(interface{ Logf(string, ...any) }); ok {
-		t.Logf(format, args...)
+		t.Logf("%s", printable.Log(fmt.Sprintf(format, args...)))
 	}
 }

@@ -37,7 +37,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	var last *Failure
 	t.Cleanup(func() {
 		if t.Failed() && last != nil {
-			h.keep(last, last.first)
+			h.keep(last, testconfig.Trial{Case: last.first, Drawn: true})
 			t.Logf("\n%s", last)
 		}
 	})

@@ -10,7 +10,10 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/scenarios/inflight"
 	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/wholefile"
+	"schism/sim/printable"
 )
 
 // Replay checks the case in a file, or each case in a directory, with [CorpusCase.Check]. The scenarios must be in
@@ -68,28 +71,72 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	if t, ok := t.(skipper); ok && errors.Is(err, errOtherScenario) {
 		t.Skipf("%v", err)
 	}
-	strict, badVariable := testconfig.Strict()
-	if err := errors.Join(err, badVariable); err != nil {
+	strict, badStrict := testconfig.Switch("SCHISM_STRICT")
+	save, badSave := testconfig.Switch("SCHISM_SAVE")
+	if err := errors.Join(err, badStrict, badSave); err != nil {
 		t.Fatalf("%v", err)
 	}
-	k := CorpusCase{file, c}
+	k, run := &CorpusCase{file, c}, watchTest(t, testconfig.CallingPackage())
+	run.Scenario, run.File = c.Scenario.Name, file
+	if os.Getenv("SCHISM_CASE") == file {
+		run.Command = "SCHISM_CASE=" + printable.ShellWord(file) + " " + run.Command
+	}
+	var failure string
+	inflight.Do(run, func() {
+		if save {
+			err = k.saveAgain()
+		}
+		if err == nil {
+			failure, err = k.testFailure(strict, "SCHISM_SAVE=1 "+run.Command)
+		}
+	})
+	if err != nil {
+		failure = err.Error()
+	}
+	if failure != "" {
+		t.Fatalf("%s", printable.Log(failure))
+	}
+}
+
+// saveAgain writes the case to its file with the result that it has now, as the subcommand save does. It refuses to
+// make a regression case expect a violation, so that the variable cannot drop a guard unnoticed.
+func (k *CorpusCase) saveAgain() error {
+	old, err := os.ReadFile(k.File)
+	if err != nil {
+		return err
+	}
+	guarded := k.Case.Regression()
+	if _, err := k.Accept(context.Background()); err != nil {
+		return err
+	}
+	if guarded && !k.Case.Regression() {
+		return fmt.Errorf("%s is not saved: the regression case fails with %s", k.File, k.Case.Expect)
+	}
+	return wholefile.Replace(k.File, k.Case.Rewrite(old))
+}
+
+// testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command save
+// saves the case again.
+func (k *CorpusCase) testFailure(strict bool, save string) (string, error) {
 	r, err := k.Check(context.Background(), strict)
 	if err != nil {
-		t.Fatalf("%v", err)
+		return "", err
 	}
-	mismatches := strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
+	c, mismatches := k.Case, strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
 	switch {
 	case r.Status == CasePassed:
+		return "", nil
 	case r.Status == CaseWeakened: // the log of a passing test is hidden without -v
-		fmt.Fprintf(os.Stderr, "schism: %s is weakened:\n  %s\n", file, strings.Join(r.Weaknesses, "\n  "))
+		fmt.Fprintf(os.Stderr, "schism: %s is weakened:\n  %s\n", k.File, strings.Join(r.Weaknesses, "\n  "))
+		return "", nil
 	case r.Status == CaseStale && r.Report.ID() == Clean && c.Expect != Clean && c.Expect != "":
-		t.Fatalf("%s is stale:\n  %s\nThe case does not fail any more. If the bug is fixed, keep the case as a "+
-			"regression test: save it again, so that it expects clean.", file, mismatches)
+		return fmt.Sprintf("%s is stale:\n  %s\nThe case does not fail any more. If the bug is fixed, keep the "+
+			"case as a regression test: save it again, so that it expects clean.\nsave     %s", k.File, mismatches,
+			save), nil
 	case r.Status == CaseStale:
-		t.Fatalf("%s is stale:\n  %s", file, mismatches)
-	default:
-		t.Fatalf("%s: %s\n%s", file, r.Summary(c), r.story())
+		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
 	}
+	return fmt.Sprintf("%s: %s\n%s", k.File, r.Summary(c), r.story()), nil
 }
 
 // story returns the story of r.Run, with the causes of its violation if it has one.

@@ -167,6 +167,12 @@ func (w *World) Step() (running bool) {
 	return w.result.Stop == 0
 }
 
+// Advance handles up to the given number of events, and reports whether the run goes on.
+func (w *World) Advance(events uint64) (running bool) {
+	w.advance(w.result.Events + min(events, math.MaxUint64-w.result.Events))
+	return w.result.Stop == 0
+}
+
 // advance handles events until the run has ended or has had so many.
 func (w *World) advance(until uint64) {
 	defer w.recoverMachine()

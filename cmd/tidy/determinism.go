@@ -13,8 +13,9 @@ import (
 var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenarios"}
 
 // operating lists the directories among these that may use the operating system: they build and run whole programs, or
-// are compiled into them. Tests that repeat runs check their determinism.
-var operating = []string{"scenarios/programs/examples", "scenarios/programs/internal/build",
+// are compiled into them. Tests that repeat runs check their determinism. The first two watch runs from outside.
+var operating = []string{"scenarios/inflight", "scenarios/internal/stall",
+	"scenarios/programs/examples", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/solo", "scenarios/programs/gotest"}
 

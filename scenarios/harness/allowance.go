@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/stall"
 	"schism/sim"
 )
 
@@ -52,8 +53,16 @@ func (s *Scenario) allowance(maxEvents int) allowance {
 // true if the run used up all its events although it still made progress.
 func (r *Runner) run(o Options) (result *sim.Result, exhausted bool) {
 	a := r.Scenario.allowance(o.MaxEvents)
+	var watch *stall.Watch
+	if r.Scenario.System.Build == "" { // whole programs have a check of their own, and may be compiled in a step
+		watch = stall.Start(r.Scenario.Name)
+		defer watch.Stop()
+	}
 	for begin := sim.Time(0); ; begin = result.End {
-		result = r.world.Run()
+		for r.world.Advance(stall.Events) {
+			watch.Pulse()
+		}
+		result = r.world.Result()
 		long := o.MaxEvents == 0 && result.End.Sub(begin) > usualLength
 		switch {
 		case result.Stop != sim.StopEvents || !long && !a.answering(result):

@@ -75,3 +75,16 @@ func TestTextIsPrintable(t *testing.T) {
 		}
 	})
 }
+
+func TestLogEscapesCommandsOfRunners(t *testing.T) {
+	for text, want := range map[string]string{
+		"a::b\n: :c\n":              "a::b\n: :c\n",
+		"x\n \t:::error::y":         "x\n \t\\u003a::error::y",
+		"x\r::error::y":             `x\u000d::error::y`,
+		`{"a":"###[error]##vso[b"}`: `{"a":"###\u005berror]##vso\u005bb"}`,
+	} {
+		if got := printable.Log(text); got != want || printable.Log(got) != got {
+			t.Errorf("Log(%q) = %q, want %q", text, got, want)
+		}
+	}
+}

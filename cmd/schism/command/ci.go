@@ -34,6 +34,8 @@ type ciOptions struct {
 	requireMarks bool
 	// missing is the usual directory of the corpus if that does not exist and the flags name no other; else it is "".
 	missing string
+	// searchCases is set if the flags name no corpus. Then cases in other directories count as not replayed.
+	searchCases bool
 }
 
 func (p *program) newCI() *cobra.Command {
@@ -49,6 +51,7 @@ func (p *program) newCI() *cobra.Command {
 			"A case in the corpus that expects a violation, and still has it, is an open bug, and so a\n" +
 			"failure. A known bug in a scenario, a mutant, must be found within 200 runs.\n" +
 			"A regression case is also run with other seeds and times, and fails only with a violation.\n" +
+			"Without --corpus, cases in other directories below the current one leave ci without a verdict.\n" +
 			"With --shard 1/4, ci does the first of four equal parts of the cases and seeds.\n" +
 			"Exit code: 0 no failure, 130 interrupted, 1 a violation or a missed mutant, 4 a case is stale, 3\n" +
 			"something has no verdict, was not run or took too much memory. If several apply, the first\n" +
@@ -60,6 +63,7 @@ func (p *program) newCI() *cobra.Command {
 			o.complete(c)
 			if !c.Flags().Changed("corpus") {
 				o.allowMissingCorpus()
+				o.searchCases = true
 			}
 			if len(args) == 0 {
 				args = []string{"all"}
@@ -156,7 +160,11 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 		return nil, err
 	}
 	g.seeds = seeds.Shard(g.shard)
-	return g, g.readCorpus()
+	if err := g.readCorpus(); err != nil {
+		return nil, err
+	}
+	g.findUnread()
+	return g, nil
 }
 
 // noCommit stands in reports for the hash of the commit if there is none.
@@ -198,6 +206,32 @@ func runCI(c *cobra.Command, g *guard) error {
 		return err
 	}
 	signal.Ignore(brokenPipe) // it would end the process before the reports are written
+	if e := g.supervise(c.Context(), cancelGrace); e == nil {
+		if err := g.check(c); err != nil {
+			return err
+		}
+	} else if e.Exited {
+		return exitCode(e.Code)
+	} else {
+		g.salvage(e)
+	}
+	g.interrupted = c.Context().Err() != nil
+	g.end(c.OutOrStdout())
+	err = writeReports(files, g, c.OutOrStdout())
+	if g.died == "" {
+		err = cmp.Or(err, g.profile.save(g.code))
+	}
+	if err != nil {
+		return err
+	}
+	if code := g.exitCode(); code != exitValid {
+		return code
+	}
+	return nil
+}
+
+// check replays the corpus, runs the new seeds, and saves the failures.
+func (g *guard) check(c *cobra.Command) error {
 	if err := g.begin(c.OutOrStdout()); err != nil {
 		return err
 	}
@@ -210,14 +244,6 @@ func runCI(c *cobra.Command, g *guard) error {
 	for i := range g.checked {
 		g.explain(ctx, &g.checked[i])
 	}
-	g.interrupted = c.Context().Err() != nil
 	g.exhausted = context.Cause(ctx) == errMemory || overMemory(g.memory)
-	g.end(c.OutOrStdout())
-	if err := cmp.Or(writeReports(files, g, c.OutOrStdout()), g.profile.save(g.code)); err != nil {
-		return err
-	}
-	if code := g.exitCode(); code != exitValid {
-		return code
-	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
+	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
 
@@ -21,14 +22,14 @@ func (g *guard) explain(ctx context.Context, c *checked) {
 	}
 	for i := range c.failures {
 		f := &c.failures[i]
-		if f.result == failed && f.seeded {
-			if err := g.keep(ctx, c, f); err != nil {
-				f.text += "no case was kept: " + strings.TrimSuffix(err.Error(), "\n") + "\n"
+		inflight.Do(inflight.Run{Scenario: c.scenario, File: c.file, Seed: f.seed, Violation: f.id}, func() {
+			if f.result == failed && f.seeded {
+				g.keep(ctx, c, f)
 			}
-		}
-		if f.file == "" && c.file == "" && f.seeded && f.result != stale {
-			f.whole = g.shows(g.table.Must(c.scenario).Run(f.seed, scenarios.Options{})).Failure()
-		}
+			if f.file == "" && c.file == "" && f.seeded && f.result != stale {
+				f.whole = g.shows(g.table.Must(c.scenario).Run(f.seed, scenarios.Options{})).Failure()
+			}
+		})
 		if f.file == "" {
 			f.text += f.whole
 		}
@@ -37,55 +38,32 @@ func (g *guard) explain(ctx context.Context, c *checked) {
 }
 
 // keep writes the case of a failure into the artifact directory, smaller if there is time.
-func (g *guard) keep(ctx context.Context, c *checked, f *failure) error {
-	small, err := g.caseOfFailure(c, f)
+func (g *guard) keep(ctx context.Context, c *checked, f *failure) {
+	noCase := func(err error) { f.text += "no case was kept: " + strings.TrimSuffix(err.Error(), "\n") + "\n" }
+	large, err := g.caseOfFailure(c, f)
 	if err != nil {
-		return err
+		noCase(err)
+		return
 	}
-	run := runName(c, small) // before the shrinker changes the seed
-	shrunk := ""
+	o := scenarios.SaveOptions{Dir: g.artifacts, Name: runName(c, large),
+		Replay: func(file string) string { return g.again("replay", filepath.ToSlash(file)) }}
 	if g.shrunk < maxShrunk && g.shrink > 0 && ctx.Err() == nil {
 		g.shrunk++
-		o := scenarios.ShrinkBudget(small.Scenario)
-		o.Time, o.Workers = g.shrink, g.workers
-		s, err := g.makeSmaller(ctx, g.stderr, small, o)
-		if err != nil {
-			return err
-		}
-		small, shrunk = s.Case, "shrunk   "+s.String()+"\n"
-		if note := s.Note(); note != "" {
-			shrunk += "         " + note + "\n"
-		}
+		budget := scenarios.ShrinkBudget(large.Scenario)
+		budget.Time, budget.Workers = g.shrink, g.workers
+		defer g.reportShrinking(g.stderr, &budget)()
+		o.Shrink = &budget
 	}
-	file, err := scenarios.KeepFailure(small, g.artifacts, run)
-	if err != nil {
-		return err
+	saved := scenarios.Failure{Report: large.Settled}
+	if err := saved.Save(ctx, large, o); err != nil {
+		noCase(err)
+		return
 	}
-	file = filepath.ToSlash(file)
-	report, err := small.Run(scenarios.Options{})
-	if err != nil {
-		return err
-	}
-	picture, err := scenarios.KeepReport(small, file, g.again("replay", file))
-	if err != nil {
-		return err
-	}
-	logs, err := scenarios.KeepAttachments(small, file)
-	if err != nil {
-		return err
-	}
-	f.text += report.Failure() + shrunk
-	if logs != "" {
-		f.text += "logs     " + filepath.ToSlash(logs) + "\n"
-	}
-	if picture != "" {
-		f.text += "picture  " + filepath.ToSlash(picture) + "\n"
-	}
+	f.text += saved.String()
 	if c.file == "" {
 		f.text += "see      " + f.replay + "\n"
 	}
-	f.file, f.replay = file, g.again("replay", file)
-	return nil
+	f.file, f.replay = filepath.ToSlash(saved.File), o.Replay(saved.File)
 }
 
 // caseOfFailure returns the case that fails. It repeats the run, and marks f as stale if the result is another one.

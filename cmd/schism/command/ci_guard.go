@@ -15,6 +15,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
 
@@ -50,6 +51,8 @@ type guard struct {
 	stderr            io.Writer
 	// interrupted and exhausted are set if a signal, or a lack of memory, ended the run early.
 	interrupted, exhausted bool
+	// died describes the end of the process that made the runs, "" if it ended in order.
+	died string
 }
 
 // result is the result of a case or a scenario in the reports of ci.
@@ -196,7 +199,12 @@ func (c *checked) replay(ctx context.Context, g *guard) {
 		c.fail(failure{result: stale, id: "unreadable", times: 1, text: err.Error() + "\n", replay: again})
 		return
 	}
-	c.compare(ctx, scenarios.CorpusCase{File: c.file, Case: kept}, g.strict, again)
+	run := inflight.Run{Scenario: c.scenario, File: c.file}
+	inflight.Do(run, func() { c.compare(ctx, scenarios.CorpusCase{File: c.file, Case: kept}, g.strict, again) })
+	if c.result > skipped {
+		run.Violation = c.failures[0].id
+		inflight.Found(run)
+	}
 }
 
 // compare checks a saved case, and records the result. The command again repeats the check.

@@ -48,7 +48,7 @@ func reportFiles(g *guard) ([]reportFile, error) {
 func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 	var errs []error
 	if os.Getenv("GITHUB_ACTIONS") != "" {
-		errs = append(errs, writeAnnotations(stdout, g))
+		errs = append(errs, writeAnnotations(toRunner(stdout), g))
 	}
 	for _, f := range files {
 		errs = append(errs, f.replace(g))

@@ -12,7 +12,7 @@ import (
 // exitCode returns the exit code for the results of the run.
 func (g *guard) exitCode() exitCode {
 	worst := passed
-	if g.runs == 0 || g.exhausted {
+	if g.runs == 0 || g.exhausted || g.died != "" {
 		worst = unknown
 	}
 	for i := range g.checked {
@@ -114,6 +114,10 @@ func (g *guard) end(w io.Writer) {
 	}
 	if g.exhausted {
 		p("stopped, because more than %s of memory was in use\n", g.memoryText)
+	}
+	if g.died != "" {
+		p("%s: %s\n", g.died, g.outcome())
+		return
 	}
 	if g.interrupted {
 		p("stopped before the end\n")

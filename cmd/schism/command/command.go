@@ -16,16 +16,19 @@ package command
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"slices"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/inflight"
 )
 
 // exitCode is the exit code of the command. It is an error so that verbs can return it.
@@ -45,11 +48,22 @@ const (
 func (c exitCode) Error() string { return fmt.Sprintf("exit status %d", int(c)) }
 
 // Main runs the command for a table with the arguments of the process, and exits.
+//
+// The subcommands hunt and ci make their runs in a second process of the program, so that they can report a run that
+// ends its process. The code before Main therefore runs twice. SCHISM_WATCH=0 prevents this.
 func Main(table ...*scenarios.Scenario) { newProgram(table, os.Args[0]).main() }
 
 // Run runs the command for a table with the given arguments, which begin with a verb, and returns its exit code.
+// In a test that passes flag.Args() and os.Stdout, the printed commands run that test, and it gets a second process as
+// [Main] does.
 func Run(table scenarios.Table, args []string, stdout, stderr io.Writer) int {
-	return newProgram(table, os.Args[0]).run(args, stdout, stderr)
+	p := newProgram(table, os.Args[0])
+	if test := callingTest(); test != "" && len(args) > 0 && slices.Equal(args, flag.Args()) {
+		if p.inTest(test, args); stdout != io.Writer(os.Stdout) {
+			p.worker = nil
+		}
+	}
+	return p.run(args, stdout, stderr)
 }
 
 // main is Main.
@@ -57,16 +71,29 @@ func (p *program) main() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(scenarios.HuntGCPercent)
 	}
+	p.worker = os.Args[1:]
 	os.Exit(p.run(os.Args[1:], os.Stdout, os.Stderr))
 }
 
 // run is Run.
 func (p *program) run(args []string, stdout, stderr io.Writer) int {
+	if interrupted, supervised := inflight.Supervised(); supervised && p.worker != nil {
+		p.work(interrupted, args, stdout, stderr)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second interrupt ends even a run that never ends
-	out, errOut := &output{to: stdout}, &output{to: stderr}
-	if err := p.table.Check(); err != nil {
+	return p.execute(ctx, args, stdout, stderr)
+}
+
+// execute performs the subcommand in args, and returns the exit code.
+func (p *program) execute(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	out, errOut := newOutput(stdout), newOutput(stderr)
+	err := p.table.Check()
+	if err == nil && p.worker != nil {
+		err = inflight.AbortHangs()
+	}
+	if err != nil {
 		return p.exit(err, args, out, errOut)
 	}
 	if with, others := cutFlag("with", args); with != "" && !p.table.BuiltIn() {

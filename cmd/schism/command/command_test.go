@@ -22,7 +22,9 @@ import (
 var schism = &program{table: scenarios.All, name: builtInName, start: builtInStart}
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"schism": schism.main, "mine": func() {
+	testscript.Main(m, map[string]func(){"schism": schism.main, "cell": func() {
+		Main(cells...)
+	}, "mine": func() {
 		p := newProgram(mine, os.Args[0])
 		p.logEvery = 0 // on a busy machine a short search may take long
 		p.main()

@@ -99,6 +99,9 @@ func (o huntOutput) verdict(r *scenarios.HuntReport) checker.Verdict {
 
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
 func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput) error {
+	if e := p.supervise(c.Context(), 0); e != nil {
+		return p.endHunt(c, e, out)
+	}
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
 
@@ -41,7 +42,8 @@ func expectedTime(ctx context.Context, chosen []*scenarios.Scenario, o *scenario
 	start, samples := time.Now(), min(len(chosen), maxSamples)
 	made := 0
 	for made < samples && time.Since(start) < sampleTime && ctx.Err() == nil {
-		chosen[made*len(chosen)/samples].Run(o.Seeds.First, scenarios.Options{})
+		s, seed := chosen[made*len(chosen)/samples], o.Seeds.First
+		inflight.Do(inflight.Run{Scenario: s.Name, Seed: seed}, func() { s.Run(seed, scenarios.Options{}) })
 		made++
 	}
 	runs := 0.0

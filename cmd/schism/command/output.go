@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"os"
@@ -21,8 +22,23 @@ type output struct {
 	// rest holds the last bytes of the previous write if they are an incomplete character, or a \r that a \n may
 	// follow.
 	rest []byte
+	// inCI is set if a runner searches the text for commands. Then rest holds an incomplete line.
+	inCI bool
 	// err is the first error of a write. After it, nothing more is written.
 	err error
+}
+
+// newOutput returns the output that writes to w.
+func newOutput(w io.Writer) *output {
+	return &output{to: w, inCI: os.Getenv("GITHUB_ACTIONS") != "" || os.Getenv("TF_BUILD") != ""}
+}
+
+// toRunner returns the writer for commands that are meant for the runner, which stdout would escape.
+func toRunner(stdout io.Writer) io.Writer {
+	if o, ok := stdout.(*output); ok {
+		return &output{to: o.to}
+	}
+	return stdout
 }
 
 // Write implements io.Writer.
@@ -35,6 +51,9 @@ func (o *output) Write(p []byte) (int, error) {
 			break
 		}
 	}
+	if o.inCI {
+		whole = bytes.LastIndexByte(text, '\n') + 1
+	}
 	o.print(text[:whole])
 	o.rest = append([]byte(nil), text[whole:]...)
 	if o.err != nil {
@@ -45,8 +64,12 @@ func (o *output) Write(p []byte) (int, error) {
 
 // print writes text, unless an earlier write failed.
 func (o *output) print(text []byte) {
+	escape := printable.Text
+	if o.inCI {
+		escape = printable.Log
+	}
 	if o.err == nil && len(text) > 0 {
-		_, o.err = io.WriteString(o.to, printable.Text(string(text)))
+		_, o.err = io.WriteString(o.to, escape(string(text)))
 	}
 }
 

@@ -1,16 +1,20 @@
 package command
 
 import (
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"runtime/debug"
 	"strings"
+	"testing"
 	"time"
-	"unicode"
 
 	"schism/cmd/internal/extension"
 	"schism/scenarios"
+	"schism/scenarios/inflight"
+	"schism/sim/printable"
 )
 
 // program is the command for one table of scenarios.
@@ -23,6 +27,8 @@ type program struct {
 	logEvery time.Duration
 	// extension holds the subcommands of [MainExtended].
 	extension extension.Group
+	// worker holds the arguments with which a new process does the same as this one; nil if none does.
+	worker []string
 }
 
 // The name of the command with the built-in table, how to start it from the root of schism's module, and from other
@@ -43,21 +49,50 @@ func newProgram(table scenarios.Table, file string) *program {
 	info, ok := debug.ReadBuildInfo()
 	switch {
 	case startedWith != "":
-		p.start = startedWith
+		p.start, _ = url.QueryUnescape(startedWith)
 	case !temporary.MatchString(filepath.ToSlash(file)):
 	case table.BuiltIn():
 		p.start = requiredStart
 		if _, err := os.Stat(builtInProgram); err == nil {
 			p.start = builtInStart
 		}
-	case ok && strings.HasSuffix(info.Path, ".test"):
+	case testing.Testing(): // go run would start the package under test
 		p.name = strings.TrimSuffix(p.name, ".test")
 		p.start = p.name
 	case ok && info.Path != "command-line-arguments":
-		p.start = "go run " + info.Path
+		p.start = "go run" + inflight.BuildTags() + " " + info.Path
 	}
 	return p
 }
+
+// inTest adapts p to a test that passes the arguments of its process to [Run], as TestSchism does.
+func (p *program) inTest(test string, args []string) {
+	p.worker = append(inflight.TestArgs(inflight.TestPattern(test)), args...)
+	info, ok := debug.ReadBuildInfo()
+	if ok && temporary.MatchString(filepath.ToSlash(os.Args[0])) {
+		// Without -v, go test hides the output of a package that passes.
+		p.start = inflight.GoTest(strings.TrimSuffix(info.Path, ".test"), test) + " -v -args"
+	} else {
+		p.start = shellWord(os.Args[0]) + " -test.run " + shellWord(inflight.TestPattern(test))
+	}
+}
+
+// callingTest returns the name of the top-level test on whose behalf the caller runs, "" if there is none.
+func callingTest() (name string) {
+	var pcs [128]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	for more := testing.Testing(); more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if m := testFunction.FindStringSubmatch(f.Function); m != nil {
+			name = m[1]
+		}
+	}
+	return name
+}
+
+// testFunction matches the function of a test, and its closures: example.com/notes.TestSchism.func1.
+var testFunction = regexp.MustCompile(`(?:^|/)[^./]+\.(Test[^./]*)[^/]*$`)
 
 // temporary matches the files of programs that go run and go test have built: go-build12/b001/exe/schism in the
 // directory for temporary files, or schism in a directory of Go's cache that is named for its hash.
@@ -72,17 +107,8 @@ func (p *program) again(verb string, args ...string) string {
 	return text
 }
 
-// shellWord returns word as it is written in a command for a shell: in quotes, if it has characters that may have a
-// meaning there. Patterns are quoted too, since zsh refuses those that match no file.
-func shellWord(word string) string {
-	special := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("/-_.+:,@%", r)
-	}
-	if word != "" && !strings.ContainsFunc(word, special) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
+// shellWord quotes a word of a command.
+func shellWord(word string) string { return printable.ShellWord(word) }
 
 // shows sets the command with which the printed lines of r begin, and returns r.
 func (p *program) shows(r *scenarios.Report) *scenarios.Report {

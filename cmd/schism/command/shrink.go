@@ -97,8 +97,13 @@ func smallName(arg string, large *scenarios.Case) string {
 // makeSmaller makes a case smaller, and reports its progress on stderr.
 func (p *program) makeSmaller(ctx context.Context, stderr io.Writer, large *scenarios.Case,
 	o scenarios.ShrinkOptions) (*scenarios.Shrunk, error) {
+	defer p.reportShrinking(stderr, &o)()
+	return scenarios.Shrink(ctx, large, o)
+}
+
+// reportShrinking sets o.Progress so that shrinking reports its progress on stderr, until end is called.
+func (p *program) reportShrinking(stderr io.Writer, o *scenarios.ShrinkOptions) (end func()) {
 	s, end := p.report(stderr, "shrink", o.Time)
-	defer end()
 	o.Progress = func(small *scenarios.Shrunk) {
 		left := -1
 		if o.Runs > 0 {
@@ -107,7 +112,7 @@ func (p *program) makeSmaller(ctx context.Context, stderr io.Writer, large *scen
 		s.set(small.Runs, left, fmt.Sprintf("%s, %s, %s", printable.Count(small.To.Faults, "fault"),
 			printable.Count(small.To.Ops, "operation"), printable.Count(int(small.To.Events), "event")))
 	}
-	return scenarios.Shrink(ctx, large, o)
+	return end
 }
 
 // writeShrunk prints the command that repeats a smaller case, a test if the case is of a scenario that tests find by

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"os/exec"
 	"path"
@@ -21,6 +22,7 @@ import (
 )
 
 // startedWith is how the commands begin that this program prints, if the flag --with has built it. The linker sets it.
+// It is escaped as in a URL, because the flags of the linker cannot hold both kinds of quotes.
 var startedWith string
 
 // withText describes the flag --with.
@@ -63,7 +65,7 @@ func (p *program) runWith(ctx context.Context, with string, args []string, stdou
 		return fmt.Errorf("--with %s: %w", with, err)
 	}
 	if len(args) > 0 && args[0] == "hunt" {
-		both := []built{{own, "", p.start}, {with, other, p.start + " --with " + with}}
+		both := []built{{own, "", p.start}, {with, other, p.startWith(with)}}
 		return p.huntBoth(ctx, both, args, stdout, stderr)
 	}
 	code, err := runProgram(ctx, other, args, stdout, stderr)
@@ -75,6 +77,9 @@ func (p *program) runWith(ctx context.Context, with string, args []string, stdou
 	}
 	return code
 }
+
+// startWith returns the start of the commands that use a release of a module.
+func (p *program) startWith(release string) string { return p.start + " --with " + shellWord(release) }
 
 // ownRelease returns the release of a module that this program is built with, "" if it does not use the module.
 func ownRelease(module string) string {
@@ -120,7 +125,7 @@ func (p *program) buildWith(ctx context.Context, module, version, dir string) (s
 		return "", err
 	}
 	file := filepath.Join(dir, path.Base(info.Path)+".exe")
-	start := fmt.Sprintf("-X 'schism/cmd/schism/command.startedWith=%s --with %s@%s'", p.start, module, version)
+	start := "-X schism/cmd/schism/command.startedWith=" + url.QueryEscape(p.startWith(module+"@"+version))
 	_, err = goCommand(ctx, work, "build", "-o", file, "-tags", releaseTag(module, version), "-ldflags", start,
 		info.Path)
 	return file, err

@@ -4,9 +4,6 @@ package testconfig
 import (
 	"fmt"
 	"os"
-	"runtime"
-	"strconv"
-	"strings"
 	"time"
 
 	"schism/scenarios/harness"
@@ -71,16 +68,6 @@ func (c *Config) ReadEnvironment() error {
 	return nil
 }
 
-// Strict returns the value of SCHISM_STRICT.
-func Strict() (bool, error) {
-	value := os.Getenv("SCHISM_STRICT")
-	strict, err := strconv.ParseBool(value)
-	if err != nil && value != "" {
-		return false, fmt.Errorf("SCHISM_STRICT=%q: want 1 or 0", value)
-	}
-	return strict, nil
-}
-
 // readSeeds applies the variables that choose the seeds.
 func (c *Config) readSeeds() (err error) {
 	if runs := os.Getenv("SCHISM_RUNS"); runs != "" {
@@ -108,17 +95,4 @@ func (c *Config) readSeeds() (err error) {
 		c.Seeds, c.SeedsGiven = c.Seeds.Shard(shard), true
 	}
 	return nil
-}
-
-// CallingPackage returns the import path of the package that has called the caller.
-func CallingPackage() string {
-	var pcs [8]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
-	f, _ := frames.Next()
-	dir, name := "", f.Function
-	if i := strings.LastIndexByte(name, '/'); i >= 0 {
-		dir, name = name[:i+1], name[i+1:]
-	}
-	name, _, _ = strings.Cut(name, ".")
-	return dir + strings.TrimSuffix(name, "_test")
 }

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"schism/cmd/internal/extension"
 	"schism/scenarios"
@@ -20,7 +21,10 @@ const caseFile, reportFile = "case.txtar", "report.txt"
 
 // document returns the archive for a shrink task. If the run yields no case, the report gives the reason.
 func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, error) {
-	c, report, err := shrink(s, r)
+	c, err := scenarios.CaseOf(s, r.Task.Seeds.First)
+	if err == nil && c.Expect != r.Task.Shrink {
+		err = fmt.Errorf("the run ended with %s, and its repetition with %s", r.Task.Shrink, c.Expect)
+	}
 	if err != nil {
 		return archive(fmt.Sprintf("%s seed %v has no case: %v\n", s.Name, r.Task.Seeds, err), nil)
 	}
@@ -29,42 +33,19 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	file, replay := filepath.Join(dir, caseFile), host.Command("replay", caseFile)
-	if err := os.WriteFile(file, c.Text(), 0o666); err != nil {
+	replay, note := host.Command("replay", caseFile), "not shrunk: the process ended during the search\n"
+	o := scenarios.SaveOptions{Dir: dir, File: caseFile, Replay: func(string) string { return replay }}
+	if r.ShrinkTime > 0 {
+		budget := scenarios.ShrinkBudget(s)
+		budget.Time, budget.Workers = r.ShrinkTime, 1
+		o.Shrink, note = &budget, ""
+	}
+	f := scenarios.Failure{Report: c.Settled}
+	if err := f.Save(context.Background(), c, o); err != nil {
 		return nil, err
 	}
-	_, pageErr := scenarios.KeepReport(c, file, replay)
-	_, logsErr := scenarios.KeepAttachments(c, file)
-	if err := errors.Join(pageErr, logsErr); err != nil {
-		report += fmt.Sprintf("files are missing: %v\n", err)
-	}
-	return archive(report+"replay   "+replay+"\n", os.DirFS(dir))
-}
-
-// shrink returns the case for a shrink task, and a description of its failure.
-func shrink(s *scenarios.Scenario, r request) (*scenarios.Case, string, error) {
-	c, err := scenarios.CaseOf(s, r.Task.Seeds.First)
-	if err != nil {
-		return nil, "", err
-	}
-	if c.Expect != r.Task.Shrink {
-		return nil, "", fmt.Errorf("the run ended with %s, and its repetition with %s", r.Task.Shrink, c.Expect)
-	}
-	note := "not shrunk: the process ended during the search\n"
-	if r.ShrinkTime > 0 {
-		o := scenarios.ShrinkBudget(s)
-		o.Time, o.Workers = r.ShrinkTime, 1
-		if small, err := scenarios.Shrink(context.Background(), c, o); err != nil {
-			note = fmt.Sprintf("not shrunk: %v\n", err)
-		} else {
-			c, note = small.Case, fmt.Sprintf("shrunk   %v\n", small)
-		}
-	}
-	run, err := c.Run(scenarios.Options{})
-	if err != nil {
-		return nil, "", err
-	}
-	return c, run.Failure() + note, nil
+	report := strings.ReplaceAll(f.String(), dir+string(filepath.Separator), "") // as they are named in the archive
+	return archive(report+note+"replay   "+replay+"\n", os.DirFS(dir))
 }
 
 // archive returns a zip archive with a report and with files, which may be nil.

@@ -13,10 +13,11 @@ import (
 	"schism/cmd/farm/internal/ledger"
 	"schism/scenarios"
 	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
 )
 
 // CrashID is the ID of the finding for a run that kills its process.
-const CrashID = "process-crash"
+const CrashID = inflight.CrashID
 
 // Executor performs tasks in one child process at a time.
 type Executor struct {

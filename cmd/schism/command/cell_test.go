@@ -1,0 +1,116 @@
+package command
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"runtime/debug"
+	"strings"
+	"sync"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/inflight"
+	"schism/scenarios/rapidtest"
+	"schism/sim"
+)
+
+// cell is a server of one value, with a flaw that shows at its fifth request.
+type cell struct {
+	flaw, value string
+	requests    int
+}
+
+// Step implements sim.Machine.
+func (c *cell) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	r, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp])
+	if !ok {
+		return
+	}
+	if c.requests++; c.requests == 5 {
+		c.misbehave()
+	}
+	if r.Op.Put && c.flaw != "lose" {
+		c.value = r.Op.Value
+	}
+	out.Send(r.Client, r.Answer(c.value))
+}
+
+// bystanding is closed once a run of cell/bystander is in flight.
+var bystanding = make(chan struct{})
+
+var beginBystanding = sync.OnceFunc(func() { close(bystanding) })
+
+func (c *cell) misbehave() {
+	alone := inflight.Only() != nil
+	switch c.flaw {
+	case "fatal":
+		log.Fatal("an assertion fails")
+	case "exit":
+		os.Exit(0)
+	case "overflow":
+		debug.SetMaxStack(1 << 20)
+		c.misbehave()
+	case "hang":
+		fmt.Println("hanging")
+		c.block()
+	case "text":
+		panic("first line\n ::error::second line\nthird ##[error]line")
+	case "bystander": // is healthy, but slow enough to be in flight when the culprit ends the process
+		if !alone {
+			beginBystanding()
+			c.block()
+		}
+	case "culprit":
+		if !alone {
+			<-bystanding
+		}
+		log.Fatal("the culprit fails")
+	}
+}
+
+// block stands for an endless loop, and takes no CPU time.
+func (c *cell) block() { select {} }
+
+// cells has a scenario for each flaw.
+var cells = func() (table scenarios.Table) {
+	for flaw := range strings.FieldsSeq("sound lose text bystander culprit fatal exit overflow hang") {
+		s := scenarios.Usual("cell", scenarios.System{
+			Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &cell{flaw: flaw} },
+			Service: scenarios.KV(1), Sizes: []int{1},
+		})[0]
+		s.Name = "cell/" + flaw
+		table = append(table, s)
+	}
+	return table
+}()
+
+// TestCell has the tests of a user, which other tests run in a new process.
+func TestCell(t *testing.T) {
+	if os.Getenv("CELL") == "" {
+		t.Skip("only for other tests")
+	}
+	for _, s := range cells {
+		t.Run(s.Name, func(t *testing.T) { t.Parallel(); scenarios.Hunt(t, s) })
+	}
+	fatal := cells.Must("cell/fatal")
+	t.Run("rapid", func(t *testing.T) { rapidtest.Check(t, fatal) })
+	t.Run("drawn", func(t *testing.T) {
+		rapidtest.CheckCases(t, fatal, rapid.Map(rapid.Uint64(), func(seed uint64) *scenarios.Case {
+			return scenarios.DrawCase(fatal, seed, sim.NewSeeded(seed))
+		}))
+	})
+}
+
+// TestSchism is the command for the cells, as init writes it.
+func TestSchism(t *testing.T) {
+	if os.Getenv("CELL") == "" {
+		t.Skip("only for other tests")
+	}
+	if Run(cells, flag.Args(), os.Stdout, os.Stderr) != 0 {
+		t.Fail()
+	}
+}

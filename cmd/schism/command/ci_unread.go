@@ -1,0 +1,62 @@
+package command
+
+import (
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/scenarios"
+	"schism/sim/printable"
+)
+
+// findUnread adds a failure without a verdict for each directory below the current one that has cases of the chosen
+// scenarios, and is not the corpus. A job that starts in the wrong directory would otherwise pass without its
+// regression cases.
+func (g *guard) findUnread() {
+	if !g.searchCases {
+		return
+	}
+	_ = filepath.WalkDir(".", func(dir string, d fs.DirEntry, err error) error {
+		if err != nil || !d.IsDir() {
+			return nil // a directory that cannot be read has no cases for this job
+		}
+		if dir != "." && ignored.MatchString(d.Name()) || resolved(dir) == resolved(g.artifacts) {
+			return fs.SkipDir
+		}
+		if g.corpus != "" && resolved(dir) == resolved(g.corpus) {
+			return nil
+		}
+		if n := g.countCases(dir); n > 0 {
+			dir = filepath.ToSlash(dir)
+			c := checked{file: dir}
+			c.fail(failure{result: unknown, id: "not replayed", times: 1, replay: g.again("replay", dir),
+				text: fmt.Sprintf("%s has %s of this table; --corpus %s replays them, and --corpus '' none\n", dir,
+					printable.Count(n, "saved case"), shellWord(dir))})
+			g.checked = append(g.checked, c)
+		}
+		return nil
+	})
+}
+
+// ignored matches the names of directories that are not searched, much as the go command ignores them.
+var ignored = regexp.MustCompile(`^[._]|^(vendor|node_modules)$`)
+
+// countCases returns the number of cases of the chosen scenarios in dir. It leaves out the files that save, shrink and
+// failing tests drop outside of a corpus: failures, and cases in the current directory that guard against nothing.
+func (g *guard) countCases(dir string) (n int) {
+	files, _ := scenarios.CaseFiles(dir)
+	corpus := filepath.Base(dir) == "cases" || slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata")
+	for _, file := range files {
+		c, err := g.table.ReadCase(file)
+		if err != nil || !slices.Contains(g.chosen, c.Scenario) {
+			continue
+		}
+		if corpus || c.Regression() || c.Expect == scenarios.Clean && dir != "." {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,188 @@
+//go:build unix
+
+package command
+
+import (
+	"bufio"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"schism/scenarios"
+	"schism/sim"
+)
+
+// shell returns a command line for sh in dir, in which cell is the command for the cells, and $TEST this test binary.
+func shell(t *testing.T, dir, line string) *exec.Cmd {
+	t.Helper()
+	binary, err := os.Executable()
+	if err != nil {
+		t.Skip(err)
+	}
+	c := exec.Command("sh", "-c", line)
+	c.Dir = dir
+	c.Env = append(os.Environ(), "TEST="+binary, "CELL=1", "SCHISM_ARTIFACTS="+dir, "GITHUB_ACTIONS=",
+		"GITHUB_STEP_SUMMARY=", "GITHUB_SHA=0000000f4243"+strings.Repeat("0", 28)) // the first seed is 1000003
+	return c
+}
+
+// expect runs a command line, checks its exit code and that its output matches all patterns, and returns the output.
+func expect(t *testing.T, dir, line string, code int, patterns ...string) string {
+	t.Helper()
+	c := shell(t, dir, line)
+	out, _ := c.CombinedOutput()
+	if got := c.ProcessState.ExitCode(); got != code {
+		t.Errorf("%s: exit code %d, want %d:\n%s", line, got, code, out)
+	}
+	mustMatch(t, string(out), patterns...)
+	return string(out)
+}
+
+func mustMatch(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, p := range patterns {
+		if !regexp.MustCompile("(?m)" + p).MatchString(text) {
+			t.Errorf("no match for %s in\n%s", p, text)
+		}
+	}
+}
+
+// awkwardDir returns a new directory whose name needs quotes.
+func awkwardDir(t *testing.T) string {
+	dir := filepath.Join(t.TempDir(), `my "own" friend's $project`)
+	if err := os.Mkdir(dir, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// printedLine returns the command after a label in the output.
+func printedLine(t *testing.T, out, label string) string {
+	t.Helper()
+	m := regexp.MustCompile(`(?m)^\s*` + label + ` +(\S.*)$`).FindStringSubmatch(out)
+	if m == nil {
+		t.Fatalf("no line %s in\n%s", label, out)
+	}
+	return m[1]
+}
+
+func TestTestNamesTheRunThatEndsItsProcess(t *testing.T) {
+	t.Parallel()
+	dir := awkwardDir(t)
+	expect(t, dir, `SCHISM_SEED=7 "$TEST" -test.run TestCell/cell/fatal`, 1, "an assertion fails",
+		`^schism: cell/fatal seed 7: the process ended after`,
+		`^replay   SCHISM_SEED=7 go test schism/cmd/schism/command.* -run '\^TestCell\$/\^cell\$/\^fatal\$'$`)
+	expect(t, dir, `"$TEST" -test.run TestCell/cell/overflow`, 2, "stack overflow", `^replay   SCHISM_SEED=1 `)
+	expect(t, dir, `SCHISM_HANG=1s "$TEST" -test.run TestCell/cell/hang`, 3,
+		`^schism: cell/hang seed 1: the run was aborted without a verdict: .* 1s of real time`, `\(\*cell\)\.Step`)
+	expect(t, dir, `"$TEST" -test.run TestCell/rapid`, 1, `^replay   SCHISM_SEED=\d+ .*rapid`)
+	expect(t, dir, `"$TEST" -test.parallel 2 -test.run 'TestCell/cell/bystander|TestCell/cell/culprit'`, 1,
+		`^schism: cell/culprit seed 1: `)
+
+	out := expect(t, dir, `"$TEST" -test.run TestCell/drawn`, 1, `^schism: cell/fatal, a drawn case: `)
+	variable, _, _ := strings.Cut(printedLine(t, out, "case"), " go test ")
+	expect(t, dir, variable+` "$TEST" -test.run TestCell/drawn`, 1, "an assertion fails", `^replay   SCHISM_CASE='`)
+
+	if out := expect(t, dir, `SCHISM_RUNS=2 "$TEST" -test.run TestCell/cell/sound`, 0); out != "PASS\n" {
+		t.Errorf("a passing test prints\n%s", out)
+	}
+}
+
+func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
+	dir := t.TempDir()
+	for flaw, message := range map[string]string{"fatal": "an assertion fails", "exit": "exit status 0",
+		"overflow": "fatal error: stack overflow"} {
+		expect(t, dir, "cell hunt cell/"+flaw+" --seeds 7-9 --workers 1", 1, "^cell/"+flaw+" seed 7: process-crash$",
+			"^    replay   cell run cell/"+flaw+" --seed 7$", "^    .*"+message)
+	}
+	out := expect(t, dir, "cell hunt cell/bystander cell/culprit --seeds 1 --workers 2 --json", 1,
+		"^cell/culprit seed 1: process-crash$")
+	if strings.Contains(out, "cell/bystander seed") {
+		t.Errorf("a healthy run is blamed:\n%s", out)
+	}
+	// This run is made for the estimate of the time.
+	expect(t, dir, "cell hunt cell/fatal cell/sound --seeds 7", 1, "^cell/fatal seed 7: process-crash$")
+	expect(t, dir, "cell hunt cell/fatal --seeds 7 --json 2>/dev/null", 1,
+		`^{.*"verdict":"invalid".*"first":{"scenario":"cell/fatal","seed":7,"id":"process-crash"`)
+	expect(t, dir, "SCHISM_HANG=x cell hunt cell/sound", 2, "SCHISM_HANG.*want a duration")
+}
+
+func TestCIWritesReportsAfterACrash(t *testing.T) {
+	dir := t.TempDir()
+	const flags = " --seeds-per-scenario 1 --workers 1 --junit j.xml"
+	for _, command := range []string{"cell", `"$TEST" -test.run TestSchism`} {
+		expect(t, dir, "rm -f j.xml; "+command+" ci cell/lose cell/fatal cell/exit"+flags, 1,
+			"^failed: cell/fatal: process-crash")
+		mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `tests="3" failures="2" errors="0" skipped="1"`,
+			`<failure message="process-crash, seed 1000003"`, "an assertion fails", "run cell/lose --seed 1000003")
+	}
+
+	fatal := scenarios.DrawCase(cells.Must("cell/fatal"), 1, sim.NewSeeded(1))
+	if err := os.WriteFile(filepath.Join(dir, "c.txtar"), fatal.Text(), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, dir, "cell ci cell/fatal --corpus ."+flags, 1, "^failed: c: process-crash", "cell replay c.txtar$")
+}
+
+func TestHangHasNoVerdict(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	out := expect(t, dir, "SCHISM_HANG=1s cell ci cell/hang --time 1ms --workers 1 --junit j.xml", 3)
+	mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `<error message="hang, seed 1000003"`, "real time", `\.Step`)
+	expect(t, dir, "SCHISM_HANG=100ms "+printedLine(t, out, "replay"), 3, "^schism: cell/hang: the run was aborted")
+}
+
+func TestCancelledCIReportsTheRunInFlight(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	c := shell(t, dir, "SCHISM_HANG=0 exec cell ci cell/hang --workers 1 --junit j.xml")
+	out, err := c.StdoutPipe()
+	if err != nil || c.Start() != nil {
+		t.Fatal("cannot start", c, err)
+	}
+	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "hanging"; {
+	}
+	c.Process.Signal(syscall.SIGTERM)
+	io.Copy(io.Discard, out)
+	if c.Wait(); c.ProcessState.ExitCode() != int(exitInterrupted) {
+		t.Errorf("ci ends with %v", c.ProcessState)
+	}
+	mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `<error message="unfinished, seed 1000003"`, "interrupted")
+}
+
+func TestTextOfASystemIsNoCommandForGitHub(t *testing.T) {
+	dir := t.TempDir()
+	for _, line := range []string{"cell ci cell/text --seeds-per-scenario 1 --shrink-time 0", "cell run cell/text",
+		`"$TEST" -test.run TestCell/cell/text`} {
+		out := expect(t, dir, "GITHUB_ACTIONS=true "+line, 1, "second line", "third")
+		annotations := 0
+		for l := range strings.Lines(out) {
+			if strings.HasPrefix(l, "::error file=") {
+				annotations++
+			} else if strings.HasPrefix(strings.TrimSpace(l), "::") || strings.Contains(l, "##[") {
+				t.Errorf("%s prints the command %s", line, l)
+			}
+		}
+		if strings.Contains(line, " ci ") != (annotations == 1) {
+			t.Errorf("%s prints %d annotations", line, annotations)
+		}
+	}
+}
+
+func TestCIDoesNotPassBesideUnreadCases(t *testing.T) {
+	dir := awkwardDir(t)
+	const ci = "cell ci cell/sound --seeds-per-scenario 1"
+	expect(t, dir, "mkdir -p _old schism-artifacts 'sim test/testdata/cases' && cell save cell/sound -o _old && "+
+		"cell save cell/sound -o schism-artifacts && cell save cell/lose -o 'sim test/testdata/cases' && "+ci, 0)
+	out := expect(t, dir, "cp _old/* 'sim test/testdata/cases' && "+ci, 3,
+		"has 1 saved case of this table; --corpus 'sim test/testdata/cases' replays")
+	expect(t, dir, printedLine(t, out, "replay"), 1, "cell-sound")
+	expect(t, dir, ci+" --corpus 'sim test/testdata/cases'", 0, "^corpus  1 case, 1 passed")
+	expect(t, dir, ci+" --corpus ''", 0)
+	expect(t, dir, "cd 'sim test' && "+ci, 0, "^corpus  1 case, 1 passed")
+}

@@ -1,0 +1,43 @@
+//go:build sim
+
+package main
+
+import (
+	"flag"
+	"os"
+	"testing"
+
+	"schism/cmd/schism/command"
+	"schism/scenarios"
+	"schism/sim"
+)
+
+var table = scenarios.Usual("notes", scenarios.System{
+	Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &note{lose: os.Getenv("FLAW") == "lose"} },
+	Service: scenarios.KV(1),
+	Sizes:   []int{1},
+})[:1]
+
+type note struct {
+	value string
+	lose  bool
+}
+
+func (n *note) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if r, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp]); ok {
+		if r.Op.Put && !n.lose {
+			n.value = r.Op.Value
+		}
+		out.Send(r.Client, r.Answer(n.value))
+	}
+}
+
+func TestSimulation(t *testing.T) {
+	t.Run("it's lost", func(t *testing.T) { scenarios.HuntEach(t, table) })
+}
+
+func TestSchism(t *testing.T) {
+	if command.Run(table, flag.Args(), os.Stdout, os.Stderr) != 0 {
+		t.Fail()
+	}
+}

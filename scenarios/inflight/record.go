@@ -1,0 +1,196 @@
+package inflight
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Run identifies a run: by Case if that is set, else by File, else by Scenario and Seed.
+type Run struct {
+	Scenario string
+	Seed     uint64
+	// File names a saved case.
+	File string `json:",omitempty"`
+	// Case is the text of a case that a generator has drawn. A lost one is saved in the directory Artifacts.
+	Case, Artifacts string `json:",omitempty"`
+	// Violation is the ID with which the run has failed. For a run in flight it is set while the failure is shrunk and
+	// explained, which takes many other runs.
+	Violation string `json:",omitempty"`
+	// Test is the pattern that selects the test of the run, and Command the command that runs this test.
+	Test, Command string `json:",omitempty"`
+}
+
+// String returns the file, or the scenario and the seed.
+func (r Run) String() string {
+	if r.Case != "" {
+		return r.Scenario + ", a drawn case"
+	}
+	return cmp.Or(r.File, fmt.Sprintf("%s seed %d", r.Scenario, r.Seed))
+}
+
+// same reports whether r and other are the same run.
+func (r Run) same(other Run) bool {
+	return r.Scenario == other.Scenario && r.Seed == other.Seed && r.File == other.File
+}
+
+// entry is the record of a run in flight.
+type entry struct {
+	Run
+	Start time.Time
+	// Hang describes the stall with which the run has ended the process, "" if it has not.
+	Hang string `json:",omitempty"`
+}
+
+// The files in the directory of a record. Each has lines of JSON.
+const (
+	// slotPrefix and a number name a file whose first line is an entry, or is empty.
+	slotPrefix = "slot-"
+	// foundFile lists the runs of Found.
+	foundFile = "found"
+	// onlyFile holds the run that the process repeats alone.
+	onlyFile = "only"
+	// exitFile holds the exit code of a process that has ended in order.
+	exitFile = "exit"
+)
+
+// record is the record of this process. It is written without buffers, so it is complete whenever the process dies.
+// Errors are ignored: a full disk must not fail a hunt.
+var record struct {
+	sync.Mutex
+	// dir is "" if nothing is recorded.
+	dir   string
+	slots []*slot
+	found map[Run]bool
+	// only is the content of onlyFile, nil if there is none.
+	only *Run
+}
+
+// slot is a file for one run in flight at a time. Its entry is nil while it is free.
+type slot struct {
+	file  *os.File
+	entry *entry
+}
+
+// set stores e, which may be nil. The rest of a longer entry stays in the file, after the first line.
+func (s *slot) set(e *entry) {
+	var line []byte
+	if s.entry = e; e != nil {
+		line, _ = json.Marshal(e) // plain data
+	}
+	_, _ = s.file.WriteAt(append(line, '\n'), 0)
+}
+
+// Do calls run, and records meanwhile that r is in flight. Any number of runs can be in flight at once. Nothing is
+// recorded unless the process is watched or supervised.
+func Do(r Run, run func()) {
+	s, returned := begin(r), false
+	if s != nil {
+		defer func() { s.end(returned) }()
+	}
+	run()
+	returned = true
+}
+
+// begin returns the slot in which it has recorded r, nil if there is none.
+func begin(r Run) *slot {
+	record.Lock()
+	defer record.Unlock()
+	s := freeSlot()
+	if s != nil {
+		s.set(&entry{Run: r, Start: time.Now()})
+	}
+	return s
+}
+
+// end frees the slot of a run. If the run has not returned, a worker is about to die of a panic, and the run stays in
+// its record. A test may recover, or may have called FailNow, so it reports the run at once.
+func (s *slot) end(returned bool) {
+	record.Lock()
+	defer record.Unlock()
+	switch _, supervised := Supervised(); {
+	case !returned && supervised:
+		return
+	case !returned:
+		s.entry.loss(Unfinished, "a panic or runtime.Goexit has ended the run\n").print()
+	}
+	survived := record.only != nil && record.only.same(s.entry.Run)
+	s.set(nil)
+	if survived {
+		os.Exit(1) // the result of the repetition is not needed
+	}
+}
+
+// freeSlot returns a slot without an entry, nil if nothing can be recorded.
+func freeSlot() *slot {
+	if i := slices.IndexFunc(record.slots, func(s *slot) bool { return s.entry == nil }); i >= 0 {
+		return record.slots[i]
+	}
+	if record.dir == "" {
+		return nil
+	}
+	file, err := os.Create(filepath.Join(record.dir, fmt.Sprint(slotPrefix, len(record.slots))))
+	if err != nil {
+		return nil
+	}
+	s := &slot{file: file}
+	record.slots = append(record.slots, s)
+	return s
+}
+
+// Found records that r has failed with r.Violation, so that the supervisor can report it if the process dies later. Of
+// the runs of a scenario with the same violation, only the first is recorded.
+func Found(r Run) {
+	kind := r
+	kind.Seed = 0
+	record.Lock()
+	defer record.Unlock()
+	if record.found == nil || record.found[kind] {
+		return
+	}
+	record.found[kind] = true
+	_ = appendLine(record.dir, foundFile, r)
+}
+
+// appendLine appends v to a file of the record in dir.
+func appendLine(dir, name string, v any) error {
+	f, err := os.OpenFile(filepath.Join(dir, name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return json.NewEncoder(f).Encode(v)
+}
+
+// readLines returns the values in a file of the record in dir, up to the first line that is not one.
+func readLines[T any](dir, name string) (all []T) {
+	data, _ := os.ReadFile(filepath.Join(dir, name)) // a missing file has none
+	for line := range bytes.Lines(data) {
+		var v T
+		if json.Unmarshal(line, &v) != nil {
+			break
+		}
+		all = append(all, v)
+	}
+	return all
+}
+
+// readEntries returns the runs that are in flight in the record in dir, by seed.
+func readEntries(dir string) (all []entry) {
+	files, _ := os.ReadDir(dir)
+	for i := range files { // there are no more slots than files
+		if lines := readLines[entry](dir, fmt.Sprint(slotPrefix, i)); len(lines) > 0 {
+			all = append(all, lines[0])
+		}
+	}
+	slices.SortFunc(all, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(a.Seed, b.Seed), cmp.Compare(a.String(), b.String()))
+	})
+	return all
+}

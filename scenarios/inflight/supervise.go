@@ -1,0 +1,98 @@
+package inflight
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+)
+
+// Ending is the result of [Supervise].
+type Ending struct {
+	// Exited is set if the worker has ended in order, with [Exit] and this Code. The other fields are empty then.
+	Exited bool
+	Code   int
+	// Status describes the end of the process, such as "exit status 2".
+	Status string
+	// Found lists the failures that the worker had found, and Lost the runs that it did not finish.
+	Found []Run
+	Lost  []Loss
+}
+
+// searchTime bounds the search for the run that has ended a worker.
+const searchTime = time.Minute
+
+// Supervise runs this program with the given arguments as a worker, and waits for it. It returns nil if no worker can
+// be started; the caller then does the work itself.
+//
+// The end of ctx interrupts the worker. A second signal kills it, and so does the end of the duration grace, unless
+// that is 0.
+func Supervise(ctx context.Context, args []string, grace time.Duration) *Ending {
+	c, err := newChild(worker, args)
+	if err != nil {
+		return nil
+	}
+	defer c.close()
+	if c.Stdout, c.Stderr = os.Stdout, os.Stderr; c.Start() != nil {
+		return nil
+	}
+	c.wait(ctx, grace)
+	if code := readLines[int](c.dir, exitFile); len(code) > 0 {
+		return &Ending{Exited: true, Code: code[0]}
+	}
+	entries, end := readEntries(c.dir), time.Now()
+	e := &Ending{Status: c.ProcessState.String(), Found: readLines[Run](c.dir, foundFile), Lost: hangsOf(entries)}
+	if e.Lost == nil && ctx.Err() != nil {
+		e.Lost = unfinished(entries, "the process was interrupted", end)
+	}
+	if e.Lost == nil {
+		ctx, cancel := context.WithTimeout(ctx, searchTime)
+		defer cancel()
+		e.Lost = findCrash(ctx, entries, func(Run) (_, env []string) { return args, nil })
+	}
+	if e.Lost == nil {
+		e.Lost = unfinished(entries, "the process ended ("+e.Status+")", end)
+	}
+	return e
+}
+
+// wait waits for the end of a worker; see Supervise.
+func (c *child) wait(ctx context.Context, grace time.Duration) {
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	defer signal.Stop(signals)
+	ended := make(chan error)
+	go func() { ended <- c.Wait() }()
+	var overdue <-chan time.Time
+	for done, seen := ctx.Done(), 0; ; {
+		select {
+		case <-ended:
+			return
+		case <-done:
+			_, _ = c.input.Write([]byte{0}) // fails if the worker has ended
+			if done = nil; grace > 0 {
+				overdue = time.After(grace)
+			}
+		case <-signals:
+			if seen++; seen > 1 {
+				_ = c.Process.Kill()
+			}
+		case <-overdue:
+			_ = c.Process.Kill()
+		}
+	}
+}
+
+// Supervised reports whether this process is a worker. If so, the channel is closed when the worker is interrupted.
+func Supervised() (<-chan struct{}, bool) { return interrupted, interrupted != nil }
+
+// Only returns the run that this worker must repeat alone, in place of its usual work; nil if there is none. The
+// process exits once that run has ended.
+func Only() *Run { return record.only }
+
+// Exit ends a worker in order. Its supervisor cannot take this for an exit of the system under test.
+func Exit(code int) {
+	_ = appendLine(record.dir, exitFile, code)
+	os.Exit(code)
+}
