@@ -64,6 +64,8 @@ type testHunt struct {
 	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
+	// misfit is the error of the trial run.
+	misfit error
 }
 
 // Defaults of a hunt in a test.
@@ -122,6 +124,10 @@ func (h *testHunt) hunt(options []Option) {
 		h.replay(Table{s})
 		return
 	}
+	if h.misfit = (Table{s}).Try(os.Stderr); h.misfit != nil {
+		h.t.Fatalf("%v", h.misfit)
+		return
+	}
 	h.prepareCoverage()
 	defer h.conclude()
 	if h.Search == nil || !h.Search(h.try) {
@@ -135,10 +141,15 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config, total := testconfig.Config{Package: testconfig.CallingPackage()}, new(HuntReport)
 	for _, s := range table {
+		h := &testHunt{Config: config, s: s, total: total}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Helper()
-			(&testHunt{Config: config, t: t, s: s, total: total}).hunt(options)
+			h.t = t
+			h.hunt(options)
 		})
+		if h.misfit != nil { // the other scenarios would repeat the message
+			return
+		}
 	}
 	if total.Runs > 0 {
 		t.Logf("%s in all:\n%s", printable.Count(total.Runs, "run"), strings.Join(total.Covered(), "\n"))

@@ -47,6 +47,10 @@ func Usual(name string, y System) []*Scenario {
 		o.Clients = clients
 		all = append(all, Hosting(harness.Scenario(o), y))
 	}
+	if o := faultplan.Startup(y.Startup); y.Startup > 0 && o.Budget.Takes&y.Assumes == 0 {
+		o.Clients = clients
+		all = append(all, Hosting(harness.Scenario(o), y))
+	}
 	for _, s := range all {
 		s.Weight = weightOf(s)
 		s.Name, s.Plan = name+"/"+s.Name, fitting(s.Plan)

@@ -25,6 +25,8 @@ type Config struct {
 	Faults []Planned
 	// WaitsFrom is the time from which marks and states count for the triggers that wait for them.
 	WaitsFrom Time
+	// StandIn, if not nil, returns the server that a fault takes for the leader while there is none, or 0.
+	StandIn func(View) NodeID
 	// Healed, if not 0, is the time at which all faults have ended and all nodes were restarted. The error of a faulty
 	// disk can reach a process later, for example after a pause. If the process exits then, the world restarts it.
 	Healed Time

@@ -37,6 +37,10 @@ func (c Control) Leader() (NodeID, bool) {
 	leader, ok := c.w.View().Leader()
 	if !ok {
 		c.record(Act{Kind: ActNoLeader})
+		if standIn := c.w.cfg.StandIn; standIn != nil {
+			leader = standIn(c.w.View())
+			ok = leader != 0
+		}
 	}
 	return leader, ok
 }

@@ -155,6 +155,9 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	if err := r.names(c).Check(c.Schedule); err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
+	if err := r.Scenario.checkStartup(c.Schedule); err != nil {
+		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+	}
 	r.chooser.Reset(c.Seed)
 	pinned := sim.NewPinned(r.chooser, c.Pins)
 	f := r.forecast(c.Schedule)

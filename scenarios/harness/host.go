@@ -115,7 +115,7 @@ func (h *host) setUp(c sim.Chooser, f runConditions, given []Setting) {
 	r.Healed, r.Drift, r.Core = f.healed, f.drift, f.core
 	r.chooser, r.given, r.replays, r.settings = c, given, given != nil, r.settings[:0]
 	r.view, r.live, r.notices = sim.View{}, checker.Unknown, nil
-	r.model, r.hasFinalReads, r.disrupts = "", false, nil
+	r.model, r.hasFinalReads, r.disrupts, r.drawsLeaders = "", false, nil, ""
 	h.y = h.system
 	if h.y.Setup != nil {
 		h.y = withParts(h.y, h.y.Setup(r))

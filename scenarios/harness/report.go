@@ -76,6 +76,8 @@ type Report struct {
 	of *Case
 	// model is ServiceOf.Model.
 	model string
+	// drawsLeaders is set by Run.DrawLeaders.
+	drawsLeaders bool
 }
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or

@@ -198,7 +198,7 @@ func (r *Runner) play(c sim.Chooser, schedule nemesis.Schedule, o Options) (fini
 		Scenario: r.Scenario, Schedule: schedule, Result: result,
 		Virtual: time.Duration(result.End), Moments: r.Host.tale.story(), Settings: r.Host.Run.drawn(),
 		Notices: r.Host.Run.notices, Restarts: restarts(r.world.View()), profile: r.Host.Run.profile,
-		model: r.Host.Run.model,
+		model: r.Host.Run.model, drawsLeaders: r.Host.Run.drawsLeaders != "",
 	}
 	if o.Coverage || o.Story {
 		report.Hits = r.watchedHits(result)
@@ -343,6 +343,9 @@ func (r *Runner) config(c sim.Chooser, schedule nemesis.Schedule, o Options) sim
 	}
 	if r.Host.y.Service != nil {
 		config.Writes = r.Host.clients.isWrite
+	}
+	if r.Host.Run.drawsLeaders != "" {
+		config.StandIn = r.Host.standIn(c)
 	}
 	if o.Story && r.Host.y.Protocol.Marks == nil {
 		config.Trace = &reasons{&r.Host.tale, o.Trace}

@@ -44,6 +44,8 @@ type Run struct {
 	view    sim.View
 	live    checker.Verdict
 
+	// drawsLeaders is the notice of DrawLeaders, or "".
+	drawsLeaders string
 	// These are set by a ServiceOf.
 	model         string
 	hasFinalReads bool
@@ -191,6 +193,10 @@ func (r *Run) Notice(text string) {
 		r.notices = append(r.notices, text)
 	}
 }
+
+// DrawLeaders makes a fault at the leader hit a drawn server, not the first running one. It is for systems that never
+// show a leader. notice is recorded if that happens. It is exported for schism's own packages only.
+func (r *Run) DrawLeaders(notice string) { r.drawsLeaders = notice }
 
 // Told reports whether the story of the run is recorded. If it is not, observers need not create lines for Note.
 func (r *Run) Told() bool { return r.tale.telling }

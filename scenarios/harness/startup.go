@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -41,6 +42,17 @@ func postponed(a nemesis.Fault, d time.Duration) nemesis.Fault {
 		return a
 	}
 	return a
+}
+
+// checkStartup returns an error for a fault before the time at which the faults of s begin. Otherwise the shrinker
+// could turn a failure into that of a cluster which has never formed.
+func (s *Scenario) checkStartup(schedule nemesis.Schedule) error {
+	for _, e := range schedule {
+		if begin := s.faultsBegin(); !e.When.Waits() && e.When.After < begin {
+			return fmt.Errorf("the fault %q comes while the cluster forms; want %v or later", e.String(), begin)
+		}
+	}
+	return nil
 }
 
 // faultsBegin returns the time from which the times of Plan and HealAt count.

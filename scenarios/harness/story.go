@@ -186,9 +186,13 @@ func (r *Report) writeMissed(b *strings.Builder, width int) {
 // writeLeaderless lists the faults that aimed at the leader while there was none.
 func (r *Report) writeLeaderless(b *strings.Builder, width int) {
 	var lines []string
+	standIn := "the first running server"
+	if r.drawsLeaders {
+		standIn = "a drawn server"
+	}
 	for _, h := range r.Hits {
 		if h.leaderless {
-			lines = append(lines, h.entry+": the first running server stood in for the leader")
+			lines = append(lines, h.entry+": "+standIn+" stood in for the leader")
 		}
 	}
 	r.writeAtMost(b, width, "no leader", lines)

@@ -8,31 +8,36 @@ import (
 	"schism/sim"
 )
 
-// Clients describes the clients of a [Cluster]: an [HTTP], or the result of [Client].
+// Clients describes the clients of a [Cluster]: an [HTTP], a [Redis], or the result of [Client].
 //
 // A client passes each operation to one server, and to the next one if that refuses. A read also goes to the next
 // server after an error, or after the Patience of the service. An operation ends after the service's GiveUp.
 type Clients interface {
-	// check returns the program of the clients, or nil if they need none.
-	check() (*Program, error)
+	check() (clients, error)
+}
+
+// clients is a checked Clients.
+type clients interface {
+	// program returns the program of the clients, or nil if they need none.
+	program() *Program
 	service(r *node.Run, program func(sim.NodeID) *node.Program) harness.Service
 }
 
 // Client returns clients that each run the program p, whose main function calls [Serve]. The service, such as
-// scenarios.KV(3), draws their operations and judges the outputs, which must survive encoding as JSON.
+// one of package services, draws their operations and judges the outputs, which must survive encoding as JSON.
 func Client[I, O any](p Program, service harness.ServiceOf[I, O]) Clients {
 	return programClients[I, O]{p, func(*harness.Run) harness.ServiceOf[I, O] { return service }, checkService(service)}
 }
 
 // ClientFor is [Client] for a service that depends on the run, for example on the number of its servers.
 func ClientFor[I, O any](p Program, service func(*harness.Run) harness.ServiceOf[I, O]) Clients {
-	return programClients[I, O]{program: p, of: service}
+	return programClients[I, O]{main: p, of: service}
 }
 
 type programClients[I, O any] struct {
-	program Program
-	of      func(*harness.Run) harness.ServiceOf[I, O]
-	err     error
+	main Program
+	of   func(*harness.Run) harness.ServiceOf[I, O]
+	err  error
 }
 
 func checkService[I, O any](y harness.ServiceOf[I, O]) error {
@@ -42,7 +47,9 @@ func checkService[I, O any](y harness.ServiceOf[I, O]) error {
 	return nil
 }
 
-func (c programClients[I, O]) check() (*Program, error) { return &c.program, c.err }
+func (c programClients[I, O]) check() (clients, error) { return c, c.err }
+
+func (c programClients[I, O]) program() *Program { return &c.main }
 
 func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *node.Program) harness.Service {
 	y := c.of(r.Run)

@@ -23,8 +23,13 @@ type Cluster struct {
 	// Upgrade, if not nil, is the next release. After the fault "provoke n2 upgrade", n2 gets SIGTERM, and from then on
 	// starts this program on its old disk. See [RollingUpgrade].
 	Upgrade *Program
-	// Clients is an [HTTP], or the result of [Client].
+	// Clients is an [HTTP], a [Redis], or the result of [Client].
 	Clients Clients
+	// Formation, if not nil, forms the cluster before clients and faults begin. Otherwise all begin at once.
+	Formation *Formation
+	// AllReplicate makes it an error if the trial run before a hunt shows a server that takes no part in replication.
+	// By default that is a warning, since a witness or a server of another shard need not.
+	AllReplicate bool
 	// Sizes lists the numbers of servers from which each run draws one, the default first. Nil means 3.
 	Sizes []int
 	// Settings maps names to the values from which each run draws one. The shrinker prefers the first. A template gets
@@ -76,7 +81,7 @@ func (c Cluster) Build() (harness.System, error) {
 		return harness.System{}, fmt.Errorf("programs: %w", err)
 	}
 	y := harness.System{
-		Sizes: b.sizes, Setup: b.setUp, Cost: defaultCost,
+		Sizes: b.sizes, Setup: b.setUp, Cost: defaultCost, Startup: b.formation.within(), Trial: b.newTrial(),
 		Protocol: harness.Protocol{
 			Reign: "term", Goroutines: true, Marks: map[string]string{}, Notation: behaviourNotation(),
 			Provocations: []harness.Provocation{{Name: "sigterm", Message: terminate}},
@@ -113,7 +118,10 @@ func terminate(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) { return 
 type blueprint struct {
 	sizes    []int
 	settings *settings
-	clients  Clients
+	clients  clients
+	// formation may be nil.
+	formation    *Formation
+	allReplicate bool
 	// all lists server, the programs in nodes, and upgrade and client, which may be nil.
 	all                     []*compiled
 	server, upgrade, client *compiled
@@ -122,7 +130,7 @@ type blueprint struct {
 }
 
 func (c Cluster) check() (_ *blueprint, err error) {
-	b := &blueprint{sizes: slices.Clone(c.Sizes), clients: c.Clients, nodes: map[sim.NodeID]*compiled{}}
+	b := &blueprint{sizes: slices.Clone(c.Sizes), allReplicate: c.AllReplicate, nodes: map[sim.NodeID]*compiled{}}
 	if len(b.sizes) == 0 {
 		b.sizes = []int{3}
 	}
@@ -130,7 +138,7 @@ func (c Cluster) check() (_ *blueprint, err error) {
 		return nil, fmt.Errorf("want Sizes from 1 to %d, not %v", maxServers, b.sizes)
 	}
 	if c.Clients == nil {
-		return nil, errors.New("want Clients: a programs.HTTP, or the result of programs.Client")
+		return nil, errors.New("want Clients: a programs.HTTP, a programs.Redis, or the result of programs.Client")
 	}
 	if b.settings, err = parseSettings(c.Settings); err != nil {
 		return nil, err
@@ -158,10 +166,13 @@ func (c Cluster) check() (_ *blueprint, err error) {
 	if c.Upgrade != nil {
 		b.upgrade = add("Upgrade", *c.Upgrade)
 	}
-	client, err := c.Clients.check()
-	if client != nil {
+	if b.clients, err = c.Clients.check(); err != nil {
+		return nil, errors.Join(append(errs, err)...)
+	}
+	if client := b.clients.program(); client != nil {
 		b.client = add("Clients", *client)
 	}
+	b.formation, err = c.Formation.check(b, sample)
 	return b, errors.Join(append(errs, err)...)
 }
 
@@ -177,8 +188,20 @@ func (b *blueprint) setUp(r *harness.Run) harness.System {
 	if os.Getenv("SCHISM_LOG") != "" {
 		run.Log = os.Stderr
 	}
+	all := scope{servers: r.Servers, clients: r.Clients, settings: settings}
+	if b.formation != nil {
+		var err error
+		if run.Formation, err = b.formation.plan(b, all); err != nil {
+			panic("programs: " + err.Error())
+		}
+	}
+	if b.leaders == node.NoLeaders && !run.Legacy && len(r.Servers) > 1 {
+		r.DrawLeaders(`faults at "the leader" hit a drawn server, since Log.Leads and Log.Follows are not set`)
+	}
 	configure := func(c *compiled, id sim.NodeID) *node.Program {
-		p, err := c.configure(scope{id: id, servers: r.Servers, clients: r.Clients, settings: settings})
+		s := all
+		s.id, s.isNew = id, run.IsNew(id)
+		p, err := c.configure(s)
 		if err != nil {
 			panic(fmt.Sprintf("programs: %s on %s: %v", c.Package, id, err))
 		}

@@ -1,30 +1,50 @@
 package programs
 
 import (
-	"encoding/json"
+	"bufio"
+	"bytes"
+	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"net/http"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
+	"schism/scenarios/services"
 	"schism/sim"
 )
 
-// HTTP describes the clients of a key-value service over HTTP/1.1 without TLS. Port, Get and Put are required.
+// HTTP describes clients that speak HTTP/1.1. Port is required, and so are Get and Put, or Requests.
 //
-// A status of 2xx is success, and 404 for a get is a key without a value. A redirect other than 303 is followed with
-// the same method and body. After any other status, the outcome of a put is unknown.
+// A request is a method, a path, an optional body, and after " -> " an optional path into a reply in JSON:
+//
+//	GET /kv/{key}
+//	GET /kv?key={key} -> result.value
+//	PUT /kv/{key} {value}
+//	POST /cas {"key": "{key}", "old": "{old}", "new": "{value}"} -> swapped
+//
+// The placeholders are {key}, {value}, {old} for a cas, {from} and {to} for a transfer, {client} for the name of the
+// client, and {txn} for a transaction such as [["r","x",null],["append","y","1.2"]]. {value:base64} is encoded.
+//
+// A path joins names and indexes by dots: "kvs.0.value". A name may be {key}, * stands for each element of a list, "."
+// is the whole reply, and the suffix ":base64" decodes. Without a path, the body of a read is its value, list or object
+// of balances. The path of an update leads to a Boolean, or to the position, sum or token that it returns.
+//
+// A status of 2xx is success. 404 is a read without a value or a delete that found none, and 409 and 412 mean that a
+// cas, acquire, release or transfer has declined. A redirect other than 303 is followed with the same method and body.
+// After any other status, the outcome of an update is unknown.
 type HTTP struct {
 	Port int
-	// Get and Put are a method, a path and an optional body, with the placeholders {key} and {value}:
-	//
-	//	GET /kv/{key}
-	//	PUT /kv/{key} {value}
-	//	POST /set {"key": "{key}", "value": "{value}"}
+	// Get and Put are the requests for the operations read and write.
 	Get, Put string
 	// Header holds further headers of each request. If a body is a JSON object or a form, Content-Type has a default.
 	Header map[string]string
@@ -33,75 +53,222 @@ type HTTP struct {
 	// Refused lists the statuses with which a server declares that it has not done an operation and never will, for
 	// example because it does not lead.
 	Refused []int
-	// Service draws and judges the operations. Nil means scenarios.KV(3).
+	// Service draws and judges gets and puts in place of Workload. If both are unset and there are no Requests, the
+	// service is scenarios.KV(3), with final reads.
 	Service *harness.ServiceOf[harness.KVOp, string]
+
+	// Requests maps the operations of Workload to their requests: "cas", "append".
+	Requests map[string]string
+	// Workload selects the service and the level that the servers guarantee. Its Model and Operations default to those
+	// that have requests.
+	Workload services.Workload
+	// Replies gives a meaning to replies by their status and body.
+	Replies Replies
+	// TLS selects HTTPS. A client presents a certificate from {tls-ca}, and accepts any server's.
+	TLS bool
 }
 
-// splitRequest returns the parts of HTTP.Get or HTTP.Put.
-func splitRequest(template string) (method, target, body string) {
-	method, rest, _ := strings.Cut(template, " ")
-	target, body, _ = strings.Cut(rest, " ")
-	return method, target, body
+// httpRequest matches the beginning of a request. Its group is the port, if there is one.
+var httpRequest = regexp.MustCompile(`^[A-Z]+ (?::(\d+))?/`)
+
+// httpClients is a checked HTTP.
+type httpClients struct {
+	HTTP
+	requestTemplates
+	// plain is set if the operations are of the type KVOp.
+	plain bool
 }
 
-func (h HTTP) check() (*Program, error) {
+func (h HTTP) check() (clients, error) {
 	if h.Port < 1 || h.Port > 65535 {
 		return nil, fmt.Errorf("HTTP.Port: want a port from 1 to 65535, not %d", h.Port)
 	}
-	for _, r := range [...]struct{ field, text, example, words string }{
-		{"Get", h.Get, "GET /kv/{key}", "{key}"}, {"Put", h.Put, "PUT /kv/{key} {value}", "{key} and {value}"},
+	c := &httpClients{HTTP: h, plain: len(h.Requests) == 0 && reflect.ValueOf(h.Workload).IsZero()}
+	c.workload, c.templates = h.Workload, map[string]string{}
+	maps.Copy(c.templates, h.Requests)
+	for _, r := range [...]struct{ field, name, text, example, words string }{
+		{"Get", "read", h.Get, "GET /kv/{key}", "{key}"},
+		{"Put", "write", h.Put, "PUT /kv/{key} {value}", "{key} and {value}"},
 	} {
-		words := slices.Compact(slices.Sorted(slices.Values(placeholder.FindAllString(r.text, -1))))
-		if !regexp.MustCompile(`^[A-Z]+ /`).MatchString(r.text) || strings.Join(words, " and ") != r.words {
+		sent, _, _ := strings.Cut(r.text, pathArrow)
+		switch {
+		case r.text == "" && len(h.Requests) > 0:
+		case c.templates[r.name] != "":
+			return nil, fmt.Errorf("want one of HTTP.%s and HTTP.Requests[%q], not both", r.field, r.name)
+		case !httpRequest.MatchString(sent) || request.Check(r.name, sent, len(h.Requests) == 0) != nil:
 			return nil, fmt.Errorf("HTTP.%s: want a request with %s, such as %q, not %q", r.field, r.words, r.example,
 				r.text)
+		default:
+			c.templates[r.name] = r.text
 		}
 	}
-	return nil, nil
+	for _, name := range slices.Sorted(maps.Keys(h.Requests)) {
+		if !httpRequest.MatchString(h.Requests[name]) {
+			return nil, fmt.Errorf(`HTTP.Requests[%q]: want a request such as "POST /path BODY", not %q`, name,
+				h.Requests[name])
+		}
+	}
+	if h.Service != nil && !c.plain {
+		return nil, errors.New("want HTTP.Service, or Workload and Requests, not both")
+	}
+	var err, patternErr error
+	c.replies, patternErr = h.Replies.compile()
+	if c.workload.Model, err = inferModel(h.Workload, c.templates); err == nil {
+		err = c.requestTemplates.check("HTTP.Requests")
+	}
+	return c, errors.Join(err, patternErr)
 }
 
-func (h HTTP) service(r *node.Run, _ func(sim.NodeID) *node.Program) harness.Service {
+func (c *httpClients) program() *Program {
+	if !c.TLS {
+		return nil
+	}
+	return &Program{Package: "schism/scenarios/programs/internal/tlsclient", Args: []string{"{tls-cert}", "{tls-key}"}}
+}
+
+func (c *httpClients) service(r *node.Run, program func(sim.NodeID) *node.Program) harness.Service {
+	transport := func(id sim.NodeID) node.Transport {
+		if c.TLS {
+			return node.NewTLSTransport(r, id, program(id), c)
+		}
+		return node.NewDirectTransport(r, id, c)
+	}
+	switch {
+	case !c.plain:
+		return over(c.workload.Service(), transport)
+	case c.Service != nil:
+		return over(*c.Service, transport)
+	}
 	y := harness.KV(3)
-	if h.Service != nil {
-		y = *h.Service
+	if !r.Legacy {
+		y.Final.Reads = getAll
 	}
-	protocol := &node.HTTP{Port: h.Port, Header: http.Header{}, Request: h.request, Result: h.result}
-	if _, _, body := splitRequest(h.Put); json.Valid([]byte(body)) {
-		protocol.Header.Set("Content-Type", "application/json")
-	} else if strings.Contains(body, "={value}") {
-		protocol.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	}
-	for name, value := range h.Header { // order: fills a map
-		protocol.Header.Set(name, value)
-	}
-	return over(y, func(id sim.NodeID) node.Transport { return node.NewHTTPTransport(r, id, protocol) })
+	return over(y, transport)
 }
 
-func (h HTTP) request(input any) (method, target, body string) {
-	op := input.(harness.KVOp)
-	if method, target, body = splitRequest(h.Get); op.Put {
-		method, target, body = splitRequest(h.Put)
+// getAll returns the final reads of scenarios.KV.
+func getAll(history []sim.Op, _ sim.NodeID) (gets []harness.KVOp) {
+	for _, op := range history {
+		in := op.Input.(harness.KVOp)
+		if get := (harness.KVOp{Key: in.Key}); in.Put && !slices.Contains(gets, get) {
+			gets = append(gets, get)
+		}
 	}
-	fill := func(template, key, value string) string {
-		return strings.ReplaceAll(strings.ReplaceAll(template, "{key}", key), "{value}", value)
-	}
-	return method, fill(target, url.QueryEscape(op.Key), url.QueryEscape(op.Value)), fill(body, op.Key, op.Value)
+	return gets
 }
 
-func (h HTTP) result(input any, status int, body []byte) (any, sim.Outcome, error) {
-	switch put := input.(harness.KVOp).Put; {
-	case slices.Contains(h.Refused, status):
-		return nil, sim.Failed, nil
-	case status == http.StatusNotFound && !put, status/100 == 2 && put:
-		return "", sim.OK, nil
+// httpTemplate holds the parts of a request.
+type httpTemplate struct{ method, target, body, path string }
+
+func splitRequest(text string) (t httpTemplate) {
+	text, t.path, _ = strings.Cut(text, pathArrow)
+	t.method, text, _ = strings.Cut(text, " ")
+	t.target, t.body, _ = strings.Cut(text, " ")
+	return t
+}
+
+// request returns the request for an operation of a client, and the media type of its body.
+func (c *httpClients) request(op any, client sim.NodeID) (t httpTemplate, contentType string) {
+	if command, ok := op.(node.Command); ok {
+		t = splitRequest(string(command))
+		if contentType = request.ContentType(t.body); contentType == "" && strings.Contains(t.body, "=") {
+			contentType = request.FormType
+		}
+		return t, contentType
+	}
+	r := requestOf(op, client)
+	t = splitRequest(c.templates[c.nameOf(r)])
+	if contentType = request.ContentType(t.body); c.plain {
+		contentType = request.ContentType(splitRequest(c.Put).body)
+	}
+	var escape func(string) string
+	if contentType == request.FormType && !c.plain {
+		escape = url.QueryEscape
+	}
+	t.target, t.body = request.Fill(t.target, r, url.QueryEscape), request.Fill(t.body, r, escape)
+	return t, contentType
+}
+
+// URL implements [node.Protocol].
+func (c *httpClients) URL(op any, client, server sim.NodeID) string {
+	t, _ := c.request(op, client)
+	if !strings.HasPrefix(t.target, ":") {
+		t.target = ":" + strconv.Itoa(c.Port) + t.target
+	}
+	if c.TLS {
+		return "https://" + server.String() + t.target
+	}
+	return "http://" + server.String() + t.target
+}
+
+// Encode implements [node.Protocol].
+func (c *httpClients) Encode(op any, client sim.NodeID, to *url.URL) []byte {
+	t, contentType := c.request(op, client)
+	header := http.Header{}
+	if contentType != "" {
+		header.Set("Content-Type", contentType)
+	}
+	for name, value := range c.Header { // order: fills a map
+		header.Set(name, value)
+	}
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: %d\r\n",
+		t.method, to.RequestURI(), to.Host, len(t.body))
+	_ = header.Write(&b)
+	b.WriteString("\r\n" + t.body)
+	return b.Bytes()
+}
+
+// Decode implements [node.Protocol].
+func (c *httpClients) Decode(op any, received []byte, closed bool) *node.Answer {
+	var body []byte
+	response, err := http.ReadResponse(bufio.NewReaderSize(bytes.NewReader(received), 256), nil)
+	if err == nil {
+		body, err = io.ReadAll(response.Body)
+	}
+	switch {
+	case !closed && (err != nil || response.ContentLength < 0 && response.TransferEncoding == nil):
+		return nil
+	case err != nil:
+		return &node.Answer{Outcome: sim.Unknown, Problem: err.Error()}
+	}
+	// 303 See Other follows a request that was carried out, and the other redirects one that was not.
+	status := response.StatusCode
+	if to := response.Header.Get("Location"); to != "" && status/100 == 3 && status != http.StatusSeeOther {
+		return &node.Answer{Redirect: to}
+	}
+	a := &node.Answer{Problem: response.Status, Reply: fmt.Sprintf("%d %s", status, bytes.TrimSpace(body))}
+	out, outcome, err := c.result(requestOf(op, 0), status, body, a.Reply)
+	if a.Outcome = outcome; err != nil {
+		a.Outcome, a.Problem = sim.Unknown, err.Error()
+	} else if outcome == sim.OK {
+		a.Output = outputOf(op, out)
+	}
+	return a
+}
+
+// result interprets a response that is no redirect. reply is its text for patterns.
+func (c *httpClients) result(r model.Request, status int, body []byte, reply string) (
+	out model.Reply, o sim.Outcome, err error) {
+
+	shape := request.ShapeOf(c.workload.Model, r)
+	if out, outcome, ok := c.replies.classify(shape, r, reply); ok {
+		return out, outcome, nil
+	}
+	switch declines := status == http.StatusConflict || status == http.StatusPreconditionFailed; {
+	case slices.Contains(c.Refused, status):
+		return out, sim.Failed, nil
+	case status == http.StatusNotFound && shape != request.Ack && shape != request.Lists:
+	case status == http.StatusNotFound && r.Do == "delete", declines && request.MayDecline(r) && r.Do != "delete":
+		out.No = true
 	case status/100 != 2:
-		return nil, sim.Unknown, nil
-	case h.Value == nil:
-		return strings.TrimSpace(string(body)), sim.OK, nil
+		return out, sim.Unknown, nil
+	case c.Value != nil && shape == request.Single:
+		if out.Value, err = c.Value(body); err != nil {
+			err = fmt.Errorf("HTTP.Value: %w", err)
+		}
+	default:
+		out, err = request.FromBody(shape, r, body, splitRequest(c.templates[c.nameOf(r)]).path)
 	}
-	value, err := h.Value(body)
-	if err != nil {
-		return nil, sim.Unknown, fmt.Errorf("HTTP.Value: %w", err)
-	}
-	return value, sim.OK, nil
+	return out, sim.OK, err
 }

@@ -2,13 +2,21 @@ package programs
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
+	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/services"
+	"schism/sim"
 )
 
 func TestHTTPOutcomes(t *testing.T) {
-	h := HTTP{Refused: []int{503}}
+	h, err := HTTP{Port: 80, Get: "GET /{key}", Put: "PUT /{key} {value}", Refused: []int{503}}.check()
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, tt := range []struct {
 		put    bool
 		status int
@@ -17,9 +25,104 @@ func TestHTTPOutcomes(t *testing.T) {
 		{false, 200, `"1.2" ok`}, {false, 404, `"" ok`}, {false, 500, "<nil> unknown"},
 		{true, 204, `"" ok`}, {true, 404, "<nil> unknown"}, {true, 503, "<nil> failed"},
 	} {
-		output, outcome, _ := h.result(harness.KVOp{Put: tt.put}, tt.status, []byte("1.2\n"))
-		if got := fmt.Sprintf("%#v %v", output, outcome); got != tt.want {
+		a := h.(*httpClients).Decode(harness.KVOp{Put: tt.put}, response(tt.status, "1.2\n"), true)
+		if got := fmt.Sprintf("%#v %v", a.Output, a.Outcome); got != tt.want {
 			t.Errorf("%+v: got %s", tt, got)
 		}
 	}
+}
+
+func response(status int, body string) []byte {
+	return fmt.Appendf(nil, "HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s", status, len(body), body)
+}
+
+func TestRepliesBecomeOutputs(t *testing.T) {
+	read, cas := model.Request{Do: "read", Key: "x"}, model.Request{Do: "cas", Key: "x"}
+	for _, tt := range []struct {
+		model, path string
+		op          model.Request
+		status      int
+		body, want  string
+	}{
+		{"kv", "{key}", read, 200, `{"x": "1.2"}`, "{false 1.2 [] <nil>} ok"},
+		{"kv", "kvs.0.value:base64", read, 200, `{"kvs": [{"value": "MS4y"}]}`, "{false 1.2 [] <nil>} ok"},
+		{"kv", "kvs.0.value", read, 200, `{"count": 0}`, "{false  [] <nil>} ok"},
+		{"kv", ".", read, 200, `1.10`, "{false 1.10 [] <nil>} ok"},
+		{"kv", "value", read, 200, `<html>`, "<nil> unknown"},
+		{"kv", "value", read, 200, `{"value": {}}`, "<nil> unknown"},
+		{"kv", "value", read, 200, `{"error": "timeout"}`, "<nil> unknown"},
+		{"kv", "", read, 500, "no such key", "{false  [] <nil>} ok"},
+		{"kv", "swapped", cas, 200, `{"swapped": false}`, "{true  [] <nil>} ok"},
+		{"kv", "swapped", cas, 200, `{}`, "<nil> unknown"},
+		{"kv", "", cas, 409, "", "{true  [] <nil>} ok"},
+		{"kv", "", cas, 409, "not leader", "<nil> failed"},
+		{"log", "", read, 200, "1.1,1.2\n2.1", "{false  [1.1 1.2 2.1] <nil>} ok"},
+		{"log", "", read, 200, "1.10", "{false  [1.10] <nil>} ok"},
+		{"log", "*.v", read, 200, `[{"v": "1.1"}, {"v": 1.20}]`, "{false  [1.1 1.20] <nil>} ok"},
+		{"bank", "", read, 200, `{"b": 2, "a": 1}`, "{false  [a 1 b 2] <nil>} ok"},
+	} {
+		c := &httpClients{}
+		c.workload.Model, c.templates = tt.model, map[string]string{tt.op.Do: "GET /" + pathArrow + tt.path}
+		c.replies, _ = Replies{Refused: "not leader", Absent: "^500 no such", Unknown: `"error"`}.compile()
+		a := c.Decode(tt.op, response(tt.status, tt.body), true)
+		if got := fmt.Sprint(a.Output, " ", a.Outcome); got != tt.want {
+			t.Errorf("%s %q, %d %s: got %s, want %s", tt.op.Do, tt.path, tt.status, tt.body, got, tt.want)
+		}
+	}
+}
+
+func TestWrongClientsAreRefused(t *testing.T) {
+	requests := func(pairs ...string) HTTP {
+		h := HTTP{Port: 80, Requests: map[string]string{}}
+		for pair := range slices.Chunk(pairs, 2) {
+			h.Requests[pair[0]] = pair[1]
+		}
+		return h
+	}
+	for want, c := range map[string]Clients{
+		`"set" or "counter"`:          requests("add", "POST / {value}", "read", "GET /"),
+		"the operation read":          requests("append", "POST / {value}"),
+		"no placeholder {old}":        requests("append", "POST /{old} {value}", "read", "GET /"),
+		"want {key} and {old}":        requests("cas", "POST /{key} {value}", "read", "GET /{key}"),
+		`"apend"`:                     requests("apend", "POST / {value}", "read", "GET /"),
+		`such as "POST /path BODY"`:   requests("read", "/x"),
+		"Replies.No":                  Redis{Port: 1, Replies: Replies{No: "("}},
+		"Workload.Level":              Redis{Port: 1, Workload: services.Workload{Level: "strong"}},
+		"operation cas in Redis.Comm": Redis{Port: 1, Workload: services.Workload{Operations: []string{"cas"}}},
+		"Redis.Port":                  Redis{},
+	} {
+		if _, err := c.check(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: %v, want %s", c, err, want)
+		}
+	}
+}
+
+func TestConditionsAndSeparators(t *testing.T) {
+	const template = "{first:a{new:b}}{others:c} {peers(;):{name}{first:!}} {first: yaml}"
+	for want, s := range map[string]scope{
+		"ab n2;n3 {first: yaml}": {id: sim.Server(1), isNew: true},
+		"a n2;n3 {first: yaml}":  {id: sim.Server(1)},
+		"c n1!;n3 {first: yaml}": {id: sim.Server(2)},
+	} {
+		s.servers = []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
+		if got, err := s.expand(template); got != want || err != nil {
+			t.Errorf("got %q, %v; want %q", got, err, want)
+		}
+	}
+}
+
+func FuzzDecode(f *testing.F) {
+	f.Add("a.*.0:base64", `{"a": [["MS4y"]]}`)
+	f.Add(".", "*2\r\n*1\r\n$1\r\na\r\n:1\r\n")
+	f.Fuzz(func(t *testing.T, path, body string) {
+		for name, op := range map[string]model.Request{"kv": {Do: "cas"}, "log": {Do: "read"}, "bank": {Do: "read"},
+			"list-append": {Do: "txn", Txn: make([]model.Access, 1)}} {
+			templates := requestTemplates{workload: services.Workload{Model: name},
+				templates: map[string]string{op.Do: "GET /" + pathArrow + path}}
+			if (&httpClients{requestTemplates: templates}).Decode(op, response(200, body), true) == nil ||
+				(&redisClients{requestTemplates: templates}).Decode(op, []byte(body), true) == nil {
+				t.Error("a complete reply has no answer")
+			}
+		}
+	})
 }

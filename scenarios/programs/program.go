@@ -28,6 +28,10 @@ import (
 //	{size}                           the number of servers
 //	{servers:{name}={ip}:80}         the text after the colon for each server, joined by commas
 //	{peers:{name}:80}                the same without the node itself
+//	{peers(;):{name}}                another separator than the comma
+//	{first:-bootstrap}               the text for n1 only; if it is a whole argument, the others have none
+//	{others:-join=n1:80}             the text for all but n1
+//	{new:-init}                      the text for the first start only, or with a [Formation] until the server is ready
 //	{tls-cert}, {tls-key}, {tls-ca}  the paths of PEM files: a certificate for the node, its key, and their issuer
 //	{NAME}                           the value of a setting of the cluster
 //
@@ -146,7 +150,9 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		return text
 	}
 	for _, arg := range c.Args {
-		p.Args = append(p.Args, expand("Args", arg))
+		if text := expand("Args", arg); text != "" || !isCondition.MatchString(arg) {
+			p.Args = append(p.Args, text)
+		}
 	}
 	for _, arg := range c.JoinArgs {
 		p.JoinArgs = append(p.JoinArgs, expand("JoinArgs", arg))

@@ -8,6 +8,8 @@ import (
 	"log"
 	"os"
 
+	"schism/checker/model"
+	"schism/scenarios/internal/padding"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
@@ -17,6 +19,10 @@ import (
 type Call struct {
 	// Op is the operation as it stands in a case: "put x 1.2", "get x".
 	Op string
+	// Request is Op in parsed form, for the services of package services and for scenarios.KV, whose "put" is a
+	// "write". Its values have their full size, and Client is set. It is the zero value for other operations, such as
+	// those of a [Formation].
+	Request model.Request
 	// Server is the host name of the server to ask, such as "n2". Servers lists all of them.
 	Server  string
 	Servers []string
@@ -70,7 +76,10 @@ func Serve[O any](do func(ctx context.Context, call Call) (O, error)) {
 		return r
 	}
 	perform := func(ctx context.Context, r node.Request) {
-		try := func() (O, error) { return do(ctx, Call{Op: r.Op, Server: r.Server, Servers: r.Servers}) }
+		parsed := parseRequest(r)
+		try := func() (O, error) {
+			return do(ctx, Call{Op: r.Op, Request: parsed, Server: r.Server, Servers: r.Servers})
+		}
 		output, err := try()
 		for range node.MaxRedirects {
 			if hint, ok := errors.AsType[Redirect](err); ok {
@@ -92,6 +101,16 @@ func Serve[O any](do func(ctx context.Context, call Call) (O, error)) {
 	}
 }
 
+// parseRequest returns Call.Request.
+func parseRequest(r node.Request) model.Request {
+	parsed, err := model.ParseRequest(r.Op)
+	if err != nil {
+		return model.Request{}
+	}
+	parsed.Client = os.Getenv("HOSTNAME")
+	return padding.Expand(parsed)
+}
+
 func openControl() *os.File {
 	control, err := os.OpenFile(wire.ControlDevice, os.O_RDWR, 0)
 	if err != nil {
@@ -111,6 +130,9 @@ func respond(control *os.File, to node.Request, output any, failure error) (err 
 	case failure != nil:
 		r.Outcome, r.Error = sim.Unknown, failure.Error()
 	default:
+		if reply, ok := output.(model.Reply); ok {
+			output = padding.Contract(reply)
+		}
 		if r.Output, err = json.Marshal(output); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -17,6 +18,8 @@ type scope struct {
 	id               sim.NodeID
 	servers, clients []sim.NodeID
 	settings         map[string]string
+	// isNew selects the text of {new:...}.
+	isNew bool
 	// files holds the initial files of the node. Placeholders add those that they name.
 	files map[string]string
 }
@@ -30,8 +33,13 @@ const tempDir = "/tmp"
 
 const word = `[a-z][a-z0-9-]*`
 
-// placeholder matches an escaped word, a word, or the start of a list.
-var placeholder = regexp.MustCompile(`\{(\{` + word + `\})\}|\{(` + word + `)\}|\{(servers|peers):`)
+// placeholder matches an escaped word, a word, the start of a list with its separator, or the start of a condition. A
+// condition has no space after its colon, unlike a mapping in YAML.
+var placeholder = regexp.MustCompile(`\{(\{` + word + `\})\}|\{(` + word + `)\}|` +
+	`\{(servers|peers)(\([^)]*\))?:|\{(first|others|new):\S`)
+
+// isCondition matches a template that begins with a condition.
+var isCondition = regexp.MustCompile(`^\{(first|others|new):`)
 
 func (s scope) expand(template string) (string, error) {
 	var b strings.Builder
@@ -42,10 +50,13 @@ func (s scope) expand(template string) (string, error) {
 		}
 		before, rest, _ := strings.Cut(template, m[0])
 		text, err := m[1], error(nil)
-		if m[2] != "" {
+		switch {
+		case m[2] != "":
 			text, err = s.value(m[2])
-		} else if m[3] != "" {
-			text, rest, err = s.list(m[3], rest)
+		case m[3] != "":
+			text, rest, err = s.list(m[3], cmp.Or(m[4], "(,)"), rest)
+		case m[5] != "":
+			text, rest, err = s.condition(m[5], template[len(before)+len("{:")+len(m[5]):])
 		}
 		if err != nil {
 			return "", err
@@ -82,8 +93,9 @@ func (s scope) value(name string) (string, error) {
 		strings.Join(known, ", "))
 }
 
-// list expands template, up to its unmatched closing brace, for all servers or all peers.
-func (s scope) list(of, template string) (text, rest string, err error) {
+// enclosed returns the beginning of a template up to its unmatched closing brace, and the text after that. name is that
+// of the placeholder which the brace closes.
+func enclosed(name, template string) (inner, rest string, err error) {
 	depth := 1
 	end := strings.IndexFunc(template, func(r rune) bool {
 		switch r {
@@ -95,13 +107,33 @@ func (s scope) list(of, template string) (text, rest string, err error) {
 		return depth == 0
 	})
 	if end < 0 {
-		return "", "", fmt.Errorf("{%s: has no closing brace", of)
+		return "", "", fmt.Errorf("{%s: has no closing brace", name)
+	}
+	return template[:end], template[end+1:], nil
+}
+
+// condition expands the enclosed part of a template if the named condition holds for the node.
+func (s scope) condition(name, template string) (text, rest string, err error) {
+	if text, rest, err = enclosed(name, template); err == nil {
+		text, err = s.expand(text)
+	}
+	isFirst := s.id == sim.Server(1)
+	if holds := map[string]bool{"first": isFirst, "others": !isFirst, "new": s.isNew}; !holds[name] {
+		text = ""
+	}
+	return text, rest, err
+}
+
+// list expands the enclosed part of a template for all servers or all peers. The separator is in parentheses.
+func (s scope) list(of, separator, template string) (text, rest string, err error) {
+	if template, rest, err = enclosed(of, template); err != nil {
+		return "", "", err
 	}
 	var items []string
 	for _, id := range s.servers {
 		other := s
 		other.id = id
-		item, err := other.expand(template[:end])
+		item, err := other.expand(template)
 		if err != nil {
 			return "", "", err
 		}
@@ -109,7 +141,7 @@ func (s scope) list(of, template string) (text, rest string, err error) {
 			items = append(items, item)
 		}
 	}
-	return strings.Join(items, ","), template[end+1:], nil
+	return strings.Join(items, separator[1:len(separator)-1]), rest, nil
 }
 
 // systemFiles returns the files that every node has.

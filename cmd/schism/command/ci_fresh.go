@@ -16,6 +16,14 @@ const maxKinds = 3
 // runFresh runs the scenarios with the seeds of the commit. A mutant that these do not find is hunted further, in the
 // seeds that follow.
 func (g *guard) runFresh(ctx context.Context) {
+	for _, s := range g.chosen {
+		if err := (scenarios.Table{s}).Try(g.stderr); err != nil {
+			c := checked{scenario: s.Name, seeds: "trial run", runs: 1}
+			c.fail(failure{result: failed, id: "trial", times: 1, text: err.Error()})
+			g.checked = append(g.checked, c)
+			return
+		}
+	}
 	o := scenarios.HuntOptions{Seeds: g.seeds, Workers: g.workers, KeepGoing: true, ExpectMutants: true,
 		CodeCoverage: g.profile != ""}
 	if g.bounded {

@@ -1,15 +1,16 @@
 package command
 
 import (
+	"bytes"
 	_ "embed"
 	"errors"
 	"fmt"
 	"go/build"
+	"go/format"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
+	"text/template"
 
 	"github.com/spf13/cobra"
 )
@@ -17,57 +18,92 @@ import (
 //go:embed init_test.go.txt
 var starterTest string
 
+// starter holds the parameters of starterTest.
+type starter struct {
+	// Package is the name of the test's package, and Location the fields that name the server's.
+	Package, Location string
+	Servers           uint8
+	Port              uint16
+}
+
+// Cluster reports whether there is more than one server.
+func (s starter) Cluster() bool { return s.Servers > 1 }
+
 func newInit() *cobra.Command {
-	var servers uint8
-	var port uint16
+	s := starter{Package: "main_test", Location: `Package: "."`}
+	var module, from string
 	c := &cobra.Command{
 		Use:   "init DIRECTORY",
 		Short: "Write a starter test for a Go server",
-		Long: "Init writes schism_test.go into the directory of a main package. The test runs the unmodified\n" +
-			"program under the default faults. It assumes a key-value service over HTTP; its comments show\n" +
-			"how to change that. No existing file is changed.",
-		Example: "  schism init ./cmd/myserver\n  schism init . --servers 1 --port 9000",
+		Long: "Init writes a test that runs the unmodified main package in DIRECTORY under the default faults.\n" +
+			"It assumes a key-value service over HTTP; its comments show how to change that.\n\n" +
+			"With --module, the test gets a module of its own, and yours does not depend on schism.\n" +
+			"Otherwise it is schism_test.go in DIRECTORY. No existing file is changed.",
+		Example: "  schism init ./cmd/myserver --module simulation\n  schism init . --servers 1 --port 9000",
 		Args:    takes(1, 1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if servers == 0 || servers > 64 || port == 0 {
+			switch {
+			case s.Servers == 0 || s.Servers > 64 || s.Port == 0:
 				return errors.New("want --servers from 1 to 64, and --port from 1 to 65535")
+			case from != "" && module == "":
+				return errors.New("--from needs --module")
 			}
-			text := strings.NewReplacer("SERVERS", strconv.Itoa(int(servers)), "PORT", strconv.Itoa(int(port)))
-			file, err := writeStarter(args[0], text.Replace(starterTest))
+			dir, err := args[0], checkMainPackage(args[0])
+			if err == nil && module != "" {
+				dir, err = module, s.writeModule(c, module, args[0], from)
+			} else if err == nil {
+				err = s.write(dir)
+			}
 			if err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(c.OutOrStdout(),
-				"wrote %s\nCheck its Args and Clients, then run: go test -C %s -failfast\n", file, shellWord(args[0]))
+				"wrote %s\nCheck its Args and Clients, then run: go test -C %s -failfast\n",
+				filepath.Join(dir, starterFile), shellWord(dir))
 			return err
 		},
 	}
-	c.Flags().Uint8Var(&servers, "servers", 3, "the `number` of servers")
-	c.Flags().Uint16Var(&port, "port", 8080, "the `port` on which the program serves HTTP")
+	c.Flags().Uint8Var(&s.Servers, "servers", 3, "the `number` of servers")
+	c.Flags().Uint16Var(&s.Port, "port", 8080, "the `port` on which the program serves HTTP")
+	c.Flags().StringVar(&module, "module", "", "write the test as a nested module into this new `directory`")
+	c.Flags().StringVar(&from, "from", "",
+		"the `source` of schism for --module: a clone, or a git URL[@revision]; by default this command's")
 	return c
 }
 
-// writeStarter creates the test in the main package in dir, and returns the name of its file.
-func writeStarter(dir, text string) (string, error) {
+const starterFile = "schism_test.go"
+
+// checkMainPackage returns an error unless dir holds a main package.
+func checkMainPackage(dir string) error {
 	if _, err := os.ReadDir(dir); err != nil {
-		return "", fmt.Errorf("want the directory of a main package: %w", err)
+		return fmt.Errorf("want the directory of a main package: %w", err)
 	}
 	linux := build.Default
 	linux.GOOS = "linux"
 	pkg, err := linux.ImportDir(dir, 0)
+	if err == nil && !pkg.IsCommand() {
+		err = fmt.Errorf("%s holds package %s, want a main package", dir, pkg.Name)
+	}
+	return err
+}
+
+// write creates the test in dir.
+func (s starter) write(dir string) error {
+	var b bytes.Buffer
+	if err := template.Must(template.New("").Parse(starterTest)).Execute(&b, s); err != nil {
+		return err
+	}
+	text, err := format.Source(b.Bytes())
 	if err != nil {
-		return "", err
+		return err
 	}
-	if !pkg.IsCommand() {
-		return "", fmt.Errorf("%s holds package %s, want a main package", dir, pkg.Name)
-	}
-	name := filepath.Join(dir, "schism_test.go")
+	name := filepath.Join(dir, starterFile)
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, fs.ErrExist) {
-		return "", fmt.Errorf("%s exists; edit or remove it", name)
+		return fmt.Errorf("%s exists; edit or remove it", name)
 	} else if err != nil {
-		return "", err
+		return err
 	}
-	_, err = f.WriteString(text)
-	return name, errors.Join(err, f.Close())
+	_, err = f.Write(text)
+	return errors.Join(err, f.Close())
 }

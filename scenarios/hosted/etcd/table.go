@@ -133,7 +133,7 @@ func (c Config) system(v variant) (scenarios.System, error) {
 			y.Protocol.Marks[m.name] = m.story
 		}
 	}
-	y.Cost = 100
+	y.Cost, y.Trial = 100, nil // each scenario has a system of its own, and the servers are known to fit
 	y.Bounds = checker.Bounds{Leader: recovery, Answer: recovery, Converge: recovery, Baseline: checker.DefaultBaseline}
 	if v.workload.replaces {
 		// etcd refuses a change until its members have been connected for 5 s. Availability is not checked during the

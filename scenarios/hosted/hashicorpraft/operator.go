@@ -32,6 +32,7 @@ func operated(tasks []string, servers []sim.NodeID) scenarios.ServiceOf[string, 
 		return strings.Replace(tasks[pick(len(tasks))], "NODE", servers[pick(len(servers))].String(), 1)
 	}
 	y.ReadOnly = func(op string) bool { return isTask(op) || service.ReadOnly(op) } // a task may be sent twice
+	y.Disrupts = func(op string) bool { return isTask(op) && op != "raft snapshot" }
 	y.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
 		own := slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool { return isTask(op.Input.(string)) })
 		return service.Judge(own, budget)

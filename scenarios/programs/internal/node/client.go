@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 
 	"schism/scenarios/harness"
@@ -32,6 +33,8 @@ type result struct {
 	problem string
 	// server has answered or refused; 0 if none was reached.
 	server sim.NodeID
+	// reply is Answer.Reply.
+	reply string
 }
 
 // client wraps the harness's default client, which decides when to call, retry and give up. Each channel that it dials
@@ -50,12 +53,14 @@ type client[I any] struct {
 	held *result
 	// cuts identifies the partition in which current began.
 	cuts sim.Digest
+	// operator is nil unless the client forms the cluster.
+	operator *operator
 }
 
 // NewClient returns the machine of a client. inner is the default client of a service, and readOnly, which may be nil,
 // its ReadOnly.
 func NewClient[I any](inner sim.Machine, readOnly func(I) bool, t Transport) sim.Machine {
-	return &client[I]{Transport: t, inner: inner, readOnly: readOnly}
+	return &client[I]{Transport: t, inner: inner, readOnly: readOnly, operator: newOperator(t)}
 }
 
 // Done reports whether all operations have ended.
@@ -64,7 +69,13 @@ func (c *client[I]) Done() bool { return c.inner.(interface{ Done() bool }).Done
 // Step implements [sim.Machine].
 func (c *client[I]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	switch {
-	case ev.Kind == sim.Start || ev.Kind == sim.Timeout && ev.Timer < timerNetwork:
+	case c.operator != nil && c.operator.takes(&ev):
+		if ev.Kind == sim.Start {
+			c.stepInner(now, ev, out)
+		}
+		c.operator.step(now, &ev, out)
+		return
+	case ev.Kind == sim.Start || ev.Kind == sim.Timeout && ev.Timer < timerOperator:
 		if c.stepInner(now, ev, out); ev.Kind == sim.Start && c.Done() {
 			return // a client without operations needs no process
 		}
@@ -88,6 +99,10 @@ func (c *client[I]) conclude(now sim.Time, r *result, out *sim.Effects) {
 		return
 	}
 	c.held = nil
+	if s := c.node().run.survey; s != nil {
+		s.Attempts = append(s.Attempts, Attempt{At: now, Op: c.current.op, Server: cmp.Or(r.server, c.current.server),
+			Outcome: r.outcome, Output: r.output, Reply: r.reply, Problem: r.problem})
+	}
 	ev := sim.Event{Kind: sim.Receive, From: c.current.server, Chan: sim.ChanID(c.current.number)}
 	switch r.outcome {
 	case sim.OK:

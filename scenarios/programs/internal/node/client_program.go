@@ -67,7 +67,7 @@ func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects
 			t.replace(response.Replace)
 		} else if response.Number == t.open {
 			server, _ := sim.ParseNodeID(response.Server)
-			t.open, r = 0, &result{response.Outcome, output, response.Error, server}
+			t.open, r = 0, &result{outcome: response.Outcome, output: output, problem: response.Error, server: server}
 		}
 	}
 	t.control = t.control[:0]

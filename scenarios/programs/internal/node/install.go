@@ -33,7 +33,10 @@ func (r *Run) installation(id sim.NodeID) *installation {
 }
 
 // Upgrading reports whether a server has got the request to upgrade.
-func (r *Run) Upgrading(id sim.NodeID) bool { return r.installation(id).upgrade }
+func (r *Run) Upgrading(id sim.NodeID) bool {
+	i := r.installations[id]
+	return i != nil && i.upgrade
+}
 
 // Upgrade is the provocation that restarts a server with the next release, unless it has that already.
 func Upgrade(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {

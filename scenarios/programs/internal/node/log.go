@@ -29,6 +29,8 @@ const (
 	maxShown, maxLine = 5, 200
 	// tailLines is the number of log lines in the report of an exit.
 	tailLines = 3
+	// linesAfterDiskError is the number of log lines after the first disk error that a story shows in any case.
+	linesAfterDiskError = 2
 )
 
 // log holds the state that is derived from the output of a process. The output is no part of the digest.
@@ -36,7 +38,9 @@ type log struct {
 	partial []byte
 	tail    []string
 	shown   int
-	logFile io.Writer
+	// showNext is the number of further lines that are shown whatever they contain.
+	showNext int
+	logFile  io.Writer
 
 	leaders Leaders
 	reign   sim.Reign
@@ -80,7 +84,11 @@ func (p *process) line(line string) {
 	patterns := &p.program.Patterns
 	p.save(line)
 	p.tail = append(p.tail[max(0, len(p.tail)+1-tailLines):], line)
-	if (p.out.Tracing() || p.run.Told()) && patterns.Show.MatchString(line) {
+	p.watchReadiness(line)
+	if p.showNext > 0 {
+		p.showNext--
+		p.narrate("log", readable(line))
+	} else if (p.out.Tracing() || p.run.Told()) && patterns.Show.MatchString(line) {
 		if p.shown++; p.shown <= maxShown {
 			p.narrate("log", readable(line))
 		} else {

@@ -31,6 +31,8 @@ const (
 	timerGrace
 	timerAnswer
 	timerNetwork
+	// timerOperator paces the forming of a cluster, and the restart after a disk error.
+	timerOperator
 )
 
 // The decisions of a node, as values of sim.Key.To.
@@ -55,7 +57,11 @@ type Run struct {
 	Legacy bool
 	// Log, if not nil, gets the logs of all nodes.
 	Log io.Writer
+	// Formation is nil if the servers start together, and clients and faults do not wait for them.
+	Formation *Formation
 
+	// survey is nil except in a trial run.
+	survey        *Survey
 	installations map[sim.NodeID]*installation
 	channels      map[sim.ChanID]*channel
 	group         child.Group
@@ -140,6 +146,8 @@ type process struct {
 	control []byte
 	// diskFailed is set once a call has returned a disk fault, and terminating once SIGTERM was sent.
 	diskFailed, terminating bool
+	// waiting is set until the Formation starts the server, and announced once the faults have begun.
+	waiting, announced bool
 
 	connections
 	log
@@ -153,11 +161,18 @@ func newProcess(r *Run, id sim.NodeID, p *Program) *process {
 
 // Step implements [sim.Machine].
 func (p *process) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
-	if p.installed.replace && ev.Kind != sim.Start {
+	switch {
+	case p.awaitsTurn(&ev, out):
+		return
+	case p.installed.replace && ev.Kind != sim.Start:
 		p.host.Respawn("a client replaces it", restartDelay)
+		return
+	case ev.Kind == sim.Timeout && ev.Timer == timerOperator && p.diskFailed:
+		p.repair(out)
 		return
 	}
 	p.begin(now, &ev, out)
+	p.announceLeader(now)
 	p.exchange()
 	acts := func(f sim.Effect) bool { return f.Kind != sim.EffectSetTimer && f.Kind != sim.EffectStopTimer }
 	if s, ok := ev.Msg.(*segment); ok && s.isIncomplete() && slices.ContainsFunc(out.List(), acts) {
@@ -175,7 +190,8 @@ func (p *process) begin(now sim.Time, ev *sim.Event, out *sim.Effects) {
 		p.start(p.install(ev))
 	}
 	disk := p.host.Disk()
-	p.in.Add(wire.Record{Op: wire.Clock, A: uptime + int64(now), B: Epoch + p.phase + int64(ev.Wall)})
+	held := int64(now - p.run.Formation.programTime(now))
+	p.in.Add(wire.Record{Op: wire.Clock, A: uptime + int64(now) - held, B: Epoch + p.phase + int64(ev.Wall) - held})
 	p.in.Add(wire.Record{Op: wire.Disk, A: int64(disk.WriteError), B: disk.Capacity})
 	p.sendOrders()
 	switch {
@@ -282,7 +298,7 @@ func (p *process) exchange() {
 func (p *process) carry(r wire.Record) {
 	switch r.Op {
 	case wire.Idle:
-		if d := time.Duration(r.A - uptime - int64(p.now)); r.A != p.wake && r.A != 0 {
+		if d := p.run.Formation.nodeTime(sim.Time(r.A - uptime)).Sub(p.now); r.A != p.wake && r.A != 0 {
 			p.out.SetTimer(timerProgram, d, d)
 		} else if r.A != p.wake {
 			p.out.StopTimer(timerProgram)
@@ -297,6 +313,8 @@ func (p *process) carry(r wire.Record) {
 			p.out.Decide(r.S, string(r.Data))
 		} else {
 			p.narrate(r.S, string(r.Data))
+			p.awaitRepair()
+			p.showNext = linesAfterDiskError
 		}
 		p.diskFailed = true
 	case wire.Polling:
@@ -312,6 +330,7 @@ func (p *process) carry(r wire.Record) {
 		p.control = append(p.control, r.Data...)
 	case wire.Inode, wire.Link, wire.Unlink, wire.Rename, wire.Write, wire.Resize, wire.Reserve, wire.Punch, wire.Sync:
 		r.Data = bytes.Clone(r.Data)
+		p.run.survey.keep(p.id, r.Data)
 		if p.host.Change(&volume.Change{Volume: p.volume, Record: r}); r.Op == wire.Sync {
 			p.syncs++
 			p.out.Sync(p.syncs)

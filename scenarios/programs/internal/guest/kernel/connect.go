@@ -24,9 +24,10 @@ func (k *Kernel) listen(s *socket) errno {
 		return syscall.EADDRINUSE
 	}
 	s.state = listening
-	if k.isPublic(s) {
+	if s.isIP() {
 		k.reportListeners(s.local.port)
-	} else if s.isIP() {
+	}
+	if s.isIP() && !k.isPublic(s) {
 		k.note("listens on "+s.local.String(), "other nodes cannot connect")
 	}
 	return 0

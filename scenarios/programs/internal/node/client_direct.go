@@ -1,0 +1,101 @@
+package node
+
+import (
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+// directTransport speaks a protocol without a process, over one connection for each request.
+type directTransport struct {
+	base
+	conversation
+	// lastPort is the offset of the last ephemeral port.
+	lastPort int64
+
+	channel  sim.ChanID
+	sent     bool
+	received []byte
+	// dialed holds all channels so far.
+	dialed map[sim.ChanID]bool
+}
+
+// NewDirectTransport returns the transport of a client that needs no process.
+func NewDirectTransport(r *Run, id sim.NodeID, p Protocol) Transport {
+	return newDirectTransport(r, id, p)
+}
+
+func newDirectTransport(r *Run, id sim.NodeID, p Protocol) *directTransport {
+	return &directTransport{base: base{id: id, run: r}, conversation: conversation{protocol: p},
+		dialed: map[sim.ChanID]bool{}}
+}
+
+func (*directTransport) Detach()             {}
+func (*directTransport) Listens(uint16) bool { return false }
+
+func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) (r *result) {
+	t.out = out
+	s, _ := ev.Msg.(*segment)
+	switch {
+	case next != nil && next.number == 0:
+		t.hangUp()
+	case next != nil:
+		if r = t.beginAttempt(t.run.Servers, t.id, next); r == nil {
+			t.connect()
+		}
+	case s != nil && s.refusable:
+		out.Send(ev.From, s.PortUnreachable())
+	case t.channel == 0 || ev.Chan != t.channel:
+	case ev.Kind == sim.Opened:
+		t.sent = true
+		t.write(t.channel, t.request())
+	case !t.sent:
+		r = &result{outcome: sim.Failed, problem: "connection to " + t.url.Host + " refused"}
+	case s == nil && t.wasReset(t.channel) || s != nil && s.op == wire.Reset:
+		r = &result{outcome: sim.Unknown, problem: "connection reset"}
+	case s == nil || s.op == wire.Fin:
+		r = t.parse(true)
+	case s.op == wire.Bytes:
+		t.received = append(t.received, s.data...)
+		r = t.parse(false)
+	}
+	if r != nil {
+		t.hangUp()
+	}
+	return r
+}
+
+func (t *directTransport) hangUp() {
+	if t.channel != 0 {
+		t.out.Close(t.channel)
+	}
+	t.channel, t.sent, t.received = 0, false, t.received[:0]
+}
+
+// connect opens a connection to the current URL.
+func (t *directTransport) connect() {
+	t.hangUp()
+	from, to := hostOf(t.id), hostOf(t.server)
+	if t.url.Hostname() == privateIP(t.server) {
+		from, to = wire.Private(from), wire.Private(to)
+	}
+	t.channel = t.dial(wire.Route{From: wire.NewEndpoint(from, t.nextPort()), To: wire.NewEndpoint(to, t.port())})
+	t.dialed[t.channel] = true
+}
+
+// nextPort returns the ephemeral port for a new connection.
+func (t *directTransport) nextPort() uint16 {
+	if t.lastPort == 0 && !t.run.Legacy {
+		t.lastPort = t.run.portOffset(t.drawSeed())
+	}
+	t.lastPort++
+	return uint16(wire.FirstPort + t.lastPort%wire.Ports)
+}
+
+// parse returns the result of the reply, or nil if the attempt continues.
+func (t *directTransport) parse(closed bool) *result {
+	r, redirected := t.receive(t.run.Servers, t.received, closed)
+	if redirected {
+		t.connect()
+	}
+	return r
+}

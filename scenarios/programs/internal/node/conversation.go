@@ -1,0 +1,97 @@
+package node
+
+import (
+	"net/url"
+	"slices"
+	"strconv"
+
+	"schism/sim"
+)
+
+// MaxRedirects is the number of redirects that one attempt follows.
+const MaxRedirects = 5
+
+// Protocol maps operations to requests that each have a connection of their own. An operation may be a [Command].
+type Protocol interface {
+	// URL returns the location of an operation of a client at a server.
+	URL(op any, client, server sim.NodeID) string
+	Encode(op any, client sim.NodeID, to *url.URL) []byte
+	// Decode interprets the bytes that a server has sent so far. It returns nil if they are incomplete, unless the
+	// connection is closed.
+	Decode(op any, received []byte, closed bool) *Answer
+}
+
+// Command is a request that forms the cluster, in the terms of the clients' protocol. It is no part of the history.
+type Command string
+
+// Answer is the meaning of a reply.
+type Answer struct {
+	// Redirect, if not "", is the URL to which the request must go instead.
+	Redirect string
+	Outcome  sim.Outcome
+	Output   any
+	// Problem explains an outcome other than OK.
+	Problem string
+	// Reply is the reply as patterns match it: "503 no leader".
+	Reply string
+}
+
+// conversation is the state of an attempt with a [Protocol], whatever carries its bytes.
+type conversation struct {
+	protocol  Protocol
+	op        any
+	client    sim.NodeID
+	url       *url.URL
+	server    sim.NodeID
+	redirects int
+}
+
+// beginAttempt begins an attempt. It returns nil on success.
+func (c *conversation) beginAttempt(servers []sim.NodeID, client sim.NodeID, a *attempt) *result {
+	c.op, c.client, c.redirects, c.url = a.op, client, 0, new(url.URL)
+	return c.locate(servers, c.protocol.URL(a.op, client, a.server))
+}
+
+// locate moves to a URL, which may be relative to the previous one. It returns nil on success.
+func (c *conversation) locate(servers []sim.NodeID, location string) *result {
+	u, err := c.url.Parse(location)
+	if err != nil {
+		return &result{outcome: sim.Failed, problem: err.Error()}
+	}
+	i := slices.IndexFunc(servers, func(n sim.NodeID) bool {
+		return u.Hostname() == n.String() || u.Hostname() == IP(n) || u.Hostname() == privateIP(n)
+	})
+	if i < 0 || c.redirects > 0 && u.Scheme != c.url.Scheme || c.redirects > MaxRedirects {
+		return &result{outcome: sim.Failed, problem: "cannot follow the redirect to " + location}
+	}
+	c.url, c.server = u, servers[i]
+	return nil
+}
+
+func (c *conversation) port() uint16 {
+	if port, err := strconv.ParseUint(c.url.Port(), 10, 16); err == nil {
+		return uint16(port)
+	} else if c.url.Scheme == "https" {
+		return 443
+	}
+	return 80
+}
+
+func (c *conversation) request() []byte { return c.protocol.Encode(c.op, c.client, c.url) }
+
+// receive returns the result of the attempt, or nil if it continues. Then it may have been redirected.
+func (c *conversation) receive(servers []sim.NodeID, received []byte, closed bool) (r *result, redirected bool) {
+	switch a := c.protocol.Decode(c.op, received, closed); {
+	case a == nil:
+		return nil, false
+	case a.Redirect != "":
+		c.redirects++
+		r = c.locate(servers, a.Redirect)
+		return r, r == nil
+	case a.Reply == "":
+		return &result{outcome: a.Outcome, problem: a.Problem}, false
+	default:
+		return &result{outcome: a.Outcome, output: a.Output, problem: a.Problem, server: c.server,
+			reply: a.Reply}, false
+	}
+}

@@ -1,0 +1,33 @@
+package node
+
+import (
+	"time"
+
+	"schism/sim"
+)
+
+// repairGrace is the time after the heal in which a disk error still counts as one of a fault.
+const repairGrace = time.Second
+
+// awaitRepair plans the restart of a server that has got its first disk error. Many correct servers stop serving after
+// such an error but keep running, and leave the restart to an operator. It comes only at the heal, so that a server
+// which continues with a wrong state has time to show it.
+func (p *process) awaitRepair() {
+	now := p.host.View().Now()
+	if !p.run.Legacy && !p.id.IsClient() && !p.volume.Damaged && now < p.run.Healed.Add(repairGrace) {
+		d := max(0, p.run.Healed.Sub(now)) + time.Millisecond
+		p.out.SetTimer(timerOperator, d, d)
+	}
+}
+
+// repair handles the timer of awaitRepair, which is early if the node's clock is fast.
+func (p *process) repair(out *sim.Effects) {
+	if p.out = out; p.host.View().Now() < p.run.Healed {
+		p.awaitRepair()
+		return
+	}
+	const reason = "an operator restarts it, since it has had a disk error"
+	p.save("--- ends: " + reason)
+	p.host.Respawn(reason, time.Millisecond)
+	p.kill()
+}

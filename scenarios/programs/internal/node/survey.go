@@ -1,0 +1,101 @@
+package node
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/sim"
+)
+
+// Survey is an observer that collects the facts by which a trial run finds mistakes in a test.
+type Survey struct {
+	// Attempts lists the attempts of clients that had a result, in order.
+	Attempts []Attempt
+
+	// ports holds the ports of all listeners. The value is set if other nodes can connect.
+	ports map[uint16]bool
+	// held holds the bytes that each server has written to its disk, or received from other servers.
+	held map[sim.NodeID][]byte
+	// lastHeard holds the last time at which one server has received data from another.
+	lastHeard map[[2]sim.NodeID]sim.Time
+	run       *Run
+}
+
+// Attempt is an operation at one server, with its result.
+type Attempt struct {
+	At      sim.Time
+	Op      any
+	Server  sim.NodeID
+	Outcome sim.Outcome
+	Output  any
+	// Reply is the server's reply as patterns match it, or "". Problem explains an outcome other than OK.
+	Reply, Problem string
+}
+
+// maxHeld bounds the bytes that are kept for each server.
+const maxHeld = 64 << 20
+
+// NewSurvey returns an observer for one run.
+func NewSurvey() *Survey {
+	return &Survey{ports: map[uint16]bool{}, held: map[sim.NodeID][]byte{}, lastHeard: map[[2]sim.NodeID]sim.Time{}}
+}
+
+// Observe implements [sim.Observer].
+func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
+	p := processOf(st.Machine)
+	if p == nil {
+		return nil
+	}
+	if s.run == nil { // a rerun has another Run, and no survey
+		s.run, p.run.survey = p.run, s
+	}
+	for port, reachable := range p.listening { // order: fills a map
+		s.ports[port] = s.ports[port] || reachable
+	}
+	if m, ok := st.Event.Msg.(*segment); ok && !st.Event.From.IsClient() && st.Event.From != st.Node &&
+		(m.op == wire.Bytes || m.op == wire.Datagram) {
+		s.lastHeard[[2]sim.NodeID{st.Node, st.Event.From}] = st.At
+		s.keep(st.Node, m.data)
+	}
+	return nil
+}
+
+// keep records data that a server holds. s may be nil.
+func (s *Survey) keep(id sim.NodeID, data []byte) {
+	if s != nil && len(s.held[id]) < maxHeld {
+		s.held[id] = append(s.held[id], data...)
+	}
+}
+
+// Ports returns the ports on which servers have listened: for other nodes, and for their own node only.
+func (s *Survey) Ports() (reachable, private []int) {
+	for _, port := range slices.Sorted(maps.Keys(s.ports)) {
+		if s.ports[port] {
+			reachable = append(reachable, int(port))
+		} else {
+			private = append(private, int(port))
+		}
+	}
+	return reachable, private
+}
+
+// Holds reports whether a server has written a value to its disk or received it from another server, as it is, in
+// hexadecimal or in base64.
+func (s *Survey) Holds(id sim.NodeID, value string) bool {
+	forms := []string{value, hex.EncodeToString([]byte(value))}
+	// Base64 depends on the offset, in groups of 3 bytes. The characters at the edges also encode the neighbours.
+	for offset := range 3 {
+		encoded := base64.RawStdEncoding.EncodeToString(append(make([]byte, offset), value...))
+		forms = append(forms, encoded[(4*offset+2)/3:4*(offset+len(value))/3])
+	}
+	return slices.ContainsFunc(forms, func(form string) bool { return bytes.Contains(s.held[id], []byte(form)) })
+}
+
+// Talk reports whether one of two servers has received data from the other after a time.
+func (s *Survey) Talk(a, b sim.NodeID, after sim.Time) bool {
+	return max(s.lastHeard[[2]sim.NodeID{a, b}], s.lastHeard[[2]sim.NodeID{b, a}]) > after
+}

@@ -1,0 +1,160 @@
+package request
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"schism/checker/model"
+)
+
+// Shape is the form of the output of an operation.
+type Shape uint8
+
+// The shapes.
+const (
+	// Ack has no content, or a position, token or count, or a Boolean for an operation that can decline.
+	Ack Shape = iota
+	Single
+	List
+	Balances
+	Lists
+)
+
+// ShapeOf returns the shape of the output of r in a model.
+func ShapeOf(modelName string, r model.Request) Shape {
+	switch {
+	case r.Do == "txn":
+		return Lists
+	case r.Do != "read" && r.Do != "dequeue":
+		return Ack
+	case modelName == "log" || modelName == "set":
+		return List
+	case modelName == "bank":
+		return Balances
+	}
+	return Single
+}
+
+// MayDecline reports whether r can have the reply No, as a compare-and-set that finds another value does.
+func MayDecline(r model.Request) bool {
+	return slices.Contains([]string{"cas", "delete", "acquire", "release", "transfer"}, r.Do)
+}
+
+// FromBody returns the output of r in the body of a successful response. If the path is "", the body is the value
+// itself, or a list in JSON or with spaces or commas between its elements; that of an update is ignored.
+func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Reply, error) {
+	text := strings.TrimSpace(string(body))
+	switch {
+	case text == "" && shape != Lists, path == "" && shape == Ack:
+		return model.Reply{}, nil
+	case path == "" && shape == Single:
+		return model.Reply{Value: text}, nil
+	}
+	doc, err := ParseJSON(body)
+	if _, isNumber := doc.(json.Number); (err != nil || isNumber) && path == "" && shape == List {
+		return model.Reply{Values: strings.FieldsFunc(text, func(r rune) bool {
+			return r == ',' || unicode.IsSpace(r)
+		})}, nil
+	}
+	if err == nil {
+		doc, err = Follow(doc, path, r)
+	}
+	if err != nil {
+		return model.Reply{}, err
+	}
+	return FromValue(shape, r, doc)
+}
+
+// FromValue returns the output of r in a value that has the types of [ParseJSON].
+func FromValue(shape Shape, r model.Request, doc any) (out model.Reply, err error) {
+	if accepted, ok := doc.(bool); ok && shape == Ack && (accepted || MayDecline(r)) {
+		return model.Reply{No: !accepted}, nil
+	}
+	if shape == Ack && MayDecline(r) && (doc == nil || r.Do != "acquire") {
+		return out, unexpected("true or false", doc) // as success, a missing field would be a false violation
+	}
+	switch shape {
+	case Ack, Single:
+		if out.Value, err = scalar(doc); shape == Ack && !slices.Contains([]string{"append", "add", "acquire"}, r.Do) {
+			out.Value = ""
+		}
+	case List:
+		out.Values, err = list(doc)
+	case Balances:
+		out.Values, err = balances(doc)
+	case Lists:
+		out.Values, err = lists(r, doc)
+	}
+	return out, err
+}
+
+func scalar(doc any) (string, error) {
+	switch doc.(type) {
+	case nil:
+		return "", nil
+	case string, json.Number:
+		return fmt.Sprint(doc), nil
+	}
+	return "", unexpected("a string or a number", doc)
+}
+
+func list(doc any) (values []string, err error) {
+	items, ok := doc.([]any)
+	if !ok && doc != nil {
+		return nil, unexpected("a list", doc)
+	}
+	for _, item := range items {
+		value, err := scalar(item)
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, value)
+	}
+	return values, nil
+}
+
+// balances returns accounts and their balances in turn. doc is such a list, or an object.
+func balances(doc any) ([]string, error) {
+	accounts, ok := doc.(map[string]any)
+	if !ok {
+		return list(doc)
+	}
+	var pairs []any
+	for _, name := range slices.Sorted(maps.Keys(accounts)) {
+		pairs = append(pairs, name, accounts[name])
+	}
+	return list(pairs)
+}
+
+// lists returns the results of a transaction. doc has one item for each access: for a read the list, or a triple such
+// as ["r", "x", ["1.2"]].
+func lists(r model.Request, doc any) ([]string, error) {
+	items, _ := doc.([]any)
+	if len(items) != len(r.Txn) {
+		return nil, unexpected(fmt.Sprint("a list of ", len(r.Txn), ", one for each access"), doc)
+	}
+	values := make([]string, len(items))
+	for i, item := range items {
+		if triple, _ := item.([]any); len(triple) == 3 && triple[0] == "r" {
+			item = triple[2]
+		}
+		if r.Txn[i].Write {
+			continue
+		}
+		elements, err := list(item)
+		if err != nil {
+			return nil, err
+		}
+		values[i] = strings.Join(elements, " ")
+	}
+	return values, nil
+}
+
+func unexpected(want string, doc any) error {
+	text, _ := json.Marshal(doc)
+	return fmt.Errorf("want %s, not %.60s", want, text)
+}

@@ -1,0 +1,91 @@
+// Package request turns the operations of ready services into requests, by templates, and replies into their outputs.
+// It has no part in sending them.
+package request
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/checker/model"
+)
+
+// placeholder matches a placeholder. Its groups are the name and the encoding.
+var placeholder = regexp.MustCompile(`\{([a-z][a-z0-9-]*)(:base64)?\}`)
+
+// arguments maps each operation to the placeholders that its template must have, besides {key}.
+var arguments = map[string][]string{
+	"read": nil, "write": {"value"}, "cas": {"old", "value"}, "delete": nil, "append": {"value"}, "add": {"value"},
+	"increment": nil, "enqueue": {"value"}, "dequeue": nil, "transfer": {"from", "to", "value"},
+	"acquire": {"client"}, "release": {"client"}, "txn": {"txn"},
+}
+
+// Check returns an error unless a template has the placeholders that an operation needs, and no others. needsKey is set
+// if there is more than one object.
+func Check(operation, template string, needsKey bool) error {
+	needed := arguments[operation]
+	if needsKey && operation != "txn" {
+		needed = append([]string{"key"}, needed...)
+	}
+	var found []string
+	for _, m := range placeholder.FindAllStringSubmatch(template, -1) {
+		if found = append(found, m[1]); m[1] != "key" && m[1] != "client" && !slices.Contains(needed, m[1]) {
+			return fmt.Errorf("the operation %s has no placeholder %s", operation, m[0])
+		}
+	}
+	for _, name := range needed {
+		if !slices.Contains(found, name) {
+			return fmt.Errorf("want {%s} in %q", strings.Join(needed, "} and {"), template)
+		}
+	}
+	return nil
+}
+
+// Fill replaces the placeholders of a template by the arguments of r. escape, if not nil, is applied to each.
+func Fill(template string, r model.Request, escape func(string) string) string {
+	return placeholder.ReplaceAllStringFunc(template, func(text string) string {
+		m := placeholder.FindStringSubmatch(text)
+		value := map[string]string{"key": r.Key, "value": r.Value, "old": r.Old, "from": r.From, "to": r.To,
+			"client": r.Client}[m[1]]
+		if m[1] == "txn" {
+			value = transaction(r.Txn)
+		}
+		if m[2] != "" {
+			value = base64.StdEncoding.EncodeToString([]byte(value))
+		}
+		if escape != nil {
+			return escape(value)
+		}
+		return value
+	})
+}
+
+// transaction returns accesses to lists in Maelstrom's form: [["r","x",null],["append","y","1.2"]].
+func transaction(accesses []model.Access) string {
+	list := make([][3]any, len(accesses))
+	for i, a := range accesses {
+		if list[i] = [3]any{"r", a.Key, nil}; a.Write {
+			list[i] = [3]any{"append", a.Key, a.Value}
+		}
+	}
+	text, _ := json.Marshal(list)
+	return string(text)
+}
+
+// FormType is the media type of a form.
+const FormType = "application/x-www-form-urlencoded"
+
+// ContentType returns the media type that the template of a body implies, or "".
+func ContentType(body string) string {
+	filled := placeholder.ReplaceAllString(body, "0")
+	switch {
+	case json.Valid([]byte(body)) || body == "{txn}" || filled != "0" && json.Valid([]byte(filled)):
+		return "application/json"
+	case strings.Contains(body, "={"):
+		return FormType
+	}
+	return ""
+}

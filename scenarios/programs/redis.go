@@ -1,0 +1,190 @@
+package programs
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"strings"
+
+	"schism/checker/model"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
+	"schism/scenarios/programs/internal/resp"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// Redis describes clients that speak the Redis protocol, RESP2. Only Port is required.
+//
+// These are the default commands of each model. A list-append transaction has those of a log between MULTI and EXEC.
+//
+//	kv       read: GET {key}            write: SET {key} {value}    delete: DEL {key}    append: APPEND {key} {value}
+//	log      read: LRANGE {key} 0 -1    append: RPUSH {key} {value}
+//	counter  read: GET {key}            add: INCRBY {key} {value}   increment: INCR {key}
+//	set      read: SMEMBERS {key}       add: SADD {key} {value}
+//	queue    dequeue: LPOP {key}        enqueue: RPUSH {key} {value}
+//
+// The replies 0 and nil mean that a cas, delete, acquire, release or transfer has declined. The error MOVED is
+// followed. READONLY, LOADING, MASTERDOWN and TRYAGAIN are refusals. After any other error, the outcome of an update is
+// unknown.
+type Redis struct {
+	Port int
+	// Commands maps operations to their commands, with the placeholders of [HTTP]. It adds to the defaults.
+	Commands map[string]string
+	// Workload selects the service and the level that the servers guarantee. By default it draws the default operations
+	// of its model, and those in Commands.
+	Workload services.Workload
+	// Replies gives a meaning to other replies.
+	Replies Replies
+}
+
+// redisCommands holds the default commands. The first two of each model are drawn by default.
+var redisCommands = map[string][][2]string{
+	"kv": {{"read", "GET {key}"}, {"write", "SET {key} {value}"}, {"delete", "DEL {key}"},
+		{"append", "APPEND {key} {value}"}},
+	"log":         {{"read", "LRANGE {key} 0 -1"}, {"append", "RPUSH {key} {value}"}},
+	"counter":     {{"read", "GET {key}"}, {"add", "INCRBY {key} {value}"}, {"increment", "INCR {key}"}},
+	"set":         {{"read", "SMEMBERS {key}"}, {"add", "SADD {key} {value}"}},
+	"queue":       {{"enqueue", "RPUSH {key} {value}"}, {"dequeue", "LPOP {key}"}},
+	"list-append": {{"txn", "{txn}"}},
+}
+
+var (
+	redisRefusal  = regexp.MustCompile(`^-(READONLY|LOADING|MASTERDOWN|TRYAGAIN)\b`)
+	redisRedirect = regexp.MustCompile(`^-MOVED \d+ (\S+)$`)
+)
+
+// redisClients is a checked Redis.
+type redisClients struct {
+	port int
+	requestTemplates
+}
+
+func (r Redis) check() (clients, error) {
+	if r.Port < 1 || r.Port > 65535 {
+		return nil, fmt.Errorf("want a Redis.Port from 1 to 65535, not %d", r.Port)
+	}
+	c := &redisClients{r.Port, requestTemplates{workload: r.Workload, templates: map[string]string{}}}
+	var err, patternErr error
+	if c.workload.Model, err = inferModel(r.Workload, r.Commands); err != nil {
+		return nil, err
+	}
+	for i, command := range redisCommands[c.workload.Model] {
+		if i < 2 || len(r.Workload.Operations) > 0 {
+			c.templates[command[0]] = command[1]
+		}
+	}
+	maps.Copy(c.templates, r.Commands)
+	c.replies, patternErr = r.Replies.compile()
+	return c, errors.Join(c.requestTemplates.check("Redis.Commands"), patternErr)
+}
+
+func (*redisClients) program() *Program { return nil }
+
+func (c *redisClients) service(r *node.Run, _ func(sim.NodeID) *node.Program) harness.Service {
+	return over(c.workload.Service(), func(id sim.NodeID) node.Transport { return node.NewDirectTransport(r, id, c) })
+}
+
+// commands returns the words of the commands for an operation of a client.
+func (c *redisClients) commands(op any, client sim.NodeID) [][]string {
+	if command, ok := op.(node.Command); ok {
+		return [][]string{strings.Fields(string(command))}
+	}
+	fill := func(template string, r model.Request) []string {
+		words := strings.Fields(template)
+		for i := range words {
+			words[i] = request.Fill(words[i], r, nil)
+		}
+		return words
+	}
+	r := requestOf(op, client)
+	if template := c.templates[c.nameOf(r)]; template != "{txn}" {
+		return [][]string{fill(template, r)}
+	}
+	all := [][]string{{"MULTI"}}
+	for _, a := range r.Txn {
+		all = append(all, fill(redisCommands["log"][sim.Bit(a.Write)][1], model.Request{Key: a.Key, Value: a.Value}))
+	}
+	return append(all, []string{"EXEC"})
+}
+
+// URL implements [node.Protocol].
+func (c *redisClients) URL(_ any, _, server sim.NodeID) string {
+	return fmt.Sprintf("redis://%s:%d", server, c.port)
+}
+
+// Encode implements [node.Protocol].
+func (c *redisClients) Encode(op any, client sim.NodeID, _ *url.URL) (data []byte) {
+	for _, words := range c.commands(op, client) {
+		data = resp.AppendCommand(data, words...)
+	}
+	return data
+}
+
+// Decode implements [node.Protocol]. Of the replies in a transaction, the first error counts, or else the last.
+func (c *redisClients) Decode(op any, received []byte, closed bool) *node.Answer {
+	var reply resp.Value
+	for range c.commands(op, 0) {
+		v, rest, err := resp.Parse(received)
+		if errors.Is(err, resp.ErrIncomplete) && !closed {
+			return nil
+		} else if err != nil {
+			return &node.Answer{Outcome: sim.Unknown, Problem: err.Error()}
+		}
+		if received = rest; reply.Kind != resp.Error {
+			reply = v
+		}
+	}
+	a := &node.Answer{Problem: reply.String(), Reply: reply.String()}
+	if a.Reply == "" {
+		a.Reply = `""`
+	}
+	if m := redisRedirect.FindStringSubmatch(a.Reply); m != nil && reply.Kind == resp.Error {
+		return &node.Answer{Redirect: "redis://" + m[1]}
+	}
+	out, outcome, err := c.result(requestOf(op, 0), reply)
+	if a.Outcome = outcome; err != nil {
+		a.Outcome, a.Problem = sim.Unknown, err.Error()
+	} else if outcome == sim.OK {
+		a.Output = outputOf(op, out)
+	}
+	return a
+}
+
+// result interprets a reply that is no redirect.
+func (c *redisClients) result(r model.Request, reply resp.Value) (out model.Reply, o sim.Outcome, err error) {
+	shape, text := request.ShapeOf(c.workload.Model, r), reply.String()
+	if out, outcome, ok := c.replies.classify(shape, r, text); ok {
+		return out, outcome, nil
+	}
+	switch {
+	case reply.Kind == resp.Error && redisRefusal.MatchString(text):
+		return out, sim.Failed, nil
+	case reply.Kind == resp.Error:
+		return out, sim.Unknown, nil
+	case shape != request.Ack:
+		out, err = request.FromValue(shape, r, plainValue(reply))
+	case request.MayDecline(r):
+		out.No = reply.Null || text == ":0"
+	case c.workload.Model == "counter" && reply.Kind == resp.Integer:
+		out.Value = reply.Text
+	}
+	return out, sim.OK, err
+}
+
+// plainValue returns a reply with the types of JSON.
+func plainValue(v resp.Value) any {
+	if v.Null {
+		return nil
+	} else if v.Kind != resp.Array {
+		return v.Text
+	}
+	items := make([]any, len(v.Items))
+	for i := range items {
+		items[i] = plainValue(v.Items[i])
+	}
+	return items
+}

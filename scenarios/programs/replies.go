@@ -1,0 +1,62 @@
+package programs
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+
+	"schism/checker/model"
+	"schism/scenarios/programs/internal/request"
+	"schism/sim"
+)
+
+// Replies holds regular expressions for the replies whose meaning differs from the default. In HTTP they are matched
+// against the status, a space and the body: `^500 not leader`. In the Redis protocol they are matched against a reply
+// such as "-ERR not leader", "+OK", ":0", "(nil)" or the text of a string. The first that matches applies.
+type Replies struct {
+	// Refused means that the server has not done the operation and never will, for example because it does not lead.
+	// Beware of a leader that gives the same reply after it has begun the operation: that outcome is unknown.
+	Refused string
+	// Absent means that a read has found no value, or a dequeue no element.
+	Absent string
+	// No means that a cas, delete, acquire, release or transfer has declined, and changed nothing.
+	No string
+	// Unknown means an error after which the operation may have taken effect, although the status is that of success.
+	Unknown string
+}
+
+// replyPatterns is Replies in compiled form.
+type replyPatterns struct{ refused, absent, no, unknown *regexp.Regexp }
+
+func (r Replies) compile() (replyPatterns, error) {
+	var errs []error
+	compile := func(field, text string) *regexp.Regexp {
+		if text == "" {
+			return nil
+		}
+		re, err := regexp.Compile(text)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("in Replies.%s: %w", field, err))
+		}
+		return re
+	}
+	p := replyPatterns{compile("Refused", r.Refused), compile("Absent", r.Absent), compile("No", r.No),
+		compile("Unknown", r.Unknown)}
+	return p, errors.Join(errs...)
+}
+
+// classify returns the meaning of a reply to r, if a pattern matches it.
+func (p replyPatterns) classify(shape request.Shape, r model.Request, reply string) (
+	out model.Reply, o sim.Outcome, ok bool) {
+
+	matches := func(re *regexp.Regexp) bool { return re != nil && re.MatchString(reply) }
+	switch {
+	case matches(p.refused):
+		return out, sim.Failed, true
+	case shape != request.Ack && shape != request.Lists && matches(p.absent):
+		return out, sim.OK, true
+	case request.MayDecline(r) && matches(p.no):
+		return model.Reply{No: true}, sim.OK, true
+	}
+	return out, sim.Unknown, matches(p.unknown)
+}

@@ -1,0 +1,108 @@
+package programs
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"schism/checker/model"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/padding"
+	"schism/scenarios/programs/internal/request"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// requestTemplates holds the part that HTTP and Redis clients have in common: a template for each operation.
+type requestTemplates struct {
+	workload  services.Workload
+	templates map[string]string
+	replies   replyPatterns
+}
+
+// modelsByOperation names the model that an operation implies, in the order in which they are tried.
+var modelsByOperation = [][2]string{{"write", "kv"}, {"cas", "kv"}, {"append", "log"}, {"increment", "counter"},
+	{"enqueue", "queue"}, {"transfer", "bank"}, {"acquire", "mutex"}, {"txn", "list-append"}}
+
+// inferModel returns the model of w, which may follow from the operations that have templates.
+func inferModel(w services.Workload, templates map[string]string) (string, error) {
+	for _, pair := range modelsByOperation {
+		if _, ok := templates[pair[0]]; ok || w.Model != "" {
+			return cmp.Or(w.Model, pair[1]), nil
+		}
+	}
+	if _, ok := templates["add"]; ok {
+		return "", fmt.Errorf(`want Workload.Model: "set" or "counter"`)
+	}
+	return "kv", nil
+}
+
+// check completes the workload, and checks the templates, which come from the named field.
+func (t *requestTemplates) check(field string) error {
+	w := &t.workload
+	names := slices.Sorted(maps.Keys(t.templates))
+	if i := slices.Index(names, "read"); i > 0 {
+		names[0], names[i] = names[i], names[0] // the simplest operation comes first
+	}
+	if err := (services.Workload{Model: w.Model, Operations: names}).Check(); err != nil {
+		return fmt.Errorf("in %s: %s", field, strings.Replace(err.Error(), " in Workload.Operations", "", 1))
+	}
+	if len(w.Operations) == 0 && w.Level == "total-queue" {
+		w.Operations = []string{"enqueue"}
+	} else if len(w.Operations) == 0 {
+		w.Operations = names
+	}
+	if err := w.Check(); err != nil {
+		return err
+	}
+	needed := map[string][]string{"queue": {"dequeue"}, "mutex": {"acquire", "release"},
+		"list-append": {"txn"}}[w.Model]
+	if needed == nil {
+		needed = []string{"read"} // for the final reads
+	}
+	for _, name := range slices.Concat(needed, w.Operations) {
+		template, ok := t.templates[name]
+		if !ok {
+			return fmt.Errorf("want a template for the operation %s in %s", name, field)
+		}
+		template, _, _ = strings.Cut(template, pathArrow)
+		manyKeys := w.Model == "kv" || len(w.Keys) > 0 && slices.Max(w.Keys) > 1
+		if err := request.Check(name, template, manyKeys); err != nil {
+			return fmt.Errorf("in %s[%q]: %w", field, name, err)
+		}
+	}
+	return nil
+}
+
+// pathArrow precedes the path into the reply at the end of a template.
+const pathArrow = " -> "
+
+// nameOf returns the name of the template for r.
+func (t *requestTemplates) nameOf(r model.Request) string {
+	if _, ok := t.templates["increment"]; ok && r.Do == "add" && r.Value == "1" {
+		return "increment"
+	}
+	return r.Do
+}
+
+// requestOf returns an operation of a client as a request, with its values in full.
+func requestOf(op any, client sim.NodeID) model.Request {
+	r, _ := op.(model.Request)
+	if kv, ok := op.(harness.KVOp); ok && kv.Put {
+		return model.Request{Do: "write", Key: kv.Key, Value: kv.Value, Client: client.String()}
+	} else if ok {
+		return model.Request{Do: "read", Key: kv.Key, Client: client.String()}
+	}
+	r.Client = client.String()
+	return padding.Expand(r)
+}
+
+// outputOf returns a reply in the type that belongs to op.
+func outputOf(op any, reply model.Reply) any {
+	if _, ok := op.(harness.KVOp); ok {
+		return reply.Value
+	}
+	return padding.Contract(reply)
+}

@@ -1,0 +1,219 @@
+package programs
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+	"schism/sim"
+)
+
+// trial is a calm run that looks for mistakes in the test, before a hunt would report them as bugs of consensus.
+type trial struct {
+	*blueprint
+	*node.Survey
+	report  *harness.Report
+	servers []sim.NodeID
+}
+
+const (
+	// marker ends each value of a trial run, so that it can be found in replies, messages and files.
+	marker = "000707070707"
+	// unwritten is a key that a trial run reads, and never writes.
+	unwritten = "unwritten"
+)
+
+var (
+	uniqueValue = regexp.MustCompile(`\b\d+(\.\d+)+`)
+	markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker)
+)
+
+// newTrial returns the System.Trial of a cluster. Only its first call makes a run.
+func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
+	var once sync.Once
+	var warnings []string
+	var err error
+	return func(s *harness.Scenario) ([]string, error) {
+		once.Do(func() { warnings, err = b.try(s) })
+		return warnings, err
+	}
+}
+
+// try makes the trial run. It returns an error only if the hunt would fail too, or if the cluster asks for one.
+func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
+	c := b.trialCase(s)
+	t := b.survey(c, harness.Options{})
+	if t == nil { // the service does not accept the values with a marker
+		return nil, nil
+	}
+	ok, _, _ := t.report.Outcomes()
+	fails := (t.report.Verdict != checker.Valid || ok == 0 && len(t.report.History) > 0) && t.report.Known == nil
+	if problem := t.startProblem(); problem != "" && fails {
+		return nil, trialError([]string{problem})
+	}
+	staleness := t.staleReads()
+	if fails { // the first violation may have ended the run before it showed all mistakes
+		c.Scenario.System.SafetyOnly = true
+		t = b.survey(c, harness.Options{Outside: true})
+	}
+	problems := t.clientProblems()
+	if fails && len(problems) > 0 {
+		return nil, trialError(problems)
+	}
+	if problem := t.replicationProblem(); problem != "" && b.allReplicate {
+		return nil, trialError([]string{problem})
+	} else if problem != "" {
+		return append(problems, problem), nil
+	}
+	return append(problems, staleness...), nil
+}
+
+func trialError(problems []string) error {
+	return errors.New("a trial run without faults shows that the test does not fit the server:\n\n" +
+		strings.Join(problems, "\n\n"))
+}
+
+// trialCase returns a case of the system of s without faults, with the default settings and marked values.
+func (b *blueprint) trialCase(s *harness.Scenario) *harness.Case {
+	calm := *s
+	calm.Plan, calm.HealAt, calm.Settle, calm.Whole, calm.Pace = nemesis.Script(nil), 0, time.Minute, false, 0
+	calm.System.Sizes, calm.DuringStartup = nil, false
+	c := harness.DrawCase(&calm, 1, sim.NewSeeded(1))
+	for i := range c.Settings {
+		c.Settings[i] = c.Settings[i].Usual()
+	}
+	for _, lines := range c.Workload {
+		for i, line := range lines {
+			if pause, op, ok := strings.Cut(line, " "); ok {
+				lines[i] = pause + " " + uniqueValue.ReplaceAllString(op, "${0}"+marker)
+			}
+		}
+	}
+	if t := b.templates(); t != nil && t.workload.Model == "kv" && len(c.Workload) > 0 {
+		c.Workload[0] = append(c.Workload[0], "0s get "+unwritten)
+	}
+	return c
+}
+
+// templates returns the request templates of the clients, or nil if they are programs.
+func (b *blueprint) templates() *requestTemplates {
+	switch c := b.clients.(type) {
+	case *httpClients:
+		return &c.requestTemplates
+	case *redisClients:
+		return &c.requestTemplates
+	}
+	return nil
+}
+
+// survey runs a case. It returns nil if the system does not accept it.
+func (b *blueprint) survey(c *harness.Case, o harness.Options) *trial {
+	t := &trial{blueprint: b, Survey: node.NewSurvey()}
+	o.Watch, o.Attachments = t.Survey, true
+	report, err := c.Run(o)
+	if err != nil {
+		return nil
+	}
+	for i := range c.Servers {
+		t.servers = append(t.servers, sim.Server(i+1))
+	}
+	t.report = report
+	return t
+}
+
+// startProblem describes a server that has ended before any operation succeeded, or a cluster that has not formed.
+func (t *trial) startProblem() string {
+	ok, _, _ := t.report.Outcomes()
+	v := t.report.Violation
+	switch {
+	case v == nil:
+	case v.ID == node.NotReady:
+		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...)
+	case (ok == 0 || v.At < sim.Time(time.Second)) && !v.Node.IsClient() &&
+		(strings.HasPrefix(v.ID, "exit:") || strings.HasPrefix(v.ID, "panic:") && len(t.Attempts) == 0):
+		reason, _, _ := strings.Cut(v.Detail, "\n")
+		return fmt.Sprintf("%s, at %v. It has logged:%s\nGive it the flags, variables and files that it needs in "+
+			"Program.Args, Env and Files.", reason, time.Duration(v.At).Round(time.Millisecond), t.logs(v.Node))
+	}
+	return ""
+}
+
+// logs returns the first and the last lines of the output of servers.
+func (t *trial) logs(servers ...sim.NodeID) (text string) {
+	shown := max(4, 16/len(servers))
+	for _, id := range servers {
+		var lines []string
+		if log := t.report.Attachments[id.String()+".log"]; log != nil {
+			for line := range strings.Lines(log.String()) {
+				_, line, _ = strings.Cut(line, " ")
+				if line = strings.TrimSpace(line); strings.HasPrefix(line, "--- ends") {
+					break
+				} else if line != "" && !strings.HasPrefix(line, "--- ") {
+					lines = append(lines, line)
+				}
+			}
+		}
+		if len(lines) > shown+1 {
+			lines = slices.Concat(lines[:shown/2], []string{"..."}, lines[len(lines)-shown/2:])
+		} else if len(lines) == 0 {
+			lines = []string{"(nothing)"}
+		}
+		for _, line := range lines {
+			text += "\n    " + id.String() + ": " + excerpt(line)
+		}
+	}
+	return text
+}
+
+// replicationProblem describes the servers that take no part in replication, or returns "". Servers are connected if
+// one holds a value that the other has acknowledged. Where no value can be seen, as with encrypted files and messages,
+// any data between them after the first acknowledgement connects them.
+func (t *trial) replicationProblem() string {
+	acked := t.acknowledged()
+	if len(acked) == 0 {
+		return ""
+	}
+	holdsOf := func(holder, origin sim.NodeID) bool {
+		return slices.ContainsFunc(acked, func(a node.Attempt) bool {
+			value := markedValue.FindString(fmt.Sprint(a.Op))
+			return (a.Server == origin || origin == 0) && value != "" && t.Holds(holder, value)
+		})
+	}
+	evidence := "exchange no data"
+	connected := func(a, b sim.NodeID) bool { return t.Talk(a, b, acked[0].At) }
+	if slices.ContainsFunc(t.servers, func(id sim.NodeID) bool { return holdsOf(id, 0) }) {
+		evidence = "share no written value"
+		connected = func(a, b sim.NodeID) bool { return holdsOf(a, b) || holdsOf(b, a) }
+	}
+	group := []sim.NodeID{acked[0].Server}
+	others := slices.DeleteFunc(slices.Clone(t.servers), func(id sim.NodeID) bool { return id == group[0] })
+	for i := 0; i < len(group); i++ {
+		others = slices.DeleteFunc(others, func(id sim.NodeID) bool {
+			joins := connected(group[i], id)
+			if joins {
+				group = append(group, id)
+			}
+			return joins
+		})
+	}
+	if len(others) == 0 {
+		return ""
+	}
+	slices.Sort(group)
+	return fmt.Sprintf("Not all servers take part in replication, so a hunt would not test a cluster.\n"+
+		"Without any fault, %s on one side and %s on the other %s. The latter have logged:%s\n"+
+		"If they must start in order or be told to join, set one of:\n"+
+		"    Formation: &programs.Formation{InOrder: true},\n"+
+		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},",
+		nodeList(group), nodeList(others), evidence, t.logs(others...))
+}
+
+func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

@@ -1,0 +1,260 @@
+package programs
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// excerpt returns the beginning of a text of a program, on one line.
+func excerpt(text string) string {
+	return printable.Text(fmt.Sprintf("%.160s", strings.ReplaceAll(text, marker, "")))
+}
+
+// isUpdate reports whether an attempt may change something.
+func isUpdate(a node.Attempt) bool {
+	r, err := model.ParseRequest(fmt.Sprint(a.Op))
+	return err != nil || r.Do != "read"
+}
+
+// attempts returns the attempts that satisfy a condition.
+func (t *trial) attempts(keep func(node.Attempt) bool) []node.Attempt {
+	return slices.DeleteFunc(slices.Clone(t.Attempts), func(a node.Attempt) bool { return !keep(a) })
+}
+
+// acknowledged returns the successful updates.
+func (t *trial) acknowledged() []node.Attempt {
+	return t.attempts(func(a node.Attempt) bool { return a.Outcome == sim.OK && isUpdate(a) })
+}
+
+// clientProblems describes the fields of the clients that do not fit the server.
+func (t *trial) clientProblems() (problems []string) {
+	switch acked := t.acknowledged(); {
+	case t.portProblem() != "":
+		return []string{t.portProblem()}
+	case len(acked) == 0 && slices.ContainsFunc(t.Attempts, isUpdate):
+		return []string{t.updateProblem()}
+	case len(acked) > 0 && t.templates() != nil:
+		problems = append(problems, t.followerProblem(acked[0].At), t.readProblem(acked))
+	}
+	return slices.DeleteFunc(problems, func(p string) bool { return p == "" })
+}
+
+// portProblem describes servers that do not listen on the port of the clients.
+func (t *trial) portProblem() string {
+	var port int
+	switch c := t.clients.(type) {
+	case *httpClients:
+		port = c.Port
+	case *redisClients:
+		port = c.port
+	}
+	reachable, private := t.Ports()
+	switch {
+	case port == 0 || slices.Contains(reachable, port) ||
+		slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Reply != "" }):
+		return ""
+	case slices.Contains(private, port) || len(reachable) == 0 && len(private) > 0:
+		return fmt.Sprintf("The servers listen on localhost, port %s, which no other node can reach. In Program.Args, "+
+			"let them listen on:\n    \"{ip}:%d\"", strings.Trim(fmt.Sprint(private), "[]"), port)
+	case len(reachable) == 0:
+		return "No server listens on any TCP port. They have logged:" + t.logs(t.servers...)
+	}
+	text := fmt.Sprintf("No server listens on the port of the clients, %d. Set that of their service:", port)
+	for _, p := range reachable {
+		text += fmt.Sprintf("\n    Port: %d,", p)
+	}
+	return text
+}
+
+// lastReplies returns the last of the attempts at each server, one on a line.
+func (t *trial) lastReplies(attempts []node.Attempt) (text string) {
+	for _, id := range t.servers {
+		for _, a := range slices.Backward(attempts) {
+			if a.Server == id {
+				text += "\n    " + describeAttempt(a)
+				break
+			}
+		}
+	}
+	return text
+}
+
+func describeAttempt(a node.Attempt) string {
+	return fmt.Sprintf("%s at %s -> %s", excerpt(fmt.Sprint(a.Op)), a.Server, excerpt(cmp.Or(a.Reply, a.Problem)))
+}
+
+// field names the field with the template of an operation, and returns it with a new text, ready to paste.
+func (t *trial) field(operation, text string) string {
+	if h, ok := t.clients.(*httpClients); ok && h.Requests[operation] == "" {
+		return fmt.Sprintf("%s: %s,", map[string]string{"read": "Get", "write": "Put"}[operation], goString(text))
+	}
+	return fmt.Sprintf("%q: %s,", operation, goString(text))
+}
+
+func goString(text string) string {
+	if strings.ContainsAny(text, `"\`) && strconv.CanBackquote(text) {
+		return "`" + text + "`"
+	}
+	return strconv.Quote(text)
+}
+
+// wrongRequest matches the replies to a request that a server does not understand.
+var wrongRequest = regexp.MustCompile(`^(40[045]|41[15]|422) |^-ERR (unknown|wrong)`)
+
+// updateProblem describes a cluster in which no update has succeeded.
+func (t *trial) updateProblem() string {
+	updates := t.attempts(isUpdate)
+	text := "No update has succeeded. The last answers were:" + t.lastReplies(updates)
+	last := updates[len(updates)-1]
+	h, isHTTP := t.clients.(*httpClients)
+	switch templates := t.templates(); {
+	case isHTTP && !h.TLS && strings.Contains(last.Reply, "HTTPS"):
+		return text + "\nThe servers want TLS:\n    TLS: true,"
+	case templates != nil && wrongRequest.MatchString(last.Reply) && !strings.Contains(strings.ToLower(last.Reply),
+		"leader"):
+		name := templates.nameOf(requestOf(last.Op, 0))
+		return text + "\nCorrect the request:\n    " + t.field(name, templates.templates[name])
+	}
+	return text + "\nIf the cluster has no leader, check the addresses in Program.Args, and whether it needs a " +
+		"Formation. The servers have logged:" + t.logs(t.servers...)
+}
+
+// followerProblem describes servers that have answered all updates after a time with an error that is no refusal.
+func (t *trial) followerProblem(after sim.Time) string {
+	errs := t.attempts(func(a node.Attempt) bool {
+		return a.At > after && isUpdate(a) && a.Outcome == sim.Unknown && a.Reply != "" &&
+			!slices.ContainsFunc(t.acknowledged(), func(b node.Attempt) bool { return b.Server == a.Server })
+	})
+	if len(errs) == 0 {
+		return ""
+	}
+	reply := errs[len(errs)-1].Reply
+	setting := "Replies: programs.Replies{Refused: " + replyPattern(reply) + "},"
+	if _, isHTTP := t.clients.(*httpClients); isHTTP {
+		setting += "\nor, if that status has no other meaning (HTTP.Refused):\n    Refused: []int{" + reply[:3] + "},"
+	}
+	return "Some servers answer each update with an error, whose outcome counts as unknown:" + t.lastReplies(errs) +
+		"\nIf this means that the server has not done the update, as at a follower, set:\n    " + setting
+}
+
+// varying matches the parts of a reply that may differ between servers and keys.
+var varying = regexp.MustCompile(`\b(\w*\d[\w.:]*|` + unwritten + `)\b`)
+
+// replyPattern returns a Go string with a regular expression for a reply and those like it.
+func replyPattern(reply string) string {
+	first, rest, _ := strings.Cut(fmt.Sprintf("%.80s", reply), " ")
+	rest, _, _ = strings.Cut(rest, "\n")
+	if at := varying.FindStringIndex(rest); at != nil {
+		rest = rest[:at[0]]
+	}
+	pattern := "^" + regexp.QuoteMeta(strings.TrimSpace(first+" "+rest))
+	if strconv.CanBackquote(pattern) {
+		return "`" + pattern + "`"
+	}
+	return strconv.Quote(pattern)
+}
+
+// readProblem describes reads that do not return the values of the acknowledged updates as they are.
+func (t *trial) readProblem(acked []node.Attempt) string {
+	templates := t.templates()
+	reads := t.attempts(func(a node.Attempt) bool {
+		r := requestOf(a.Op, 0)
+		return !isUpdate(a) && a.Reply != "" && slices.ContainsFunc(acked, func(w node.Attempt) bool {
+			return w.At < a.At && requestOf(w.Op, 0).Key == r.Key && markedValue.MatchString(fmt.Sprint(w.Op))
+		})
+	})
+	if len(reads) == 0 {
+		return ""
+	}
+	if slices.ContainsFunc(reads, returnsMarkedValue) {
+		return t.absenceProblem()
+	}
+	template, _, _ := strings.Cut(templates.templates["read"], pathArrow)
+	for _, a := range slices.Backward(reads) {
+		r := requestOf(a.Op, 0)
+		_, body, _ := strings.Cut(a.Reply, " ")
+		doc, _ := request.ParseJSON([]byte(body))
+		path, err := request.Find(doc, r, request.ShapeOf(templates.workload.Model, r) == request.List, isMarkedValue)
+		text := "The value of a read is wrapped:\n    " + describeAttempt(a)
+		if _, isHTTP := t.clients.(*httpClients); err == nil && isHTTP {
+			return text + "\nName its path, or set HTTP.Value:\n    " + t.field("read", template+pathArrow+path)
+		} else if markedValue.MatchString(a.Reply) && isHTTP {
+			return text + "\nExtract it with HTTP.Value:\n    Value: func(body []byte) (string, error) { ... },"
+		}
+	}
+	return "No read has returned a value that was written. The last answers were:" + t.lastReplies(reads) +
+		"\nUnless the servers lose all updates, correct this request or that of the update:\n    " +
+		t.field("read", templates.templates["read"])
+}
+
+// wholeValue matches a value of a trial run, or several that were appended to each other.
+var wholeValue = regexp.MustCompile(`^(` + markedValue.String() + `(_|~\d+B[a-zA-Z]*)?)+$`)
+
+func isMarkedValue(text string) bool { return wholeValue.MatchString(text) }
+
+// returnsMarkedValue reports whether the output of a read is a written value, or a list of such.
+func returnsMarkedValue(a node.Attempt) bool {
+	if out, ok := a.Output.(model.Reply); ok {
+		return isMarkedValue(out.Value) || slices.ContainsFunc(out.Values, isMarkedValue)
+	}
+	return isMarkedValue(fmt.Sprint(a.Output))
+}
+
+// absenceProblem describes the reply to the read of a key without a value, if that does not count as such.
+func (t *trial) absenceProblem() string {
+	serves := func(id sim.NodeID) bool {
+		return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool {
+			return a.Server == id && returnsMarkedValue(a)
+		})
+	}
+	for _, a := range t.attempts(func(a node.Attempt) bool { return requestOf(a.Op, 0).Key == unwritten }) {
+		out, _ := a.Output.(model.Reply)
+		text, _ := a.Output.(string)
+		if serves(a.Server) && a.Reply != "" && (a.Outcome != sim.OK || out.Value+text != "") {
+			return "The read of a key without a value does not count as such:\n    " + describeAttempt(a) +
+				"\nSet:\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
+		}
+	}
+	return ""
+}
+
+// staleReads returns a hint if the history is not linearizable, and stale reads alone explain that.
+func (t *trial) staleReads() []string {
+	templates := t.templates()
+	if templates == nil || t.report.ID() != checker.Linearizability {
+		return nil
+	}
+	history := slices.Clone(t.report.History)
+	for i := range history {
+		op := &history[i]
+		r := requestOf(op.Input, op.Client)
+		if r.Server = ""; op.Outcome == sim.OK {
+			output := op.Output.(interface{ ServiceOutput() any }).ServiceOutput()
+			if text, ok := output.(string); ok {
+				output = model.Reply{Value: text}
+			}
+			op.Output = output
+		}
+		if op.Input = r; r.Do == "read" {
+			op.CallSeq, op.Process = 0, len(history)+i
+		}
+	}
+	slices.SortStableFunc(history, func(a, b sim.Op) int { return cmp.Compare(a.CallSeq, b.CallSeq) })
+	m, _ := model.Find(templates.workload.Model)
+	if r, err := m.Judge(history, "", checker.DefaultBudget); err != nil || r.Verdict != checker.Valid {
+		return nil
+	}
+	return []string{"Reads are stale even without faults. If the system allows that, state its level in the clients:" +
+		"\n    Workload: services.Workload{Level: \"local-reads\"},"}
+}

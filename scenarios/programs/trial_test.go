@@ -1,0 +1,160 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// registers returns three servers with clients that fit them, after a change.
+func registers(change func(*programs.Cluster, *programs.HTTP)) programs.Cluster {
+	h := programs.HTTP{Port: 8080, Get: requests["kv"]["read"], Put: requests["kv"]["write"], Refused: []int{500}}
+	c := objects("kv", nil)
+	c.Sizes = nil
+	change(&c, &h)
+	c.Clients = h
+	return c
+}
+
+func withArgs(args ...string) func(*programs.Cluster, *programs.HTTP) {
+	return func(c *programs.Cluster, _ *programs.HTTP) { c.Server.Args = args }
+}
+
+func try(t *testing.T, c programs.Cluster) (warnings string, err error) {
+	s := usual(t, c, "swarm")
+	all, err := s.System.Trial(s)
+	return strings.Join(all, "\n"), err
+}
+
+func TestTrialNamesTheFieldToSet(t *testing.T) {
+	type cluster = programs.Cluster
+	type http = programs.HTTP
+	for want, change := range map[string]func(*cluster, *http){
+		"flag provided but not defined: -id": withArgs("-id"),
+		"Port: 8081,":                        withArgs("-listen", ":8081"),
+		`"{ip}:8080"`:                        withArgs("-listen", "localhost:8080"),
+		"TLS: true,":                         withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
+		`Put: "PUT /{key} {value}",`:         func(_ *cluster, h *http) { h.Put = "PUT /{key} {value}" },
+		`Get: "POST /r/{key}",`:              func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
+		"Refused: `^500 not the leader`":     func(_ *cluster, h *http) { h.Refused = nil },
+		"key={key} -> result.value\",":       func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
+		"Absent: `^500 no such key:`": func(_ *cluster, h *http) {
+			h.Get, h.Refused = "POST /read?strict key={key} -> result.value", nil
+			h.Replies.Refused = "not the leader"
+		},
+		"n1 on one side and n2 n3 on the other": func(c *cluster, _ *http) {
+			c.Server.Args, c.AllReplicate = []string{"-needs-join", "{others:-join}"}, true
+		},
+		"POST :7000/joins has not succeeded (n1: 404": func(c *cluster, _ *http) {
+			c.Formation = &programs.Formation{Join: "POST :7000/joins", Within: 5 * time.Second}
+		},
+	} {
+		if _, err := try(t, registers(change)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %s in: %v", want, err)
+		} else {
+			t.Log(err)
+		}
+	}
+}
+
+func TestTrialWarns(t *testing.T) {
+	for want, args := range map[string][]string{
+		"Not all servers take part": {"-needs-join"},
+		`Level: "local-reads"`:      {"-local-reads"},
+		"":                          nil,
+	} {
+		warnings, err := try(t, registers(withArgs(args...)))
+		if err != nil || !strings.Contains(warnings, want) || want == "" && warnings != "" {
+			t.Errorf("%v: want %q in %q; %v", args, want, warnings, err)
+		}
+	}
+}
+
+// joining returns a cluster whose followers answer reads, but have nothing until they join.
+func joining(f *programs.Formation, args ...string) programs.Cluster {
+	c := objects("set", objectsHTTP(services.Workload{Model: "set", Level: "eventual", PerClient: []int{10}}),
+		append(args, "-local-reads", "-needs-join")...)
+	c.Sizes, c.Formation, c.AllReplicate = nil, f, true
+	return c
+}
+
+func TestClustersForm(t *testing.T) {
+	if r := usual(t, joining(nil, "{others:-join}"), "calm").Run(1, scenarios.Options{}); r.ID() != "level:eventual" {
+		t.Errorf("servers that ask too early to join: %s", r.ID())
+	}
+	for name, c := range map[string]programs.Cluster{
+		"in order": joining(&programs.Formation{InOrder: true}, "{others:{new:-join}}"),
+		"by log": joining(&programs.Formation{InOrder: true, ReadyLog: "{first:accepts members}{others:join: true}"},
+			"{others:-join}"),
+		"by request": joining(&programs.Formation{Join: "POST :7000/join name={name}", Ready: "POST /read"}),
+		"by setup": joining(&programs.Formation{
+			Setup: []string{"POST :7000/join name=n2", "POST :7000/join name=n3"}}),
+	} {
+		if warnings, err := try(t, c); err != nil || warnings != "" {
+			t.Errorf("%s: %s %v", name, warnings, err)
+		}
+		r := usual(t, c, "dense").Run(1, scenarios.Options{Story: true})
+		if begin := sim.Time(30 * time.Second); r.Verdict != checker.Valid || len(r.Applied) == 0 ||
+			r.Applied[0].At < begin || r.History[0].Call < begin {
+			t.Errorf("%s: %s", name, r.Story())
+		}
+	}
+}
+
+func TestFaultsDuringTheStart(t *testing.T) {
+	s := usual(t, joining(&programs.Formation{Join: "POST :7000/join name={name}"}), "startup")
+	if r := s.Run(1, scenarios.Options{Story: true}); r.Verdict != checker.Valid ||
+		r.Applied[0].At > sim.Time(5*time.Second) {
+		t.Error(r.Story())
+	}
+	c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+	c.Scenario = usual(t, joining(&programs.Formation{}), "calm")
+	if _, err := c.Run(scenarios.Options{}); err == nil || !strings.Contains(err.Error(), "while the cluster forms") {
+		t.Errorf("a fault before the cluster has formed: %v", err)
+	}
+}
+
+func scripted(t *testing.T, c programs.Cluster, faults string) *scenarios.Scenario {
+	schedule, err := nemesis.ParseSchedule(faults)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return scenarios.Hosting(scenarios.Scenario{Name: "script", Servers: 3, Clients: 4, Plan: nemesis.Script(schedule),
+		HealAt: 10 * time.Second}, c.System(t))
+}
+
+func TestServerThatStaysUpAfterADiskErrorIsRestarted(t *testing.T) {
+	c := objects("log", objectsHTTP(services.Workload{Model: "log"}), "-stays")
+	r := scripted(t, c, "3s disk n1 write-error 100%\n6s recover").Run(1, scenarios.Options{Story: true})
+	if story := r.Story(); r.Verdict != checker.Valid || !strings.Contains(story, "the store is closed") {
+		t.Error(story)
+	}
+}
+
+func TestFaultsAtAnUnknownLeaderDrawAServer(t *testing.T) {
+	s := scripted(t, registers(withArgs()), "1s crash leader\n2s recover")
+	crashed := map[string]bool{}
+	for seed := range uint64(4) {
+		r := s.Run(seed, scenarios.Options{Story: true, Attachments: true})
+		for _, id := range []string{"n1", "n2", "n3"} {
+			if r.Attachments[id+"-2.steps"] != nil {
+				crashed[id] = true
+			}
+		}
+		if !strings.Contains(r.Story(), "a drawn server") || len(r.Notices) != 1 {
+			t.Fatal(r.Notices, r.Story())
+		}
+	}
+	if len(crashed) < 2 {
+		t.Errorf("only %v have crashed", crashed)
+	}
+}
