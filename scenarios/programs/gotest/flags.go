@@ -21,9 +21,9 @@ type options struct {
 	// own holds the arguments for the test binary that the command does not interpret.
 	own, env []string
 
-	verbose, json, failFast, short, race, plain, cover bool
-	coverPackages, coverProfile                        string
-	parallel                                           int
+	verbose, json, failFast, short, race, plain, cover, debug bool
+	coverPackages, coverProfile                               string
+	parallel                                                  int
 
 	seeds                           harness.Seeds
 	shard                           harness.Shard
@@ -60,6 +60,7 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	f.DurationVar(&o.cpuTime, "cputime", time.Minute, "end a run without a verdict after this `duration` of CPU time")
 	f.IntVar(&o.shrinkRuns, "shrink", 200, "the most `runs` for shrinking a failure")
 	f.BoolVar(&o.plain, "plain", true, "if a test fails in every seed, run it once under the real go test")
+	f.BoolVar(&o.debug, "debug", false, "save each shrunk run, and print the command that opens it in a debugger")
 	f.Func("env", "set a variable for the tests, `NAME=VALUE`; they see no others", func(s string) error {
 		if o.env = append(o.env, s); strings.Index(s, "=") < 1 {
 			return errors.New("want NAME=VALUE")

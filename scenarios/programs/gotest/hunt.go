@@ -40,7 +40,7 @@ type test struct {
 
 // failure holds the runs of a test that have the same symptom and status.
 type failure struct {
-	// example is the first of those with the shortest delays.
+	// example is the first of the simplest among them.
 	example *outcome
 	runs    int
 }
@@ -73,7 +73,7 @@ func (t *test) add(o *outcome) {
 	if i < 0 {
 		i, t.failures = len(t.failures), append(t.failures, &failure{example: o})
 	}
-	if t.failures[i].runs++; o.delay < t.failures[i].example.delay {
+	if t.failures[i].runs++; o.compare(t.failures[i].example) < 0 {
 		t.failures[i].example = o
 	}
 }

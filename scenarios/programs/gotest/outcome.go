@@ -1,8 +1,10 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"time"
 
@@ -74,8 +76,8 @@ func draw(seed uint64, limit time.Duration) (int64, solo.Settings) {
 	// a few places and with hundreds.
 	duration := min(limit, pick(r, 300*time.Millisecond, longestDelay))
 	for range 2 {
-		s.Stalls = append(s.Stalls, wire.GoroutineStall{Draw: r.Int64(), OneIn: pick[int64](r, 4, 16, 128),
-			Pass: pick[int64](r, 1, 1, 2, 5, 20), For: int64(duration)})
+		s.Stalls = append(s.Stalls, wire.GoroutineStall{Draw: r.Int64(), OneIn: pick[int64](r, 2, 8, 64),
+			Pass: pick[int64](r, 1, 1, 1, 2, 5, 20), For: int64(duration)})
 	}
 	return kernelSeed, s
 }
@@ -91,6 +93,15 @@ type outcome struct {
 	status status
 	// symptom names the kind and the place of a failure. Runs with equal symptoms count as the same failure.
 	symptom string
+	// inputSize measures the input that rapid has printed, or is 0. With fewer switches it can shrink that less far.
+	inputSize int
+}
+
+var rapidDraw = regexp.MustCompile(`\[rapid\] draw .*`)
+
+// compare orders failures by their use as an example: small inputs first, and then short delays.
+func (o *outcome) compare(other *outcome) int {
+	return cmp.Or(cmp.Compare(o.inputSize, other.inputSize), cmp.Compare(o.delay, other.delay))
 }
 
 // configure returns the configuration of the run of t with a seed. The flags for the output are the same whatever the
@@ -115,6 +126,7 @@ func (s *suite) execute(ctx context.Context, t *test, seed uint64, c solo.Config
 		o.status = inconclusive
 	}
 	if o.status == failed {
+		o.inputSize = len(strings.Join(rapidDraw.FindAllString(r.Output, -1), ""))
 		if o.symptom = s.symptom(r); r.MetTimeout && r.Races == "" {
 			o.status = late
 		}

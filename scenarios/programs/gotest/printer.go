@@ -137,7 +137,7 @@ func (p *printer) printProgress(entries []entry) {
 // printResults prints the results that are wanted as a tree. withOutput adds the log of each below it, and before them
 // all that the run has printed directly, as go test does without -v.
 func (p *printer) printResults(entries []entry, wanted func(entry) bool, withOutput bool) {
-	var started []string
+	var started, last []string
 	results, logs, children := map[string]entry{}, map[string][]string{}, map[string][]string{}
 	for _, e := range entries {
 		switch {
@@ -146,7 +146,9 @@ func (p *printer) printResults(entries []entry, wanted func(entry) bool, withOut
 		case e.isResult():
 			results[e.test] = e
 		case e.action != output || !withOutput:
-		case strings.HasPrefix(e.text, indent) || e.afterResult:
+		case e.afterResult:
+			last = append(last, e.text)
+		case strings.HasPrefix(e.text, indent):
 			logs[e.test] = append(logs[e.test], e.text)
 		default:
 			p.line(e.test, e.text)
@@ -168,6 +170,9 @@ func (p *printer) printResults(entries []entry, wanted func(entry) bool, withOut
 		}
 	}
 	print(started[0], "")
+	for _, text := range last {
+		p.line(started[0], text)
+	}
 }
 
 // parentOf returns the test that has started a subtest, whose own name may have slashes.

@@ -29,8 +29,8 @@ func (s *suite) report(ctx context.Context, t *test) error {
 	if t.runs == 0 {
 		return nil
 	}
-	slices.SortStableFunc(t.failures, func(a, b *failure) int { // wrong results first, and then those with short delays
-		return cmp.Or(cmp.Compare(b.example.status, a.example.status), cmp.Compare(a.example.delay, b.example.delay))
+	slices.SortStableFunc(t.failures, func(a, b *failure) int { // wrong results first
+		return cmp.Or(cmp.Compare(b.example.status, a.example.status), a.example.compare(b.example))
 	})
 	shown := cmp.Or(t.first[inconclusive], t.first[notSimulated], t.first[passed], t.first[skipped])
 	var result status
@@ -93,14 +93,12 @@ func (s *suite) explain(ctx context.Context, t *test) (*outcome, status, notes) 
 	if k.best.Outside != "" {
 		n.add("outside", "it looked for %s, which is not simulated", k.best.Outside)
 	}
-	if s.plain && t.failedRuns == t.runs && (t.runs >= controlSeeds || t.stopped.Load()) && ctx.Err() == nil {
+	if s.plain && t.failedRuns == t.runs && t.runs >= controlSeeds && ctx.Err() == nil {
 		n.add("plain", "%s", s.tryPlain(ctx, t))
 	}
 	n.add("replay", "%s", s.replay(t, example.seed))
-	if file, err := k.record(); err == nil {
-		n.add("debug", "gdb --args %s %s", s.Quote(s.binary.File), s.Quote(file))
-	} else if ctx.Err() == nil {
-		n.add("debug", "the run could not be saved: %v", err)
+	if s.debug {
+		n.add("debug", "%s", k.debugCommand())
 	}
 	return k.best, result, n
 }
@@ -135,7 +133,7 @@ func (n *notes) addSeeds(t *test) {
 	if t.failedRuns > len(t.failedSeeds) {
 		text += " ..."
 	}
-	if 0 < t.undelayed && t.undelayed < t.runs {
+	if 0 < t.undelayed && t.undelayed < t.runs && t.failedRuns < t.runs {
 		text += fmt.Sprintf(" (%d of the %d without delays)", t.undelayedFailures, t.undelayed)
 	}
 	if t.stopped.Load() {
@@ -168,10 +166,15 @@ func (n *notes) addShrinking(k *shrinker) {
 	case k.config.Mode == wire.Drawn:
 		return
 	case len(k.original) > 0:
-		switchesBefore, switches := countSwitches(k.original), countSwitches(left)
-		text := fmt.Sprintf("%d -> %s, %d -> %s (%s)", len(k.original)-switchesBefore,
-			printable.Count(len(left)-switches, "delay"), switchesBefore,
-			fmt.Sprint(switches, " ", printable.Plural(switches, "switch", "switches")), printable.Count(k.runs, "run"))
+		var parts []string
+		before, after := countSwitches(k.original), countSwitches(left)
+		if delays := len(k.original) - before; delays > 0 {
+			parts = append(parts, fmt.Sprint(delays, " -> ", printable.Count(len(left)-after, "delay")))
+		}
+		if before > 0 {
+			parts = append(parts, fmt.Sprint(before, " -> ", after, " ", printable.Plural(after, "switch", "switches")))
+		}
+		text := strings.Join(parts, ", ") + " (" + printable.Count(k.runs, "run") + ")"
 		if k.cutShort {
 			text += "; more may go with a larger -shrink"
 		}

@@ -14,8 +14,8 @@ import (
 // interruptions. So the effort is bounded in terms that do not depend on the machine, and a replay shrinks alike.
 const stepsPerRun, interruptionsPerRun = 1000, 10_000
 
-// halvings is the number of tries to shorten a delay that cannot be removed.
-const halvings = 5
+// halvings is the greatest number of tries to shorten a delay that cannot be removed.
+const halvings = 8
 
 // shrinker removes the interruptions that a failure does not need. Its runs allow only the listed ones.
 type shrinker struct {
@@ -60,7 +60,7 @@ func (s *suite) shrink(ctx context.Context, t *test, o *outcome) *shrinker {
 	return k
 }
 
-// tryConfig makes a run, and keeps it if it has the symptom.
+// tryConfig makes a run, and keeps it if it has the symptom, and no larger input.
 func (k *shrinker) tryConfig(c solo.Config) bool {
 	if k.budget <= 0 || time.Now().After(k.deadline) {
 		k.cutShort = true
@@ -71,7 +71,7 @@ func (k *shrinker) tryConfig(c solo.Config) bool {
 	if err != nil {
 		k.budget, k.cutShort = 0, true
 	}
-	if err != nil || o.symptom != k.best.symptom {
+	if err != nil || o.symptom != k.best.symptom || o.inputSize > k.best.inputSize {
 		return false
 	}
 	o.Interruptions = distinct(o.Interruptions)
@@ -141,7 +141,7 @@ func (k *shrinker) shorten() {
 		if long <= short || try(short) {
 			continue
 		}
-		for i := 0; i < halvings && len(k.best.Interruptions) == count; i++ {
+		for i := 0; i < halvings && long-short > long/8 && len(k.best.Interruptions) == count; i++ {
 			if middle := roundDuration((short + long) / 2); try(middle) {
 				long = middle
 			} else {
@@ -151,13 +151,18 @@ func (k *shrinker) shorten() {
 	}
 }
 
-// record repeats the best run, and returns the file with which a debugger can do so.
-func (k *shrinker) record() (file string, _ error) {
+// debugCommand records the best run, and returns the command that repeats it in a debugger.
+func (k *shrinker) debugCommand() string {
 	var steps bytes.Buffer
 	c := k.config
 	c.Steps = &steps
-	if _, err := solo.Run(k.ctx, c); err != nil {
-		return "", err
+	_, err := solo.Run(k.ctx, c)
+	var file string
+	if err == nil {
+		file, err = c.Binary.Save(k.test.name+".steps", steps.Bytes())
 	}
-	return c.Binary.Save(k.test.name+".steps", steps.Bytes())
+	if err != nil {
+		return "the run could not be saved: " + err.Error()
+	}
+	return "gdb --args " + k.suite.Quote(c.Binary.File) + " " + k.suite.Quote(file)
 }

@@ -93,6 +93,8 @@ func (s *suite) argument() string {
 // dir returns the simulated folder of the package. It does not depend on the real one, so a seed repeats elsewhere.
 func (s *suite) dir() string { return path.Join("/src", s.pkg.ImportPath) }
 
+func (s *suite) executable() string { return "/bin/" + s.binary.Name }
+
 // prepare builds the binary and the disk. Beside the package's folder, that has go.mod and the testdata of the folders
 // above it in its module.
 func (s *suite) prepare() (err error) {
@@ -112,21 +114,22 @@ func (s *suite) prepare() (err error) {
 		return fmt.Errorf("copying the files of %s: %w", s.pkg.Dir, err)
 	}
 	maps.Copy(files, solo.System())
+	files[s.executable()] = "" // a test that starts itself again then gets as far as the attempt
 	s.disk = files.Image()
 	return nil
 }
 
 // config returns the configuration of a run with the given flags of the package testing.
 func (s *suite) config(seed uint64, flags ...string) solo.Config {
-	args := append([]string{s.binary.Name}, flags...)
+	args := append([]string{s.executable()}, flags...)
 	if s.short {
 		args = append(args, "-test.short")
 	}
 	if s.parallel > 0 {
 		args = append(args, "-test.parallel="+strconv.Itoa(s.parallel))
 	}
-	// Go uses the first variable of a name.
-	env := slices.Concat(s.env, solo.Environment(), []string{"PWD=" + s.dir()})
+	// Go uses the first variable of a name. A file that rapid saves would be lost with the disk.
+	env := slices.Concat(s.env, solo.Environment(), []string{"PWD=" + s.dir(), "RAPID_NOFAILFILE=true"})
 	c := solo.Config{Binary: s.binary, Args: append(args, s.own...), Env: env, Disk: s.disk, Dir: s.dir(),
 		Timeout: s.timeout, CPUTime: s.cpuTime}
 	c.Seed, c.Settings = draw(seed, s.delay)

@@ -65,6 +65,7 @@ var edits = []edit{
 	{"runtime/time.go", "maybeRunChan", "getg().bubble != c.bubble", "c.bubble != nil && $"},
 	{"runtime/time.go", "maybeRunChan", "getg().bubble.now", "simClock(c).now"},
 	{"runtime/time.go", "maybeRunChan", "now, c.bubble", "now, simClock(c)"},
+	{"runtime/time.go", "maybeRunChan", `t.trace("maybeRunChan+")`, "$; getg().simTimed = c.bubble == nil"},
 	{"runtime/time.go", "blockTimerChan", "c.bubble != getg().bubble", "c.bubble != nil && $"},
 	{"runtime/time.go", "maybeAdd", "ts = &bubble.timers", "$; if t.isChan { ts = &simClock(t.hchan()).timers }"},
 	{"runtime/time.go", "cleanHead", "gp.preemptStop", "$ && !simOn()"},

@@ -1,6 +1,7 @@
 package solo
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -41,7 +42,7 @@ type Result struct {
 	StepCount int
 
 	// FailedAt is the place at which a test was first marked as failed, such as "at a_test.go:7", or "". MetTimeout is
-	// set if a timer had woken that goroutine, while another one was in a delay.
+	// set if a timer of that goroutine had just expired during a delay.
 	FailedAt   string
 	MetTimeout bool
 	// Outside names the first program or host that the process has looked for, or is "".
@@ -101,11 +102,13 @@ func (r *run) exited(record wire.Record) {
 	case wire.LogFlood:
 		r.end(TimedOut, fmt.Sprintf("it has printed more than %d MiB", record.B>>20))
 	case wire.Unsupported:
-		r.end(Unsupported, "it needs the system call "+r.Binary.SystemCall(record.B))
-		if r.Binary.SystemCall(record.B) == "execve" {
-			r.Reason = "it starts a child process"
-		} else if record.S != "" {
-			r.Reason += " with " + record.S
+		switch call := r.Binary.SystemCall(record.B); {
+		case call == "execve":
+			r.end(Unsupported, "it starts "+cmp.Or(record.S, "a child process"))
+		case record.S != "":
+			r.end(Unsupported, "it needs the system call "+call+" with "+record.S)
+		default:
+			r.end(Unsupported, "it needs the system call "+call)
 		}
 	}
 }

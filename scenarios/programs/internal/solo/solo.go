@@ -22,8 +22,10 @@ const (
 	uptime, syncTime = int64(time.Hour), int64(time.Millisecond)
 
 	memory, logSize = 2 << 30, 64 << 20
-	// checkEvery is the number of steps between two looks at the CPU time.
-	checkEvery = 256
+	// checkEvery is the number of round trips between two looks at the CPU time.
+	checkEvery = 64
+	// never is a time that no run reaches. Timers of the longest duration lie beyond it.
+	never = 1 << 62
 )
 
 // Settings holds the settings of the host that apply to a single process. docs/programs.md describes them.
@@ -66,6 +68,8 @@ type run struct {
 	process *child.Process
 	output  strings.Builder
 	now     int64
+	// rounds counts the round trips.
+	rounds int
 }
 
 // Run runs a program. The error is that of ctx, or of a real process that has failed for a reason outside the program.
@@ -94,6 +98,13 @@ func Run(ctx context.Context, c Config) (Result, error) {
 
 func (r *run) elapsed() time.Duration { return time.Duration(r.now - uptime) }
 
+func (r *run) timeLimit() int64 {
+	if r.Timeout == 0 {
+		return never
+	}
+	return uptime + min(int64(r.Timeout), never-uptime)
+}
+
 // clock returns the Clock record. The wall clock depends on the seed, since programs seed their random numbers from it.
 func (r *run) clock() wire.Record {
 	phase := int64(uint64(r.Seed) % uint64(time.Second))
@@ -106,7 +117,7 @@ func (r *run) boot() wire.Frame {
 	in.Add(wire.Record{Op: wire.Host, B: r.Seed | 1, C: int64(r.Policy)})
 	in.Add(wire.Record{Op: wire.Schedule, A: r.Seed, B: int64(r.Yield), C: int64(r.Lag)})
 	in.Add(wire.Record{Op: wire.Limits, A: memory, B: logSize})
-	in.Add(wire.Record{Op: wire.Solo, A: int64(r.Mode), S: r.Dir})
+	in.Add(wire.Record{Op: wire.Solo, A: int64(r.Mode), B: r.timeLimit(), S: r.Dir})
 	for _, i := range r.Listed {
 		in.Add(wire.Record{Op: wire.Interruption, A: i.Point, B: int64(i.Delay)})
 	}
@@ -148,6 +159,8 @@ func (r *run) step(in wire.Frame) (wire.Frame, error) {
 		switch record.Op {
 		case wire.Sync:
 			syncs++
+		case wire.RanAhead:
+			r.now, r.StepCount = record.A, r.StepCount+int(record.B)
 		case wire.Idle:
 			next = record.A
 		default:
@@ -171,16 +184,15 @@ func (r *run) step(in wire.Frame) (wire.Frame, error) {
 
 // advance sets the clock to the time of the next step, or ends the run if there is none within the limits.
 func (r *run) advance(next int64) {
-	const never = 1 << 62 // timers of the longest duration overflow to beyond this
-	switch {
+	switch r.rounds++; {
 	case next == 0 || next > never:
 		r.end(Deadlocked, "deadlock: all goroutines are blocked, and no timer is pending")
-	case r.Timeout > 0 && next-uptime > int64(r.Timeout):
-		r.now = uptime + int64(r.Timeout)
+	case next > r.timeLimit():
+		r.now = r.timeLimit()
 		r.end(TimedOut, fmt.Sprintf("it has not ended within %v of virtual time", r.Timeout))
-	case r.StepCount == r.MaxSteps:
+	case r.MaxSteps > 0 && r.StepCount >= r.MaxSteps:
 		r.end(Exhausted, fmt.Sprintf("it has not ended within %d steps", r.MaxSteps))
-	case r.StepCount%checkEvery == 0 && r.process.CPUTime() > r.CPUTime:
+	case r.rounds%checkEvery == 0 && r.process.CPUTime() > r.CPUTime:
 		r.outOfCPU()
 	default:
 		r.now = max(r.now, next)

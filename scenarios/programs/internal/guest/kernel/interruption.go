@@ -16,8 +16,8 @@ type interruptions struct {
 	listedSwitches map[uint64]bool
 	listedDelays   map[uint64]int64
 	listsDelays    bool
-	// delayed counts the goroutines that are in a delay.
-	delayed int
+	// delayedUntil is the latest end of a delay that takes time.
+	delayedUntil int64
 	// places caches placeOf.
 	places map[[3]uintptr]string
 }
@@ -66,18 +66,18 @@ func (k *Kernel) delayIfListed(m moment, name func() string) {
 }
 
 // delay blocks the calling goroutine for the duration d.
-func (k *Kernel) delay(m moment, place string, d int64) {
-	k.sleep(k.beginDelay(m, place, d))
-	k.delayed--
-}
+func (k *Kernel) delay(m moment, place string, d int64) { k.sleep(k.beginDelay(m, place, d)) }
 
-// beginDelay counts and reports a delay of the calling goroutine, and returns the duration that it really takes.
+// beginDelay records a delay of the calling goroutine, and returns the duration that it really takes.
 func (k *Kernel) beginDelay(m moment, place string, d int64) int64 {
 	g := k.runtime.Current()
 	if g.InBubble && k.isSolo { // its clock cannot advance meanwhile, so a duration would only use up the test's time
 		d = 1
 	}
-	if k.delayed++; k.mode != wire.Drawn {
+	if d > 1 {
+		k.delayedUntil = max(k.delayedUntil, k.now+d)
+	}
+	if k.mode != wire.Drawn {
 		k.reportInterruption(g, g.Point+uint64(m), place, d)
 	}
 	return d

@@ -108,6 +108,9 @@ func (k *Kernel) Step(in wire.Frame) wire.Frame {
 		k.handle(r)
 	}
 	next := k.run()
+	if k.isSolo {
+		next = k.runAhead(next)
+	}
 	k.collectAllStores()
 	k.log(nil)
 	k.out.Add(wire.Record{Op: wire.Idle, A: next, B: k.used()})

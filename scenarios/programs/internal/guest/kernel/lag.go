@@ -39,6 +39,7 @@ type site struct {
 
 // lagBefore may delay a call that changes a file, so that a crash can fall between two such calls.
 func (k *Kernel) lagBefore(trap uintptr, name string) {
+	k.spendChangeTime()
 	k.stallBeforeCall()
 	k.lag([2]uintptr{trap}, func() string { return "before " + name })
 }

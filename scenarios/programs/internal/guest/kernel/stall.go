@@ -166,7 +166,6 @@ func (k *Kernel) stall(s wire.GoroutineStall) {
 	asleep := &sleeper{until: k.now + k.beginDelay(atPoint, "at "+s.At, max(s.For, 1))}
 	k.sleepers, k.stalls.stalled = append(k.sleepers, asleep), append(k.stalls.stalled, asleep)
 	k.wait(&asleep.queue)
-	k.delayed--
 	if cancelled := asleep.until == 0; s.Crash && !cancelled {
 		k.exit(wire.CrashedInStall, 0, s.At)
 	}

@@ -79,12 +79,13 @@ const (
 	Unstalled // from the kernel: A ID of a stall whose goroutine continues
 
 	// For a process without a world.
-	Solo // from the world: A Mode, S working directory
+	Solo // from the world: A Mode, B time up to which the kernel may take steps by itself, S working directory
 	// Interruption is a switch or a delay, in both directions: A point, B duration or 0 for a switch. The kernel adds C
 	// goroutine, S place, Data place of the go statement.
 	Interruption
-	Failed  // from the kernel, once: A 1 if the test has met a timeout during a delay, S place
-	Outside // from the kernel, once: S the program or host that the process has looked for
+	Failed   // from the kernel, once: A 1 if the test has met a timeout during a delay, S place
+	Outside  // from the kernel, once: S the program or host that the process has looked for
+	RanAhead // from the kernel: A time of the last of the B steps that it has taken by itself
 )
 
 // Mode selects the interruptions of a process without a world.

@@ -1,0 +1,83 @@
+package gotest
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios/harness"
+)
+
+// command returns a command whose printed commands have no quotes.
+func command(stdout io.Writer) Command {
+	return Command{Stdout: stdout, Stderr: io.Discard, ParseShard: harness.ParseShard,
+		Format: func(args ...string) string { return strings.Join(args, " ") },
+		Quote:  func(word string) string { return word }}
+}
+
+func TestFlagsAreReadAsByGoTest(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                                 "[] [] 1-20 []",
+		"./a -v ./b --count=1":             "[./a ./b] [] 1-20 []",
+		"-count 50 -test.short ./...":      "[./...] [] 1-50 [-short]",
+		"-seed 0 -race=false -delay=5ms":   "[] [] 0 [-race=false -delay 5ms]",
+		"-time 1s -coverprofile c.out":     "[] [] 1-1073741824 [-cover]",
+		". -size 3 -seeds 4-8 -rapid.v":    "[.] [-size 3 -rapid.v] 4-8 []",
+		"-tags true . -args -seed 3 -list": "[.] [-seed 3 -list] 1-20 [-tags true]",
+		"-run":                             "-run needs a value",
+		"-run a/(":                         `invalid value "a/(" for -run: error parsing regexp`,
+		"-env A":                           `invalid value "A" for -env: want NAME=VALUE`,
+		"-p -1":                            "numbers and durations must not be negative",
+		"-cputime 0":                       "-cputime must be positive",
+		"-bench .":                         "-bench is not supported",
+	} {
+		o, err := command(nil).parseFlags(strings.Fields(args))
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = fmt.Sprint(o.patterns, o.own, o.seeds, o.repeated)
+		}
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %s, want %s", args, got, want)
+		}
+	}
+}
+
+func TestPatternIsRestrictedToOneTest(t *testing.T) {
+	for text, want := range map[string]string{
+		"A":                 "^TestA$ true",
+		"B":                 " false",
+		"B/x|A":             "^TestA$ true",
+		"(A|B)/x/y|C|A/z":   "^TestA$/x/y|^TestA$/z false",
+		"[/|A]$/(x|y)":      "^TestA$/(x|y) false",
+		`A\|B`:              " false",
+		"/x":                "^TestA$/x false",
+		"[(]?A/x|[)]?B/y|C": "^TestA$/x false",
+	} {
+		var p pattern
+		err := p.set(text)
+		if text, whole := p.restrict("TestA"); err != nil || fmt.Sprint(text, " ", whole) != want {
+			t.Errorf("%v: got %q, %v, %v, want %s", p, text, whole, err, want)
+		}
+	}
+}
+
+func TestDefaultSeedsDrawEachSetting(t *testing.T) {
+	seen := map[string]bool{}
+	for seed := range uint64(20) {
+		_, s := draw(seed+1, longestDelay)
+		for _, setting := range []string{fmt.Sprint("policy ", s.Policy), fmt.Sprint("yield ", s.Yield),
+			fmt.Sprint("delay ", s.LongestDelay())} {
+			seen[setting] = true
+		}
+		for _, limit := range []time.Duration{0, time.Millisecond} {
+			if _, s := draw(seed+1, limit); s.LongestDelay() > limit || limit == 0 && s.Stalls != nil {
+				t.Errorf("seed %d has %+v under -delay %v", seed+1, s, limit)
+			}
+		}
+	}
+	if len(seen) != 3+3+5 {
+		t.Errorf("got only %v", seen)
+	}
+}

@@ -1,0 +1,262 @@
+//go:build expensive && linux
+
+package gotest
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"schism/checker"
+)
+
+// run runs the command, which must have the given verdict, and returns its output.
+func run(t testing.TB, want checker.Verdict, args string) string {
+	t.Helper()
+	var out strings.Builder
+	if got, err := command(&out).Run(t.Context(), strings.Fields(args)); got != want || err != nil {
+		t.Fatalf("%s: got %v, %v, want %v:\n%s", args, got, err, want, &out)
+	}
+	return out.String()
+}
+
+// mustMatch checks that each expression matches out. A dot matches no newline.
+func mustMatch(t *testing.T, out string, expressions ...string) {
+	t.Helper()
+	for _, e := range expressions {
+		if !regexp.MustCompile("(?m)" + e).MatchString(out) {
+			t.Errorf("no match for %s in:\n%s", e, out)
+		}
+	}
+}
+
+// note returns the text of the note with a label.
+func note(out, label string) string {
+	_, rest, _ := strings.Cut(out, "\n"+indent+label+" ")
+	text, _, _ := strings.Cut(rest, "\n")
+	return strings.TrimSpace(text)
+}
+
+// place returns an expression for the line of the package bugs that has a label.
+func place(t *testing.T, label string) string {
+	source, err := os.ReadFile("testdata/bugs/bugs_test.go")
+	before, _, found := strings.Cut(string(source), "// line: "+label+"\n")
+	if !found {
+		t.Fatal(label, err)
+	}
+	return `bugs_test.go:` + strconv.Itoa(1+strings.Count(before, "\n")) + `\b`
+}
+
+func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
+	minimal := []string{`\[rapid\] failed after`, `draw amounts: \[\]int64\{1, 1\}$`}
+	for name, want := range map[string][]string{
+		"TestLostWakeup": {`deadlock: all goroutines`, `\[sync.Cond.Wait\]:\n +` + place(t, "wait"),
+			`needs .* goroutine 2 is preempted at ` + place(t, "wakeup") + `\n +replay`},
+		"TestOvertaken": {`came before`, `\(0 of the \d+ without delays\)`,
+			`needs .*started at ` + place(t, "send") + `\) is delayed by 3(\.\d+)?ms at ` +
+				place(t, "send") + `\n +replay`},
+		"TestDeadlock": {`(\[sync.Mutex.Lock\]:\n +` + place(t, "second") + `.*\n.*\n.*){2}`,
+			`needs .* is preempted at .*\n +replay`},
+		"TestImpatient":           {`is delayed by 2\d(\.\d+)?ms .*\n +timeout `, `\t1 failed by a timeout;`},
+		"TestPropertyInBubble":    minimal,
+		"TestPropertyWithRestart": minimal,
+	} {
+		t.Run(name, func(t *testing.T) {
+			seeds := map[bool]string{false: "1-200", true: "1-20"}[strings.Contains(name, "Property")]
+			args := "./testdata/bugs -run " + name + " -seeds " + seeds
+			out := run(t, checker.Invalid, args)
+			mustMatch(t, out, want...)
+			run(t, checker.Valid, args+" -fixed")
+
+			t.Setenv("GOGC", "5")
+			t.Setenv("GOMAXPROCS", "2")
+			sums := regexp.MustCompile(`(?m)^(    (seeds|shown|also|debug) |FAIL\t).*\n`)
+			again := run(t, checker.Invalid, note(out, "replay")+" -debug")
+			if diff := cmp.Diff(sums.ReplaceAllString(out, ""), sums.ReplaceAllString(again, "")); diff != "" {
+				t.Error(diff)
+			}
+			debug := strings.Fields(note(again, "debug"))
+			if out, err := exec.Command(debug[2], debug[3]).CombinedOutput(); err != nil ||
+				!strings.Contains(string(out), "=== RUN   "+name) {
+				t.Errorf("%v: %v\n%s", debug, err, out)
+			}
+		})
+	}
+}
+
+func TestDelaysCanBeTurnedOff(t *testing.T) {
+	run(t, checker.Valid, "./testdata/bugs -run Impatient|Overtaken -seeds 1-200 -delay 0")
+}
+
+func TestFailFastStopsAtTheFirstFailure(t *testing.T) {
+	out := run(t, checker.Invalid, "./testdata/bugs ./testdata/features -failfast -seeds 1-1000000")
+	if mustMatch(t, out, `seeds +1 of \d+ failed`, `\t1 failed;`); strings.Contains(out, "features") {
+		t.Error(out)
+	}
+}
+
+func TestDataRace(t *testing.T) {
+	// With -cover, the build shares its standard library with the tests of the package solo.
+	out := run(t, checker.Invalid, "./testdata/racy -race -cover -seeds 1-3")
+	mustMatch(t, out, `^--- FAIL: TestRacy`, `WARNING: DATA RACE`, `racy_test.go:17`, `shown .* a data race`,
+		`replay .* -race`, `\t1 passed, 1 failed;`)
+}
+
+func TestFeaturesOfGoTest(t *testing.T) {
+	profile := filepath.Join(t.TempDir(), "cover.out")
+	out := run(t, checker.Valid, "-v -short -env VARIABLE=set -coverprofile "+profile+
+		" ./testdata/features -word hello")
+	mustMatch(t, out, `main true, word "hello", short true, variable "set"`, `^    --- PASS: TestSubtests/b \(6\d\.`,
+		`^--- PASS: Example `, `^--- SKIP: TestSkipped `, `^    --- PASS: FuzzAbs/seed#0 `,
+		`\t1 skipped, 9 passed; 200 runs, .*\tcoverage: 75.0% of statements$`)
+	text, _ := os.ReadFile(profile)
+	mustMatch(t, string(text), `features/abs.go:\S+ 1 40$`)
+	if _, err := os.Stat("testdata/features/testdata/in.txt"); err != nil {
+		t.Error(err)
+	}
+	out = run(t, checker.Valid, "-v -run Subtests|Files -skip Subtests/a|Files ./testdata/features")
+	if mustMatch(t, out, `PASS: TestSubtests/b`, `\t1 passed`); strings.Contains(out, "TestSubtests/a") {
+		t.Error(out)
+	}
+	mustMatch(t, run(t, checker.Invalid, "./testdata/features -unknown"), `not defined: -unknown`, `\[setup failed\]`)
+}
+
+func TestRunDependsOnlyOnTestAndSeed(t *testing.T) {
+	drawn := func(args string) string {
+		return regexp.MustCompile(`drawn:[ \d]+`).FindString(run(t, checker.Valid, "./testdata/features "+args))
+	}
+	alone := drawn("-v -run Random -seed 7")
+	if all, next := drawn("-json -seeds 7-9 -skip Files -p 3"), drawn("-v -run Random -seed 8"); all != alone ||
+		next == alone {
+		t.Errorf("seed 7 has %q alone and %q among others; seed 8 has %q", alone, all, next)
+	}
+}
+
+func TestShardsAddUp(t *testing.T) {
+	seeds := func(args string) []string {
+		out := run(t, checker.Invalid, "./testdata/limits -run Broken -seeds 1-4 -shrink 0 "+args)
+		_, list, _ := strings.Cut(note(out, "seeds"), ": ")
+		return strings.Fields(list)
+	}
+	if got := slices.Concat(seeds("-shard 1/2"), seeds("-shard 2/2 -time 1h")); strings.Join(got, " ") != "1 3 2 4" {
+		t.Error(got)
+	}
+}
+
+func TestTimeGivesEachTestARun(t *testing.T) {
+	mustMatch(t, run(t, checker.Valid, "./testdata/features -time 1ns"), `9 passed; 10 runs`)
+}
+
+func TestLimitsAreNeverPasses(t *testing.T) {
+	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo -seed 1 -cputime 1s "+
+		"-run Child|Itself|Program|Name|Host|Computes")
+	mustMatch(t, out, `TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+$`,
+		`TestItself .*\n +not simulated: it starts a child process`, `not simulated: it looks for the program git`,
+		`not simulated: it looks for a DNS server`, `not simulated: it looks for the host 192.0.2.1:80`,
+		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
+		`^\? .*\t5 not simulated, 1 without a verdict;`, `^\? .*cgo \[not simulated: it does not build without cgo\]`)
+
+	out = run(t, checker.Invalid, "./testdata/limits -run Finalizer|Panic|Leak|Forever|Example -timeout 1m")
+	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestFinalizer`,
+		`plain +it fails under go test too\n.*TestPanic`,
+		`^panic: assignment to entry in nil map\n.*\n.*TestPanic.func1`,
+		`blocked goroutines remain\n.*select \(no cases\)`, `^got:\nthis\nwant:\nthat$`,
+		`not ended within 1m0s of virtual time\n.*\[sleep\]:\n.*TestForever\n +seeds +3 of 3 `)
+}
+
+func TestInterruptEndsARunThatComputes(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	out := cancelling{cancel: cancel}
+	args := strings.Fields("./testdata/limits -run Child|Forever|Computes -timeout 1m -cputime 24h -p 2")
+	_, err := command(&out).Run(ctx, args)
+	if mustMatch(t, out.String(), `^\? .*\[interrupted\]$`); err != context.Canceled {
+		t.Error(err)
+	}
+}
+
+// cancelling is a writer whose first write cancels a context.
+type cancelling struct {
+	strings.Builder
+	cancel func()
+}
+
+func (c *cancelling) Write(b []byte) (int, error) {
+	c.cancel()
+	return c.Builder.Write(b)
+}
+
+// TestOldModuleWithVendorFolder also has a tag, the testdata of a parent, and packages without tests or with an error.
+func TestOldModuleWithVendorFolder(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GOWORK", "off")
+	for name, text := range map[string]string{
+		"go.mod":                        "module old\n\ngo 1.14\n\nrequire example.org/lib v1.0.0\n",
+		"vendor/modules.txt":            "# example.org/lib v1.0.0\n## explicit\nexample.org/lib\n",
+		"vendor/example.org/lib/lib.go": "package lib\n\nconst Name = \"../testdata/shared\"\n",
+		"testdata/shared":               "",
+		"untested/untested.go":          "package untested\n",
+		"wrong/wrong_test.go":           "package wrong\n\nvar _ int = \"\"\n",
+		"tagged/doc.go":                 "package tagged\n",
+		"tagged/tagged_test.go": `//go:build mine
+
+package tagged
+
+import ("example.org/lib"; "os"; "testing"; "time")
+
+func TestOld(t *testing.T) {
+	<-time.After(time.Minute)
+	if _, err := os.Stat(lib.Name); err != nil { t.Error(err) }
+}`,
+	} {
+		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	mustMatch(t, run(t, checker.Invalid, "-tags mine ./..."), `^ok  \told/tagged\t.*\t1 passed`,
+		`^\?   \told/untested\t\[no test files\]$`, `wrong_test.go:3`, `^FAIL\told/wrong \[build failed\]$`)
+}
+
+// BenchmarkRaftSuite runs the tests of hashicorp/raft without delays, and reports the virtual time for each second of
+// CPU time. It downloads that module.
+func BenchmarkRaftSuite(b *testing.B) {
+	b.Chdir(b.TempDir())
+	b.Setenv("GOWORK", "off")
+	var module struct{ Dir string }
+	out, err := exec.Command("go", "mod", "download", "-json", "github.com/hashicorp/raft@v1.7.3").Output()
+	if err != nil || json.Unmarshal(out, &module) != nil {
+		b.Fatal(string(out), err)
+	}
+	b.Chdir(module.Dir)
+	run(b, checker.Valid, "-run ^$")
+	cpu := func() (sum time.Duration) {
+		for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
+			var u syscall.Rusage
+			_ = syscall.Getrusage(who, &u)
+			sum += time.Duration(u.Utime.Nano() + u.Stime.Nano())
+		}
+		return sum
+	}
+	start := cpu()
+	run(b, checker.Valid, "-run ^$")
+	build := cpu() - start
+	for b.Loop() {
+		start = cpu()
+		out := run(b, checker.Valid, "-p 1 -seeds 1-2 -delay 0 -skip BadPerm")
+		virtual, _ := time.ParseDuration(regexp.MustCompile(`(\S+) of virtual time`).FindStringSubmatch(out)[1])
+		b.ReportMetric(float64(virtual)/float64(cpu()-start-build), "virtual-s/cpu-s")
+	}
+}

@@ -1,0 +1,5 @@
+package cgo
+
+import "testing"
+
+func TestPid(t *testing.T) { pid() }

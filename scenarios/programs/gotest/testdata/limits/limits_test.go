@@ -1,0 +1,84 @@
+// Package limits has tests that cannot pass in a simulated process.
+package limits
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestChild(t *testing.T) { exec.Command("git").Run() }
+
+func TestItself(t *testing.T) { exec.Command(os.Args[0]).Run() }
+
+func TestProgram(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+}
+
+func TestName(t *testing.T) {
+	if _, err := net.LookupHost("host.example"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestHost(t *testing.T) {
+	if _, err := net.Dial("tcp", "192.0.2.1:80"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestFinalizer(t *testing.T) {
+	done := make(chan bool)
+	runtime.AddCleanup(new([64]byte), func(bool) { close(done) }, true)
+	for range 1000 {
+		runtime.GC()
+		select {
+		case <-done:
+			return
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
+	t.Error("no cleanup")
+}
+
+func TestBroken(t *testing.T) {
+	t.Run("good", func(t *testing.T) { t.Log("hidden") })
+	t.Run("bad", func(t *testing.T) {
+		fmt.Print("printed")
+		t.Error("always")
+	})
+}
+
+func TestPanic(t *testing.T) {
+	t.Run("sub", func(t *testing.T) {
+		var m map[int]int
+		m[0]++
+	})
+}
+
+func TestBubbleLeak(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { go func() { select {} }() })
+}
+
+func TestForever(t *testing.T) {
+	for {
+		time.Sleep(time.Second)
+	}
+}
+
+func TestComputes(t *testing.T) {
+	for {
+	}
+}
+
+func Example() {
+	fmt.Println("this")
+	// Output: that
+}
