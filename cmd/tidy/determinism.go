@@ -17,7 +17,8 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 var operating = []string{"scenarios/inflight", "scenarios/internal/stall",
 	"scenarios/programs/examples", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
-	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient", "scenarios/programs/internal/solo", "scenarios/programs/gotest"}
+	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
+	"scenarios/programs/internal/solo", "scenarios/programs/gotest"}
 
 // exact lists the directories whose code may not use floating point, since it makes decisions or judges runs.
 // Scenarios may print such numbers.
