@@ -104,10 +104,7 @@ func (s *service) readAll(history []sim.Op, server sim.NodeID) (reads []model.Re
 // update, so the level itself decides.
 func (s *service) hasConverged(history []sim.Op) bool {
 	level := s.Level
-	switch level {
-	case txn.StrictSerializable.Name:
-		return true
-	case checker.Linearizable.String():
+	if level == checker.Linearizable.String() {
 		level = "convergent"
 	}
 	return s.judgeAt(level, history, checker.DefaultBudget).Verdict != checker.Invalid

@@ -19,6 +19,7 @@ import (
 type variant struct {
 	localReads bool // the others copy the log of n1, and answer reads
 	forgets    bool // n1 does not save every third update
+	noFinals   bool // all servers refuse final reads
 	deaf       bool // n3 ignores the log of n1
 }
 
@@ -90,7 +91,7 @@ func (s *server) serve(r *scenarios.Request[model.Request], out *sim.Effects) {
 	op := r.Op
 	op.Client = r.Client.String()
 	switch reads := s.reads(op); {
-	case s.id != sim.Server(1) && !(reads && s.localReads):
+	case s.id != sim.Server(1) && !(reads && s.localReads), s.noFinals && op.Server != "":
 		out.Send(r.Client, r.Refuse())
 		return
 	case !reads:

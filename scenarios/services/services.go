@@ -10,6 +10,7 @@ package services
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -83,9 +84,7 @@ func (w Workload) Service() harness.ServiceOf[model.Request, model.Reply] {
 		panic("services: " + err.Error())
 	}
 	return harness.ServiceOf[model.Request, model.Reply]{
-		Op: func(pick func(int) int, unique string) model.Request {
-			return s.newDrawer(s.Keys[0], s.ValueSize[0]).draw(pick, unique)
-		},
+		Op:    s.drawAlone,
 		Parse: s.parse, Plainer: s.simpler, ReadOnly: isRead, Probes: s.probes(), Judge: s.judge, Setup: s.setUp,
 		Final: s.final(), Model: strings.TrimSpace(strings.Join([]string{s.Model, s.Level, s.initial}, " ")),
 	}
@@ -140,10 +139,18 @@ func inRange(field string, values []int, least, most int) error {
 	return nil
 }
 
-// setUp implements ServiceOf.Setup. A number of operations or a pause that the caller has set in y stays.
+// drawAlone is ServiceOf.Op outside of a run, with the first value of each list.
+func (s *service) drawAlone(pick func(int) int, unique string) model.Request {
+	return s.newDrawer(s.Keys[0], s.ValueSize[0]).draw(pick, unique)
+}
+
+// setUp implements ServiceOf.Setup. An Op, a number of operations or a pause that the caller has set in y stays.
 func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, model.Reply]) {
 	pick := func(name string, values []int) int { return harness.Pick(r, name, values[0], values[1:]...) }
-	y.Op = s.newDrawer(pick("workload.keys", s.Keys), pick("workload.value-size", s.ValueSize)).draw
+	d := s.newDrawer(pick("workload.keys", s.Keys), pick("workload.value-size", s.ValueSize))
+	if reflect.ValueOf(y.Op).Pointer() == reflect.ValueOf(s.drawAlone).Pointer() {
+		y.Op = d.draw
+	}
 	y.PerClient = cmp.Or(y.PerClient, pick("workload.per-client", s.PerClient))
 	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
 }

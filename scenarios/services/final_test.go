@@ -1,0 +1,100 @@
+package services_test
+
+import (
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+type service = scenarios.ServiceOf[model.Request, model.Reply]
+
+// changed returns the system of a log whose service has been changed.
+func changed(v variant, change func(*service)) scenarios.System {
+	y := system(services.Workload{Model: "log"}, v)
+	s := y.Service.(service)
+	change(&s)
+	y.Service = s
+	return y
+}
+
+func TestFinalReadsOfAnyService(t *testing.T) {
+	for want, v := range map[string]variant{
+		"clean": {localReads: true}, "convergence": {localReads: true, deaf: true}, "liveness-answer": {noFinals: true},
+	} {
+		y := changed(v, func(s *service) {
+			s.Judge, s.Final.Settled = nil, nil
+			s.Final.Reads = func(_ []sim.Op, server sim.NodeID) []model.Request {
+				if v.noFinals {
+					return []model.Request{{Do: "read", Key: "x", Server: server.String()}}
+				}
+				return []model.Request{{Do: "read", Key: "x"}}
+			}
+		})
+		if r := scenario(y, "calm").Run(1, scenarios.Options{}); r.ID() != want {
+			t.Errorf("%+v: %s, want %s", v, r.ID(), want)
+		}
+	}
+}
+
+func TestOpOfTheCallerStays(t *testing.T) {
+	y := changed(variant{}, func(s *service) {
+		s.Op = func(func(int) int, string) model.Request { return model.Request{Do: "read", Key: "mine"} }
+	})
+	if in := typedHistory(scenario(y, "calm"))[0].Input.(model.Request); in.Key != "mine" {
+		t.Errorf("the first operation is %v", in)
+	}
+}
+
+func TestProbeOfAFastClientWaitsForTheHeal(t *testing.T) {
+	schedule, err := nemesis.ParseSchedule("0s drift c1 +100000ppm\n40s recover")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := scenarios.Hosting(scenarios.Scenario{Name: "s", Servers: 3, Clients: 1, Plan: nemesis.Script(schedule),
+		HealAt: 40 * time.Second}, changed(variant{}, func(s *service) { s.Probes = s.Probes[:1] }))
+	if r := s.Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Error(r.Reasons())
+	}
+}
+
+// pausing ignores all requests for 3 s after a read of the key "pause".
+type pausing struct {
+	sim.Machine
+	until sim.Time
+}
+
+func (p *pausing) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	r, isRequest := ev.Msg.(*scenarios.Request[model.Request])
+	if isRequest && now < p.until {
+		return
+	} else if isRequest && r.Op.Key == "pause" {
+		p.until = now.Add(3 * time.Second)
+	}
+	p.Machine.Step(now, ev, out)
+}
+
+func TestOperationThatDisruptsRestartsTheTimeToRecover(t *testing.T) {
+	for want, declared := range map[string]bool{"clean": true, "liveness-answer": false} {
+		y := changed(variant{}, func(s *service) {
+			s.Draw = func(sim.Chooser, sim.NodeID) []scenarios.Call[model.Request] {
+				pause, read := model.Request{Do: "read", Key: "pause"}, model.Request{Do: "read", Key: "x"}
+				return []scenarios.Call[model.Request]{{Pause: 20 * time.Second, Op: pause}, {Op: read},
+					{Pause: 9 * time.Second, Op: read}}
+			}
+			s.Disrupts = func(op model.Request) bool { return declared && op.Key == "pause" }
+		})
+		newServer := y.Server
+		y.Server = func(id sim.NodeID, all []sim.NodeID) sim.Machine { return &pausing{Machine: newServer(id, all)} }
+		y.Bounds = checker.Bounds{Leader: 5 * time.Second, Answer: 5 * time.Second, Converge: 5 * time.Second}
+		s := scenarios.Hosting(scenarios.Scenario{Name: "s", Servers: 1, Clients: 1}, y)
+		if r := s.Run(1, scenarios.Options{}); r.ID() != want {
+			t.Errorf("declared %v: %s %s, want %s", declared, r.ID(), r.Reasons(), want)
+		}
+	}
+}
