@@ -155,7 +155,7 @@ func (f *finder[S, I, O]) explain(found []operation[I, O], p *part[I, O], histor
 			blocked = max(blocked, found[i].ret)
 		}
 	}
-	core := f.smallest(pointers(found), blocked)
+	core := f.counterexample(pointers(found), blocked)
 	slices.SortStableFunc(core, func(a, b *operation[I, O]) int { return a.index - b.index })
 	for i, op := range core {
 		h := history[op.index]

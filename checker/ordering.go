@@ -66,11 +66,21 @@ func (s *Spec[S, I, O]) judgeSessions(history []sim.Op, o Options) Report {
 	report.Effort.Operations = len(ops)
 	sessions := &sessionSearch[S, I, O]{spec: s, ordering: ordering}
 	// A linearizable history has the weaker orderings, too, unless its sessions order more than its times do.
-	if o.Sessions == nil && s.decidesValid(parts, history, int(budget)) {
-		report.By = ByDirect
-	} else {
+	// The search for that is the faster one on long histories, and a second chance on others.
+	implied, long := o.Sessions == nil, len(ops) > longSession
+	report.Verdict = Unknown
+	if implied && s.decidesValid(parts, history, int(budget)) {
+		report.Verdict, report.By = Valid, ByDirect
+	} else if implied && long {
+		s.tryLinearizable(parts, int(budget), &report)
+	}
+	if report.Verdict == Unknown {
 		report.Verdict = sessions.search(ops, int(budget))
-		report.Effort.Searched, report.Effort.Steps = 1, min(sessions.meter.steps, int(budget))
+		report.Effort.Searched = 1
+		report.Effort.Steps += min(sessions.meter.steps, int(budget))
+	}
+	if report.Verdict == Unknown && implied && !long {
+		s.tryLinearizable(parts, int(budget), &report)
 	}
 	switch report.Verdict {
 	case Valid:
@@ -87,4 +97,23 @@ func (s *Spec[S, I, O]) judgeSessions(history []sim.Op, o Options) Report {
 			printable.Count(len(ops), "operation"), printable.Plural(len(core), "shows", "show"))
 	}
 	return report
+}
+
+// longSession is the number of operations from which a history is first judged as if it had to be linearizable.
+const longSession = 1000
+
+// tryLinearizable makes report valid if a short search finds all parts linearizable.
+func (s *Spec[S, I, O]) tryLinearizable(parts []part[I, O], limit int, report *Report) {
+	var all Checks
+	for _, p := range parts {
+		verdict, by := Unknown, ByChains
+		if verdict, _ = s.chained(p.ops); verdict == Unknown {
+			verdict, by = s.decide(s.trim(p.ops), min(limit, easySteps), &report.Effort)
+		}
+		if verdict != Valid {
+			return
+		}
+		all |= by
+	}
+	report.Verdict, report.By = Valid, all
 }

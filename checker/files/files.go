@@ -16,14 +16,15 @@ import (
 	"path"
 
 	"schism/checker"
+	"schism/checker/record"
 )
 
 // DefaultSteps is the default bound of a search. It is higher than that of a run, because files from other tools seldom
 // have unique values, and are judged once.
 const DefaultSteps = 5 * int(checker.DefaultBudget)
 
-// Options configures [Judge]. Errors name the first four fields by the flags of the command: --model, --level, --init
-// and --steps.
+// Options configures [Judge]. Errors name the first five fields by the flags of the command: --model, --level, --init,
+// --steps and --fields.
 type Options struct {
 	// Model is the name of one of the [Models]. It may be "" for a history that schism wrote.
 	Model string
@@ -33,6 +34,8 @@ type Options struct {
 	Initial string
 	// Steps bounds each search; 0 is DefaultSteps.
 	Steps int
+	// Fields maps the fields of the file, as [record.ParseFields] reads it, such as "key=path,output=reply.data".
+	Fields string
 	// Picture keeps the data that [WriteHTML] needs.
 	Picture bool
 	// Stop, if not nil, is called very often. Once it returns an error, the work ends soon, and an undecided history
@@ -101,6 +104,8 @@ type job struct {
 	// fsys is nil unless the history is a directory. name is the name of the history, and source that of its file.
 	fsys         fs.FS
 	name, source string
+	// fields is Options.Fields, parsed.
+	fields record.Fields
 	// cause is the first error of Stop, and polls counts the calls of step.
 	cause error
 	polls int
@@ -136,6 +141,7 @@ func (j *job) judge(r io.Reader) (f *Result, err error) {
 	if err := j.Check(); err != nil {
 		return nil, err
 	}
+	j.fields, _ = record.ParseFields(j.Fields) // Check has accepted it
 	return find(j.Model).judge(j, r)
 }
 

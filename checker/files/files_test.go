@@ -15,6 +15,7 @@ func optionsOf(t testing.TB, flags string) (o Options) {
 	set.StringVar(&o.Model, "model", "", "")
 	set.StringVar(&o.Level, "level", "", "")
 	set.StringVar(&o.Initial, "init", "", "")
+	set.StringVar(&o.Fields, "fields", "", "")
 	set.IntVar(&o.Steps, "steps", 0, "")
 	if err := set.Parse(strings.Fields(flags)); err != nil {
 		t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/checker/record"
 	"schism/checker/txn"
 	"schism/sim/printable"
 )
@@ -64,6 +65,9 @@ func modelNames() (names []string) {
 
 // Check returns an error if an option is wrong for every file.
 func (o *Options) Check() error {
+	if _, err := record.ParseFields(o.Fields); err != nil {
+		return fmt.Errorf("--fields: %w", err)
+	}
 	switch m := find(o.Model); {
 	case o.Steps < 0:
 		return errors.New("--steps must be positive")
@@ -73,6 +77,8 @@ func (o *Options) Check() error {
 			printable.Suggest(o.Model, modelNames()), strings.Join(modelNames(), ", "))
 	case o.Initial != "" && !m.initial:
 		return fmt.Errorf("--init: the model %s has no other initial state than the empty one", o.Model)
+	case o.Fields != "" && m.Levels == nil:
+		return fmt.Errorf("--fields: the model %s reads only the histories that schism writes", o.Model)
 	case o.Level != "" && m.Levels == nil:
 		return fmt.Errorf("--level: the model %s has its own level", o.Model)
 	case o.Level != "" && !slices.Contains(m.Levels, o.Level):

@@ -45,7 +45,7 @@ func (j *job) isolation(h *record.Transactions) (txn.Level, error) {
 
 // judgeTransactions judges a history of transactions.
 func (j *job) judgeTransactions(r io.Reader, objects txn.Object) (*Result, error) {
-	h, err := record.ReadTransactions(r, objects)
+	h, err := j.fields.ReadTransactions(r, objects)
 	if err != nil {
 		return nil, atLine(j.source, err)
 	}

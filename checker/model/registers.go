@@ -32,6 +32,7 @@ func registers(initial string, shows func(seen, written string) bool) *checker.S
 		ReadOnly: isRead,
 		Observes: func(w, in *Request, out *Reply) bool { return observesWrite(w, in, out, shows) },
 		Access:   func(in *Request, out *Reply) (checker.RegisterAccess, bool) { return access(initial, in, out) },
+		Decide:   refuteRegister,
 		Describe: Describe,
 		DescribeState: func(value string) string {
 			if value == "" {

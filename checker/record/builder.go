@@ -24,16 +24,17 @@ type builder struct {
 	spans []span
 	notes []moment
 	form  clock
-	// fields finds fields with wrong names.
-	fields fieldCheck
+	// mapping is the mapping of the file, and fields finds the fields that it leaves misnamed.
+	mapping Fields
+	fields  fieldCheck
 }
 
 // span holds the times of the call and the return of an operation.
 type span struct{ call, ret moment }
 
-func newBuilder() *builder {
+func newBuilder(mapping Fields) *builder {
 	return &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
-		fields: fieldCheck{innocent: make(map[[2]string]bool)}}
+		mapping: mapping, fields: newFieldCheck()}
 }
 
 // maxClients is the number of clients that can have different numbers. Names have no bound.

@@ -16,8 +16,8 @@ type entry struct {
 	client, clientID, call, ret, seconds, input, op, output, reply, outcome, status, failure *value
 	// note is the text of a note.
 	note *value
-	// others holds the index in all.items of each key that the formats do not have.
-	others []int
+	// others lists the fields that the formats do not have.
+	others []unknownField
 	// untyped is set if the format has no types. legacy is set for a line without an error in the log layout of 2014,
 	// in which a compare-and-set fails only if it finds another value.
 	untyped, legacy bool
@@ -70,7 +70,8 @@ func (e *entry) slot(name string) **value {
 
 // parse sets e to the fields of the map v. A key with a namespace counts if the map lacks the plain key, and the
 // namespace is Jepsen's or the type of the event has one, too: :jepsen/process does, but :cache/value does not.
-func (e *entry) parse(v *value) error {
+// The mapping f translates the words of the fields; it has moved them before.
+func (e *entry) parse(v *value, f Fields) error {
 	*e = entry{all: v, line: v.line, others: e.others[:0]}
 	if v.kind != kindMap {
 		return wrong(v.line, "want a map with an operation, not %s", v.excerpt())
@@ -90,12 +91,18 @@ func (e *entry) parse(v *value) error {
 		switch {
 		case name == "index": // Jepsen numbers its events
 		case slot == nil:
-			e.others = append(e.others, i)
+			path := v.items[i].text
+			e.others = append(e.others, unknownField{path, &v.items[i+1], strings.Contains(path, ".")})
 		case *slot != nil && slot != &e.failure && (*slot).edn(true) != v.items[i+1].edn(true):
 			return wrong(v.line, "the field %s has two different values; remove one", name)
 		case (*slot).empty():
 			*slot = &v.items[i+1]
 		}
+	}
+	e.op, e.do, e.kind = f.translate("op", e.op), f.translate("op", e.do), f.translate("type", e.kind)
+	e.outcome, e.status = f.translate("outcome", e.outcome), f.translate("outcome", e.status)
+	if meaning := f.translate("outcome", e.failure); meaning != e.failure && e.outcome.empty() {
+		e.outcome = meaning
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/checker/internal/literal"
+	"schism/checker/model"
 	"schism/sim"
 )
 
@@ -27,10 +28,14 @@ type event struct {
 func eventOf(e *entry) (event, error) {
 	process := cmp.Or(e.process, e.clientName())
 	if e.kind == nil || process.empty() {
-		return event{}, wrong(e.line, "want :process and :type, or a time as call, in %s", e.all.excerpt())
+		return event{}, wrong(e.line, "want :process and :type, or a time as call, in %s%s", e.all.excerpt(),
+			remedy(e, "call", e.others))
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
 		value: cmp.Or(e.value, e.output), line: e.line, legacy: e.legacy}
+	if !e.output.empty() && (e.value.empty() || ev.kind != "invoke" && returnsValue(model.Operation(ev.do))) {
+		ev.value = e.output
+	}
 	if !e.key.empty() {
 		ev.key = e.key
 	}
@@ -99,7 +104,8 @@ func (b *builder) end(e *event, noun string) (int, error) {
 	c, called := b.open[e.process]
 	switch {
 	case !known:
-		return 0, wrong(e.line, "want the type invoke, ok, fail or info, not %s", quote(e.kind))
+		return 0, wrong(e.line, "want the type invoke, ok, fail or info, not %s%s",
+			quote(e.kind), askMeaning("type", e.kind))
 	case !called:
 		return 0, wrong(e.line, "process %s ends %s that it has not called", e.process, noun)
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 var (
@@ -30,22 +31,25 @@ const (
 
 // readEntries calls add for each entry of a file; the entry is valid during the call only. The first line that belongs
 // to a format decides the format of the file. readEntries returns the number of operations that it left out.
-func readEntries(r io.Reader, add func(*entry) error) (skipped int, err error) {
+func readEntries(r io.Reader, mapping Fields, add func(*entry) error) (skipped int, err error) {
 	text, err := decoded(r)
 	if err != nil {
 		return 0, err
 	}
-	f := &file{add: add}
+	f := &file{add: add, mapper: newMapper(mapping)}
 	f.from, f.buffer, f.line = text, make([]byte, window), 1
-	err = f.readAny()
+	if err = f.readAny(); err == nil && f.entry.all != nil {
+		err = f.mapper.unused()
+	}
 	return f.skipped, err
 }
 
 // file reads the entries of a file.
 type file struct {
 	scanner
-	add   func(*entry) error
-	entry entry
+	add    func(*entry) error
+	entry  entry
+	mapper *mapper
 	// labelled is set if text may stand before each entry, as in the output of a logger. unwrapped is set if the last
 	// map held the history as one of its fields.
 	labelled, unwrapped bool
@@ -80,6 +84,10 @@ func (f *file) readAny() error {
 	case title == "" || title == "[]" || logged:
 		return nil
 	}
+	if strings.Count(title, ",")+strings.Count(title, ";")+strings.Count(title, "\t") > 2 {
+		return wrong(1, "want a history, not %s; if these are columns, name them, as in %s", quote(title),
+			flagFor("client=NAME,call=NAME,return=NAME"))
+	}
 	return wrong(1, "want a history in EDN, JSON or CSV, or a Jepsen log, not %s", quote(title))
 }
 
@@ -89,7 +97,7 @@ func (f *file) recognize(head, line []byte, logged bool) func() error {
 	if _, ok := splitLogLine(line); ok {
 		return f.readLog
 	}
-	if separator, ok := tableHeader(line); ok {
+	if separator, ok := f.tableHeader(line); ok {
 		return func() error { return f.readTable(separator) }
 	}
 	operation := operationField.Match(line)
@@ -150,7 +158,7 @@ func (f *file) readEntry(c byte, inForm bool) error {
 
 // addMap passes on the entry with the fields of v.
 func (f *file) addMap(v *value, untyped bool) error {
-	if err := f.entry.parse(v); err != nil {
+	if err := f.entry.parse(f.mapper.apply(v), f.mapper.Fields); err != nil {
 		return err
 	}
 	f.entry.untyped = untyped

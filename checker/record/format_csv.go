@@ -9,11 +9,12 @@ import (
 )
 
 // tableHeader returns the separator of the columns if line is the header of a history in CSV.
-func tableHeader(line []byte) (separator rune, ok bool) {
+func (f *file) tableHeader(line []byte) (separator rune, ok bool) {
 	for _, separator := range ",;\t|" {
 		var e entry
 		for column := range strings.SplitSeq(string(line), string(separator)) {
-			if slot := e.slot(strings.ToLower(strings.Trim(column, "\" \u00a0"))); slot != nil {
+			name := f.mapper.column(strings.Trim(column, "\" \u00a0"))
+			if slot := e.slot(strings.ToLower(name)); slot != nil {
 				*slot = &value{}
 			}
 		}
@@ -30,23 +31,32 @@ func (f *file) readTable(separator rune) error {
 	r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = separator, -1, separator != '\t'
 	title, cells := f.line-1, &scanner{}
 	var header []string
+	next := f.line // the line after the last row, if no empty lines precede the next one
 	for {
 		f.beginEntry()
 		row, err := r.Read()
 		if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
+			if syntax.StartLine < syntax.Line {
+				return unclosedQuote(title + syntax.StartLine)
+			}
 			return wrong(title+syntax.Line, "want CSV: %v", syntax.Err)
 		} else if err == io.EOF {
 			return nil
+		} else if f.used > maxEntry {
+			return wrong(next, "the row has more than %d MB; perhaps a quote in it is not closed", maxEntry>>20)
 		} else if err != nil {
 			return err
 		}
 		line, _ := r.FieldPos(0)
-		f.line = title + line
+		last, _ := r.FieldPos(len(row) - 1)
+		f.line, next = title+line, title+last+strings.Count(row[len(row)-1], "\n")+1
 		for i := range row {
 			row[i] = strings.TrimSpace(row[i])
 		}
 		if header == nil {
-			header = row
+			if header = row; len(header) > maxColumns {
+				return wrong(f.line, "want at most %d columns, not %d", maxColumns, len(header))
+			}
 		}
 		if slices.Equal(row, header) || strings.Join(row, "") == "" || strings.HasPrefix(row[0], "```") {
 			continue
@@ -61,6 +71,14 @@ func (f *file) readTable(separator rune) error {
 			return err
 		}
 	}
+}
+
+// maxColumns is the largest number of columns in a table.
+const maxColumns = 1000
+
+// unclosedQuote returns the error for a cell in quotes that runs on into later lines, and ends wrongly there.
+func unclosedQuote(line int) error {
+	return wrong(line, "want CSV: a quote in this row is not closed; write a quote inside a cell twice")
 }
 
 // addRow passes on the entry of a row. Missing cells at its end are empty.

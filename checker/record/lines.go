@@ -7,22 +7,23 @@ import (
 	"schism/sim"
 )
 
-// appendTimed adds the whole operation e with the input in. Its outcome is unknown in any case if the reply was lost.
-func (b *builder) appendTimed(e *entry, in any, lost bool) (*sim.Op, error) {
+// appendTimed adds the whole operation e with the input in. replied is the outcome that its output shows, which
+// takes precedence over a success.
+func (b *builder) appendTimed(e *entry, in any, replied sim.Outcome) (*sim.Op, error) {
 	if e.clientName() == nil {
-		return nil, wrong(e.line, "want client and input in %s", e.all.excerpt())
+		return nil, wrong(e.line, "want client and input in %s%s", e.all.excerpt(), remedy(e, "client", e.others))
 	}
 	call, err := b.instant(e.call)
 	if err != nil {
 		return nil, err
 	}
 	times, returned := span{call, moment{whole: math.MaxInt64}}, !neverReturned(e.ret, call)
-	outcome, err := outcomeOf(e, returned)
+	outcome, err := b.outcomeOf(e, returned)
 	if err != nil {
 		return nil, err
 	}
-	if lost {
-		outcome = sim.Unknown
+	if outcome == sim.OK || replied == sim.Unknown && e.outcome.empty() {
+		outcome = replied
 	}
 	if outcome != sim.Unknown {
 		if times.ret, err = b.instant(e.ret); err != nil {
@@ -32,8 +33,8 @@ func (b *builder) appendTimed(e *entry, in any, lost bool) (*sim.Op, error) {
 			return nil, wrong(e.line, "the operation returns at %s, before it is called at %s", e.ret, e.call)
 		}
 	}
-	b.fields.observe(e, "return", e.ret != nil, func(v *value) bool {
-		at, form := parseMoment(v.text)
+	b.fields.observe(e.line, e.others, "return", e.ret != nil, func(f unknownField) bool {
+		at, form := parseMoment(f.value.text)
 		return e.outcome == nil && form == b.form && at.compare(call) >= 0
 	})
 	b.spans = append(b.spans, times)
@@ -82,12 +83,13 @@ var outcomes = map[string]sim.Outcome{
 	"unknown": sim.Unknown, "info": sim.Unknown, "indeterminate": sim.Unknown, "error": sim.Unknown,
 	"pending": sim.Unknown,
 	"timeout": sim.Unknown, "timed-out": sim.Unknown, "timed out": sim.Unknown, "timed_out": sim.Unknown,
+	"timedout": sim.Unknown,
 }
 
 // outcomeOf returns the outcome of a whole operation, which has a time of return if returned is set.
-func outcomeOf(e *entry, returned bool) (sim.Outcome, error) {
+func (b *builder) outcomeOf(e *entry, returned bool) (sim.Outcome, error) {
 	named := e.outcome
-	if status := e.status.word(); named.empty() && (len(status) != 3 || status[0] != '2') { // HTTP's 2xx is the default
+	if named.empty() && !isHTTPSuccess(e.status.word()) { // a success is the default
 		named = e.status
 	}
 	if _, ok := outcomes[e.kind.word()]; ok && named.empty() {
@@ -97,14 +99,15 @@ func outcomeOf(e *entry, returned bool) (sim.Outcome, error) {
 		if !returned || isError(e.failure) {
 			return sim.Unknown, nil
 		}
-		return sim.OK, hiddenOutcome(e)
+		return sim.OK, b.fields.hiddenOutcome(e.line, e.others)
 	}
 	outcome, ok := outcomes[named.word()]
 	switch {
 	case !ok:
-		return 0, wrong(e.line, "want the outcome ok, failed or unknown, not %s", named.excerpt())
+		return 0, unknownOutcome(named)
 	case outcome != sim.Unknown && !returned:
-		return 0, wrong(e.line, "want a time as return for an operation with the outcome %s", outcome)
+		return 0, wrong(e.line, "want a time as return for an operation with the outcome %s%s", outcome,
+			remedy(e, "return", e.others))
 	}
 	return outcome, nil
 }

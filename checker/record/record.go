@@ -5,6 +5,9 @@
 // Values are compared by type and structure: two values of a file get the same text exactly if they are equal. If 41
 // and "41" both occur, the one that comes second has its type appended, as in "41(text)".
 //
+// [Fields] maps other names of fields. An unknown field that could change the verdict is refused, with the mapping that
+// resolves the doubt.
+//
 // Files may be packed by gzip, be in UTF-16, and have any line ends or a title before the data. An ambiguous file is
 // refused, with the line, the cause and a remedy. The size of an operation, its nesting and the size of a file are
 // bounded.
@@ -51,9 +54,12 @@ func Read(r io.Reader) (*History, error) { return ReadModel(r, model.Model{}) }
 
 // ReadModel is like [Read] for a history of a known model. It refuses operations and replies that the model does not
 // have, and reads forms whose meaning depends on the model, such as "inc hits".
-func ReadModel(r io.Reader, m model.Model) (*History, error) {
-	b := newRequestBuilder(m)
-	skipped, err := readEntries(r, b.add)
+func ReadModel(r io.Reader, m model.Model) (*History, error) { return Fields{}.ReadModel(r, m) }
+
+// ReadModel is like the function [ReadModel] for a file whose fields f maps.
+func (f Fields) ReadModel(r io.Reader, m model.Model) (*History, error) {
+	b := newRequestBuilder(m, f)
+	skipped, err := readEntries(r, f, b.add)
 	if err == nil {
 		err = b.complete()
 	}

@@ -131,7 +131,8 @@ func TestReadExplainsErrors(t *testing.T) {
 			`1: want a time, as a number or like 2026-01-31T12:00:00.5Z, not "soon"`},
 		{`{"client": 1, "call": 1, "input": "dance"}`, `1: unknown operation "dance"`},
 		{`{"client": 1, "call": 1, "return": 2, "input": "read", "outcome": "good"}`,
-			`1: want the outcome ok, failed or unknown, not "good"`},
+			`1: want the outcome ok, failed or unknown, not "good"; ` +
+				"to translate it, add --fields outcome.good=MEANING"},
 		{`{"client": 1, "call": 1, "input": "` + strings.Repeat("x", maxEntry), "1: want operations of at most 16 MB"},
 		{"\x1f\x8bxx", "want a file that gzip can unpack: unexpected EOF"},
 	} {

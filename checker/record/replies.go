@@ -26,8 +26,9 @@ var answers = map[string]bool{
 // printedReply matches a model.Reply as fmt prints it, and so as the history of a run holds it.
 var printedReply = regexp.MustCompile(`^&?\{(true|false) (.*) \[(.*)\] <nil>\}$`)
 
-// setOutput sets the reply to a whole operation from its field output, which may also show that it did not succeed.
-func (b *requestBuilder) setOutput(op *sim.Op, v *value) (err error) {
+// setOutput sets the reply to a whole operation from v, the value in its output, which may also show that it did not
+// succeed. refused is set if the server has answered no.
+func (b *requestBuilder) setOutput(op *sim.Op, v *value, refused bool) (err error) {
 	in := requestOf(op)
 	if strings.HasSuffix(v.text, "<nil>}") {
 		if m := printedReply.FindStringSubmatch(v.text); m != nil {
@@ -35,12 +36,11 @@ func (b *requestBuilder) setOutput(op *sim.Op, v *value) (err error) {
 			return nil
 		}
 	}
-	v, refused := b.openOutput(in, v)
 	outcome, isOutcome := outcomes[v.word()]
 	switch {
 	case refused && in.Do == "read":
 		return wrong(v.line, `a read with "ok": false may have failed or found nothing; `+
-			`write "outcome": "failed" or "output": null`)
+			`write "outcome": "failed" or "output": null, or add %s`, flagFor("ignore=output.ok"))
 	case returnsValue(in.Do):
 		op.Output, err = b.result(in, v)
 	case isOutcome && outcome != sim.OK && !refused && v.text != in.Value:
@@ -57,44 +57,35 @@ func (b *requestBuilder) setOutput(op *sim.Op, v *value) (err error) {
 	return err
 }
 
-// openOutput returns the value in an output, and whether the output is a refusal.
-func (b *requestBuilder) openOutput(in *model.Request, v *value) (content *value, refused bool) {
-	if b.isEnvelope(v) {
-		refused = v.field("ok", "success", "swapped").word() == "false" || flag(v, "no")
-		if content = v.field("values"); content.empty() {
-			content = v.field("value")
+// openOutput returns v, the output of the entry e with the request in, as an envelope, also if it is a plain value.
+func (b *requestBuilder) openOutput(e *entry, in *model.Request, v *value) (envelope, error) {
+	if b.isEnvelope(in, v) {
+		if keys := keysOf(v); returnsValue(in.Do) && v.text != mappedEnvelope && b.opened[keys] == 0 {
+			b.opened[keys] = e.line
 		}
-		if content == nil || v.field("found", "exists").word() == "false" || refused && in.Do == "dequeue" {
-			content = &value{line: v.line}
+		env, err := b.openEnvelope(e, v)
+		env.refused = env.refused || env.missing && !returnsValue(in.Do)
+		if env.refused && in.Do == "dequeue" {
+			env.content = &value{line: v.line}
 		}
-		return content, refused
+		if _, isAnswer := answers[env.content.word()]; isAnswer && v.text == mappedEnvelope && !env.refused {
+			env.content, env.refused = openAnswer(in, env.content)
+		}
+		return env, err
 	}
+	env := envelope{outcome: sim.OK}
+	env.content, env.refused = openAnswer(in, v)
+	return env, nil
+}
+
+// openAnswer returns the value in a plain output, and whether the output is a refusal.
+func openAnswer(in *model.Request, v *value) (content *value, refused bool) {
 	yes, isAnswer := answers[v.word()]
 	if returnsValue(in.Do) || !isAnswer {
 		return v, false
 	}
 	echo := v.text == in.Value && in.Do != "cas"
 	return &value{line: v.line}, !yes && !echo
-}
-
-// envelopeFields lists the fields of the structs in which programs return a value.
-var envelopeFields = []string{"value", "values", "success", "swapped", "no", "found", "exists", "error", "err", "etcd"}
-
-// isEnvelope reports whether v is a struct around a reply, such as {"ok": true, "value": 1}, and not a written value.
-func (b *requestBuilder) isEnvelope(v *value) bool {
-	if !v.is(kindMap) || b.values[v.String()].kind == kindMap {
-		return false
-	}
-	if v.field("ok") != nil {
-		return true
-	}
-	known := 0
-	for i := 0; i < len(v.items); i += 2 {
-		if slices.Contains(envelopeFields, v.items[i].word()) {
-			known += 2
-		}
-	}
-	return known == len(v.items) || known > 0 && b.untyped // a text input cannot write a map
 }
 
 // mayRefuse reports whether a refusal of a request reveals the state. Other refused requests simply failed.

@@ -26,11 +26,18 @@ type requestBuilder struct {
 	lock string
 	// reads holds the request to read each key, which all reads share.
 	reads map[string]*model.Request
+	// writtenMaps holds the keys of each map that is written, and opened maps those of each envelope of a read to its
+	// first line; see keysOf.
+	writtenMaps map[string]bool
+	opened      map[string]int
+	// deferred lists the operations that wait in deferOperation. lookedAhead is set once that wait has ended.
+	deferred    []*entry
+	lookedAhead bool
 }
 
-func newRequestBuilder(m model.Model) *requestBuilder {
-	return &requestBuilder{builder: newBuilder(), model: m, values: names{}, keys: names{},
-		reads: make(map[string]*model.Request)}
+func newRequestBuilder(m model.Model, f Fields) *requestBuilder {
+	return &requestBuilder{builder: newBuilder(f), model: m, values: names{}, keys: names{},
+		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int)}
 }
 
 // add adds an entry.
@@ -39,21 +46,21 @@ func (b *requestBuilder) add(e *entry) error {
 	case e.isNote():
 		return b.note(e)
 	case e.call != nil:
-		return b.operation(e)
+		return b.deferOperation(e)
 	}
 	ev, err := eventOf(e)
 	if err != nil {
 		return err
 	}
-	b.fields.observe(e, "value", e.value != nil || e.output != nil, func(v *value) bool {
-		do := model.Operation(ev.do)
-		return !v.empty() && (ev.kind == "ok" && returnsValue(do) || ev.kind == "invoke" && do == "write")
-	})
+	b.observeEvent(e, &ev)
 	return b.shapeEvent(&ev)
 }
 
 // complete takes the decisions that need the whole file.
 func (b *requestBuilder) complete() error {
+	if err := b.addDeferred(); err != nil {
+		return err
+	}
 	if err := b.setShape(keyed, 0); err != nil {
 		return err
 	}
@@ -100,8 +107,8 @@ func (b *requestBuilder) name(v *value) string {
 func (b *requestBuilder) request(do string, key, v *value) (*model.Request, error) {
 	in := &model.Request{Do: model.Operation(do)}
 	if b.model.Name != "" && !slices.Contains(b.model.Operations, in.Do) {
-		return nil, wrong(v.line, "the model %s has no operation %s; want %s", b.model.Name, quote(do),
-			strings.Join(b.model.Operations, ", "))
+		return nil, wrong(v.line, "the model %s has no operation %s; want %s%s",
+			b.model.Name, quote(do), strings.Join(b.model.Operations, ", "), askMeaning("op", do))
 	}
 	if in.Do == "etcd" {
 		return nil, wrong(v.line, "want a request to etcd as a map with the field Type")
@@ -116,13 +123,15 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 		in.Txn, err = b.transaction(v)
 	case "cas":
 		if !v.isPair() {
-			return nil, wrong(v.line, "want [OLD NEW] for cas, not %s", v.excerpt())
+			return nil, wrong(v.line, "want [OLD NEW] for cas, not %s; if they are two fields, add %s", v.excerpt(),
+				flagFor("old=NAME,value=NAME"))
 		}
 		in.Old, in.Value = b.name(&v.items[0]), b.name(&v.items[1])
 	case "transfer":
 		from, to, amount := v.field("from"), v.field("to"), v.field("amount")
 		if from == nil || to == nil || amount == nil {
-			return nil, wrong(v.line, "want from, to and amount for a transfer, not %s", v.excerpt())
+			return nil, wrong(v.line, "want from, to and amount for a transfer, not %s; for other names, add %s",
+				v.excerpt(), flagFor("from=NAME,to=NAME,amount=NAME"))
 		}
 		in.From, in.To, in.Value = from.String(), to.String(), amount.String()
 	case "append":

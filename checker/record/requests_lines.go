@@ -18,30 +18,40 @@ func (b *requestBuilder) operation(e *entry) error {
 	if err != nil {
 		return err
 	}
-	lost := isError(e.output.field("error", "err")) && e.outcome.empty() && b.isEnvelope(e.output)
 	if in.Etcd != nil {
-		lost = etcdReplyLost(e.output)
+		return b.etcdOperation(e, in)
 	}
-	op, err := b.appendTimed(e, in, lost)
-	if err != nil || op.Outcome != sim.OK {
-		return err
-	}
-	if in.Etcd != nil {
-		op.Output = etcdReply(e.output)
-		return nil
-	}
-	output := cmp.Or(e.output, e.reply)
+	b.observeInput(e, in)
+	output := outputOf(e)
 	if output.empty() && e.value != nil && (returnsValue(in.Do) || in.Do == "txn") {
 		output = e.value
 	}
-	b.fields.observe(e, "output", output != nil, func(v *value) bool {
-		yes, isAnswer := answers[v.word()]
-		return returnsValue(in.Do) && !v.empty() || isAnswer && !yes && b.mayRefuse(in)
-	})
-	if output == nil {
-		output = &value{line: e.line}
+	env, err := b.openOutput(e, in, cmp.Or(output, &value{line: e.line}))
+	if err != nil {
+		return err
 	}
-	return b.setOutput(op, output)
+	op, err := b.appendTimed(e, in, env.outcome)
+	if err != nil || op.Outcome != sim.OK {
+		return err
+	}
+	b.observeOutput(e, in, output, &env)
+	return b.setOutput(op, env.content, env.refused)
+}
+
+// outputOf returns the output of a whole operation, or nil.
+func outputOf(e *entry) *value { return cmp.Or(e.output, e.reply) }
+
+// etcdOperation adds a whole operation whose input is a request to etcd.
+func (b *requestBuilder) etcdOperation(e *entry, in *model.Request) error {
+	replied := sim.OK
+	if etcdReplyLost(e.output) {
+		replied = sim.Unknown
+	}
+	op, err := b.appendTimed(e, in, replied)
+	if err == nil && op.Outcome == sim.OK {
+		op.Output = etcdReply(e.output)
+	}
+	return err
 }
 
 // input returns the input of a whole operation: a text such as "write x 5", a map, or fields of the entry itself.
@@ -50,7 +60,7 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 	from, name := e.all, cmp.Or(e.input, e.op, e.do, e.kind)
 	switch {
 	case name == nil:
-		return nil, wrong(e.line, "want client and input in %s", e.all.excerpt())
+		return nil, wrong(e.line, "want client and input in %s%s", e.all.excerpt(), remedy(e, "op", e.others))
 	case name.is(kindMap) && (b.is("etcd") || name.field(text(name, "type")).is(kindMap)):
 		return etcdRequest(name)
 	case name.is(kindMap):
@@ -61,8 +71,10 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 		return b.textInput(e)
 	}
 	if name == nil {
-		return nil, wrong(from.line, "want the name of the operation as op in %s", from.excerpt())
+		return nil, wrong(from.line, "want the name of the operation as op in %s%s", from.excerpt(),
+			remedy(e, "op", inputFields(e)))
 	}
+	name = b.mapping.translate("op", name)
 	argument, old := from.field("value"), from.field("old")
 	switch do := model.Operation(name.word()); {
 	case do == "cas" && old != nil && argument != nil:
@@ -71,7 +83,8 @@ func (b *requestBuilder) input(e *entry) (*model.Request, error) {
 		argument = from
 	case argument != nil:
 	case do == "write" || do == "append" || do == "enqueue" || do != "read" && b.is("set"):
-		return nil, wrong(from.line, "want the argument of %s as value in %s", do, from.excerpt())
+		return nil, wrong(from.line, "want the argument of %s as value in %s%s", do, from.excerpt(),
+			b.valueRemedy(e))
 	default:
 		argument = &value{line: from.line}
 	}

@@ -19,8 +19,8 @@ type Service struct {
 // ReadService reads the history of a service in r, as checker.WriteHistory writes it. Its inputs and outputs have the
 // types of the service. Errors are like those of [Read].
 func ReadService(r io.Reader, s Service) (*History, error) {
-	b := &serviceBuilder{builder: newBuilder(), service: s}
-	skipped, err := readEntries(r, b.add)
+	b := &serviceBuilder{builder: newBuilder(Fields{}), service: s}
+	skipped, err := readEntries(r, Fields{}, b.add)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func (b *serviceBuilder) add(e *entry) error {
 		b.h.Skipped++
 		return nil
 	}
-	op, err := b.appendTimed(e, in, false)
+	op, err := b.appendTimed(e, in, sim.OK)
 	if err != nil {
 		return err
 	}

@@ -31,9 +31,14 @@ type Transactions struct {
 // list; output is the list with the values that were read. The history of a run has the texts of
 // [model.Request] instead. Errors are like those of [Read].
 func ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
-	b := &transactionBuilder{builder: newBuilder(), objects: objects, values: names{}, keys: names{},
+	return Fields{}.ReadTransactions(r, objects)
+}
+
+// ReadTransactions is like the function [ReadTransactions] for a file whose fields f maps.
+func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
+	b := &transactionBuilder{builder: newBuilder(f), objects: objects, values: names{}, keys: names{},
 		lists: make(map[string][]string), servers: make(map[int]string)}
-	skipped, err := readEntries(r, b.add)
+	skipped, err := readEntries(r, f, b.add)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +91,11 @@ func (b *transactionBuilder) add(e *entry) error {
 
 // operation adds a whole transaction.
 func (b *transactionBuilder) operation(e *entry) error {
-	op, err := b.appendTimed(e, nil, false)
+	replied, err := b.openOutput(e)
+	if err != nil {
+		return err
+	}
+	op, err := b.appendTimed(e, nil, replied)
 	if err != nil {
 		return err
 	}
@@ -98,13 +107,30 @@ func (b *transactionBuilder) operation(e *entry) error {
 		input = e.output
 	}
 	if input == nil {
-		return wrong(e.line, "want client and input in %s", e.all.excerpt())
+		return wrong(e.line, "want client and input in %s%s", e.all.excerpt(), remedy(e, "input", e.others))
 	}
-	b.fields.observe(e, "output", e.output != nil, isTransaction)
+	b.fields.observe(e.line, e.others, "output", e.output != nil, func(f unknownField) bool {
+		return isTransaction(f.value)
+	})
 	if op.Input, err = b.accesses(input, op.Outcome == sim.OK); err != nil || !answered {
 		return err
 	}
 	return b.complete(op, e.output, e.line)
+}
+
+// openOutput replaces an output that is a struct by its value, and returns the outcome that the struct shows.
+func (b *transactionBuilder) openOutput(e *entry) (sim.Outcome, error) {
+	if !e.output.is(kindMap) {
+		return sim.OK, nil
+	}
+	env, err := b.openEnvelope(e, e.output)
+	b.fields.observe(e.line, env.others, "output", !env.absent, func(f unknownField) bool {
+		return f.value.is(kindList)
+	})
+	if e.output = env.content; env.refused && env.outcome == sim.OK {
+		return sim.Failed, err
+	}
+	return env.outcome, err
 }
 
 // textOperation sets the accesses of op from an input such as "txn read x append y 1", and an output with one text for

@@ -173,7 +173,7 @@ func (e *exception) allows(f *finding) bool {
 var exceptions = []exception{
 	{"sim/step.go", ruleImport, "runtime", "the functions of a panic name the violation; no addresses"},
 	{"sim/time.go", ruleFloat, "float64", "Ratio.String prints a percentage; it decides nothing"},
-	{"checker/model/direct.go", rulePointerText, "(reflect.Value).Pointer", "compares two functions; prints nothing"},
+	{"checker/model/*", rulePointerText, "(reflect.Value).Pointer", "compares two functions; prints nothing"},
 
 	{"sim/simtest/golden.go", ruleImport, "os", "golden files are read and written by tests, not by runs"},
 	{"sim/simtest/golden.go", ruleImport, "path/filepath", "golden files are read and written by tests, not by runs"},

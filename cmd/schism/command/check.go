@@ -28,6 +28,7 @@ type checkOptions struct {
 	files.Options
 	html, memoryText string
 	memory           int64
+	fields           []string
 	json             bool
 }
 
@@ -68,6 +69,8 @@ func (p *program) newCheck() *cobra.Command {
 	f.StringVar(&o.memoryText, "memory", "",
 		"the `size` past which a history has no verdict (default 3GiB, or less on a small machine)")
 	f.StringVar(&o.Level, "level", "", "the `level` that must hold, if not the default")
+	f.StringArrayVar(&o.fields, "fields", nil,
+		"the `mapping` of other names of fields, such as key=path,output=reply.data,op.0=read,ignore=ttl")
 	f.StringVar(&o.html, "html", "", "write a picture of the histories to this `file`, as a page")
 	f.BoolVar(&o.json, "json", false, "print a JSON object for each file")
 	var names []string
@@ -109,7 +112,7 @@ func (o *checkOptions) complete() (err error) {
 	if o.memory, err = parseMemory(o.memoryText); err != nil {
 		return err
 	}
-	o.Picture = o.html != ""
+	o.Picture, o.Fields = o.html != "", strings.Join(o.fields, ",")
 	return o.Check()
 }
 

@@ -32,7 +32,7 @@ func (p *program) newMerge() *cobra.Command {
 		RunE: func(c *cobra.Command, files []string) error {
 			m := merger{table: p.table}
 			for _, file := range files {
-				data, err := os.ReadFile(file)
+				data, err := readShard(file)
 				if err != nil {
 					return err
 				}
@@ -45,6 +45,27 @@ func (p *program) newMerge() *cobra.Command {
 	}
 	out.addFlags(c)
 	return c
+}
+
+// maxShardBytes bounds the result of one shard, which has about 100 bytes for each failing run.
+const maxShardBytes = 256 << 20
+
+// readShard returns the content of a file, which may be a pipe. It refuses one that is too large for a shard.
+func readShard(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	tooLarge := fmt.Errorf("%s: want the result of a shard, of at most %d MiB", name, maxShardBytes>>20)
+	if info, err := f.Stat(); err == nil && info.Size() > maxShardBytes {
+		return nil, tooLarge
+	}
+	data, err := io.ReadAll(io.LimitReader(f, maxShardBytes+1))
+	if len(data) > maxShardBytes {
+		return nil, tooLarge
+	}
+	return data, err
 }
 
 // merge prints the sum of the shards in m.
