@@ -116,6 +116,8 @@ func (a *Agreement) check(v sim.View, st *sim.StepInfo, d Decision) error {
 			return err
 		}
 	case Restored:
+	case Hashed:
+		return a.compareState(st.Node, d)
 	default:
 		return sim.Violatef(InvalidView, "%s reports a decision of the unknown kind %d", st.Node, d.Kind)
 	}

@@ -38,7 +38,8 @@ func (s *scripted) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	case "forget":
 		s.decisions = nil
 	default:
-		d.Kind = map[string]DecisionKind{"decided": Decided, "applied": Applied, "restored": Restored, "other": 9}[verb]
+		d.Kind = map[string]DecisionKind{"decided": Decided, "applied": Applied, "restored": Restored,
+			"hashed": Hashed, "other": 9}[verb]
 		s.decisions = append(s.decisions, d)
 	}
 }
@@ -89,6 +90,9 @@ func TestAgreement(t *testing.T) {
 		{"n1 applied 1 x, n2 applied 2 y", "apply-order", ""},
 		{"n1 applied 2 y, n2 applied 1 x", "apply-order", ""},
 		{"n1 applied 1 x 5, n2 restored 1 - 6", "state-divergence", "state-divergence"},
+		{"n1 applied 1 x, n1 applied 2 y, n1 hashed 1 - 5, n2 applied 1 x 5, n2 applied 2 y", "", ""},
+		{"n1 applied 1 x, n1 hashed 1 - 5, n2 applied 1 x, n2 hashed 1 - 6", "state-divergence", "state-divergence"},
+		{"n1 applied 1 x, n2 hashed 1 - 5", "convergence", ""},
 		{"n1 decided 1 x, n1 crash", "decision-lost", ""},
 		{"n1 decided 1 x, n1 decided 2 y, n2 decided 2 y", "convergence", ""},
 		{"n1 applied 1 x, n2 decided 1 x", "convergence", ""},

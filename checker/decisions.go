@@ -20,9 +20,9 @@ type Decision struct {
 	// Position is the slot, instance or index. Positions may start at 0 and need not be consecutive.
 	Position Position
 	// Value identifies the command, or the whole batch, at Position. It must be the same text on every server and for
-	// both Decided and Applied, so leave out the ballot. Restored has no value.
+	// both Decided and Applied, so leave out the ballot. Restored and Hashed have no value.
 	Value string
-	// State is a digest of the state machine after Applied or Restored; 0 is not compared.
+	// State is a digest of the state machine after Applied, Restored or Hashed; 0 is not compared.
 	State sim.Digest
 }
 
@@ -39,6 +39,8 @@ const (
 	// Restored means that the server has loaded a state, from its disk or from a peer, that covers all positions up to
 	// and including this one.
 	Restored
+	// Hashed reports only the State after this position, for a server that computes it apart from applying.
+	Hashed
 )
 
 // InvalidView is the ID of the violation of a view, such as a [Replica] or [Decisions], that breaks its own contract

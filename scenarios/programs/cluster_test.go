@@ -18,6 +18,7 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"/ in Files is both":      func(c *Cluster) { c.Server.Files = map[string]string{".": ""} },
 		"has 1 groups, want 2":    func(c *Cluster) { c.Server.Log.Applied = `(\d+)` },
 		"Log.Show: error parsing": func(c *Cluster) { c.Server.Log.Show = "(" },
+		"want Log.Applied with":   func(c *Cluster) { c.Server.Log.NoOp = `(\d+)` },
 		"Log.Follows, or none":    func(c *Cluster) { c.Server.Log.Leads = `(\d+)` },
 		`Log.Marks["A b"]`:        func(c *Cluster) { c.Server.Log.Marks = map[string]string{"A b": "x"} },
 		"Upgrade: want a main":    func(c *Cluster) { c.Upgrade = new(Program) },

@@ -62,7 +62,8 @@ func raft(bug string) programs.Cluster {
 	return programs.Cluster{
 		Server: programs.Program{
 			Package: "./examples/raft", Args: []string{"-name", "{name}", "-peers", "{peers}", "-bug", bug},
-			Log: programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`, Applied: `applied (\d+): (.*)`},
+			Log: programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`, NoOp: `applied (\d+): {\d+  }`,
+				Applied: `applied (\d+): (.*),`, State: `applied (\d+).* state (\w+)`},
 		},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Refused: []int{503}},
 	}

@@ -23,6 +23,16 @@ type Log struct {
 	// Applied matches when the server applies an entry. Its groups are the index and the entry: `applied (\d+): (.*)`.
 	// Different entries at one index are a violation.
 	Applied string
+	// State matches a checksum of the state machine. Its groups are the index up to which the server has applied, and
+	// the checksum: `applied (\d+).* state (\w+)`. Different checksums at one index are a violation.
+	State string
+	// NoOp matches when the server passes a position without a command, such as the first entry of a leader. Restored
+	// matches when it has loaded a snapshot, from its disk or from a peer. The group of each is the index.
+	//
+	// With either, the log must show each position that the server applies or passes, also after a restart. Then it is
+	// a violation to skip or repeat a position, and to lack one long after the last fault. State, NoOp and Restored
+	// need Applied. A line counts for State, and for the first of Restored, NoOp and Applied that it matches.
+	NoOp, Restored string
 	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
 	Show string
 	// Marks maps the names of marks to the lines that record them. Faults can wait for a mark, scenarios can want it,
@@ -38,6 +48,9 @@ func (l Log) compile() (node.Patterns, error) {
 	var errs []error
 	if (l.Leads == "") != (l.Follows == "") {
 		errs = append(errs, errors.New("want both of Log.Leads and Log.Follows, or none"))
+	}
+	if l.Applied == "" && l.State+l.NoOp+l.Restored != "" {
+		errs = append(errs, errors.New("want Log.Applied with Log.State, Log.NoOp or Log.Restored"))
 	}
 	pattern := func(field, text string, groups int) *regexp.Regexp {
 		if text == "" {
@@ -55,6 +68,8 @@ func (l Log) compile() (node.Patterns, error) {
 	patterns := node.Patterns{
 		Leads: pattern("Leads", l.Leads, 0), Follows: pattern("Follows", l.Follows, 0),
 		Applied: pattern("Applied", l.Applied, 2), Show: pattern("Show", cmp.Or(l.Show, defaultShow), 0),
+		State: pattern("State", l.State, 2), NoOp: pattern("NoOp", l.NoOp, 1),
+		Restored: pattern("Restored", l.Restored, 1),
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.Marks)) {
 		text := l.Marks[name]
@@ -68,6 +83,9 @@ func (l Log) compile() (node.Patterns, error) {
 
 // readLogs adds to y the views that the log patterns of the programs allow.
 func (b *blueprint) readLogs(y *harness.System) {
+	partial := slices.ContainsFunc(b.all, func(p *compiled) bool {
+		return p != b.client && p.patterns.NoOp == nil && p.patterns.Restored == nil
+	})
 	for _, p := range b.all {
 		if leads := p.patterns.Leads; leads != nil && leads.NumSubexp() == 0 {
 			b.leaders, y.Protocol.Reign = node.LeadersWithoutTerms, "reign"
@@ -75,7 +93,7 @@ func (b *blueprint) readLogs(y *harness.System) {
 			b.leaders = max(b.leaders, node.LeadersWithTerms)
 		}
 		if p.patterns.Applied != nil {
-			y.Decisions = checker.Decisions{Of: node.Applied, Partial: true}
+			y.Decisions = checker.Decisions{Of: node.Applied, Partial: partial}
 		}
 	}
 }

@@ -3,11 +3,52 @@
 package programs_test
 
 import (
+	"maps"
 	"testing"
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/programs"
 )
+
+// No client of these runs sees the bug, since the leader is correct.
+func TestLogsShowWrongFollowers(t *testing.T) {
+	for _, tt := range []struct{ bug, faults, want string }{
+		{"writes-on-leader", "", "state-divergence"},
+		{"skipped-entries", "3s crash followers\n3.1s restart all", "apply-order"},
+		{"no-backtracking", "0s crash n3\n3s crash leader\n3.1s restart {n1 n2}\n6s restart n3", "convergence"},
+	} {
+		for bug, want := range map[string]string{tt.bug: tt.want, "": scenarios.Clean} {
+			s := usual(t, raft(bug), "calm")
+			s.Plan = scenarios.Scripted(tt.faults)
+			if r := s.Run(1, scenarios.Options{}); r.ID() != want {
+				t.Errorf("bug %q with %q: got %s %v, want %s", bug, tt.faults, r.ID(), r.Violations, want)
+			}
+		}
+	}
+}
+
+// testdata/asserts has a stand-in for the SDK that is off by default, as some of its releases are.
+func TestAssertions(t *testing.T) {
+	run := func(mode string, tags ...string) *scenarios.Report {
+		c := kv("")
+		c.Server = programs.Program{Package: ".", Dir: "testdata/asserts", Args: []string{mode}, Tags: tags}
+		y := c.System(t)
+		y.SafetyOnly = true
+		return scenarios.Table(scenarios.Usual("asserts", y)).Must("asserts/calm").Run(1, scenarios.Options{})
+	}
+	contains(t, run("always").Violations, `^\[assertion:the-term-never-falls: n1 .* Always "The term never falls!" `+
+		`has failed: {"term":3}\n +at main.main \(asserts/main.go:\d+\)\]$`)
+	contains(t, run("unreachable").Violations, `^\[assertion:main-go-\d+: .* Unreachable "тупик" has failed\n`)
+	if r := run("always", "no_antithesis_sdk"); r.Violations != nil {
+		t.Errorf("without the SDK: %v", r.Violations)
+	}
+	r := run("healthy")
+	marks := r.JSON().Marks
+	if r.Violations != nil || !maps.Equal(marks, map[string]int{"has-started": 1, "is-true": 1}) {
+		t.Errorf("got %v with the marks %v", r.Violations, marks)
+	}
+}
 
 func TestFaultsAimAtLeadersWithoutTerms(t *testing.T) {
 	c := raft("")

@@ -121,7 +121,8 @@ func (c *compiled) build() (err error) {
 
 // buildWith returns the binary of c with the given instruments. It must follow a call of build.
 func (c *compiled) buildWith(i instruments) (*build.Binary, error) {
-	s := build.Source{Package: c.Package, Dir: c.Dir, Tags: strings.Join(c.Tags, ","), Race: i.race, Cover: i.cover}
+	s := build.Source{Package: c.Package, Dir: c.Dir, Tags: strings.Join(c.Tags, ","), Race: i.race, Cover: i.cover,
+		Assertions: true}
 	if i.cover {
 		s.CoverPackages = strings.Join(c.CoverPackages, ",")
 	}
@@ -163,6 +164,9 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		}
 	}
 	p.Env = append(p.Env, "HOME=/", "HOSTNAME="+s.id.String(), "USER=root", "TZ=UTC")
+	if c.binary.Assertions {
+		p.Env = append(p.Env, node.AssertionOutput)
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.Files)) {
 		file, content := path.Clean("/"+expand("Files", name)), c.Files[name]
 		if strings.HasSuffix(name, "/") {

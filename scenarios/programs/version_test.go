@@ -12,7 +12,9 @@ import (
 
 // The case has faults, switches and lags, and was saved before the host had a version.
 func TestCaseOfTheFirstHostKeepsItsRun(t *testing.T) {
-	table := scenarios.Table(scenarios.Usual("raft", raft("").System(t)))
+	cluster := raft("")
+	cluster.Server.Log.NoOp = "" // as when the case was saved; with it, a run lasts until the followers have caught up
+	table := scenarios.Table(scenarios.Usual("raft", cluster.System(t)))
 	c, err := harness.ParseCase([]byte(readFile(t, "testdata/host-version-1.txtar")),
 		func(name string) (*scenarios.Scenario, error) { return table.Must(name), nil })
 	if err != nil {

@@ -32,7 +32,9 @@ var server = programs.Program{
 		-max-append-entries {max-append-entries}`),
 	Log: programs.Log{
 		Leads: `election won: term=(\d+)`, Follows: `entering (follower|candidate) state`,
-		Applied: `applied (\d+): (.*)`, Show: `failed to contact quorum|updating configuration`,
+		Applied: `applied (\d+): (.*), state`, NoOp: `passed (\d+)$`, Restored: `restored (\d+), state`,
+		State: `(?:applied|restored) (\d+).*, state (\w+)$`,
+		Show:  `failed to contact quorum|updating configuration`,
 		Marks: map[string]string{
 			markInstalled: `Installed remote snapshot`, markReconfigures: `updating configuration`,
 			markTruncated: `clearing log suffix`, markAbstains: `not triggering a leader election`,
@@ -78,6 +80,7 @@ func Table(reads string) (scenarios.Table, error) {
 		if err != nil {
 			return nil, err
 		}
+		y.Decisions.Partial = v.name == "membership" // a removed server does not catch up
 		s := scenarios.Table(scenarios.Usual("hashicorp", y)).Must("hashicorp/dense")
 		s.Name, s.Doc, s.Want = "hashicorp/"+v.name, v.doc, []string{v.want}
 		table = append(table, s)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"hash/crc32"
 	"io"
 	"maps"
 	"strings"
@@ -34,6 +35,13 @@ func (s *store) Apply(entry *raft.Log) any {
 	key, value, _ := strings.Cut(strings.TrimPrefix(string(entry.Data), "put "), " ")
 	s.values[key] = value
 	return nil
+}
+
+func (s *store) Checksum() uint32 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	sorted, _ := json.Marshal(s.values)
+	return crc32.ChecksumIEEE(sorted)
 }
 
 func (s *store) Snapshot() (raft.FSMSnapshot, error) {

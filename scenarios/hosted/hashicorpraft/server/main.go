@@ -22,14 +22,8 @@ type fsm interface {
 	// concurrently with Apply.
 	IsQuery(op string) bool
 	Query(op string) any
-}
-
-// logged prints each applied entry, for the check that all servers apply the same ones.
-type logged struct{ raft.FSM }
-
-func (l logged) Apply(entry *raft.Log) any {
-	log.Printf("applied %d: %q", entry.Index, entry.Data)
-	return l.FSM.Apply(entry)
+	// Checksum returns a hash of the whole state. Equal states must have equal hashes, whatever the order of a map is.
+	Checksum() uint32
 }
 
 func main() {
@@ -52,7 +46,7 @@ func main() {
 		log.Fatalf("-reads: want barrier, verify or memory, not %q", *reads)
 	}
 	var err error
-	if s.raft, err = start(c, logged{s.fsm}, strings.Split(*servers, ",")); err != nil {
+	if s.raft, err = start(c, &logged{fsm: s.fsm}, strings.Split(*servers, ",")); err != nil {
 		log.Fatal(err)
 	}
 	log.Fatal(http.ListenAndServe(*name+httpPort, s))

@@ -4,6 +4,7 @@ package main
 
 import (
 	"flag"
+	"hash/fnv"
 	"io"
 	"log"
 	"net"
@@ -16,7 +17,8 @@ import (
 var (
 	name  = flag.String("name", "", "the host name of this server")
 	peers = flag.String("peers", "", "the host names of the other servers, separated by commas")
-	bug   = flag.String("bug", "", "the bug to plant: any-log-wins, data-race, local-reads or unsaved-entries")
+	bug   = flag.String("bug", "", "the bug to plant: any-log-wins, data-race, local-reads, no-backtracking, "+
+		"skipped-entries, unsaved-entries or writes-on-leader")
 )
 
 func main() {
@@ -74,17 +76,31 @@ func (r *Raft) serve(w http.ResponseWriter, request *http.Request) {
 // commit applies the entries up to index.
 func (r *Raft) commit(index int) {
 	for r.commitIndex < index {
-		r.commitIndex++
-		e := r.Log[r.commitIndex]
-		log.Printf("applied %d: %v", r.commitIndex, e)
-		if e.Value != "" {
-			r.values[e.Key] = e.Value
+		if r.commitIndex++; *bug == "skipped-entries" && !r.leads {
+			r.commitIndex = index
 		}
+		e := r.Log[r.commitIndex]
+		if e.Value != "" && (r.leads || *bug != "writes-on-leader") {
+			r.set(e.Key, e.Value)
+		}
+		log.Printf("applied %d: %v, state %x", r.commitIndex, e, r.checksum)
 		if done := r.waiting[r.commitIndex]; done != nil {
 			done <- outcome{e.Term, r.values[e.Key]}
 			delete(r.waiting, r.commitIndex)
 		}
 	}
+}
+
+// set changes a value, and the checksum of all values.
+func (r *Raft) set(key, value string) {
+	r.checksum ^= hash(key, r.values[key]) ^ hash(key, value)
+	r.values[key] = value
+}
+
+func hash(key, value string) uint32 {
+	h := fnv.New32()
+	io.WriteString(h, key+"="+value)
+	return h.Sum32()
 }
 
 func check(err error) {

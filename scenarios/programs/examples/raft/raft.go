@@ -43,8 +43,9 @@ type Raft struct {
 	deadline    time.Time
 	commitIndex int
 
-	values  map[string]string
-	waiting map[int]chan outcome
+	values   map[string]string
+	checksum uint32
+	waiting  map[int]chan outcome
 }
 
 func (r *Raft) last() int { return len(r.Log) - 1 }
@@ -145,7 +146,9 @@ func (r *Raft) broadcast() {
 		request := Request{Index: p.next - 1, Entries: slices.Clone(r.Log[p.next:]), Commit: r.commitIndex}
 		r.send(p, "Raft.AppendEntries", request, func(reply Reply) {
 			if !reply.OK {
-				p.next = min(reply.Commit, r.last()) + 1
+				if *bug != "no-backtracking" {
+					p.next = min(reply.Commit, r.last()) + 1
+				}
 				return
 			}
 			p.match = max(p.match, request.Index+len(request.Entries))

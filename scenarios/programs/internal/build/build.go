@@ -29,6 +29,8 @@ type Source struct {
 	// package, or else the packages of the main modules and of the program's own module.
 	Cover         bool
 	CoverPackages string
+	// Assertions turns on the Antithesis Go SDK, if the program uses it.
+	Assertions bool
 }
 
 // Binary is a program that was built with the overlay.
@@ -43,6 +45,8 @@ type Binary struct {
 	Release, Arch string
 	// Race and Cover are those of the source.
 	Race, Cover bool
+	// Assertions is set if the program has the Antithesis Go SDK, and that is on.
+	Assertions bool
 
 	goroot string
 }
@@ -79,6 +83,7 @@ func Build(s Source, w io.Writer) (*Binary, error) {
 	if err != nil {
 		return nil, t.blameCgo(s, err)
 	}
+	b.Assertions = t.enableAssertions(&s, packages, w)
 	main := packages[len(packages)-1]
 	b.Dir = main.Dir
 	b.Name = path.Base(regexp.MustCompile(`/v\d+$`).ReplaceAllString(main.ImportPath, ""))

@@ -11,10 +11,11 @@ import (
 
 func (s Source) mode() overlay.Mode { return overlay.Mode{Race: s.Race, Cover: s.Cover} }
 
-// prepareRace turns on cgo, which the race detector needs. The tags keep the standard library from using it.
+// prepareRace turns on cgo, which the race detector needs. The tags keep the standard library and the
+// Antithesis SDK from using it.
 func (t *toolchain) prepareRace(s *Source) error {
 	t.env = append(t.env, "CGO_ENABLED=1")
-	s.Tags = strings.TrimPrefix(s.Tags+",netgo,osusergo", ",")
+	*s = s.withTag("netgo,osusergo," + sdkOff)
 	out, err := output(t.command("env", "CC"))
 	if err != nil {
 		return err

@@ -19,10 +19,10 @@ import (
 type listed struct {
 	ImportPath, Name, Dir string
 	// ForTest is set in a package that is compiled only for the tests of that package.
-	ForTest              string
-	Standard, DepOnly    bool
-	EmbedFiles, CgoFiles []string
-	Module               struct {
+	ForTest                       string
+	Standard, DepOnly             bool
+	EmbedFiles, GoFiles, CgoFiles []string
+	Module                        struct {
 		GoMod string
 		Main  bool
 	}
@@ -31,7 +31,7 @@ type listed struct {
 // list returns the packages of a program, the main package last.
 func (t *toolchain) list(s Source) ([]listed, error) {
 	out, err := output(t.command("list", "-deps",
-		"-json=ImportPath,Name,Dir,ForTest,Standard,DepOnly,EmbedFiles,CgoFiles,Module",
+		"-json=ImportPath,Name,Dir,ForTest,Standard,DepOnly,EmbedFiles,GoFiles,CgoFiles,Module",
 		fmt.Sprint("-test=", s.Test), fmt.Sprint("-race=", s.Race), "-buildvcs=false", "-tags", s.Tags, "--",
 		s.Package))
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 // Patterns is programs.Log in compiled form. Only Show is never nil.
 type Patterns struct {
 	Leads, Follows, Applied, Show *regexp.Regexp
+	State, NoOp, Restored         *regexp.Regexp
 	Marks                         []Mark
 }
 
@@ -105,9 +106,28 @@ func (p *process) line(line string) {
 	} else if match(patterns.Follows, line) != nil {
 		p.leads = false
 	}
-	if m := match(patterns.Applied, line); m != nil {
-		p.applied = append(p.applied,
-			checker.Decision{Kind: checker.Applied, Position: checker.Position(p.number(m, "Applied")), Value: m[2]})
+	p.decisions(line)
+}
+
+// noCommand is the value of a position that matches Patterns.NoOp.
+const noCommand = "(no command)"
+
+// decisions adds the decisions in a line. A line that matches NoOp may also match Applied, which then does not count.
+func (p *process) decisions(line string) {
+	patterns := &p.program.Patterns
+	add := func(m []string, pattern string, d checker.Decision) {
+		d.Position = checker.Position(p.number(m, pattern))
+		p.applied = append(p.applied, d)
+	}
+	if m := match(patterns.Restored, line); m != nil {
+		add(m, "Restored", checker.Decision{Kind: checker.Restored})
+	} else if m := match(patterns.NoOp, line); m != nil {
+		add(m, "NoOp", checker.Decision{Kind: checker.Applied, Value: noCommand})
+	} else if m := match(patterns.Applied, line); m != nil {
+		add(m, "Applied", checker.Decision{Kind: checker.Applied, Value: m[2]})
+	}
+	if m := match(patterns.State, line); m != nil {
+		add(m, "State", checker.Decision{Kind: checker.Hashed, State: sim.Digest(0).MixString(m[2]) | 1})
 	}
 }
 

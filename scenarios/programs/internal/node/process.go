@@ -324,6 +324,8 @@ func (p *process) carry(r wire.Record) {
 		p.stallChanged(r)
 	case wire.Recovered:
 		p.recovered(r)
+	case wire.Assertion:
+		p.asserted(r.Data)
 	case wire.Exit:
 		p.exited(r)
 	case wire.Control:

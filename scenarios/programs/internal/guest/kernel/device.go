@@ -18,6 +18,7 @@ const (
 	randomDevice
 	zeroDevice
 	controlDevice
+	assertionDevice
 	deviceCount
 )
 
@@ -31,6 +32,8 @@ func deviceAt(path string) (device, bool) {
 		return randomDevice, true
 	case "/dev/zero":
 		return zeroDevice, true
+	case wire.AssertionDevice:
+		return assertionDevice, true
 	}
 	return controlDevice, path == wire.ControlDevice
 }
@@ -39,7 +42,8 @@ func deviceAt(path string) (device, bool) {
 func (d device) inode(k *Kernel) *fstree.Inode {
 	if k.devices[d] == nil {
 		n := k.newPseudo(syscall.S_IFCHR | 0o666)
-		n.Name = [...]string{"/dev/null", "/dev/stdout", "/dev/urandom", "/dev/zero", wire.ControlDevice}[d]
+		n.Name = [...]string{"/dev/null", "/dev/stdout", "/dev/urandom", "/dev/zero", wire.ControlDevice,
+			wire.AssertionDevice}[d]
 		if k.devices[d] = n; d == logDevice && !k.legacy {
 			n.Mode = syscall.S_IFIFO | 0o600
 		}
@@ -74,6 +78,9 @@ func (d device) write(k *Kernel, b []byte) (int, errno) {
 		}
 	case controlDevice:
 		k.out.Add(wire.Record{Op: wire.Control, Data: b})
+	case assertionDevice:
+		k.log(nil)
+		k.out.Add(wire.Record{Op: wire.Assertion, Data: b})
 	}
 	return len(b), 0
 }

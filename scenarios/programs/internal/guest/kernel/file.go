@@ -198,6 +198,8 @@ func (k *Kernel) fileCall(c *Call) (int, errno) {
 		return 0, k.chdir(n)
 	case d.file() != nil:
 		return d.file().call(k, c)
+	case c.trap == syscall.SYS_FTRUNCATE && n == k.devices[assertionDevice]: // older releases of the SDK insist
+		return 0, 0
 	case c.trap == syscall.SYS_GETDENTS64:
 		return 0, syscall.ENOTDIR
 	case c.trap == syscall.SYS_LSEEK && n.Is(syscall.S_IFCHR),

@@ -86,6 +86,8 @@ const (
 	Failed   // from the kernel, once: A 1 if the test has met a timeout during a delay, S place
 	Outside  // from the kernel, once: S the program or host that the process has looked for
 	RanAhead // from the kernel: A time of the last of the B steps that it has taken by itself
+
+	Assertion // from the kernel: Data of one write to AssertionDevice
 )
 
 // Mode selects the interruptions of a process without a world.
@@ -135,6 +137,9 @@ const (
 
 // ControlDevice is the file through which a client program gets its operations.
 const ControlDevice = "/dev/schism"
+
+// AssertionDevice is the file to which the Antithesis Go SDK writes its assertions.
+const AssertionDevice = "/dev/schism-assertions"
 
 // Record is one message. Its Op defines the other fields.
 type Record struct {

@@ -1,0 +1,41 @@
+package build
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// The Antithesis Go SDK is on unless the tag sdkOff is set. Its releases with the suffix -default-no-op are off unless
+// the tag sdkOn is set.
+const (
+	sdkModule     = "github.com/antithesishq/antithesis-sdk-go"
+	sdkOn, sdkOff = "enable_antithesis_sdk", "no_antithesis_sdk"
+)
+
+func (s Source) withTag(tag string) Source {
+	s.Tags = strings.TrimPrefix(s.Tags+","+tag, ",")
+	return s
+}
+
+// enableAssertions turns on the SDK if it is among the packages of s, and reports whether it is on.
+func (t *toolchain) enableAssertions(s *Source, packages []listed, w io.Writer) bool {
+	usesSDK := slices.ContainsFunc(packages, func(p listed) bool { return p.ImportPath == sdkModule+"/assert" })
+	if !s.Assertions || !usesSDK || slices.Contains(strings.Split(s.Tags, ","), sdkOff) {
+		return false
+	}
+	enabled := s.withTag(sdkOn)
+	packages, _ = t.list(enabled)
+	// Before v0.5.0, this file needs cgo.
+	emits := func(p listed) bool {
+		return p.ImportPath == sdkModule+"/internal" && slices.Contains(p.GoFiles, "emit.go")
+	}
+	if !slices.ContainsFunc(packages, emits) {
+		fmt.Fprintf(w, "schism: the assertions of %s are not checked: that needs %s v0.5.0 or later\n", s.Package,
+			sdkModule)
+		return false
+	}
+	*s = enabled
+	return true
+}

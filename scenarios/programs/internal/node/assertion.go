@@ -1,0 +1,63 @@
+package node
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// AssertionOutput is the variable that makes the Antithesis Go SDK write its assertions to the world.
+const AssertionOutput = "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wire.AssertionDevice
+
+// assertion is an evaluation of an assertion. The SDK reports only the first true and the first false one of a process.
+type assertion struct {
+	// Type is "always", "sometimes" or "reachability". Unreachable has the last, and a false condition.
+	Type      string `json:"assert_type"`
+	Display   string `json:"display_type"`
+	Message   string
+	Condition bool
+	// Hit is false in a mere declaration.
+	Hit      bool
+	Details  json.RawMessage
+	Location struct {
+		Class, Function, File string
+		Line                  int `json:"begin_line"`
+	}
+}
+
+// withoutCgo is the message of an assertion that the SDK itself fails in every build without cgo.
+const withoutCgo = "Go application under test compiled with CGO enabled"
+
+// asserted handles a line of the SDK. It has other kinds of lines, too, such as its version and hints for a fuzzer.
+func (p *process) asserted(line []byte) {
+	var event struct {
+		Assert assertion `json:"antithesis_assert"`
+	}
+	_ = json.Unmarshal(line, &event)
+	switch a := &event.Assert; {
+	case !a.Hit || a.Message == withoutCgo && a.Location.File == "":
+	case a.Condition && a.Type != "always":
+		p.out.Mark(a.name())
+	case !a.Condition && a.Type != "sometimes":
+		reason := fmt.Sprintf("the assertion %s %q has failed", a.Display, a.Message)
+		if details := string(a.Details); details != "" && details != "null" {
+			reason += ": " + readable(details)
+		}
+		at := a.Location
+		p.fail("assertion:"+a.name(), reason, stack{{at.Class + "." + at.Function, fmt.Sprint(at.File, ":", at.Line)}})
+	}
+}
+
+var nameParts = regexp.MustCompile(`[a-z0-9]+`)
+
+// name returns the message as a word, for marks and IDs: "leader-has-a-quorum". If the message has no Latin letter or
+// digit, its place takes over: "main-go-12".
+func (a *assertion) name() string {
+	word := func(text string) string { return strings.Join(nameParts.FindAllString(strings.ToLower(text), -1), "-") }
+	return cmp.Or(word(a.Message), word(fmt.Sprint(path.Base(a.Location.File), ":", a.Location.Line)))
+}

@@ -1,0 +1,6 @@
+//go:build !enable_antithesis_sdk
+
+package internal
+
+// Emit does nothing.
+func Emit(string, string, bool, string, map[string]any) {}
