@@ -12,6 +12,8 @@ require (
 	schism v0.0.0
 )
 
+require golang.org/x/net v0.61.0 // indirect
+
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.9.0-default-no-op // indirect

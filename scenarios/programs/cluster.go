@@ -52,6 +52,9 @@ type Cluster struct {
 	// The setting go.race runs the servers under Go's race detector: {"on"} in all runs, {"off", "on"} in half of them.
 	// It is off by default, and needs a C compiler.
 	Settings map[string][]string
+	// Decoder, if not nil, returns a new decoder for each connection or datagram to a port, or nil to leave it to the
+	// built-in ones.
+	Decoder func(port int) Decoder
 }
 
 // TB has the methods of *testing.T that [Cluster.System] needs.
@@ -119,6 +122,7 @@ type blueprint struct {
 	sizes    []int
 	settings *settings
 	clients  clients
+	decoder  func(port int) Decoder
 	// formation may be nil.
 	formation    *Formation
 	allReplicate bool
@@ -130,7 +134,8 @@ type blueprint struct {
 }
 
 func (c Cluster) check() (_ *blueprint, err error) {
-	b := &blueprint{sizes: slices.Clone(c.Sizes), allReplicate: c.AllReplicate, nodes: map[sim.NodeID]*compiled{}}
+	b := &blueprint{sizes: slices.Clone(c.Sizes), allReplicate: c.AllReplicate, decoder: c.Decoder,
+		nodes: map[sim.NodeID]*compiled{}}
 	if len(b.sizes) == 0 {
 		b.sizes = []int{3}
 	}
@@ -185,8 +190,9 @@ func (b *blueprint) setUp(r *harness.Run) harness.System {
 	}
 	run, settings := b.settings.draw(r)
 	race := b.drawInstruments(r)
+	run.Decoder = ownFormat(b.decoder)
 	if os.Getenv("SCHISM_LOG") != "" {
-		run.Log = os.Stderr
+		run.Log = &runLog{sharedLog: &stderrLog}
 	}
 	all := scope{servers: r.Servers, clients: r.Clients, settings: settings}
 	if b.formation != nil {

@@ -158,7 +158,8 @@ func TestFailuresAreViolations(t *testing.T) {
 	for _, tt := range []struct{ args, id, detail string }{
 		{"panic", "panic:main.index", `index out of range.*\n +at main.index \(\S+/failing.go:\d+\)`},
 		{"nil", "panic:main.dereference", `nil pointer`},
-		{"exit", "exit:main.giveUp", `(?s)exit status 1.*log: no configuration.*at log.Fatal`},
+		{"exit", "exit:main.giveUp",
+			`(?s)exit status 1 after the log line: no configuration.*log: no configuration.*at log.Fatal`},
 		{"unlock", "fatal:main.unlock", `unlock of unlocked mutex`},
 		{"recursion", "fatal:main.recurse", `stack overflow`},
 		{"spin", "hang:cpu", `(?s)Limits.Step.*at main.spin`},

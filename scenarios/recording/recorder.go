@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/programio"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -81,7 +82,7 @@ func (r *recorder) hasView() bool { return r.view != sim.View{} }
 func (r *recorder) Trace(t *sim.Record) {
 	if t.Lost != "" {
 		r.film.Lost = append(r.film.Lost, Loss{At: t.At, From: r.number(t.From), To: r.number(t.To), Cause: t.SentBy,
-			What: r.word(t.Msg.Kind() + " " + t.Msg.String()), Why: r.word(t.Lost)})
+			What: r.word(programio.Text(t.Msg)), Why: r.word(t.Lost)})
 		return
 	}
 	e := &r.film.Events
@@ -90,7 +91,7 @@ func (r *recorder) Trace(t *sim.Record) {
 	case t.Action != nil:
 		what = t.Action.String()
 	case t.Event.Msg != nil:
-		what = t.Event.Msg.Kind() + " " + t.Event.Msg.String()
+		what = programio.Text(t.Event.Msg)
 	default:
 		what = strings.TrimPrefix(strings.TrimPrefix(t.Event.String(), kind), " ")
 	}

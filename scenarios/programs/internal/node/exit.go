@@ -75,6 +75,9 @@ func (p *process) exited(r wire.Record) {
 	if p.excuse(reason, r.A == wire.Panicked) {
 		return
 	}
+	if r.A != wire.Panicked && len(p.tail) > 0 { // lists of findings show only the first line
+		reason += " after the log line: " + readable(p.tail[len(p.tail)-1])
+	}
 	for _, line := range p.tail {
 		if r.A != wire.Panicked {
 			reason += "\n    log: " + readable(line)

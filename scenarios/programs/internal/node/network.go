@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -51,6 +52,8 @@ type channel struct {
 	route wire.Route
 	// ends holds the dialer's end, and the other.
 	ends [2]channelEnd
+	// decoder is nil until a traced run writes to the connection.
+	decoder *decode.Conn
 }
 
 // channelEnd holds the reasons for which the end of a process resets a connection, and does not close it in order.
@@ -169,7 +172,7 @@ func (p *process) transmit(r wire.Record) {
 	case r.Op == wire.Listen:
 		p.listening[uint16(r.A)] = r.B != 0
 	case r.Op == wire.Datagram:
-		p.out.Send(nodeOf(route.To), &segment{op: r.Op, route: route, refusable: r.A != 0, data: bytes.Clone(r.Data)})
+		p.out.Send(nodeOf(route.To), p.datagram(r))
 	case r.Op == wire.Refused:
 		p.out.Send(nodeOf(route.From), &segment{op: r.Op, route: route})
 	case r.Op == wire.Dial:
@@ -215,14 +218,14 @@ func (b *base) write(channel sim.ChanID, data []byte) {
 		_, other := b.ends(channel)
 		other.queued = other.queued || v.OtherEnd(peer, channel) != 0
 	}
-	c, key := b.host.Chooser(), b.key(decideSplit)
+	c, key, messages := b.host.Chooser(), b.key(decideSplit), b.decode(channel, data)
 	if n := b.run.Split; n == 0 || len(data) < 2 || !c.Chance(key, sim.Always/sim.Ratio(n)) {
-		b.sendPiece(channel, data, piece{data, "", len(data)})
+		b.sendPiece(channel, data, piece{data, "", len(data), messages})
 		return
 	}
 	cut := len(data) - 1 - c.Index(key, len(data)-1)
-	b.sendPiece(channel, data[:cut], piece{data, "first", cut})
-	b.sendPiece(channel, data[cut:], piece{data, "last", len(data) - cut})
+	b.sendPiece(channel, data[:cut], piece{data, "first", cut, messages})
+	b.sendPiece(channel, data[cut:], piece{data, "last", len(data) - cut, messages})
 }
 
 // sendPiece sends data in a new segment. If reads are merged, it extends the segment of the previous write instead, but

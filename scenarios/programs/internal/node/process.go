@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/cover"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/child"
+	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/volume"
 	"schism/sim"
@@ -59,6 +60,8 @@ type Run struct {
 	Log io.Writer
 	// Formation is nil if the servers start together, and clients and faults do not wait for them.
 	Formation *Formation
+	// Decoder, if not nil, returns a new decoder of the user for a connection to a port, or nil.
+	Decoder func(port int) decode.Format
 
 	// survey is nil except in a trial run.
 	survey        *Survey

@@ -3,8 +3,11 @@ package node
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
+	"schism/scenarios/internal/programio"
+	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -18,7 +21,7 @@ type segment struct {
 	route     wire.Route
 	refusable bool
 	data      []byte
-	// pieces lists the origins of the data of a connection.
+	// pieces lists the origins of the data.
 	pieces []piece
 }
 
@@ -27,13 +30,78 @@ type piece struct {
 	write []byte
 	part  string
 	size  int
+	// messages holds the messages that the write completes. Only traced runs decode them.
+	messages []*programio.Message
 }
 
-func (p piece) String() string {
-	if p.part == "" {
-		return summary(p.write)
+// texts describes the messages of p, or else its bytes.
+func (p piece) texts() (texts []string) {
+	for _, m := range p.messages {
+		texts = append(texts, m.String())
 	}
-	return fmt.Sprintf("%s (%s %d of %d bytes)", summary(p.write), p.part, p.size, len(p.write))
+	if texts == nil {
+		texts = []string{summary(p.write)}
+	}
+	if p.part != "" {
+		texts[len(texts)-1] += fmt.Sprintf(" (%s %d of %d bytes)", p.part, p.size, len(p.write))
+	}
+	return texts
+}
+
+// Bytes implements [programio.Segment]. A part of a write stands for all of it.
+func (s *segment) Bytes() []byte {
+	if len(s.pieces) > 0 && s.pieces[0].part == "last" {
+		return slices.Concat(s.pieces[0].write, s.data[s.pieces[0].size:])
+	}
+	return s.data
+}
+
+// Messages implements [programio.Segment].
+func (s *segment) Messages() (all []*programio.Message) {
+	for _, p := range s.pieces {
+		if p.part != "first" {
+			all = append(all, p.messages...)
+		}
+	}
+	return all
+}
+
+// newDecoder returns the decoder of a connection or datagram.
+func (r *Run) newDecoder(route wire.Route) *decode.Conn {
+	names := func(e wire.Endpoint) []string {
+		id := nodeOf(e)
+		return []string{id.String(), IP(id), privateIP(id)}
+	}
+	return decode.NewConn([2][]string{names(route.From), names(route.To)}, func() decode.Format {
+		if r.Decoder == nil {
+			return nil
+		}
+		return r.Decoder(int(route.To.Port()))
+	})
+}
+
+// decode returns the messages that a write to a channel completes. It decodes nothing unless the run is traced.
+func (b *base) decode(id sim.ChanID, data []byte) []*programio.Message {
+	if !b.out.Tracing() {
+		return nil
+	}
+	c, side := b.run.channels[id], decode.Dialer
+	if c.decoder == nil {
+		c.decoder = b.run.newDecoder(c.route)
+	}
+	if nodeOf(c.route.To) == b.id {
+		side = decode.Listener
+	}
+	return c.decoder.Write(side, data)
+}
+
+// datagram returns the segment for a record of the kind Datagram.
+func (b *base) datagram(r wire.Record) *segment {
+	s := &segment{op: r.Op, route: r.Route(), refusable: r.A != 0, data: bytes.Clone(r.Data)}
+	if b.out.Tracing() {
+		s.pieces = []piece{{write: s.data, messages: b.run.newDecoder(s.route).Write(decode.Dialer, s.data)}}
+	}
+	return s
 }
 
 // isIncomplete reports whether s ends in the middle of a write.
@@ -80,46 +148,33 @@ func (s *segment) String() string {
 		return "keep-alive"
 	case s.op == wire.Refused:
 		return fmt.Sprint("port ", s.route.To.Port(), " unreachable")
-	case s.op == wire.Datagram:
+	case s.pieces == nil:
 		return summary(s.data)
 	}
 	var texts []string
-	for _, p := range s.pieces[:min(len(s.pieces), maxPieces)] {
-		texts = append(texts, p.String())
+	decoded := len(s.Messages()) > 0
+	for _, p := range s.pieces {
+		if !decoded || p.messages != nil { // the others only prepare these, as the definitions of types do
+			texts = append(texts, p.texts()...)
+		}
 	}
-	if more := len(s.pieces) - maxPieces; more > 0 {
-		texts = append(texts, fmt.Sprint(more, " more"))
+	if more := len(texts) - maxPieces; more > 0 {
+		texts = append(texts[:maxPieces], fmt.Sprint(more, " more"))
 	}
 	return strings.Join(texts, " + ")
 }
 
-// maxPieces is the number of writes in one segment that a story shows.
+// maxPieces is the number of messages or writes in one segment that a story shows.
 const maxPieces = 3
 
 // maxExcerpt is the number of characters of a payload that a story shows.
 const maxExcerpt = 48
 
-// summary describes a payload: HTTP/1 by its first line and body, HTTP/2 by its frames, text as it is, and other data
-// by the words in it.
+// summary describes a payload that is not decoded: text as it is, and other data by the words in it.
 func summary(data []byte) string {
-	if text := http2Summary(data); text != "" {
-		return text
-	}
-	line, _, _ := bytes.Cut(data, []byte("\r\n"))
-	if before, after, ok := bytes.Cut(line, []byte("HTTP/1.1")); ok && !bytes.ContainsFunc(line, isBinary) {
-		text := shorten(strings.TrimSpace(string(before)+string(after)), 2*maxExcerpt)
-		if _, body, _ := bytes.Cut(data, []byte("\r\n\r\n")); len(body) > 0 {
-			text += " " + excerpt(body)
-		}
-		return text
-	}
 	if len(data) >= 5 && data[0] >= 20 && data[0] <= 23 && data[1] == 3 && data[2] <= 3 { // the header of a record
 		return fmt.Sprintf("%d bytes of TLS", len(data))
 	}
-	return excerpt(data)
-}
-
-func excerpt(data []byte) string {
 	if !bytes.ContainsFunc(data, isBinary) {
 		return fmt.Sprintf("%q", shorten(string(data), maxExcerpt))
 	}
@@ -135,7 +190,7 @@ func excerpt(data []byte) string {
 	return fmt.Sprintf("%d bytes with %q", len(data), shorten(strings.Join(words, " "), maxExcerpt))
 }
 
-func isBinary(r rune) bool { return isUnprintable(r) && r != '\n' && r != '\r' && r != '\t' }
+func isBinary(r rune) bool { return (r < ' ' || r > '~') && r != '\n' && r != '\r' && r != '\t' }
 
 func shorten(text string, limit int) string {
 	if short := fmt.Sprintf("%.*s", limit, text); short != text {

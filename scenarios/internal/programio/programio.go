@@ -1,0 +1,98 @@
+// Package programio describes the messages and file operations of whole programs, for reports. The package programs
+// produces these descriptions, and only in traced runs. Explanations and recordings read them.
+package programio
+
+import (
+	"strings"
+
+	"schism/sim"
+)
+
+// Message is a message of a program's own protocol.
+type Message struct {
+	// Method names the message: "AppendEntries", "PUT". It is "" for a reply, and if the protocol has no names.
+	Method string
+	// Fields holds the values on one short line: "Term=3 Success=false".
+	Fields string
+	// Request is the message that this one answers, or nil.
+	Request *Message
+	// Texts holds the strings in the message, also those for which Fields has no room.
+	Texts []string
+}
+
+// String returns the method and the fields. A reply has the method of its request: "AppendEntries reply Term=3".
+func (m *Message) String() string {
+	if m.Request != nil && m.Request.Method != "" {
+		return strings.TrimSpace(m.Request.Method + " reply " + m.Fields)
+	}
+	return strings.TrimSpace(m.Method + " " + m.Fields)
+}
+
+// Segment is a [sim.Message] with bytes that a program has sent.
+type Segment interface {
+	sim.Message
+	// Bytes returns the payload, which must not be changed.
+	Bytes() []byte
+	// Messages returns the decoded messages that end in the segment.
+	Messages() []*Message
+}
+
+// MessagesIn returns the decoded messages that end in m, if it is a [Segment].
+func MessagesIn(m sim.Message) []*Message {
+	if s, ok := m.(Segment); ok {
+		return s.Messages()
+	}
+	return nil
+}
+
+// Kind returns the name of m for people: the method of its first decoded message, or else m.Kind(). The latter is part
+// of digests and of the rules of faults, so it cannot depend on decoding.
+func Kind(m sim.Message) string {
+	if all := MessagesIn(m); len(all) > 0 && all[0].Method != "" {
+		return all[0].Method
+	} else if len(all) > 0 && all[0].Request != nil {
+		return "reply"
+	}
+	return m.Kind()
+}
+
+// Text returns m on one line that begins with its name.
+func Text(m sim.Message) string {
+	if len(MessagesIn(m)) > 0 {
+		return m.String()
+	}
+	return m.Kind() + " " + m.String()
+}
+
+// FileOp is the kind of a [FileChange].
+type FileOp uint8
+
+// The kinds of changes. Write includes changes of a file's size.
+const (
+	Other FileOp = iota
+	Create
+	Write
+	Rename
+	StartSync
+	EndSync
+)
+
+// FileChange is one operation on a file or directory.
+type FileChange struct {
+	Op FileOp
+	// Name is the path of the file, and To the new one after a rename.
+	Name, To string
+	// Inode identifies the file of a write or of the start of a sync, whatever its name is.
+	Inode int64
+	// Data holds the bytes of a write, and must not be changed.
+	Data []byte
+}
+
+// Change is a [sim.VolumeChange] of a program.
+type Change interface {
+	sim.VolumeChange
+	File() FileChange
+}
+
+// PowerLoss is the reason in the notes with which a restarted program lists the changes that a loss of power undid.
+const PowerLoss = "the power loss"

@@ -1,0 +1,46 @@
+package programs
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"sync"
+)
+
+// sharedLog prints the logs of many runs, with a line between those of two. They may alternate, since some checks
+// repeat a run before it continues.
+type sharedLog struct {
+	mu sync.Mutex
+	// to is nil for the current os.Stderr.
+	to io.Writer
+	// runs counts the runs that have printed something, and last is the one that did so last.
+	runs int
+	last *runLog
+}
+
+// stderrLog gets the logs of all runs if SCHISM_LOG is set.
+var stderrLog sharedLog
+
+// runLog is the writer of one run.
+type runLog struct {
+	*sharedLog
+	number int
+}
+
+func (l *runLog) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	to := l.to
+	if to == nil {
+		to = os.Stderr
+	}
+	if l.number == 0 {
+		l.runs++
+		l.number = l.runs
+		fmt.Fprintf(to, "=== run %d begins\n", l.number)
+	} else if l.last != l {
+		fmt.Fprintf(to, "=== run %d continues\n", l.number)
+	}
+	l.last = l
+	return to.Write(line)
+}

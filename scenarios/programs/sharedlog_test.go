@@ -1,0 +1,19 @@
+package programs
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestLogsOfRunsAreSeparated(t *testing.T) {
+	var b strings.Builder
+	all := &sharedLog{to: &b}
+	run, rerun := &runLog{sharedLog: all}, &runLog{sharedLog: all}
+	for i, l := range []*runLog{run, run, rerun, run} {
+		fmt.Fprintln(l, i)
+	}
+	if want := "=== run 1 begins\n0\n1\n=== run 2 begins\n2\n=== run 1 continues\n3\n"; b.String() != want {
+		t.Errorf("got %q, want %q", &b, want)
+	}
+}
