@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"schism/sim"
 )
@@ -138,8 +139,8 @@ func (a *Agreement) decide(v sim.View, st *sim.StepInfo, d Decision) error {
 		s.redecided = a.withdrawn[d.Position]
 		delete(a.withdrawn, d.Position)
 	case s.value != d.Value:
-		return sim.Violatef("agreement", "%s decides %q at position %d, where %s decided %q at %s",
-			st.Node, d.Value, d.Position, s.by, s.value, s.at)
+		return sim.Violatef("agreement", "%s decides %s at position %d, where %s decided %s at %s",
+			st.Node, quotedOnce(d.Value), d.Position, s.by, quotedOnce(s.value), s.at)
 	case s.by != st.Node:
 		s.needs = 0
 	}
@@ -279,5 +280,13 @@ func (a *Agreement) missing(servers []sim.NodeID, s *slot) (id, reason string) {
 
 // String describes the decision for a violation.
 func (s *slot) String() string {
-	return fmt.Sprintf("position %d, where %s decided %q at %s", s.position, s.by, s.value, s.at)
+	return fmt.Sprintf("position %d, where %s decided %s at %s", s.position, s.by, quotedOnce(s.value), s.at)
+}
+
+// quotedOnce returns a value in quotation marks, unless it is already a quoted string, as in many logs.
+func quotedOnce(value string) string {
+	if text, err := strconv.Unquote(value); err == nil && strconv.Quote(text) == value {
+		return value
+	}
+	return strconv.Quote(value)
 }

@@ -108,3 +108,12 @@ func TestAgreement(t *testing.T) {
 		}
 	}
 }
+
+func TestValuesAreQuotedOnce(t *testing.T) {
+	for value, want := range map[string]string{`put x`: `"put x"`, `"put x"`: `"put x"`, `"a" "b"`: `"\"a\" \"b\""`,
+		"'a'": `"'a'"`} {
+		if got := quotedOnce(value); got != want {
+			t.Errorf("%s: got %s, want %s", value, got, want)
+		}
+	}
+}

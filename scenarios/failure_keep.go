@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"context"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -110,7 +111,7 @@ func (f *Failure) keepWithin(c *Case, runs int, dir string, limit time.Duration)
 	if runs > 0 {
 		budget := ShrinkBudget(c.Scenario)
 		budget.Events = max(budget.Events, budget.Events/uint64(budget.Runs)*uint64(runs))
-		budget.Runs, budget.Time = runs, limit
+		budget.Runs, budget.Time, budget.Progress = runs, limit, shrinkProgress(os.Stderr, c.Name())
 		o.Shrink = &budget
 	}
 	_ = f.Save(context.Background(), c, o) // the message has the error

@@ -2,6 +2,9 @@ package scenarios
 
 import (
 	"context"
+	"fmt"
+	"io"
+	"time"
 
 	"schism/scenarios/internal/shrink"
 )
@@ -43,4 +46,17 @@ type Size = shrink.Size
 // recovery, so that it passes once the bug is fixed, and its [Guard] holds the original run.
 func Shrink(ctx context.Context, c *Case, o ShrinkOptions) (*Shrunk, error) {
 	return shrink.Shrink(ctx, c, o)
+}
+
+// shrinkProgress returns a ShrinkOptions.Progress for tests. It prints the size of the named case, at most every ten
+// seconds.
+func shrinkProgress(w io.Writer, name string) func(*Shrunk) {
+	const every = 10 * time.Second
+	next := every
+	return func(s *Shrunk) {
+		if s.Wall >= next {
+			next = s.Wall + every
+			fmt.Fprintf(w, "schism: shrinking %s: %s so far\n", name, s)
+		}
+	}
 }

@@ -52,7 +52,7 @@ func (r *Report) Opening(causes *Slice) string {
 			}
 		}
 	}
-	return b.String()
+	return causes.wrap(b.String(), len("  at "))
 }
 
 // Reference returns the entry of a violation ID in the terms of the protocol. It is exported for schism's own packages

@@ -49,3 +49,17 @@ func TestOutputsShowTheFieldsThatAreSet(t *testing.T) {
 		}
 	}
 }
+
+func TestWideLinesContinueOnTheNext(t *testing.T) {
+	s := &Slice{Width: 30}
+	for text, want := range map[string]string{
+		"short\n":                               "short\n",
+		"n1 <- n2 Vote Term=1: saves a file\n":  "n1 <- n2 Vote Term=1:\n  saves a file\n",
+		"n1 <- n2 Vote Term=1 -> OK=true yes\n": "n1 <- n2 Vote Term=1\n  -> OK=true yes\n",
+		strings.Repeat("ä", 60):                 strings.Repeat("ä", 30) + "\n  " + strings.Repeat("ä", 28) + "\n  ää",
+	} {
+		if got := s.wrap(text, 2); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"schism/sim"
 	"schism/sim/printable"
@@ -12,7 +13,7 @@ import (
 // Slice has the causes of a violation: the events without which it would not have happened, as far as the order of
 // events and messages shows. Of these it has only the events that decided or changed something.
 type Slice struct {
-	// Cause holds up to three steps that produced the contradicting facts, in order.
+	// Cause holds the steps that produced the contradicting facts, in order: up to three, or nine for whole programs.
 	Cause []CauseStep
 	// Loop holds the steps that recur at the end of a run that makes no progress, each once.
 	Loop []SliceLine
@@ -21,6 +22,8 @@ type Slice struct {
 	// Events is the number of events in the run, Past the number of those that are causes of the violation. Left is the
 	// number of lines that were left out because there were too many, the least important ones.
 	Events, Past, Left int
+	// Width, if not 0, is the number of columns beyond which the lines of a report continue on the next.
+	Width int
 }
 
 // SliceLine is one event, or several alike: servers that received the same and did the same.
@@ -48,11 +51,11 @@ type SliceLine struct {
 // String returns the lines, and the number of events that they stand for.
 func (s *Slice) String() string {
 	var b strings.Builder
-	writeLines(&b, s.Lines)
+	s.writeLines(&b, s.Lines)
 	fmt.Fprintf(&b, "  (%s)\n", s.Summary())
 	if len(s.Loop) > 0 {
 		b.WriteString("  In the end, these steps repeat:\n")
-		writeLines(&b, s.Loop)
+		s.writeLines(&b, s.Loop)
 	}
 	return b.String()
 }
@@ -67,15 +70,44 @@ func (s *Slice) Summary() string {
 }
 
 // writeLines writes lines in columns.
-func writeLines(b *strings.Builder, lines []SliceLine) {
+func (s *Slice) writeLines(b *strings.Builder, lines []SliceLine) {
 	width := 2
 	for i := range lines {
 		width = max(width, len(lines[i].Who()))
 	}
 	for i := range lines {
 		l := &lines[i]
-		fmt.Fprintf(b, "  t=%-11s %-*s  %s%s\n", l.At, width, l.Who(), l.Words(), l.Extent())
+		head := fmt.Sprintf("  t=%-11s %-*s  ", l.At, width, l.Who())
+		b.WriteString(s.wrap(head+l.Words()+l.Extent()+"\n", len(head)+2))
 	}
+}
+
+// wrap breaks the lines of text that are wider than s allows, and indents their continuations. s may be nil.
+func (s *Slice) wrap(text string, indent int) string {
+	if s == nil || s.Width == 0 {
+		return text
+	}
+	var b strings.Builder
+	indent = min(indent, s.Width/3)
+	for line := range strings.Lines(text) {
+		for utf8.RuneCountInString(strings.TrimSuffix(line, "\n")) > s.Width {
+			end := breakAt(string([]rune(line)[:s.Width]))
+			b.WriteString(strings.TrimRight(line[:end], " ") + "\n")
+			line = strings.Repeat(" ", indent) + strings.TrimLeft(line[end:], " ")
+		}
+		b.WriteString(line)
+	}
+	return b.String()
+}
+
+// breakAt returns the best place in the second half of a line at which to break it.
+func breakAt(line string) int {
+	for _, separator := range []string{"; ", ": ", " -> ", ", ", " "} {
+		if i := strings.LastIndex(line, separator); i > len(line)/2 {
+			return i + strings.Index(separator, " ")
+		}
+	}
+	return len(line)
 }
 
 // Extent returns a remark for a line whose events did not all happen at its time, such as " (3 steps within 2ms)",

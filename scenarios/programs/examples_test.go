@@ -95,20 +95,22 @@ func mixed(t *testing.T, c programs.Cluster) func(seed uint64) *scenarios.Report
 
 func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 	for _, tt := range []struct{ example, bug, scenario, story string }{
-		{"kv", "no-directory-sync", "crash-storm", `(?s)PUT /.*undid the rename of data/new to data/values.*GET /`},
-		{"counter", "ignored-fsync-error", "swarm", `(?s)fsync journal -> input/output error.*lost the write`},
+		{"kv", "no-directory-sync", "crash-storm", `PUT /.*renames data/new to data/values.*` +
+			`undid the rename of data/new to data/values.*answers c\d: get`},
+		{"counter", "ignored-fsync-error", "swarm", `fsync journal -> input/output error.*lost the write`},
 		{"counter", "short-read", "calm", `"add 25\\n" \(first \d of 7 bytes\): short read`},
 		{"counter", "lost-update", "calm", `a goroutine at main.go:\d+ -> lags`},
-		{"raft", "any-log-wins", "isolate-leader", `(?s)leads term.*VIOLATION agreement`},
-		{"raft", "local-reads", "isolate-leader", `(?s)leads term.*GET /`},
-		{"raft", "unsaved-entries", "crash-storm", `(?s)crash.*VIOLATION agreement`},
+		{"raft", "any-log-wins", "isolate-leader", `at \S+ n\d receives from n\d RequestVote Term=\d+ Index=\d+ ` +
+			`LogTerm=\d+ Commit=0 -> [^:]*OK=true: saves state.*leads term.*needed`},
+		{"raft", "local-reads", "isolate-leader", `answers c\d: get .* this involved only n\d, 1 of 3 servers.*needed`},
+		{"raft", "unsaved-entries", "crash-storm", `AppendEntries [^:]*Entries=.*starts again.*needed`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
 			s := usual(t, examples[tt.example](tt.bug), tt.scenario)
 			r := shortestFailure(t, s)
 			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 			c.Expect = r.ID()
-			small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 600})
+			small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: 300})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -116,9 +118,13 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Logf("seed %d: %s, %v\n%s", r.Seed, r.ID(), small, story)
+			text := shrunk.Opening(story) + "needed\n" + story.String()
+			t.Logf("seed %d: %s, %v\n%s", r.Seed, r.ID(), small, text)
+			if wide := regexp.MustCompile(`.{121,}`).FindString(text); wide != "" {
+				t.Errorf("this line is too wide: %s", wide)
+			}
 			if len(shrunk.Schedule) > 6 || len(shrunk.History) > 30 ||
-				!regexp.MustCompile(tt.story).MatchString(story.String()) {
+				!regexp.MustCompile(tt.story).MatchString(strings.Join(strings.Fields(text), " ")) {
 				t.Errorf("want at most 6 faults, 30 operations, and a story with %s", tt.story)
 			}
 		})
@@ -202,6 +208,31 @@ func TestObservingChangesNoRun(t *testing.T) {
 	if plain := s.Run(1, scenarios.Options{}); plain.Digest != observed.Digest {
 		t.Errorf("digest %s, but %s when observed", plain.Digest, observed.Digest)
 	}
+}
+
+func TestOwnDecoderIsCalledOnlyInTracedRuns(t *testing.T) {
+	c, calls := counter(""), 0
+	c.Decoder = func(int) programs.Decoder {
+		return func(data []byte, fromDialer bool) programs.Decoded {
+			calls++
+			line, _, complete := strings.Cut(string(data), "\n")
+			if clear(data); !complete {
+				return programs.Decoded{}
+			} else if fromDialer {
+				return programs.Decoded{Size: len(line) + 1, Method: "Call", Fields: line}
+			}
+			return programs.Decoded{Size: len(line) + 1, Fields: "Sum=" + line, Reply: true}
+		}
+	}
+	s, trace := usual(t, c, "calm"), new(strings.Builder)
+	plain := s.Run(1, scenarios.Options{Story: true})
+	if calls > 0 {
+		t.Errorf("%d calls in a run without a trace", calls)
+	}
+	if traced := s.Run(1, scenarios.Options{Trace: sim.NewTextTrace(trace)}); traced.Digest != plain.Digest {
+		t.Errorf("digest %s, but %s with the decoder", plain.Digest, traced.Digest)
+	}
+	contains(t, trace, `: Call add 25`, `: Call reply Sum=25`)
 }
 
 func TestNothingLeaks(t *testing.T) {

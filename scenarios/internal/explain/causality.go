@@ -41,8 +41,8 @@ type event struct {
 	// disk describes these writes. waits is set if a reply to a client waits until they are durable.
 	disk  string
 	waits bool
-	// quietSince is the event that holds the text of this one, or 0 if the node has sent something; see foldSync.
-	quietSince uint64
+	// program is set for the step of a whole program.
+	program *programStep
 	// isAnswer reports whether the input answers a message that the node itself had sent.
 	isAnswer bool
 	// serves reports whether the server sent the answer to an operation that the violation is about, or the message
@@ -87,6 +87,7 @@ type causalTrace struct {
 	// pendingFaults lists for each node the faults that will be causes of its next event.
 	pendingFaults map[sim.NodeID][]uint64
 	faults        faultLog
+	programs      programLog
 	// view is the world of the run, nil unless the trace also observes it.
 	view *sim.View
 	// changes lists the changes of logs and reigns, in order.

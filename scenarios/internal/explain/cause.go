@@ -24,7 +24,7 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []ha
 	}
 	for _, c := range q.clues {
 		step := q.sentence(c)
-		if len(steps) < maxCause &&
+		if len(steps) < q.opening &&
 			!slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == step.Seq }) {
 			steps = append(steps, step)
 		}
@@ -51,6 +51,8 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	e, text := c.event, ""
 	led, committed := q.lastChange(reignLed, e.seq, e.Node), q.lastChange(entryCommitted, e.seq, e.Node)
 	switch answer := q.answerOf(e); {
+	case e.program != nil && !e.Node.IsClient() && e.outcomeText() != "":
+		text = plainly(lineOf(*e))
 	case c.text != "":
 		text = e.Node.String() + " " + c.text
 	case answer != nil && e.outcomes&didReturn != 0 && e.kind == sim.Receive:
@@ -61,6 +63,9 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 		text = strings.Join(append([]string{e.Node.String() + " " + committed.text}, e.finally...), "; ")
 	default:
 		text = plainly(lineOf(*e))
+	}
+	if e.program != nil && e.program.whereabouts != "" {
+		text += "; " + e.program.whereabouts
 	}
 	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text + q.circumstances(e)}
 }
@@ -98,11 +103,17 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 		text += ", once its write is durable"
 	}
 	applied, committed := q.lastChange(entryApplied, answer.seq, answer.Node), q.lastChange(entryCommitted, op.call, 0)
-	if applied.seq != 0 && applied.to < committed.to {
+	since := op.call
+	if p := answer.program; p != nil && p.answers != 0 { // a client may have tried other servers before
+		since = p.answers - 1
+	}
+	if answer.program != nil && committed.seq != 0 && applied.seq < q.startBefore(answer) {
+		text += fmt.Sprintf("; it has applied nothing since it started, but %d is committed", committed.to)
+	} else if applied.seq != 0 && applied.to < committed.to {
 		text += fmt.Sprintf("; it has applied up to %d, but %d is committed", applied.to, committed.to)
 	}
 	quorums := len(q.states) > 1 && q.Words.system.Eventual.State == nil
-	if heard := q.influences(answer, op.call); quorums && 2*len(heard) <= len(q.states) {
+	if heard := q.influences(answer, since); quorums && 2*len(heard) <= len(q.states) {
 		text += "; this involved only " + q.count(heard)
 	}
 	for e := answer; e != nil && e.seq > op.call && !e.Node.IsClient(); e = q.Happening(e.SentBy) {
@@ -111,6 +122,14 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 		}
 	}
 	return text
+}
+
+// startBefore returns the event at which the node of e has last started.
+func (t *causalTrace) startBefore(e *event) uint64 {
+	for e.kind != sim.Start && e.Before != 0 {
+		e = t.Happening(e.Before)
+	}
+	return e.seq
 }
 
 // influences returns the servers with a step after the event since that is e or one of its causes.

@@ -1,12 +1,14 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/programio"
 	"schism/sim"
 )
 
@@ -111,14 +113,21 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	}
 	client, decided := r.Node, didRedirect
 	_, external := r.Machine.(sim.External) // its notes are about the process, not about requests
+	if external {
+		t.recordProgram(e, r)
+	}
 	if r.Node.IsClient() {
 		t.describeClient(r, add)
 	} else if client = r.Event.From; !client.IsClient() || external {
 		decided = didDecide
 	}
 	// Decisions about a client's request matter only while its operation is in progress.
-	if decided == didDecide || t.openCalls[client].call != 0 {
+	// The record of a program's exit repeats the notes of its last step.
+	if (decided == didDecide || t.openCalls[client].call != 0) && (!external || e.kind != sim.Crashed) {
 		r.Notes(func(reason, decision string) {
+			if external && e.program.takesNote(reason, decision) {
+				return
+			}
 			add(decided, "%s -> %s", reason, decision)
 			e.reasons, e.decision = e.reasons+reason+"\n", Shortened(reason+" -> "+decision, maxSliceText)
 		})
@@ -129,9 +138,6 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	if r.Violation != nil && !isStall(r.Violation.ID) {
 		t.describeViolation(e, r)
 	}
-	if external && r.Violation == nil {
-		t.foldSync(e, r)
-	}
 	if e.wrote = writesToDisk(r.Effects); e.wrote {
 		e.disk = describeFiles(r.Effects)
 		e.waits = slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
@@ -141,7 +147,9 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	if e.wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
 		e.reasons = ""
 	}
-	e.input = Shortened(describeInput(r), maxSliceText)
+	if e.input = describeInput(r); !external { // a program's messages bound their own texts
+		e.input = Shortened(e.input, maxSliceText)
+	}
 	e.input += t.describeAge(e)
 }
 
@@ -155,13 +163,6 @@ func (e *event) addOutcome(kind outcomeSet) {
 func (t *causalTrace) Restarts(e *event) bool {
 	return slices.ContainsFunc(e.Faults, func(f uint64) bool {
 		return strings.HasPrefix(t.Events[f].Said[0], "restart")
-	})
-}
-
-// answersClient reports whether a step may send a message to a client: a channel can lead to one.
-func answersClient(effects []sim.Effect) bool {
-	return slices.ContainsFunc(effects, func(f sim.Effect) bool {
-		return f.Kind == sim.EffectSendOn || f.Msg != nil && f.To.IsClient()
 	})
 }
 
@@ -184,7 +185,7 @@ func describeInput(r *sim.Record) string {
 		if slices.ContainsFunc(r.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectReturn }) {
 			return "" // the operation returns the content of the message
 		}
-		return strings.TrimSpace(r.Event.Msg.Kind() + " " + r.Event.Msg.String())
+		return strings.TrimSpace(programio.Text(r.Event.Msg))
 	case sim.Opened, sim.Closed:
 		return r.Event.Kind.String() + " channel"
 	case sim.SyncFailed, sim.WriteFailed:
@@ -234,7 +235,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		return
 	case sim.Start:
 		s.down, s.leads, s.decisions = false, false, 0
-		if s.starts++; s.starts > 1 && !t.Restarts(e) {
+		if s.starts++; s.starts > 1 && (e.program != nil || !t.Restarts(e)) {
 			add(didTurn, "starts again")
 		}
 	case sim.SyncFailed, sim.WriteFailed:
@@ -295,8 +296,8 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 		if e.kind == sim.Start && s.starts > 1 {
 			add(didTurn, "recovers %s %d and a log up to %d", t.Words.reign, s.reign, s.last)
 		}
-	case writesToDisk(r.Effects): // its log cannot be read, so its writes are all that can be shown
-		describeWrites(r.Effects, add)
+	case e.program == nil && writesToDisk(r.Effects): // its log cannot be read, so only its writes can be shown
+		add(didAppend, "%s", cmp.Or(describeFiles(r.Effects), "writes"))
 	}
 	if state := t.Words.system.Eventual.State; state != nil {
 		describeItems(s, state(r.Machine), add)

@@ -31,6 +31,8 @@ type inquiry struct {
 	subjects []sim.NodeID
 	// clues is ordered by importance.
 	clues []clue
+	// opening is the number of clues with which the report opens.
+	opening int
 	// differing is the first key in which two states differ, if that is the violation.
 	differing string
 }
@@ -38,7 +40,7 @@ type inquiry struct {
 // investigate returns the inquiry into the first violation of r, with the clues that its check has named.
 func (t *causalTrace) investigate(r *harness.Report) *inquiry {
 	v := r.Violations[0]
-	q := &inquiry{causalTrace: t, report: r, violation: v, subjects: namedNodes(v.Detail)}
+	q := &inquiry{causalTrace: t, report: r, violation: v, opening: maxCause, subjects: namedNodes(v.Detail)}
 	switch {
 	case isStall(v.ID):
 		q.subjects = q.subjects[:min(1, len(q.subjects))] // the rest of the text lists all servers
@@ -49,6 +51,10 @@ func (t *causalTrace) investigate(r *harness.Report) *inquiry {
 	q.addSteps()
 	q.addOperations()
 	q.addChanges()
+	if t.programs.any {
+		t.describePrograms()
+		q.follow()
+	}
 	return q
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/programio"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -97,11 +98,11 @@ func (l *faultLog) addStep(r *sim.Record) {
 func (l *faultLog) addLoss(r *sim.Record) {
 	switch r.Lost {
 	case "cut":
-		l.outageAt(sim.Touch{From: r.From, To: r.To}).lost[r.Msg.Kind()]++
+		l.outageAt(sim.Touch{From: r.From, To: r.To}).lost[programio.Kind(r.Msg)]++
 	case "down":
-		l.outageAt(sim.Touch{From: r.To}).lost[r.Msg.Kind()]++
+		l.outageAt(sim.Touch{From: r.To}).lost[programio.Kind(r.Msg)]++
 	case "lost", "rule", "queue full":
-		l.lastDropped[r.Msg.Kind()] = dropped{r.SentBy, r.To}
+		l.lastDropped[programio.Kind(r.Msg)] = dropped{r.SentBy, r.To}
 	}
 }
 

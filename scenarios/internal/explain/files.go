@@ -1,25 +1,14 @@
 package explain
 
 import (
-	"cmp"
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/programio"
 	"schism/sim"
 )
-
-// maxChanges is the number of changes of files that are shown on one line.
-const maxChanges = 5
-
-// changesOf returns the texts of the changes that a step made to a [sim.Volume].
-func changesOf(effects []sim.Effect) (texts []string) {
-	for _, f := range effects {
-		if c, ok := f.Value.(sim.VolumeChange); ok && c.String() != "" {
-			texts = append(texts, c.String())
-		}
-	}
-	return slices.Compact(texts)
-}
 
 // describeFiles lists the files that a step changes, and its syncs, in order: "writes log, starts a sync".
 func describeFiles(effects []sim.Effect) string {
@@ -41,39 +30,78 @@ func describeFiles(effects []sim.Effect) string {
 	return Shortened(strings.Join(slices.Compact(texts), ", "), maxSliceText)
 }
 
-// describeWrites adds the last changes that a step made to a volume, or else the files that it wrote.
-func describeWrites(effects []sim.Effect, add addFunc) {
-	changes := changesOf(effects)
-	if len(changes) == 0 {
-		add(didAppend, "%s", cmp.Or(describeFiles(effects), "writes"))
-	} else if excess := len(changes) - maxChanges; excess > 0 {
-		add(didAppend, "makes %d changes to files", excess+1)
-		changes = changes[excess+1:]
-	}
-	for _, c := range changes {
-		add(didAppend, "%s", c)
-	}
+// fileOp is an operation of a whole program on a file, or several of them that achieve one thing.
+type fileOp struct {
+	programio.FileChange
+	// text describes an operation of the kind Other.
+	text string
 }
 
-// foldSync moves the text of a step that only continues after an fsync to the line on which that fsync starts: "writes
-// a; syncs a; renames a to b". It does not if the server has sent something or met a fault in between, since then the
-// order matters.
-func (t *causalTrace) foldSync(e *event, r *sim.Record) {
-	if !answersClient(r.Effects) {
-		e.quietSince = e.seq
+// The kinds of folded operations: a sync from its start to its end, and writes with such a sync.
+const (
+	opSync programio.FileOp = programio.EndSync + 1 + iota
+	opSave
+)
+
+var verbs = map[programio.FileOp]string{programio.Create: "creates", programio.Write: "writes",
+	programio.StartSync: "starts to sync", programio.EndSync: "has synced", opSync: "syncs", opSave: "saves"}
+
+func (o fileOp) String() string {
+	switch o.Op {
+	case programio.Other:
+		return o.text
+	case programio.Rename:
+		return fmt.Sprintf("renames %s to %s", o.Name, o.To)
 	}
-	before := t.Happening(e.Before)
-	if e.kind != sim.Synced || e.outcomes != didAppend || len(e.Said) == 0 || before == nil || len(e.Faults) > 0 {
-		return
+	return verbs[o.Op] + " " + o.Name
+}
+
+// maxFileOps is the number of folded operations on one line.
+const maxFileOps = 5
+
+// achievements describes the operations by their effects. "saves f" stands for writes to f and a sync of it, or for
+// the replacement of f by a saved file and a sync of its directory. Operations that fall short of that stay visible,
+// since the missing one may be the bug: "saves f.new; renames f.new to f".
+func achievements(ops []fileOp) (texts []string) {
+	var folded []fileOp
+	for _, op := range ops {
+		folded = fold(append(folded, op))
 	}
-	head := t.Happening(before.quietSince)
-	file, ends := strings.CutPrefix(e.Said[0], "ends fsync ")
-	if head == nil || !ends || len(head.Said)+len(e.Said) > 2*maxChanges {
-		return
+	for _, op := range folded {
+		texts = append(texts, op.String())
 	}
-	if last := len(head.Said) - 1; last >= 0 && head.Said[last] == "starts fsync "+file {
-		head.Said = slices.Concat(head.Said[:last], []string{"syncs " + file}, e.Said[1:])
-		head.merged = append(head.merged, &event{seq: e.seq, at: e.at, Node: e.Node})
-		e.Said, e.outcomes, e.rank, e.quietSince = nil, 0, rankNone, min(e.quietSince, head.seq)
+	if excess := len(texts) - maxFileOps; excess > 0 {
+		texts = slices.Replace(texts, 0, excess+1, fmt.Sprintf("makes %d changes to files", excess+1))
 	}
+	return texts
+}
+
+// fold combines the last operation with those before it, as often as possible.
+func fold(ops []fileOp) []fileOp {
+	last := ops[len(ops)-1]
+	// is reports whether the operation n places before the last has the given kind and file.
+	is := func(n int, kind programio.FileOp, name string) bool {
+		return n < len(ops) && ops[len(ops)-1-n].Op == kind && ops[len(ops)-1-n].Name == name
+	}
+	// replace replaces the last n operations by one.
+	replace := func(n int, kind programio.FileOp, name string) []fileOp {
+		return fold(append(ops[:len(ops)-n], fileOp{FileChange: programio.FileChange{Op: kind, Name: name}}))
+	}
+	switch name := last.Name; {
+	case len(ops) == 1:
+	case last.String() == ops[len(ops)-2].String():
+		return ops[:len(ops)-1]
+	case last.Op == programio.EndSync && is(1, programio.StartSync, name):
+		return replace(2, opSync, name)
+	case last.Op == opSync && is(1, programio.Write, name):
+		return replace(2, opSave, name)
+	case last.Op == programio.Rename && is(1, opSave, name) && is(2, programio.Create, name):
+		return slices.Delete(ops, len(ops)-3, len(ops)-2)
+	case last.Op == opSync:
+		move := ops[len(ops)-2]
+		if move.Op == programio.Rename && is(2, opSave, move.Name) && path.Dir(move.To) == name {
+			return replace(3, opSave, move.To)
+		}
+	}
+	return ops
 }

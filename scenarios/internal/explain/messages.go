@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/programio"
 	"schism/sim"
 )
 
@@ -46,13 +47,13 @@ func (t *causalTrace) describeViolation(e *event, r *sim.Record) {
 	var texts []string
 	receivers := map[string][]sim.NodeID{}
 	for _, f := range r.Effects {
-		if f.Msg == nil {
+		if f.Msg == nil || t.repliesTo(e, f.Msg) {
 			continue
 		}
 		if f.Kind == sim.EffectSendOn && t.view != nil {
 			f.To = t.view.OtherEnd(r.Node, f.Chan)
 		}
-		text := Shortened(strings.TrimSpace(f.Msg.Kind()+" "+f.Msg.String()), maxSliceText)
+		text := Shortened(strings.TrimSpace(programio.Text(f.Msg)), maxSliceText)
 		if f.Kind == sim.EffectSendSafe {
 			text += " once its writes are durable"
 		}

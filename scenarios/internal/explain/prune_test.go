@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -182,17 +181,4 @@ func TestTheStepThatAnsweredTheViolatingOperationIsShown(t *testing.T) {
 	trace.Events = append(trace.Events, all...)
 	trace.showServers(map[uint64]rank{3: RankPlot})
 	wantShown(t, trace.Events[1:], 1, 2, 3)
-}
-
-func TestLagsFillOnlyShortSlices(t *testing.T) {
-	for text, want := range map[string]int{
-		"a goroutine at a.go:1 -> lags 1ms":                              maxWithLags,
-		"a goroutine at a.go:1 -> lags 1ms; fsync -> input/output error": MaxSliceLines,
-	} {
-		l := sliceLine{first: &event{outcomes: didDecide}, rank: rankDecision}
-		l.Text, l.Nodes = text, []sim.NodeID{1}
-		if kept, _ := thin(slices.Repeat([]sliceLine{l}, 50)); len(kept) != want {
-			t.Errorf("%s: %d lines stay, want %d", text, len(kept), want)
-		}
-	}
 }

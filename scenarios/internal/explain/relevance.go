@@ -104,16 +104,6 @@ func withoutRoutine(lines []sliceLine) (kept []sliceLine, left int) {
 	return kept, len(lines) - len(kept)
 }
 
-// maxWithLags is the length up to which the lags of goroutines fill a slice. A large program has some in each second.
-const maxWithLags = 20
-
-// onlyLags reports whether l is about no message, and owes its rank to the lag of a goroutine.
-func (l *sliceLine) onlyLags() bool {
-	const lags = " -> lags "
-	return l.What == "" && l.rank == rankDecision && l.first.outcomes&^didAppend == didDecide &&
-		strings.Contains(l.Text, lags) && strings.Count(l.Text, " -> ") == strings.Count(l.Text, lags)
-}
-
 // thin removes the lines with the lowest scores until at most [MaxSliceLines] are left, but no pinned line. Of equal
 // ones it removes the earliest. It returns the remaining lines and the number of those removed.
 func thin(lines []sliceLine) (kept []sliceLine, left int) {
@@ -139,11 +129,6 @@ func thin(lines []sliceLine) (kept []sliceLine, left int) {
 		chosen = append(chosen, i)
 	}
 	chosen = append(chosen, spare...)[:min(len(lines), max(MaxSliceLines, pinned))]
-	for at := len(chosen) - 1; at >= 0 && len(chosen) > maxWithLags; at-- {
-		if l := &lines[chosen[at]]; !l.pinned && !l.related && l.onlyLags() {
-			chosen = slices.Delete(chosen, at, at+1)
-		}
-	}
 	slices.Sort(chosen)
 	for _, i := range chosen {
 		kept = append(kept, lines[i])

@@ -40,6 +40,9 @@ func (q *inquiry) slice() *harness.Slice {
 	q.showContext(roots)
 	in := t.withCauses(roots)
 	s := &harness.Slice{Events: len(t.Events) - 1}
+	if t.programs.any {
+		s.Width = programWidth
+	}
 	var kept []*event
 	for seq := range in {
 		if in[seq] {

@@ -3,6 +3,7 @@ package volume
 import (
 	"fmt"
 
+	"schism/scenarios/internal/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -49,6 +50,25 @@ func (c *Change) String() string {
 		return "ends fsync " + r.S
 	}
 	return ""
+}
+
+// File implements [programio.Change].
+func (c *Change) File() programio.FileChange {
+	r := &c.Record
+	f := programio.FileChange{Name: r.S, Inode: r.A}
+	switch r.Op {
+	case wire.Link:
+		f.Op = programio.Create
+	case wire.Rename:
+		f.Op, f.To = programio.Rename, string(r.Data)
+	case wire.Write, wire.Resize, wire.Reserve, wire.Punch:
+		f.Op, f.Data = programio.Write, r.Data
+	case wire.Sync:
+		f.Op = programio.StartSync
+	case wire.Synced:
+		f.Op = programio.EndSync
+	}
+	return f
 }
 
 // noun names a pending change.

@@ -109,7 +109,7 @@ func (v oneFile) Rot(count int) {
 	for _, s := range v.victims(count) {
 		i := v.index(len(s.data))
 		v.spoil(s, i, 1<<v.index(8))
-		v.lose(damage, fmt.Sprintf("flipped a bit of %s at %d", s.file, s.at+int64(i)))
+		v.lose(damage, s.file, fmt.Sprintf("flipped a bit of %s at %d", s.file, s.at+int64(i)))
 	}
 }
 
@@ -117,7 +117,7 @@ func (v oneFile) Rot(count int) {
 func (v oneFile) BreakSectors(count int) {
 	for _, s := range v.victims(count) {
 		s.inode.Bad = append(s.inode.Bad, s.at/fstree.SectorSize)
-		v.lose(damage, fmt.Sprintf("made %s unreadable at %d", s.file, s.at))
+		v.lose(damage, s.file, fmt.Sprintf("made %s unreadable at %d", s.file, s.at))
 	}
 }
 
@@ -131,7 +131,7 @@ func (v oneFile) Misdirect(count int) {
 			}
 			v.spoil(from, i, b)
 		}
-		v.lose(damage, fmt.Sprintf("misdirected the sector of %s at %d", from.file, from.at))
+		v.lose(damage, from.file, fmt.Sprintf("misdirected the sector of %s at %d", from.file, from.at))
 	}
 }
 
@@ -174,7 +174,7 @@ func (v *Volume) LoseFile(pattern string) {
 			dir = dir.Entries[part]
 		}
 		v.store(wire.Record{Op: wire.Unlink, A: n.Number, B: dir.Number, S: name})
-		v.lose(damage, "removed "+name)
+		v.lose(damage, name, "removed "+name)
 	}
 }
 
@@ -182,7 +182,7 @@ func (v *Volume) LoseFile(pattern string) {
 func (v *Volume) CutFile(pattern string, bytes int) {
 	if name, n := v.find(pattern); n != nil {
 		v.store(wire.Record{Op: wire.Resize, A: n.Number, B: max(0, n.Size-int64(max(0, bytes))), C: n.Modified})
-		v.lose(damage, fmt.Sprintf("cut %s to %d bytes", name, n.Size))
+		v.lose(damage, name, fmt.Sprintf("cut %s to %d bytes", name, n.Size))
 	}
 }
 
@@ -204,6 +204,6 @@ func (v *Volume) match(files map[string]*fstree.Inode, pattern string) string {
 			return name
 		}
 	}
-	v.lose(damage, "found no file "+pattern)
+	v.lose(damage, pattern, "found no file "+pattern)
 	return ""
 }

@@ -17,7 +17,7 @@ const failedSync = "the failed fsync"
 func (v *Volume) fail(covered func(*change) bool) {
 	if !v.config.CachesFailed {
 		for _, c := range v.take(func(c *change) bool { return covered(c) && c.Op == wire.Write }) {
-			v.lose(failedSync, "lost "+noun(c.Record))
+			v.lose(failedSync, c.S, "lost "+noun(c.Record))
 		}
 		return
 	}
@@ -39,7 +39,7 @@ func (v *Volume) fail(covered func(*change) bool) {
 				continue
 			}
 			if v.stranded = append(v.stranded, part); !reported {
-				v.lose(failedSync, "left "+noun(part)+" in the page cache, but not on the disk")
+				v.lose(failedSync, c.S, "left "+noun(part)+" in the page cache, but not on the disk")
 				reported = true
 			}
 		}

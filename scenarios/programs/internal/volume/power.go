@@ -3,6 +3,7 @@ package volume
 import (
 	"fmt"
 
+	"schism/scenarios/internal/programio"
 	"schism/scenarios/programs/internal/guest/fstree"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
@@ -20,7 +21,7 @@ const (
 	decideSaved
 )
 
-const powerLoss = "the power loss"
+const powerLoss = programio.PowerLoss
 
 // maxUndone bounds Volume.Undone.
 const maxUndone = 100
@@ -42,7 +43,7 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 	stranded := v.stranded
 	v.stranded, v.undid = nil, false
 	for _, r := range stranded {
-		v.lose(powerLoss, "undid "+noun(r)+", which a failed fsync had left in the page cache")
+		v.lose(powerLoss, r.S, "undid "+noun(r)+", which a failed fsync had left in the page cache")
 		o.zeroFill(r)
 	}
 	for _, c := range v.take(all) {
@@ -60,9 +61,9 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 				v.Undone = append(v.Undone, powerLoss+" undid "+noun(c.Record))
 			}
 			if effect := "undid " + noun(c.Record); c.spared == "" {
-				v.lose(powerLoss, effect)
+				v.lose(powerLoss, c.S, effect)
 			} else {
-				v.lose(powerLoss, effect+", which the later "+c.spared+" did not cover")
+				v.lose(powerLoss, c.S, effect+", which the later "+c.spared+" did not cover")
 			}
 		default:
 			v.store(c.Record)
@@ -103,13 +104,13 @@ func (o *outage) write(r wire.Record) {
 		if torn && part.B >= n.Size && o.chance(decideGarbage, o.loss.Garbage) {
 			part.Data = noise(size, o.config.Chooser.Index(o.key(decideBytes), 1<<16))
 			o.store(part)
-			o.lose(powerLoss, fmt.Sprintf("left garbage in %s at %d", r.S, part.B))
+			o.lose(powerLoss, r.S, fmt.Sprintf("left garbage in %s at %d", r.S, part.B))
 		}
 	}
 	if lost == len(r.Data) {
-		o.lose(powerLoss, "undid "+noun(r))
+		o.lose(powerLoss, r.S, "undid "+noun(r))
 	} else if lost > 0 {
-		o.lose(powerLoss, fmt.Sprintf("tore %s, losing %d", noun(r), lost))
+		o.lose(powerLoss, r.S, fmt.Sprintf("tore %s, losing %d", noun(r), lost))
 	}
 	o.zeroFill(r)
 }
@@ -119,7 +120,7 @@ func (o *outage) write(r wire.Record) {
 func (o *outage) zeroFill(r wire.Record) {
 	n, end := o.durable.Inodes[r.A], r.B+int64(len(r.Data))
 	if o.config.Zeros && n != nil && n.Size < end && o.chance(decideZeros, sim.Always/2) {
-		o.lose(powerLoss, fmt.Sprintf("left %d zeros at the end of %s", end-n.Size, r.S))
+		o.lose(powerLoss, r.S, fmt.Sprintf("left %d zeros at the end of %s", end-n.Size, r.S))
 		o.store(wire.Record{Op: wire.Resize, A: r.A, B: end, C: r.C})
 	}
 }

@@ -69,9 +69,6 @@ type Volume struct {
 	undid bool
 }
 
-// Loss is a cause with its effect: "power loss", "undoes the rename of a to b".
-type Loss struct{ Cause, Effect string }
-
 type change struct {
 	wire.Record
 	serial int
@@ -291,17 +288,4 @@ func (v *Volume) collect() {
 	maps.DeleteFunc(v.durable.Inodes, func(number int64, n *fstree.Inode) bool {
 		return n.Links == 0 && !needed[number] && !n.Is(fstree.Directory) && n.Mode&fstree.Linkable == 0
 	})
-}
-
-// maxLosses bounds Volume.Losses.
-const maxLosses = 4
-
-func (v *Volume) lose(cause, effect string) {
-	v.undid = v.undid || cause == powerLoss
-	switch {
-	case len(v.Losses) < maxLosses:
-		v.Losses = append(v.Losses, Loss{cause, effect})
-	case len(v.Losses) == maxLosses:
-		v.Losses = append(v.Losses, Loss{cause, "and more"})
-	}
 }

@@ -1,0 +1,204 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/internal/programio"
+	"schism/sim"
+)
+
+// programWidth is the number of columns of the report about a whole program.
+const programWidth = 120
+
+// programStep holds the parts of an event that only whole programs have. Their state cannot be read, so an explanation
+// has to make do with their messages, their files and their logs.
+//
+// A program that handles a request takes a new step after each sync. These steps form a task. The first of them, its
+// head, shows all their file operations and the reply: "<- n1 AppendEntries Term=2 -> Success=true: saves raft.db".
+type programStep struct {
+	// head is the first step of the task.
+	head uint64
+	// answers is the step that received the last request of a client to which this step replies, or 0.
+	answers uint64
+	// segment is the input, or nil.
+	segment programio.Segment
+	// ops and replies are those of the whole task, if this step is its head. unsynced is a file that the task had
+	// written, and not yet synced, when it replied.
+	ops      []fileOp
+	replies  []string
+	unsynced string
+	// lags holds the delays of goroutines that began in this step, and undone the effects of a loss of power before it.
+	lags, undone []string
+	// whereabouts describes how far a value had come at this step; see follow.
+	whereabouts string
+}
+
+// programLog holds the state that connects the steps of whole programs.
+type programLog struct {
+	// any is set once a program has made a step.
+	any bool
+	// syncs holds the syncs that each node has in progress, the oldest first.
+	syncs map[sim.NodeID][]pendingSync
+	// dirty holds the writes of each node that no sync has covered.
+	dirty map[sim.NodeID][]dirtyWrite
+	// received maps each decoded message to the step at which it arrived.
+	received map[*programio.Message]uint64
+	// writes counts all writes.
+	writes int
+}
+
+// pendingSync is a sync by the task head. It covers the writes to its file up to the one with the number writes.
+type pendingSync struct {
+	head   uint64
+	inode  int64
+	writes int
+}
+
+// dirtyWrite is a write by the task head.
+type dirtyWrite struct {
+	programio.FileChange
+	head   uint64
+	number int
+}
+
+// takesNote keeps a note that is not shown as a decision, and reports whether it has.
+func (p *programStep) takesNote(reason, decision string) bool {
+	switch {
+	case reason == programio.PowerLoss:
+		p.undone = append(p.undone, decision)
+	case strings.HasPrefix(decision, "lags "):
+		p.lags = append(p.lags, reason+" -> "+decision)
+	default:
+		return false
+	}
+	return true
+}
+
+// recordProgram records the messages and file operations of a program's step.
+func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
+	l := &t.programs
+	if !l.any {
+		*l = programLog{any: true, syncs: map[sim.NodeID][]pendingSync{}, dirty: map[sim.NodeID][]dirtyWrite{},
+			received: map[*programio.Message]uint64{}}
+	}
+	e.program = &programStep{head: e.seq}
+	switch e.kind {
+	case sim.Start:
+		l.syncs[e.Node], l.dirty[e.Node] = nil, nil
+	case sim.Synced, sim.SyncFailed:
+		l.endSync(e)
+	case sim.Receive:
+		e.program.segment, _ = r.Event.Msg.(programio.Segment)
+		for _, m := range programio.MessagesIn(r.Event.Msg) {
+			l.received[m] = e.seq
+		}
+	}
+	for _, f := range r.Effects {
+		if c, ok := f.Value.(programio.Change); ok && c.String() != "" {
+			l.change(e.Node, t.eventOr(e, e.program.head).program, fileOp{c.File(), c.String()})
+		}
+	}
+	for _, f := range r.Effects {
+		for _, m := range programio.MessagesIn(f.Msg) {
+			t.recordReply(e, m)
+		}
+	}
+}
+
+// eventOr returns the event seq, which may be e, the one that is not yet among the events.
+func (t *causalTrace) eventOr(e *event, seq uint64) *event {
+	if seq == e.seq {
+		return e
+	}
+	return &t.Events[seq]
+}
+
+// endSync ends the oldest sync of a node at the step e. The step continues the task of the sync, unless a fault or an
+// error lies between them: then their order matters.
+func (l *programLog) endSync(e *event) {
+	if len(l.syncs[e.Node]) == 0 {
+		return
+	}
+	s := l.syncs[e.Node][0]
+	if l.syncs[e.Node] = l.syncs[e.Node][1:]; e.kind == sim.SyncFailed {
+		return
+	}
+	l.dirty[e.Node] = slices.DeleteFunc(l.dirty[e.Node], func(w dirtyWrite) bool {
+		return w.Inode == s.inode && w.number <= s.writes
+	})
+	if len(e.Faults) == 0 {
+		e.program.head = s.head
+	}
+}
+
+// change adds a file operation to the task with the given head.
+func (l *programLog) change(n sim.NodeID, head *programStep, op fileOp) {
+	head.ops = append(head.ops, op)
+	switch op.Op {
+	case programio.Write:
+		l.writes++
+		l.dirty[n] = append(l.dirty[n], dirtyWrite{op.FileChange, head.head, l.writes})
+	case programio.StartSync:
+		l.syncs[n] = append(l.syncs[n], pendingSync{head.head, op.Inode, l.writes})
+	}
+}
+
+// recordReply adds m, which the step e sends, to the step that has received its request.
+func (t *causalTrace) recordReply(e *event, m *programio.Message) {
+	asked := t.programs.received[m.Request]
+	if asked == 0 {
+		return
+	}
+	request := t.eventOr(e, asked)
+	p, text := request.program, cmp.Or(m.Fields, "an empty reply")
+	if delay := e.at.Sub(request.at); delay >= oldMessage {
+		text += fmt.Sprintf(" (%v later)", delay.Round(time.Millisecond))
+	}
+	if p.replies = append(p.replies, text); request.from.IsClient() {
+		e.program.answers = asked
+	}
+	for _, w := range t.programs.dirty[e.Node] {
+		if w.head == asked {
+			p.unsynced = w.Name
+		}
+	}
+}
+
+// repliesTo reports whether the step e sends with m only replies to its own input, which its line shows anyway.
+func (t *causalTrace) repliesTo(e *event, m sim.Message) bool {
+	all := programio.MessagesIn(m)
+	return len(all) > 0 &&
+		!slices.ContainsFunc(all, func(m *programio.Message) bool { return t.programs.received[m.Request] != e.seq })
+}
+
+// maxReplies is the number of replies on one line.
+const maxReplies = 3
+
+// describePrograms completes the steps of programs once the run is over, and with it all tasks.
+func (t *causalTrace) describePrograms() {
+	for i := range t.Events {
+		e := &t.Events[i]
+		p := e.program
+		if p == nil {
+			continue
+		}
+		if len(p.undone) > 0 {
+			e.addOutcome(didTurn)
+			e.Said = append(e.Said, programio.PowerLoss+" "+strings.Join(p.undone, ", and "))
+		}
+		if len(p.replies) > 0 && e.input != "" {
+			e.input += " -> " + strings.Join(p.replies[:min(len(p.replies), maxReplies)], " + ")
+		}
+		if len(p.ops) > 0 {
+			e.addOutcome(didAppend)
+			e.Said = append(e.Said, achievements(p.ops)...)
+		}
+		if p.unsynced != "" {
+			e.Said = append(e.Said, "replies before its write to "+p.unsynced+" is synced")
+		}
+	}
+}
