@@ -28,6 +28,9 @@ var (
 var forSearches = append([]string{"scenarios/internal/pool", "scenarios/internal/caseedit", "scenarios/internal/cost"},
 	forTools...)
 
+// forReports lists the further imports of packages that describe the steps of a run.
+var forReports = []string{"scenarios/internal/changes", "scenarios/internal/programio"}
+
 // layers is the dependency law. It does not apply to tests, whose imports do not become imports of the package.
 var layers = []layer{
 	{"sim", []string{"sim/printable"}},
@@ -47,7 +50,7 @@ var layers = []layer{
 	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/internal/missed",
-		"scenarios/internal/cover", "scenarios/internal/stall", "checker/model"}},
+		"scenarios/internal/changes", "scenarios/internal/cover", "scenarios/internal/stall", "checker/model"}},
 	{"scenarios/inflight", []string{"sim/printable", "scenarios/internal/stall", "scenarios/wholefile"}},
 	{"scenarios/internal/stall", nil},
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding"}},
@@ -62,7 +65,8 @@ var layers = []layer{
 	{"scenarios/internal/testconfig", forTools},
 	{"scenarios/internal/shrink", forSearches},
 	{"scenarios/internal/programio", []string{"sim"}},
-	{"scenarios/internal/explain", append([]string{"scenarios/internal/programio"}, forSearches...)},
+	{"scenarios/internal/changes", []string{"sim", "checker"}},
+	{"scenarios/internal/explain", slices.Concat(forReports, forSearches)},
 	{"scenarios/internal/regression", forSearches},
 	{"scenarios/internal/fields", nil},
 	{"scenarios/internal/cover", nil},
@@ -77,7 +81,7 @@ var layers = []layer{
 	{"scenarios/internal/updatedelete", append([]string{"raft/...", "zab/...", "scenarios/internal/raftkv",
 		"scenarios/internal/zabzk", "scenarios/internal/splitbrain"}, forSystems...)},
 	{"scenarios/examples", append([]string{"nemesis", "checker", "scenarios"}, forMachines...)},
-	{"scenarios/recording", append([]string{"scenarios/internal/programio"}, forTools...)},
+	{"scenarios/recording", slices.Concat(forReports, forTools)},
 	{"scenarios/programs", append([]string{"scenarios/programs/...", "scenarios/internal/cover", "checker/model",
 		"scenarios/services", "scenarios/internal/padding", "scenarios/internal/programio"}, forTools...)},
 	{"scenarios/programs/internal/guest", []string{"scenarios/programs/internal/guest/..."}},

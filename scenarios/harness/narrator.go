@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/changes"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -92,8 +93,7 @@ type narrator struct {
 	turn    uint64
 	turnAt  int
 	servers int
-	reigns  []sim.Reign // by server, from 0
-	leads   []bool
+	roles   []changes.Role // by server, from 0
 	moments []TimelineEvent
 	reached []sim.Reached
 	// cuts is set if some servers were cut off from others when the last fault was applied.
@@ -120,8 +120,7 @@ type narrator struct {
 func (c *narrator) begin(p *Protocol, servers int, telling bool) {
 	*c = narrator{replyOf: p.replyTo, resultOf: p.WriteResult, marks: p.Marks, reign: cmp.Or(p.Reign, "reign"),
 		telling: telling, servers: servers,
-		reigns:  append(c.reigns[:0], make([]sim.Reign, servers)...),
-		leads:   append(c.leads[:0], make([]bool, servers)...),
+		roles:   append(c.roles[:0], make([]changes.Role, servers)...),
 		moments: c.moments[:0], reached: c.reached[:0],
 		syncs: append(c.syncs[:0], make([]syncBegun, servers)...)}
 }
@@ -146,7 +145,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 			c.watchClient(v, s)
 		}
 	case s.Event.Kind == sim.Crashed:
-		c.leads[s.Node.Number()-1] = false
+		c.roles[s.Node.Number()-1].Leads = false
 	default:
 		if c.telling {
 			c.watchCampaign(s)
@@ -212,29 +211,25 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 		return
 	}
 	i := s.Node.Number() - 1
-	reign, leads := l.Reign()
-	if leads == c.leads[i] && (!leads || reign == c.reigns[i]) {
+	began, ceased := c.roles[i].Update(l)
+	if !began && !ceased {
 		return
 	}
+	reign, _ := l.Reign()
 	c.turn, c.turnAt = s.Seq, len(c.moments)
-	if !leads {
-		c.leads[i] = false
-		c.noteStepDown(s, c.reigns[i], reign)
+	if ceased {
+		c.noteStepDown(s, c.roles[i].Led, reign)
 		return
-	}
-	c.leads[i], c.reigns[i] = true, reign
-	if s.Node != c.leader {
-		c.leader, c.leaders = s.Node, c.leaders+1
 	}
 	beside := ""
-	for j, other := range c.leads {
-		if !other || j == i || c.reigns[j] == reign {
+	for j, other := range c.roles {
+		if !other.Leads || other.Led == reign {
 			continue
 		}
 		c.mark(s, MarkTwoLeaders)
 		if c.telling {
 			beside += fmt.Sprintf(", while %s still believes that it leads %s %d",
-				sim.Server(j+1), c.reign, c.reigns[j])
+				sim.Server(j+1), c.reign, other.Led)
 		}
 	}
 	c.note(s, MomentLead, "%s leads %s %d%s", s.Node, c.reign, reign, beside)

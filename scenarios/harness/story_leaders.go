@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"schism/scenarios/internal/changes"
 	"schism/sim"
 )
 
@@ -38,7 +39,8 @@ func (c *narrator) noteStepDown(s *sim.StepInfo, old, now sim.Reign) {
 	}
 	if s.Event.Kind == sim.Receive && now > old {
 		why = fmt.Sprintf(", since it hears of %s %d from %s", c.reign, now, s.Event.From)
-		if c.campaign.reign == now && !slices.Contains(c.reigns, now) {
+		hasLed := func(r changes.Role) bool { return r.Led == now }
+		if c.campaign.reign == now && !slices.ContainsFunc(c.roles, hasLed) {
 			m := &c.moments[c.campaign.moment]
 			m.Text = fmt.Sprintf("%s starts an election for %s %d", m.Node, c.reign, now)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/changes"
 	"schism/scenarios/internal/programio"
 	"schism/sim"
 	"schism/sim/printable"
@@ -16,7 +17,7 @@ import (
 // Watch of o are set here.
 func Of(c *harness.Case, o harness.Options) (*Recording, error) {
 	runner := c.Runner()
-	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[entryKey]int{},
+	r := &recorder{servers: c.Servers, words: map[string]int{}, entries: map[changes.Entry]int{},
 		states: c.Scenario.System.Protocol.States, replica: runner.Host.Replica}
 	r.film = Recording{Format: Format, Scenario: c.Scenario.Name, Doc: c.Scenario.Doc, Seed: fmt.Sprint(c.Seed),
 		Reign: c.Scenario.System.Protocol.Reign, Servers: c.Servers, Nodes: []string{""},
@@ -47,7 +48,7 @@ type recorder struct {
 	servers int
 	view    sim.View
 	words   map[string]int
-	entries map[entryKey]int
+	entries map[changes.Entry]int
 	// made has, for each entry, the event after which a log had it for the first time.
 	made    []uint64
 	logs    []serverLog
@@ -55,18 +56,13 @@ type recorder struct {
 	replica func(sim.Machine) checker.Replica
 }
 
-// entryKey identifies an entry of the replicated log.
-type entryKey struct {
-	at      checker.Position
-	reign   sim.Reign
-	content sim.Digest
+// serverLog is the log of a server after its last State. The entries below first are compacted.
+type serverLog struct {
+	changes.Log
+	first checker.Position
 }
 
-// serverLog is the log of a server after its last State.
-type serverLog struct {
-	first checker.Position
-	keys  []entryKey
-}
+func (l *serverLog) held() []changes.Entry { return l.Between(l.first, l.Last()) }
 
 // Observe implements [sim.Observer].
 func (r *recorder) Observe(v sim.View, _ *sim.StepInfo) error {
@@ -157,7 +153,7 @@ func (r *recorder) server(id sim.NodeID, event uint64) {
 	all := r.film.States[place]
 	before := &all[len(all)-1]
 	now := State{Event: event, Up: r.view.Up(id), Paused: r.view.Paused(id), Reign: before.Reign,
-		First: before.First, Keep: len(r.logs[place].keys)}
+		First: before.First, Keep: len(r.logs[place].held())}
 	m := r.view.Machine(id)
 	if m != nil {
 		r.look(m, place, &now)
@@ -205,49 +201,32 @@ func (r *recorder) look(m sim.Machine, place int, s *State) {
 
 // log records how the log of a server has changed.
 func (r *recorder) log(replica checker.Replica, described checker.Described, l *serverLog, s *State) {
-	first, last := replica.FirstPosition(), replica.LastPosition()
-	if first != l.first { // entries were left out at the beginning
-		gone := min(int(max(first, l.first)-l.first), len(l.keys))
-		if first < l.first || l.first == 0 {
-			gone = len(l.keys)
-		}
-		l.first, l.keys = first, slices.Delete(l.keys, 0, gone)
+	if replica.FirstPosition() < l.first { // compacted entries are back, which the recording has dropped
+		l.Log = changes.Log{}
 	}
-	s.First = uint64(first)
-	keep := min(len(l.keys), int(last+1-first))
-	for keep > 0 {
-		p := first + checker.Position(keep-1)
-		reign, content, ok := replica.EntryAt(p)
-		if ok && l.keys[keep-1] == (entryKey{p, reign, content}) {
-			break
-		}
-		keep--
-	}
-	l.keys, s.Keep = l.keys[:keep], keep
-	for p := first + checker.Position(keep); p <= last; p++ {
-		reign, content, ok := replica.EntryAt(p)
-		if !ok {
-			break
-		}
-		key := entryKey{p, reign, content}
+	_, appended := l.Update(replica)
+	l.first = replica.FirstPosition()
+	held := l.held()
+	s.First, s.Keep = uint64(l.first), max(0, len(held)-len(appended))
+	for _, key := range held[s.Keep:] {
 		i, known := r.entries[key]
 		if !known {
 			i = len(r.film.Entries)
 			r.entries[key] = i
-			e := Entry{Position: uint64(p), Reign: reign}
+			e := Entry{Position: uint64(key.Position), Reign: key.Reign}
 			if described != nil {
-				e.Text = printable.Text(described.EntryText(p))
+				e.Text = printable.Text(described.EntryText(key.Position))
 			}
 			r.film.Entries, r.made = append(r.film.Entries, e), append(r.made, s.Event)
 		}
-		l.keys, s.Add = append(l.keys, key), append(s.Add, i)
+		s.Add = append(s.Add, i)
 	}
 }
 
 // saved marks the entries that a server has just learnt to be committed.
 func (r *recorder) saved(l *serverLog, s *State) {
-	for i := min(len(l.keys), int(s.Committed+1-s.First)) - 1; i >= 0; i-- {
-		e := &r.film.Entries[r.entries[l.keys[i]]]
+	for _, key := range slices.Backward(l.Between(l.first, checker.Position(s.Committed))) {
+		e := &r.film.Entries[r.entries[key]]
 		if e.Saved != 0 {
 			return
 		}

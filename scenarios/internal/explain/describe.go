@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/changes"
 	"schism/scenarios/internal/programio"
 	"schism/sim"
 )
@@ -89,18 +90,18 @@ type words struct {
 
 // serverState is the state of a server after its last event.
 type serverState struct {
-	starts                          int
-	down                            bool
-	reign                           sim.Reign
-	leads                           bool
-	first, last, committed, applied checker.Position
+	changes.Role
+	log    changes.Log
+	starts int
+	down   bool
+	// reign is the current one, whether the server leads it or not.
+	reign                     sim.Reign
+	first, committed, applied checker.Position
 	// items is its state according to [harness.Eventual], sorted.
 	items []string
 	vote  ballot
 	// decisions is the length of its list in [checker.Decisions].
 	decisions int
-	// reigns holds the reign of each entry, indexed by position.
-	reigns []sim.Reign
 }
 
 // describe fills in the input and the outcomes of e, in words and by kind, and its rank.
@@ -234,7 +235,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		s.committed, s.down = 0, true // leads stays until the next start, for the text of the fault
 		return
 	case sim.Start:
-		s.down, s.leads, s.decisions = false, false, 0
+		s.down, s.Leads, s.decisions = false, false, 0
 		if s.starts++; s.starts > 1 && (e.program != nil || !t.Restarts(e)) {
 			add(didTurn, "starts again")
 		}
@@ -254,7 +255,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		t.describeState(s, e, r, add)
 	}
 	promises := e.outcomes&didAppend != 0 || s.vote != vote
-	if promises && (!s.leads || e.from.IsClient()) && repliesEarly(r) { // a leader may replicate while it syncs
+	if promises && (!s.Leads || e.from.IsClient()) && repliesEarly(r) { // a leader may replicate while it syncs
 		add(didDecide, "replies before its write is synced")
 	}
 }
@@ -294,7 +295,7 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 		t.describeCommit(s, replica, e)
 		t.traceApplied(s, replica, e)
 		if e.kind == sim.Start && s.starts > 1 {
-			add(didTurn, "recovers %s %d and a log up to %d", t.Words.reign, s.reign, s.last)
+			add(didTurn, "recovers %s %d and a log up to %d", t.Words.reign, s.reign, s.log.Last())
 		}
 	case e.program == nil && writesToDisk(r.Effects): // its log cannot be read, so only its writes can be shown
 		add(didAppend, "%s", cmp.Or(describeFiles(r.Effects), "writes"))
@@ -315,7 +316,7 @@ func (t *causalTrace) describeEntries(s *serverState, m sim.Machine, e *event) {
 	}
 	fresh := false
 	for p := e.appended.from; p <= e.appended.to; p++ {
-		if key := (entryKey{p, s.reigns[p]}); t.entries[key] == "" {
+		if key := (entryKey{p, s.log.At(p).Reign}); t.entries[key] == "" {
 			_, text := t.Words.entry(m, p)
 			t.entries[key], fresh = Shortened(text, maxSliceText), fresh || text != ""
 		}
@@ -328,43 +329,26 @@ func (t *causalTrace) describeEntries(s *serverState, m sim.Machine, e *event) {
 
 // describeLeadership adds an outcome if the server began or ceased to lead.
 func (t *causalTrace) describeLeadership(s *serverState, leader sim.Leader, e *event, add addFunc) {
-	reign, leads := leader.Reign()
-	switch {
-	case leads && (!s.leads || reign != s.reign):
-		add(didTurn, "leads %s %d", t.Words.reign, reign)
-		t.traceElection(e, reign)
-	case s.leads && !leads:
-		add(didTurn, "no longer leads %s %d", t.Words.reign, s.reign)
+	if began, ceased := s.Update(leader); began {
+		add(didTurn, "leads %s %d", t.Words.reign, s.Led)
+		t.traceElection(e, s.Led)
+	} else if ceased {
+		add(didTurn, "no longer leads %s %d", t.Words.reign, s.Led)
 	}
-	s.leads, s.reign = leads, reign
+	s.reign, _ = leader.Reign()
 }
 
-// describeLog adds the entries that the server lost or appended. It searches from the end of the log for an entry that
-// has not changed: if two logs agree at an entry, they agree at all entries below it.
+// describeLog adds the entries that the server lost or appended.
 func (t *causalTrace) describeLog(s *serverState, replica checker.Replica, e *event, add addFunc) {
-	last := replica.LastPosition()
-	agreed := min(last, s.last)
-	for ; agreed > 0; agreed-- {
-		if reign, _, ok := replica.EntryAt(agreed); !ok || reign == s.reigns[agreed] {
-			break
-		}
+	removed, appended := s.log.Update(replica)
+	if len(removed) > 0 {
+		add(didTurn, "loses %s%s", spanOf(removed), t.contentsOf(removed))
+		t.addChange(e, entryRemoved, spanOf(removed), "")
 	}
-	if agreed < s.last {
-		lost := span{agreed + 1, s.last}
-		add(didTurn, "loses %s%s", lost, t.contents(s, lost))
-		t.addChange(e, entryRemoved, lost, "")
-	}
-	if last > agreed {
+	if len(appended) > 0 {
 		e.addOutcome(didAppend)
-		e.appended = span{agreed + 1, last}
+		e.appended = spanOf(appended)
 	}
-	for ; agreed < last; agreed++ {
-		for checker.Position(len(s.reigns)) <= agreed+1 {
-			s.reigns = append(s.reigns, 0)
-		}
-		s.reigns[agreed+1], _, _ = replica.EntryAt(agreed + 1)
-	}
-	s.last = last
 }
 
 // describeCommit adds the entries that the server committed first, or learned to be committed.
@@ -397,11 +381,16 @@ func (t *causalTrace) holders(s *serverState, p checker.Position, except sim.Nod
 
 // has reports whether both servers have an entry at position p, and the same one.
 func (s *serverState) has(p checker.Position, other *serverState) bool {
-	return p <= min(s.last, other.last) && s.reigns[p] == other.reigns[p]
+	return p <= min(s.log.Last(), other.log.Last()) && s.log.At(p).Reign == other.log.At(p).Reign
 }
 
 // span is a range of log positions, including both ends. It is empty if to is 0.
 type span struct{ from, to checker.Position }
+
+// spanOf returns the positions of consecutive entries, of which there must be one.
+func spanOf(entries []changes.Entry) span {
+	return span{entries[0].Position, entries[len(entries)-1].Position}
+}
 
 // String returns "3" or "3…5".
 func (s span) String() string {

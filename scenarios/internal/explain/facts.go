@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/changes"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -74,14 +75,18 @@ const maxEntries = 3
 
 // contents returns the operations of the given entries of a server, such as " (put x 1)", or "" if none is known.
 func (t *causalTrace) contents(s *serverState, entries span) string {
+	return t.contentsOf(s.log.Between(entries.from, entries.to))
+}
+
+func (t *causalTrace) contentsOf(entries []changes.Entry) string {
 	text, shown := "", 0
-	for p := min(entries.to, s.last); p >= max(1, entries.from) && shown < maxEntries; p-- {
-		entry := t.entries[entryKey{p, s.reigns[p]}]
-		if entry == "" {
+	for _, e := range slices.Backward(entries) {
+		entry := t.entries[entryKey{e.Position, e.Reign}]
+		if entry == "" || shown == maxEntries {
 			continue
 		}
-		if entries.from < entries.to {
-			entry = fmt.Sprintf("%d: %s", p, entry)
+		if len(entries) > 1 {
+			entry = fmt.Sprintf("%d: %s", e.Position, entry)
 		}
 		if shown++; text != "" {
 			entry += ", "
