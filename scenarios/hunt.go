@@ -149,8 +149,12 @@ func newHunt(all []*harness.Scenario, o HuntOptions) *hunt {
 		order: newJobOrder(len(all), seeds, seedsPerRunner*workers), running: slices.Repeat([]int{idle}, workers),
 		results: newResults(all)}
 	for i, s := range own {
-		h.order.limit(i, s.Count())
-		h.jobs += s.Count()
+		runs := s.Count()
+		if o.ShareTime && duplicated(all[i], all) != nil {
+			runs = min(runs, 1) // its time is better spent on other plans
+		}
+		h.order.limit(i, runs)
+		h.jobs += runs
 	}
 	if o.ShareTime && len(all) > 1 {
 		h.shares = newTimeShares(all, workers)

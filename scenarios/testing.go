@@ -140,12 +140,18 @@ func (h *testHunt) hunt(options []Option) {
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config, total := testconfig.Config{Package: testconfig.CallingPackage()}, new(HuntReport)
+	var hunted []*Scenario
 	for _, s := range table {
 		h := &testHunt{Config: config, s: s, total: total}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Helper()
+			if other := duplicated(s, hunted); other != nil {
+				t.Skipf("with at most three servers, it has the faults of %s", other.Name)
+			}
 			h.t = t
-			h.hunt(options)
+			if h.hunt(options); h.Seeds.Count() > 1 && h.CaseFile == "" { // a replay may be meant for the duplicate
+				hunted = append(hunted, s)
+			}
 		})
 		if h.misfit != nil { // the other scenarios would repeat the message
 			return

@@ -7,6 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/faultplan"
+	"schism/scenarios/internal/situations"
 	"schism/sim"
 )
 
@@ -14,13 +15,15 @@ import (
 // ring, crash-storm, clock-skew, swarm, which has many kinds of faults at once, and dense and aimed, which have fast
 // clients and the faults of [nemesis.Dense] and [nemesis.Aimed]. Their names begin with name, as in "name/calm".
 //
-// Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists. The
-// scenarios have five servers, or the numbers in y.Sizes. They have four clients, or none if y describes none.
+// Five more have busy clients, and steer into the situations in which consensus fails: new-leaders, blackout,
+// far-behind, late-votes and bare-quorum. Whole programs also get stalls. No scenario damages a file; see
+// [DamagedFiles].
+//
+// Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists, and the situations that
+// need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes. They have four or five
+// clients, or none if y describes none.
 func Usual(name string, y System) []*Scenario {
-	clients := usualClients
-	if y.Service == nil && y.Client == nil && y.Setup == nil {
-		clients = 0
-	}
+	clients := clientsOf(&y, usualClients)
 	var all []*harness.Scenario
 	for _, o := range []faultplan.Template{faultplan.Calm, faultplan.SplitTwoThree, faultplan.SplitThreeWays,
 		faultplan.IsolateLeader, faultplan.OneWay, faultplan.Bridge, faultplan.Ring, faultplan.CrashStorm,
@@ -51,14 +54,50 @@ func Usual(name string, y System) []*Scenario {
 		o.Clients = clients
 		all = append(all, Hosting(harness.Scenario(o), y))
 	}
+	for _, o := range situations.For(&y) {
+		o.Clients = clientsOf(&y, o.Clients)
+		all = append(all, Hosting(harness.Scenario(o), y))
+	}
 	for _, s := range all {
-		s.Weight = weightOf(s)
-		s.Name, s.Plan = name+"/"+s.Name, fitting(s.Plan)
-		if len(y.Sizes) > 0 {
-			s.Servers = y.Sizes[0]
-		}
+		fit(s, name)
 	}
 	return all
+}
+
+// DamagedFiles returns the scenario "name/damaged-files" for a system that promises to detect damage to its files, by
+// checksums for example. Several times, one server restarts with flipped bits, or with unreadable or misplaced sectors.
+// It may refuse to start, but must not give wrong answers or spread the damage, and the other servers must go on. If
+// y can have fewer than three servers, only safety is checked.
+//
+// Each fault hits one of the given files, or any if there are none. A name that ends with "*" means the last file that
+// begins so, such as "data/wal-*". DamagedFiles panics if y.Assumes lists nemesis.TakesDurable or TakesProcesses.
+func DamagedFiles(name string, y System, files ...string) *Scenario {
+	if y.Assumes&(nemesis.TakesDurable|nemesis.TakesProcesses) != 0 {
+		panic("scenarios: DamagedFiles needs a system that assumes neither durable files nor lasting processes")
+	}
+	y.SafetyOnly = y.SafetyOnly || len(y.Sizes) > 0 && slices.Min(y.Sizes) < 3
+	o := situations.Damage(&y, files)
+	o.Clients = clientsOf(&y, o.Clients)
+	s := Hosting(harness.Scenario(o), y)
+	fit(s, name)
+	return s
+}
+
+// fit gives a scenario that was made from a template its weight, its full name and the size of its system.
+func fit(s *Scenario, name string) {
+	s.Weight = weightOf(s)
+	s.Name, s.Plan = name+"/"+s.Name, fitting(s.Plan)
+	if sizes := s.System.Sizes; len(sizes) > 0 {
+		s.Servers = sizes[0]
+	}
+}
+
+// clientsOf returns n, or 0 if y describes no clients.
+func clientsOf(y *System, n int) int {
+	if y.Service == nil && y.Client == nil && y.Setup == nil {
+		return 0
+	}
+	return n
 }
 
 // usualClients is the number of clients of the usual scenarios.

@@ -10,6 +10,9 @@ const (
 
 // weightOf returns the weight of a built-in scenario, or of one of [Usual] before it gets its full name.
 func weightOf(s *Scenario) int {
+	if w, ok := programWeights[s.Name]; ok && s.System.Protocol.Goroutines {
+		return w
+	}
 	least := 1
 	switch {
 	case s.Pace > 1:
@@ -18,6 +21,14 @@ func weightOf(s *Scenario) int {
 		least = swarmWeight
 	}
 	return max(least, weights[s.Name])
+}
+
+// programWeights holds the weights above 1 of the scenarios of [Usual] for whole programs. They are rounded from the
+// finds of bugs that were planted in hashicorp/raft. A hunt of a program has few runs, and its checks see less than
+// those of machines, so the scenarios that steer into a situation get most of the time.
+var programWeights = map[string]int{
+	"new-leaders": 12, "far-behind": 10, "stalls": 10, "blackout": 6, "late-votes": 4, "bare-quorum": 3,
+	"dense": 6, "aimed": 3, "swarm": 2, "crash-storm": 2,
 }
 
 // weights holds the weights above 1 that "make weights" has measured on the planted bugs that are hardest to find.

@@ -22,6 +22,7 @@ const (
 	StateAcknowledged = "acknowledged"
 	// StateTookOver follows a step in which a [Leader] began to lead. For another machine it is a StateAcknowledged
 	// that follows one of another server, or of an earlier incarnation: the first sign of a new leader from outside.
+	// A server that leads at Config.WaitsFrom takes over with the next write.
 	StateTookOver = "took-over"
 )
 
@@ -114,15 +115,24 @@ func (w *World) hear(client *process) {
 func (w *World) acknowledged(client *process, input any) {
 	w.hear(client)
 	n := w.node(client.last.heard)
-	if n == nil || n.machine == nil || w.cfg.Writes != nil && !w.cfg.Writes(input) {
+	if n == nil || n.machine == nil || w.now < w.cfg.WaitsFrom || w.cfg.Writes != nil && !w.cfg.Writes(input) {
 		return
 	}
-	windows := windowAcknowledged
-	if _, shows := n.machine.(Leader); !shows && w.serving != (incarnation{n.id, n.life}) {
-		windows |= windowTookOver
+	open := func(n *process, window windowSet) {
+		w.lookAt(n, func(s *watch) bool { return s.in == nil && s.window == window })
 	}
-	w.serving = incarnation{n.id, n.life}
-	w.lookAt(n, func(s *watch) bool { return s.in == nil && s.window&windows != 0 })
+	open(n, windowAcknowledged)
+	if _, shows := n.machine.(Leader); shows {
+		leader, ok := w.View().Leader()
+		if !ok || w.serving != (incarnation{}) {
+			return
+		}
+		n = w.node(leader) // it was elected before triggers counted
+	}
+	if serving := (incarnation{n.id, n.life}); w.serving != serving {
+		w.serving = serving
+		open(n, windowTookOver)
+	}
 }
 
 // openWindows adds the windows that the effects of the current step open.
@@ -161,8 +171,9 @@ func (w *World) followLeader(n *process, l Leader) {
 		n.last.windows |= windowReignRaised
 	}
 	elected := leads && (!before.leads || reign != before.reign)
-	if elected {
+	if elected && w.now >= w.cfg.WaitsFrom {
 		n.last.windows |= windowTookOver
+		w.serving = incarnation{n.id, n.life}
 	}
 	switch {
 	case !w.cfg.LeaderMarks:

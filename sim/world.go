@@ -26,9 +26,10 @@ type World struct {
 	triggers []trigger
 	watches  []watch
 	ownMarks ownMarks
-	serving  incarnation
-	storage  storage
-	backups  []backup
+	// serving is the server that has last taken over; see StateTookOver.
+	serving incarnation
+	storage storage
+	backups []backup
 
 	// What the step in progress is about.
 	event    Event

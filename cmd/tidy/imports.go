@@ -58,6 +58,7 @@ var layers = []layer{
 	{"scenarios/internal/objects", []string{"checker/model"}},
 	{"scenarios/internal/missed", []string{"sim", "sim/printable", "nemesis"}},
 	{"scenarios/internal/faultplan", []string{"sim", "nemesis", "scenarios/harness"}},
+	{"scenarios/internal/situations", []string{"sim", "nemesis", "scenarios/harness", "scenarios/internal/faultplan"}},
 	{"scenarios/internal/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
 	{"scenarios/internal/pool", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/caseedit", forTools},

@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"errors"
+	"path"
 	"reflect"
 	"slices"
 	"strconv"
@@ -49,6 +50,9 @@ func newHost(s *Scenario, servers, clients []sim.NodeID) *host {
 	h.Run = Run{Servers: servers, Clients: clients, RoundTrip: s.roundTrip(), ToLimit: s.Whole, tale: &h.tale}
 	h.split = checker.NewSplitBrain(h.claimant, h.replicaReply)
 	h.Run.split, h.Run.pace, h.Run.stage = h.split, s.Pace, &h.stage
+	if h.Run.title = path.Base(s.Name); s.Busy {
+		h.Run.busyFor = s.HealAt
+	}
 	h.service = checker.NewService(h.server, h.split)
 	return h
 }
@@ -114,7 +118,7 @@ func (h *host) setUp(c sim.Chooser, f runConditions, given []Setting) {
 	r := &h.Run
 	r.Healed, r.Drift, r.Core = f.healed, f.drift, f.core
 	r.chooser, r.given, r.replays, r.settings = c, given, given != nil, r.settings[:0]
-	r.view, r.live, r.notices = sim.View{}, checker.Unknown, nil
+	r.view, r.live, r.notices, r.stream = sim.View{}, checker.Unknown, nil, 0
 	r.model, r.hasFinalReads, r.disrupts, r.drawsLeaders = "", false, nil, ""
 	h.y = h.system
 	if h.y.Setup != nil {

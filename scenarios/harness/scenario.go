@@ -49,6 +49,9 @@ type Scenario struct {
 	// DuringStartup makes the times of Plan and HealAt count from the start of the run even if the system has a
 	// Startup.
 	DuringStartup bool
+	// Busy makes the operations that ServiceOf.Op draws last until about HealAt: there are more of them, or, if the
+	// service sets their number, Pace shortens their pauses less.
+	Busy bool
 
 	// System is the system under test. Use scenarios.Hosting to set it.
 	System System

@@ -115,6 +115,8 @@ const (
 	defaultPause     = time.Second
 	defaultPatience  = 500 * time.Millisecond
 	defaultGiveUp    = 2 * time.Second
+	// maxBusyPerClient bounds the operations that Scenario.Busy adds, since the search of a judge grows with them.
+	maxBusyPerClient = 100
 	// probes is the number of operations that Op draws for Probes.
 	probes = 6
 )
@@ -128,8 +130,7 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 	if y.Disrupts != nil {
 		r.disrupts = func(input any) bool { op, ok := input.(I); return ok && y.Disrupts(op) }
 	}
-	y.PerClient, y.Pause = cmp.Or(y.PerClient, defaultPerClient), cmp.Or(y.Pause, defaultPause)
-	y.Pause /= time.Duration(max(1, r.pace))
+	y.PerClient, y.Pause = y.load(r)
 	y.Patience, y.GiveUp = cmp.Or(y.Patience, defaultPatience), cmp.Or(y.GiveUp, defaultGiveUp)
 	if y.Probes == nil && y.Op != nil {
 		y.Probes = y.writesByOp()
@@ -151,6 +152,18 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 		c.Machine = y.ready
 	}
 	return c.player(before, r)
+}
+
+// load returns the number of operations of each client in the run r, and the longest pause before one.
+func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
+	ops, longest := cmp.Or(y.PerClient, defaultPerClient), cmp.Or(y.Pause, defaultPause)
+	pause = longest / time.Duration(max(1, r.pace))
+	// The mean pause is half of the longest. Pauses fill two thirds of the time, since clients also wait.
+	span := r.busyFor * 4 / 3
+	if y.PerClient == 0 {
+		ops = min(max(ops, int(span/max(pause, 1))), maxBusyPerClient)
+	}
+	return ops, min(max(pause, span/time.Duration(ops)), longest)
 }
 
 // check panics if y lacks a required part.

@@ -39,10 +39,15 @@ type Run struct {
 	// replays is set if the run is that of a case.
 	replays bool
 	pace    int // see Scenario.Pace
-	tale    *narrator
-	split   *checker.SplitBrain
-	view    sim.View
-	live    checker.Verdict
+	// busyFor is Scenario.HealAt if Scenario.Busy is set. title is the last part of the scenario's name.
+	busyFor time.Duration
+	title   string
+	// stream is the Key.To of the draws of settings; see DrawByScenario.
+	stream sim.NodeID
+	tale   *narrator
+	split  *checker.SplitBrain
+	view   sim.View
+	live   checker.Verdict
 
 	// drawsLeaders is the notice of DrawLeaders, or "".
 	drawsLeaders string
@@ -98,7 +103,7 @@ func Pick[T Settable](r *Run, name string, usual T, others ...T) T {
 		s.Value = r.given[i].Value
 		value = settingOf(s, append([]T{usual}, others...))
 	} else if len(others) > 0 {
-		if i := r.chooser.Index(sim.Key{Decision: sim.DecideConfig, From: number}, len(others)+1); i > 0 {
+		if i := r.chooser.Index(sim.Key{Decision: sim.DecideConfig, From: number, To: r.stream}, len(others)+1); i > 0 {
 			value = others[i-1]
 			s.Value = fmt.Sprint(value)
 		}
@@ -124,6 +129,15 @@ func Version(r *Run, name string, latest int) int {
 		return Pick(r, name, 1)
 	}
 	return Pick(r, name, latest, latest) // a setting without alternatives would not be saved
+}
+
+// DrawByScenario makes the following settings of r depend on its scenario, too. Otherwise all scenarios try the same
+// settings for a seed, and a hunt of 10 seeds has only 10 combinations. It returns a coin that is drawn in the same
+// way. It is exported for schism's own packages only.
+func DrawByScenario(r *Run) (coin bool) {
+	const first = 2 // the streams 0 and 1 are those of all other settings and of the number of servers
+	r.stream = first + sim.NodeID(sim.Digest(0).MixString(r.title)%(1<<14))
+	return r.chooser.Index(sim.Key{Decision: sim.DecideConfig, From: sim.Client(1), To: r.stream}, 2) == 1
 }
 
 // predates reports whether the run is that of a case without the given setting.

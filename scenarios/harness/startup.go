@@ -26,6 +26,8 @@ func (s *Scenario) Postpone(schedule nemesis.Schedule) nemesis.Schedule {
 		e := &schedule[i]
 		if e.Do = postponed(e.Do, d); !e.When.Waits() {
 			e.When.After += d
+		} else if e.When.Since > 0 {
+			e.When.Since += d
 		}
 	}
 	return schedule

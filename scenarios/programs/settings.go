@@ -144,15 +144,24 @@ func parseAll[T any](texts []string, parse func(string) (T, error)) (values []T,
 	return values, nil
 }
 
+// In a bold run, the other values of the user's settings are boldness times as likely as the first. A rare path often
+// needs several of them at once, such as frequent snapshots and a short log, which independent draws seldom give.
+const boldness = 8
+
 // draw returns the built-in settings of a run, and the values of the cluster's own.
 func (s *settings) draw(r *harness.Run) (*node.Run, map[string]string) {
+	bold := harness.DrawByScenario(r)
 	run := &node.Run{
 		Run: r, Yield: max(0, pick(r, "yield", s.yield)), Split: max(0, pick(r, "split", s.split)),
 		Lag: max(0, pick(r, "lag", s.lag)), Disk: volume.Rules{Strict: pick(r, "strict-sync", s.strictSync)},
 	}
 	own := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(s.own)) {
-		own[name] = pick(r, name, s.own[name])
+		values := s.own[name]
+		if bold {
+			values = slices.Concat(values[:1], slices.Repeat(values[1:], boldness))
+		}
+		own[name] = pick(r, name, values)
 	}
 	run.Legacy = harness.Version(r, "host.version", hostVersion) < hostVersion
 	for _, b := range behaviours {

@@ -61,3 +61,25 @@ func TestStallsStopAGoroutineAtANamedPlace(t *testing.T) {
 		})
 	}
 }
+
+func TestDrawnStallsFindABugAndShrinkToItsPlace(t *testing.T) {
+	s := usual(t, checkpoints("early-position"), "stalls")
+	r := shortestFailure(t, s)
+	c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
+	c.Expect = r.ID()
+	small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 150})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, explanation, err := small.Case.Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("seed %d: %v\n%s%s", r.Seed, small, small.Case.Schedule, explanation)
+	contains(t, small.Case.Schedule, `stall goroutine n1 at checkpoints.go:\d+`)
+	contains(t, explanation, `n1 stalls at checkpoints.go:\d+`)
+	if healthy := usual(t, checkpoints("checkpoints"), "stalls").Run(r.Seed, scenarios.Options{}); healthy.ID() !=
+		scenarios.Clean {
+		t.Errorf("without the bug: %v", healthy.Violations)
+	}
+}

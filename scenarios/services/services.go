@@ -50,7 +50,8 @@ type Workload struct {
 	// Keys is the number of objects. By default kv and list-append have 3, and the others 1. At the three levels above,
 	// kv mostly has 100, so that few lost writes are overwritten before the final reads.
 	Keys []int
-	// PerClient is the number of operations of each client; the default is 30. More operations get shorter pauses.
+	// PerClient is the number of operations of each client; the default is 30, which scenarios with busy clients
+	// raise. More operations get shorter pauses.
 	PerClient []int
 	// ValueSize is the size of the written values in bytes, at most 1 MiB; 0, the default, is as short as possible. A
 	// history has a value of 4,096 bytes as "1.2~4096B". The clients of whole programs send it in full, and check it
@@ -151,7 +152,9 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	if reflect.ValueOf(y.Op).Pointer() == reflect.ValueOf(s.drawAlone).Pointer() {
 		y.Op = d.draw
 	}
-	y.PerClient = cmp.Or(y.PerClient, pick("workload.per-client", s.PerClient))
+	if n := pick("workload.per-client", s.PerClient); n != defaultPerClient { // Scenario.Busy may raise the default
+		y.PerClient = cmp.Or(y.PerClient, n)
+	}
 	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
 }
 

@@ -22,6 +22,8 @@ func afterStartUp(plan nemesis.Plan) nemesis.Plan {
 			switch when := &s[i].When; {
 			case !when.Waits():
 				when.After += startUp
+			case when.Since > 0:
+				when.Since += startUp
 			case when.State == sim.StateWrote || when.State == sim.StateSynced:
 				when.Nth += startUpWrites
 			}

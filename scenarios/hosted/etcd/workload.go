@@ -31,6 +31,8 @@ var (
 	// long lasts for about 30 s of faults, and fast for about 8 s.
 	long = workload{pause: time.Second, maintains: true, movesUntil: 25 * time.Second}
 	fast = workload{pause: 250 * time.Millisecond, maintains: true, movesUntil: startUp + shortHeal}
+	// busy lasts for the 12 s of the scenarios that steer into a situation.
+	busy = workload{pause: 500 * time.Millisecond}
 	calm = workload{pause: fast.pause, maintains: true, movesUntil: recovery - time.Second}
 )
 

@@ -56,6 +56,8 @@ func Table(reads string) (scenarios.Table, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Usual needs to see that there is a promise. Each run replaces it by that for its settings.
+	steady.Availability.Leader.Usual = recovery
 	setUp := steady.Setup
 	steady.Setup = func(r *scenarios.Run) scenarios.System {
 		y := setUp(r)

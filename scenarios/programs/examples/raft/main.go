@@ -18,7 +18,8 @@ var (
 	name  = flag.String("name", "", "the host name of this server")
 	peers = flag.String("peers", "", "the host names of the other servers, separated by commas")
 	bug   = flag.String("bug", "", "the bug to plant: any-log-wins, data-race, local-reads, no-backtracking, "+
-		"skipped-entries, unsaved-entries or writes-on-leader")
+		"skipped-entries, unsaved-entries, writes-on-leader, longest-log-wins, unsaved-vote, early-answer or "+
+		"short-batch")
 )
 
 func main() {

@@ -126,10 +126,12 @@ func (r *Raft) RequestVote(request Request, reply *Reply) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.observe(request.Term)
-	upToDate := cmp.Or(request.LogTerm-r.Log[r.last()].Term, request.Index-r.last()) >= 0 || *bug == "any-log-wins"
+	upToDate := cmp.Or(request.LogTerm-r.Log[r.last()].Term, request.Index-r.last()) >= 0 || *bug == "any-log-wins" ||
+		*bug == "longest-log-wins" && request.Index > r.last()
 	if reply.Term = r.Term; request.Term == r.Term && (r.Vote == "" || r.Vote == request.From) && upToDate {
-		r.Vote, reply.OK = request.From, true
-		r.save()
+		if r.Vote, reply.OK = request.From, true; *bug != "unsaved-vote" {
+			r.save()
+		}
 		r.resetTimer()
 	}
 	return nil
@@ -170,6 +172,25 @@ func (r *Raft) advance() {
 	}
 }
 
+// store replaces the log from index on.
+func (r *Raft) store(index int, entries []Entry) {
+	r.Log = append(r.Log[:index], entries...)
+	switch {
+	case *bug == "unsaved-entries":
+	case *bug == "early-answer":
+		go func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.save()
+		}()
+	case *bug == "short-batch" && len(entries) > 16: // as if a buffer were too small
+		r.Log[index+16].Value = ""
+		fallthrough
+	default:
+		r.save()
+	}
+}
+
 // AppendEntries makes the log match the leader's (§5.3).
 func (r *Raft) AppendEntries(request Request, reply *Reply) error {
 	r.mu.Lock()
@@ -184,9 +205,7 @@ func (r *Raft) AppendEntries(request Request, reply *Reply) error {
 	}
 	for i, e := range request.Entries {
 		if index := request.Index + 1 + i; index > r.last() || r.Log[index].Term != e.Term {
-			if r.Log = append(r.Log[:index], request.Entries[i:]...); *bug != "unsaved-entries" {
-				r.save()
-			}
+			r.store(index, request.Entries[i:])
 			break
 		}
 	}

@@ -1,0 +1,93 @@
+package situations
+
+import (
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// A blow draws a way in which the leader n fails: it adds the faults to c, and returns the one that undoes them.
+type blow func(c *chain, n sim.NodeID) (undo nemesis.Fault)
+
+// blows lists isolate twice: the leader cannot notice it, and so goes on for longest.
+var blows = []blow{isolate, isolate, withMinority, deafen, replicateToFew, pause, crash, rebootAll}
+
+func isolate(c *chain, n sim.NodeID) nemesis.Fault {
+	c.then(ms, nemesis.Isolate{Target: nodes(n)})
+	return mendAll
+}
+
+// withMinority leaves the leader with the most followers that are no quorum.
+func withMinority(c *chain, n sim.NodeID) nemesis.Fault {
+	others, with := c.others(n), max(0, c.minority()-1)
+	c.then(ms, apart(append(others[:with:with], n), others[with:]))
+	return mendAll
+}
+
+// deafen lets the leader replicate entries that it cannot commit.
+func deafen(c *chain, n sim.NodeID) nemesis.Fault {
+	c.then(ms, nemesis.Deafen{Target: nodes(n)})
+	c.then(c.within(20*ms, 600*ms), nemesis.Isolate{Target: nodes(n)})
+	return mendAll
+}
+
+// replicateToFew lets the leader commit entries that some followers lack, before it is isolated.
+func replicateToFew(c *chain, n sim.NodeID) nemesis.Fault {
+	c.then(ms, apart([]sim.NodeID{n}, c.others(n)[:max(1, c.minority())]))
+	c.then(c.within(20*ms, 400*ms), nemesis.Isolate{Target: nodes(n)})
+	return mendAll
+}
+
+func pause(c *chain, n sim.NodeID) nemesis.Fault {
+	c.then(ms, nemesis.Pause{Target: nodes(n)})
+	return nemesis.Resume{Target: nemesis.All}
+}
+
+func crash(c *chain, n sim.NodeID) nemesis.Fault {
+	c.then(ms, c.crash(nodes(n)))
+	return nemesis.Restart{Target: nemesis.All}
+}
+
+// rebootAll lets the leader collect entries that it cannot replicate. Then all servers compete as equals.
+func rebootAll(c *chain, n sim.NodeID) nemesis.Fault {
+	c.then(ms, nemesis.Isolate{Target: nodes(n)})
+	c.then(c.within(ms, 300*ms), c.crash(nemesis.All))
+	c.then(5*ms, nemesis.Restart{Target: nemesis.All}, mendAll)
+	return mendAll
+}
+
+func (p *plot) newLeaders() {
+	p.conditions()
+	p.strikeLeaders(p.reign, oneOf(p, blows...), oneOf(p, blows...), oneOf(p, blows...))
+}
+
+// reign draws the time for which a leader works. The clients have waited for it, so a leader that fails at once
+// collects all their writes alone. One that lasts a little longer commits a few, and so has a newer but shorter log.
+func (p *plot) reign() time.Duration {
+	return oneOf(p, p.within(150*ms, 600*ms), p.within(30*ms, 150*ms), p.within(0, 30*ms), 0)
+}
+
+// strikeLeaders lets each leader fail by one of the blows, after the time that reign draws. The previous leader returns
+// at that moment, so it competes in the next election with the entries that it has collected alone (Raft, figure 8).
+func (p *plot) strikeLeaders(reign func() time.Duration, blows ...blow) {
+	// outage bounds a fault after which no other server takes over.
+	const outage, reigns = 2500 * ms, 12
+	var strikes []sim.Trigger
+	var undoings []nemesis.Fault
+	for _, n := range p.servers {
+		for nth := 1; nth <= 1+reigns/len(p.servers); nth++ {
+			c := &chain{p, sim.Trigger{State: sim.StateTookOver, On: n, Nth: nth, After: reign()}, p.end}
+			strikes = append(strikes, c.when)
+			undo := oneOf(p, blows...)(c, n)
+			c.then(outage, undo)
+			if !slices.ContainsFunc(undoings, func(f nemesis.Fault) bool { return f.String() == undo.String() }) {
+				undoings = append(undoings, undo)
+			}
+		}
+	}
+	for _, when := range strikes {
+		p.add(when, undoings...)
+	}
+}

@@ -1,0 +1,115 @@
+package situations
+
+import (
+	"time"
+
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// lateVotes draws one of three ways in which the messages of two reigns meet.
+func (p *plot) lateVotes() {
+	p.conditions()
+	switch p.chooser.Index(key, 4) {
+	case 0:
+		p.swingAtWrites()
+	case 1, 2:
+		p.strikeLeaders(func() time.Duration { return p.within(200*ms, 700*ms) }, swing)
+	case 3:
+		p.lateAnswers()
+	}
+	if p.oneIn(2) { // an overwritten entry may have been applied already, and shows only after a restart
+		t := p.end - p.within(ms, 2000*ms)
+		p.add(at(t), p.crash(nemesis.All))
+		p.add(at(t+ms), nemesis.Restart{Target: nemesis.All})
+	}
+}
+
+// sides are two groups of servers that cannot reach each other, and the voter with which either is a quorum.
+type sides struct {
+	voter               nemesis.Target
+	fromLeft, fromRight nemesis.Hold
+	split               nemesis.Fault
+}
+
+// sidesOf divides the servers. The first is the voter, and the last is on the right side.
+func (p *plot) sidesOf(order []sim.NodeID) sides {
+	voter, left, right := nodes(order[0]), order[1:1+len(order)/2], order[1+len(order)/2:]
+	return sides{voter, nemesis.Hold{From: nodes(left...), To: voter}, nemesis.Hold{From: nodes(right...), To: voter},
+		apart(left, right)}
+}
+
+// turn follows a vote for the left side. The voter restarts, and gets the messages of the right side, which have
+// waited. If it has forgotten its vote, or accepts old messages, both sides have a quorum.
+func (s sides) turn(c *chain) {
+	c.then(0, s.fromLeft)
+	if !c.oneIn(5) {
+		soon := oneOf(c.plot, c.within(3*ms, 10*ms), c.within(10*ms, 80*ms))
+		c.then(soon, nemesis.Crash{Target: s.voter, Loss: c.loss(totalLoss)})
+		c.then(ms, nemesis.Restart{Target: s.voter}, nemesis.ResetDisk{Target: s.voter})
+	}
+	c.then(c.within(ms, 30*ms), nemesis.Release(s.fromRight), nemesis.Mend{From: s.voter, To: nemesis.All})
+	c.then(c.within(30*ms, 600*ms), nemesis.Release(s.fromLeft))
+}
+
+// begin separates the sides, and lets the voter talk to the left one only. Its syncs may be slow, so that a vote which
+// does not wait for one is lost with the power.
+func (s sides) begin(c *chain) {
+	c.then(ms, s.split, s.fromRight, nemesis.Cut{From: s.voter, To: s.fromRight.From})
+	if c.oneIn(3) {
+		c.then(0, nemesis.SetDisk{Target: s.voter, Disk: sim.DiskProfile{SyncMin: 100 * ms, SyncMax: 100 * ms}})
+	}
+}
+
+// swingAtWrites takes the first write of a voter that hears no leader for its vote.
+func (p *plot) swingAtWrites() {
+	round := oneOf(p, 1500*ms, 2400*ms, 3800*ms)
+	for begin := start + p.within(300*ms, 1500*ms); begin+round/2 < p.end; begin += round {
+		order := p.shuffled()
+		s, c := p.sidesOf(order), &chain{p, at(begin), p.end}
+		if s.begin(c); !p.oneIn(3) { // no side has a leader or an open connection
+			c.then(ms, p.crash(nemesis.All))
+			c.then(5*ms, nemesis.Restart{Target: nemesis.All})
+		}
+		// The writes of a start, and those for messages in flight, are over by then.
+		s.turn(&chain{p, sim.Trigger{State: sim.StateWrote, On: order[0], Since: begin + 100*ms}, begin + round*3/4})
+		p.add(at(begin+round-p.within(ms, round/8)), nemesis.Heal{}, nemesis.ResetDisk{Target: s.voter})
+	}
+}
+
+// swing puts the leader n on the right side. It needs no write, which a faulty voter may not make: the voter is paused
+// until the left side campaigns, and then gets the messages that have waited.
+func swing(c *chain, n sim.NodeID) nemesis.Fault {
+	s := c.sidesOf(append(c.others(n), n))
+	s.begin(c)
+	c.then(0, nemesis.Pause{Target: s.voter})
+	c.then(c.within(500*ms, oneOf(c.plot, 1200*ms, 2500*ms)), nemesis.Resume{Target: s.voter})
+	c.then(oneOf(c.plot, ms, ms, c.within(ms, 40*ms)))
+	s.turn(c)
+	return nemesis.Heal{}
+}
+
+// lateAnswers draws rounds in which a server hears nothing for a while, and so campaigns. Then the others continue
+// without it. The answers that it has missed arrive seconds later, when it campaigns for another reign.
+func (p *plot) lateAnswers() {
+	for begin := start + p.within(300*ms, 1500*ms); ; {
+		n, deaf, away := nodes(oneOf(p, p.servers...)), p.within(400*ms, 1600*ms), p.within(600*ms, 1800*ms)
+		back := begin + 2*deaf + away
+		if back >= p.end {
+			return
+		}
+		p.add(at(begin), nemesis.AddRule{Action: sim.RuleDelay, From: nemesis.All, To: n, Share: sim.Always,
+			Delay: deaf + away, For: deaf})
+		p.add(at(begin+deaf), nemesis.Mute{Target: n})
+		if !p.oneIn(3) { // unlike a cut, this spares the delayed datagrams; it resets connections
+			p.add(at(begin+deaf), nemesis.AddRule{Action: sim.RuleDrop, From: nemesis.All, To: n, Share: sim.Always,
+				For: deaf + away})
+		}
+		if p.oneIn(3) { // they may then be answers for an earlier incarnation
+			p.add(at(begin+deaf+ms), p.crash(n))
+			p.add(at(begin+deaf+2*ms), nemesis.Restart{Target: n})
+		}
+		p.add(at(back), mendAll)
+		begin = back + p.within(200*ms, 1000*ms)
+	}
+}

@@ -1,0 +1,55 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/sim"
+)
+
+func TestSituationsFindTheirBugs(t *testing.T) {
+	for _, tt := range []struct{ bug, scenario string }{
+		{"longest-log-wins", "new-leaders"}, {"early-answer", "blackout"}, {"short-batch", "far-behind"},
+		{"unsaved-vote", "late-votes"},
+	} {
+		t.Run(tt.scenario, func(t *testing.T) {
+			const seeds = 200
+			s := usual(t, raft(tt.bug), tt.scenario)
+			for seed := uint64(1); seed <= seeds; seed++ {
+				if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
+					t.Logf("seed %d: %s", seed, r.ID())
+					return
+				}
+			}
+			t.Errorf("%d seeds have not found %s", seeds, tt.bug)
+		})
+	}
+}
+
+func TestProgramMayRefuseToStartOnDamagedFiles(t *testing.T) {
+	s := scenarios.DamagedFiles("raft", raft("").System(t), "state")
+	for seed := uint64(1); seed <= 20; seed++ {
+		r := s.Run(seed, scenarios.Options{Story: true})
+		if strings.HasPrefix(r.ID(), "liveness") {
+			t.Fatal(r.Story())
+		}
+		if r.Verdict == checker.Valid && strings.Contains(r.Story(), "stops: exit status 1") {
+			return
+		}
+	}
+	t.Error("no server has refused to start")
+}
+
+func TestSettingsDependOnTheScenario(t *testing.T) {
+	first, second := usual(t, kv(""), "calm"), usual(t, kv(""), "calm")
+	second.Name += "-again"
+	a, b := scenarios.DrawCase(first, 1, sim.NewSeeded(1)), scenarios.DrawCase(second, 1, sim.NewSeeded(1))
+	if slices.Equal(a.Settings, b.Settings) {
+		t.Errorf("both have %v", a.Settings)
+	}
+}

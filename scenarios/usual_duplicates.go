@@ -1,0 +1,38 @@
+package scenarios
+
+import (
+	"path"
+	"slices"
+
+	"schism/scenarios/internal/faultplan"
+	"schism/sim"
+)
+
+// duplicates lists the scenarios of [Usual] that need five servers to differ from another one. With three, both splits
+// cut off one server, and both a ring and a bridge cut one link.
+var duplicates = []struct{ template, of faultplan.Template }{
+	{faultplan.SplitThreeWays, faultplan.SplitTwoThree}, {faultplan.Ring, faultplan.Bridge},
+}
+
+// duplicated returns the scenario in table whose faults s would only repeat, or nil.
+func duplicated(s *Scenario, table []*Scenario) *Scenario {
+	if slices.Max(append([]int{s.Servers}, s.System.Sizes...)) > 3 {
+		return nil
+	}
+	for _, d := range duplicates {
+		i := slices.IndexFunc(table, func(other *Scenario) bool {
+			return path.Dir(other.Name) == path.Dir(s.Name) && isUsual(other, d.of)
+		})
+		if i >= 0 && isUsual(s, d.template) {
+			return table[i]
+		}
+	}
+	return nil
+}
+
+// isUsual reports whether s has the title and still the plan that [Usual] has given it from the template.
+func isUsual(s *Scenario, t faultplan.Template) bool {
+	servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
+	return path.Base(s.Name) == t.Name && s.Doc == t.Doc &&
+		s.Plan(sim.NewSeeded(1), servers, nil).String() == fitting(t.Plan)(sim.NewSeeded(1), servers, nil).String()
+}
