@@ -33,7 +33,8 @@ import (
 //	POST /cas {"key": "{key}", "old": "{old}", "new": "{value}"} -> swapped
 //
 // The placeholders are {key}, {value}, {old} for a cas, {from} and {to} for a transfer, {client} for the name of the
-// client, and {txn} for a transaction such as [["r","x",null],["append","y","1.2"]]. {value:base64} is encoded.
+// client, and {txn} for a transaction such as [["r","x",null],["append","y","1.2"]]. {value:base64} is encoded, and
+// {key:number} and {client:number} are integers.
 //
 // A path joins names and indexes by dots: "kvs.0.value". A name may be {key}, * stands for each element of a list, "."
 // is the whole reply, and the suffix ":base64" decodes. Without a path, the body of a read is its value, list or object

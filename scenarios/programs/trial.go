@@ -50,22 +50,15 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 // try makes the trial run. It returns an error only if the hunt would fail too, or if the cluster asks for one.
 func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	c := b.trialCase(s)
-	t := b.survey(c, harness.Options{})
+	t := b.survey(*c)
 	if t == nil { // the service does not accept the values with a marker
 		return nil, nil
 	}
-	ok, _, _ := t.report.Outcomes()
-	fails := (t.report.Verdict != checker.Valid || ok == 0 && len(t.report.History) > 0) && t.report.Known == nil
-	if problem := t.startProblem(); problem != "" && fails {
-		return nil, trialError([]string{problem})
-	}
-	staleness := t.staleReads()
-	if fails { // the first violation may have ended the run before it showed all mistakes
-		c.Scenario.System.SafetyOnly = true
-		t = b.survey(c, harness.Options{Outside: true})
-	}
 	problems := t.clientProblems()
-	if fails && len(problems) > 0 {
+	if problem := t.startProblem(); problem != "" {
+		problems = []string{problem}
+	}
+	if len(problems) > 0 && t.huntWouldFail(c) {
 		return nil, trialError(problems)
 	}
 	if problem := t.replicationProblem(); problem != "" && b.allReplicate {
@@ -73,7 +66,17 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	} else if problem != "" {
 		return append(problems, problem), nil
 	}
-	return append(problems, staleness...), nil
+	return append(problems, t.staleReads()...), nil
+}
+
+// huntWouldFail reports whether the case of the trial fails with all checks.
+func (t *trial) huntWouldFail(c *harness.Case) bool {
+	r := t.report
+	if ok, _, _ := r.Outcomes(); ok > 0 && r.Verdict != checker.Invalid {
+		r, _ = c.Run(harness.Options{})
+	}
+	ok, _, _ := r.Outcomes()
+	return r.Known == nil && (r.Verdict != checker.Valid || ok == 0)
 }
 
 func trialError(problems []string) error {
@@ -97,7 +100,8 @@ func (b *blueprint) trialCase(s *harness.Scenario) *harness.Case {
 			}
 		}
 	}
-	if t := b.templates(); t != nil && t.workload.Model == "kv" && len(c.Workload) > 0 {
+	if t := b.templates(); t != nil && t.workload.Model == "kv" && len(c.Workload) > 0 &&
+		slices.Contains(t.workload.Operations, "read") {
 		c.Workload[0] = append(c.Workload[0], "0s get "+unwritten)
 	}
 	return c
@@ -114,11 +118,13 @@ func (b *blueprint) templates() *requestTemplates {
 	return nil
 }
 
-// survey runs a case. It returns nil if the system does not accept it.
-func (b *blueprint) survey(c *harness.Case, o harness.Options) *trial {
+// survey runs a case without the checks that would end it at the first of several mistakes, or wait for a recovery. It
+// returns nil if the system does not accept the case.
+func (b *blueprint) survey(c harness.Case) *trial {
 	t := &trial{blueprint: b, Survey: node.NewSurvey()}
-	o.Watch, o.Attachments = t.Survey, true
-	report, err := c.Run(o)
+	s := *c.Scenario
+	s.System.SafetyOnly, c.Scenario = true, &s
+	report, err := c.Run(harness.Options{Outside: true, Watch: t.Survey, Attachments: true})
 	if err != nil {
 		return nil
 	}

@@ -117,6 +117,12 @@ func (t *trial) updateProblem() string {
 	updates := t.attempts(isUpdate)
 	text := "No update has succeeded. The last answers were:" + t.lastReplies(updates)
 	last := updates[len(updates)-1]
+	for _, id := range t.servers {
+		if !slices.ContainsFunc(updates, func(a node.Attempt) bool { return a.Server == id }) {
+			return fmt.Sprintf("%s\n    %s has not answered any\n"+
+				"If it leads, it does not commit updates in time. It has logged:%s", text, id, t.logs(id))
+		}
+	}
 	h, isHTTP := t.clients.(*httpClients)
 	switch templates := t.templates(); {
 	case isHTTP && !h.TLS && strings.Contains(last.Reply, "HTTPS"):
@@ -222,8 +228,15 @@ func (t *trial) absenceProblem() string {
 		out, _ := a.Output.(model.Reply)
 		text, _ := a.Output.(string)
 		if serves(a.Server) && a.Reply != "" && (a.Outcome != sim.OK || out.Value+text != "") {
-			return "The read of a key without a value does not count as such:\n    " + describeAttempt(a) +
-				"\nSet:\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
+			text := "The read of a key without a value does not count as such:\n    " + describeAttempt(a)
+			if other := t.attempts(func(b node.Attempt) bool {
+				return !isUpdate(b) && !serves(b.Server) && replyPattern(b.Reply) == replyPattern(a.Reply)
+			}); len(other) > 0 {
+				return text + "\nBut a server that serves no reads answers alike:\n    " + describeAttempt(other[0]) +
+					"\nTell the two apart in Replies.Absent if you can, or else leave reads to the end:" +
+					"\n    Workload: services.Workload{Operations: []string{\"write\"}, Keys: []int{3}},"
+			}
+			return text + "\nSet:\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
 		}
 	}
 	return ""

@@ -6,15 +6,17 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"schism/checker/model"
 )
 
 // placeholder matches a placeholder. Its groups are the name and the encoding.
-var placeholder = regexp.MustCompile(`\{([a-z][a-z0-9-]*)(:base64)?\}`)
+var placeholder = regexp.MustCompile(`\{([a-z][a-z0-9-]*)(:base64|:number)?\}`)
 
 // arguments maps each operation to the placeholders that its template must have, besides {key}.
 var arguments = map[string][]string{
@@ -32,7 +34,8 @@ func Check(operation, template string, needsKey bool) error {
 	}
 	var found []string
 	for _, m := range placeholder.FindAllStringSubmatch(template, -1) {
-		if found = append(found, m[1]); m[1] != "key" && m[1] != "client" && !slices.Contains(needed, m[1]) {
+		isName := m[1] == "key" || m[1] == "client"
+		if found = append(found, m[1]); !isName && (m[2] == ":number" || !slices.Contains(needed, m[1])) {
 			return fmt.Errorf("the operation %s has no placeholder %s", operation, m[0])
 		}
 	}
@@ -53,14 +56,28 @@ func Fill(template string, r model.Request, escape func(string) string) string {
 		if m[1] == "txn" {
 			value = transaction(r.Txn)
 		}
-		if m[2] != "" {
+		switch m[2] {
+		case ":base64":
 			value = base64.StdEncoding.EncodeToString([]byte(value))
+		case ":number":
+			value = number(value)
 		}
 		if escape != nil {
 			return escape(value)
 		}
 		return value
 	})
+}
+
+// number returns a positive number of 31 bits for the name of a key or a client: 7 for k7 or c7, 1 to 3 for x, y and z,
+// and a large one for the few other names.
+func number(name string) string {
+	if digits := strings.TrimLeft(name, "kc"); digits != "" && strings.Trim(digits, "0123456789") == "" {
+		return digits
+	} else if i := slices.Index([]string{"x", "y", "z"}, name); i >= 0 {
+		return strconv.Itoa(i + 1)
+	}
+	return strconv.Itoa(int(1<<30 | crc32.ChecksumIEEE([]byte(name))>>2))
 }
 
 // transaction returns accesses to lists in Maelstrom's form: [["r","x",null],["append","y","1.2"]].
