@@ -82,13 +82,9 @@ func (s *suite) explain(ctx context.Context, t *test) (*outcome, status, notes) 
 	n := notes(s.describeEnd(k.best.Result))
 	n.addSeeds(t)
 	n.addShrinking(k)
-	result := failed
 	if k.best.status == late {
 		n.add("timeout", "a timer of the test expired during a delay, so the result may only be late; "+
 			"-delay 0 turns delays off")
-		if example.status == late || len(t.failures) == 1 {
-			result = late
-		}
 	}
 	if k.best.Outside != "" {
 		n.add("outside", "it looked for %s, which is not simulated", k.best.Outside)
@@ -100,7 +96,7 @@ func (s *suite) explain(ctx context.Context, t *test) (*outcome, status, notes) 
 	if s.debug {
 		n.add("debug", "%s", k.debugCommand())
 	}
-	return k.best, result, n
+	return k.best, k.best.status, n
 }
 
 // describeEnd returns the lines for an end that the output of the run does not show.

@@ -60,7 +60,8 @@ func (s *suite) shrink(ctx context.Context, t *test, o *outcome) *shrinker {
 	return k
 }
 
-// tryConfig makes a run, and keeps it if it has the symptom, and no larger input.
+// tryConfig makes a run, and keeps it if it has the symptom and no larger input. A wrong result must not turn into a
+// timeout.
 func (k *shrinker) tryConfig(c solo.Config) bool {
 	if k.budget <= 0 || time.Now().After(k.deadline) {
 		k.cutShort = true
@@ -71,7 +72,7 @@ func (k *shrinker) tryConfig(c solo.Config) bool {
 	if err != nil {
 		k.budget, k.cutShort = 0, true
 	}
-	if err != nil || o.symptom != k.best.symptom || o.inputSize > k.best.inputSize {
+	if err != nil || o.symptom != k.best.symptom || o.status < k.best.status || o.inputSize > k.best.inputSize {
 		return false
 	}
 	o.Interruptions = distinct(o.Interruptions)
