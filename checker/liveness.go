@@ -369,6 +369,14 @@ func (l *Liveness) describe(v liveView, format string, args ...any) string {
 	return fmt.Sprintf(format, args...) + fmt.Sprintf(", %s after the heal at %s", v.Now().Sub(l.healed), l.healed)
 }
 
+// beginning names the time from which progress is owed. A run without faults has no heal.
+func (l *Liveness) beginning() string {
+	if l.healed == 0 {
+		return "the start"
+	}
+	return fmt.Sprint("the heal at ", l.healed)
+}
+
 // Settled reports whether the system is whole, has had a leader since the heal, owes no client an answer, and
 // all logs and states are equal: nothing is left to be checked unless somebody asks for more.
 func (l *Liveness) Settled(v sim.View) bool { return l.isSettled(v) }
@@ -434,11 +442,11 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 			then = "a write, " + then
 		}
 		if _, leads := l.adapt(v.Machine(v.Servers()[0])).(logless); leads {
-			r.Reason = fmt.Sprintf("%s after the heal at %s", then, l.healed)
+			r.Reason = then + " after " + l.beginning()
 			return r
 		}
-		r.Reason = fmt.Sprintf("a leader %s after the heal at %s, then %s and equal logs",
-			l.ledAt.Sub(l.healed), l.healed, then)
+		r.Reason = fmt.Sprintf("a leader %s after %s, then %s and equal logs",
+			l.ledAt.Sub(l.healed).Round(100*time.Microsecond), l.beginning(), then)
 		return r
 	}
 	if found == nil {

@@ -106,7 +106,8 @@ func staleReads(all []VersionedOp) (missed []int, late []time.Duration) {
 	return missed, late
 }
 
-// VersionedRequest is an input that says whether it can change the store.
+// VersionedRequest is an input that says whether it can change the store. One that cannot counts as a read, unless it
+// has a method ReadsData that returns false, as a request for a hash or for a list of members does.
 type VersionedRequest interface{ Writes() bool }
 
 // VersionedReply is an output with the version of the store that the operation made or saw.
@@ -131,7 +132,7 @@ func VersionedOps(history []sim.Op) (ops []VersionedOp) {
 		} else if v.ReturnSeq < ops[at].ReturnSeq {
 			ops[at] = v
 		}
-		if !in.Writes() {
+		if data, tells := in.(interface{ ReadsData() bool }); !in.Writes() && (!tells || data.ReadsData()) {
 			v.Write = false
 			ops = append(ops, v)
 		}

@@ -65,6 +65,9 @@ func (o *Output) Version() string { return strconv.FormatInt(int64(o.Revision), 
 // StoreVersion returns the revision of the store that the operation has seen or made.
 func (o *Output) StoreVersion() uint64 { return uint64(o.Revision) }
 
+// ReadsData reports whether op can return keys and values, as opposed to facts about leases, members or the store.
+func (op *Op) ReadsData() bool { return op.Kind == Range || op.Kind == Txn }
+
 // Fold mixes every field into d.
 func (r *Result) Fold(d sim.Digest) sim.Digest {
 	d = foldKVs(d.Mix(uint64(r.Code)<<8|sim.Bit(r.More)<<1|sim.Bit(r.Succeeded)), r.KVs)

@@ -125,7 +125,16 @@ func (c *Compare) String() string {
 }
 
 // Explain returns the operation with its result on one line, for stories: "put x 17 -> ok (r12 n3)".
-func (op *Op) Explain(out *Output) string { return op.String() + " -> " + out.String() }
+func (op *Op) Explain(out *Output) string { return op.String() + " -> " + op.Answer(out) }
+
+// Answer returns the output of op as text. The output alone cannot show that a read has found nothing.
+func (op *Op) Answer(output any) string {
+	text := fmt.Sprint(output)
+	if rest, empty := strings.CutPrefix(text, "ok ("); empty && op.Kind == Range {
+		return "not found (" + rest
+	}
+	return text
+}
 
 // String returns the result, the revision and who answered: "x=17 (r12 n3)", "ErrCompacted (r12 n3)".
 func (out *Output) String() string {

@@ -60,6 +60,8 @@ type Report struct {
 	// Command is the command at the beginning of the lines that a user can copy, such as "./mine"; "" is that of
 	// schism's own module, "go run ./cmd/schism".
 	Command string
+	// Brief makes the story count the checks that passed, in place of a line for each.
+	Brief bool
 
 	// Judgements has the result of each check on the finished run. It is empty if a violation ended the run.
 	Judgements []Judgement

@@ -80,28 +80,47 @@ func (r *Report) tell(causes *Slice, happened, again string) string {
 	if guide := s.System.Protocol.Guide(opening+happened, r.ID()); guide != "" && (!short || opening != "") {
 		b.WriteString(guide + "\n")
 	}
-	width := minLabel
-	for _, j := range r.Judgements {
-		width = max(width, len(j.Name))
-	}
-	if !short {
-		r.writeOutcomes(&b, width)
-		r.writeObligations(&b, width)
-	}
-	r.writeMissed(&b, width)
-	r.writeLeaderless(&b, width)
-	for _, j := range r.Judgements {
-		if short && j.Verdict == checker.Valid && !strings.HasPrefix(j.Check, "lineariz") {
-			continue
-		}
-		fmt.Fprintf(&b, "  %-*s %s: %s\n", width, j.Name, j.Verdict, j.Reason)
-		if j.Verdict != checker.Valid && j.Explanation != "" {
-			b.WriteString(Indent(j.Explanation))
-		}
-	}
+	r.writeResults(&b, short)
 	fmt.Fprintf(&b, "\nverdict %s   %s, %s delivered, %d lost   digest %s\n%s", strings.ToUpper(r.Verdict.String()),
 		printable.Count(r.Events, "event"), printable.Count(r.Delivered, "message"), r.Dropped, r.Digest, again)
 	return printable.Text(b.String())
+}
+
+// writeResults writes the outcomes of the operations, and the results of the checks. A short story has fewer of both.
+func (r *Report) writeResults(b *strings.Builder, short bool) {
+	width := minLabel
+	for _, j := range r.Judgements {
+		if !r.Brief || j.Verdict != checker.Valid {
+			width = max(width, len(j.Name))
+		}
+	}
+	if !short {
+		r.writeOutcomes(b, width)
+		r.writeObligations(b, width)
+	}
+	r.writeMissed(b, width)
+	r.writeLeaderless(b, width)
+	passed := 0
+	for _, j := range r.Judgements {
+		switch valid := j.Verdict == checker.Valid; {
+		case valid && short && !strings.HasPrefix(j.Check, "lineariz"):
+		case valid && r.Brief && !strings.HasPrefix(j.Check, "lineariz"):
+			passed++
+		case r.Brief && j.Verdict == checker.Invalid && j.Explanation != "": // the opening has the reason
+			fmt.Fprintf(b, "  %-*s %s:\n%s", width, j.Name, j.Verdict, Indent(j.Explanation))
+		default:
+			fmt.Fprintf(b, "  %-*s %s: %s\n", width, j.Name, j.Verdict, j.Reason)
+			if !valid && j.Explanation != "" {
+				b.WriteString(Indent(j.Explanation))
+			}
+		}
+	}
+	if label := "checks"; passed > 0 {
+		if passed < len(r.Judgements) {
+			label = "other checks"
+		}
+		fmt.Fprintf(b, "  %-*s %d passed; --details lists them\n", width, label, passed)
+	}
 }
 
 // timeline returns the events of the story, one a line.
@@ -138,7 +157,7 @@ func (r *Report) writeOutcomes(b *strings.Builder, width int) {
 				"during cuts", who, printable.Count(r.CutAcked[side], "write"), r.CutRefused[side])
 		}
 	}
-	if s := checker.StalenessOf(checker.VersionedOps(outputs(r.History))); s.Stale > 0 {
+	if s := checker.StalenessOf(checker.VersionedOps(outputs(r.History))); s.Stale > 0 && !r.Brief {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "staleness", s)
 	}
 }
@@ -152,7 +171,9 @@ func (r *Report) writeObligations(b *strings.Builder, width int) {
 	for _, o := range r.Obligations {
 		sum.Add(o)
 	}
-	fmt.Fprintf(b, "  %-*s %s\n", width, "obligations", sum)
+	if !r.Brief {
+		fmt.Fprintf(b, "  %-*s %s\n", width, "obligations", sum)
+	}
 	for _, o := range r.Obligations {
 		if o.FirstMiss != "" && o.ID != r.ID() {
 			fmt.Fprintf(b, "  %-*s %s: %s\n", width, "missed", o.ID, o.FirstMiss)

@@ -29,7 +29,7 @@ func (r *recorder) op(o *sim.Op) Op {
 	op := Op{Client: r.number(o.Client), Text: printable.Text(fmt.Sprint(o.Input)), Call: o.Call, Return: -1,
 		Outcome: o.Outcome.String(), Called: o.CallSeq}
 	if o.Output != nil {
-		op.Answer = printable.Text(fmt.Sprint(o.Output))
+		op.Answer = printable.Text(printable.Answer(o.Input, o.Output))
 	}
 	if answer, ok := o.Output.(versioned); ok {
 		op.Version = answer.Version()

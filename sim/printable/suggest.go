@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// maxSuggested is the largest number of names that Suggest returns.
+// maxSuggested is the number of names that Suggest returns if there are many.
 const maxSuggested = 8
 
 // Suggest returns the end of an error that refuses an unknown name: "; did you mean raft/kv/calm, zab/zk/calm?" with
@@ -31,7 +31,7 @@ func Suggest(given string, known []string) string {
 		return ""
 	}
 	more := ""
-	if len(near) > maxSuggested {
+	if len(near) > maxSuggested+1 { // a single further name is no longer than its count
 		more = fmt.Sprintf(" or one of %d more", len(near)-maxSuggested)
 		near = near[:maxSuggested]
 	}

@@ -155,6 +155,9 @@ func (o *Output) StoreVersion() uint64 { return uint64(o.Zxid) }
 // Writes reports whether the operation can change the tree.
 func (op *Op) Writes() bool { return op.Kind.Writes() }
 
+// ReadsData reports whether op returns a part of the tree, as opposed to changing it, a watch or the session.
+func (op *Op) ReadsData() bool { return op.Kind >= Exists && op.Kind <= GetChildren }
+
 // Fold mixes every field into d.
 func (op *Op) Fold(d sim.Digest) sim.Digest {
 	flags := uint64(op.Kind)<<24 | uint64(op.Mode)<<16 | uint64(op.WatchMode)<<8 | uint64(op.Watcher)<<1

@@ -51,6 +51,9 @@ func (p *program) find(name string) (*scenarios.Scenario, error) {
 		return nil, fmt.Errorf("%s is a case file: run, replay, save, shrink and explain take it", name)
 	case missing == nil && file.Mode().IsRegular():
 		return nil, fmt.Errorf("%s: want a name that ends in %s", name, caseExtension)
+	case name != "" && strings.Trim(name, "0123456789") == "":
+		return nil, fmt.Errorf("unknown scenario %s; a seed follows its scenario: SCENARIO --seed N",
+			printable.Excerpt(name))
 	case name == "all" || slices.Contains(p.groups(), strings.TrimSuffix(name, "...")+"..."):
 		return nil, fmt.Errorf("%s stands for several scenarios, which only list, hunt and ci take", name)
 	case slices.Contains(p.groups(), strings.TrimSuffix(name, "/")+"/..."):

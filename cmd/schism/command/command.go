@@ -118,31 +118,9 @@ func (p *program) newRoot() *cobra.Command {
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.SetFlagErrorFunc(flagError)
-	for _, g := range []struct {
-		title string
-		verbs []*cobra.Command
-	}{
-		{"Run scenarios", []*cobra.Command{p.newList(), p.newRun(), p.newHunt(), p.newMerge(), p.newCI()}},
-		{"Study a failure", []*cobra.Command{p.newReplay(), p.newSave(), p.newShrink(), p.newExplain(),
-			p.newShow(), p.newDiverge(), p.newCheck()}},
-		{"Teach and learn", []*cobra.Command{p.newPage(), p.newServe()}},
-	} {
-		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title + ":"})
-		for _, c := range g.verbs {
-			c.GroupID, c.ValidArgsFunction = g.title, p.complete
-			root.AddCommand(c)
-		}
-	}
+	p.addSubcommands(root)
 	if p.table.BuiltIn() {
-		c := p.newIncidents()
-		c.GroupID = "Teach and learn"
-		m := p.newMutate()
-		m.GroupID = "Run scenarios"
-		starter := newInit()
-		starter.GroupID = "Run scenarios"
-		tests := p.newTest()
-		tests.GroupID = "Run scenarios"
-		root.AddCommand(c, m, starter, tests)
+		root.Long = root.Short + ".\n\n" + rootHelp
 	} else {
 		root.PersistentFlags().String("with", "", withText)
 	}
@@ -163,4 +141,40 @@ func (p *program) newRoot() *cobra.Command {
 	root.Version = versionText()
 	root.SetVersionTemplate("{{.Version}}")
 	return root
+}
+
+// rootHelp tells a new user where to begin.
+const rootHelp = "To test a Go server, run \"schism init DIRECTORY\", and then \"go test\" as it says: a failing test\n" +
+	"prints the cause, and a command that replays it. \"schism test\" runs your existing tests by seed.\n" +
+	"The built-in scenarios run schism's own Raft and ZAB; \"schism serve\" teaches both."
+
+// addSubcommands adds the subcommands to root, in groups. Some exist only for the built-in table.
+func (p *program) addSubcommands(root *cobra.Command) {
+	type commands = []*cobra.Command
+	for _, g := range []struct {
+		title           string
+		common, builtIn commands
+	}{
+		{"Test your own system", nil, commands{newInit(), p.newTest()}},
+		{"Run scenarios", commands{p.newList(), p.newRun(), p.newHunt(), p.newCI()}, nil},
+		{"Study a failure", commands{p.newReplay(), p.newSave(), p.newShrink(), p.newExplain(), p.newShow(),
+			p.newDiverge(), p.newCheck()}, nil},
+		{"Teach and learn", commands{p.newPage(), p.newServe()}, commands{p.newIncidents()}},
+		{"Large hunts", commands{p.newMerge()}, commands{p.newMutate()}},
+	} {
+		for _, c := range g.common {
+			c.ValidArgsFunction = p.complete
+		}
+		all := g.common
+		if p.table.BuiltIn() {
+			all = append(all, g.builtIn...)
+		}
+		if len(all) > 0 {
+			root.AddGroup(&cobra.Group{ID: g.title, Title: g.title + ":"})
+		}
+		for _, c := range all {
+			c.GroupID = g.title
+			root.AddCommand(c)
+		}
+	}
 }

@@ -49,6 +49,10 @@ func (p *program) newExplain() *cobra.Command {
 				var small *scenarios.Shrunk
 				by := scenarios.ShrinkOptions{Workers: o.Workers}
 				if small, err = p.makeSmaller(c.Context(), c.ErrOrStderr(), kept, by); err == nil {
+					if small.Case.Seed != kept.Seed {
+						fmt.Fprintf(c.ErrOrStderr(), "%s: shrinking has found a smaller run with the seed %d\n", p.name,
+							small.Case.Seed)
+					}
 					kept = small.Case
 				}
 			}

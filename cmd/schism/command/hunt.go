@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/exp/stats"
@@ -24,7 +25,7 @@ func (p *program) newHunt() *cobra.Command {
 	var out huntOutput
 	c := &cobra.Command{
 		Use:   "hunt SCENARIO|PATTERN|all ... --seeds A-B",
-		Short: "Make many runs, and stop at a violation",
+		Short: "Run scenarios with many seeds, and stop at a violation",
 		Long: "Hunt runs a scenario with each seed of a range, and stops at the first violation. A pattern\n" +
 			"selects several scenarios: * stands for any text within one part of a name, as in\n" +
 			"raft/kv/split-*, and raft/... is each scenario whose name begins with raft/. A pattern that\n" +
@@ -60,6 +61,7 @@ func (p *program) newHunt() *cobra.Command {
 			if out.requireMarks && o.Shard.Of > 1 {
 				return errors.New("another shard may reach a mark: give --require-marks to merge instead")
 			}
+			out.countLike = strings.Trim(seeds, "0123456789") == "" && o.Seeds.First > 1
 			return p.hunt(c, chosen, o, out)
 		},
 	}
@@ -76,6 +78,8 @@ func (p *program) newHunt() *cobra.Command {
 
 // huntOutput holds the flags of hunt and merge that shape the result.
 type huntOutput struct {
+	// countLike is set if --seeds is one number, which the user may have meant as a count.
+	countLike                     bool
 	asJSON, margins, requireMarks bool
 	profile                       coverProfile
 }
@@ -141,6 +145,9 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		err = json.NewEncoder(c.OutOrStdout()).Encode(object)
 	} else {
 		err = p.writeHunt(c.OutOrStdout(), r, verdict)
+		if n := o.Seeds.First; out.countLike {
+			fmt.Fprintf(c.OutOrStdout(), "only the seed %d was run; --seeds 1-%[1]d runs %[1]d seeds\n", n)
+		}
 		if out.margins && err == nil {
 			err = writeMargins(c.OutOrStdout(), r)
 		}
@@ -237,6 +244,10 @@ func showing(f scenarios.Finding) string {
 // maxMarks is the number of marks, and of faults that never fired, that are listed without --coverage.
 const maxMarks = 5
 
+// runsForMarks is the mean number of runs of a scenario from which a mark that none has reached is worth a line. With
+// --coverage, or if --require-marks changes the verdict, it is always printed.
+const runsForMarks = 30
+
 // maxListed is the number of findings that are printed one by one.
 const maxListed = 20
 
@@ -311,11 +322,11 @@ func (p *program) writeVerdict(out io.Writer, r *scenarios.HuntReport, verdict c
 		violations = fmt.Sprintf("%s, %d known", printable.Count(r.Violations, "new violation"), r.Known)
 	}
 	w("%s%s: %s\n", violations, unknown, verdict)
-	return p.writeHuntDetails(out, r)
+	return p.writeHuntDetails(out, r, verdict)
 }
 
 // writeHuntDetails prints the figures of a hunt, the marks and faults that it did not reach, and its coverage.
-func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error {
+func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport, verdict checker.Verdict) error {
 	w := func(format string, args ...any) { fmt.Fprintf(out, format, args...) }
 	seconds := max(r.Wall, 1).Seconds()
 	w("%s in %.1f s: %s, %.3g million events/s, %.0f s of virtual time\n", printable.Count(r.Runs, "run"),
@@ -341,7 +352,9 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport) error
 			w("%s: %s\n", label, item)
 		}
 	}
-	list("not reached by any run", r.Unreached)
+	if r.Runs >= runsForMarks*len(r.Tallies) || r.Coverage != nil || verdict != r.Verdict() {
+		list("not reached by any run", r.Unreached)
+	}
 	list("never fired", r.NeverFired)
 	for _, text := range r.Notices {
 		w("notice: %s\n", text)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +15,7 @@ import (
 func (p *program) newIncidents() *cobra.Command {
 	return &cobra.Command{
 		Use:   "incidents [NAME]",
-		Short: "Tell published outages as runs that can be repeated",
+		Short: "Show published outages as runs that can be repeated",
 		Long: "Incidents lists published outages. With a name it tells one of them: what the report says, what\n" +
 			"happens in a run with the same faults, and what the clients notice. The run is one of the scenario\n" +
 			"outage/NAME, so that it can also be traced, explained, and saved to change its schedule.",
@@ -44,6 +45,7 @@ func (p *program) listIncidents(out io.Writer) error {
 
 // tellIncident prints the story of the incident with the given name, and the commands that repeat and change its run.
 func (p *program) tellIncident(out io.Writer, name string) error {
+	name = strings.TrimPrefix(name, "outage/") // as list prints it
 	at := slices.IndexFunc(scenarios.Incidents, func(i scenarios.Incident) bool { return i.Name == name })
 	if at < 0 {
 		var names []string
@@ -55,8 +57,7 @@ func (p *program) tellIncident(out io.Writer, name string) error {
 	}
 	i := &scenarios.Incidents[at]
 	run := []string{i.Scenario().Name, "--seed", fmt.Sprint(i.Seed)}
-	_, err := fmt.Fprintf(out, "%s\nas a diagram %s\nall events   %s\nto change it %s\n", i.Story(), p.again("show",
-		run...),
-		p.again("run", append(run, "--trace")...), p.again("save", append(run, "-o", name+".txtar")...))
-	return err
+	return printForPeople(out, fmt.Sprintf("%s\nas a diagram %s\nall events   %s\nto change it %s\n", i.Story(),
+		p.again("show", run...), p.again("run", append(run, "--trace")...),
+		p.again("save", append(run, "-o", name+".txtar")...)))
 }

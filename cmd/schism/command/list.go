@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -27,13 +28,14 @@ type listed struct {
 func (p *program) newList() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use:   "list [SCENARIO|PATTERN ...]",
-		Short: "List the scenarios",
+		Use:   "list [SCENARIO|PATTERN|WORD ...]",
+		Short: "List or search the scenarios",
 		Long: "List prints the name and the point of each scenario, or of those that match a pattern. The title\n" +
-			"of a group, such as zab/..., is a pattern for all its scenarios.",
+			"of a group, such as zab/..., is a pattern for all its scenarios. A word that is no name finds the\n" +
+			"scenarios of that group, or else those that have it in their name or description.",
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
-			chosen, _, err := p.choose(args...)
+			chosen, err := p.search(args)
 			if err != nil {
 				return err
 			}
@@ -48,6 +50,11 @@ func (p *program) newList() *cobra.Command {
 			if both := p.table.Comparisons(); len(args) == 0 && len(both) > 0 {
 				groups = append(groups, compared(both))
 			}
+			if p.table.BuiltIn() {
+				for i := range groups {
+					groups[i].note = groupNotes[groups[i].title]
+				}
+			}
 			return writeGroups(c.OutOrStdout(), groups)
 		},
 	}
@@ -55,12 +62,62 @@ func (p *program) newList() *cobra.Command {
 	return c
 }
 
-// startingPoints are the built-in scenarios for new users: a partition, a known bug, random faults.
-var startingPoints = []string{"raft/kv/split-2-3", "raft/kv/canary", "raft/kv/swarm", "zab/zk/split-2-3"}
+// search returns the scenarios that any of the arguments names as a pattern or a group, or describes as a word.
+func (p *program) search(args []string) (scenarios.Table, error) {
+	if len(args) == 0 {
+		return p.table, nil
+	}
+	var found []*scenarios.Scenario
+	for _, arg := range args {
+		if group := strings.TrimSuffix(arg, "/") + "/..."; slices.Contains(p.groups(), group) &&
+			len(p.filter(func(name string) bool { return name == arg })) == 0 {
+			arg = group
+		}
+		matches, err := p.match(arg)
+		if err != nil {
+			matches = slices.DeleteFunc(slices.Clone(p.table), func(s *scenarios.Scenario) bool {
+				return !beginsWord(s.Name+" "+s.Doc, arg)
+			})
+		}
+		if len(matches) == 0 {
+			return nil, err
+		}
+		found = append(found, matches...)
+	}
+	return slices.DeleteFunc(slices.Clone(p.table), func(s *scenarios.Scenario) bool {
+		return !slices.Contains(found, s)
+	}), nil
+}
+
+// beginsWord reports whether a word of text begins with prefix, in any case: "lock" is in "unsafe-lock", not "clock".
+func beginsWord(text, prefix string) bool {
+	text, prefix = strings.ToLower(text), strings.ToLower(prefix)
+	inWord := false
+	for i, r := range text {
+		if !inWord && prefix != "" && strings.HasPrefix(text[i:], prefix) {
+			return true
+		}
+		inWord = unicode.IsLetter(r) || unicode.IsDigit(r)
+	}
+	return false
+}
+
+// groupNotes says for the groups of the built-in table that they run no real server.
+var groupNotes = map[string]string{
+	"raft/kv/...": "schism's own Raft, with a store like etcd's",
+	"etcd/...":    "schism's model of etcd, not the real server",
+	"zab/zk/...":  "schism's model of ZooKeeper, not the real server",
+	"outage/...":  "published outages, on schism's models",
+}
+
+// startingPoints are the built-in scenarios for new users: partitions, known bugs, random faults.
+var startingPoints = []string{"raft/kv/split-2-3", "raft/kv/update-delete", "raft/kv/split-brain", "raft/kv/canary",
+	"raft/kv/swarm", "zab/zk/split-2-3"}
 
 // group is a part of the list, with a title and a line for each name.
 type group struct {
-	title string
+	// note follows the title, and is printed even if this is the only group.
+	title, note string
 	// lines holds pairs of a name and its description.
 	lines [][2]string
 }
@@ -113,15 +170,16 @@ func writeGroups(out io.Writer, groups []group) error {
 		if i > 0 {
 			b.WriteString("\n")
 		}
-		if len(groups) > 1 {
+		if g.note != "" {
+			fmt.Fprintf(&b, "%-*s  (%s)\n", width, g.title, g.note)
+		} else if len(groups) > 1 {
 			b.WriteString(g.title + "\n")
 		}
 		for _, line := range g.lines {
 			fmt.Fprintf(&b, "%-*s  %s\n", width, line[0], line[1])
 		}
 	}
-	_, err := io.WriteString(out, b.String())
-	return err
+	return printForPeople(out, b.String())
 }
 
 func listJSON(c *cobra.Command, chosen []*scenarios.Scenario) error {

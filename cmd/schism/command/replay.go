@@ -16,6 +16,8 @@ import (
 
 // replayOptions control how case files are replayed.
 type replayOptions struct {
+	// details is display.details.
+	details         bool
 	aligned, strict bool
 	// brief prints one line for a case in place of its story, unless it has a violation that it does not expect.
 	brief bool
@@ -63,18 +65,19 @@ func (p *program) newReplay() *cobra.Command {
 				return fmt.Errorf("replay takes a case file, or a scenario with --seed and --digest; to run %s, use %s",
 					args[0], p.again("run", args[0]))
 			}
-			return p.replayRun(c, args[0], seed, digest)
+			return p.replayRun(c, args[0], seed, digest, o.details)
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
 	c.Flags().StringVar(&digest, "digest", "", "the digest that the run must have, 16 hexadecimal digits")
 	c.Flags().BoolVar(&o.aligned, "aligned", false, "accept another digest if the result is the same")
+	c.Flags().BoolVar(&o.details, "details", false, detailsUsage)
 	c.Flags().BoolVar(&o.strict, "strict", false, strictUsage)
 	return c
 }
 
 // replayRun repeats a run of a scenario.
-func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, digest string) error {
+func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, digest string, details bool) error {
 	s, err := p.find(scenario)
 	if err != nil {
 		return err
@@ -83,7 +86,7 @@ func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, dige
 	if err != nil {
 		return err
 	}
-	report, err := p.show(c, display{}, func(o scenarios.Options) (*scenarios.Report, error) {
+	report, err := p.show(c, display{details: details}, func(o scenarios.Options) (*scenarios.Report, error) {
 		r := s.Run(seed, o)
 		if r.Digest != want {
 			return r, scenarios.DrawCase(s, seed, sim.NewSeeded(seed)).Repeats(r)
@@ -113,7 +116,7 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	}
 	out := c.OutOrStdout()
 	if !o.brief || r.Status == scenarios.CaseRegressed {
-		if err := p.shows(r.Report).WriteStory(out); err != nil {
+		if err := p.printStory(out, r.Report, o.details); err != nil {
 			return err
 		}
 	}

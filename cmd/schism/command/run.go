@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -29,7 +30,7 @@ func (p *program) newRun() *cobra.Command {
 	}
 	c := &cobra.Command{
 		Use:   "run SCENARIO | FILE",
-		Short: "Make one run and tell its story",
+		Short: "Run a scenario once, and print its timeline and verdict",
 		Long: "Run makes one run of a scenario, or repeats the run of a case file, and prints its story: the\n" +
 			"faults, the leaders, the outcomes of the operations and the verdict. Equal seeds give equal\n" +
 			"runs.\n" +
@@ -40,7 +41,7 @@ func (p *program) newRun() *cobra.Command {
 		Args:    takes(1, 1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if both, ok := p.comparison(args[0]); ok {
-				return compare(c, both, seed, show != display{})
+				return compare(c, both, seed, show != display{details: show.details})
 			}
 			if namesCase(args[0]) {
 				if c.Flags().Changed("seed") {
@@ -66,6 +67,7 @@ func (p *program) newRun() *cobra.Command {
 		"go on after a broken invariant of a server, and judge what clients see")
 	c.Flags().BoolVar(&show.json, "json", false,
 		"print the result as a JSON object; with --trace, print each event as one, too")
+	c.Flags().BoolVar(&show.details, "details", false, detailsUsage)
 	c.Flags().BoolVar(&show.trace, "trace", false, "print each event, with the decisions and effects that follow")
 	c.Flags().StringVar(&show.traceFile, "trace-file", "", "write the trace to this `file` instead")
 	c.Flags().StringVar(&show.historyFile, "history", "",
@@ -76,6 +78,8 @@ func (p *program) newRun() *cobra.Command {
 // display is the form in which a run is printed: as a story, or as JSON, with or without a trace of its events.
 type display struct {
 	json, trace bool
+	// details makes a story list the checks that passed.
+	details bool
 	// past makes the run go on after a broken invariant of a server. Its result is not compared with that of a case.
 	past bool
 	// traceFile is the file for the trace; "" is none.
@@ -103,9 +107,21 @@ func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) 
 	if d.json {
 		err = json.NewEncoder(c.OutOrStdout()).Encode(report.JSON())
 	} else {
-		err = p.shows(report).WriteStory(c.OutOrStdout())
+		err = p.printStory(c.OutOrStdout(), report, d.details)
 	}
 	return report, err
+}
+
+const detailsUsage = "also print the checks that passed, the obligations and the staleness of reads"
+
+// printStory prints the story of a run.
+func (p *program) printStory(stdout io.Writer, report *scenarios.Report, details bool) error {
+	var story strings.Builder
+	report.Brief = !details
+	if err := p.shows(report).WriteStory(&story); err != nil {
+		return err
+	}
+	return printForPeople(stdout, story.String())
 }
 
 // writeHistory writes the history of a run into a file, unless the name is "".

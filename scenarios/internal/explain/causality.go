@@ -114,8 +114,9 @@ type causalTrace struct {
 
 // operation is the text of an operation, with the event of its call.
 type operation struct {
-	text string
-	call uint64
+	text  string
+	call  uint64
+	input any
 }
 
 // newCausalTrace returns an empty trace.

@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/changes"
 	"schism/scenarios/internal/programio"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // rank is how much an event matters to the reader of a slice. Events of the lowest rank changed nothing and are never
@@ -207,12 +208,12 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 	for i := range r.Effects {
 		switch f := &r.Effects[i]; f.Kind {
 		case sim.EffectInvoke:
-			t.openCalls[r.Node] = operation{fmt.Sprint(f.Value), r.Seq}
+			t.openCalls[r.Node] = operation{fmt.Sprint(f.Value), r.Seq, f.Value}
 			add(didCall, "calls %v", f.Value)
 		case sim.EffectReturn:
 			var got any = f.Outcome
 			if f.Outcome == sim.OK {
-				got = f.Value
+				got = printable.Answer(t.openCalls[r.Node].input, f.Value)
 			}
 			op := t.openCalls[r.Node]
 			add(didReturn, "%s -> %v", Shortened(op.text, MaxSliceCall), got)
