@@ -214,12 +214,16 @@ func (t *trial) replicationProblem() string {
 		return ""
 	}
 	slices.Sort(group)
+	advice := "If they must start in order or be told to join, set one of:\n" +
+		"    Formation: &programs.Formation{InOrder: true},\n" +
+		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},"
+	if t.formation != nil {
+		advice = "Check the addresses. If a join came too early or failed, give Formation a Ready or ReadyLog that " +
+			"shows that a server leads or has joined."
+	}
 	return fmt.Sprintf("Not all servers take part in replication, so a hunt would not test a cluster.\n"+
-		"Without any fault, %s on one side and %s on the other %s. The latter have logged:%s\n"+
-		"If they must start in order or be told to join, set one of:\n"+
-		"    Formation: &programs.Formation{InOrder: true},\n"+
-		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},",
-		nodeList(group), nodeList(others), evidence, t.logs(others...))
+		"Without any fault, %s on one side and %s on the other %s. The latter have logged:%s\n%s",
+		nodeList(group), nodeList(others), evidence, t.logs(others...), advice)
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

@@ -45,7 +45,7 @@ func (t *trial) clientProblems() (problems []string) {
 	case len(acked) == 0 && slices.ContainsFunc(t.Attempts, isUpdate):
 		return []string{t.updateProblem()}
 	case len(acked) > 0 && t.templates() != nil:
-		problems = append(problems, t.followerProblem(acked[0].At), t.readProblem(acked))
+		problems = append(problems, t.followerProblem(acked[0].At), t.hiddenRefusalProblem(acked), t.readProblem(acked))
 	}
 	return slices.DeleteFunc(problems, func(p string) bool { return p == "" })
 }
@@ -154,6 +154,30 @@ func (t *trial) followerProblem(after sim.Time) string {
 		"\nIf this means that the server has not done the update, as at a follower, set:\n    " + setting
 }
 
+// hiddenRefusalProblem describes a server that refuses updates with a reply that counts as success: no server holds or
+// returns any of its values, and its replies differ from those of a server whose values are kept.
+func (t *trial) hiddenRefusalProblem(acked []node.Attempt) string {
+	keeps, patterns := map[sim.NodeID]bool{}, map[string]bool{}
+	for _, a := range acked {
+		value := markedValue.FindString(fmt.Sprint(a.Op))
+		if value != "" && (slices.ContainsFunc(t.servers, func(id sim.NodeID) bool { return t.Holds(id, value) }) ||
+			slices.ContainsFunc(t.Attempts, func(b node.Attempt) bool {
+				return !isUpdate(b) && strings.Contains(b.Reply, value)
+			})) {
+			keeps[a.Server], patterns[replyPattern(a.Reply)] = true, true
+		}
+	}
+	for _, a := range slices.Backward(acked) {
+		if len(keeps) > 0 && !keeps[a.Server] && !patterns[replyPattern(a.Reply)] &&
+			markedValue.MatchString(fmt.Sprint(a.Op)) {
+			return "The answers of " + a.Server.String() + " count as success, but its updates leave no trace:\n    " +
+				describeAttempt(a) + "\nIf that is a refusal, set:\n    Replies: programs.Replies{Refused: " +
+				replyPattern(a.Reply) + "},"
+		}
+	}
+	return ""
+}
+
 // varying matches the parts of a reply that may differ between servers and keys.
 var varying = regexp.MustCompile(`\b(\w*\d[\w.:]*|` + unwritten + `)\b`)
 
@@ -217,20 +241,20 @@ func returnsMarkedValue(a node.Attempt) bool {
 	return isMarkedValue(fmt.Sprint(a.Output))
 }
 
+// serves reports whether a server has returned a written value.
+func (t *trial) serves(id sim.NodeID) bool {
+	return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Server == id && returnsMarkedValue(a) })
+}
+
 // absenceProblem describes the reply to the read of a key without a value, if that does not count as such.
 func (t *trial) absenceProblem() string {
-	serves := func(id sim.NodeID) bool {
-		return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool {
-			return a.Server == id && returnsMarkedValue(a)
-		})
-	}
 	for _, a := range t.attempts(func(a node.Attempt) bool { return requestOf(a.Op, 0).Key == unwritten }) {
 		out, _ := a.Output.(model.Reply)
 		text, _ := a.Output.(string)
-		if serves(a.Server) && a.Reply != "" && (a.Outcome != sim.OK || out.Value+text != "") {
+		if t.serves(a.Server) && a.Reply != "" && (a.Outcome != sim.OK || out.Value+text != "") {
 			text := "The read of a key without a value does not count as such:\n    " + describeAttempt(a)
 			if other := t.attempts(func(b node.Attempt) bool {
-				return !isUpdate(b) && !serves(b.Server) && replyPattern(b.Reply) == replyPattern(a.Reply)
+				return !isUpdate(b) && !t.serves(b.Server) && replyPattern(b.Reply) == replyPattern(a.Reply)
 			}); len(other) > 0 {
 				return text + "\nBut a server that serves no reads answers alike:\n    " + describeAttempt(other[0]) +
 					"\nTell the two apart in Replies.Absent if you can, or else leave reads to the end:" +
@@ -242,11 +266,17 @@ func (t *trial) absenceProblem() string {
 	return ""
 }
 
-// staleReads returns a hint if the history is not linearizable, and stale reads alone explain that.
+// staleReads returns a hint if the history is not linearizable, and empty or stale reads alone may explain that.
 func (t *trial) staleReads() []string {
 	templates := t.templates()
 	if templates == nil || t.report.ID() != checker.Linearizability {
 		return nil
+	}
+	for _, a := range slices.Backward(t.Attempts) {
+		if a.Outcome == sim.OK && !isUpdate(a) && !t.serves(a.Server) && slices.ContainsFunc(t.servers, t.serves) {
+			return []string{a.Server.String() + " answers each read without a value:\n    " + describeAttempt(a) +
+				"\nIf that is a refusal, name it in Replies.Refused, and not in Replies.Absent."}
+		}
 	}
 	history := slices.Clone(t.report.History)
 	for i := range history {

@@ -47,6 +47,9 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		`Get: "POST /r/{key}",`:              func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
 		"Refused: `^500 not the leader`":     func(_ *cluster, h *http) { h.Refused = nil },
 		"key={key} -> result.value\",":       func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
+		"Refused: `^200 not the leader`": func(_ *cluster, h *http) {
+			h.Put = "POST /write?quiet key={key}&value={value}"
+		},
 		"Absent: `^500 no such key:`": func(_ *cluster, h *http) {
 			h.Get, h.Refused = "POST /read?strict key={key} -> result.value", nil
 			h.Replies.Refused = "not the leader"
@@ -76,6 +79,10 @@ func TestTrialWarns(t *testing.T) {
 		if err != nil || !strings.Contains(warnings, want) || want == "" && warnings != "" {
 			t.Errorf("%v: want %q in %q; %v", args, want, warnings, err)
 		}
+	}
+	warnings, _ := try(t, registers(func(_ *programs.Cluster, h *programs.HTTP) { h.Replies.Absent = "^500" }))
+	if !strings.Contains(warnings, "and not in Replies.Absent") {
+		t.Errorf("refusals that count as absent values: %q", warnings)
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 	"schism/scenarios/programs/internal/resp"
 )
 
-// clientHandler serves POST /OPERATION with a form. With ?strict, a key without a value is an error.
+// clientHandler serves POST /OPERATION with a form. With ?strict, a key without a value is an error. With ?quiet, an
+// error has the status 200.
 func clientHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /{do}", func(w http.ResponseWriter, r *http.Request) {
@@ -27,6 +28,8 @@ func clientHandler() http.Handler {
 			in.Txn = append(in.Txn, model.Access{Write: a[0] == "append", Key: a[1], Value: a[2]})
 		}
 		switch out, err := perform(in); {
+		case err != nil && r.URL.Query().Has("quiet"):
+			fmt.Fprint(w, err)
 		case err != nil:
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		case r.URL.Query().Has("strict") && out.Value == "":
