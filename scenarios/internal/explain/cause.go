@@ -106,6 +106,9 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 	since := op.call
 	if p := answer.program; p != nil && p.answers != 0 { // a client may have tried other servers before
 		since = p.answers - 1
+		if file := q.Events[p.answers].program.unsynced; file != "" {
+			text += ", before its write to " + file + " is synced"
+		}
 	}
 	if answer.program != nil && committed.seq != 0 && applied.seq < q.startBefore(answer) {
 		text += fmt.Sprintf("; it has applied nothing since it started, but %d is committed", committed.to)

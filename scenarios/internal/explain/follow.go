@@ -54,11 +54,13 @@ func (q *inquiry) follow() {
 	}
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
+	if t.showLags(facts); len(t.steps) <= maxCause { // the trail is thin, so the last notes of the servers fill it
+		t.take(t.latest(maxCause, func(e *event) bool { return e.outcomes&didDecide != 0 })...)
+	}
 	q.opening = min(maxProgramCause, max(maxCause, len(t.steps)))
 	t.take(slices.Concat(elections...)...)
 	t.take(outages...)
 	t.take(others...)
-	t.showLags(facts)
 	before := q.clues
 	q.clues = nil
 	for _, e := range t.steps {
