@@ -165,7 +165,7 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 		`TestItself .*\n +not simulated: it starts a child process`, `not simulated: it looks for the program git`,
 		`not simulated: it looks for a DNS server`, `not simulated: it looks for the host 192.0.2.1:80`,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
-		`^\? .*\t5 not simulated, 1 without a verdict;`, `^\? .*cgo \[not simulated: it does not build without cgo\]`)
+		`^\? .*\t5 not simulated, 2 without a verdict;`, `^\? .*cgo \[not simulated: it does not build without cgo\]`)
 
 	out = run(t, checker.Invalid, "./testdata/limits -run Finalizer|Panic|Leak|Forever|Example -timeout 1m")
 	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestFinalizer`,
@@ -178,7 +178,7 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 func TestInterruptEndsARunThatComputes(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	out := cancelling{cancel: cancel}
-	args := strings.Fields("./testdata/limits -run Child|Forever|Computes -timeout 1m -cputime 24h -p 2")
+	args := strings.Fields("./testdata/limits -run Child|Forever|Computes$ -timeout 1m -cputime 24h -p 2")
 	_, err := command(&out).Run(ctx, args)
 	if mustMatch(t, out.String(), `^\? .*\[interrupted\]$`); err != context.Canceled {
 		t.Error(err)

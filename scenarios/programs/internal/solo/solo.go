@@ -22,8 +22,8 @@ const (
 	uptime, syncTime = int64(time.Hour), int64(time.Millisecond)
 
 	memory, logSize = 2 << 30, 64 << 20
-	// checkEvery is the number of round trips between two looks at the CPU time.
-	checkEvery = 64
+	// checkEvery is the real time between two looks at the CPU time. A count of steps would not do: one can take long.
+	checkEvery = 100 * time.Millisecond
 	// never is a time that no run reaches. Timers of the longest duration lie beyond it.
 	never = 1 << 62
 )
@@ -68,8 +68,8 @@ type run struct {
 	process *child.Process
 	output  strings.Builder
 	now     int64
-	// rounds counts the round trips.
-	rounds int
+	// checked is the real time of the latest look at the CPU time.
+	checked time.Time
 }
 
 // Run runs a program. The error is that of ctx, or of a real process that has failed for a reason outside the program.
@@ -81,7 +81,7 @@ func Run(ctx context.Context, c Config) (Result, error) {
 	}
 	defer p.Kill()
 	defer context.AfterFunc(ctx, p.Interrupt)()
-	r := &run{Config: c, process: p, now: uptime}
+	r := &run{Config: c, process: p, now: uptime, checked: time.Now()}
 	for in := r.boot(); r.End == running && err == nil; {
 		in, err = r.step(in)
 	}
@@ -184,7 +184,7 @@ func (r *run) step(in wire.Frame) (wire.Frame, error) {
 
 // advance sets the clock to the time of the next step, or ends the run if there is none within the limits.
 func (r *run) advance(next int64) {
-	switch r.rounds++; {
+	switch {
 	case next == 0 || next > never:
 		r.end(Deadlocked, "deadlock: all goroutines are blocked, and no timer is pending")
 	case next > r.timeLimit():
@@ -192,11 +192,19 @@ func (r *run) advance(next int64) {
 		r.end(TimedOut, fmt.Sprintf("it has not ended within %v of virtual time", r.Timeout))
 	case r.MaxSteps > 0 && r.StepCount >= r.MaxSteps:
 		r.end(Exhausted, fmt.Sprintf("it has not ended within %d steps", r.MaxSteps))
-	case r.rounds%checkEvery == 0 && r.process.CPUTime() > r.CPUTime:
+	case r.hasSpentCPUTime():
 		r.outOfCPU()
 	default:
 		r.now = max(r.now, next)
 	}
+}
+
+func (r *run) hasSpentCPUTime() bool {
+	if time.Since(r.checked) < checkEvery {
+		return false
+	}
+	r.checked = time.Now()
+	return r.process.CPUTime() > r.CPUTime
 }
 
 func (r *run) allStacks() string {

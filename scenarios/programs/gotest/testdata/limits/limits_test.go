@@ -78,6 +78,15 @@ func TestComputes(t *testing.T) {
 	}
 }
 
+// TestComputesWithPauses has no step that is long by itself.
+func TestComputesWithPauses(t *testing.T) {
+	for range 3000 {
+		for range 10_000_000 {
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
 func Example() {
 	fmt.Println("this")
 	// Output: that
