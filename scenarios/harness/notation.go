@@ -60,7 +60,9 @@ func (p *Protocol) Legend(text string) (lines []string) {
 func (p *Protocol) Guide(text, id string) string {
 	var b strings.Builder
 	if lines := p.Legend(text); lines != nil {
-		b.WriteString("notation " + strings.Join(lines, "\n         ") + "\n")
+		const label, width = "notation ", 120
+		legend := label + strings.Join(lines, "\n         ") + "\n"
+		b.WriteString((&Slice{Width: width}).wrap(legend, len(label)+2))
 	}
 	if entry, found := p.Reference(id); found {
 		b.WriteString(entry.Advice())
