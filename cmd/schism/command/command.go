@@ -144,7 +144,8 @@ func (p *program) newRoot() *cobra.Command {
 }
 
 // rootHelp tells a new user where to begin.
-const rootHelp = "To test a Go server, run \"schism init DIRECTORY\", and then \"go test\" as it says: a failing test\n" +
+const rootHelp = "" +
+	"To test a Go server, run \"schism init DIRECTORY\", and then \"go test\" as it says: a failing test\n" +
 	"prints the cause, and a command that replays it. \"schism test\" runs your existing tests by seed.\n" +
 	"The built-in scenarios run schism's own Raft and ZAB; \"schism serve\" teaches both."
 
