@@ -31,7 +31,7 @@ import (
 //	{peers(;):{name}}                another separator than the comma
 //	{first:-bootstrap}               the text for n1 only; if it is a whole argument, the others have none
 //	{others:-join=n1:80}             the text for all but n1
-//	{new:-init}                      the text for the first start only, or with a [Formation] until the server is ready
+//	{new:-init}                      the text for the first start, or with a [Formation] until the server is ready
 //	{tls-cert}, {tls-key}, {tls-ca}  the paths of PEM files: a certificate for the node, its key, and their issuer
 //	{NAME}                           the value of a setting of the cluster
 //
