@@ -295,5 +295,5 @@ type failure struct {
 
 // violation returns the violation of o, with the state of each server.
 func (l *Ledger) violation(v liveView, o *obligation, text string) *sim.Violation {
-	return sim.Violatef(o.id, "%s: %s", text, describeServers(v, l.adapt))
+	return sim.Violatef(o.id, "%s: %s", text, describeServers(v, l.adapt)).Involve(o.node)
 }

@@ -43,6 +43,9 @@ func (t *trial) abandoned(o *obligation, conclusive bool) {
 	}
 }
 
+// Stuck is the subkind of a violation of progress that a rerun with frozen faults and a timely network has confirmed.
+const Stuck = "stuck"
+
 // confirm repeats the run and stabilizes it after the event seq. It returns a violation if o still makes no progress.
 func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() string) *sim.Violation {
 	if l.Rerun == nil || o.reruns == maxReruns {
@@ -61,9 +64,11 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 		o.count.Missed++
 	}
 	o.counted, o.waiver = true, ""
-	return l.violation(v, o, fmt.Sprintf(
+	found := l.violation(v, o, fmt.Sprintf(
 		"%s; stuck, since a rerun with frozen faults and a timely network from %s on %s",
 		describe(), t.at, t.evidence))
+	found.Subkind = Stuck
+	return found
 }
 
 // run stabilizes w, whose ledger is l, and runs it until the trial is decided. A rerun that ends with another violation

@@ -51,6 +51,9 @@ type Report struct {
 	// Check names what was checked and is the ID of the violation if it does not hold:
 	// "linearizability", "liveness".
 	Check string
+	// Subkind and Nodes are those of the violation; see [sim.Violation]. The clients in Core are added to its nodes.
+	Subkind string
+	Nodes   []sim.NodeID
 	// Title names the check in stories if that is not Check.
 	Title   string
 	Verdict Verdict
@@ -176,7 +179,11 @@ func (r Report) Violation() *sim.Violation {
 	if r.Verdict != Invalid {
 		return nil
 	}
-	v := sim.Violatef(r.Check, "%s", r.Reason).Cite(r.Evidence...)
+	v := sim.Violatef(r.Check, "%s", r.Reason).Cite(r.Evidence...).Involve(r.Nodes...)
+	v.Subkind = r.Subkind
+	for i := range r.Core {
+		v.Involve(r.Core[i].Client)
+	}
 	if r.Blocked >= 0 && r.Blocked < len(r.Core) {
 		op := &r.Core[r.Blocked]
 		v.Node, v.At, v.Seq = op.Client, op.Return, op.ReturnSeq

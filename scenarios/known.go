@@ -8,8 +8,8 @@ import (
 	"schism/sim/printable"
 )
 
-// KnownFinding describes the violations of a bug that is not fixed yet, by their ID and by the Detail, Settings,
-// Servers and Marks that narrow it, with a Reason. See [harness.KnownFinding] for the fields, and [Table.WithKnown].
+// KnownFinding describes the violations of a bug that is not fixed yet, by their ID and by conditions such as
+// Subkind and Marks that narrow it, with a Reason. See [harness.KnownFinding] for the fields, and [Table.WithKnown].
 type KnownFinding = harness.KnownFinding
 
 // WithKnown returns a copy of the table in which every scenario also has the given known findings. [Hunt], [HuntAll]

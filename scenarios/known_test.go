@@ -95,6 +95,11 @@ func TestKnownFindingMustMatchInEveryPart(t *testing.T) {
 		func(k *scenarios.KnownFinding) { k.Settings = []string{"other true"} },
 		func(k *scenarios.KnownFinding) { k.Marks = []string{sim.MarkLeaderSteppedDown} },
 		func(k *scenarios.KnownFinding) { k.Within = time.Second },
+		func(k *scenarios.KnownFinding) { k.Subkind = checker.Stuck },
+		func(k *scenarios.KnownFinding) { k.NodeMarks = []string{sim.MarkLeaderElected} }, // it involves only clients
+		func(k *scenarios.KnownFinding) {
+			k.If = func(*scenarios.Report, *sim.Violation) bool { return false }
+		},
 	} {
 		k := knownEager
 		change(&k)

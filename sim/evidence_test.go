@@ -17,6 +17,16 @@ func TestViolationsCiteTheirArguments(t *testing.T) {
 	}
 }
 
+func TestViolationsInvolveTheirArguments(t *testing.T) {
+	v := Violatef("x", "%s %s %s %s", Server(2), NodeID(0), Client(1), Server(2))
+	if v.Node = Server(3); v.Nodes != [8]NodeID{Server(2), Client(1)} {
+		t.Errorf("got %v, want n2 and c1", v.Nodes)
+	}
+	if !v.Involves(Server(3)) || !v.Involves(Client(1)) || v.Involves(Server(1)) || v.Involves(0) {
+		t.Errorf("%v and %v must be involved, and no others", v.Node, v.Nodes)
+	}
+}
+
 func TestPanicsAreNamedAfterTheCallerOfALogger(t *testing.T) {
 	for want, path := range map[string][]string{
 		"raft.commitTo":   {"app.(*Logger).Panicf", "raft.commitTo", "raft.step"},

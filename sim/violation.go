@@ -1,6 +1,9 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Violation is a finding: something that must never happen happened. It is an error, so that an
 // Observer can return it.
@@ -8,6 +11,9 @@ type Violation struct {
 	// ID is stable: the same fault in the same code has the same ID in every run, so that a
 	// shrinker can tell whether it still holds the same failure. "election-safety", "panic:Step".
 	ID string
+	// Subkind distinguishes the ways in which one check can fail, such as "stuck"; "" is none. It is as stable as the
+	// ID, so programs match it, and never Detail.
+	Subkind string
 	// Detail is free text, a pure function of the choices of the run.
 	Detail string
 	Node   NodeID
@@ -16,18 +22,40 @@ type Violation struct {
 	// Evidence lists the facts that contradict each other, followed by zero values. Reports begin with their steps. It
 	// is an array, so that violations can be compared.
 	Evidence [6]Fact `json:"-"`
+	// Nodes lists the first nodes that the violation is about, followed by zeros. Node, in whose step it was found,
+	// need not be among them; see [Violation.Involves].
+	Nodes [8]NodeID `json:"-"`
 }
 
 // Violatef returns a violation with the given ID; the world fills in node, time and event number. It cites
-// each argument that has a method Fact() Fact, such as a [Reign] or a checker.Position.
+// each argument that has a method Fact() Fact, such as a [Reign] or a checker.Position. Each [NodeID] among the
+// arguments is added to Nodes.
 func Violatef(id, format string, args ...any) *Violation {
 	v := &Violation{ID: id, Detail: fmt.Sprintf(format, args...)}
 	for _, arg := range args {
-		if a, ok := arg.(interface{ Fact() Fact }); ok {
+		switch a := arg.(type) {
+		case interface{ Fact() Fact }:
 			v.Cite(a.Fact())
+		case NodeID:
+			v.Involve(a)
 		}
 	}
 	return v
+}
+
+// Involve adds nodes to v.Nodes, as far as there is room, and returns v. It skips duplicates and zeros.
+func (v *Violation) Involve(nodes ...NodeID) *Violation {
+	for _, n := range nodes {
+		if free := slices.Index(v.Nodes[:], 0); free >= 0 && !slices.Contains(v.Nodes[:], n) {
+			v.Nodes[free] = n
+		}
+	}
+	return v
+}
+
+// Involves reports whether n is v.Node, or one of v.Nodes.
+func (v *Violation) Involves(n NodeID) bool {
+	return n != 0 && (n == v.Node || slices.Contains(v.Nodes[:], n))
 }
 
 // Error returns "ID: detail".

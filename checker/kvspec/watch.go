@@ -147,19 +147,39 @@ func (j *watches) report(level string) *checker.Report {
 // broken notes that a level is broken by what a watch was told, or was not. If that depends on what a revision has
 // done, and nobody knows that for certain, it is only not known.
 func (j *watches) broken(w *watching, level string, revision kvapi.Revision, what string) {
+	j.brokenAs(w, breach{level: level}, revision, what)
+}
+
+// breach is a level with the subkind of its violation.
+type breach struct{ level, subkind string }
+
+// brokenAs is broken for a violation with a subkind.
+func (j *watches) brokenAs(w *watching, b breach, revision kvapi.Revision, what string) {
 	if revision > 0 && revision <= j.log.Revision() && !j.log.certain[revision-1] {
 		j.unsure = true
 		return
 	}
-	if r := j.report(level); r.Verdict == checker.Valid {
-		r.Verdict = checker.Invalid
+	if r := j.report(b.level); r.Verdict == checker.Valid {
+		r.Verdict, r.Subkind = checker.Invalid, b.subkind
 		r.Reason = fmt.Sprintf("%s of %s: %s", w.op, w.client, what)
+		r.Nodes = []sim.NodeID{w.server}
 		r.Core, r.Blocked, r.Seen = []sim.Op{*w.call}, 0, sim.StillOpen
 		if j.now != nil {
 			r.Seen, r.SeenAt = j.now.Seq, j.now.At
 		}
 	}
 }
+
+// The subkinds of the violations of watches.
+const (
+	// MissingEvent is an event that a watch has skipped, at any level that forbids that.
+	MissingEvent = "missing-event"
+	// MissingPrevKV and WrongPrevKV are the two ways to break [WatchPrevKV].
+	MissingPrevKV = "missing-prev-kv"
+	WrongPrevKV   = "wrong-prev-kv"
+	// NeedlessCancel is a watch that was canceled for a compaction of revisions that it did not need.
+	NeedlessCancel = "needless-cancel"
+)
 
 // read reads the next response.
 func (j *watches) read(t *Told) {
@@ -203,7 +223,8 @@ func (j *watches) canceled(w *watching, t *Told) {
 	} else {
 		j.examine(WatchCompacted)
 		if w.done+1 >= m.Compacted || m.Compacted > j.log.compacted {
-			j.broken(w, WatchCompacted, 0, "was canceled without a compaction of what it needed: "+m.String())
+			j.brokenAs(w, breach{WatchCompacted, NeedlessCancel}, 0,
+				"was canceled without a compaction of what it needed: "+m.String())
 		}
 	}
 	w.open = false
@@ -265,7 +286,7 @@ func (j *watches) missing(w *watching, level string, to kvapi.Revision) bool {
 	for r := w.done + 1; r <= to; r++ {
 		for _, e := range j.log.of(w.op, r) {
 			if r != w.at || !slices.Contains(w.keys, e.KV.Key) {
-				j.broken(w, level, r, "is left out: "+e.String())
+				j.brokenAs(w, breach{level, MissingEvent}, r, "is left out: "+e.String())
 				return true
 			}
 		}
@@ -340,8 +361,8 @@ func (j *watches) content(w *watching, e *kvapi.Event, t *Told) {
 	}
 	switch was := events[i].Prev; {
 	case e.Prev == nil && was != nil && w.op.Flags&kvapi.FlagPrevKV != 0 && at > j.log.compacted:
-		j.broken(w, WatchPrevKV, at, "comes without what was there before: "+e.String())
+		j.brokenAs(w, breach{WatchPrevKV, MissingPrevKV}, at, "comes without what was there before: "+e.String())
 	case e.Prev != nil && (was == nil || *was != *e.Prev || w.op.Flags&kvapi.FlagPrevKV == 0):
-		j.broken(w, WatchPrevKV, at, "comes with what was not there before: "+e.String())
+		j.brokenAs(w, breach{WatchPrevKV, WrongPrevKV}, at, "comes with what was not there before: "+e.String())
 	}
 }

@@ -16,7 +16,10 @@ import (
 type KnownFinding struct {
 	// ID is the ID of the violation. It is required.
 	ID string
-	// Detail is a text that the detail of the violation must contain, such as the message of a panic.
+	// Subkind is the subkind that the violation must have; "" is any.
+	Subkind string
+	// Detail is a text that the detail of the violation must contain. Use it for a text of your own, such as the
+	// message of a panic: the wording of schism's checks may change.
 	Detail string
 	// Settings are settings that the run must have, each a name and a value: "pre-vote false". See [Pick].
 	Settings []string
@@ -24,8 +27,11 @@ type KnownFinding struct {
 	Servers int
 	// Marks are marks that the run must have reached. If Within is not 0, each must have been reached at most this long
 	// before the end of the run, which is the time of the violation unless a judge of the history found it.
-	Marks  []string
-	Within time.Duration
+	// NodeMarks are like Marks, but a node that the violation involves must have reached them.
+	Marks, NodeMarks []string
+	Within           time.Duration
+	// If, if not nil, is a further condition, for evidence of the cause that the other fields cannot express.
+	If func(r *Report, v *sim.Violation) bool `json:"-"`
 	// Reason names the bug in reports, for instance by the address of its issue. It is required.
 	Reason string
 }
@@ -39,7 +45,7 @@ func (k *KnownFinding) check() error {
 		return fmt.Errorf("%q is not the ID of a violation", k.ID)
 	case k.Servers < 0:
 		return errors.New("want no negative number of Servers")
-	case k.Within < 0 || k.Within > 0 && len(k.Marks) == 0:
+	case k.Within < 0 || k.Within > 0 && len(k.Marks)+len(k.NodeMarks) == 0:
 		return errors.New("want Marks and a positive duration for Within")
 	}
 	for _, text := range k.Settings {
@@ -65,15 +71,20 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		name, value := cutWord(text)
 		return !slices.ContainsFunc(settings, func(s Setting) bool { return s.Name == name && s.Value == value })
 	}
-	lacksMark := func(name string) bool {
-		return !slices.ContainsFunc(r.Reached, func(m sim.Reached) bool {
-			return m.Mark == name && (k.Within == 0 || r.End.Sub(m.At) <= k.Within)
+	lacks := func(marks []string, by func(sim.NodeID) bool) bool {
+		return slices.ContainsFunc(marks, func(name string) bool {
+			counts := func(m sim.Reached) bool {
+				return m.Mark == name && by(m.Node) && (k.Within == 0 || r.End.Sub(m.At) <= k.Within)
+			}
+			return !slices.ContainsFunc(r.Reached, counts) && !slices.ContainsFunc(r.latest, counts)
 		})
 	}
 	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)
-	return v.ID == k.ID && (strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
+	return v.ID == k.ID && (k.Subkind == "" || k.Subkind == v.Subkind) &&
+		(strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
 		(k.Servers == 0 || k.Servers == r.Scenario.Servers) &&
-		!slices.ContainsFunc(k.Settings, lacksSetting) && !slices.ContainsFunc(k.Marks, lacksMark)
+		!slices.ContainsFunc(k.Settings, lacksSetting) && !lacks(k.Marks, func(sim.NodeID) bool { return true }) &&
+		!lacks(k.NodeMarks, v.Involves) && (k.If == nil || k.If(r, v))
 }
 
 // matchKnown sets r.Known if all violations of the run are known. Otherwise it moves the first new violation to the

@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/checker"
@@ -105,6 +106,8 @@ type narrator struct {
 	acked, refused    [2]int
 	told              [2][3]int
 	gaveUp, undecided int
+	// latest is Report.latest.
+	latest []sim.Reached
 	// leaders is Report.Leaders, and leader the latest of them.
 	leaders int
 	leader  sim.NodeID
@@ -192,6 +195,13 @@ func (c *narrator) note(s *sim.StepInfo, kind MomentKind, format string, args ..
 // noteOp adds an event to the timeline that is about the operation with the given number.
 func (c *narrator) noteOp(s *sim.StepInfo, op int, kind MomentKind, text string) {
 	c.moments = append(c.moments, TimelineEvent{At: s.At, Seq: s.Seq, Node: s.Node, Text: text, Kind: kind, Op: op})
+}
+
+// markAgain is mark, and also records the latest time for the node, which known findings can require.
+func (c *narrator) markAgain(s *sim.StepInfo, name string) {
+	c.mark(s, name)
+	c.latest = slices.DeleteFunc(c.latest, func(m sim.Reached) bool { return m.Mark == name && m.Node == s.Node })
+	c.latest = append(c.latest, sim.Reached{Mark: name, Node: s.Node, At: s.At, Seq: s.Seq})
 }
 
 // mark records that the run has reached a mark, if it is the first time.

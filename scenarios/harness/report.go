@@ -74,6 +74,8 @@ type Report struct {
 	Leaders, Restarts int
 
 	profile *cover.Profile
+	// latest holds the last time that each node has reached a mark of an observer. Reached has only the first of all.
+	latest []sim.Reached
 	// of is the case of the run, nil if it was not made from one.
 	of *Case
 	// model is ServiceOf.Model.
@@ -90,7 +92,7 @@ const LivenessDown = "liveness-down"
 func (r *Report) addNarration(c *narrator) {
 	r.Reached = append(r.Reached, c.reached...)
 	r.CutAcked, r.CutRefused = c.acked, c.refused
-	r.Leaders = c.leaders
+	r.Leaders, r.latest = c.leaders, c.latest
 }
 
 // restarts returns the number of starts of servers after their first.
@@ -192,6 +194,9 @@ type ViolationJSON struct {
 	Node   string  `json:"node"`
 	AtS    float64 `json:"at_s"`
 	Seq    uint64  `json:"seq"`
+	// Subkind and Nodes are those of [sim.Violation].
+	Subkind string   `json:"subkind,omitempty"`
+	Nodes   []string `json:"nodes,omitempty"`
 }
 
 // JSON returns the report in its JSON form.
@@ -206,8 +211,14 @@ func (r *Report) JSON() *ReportJSON {
 	j.NotJudged = r.NotJudged
 	j.Operations.OK, j.Operations.Failed, j.Operations.Unknown = r.Outcomes()
 	for _, v := range r.Violations {
+		var nodes []string
+		for _, n := range v.Nodes {
+			if n != 0 {
+				nodes = append(nodes, n.String())
+			}
+		}
 		j.Violations = append(j.Violations, ViolationJSON{v.ID, v.Detail, v.Node.String(),
-			time.Duration(v.At).Seconds(), v.Seq})
+			time.Duration(v.At).Seconds(), v.Seq, v.Subkind, nodes})
 	}
 	for _, m := range r.Reached {
 		j.Marks[m.Mark]++

@@ -195,7 +195,7 @@ func (r *Run) Members() checker.Membership { return r.split.Membership() }
 
 // Mark records that the run has reached the mark name at the step s. It is for observers; machines call
 // [sim.Effects.Mark].
-func (r *Run) Mark(s *sim.StepInfo, name string) { r.tale.mark(s, name) }
+func (r *Run) Mark(s *sim.StepInfo, name string) { r.tale.markAgain(s, name) }
 
 // Note adds a line to the story of the run. It is for observers; machines call [sim.Effects.Decide].
 func (r *Run) Note(s *sim.StepInfo, line string) { r.tale.note(s, MomentMark, "%s", line) }

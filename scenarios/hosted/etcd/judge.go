@@ -21,19 +21,26 @@ func judge(history []sim.Op, budget checker.Budget, drift checker.PPM) []checker
 	for i := range reports {
 		r := &reports[i]
 		if r.Check == checker.Linearizability && r.Verdict == checker.Invalid && slices.ContainsFunc(r.Core, overlaps) {
-			r.Reason += writesTwice
+			r.Subkind, r.Reason = writesTwice, r.Reason+"; nested transactions write a key twice"
 		}
 	}
 	reports = append(reports, e.judgeHashes(budget))
 	reports = append(reports, kvspec.JudgeLeases(kvspec.WithoutDeposed(e.withErrors), nil, drift)...)
+	for i := range reports {
+		for _, op := range reports[i].Core {
+			if out, _ := op.Output.(*kvapi.Output); out != nil {
+				reports[i].Nodes = append(reports[i].Nodes, out.Server)
+			}
+		}
+	}
 	if len(e.watches) > 0 {
 		reports = append(reports, e.judgeWatches(budget)...)
 	}
 	return reports
 }
 
-// writesTwice ends the report on a counterexample with a transaction that etcd should have refused.
-const writesTwice = "; nested transactions write a key twice"
+// writesTwice is the subkind of a counterexample with a transaction that etcd should have refused.
+const writesTwice = "writes-twice"
 
 // overlaps reports whether op is an accepted transaction that has several nested ones, and writes a key twice.
 func overlaps(op sim.Op) bool {
@@ -107,8 +114,8 @@ func (e *evidence) setWatches(op *sim.Op, responses []kvapi.WatchResponse, calls
 	}
 }
 
-// withoutKeys ends the report on two hashes of a revision without keys.
-const withoutKeys = "; the store has no key at this revision"
+// withoutKeys is the subkind of two hashes of a revision without keys.
+const withoutKeys = "without-keys"
 
 // judgeHashes compares the hashes. It reports those of revisions with keys first, which no known finding may hide.
 func (e *evidence) judgeHashes(budget checker.Budget) checker.Report {
@@ -128,7 +135,7 @@ func (e *evidence) judgeHashes(budget checker.Budget) checker.Report {
 	if withKeys.Verdict == checker.Invalid {
 		return withKeys
 	}
-	all.Reason += withoutKeys
+	all.Subkind, all.Reason = withoutKeys, all.Reason+"; the store has no key at this revision"
 	return all
 }
 

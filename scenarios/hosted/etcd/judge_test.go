@@ -75,7 +75,7 @@ func TestKnownFindingHidesNoHashOfKeys(t *testing.T) {
 		a.Revision, b.Revision, b.Hash = revision, revision, a.Hash+1
 		e := collect(history)
 		r := e.judgeHashes(checker.DefaultBudget)
-		if r.Verdict != checker.Invalid || strings.HasSuffix(r.Reason, withoutKeys) != known {
+		if r.Verdict != checker.Invalid || (r.Subkind == withoutKeys) != known {
 			t.Errorf("revision %d: %v", revision, r)
 		}
 	}

@@ -1,12 +1,16 @@
 package etcd
 
 import (
+	"slices"
 	"strings"
 	"time"
+
+	"hosted/etcd/internal/operation"
 
 	"schism/checker"
 	"schism/checker/kvspec"
 	"schism/scenarios"
+	"schism/sim"
 )
 
 const (
@@ -20,40 +24,88 @@ const (
 	unreported = "a bug of etcd with no public report that we know of"
 )
 
-// known returns the violations that even the latest patch of c's release causes.
+// known returns the violations that even the latest patch of c's release causes. Each needs evidence of its cause.
 func (c Config) known() (all []scenarios.KnownFinding) {
-	add := func(reason, mark string, servers int, ids ...string) {
-		for _, id := range ids {
-			all = append(all, scenarios.KnownFinding{ID: id, Servers: servers, Marks: []string{mark}, Reason: reason})
+	add := func(k scenarios.KnownFinding, ids ...string) {
+		for _, k.ID = range ids {
+			all = append(all, k)
 		}
 	}
-	add(noMembers, markEmptyRestart, 0, "service-leader", "liveness-leader")
+	add(scenarios.KnownFinding{If: hasEmptyMember, Reason: noMembers}, "service-leader", "liveness-leader")
 	all = append(all,
-		scenarios.KnownFinding{ID: checker.Linearizability, Detail: writesTwice, Reason: overlap},
-		scenarios.KnownFinding{ID: "liveness-answer", Detail: "gave up on n",
-			Marks: []string{markSends, markUnpublished}, Within: 30 * time.Second, Reason: unreported},
-		scenarios.KnownFinding{ID: kvspec.SameHash, Detail: withoutKeys, Marks: []string{markCompacts},
+		scenarios.KnownFinding{ID: checker.Linearizability, Subkind: writesTwice, Reason: overlap},
+		scenarios.KnownFinding{ID: "liveness-answer", Marks: []string{markSends}, Within: recently,
+			If: asksUnpublished, Reason: unreported},
+		scenarios.KnownFinding{ID: kvspec.SameHash, Subkind: withoutKeys, NodeMarks: []string{markCompacts},
 			Reason: unreported},
-		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "comes without", Marks: []string{markNoPrevious},
-			Reason: unreported},
-		scenarios.KnownFinding{ID: kvspec.WatchBookmarkable, Detail: "is left out", Marks: []string{markEarlyProgress},
-			Reason: unreported},
+		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Subkind: kvspec.MissingPrevKV,
+			NodeMarks: []string{markNoPrevious}, Reason: unreported},
+		scenarios.KnownFinding{ID: kvspec.WatchBookmarkable, Subkind: kvspec.MissingEvent,
+			NodeMarks: []string{markEarlyProgress}, Reason: unreported},
 		// A progress notification does not advance the revision from which a watch resumes after a snapshot.
-		scenarios.KnownFinding{ID: kvspec.WatchCompacted, Detail: "was canceled without",
-			Marks: []string{markInstalls, markNeedlessCancel}, Reason: unreported})
+		scenarios.KnownFinding{ID: kvspec.WatchCompacted, Subkind: kvspec.NeedlessCancel, Marks: []string{markInstalls},
+			NodeMarks: []string{markNeedlessCancel}, Reason: unreported})
 	// A member renames a snapshot to its database without a sync of the directory, and closes the old database with
 	// the index of the snapshot. If a power loss undoes the rename, the member skips the entries in between.
-	add(unreported, markUninstalled, 0, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder,
-		kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+	add(scenarios.KnownFinding{If: showsUninstalled, Reason: unreported}, kvspec.RevisionOrder, kvspec.FreshReads,
+		kvspec.ClientOrder, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
 	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
-		add(skippedRead, markTxnRead, 0, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
-		for _, servers := range []int{3, 5} { // the revision of a single member can only rise by it
-			add(skippedRead, markTxnRead, servers, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder)
+		skipped := scenarios.KnownFinding{Marks: []string{markTxnRead}, Reason: skippedRead}
+		add(skipped, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
+		for _, skipped.Servers = range []int{3, 5} { // the revision of a single member can only rise by it
 			// A watch on a member that has diverged shows the revisions of that member.
-			add(skippedRead, markTxnRead, servers, kvspec.WatchAtomic, kvspec.WatchFaithful)
-			all = append(all, scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Detail: "was not there before",
-				Servers: servers, Marks: []string{markTxnRead}, Reason: skippedRead})
+			add(skipped, kvspec.RevisionOrder, kvspec.FreshReads, kvspec.ClientOrder, kvspec.WatchAtomic,
+				kvspec.WatchFaithful)
+			previous := skipped
+			previous.Subkind = kvspec.WrongPrevKV
+			add(previous, kvspec.WatchPrevKV)
 		}
 	}
 	return all
+}
+
+// recently is the age up to which a mark counts as the cause of a missing answer.
+const recently = 30 * time.Second
+
+// hasEmptyMember reports whether a member has restarted without members, and has not learned of any since.
+func hasEmptyMember(r *scenarios.Report, _ *sim.Violation) bool {
+	empty := map[sim.NodeID]bool{}
+	for _, m := range r.Reached {
+		switch m.Mark {
+		case markEmptyRestart:
+			empty[m.Node] = true
+		case markHasVoters:
+			delete(empty, m.Node)
+		}
+	}
+	return len(empty) > 0
+}
+
+// asksUnpublished reports whether the client of v has last asked one particular member, which has recently failed to
+// publish itself. Such a member serves no client.
+func asksUnpublished(r *scenarios.Report, v *sim.Violation) bool {
+	for _, op := range slices.Backward(r.History) {
+		if in, ok := op.Input.(operation.Op); ok && op.Client == v.Nodes[0] {
+			return slices.ContainsFunc(r.Reached, func(m sim.Reached) bool {
+				return m.Mark == markUnpublished && m.Node == in.On && r.End.Sub(m.At) <= recently
+			})
+		}
+	}
+	return false
+}
+
+// showsUninstalled reports whether v rests on an answer of a member that has lost the rename of a snapshot before. A
+// member that installs a snapshot after such a member has sent one may have its state, and counts too.
+func showsUninstalled(r *scenarios.Report, v *sim.Violation) bool {
+	diverged, spreads := map[sim.NodeID]bool{}, false
+	for _, m := range r.Reached {
+		switch {
+		case m.Seq > v.Seq:
+		case m.Mark == markSends:
+			spreads = spreads || diverged[m.Node]
+		case m.Mark == markUninstalled, m.Mark == markInstalls && spreads:
+			diverged[m.Node] = true
+		}
+	}
+	return slices.ContainsFunc(v.Nodes[:], func(n sim.NodeID) bool { return diverged[n] })
 }

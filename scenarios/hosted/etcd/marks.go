@@ -11,6 +11,7 @@ const (
 	markCompacts     = "compacts"
 	markPromoted     = "member-promoted"
 	markEmptyRestart = "restarts-without-members"
+	markHasVoters    = "has-voters"
 	markUninstalled  = "snapshot-rename-undone"
 )
 
@@ -27,6 +28,7 @@ var marks = []struct{ name, line, story string }{
 	{markCompacts, `"msg":"compact tree index"`, ""},
 	{markPromoted, `"msg":"promote member"`, ""},
 	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
+	{markHasVoters, `switched to configuration voters=\(\d`, ""},
 	{markUninstalled, `^--- .* undid the rename of \S+\.snap\.db to `, "restarts from the database before a snapshot"},
 }
 

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"schism/scenarios"
-	"schism/sim"
 )
 
 // The reasons of the known findings.
@@ -16,19 +15,19 @@ const (
 	unreported       = "a bug of the library with no public report that we know of"
 )
 
-var unreportedSettings = []string{"single-voter true", "step-down-on-removal false"}
+// atOnce requires that a mark was reached by the step that shows the violation.
+const atOnce = time.Nanosecond
 
-// known lists the violations that release 3.7.0 of the library causes.
+// known lists the violations that release 3.7.0 of the library causes. Each needs a mark that is evidence of its cause.
 var known = []scenarios.KnownFinding{
-	{ID: "dual-serve", Servers: 1, Reason: singleServerRead},
-	{ID: "serializable-reads", Servers: 1, Reason: singleServerRead},
-	{ID: "panic:v3.(*raft).applyConfChange", Marks: []string{markOvertaken}, Reason: overtakenChange},
-	{ID: "dual-serve", Settings: unreportedSettings, Reason: unreported},
-	{ID: "minority-ack", Settings: unreportedSettings, Reason: unreported},
-	{ID: "served-without-quorum", Settings: unreportedSettings, Reason: unreported},
-	{ID: "dual-serve", Settings: []string{"single-voter true"}, Marks: []string{sim.MarkLeaderElected},
-		Within: 200 * time.Millisecond, Reason: singleServerRead},
-	{ID: "log-matching", Settings: []string{"async-storage-writes true"}, Reason: unreported},
+	{ID: "dual-serve", NodeMarks: []string{markEarlyRead}, Within: atOnce, Reason: singleServerRead},
+	{ID: "serializable-reads", Servers: 1, NodeMarks: []string{markEarlyRead}, Reason: singleServerRead},
+	{ID: "panic:v3.(*raft).applyConfChange", NodeMarks: []string{markOvertaken}, Reason: overtakenChange},
+	{ID: "dual-serve", NodeMarks: []string{markRemovedRead}, Within: atOnce, Reason: unreported},
+	{ID: "minority-ack", NodeMarks: []string{markRemovedRead}, Within: atOnce, Reason: unreported},
+	{ID: "served-without-quorum", NodeMarks: []string{markRemovedRead}, Within: atOnce, Reason: unreported},
+	{ID: "log-matching", Settings: []string{"async-storage-writes true"}, Marks: []string{markLeadsTwice},
+		Reason: unreported},
 	{ID: "service-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},
 	{ID: "liveness-leader", Marks: []string{markDeadlock}, Reason: electionDeadlock},
 	{ID: "liveness-answer", Marks: []string{markDeadlock}, Reason: electionDeadlock},
@@ -36,4 +35,5 @@ var known = []scenarios.KnownFinding{
 }
 
 // knownLeaseRead is the known finding of lease reads under faults.
-var knownLeaseRead = scenarios.KnownFinding{ID: "dual-serve", Reason: leaseRead}
+var knownLeaseRead = scenarios.KnownFinding{ID: "dual-serve", NodeMarks: []string{markDeposedRead},
+	Within: atOnce, Reason: leaseRead}

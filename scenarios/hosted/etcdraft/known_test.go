@@ -3,7 +3,10 @@ package etcdraft
 import (
 	"testing"
 
+	"go.etcd.io/raft/v3"
+
 	"schism/scenarios"
+	"schism/sim"
 )
 
 // TestKnownFindingsAreStillFound fails when a release of the library has fixed a bug. Then remove its known finding.
@@ -23,6 +26,44 @@ func TestKnownFindingsAreStillFound(t *testing.T) {
 		if !found {
 			t.Errorf("%d runs of %s do not find: %s", seeds, test.scenario, test.reason)
 		}
+	}
+}
+
+// The planted bugs have the IDs of known findings, in runs with the sizes and settings that those need.
+func TestKnownFindingsHideOnlyTheirOwnBug(t *testing.T) {
+	staleReads := func(when func(*Server) bool) mistake {
+		return mistake{make: func(s *Server) sim.Machine {
+			if when(s) {
+				s.wrap = func(n *raft.RawNode) library { return impatient{n} }
+			}
+			return s
+		}}
+	}
+	for scenario, planted := range map[string]mistake{
+		"dense-leases":  staleReads(func(*Server) bool { return true }),
+		"dense-members": staleReads(func(s *Server) bool { return s.cfg.singleVoter }),
+	} {
+		healthy := Table.Must("etcdraft/" + scenario)
+		runner := scenarios.NewRunner(scenarios.Hosting(*healthy, planted.mistaken(healthy.System)))
+		known, reported := 0, 0
+		for seed := range uint64(40) {
+			if r := runner.Run(seed+1, scenarios.Options{NoDigest: true}); r.Known != nil {
+				known++
+			} else if r.ID() == "dual-serve" {
+				reported++
+			}
+		}
+		// Some of these runs do meet the known bug first.
+		if t.Logf("%s: %d reported, %d known", scenario, reported, known); reported <= 2*known {
+			t.Error("want most stale reads to be reported")
+		}
+	}
+}
+
+func TestLeadingATermTwiceIsKnown(t *testing.T) {
+	if r := Table.Must("etcdraft/aimed-members").Run(342, scenarios.Options{}); r.Known == nil ||
+		r.Known.ID != "log-matching" {
+		t.Errorf("known: %v, violations: %v", r.Known, r.Violations)
 	}
 }
 

@@ -82,9 +82,9 @@ func (y *Setup) setUp(r *scenarios.Run) scenarios.System {
 		Availability: y.availability(r, &c.Options),
 		Observers: func() []sim.Observer {
 			if y.Members.Ops == 0 {
-				return nil
+				return []sim.Observer{newCauses(r)}
 			}
-			return []sim.Observer{deadlocks{r}, overtakings{r}}
+			return []sim.Observer{newCauses(r), deadlocks{r}, overtakings{r}}
 		},
 		Judge: func(history []sim.Op, budget checker.Budget) []checker.Report {
 			reports := kvspec.JudgeKnowing(history, c.memory.witness.told, budget)

@@ -90,14 +90,6 @@ func Table(reads string) (scenarios.Table, error) {
 	return table.WithKnown(known...), nil
 }
 
-const unreported = "a bug of the libraries with no public report that we know of"
-
-// known lists the violations that the libraries in go.mod cause with any state machine.
-var known = []scenarios.KnownFinding{
-	{ID: "liveness-leader", Detail: "stuck", Marks: []string{markReconfigures, markAbstains, markRejects},
-		Reason: unreported},
-}
-
 // availability returns the promises for the settings of a run. A leader may lose its role without a fault if its lease,
 // half of the timeout, is shorter than one retransmission, or if a server rejoins without pre-vote.
 func availability(r *scenarios.Run) checker.Availability {
