@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/scenarios"
 	"schism/sim"
 )
@@ -19,23 +20,45 @@ var (
 		"raft demote NODE", "raft remove NODE", "raft transfer", "raft snapshot"}
 )
 
-func isTask(op string) bool { return strings.HasPrefix(op, "raft ") }
+// isTask reports whether op is a task. Its whole text is in Do.
+func isTask(op model.Request) bool { return strings.HasPrefix(op.Do, "raft ") }
 
 // operated returns the service, with a task in the place of one in six operations. Its judge does not see the tasks.
-func operated(tasks []string, servers []sim.NodeID) scenarios.ServiceOf[string, output] {
+func operated(tasks []string, servers []sim.NodeID) scenarios.ServiceOf[model.Request, model.Reply] {
 	y := service
 	y.GiveUp = 5 * time.Second // a leader that removes itself causes an election
-	y.Op = func(pick func(n int) int, unique string) string {
-		if len(tasks) == 0 || pick(6) < 5 {
+	if len(tasks) == 0 {
+		return y
+	}
+	y.Op = func(pick func(n int) int, unique string) model.Request {
+		if pick(6) < 5 {
 			return service.Op(pick, unique)
 		}
-		return strings.Replace(tasks[pick(len(tasks))], "NODE", servers[pick(len(servers))].String(), 1)
+		task, node := tasks[pick(len(tasks))], servers[pick(len(servers))]
+		return model.Request{Do: strings.Replace(task, "NODE", node.String(), 1)}
 	}
-	y.ReadOnly = func(op string) bool { return isTask(op) || service.ReadOnly(op) } // a task may be sent twice
-	y.Disrupts = func(op string) bool { return isTask(op) && op != "raft snapshot" }
+	y.Parse = func(text string) (model.Request, error) {
+		if task := (model.Request{Do: text}); isTask(task) {
+			return task, nil
+		}
+		return service.Parse(text)
+	}
+	y.ReadOnly = func(op model.Request) bool { return isTask(op) || service.ReadOnly(op) } // a task may be sent twice
+	y.Disrupts = func(op model.Request) bool { return isTask(op) && op.Do != "raft snapshot" }
 	y.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
-		own := slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool { return isTask(op.Input.(string)) })
-		return service.Judge(own, budget)
+		return service.Judge(withoutTasks(history), budget)
+	}
+	if final := service.Final; final.Reads != nil {
+		y.Final.Reads = func(history []sim.Op, server sim.NodeID) []model.Request {
+			return final.Reads(withoutTasks(history), server)
+		}
+	}
+	if settled := service.Final.Settled; settled != nil {
+		y.Final.Settled = func(history []sim.Op) bool { return settled(withoutTasks(history)) }
 	}
 	return y
+}
+
+func withoutTasks(history []sim.Op) []sim.Op {
+	return slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool { return isTask(op.Input.(model.Request)) })
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/sim"
@@ -110,7 +111,9 @@ func system(reads, tasks []string) (scenarios.System, error) {
 	y, err := programs.Cluster{
 		Server: server, Sizes: []int{3, 3, 3, 5},
 		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
-			func(r *scenarios.Run) scenarios.ServiceOf[string, output] { return operated(tasks, r.Servers) }),
+			func(r *scenarios.Run) scenarios.ServiceOf[model.Request, model.Reply] {
+				return operated(tasks, r.Servers)
+			}),
 		// The first values are the library's defaults, and the others make rare paths frequent.
 		Settings: map[string][]string{
 			"reads":              reads,

@@ -13,7 +13,7 @@ import (
 
 // Replace this file with your own state machine.
 
-// store maps keys to values. Its command is "put KEY VALUE", and its query "get KEY".
+// store maps keys to lists. Its command is "append KEY VALUE", and its query "read KEY".
 type store struct {
 	mu     sync.Mutex
 	values values
@@ -21,19 +21,20 @@ type store struct {
 
 func newFSM() fsm { return &store{values: values{}} }
 
-func (s *store) IsQuery(op string) bool { return strings.HasPrefix(op, "get ") }
+func (s *store) IsQuery(op string) bool { return strings.HasPrefix(op, "read ") }
 
 func (s *store) Query(op string) any {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.values[strings.TrimPrefix(op, "get ")]
+	key, _, _ := strings.Cut(strings.TrimPrefix(op, "read "), " ") // a final read ends with "at n2"
+	return struct{ Values []string }{s.values[key]}
 }
 
 func (s *store) Apply(entry *raft.Log) any {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	key, value, _ := strings.Cut(strings.TrimPrefix(string(entry.Data), "put "), " ")
-	s.values[key] = value
+	key, value, _ := strings.Cut(strings.TrimPrefix(string(entry.Data), "append "), " ")
+	s.values[key] = append(s.values[key], value)
 	return nil
 }
 
@@ -61,8 +62,8 @@ func (s *store) Restore(r io.ReadCloser) error {
 	return nil
 }
 
-// values is a raft.FSMSnapshot.
-type values map[string]string
+// values is a raft.FSMSnapshot. A copy may share its lists, since appends change no element.
+type values map[string][]string
 
 func (v values) Persist(sink raft.SnapshotSink) error { return json.NewEncoder(sink).Encode(v) }
 func (values) Release()                               {}
