@@ -231,6 +231,9 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 		c.noteStepDown(s, c.roles[i].Led, reign)
 		return
 	}
+	if s.Node != c.leader {
+		c.leader, c.leaders = s.Node, c.leaders+1
+	}
 	beside := ""
 	for j, other := range c.roles {
 		if !other.Leads || other.Led == reign {
