@@ -317,7 +317,11 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 		with = " with SCHISM_SEED=" + f.seed
 	}
 	if r.Verdict == checker.Invalid {
-		fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; shrinking it\n", h.t.Name(), with, r.ID())
+		next := "shrinking it"
+		if h.ShrinkRuns != nil && *h.ShrinkRuns == 0 {
+			next = "saving it"
+		}
+		fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
 		if err := checkName(h.s.Name); err != nil {
 			f.note("only go test can replay the case", err)
 		}

@@ -23,6 +23,9 @@ import (
 // need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes. They have four or five
 // clients, or none if y describes none.
 func Usual(name string, y System) []*Scenario {
+	if y.Protocol.Goroutines && y.Assumes&nemesis.TakesProcesses != 0 {
+		y.Assumes |= nemesis.TakesCause | nemesis.TakesDiskSuccess // a program restarts after a signal or a disk error
+	}
 	clients := clientsOf(&y, usualClients)
 	var all []*harness.Scenario
 	for _, o := range []faultplan.Template{faultplan.Calm, faultplan.SplitTwoThree, faultplan.SplitThreeWays,

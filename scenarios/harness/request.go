@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/sim"
 )
 
@@ -101,6 +102,9 @@ func withoutZeroFields(value any) string {
 	case fmt.Stringer, fmt.Formatter, error:
 		return fmt.Sprint(value)
 	}
+	if reply, ok := value.(model.Reply); ok && reply.Etcd == nil {
+		return replyText(reply)
+	}
 	v := reflect.Indirect(reflect.ValueOf(value))
 	if v.Kind() != reflect.Struct {
 		return fmt.Sprint(value)
@@ -112,6 +116,17 @@ func withoutZeroFields(value any) string {
 		}
 	}
 	return strings.Join(set, " ")
+}
+
+// replyText returns the reply of a ready service: "1.2", "[1.2 2.1]" or "no".
+func replyText(r model.Reply) string {
+	switch {
+	case len(r.Values) > 0:
+		return fmt.Sprint(r.Values)
+	case r.No:
+		return strings.TrimSpace("no " + r.Value)
+	}
+	return r.Value
 }
 
 // outcome returns the outcome of a write that the reply reports. For reads it is Unknown.

@@ -47,6 +47,8 @@ func TestRepliesBecomeOutputs(t *testing.T) {
 		{"kv", "{key}", read, 200, `{"x": "1.2"}`, "{false 1.2 [] <nil>} ok"},
 		{"kv", "kvs.0.value:base64", read, 200, `{"kvs": [{"value": "MS4y"}]}`, "{false 1.2 [] <nil>} ok"},
 		{"kv", "kvs.0.value", read, 200, `{"count": 0}`, "{false  [] <nil>} ok"},
+		{"kv", `/Value = "([\w.~]+)/`, read, 200, `Shard = 0, Value = "1.2"`, "{false 1.2 [] <nil>} ok"},
+		{"kv", `/Value = "([\w.~]+)/`, read, 200, `Shard = 0, Value = ""`, "{false  [] <nil>} ok"},
 		{"kv", ".", read, 200, `1.10`, "{false 1.10 [] <nil>} ok"},
 		{"kv", "value", read, 200, `<html>`, "<nil> unknown"},
 		{"kv", "value", read, 200, `{"value": {}}`, "<nil> unknown"},

@@ -67,9 +67,10 @@ func (t *requestTemplates) check(field string) error {
 		if !ok {
 			return fmt.Errorf("want a template for the operation %s in %s", name, field)
 		}
-		template, _, _ = strings.Cut(template, pathArrow)
+		template, path, _ := strings.Cut(template, pathArrow)
+		_, pathErr := request.Pattern(path)
 		manyKeys := w.Model == "kv" || len(w.Keys) > 0 && slices.Max(w.Keys) > 1
-		if err := request.Check(name, template, manyKeys); err != nil {
+		if err := cmp.Or(pathErr, request.Check(name, template, manyKeys)); err != nil {
 			return fmt.Errorf("in %s[%q]: %w", field, name, err)
 		}
 	}

@@ -222,7 +222,7 @@ func (t *trial) replicationProblem() string {
 			"shows that a server leads or has joined."
 	}
 	return fmt.Sprintf("Not all servers take part in replication, so a hunt would not test a cluster.\n"+
-		"Without any fault, %s on one side and %s on the other %s. The latter have logged:%s\n%s",
+		"In a calm run, %s on one side and %s on the other %s. The latter have logged:%s\n%s",
 		nodeList(group), nodeList(others), evidence, t.logs(others...), advice)
 }
 

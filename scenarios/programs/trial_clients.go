@@ -219,14 +219,19 @@ func (t *trial) readProblem(acked []node.Attempt) string {
 		text := "The value of a read is wrapped:\n    " + describeAttempt(a)
 		if _, isHTTP := t.clients.(*httpClients); err == nil && isHTTP {
 			return text + "\nName its path, or set HTTP.Value:\n    " + t.field("read", template+pathArrow+path)
-		} else if markedValue.MatchString(a.Reply) && isHTTP {
-			return text + "\nExtract it with HTTP.Value:\n    Value: func(body []byte) (string, error) { ... },"
+		} else if at := markedValue.FindStringIndex(body); at != nil && isHTTP {
+			pattern := "/" + regexp.QuoteMeta(label.FindString(body[:at[0]])) + `([\w.~]+)/`
+			return text + "\nName a regular expression, or set HTTP.Value:\n    " +
+				t.field("read", template+pathArrow+pattern)
 		}
 	}
 	return "No read has returned a value that was written. The last answers were:" + t.lastReplies(reads) +
 		"\nUnless the servers lose all updates, correct this request or that of the update:\n    " +
 		t.field("read", templates.templates["read"])
 }
+
+// label matches the last word of a text, with the signs after it.
+var label = regexp.MustCompile(`[A-Za-z]*[^\w\n]*$`)
 
 // wholeValue matches a value of a trial run, or several that were appended to each other.
 var wholeValue = regexp.MustCompile(`^(` + markedValue.String() + `(_|~\d+B[a-zA-Z]*)?)+$`)

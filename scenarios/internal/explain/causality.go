@@ -192,7 +192,7 @@ func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 	if text := r.Action.String(); len(nodes) == 1 && !strings.Contains(text, nodes[0].String()) {
 		e.target = " (" + nodes[0].String() + ")"
 		if s := t.states[nodes[0]]; s != nil && !s.Leads && slices.Contains(strings.Fields(text), "leader") {
-			e.target = " (" + nodes[0].String() + ", which does not lead)"
+			e.target = " (" + nodes[0].String() + ", which is not known to lead)"
 		}
 	}
 }

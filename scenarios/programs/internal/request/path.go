@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +23,18 @@ func ParseJSON(text []byte) (doc any, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	return doc, d.Decode(&doc)
+}
+
+// Pattern returns the regular expression in a path such as "/value=(\S+)/", or nil for a path into JSON.
+func Pattern(path string) (*regexp.Regexp, error) {
+	if len(path) < 2 || path[0] != '/' || path[len(path)-1] != '/' {
+		return nil, nil
+	}
+	re, err := regexp.Compile(path[1 : len(path)-1])
+	if err == nil && re.NumSubexp() == 0 {
+		return nil, fmt.Errorf("want a group for the value in %s", path)
+	}
+	return re, err
 }
 
 // Follow returns the part of a JSON value at a path, or nil if there is none. A path lists names of fields and indexes,

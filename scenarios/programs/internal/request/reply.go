@@ -48,6 +48,14 @@ func MayDecline(r model.Request) bool {
 // itself, or a list in JSON or with spaces or commas between its elements; that of an update is ignored.
 func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Reply, error) {
 	text := strings.TrimSpace(string(body))
+	if pattern, err := Pattern(path); err != nil {
+		return model.Reply{}, err
+	} else if pattern != nil {
+		m := append(pattern.FindStringSubmatch(text), "", "")
+		if text, body, path = m[1], []byte(m[1]), ""; shape == Ack {
+			return FromValue(shape, r, text)
+		}
+	}
 	switch {
 	case text == "" && shape != Lists, path == "" && shape == Ack:
 		return model.Reply{}, nil
