@@ -63,7 +63,7 @@ var variants = []variant{
 	{name: "blackout", sizes: three, workload: busy},
 	{name: "far-behind", sizes: three, workload: busy},
 	{name: "late-votes", sizes: three, workload: busy},
-	{name: "bare-quorum", sizes: three, workload: busy},
+	// There is no bare-quorum: the probes and the judge of watches need every member at the end of a run.
 	{name: "stalls", sizes: three, workload: busy},
 	{name: "single", base: "aimed", sizes: one, workload: fast,
 		doc: "One member, with faults aimed at short windows: before a sync, after a reply"},
