@@ -37,7 +37,7 @@ func TestKeysHaveRevisions(t *testing.T) {
 		"get x on rev 3 -> [x=2 y=2] (r4)",
 		"compact rev 4 -> ok (r4)",
 		"get x rev 3 -> ErrCompacted (r4)",
-		"get x serializable -> ok (r4)",
+		"get x serializable -> not found (r4)",
 		"compact rev 9 -> ErrFutureRev (r4)")
 }
 
@@ -57,7 +57,7 @@ func TestKeysGoWithTheirLease(t *testing.T) {
 		"lease-keep-alive lease a -> lease a ttl 2 (r2)",
 		"get x -> [x=1] (r2)",
 		"lease-ttl lease a keys -> lease a ttl 0 (r2)",
-		"get x -> ok (r3)",
+		"get x -> not found (r3)",
 		"lease-keep-alive lease a -> ErrLeaseNotFound (r3)",
 		"put x 2 lease a -> ErrLeaseNotFound (r3)",
 		"lease-ttl lease a -> lease a ttl -1 (r3)")
@@ -77,7 +77,7 @@ func TestANewLeaderGivesLeasesTheirTime(t *testing.T) {
 		}),
 		simtest.At(6*time.Second, "restart", func(f sim.Faults) { f.Restart(leader) }))
 	want(t, r.History, 1, "lease-grant lease a ttl 2 -> lease a ttl 2 (r1)", "put x 1 lease a -> ok (r2)",
-		"get x -> [x=1] (r2)", "get x -> ok (r3)")
+		"get x -> [x=1] (r2)", "get x -> not found (r3)")
 }
 
 // TestACheckpointOutlivesTheLeader: the leader fails when a lease has 5 of 10 s left; the next one gives it those, and
@@ -86,8 +86,8 @@ func TestACheckpointOutlivesTheLeader(t *testing.T) {
 	for _, c := range []struct {
 		keep, rest string
 		clears     bool
-	}{{"get x", "ok (r3)", true}, {"lease-keep-alive lease a", "[x=1] (r2)", true},
-		{"lease-keep-alive lease a", "ok (r3)", false}} {
+	}{{"get x", "not found (r3)", true}, {"lease-keep-alive lease a", "[x=1] (r2)", true},
+		{"lease-keep-alive lease a", "not found (r3)", false}} {
 		r := tell(t, "1s lease-grant lease a ttl 10\n0s put x 1 lease a\n4s "+c.keep+"\n8s get x",
 			func(s *kvserver.Config) {
 				s.CheckpointEvery, s.Rules = time.Second, &kvserver.Rules{Clears: func() bool { return c.clears }}

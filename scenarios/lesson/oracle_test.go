@@ -296,7 +296,7 @@ func (o *oracle) badge(op *film.Op, b film.Badge) bool {
 // read reports whether a server has just answered a read of a client with a value, "" for none.
 func (o *oracle) read(client, server int, value string) bool {
 	return o.returned(client, func(op recording.Op) bool {
-		missing := strings.HasPrefix(op.Answer, "ok") || strings.HasPrefix(op.Answer, "NoNode")
+		missing := strings.HasPrefix(op.Answer, "not found") || strings.HasPrefix(op.Answer, "NoNode")
 		return op.Server == server && strings.Contains(op.Answer, value) && missing == (value == "")
 	})
 }

@@ -38,7 +38,8 @@ func TestCommandsReportMissingEvidence(t *testing.T) {
 	}{
 		{"hunt all --seeds 1-3", 3, "no verdict: silent: 0 of 6 operations succeeded"},
 		{"hunt all --seeds 1-3", 3, "6 of 12 operations succeeded (50.0 %)"},
-		{"hunt all --seeds 1-3 --json", 3, `{"called":12,"succeeded":6,"not_judged":6},"vacuous":["silent"]`},
+		{"hunt all --seeds 1-3 --json", 3, `{"called":12,"succeeded":6,"not_judged":6},`},
+		{"hunt all --seeds 1-3 --json", 3, `"vacuous":["silent"]`},
 		{"hunt answers --seeds 1-3", 0, "6 answers not judged"},
 		{"ci silent --seeds-per-scenario 3", 3, "no operation succeeded"},
 		{"ci answers --seeds-per-scenario 3", 0, "(100.0 %); 6 answers not judged"},

@@ -117,7 +117,7 @@ func (p *plot) promote(c *chain, n sim.NodeID) {
 // work, and have all that it has promised, without time to catch up.
 //
 // Many correct systems wait for all their servers. So the minority stays away to the end of the run only if the system
-// promises to serve without it.
+// promises to serve without it, and has no Judge or Setup, whose checks and probes may need every server at the end.
 func (p *plot) bareQuorum() {
 	const fails = 7 * time.Second
 	p.end = fails
@@ -125,7 +125,7 @@ func (p *plot) bareQuorum() {
 	order := p.shuffled()
 	lost, quorum := nodes(order[:p.minority()]...), nodes(order[p.minority():]...)
 	last := nemesis.Schedule{{When: at(fails + ms), Do: p.crash(lost)}}
-	if y := p.system; y.Availability.Promises() && y.Members == nil {
+	if y := p.system; y.Availability.Promises() && y.Members == nil && y.Judge == nil && y.Setup == nil {
 		p.ending = append(nemesis.Schedule{{When: at(fails), Do: nemesis.Core{Target: quorum}}}, last...)
 	} else {
 		p.ending = slices.Concat(nemesis.Schedule{{When: at(fails), Do: nemesis.Recover{}}}, last, p.ending)
