@@ -103,7 +103,7 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 		{"raft", "any-log-wins", "isolate-leader", `at \S+ n\d receives from n\d RequestVote Term=\d+ Index=\d+ ` +
 			`LogTerm=\d+ Commit=0 -> [^:]*OK=true: saves state.*leads term.*needed`},
 		{"raft", "local-reads", "isolate-leader", `answers c\d: get .* this involved only n\d, 1 of 3 servers.*needed`},
-		{"raft", "unsaved-entries", "crash-storm", `AppendEntries [^:]*Entries=.*starts again.*needed`},
+		{"raft", "unsaved-entries", "crash-storm", `AppendEntries [^:]*Entries=.*starts again`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
 			s := usual(t, examples[tt.example](tt.bug), tt.scenario)

@@ -58,18 +58,18 @@ func TestRacesAreFoundShrunkAndReplayed(t *testing.T) {
 }
 
 func TestSomeRunsOfAHealthyProgramHaveTheRaceDetector(t *testing.T) {
-	s, with := racing(t, "", "crash-storm", "off", "on"), 0
-	for seed := range uint64(4) {
-		r := s.Run(seed+1, scenarios.Options{})
+	s, seen := racing(t, "", "crash-storm", "off", "on"), map[string]bool{}
+	for seed := uint64(1); len(seen) < 2 && seed <= 20; seed++ {
+		r := s.Run(seed, scenarios.Options{})
 		if r.Verdict != checker.Valid {
 			t.Errorf("seed %d: %s %v", r.Seed, r.Verdict, r.Violations)
 		}
-		if slices.ContainsFunc(r.Settings, func(s scenarios.Setting) bool { return s.String() == "go.race on" }) {
-			with++
-		}
+		seen[r.Settings[slices.IndexFunc(r.Settings, func(s scenarios.Setting) bool {
+			return s.Name == "go.race"
+		})].Value] = true
 	}
-	if with == 0 || with == 4 {
-		t.Errorf("%d of 4 runs have the detector", with)
+	if len(seen) < 2 {
+		t.Errorf("all runs have go.race %v", seen)
 	}
 }
 

@@ -38,7 +38,7 @@ func TestProgramMayRefuseToStartOnDamagedFiles(t *testing.T) {
 		if strings.HasPrefix(r.ID(), "liveness") {
 			t.Fatal(r.Story())
 		}
-		if r.Verdict == checker.Valid && strings.Contains(r.Story(), "stops: exit status 1") {
+		if r.Verdict == checker.Valid && strings.Contains(r.Story(), "stops by itself: exit status 1") {
 			return
 		}
 	}

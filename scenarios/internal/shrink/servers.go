@@ -11,10 +11,11 @@ import (
 // fewerServers removes servers, those with the highest numbers first.
 func (s *Shrinking) fewerServers() bool { return s.tryServers(s.Best.Servers, 1) }
 
-// allows reports whether the system may run on n servers. Without System.Sizes it may on any number.
+// allows reports whether the system may run on n servers. Without System.Sizes it may on any number, and so may the
+// built-in systems, whose Sizes only weight the draws.
 func (s *Shrinking) allows(n int) bool {
 	sizes := s.Best.Scenario.System.Sizes
-	return len(sizes) == 0 || slices.Contains(sizes, n)
+	return len(sizes) == 0 || s.Best.Scenario.InTable() || slices.Contains(sizes, n)
 }
 
 // smallerSizes returns the allowed numbers of servers below that of the best case, in ascending order.

@@ -46,8 +46,9 @@ func command(c Config) *exec.Cmd {
 	if emulator := os.Getenv("SCHISM_EMULATOR"); emulator != "" {
 		cmd = exec.Command(emulator, c.File, wire.Unconfined) // emulators do not implement seccomp
 	}
+	// A second processor could only run the collector beside the program, and then some runs of etcd do not repeat.
 	cmd.Env = []string{
-		"GOMAXPROCS=" + cmp.Or(os.Getenv("GOMAXPROCS"), "1"), "GOGC=" + cmp.Or(os.Getenv("GOGC"), "600"),
+		"GOMAXPROCS=1", "GOGC=" + cmp.Or(os.Getenv("GOGC"), "600"),
 		fmt.Sprint("GOMEMLIMIT=", c.Memory/2),
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
