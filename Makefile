@@ -71,7 +71,7 @@ etcd: ## split five real members of etcd 2|3, and print the story (Linux; SEED=1
 	cd scenarios/hosted/etcd && GOWORK=off go run ./cmd/etcdsim run etcd/split-2-3 --seed $(SEED)
 
 # With SCENARIO or SEEDS, only the first part runs.
-hosted: ## hunt in two releases of go.etcd.io/raft/v3, then measure docs/track-record.md (Linux; RECORD="-seeds 500 13766")
+hosted: ## hunt in two releases of go.etcd.io/raft/v3, then measure docs/evidence/track-record.md (Linux; RECORD="-seeds 500 13766")
 	cd scenarios/hosted/etcdraft && GOWORK=off go run ./cmd/etcdraft --with go.etcd.io/raft/v3@v3.6.0 \
 		hunt $(if $(filter file,$(origin SCENARIO)),all,$(SCENARIO)) \
 		--seeds $(if $(filter file,$(origin SEEDS)),1-200,$(SEEDS))
@@ -107,7 +107,7 @@ weights: ## measure the weights in scenarios/weights.go, and how soon hunts find
 	go test ./scenarios/internal/zoo -run TestWeights -schism.weights 200ms -v -timeout 2h
 	go test ./scenarios/internal/zoo -run TestHardest -schism.hardest 5s -schism.first 2000001 -v -timeout 2h
 
-zoo: ## measure how soon hunts find each planted bug, for docs/bugs.md, and how many small bugs survive (half an hour)
+zoo: ## measure how soon hunts find each planted bug, for docs/evidence/bugs.md, and how many small bugs survive (half an hour)
 	go test ./scenarios/internal/zoo -run TestZoo -schism.zoo -v -timeout 2h
 	UPDATE_DOCS=1 go test ./scenarios/internal/zoo -run TestPageListsAllBugs
 	go run ./cmd/schism mutate --every 40

@@ -16,7 +16,8 @@ import (
 
 // TestWorkflowRuns runs the command of the workflow in ci.md, on less.
 func TestWorkflowRuns(t *testing.T) {
-	m := regexp.MustCompile(`- run: go build ./cmd/schism && ./schism (ci .*)\n`).FindStringSubmatch(read(t, "ci.md"))
+	page := read(t, "guides/ci.md")
+	m := regexp.MustCompile(`- run: go build ./cmd/schism && ./schism (ci .*)\n`).FindStringSubmatch(page)
 	if m == nil {
 		t.Fatal("the page has no workflow")
 	}
@@ -61,8 +62,8 @@ func TestEveryFaultHasALine(t *testing.T) {
 
 // TestPagesCountTheBugs compares the number of bugs in README.md with the heading of bugs.md.
 func TestPagesCountTheBugs(t *testing.T) {
-	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "bugs.md"))
-	if heading == nil || !strings.Contains(read(t, "../README.md"), "["+heading[1]+"](docs/bugs.md)") {
+	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "evidence/bugs.md"))
+	if heading == nil || !strings.Contains(read(t, "../README.md"), "["+heading[1]+"](docs/evidence/bugs.md)") {
 		t.Errorf("README.md has another number of bugs than the heading %q", heading)
 	}
 }

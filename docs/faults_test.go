@@ -18,7 +18,7 @@ var faultTables = regexp.MustCompile(`(?s)(<!-- examples of package nemesis -->\
 
 // TestFaultsHaveTheirExamples compares the tables of faults.md with the examples of package nemesis.
 func TestFaultsHaveTheirExamples(t *testing.T) {
-	const page = "faults.md"
+	const page = "reference/faults.md"
 	var b strings.Builder
 	var incidents footnotes
 	family := ""

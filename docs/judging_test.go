@@ -25,7 +25,7 @@ var quoted = regexp.MustCompile("`([^`]+)`")
 
 func TestJudgingReadsItsFormats(t *testing.T) {
 	formats := 0
-	for line := range strings.Lines(section(t, "judging.md", "Formats")) {
+	for line := range strings.Lines(section(t, "guides/judging.md", "Formats")) {
 		cells := strings.Split(line, " | ")
 		if len(cells) != 2 || !strings.Contains(cells[1], ":") || strings.Contains(cells[1], "...") {
 			continue
@@ -42,7 +42,7 @@ func TestJudgingReadsItsFormats(t *testing.T) {
 }
 
 func TestJudgingListsTheOperationsOfEachModel(t *testing.T) {
-	text := section(t, "judging.md", "Models")
+	text := section(t, "guides/judging.md", "Models")
 	for _, name := range model.Names() {
 		m, _ := model.Find(name)
 		_, row, found := strings.Cut(text, "\n| "+name+" | ")

@@ -32,10 +32,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// pages returns the files with documentation: README.md, and those in this directory.
+// pages returns the files with documentation: README.md, and those in the folders of this directory.
 func pages(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("*.md")
+	files, err := filepath.Glob("*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}

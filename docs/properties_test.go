@@ -10,8 +10,8 @@ import (
 // scenarios/outside runs the first block.
 func TestPropertiesPageQuotesTheTest(t *testing.T) {
 	source := read(t, "../scenarios/rapidtest/quorum_test.go")
-	for _, block := range regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(read(t, "properties.md"),
-		-1)[1:] {
+	page := read(t, "guides/properties.md")
+	for _, block := range regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(page, -1)[1:] {
 		if !strings.Contains(source, block[1]) {
 			t.Errorf("quorum_test.go does not have\n%s", block[1])
 		}

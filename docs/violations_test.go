@@ -11,7 +11,7 @@ import (
 
 // TestViolationsAreListed compares the tables of violations.md, which follow its introduction, with the reference.
 func TestViolationsAreListed(t *testing.T) {
-	const page = "violations.md"
+	const page = "reference/violations.md"
 	text := read(t, page)
 	introduction, _, _ := strings.Cut(text, "\n## ")
 	var b strings.Builder

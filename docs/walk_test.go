@@ -26,7 +26,7 @@ var (
 )
 
 // walkPage is the page with the walk.
-const walkPage = "cases.md"
+const walkPage = "guides/cases.md"
 
 // walker is the test whose message the page shows.
 const walker = "^TestScenarios$/^raft$/^kv$/^swarm$"

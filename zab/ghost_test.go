@@ -109,7 +109,7 @@ func saveTail(s *server, out *sim.Effects) {
 
 // TestInvariantsBite breaks the protocol in one place after the other, and sees that the ghost names what is broken.
 // Several invariants can be the first to notice a bug; each of them has a bug here that it notices. The IDs in
-// brackets follow the scheme of docs/bugs.md.
+// brackets follow the scheme of docs/evidence/bugs.md.
 func TestInvariantsBite(t *testing.T) {
 	half := zab.Rules{Quorum: few, MayLead: few,
 		EpochOpen: func(e *zab.Ensemble, have zab.Servers, self zab.Slot) bool {

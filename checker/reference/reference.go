@@ -1,5 +1,5 @@
 // Package reference describes each violation ID: the rule that was broken, its usual causes, and where to look. Reports
-// quote it, "schism explain ID" prints it, and docs/violations.md is generated from it.
+// quote it, "schism explain ID" prints it, and docs/reference/violations.md is generated from it.
 //
 // This package serves schism's other packages, and is not stable API.
 package reference

@@ -164,7 +164,8 @@ var histories = Group{"Histories of clients", []Entry{
 		"servers that apply writes in different orders; a client that moves to a server that is behind",
 		"the successive answers to one client"},
 	{"level:",
-		"The history has the level of consistency or isolation that the ID names; judging.md defines the levels.",
+		"The history has the level of consistency or isolation that the ID names; " +
+			"docs/guides/judging.md defines the levels.",
 		"an acknowledged write that is lost; a retry that is applied twice; a transaction that is not atomic",
 		"the operations that the report lists, and the faults between them"},
 	{"read-your-writes",

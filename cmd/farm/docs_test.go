@@ -49,7 +49,7 @@ func TestPageOnManyMachines(t *testing.T) {
 	s.run("cp cert.pem ca.pem")
 	page := strings.NewReplacer("../schism", "'"+must(filepath.Abs("../.."))+"'", "127.0.0.1:4222", freeAddress(),
 		"hunt.example.com:4222", freeAddress(), "nats.example.com", s.serverWithAccounts(),
-	).Replace(readDoc("many-machines.md"))
+	).Replace(readDoc("guides/many-machines.md"))
 	blocks := pageBlock.FindAllStringSubmatch(page, -1)
 	if 2*len(blocks) != strings.Count(page, "```") {
 		t.Error("the page has a block that this test does not run")

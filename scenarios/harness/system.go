@@ -81,7 +81,7 @@ type System struct {
 	Bounds checker.Bounds
 	// Availability is how fast the system serves while a quorum of its servers works, whatever happens to the others.
 	// The zero value is for systems that may stop during faults. [checker.Timing.Availability] computes one for a
-	// system that elects a leader. See docs/availability.md.
+	// system that elects a leader. See docs/guides/availability.md.
 	Availability checker.Availability
 	// SafetyOnly leaves out the checks that the system comes back after the last fault. A run ends once its clients are
 	// done.

@@ -19,8 +19,8 @@ func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for page, file := range map[string]string{"getting-started.md": "register.go",
-		"properties.md": "property_test.go"} {
+	for page, file := range map[string]string{"start/your-protocol.md": "register.go",
+		"guides/properties.md": "property_test.go"} {
 		text, err := os.ReadFile(filepath.Join(root, "docs", page))
 		if err != nil {
 			t.Fatal(err)

@@ -16,5 +16,5 @@
 // the operating system. This needs linux/amd64 or linux/arm64, Go 1.26 or 1.27, and programs without cgo. The package
 // keeps programs from real files and sockets to guard against accidents; it is no sandbox for hostile code.
 //
-// docs/programs.md is the reference, and docs/your-server.md a tutorial.
+// docs/reference/programs.md is the reference, and docs/start/your-server.md a tutorial.
 package programs

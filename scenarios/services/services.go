@@ -40,7 +40,7 @@ type Workload struct {
 	//	eventual     the servers converge, and keep every acknowledged update; any write to a key may win
 	//	convergent   the servers converge, but may lose updates
 	//
-	// docs/workloads.md lists all levels.
+	// docs/guides/workloads.md lists all levels.
 	Level string
 	// Operations lists the operations to draw. One that is listed twice is twice as frequent.
 	Operations []string

@@ -1,8 +1,8 @@
 //go:build linux
 
 // Command trackrecord hunts for publicly reported bugs in releases of etcd and hashicorp/raft, and writes the results
-// into the table of docs/track-record.md. Run it in its own directory. Its arguments are the issues to try; the default
-// is all.
+// into the table of docs/evidence/track-record.md. Run it in its own directory. Its arguments are the issues to try;
+// the default is all.
 package main
 
 import (
@@ -22,7 +22,7 @@ import (
 	"schism/sim/printable"
 )
 
-const page = "../../../docs/track-record.md"
+const page = "../../../docs/evidence/track-record.md"
 
 var (
 	seeds      = flag.Int("seeds", 500, "the seeds after which a bug counts as missed")

@@ -111,7 +111,7 @@ func TestBreachesAreFound(t *testing.T) {
 }
 
 func TestPageOfRulesMatchesBreaches(t *testing.T) {
-	page := readSource(t, "docs/rules.md")
+	page := readSource(t, "docs/reference/rules.md")
 	for _, b := range breaches {
 		if !strings.Contains(page, "`"+b.finds+"`") {
 			t.Errorf("the page lacks %s", b.finds)

@@ -1,5 +1,5 @@
 // Package zoo plants bugs in the built-in systems, and tests that schism finds, shrinks and explains them. It has only
-// tests. docs/bugs.md lists the bugs.
+// tests. docs/evidence/bugs.md lists the bugs.
 package zoo
 
 import (

@@ -10,7 +10,7 @@ import (
 // They are names of mutants.
 type promise struct{ says, little, much string }
 
-// promises is the table of docs/bugs.md that shows that no check looks in one direction only.
+// promises is the table of docs/evidence/bugs.md that shows that no check looks in one direction only.
 var promises = []promise{
 	{"a leader stays as long as it works", "a follower takes each hundredth heartbeat for a request to campaign",
 		"M10 a removed leader goes on leading"},

@@ -26,7 +26,7 @@ const (
 	zooTime  = 3 * time.Second
 )
 
-// TestZoo measures how soon hunts find each mutant. It writes the figures that docs/bugs.md shows.
+// TestZoo measures how soon hunts find each mutant. It writes the figures that docs/evidence/bugs.md shows.
 func TestZoo(t *testing.T) {
 	if !*flagZoo {
 		t.Skip("ask for it by -schism.zoo")

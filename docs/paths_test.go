@@ -1,0 +1,44 @@
+package docs
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// pagePath matches the path of a page from the module's root, and the anchor that may follow it.
+var pagePath = regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
+
+// TestSourcesNameExistingPages follows each path of a page in messages, comments and scripts.
+func TestSourcesNameExistingPages(t *testing.T) {
+	sources := []string{".go", ".js", ".html", ".md", ".yml", ".yaml", ".sh", ".txt", ".tmpl", ""}
+	err := filepath.WalkDir("..", func(file string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case e.IsDir() && (e.Name() == ".git" || e.Name() == "node_modules"):
+			return fs.SkipDir
+		case !e.Type().IsRegular() || !slices.Contains(sources, filepath.Ext(file)):
+			return nil
+		}
+		for line := range strings.Lines(read(t, file)) {
+			if !strings.Contains(line, "docs/") || strings.Contains(line, "://") {
+				continue
+			}
+			for _, m := range pagePath.FindAllStringSubmatch(line, -1) {
+				text, err := os.ReadFile(filepath.Join("..", m[1]))
+				if err != nil || m[2] != "" && !strings.Contains(anchors(string(text)), "\n"+m[2]+"\n") {
+					t.Errorf("%s names %s, which does not exist", file, m[0])
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
