@@ -39,18 +39,18 @@ func TestStoriesShowFaultsThatMetNothing(t *testing.T) {
 	}
 	var got []string
 	for line := range strings.Lines(r.Story()) {
-		if strings.HasPrefix(line, "  did not happen") || strings.HasPrefix(line, "  met nothing") {
+		if strings.HasPrefix(line, "  did not happen") || strings.HasPrefix(line, "  had no effect") {
 			got = append(got, strings.Join(strings.Fields(line), " "))
 		}
 	}
 	want := []string{
 		"did not happen 1s after log-truncated#99 crash n1",
-		"met nothing 3s crash n4: n4 was down",
-		"met nothing 4.001s restart n5: n5 was running",
-		"met nothing 5s rule drop InstallSnapshot from n1 to n2 for 2s: " +
+		"had no effect 3s crash n4: n4 was down",
+		"had no effect 4.001s restart n5: n5 was running",
+		"had no effect 5s rule drop InstallSnapshot from n1 to n2 for 2s: " +
 			"no InstallSnapshot passed n1 -> n2 while it lasted",
-		"met nothing 6s wipe n2: n2 was running",
-		"met nothing 11s cut n5 -> n1: no message passed n5 -> n1 while it lasted",
+		"had no effect 6s wipe n2: n2 was running",
+		"had no effect 11s cut n5 -> n1: no message passed n5 -> n1 while it lasted",
 	}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("the story lists\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -1,4 +1,4 @@
-// Command schism runs simulated consensus clusters, breaks them, and judges what their clients saw.
+// Command schism tests Go programs and protocols by deterministic simulation; see docs/reference/command.md.
 //
 //	schism list                                   the scenarios
 //	schism run raft/kv/split-2-3 --seed 7         one run, as a story
@@ -13,7 +13,7 @@
 //	schism check history.edn --model register     the verdict on a history from any tool
 //	schism test ./...                             existing Go tests, by seed and in virtual time
 //	schism init ./cmd/myserver                    a starter test for an unmodified Go server
-//	schism incidents                              published outages, each told as a run
+//	schism incidents                              published outages, each as a run
 //	schism serve                                  the teaching page, in a browser
 //
 // The exit code is 0 if all runs are valid, 1 for a violation, 2 for a wrong call or output that cannot be written, 3

@@ -17,11 +17,16 @@ const maxMoments = 60
 // minLabel is the least width of the column of labels.
 const minLabel = 15
 
-// WriteStory writes the story of the run for people: violations, the faults and the leaders in order, the outcomes of
-// the operations, the verdict, and a command that repeats the run, which follows the violations if there are any. It
-// repeats a failing run to find its [Report.Causes].
+// WriteStory writes the story of the run for people: the faults and the leaders in order, the violations, the outcomes
+// of the operations, the verdict, and a command that repeats the run. It repeats a failing run to find its
+// [Report.Causes].
 func (r *Report) WriteStory(w io.Writer) error {
-	_, err := io.WriteString(w, r.tell(r.Causes(), r.timeline(), r.again()))
+	var causes *Slice
+	if r.Scenario.System.Timeline == nil || !r.Brief { // a short timeline consists of the causes
+		causes = r.Causes()
+	}
+	parts := storyParts{happened: r.timeline(), after: r.violations(causes), again: r.again()}
+	_, err := io.WriteString(w, r.tell(parts))
 	return err
 }
 
@@ -41,26 +46,39 @@ func (r *Report) Story() string {
 
 // Tell returns the story of the run, with happened in the place of the timeline. It replaces unprintable characters,
 // which the messages and reports of a hosted system may contain. Tell is exported for schism's own packages only.
-func (r *Report) Tell(happened string) string { return r.tell(nil, happened, "") }
+func (r *Report) Tell(happened string) string {
+	return r.tell(storyParts{before: r.violations(nil), happened: happened})
+}
 
 // Explained returns the story of the run, with the causes of its violation in the place of the timeline.
-func (r *Report) Explained(causes *Slice) string { return r.tell(causes, causes.String(), "") }
+func (r *Report) Explained(causes *Slice) string {
+	return r.tell(storyParts{before: r.violations(causes), happened: causes.String()})
+}
 
-// tell is Tell with the causes of the violation, or nil, and with the line that again returns, or "".
-func (r *Report) tell(causes *Slice, happened, again string) string {
+// storyParts holds the parts in which the forms of a story differ. Each may be empty.
+type storyParts struct {
+	// happened is the timeline, or its substitute. The violations stand either before or after it.
+	before, happened, after string
+	// again is the line with the command that repeats the run.
+	again string
+}
+
+// violations returns the violations with their causes, which may be nil, and the known finding that they match.
+func (r *Report) violations(causes *Slice) string {
+	if r.Known != nil {
+		return r.Opening(causes) + "known   " + r.Known.Reason + "\n"
+	}
+	return r.Opening(causes)
+}
+
+// tell returns a story with the given parts.
+func (r *Report) tell(parts storyParts) string {
 	var b strings.Builder
 	s := r.Scenario
 	fmt.Fprintf(&b, "%s, seed %d: %s, %s, %.0f s\n%s\n", s.Name, r.Seed, printable.Count(s.Servers, "server"),
 		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), s.Doc)
-	opening := r.Opening(causes)
-	b.WriteString(opening)
-	if r.Known != nil {
-		fmt.Fprintf(&b, "known   %s\n", r.Known.Reason)
-	}
-	if len(r.Violations) > 0 {
-		b.WriteString(again)
-		again = ""
-	}
+	b.WriteString(parts.before)
+	opening, happened := parts.before+parts.after, parts.happened
 	for _, setting := range r.Settings {
 		if setting != setting.Usual() {
 			fmt.Fprintf(&b, "setting %s\n", setting)
@@ -77,13 +95,23 @@ func (r *Report) tell(causes *Slice, happened, again string) string {
 		b.WriteString(happened + "\n")
 	}
 	short := s.System.Timeline != nil
-	if guide := s.System.Protocol.Guide(opening+happened, r.ID()); guide != "" && (!short || opening != "") {
+	if guide := r.guide(opening+happened, parts.after); guide != "" && (!short || opening != "") {
 		b.WriteString(guide + "\n")
 	}
 	r.writeResults(&b, short)
 	fmt.Fprintf(&b, "\nverdict %s   %s, %s delivered, %d lost   digest %s\n%s", strings.ToUpper(r.Verdict.String()),
-		printable.Count(r.Events, "event"), printable.Count(r.Delivered, "message"), r.Dropped, r.Digest, again)
+		printable.Count(r.Events, "event"), printable.Count(r.Delivered, "message"), r.Dropped, r.Digest, parts.again)
 	return printable.Text(b.String())
+}
+
+// guide returns the notation of text, then violations, which may be empty, and then the advice for the first violation.
+func (r *Report) guide(text, violations string) string {
+	p := &r.Scenario.System.Protocol
+	legend := p.Guide(text, "")
+	if legend != "" && violations != "" {
+		legend += "\n"
+	}
+	return legend + violations + p.Guide("", r.ID())
 }
 
 // writeResults writes the outcomes of the operations, and the results of the checks. A short story has fewer of both.
@@ -184,8 +212,8 @@ func (r *Report) writeObligations(b *strings.Builder, width int) {
 // maxMissed is the number of faults that a story lists as missed, in each of two lists.
 const maxMissed = 5
 
-// writeMissed lists the faults of a case that waited for a mark or a state in vain, and those that met nothing. It does
-// nothing for the run of a seed, which has many: its schedule was drawn without any knowledge of the run.
+// writeMissed lists the faults of a case that waited for a mark or a state in vain, and those that had no effect. It
+// does nothing for the run of a seed, which has many: its schedule was drawn without any knowledge of the run.
 func (r *Report) writeMissed(b *strings.Builder, width int) {
 	if r.Seeded {
 		return
@@ -201,7 +229,7 @@ func (r *Report) writeMissed(b *strings.Builder, width int) {
 			missed = append(missed, h.entry+": "+h.Missed+r.unchecked(h.entry))
 		}
 	}
-	r.writeAtMost(b, width, "met nothing", missed)
+	r.writeAtMost(b, width, "had no effect", missed)
 }
 
 // writeLeaderless lists the faults that aimed at the leader while there was none.

@@ -28,7 +28,7 @@ type System struct {
 	// Assumes lists what the system relies on besides a quorum. scenarios.Usual leaves out the faults that take it
 	// away. For instance, a lease relies on clocks that keep running: nemesis.TakesRunning.
 	Assumes nemesis.Takes
-	// Cost is the cost of one run, as a multiple of a typical run of step machines, about 5 ms; 0 is 1. It reduces the
+	// Cost is the cost of one run, as a multiple of a typical run of step machines; 0 is 1. It reduces the
 	// default numbers of seeds, of runs for shrinking, and of runs for a regression case. Set it here, not in Setup.
 	Cost int
 	// Build identifies the compiled code, if runs depend on it. Cases record it, and a replay that differs names both

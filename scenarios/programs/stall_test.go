@@ -41,7 +41,7 @@ func TestStallsStopAGoroutineAtANamedPlace(t *testing.T) {
 		{"ended by a recovery", "2s " + at + " for 20s then crash\n5s recover", checker.Valid,
 			`t=5.000000s +the goroutine of n1 continues`},
 		{"another caller", "2s " + at + " from main.go:1 for 1s\n9s recover", checker.Valid,
-			`met nothing .* no goroutine reached the place`},
+			`had no effect .* no goroutine reached the place`},
 		{"a late pass", "2s " + at + " pass 1000 for 1s\n9s recover", checker.Valid, `no goroutine reached the place`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -15,7 +15,7 @@ func (p *program) newDiverge() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "diverge SCENARIO",
 		Short: "Run a seed twice, and show the first difference",
-		Long: "Diverge makes a run twice, and prints the first event in which the two runs differ. They differ\n" +
+		Long: "Diverge runs a seed twice, and prints the first event in which the two runs differ. They differ\n" +
 			"if the code is not deterministic. With --other or --with, the second run has another seed or\n" +
 			"scenario. Exit code: 0 the runs are equal, 4 they differ.",
 		Args: takes(1, 1),

@@ -45,13 +45,14 @@ func (p *program) newExplain() *cobra.Command {
 			if err == nil && shrink && namesCase(args[0]) {
 				_, err = staleCase(args[0], kept)
 			}
+			remark := ""
 			if err == nil && shrink {
 				var small *scenarios.Shrunk
 				by := scenarios.ShrinkOptions{Workers: o.Workers}
 				if small, err = p.makeSmaller(c.Context(), c.ErrOrStderr(), kept, by); err == nil {
 					if small.Case.Seed != kept.Seed {
-						fmt.Fprintf(c.ErrOrStderr(), "%s: shrinking has found a smaller run with the seed %d\n", p.name,
-							small.Case.Seed)
+						remark = fmt.Sprintf(" (shrinking found a smaller run with it than with the seed %d)",
+							kept.Seed)
 					}
 					kept = small.Case
 				}
@@ -59,7 +60,7 @@ func (p *program) newExplain() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return p.explain(c, kept, o)
+			return p.explain(c, kept, remark, o)
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
@@ -84,8 +85,8 @@ func explainID(out io.Writer, id string, noRun error) error {
 	return err
 }
 
-// explain explains a case. It prints each part as soon as it is found.
-func (p *program) explain(c *cobra.Command, kept *scenarios.Case, o scenarios.ExplainOptions) error {
+// explain explains a case. It prints each part as soon as it is found. remark follows the seed in the heading.
+func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string, o scenarios.ExplainOptions) error {
 	out := c.OutOrStdout()
 	_, end := p.report(c.ErrOrStderr(), "the causes", 0)
 	report, slice, err := kept.Explain()
@@ -104,12 +105,9 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, o scenarios.Ex
 		return err
 	}
 	text := fmt.Sprintf("%s\nWhat it needed\n%s", report.Opening(slice), slice)
-	fmt.Fprintf(out, "%s, seed %d\n%s\n", kept.Scenario.Name, kept.Seed,
-		printable.Text(text+kept.Scenario.System.Protocol.Guide(text, report.ID())))
-	err = p.analyze(c, kept, o, func(title, text string) error {
-		_, err := fmt.Fprintf(out, "%s\n%s\n", title, text)
-		return err
-	})
+	printForPeople(out, fmt.Sprintf("%s, seed %d%s\n%s\n", kept.Scenario.Name, kept.Seed, remark,
+		printable.Text(text+kept.Scenario.System.Protocol.Guide(text, report.ID()))))
+	err = p.analyze(c, kept, o, func(title, text string) error { return printForPeople(out, title+"\n"+text+"\n") })
 	if err != nil {
 		return err
 	}
@@ -129,7 +127,7 @@ func (p *program) analyze(
 		title string
 		find  func(context.Context, *scenarios.Case, scenarios.ExplainOptions) (fmt.Stringer, error)
 	}{
-		{"The nearest clean neighbour", neighbours},
+		{"The nearest passing run", neighbours},
 		{"The point of no return", noReturn},
 	}
 	for _, part := range parts {

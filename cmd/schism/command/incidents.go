@@ -16,7 +16,7 @@ func (p *program) newIncidents() *cobra.Command {
 	return &cobra.Command{
 		Use:   "incidents [NAME]",
 		Short: "Show published outages as runs that can be repeated",
-		Long: "Incidents lists published outages. With a name it tells one of them: what the report says, what\n" +
+		Long: "Incidents lists published outages. With a name it describes one: what the report says, what\n" +
 			"happens in a run with the same faults, and what the clients notice. The run is one of the scenario\n" +
 			"outage/NAME, so that it can also be traced, explained, and saved to change its schedule.",
 		Args: takes(0, 1),

@@ -30,7 +30,7 @@ func (p *program) newList() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list [SCENARIO|PATTERN|WORD ...]",
 		Short: "List or search the scenarios",
-		Long: "List prints the name and the point of each scenario, or of those that match a pattern. The title\n" +
+		Long: "List prints the name and purpose of each scenario, or of those that match a pattern. The title\n" +
 			"of a group, such as zab/..., is a pattern for all its scenarios. A word that is no name finds the\n" +
 			"scenarios of that group, or else those that have it in their name or description.",
 		Args: cobra.ArbitraryArgs,

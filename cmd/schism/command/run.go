@@ -31,9 +31,8 @@ func (p *program) newRun() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run SCENARIO | FILE",
 		Short: "Run a scenario once, and print its timeline and verdict",
-		Long: "Run makes one run of a scenario, or repeats the run of a case file, and prints its story: the\n" +
-			"faults, the leaders, the outcomes of the operations and the verdict. Equal seeds give equal\n" +
-			"runs.\n" +
+		Long: "Run runs a scenario with one seed, or a case file, and prints a timeline of faults, leaders and\n" +
+			"operations, and then the verdict. Equal seeds give equal runs.\n" +
 			side +
 			seedText +
 			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 the result differs from the one in the case.",
@@ -64,7 +63,7 @@ func (p *program) newRun() *cobra.Command {
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
 	c.Flags().BoolVar(&show.past, "past-violations", false,
-		"go on after a broken invariant of a server, and judge what clients see")
+		"continue after a broken invariant of a server, and judge what clients see")
 	c.Flags().BoolVar(&show.json, "json", false,
 		"print the result as a JSON object; with --trace, print each event as one, too")
 	c.Flags().BoolVar(&show.details, "details", false, detailsUsage)

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -35,7 +36,9 @@ type Change struct {
 	// verdict.
 	ID string
 
-	apply func(c *harness.Case)
+	// condition describes the change as a clause: `the fault "340ms split leader+2 | rest" comes at 374ms`.
+	condition string
+	apply     func(c *harness.Case)
 }
 
 // Neighbours is the result of [NearestPassing]: the cases that differ from the given one by a single change.
@@ -196,11 +199,13 @@ func (s *neighbourSearch) scheduleChanges() [][]Change {
 		if e.Do == nemesis.Fault(nemesis.Recover{}) {
 			continue // the recovery at the end is there for the checkers
 		}
-		change := func(what string, f func(c *harness.Case)) Change {
-			return Change{What: e.String() + ": " + what, apply: f}
+		change := func(what, predicate string, f func(c *harness.Case)) Change {
+			condition := fmt.Sprintf("the fault %q %s", e, predicate)
+			return Change{What: e.String() + ": " + what, condition: condition, apply: f}
 		}
 		at := func(d time.Duration) Change {
-			return change("at "+d.String(), func(c *harness.Case) { c.Schedule[i].When.After = d })
+			return change("at "+d.String(), "comes at "+d.String(),
+				func(c *harness.Case) { c.Schedule[i].When.After = d })
 		}
 		for _, d := range shifted(e.When.After, time.Millisecond) {
 			steps = append(steps, at(d))
@@ -209,9 +214,10 @@ func (s *neighbourSearch) scheduleChanges() [][]Change {
 			tenths = append(tenths, at(d))
 		}
 		for _, f := range e.Do.Plainer() {
-			plainer = append(plainer, change(f.String(), func(c *harness.Case) { c.Schedule[i].Do = f }))
+			plainer = append(plainer, change(f.String(), fmt.Sprintf("becomes %q", f),
+				func(c *harness.Case) { c.Schedule[i].Do = f }))
 		}
-		fewer = append(fewer, change("left out", func(c *harness.Case) {
+		fewer = append(fewer, change("left out", "is left out", func(c *harness.Case) {
 			c.Schedule = slices.Delete(c.Schedule, i, i+1)
 		}))
 	}
@@ -236,10 +242,11 @@ func (s *neighbourSearch) workloadChanges() [][]Change {
 		for i, line := range lines {
 			pause, rest := harness.CutPause(line)
 			name := fmt.Sprintf("%s %s: ", sim.Client(client+1), line)
+			subject := fmt.Sprintf("the operation %q of %s ", line, sim.Client(client+1))
 			set := func(d time.Duration) Change {
-				return Change{What: name + "after " + d.String(), apply: func(c *harness.Case) {
-					c.Workload[client][i] = d.String() + " " + rest
-				}}
+				return Change{What: name + "after " + d.String(),
+					condition: subject + "follows a pause of " + d.String(),
+					apply:     func(c *harness.Case) { c.Workload[client][i] = d.String() + " " + rest }}
 			}
 			if rest != line {
 				for _, d := range shifted(pause, time.Millisecond) {
@@ -249,12 +256,13 @@ func (s *neighbourSearch) workloadChanges() [][]Change {
 					tenths = append(tenths, set(d))
 				}
 			}
-			fewer = append(fewer, Change{What: name + "left out", apply: func(c *harness.Case) {
+			leaveOut := func(c *harness.Case) {
 				if i+1 < len(lines) {
 					c.Workload[client][i+1] = harness.WithPause(lines[i+1], pause)
 				}
 				c.Workload[client] = slices.Delete(c.Workload[client], i, i+1)
-			}})
+			}
+			fewer = append(fewer, Change{What: name + "left out", condition: subject + "is left out", apply: leaveOut})
 		}
 	}
 	return [][]Change{steps, tenths, fewer}
@@ -265,7 +273,7 @@ func (n *Neighbours) String() string {
 	var b strings.Builder
 	switch {
 	case n.Nearest != nil:
-		fmt.Fprintf(&b, "  passes with   %s\n", n.Nearest.What)
+		fmt.Fprintf(&b, "  the run passes if %s\n", n.Nearest.clause())
 	case len(n.Tried) == 0:
 		b.WriteString("  there is nothing to change\n")
 	default:
@@ -279,11 +287,12 @@ func (n *Neighbours) String() string {
 		}
 	}
 	for _, id := range ids {
-		fmt.Fprintf(&b, "  %3d of %d with the result %s:\n", counts[id], len(n.Tried), id)
+		fmt.Fprintf(&b, "  with %d of %s, the run %s:\n", counts[id], printable.Count(len(n.Tried), "change"),
+			resultInWords(id))
 		shown := 0
 		for _, change := range n.Tried {
 			if change.ID == id && shown < maxShownChanges {
-				fmt.Fprintf(&b, "      %s\n", Shortened(change.What, maxSliceText))
+				fmt.Fprintf(&b, "      %s\n", Shortened(change.clause(), maxSliceText))
 				shown++
 			}
 		}
@@ -299,6 +308,20 @@ func (n *Neighbours) String() string {
 		b.WriteString("  stopped before the end\n")
 	}
 	return b.String()
+}
+
+// clause returns the change in words.
+func (c *Change) clause() string { return cmp.Or(c.condition, c.What) }
+
+// resultInWords returns the predicate of a run with the result id.
+func resultInWords(id string) string {
+	switch id {
+	case harness.Clean:
+		return "passes"
+	case "unknown":
+		return "has no verdict"
+	}
+	return "violates " + id
 }
 
 // maxShownChanges is the maximum number of changes that are printed for each result.

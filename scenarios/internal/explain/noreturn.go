@@ -192,26 +192,36 @@ func (s *noReturnSearch) findPoint(last uint64) {
 	}
 }
 
-// String returns a table of the prefixes, and the point of no return.
+// String returns the point of no return, and a table of the prefixes. Consecutive prefixes with equal results share a
+// row.
 func (f *PointOfNoReturn) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "  %8s  %12s  %-28s%s\n", "event", "time", "fail if nothing breaks", "fail as scheduled")
-	for _, p := range f.Prefixes {
-		fmt.Fprintf(&b, "  %8d  %12s  %-28s%s\n", p.Events, p.At, p.Calm, p.Scheduled)
-	}
 	switch {
 	case !f.Done:
 		b.WriteString("  stopped before the end\n")
 	case f.Point == nil:
 		fmt.Fprintf(&b, "  there is no point of no return: up to event %d it takes another fault, or luck\n", f.Last)
 	default:
-		fmt.Fprintf(&b, "  after event %d at t=%s, %d of %s %s although nothing breaks any more\n", f.Point.Events,
+		fmt.Fprintf(&b, "  after event %d at t=%s, %d of %s %s without any further fault\n", f.Point.Events,
 			f.Point.At, f.Point.Calm.Failed, printable.Count(f.Point.Calm.Runs, "continuation"),
 			printable.Plural(f.Point.Calm.Failed, "fails", "fail"))
 		if f.Event != nil {
 			fmt.Fprintf(&b, "  the last notable event until then: t=%s  %s  %s\n",
 				f.Event.At, f.Event.Who(), f.Event.Words())
 		}
+	}
+	b.WriteString("  a continuation repeats the run up to an event, and then takes another seed;\n" +
+		"  the table counts those that fail, with the 95 % confidence interval of their share\n")
+	const row = "  %15s  %12s  %-28s%s\n"
+	fmt.Fprintf(&b, row, "after event", "from time", "  without further faults", "  with the remaining faults")
+	for rest := f.Prefixes; len(rest) > 0; {
+		first, n := rest[0], 1
+		events := fmt.Sprint(first.Events)
+		for ; n < len(rest) && rest[n].Calm == first.Calm && rest[n].Scheduled == first.Scheduled; n++ {
+			events = fmt.Sprint(first.Events, " to ", rest[n].Events)
+		}
+		fmt.Fprintf(&b, row, events, first.At, first.Calm, first.Scheduled)
+		rest = rest[n:]
 	}
 	return b.String()
 }

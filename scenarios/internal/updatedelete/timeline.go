@@ -11,7 +11,8 @@ import (
 	"schism/zab/zkapi"
 )
 
-// timeline keeps the faults, the leaders and the copies of writes, and adds one line for each operation, at its call.
+// timeline keeps the faults, the leaders and the copies of writes, and adds one line for each operation. The line
+// stands at the answer, below its causes, or at the call if there is no answer.
 func timeline(r *harness.Report) []harness.TimelineEvent {
 	kept := []harness.MomentKind{harness.MomentFault, harness.MomentLead, harness.MomentCopies, harness.MomentExit}
 	var events []harness.TimelineEvent
@@ -23,7 +24,11 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 			}
 			continue
 		}
-		events = append(events, harness.TimelineEvent{At: op.Call, Node: op.Client, Kind: harness.MomentAsk, Op: i + 1,
+		at, kind := op.Return, harness.MomentAnswer
+		if op.Output == nil {
+			at, kind = op.Call, harness.MomentAsk
+		}
+		events = append(events, harness.TimelineEvent{At: at, Node: op.Client, Kind: kind, Op: i + 1,
 			Text: fmt.Sprintf("%s: %s%v -> %s", op.Client, prefix[op.Client], op.Input, result(&op))})
 		delete(prefix, op.Client)
 	}

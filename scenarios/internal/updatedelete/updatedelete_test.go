@@ -12,7 +12,7 @@ import (
 
 func TestStories(t *testing.T) {
 	frozen := regexp.MustCompile(`(?s)green -> no result.*2 of 5.*delete /?color -> ok.*heal.*color -> not found`)
-	split := regexp.MustCompile(`(?s)green -> ok.*delete /?color -> ok`)
+	split := regexp.MustCompile(`(?s)green": 2 of 5.*green -> ok.*delete /?color -> ok.*heal.*VIOLATION`)
 	for _, s := range Scenarios {
 		var b strings.Builder
 		r := s.Run(1, harness.Options{Story: true})

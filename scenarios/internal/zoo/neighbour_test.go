@@ -32,7 +32,7 @@ func TestNearestNeighbourOfTheCanary(t *testing.T) {
 			t.Errorf("the result with %s is %s", change.What, change.ID)
 		}
 	}
-	if text := n.String(); !strings.Contains(text, "4 of 7 with the result raft-leader-completeness:\n") {
+	if text := n.String(); !strings.Contains(text, "4 of 7 changes, the run violates "+c.Expect+":\n") {
 		t.Errorf("got\n%s", text)
 	}
 }
@@ -59,7 +59,7 @@ func TestWhatIsNotMendedInTheCaseIsNotMendedInItsNeighbours(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := n.String(); !strings.Contains(text, "with the result "+harness.LivenessDown+":\n") {
+	if text := n.String(); !strings.Contains(text, "the run violates "+harness.LivenessDown+":\n") {
 		t.Errorf("want that the servers stay down:\n%s", text)
 	}
 }

@@ -125,8 +125,8 @@ func shrinks(t *testing.T, g *guest) {
 		t.Errorf("settings or operations are not the plainest:\n%s", small)
 	}
 	shows(t, run(t, 1, "explain", "small.txtar", "--prefixes", "4", "--runs", "10"),
-		`(?s)What it needed\n  t=.*calls (put|get) x.*The nearest clean neighbour\n  passes with .*The point of no return\n`,
-		`after event \d+ at t=.* continuations fail although nothing breaks any more`)
+		`(?s)What it needed\n  t=.*calls (put|get) x.*The nearest passing run\n  the run passes if .*The point of no return\n`,
+		`after event \d+ at t=.* continuations fail without any further fault`)
 }
 
 // TestFeatures tries every feature on every guest.
