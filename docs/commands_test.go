@@ -49,6 +49,18 @@ func TestCommandsExist(t *testing.T) {
 	}
 }
 
+// otherSpelling matches the ways to start the command that work only in certain folders.
+var otherSpelling = regexp.MustCompile(`(?m)(?:go run \./cmd/schism|\./schism) \w.*`)
+
+// TestCommandHasOneSpelling allows the other spellings only in README.md, which comes before the installation.
+func TestCommandHasOneSpelling(t *testing.T) {
+	for _, page := range pages(t)[1:] {
+		for _, line := range otherSpelling.FindAllString(strings.ReplaceAll(read(t, page), "../schism", ""), -1) {
+			t.Errorf("%s: write schism in %q", page, line)
+		}
+	}
+}
+
 // try tries a command. It must not change the module.
 func try(t *testing.T, line string) {
 	t.Helper()
@@ -65,6 +77,8 @@ func try(t *testing.T, line string) {
 		tryTest(t, words[2:])
 	case words[0] == "make":
 		run(t, append([]string{"make", "-n"}, words[1:]...))
+	case words[1] == "install":
+		run(t, append([]string{"go", "list"}, words[2:]...))
 	case words[1] == "doc" || words[1] == "env" || words[1] == "run":
 		run(t, words)
 	default:
@@ -89,7 +103,7 @@ func trySchism(t *testing.T, args []string) {
 		}
 	}
 	switch {
-	case args[0] == "serve" || args[0] == "page" || args[0] == "mutate":
+	case args[0] == "serve" || args[0] == "page" || args[0] == "mutate" || args[0] == "init":
 		args = append(args, "--help") // each is tested elsewhere, and mutate hunts for an hour
 	case args[0] == "test":
 		args = []string{"test", "-help"} // it builds the standard library, and go-tests.md runs it
@@ -99,6 +113,8 @@ func trySchism(t *testing.T, args []string) {
 		args = append(args, "--seeds", "1")
 	case args[0] == "ci" && len(args) == 1:
 		args = append(args, "raft/kv/calm", "--time", "100ms", "--corpus", ".")
+	case args[0] == "check" && len(args) == 1: // its name in a sentence
+		args = append(args, "--help")
 	}
 	var stdout, stderr bytes.Buffer
 	if code := command.Run(scenarios.All, args, &stdout, &stderr); code == 2 {

@@ -17,7 +17,7 @@ import (
 // TestWorkflowRuns runs the command of the workflow in ci.md, on less.
 func TestWorkflowRuns(t *testing.T) {
 	page := read(t, "guides/ci.md")
-	m := regexp.MustCompile(`- run: go build ./cmd/schism && ./schism (ci .*)\n`).FindStringSubmatch(page)
+	m := regexp.MustCompile(`- run: go test .* -run TestSchism -args (ci .*)\n`).FindStringSubmatch(page)
 	if m == nil {
 		t.Fatal("the page has no workflow")
 	}
@@ -71,7 +71,7 @@ func TestPagesCountTheBugs(t *testing.T) {
 // link matches a link with its target.
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
-// TestLinksLeadSomewhere follows each link to a file or to a heading. README.md must have a link to each page.
+// TestLinksLeadSomewhere follows each link to a file or to a heading. The index must have a link to each page.
 func TestLinksLeadSomewhere(t *testing.T) {
 	for _, page := range pages(t) {
 		text := read(t, page)
@@ -90,8 +90,8 @@ func TestLinksLeadSomewhere(t *testing.T) {
 				t.Errorf("%s: there is no heading for %s", page, m[1])
 			}
 		}
-		if page != "../README.md" && !strings.Contains(read(t, "../README.md"), "(docs/"+page+")") {
-			t.Errorf("README.md has no link to docs/%s", page)
+		if filepath.Base(page) != index && !strings.Contains(read(t, index), "("+filepath.ToSlash(page)+")") {
+			t.Errorf("the index has no link to %s", page)
 		}
 	}
 }

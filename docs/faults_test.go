@@ -31,7 +31,7 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 		if e.Family != family {
 			family = e.Family
 			fmt.Fprintf(&b, "\n### %s\n\n", family)
-			b.WriteString("| fault | effect | takes | [incident](#incidents) |\n|---|---|---|---|\n")
+			b.WriteString("| fault | effect | violates | [source](#sources) |\n|---|---|---|---|\n")
 		}
 		takes := ""
 		if f.Takes() != 0 {
@@ -40,7 +40,7 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 		text := strings.ReplaceAll(e.Text, "|", `\|`)
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", text, e.Effect, takes, incidents.cite(e.Incident))
 	}
-	b.WriteString("\n### Incidents\n\n")
+	b.WriteString("\n### Sources\n\n")
 	for i, text := range incidents {
 		fmt.Fprintf(&b, "%d. %s\n", i+1, text)
 	}

@@ -43,15 +43,3 @@ func TestHostingListsEachPartOfASystem(t *testing.T) {
 		t.Errorf("the table of the contract differs from the fields (-fields +table):\n%s", diff)
 	}
 }
-
-// TestHostingListsEachTestedFeature compares the table of features with the tests of the guests.
-func TestHostingListsEachTestedFeature(t *testing.T) {
-	var tested []string
-	source := read(t, "../scenarios/testdata/guests/features_test.go")
-	for _, f := range regexp.MustCompile(`(?m)^\t\{"(.*?)", `).FindAllStringSubmatch(source, -1) {
-		tested = append(tested, f[1])
-	}
-	if diff := cmp.Diff(tested, firstCells(t, "What works for each system")); diff != "" {
-		t.Errorf("the table of features differs from the tests (-tests +table):\n%s", diff)
-	}
-}

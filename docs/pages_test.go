@@ -4,7 +4,8 @@
 //
 //	<!-- output: run raft/kv/calm -->     the output of the command schism with these arguments
 //	<!-- output fails: ... -->            the same of a command that must fail
-//	<!-- failure: raft/kv/canary 1 -->    the message of a test that fails with this scenario and seed
+//	<!-- failure: raft/kv/canary 1 -->    the message of a test that fails with this scenario and seed; with a
+//	                                      further word, only up to the line that begins with it
 //	<!-- coverage: raft/kv/calm -->       the table of a hunt with these arguments and --coverage
 //	<!-- case: FILE -->                   the file of a case, without its story
 //	<!-- schedule -->                     a schedule of faults
@@ -16,8 +17,11 @@
 //	<!-- prints -->                       the output of the commands before
 //	<!-- prints: What it needed -->       the paragraph of this output that begins so
 //
-// The files and commands of a page begin in an empty folder, next to which is a folder schism with this module. They
-// compile the module again, so only tests with the build tag expensive run them.
+// The files and commands of a page begin in an empty folder, next to which is a folder schism with this module. The
+// command schism is installed. They compile the module again, so only tests with the build tag expensive run them.
+//
+// An origin that ends with "with FILES of PAGE" begins a new module with these files of another page. There, commands
+// that fail must have found a bug, and must print a command that replays it.
 //
 // Blocks with other origins have tests of their own. UPDATE_DOCS=1 go test ./docs writes new outputs into the pages.
 package docs
@@ -32,14 +36,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// pages returns the files with documentation: README.md, and those in the folders of this directory.
+// index is the page that lists all others.
+const index = "README.md"
+
+// pages returns the files with documentation: README.md, the index, and those in the folders of this directory.
 func pages(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return append([]string{"../README.md"}, files...)
+	return append([]string{"../README.md", index}, files...)
 }
 
 // block matches a block with an origin: its word, whether it fails, arguments, the language and the text.
@@ -61,6 +68,9 @@ func TestPagesShowRealOutput(t *testing.T) {
 // checkPages compares the blocks of each page with those of a new performer.
 func checkPages(t *testing.T, newPerformer func(*testing.T) performer) {
 	for _, file := range pages(t) {
+		if file == index { // it has no blocks, and would take the name of the test of ../README.md
+			continue
+		}
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) {
 			t.Parallel()
 			text := read(t, file)

@@ -13,18 +13,30 @@ import (
 // pagePath matches the path of a page from the module's root, and the anchor that may follow it.
 var pagePath = regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
 
-// TestSourcesNameExistingPages follows each path of a page in messages, comments and scripts.
-func TestSourcesNameExistingPages(t *testing.T) {
-	sources := []string{".go", ".js", ".html", ".md", ".yml", ".yaml", ".sh", ".txt", ".tmpl", ""}
+// sources returns the files of the repository that hold code or text.
+func sources(t *testing.T) (files []string) {
+	t.Helper()
+	extensions := []string{".go", ".js", ".html", ".md", ".yml", ".yaml", ".sh", ".txt", ".tmpl", ""}
 	err := filepath.WalkDir("..", func(file string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case e.IsDir() && (e.Name() == ".git" || e.Name() == "node_modules"):
+		case e.IsDir() && slices.Contains([]string{".git", "node_modules", "bin"}, e.Name()):
 			return fs.SkipDir
-		case !e.Type().IsRegular() || !slices.Contains(sources, filepath.Ext(file)):
-			return nil
+		case e.Type().IsRegular() && slices.Contains(extensions, filepath.Ext(file)) && e.Name() != "schism":
+			files = append(files, file)
 		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+// TestSourcesNameExistingPages follows each path of a page in messages, comments and scripts.
+func TestSourcesNameExistingPages(t *testing.T) {
+	for _, file := range sources(t) {
 		for line := range strings.Lines(read(t, file)) {
 			if !strings.Contains(line, "docs/") || strings.Contains(line, "://") {
 				continue
@@ -36,9 +48,5 @@ func TestSourcesNameExistingPages(t *testing.T) {
 				}
 			}
 		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -48,7 +48,7 @@ func (s *session) output(args string, fails bool) string {
 	if (code != 0) != fails {
 		s.t.Errorf("schism %s: exit code %d\n%s", args, code, stderr.String())
 	}
-	return stdout.String()
+	return strings.ReplaceAll(stdout.String(), "go run schism/cmd/schism ", "schism ") // as if it were installed
 }
 
 // coverage returns the table of a hunt: its lines are indented.
@@ -67,6 +67,7 @@ func (s *session) coverage(args string) string {
 func (s *session) failure(args string) string {
 	s.t.Helper()
 	name, number, _ := strings.Cut(args, " ")
+	number, last, _ := strings.Cut(number, " ")
 	seed, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
 		s.t.Fatal(err)
@@ -74,5 +75,11 @@ func (s *session) failure(args string) string {
 	dir := s.t.TempDir()
 	f := &scenarios.Failure{Report: scenarios.Must(name).Run(seed, scenarios.Options{})}
 	f.Keep(3000, dir)
-	return strings.ReplaceAll(f.String(), dir+"/", "$TMPDIR/")
+	var message strings.Builder
+	for line := range strings.Lines(strings.ReplaceAll(f.String(), dir+"/", "$TMPDIR/")) {
+		if message.WriteString(line); last != "" && strings.HasPrefix(line, last) {
+			break
+		}
+	}
+	return message.String()
 }

@@ -14,6 +14,11 @@ import (
 
 // TestShellCommandsOfPages writes the files that each page shows, runs its commands, and compares their output.
 func TestShellCommandsOfPages(t *testing.T) {
+	bin := t.TempDir()
+	if out, err := exec.Command("go", "build", "-o", bin, "../cmd/schism").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	t.Setenv("PATH", bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
 	checkPages(t, func(t *testing.T) performer {
 		top, err := filepath.EvalSymlinks(t.TempDir())
 		if err != nil {
@@ -32,21 +37,64 @@ type shell struct {
 	env []string
 	// printed is the output of the last commands.
 	printed string
+	// borrowed is set once dir holds the files of another page.
+	borrowed bool
 }
 
 func (s *shell) perform(word, args, shown string, fails bool) string {
 	s.t.Helper()
+	if m := borrowing.FindStringSubmatch(args); m != nil {
+		args = m[1]
+		s.borrow(m[3], strings.Fields(m[2]))
+	}
 	switch word {
 	case "file":
 		s.write(args, shown)
 	case "change":
 		s.change(args, shown)
 	case "sh":
-		s.run(shown, fails)
+		if s.run(shown, fails); fails && s.borrowed {
+			s.replay()
+		}
 	case "prints":
 		return s.part(args)
 	}
 	return shown
+}
+
+// borrowing matches the arguments of an origin that begins a module with files of another page.
+var borrowing = regexp.MustCompile(`^(\S*) ?with (.+) of (\S+)$`)
+
+// borrow changes to a new module with the given files of a page.
+func (s *shell) borrow(page string, files []string) {
+	s.t.Helper()
+	name := strings.TrimSuffix(filepath.Base(page), ".md")
+	s.dir, s.borrowed = filepath.Join(s.top, name), true
+	for _, m := range block.FindAllStringSubmatch(read(s.t, page), -1) {
+		if m[1] == "file" && slices.Contains(files, m[3]) {
+			s.write(m[3], m[5])
+		}
+	}
+	s.run("go mod init "+name, false)
+}
+
+var (
+	// finding matches the first statement of a bug: a violation, or the message of an ordinary test.
+	finding = regexp.MustCompile(`VIOLATION \S+|_test\.go:\d+: \S.*`)
+	// replayLine matches the command that repeats a failure.
+	replayLine = regexp.MustCompile(`(?m)^ +replay +(.*)$`)
+)
+
+// replay runs the command that the last failure has printed, which must find the same bug.
+func (s *shell) replay() {
+	s.t.Helper()
+	bug, command := finding.FindString(s.printed), replayLine.FindStringSubmatch(s.printed)
+	if bug == "" || command == nil {
+		s.t.Fatalf("the commands have failed without a bug that can be replayed:\n%s", s.printed)
+	}
+	if s.run(command[1], true); !strings.Contains(s.printed, bug) {
+		s.t.Errorf("%s does not show %s:\n%s", command[1], bug, s.printed)
+	}
 }
 
 // part returns the last output, or its paragraph that begins with first.

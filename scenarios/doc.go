@@ -42,7 +42,16 @@
 //		// invalid [linearizability: c2 read "" after "2.2" had replaced it]
 //	}
 //
-// # Describe a system
+// # Choose a way in
+//
+//   - To run existing Go tests by seed, use the command "schism test". It needs nothing of this package.
+//   - To test an unmodified Go server, with its goroutines, sockets and files, describe it as a
+//     [schism/scenarios/programs.Cluster], which yields a [System]. "schism init" writes such a test.
+//   - To test a protocol, or a library without I/O, write it as a machine, as above.
+//
+// Package [schism/scenarios/services] has workloads and judges for the last two. The manual begins at docs/README.md.
+//
+// # Describe a system of machines
 //
 // Write each server as a [sim.Machine], whose method Step handles one event at a time, and describe the system as a
 // [System]. [KV] provides clients and a judge for a key-value store. [ServiceOf] does so for operations of your own,

@@ -47,6 +47,7 @@ func TestPageOnManyMachines(t *testing.T) {
 	s := newSite(t, "planted")
 	s.writeCertificate()
 	s.run("cp cert.pem ca.pem")
+	s.run(`go build -C '` + must(filepath.Abs("../..")) + `' -o "$PWD/schism" ./cmd/schism`)
 	page := strings.NewReplacer("../schism", "'"+must(filepath.Abs("../.."))+"'", "127.0.0.1:4222", freeAddress(),
 		"hunt.example.com:4222", freeAddress(), "nats.example.com", s.serverWithAccounts(),
 	).Replace(readDoc("guides/many-machines.md"))

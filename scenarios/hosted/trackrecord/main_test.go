@@ -34,8 +34,16 @@ func TestPageAndHeadlineCoverAllBugs(t *testing.T) {
 			t.Errorf("the page lacks %s", want)
 		}
 	}
-	found, missed := strings.Count(table, "| **found**"), strings.Count(table, "| missed")
-	headline := fmt.Sprintf("%d of %d publicly reported bugs", found, found+missed)
+	share := func(system string) string {
+		found, all := 0, 0
+		for row := range strings.Lines(table) {
+			if strings.HasPrefix(row, "| "+system+" ") {
+				found, all = found+strings.Count(row, "| **found**"), all+1
+			}
+		}
+		return fmt.Sprintf("%d of %d in %s", found, all, system)
+	}
+	headline := share("etcd") + ", " + share("hashicorp/raft")
 	if !strings.Contains(read("../../../README.md"), headline) {
 		t.Errorf("README.md lacks %q", headline)
 	}
