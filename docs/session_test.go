@@ -2,6 +2,7 @@ package docs
 
 import (
 	"bytes"
+	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -40,6 +41,9 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	return shown
 }
 
+// installed spells printed commands as the installed command does.
+var installed = strings.NewReplacer("go run schism/cmd/schism ", "schism ", os.Args[0]+" ", "schism ")
+
 // output returns the output of the command schism.
 func (s *session) output(args string, fails bool) string {
 	s.t.Helper()
@@ -48,7 +52,7 @@ func (s *session) output(args string, fails bool) string {
 	if (code != 0) != fails {
 		s.t.Errorf("schism %s: exit code %d\n%s", args, code, stderr.String())
 	}
-	return strings.ReplaceAll(stdout.String(), "go run schism/cmd/schism ", "schism ") // as if it were installed
+	return installed.Replace(stdout.String())
 }
 
 // coverage returns the table of a hunt: its lines are indented.
