@@ -15,7 +15,7 @@
 //	<!-- sh -->                           commands for a shell, which must succeed
 //	<!-- sh fails -->                     commands that must fail
 //	<!-- prints -->                       the output of the commands before
-//	<!-- prints: What it needed -->       the paragraph of this output that begins so
+//	<!-- prints: What led to it -->       the paragraph of this output that begins so
 //
 // The files and commands of a page begin in an empty folder, next to which is a folder schism with this module. The
 // command schism is installed. They compile the module again, so only tests with the build tag expensive run them.

@@ -3,7 +3,9 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"schism/checker"
@@ -50,6 +52,7 @@ func (f *Failure) String() string {
 	var b strings.Builder
 	r := f.Report
 	told, causes := f.explained()
+	causes = causes.Within(f.columns())
 	opening := told.Opening(causes)
 	b.WriteString(opening)
 	if len(r.Violations) == 0 {
@@ -64,7 +67,7 @@ func (f *Failure) String() string {
 		fmt.Fprintf(&b, "%s\n", trouble)
 	}
 	if f.Shrunk != nil {
-		f.writeShrinking(&b, told)
+		b.WriteString(causes.Wrap(f.shrinking(told)))
 	}
 	events := ""
 	for _, setting := range told.Settings {
@@ -72,8 +75,8 @@ func (f *Failure) String() string {
 			events += fmt.Sprintf("setting  %s\n", setting)
 		}
 	}
-	events += eventsOf(told, causes)
-	b.WriteString(events + r.Scenario.System.Protocol.Guide(opening+events, told.ID()))
+	events += eventsOf(told, causes, f.isShrunk())
+	b.WriteString(causes.Wrap(events + r.Scenario.System.Protocol.Guide(opening+events, told.ID())))
 	if s := r.Scenario; s.Swarm != nil && f.Shrunk == nil {
 		b.WriteString("drawn by\n" + harness.Indent(s.Swarm.Describe(s.Servers, s.Clients)))
 	}
@@ -88,9 +91,27 @@ func (f *Failure) String() string {
 	return printable.Log(b.String())
 }
 
-// writeShrinking writes the result of shrinking, whose run is small. The original violation is a second example, which
+// columns returns the width that the variable COLUMNS leaves for the message, or 0. The output of a test or of CI is
+// no terminal that could be asked.
+func (f *Failure) columns() int {
+	const testIndent = 8
+	columns, err := strconv.Atoi(os.Getenv("COLUMNS"))
+	if err != nil || columns <= testIndent {
+		return 0
+	}
+	return columns - testIndent*int(sim.Bit(f.Test != ""))
+}
+
+// isShrunk reports whether the message describes a shrunk run, which may be that of a saved case.
+func (f *Failure) isShrunk() bool {
+	c := cmp.Or(f.kept, f.first)
+	return f.Shrunk != nil || c != nil && c.Guard != nil && c.Guard.Original != nil
+}
+
+// shrinking describes the result of shrinking, whose run is small. The original violation is a second example, which
 // can rule out causes that look alike in the smallest case.
-func (f *Failure) writeShrinking(b *strings.Builder, small *Report) {
+func (f *Failure) shrinking(small *Report) string {
+	b := new(strings.Builder)
 	fmt.Fprintf(b, "shrunk   %s\n", f.Shrunk)
 	if note := f.Shrunk.Note(); note != "" {
 		fmt.Fprintf(b, "         %s\n", note)
@@ -102,6 +123,7 @@ func (f *Failure) writeShrinking(b *strings.Builder, small *Report) {
 		first, _, _ := strings.Cut(was[0].Detail, "\n")
 		fmt.Fprintf(b, "original %s\n", first)
 	}
+	return b.String()
 }
 
 // explained returns the run that the message describes, which is the shrunk one if there is one, and the causes of its
@@ -114,11 +136,15 @@ func (f *Failure) explained() (*Report, *Slice) {
 }
 
 // eventsOf returns the causes of a run, or its timeline if they are nil, and the judgements that add to its violations.
-func eventsOf(r *Report, causes *Slice) string {
+// Only a shrunk run is known to need its faults.
+func eventsOf(r *Report, causes *Slice, shrunk bool) string {
 	var b strings.Builder
-	if causes != nil {
+	switch {
+	case causes != nil && shrunk:
 		fmt.Fprintf(&b, "needed\n%s", causes)
-	} else {
+	case causes != nil:
+		fmt.Fprintf(&b, "events   of a run that was not shrunk: the violation may not need all of them\n%s", causes)
+	default:
 		for _, line := range timeline(r) {
 			fmt.Fprintf(&b, "  %s\n", line)
 		}

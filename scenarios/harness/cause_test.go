@@ -63,3 +63,19 @@ func TestWideLinesContinueOnTheNext(t *testing.T) {
 		}
 	}
 }
+
+func TestReportsOfProgramsFitTheTerminal(t *testing.T) {
+	line := SliceLine{Nodes: []sim.NodeID{sim.Server(1)}, Text: strings.Repeat("writes a file; ", 12)}
+	for columns, want := range map[int]int{0: 2, 70: 4, 250: 1} {
+		text := (&Slice{Width: 120, Lines: []SliceLine{line}}).Within(columns).String()
+		if got := strings.Count(text, "\n") - 1; got != want {
+			t.Errorf("%d columns: got %d lines, want %d:\n%s", columns, got, want, text)
+		}
+	}
+}
+
+func TestASettingIsNotExplainedAsAFault(t *testing.T) {
+	if lines := new(Protocol).Legend("setting  split 4\n"); lines != nil {
+		t.Errorf("got %q", lines)
+	}
+}

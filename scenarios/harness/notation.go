@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -43,7 +42,15 @@ var commonNotation = []Notation{
 
 // Legend returns a line for each abbreviation in text. It is exported for schism's own packages only.
 func (p *Protocol) Legend(text string) (lines []string) {
-	for _, n := range slices.Concat(commonNotation, p.Notation) {
+	faults := settingLine.ReplaceAllString(text, "") // a setting may have the name of a fault, as split does
+	return append(legend(commonNotation, faults), legend(p.Notation, text)...)
+}
+
+var settingLine = regexp.MustCompile(`(?m)^setting .*`)
+
+// legend returns a line for each of the given abbreviations that text has.
+func legend(notation []Notation, text string) (lines []string) {
+	for _, n := range notation {
 		pattern, err := regexp.Compile(n.Pattern)
 		if err != nil {
 			lines = append(lines, "Protocol.Notation: "+err.Error())
@@ -60,9 +67,7 @@ func (p *Protocol) Legend(text string) (lines []string) {
 func (p *Protocol) Guide(text, id string) string {
 	var b strings.Builder
 	if lines := p.Legend(text); lines != nil {
-		const label, width = "notation ", 120
-		legend := label + strings.Join(lines, "\n         ") + "\n"
-		b.WriteString((&Slice{Width: width}).wrap(legend, len(label)+2))
+		b.WriteString("notation " + strings.Join(lines, "\n         ") + "\n")
 	}
 	if entry, found := p.Reference(id); found {
 		b.WriteString(entry.Advice())

@@ -62,6 +62,8 @@ type Report struct {
 	Command string
 	// Brief makes the story count the checks that passed, in place of a line for each.
 	Brief bool
+	// Columns is the width of the terminal that shows the story, or 0. It is for schism's own packages only.
+	Columns int
 
 	// Judgements has the result of each check on the finished run. It is empty if a violation ended the run.
 	Judgements []Judgement

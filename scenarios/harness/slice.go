@@ -82,6 +82,22 @@ func (s *Slice) writeLines(b *strings.Builder, lines []SliceLine) {
 	}
 }
 
+// Wrap breaks the lines of a part of a report that are wider than s allows. s may be nil. Wrap is exported for schism's
+// own packages only.
+func (s *Slice) Wrap(text string) string { return s.wrap(text, len("notation ")+2) }
+
+// Within returns s for a terminal with the given number of columns, or s itself if that is 0. s may be nil. Within is
+// exported for schism's own packages only.
+func (s *Slice) Within(columns int) *Slice {
+	const leastColumns = 60 // on a narrower terminal, the indentation would leave too little room
+	if s == nil || s.Width == 0 || columns == 0 {
+		return s
+	}
+	fitted := *s
+	fitted.Width = max(leastColumns, columns)
+	return &fitted
+}
+
 // wrap breaks the lines of text that are wider than s allows, and indents their continuations. s may be nil.
 func (s *Slice) wrap(text string, indent int) string {
 	if s == nil || s.Width == 0 {

@@ -23,9 +23,9 @@ const minLabel = 15
 func (r *Report) WriteStory(w io.Writer) error {
 	var causes *Slice
 	if r.Scenario.System.Timeline == nil || !r.Brief { // a short timeline consists of the causes
-		causes = r.Causes()
+		causes = r.Causes().Within(r.Columns)
 	}
-	parts := storyParts{happened: r.timeline(), after: r.violations(causes), again: r.again()}
+	parts := storyParts{happened: r.timeline(), after: r.violations(causes), again: r.again(), causes: causes}
 	_, err := io.WriteString(w, r.tell(parts))
 	return err
 }
@@ -52,7 +52,7 @@ func (r *Report) Tell(happened string) string {
 
 // Explained returns the story of the run, with the causes of its violation in the place of the timeline.
 func (r *Report) Explained(causes *Slice) string {
-	return r.tell(storyParts{before: r.violations(causes), happened: causes.String()})
+	return r.tell(storyParts{before: r.violations(causes), happened: causes.String(), causes: causes})
 }
 
 // storyParts holds the parts in which the forms of a story differ. Each may be empty.
@@ -61,6 +61,8 @@ type storyParts struct {
 	before, happened, after string
 	// again is the line with the command that repeats the run.
 	again string
+	// causes gives the width of the text.
+	causes *Slice
 }
 
 // violations returns the violations with their causes, which may be nil, and the known finding that they match.
@@ -83,7 +85,7 @@ func (r *Report) tell(parts storyParts) string {
 		if setting != setting.Usual() {
 			fmt.Fprintf(&b, "setting %s\n", setting)
 			if opening != "" { // the notation explains the settings of a failure
-				opening += setting.String() + "\n"
+				opening += "setting " + setting.String() + "\n"
 			}
 		}
 	}
@@ -96,7 +98,7 @@ func (r *Report) tell(parts storyParts) string {
 	}
 	short := s.System.Timeline != nil
 	if guide := r.guide(opening+happened, parts.after); guide != "" && (!short || opening != "") {
-		b.WriteString(guide + "\n")
+		b.WriteString(parts.causes.Wrap(guide) + "\n")
 	}
 	r.writeResults(&b, short)
 	fmt.Fprintf(&b, "\nverdict %s   %s, %s delivered, %d lost   digest %s\n%s", strings.ToUpper(r.Verdict.String()),

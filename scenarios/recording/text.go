@@ -26,7 +26,7 @@ func (r *Recording) WriteText(w io.Writer) error {
 		fmt.Fprintf(b, "  t=%-11s %s\n", m.At, m.Text)
 	}
 	if len(r.Needed) > 0 {
-		b.WriteString("\nWhat the violation needed\n")
+		b.WriteString("\nWhat led to the violation\n")
 	}
 	for _, c := range slices.Concat(r.Needed, r.Loop) {
 		fmt.Fprintf(b, "  t=%-11s %s\n", c.At, c.Text)

@@ -104,9 +104,10 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	if err != nil {
 		return err
 	}
-	text := fmt.Sprintf("%s\nWhat it needed\n%s", report.Opening(slice), slice)
+	slice = slice.Within(columns(out))
+	text := fmt.Sprintf("%s\nWhat led to it\n%s", report.Opening(slice), slice)
 	printForPeople(out, fmt.Sprintf("%s, seed %d%s\n%s\n", kept.Scenario.Name, kept.Seed, remark,
-		printable.Text(text+kept.Scenario.System.Protocol.Guide(text, report.ID()))))
+		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, report.ID())))))
 	err = p.analyze(c, kept, o, func(title, text string) error { return printForPeople(out, title+"\n"+text+"\n") })
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ func TestExplainInterrupted(t *testing.T) {
 	if code := interruptUntil(t, done); code != int(exitInterrupted) {
 		t.Errorf("exit code %d, want %d", code, exitInterrupted)
 	}
-	if !strings.Contains(stdout.String(), "What it needed\n") || stderr.Len() > 0 {
+	if !strings.Contains(stdout.String(), "What led to it\n") || stderr.Len() > 0 {
 		t.Errorf("got %q and on stderr %q", &stdout, &stderr)
 	}
 }

@@ -116,7 +116,7 @@ const detailsUsage = "also print the checks that passed, the obligations and the
 // printStory prints the story of a run.
 func (p *program) printStory(stdout io.Writer, report *scenarios.Report, details bool) error {
 	var story strings.Builder
-	report.Brief = !details
+	report.Brief, report.Columns = !details, columns(stdout)
 	if err := p.shows(report).WriteStory(&story); err != nil {
 		return err
 	}

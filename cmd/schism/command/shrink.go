@@ -126,6 +126,12 @@ func (p *program) writeShrunk(w io.Writer, s *scenarios.Shrunk, file string) err
 	if slices.Contains(scenarios.All, s.Case.Scenario) {
 		text += "test    " + s.Case.TestSnippet(file) + "\n"
 	}
-	_, err := io.WriteString(w, text+"\n"+s.Case.Story)
-	return err
+	story := s.Case.Story
+	if c := s.Case; c.Needed != nil && c.Settled != nil && columns(w) > 0 {
+		story = c.Settled.Explained(c.Needed.Within(columns(w)))
+	}
+	if _, err := io.WriteString(w, text+"\n"); err != nil {
+		return err
+	}
+	return printForPeople(w, story)
 }

@@ -19,10 +19,17 @@ func printForPeople(stdout io.Writer, text string) error {
 		_, err := io.WriteString(stdout, text)
 		return err
 	}
-	width, _, _ := term.GetSize(int(f.Fd()))
-	s := screen{width: width, colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
+	s := screen{width: columns(stdout), colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
 	_, err := io.WriteString(f, s.render(text))
 	return err
+}
+
+// columns returns the width of stdout if that is a terminal, or else 0.
+func columns(stdout io.Writer) (width int) {
+	if f, ok := terminal(stdout); ok {
+		width, _, _ = term.GetSize(int(f.Fd()))
+	}
+	return width
 }
 
 // screen describes a terminal. Its width is 0 if it is not known.

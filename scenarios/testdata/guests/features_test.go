@@ -125,7 +125,7 @@ func shrinks(t *testing.T, g *guest) {
 		t.Errorf("settings or operations are not the plainest:\n%s", small)
 	}
 	shows(t, run(t, 1, "explain", "small.txtar", "--prefixes", "4", "--runs", "10"),
-		`(?s)What it needed\n  t=.*calls (put|get) x.*The nearest passing run\n  the run passes if .*The point of no return\n`,
+		`(?s)What led to it\n  t=.*calls (put|get) x.*The nearest passing run\n  the run passes if .*The point of no return\n`,
 		`after event \d+ at t=.* continuations fail without any further fault`)
 }
 
