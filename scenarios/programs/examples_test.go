@@ -99,14 +99,25 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 			`undid the rename of data/new to data/values.*answers c\d: get`},
 		{"counter", "ignored-fsync-error", "swarm", `fsync journal -> input/output error.*lost the write`},
 		{"counter", "short-read", "calm", `"add 25\\n" \(first \d of 7 bytes\): short read`},
-		{"counter", "lost-update", "calm", `a goroutine at main.go:\d+ -> lags`},
+		{"counter", "lost-update", "calm", `is delayed for \S+ at sync.Mutex.Lock \(main.go:\d+\); meanwhile .*` +
+			`these operations overlap.*needed`},
+		{"planted", "sync-map", "calm", `passes sync.Map.Load \(main.go:\d+\), and is interrupted at sync.Map.Store ` +
+			`\(main.go:\d+\); meanwhile goroutine \d+[^;]* sync.Map.Store.*needed`},
+		{"planted", "directory-order", "dense", `starts again; reads data/\d+, then data/\d+.*needed`},
+		{"planted", "no-sync", "crash-storm", `before its write to wal is synced.*undid the write of [^;]*; ` +
+			`the undone writes include \S+.*needed.*writes wal; replies 200 OK before`},
 		{"raft", "any-log-wins", "isolate-leader", `at \S+ n\d receives from n\d RequestVote Term=\d+ Index=\d+ ` +
-			`LogTerm=\d+ Commit=0 -> [^:]*OK=true: saves state.*leads term.*needed`},
+			`LogTerm=\d+ Commit=0: durably writes state; replies [^:]*OK=true; by now n\d has applied up to .*` +
+			`leads term.*needed`},
 		{"raft", "local-reads", "isolate-leader", `answers c\d: get .* this involved only n\d, 1 of 3 servers.*needed`},
-		{"raft", "unsaved-entries", "crash-storm", `AppendEntries [^:]*Entries=.*starts again`},
+		{"raft", "unsaved-entries", "crash-storm", `AppendEntries [^:]*Entries=.*starts again.*needed`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
-			s := usual(t, examples[tt.example](tt.bug), tt.scenario)
+			cluster := examples[tt.example]
+			if cluster == nil {
+				cluster = plantedCluster
+			}
+			s := usual(t, cluster(tt.bug), tt.scenario)
 			r := shortestFailure(t, s)
 			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 			c.Expect = r.ID()

@@ -13,11 +13,16 @@ import (
 	"schism/scenarios/programs"
 )
 
+// plantedCluster returns one server with a variant of testdata/planted.
+func plantedCluster(mode string) programs.Cluster {
+	return programs.Cluster{Server: programs.Program{Package: "./testdata/planted", Args: []string{mode}},
+		Clients: raft("").Clients, Sizes: []int{1}}
+}
+
 // planted returns the runs of a variant of testdata/planted in four default scenarios, for the given number of seeds.
 func planted(t *testing.T, mode string, seeds uint64, settings map[string][]string) func(func(*scenarios.Report) bool) {
-	c := programs.Cluster{Server: programs.Program{Package: "./testdata/planted", Args: []string{mode}},
-		Clients: raft("").Clients, Sizes: []int{1}, Settings: settings}
-	if mode == "reader-per-message" || mode == "session-by-address" {
+	c := plantedCluster(mode)
+	if c.Settings = settings; mode == "reader-per-message" || mode == "session-by-address" {
 		c.Sizes = []int{2}
 	}
 	y := c.System(t)

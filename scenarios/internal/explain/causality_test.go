@@ -25,7 +25,7 @@ func TestALivelockShowsItsLoopOnce(t *testing.T) {
 			trace.Events = append(trace.Events, e)
 		}
 		v := &sim.Violation{ID: harness.Livelock, Seq: 100}
-		s := trace.investigate(&harness.Report{Result: &sim.Result{Violation: v},
+		s := trace.investigate(nil, &harness.Report{Result: &sim.Result{Violation: v},
 			Violations: []*sim.Violation{v}}).slice()
 		if !strings.HasSuffix(s.String(), want) || len(s.Loop) != len(loop) || len(s.Cause) != len(loop) {
 			t.Errorf("the slice opens with %v, and does not end with %q:\n%s", s.Cause, want, s)

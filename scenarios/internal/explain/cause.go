@@ -64,8 +64,8 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	default:
 		text = plainly(lineOf(*e))
 	}
-	if e.program != nil && e.program.whereabouts != "" {
-		text += "; " + e.program.whereabouts
+	if e.program != nil {
+		text = strings.Join(append([]string{text}, e.program.remarks...), "; ")
 	}
 	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text + q.circumstances(e)}
 }

@@ -125,7 +125,7 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	}
 	// Decisions about a client's request matter only while its operation is in progress.
 	// The record of a program's exit repeats the notes of its last step.
-	if (decided == didDecide || t.openCalls[client].call != 0) && (!external || e.kind != sim.Crashed) {
+	if (decided == didDecide || t.openCalls[client].call != 0) && (!t.programs.any || e.kind != sim.Crashed) {
 		r.Notes(func(reason, decision string) {
 			if external && e.program.takesNote(reason, decision) {
 				return
@@ -224,6 +224,9 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 	}
 }
 
+// stops begins the outcome of a server that exits.
+const stops = "stops: "
+
 // describeServer adds the changes that a step made to a server.
 func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 	s := t.states[r.Node]
@@ -248,7 +251,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		case sim.EffectMark:
 			t.describeMark(f.Name, add)
 		case sim.EffectExit:
-			add(didTurn, "stops: %s", f.Name)
+			add(didTurn, "%s%s", stops, f.Name)
 		}
 	}
 	vote := s.vote

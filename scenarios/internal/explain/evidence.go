@@ -25,6 +25,8 @@ type clue struct {
 // inquiry finds the steps behind the first violation of a run.
 type inquiry struct {
 	*causalTrace
+	// of is the case of the run, or nil.
+	of        *harness.Case
 	report    *harness.Report
 	violation *sim.Violation
 	// subjects are the nodes that the violation is about, the most important first.
@@ -37,10 +39,11 @@ type inquiry struct {
 	differing string
 }
 
-// investigate returns the inquiry into the first violation of r, with the clues that its check has named.
-func (t *causalTrace) investigate(r *harness.Report) *inquiry {
+// investigate returns the inquiry into the first violation of r, the run of c, with the clues that its check has named.
+func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 	v := r.Violations[0]
-	q := &inquiry{causalTrace: t, report: r, violation: v, opening: maxCause, subjects: namedNodes(v.Detail)}
+	q := &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause,
+		subjects: namedNodes(v.Detail)}
 	switch {
 	case isStall(v.ID):
 		q.subjects = q.subjects[:min(1, len(q.subjects))] // the rest of the text lists all servers

@@ -14,7 +14,7 @@ func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	q := trace.investigate(r)
+	q := trace.investigate(c, r)
 	q.showDivergence(c)
 	return r, q.slice(), nil
 }

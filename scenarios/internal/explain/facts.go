@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/scenarios/harness"
@@ -157,10 +158,14 @@ func (t *causalTrace) traceApplied(s *serverState, replica checker.Replica, e *e
 
 // describeDecisions adds the values that a server has decided or applied according to [checker.Decisions].
 func (t *causalTrace) describeDecisions(s *serverState, all []checker.Decision, e *event, add addFunc) {
-	fresh := all[min(s.decisions, len(all)):]
+	fresh := slices.DeleteFunc(slices.Clone(all[min(s.decisions, len(all)):]),
+		func(d checker.Decision) bool { return d.Kind == checker.Hashed }) // it has no value
 	s.decisions = len(all)
 	for i, d := range fresh {
 		at, value := span{d.Position, d.Position}, Shortened(d.Value, maxSliceText)
+		if strings.HasPrefix(value, "(") && strings.Index(value, ")") == len(value)-1 {
+			value = value[1 : len(value)-1]
+		}
 		text := fmt.Sprintf("decides %d (%s)", d.Position, value)
 		switch d.Kind {
 		case checker.Restored:

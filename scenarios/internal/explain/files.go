@@ -37,14 +37,17 @@ type fileOp struct {
 	text string
 }
 
-// The kinds of folded operations: a sync from its start to its end, and writes with such a sync.
+// The kinds of folded operations: a sync from its start to its end, writes with such a sync, and the replacement of a
+// file by a synced one, with a sync of its directory.
 const (
 	opSync programio.FileOp = programio.EndSync + 1 + iota
 	opSave
+	opReplace
 )
 
 var verbs = map[programio.FileOp]string{programio.Create: "creates", programio.Write: "writes",
-	programio.StartSync: "starts to sync", programio.EndSync: "has synced", opSync: "syncs", opSave: "saves"}
+	programio.StartSync: "starts to sync", programio.EndSync: "has synced", opSync: "syncs", opSave: "writes and syncs",
+	opReplace: "durably writes"}
 
 func (o fileOp) String() string {
 	switch o.Op {
@@ -59,9 +62,8 @@ func (o fileOp) String() string {
 // maxFileOps is the number of folded operations on one line.
 const maxFileOps = 5
 
-// achievements describes the operations by their effects. "saves f" stands for writes to f and a sync of it, or for
-// the replacement of f by a saved file and a sync of its directory. Operations that fall short of that stay visible,
-// since the missing one may be the bug: "saves f.new; renames f.new to f".
+// achievements describes the operations by their effects. Operations that fall short of a durable write or replacement
+// stay visible, since the missing one may be the bug: "writes and syncs f.new; renames f.new to f".
 func achievements(ops []fileOp) (texts []string) {
 	var folded []fileOp
 	for _, op := range ops {
@@ -100,7 +102,7 @@ func fold(ops []fileOp) []fileOp {
 	case last.Op == opSync:
 		move := ops[len(ops)-2]
 		if move.Op == programio.Rename && is(2, opSave, move.Name) && path.Dir(move.To) == name {
-			return replace(3, opSave, move.To)
+			return replace(3, opReplace, move.To)
 		}
 	}
 	return ops

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/programio"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // The bounds of follow.
@@ -34,13 +36,15 @@ func (q *inquiry) follow() {
 		}
 	}
 	facts, others := t.facts()
-	outages := t.latest(maxOutages, func(e *event) bool { return len(e.program.undone) > 0 })
+	outages, losses := t.outages(q.values())
 	t.take(facts...)
-	t.take(outages[:min(1, len(outages))]...)
+	t.take(outages[:min(max(1, losses), len(outages))]...)
+	t.take(t.interruptions(facts))
 	elections := t.elections()
 	for _, steps := range elections {
 		if steps[1] == elections[0][1] || slices.Contains(facts, steps[1]) {
 			t.take(steps[:min(3, len(steps))]...)
+			t.take(t.lastStored(steps[0]))
 		}
 	}
 	var ways []*event
@@ -54,10 +58,11 @@ func (q *inquiry) follow() {
 	}
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
-	if t.showLags(facts); len(t.steps) <= maxCause { // the trail is thin, so the last notes of the servers fill it
+	if len(t.steps) <= maxCause { // the trail is thin, so the last notes of the servers fill it
 		t.take(t.latest(maxCause, func(e *event) bool { return e.outcomes&didDecide != 0 })...)
 	}
 	q.opening = min(maxProgramCause, max(maxCause, len(t.steps)))
+	t.remarkOnRestarts()
 	t.take(slices.Concat(elections...)...)
 	t.take(outages...)
 	t.take(others...)
@@ -213,15 +218,23 @@ func (t *trail) way(value string, facts []*event) (steps []*event) {
 			}
 		}
 	}
+	// If no server has the value in a file, the files may have it in another encoding. A refusal needs no write.
+	for _, e := range steps {
+		if p := e.program; len(wrote) > 0 && p.replied != 0 && p.receives(value) && !e.from.IsClient() &&
+			(wrote[e.Node] == 0 || wrote[e.Node] > p.replied) && !strings.Contains(p.replies[0], "=false") {
+			e.addOutcome(didDecide)
+			e.Said = append(e.Said, "it replies without having written "+value+" to a file")
+		}
+	}
 	if steps == nil && offered != nil {
 		steps = append(steps, offered)
 	}
 	for _, e := range facts {
 		if e = cmp.Or(t.answerOf(e), e); len(wrote) > 0 && len(t.states) > 1 && t.mentions(e, value) {
-			e.program.whereabouts = fmt.Sprintf("by now %s has been written to files of %s", value,
-				t.count(upTo(wrote, e.seq)))
-			if len(upTo(wrote, e.seq)) == 0 {
-				e.program.whereabouts = fmt.Sprintf("no server has written %s to a file yet", value)
+			if holders := upTo(wrote, e.seq); len(holders) > 0 {
+				e.remark("by now %s has been written to files of %s", value, t.count(holders))
+			} else {
+				e.remark("no server has written %s to a file yet", value)
 			}
 		}
 	}
@@ -292,28 +305,109 @@ func (t *trail) restarts(steps []*event) []*event {
 			first[e.Node] = min(cmp.Or(first[e.Node], e.seq), e.seq)
 		}
 	}
-	return t.latest(len(first), func(e *event) bool {
+	starts := t.latest(len(first), func(e *event) bool {
 		restarted := e.kind == sim.Start && first[e.Node] != 0 && first[e.Node] < e.seq
 		if restarted {
 			delete(first, e.Node)
 		}
 		return restarted
 	})
+	return slices.CompactFunc(starts, func(a, b *event) bool { // see remarkOnRestarts
+		return a.at == b.at && len(a.program.undone)+len(b.program.undone) == 0
+	})
 }
 
-// showLags adds the last lags of goroutines between the facts, or shortly before the only one. A large program has some
-// in each second, and few of them matter.
-func (t *trail) showLags(facts []*event) {
+// remarkOnRestarts adds to each start among the steps the other servers that start at the same instant.
+func (t *trail) remarkOnRestarts() {
+	for _, e := range t.steps {
+		if e.kind != sim.Start || e.Before == 0 || e.program == nil {
+			continue
+		}
+		var others []sim.NodeID
+		starts := func(other *event) bool { return other.kind == sim.Start && other.at == e.at }
+		for _, other := range t.latest(len(t.states), starts) {
+			if !slices.Contains(t.steps[:min(len(t.steps), t.opening)], other) {
+				others = append(others, other.Node)
+			}
+		}
+		if others != nil {
+			e.remark("%s %s again at the same time", harness.Names(union(others, nil)),
+				printable.Plural(len(others), "starts", "start"))
+		}
+	}
+}
+
+// outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
+// a write with one of the values, which their steps then name.
+func (t *trail) outages(values []string) (starts []*event, losses int) {
+	starts = t.latest(maxOutages, func(e *event) bool {
+		var lost []string
+		for _, value := range values {
+			if slices.ContainsFunc(e.program.lost, func(data []byte) bool { return contains(data, value) }) {
+				lost = append(lost, value)
+			}
+		}
+		for i, text := range e.Said {
+			if lost != nil && strings.HasPrefix(text, programio.PowerLoss) {
+				e.Said[i] += "; the undone writes include " + strings.Join(lost, " and ")
+			}
+		}
+		return lost != nil
+	})
+	losses = len(starts)
+	return append(starts, t.latest(maxOutages-losses, func(e *event) bool {
+		return len(e.program.undone) > 0 && !slices.Contains(starts, e)
+	})...), losses
+}
+
+// lastStored returns the last step before a vote at which the voter has stored a request of another kind from a server,
+// such as entries. It shows how far the voter's own log reaches. lastStored also notes on the vote how far the voter
+// and the candidate have applied, if the voter is ahead. vote may be nil.
+func (t *trail) lastStored(vote *event) *event {
+	if vote == nil || vote.program.segment == nil {
+		return nil
+	}
+	if own, other := t.highestApplied(vote.Node, vote.seq), t.highestApplied(vote.from, vote.seq); own > other {
+		vote.remark("by now %s has applied up to %d, and %s up to %d", vote.Node, own, vote.from, other)
+	}
+	for e := t.Happening(vote.Before); e != nil; e = t.Happening(e.Before) {
+		if p := e.program; p != nil && p.segment != nil && len(p.ops) > 0 && len(p.replies) > 0 &&
+			!e.from.IsClient() && programio.Kind(p.segment) != programio.Kind(vote.program.segment) {
+			return e
+		}
+	}
+	return nil
+}
+
+// highestApplied returns the highest position that a server has applied up to the event seq, in any incarnation.
+func (t *trail) highestApplied(n sim.NodeID, seq uint64) (position uint64) {
+	for _, c := range t.changes {
+		if c.kind == entryApplied && c.node == n && c.seq <= seq {
+			position = max(position, c.to)
+		}
+	}
+	return position
+}
+
+// interruptions shows the interruption of a goroutine that the violation needs, between the facts or shortly before the
+// only one, and returns its step or nil. If the run is too long for that search, it adds the last lags instead: a large
+// program has some in each second, and few of them matter.
+func (t *trail) interruptions(facts []*event) *event {
 	const lookBack = 200 * time.Millisecond
 	if len(facts) == 0 {
-		return
+		return nil
 	}
 	since := facts[0].at.Add(-lookBack)
 	for _, op := range t.report.Judged().Core {
 		since = min(since, op.Call)
 	}
+	from := slices.IndexFunc(t.Events, func(e event) bool { return e.at >= since })
+	if r := t.findRace(uint64(from), t.end); r.searched {
+		return t.showRace(&r)
+	}
 	for _, e := range t.latest(maxLags, func(e *event) bool { return len(e.program.lags) > 0 && e.at >= since }) {
 		e.addOutcome(didDecide)
 		e.Said = append(e.Said, e.program.lags...)
 	}
+	return nil
 }

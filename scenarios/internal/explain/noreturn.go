@@ -110,7 +110,7 @@ func NoReturn(ctx context.Context, c *harness.Case, o ExplainOptions) (*PointOfN
 		s.result.Point = nil
 	}
 	if s.result.Point != nil {
-		for _, l := range trace.investigate(report).slice().Lines {
+		for _, l := range trace.investigate(nil, report).slice().Lines {
 			if l.Seq <= s.result.Point.Events {
 				s.result.Event = &l
 			}

@@ -18,7 +18,9 @@ const programWidth = 120
 // has to make do with their messages, their files and their logs.
 //
 // A program that handles a request takes a new step after each sync. These steps form a task. The first of them, its
-// head, shows all their file operations and the reply: "<- n1 AppendEntries Term=2 -> Success=true: saves raft.db".
+// head, shows all their file operations and the reply, in order:
+//
+//	<- n1 AppendEntries Term=2: writes and syncs raft.db; replies Success=true
 type programStep struct {
 	// head is the first step of the task.
 	head uint64
@@ -31,10 +33,17 @@ type programStep struct {
 	ops      []fileOp
 	replies  []string
 	unsynced string
+	// replied is the step that sent the first reply, and opsBefore the number of ops before it.
+	replied   uint64
+	opsBefore int
+	// reads lists the files that the step has begun to read.
+	reads []string
+	// lost holds the data of the writes that a loss of power has undone before this step.
+	lost [][]byte
 	// lags holds the delays of goroutines that began in this step, and undone the effects of a loss of power before it.
 	lags, undone []string
-	// whereabouts describes how far a value had come at this step; see follow.
-	whereabouts string
+	// remarks follow the step in the opening of a report, such as how far a value had come; see follow.
+	remarks []string
 }
 
 // programLog holds the state that connects the steps of whole programs.
@@ -47,8 +56,9 @@ type programLog struct {
 	dirty map[sim.NodeID][]dirtyWrite
 	// received maps each decoded message to the step at which it arrived.
 	received map[*programio.Message]uint64
-	// writes counts all writes.
-	writes int
+	// writes counts all writes. written holds the paths that have been changed or renamed to.
+	writes  int
+	written map[string]bool
 }
 
 // pendingSync is a sync by the task head. It covers the writes to its file up to the one with the number writes.
@@ -65,9 +75,16 @@ type dirtyWrite struct {
 	number int
 }
 
+// remark adds a remark to the step of a program.
+func (e *event) remark(format string, args ...any) {
+	e.program.remarks = append(e.program.remarks, fmt.Sprintf(format, args...))
+}
+
 // takesNote keeps a note that is not shown as a decision, and reports whether it has.
 func (p *programStep) takesNote(reason, decision string) bool {
 	switch {
+	case reason == programio.Reads:
+		p.reads = append(p.reads, decision)
 	case reason == programio.PowerLoss:
 		p.undone = append(p.undone, decision)
 	case strings.HasPrefix(decision, "lags "):
@@ -83,12 +100,15 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	l := &t.programs
 	if !l.any {
 		*l = programLog{any: true, syncs: map[sim.NodeID][]pendingSync{}, dirty: map[sim.NodeID][]dirtyWrite{},
-			received: map[*programio.Message]uint64{}}
+			received: map[*programio.Message]uint64{}, written: map[string]bool{}}
 	}
 	e.program = &programStep{head: e.seq}
 	switch e.kind {
 	case sim.Start:
 		l.syncs[e.Node], l.dirty[e.Node] = nil, nil
+		if p, ok := r.Machine.(programio.Program); ok {
+			e.program.lost = p.LostWrites()
+		}
 	case sim.Synced, sim.SyncFailed:
 		l.endSync(e)
 	case sim.Receive:
@@ -101,8 +121,14 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		if c, ok := f.Value.(programio.Change); ok && c.String() != "" {
 			l.change(e.Node, t.eventOr(e, e.program.head).program, fileOp{c.File(), c.String()})
 		}
+		for _, m := range programio.MessagesIn(f.Msg) {
+			if asked := l.received[m.Request]; asked != 0 && t.eventOr(e, asked).program.replied == 0 {
+				p := t.eventOr(e, asked).program
+				p.replied, p.opsBefore = e.seq, len(p.ops)
+			}
+		}
 	}
-	for _, f := range r.Effects {
+	for _, f := range r.Effects { // a write of the same step is not synced either, even if it follows the reply
 		for _, m := range programio.MessagesIn(f.Msg) {
 			t.recordReply(e, m)
 		}
@@ -137,7 +163,7 @@ func (l *programLog) endSync(e *event) {
 
 // change adds a file operation to the task with the given head.
 func (l *programLog) change(n sim.NodeID, head *programStep, op fileOp) {
-	head.ops = append(head.ops, op)
+	head.ops, l.written[cmp.Or(op.To, op.Name)] = append(head.ops, op), true
 	switch op.Op {
 	case programio.Write:
 		l.writes++
@@ -182,23 +208,65 @@ const maxReplies = 3
 func (t *causalTrace) describePrograms() {
 	for i := range t.Events {
 		e := &t.Events[i]
-		p := e.program
-		if p == nil {
-			continue
+		if p := e.program; p != nil && p.head != e.seq { // the head comes first, so its reads are complete only now
+			head := t.Events[p.head].program
+			head.reads, p.reads = append(head.reads, p.reads...), nil
 		}
-		if len(p.undone) > 0 {
-			e.addOutcome(didTurn)
-			e.Said = append(e.Said, programio.PowerLoss+" "+strings.Join(p.undone, ", and "))
+	}
+	for i := range t.Events {
+		if e := &t.Events[i]; e.program != nil {
+			last := slices.IndexFunc(e.Said, func(text string) bool { return strings.HasPrefix(text, stops) })
+			var exit []string
+			if last >= 0 {
+				e.Said, exit = slices.Clip(e.Said[:last]), e.Said[last:]
+			}
+			t.describeRecovery(e)
+			describeTask(e)
+			e.Said = append(e.Said, exit...)
 		}
-		if len(p.replies) > 0 && e.input != "" {
-			e.input += " -> " + strings.Join(p.replies[:min(len(p.replies), maxReplies)], " + ")
+	}
+}
+
+// maxReads is the number of files that the line of a start names as read: the first two and the last ones.
+const maxReads = 5
+
+// describeRecovery adds to a later start of a program the changes that a loss of power has undone, and the files of its
+// earlier incarnations in the order in which it reads them.
+func (t *causalTrace) describeRecovery(e *event) {
+	p := e.program
+	if len(p.undone) > 0 {
+		e.addOutcome(didTurn)
+		e.Said = append(e.Said, programio.PowerLoss+" "+strings.Join(p.undone, ", "))
+	}
+	reads := slices.Compact(slices.DeleteFunc(p.reads, func(name string) bool { return !t.programs.written[name] }))
+	if excess := len(reads) - maxReads; excess > 1 {
+		reads = slices.Replace(reads, 2, 2+excess, fmt.Sprint(excess, " other files"))
+	}
+	if e.kind == sim.Start && e.Before != 0 && len(reads) > 0 {
+		e.Said = append(e.Said, "reads "+strings.Join(reads, ", then "))
+	}
+}
+
+// describeTask adds the file operations and the replies of the task that begins at e, in their order. If there are only
+// replies, they follow the request after an arrow.
+func describeTask(e *event) {
+	p := e.program
+	replies := strings.Join(p.replies[:min(len(p.replies), maxReplies)], " + ")
+	switch {
+	case len(p.ops) == 0 && replies != "" && e.input != "":
+		e.input += " -> " + replies
+	case len(p.ops) == 0:
+	case replies == "":
+		e.addOutcome(didAppend)
+		e.Said = append(e.Said, achievements(p.ops)...)
+	default:
+		if e.addOutcome(didAppend); p.unsynced != "" {
+			replies += " before its write to " + p.unsynced + " is synced"
 		}
-		if len(p.ops) > 0 {
-			e.addOutcome(didAppend)
-			e.Said = append(e.Said, achievements(p.ops)...)
-		}
-		if p.unsynced != "" {
-			e.Said = append(e.Said, "replies before its write to "+p.unsynced+" is synced")
+		e.Said = slices.Concat(e.Said, achievements(p.ops[:p.opsBefore]), []string{"replies " + replies})
+		if later := achievements(p.ops[p.opsBefore:]); len(later) > 0 {
+			later[0] = "then " + later[0]
+			e.Said = append(e.Said, later...)
 		}
 	}
 }

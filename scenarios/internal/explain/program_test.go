@@ -15,14 +15,14 @@ func TestFileOperationsAreFoldedIntoWhatTheyAchieve(t *testing.T) {
 	kinds := map[string][]programio.FileOp{"create": {programio.Create}, "write": {programio.Write},
 		"rename": {programio.Rename}, "start": {programio.StartSync}, "sync": {programio.StartSync, programio.EndSync}}
 	for ops, want := range map[string]string{
-		"write db,write db,sync db,write db,sync db":          "saves db",
-		"create d/t,write d/t,sync d/t,rename d/t d/f,sync d": "saves d/f",
-		"create t,write t,sync t,rename t f,sync .":           "saves f",
-		"create t,write t,sync t,rename t f":                  "saves t; renames t to f",
+		"write db,write db,sync db,write db,sync db":          "writes and syncs db",
+		"create d/t,write d/t,sync d/t,rename d/t d/f,sync d": "durably writes d/f",
+		"create t,write t,sync t,rename t f,sync .":           "durably writes f",
+		"create t,write t,sync t,rename t f":                  "writes and syncs t; renames t to f",
 		"create t,write t,rename t f,sync .":                  "creates t; writes t; renames t to f; syncs .",
-		"write d/t,sync d/t,rename d/t d/f,sync .":            "saves d/t; renames d/t to d/f; syncs .",
+		"write d/t,sync d/t,rename d/t d/f,sync .":            "writes and syncs d/t; renames d/t to d/f; syncs .",
 		"write a,sync b":                 "writes a; syncs b",
-		"write a,sync a,write a,start a": "saves a; writes a; starts to sync a",
+		"write a,sync a,write a,start a": "writes and syncs a; writes a; starts to sync a",
 		"write a,write b,write c,write d,write e,write f": "makes 2 changes to files; " +
 			"writes c; writes d; writes e; writes f",
 	} {
@@ -58,7 +58,7 @@ func TestOnlyTheLastLagsAreShown(t *testing.T) {
 		trace.Events = append(trace.Events,
 			event{seq: seq + 1, at: sim.Time(seq) * sim.Time(time.Millisecond), Node: sim.Server(1), program: p})
 	}
-	(&trail{inquiry: &inquiry{causalTrace: trace, report: &harness.Report{}}, end: 40}).showLags(
+	(&trail{inquiry: &inquiry{causalTrace: trace, report: &harness.Report{}}, end: 40}).interruptions(
 		[]*event{&trace.Events[40]})
 	if first := slices.IndexFunc(trace.Events, func(e event) bool { return e.Said != nil }); first != 41-maxLags {
 		t.Errorf("the first lag that is shown is that of event %d", first)

@@ -4,6 +4,7 @@ package programio
 
 import (
 	"strings"
+	"time"
 
 	"schism/sim"
 )
@@ -96,3 +97,38 @@ type Change interface {
 
 // PowerLoss is the reason in the notes with which a restarted program lists the changes that a loss of power undid.
 const PowerLoss = "the power loss"
+
+// Reads is the reason in the note with which a program names a file that it has begun to read.
+const Reads = "reads"
+
+// Program is the machine of a whole program.
+type Program interface {
+	// LostWrites returns the data of the writes that losses of power have undone before this start.
+	LostWrites() [][]byte
+	// Observe makes the program report to o. It must be called before the first step.
+	Observe(o *Observation)
+}
+
+// Observation collects the scheduling points that the goroutines of all servers pass in a part of one run. It can also
+// leave out interruptions, which are the switches of the setting yield and the delays of the setting lag.
+type Observation struct {
+	// From and To are the first and the last event of the part.
+	From, To uint64
+	// Allowed is the number of interruptions after which the part has no further one. MaxPoints bounds the number of
+	// Points with a place.
+	Allowed, MaxPoints int64
+	Points             []Point
+}
+
+// Point is a scheduling point that a goroutine has reached.
+type Point struct {
+	Seq       uint64
+	Node      sim.NodeID
+	Goroutine int64
+	// Place is the innermost line outside the standard library, such as "store.go:31", and Call the function that it
+	// calls. Both are "" if they are not known.
+	Place, Call string
+	// Interrupted is set if the goroutine has lost its turn here, for the time Lag if that is not 0.
+	Interrupted bool
+	Lag         time.Duration
+}

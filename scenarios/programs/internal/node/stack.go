@@ -21,6 +21,9 @@ var (
 	machinery = regexp.MustCompile(`^(runtime\.|internal/|panic$)`)
 	messenger = regexp.MustCompile(`^(os|log|log/slog|sync|syscall)\.|/(zap|zapcore|logrus|zerolog|klog|glog)[./]|` +
 		`(?i)\.(panic|fatal|must|check|assert)(f|ln)?(\[\.\.\.\])?$`)
+	// dispatcher matches the places at which the standard library calls a handler of the program. At the outer end of a
+	// stack they explain nothing.
+	dispatcher = regexp.MustCompile(`^(net/http|net/rpc|reflect|sync)/`)
 )
 
 // parseStack returns the stack of the running goroutine in a report of the Go runtime.
@@ -56,6 +59,9 @@ func (s stack) culprit() string {
 
 func (s stack) String() string {
 	var b strings.Builder
+	for len(s) > 1 && dispatcher.MatchString(s[len(s)-1].place) {
+		s = s[:len(s)-1]
+	}
 	for _, f := range s[:min(len(s), maxFrames)] {
 		b.WriteString("\n    at " + path.Base(f.function) + " (" + f.place + ")")
 	}

@@ -3,45 +3,64 @@ package volume
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim/printable"
 )
 
-// Loss is a cause with its effect: "the power loss", "undid the rename of a to b".
+// Loss holds the effects of one kind that one cause has had on one file. Many effects of one kind must not hide the
+// only one of another kind, or the only one on another file.
 type Loss struct {
-	Cause, Effect string
-	// file is "" in the loss that counts the effects on all further files. counted is the number of effects that the
-	// loss stands for, if it does not describe one.
-	file    string
-	counted int
+	// Cause is a subject for [Loss.Effect]: "the power loss".
+	Cause string
+	// Data holds the bytes of the writes that were undone as a whole.
+	Data [][]byte
+	// first describes the first effect, and further counts the others. file is "" in the loss that counts the effects
+	// for which there was no room.
+	file, first string
+	further     int
 }
 
-// The bounds of Volume.Losses: the effects of one cause that are described for each file, and those for all files.
-// Further ones are counted.
-const maxLossesOfFile, maxLosses = 2, 32
-
-// lose records an effect of a fault on a file. Many effects on one file must not hide the only one on another.
-func (v *Volume) lose(cause, file, effect string) {
-	v.undid = v.undid || cause == powerLoss
-	described := 0
-	for _, l := range v.Losses {
-		if l.Cause == cause && l.file == file && l.counted == 0 {
-			described++
-		}
-	}
-	name := file
+// Effect describes the effects: "undid the write of 8 bytes to wal at 0 (and 6 other such changes in wal)".
+func (l *Loss) Effect() string {
 	switch {
-	case described < maxLossesOfFile && len(v.Losses) < maxLosses:
-		v.Losses = append(v.Losses, Loss{Cause: cause, Effect: effect, file: file})
-		return
-	case described == 0:
-		file, name = "", "other files"
+	case l.file == "":
+		return fmt.Sprintf("had %s, for which there is no room", printable.Count(l.further+1, "further effect"))
+	case l.further > 0:
+		return fmt.Sprintf("%s (and %s in %s)", l.first, printable.Count(l.further, "other such change"), l.file)
 	}
-	i := slices.IndexFunc(v.Losses, func(l Loss) bool { return l.Cause == cause && l.file == file && l.counted > 0 })
+	return l.first
+}
+
+// keep adds the data of an undone change, if that is a write.
+func (l *Loss) keep(r wire.Record) {
+	if r.Op == wire.Write {
+		l.Data = append(l.Data, r.Data)
+	}
+}
+
+// maxLosses bounds Volume.Losses. Further effects are counted.
+const maxLosses = 64
+
+// lose records an effect of a fault on a file, and returns the loss that has it.
+func (v *Volume) lose(cause, file, effect string) *Loss {
+	v.undid = v.undid || cause == powerLoss
+	i := slices.IndexFunc(v.Losses, func(l Loss) bool {
+		return l.Cause == cause && l.file == file && kindOf(l.first) == kindOf(effect)
+	})
+	if i < 0 && len(v.Losses) >= maxLosses {
+		file, i = "", slices.IndexFunc(v.Losses, func(l Loss) bool { return l.Cause == cause && l.file == "" })
+	}
 	if i < 0 {
-		i, v.Losses = len(v.Losses), append(v.Losses, Loss{Cause: cause, file: file})
+		i, v.Losses = len(v.Losses), append(v.Losses, Loss{Cause: cause, file: file, first: effect, further: -1})
 	}
-	l := &v.Losses[i]
-	l.counted++
-	l.Effect = fmt.Sprintf("had %s on %s", printable.Count(l.counted, "more such effect"), name)
+	v.Losses[i].further++
+	return &v.Losses[i]
+}
+
+// kindOf returns an effect without its sizes and offsets. The numbers in the names of files stay.
+func kindOf(effect string) string {
+	isNumber := func(word string) bool { return strings.Trim(word, "0123456789,") == "" }
+	return strings.Join(slices.DeleteFunc(strings.Fields(effect), isNumber), " ")
 }

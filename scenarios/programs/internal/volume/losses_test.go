@@ -6,22 +6,25 @@ import (
 	"testing"
 )
 
-func TestLossesNameEachFile(t *testing.T) {
+func TestLossesNameEachFileAndKindOfEffect(t *testing.T) {
 	v := new(Volume)
 	for i := range 100 {
-		v.lose(powerLoss, "db", fmt.Sprint("undid write ", i))
+		v.lose(powerLoss, "db", fmt.Sprint("undid the write at ", i))
 	}
-	v.lose(powerLoss, "wal", "undid the append")
+	v.lose(powerLoss, "db", "left 8 zeros")
+	v.lose(powerLoss, "new", "undid the rename of new to d/1")
+	v.lose(powerLoss, "new", "undid the rename of new to d/2")
 	for i := range 100 {
 		v.lose(powerLoss, fmt.Sprint("f", i), "undid its creation")
 	}
 	var got []string
 	for _, l := range v.Losses {
-		got = append(got, l.Effect)
+		got = append(got, l.Effect())
 	}
-	want := []string{"undid write 0", "undid write 1", "had 98 more such effects on db", "undid the append",
-		"undid its creation", "had 72 more such effects on other files"}
-	if !slices.Equal(slices.Compact(got), want) || len(v.Losses) > maxLosses+1 {
+	want := []string{"undid the write at 0 (and 99 other such changes in db)", "left 8 zeros",
+		"undid the rename of new to d/1", "undid the rename of new to d/2", "undid its creation",
+		"had 40 further effects, for which there is no room"}
+	if !slices.Equal(slices.Compact(got), want) {
 		t.Errorf("got %q", got)
 	}
 }

@@ -43,7 +43,7 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 	stranded := v.stranded
 	v.stranded, v.undid = nil, false
 	for _, r := range stranded {
-		v.lose(powerLoss, r.S, "undid "+noun(r)+", which a failed fsync had left in the page cache")
+		v.lose(powerLoss, r.S, "undid "+noun(r)+", which a failed fsync had left in the page cache").keep(r)
 		o.zeroFill(r)
 	}
 	for _, c := range v.take(all) {
@@ -61,9 +61,9 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 				v.Undone = append(v.Undone, powerLoss+" undid "+noun(c.Record))
 			}
 			if effect := "undid " + noun(c.Record); c.spared == "" {
-				v.lose(powerLoss, c.S, effect)
+				v.lose(powerLoss, c.S, effect).keep(c.Record)
 			} else {
-				v.lose(powerLoss, c.S, effect+", which the later "+c.spared+" did not cover")
+				v.lose(powerLoss, c.S, effect+", which the later "+c.spared+" did not cover").keep(c.Record)
 			}
 		default:
 			v.store(c.Record)
@@ -108,7 +108,7 @@ func (o *outage) write(r wire.Record) {
 		}
 	}
 	if lost == len(r.Data) {
-		o.lose(powerLoss, r.S, "undid "+noun(r))
+		o.lose(powerLoss, r.S, "undid "+noun(r)).keep(r)
 	} else if lost > 0 {
 		o.lose(powerLoss, r.S, fmt.Sprintf("tore %s, losing %d", noun(r), lost))
 	}

@@ -18,6 +18,8 @@ type file struct {
 	offset int64
 	// listed is the last name that getdents has returned since the last seek.
 	listed string
+	// wasRead is set once a read has returned data.
+	wasRead bool
 }
 
 // The flags of open that the package syscall lacks. O_TMPFILE is openTemporary with O_DIRECTORY.
@@ -135,6 +137,10 @@ func (f *file) readAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	n := f.inode.Read(b, *offset)
 	if !f.inode.Readable(*offset, n) {
 		return 0, k.diskError("read", f.inode, syscall.EIO)
+	}
+	if n > 0 && !f.wasRead && !k.isSolo {
+		f.wasRead = true
+		k.out.Add(wire.Record{Op: wire.FirstRead, S: f.inode.Path()})
 	}
 	*offset += int64(n)
 	return n, 0
