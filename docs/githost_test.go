@@ -27,6 +27,8 @@ func (s *shell) hostModule() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	// install.md depends on this nested module, whose requirements the cache may lack.
+	run(s.t, []string{"go", "mod", "download", "-C", "scenarios/hosted/etcdraft"})
 	source, host, bin := copyModule(s.t), s.t.TempDir(), s.t.TempDir()
 	author := []string{"-c", "user.name=schism", "-c", "user.email=schism@" + gitHost, "-c", "commit.gpgsign=false"}
 	for _, args := range [][]string{
