@@ -15,27 +15,37 @@ import (
 	"schism/sim"
 )
 
+// holder is the subject of a certificate. Cases of host version 1 were saved without the address of eth0.
+type holder struct {
+	id     sim.NodeID
+	noEth0 bool
+}
+
 // issued caches the results of credentials.
 var issued sync.Map
 
 // credentials returns the PEM files of a node by their placeholders. The keys derive from the names, and Ed25519 signs
 // without randomness, so the files are the same in every run. They protect nothing.
-func credentials(id sim.NodeID) map[string]string {
-	if files, ok := issued.Load(id); ok {
+func credentials(h holder) map[string]string {
+	if files, ok := issued.Load(h); ok {
 		return files.(map[string]string)
 	}
+	id := h.id
 	ca, caKey := identity("schism", 1)
 	ca.IsCA, ca.KeyUsage = true, x509.KeyUsageCertSign
 	leaf, key := identity(id.String(), 1+int64(id))
 	leaf.DNSNames = []string{id.String(), "localhost"}
 	leaf.IPAddresses = []net.IP{net.ParseIP(node.IP(id)), net.IPv4(127, 0, 0, 1)}
+	if !h.noEth0 {
+		leaf.IPAddresses = append(leaf.IPAddresses, net.ParseIP(node.PrivateIP(id)))
+	}
 	leaf.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	files := map[string]string{
 		"tls-ca":   pemOf("CERTIFICATE")(x509.CreateCertificate(nil, ca, ca, caKey.Public(), caKey)),
 		"tls-cert": pemOf("CERTIFICATE")(x509.CreateCertificate(nil, leaf, ca, key.Public(), caKey)),
 		"tls-key":  pemOf("PRIVATE KEY")(x509.MarshalPKCS8PrivateKey(key)),
 	}
-	issued.Store(id, files)
+	issued.Store(h, files)
 	return files
 }
 

@@ -20,6 +20,8 @@ type scope struct {
 	settings         map[string]string
 	// isNew selects the text of {new:...}.
 	isNew bool
+	// legacy is set on the host of version 1.
+	legacy bool
 	// files holds the initial files of the node. Placeholders add those that they name.
 	files map[string]string
 }
@@ -82,7 +84,7 @@ func (s scope) value(name string) (string, error) {
 		return s.expand("{" + name + ":{name}}")
 	case "tls-cert", "tls-key", "tls-ca":
 		file := fmt.Sprintf("/etc/schism/%s-%s.pem", s.id, name)
-		s.files[file] = credentials(s.id)[name]
+		s.files[file] = credentials(holder{s.id, s.legacy})[name]
 		return file, nil
 	}
 	if value, ok := s.settings[name]; ok {

@@ -75,7 +75,7 @@ func (t *directTransport) hangUp() {
 func (t *directTransport) connect() {
 	t.hangUp()
 	from, to := hostOf(t.id), hostOf(t.server)
-	if t.url.Hostname() == privateIP(t.server) {
+	if t.url.Hostname() == PrivateIP(t.server) {
 		from, to = wire.Private(from), wire.Private(to)
 	}
 	t.channel = t.dial(wire.Route{From: wire.NewEndpoint(from, t.nextPort()), To: wire.NewEndpoint(to, t.port())})

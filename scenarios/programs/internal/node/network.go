@@ -33,7 +33,8 @@ func isPrivate(e wire.Endpoint) bool { return e.Host() == wire.Private(e.Host())
 // IP returns the address of a node.
 func IP(id sim.NodeID) string { return dotted(hostOf(id)) }
 
-func privateIP(id sim.NodeID) string { return dotted(wire.Private(hostOf(id))) }
+// PrivateIP returns the address of a node's eth0.
+func PrivateIP(id sim.NodeID) string { return dotted(wire.Private(hostOf(id))) }
 
 func dotted(h int64) string {
 	return fmt.Sprintf("%d.%d.%d.%d", h>>24, byte(h>>16), byte(h>>8), byte(h))
