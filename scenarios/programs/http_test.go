@@ -2,12 +2,16 @@ package programs
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
+	"schism/scenarios/programs/internal/resp"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -28,6 +32,28 @@ func TestHTTPOutcomes(t *testing.T) {
 		a := h.(*httpClients).Decode(harness.KVOp{Put: tt.put}, response(tt.status, "1.2\n"), true)
 		if got := fmt.Sprintf("%#v %v", a.Output, a.Outcome); got != tt.want {
 			t.Errorf("%+v: got %s", tt, got)
+		}
+	}
+}
+
+func TestRequestsIdentifyTheirOperation(t *testing.T) {
+	from, op := node.Caller{Client: "c2", Seq: 7}, model.Request{Do: "write", Key: "x", Value: "1.2"}
+	for want, c := range map[string]Clients{
+		"PUT /x?n=7 HTTP/1.1\r\nHost: n1:80\r\nConnection: close\r\nContent-Length: 13\r\nContent-Type: " +
+			request.FormType + "\r\nId: 2-7 {other}\r\n\r\nv=1.2&by=c2.7": HTTP{Port: 80, Get: "GET /{key}",
+			Put:    "PUT /{key}?n={seq} v={value}&by={client}.{seq}",
+			Header: map[string]string{"Id": "{client:number}-{seq} {other}"}},
+		string(resp.AppendCommand(nil, "SET", "x", "1.2", "c2", "7")): Redis{Port: 80,
+			Commands: map[string]string{"write": "SET {key} {value} {client} {seq}"}},
+	} {
+		checked, err := c.check()
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := checked.(node.Protocol)
+		to, _ := url.Parse(p.URL(op, from, sim.Server(1)))
+		if got := string(p.Encode(op, from, to)); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"schism/scenarios/internal/padding"
 	"schism/scenarios/programs/internal/request"
 	"schism/scenarios/services"
-	"schism/sim"
 )
 
 // requestTemplates holds the part that HTTP and Redis clients have in common: a template for each operation.
@@ -89,14 +88,14 @@ func (t *requestTemplates) nameOf(r model.Request) string {
 }
 
 // requestOf returns an operation of a client as a request, with its values in full.
-func requestOf(op any, client sim.NodeID) model.Request {
+func requestOf(op any, client string) model.Request {
 	r, _ := op.(model.Request)
 	if kv, ok := op.(harness.KVOp); ok && kv.Put {
-		return model.Request{Do: "write", Key: kv.Key, Value: kv.Value, Client: client.String()}
+		return model.Request{Do: "write", Key: kv.Key, Value: kv.Value, Client: client}
 	} else if ok {
-		return model.Request{Do: "read", Key: kv.Key, Client: client.String()}
+		return model.Request{Do: "read", Key: kv.Key, Client: client}
 	}
-	r.Client = client.String()
+	r.Client = client
 	return padding.Expand(r)
 }
 

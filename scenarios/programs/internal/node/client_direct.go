@@ -39,7 +39,7 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 	case next != nil && next.number == 0:
 		t.hangUp()
 	case next != nil:
-		if r = t.beginAttempt(t.run.Servers, t.id, next); r == nil {
+		if r = t.beginAttempt(t.run.Servers, next); r == nil {
 			t.connect()
 		}
 	case s != nil && s.refusable:

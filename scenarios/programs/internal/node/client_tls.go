@@ -22,7 +22,7 @@ func NewTLSTransport(r *Run, id sim.NodeID, p *Program, protocol Protocol) Trans
 
 func (t *tlsTransport) step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) *result {
 	if next != nil && next.number != 0 {
-		if r := t.beginAttempt(t.run.Servers, t.id, next); r != nil {
+		if r := t.beginAttempt(t.run.Servers, next); r != nil {
 			t.programTransport.step(now, ev, out, &attempt{})
 			return r
 		}

@@ -52,6 +52,8 @@ const (
 	requestPatience = 5 * time.Second
 	// firstCommand is the number of the first attempt of the operator. Those of operations stay far below it.
 	firstCommand sim.Token = 1 << 30
+	// operatorName differs from the names of all clients, so that no server takes an operation for a repeated request.
+	operatorName = "c0"
 )
 
 // IsNew reports whether a server starts for the first time, or has not become ready since.
@@ -203,7 +205,8 @@ func (o *operator) perform(now sim.Time, ev *sim.Event, out *sim.Effects) (done 
 		if o.current.number != 0 {
 			o.problems[o.current.server] = fmt.Sprint("no answer within ", requestPatience)
 		}
-		o.current = attempt{number: firstCommand + sim.Token(o.tries), server: s.To[o.tries%len(s.To)], op: s.Request}
+		o.current = attempt{number: firstCommand + sim.Token(o.tries), server: s.To[o.tries%len(s.To)], op: s.Request,
+			caller: Caller{operatorName, uint64(o.next + 1)}}
 		o.tries, o.until = o.tries+1, now.Add(requestPatience)
 		t := o.clients
 		if s.IsHTTP && o.http != nil {
