@@ -64,6 +64,7 @@ func response(status int, body string) []byte {
 
 func TestRepliesBecomeOutputs(t *testing.T) {
 	read, cas := model.Request{Do: "read", Key: "x"}, model.Request{Do: "cas", Key: "x"}
+	write := model.Request{Do: "write", Key: "x"}
 	for _, tt := range []struct {
 		model, path string
 		op          model.Request
@@ -84,6 +85,15 @@ func TestRepliesBecomeOutputs(t *testing.T) {
 		{"kv", "swapped", cas, 200, `{}`, "<nil> unknown"},
 		{"kv", "", cas, 409, "", "{true  [] <nil>} ok"},
 		{"kv", "", cas, 409, "not leader", "<nil> failed"},
+		{"kv", "swapped", cas, 200, "", "<nil> unknown"},
+		{"kv", `/swapped=(\w+)/`, cas, 200, "swapped=false", "{true  [] <nil>} ok"},
+		{"kv", "ok", write, 200, `{"ok": true}`, "{false  [] <nil>} ok"},
+		{"kv", "ok", write, 200, `{"ok": false}`, "<nil> unknown"},
+		{"kv", "ok", write, 200, `{"problem": "disk full"}`, "<nil> unknown"},
+		{"kv", "/^Error = <nil>/", write, 200, "Error = <nil>", "{false  [] <nil>} ok"},
+		{"kv", "/^Error = <nil>/", write, 200, "Error = disk full", "<nil> unknown"},
+		{"log", `/at (\d+)/`, model.Request{Do: "append"}, 200, "at 7", "{false 7 [] <nil>} ok"},
+		{"log", `/at (\d+)/`, model.Request{Do: "append"}, 200, "disk full", "<nil> unknown"},
 		{"log", "", read, 200, "1.1,1.2\n2.1", "{false  [1.1 1.2 2.1] <nil>} ok"},
 		{"log", "", read, 200, "1.10", "{false  [1.10] <nil>} ok"},
 		{"log", "*.v", read, 200, `[{"v": "1.1"}, {"v": 1.20}]`, "{false  [1.1 1.20] <nil>} ok"},
@@ -95,6 +105,17 @@ func TestRepliesBecomeOutputs(t *testing.T) {
 		a := c.Decode(tt.op, response(tt.status, tt.body), true)
 		if got := fmt.Sprint(a.Output, " ", a.Outcome); got != tt.want {
 			t.Errorf("%s %q, %d %s: got %s, want %s", tt.op.Do, tt.path, tt.status, tt.body, got, tt.want)
+		}
+	}
+}
+
+func TestErrorInARedisTransactionIsNoSuccess(t *testing.T) {
+	c, _ := Redis{Port: 1, Workload: services.Workload{Model: "list-append"}}.check()
+	op := model.Request{Do: "txn", Txn: []model.Access{{Write: true, Key: "x", Value: "1.2"}}}
+	for result, want := range map[string]sim.Outcome{":1": sim.OK, "-ERR disk full": sim.Unknown} {
+		a := c.(*redisClients).Decode(op, []byte("+OK\r\n+QUEUED\r\n*1\r\n"+result+"\r\n"), false)
+		if a.Outcome != want {
+			t.Errorf("%s: got %v, want %v", result, a.Outcome, want)
 		}
 	}
 }
@@ -117,6 +138,8 @@ func TestWrongClientsAreRefused(t *testing.T) {
 		"Replies.No":                  Redis{Port: 1, Replies: Replies{No: "("}},
 		"Workload.Level":              Redis{Port: 1, Workload: services.Workload{Level: "strong"}},
 		"operation cas in Redis.Comm": Redis{Port: 1, Workload: services.Workload{Operations: []string{"cas"}}},
+		"want a group":                requests("append", "POST / {value} -> /ok/", "read", "GET / -> /ok/"),
+		"only a request in HTTP":      Redis{Port: 1, Commands: map[string]string{"read": "GET {key} -> value"}},
 		"Redis.Port":                  Redis{},
 	} {
 		if _, err := c.check(); err == nil || !strings.Contains(err.Error(), want) {

@@ -67,7 +67,7 @@ func (t *requestTemplates) check(field string) error {
 			return fmt.Errorf("want a template for the operation %s in %s", name, field)
 		}
 		template, path, _ := strings.Cut(template, pathArrow)
-		_, pathErr := request.Pattern(path)
+		_, pathErr := request.Pattern(request.ShapeOf(w.Model, model.Request{Do: name}), path)
 		manyKeys := w.Model == "kv" || len(w.Keys) > 0 && slices.Max(w.Keys) > 1
 		if err := cmp.Or(pathErr, request.Check(name, template, manyKeys)); err != nil {
 			return fmt.Errorf("in %s[%q]: %w", field, name, err)

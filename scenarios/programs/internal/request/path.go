@@ -26,12 +26,13 @@ func ParseJSON(text []byte) (doc any, err error) {
 }
 
 // Pattern returns the regular expression in a path such as "/value=(\S+)/", or nil for a path into JSON.
-func Pattern(path string) (*regexp.Regexp, error) {
+// Only that of an update may lack a group.
+func Pattern(shape Shape, path string) (*regexp.Regexp, error) {
 	if len(path) < 2 || path[0] != '/' || path[len(path)-1] != '/' {
 		return nil, nil
 	}
 	re, err := regexp.Compile(path[1 : len(path)-1])
-	if err == nil && re.NumSubexp() == 0 {
+	if err == nil && re.NumSubexp() == 0 && shape != Ack {
 		return nil, fmt.Errorf("want a group for the value in %s", path)
 	}
 	return re, err

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -45,19 +46,21 @@ func MayDecline(r model.Request) bool {
 }
 
 // FromBody returns the output of r in the body of a successful response. If the path is "", the body is the value
-// itself, or a list in JSON or with spaces or commas between its elements; that of an update is ignored.
+// itself, or a list in JSON or with spaces or commas between its elements; that of an update is ignored. If the path of
+// an update leads nowhere, the result is an error: many servers report failures with the status of success.
 func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Reply, error) {
 	text := strings.TrimSpace(string(body))
-	if pattern, err := Pattern(path); err != nil {
+	switch pattern, err := Pattern(shape, path); {
+	case err != nil:
 		return model.Reply{}, err
-	} else if pattern != nil {
+	case pattern != nil && shape == Ack:
+		return acknowledgement(r, text, pattern)
+	case pattern != nil:
 		m := append(pattern.FindStringSubmatch(text), "", "")
-		if text, body, path = m[1], []byte(m[1]), ""; shape == Ack {
-			return FromValue(shape, r, text)
-		}
+		text, body, path = m[1], []byte(m[1]), ""
 	}
 	switch {
-	case text == "" && shape != Lists, path == "" && shape == Ack:
+	case text == "" && shape != Lists && shape != Ack, path == "" && shape == Ack:
 		return model.Reply{}, nil
 	case path == "" && shape == Single:
 		return model.Reply{Value: text}, nil
@@ -73,8 +76,25 @@ func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Rep
 	}
 	if err != nil {
 		return model.Reply{}, err
+	} else if doc == nil && shape == Ack {
+		return model.Reply{}, fmt.Errorf("want a value at the path %s", path)
 	}
 	return FromValue(shape, r, doc)
+}
+
+// acknowledgement returns the output of an update whose reply must match a pattern. A group holds a Boolean, or the
+// position, sum or token.
+func acknowledgement(r model.Request, text string, pattern *regexp.Regexp) (model.Reply, error) {
+	switch m := pattern.FindStringSubmatch(text); {
+	case m == nil:
+		return model.Reply{}, fmt.Errorf("want a reply that matches /%s/", pattern)
+	case len(m) == 1:
+		return model.Reply{}, nil
+	case m[1] == "true" || m[1] == "false":
+		return FromValue(Ack, r, m[1] == "true")
+	default:
+		return FromValue(Ack, r, m[1])
+	}
 }
 
 // FromValue returns the output of r in a value that has the types of [ParseJSON].
