@@ -10,9 +10,11 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
 	"schism/sim"
 )
 
@@ -49,10 +51,13 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 
 // try makes the trial run. It returns an error only if the hunt would fail too, or if the cluster asks for one.
 func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
-	c := b.trialCase(s)
-	t := b.survey(*c)
-	if t == nil { // the service does not accept the values with a marker
-		return nil, nil
+	c := b.withEvidence(trialCase(s))
+	t, err := b.survey(*c)
+	if err != nil { // a service of the user's need not accept values with a marker
+		c = trialCase(s)
+		if t, err = b.survey(*c); err != nil {
+			return []string{"There was no trial run: " + err.Error()}, nil
+		}
 	}
 	problems := t.clientProblems()
 	if problem := t.startProblem(); problem != "" {
@@ -80,12 +85,12 @@ func (t *trial) huntWouldFail(c *harness.Case) bool {
 }
 
 func trialError(problems []string) error {
-	return errors.New("a trial run without faults shows that the test does not fit the server:\n\n" +
+	return errors.New("a trial run without faults has failed; the test or the server has a mistake:\n\n" +
 		strings.Join(problems, "\n\n"))
 }
 
-// trialCase returns a case of the system of s without faults, with the default settings and marked values.
-func (b *blueprint) trialCase(s *harness.Scenario) *harness.Case {
+// trialCase returns a case of the system of s without faults, with the default settings.
+func trialCase(s *harness.Scenario) *harness.Case {
 	calm := *s
 	calm.Plan, calm.HealAt, calm.Settle, calm.Whole, calm.Pace = nemesis.Script(nil), 0, time.Minute, false, 0
 	calm.System.Sizes, calm.DuringStartup = nil, false
@@ -93,6 +98,11 @@ func (b *blueprint) trialCase(s *harness.Scenario) *harness.Case {
 	for i := range c.Settings {
 		c.Settings[i] = c.Settings[i].Usual()
 	}
+	return c
+}
+
+// withEvidence marks the values of a case, and adds the read of a key without a value if a hunt can have one.
+func (b *blueprint) withEvidence(c *harness.Case) *harness.Case {
 	for _, lines := range c.Workload {
 		for i, line := range lines {
 			if pause, op, ok := strings.Cut(line, " "); ok {
@@ -101,10 +111,26 @@ func (b *blueprint) trialCase(s *harness.Scenario) *harness.Case {
 		}
 	}
 	if t := b.templates(); t != nil && t.workload.Model == "kv" && len(c.Workload) > 0 &&
-		slices.Contains(t.workload.Operations, "read") {
+		slices.Contains(t.workload.Operations, "read") && !b.writesBlanks() {
 		c.Workload[0] = append(c.Workload[0], "0s get "+unwritten)
 	}
 	return c
+}
+
+// blanks returns the requests that write an empty value to each of the three default keys. After them, no read finds
+// its key absent, and the empty value stands for the initial state.
+func (b *blueprint) blanks() (requests []string) {
+	template, _, _ := strings.Cut(b.templates().templates["write"], pathArrow)
+	for _, key := range []string{"x", "y", "z"} {
+		requests = append(requests, request.Fill(template, model.Request{Key: key}, nil))
+	}
+	return requests
+}
+
+// writesBlanks reports whether the formation sends all of blanks.
+func (b *blueprint) writesBlanks() bool {
+	return b.formation != nil &&
+		!slices.ContainsFunc(b.blanks(), func(r string) bool { return !slices.Contains(b.formation.Setup, r) })
 }
 
 // templates returns the request templates of the clients, or nil if they are programs.
@@ -119,20 +145,20 @@ func (b *blueprint) templates() *requestTemplates {
 }
 
 // survey runs a case without the checks that would end it at the first of several mistakes, or wait for a recovery. It
-// returns nil if the system does not accept the case.
-func (b *blueprint) survey(c harness.Case) *trial {
+// returns an error if the system does not accept the case.
+func (b *blueprint) survey(c harness.Case) (*trial, error) {
 	t := &trial{blueprint: b, Survey: node.NewSurvey()}
 	s := *c.Scenario
 	s.System.SafetyOnly, c.Scenario = true, &s
 	report, err := c.Run(harness.Options{Outside: true, Watch: t.Survey, Attachments: true})
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	for i := range c.Servers {
 		t.servers = append(t.servers, sim.Server(i+1))
 	}
 	t.report = report
-	return t
+	return t, nil
 }
 
 // startProblem describes a server that has ended before any operation succeeded, or a cluster that has not formed.

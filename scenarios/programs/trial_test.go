@@ -50,6 +50,16 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		"Refused: `^200 not the leader`": func(_ *cluster, h *http) {
 			h.Put = "POST /write?quiet key={key}&value={value}"
 		},
+		`value={value} -> /^\{"ok":true,`: func(_ *cluster, h *http) {
+			h.Put = "POST /write?quiet key={key}&value={value}"
+		},
+		"want a value at the path done": func(_ *cluster, h *http) { h.Put += " -> done" },
+		"Port: 8080,": func(_ *cluster, h *http) {
+			y := scenarios.KV(3)
+			parse := y.Parse
+			y.Parse = func(text string) (scenarios.KVOp, error) { return parse(strings.Replace(text, "0707", " ", 1)) }
+			h.Port, h.Service = 80, &y
+		},
 		"Absent: `^500 no such key:`": func(_ *cluster, h *http) {
 			h.Get, h.Refused = "POST /read?strict key={key} -> result.value", nil
 			h.Replies.Refused = "not the leader"
@@ -66,6 +76,24 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		} else {
 			t.Log(err)
 		}
+	}
+}
+
+func TestAdviceForAmbiguousAbsenceWorks(t *testing.T) {
+	c := registers(func(_ *programs.Cluster, h *programs.HTTP) {
+		h.Get, h.Refused = "POST /read?terse key={key} -> result.value", nil
+		h.Replies.Refused = "not the leader"
+	})
+	setup := []string{"POST /write key=x&value=", "POST /write key=y&value=", "POST /write key=z&value="}
+	if _, err := try(t, c); err == nil || !strings.Contains(err.Error(), strings.Join(setup, `", "`)) {
+		t.Fatal(err)
+	}
+	c.Formation = &programs.Formation{Setup: setup}
+	if warnings, err := try(t, c); err != nil || warnings != "" {
+		t.Fatal(warnings, err)
+	}
+	if r := usual(t, c, "crash-storm").Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Error(r.Violations, r.Reasons())
 	}
 }
 

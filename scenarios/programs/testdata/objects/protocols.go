@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 
 	"schism/checker/model"
@@ -14,7 +15,7 @@ import (
 )
 
 // clientHandler serves POST /OPERATION with a form. With ?strict, a key without a value is an error. With ?quiet, an
-// error has the status 200.
+// error has the status 200. With ?terse, a follower's error and a key without a value have the same reply.
 func clientHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /{do}", func(w http.ResponseWriter, r *http.Request) {
@@ -28,6 +29,8 @@ func clientHandler() http.Handler {
 			in.Txn = append(in.Txn, model.Access{Write: a[0] == "append", Key: a[1], Value: a[2]})
 		}
 		switch out, err := perform(in); {
+		case r.URL.Query().Has("terse") && (err != nil || !slices.ContainsFunc(saved(), sameKey(in))):
+			w.WriteHeader(http.StatusInternalServerError)
 		case err != nil && r.URL.Query().Has("quiet"):
 			fmt.Fprint(w, err)
 		case err != nil:
@@ -39,6 +42,16 @@ func clientHandler() http.Handler {
 		}
 	})
 	return mux
+}
+
+func saved() []model.Request {
+	mu.Lock()
+	defer mu.Unlock()
+	return slices.Clone(entries)
+}
+
+func sameKey(a model.Request) func(model.Request) bool {
+	return func(b model.Request) bool { return a.Key == b.Key }
 }
 
 func result(in model.Request, out model.Reply) map[string]any {
