@@ -11,8 +11,9 @@ import (
 // A signal or a disk error ends a whole program, so a system that assumes lasting processes must get neither.
 func TestUsualNeverRestartsAProgramThatAssumesLastingProcesses(t *testing.T) {
 	const restarts = nemesis.TakesProcesses | nemesis.TakesCause | nemesis.TakesDiskSuccess
+	server := func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }
 	taken := func(isProgram bool, assumes nemesis.Takes) (all nemesis.Takes) {
-		y := System{Sizes: []int{3}, Assumes: assumes, Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }}
+		y := System{Sizes: []int{3}, Assumes: assumes, Server: server}
 		y.Protocol.Goroutines = isProgram
 		y.Protocol.Provocations = []harness.Provocation{{Name: "sigterm"}}
 		servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}

@@ -26,7 +26,8 @@ import (
 type Formation struct {
 	// InOrder starts each server only once the one before it is ready.
 	InOrder bool
-	// Join is sent for each server but n1, with the placeholders of that server. It goes to those before it.
+	// Join is sent for each server but n1, with the placeholders of that server. It goes to n1, and if that
+	// fails, to the other servers before it.
 	Join string
 	// Ready is a request that succeeds at a server once it is ready, such as "GET /readyz". ReadyLog is a regular
 	// expression for the line that it logs then. Without either, a server counts as ready after Pause.

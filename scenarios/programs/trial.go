@@ -216,7 +216,8 @@ func (t *trial) replicationProblem() string {
 	holdsOf := func(holder, origin sim.NodeID) bool {
 		return slices.ContainsFunc(acked, func(a node.Attempt) bool {
 			value := markedValue.FindString(fmt.Sprint(a.Op))
-			return (a.Server == origin || origin == 0) && value != "" && t.Holds(holder, value)
+			return (origin == 0 || a.Server == origin && !t.wasOffered(holder, value)) && value != "" &&
+				t.Holds(holder, value)
 		})
 	}
 	evidence := "exchange no data"
@@ -240,16 +241,33 @@ func (t *trial) replicationProblem() string {
 		return ""
 	}
 	slices.Sort(group)
-	advice := "If they must start in order or be told to join, set one of:\n" +
-		"    Formation: &programs.Formation{InOrder: true},\n" +
-		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},"
-	if t.formation != nil {
-		advice = "Check the addresses. If a join came too early or failed, give Formation a Ready or ReadyLog that " +
-			"shows that a server leads or has joined."
-	}
 	return fmt.Sprintf("Not all servers take part in replication, so a hunt would not test a cluster.\n"+
 		"In a calm run, %s on one side and %s on the other %s. The latter have logged:%s\n%s",
-		nodeList(group), nodeList(others), evidence, t.logs(others...), advice)
+		nodeList(group), nodeList(others), evidence, t.logs(others...), t.formationAdvice())
+}
+
+// wasOffered reports whether a client has sent a value to a server. One that refuses it may have saved it first, so
+// that it holds the value without any replication.
+func (t *trial) wasOffered(id sim.NodeID, value string) bool {
+	return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool {
+		return a.Server == id && markedValue.FindString(fmt.Sprint(a.Op)) == value
+	})
+}
+
+// formationAdvice returns the likely remedies for servers that have not formed a cluster.
+func (t *trial) formationAdvice() (advice string) {
+	if _, private := t.Ports(); len(private) > 0 {
+		advice = fmt.Sprintf("They listen on localhost, port %s, which no other node can reach. If that is for their "+
+			"peers, give them {ip} in Program.Args, or else set:\n    Files: map[string]string{\"/etc/hosts\": "+
+			"\"{ip} localhost\\n{servers(\\n):{ip} {name}}\"},\n", strings.Trim(fmt.Sprint(private), "[]"))
+	}
+	if t.formation != nil {
+		return advice + "Check the addresses. If a join came too early or failed, give Formation a Ready or ReadyLog that " +
+			"shows that a server leads or has joined."
+	}
+	return advice + "If they must start in order or be told to join, set one of:\n" +
+		"    Formation: &programs.Formation{InOrder: true},\n" +
+		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},"
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

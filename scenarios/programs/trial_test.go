@@ -67,6 +67,12 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		"n1 on one side and n2 n3 on the other": func(c *cluster, _ *http) {
 			c.Server.Args, c.AllReplicate = []string{"-needs-join", "{others:-join}"}, true
 		},
+		"n2 n3 on the other share no": func(c *cluster, _ *http) {
+			c.Server.Args, c.AllReplicate = []string{"-needs-join", "-hoards"}, true
+		},
+		"They listen on localhost, port 7000": func(c *cluster, _ *http) {
+			c.Server.Args, c.AllReplicate = []string{"-peers=localhost:7000"}, true
+		},
 		"POST :7000/joins has not succeeded (n1: 404": func(c *cluster, _ *http) {
 			c.Formation = &programs.Formation{Join: "POST :7000/joins", Within: 5 * time.Second}
 		},
@@ -142,6 +148,16 @@ func TestClustersForm(t *testing.T) {
 			r.Applied[0].At < begin || r.History[0].Call < begin {
 			t.Errorf("%s: %s", name, r.Story())
 		}
+	}
+}
+
+// A server that has just joined may still lead a cluster of its own, and would accept the next member.
+func TestEachJoinGoesToTheFirstServerFirst(t *testing.T) {
+	c := joining(&programs.Formation{Join: "POST :7000/join name={name}"})
+	c.Server.Args = append(c.Server.Args, "-welcomes")
+	if story := usual(t, c, "calm").Run(1, scenarios.Options{Story: true}).Story(); !strings.Contains(story,
+		"name=n3 at n1: done") {
+		t.Error(story)
 	}
 }
 

@@ -119,10 +119,11 @@ type operator struct {
 	// next is the index of the current step. until is the end of its pause, or of the wait for its request, or 0.
 	next  int
 	until sim.Time
-	// current is the open request, and tries counts all of them. problems maps a server to its last problem.
-	current  attempt
-	tries    int
-	problems map[sim.NodeID]string
+	// current is the open request. tries counts all of them, and turn those of the current step. problems maps a
+	// server to its last problem.
+	current     attempt
+	tries, turn int
+	problems    map[sim.NodeID]string
 }
 
 // newOperator returns the operator of a client, or nil if it has none.
@@ -205,9 +206,9 @@ func (o *operator) perform(now sim.Time, ev *sim.Event, out *sim.Effects) (done 
 		if o.current.number != 0 {
 			o.problems[o.current.server] = fmt.Sprint("no answer within ", requestPatience)
 		}
-		o.current = attempt{number: firstCommand + sim.Token(o.tries), server: s.To[o.tries%len(s.To)], op: s.Request,
+		o.current = attempt{number: firstCommand + sim.Token(o.tries), server: s.To[o.turn%len(s.To)], op: s.Request,
 			caller: Caller{operatorName, uint64(o.next + 1)}}
-		o.tries, o.until = o.tries+1, now.Add(requestPatience)
+		o.tries, o.turn, o.until = o.tries+1, o.turn+1, now.Add(requestPatience)
 		t := o.clients
 		if s.IsHTTP && o.http != nil {
 			t = o.http
@@ -230,7 +231,7 @@ func (o *operator) conclude(r *result, out *sim.Effects) {
 		problem = readable(r.reply)
 	}
 	if r.outcome == sim.OK || match(o.Accept, r.reply+r.problem) != nil {
-		o.next, o.until = o.next+1, 0
+		o.next, o.turn, o.until = o.next+1, 0, 0
 		clear(o.problems)
 		b.narrate(readable(fmt.Sprint(a.op))+" at "+a.server.String(), "done")
 		return

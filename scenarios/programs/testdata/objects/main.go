@@ -27,6 +27,9 @@ var (
 	needsJoin  = flag.Bool("needs-join", false, "give the log only to servers that have joined")
 	join       = flag.Bool("join", false, "ask n1 to join, once")
 	forgets    = flag.Bool("forgets", false, "do not save every third update")
+	peers      = flag.String("peers", ":7000", "the address for the other servers")
+	hoards     = flag.Bool("hoards", false, "save the updates that a follower refuses")
+	welcomes   = flag.Bool("welcomes", false, "let followers accept a join, without any effect")
 	stays      = flag.Bool("stays", false, "refuse all requests after a disk error, and keep running")
 
 	name  = os.Getenv("HOSTNAME")
@@ -51,7 +54,7 @@ func main() {
 		go follow()
 	}
 	go serveRedis()
-	go func() { check(http.ListenAndServe(":7000", peerHandler())) }()
+	go func() { check(http.ListenAndServe(*peers, peerHandler())) }()
 	if *cert != "" {
 		check(http.ListenAndServeTLS(*listen, *cert, *key, clientHandler()))
 	}
@@ -97,6 +100,10 @@ func perform(r model.Request) (model.Reply, error) {
 	case broken != nil:
 		return model.Reply{}, broken
 	case name != "n1" && !(reads && *localReads):
+		if *hoards {
+			data, _ := os.ReadFile("refused")
+			check(os.WriteFile("refused", append(data, r.Value+"\n"...), 0o644))
+		}
 		return model.Reply{}, errFollower
 	case reads:
 		return store.Apply(r), nil
@@ -114,6 +121,9 @@ func perform(r model.Request) (model.Reply, error) {
 func peerHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /join", func(w http.ResponseWriter, r *http.Request) {
+		if *welcomes && name != "n1" {
+			return
+		}
 		if time.Since(start) < time.Second {
 			http.Error(w, "not ready", http.StatusInternalServerError)
 		} else if _, err := perform(model.Request{Do: "join", Key: r.FormValue("name")}); err != nil {
