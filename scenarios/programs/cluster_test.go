@@ -9,6 +9,7 @@ import (
 )
 
 func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
+	byFollower := Replies{RefusedByFollower: "x"}
 	for want, spoil := range map[string]func(*Cluster){
 		"Server: want a main":     func(c *Cluster) { c.Server.Package = "" },
 		"placeholder {host}":      func(c *Cluster) { c.Server.Args = []string{"{peers:{host}}"} },
@@ -33,6 +34,8 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"HTTP.Port":               func(c *Cluster) { c.Clients = HTTP{} },
 		"HTTP.Get":                func(c *Cluster) { c.Clients = HTTP{Port: 1, Get: "/{key}"} },
 		"HTTP.Put":                func(c *Cluster) { c.Clients = HTTP{Port: 1, Get: "GET /{key}", Put: "PUT /"} },
+		"with Replies.RefusedByF": func(c *Cluster) { c.Clients = Redis{Port: 1, Replies: byFollower} },
+		"Formation.Join: error":   func(c *Cluster) { c.Formation = &Formation{Join: "GET :1/join -> /(/"} },
 		"needs Op or Draw":        func(c *Cluster) { c.Clients = Client(c.Server, harness.ServiceOf[int, int]{}) },
 	} {
 		c := Cluster{Server: Program{Package: "./server"}, Clients: Client(Program{Package: "./client"}, harness.KV(1))}

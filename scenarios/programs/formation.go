@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
 	"schism/sim"
 )
 
@@ -22,7 +23,8 @@ import (
 //
 // Requests and ReadyLog are templates, as in Program. A request such as "POST /join BODY" is in HTTP, and goes to the
 // clients' port, or with "POST :9000/join BODY" to another one. Any other request is a command for [Redis] clients,
-// or the Call.Op for a client program. A request is repeated until it succeeds, and is no part of the history.
+// or the Call.Op for a client program. A request is repeated until it succeeds, and is no part of the history. If an
+// error in HTTP has the status 200, name the reply of success as for an update: "POST /join BODY -> /^OK/".
 type Formation struct {
 	// InOrder starts each server only once the one before it is ready.
 	InOrder bool
@@ -103,8 +105,8 @@ func (f *Formation) plan(b *blueprint, s scope) (*node.Formation, error) {
 		}
 	}
 	p.id = s.servers[0]
-	for _, request := range f.Setup {
-		p.request("Setup", request, s.servers)
+	for _, template := range f.Setup {
+		p.request("Setup", template, s.servers)
 	}
 	if b.leaders != node.NoLeaders {
 		p.add(node.Step{Leader: true})
@@ -155,6 +157,10 @@ func (p *planner) request(field, template string, to []sim.NodeID) {
 		p.fail(field, fmt.Errorf(`want a request such as "POST /join BODY", not %q`, text))
 	case m != nil && m[1] == "" && p.HTTP != nil:
 		p.fail(field, fmt.Errorf(`want a port, as in "GET :8080/ready", in %q: the clients do not speak HTTP`, text))
+	}
+	if m != nil {
+		_, err = request.Pattern(request.Ack, splitRequest(text).path)
+		p.fail(field, err)
 	}
 	p.add(node.Step{Request: node.Command(text), IsHTTP: m != nil, To: to})
 }

@@ -262,8 +262,8 @@ func (t *trial) formationAdvice() (advice string) {
 			"\"{ip} localhost\\n{servers(\\n):{ip} {name}}\"},\n", strings.Trim(fmt.Sprint(private), "[]"))
 	}
 	if t.formation != nil {
-		return advice + "Check the addresses. If a join came too early or failed, give Formation a Ready or ReadyLog that " +
-			"shows that a server leads or has joined."
+		return advice + "Check the addresses. If a join came too early or failed, give Formation a Ready or " +
+			"ReadyLog that shows that a server leads or has joined."
 	}
 	return advice + "If they must start in order or be told to join, set one of:\n" +
 		"    Formation: &programs.Formation{InOrder: true},\n" +

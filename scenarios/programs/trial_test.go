@@ -70,6 +70,9 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		"n2 n3 on the other share no": func(c *cluster, _ *http) {
 			c.Server.Args, c.AllReplicate = []string{"-needs-join", "-hoards"}, true
 		},
+		"name=n2 -> /^OK/ has not succeeded": func(c *cluster, _ *http) {
+			c.Formation = &programs.Formation{Join: "POST :7000/join name={name} -> /^OK/", Within: 5 * time.Second}
+		},
 		"They listen on localhost, port 7000": func(c *cluster, _ *http) {
 			c.Server.Args, c.AllReplicate = []string{"-peers=localhost:7000"}, true
 		},
@@ -188,6 +191,21 @@ func TestServerThatStaysUpAfterADiskErrorIsRestarted(t *testing.T) {
 	r := scripted(t, c, "3s disk n1 write-error 100%\n6s recover").Run(1, scenarios.Options{Story: true})
 	if story := r.Story(); r.Verdict != checker.Valid || !strings.Contains(story, "the store is closed") {
 		t.Error(story)
+	}
+}
+
+func TestErrorOfADeposedLeaderIsNoRefusal(t *testing.T) {
+	const reply = "^500 not the leader"
+	for replies, want := range map[programs.Replies]checker.Verdict{
+		{Refused: reply}: checker.Invalid, {RefusedByFollower: reply}: checker.Valid,
+	} {
+		h := objectsHTTP(services.Workload{Model: "log", PerClient: []int{10}})
+		h.Replies = replies
+		c := objects("log", h, "-wavers")
+		c.Server.Log = programs.Log{Leads: "leads", Follows: "follows"}
+		if r := scripted(t, c, "").Run(1, scenarios.Options{}); r.Verdict != want {
+			t.Errorf("%+v: %v %s %s", replies, r.Verdict, r.ID(), r.Reasons())
+		}
 	}
 }
 

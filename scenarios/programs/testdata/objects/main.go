@@ -30,6 +30,7 @@ var (
 	peers      = flag.String("peers", ":7000", "the address for the other servers")
 	hoards     = flag.Bool("hoards", false, "save the updates that a follower refuses")
 	welcomes   = flag.Bool("welcomes", false, "let followers accept a join, without any effect")
+	wavers     = flag.Bool("wavers", false, "lose the role during each update of the first 2 s, and still do it")
 	stays      = flag.Bool("stays", false, "refuse all requests after a disk error, and keep running")
 
 	name  = os.Getenv("HOSTNAME")
@@ -49,6 +50,7 @@ func main() {
 	store = objects.New(*modelName)
 	if name == "n1" {
 		recoverLog()
+		log.Print("leads")
 		time.AfterFunc(time.Second, func() { log.Print("accepts members") })
 	} else {
 		go follow()
@@ -115,6 +117,12 @@ func perform(r model.Request) (model.Reply, error) {
 		return model.Reply{}, broken
 	}
 	check(broken)
+	if *wavers && time.Since(start) < 2*time.Second {
+		replay(r)
+		log.Print("follows")
+		log.Print("leads")
+		return model.Reply{}, errFollower
+	}
 	return replay(r), nil
 }
 
