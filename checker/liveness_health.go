@@ -37,8 +37,10 @@ func unhealthy(v liveView, core ServerSet) string {
 	return v.Impaired()
 }
 
-// highestReign returns the highest reign that any of the members is in, and whether one that is in it leads.
+// highestReign returns the highest reign that any of the members is in, and whether one that is in it leads. The
+// reigns of a program whose log has no terms only count announcements, so there any leader suffices.
 func highestReign(v liveView, adapt Adapter, members ServerSet) (highest sim.Reign, led bool) {
+	ledWithoutTerm := false
 	for i, n := range v.Servers() {
 		r := replicaOf(v, adapt, n)
 		if r == nil || !members.has(i) {
@@ -49,8 +51,12 @@ func highestReign(v liveView, adapt Adapter, members ServerSet) (highest sim.Rei
 			highest, led = reign, false
 		}
 		led = led || leads && reign == highest
+		if leads && !ledWithoutTerm {
+			m, ok := v.Machine(n).(interface{ ReignIsOrdinal() bool })
+			ledWithoutTerm = ok && m.ReignIsOrdinal()
+		}
 	}
-	return highest, led
+	return highest, led || ledWithoutTerm
 }
 
 func replicaOf(v liveView, adapt Adapter, n sim.NodeID) Replica {

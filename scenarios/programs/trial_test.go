@@ -209,6 +209,15 @@ func TestErrorOfADeposedLeaderIsNoRefusal(t *testing.T) {
 	}
 }
 
+// A server can announce an election late, after the leader of a later term has announced its own.
+func TestLeaderWithoutATermNeedNotBeTheLatest(t *testing.T) {
+	c := objects("log", objectsHTTP(services.Workload{Model: "log", PerClient: []int{5}}), "-usurps")
+	c.Server.Log = programs.Log{Leads: "leads", Follows: "follows"}
+	if r := scripted(t, c, "").Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Error(r.Violations)
+	}
+}
+
 func TestFaultsAtAnUnknownLeaderDrawAServer(t *testing.T) {
 	s := scripted(t, registers(withArgs()), "1s crash leader\n2s recover")
 	crashed := map[string]bool{}

@@ -31,6 +31,7 @@ var (
 	hoards     = flag.Bool("hoards", false, "save the updates that a follower refuses")
 	welcomes   = flag.Bool("welcomes", false, "let followers accept a join, without any effect")
 	wavers     = flag.Bool("wavers", false, "lose the role during each update of the first 2 s, and still do it")
+	usurps     = flag.Bool("usurps", false, "let followers claim the role for a second")
 	stays      = flag.Bool("stays", false, "refuse all requests after a disk error, and keep running")
 
 	name  = os.Getenv("HOSTNAME")
@@ -54,6 +55,10 @@ func main() {
 		time.AfterFunc(time.Second, func() { log.Print("accepts members") })
 	} else {
 		go follow()
+		if *usurps {
+			time.AfterFunc(time.Second, func() { log.Print("leads") })
+			time.AfterFunc(2*time.Second, func() { log.Print("follows") })
+		}
 	}
 	go serveRedis()
 	go func() { check(http.ListenAndServe(*peers, peerHandler())) }()
