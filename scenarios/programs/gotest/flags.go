@@ -38,7 +38,8 @@ type options struct {
 var (
 	changeRuns = strings.Fields("tags short race cover coverpkg parallel env delay timeout cputime shrink")
 	refused    = strings.Fields("bench benchmem benchtime fuzz fuzztime cpu cpuprofile memprofile blockprofile " +
-		"mutexprofile trace exec c o msan asan gcflags ldflags overlay toolexec list mod modfile C")
+		"mutexprofile trace exec c o msan asan gcflags ldflags overlay toolexec list mod modfile C a n x work " +
+		"trimpath buildvcs pgo fullpath outputdir artifacts")
 )
 
 // manySeeds is the number of seeds that -time may use if -seeds is not given.
@@ -101,7 +102,8 @@ func (c Command) parseFlags(args []string) (*options, error) {
 		arg := args[0]
 		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimLeft(arg, "-"), "test."), "=")
 		known := f.Lookup(name)
-		switch args = args[1:]; {
+		args = args[1:]
+		switch {
 		case arg == "-args" || arg == "--args" || arg == "--":
 			o.own, args = append(o.own, args...), nil
 		case !strings.HasPrefix(arg, "-") && o.own == nil:
@@ -115,14 +117,16 @@ func (c Command) parseFlags(args []string) (*options, error) {
 		case known == nil:
 			o.own = append(o.own, arg)
 		default:
-			if _, isBool := known.Value.(interface{ IsBoolFlag() bool }); isBool && !hasValue {
+			switch {
+			case hasValue:
+			case isBool(known):
 				value = "true"
-			} else if !hasValue && len(args) == 0 {
+			case len(args) == 0:
 				return nil, fmt.Errorf("-%s needs a value", name)
-			} else if !hasValue {
+			default:
 				value, args = args[0], args[1:]
 			}
-			if err := o.set(f, name, value); err != nil {
+			if err := o.set(known, value); err != nil {
 				return nil, err
 			}
 		}
@@ -130,20 +134,36 @@ func (c Command) parseFlags(args []string) (*options, error) {
 	return o, o.complete()
 }
 
-func (o *options) set(f *flag.FlagSet, name, value string) error {
-	if err := f.Set(name, value); err != nil {
+// inherited returns those flags in a value of GOFLAGS that select code or tests. The build overrides them, and would
+// otherwise leave out tests that go test runs.
+func inherited(goFlags string) []string {
+	return slices.DeleteFunc(strings.Fields(goFlags), func(arg string) bool {
+		name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+		return name != "tags" && name != "race" && name != "short"
+	})
+}
+
+func isBool(f *flag.Flag) bool {
+	_, ok := f.Value.(interface{ IsBoolFlag() bool })
+	return ok
+}
+
+// set sets a flag, and records it for the command that repeats a run.
+func (o *options) set(f *flag.Flag, value string) error {
+	name := f.Name
+	if err := f.Value.Set(value); err != nil {
 		return fmt.Errorf("invalid value %q for -%s: %w", value, name, err)
 	}
 	switch {
 	case name == "coverprofile": // counters can change inlining, and so the places of delays
 		o.repeated = append(o.repeated, "-cover")
 	case !slices.Contains(changeRuns, name):
-	case value == "true" && name != "tags":
-		o.repeated = append(o.repeated, "-"+name)
-	case value == "false" && name != "tags":
-		o.repeated = append(o.repeated, "-"+name+"=false")
-	default:
+	case !isBool(f):
 		o.repeated = append(o.repeated, "-"+name, value)
+	case value == "true":
+		o.repeated = append(o.repeated, "-"+name)
+	default:
+		o.repeated = append(o.repeated, "-"+name+"="+value)
 	}
 	return nil
 }

@@ -31,6 +31,8 @@ func TestFlagsAreReadAsByGoTest(t *testing.T) {
 		"-env A":                           `invalid value "A" for -env: want NAME=VALUE`,
 		"-p -1":                            "numbers and durations must not be negative",
 		"-cputime 0":                       "-cputime must be positive",
+		"-race=1 -short":                   "[] [] 1-20 [-race=1 -short]",
+		"-trimpath ./...":                  "-trimpath is not supported",
 		"-bench .":                         "-bench is not supported",
 	} {
 		o, err := command(nil).parseFlags(strings.Fields(args))
@@ -41,6 +43,12 @@ func TestFlagsAreReadAsByGoTest(t *testing.T) {
 		if !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got %s, want %s", args, got, want)
 		}
+	}
+}
+
+func TestGoFlagsThatSelectTestsAreInherited(t *testing.T) {
+	if got := fmt.Sprint(inherited("-mod=vendor -tags=a,b --race -count=5")); got != "[-tags=a,b --race]" {
+		t.Error(got)
 	}
 }
 

@@ -32,7 +32,7 @@ type Command struct {
 
 // Run runs the tests that the arguments select. The error is flag.ErrHelp if they ask for help.
 func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error) {
-	o, err := c.parseFlags(args)
+	o, err := c.parseFlags(append(inherited(os.Getenv("GOFLAGS")), args...))
 	if err != nil {
 		return checker.Unknown, err
 	}
@@ -83,7 +83,8 @@ func (s *session) testAll(ctx context.Context, packages []build.Package) (checke
 			continue
 		}
 		v, err := (&suite{session: s, pkg: p, out: out}).test(ctx, s.timeLeft/time.Duration(left))
-		if verdict, left = verdict.And(v), left-1; err != nil || s.failFast && v == checker.Invalid {
+		verdict, left = verdict.And(v), left-1
+		if err != nil || s.failFast && v == checker.Invalid {
 			return verdict, err
 		}
 	}

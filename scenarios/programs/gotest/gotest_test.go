@@ -19,6 +19,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
+	"schism/scenarios/programs/internal/build"
 )
 
 // run runs the command, which must have the given verdict, and returns its output.
@@ -65,7 +66,7 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 			`needs .* goroutine 2 is preempted at ` + place(t, "wakeup") + `\n +replay`},
 		"TestOvertaken": {`came before`, `\(0 of the \d+ without delays\)`,
 			`needs .*started at ` + place(t, "send") + `\) is delayed by 3(\.\d+)?ms at ` +
-				place(t, "send") + `\n +replay`},
+				place(t, "send") + `\n +delay `, `\t1 failed after a delay;`},
 		"TestDeadlock": {`(\[sync.Mutex.Lock\]:\n +` + place(t, "second") + `.*\n.*\n.*){2}`,
 			`needs .* is preempted at .*\n +replay`},
 		"TestImpatient":           {`is delayed by 2\d(\.\d+)?ms .*\n +timeout `, `\t1 failed by a timeout;`},
@@ -92,6 +93,44 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 				t.Errorf("%v: %v\n%s", debug, err, out)
 			}
 		})
+	}
+}
+
+func TestFailuresAreListedByStatus(t *testing.T) {
+	out := run(t, checker.Invalid, "./testdata/bugs -run Masked|Impatient -seeds 1-100")
+	mustMatch(t, out, `^failed by a timeout: TestImpatient\nfailed: TestMasked\nFAIL$`)
+}
+
+// TestTimeoutDoesNotHideWrongResult has two failing seeds with equal delays, of which the first only breaks a timeout.
+func TestTimeoutDoesNotHideWrongResult(t *testing.T) {
+	o, _ := command(nil).parseFlags([]string{"-delay=5ms", "-plain=false"})
+	packages, err := build.Packages([]string{"./testdata/bugs"}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &suite{session: &session{Command: command(nil), options: o}, pkg: packages[0]}
+	if err := s.prepare(); err != nil {
+		t.Fatal(err)
+	}
+	masked := &test{name: "TestMasked", run: "Masked"}
+	for _, step := range []struct {
+		output string
+		want   status
+	}{{"expired", delayed}, {"early", failed}} {
+		for seed := uint64(1); ; seed++ {
+			o, err := s.execute(t.Context(), masked, seed, s.configure(masked, seed))
+			if err != nil || seed > 1000 {
+				t.Fatal(seed, err)
+			}
+			if o.delay > 0 && strings.Contains(o.Output, step.output) {
+				masked.add(o)
+				break
+			}
+		}
+		if shown, got, n := s.explain(t.Context(), masked); got != step.want ||
+			!strings.Contains(shown.Output, step.output) {
+			t.Errorf("got %v, want %v:\n%s%q", got, step.want, shown.Output, n)
+		}
 	}
 }
 
@@ -160,19 +199,23 @@ func TestTimeGivesEachTestARun(t *testing.T) {
 
 func TestLimitsAreNeverPasses(t *testing.T) {
 	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo -seed 1 -cputime 1s "+
-		"-run Child|Itself|Program|Name|Host|Computes")
+		"-run Child|Itself|Program|Optional|Name|Host|Computes")
 	mustMatch(t, out, `TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+$`,
 		`TestItself .*\n +not simulated: it starts a child process`, `not simulated: it looks for the program git`,
 		`not simulated: it looks for a DNS server`, `not simulated: it looks for the host 192.0.2.1:80`,
+		`SKIP: TestProgramInSubtest .*\n +not simulated`, `PASS: TestOptional .*\n +outside +it looked for the program`,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
-		`^\? .*\t5 not simulated, 2 without a verdict;`, `^\? .*cgo \[not simulated: it does not build without cgo\]`)
+		`^\? .*\t1 passed, 6 not simulated, 2 without a verdict;`, `^\? .*cgo \[not simulated: it does not build without cgo\]`)
 
-	out = run(t, checker.Invalid, "./testdata/limits -run Finalizer|Panic|Leak|Forever|Example -timeout 1m")
+	out = run(t, checker.Invalid, "./testdata/limits -run Finalizer|Panic|Leak|Example")
 	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestFinalizer`,
 		`plain +it fails under go test too\n.*TestPanic`,
 		`^panic: assignment to entry in nil map\n.*\n.*TestPanic.func1`,
-		`blocked goroutines remain\n.*select \(no cases\)`, `^got:\nthis\nwant:\nthat$`,
-		`not ended within 1m0s of virtual time\n.*\[sleep\]:\n.*TestForever\n +seeds +3 of 3 `)
+		`blocked goroutines remain\n.*select \(no cases\)`, `^got:\nthis\nwant:\nthat$`)
+
+	out = run(t, checker.Invalid, "./testdata/limits -run Forever -timeout 100ms")
+	mustMatch(t, out, `not ended within 100ms of virtual time\n.*\[sleep\]:\n.*TestForever\n +seeds +3 of 3 `,
+		`plain +under go test it has not ended within 100ms`)
 }
 
 func TestInterruptEndsARunThatComputes(t *testing.T) {

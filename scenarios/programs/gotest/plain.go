@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os/exec"
@@ -10,13 +11,14 @@ import (
 	"schism/scenarios/programs/internal/build"
 )
 
-// plainTimeout bounds the real time of a test under plain go test.
+// plainTimeout bounds the real time of a test under plain go test, unless -timeout is shorter.
 const plainTimeout = 30 * time.Second
 
 // tryPlain runs t once under plain go test, and describes the result. If it passes there and fails in every seed, the
 // cause is more likely a limit of the simulation than a bug.
 func (s *suite) tryPlain(ctx context.Context, t *test) string {
-	args := []string{"test", "-v", "-count=1", "-vet=off", "-timeout", plainTimeout.String(), "-tags", s.tags,
+	timeout := min(plainTimeout, cmp.Or(s.timeout, plainTimeout))
+	args := []string{"test", "-v", "-count=1", "-vet=off", "-timeout", timeout.String(), "-tags", s.tags,
 		fmt.Sprint("-short=", s.short), fmt.Sprint("-race=", s.race), "-run", t.run, "-skip", t.skip,
 		s.argument(), "-args"}
 	cmd := exec.CommandContext(ctx, "go", append(args, s.own...)...)
@@ -32,7 +34,7 @@ func (s *suite) tryPlain(ctx context.Context, t *test) string {
 	case err == nil:
 		return "go test skips it"
 	case strings.Contains(text, "panic: test timed out"):
-		return fmt.Sprintf("under go test it has not ended within %v", plainTimeout)
+		return fmt.Sprintf("under go test it has not ended within %v", timeout)
 	case strings.Contains(text, "=== RUN   "+t.name):
 		return "it fails under go test too"
 	}

@@ -81,6 +81,9 @@ func (p *printer) endPackage(result action, line string) {
 
 // test prints one run of a test, with the result and the notes for all of its runs.
 func (p *printer) test(name string, result status, shown *outcome, n notes) {
+	if !p.json && !p.verbose && result.verdict() == checker.Valid && len(n) == 0 {
+		return
+	}
 	entries := parseTranscript(shown.Output+shown.Races,
 		entry{action: result.action(), test: name, seconds: shown.Elapsed.Seconds()})
 	if result.verdict() == checker.Unknown { // its failures are not the test's fault
@@ -98,7 +101,7 @@ func (p *printer) test(name string, result status, shown *outcome, n notes) {
 		p.printResults(entries, func(entry) bool { return true }, false)
 	case result.verdict() == checker.Invalid:
 		p.printResults(entries, func(e entry) bool { return e.action == fail }, true)
-	case len(n) > 0:
+	default:
 		p.line(name, entries[len(entries)-1].line())
 	}
 	for _, note := range n {

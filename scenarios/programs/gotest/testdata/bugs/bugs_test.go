@@ -88,6 +88,23 @@ func TestImpatient(t *testing.T) {
 	}
 }
 
+// TestMasked has a timeout inside the tested code, and behind it a wrong result that needs only a switch. Its twin
+// keeps the timeout.
+func TestMasked(t *testing.T) {
+	var mu sync.Mutex
+	start := time.Now()
+	mu.Lock()
+	mu.Unlock()
+	if time.Since(start) > time.Millisecond {
+		t.Fatal("the lease has expired")
+	}
+	var started atomic.Bool
+	go started.Store(true)
+	if started.Load() && !*fixed {
+		t.Fatal("it has started early")
+	}
+}
+
 // addsUp is a property that fails if one of two updates is lost. The minimal input is two amounts of 1.
 func addsUp(t *rapid.T) {
 	amounts := rapid.SliceOfN(rapid.Int64Range(1, 1000), 0, 10).Draw(t, "amounts")

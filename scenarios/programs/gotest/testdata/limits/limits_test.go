@@ -22,6 +22,11 @@ func TestProgram(t *testing.T) {
 	}
 }
 
+func TestProgramInSubtest(t *testing.T) { t.Run("sub", TestProgram) }
+
+// TestOptional passes without the program that it looks for.
+func TestOptional(t *testing.T) { exec.LookPath("git") }
+
 func TestName(t *testing.T) {
 	if _, err := net.LookupHost("host.example"); err != nil {
 		t.Fatal(err)
