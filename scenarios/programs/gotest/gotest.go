@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,9 +64,10 @@ type session struct {
 	profile  cover.Profile
 }
 
-func hasTests(p build.Package) bool {
-	return len(p.TestGoFiles)+len(p.XTestGoFiles) > 0 || p.Error != nil
-}
+func testFiles(p build.Package) []string { return slices.Concat(p.TestGoFiles, p.XTestGoFiles) }
+
+// hasTests is true for a package that cannot be loaded too, so that its error is reported.
+func hasTests(p build.Package) bool { return len(testFiles(p)) > 0 || p.Error != nil }
 
 // testAll tests one package after the other. Each gets an equal share of the time that is left.
 func (s *session) testAll(ctx context.Context, packages []build.Package) (checker.Verdict, error) {

@@ -168,7 +168,8 @@ func TestFeaturesOfGoTest(t *testing.T) {
 	if mustMatch(t, out, `PASS: TestSubtests/b`, `\t1 passed`); strings.Contains(out, "TestSubtests/a") {
 		t.Error(out)
 	}
-	mustMatch(t, run(t, checker.Invalid, "./testdata/features -unknown"), `not defined: -unknown`, `\[setup failed\]`)
+	out = run(t, checker.Invalid, "./testdata/features -unknown")
+	mustMatch(t, out, `not defined: -unknown\n.* lists the flags\n.*\[setup failed\]`)
 }
 
 func TestRunDependsOnlyOnTestAndSeed(t *testing.T) {
@@ -198,14 +199,16 @@ func TestTimeGivesEachTestARun(t *testing.T) {
 }
 
 func TestLimitsAreNeverPasses(t *testing.T) {
-	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo -seed 1 -cputime 1s "+
-		"-run Child|Itself|Program|Optional|Name|Host|Computes")
+	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo ./testdata/cgoonly -seed 1 -cputime 1s "+
+		"-run Child|Itself|Program|Optional|Cgo|Name|Host|Computes")
 	mustMatch(t, out, `TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+$`,
 		`TestItself .*\n +not simulated: it starts a child process`, `not simulated: it looks for the program git`,
 		`not simulated: it looks for a DNS server`, `not simulated: it looks for the host 192.0.2.1:80`,
-		`SKIP: TestProgramInSubtest .*\n +not simulated`, `PASS: TestOptional .*\n +outside +it looked for the program`,
+		`SKIP: TestProgramInSubtest .*\n +not simulated`, `PASS: TestOptional .*\n +outside +it looked for`,
+		`SKIP: TestCgo .*\n +not simulated: cgo_test.go needs cgo`, `^\? .*cgoonly \[not simulated: `,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
-		`^\? .*\t1 passed, 6 not simulated, 2 without a verdict;`, `^\? .*cgo \[not simulated: it does not build without cgo\]`)
+		`^\? .*\t1 passed, 7 not simulated, 2 without a verdict;`,
+		`^\? .*cgo \[not simulated: it does not build without cgo\]`)
 
 	out = run(t, checker.Invalid, "./testdata/limits -run Finalizer|Panic|Leak|Example")
 	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestFinalizer`,

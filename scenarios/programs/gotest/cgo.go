@@ -1,0 +1,39 @@
+package gotest
+
+import (
+	"go/build"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// cgoFiles returns the test files that a build constraint leaves out without cgo.
+func (s *suite) cgoFiles() []string {
+	with, without := build.Default, build.Default
+	with.CgoEnabled, without.CgoEnabled = true, false
+	with.BuildTags = strings.Fields(strings.ReplaceAll(s.tags, ",", " "))
+	without.BuildTags = with.BuildTags
+	return slices.DeleteFunc(testFiles(s.pkg), func(name string) bool {
+		before, _ := with.MatchFile(s.pkg.Dir, name)
+		after, _ := without.MatchFile(s.pkg.Dir, name)
+		return after || !before
+	})
+}
+
+var declaration = regexp.MustCompile(`(?m)^func (\S+?)\(`)
+
+// reportCgoTests reports the selected tests in cgoFiles, unless the binary has another version of them.
+func (s *suite) reportCgoTests(built []string) {
+	for _, file := range s.cgoFiles() {
+		source, _ := os.ReadFile(filepath.Join(s.pkg.Dir, file))
+		for _, m := range declaration.FindAllStringSubmatch(string(source), -1) {
+			name := m[1]
+			if testName.MatchString(name) && name != "TestMain" && !slices.Contains(built, name) &&
+				s.selectTest(name) != nil {
+				s.record(name, notSimulated, new(outcome), notes{"not simulated: " + file + " needs cgo"})
+			}
+		}
+	}
+}

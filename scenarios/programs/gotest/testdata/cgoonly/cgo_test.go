@@ -1,0 +1,7 @@
+//go:build cgo
+
+package cgoonly
+
+import "testing"
+
+func TestCgo(t *testing.T) {}

@@ -1,0 +1,7 @@
+//go:build cgo
+
+package limits
+
+import "testing"
+
+func TestCgo(t *testing.T) {}
