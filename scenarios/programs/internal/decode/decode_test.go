@@ -3,6 +3,7 @@ package decode
 import (
 	"bytes"
 	"context"
+	_ "embed"
 	"encoding/gob"
 	"io"
 	"net"
@@ -10,6 +11,7 @@ import (
 	"net/rpc"
 	"net/rpc/jsonrpc"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -165,6 +167,8 @@ const (
 	putText  = `1="x" 2={1="1.2"} 3=[7 8]`
 	grpcPut  = "\x00\x00\x00\x00\x0e" + put
 	noFields = "\x00\x00\x00\x00\x00"
+	// header is the ResponseHeader of etcd.
+	header = "1={1=…178418 2=…975437 3=7 4=2}"
 
 	// These are as hashicorp/raft sends them.
 	vote = "\x01\x85\xa4Addr\xae127.0.1.1:7000\xa2ID\xa2n1\xacLastLogIndex\xcd\x01\x2c\xafProtocolVersion\x03" +
@@ -180,6 +184,19 @@ func gobs(values ...any) []write {
 			_ = e.Encode(v)
 		}
 	}, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
+}
+
+//go:embed testdata/grpc-go.txt
+var grpcGo string
+
+// captured returns the writes in a text that has one on each line: ">" for the dialer or "<", and a quoted string.
+func captured(text string) (writes []write) {
+	for line := range strings.Lines(text) {
+		if data, err := strconv.Unquote(strings.TrimSpace(line[1:])); err == nil {
+			writes = append(writes, write{map[byte]Side{'>': Dialer, '<': Listener}[line[0]], data})
+		}
+	}
+	return writes
 }
 
 type example struct {
@@ -222,7 +239,12 @@ var examples = sync.OnceValue(func() []example {
 			[]string{putText, putText}},
 		{"gRPC", posts(true, "/kv.KV/Put", "application/grpc", grpcPut, grpcPut, noFields), []string{"Put " + putText,
 			"Put reply " + putText, "Put " + putText, "Put reply " + putText, "Put",
-			`Put reply status="14" error="no leader"`}},
+			`Put reply status="Unavailable" error="no leader"`}},
+		{"grpc-go", captured(grpcGo), []string{`Put 1="x" 2="1.2"`, "Put reply " + header, `Range 1="x"`,
+			"Range reply 4=1 " + header + ` 2={1="x" 2=2 3=7 4=3 5="1.2"}`,
+			`Put 1="y" 2="1.3` + strings.Repeat("-", 37) + `…"`,
+			`Put reply status="Unavailable" error="etcdserver: 100% “no leader”"`, `DeleteRange 1="x"`,
+			`Watch 1={1="x" 3=5}`, "Watch 3=1", `Watch 11={2={1="x" 2=2 3=7 4=3 5="1.2"}}`}},
 		{"HTTP/2", posts(true, "/x", "text/plain", "1.2"), []string{`POST /x "1.2"`, `POST reply 200 "1.2"`}},
 		{"HTTP/1", posts(false, "/x?a=1", "application/json", `{"term": 3}`, "1.2"), []string{"POST /x?a=1 term=3",
 			"POST reply 200 OK term=3", `POST /x?a=1 "1.2"`, `POST reply 200 OK "1.2"`}},

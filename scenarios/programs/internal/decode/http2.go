@@ -2,7 +2,9 @@ package decode
 
 import (
 	"bytes"
+	"net/url"
 	"path"
+	"strconv"
 	"strings"
 
 	"golang.org/x/net/http2/hpack"
@@ -169,9 +171,25 @@ func (h *http2) grpc(from Side, s *stream) (messages []*Message) {
 	}
 	if status := s.headers[from]["grpc-status"]; status != "" && status != "0" {
 		delete(s.headers[from], "grpc-status")
-		add(record{{"status", status}, {"error", s.headers[from]["grpc-message"]}})
+		add(grpcError(status, s.headers[from]["grpc-message"]))
 	}
 	return messages
+}
+
+// grpcCodes lists the names of the status codes of gRPC, by number.
+var grpcCodes = strings.Fields(`OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists
+	PermissionDenied ResourceExhausted FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable DataLoss
+	Unauthenticated`)
+
+// grpcError returns the value for a status and its message, which is percent-encoded.
+func grpcError(status, message string) value {
+	if code, err := strconv.Atoi(status); err == nil && code >= 0 && code < len(grpcCodes) {
+		status = grpcCodes[code]
+	}
+	if plain, err := url.PathUnescape(message); err == nil {
+		message = plain
+	}
+	return record{{"status", status}, {"error", message}}
 }
 
 // pair records m as the request of s, or as the reply to it.

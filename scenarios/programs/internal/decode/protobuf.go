@@ -2,6 +2,7 @@ package decode
 
 import (
 	"encoding/binary"
+	"fmt"
 	"strconv"
 )
 
@@ -17,7 +18,7 @@ func protobuf(r *reader, depth int) (fields record, ok bool) {
 		tag := r.varint()
 		switch tag & 7 {
 		case varint:
-			v = numberOf(r.varint())
+			v = abridged(r.varint())
 		case fixed64:
 			v = numberOf(r.littleEndian(8))
 		case fixed32:
@@ -38,6 +39,14 @@ func protobuf(r *reader, depth int) (fields record, ok bool) {
 		fields = addRepeated(fields, strconv.Itoa(int(tag>>3)), v)
 	}
 	return fields, r.err == nil
+}
+
+// abridged returns a varint. One of more than 15 digits is an ID or a time, of which the last six suffice.
+func abridged(u uint64) number {
+	if n := int64(u); -1e15 < n && n < 1e15 {
+		return numberOf(n)
+	}
+	return number(fmt.Sprintf("…%06d", u%1e6))
 }
 
 // addRepeated adds a field. Consecutive fields with one name become a list.
