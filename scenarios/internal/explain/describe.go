@@ -103,6 +103,8 @@ type serverState struct {
 	vote  ballot
 	// decisions is the length of its list in [checker.Decisions].
 	decisions int
+	// hash is the last hash of its state in that list, or 0.
+	hash sim.Digest
 }
 
 // describe fills in the input and the outcomes of e, in words and by kind, and its rank.
@@ -224,8 +226,8 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 	}
 }
 
-// stops begins the outcome of a server that exits.
-const stops = "stops: "
+// startsAgain is the outcome of a later start of a server, and stops begins that of an exit.
+const startsAgain, stops = "starts again", "stops: "
 
 // describeServer adds the changes that a step made to a server.
 func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
@@ -239,9 +241,9 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		s.committed, s.down = 0, true // leads stays until the next start, for the text of the fault
 		return
 	case sim.Start:
-		s.down, s.Leads, s.decisions = false, false, 0
+		s.down, s.Leads, s.decisions, s.hash = false, false, 0, 0
 		if s.starts++; s.starts > 1 && (e.program != nil || !t.Restarts(e)) {
-			add(didTurn, "starts again")
+			add(didTurn, startsAgain)
 		}
 	case sim.SyncFailed, sim.WriteFailed:
 		add(didTurn, "gets a disk error")

@@ -158,8 +158,17 @@ func (t *causalTrace) traceApplied(s *serverState, replica checker.Replica, e *e
 
 // describeDecisions adds the values that a server has decided or applied according to [checker.Decisions].
 func (t *causalTrace) describeDecisions(s *serverState, all []checker.Decision, e *event, add addFunc) {
-	fresh := slices.DeleteFunc(slices.Clone(all[min(s.decisions, len(all)):]),
-		func(d checker.Decision) bool { return d.Kind == checker.Hashed }) // it has no value
+	var fresh []checker.Decision
+	for _, d := range all[min(s.decisions, len(all)):] {
+		if d.Kind != checker.Hashed {
+			fresh = append(fresh, d)
+			continue
+		}
+		if e.program != nil && s.hash != 0 {
+			e.program.hash = map[bool]string{true: "stays the same", false: "changes"}[d.State == s.hash]
+		}
+		s.hash = d.State
+	}
 	s.decisions = len(all)
 	for i, d := range fresh {
 		at, value := span{d.Position, d.Position}, Shortened(d.Value, maxSliceText)

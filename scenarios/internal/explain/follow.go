@@ -54,11 +54,14 @@ func (q *inquiry) follow() {
 		ways = append(ways, way...)
 	}
 	for _, e := range facts {
-		t.take(t.asked(e))
+		if t.take(t.asked(e)); q.violation.ID == "state-divergence" && e.program != nil && e.program.hash != "" {
+			e.remark("the hash of its state %s", e.program.hash)
+		}
 	}
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
-	if len(t.steps) <= maxCause { // the trail is thin, so the last notes of the servers fill it
+	if len(t.steps) <= maxCause { // the trail is thin, so the leader and the last notes fill it
+		t.take(t.Happening(t.lastChange(reignLed, t.end, 0).seq))
 		t.take(t.latest(maxCause, func(e *event) bool { return e.outcomes&didDecide != 0 })...)
 	}
 	q.opening = min(maxProgramCause, max(maxCause, len(t.steps)))
@@ -296,25 +299,27 @@ func contains(data []byte, value string) bool {
 	}
 }
 
-// restarts returns, for each server with one of the given steps, its last start after that step. There it has lost
-// all that was only in its memory.
-func (t *trail) restarts(steps []*event) []*event {
-	first := map[sim.NodeID]uint64{}
+// restarts returns the next start of the server after each of the given steps. There it has lost all that was only in
+// its memory. Of starts at one instant without a loss on disk it returns one; see remarkOnRestarts.
+func (t *trail) restarts(steps []*event) (starts []*event) {
+	const maxRestarts = 3
 	for _, e := range steps {
-		if e = cmp.Or(t.answerOf(e), e); e.kind != sim.Start {
-			first[e.Node] = min(cmp.Or(first[e.Node], e.seq), e.seq)
+		if e = cmp.Or(t.answerOf(e), e); e.kind == sim.Start {
+			continue
+		}
+		later := t.latest(len(t.Events), func(s *event) bool { return s.kind == sim.Start && s.Node == e.Node })
+		later = slices.DeleteFunc(later, func(s *event) bool { return s.seq < e.seq })
+		if len(later) == 0 || len(starts) == maxRestarts {
+			continue
+		}
+		next := later[len(later)-1]
+		if !slices.ContainsFunc(starts, func(s *event) bool {
+			return s == next || s.at == next.at && len(next.program.undone) == 0
+		}) {
+			starts = append(starts, next)
 		}
 	}
-	starts := t.latest(len(first), func(e *event) bool {
-		restarted := e.kind == sim.Start && first[e.Node] != 0 && first[e.Node] < e.seq
-		if restarted {
-			delete(first, e.Node)
-		}
-		return restarted
-	})
-	return slices.CompactFunc(starts, func(a, b *event) bool { // see remarkOnRestarts
-		return a.at == b.at && len(a.program.undone)+len(b.program.undone) == 0
-	})
+	return starts
 }
 
 // remarkOnRestarts adds to each start among the steps the other servers that start at the same instant.

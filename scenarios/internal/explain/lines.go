@@ -45,7 +45,7 @@ func linesOf(events []*event) []sliceLine {
 	for _, alike := range t.lines {
 		l := newLine(alike)
 		if n := len(all); n > 0 && all[n-1].continuesWith(&l) {
-			all[n-1].Text += "; " + l.Text
+			all[n-1].Text = strings.Trim(all[n-1].Text+"; "+l.Text, "; ")
 			all[n-1].rank, all[n-1].pinned = max(all[n-1].rank, l.rank), all[n-1].pinned || l.pinned
 			all[n-1].Until, all[n-1].Steps = max(all[n-1].Until, l.Until), append(all[n-1].Steps, l.Steps...)
 			continue

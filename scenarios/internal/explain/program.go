@@ -17,8 +17,8 @@ const programWidth = 120
 // programStep holds the parts of an event that only whole programs have. Their state cannot be read, so an explanation
 // has to make do with their messages, their files and their logs.
 //
-// A program that handles a request takes a new step after each sync. These steps form a task. The first of them, its
-// head, shows all their file operations and the reply, in order:
+// A program that handles a request takes a new step after each sync or lag. These steps form a task. The first of them,
+// its head, shows all their file operations and the reply, in order:
 //
 //	<- n1 AppendEntries Term=2: writes and syncs raft.db; replies Success=true
 type programStep struct {
@@ -36,6 +36,10 @@ type programStep struct {
 	// replied is the step that sent the first reply, and opsBefore the number of ops before it.
 	replied   uint64
 	opsBefore int
+	// late is set if that step is no part of the task, so that other operations may lie between them.
+	late bool
+	// hash is "changes" or "stays the same" if the step has logged the hash of its state, and not for the first time.
+	hash string
 	// reads lists the files that the step has begun to read.
 	reads []string
 	// lost holds the data of the writes that a loss of power has undone before this step.
@@ -54,6 +58,8 @@ type programLog struct {
 	syncs map[sim.NodeID][]pendingSync
 	// dirty holds the writes of each node that no sync has covered.
 	dirty map[sim.NodeID][]dirtyWrite
+	// lagging holds the last task of each node that a lag has interrupted between two file operations.
+	lagging map[sim.NodeID]laggingTask
 	// received maps each decoded message to the step at which it arrived.
 	received map[*programio.Message]uint64
 	// writes counts all writes. written holds the paths that have been changed or renamed to.
@@ -66,6 +72,12 @@ type pendingSync struct {
 	head   uint64
 	inode  int64
 	writes int
+}
+
+// laggingTask is a task that continues at the time until.
+type laggingTask struct {
+	head  uint64
+	until sim.Time
 }
 
 // dirtyWrite is a write by the task head.
@@ -100,7 +112,8 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	l := &t.programs
 	if !l.any {
 		*l = programLog{any: true, syncs: map[sim.NodeID][]pendingSync{}, dirty: map[sim.NodeID][]dirtyWrite{},
-			received: map[*programio.Message]uint64{}, written: map[string]bool{}}
+			received: map[*programio.Message]uint64{}, written: map[string]bool{},
+			lagging: map[sim.NodeID]laggingTask{}}
 	}
 	e.program = &programStep{head: e.seq}
 	switch e.kind {
@@ -111,20 +124,29 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		}
 	case sim.Synced, sim.SyncFailed:
 		l.endSync(e)
+	case sim.Timeout:
+		const slack = 100 * time.Microsecond // of a program's timers
+		if task := l.lagging[e.Node]; task.head != 0 && len(e.Faults) == 0 && e.at.Sub(task.until).Abs() <= slack {
+			e.program.head, l.lagging[e.Node] = task.head, laggingTask{}
+		}
 	case sim.Receive:
 		e.program.segment, _ = r.Event.Msg.(programio.Segment)
 		for _, m := range programio.MessagesIn(r.Event.Msg) {
 			l.received[m] = e.seq
 		}
 	}
+	task, next := e.program.head, t.nextTask(e, r)
 	for _, f := range r.Effects {
 		if c, ok := f.Value.(programio.Change); ok && c.String() != "" {
+			if c.File().Op != programio.EndSync {
+				e.program.head = next
+			}
 			l.change(e.Node, t.eventOr(e, e.program.head).program, fileOp{c.File(), c.String()})
 		}
 		for _, m := range programio.MessagesIn(f.Msg) {
 			if asked := l.received[m.Request]; asked != 0 && t.eventOr(e, asked).program.replied == 0 {
 				p := t.eventOr(e, asked).program
-				p.replied, p.opsBefore = e.seq, len(p.ops)
+				p.replied, p.opsBefore, p.late = e.seq, len(p.ops), task != asked
 			}
 		}
 	}
@@ -133,6 +155,33 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 			t.recordReply(e, m)
 		}
 	}
+	r.Notes(func(_, decision string) {
+		text, lags := strings.CutPrefix(decision, "lags ")
+		if d, err := time.ParseDuration(text); lags && err == nil && len(t.eventOr(e, e.program.head).program.ops) > 0 {
+			l.lagging[e.Node] = laggingTask{e.program.head, e.at.Add(d)}
+		}
+	})
+}
+
+// nextTask returns the head of the task that gets the new file operations of the step e. If e answers the request of
+// its task while a later request waits, the goroutine of that one may get a lock now. Its writes must not make the
+// answer look early.
+func (t *causalTrace) nextTask(e *event, r *sim.Record) uint64 {
+	answered := map[uint64]bool{}
+	for _, f := range r.Effects {
+		for _, m := range programio.MessagesIn(f.Msg) {
+			answered[t.programs.received[m.Request]] = true
+		}
+	}
+	head := e.program.head
+	next := head
+	for w := t.Happening(e.Before); answered[head] && w != nil && w.seq > head; w = t.Happening(w.Before) {
+		if p := w.program; p != nil && p.segment != nil && p.replied == 0 && !answered[w.seq] &&
+			len(p.segment.Messages()) > 0 && p.segment.Messages()[0].Request == nil {
+			next = w.seq
+		}
+	}
+	return next
 }
 
 // eventOr returns the event seq, which may be e, the one that is not yet among the events.
@@ -233,18 +282,22 @@ const maxReads = 5
 // describeRecovery adds to a later start of a program the changes that a loss of power has undone, and the files of its
 // earlier incarnations in the order in which it reads them.
 func (t *causalTrace) describeRecovery(e *event) {
-	p := e.program
+	p, at := e.program, slices.Index(e.Said, startsAgain)
+	if at < 0 {
+		return
+	}
+	first := []string{startsAgain}
 	if len(p.undone) > 0 {
-		e.addOutcome(didTurn)
-		e.Said = append(e.Said, programio.PowerLoss+" "+strings.Join(p.undone, ", "))
+		first = append(first, programio.PowerLoss+" "+strings.Join(p.undone, ", "))
 	}
 	reads := slices.Compact(slices.DeleteFunc(p.reads, func(name string) bool { return !t.programs.written[name] }))
 	if excess := len(reads) - maxReads; excess > 1 {
 		reads = slices.Replace(reads, 2, 2+excess, fmt.Sprint(excess, " other files"))
 	}
-	if e.kind == sim.Start && e.Before != 0 && len(reads) > 0 {
-		e.Said = append(e.Said, "reads "+strings.Join(reads, ", then "))
+	if len(reads) > 0 {
+		first = append(first, "reads "+strings.Join(reads, ", then "))
 	}
+	e.Said = slices.Concat(first, e.Said[:at], e.Said[at+1:])
 }
 
 // describeTask adds the file operations and the replies of the task that begins at e, in their order. If there are only
@@ -254,7 +307,9 @@ func describeTask(e *event) {
 	replies := strings.Join(p.replies[:min(len(p.replies), maxReplies)], " + ")
 	switch {
 	case len(p.ops) == 0 && replies != "" && e.input != "":
-		e.input += " -> " + replies
+		if e.input += " -> " + replies; p.late && !strings.HasSuffix(replies, " later)") {
+			e.input += " (later)"
+		}
 	case len(p.ops) == 0:
 	case replies == "":
 		e.addOutcome(didAppend)
@@ -263,7 +318,10 @@ func describeTask(e *event) {
 		if e.addOutcome(didAppend); p.unsynced != "" {
 			replies += " before its write to " + p.unsynced + " is synced"
 		}
-		e.Said = slices.Concat(e.Said, achievements(p.ops[:p.opsBefore]), []string{"replies " + replies})
+		if replies = "replies " + replies; p.late {
+			replies = "later " + replies
+		}
+		e.Said = slices.Concat(e.Said, achievements(p.ops[:p.opsBefore]), []string{replies})
 		if later := achievements(p.ops[p.opsBefore:]); len(later) > 0 {
 			later[0] = "then " + later[0]
 			e.Said = append(e.Said, later...)

@@ -145,6 +145,14 @@ func (r *race) during() (meanwhile []programio.Point, next programio.Point) {
 	return meanwhile, programio.Point{}
 }
 
+// hasRival reports whether another goroutine passes the place of the needed interruption, or the one before it.
+func (r *race) hasRival() bool {
+	at := r.points[r.needed]
+	meanwhile, _ := r.during()
+	places := []string{at.Place, r.before(at).Place}
+	return slices.ContainsFunc(meanwhile, func(p programio.Point) bool { return slices.Contains(places, p.Place) })
+}
+
 // describeRivals describes the calls of the goroutines with the given points. If some of them pass one of the places
 // own, which begin with that of the interruption, it describes only these, each from the first such place on.
 func (r *race) describeRivals(points []programio.Point, own []string) string {
@@ -188,8 +196,8 @@ func callAt(p programio.Point) string {
 	return fmt.Sprintf("%s (%s)", name, p.Place)
 }
 
-// showRace adds the needed interruption to its step, and returns that step. It returns nil if there is none, or if it
-// is outside the program's own code.
+// showRace adds the needed interruption to its step, unless it is outside the program's own code. It returns that
+// step if the report should open with it, or else nil.
 func (q *inquiry) showRace(r *race) *event {
 	if r.needed < 0 || r.points[r.needed].Place == "" {
 		return nil
@@ -197,7 +205,11 @@ func (q *inquiry) showRace(r *race) *event {
 	e := q.Happening(r.points[r.needed].Seq)
 	texts, resumed := r.describe()
 	e.addOutcome(didDecide)
-	e.Said, e.program.remarks = append(e.Said, texts[0]), slices.Concat(texts[1:], e.program.remarks)
+	e.Said = append(e.Said, texts[0])
+	if crashed := strings.Contains(q.violation.ID, ":"); !crashed && len(q.states) > 1 && !r.hasRival() {
+		return nil // it has only changed the timing between the servers
+	}
+	e.program.remarks = slices.Concat(texts[1:], e.program.remarks)
 	var open []string
 	for _, op := range q.report.History {
 		if op.CallSeq <= max(resumed, e.seq) && op.ReturnSeq > e.seq {
