@@ -61,6 +61,7 @@ function drawCaptions(sheet) {
     sheet.label(
       text
         .replace(/^\w+:? /, '')
+        .replace(/^receives from \w+ .*?: /, '') // the arrow has the message
         .split('; ')[0]
         .replace(/ \(.*\)/, ''),
       'caption',

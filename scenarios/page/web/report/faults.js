@@ -18,6 +18,9 @@ export function offerFaults({ schedule, applied = [], found }, enabled = false) 
   part('none').hidden = items.length > 0;
   part('steer').hidden = !enabled;
   part('noEngine').hidden = enabled;
+  part('runOn')
+    .closest('section')
+    ?.toggleAttribute('hidden', !enabled && !items.length);
 }
 
 /**
