@@ -100,7 +100,8 @@ function drawMessages(sheet) {
     const style = m.lost ? 'lost' : isKey(m) ? 'strong' : 'soft';
     const broadcast = `${m.sent} ${m.lost} ${kindOf(m)}`;
     if (visible.length > MOST_LABELLED || labelled.has(broadcast)) continue;
-    const texts = isKey(m) && m.text.length <= SHORT ? [m.text, kindOf(m)] : [kindOf(m)];
+    const name = m.text.startsWith(`${kindOf(m)} reply`) ? 'reply' : kindOf(m);
+    const texts = isKey(m) && m.text.length <= SHORT ? [m.text, name] : [name];
     if (texts.some((text) => sheet.label(text, style, spots))) labelled.add(broadcast);
   }
 }
