@@ -299,10 +299,12 @@ func BenchmarkRaftSuite(b *testing.B) {
 	start := cpu()
 	run(b, checker.Valid, "-run ^$")
 	build := cpu() - start
+	var virtual, used time.Duration
 	for b.Loop() {
 		start = cpu()
 		out := run(b, checker.Valid, "-p 1 -seeds 1-2 -delay 0 -skip BadPerm")
-		virtual, _ := time.ParseDuration(regexp.MustCompile(`(\S+) of virtual time`).FindStringSubmatch(out)[1])
-		b.ReportMetric(float64(virtual)/float64(cpu()-start-build), "virtual-s/cpu-s")
+		elapsed, _ := time.ParseDuration(regexp.MustCompile(`(\S+) of virtual time`).FindStringSubmatch(out)[1])
+		virtual, used = virtual+elapsed, used+cpu()-start-build
 	}
+	b.ReportMetric(float64(virtual)/float64(used), "virtual-s/cpu-s")
 }
