@@ -33,6 +33,9 @@ type Log struct {
 	// a violation to skip or repeat a position, and to lack one long after the last fault. State, NoOp and Restored
 	// need Applied. A line counts for State, and for the first of Restored, NoOp and Applied that it matches.
 	NoOp, Restored string
+	// Exits matches a line after which the server may exit, such as `removed from the cluster`; it is then started
+	// again. Unlike Program.MayExit, this accepts no exit for another reason.
+	Exits string
 	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
 	Show string
 	// Marks maps the names of marks to the lines that record them. Faults can wait for a mark, scenarios can want it,
@@ -69,7 +72,7 @@ func (l Log) compile() (node.Patterns, error) {
 		Leads: pattern("Leads", l.Leads, 0), Follows: pattern("Follows", l.Follows, 0),
 		Applied: pattern("Applied", l.Applied, 2), Show: pattern("Show", cmp.Or(l.Show, defaultShow), 0),
 		State: pattern("State", l.State, 2), NoOp: pattern("NoOp", l.NoOp, 1),
-		Restored: pattern("Restored", l.Restored, 1),
+		Restored: pattern("Restored", l.Restored, 1), Exits: pattern("Exits", l.Exits, 0),
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.Marks)) {
 		text := l.Marks[name]

@@ -228,6 +228,16 @@ func TestFailuresCanBeAllowed(t *testing.T) {
 	}
 }
 
+func TestServerMayExitOnlyAfterItsLine(t *testing.T) {
+	for line, allowed := range map[string]bool{"no configuration": true, "removed": false} {
+		p := probe("exit")
+		p.Log.Exits = line
+		if r := play(t, pair(p), "1200ms crash all"); (r.Violation == nil) != allowed {
+			t.Errorf("with Log.Exits %q: %v", line, r.Violation)
+		}
+	}
+}
+
 func TestServerMayPanicAfterADiskFault(t *testing.T) {
 	faults := "1ms disk n1 sync-error 100%;1500ms recover"
 	p := probe("late-exit")
