@@ -99,10 +99,14 @@ func (r *race) describe() (texts []string, resumed uint64) {
 	if p := r.before(at); p.Place != "" {
 		text, own = text+" passes "+callAt(p)+", and", append(own, p.Place)
 	}
+	where := "at " + callAt(at)
+	if strings.Contains(where, "Unlock") { // the scheduling point follows the call, so the lock is free
+		where = "after " + callAt(at)
+	}
 	if at.Lag == 0 {
-		text += " is interrupted at " + callAt(at)
+		text += " is interrupted " + where
 	} else {
-		text += fmt.Sprintf(" is delayed for %v at %s", at.Lag, callAt(at))
+		text += fmt.Sprintf(" is delayed for %v %s", at.Lag, where)
 	}
 	meanwhile, next := r.during()
 	texts = []string{text}
