@@ -28,6 +28,9 @@ type Availability struct {
 	// Lingers is Misled for leaders only. It is set if a leader without a quorum does not step down, as in Raft without
 	// CheckQuorum.
 	Lingers bool
+	// BareQuorum promises that any quorum recovers without the other servers. The scenario bare-quorum then ends with a
+	// minority that never returns, so no probe or judge may need every server. It needs no other field.
+	BareQuorum bool
 	// Baseline is the share of runs that may miss a deadline of one kind. If it is 0, every miss is a violation.
 	// Otherwise the bounds are estimates: a run fails only if a rerun confirms that the system is stuck, and a hunt
 	// fails if significantly more of its runs have a miss.

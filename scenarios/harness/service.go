@@ -117,6 +117,8 @@ const (
 	defaultGiveUp    = 2 * time.Second
 	// maxBusyPerClient bounds the operations that Scenario.Busy adds, since the search of a judge grows with them.
 	maxBusyPerClient = 100
+	// readTries is how often Op is asked for a read in the place of a write.
+	readTries = 8
 	// probes is the number of operations that Op draws for Probes.
 	probes = 6
 )
@@ -135,9 +137,10 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 	if y.Probes == nil && y.Op != nil {
 		y.Probes = y.writesByOp()
 	}
+	writeEvery := y.writeEvery(r)
 	c := Clients[Call[I], I, O]{
 		Draw: func(calls []Call[I], c sim.Chooser, id sim.NodeID) []Call[I] {
-			return y.draw(calls, c, id, len(r.Servers))
+			return y.draw(calls, c, id, len(r.Servers), writeEvery)
 		}, Recipe: y.Recipe, Parse: y.parse, Writes: y.writes, Retry: y.Patience, Judge: y.Judge,
 		Input:   func(c *Call[I]) any { return c.Op },
 		Machine: y.Client,
@@ -166,6 +169,16 @@ func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
 	return ops, min(max(pause, span/time.Duration(ops)), longest)
 }
 
+// writeEvery draws the distance between two operations of a client that may be writes. Busy clients overwrite a value
+// within milliseconds, long before the server that holds a wrong one gets to lead and to answer a read. So most of their
+// runs have few writes. A service with final reads is left as it is, since the ready ones mostly keep all values.
+func (y *ServiceOf[I, O]) writeEvery(r *Run) int {
+	if r.busyFor == 0 || y.ReadOnly == nil || y.Final.Reads != nil {
+		return 1
+	}
+	return [...]int{1, 4, 4}[r.chooser.Index(sim.Key{Decision: sim.DecideWorkload}, 3)]
+}
+
 // check panics if y lacks a required part.
 func (y ServiceOf[I, O]) check() {
 	_, text := any(*new(I)).(string)
@@ -192,8 +205,9 @@ func (y *ServiceOf[I, O]) writesByOp() []I {
 	return ops
 }
 
-// draw draws the calls of the client id and appends them to calls. servers is the number of servers.
-func (y *ServiceOf[I, O]) draw(calls []Call[I], c sim.Chooser, id sim.NodeID, servers int) []Call[I] {
+// draw draws the calls of the client id and appends them to calls. servers is the number of servers. Of each
+// writeEvery calls, all but the first are reads, unless Op draws hardly any.
+func (y *ServiceOf[I, O]) draw(calls []Call[I], c sim.Chooser, id sim.NodeID, servers, writeEvery int) []Call[I] {
 	if y.Draw != nil {
 		return append(calls, y.Draw(c, id)...)
 	}
@@ -201,8 +215,12 @@ func (y *ServiceOf[I, O]) draw(calls []Call[I], c sim.Chooser, id sim.NodeID, se
 	pick := func(n int) int { return c.Index(key, n) }
 	for i := range y.PerClient {
 		pause := c.Span(key, 0, y.Pause).Truncate(time.Millisecond)
-		calls = append(calls, Call[I]{Pause: pause, First: sim.Server(1 + pick(servers)),
-			Op: y.Op(pick, fmt.Sprintf("%d.%d", id.Number(), i+1))})
+		unique := fmt.Sprintf("%d.%d", id.Number(), i+1)
+		call := Call[I]{Pause: pause, First: sim.Server(1 + pick(servers)), Op: y.Op(pick, unique)}
+		for try := 0; try < readTries && i%writeEvery != 0 && !y.reads(call.Op); try++ {
+			call.Op = y.Op(pick, unique)
+		}
+		calls = append(calls, call)
 	}
 	y.readsBack(calls[0])
 	return calls

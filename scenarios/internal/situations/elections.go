@@ -59,7 +59,7 @@ func rebootAll(c *chain, n sim.NodeID) nemesis.Fault {
 }
 
 func (p *plot) newLeaders() {
-	p.conditions()
+	p.conditions(15*sim.Percent, 30*sim.Percent)
 	p.strikeLeaders(p.reign, oneOf(p, blows...), oneOf(p, blows...), oneOf(p, blows...))
 }
 

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -28,15 +27,20 @@ func (p *plot) blackouts() {
 	}
 }
 
-// blackout makes the disks slow after the first write, and cuts the power after a later one.
+// blackout makes the disks slow or faulty after the first write, and cuts the power after a later one.
 func (p *plot) blackout(first sim.Trigger, limit time.Duration, leader, followers nemesis.Target) {
 	// Syncs become slower than round trips, so that an answer which does not wait for one overtakes it. They are slow
 	// only for a moment, since a system could not elect a leader with them.
-	slow := sim.DiskProfile{SyncMin: 20 * ms, SyncMax: oneOf(p, 40*ms, 150*ms)}
+	disk := sim.DiskProfile{SyncMin: 20 * ms, SyncMax: oneOf(p, 40*ms, 150*ms)}
 	if len(p.servers) == 1 || p.oneIn(3) {
 		followers = nemesis.All
 	}
-	p.addBefore(first, limit, nemesis.SetDisk{Target: followers, Disk: slow})
+	if p.system.Assumes&(nemesis.TakesDiskSuccess|nemesis.TakesUnsynced) == 0 && p.oneIn(4) {
+		// An answer may also ignore an error. A correct system may acknowledge nothing more, so the errors end anyway.
+		disk = oneOf(p, sim.DiskProfile{WriteError: 25 * sim.Percent}, sim.DiskProfile{SyncError: 25 * sim.Percent})
+		p.addBefore(later(first, 400*ms), limit+400*ms, nemesis.ResetDisk{Target: nemesis.All})
+	}
+	p.addBefore(first, limit, nemesis.SetDisk{Target: followers, Disk: disk})
 	first.Nth = oneOf(p, 2, 3, 5)
 	c := &chain{p, first, limit + 400*ms}
 	if p.minority() > 0 {
@@ -50,74 +54,11 @@ func (p *plot) blackout(first sim.Trigger, limit time.Duration, leader, follower
 	}
 }
 
-// farBehind draws rounds in which one server misses the writes of some seconds. While it catches up, it or the leader
-// fails. Then it is made to lead, since clients see only the state of a leader in many systems.
-func (p *plot) farBehind() {
-	p.conditions()
-	for begin := start + p.within(0, 1000*ms); begin+3000*ms < p.end; begin += 5500 * ms {
-		n := oneOf(p, p.servers...)
-		back := begin + p.within(1500*ms, 3000*ms)
-		p.absence(n, begin, back)
-		// Its first write after the return is a snapshot, or the first of the missing entries.
-		c := &chain{p, sim.Trigger{State: sim.StateWrote, On: n, Since: back + 5*ms, Nth: oneOf(p, 1, 1, 2, 3, 5, 8)},
-			back + 3000*ms}
-		p.disturb(c, n)
-		p.promote(c, n)
-	}
-}
-
-// absence keeps the server n away from begin to back, and lets the others shorten their logs meanwhile.
-func (p *plot) absence(n sim.NodeID, begin, back time.Duration) {
-	if p.oneIn(3) {
-		p.add(at(begin), p.crash(nodes(n)))
-		p.add(at(back-50*ms), nemesis.Restart{Target: nodes(n)})
-	}
-	// A leader that is isolated also collects entries that conflict with the snapshot.
-	p.add(at(begin), nemesis.Isolate{Target: nodes(n)})
-	if slices.ContainsFunc(p.system.Protocol.Provocations,
-		func(v harness.Provocation) bool { return v.Name == harness.TakeSnapshot }) {
-		p.add(at(back-200*ms), nemesis.Provoke{Target: nodes(p.others(n)...), What: harness.TakeSnapshot})
-	}
-	p.add(at(back), mendAll)
-}
-
-// disturb may interrupt the server n while it catches up.
-func (p *plot) disturb(c *chain, n sim.NodeID) {
-	soon := oneOf(p, 0, p.within(0, 20*ms), p.within(20*ms, 400*ms))
-	switch p.chooser.Index(key, 5) {
-	case 1, 2:
-		c.then(soon, p.crash(nodes(n)))
-		c.then(p.within(ms, 100*ms), nemesis.Restart{Target: nodes(n)})
-	case 3: // the sender gives up, and another one may begin
-		c.then(soon, nemesis.Hold{From: nemesis.All, To: nodes(n)}, nemesis.Isolate{Target: nemesis.Leader})
-		c.then(p.within(300*ms, 1200*ms), nemesis.Heal{})
-	case 4: // the sender does not learn of the success
-		c.then(soon, nemesis.Mute{Target: nodes(n)}, nemesis.ResetChannels{A: nodes(n), B: nemesis.All})
-		c.then(p.within(20*ms, 600*ms), mendAll)
-	}
-}
-
-// promote makes n the likely next leader: for a moment it is the only follower that gets entries, and then the leader
-// is isolated.
-func (p *plot) promote(c *chain, n sim.NodeID) {
-	others := nodes(p.others(n)...)
-	c.then(p.within(50*ms, 800*ms), nemesis.Cut{From: others, To: others})
-	if p.oneIn(3) { // it begins with the state on its disk
-		c.then(p.within(150*ms, 400*ms), p.crash(nemesis.All))
-		c.then(5*ms, nemesis.Restart{Target: nemesis.All})
-		c.then(p.within(0, 1500*ms), mendAll)
-		return
-	}
-	c.then(p.within(150*ms, 400*ms), mendAll)
-	c.then(ms, nemesis.Isolate{Target: nemesis.Leader})
-	c.then(p.within(1000*ms, 2200*ms), mendAll)
-}
-
 // bareQuorum draws the faults of another situation, and then lets a minority fail. So each of the other servers must
 // work, and have all that it has promised, without time to catch up.
 //
 // Many correct systems wait for all their servers. So the minority stays away to the end of the run only if the system
-// promises to serve without it, and has no Judge or Setup, whose checks and probes may need every server at the end.
+// promises to recover without it.
 func (p *plot) bareQuorum() {
 	const fails = 7 * time.Second
 	p.end = fails
@@ -125,7 +66,7 @@ func (p *plot) bareQuorum() {
 	order := p.shuffled()
 	lost, quorum := nodes(order[:p.minority()]...), nodes(order[p.minority():]...)
 	last := nemesis.Schedule{{When: at(fails + ms), Do: p.crash(lost)}}
-	if y := p.system; y.Availability.Promises() && y.Members == nil && y.Judge == nil && y.Setup == nil {
+	if p.system.Availability.BareQuorum {
 		p.ending = append(nemesis.Schedule{{When: at(fails), Do: nemesis.Core{Target: quorum}}}, last...)
 	} else {
 		p.ending = slices.Concat(nemesis.Schedule{{When: at(fails), Do: nemesis.Recover{}}}, last, p.ending)

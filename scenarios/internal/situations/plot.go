@@ -135,8 +135,9 @@ func (c *chain) then(d time.Duration, faults ...nemesis.Fault) {
 	c.addBefore(c.when, c.limit, faults...)
 }
 
-// conditions draws the conditions that last for the whole run, and widen the windows of races.
-func (p *plot) conditions() {
+// conditions draws the conditions that last for the whole run, and widen the windows of races. losses lists the
+// shares of lost messages that the situation can bear.
+func (p *plot) conditions(losses ...sim.Ratio) {
 	if p.oneIn(3) {
 		p.add(at(start), nemesis.SetDisk{Target: nemesis.All, Disk: sim.DiskProfile{SyncMin: 2 * ms, SyncMax: 20 * ms}})
 	}
@@ -146,6 +147,11 @@ func (p *plot) conditions() {
 	}
 	if p.oneIn(3) { // only datagrams are affected
 		link.Duplicate, link.DuplicateMax = 20*sim.Percent, oneOf(p, 30*ms, 300*ms, 2000*ms)
+	}
+	// Datagrams that are lost one by one leave holes in logs, and let a server learn of a reign by any of its messages.
+	// The connections of whole programs would only become slow.
+	if len(losses) > 0 && !p.system.Protocol.Goroutines && p.oneIn(2) {
+		link.Loss = oneOf(p, losses...)
 	}
 	if link != (sim.Link{}) {
 		p.add(at(start), nemesis.SetLinks{From: nemesis.All, To: nemesis.All, Link: link})

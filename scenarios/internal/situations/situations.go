@@ -33,7 +33,7 @@ var situations = []situation{
 		nemesis.TakesDelivery, 2, (*plot).newLeaders},
 	{"blackout", "The power fails everywhere just after a write is acknowledged, and the leader returns last",
 		nemesis.TakesProcesses, 1, (*plot).blackouts},
-	{"far-behind", "A server misses many writes, is disturbed while it catches up, and is then likely to lead",
+	{"far-behind", "A server misses many writes, is disturbed while it catches up, and may then lead",
 		nemesis.TakesDelivery, 3, (*plot).farBehind},
 	{"late-votes", "A server votes for one side, restarts, and then gets the late messages of the other side",
 		nemesis.TakesDelivery | nemesis.TakesLatency, 3, (*plot).lateVotes},
@@ -59,7 +59,8 @@ func For(y *harness.System) (templates []faultplan.Template) {
 }
 
 // takes lists the assumptions that the plans can break.
-var takes = faultplan.Network.Takes | faultplan.SlowDisks.Takes | nemesis.TakesSpeed | nemesis.TakesCause
+var takes = faultplan.Network.Takes | faultplan.SlowDisks.Takes | nemesis.TakesDiskSuccess | nemesis.TakesSpeed |
+	nemesis.TakesCause
 
 func (s situation) template(y *harness.System) faultplan.Template {
 	return faultplan.Template{

@@ -67,7 +67,7 @@ func TestSituationsFitTheSystem(t *testing.T) {
 
 func TestOnlyAPromiseLetsARunEndWithABareQuorum(t *testing.T) {
 	for want, a := range map[string]checker.Availability{ // order: the cases are independent
-		"recover crash recover": {}, "core crash": {Answer: checker.Allowance{Usual: time.Second}},
+		"recover crash recover": {}, "core crash": {BareQuorum: true},
 	} {
 		all := For(&harness.System{Availability: a})
 		i := slices.IndexFunc(all, func(t faultplan.Template) bool { return t.Name == "bare-quorum" })
