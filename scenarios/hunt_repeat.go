@@ -1,6 +1,10 @@
 package scenarios
 
-import "schism/sim/digest"
+import (
+	"slices"
+
+	"schism/sim/digest"
+)
 
 // repeatEvery is the number of seeds of which a hunt runs one twice.
 const repeatEvery = 50
@@ -14,4 +18,20 @@ const repeatEvery = 50
 func repeats(s *Scenario, seed uint64) bool {
 	place := digest.Digest(0).Mix(seed / repeatEvery).Text(s.Name)
 	return seed%repeatEvery == uint64(place)%repeatEvery
+}
+
+// repeatsFirst reports for each scenario whether the hunt repeats its first run. A whole program has about one run in a
+// second, so a hunt of a minute would spend a third of its time on these repetitions. Its scenarios share the program,
+// which is the likely source of a difference, so a hunt that shares its time repeats only the last two of them. In
+// [Usual] these have the most faults.
+func (o *HuntOptions) repeatsFirst(all []*Scenario) []bool {
+	const programs = 2
+	first, later := make([]bool, len(all)), 0
+	for i, s := range slices.Backward(all) {
+		isProgram := o.ShareTime && s.System.Protocol.Goroutines
+		if first[i] = !o.NoRepeat && (!isProgram || later < programs); isProgram {
+			later++
+		}
+	}
+	return first
 }

@@ -80,6 +80,20 @@ func TestPartsOfAHuntRepeatTheSameRunsAsTheWhole(t *testing.T) {
 	}
 }
 
+func TestTimedHuntRepeatsFewFirstRunsOfPrograms(t *testing.T) {
+	machine, program := new(Scenario), &Scenario{System: System{Protocol: Protocol{Goroutines: true}}}
+	all := Table{program, machine, program, program, machine}
+	for o, want := range map[*HuntOptions]string{
+		{}:                                "[true true true true true]",
+		{ShareTime: true}:                 "[false true true true true]",
+		{ShareTime: true, NoRepeat: true}: "[false false false false false]",
+	} {
+		if got := fmt.Sprint(o.repeatsFirst(all)); got != want {
+			t.Errorf("%+v: got %s, want %s", o, got, want)
+		}
+	}
+}
+
 func TestOneSeedInFiftyIsRepeatedWhateverTheStep(t *testing.T) {
 	const count, want = 50_000, 50_000 / repeatEvery
 	for _, step := range []uint64{1, 2, 3, 25, 50, 64, 100} {

@@ -312,6 +312,10 @@ func (p *program) writeVerdict(out io.Writer, r *scenarios.HuntReport, verdict c
 	}
 	if r.Interrupted {
 		w("stopped before the end\n")
+		ran := slices.DeleteFunc(slices.Clone(r.Tallies), func(t scenarios.Tally) bool { return t.Runs == 0 })
+		if len(ran) < len(r.Tallies) {
+			w("%d of %d scenarios had no run\n", len(r.Tallies)-len(ran), len(r.Tallies))
+		}
 	}
 	unknown := ""
 	if r.Unknown > 0 {
