@@ -23,7 +23,7 @@ var (
 // isTask reports whether op is a task. Its whole text is in Do.
 func isTask(op model.Request) bool { return strings.HasPrefix(op.Do, "raft ") }
 
-// operated returns the service, with a task in the place of one in six operations. Its judge does not see the tasks.
+// operated returns the service, with a task in the place of one in four operations. Its judge does not see the tasks.
 func operated(tasks []string, servers []sim.NodeID) scenarios.ServiceOf[model.Request, model.Reply] {
 	y := service
 	y.GiveUp = 5 * time.Second // a leader that removes itself causes an election
@@ -31,7 +31,7 @@ func operated(tasks []string, servers []sim.NodeID) scenarios.ServiceOf[model.Re
 		return y
 	}
 	y.Op = func(pick func(n int) int, unique string) model.Request {
-		if pick(6) < 5 {
+		if pick(4) < 3 {
 			return service.Op(pick, unique)
 		}
 		task, node := tasks[pick(len(tasks))], servers[pick(len(servers))]

@@ -44,7 +44,22 @@ var server = programs.Program{
 	},
 }
 
-// Table builds the programs, and returns the default scenarios and two with an operator. reads is "barrier",
+// operatedVariants lists the scenarios with an operator. Each has the faults of the default scenario base.
+var operatedVariants = []struct {
+	name, base, doc, want string
+	tasks                 []string
+	weight                int
+	sizes                 []int
+}{
+	{"transfers", "dense", "Short faults, while an operator moves the leadership and takes snapshots", markInstalled,
+		maintenance, 5, nil},
+	{"membership", "dense", "Short faults, while an operator adds, demotes and removes servers", markReconfigures,
+		membership, 3, nil},
+	{"membership-elections", "new-leaders", "Each new leader fails, while an operator changes the membership",
+		markReconfigures, membership, 10, []int{3, 5}},
+}
+
+// Table builds the programs, and returns the default scenarios and three with an operator. reads is "barrier",
 // "verify", the planted bug "memory", or "" to draw one of the first two for each run.
 func Table(reads string) (scenarios.Table, error) {
 	modes := []string{"barrier", "verify"}
@@ -57,8 +72,7 @@ func Table(reads string) (scenarios.Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Usual needs to see that there is a promise. Each run replaces it by that for its settings.
-	steady.Availability.Leader.Usual = recovery
+	steady.Availability.BareQuorum = true // for Usual; the other promises depend on the settings of a run
 	setUp := steady.Setup
 	steady.Setup = func(r *scenarios.Run) scenarios.System {
 		y := setUp(r)
@@ -70,22 +84,17 @@ func Table(reads string) (scenarios.Table, error) {
 		s := table.Must("hashicorp/" + name)
 		s.Servers, s.System.Sizes = 5, []int{5}
 	}
-	for _, v := range []struct {
-		name, doc, want string
-		tasks           []string
-	}{
-		{"transfers", "Short faults, while an operator moves the leadership and takes snapshots", markInstalled,
-			maintenance},
-		{"membership", "Short faults, while an operator adds, demotes and removes servers", markReconfigures,
-			membership},
-	} {
+	for _, v := range operatedVariants {
 		y, err := system(modes, v.tasks)
 		if err != nil {
 			return nil, err
 		}
-		y.Decisions.Partial = v.name == "membership" // a removed server does not catch up
-		s := scenarios.Table(scenarios.Usual("hashicorp", y)).Must("hashicorp/dense")
-		s.Name, s.Doc, s.Want = "hashicorp/"+v.name, v.doc, []string{v.want}
+		y.Decisions.Partial = v.want == markReconfigures // a removed server does not catch up
+		s := scenarios.Table(scenarios.Usual("hashicorp", y)).Must("hashicorp/" + v.base)
+		s.Name, s.Doc, s.Want, s.Weight = "hashicorp/"+v.name, v.doc, []string{v.want}, v.weight
+		if v.sizes != nil {
+			s.Servers, s.System.Sizes = v.sizes[0], v.sizes
+		}
 		table = append(table, s)
 	}
 	return table.WithKnown(known...), nil
@@ -119,8 +128,8 @@ func system(reads, tasks []string) (scenarios.System, error) {
 			"reads":              reads,
 			"timeout":            {"1s", "300ms", "300ms"},
 			"no-pre-vote":        {"false", "true"},
-			"snapshot-threshold": {"8192", "8"},
-			"trailing-logs":      {"10240", "4"},
+			"snapshot-threshold": {"8192", "8", "24"},
+			"trailing-logs":      {"10240", "4", "0"},
 			"max-append-entries": {"64", "2"},
 		},
 	}.Build()
