@@ -53,6 +53,11 @@ func (c Config) Cluster() (cluster programs.Cluster, err error) {
 	return cluster, err
 }
 
+// skipsReads reports whether c's release has the bug skippedRead.
+func (c Config) skipsReads() bool {
+	return c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7")
+}
+
 // server returns the program of a member.
 func server(release string) (programs.Program, error) {
 	p := programs.Program{
@@ -65,7 +70,9 @@ func server(release string) (programs.Program, error) {
 		JoinArgs: []string{"--initial-cluster-state", "existing"},
 		Log: programs.Log{
 			Leads: `became leader at term (\d+)`, Follows: `became follower at term`,
-			Show: `"level":"(panic|fatal)"`, Marks: map[string]string{},
+			// A member exits once it is removed, and so does a new one that cannot get the membership from a peer.
+			Exits: `permanently removed from the cluster|cannot fetch cluster info from peer urls`,
+			Show:  `"level":"(panic|fatal)"`, Marks: map[string]string{},
 		},
 	}
 	for _, m := range marks {

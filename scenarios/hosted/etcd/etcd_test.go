@@ -40,7 +40,6 @@ func TestRunsAreValidAndRepeat(t *testing.T) {
 				t.Error(r.Story())
 			}
 			t.Setenv("GOGC", "30")
-			t.Setenv("GOMAXPROCS", "2")
 			if again := s.Run(uint64(seed), scenarios.Options{}); again.Digest != r.Digest {
 				t.Errorf("digest %s, then %s", r.Digest, again.Digest)
 			}

@@ -2,7 +2,6 @@ package etcd
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"hosted/etcd/internal/operation"
@@ -49,7 +48,7 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 	// the index of the snapshot. If a power loss undoes the rename, the member skips the entries in between.
 	add(scenarios.KnownFinding{If: showsUninstalled, Reason: unreported}, kvspec.RevisionOrder, kvspec.FreshReads,
 		kvspec.ClientOrder, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
-	if c.Release != "" && !strings.HasPrefix(strings.TrimPrefix(c.Release, "v"), "3.7") {
+	if c.skipsReads() { // only the scenario calm has such transactions, so this hides nothing that needs a fault
 		skipped := scenarios.KnownFinding{Marks: []string{markTxnRead}, Reason: skippedRead}
 		add(skipped, kvspec.SerializableReads, kvspec.SameHash, checker.Linearizability)
 		for _, skipped.Servers = range []int{3, 5} { // the revision of a single member can only rise by it

@@ -38,7 +38,7 @@ func afterStartUp(plan nemesis.Plan) nemesis.Plan {
 
 // interrupting returns a plan that crashes members soon after some occurrences of the marks, until the given time.
 func interrupting(until time.Duration, marks ...string) nemesis.Plan {
-	const occurrences, soon, down = 4, 30 * time.Millisecond, 100 * time.Millisecond
+	const occurrences, soon, down = 8, 30 * time.Millisecond, 100 * time.Millisecond
 	return func(c sim.Chooser, servers, _ []sim.NodeID) (s nemesis.Schedule) {
 		for _, mark := range marks {
 			for nth := 1; nth <= occurrences; nth++ {

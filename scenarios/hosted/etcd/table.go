@@ -30,6 +30,9 @@ type variant struct {
 	sizes           []int
 	workload        workload
 	want            []string
+	// weight, if not 0, replaces that of the default scenario. The guest etcdraft tests the Raft library much faster,
+	// so the scenarios for the server's storage get more of the time.
+	weight int
 	// early is set if the faults do not wait until the cluster has formed.
 	early bool
 }
@@ -46,7 +49,7 @@ func disruptions(until time.Duration) nemesis.Plan {
 }
 
 var variants = []variant{
-	{name: "calm", sizes: anySize, workload: calm},
+	{name: "calm", sizes: anySize, workload: calm, weight: 4},
 	{name: "split-2-3", sizes: five, workload: slow,
 		want: []string{scenarios.MarkMajorityAcked, scenarios.MarkMinorityRefused, markTruncated}},
 	{name: "split-2-2-1", sizes: five, workload: slow},
@@ -61,11 +64,11 @@ var variants = []variant{
 	{name: "aimed", sizes: three, workload: fast},
 	{name: "new-leaders", sizes: three, workload: busy},
 	{name: "blackout", sizes: three, workload: busy},
-	{name: "far-behind", sizes: three, workload: busy},
+	{name: "far-behind", sizes: three, workload: maintained},
 	{name: "late-votes", sizes: three, workload: busy},
-	// There is no bare-quorum: the probes and the judge of watches need every member at the end of a run.
-	{name: "stalls", sizes: three, workload: busy},
-	{name: "single", base: "aimed", sizes: one, workload: fast,
+	{name: "bare-quorum", sizes: three, workload: busy}, // the minority returns, since the probes need every member
+	{name: "stalls", sizes: three, workload: maintained, weight: 30},
+	{name: "single", base: "aimed", sizes: one, workload: fast, weight: 6,
 		doc: "One member, with faults aimed at short windows: before a sync, after a reply"},
 	{name: "bootstrap", base: "aimed", sizes: []int{3, 1}, workload: slow, early: true,
 		doc: "Faults aimed at short windows while the cluster forms"},
@@ -75,11 +78,11 @@ var variants = []variant{
 
 // operated lists the scenarios that need the operator among the default clients.
 var operated = []variant{
-	{name: "maintenance", base: "dense", sizes: []int{3, 1}, workload: fast,
+	{name: "maintenance", base: "dense", sizes: []int{1, 3, 1}, workload: maintained, weight: 20,
 		plan: interrupting(shortHeal, markDefragments, markCompacts, markSaved, markInstalls),
 		want: []string{markDefragments, markCompacts, markSaved},
 		doc:  "Members crash during and just after compactions, defragmentations and snapshots"},
-	{name: "membership", base: "dense", sizes: three, workload: workload{pause: time.Second, replaces: true},
+	{name: "membership", base: "dense", sizes: three, workload: replacing,
 		plan: disruptions(shortHeal), want: []string{markPromoted},
 		doc: "Under faults, a member is removed, added as a learner with an empty disk, and promoted"},
 }
@@ -104,7 +107,7 @@ func (c Config) Table() (table scenarios.Table, _ error) {
 			return nil, err
 		}
 		s := scenarios.Table(scenarios.Usual("etcd", y)).Must("etcd/" + cmp.Or(v.base, v.name))
-		s.Name, s.Doc = "etcd/"+v.name, cmp.Or(v.doc, s.Doc)
+		s.Name, s.Doc, s.Weight = "etcd/"+v.name, cmp.Or(v.doc, s.Doc), cmp.Or(v.weight, s.Weight)
 		if c.Clients == nil {
 			s.Want = v.want
 		}
@@ -126,10 +129,10 @@ func (c Config) system(v variant) (scenarios.System, error) {
 		return scenarios.System{}, err
 	}
 	if c.Clients == nil {
+		v.workload.currentReads = c.skipsReads() && v.name != "calm"
 		cluster.Clients = v.workload.clients()
 	}
-	// A member exits once it is removed, and so does a new one that reaches no peer.
-	cluster.Sizes, cluster.Server.MayExit = v.sizes, v.workload.replaces
+	cluster.Sizes = v.sizes
 	y, err := cluster.Build()
 	if err != nil {
 		return y, err

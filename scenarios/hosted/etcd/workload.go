@@ -16,7 +16,8 @@ import (
 
 // workload describes the default clients. All of them read and write, and c1 also watches.
 type workload struct {
-	// pause is the longest pause before an operation.
+	// ops is the number of operations of each client, and pause the longest pause before one.
+	ops   int
 	pause time.Duration
 	// maintains makes c2 an operator, who also compacts, defragments, downloads snapshots and moves the leadership.
 	// With replaces, the operator replaces one member, too.
@@ -24,21 +25,24 @@ type workload struct {
 	// movesUntil is the time of the last leader transfer. A leader drops proposals during a transfer, so transfers must
 	// end with the faults.
 	movesUntil time.Duration
+	// currentReads keeps the reads in transactions from naming a revision, so that they cannot fail.
+	currentReads bool
 }
 
 var (
-	slow = workload{pause: 600 * time.Millisecond}
+	slow      = workload{ops: 30, pause: 600 * time.Millisecond}
+	replacing = workload{ops: 30, pause: time.Second, replaces: true}
 	// long lasts for about 30 s of faults, and fast for about 8 s.
-	long = workload{pause: time.Second, maintains: true, movesUntil: 25 * time.Second}
-	fast = workload{pause: 250 * time.Millisecond, maintains: true, movesUntil: startUp + shortHeal}
-	// busy lasts for the 12 s of the scenarios that steer into a situation.
-	busy = workload{pause: 500 * time.Millisecond}
-	calm = workload{pause: fast.pause, maintains: true, movesUntil: recovery - time.Second}
+	long = workload{ops: 30, pause: time.Second, maintains: true, movesUntil: 25 * time.Second}
+	fast = workload{ops: 30, pause: 250 * time.Millisecond, maintains: true, movesUntil: startUp + shortHeal}
+	calm = workload{ops: 30, pause: fast.pause, maintains: true, movesUntil: recovery - time.Second}
+	// These last for the 12 s of the scenarios that steer into a situation, and leave the leadership to their plans.
+	busy       = workload{ops: 60, pause: 300 * time.Millisecond}
+	maintained = workload{ops: busy.ops, pause: busy.pause, maintains: true}
 )
 
 const (
 	watcher, operator = 1, 2 // the numbers of these clients
-	perClient         = 30
 	// patience is the time after which a read moves to the next member.
 	patience = time.Second
 )
@@ -77,9 +81,16 @@ func (w workload) draw(c sim.Chooser, id sim.NodeID, servers []sim.NodeID) (call
 	}
 	key := sim.Key{Decision: sim.DecideWorkload, From: id}
 	member := func() sim.NodeID { return servers[c.Index(key, len(servers))] }
-	drawn := kvserver.Workload{Ops: perClient, Keys: 3, TTL: 3, Mix: mix.Varied(c), ThinkMax: w.pause}.Draw(c, id)
+	drawn := kvserver.Workload{Ops: w.ops, Keys: 3, TTL: 3, Mix: mix.Varied(c), ThinkMax: w.pause}.Draw(c, id)
 	for i, o := range drawn {
 		op := operation.Op{KV: o.In}
+		if w.currentReads {
+			readCurrent(op.KV.Then)
+			readCurrent(op.KV.Else)
+		}
+		if op.KV.Kind == kvapi.Watch && i > 0 && c.Index(key, 2) == 1 {
+			op.Oldest, op.KV.Revision = true, 0
+		}
 		if id.Number() == operator && w.maintains && c.Index(key, 2) == 1 {
 			tasks := maintenance(kvapi.Revision(i+1), member())
 			op = tasks[c.Index(key, len(tasks))]
@@ -90,9 +101,18 @@ func (w workload) draw(c sim.Chooser, id sim.NodeID, servers []sim.NodeID) (call
 	case id.Number() == watcher: // this watch shows the judge which of the unanswered writes have happened
 		calls[0].Op.KV = kvapi.Op{Kind: kvapi.Watch, Span: kvapi.Prefix(""), WatchID: 1}
 	case id.Number() == operator && w.replaces:
-		calls[c.Index(key, perClient/3)].Op = operation.Op{Task: operation.Replace}
+		calls[c.Index(key, w.ops/3)].Op = operation.Op{Task: operation.Replace}
 	}
 	return calls
+}
+
+// readCurrent removes the revisions from the reads in a branch of a transaction.
+func readCurrent(branch []kvapi.Op) {
+	for i := range branch {
+		branch[i].Revision = 0
+		readCurrent(branch[i].Then)
+		readCurrent(branch[i].Else)
+	}
 }
 
 // maintenance returns the operator's choices. No other client compacts: the revision in the answer to a compaction is
@@ -100,6 +120,7 @@ func (w workload) draw(c sim.Chooser, id sim.NodeID, servers []sim.NodeID) (call
 func maintenance(old kvapi.Revision, member sim.NodeID) []operation.Op {
 	return []operation.Op{
 		{KV: kvapi.Op{Kind: kvapi.Compact}},
+		{KV: kvapi.Op{Kind: kvapi.Compact}}, // twice, since an old revision is often compacted already
 		{KV: kvapi.Op{Kind: kvapi.Compact, Revision: old}},
 		{Task: operation.Defragment},
 		{Task: operation.Snapshot},
@@ -125,7 +146,7 @@ func probes(servers []sim.NodeID) (ops []operation.Op) {
 // simpler returns the operations that the shrinker tries in the place of op.
 func simpler(op operation.Op) (ops []operation.Op) {
 	for _, o := range (kvserver.Operation{In: op.KV}).Plainer() {
-		ops = append(ops, operation.Op{On: op.On, KV: o.In})
+		ops = append(ops, operation.Op{On: op.On, KV: o.In, Oldest: op.Oldest && o.In.Kind == kvapi.Watch})
 	}
 	return ops
 }

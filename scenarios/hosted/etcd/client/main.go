@@ -78,6 +78,9 @@ func (c *client) do(ctx context.Context, call programs.Call) (out operation.Outp
 	case op.KV.Kind == kvapi.MoveLeader && time.Since(started) > *movesUntil:
 		out.Skipped = true
 	case op.KV.Kind == kvapi.Watch:
+		if op.Oldest {
+			op.KV.Revision = c.oldest(ctx, call.Server)
+		}
 		out.At = c.watch(call.Server, &op.KV)
 	case op.KV.Kind == kvapi.ProgressRequest:
 		go c.member(call.Server).RequestProgress(context.Background())

@@ -34,6 +34,22 @@ func (c *client) watch(member string, op *kvapi.Op) kvapi.Revision {
 	return op.Revision
 }
 
+// oldest returns the oldest revision at which a member can begin a watch, or 0 if it does not answer soon. A late answer
+// would move the operation to the next member, and begin the watch twice.
+func (c *client) oldest(ctx context.Context, member string) kvapi.Revision {
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	m, err := c.connect(ctx, member)
+	if err != nil {
+		return 0
+	}
+	r, err := pb.NewMaintenanceClient(m.ActiveConnection()).HashKV(ctx, new(pb.HashKVRequest))
+	if err != nil {
+		return 0
+	}
+	return kvapi.Revision(max(1, r.CompactRevision))
+}
+
 // follow records the responses of a watch, and advances its revision. It reports whether the watch must be created
 // again because the member is a learner, which clientv3 takes for a permanent error.
 func (c *client) follow(member string, op *kvapi.Op) (again bool) {

@@ -31,13 +31,21 @@ type Op struct {
 	On   sim.NodeID
 	Task Task
 	KV   kvapi.Op
+	// Oldest makes a watch begin at the revision of the member's last compaction, which is the oldest that it may ask
+	// for. Its text ends with "from oldest".
+	Oldest bool
 }
+
+const fromOldest = " from oldest"
 
 // String returns the text that Parse reads.
 func (o Op) String() string {
 	text := string(o.Task)
 	if text == "" {
 		text = o.KV.String()
+	}
+	if o.Oldest {
+		text += fromOldest
 	}
 	if o.On != 0 {
 		return "on " + o.On.String() + " " + text
@@ -59,8 +67,11 @@ func Parse(text string) (o Op, err error) {
 		o.Task = task
 		return o, nil
 	}
+	text, o.Oldest = strings.CutSuffix(text, fromOldest)
 	if o.KV, err = kvapi.ParseOp(text); err != nil {
 		return o, err
+	} else if o.Oldest && (o.KV.Kind != kvapi.Watch || o.KV.Revision != 0) {
+		return o, fmt.Errorf("want a watch without a revision before %q", fromOldest[1:])
 	}
 	switch o.KV.Kind {
 	case kvapi.Range, kvapi.Put, kvapi.DeleteRange, kvapi.Txn, kvapi.Compact, kvapi.HashKV, kvapi.LeaseGrant,
