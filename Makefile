@@ -71,7 +71,7 @@ etcd: ## split five real members of etcd 2|3, and print the story (Linux; SEED=1
 	cd scenarios/hosted/etcd && GOWORK=off go run ./cmd/etcdsim run etcd/split-2-3 --seed $(SEED)
 
 # With SCENARIO or SEEDS, only the first part runs.
-hosted: ## hunt in two releases of go.etcd.io/raft/v3, then measure docs/evidence/track-record.md (Linux; RECORD="-seeds 500 13766")
+hosted: ## hunt in two releases of go.etcd.io/raft/v3, then measure docs/evidence/track-record.md (Linux; RECORD="-cpu 2m 13766")
 	cd scenarios/hosted/etcdraft && GOWORK=off go run ./cmd/etcdraft --with go.etcd.io/raft/v3@v3.6.0 \
 		hunt $(if $(filter file,$(origin SCENARIO)),all,$(SCENARIO)) \
 		--seeds $(if $(filter file,$(origin SEEDS)),1-200,$(SEEDS))

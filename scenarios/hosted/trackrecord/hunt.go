@@ -3,80 +3,88 @@
 package main
 
 import (
+	"context"
 	"log"
 	"os"
+	"slices"
 	"syscall"
 	"time"
 
 	"hosted/etcd"
 	"hosted/hashicorpraft"
 
-	"schism/checker"
 	"schism/scenarios"
 )
 
 // guest is a system in a neighbouring module.
 type guest struct {
-	// prefix begins the names of its scenarios.
-	name, repository, dir, prefix string
-	// current is the release in its go.mod, which table gets as "".
+	name, repository, dir string
+	// current is the release in its go.mod, which build gets as "".
 	current string
-	table   func(release string) (scenarios.Table, error)
+	build   func(release string) (scenarios.Table, error)
 }
 
 var (
-	etcdGuest = &guest{"etcd", "etcd-io/etcd", "../etcd", "etcd/", "3.7.4",
+	etcdGuest = &guest{"etcd", "etcd-io/etcd", "../etcd", "3.7.4",
 		func(release string) (scenarios.Table, error) { return etcd.Config{Release: release}.Table() }}
-	raftGuest = &guest{"hashicorp/raft", "hashicorp/raft", "../hashicorpraft", "hashicorp/", "1.7.3",
+	raftGuest = &guest{"hashicorp/raft", "hashicorp/raft", "../hashicorpraft", "1.7.3",
 		func(string) (scenarios.Table, error) { return hashicorpraft.Table("") }}
 )
 
-// hunt holds the runs of one scenario on one release, from seed 1 on. Bugs share them.
-type hunt struct {
-	scenario *scenarios.Scenario
-	runs     []*scenarios.Report
-	costs    []time.Duration
-}
-
-var hunts = map[[3]string]*hunt{}
-
-// huntOn builds a release, and returns the hunt in b's scenario.
-func (b *bug) huntOn(release string) (*hunt, error) {
-	key := [3]string{b.guest.name, release, b.scenario}
-	if h := hunts[key]; h != nil {
-		return h, nil
-	}
-	if err := os.Chdir(b.guest.dir); err != nil { // its module has the dependencies of its programs
+// table builds a release, and returns its scenarios.
+func (g *guest) table(release string) (scenarios.Table, error) {
+	if err := os.Chdir(g.dir); err != nil { // its module has the dependencies of its programs
 		return nil, err
 	}
-	if release == b.guest.current {
+	if release == g.current {
 		release = ""
 	}
-	table, err := b.guest.table(release)
-	if err != nil {
-		return nil, err
-	}
-	hunts[key] = &hunt{scenario: table.Must(b.guest.prefix + b.scenario)}
-	return hunts[key], nil
+	return g.build(release)
 }
 
-// find returns the first run that shows b, or nil, and the CPU time up to it.
-func (h *hunt) find(b *bug, seeds int) (_ *scenarios.Report, cost time.Duration) {
-	for i := range seeds {
-		if i == len(h.runs) {
-			before := cpuTime()
-			r := h.scenario.Run(uint64(i+1), scenarios.Options{})
-			h.runs, h.costs = append(h.runs, r), append(h.costs, cpuTime()-before)
-			if r.Verdict != checker.Valid {
-				log.Printf("%s seed %d: %s (known: %t)", h.scenario.Name, r.Seed, r.ID(), r.Known != nil)
+// outcome is the result of a hunt for one bug.
+type outcome struct {
+	// run is the first run that shows the bug, or nil.
+	run *scenarios.Report
+	// runs and cost are the runs and the CPU time of the hunt up to that run, or of the whole hunt.
+	runs int
+	cost time.Duration
+}
+
+// hunt makes the hunt of "schism hunt all --keep-going --time", until each of the bugs has shown or the CPU time is
+// over. The bugs have no effect on the runs.
+func hunt(table scenarios.Table, bugs []bug, limit time.Duration) []outcome {
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	outcomes := make([]outcome, len(bugs))
+	begin, seen := cpuTime(), 0
+	progress := func(_, _ int, soFar *scenarios.HuntReport) {
+		cost := cpuTime() - begin
+		var failed *scenarios.Report
+		if seen < len(soFar.Findings) {
+			f := soFar.Findings[seen]
+			log.Printf("%.0f s: %s seed %d: %s (known: %t)", cost.Seconds(), f.Scenario, f.Seed, f.ID, f.Known)
+			failed, seen = table.Must(f.Scenario).Run(f.Seed, scenarios.Options{}), len(soFar.Findings)
+			begin = cpuTime() - cost // this repetition is no part of the hunt
+		}
+		for i := range outcomes {
+			if o := &outcomes[i]; o.run == nil {
+				if o.runs, o.cost = soFar.Runs, cost; failed != nil && bugs[i].shows(failed) {
+					o.run = failed
+				}
 			}
 		}
-		if cost += h.costs[i]; b.shows(h.runs[i]) {
-			return h.runs[i], cost
+		if cost+lastRun > limit || !slices.ContainsFunc(outcomes, func(o outcome) bool { return o.run == nil }) {
+			stop()
 		}
 	}
-	return nil, cost
+	scenarios.HuntAll(ctx, table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1 << 20}, Workers: 1,
+		KeepGoing: true, ShareTime: true, Progress: progress})
+	return outcomes
 }
+
+// lastRun is more than the CPU time of one run, so that a hunt ends within its limit.
+const lastRun = 5 * time.Second
 
 // cpuTime returns the CPU time of this process and of its ended children.
 func cpuTime() (sum time.Duration) {

@@ -12,10 +12,12 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios"
@@ -25,8 +27,8 @@ import (
 const page = "../../../docs/evidence/track-record.md"
 
 var (
-	seeds      = flag.Int("seeds", 500, "the seeds after which a bug counts as missed")
-	fixedSeeds = flag.Int("fixed", 100, "the seeds for the release with the fix")
+	cpu        = flag.Duration("cpu", 10*time.Minute, "the CPU time of the hunt in one release")
+	fixedSeeds = flag.Int("fixed", 100, "the least seeds for the release with the fix")
 	shrinkRuns = flag.Int("shrink", 800, "the runs for shrinking")
 	cases      = flag.String("cases", os.TempDir(), "the `directory` for the shrunk cases")
 )
@@ -40,33 +42,48 @@ func main() {
 }
 
 func run(issues []string) (err error) {
-	if min(*seeds, *fixedSeeds, *shrinkRuns) < 1 {
-		return errors.New("want positive numbers of seeds and runs")
+	if min(*fixedSeeds, *shrinkRuns) < 1 || *cpu <= 0 {
+		return errors.New("want a positive time, and positive numbers of seeds and runs")
 	}
 	if *cases, err = filepath.Abs(*cases); err != nil {
 		return err
 	}
 	selected, err := selectBugs(issues)
-	for _, b := range selected {
-		row, err := b.measure()
+	for err == nil && len(selected) > 0 {
+		first := selected[0]
+		same := func(b bug) bool { return b.guest == first.guest && b.release == first.release }
+		err = measure(slices.DeleteFunc(slices.Clone(selected), func(b bug) bool { return !same(b) }))
+		selected = slices.DeleteFunc(selected, same)
+	}
+	return err
+}
+
+// measure hunts in the release that all the bugs share, and renews their rows.
+func measure(bugs []bug) error {
+	table, err := bugs[0].guest.table(bugs[0].release)
+	if err != nil {
+		return err
+	}
+	for i, o := range hunt(table, bugs, *cpu) {
+		row, err := bugs[i].row(o)
 		if err != nil {
-			return fmt.Errorf("issue %d: %w", b.issue, err)
+			return fmt.Errorf("issue %d: %w", bugs[i].issue, err)
 		}
 		fmt.Println(row)
 		text, err := os.ReadFile(page)
 		if err != nil {
 			return err
 		}
-		if err := os.WriteFile(page, []byte(withRow(string(text), b.link(), row)), 0o666); err != nil {
+		if err := os.WriteFile(page, []byte(withRow(string(text), bugs[i].link(), row)), 0o666); err != nil {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
 func selectBugs(issues []string) (selected []bug, _ error) {
 	if len(issues) == 0 {
-		return bugs, nil
+		return slices.Clone(bugs), nil
 	}
 	for _, issue := range issues {
 		i := slices.IndexFunc(bugs, func(b bug) bool { return strconv.Itoa(b.issue) == issue })
@@ -82,25 +99,20 @@ func (b *bug) link() string {
 	return fmt.Sprintf("[%d](https://github.com/%s/issues/%[1]d)", b.issue, b.guest.repository)
 }
 
-// measure returns the row of b.
-func (b *bug) measure() (string, error) {
-	h, err := b.huntOn(b.release)
-	if err != nil {
-		return "", err
-	}
-	r, cost := h.find(b, *seeds)
-	result, size, fixed := fmt.Sprintf("missed in %d seeds", *seeds), "", ""
-	if r != nil {
-		result = fmt.Sprintf("**found** by seed %d", r.Seed)
-		if size, err = b.shrink(h.scenario, r.Seed); err != nil {
+// row returns the row of b in the table.
+func (b *bug) row(o outcome) (_ string, err error) {
+	scenario, result, size, fixed := "", fmt.Sprintf("missed in %d runs", o.runs), "", ""
+	if r := o.run; r != nil {
+		scenario, result = "`"+path.Base(r.Scenario.Name)+"`", fmt.Sprintf("**found** by seed %d", r.Seed)
+		if size, err = b.shrink(r.Scenario, r.Seed); err != nil {
 			return "", err
 		}
-		if fixed, err = b.tryFixed(max(*fixedSeeds, int(r.Seed))); err != nil {
+		if fixed, err = b.tryFixed(r.Scenario.Name, max(uint64(*fixedSeeds), r.Seed)); err != nil {
 			return "", err
 		}
 	}
-	return fmt.Sprintf("| %s %s | %s: %s | `%s` | %s | %.1f | %s | %s |",
-		b.guest.name, b.release, b.link(), b.title, b.scenario, result, cost.Seconds(), size, fixed), nil
+	return fmt.Sprintf("| %s %s | %s: %s | %s | %s | %.1f | %s | %s |",
+		b.guest.name, b.release, b.link(), b.title, scenario, result, o.cost.Seconds(), size, fixed), nil
 }
 
 // shrink saves a smaller case of a run, and returns its size.
@@ -118,25 +130,32 @@ func (b *bug) shrink(s *scenarios.Scenario, seed uint64) (string, error) {
 	return printable.Count(small.To.Faults, "fault") + ", " + printable.Count(small.To.Ops, "operation"), err
 }
 
-// tryFixed describes the result of the same hunt on the release with the fix.
-func (b *bug) tryFixed(seeds int) (string, error) {
+// fixedRuns holds the runs on releases with a fix, by release, scenario and seed. Bugs share them.
+var fixedRuns = map[string]*scenarios.Report{}
+
+// tryFixed describes the result of the scenario that has found b on the release with the fix.
+func (b *bug) tryFixed(scenario string, seeds uint64) (string, error) {
 	if b.fixed == "" {
 		return "none known", nil
 	}
-	h, err := b.huntOn(b.fixed)
+	table, err := b.guest.table(b.fixed)
 	if err != nil {
 		return "", err
 	}
-	if r, _ := h.find(b, seeds); r != nil {
-		return fmt.Sprintf("%s: same symptom in seed %d", b.fixed, r.Seed), nil
-	}
-	text := fmt.Sprintf("%s: absent in %d seeds", b.fixed, seeds)
 	var others []string
-	for _, r := range h.runs[:seeds] {
-		if r.Verdict != checker.Valid && r.Known == nil {
+	for seed := uint64(1); seed <= seeds; seed++ {
+		key := fmt.Sprintln(b.fixed, scenario, seed)
+		if fixedRuns[key] == nil {
+			fixedRuns[key] = table.Must(scenario).Run(seed, scenarios.Options{})
+		}
+		switch r := fixedRuns[key]; {
+		case b.shows(r):
+			return fmt.Sprintf("%s: same symptom in seed %d", b.fixed, seed), nil
+		case r.Verdict != checker.Valid && r.Known == nil:
 			others = append(others, "`"+r.ID()+"`")
 		}
 	}
+	text := fmt.Sprintf("%s: absent in %d seeds", b.fixed, seeds)
 	if slices.Sort(others); len(others) > 0 {
 		text += "; also " + strings.Join(slices.Compact(others), ", ")
 	}
