@@ -170,8 +170,8 @@ func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
 }
 
 // writeEvery draws the distance between two operations of a client that may be writes. Busy clients overwrite a value
-// within milliseconds, long before the server that holds a wrong one gets to lead and to answer a read. So most of their
-// runs have few writes. A service with final reads is left as it is, since the ready ones mostly keep all values.
+// within milliseconds, long before the server that holds a wrong one gets to lead and to answer a read. So most of
+// their runs have few writes. A service with final reads is left as it is, since the ready ones mostly keep all values.
 func (y *ServiceOf[I, O]) writeEvery(r *Run) int {
 	if r.busyFor == 0 || y.ReadOnly == nil || y.Final.Reads != nil {
 		return 1

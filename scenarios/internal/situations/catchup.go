@@ -68,8 +68,8 @@ func (p *plot) disturb(c *chain, n sim.NodeID, back time.Duration) {
 	}
 }
 
-// crashAtEachWrite crashes the server n at its first write after the time back, at the second one after that, and so on.
-// Each life gets a little further, so the crashes sweep over the steps of its recovery and of the installation of a
+// crashAtEachWrite crashes the server n at its first write after the time back, at the second one after that, and so
+// on. Each life gets a little further, so the crashes sweep over the steps of its recovery and of the installation of a
 // snapshot.
 func (p *plot) crashAtEachWrite(n sim.NodeID, back time.Duration) {
 	write := sim.Trigger{State: oneOf(p, sim.StateWrote, sim.StateSynced), On: n, Since: back + 5*ms}

@@ -34,8 +34,8 @@ func (c *client) watch(member string, op *kvapi.Op) kvapi.Revision {
 	return op.Revision
 }
 
-// oldest returns the oldest revision at which a member can begin a watch, or 0 if it does not answer soon. A late answer
-// would move the operation to the next member, and begin the watch twice.
+// oldest returns the oldest revision at which a member can begin a watch, or 0 if it does not answer soon. A late
+// answer would move the operation to the next member, and begin the watch twice.
 func (c *client) oldest(ctx context.Context, member string) kvapi.Revision {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
