@@ -24,7 +24,9 @@ func Bank(initial []literal.Account) Check {
 	return func(p *part) finding {
 		return p.firstOf(accountLists, func(p *part) finding {
 			l := bankLedger(p, initial)
-			return p.firstOf(l.integers, totals(Total(initial), l.negative), l.bounds, walking(l.reset, shortPart))
+			solving := func() object { l.reset(); return solvingLedger{l} }
+			return p.firstOf(l.integers, totals(Total(initial), l.negative), l.bounds, walking(l.reset, shortPart),
+				walking(solving, shortPart))
 		})
 	}
 }

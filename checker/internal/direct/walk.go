@@ -20,6 +20,13 @@ type object interface {
 	helps(lost, o *op) bool
 }
 
+// narrower is an object that can tell which operations with unknown outcomes are worth trying.
+type narrower interface {
+	// narrow returns those of spare that may let one of blocked take effect, together with others of spare and open.
+	// steps is the cost of the answer.
+	narrow(spare, open, blocked []*op) (useful []*op, steps int)
+}
+
 // walk is a depth-first search for a witness. It takes reads as early as possible, changes in the order of their
 // returns, and operations with unknown outcomes only where a reply needs them.
 type walk struct {
@@ -189,6 +196,11 @@ func (w *walk) choices(open, spare []*op) (choices []*op) {
 	}
 	if slices.ContainsFunc(blocked, w.object.missed) {
 		return nil
+	}
+	if n, ok := w.object.(narrower); ok {
+		var steps int
+		spare, steps = n.narrow(spare, open, blocked)
+		w.steps += steps
 	}
 	for _, lost := range spare {
 		if slices.ContainsFunc(blocked, func(o *op) bool { return w.object.helps(lost, o) }) {
