@@ -138,7 +138,7 @@ func (f *file) readAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	if !f.inode.Readable(*offset, n) {
 		return 0, k.diskError("read", f.inode, syscall.EIO)
 	}
-	if n > 0 && !f.wasRead && !k.isSolo {
+	if n > 0 && !f.wasRead && !k.isSolo && f.inode.Number < firstPseudo {
 		f.wasRead = true
 		k.out.Add(wire.Record{Op: wire.FirstRead, S: f.inode.Path()})
 	}
