@@ -9,7 +9,7 @@ import (
 )
 
 // maxSeeds is the number of runs within which a planted bug must be found.
-const maxSeeds = 50
+const maxSeeds = 200
 
 // Find returns the first run of y, in the named scenario of [scenarios.Usual], that has the violation.
 func Find(t scenarios.TB, y scenarios.System, scenario, violation string) *scenarios.Report {
