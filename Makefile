@@ -9,7 +9,7 @@ PROFILE    = auto
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build pgo run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted platforms unreached margins shrink weights zoo ci browser-test screenshots oracle
+.PHONY: help build pgo run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted platforms unreached margins shrink survival weights zoo ci browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -102,6 +102,9 @@ margins: ## print how near healthy runs come to the bounds of availability (SEED
 
 shrink: ## shrink a failure of each mutant, and list those that stay large
 	go test ./scenarios/internal/zoo -run TestFailuresOfMutantsShrink -schism.shrink -timeout 1h
+
+survival: ## measure how many regression cases survive harmless changes of their system
+	go test -tags expensive ./scenarios/outside -run SurviveHarmlessChanges -schism.survival -v -timeout 1h
 
 weights: ## measure the weights in scenarios/weights.go, and how soon hunts find the hardest planted bugs (10 minutes)
 	go test ./scenarios/internal/zoo -run TestWeights -schism.weights 200ms -v -timeout 2h

@@ -3,12 +3,15 @@
 package outside
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 )
+
+var survival = flag.Bool("schism.survival", false, "measure how many regression cases survive harmless changes")
 
 // leaseSwitches are edits of the lease guest: bugs and harmless changes, each behind a switch.
 var leaseSwitches = [][2]string{
@@ -40,6 +43,9 @@ var leaseSwitches = [][2]string{
 // TestRegressionCasesSurviveHarmlessChanges runs testdata/survival_test.go in a copy of the etcd guest, beside a copy
 // of the lease guest with switches.
 func TestRegressionCasesSurviveHarmlessChanges(t *testing.T) {
+	if !*survival {
+		t.Skip("takes three minutes: make survival")
+	}
 	dir := t.TempDir()
 	root, err := filepath.Abs("../..")
 	if err != nil {
