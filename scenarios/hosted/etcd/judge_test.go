@@ -106,10 +106,9 @@ func TestReleases(t *testing.T) {
 
 func FuzzOperationsReadBack(f *testing.F) {
 	servers := []sim.NodeID{1, 2, 3}
-	ops := probes(servers)
+	ops, w := probes(servers), workload{ops: 30, maintains: true, replaces: true}
 	for client := range 4 {
-		for _, c := range (workload{maintains: true, replaces: true}).draw(sim.NewSeeded(1), sim.Client(client+1),
-			servers) {
+		for _, c := range w.draw(sim.NewSeeded(1), sim.Client(client+1), servers) {
 			ops = append(ops, c.Op)
 		}
 	}
