@@ -34,7 +34,7 @@ type Log struct {
 	// need Applied. A line counts for State, and for the first of Restored, NoOp and Applied that it matches.
 	NoOp, Restored string
 	// Exits matches a line after which the server may exit, such as `removed from the cluster`; it is then started
-	// again. Unlike Program.MayExit, this accepts no exit for another reason.
+	// again. Any later exit of that process is accepted; unlike with Program.MayExit, none before the line is.
 	Exits string
 	// Show matches the lines that appear in stories. The default matches words such as "fatal" and "corrupt".
 	Show string
