@@ -153,6 +153,22 @@ func TestCreateReplacesNothing(t *testing.T) {
 	}
 }
 
+func TestProcessThatNobodyAwaitsIsGone(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux shows such processes in /proc")
+	}
+	c := exec.Command(os.Args[0], "-test.run=^$")
+	if err := c.Start(); err != nil {
+		t.Skipf("no process can be started here: %v", err)
+	}
+	defer c.Wait()
+	for deadline := time.Now().Add(time.Minute); alive(c.Process.Pid); time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatal("the process counts as alive a minute after its start")
+		}
+	}
+}
+
 // TestLeftoversOfKilledWritesGo: those of processes that run, and files of other people, stay.
 func TestLeftoversOfKilledWritesGo(t *testing.T) {
 	ended := exec.Command(os.Args[0], "-test.run=^$")

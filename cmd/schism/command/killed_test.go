@@ -2,6 +2,7 @@ package command
 
 import (
 	"flag"
+	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -38,6 +39,7 @@ func TestKilledCommandsLeaveWholeFiles(t *testing.T) {
 			dir := t.TempDir()
 			start := func() *exec.Cmd {
 				c := &exec.Cmd{Path: binary, Args: append([]string{"schism"}, strings.Fields(test.args)...), Dir: dir}
+				c.Stderr = io.Discard // through a pipe, so that Wait also awaits the worker, which outlives a kill
 				if err := c.Start(); err != nil {
 					t.Skip(err)
 				}
