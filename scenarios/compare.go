@@ -23,6 +23,8 @@ type Comparison struct {
 	// Name is the name of the comparison, such as "compare/split-2-3".
 	Name      string
 	Raft, ZAB *harness.Scenario
+	// Columns is the width of the terminal that the table of Write must fit, or 0 for its full width.
+	Columns int
 }
 
 // Comparisons returns a comparison for each scenario that both protocols have. Mutants are left out.
@@ -32,10 +34,11 @@ func Comparisons() []Comparison {
 		what := strings.TrimPrefix(s.Name, "raft/kv/")
 		i := slices.IndexFunc(zabzk.ZabZKScenarios, func(t *harness.Scenario) bool { return t.Name == "zab/zk/"+what })
 		if i >= 0 && !s.Mutant() {
-			all = append(all, Comparison{comparePrefix + what, s, zabzk.ZabZKScenarios[i]})
+			all = append(all, Comparison{Name: comparePrefix + what, Raft: s, ZAB: zabzk.ZabZKScenarios[i]})
 		}
 	}
-	return append(all, Comparison{comparePrefix + "update-delete", updatedelete.Raft, updatedelete.ZAB})
+	return append(all,
+		Comparison{Name: comparePrefix + "update-delete", Raft: updatedelete.Raft, ZAB: updatedelete.ZAB})
 }
 
 // FindComparison returns the comparison with the given name; false if there is none.
@@ -51,41 +54,53 @@ func FindComparison(name string) (Comparison, bool) {
 // worse verdict.
 func (c Comparison) Write(w io.Writer, seed uint64) (checker.Verdict, error) {
 	left, right := c.Raft.Run(seed, harness.Options{Story: true}), c.ZAB.Run(seed, harness.Options{Story: true})
-	var b strings.Builder
+	b := sideBySide{width: c.columnWidth()}
 	fmt.Fprintf(&b, "%s, seed %d: %s\n\n", c.Name, seed, c.Raft.Doc)
-	columns(&b, "", "Raft", "ZAB")
-	columns(&b, "", strings.Repeat("─", columnWidth), strings.Repeat("─", columnWidth))
+	b.row("", "Raft", "ZAB")
+	b.row("", strings.Repeat("─", b.width), strings.Repeat("─", b.width))
 	l, r := left.Moments, right.Moments
 	for len(l) > 0 || len(r) > 0 {
 		switch {
 		case len(r) == 0 || len(l) > 0 && l[0].At < r[0].At:
-			columns(&b, l[0].At.String(), l[0].Text, "")
+			b.row(l[0].At.String(), l[0].Text, "")
 			l = l[1:]
 		case len(l) == 0 || r[0].At < l[0].At:
-			columns(&b, r[0].At.String(), "", r[0].Text)
+			b.row(r[0].At.String(), "", r[0].Text)
 			r = r[1:]
 		default:
-			columns(&b, l[0].At.String(), l[0].Text, r[0].Text)
+			b.row(l[0].At.String(), l[0].Text, r[0].Text)
 			l, r = l[1:], r[1:]
 		}
 	}
 	b.WriteByte('\n')
-	columns(&b, "operations", outcomes(left), outcomes(right))
-	columns(&b, "with quorum", cutReplies(left, harness.Majority), cutReplies(right, harness.Majority))
-	columns(&b, "without", cutReplies(left, harness.Minority), cutReplies(right, harness.Minority))
-	columns(&b, "messages", fmt.Sprint(left.Delivered), fmt.Sprint(right.Delivered))
-	columns(&b, "verdict", left.Verdict.String(), right.Verdict.String())
-	columns(&b, "digest", left.Digest.String(), right.Digest.String())
+	b.row("operations", outcomes(left), outcomes(right))
+	b.row("with quorum", cutReplies(left, harness.Majority), cutReplies(right, harness.Majority))
+	b.row("without", cutReplies(left, harness.Minority), cutReplies(right, harness.Minority))
+	b.row("messages", fmt.Sprint(left.Delivered), fmt.Sprint(right.Delivered))
+	b.row("verdict", left.Verdict.String(), right.Verdict.String())
+	b.row("digest", left.Digest.String(), right.Digest.String())
 	_, err := io.WriteString(w, b.String())
 	return left.Verdict.And(right.Verdict), err
 }
 
-// columnWidth is the width of the column of one protocol, in characters.
-const columnWidth = 58
+// columnWidth returns the width of the column of one protocol, in characters.
+func (c Comparison) columnWidth() int {
+	const least, most, headAndGaps = 12, 58, 16
+	if c.Columns == 0 {
+		return most
+	}
+	return min(most, max(least, (c.Columns-headAndGaps)/2))
+}
 
-// columns writes one row of the comparison. Text that is too long for its column continues on the next line.
-func columns(b *strings.Builder, head, left, right string) {
-	l, r := fold(left), fold(right)
+// sideBySide builds a table with a head and two columns of equal width.
+type sideBySide struct {
+	strings.Builder
+	width int
+}
+
+// row writes one row. Text that is too long for its column continues on the next line.
+func (b *sideBySide) row(head, left, right string) {
+	l, r := fold(left, b.width), fold(right, b.width)
 	for i := range max(len(l), len(r)) {
 		var x, y string
 		if i < len(l) {
@@ -94,19 +109,19 @@ func columns(b *strings.Builder, head, left, right string) {
 		if i < len(r) {
 			y = r[i]
 		}
-		pad := strings.Repeat(" ", columnWidth-utf8.RuneCountInString(x))
+		pad := strings.Repeat(" ", b.width-utf8.RuneCountInString(x))
 		fmt.Fprintf(b, "%s\n", strings.TrimRight(fmt.Sprintf("%12s  %s%s  %s", head, x, pad, y), " "))
 		head = ""
 	}
 }
 
-// fold breaks s into lines of at most columnWidth characters, between words where it can.
-func fold(s string) []string {
+// fold breaks s into lines of at most width characters, between words where it can.
+func fold(s string, width int) []string {
 	var lines []string
-	for utf8.RuneCountInString(s) > columnWidth {
+	for utf8.RuneCountInString(s) > width {
 		cut := 0
 		for i := range s { // the last space that fits
-			if utf8.RuneCountInString(s[:i]) > columnWidth {
+			if utf8.RuneCountInString(s[:i]) > width {
 				break
 			}
 			if s[i] == ' ' {
@@ -114,7 +129,7 @@ func fold(s string) []string {
 			}
 		}
 		if cut == 0 {
-			cut = len(string([]rune(s)[:columnWidth]))
+			cut = len(string([]rune(s)[:width]))
 		}
 		lines = append(lines, s[:cut])
 		s = strings.TrimLeft(s[cut:], " ")

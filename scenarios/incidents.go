@@ -96,26 +96,11 @@ func delays(r *harness.Report) string {
 }
 
 // storyWidth is the length of the longest line of text in a story.
-const storyWidth = 100
+const storyWidth = 80
 
-// folded returns the text in lines of at most storyWidth characters, unless a word is longer.
+// folded returns the text in lines of at most storyWidth characters.
 func folded(text string) string {
-	var b strings.Builder
-	length := 0
-	for word := range strings.FieldsSeq(text) {
-		switch {
-		case length == 0:
-		case length+1+len(word) > storyWidth:
-			b.WriteByte('\n')
-			length = 0
-		default:
-			b.WriteByte(' ')
-			length++
-		}
-		b.WriteString(word)
-		length += len(word)
-	}
-	return b.String() + "\n"
+	return strings.Join(fold(strings.Join(strings.Fields(text), " "), storyWidth), "\n") + "\n"
 }
 
 // elections returns a line about the elections of a run.

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // openOp is an operation that a client has called and whose outcome a story has not told yet.
@@ -14,6 +15,7 @@ type openOp struct {
 	// number is the position of the operation in the history, from 1.
 	number int
 	client sim.NodeID
+	input  any
 	text   string
 	writes bool
 	// holders are the servers whose logs have the entry of the write, which the leader of the given reign has made.
@@ -44,7 +46,7 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 			continue
 		}
 		number++
-		o := openOp{number: number, client: s.Node, text: fmt.Sprint(f.Value), copies: -1,
+		o := openOp{number: number, client: s.Node, input: f.Value, text: fmt.Sprint(f.Value), copies: -1,
 			writes: c.ops.isWrite(f.Value)}
 		c.ops.open = append(c.ops.open, o)
 		text := fmt.Sprintf("%s has no connection yet: %s", s.Node, o.text)
@@ -180,7 +182,7 @@ func (c *narrator) watchReturns(s *sim.StepInfo) {
 		}
 		if c.ops.every && f.Outcome == sim.OK {
 			c.noteOp(s, o.number, MomentAnswer, fmt.Sprintf("%s gets the answer to %s: %v", s.Node, quoted(o.text),
-				f.Value))
+				printable.Answer(o.input, f.Value)))
 		}
 		c.ops.open = slices.DeleteFunc(c.ops.open, func(other openOp) bool { return other.number == o.number })
 	}

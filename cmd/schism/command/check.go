@@ -38,8 +38,8 @@ func (p *program) newCheck() *cobra.Command {
 		Use:   "check FILE...",
 		Short: "Judge histories in files, from any tool",
 		Long: "Check reads histories of clients, and reports whether a correct system can have produced each.\n" +
-			"A FILE is a history, log or store folder of Jepsen or Maelstrom, a test file of porcupine, lines of\n" +
-			"JSON, CSV, or a report folder of etcd's robustness tests; - is standard input. For an invalid\n" +
+			"A FILE is a history, log or store folder of Jepsen or Maelstrom, a test file of porcupine, JSON\n" +
+			"Lines, CSV, or a report folder of etcd's robustness tests; - is standard input. For an invalid\n" +
 			"history, check prints the operations that show the violation, with an arrow at the wrong one.\n\n" +
 			"The models, and their levels with the default first:\n" + modelHelp() + "\n" +
 			"Exit code: 0 all are valid, 2 a file cannot be read, 1 a history is invalid, 3 one has no verdict.\n" +
@@ -167,7 +167,7 @@ func (o *checkOptions) print(w io.Writer, result *files.Result) (err error) {
 		return encoder.Encode(result)
 	}
 	if result.Error == "" {
-		_, err = io.WriteString(w, result.String())
+		err = printForPeople(w, result.String())
 	}
 	return err
 }

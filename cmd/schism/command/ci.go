@@ -49,7 +49,7 @@ func (p *program) newCI() *cobra.Command {
 			"Each failure becomes a shrunk case file in the directory of the artifacts.\n" +
 			"The report has its text and the command that replays it, even if ci is interrupted.\n" +
 			"A case in the corpus that expects a violation, and still has it, is an open bug, and so a\n" +
-			"failure. A known bug in a scenario, a mutant, must be found within 200 runs.\n" +
+			"failure. A planted bug in a scenario (a mutant) must be found within 200 runs.\n" +
 			"A regression case is also run with other seeds and times, and fails only with a violation.\n" +
 			"Without --corpus, cases in other directories below the current one leave ci without a verdict.\n" +
 			"With --shard 1/4, ci does the first of four equal parts of the cases and seeds.\n" +
@@ -216,7 +216,7 @@ func runCI(c *cobra.Command, g *guard) error {
 		g.salvage(e)
 	}
 	g.interrupted = c.Context().Err() != nil
-	g.end(c.OutOrStdout())
+	g.end(forPeople(c.OutOrStdout()))
 	err = writeReports(files, g, c.OutOrStdout())
 	if g.died == "" {
 		err = cmp.Or(err, g.profile.save(g.code))
@@ -232,7 +232,7 @@ func runCI(c *cobra.Command, g *guard) error {
 
 // check replays the corpus, runs the new seeds, and saves the failures.
 func (g *guard) check(c *cobra.Command) error {
-	if err := g.begin(c.OutOrStdout()); err != nil {
+	if err := g.begin(forPeople(c.OutOrStdout())); err != nil {
 		return err
 	}
 	ctx, stop := context.WithCancelCause(c.Context())

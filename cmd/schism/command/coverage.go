@@ -5,28 +5,48 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"text/tabwriter"
+	"unicode/utf8"
 
 	"schism/scenarios"
 )
 
 // writeCoverage prints the number of times that each kind of fault happened, that it had an effect, and that it hit the
-// cluster in each state. A dot stands for 0, so that gaps are seen.
-func writeCoverage(w io.Writer, c *scenarios.Coverage) error {
-	width := len("fault")
+// cluster in each state. A dot stands for 0, so that gaps are seen. The states that do not fit the given number of
+// columns follow in further tables; 0 is no limit.
+func writeCoverage(w io.Writer, c *scenarios.Coverage, columns int) error {
+	rows := [][]string{append([]string{"fault", "times", "met"}, c.States...)}
 	for _, row := range c.Rows {
-		width = max(width, len(row.Fault))
-	}
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintf(t, "%-*s\ttimes\tmet\t%s\t\n", width, "fault", strings.Join(c.States, "\t"))
-	for _, row := range c.Rows {
-		fmt.Fprintf(t, "%-*s\t%d\t%s\t", width, row.Fault, row.Times, count(row.Met))
+		cells := []string{row.Fault, strconv.Itoa(row.Times), count(row.Met)}
 		for _, n := range row.In {
-			fmt.Fprintf(t, "%s\t", count(n))
+			cells = append(cells, count(n))
 		}
-		fmt.Fprintln(t)
+		rows = append(rows, cells)
 	}
-	return t.Flush()
+	widths := make([]int, len(rows[0]))
+	for _, cells := range rows {
+		for i, cell := range cells {
+			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
+		}
+	}
+	var tables []string
+	for from, to := 1, 1; from < len(widths); from = to {
+		for used := 2 + widths[0]; to < len(widths); to++ {
+			if used += 2 + widths[to]; columns > 0 && used > columns && to > from {
+				break
+			}
+		}
+		var b strings.Builder
+		for _, cells := range rows {
+			fmt.Fprintf(&b, "  %-*s", widths[0], cells[0])
+			for i := from; i < to; i++ {
+				fmt.Fprintf(&b, "  %*s", widths[i], cells[i])
+			}
+			b.WriteByte('\n')
+		}
+		tables = append(tables, b.String())
+	}
+	_, err := io.WriteString(w, strings.Join(tables, "\n"))
+	return err
 }
 
 // count returns n, or a dot for none.

@@ -40,7 +40,7 @@ func (p *program) newDiverge() *cobra.Command {
 				_, err := fmt.Fprintf(c.OutOrStdout(), "%s seed %d: both runs are equal\n", left.Name, seed)
 				return err
 			}
-			if _, err := fmt.Fprint(c.OutOrStdout(), d); err != nil {
+			if _, err := fmt.Fprint(forPeople(c.OutOrStdout()), d); err != nil {
 				return err
 			}
 			return exitStale

@@ -25,12 +25,12 @@ func (p *program) newExplain() *cobra.Command {
 		Long: "Explain prints three things about a failing run:\n" +
 			"- the events that led to the violation, with the reason of each decision\n" +
 			"- the smallest change of the faults or operations that avoids the violation\n" +
-			"- the point of no return: the time from which the run fails with nearly all other seeds, even if\n" +
-			"  no further fault happens\n" +
+			"- the point of no return: the time from which the run fails with nearly all\n" +
+			"  other seeds, even if no further fault happens.\n" +
 			"With --shrink, it makes the run smaller first, so that there is less to explain.\n" +
 			"For the ID of a violation, it prints the rule, its usual causes and where to look, and exits with 0.\n" +
-			"Exit code: 1 done, since the run fails, 2 the run does not fail, 4 the case is stale, 130\n" +
-			"interrupted.",
+			"Exit code: 1 done, since the run fails, 2 the run does not fail, 4 the case is stale,\n" +
+			"130 interrupted.",
 		Example: p.example("explain raft/kv/canary --seed 1 --shrink", "explain raft-kv-canary-1.txtar",
 			"explain dual-commit"),
 		Args: takes(1, 1),
@@ -81,7 +81,7 @@ func explainID(out io.Writer, id string, noRun error) error {
 		}
 		return noRun
 	}
-	_, err := fmt.Fprintf(out, "%s\nrule     %s\n%s", printable.Text(id), entry.Rule, entry.Advice())
+	_, err := fmt.Fprintf(forPeople(out), "%s\nrule     %s\n%s", printable.Text(id), entry.Rule, entry.Advice())
 	return err
 }
 

@@ -41,9 +41,9 @@ func (p *program) newTest() *cobra.Command {
 		}
 		return verdictCode(verdict)
 	}
-	c.SetHelpFunc(func(c *cobra.Command, _ []string) {
+	c.SetHelpFunc(fitHelp(func(c *cobra.Command, _ []string) {
 		fmt.Fprintf(c.OutOrStdout(), "%s\n\nUsage:\n  %s\n\nExamples:\n%s\n\nFlags:\n", c.Long, c.UseLine(), c.Example)
 		gotest.Command{Stdout: c.OutOrStdout()}.PrintFlags()
-	})
+	}))
 	return c
 }

@@ -30,7 +30,7 @@ func (p *program) newHunt() *cobra.Command {
 			"selects several scenarios: * stands for any text within one part of a name, as in\n" +
 			"raft/kv/split-*, and raft/... is each scenario whose name begins with raft/. A pattern that\n" +
 			"matches only groups, such as zab/*, selects their scenarios. Several arguments add up.\n" +
-			"Some scenarios have a known bug, a mutant, to show that it is found. A hunt of several scenarios\n" +
+			"Some scenarios have a planted bug (a mutant), to show that it is found. A hunt of several scenarios\n" +
 			"expects this, and does not stop there. A mutant that 200 runs do not find is a failure.\n" +
 			"With --time, the scenarios share the time by their weights, and get different numbers of seeds.\n" +
 			"Violations that the table lists as known are counted, and do not fail the hunt.\n" +
@@ -70,7 +70,7 @@ func (p *program) newHunt() *cobra.Command {
 	c.Flags().DurationVar(&o.Time, "time", 0, "stop after this time, such as 10m")
 	c.Flags().IntVar(&o.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	c.Flags().BoolVar(&o.KeepGoing, "keep-going", false, "do not stop at a violation")
-	c.Flags().BoolVar(&o.Coverage, "coverage", false, "print how often each fault met each state of the cluster")
+	c.Flags().BoolVar(&o.Coverage, "coverage", false, "print how often each fault hit each state of the cluster")
 	c.Flags().BoolVar(&out.margins, "margins", false, "print how near each scenario came to its bounds of availability")
 	out.addFlags(c)
 	return c
@@ -144,9 +144,9 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		}
 		err = json.NewEncoder(c.OutOrStdout()).Encode(object)
 	} else {
-		err = p.writeHunt(c.OutOrStdout(), r, verdict)
+		err = p.writeHunt(forPeople(c.OutOrStdout()), r, verdict)
 		if n := o.Seeds.First; out.countLike {
-			fmt.Fprintf(c.OutOrStdout(), "only the seed %d was run; --seeds 1-%[1]d runs %[1]d seeds\n", n)
+			fmt.Fprintf(forPeople(c.OutOrStdout()), "only the seed %d was run; --seeds 1-%[1]d runs %[1]d seeds\n", n)
 		}
 		if out.margins && err == nil {
 			err = writeMargins(c.OutOrStdout(), r)
@@ -366,5 +366,5 @@ func (p *program) writeHuntDetails(out io.Writer, r *scenarios.HuntReport, verdi
 	if r.Coverage == nil {
 		return nil
 	}
-	return writeCoverage(out, r.Coverage)
+	return writeCoverage(out, r.Coverage, columns(out))
 }

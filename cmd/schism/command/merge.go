@@ -95,7 +95,7 @@ func (p *program) merge(w io.Writer, m *merger, out huntOutput) error {
 	}
 	list("missing", shards.Missing)
 	list("interrupted", shards.Aborted)
-	return cmp.Or(p.writeMerged(w, r, verdict), verdictCode(verdict))
+	return cmp.Or(p.writeMerged(forPeople(w), r, verdict), verdictCode(verdict))
 }
 
 // writeMerged prints the result of a hunt, with the best finding for each violation.

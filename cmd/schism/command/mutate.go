@@ -184,6 +184,5 @@ func (m *mutants) write(w io.Writer, fates []fate, all int) error {
 	}
 	fmt.Fprintf(&text, "%d of %s %s hunted for, %d were found, %d survive\n", len(fates), printable.Count(all, "bug"),
 		printable.Plural(len(fates), "was", "were"), len(fates)-survivors, survivors)
-	_, err := w.Write(text.Bytes())
-	return err
+	return printForPeople(w, text.String())
 }

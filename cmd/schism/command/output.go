@@ -24,6 +24,8 @@ type output struct {
 	rest []byte
 	// inCI is set if a runner searches the text for commands. Then rest holds an incomplete line.
 	inCI bool
+	// commands holds the beginnings of the commands in the text, for [forPeople].
+	commands []string
 	// err is the first error of a write. After it, nothing more is written.
 	err error
 }

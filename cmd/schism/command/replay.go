@@ -3,7 +3,6 @@ package command
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
@@ -124,18 +123,18 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 		p.keepVariant(c, file, r.Run)
 	}
 	if r.Status == scenarios.CaseStale && !o.brief {
-		io.WriteString(out, mismatchLines(r.Mismatches))
+		printForPeople(out, mismatchLines(r.Mismatches))
 	}
 	summary, stale := r.Summary(kept), r.Status == scenarios.CaseStale
 	if stale && o.aligned && r.Report.ID() == kept.Expect {
 		summary, stale = "another run with the same result: "+kept.Expect, false
 	}
 	if o.brief || kept.Regression() || r.Status == scenarios.CaseRegressed {
-		fmt.Fprintf(out, "%s: %s\n", file, summary)
+		fmt.Fprintf(forPeople(out), "%s: %s\n", file, summary)
 	}
 	for _, weakness := range r.Weaknesses {
 		if !strings.HasSuffix(summary, weakness) {
-			fmt.Fprintf(out, "%s: weakened: %s\n", file, weakness)
+			fmt.Fprintf(forPeople(out), "%s: weakened: %s\n", file, weakness)
 		}
 	}
 	switch {
@@ -192,7 +191,7 @@ func (p *program) runCase(c *cobra.Command, file string, d display) error {
 		return verdictCode(report.Verdict)
 	}
 	if !d.json {
-		io.WriteString(c.OutOrStdout(), mismatchLines(mismatches))
+		printForPeople(c.OutOrStdout(), mismatchLines(mismatches))
 	}
 	return p.stale(c, file, mismatches[0])
 }

@@ -70,7 +70,7 @@ func (p *program) newRun() *cobra.Command {
 	c.Flags().BoolVar(&show.trace, "trace", false, "print each event, with the decisions and effects that follow")
 	c.Flags().StringVar(&show.traceFile, "trace-file", "", "write the trace to this `file` instead")
 	c.Flags().StringVar(&show.historyFile, "history", "",
-		"write the operations of the clients to this `file`, as lines of JSON, which check reads")
+		"write the operations of the clients to this `file`, as JSON Lines, which check reads")
 	return c
 }
 
@@ -151,7 +151,8 @@ func compare(c *cobra.Command, both scenarios.Comparison, seed uint64, more bool
 		return fmt.Errorf("%s has no trace, JSON or history: run %s or %s instead", both.Name, both.Raft.Name,
 			both.ZAB.Name)
 	}
-	verdict, err := both.Write(c.OutOrStdout(), seed)
+	both.Columns = columns(c.OutOrStdout())
+	verdict, err := both.Write(forPeople(c.OutOrStdout()), seed)
 	if err != nil {
 		return err
 	}

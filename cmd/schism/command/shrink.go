@@ -130,8 +130,5 @@ func (p *program) writeShrunk(w io.Writer, s *scenarios.Shrunk, file string) err
 	if c := s.Case; c.Needed != nil && c.Settled != nil && columns(w) > 0 {
 		story = c.Settled.Explained(c.Needed.Within(columns(w)))
 	}
-	if _, err := io.WriteString(w, text+"\n"); err != nil {
-		return err
-	}
-	return printForPeople(w, story)
+	return printForPeople(w, text+"\n"+story)
 }

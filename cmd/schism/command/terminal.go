@@ -12,20 +12,31 @@ import (
 	"schism/sim/printable"
 )
 
-// printForPeople prints text. On a terminal it wraps and colours the text; files and pipes get it as it is.
-func printForPeople(stdout io.Writer, text string) error {
+// forPeople returns the writer for text that people read, as opposed to JSON, traces and files. On a terminal it wraps
+// and colours the text, so each write must consist of whole lines. Files and pipes get the text as it is.
+func forPeople(stdout io.Writer) io.Writer {
 	f, ok := terminal(stdout)
 	if !ok {
-		_, err := io.WriteString(stdout, text)
-		return err
+		return stdout
 	}
-	s := screen{width: columns(stdout), colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
-	_, err := io.WriteString(f, s.render(text))
+	s := screen{to: f, width: columns(stdout), colour: os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
+	if o, ok := stdout.(*output); ok {
+		s.commands = o.commands
+	}
+	return s
+}
+
+// printForPeople prints text through [forPeople].
+func printForPeople(stdout io.Writer, text string) error {
+	_, err := io.WriteString(forPeople(stdout), text)
 	return err
 }
 
 // columns returns the width of stdout if that is a terminal, or else 0.
 func columns(stdout io.Writer) (width int) {
+	if s, ok := stdout.(screen); ok {
+		return s.width
+	}
 	if f, ok := terminal(stdout); ok {
 		width, _, _ = term.GetSize(int(f.Fd()))
 	}
@@ -34,8 +45,19 @@ func columns(stdout io.Writer) (width int) {
 
 // screen describes a terminal. Its width is 0 if it is not known.
 type screen struct {
+	to     io.Writer
 	width  int
 	colour bool
+	// commands holds the beginnings of commands. A command extends to the end of its line, and is never broken.
+	commands []string
+}
+
+// Write implements io.Writer.
+func (s screen) Write(p []byte) (int, error) {
+	if _, err := io.WriteString(s.to, s.render(string(p))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
 }
 
 // render returns text as it is shown. It escapes control characters first, so that only its own reach the terminal.
@@ -43,9 +65,7 @@ func (s screen) render(text string) string {
 	var b strings.Builder
 	for line := range strings.Lines(printable.Text(text)) {
 		content, ended := strings.CutSuffix(line, "\n")
-		if !commandLine.MatchString(content) {
-			content = wrap(content, s.width)
-		}
+		content = s.wrap(content)
 		if s.colour {
 			for _, h := range highlights {
 				content = h.pattern.ReplaceAllString(content, "${1}\x1b["+h.style+"m${2}\x1b[0m")
@@ -58,8 +78,8 @@ func (s screen) render(text string) string {
 	return b.String()
 }
 
-// commandLine matches a line with a command, which must stay in one piece to be pasted.
-var commandLine = regexp.MustCompile(`^(again|replay|see|as a diagram|all events|to change it|to show one) +\S`)
+// commandLine matches the label of a command, which must stay in one piece to be pasted.
+var commandLine = regexp.MustCompile(`^ *(again|replay|see|explain|test|as a diagram|all events|to change it) +\S`)
 
 // highlights lists the parts of lines that get a style. The second group of a pattern is the part.
 var highlights = []struct {
@@ -69,42 +89,60 @@ var highlights = []struct {
 	{regexp.MustCompile(`^(verdict )(VALID)`), "1;32"},
 	{regexp.MustCompile(`^(verdict )(INVALID)`), "1;31"},
 	{regexp.MustCompile(`^(verdict )(UNKNOWN)`), "1;33"},
-	{regexp.MustCompile(`^()(VIOLATION \S+)`), "1;31"},
+	{regexp.MustCompile(`^()(VIOLATION(?::| \S+))`), "1;31"},
 	{regexp.MustCompile(`^(  )(t=[0-9.]+s)`), "2"},
 }
 
 // firstColumn matches the start of a line up to its main text: the indentation, and a label that two spaces follow.
-var firstColumn = regexp.MustCompile(`^ *(?:\S+(?: \S+){0,2}  +)?`)
+var firstColumn = regexp.MustCompile(`^ *(?:notation |\S+(?: \S+){0,2}  +)?`)
 
 // leastWidth is the width below which lines are left to the terminal.
 const leastWidth = 40
 
-// wrap breaks a line at spaces so that it fits a width, unless a word does not. The further lines begin below its main
-// text, or with a small indentation if that would take more than half of the width.
-func wrap(line string, width int) string {
-	if width < leastWidth || utf8.RuneCountInString(line) <= width {
+// lastColumn matches a short last column, such as the digest after a verdict.
+var lastColumn = regexp.MustCompile(`   (\S.{0,30})$`)
+
+// wrap breaks a line at spaces so that it fits the screen, unless a word or a command does not. The further lines begin
+// below its main text, or with a small indentation if that would take more than half of the width.
+func (s screen) wrap(line string) string {
+	if s.width < leastWidth || utf8.RuneCountInString(line) <= s.width || commandLine.MatchString(line) {
 		return line
 	}
 	head := firstColumn.FindString(line)
-	column := utf8.RuneCountInString(head)
-	indent := column
-	if indent < 4 || indent > width/2 {
+	indent := utf8.RuneCountInString(head)
+	if indent < 4 || indent > s.width/2 {
 		indent = 4
 	}
-	var b strings.Builder
-	b.WriteString(head)
-	for i, word := range strings.Split(line[len(head):], " ") {
+	text := line[len(head):]
+	whole := len(text) // the text from here on stays in one piece
+	if m := lastColumn.FindStringSubmatch(text); m != nil {
+		whole -= len(m[1])
+	}
+	for _, command := range s.commands {
+		if i := strings.Index(" "+text, " "+command+" "); i >= 0 {
+			whole = min(whole, i)
+		}
+	}
+	words := strings.Split(text[:whole], " ")
+	words[len(words)-1] += text[whole:]
+	return fill(head, words, indent, s.width)
+}
+
+// fill returns head and the words, in lines that fit a width. All lines but the first are indented.
+func fill(head string, words []string, indent, width int) string {
+	text, column := head, utf8.RuneCountInString(head)
+	for i, word := range words {
 		switch size := utf8.RuneCountInString(word); {
 		case i == 0:
 			column += size
 		case column+1+size > width && word != "":
-			b.WriteString("\n" + strings.Repeat(" ", indent))
+			text = strings.TrimRight(text, " ") + "\n" + strings.Repeat(" ", indent)
 			column = indent + size
 		case column < width:
-			b.WriteByte(' ')
+			text += " "
 			column += 1 + size
 		}
-		b.WriteString(word)
+		text += word
 	}
-	return b.String()
+	return text
 }

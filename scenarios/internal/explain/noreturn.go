@@ -211,9 +211,9 @@ func (f *PointOfNoReturn) String() string {
 		}
 	}
 	b.WriteString("  a continuation repeats the run up to an event, and then takes another seed;\n" +
-		"  the table counts those that fail, with the 95 % confidence interval of their share\n")
-	const row = "  %15s  %12s  %-28s%s\n"
-	fmt.Fprintf(&b, row, "after event", "from time", "  without further faults", "  with the remaining faults")
+		"  the table counts those that fail, with a 95 % confidence interval\n")
+	const row = "  %14s  %11s  %-22s  %s\n"
+	fmt.Fprintf(&b, row, "after event", "from time", "without further faults", "with the remaining faults")
 	for rest := f.Prefixes; len(rest) > 0; {
 		first, n := rest[0], 1
 		events := fmt.Sprint(first.Events)

@@ -1,0 +1,29 @@
+package command
+
+import (
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+)
+
+func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
+	for _, test := range []struct {
+		runs []int
+		want string
+	}{
+		{[]int{0, 4, 0}, "stopped before the end\n2 of 3 scenarios had no run\n0 violations"},
+		{[]int{1, 4, 1}, "stopped before the end\n0 violations"},
+	} {
+		r := &scenarios.HuntReport{Interrupted: true}
+		for i, runs := range test.runs {
+			r.Tallies = append(r.Tallies, scenarios.Tally{Scenario: scenarios.All[i], Runs: runs})
+			r.Runs += runs
+		}
+		var out strings.Builder
+		if err := schism.writeHunt(&out, r, checker.Valid); err != nil || !strings.HasPrefix(out.String(), test.want) {
+			t.Errorf("after %v runs: got %v and\n%swant %q", test.runs, err, &out, test.want)
+		}
+	}
+}
