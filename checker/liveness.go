@@ -366,7 +366,7 @@ func (l *Liveness) reigns(v liveView) *sim.Violation {
 
 // describe formats a finding, and adds the time of the heal.
 func (l *Liveness) describe(v liveView, format string, args ...any) string {
-	return fmt.Sprintf(format, args...) + fmt.Sprintf(", %s after the heal at %s", v.Now().Sub(l.healed), l.healed)
+	return fmt.Sprintf(format, args...) + fmt.Sprintf(", %s after %s", v.Now().Sub(l.healed), l.beginning())
 }
 
 // beginning names the time from which progress is owed. A run without faults has no heal.
@@ -456,7 +456,7 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 		r.Verdict, r.Check, r.Reason = Invalid, found.ID, found.Detail
 		return r
 	}
-	r.Reason = fmt.Sprintf("inconclusive: the run ended %s after the heal at %s, and %s",
-		v.Now().Sub(l.healed), l.healed, lacks)
+	r.Reason = fmt.Sprintf("inconclusive: the run ended %s after %s, and %s", v.Now().Sub(l.healed), l.beginning(),
+		lacks)
 	return r
 }

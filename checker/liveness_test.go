@@ -102,7 +102,7 @@ func TestLivenessFindsWhatDoesNotComeBack(t *testing.T) {
 		id, says string
 		story    func(v *living)
 	}{
-		{"liveness-leader", "no leader, 3s after the heal at 0.000000s: n1 is in reign 1", func(v *living) {
+		{"liveness-leader", "no leader, 3s after the start: n1 is in reign 1", func(v *living) {
 			v.at(1).leads = false
 			v.wait(3)
 		}},
@@ -157,7 +157,7 @@ func TestLivenessFindsWhatDoesNotComeBack(t *testing.T) {
 			v.at(2).reign, v.at(2).leads = 7, true
 			v.wait(3)
 		}},
-		{"liveness-reigns", "the 6th reign since then, 26s after the heal", func(v *living) {
+		{"liveness-reigns", "the 6th reign since then, 26s after the start", func(v *living) {
 			v.wait(10)
 			v.wait(10) // settled
 			for range 8 {
@@ -326,7 +326,7 @@ func TestLivenessReport(t *testing.T) {
 			v.at(1).leads = false
 			v.wait(1)
 		}},
-		{"too early", sim.StopLimit, Unknown, "the run ended 2s after the heal", func(v *living) {
+		{"too early", sim.StopLimit, Unknown, "the run ended 2s after the start", func(v *living) {
 			v.at(1).leads = false
 			v.wait(2)
 		}},
