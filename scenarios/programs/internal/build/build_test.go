@@ -3,8 +3,10 @@ package build
 import (
 	"errors"
 	"go/build"
+	"os/exec"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestUnsupportedSetupsGetARemedy(t *testing.T) {
@@ -29,5 +31,31 @@ func TestSystemCallsHaveNames(t *testing.T) {
 		if got := b.SystemCall(number); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+}
+
+// ending is a log that ends a command after its first line.
+type ending struct {
+	strings.Builder
+	end func() error
+}
+
+func (e *ending) Write(b []byte) (int, error) {
+	e.Builder.Write(b)
+	return len(b), e.end()
+}
+
+func TestSilentBuildReportsProgress(t *testing.T) {
+	cmd := exec.Command("cat")
+	stdin, err := cmd.StdinPipe()
+	if cmd.Err != nil || err != nil {
+		t.Skip(cmd.Err, err)
+	}
+	ticks, log := make(chan time.Time, 1), &ending{end: stdin.Close}
+	ticks <- time.Now().Add(time.Hour)
+	err = runWithProgress(cmd, "p", 9, log, ticks)
+	got := log.String()
+	if err != nil || !strings.HasPrefix(got, "schism: building p: ") || !strings.Contains(got, "so far") {
+		t.Errorf("got %q, %v", got, err)
 	}
 }
