@@ -7,6 +7,7 @@ import (
 	"io"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -30,6 +31,8 @@ type options struct {
 	time, timeout, cpuTime, delay   time.Duration
 	workers, shrinkRuns, seedsCount int
 
+	// fewSeeds is a warning that a pass has had fewer seeds than the user may think, or "".
+	fewSeeds string
 	// repeated holds the flags that a command must repeat to get the same runs.
 	repeated []string
 }
@@ -49,7 +52,12 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	f := flag.NewFlagSet("test", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	seeds := func(s string) (err error) { o.seeds, err = harness.ParseSeeds(s); return err }
-	f.Func("seeds", "run each test with the seeds `A-B` (default 1-20)", seeds)
+	f.Func("seeds", "run each test with the seeds `A-B` (default 1-20)", func(s string) error {
+		if n, err := strconv.ParseUint(s, 10, 64); err == nil && n > 1 {
+			o.fewSeeds = fmt.Sprintf("-seeds %d is one seed; for %[1]d seeds, write -seeds 1-%[1]d", n)
+		}
+		return seeds(s)
+	})
 	f.Func("seed", "run each test with the seed `N` only", seeds)
 	f.IntVar(&o.seedsCount, "count", 0, "the same as -seeds 1-`N`, if N is more than 1")
 	f.DurationVar(&o.time, "time", 0, "start new seeds for this `duration` of real time")
@@ -184,6 +192,7 @@ func (o *options) complete() error {
 		o.seeds = harness.Seeds{First: 1, Last: manySeeds}
 	default:
 		o.seeds = harness.Seeds{First: 1, Last: 20}
+		o.fewSeeds = "20 seeds can miss a rare failure; -seeds 1-1000 or -time 1m tries more"
 	}
 	if o.workers == 0 {
 		o.workers = runtime.GOMAXPROCS(0)

@@ -46,6 +46,18 @@ func TestFlagsAreReadAsByGoTest(t *testing.T) {
 	}
 }
 
+func TestFewSeedsGetAWarningUnlessTheyWereAskedFor(t *testing.T) {
+	for args, want := range map[string]string{
+		"": "20 seeds can miss", "-seeds 100": "write -seeds 1-100",
+		"-seed 100": "", "-seeds 1": "", "-seeds 1-20": "", "-count 20": "", "-time 1s": "",
+	} {
+		o, err := command(nil).parseFlags(strings.Fields(args))
+		if err != nil || !strings.Contains(o.fewSeeds, want) || want == "" && o.fewSeeds != "" {
+			t.Errorf("%s: got %q, %v, want %q", args, o.fewSeeds, err, want)
+		}
+	}
+}
+
 func TestGoFlagsThatSelectTestsAreInherited(t *testing.T) {
 	if got := fmt.Sprint(inherited("-mod=vendor -tags=a,b --race -count=5")); got != "[-tags=a,b --race]" {
 		t.Error(got)
