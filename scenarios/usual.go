@@ -31,7 +31,8 @@ func Usual(name string, y System) []*Scenario {
 	for _, o := range []faultplan.Template{faultplan.Calm, faultplan.SplitTwoThree, faultplan.SplitThreeWays,
 		faultplan.IsolateLeader, faultplan.OneWay, faultplan.Bridge, faultplan.Ring, faultplan.CrashStorm,
 		faultplan.ClockSkew} {
-		if o.Clients = clients; o.Budget.Takes&y.Assumes == 0 {
+		if o.Doc = docFor(o, y.Sizes); o.Budget.Takes&y.Assumes == 0 {
+			o.Clients = clients
 			all = append(all, Hosting(harness.Scenario(o), y))
 		}
 	}

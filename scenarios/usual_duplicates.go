@@ -3,6 +3,7 @@ package scenarios
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"schism/scenarios/internal/faultplan"
 	"schism/sim"
@@ -12,6 +13,18 @@ import (
 // cut off one server, and both a ring and a bridge cut one link.
 var duplicates = []struct{ template, of faultplan.Template }{
 	{faultplan.SplitThreeWays, faultplan.SplitTwoThree}, {faultplan.Ring, faultplan.Bridge},
+}
+
+// docFor returns the description of a template for a system with the given sizes. The descriptions of the scenarios in
+// duplicates count five servers.
+func docFor(t faultplan.Template, sizes []int) string {
+	for _, d := range duplicates {
+		if (t.Name == d.template.Name || t.Name == d.of.Name) &&
+			slices.ContainsFunc(sizes, func(n int) bool { return n != t.Servers }) {
+			return "Scaled from five servers: " + t.Doc
+		}
+	}
+	return t.Doc
 }
 
 // duplicated returns the scenario in table whose faults s would only repeat, or nil.
@@ -33,6 +46,6 @@ func duplicated(s *Scenario, table []*Scenario) *Scenario {
 // isUsual reports whether s has the title and still the plan that [Usual] has given it from the template.
 func isUsual(s *Scenario, t faultplan.Template) bool {
 	servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
-	return path.Base(s.Name) == t.Name && s.Doc == t.Doc &&
+	return path.Base(s.Name) == t.Name && strings.HasSuffix(s.Doc, t.Doc) &&
 		s.Plan(sim.NewSeeded(1), servers, nil).String() == fitting(t.Plan)(sim.NewSeeded(1), servers, nil).String()
 }

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"schism/sim"
@@ -31,5 +32,15 @@ func TestOnlyUnchangedScenariosOfThreeServersAreDuplicates(t *testing.T) {
 		table.Must("x/split-2-3").Name = "y/split-2-3"
 	}); got != nil {
 		t.Errorf("with another plan and another system: %v", got)
+	}
+}
+
+func TestDescriptionsThatCountFiveServersSaySo(t *testing.T) {
+	for size, scaled := range map[int]bool{3: true, 5: false} {
+		server := func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }
+		table := Table(Usual("x", System{Sizes: []int{size}, Server: server}))
+		if doc := table.Must("x/split-2-3").Doc; strings.HasPrefix(doc, "Scaled from five") != scaled {
+			t.Errorf("with %d servers: %s", size, doc)
+		}
 	}
 }
