@@ -21,6 +21,7 @@ var commonNotation = []Notation{
 	{`  (c\d+): (put|get|set|create|delete)\b`,
 		"the client $1 gets the result of its $2; a call without a result is shown when it is made"},
 	{`\b(?:put|set|create) (\S+) (\d+\.\d+)\b`, "writes the value $2 to $1"},
+	{`\bprobe\.\d+`, "the value of a write that schism adds to the workload, to see whether the servers answer"},
 	{`\B#(\d+)`, "request $1 of its client"},
 	{`\bsplit\b`, "cuts the links between the groups; clients in no group still reach every server"},
 	{`\bleader\+(\d+)`, "the leader and $1 more of the servers"},
