@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -64,7 +66,7 @@ type testHunt struct {
 	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
-	// misfit is the error of the trial run.
+	// misfit is the error of the environment variables or of the trial run.
 	misfit error
 }
 
@@ -141,9 +143,10 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config, total := testconfig.Config{Package: testconfig.CallingPackage()}, new(HuntReport)
 	var hunted []*Scenario
-	for _, s := range table {
+	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
+	for i, s := range table {
 		h := &testHunt{Config: config, s: s, total: total}
-		t.Run(s.Name, func(t *testing.T) {
+		passed := t.Run(s.Name, func(t *testing.T) {
 			t.Helper()
 			if other := duplicated(s, hunted); other != nil {
 				t.Skipf("with at most three servers, it has the faults of %s", other.Name)
@@ -153,8 +156,11 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 				hunted = append(hunted, s)
 			}
 		})
-		if h.misfit != nil { // the other scenarios would repeat the message
+		if h.misfit != nil || !passed && h.CaseFile != "" { // the other scenarios would repeat the message
 			return
+		}
+		if !testing.Verbose() {
+			progress.report(time.Now(), i+1, total.Runs)
 		}
 	}
 	if total.Runs > 0 {
@@ -168,11 +174,19 @@ func (h *testHunt) configure(options []Option) {
 	for _, o := range options {
 		o(&h.Config)
 	}
-	if err := h.ReadEnvironment(); err != nil {
-		h.t.Fatalf("%v", err)
+	if h.misfit = h.ReadEnvironment(); h.misfit != nil {
+		h.t.Fatalf("%v", h.misfit)
 	}
+	warnOfOneSeed()
 	h.test = watchTest(h.t, h.Package)
 }
+
+// warnOfOneSeed warns once if SCHISM_SEEDS looks like a number of seeds. The log of a passing test would be hidden.
+var warnOfOneSeed = sync.OnceFunc(func() {
+	if n, err := strconv.ParseUint(os.Getenv("SCHISM_SEEDS"), 10, 64); err == nil && n > 1 {
+		fmt.Fprintf(os.Stderr, "schism: SCHISM_SEEDS=%d is one seed; for %[1]d seeds, set SCHISM_RUNS=%[1]d\n", n)
+	}
+})
 
 // runSeeds runs one seed after the other.
 func (h *testHunt) runSeeds() {
@@ -303,8 +317,8 @@ func (h *testHunt) conclude() {
 	for _, line := range r.Covered() {
 		logf(h.t, "%s", line)
 	}
-	for _, slow := range r.Slow() {
-		h.t.Errorf("%v", slow)
+	if slow := r.Slow(); slow != nil {
+		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)))
 	}
 }
 

@@ -1,0 +1,42 @@
+package scenarios
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestLongHuntsOfATableReportProgress(t *testing.T) {
+	var out strings.Builder
+	p := tableProgress{w: &out, test: "TestX", scenarios: 5}
+	for i, seconds := range []time.Duration{4, 10, 15, 25, 60} {
+		p.report(p.start.Add(seconds*time.Second), i+1, 20*(i+1))
+	}
+	const want = "schism: TestX: 40 runs, 4.0 runs/s, 2 of 5 scenarios\n" +
+		"schism: TestX: 80 runs, 3.2 runs/s, 4 of 5 scenarios\n"
+	if out.String() != want {
+		t.Errorf("got\n%swant\n%s", &out, want)
+	}
+}
+
+func TestMistakeInAVariableIsReportedOnceForATable(t *testing.T) {
+	if os.Getenv("HUNT_EACH") != "" {
+		HuntEach(t, Table{Must("raft/kv/calm"), Must("zab/zk/calm")})
+		return
+	}
+	for variable, want := range map[string]string{
+		"SCHISM_SEED=x": "want a range", "SCHISM_CASE=absent.txtar": "absent.txtar", "SCHISM_SEEDS=7": "is one seed",
+	} {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), "HUNT_EACH=1", variable)
+		out, err := cmd.CombinedOutput()
+		if cmd.ProcessState == nil {
+			t.Skip(err)
+		}
+		if strings.Count(string(out), want) != 1 {
+			t.Errorf("%s: want %q once in:\n%s", variable, want, out)
+		}
+	}
+}
