@@ -32,7 +32,8 @@ type step struct {
 	Link string `json:"link"`
 	// Text marks new terms with asterisks.
 	Text string `json:"text"`
-	// Run may have the protocol "both". Without a protocol, it is the run of the step before.
+	// Run may have the protocol "both". Without a protocol, it is the run of the step before. The last step of a
+	// chapter has the start of its exercise.
 	Run Experiment `json:"run"`
 	// At is ms milliseconds after the first sentence of the run that contains cue. The empty cue matches at the start.
 	At  sim.Time `json:"at"`
@@ -73,6 +74,7 @@ func chapters() (all []chapter, err error) {
 	for k, c := range all {
 		task := named(exercises, c.Name)
 		all[k].Outcome, all[k].Solution, all[k].Moves = task.Why, task.Solution, task.instructions()
+		c.Steps[len(c.Steps)-1].Run = task.Start
 		var films []*film.Film
 		number := 0
 		for i := range c.Steps {

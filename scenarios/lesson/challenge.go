@@ -49,6 +49,16 @@ type result struct {
 	At sim.Time `json:"at"`
 	// Missed is set if the attempt has ended without reaching the goal. A hint, in contrast, names the next move.
 	Missed bool `json:"missed"`
+	// Later, if not empty, replaces a hint from the time At on.
+	Later string `json:"later"`
+}
+
+// until returns a hint that another one replaces at a time, unless that is film.Never. The page stops playing there.
+func (r result) until(at sim.Time, later string) result {
+	if at != film.Never {
+		r.At, r.Later = at, later
+	}
+	return r
 }
 
 // named returns the challenge with the given name in a list, or nil.

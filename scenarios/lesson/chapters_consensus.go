@@ -41,7 +41,7 @@ func splitBrainChapter() chapter {
 			{ms: 7000, Panel: "logs",
 				Focus: "index:3 index:4",
 				Text: "After the heal, the uncommitted green is discarded, and all logs are equal. c1 got no " +
-					"answer during the partition, but never a wrong one. Agreeing on one log despite failures is " +
+					"result during the partition, but never a wrong one. Agreeing on one log despite failures is " +
 					"*consensus*. Raft and ZAB are protocols for it."},
 			{ms: 3600,
 				Focus: "n3",
@@ -79,7 +79,7 @@ func quorumChapter() chapter {
 				Text: "n3 has moved across the cut, and is the only one there with green. Leaders are elected " +
 					"by vote, and n3 votes for no server whose log is older than its own. So only n3 could win. It " +
 					"will now copy green to the others."},
-			{Run: blue("raft", 5), ms: 2000,
+			{ms: 2000,
 				Text: "Click a server and crash it, then another one. How many crashes does it take to freeze " +
 					"five servers?"},
 		},
@@ -132,10 +132,10 @@ func electionChapter() chapter {
 					"a new leader has every committed entry: *leader completeness*."},
 			{Run: opening, ms: 4500,
 				Focus: "n1 n5",
-				Text: "Ongaro's thesis on Raft adds two rules, which etcd uses. *Check-quorum*: n5 heard from no " +
+				Text: "That was *basic Raft*. Ongaro's thesis adds two rules. *Check-quorum*: n5 heard from no " +
 					"quorum, and stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they raise " +
 					"their term, so they cannot disrupt a leader later."},
-			{Run: healthy, ms: 2000,
+			{ms: 2000,
 				Text: "Click a follower and force its timeout. Click its requests (?) to drop some, and press " +
 					"Play. What is the smallest number that makes the candidate fail?"},
 		},
@@ -176,7 +176,6 @@ func replicationChapter() chapter {
 	slow := blue("raft", 5).paper().with(fault(990, "links n5 -> {n3 n4} latency 40ms"))
 	diverged := blue("raft", 5).paper().with(split(2200, 1, 5), ask(2300, 1, "put color green"),
 		ask(3000, 2, "put color red"))
-	run := diverged.with(heal(4000))
 	c := chapter{
 		Name: "replication", Title: "Replication",
 		Answers: []string{"It is committed late", "It is overwritten", "It replaces red"}, Right: 1,
@@ -196,7 +195,7 @@ func replicationChapter() chapter {
 				Text: "Heartbeats carry the commit index, and each server *applies* committed entries to its " +
 					"copy, in order. All apply the same ones: *state machine safety*. A leader commits older " +
 					"entries only with one of its own term, hence its no-op."},
-			{Run: run, ms: 3500, Asks: true,
+			{Run: diverged.with(heal(4000)), ms: 3500, Asks: true,
 				Focus: "log:green",
 				Text: "In a partition, n5 has appended green, which only n1 received. A new leader has " +
 					"committed red. What happens to green when the network heals?"},
@@ -216,7 +215,7 @@ func replicationChapter() chapter {
 				Text: "ZAB replicates in much the same way. The leader *proposes* an entry, and a quorum " +
 					"*acknowledges* it. Then the leader sends a separate *commit* message (·). Here the first two " +
 					"entries have opened the clients' connections, or *sessions*."},
-			{Run: run, ms: 2350,
+			{ms: 2350,
 				Focus: "log:green",
 				Text: "Back to just after green was appended. Press “heal” now, before the others elect a " +
 					"leader, and then Play. What becomes of green this time?"},

@@ -1,9 +1,11 @@
 package lesson
 
-// withData shows the data of the store beside each step.
+// withData shows the data of the store beside each step, except a prediction, whose answer it could show.
 func withData(steps []step) []step {
 	for i := range steps {
-		steps[i].Panel = "data"
+		if !steps[i].Asks {
+			steps[i].Panel = "data"
+		}
 	}
 	return steps
 }
@@ -21,13 +23,14 @@ func etcdChapter() chapter {
 					"raises one counter, the *revision*, and adds a version without overwriting the old one: " +
 					"multi-version concurrency control, *MVCC*."},
 			{ms: 2400, Asks: true,
-				Focus: "c2 row:4",
-				Text: "The empty store was revision 1; only changes count, not log entries. c1's delete adds a " +
-					"version, too: a *tombstone*. What does c2 get if it reads at revision 2?"},
+				Focus: "c1 c2",
+				Text: "The empty store was revision 1; only changes count, not log entries. c1 wrote blue, then " +
+					"green, and has now deleted the key. What does c2 get if it reads at revision 2?"},
 			{ms: 2900, Reveals: true,
-				Focus: "c2 row:2",
-				Text: "Blue. A read at a revision sees the whole store as it was then. A client can thus read " +
-					"many keys consistently, without blocking the writers."},
+				Focus: "c2 row:2 row:4",
+				Text: "Blue. The delete has only added a version, a *tombstone*. A read at a revision sees the " +
+					"whole store as it was then. A client can thus read many keys consistently, without blocking " +
+					"the writers."},
 			{ms: 4400,
 				Focus: "c2 row:5",
 				Text: "History cannot grow forever. c1 has written red, and asked for a *compaction* to " +
@@ -58,7 +61,7 @@ func etcdChapter() chapter {
 				Focus: "c1 row:4",
 				Text: "The lease has expired, and etcd has deleted the key. In this way, a dead client drops " +
 					"out of a list of workers, or loses a lock."},
-			{Run: green, ms: 2000,
+			{ms: 2000,
 				Focus: "c2",
 				Text: "Click c2 and read at revision 2. Then compact the history, and read there again. Can " +
 					"you still read the current value?"},
@@ -112,7 +115,7 @@ func zooKeeperChapter() chapter {
 			{ms: 2500,
 				Focus: "c2",
 				Text: "c1 holds the lock, and has just been cut off. Click c2 and take the lock. Play until " +
-					"c1's session expires, and try again. When does c2 get the lock?"},
+					"c1's session expires, and ask once more. When does c2 get the lock?"},
 		}),
 	}
 }
@@ -176,7 +179,7 @@ func comparisonChapter() chapter {
 				Text: "Both have one leader, one log and a majority quorum. Both offer conditional writes, and " +
 					"locks need fencing in both. etcd suits clients that must see every change; ZooKeeper suits " +
 					"many readers that can tolerate a lag."},
-			{Run: five, ms: 2000,
+			{ms: 2000,
 				Focus: "n5",
 				Text: "Drag the leader n5 to the left, which cuts it off. Press Play, and then let c2 write. " +
 					"Do the two systems agree on which side continues?"},

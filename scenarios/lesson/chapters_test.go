@@ -3,6 +3,7 @@ package lesson
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -68,6 +69,37 @@ func facts(f *film.Film, at sim.Time, panel string, messages bool) string {
 	return b.String() + "  " + f.Verdict.At(at).Title + "\n"
 }
 
+// past lists the facts at an instant, and all sentences up to it.
+func past(f *film.Film, at sim.Time) string {
+	text := facts(f, at, "logs", true)
+	for _, b := range f.Beats {
+		if b.At <= at {
+			text += fmt.Sprintln(b.At, b.Text)
+		}
+	}
+	return text
+}
+
+// TestExercisesLeaveTheMovesToTheReader checks that no fault or operation follows the step that sets a task.
+func TestExercisesLeaveTheMovesToTheReader(t *testing.T) {
+	all, err := chapters()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range all {
+		s := c.Steps[len(c.Steps)-1]
+		films, err := s.films()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, b := range slices.Concat(beats(films[0], film.KindFault), beats(films[0], film.KindAsk)) {
+			if b.At > s.At {
+				t.Errorf("%s: after the task is set, at %v: %s", c.Name, b.At, b.Text)
+			}
+		}
+	}
+}
+
 func TestChaptersFitTheirRuns(t *testing.T) {
 	all, err := chapters()
 	if err != nil {
@@ -80,18 +112,33 @@ func TestChaptersFitTheirRuns(t *testing.T) {
 	released := string(text)
 	var b strings.Builder
 	for _, c := range all {
-		for _, s := range c.Steps {
+		var earlier [][]*film.Film
+		for i, s := range c.Steps {
 			fmt.Fprintf(&b, "%s %s: %s\n", c.Name, s.Link, s.Text)
 			films, err := s.films()
 			if err != nil {
 				t.Fatal(err)
 			}
-			link := fmt.Sprintf("chapter=%s&step=%s", c.Name, s.Link)
 			for _, f := range films {
 				b.WriteString(facts(f, s.At, s.Panel, s.Messages))
-				link += " " + f.Digest
 			}
-			released = strings.Replace(released, link+"\n", "", 1)
+			runs := [][]*film.Film{films}
+			if i == len(c.Steps)-1 {
+				// An exercise was released with the run of an earlier step, whose later events spoiled it.
+				for _, other := range earlier {
+					if past(other[0], s.At) == past(films[0], s.At) {
+						runs = append(runs, other)
+					}
+				}
+			}
+			for _, run := range runs {
+				link := fmt.Sprintf("chapter=%s&step=%s", c.Name, s.Link)
+				for _, f := range run {
+					link += " " + f.Digest
+				}
+				released = strings.Replace(released, link+"\n", "", 1)
+			}
+			earlier = append(earlier, films)
 		}
 	}
 	if released != "" {

@@ -11,7 +11,7 @@ import (
 )
 
 // exercises lists the tasks with which the chapters end, under the names of the chapters. The last step of a chapter
-// has the text of its task, and Why is the answer. Start is the run of that step, without the events after it.
+// has the text of its task, and Why is the answer. Start has no faults or operations after that step.
 var exercises = withSolutions([]Challenge{
 	{
 		Name: "split-brain", goal: quorumMoved,
@@ -95,7 +95,7 @@ func quorumMoved(f *film.Film) result {
 		return missed(at, "n1 and n5 have rejoined the others, so the left side never had its own quorum. Keep the "+
 			"cut, and move n3 to the left.")
 	default:
-		return solved(at, "%s leads the left side, and n1 and n5 have taken over the delete.", film.Names(side.Leader))
+		return solved(at, "%s leads the left side, and n1 and n5 have copied the delete.", film.Names(side.Leader))
 	}
 }
 
@@ -170,7 +170,13 @@ func committedLate(f *film.Film) result {
 				"press Play.")
 		}
 	}
-	return hint("Press “heal”, at the foot of the cut.")
+	return hint("Press “heal”, at the foot of the cut.").until(leaderReplaced(f),
+		"The others have elected a leader first. Press “Try again”, and heal before you press Play.")
+}
+
+// leaderReplaced returns the first time at which a server can commit while the old leader is cut off, or film.Never.
+func leaderReplaced(f *film.Film) sim.Time {
+	return firstInstant(f, func(at sim.Time) bool { return len(f.Network.At(at).Leaders) > 0 && leaderCutOff(f, at) })
 }
 
 // readAcrossCompaction: a past read succeeds, and fails after a compaction. Then a read of the current value succeeds.
@@ -218,18 +224,20 @@ func lockPassedOn(f *film.Film) result {
 			return solved(op.Return, "%s was refused at first, and now has the lock.", refused.Name())
 		}
 	}
+	expiry := slices.IndexFunc(f.Beats, func(b film.Beat) bool { return b.Mark == "expiry" })
 	switch {
-	case !slices.ContainsFunc(beats(f, film.KindCommit), func(b film.Beat) bool { return b.Mark == "expiry" }):
+	case expiry < 0:
 		return hint("c1 can keep its session alive. Cut it off from the quorum again.")
 	case refused == nil:
 		return hint("Click c2, and choose “Take the lock”.")
 	}
-	return hint("Play until c1's session has expired, and then try again.")
+	return hint("Play until c1's session has expired.").until(f.Beats[expiry].At, "Now let c2 take the lock once more.")
 }
 
 // majorityWrites: a write is committed while the old leader is cut off.
 func majorityWrites(f *film.Film) result {
-	next := hint("Play until both systems have a new leader. Then click c2, and let it write.")
+	const write = "Now click c2, and let it write."
+	next := hint("Play until both systems have a new leader.").until(leaderReplaced(f), write)
 	for _, op := range f.Ops {
 		switch n := f.Network.At(op.Call); {
 		case !updates(op) || !leaderCutOff(f, op.Call):
@@ -238,7 +246,8 @@ func majorityWrites(f *film.Film) result {
 		case n.Homes[op.Client] == film.None || !n.Sides[n.Homes[op.Client]].Live:
 			next = hint("%s is on a side without a quorum. Let the client on the other side write.", op.Name())
 		default:
-			next = hint("%s asked before both systems had a new leader. Play, and let it write again.", op.Name())
+			next = hint("%s asked before both systems had a new leader. Press Play.", op.Name()).
+				until(leaderReplaced(f), write)
 		}
 	}
 	if !leaderCutOff(f, f.End) {

@@ -29,7 +29,10 @@ func TestExercises(t *testing.T) {
 		fmt.Fprintf(&b, "%s\n", c.Name)
 		for i, m := range c.moves {
 			g := attempt(t, &c, c.moves[:i]...)
-			if fmt.Fprintf(&b, "  not yet: %s\n  %s\n", g.Text, m.text); g.Solved {
+			if fmt.Fprintf(&b, "  not yet: %s\n", g.Text); g.Later != "" {
+				fmt.Fprintf(&b, "  from %v: %s\n", g.At, g.Later)
+			}
+			if fmt.Fprintf(&b, "  %s\n", m.text); g.Solved {
 				t.Errorf("%s is solved after %d moves", c.Name, i)
 			}
 		}
