@@ -9,7 +9,8 @@ import { inspect } from './screens.js';
 after(stop);
 
 const ALL_STEPS = catalog.chapters.flatMap(({ steps }) => steps);
-const JARGON = 'term,no-op,revision,quorum,pre-vote,leader completeness,candidate,log,index,zxid,epoch,lease,tombstone';
+const JARGON =
+  'term,no-op,revision,quorum,pre-vote,leader completeness,candidate,log,index,zxid,epoch,lease,tombstone,basic raft';
 
 /** Returns the terms on the screen that only a later step teaches. */
 async function earlyTerms(page, step) {
@@ -31,6 +32,7 @@ async function fails(page, reason) {
 /** Expects a hint. Then starts the exercise again. */
 async function hints(page, hint) {
   await shows(page, '#more', hint);
+  assert.deepEqual(await inspect(page, 'hint'), []);
   await press(page, 'Try again');
 }
 
@@ -76,6 +78,8 @@ const EXERCISES = {
     await shows(page, '.server.candidate', /n1 term 2.*2 votes/);
   },
   async replication(page) {
+    await until(page, /elected a leader first/, '#more');
+    await press(page, 'Try again');
     await seek(page, 3);
     await press(page, 'heal');
     await fails(page, /overwritten again/);
@@ -98,7 +102,9 @@ const EXERCISES = {
     await fails(page, /first asked after/);
     await choose(page, 'c2', 'Take the lock');
     await shows(page, '#say', /already exists/);
-    await until(page, /session of c1 has expired/);
+    await shows(page, '#more', /Hint: Play until/);
+    await until(page, /Hint: Now let c2/, '#more');
+    await shows(page, '#say', /session of c1 has expired/);
     await choose(page, 'c2', 'Take the lock');
     await shows(page, '#panel', /lock.*session of c2/);
   },
@@ -110,7 +116,12 @@ const EXERCISES = {
     await drag(page, 'n1', 'left');
     await hints(page, /n5 is not cut off/);
     await drag(page, 'n5', 'left');
-    await seek(page, 4);
+    await choose(page, 'c1', 'Write color = green');
+    await shows(page, '#say', /^c1 asks to write color = green\. A commit [^.]+\.$/);
+    await hints(page, /c1 is on a side without a quorum/);
+    await drag(page, 'n5', 'left');
+    await until(page, /Hint: Now click c2/, '#more');
+    await shows(page, '.verdict b', /4 of 5: can commit/);
     await choose(page, 'c2', 'Write color = green');
     await until(page, /etcd ✓ committedZooKeeper ✓ committed/, '[data-client="1"]');
   },
@@ -123,8 +134,10 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
     for (const [i, step] of steps.entries()) {
       assert.equal(await text(page, '#say'), step.text.replaceAll('*', ''));
       if (step.reveals) await shows(page, '#when', /prediction was right/);
-      if (step.asks) assert.doesNotMatch(await text(page, '.verdict, #verdict'), /commit|frozen|violated/);
-      else if (!step.run.switches.includes('half-is-enough')) await shows(page, '#verdict', /^✓/);
+      if (step.asks) {
+        assert.doesNotMatch(await text(page, '.verdict, #verdict'), /commit|frozen|violated/);
+        assert.equal(await page.locator('#stage .live, [data-panel=data]').count(), 0);
+      } else if (!step.run.switches.includes('half-is-enough')) await shows(page, '#verdict', /^✓/);
       if (step.focus) assert.ok(await page.locator('.marked, #frames rect').count(), `step ${i + 1} marks nothing`);
       defects.push(...(await earlyTerms(page, step)));
       defects.push(...(await inspect(page, `${place + 1}-${name}-${String(i + 1).padStart(2, '0')}`)));
@@ -133,6 +146,9 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
     }
     await press(page, 'Show the answer');
     assert.ok((await text(page, '#say')).endsWith(outcome));
+    await page.waitForFunction(() => location.hash.includes('schedule='));
+    await visit(page, new URL(page.url()).hash); // as the Back button does
+    await shows(page, '#when', /The answer/);
     assert.doesNotMatch(await text(page, '#chapters [aria-current=true]'), /✓/, 'the answer is no attempt');
     await press(page, 'Try again');
     await EXERCISES[name](page);

@@ -79,12 +79,21 @@ onPage("Escape, Back and Learn keep the reader's place", async (page) => {
   await page.keyboard.press('Escape');
   await shows(page, '#when', /^Step 6 of 6/);
   await press(page, 'Next chapter');
+  await press(page, 'Help');
   for (const step of ['Step 6 of 6', 'Step 5 of 6']) {
     await page.evaluate(() => history.back());
     await page.locator('#when').getByText(step).waitFor();
     assert.equal(await page.locator('.server.down').count(), step === 'Step 6 of 6' ? 1 : 0);
   }
+  assert.equal(await page.locator('dialog[open]').count(), 0);
   await press(page, 'Free play');
   await press(page, 'Learn');
   await shows(page, '#when', /^Step 5 of 6/);
+});
+
+onPage('the next step begins at the top of the page', async (page) => {
+  await visit(page, '#v=2&chapter=quorum&step=1');
+  await page.evaluate(() => scrollTo(0, 200));
+  await page.keyboard.press('ArrowRight');
+  assert.equal(await page.evaluate(() => scrollY), 0);
 });

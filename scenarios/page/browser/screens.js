@@ -17,7 +17,26 @@ function layoutDefects() {
       .map((element) => Object.assign(element.getBoundingClientRect(), { text: element.textContent }))
       .filter((box) => box.width);
   const meet = (a, b) => a.left + 2 < b.right && b.left + 2 < a.right && a.top + 2 < b.bottom && b.top + 2 < a.bottom;
-  const parts = boxes('.server, .label, .client > *, .verdict > *, .row');
+  /** Returns the lines of text, which can be shorter or longer than their elements. */
+  const lines = (selector) =>
+    [...document.querySelectorAll(selector)].flatMap((element) =>
+      [...element.childNodes].flatMap((node) => {
+        const range = document.createRange();
+        range.selectNodeContents(node);
+        return [...range.getClientRects()].map((box) => Object.assign(box, { text: element.textContent }));
+      }),
+    );
+  const clientLines = lines('.client div > *');
+  const parts = [...boxes('.server, .label, .client > :not(div), .verdict > *, .row'), ...clientLines];
+  const crosses = (line, cut) => {
+    const x = cut.right - (cut.width * (line.bottom - cut.top)) / cut.height;
+    return line.left < x && x < line.right;
+  };
+  const bar = document.getElementById('buttons');
+  const foot = getComputedStyle(bar).position === 'fixed' ? bar.getBoundingClientRect().top : innerHeight;
+  // In an attempt, a long hint or answer may push the end of the table below the screen.
+  const onPhone =
+    '[data-do=guess], [data-mode=chapter] :is(#say, #more, main:not(:has(#more [data-do=chapter])) #panel)';
   const panel = document.getElementById('panel');
   return [
     ...parts.flatMap((a, i) =>
@@ -26,12 +45,19 @@ function layoutDefects() {
         .filter((b) => meet(a, b))
         .map((b) => `${a.text} covers ${b.text}`),
     ),
-    ...boxes(innerWidth > innerHeight ? '#strip, #verdict' : '[data-do=guess], [data-mode=chapter] #say')
-      .filter((box) => box.bottom + scrollY > innerHeight)
+    ...clientLines
+      .filter((line) => boxes('.blade').some((cut) => crosses(line, cut)))
+      .map((line) => `${line.text} crosses the cut`),
+    ...lines('.verdict b')
+      .filter((line) => boxes('.message').some((message) => meet(line, message)))
+      .map((line) => `a message covers ${line.text}`),
+    ...boxes(innerWidth > innerHeight ? '#strip, #verdict' : onPhone)
+      .filter((box) => box.bottom + scrollY > foot + 1)
       .map((box) => `${box.text} is below the first screen`),
     ...boxes('#guide button')
       .filter((box) => box.top < 0 || box.bottom > innerHeight || box.right > innerWidth)
       .map((box) => `${box.text} is off the screen`),
+    new Set(boxes('#chapters button').map((box) => Math.round(box.bottom))).size > 1 && 'the list of chapters wraps',
     document.documentElement.scrollWidth > innerWidth && 'the page scrolls sideways',
     (panel.scrollHeight > panel.clientHeight + 1 || panel.scrollWidth > panel.clientWidth + 1) && 'the panel scrolls',
   ].filter(Boolean);

@@ -70,6 +70,7 @@ let following = false;
 /** Shows the view of the address, with the prediction and the moves that the reader had made there. */
 export function followAddress() {
   following = true;
+  for (const sheet of document.querySelectorAll('dialog')) sheet.close(); // it would hide the change
   openLink(location.hash);
   if (history.state) Object.assign(view, history.state);
   changed();

@@ -17,3 +17,6 @@ import { part } from './dom.js';
 
 /** @type {{chapters: Chapter[], challenges: Challenge[], switches: Switch[], opening: Experiment, film: Film}} */
 export const catalog = JSON.parse(part('catalog').textContent);
+
+// An exercise is graded from its start, since letting time pass is an attempt too.
+for (const { name, steps } of catalog.chapters) steps[steps.length - 1].run.exercise = name;

@@ -10,6 +10,7 @@ import { isOnStep } from './focus.js';
 import { glideTo, halt } from './player.js';
 import { isSolved } from './solved.js';
 import { isExercise, startOver, view } from './state.js';
+import { isTaught } from './terms.js';
 
 export const openFirstScreen = () => openChapter(catalog.chapters[0].name, 0);
 
@@ -45,6 +46,7 @@ export function turnStep(direction) {
   const all = catalog.chapters.flatMap((chapter) => chapter.steps.map((_, step) => ({ chapter, step })));
   const goal = all[all.findIndex(({ chapter, step }) => chapter === view.chapter && step === view.step) + direction];
   if (goal) openChapter(goal.chapter.name, goal.step);
+  scrollTo(0, 0); // on a phone, the buttons can be pressed anywhere on the page
   return Boolean(goal);
 }
 
@@ -64,7 +66,7 @@ export function stepSpeech(chapter) {
   const { text, run, asks, reveals } = chapter.steps[view.step];
   const remark = asks ? 'Predict' : reveals ? feedback(chapter) : '';
   const fresh = view.step > 0 && JSON.stringify(run) !== JSON.stringify(chapter.steps[view.step - 1].run);
-  const basic = run.protocol === 'raft' && run.switches.includes('no-pre-vote');
+  const basic = isTaught('basic raft') && run.protocol === 'raft' && run.switches.includes('no-pre-vote');
   const title = [fresh && 'New run', remark || (basic && 'Basic Raft')].filter(Boolean).join(' · ');
   if (isOnStep()) return { title, text, more: asks ? answerButtons(chapter) : [] };
   return { title, more: [button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`)] };

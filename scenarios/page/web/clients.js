@@ -6,6 +6,7 @@ import { button, labelled, prose, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf } from './film.js';
 import { markOf } from './focus.js';
+import { LEAN } from './ground.js';
 import { current, systemName, view } from './state.js';
 import { plain } from './terms.js';
 import { lookOf, sidesNow } from './verdicts.js';
@@ -41,7 +42,9 @@ function holdingOf(c) {
 }
 
 /** Draws the first two clients, and any other that has a side of its own or has been used. @param {Layout} layout */
-export function drawClients({ edges }) {
+export function drawClients(layout) {
+  // The cuts are slanted, so at the foot of the stage they are further left.
+  const edges = layout.edges.map((x) => (x > 0 && x < layout.width - 1 ? x - layout.height * LEAN : x));
   const { homes } = current(view.films[0].network);
   const sides = sidesNow();
   const shown = range(homes.length).filter((c) => c < 2 || homes[c] === c || opsOf(view.films[0], c, view.t).length);
@@ -61,6 +64,7 @@ export function drawClients({ edges }) {
               );
         Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
         box.classList.toggle('slim', width < 17 * rem());
+        box.classList.toggle('tight', width < 7.5 * rem());
         return box;
       }),
   );

@@ -1,6 +1,7 @@
 // The exercise at the end of a chapter. The engine grades the reader's run, and the page then gives the answer.
 
 /** @import {Chapter} from './catalog.js' */
+/** @import {Experiment} from './experiment.js' */
 /** @import {Speech} from './telling.js' */
 import { openChapter } from './chapter.js';
 import { button } from './controls.js';
@@ -18,13 +19,16 @@ export function showAnswer() {
   glideTo(view.grade?.at ?? view.t);
 }
 
+/** Returns the moves of a run as a text, which a link or the Back button leaves unchanged. @param {Experiment} x */
+const movesOf = (x) => [x.schedule, ...x.work.flat()].join();
+
 /** Returns the result of the reader's attempt, or the task with a hint. @param {Chapter} chapter @returns {Speech} */
 export function exerciseSpeech({ name, steps, solution, outcome }) {
   const { grade, experiment } = view;
   const task = steps[view.step].text;
   const again = button('plain', 'Try again', 'chapter', `${name} ${view.step}`);
   const answer = button('plain', 'Show the answer', 'answer');
-  if (experiment.work === solution.work && experiment.schedule === solution.schedule && grade) {
+  if (movesOf(experiment) === movesOf(solution) && grade) {
     return { title: 'The answer', text: `*${grade.text}* ${outcome}`, more: [again] };
   }
   if (grade?.solved && isDecided()) {
@@ -34,7 +38,8 @@ export function exerciseSpeech({ name, steps, solution, outcome }) {
   if (grade && isDecided()) return { title: '✕ Not solved', text: grade.text, more: [again, answer] };
   if (isOnStep()) return { title: 'Your turn', text: task, more: [answer] };
   // An attempt that is not decided yet gets the same advice, whether it will succeed or not.
-  const advice = !grade ? '' : grade.solved || grade.missed ? 'Press Play when you are ready.' : `Hint: ${grade.text}`;
+  const hint = grade?.later && view.t >= grade.at ? grade.later : grade?.text;
+  const advice = !grade ? '' : grade.solved || grade.missed ? 'Press Play when you are ready.' : `Hint: ${hint}`;
   for (const element of [again, answer]) element.setAttribute('class', 'link');
   return { title: 'Your turn', more: [make('p', {}, `${task} `, make('b', {}, advice), ' ', again, ' · ', answer)] };
 }

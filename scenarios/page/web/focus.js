@@ -1,7 +1,7 @@
 // The things that the text is about, which are highlighted. They have these names:
 //
 //   n2, c1, storage, leader   a node, or each leader
-//   Raft: n2                  a server in one of two protocols
+//   etcd: n2                  a server in one of two systems
 //   log:green, index:3        the cells of the logs with that label, or at that index
 //   entry:color = green       the cells with that entry
 //   row:2, row:/lock          the rows of the data with that revision or key

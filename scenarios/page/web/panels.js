@@ -68,7 +68,14 @@ function logGrid(film) {
   return table(view.films.length > 1 ? `The logs of ${film.name}` : 'The logs', heads, rows);
 }
 
-const logLegend = () => make('p', {}, 'Solid: committed, as far as this server knows. ≠: conflict.');
+const logLegend = () =>
+  make(
+    'p',
+    {},
+    isTaught('no-op')
+      ? 'Solid: committed, as far as this server knows. ≠: conflict.'
+      : "Solid: committed. ≠: conflict. Empty: a leader's first entry.",
+  );
 
 /** Returns the data of the server that has applied the most, and the latest watch events. @param {Film} film */
 function dataOf(film) {

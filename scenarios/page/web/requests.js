@@ -6,6 +6,7 @@ import { rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf } from './film.js';
 import { current, view } from './state.js';
+import { lookOf, sidesNow } from './verdicts.js';
 
 /** The time for which a watch event stays on its wire. */
 const EVENT_SHOWN = 0.9e9;
@@ -64,10 +65,10 @@ function wireOf(layout, exchange, row) {
   const angle = (Math.atan2(toY - fromY, toX - fromX) * 180) / Math.PI;
   const share = view.t < end ? (view.t - sent) / (end - sent) : 0.5;
   const x = x0 + (x1 - x0) * (kind === 'request' ? share : 1 - share);
-  const { sides, homes } = current(view.films[row].network);
+  const side = sidesNow()[current(view.films[row].network).homes[client]];
   return make(
     'g',
-    { class: `${kind} ${sides[homes[client]]?.status === 'can commit' ? 'live' : ''}` },
+    { class: `${kind} ${side ? lookOf(side) : ''}` },
     make('path', { d: `M${points.join('L')}` }),
     make('path', { class: 'tip', d: 'M0 0L-8 -5V5z', transform: `translate(${toX} ${toY}) rotate(${angle})` }),
     view.films.length > 1 || Math.abs(x1 - x0) < 4 * rem() ? '' : make('text', { x, y }, lost ? `lost ${kind}` : kind),

@@ -21,6 +21,7 @@ const TERMS = {
   'election safety': [/Election safety/, [/Election safety/, 'A guarantee']],
   'no-op': [/no-op/, [/no-op/, 'empty']],
   'leader completeness': [/Leader completeness/, [/Leader completeness/, 'A guarantee']],
+  'basic raft': [/basic Raft/i],
   'pre-vote': [/pre-vote/, [/wins the pre-vote/, 'has no leader']],
   'commit index': [/commit index/i],
   'state machine safety': [/State machine safety/, [/State machine safety/, 'A guarantee']],

@@ -63,6 +63,7 @@ function mailOf(layout, film, row) {
     if (!m.lost && troubleOf(network, m.from, m.to) === 'cut') return []; // it waits in a TCP connection
     const arc = arcOf(layout, row, m);
     const spot = arc.point(Math.min(m.lost ? 0.5 : 1, (view.t - m.sent) / (m.end - m.sent)));
+    if (!layout.wide) spot[1] = Math.max(spot[1], 1.6 * rem() + size / 2); // below the headings
     while (taken.some(([x, y]) => Math.hypot(x - spot[0], y - spot[1]) < size)) spot[0] += Math.sign(m.to - m.from);
     taken.push(spot);
     const mark = markOf(`message:${m.sign}`, `sent:${serverName(m.from)}`);
