@@ -49,8 +49,10 @@ type Scenario struct {
 	// DuringStartup makes the times of Plan and HealAt count from the start of the run even if the system has a
 	// Startup.
 	DuringStartup bool
-	// Busy makes the operations that ServiceOf.Op draws last until about HealAt: there are more of them, or, if the
-	// service sets their number, Pace shortens their pauses less.
+	// Busy keeps the default clients busy until HealAt with the operations that ServiceOf.Op draws: there are more of
+	// them, or, if the service sets their number, Pace shortens their pauses less. During the faults a client may
+	// abandon a write before GiveUp. It skips the operations that it has not begun by HealAt, and the run ends as soon
+	// as the system has recovered.
 	Busy bool
 
 	// System is the system under test. Use scenarios.Hosting to set it.

@@ -115,8 +115,6 @@ const (
 	defaultPause     = time.Second
 	defaultPatience  = 500 * time.Millisecond
 	defaultGiveUp    = 2 * time.Second
-	// maxBusyPerClient bounds the operations that Scenario.Busy adds, since the search of a judge grows with them.
-	maxBusyPerClient = 100
 	// readTries is how often Op is asked for a read in the place of a write.
 	readTries = 8
 	// probes is the number of operations that Op draws for Probes.
@@ -161,12 +159,10 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
 	ops, longest := cmp.Or(y.PerClient, defaultPerClient), cmp.Or(y.Pause, defaultPause)
 	pause = longest / time.Duration(max(1, r.pace))
-	// The mean pause is half of the longest. Pauses fill two thirds of the time, since clients also wait.
-	span := r.busyFor * 4 / 3
-	if y.PerClient == 0 {
-		ops = min(max(ops, int(span/max(pause, 1))), maxBusyPerClient)
+	if r.busyFor == 0 {
+		return ops, pause
 	}
-	return ops, min(max(pause, span/time.Duration(ops)), longest)
+	return y.busyLoad(r.busyFor, ops, pause, longest)
 }
 
 // writeEvery draws the distance between two operations of a client that may be writes. Busy clients overwrite a value
