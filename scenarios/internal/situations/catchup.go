@@ -14,12 +14,15 @@ import (
 // keep their leader instead: a new one would also cure a server that the old one has stopped serving.
 func (p *plot) farBehind() {
 	p.conditions()
-	promotes, round := p.oneIn(2), 3600*ms
+	promotes, round := p.oneIn(2), oneOf(p, 3600*ms, 2400*ms)
 	if promotes {
 		round = 5500 * ms
 	}
-	for begin := start + p.within(0, 1000*ms); begin+3000*ms < p.end; begin += round {
-		n := oneOf(p, p.servers...)
+	n := oneOf(p, p.servers...)
+	for begin := start + p.within(0, 1000*ms); begin+min(round*3/4, 3000*ms) < p.end; begin += round {
+		if promotes {
+			n = oneOf(p, p.servers...)
+		}
 		back := begin + p.within(round*3/10, round*11/20)
 		p.absence(n, begin, back)
 		// Its first write after the return is a snapshot, or the first of the missing entries.
@@ -34,12 +37,19 @@ func (p *plot) farBehind() {
 
 // absence keeps the server n away from begin to back, and lets the others shorten their logs meanwhile.
 func (p *plot) absence(n sim.NodeID, begin, back time.Duration) {
-	if p.oneIn(3) {
+	switch p.chooser.Index(key, 5) {
+	case 0: // a leader also collects entries that conflict with the snapshot
+		p.add(at(begin), nemesis.Isolate{Target: nodes(n)})
+	case 1, 2: // or entries that the next leader commits without its knowledge
+		p.add(at(begin), nemesis.Deafen{Target: nodes(n)})
+		p.add(at(begin+p.within(ms, 300*ms)), nemesis.Isolate{Target: nodes(n)})
+	case 3:
+		p.add(at(begin), nemesis.Isolate{Target: nodes(n)})
+		fallthrough
+	case 4: // attempts to reach it fail at once, so there are many
 		p.add(at(begin), p.crash(nodes(n)))
 		p.add(at(back-50*ms), nemesis.Restart{Target: nodes(n)})
 	}
-	// A leader that is isolated also collects entries that conflict with the snapshot.
-	p.add(at(begin), nemesis.Isolate{Target: nodes(n)})
 	if slices.ContainsFunc(p.system.Protocol.Provocations,
 		func(v harness.Provocation) bool { return v.Name == harness.TakeSnapshot }) {
 		p.add(at(back-200*ms), nemesis.Provoke{Target: nodes(p.others(n)...), What: harness.TakeSnapshot})
@@ -50,7 +60,7 @@ func (p *plot) absence(n sim.NodeID, begin, back time.Duration) {
 // disturb may interrupt the server n while it catches up, which it can from the time back on.
 func (p *plot) disturb(c *chain, n sim.NodeID, back time.Duration) {
 	soon := oneOf(p, 0, p.within(0, 20*ms), p.within(20*ms, 400*ms))
-	switch p.chooser.Index(key, 9) {
+	switch p.chooser.Index(key, 11) {
 	case 1:
 		c.then(soon, p.crash(nodes(n)))
 		c.then(p.within(ms, 100*ms), nemesis.Restart{Target: nodes(n)})
@@ -59,6 +69,8 @@ func (p *plot) disturb(c *chain, n sim.NodeID, back time.Duration) {
 		c.then(400 * ms)
 	case 7, 8:
 		p.breakEachExchange(n, back)
+	case 9, 10:
+		p.straggle(back, 300*ms, n)
 	case 3: // the sender gives up, and another one may begin
 		c.then(soon, nemesis.Hold{From: nemesis.All, To: nodes(n)}, nemesis.Isolate{Target: nemesis.Leader})
 		c.then(p.within(300*ms, 1200*ms), nemesis.Heal{})
@@ -81,15 +93,22 @@ func (p *plot) crashAtEachWrite(n sim.NodeID, back time.Duration) {
 	}
 }
 
-// breakEachExchange slows the messages to the server n, and resets its connections after two delays, then after three,
-// and so on. So a transfer of any number of round trips fails at least once while it is in flight.
+// breakEachExchange slows the messages to the server n, and interrupts it after two delays, then after three, and so
+// on. So a transfer of any number of round trips fails at least once while it is in flight. A reset of the connections
+// allows an immediate retry, and a crash does not.
 func (p *plot) breakEachExchange(n sim.NodeID, back time.Duration) {
 	const delay, longest = 40 * ms, 7
+	down := oneOf(p, 0, 2*delay)
 	c := &chain{p, at(back), p.end}
 	c.then(0, nemesis.AddRule{Action: sim.RuleDelay, From: nemesis.All, To: nodes(n), Share: sim.Always, Delay: delay,
-		For: delay * longest * (longest + 1) / 2})
+		For: delay*longest*(longest+1)/2 + down*longest})
 	for delays := time.Duration(2); delays <= longest; delays++ {
-		c.then(delays*delay-p.within(0, delay), nemesis.ResetChannels{A: nodes(n), B: nemesis.All})
+		if after := delays*delay - p.within(0, delay); down == 0 {
+			c.then(after, nemesis.ResetChannels{A: nodes(n), B: nemesis.All})
+		} else {
+			c.then(after, nemesis.Crash{Target: nodes(n)})
+			c.then(down, nemesis.Restart{Target: nodes(n)})
+		}
 	}
 }
 

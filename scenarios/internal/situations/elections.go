@@ -60,20 +60,24 @@ func rebootAll(c *chain, n sim.NodeID) nemesis.Fault {
 
 func (p *plot) newLeaders() {
 	p.conditions(15*sim.Percent, 30*sim.Percent)
-	p.strikeLeaders(p.reign, oneOf(p, blows...), oneOf(p, blows...), oneOf(p, blows...))
+	reign := p.reign
+	if p.oneIn(4) { // each leader acknowledges writes that the next one must have
+		reign = func() time.Duration { return p.within(300*ms, 900*ms) }
+	}
+	p.strikeLeaders(reign, oneOf(p, blows...), oneOf(p, blows...), oneOf(p, blows...))
 }
 
 // reign draws the time for which a leader works. The clients have waited for it, so a leader that fails at once
 // collects all their writes alone. One that lasts a little longer commits a few, and so has a newer but shorter log.
 func (p *plot) reign() time.Duration {
-	return oneOf(p, p.within(150*ms, 600*ms), p.within(30*ms, 150*ms), p.within(0, 30*ms), 0)
+	return oneOf(p, p.within(300*ms, 700*ms), p.within(150*ms, 300*ms), p.within(30*ms, 150*ms),
+		p.within(0, oneOf(p, 8*ms, 30*ms)), 0)
 }
 
 // strikeLeaders lets each leader fail by one of the blows, after the time that reign draws. The previous leader returns
 // at that moment, so it competes in the next election with the entries that it has collected alone (Raft, figure 8).
 func (p *plot) strikeLeaders(reign func() time.Duration, blows ...blow) {
-	// outage bounds a fault after which no other server takes over.
-	const outage, reigns = 2500 * ms, 12
+	const reigns = 20
 	var strikes []sim.Trigger
 	var undoings []nemesis.Fault
 	for _, n := range p.servers {
@@ -81,7 +85,6 @@ func (p *plot) strikeLeaders(reign func() time.Duration, blows ...blow) {
 			c := &chain{p, sim.Trigger{State: sim.StateTookOver, On: n, Nth: nth, After: reign()}, p.end}
 			strikes = append(strikes, c.when)
 			undo := oneOf(p, blows...)(c, n)
-			c.then(outage, undo)
 			if !slices.ContainsFunc(undoings, func(f nemesis.Fault) bool { return f.String() == undo.String() }) {
 				undoings = append(undoings, undo)
 			}
@@ -89,5 +92,11 @@ func (p *plot) strikeLeaders(reign func() time.Duration, blows ...blow) {
 	}
 	for _, when := range strikes {
 		p.add(when, undoings...)
+	}
+	// The series would end if no other server can take over, or if a leader survives its blow.
+	for t := start + p.within(2000*ms, 4000*ms); t+time.Second < p.end; t += p.within(2500*ms, 4000*ms) {
+		p.add(at(t), undoings...)
+		p.add(at(t+ms), p.crash(nemesis.Leader))
+		p.add(at(t+5*ms), nemesis.Restart{Target: nemesis.All})
 	}
 }

@@ -11,7 +11,8 @@ import (
 // blackouts draws rounds in which all servers lose power just after a write was acknowledged. The leader is the server
 // that most likely has the write, so the others return first, and must have it too.
 func (p *plot) blackouts() {
-	round := oneOf(p, 2400*ms, 3800*ms)
+	p.conditions()
+	round := oneOf(p, 1600*ms, 2400*ms, 3800*ms)
 	for begin := start + p.within(600*ms, 2000*ms); begin+round/4 < p.end; begin += round {
 		first := sim.Trigger{State: sim.StateAcknowledged, Since: begin}
 		// The server that answers a client is the leader, unless it forwards requests. The role "leader" is right in
@@ -35,9 +36,10 @@ func (p *plot) blackout(first sim.Trigger, limit time.Duration, leader, follower
 	if len(p.servers) == 1 || p.oneIn(3) {
 		followers = nemesis.All
 	}
-	if p.system.Assumes&(nemesis.TakesDiskSuccess|nemesis.TakesUnsynced) == 0 && p.oneIn(4) {
+	if p.bearsDiskErrors() && p.oneIn(2) {
 		// An answer may also ignore an error. A correct system may acknowledge nothing more, so the errors end anyway.
-		disk = oneOf(p, sim.DiskProfile{WriteError: 25 * sim.Percent}, sim.DiskProfile{SyncError: 25 * sim.Percent})
+		share := oneOf(p, 25*sim.Percent, 60*sim.Percent)
+		disk = oneOf(p, sim.DiskProfile{WriteError: share}, sim.DiskProfile{SyncError: share})
 		p.addBefore(later(first, 400*ms), limit+400*ms, nemesis.ResetDisk{Target: nemesis.All})
 	}
 	p.addBefore(first, limit, nemesis.SetDisk{Target: followers, Disk: disk})
@@ -62,7 +64,7 @@ func (p *plot) blackout(first sim.Trigger, limit time.Duration, leader, follower
 func (p *plot) bareQuorum() {
 	const fails = 7 * time.Second
 	p.end = fails
-	oneOf(p, (*plot).newLeaders, (*plot).farBehind, (*plot).blackouts)(p)
+	oneOf(p, (*plot).newLeaders, (*plot).newLeaders, (*plot).farBehind, (*plot).blackouts)(p)
 	order := p.shuffled()
 	lost, quorum := nodes(order[:p.minority()]...), nodes(order[p.minority():]...)
 	last := nemesis.Schedule{{When: at(fails + ms), Do: p.crash(lost)}}

@@ -6,6 +6,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/faultplan"
 	"schism/sim"
 )
 
@@ -138,13 +139,12 @@ func (c *chain) then(d time.Duration, faults ...nemesis.Fault) {
 // conditions draws the conditions that last for the whole run, and widen the windows of races. losses lists the
 // shares of lost messages that the situation can bear.
 func (p *plot) conditions(losses ...sim.Ratio) {
-	if p.oneIn(3) {
-		p.add(at(start), nemesis.SetDisk{Target: nemesis.All, Disk: sim.DiskProfile{SyncMin: 2 * ms, SyncMax: 20 * ms}})
+	if disk := p.lastingDisk(); disk != (sim.DiskProfile{}) {
+		p.add(at(start), nemesis.SetDisk{Target: nemesis.All, Disk: disk})
 	}
-	var link sim.Link
-	if p.oneIn(3) {
-		link.Min, link.Max = ms, 30*ms
-	}
+	// Slow links let clients reach a new leader before its first round trip ends, and let candidates meet.
+	link := oneOf(p, sim.Link{}, sim.Link{}, faultplan.LAN, sim.Link{Min: ms, Max: 30 * ms},
+		sim.Link{Min: 15 * ms, Max: 50 * ms})
 	if p.oneIn(3) { // only datagrams are affected
 		link.Duplicate, link.DuplicateMax = 20*sim.Percent, oneOf(p, 30*ms, 300*ms, 2000*ms)
 	}
@@ -156,4 +156,37 @@ func (p *plot) conditions(losses ...sim.Ratio) {
 	if link != (sim.Link{}) {
 		p.add(at(start), nemesis.SetLinks{From: nemesis.All, To: nemesis.All, Link: link})
 	}
+	if len(p.servers) > 1 && p.oneIn(4) {
+		for t := start + p.within(0, 2000*ms); t < p.end; t += p.within(300*ms, 2000*ms) {
+			p.straggle(t, p.within(20*ms, 100*ms), oneOf(p, p.servers...))
+		}
+	}
+}
+
+// straggle delays some of the messages that are sent to or by the server n in the time d from t on, for longer than
+// most timeouts. The sender of a connection then opens another, so that old messages arrive after newer ones.
+func (p *plot) straggle(t, d time.Duration, n sim.NodeID) {
+	rule := nemesis.AddRule{Action: sim.RuleDelay, From: nodes(p.others(n)...), To: nodes(n), Share: 30 * sim.Percent,
+		Delay: p.within(500*ms, 3000*ms), For: d}
+	if p.oneIn(3) {
+		rule.From, rule.To = rule.To, rule.From
+	}
+	p.addBefore(at(t), p.end-rule.Delay-d, rule)
+}
+
+// lastingDisk draws the behaviour of all disks for a whole run. Errors are rare enough for the system to work, and hit
+// the writes that no plan aims at, such as those of votes and snapshots.
+func (p *plot) lastingDisk() sim.DiskProfile {
+	var disk sim.DiskProfile
+	if p.oneIn(3) {
+		disk.SyncMin, disk.SyncMax = 2*ms, 20*ms
+	}
+	if p.bearsDiskErrors() && p.oneIn(6) {
+		disk.WriteError, disk.SyncError = sim.Percent, 2*sim.Percent
+	}
+	return disk
+}
+
+func (p *plot) bearsDiskErrors() bool {
+	return p.system.Assumes&(nemesis.TakesDiskSuccess|nemesis.TakesUnsynced) == 0
 }

@@ -63,9 +63,15 @@ var takes = faultplan.Network.Takes | faultplan.SlowDisks.Takes | nemesis.TakesD
 	nemesis.TakesCause
 
 func (s situation) template(y *harness.System) faultplan.Template {
+	network := faultplan.LAN
+	// A program sees a loss as a long delay, which can cause an election and so cure a server that is stuck. So only
+	// the plan loses its packets.
+	if y.Protocol.Goroutines {
+		network.Loss, network.Tail, network.TailMax = 0, 0, 0
+	}
 	return faultplan.Template{
 		Name: s.name, Doc: s.doc, Servers: 5, Clients: 5, Pace: 3, Busy: true,
 		Plan: planOf(y, s), Budget: nemesis.Budget{Takes: takes &^ y.Assumes},
-		HealAt: heal, Settle: 2 * time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
+		HealAt: heal, Settle: 2 * time.Minute, Network: network, Disk: faultplan.SSD,
 	}
 }

@@ -7,17 +7,15 @@ import (
 	"schism/sim"
 )
 
-// lateVotes draws one of three ways in which the messages of two reigns meet.
+// lateVotes draws one of four ways in which the messages of two reigns meet.
 func (p *plot) lateVotes() {
 	p.conditions()
-	switch p.chooser.Index(key, 4) {
-	case 0:
-		p.swingAtWrites()
-	case 1, 2:
-		p.strikeLeaders(func() time.Duration { return p.within(200*ms, 700*ms) }, swing)
-	case 3:
-		p.lateAnswers()
+	swings := func(p *plot) { p.strikeLeaders(func() time.Duration { return p.within(200*ms, 700*ms) }, swing) }
+	ways := []func(*plot){(*plot).swingAtWrites, swings, swings, (*plot).lateAnswers, (*plot).rivals}
+	if p.system.Protocol.Goroutines { // a connection does not keep a message for a server that restarts
+		ways[2] = (*plot).rivals
 	}
+	oneOf(p, ways...)(p)
 	if p.oneIn(2) { // an overwritten entry may have been applied already, and shows only after a restart
 		t := p.end - p.within(ms, 2000*ms)
 		p.add(at(t), p.crash(nemesis.All))
@@ -77,6 +75,35 @@ func (p *plot) swingAtWrites() {
 	}
 }
 
+// rivals draws rounds in which both sides campaign for one reign, also if they ask for pre-votes first. The request of
+// the right side is held from its first write on, which records its candidacy. It arrives once the left side has won.
+func (p *plot) rivals() {
+	round := oneOf(p, 1200*ms, 1200*ms, 2600*ms)
+	for begin := start + p.within(300*ms, 1000*ms); begin+round/2 < p.end; begin += round + 400*ms {
+		s, c := p.sidesOf(p.shuffled()), &chain{p, at(begin), p.end}
+		c.then(0, s.split, s.fromLeft, p.crash(nemesis.All))
+		c.then(5*ms, nemesis.Restart{Target: s.fromLeft.From}, nemesis.Restart{Target: s.fromRight.From})
+		c.then(p.within(100*ms, 250*ms), nemesis.Restart{Target: s.voter}) // so it is the last to time out
+		if p.oneIn(2) {
+			c.then(40*ms, nemesis.SetDisk{Target: s.voter, Disk: sim.DiskProfile{SyncMin: 30 * ms, SyncMax: 30 * ms}})
+		}
+		for _, n := range s.fromRight.From.Nodes {
+			p.addBefore(sim.Trigger{State: sim.StateWrote, On: n, Since: begin + 150*ms}, begin+round,
+				s.fromRight, nemesis.Release(s.fromLeft))
+		}
+		restarts := !p.oneIn(5)
+		for _, n := range s.fromLeft.From.Nodes {
+			c := &chain{p, sim.Trigger{State: sim.StateTookOver, On: n, Since: begin}, begin + round}
+			if c.then(0, s.fromLeft); restarts {
+				c.then(0, nemesis.Crash{Target: s.voter, Loss: p.loss(totalLoss)}, nemesis.ResetDisk{Target: s.voter})
+				c.then(ms, nemesis.Restart{Target: s.voter})
+			}
+			c.then(p.within(10*ms, 60*ms), nemesis.Release(s.fromRight))
+		}
+		p.add(at(begin+round), nemesis.Heal{}, nemesis.ResetDisk{Target: s.voter})
+	}
+}
+
 // swing puts the leader n on the right side. It needs no write, which a faulty voter may not make: the voter is paused
 // until the left side campaigns, and then gets the messages that have waited.
 func swing(c *chain, n sim.NodeID) nemesis.Fault {
@@ -101,7 +128,8 @@ func (p *plot) lateAnswers() {
 		p.add(at(begin), nemesis.AddRule{Action: sim.RuleDelay, From: nemesis.All, To: n, Share: sim.Always,
 			Delay: deaf + away, For: deaf})
 		p.add(at(begin+deaf), nemesis.Mute{Target: n})
-		if !p.oneIn(3) { // unlike a cut, this spares the delayed datagrams; it resets connections
+		// Unlike a cut, this spares the delayed datagrams. It would reset the connections of whole programs.
+		if !p.system.Protocol.Goroutines && !p.oneIn(3) {
 			p.add(at(begin+deaf), nemesis.AddRule{Action: sim.RuleDrop, From: nemesis.All, To: n, Share: sim.Always,
 				For: deaf + away})
 		}
