@@ -17,6 +17,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/programs"
+	"schism/scenarios/services"
 	"schism/sim"
 )
 
@@ -67,6 +68,14 @@ func raft(bug string) programs.Cluster {
 		},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Refused: []int{503}},
 	}
+}
+
+// appendingRaft is raft with a workload in which no later write hides a lost one.
+func appendingRaft(bug string) programs.Cluster {
+	c := raft(bug)
+	c.Clients = programs.HTTP{Port: 8080, Get: "GET /{key}", Refused: []int{503},
+		Requests: map[string]string{"append": "POST /{key}?v={value}"}, Workload: services.Workload{Model: "kv"}}
+	return c
 }
 
 // usual returns one of the default scenarios of a cluster.

@@ -33,6 +33,9 @@ type Log struct {
 	// a violation to skip or repeat a position, and to lack one long after the last fault. State, NoOp and Restored
 	// need Applied. A line counts for State, and for the first of Restored, NoOp and Applied that it matches.
 	NoOp, Restored string
+	// Members matches the membership that a server uses. Its groups are the index of a committed entry, and the members
+	// as of that entry in a fixed order: `members at (\d+): (.*)`. Different members at one index are a violation.
+	Members string
 	// Exits matches a line after which the server may exit, such as `removed from the cluster`; it is then started
 	// again. Any later exit of that process is accepted; unlike with Program.MayExit, none before the line is.
 	Exits string
@@ -73,6 +76,7 @@ func (l Log) compile() (node.Patterns, error) {
 		Applied: pattern("Applied", l.Applied, 2), Show: pattern("Show", cmp.Or(l.Show, defaultShow), 0),
 		State: pattern("State", l.State, 2), NoOp: pattern("NoOp", l.NoOp, 1),
 		Restored: pattern("Restored", l.Restored, 1), Exits: pattern("Exits", l.Exits, 0),
+		Members: pattern("Members", l.Members, 2),
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.Marks)) {
 		text := l.Marks[name]

@@ -28,6 +28,17 @@ func TestLogsShowWrongFollowers(t *testing.T) {
 	}
 }
 
+// The pattern takes the checksum for the members, so that the same planted bug makes them differ.
+func TestMembershipsAreCompared(t *testing.T) {
+	for bug, want := range map[string]string{"writes-on-leader": "membership-divergence", "": scenarios.Clean} {
+		c := raft(bug)
+		c.Server.Log.Members, c.Server.Log.State = c.Server.Log.State, ""
+		if r := usual(t, c, "calm").Run(1, scenarios.Options{}); r.ID() != want {
+			t.Errorf("bug %q: got %s %v, want %s", bug, r.ID(), r.Violations, want)
+		}
+	}
+}
+
 // testdata/asserts has a stand-in for the SDK that is off by default, as some of its releases are.
 func TestAssertions(t *testing.T) {
 	run := func(mode string, tags ...string) *scenarios.Report {

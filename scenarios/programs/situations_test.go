@@ -18,8 +18,11 @@ func TestSituationsFindTheirBugs(t *testing.T) {
 		{"unsaved-vote", "late-votes"},
 	} {
 		t.Run(tt.scenario, func(t *testing.T) {
-			const seeds = 200
-			s := usual(t, raft(tt.bug), tt.scenario)
+			const seeds = 50
+			if r := usual(t, appendingRaft(""), tt.scenario).Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+				t.Fatalf("without the bug: %s %v", r.Verdict, r.Violations)
+			}
+			s := usual(t, appendingRaft(tt.bug), tt.scenario)
 			for seed := uint64(1); seed <= seeds; seed++ {
 				if r := s.Run(seed, scenarios.Options{}); r.Verdict == checker.Invalid {
 					t.Logf("seed %d: %s", seed, r.ID())
