@@ -1,17 +1,71 @@
 package hashicorpraft
 
 import (
+	"slices"
+
 	"schism/checker"
 	"schism/scenarios"
 	"schism/sim"
 )
 
-const unreported = "a bug of the libraries with no public report that we know of"
+const (
+	unreported   = "a bug of the libraries with no public report that we know of"
+	snapshotLoop = "https://github.com/hashicorp/raft/issues/697"
+)
 
 // known lists the violations that the libraries in go.mod cause with any state machine.
 var known = []scenarios.KnownFinding{
 	{ID: "liveness-leader", Subkind: checker.Stuck, Marks: []string{markReconfigures}, If: abstainerBlocks,
 		Reason: unreported},
+	{ID: "liveness-leader", Subkind: checker.Stuck, Marks: []string{markReconfigures}, If: candidateIsIgnored,
+		Reason: unreported},
+	{ID: "panic:raft.(*Raft).processLogs", NodeMarks: []string{markRegresses}, Reason: unreported},
+	{ID: "liveness-answer", Subkind: checker.Stuck, If: loopsOnSnapshot, Reason: snapshotLoop},
+	{ID: checker.ConvergenceCheck, If: loopsOnSnapshot, Reason: snapshotLoop},
+}
+
+// repetitions is the number of equal steps since the last election that counts as a loop.
+const repetitions = 5
+
+// sinceElection returns the marks after the last election.
+func sinceElection(r *scenarios.Report) []sim.Reached {
+	for i, m := range slices.Backward(r.Reached) {
+		if m.Mark == sim.MarkLeaderElected {
+			return r.Reached[i+1:]
+		}
+	}
+	return r.Reached
+}
+
+// candidateIsIgnored reports whether a server keeps refusing its vote because of its own membership.
+func candidateIsIgnored(r *scenarios.Report, _ *sim.Violation) bool {
+	refusals := map[sim.NodeID]int{}
+	for _, m := range sinceElection(r) {
+		if m.Mark == markIgnores {
+			if refusals[m.Node]++; refusals[m.Node] == repetitions {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// loopsOnSnapshot reports whether a server keeps installing a snapshot, and then rejects the next entry because of the
+// old entries that it has kept: the one at the snapshot's index has another term, or only those after it are left.
+func loopsOnSnapshot(r *scenarios.Report, _ *sim.Violation) bool {
+	installed, loops := map[sim.NodeID]bool{}, map[sim.NodeID]int{}
+	for _, m := range sinceElection(r) {
+		switch {
+		case m.Mark == markInstalled:
+			installed[m.Node] = true
+		case installed[m.Node] && (m.Mark == markMismatch || m.Mark == markCompacted):
+			installed[m.Node] = false
+			if loops[m.Node]++; loops[m.Node] == repetitions {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // abstainerBlocks reports whether, since the last election, a server that does not campaign has refused its vote for a

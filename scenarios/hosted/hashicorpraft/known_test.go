@@ -8,23 +8,37 @@ import (
 	"schism/sim"
 )
 
-func TestKnownFindingNeedsItsCause(t *testing.T) {
-	marks := map[string]string{"abstains": markAbstains, "rejects": markRejects, "leads": sim.MarkLeaderElected}
-	for story, want := range map[string]bool{
-		"n1 leads, n2 abstains, n2 rejects":           true,
-		"n2 abstains, n1 leads, n2 rejects":           true,
-		"n2 abstains, n2 rejects, n1 leads":           false, // the cluster has got over it
-		"n1 leads, n2 abstains, n3 rejects":           false,
-		"n2 abstains, n2 leads, n1 leads, n2 rejects": false,
+func TestKnownFindingsNeedTheirCauses(t *testing.T) {
+	marks := map[string]string{"abstains": markAbstains, "rejects": markRejects, "leads": sim.MarkLeaderElected,
+		"ignores": markIgnores, "installs": markInstalled, "mismatches": markMismatch, "misses": markCompacted}
+	often := func(events string) string { return strings.Repeat(", "+events, repetitions) }
+	for _, tt := range []struct {
+		cause func(*scenarios.Report, *sim.Violation) bool
+		story string
+		want  bool
+	}{
+		{abstainerBlocks, "n1 leads, n2 abstains, n2 rejects", true},
+		{abstainerBlocks, "n2 abstains, n1 leads, n2 rejects", true},
+		{abstainerBlocks, "n2 abstains, n2 rejects, n1 leads", false}, // the cluster has got over it
+		{abstainerBlocks, "n1 leads, n2 abstains, n3 rejects", false},
+		{abstainerBlocks, "n2 abstains, n2 leads, n1 leads, n2 rejects", false},
+		{candidateIsIgnored, "n1 leads" + often("n2 ignores"), true},
+		{candidateIsIgnored, "n1 leads" + often("n2 ignores") + ", n3 leads, n2 ignores", false},
+		{candidateIsIgnored, "n1 leads" + often("n2 rejects"), false},
+		{loopsOnSnapshot, "n1 leads" + often("n2 installs, n2 mismatches"), true},
+		{loopsOnSnapshot, "n1 leads" + often("n2 installs, n2 misses"), true},
+		{loopsOnSnapshot, "n1 leads" + often("n1 misses, n2 installs"), false}, // a loop with another cause
+		{loopsOnSnapshot, "n1 leads, n2 installs" + often("n2 mismatches"), false},
+		{loopsOnSnapshot, "n1 leads" + often("n2 installs, n2 mismatches") + ", n3 leads", false},
 	} {
 		r := &scenarios.Report{Result: new(sim.Result)}
-		for event := range strings.SplitSeq(story, ", ") {
+		for event := range strings.SplitSeq(tt.story, ", ") {
 			name, verb, _ := strings.Cut(event, " ")
 			node, _ := sim.ParseNodeID(name)
 			r.Reached = append(r.Reached, sim.Reached{Mark: marks[verb], Node: node})
 		}
-		if abstainerBlocks(r, nil) != want {
-			t.Errorf("%s: want %t", story, want)
+		if tt.cause(r, nil) != tt.want {
+			t.Errorf("%s: want %t", tt.story, tt.want)
 		}
 	}
 }

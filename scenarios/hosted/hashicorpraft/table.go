@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/sim"
@@ -21,9 +22,14 @@ const module = "hosted/hashicorpraft"
 const (
 	markInstalled    = "snapshot-installed"
 	markReconfigures = "reconfigures"
+	markTransfers    = "transfers"
 	markTruncated    = "log-truncated"
 	markAbstains     = "does-not-campaign"
 	markRejects      = "rejects-older-log"
+	markIgnores      = "rejects-unknown-voter"
+	markMismatch     = "previous-entry-differs"
+	markRegresses    = "restores-older-state"
+	markCompacted    = "entry-is-compacted"
 )
 
 var server = programs.Program{
@@ -34,29 +40,34 @@ var server = programs.Program{
 	Log: programs.Log{
 		Leads: `election won: term=(\d+)`, Follows: `entering (follower|candidate) state`,
 		Applied: `applied (\d+): (.*), state`, NoOp: `passed (\d+)$`, Restored: `restored (\d+), state`,
-		State: `(?:applied|restored) (\d+).*, state (\w+)$`,
-		Show:  `failed to contact quorum|updating configuration`,
+		State: `(?:applied|restored) (\d+).*, state (\w+)$`, Members: `members at (\d+): (.*)`,
+		Show: `failed to contact quorum|updating configuration`,
 		Marks: map[string]string{
 			markInstalled: `Installed remote snapshot`, markReconfigures: `updating configuration`,
 			markTruncated: `clearing log suffix`, markAbstains: `not triggering a leader election`,
-			markRejects: `vote request since our last (term|index) is greater`,
+			markRejects: `vote request since our last (term|index) is greater`, markTransfers: `transferring the`,
+			markIgnores:  `vote request since node is not (in configuration|a voter)`,
+			markMismatch: `previous log term mis-match`, markCompacted: `entry \d+ is compacted`,
+			markRegresses: `snapshot is older than the state`,
 		},
 	},
 }
 
-// operatedVariants lists the scenarios with an operator. Each has the faults of the default scenario base.
+// operatedVariants lists the scenarios with an operator. Each is like the default scenario base, but may have a plan of
+// its own.
 var operatedVariants = []struct {
 	name, base, doc, want string
-	tasks                 []string
+	operator              operator
+	plan                  nemesis.Plan
 	weight                int
 	sizes                 []int
 }{
 	{"transfers", "dense", "Short faults, while an operator moves the leadership and takes snapshots", markInstalled,
-		maintenance, 5, nil},
+		maintenance, nil, 2, nil},
 	{"membership", "dense", "Short faults, while an operator adds, demotes and removes servers", markReconfigures,
-		membership, 3, nil},
-	{"membership-elections", "new-leaders", "Each new leader fails, while an operator changes the membership",
-		markReconfigures, membership, 10, []int{3, 5}},
+		membership, nil, 2, nil},
+	{"membership-elections", "new-leaders", "The leader fails just as it changes the membership or hands over",
+		markReconfigures, membership, interruptChanges, 16, []int{3, 5}},
 }
 
 // Table builds the programs, and returns the default scenarios and three with an operator. reads is "barrier",
@@ -68,7 +79,7 @@ func Table(reads string) (scenarios.Table, error) {
 	} else if reads != "" {
 		return nil, fmt.Errorf("want reads by barrier, verify or memory, not %q", reads)
 	}
-	steady, err := system(modes, nil)
+	steady, err := system(modes, operator{})
 	if err != nil {
 		return nil, err
 	}
@@ -85,13 +96,16 @@ func Table(reads string) (scenarios.Table, error) {
 		s.Servers, s.System.Sizes = 5, []int{5}
 	}
 	for _, v := range operatedVariants {
-		y, err := system(modes, v.tasks)
+		y, err := system(modes, v.operator)
 		if err != nil {
 			return nil, err
 		}
 		y.Decisions.Partial = v.want == markReconfigures // a removed server does not catch up
 		s := scenarios.Table(scenarios.Usual("hashicorp", y)).Must("hashicorp/" + v.base)
 		s.Name, s.Doc, s.Want, s.Weight = "hashicorp/"+v.name, v.doc, []string{v.want}, v.weight
+		if v.plan != nil {
+			s.Plan = v.plan
+		}
 		if v.sizes != nil {
 			s.Servers, s.System.Sizes = v.sizes[0], v.sizes
 		}
@@ -116,12 +130,12 @@ func availability(r *scenarios.Run) checker.Availability {
 // retries a follower that it could not reach.
 const recovery = 12 * time.Second
 
-func system(reads, tasks []string) (scenarios.System, error) {
+func system(reads []string, o operator) (scenarios.System, error) {
 	y, err := programs.Cluster{
 		Server: server, Sizes: []int{3, 3, 3, 5},
 		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
 			func(r *scenarios.Run) scenarios.ServiceOf[model.Request, model.Reply] {
-				return operated(tasks, r.Servers)
+				return o.service(r.Servers)
 			}),
 		// The first values are the library's defaults, and the others make rare paths frequent.
 		Settings: map[string][]string{
@@ -129,7 +143,7 @@ func system(reads, tasks []string) (scenarios.System, error) {
 			"timeout":            {"1s", "300ms", "300ms"},
 			"no-pre-vote":        {"false", "true"},
 			"snapshot-threshold": {"8192", "8", "24"},
-			"trailing-logs":      {"10240", "4", "0"},
+			"trailing-logs":      {"10240", "4", "2"},
 			"max-append-entries": {"64", "2"},
 		},
 	}.Build()

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"log"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -50,7 +51,11 @@ func (s *server) do(op string) (any, error) {
 	case s.raft.State() != raft.Leader:
 		return nil, raft.ErrNotLeader
 	case isTask:
-		return nil, s.begin(task)
+		var errs []error
+		for step := range strings.SplitSeq(task, " and ") {
+			errs = append(errs, s.begin(step))
+		}
+		return nil, errors.Join(errs...)
 	case s.fsm.IsQuery(op):
 		if err := s.prepareRead(s); err != nil {
 			return nil, err
@@ -71,6 +76,7 @@ func (s *server) begin(task string) error {
 	case "snapshot":
 		go s.raft.Snapshot()
 	case "transfer":
+		log.Print("transferring the leadership")
 		go s.raft.LeadershipTransfer()
 	case "add-voter":
 		go s.raft.AddVoter(id, address(id), 0, enqueueTimeout)

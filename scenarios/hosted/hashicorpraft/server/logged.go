@@ -2,19 +2,25 @@ package main
 
 import (
 	"encoding/binary"
+	"fmt"
 	"io"
 	"log"
+	"strings"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 )
 
 // logged prints each position and the state after it, for the checks that all servers apply the same entries, reach the
-// same states, and catch up. The library calls its methods one at a time.
+// same states and memberships, and catch up. The library calls its methods one at a time.
 type logged struct {
 	fsm
 	// last is the index of the last command in the state. The library passes no index to Restore, so snapshots begin
 	// with this one.
 	last uint64
+	// raft is nil while the library starts.
+	raft atomic.Pointer[raft.Raft]
+	log  raft.LogStore
 }
 
 func (l *logged) Apply(entry *raft.Log) any {
@@ -24,7 +30,42 @@ func (l *logged) Apply(entry *raft.Log) any {
 	l.last = entry.Index
 	result := l.fsm.Apply(entry)
 	log.Printf("applied %d: %q, state %x", l.last, entry.Data, l.Checksum())
+	l.printMembers()
 	return result
+}
+
+// printMembers prints the configuration in force, unless an entry after the applied one may have changed it.
+func (l *logged) printMembers() {
+	const maxUnapplied = 4
+	r := l.raft.Load()
+	if r == nil {
+		return
+	}
+	end, ok := l.end(r)
+	if !ok || end.Index > l.last+maxUnapplied {
+		return
+	}
+	for index := l.last + 1; index <= end.Index; index++ {
+		var entry raft.Log
+		if l.log.GetLog(index, &entry) != nil || entry.Type == raft.LogConfiguration {
+			return
+		}
+	}
+	var members []string
+	for _, s := range r.GetConfiguration().Configuration().Servers {
+		members = append(members, fmt.Sprintf("%s (%v)", s.ID, s.Suffrage))
+	}
+	if now, ok := l.end(r); ok && now.Index == end.Index && now.Term == end.Term {
+		log.Printf("members at %d: %s", l.last, strings.Join(members, ", "))
+	}
+}
+
+// end returns the last entry, unless the library is changing the log. It updates the store first, then the
+// configuration, and its own last index last.
+func (l *logged) end(r *raft.Raft) (entry raft.Log, ok bool) {
+	stored, err := l.log.LastIndex()
+	ok = err == nil && stored >= l.last && stored == r.LastIndex() && l.log.GetLog(stored, &entry) == nil
+	return entry, ok
 }
 
 func (l *logged) Snapshot() (raft.FSMSnapshot, error) {
@@ -39,6 +80,9 @@ func (l *logged) Restore(r io.ReadCloser) error {
 	}
 	if err := l.fsm.Restore(r); err != nil {
 		return err
+	}
+	if last < l.last {
+		log.Printf("the snapshot is older than the state at %d", l.last) // the evidence for a known finding
 	}
 	l.last = last
 	log.Printf("restored %d, state %x", l.last, l.Checksum())

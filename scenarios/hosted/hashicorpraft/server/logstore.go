@@ -91,6 +91,17 @@ func (s logStore) guard(transaction func() error) error {
 	return err
 }
 
+// GetLog also logs a read of an entry before the first. That is the evidence for a known finding.
+func (s logStore) GetLog(index uint64, entry *raft.Log) error {
+	err := s.BoltStore.GetLog(index, entry)
+	if errors.Is(err, raft.ErrLogNotFound) {
+		if first, _ := s.FirstIndex(); index < first {
+			log.Printf("entry %d is compacted", index)
+		}
+	}
+	return err
+}
+
 func (s logStore) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
 func (s logStore) StoreLogs(entries []*raft.Log) error {

@@ -37,8 +37,9 @@ func main() {
 	flag.IntVar(&c.MaxAppendEntries, "max-append-entries", c.MaxAppendEntries, "the entries in one message")
 	flag.BoolVar(&c.PreVoteDisabled, "no-pre-vote", false, "campaign without a pre-vote")
 	flag.Parse()
-	c.LocalID, c.LogLevel, c.ShutdownOnRemove, c.SnapshotInterval = raft.ServerID(*name), "info", false, time.Second
+	c.LocalID, c.LogLevel, c.ShutdownOnRemove = raft.ServerID(*name), "info", false
 	c.HeartbeatTimeout, c.LeaderLeaseTimeout = c.ElectionTimeout, c.ElectionTimeout/2
+	c.SnapshotInterval = c.ElectionTimeout
 	c.CommitTimeout = c.ElectionTimeout / 2 // at the default of 50 ms, idle followers would cause most events of a run
 
 	s := &server{id: c.LocalID, fsm: newFSM(), prepareRead: readModes[*reads]}
@@ -53,7 +54,7 @@ func main() {
 }
 
 // start opens the stores and the transport, and founds the cluster if the stores are empty.
-func start(c *raft.Config, f raft.FSM, voters []string) (*raft.Raft, error) {
+func start(c *raft.Config, f *logged, voters []string) (*raft.Raft, error) {
 	const retainedSnapshots, pooledConnections, ioTimeout = 2, 3, 2 * time.Second
 	snapshots, err := raft.NewFileSnapshotStore("data", retainedSnapshots, os.Stderr)
 	if err != nil {
@@ -74,7 +75,10 @@ func start(c *raft.Config, f raft.FSM, voters []string) (*raft.Raft, error) {
 	if err != nil {
 		return nil, err
 	}
-	return raft.NewRaft(c, f, db, db, snapshots, transport)
+	f.log = db
+	r, err := raft.NewRaft(c, f, db, db, snapshots, transport)
+	f.raft.Store(r)
+	return r, err
 }
 
 func address(id raft.ServerID) raft.ServerAddress { return raft.ServerAddress(id + raftPort) }
