@@ -42,12 +42,13 @@ func judge(history []sim.Op, budget checker.Budget, drift checker.PPM) []checker
 // writesTwice is the subkind of a counterexample with a transaction that etcd should have refused.
 const writesTwice = "writes-twice"
 
-// overlaps reports whether op is an accepted transaction that has several nested ones, and writes a key twice.
+// overlaps reports whether op is a transaction that has several nested ones, writes a key twice, and was not refused.
+// Its outcome in a counterexample is unknown if a read has seen its effect before it returned.
 func overlaps(op sim.Op) bool {
 	in := op.Input.(*kvapi.Op)
 	nested := slices.DeleteFunc(slices.Concat(in.Then, in.Else), func(o kvapi.Op) bool { return o.Kind != kvapi.Txn })
 	_, result := kvspec.NewReference(kvspec.Limits{}).Apply(in)
-	return op.Outcome == sim.OK && len(nested) > 1 && result.Code == kvapi.ErrDuplicateKey
+	return op.Outcome != sim.Failed && len(nested) > 1 && result.Code == kvapi.ErrDuplicateKey
 }
 
 // evidence is a history in the types of package kvspec.

@@ -88,8 +88,10 @@ func TestOnlyNestedTransactionsOverlap(t *testing.T) {
 		"put y 1; delete y": false,
 	} {
 		op, err := operation.Parse("txn {} then {" + parts + "} else {}")
-		if err != nil || overlaps(sim.Op{Input: &op.KV, Outcome: sim.OK}) != want {
-			t.Errorf("%s: want %t; error %v", parts, want, err)
+		for outcome, want := range map[sim.Outcome]bool{sim.OK: want, sim.Unknown: want, sim.Failed: false} {
+			if err != nil || overlaps(sim.Op{Input: &op.KV, Outcome: outcome}) != want {
+				t.Errorf("%s, %v: want %t; error %v", parts, outcome, want, err)
+			}
 		}
 	}
 }
