@@ -26,6 +26,7 @@ var marks = []struct{ name, line, story string }{
 	{markSends, `"msg":"sending merged snapshot"`, ""},
 	{markUnpublished, `"msg":"failed to publish local member`, ""},
 	{markCompacts, `"msg":"compact tree index"`, ""},
+	{"resumes-compaction", `"msg":"resume scheduled compaction"`, ""},
 	{markPromoted, `"msg":"promote member"`, ""},
 	{markEmptyRestart, `"msg":"restarting local member".*"commit-index":0}`, "restarts from a log without members"},
 	{markHasVoters, `switched to configuration voters=\(\d`, ""},

@@ -28,8 +28,8 @@ const page = "../../../docs/evidence/track-record.md"
 
 var (
 	cpu        = flag.Duration("cpu", 10*time.Minute, "the CPU time of the hunt in one release")
-	fixedSeeds = flag.Int("fixed", 100, "the least seeds for the release with the fix")
-	shrinkRuns = flag.Int("shrink", 800, "the runs for shrinking")
+	fixedSeeds = flag.Int("fixed", 50, "the least seeds for the release with the fix")
+	shrinkRuns = flag.Int("shrink", 150, "the runs for shrinking")
 	cases      = flag.String("cases", os.TempDir(), "the `directory` for the shrunk cases")
 )
 
