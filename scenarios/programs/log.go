@@ -35,6 +35,7 @@ type Log struct {
 	NoOp, Restored string
 	// Members matches the membership that a server uses. Its groups are the index of a committed entry, and the members
 	// as of that entry in a fixed order: `members at (\d+): (.*)`. Different members at one index are a violation.
+	// If they are given by their host names, a server that the latest match leaves out need not catch up.
 	Members string
 	// Exits matches a line after which the server may exit, such as `removed from the cluster`; it is then started
 	// again. Any later exit of that process is accepted; unlike with Program.MayExit, none before the line is.

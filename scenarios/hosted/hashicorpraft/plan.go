@@ -18,6 +18,10 @@ func interruptChanges(c sim.Chooser, servers, _ []sim.NodeID) (s nemesis.Schedul
 	anyServer := func() nemesis.Target { return nemesis.Nodes(servers[c.Index(key, len(servers))]) }
 	mend := nemesis.Mend{From: nemesis.All, To: nemesis.All}
 
+	if oneIn(3) { // several entries are in flight at once
+		s = append(s, nemesis.Entry{When: sim.Trigger{After: 200 * ms},
+			Do: nemesis.SetLinks{From: nemesis.All, To: nemesis.All, Link: sim.Link{Min: 10 * ms, Max: 30 * ms}}})
+	}
 	for begin, end := 700*ms, time.Duration(0); begin < heal-time.Second; begin = end {
 		end = min(begin+within(1200*ms, 2400*ms), heal-10*ms)
 		when, limit := sim.Trigger{Mark: markReconfigures, Since: begin + 200*ms}, end-500*ms

@@ -100,7 +100,6 @@ func Table(reads string) (scenarios.Table, error) {
 		if err != nil {
 			return nil, err
 		}
-		y.Decisions.Partial = v.want == markReconfigures // a removed server does not catch up
 		s := scenarios.Table(scenarios.Usual("hashicorp", y)).Must("hashicorp/" + v.base)
 		s.Name, s.Doc, s.Want, s.Weight = "hashicorp/"+v.name, v.doc, []string{v.want}, v.weight
 		if v.plan != nil {

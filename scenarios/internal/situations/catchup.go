@@ -93,15 +93,19 @@ func (p *plot) crashAtEachWrite(n sim.NodeID, back time.Duration) {
 	}
 }
 
-// breakEachExchange slows the messages to the server n, and interrupts it after two delays, then after three, and so
-// on. So a transfer of any number of round trips fails at least once while it is in flight. A reset of the connections
-// allows an immediate retry, and a crash does not.
+// breakEachExchange slows the messages to or from the server n, and interrupts it after two delays, then after three,
+// and so on. So a transfer of any number of round trips fails at least once while it is in flight. A reset of the
+// connections allows an immediate retry, and a crash does not.
 func (p *plot) breakEachExchange(n sim.NodeID, back time.Duration) {
 	const delay, longest = 40 * ms, 7
 	down := oneOf(p, 0, 2*delay)
 	c := &chain{p, at(back), p.end}
-	c.then(0, nemesis.AddRule{Action: sim.RuleDelay, From: nemesis.All, To: nodes(n), Share: sim.Always, Delay: delay,
-		For: delay*longest*(longest+1)/2 + down*longest})
+	rule := nemesis.AddRule{Action: sim.RuleDelay, From: nemesis.All, To: nodes(n), Share: sim.Always, Delay: delay,
+		For: delay*longest*(longest+1)/2 + down*longest}
+	if p.oneIn(2) { // the sender does not learn of the success, and repeats the transfer
+		rule.From, rule.To = rule.To, rule.From
+	}
+	c.then(0, rule)
 	for delays := time.Duration(2); delays <= longest; delays++ {
 		if after := delays*delay - p.within(0, delay); down == 0 {
 			c.then(after, nemesis.ResetChannels{A: nodes(n), B: nemesis.All})

@@ -64,13 +64,27 @@ func (p *plot) blackout(first sim.Trigger, limit time.Duration, leader, follower
 func (p *plot) bareQuorum() {
 	const fails = 7 * time.Second
 	p.end = fails
-	oneOf(p, (*plot).newLeaders, (*plot).newLeaders, (*plot).farBehind, (*plot).blackouts)(p)
 	order := p.shuffled()
+	missesReigns := func(p *plot) { p.missReigns(order[len(order)-1]) }
+	oneOf(p, (*plot).newLeaders, (*plot).newLeaders, missesReigns, (*plot).farBehind, (*plot).blackouts)(p)
+	if p.oneIn(2) { // the quorum must also elect a leader
+		p.add(at(fails-ms), p.crash(nemesis.Leader))
+	}
 	lost, quorum := nodes(order[:p.minority()]...), nodes(order[p.minority():]...)
 	last := nemesis.Schedule{{When: at(fails + ms), Do: p.crash(lost)}}
 	if p.system.Availability.BareQuorum {
 		p.ending = append(nemesis.Schedule{{When: at(fails), Do: nemesis.Core{Target: quorum}}}, last...)
 	} else {
 		p.ending = slices.Concat(nemesis.Schedule{{When: at(fails), Do: nemesis.Recover{}}}, last, p.ending)
+	}
+}
+
+// missReigns keeps the server n away for the rest of the faults, while the others elect one leader after the other.
+func (p *plot) missReigns(n sim.NodeID) {
+	begin := start + p.within(0, p.end/2)
+	p.add(at(begin), oneOf[nemesis.Fault](p, nemesis.Isolate{Target: nodes(n)}, p.crash(nodes(n))))
+	for t := begin + p.within(0, 1500*ms); t < p.end; t += p.within(700*ms, 2500*ms) {
+		p.add(at(t), p.crash(nemesis.Leader))
+		p.add(at(t+5*ms), nemesis.Restart{Target: nodes(p.others(n)...)})
 	}
 }

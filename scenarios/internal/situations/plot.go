@@ -161,6 +161,12 @@ func (p *plot) conditions(losses ...sim.Ratio) {
 			p.straggle(t, p.within(20*ms, 100*ms), oneOf(p, p.servers...))
 		}
 	}
+	// Connections deliver nothing twice, but a program may repeat a request whose answer a reset has lost.
+	if p.system.Protocol.Goroutines && len(p.servers) > 1 && link.Max > 0 && p.oneIn(3) {
+		for t := start; t < p.end; t += p.within(20*ms, 400*ms) {
+			p.add(at(t), nemesis.ResetChannels{A: nodes(oneOf(p, p.servers...)), B: nemesis.All})
+		}
+	}
 }
 
 // straggle delays some of the messages that are sent to or by the server n in the time d from t on, for longer than

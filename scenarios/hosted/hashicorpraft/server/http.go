@@ -21,6 +21,7 @@ type server struct {
 	id          raft.ServerID
 	raft        *raft.Raft
 	fsm         fsm
+	logged      *logged
 	prepareRead func(*server) error
 	// caughtUp is the last term in which this server has completed a barrier.
 	caughtUp atomic.Uint64
@@ -85,7 +86,11 @@ func (s *server) begin(task string) error {
 	case "demote":
 		go s.raft.DemoteVoter(id, 0, enqueueTimeout)
 	case "remove":
-		go s.raft.RemoveServer(id, 0, enqueueTimeout)
+		go func() { // the checks must learn that the server need not catch up, also if no command follows
+			if removal := s.raft.RemoveServer(id, 0, enqueueTimeout); removal.Error() == nil {
+				s.logged.printMembers(removal.Index())
+			}
+		}()
 	default:
 		return errors.New("unknown task " + verb)
 	}

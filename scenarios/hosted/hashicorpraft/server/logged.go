@@ -30,22 +30,23 @@ func (l *logged) Apply(entry *raft.Log) any {
 	l.last = entry.Index
 	result := l.fsm.Apply(entry)
 	log.Printf("applied %d: %q, state %x", l.last, entry.Data, l.Checksum())
-	l.printMembers()
+	l.printMembers(l.last)
 	return result
 }
 
-// printMembers prints the configuration in force, unless an entry after the applied one may have changed it.
-func (l *logged) printMembers() {
-	const maxUnapplied = 4
+// printMembers prints the configuration in force as that of a committed index, unless a later entry may have changed
+// it. It may be called concurrently.
+func (l *logged) printMembers(committed uint64) {
+	const maxLater = 4
 	r := l.raft.Load()
 	if r == nil {
 		return
 	}
 	end, ok := l.end(r)
-	if !ok || end.Index > l.last+maxUnapplied {
+	if !ok || end.Index < committed || end.Index > committed+maxLater {
 		return
 	}
-	for index := l.last + 1; index <= end.Index; index++ {
+	for index := committed + 1; index <= end.Index; index++ {
 		var entry raft.Log
 		if l.log.GetLog(index, &entry) != nil || entry.Type == raft.LogConfiguration {
 			return
@@ -56,7 +57,7 @@ func (l *logged) printMembers() {
 		members = append(members, fmt.Sprintf("%s (%v)", s.ID, s.Suffrage))
 	}
 	if now, ok := l.end(r); ok && now.Index == end.Index && now.Term == end.Term {
-		log.Printf("members at %d: %s", l.last, strings.Join(members, ", "))
+		log.Printf("members at %d: %s", committed, strings.Join(members, ", "))
 	}
 }
 
@@ -64,7 +65,7 @@ func (l *logged) printMembers() {
 // configuration, and its own last index last.
 func (l *logged) end(r *raft.Raft) (entry raft.Log, ok bool) {
 	stored, err := l.log.LastIndex()
-	ok = err == nil && stored >= l.last && stored == r.LastIndex() && l.log.GetLog(stored, &entry) == nil
+	ok = err == nil && stored == r.LastIndex() && l.log.GetLog(stored, &entry) == nil
 	return entry, ok
 }
 

@@ -46,8 +46,9 @@ func main() {
 	if s.prepareRead == nil {
 		log.Fatalf("-reads: want barrier, verify or memory, not %q", *reads)
 	}
+	s.logged = &logged{fsm: s.fsm}
 	var err error
-	if s.raft, err = start(c, &logged{fsm: s.fsm}, strings.Split(*servers, ",")); err != nil {
+	if s.raft, err = start(c, s.logged, strings.Split(*servers, ",")); err != nil {
 		log.Fatal(err)
 	}
 	log.Fatal(http.ListenAndServe(*name+httpPort, s))
