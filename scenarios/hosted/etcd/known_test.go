@@ -76,3 +76,13 @@ func TestKnownFindingsHideOnlyTheirOwnBug(t *testing.T) {
 		}
 	}
 }
+
+func TestLostRenameExplainsOnlyLaterViolations(t *testing.T) {
+	n1 := sim.Server(1)
+	r := &scenarios.Report{Result: &sim.Result{Reached: []sim.Reached{{Mark: markUninstalled, Node: n1, Seq: 20}}}}
+	for id, want := range map[string]bool{kvspec.RevisionOrder: false, kvspec.SerializableReads: true} {
+		if v := (&sim.Violation{ID: id, Seq: 10}).Involve(n1); showsUninstalled(r, v) != want {
+			t.Errorf("%s: want %t", id, want)
+		}
+	}
+}

@@ -121,10 +121,21 @@ func (b *bug) shrink(s *scenarios.Scenario, seed uint64) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: *shrinkRuns})
+	// Shrinking preserves only the ID of the violation, and so can lead to another bug of the release.
+	small := &scenarios.Shrunk{Case: c}
+	keep := func(s *scenarios.Shrunk) {
+		if small.To == (scenarios.Size{}) {
+			small.To = s.From
+		}
+		if r, err := s.Case.Run(scenarios.Options{}); err == nil && b.shows(r) {
+			small.Case, small.To = s.Case, s.To
+		}
+	}
+	last, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{Runs: *shrinkRuns, Progress: keep})
 	if err != nil {
 		return "", err
 	}
+	keep(last)
 	file, err := scenarios.KeepFailure(small.Case, *cases, strconv.Itoa(b.issue))
 	log.Println("saved", file)
 	return printable.Count(small.To.Faults, "fault") + ", " + printable.Count(small.To.Ops, "operation"), err

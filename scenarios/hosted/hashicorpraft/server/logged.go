@@ -61,8 +61,8 @@ func (l *logged) printMembers(committed uint64) {
 	}
 }
 
-// end returns the last entry, unless the library is changing the log. It updates the store first, then the
-// configuration, and its own last index last.
+// end returns the last entry, unless the library is changing the log. A follower updates the store first, then the
+// configuration, and then its cached last index.
 func (l *logged) end(r *raft.Raft) (entry raft.Log, ok bool) {
 	stored, err := l.log.LastIndex()
 	ok = err == nil && stored == r.LastIndex() && l.log.GetLog(stored, &entry) == nil
