@@ -11,6 +11,7 @@ import (
 const (
 	unreported   = "a bug of the libraries with no public report that we know of"
 	snapshotLoop = "https://github.com/hashicorp/raft/issues/697"
+	deadPipeline = "https://github.com/hashicorp/raft/issues/612"
 )
 
 // known lists the violations that the libraries in go.mod cause with any state machine.
@@ -22,6 +23,8 @@ var known = []scenarios.KnownFinding{
 	{ID: "panic:raft.(*Raft).processLogs", NodeMarks: []string{markRegresses}, Reason: unreported},
 	{ID: "liveness-answer", Subkind: checker.Stuck, If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: checker.ConvergenceCheck, If: loopsOnSnapshot, Reason: snapshotLoop},
+	{ID: "liveness-answer", Subkind: checker.Stuck, If: keepsFailedPipeline, Reason: deadPipeline},
+	{ID: checker.ConvergenceCheck, If: keepsFailedPipeline, Reason: deadPipeline},
 }
 
 // repetitions is the number of equal steps since the last election that counts as a loop.
@@ -84,4 +87,19 @@ func abstainerBlocks(r *scenarios.Report, _ *sim.Violation) (blocks bool) {
 		}
 	}
 	return blocks
+}
+
+// keepsFailedPipeline reports whether a follower has failed to store entries, and the leader has not ended that
+// pipeline. The mark for an end does not name the follower, so it counts for the one that has waited longest.
+func keepsFailedPipeline(r *scenarios.Report, _ *sim.Violation) bool {
+	var failed []sim.NodeID
+	for _, m := range sinceElection(r) {
+		switch {
+		case m.Mark == markAppendFails && !slices.Contains(failed, m.Node):
+			failed = append(failed, m.Node)
+		case m.Mark == markAborts && len(failed) > 0:
+			failed = failed[1:]
+		}
+	}
+	return len(failed) > 0
 }

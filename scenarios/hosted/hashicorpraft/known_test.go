@@ -10,7 +10,8 @@ import (
 
 func TestKnownFindingsNeedTheirCauses(t *testing.T) {
 	marks := map[string]string{"abstains": markAbstains, "rejects": markRejects, "leads": sim.MarkLeaderElected,
-		"ignores": markIgnores, "installs": markInstalled, "mismatches": markMismatch, "misses": markCompacted}
+		"ignores": markIgnores, "installs": markInstalled, "mismatches": markMismatch, "misses": markCompacted,
+		"fails": markAppendFails, "aborts": markAborts}
 	often := func(events string) string { return strings.Repeat(", "+events, repetitions) }
 	for _, tt := range []struct {
 		cause func(*scenarios.Report, *sim.Violation) bool
@@ -30,6 +31,10 @@ func TestKnownFindingsNeedTheirCauses(t *testing.T) {
 		{loopsOnSnapshot, "n1 leads" + often("n1 misses, n2 installs"), false}, // a loop with another cause
 		{loopsOnSnapshot, "n1 leads, n2 installs" + often("n2 mismatches"), false},
 		{loopsOnSnapshot, "n1 leads" + often("n2 installs, n2 mismatches") + ", n3 leads", false},
+		{keepsFailedPipeline, "n1 leads, n2 fails", true},
+		{keepsFailedPipeline, "n1 leads, n2 fails, n3 fails, n1 aborts", true},
+		{keepsFailedPipeline, "n1 leads, n2 fails, n2 fails, n1 aborts", false},
+		{keepsFailedPipeline, "n1 leads, n2 fails, n3 leads", false},
 	} {
 		r := &scenarios.Report{Result: new(sim.Result)}
 		for event := range strings.SplitSeq(tt.story, ", ") {

@@ -29,6 +29,8 @@ const (
 	markIgnores      = "rejects-unknown-voter"
 	markMismatch     = "previous-entry-differs"
 	markRegresses    = "restores-older-state"
+	markAppendFails  = "append-failed"
+	markAborts       = "pipeline-aborted"
 	markCompacted    = "entry-is-compacted"
 )
 
@@ -48,7 +50,8 @@ var server = programs.Program{
 			markRejects: `vote request since our last (term|index) is greater`, markTransfers: `transferring the`,
 			markIgnores:  `vote request since node is not (in configuration|a voter)`,
 			markMismatch: `previous log term mis-match`, markCompacted: `entry \d+ is compacted`,
-			markRegresses: `snapshot is older than the state`,
+			markRegresses: `snapshot is older than the state`, markAppendFails: `failed to append to logs`,
+			markAborts: `aborting pipeline replication`,
 		},
 	},
 }
