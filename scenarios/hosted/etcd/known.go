@@ -35,6 +35,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 		scenarios.KnownFinding{ID: checker.Linearizability, Subkind: writesTwice, Reason: overlap},
 		scenarios.KnownFinding{ID: "liveness-answer", Marks: []string{markSends}, Within: recently,
 			If: asksUnpublished, Reason: unreported},
+		scenarios.KnownFinding{ID: "panic:v3.(*raft).maybeSendSnapshot", Detail: "need non-empty snapshot",
+			NodeMarks: []string{markEmptyRestart}, Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.SameHash, Subkind: withoutKeys, NodeMarks: []string{markCompacts},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Subkind: kvspec.MissingPrevKV,
