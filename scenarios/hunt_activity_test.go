@@ -40,6 +40,12 @@ func TestHuntsCountWhatHappened(t *testing.T) {
 	}
 }
 
+func TestElectionThatBreaksARuleCountsAsALeaderChange(t *testing.T) {
+	if r := scenarios.Must("raft/kv/canary").Run(1, scenarios.Options{}); r.Leaders != 2 {
+		t.Errorf("%d leaders before %v, want 2", r.Leaders, r.Violations)
+	}
+}
+
 func TestSummariesOfEarlierReleasesClaimNoActivity(t *testing.T) {
 	s := registers(false)
 	var old scenarios.HuntSummary

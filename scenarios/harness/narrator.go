@@ -214,6 +214,14 @@ func (c *narrator) mark(s *sim.StepInfo, name string) {
 	c.reached = append(c.reached, sim.Reached{Mark: name, Node: s.Node, At: s.At, Seq: s.Seq})
 }
 
+// missedLeader reports whether another server has begun to lead in a step that the narrator has not seen, because an
+// earlier observer has ended the run there.
+func (c *narrator) missedLeader(v sim.View) bool {
+	return slices.ContainsFunc(v.Leaders(), func(n sim.NodeID) bool {
+		return n != c.leader && !c.roles[n.Number()-1].Leads
+	})
+}
+
 // watchLeader records when a server begins or ceases to lead.
 func (c *narrator) watchLeader(s *sim.StepInfo) {
 	l, ok := s.Machine.(sim.Leader)
