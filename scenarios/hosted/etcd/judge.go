@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -20,6 +21,9 @@ func judge(history []sim.Op, budget checker.Budget, drift checker.PPM) []checker
 	reports := kvspec.JudgeKnowing(e.store, func() []kvspec.Told { return e.responses }, budget)
 	for i := range reports {
 		r := &reports[i]
+		if r.Check == checker.Linearizability && r.Verdict == checker.Unknown {
+			decideByOverlap(r, e.store)
+		}
 		if r.Check == checker.Linearizability && r.Verdict == checker.Invalid && slices.ContainsFunc(r.Core, overlaps) {
 			r.Subkind, r.Reason = writesTwice, r.Reason+"; nested transactions write a key twice"
 		}
@@ -49,6 +53,15 @@ func overlaps(op sim.Op) bool {
 	nested := slices.DeleteFunc(slices.Concat(in.Then, in.Else), func(o kvapi.Op) bool { return o.Kind != kvapi.Txn })
 	_, result := kvspec.NewReference(kvspec.Limits{}).Apply(in)
 	return op.Outcome != sim.Failed && len(nested) > 1 && result.Code == kvapi.ErrDuplicateKey
+}
+
+// decideByOverlap turns a report without a verdict into a violation if etcd has accepted a transaction that overlaps.
+// No state allows that, but a search would have to try all orders to show it.
+func decideByOverlap(r *checker.Report, history []sim.Op) {
+	if i := slices.IndexFunc(history, func(op sim.Op) bool { return op.Outcome == sim.OK && overlaps(op) }); i >= 0 {
+		r.Verdict, r.Core, r.Blocked = checker.Invalid, history[i:i+1], 0
+		r.Reason = fmt.Sprintf("%v is accepted", history[i].Input)
+	}
 }
 
 // evidence is a history in the types of package kvspec.

@@ -92,6 +92,11 @@ func TestOnlyNestedTransactionsOverlap(t *testing.T) {
 			if err != nil || overlaps(sim.Op{Input: &op.KV, Outcome: outcome}) != want {
 				t.Errorf("%s, %v: want %t; error %v", parts, outcome, want, err)
 			}
+			r := checker.NotTold(checker.Linearizability, "the budget is spent")
+			decideByOverlap(&r, []sim.Op{{Input: &op.KV, Outcome: outcome}})
+			if (r.Verdict == checker.Invalid) != (want && outcome == sim.OK) {
+				t.Errorf("%s, %v: %v", parts, outcome, r.Verdict)
+			}
 		}
 	}
 }

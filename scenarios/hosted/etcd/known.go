@@ -37,6 +37,8 @@ func (c Config) known() (all []scenarios.KnownFinding) {
 			If: asksUnpublished, Reason: unreported},
 		scenarios.KnownFinding{ID: "panic:v3.(*raft).maybeSendSnapshot", Detail: "need non-empty snapshot",
 			NodeMarks: []string{markEmptyRestart}, Reason: unreported},
+		scenarios.KnownFinding{ID: "exit:etcdserver.openWALFromSnapshot", Detail: "slice bounds out of range",
+			If: savesOlderSnapshot, Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.SameHash, Subkind: withoutKeys, NodeMarks: []string{markCompacts},
 			Reason: unreported},
 		scenarios.KnownFinding{ID: kvspec.WatchPrevKV, Subkind: kvspec.MissingPrevKV,
@@ -90,6 +92,21 @@ func asksUnpublished(r *scenarios.Report, v *sim.Violation) bool {
 			return slices.ContainsFunc(r.Reached, func(m sim.Reached) bool {
 				return m.Mark == markUnpublished && m.Node == in.On && r.End.Sub(m.At) <= recently
 			})
+		}
+	}
+	return false
+}
+
+// savesOlderSnapshot reports whether a member of v has saved a snapshot of its own after it has accepted one of the
+// leader, and before it has installed that.
+func savesOlderSnapshot(r *scenarios.Report, v *sim.Violation) bool {
+	accepted := map[sim.NodeID]bool{}
+	for _, m := range r.Reached {
+		switch {
+		case m.Mark == markAccepts, m.Mark == markInstalls:
+			accepted[m.Node] = m.Mark == markAccepts
+		case m.Mark == markSaved && accepted[m.Node] && v.Involves(m.Node):
+			return true
 		}
 	}
 	return false

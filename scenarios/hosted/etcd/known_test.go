@@ -86,3 +86,20 @@ func TestLostRenameExplainsOnlyLaterViolations(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnOvertakenSnapshotExplainsAnUnreadableLog(t *testing.T) {
+	for story, want := range map[string]bool{
+		markAccepts + " " + markSaved + " " + markInstalls: true,
+		markAccepts + " " + markInstalls + " " + markSaved: false,
+		markSaved + " " + markAccepts + " " + markInstalls: false,
+	} {
+		r := &scenarios.Report{Result: new(sim.Result)}
+		for mark := range strings.FieldsSeq(story) {
+			r.Reached = append(r.Reached, sim.Reached{Mark: mark, Node: sim.Server(1)})
+		}
+		if savesOlderSnapshot(r, &sim.Violation{Node: sim.Server(1)}) != want ||
+			savesOlderSnapshot(r, &sim.Violation{Node: sim.Server(2)}) {
+			t.Errorf("%s: want %t for n1, and false for n2", story, want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ const (
 	markDefragments  = "defragments"
 	markSaved        = "snapshot-saved"
 	markInstalls     = "snapshot-installs"
+	markAccepts      = "snapshot-accepted"
 	markSends        = "snapshot-sends"
 	markUnpublished  = "publish-failed"
 	markCompacts     = "compacts"
@@ -23,6 +24,7 @@ var marks = []struct{ name, line, story string }{
 	{markDefragments, `"msg":"defragmenting"`, "defragments its database"},
 	{markSaved, `"msg":"saved snapshot`, ""},
 	{markInstalls, `"msg":"applying snapshot"`, "installs a snapshot of the leader"},
+	{markAccepts, `\] restored snapshot \[index`, ""},
 	{markSends, `"msg":"sending merged snapshot"`, ""},
 	{markUnpublished, `"msg":"failed to publish local member`, ""},
 	{markCompacts, `"msg":"compact tree index"`, ""},
