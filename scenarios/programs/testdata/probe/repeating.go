@@ -53,6 +53,9 @@ var repeating = map[string]func(){
 			garbage = make([]byte, 64<<10)
 			pointers[new([5]int)], boxed[struct{ a, b *int }{new(int), nil}], words[fmt.Sprint(i)] = i, i, i
 			shared.Store(make(chan int), i)
+			for _, c := range fmt.Sprintf("%p %v", new([5]int), struct{ p *[5]int }{new([5]int)}) {
+				mix(int(c))
+			}
 			time.Sleep(time.Millisecond)
 		}
 		for _, m := range []any{pointers, boxed, words} {
