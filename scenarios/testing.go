@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -177,14 +176,14 @@ func (h *testHunt) configure(options []Option) {
 	if h.misfit = h.ReadEnvironment(); h.misfit != nil {
 		h.t.Fatalf("%v", h.misfit)
 	}
-	warnOfOneSeed()
+	warnOfVariables()
 	h.test = watchTest(h.t, h.Package)
 }
 
-// warnOfOneSeed warns once if SCHISM_SEEDS looks like a number of seeds. The log of a passing test would be hidden.
-var warnOfOneSeed = sync.OnceFunc(func() {
-	if n, err := strconv.ParseUint(os.Getenv("SCHISM_SEEDS"), 10, 64); err == nil && n > 1 {
-		fmt.Fprintf(os.Stderr, "schism: SCHISM_SEEDS=%d is one seed; for %[1]d seeds, set SCHISM_RUNS=%[1]d\n", n)
+// warnOfVariables prints the warnings about the environment once. The log of a passing test would be hidden.
+var warnOfVariables = sync.OnceFunc(func() {
+	for _, line := range testconfig.Warnings(os.Environ()) {
+		fmt.Fprintln(os.Stderr, "schism:", line)
 	}
 })
 

@@ -28,6 +28,7 @@ func TestMistakeInAVariableIsReportedOnceForATable(t *testing.T) {
 	}
 	for variable, want := range map[string]string{
 		"SCHISM_SEED=x": "want a range", "SCHISM_CASE=absent.txtar": "absent.txtar", "SCHISM_SEEDS=7": "is one seed",
+		"SCHISM_RUN=7": "did you mean SCHISM_RUNS?",
 	} {
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "HUNT_EACH=1", variable)
