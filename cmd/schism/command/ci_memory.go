@@ -40,13 +40,15 @@ func parseMemory(s string) (int64, error) {
 // leastMemory is the default bound for up to 8 workers.
 const leastMemory = "2GiB"
 
-// defaultMemory returns the bound for a number of workers if --memory is not given: 256 MiB for each, of which ordinary
-// runs need less than 80, and at least leastMemory.
+// workerMebibytes is the default memory for each worker. Ordinary runs need less than 80 MiB.
+const workerMebibytes = 256
+
+// defaultMemory returns the bound for a number of workers if --memory is not given: at least leastMemory.
 func defaultMemory(workers int) string {
 	if workers <= 8 {
 		return leastMemory
 	}
-	return fmt.Sprintf("%dMiB", 256*workers)
+	return fmt.Sprintf("%dMiB", workerMebibytes*workers)
 }
 
 // errMemory is the cause with which the context of a run ends if the process takes too much memory.
