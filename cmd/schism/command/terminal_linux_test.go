@@ -55,6 +55,7 @@ func TestSubcommandsFitTheTerminal(t *testing.T) {
 		"run compare/update-delete", "run raft/kv/split-brain --history history.jsonl", "check history.jsonl",
 		"hunt raft/kv/swarm --seeds 1-2 --coverage --margins", "ci raft/kv/calm --corpus= --seeds-per-scenario 1",
 		"shrink raft/kv/canary --runs 5", "explain raft/kv/canary --runs 1 --prefixes 2", "explain dual-commit",
+		"save raft/kv/canary -o canary.txtar", "replay canary.txtar", "diverge raft/kv/calm",
 		"incidents", "incidents github-2018", "list", "help",
 	}
 	for _, c := range inProcess().newRoot().Commands() {
