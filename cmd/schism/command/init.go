@@ -10,6 +10,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"text/template"
 
 	"github.com/spf13/cobra"
@@ -81,10 +83,36 @@ func checkMainPackage(dir string) error {
 	linux := build.Default
 	linux.GOOS = "linux"
 	pkg, err := linux.ImportDir(dir, 0)
-	if err == nil && !pkg.IsCommand() {
+	_, isEmpty := errors.AsType[*build.NoGoError](err)
+	switch {
+	case isEmpty:
+		err = fmt.Errorf("%w, want a main package", err)
+	case err == nil && !pkg.IsCommand():
 		err = fmt.Errorf("%s holds package %s, want a main package", dir, pkg.Name)
+	default:
+		return err
+	}
+	if found := mainPackagesBelow(linux, dir); len(found) > 0 {
+		err = fmt.Errorf("%w, such as %s", err, strings.Join(found, " or "))
 	}
 	return err
+}
+
+// mainPackagesBelow returns a few folders with main packages, at most two levels below dir, and those in cmd first.
+func mainPackagesBelow(c build.Context, dir string) (found []string) {
+	const most = 3
+	for _, pattern := range []string{"cmd/*", "*", "*/*"} {
+		names, _ := fs.Glob(os.DirFS(dir), pattern)
+		for _, name := range names {
+			name = filepath.Join(dir, name)
+			if p, err := c.ImportDir(name, 0); err == nil && p.IsCommand() && !slices.Contains(found, shellWord(name)) {
+				if found = append(found, shellWord(name)); len(found) == most {
+					return found
+				}
+			}
+		}
+	}
+	return found
 }
 
 // write creates the test in dir.
