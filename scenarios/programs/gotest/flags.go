@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -21,6 +22,8 @@ type options struct {
 	tags      string
 	// own holds the arguments for the test binary that the command does not interpret.
 	own, env []string
+	// unknown is the first flag among them that does not follow -args, or "".
+	unknown string
 
 	verbose, json, failFast, short, race, plain, cover, debug bool
 	coverPackages, coverProfile                               string
@@ -123,7 +126,7 @@ func (c Command) parseFlags(args []string) (*options, error) {
 		case slices.Contains(refused, name):
 			return nil, fmt.Errorf("-%s is not supported; a flag of the tests with this name can follow -args", name)
 		case known == nil:
-			o.own = append(o.own, arg)
+			o.own, o.unknown = append(o.own, arg), cmp.Or(o.unknown, "-"+name)
 		default:
 			switch {
 			case hasValue:
@@ -140,6 +143,18 @@ func (c Command) parseFlags(args []string) (*options, error) {
 		}
 	}
 	return o, o.complete()
+}
+
+// misplacedPackage returns a warning if no package is named, and an argument for the test binary looks like one.
+func (o *options) misplacedPackage() string {
+	i := slices.IndexFunc(o.own, func(arg string) bool {
+		return strings.HasPrefix(arg, "./") || strings.HasSuffix(arg, "/...")
+	})
+	if i < 1 || len(o.patterns) > 0 || o.unknown == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s is no flag of schism test, so it and %s go to the tests of this folder; name packages first",
+		o.unknown, o.own[i])
 }
 
 // inherited returns those flags in a value of GOFLAGS that select code or tests. The build overrides them, and would
@@ -160,6 +175,14 @@ func isBool(f *flag.Flag) bool {
 func (o *options) set(f *flag.Flag, value string) error {
 	name := f.Name
 	if err := f.Value.Set(value); err != nil {
+		if g, ok := f.Value.(flag.Getter); ok {
+			switch g.Get().(type) { // the package flag reports only "parse error"
+			case time.Duration:
+				err = errors.New("want a duration with a unit, such as 5ms or 2m")
+			case int:
+				err = errors.New("want a whole number")
+			}
+		}
 		return fmt.Errorf("invalid value %q for -%s: %w", value, name, err)
 	}
 	switch {

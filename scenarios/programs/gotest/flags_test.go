@@ -29,6 +29,8 @@ func TestFlagsAreReadAsByGoTest(t *testing.T) {
 		"-run":                             "-run needs a value",
 		"-run a/(":                         `invalid value "a/(" for -run: error parsing regexp`,
 		"-env A":                           `invalid value "A" for -env: want NAME=VALUE`,
+		"-delay 5":                         `invalid value "5" for -delay: want a duration with a unit`,
+		"-count many":                      `invalid value "many" for -count: want a whole number`,
 		"-p -1":                            "numbers and durations must not be negative",
 		"-cputime 0":                       "-cputime must be positive",
 		"-race=1 -short":                   "[] [] 1-20 [-race=1 -short]",
@@ -54,6 +56,21 @@ func TestFewSeedsGetAWarningUnlessTheyWereAskedFor(t *testing.T) {
 		o, err := command(nil).parseFlags(strings.Fields(args))
 		if err != nil || !strings.Contains(o.fewSeeds, want) || want == "" && o.fewSeeds != "" {
 			t.Errorf("%s: got %q, %v, want %q", args, o.fewSeeds, err, want)
+		}
+	}
+}
+
+func TestPackageAfterUnknownFlagGetsAWarning(t *testing.T) {
+	for args, want := range map[string]string{
+		"-runs 5 ./...": "-runs is no flag of schism test, so it and ./... go", "--update=1 -v a/...": "-update is no",
+		"./... -runs 5": "", ". -golden ./testdata": "", "-size 3": "", "-args -golden ./testdata": "",
+	} {
+		o, err := command(nil).parseFlags(strings.Fields(args))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := o.misplacedPackage(); !strings.HasPrefix(got, want) || want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", args, got, want)
 		}
 	}
 }
