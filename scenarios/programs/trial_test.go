@@ -39,14 +39,14 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 	type cluster = programs.Cluster
 	type http = programs.HTTP
 	for want, change := range map[string]func(*cluster, *http){
-		"flag provided but not defined: -id": withArgs("-id"),
-		"Port: 8081,":                        withArgs("-listen", ":8081"),
-		`"{ip}:8080"`:                        withArgs("-listen", "localhost:8080"),
-		"TLS: true,":                         withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
-		`Put: "PUT /{key} {value}",`:         func(_ *cluster, h *http) { h.Put = "PUT /{key} {value}" },
-		`Get: "POST /r/{key}",`:              func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
-		"Refused: `^500 not the leader`":     func(_ *cluster, h *http) { h.Refused = nil },
-		"key={key} -> result.value\",":       func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
+		"log line: flag provided but not defined: -id": withArgs("-id"),
+		"Port: 8081,":                    withArgs("-listen", ":8081"),
+		`"{ip}:8080"`:                    withArgs("-listen", "localhost:8080"),
+		"TLS: true,":                     withArgs("-cert", "{tls-cert}", "-key", "{tls-key}"),
+		`Put: "PUT /{key} {value}",`:     func(_ *cluster, h *http) { h.Put = "PUT /{key} {value}" },
+		`Get: "POST /r/{key}",`:          func(_ *cluster, h *http) { h.Get = "POST /r/{key}" },
+		"Refused: `^500 not the leader`": func(_ *cluster, h *http) { h.Refused = nil },
+		"key={key} -> result.value\",":   func(_ *cluster, h *http) { h.Get = "POST /read key={key}" },
 		"Refused: `^200 not the leader`": func(_ *cluster, h *http) {
 			h.Put = "POST /write?quiet key={key}&value={value}"
 		},
