@@ -74,6 +74,8 @@ type Report struct {
 	// Leaders is the number of successive leaders; a server that follows itself counts once. Restarts counts the starts
 	// of servers after their first.
 	Leaders, Restarts int
+	// FinalReads is the number of operations in History that are [FinalReads].
+	FinalReads int
 
 	profile *cover.Profile
 	// latest holds the last time that each node has reached a mark of an observer. Reached has only the first of all.

@@ -1,6 +1,8 @@
 package services_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,6 +41,30 @@ func TestFinalReadsOfAnyService(t *testing.T) {
 		if r := scenario(y, "calm").Run(1, scenarios.Options{}); r.ID() != want {
 			t.Errorf("%+v: %s, want %s", v, r.ID(), want)
 		}
+	}
+}
+
+func TestShrunkSizeCountsFinalReads(t *testing.T) {
+	y := changed(variant{localReads: true, deaf: true}, func(s *service) {
+		s.Judge, s.Final.Settled = nil, nil
+		s.Final.Reads = func([]sim.Op, sim.NodeID) []model.Request { return []model.Request{{Do: "read", Key: "x"}} }
+	})
+	c, err := scenarios.CaseOf(scenario(y, "calm"), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Workers: 1, Runs: 200})
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, listed := len(small.Case.Settled.History), small.Case.Workload.Ops()
+	want := fmt.Sprintf(" %d -> %d operations (%d final reads),", len(before.History), all, all-listed)
+	if !strings.Contains(small.String(), want) {
+		t.Errorf("got %q, want %q in it", small, want)
 	}
 }
 

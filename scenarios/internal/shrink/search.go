@@ -207,6 +207,7 @@ func (s *Shrinking) accept(c *harness.Case, r *harness.Report) {
 	c.Events = r.Events
 	s.Best, s.report = c, detach(c, r)
 	s.Result.Case, s.Result.To, s.Result.Wall = c, sizeOf(c, r), time.Since(s.start)
+	s.Result.toOps = operationsOf(c, r)
 	if s.O.Progress != nil {
 		s.O.Progress(&s.Result)
 	}

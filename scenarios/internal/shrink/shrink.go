@@ -47,6 +47,26 @@ type Shrunk struct {
 	// Aborted reports whether the time limit or the context has ended the search. Only then can the result differ
 	// between two machines.
 	Aborted bool
+
+	// fromOps and toOps count the operations of the two cases for String.
+	fromOps, toOps operations
+}
+
+// operations counts all operations of a run, as the text of a violation does, and the final reads among them. Size.Ops
+// includes final reads only while the case has a probe, since the search cannot remove them.
+type operations struct{ all, final int }
+
+// operationsOf returns the operations of a case whose run is r.
+func operationsOf(c *harness.Case, r *harness.Report) operations {
+	return operations{c.Workload.Ops() + max(len(probeOps(c, r)), r.FinalReads), r.FinalReads}
+}
+
+// String returns "3 operations", or "10 operations (9 final reads)".
+func (o operations) String() string {
+	if o.final == 0 {
+		return printable.Count(o.all, "operation")
+	}
+	return fmt.Sprintf("%s (%s)", printable.Count(o.all, "operation"), printable.Count(o.final, "final read"))
 }
 
 // Note returns the reason why the search is not complete, "" if it is.
@@ -82,8 +102,9 @@ func sizeOf(c *harness.Case, r *harness.Report) Size {
 
 // String returns "214 -> 4 faults, 61 -> 3 operations, 5 -> 3 servers, 2944 -> 120 events (1180 runs, 0.9s)".
 func (s *Shrunk) String() string {
+	to := cmp.Or(s.toOps, operations{all: s.To.Ops}) // a Shrunk from another package has only the sizes
 	return fmt.Sprintf("%d -> %s, %d -> %s, %d -> %s, %d -> %s (%s, %.1fs)", s.From.Faults,
-		printable.Count(s.To.Faults, "fault"), s.From.Ops, printable.Count(s.To.Ops, "operation"), s.From.Servers,
+		printable.Count(s.To.Faults, "fault"), cmp.Or(s.fromOps.all, s.From.Ops), to, s.From.Servers,
 		printable.Count(s.To.Servers, "server"), s.From.Events, printable.Count(s.To.Events, "event"),
 		printable.Count(s.Runs, "run"), s.Wall.Seconds())
 }
@@ -150,7 +171,7 @@ func (s *Shrinking) finish(want string) error {
 	if small.Expect != want {
 		return fmt.Errorf("%s: with full checks, the result of the smaller case is %s", small.Name(), small.Expect)
 	}
-	s.Result.Case = small
+	s.Result.Case, s.Result.toOps = small, operationsOf(small, small.Settled)
 	s.Result.To.Events, s.Result.Wall = small.Events, time.Since(s.start)
 	return nil
 }
@@ -289,7 +310,7 @@ func (s *Shrinking) Begin(c *harness.Case) error {
 		r, err := s.Best.Run(harness.Options{Budget: s.budget})
 		if err == nil && r.Verdict == checker.Unknown && s.Best.Expect != "" && s.Best.Expect != harness.Clean {
 			s.accept(s.Best, r) // c fails according to its file; a smaller case can confirm that
-			s.Result.From = sizeOf(s.Best, r)
+			s.Result.From, s.Result.fromOps = sizeOf(s.Best, r), operationsOf(s.Best, r)
 			return nil
 		}
 		switch {
@@ -298,8 +319,8 @@ func (s *Shrinking) Begin(c *harness.Case) error {
 		case r.Verdict == checker.Invalid:
 			s.Best.Expect, s.Best.Events = r.ID(), r.Events
 			s.report = detach(s.Best, r)
-			size := sizeOf(s.Best, r)
-			s.Result = Shrunk{Case: s.Best, From: size, To: size, Runs: s.Result.Runs}
+			size, ops := sizeOf(s.Best, r), operationsOf(s.Best, r)
+			s.Result = Shrunk{Case: s.Best, From: size, To: size, Runs: s.Result.Runs, fromOps: ops, toOps: ops}
 			return nil
 		case r.Verdict == checker.Valid:
 			return fmt.Errorf("%s: %w", s.Best.Name(), harness.ErrClean)
