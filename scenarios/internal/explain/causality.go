@@ -45,6 +45,8 @@ type event struct {
 	program *programStep
 	// isAnswer reports whether the input answers a message that the node itself had sent.
 	isAnswer bool
+	// duplicate reports whether the node has received the same message of the same step before.
+	duplicate bool
 	// serves reports whether the server sent the answer to an operation that the violation is about, or the message
 	// that led to it, and so on.
 	serves bool
@@ -98,6 +100,8 @@ type causalTrace struct {
 	decided map[checker.Position]string
 	// marks counts the steps that have reached each mark.
 	marks map[string]int
+	// arrived holds the datagrams that have been received.
+	arrived map[arrival]bool
 	// voters lists the servers that have cast each vote.
 	voters map[ballot][]sim.NodeID
 	// states holds the last known state of each server.
@@ -126,7 +130,7 @@ func newCausalTrace(w words) *causalTrace {
 		faults: faultLog{outages: map[sim.Touch]*outage{}, byFault: map[uint64][]*outage{},
 			lastDropped: map[string]dropped{}},
 		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
-		marks:  map[string]int{},
+		marks: map[string]int{}, arrived: map[arrival]bool{},
 		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},
 	}
 }

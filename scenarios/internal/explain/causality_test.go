@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/sim"
 )
@@ -30,5 +31,21 @@ func TestALivelockShowsItsLoopOnce(t *testing.T) {
 		if !strings.HasSuffix(s.String(), want) || len(s.Loop) != len(loop) || len(s.Cause) != len(loop) {
 			t.Errorf("the slice opens with %v, and does not end with %q:\n%s", s.Cause, want, s)
 		}
+	}
+}
+
+// A stall may be seen at a timer of a client that does nothing.
+func TestAReportDoesNotOpenWithAnIdleStepOfAClient(t *testing.T) {
+	c1, trace := sim.Client(1), newCausalTrace(words{})
+	for seq := range uint64(10) {
+		trace.Events = append(trace.Events, event{seq: seq + 1, Node: c1, kind: sim.Receive, input: "Refusal"})
+	}
+	trace.Events[10].kind, trace.Events[10].input = sim.Timeout, ""
+	v := &sim.Violation{ID: "liveness-answer", Seq: 10}
+	s := trace.investigate(nil, &harness.Report{Result: new(sim.Result), Violations: []*sim.Violation{v},
+		Judgements: []harness.Judgement{{Report: checker.Report{Check: v.ID, Verdict: checker.Invalid, Seen: v.Seq}}},
+	}).slice()
+	if len(s.Cause) != 1 || !strings.Contains(s.Cause[0].Text, "Refusal") {
+		t.Errorf("the report opens with %v, want only the repeated refusal", s.Cause)
 	}
 }

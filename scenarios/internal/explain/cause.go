@@ -23,6 +23,9 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []ha
 		q.addBest(lines, func(l sliceLine) bool { return l.rank == RankTurn && l.Times > 1 })
 	}
 	for _, c := range q.clues {
+		if len(steps) > 0 && c.Node.IsClient() && c.text+c.input+c.outcomeText() == "" {
+			continue // the timer of an idle client explains nothing
+		}
 		step := q.sentence(c)
 		if len(steps) < q.opening &&
 			!slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == step.Seq }) {
@@ -85,7 +88,9 @@ func plainly(l harness.SliceLine) string {
 func lineOf(e event) harness.SliceLine {
 	e.violation, e.merged = "", nil
 	l := newLine([]*event{&e}).SliceLine
-	if e.kind == sim.Opened || e.kind == sim.Closed { // no message was received
+	if e.input == connectionRefused {
+		l.What, l.From = l.What+" by "+e.from.String(), nil
+	} else if e.kind == sim.Opened || e.kind == sim.Closed { // no message was received
 		l.What, l.From = l.What+" with "+e.from.String(), nil
 	}
 	if l.What+l.Text == "" {

@@ -29,6 +29,7 @@ func (q *inquiry) showContext(roots map[uint64]rank) {
 	if led := q.lastChange(reignLed, end, 0); led.seq != 0 && q.lastChange(reignLed, led.seq-1, 0).seq != 0 {
 		roots[led.seq], q.Events[led.seq].pinned = RankTurn, true // the last change of leader is never routine
 	}
+	q.showDuplicates(roots)
 	q.showSmallRun(roots, end)
 	q.showDisk(roots, end)
 	q.showMessages(roots, end, func(e *event) bool {
@@ -36,6 +37,27 @@ func (q *inquiry) showContext(roots map[uint64]rank) {
 			isAbsence(q.report)) ||
 			e.from.IsClient() && slices.Contains(q.subjects, e.from) && isAbsence(q.report)
 	})
+}
+
+// maxDuplicates is the number of duplicates that are shown for one operation: two make a majority of five.
+const maxDuplicates = 2
+
+// showDuplicates adds, for each of the operations that contradict each other, the last duplicates of answers that its
+// server has received since the call. A server that counts one twice has a false majority, and leaves no other trace.
+func (q *inquiry) showDuplicates(roots map[uint64]rank) {
+	for _, op := range q.report.Judged().Core {
+		returned := q.Happening(op.ReturnSeq)
+		if returned == nil {
+			continue
+		}
+		shown := 0
+		for e := q.answerOf(returned); e != nil && e.seq > op.CallSeq; e = q.Happening(e.Before) {
+			if e.duplicate && e.isAnswer && shown < maxDuplicates {
+				e.rank, roots[e.seq] = max(e.rank, rankDecision), max(roots[e.seq], rankDecision)
+				shown++
+			}
+		}
+	}
 }
 
 // smallRun is the number of faults, and of operations, up to which a slice shows all.

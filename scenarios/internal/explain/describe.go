@@ -153,8 +153,10 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	}
 	if e.input = describeInput(r); !external { // a program's messages bound their own texts
 		e.input = Shortened(e.input, maxSliceText)
+	} else if e.kind == sim.Opened || e.kind == sim.Closed {
+		t.programs.describeConnection(e, r.Event.Chan)
 	}
-	e.input += t.describeAge(e)
+	e.input += t.describeArrival(e, r.Event)
 }
 
 // addOutcome adds a kind of outcome, and raises the rank accordingly.

@@ -14,13 +14,33 @@ import (
 // oldMessage is the age from which the text of a message includes its age.
 const oldMessage = 100 * time.Millisecond
 
-// describeAge returns a remark on a message that was long in flight, or "".
-func (t *causalTrace) describeAge(e *event) string {
+// arrival identifies a datagram by the step that sent it, its receiver and its content.
+type arrival struct {
+	sentBy  uint64
+	to      sim.NodeID
+	content sim.Digest
+}
+
+// describeArrival returns a remark on a message that has arrived before, or was long in flight, or else "".
+func (t *causalTrace) describeArrival(e *event, ev *sim.Event) string {
 	sent := t.Happening(e.SentBy)
-	if sent == nil || e.kind != sim.Receive || e.input == "" || e.at.Sub(sent.at) < oldMessage {
+	if sent == nil || e.kind != sim.Receive || e.input == "" {
 		return ""
 	}
-	return fmt.Sprintf(" (sent %v earlier)", e.at.Sub(sent.at).Round(time.Millisecond))
+	var remarks []string
+	if ev.Chan == 0 { // a channel has no duplicates
+		key := arrival{e.SentBy, e.Node, ev.Msg.Fold(0).MixString(e.input)}
+		if e.duplicate, t.arrived[key] = t.arrived[key], true; e.duplicate {
+			remarks = append(remarks, "a duplicate")
+		}
+	}
+	if age := e.at.Sub(sent.at); age >= oldMessage {
+		remarks = append(remarks, fmt.Sprintf("sent %v earlier", age.Round(time.Millisecond)))
+	}
+	if remarks == nil {
+		return ""
+	}
+	return " (" + strings.Join(remarks, ", ") + ")"
 }
 
 // repliesEarly reports whether a step starts a sync of its writes, and answers its sender without waiting for it.

@@ -65,6 +65,14 @@ type programLog struct {
 	// writes counts all writes. written holds the paths that have been changed or renamed to.
 	writes  int
 	written map[string]bool
+	// opened holds the ends of connections that have been open.
+	opened map[connectionEnd]bool
+}
+
+// connectionEnd is the end of a connection at one node.
+type connectionEnd struct {
+	node    sim.NodeID
+	channel sim.ChanID
 }
 
 // pendingSync is a sync by the task head. It covers the writes to its file up to the one with the number writes.
@@ -85,6 +93,24 @@ type dirtyWrite struct {
 	programio.FileChange
 	head   uint64
 	number int
+}
+
+const connectionRefused = "connection refused"
+
+// describeConnection sets the input of e, the event Opened or Closed of a program or its client. If a connection is
+// closed before it was open, the attempt to connect has failed, and no request was sent.
+func (l *programLog) describeConnection(e *event, channel sim.ChanID) {
+	switch end := (connectionEnd{e.Node, channel}); {
+	case e.kind == sim.Opened:
+		e.input, l.opened[end] = "connection opened", true
+	case l.opened[end]:
+		e.input = "connection closed"
+	default:
+		e.input = connectionRefused // the note of a client would repeat this
+		e.Said = slices.DeleteFunc(e.Said, func(text string) bool {
+			return strings.HasPrefix(text, "request to "+e.from.String()+" ") && strings.HasSuffix(text, " refused")
+		})
+	}
 }
 
 // remark adds a remark to the step of a program.
@@ -113,7 +139,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	if !l.any {
 		*l = programLog{any: true, syncs: map[sim.NodeID][]pendingSync{}, dirty: map[sim.NodeID][]dirtyWrite{},
 			received: map[*programio.Message]uint64{}, written: map[string]bool{},
-			lagging: map[sim.NodeID]laggingTask{}}
+			lagging: map[sim.NodeID]laggingTask{}, opened: map[connectionEnd]bool{}}
 	}
 	e.program = &programStep{head: e.seq}
 	switch e.kind {

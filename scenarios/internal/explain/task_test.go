@@ -28,6 +28,28 @@ type fakeChange struct {
 func (fakeChange) String() string               { return "a change" }
 func (c fakeChange) File() programio.FileChange { return programio.FileChange{Op: c.op, Name: "db"} }
 
+// fakeProgram is a machine that counts as a whole program.
+type fakeProgram struct{ sim.External }
+
+func TestAConnectionThatNeverOpenedWasRefused(t *testing.T) {
+	trace := newCausalTrace(words{})
+	for i, tt := range []struct {
+		kind    sim.EventKind
+		channel sim.ChanID
+		want    string
+	}{
+		{sim.Opened, 1, "c1: connection opened with n1"},
+		{sim.Closed, 2, "c1: connection refused by n1"},
+		{sim.Closed, 1, "c1: connection closed with n1"},
+	} {
+		trace.Trace(&sim.Record{StepInfo: &sim.StepInfo{Seq: uint64(i + 1), Node: sim.Client(1), Machine: fakeProgram{},
+			Event: &sim.Event{Kind: tt.kind, From: sim.Server(1), Chan: tt.channel}}})
+		if got := plainly(lineOf(trace.Events[i+1])); got != tt.want {
+			t.Errorf("got %q, want %q", got, tt.want)
+		}
+	}
+}
+
 // The second request waits for a lock, and writes in the step that answers the first.
 func TestWritesOfAWaitingRequestMakeNoReplyEarly(t *testing.T) {
 	trace, first, second := newCausalTrace(words{}), new(programio.Message), new(programio.Message)
