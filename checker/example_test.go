@@ -33,6 +33,6 @@ func Example() {
 	//   [0.000000s … 0.000000s] c1 1 -> ok
 	// > [0.000000s … 0.000000s] c2 read -> 0
 	// without its reply, this order explains the others:
-	//     1 -> ok, then 1
+	//     1 -> ok; state: 1
 	// it was called after `1 -> ok` had returned
 }

@@ -201,7 +201,7 @@ func (f *finder[S, I, O]) tell(core []*operation[I, O], report *Report) string {
 			state, _ = f.spec.Step(state, op.in, op.out)
 			report.Order = append(report.Order,
 				slices.IndexFunc(core, func(c *operation[I, O]) bool { return c.index == op.index }))
-			fmt.Fprintf(&b, "    %s, then %s\n", f.spec.describe(op), f.spec.describeState(state))
+			fmt.Fprintf(&b, "    %s; state: %s\n", f.spec.describe(op), f.spec.describeState(state))
 		}
 	}
 	b.WriteString(f.tooLate(order, blocked, report))

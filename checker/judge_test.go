@@ -276,8 +276,8 @@ func TestExplanationKeepsTheWriteOfABlockedOperation(t *testing.T) {
 	const want = `> [0.001000s … 0.009000s] c1 put x=1 -> "2"
   [0.003000s … 0.004000s] c2 cas x 1→2 -> "1"
 without its reply, this order explains the others:
-    put x=1 -> ?, then 1
-    cas x 1→2 -> "1", then 2
+    put x=1 -> ?; state: 1
+    cas x 1→2 -> "1"; state: 2
 nothing that changes the state had returned before it was called`
 	r := Judge(cellSpec, h, DefaultBudget)
 	if got := strings.TrimSpace(r.Explanation); got != want {

@@ -102,7 +102,7 @@ var progress = Group{"Progress", []Entry{
 		"the reasons in the repeated steps"},
 	{"liveness-answer",
 		"After the last fault, every operation gets an answer.",
-		"a request or a message that is never retried; a leader that cannot commit",
+		"a message that is never retried; a leader that cannot commit; a server that expects another type of request",
 		"the repeated steps, and the commit position of the leader"},
 	{"liveness-converge",
 		"After the last fault, all servers reach equal and compacted logs.",
