@@ -92,6 +92,20 @@ func (t Table) Find(name string) (*Scenario, error) {
 	return nil, fmt.Errorf("%s; the table has %s", unknown, strings.Join(some, ", "))
 }
 
+// findOfCase is Find for the name in a case file. That name was not typed, so if it belongs to no built-in system, the
+// file is of another table, and similar names would mislead.
+func (t Table) findOfCase(name string) (*Scenario, error) {
+	s, err := t.Find(name)
+	system, _, _ := strings.Cut(name, "/")
+	ofSystem := func(s *Scenario) bool { return strings.HasPrefix(s.Name, system+"/") }
+	if err != nil && t.BuiltIn() && !slices.ContainsFunc(t, ofSystem) {
+		err = fmt.Errorf("unknown scenario %s: it is not built in; in the package that has it, use "+
+			"SCHISM_CASE=FILE go test, or go test -run TestSchism -args SUBCOMMAND FILE if init wrote the test",
+			printable.Excerpt(name))
+	}
+	return s, err
+}
+
 // Must is Find for names that are known to exist. It panics if there is no such scenario.
 func (t Table) Must(name string) *Scenario {
 	s, err := t.Find(name)
@@ -109,13 +123,13 @@ func (t Table) Comparisons() []Comparison {
 }
 
 // ParseCase reads the text of a case of a scenario of t.
-func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.Find) }
+func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.findOfCase) }
 
 // ReadCase reads the case in a file. Its scenario must be one of t.
-func (t Table) ReadCase(name string) (*Case, error) { return readCase(name, t.Find) }
+func (t Table) ReadCase(name string) (*Case, error) { return readCase(name, t.findOfCase) }
 
 // ReadCorpus reads all cases in a directory, in the order of their names. A missing directory has no cases.
-func (t Table) ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, t.Find) }
+func (t Table) ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, t.findOfCase) }
 
 // Replay checks the case in a file, or all cases in a directory, as a test; see the function [Replay].
 func (t Table) Replay(tb TB, file string) {

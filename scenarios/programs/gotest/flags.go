@@ -157,6 +157,19 @@ func (o *options) misplacedPackage() string {
 		o.unknown, o.own[i])
 }
 
+// ignoredVariables returns a warning for each variable that is set, and chooses the runs only under go test.
+func ignoredVariables(getenv func(string) string) (warnings []string) {
+	for _, v := range []struct{ name, flag string }{
+		{"SCHISM_SEED", "-seed"}, {"SCHISM_SEEDS", "-seeds"}, {"SCHISM_RUNS", "-count"},
+		{"SCHISM_SHARD", "-shard"}, {"SCHISM_TIME", "-time"},
+	} {
+		if getenv(v.name) != "" {
+			warnings = append(warnings, fmt.Sprintf("%s has no effect on schism test; use %s", v.name, v.flag))
+		}
+	}
+	return warnings
+}
+
 // inherited returns those flags in a value of GOFLAGS that select code or tests. The build overrides them, and would
 // otherwise leave out tests that go test runs.
 func inherited(goFlags string) []string {

@@ -118,3 +118,11 @@ func TestDefaultSeedsDrawEachSetting(t *testing.T) {
 		t.Errorf("got only %v", seen)
 	}
 }
+
+func TestVariablesOfGoTestGetAWarning(t *testing.T) {
+	set := map[string]string{"SCHISM_SEED": "6", "SCHISM_CACHE": "/cache"}
+	got := ignoredVariables(func(name string) string { return set[name] })
+	if want := "[SCHISM_SEED has no effect on schism test; use -seed]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+}

@@ -47,8 +47,10 @@ func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error
 	if packages[0].ImportPath == "command-line-arguments" {
 		return checker.Unknown, errors.New("want packages, not files; select tests with -run")
 	}
-	if warning := o.misplacedPackage(); warning != "" {
-		fmt.Fprintf(c.Stderr, "schism: %s\n", warning)
+	for _, warning := range append(ignoredVariables(os.Getenv), o.misplacedPackage()) {
+		if warning != "" {
+			fmt.Fprintf(c.Stderr, "schism: %s\n", warning)
+		}
 	}
 	s := &session{Command: c, options: o, timeLeft: o.time}
 	verdict, err := s.testAll(ctx, packages)
