@@ -39,10 +39,13 @@ const (
 	leastHunts = 5
 )
 
-// cells returns the runs and the time to find the mutant, as cells of a table. They are empty if there is no median.
+// cells returns the runs and the time to find the mutant, as cells of a table. They are empty before make zoo.
 func (c *catch) cells() string {
-	if c.Hunts < leastHunts || c.Runs[1] >= zooRuns {
+	switch {
+	case c.Hunts < leastHunts:
 		return " | "
+	case c.Runs[1] >= zooRuns:
+		return fmt.Sprintf("over %d | over %d ms", zooRuns, c.Milliseconds[1])
 	}
 	runs := fmt.Sprint(c.Runs[1])
 	if c.Runs[0] != c.Runs[2] {

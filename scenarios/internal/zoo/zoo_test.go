@@ -1,10 +1,12 @@
-//go:build unix
+//go:build expensive && unix
 
 package zoo
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"maps"
 	"os"
 	"runtime/debug"
@@ -32,12 +34,25 @@ func TestZoo(t *testing.T) {
 		t.Skip("ask for it by -schism.zoo")
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(scenarios.HuntGCPercent))
-	zoo := map[string]catch{}
-	for _, m := range failingMutants() {
-		t.Run(m.name(), func(t *testing.T) {
-			c := m.hunted(t)
+	earlier, zoo := readZoo(t), map[string]catch{}
+	measure := func(name string, hunter func(*testing.T) hunt) {
+		zoo[name] = earlier[name] // -run may leave it out
+		t.Run(name, func(t *testing.T) {
+			c := hunted(t, hunter(t))
 			t.Logf("%d hunts: %v runs, %v ms, mostly %s", c.Hunts, c.Runs, c.Milliseconds, c.Check)
-			zoo[m.name()] = c
+			zoo[name] = c
+		})
+	}
+	for _, m := range failingMutants() {
+		measure(m.name(), m.hunter)
+	}
+	dir, binary := t.TempDir(), ""
+	for i, s := range slips {
+		measure(s.bug, func(t *testing.T) hunt {
+			if binary == "" {
+				binary = buildWith(t, dir, planted(t))
+			}
+			return slipHunter(t, binary, i)
 		})
 	}
 	text, err := json.MarshalIndent(zoo, "", "  ")
@@ -49,21 +64,43 @@ func TestZoo(t *testing.T) {
 	}
 }
 
-// hunted hunts for the mutant and returns what that took. A hunt without a find counts with all of its runs.
-func (m *failingMutant) hunted(t *testing.T) catch {
-	var runs []int
-	var times []int64
-	checks := map[string]int{}
-	runner, start := harness.NewRunner(m.scenario), cpuTime(t)
-	for i := 0; i < leastHunts || i < zooHunts && cpuTime(t)-start < zooTime; i++ {
-		before, n := cpuTime(t), 1
-		for ; n < zooRuns; n++ {
-			if r := runner.Run(uint64(i*zooRuns+n), harness.Options{}); r.Verdict == checker.Invalid {
-				checks[r.ID()]++
-				break
+// hunt runs the zooRuns seeds after the given one, up to the first violation. Without one, id is "".
+type hunt func(after uint64) (id string, runs int, cpu time.Duration)
+
+func (m *failingMutant) hunter(t *testing.T) hunt {
+	runner := harness.NewRunner(m.scenario)
+	return func(after uint64) (string, int, time.Duration) {
+		before := cpuTime(t)
+		for n := 1; n <= zooRuns; n++ {
+			if r := runner.Run(after+uint64(n), harness.Options{}); r.Verdict == checker.Invalid {
+				return r.ID(), n, cpuTime(t) - before
 			}
 		}
-		runs, times = append(runs, n), append(times, (cpuTime(t)-before).Milliseconds())
+		return "", zooRuns, cpuTime(t) - before
+	}
+}
+
+// slipHunter returns the hunt for slips[i] by the command in binary. Its time includes the start of the command.
+func slipHunter(t *testing.T, binary string, i int) hunt {
+	return func(after uint64) (string, int, time.Duration) {
+		before := usage(t, syscall.RUSAGE_CHILDREN)
+		id, seed := firstFinding(t, binary, slips[i].scenario, i+1, fmt.Sprintf("%d-%d", after+1, after+zooRuns))
+		return id, int(cmp.Or(seed, after+zooRuns) - after), usage(t, syscall.RUSAGE_CHILDREN) - before
+	}
+}
+
+// hunted repeats a hunt with other seeds, and returns what that took.
+func hunted(t *testing.T, h hunt) catch {
+	var runs []int
+	var times []int64
+	var spent time.Duration
+	checks := map[string]int{}
+	for i := 0; i < leastHunts || i < zooHunts && spent < zooTime; i++ {
+		id, n, cpu := h(uint64(i * zooRuns))
+		if id != "" {
+			checks[id]++
+		}
+		runs, times, spent = append(runs, n), append(times, cpu.Milliseconds()), spent+cpu
 	}
 	if len(checks) == 0 {
 		t.Fatalf("%d hunts do not find it", len(runs))
@@ -82,9 +119,11 @@ func quartiles[T int | int64](list []T) (q [3]T) {
 }
 
 // cpuTime returns the CPU time that the process has used.
-func cpuTime(t *testing.T) time.Duration {
+func cpuTime(t *testing.T) time.Duration { return usage(t, syscall.RUSAGE_SELF) }
+
+func usage(t *testing.T, who int) time.Duration {
 	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+	if err := syscall.Getrusage(who, &u); err != nil {
 		t.Fatal(err)
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
