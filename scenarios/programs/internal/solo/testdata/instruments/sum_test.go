@@ -1,6 +1,7 @@
 package instruments
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -49,6 +50,7 @@ func TestOrdered(t *testing.T) {
 			for range 20 {
 				keys[new(int)] = true
 			}
+			fmt.Fprintf(slowWriter{}, "%p", new(int))
 			os.Stat("/")
 			b, err := syscall.Mmap(-1, 0, 1<<26, syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
 			if err != nil {
@@ -58,6 +60,14 @@ func TestOrdered(t *testing.T) {
 		})
 	}
 	wg.Wait()
+}
+
+// slowWriter keeps a printer of package fmt from its pool, which would order the goroutines that print.
+type slowWriter struct{}
+
+func (slowWriter) Write(p []byte) (int, error) {
+	time.Sleep(time.Second)
+	return len(p), nil
 }
 
 func TestPanics(t *testing.T) {
