@@ -45,8 +45,8 @@ func splitBrainChapter() chapter {
 					"*consensus*. Raft and ZAB are protocols for it."},
 			{ms: 3600,
 				Focus: "n3",
-				Text: "Drag n3 across the cut, and press Play. Which side continues now? Does the " +
-					"record come back?"},
+				Text: "Back in the partition: drag n3 across the cut, and press Play. Which side continues now? " +
+					"Does the record come back?"},
 		},
 	}
 }
@@ -132,9 +132,9 @@ func electionChapter() chapter {
 					"a new leader has every committed entry: *leader completeness*."},
 			{Run: opening, ms: 4500,
 				Focus: "n1 n5",
-				Text: "That was *basic Raft*. Ongaro's thesis adds two rules. *Check-quorum*: n5 heard from no " +
-					"quorum, and stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they raise " +
-					"their term, so they cannot disrupt a leader later."},
+				Text: "That was *basic Raft*. Its co-author Ongaro added two rules. *Check-quorum*: n5 heard " +
+					"from no quorum, and stepped down. *Pre-vote*: n1 and n5 ask whether they could win before they " +
+					"raise their term, so they cannot disrupt a leader later."},
 			{ms: 2000,
 				Text: "Click a follower and force its timeout. Click its requests (?) to drop some, and press " +
 					"Play. What is the smallest number that makes the candidate fail?"},
@@ -183,8 +183,8 @@ func replicationChapter() chapter {
 			{Run: slow, cue: "appends “color = blue”", ms: 5, Messages: true,
 				Focus: "n5 log:blue message:+",
 				Text: "The leader appends each write to its log on disk, and sends it to the followers (+). An " +
-					"entry has an index and a term. For each follower, the leader tracks the *next* index to " +
-					"send."},
+					"entry has an index and a term. The *next* index to send is already 3, because this leader " +
+					"does not wait for replies."},
 			{cue: "commits “color = blue”", Messages: true,
 				Focus: "n1 n2 n5 log:blue",
 				Text: "*Match* is the last index that a follower has acknowledged. With n1, n2 and the leader, " +
@@ -217,8 +217,8 @@ func replicationChapter() chapter {
 					"entries have opened the clients' connections, or *sessions*."},
 			{ms: 2350,
 				Focus: "log:green",
-				Text: "Back to just after green was appended. Press “heal” now, before the others elect a " +
-					"leader, and then Play. What becomes of green this time?"},
+				Text: "Back to when green was appended. Press “heal” before the others elect a leader, and then " +
+					"Play. What becomes of green?"},
 		},
 	}
 	for i := range c.Steps {

@@ -42,7 +42,7 @@ func etcdChapter() chapter {
 				Text: "A *watch* streams every change of a key to a client. In this run, c2 watches color and " +
 					"has received revision 3. Then it lost its connection, and missed two changes."},
 			{cue: "deleted (revision 5)",
-				Focus: "c2 row:4 row:5",
+				Focus: "c2 row:4 row:5 events",
 				Text: "c2 reconnects and *resumes* its watch from revision 4. etcd replays both changes from " +
 					"its history, in order. Had they been compacted, c2 would get an error, and would have to read " +
 					"the current state afresh."},
@@ -88,7 +88,7 @@ func zooKeeperChapter() chapter {
 				Text: "c2 has set a *watch* on /color. Now c1 writes green, and then red. How many " +
 					"notifications does c2 get?"},
 			{ms: 3000, Reveals: true,
-				Focus: "c2",
+				Focus: "c2 events",
 				Text: "One. A standard watch is *one-shot*, and does not carry the value. c2 must read again " +
 					"and set a new watch. It may never see green, because a znode keeps only its latest value."},
 			{Run: blue("zab", 5).with(laggingRead...), cue: "That is stale",
@@ -109,7 +109,7 @@ func zooKeeperChapter() chapter {
 					"c2 holds it, but c1 may still act as the holder."},
 			{ms: 6200,
 				Focus: "c1 storage",
-				Text: "Both write to a storage outside ZooKeeper, and send the zxid of their lock as a " +
+				Text: "Both can still reach a storage outside ZooKeeper, and send the zxid of their lock as a " +
 					"*fencing token*. The storage remembers the highest token that it has seen. It accepts c2's " +
 					"write, and then refuses c1's older token."},
 			{ms: 2500,
@@ -134,8 +134,8 @@ func comparisonChapter() chapter {
 		Steps: []step{
 			{Run: five.with(laggingRead[:3]...), ms: 3190, Asks: true,
 				Focus: "n2 c2",
-				Text: "etcd and ZooKeeper get the same operations and faults. Both have committed green, and " +
-					"in both n2 lags. c2 now sends a default read to n2. Which system may answer blue?"},
+				Text: "etcd and ZooKeeper get the same faults. Both have committed green, and in both n2 lags. " +
+					"c2 sends a default read to n2. Which may answer blue?"},
 			{ms: 3300, Reveals: true,
 				Row: []string{"Default read", "linearizable: the leader consults a quorum",
 					"one server's copy: may be stale"},
@@ -165,7 +165,7 @@ func comparisonChapter() chapter {
 			{ms: 3000, Panel: "data",
 				Row: []string{"Watch", "a stream, resumable from a revision",
 					"one-shot by default, without the value"},
-				Focus: "c2",
+				Focus: "c2 events",
 				Text: "c2 set one watch in each system. etcd delivered both changes with their values, and " +
 					"ZooKeeper one notification. ZooKeeper 3.6 added watches that keep firing, but they do not " +
 					"replay missed changes."},

@@ -37,8 +37,8 @@ var exercises = withSolutions([]Challenge{
 	{
 		Name: "replication", goal: committedLate,
 		Start: blue("raft", 5).paper().with(split(2200, 1, 5), ask(2300, 1, "put color green")),
-		Why: "An uncommitted entry can go either way. It is committed if a leader that has it reaches a quorum, and " +
-			"overwritten if a leader without it does.",
+		Why: "An uncommitted entry can go either way. A leader that has it can commit it, and one that lacks it " +
+			"can overwrite it.",
 		moves: []move{heal(2350)},
 	},
 	{
@@ -165,13 +165,13 @@ func committedLate(f *film.Film) result {
 		case b.Entry == nil || b.Entry.Short != "green":
 		case b.Kind == film.KindCommit:
 			return solved(b.At, "This time %s has committed green.", film.Names(b.Who))
-		case b.Kind == film.KindDrop:
+		case b.Kind == film.KindDrop && f.Holders(b.Entry, b.At) == nil:
 			return missed(b.At, "The others elected a leader first, so green is overwritten again. Heal before you "+
 				"press Play.")
 		}
 	}
 	return hint("Press “heal”, at the foot of the cut.").until(leaderReplaced(f),
-		"The others have elected a leader first. Press “Try again”, and heal before you press Play.")
+		"The others elected a leader first. Try again, and heal at once.")
 }
 
 // leaderReplaced returns the first time at which a server can commit while the old leader is cut off, or film.Never.

@@ -117,7 +117,7 @@ func (r *recorder) outcome(op *Op, writes bool) (Badge, string) {
 		return Badge{"✓ accepted", op.Version}, fmt.Sprintf("The storage accepts %s's write with %s.", client,
 			op.Version)
 	case verb == cluster.Watch:
-		return Badge{State: "✓ watch was set"}, fmt.Sprintf("%s has set a watch on %s.", client, op.Work.Key)
+		return Badge{State: "✓ set"}, fmt.Sprintf("%s has set a watch on %s.", client, op.Work.Key)
 	case verb == cluster.Lock:
 		return Badge{"✓ got the lock", op.Version}, fmt.Sprintf("%s gets the lock, with %s.", client, op.Version)
 	case writes:
