@@ -79,9 +79,11 @@ const EXERCISES = {
   },
   async replication(page) {
     await until(page, /elected a leader first/, '#more');
-    await press(page, 'Try again');
+    await hints(page, /heal at once/);
     await seek(page, 3);
     await press(page, 'heal');
+    await until(page, /Not solved/, '#when');
+    assert.doesNotMatch(await text(page, '#panel'), /green/);
     await fails(page, /overwritten again/);
     await press(page, 'heal');
   },
@@ -139,6 +141,7 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
         assert.equal(await page.locator('#stage .live, [data-panel=data]').count(), 0);
       } else if (!step.run.switches.includes('half-is-enough')) await shows(page, '#verdict', /^✓/);
       if (step.focus) assert.ok(await page.locator('.marked, #frames rect').count(), `step ${i + 1} marks nothing`);
+      if (step.focus.includes('events')) await shows(page, '#panel p.marked', /watch/);
       defects.push(...(await earlyTerms(page, step)));
       defects.push(...(await inspect(page, `${place + 1}-${name}-${String(i + 1).padStart(2, '0')}`)));
       if (step.asks) await press(page, answers[right]);

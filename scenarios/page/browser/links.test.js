@@ -72,6 +72,12 @@ test('without WebAssembly the page shows the first run and a notice', async () =
   await shows(page, '#stage', /5 of 5/);
 });
 
+test('the page starts although the storage has a foreign value under its key', async () => {
+  const page = await open({ script: () => localStorage.setItem('schism: solved challenges', '5') });
+  await shows(page, '#when', /^Step 1 of 8/);
+  await page.context().close();
+});
+
 onPage("Escape, Back and Learn keep the reader's place", async (page) => {
   await visit(page, '#v=2&chapter=quorum&step=5');
   await press(page, 'Next');

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { open, pageFile, stop } from './browser.js';
-import { choose, drag, onPage, openCard, press, seek, shows, text, trouble, until, visit } from './reader.js';
-import { inspect } from './screens.js';
+import { choose, drag, nodeOf, onPage, openCard, press, seek, shows, text, trouble, until, visit } from './reader.js';
+import { SIZES, inspect } from './screens.js';
 
 after(stop);
 
@@ -220,6 +220,38 @@ onPage('a client can be dragged away from all servers', async (page) => {
   await press(page, 'Two clients hold the lock');
   await drag(page, 'c1', 'left');
   await shows(page, '#say', /c1 is cut off from all servers/);
+  assert.match(await page.locator('[data-client="0"]').innerText(), /cut off from all servers.*holds the lock/s);
+  assert.deepEqual(await inspect(page, 'cut-off'), []);
+});
+
+for (const protocol of ['raft', 'both']) {
+  onPage(`${protocol}: a client that is cut off after a write is marked`, async (page) => {
+    await visit(page, played(protocol, 2.1, '2s split {c1} | {n1 n2 n3 n4 n5 c2}', CREATE));
+    assert.match(await page.locator('[data-client="0"]').innerText(), /cut off from all servers/);
+  });
+}
+
+// A phone's browser zooms out to a wider page, and the buttons at its foot then leave the screen.
+onPage('a drag to the edge does not widen the page', async (page) => {
+  await page.setViewportSize(SIZES.phone);
+  for (const name of ['n1', 'c1']) {
+    await visit(page, '');
+    await nodeOf(page, name).hover();
+    await page.mouse.down();
+    await page.mouse.move(SIZES.phone.width - 1, 200, { steps: 2 });
+    const width = await page.evaluate(() => document.documentElement.scrollWidth);
+    await page.mouse.up();
+    assert.equal(width, SIZES.phone.width, name);
+  }
+  await page.setViewportSize(SIZES.projector);
+});
+
+onPage('a highlighted entry has a solid frame only if it is committed, as the legend says', async (page) => {
+  await visit(page, '#v=2&chapter=replication&step=2');
+  const frames = await page
+    .locator('.entry.marked')
+    .evaluateAll((cells) => cells.map((cell) => getComputedStyle(cell).outlineStyle));
+  assert.deepEqual(frames, ['dashed', 'dashed', 'solid']);
 });
 
 onPage('the menus of a server read as commands', async (page) => {

@@ -44,7 +44,7 @@ export const shows = async (page, selector, pattern) => assert.match(await text(
 
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).first().click();
 
-const nodeOf = (page, name) => page.locator('.server, .client button').filter({ hasText: name }).first();
+export const nodeOf = (page, name) => page.locator('.server, .client button').filter({ hasText: name }).first();
 
 export const openCard = (page, name) => nodeOf(page, name).click();
 

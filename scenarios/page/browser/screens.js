@@ -34,9 +34,9 @@ function layoutDefects() {
   };
   const bar = document.getElementById('buttons');
   const foot = getComputedStyle(bar).position === 'fixed' ? bar.getBoundingClientRect().top : innerHeight;
-  // In an attempt, a long hint or answer may push the end of the table below the screen.
-  const onPhone =
-    '[data-do=guess], [data-mode=chapter] :is(#say, #more, main:not(:has(#more [data-do=chapter])) #panel)';
+  const onPhone = '[data-do=guess], [data-mode=chapter] :is(#stage, #say, #more, #panel)';
+  // In an attempt, a long hint may push the timeline below the screen.
+  const onProjector = '#strip, #verdict, [data-mode=chapter] main:not(:has(#more [data-do=chapter])) #ribbon';
   const panel = document.getElementById('panel');
   return [
     ...parts.flatMap((a, i) =>
@@ -48,10 +48,13 @@ function layoutDefects() {
     ...clientLines
       .filter((line) => boxes('.blade').some((cut) => crosses(line, cut)))
       .map((line) => `${line.text} crosses the cut`),
+    ...[...clientLines, ...lines('.status')]
+      .filter((line) => boxes('#heal').some((button) => meet(line, button)))
+      .map((line) => `the button of the cut covers ${line.text}`),
     ...lines('.verdict b')
       .filter((line) => boxes('.message').some((message) => meet(line, message)))
       .map((line) => `a message covers ${line.text}`),
-    ...boxes(innerWidth > innerHeight ? '#strip, #verdict' : onPhone)
+    ...boxes(innerWidth > innerHeight ? onProjector : onPhone)
       .filter((box) => box.bottom + scrollY > foot + 1)
       .map((box) => `${box.text} is below the first screen`),
     ...boxes('#guide button')

@@ -60,7 +60,7 @@ export function drawClients(layout) {
                 'div',
                 { class: `client ${lookOf(sides[k])} ${markOf(clientName(c))}`, 'data-client': c },
                 labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
-                make('div', {}, ...clientLines(c, homes[c] < 0), ...holdingOf(c)),
+                make('div', {}, ...clientLines(c, homes[c] < 0)),
               );
         Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
         box.classList.toggle('slim', width < 17 * rem());
@@ -71,7 +71,11 @@ export function drawClients(layout) {
   refill(part('clients'), ...boxes);
 }
 
-/** @param {number} c @param {boolean} cutOff */
+/**
+ * Returns the lines beside a client. With one protocol there are three: its request, the result, and a detail.
+ * @param {number} c
+ * @param {boolean} cutOff
+ */
 function clientLines(c, cutOff) {
   const ops = view.films.map((film) => opsOf(film, c, view.t).at(-1));
   const server = current(view.films[0].connections[c]);
@@ -79,14 +83,14 @@ function clientLines(c, cutOff) {
   const latest = ops.filter((op) => op !== undefined).sort((a, b) => b.line - a.line)[0];
   if (!latest) return [make('span', {}, 'a client'), make('small', {}, connection)];
   const request = make('span', {}, ...prose(latest.text));
+  const holding = holdingOf(c);
   if (ops.length > 1) {
-    return [request, ...view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `))];
+    const results = view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `));
+    return [request, ...results, ...holding, ...(cutOff ? [make('small', {}, connection)] : [])];
   }
-  return [
-    request,
-    resultOf(latest, latest.line, ''),
-    make('small', {}, plain(current(latest.badge).reason) || connection),
-  ];
+  const result = resultOf(latest, latest.line, '');
+  if (holding.length) return [cutOff ? make('small', {}, connection) : request, result, ...holding];
+  return [request, result, make('small', {}, (!cutOff && plain(current(latest.badge).reason)) || connection)];
 }
 
 /**

@@ -5,6 +5,7 @@
 //   log:green, index:3        the cells of the logs with that label, or at that index
 //   entry:color = green       the cells with that entry
 //   row:2, row:/lock          the rows of the data with that revision or key
+//   events                    the watch events below the data
 //   message:♥, sent:n2        the messages in flight with that sign, or from that server
 
 import { player } from './player.js';

@@ -16,8 +16,11 @@ let grip = null;
 /** Whether the last press was a drag, whose click opens no card. */
 let dragged = false;
 
+/** Returns the index of a server or a client, the last word of its card's name. @param {HTMLElement} element */
+const indexOf = (element) => Number(element.dataset.with?.split(' ')[2]);
+
 /** Returns the sides after a server has moved to side k. @param {HTMLElement} server @param {number} k */
-const movedTo = (server, k) => sideOfEach().with(Number(server.dataset.with?.split(' ')[2]), k);
+const movedTo = (server, k) => sideOfEach().with(indexOf(server), k);
 
 /** Brings the servers to new sides. @param {number[]} side any numbers, which order the sides from left to right */
 export function regroupTo(side) {
@@ -69,7 +72,7 @@ function keyOnServer(event) {
   if (!element || !step) return;
   event.preventDefault();
   const side = sideOfEach();
-  const goal = side[Number(element.dataset.with?.split(' ')[2])] + step;
+  const goal = side[indexOf(element)] + step;
   if (side.includes(goal) || !side.includes(1)) regroupTo(movedTo(element, goal));
 }
 
@@ -83,7 +86,7 @@ let heldClient = null;
  * @param {number} direction
  */
 function shiftClient(element, direction) {
-  const client = Number(element.dataset.with?.split(' ')[2]);
+  const client = indexOf(element);
   const home = current(view.films[0].network).homes[client];
   act(moveClient(client, sideOfEach(), home < 0 ? 0 : home + direction));
   playOn();

@@ -9,6 +9,7 @@ import { range } from './words.js';
  * @property {number} width
  * @property {number} height
  * @property {boolean} wide whether there is room for long words
+ * @property {boolean} compact whether the labels of the servers are left out, to make room for tables
  * @property {number[]} edges the borders of the sides, at half of the height
  * @property {number} lines the number of lines that a row of servers takes
  * @property {number} line the height of a line
@@ -31,17 +32,22 @@ const HEIGHTS = {
   ],
 };
 
+/** The heights on a phone, if two clusters share the screen with a text and two tables. */
+const COMPACT = { head: 1.6, arch: 0.8, disc: 2.5, label: 0.1, foot: 4.3 };
+
 /**
  * Lays out the servers. A side is about as wide as its share of them.
  * @param {number} width
  * @param {number[]} side the side of each server
  * @param {number} rows the number of protocols
+ * @param {boolean} tables whether the text is about the tables of the stores
  * @returns {Layout}
  */
-export function layOut(width, side, rows) {
+export function layOut(width, side, rows, tables) {
   const unit = rem();
   const wide = width > Math.max(40, 7.6 * side.length) * unit;
-  const { head, arch, disc, label, foot } = HEIGHTS[wide ? 'wide' : 'narrow'][rows - 1];
+  const compact = tables && !wide && rows > 1;
+  const { head, arch, disc, label, foot } = compact ? COMPACT : HEIGHTS[wide ? 'wide' : 'narrow'][rows - 1];
   const groups = range(Math.max(...side) + 1).map((k) => range(side.length).filter((i) => side[i] === k));
   const widths = groups.map((group) => (width * (group.length + 1)) / (side.length + groups.length));
   const edges = widths.reduce((all, w) => [...all, all[all.length - 1] + w], [0]);
@@ -54,6 +60,7 @@ export function layOut(width, side, rows) {
   return {
     width,
     wide,
+    compact,
     edges,
     lines,
     line,

@@ -101,7 +101,7 @@ function dataOf(film) {
           ['znode', 'value', 'zxid'],
           rows.map((row) => [keyOf(row, indented(row.key)), content(row), row.version]),
         ),
-    ...events.map((beat) => make('p', {}, beat.text)),
+    ...events.map((beat) => make('p', { class: markOf('events') }, beat.text)),
   ];
 }
 

@@ -2,13 +2,14 @@
 
 const PLACE = 'schism: solved challenges';
 
-const solved = new Set(load());
+const solved = load();
 
+/** @returns {Set<string>} */
 function load() {
   try {
-    return JSON.parse(localStorage.getItem(PLACE) ?? '[]');
+    return new Set(JSON.parse(localStorage.getItem(PLACE) ?? '[]'));
   } catch {
-    return []; // no storage, or not ours
+    return new Set(); // no storage, or not ours
   }
 }
 

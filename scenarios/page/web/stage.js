@@ -3,6 +3,7 @@
 import { drawClients } from './clients.js';
 import { button, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
+import { isOnStep } from './focus.js';
 import { LEAN, slideGround } from './ground.js';
 import { layOut } from './layout.js';
 import { drawRequests } from './requests.js';
@@ -11,7 +12,10 @@ import { current, isGuided, sideOfEach, systemName, view } from './state.js';
 import { drawVerdicts, lookOf, sidesNow } from './verdicts.js';
 import { drawWires } from './wires.js';
 
-export const layoutNow = () => layOut(part('stage').clientWidth, sideOfEach(), view.films.length);
+export function layoutNow() {
+  const tables = isOnStep() && view.panel === 'data' && view.chapter?.steps[view.step].panel === 'data';
+  return layOut(part('stage').clientWidth, sideOfEach(), view.films.length, tables);
+}
 
 /** Reports whether any link is cut. */
 export function isCut() {
@@ -42,6 +46,7 @@ export function drawStage() {
   const both = view.films.length > 1;
   stage.classList.toggle('both', both);
   stage.classList.toggle('narrow', !layout.wide);
+  stage.classList.toggle('compact', layout.compact);
   stage.classList.toggle('wrapped', layout.lines > 1);
   stage.style.height = `${height}px`;
   part('page').style.setProperty('--stage', `${height}px`);
