@@ -26,6 +26,9 @@ type step struct {
 	text, message string
 	leads         bool
 	reign         sim.Reign
+	// sentBy is the step that sent the message. again is set if the node has received it from that step before.
+	sentBy uint64
+	again  bool
 	// last, committed and applied are the positions of the node.
 	last, committed, applied checker.Position
 	// deaf lists the servers that the node cannot hear, reached those in contact with it, and holders those with the
@@ -72,6 +75,9 @@ func (a *auditor) Trace(r *sim.Record) {
 		delete(a.began, sim.Touch{From: r.Node})
 	case sim.Receive:
 		s.message, s.sent = r.Event.Msg.Kind()+" "+r.Event.Msg.String(), a.steps[r.SentBy].at
+		s.sentBy, s.again = r.SentBy, slices.ContainsFunc(a.steps[r.SentBy:len(a.steps)-1], func(o *step) bool {
+			return o.node == s.node && o.sentBy == r.SentBy && o.message == s.message
+		})
 	}
 	if a.crashes = nil; r.Node != 0 && !r.Node.IsClient() && a.view != (sim.View{}) && !r.RefusesStart() {
 		a.server(s, r.Machine)
@@ -145,7 +151,8 @@ var claims = []claim{
 	{regexp.MustCompile(`(\d+) messages? \w+ lost`), func(s *step, m []string) bool { return is(s.lost, m[1]) }},
 	{regexp.MustCompile(`receives from (\w+) (\w+)`),
 		func(s *step, m []string) bool { return is(s.from, m[1]) && strings.HasPrefix(s.message, m[2]) }},
-	{regexp.MustCompile(`\(sent (\S+) earlier\)`),
+	{regexp.MustCompile(`\(a duplicate`), func(s *step, _ []string) bool { return s.again }},
+	{regexp.MustCompile(`(?:\(|, )sent (\S+) earlier\)`),
 		func(s *step, m []string) bool { return is(s.at.Sub(s.sent).Round(time.Millisecond), m[1]) }},
 	{regexp.MustCompile(`(?:^|[;:] )([a-z](?:[\w {},'-]|:\d)+ -> [\w -]+)(?:;|$)`),
 		func(s *step, m []string) bool {
@@ -192,6 +199,7 @@ func (a *auditor) line(l harness.SliceLine) {
 		return
 	}
 	message, _, _ := strings.Cut(l.What, " (sent ")
+	message, _, _ = strings.Cut(message, " (a duplicate")
 	kind, _, _ := strings.Cut(message, " ")
 	for _, n := range l.Nodes {
 		var own []*step
