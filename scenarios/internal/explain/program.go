@@ -106,10 +106,7 @@ func (l *programLog) describeConnection(e *event, channel sim.ChanID) {
 	case l.opened[end]:
 		e.input = "connection closed"
 	default:
-		e.input = connectionRefused // the note of a client would repeat this
-		e.Said = slices.DeleteFunc(e.Said, func(text string) bool {
-			return strings.HasPrefix(text, "request to "+e.from.String()+" ") && strings.HasSuffix(text, " refused")
-		})
+		e.input = connectionRefused
 	}
 }
 
