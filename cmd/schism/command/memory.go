@@ -16,7 +16,7 @@ import (
 func checkMemory(root fs.FS) string { return fmt.Sprintf("%dMiB", grantedMemory(root, 3<<10)) }
 
 // tuneCollector lets the heap grow far between collections, but within a soft limit. A hard search for a linearization
-// can keep 1.5 GB alive, which would otherwise make a heap of 13 GB. GOGC and GOMEMLIMIT override both settings.
+// would otherwise make a heap of over 10 GB. If GOGC is set, nothing changes; GOMEMLIMIT replaces the limit.
 func tuneCollector() {
 	if os.Getenv("GOGC") != "" {
 		return

@@ -46,7 +46,7 @@ func command(c Config) *exec.Cmd {
 	if emulator := os.Getenv("SCHISM_EMULATOR"); emulator != "" {
 		cmd = exec.Command(emulator, c.File, wire.Unconfined) // emulators do not implement seccomp
 	}
-	// A second processor could only run the collector beside the program, and other runs can use it better.
+	// A second processor could only run the collector beside the program, and repetition is tested only with one.
 	cmd.Env = []string{
 		"GOMAXPROCS=1", "GOGC=" + cmp.Or(os.Getenv("GOGC"), "600"),
 		fmt.Sprint("GOMEMLIMIT=", c.Memory/2),
