@@ -42,7 +42,8 @@ func (a Activity) String() string {
 	return printable.Count(a.LeaderChanges, "leader change") + ", " + text
 }
 
-// Covered returns a few lines on the work of the hunt: its Operations, its Activity, and its Code if that was counted.
+// Covered returns a few lines on the work of the hunt: its Operations, its Activity, its Code if that was counted,
+// and its ChecksOff.
 func (r *HuntReport) Covered() (lines []string) {
 	if r.Operations.Called > 0 {
 		lines = append(lines, r.Operations.String())
@@ -53,5 +54,5 @@ func (r *HuntReport) Covered() (lines []string) {
 	if r.Code != nil {
 		lines = append(lines, r.Code.summary()...)
 	}
-	return lines
+	return append(lines, r.checksOffLines()...)
 }

@@ -55,6 +55,7 @@ func reportOf(all []*Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
 		r.count(&sums[i])
 		r.conclude(s, &sums[i], o)
 	}
+	r.concludeSystems()
 	if len(o.Findings) > 0 {
 		r.Findings = slices.Clone(o.Findings)
 	}
@@ -96,6 +97,7 @@ const MutantRuns = 200
 func (r *HuntReport) conclude(s *Scenario, sum *HuntSummary, o MergeOptions) {
 	t := sum.tally(s)
 	t.Seeds = Seeds{First: sum.FirstSeed, Last: sum.FirstSeed}
+	t.NoVerdict = noVerdict(&t, sum)
 	r.Tallies = append(r.Tallies, t)
 	switch {
 	case !o.ExpectMutants || !s.Mutant() || t.Mutants > 0:

@@ -30,6 +30,10 @@ type HuntSummary struct {
 	Reached []string `json:"reached,omitempty"`
 	// Notices lists the first texts of Run.Notice in sorted order.
 	Notices []string `json:"notices,omitempty"`
+	// ChecksOff lists the texts of Run.CheckOff that all runs have recorded.
+	ChecksOff []string `json:"checks_off,omitempty"`
+	// EndedEarly counts the runs that a known finding has ended before they could be judged.
+	EndedEarly int `json:"ended_early,omitempty"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
 }
@@ -46,7 +50,10 @@ type FindingGroup struct {
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
 		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r),
-		Notices: addNotices(nil, r.Notices)}
+		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff}
+	if finding != nil && finding.Known && r.Violation != nil {
+		s.EndedEarly = 1
+	}
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
 	}
@@ -71,7 +78,15 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	if s.Runs == 0 || other.FirstSeed < s.FirstSeed {
 		s.FirstSeed = other.FirstSeed
 	}
+	switch {
+	case other.Events == 0: // the process of the run has died, so its checks are not known
+	case s.Events == 0:
+		s.ChecksOff = slices.Clone(other.ChecksOff)
+	default:
+		s.ChecksOff = common(s.ChecksOff, other.ChecksOff)
+	}
 	s.Runs += other.Runs
+	s.EndedEarly += other.EndedEarly
 	s.Events += other.Events
 	s.Virtual += other.Virtual
 	s.Operations.add(other.Operations)
@@ -87,6 +102,15 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 			s.Reached = slices.Insert(s.Reached, i, m)
 		}
 	}
+}
+
+// common removes the texts from a that b lacks, and returns the result.
+func common(a, b []string) []string {
+	a = slices.DeleteFunc(a, func(text string) bool { return !slices.Contains(b, text) })
+	if len(a) == 0 {
+		return nil
+	}
+	return a
 }
 
 // maxNotices bounds the notices of a hunt.

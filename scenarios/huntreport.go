@@ -76,6 +76,10 @@ type HuntReport struct {
 	NeverFired []string
 	// Notices lists up to 20 facts about the systems that are no violations, such as a loop that polls; see Run.Notice.
 	Notices []string
+	// ChecksOff lists the checks that were off in all runs of a system, each with the field that turns it on; see
+	// Run.CheckOff. The scenarios of a system are those whose names differ only after the last slash. If the systems of
+	// a hunt differ in a check, its text begins with the name of the system. Built-in systems are left out.
+	ChecksOff []string
 	// Summaries has one element for each of Tallies, for [MergeHunts].
 	Summaries []HuntSummary
 }
@@ -90,6 +94,8 @@ type Tally struct {
 	Known int
 	// Operations counts the operations of the runs.
 	Operations Operations
+	// NoVerdict is the reason why the runs together prove nothing, or ""; see [Tally.Vacuous].
+	NoVerdict string
 	// Spent is the real time that workers spent on the runs.
 	Spent time.Duration
 	// Used is how near the runs without a violation came to the bounds of the Availability.

@@ -162,8 +162,21 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 			progress.report(time.Now(), i+1, total.Runs)
 		}
 	}
-	if total.Runs > 0 {
-		t.Logf("%s in all:\n%s", printable.Count(total.Runs, "run"), strings.Join(total.Covered(), "\n"))
+	concludeEach(t, total)
+}
+
+// concludeEach logs the total of a [HuntEach], and judges the runs of each system together.
+func concludeEach(t *testing.T, total *HuntReport) {
+	t.Helper()
+	if total.Runs == 0 {
+		return
+	}
+	for _, reason := range total.concludeSystems() {
+		t.Errorf("%s", reason)
+	}
+	t.Logf("%s in all:\n%s", printable.Count(total.Runs, "run"), strings.Join(total.Covered(), "\n"))
+	if lines := total.checksOffLines(); lines != nil && !testing.Verbose() && !t.Failed() { // the log is hidden
+		fmt.Fprintf(os.Stderr, "schism: %s: %s\n", t.Name(), printable.Log(strings.Join(lines, "\n")))
 	}
 }
 
@@ -283,12 +296,16 @@ func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
 	return DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
 }
 
-// conclude logs the known findings and the faults that never fired. It fails the test if a run has failed, no operation
-// has succeeded, a mark was not reached, or too many runs were slow.
+// conclude logs the known findings and the faults that never fired. It fails the test if a run has failed, the runs
+// prove nothing, a mark was not reached, or too many runs were slow.
 func (h *testHunt) conclude() {
 	h.t.Helper()
 	r := reportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Findings: h.known})
-	if h.saveCoverage(); h.total != nil {
+	h.saveCoverage()
+	reason := r.Tallies[0].NoVerdict
+	if h.total != nil { // the total covers what concerns the whole system
+		reason = noVerdict(&r.Tallies[0], &h.sum)
+		r.ChecksOff = nil
 		h.addTo(h.total)
 	} else {
 		r.Code = h.code // the functions that one scenario of many has not reached are of no interest
@@ -310,8 +327,8 @@ func (h *testHunt) conclude() {
 	switch {
 	case h.report != nil:
 		h.t.Fatalf("\n%s", printable.Log(h.report()))
-	case r.Operations.noneSucceeded():
-		h.t.Fatalf("%s has no verdict: %v", h.s.Name, r.Operations)
+	case reason != "":
+		h.t.Fatalf("%s has no verdict: %s", h.s.Name, reason)
 	}
 	for _, line := range r.Covered() {
 		logf(h.t, "%s", line)

@@ -45,7 +45,10 @@ func (h *testHunt) saveCoverage() {
 
 // addTo adds the work of the hunt to the total of a [HuntEach].
 func (h *testHunt) addTo(total *HuntReport) {
-	if total.count(&h.sum); h.code != nil {
+	total.count(&h.sum)
+	total.Summaries = append(total.Summaries, h.sum)
+	total.Tallies = append(total.Tallies, h.sum.tally(h.s))
+	if h.code != nil {
 		total.Code = cmp.Or(total.Code, new(CodeCoverage))
 		total.Code.Add(h.code)
 	}

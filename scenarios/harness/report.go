@@ -25,7 +25,9 @@ type Report struct {
 	Settings []Setting
 	// Notices are the texts of [Run.Notice].
 	Notices []string
-	Verdict checker.Verdict
+	// ChecksOff are the texts of [Run.CheckOff].
+	ChecksOff []string
+	Verdict   checker.Verdict
 	// Violations has all violations that were found. If one ended the run, it is the only one.
 	Violations []*sim.Violation
 	// Known is the element of Scenario.Known that matches the first violation. It is nil unless all violations of the
@@ -76,6 +78,9 @@ type Report struct {
 	Leaders, Restarts int
 	// FinalReads is the number of operations in History that are [FinalReads].
 	FinalReads int
+	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number
+	// of those with the outcome OK.
+	Updates, UpdatesSucceeded int
 
 	profile *cover.Profile
 	// latest holds the last time that each node has reached a mark of an observer. Reached has only the first of all.
@@ -97,6 +102,20 @@ func (r *Report) addNarration(c *narrator) {
 	r.Reached = append(r.Reached, c.reached...)
 	r.CutAcked, r.CutRefused = c.acked, c.refused
 	r.Leaders, r.latest = c.leaders, c.latest
+}
+
+// countUpdates sets r.Updates and r.UpdatesSucceeded.
+func (r *Report) countUpdates(isWrite func(input any) bool) {
+	for i := range r.History {
+		op := &r.History[i]
+		if !isWrite(op.Input) {
+			continue
+		}
+		r.Updates++
+		if op.Outcome == sim.OK {
+			r.UpdatesSucceeded++
+		}
+	}
 }
 
 // restarts returns the number of starts of servers after their first.

@@ -69,8 +69,12 @@ func (g *guard) fresh(ctx context.Context, t scenarios.Tally, report *scenarios.
 	case t.Runs == 0, short && ctx.Err() != nil:
 		c.result = max(c.result, skipped)
 	case t.Vacuous():
-		c.fail(failure{result: unknown, id: "no operation succeeded", times: 1,
-			text: t.Operations.String() + "\n", replay: g.huntCommand(t.Scenario, t.Seeds)})
+		id := "the runs prove nothing"
+		if t.Operations.Called > 0 && t.Operations.Succeeded == 0 {
+			id = "no operation succeeded"
+		}
+		c.fail(failure{result: unknown, id: id, times: 1,
+			text: t.NoVerdict + "\n", replay: g.huntCommand(t.Scenario, t.Seeds)})
 	case short:
 		c.fail(failure{result: unknown, id: "out of time", times: 1,
 			text:   fmt.Sprintf("%d of %s were run\n", t.Runs, printable.Count(g.seeds.Count(), "seed")),

@@ -193,12 +193,13 @@ type huntJSON struct {
 	Known        int                 `json:"known"`
 	NeverFired   []string            `json:"never_fired"`
 	Notices      []string            `json:"notices,omitempty"`
+	ChecksOff    []string            `json:"checks_off,omitempty"`
 	Coverage     *scenarios.Coverage `json:"coverage,omitempty"`
 
 	Operations scenarios.Operations    `json:"operations"`
 	Activity   scenarios.Activity      `json:"activity,omitzero"`
 	Code       *scenarios.CodeCoverage `json:"code,omitempty"`
-	Vacuous    []string                `json:"vacuous"` // scenarios in which no operation succeeded
+	Vacuous    []string                `json:"vacuous"` // scenarios whose runs prove nothing
 	// Obligations holds the sums over all scenarios, Slow the kinds that exceed their baseline in one.
 	Obligations []checker.Obligations       `json:"obligations"`
 	Slow        []scenarios.ObligationTally `json:"slow"`
@@ -224,6 +225,7 @@ func huntObject(r *scenarios.HuntReport) *huntJSON {
 		Pending:    append([]string{}, r.Pending...),
 		Unreached:  append([]string{}, r.Unreached...),
 		Coverage:   r.Coverage,
+		ChecksOff:  r.ChecksOff,
 		Known:      r.Known,
 		NeverFired: append([]string{}, r.NeverFired...), Notices: r.Notices,
 
@@ -299,7 +301,7 @@ func (p *program) writeVerdict(out io.Writer, r *scenarios.HuntReport, verdict c
 	}
 	for _, t := range r.Tallies {
 		if t.Vacuous() {
-			w("no verdict: %s: %v\n    %s\n", t.Scenario.Name, t.Operations,
+			w("no verdict: %s: %s\n    %s\n", t.Scenario.Name, t.NoVerdict,
 				p.again("run", t.Scenario.Name, "--seed", fmt.Sprint(t.Seeds.First)))
 		}
 		if slices.Contains(r.Pending, t.Scenario.Name) && !r.Interrupted {

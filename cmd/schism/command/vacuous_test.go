@@ -38,11 +38,14 @@ func TestCommandsReportMissingEvidence(t *testing.T) {
 	}{
 		{"hunt all --seeds 1-3", 3, "no verdict: silent: 0 of 6 operations succeeded"},
 		{"hunt all --seeds 1-3", 3, "6 of 12 operations succeeded (50.0 %)"},
-		{"hunt all --seeds 1-3 --json", 3, `{"called":12,"succeeded":6,"not_judged":6},`},
+		{"hunt all --seeds 1-3 --json", 3, `{"called":12,"succeeded":6,"not_judged":6,"updates":8,`},
 		{"hunt all --seeds 1-3 --json", 3, `"vacuous":["silent"]`},
 		{"hunt answers --seeds 1-3", 0, "6 answers not judged"},
 		{"ci silent --seeds-per-scenario 3", 3, "no operation succeeded"},
-		{"ci answers --seeds-per-scenario 3", 0, "(100.0 %); 6 answers not judged"},
+		{"ci answers --seeds-per-scenario 3", 0, "4 of 4 updates, 2 of 2 reads; 6 answers not judged"},
+		{"ci answers --seeds-per-scenario 3", 0, "checks that were off:"},
+		{"hunt answers --seeds 1-3", 0, "checks that were off:\n  recovery after the last fault: unset"},
+		{"hunt answers --seeds 1-3 --json", 0, `"checks_off":["recovery`},
 		{"run answers", 0, "not judged: the system has no Judge"},
 		{"run answers --json", 0, `"not_judged":true`},
 	} {

@@ -1,0 +1,65 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// CheckOff records that a check is off in this run. The text names the check and the one field that turns it on:
+// "equal entries on all servers: set Log.Applied". The summary of a hunt lists the texts that every run of a system has
+// recorded, so a text must not contain details of one run.
+func (r *Run) CheckOff(text string) {
+	if !slices.Contains(r.checksOff, text) {
+		r.checksOff = append(r.checksOff, text)
+	}
+}
+
+// CheckOn takes back a text of [Run.CheckOff]. Use the two for a check that is off until the run shows that it can
+// apply. One run that takes the text back removes it from the summary.
+func (r *Run) CheckOn(text string) {
+	r.checksOff = slices.DeleteFunc(r.checksOff, func(off string) bool { return off == text })
+}
+
+// The texts of the checks that depend on optional parts of a [System].
+const (
+	recoveryOff     = "recovery after the last fault: unset System.SafetyOnly"
+	leadersOff      = "one leader at a time, and faults aimed at it: implement sim.Leader"
+	viewsOff        = "equal replicas: set System.Replica, Decisions or Eventual"
+	availabilityOff = "service during faults: set System.Availability"
+)
+
+// listChecksOff records the checks that the system of the run leaves out. Whole programs have their own fields for the
+// checks of a cluster, so package programs lists those.
+func (h *host) listChecksOff() {
+	y := &h.y
+	if y.SafetyOnly {
+		h.Run.CheckOff(recoveryOff)
+	}
+	if y.Protocol.Goroutines || h.scenario.mostServers() < 2 {
+		return
+	}
+	if y.Replica == nil && y.Eventual.State == nil { // an eventually consistent system needs no leader
+		h.Run.CheckOff(leadersOff)
+	}
+	if y.Replica == nil && y.Decisions.Of == nil && y.Eventual.State == nil {
+		h.Run.CheckOff(viewsOff)
+	}
+	if !y.Availability.Promises() {
+		h.Run.CheckOff(availabilityOff)
+	}
+}
+
+// newServer returns a new machine for the server id. The methods of the machine can turn checks on.
+func (h *host) newServer(id sim.NodeID) sim.Machine {
+	m := h.y.Server(id, h.Run.Servers)
+	switch m.(type) {
+	case checker.Replica:
+		h.Run.CheckOn(leadersOff)
+		h.Run.CheckOn(viewsOff)
+	case sim.Leader:
+		h.Run.CheckOn(leadersOff)
+	}
+	return m
+}

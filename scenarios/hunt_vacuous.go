@@ -1,0 +1,132 @@
+package scenarios
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"schism/sim/printable"
+)
+
+// Vacuous reports whether the scenario has no verdict although its runs have one. That is so in three cases:
+//
+//   - None of its operations succeeded. A system that never answers passes every check of safety.
+//   - A known finding ended each of its runs, so that no history was judged.
+//   - Its system has a ready workload with reads, and no read in any of the system's scenarios returned written data.
+//     Empty replicas always agree.
+//
+// Vacuous is false if the runs have found an unexpected violation or a mutant. NoVerdict describes the case.
+func (t *Tally) Vacuous() bool {
+	return t.NoVerdict != "" || t.Operations.noneSucceeded() && !t.hasFound()
+}
+
+// hasFound reports whether a run has found an unexpected violation or a mutant.
+func (t *Tally) hasFound() bool { return t.Violations+t.Mutants > 0 }
+
+// noVerdict returns the reason why the runs of one scenario prove nothing, or "". t is the tally of sum.
+func noVerdict(t *Tally, sum *HuntSummary) string {
+	switch {
+	case t.hasFound():
+		return ""
+	case sum.Runs > 0 && sum.EndedEarly == sum.Runs:
+		return fmt.Sprintf("known findings ended every run before it was judged (%s)", printable.Count(sum.Runs, "run"))
+	case t.Operations.noneSucceeded():
+		return t.Operations.String()
+	}
+	return ""
+}
+
+// systemRuns adds up the scenarios of one system in a hunt.
+type systemRuns struct {
+	name string
+	sum  HuntSummary
+	// tallies points to those of the scenarios that had runs.
+	tallies []*Tally
+}
+
+// systems groups the scenarios that had runs by their names without the last part. A name of one part is a system of
+// its own.
+func (r *HuntReport) systems() (all []*systemRuns) {
+	for i := range r.Tallies {
+		t := &r.Tallies[i]
+		if t.Runs == 0 {
+			continue
+		}
+		name := path.Dir(t.Scenario.Name)
+		if name == "." {
+			name = t.Scenario.Name
+		}
+		at := slices.IndexFunc(all, func(s *systemRuns) bool { return s.name == name })
+		if at < 0 {
+			at = len(all)
+			all = append(all, &systemRuns{name: name})
+		}
+		all[at].sum.Add(&r.Summaries[i])
+		all[at].tallies = append(all[at].tallies, t)
+	}
+	return all
+}
+
+// concludeSystems adds the results that need all scenarios of a system, since one short run may by chance read nothing,
+// or give a check nothing to examine. It returns a sentence for each system that has no verdict.
+func (r *HuntReport) concludeSystems() (sentences []string) {
+	systems := r.systems()
+	for _, s := range systems {
+		reason := s.noVerdict()
+		if reason == "" {
+			continue
+		}
+		sentences = append(sentences, s.name+" has no verdict: "+reason)
+		for _, t := range s.tallies {
+			if t.NoVerdict == "" {
+				t.NoVerdict = reason
+			}
+		}
+	}
+	r.ChecksOff = checksOff(systems)
+	return sentences
+}
+
+// noVerdict returns the reason why the reads of the system prove nothing, or "".
+func (s *systemRuns) noVerdict() string {
+	o := s.sum.Operations
+	switch {
+	case o.ReadyReads == 0, o.ReadsWithData > 0, slices.ContainsFunc(s.tallies, (*Tally).hasFound):
+		return ""
+	case o.NotJudged > 0: // a system without a judge claims nothing about its answers
+		return ""
+	case !o.isDivided(): // the results of an earlier release may have had the data
+		return ""
+	}
+	return fmt.Sprintf("none of %s returned written data; check the requests, and how their replies are read",
+		printable.Count(o.ReadyReads, "read"))
+}
+
+// checksOff returns HuntReport.ChecksOff.
+func checksOff(systems []*systemRuns) (texts []string) {
+	for _, s := range systems {
+		if s.tallies[0].Scenario.InTable() { // a user cannot change a built-in system
+			continue
+		}
+		for _, text := range s.sum.ChecksOff {
+			hasCheck := func(other *systemRuns) bool { return !slices.Contains(other.sum.ChecksOff, text) }
+			if slices.ContainsFunc(systems, hasCheck) {
+				texts = append(texts, s.name+": "+text)
+			} else if !slices.Contains(texts, text) {
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
+}
+
+// checksOffLines returns r.ChecksOff under a heading, or nil if it is empty.
+func (r *HuntReport) checksOffLines() (lines []string) {
+	for i, text := range r.ChecksOff {
+		if i == 0 {
+			lines = append(lines, "checks that were off:")
+		}
+		lines = append(lines, "  "+text)
+	}
+	return lines
+}

@@ -1,0 +1,35 @@
+package programs
+
+import (
+	"slices"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+)
+
+// listChecksOff records the checks that the cluster leaves out, for the summary of a hunt. A check of logs counts as on
+// if any server has its pattern, since a cluster may have programs to which it does not apply.
+func (b *blueprint) listChecksOff(r *harness.Run) {
+	has := func(isSet func(*node.Patterns) bool) bool {
+		return slices.ContainsFunc(b.all, func(p *compiled) bool { return isSet(&p.patterns) })
+	}
+	isCluster := slices.Max(b.sizes) > 1
+	applied := has(func(p *node.Patterns) bool { return p.Applied != nil })
+	for _, check := range []struct {
+		isOff bool
+		text  string
+	}{
+		{isCluster && b.leaders == node.NoLeaders, "one leader for each term: set Log.Leads and Log.Follows"},
+		{isCluster && b.leaders == node.LeadersWithoutTerms, "one leader for each term: give Log.Leads a group"},
+		{isCluster && !applied, "equal entries on all servers: set Log.Applied"},
+		{isCluster && !has(func(p *node.Patterns) bool { return p.State != nil }),
+			"equal states on all servers: set Log.State"},
+		{applied && !has(func(p *node.Patterns) bool { return p.NoOp != nil || p.Restored != nil }),
+			"no skipped or missing entry: set Log.NoOp or Log.Restored"},
+		{!slices.Contains(b.settings.race, raceOn), `data races: set Settings["go.race"]`},
+	} {
+		if check.isOff {
+			r.CheckOff(check.text)
+		}
+	}
+}
