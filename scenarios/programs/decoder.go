@@ -1,10 +1,19 @@
 package programs
 
-import "schism/scenarios/programs/internal/decode"
+import (
+	"os"
+
+	"schism/scenarios/programs/internal/decode"
+)
 
 // Decoder describes the messages of one connection, or of one datagram, for reports. It is needed only for a protocol
-// that is not recognized, or to name the fields of protobuf messages. It is called only in runs that are explained or
-// traced, and cannot change them.
+// that is not recognized, or for protobuf messages whose type is not found. It is called only in runs that are
+// explained or traced, and cannot change them.
+//
+// The built-in decoders take the names of protobuf fields from the descriptors in the sender's binary. A message of
+// gRPC has the type that its method declares. Any other message is named only if it has at least four fields, and fits
+// exactly one type. If a protocol answers in order, its replies are shown without their requests once some bytes could
+// not be decoded. So are those of Redis after a command such as SUBSCRIBE.
 //
 // data begins with the next message that one side has sent: the side that opened the connection if fromDialer is set.
 // If the message is incomplete, return the zero value; data has more bytes at the next call. After a negative Size or
@@ -37,4 +46,11 @@ func ownFormat(forPort func(port int) Decoder) func(port int) decode.Format {
 			return m.Method, m.Fields, m.Size, m.Reply
 		}}
 	}
+}
+
+// readSchema returns the protobuf types in the binary of c. If that cannot be read, it has none, and fields keep their
+// numbers.
+func (c *compiled) readSchema() *decode.Schema {
+	binary, _ := os.ReadFile(c.binary.File)
+	return decode.FindSchema(binary)
 }

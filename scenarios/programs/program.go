@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/node"
 )
 
@@ -91,6 +92,8 @@ type compiled struct {
 	Program
 	patterns node.Patterns
 	binary   *build.Binary
+	// schema reads the binary at its first call.
+	schema decode.SchemaFunc
 }
 
 // compile checks p. sample is a node on which its templates are tried.
@@ -105,6 +108,7 @@ func compile(p Program, sample scope) (*compiled, error) {
 	p.JoinArgs = slices.Clone(p.JoinArgs)
 	p.Args, p.Env, p.Files = slices.Clone(p.Args), slices.Clone(p.Env), maps.Clone(p.Files)
 	c := &compiled{Program: p, binary: new(build.Binary), patterns: patterns}
+	c.schema = sync.OnceValue(c.readSchema)
 	_, err := c.configure(sample)
 	return c, errors.Join(logErr, err)
 }
@@ -140,7 +144,7 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		Binary: c.binary, Args: []string{c.binary.Name}, Files: s.files, Patterns: c.patterns,
 		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
 		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
-		AllowHandlerPanics: c.AllowHandlerPanics,
+		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema,
 	}
 	var errs []error
 	expand := func(field, template string) string {

@@ -2,7 +2,8 @@
 // HTTP/2 with gRPC, the Redis protocol, and sequences of gob, msgpack, JSON or protobuf values, with the framing of
 // net/rpc, JSON-RPC or hashicorp/raft, or after a length.
 //
-// It needs no schema, never fails, and bounds its work and memory: bytes that it cannot decode yield no message.
+// It never fails, and bounds its work and memory: bytes that it cannot decode yield no message. Only protobuf needs a
+// schema for the names of its fields; see [FindSchema].
 package decode
 
 import (
@@ -23,6 +24,8 @@ const (
 	Dialer Side = iota
 	Listener
 )
+
+func (s Side) other() Side { return 1 - s }
 
 // A Format decodes both directions of one connection, and holds its state.
 type Format interface {
@@ -49,6 +52,9 @@ const (
 	maxDepth, maxValues = 16, 1 << 16
 	// maxOpen is the number of requests, streams or types that a connection remembers.
 	maxOpen = 1024
+	// maxPrefix is the number of undecoded bytes that cannot hide a request: the byte that selects a protocol on a
+	// multiplexed port.
+	maxPrefix = 1
 )
 
 // Conn decodes one connection or datagram.
@@ -56,12 +62,21 @@ const (
 // It recognizes a format by the first write, or consecutive writes, that the format decodes without a rest. After
 // bytes of another format it begins anew. So it follows a change of protocols, as after the first byte on a multiplexed
 // port, or after the HTTP request CONNECT with which net/rpc begins.
+//
+// Some protocols connect a reply with its request only by their order. Once a message may have been missed, that order
+// is unknown, so all later replies of such protocols are without a request.
 type Conn struct {
 	// names holds the names and addresses of each side.
-	names   [2][]string
+	names [2][]string
+	// schemas holds the protobuf types of each side.
+	schemas [2]SchemaFunc
 	formats func() []Format
 	format  Format
 	sides   [2]side
+	// skipped counts the bytes that are in no message. forgotRequests is set once a format has ended while replies
+	// were outstanding.
+	skipped        int
+	forgotRequests bool
 }
 
 // side holds the incomplete message of one direction.
@@ -86,6 +101,9 @@ func NewConn(names [2][]string, own func() Format) *Conn {
 	return c
 }
 
+// SetSchema sets the protobuf types of the messages that a side sends. The sides may differ, as during an upgrade.
+func (c *Conn) SetSchema(from Side, schema SchemaFunc) { c.schemas[from] = schema }
+
 // body returns the decoder for the bodies of HTTP messages on c.
 func (c *Conn) body() *Conn { return &Conn{names: c.names, formats: c.valueFormats} }
 
@@ -93,24 +111,47 @@ func (c *Conn) body() *Conn { return &Conn{names: c.names, formats: c.valueForma
 func (c *Conn) Write(from Side, data []byte) []*Message {
 	s := &c.sides[from]
 	s.pending = append(s.pending, data...)
-	if s.work += len(s.pending); s.work > maxWork {
-		c.format, *s = nil, side{}
+	s.work += len(s.pending)
+	if s.work > maxWork {
+		c.abandonFormat()
+		c.discard(from)
 		return nil
 	}
-	if c.format != nil {
-		messages, rest, err := drain(c.format, from, s.pending)
-		if err != nil && err != ErrShort {
-			c.format, rest = nil, nil
-		}
-		if s.starts = nil; len(rest) < len(s.pending) {
+	if c.format == nil {
+		return c.guess(from, len(s.pending)-len(data))
+	}
+	s.starts = nil
+	messages, rest, err := drain(c.format, from, s.pending)
+	if err == nil || err == ErrShort {
+		if len(rest) < len(s.pending) {
 			*s = side{pending: slices.Clone(rest)}
 		}
-		if c.format != nil || messages != nil {
-			return messages
-		}
-		s.pending = slices.Clone(data)
+		return messages
 	}
-	return c.guess(from, len(s.pending)-len(data))
+	c.abandonFormat()
+	if messages != nil {
+		c.skipped += len(rest)
+		*s = side{}
+		return messages
+	}
+	// Another format may begin with this write.
+	c.skipped += len(s.pending) - len(data)
+	*s = side{pending: slices.Clone(data)}
+	return c.guess(from, 0)
+}
+
+// abandonFormat ends the current format, if there is one.
+func (c *Conn) abandonFormat() {
+	if f, ok := c.format.(ordered); ok && f.expectsReplies() {
+		c.forgotRequests = true
+	}
+	c.format = nil
+}
+
+// discard gives up the pending bytes of a side.
+func (c *Conn) discard(from Side) {
+	c.skipped += len(c.sides[from].pending)
+	c.sides[from] = side{}
 }
 
 // guess selects the first format that decodes the pending bytes of a side without a rest, and returns its messages.
@@ -125,19 +166,46 @@ func (c *Conn) guess(from Side, start int) []*Message {
 			formats = formats[:len(formats)-1]
 		}
 		for _, f := range formats {
+			c.guardPairing(f, start)
 			messages, _, err := drain(f, from, s.pending[start:])
 			if err == nil && start < len(s.pending) {
-				c.format, *s = f, side{}
+				c.format = f
+				c.skipped += start
+				*s = side{}
+				c.dropStale(from.other())
 				return messages
-			} else if err == ErrShort && !slices.Contains(open, start) && len(open) < maxStarts {
+			}
+			if err == ErrShort && !slices.Contains(open, start) && len(open) < maxStarts {
 				open = append(open, start)
 			}
 		}
 	}
-	if s.starts = open; open == nil || len(s.pending) > maxGuess {
-		*s = side{}
+	s.starts = open
+	if open == nil || len(s.pending) > maxGuess {
+		c.discard(from)
 	}
 	return nil
+}
+
+// guardPairing keeps f from pairing replies if a message may have been missed. skips is the number of further bytes
+// that f skips.
+func (c *Conn) guardPairing(f Format, skips int) {
+	if f, ok := f.(ordered); ok && (c.forgotRequests || c.skipped+skips > maxPrefix) {
+		f.stopPairing()
+	}
+}
+
+// dropStale discards the pending bytes of a side, unless they begin a message of the format that was just selected.
+// Otherwise they would make the next write of that side undecodable.
+func (c *Conn) dropStale(from Side) {
+	pending := c.sides[from].pending
+	if len(pending) == 0 {
+		return
+	}
+	if _, _, err := c.format.Next(from, pending); err != ErrShort {
+		c.discard(from)
+		c.guardPairing(c.format, 0)
+	}
 }
 
 // drain decodes data until its end or an error.
@@ -147,24 +215,8 @@ func drain(f Format, from Side, data []byte) (messages []*Message, rest []byte, 
 		if err != nil {
 			return messages, data, err
 		}
-		messages, data = append(messages, more...), data[size:]
+		messages = append(messages, more...)
+		data = data[size:]
 	}
 	return messages, nil, nil
-}
-
-// queue holds the requests of a protocol that answers them in order.
-type queue []*Message
-
-func (q *queue) push(m *Message) {
-	if len(*q) < maxOpen {
-		*q = append(*q, m)
-	}
-}
-
-// pop removes the oldest request. It returns nil if there is none.
-func (q *queue) pop() (m *Message) {
-	if len(*q) > 0 {
-		m, *q = (*q)[0], (*q)[1:]
-	}
-	return m
 }

@@ -95,7 +95,8 @@ type (
 func init() { gob.Register(Put{}) }
 
 func (Raft) AppendEntries(a Append, r *Result) error {
-	if *r = (Result{a.Term, a.Index == 0}); a.Term < 0 {
+	*r = Result{a.Term, a.Index == 0}
+	if a.Term < 0 {
 		return io.EOF
 	}
 	return nil
@@ -157,6 +158,9 @@ func posts(http2 bool, target, contentType string, bodies ...string) []write {
 				return
 			}
 			_, _ = w.Write(body)
+			if string(body) == withTrailer {
+				w.Header().Set(http.TrailerPrefix+"Error", "no leader")
+			}
 		})}).Serve(l)
 	})
 }
@@ -167,6 +171,8 @@ const (
 	putText  = `1="x" 2={1="1.2"} 3=[7 8]`
 	grpcPut  = "\x00\x00\x00\x00\x0e" + put
 	noFields = "\x00\x00\x00\x00\x00"
+	// withTrailer is the body after which the server of posts sends a trailer.
+	withTrailer = "fail"
 	// header is the ResponseHeader of etcd.
 	header = "1={1=…178418 2=…975437 3=7 4=2}"
 
@@ -252,6 +258,12 @@ var examples = sync.OnceValue(func() []example {
 			{Listener, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"},
 			{Listener, "16\r\n\x00\x00\x00\x00\x00\x00\x00\x0e" + put + "\r\n0\r\n\r\n"}},
 			[]string{"GET /stream", "GET reply 200 OK", putText}},
+		{"trailers in HTTP/1", slices.Repeat([]write{{Dialer, "GET /x HTTP/1.1\r\n\r\n"},
+			{Listener, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"},
+			{Listener, "3;a=b\r\n1.2\r\n0\r\nError: no leader\r\nTerm:7\r\n\r\n"}}, 2),
+			slices.Repeat([]string{"GET /x", "GET reply 200 OK", `"1.2"`, `trailers Term="7" Error="no leader"`}, 2)},
+		{"trailers in HTTP/2", posts(true, "/x", "text/plain", withTrailer),
+			[]string{`POST /x "fail"`, `POST reply 200 "fail"`, `trailers error="no leader"`}},
 		{"Redis", []write{{Dialer, "*3\r\n$3\r\nset\r\n$1\r\nx\r\n$3\r\n1.2\r\n*2\r\n$3\r\nGET\r\n$1\r\ny\r\n"},
 			{Listener, "+OK\r\n$-1\r\n"}}, []string{`SET "x" "1.2"`, `GET "y"`, `SET reply "OK"`, "GET reply nil"}},
 		{"other bytes", []write{{Dialer, "add 25\n"}, {Listener, "25\n"}, {Dialer, strings.Repeat("\x00", 9)},
@@ -274,7 +286,8 @@ func TestADecoderOfTheUserComesFirstAndMayFail(t *testing.T) {
 		return &Own{Decode: func(data []byte, fromDialer bool) (string, string, int, bool) {
 			line, _, complete := bytes.Cut(data, []byte("\n"))
 			method, fields, _ := strings.Cut(string(line), " ")
-			switch clear(data); {
+			clear(data)
+			switch {
 			case !complete:
 				return "", "", 0, false
 			case method[0] == '{':
@@ -296,7 +309,8 @@ func TestEndlessMessagesTakeBoundedMemory(t *testing.T) {
 		c.Write(Dialer, []byte(begin[:len(begin)/2]))
 		c.Write(Dialer, []byte(begin[len(begin)/2:]))
 		for range 12 {
-			if c.Write(Dialer, bytes.Repeat([]byte("x"), 1<<20)); len(c.sides[Dialer].pending) > maxWork {
+			c.Write(Dialer, bytes.Repeat([]byte("x"), 1<<20))
+			if len(c.sides[Dialer].pending) > maxWork {
 				t.Fatalf("%q: %d bytes are pending", begin, len(c.sides[Dialer].pending))
 			}
 		}

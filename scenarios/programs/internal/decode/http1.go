@@ -11,7 +11,7 @@ import (
 // connection is closed, may be an endless stream: its head is a message, and so is each value or chunk in it.
 type http1 struct {
 	conn *Conn
-	open queue
+	queue
 	// streams decodes the body of each side while it is such a stream, and is nil otherwise.
 	streams [2]*Conn
 	chunked [2]bool
@@ -24,7 +24,7 @@ var (
 	firstLine     = regexp.MustCompile(`^([A-Z]{1,16}|[A-Z]{3,16} [!-~]*( [HTP/1.0]*)?|HTTP/[ -~]*)\r?$`)
 	endOfHead     = regexp.MustCompile(`\n\r?\n`)
 	contentLength = regexp.MustCompile(`(?i)\ncontent-length: *([0-9]+)`)
-	chunked       = regexp.MustCompile(`(?i)\ntransfer-encoding: *chunked`)
+	chunked       = regexp.MustCompile(`(?i)\ntransfer-encoding:[^\n]*chunked`)
 )
 
 // maxTarget is the length of a request's target in a message.
@@ -46,58 +46,113 @@ func (h *http1) Next(from Side, data []byte) (int, []*Message, error) {
 	if end == nil {
 		return 0, nil, ErrShort
 	}
-	head, r := data[:end[1]], reader{data: data[end[1]:]}
-	var body []byte
+	head := data[:end[1]]
+	r := reader{data: data[end[1]:]}
+	bodiless := status != nil && hasNoBody(h.next(from), string(status[1]))
+	inChunks := !bodiless && chunked.Match(head)
 	length := contentLength.FindSubmatch(head)
-	bodiless := status != nil && h.hasNoBody(string(status[1]))
-	if length != nil && !bodiless {
+	var body []byte
+	if length != nil && !bodiless && !inChunks {
 		n, _ := strconv.ParseUint(string(length[1]), 10, 64)
-		if body = r.take(n); r.err != nil {
-			return 0, nil, r.err
-		}
+		body = r.take(n)
+	}
+	if r.err != nil {
+		return 0, nil, r.err
 	}
 	var m *Message
 	if request != nil {
 		m = h.conn.withBody(from, string(request[1]), string(request[2]), body)
-		h.open.push(m)
-	} else if m = h.conn.withBody(from, "", string(status[1]), body); status[1][0] != '1' {
-		m.Request = h.open.pop()
+		h.push(from, m)
+	} else {
+		m = h.conn.withBody(from, "", string(status[1]), body)
+		if !isInterim(string(status[1])) {
+			h.answer(from, m)
+		}
 	}
-	h.chunked[from] = !bodiless && chunked.Match(head)
-	if h.chunked[from] || status != nil && !bodiless && length == nil {
+	h.chunked[from] = inChunks
+	if inChunks || status != nil && !bodiless && length == nil {
 		h.streams[from] = h.conn.body()
 	}
 	return len(data) - len(r.data), []*Message{m}, nil
 }
 
-// hasNoBody reports whether the next response has no body, whatever its header says.
-func (h *http1) hasNoBody(status string) bool {
-	return status[0] == '1' || strings.HasPrefix(status, "204") || strings.HasPrefix(status, "304") ||
-		len(h.open) > 0 && (h.open[0].Method == "HEAD" || h.open[0].Method == "CONNECT")
+// answer pairs a response with its request.
+func (h *http1) answer(from Side, response *Message) {
+	response.Request = h.pop(from)
+	if response.Request == nil {
+		// A server may answer before it has read the whole request. That request must not get the next response.
+		h.stopPairing()
+	}
 }
 
-// chunk decodes one chunk: its size in hexadecimal digits on a line, its data and the end of a line.
+// isInterim reports whether another response to the same request follows a response with this status. After the status
+// 101, the connection has another protocol.
+func isInterim(status string) bool { return status[0] == '1' && !strings.HasPrefix(status, "101") }
+
+// hasNoBody reports whether a response has no body, whatever its header says. request may be nil.
+func hasNoBody(request *Message, status string) bool {
+	if request != nil && (request.Method == "HEAD" || request.Method == "CONNECT" && status[0] == '2') {
+		return true
+	}
+	return status[0] == '1' || strings.HasPrefix(status, "204") || strings.HasPrefix(status, "304")
+}
+
+// chunk decodes one chunk (RFC 9112, section 7.1): a line with its size in hexadecimal digits and optional extensions,
+// its data, and the end of a line. The last chunk has the size 0, and trailers in place of data.
 func (h *http1) chunk(from Side, data []byte) (int, []*Message, error) {
 	line, rest, complete := bytes.Cut(data, []byte("\r\n"))
 	if !complete {
 		return 0, nil, ErrShort
 	}
-	size, err := strconv.ParseUint(string(line), 16, 32)
+	digits, _, _ := strings.Cut(string(line), ";")
+	size, err := strconv.ParseUint(strings.TrimRight(digits, " \t"), 16, 32)
 	if err != nil {
 		return 0, nil, errFormat
 	}
+	if size == 0 {
+		trailers, rest, err := parseTrailers(rest)
+		if err != nil {
+			return 0, nil, err
+		}
+		h.chunked[from] = false
+		h.streams[from] = nil
+		return len(data) - len(rest), h.conn.trailers(from, trailers), nil
+	}
 	r := reader{data: rest}
 	content := r.take(size)
-	if r.take(2); r.err != nil {
+	r.take(2)
+	if r.err != nil {
 		return 0, nil, r.err
 	}
-	var messages []*Message
-	if size == 0 {
-		h.chunked[from], h.streams[from] = false, nil
-	} else {
-		messages = h.streamed(from, content)
+	return len(data) - len(r.data), h.streamed(from, content), nil
+}
+
+// parseTrailers parses fields up to an empty line, and returns the data after that line.
+func parseTrailers(data []byte) (fields record, rest []byte, err error) {
+	for {
+		line, rest, complete := bytes.Cut(data, []byte("\r\n"))
+		if !complete {
+			return nil, nil, ErrShort
+		}
+		if len(line) == 0 {
+			return fields, rest, nil
+		}
+		name, text, ok := strings.Cut(string(line), ":")
+		if !ok {
+			return nil, nil, errFormat
+		}
+		fields = append(fields, field{name, strings.TrimSpace(text)})
+		data = rest
 	}
-	return len(data) - len(r.data), messages, nil
+}
+
+// trailers returns the message for the fields that follow a body, if there are any. A server that has already sent its
+// status can report an error only there.
+func (c *Conn) trailers(from Side, fields record) []*Message {
+	if len(fields) == 0 {
+		return nil
+	}
+	return []*Message{c.message(from, "trailers", fields)}
 }
 
 // streamed returns the values in a part of a streamed body, or else its text.
@@ -112,7 +167,7 @@ func (h *http1) streamed(from Side, data []byte) []*Message {
 // withBody returns an HTTP message. head is its target or its status.
 func (c *Conn) withBody(from Side, method, head string, body []byte) *Message {
 	var v value
-	if decoded, ok := whole(body); ok {
+	if decoded, ok := whole(body, c.schemas[from]); ok {
 		v = decoded
 	} else if text := strings.TrimSpace(string(body)); text != "" {
 		v = text
@@ -124,6 +179,7 @@ func (c *Conn) withBody(from Side, method, head string, body []byte) *Message {
 	if !isText(head) {
 		head = quote(head)
 	}
-	m.Fields, m.Texts = strings.TrimSpace(shorten(head, maxTarget)+" "+m.Fields), append(m.Texts, head)
+	m.Fields = strings.TrimSpace(shorten(head, maxTarget) + " " + m.Fields)
+	m.Texts = append(m.Texts, head)
 	return m
 }

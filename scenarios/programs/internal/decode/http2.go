@@ -2,9 +2,7 @@ package decode
 
 import (
 	"bytes"
-	"net/url"
-	"path"
-	"strconv"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/http2/hpack"
@@ -38,29 +36,39 @@ type stream struct {
 	// headers holds the fields that each side has sent, and body the bytes that are in no message yet.
 	headers [2]map[string]string
 	body    [2][]byte
+	// trailers holds the fields that each side has sent after its first block of headers.
+	trailers [2]record
 	// ended is set once a side has sent its last frame.
 	ended [2]bool
 	// request is the last message of the dialer, until it has a reply.
 	request *Message
+	// requests counts the messages of the dialer.
+	requests int
 }
 
 // Next implements [Format].
 func (h *http2) Next(from Side, data []byte) (int, []*Message, error) {
 	if !h.started && from == Dialer {
-		if h.started = bytes.HasPrefix(data, []byte(http2Preface)); h.started {
+		if bytes.HasPrefix(data, []byte(http2Preface)) {
+			h.started = true
 			h.streams = map[uint64]*stream{}
 			return len(http2Preface), nil, nil
-		} else if strings.HasPrefix(http2Preface, string(data[:min(len(data), len(http2Preface))])) {
+		}
+		if strings.HasPrefix(http2Preface, string(data[:min(len(data), len(http2Preface))])) {
 			return 0, nil, ErrShort
 		}
 		return 0, nil, errFormat
 	}
 	const settings = "\x04\x00\x00\x00\x00\x00" // a header after its length
-	if h.early = h.early || len(data) > 3 && bytes.HasPrefix(data[3:], []byte(settings)); !h.started && !h.early {
+	h.early = h.early || len(data) > 3 && bytes.HasPrefix(data[3:], []byte(settings))
+	if !h.started && !h.early {
 		return 0, nil, errFormat
 	}
 	r := reader{data: data}
-	size, kind, flags, id := r.uint(3), r.uint(1), r.uint(1), r.uint(4)
+	size := r.uint(3)
+	kind := r.uint(1)
+	flags := r.uint(1)
+	id := r.uint(4)
 	payload := r.take(size)
 	if r.err != nil {
 		return 0, nil, r.err
@@ -77,25 +85,32 @@ func (h *http2) Next(from Side, data []byte) (int, []*Message, error) {
 
 // frame decodes a frame with headers or data.
 func (h *http2) frame(from Side, kind, flags, id uint64, payload []byte) ([]*Message, error) {
-	r, padding := reader{data: payload}, uint64(0)
+	r := reader{data: payload}
+	var padding uint64
 	if flags&flagPadded != 0 {
 		padding = r.uint(1)
 	}
 	if kind == frameHeaders && flags&flagPriority != 0 {
 		r.take(5)
 	}
-	if payload = r.take(uint64(len(r.data)) - padding); r.err != nil {
+	payload = r.take(uint64(len(r.data)) - padding)
+	if r.err != nil {
 		return nil, errFormat
 	}
 	s := h.streams[id]
 	if s == nil {
-		if s = (&stream{headers: [2]map[string]string{{}, {}}}); len(h.streams) < maxOpen {
+		s = &stream{headers: [2]map[string]string{{}, {}}}
+		if len(h.streams) < maxOpen {
 			h.streams[id] = s
 		}
 	}
-	if s.ended[from] = s.ended[from] || flags&flagEndStream != 0; kind == frameData {
+	s.ended[from] = s.ended[from] || flags&flagEndStream != 0
+	if kind == frameData {
 		s.body[from] = append(s.body[from], payload...)
-	} else if h.block[from] = append(h.block[from], payload...); flags&flagEndHeaders != 0 {
+	} else {
+		h.block[from] = append(h.block[from], payload...)
+	}
+	if kind != frameData && flags&flagEndHeaders != 0 {
 		if err := h.endHeaders(from, s); err != nil {
 			return nil, err
 		}
@@ -121,7 +136,12 @@ func (h *http2) endHeaders(from Side, s *stream) error {
 		h.headers[from].SetAllowedMaxDynamicTableSize(maxTable)
 	}
 	fields, err := h.headers[from].DecodeFull(h.block[from])
+	// The response after an interim one has a status again, whereas trailers have no pseudo-header (section 8.1).
+	areTrailers := len(s.headers[from]) > 0 && !slices.ContainsFunc(fields, hpack.HeaderField.IsPseudo)
 	for _, f := range fields {
+		if areTrailers && len(s.trailers[from]) < maxOpen {
+			s.trailers[from] = append(s.trailers[from], field{f.Name, f.Value})
+		}
 		if f.IsPseudo() || f.Name == "content-type" || f.Name == "grpc-status" || f.Name == "grpc-message" {
 			s.headers[from][f.Name] = f.Value
 		}
@@ -138,66 +158,17 @@ func (h *http2) plain(from Side, s *stream) []*Message {
 	headers := s.headers[from]
 	m := h.conn.withBody(from, headers[":method"], headers[":path"]+headers[":status"], s.body[from])
 	s.body[from] = nil
-	return []*Message{s.pair(from, m)}
-}
-
-// grpc returns the complete messages in the body of s, and its status if that is an error. Each message follows a flag
-// for compression and a length.
-func (h *http2) grpc(from Side, s *stream) (messages []*Message) {
-	add := func(v value) {
-		method := path.Base(s.headers[Dialer][":path"])
-		if from == Listener && s.request != nil && s.ended[Dialer] {
-			method = ""
-		}
-		m := h.conn.message(from, method, v)
-		if from == Dialer || method == "" { // within a stream, no message is known to answer another
-			s.pair(from, m)
-		}
-		messages = append(messages, m)
-	}
-	for {
-		r := reader{data: s.body[from]}
-		compressed := r.uint(1) != 0
-		data := r.take(r.uint(4))
-		if r.err != nil {
-			break
-		}
-		if fields, ok := protobuf(&reader{data: data}, 0); ok && !compressed {
-			add(fields)
-		} else {
-			add(string(data))
-		}
-		s.body[from] = r.data
-	}
-	if status := s.headers[from]["grpc-status"]; status != "" && status != "0" {
-		delete(s.headers[from], "grpc-status")
-		add(grpcError(status, s.headers[from]["grpc-message"]))
-	}
-	return messages
-}
-
-// grpcCodes lists the names of the status codes of gRPC, by number.
-var grpcCodes = strings.Fields(`OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists
-	PermissionDenied ResourceExhausted FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable DataLoss
-	Unauthenticated`)
-
-// grpcError returns the value for a status and its message, which is percent-encoded.
-func grpcError(status, message string) value {
-	if code, err := strconv.Atoi(status); err == nil && code >= 0 && code < len(grpcCodes) {
-		status = grpcCodes[code]
-	}
-	if plain, err := url.PathUnescape(message); err == nil {
-		message = plain
-	}
-	return record{{"status", status}, {"error", message}}
+	return append([]*Message{s.pair(from, m)}, h.conn.trailers(from, s.trailers[from])...)
 }
 
 // pair records m as the request of s, or as the reply to it.
 func (s *stream) pair(from Side, m *Message) *Message {
 	if from == Dialer {
 		s.request = m
+		s.requests++
 	} else {
-		m.Request, s.request = s.request, nil
+		m.Request = s.request
+		s.request = nil
 	}
 	return m
 }

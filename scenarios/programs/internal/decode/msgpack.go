@@ -70,7 +70,7 @@ func msgpackMap(r *reader, n uint64, depth int) (fields record) {
 // keyName returns the key of a map as the name of a field.
 func keyName(key value) string {
 	switch key.(type) {
-	case list, record:
+	case list, record, dictionary:
 		return "…"
 	}
 	return fmt.Sprint(key)
@@ -80,7 +80,9 @@ func keyName(key value) string {
 // and a response a text for the error and a map. The bytes of a snapshot follow their request.
 type hashicorp struct {
 	conn *Conn
-	open queue
+	queue
+	// started is set once a request has shown that this is the format.
+	started bool
 	// snapshot is the number of bytes of a snapshot that are still to come.
 	snapshot int
 }
@@ -93,7 +95,7 @@ func (h *hashicorp) Next(from Side, data []byte) (int, []*Message, error) {
 		h.snapshot -= size
 		return size, nil, nil
 	}
-	if from == Dialer && int(data[0]) >= len(hashicorpMethods) || from == Listener && len(h.open) == 0 {
+	if from == Dialer && int(data[0]) >= len(hashicorpMethods) || from == Listener && !h.started {
 		return 0, nil, errFormat
 	}
 	r := &reader{data: data}
@@ -108,10 +110,11 @@ func (h *hashicorp) Next(from Side, data []byte) (int, []*Message, error) {
 			body = record{{"error", problem}}
 		}
 		m = h.conn.message(from, "", body)
-		m.Request = h.open.pop()
+		m.Request = h.pop(from)
 	} else if body.get("ProtocolVersion") != nil {
 		m = h.conn.message(from, hashicorpMethods[data[0]], body)
-		h.open.push(m)
+		h.started = true
+		h.push(from, m)
 		size, _ := body.get("Size").(number)
 		h.snapshot, _ = strconv.Atoi(string(size))
 	} else {

@@ -10,7 +10,7 @@ import (
 // bytes are of another format.
 type Own struct {
 	Decode func(data []byte, fromDialer bool) (method, fields string, size int, isReply bool)
-	open   [2]queue
+	queue
 }
 
 // Next implements [Format].
@@ -32,9 +32,9 @@ func (o *Own) Next(from Side, data []byte) (size int, messages []*Message, err e
 	m := &Message{Method: oneLine(method, maxString), Fields: oneLine(fields, maxFields), Texts: []string{fields}}
 	if isReply {
 		m.Method, m.Fields = "", strings.TrimSpace(m.Method+" "+m.Fields)
-		m.Request = o.open[1-from].pop()
+		m.Request = o.pop(from)
 	} else {
-		o.open[from].push(m)
+		o.push(from, m)
 	}
 	return size, []*Message{m}, nil
 }

@@ -11,14 +11,18 @@ import (
 	"unicode/utf8"
 )
 
-// value is a decoded value of any format: nil, a bool, a number, a string, which may be binary, a list or a record.
+// value is a decoded value of any format: nil, a bool, a number, a string, which may be binary, a list, a record or a
+// dictionary.
 type value any
 
 type (
 	number string
 	list   []value
+	// record holds the fields of a message. The printer leaves out those that do not matter.
 	record []field
-	field  struct {
+	// dictionary holds data by key. Unlike in a record, a zero or a key such as "timestamp" is data too.
+	dictionary []field
+	field      struct {
 		name  string
 		value value
 	}
@@ -39,9 +43,14 @@ type reader struct {
 	data   []byte
 	err    error
 	values int
+	// schema is that of the sender.
+	schema SchemaFunc
 }
 
-func (r *reader) fail(err error) { r.err, r.data = cmp.Or(r.err, err), nil }
+func (r *reader) fail(err error) {
+	r.err = cmp.Or(r.err, err)
+	r.data = nil
+}
 
 // take returns the next n bytes.
 func (r *reader) take(n uint64) (b []byte) {
@@ -65,7 +74,8 @@ func (r *reader) uint(n uint64) (u uint64) {
 
 // enter counts a value at the given depth, and reports whether decoding may continue.
 func (r *reader) enter(depth int) bool {
-	if r.values++; depth > maxDepth || r.values > maxValues {
+	r.values++
+	if depth > maxDepth || r.values > maxValues {
 		r.fail(errFormat)
 	}
 	return r.err == nil
@@ -114,6 +124,10 @@ func texts(all []string, v value) []string {
 		for _, f := range v {
 			all = texts(all, f.value)
 		}
+	case dictionary:
+		for _, f := range v {
+			all = texts(texts(all, f.name), f.value)
+		}
 	}
 	return all
 }
@@ -134,20 +148,32 @@ func (p *printer) value(v value, depth int) {
 		p.WriteByte('{')
 		p.fields(v, depth+1)
 		p.WriteByte('}')
+	case dictionary:
+		p.WriteByte('{')
+		p.elements(len(v), func(i int) { p.field(v[i], depth+1) })
+		p.WriteByte('}')
 	case list:
 		p.WriteByte('[')
-		for i, element := range v {
-			if i >= maxElements-1 && i < len(v)-1 || p.Len() > maxFields {
-				continue
-			} else if i >= maxElements {
-				fmt.Fprintf(p, " …%d more…", len(v)-maxElements)
-			}
-			p.WriteString(" "[:min(i, 1)])
-			p.value(element, depth+1)
-		}
+		p.elements(len(v), func(i int) { p.value(v[i], depth+1) })
 		p.WriteByte(']')
 	default:
 		fmt.Fprint(p, v)
+	}
+}
+
+// elements calls write for the first of n elements and for the last one, and counts those between them.
+func (p *printer) elements(n int, write func(i int)) {
+	for i := range n {
+		if i >= maxElements-1 && i < n-1 || p.Len() > maxFields {
+			continue
+		}
+		if i >= maxElements {
+			fmt.Fprintf(p, " …%d more…", n-maxElements)
+		}
+		if i > 0 {
+			p.WriteByte(' ')
+		}
+		write(i)
 	}
 }
 
@@ -155,7 +181,7 @@ func (p *printer) value(v value, depth int) {
 func (p *printer) fields(r record, depth int) {
 	order := func(f field) int {
 		switch f.value.(type) {
-		case list, record:
+		case list, record, dictionary:
 			return 2
 		}
 		if leading.MatchString(f.name) {
@@ -169,15 +195,23 @@ func (p *printer) fields(r record, depth int) {
 		if p.Len() > maxFields {
 			return
 		}
-		if f.name == "" || !isText(f.name) || len(f.name) > maxString {
-			f.name = quote(f.name)
+		if i > 0 {
+			p.WriteByte(' ')
 		}
-		p.WriteString(" "[:min(i, 1)] + f.name + "=")
-		p.value(f.value, depth)
+		p.field(f, depth)
 	}
 }
 
-// matters reports whether f, one of n fields, is shown. A zero at the top, such as the last index of a candidate, is.
+func (p *printer) field(f field, depth int) {
+	if f.name == "" || !isText(f.name) || len(f.name) > maxString {
+		f.name = quote(f.name)
+	}
+	p.WriteString(f.name + "=")
+	p.value(f.value, depth)
+}
+
+// matters reports whether f, one of n fields, is shown. A top-level zero is shown, since a candidate's last index can
+// be 0.
 func (p *printer) matters(f field, depth, n int) bool {
 	if boilerplate.MatchString(f.name) {
 		return false
@@ -191,6 +225,8 @@ func (p *printer) matters(f field, depth, n int) bool {
 		host, _, _ := strings.Cut(v, ":")
 		return v != "" && (depth > 0 || !slices.Contains(p.sender, host) || !origin.MatchString(f.name))
 	case list:
+		return len(v) > 0
+	case dictionary:
 		return len(v) > 0
 	case record:
 		return slices.ContainsFunc(v, func(f field) bool { return p.matters(f, depth+1, len(v)) })

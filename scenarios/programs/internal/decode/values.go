@@ -29,7 +29,14 @@ type sequence struct {
 	headers [2]record
 	// started is set once a record or list has shown that this is the format. A number or string could be anything.
 	started bool
-	calls   map[callID]*Message
+	calls   map[callID]openCall
+}
+
+// openCall holds the unanswered calls with one ID.
+type openCall struct {
+	count int
+	// request is nil once two calls have had the ID at the same time, since a reply may then answer either.
+	request *Message
 }
 
 // callID identifies a call by its sender and its number or name.
@@ -40,7 +47,7 @@ type callID struct {
 
 // Next implements [Format].
 func (s *sequence) Next(from Side, data []byte) (int, []*Message, error) {
-	r := &reader{data: data}
+	r := &reader{data: data, schema: s.conn.schemas[from]}
 	v, name, ok := s.codecs[from](r)
 	if r.err != nil {
 		return 0, nil, r.err
@@ -50,7 +57,8 @@ func (s *sequence) Next(from Side, data []byte) (int, []*Message, error) {
 		return 0, nil, errFormat
 	}
 	s.started = true
-	size, header := len(data)-len(r.data), s.headers[from]
+	size := len(data) - len(r.data)
+	header := s.headers[from]
 	switch {
 	case !ok:
 		return size, nil, nil
@@ -86,7 +94,7 @@ func (s *sequence) jsonRPC(from Side, r record) *Message {
 		return s.call(from, r.get("id"), method, params)
 	}
 	switch {
-	case !isID(r.get("id")) || s.calls[callID{1 - from, r.get("id")}] == nil:
+	case !isID(r.get("id")) || s.calls[callID{from.other(), r.get("id")}].count == 0:
 		return nil
 	case r.get("error") != nil:
 		return s.reply(from, r.get("id"), record{{"error", r.get("error")}})
@@ -106,18 +114,29 @@ func isID(v value) bool {
 func (s *sequence) call(from Side, id value, method string, body value) *Message {
 	m := s.conn.message(from, method[strings.LastIndexByte(method, '.')+1:], body)
 	if s.calls == nil || len(s.calls) == maxOpen {
-		s.calls = map[callID]*Message{}
+		s.calls = map[callID]openCall{}
 	}
 	if isID(id) {
-		s.calls[callID{from, id}] = m
+		call := openCall{count: s.calls[callID{from, id}].count + 1}
+		if call.count == 1 {
+			call.request = m
+		}
+		s.calls[callID{from, id}] = call
 	}
 	return m
 }
 
 func (s *sequence) reply(from Side, id, body value) *Message {
 	m := s.conn.message(from, "", body)
-	if key := (callID{1 - from, id}); isID(id) {
-		m.Request = s.calls[key]
+	if !isID(id) {
+		return m
+	}
+	key := callID{from.other(), id}
+	call := s.calls[key]
+	m.Request = call.request
+	if call.count > 1 {
+		s.calls[key] = openCall{count: call.count - 1}
+	} else {
 		delete(s.calls, key)
 	}
 	return m
@@ -135,7 +154,7 @@ func nextFramed(r *reader) (v value, name string, ok bool) {
 			try := reader{data: r.data[kindSize:]}
 			if payload := try.take(length(&try)); try.err == ErrShort {
 				err = ErrShort
-			} else if v, ok := whole(payload); ok {
+			} else if v, ok := whole(payload, r.schema); ok {
 				r.data = try.data
 				return v, name, true
 			}
@@ -155,18 +174,22 @@ var lengths = []func(*reader) uint64{
 }
 
 // whole decodes data that holds exactly one record in JSON, gob, msgpack or protobuf.
-func whole(data []byte) (v value, ok bool) {
+func whole(data []byte, schema SchemaFunc) (v value, ok bool) {
 	for _, decode := range []codec{nextJSON, new(gobStream).next, nextMsgpack} {
-		r, found := &reader{data: data}, 0
+		r := &reader{data: data}
+		found := 0
 		for len(r.data) > 0 && found < 2 {
 			if next, _, ok := decode(r); ok {
-				v, found = next, found+1
+				v = next
+				found++
 			}
 		}
 		if fields, _ := v.(record); r.err == nil && found == 1 && len(fields) > 0 {
 			return v, true
 		}
 	}
-	fields, ok := protobuf(&reader{data: data}, 0)
-	return fields, ok && !isLines(string(data)) // much text is valid protobuf by chance
+	if isLines(string(data)) { // much text is valid protobuf by chance
+		return nil, false
+	}
+	return schema.protobuf(data)
 }
