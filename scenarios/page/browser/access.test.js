@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 import { violations } from './axe.js';
 import { open, stop } from './browser.js';
 import { freePlay, onPage, openCard, press, shows, visit } from './reader.js';
+import { FONTS, useFonts } from './screens.js';
 
 after(stop);
 
@@ -105,7 +106,10 @@ for (const width of [360, 390, 768]) {
       'the page for teachers',
     ]) {
       await STATES[state](page);
-      assert.deepEqual(await page.evaluate(textsCutOff), [], state);
+      for (const [font, families] of Object.entries(FONTS)) {
+        await page.evaluate(useFonts, families);
+        assert.deepEqual(await page.evaluate(textsCutOff), [], `${state}, ${font} font`);
+      }
       await page.keyboard.press('Escape');
     }
   });

@@ -1,4 +1,5 @@
-// Checks the layout at three sizes. SCREENSHOTS=FOLDER also saves a picture at each size, and the visible text.
+// Checks the layout at three sizes, with a wide and a narrow font. SCREENSHOTS=FOLDER also saves a picture of each, and
+// the visible text.
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -8,6 +9,26 @@ export const SIZES = {
   desktop: { width: 1920, height: 1080 },
   projector: { width: 1280, height: 720 },
 };
+
+/**
+ * The page uses the reader's fonts. DejaVu is among the widest that systems choose, and Liberation, which has the widths
+ * of Times and Arial, is among the narrowest. `.ci/run tools` installs both.
+ */
+export const FONTS = {
+  narrow: { serif: 'Liberation Serif', sans: 'Liberation Sans' },
+  wide: { serif: 'DejaVu Serif', sans: 'DejaVu Sans' },
+};
+
+/** Replaces the fonts of the page, and throws an error if the system lacks one of them. It runs in the page. */
+export async function useFonts(fonts) {
+  for (const [kind, family] of Object.entries(fonts)) {
+    await new FontFace('probe', `local("${family}")`).load().catch(() => {
+      throw new Error(`the tests need the font ${family}`);
+    });
+    // Liberation lacks signs such as ✓, which would otherwise come from any font of the system.
+    document.documentElement.style.setProperty(`--${kind}`, `"${family}", "DejaVu Sans"`);
+  }
+}
 
 /** Returns the defects of the layout. It runs in the page. */
 function layoutDefects() {
@@ -26,6 +47,8 @@ function layoutDefects() {
         return [...range.getClientRects()].map((box) => Object.assign(box, { text: element.textContent }));
       }),
     );
+  // A text can be anywhere in the box of its client, depending on its font. So the whole box must be free.
+  const clients = boxes('.client');
   const clientLines = lines('.client div > *');
   const parts = [...boxes('.server, .label, .client > :not(div), .verdict > *, .row'), ...clientLines];
   const crosses = (line, cut) => {
@@ -48,9 +71,12 @@ function layoutDefects() {
     ...clientLines
       .filter((line) => boxes('.blade').some((cut) => crosses(line, cut)))
       .map((line) => `${line.text} crosses the cut`),
-    ...[...clientLines, ...lines('.status')]
-      .filter((line) => boxes('#heal').some((button) => meet(line, button)))
-      .map((line) => `the button of the cut covers ${line.text}`),
+    ...[...clients, ...boxes('.status')]
+      .filter((box) => boxes('#heal').some((button) => meet(box, button)))
+      .map((box) => `the button of the cut covers ${box.text}`),
+    ...clients
+      .filter((client) => boxes('.label').some((label) => meet(client, label)))
+      .map((client) => `${client.text} reaches the labels of the servers`),
     ...lines('.verdict b')
       .filter((line) => boxes('.message').some((message) => meet(line, message)))
       .map((line) => `a message covers ${line.text}`),
@@ -66,15 +92,19 @@ function layoutDefects() {
   ].filter(Boolean);
 }
 
-/** Returns the defects of the current view at all sizes. */
+/** Returns the defects of the current view at all sizes and with all fonts. */
 export async function inspect(page, name) {
   const folder = process.env.SCREENSHOTS;
   const found = [];
   for (const [size, viewport] of Object.entries(SIZES)) {
     await page.setViewportSize(viewport);
     await page.waitForFunction((width) => innerWidth === width, viewport.width);
-    found.push(...(await page.evaluate(layoutDefects)).map((defect) => `${name}, ${size}: ${defect}`));
-    if (folder) await page.screenshot({ path: `${folder}/${name}-${size}.png` });
+    for (const [font, families] of Object.entries(FONTS)) {
+      await page.evaluate(useFonts, families);
+      const defects = await page.evaluate(layoutDefects);
+      found.push(...defects.map((defect) => `${name}, ${size}, ${font} font: ${defect}`));
+      if (folder) await page.screenshot({ path: `${folder}/${name}-${size}-${font}.png` });
+    }
   }
   const visible = (await page.locator('header, #stage:visible, #panel, #strip, #summary').allInnerTexts()).join('\n\n');
   assert.doesNotMatch(visible, /undefined|NaN|\*/);

@@ -23,8 +23,8 @@ import { range } from './words.js';
 /** The heights of the parts of the stage, in rem, for one protocol and for two. */
 const HEIGHTS = {
   wide: [
-    { head: 4.9, arch: 3.3, disc: 4.6, label: 3.2, foot: 5.9 },
-    { head: 2.7, arch: 1.1, disc: 3.4, label: 2.6, foot: 5.4 },
+    { head: 4.9, arch: 3.3, disc: 4.6, label: 3.2, foot: 6.1 },
+    { head: 2.7, arch: 1.1, disc: 3.4, label: 2.6, foot: 5.6 },
   ],
   narrow: [
     { head: 1.7, arch: 1.6, disc: 2.7, label: 2.7, foot: 5.2 },
