@@ -81,6 +81,16 @@ func TestDirectCheckOfLogsAgreesWithTheSearch(t *testing.T) {
 		decidesAll(t, Log(), draw)
 		decidesAll(t, logWithGaps(), draw)
 	}
+	decidesAll(t, logFromOne(), func(r *rand.Rand) []sim.Op {
+		history := randomLog(r, false)
+		for i := range history {
+			out := replyOf(&history[i])
+			if position, err := strconv.Atoi(out.Value); err == nil {
+				out.Value = strconv.Itoa(position + 1)
+			}
+		}
+		return history
+	})
 }
 
 func TestViolationsOfLogs(t *testing.T) {

@@ -31,7 +31,7 @@ func (s *service) judgeAt(level string, history []sim.Op, budget checker.Budget)
 		i := slices.IndexFunc(levels, func(l txn.Level) bool { return l.Name == level })
 		return txn.JudgeHistory(txn.Lists, levels[i], history, txn.ListAccesses, budget)
 	}
-	r, err := m.JudgeLevel(history, s.initial, level, checker.Options{Budget: budget})
+	r, err := m.AnyConvention().JudgeLevel(history, s.initial, level, checker.Options{Budget: budget})
 	if err != nil {
 		return checker.NotTold(checker.LevelCheck(level), err.Error())
 	}

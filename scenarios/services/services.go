@@ -25,12 +25,12 @@ type Workload struct {
 	// Model is the kind of object. These are the models, with the operations that are drawn by default, and the others:
 	//
 	//	kv           read, write; cas, delete, append  a value for each key; the default
-	//	log          append, read                      a list; an append may return its position
+	//	log          append, read                      a list; an append may return its position, from 0 or from 1
 	//	counter      add, read; increment              an increment adds 1
 	//	set          add, read
 	//	queue        enqueue, dequeue
 	//	bank         transfer, read                    the accounts a, b, c and d must begin with 100 each
-	//	mutex        acquire, release                  the owner is the client that sends the request
+	//	mutex        acquire, release                  the owner is the client that asks; it may be re-entrant
 	//	list-append  txn                               reads of lists and appends to them, as one transaction
 	Model string
 	// Level is the guarantee that the system gives. The default is "linearizable", or "strict-serializable" for

@@ -9,14 +9,14 @@ import (
 )
 
 // Log returns the check that a log is linearizable. It decides every history whose appended values are unique. The
-// reply to an append may have a position: the index of the element, or, if gaps is set, any integer above those of
-// the elements before it.
+// reply to an append may have a position: the index of the element, counted from first, or, if gaps is set, any
+// integer above those of the elements before it.
 //
 // The longest read fixes the order of the elements that it shows, and each other read is a beginning of it. The
 // remaining appends follow: those with positions in that order, and the others as late as their returns allow.
-func Log(gaps bool) Check {
+func Log(first int64, gaps bool) Check {
 	return func(p *part) finding {
-		l := &log{gaps: gaps, appends: make(map[string]*op), positions: make(map[*op]int64),
+		l := &log{first: first, gaps: gaps, appends: make(map[string]*op), positions: make(map[*op]int64),
 			taken: make([]bool, len(p.ops))}
 		for _, o := range filter(p.ops, func(o *op) bool { return !o.isRead() }) {
 			if l.appends[o.in.Value] != nil {
@@ -35,7 +35,8 @@ func Log(gaps bool) Check {
 //  1. An operation is taken only if no operation that is not taken had returned before its call.
 //  2. The positions of the taken appends are right for the order in which they were taken.
 type log struct {
-	gaps bool
+	first int64
+	gaps  bool
 	// appends maps each value to its append, and positions each append to the position in its reply, if it has one.
 	appends   map[string]*op
 	positions map[*op]int64
@@ -143,8 +144,8 @@ func (l *log) takeAppend(o, read *op) finding {
 		case l.last != nil && position <= l.positions[l.last]:
 			return violation([]*op{o, l.last, read}, "its position is not above that of %.40s, which comes before it",
 				l.last.in.Value)
-		case !l.gaps && position != l.length:
-			return violation([]*op{o, read}, "its position is %d, but its index in the log is %d", position, l.length)
+		case !l.gaps && position != l.next():
+			return violation([]*op{o, read}, "its position is %d, but its index in the log is %d", position, l.next())
 		}
 		l.last = o
 	}
@@ -152,6 +153,9 @@ func (l *log) takeAppend(o, read *op) finding {
 	l.length++
 	return finding{}
 }
+
+// next returns the position of the next append in a log without gaps.
+func (l *log) next() int64 { return l.first + l.length }
 
 // takeUnread takes the appends that have a position and are in no read. Appends without a position come between them
 // where their returns require it, or where an index must be filled. The rest can follow in the order of their returns.
@@ -166,7 +170,7 @@ func (l *log) takeUnread(p *part) finding {
 	}
 	slices.SortStableFunc(numbered, func(a, b *op) int { return cmp.Compare(l.positions[a], l.positions[b]) })
 	for _, o := range numbered {
-		for l.gaps && l.blocker(o) != nil || !l.gaps && l.length < l.positions[o] {
+		for l.gaps && l.blocker(o) != nil || !l.gaps && l.next() < l.positions[o] {
 			for ; len(spare) > 0 && l.blocker(spare[0]) == nil; spare = spare[1:] {
 				open = append(open, spare[0])
 			}
@@ -182,7 +186,7 @@ func (l *log) takeUnread(p *part) finding {
 			return violation([]*op{o, b}, "its position leaves no room for %.40s, which was appended before its call",
 				b.in.Value)
 		}
-		if !l.gaps && l.length < l.positions[o] {
+		if !l.gaps && l.next() < l.positions[o] {
 			return violation([]*op{o, l.last}, "its position is %d, but at most %s can precede it",
 				l.positions[o], printable.Count(int(l.length), "append"))
 		}
