@@ -74,13 +74,14 @@ func overwrites(n *fstree.Inode, r wire.Record) bool {
 // commitJournal completes a commit of the changes up to a serial number. The journal also holds the new sizes of
 // truncated files. The earlier writes to such a file go with them, since the changes of a file are stored in order.
 func (v *Volume) commitJournal(serial int) {
-	if v.config.Names == AnySync || v.config.Strict {
+	if v.config.Strict || v.config.POSIX && v.config.Names == AnySync {
 		return
 	}
 	v.journal.committed = max(v.journal.committed, serial)
 	resized := map[int64]bool{}
 	v.commit(v.take(func(c *change) bool {
-		if c.Op == wire.Resize && c.serial < serial {
+		journaled := c.Op == wire.Resize || v.config.ordersSizes() && (c.Op == wire.Reserve || c.Op == wire.Punch)
+		if journaled && c.serial < serial {
 			resized[c.A] = true
 		}
 		return c.isData() && resized[c.A]

@@ -41,22 +41,21 @@ type outage struct {
 func (v *Volume) LosePower(loss sim.PowerLoss) {
 	o := outage{v, loss, map[int64]bool{}, map[[2]int64]bool{}}
 	stranded := v.stranded
-	v.stranded, v.undid = nil, false
+	v.stranded = nil
+	v.undid = false
 	for _, r := range stranded {
 		v.lose(powerLoss, r.S, "undid "+noun(r)+", which a failed fsync had left in the page cache").keep(r)
 		o.zeroFill(r)
 	}
 	for _, c := range v.take(all) {
-		a, b := c.A, c.A
-		if !c.isData() {
-			a, b = v.directories(&c)
-		}
+		a, b := o.sequences(&c)
 		stopped := o.stopped[a] || o.stopped[b]
 		switch {
 		case !stopped && c.Op == wire.Write:
 			o.write(c.Record)
 		case stopped || o.chance(decideDrop, loss.Drop):
-			o.stopped[a], o.stopped[b] = true, true
+			o.stopped[a] = true
+			o.stopped[b] = true
 			if !c.isData() && len(v.Undone) < maxUndone {
 				v.Undone = append(v.Undone, powerLoss+" undid "+noun(c.Record))
 			}
@@ -72,6 +71,22 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 	v.Size = v.space(v.durable)
 }
 
+// sequences returns the keys in o.stopped of the two sequences that c belongs to, which may be the same. A truncation
+// is ordered with the writes to its file, and on ext4 and XFS also with all changes of names: a log cannot be empty
+// while the earlier rename of its snapshot is undone.
+func (o *outage) sequences(c *change) (first, second int64) {
+	switch {
+	case !c.isData():
+		return o.directories(c)
+	case c.Op != wire.Write && o.config.ordersSizes():
+		return c.A, wholeJournal
+	}
+	return c.A, c.A
+}
+
+// journalEnded reports whether a change in the journal has been lost, so that no file can get a new size or new blocks.
+func (o *outage) journalEnded() bool { return o.config.ordersSizes() && o.stopped[wholeJournal] }
+
 // Undid reports whether the latest loss of power has undone a change.
 func (v *Volume) Undid() bool { return v.undid }
 
@@ -83,7 +98,8 @@ func (o *outage) chance(decision sim.NodeID, p sim.Ratio) bool {
 	return p >= sim.Always || p > 0 && o.config.Chooser.Chance(o.key(decision), p)
 }
 
-// write decides which sectors of a write reach the disk. Garbage can only appear beyond the old end of the file.
+// write decides which sectors of a write reach the disk. Garbage can only appear in the POSIX mode, and beyond the old
+// end of the file.
 func (o *outage) write(r wire.Record) {
 	n := o.durable.Inodes[r.A]
 	if n == nil {
@@ -96,12 +112,14 @@ func (o *outage) write(r wire.Record) {
 		size := min(len(rest), int(fstree.SectorSize-part.B%fstree.SectorSize))
 		part.Data, rest = rest[:size], rest[size:]
 		sector := [2]int64{r.A, part.B / fstree.SectorSize}
-		if !dropped && !o.stale[sector] && !(torn && o.chance(decideSector, sim.Always/2)) {
+		unreachable := o.journalEnded() && !overwrites(n, part)
+		if !dropped && !unreachable && !o.stale[sector] && !(torn && o.chance(decideSector, sim.Always/2)) {
 			o.store(part)
 			continue
 		}
-		o.stale[sector], lost = true, lost+size
-		if torn && part.B >= n.Size && o.chance(decideGarbage, o.loss.Garbage) {
+		o.stale[sector] = true
+		lost += size
+		if o.config.POSIX && torn && part.B >= n.Size && o.chance(decideGarbage, o.loss.Garbage) {
 			part.Data = noise(size, o.config.Chooser.Index(o.key(decideBytes), 1<<16))
 			o.store(part)
 			o.lose(powerLoss, r.S, fmt.Sprintf("left garbage in %s at %d", r.S, part.B))
@@ -119,7 +137,7 @@ func (o *outage) write(r wire.Record) {
 // append before it writes the data.
 func (o *outage) zeroFill(r wire.Record) {
 	n, end := o.durable.Inodes[r.A], r.B+int64(len(r.Data))
-	if o.config.Zeros && n != nil && n.Size < end && o.chance(decideZeros, sim.Always/2) {
+	if o.config.Zeros && !o.journalEnded() && n != nil && n.Size < end && o.chance(decideZeros, sim.Always/2) {
 		o.lose(powerLoss, r.S, fmt.Sprintf("left %d zeros at the end of %s", end-n.Size, r.S))
 		o.store(wire.Record{Op: wire.Resize, A: r.A, B: end, C: r.C})
 	}

@@ -1,11 +1,14 @@
 // Package volume is the disk of a simulated program: a durable file tree, and the changes that are not yet durable.
 //
 //  1. The crash of a process loses nothing.
-//  2. A sync of a file makes its earlier writes and truncations durable, and those of no other file.
+//  2. A sync of a file makes its earlier writes and truncations durable. It need not cover any other file.
 //  3. Changes of names become durable in order, when a sync commits the journal; see [Names]. In strict mode only a
 //     sync of their directory covers them, and they are ordered only within a directory. A rename is atomic.
 //  4. A loss of power keeps, for each sector, a prefix of its unsynced writes.
-//  5. After a failed sync of a file, later syncs neither save the writes that it covered nor report an error.
+//  5. Names, sizes and blocks share one journal, of which a loss of power keeps a prefix. An append enters it late, so
+//     it can be lost before a change that is kept, but cannot be kept after one that is lost. Neither the strict mode
+//     nor the POSIX mode has this rule.
+//  6. After a failed sync of a file, later syncs neither save the writes that it covered nor report an error.
 package volume
 
 import (
@@ -41,7 +44,13 @@ type Rules struct {
 	CachesFailed bool
 	// Zeros lets a lost append leave the new size, and zeros in place of its data.
 	Zeros bool
+	// POSIX lets a loss of power do what the standard allows, but neither ext4 nor XFS does: leave garbage in a torn
+	// append, and decide the size of each file apart from the names.
+	POSIX bool
 }
+
+// ordersSizes reports whether the sizes and blocks of files are in one sequence with the changes of names.
+func (r Rules) ordersSizes() bool { return !r.Strict && !r.POSIX }
 
 // Volume implements [sim.Volume].
 type Volume struct {
@@ -193,11 +202,14 @@ func (c *change) isData() bool {
 	return c.Op == wire.Write || c.Op == wire.Resize || c.Op == wire.Reserve || c.Op == wire.Punch
 }
 
+// wholeJournal stands for all directories at once. No inode has this number.
+const wholeJournal = 0
+
 // directories returns the directories of a change of names. Unless the mode is strict, all directories count as one.
 func (v *Volume) directories(c *change) (from, to int64) {
 	switch {
 	case !v.config.Strict:
-		return 0, 0
+		return wholeJournal, wholeJournal
 	case c.Op == wire.Rename:
 		return c.B, c.C
 	}
@@ -215,13 +227,18 @@ func (v *Volume) EndSync(failed bool, p sim.DiskProfile) (file string, ok bool) 
 			v.syncs[i].failed = v.syncs[i].failed || failed && v.syncs[i].A == s.A
 		}
 		v.fail(ownData)
+		if v.config.CachesFailed && v.config.ordersSizes() && s.commits {
+			// The failed sync may have saved a new size, which must not overtake the earlier changes in the journal.
+			v.commit(v.take(func(c *change) bool { return !c.isData() && c.serial < s.serial }))
+			v.commitJournal(s.serial)
+		}
 		return s.S, false
 	}
 	v.Damaged = v.Damaged || p.SyncLies || p.NamesLie
 	if p.SyncLies {
 		return s.S, true
 	}
-	synced := map[int64]bool{0: s.commits, s.A: true}
+	synced := map[int64]bool{wholeJournal: s.commits, s.A: true}
 	covered := func(c *change) bool {
 		if c.isData() {
 			return ownData(c)
@@ -237,7 +254,8 @@ func (v *Volume) EndSync(failed bool, p sim.DiskProfile) (file string, ok bool) 
 		synced[from], synced[to] = true, true // the earlier changes of both directories go with it
 		return true
 	}
-	if v.commit(v.take(covered)); s.commits && !p.NamesLie {
+	v.commit(v.take(covered))
+	if s.commits && !p.NamesLie {
 		v.commitJournal(s.serial)
 	}
 	return s.S, true

@@ -84,8 +84,7 @@ func TestPossibleOutcomes(t *testing.T) {
 		{"write a 0 x;write a 1 y;drop", false, "a= b= | a=x b= | a=xy b="},
 		{"write a 0 x;write a 2 y;drop", false, "a= b= | a=__y b= | a=x b= | a=x_y b="},
 		{synced + "write a 1 yy;tear", false, "a=x b= | a=x_y b= | a=xy b= | a=xyy b="},
-		{synced + "write a 1 y;garble", false, "a=x? b= | a=xy b="},
-		{synced + "write a 0 y;garble", false, "a=x b= | a=y b="},
+		{synced + "write a 1 y;garble", false, "a=x b= | a=xy b="},
 		{synced + "truncate a;write a 0 y;drop", false, "a= b= | a=x b= | a=y b="},
 		{"write a 0 x;sync a;fail;write a 1 y;sync a;done", false, "a=_y b="},
 		{"lie;" + synced + "drop", false, "a= b= | a=x b="},
@@ -93,6 +92,13 @@ func TestPossibleOutcomes(t *testing.T) {
 		{synced + "rename a b;drop", false, "a=x b= | b=x"},
 		{"write a 0 x;rename a b;sync .;done;drop", true, "b= | b=x"},
 		{"rename a c;sync b;done;drop", false, "b= c="},
+		{synced + "rename b c;truncate a;drop", false, "a= c= | a=x b= | a=x c="},
+		{synced + "rename b c;truncate a;drop", true, "a= b= | a= c= | a=x b= | a=x c="},
+		{synced + "truncate a;rename b c;drop", false, "a= b= | a= c= | a=x b="},
+		{synced + "truncate a;rename b c;sync .;done;drop", false, "a= c="},
+		{"rename b c;write a 0 x;drop", false, "a= b= | a= c= | a=x c="},
+		{"write a 0 x;rename b c;drop", false, "a= b= | a= c= | a=x b= | a=x c="},
+		{synced + "rename b c;write a 0 y;drop", false, "a=x b= | a=x c= | a=y b= | a=y c="},
 		{"rename a c;sync b;done;sync d;done;drop", true, "a= b= | b= c="},
 		{"rename a c;rename b d/e;drop", true, "a= b= | b= c= | c= d/e="},
 		{"rename a c;rename b d/e;sync d;done;drop", true, "c= d/e="},
@@ -116,6 +122,7 @@ func TestPossibleOutcomes(t *testing.T) {
 func TestOutcomesOfHarsherRules(t *testing.T) {
 	const synced, failed = "write a 0 x;sync a;done;", "write a 0 x;sync a;fail;"
 	cached, zeros := Rules{CachesFailed: true}, Rules{Zeros: true}
+	posix := Rules{POSIX: true}
 	for _, tt := range []struct {
 		script string
 		rules  Rules
@@ -123,6 +130,13 @@ func TestOutcomesOfHarsherRules(t *testing.T) {
 	}{
 		{synced + "write a 1 y;drop", zeros, "a=x b= | a=x_ b= | a=xy b="},
 		{synced + "write a 0 y;drop", zeros, "a=x b= | a=y b="},
+		{"rename b c;write a 0 x;drop", zeros, "a= b= | a= c= | a=_ c= | a=x c="},
+		{synced + "write a 1 y;garble", posix, "a=x? b= | a=xy b="},
+		{synced + "write a 0 y;garble", posix, "a=x b= | a=y b="},
+		{synced + "rename b c;truncate a;drop", posix, "a= b= | a= c= | a=x b= | a=x c="},
+		{synced + "truncate a;rename b c;sync .;done;drop", posix, "a= c= | a=x c="},
+		{"rename b c;write a 0 x;drop", posix, "a= b= | a= c= | a=x b= | a=x c="},
+		{synced + "rename b c;truncate a;sync a;fail;drop", cached, "a= c="},
 		{failed + "sync a;done", cached, "a=x b="},
 		{failed + "sync a;done;drop", cached, "a= b= | a=x b="},
 		{failed + "drop", Rules{CachesFailed: true, Zeros: true}, "a= b= | a=_ b= | a=x b="},
