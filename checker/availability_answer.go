@@ -26,6 +26,8 @@ func (s *Service) client(v liveView, st *sim.StepInfo) *sim.Violation {
 		case f.Kind == sim.EffectInvoke && s.Answer.total() > 0:
 			s.call(v, st.Node, f.Value)
 		case !r.open:
+		case f.Kind == sim.EffectMark && f.Name == MarkNoncommittal:
+			s.ledger.waive(&r.obligation, waivedUnknown)
 		case f.Kind == sim.EffectReturn:
 			if found := s.returned(v, r, f.Outcome); found != nil {
 				return found

@@ -15,12 +15,18 @@ type waiting struct {
 	input   any
 	// disrupts is set if the operation counts as a fault.
 	disrupts bool
+	// noncommittal is set once the client has reached MarkNoncommittal.
+	noncommittal bool
 	// asked is the time at which the client last turned to a server. outside is set if that server is no member, or has
 	// failed for good. wasted is the time that the client has spent on such servers before.
 	asked   sim.Time
 	outside bool
 	wasted  time.Duration
 }
+
+// MarkNoncommittal is the mark of a client whose open operation has got an answer that leaves its outcome open, such as
+// HTTP's 202 Accepted. The system owes no further answer to that operation, which does not count as a success either.
+const MarkNoncommittal = "noncommittal-answer"
 
 // turn records that the client turns to another server.
 func (w *waiting) turn(now sim.Time, outside bool) {
@@ -44,6 +50,11 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 			}
 			if l.whole && st.At >= l.healed {
 				l.awaitAnswer(v, st.Node, st.At)
+			}
+		case sim.EffectMark:
+			if f.Name == MarkNoncommittal {
+				w.noncommittal = true
+				l.ledger.waive(&w.obligation, waivedUnknown)
 			}
 		case sim.EffectReturn:
 			if f.Outcome == sim.Unknown && w.open {
@@ -107,7 +118,11 @@ func (l *Liveness) reviewCalls(v liveView, now sim.Time) (idle bool, found *sim.
 		if !w.pending {
 			continue
 		}
-		if idle = false; !w.open { // it was called before the heal
+		idle = false
+		if w.noncommittal {
+			continue
+		}
+		if !w.open { // it was called before the heal
 			l.awaitAnswer(v, c, w.since)
 		}
 		if found := l.ledger.review(v, now, &w.obligation, func() string {

@@ -177,3 +177,162 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+// decodeWith returns the answer to an operation with a response, as text. The request of op has the given path.
+func decodeWith(t *testing.T, h HTTP, op model.Request, path string, received []byte, lenient bool) string {
+	t.Helper()
+	h.Port = 80
+	h.Requests = map[string]string{"read": "GET /{key}", "write": "PUT /{key} {value}"}
+	if path != "" {
+		h.Requests[op.Do] += pathArrow + path
+	}
+	checked, err := h.check()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := checked.(*httpClients)
+	c.lenient = lenient
+	switch a := c.Decode(op, received, false); {
+	case a == nil:
+		return "incomplete"
+	case a.MayBeDone:
+		return "elsewhere or " + a.Outcome.String()
+	case a.Redirect != "":
+		return "redirect"
+	default:
+		return a.Outcome.String()
+	}
+}
+
+func TestOnlyARecognizedReplyIsAReadWithoutAValue(t *testing.T) {
+	read := model.Request{Do: "read", Key: "x"}
+	for _, tt := range []struct{ path, body, want string }{
+		{`/^OK ?(\S*)/`, "OK", "ok"},
+		{`/^OK ?(\S*)/`, "ERR warming up", "unknown"},
+		{`/^OK (\S+)/`, "OK ", "ok"},
+		{`/^(\d+\.\d+)/`, "ERR warming up", "unknown"},
+		{`/^(\d+\.\d+)/`, "(nil)", "ok"},
+		{`/value=(\S+)/`, "key not found", "ok"},
+		{`/value=(\S+)/`, "leader not found", "unknown"},
+		{`/value=(\S+)/`, "", "ok"},
+		{"result.value", `{"result": {}}`, "ok"},
+		{"result.value", `{"result": null}`, "ok"},
+		{"result.value", `{"status": "warming up"}`, "unknown"},
+		{"result.value", `{"result": "warming up"}`, "unknown"},
+		{"result.value", `{"result": null, "error": {"code": 3, "message": "no quorum"}}`, "unknown"},
+		{"value", `{"found": false}`, "ok"},
+		{"value", `"warming up"`, "unknown"},
+		{"value", `{"error": "timeout"}`, "unknown"},
+		{"value", `{"error": true}`, "unknown"},
+		{"value", `{"error": "key not found"}`, "ok"},
+		{"value", `{"value": "", "error": ""}`, "ok"},
+		{"Value", `{"Value": "", "Err": "OK"}`, "ok"},
+		{"Value", `{"Value": "", "Err": "ErrNoKey"}`, "ok"},
+		{"Value", `{"Value": "", "Err": "ErrWrongLeader"}`, "unknown"},
+		{"value", `{"value": 0, "errors": ["timeout"]}`, "unknown"},
+		{"kvs.0.value", `{"kvs": []}`, "ok"},
+		{"kvs.0.value", `{"kvs": "busy"}`, "unknown"},
+		{"", `{"error": "timeout"}`, "unknown"},
+	} {
+		received := response(200, tt.body)
+		if got := decodeWith(t, HTTP{}, read, tt.path, received, false); got != tt.want {
+			t.Errorf("%s in %s: got %s, want %s", tt.path, tt.body, got, tt.want)
+		}
+		if got := decodeWith(t, HTTP{}, read, tt.path, received, true); got != "ok" {
+			t.Errorf("%s in %s: got %s from lenient clients", tt.path, tt.body, got)
+		}
+		if got := decodeWith(t, HTTP{Replies: Replies{Absent: "^200"}}, read, tt.path, received, false); got != "ok" {
+			t.Errorf("%s in %s: got %s with Replies.Absent", tt.path, tt.body, got)
+		}
+	}
+}
+
+func TestNoncommittalResponsesAreUnknown(t *testing.T) {
+	read := model.Request{Do: "read", Key: "x"}
+	write := model.Request{Do: "write", Key: "x"}
+	redirect := func(status int) []byte {
+		return fmt.Appendf(nil, "HTTP/1.1 %d X\r\nLocation: /x\r\nContent-Length: 0\r\n\r\n", status)
+	}
+	const hints = "HTTP/1.1 103 Early Hints\r\nLink: </x>\r\n\r\n"
+	done := HTTP{Replies: Replies{Done: "^(202|302|303)"}}
+	gossip := HTTP{Workload: services.Workload{Level: "eventual"}}
+	for _, tt := range []struct {
+		clients         HTTP
+		op              model.Request
+		received        []byte
+		strict, lenient string
+	}{
+		{HTTP{}, write, response(202, ""), "unknown", "ok"},
+		{HTTP{}, read, response(202, ""), "unknown", "ok"},
+		{HTTP{}, read, response(206, "1."), "unknown", "ok"},
+		{HTTP{}, write, response(207, ""), "unknown", "ok"},
+		{HTTP{}, write, response(200, `{"error": "disk full"}`), "unknown", "ok"},
+		{HTTP{}, write, response(200, `{"error": null}`), "ok", "ok"},
+		{done, write, response(202, ""), "ok", "ok"},
+		{gossip, write, response(202, ""), "ok", "ok"},
+		{gossip, read, response(202, ""), "unknown", "ok"},
+		{HTTP{}, write, redirect(301), "redirect", "redirect"},
+		{HTTP{}, write, redirect(307), "redirect", "redirect"},
+		{HTTP{}, write, redirect(302), "elsewhere or unknown", "redirect"},
+		{done, write, redirect(302), "elsewhere or ok", "redirect"},
+		{HTTP{}, read, redirect(302), "redirect", "redirect"},
+		{HTTP{}, write, redirect(300), "unknown", "redirect"},
+		{HTTP{}, write, redirect(303), "unknown", "unknown"},
+		{done, write, redirect(303), "ok", "ok"},
+		{HTTP{}, read, redirect(303), "redirect", "unknown"},
+		{HTTP{}, write, []byte(hints), "incomplete", "unknown"},
+		{HTTP{}, write, append([]byte(hints+hints), response(200, "")...), "ok", "unknown"},
+	} {
+		for lenient, want := range map[bool]string{false: tt.strict, true: tt.lenient} {
+			if got := decodeWith(t, tt.clients, tt.op, "", tt.received, lenient); got != want {
+				t.Errorf("%s, %q, lenient %t: got %s, want %s", tt.op.Do, tt.received, lenient, got, want)
+			}
+		}
+	}
+	if a := new(httpClients).Decode(node.Command("POST /join"), response(202, ""), true); a.Outcome != sim.OK {
+		t.Errorf("a join that was accepted: got %v", a.Outcome)
+	}
+}
+
+func TestHeaderReplacesTheHost(t *testing.T) {
+	c, _ := HTTP{Port: 80, Get: "GET /{key}", Put: "PUT /{key} {value}",
+		Header: map[string]string{"host": "kv"}}.check()
+	got := string(c.(*httpClients).Encode(harness.KVOp{Key: "x"}, node.Caller{}, &url.URL{Host: "n1:80", Path: "/x"}))
+	if strings.Count(got, "Host:") != 1 || !strings.Contains(got, "\r\nHost: kv\r\n") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestUnrecognizedRedisRepliesAreUnknown(t *testing.T) {
+	write := model.Request{Do: "write", Key: "x"}
+	txn := model.Request{Do: "txn", Txn: []model.Access{{Write: true, Key: "x", Value: "1.2"}}}
+	lists := Redis{Workload: services.Workload{Model: "list-append"}}
+	for _, tt := range []struct {
+		clients         Redis
+		op              model.Request
+		received        string
+		strict, lenient sim.Outcome
+	}{
+		{Redis{}, write, "$-1\r\n", sim.Unknown, sim.OK},
+		{Redis{Replies: Replies{Done: "nil"}}, write, "$-1\r\n", sim.OK, sim.OK},
+		{Redis{Commands: map[string]string{"write": "SET {key} {value} GET"}}, write, "$-1\r\n", sim.OK, sim.OK},
+		{Redis{}, write, "+ERR no quorum\r\n", sim.Unknown, sim.OK},
+		{Redis{}, model.Request{Do: "read"}, "$11\r\nerror: busy\r\n", sim.Unknown, sim.OK},
+		{Redis{}, model.Request{Do: "read"}, "$-1\r\n", sim.OK, sim.OK},
+		{lists, txn, "-LOADING\r\n:1\r\n-ERR EXEC without MULTI\r\n", sim.Unknown, sim.Failed},
+		{lists, txn, "+OK\r\n-READONLY\r\n-EXECABORT\r\n", sim.Failed, sim.Failed},
+	} {
+		tt.clients.Port = 1
+		checked, err := tt.clients.check()
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := checked.(*redisClients)
+		for lenient, want := range map[bool]sim.Outcome{false: tt.strict, true: tt.lenient} {
+			c.lenient = lenient
+			if got := c.Decode(tt.op, []byte(tt.received), false).Outcome; got != want {
+				t.Errorf("%s, %q, lenient %t: got %v, want %v", tt.op.Do, tt.received, lenient, got, want)
+			}
+		}
+	}
+}

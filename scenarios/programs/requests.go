@@ -19,6 +19,8 @@ type requestTemplates struct {
 	workload  services.Workload
 	templates map[string]string
 	replies   replyPatterns
+	// lenient is set in the copy for a run with the setting "client.replies lenient".
+	lenient bool
 }
 
 // modelsByOperation names the model that an operation implies, in the order in which they are tried.

@@ -25,3 +25,23 @@ func TestRefusedRedirectNamesItsObstacle(t *testing.T) {
 		}
 	}
 }
+
+// redirector is a protocol whose replies are the targets of redirects, after which the operation may be done.
+type redirector struct{ Protocol }
+
+func (redirector) Decode(_ any, received []byte, _ bool) *Answer {
+	return &Answer{Redirect: string(received), MayBeDone: true, Outcome: sim.Unknown, Reply: "302"}
+}
+
+func TestUpdateThatMayBeDoneGoesOnlyToAnotherServer(t *testing.T) {
+	servers := []sim.NodeID{sim.Server(1), sim.Server(2)}
+	for location, want := range map[string]bool{
+		"/result": false, "http://" + IP(servers[0]) + "/x": false, "http://elsewhere/x": false, "http://n2/x": true,
+	} {
+		c := conversation{protocol: redirector{}, url: &url.URL{Scheme: "http", Host: "n1"}, server: servers[0]}
+		r, redirected := c.receive(servers, []byte(location), true)
+		if redirected != want || !redirected && r.outcome != sim.Unknown {
+			t.Errorf("%s: redirected is %t, with the result %+v", location, redirected, r)
+		}
+	}
+}

@@ -34,6 +34,8 @@ type Attempt struct {
 	Output  any
 	// Reply is the server's reply as patterns match it, or "". Problem explains an outcome other than OK.
 	Reply, Problem string
+	// Noncommittal is that of the Answer.
+	Noncommittal bool
 }
 
 // maxHeld bounds the bytes that are kept for each server.

@@ -42,15 +42,20 @@ func Pattern(shape Shape, path string) (*regexp.Regexp, error) {
 // joined by dots: "kvs.0.value". A name may be {key}, * stands for each element of a list, and "." is the whole value.
 // The suffix ":base64" decodes the strings in the result.
 func Follow(doc any, path string, r model.Request) (any, error) {
-	path, encoded := strings.CutSuffix(path, ":base64")
-	steps := strings.FieldsFunc(path, func(r rune) bool { return r == '.' })
-	for i := range steps {
-		steps[i] = Fill(steps[i], r, nil)
-	}
-	if doc = follow(doc, steps); encoded {
+	doc = follow(doc, stepsOf(path, r))
+	if strings.HasSuffix(path, ":base64") {
 		return decode(doc)
 	}
 	return doc, nil
+}
+
+// stepsOf returns the names and indexes of a path into the reply to r.
+func stepsOf(path string, r model.Request) []string {
+	steps := strings.FieldsFunc(strings.TrimSuffix(path, ":base64"), func(r rune) bool { return r == '.' })
+	for i := range steps {
+		steps[i] = Fill(steps[i], r, nil)
+	}
+	return steps
 }
 
 func follow(doc any, steps []string) any {

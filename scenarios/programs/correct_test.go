@@ -1,0 +1,120 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/sim"
+)
+
+// correct returns one server with a variant of testdata/correct.
+func correct(mode string) programs.Cluster {
+	clients := programs.HTTP{Port: 8080, Requests: map[string]string{
+		"read": `GET /get?key={key} -> /^OK ?(\S*)/`, "write": "POST /put?key={key}&value={value} -> /^OK/"}}
+	switch mode {
+	case "positions-from-1":
+		clients.Requests = map[string]string{"read": "GET /list", "append": "POST /append?value={value} -> length"}
+	case "reentrant-lock":
+		clients.Requests = map[string]string{"acquire": "POST /acquire?value={client} -> ok",
+			"release": "POST /release?value={client} -> ok"}
+	}
+	return programs.Cluster{Server: programs.Program{Package: "./testdata/correct", Args: []string{mode}},
+		Clients: clients, Sizes: []int{1}}
+}
+
+// Where a setting restores the former behaviour, the variant must fail with it. That shows that the runs reach the
+// situation, and the same seed must then pass by default.
+func TestCorrectServersRaiseNoAlarm(t *testing.T) {
+	for _, tt := range []struct{ mode, former string }{
+		{"no-checksum", "disk.power-loss posix"},
+		{"rename-then-truncate", "disk.power-loss posix"},
+		{"rename-then-truncate", "strict-sync true"},
+		{"error-with-200", "client.replies lenient"},
+		{"some-accepted", "client.replies lenient"},
+		{"early-hints", ""},
+		{"positions-from-1", ""},
+		{"reentrant-lock", ""},
+	} {
+		t.Run(tt.mode, func(t *testing.T) {
+			c := correct(tt.mode)
+			if warnings, err := try(t, c); err != nil || warnings != "" {
+				t.Fatal(warnings, err)
+			}
+			s := usual(t, c, "crash-storm")
+			seeds := []uint64{1, 2, 3}
+			if name, value, ok := strings.Cut(tt.former, " "); ok {
+				c.Settings = map[string][]string{name: {value}}
+				seeds = append(seeds, firstFailure(t, usual(t, c, "crash-storm")))
+			}
+			for _, seed := range seeds {
+				if r := s.Run(seed, scenarios.Options{}); r.Verdict != checker.Valid {
+					t.Errorf("seed %d: %v %s", seed, r.Violations, r.Reasons())
+				}
+			}
+		})
+	}
+}
+
+// firstFailure returns the first seed with a violation.
+func firstFailure(t *testing.T, s *scenarios.Scenario) uint64 {
+	t.Helper()
+	const last = 100
+	for seed := uint64(1); seed <= last; seed++ {
+		if s.Run(seed, scenarios.Options{}).Verdict == checker.Invalid {
+			return seed
+		}
+	}
+	t.Fatalf("no violation up to seed %d", last)
+	return 0
+}
+
+func TestCaseWithoutACorrectionKeepsItsRun(t *testing.T) {
+	for mode, former := range map[string]string{
+		"rename-then-truncate": "disk.power-loss posix", "error-with-200": "client.replies lenient",
+	} {
+		c := correct(mode)
+		today := usual(t, c, "crash-storm")
+		name, value, _ := strings.Cut(former, " ")
+		c.Settings = map[string][]string{name: {value}}
+		s := usual(t, c, "crash-storm")
+		seed := firstFailure(t, s)
+
+		saved := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		saved.Scenario = today
+		i := slices.IndexFunc(saved.Settings, func(s scenarios.Setting) bool { return s.String() == former })
+		if i < 0 {
+			t.Fatalf("the case lacks %s: %v", former, saved.Settings)
+		}
+		saved.Settings = slices.Delete(saved.Settings, i, i+1)
+		r, err := saved.Run(scenarios.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := s.Run(seed, scenarios.Options{}).Digest; r.Digest != want {
+			t.Errorf("%s: digest %s, want %s", mode, r.Digest, want)
+		}
+	}
+}
+
+func TestTrialExplainsNoncommittalStatuses(t *testing.T) {
+	for mode, want := range map[string]string{"accepted": "Done: `^202`", "found": "Done: `^302`"} {
+		if _, err := try(t, correct(mode)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %s in: %v", want, err)
+		}
+	}
+	c := correct("found")
+	c.Clients = programs.HTTP{Port: 8080, Get: `GET /get?key={key} -> /^OK ?(\S*)/`,
+		Put: "POST /put?key={key}&value={value}", Replies: programs.Replies{Done: "^302"}}
+	if warnings, err := try(t, c); err != nil || warnings != "" {
+		t.Fatal(warnings, err)
+	}
+	if r := usual(t, c, "crash-storm").Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Error(r.Violations, r.Reasons())
+	}
+}
