@@ -7,6 +7,7 @@ import (
 	"schism/scenarios/internal/explain"
 	"schism/scenarios/internal/raftkv"
 	"schism/scenarios/internal/updatedelete"
+	"schism/scenarios/internal/waypast"
 	"schism/scenarios/internal/zabzk"
 )
 
@@ -18,7 +19,7 @@ var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipe
 	raftkv.Dense, zabzk.Dense, updatedelete.Scenarios)
 
 // allTools are the functions of this package that methods of [Case] and [Report] call.
-var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf}
+var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf, WayPast: waypast.Text}
 
 // listed returns one table with the scenarios of all lists.
 func listed(lists ...[]*harness.Scenario) []*harness.Scenario {

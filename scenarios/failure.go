@@ -88,6 +88,7 @@ func (f *Failure) String() string {
 		fmt.Fprintf(&b, "picture  %s\n", f.Picture)
 	}
 	fmt.Fprintf(&b, "identity digest=%s events=%d\n", r.Digest, r.Events)
+	b.WriteString(told.WayPast(r))
 	return printable.Log(b.String())
 }
 

@@ -51,7 +51,7 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
 		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r),
 		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff}
-	if finding != nil && finding.Known && r.Violation != nil {
+	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
 	}
 	for _, gap := range r.Gaps {

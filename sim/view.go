@@ -215,6 +215,9 @@ func (w *World) impairment(n *process) string {
 	return ""
 }
 
+// Reached lists the marks that machines have reached so far. The caller must not change it.
+func (v View) Reached() []Reached { return v.w.result.Reached }
+
 // History is the history so far. An operation that is open has ReturnSeq StillOpen and Outcome Unknown.
 func (v View) History() []Op { return v.w.result.History }
 

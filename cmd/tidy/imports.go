@@ -56,6 +56,7 @@ var layers = []layer{
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding"}},
 	{"scenarios/internal/padding", []string{"sim", "checker/model"}},
 	{"scenarios/internal/readback", []string{"sim", "checker/model", "scenarios/harness"}},
+	{"scenarios/internal/waypast", forTools},
 	{"scenarios/internal/objects", []string{"checker/model"}},
 	{"scenarios/internal/missed", []string{"sim", "sim/printable", "nemesis"}},
 	{"scenarios/internal/faultplan", []string{"sim", "nemesis", "scenarios/harness"}},

@@ -88,12 +88,20 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 		Schedule: s.DrawSchedule(c, r.servers, r.clients)}
 	r.draw(c, drawn.Schedule)
 	drawn.Settings, drawn.Workload = r.Host.Run.drawn(), r.Host.clients.workload()
+	if s.passesExits() {
+		drawn.Settings = append(drawn.Settings, Setting{Name: knownExits, Value: asListed})
+	}
 	return drawn
 }
 
 // Settle runs the case, makes it expect the result of that run, and writes its story anew. It returns an error if the
 // run has no verdict, or differs from its repetition. A case that fails, or has failed until now, gets a [Guard].
 func (c *Case) Settle() error {
+	own, err := c.WithOwnExits()
+	if err != nil {
+		return err
+	}
+	c.Settings = own.Settings
 	r, err := c.Run(Options{Story: true})
 	if err != nil {
 		return err
@@ -127,7 +135,11 @@ func (c *Case) Explain() (*Report, *Slice, error) {
 	if !c.Scenario.Equipped() {
 		return nil, nil, fmt.Errorf("%s: only scenarios made by scenarios.Hosting are explained", c.Name())
 	}
-	return c.Scenario.tools.Explain(c)
+	own, err := c.WithOwnExits() // the explanation of a known exit needs a run that ends there
+	if err != nil {
+		return nil, nil, err
+	}
+	return c.Scenario.tools.Explain(own)
 }
 
 // Unknown returns the error for a run of the case that has no verdict. It is exported for schism's own packages only.

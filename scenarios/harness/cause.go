@@ -28,7 +28,7 @@ func (r *Report) Causes() *Slice {
 		c = DrawCase(r.Scenario, r.Seed, sim.NewSeeded(r.Seed))
 	}
 	again, causes, err := c.Explain()
-	if err != nil || again.Digest != r.Digest || again.ID() != r.ID() {
+	if err != nil || again.Digest != r.Digest && !r.isPassedExit() || again.ID() != r.ID() {
 		return nil
 	}
 	return causes

@@ -1,18 +1,24 @@
 package harness
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"schism/nemesis"
 	"schism/sim"
 )
 
 // KnownFinding describes the violations of a bug that is not fixed yet. Hunts count and list the runs that match it,
 // and continue. A violation matches if it meets all conditions that are set. Set as many as the bug allows: another bug
 // whose violations match is hidden, too.
+//
+// After a known panic or exit of a whole program, the server starts again with a backoff, and the run continues and is
+// judged; the conditions apply to the run up to the exit. Progress is not required while such a finding keeps a server
+// down. Every other known violation ends its run, and so does an exit if the system assumes nemesis.TakesProcesses.
 type KnownFinding struct {
 	// ID is the ID of the violation. It is required.
 	ID string
@@ -23,6 +29,9 @@ type KnownFinding struct {
 	Detail string
 	// Settings are settings that the run must have, each a name and a value: "pre-vote false". See [Pick].
 	Settings []string
+	// Takes is what the faults in the run's schedule must take, all of it. nemesis.TakesUnsynced, for example, requires
+	// a power loss.
+	Takes nemesis.Takes
 	// Servers is the number of servers that the run must have; 0 is any.
 	Servers int
 	// Marks are marks that the run must have reached. If Within is not 0, each must have been reached at most this long
@@ -82,7 +91,7 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)
 	return v.ID == k.ID && (k.Subkind == "" || k.Subkind == v.Subkind) &&
 		(strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
-		(k.Servers == 0 || k.Servers == r.Scenario.Servers) &&
+		(k.Servers == 0 || k.Servers == r.Scenario.Servers) && k.Takes&^r.Schedule.Takes() == 0 &&
 		!slices.ContainsFunc(k.Settings, lacksSetting) && !lacks(k.Marks, func(sim.NodeID) bool { return true }) &&
 		!lacks(k.NodeMarks, v.Involves) && (k.If == nil || k.If(r, v))
 }
@@ -101,4 +110,17 @@ func (r *Report) matchKnown(settings []Setting) {
 			r.Known = &known[at]
 		}
 	}
+}
+
+// WayPast returns the lines with which a report of the run ends: a [KnownFinding] for its violation and, if the run was
+// shrunk, the assumption or the settings that leave out what it needs, as Go code. original is the run from which r
+// was shrunk, or nil. The result is "" without a new violation, and for mutants and built-in systems.
+func (r *Report) WayPast(original *Report) string {
+	s := r.Scenario
+	isBuiltIn := s.listed != nil // unlike InTable, this holds for the copy that a case runs, too
+	if len(r.Violations) == 0 || r.Known != nil || s.Mutant() || isBuiltIn || s.tools.WayPast == nil {
+		return ""
+	}
+	isShrunk := r.of != nil && r.of.Guard != nil && r.of.Guard.Original != nil
+	return s.tools.WayPast(r, cmp.Or(original, r), isShrunk)
 }

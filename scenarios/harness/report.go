@@ -31,7 +31,8 @@ type Report struct {
 	// Violations has all violations that were found. If one ended the run, it is the only one.
 	Violations []*sim.Violation
 	// Known is the element of Scenario.Known that matches the first violation. It is nil unless all violations of the
-	// run are known. The verdict is Invalid nevertheless.
+	// run are known. The verdict is Invalid nevertheless. A run of whole programs continues after a known panic or
+	// exit, which is its violation only if it has no other.
 	Known *KnownFinding
 	// Virtual is the length of the run in virtual time.
 	Virtual time.Duration
@@ -85,6 +86,8 @@ type Report struct {
 	profile *cover.Profile
 	// latest holds the last time that each node has reached a mark of an observer. Reached has only the first of all.
 	latest []sim.Reached
+	// passed lists the known exits after which the run has continued.
+	passed []passedExit
 	// of is the case of the run, nil if it was not made from one.
 	of *Case
 	// model is ServiceOf.Model.

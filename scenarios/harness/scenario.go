@@ -70,6 +70,7 @@ type Scenario struct {
 type Tools struct {
 	Explain func(c *Case) (*Report, *Slice, error)
 	Failure func(r *Report) string
+	WayPast func(r, original *Report, isShrunk bool) string
 }
 
 // WithSystem returns a copy of s with the system y. Without a Plan there are no faults. It panics if y lacks a required

@@ -18,15 +18,15 @@ const maxMoments = 60
 const minLabel = 15
 
 // WriteStory writes the story of the run for people: the faults and the leaders in order, the violations, the outcomes
-// of the operations, the verdict, and a command that repeats the run. It repeats a failing run to find its
-// [Report.Causes].
+// of the operations, the verdict, a command that repeats the run, and [Report.WayPast]. It repeats a failing run to
+// find its [Report.Causes].
 func (r *Report) WriteStory(w io.Writer) error {
 	var causes *Slice
 	if r.Scenario.System.Timeline == nil || !r.Brief { // a short timeline consists of the causes
 		causes = r.Causes().Within(r.Columns)
 	}
 	parts := storyParts{happened: r.timeline(), after: r.violations(causes), again: r.again(), causes: causes}
-	_, err := io.WriteString(w, r.tell(parts))
+	_, err := io.WriteString(w, r.tell(parts)+printable.Text(r.WayPast(nil)))
 	return err
 }
 

@@ -61,7 +61,8 @@ type Program struct {
 
 	Log    Log
 	Limits Limits
-	// MayExit allows a server to exit at any time; it is then started again. By default, an exit is a violation unless
+	// MayExit allows a server to exit at any time; it is then started again after 500 ms. If it keeps exiting within
+	// 2 s, the delay doubles from the ninth exit on, up to 16 s. By default, an exit is a violation unless
 	// it follows SIGTERM, a disk fault, or a line of Log.Exits.
 	MayExit bool
 	// AllowUnsupported makes a system call that is not simulated fail with ENOSYS. By default it is a violation.

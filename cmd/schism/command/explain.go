@@ -112,6 +112,9 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	if err != nil {
 		return err
 	}
+	if err := printForPeople(out, report.WayPast(nil)); err != nil {
+		return err
+	}
 	if mismatches := kept.Drift(report); len(mismatches) > 0 {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: this case is stale: %s; it is explained as it is now\n", p.name,
 			mismatches[0])

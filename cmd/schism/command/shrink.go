@@ -130,5 +130,8 @@ func (p *program) writeShrunk(w io.Writer, s *scenarios.Shrunk, file string) err
 	if c := s.Case; c.Needed != nil && c.Settled != nil && columns(w) > 0 {
 		story = c.Settled.Explained(c.Needed.Within(columns(w)))
 	}
+	if r := s.Case.Settled; r != nil {
+		story += r.WayPast(nil)
+	}
 	return printForPeople(w, text+"\n"+story)
 }

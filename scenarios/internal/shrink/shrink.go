@@ -115,6 +115,10 @@ func (s *Shrunk) String() string {
 // It may have another seed, and the violation may come about in another way: only its ID is preserved. It ends with a
 // recovery, so that it passes once the bug is fixed, and its guard holds the original run.
 func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, error) {
+	c, err := c.WithOwnExits()
+	if err != nil {
+		return nil, err
+	}
 	crew := pool.New(o.Workers)
 	o.Workers = crew.Workers()
 	if o.Time > 0 {
@@ -123,7 +127,6 @@ func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, err
 		defer cancel()
 	}
 	s := &Shrinking{Ctx: ctx, O: o, start: time.Now(), Crew: crew}
-	var err error
 	runs := 0
 	for _, s.again = range []bool{false, true} {
 		s.Careful, s.Result.Runs, s.events = s.again, 0, 0

@@ -20,6 +20,8 @@ type installation struct {
 	upgraded, joins bool
 	// salt selects the order in which directories are listed.
 	salt int64
+	// backoff spaces the restarts after exits.
+	backoff backoff
 }
 
 func (r *Run) installation(id sim.NodeID) *installation {
@@ -49,6 +51,7 @@ func Upgrade(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {
 // install carries out the requests for this start, and returns the arguments of the program.
 func (p *process) install(start *sim.Event) []string {
 	i := p.installed
+	i.backoff.started = p.host.View().Now()
 	if i.upgrade && !i.upgraded {
 		i.upgraded = true
 		p.out.Mark(MarkUpgraded)

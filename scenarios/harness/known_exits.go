@@ -1,0 +1,234 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// A run passes a panic or an exit of a whole program that is a known finding: the server starts again, and the run is
+// judged. Otherwise a frequent known bug would hide all others.
+//
+// A case must not depend on Scenario.Known, which changes. So its setting knownExits lists the IDs that it passes, and
+// it passes no others. A number after an ID limits how often, for a run that later fails with that same ID:
+//
+//	setting known-exits panic:main.metrics exit:main.load 2
+//
+// A case that was drawn, and has not been run yet, has the value asListed instead.
+const knownExits, asListed = "known-exits", "as-listed"
+
+// recentExit is the time after its restart for which a server still counts as kept down, since it may exit again.
+const recentExit = 2 * time.Second
+
+// passedExit is a known panic or exit that has not ended its run.
+type passedExit struct {
+	violation *sim.Violation
+	// finding is nil if the run has passed the exit because its case lists the ID.
+	finding *KnownFinding
+	// restart is the time at which the server starts again, or 0 if it has kept running.
+	restart sim.Time
+}
+
+// exitLog decides which exits a run passes, and records them.
+type exitLog struct {
+	scenario *Scenario
+	schedule nemesis.Schedule
+	// listed is set if Scenario.Known decides. Otherwise allowed holds the words of the case's setting.
+	listed  bool
+	allowed []string
+	passed  []passedExit
+}
+
+// newExitLog returns the log for a run of s. given holds the settings of its case, and is nil if it has no case.
+func newExitLog(s *Scenario, given []Setting) exitLog {
+	i := slices.IndexFunc(given, isKnownExits)
+	switch {
+	case given == nil, i >= 0 && given[i].Value == asListed:
+		return exitLog{scenario: s, listed: s.passesExits()}
+	case i >= 0:
+		return exitLog{scenario: s, allowed: strings.Fields(given[i].Value)}
+	}
+	return exitLog{scenario: s}
+}
+
+func isKnownExits(s Setting) bool { return s.Name == knownExits }
+
+// passesExits reports whether a known finding of s can restart a server. A system that assumes lasting processes may
+// lose its guarantees by a restart, so its runs end at the finding.
+func (s *Scenario) passesExits() bool {
+	isExit := func(k KnownFinding) bool { return hasPrefix(k.ID, "panic:", "exit:", "fatal:") }
+	return s.System.Protocol.Goroutines && s.System.Assumes&nemesis.TakesProcesses == 0 &&
+		slices.ContainsFunc(s.Known, isExit)
+}
+
+func hasPrefix(text string, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(text, prefix) })
+}
+
+// PassExit reports whether the run continues after v, a panic or an exit of the server v.Node in the current step. If
+// so, the caller must start the server again after the duration down, which is 0 for a server that keeps running.
+// Package programs calls it.
+func PassExit(r *Run, v *sim.Violation, down time.Duration) bool {
+	view, log := r.stage.view, &r.exits
+	v.At, v.Seq = view.Now(), view.Seq()
+	exit := passedExit{violation: v}
+	if down > 0 {
+		exit.restart = v.At.Add(down)
+	}
+	if log.listed {
+		result := &sim.Result{Violation: v, End: v.At, Events: v.Seq, History: view.History(),
+			Reached: slices.Concat(view.Reached(), r.tale.reached)}
+		soFar := &Report{Result: result, Scenario: log.scenario, Schedule: log.schedule, Settings: r.drawn(),
+			Verdict: checker.Invalid, Violations: []*sim.Violation{v}, Virtual: time.Duration(v.At),
+			latest: r.tale.latest}
+		soFar.matchKnown(r.settings)
+		exit.finding = soFar.Known
+	}
+	if exit.finding == nil && !log.allows(v.ID) {
+		return false
+	}
+	log.passed = append(log.passed, exit)
+	return true
+}
+
+// allows reports whether the case of the run passes one more exit with the given ID.
+func (l *exitLog) allows(id string) bool {
+	i := slices.Index(l.allowed, id)
+	if i < 0 || i == len(l.allowed)-1 {
+		return i >= 0
+	}
+	limit, err := strconv.Atoi(l.allowed[i+1])
+	return err != nil || countExits(l.passed, id) < limit
+}
+
+func countExits(passed []passedExit, id string) (n int) {
+	for _, e := range passed {
+		if e.violation.ID == id {
+			n++
+		}
+	}
+	return n
+}
+
+// downAfter reports whether a passed exit has kept a server down at any time after t.
+func (l *exitLog) downAfter(t sim.Time) bool {
+	return slices.ContainsFunc(l.passed, func(e passedExit) bool { return e.restart > max(t, 0) })
+}
+
+// needsAllServers reports whether the check with the given ID can fail merely because a server is down.
+func needsAllServers(id string) bool {
+	return hasPrefix(id, checker.LivenessCheck, "service-") ||
+		slices.Contains([]string{checker.ConvergenceCheck, "not-ready", "settled"}, id)
+}
+
+// restsOnFinalReads reports whether j may have failed because a server had no time to catch up. The weak levels of a
+// workload judge the final reads, and have the same ID for that as for wrong answers.
+func restsOnFinalReads(j Judgement) bool {
+	isFinal := func(op sim.Op) bool {
+		in, ok := op.Input.(model.Request)
+		return ok && in.Server != ""
+	}
+	isLevel := strings.HasPrefix(j.Check, checker.LevelCheck(""))
+	return isLevel && (len(j.Core) == 0 || slices.ContainsFunc(j.Core, isFinal))
+}
+
+// excuseExits removes the failures from the report of a finished run that a server may have caused which a known
+// finding kept down. It reports whether too little is left for a verdict.
+func (h *host) excuseExits(r *Report) (unjudged bool) {
+	log := &h.Run.exits
+	if v := r.Violation; v != nil {
+		return needsAllServers(v.ID) && log.downAfter(v.At.Add(-recentExit))
+	}
+	if !log.downAfter(h.healed) {
+		return false
+	}
+	left := slices.DeleteFunc(slices.Clone(r.Judgements), func(j Judgement) bool {
+		switch {
+		case j.Verdict == checker.Valid:
+			return false
+		case restsOnFinalReads(j) && log.downAfter(r.End.Add(-h.stage.window)):
+			unjudged = true
+			return true
+		}
+		return needsAllServers(j.Check)
+	})
+	if len(left) == len(r.Judgements) {
+		return false
+	}
+	r.Notices = append(r.Notices, "the recovery after the faults is not judged if a known finding keeps a server down")
+	r.Violations = nil
+	r.conclude(left)
+	return len(left) == 0 || unjudged && r.Verdict != checker.Invalid
+}
+
+// concludeKnown completes the verdict of r with the known findings. If the run has no other violation, the first exit
+// that it has passed because of Scenario.Known becomes its violation, so that hunts count it. Others become notices.
+func (h *host) concludeKnown(r *Report) {
+	log := &h.Run.exits
+	r.passed = log.passed
+	unjudged := h.excuseExits(r)
+	if unjudged {
+		r.Violations = nil
+		r.Verdict = checker.Unknown
+		r.Judgements = []Judgement{{"settled", checker.NotTold("settled", "a known finding has kept a server down")}}
+	}
+	r.matchKnown(h.Run.settings)
+	if log.listed && len(log.passed) > 0 && (unjudged || r.Verdict == checker.Valid) {
+		first := log.passed[0]
+		r.Violations = []*sim.Violation{first.violation}
+		r.Verdict = checker.Invalid
+		r.Known = first.finding
+		if unjudged {
+			r.Judgements = nil
+		}
+	}
+	for _, e := range log.passed {
+		text := "a run has continued after the known finding " + e.violation.ID
+		if (r.Known == nil || r.ID() != e.violation.ID) && !slices.Contains(r.Notices, text) {
+			r.Notices = append(r.Notices, text)
+		}
+	}
+}
+
+// isPassedExit reports whether the violation of r is an exit that the run has passed.
+func (r *Report) isPassedExit() bool {
+	return len(r.passed) > 0 && len(r.Violations) > 0 && r.Violations[0] == r.passed[0].violation
+}
+
+// WithOwnExits returns a case with the result of c that does not depend on Scenario.Known: c itself, or, if c was drawn
+// and has not been run, a copy that lists the known exits which it passes. If the result of c is a known exit, the run
+// of the copy ends there. Settle, Explain and shrinking begin with this step.
+func (c *Case) WithOwnExits() (*Case, error) {
+	i := slices.IndexFunc(c.Settings, isKnownExits)
+	if i < 0 || c.Settings[i].Value != asListed {
+		return c, nil
+	}
+	r, err := c.Run(Options{NoDigest: true})
+	if err != nil {
+		return nil, err
+	}
+	own := *c
+	own.Settings = slices.Delete(slices.Clone(c.Settings), i, i+1)
+	var words []string
+	for _, e := range r.passed {
+		id := e.violation.ID
+		if r.isPassedExit() || slices.Contains(words, id) {
+			continue
+		}
+		words = append(words, id)
+		if id == r.ID() {
+			words = append(words, fmt.Sprint(countExits(r.passed, id)))
+		}
+	}
+	if len(words) > 0 {
+		own.Settings = append(own.Settings, Setting{Name: knownExits, Value: strings.Join(words, " ")})
+	}
+	return &own, nil
+}

@@ -1,0 +1,95 @@
+package waypast
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// findingsOf returns a known finding for each kind of violation in the original run, since a run is known only if all
+// its violations are. The findings are as narrow as they can be while other runs of the same bug still match.
+func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFinding) {
+	for _, v := range original.Violations {
+		if v.ID == harness.NotDeterministic || v.ID == "process-lost" { // no run repeats these
+			return nil
+		}
+		covers := func(k harness.KnownFinding) bool { return k.ID == v.ID && k.Subkind == v.Subkind }
+		if slices.ContainsFunc(all, covers) {
+			continue
+		}
+		k := harness.KnownFinding{ID: v.ID, Subkind: v.Subkind, Reason: "not fixed yet"}
+		if isWide(k) {
+			k.Takes = n.takes
+			for _, s := range n.settings {
+				k.Settings = append(k.Settings, s.String())
+			}
+		} else {
+			k.Detail = constantPart(message(v), r.Violations)
+		}
+		all = append(all, k)
+	}
+	return all
+}
+
+// isWide reports whether the ID of k names only a check, which many bugs fail. The other IDs name a place in the code.
+func isWide(k harness.KnownFinding) bool {
+	kind, _, _ := strings.Cut(k.ID, ":")
+	return !slices.Contains([]string{"panic", "exit", "fatal", "assertion", "data-race", "unsupported"}, kind)
+}
+
+// messages match the system's own words in the first line of a violation: the log line before an exit, the panic or the
+// fatal error of a program, and the panic of a machine. schism's words around them may change.
+var messages = []*regexp.Regexp{
+	regexp.MustCompile(`^\w+ \(.*?\): .* after the log line: (.*)`),
+	regexp.MustCompile(`^\w+ \(.*?\): (?:panic|fatal error): (.*?)(?:; the HTTP server has recovered it.*)?$`),
+	regexp.MustCompile(`^(.*), in \S+( < \S+)*$`),
+}
+
+// message returns the system's own words in v, or "".
+func message(v *sim.Violation) string {
+	line, _, _ := strings.Cut(v.Detail, "\n")
+	for _, pattern := range messages {
+		if m := pattern.FindStringSubmatch(line); m != nil {
+			return m[1]
+		}
+	}
+	return ""
+}
+
+// variable matches the words that may differ between the runs of one bug: those with a digit, such as times, positions
+// and the names of servers, and the values of attributes in a structured log.
+var variable = regexp.MustCompile(`[^\s,]*\d[^\s,]*|=[^\s"]+`)
+
+// constantPart returns the longest part of text without a variable word that the shrunk run has, too.
+func constantPart(text string, shrunk []*sim.Violation) (longest string) {
+	for _, part := range variable.Split(text, -1) {
+		part = strings.Trim(part, " \t,:")
+		isShared := slices.ContainsFunc(shrunk, func(v *sim.Violation) bool { return strings.Contains(v.Detail, part) })
+		if isShared && len(part) > len(longest) {
+			longest = part
+		}
+	}
+	return longest
+}
+
+// fields returns the fields of k that are set, as in a literal of Go.
+func fields(k harness.KnownFinding) string {
+	text := fmt.Sprintf("ID: %q", k.ID)
+	if k.Subkind != "" {
+		text += fmt.Sprintf(", Subkind: %q", k.Subkind)
+	}
+	if k.Detail != "" {
+		text += fmt.Sprintf(", Detail: %q", k.Detail)
+	}
+	if k.Takes != 0 {
+		text += ", Takes: " + source(k.Takes)
+	}
+	if k.Settings != nil {
+		text += fmt.Sprintf(", Settings: %#v", k.Settings)
+	}
+	return text + fmt.Sprintf(", Reason: %q", k.Reason)
+}

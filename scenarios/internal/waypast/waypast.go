@@ -1,0 +1,143 @@
+// Package waypast writes the end of a report: Go code with which a hunt gets past the violation, and can find the next
+// one. That is a known finding, and the assumption or the settings that leave out what the violation needs.
+package waypast
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+)
+
+// Text returns the lines for the failing run r. If isShrunk is set, r is known to need its faults and settings, and
+// original is the run from which it was shrunk; otherwise original is r. Text returns "" if no known finding can match.
+func Text(r, original *harness.Report, isShrunk bool) string {
+	var needs needs
+	if isShrunk {
+		needs = needsOf(r, original)
+	}
+	findings := findingsOf(r, original, needs)
+	if findings == nil {
+		return ""
+	}
+	lines := []string{"to hunt on until the bug is fixed, list it in your table of scenarios:"}
+	for _, k := range findings {
+		lines = append(lines, "  table = scenarios.Table(table).WithKnown(scenarios.KnownFinding{",
+			"    "+fields(k)+"})")
+	}
+	if i := slices.IndexFunc(findings, isWide); i >= 0 {
+		lines = append(lines, warning(findings[i], isShrunk))
+	}
+	lines = append(lines, needs.avoidance(r.Scenario.System.Protocol.Goroutines)...)
+	return "past it  " + strings.Join(lines, "\n         ") + "\n"
+}
+
+// warning returns the sentence about a finding that hides other bugs.
+func warning(k harness.KnownFinding, isShrunk bool) string {
+	text := "this hides every other " + k.ID
+	switch {
+	case k.Takes != 0 || k.Settings != nil:
+		return text + " in such runs; Marks can narrow it"
+	case isShrunk:
+		return text + "; Marks can narrow it"
+	}
+	return text + "; the report of the shrunk run can narrow it"
+}
+
+// needs holds the faults and the settings of a shrunk run.
+type needs struct {
+	// takes is what the faults take in both the shrunk run and the original one.
+	takes nemesis.Takes
+	// faults is the schedule of the shrunk run, without the entries that only end a fault.
+	faults nemesis.Schedule
+	// settings lists those that the shrinker could not reset, apart from the ones in timing.
+	settings, timing []harness.Setting
+}
+
+// timingSettings select the interleavings of whole programs. A race shows with many of their values, and the shrinker
+// often keeps one only because the run would otherwise take another course.
+var timingSettings = []string{"yield", "lag", "split", "go.scheduler"}
+
+// fewFaults is the greatest number of faults of a shrunk run that all count as needed. A run with more has mostly kept
+// some for their effect on its timing, and a finding that required all of them would match hardly any other run.
+const fewFaults = 3
+
+func needsOf(r, original *harness.Report) needs {
+	n := needs{takes: r.Schedule.Takes() & original.Schedule.Takes()}
+	n.faults = slices.DeleteFunc(slices.Clone(r.Schedule), func(e nemesis.Entry) bool { return e.Do.Takes() == 0 })
+	if len(n.faults) > fewFaults {
+		n.takes = rarest(n.takes)
+	}
+	for _, s := range r.Settings {
+		switch {
+		case s == s.Usual(), !slices.Contains(original.Settings, s), strings.HasPrefix(s.Name, "workload."):
+		case r.Scenario.System.Protocol.Goroutines && slices.Contains(timingSettings, s.Name):
+			n.timing = append(n.timing, s)
+		default:
+			n.settings = append(n.settings, s)
+		}
+	}
+	return n
+}
+
+// byRarity orders the assumptions, so that the first one that a run violates leaves out the fewest other faults. For
+// example, a power loss takes both TakesUnsynced and TakesProcesses, and the former keeps plain crashes in the hunt.
+var byRarity = []nemesis.Takes{
+	nemesis.TakesDurable, nemesis.TakesDiskSuccess, nemesis.TakesSteps, nemesis.TakesRunning, nemesis.TakesRate,
+	nemesis.TakesWall, nemesis.TakesOnce, nemesis.TakesCause, nemesis.TakesUnsynced, nemesis.TakesDiskSpeed,
+	nemesis.TakesOrder, nemesis.TakesStreams, nemesis.TakesSpeed, nemesis.TakesLatency, nemesis.TakesProcesses,
+	nemesis.TakesDelivery,
+}
+
+// rarest returns the first element of byRarity that t has, or 0.
+func rarest(t nemesis.Takes) nemesis.Takes {
+	for _, takes := range byRarity {
+		if t&takes != 0 {
+			return takes
+		}
+	}
+	return 0
+}
+
+// avoidance returns the lines with the assumption and the settings that leave out the needs.
+func (n needs) avoidance(isProgram bool) (lines []string) {
+	if takes := rarest(n.takes); takes != 0 {
+		fault := n.faults[slices.IndexFunc(n.faults, func(e nemesis.Entry) bool { return e.Do.Takes()&takes != 0 })]
+		lines = append(lines, fmt.Sprintf("or leave out faults like %q, before the call of scenarios.Usual:", fault.Do),
+			"  system.Assumes |= "+source(takes))
+	}
+	settings := n.settings
+	if lines == nil && settings == nil {
+		settings = n.timing
+	}
+	if settings == nil {
+		return lines
+	}
+	var entries []string
+	for _, s := range settings {
+		if !isProgram {
+			lines = append(lines, fmt.Sprintf("or leave the value %s out of the scenarios.Pick of %q", s.Value, s.Name))
+		}
+		entries = append(entries, fmt.Sprintf("%q: {%q}", s.Name, s.Usual().Value))
+	}
+	if isProgram {
+		lines = append(lines, "or leave out the settings that it needs, in the programs.Cluster:",
+			"  Settings: map[string][]string{"+strings.Join(entries, ", ")+"},")
+	}
+	return lines
+}
+
+// source returns t as an expression of Go: "nemesis.TakesProcesses | nemesis.TakesDiskSpeed".
+func source(t nemesis.Takes) string {
+	var constants []string
+	for name := range strings.FieldsSeq(t.String()) {
+		constant := "nemesis.Takes"
+		for word := range strings.SplitSeq(name, "-") {
+			constant += strings.ToUpper(word[:1]) + word[1:]
+		}
+		constants = append(constants, constant)
+	}
+	return strings.Join(constants, " | ")
+}

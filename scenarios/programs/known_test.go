@@ -1,0 +1,189 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// exitingStore returns one server of testdata/exits with its durable values.
+func exitingStore(args ...string) programs.Cluster {
+	return programs.Cluster{Server: programs.Program{Package: "./testdata/exits", Args: args}, Sizes: []int{1},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /v/{key}", Put: "PUT /v/{key}?v={value}"}}
+}
+
+// exitingSet returns three servers of testdata/exits with their set, which the given request reads.
+func exitingSet(read string, args ...string) programs.Cluster {
+	return programs.Cluster{
+		Server: programs.Program{Package: "./testdata/exits", Args: append(args, "-peers={peers:{name}}")},
+		Clients: programs.HTTP{Port: 8080, Requests: map[string]string{"add": "POST /add/{value}", "read": read},
+			Workload: services.Workload{Model: "set", Level: "convergent"}},
+	}
+}
+
+var (
+	knownPanic = scenarios.KnownFinding{ID: "panic:main.metrics", Detail: "has no label", Reason: "metrics"}
+	knownExit  = scenarios.KnownFinding{ID: "exit:main.main", Detail: "license", Reason: "license"}
+)
+
+func withKnown(s *scenarios.Scenario, known ...scenarios.KnownFinding) *scenarios.Scenario {
+	return scenarios.Table{s}.WithKnown(known...)[0]
+}
+
+func huntSeeds(t *testing.T, s *scenarios.Scenario, last uint64) *scenarios.HuntReport {
+	return scenarios.HuntAll(t.Context(), scenarios.Table{s},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: last}, Workers: 1})
+}
+
+// reread returns the case after a round trip through its text, in the scenario s.
+func reread(t *testing.T, c *scenarios.Case, s *scenarios.Scenario) *scenarios.Case {
+	t.Helper()
+	c, err := harness.ParseCase(c.Text(), func(string) (*scenarios.Scenario, error) { return s, nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// replays requires that the case has its saved run in the scenario s.
+func replays(t *testing.T, c *scenarios.Case, s *scenarios.Scenario) {
+	t.Helper()
+	c = reread(t, c, s)
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if drift := c.Drift(r); drift != nil {
+		t.Errorf("%q\n%s", drift, c.Text())
+	}
+}
+
+func TestKnownPanicHidesNoLossOfAWrite(t *testing.T) {
+	plain := usual(t, exitingStore("-no-sync", "-bug=metrics"), "crash-storm")
+	s := withKnown(plain, knownPanic)
+	found := huntSeeds(t, s, 3).First()
+	if found == nil || found.ID != checker.Linearizability {
+		t.Fatalf("found %v", found)
+	}
+	c, err := scenarios.CaseOf(s, found.Seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, string(c.Text()), `(?m)^setting known-exits panic:main.metrics$`, `continued after the known finding`)
+	if r := s.Run(found.Seed, scenarios.Options{}); r.Digest != c.Digest {
+		t.Errorf("the seed has the digest %s, and its case %s", r.Digest, c.Digest)
+	}
+	replays(t, c, plain)
+	small, err := scenarios.Shrink(t.Context(), reread(t, c, plain), scenarios.ShrinkOptions{Runs: 15, Workers: 1})
+	if err != nil || small.Case.Expect != checker.Linearizability || small.Case.Events >= c.Events {
+		t.Errorf("without the list: %v, %v", small, err)
+	}
+}
+
+func TestRunsWithOnlyAKnownPanicAreJudgedAndCounted(t *testing.T) {
+	for _, bug := range []string{"metrics", "handler"} {
+		plain := usual(t, exitingStore("-bug="+bug), "crash-storm")
+		s := withKnown(plain, knownPanic)
+		if h := huntSeeds(t, s, 2); h.Verdict() != checker.Valid || h.Known != 2 || h.Operations.UpdatesSucceeded < 10 {
+			t.Errorf("%s: %v, %v, %v", bug, h.Verdict(), h.Findings, h.Operations)
+		}
+		r := s.Run(1, scenarios.Options{})
+		contains(t, r.Judgements, checker.Linearizability)
+		if r.ID() != knownPanic.ID || r.Causes() == nil {
+			t.Errorf("%s: %v has no causes", bug, r.Violations)
+		}
+		// The case of the known finding itself ends there, as one does that was saved before the finding was listed.
+		c, err := scenarios.CaseOf(s, 1)
+		if err != nil || c.Digest != plain.Run(1, scenarios.Options{}).Digest {
+			t.Fatalf("%s: the case has another run than the seed without the list: %v", bug, err)
+		}
+		replays(t, c, s)
+	}
+}
+
+func TestOnlyExitsThatMeetTheConditionsArePassed(t *testing.T) {
+	plain := usual(t, exitingStore("-bug=metrics"), "calm")
+	early := knownPanic
+	early.If = func(r *scenarios.Report, _ *sim.Violation) bool { return len(r.History) < 15 }
+	c, err := scenarios.CaseOf(withKnown(plain, early), 1)
+	if err != nil || c.Expect != knownPanic.ID || c.Settled.Known != nil {
+		t.Fatalf("%v: %s", err, c.Text())
+	}
+	contains(t, string(c.Text()), `(?m)^setting known-exits panic:main.metrics \d+$`)
+	replays(t, c, plain)
+}
+
+func TestSystemThatAssumesLastingProcessesIsNotRestarted(t *testing.T) {
+	y := exitingStore("-bug=metrics").System(t)
+	y.Assumes = nemesis.TakesProcesses
+	h := huntSeeds(t, withKnown(scenarios.Table(scenarios.Usual("s", y)).Must("s/calm"), knownPanic), 2)
+	if h.Verdict() != checker.Unknown || h.Activity.Restarts > 0 {
+		t.Errorf("%v, %v", h.Verdict(), h.Activity)
+	}
+	contains(t, h.Tallies[0].NoVerdict, "ended every run")
+}
+
+func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
+	for bug, known := range map[string]scenarios.KnownFinding{"start": knownExit, "late": knownPanic} {
+		s := withKnown(usual(t, exitingSet("GET /list", "-bug="+bug), "split-2-3"), known)
+		r := s.Run(1, scenarios.Options{})
+		if r.Known == nil || r.ID() != known.ID || r.Restarts < 10 || r.Restarts > 100 {
+			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())
+		}
+		contains(t, r.Notices, "recovery after the faults is not judged")
+	}
+}
+
+func TestExpectedExitsBackOff(t *testing.T) {
+	c := exitingSet("GET /list", "-bug=start")
+	c.Server.MayExit = true
+	s := usual(t, c, "calm")
+	r := s.Run(1, scenarios.Options{})
+	if r.ID() != harness.LivenessDown || r.Restarts > 40 {
+		t.Errorf("%v after %d restarts", r.Violations, r.Restarts)
+	}
+	text := string(scenarios.DrawCase(s, 1, sim.NewSeeded(1)).Text())
+	text = strings.Replace(text, "setting host.restarts backoff\n", "", 1)
+	old, err := harness.ParseCase([]byte(text), func(string) (*scenarios.Scenario, error) { return s, nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := old.Run(scenarios.Options{}); err != nil || r.Restarts < 100 {
+		t.Errorf("a case without the setting must restart every 500 ms: %v, %d restarts", err, r.Restarts)
+	}
+}
+
+func TestReadsThatReadNothingDoNotPass(t *testing.T) {
+	for read, want := range map[string]string{
+		"GET /list": "level:convergent", "GET /list -> set": "", "GET /elements": "returned written data",
+	} {
+		h := huntSeeds(t, usual(t, exitingSet(read, "-give-up"), "split-2-3"), 2)
+		if h.Verdict() == checker.Valid {
+			t.Errorf("%s passes", read)
+		}
+		contains(t, fmt.Sprint(h.Findings, h.Tallies[0].NoVerdict), want)
+		contains(t, h.ChecksOff, "set Log.Leads and Log.Follows.*set Log.Applied.*set Log.State")
+	}
+}
+
+func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
+	panics := usual(t, exitingStore("-bug=metrics"), "calm").Run(1, scenarios.Options{})
+	contains(t, panics.Failure(),
+		`\{\n +ID: "panic:main.metrics", Detail: "has no label", Reason: "not fixed yet"\}\)\n$`)
+
+	c := plantedCluster("directory-order")
+	f := &scenarios.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}
+	f.Keep(60, t.TempDir())
+	contains(t, f, `Settings: \[\]string\{.*"disk.listing hashed"`, `system.Assumes \|= nemesis.Takes`,
+		`Settings: map\[string\]\[\]string\{.*"disk.listing": \{"sorted"\}`)
+}
