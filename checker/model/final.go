@@ -74,7 +74,8 @@ func (m Model) judgeFinal(history []sim.Op, initial, level string, o checker.Opt
 
 // lastAnswers marks the final reads that count: the last one of each key from each server. Earlier ones may have come
 // before the servers converged. A server whose last read has no answer does not count at all. For example, a deposed
-// leader answers once, and then refuses all reads as a follower.
+// leader answers once, and then refuses all reads as a follower. Likewise, a server that has refused its last read of
+// a key does not count for that key, which may have moved to another shard.
 func lastAnswers(history []sim.Op) []bool {
 	type read struct{ server, key string }
 	counts, answers, seen := make([]bool, len(history)), map[string]bool{}, map[read]bool{}
@@ -83,9 +84,9 @@ func lastAnswers(history []sim.Op) []bool {
 		if _, known := answers[in.Server]; !known {
 			answers[in.Server] = ok
 		}
-		if r := (read{in.Server, in.Key}); in.Server != "" && answers[in.Server] && ok && !seen[r] {
-			counts[i], seen[r] = true, true
-		}
+		r := read{in.Server, in.Key}
+		counts[i] = in.Server != "" && answers[in.Server] && ok && !seen[r]
+		seen[r] = true
 	}
 	return counts
 }

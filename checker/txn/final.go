@@ -19,7 +19,7 @@ func (a *analysis) checkFinalReads() {
 		if _, known := answers[t.Server]; !known {
 			answers[t.Server] = t.Outcome == sim.OK
 		}
-		if a.kind != Lists || t.Server == "" || !answers[t.Server] || t.Outcome != sim.OK {
+		if a.kind != Lists || t.Server == "" || !answers[t.Server] {
 			continue
 		}
 		for _, op := range t.Ops {
@@ -27,6 +27,9 @@ func (a *analysis) checkFinalReads() {
 				continue
 			}
 			seen[[2]string{t.Server, op.Key}] = true
+			if t.Outcome != sim.OK {
+				continue // the key may have moved to another shard
+			}
 			if other, ok := finals[op.Key]; !ok {
 				finals[op.Key] = read{int32(i), op.List}
 			} else if !slices.Equal(other.list, op.List) {
