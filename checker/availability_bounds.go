@@ -28,8 +28,13 @@ type Availability struct {
 	// Lingers is Misled for leaders only. It is set if a leader without a quorum does not step down, as in Raft without
 	// CheckQuorum.
 	Lingers bool
-	// BareQuorum promises that any quorum recovers without the other servers. The scenario bare-quorum then ends with a
-	// minority that never returns, so no probe or judge may need every server. It needs no other field.
+	// MayBeDown promises that writes succeed while that many servers are down, whichever they are: 1 for Raft on three
+	// servers, or for a primary with one backup. The default scenarios then end by taking servers down in turn. The
+	// number holds for the largest of System.Sizes; smaller clusters need a majority. It needs no other field, and
+	// must not come from System.Setup.
+	MayBeDown int
+	// BareQuorum is MayBeDown for any minority, and promises more: the other servers need no time to catch up first.
+	// The scenario bare-quorum then ends with a minority that never returns, so no probe or judge may need them all.
 	BareQuorum bool
 	// Baseline is the share of runs that may miss a deadline of one kind. If it is 0, every miss is a violation.
 	// Otherwise the bounds are estimates: a run fails only if a rerun confirms that the system is stuck, and a hunt
@@ -48,6 +53,8 @@ func (a Availability) Check(servers int) error {
 	switch {
 	case min(a.Leader.Usual, a.Leader.Reserve, a.Answer.Usual, a.Answer.Reserve, a.Lag) < 0:
 		return errors.New("a bound is negative")
+	case a.MayBeDown < 0:
+		return fmt.Errorf("MayBeDown is %d: want a number of servers", a.MayBeDown)
 	case a.Baseline > sim.Always:
 		return fmt.Errorf("the Baseline is %v: want at most 100%%", a.Baseline)
 	case a.Baseline > 0 && !a.Promises():

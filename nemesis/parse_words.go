@@ -22,12 +22,17 @@ func (p *parser) target() Target {
 	if w == "{" {
 		return Target{Nodes: p.group()}
 	}
-	for r := RoleLeader; r <= RoleEveryone; r++ {
+	var words []string
+	for r := RoleLeader; r <= RoleMinority; r++ {
+		if r == RoleBothWays {
+			continue // it has no word
+		}
 		if p.take(r.String()) {
 			return Target{Role: r}
 		}
+		words = append(words, r.String())
 	}
-	return Target{Nodes: []sim.NodeID{p.nodeOr(roleNames[RoleLeader : RoleEveryone+1])}}
+	return Target{Nodes: []sim.NodeID{p.nodeOr(words)}}
 }
 
 // arrow reads the two ends of links: "n1 -> all". A single target stands for all its links, in both directions, and

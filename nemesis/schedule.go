@@ -19,6 +19,17 @@ type Entry struct {
 	Do   Fault
 }
 
+// The marks that the default client of a scenario records if a fault waits for them.
+const (
+	// MarkFewCopies means that a write was just acknowledged whose value is safe on too few servers, as far as their
+	// messages and files show. [Minority] then includes these servers.
+	MarkFewCopies = "few-copies"
+	// MarkTurn begins a turn, once the run has recovered from all other faults. The faults that wait for it should take
+	// servers down, as in "0s after closing-turn#2 crash n2". The client reads from the others, writes if the system
+	// promises to serve without these servers, and lets all nodes recover before the next turn.
+	MarkTurn = "closing-turn"
+)
+
 // String returns "400ms heal", "30ms after leader-elected#2 crash leader", without the number if it is 0, or
 // "0s when write-pending#7 on n3 since 2s crash n3", without the server if it is any and the time if it is 0.
 func (e Entry) String() string {

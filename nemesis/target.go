@@ -38,9 +38,12 @@ const (
 	RoleEveryone
 	// RoleBothWays, as the second end of links, means all links of the first end, in both directions.
 	RoleBothWays
+	// RoleMinority are as many servers as the system can do without, chosen so that the others are the most likely to
+	// fail: those that hold the latest acknowledged value, or the leader.
+	RoleMinority
 )
 
-var roleNames = [...]string{"named", "leader", "followers", "all", "clients", "leaders", "*", "both ways"}
+var roleNames = [...]string{"named", "leader", "followers", "all", "clients", "leaders", "*", "both ways", "minority"}
 
 // String returns the word that stands for the role.
 func (r Role) String() string {
@@ -59,13 +62,14 @@ var (
 	Leaders   = Target{Role: RoleLeaders}
 	Everyone  = Target{Role: RoleEveryone}
 	BothWays  = Target{Role: RoleBothWays}
+	Minority  = Target{Role: RoleMinority}
 )
 
 // Nodes returns the target that means exactly those nodes. It keeps the slice.
 func Nodes(nodes ...sim.NodeID) Target { return Target{Nodes: nodes} }
 
 // String returns "n3", "{n1 n2}", or the word for a role: "leader", "followers", "all",
-// "clients", "leaders", "*".
+// "clients", "leaders", "*", "minority".
 func (t Target) String() string {
 	switch {
 	case t.Role != RoleNamed:
@@ -109,6 +113,10 @@ func (t Target) resolve(f sim.Faults) []sim.NodeID {
 		return f.Leaders()
 	case RoleEveryone:
 		return slices.Concat(f.Servers(), f.Clients())
+	case RoleMinority:
+		if c, ok := f.(sim.Control); ok {
+			return c.Minority()
+		}
 	}
 	return existing(f, t.Nodes)
 }

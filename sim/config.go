@@ -27,6 +27,8 @@ type Config struct {
 	WaitsFrom Time
 	// StandIn, if not nil, returns the server that a fault takes for the leader while there is none, or 0.
 	StandIn func(View) NodeID
+	// Minority, if not nil, returns the servers that a fault at the minority hits; see [Control.Minority].
+	Minority func(View) []NodeID
 	// Healed, if not 0, is the time at which all faults have ended and all nodes were restarted. The error of a faulty
 	// disk can reach a process later, for example after a pause. If the process exits then, the world restarts it.
 	Healed Time

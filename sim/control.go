@@ -45,6 +45,15 @@ func (c Control) Leader() (NodeID, bool) {
 	return leader, ok
 }
 
+// Minority returns the servers that Config.Minority chooses. By default they are the first servers, as many as a
+// majority can do without.
+func (c Control) Minority() []NodeID {
+	if choose := c.w.cfg.Minority; choose != nil {
+		return choose(c.w.View())
+	}
+	return c.Servers()[:max(0, len(c.Servers())-1)/2]
+}
+
 // Cut implements [Faults].
 func (c Control) Cut(from, to NodeID) {
 	if l := c.link(from, to, Act{Kind: ActCut}); l != nil && from != to {
