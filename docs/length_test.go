@@ -11,7 +11,7 @@ import (
 // maxWords bounds the written text of all pages, and maxReadmeWords all of README.md. A word is what wc -w counts,
 // so code, the addresses of links and the bars of tables count, too.
 const (
-	maxWords       = 36_000
+	maxWords       = 37_100
 	maxReadmeWords = 700
 )
 

@@ -19,6 +19,9 @@ type timeShares struct {
 	scenarios []*harness.Scenario
 	// spent holds the time of the finished runs of each scenario.
 	spent []time.Duration
+	// runs counts the finished runs of all scenarios, and total is their time.
+	runs  int
+	total time.Duration
 	// turns holds the current turn of each worker.
 	turns []turn
 }
@@ -44,7 +47,7 @@ func (s *timeShares) next(worker int, hasSeeds func(scenario int) bool) (scenari
 	var least time.Duration
 	for i := range s.scenarios {
 		length := min(max(s.spent[i], minTurn), maxTurn)
-		used := (s.granted(i) + length) / time.Duration(max(1, s.scenarios[i].Weight))
+		used := (s.granted(i) + max(length, s.meanRun())) / time.Duration(max(1, s.scenarios[i].Weight))
 		if hasSeeds(i) && (!ok || used < least) {
 			best, least, ok = turn{i, length}, used, true
 		}
@@ -52,6 +55,10 @@ func (s *timeShares) next(worker int, hasSeeds func(scenario int) bool) (scenari
 	*t = best
 	return best.scenario, ok
 }
+
+// meanRun returns the mean time of a run. No turn is shorter than one run. A run of whole programs takes longer than
+// maxTurn, and if that were ignored, a short hunt would spend much of its time on the first runs of light scenarios.
+func (s *timeShares) meanRun() time.Duration { return s.total / time.Duration(max(1, s.runs)) }
 
 // granted returns the time that a scenario has used, plus the rest of its current turns.
 func (s *timeShares) granted(scenario int) time.Duration {
@@ -69,4 +76,6 @@ func (s *timeShares) charge(worker int, spent time.Duration) {
 	t := &s.turns[worker]
 	t.left -= spent
 	s.spent[t.scenario] += spent
+	s.runs++
+	s.total += spent
 }

@@ -52,13 +52,13 @@ type unfiredFault struct {
 	Entry string    `json:"entry"`
 }
 
-// firingOf returns the tally of one run. It leaves out entries that only undo faults, and those that wait for a leader
-// in a system without leaders.
+// firingOf returns the tally of one run. It leaves out entries that only undo faults, those that wait for a leader
+// in a system without leaders, and those that wait for a suspicion, which a correct system never raises.
 func firingOf(r *harness.Report) firingTally {
 	t := firingTally{Runs: 1}
 	for _, e := range r.Schedule {
 		when := condition{e.When.Mark, e.When.State}
-		if e.Do.Takes() == 0 || r.Leaderless && when.needsLeader() {
+		if e.Do.Takes() == 0 || r.Leaderless && when.needsLeader() || when.Mark == nemesis.MarkFewCopies {
 			continue
 		}
 		fired := hasFired(e, r.Result)

@@ -137,13 +137,13 @@ func (h *testHunt) hunt(options []Option) {
 }
 
 // HuntEach calls [Hunt] for each scenario of a table, in a subtest with the name of the scenario. It then logs
-// [HuntReport.Covered] for all of them together.
+// [HuntReport.Covered] for all of them together. In a table of whole programs, it begins with the greatest Weight.
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config, total := testconfig.Config{Package: testconfig.CallingPackage()}, new(HuntReport)
 	var hunted []*Scenario
 	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
-	for i, s := range table {
+	for i, s := range heaviestProgramsFirst(table) {
 		h := &testHunt{Config: config, s: s, total: total}
 		passed := t.Run(s.Name, func(t *testing.T) {
 			t.Helper()

@@ -11,31 +11,58 @@ import (
 	"schism/sim"
 )
 
-// Usual returns the usual scenarios for the system y: calm, split-2-3, split-2-2-1, isolate-leader, one-way, bridge,
+// Usual returns the default scenarios for the system y: calm, split-2-3, split-2-2-1, isolate-leader, one-way, bridge,
 // ring, crash-storm, clock-skew, swarm, which has many kinds of faults at once, and dense and aimed, which have fast
-// clients and the faults of [nemesis.Dense] and [nemesis.Aimed]. Their names begin with name, as in "name/calm".
+// clients and the faults of [nemesis.Dense] and [nemesis.Aimed]. Their names begin with name, as in "name/calm". A
+// system with a Startup also gets startup, whose faults hit the cluster while it forms.
 //
-// Five more have busy clients, and steer into the situations in which consensus fails: new-leaders, blackout,
-// far-behind, late-votes and bare-quorum. Whole programs also get stalls. No scenario damages a file; see
+// More have busy clients, and steer into the situations in which consensus fails: new-leaders, blackout, far-behind,
+// late-votes, bare-quorum, few-copies and small. Whole programs also get stalls. No scenario damages a file; see
 // [DamagedFiles].
 //
+// If y promises Availability.MayBeDown, the scenario failover takes each server down in turn, and the other scenarios
+// with faults end with two such turns; see [nemesis.MarkTurn].
+//
 // Usual leaves out the scenarios and the kinds of faults that take away what y.Assumes lists, and the situations that
-// need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes. They have four or five
-// clients, or none if y describes none.
+// need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes; small has three if the
+// system allows that. They have four or five clients, or none if y describes none.
 func Usual(name string, y System) []*Scenario {
 	if y.Protocol.Goroutines && y.Assumes&nemesis.TakesProcesses != 0 {
 		y.Assumes |= nemesis.TakesCause | nemesis.TakesDiskSuccess // a program restarts after a signal or a disk error
 	}
-	clients := clientsOf(&y, usualClients)
 	var all []*harness.Scenario
-	for _, o := range []faultplan.Template{faultplan.Calm, faultplan.SplitTwoThree, faultplan.SplitThreeWays,
+	for _, t := range []faultplan.Template{faultplan.Calm, faultplan.SplitTwoThree, faultplan.SplitThreeWays,
 		faultplan.IsolateLeader, faultplan.OneWay, faultplan.Bridge, faultplan.Ring, faultplan.CrashStorm,
 		faultplan.ClockSkew} {
-		if o.Doc = docFor(o, y.Sizes); o.Budget.Takes&y.Assumes == 0 {
-			o.Clients = clients
-			all = append(all, Hosting(harness.Scenario(o), y))
+		t.Doc = docFor(t, y.Sizes)
+		if t.Budget.Takes&y.Assumes == 0 {
+			all = append(all, hostUsual(t, usualClients, y))
 		}
 	}
+	swarm := usualFaults(&y)
+	for _, t := range []faultplan.Template{{
+		Name: "swarm", Servers: 5,
+		Doc:  "Random faults (partitions, crashes, wrong clocks and more), many at once, a new mix in each run",
+		Plan: nemesis.Swarm(swarm), Swarm: &swarm, Budget: faultplan.CommonFaults,
+		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
+	}, faultplan.Dense(swarm), faultplan.Aimed(swarm)} {
+		all = append(all, hostUsual(t, usualClients, y))
+	}
+	if t := faultplan.Startup(y.Startup); y.Startup > 0 && t.Budget.Takes&y.Assumes == 0 {
+		all = append(all, hostUsual(t, usualClients, y))
+	}
+	for _, t := range situations.For(&y) {
+		all = append(all, hostUsual(t, t.Clients, y))
+	}
+	all = append(all, smallScenario(y))
+	for _, s := range all {
+		fit(s, name)
+	}
+	return all
+}
+
+// usualFaults returns the faults of the random scenarios of the system y.
+func usualFaults(y *System) nemesis.SwarmConfig {
 	kinds := nemesis.Common()
 	if len(y.Protocol.States) > 0 {
 		kinds = append(kinds, nemesis.KindStateCrash, nemesis.KindStateIsolate, nemesis.KindStatePause)
@@ -43,29 +70,27 @@ func Usual(name string, y System) []*Scenario {
 	if len(y.Protocol.Provocations) > 0 {
 		kinds = append(kinds, nemesis.KindProvoke)
 	}
-	swarm := y.Protocol.Faults(slices.DeleteFunc(kinds, func(k nemesis.Kind) bool { return k.Takes()&y.Assumes != 0 }))
-	all = append(all, Hosting(harness.Scenario{
-		Name: "swarm", Servers: 5, Clients: clients,
-		Doc:  "Random faults (partitions, crashes, wrong clocks and more), many at once, a new mix in each run",
-		Plan: nemesis.Swarm(swarm), Swarm: &swarm, Budget: faultplan.CommonFaults,
-		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-	}, y))
-	for _, o := range []faultplan.Template{faultplan.Dense(swarm), faultplan.Aimed(swarm)} {
-		o.Clients = clients
-		all = append(all, Hosting(harness.Scenario(o), y))
+	return y.Protocol.Faults(slices.DeleteFunc(kinds, func(k nemesis.Kind) bool { return k.Takes()&y.Assumes != 0 }))
+}
+
+// hostUsual returns the default scenario of a template, with the given number of clients if y describes any.
+func hostUsual(t faultplan.Template, clients int, y System) *Scenario {
+	t.Clients = clientsOf(&y, clients)
+	if y.Protocol.Goroutines && y.Setup != nil && !t.Busy && t.HealAt > 0 && !t.DuringStartup {
+		y.Setup = mostlyBusy(y.Setup)
 	}
-	if o := faultplan.Startup(y.Startup); y.Startup > 0 && o.Budget.Takes&y.Assumes == 0 {
-		o.Clients = clients
-		all = append(all, Hosting(harness.Scenario(o), y))
+	return Hosting(harness.Scenario(situations.EndInTurns(t, &y)), y)
+}
+
+// mostlyBusy adds the setting clients.busy to a System.Setup; it has the effect of Scenario.Busy. Idle programs cost
+// much, and a run without busy clients spends half of its time after the faults. One run in four keeps that quiet time,
+// in which late disruptions show.
+func mostlyBusy(setUp func(*Run) System) func(*Run) System {
+	return func(r *Run) System {
+		y := setUp(r)
+		harness.Vary(r, "clients.busy", false, true, true, true)
+		return y
 	}
-	for _, o := range situations.For(&y) {
-		o.Clients = clientsOf(&y, o.Clients)
-		all = append(all, Hosting(harness.Scenario(o), y))
-	}
-	for _, s := range all {
-		fit(s, name)
-	}
-	return all
 }
 
 // DamagedFiles returns the scenario "name/damaged-files" for a system that promises to detect damage to its files, by

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/caseedit"
 	"schism/scenarios/internal/faultplan"
 	"schism/sim"
 )
@@ -46,6 +47,9 @@ func duplicated(s *Scenario, table []*Scenario) *Scenario {
 // isUsual reports whether s has the title and still the plan that [Usual] has given it from the template.
 func isUsual(s *Scenario, t faultplan.Template) bool {
 	servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
-	return path.Base(s.Name) == t.Name && strings.HasSuffix(s.Doc, t.Doc) &&
-		s.Plan(sim.NewSeeded(1), servers, nil).String() == fitting(t.Plan)(sim.NewSeeded(1), servers, nil).String()
+	if path.Base(s.Name) != t.Name || !strings.HasSuffix(s.Doc, t.Doc) {
+		return false
+	}
+	faults := slices.DeleteFunc(s.Plan(sim.NewSeeded(1), servers, nil), caseedit.IsTurn)
+	return faults.String() == fitting(t.Plan)(sim.NewSeeded(1), servers, nil).String()
 }

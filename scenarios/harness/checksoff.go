@@ -28,6 +28,7 @@ const (
 	leadersOff      = "one leader at a time, and faults aimed at it: implement sim.Leader"
 	viewsOff        = "equal replicas: set System.Replica, Decisions or Eventual"
 	availabilityOff = "service during faults: set System.Availability"
+	failoverOff     = "writes while a server is down: set System.Availability.MayBeDown"
 )
 
 // listChecksOff records the checks that the system of the run leaves out. Whole programs have their own fields for the
@@ -36,6 +37,10 @@ func (h *host) listChecksOff() {
 	y := &h.y
 	if y.SafetyOnly {
 		h.Run.CheckOff(recoveryOff)
+	}
+	// The promise must be known before Setup, for the plans.
+	if a := h.system.Availability; h.scenario.mostServers() > 1 && a.MayBeDown == 0 && !a.BareQuorum && !y.SafetyOnly {
+		h.Run.CheckOff(failoverOff)
 	}
 	if y.Protocol.Goroutines || h.scenario.mostServers() < 2 {
 		return

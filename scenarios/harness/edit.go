@@ -28,6 +28,9 @@ func (c *Case) Recover() {
 		if _, ends := e.Do.(nemesis.Core); ends {
 			return
 		}
+		if e.When.Mark == nemesis.MarkTurn {
+			continue // a turn ends with a recovery of its own
+		}
 		if e.When.Waits() {
 			last = max(last, c.Scenario.HealTime())
 		} else if e.Do != nemesis.Fault(nemesis.Recover{}) {

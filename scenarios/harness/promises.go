@@ -17,6 +17,10 @@ func (s *Scenario) checkPromises(y *System) {
 	if err := y.Availability.Check(servers); err != nil {
 		panic(fmt.Sprintf("the Availability of the scenario %s cannot be checked: %v", s.Name, err))
 	}
+	if down := y.Availability.MayBeDown; len(y.Sizes) > 0 && down >= slices.Max(y.Sizes) {
+		panic(fmt.Sprintf("the scenario %s has Availability.MayBeDown %d: want fewer than its %d servers", s.Name, down,
+			slices.Max(y.Sizes)))
+	}
 	if b := y.Bounds; min(b.Leader, b.Answer, b.Converge) < 0 || b.Baseline > sim.Always ||
 		b.Baseline > 0 && min(b.Leader, b.Answer, b.Converge) == 0 {
 		panic("the Bounds of the scenario " + s.Name +

@@ -61,6 +61,8 @@ type Scenario struct {
 	// properties are the additional conditions on a finished run; see WithProperty.
 	properties []property
 	tools      Tools
+	// hostedServers is Servers as WithSystem has got it. The shrinker lowers Servers in its copies.
+	hostedServers int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
 }
@@ -71,6 +73,8 @@ type Tools struct {
 	Explain func(c *Case) (*Report, *Slice, error)
 	Failure func(r *Report) string
 	WayPast func(r, original *Report, isShrunk bool) string
+	// Servers, if not nil, returns the number of servers for the runs of s, at most s.Servers.
+	Servers func(s *Scenario) int
 }
 
 // WithSystem returns a copy of s with the system y. Without a Plan there are no faults. It panics if y lacks a required
@@ -98,6 +102,7 @@ func (s Scenario) WithSystem(y System) *Scenario {
 		s.Plan = nemesis.Script(nil)
 	}
 	s.System = y
+	s.hostedServers = s.Servers
 	return &s
 }
 

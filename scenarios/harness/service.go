@@ -201,6 +201,25 @@ func (y *ServiceOf[I, O]) writesByOp() []I {
 	return ops
 }
 
+// writeOf returns a write that Op draws for a unique value, if possible one that contains the value.
+func (y *ServiceOf[I, O]) writeOf(unique string) (write I, ok bool) {
+	for try := 0; try < 8*probes && y.Op != nil; try++ {
+		picked := try
+		op := y.Op(func(n int) int {
+			picked++
+			return picked % n
+		}, unique)
+		switch {
+		case y.reads(op) || y.Disrupts != nil && y.Disrupts(op):
+		case strings.Contains(fmt.Sprint(op), unique):
+			return op, true
+		case !ok:
+			write, ok = op, true
+		}
+	}
+	return write, ok
+}
+
 // draw draws the calls of the client id and appends them to calls. servers is the number of servers. Of each
 // writeEvery calls, all but the first are reads, unless Op draws hardly any.
 func (y *ServiceOf[I, O]) draw(calls []Call[I], c sim.Chooser, id sim.NodeID, servers, writeEvery int) []Call[I] {

@@ -30,6 +30,7 @@ func (r *Runner) names(c *Case) *nemesis.Names {
 	if !p.marksLeaders() {
 		n.Marks.Names = append(slices.Clip(n.Marks.Names), sim.MarkLeaderElected, sim.MarkLeaderSteppedDown)
 	}
+	n.Marks.Names = append(slices.Clip(n.Marks.Names), nemesis.MarkFewCopies, nemesis.MarkTurn)
 	if n.Messages.More {
 		n.Messages.Names = p.Messages
 		if y, ok := r.Host.system.Service.(interface{ messageKinds() []string }); ok && len(p.Messages) > 0 {

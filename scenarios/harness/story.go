@@ -239,7 +239,7 @@ func (r *Report) writeLeaderless(b *strings.Builder, width int) {
 	var lines []string
 	standIn := "the first running server"
 	if r.drawsLeaders {
-		standIn = "a drawn server"
+		standIn = "a drawn or inferred server"
 	}
 	for _, h := range r.Hits {
 		if h.leaderless {

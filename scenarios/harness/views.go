@@ -31,15 +31,17 @@ func (h *host) mustConverge() bool {
 	return h.revives && (h.agreement != nil || h.y.Eventual.State != nil)
 }
 
+// stuckAfter is the multiple of an estimated bound after which a system is stuck, and not merely slow.
+const stuckAfter = 5
+
 // converging reports whether the run must continue because its servers still differ. Unless the system sets a
 // strict bound, they get all the time that the scenario has. In a busy scenario an estimate of the system's own ends
 // the wait, too, at the multiple after which the other checks call a system stuck.
 func (h *host) converging(v sim.View) bool {
-	const stuckAfter = 5
 	switch estimate := h.y.Bounds.Converge; {
 	case !h.mustConverge(), h.bounds.Converge > 0 && h.bounds.Baseline == 0 && h.overdue(v):
 		return false
-	case h.scenario.Busy && estimate > 0 && v.Now() > h.idleSince(v).Add(stuckAfter*estimate):
+	case h.stage.busyUntil > 0 && estimate > 0 && v.Now() > h.idleSince(v).Add(stuckAfter*estimate):
 		return false
 	}
 	return slices.ContainsFunc(h.compareServers(v), func(r checker.Report) bool { return r.Verdict != checker.Valid })

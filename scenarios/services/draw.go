@@ -30,6 +30,8 @@ const (
 	// probeKey is the key of the probes. They come last, and on other keys would overwrite the evidence of a loss.
 	probeKey = "probe"
 	probes   = 6
+	// probeClient begins the values of the probes, and those of the writes in turns.
+	probeClient = "0"
 )
 
 // keyName returns the name of the i-th key: x, y, z, k4, k5 and so on.
@@ -45,6 +47,9 @@ func (d *drawer) draw(pick func(int) int, unique string) model.Request {
 	client, _, _ := strings.Cut(unique, ".")
 	r := d.request(d.Operations[pick(len(d.Operations))], pick, unique)
 	last, hasLast := d.last[client]
+	if client == probeClient && d.Model == "kv" {
+		r.Key = probeKey
+	}
 	switch {
 	case r.Do == "cas" && hasLast:
 		r.Key, r.Old = last.Key, last.Value
@@ -109,7 +114,8 @@ func (s *service) probes() []model.Request {
 	}
 	for i := range probes {
 		// The choice 1 makes an access of a transaction an append.
-		r := s.newDrawer(s.Keys[0], 0).request(do, func(n int) int { return min(1, n-1) }, fmt.Sprint("0.", i+1))
+		pick := func(n int) int { return min(1, n-1) }
+		r := s.newDrawer(s.Keys[0], 0).request(do, pick, fmt.Sprint(probeClient, ".", i+1))
 		if s.Model == "kv" {
 			r.Key = probeKey
 		}

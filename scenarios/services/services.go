@@ -48,7 +48,8 @@ type Workload struct {
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.
 
 	// Keys is the number of objects. By default kv and list-append have 3, and the others 1. At the three levels above,
-	// kv mostly has 100, so that few lost writes are overwritten before the final reads.
+	// kv mostly has 100, so that few lost writes are overwritten before the final reads. In a linearizable cluster of
+	// whole programs it mostly has 48.
 	Keys []int
 	// PerClient is the number of operations of each client; the default is 30, which scenarios with busy clients
 	// raise. More operations get shorter pauses.
@@ -147,7 +148,7 @@ func (s *service) drawAlone(pick func(int) int, unique string) model.Request {
 
 // setUp implements ServiceOf.Setup. An Op, a number of operations or a pause that the caller has set in y stays.
 func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, model.Reply]) {
-	pick := func(name string, values []int) int { return harness.Pick(r, name, values[0], values[1:]...) }
+	pick := func(name string, values []int) int { return harness.Vary(r, name, values[0], values[1:]...) }
 	d := s.newDrawer(pick("workload.keys", s.Keys), pick("workload.value-size", s.ValueSize))
 	if reflect.ValueOf(y.Op).Pointer() == reflect.ValueOf(s.drawAlone).Pointer() {
 		y.Op = d.draw

@@ -31,6 +31,9 @@ type starter struct {
 // Cluster reports whether there is more than one server.
 func (s starter) Cluster() bool { return s.Servers > 1 }
 
+// MayBeDown returns the servers that the test expects the cluster to do without: a minority, or a backup's primary.
+func (s starter) MayBeDown() uint8 { return max(1, (s.Servers-1)/2) }
+
 func newInit() *cobra.Command {
 	s := starter{Package: "main_test", Location: `Package: "."`}
 	var module, from string

@@ -108,6 +108,7 @@ func (c Config) Table() (table scenarios.Table, _ error) {
 		}
 		s := scenarios.Table(scenarios.Usual("etcd", y)).Must("etcd/" + cmp.Or(v.base, v.name))
 		s.Name, s.Doc, s.Weight = "etcd/"+v.name, cmp.Or(v.doc, s.Doc), cmp.Or(v.weight, s.Weight)
+		s.System.Setup = y.Setup // without busy clients, which would skip the late operations on leases and watches
 		if c.Clients == nil {
 			s.Want = v.want
 		}

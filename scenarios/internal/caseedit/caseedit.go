@@ -30,6 +30,7 @@ func Recovers(c *harness.Case) bool {
 		switch {
 		case core:
 			return true
+		case IsTurn(e):
 		case e.When.Waits():
 			lastFault = max(lastFault, c.Scenario.HealTime()-1)
 		case recovers:
@@ -56,7 +57,10 @@ func RecoverLate(c *harness.Case, violation sim.Time) {
 	c.Schedule = append(slices.Clip(c.Schedule), nemesis.Entry{When: sim.Trigger{After: at}, Do: nemesis.Recover{}})
 }
 
-// Waits reports whether a fault of c waits for a mark or a state.
+// Waits reports whether a fault of c, other than one of a turn, waits for a mark or a state.
 func Waits(c *harness.Case) bool {
-	return slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return e.When.Waits() })
+	return slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return e.When.Waits() && !IsTurn(e) })
 }
+
+// IsTurn reports whether e belongs to a turn. Such a fault follows the recovery of the run, and is undone by itself.
+func IsTurn(e nemesis.Entry) bool { return e.When.Mark == nemesis.MarkTurn }

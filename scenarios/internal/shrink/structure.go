@@ -10,6 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/caseedit"
 	"schism/sim"
 )
 
@@ -56,18 +57,22 @@ func (s *Shrinking) failedAt() sim.Time {
 	return at
 }
 
-// atInstants replaces triggers that wait for a mark or a state by the times at which the faults happened.
+// atInstants replaces triggers that wait for a mark or a state by the times at which the faults happened. The turns
+// stay as they are, since the client acts on them.
 func (s *Shrinking) atInstants() bool {
 	waits := func(e nemesis.Entry) bool {
 		_, before := e.Do.(nemesis.Before)
-		return e.When.Waits() || before
+		return (e.When.Waits() || before) && !caseedit.IsTurn(e)
 	}
 	if !slices.ContainsFunc(s.Best.Schedule, waits) {
 		return false
 	}
 	return s.try(func(c *harness.Case) {
-		c.Schedule = c.Schedule[:0]
+		c.Schedule = slices.DeleteFunc(c.Schedule, func(e nemesis.Entry) bool { return !caseedit.IsTurn(e) })
 		for _, f := range s.report.Applied {
+			if f.When.Mark == nemesis.MarkTurn {
+				break
+			}
 			do := f.What.(nemesis.Fault)
 			if b, ok := do.(nemesis.Before); ok {
 				if f.At >= sim.Time(b.At) {

@@ -11,7 +11,7 @@ import (
 // Damage returns the template in which the files of one server are damaged. Each fault hits one of the given files, or
 // any if there are none.
 func Damage(y *harness.System, files []string) faultplan.Template {
-	t := situation{name: "damaged-files", servers: 1, draw: func(p *plot) { p.damage(files) },
+	t := situation{name: "damaged-files", servers: 1, isPlain: true, draw: func(p *plot) { p.damage(files) },
 		doc: "The files of one server get flipped bits and bad sectors: it may refuse to start, but must not do harm",
 	}.template(y)
 	t.Budget.Takes, t.Budget.Damaged = t.Budget.Takes|nemesis.TakesDurable, 1

@@ -27,12 +27,16 @@ type plot struct {
 // planOf returns the plan of a situation for the system y.
 func planOf(y *harness.System, s situation) nemesis.Plan {
 	return func(c sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
-		p := &plot{chooser: c, system: y, servers: servers, end: heal,
-			ending: nemesis.Schedule{{When: at(heal), Do: nemesis.Recover{}}}}
+		p := &plot{chooser: c, system: y, servers: servers, end: s.healAt(),
+			ending: nemesis.Schedule{{When: at(s.healAt()), Do: nemesis.Recover{}}}}
 		if len(servers) >= s.servers {
 			s.draw(p)
 		} else {
 			p.blackouts() // the only situation for a cluster of any size
+		}
+		// A wrong rule for commits shows only in some situations. The scenarios of machines keep their runs.
+		if y.Protocol.Goroutines && !s.isPlain {
+			p.awaitFewCopies()
 		}
 		p.schedule.Sort()
 		return append(p.schedule, p.ending...)

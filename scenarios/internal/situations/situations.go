@@ -4,6 +4,7 @@
 package situations
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -12,11 +13,14 @@ import (
 	"schism/scenarios/internal/faultplan"
 )
 
-// The faults of all scenarios happen from start to heal.
+// The faults of most scenarios happen from start to heal.
 const (
 	start = 200 * time.Millisecond
 	heal  = 12 * time.Second
 )
+
+// defaultServers is the size of the scenarios for a system that lists no sizes.
+const defaultServers = 5
 
 // A situation is a plan with the conditions under which it makes sense.
 type situation struct {
@@ -26,29 +30,47 @@ type situation struct {
 	// servers is the smallest cluster in which the situation can arise.
 	servers int
 	draw    func(p *plot)
+	// length is the time at which the faults end, if that is not heal.
+	length time.Duration
+	// isPlain leaves out the faults of awaitFewCopies, which the situations of programs otherwise get.
+	isPlain bool
 }
+
+// healAt returns the time at which the faults of s end.
+func (s situation) healAt() time.Duration { return cmp.Or(s.length, heal) }
 
 var situations = []situation{
-	{"new-leaders", "Each new leader fails, so that servers with different logs compete in election after election",
-		nemesis.TakesDelivery, 2, (*plot).newLeaders},
-	{"blackout", "The power fails everywhere just after a write is acknowledged, and the leader returns last",
-		nemesis.TakesProcesses, 1, (*plot).blackouts},
-	{"far-behind", "A server misses many writes, is disturbed while it catches up, and may then lead",
-		nemesis.TakesDelivery, 3, (*plot).farBehind},
-	{"late-votes", "A server votes for one side, restarts, and then gets the late messages of the other side",
-		nemesis.TakesDelivery | nemesis.TakesLatency, 3, (*plot).lateVotes},
-	{"bare-quorum", "After other faults, as many servers fail as a quorum allows: each of the rest is needed",
-		nemesis.TakesProcesses, 3, (*plot).bareQuorum},
+	{name: "new-leaders", needs: nemesis.TakesDelivery, servers: 2, draw: (*plot).newLeaders,
+		doc: "Each new leader fails, so that servers with different logs compete in election after election"},
+	{name: "blackout", needs: nemesis.TakesProcesses, servers: 1, draw: (*plot).blackouts,
+		doc: "The power fails everywhere just after a write is acknowledged, and the leader returns last"},
+	{name: "far-behind", needs: nemesis.TakesDelivery, servers: 3, draw: (*plot).farBehind,
+		doc: "A server misses many writes, is disturbed while it catches up, and may then lead"},
+	{name: "late-votes", needs: nemesis.TakesDelivery | nemesis.TakesLatency, servers: 3, draw: (*plot).lateVotes,
+		doc: "A server votes for one side, restarts, and then gets the late messages of the other side"},
+	{name: "bare-quorum", needs: nemesis.TakesProcesses, servers: 3, draw: (*plot).bareQuorum,
+		doc: "After other faults, as many servers fail as a quorum allows: each of the rest is needed"},
+	{name: "few-copies", servers: 1, draw: (*plot).fewCopies, length: 6 * time.Second, isPlain: true,
+		doc: "The power fails as soon as an acknowledged value is seen to be durable on too few servers"},
 }
 
-var stalls = situation{"stalls", "Goroutines stop at random lines for up to seconds, and processes may crash there",
-	nemesis.TakesSpeed, 1, (*plot).stalls}
+var (
+	stalls = situation{name: "stalls", needs: nemesis.TakesSpeed, servers: 1, draw: (*plot).stalls,
+		doc: "Goroutines stop at random lines for up to seconds, and processes may crash there"}
+	failover = situation{name: "failover", servers: 1, draw: (*plot).failover, length: 2 * time.Second, isPlain: true,
+		doc: "Each server is down in turn, and the others must accept a write"}
+	small = situation{name: "small", servers: 1, draw: (*plot).small, length: 8 * time.Second,
+		doc: "Short runs of the smallest cluster, with late messages and quick restarts from the first instant"}
+)
 
 // For returns the templates of the situations that can arise in the system y.
 func For(y *harness.System) (templates []faultplan.Template) {
 	all := situations
 	if y.Protocol.Goroutines {
 		all = append(slices.Clip(all), stalls)
+	}
+	if promises(y) && !y.SafetyOnly {
+		all = append(slices.Clip(all), failover)
 	}
 	for _, s := range all {
 		if s.needs&y.Assumes == 0 && (len(y.Sizes) == 0 || slices.Max(y.Sizes) >= s.servers) {
@@ -70,8 +92,8 @@ func (s situation) template(y *harness.System) faultplan.Template {
 		network.Loss, network.Tail, network.TailMax = 0, 0, 0
 	}
 	return faultplan.Template{
-		Name: s.name, Doc: s.doc, Servers: 5, Clients: 5, Pace: 3, Busy: true,
+		Name: s.name, Doc: s.doc, Servers: defaultServers, Clients: 5, Pace: 3, Busy: true,
 		Plan: planOf(y, s), Budget: nemesis.Budget{Takes: takes &^ y.Assumes},
-		HealAt: heal, Settle: 2 * time.Minute, Network: network, Disk: faultplan.SSD,
+		HealAt: s.healAt(), Settle: 2 * time.Minute, Network: network, Disk: faultplan.SSD,
 	}
 }

@@ -1,0 +1,155 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/copies"
+	"schism/sim"
+)
+
+// This file connects a run to package copies, whose suspicions aim faults. Only a run that uses one follows its values,
+// so the others keep their digests and their speed.
+
+// aims lists the parts of a schedule that need more than the world.
+type aims struct {
+	// turns is the highest number of nemesis.MarkTurn that a fault waits for.
+	turns int
+	// fewCopies is set if a fault waits for nemesis.MarkFewCopies, and minority if one hits nemesis.Minority.
+	fewCopies, minority bool
+}
+
+// add adds an entry of the schedule. do is its fault without a time limit.
+func (a *aims) add(when sim.Trigger, do nemesis.Fault) {
+	switch when.Mark {
+	case nemesis.MarkTurn:
+		a.turns = max(a.turns, 1, when.Nth)
+	case nemesis.MarkFewCopies:
+		a.fewCopies = true
+	}
+	switch do := do.(type) {
+	case nemesis.Isolate:
+		a.minority = a.minority || do.Target.Role == nemesis.RoleMinority
+	case nemesis.Crash:
+		a.minority = a.minority || do.Target.Role == nemesis.RoleMinority
+	}
+}
+
+// inferredLeader is the name of the setting with which "the leader" is the server that has new values first. Runs that
+// would otherwise draw their leaders have it.
+const inferredLeader = "leader.inferred"
+
+// drawInference draws the setting inferredLeader. A few runs keep drawn leaders, which also hit followers.
+func (h *host) drawInference() {
+	h.infersLeader = h.Run.drawsLeaders != "" && Vary(&h.Run, inferredLeader, false, slices.Repeat([]bool{true}, 7)...)
+}
+
+// newTracker returns the tracker of a run, or nil if the run needs none.
+func (h *host) newTracker() *copies.Tracker {
+	if h.aims == (aims{}) && !h.infersLeader {
+		return nil
+	}
+	return copies.New(h.trackerConfig())
+}
+
+// trackerConfig returns the copies that the system must have of an acknowledged value, by its level and assumptions.
+func (h *host) trackerConfig() copies.Config {
+	servers := len(h.Run.Servers)
+	c := copies.Config{Servers: servers, MayBeDown: h.mayBeDown()}
+	if c.MayBeDown == 0 {
+		c.MayBeDown = (servers - 1) / 2
+	}
+	switch words := strings.Fields(h.Run.model); {
+	case slices.Contains(words, "convergent"): // updates may be lost
+	case slices.Contains(words, "eventual"): // replication may follow the answer
+		c.Needed = 1
+	default:
+		c.Needed = c.MayBeDown + 1
+	}
+	switch assumes := h.system.Assumes; {
+	case assumes&nemesis.TakesProcesses != 0:
+		c.Safe = copies.Memory
+	case assumes&nemesis.TakesUnsynced != 0:
+		c.Safe = copies.Written
+	}
+	return c
+}
+
+// mayBeDown returns the number of servers that the system promises to do without in this run.
+func (h *host) mayBeDown() int {
+	largest := h.scenario.hostedServers
+	if len(h.system.Sizes) > 0 {
+		largest = slices.Max(h.system.Sizes)
+	}
+	return copies.MayBeDown(h.system.Availability, len(h.Run.Servers), largest)
+}
+
+// minority returns the [sim.Config].Minority of the run.
+func (h *host) minority(v sim.View) []sim.NodeID {
+	if h.stage.copies == nil {
+		return copies.New(h.trackerConfig()).Minority(v)
+	}
+	return h.stage.copies.Minority(v)
+}
+
+// aimingOff is the notice of a run whose values were hidden.
+const aimingOff = "aiming by written values was off: they were not visible in messages or files, as with TLS, " +
+	"compression, or operations without a unique value"
+
+// noteAiming records a notice if the run has followed values, and seen few of them although many were written.
+func (h *host) noteAiming() {
+	const enough = 20
+	if t := h.stage.copies; t != nil && t.Answered() >= enough && !t.IsVisible() {
+		h.Run.Notice(aimingOff)
+	}
+}
+
+// standIn returns the [sim.Config].StandIn of a run whose servers do not show their leaders. One fault gets one server,
+// however often it asks: "leader" and "followers" must not overlap.
+func (h *host) standIn(c sim.Chooser) func(sim.View) sim.NodeID {
+	var drawn sim.NodeID
+	var at uint64
+	return func(v sim.View) sim.NodeID {
+		h.Run.Notice(h.Run.drawsLeaders)
+		if h.infersLeader && h.stage.copies.Leader() != 0 {
+			return h.stage.copies.Leader()
+		}
+		if drawn != 0 && at == v.Seq() {
+			return drawn
+		}
+		running := slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool { return !v.Up(n) })
+		if len(running) == 0 {
+			return 0
+		}
+		drawn = running[c.Index(sim.Key{Decision: sim.DecideUser}, len(running))]
+		at = v.Seq()
+		return drawn
+	}
+}
+
+// suspicionPause is the least time between two marks nemesis.MarkFewCopies. A faulty system has too few copies of most
+// values, and the faults of one mark need time to show a loss.
+const suspicionPause = 3 * time.Second
+
+// beginWrite tells the tracker, if there is one, that the open operation is a write.
+func (c *readyClient[I, O]) beginWrite() {
+	if s := c.script.stage; s != nil && s.copies != nil {
+		s.copies.Begin(c.id, fmt.Sprint(c.open.Op))
+	}
+}
+
+// acknowledgeWrite tells the tracker that a server has answered the open write, and marks a value with too few copies.
+func (c *readyClient[I, O]) acknowledgeWrite(by sim.NodeID, out *sim.Effects) {
+	s := c.script.stage
+	if s == nil || s.copies == nil {
+		return
+	}
+	isSuspect := s.copies.Acknowledge(c.id, by)
+	if now := s.view.Now(); isSuspect && s.marksFewCopies && s.nextSuspicion <= now && now < s.healed {
+		s.nextSuspicion = now.Add(suspicionPause)
+		out.Mark(nemesis.MarkFewCopies)
+	}
+}

@@ -1,0 +1,67 @@
+package harness
+
+import (
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/internal/copies"
+	"schism/sim"
+)
+
+// stage holds the facts about a run that the default client needs beside its script.
+type stage struct {
+	// view is that of the run's world.
+	view sim.View
+	// begin is the time at which clients begin, and healed that of the last fault.
+	begin, healed sim.Time
+	// busyUntil is the time of the heal if Scenario.Busy is set.
+	busyUntil sim.Time
+	// recovered is the time by which the system must have recovered. isProven is set if it has done so earlier, and
+	// recovered is then that time.
+	recovered sim.Time
+	isProven  bool
+	// returns is Run.Returns.
+	returns func(sim.NodeID) bool
+	// window is the time for which final reads are repeated, or 0 if the run has none. They begin at recovered or
+	// later.
+	window time.Duration
+	// readable returns the servers that must have the final state.
+	readable func(sim.View) []sim.NodeID
+	// final is the result of the last round, nil before the first has ended.
+	final *checker.Report
+	// finalReads counts the final reads that have been called.
+	finalReads int
+
+	turns turnRules
+	// copies is nil unless faults aim by it, or the run has turns.
+	copies *copies.Tracker
+	// marksFewCopies is set if a fault waits for nemesis.MarkFewCopies. nextSuspicion is the earliest time for it.
+	marksFewCopies bool
+	nextSuspicion  sim.Time
+}
+
+// prepareStage sets the stage for a run, all but its view.
+func (h *host) prepareStage() {
+	h.stage = stage{begin: sim.Time(h.system.Startup), healed: h.healed, recovered: h.healed.Add(h.bounds.Leader),
+		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
+		marksFewCopies: h.aims.fewCopies}
+	if h.isBusy() {
+		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
+	}
+	if !h.Run.hasFinalReads || !h.revives || h.scenario.Whole {
+		return
+	}
+	h.stage.window = finalWindow
+	if h.bounds.Converge > 0 && h.bounds.Baseline == 0 {
+		h.stage.window = h.bounds.Converge
+	}
+}
+
+// othersDone reports whether all clients but the first have finished their operations.
+func (s *stage) othersDone() bool {
+	return !slices.ContainsFunc(s.view.Clients()[1:], func(id sim.NodeID) bool {
+		c, ok := s.view.Machine(id).(interface{ Done() bool })
+		return ok && !c.Done()
+	})
+}

@@ -1,0 +1,369 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// A run whose schedule waits for nemesis.MarkTurn ends with turns. They begin when the run would otherwise end, so they
+// hide no violation. In each turn, the faults that wait for it take some servers down. The first client then reads
+// everything from the others, which shows the state of another leader, and writes if the system has promised that. A
+// recovery ends the turn. After the last one, the final reads are repeated.
+
+// livenessWrite is the ID of the violation of a system that accepts no write in a turn.
+const livenessWrite = "liveness-write"
+
+// markTurnOver is the mark with which the client ends a turn.
+const markTurnOver = "closing-turn-over"
+
+const (
+	// turnPoll is the time between two looks at a condition, and the first pause after a failed operation.
+	turnPoll = 100 * time.Millisecond
+	// longestTurnPause bounds the pauses between failed operations, and separates the writes while servers catch up.
+	longestTurnPause = time.Second
+	// turnOnset is the time within which the faults of a turn must happen.
+	turnOnset = 2 * time.Millisecond
+)
+
+// turnRules holds the facts about the turns of a run.
+type turnRules struct {
+	// count is the number of turns, 0 if the run has none.
+	count int
+	// mayBeDown is the promise of the system for the size of this run, or 0.
+	mayBeDown int
+	// catchUp bounds the wait for servers that are behind, reading the reads of a turn, and writing its writes.
+	catchUp, reading, writing time.Duration
+	// begin reports whether the first turn can begin, and if so prepares the checks for it.
+	begin func(sim.View) bool
+	// isTaken is set by a client that takes the turns.
+	isTaken bool
+	// before is the length of the history at the start of the turns.
+	before int
+	// failure is the report on a turn in which no write has succeeded. It ends the run.
+	failure *checker.Report
+}
+
+// turnRules returns the rules for the turns of a run.
+func (h *host) turnRules() turnRules {
+	if !h.revives || h.scenario.Whole {
+		return turnRules{}
+	}
+	b := h.bounds
+	r := turnRules{count: h.aims.turns, mayBeDown: h.mayBeDown(), catchUp: cmp.Or(b.Converge, b.Leader),
+		reading: b.Leader, writing: b.Leader + b.Answer, begin: h.beginTurns}
+	if b.Baseline > 0 { // the bounds are estimates, which an election misses now and then
+		r.writing = stuckAfter * max(b.Leader, b.Answer)
+	}
+	return r
+}
+
+// length returns the longest time that the turns take.
+func (r *turnRules) length() time.Duration {
+	if r.count == 0 {
+		return 0
+	}
+	return time.Duration(r.count+1)*(r.catchUp+r.reading+r.writing) + finalWindow
+}
+
+// recoveries returns the faults that end the turns. They are no part of the schedule, so that no edit can lose one.
+func (r *turnRules) recoveries() (faults []sim.Planned) {
+	for i := range r.count {
+		faults = append(faults, sim.Planned{When: sim.Trigger{Mark: markTurnOver, Nth: i + 1}, Do: nemesis.Recover{}})
+	}
+	return faults
+}
+
+// beginTurns implements turnRules.begin.
+func (h *host) beginTurns(v sim.View) bool {
+	if v.Now() < h.stage.recovered || !h.stage.othersDone() || !h.live.Settled(v) || h.pending(v) != "" {
+		return false
+	}
+	h.live.NeedsWrite(nil) // the system has shown one, and the turns judge their own
+	h.stage.turns.before = len(v.History())
+	return true
+}
+
+// judgeTurns returns a report without a verdict if no client could check the promise of the system.
+func (h *host) judgeTurns() []checker.Report {
+	if t := &h.stage.turns; t.count == 0 || t.isTaken || h.system.Availability.MayBeDown == 0 {
+		return nil
+	}
+	return []checker.Report{checker.NotTold(livenessWrite,
+		"Availability.MayBeDown needs the default client of a ServiceOf whose Op draws writes")}
+}
+
+// judgeFailedTurn returns the judgements on a run that has ended in a turn. The answers before the turns come first,
+// since a wrong one is the better clue. The later ones are left out: their final reads are incomplete.
+func (h *host) judgeFailedTurn(history []sim.Op) (list []Judgement) {
+	t := &h.stage.turns
+	for _, report := range append(h.clients.judge(outputs(history[:t.before]), h.budget), *t.failure) {
+		list = append(list, Judgement{cmp.Or(report.Title, report.Check), report})
+	}
+	return list
+}
+
+// turnTaker chooses the operations of the first client in the turns.
+type turnTaker[I any] struct {
+	*stage
+	// write returns a write with the given unique value. final is nil if the service has no final reads.
+	write func(unique string) (op I, ok bool)
+	final *finalReader[I]
+	// phase returns the next operation, or the time until it is called again. It returns neither once it has set the
+	// next phase. It is nil after the last turn.
+	phase func(out *sim.Effects) (*Call[I], time.Duration)
+	// begun counts the turns. since is the start of the current phase.
+	begun int
+	since sim.Time
+	// working lists the servers that the turn has left, and incarnations their sum at its start.
+	working      []sim.NodeID
+	incarnations int
+	// history is that at the start of the turn, and answered counts the reads of the turn that have succeeded.
+	history  []sim.Op
+	answered int
+	// tries counts the failed operations of the phase, and so selects the server. pause precedes the next one.
+	tries int
+	pause time.Duration
+	// writes counts the writes of all turns. The last one was called at wroteAt.
+	writes  int
+	wroteAt sim.Time
+	// succeeded is set once an operation of the phase has.
+	succeeded bool
+}
+
+// newTurnTaker returns the turns of the first client, or nil if it takes none.
+func newTurnTaker[I, O any](y *ServiceOf[I, O], s *stage, final *finalReader[I]) *turnTaker[I] {
+	if s.turns.count == 0 {
+		return nil
+	}
+	if _, writes := y.writeOf("0.0"); !writes {
+		s.turns.mayBeDown = 0
+	} else {
+		s.turns.isTaken = true
+	}
+	if s.turns.mayBeDown == 0 && final == nil {
+		return nil // there is nothing to ask for
+	}
+	t := &turnTaker[I]{stage: s, write: y.writeOf, final: final}
+	t.phase = t.awaitRecovery
+	return t
+}
+
+// next returns the next operation, or else the time to wait before the next call. If that is 0 too, the turns are over.
+func (t *turnTaker[I]) next(out *sim.Effects) (call *Call[I], wait time.Duration) {
+	wait, t.pause = t.pause, 0
+	for call == nil && wait == 0 && t.phase != nil {
+		call, wait = t.phase(out)
+	}
+	return call, wait
+}
+
+// enter begins a phase.
+func (t *turnTaker[I]) enter(phase func(*sim.Effects) (*Call[I], time.Duration)) {
+	t.phase = phase
+	t.since = t.view.Now()
+	t.succeeded = false
+}
+
+func (t *turnTaker[I]) elapsed() time.Duration { return t.view.Now().Sub(t.since) }
+
+// record ends the current operation. After a failure the next server is asked, and after all of them a pause follows.
+func (t *turnTaker[I]) record(ok bool) {
+	if ok {
+		t.succeeded = true
+		t.answered++
+		return
+	}
+	t.tries++
+	if t.tries%len(t.working) == 0 {
+		t.pause = min(turnPoll+t.elapsed()/8, longestTurnPause)
+	}
+}
+
+func (t *turnTaker[I]) server() sim.NodeID { return t.working[t.tries%len(t.working)] }
+
+// awaitRecovery waits until the run could end. A cluster that has lost a server for good takes no turns.
+func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
+	switch {
+	case t.final != nil && t.final.gaveUp:
+		t.phase = nil
+	case !t.turns.begin(t.view):
+		return nil, turnPoll
+	case len(t.readable(t.view)) < len(t.view.Servers()):
+		t.phase = nil
+	default:
+		t.working = t.view.Servers()
+		t.enter(t.catchUp)
+	}
+	return nil, 0
+}
+
+// catchUp writes until all servers have a new value, or until they have had the time to converge. A server that is
+// still behind then is suspected, and nemesis.Minority makes the quorum depend on it.
+//
+// A system that needs less than a majority gets all that time, since a backup can store values before it may take over.
+func (t *turnTaker[I]) catchUp(*sim.Effects) (*Call[I], time.Duration) {
+	switch {
+	case t.turns.mayBeDown == 0, t.elapsed() >= t.turns.catchUp:
+		t.enter(t.beginTurn)
+	case t.succeeded && t.copies.Behind() == 0 && t.needsMajority():
+		t.enter(t.beginTurn)
+		return nil, turnPoll // the servers confirm their copies
+	case !t.succeeded || t.view.Now() >= t.wroteAt.Add(longestTurnPause):
+		return t.nextWrite(), 0
+	default:
+		return nil, turnPoll
+	}
+	return nil, 0
+}
+
+// needsMajority reports whether the system promises to serve with a majority only.
+func (t *turnTaker[I]) needsMajority() bool { return 2*t.turns.mayBeDown < len(t.view.Servers()) }
+
+// nextWrite returns a write of a new value. The values continue those of the probes, as those of the client 0.
+func (t *turnTaker[I]) nextWrite() *Call[I] {
+	t.writes++
+	t.wroteAt = t.view.Now()
+	op, _ := t.write(fmt.Sprint("0.", probes+t.writes))
+	return &Call[I]{First: t.server(), Op: op}
+}
+
+func (t *turnTaker[I]) beginTurn(out *sim.Effects) (*Call[I], time.Duration) {
+	t.begun++
+	out.Mark(nemesis.MarkTurn)
+	t.enter(t.survey)
+	return nil, turnOnset
+}
+
+// survey finds the servers that the faults of the turn have left. After the last turn, these are all of them.
+func (t *turnTaker[I]) survey(*sim.Effects) (*Call[I], time.Duration) {
+	t.working = workingServers(t.view)
+	t.incarnations = incarnationsOf(t.view, t.working)
+	switch {
+	case len(t.working) == 0:
+		t.enter(t.endTurn)
+	case t.final == nil || t.begun > t.turns.count:
+		t.enter(t.writeOnce)
+	default:
+		t.history = slices.Clone(outputs(t.view.History()))
+		t.answered = 0
+		t.enter(t.readAll)
+	}
+	return nil, 0
+}
+
+// readAll reads everything once, from any server. Reads are not promised, so the phase may end without all answers.
+func (t *turnTaker[I]) readAll(*sim.Effects) (*Call[I], time.Duration) {
+	reads := t.final.Reads(t.history, t.server())
+	if t.answered >= len(reads) || t.elapsed() >= t.turns.reading {
+		t.enter(t.writeOnce)
+		return nil, 0
+	}
+	t.finalReads++
+	return &Call[I]{First: t.server(), Op: reads[t.answered]}, 0
+}
+
+// writeOnce writes until one write succeeds, for as long as the system owes that.
+func (t *turnTaker[I]) writeOnce(*sim.Effects) (*Call[I], time.Duration) {
+	switch {
+	case t.succeeded || !t.owesWrite():
+		t.enter(t.endTurn)
+	case t.elapsed() < t.turns.writing:
+		return t.nextWrite(), 0
+	default:
+		t.turns.failure = t.failure()
+		t.phase = nil
+	}
+	return nil, 0
+}
+
+// owesWrite reports whether the promise covers the turn: enough servers work, and none of them has failed since.
+func (t *turnTaker[I]) owesWrite() bool {
+	down := len(t.view.Servers()) - len(t.working)
+	return t.turns.mayBeDown > 0 && down <= t.turns.mayBeDown && slices.Equal(t.working, workingServers(t.view)) &&
+		t.incarnations == incarnationsOf(t.view, t.working)
+}
+
+// endTurn lets all nodes recover. If the turn has only cut servers off, the next one follows at once. These servers
+// then lack the last write, so in Raft a third server must lead, and each of three servers leads in two turns.
+func (t *turnTaker[I]) endTurn(out *sim.Effects) (*Call[I], time.Duration) {
+	if t.begun > t.turns.count {
+		t.phase = nil
+		if t.final != nil {
+			t.final.restart()
+		}
+		return nil, 0
+	}
+	out.Mark(markTurnOver)
+	allRun := len(t.readable(t.view)) == len(t.view.Servers())
+	switch {
+	case t.begun == t.turns.count:
+		t.begun++
+		t.enter(t.survey)
+	case allRun && t.needsMajority():
+		t.enter(t.beginTurn)
+	default:
+		t.working = t.view.Servers()
+		t.enter(t.catchUp)
+	}
+	return nil, turnOnset
+}
+
+// failure returns the report on a turn in which no write has succeeded.
+func (t *turnTaker[I]) failure() *checker.Report {
+	var down, working, suspects []string
+	for _, n := range t.view.Servers() {
+		if !slices.Contains(t.working, n) {
+			down = append(down, n.String())
+			continue
+		}
+		working = append(working, n.String())
+		if last, stopped := t.copies.StoppedStoring(n); stopped && last == 0 {
+			suspects = append(suspects, fmt.Sprintf("; no written value was ever seen in the files of %s", n))
+		} else if stopped {
+			suspects = append(suspects, fmt.Sprintf("; %s lacks the last acknowledged value, and last stored one at %s",
+				n, last))
+		}
+	}
+	situation := "after " + strings.Join(working, " ") + " were all back"
+	if len(down) > 0 {
+		situation = fmt.Sprintf("at %s while %s was down or cut off, although %d may be down",
+			strings.Join(working, " "), strings.Join(down, " and "), t.turns.mayBeDown)
+	}
+	reason := fmt.Sprintf("no write has succeeded for %v %s%s", t.turns.writing, situation, strings.Join(suspects, ""))
+	return &checker.Report{Check: livenessWrite, Title: "failover", Verdict: checker.Invalid, Reason: reason,
+		Blocked: -1, Seen: t.view.Seq(), SeenAt: t.view.Now()}
+}
+
+// workingServers returns the servers that are healthy, and not cut off from all others. It returns none if the links
+// between these, or to the first client, are not healthy, since no promise holds then.
+func workingServers(v sim.View) []sim.NodeID {
+	linked := func(a, b sim.NodeID) bool {
+		return v.LinkCondition(a, b) == sim.Sound && v.LinkCondition(b, a) == sim.Sound
+	}
+	working := slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool {
+		hasPeer := slices.ContainsFunc(v.Servers(), func(peer sim.NodeID) bool { return peer != n && linked(n, peer) })
+		return v.Condition(n) != sim.Sound || !hasPeer
+	})
+	for i, n := range working {
+		isApart := func(other sim.NodeID) bool { return !linked(n, other) }
+		if isApart(sim.Client(1)) || slices.ContainsFunc(working[:i], isApart) {
+			return nil
+		}
+	}
+	return working
+}
+
+// incarnationsOf returns a number that changes whenever one of the servers crashes or exits.
+func incarnationsOf(v sim.View, servers []sim.NodeID) (sum int) {
+	for _, n := range servers {
+		sum += v.Incarnation(n)
+	}
+	return sum
+}
