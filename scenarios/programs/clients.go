@@ -3,6 +3,7 @@ package programs
 import (
 	"errors"
 
+	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
@@ -56,11 +57,19 @@ func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *nod
 	if err := checkService(y); err != nil {
 		panic("programs: " + err.Error())
 	}
-	return over(y, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
+	return over(r, y, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
 }
 
-// over returns the service with clients that use a transport.
-func over[I, O any](y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
+// over returns the service of the run r with clients that use a transport.
+func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
+	if judge := y.Judge; r.Comparison != nil {
+		y.Judge = func(history []sim.Op, budget checker.Budget) (reports []checker.Report) {
+			if judge != nil {
+				reports = judge(history, budget)
+			}
+			return append(reports, r.Comparison.Reports()...)
+		}
+	}
 	y.Client = func(id sim.NodeID, servers []sim.NodeID, s harness.Script[harness.Call[I], I, O]) sim.Machine {
 		return node.NewClient(y.DefaultClient(id, servers, s), y.ReadOnly, transport(id))
 	}

@@ -36,6 +36,10 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"HTTP.Put":                func(c *Cluster) { c.Clients = HTTP{Port: 1, Get: "GET /{key}", Put: "PUT /"} },
 		"with Replies.RefusedByF": func(c *Cluster) { c.Clients = Redis{Port: 1, Replies: byFollower} },
 		"Formation.Join: error":   func(c *Cluster) { c.Formation = &Formation{Join: "GET :1/join -> /(/"} },
+		"LocalRead: want a req":   func(c *Cluster) { c.LocalRead = "DIGEST" },
+		"LocalRead: want a port":  func(c *Cluster) { c.LocalRead = "GET /hash" },
+		"LocalRead: {key} needs":  func(c *Cluster) { c.LocalRead = "GET :80/{key}" },
+		"LocalRead: error pars":   func(c *Cluster) { c.LocalRead = "GET :80/hash -> /(/" },
 		"needs Op or Draw":        func(c *Cluster) { c.Clients = Client(c.Server, harness.ServiceOf[int, int]{}) },
 	} {
 		c := Cluster{Server: Program{Package: "./server"}, Clients: Client(Program{Package: "./client"}, harness.KV(1))}

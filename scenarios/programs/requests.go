@@ -78,6 +78,20 @@ func (t *requestTemplates) check(field string) error {
 	return nil
 }
 
+// spreadKeys gives most runs of a linearizable key-value cluster many keys, unless the user has chosen them. With three
+// keys, a value that one server has lost is overwritten long before that server leads and answers a read. Three keys
+// remain the best way to see a stale read.
+func (b *blueprint) spreadKeys() {
+	const few, many = 3, 48
+	t := b.templates()
+	if t == nil || slices.Max(b.sizes) == 1 || b.writesBlanks() {
+		return
+	}
+	if w := &t.workload; w.Model == "kv" && cmp.Or(w.Level, "linearizable") == "linearizable" && len(w.Keys) == 0 {
+		w.Keys = []int{few, many, many}
+	}
+}
+
 // pathArrow precedes the path into the reply at the end of a template.
 const pathArrow = " -> "
 

@@ -86,7 +86,8 @@ func (p *process) awaitsTurn(ev *sim.Event, out *sim.Effects) bool {
 	if f == nil || ev.Kind != sim.Start && !p.waiting {
 		return false
 	}
-	if p.waiting = !slices.Contains(f.started, p.id); p.waiting {
+	p.waiting = !slices.Contains(f.started, p.id)
+	if p.waiting {
 		out.SetTimer(timerOperator, pollInterval, pollInterval)
 	} else if ev.Kind != sim.Start {
 		*ev = sim.Event{Kind: sim.Start, Wall: ev.Wall}
@@ -104,7 +105,8 @@ func (p *process) watchReadiness(line string) {
 // announceLeader repeats the mark of the first election when the faults begin, since they do not count earlier marks.
 func (p *process) announceLeader(now sim.Time) {
 	if f := p.run.Formation; f != nil && !p.announced && now >= f.End {
-		if p.announced = true; p.leads {
+		p.announced = true
+		if p.leads {
 			p.out.Mark(sim.MarkLeaderElected)
 		}
 	}
@@ -113,9 +115,7 @@ func (p *process) announceLeader(now sim.Time) {
 // operator carries out a [Formation].
 type operator struct {
 	*Formation
-	// clients is the transport of the client, and http that of Formation.HTTP, or nil.
-	clients Transport
-	http    *directTransport
+	commander
 	// next is the index of the current step. until is the end of its pause, or of the wait for its request, or 0.
 	next  int
 	until sim.Time
@@ -133,11 +133,7 @@ func newOperator(t Transport) *operator {
 	if f == nil || f.formed != 0 || b.id != sim.Client(1) {
 		return nil
 	}
-	o := &operator{Formation: f, clients: t, problems: map[sim.NodeID]string{}}
-	if f.HTTP != nil {
-		o.http = newDirectTransport(b.run, b.id, f.HTTP)
-	}
-	return o
+	return &operator{Formation: f, commander: newCommander(t, f.HTTP), problems: map[sim.NodeID]string{}}
 }
 
 // Begin starts the servers that need not wait for the operator.
@@ -152,29 +148,26 @@ func (o *operator) takes(ev *sim.Event) bool {
 	if ev.Kind == sim.Timeout && ev.Timer < timerOperator {
 		return false
 	}
-	return o.formed == 0 || o.http != nil && o.http.dialed[ev.Chan]
+	return o.formed == 0 || o.ownsChannel(ev)
 }
 
 func (o *operator) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
-	t := o.clients
-	if o.http != nil {
-		if o.http.host = t.node().host; o.http.dialed[ev.Chan] {
-			t = o.http
-		}
-	}
 	if ev.Kind != sim.Timeout || ev.Timer != timerOperator {
-		if o.conclude(t.step(now, ev, out, nil), out); ev.Kind == sim.Start {
+		o.conclude(o.receiver(ev).step(now, ev, out, nil), out)
+		if ev.Kind == sim.Start {
 			out.SetTimer(timerOperator, 0, 0)
 		}
 		return
 	}
-	b := t.node()
-	if b.out = out; now >= o.End-sim.Time(pollInterval) {
+	b := o.clients.node()
+	b.out = out
+	if now >= o.End-sim.Time(pollInterval) {
 		b.host.Fail(sim.Violatef(NotReady, "the cluster has not formed within %v: %s", time.Duration(o.End), o.lack()))
 		return
 	}
 	for o.next < len(o.Steps) && o.perform(now, ev, out) {
-		o.next, o.until = o.next+1, 0
+		o.next++
+		o.until = 0
 	}
 	if o.next == len(o.Steps) {
 		o.formed = now
@@ -208,12 +201,10 @@ func (o *operator) perform(now sim.Time, ev *sim.Event, out *sim.Effects) (done 
 		}
 		o.current = attempt{number: firstCommand + sim.Token(o.tries), server: s.To[o.turn%len(s.To)], op: s.Request,
 			caller: Caller{operatorName, uint64(o.next + 1)}}
-		o.tries, o.turn, o.until = o.tries+1, o.turn+1, now.Add(requestPatience)
-		t := o.clients
-		if s.IsHTTP && o.http != nil {
-			t = o.http
-		}
-		o.conclude(t.step(now, ev, out, &o.current), out)
+		o.tries++
+		o.turn++
+		o.until = now.Add(requestPatience)
+		o.conclude(o.sender(s.IsHTTP).step(now, ev, out, &o.current), out)
 		return false
 	}
 	return true
@@ -224,19 +215,24 @@ func (o *operator) conclude(r *result, out *sim.Effects) {
 	if r == nil || o.current.number == 0 {
 		return
 	}
-	b, a := o.clients.node(), o.current
-	b.out, o.current = out, attempt{}
+	b := o.clients.node()
+	b.out = out
+	a := o.current
+	o.current = attempt{}
 	problem := readable(r.problem)
 	if r.reply != "" {
 		problem = readable(r.reply)
 	}
 	if r.outcome == sim.OK || match(o.Accept, r.reply+r.problem) != nil {
-		o.next, o.turn, o.until = o.next+1, 0, 0
+		o.next++
+		o.turn = 0
+		o.until = 0
 		clear(o.problems)
 		b.narrate(readable(fmt.Sprint(a.op))+" at "+a.server.String(), "done")
 		return
 	}
-	o.problems[a.server], o.until = problem, b.host.View().Now().Add(retryInterval)
+	o.problems[a.server] = problem
+	o.until = b.host.View().Now().Add(retryInterval)
 	out.Decide(readable(fmt.Sprint(a.op))+" at "+a.server.String(), problem)
 }
 

@@ -1,12 +1,10 @@
 package node
 
 import (
-	"bytes"
-	"encoding/base64"
-	"encoding/hex"
 	"maps"
 	"slices"
 
+	"schism/scenarios/internal/copies"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -88,13 +86,7 @@ func (s *Survey) Ports() (reachable, private []int) {
 // Holds reports whether a server has written a value to its disk or received it from another server, as it is, in
 // hexadecimal or in base64.
 func (s *Survey) Holds(id sim.NodeID, value string) bool {
-	forms := []string{value, hex.EncodeToString([]byte(value))}
-	// Base64 depends on the offset, in groups of 3 bytes. The characters at the edges also encode the neighbours.
-	for offset := range 3 {
-		encoded := base64.RawStdEncoding.EncodeToString(append(make([]byte, offset), value...))
-		forms = append(forms, encoded[(4*offset+2)/3:4*(offset+len(value))/3])
-	}
-	return slices.ContainsFunc(forms, func(form string) bool { return bytes.Contains(s.held[id], []byte(form)) })
+	return copies.NewPattern(value).OccursIn(s.held[id])
 }
 
 // Talk reports whether one of two servers has received data from the other after a time.

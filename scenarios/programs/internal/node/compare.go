@@ -1,0 +1,180 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// Comparison describes how the first client compares the servers, once all other operations have ended. It asks each
+// server for its own state, and repeats that until the answers agree. The requests are no part of the history.
+type Comparison struct {
+	// Requests returns the requests for each server, given the operations of the run.
+	Requests func(history []sim.Op) []Command
+	// State returns the part of a reply that must be equal on all servers, or false if the reply shows no state.
+	State func(reply string, outcome sim.Outcome) (state string, ok bool)
+	// Includes reports whether a server has the state, as opposed to one that runs another program.
+	Includes func(sim.NodeID) bool
+	// HTTP, if not nil, carries the requests, since the clients do not speak HTTP.
+	HTTP Protocol
+
+	// report is the result of the last round, or nil.
+	report *checker.Report
+}
+
+// ComparisonTitle is the title of the report of a [Comparison].
+const ComparisonTitle = "local reads"
+
+// Reports returns the result of the comparison, if the run has had one.
+func (c *Comparison) Reports() []checker.Report {
+	if c == nil || c.report == nil {
+		return nil
+	}
+	return []checker.Report{*c.report}
+}
+
+const (
+	// comparisonWindow is the time that the servers have to become equal, as for the final reads.
+	comparisonWindow = time.Minute
+	// firstLocalRead is the number of the first attempt. Those of the formation stay far below it.
+	firstLocalRead = 2 * firstCommand
+)
+
+// comparer carries out a [Comparison].
+type comparer struct {
+	*Comparison
+	commander
+	// isActive is set once the default client is done, and done after the last round.
+	isActive, done bool
+	// since is the start of the first round, or 0.
+	since sim.Time
+	// reads holds the attempts of the round that have no result yet. The first is in flight if current has a number.
+	reads   []attempt
+	current attempt
+	tries   int
+	// first maps each request to its first answer in the round, and answers counts all of them.
+	first   map[Command]localState
+	answers int
+}
+
+// localState is the answer of one server.
+type localState struct {
+	server sim.NodeID
+	state  string
+}
+
+// newComparer returns the comparer of a client, or nil if it has none.
+func newComparer(t Transport) *comparer {
+	b := t.node()
+	if b.run.Comparison == nil || b.id != sim.Client(1) {
+		return nil
+	}
+	return &comparer{Comparison: b.run.Comparison, commander: newCommander(t, b.run.Comparison.HTTP)}
+}
+
+// activate makes the comparer take over the events of its client.
+func (c *comparer) activate(out *sim.Effects) {
+	c.isActive = true
+	out.SetTimer(timerOperator, 0, 0)
+}
+
+func (c *comparer) step(now sim.Time, ev *sim.Event, out *sim.Effects) {
+	v := c.clients.node().host.View()
+	switch {
+	case ev.Kind != sim.Timeout || ev.Timer != timerOperator:
+		c.conclude(v, c.receiver(ev).step(now, ev, out, nil), out)
+	case c.current.number != 0:
+		c.conclude(v, &result{outcome: sim.Unknown, problem: fmt.Sprint("no answer within ", requestPatience)}, out)
+	case len(c.reads) > 0:
+		c.current = c.reads[0]
+		c.current.number = firstLocalRead + sim.Token(c.tries)
+		c.tries++
+		out.SetTimer(timerOperator, requestPatience, requestPatience)
+		c.conclude(v, c.sender(true).step(now, ev, out, &c.current), out)
+	case v.Now() < c.clients.node().run.Healed || !othersDone(v):
+		out.SetTimer(timerOperator, retryInterval, retryInterval)
+	default:
+		c.beginRound(v, out)
+	}
+}
+
+// othersDone reports whether all clients but the first have finished their operations.
+func othersDone(v sim.View) bool {
+	return !slices.ContainsFunc(v.Clients()[1:], func(id sim.NodeID) bool {
+		c, ok := v.Machine(id).(interface{ Done() bool })
+		return ok && !c.Done()
+	})
+}
+
+// beginRound plans the requests for all servers that must have the final state.
+func (c *comparer) beginRound(v sim.View, out *sim.Effects) {
+	if c.since == 0 {
+		c.since = v.Now()
+	}
+	c.first = map[Command]localState{}
+	c.answers = 0
+	for _, request := range c.Requests(v.History()) {
+		for _, n := range v.Servers() {
+			if p := processOf(v.Machine(n)); p != nil && !p.IsRemoved() && p.run.Returns(n) && c.Includes(n) {
+				c.reads = append(c.reads, attempt{server: n, op: request, caller: Caller{Client: operatorName}})
+			}
+		}
+	}
+	c.done = len(c.reads) == 0
+	if !c.done {
+		out.SetTimer(timerOperator, 0, 0)
+	}
+}
+
+// conclude handles the result of the open request, if there is one. The first difference ends the round.
+func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
+	if r == nil || c.current.number == 0 {
+		return
+	}
+	asked := c.current.server
+	request := c.current.op.(Command)
+	c.current = attempt{}
+	c.reads = c.reads[1:]
+	state, ok := c.State(r.reply, r.outcome)
+	first, isKnown := c.first[request]
+	switch {
+	case r.server != 0 && r.server != asked:
+		c.failRound(v, out, "liveness-answer", fmt.Sprintf("%s redirects %s to %s", asked, request, r.server))
+	case !ok:
+		c.failRound(v, out, "liveness-answer", fmt.Sprintf("%s shows no state for %s: %s", asked, request,
+			readable(cmp.Or(r.reply, r.problem))))
+	case isKnown && first.state != state:
+		c.failRound(v, out, checker.ConvergenceCheck, fmt.Sprintf("%s still answers %s with %q, and %s with %q",
+			first.server, request, shorten(first.state, maxLine), asked, shorten(state, maxLine)))
+	case len(c.reads) > 0:
+		c.first[request] = localState{asked, state}
+		c.answers++
+		out.SetTimer(timerOperator, 0, 0)
+	default:
+		report := checker.Passed(checker.ConvergenceCheck, c.answers+1)
+		report.Title = ComparisonTitle
+		report.Reason = "all servers show the same state"
+		c.report = &report
+		c.done = true
+		out.StopTimer(timerOperator)
+	}
+}
+
+// failRound ends a round that has not shown equal states. That is a violation once the servers have had their time.
+func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string) {
+	c.reads = nil
+	waited := v.Now().Sub(c.since)
+	if waited < comparisonWindow {
+		pause := min(retryInterval+waited, comparisonWindow-waited)
+		out.SetTimer(timerOperator, pause, pause)
+		return
+	}
+	c.report = &checker.Report{Check: check, Title: ComparisonTitle, Verdict: checker.Invalid, Blocked: -1,
+		Reason: fmt.Sprintf("after %v of local reads, %s", comparisonWindow, reason), Seen: v.Seq(), SeenAt: v.Now()}
+	c.done = true
+	out.StopTimer(timerOperator)
+}

@@ -1,0 +1,75 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// replicas returns a cluster as init describes it, without any pattern for its log.
+func replicas(mode string) programs.Cluster {
+	return programs.Cluster{
+		Server: programs.Program{Package: "./testdata/replicas",
+			Args: []string{"-id={name}", "-servers={servers:{name}}", "-mode=" + mode}},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}",
+			Workload: services.Workload{Level: "linearizable"}},
+	}
+}
+
+// promising returns a default scenario of a cluster that promises to serve without one server.
+func promising(t *testing.T, c programs.Cluster, title string) *scenarios.Scenario {
+	y := c.System(t)
+	y.Availability.MayBeDown = 1
+	return scenarios.Table(scenarios.Usual("example", y)).Must("example/" + title)
+}
+
+func TestFaultyReplicasAreFoundWithoutLogPatterns(t *testing.T) {
+	for _, tt := range []struct{ mode, scenario, want string }{
+		{"correct", "failover", "clean"},
+		{"correct", "few-copies", "clean"},
+		{"deadlock", "few-copies", "liveness-write"},
+		{"read-only-after-restart", "blackout", "liveness-write"},
+		{"own-copy-late", "few-copies", "linearizability"},
+	} {
+		s := promising(t, replicas(tt.mode), tt.scenario)
+		got := "clean"
+		for seed := uint64(1); seed <= 3 && got == "clean"; seed++ {
+			got = s.Run(seed, scenarios.Options{}).ID()
+		}
+		if got != tt.want {
+			t.Errorf("%s in %s: %s, want %s", tt.mode, tt.scenario, got, tt.want)
+		}
+	}
+}
+
+func TestSecondLeaderIsReadWithoutLogPatterns(t *testing.T) {
+	c := raft("writes-on-leader")
+	c.Server.Log = programs.Log{}
+	s := promising(t, c, "failover")
+	if r := s.Run(1, scenarios.Options{}); r.ID() != "linearizability" {
+		t.Errorf("got %s, although only the first leader has the values", r.ID())
+	}
+}
+
+func TestLocalReadsCompareTheServers(t *testing.T) {
+	for _, tt := range []struct{ mode, request, want, reason string }{
+		{"correct", "GET /local/{key} -> Value", "clean", ""},
+		{"drops-writes", "GET /local/{key} -> Value", "convergence", `and n3 with ""`},
+		{"correct", "GET /no/such/hash", "liveness-answer", "n1 shows no state for GET /no/such/hash: 404"},
+	} {
+		c := replicas(tt.mode)
+		c.LocalRead = tt.request
+		s := usual(t, c, "calm")
+		s.Network = sim.Link{} // the store repairs no copy that a late message has missed
+		r := s.Run(1, scenarios.Options{})
+		if r.ID() != tt.want || tt.reason != "" && !strings.Contains(r.Violations[0].Detail, tt.reason) {
+			t.Errorf("%s with %s: %s %v, want %s", tt.mode, tt.request, r.ID(), r.Violations, tt.want)
+		}
+	}
+}
