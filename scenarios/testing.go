@@ -86,8 +86,8 @@ const (
 // A run that exits, overflows its stack or is stuck ends the test process. A second process of the test binary, the
 // watcher, then prints the seed of that run, and the command that repeats it.
 //
-// Runs that match s.Known do not fail the test. Hunt logs them, the faults that never fired, and
-// [HuntReport.Covered].
+// Runs that prove nothing fail the test; see [Tally.Vacuous]. Runs that match s.Known do not. Hunt logs them,
+// the faults that never fired, and [HuntReport.Covered].
 //
 // Environment variables override the options:
 //

@@ -33,6 +33,7 @@ func (g *guard) runFresh(ctx context.Context) {
 	g.covered, g.code = report.Covered(), report.Code
 	g.unreached, g.neverFired, g.known = report.Unreached, report.NeverFired, report.KnownSummary()
 	g.notices = report.Notices
+	g.checksOff = report.ChecksOff
 	for _, t := range report.Tallies {
 		g.checked = append(g.checked, g.fresh(ctx, t, report))
 	}

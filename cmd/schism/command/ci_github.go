@@ -47,6 +47,9 @@ func writeSummary(w io.Writer, g *guard) error {
 	room := summaryRoom(g)
 	page += fitting(g.summaryRows(), (room-len(page))/2, "| | and %d more | | | |\n")
 	page += fitting(g.summaryParts(), room-len(page), "\nand %d more failures, for which there is no room\n") + "\n"
+	if part := g.summaryChecksOff(); len(page)+len(part) <= room {
+		page += part
+	}
 	if len(page) > room {
 		return nil
 	}
@@ -112,6 +115,17 @@ func (g *guard) summaryParts() []string {
 			code(f.headline()), indented(text)))
 	}
 	return parts
+}
+
+// summaryChecksOff returns the section on the checks that were off, or "".
+func (g *guard) summaryChecksOff() (text string) {
+	for i, check := range g.checksOff {
+		if i == 0 {
+			text = "### Checks that were off\n\n"
+		}
+		text += indented(oneLine(check) + "\n")
+	}
+	return text
 }
 
 // oneLine returns text without control characters and line feeds.

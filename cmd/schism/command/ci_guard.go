@@ -42,6 +42,8 @@ type guard struct {
 	wall         time.Duration
 	// unreached lists the marks that no new run has reached. They are a failure only with requireMarks.
 	unreached []string
+	// checksOff is HuntReport.ChecksOff of the runs with fresh seeds.
+	checksOff []string
 	// covered describes the work of the runs with fresh seeds, and code counts their statements on request.
 	covered []string
 	code    *scenarios.CodeCoverage

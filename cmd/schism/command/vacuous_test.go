@@ -43,7 +43,7 @@ func TestCommandsReportMissingEvidence(t *testing.T) {
 		{"hunt answers --seeds 1-3", 0, "6 answers not judged"},
 		{"ci silent --seeds-per-scenario 3", 3, "no operation succeeded"},
 		{"ci answers --seeds-per-scenario 3", 0, "4 of 4 updates, 2 of 2 reads; 6 answers not judged"},
-		{"ci answers --seeds-per-scenario 3", 0, "checks that were off:"},
+		{"ci answers --seeds-per-scenario 3 --summary summary.md", 0, "checks that were off:"},
 		{"hunt answers --seeds 1-3", 0, "checks that were off:\n  recovery after the last fault: unset"},
 		{"hunt answers --seeds 1-3 --json", 0, `"checks_off":["recovery`},
 		{"run answers", 0, "not judged: the system has no Judge"},
@@ -54,6 +54,9 @@ func TestCommandsReportMissingEvidence(t *testing.T) {
 		if code != c.code || !strings.Contains(out.String(), c.want) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", c.args, code, c.code, c.want, &out)
 		}
+	}
+	if page := read(t, "summary.md"); !strings.Contains(page, "were off\n\n    recovery after the last fault") {
+		t.Error(page)
 	}
 }
 
