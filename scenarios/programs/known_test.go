@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -137,7 +138,9 @@ func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 	for bug, known := range map[string]scenarios.KnownFinding{"start": knownExit, "late": knownPanic} {
 		s := withKnown(usual(t, exitingSet("GET /list", "-bug="+bug), "split-2-3"), known)
 		r := s.Run(1, scenarios.Options{})
-		if r.Known == nil || r.ID() != known.ID || r.Restarts < 10 || r.Restarts > 100 {
+		// The run lasts until its time limit. Without a backoff, "start" would restart twice in each second.
+		most := int(r.Virtual / (2 * time.Second))
+		if r.Known == nil || r.ID() != known.ID || r.Restarts < 10 || r.Restarts > most {
 			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())
 		}
 		contains(t, r.Notices, "recovery after the faults is not judged")
