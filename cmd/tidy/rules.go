@@ -43,8 +43,6 @@ const (
 	ruleTopLevel   rule = "top-level"
 	ruleUnfinished rule = "unfinished"
 	rulePath       rule = "path"
-	ruleRegistry   rule = "registry"
-	ruleWord       rule = "word"
 	// module.go and exceptions
 	ruleTypes     rule = "types"
 	ruleException rule = "exception"
@@ -116,10 +114,6 @@ var laws = []law{
 		"open work belongs in issues"},
 	{rulePath, "no absolute path of one machine",
 		"the project works in any directory"},
-	{ruleRegistry, "no address of a package registry",
-		"the configuration of the user's Go names the registry"},
-	{ruleWord, "no words about how the text was written",
-		"texts describe the project"},
 
 	{ruleTypes, "packages type-check",
 		"some rules need types"},

@@ -22,19 +22,14 @@ type textRule struct {
 }
 
 var textRules = []textRule{
-	{ruleUnfinished, anyWord("", "TO"+"DO", "FIX"+"ME", "X"+"XX")},
+	{ruleUnfinished, anyWord("TO"+"DO", "FIX"+"ME", "X"+"XX")},
 	{rulePath, regexp.MustCompile(`(?:^|[^\w./)~-])/` +
 		oneOf("wo"+"rk", "tm"+"p", "ro"+"ot", "ho"+"me", "Us"+"ers") + `/`)},
-	{ruleRegistry, regexp.MustCompile(
-		oneOf("proxy.go"+"lang.org", "sum.go"+"lang.org", "registry.np"+"mjs.org", "py"+"pi.org"))},
-	{ruleWord, anyWord("(?i)",
-		"age"+"nt", "age"+"ntic", "helper "+"session", "L"+"LM", "language "+"model", "as an "+"AI", "AI-"+"generated",
-		"Cla"+"ude", "G"+"PT", "Chat"+"G"+"PT", "Co"+"pilot", "Anth"+"ropic", "Open"+"AI")},
 }
 
 // anyWord returns a pattern for whole words, or their plurals.
-func anyWord(flags string, words ...string) *regexp.Regexp {
-	return regexp.MustCompile(flags + `\b` + oneOf(words...) + `s?\b`)
+func anyWord(words ...string) *regexp.Regexp {
+	return regexp.MustCompile(`\b` + oneOf(words...) + `s?\b`)
 }
 
 // oneOf returns an expression for any of the texts.

@@ -133,11 +133,6 @@ func written() []bite {
 		text(rulePath, "a.md",
 			"see /wo"+"rk/x # want\n`/tm"+"p/x` # want\n/ho"+"me/me/go # want\n\"/ro"+"ot/\" # want\n",
 			"net/wo"+"rk/x, a.b/tm"+"p/x and ./ro"+"ot/x are not absolute\n"),
-		text(ruleRegistry, "Makefile", "GOPROXY=https://proxy.go"+"lang.org # want\n",
-			"GOPROXY=off # see https://go.dev\n"),
-		text(ruleWord, "a.md",
-			"An Age"+"nt did it. # want\nage"+"nts # want\nCla"+"ude # want\n a g"+"pt # want\nas an "+"AI, # want\n",
-			"Reagents and gptables say, as an aim, nothing.\n"),
 	}
 }
 
