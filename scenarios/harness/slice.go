@@ -11,7 +11,7 @@ import (
 )
 
 // Slice has the causes of a violation: the events without which it would not have happened, as far as the order of
-// events and messages shows. Of these it has only the events that decided or changed something.
+// events and messages shows. Unless the run is small, it has mainly the events that decided or changed something.
 type Slice struct {
 	// Cause holds the steps that produced the contradicting facts, in order: up to three, or nine for whole programs.
 	Cause []CauseStep

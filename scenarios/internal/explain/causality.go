@@ -19,7 +19,9 @@ type event struct {
 	// input describes the message that the node received, "RequestVote t2 last 1^1", or the channel that was opened or
 	// closed, or the write that failed. It is empty if the outcomes include it.
 	input string
-	kind  sim.EventKind
+	// message is the input without remarks, such as on its age.
+	message string
+	kind    sim.EventKind
 	// from is the node that sent the input; 0 if no node did, as for a timer.
 	from sim.NodeID
 	// Said lists the outcomes in words: "its log is up to date -> grant". Outcomes that appended, committed, learned
@@ -45,10 +47,14 @@ type event struct {
 	program *programStep
 	// isAnswer reports whether the input answers a message that the node itself had sent.
 	isAnswer bool
+	// leads reports whether the node is a server that leads after the step. asks is the number of other servers to
+	// which the step sends a message; see countAsked.
+	leads bool
+	asks  int
 	// duplicate reports whether the node has received the same message of the same step before.
 	duplicate bool
 	// serves reports whether the server sent the answer to an operation that the violation is about, or the message
-	// that led to it, and so on.
+	// that led to it, and so on. It is also set for a last reply before a restart. Such a step is never pruned.
 	serves bool
 	// appended are the entries that the server appended, committed those that it was the first server to commit, and
 	// learned those that it learned to be committed after another server had committed them.
@@ -92,6 +98,8 @@ type causalTrace struct {
 	programs      programLog
 	// view is the world of the run, nil unless the trace also observes it.
 	view *sim.View
+	// hasLogs is set once the log of a server could be read.
+	hasLogs bool
 	// changes lists the changes of logs and reigns, in order.
 	changes []change
 	// entries holds the operation of each log entry, and decided the latest value at each position of a system with
@@ -153,9 +161,12 @@ func (t *causalTrace) Trace(r *sim.Record) {
 	if r.Action != nil {
 		t.traceFault(&e, r)
 	} else {
-		e.kind, e.from = r.Event.Kind, r.Event.From
-		e.Before, t.last[r.Node] = t.last[r.Node], r.Seq
-		e.Faults, t.pendingFaults[r.Node] = t.pendingFaults[r.Node], nil
+		e.kind = r.Event.Kind
+		e.from = r.Event.From
+		e.Before = t.last[r.Node]
+		e.Faults = t.pendingFaults[r.Node]
+		t.last[r.Node] = r.Seq
+		t.pendingFaults[r.Node] = nil
 		if sent := t.Happening(r.SentBy); sent != nil {
 			e.isAnswer = sent.from == r.Node && !sent.isAnswer
 		}
@@ -174,7 +185,8 @@ func (t *causalTrace) Trace(r *sim.Record) {
 func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 	e.rank, e.Said = RankPlot, []string{nemesis.Happened(r.When, r.Action)}
 	broken := brokenBy(r.Action)
-	if e.breaks = broken != 0; t.view != nil {
+	e.breaks = broken != 0
+	if t.view != nil {
 		t.faults.addFault(*t.view, r)
 	}
 	var nodes []sim.NodeID
@@ -291,7 +303,7 @@ func (t *causalTrace) showServers(roots map[uint64]rank) {
 		}
 		answer.rank = max(answer.rank, rankStep)
 		if answer.outcomeText() == "" {
-			answer.Said = append(answer.Said, "answers "+e.Node.String())
+			answer.Said = append(answer.Said, answers(e.Node))
 		}
 		for step := answer; step != nil && !step.Node.IsClient() && !step.serves; step = t.Happening(step.SentBy) {
 			step.serves = true

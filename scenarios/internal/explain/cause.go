@@ -67,6 +67,11 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	default:
 		text = plainly(lineOf(*e))
 	}
+	for _, h := range q.hops {
+		if e == h.step() {
+			text += q.standing(h.reply, q.followed, h.request.seq-1)
+		}
+	}
 	if e.program != nil {
 		text = strings.Join(append([]string{text}, e.program.remarks...), "; ")
 	}
@@ -107,7 +112,9 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 	if answer.waits {
 		text += ", once its write is durable"
 	}
-	applied, committed := q.lastChange(entryApplied, answer.seq, answer.Node), q.lastChange(entryCommitted, op.call, 0)
+	if len(q.hops) > 0 && op.call == q.followed {
+		text += ", after asking " + q.hops[0].reply.Node.String()
+	}
 	since := op.call
 	if p := answer.program; p != nil && p.answers != 0 { // a client may have tried other servers before
 		since = p.answers - 1
@@ -115,6 +122,20 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 			text += ", before its write to " + file + " is synced"
 		}
 	}
+	text += q.standing(answer, op.call, since)
+	for e := answer; e != nil && e.seq > op.call && !e.Node.IsClient(); e = q.Happening(e.SentBy) {
+		if e.decision != "" {
+			return fmt.Sprintf("%s (%s: %s)", text, e.Node, e.decision)
+		}
+	}
+	return text
+}
+
+// standing returns remarks on the server of the step answer: how far it is behind the commits before the event call,
+// and which servers it has heard from after the event since, if they are no majority.
+func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
+	applied := q.lastChange(entryApplied, answer.seq, answer.Node)
+	committed := q.lastChange(entryCommitted, call, 0)
 	if answer.program != nil && committed.seq != 0 && applied.seq < q.startBefore(answer) {
 		text += fmt.Sprintf("; it has applied nothing since it started, but %d is committed", committed.to)
 	} else if applied.seq != 0 && applied.to < committed.to {
@@ -123,11 +144,6 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 	quorums := len(q.states) > 1 && q.Words.system.Eventual.State == nil
 	if heard := q.influences(answer, since); quorums && 2*len(heard) <= len(q.states) {
 		text += "; this involved only " + q.count(heard)
-	}
-	for e := answer; e != nil && e.seq > op.call && !e.Node.IsClient(); e = q.Happening(e.SentBy) {
-		if e.decision != "" {
-			return fmt.Sprintf("%s (%s: %s)", text, e.Node, e.decision)
-		}
 	}
 	return text
 }

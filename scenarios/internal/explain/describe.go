@@ -138,6 +138,8 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	}
 	if !r.Node.IsClient() {
 		t.describeServer(e, r, add)
+		e.leads = t.states[r.Node].Leads
+		e.asks = t.countAsked(r)
 	}
 	if r.Violation != nil && !isStall(r.Violation.ID) {
 		t.describeViolation(e, r)
@@ -151,11 +153,13 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	if e.wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
 		e.reasons = ""
 	}
-	if e.input = describeInput(r); !external { // a program's messages bound their own texts
+	e.input = describeInput(r)
+	if !external { // a program's messages bound their own texts
 		e.input = Shortened(e.input, maxSliceText)
 	} else if e.kind == sim.Opened || e.kind == sim.Closed {
 		t.programs.describeConnection(e, r.Event.Chan)
 	}
+	e.message = e.input
 	e.input += t.describeArrival(e, r.Event)
 }
 
@@ -198,7 +202,7 @@ func describeInput(r *sim.Record) string {
 		return r.Event.String()
 	case sim.Synced, sim.Timeout:
 		if r.Violation != nil && !isStall(r.Violation.ID) {
-			return map[sim.EventKind]string{sim.Synced: "a sync ends", sim.Timeout: "a timer fires"}[r.Event.Kind]
+			return silentInputs[r.Event.Kind]
 		}
 	}
 	return ""
@@ -290,6 +294,7 @@ func (t *causalTrace) describeState(s *serverState, e *event, r *sim.Record, add
 	leader, _ := r.Machine.(sim.Leader)
 	replica := t.Words.replica(r.Machine)
 	if replica != nil {
+		t.hasLogs = true
 		leader = replica
 		t.traceVote(s, replica, e)
 	}

@@ -37,6 +37,10 @@ type inquiry struct {
 	opening int
 	// differing is the first key in which two states differ, if that is the violation.
 	differing string
+	// hops lists the servers through which an operation has passed, the first one first. followed is the event of its
+	// call.
+	hops     []hop
+	followed uint64
 }
 
 // investigate returns the inquiry into the first violation of r, the run of c, with the clues that its check has named.
@@ -53,6 +57,7 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 	}
 	q.addSteps()
 	q.addOperations()
+	q.addHops()
 	q.addChanges()
 	if t.programs.any {
 		t.describePrograms()

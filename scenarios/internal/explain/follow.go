@@ -38,6 +38,9 @@ func (q *inquiry) follow() {
 	facts, others := t.facts()
 	outages, losses := t.outages(q.values())
 	t.take(facts...)
+	for _, h := range q.hops {
+		t.take(h.step())
+	}
 	t.take(outages[:min(max(1, losses), len(outages))]...)
 	t.take(t.interruptions(facts))
 	elections := t.elections()
@@ -124,11 +127,11 @@ func (t *trail) latest(n int, accept func(*event) bool) (found []*event) {
 }
 
 // asked returns the step of another server whose reply the step e has received, or nil. If e has no input of its own,
-// as after a lag or a sync, the last one before it counts.
+// as after a lag or a sync, the last message before it counts.
 func (t *trail) asked(e *event) *event {
 	const lookBack = 100 * time.Millisecond
 	for at := e.at; e != nil && e.program != nil && at.Sub(e.at) <= lookBack; e = t.Happening(e.Before) {
-		if e.Node.IsClient() || e.program.segment == nil {
+		if e.Node.IsClient() || e.program.segment == nil || !t.receivesMessage(e) {
 			continue
 		}
 		for _, m := range e.program.segment.Messages() {

@@ -33,6 +33,8 @@ type lineBuilder struct {
 	lastOfNode map[sim.NodeID]int
 	// turns is the number of turning points so far.
 	turns int
+	// lastFault is the index of the line of the last fault.
+	lastFault int
 }
 
 // linesOf returns the lines that show the events, which are in order.
@@ -45,9 +47,12 @@ func linesOf(events []*event) []sliceLine {
 	for _, alike := range t.lines {
 		l := newLine(alike)
 		if n := len(all); n > 0 && all[n-1].continuesWith(&l) {
-			all[n-1].Text = strings.Trim(all[n-1].Text+"; "+l.Text, "; ")
-			all[n-1].rank, all[n-1].pinned = max(all[n-1].rank, l.rank), all[n-1].pinned || l.pinned
-			all[n-1].Until, all[n-1].Steps = max(all[n-1].Until, l.Until), append(all[n-1].Steps, l.Steps...)
+			last := &all[n-1]
+			last.Text = strings.Trim(last.Text+"; "+l.Text, "; ")
+			last.rank = max(last.rank, l.rank)
+			last.pinned = last.pinned || l.pinned
+			last.Until = max(last.Until, l.Until)
+			last.Steps = append(last.Steps, l.Steps...)
 			continue
 		}
 		all = append(all, l)
@@ -56,13 +61,14 @@ func linesOf(events []*event) []sliceLine {
 }
 
 // place puts e on the latest line with the same key, or on a new line. It starts a new line where the order of the
-// lines would otherwise mislead: if a later line already shows an event of the same node, or the event that sent the
-// input of e. Faults and events of clients never share a line.
+// lines would otherwise mislead: if a later line already shows a fault, an event of the same node, or the event that
+// sent the input of e. Faults and events of clients never share a line.
 func (t *lineBuilder) place(e *event) {
 	key := lineKey{sentBy: e.SentBy, from: e.from, input: e.input, text: e.outcomeText()}
 	switch {
 	case e.outcomes == didDecide && e.reasons != "" && e.from != 0 && e.rank < RankTurn:
-		key.sentBy, key.turns = 0, t.turns
+		key.sentBy = 0
+		key.turns = t.turns
 	case e.SentBy == 0:
 		key.at = e.at
 	}
@@ -70,11 +76,18 @@ func (t *lineBuilder) place(e *event) {
 		t.turns++
 	}
 	i, ok := t.byKey[key]
-	if !ok || i < t.lastOfNode[e.Node] || i < t.byEvent[e.SentBy] || e.Node == 0 || e.Node.IsClient() {
+	earliest := max(t.lastFault, t.lastOfNode[e.Node], t.byEvent[e.SentBy])
+	if !ok || i < earliest || e.Node == 0 || e.Node.IsClient() {
 		i = len(t.lines)
-		t.byKey[key], t.lines = i, append(t.lines, nil)
+		t.byKey[key] = i
+		t.lines = append(t.lines, nil)
 	}
-	t.lines[i], t.lastOfNode[e.Node], t.byEvent[e.seq] = append(t.lines[i], e), i, i
+	if e.Node == 0 {
+		t.lastFault = i
+	}
+	t.lines[i] = append(t.lines[i], e)
+	t.lastOfNode[e.Node] = i
+	t.byEvent[e.seq] = i
 }
 
 // continuesWith reports whether next can be appended to the text of l, because the same node went on without a further
@@ -88,12 +101,15 @@ func (l *sliceLine) continuesWith(next *sliceLine) bool {
 // newLine returns the line for events with the same key.
 func newLine(events []*event) sliceLine {
 	first := events[0]
-	l := sliceLine{first: first}
-	l.Seq, l.At, l.What, l.Text = first.seq, first.at, first.input, first.outcomeText()
-	l.Since = first.at
+	l := sliceLine{first: first, SliceLine: harness.SliceLine{
+		Seq: first.seq, At: first.at, Since: first.at, What: first.input, Text: first.outcomeText(),
+	}}
 	for _, e := range slices.Concat(events, first.merged) {
-		l.rank, l.pinned, l.Steps = max(l.rank, e.rank), l.pinned || e.pinned, append(l.Steps, e.seq)
-		l.Since, l.Until = min(l.Since, e.at), max(l.Until, e.at)
+		l.rank = max(l.rank, e.rank)
+		l.pinned = l.pinned || e.pinned
+		l.Steps = append(l.Steps, e.seq)
+		l.Since = min(l.Since, e.at)
+		l.Until = max(l.Until, e.at)
 		if e.Node != 0 {
 			l.Nodes = append(l.Nodes, e.Node)
 		}
@@ -101,7 +117,8 @@ func newLine(events []*event) sliceLine {
 			l.From = append(l.From, e.from)
 		}
 	}
-	l.Nodes, l.From = union(l.Nodes, nil), union(l.From, nil)
+	l.Nodes = union(l.Nodes, nil)
+	l.From = union(l.From, nil)
 	return l
 }
 

@@ -72,6 +72,18 @@ func TestNoLineShowsAnEffectBeforeItsCause(t *testing.T) {
 		"n2 | commits 2")
 }
 
+func TestNoStepMovesAcrossAFault(t *testing.T) {
+	accepts := func(seq uint64, n sim.NodeID) *event {
+		return &event{seq: seq, Node: n, from: sim.Server(1), SentBy: 1, input: "Accept", Said: []string{"writes"}}
+	}
+	wantLines(t, []*event{
+		accepts(2, sim.Server(1)),
+		{seq: 3, at: 1, Said: []string{"restart n2"}, rank: RankPlot},
+		accepts(4, sim.Server(2)),
+		accepts(5, sim.Server(3)),
+	}, "n1 | <- n1 Accept: writes", " | restart n2", "n2 n3 | <- n1 Accept: writes")
+}
+
 func TestFurtherStepsWithoutInputJoinTheLine(t *testing.T) {
 	n1, n2, c1 := sim.Server(1), sim.Server(2), sim.Client(1)
 	said := []string{"leads"}

@@ -52,6 +52,14 @@ func repliesEarly(r *sim.Record) bool {
 		})
 }
 
+// receiverOf returns the node to which an effect of the step r sends its message.
+func (t *causalTrace) receiverOf(r *sim.Record, f sim.Effect) sim.NodeID {
+	if f.Kind == sim.EffectSendOn && t.view != nil {
+		return t.view.OtherEnd(r.Node, f.Chan)
+	}
+	return f.To
+}
+
 // maxSends is the number of different messages that are shown for the violating step.
 const maxSends = 3
 
@@ -70,9 +78,6 @@ func (t *causalTrace) describeViolation(e *event, r *sim.Record) {
 		if f.Msg == nil || t.repliesTo(e, f.Msg) {
 			continue
 		}
-		if f.Kind == sim.EffectSendOn && t.view != nil {
-			f.To = t.view.OtherEnd(r.Node, f.Chan)
-		}
 		text := Shortened(strings.TrimSpace(programio.Text(f.Msg)), maxSliceText)
 		if f.Kind == sim.EffectSendSafe {
 			text += " once its writes are durable"
@@ -80,7 +85,7 @@ func (t *causalTrace) describeViolation(e *event, r *sim.Record) {
 		if receivers[text] == nil {
 			texts = append(texts, text)
 		}
-		receivers[text] = union(receivers[text], []sim.NodeID{f.To})
+		receivers[text] = union(receivers[text], []sim.NodeID{t.receiverOf(r, f)})
 	}
 	for _, text := range texts[:min(len(texts), maxSends)] {
 		e.finally = append(e.finally, fmt.Sprintf("sends %s %s", harness.Names(receivers[text]), text))

@@ -8,7 +8,7 @@ import (
 	"schism/sim"
 )
 
-// MaxSliceLines is the maximum number of lines of a slice.
+// MaxSliceLines is the maximum number of lines of a slice that has to leave out steps.
 const MaxSliceLines = 30
 
 // sliceLine is a line of a slice under construction.
@@ -37,8 +37,11 @@ func (q *inquiry) slice() *harness.Slice {
 		}
 	}
 	t.showServers(roots)
+	q.showHops()
 	q.showContext(roots)
 	in := t.withCauses(roots)
+	t.showLastReplies(in)
+	whole := q.wholeLines(in) // before pruning, which changes the events
 	s := &harness.Slice{Events: len(t.Events) - 1}
 	if t.programs.any {
 		s.Width = programWidth
@@ -65,6 +68,10 @@ func (q *inquiry) slice() *harness.Slice {
 	lines, left := thin(lines)
 	s.Left += left
 	s.Cause = q.cause(lines, loop)
+	if whole != nil {
+		lines = whole
+		s.Left = 0
+	}
 	lines, s.Loop = showOnce(lines, loop)
 	for _, l := range lines {
 		s.Lines = append(s.Lines, l.SliceLine)

@@ -29,6 +29,9 @@ type step struct {
 	// sentBy is the step that sent the message. again is set if the node has received it from that step before.
 	sentBy uint64
 	again  bool
+	// wrote is set if the step has changed a file. replies lists its messages that have reached the node from.
+	wrote   bool
+	replies []string
 	// last, committed and applied are the positions of the node.
 	last, committed, applied checker.Position
 	// deaf lists the servers that the node cannot hear, reached those in contact with it, and holders those with the
@@ -64,6 +67,10 @@ func (a *auditor) Trace(r *sim.Record) {
 		return
 	}
 	s := &step{seq: r.Seq, at: r.At, node: r.Node, from: r.Event.From, text: string(r.AppendText(nil))}
+	s.wrote = slices.ContainsFunc(r.Effects, func(f sim.Effect) bool {
+		return slices.Contains([]sim.EffectKind{sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate,
+			sim.EffectRemove}, f.Kind)
+	})
 	a.steps = append(a.steps, s)
 	switch r.Event.Kind {
 	case sim.Crashed:
@@ -75,6 +82,9 @@ func (a *auditor) Trace(r *sim.Record) {
 		delete(a.began, sim.Touch{From: r.Node})
 	case sim.Receive:
 		s.message, s.sent = r.Event.Msg.Kind()+" "+r.Event.Msg.String(), a.steps[r.SentBy].at
+		if sender := a.steps[r.SentBy]; sender.from == s.node {
+			sender.replies = append(sender.replies, s.message)
+		}
 		s.sentBy, s.again = r.SentBy, slices.ContainsFunc(a.steps[r.SentBy:len(a.steps)-1], func(o *step) bool {
 			return o.node == s.node && o.sentBy == r.SentBy && o.message == s.message
 		})
@@ -162,6 +172,10 @@ var claims = []claim{
 		func(s *step, m []string) bool { return strings.Contains(s.text, "invoke "+m[1]) }},
 	{regexp.MustCompile(`^c\d+ gives up`),
 		func(s *step, _ []string) bool { return strings.Contains(s.text, "return unknown") }},
+	{regexp.MustCompile(`writes nothing`), func(s *step, _ []string) bool { return !s.wrote }},
+	{regexp.MustCompile(`(?:^|[;:] )replies ([A-Z][^;…]*)`), func(s *step, m []string) bool {
+		return slices.ContainsFunc(s.replies, func(reply string) bool { return strings.HasPrefix(reply, m[1]) })
+	}},
 	{regexp.MustCompile(`it is not the leader`), func(s *step, _ []string) bool { return !s.leads }},
 }
 

@@ -1,0 +1,93 @@
+package explain_test
+
+import (
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/services"
+)
+
+// explained returns the opening and the lines of the report on a case of three servers, without the padding of columns.
+func explained(t *testing.T, server newServer, workload, schedule string) string {
+	t.Helper()
+	table := scenarios.Table(scenarios.Usual("register", scenarios.System{Server: server, SafetyOnly: true,
+		Service: services.Workload{Operations: []string{"read", "write"}, Keys: []int{1}}.Service()}))
+	c, err := table.ParseCase([]byte(`-- case --
+schema 2
+scenario register/calm
+seed 1
+servers 3
+world links * loss 0% latency 1ms tail 0% to 0s duplicate 0% within 0s reorder 0% within 0s queue 0 spacing 0s
+world disk * sync 100µs read 0s sync-error 0% write-error 0% capacity 0 honest names-honest
+-- workload --
+` + workload + "-- schedule --\n" + schedule))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, slice, err := c.Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text string
+	for line := range strings.Lines(r.Opening(slice) + slice.String()) {
+		text += strings.Join(strings.Fields(line), " ") + "\n"
+	}
+	return text
+}
+
+// wantInOrder fails unless the report has the texts in the given order.
+func wantInOrder(t *testing.T, report string, texts ...string) {
+	t.Helper()
+	rest := report
+	for _, text := range texts {
+		_, after, found := strings.Cut(rest, text)
+		if !found {
+			t.Fatalf("%q is missing, or too early:\n%s", text, report)
+		}
+		rest = after
+	}
+}
+
+// n2 promises the ballot of n3, restarts, and then accepts the lower ballot of n1, which was slow to arrive.
+const (
+	racingProposers = "c1 100ms write x 1.1\nc3 150ms read x\nc3 100ms read x\n"
+	quickRestart    = `0s cut n1 -> n3
+0s cut n3 -> n1
+0s links n1 -> n2 latency 40ms
+0s links n3 -> n2 latency 20ms
+173ms crash n2
+175ms restart n2
+`
+	forgottenPromise = `n2 <- n3 Prepare {1 3} "": replies Promise {1 3} ""; writes nothing`
+	fatalAccept      = `n2 <- n1 Accept {1 1} "1.1": writes state`
+)
+
+func TestASmallRunShowsEveryCause(t *testing.T) {
+	report := explained(t, newForgetful, racingProposers, quickRestart)
+	wantInOrder(t, report, "n1 <- c1 Request #1 write x 1.1", "n1 n2 <- n1 Prepare {1 1}", "n1 <- n2 Promise {1 1}",
+		"n1 <- n1 Accept {1 1}", forgottenPromise, "n3 <- n2 Promise {1 3}", "crash n2", "restart n2", fatalAccept,
+		"n1 <- n2 Accepted {1 1}", "n3 <- n2 Promise {2 3}", `c3 <- n3: read x -> ""`, "(the run has")
+	if strings.Contains(report, "after asking") {
+		t.Errorf("a round with a quorum is described as forwarding:\n%s", report)
+	}
+}
+
+func TestALongRunShowsTheLastRepliesBeforeACrash(t *testing.T) {
+	report := explained(t, pinging(newForgetful), racingProposers, quickRestart)
+	wantInOrder(t, report, forgottenPromise, "crash n2", "restart n2", fatalAccept)
+	if strings.Contains(report, "n3 <- n2 Promise {2 3}") {
+		t.Errorf("the run is so small that all its steps are shown:\n%s", report)
+	}
+}
+
+func TestAReadIsFollowedThroughAForwardingServer(t *testing.T) {
+	report := explained(t, pinging(newForwarder), "c1 10ms write x 1.1\nc3 200ms read x\n", "100ms cut n1 -> n2\n")
+	wantInOrder(t, report,
+		`n2 receives from n3 Fetch "": answers n3; this involved only n2, 1 of 3 servers; n2 is cut off from n1`,
+		`n3 answers c3: read x -> "", after asking n2`,
+		"n3 <- c3 Request #1 read x", `n2 <- n3 Fetch "": answers n3`, `n3 <- n2 Fetched "": answers c3`)
+	if strings.Contains(report, "Ping") {
+		t.Errorf("the run is so small that all its steps are shown:\n%s", report)
+	}
+}
