@@ -24,6 +24,7 @@ func checkModule(m *module, exceptions []exception) []finding {
 			continue
 		}
 		c.checkStyle(f)
+		c.checkHeaders(f)
 		if f.nested {
 			continue
 		}

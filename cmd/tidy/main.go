@@ -4,6 +4,7 @@
 //
 //	go run ./cmd/tidy           check the module around the current directory
 //	go run ./cmd/tidy -rules    list the rules, each with its reason
+//	go run ./cmd/tidy -headers  also list the old if headers that hide a statement, whose number may only fall
 //
 // It prints "file:line: rule: finding (reason of the rule)" for each finding and exits with 1 if there is
 // any. The test of this package does the same, so that go test ./... enforces the laws.
@@ -29,6 +30,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("tidy", flag.ContinueOnError)
 	flags.SetOutput(stderr)
 	list := flags.Bool("rules", false, "list the rules")
+	headers := flags.Bool("headers", false, "also list the old if headers that hide a statement")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -49,6 +51,9 @@ func run(args []string, stdout, stderr io.Writer) int {
 		return 2
 	}
 	found := append(m.typeErrors, checkModule(m, exceptions)...)
+	if !*headers {
+		found = withoutOldHeaders(found, oldHeaders)
+	}
 	for _, f := range found {
 		fmt.Fprintln(stdout, f)
 	}

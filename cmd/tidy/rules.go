@@ -39,6 +39,8 @@ const (
 	ruleInit        rule = "init"
 	rulePanic       rule = "panic"
 	ruleFormat      rule = "gofmt"
+	// header.go
+	ruleHeader rule = "if-header"
 	// text.go
 	ruleTopLevel   rule = "top-level"
 	ruleUnfinished rule = "unfinished"
@@ -107,6 +109,8 @@ var laws = []law{
 		"a panic says which invariant broke and where"},
 	{ruleFormat, "files are as gofmt writes them",
 		"changes have no differences in format"},
+	{ruleHeader, "an if header only declares or assigns a value that its condition tests",
+		"readers miss a statement that hides in a header"},
 
 	{ruleTopLevel, "the top level has only the files and directories of the table",
 		"the tree is the architecture, and its first level is fixed"},

@@ -23,7 +23,7 @@ func TestTidy(t *testing.T) {
 	for _, f := range m.typeErrors {
 		t.Log(f)
 	}
-	for _, f := range checkModule(m, exceptions) {
+	for _, f := range withoutOldHeaders(checkModule(m, exceptions), oldHeaders) {
 		t.Error(f)
 	}
 }
@@ -231,6 +231,19 @@ func TestExceptionAllowsOneThingOnly(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestTheNumberOfOldHeadersMayOnlyFall(t *testing.T) {
+	findings := []finding{{"a.go", 1, ruleHeader, ""}, {"a.go", 2, ruleDoc, ""}, {"b.go", 1, ruleHeader, ""}}
+	for allowed, want := range map[int][]rule{1: {ruleDoc, ruleHeader}, 2: {ruleDoc}, 3: {ruleDoc}} {
+		var got []rule
+		for _, f := range withoutOldHeaders(findings, allowed) {
+			got = append(got, f.rule)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("with %d old headers, the findings are %v, want %v", allowed, got, want)
+		}
 	}
 }
 
