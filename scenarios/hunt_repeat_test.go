@@ -93,18 +93,3 @@ func TestTimedHuntRepeatsFewFirstRunsOfPrograms(t *testing.T) {
 		}
 	}
 }
-
-func TestOneSeedInFiftyIsRepeatedWhateverTheStep(t *testing.T) {
-	const count, want = 50_000, 50_000 / repeatEvery
-	for _, step := range []uint64{1, 2, 3, 25, 50, 64, 100} {
-		got := 0
-		for i := range uint64(count) {
-			if repeats(&Scenario{Name: "raft/kv/dense"}, 7+i*step) {
-				got++
-			}
-		}
-		if got < want*85/100 || got > want*115/100 {
-			t.Errorf("step %d: %d of %d seeds are repeated, want about %d", step, got, count, want)
-		}
-	}
-}

@@ -2,9 +2,10 @@ package scenarios
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
-	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -65,7 +66,7 @@ func TestHuntDoesNotDependOnTheWorkers(t *testing.T) {
 		o.Seeds.Last = o.Seeds.First + 200
 		want := HuntAll(context.Background(), all, o)
 		o.Workers = rapid.IntRange(2, 9).Draw(t, "workers")
-		got := huntInTurn(t, all, o)
+		got := HuntAll(context.Background(), all, o)
 		if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(HuntReport{}, "Wall"),
 			cmpopts.IgnoreFields(Tally{}, "Scenario", "Spent")); diff != "" {
 			t.Errorf("-one worker +several:\n%s", diff)
@@ -100,27 +101,6 @@ func TestMutantsAreMissedAfterEnoughRuns(t *testing.T) {
 			t.Errorf("%d of %d runs: missed %v, pending %v, %v", r.Runs, test.runs, r.Missed, r.Pending, r.Verdict())
 		}
 	}
-}
-
-// huntInTurn is HuntAll with workers that t finishes in a random order.
-func huntInTurn(t *rapid.T, all []*harness.Scenario, o HuntOptions) *HuntReport {
-	h := newHunt(all, o)
-	ctx := context.Background()
-	var busy []int
-	for worker := range h.running {
-		if _, ok := h.take(ctx, worker); ok {
-			busy = append(busy, worker)
-		}
-	}
-	for len(busy) > 0 {
-		i := rapid.IntRange(0, len(busy)-1).Draw(t, "worker")
-		job := h.running[busy[i]]
-		h.add(busy[i], all[job%len(all)].Run(o.Seeds.At(job/len(all)), harness.Options{}), true, 0)
-		if _, ok := h.take(ctx, busy[i]); !ok {
-			busy = slices.Delete(busy, i, i+1)
-		}
-	}
-	return h.finish(ctx, 0)
 }
 
 // firstZero returns the first violation by seed that o does not expect.
@@ -162,52 +142,16 @@ func TestHuntKeepsLittleOfARun(t *testing.T) {
 	}
 }
 
-// TestJobOrder: each job that is needed is handed out exactly once, and the jobs of one scenario in order.
-func TestJobOrder(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		scenarios, seeds := rapid.IntRange(1, 5).Draw(t, "scenarios"), rapid.IntRange(0, 50).Draw(t, "seeds")
-		order := newJobOrder(scenarios, seeds, rapid.IntRange(1, 10).Draw(t, "widest"))
-		finished := make([]int, scenarios) // by scenario, the number of its seeds that were needed
-		for i := range finished {
-			finished[i] = seeds
-		}
-		var got []int
-		for {
-			lowest := order.lowest()
-			job, ok := order.next()
-			if !ok {
-				break
-			}
-			if job < lowest {
-				t.Fatalf("job %d comes although the lowest is %d", job, lowest)
-			}
-			got = append(got, job)
-			switch i := job % scenarios; rapid.IntRange(0, 20).Draw(t, "event") {
-			case 0:
-				order.stopAt = min(order.stopAt, job+1)
-			case 1:
-				finished[i] = order.taken[i]
-				if left := order.finish(i); left != seeds-finished[i] {
-					t.Fatalf("%d jobs are left out, want %d", left, seeds-finished[i])
-				}
-			}
-		}
-		for i := range scenarios {
-			for seed := range finished[i] {
-				if job := seed*scenarios + i; job < order.stopAt && !slices.Contains(got, job) {
-					t.Fatalf("job %d is missing in %v", job, got)
-				}
-			}
-			last := -1
-			for _, job := range got {
-				if job%scenarios != i {
-					continue
-				}
-				if job <= last {
-					t.Fatalf("job %d comes after job %d", job, last)
-				}
-				last = job
-			}
-		}
-	})
+func TestHuntAllMakesTheTrialRun(t *testing.T) {
+	good, bad := dice("good", 1<<30), dice("bad", 1<<30)
+	good.System.Trial = func(*Scenario) ([]string, error) { return []string{"a warning of the good trial"}, nil }
+	bad.System.Trial = func(*Scenario) ([]string, error) { return nil, errors.New("wrong port") }
+	var warnings strings.Builder
+	r := HuntAll(t.Context(), Table{good, bad}, HuntOptions{Seeds: Seeds{First: 1, Last: 3}, Warnings: &warnings})
+	if r.Runs > 0 || r.Verdict() != checker.Unknown || r.TrialError == nil || r.Tallies[1].NoVerdict != "wrong port" {
+		t.Errorf("%d runs, %v, %v, %+v", r.Runs, r.Verdict(), r.TrialError, r.Tallies)
+	}
+	if _, wasWarned := warned.LoadAndDelete("a warning of the good trial"); !wasWarned || warnings.Len() == 0 {
+		t.Errorf("the warnings are %q", warnings.String())
+	}
 }

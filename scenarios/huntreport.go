@@ -82,6 +82,9 @@ type HuntReport struct {
 	ChecksOff []string
 	// Summaries has one element for each of Tallies, for [MergeHunts].
 	Summaries []HuntSummary
+	// TrialError is the error of a trial run that has prevented the hunt; see System.Trial. It is also the NoVerdict
+	// of the scenario whose trial it was.
+	TrialError error
 }
 
 // Tally has the results of one scenario in a hunt.

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/cost"
 	"schism/scenarios/internal/testconfig"
@@ -43,6 +41,11 @@ func WithTime(d time.Duration) Option { return func(c *testconfig.Config) { c.Ti
 // [ShrinkBudget]; 0 leaves the run as it is.
 func WithShrinking(runs int) Option { return func(c *testconfig.Config) { c.ShrinkRuns = &runs } }
 
+// WithAllCores makes a hunt use all processors, as limited by GOMAXPROCS. Its results stay the same: the lowest failing
+// seed is reported, and only the runs up to it are counted. Runs must not share variables. Hunts that draw their cases
+// from a generator ignore this option.
+func WithAllCores() Option { return func(c *testconfig.Config) { c.AllCores = true } }
+
 // WithArtifacts sets the directory for the cases of failing runs. The default is the directory for temporary files.
 func WithArtifacts(dir string) Option { return func(c *testconfig.Config) { c.Artifacts = dir } }
 
@@ -65,8 +68,8 @@ type testHunt struct {
 	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
-	// misfit is the error of the environment variables or of the trial run.
-	misfit error
+	// setupErr is the error of the environment variables or of the trial run.
+	setupErr error
 }
 
 // Defaults of a hunt in a test.
@@ -125,14 +128,18 @@ func (h *testHunt) hunt(options []Option) {
 		h.replay(Table{s})
 		return
 	}
-	if h.misfit = (Table{s}).Try(os.Stderr); h.misfit != nil {
-		h.t.Fatalf("%v", h.misfit)
-		return
-	}
 	h.prepareCoverage()
-	defer h.conclude()
-	if h.Search == nil || !h.Search(h.try) {
+	defer func() {
+		h.t.Helper()
+		if h.setupErr == nil {
+			h.conclude()
+		}
+	}()
+	if h.Search == nil || !h.search() {
 		h.runSeeds()
+	}
+	if h.setupErr != nil {
+		h.t.Fatalf("%v", h.setupErr)
 	}
 }
 
@@ -151,11 +158,12 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 				t.Skipf("with at most three servers, it has the faults of %s", other.Name)
 			}
 			h.t = t
-			if h.hunt(options); h.Seeds.Count() > 1 && h.CaseFile == "" { // a replay may be meant for the duplicate
+			h.hunt(options)
+			if h.Seeds.Count() > 1 && h.CaseFile == "" { // a replay may be meant for the duplicate
 				hunted = append(hunted, s)
 			}
 		})
-		if h.misfit != nil || !passed && h.CaseFile != "" { // the other scenarios would repeat the message
+		if h.setupErr != nil || !passed && h.CaseFile != "" { // the other scenarios would repeat the message
 			return
 		}
 		if !testing.Verbose() {
@@ -186,8 +194,9 @@ func (h *testHunt) configure(options []Option) {
 	for _, o := range options {
 		o(&h.Config)
 	}
-	if h.misfit = h.ReadEnvironment(); h.misfit != nil {
-		h.t.Fatalf("%v", h.misfit)
+	h.setupErr = h.ReadEnvironment()
+	if h.setupErr != nil {
+		h.t.Fatalf("%v", h.setupErr)
 	}
 	warnOfVariables()
 	h.test = watchTest(h.t, h.Package)
@@ -199,94 +208,6 @@ var warnOfVariables = sync.OnceFunc(func() {
 		fmt.Fprintln(os.Stderr, "schism:", line)
 	}
 })
-
-// runSeeds runs one seed after the other.
-func (h *testHunt) runSeeds() {
-	h.t.Helper()
-	if h.AllCores && h.CaseOf == nil {
-		h.runOnAllCores()
-		return
-	}
-	start := time.Now()
-	for i := range h.Seeds.Count() {
-		trial := testconfig.Trial{Seed: h.Seeds.At(i)}
-		if h.CaseOf != nil {
-			trial.Case = h.CaseOf(trial.Seed)
-		}
-		if h.try(trial) != nil {
-			return
-		}
-		if h.Time > 0 && time.Since(start) > h.Time {
-			logf(h.t, "the time limit has ended the hunt after %d of %d seeds", i+1, h.Seeds.Count())
-			return
-		}
-	}
-	h.complete = h.CaseOf == nil
-}
-
-// try makes one run. If the run fails the test, try returns a short error and leaves the rest to conclude. It does not
-// use h.t, which a fuzz target must not do.
-func (h *testHunt) try(trial testconfig.Trial) error {
-	r, err := h.run(trial)
-	if err == nil && h.repeats(trial) {
-		digest := r.Digest
-		if r, err = h.run(trial); err == nil && r.Digest != digest {
-			c := h.caseOf(trial)
-			err = &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
-		}
-	}
-	if err != nil {
-		h.report = err.Error
-		return err
-	}
-	if f := h.count(trial, r); f != nil && !f.Known {
-		if !trial.Unreported {
-			h.report = func() string { return h.failure(trial, r) }
-		}
-		return errors.New(h.s.Name + ": " + r.ID())
-	}
-	return nil
-}
-
-// repeats reports whether the run of a trial is made twice. A drawn case has no seed that identifies it, so the number
-// of its run takes that place.
-func (h *testHunt) repeats(trial testconfig.Trial) bool {
-	seed := trial.Seed
-	if trial.Drawn {
-		seed = uint64(h.sum.Runs)
-	}
-	return h.sum.Runs == 0 || repeats(h.s, seed)
-}
-
-// count adds the run of a trial to the summary. It returns the finding of the run, nil if the run is valid.
-func (h *testHunt) count(trial testconfig.Trial, r *Report) *Finding {
-	f := findingOf(r, false)
-	if f != nil && f.Known {
-		h.known = append(h.known, *f)
-	}
-	sum := summaryOf(r, trial.Seed, f)
-	if trial.Drawn || trial.Unreported || trial.Duplicate {
-		sum.Obligations = nil // the comparison with their baseline needs independent runs
-	}
-	if h.sum.Add(sum); h.code != nil {
-		h.code.profile.Add(harness.ProfileOf(r))
-	}
-	return f
-}
-
-// run makes the run of a trial.
-func (h *testHunt) run(trial testconfig.Trial) (r *Report, err error) {
-	o := Options{CodeCoverage: h.code != nil}
-	switch c := trial.Case; {
-	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
-		return nil, fmt.Errorf("the generator must draw cases of the test's scenario, %s", h.s.Name)
-	case c != nil:
-		inflight.Do(h.flight(trial), func() { r, err = c.Run(o) })
-	default:
-		inflight.Do(h.flight(trial), func() { r = h.runner.Run(trial.Seed, o) })
-	}
-	return r, err
-}
 
 // caseOf returns the run of a trial as a case.
 func (h *testHunt) caseOf(trial testconfig.Trial) *Case {

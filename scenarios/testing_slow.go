@@ -42,7 +42,7 @@ func (h *testHunt) slowExample(slow ObligationTally) string {
 	c := *h.caseOf(trial)
 	c.Settings = append(slices.Clip(c.Settings), harness.Setting{Name: "hard-deadlines", Value: "true"})
 	trial.Case = &c
-	r, err := h.run(trial)
+	r, err := h.run(h.runner, trial)
 	if err != nil || r.ID() != slow.ID {
 		return ""
 	}

@@ -65,6 +65,7 @@ var layers = []layer{
 	{"scenarios/internal/situations", []string{"sim", "nemesis", "scenarios/harness", "scenarios/internal/faultplan",
 		"scenarios/internal/copies"}},
 	{"scenarios/internal/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
+	{"scenarios/internal/hunt", []string{"sim/digest"}},
 	{"scenarios/internal/pool", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/caseedit", forTools},
 	{"scenarios/internal/cost", forTools},

@@ -16,20 +16,19 @@ const maxKinds = 3
 // runFresh runs the scenarios with the seeds of the commit. A mutant that these do not find is hunted further, in the
 // seeds that follow.
 func (g *guard) runFresh(ctx context.Context) {
-	for _, s := range g.chosen {
-		if err := (scenarios.Table{s}).Try(g.stderr); err != nil {
-			c := checked{scenario: s.Name, seeds: "trial run", runs: 1}
-			c.fail(failure{result: failed, id: "trial", times: 1, text: err.Error()})
-			g.checked = append(g.checked, c)
-			return
-		}
-	}
 	o := scenarios.HuntOptions{Seeds: g.seeds, Workers: g.workers, KeepGoing: true, ExpectMutants: true,
-		CodeCoverage: g.profile != ""}
+		CodeCoverage: g.profile != "", Warnings: g.stderr}
 	if g.bounded {
 		o.Time = g.time
 	}
 	report := g.hunt(ctx, "fresh seeds", g.chosen, o)
+	if err := report.TrialError; err != nil {
+		i := slices.IndexFunc(report.Tallies, func(t scenarios.Tally) bool { return t.NoVerdict == err.Error() })
+		c := checked{scenario: report.Tallies[i].Scenario.Name, seeds: "trial run", runs: 1}
+		c.fail(failure{result: failed, id: "trial", times: 1, text: err.Error()})
+		g.checked = append(g.checked, c)
+		return
+	}
 	g.covered, g.code = report.Covered(), report.Code
 	g.unreached, g.neverFired, g.known = report.Unreached, report.NeverFired, report.KnownSummary()
 	g.notices = report.Notices

@@ -119,20 +119,18 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 			return err
 		}
 	}
-	misfit := scenarios.Table(chosen).Try(c.ErrOrStderr())
-	if misfit != nil {
-		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, misfit)
-		if !out.asJSON { // a script still gets its object
-			return verdictCode(checker.Invalid)
-		}
-	}
+	o.Warnings = c.ErrOrStderr()
 	end := p.reportHunt(c.ErrOrStderr(), "hunt", &o)
 	r := scenarios.HuntAll(c.Context(), chosen, o)
 	end()
 	aborted := r.Interrupted && c.Context().Err() != nil
 	verdict := out.verdict(r)
-	if misfit != nil {
+	if r.TrialError != nil {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, r.TrialError)
 		verdict = checker.Invalid
+		if !out.asJSON { // a script still gets its object
+			return verdictCode(verdict)
+		}
 	}
 	if out.asJSON {
 		object := huntObject(r)

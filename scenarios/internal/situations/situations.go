@@ -66,11 +66,11 @@ var (
 // For returns the templates of the situations that can arise in the system y.
 func For(y *harness.System) (templates []faultplan.Template) {
 	all := situations
-	if y.Protocol.Goroutines {
-		all = append(slices.Clip(all), stalls)
-	}
 	if promises(y) && !y.SafetyOnly {
 		all = append(slices.Clip(all), failover)
+	}
+	if y.Protocol.Goroutines {
+		all = append(slices.Clip(all), stalls)
 	}
 	for _, s := range all {
 		if s.needs&y.Assumes == 0 && (len(y.Sizes) == 0 || slices.Max(y.Sizes) >= s.servers) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
 	"schism/cmd/farm/internal/ledger"
@@ -62,7 +63,11 @@ func handle(host extension.Host, r request) (answer reply) {
 		answer.Archive, err = document(host, s, r)
 	default:
 		report := scenarios.HuntAll(context.Background(), scenarios.Table{s}, scenarios.HuntOptions{
-			Seeds: t.Seeds, Workers: 1, KeepGoing: true, ExpectMutants: t.Mutant, NoRepeat: !t.First})
+			Seeds: t.Seeds, Workers: 1, KeepGoing: true, ExpectMutants: t.Mutant, NoRepeat: !t.First,
+			Warnings: os.Stderr})
+		if report.TrialError != nil {
+			return reply{Error: report.TrialError.Error()}
+		}
 		answer.Result = &ledger.Result{Task: t, Summary: report.Summaries[0], Findings: report.Findings,
 			Spent: report.Wall}
 	}

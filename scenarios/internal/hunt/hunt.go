@@ -1,0 +1,166 @@
+// Package hunt runs subjects with many seeds. It owns the order of the runs, the workers, shards, the time limit, the
+// repetitions that check determinism, and the preflight before the first seed. It does not judge: callers decide what a
+// result means, and add the results up.
+//
+// Unless a hunt shares its time, the results that it counts do not depend on the number of workers or on their timing.
+package hunt
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+)
+
+// A Subject is something that runs with a seed, such as a scenario. R is the result of one run.
+type Subject[R any] interface {
+	// Name selects the seeds that are repeated.
+	Name() string
+	// Preflight runs once, before the first seed of any subject. An error ends the hunt.
+	Preflight(ctx context.Context) error
+	// NewRunner returns a function that makes runs for one worker, one after the other.
+	NewRunner() Runner[R]
+}
+
+// A Runner makes one run. Equal seeds must give equal digests. The digest is needed only if Job.IsRepeated is set.
+type Runner[R any] func(ctx context.Context, job Job) (result R, digest uint64)
+
+// Job describes a run.
+type Job struct {
+	Seed uint64
+	// IsRepeated is set in both runs of a seed that is run twice.
+	IsRepeated bool
+}
+
+// Entry is a subject with its part in a hunt.
+type Entry[R any] struct {
+	Subject[R]
+	// Weight is its share of the time if the hunt shares that; 0 is 1. MaxRuns bounds its runs, unless it is 0.
+	Weight, MaxRuns int
+	// IsIndivisible gives all its seeds to one shard. It is for a subject whose first finding ends its runs.
+	IsIndivisible bool
+	// RepeatsFirst repeats its run with the first seed of the hunt, so that a short hunt has a check, too.
+	RepeatsFirst bool
+}
+
+// Result is a finished run.
+type Result[R any] struct {
+	// Entry is the index of the run's entry.
+	Entry int
+	Seed  uint64
+	// Value is that of the second run if there were two. Differs is set if their digests differ.
+	Value   R
+	Differs bool
+	// Spent is the real time of the run, or of both.
+	Spent time.Duration
+
+	job      int
+	decision Decision
+}
+
+// Decision is the effect of a result on the rest of a hunt.
+type Decision uint8
+
+// The decisions. "Later" refers to the order by seed, and then by entry. Later runs may have been made already, but
+// they are not counted.
+const (
+	// Continue has no effect.
+	Continue Decision = iota
+	// EndEntry leaves out the later runs of the same entry.
+	EndEntry
+	// EndHunt leaves out all later runs. A hunt that shares its time begins no further run, and counts all others.
+	EndHunt
+)
+
+// Hunt describes a hunt. Its functions are called one at a time.
+type Hunt[R any] struct {
+	Entries []Entry[R]
+	Seeds   Seeds
+	// Shard is the part of the work that the hunt does.
+	Shard Shard
+	// Workers is the number of runs at once; 0 is one for each processor. A single one is the calling goroutine.
+	Workers int
+	// Time bounds the runs in real time, unless it is 0. However busy the machine is, it does not prevent the first.
+	Time time.Duration
+	// SharesTime gives each entry a share of the workers' time, by its weight, instead of the same seeds.
+	SharesTime bool
+
+	// Decide is called as soon as a run has finished, so in an order that depends on the workers. It may change
+	// r.Value. After any decision but Continue, the runner of that run makes no other.
+	Decide func(r *Result[R]) Decision
+	// Progress, if not nil, follows each call of Decide. done counts the runs that are finished or not needed any more.
+	Progress func(done, all int)
+	// Count is called for the runs that count, by seed and then by entry. If the hunt shares its time, only the runs of
+	// each entry are in order.
+	Count func(r *Result[R])
+}
+
+// Outcome describes how a hunt has ended.
+type Outcome struct {
+	// Seeds holds for each entry the seeds that were planned in this shard. Those that were counted come first.
+	Seeds []Seeds
+	// Interrupted is set if the context or the time limit has left out runs, and Stopped if EndHunt has.
+	Interrupted, Stopped bool
+	// Wall is the real time of the runs, without the preflights.
+	Wall time.Duration
+	// Err is the error of a preflight, and Failed the index of its entry. There were no runs then.
+	Err    error
+	Failed int
+}
+
+// Run performs the hunt.
+func (h *Hunt[R]) Run(ctx context.Context) Outcome {
+	s := newState(h)
+	for _, i := range s.own {
+		if err := h.Entries[i].Preflight(ctx); err != nil {
+			return Outcome{Seeds: s.seeds, Err: err, Failed: i}
+		}
+	}
+	if h.Time > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, h.Time)
+		defer cancel()
+	}
+	start := time.Now()
+	if len(s.running) == 1 {
+		h.work(ctx, s, 0) // so that a run can call the methods of a test, and its panic reaches the caller
+	} else {
+		var workers sync.WaitGroup
+		for worker := range s.running {
+			workers.Go(func() { h.work(ctx, s, worker) })
+		}
+		workers.Wait()
+	}
+	o := s.finish(ctx)
+	o.Wall = time.Since(start)
+	return o
+}
+
+// workers returns the number of workers for the given number of runs.
+func (h *Hunt[R]) workers(runs int) int {
+	if h.Workers <= 0 {
+		return min(runtime.GOMAXPROCS(0), runs)
+	}
+	return min(h.Workers, runs)
+}
+
+// work makes runs until none is left. A worker keeps only the runner of its current entry. Those of all built-in
+// scenarios take 100 MB, and the garbage collector lets the heap grow to a multiple of that.
+func (h *Hunt[R]) work(ctx context.Context, s *state[R], worker int) {
+	var run Runner[R]
+	current := -1
+	for r := s.take(ctx, worker); r != nil; r = s.take(ctx, worker) {
+		e := &h.Entries[r.Entry]
+		if r.Entry != current {
+			run = e.NewRunner()
+			current = r.Entry
+		}
+		start := time.Now()
+		job := Job{Seed: r.Seed, IsRepeated: e.RepeatsFirst && r.Seed == h.Seeds.First || Repeats(e.Name(), r.Seed)}
+		r.Value, r.Differs = Try(ctx, run, job)
+		r.Spent = time.Since(start)
+		if s.add(worker, r) != Continue {
+			current = -1 // the result may refer to the memory of the runner
+		}
+	}
+}

@@ -1,0 +1,249 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+)
+
+// fake is a subject whose result is the decision for its seed. If it is restless, no two runs have the same digest.
+type fake struct {
+	decisions map[uint64]Decision
+	restless  bool
+	preflight error
+	runs      uint64
+}
+
+func (*fake) Name() string                      { return "fake" }
+func (f *fake) Preflight(context.Context) error { return f.preflight }
+func (f *fake) NewRunner() Runner[Decision] {
+	return func(_ context.Context, job Job) (Decision, uint64) {
+		if f.restless {
+			f.runs++
+		}
+		return f.decisions[job.Seed], f.runs
+	}
+}
+
+// run identifies a counted run.
+type run struct {
+	Entry int
+	Seed  uint64
+}
+
+// huntOf returns a hunt with one worker, and the runs that it will count.
+func huntOf(seeds int, entries ...Entry[Decision]) (*Hunt[Decision], *[]run) {
+	counted := new([]run)
+	return &Hunt[Decision]{Entries: entries, Seeds: Seeds{First: 1, Step: 1, Count: seeds}, Workers: 1,
+		Decide: func(r *Result[Decision]) Decision { return r.Value },
+		Count:  func(r *Result[Decision]) { *counted = append(*counted, run{r.Entry, r.Seed}) },
+	}, counted
+}
+
+// inTurn performs a hunt with workers that t finishes in a random order.
+func inTurn(t *rapid.T, h *Hunt[Decision]) Outcome {
+	s := newState(h)
+	ctx := context.Background()
+	running := map[int]*Result[Decision]{}
+	var busy []int
+	for worker := range s.running {
+		running[worker] = s.take(ctx, worker)
+		busy = append(busy, worker)
+	}
+	for len(busy) > 0 {
+		i := rapid.IntRange(0, len(busy)-1).Draw(t, "worker")
+		r := running[busy[i]]
+		if r == nil {
+			busy = slices.Delete(busy, i, i+1)
+			continue
+		}
+		r.Value, _ = h.Entries[r.Entry].NewRunner()(ctx, Job{Seed: r.Seed})
+		s.add(busy[i], r)
+		running[busy[i]] = s.take(ctx, busy[i])
+	}
+	return s.finish(ctx)
+}
+
+func TestCountedRunsDoNotDependOnTheWorkers(t *testing.T) {
+	const seeds = 60
+	rapid.Check(t, func(t *rapid.T) {
+		var entries []Entry[Decision]
+		for range rapid.IntRange(1, 4).Draw(t, "entries") {
+			// As with a mutant, the failures of an entry either end it or end the hunt.
+			ending := rapid.Just(rapid.SampledFrom([]Decision{EndEntry, EndHunt}).Draw(t, "ending"))
+			decisions := rapid.MapOfN(rapid.Uint64Range(1, 2*seeds), ending, 0, 3).Draw(t, "decisions")
+			entries = append(entries, Entry[Decision]{Subject: &fake{decisions: decisions}})
+		}
+		var want []run
+		ended := make([]bool, len(entries))
+		stopped := false
+		for job := 0; job < seeds*len(entries) && !stopped; job++ {
+			r := run{job % len(entries), uint64(1 + job/len(entries))}
+			if !ended[r.Entry] {
+				want = append(want, r)
+				decision := entries[r.Entry].Subject.(*fake).decisions[r.Seed]
+				ended[r.Entry] = decision == EndEntry
+				stopped = decision == EndHunt
+			}
+		}
+		h, got := huntOf(seeds, entries...)
+		h.Workers = rapid.IntRange(1, 9).Draw(t, "workers")
+		inTurn(t, h)
+		if diff := cmp.Diff(want, *got); diff != "" {
+			t.Errorf("-want +got:\n%s", diff)
+		}
+	})
+}
+
+func TestEachRunIsInOneShard(t *testing.T) {
+	entries := []Entry[Decision]{{Subject: &fake{}}, {Subject: &fake{}, IsIndivisible: true},
+		{Subject: &fake{}, IsIndivisible: true}}
+	for index, want := range map[int]string{ // order: the cases are independent
+		1: "[{0 1} {1 1} {1 2}]", 2: "[{0 2} {2 1} {2 2}]", 3: "[]",
+	} {
+		h, counted := huntOf(2, entries...)
+		h.Shard = Shard{index, 3}
+		h.Run(t.Context())
+		if got := fmt.Sprint(*counted); got != want {
+			t.Errorf("shard %d has %s, want %s", index, got, want)
+		}
+	}
+}
+
+func TestFailedPreflightPreventsAllRuns(t *testing.T) {
+	wrong := errors.New("wrong port")
+	h, counted := huntOf(5, Entry[Decision]{Subject: &fake{}}, Entry[Decision]{Subject: &fake{preflight: wrong}})
+	if o := h.Run(t.Context()); o.Err != wrong || o.Failed != 1 || len(*counted) > 0 {
+		t.Errorf("%+v after the runs %v", o, *counted)
+	}
+}
+
+func TestRepeatedRunsShowADifference(t *testing.T) {
+	for _, restless := range []bool{false, true} {
+		h, _ := huntOf(2*repeatEvery-1, Entry[Decision]{Subject: &fake{restless: restless}, RepeatsFirst: true})
+		var differing, want []uint64
+		h.Count = func(r *Result[Decision]) {
+			if r.Differs {
+				differing = append(differing, r.Seed)
+			}
+			if restless && (r.Seed == 1 || Repeats("fake", r.Seed)) {
+				want = append(want, r.Seed)
+			}
+		}
+		h.Run(t.Context())
+		if !slices.Equal(differing, want) || restless && len(want) < 2 {
+			t.Errorf("restless %v: the seeds %v differ, want %v", restless, differing, want)
+		}
+	}
+}
+
+func TestTimeLimitAllowsTheFirstRun(t *testing.T) {
+	ctx, cancel := context.WithDeadline(t.Context(), time.Unix(0, 0))
+	defer cancel()
+	h, counted := huntOf(5, Entry[Decision]{Subject: &fake{}})
+	if o := h.Run(ctx); !o.Interrupted || len(*counted) != 1 {
+		t.Errorf("%+v after the runs %v", o, *counted)
+	}
+}
+
+func TestSlowRunsOfLightEntriesComeLate(t *testing.T) {
+	s := newTimeShares([]int{1, 1, 10}, 1)
+	var order []int
+	for range 8 {
+		i, _ := s.next(0, func(int) bool { return true })
+		s.charge(0, time.Second)
+		order = append(order, i)
+	}
+	if slices.Min(order) != 2 {
+		t.Errorf("the first runs are those of the entries %v, want only the heavy one", order)
+	}
+}
+
+// TestJobOrder: each job that is needed is handed out exactly once, and the jobs of one entry in order.
+func TestJobOrder(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		entries, seeds := rapid.IntRange(1, 5).Draw(t, "entries"), rapid.IntRange(0, 50).Draw(t, "seeds")
+		order := newJobOrder(entries, seeds, rapid.IntRange(1, 10).Draw(t, "widest"))
+		finished := make([]int, entries) // by entry, the number of its seeds that were needed
+		for i := range finished {
+			finished[i] = seeds
+		}
+		var got []int
+		for {
+			lowest := order.lowest()
+			job, ok := order.next()
+			if !ok {
+				break
+			}
+			if job < lowest {
+				t.Fatalf("job %d comes although the lowest is %d", job, lowest)
+			}
+			got = append(got, job)
+			switch i := job % entries; rapid.IntRange(0, 20).Draw(t, "event") {
+			case 0:
+				order.stopAt = min(order.stopAt, job+1)
+			case 1:
+				finished[i] = order.taken[i]
+				if left := order.finish(i); left != seeds-finished[i] {
+					t.Fatalf("%d jobs are left out, want %d", left, seeds-finished[i])
+				}
+			}
+		}
+		for i := range entries {
+			for seed := range finished[i] {
+				if job := seed*entries + i; job < order.stopAt && !slices.Contains(got, job) {
+					t.Fatalf("job %d is missing in %v", job, got)
+				}
+			}
+			last := -1
+			for _, job := range got {
+				if job%entries != i {
+					continue
+				}
+				if job <= last {
+					t.Fatalf("job %d comes after job %d", job, last)
+				}
+				last = job
+			}
+		}
+	})
+}
+
+func TestTimeIsSharedByWeightWhateverARunCosts(t *testing.T) {
+	const workers, total = 3, 100 * time.Second
+	costs := []time.Duration{time.Millisecond, 150 * time.Millisecond, 7 * time.Millisecond, time.Millisecond}
+	s := newTimeShares([]int{0, 1, 8, 50}, workers)
+	spent := make([]time.Duration, len(costs))
+	for sum, run := time.Duration(0), 0; sum < total; run++ {
+		i, _ := s.next(run%workers, func(i int) bool { return i != 3 }) // the last entry has no seeds
+		s.charge(run%workers, costs[i])
+		spent[i] += costs[i]
+		sum += costs[i]
+	}
+	for i, want := range []time.Duration{total / 10, total / 10, total * 8 / 10, 0} {
+		if (spent[i] - want).Abs() > want/20 {
+			t.Errorf("entry %d got %v, want %v", i, spent[i], want)
+		}
+	}
+}
+
+func TestOneSeedInFiftyIsRepeatedWhateverTheStep(t *testing.T) {
+	const count, want = 50_000, 50_000 / repeatEvery
+	for _, step := range []uint64{1, 2, 3, 25, 50, 64, 100} {
+		got := 0
+		for i := range uint64(count) {
+			if Repeats("raft/kv/dense", 7+i*step) {
+				got++
+			}
+		}
+		if got < want*85/100 || got > want*115/100 {
+			t.Errorf("step %d: %d of %d seeds are repeated, want about %d", step, got, count, want)
+		}
+	}
+}

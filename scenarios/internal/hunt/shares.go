@@ -1,0 +1,79 @@
+package hunt
+
+import "time"
+
+// A worker stays with an entry for one turn, because a change needs a new runner. A turn is as long as all earlier
+// runs of the entry together, within these bounds.
+const (
+	minTurn = 10 * time.Millisecond
+	maxTurn = 100 * time.Millisecond
+)
+
+// timeShares divides the time of a hunt among its entries by weighted fair queueing: the next turn goes to the
+// entry that will have used the least time for its weight after that turn.
+type timeShares struct {
+	weights []int
+	// spent holds the time of the finished runs of each entry.
+	spent []time.Duration
+	// runs counts the finished runs of all entries, and total is their time.
+	runs  int
+	total time.Duration
+	// turns holds the current turn of each worker.
+	turns []turn
+}
+
+// turn is the time that a worker has left for an entry.
+type turn struct {
+	entry int
+	left  time.Duration
+}
+
+func newTimeShares(weights []int, workers int) *timeShares {
+	return &timeShares{weights: weights, spent: make([]time.Duration, len(weights)), turns: make([]turn, workers)}
+}
+
+// next returns the entry for the next run of a worker, among those that have seeds left. It returns false if there
+// is none.
+func (s *timeShares) next(worker int, hasSeeds func(entry int) bool) (entry int, ok bool) {
+	t := &s.turns[worker]
+	if t.left > 0 && hasSeeds(t.entry) {
+		return t.entry, true
+	}
+	var best turn
+	var least time.Duration
+	for i := range s.weights {
+		length := min(max(s.spent[i], minTurn), maxTurn)
+		used := (s.granted(i) + max(length, s.meanRun())) / time.Duration(max(1, s.weights[i]))
+		if hasSeeds(i) && (!ok || used < least) {
+			best = turn{i, length}
+			least = used
+			ok = true
+		}
+	}
+	*t = best
+	return best.entry, ok
+}
+
+// meanRun returns the mean time of a run. No turn is shorter than one run. A run of whole programs takes longer than
+// maxTurn, and if that were ignored, a short hunt would spend much of its time on the first runs of light entries.
+func (s *timeShares) meanRun() time.Duration { return s.total / time.Duration(max(1, s.runs)) }
+
+// granted returns the time that an entry has used, plus the rest of its current turns.
+func (s *timeShares) granted(entry int) time.Duration {
+	sum := s.spent[entry]
+	for _, t := range s.turns {
+		if t.entry == entry {
+			sum += max(0, t.left)
+		}
+	}
+	return sum
+}
+
+// charge adds the time of a worker's last run to its entry.
+func (s *timeShares) charge(worker int, spent time.Duration) {
+	t := &s.turns[worker]
+	t.left -= spent
+	s.spent[t.entry] += spent
+	s.runs++
+	s.total += spent
+}

@@ -1,0 +1,159 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"sync"
+)
+
+// runsPerRunner is the number of runs that a worker makes of one entry before the next, once a hunt is well advanced.
+// The first run of a scenario's runner takes half a millisecond longer than the others.
+const runsPerRunner = 16
+
+// idle is the value in state.running for a worker without a job.
+const idle = math.MaxInt
+
+// state is shared by the workers of a hunt. Jobs are numbered as in [jobOrder], over the entries in own.
+//
+// A result waits until all earlier jobs are done, and is then counted and forgotten. So a hunt of millions of runs
+// keeps only those of one round.
+type state[R any] struct {
+	*Hunt[R]
+	// seeds holds the seeds of each entry, and own the indexes of the entries that have some.
+	seeds []Seeds
+	own   []int
+	// jobs is the number of planned runs, and end the number after that of the last possible job.
+	jobs, end int
+
+	mu    sync.Mutex
+	order jobOrder
+	// shares is nil unless the entries share the time.
+	shares *timeShares
+	// running holds the job of each worker.
+	running []int
+	// started is set once a job has been taken. done counts the jobs that are finished or not needed.
+	started bool
+	done    int
+	// waiting holds the results that are not counted yet, in the order of their jobs.
+	waiting []*Result[R]
+	// ended records for each entry whether a counted result has ended it.
+	ended []bool
+}
+
+func newState[R any](h *Hunt[R]) *state[R] {
+	s := &state[R]{Hunt: h, seeds: h.divide(), ended: make([]bool, len(h.Entries))}
+	var weights []int
+	for i, seeds := range s.seeds {
+		if seeds.Count > 0 {
+			s.own = append(s.own, i)
+			s.jobs += seeds.Count
+			weights = append(weights, h.Entries[i].Weight)
+		}
+	}
+	workers := h.workers(s.jobs)
+	s.running = slices.Repeat([]int{idle}, workers)
+	s.end = h.Seeds.Count * len(s.own)
+	s.order = newJobOrder(len(s.own), h.Seeds.Count, runsPerRunner*workers)
+	for place, i := range s.own {
+		s.order.limit(place, s.seeds[i].Count)
+	}
+	if h.SharesTime && len(s.own) > 1 {
+		s.shares = newTimeShares(weights, workers)
+	}
+	return s
+}
+
+// take returns the next run of a worker, still without a value, or nil if there is none.
+func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := ctx.Err(); err != nil && (s.started || !errors.Is(err, context.DeadlineExceeded)) {
+		return nil
+	}
+	s.started = true
+	job, ok := s.next(worker)
+	if !ok {
+		return nil
+	}
+	s.running[worker] = job
+	entry := s.own[job%len(s.own)]
+	return &Result[R]{Entry: entry, Seed: s.seeds[entry].At(job / len(s.own)), job: job}
+}
+
+// next chooses the next job of a worker.
+func (s *state[R]) next(worker int) (job int, ok bool) {
+	if s.shares == nil {
+		return s.order.next()
+	}
+	place, ok := s.shares.next(worker, s.order.hasSeeds)
+	if !ok || s.isStopped() {
+		return 0, false
+	}
+	return s.order.take(place), true
+}
+
+func (s *state[R]) isStopped() bool { return s.order.stopAt < s.end }
+
+// add handles the run that a worker has finished, and returns the decision on it.
+func (s *state[R]) add(worker int, r *Result[R]) Decision {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.running[worker] = idle
+	s.done++
+	if s.shares != nil {
+		s.shares.charge(worker, r.Spent)
+	}
+	r.decision = s.Decide(r)
+	switch r.decision {
+	case EndEntry:
+		s.done += s.order.finish(r.job % len(s.own))
+	case EndHunt:
+		s.order.stopAt = min(s.order.stopAt, r.job+1)
+	}
+	at, _ := slices.BinarySearchFunc(s.waiting, r, func(a, b *Result[R]) int { return cmp.Compare(a.job, b.job) })
+	s.waiting = slices.Insert(s.waiting, at, r)
+	s.count(s.isSettled())
+	if s.Progress != nil {
+		s.Progress(s.done, s.jobs)
+	}
+	return r.decision
+}
+
+// isSettled returns the condition under which a finished job can be counted: all jobs that precede it are done. In a
+// hunt that shares its time, these are only the jobs of its own entry.
+func (s *state[R]) isSettled() func(job int) bool {
+	if s.shares == nil {
+		before := min(slices.Min(s.running), s.order.lowest(), s.order.stopAt)
+		return func(job int) bool { return job < before }
+	}
+	return func(job int) bool {
+		return !slices.ContainsFunc(s.running, func(j int) bool { return j < job && (job-j)%len(s.own) == 0 })
+	}
+}
+
+// count counts and removes the waiting results whose jobs are ready. It skips those after the end of their entry, since
+// their number depends on the timing of the workers.
+func (s *state[R]) count(isReady func(job int) bool) {
+	left := s.waiting[:0]
+	for _, r := range s.waiting {
+		switch {
+		case !isReady(r.job):
+			left = append(left, r)
+		case !s.ended[r.Entry]:
+			s.ended[r.Entry] = r.decision == EndEntry
+			s.Count(r)
+		}
+	}
+	clear(s.waiting[len(left):])
+	s.waiting = left
+}
+
+// finish counts the last results, once all workers have ended. After an interruption, earlier jobs may be missing.
+func (s *state[R]) finish(ctx context.Context) Outcome {
+	_, isLeft := s.order.next()
+	s.count(func(job int) bool { return job < s.order.stopAt || s.shares != nil })
+	return Outcome{Seeds: s.seeds, Interrupted: ctx.Err() != nil && isLeft, Stopped: s.isStopped()}
+}

@@ -1,0 +1,150 @@
+package scenarios
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/cover"
+	"schism/scenarios/internal/hunt"
+	"schism/scenarios/internal/testconfig"
+)
+
+// This file makes the runs of a [Hunt]: by seeds, as the subject of a hunt, or as a library such as rapid draws them.
+
+// testRun is the result of a run of a test.
+type testRun struct {
+	trial testconfig.Trial
+	// err is set if the run could not be made, or has not repeated. The other fields are then not valid.
+	err error
+	// report is kept only if the run fails the test.
+	report  *Report
+	finding *Finding
+	sum     *HuntSummary
+	code    *cover.Profile
+}
+
+func (r *testRun) fails() bool { return r.err != nil || r.finding != nil && !r.finding.Known }
+
+// Name implements [hunt.Subject].
+func (h *testHunt) Name() string { return h.s.Name }
+
+// Preflight implements [hunt.Subject].
+func (h *testHunt) Preflight(context.Context) error { return Table{h.s}.Try(os.Stderr) }
+
+// NewRunner implements [hunt.Subject].
+func (h *testHunt) NewRunner() hunt.Runner[*testRun] {
+	runner := NewRunner(h.s)
+	return func(_ context.Context, job hunt.Job) (*testRun, uint64) {
+		trial := testconfig.Trial{Seed: job.Seed}
+		if h.CaseOf != nil {
+			trial.Case = h.CaseOf(trial.Seed)
+		}
+		return h.summarize(runner, trial)
+	}
+}
+
+// runSeeds runs the seeds of the test, until one fails.
+func (h *testHunt) runSeeds() {
+	h.t.Helper()
+	seeds := hunt.Hunt[*testRun]{Entries: []hunt.Entry[*testRun]{{Subject: h, RepeatsFirst: true}},
+		Seeds: seriesOf(h.Seeds), Workers: 1, Time: h.Time}
+	if h.AllCores && h.CaseOf == nil {
+		seeds.Workers = 0
+	}
+	seeds.Decide = func(r *hunt.Result[*testRun]) hunt.Decision {
+		if r.Differs || r.Value.fails() {
+			return hunt.EndHunt
+		}
+		return hunt.Continue
+	}
+	seeds.Count = func(r *hunt.Result[*testRun]) { _ = h.count(r.Value, r.Differs) }
+	outcome := seeds.Run(context.Background())
+	h.setupErr = outcome.Err
+	switch {
+	case h.report != nil:
+	case outcome.Interrupted:
+		logf(h.t, "the time limit has ended the hunt after %d of %d seeds", h.sum.Runs, h.Seeds.Count())
+	default:
+		h.complete = h.CaseOf == nil
+	}
+}
+
+// search lets a library draw the runs. It returns false if the library leaves the test to runSeeds.
+func (h *testHunt) search() bool {
+	h.setupErr = h.Preflight(context.Background())
+	return h.setupErr != nil || h.Search(h.try)
+}
+
+// try makes one run for a library. If the run fails the test, try returns a short error and leaves the rest to
+// conclude. It does not use h.t, which a fuzz target must not do.
+func (h *testHunt) try(trial testconfig.Trial) error {
+	seed := trial.Seed
+	if trial.Drawn { // no seed identifies the case, so the number of its run takes that place
+		seed = uint64(h.sum.Runs)
+	}
+	run := func(context.Context, hunt.Job) (*testRun, uint64) { return h.summarize(h.runner, trial) }
+	job := hunt.Job{IsRepeated: h.sum.Runs == 0 || hunt.Repeats(h.s.Name, seed)}
+	return h.count(hunt.Try(context.Background(), run, job))
+}
+
+// summarize makes the run of a trial, and returns its result and digest.
+func (h *testHunt) summarize(runner *Runner, trial testconfig.Trial) (*testRun, uint64) {
+	r, err := h.run(runner, trial)
+	if err != nil {
+		return &testRun{trial: trial, err: err}, 0
+	}
+	run := &testRun{trial: trial, finding: findingOf(r, false), code: harness.ProfileOf(r)}
+	run.sum = summaryOf(r, trial.Seed, run.finding)
+	if trial.Drawn || trial.Unreported || trial.Duplicate {
+		run.sum.Obligations = nil // the comparison with their baseline needs independent runs
+	}
+	if run.fails() {
+		run.report = r
+	}
+	return run, uint64(r.Digest)
+}
+
+// run makes the run of a trial. runner is for a trial without a case.
+func (h *testHunt) run(runner *Runner, trial testconfig.Trial) (r *Report, err error) {
+	o := Options{CodeCoverage: h.code != nil}
+	switch c := trial.Case; {
+	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
+		return nil, fmt.Errorf("the generator must draw cases of the test's scenario, %s", h.s.Name)
+	case c != nil:
+		inflight.Do(h.flight(trial), func() { r, err = c.Run(o) })
+	default:
+		inflight.Do(h.flight(trial), func() { r = runner.Run(trial.Seed, o) })
+	}
+	return r, err
+}
+
+// count adds a run to the summary. If the run fails the test, it prepares the message, and returns a short error.
+// differs is set if the run has not repeated.
+func (h *testHunt) count(run *testRun, differs bool) error {
+	if differs && run.err == nil {
+		c := h.caseOf(run.trial)
+		run.err = &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
+	}
+	if run.err != nil {
+		h.report = run.err.Error
+		return run.err
+	}
+	h.sum.Add(run.sum)
+	if h.code != nil {
+		h.code.profile.Add(run.code)
+	}
+	if !run.fails() {
+		if run.finding != nil {
+			h.known = append(h.known, *run.finding)
+		}
+		return nil
+	}
+	if !run.trial.Unreported {
+		h.report = func() string { return h.failure(run.trial, run.report) }
+	}
+	return errors.New(h.s.Name + ": " + run.report.ID())
+}
