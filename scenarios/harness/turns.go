@@ -15,7 +15,7 @@ import (
 // A run whose schedule waits for nemesis.MarkTurn ends with turns. They begin when the run would otherwise end, so they
 // hide no violation. In each turn, the faults that wait for it take some servers down. The first client then reads
 // everything from the others, which shows the state of another leader, and writes if the system has promised that. A
-// recovery ends the turn. After the last one, the final reads are repeated.
+// recovery ends the turn.
 
 // livenessWrite is the ID of the violation of a system that accepts no write in a turn.
 const livenessWrite = "liveness-write"
@@ -260,7 +260,12 @@ func (t *turnTaker[I]) survey(*sim.Effects) (*Call[I], time.Duration) {
 
 // readAll reads everything once, from any server. Reads are not promised, so the phase may end without all answers.
 func (t *turnTaker[I]) readAll(*sim.Effects) (*Call[I], time.Duration) {
-	reads := t.final.Reads(t.history, t.server())
+	var reads []I
+	if t.final.Ordinary != nil {
+		reads = t.final.Ordinary(t.history)
+	} else {
+		reads = t.final.Reads(t.history, t.server())
+	}
 	if t.answered >= len(reads) || t.elapsed() >= t.turns.reading {
 		t.enter(t.writeOnce)
 		return nil, 0
@@ -295,7 +300,7 @@ func (t *turnTaker[I]) owesWrite() bool {
 func (t *turnTaker[I]) endTurn(out *sim.Effects) (*Call[I], time.Duration) {
 	if t.begun > t.turns.count {
 		t.phase = nil
-		if t.final != nil {
+		if t.final != nil && t.final.Ordinary == nil {
 			t.final.restart()
 		}
 		return nil, 0

@@ -62,7 +62,11 @@ func (s *service) final() harness.FinalReads[model.Request] {
 	case "queue":
 		return harness.FinalReads[model.Request]{Reads: drain, Settled: isDrained}
 	}
-	return harness.FinalReads[model.Request]{Reads: s.readAll, Settled: s.hasConverged}
+	f := harness.FinalReads[model.Request]{Reads: s.readAll, Settled: s.hasConverged}
+	if s.Level == s.levels()[0] { // the weaker levels judge all updates by the final reads, so none may follow them
+		f.Ordinary = s.ordinaryReads
+	}
+	return f
 }
 
 // updatedKeys returns the keys that an operation may have changed, in the order of their first updates.
@@ -88,13 +92,21 @@ func updatedKeys(history []sim.Op) (keys []string) {
 }
 
 // readAll implements FinalReads.Reads.
-func (s *service) readAll(history []sim.Op, server sim.NodeID) (reads []model.Request) {
+func (s *service) readAll(history []sim.Op, server sim.NodeID) []model.Request {
+	reads := s.ordinaryReads(history)
+	for i := range reads {
+		reads[i].Server = server.String()
+	}
+	return reads
+}
+
+// ordinaryReads implements FinalReads.Ordinary.
+func (s *service) ordinaryReads(history []sim.Op) (reads []model.Request) {
 	for _, key := range updatedKeys(history) {
 		r := model.Request{Do: "read", Key: key}
 		if s.Model == "list-append" {
 			r = model.Request{Do: "txn", Txn: []model.Access{{Key: key}}}
 		}
-		r.Server = server.String()
 		reads = append(reads, r)
 	}
 	return reads

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/checker/files"
 	"schism/checker/model"
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -186,5 +187,23 @@ func TestWrongWorkloadsAreRefused(t *testing.T) {
 		if err := w.Check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %s", w, err, want)
 		}
+	}
+}
+
+// TestHealthyServersPassTheirTurns checks that each judge accepts the reads and writes that follow the final reads.
+func TestHealthyServersPassTheirTurns(t *testing.T) {
+	turns, err := nemesis.ParseSchedule("0s after closing-turn#1 crash n2\n0s after closing-turn#2 isolate n3")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, w := range workloads {
+		y := system(w, variant{localReads: allowsStaleReads(w)})
+		y.Availability.MayBeDown = 1
+		s := scenarios.Scenario{Name: "s/turns", Servers: 3, Clients: 2, Plan: nemesis.Script(turns)}
+		r := scenarios.Hosting(s, y).Run(1, scenarios.Options{})
+		if r.Verdict != checker.Valid || len(r.Applied) != 2*len(turns) {
+			t.Errorf("%s after %d faults: %v %s", name(w), len(r.Applied), r.Violations, r.Reasons())
+		}
+		checkFile(t, r, w)
 	}
 }
