@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/sim"
@@ -16,8 +17,8 @@ import (
 //	read-your-writes  a read misses an update that was acknowledged earlier in its session
 //	monotonic-reads   a read misses an update that an earlier read of its session has seen
 //
-// Holds and Sees have defaults for the operations of [Set] and [KV]. Updates are the operations that the Service does
-// not declare read-only.
+// Holds and Sees have defaults for the operations of [Set] and [KV]. Sees also has one for the ready workloads of sets,
+// and of keys that are only read and written. Updates are the operations that the Service does not declare read-only.
 type Eventual struct {
 	// State returns the replicated data of a server as a list of items, in any order: the elements for Set, and
 	// "key=value" for KV. Leave out data that need not become equal. A run continues until all states are equal and
@@ -92,7 +93,8 @@ func (h *host) eventualJudge(history []sim.Op) *eventualJudge {
 			j.answeredBy[op.CallSeq] = reply.Server
 		}
 	}
-	defaults := j.defaults()
+	modelName, _, _ := strings.Cut(h.Run.model, " ")
+	defaults := j.defaults(modelName)
 	if j.Holds == nil {
 		j.Holds = defaults.Holds
 	}
@@ -100,20 +102,6 @@ func (h *host) eventualJudge(history []sim.Op) *eventualJudge {
 		j.Sees = defaults.Sees
 	}
 	return j
-}
-
-// defaults returns Holds and Sees for the type of the operations, if it has any.
-func (j *eventualJudge) defaults() Eventual {
-	if len(j.history) > 0 {
-		switch j.history[0].Input.(type) {
-		case SetOp:
-			return Eventual{Holds: setHolds, Sees: setSees}
-		case KVOp:
-			order := newPutOrder(j)
-			return Eventual{Holds: order.holds, Sees: order.sees}
-		}
-	}
-	return Eventual{}
 }
 
 // sessions returns the reports on the session guarantees.

@@ -86,16 +86,3 @@ func judgeElements(history []sim.Op) checker.Report {
 	r.Examined(reads, "reads return only elements that were added")
 	return r
 }
-
-// setHolds implements Eventual.Holds.
-func setHolds(state []string, add *sim.Op) bool {
-	return slices.Contains(state, add.Input.(SetOp).Element)
-}
-
-// setSees implements Eventual.Sees.
-func setSees(read, add *sim.Op) checker.Visibility {
-	if elements, _ := read.Output.([]string); setHolds(elements, add) {
-		return checker.Visible
-	}
-	return checker.Invisible
-}

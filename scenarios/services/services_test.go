@@ -207,3 +207,22 @@ func TestHealthyServersPassTheirTurns(t *testing.T) {
 		checkFile(t, r, w)
 	}
 }
+
+func TestSessionGuaranteesAreJudged(t *testing.T) {
+	for _, modelName := range []string{"set", "kv"} {
+		for deaf, want := range map[bool]string{false: "clean", true: "read-your-writes"} { // order: any
+			// Only a server that is deaf answers reads from a copy.
+			w := services.Workload{Model: modelName, Level: "convergent", Keys: []int{2}}
+			y := system(w, variant{localReads: deaf, deaf: deaf})
+			y.Eventual.ReadYourWrites = scenarios.AnyServer
+			r := scenario(y, "calm").Run(1, scenarios.Options{})
+			got := r.ID()
+			if len(r.Violations) > 0 {
+				got = r.Violations[len(r.Violations)-1].ID
+			}
+			if got != want {
+				t.Errorf("%s: %s %v, want %s", modelName, got, r.Violations, want)
+			}
+		}
+	}
+}
