@@ -125,7 +125,16 @@ func NewRunner(s *Scenario) *Runner { return harness.NewRunner(s) }
 
 // Scenario is a system with its workload, a plan of faults, and the results that are expected.
 //
-// See [harness.Scenario] for its fields and methods.
+// [harness.Scenario] documents its methods and fields:
+//
+//	identity      Name, Doc
+//	nodes         Servers, Clients, System
+//	faults        Plan, HealAt, Budget, Swarm, DuringStartup
+//	environment   Network, Disk
+//	load          Pace, Busy
+//	length        Settle, Whole
+//	expectations  Want, Finds, Known
+//	hunts         Weight
 type Scenario = harness.Scenario
 
 // Seeds is a range of seeds with both ends included, or every Step-th seed of that range.
@@ -232,7 +241,14 @@ type SliceLine = harness.SliceLine
 // to one call of Setup. The results of the functions must depend on their arguments alone, not on the time, global
 // random numbers or the order of a map.
 //
-// See [harness.System] for its fields.
+// [harness.System] documents its fields:
+//
+//	servers              Server, Sizes, Startup, Setup
+//	clients              Service, or Workload and Client
+//	promises             Assumes, Bounds, Availability, SafetyOnly, Eventual
+//	views of a server    Replica, Decisions, Members, Replies, Contents, Entry
+//	further checks       Judge, Observers, Conformance, Pending, Topics, HarmOnly, Outside
+//	stories and hunts    Protocol, Timeline, Trial, Cost, Build
 type System = harness.System
 
 // Protocol has the names and the states of a protocol. Every part is optional.

@@ -1,5 +1,7 @@
-// Package scenarios hunts for bugs in replicated systems. A scenario is a system, a workload, a plan of faults, and
-// the conditions that must hold. A seed determines its run.
+// Package scenarios hunts for bugs in replicated systems. There are three ways in. Existing Go tests run by seed under
+// the command "schism test", which needs nothing of this package. An unmodified Go server, with its goroutines, sockets
+// and files, becomes a [System] through a [schism/scenarios/programs.Cluster]; "schism init" writes such a test. And a
+// protocol, or a library without I/O, is written as a machine:
 //
 //	// store is a server that does not replicate its data.
 //	type store struct{ data map[string]string }
@@ -42,14 +44,17 @@
 //		// invalid [linearizability: c2 read "" after "2.2" had replaced it]
 //	}
 //
-// # Choose a way in
+// # The names to know
 //
-//   - To run existing Go tests by seed, use the command "schism test". It needs nothing of this package.
-//   - To test an unmodified Go server, with its goroutines, sockets and files, describe it as a
-//     [schism/scenarios/programs.Cluster], which yields a [System]. "schism init" writes such a test.
-//   - To test a protocol, or a library without I/O, write it as a machine, as above.
+// A scenario is a system, a workload, a plan of faults, and the conditions that must hold. A seed determines its run.
+// Most tests need only these ten names:
 //
-// Package [schism/scenarios/services] has workloads and judges for the last two. The manual begins at docs/README.md.
+//   - [System] describes the servers and their clients.
+//   - [KV] is a ready key-value service. Its servers get a [Request] with a [KVOp].
+//   - [Usual] returns the default scenarios of a system, which form a [Table]. [Hosting] makes one from a [Scenario].
+//   - [HuntEach] and [Hunt] run them in a test.
+//
+// Package [schism/scenarios/services] has more workloads and judges. The manual begins at docs/README.md.
 //
 // # Describe a system of machines
 //
