@@ -166,8 +166,12 @@ func (o *registerOp) refute(writes map[string][]valueWrite, overwrites []*regist
 		}
 		core = []*registerOp{last, w, o}
 	}
-	return invalid(fmt.Sprintf("%#q had returned before it was called, and no write of %s can have followed that",
-		Describe(requestOf(w.Op), replyOf(w.Op)), o.foundText()), core...)
+	restored := "no write of " + o.foundText() + " can have followed that"
+	if value == "" {
+		restored = "no operation can have removed the value since"
+	}
+	return invalid(fmt.Sprintf("%#q had returned before it was called, and %s",
+		Describe(requestOf(w.Op), replyOf(w.Op)), restored), core...)
 }
 
 // foundText returns the value that o has found as the history has it.
