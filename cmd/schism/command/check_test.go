@@ -203,4 +203,11 @@ func TestCheckFitsItsMemoryToTheMachine(t *testing.T) {
 			t.Errorf("%q gives %s, want %s", test.text, got, test.want)
 		}
 	}
+	for space, want := range map[string]string{"1536000000": "16MiB", "2560000000": "350MiB"} {
+		root := fstest.MapFS{"proc/self/limits": {Data: []byte("Max address space  " + space + "  unlimited\n")},
+			"proc/self/status": {Data: []byte("VmPeak:\t 1500000 kB\nVmSize:\t 1473632 kB\n")}}
+		if got := checkMemory(root); got != want {
+			t.Errorf("%s bytes of addresses, of which most are reserved, give %s, want %s", space, got, want)
+		}
+	}
 }

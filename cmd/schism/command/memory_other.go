@@ -1,0 +1,6 @@
+//go:build !linux
+
+package command
+
+// saveAddresses does nothing: only Linux shows the limit on addresses.
+func saveAddresses() {}
