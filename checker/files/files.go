@@ -3,8 +3,8 @@
 //	result, err := files.Judge(os.DirFS("store"), "latest", files.Options{Model: "cas-register"})
 //
 // It reads the formats of package record, Jepsen's store folders and the reports of etcd's robustness tests. [Models]
-// lists the models with their levels. A file that cannot be read without guessing is an error, and a history in which
-// no operation succeeded has the verdict unknown.
+// lists the models with their levels. A result names the fields that were guessed. A file that remains ambiguous is an
+// error, and a history in which no operation succeeded has the verdict unknown.
 package files
 
 import (
@@ -26,7 +26,8 @@ const DefaultSteps = 5 * int(checker.DefaultBudget)
 // Options configures [Judge]. Errors name the first five fields by the flags of the command: --model, --level, --init,
 // --steps and --fields.
 type Options struct {
-	// Model is the name of one of the [Models]. It may be "" for a history that schism wrote.
+	// Model is the name of one of the [Models]. It may be "" for a history that schism wrote: its first line names the
+	// model and the level of a ready workload, or else the first model that has all its operations applies.
 	Model string
 	// Level is one of the levels of the model; "" is the first.
 	Level string
@@ -68,6 +69,7 @@ func Judge(fsys fs.FS, name string, o Options) (*Result, error) {
 	}
 	if len(names) == 1 {
 		j.source = names[0]
+		return j.run(parts[0]) // unlike a MultiReader, a file can seek
 	}
 	return j.run(io.MultiReader(parts...))
 }
@@ -155,7 +157,8 @@ func (j *job) stopped() bool {
 
 // step is stopped for one step of a search.
 func (j *job) step() bool {
-	if j.polls++; j.polls%10_000 == 0 {
+	j.polls++
+	if j.polls%10_000 == 0 {
 		j.progress("searching", j.polls, "step")
 	}
 	return j.stopped()
@@ -184,6 +187,19 @@ func (r *meteredReader) Read(p []byte) (int, error) {
 	r.read += n
 	r.job.progress("reading", r.read/1_000_000, "megabyte")
 	return n, err
+}
+
+// Seek implements io.Seeker, so that package record can read a file again without keeping a copy.
+func (r *meteredReader) Seek(offset int64, whence int) (int64, error) {
+	seeker, ok := r.from.(io.Seeker)
+	if !ok {
+		return 0, errors.ErrUnsupported
+	}
+	at, err := seeker.Seek(offset, whence)
+	if err == nil {
+		r.read = int(at)
+	}
+	return at, err
 }
 
 // atLine returns the error of a file, which may begin with the number of a line.

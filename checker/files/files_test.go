@@ -53,14 +53,16 @@ type form struct {
 }
 
 func forms(t testing.TB) (all []form) {
-	archive, err := os.ReadFile("testdata/forms.txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range strings.Split(string(archive), "\n-- ")[1:] {
-		name, history, _ := strings.Cut(file, " --\n")
-		parts := strings.Split(name, " | ")
-		all = append(all, form{optionsOf(t, parts[0]), history, parts[1], parts[2]})
+	for _, name := range []string{"testdata/forms.txtar", "testdata/layouts.txtar"} {
+		archive, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range strings.Split(string(archive), "\n-- ")[1:] {
+			name, history, _ := strings.Cut(file, " --\n")
+			parts := strings.Split(name, " | ")
+			all = append(all, form{optionsOf(t, parts[0]), history, parts[1], parts[2]})
+		}
 	}
 	return all
 }

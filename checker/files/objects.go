@@ -59,6 +59,11 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if d.Verdict == checker.Invalid {
+		if err := o.confirm(j, h, &d); err != nil {
+			return nil, err
+		}
+	}
 	f.addDecision(h, &d)
 	_, isOrdering := checker.OrderingNamed(j.Level)
 	if isOrdering && d.Verdict != checker.Valid && f.Counts.OK > 0 && !j.stopped() {
@@ -71,6 +76,24 @@ func (o object) judge(j *job, r io.Reader) (*Result, error) {
 		f.picture = f.drawHistory(h, describeRequest)
 	}
 	return f, nil
+}
+
+// confirm makes sure that the violation d in h does not rest on the reading of an ambiguous line. It replaces d by a
+// violation that holds for all readings, or else returns the question about such lines.
+func (o object) confirm(j *job, h *record.History, d *decision) error {
+	lenient, question := h.Lenient()
+	if lenient == nil {
+		return nil
+	}
+	sure, err := o.decide(j, lenient)
+	if err != nil {
+		return err
+	}
+	if sure.Verdict != checker.Invalid {
+		return atLine(j.source, question)
+	}
+	*d = sure
+	return nil
 }
 
 // weakerLevel returns the first of the levels that is no ordering and at which a history is valid, or "".

@@ -22,6 +22,10 @@ type Result struct {
 	Reason     string `json:"reason,omitempty"`
 	Operations int    `json:"operations"`
 	Counts     Counts `json:"counts"`
+	// Guessed holds the items that were added to the mapping of fields, in the form of Options.Fields.
+	Guessed string `json:"guessed,omitempty"`
+	// ErrorTexts lists the distinct errors of the operations, with the meanings that they were given.
+	ErrorTexts []record.ErrorText `json:"error_texts,omitempty"`
 	// Weaker names a level of Jepsen or Maelstrom at which the history is valid, if it is not at an ordering.
 	Weaker string `json:"weaker,omitempty"`
 	// By lists the checks that decided, Agreed those that reached the same verdict. Steps counts the steps of searches.
@@ -85,6 +89,8 @@ func (j *job) newResult() *Result { return &Result{File: j.name, Model: j.Model,
 func (j *job) resultOf(h *record.History) *Result {
 	f := j.newResult()
 	f.Counts = Counts{Faults: len(h.Faults), Skipped: h.Skipped}
+	f.Guessed = h.Guessed.String()
+	f.ErrorTexts = h.Errors
 	for i := range h.Ops {
 		f.count(h.Ops[i].Outcome)
 	}

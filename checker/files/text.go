@@ -52,11 +52,27 @@ func (f *Result) String() string {
 	if f.Weaker != "" {
 		fmt.Fprintf(&b, "  the history is valid at the weaker --level %s\n", f.Weaker)
 	}
+	f.writeReading(&b)
 	if c := f.Counts; c != (Counts{}) {
 		fmt.Fprintf(&b, "  model %s: %d ok, %d failed, %d unknown, %d taken as faults, %d skipped\n", f.Model, c.OK,
 			c.Failed, c.Unknown, c.Faults, c.Skipped)
 	}
 	return b.String()
+}
+
+// writeReading writes the guessed items and the errors with their meanings.
+func (f *Result) writeReading(b *strings.Builder) {
+	if f.Guessed != "" {
+		fmt.Fprintf(b, "  guessed fields: %s\n", f.Guessed)
+	}
+	for i, e := range f.ErrorTexts {
+		if i == shownLines {
+			fmt.Fprintf(b, "  (%s; --json lists them)\n", printable.Count(len(f.ErrorTexts)-i, "further error"))
+			break
+		}
+		fmt.Fprintf(b, "  error %q means %s: %s, first in line %d\n", clip(e.Text), e.Meaning,
+			printable.Count(e.Count, "operation"), e.Line)
+	}
 }
 
 // writeOrder writes the heading of Order and its last lines.

@@ -58,7 +58,10 @@ func (j *job) judgeTransactions(r io.Reader, objects txn.Object) (*Result, error
 		return nil, err
 	}
 	f := j.newResult()
-	f.Level, f.Counts = level.Name, Counts{Faults: len(h.Faults), Skipped: h.Skipped}
+	f.Level = level.Name
+	f.Counts = Counts{Faults: len(h.Faults), Skipped: h.Skipped}
+	f.Guessed = h.Guessed.String()
+	f.ErrorTexts = h.Errors
 	for i := range txns {
 		f.count(txns[i].Outcome)
 	}

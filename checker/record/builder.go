@@ -24,17 +24,37 @@ type builder struct {
 	spans []span
 	notes []moment
 	form  clock
-	// mapping is the mapping of the file, and fields finds the fields that it leaves misnamed.
+	// remarks lists the lines that are no operations and have no place in time yet.
+	remarks []remark
+
+	// mapping is the mapping of the file, and fields finds the fields that it leaves misnamed. survey and habits hold
+	// the evidence for the next mapping.
 	mapping Fields
 	fields  fieldCheck
+	survey  *survey
+	habits  habits
+	// inputPrefix and outputPrefix begin the paths of the fields in the input and in the output, as the file has them.
+	inputPrefix, outputPrefix string
+
+	errors errorTexts
+	// failure is the first error that no mapping can correct. unexplained lists the paths of the unknown fields in the
+	// lines that lack an essential field.
+	failure     error
+	questions   questions
+	unexplained []string
 }
 
 // span holds the times of the call and the return of an operation.
 type span struct{ call, ret moment }
 
-func newBuilder(mapping Fields) *builder {
-	return &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
-		mapping: mapping, fields: newFieldCheck()}
+func newBuilder(mapping Fields, s *survey) *builder {
+	b := &builder{h: &History{}, open: make(map[string]openCall), current: make(map[string]int),
+		mapping: mapping, fields: newFieldCheck(), survey: s}
+	b.errors.index = make(map[[2]string]int)
+	b.errors.classes = make(map[string]errorClass)
+	b.inputPrefix = cmp.Or(mapping.path("input"), "input") + "."
+	b.outputPrefix = cmp.Or(mapping.path("output"), "output") + "."
+	return b
 }
 
 // maxClients is the number of clients that can have different numbers. Names have no bound.
@@ -57,9 +77,8 @@ func (b *builder) append(in any, client string, line int) *sim.Op {
 // finish returns the history of a file in which the reader of the format has left out skipped operations.
 func (b *builder) finish(skipped int) (*History, error) {
 	b.h.Skipped += skipped
-	if err := b.fields.err(); err != nil {
-		return nil, err
-	}
+	b.h.Errors = b.errors.list
+	b.placeRemarks()
 	if b.form == "" {
 		return b.h, nil
 	}
@@ -128,14 +147,16 @@ func (b *builder) divideProcesses() {
 		before, known := last[op.Process]
 		last[op.Process] = i
 		if known && ops[before].ReturnSeq < op.CallSeq {
-			op.Process, sessions[i] = ops[before].Process, sessions[before]
+			op.Process = ops[before].Process
+			sessions[i] = sessions[before]
 			continue
 		}
 		b.h.Clients = append(b.h.Clients, names[op.Process])
 		op.Process = len(b.h.Clients) - 1
 		sessions[i] = op.Process
 		if known && ops[before].Outcome != sim.Unknown && b.spans[before].ret == b.spans[i].call {
-			sessions[i], b.h.Sessions = sessions[before], sessions
+			sessions[i] = sessions[before]
+			b.h.Sessions = sessions
 		}
 	}
 }

@@ -2,7 +2,10 @@ package record
 
 import (
 	"cmp"
+	"slices"
 	"strings"
+
+	"schism/checker/model"
 )
 
 // entry is a line of a history in any format: one of Jepsen's events, a whole operation with its times, or a note.
@@ -70,7 +73,7 @@ func (e *entry) slot(name string) **value {
 
 // parse sets e to the fields of the map v. A key with a namespace counts if the map lacks the plain key, and the
 // namespace is Jepsen's or the type of the event has one, too: :jepsen/process does, but :cache/value does not.
-// The mapping f translates the words of the fields; it has moved them before.
+// The mapping f translates the words of op and type; it has moved the fields before.
 func (e *entry) parse(v *value, f Fields) error {
 	*e = entry{all: v, line: v.line, others: e.others[:0]}
 	if v.kind != kindMap {
@@ -99,18 +102,85 @@ func (e *entry) parse(v *value, f Fields) error {
 			*slot = &v.items[i+1]
 		}
 	}
-	e.op, e.do, e.kind = f.translate("op", e.op), f.translate("op", e.do), f.translate("type", e.kind)
-	e.outcome, e.status = f.translate("outcome", e.outcome), f.translate("outcome", e.status)
-	if meaning := f.translate("outcome", e.failure); meaning != e.failure && e.outcome.empty() {
-		e.outcome = meaning
+	if e.op.is(kindMap) && e.input == nil {
+		e.input, e.op = e.op, nil
 	}
+	e.op = f.translate("op", e.op)
+	e.do = f.translate("op", e.do)
+	e.kind = f.translate("type", e.kind)
 	return nil
+}
+
+// clone returns a copy of e that stays valid after the next entry has been read.
+func (e *entry) clone() *entry {
+	c := *e
+	for _, field := range []**value{&c.all, &c.process, &c.kind, &c.do, &c.key, &c.value, &c.time, &c.client,
+		&c.clientID, &c.call, &c.ret, &c.seconds, &c.input, &c.op, &c.output, &c.reply, &c.outcome, &c.status,
+		&c.failure, &c.note} {
+		*field = (*field).clone()
+	}
+	c.others = slices.Clone(e.others)
+	for i := range c.others {
+		c.others[i].value = c.others[i].value.clone()
+	}
+	return &c
 }
 
 // clientName returns the client of an operation, or nil.
 func (e *entry) clientName() *value { return cmp.Or(e.client, e.clientID, e.process) }
 
+// opName returns the name of the operation of e, or nil, and the map that holds its arguments.
+func (e *entry) opName() (name, from *value) {
+	from = e.input
+	if from.is(kindMap) {
+		name = from.field("op", "f", "do", "type")
+	} else {
+		from = e.all
+	}
+	switch {
+	case name != nil:
+	case e.op != nil && e.op.kind != kindMap:
+		name = e.op
+	case e.do != nil:
+		name = e.do
+	case !e.isEvent():
+		name = e.kind
+	}
+	return name, from
+}
+
+// isEvent reports whether e is only the call or the end of an operation.
+func (e *entry) isEvent() bool {
+	return e.call == nil && e.kind != nil && !isOperation(model.Operation(e.kind.word()))
+}
+
 // isNote reports whether e is a note about a fault or another event, and not an operation with a note.
 func (e *entry) isNote() bool {
 	return e.note != nil && e.call.empty() && (e.kind.empty() || e.all.field("at") != nil)
+}
+
+// isRemark reports whether e is a line of a program's own that is no operation, such as {"event": "network healed"}.
+// The mapping f may say so. Otherwise such a line has neither a client nor any part of an operation.
+func (e *entry) isRemark(f Fields) bool {
+	if len(f.rules) > 0 {
+		name, _ := e.opName()
+		if e.kind.word() == noteWord || f.translate("op", name).word() == noteWord {
+			return true
+		}
+	}
+	if !e.clientName().empty() || e.call != nil || e.ret != nil || e.input != nil || outputOf(e) != nil {
+		return false
+	}
+	name, _ := e.opName()
+	if name != nil && (name != e.kind && !name.is(kindText) && !name.is(kindKeyword) ||
+		isOperation(model.Operation(f.translate("op", name).word()))) {
+		return false
+	}
+	switch e.kind.word() {
+	case "invoke", "call", "return", "ok", "fail":
+		return false
+	case "info":
+		return !e.value.is(kindList) || name != nil
+	}
+	return e.key == nil && e.value == nil
 }

@@ -1,121 +1,94 @@
 package record
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"schism/checker/model"
-	"schism/sim"
 )
 
-// envelope is a struct around a reply, such as {"status": "ok", "value": 1, "version": 7}.
+// envelope is the reply to a whole operation. The output may be a struct around it, such as {"status": "ok",
+// "value": 1, "version": 7}.
 type envelope struct {
-	// content is the value of the reply. It is empty if there is none, and absent is set if the struct has no field for
-	// it. missing is set if the status says that the object does not exist.
-	content         *value
-	absent, missing bool
-	// outcome is the outcome that the struct shows. refused is set if the server has answered no, and decided if the
-	// struct has a field for either.
-	outcome          sim.Outcome
-	refused, decided bool
+	// do is the operation, or "" if the mapping has yet to name it, and key its key. mayRefuse is set if a refusal of
+	// the operation reveals the state, and showsAbsence if the answer that its key has no value does.
+	do, key                 string
+	mayRefuse, showsAbsence bool
+
+	// content is the value of the reply, or nil. absent is set if the struct has no field for it.
+	content *value
+	absent  bool
+	// status and failure are the fields for a status and for an error, or nil.
+	status, failure *value
+	flags           []replyFlag
+	// no is set for a refusal in the words of model.Reply, or by a plain output such as "fail". decided is set if the
+	// reply has a field that can refuse.
+	no, decided bool
 	// others lists the fields that are not understood.
 	others []unknownField
+
+	// meaning is the result of builder.settle. notFound is set if a flag says that the key has no value.
+	meaning  meaning
+	notFound bool
 }
 
-// The fields of envelopes, by their plain names.
+// The fields of envelopes apart from flags, by their plain names.
 var (
 	contentFields = []string{"value", "values"}
-	acceptFields  = []string{"ok", "success", "succeeded", "swapped", "applied"}
-	foundFields   = []string{"found", "exists"}
 	statusFields  = []string{"status", "outcome"}
 	errorFields   = []string{"error", "err"}
-	lostFields    = []string{"unknown", "timeout", "timedout", "indeterminate", "lost"}
 )
 
-// Further words of a status: for a success, and for a success that found no value.
-var (
-	successWords = []string{"0", "created", "updated", "stored", "written", "applied", "deleted", "found"}
-	missingWords = []string{"404", "notfound", "missing", "nokey", "errnokey", "empty"}
-)
-
-// openEnvelope reads the struct v, the output of the entry e.
-func (b *builder) openEnvelope(e *entry, v *value) (envelope, error) {
-	env := envelope{outcome: sim.OK, absent: true}
-	var status *value
-	found := true
+// openEnvelope sorts the fields of the struct v, the output of the entry e, into env.
+func (b *builder) openEnvelope(e *entry, v *value, env *envelope) {
+	env.absent = true
 	for i := 0; i < len(v.items); i += 2 {
-		name, field := plainName(v.items[i].word()), &v.items[i+1]
-		switch word := field.word(); {
+		name, field := b.fields.plain(v.items[i].text), &v.items[i+1]
+		set, isBoolean := boolean(field)
+		kind := flagKinds[name]
+		if kind == removeFlag && field.kind == kindNumber { // the number of deleted keys
+			set = field.text != "0"
+			isBoolean = true
+		}
+		switch {
 		case slices.Contains(contentFields, name):
-			if env.absent = false; env.content.empty() || name == "values" && !field.empty() {
+			env.absent = false
+			if env.content.empty() || name == "values" && !field.empty() {
 				env.content = field
 			}
-		case slices.Contains(acceptFields, name) && (field.is(kindBool) || word == "true" || word == "false"):
-			env.decided, env.refused = true, env.refused || word == "false"
 		case name == "no":
-			env.refused = env.refused || flag(v, "no")
-		case slices.Contains(foundFields, name):
-			found = found && word != "false"
+			env.no = env.no || set
 		case slices.Contains(statusFields, name):
-			status = b.mapping.translate("outcome", field)
-		case slices.Contains(errorFields, name) && b.mapping.translate("outcome", field) != field:
-			status = b.mapping.translate("outcome", field)
+			env.status = field
 		case slices.Contains(errorFields, name):
-			if isError(field) && e.outcome.empty() {
-				env.outcome = sim.Unknown
+			if isError(field) {
+				env.failure = field
 			}
-		case slices.Contains(lostFields, name) && field.is(kindBool):
-			if word == "true" {
-				env.outcome = sim.Unknown
+		case name == "etcd", kind == foundFlag && !isBoolean:
+		default:
+			path := b.outputPath(e, v, v.items[i].text)
+			if isBoolean {
+				env.flags = append(env.flags, replyFlag{name: name, path: path, kind: kind, set: set, inner: true})
+				env.decided = env.decided || kind.refuses(env.do)
 			}
-		case name != "etcd":
-			env.others = append(env.others, unknownField{"output." + v.items[i].text, field, true})
+			if !isBoolean || kind == noFlag {
+				env.others = append(env.others, unknownField{path, field, true})
+			}
 		}
 	}
-	err := env.applyStatus(status, !e.outcome.empty())
-	if env.content == nil || !found || env.missing {
-		env.content = &value{line: v.line}
-	}
-	if env.absent = env.absent && found && !env.missing; err == nil && env.outcome == sim.OK && e.outcome.empty() {
-		err = b.fields.hiddenOutcome(e.line, env.others)
-	}
-	return env, err
 }
 
-// applyStatus applies the field status, which may be nil. A status that is not understood is an error, unless another
-// field decides: one of the envelope, or else one outside.
-func (env *envelope) applyStatus(status *value, decidedOutside bool) error {
-	word := status.word()
-	outcome, isOutcome := outcomes[word]
-	yes, isAnswer := answers[word]
+// outputPath returns the path that a field of the struct v, the output of the entry e, has in the file.
+func (b *builder) outputPath(e *entry, v *value, name string) string {
+	prefix := b.outputPrefix
 	switch {
-	case status.empty():
-		return nil
-	case isOutcome && outcome == sim.Unknown:
-		env.outcome = sim.Unknown
-	case isOutcome && outcome == sim.Failed:
-		if !env.refused { // a refusal shows more than a failure
-			env.outcome = sim.Failed
-		}
-	case isAnswer && !yes:
-		env.refused = true
-	case slices.Contains(missingWords, plainName(word)):
-		env.missing = true
-	case isOutcome, isAnswer, isHTTPSuccess(word), slices.Contains(successWords, word):
-	case !env.decided && !decidedOutside && env.outcome == sim.OK:
-		return unknownOutcome(status)
+	case v.text == mappedEnvelope: // the rule names a field beside this one
+		prefix = prefix[:strings.LastIndexByte(prefix[:len(prefix)-1], '.')+1]
+	case v == e.reply:
+		prefix = "reply."
 	}
-	env.decided = true
-	return nil
-}
-
-// isHTTPSuccess reports whether a status is one of HTTP's 2xx.
-func isHTTPSuccess(status string) bool { return len(status) == 3 && status[0] == '2' }
-
-// unknownOutcome returns the error for a word that is no known outcome.
-func unknownOutcome(v *value) error {
-	return wrong(v.line, "want the outcome ok, failed or unknown, not %s%s", v.excerpt(),
-		askMeaning("outcome", v.word()))
+	return b.fields.join(prefix, name)
 }
 
 // isEnvelope reports whether v, the output of the request in, is a struct around a reply, and not a value.
@@ -128,7 +101,7 @@ func (b *requestBuilder) isEnvelope(in *model.Request, v *value) bool {
 		return false
 	case v.text == mappedEnvelope:
 		return true
-	case b.writtenMaps[keysOf(v)]:
+	case len(b.writtenMaps) > 0 && b.writtenMaps[keysOf(v)]:
 		return false
 	case v.field("ok") != nil, !returnsValue(in.Do):
 		return true
@@ -141,10 +114,10 @@ func (b *requestBuilder) isEnvelope(in *model.Request, v *value) bool {
 
 // hasOnlyEnvelopeFields reports whether all fields of the map v are those of envelopes.
 func hasOnlyEnvelopeFields(v *value) bool {
-	known := slices.Concat(contentFields, acceptFields, foundFields, statusFields, errorFields, lostFields,
-		[]string{"no", "etcd"})
+	known := slices.Concat(contentFields, statusFields, errorFields, []string{"no", "etcd"})
 	for i := 0; i < len(v.items); i += 2 {
-		if !slices.Contains(known, plainName(v.items[i].word())) {
+		name := plainName(v.items[i].word())
+		if !slices.Contains(known, name) && flagKinds[name] == noFlag {
 			return false
 		}
 	}
@@ -172,30 +145,25 @@ func (b *requestBuilder) deferOperation(e *entry) error {
 		return err
 	}
 	output := outputOf(e)
-	doubtful := output.is(kindMap) && !b.lookedAhead && !b.is("etcd") && !b.writtenMaps[keysOf(output)]
+	doubtful := output.is(kindMap) && output.text != mappedEnvelope && !b.lookedAhead && !b.is("etcd") &&
+		!b.writtenMaps[keysOf(output)]
 	if !doubtful && len(b.deferred) == 0 {
 		return b.operation(e)
 	}
-	later := new(entry)
-	if err := later.parse(e.all.clone(), b.mapping); err != nil {
-		return err
+	b.deferred = append(b.deferred, e.clone())
+	if len(b.deferred) == maxDeferred {
+		b.addDeferred()
 	}
-	later.untyped = e.untyped
-	if b.deferred = append(b.deferred, later); len(b.deferred) < maxDeferred {
-		return nil
-	}
-	return b.addDeferred()
+	return nil
 }
 
 // addDeferred adds the operations that have waited.
-func (b *requestBuilder) addDeferred() error {
+func (b *requestBuilder) addDeferred() {
 	for _, e := range b.deferred {
-		if err := b.operation(e); err != nil {
-			return err
-		}
+		b.report(b.operation(e))
 	}
-	b.deferred, b.lookedAhead = nil, true
-	return nil
+	b.deferred = nil
+	b.lookedAhead = true
 }
 
 // noteWrittenMaps records the keys of the maps that the whole operation e has as arguments.
@@ -204,7 +172,7 @@ func (b *requestBuilder) noteWrittenMaps(e *entry) error {
 	if e.input.is(kindMap) {
 		from = e.input
 	}
-	written := []*value{from.field("value"), from.field("old")}
+	written := []*value{from.field("value"), from.field("old"), from.field("new")}
 	if v := written[0]; v.isPair() {
 		written = append(written, &v.items[0], &v.items[1])
 	}
@@ -212,7 +180,8 @@ func (b *requestBuilder) noteWrittenMaps(e *entry) error {
 		if !v.is(kindMap) {
 			continue
 		}
-		do := model.Operation(b.mapping.translate("op", from.field("op", "f", "do", "input", "type")).word())
+		name, _ := e.opName()
+		do := model.Operation(b.mapping.translate("op", cmp.Or(name, e.input)).word())
 		if keys := keysOf(v); !returnsValue(do) && do != "transfer" {
 			if line := b.opened[keys]; line != 0 {
 				return wrong(e.line, "this map is written, but one with the same keys was taken for a struct around a "+

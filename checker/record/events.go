@@ -20,16 +20,15 @@ type event struct {
 	at   moment
 	form clock
 	line int
-	// legacy is entry.legacy.
-	legacy bool
+	// legacy is entry.legacy. missing is set if the error of a read says that its key has no value.
+	legacy, missing bool
 }
 
 // eventOf returns the event that e is.
-func eventOf(e *entry) (event, error) {
+func (b *builder) eventOf(e *entry) (event, error) {
 	process := cmp.Or(e.process, e.clientName())
-	if e.kind == nil || process.empty() {
-		return event{}, wrong(e.line, "want :process and :type, or a time as call, in %s%s", e.all.excerpt(),
-			remedy(e, "call", e.others))
+	if process.empty() {
+		return event{}, b.askField(e, "client=NAME", "the process or client of the event")
 	}
 	ev := event{process: strings.TrimSpace(process.String()), kind: e.kind.word(), do: cmp.Or(e.do, e.op).word(),
 		value: cmp.Or(e.value, e.output), line: e.line, legacy: e.legacy}
@@ -45,7 +44,32 @@ func eventOf(e *entry) (event, error) {
 	if ev.value == nil {
 		ev.value = &value{line: e.line}
 	}
+	if ev.kind != "invoke" && isError(e.failure) && !isNemesis(ev.process) {
+		b.applyError(e, &ev)
+	}
 	return ev, nil
+}
+
+// applyError gives the event ev of the entry e the meaning of its error. In EDN, the type is the decision of the author
+// of a Jepsen test, who has seen the error, so only the mapping changes it.
+func (b *builder) applyError(e *entry, ev *event) {
+	stated, ok := meaningNamed(ev.kind)
+	if !ok {
+		return
+	}
+	env := envelope{do: model.Operation(ev.do), key: ev.key.String(), failure: e.failure}
+	env.showsAbsence = returnsValue(env.do) && !e.kind.is(kindKeyword)
+	m := b.errorMeaning(&env, stated, true)
+	switch {
+	case m == stated:
+	case returnsValue(env.do) && (m == meansMissing || m == meansOK):
+		ev.kind = "ok"
+		ev.missing = true
+	case m == meansMissing || m == meansRefused:
+		ev.kind = "fail"
+	default:
+		ev.kind = m.String()
+	}
 }
 
 // time returns the time of the event in nanoseconds, 0 if it has none.
@@ -94,7 +118,8 @@ func (b *builder) call(e *event, in any, noun string) error {
 	b.seq++
 	b.open[e.process] = openCall{len(b.h.Ops), stampOf(e), b.clock.called}
 	op := b.append(in, e.process, e.line)
-	op.CallSeq, op.Call = b.seq, e.time()
+	op.CallSeq = b.seq
+	op.Call = e.time()
 	return nil
 }
 
@@ -104,8 +129,7 @@ func (b *builder) end(e *event, noun string) (int, error) {
 	c, called := b.open[e.process]
 	switch {
 	case !known:
-		return 0, wrong(e.line, "want the type invoke, ok, fail or info, not %s%s",
-			quote(e.kind), askMeaning("type", e.kind))
+		return 0, askMeaning(e.line, "type", e.kind, "want the type invoke, ok, fail or info, not %s", quote(e.kind))
 	case !called:
 		return 0, wrong(e.line, "process %s ends %s that it has not called", e.process, noun)
 	}
@@ -116,7 +140,9 @@ func (b *builder) end(e *event, noun string) (int, error) {
 		return c.index, nil
 	}
 	op := &b.h.Ops[c.index]
-	op.ReturnSeq, op.Return, op.Outcome = b.seq, e.time(), outcome
+	op.ReturnSeq = b.seq
+	op.Return = e.time()
+	op.Outcome = outcome
 	return c.index, b.clock.finish(e, c)
 }
 

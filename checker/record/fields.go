@@ -4,30 +4,39 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
+	"schism/checker/model"
 	"schism/sim/printable"
 )
 
 // Fields maps the fields of a file to those of the formats, for histories that were written from other structs. The
-// zero value changes nothing.
+// readers infer the items that it lacks, so the zero value is enough for most files.
 type Fields struct{ rules []rule }
 
 // rule is one item of a mapping. It has either paths, or a word and its meaning.
 type rule struct {
-	// field is a name in mappable, or ignore.
+	// field is a name in mappable, ignore or omitted.
 	field string
 	// paths has several elements only for a key that consists of several fields.
-	paths         []string
+	paths []string
+	// If field is omitted, word is the plain name of a field, and meaning is its value.
 	word, meaning string
+	// op, if not "", is the only operation to which word and meaning apply.
+	op string
 }
 
-// ignore is the field of a rule that drops its path.
-const ignore = "ignore"
+const (
+	// ignore is the field of a rule that drops its path.
+	ignore = "ignore"
+	// omitted is the field of a rule that gives a value to a field which a line lacks.
+	omitted = "omitted"
+	// noteWord is the meaning of a word of op or type that marks a line as no operation.
+	noteWord = "note"
+)
 
 // mappable lists the fields that a rule can set. The rules for arguments set fields of the input, if that is a map.
 var (
-	arguments = []string{"op", "key", "value", "old", "from", "to", "amount"}
+	arguments = []string{"op", "key", "value", "old", "new", "from", "to", "amount"}
 	mappable  = slices.Concat([]string{"client", "call", "return", "type", "time", "input"}, arguments,
 		[]string{"output", "outcome", "error"})
 )
@@ -36,15 +45,31 @@ var (
 //
 //	key=path,output=reply.data,op=request.kind,op.0=read,op.1=write,ignore=ttl
 //
-// An item has one of three forms:
+// An item has one of four forms:
 //
 //	FIELD=PATH          the field is at this path; of several items for one field, the first with a value applies
 //	FIELD.WORD=MEANING  translates a word in the field op, outcome or type
+//	omitted.NAME=VALUE  a line without this field or flag has this value: a number, true, false or null
 //	ignore=PATH         the field at this path does not affect the verdict
 //
-// The fields are client, call, return, type, time, input, op, key, value, old, from, to, amount, output, outcome and
-// error. A path has names of fields and indexes of lists, with dots between them, in any case. A key may join several
-// paths, as in key=table+row. A line that lacks a path is read as it is without the item.
+// The fields are client, call, return, type, time, input, op, key, value, old, new, from, to, amount, output, outcome
+// and error. A compare-and-set replaces old by new, or else by value. A path has names of fields and indexes of lists,
+// with dots between them, in any case. A key may join several paths, as in key=table+row. A line that lacks a path is
+// read as it is without the item.
+//
+// A word of op means an operation, or note for a line that is none. A word of type means note, one of Jepsen's types
+// (invoke, ok, fail, info), or call or return for the two halves of an operation with the fields of JSON Lines.
+//
+// The words of outcome include statuses and the texts of errors, and a * in them matches any text. They mean:
+//
+//	ok       the operation succeeded
+//	missing  the key has no value: a read found nothing, and a change was refused
+//	refused  the server answered no: a compare-and-set found another value, and a write or a read failed
+//	failed   the operation surely did not happen
+//	unknown  the operation may have happened
+//
+// The words true and false also translate flags such as "ok". They and omitted may be limited to one operation, as in
+// outcome.read.false=missing and omitted.cas.swapped=false.
 func ParseFields(text string) (Fields, error) {
 	var f Fields
 	for item := range strings.SplitSeq(text, ",") {
@@ -56,7 +81,7 @@ func ParseFields(text string) (Fields, error) {
 			return Fields{}, err
 		}
 		if slices.ContainsFunc(f.rules, r.contradicts) {
-			return Fields{}, fmt.Errorf("%s has two meanings", printable.Excerpt(r.field+"."+r.word))
+			return Fields{}, fmt.Errorf("%s has two meanings", printable.Excerpt(r.subject()))
 		}
 		f.rules = append(f.rules, r)
 	}
@@ -67,15 +92,17 @@ func ParseFields(text string) (Fields, error) {
 func parseRule(item string) (r rule, err error) {
 	left, right, _ := strings.Cut(item, "=")
 	field, word, translates := strings.Cut(left, ".")
-	r.field, right = strings.ToLower(strings.TrimSpace(field)), strings.TrimSpace(right)
+	r.field = strings.ToLower(strings.TrimSpace(field))
+	right = strings.TrimSpace(right)
 	switch {
 	case right == "":
 		return r, fmt.Errorf("want FIELD=PATH, such as key=input.path, not %s", printable.Excerpt(item))
-	case r.field != ignore && !slices.Contains(mappable, r.field):
-		return r, fmt.Errorf("want one of %s or %s before the =, not %s%s", strings.Join(mappable, ", "), ignore,
-			printable.Excerpt(r.field), printable.Suggest(r.field, mappable))
-	case translates:
-		r.word, r.meaning = (&value{text: word}).word(), strings.ToLower(right)
+	case r.field != ignore && r.field != omitted && !slices.Contains(mappable, r.field):
+		return r, fmt.Errorf("want one of %s, %s or %s before the =, not %s%s", strings.Join(mappable, ", "), omitted,
+			ignore, printable.Excerpt(r.field), printable.Suggest(r.field, mappable))
+	case translates || r.field == omitted:
+		r.setWord(wordOf(word))
+		r.meaning = strings.ToLower(right)
 		return r, r.checkMeaning()
 	case r.field == "key":
 		r.paths = strings.Split(right, "+")
@@ -83,42 +110,88 @@ func parseRule(item string) (r rule, err error) {
 		r.paths = []string{right}
 	}
 	for i, path := range r.paths {
-		if r.paths[i] = strings.TrimSpace(path); slices.Contains(strings.Split(r.paths[i], "."), "") {
+		r.paths[i] = strings.TrimSpace(path)
+		if slices.Contains(strings.Split(r.paths[i], "."), "") {
 			return r, fmt.Errorf("want a path such as input.path, not %s", printable.Excerpt(right))
 		}
 	}
 	return r, nil
 }
 
+// setWord sets the word of r, and the operation that stands before it.
+func (r *rule) setWord(word string) {
+	r.word = word
+	op, rest, _ := strings.Cut(word, ".")
+	op = model.Operation(op)
+	if isOperation(op) && (r.field == omitted || r.field == "outcome" && (rest == "true" || rest == "false")) {
+		r.op = op
+		r.word = rest
+	}
+}
+
 // checkMeaning returns an error unless r translates a word into one that its field can have.
 func (r rule) checkMeaning() error {
+	if r.field == omitted {
+		return r.checkOmitted()
+	}
 	_, isOutcome := outcomes[r.meaning]
+	_, isMeaning := meaningNamed(r.meaning)
 	want := ""
 	switch {
 	case r.field != "op" && r.field != "outcome" && r.field != "type" || r.word == "":
 		return fmt.Errorf("want a word of op, outcome or type, such as op.0=read, not %s",
-			printable.Excerpt(r.field+"."+r.word))
-	case r.field == "op" && !isOperation(r.meaning):
-		want = "an operation, such as read"
-	case r.field == "outcome" && !isOutcome:
-		want = "ok, failed or unknown"
-	case r.field == "type" && !isOutcome && r.meaning != "invoke":
-		want = "invoke, ok, fail or info"
+			printable.Excerpt(r.subject()))
+	case r.field == "op" && !isOperation(model.Operation(r.meaning)) && r.meaning != noteWord:
+		want = "an operation, such as read, or note"
+	case r.field == "outcome" && !isMeaning:
+		want = outcomeMeanings
+	case r.field == "type" && !isOutcome && !slices.Contains([]string{"invoke", "call", "return", noteWord}, r.meaning):
+		want = typeMeanings
 	default:
 		return nil
 	}
 	return fmt.Errorf("want %s as the meaning of a word of %s, not %s", want, r.field, printable.Excerpt(r.meaning))
 }
 
+// The meanings of the words of two fields, as errors list them.
+const (
+	outcomeMeanings = "ok, missing, refused, failed or unknown"
+	typeMeanings    = "call, return, invoke, ok, fail, info or note"
+)
+
+// checkOmitted returns an error unless r gives a value to a field that can be omitted.
+func (r rule) checkOmitted() error {
+	switch kind := scalar(r.meaning, 0).kind; {
+	case !slices.Contains(omissible, r.word) && flagKinds[r.word] == noFlag:
+		return fmt.Errorf("want one of %s or a flag after omitted, as in omitted.client=0, not %s",
+			strings.Join(omissible, ", "), printable.Excerpt(r.subject()))
+	case kind != kindNil && kind != kindNumber && kind != kindBool:
+		return fmt.Errorf("want a number, true, false or null as an omitted value, not %s",
+			printable.Excerpt(r.meaning))
+	}
+	return nil
+}
+
 // contradicts reports whether r and other give one word different meanings.
 func (r rule) contradicts(other rule) bool {
-	return r.word != "" && r.field == other.field && r.word == other.word && r.meaning != other.meaning
+	return r.word != "" && r.subject() == other.subject() && r.meaning != other.meaning
+}
+
+// subject returns the part of the item before the "=".
+func (r rule) subject() string {
+	switch {
+	case r.op != "":
+		return r.field + "." + r.op + "." + r.word
+	case r.word != "":
+		return r.field + "." + r.word
+	}
+	return r.field
 }
 
 // String returns the item.
 func (r rule) String() string {
 	if r.word != "" {
-		return r.field + "." + r.word + "=" + r.meaning
+		return r.subject() + "=" + r.meaning
 	}
 	return r.field + "=" + strings.Join(r.paths, "+")
 }
@@ -132,32 +205,59 @@ func (f Fields) String() string {
 	return strings.Join(items, ",")
 }
 
-// translate returns v, a word of a field, with the meaning that the mapping gives it. v may be nil.
-func (f Fields) translate(field string, v *value) *value {
+// and returns the mapping with the items of f, followed by those of other.
+func (f Fields) and(other Fields) Fields { return Fields{slices.Concat(f.rules, other.rules)} }
+
+// path returns the first path that the mapping gives a field, or "".
+func (f Fields) path(field string) string {
 	for i := range f.rules {
-		if r := &f.rules[i]; r.field == field && r.word != "" && r.word == v.word() {
-			return &value{kind: kindText, text: r.meaning, line: v.line}
+		if r := &f.rules[i]; r.field == field && r.paths != nil {
+			return r.paths[0]
 		}
+	}
+	return ""
+}
+
+// meaning returns the meaning that the mapping gives a word of a field for exactly the operation op, or "".
+func (f Fields) meaning(field, op, word string) string {
+	for i := range f.rules {
+		if r := &f.rules[i]; r.word == word && r.field == field && r.op == op && word != "" {
+			return r.meaning
+		}
+	}
+	return ""
+}
+
+// translate returns v, a word of the field op or type, with the meaning that the mapping gives it. v may be nil.
+func (f Fields) translate(field string, v *value) *value {
+	if len(f.rules) == 0 || v == nil {
+		return v
+	}
+	if meaning := f.meaning(field, "", v.word()); meaning != "" {
+		return &value{kind: kindText, text: meaning, line: v.line}
 	}
 	return v
 }
 
-// flagFor returns the flag of the command check that adds items to the mapping, for the remedy in an error. Items with
-// text from the file that is too long or unprintable are left out.
-func flagFor(items string) string {
-	switch plain := strings.ReplaceAll(items, "=", ""); {
-	case len(items) > 2*printable.MaxExcerpt || strings.ContainsFunc(items, unicode.IsControl):
-		return "--fields"
-	case printable.ShellWord(plain) != plain:
-		items = printable.ShellWord(items)
+// outcome returns the meaning that the mapping gives a status or the text of an error. The word itself takes precedence
+// over the patterns, of which the first that matches applies.
+func (f Fields) outcome(word string) (meaning, bool) {
+	name := f.meaning("outcome", "", word)
+	for i := 0; name == "" && i < len(f.rules); i++ {
+		if r := &f.rules[i]; r.field == "outcome" && strings.Contains(r.word, "*") && matches(r.word, word) {
+			name = r.meaning
+		}
 	}
-	return "--fields " + items
+	return meaningNamed(name)
 }
 
-// askMeaning returns the end of an error about a word that a field cannot have, "" if no mapping can translate it.
-func askMeaning(field, word string) string {
-	if word == "" || strings.ContainsAny(word, ",=") {
-		return ""
+// matches reports whether text matches a pattern with at least one *, which stands for any text.
+func matches(pattern, text string) bool {
+	parts := strings.Split(pattern, "*")
+	last := len(parts) - 1
+	text, ok := strings.CutPrefix(text, parts[0])
+	for i := 1; ok && i < last; i++ {
+		_, text, ok = strings.Cut(text, parts[i])
 	}
-	return "; to translate it, add " + flagFor(field+"."+word+"=MEANING")
+	return ok && strings.HasSuffix(text, parts[last])
 }

@@ -2,6 +2,7 @@ package record
 
 import (
 	"fmt"
+	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,65 +11,142 @@ import (
 )
 
 // mapper applies a mapping to the entries of one file. It rewrites each map so that it has the fields of the formats,
-// and the readers need not know of the mapping.
+// and the readers need not know of the mapping. It allocates no memory for most entries.
 type mapper struct {
 	Fields
-	// found records for each rule whether some entry had its paths.
-	found []bool
+	moves []move
+	// reached lists the structs, in lower case, that some rule reaches into and that the formats do not have.
+	reached []string
+	// names caches the properties of the names of fields.
+	names map[string]fieldName
+
+	// moved holds the value of each field in mappable for the current entry. Its line is 0 if the entry has none.
+	moved []value
+	// places lists the places from which values were moved, and arena holds the items of the mapped entry.
+	places []place
+	arena  []value
 }
 
-func newMapper(f Fields) *mapper { return &mapper{f, make([]bool, len(f.rules))} }
+// move is a rule with paths.
+type move struct {
+	rule
+	// target is the index of the rule's field in mappable, or -1 if the rule drops its path.
+	target int
+	// found is set once some entry had the paths.
+	found bool
+}
+
+// fieldName has the properties of the name of a field in a file.
+type fieldName struct {
+	// target is the index in mappable of the field that the readers take it for, or -1.
+	target int
+	// reached is set if it is in mapper.reached.
+	reached bool
+}
+
+// The indexes of some fields in mappable.
+var (
+	callTarget   = slices.Index(mappable, "call")
+	inputTarget  = slices.Index(mappable, "input")
+	valueTarget  = slices.Index(mappable, "value")
+	outputTarget = slices.Index(mappable, "output")
+)
+
+func newMapper(f Fields) *mapper {
+	m := &mapper{Fields: f, names: make(map[string]fieldName), moved: make([]value, len(mappable))}
+	for _, r := range f.rules {
+		if r.paths != nil {
+			m.moves = append(m.moves, move{rule: r, target: slices.Index(mappable, r.field)})
+		}
+		for _, path := range r.paths {
+			parent, _, nested := strings.Cut(strings.ToLower(path), ".")
+			if nested && r.field != ignore && new(entry).slot(parent) == nil {
+				m.reached = append(m.reached, parent)
+			}
+		}
+	}
+	return m
+}
 
 // taken marks a field that a rule has moved away. It replaces the key, and is known by its line.
 var taken = value{kind: kindNil, line: -1}
 
-// apply returns a copy of the map v with the mapping applied.
-func (m *mapper) apply(v *value) *value {
-	if len(m.rules) == 0 || !v.is(kindMap) {
-		return v
+// mappedEnvelope is the text of a map that is known to be a struct around a reply.
+const mappedEnvelope = "\x00"
+
+// apply maps the entry v in place. Its new items are valid until the next call.
+func (m *mapper) apply(v *value) {
+	if len(m.moves) == 0 || !v.is(kindMap) {
+		return
 	}
-	v = v.clone()
-	moved := make(map[string]*value)
-	var places []place
-	var reply *place
-	for i, r := range m.rules {
-		got, from := r.lookUp(v)
-		m.found[i], places = m.found[i] || got != nil, append(places, from...)
-		if r.field == "output" && len(from) > 0 && (moved[r.field] == nil || moved[r.field].empty() && !got.empty()) {
-			reply = &from[0]
-		}
-		if got != nil && moved[r.field].empty() {
-			moved[r.field] = got
-		}
-	}
-	for _, p := range places { // only now, because several rules may have the same path
+	m.arena = m.arena[:0]
+	reply := m.collect(v)
+	for _, p := range m.places { // only now, because several rules may have the same path
 		if p.parent.kind == kindMap {
 			p.parent.items[p.index-1] = taken
 		}
 	}
-	if reply != nil && reply.parent != v && reply.parent.kind == kindMap {
+	if reply != nil {
 		// The reply stays a struct, because the fields beside its value may hold the outcome.
-		envelope := *reply.parent
-		envelope.kind, envelope.text = kindMap, mappedEnvelope
-		envelope.set("value", moved["output"])
-		*reply.parent, moved["output"] = value{line: v.line}, &envelope
-	}
-	for _, field := range mappable {
-		switch input := v.field("input"); {
-		case moved[field] == nil:
-		case input.is(kindMap) && v.field("call") != nil && slices.Contains(arguments, field):
-			input.set(field, moved[field])
-		default:
-			v.set(field, moved[field])
+		envelope := *reply
+		envelope.text = mappedEnvelope
+		if content := m.moved[outputTarget]; content.line != 0 {
+			m.extend(&envelope, 1)
+			m.drop(&envelope, 1<<valueTarget)
+			envelope.add("value", content)
 		}
+		*reply = value{line: v.line}
+		m.moved[outputTarget] = envelope
 	}
-	v.hoist(m.rules)
-	v.dropTaken()
-	return v
+	m.insert(v)
+	m.hoist(v)
+	m.compact(v)
 }
 
-// mappedEnvelope is the text of a map that is known to be a struct around a reply.
-const mappedEnvelope = "\x00"
+// collect sets moved and places for the entry v. It returns the struct that holds the output, or nil.
+func (m *mapper) collect(v *value) (reply *value) {
+	clear(m.moved)
+	m.places = m.places[:0]
+	for i := range m.moves {
+		mv := &m.moves[i]
+		got, ok := m.lookUp(v, mv.paths)
+		mv.found = mv.found || ok
+		if !ok || mv.target < 0 {
+			continue
+		}
+		before := &m.moved[mv.target]
+		if mv.target == outputTarget && (before.line == 0 || before.empty() && !got.empty()) {
+			reply = m.places[len(m.places)-1].parent
+		}
+		if before.empty() {
+			*before = got
+			before.line = max(got.line, 1)
+		}
+	}
+	if reply == nil {
+		reply = m.replyWithoutValue(v)
+	}
+	if reply == v || !reply.is(kindMap) {
+		return nil
+	}
+	return reply
+}
+
+// replyWithoutValue returns the struct in which a rule has looked for the output of the entry v in vain, or nil. Go
+// omits an empty value from a reply such as {"resp": {"err": "timeout"}}, whose other fields still count.
+func (m *mapper) replyWithoutValue(v *value) *value {
+	for i := range m.moves {
+		path := m.moves[i].paths[0]
+		dot := strings.LastIndexByte(path, '.')
+		if m.moves[i].target != outputTarget || dot < 0 || m.name(path[:dot]).target >= 0 {
+			continue
+		}
+		if p, ok := v.find(path[:dot]); ok && v.field("output", "reply") == nil {
+			return &p.parent.items[p.index]
+		}
+	}
+	return nil
+}
 
 // place is the position of a value: an index in the items of a map or a list.
 type place struct {
@@ -76,25 +154,30 @@ type place struct {
 	index  int
 }
 
-// lookUp returns the value of r in the entry v, nil if a path is absent, and the places that it comes from.
-func (r rule) lookUp(v *value) (got *value, from []place) {
-	var parts []string
-	for _, path := range r.paths {
+// lookUp returns the value at the paths of a rule in the entry v, and appends their places to m.places. It returns
+// false if a path is absent.
+func (m *mapper) lookUp(v *value, paths []string) (value, bool) {
+	first := len(m.places)
+	for _, path := range paths {
 		p, ok := v.find(path)
 		if !ok {
-			return nil, nil
+			m.places = m.places[:first]
+			return value{}, false
 		}
-		copied := p.parent.items[p.index]
-		got, from, parts = &copied, append(from, p), append(parts, copied.String())
+		m.places = append(m.places, p)
 	}
-	if len(parts) > 1 {
-		for i := range parts { // so that "a/b" and "c" differ from "a" and "b/c"
-			parts[i] = strings.ReplaceAll(strings.ReplaceAll(parts[i], "%", "%25"), "/", "%2F")
-		}
-		got = &value{kind: kindText, text: strings.Join(parts, "/"), line: v.line}
+	if p := m.places[first]; len(paths) == 1 {
+		return p.parent.items[p.index], true
 	}
-	return got, from
+	parts := make([]string, len(paths))
+	for i, p := range m.places[first:] {
+		parts[i] = keyPart.Replace(p.parent.items[p.index].String())
+	}
+	return value{kind: kindText, text: strings.Join(parts, "/"), line: v.line}, true
 }
+
+// keyPart escapes a part of a key, so that "a/b" and "c" differ from "a" and "b/c".
+var keyPart = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // find returns the place of a path below v. A key may contain dots, as the header of a flattened table does.
 func (v *value) find(path string) (place, bool) {
@@ -127,70 +210,145 @@ func (v *value) find(path string) (place, bool) {
 var rivals = map[string][]string{"client": {"clientid", "client_id", "process"}, "op": {"f", "do"},
 	"value": {"values"}, "output": {"reply"}, "outcome": {"status"}, "error": {"err"}}
 
-// set gives the map v a field, in place of any that has its name or a rival's.
-func (v *value) set(field string, to *value) {
+// maxCachedNames bounds the caches of names, for files whose maps have data as keys.
+const maxCachedNames = 1000
+
+// name returns the properties of the name of a field.
+func (m *mapper) name(text string) fieldName {
+	name, cached := m.names[text]
+	if cached {
+		return name
+	}
+	word := wordOf(text)
+	name.reached = slices.Contains(m.reached, strings.ToLower(text))
+	name.target = slices.IndexFunc(mappable, func(field string) bool {
+		return word == field || slices.Contains(rivals[field], word)
+	})
+	if len(m.names) < maxCachedNames {
+		m.names[text] = name
+	}
+	return name
+}
+
+// insert adds the moved values to the entry v or to its input, in place of any fields with their names.
+func (m *mapper) insert(v *value) {
+	input := &m.moved[inputTarget]
+	if input.line == 0 {
+		input = v.field("input", "op")
+	}
+	// Events have their arguments at the top level, but there the field op would replace a struct of that name.
+	nested := input.is(kindMap) && (m.moved[callTarget].line != 0 || v.field("call") != nil || input == v.field("op"))
+	var inner, outer uint
+	for target := range m.moved {
+		switch {
+		case m.moved[target].line == 0:
+		case nested && slices.Contains(arguments, mappable[target]):
+			inner |= 1 << target
+		default:
+			outer |= 1 << target
+		}
+	}
+	m.set(input, inner)
+	m.set(v, outer)
+}
+
+// set gives the map v the moved values of some fields. Bit i of targets stands for mappable[i].
+func (m *mapper) set(v *value, targets uint) {
+	if targets == 0 {
+		return
+	}
+	m.extend(v, bits.OnesCount(targets))
+	m.drop(v, targets)
+	for target, field := range mappable {
+		if targets&(1<<target) != 0 {
+			v.add(field, m.moved[target])
+		}
+	}
+}
+
+// drop marks the fields of the map v that the readers would take for one of the targets.
+func (m *mapper) drop(v *value, targets uint) {
 	for i := 0; i < len(v.items); i += 2 {
-		if name := v.items[i].word(); name == field || slices.Contains(rivals[field], name) {
+		if v.items[i].line == taken.line {
+			continue
+		}
+		if target := m.name(v.items[i].text).target; target >= 0 && targets&(1<<target) != 0 {
 			v.items[i] = taken
 		}
 	}
-	v.items = append(slices.Clip(v.items), value{kind: kindText, text: field, line: v.line}, *to)
+}
+
+// allocate returns an empty slice in the arena with room for n values.
+func (m *mapper) allocate(n int) []value {
+	first := len(m.arena)
+	m.arena = slices.Grow(m.arena, n)[:first+n]
+	return m.arena[first:first:len(m.arena)]
+}
+
+// extend copies the items of the map v, and makes room for further fields.
+func (m *mapper) extend(v *value, fields int) {
+	v.items = append(m.allocate(len(v.items)+2*fields), v.items...)
 }
 
 // hoist lifts the remaining fields of each unknown struct that a rule has reached into, such as request.ttl for
 // key=request.key, to the top level of the entry v. There they are checked like other unknown fields.
-func (v *value) hoist(rules []rule) {
-	var known entry
-	for i := 0; i < len(v.items); i += 2 {
+func (m *mapper) hoist(v *value) {
+	for i := 0; len(m.reached) > 0 && i < len(v.items); i += 2 {
 		name, inner := v.items[i].text, v.items[i+1]
-		reaches := func(r rule) bool {
-			return r.field != ignore && slices.ContainsFunc(r.paths, func(path string) bool {
-				return strings.HasPrefix(strings.ToLower(path), strings.ToLower(name)+".")
-			})
-		}
-		if inner.kind != kindMap || known.slot(v.items[i].word()) != nil || !slices.ContainsFunc(rules, reaches) {
+		if inner.kind != kindMap || !m.name(name).reached {
 			continue
 		}
+		m.extend(v, len(inner.items)/2)
 		v.items[i] = taken
 		for pair := range slices.Chunk(inner.items, 2) {
 			if pair[0].line != taken.line {
-				v.items = append(v.items, value{kind: kindText, text: name + "." + pair[0].text}, pair[1])
+				v.add(name+"."+pair[0].text, pair[1])
 			}
 		}
 	}
 }
 
-// dropTaken removes the fields that were moved away, at all depths.
-func (v *value) dropTaken() {
-	var kept []value
+// compact removes the fields that were moved away, at all depths. It copies the items, since two moved values can
+// share them.
+func (m *mapper) compact(v *value) {
+	kept := m.allocate(len(v.items))
 	for i := 0; i < len(v.items); i++ {
 		if v.kind == kindMap && i%2 == 0 && v.items[i].line == taken.line {
 			i++
 			continue
 		}
-		item := v.items[i]
-		item.dropTaken()
-		kept = append(kept, item)
+		kept = append(kept, v.items[i])
+		if len(v.items[i].items) > 0 {
+			m.compact(&kept[len(kept)-1])
+		}
 	}
 	v.items = kept
 }
 
-// column returns the field that a rule takes from the column of a table, or else the name of the column.
+// column returns the field that a rule takes from the column of a table, or else the field that its name
+// suggests, or else that name.
 func (m *mapper) column(name string) string {
 	for _, r := range m.rules {
 		if len(r.paths) == 1 && strings.EqualFold(r.paths[0], name) {
 			return r.field
 		}
 	}
+	for _, field := range []string{"client", "call", "type", "op"} {
+		if rank(field, plainName(name)) >= 0 {
+			return field
+		}
+	}
 	return name
 }
 
-// unused returns an error if no entry had the path of a rule: a misspelled path must not go unnoticed. A file may well
-// have no failure, no compare-and-set and no field to ignore.
-func (m *mapper) unused() error {
-	for i, r := range m.rules {
-		if r.paths != nil && !m.found[i] && !slices.Contains([]string{ignore, "outcome", "error", "old"}, r.field) {
-			return fmt.Errorf("--fields: no operation has the field of %s", printable.Excerpt(r.String()))
+// unused returns an error if no entry had the path of one of the given rules: a misspelled path must not go unnoticed.
+// A file may well have no failure, no compare-and-set and no field to ignore.
+func (m *mapper) unused(given Fields) error {
+	optional := []string{ignore, "outcome", "error", "old", "new"}
+	for _, mv := range m.moves {
+		isGiven := slices.ContainsFunc(given.rules, func(r rule) bool { return r.String() == mv.String() })
+		if !mv.found && isGiven && !slices.Contains(optional, mv.field) {
+			return fmt.Errorf("--fields: no operation has the field of %s", printable.Excerpt(mv.String()))
 		}
 	}
 	return nil

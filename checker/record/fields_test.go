@@ -16,8 +16,10 @@ func TestMalformedMappingsAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"key": "want FIELD=PATH", "key=": "want FIELD=PATH", "=k": "want one of", "kye=k": "mean key",
 		"key=a..b": "want a path", "key=a+": "want a path", "key.0=read": "want a word of op",
-		"op.=read": "want a word", "op.0=raed": "want an operation", "outcome.x=good": "want ok, failed",
-		"type.0=call": "want invoke", "op.0=read,op.0=write": "two meanings",
+		"op.=read": "want a word", "op.0=raed": "want an operation", "outcome.x=good": "want ok, missing",
+		"type.0=begin": "want call, return, invoke", "omitted.ttl=0": "want one of client",
+		"omitted=0": "want one of client", "omitted.key=x": "want a number",
+		"outcome.get.false=ok,outcome.read.false=failed": "two meanings", "op.0=read,op.0=write": "two meanings",
 	} {
 		if _, err := ParseFields(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", text, err, want)

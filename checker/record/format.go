@@ -29,18 +29,11 @@ const (
 	lookahead = 16 << 10
 )
 
-// readEntries calls add for each entry of a file; the entry is valid during the call only. The first line that belongs
-// to a format decides the format of the file. readEntries returns the number of operations that it left out.
-func readEntries(r io.Reader, mapping Fields, add func(*entry) error) (skipped int, err error) {
-	text, err := decoded(r)
-	if err != nil {
-		return 0, err
-	}
-	f := &file{add: add, mapper: newMapper(mapping)}
-	f.from, f.buffer, f.line = text, make([]byte, window), 1
-	if err = f.readAny(); err == nil && f.entry.all != nil {
-		err = f.mapper.unused()
-	}
+// readEntries calls add for each entry of a file; the entry is valid during the call only. It returns the number of
+// operations that it left out.
+func readEntries(r io.Reader, add func(*entry) error) (skipped int, err error) {
+	f := &file{add: add, mapper: newMapper(Fields{})}
+	err = f.readFile(r)
 	return f.skipped, err
 }
 
@@ -50,9 +43,25 @@ type file struct {
 	add    func(*entry) error
 	entry  entry
 	mapper *mapper
+	// survey, if not nil, sees each map before it is mapped.
+	survey *survey
+	// current is the map that is being read.
+	current value
 	// labelled is set if text may stand before each entry, as in the output of a logger. unwrapped is set if the last
 	// map held the history as one of its fields.
 	labelled, unwrapped bool
+}
+
+// readFile reads the file r. The first line that belongs to a format decides the format of the file.
+func (f *file) readFile(r io.Reader) error {
+	text, err := decoded(r)
+	if err != nil {
+		return err
+	}
+	f.from = text
+	f.buffer = make([]byte, window)
+	f.line = 1
+	return f.readAny()
 }
 
 // readAny skips the title, and reads the rest in its format.
@@ -69,7 +78,8 @@ func (f *file) readAny() error {
 			if read := f.recognize(head, line, logged); read != nil {
 				return read()
 			}
-			title, logged = cmp.Or(title, string(bytes.TrimSpace(line))), logged || loggerLine.Match(line)
+			title = cmp.Or(title, string(bytes.TrimSpace(line)))
+			logged = logged || loggerLine.Match(line)
 		}
 		if err := f.skipLine(); err != nil {
 			return err
@@ -107,16 +117,18 @@ func (f *file) recognize(head, line []byte, logged bool) func() error {
 	start := dataStart.FindSubmatch(head)
 	if brace := bytes.IndexByte(line, '{'); start == nil && !logged && brace >= 0 && operationField.Match(head) {
 		label := bytes.TrimRight(line[:brace], "[( ")
-		if start = dataStart.FindSubmatch(head[len(label):]); start == nil || !operation &&
-			bytes.ContainsRune(line, '}') {
+		start = dataStart.FindSubmatch(head[len(label):])
+		if start == nil || !operation && bytes.ContainsRune(line, '}') {
 			return nil
 		}
-		f.rest, f.labelled = f.rest[len(label):], true
+		f.rest = f.rest[len(label):]
+		f.labelled = true
 	}
 	if start == nil {
 		return nil
 	}
-	f.json, f.unwrap = start[1][0] != ':', f.readWrapped
+	f.json = start[1][0] != ':'
+	f.unwrap = f.readWrapped
 	return func() error { return f.readData(0, 0) }
 }
 
@@ -153,12 +165,17 @@ func (f *file) readEntry(c byte, inForm bool) error {
 		f.unwrapped = false
 		return err
 	}
-	return f.addMap(&v, false)
+	return f.addMap(v, false)
 }
 
 // addMap passes on the entry with the fields of v.
-func (f *file) addMap(v *value, untyped bool) error {
-	if err := f.entry.parse(f.mapper.apply(v), f.mapper.Fields); err != nil {
+func (f *file) addMap(v value, untyped bool) error {
+	f.current = v
+	if f.survey != nil {
+		f.survey.observe(&f.current)
+	}
+	f.mapper.apply(&f.current)
+	if err := f.entry.parse(&f.current, f.mapper.Fields); err != nil {
 		return err
 	}
 	f.entry.untyped = untyped
@@ -173,7 +190,8 @@ func (f *file) readWrapped(before []value) (bool, error) {
 		outer.field("process", "client", "call", "f") != nil || f.entry.all != nil {
 		return false, nil
 	}
-	f.unwrap, f.arena = nil, nil // the items before stay valid
+	f.unwrap = nil
+	f.arena = nil // the items before stay valid
 	err := f.readData(']', 1)
 	f.unwrapped = true
 	return true, err

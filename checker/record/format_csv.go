@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -18,7 +19,7 @@ func (f *file) tableHeader(line []byte) (separator rune, ok bool) {
 				*slot = &value{}
 			}
 		}
-		if e.clientName() != nil && (e.call != nil || e.kind != nil) {
+		if e.clientName() != nil && (e.call != nil || e.kind != nil || e.op != nil) {
 			return separator, true
 		}
 	}
@@ -61,7 +62,7 @@ func (f *file) readTable(separator rune) error {
 		if slices.Equal(row, header) || strings.Join(row, "") == "" || strings.HasPrefix(row[0], "```") {
 			continue
 		}
-		if strings.HasPrefix(row[0], "#") || strings.HasPrefix(row[0], "//") {
+		if strings.HasPrefix(row[0], "#") && !cellError.MatchString(row[0]) || strings.HasPrefix(row[0], "//") {
 			if len(row) == len(header) {
 				f.skipped++
 			}
@@ -72,6 +73,9 @@ func (f *file) readTable(separator rune) error {
 		}
 	}
 }
+
+// cellError matches the errors that a spreadsheet shows in a cell, such as #REF! and #N/A. They begin no comment.
+var cellError = regexp.MustCompile(`^#([A-Z/0]+[!?]|N/A)$`)
 
 // maxColumns is the largest number of columns in a table.
 const maxColumns = 1000
@@ -92,7 +96,7 @@ func (f *file) addRow(header, row []string, cells *scanner) error {
 	for i, column := range header {
 		v.items = append(v.items, value{kind: kindText, text: column}, cells.cell(row[i], f.line))
 	}
-	return f.addMap(&v, true)
+	return f.addMap(v, true)
 }
 
 // cell returns the value of a cell: a collection in JSON or EDN, or a scalar.

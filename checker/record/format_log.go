@@ -75,5 +75,9 @@ func (f *file) addLogLine(l logLine, values *scanner, legacy bool) error {
 	}
 	f.entry = entry{all: &v, line: line, process: text(l.process), kind: text(l.kind), do: text(l.do), value: &v,
 		legacy: legacy && len(values.rest) == 0}
+	f.entry.kind.kind = kindKeyword
+	if rest := bytes.TrimSpace(values.rest); len(rest) > 0 {
+		f.entry.failure = text(strings.TrimPrefix(string(rest), ":"))
+	}
 	return f.add(&f.entry)
 }

@@ -38,9 +38,7 @@ func shapeOf(e *event) shape {
 func (b *requestBuilder) shapeEvent(e *event) error {
 	switch s := shapeOf(e); {
 	case s != undecided && b.shape == undecided:
-		if err := b.setShape(s, e.line); err != nil {
-			return err
-		}
+		b.setShape(s, e.line)
 	case s == plain && b.shape == keyed:
 		return mixedKeys(e.line, b.shapeLine, e.line)
 	case s == keyed && b.shape == plain:
@@ -54,15 +52,13 @@ func (b *requestBuilder) shapeEvent(e *event) error {
 }
 
 // setShape decides the shape, which a line showed, and adds the events that waited for that.
-func (b *requestBuilder) setShape(s shape, line int) error {
-	b.shape, b.shapeLine = s, line
+func (b *requestBuilder) setShape(s shape, line int) {
+	b.shape = s
+	b.shapeLine = line
 	for i := range b.pending {
-		if err := b.event(&b.pending[i]); err != nil {
-			return err
-		}
+		b.report(b.event(&b.pending[i]))
 	}
 	b.pending = nil
-	return nil
 }
 
 // keyAndValue returns the key of an event, which may be nil, and its value without the key.

@@ -3,30 +3,37 @@ package record
 import (
 	"cmp"
 	"math"
+	"slices"
+	"strings"
 
 	"schism/sim"
 )
 
-// appendTimed adds the whole operation e with the input in. replied is the outcome that its output shows, which
-// takes precedence over a success.
-func (b *builder) appendTimed(e *entry, in any, replied sim.Outcome) (*sim.Op, error) {
+// appendTimed adds the whole operation e with the input in, and sets the meaning of its reply env.
+func (b *builder) appendTimed(e *entry, in any, env *envelope) (*sim.Op, error) {
 	if e.clientName() == nil {
-		return nil, wrong(e.line, "want client and input in %s%s", e.all.excerpt(), remedy(e, "client", e.others))
+		b.report(b.askField(e, "client=NAME", "the client of the operation (without clients, use omitted.client=0)"))
+	}
+	if e.call == nil {
+		b.settle(e, env, true)
+		return nil, b.askField(e, "call=NAME,return=NAME", "the times of the call and the return, or else the type "+
+			"of an event (type=NAME,type.WORD=call,type.WORD=return)")
 	}
 	call, err := b.instant(e.call)
 	if err != nil {
 		return nil, err
 	}
-	times, returned := span{call, moment{whole: math.MaxInt64}}, !neverReturned(e.ret, call)
-	outcome, err := b.outcomeOf(e, returned)
-	if err != nil {
-		return nil, err
+	times := span{call, moment{whole: math.MaxInt64}}
+	returned := !neverReturned(e.ret, call)
+	b.settle(e, env, returned)
+	// Some programs log no return after any error, even one that answers the operation.
+	if !returned && env.meaning != meansUnknown && (env.meaning == meansOK || env.failure == nil) {
+		return nil, b.askField(e, "return=NAME", "a time as return for the outcome "+env.meaning.String())
 	}
-	if outcome == sim.OK || replied == sim.Unknown && e.outcome.empty() {
-		outcome = replied
-	}
-	if outcome != sim.Unknown {
-		if times.ret, err = b.instant(e.ret); err != nil {
+	outcome := env.meaning.outcome()
+	if outcome != sim.Unknown && returned {
+		times.ret, err = b.instant(e.ret)
+		if err != nil {
 			return nil, err
 		}
 		if times.ret.compare(call) < 0 {
@@ -39,7 +46,11 @@ func (b *builder) appendTimed(e *entry, in any, replied sim.Outcome) (*sim.Op, e
 	})
 	b.spans = append(b.spans, times)
 	op := b.append(in, e.clientName().String(), e.line)
-	op.Outcome, op.Call, op.Return = outcome, 0, 0
+	op.Outcome = outcome
+	op.Return = 0
+	if outcome != sim.Unknown && !returned { // an error has answered it at a time that the file does not have
+		times.ret = times.call
+	}
 	if e.seconds.isPair() {
 		times.call, _ = parseMoment(e.seconds.items[0].text)
 		times.ret, _ = parseMoment(e.seconds.items[1].text)
@@ -70,53 +81,57 @@ func (b *builder) instant(v *value) (moment, error) {
 	if form == "" || m.whole == math.MaxInt64 || m.whole == math.MinInt64 {
 		return m, wrong(v.line, "want a time, as a number or like 2026-01-31T12:00:00.5Z, not %s", v.excerpt())
 	}
-	if b.form = cmp.Or(b.form, form); form != b.form {
+	b.form = cmp.Or(b.form, form)
+	if form != b.form {
 		return m, wrong(v.line, "the time %s is %s, but the first one is %s; use one form", v.excerpt(), form, b.form)
 	}
 	return m, nil
 }
 
-// outcomes maps the names of outcomes, here and in other tools. An error does not prove that nothing happened.
-var outcomes = map[string]sim.Outcome{
-	"ok": sim.OK, "success": sim.OK, "succeeded": sim.OK, "committed": sim.OK, "completed": sim.OK, "done": sim.OK,
-	"failed": sim.Failed, "fail": sim.Failed, "failure": sim.Failed, "aborted": sim.Failed,
-	"unknown": sim.Unknown, "info": sim.Unknown, "indeterminate": sim.Unknown, "error": sim.Unknown,
-	"pending": sim.Unknown,
-	"timeout": sim.Unknown, "timed-out": sim.Unknown, "timed out": sim.Unknown, "timed_out": sim.Unknown,
-	"timedout": sim.Unknown,
+// remark is a line that is no operation, in a layout of the program's own.
+type remark struct {
+	Fault
+	// entry is a copy of the line, if it is the first remark.
+	entry *entry
+	// at is its time in a file of whole operations. form is "" if it has none, and ops counts the operations before it.
+	at   moment
+	form clock
+	ops  int
 }
 
-// outcomeOf returns the outcome of a whole operation, which has a time of return if returned is set.
-func (b *builder) outcomeOf(e *entry, returned bool) (sim.Outcome, error) {
-	named := e.outcome
-	if named.empty() && !isHTTPSuccess(e.status.word()) { // a success is the default
-		named = e.status
+// remark adds a line that is no operation.
+func (b *builder) remark(e *entry) {
+	r := remark{Fault: Fault{Seq: b.seq, Line: e.line, Text: strings.ReplaceAll(e.all.edn(false), `"`, "")},
+		ops: len(b.spans)}
+	r.Text = strings.TrimSuffix(strings.TrimPrefix(r.Text, "{"), "}")
+	if at := cmp.Or(e.call, e.time, e.all.field("at")); at != nil {
+		r.at, r.form = parseMoment(at.text)
 	}
-	if _, ok := outcomes[e.kind.word()]; ok && named.empty() {
-		named = e.kind
+	if len(b.remarks) == 0 {
+		r.entry = e.clone()
 	}
-	if named.empty() {
-		if !returned || isError(e.failure) {
-			return sim.Unknown, nil
+	b.remarks = append(b.remarks, r)
+}
+
+// askAboutRemarks asks for the essential fields if no line of the file was taken for an operation.
+func (b *builder) askAboutRemarks() {
+	if len(b.remarks) > 0 && len(b.h.Ops) == 0 && len(b.questions) == 0 && b.remarks[0].entry.kind.word() != "info" {
+		b.report(b.askField(b.remarks[0].entry, "client=NAME,call=NAME,return=NAME,op=NAME",
+			"operations, with a client, the times of the call and the return, and a name"))
+	}
+}
+
+// placeRemarks adds the remarks to the faults. Among whole operations, a remark without a time stands at the call of
+// the next operation in the file.
+func (b *builder) placeRemarks() {
+	for _, r := range b.remarks {
+		b.h.Faults = append(b.h.Faults, r.Fault)
+		if r.form != b.form && len(b.spans) > 0 {
+			r.at = b.spans[min(r.ops, len(b.spans)-1)].call
 		}
-		return sim.OK, b.fields.hiddenOutcome(e.line, e.others)
+		b.notes = append(b.notes, r.at)
 	}
-	outcome, ok := outcomes[named.word()]
-	switch {
-	case !ok:
-		return 0, unknownOutcome(named)
-	case outcome != sim.Unknown && !returned:
-		return 0, wrong(e.line, "want a time as return for an operation with the outcome %s%s", outcome,
-			remedy(e, "return", e.others))
+	if b.form == "" {
+		slices.SortStableFunc(b.h.Faults, func(f, g Fault) int { return cmp.Compare(f.Line, g.Line) })
 	}
-	return outcome, nil
-}
-
-// isError reports whether the field for an error holds one.
-func isError(v *value) bool {
-	switch v.word() {
-	case "false", "0", "ok", "none", "<nil>":
-		return false
-	}
-	return !v.empty()
 }

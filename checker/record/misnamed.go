@@ -44,7 +44,7 @@ var traitPatterns = []*regexp.Regexp{
 	regexp.MustCompile(`^(k|name|path|obj|object|reg|register|resource|file|filename|topic|queue|lock|counter|cell|` +
 		`row|item|slot|var|variable|znode|doc|document|entity|location|loc)(name|id|path|key)?$|^key`),
 	regexp.MustCompile(`^(table|bucket|namespace|ns|db|database|column|collection|keyspace|tenant)(name|id)?$`),
-	regexp.MustCompile(`^(delta|amount|amt|by|n|count|incr?|increment|diff|val|v|args?|qty|quantity)$`),
+	regexp.MustCompile(`^(delta|amount|amt|by|n|count|incr?|increment|diff|val|v|args?\d?|qty|quantity)$`),
 	regexp.MustCompile(`^(ttl|lease|expir|expect|if(match|none|absent|not|version|exists)|nx$|xx$)`),
 	regexp.MustCompile(`^(result|res|ret|retval|returned|response|resp|out|got|observed|read|val|data)(value)?$`),
 	regexp.MustCompile(`token|fenc|^(index|offset|position|pos)$`),
@@ -71,12 +71,24 @@ type fieldCheck struct {
 	suspects []suspect
 	// first holds the first value of each field that may be a key.
 	first map[pairing]string
+	// varying holds the paths of those that have had another value since, and carriers where they occur.
+	varying  map[string]bool
+	carriers map[carrier]bool
 	// traits caches the traits of paths.
 	traits map[string]trait
+	// plains caches the plain names of paths, and paths the results of join.
+	plains map[string]string
+	paths  map[[2]string]string
 }
 
 // pairing is an expected field, and the path of an unknown one that may stand for it.
 type pairing struct{ expected, path string }
+
+// carrier is the path of an unknown field in reads, or in other operations.
+type carrier struct {
+	path  string
+	reads bool
+}
 
 // suspect is the first line that has a field in place of an expected one.
 type suspect struct {
@@ -86,7 +98,32 @@ type suspect struct {
 
 func newFieldCheck() fieldCheck {
 	return fieldCheck{innocent: make(map[pairing]bool), first: make(map[pairing]string),
-		traits: make(map[string]trait)}
+		varying: make(map[string]bool), carriers: make(map[carrier]bool),
+		traits: make(map[string]trait), plains: make(map[string]string), paths: make(map[[2]string]string)}
+}
+
+// plain returns the plain name of a path.
+func (c *fieldCheck) plain(path string) string {
+	name, cached := c.plains[path]
+	if !cached {
+		name = plainName(wordOf(path))
+		if len(c.plains) < maxCachedNames {
+			c.plains[path] = name
+		}
+	}
+	return name
+}
+
+// join returns the path of a field in the struct whose path and dot are prefix.
+func (c *fieldCheck) join(prefix, name string) string {
+	path, cached := c.paths[[2]string{prefix, name}]
+	if !cached {
+		path = prefix + name
+		if len(c.paths) < maxCachedNames {
+			c.paths[[2]string{prefix, name}] = path
+		}
+	}
+	return path
 }
 
 // is reports whether the name of f has one of the traits.
@@ -130,12 +167,19 @@ func (c *fieldCheck) varies(expected string, f unknownField) bool {
 }
 
 // observeKey looks for the key of a request among unknown fields. If the request has none, a field is suspect if its
-// name suggests a key. So is any field that is not incidental, if it is a part of the input or the model needs keys.
-func (c *fieldCheck) observeKey(line int, fields []unknownField, hasKey, needsKey bool) {
+// name suggests a key. So is any field that is not incidental, if it is a part of the input, or if the model needs
+// keys and both reads and changes have it.
+func (c *fieldCheck) observeKey(line int, fields []unknownField, do string, hasKey, needsKey bool) {
 	c.observe(line, fields, "key", hasKey, func(f unknownField) bool {
-		likely := c.is(f, likeKey|likeScope) || (f.inner || needsKey) && !c.is(f, incidental|likeAmount|likeResult) ||
-			f.inner && needsKey && plainName(f.path) == "id"
-		return likely && !f.value.empty() && !f.value.is(kindBool) && c.varies("key", f)
+		if f.value.empty() || f.value.is(kindBool) {
+			return false
+		}
+		c.carriers[carrier{f.path, returnsValue(do)}] = true
+		shared := f.inner || do == "" || c.carriers[carrier{f.path, !returnsValue(do)}]
+		likely := c.is(f, likeKey|likeScope) || f.inner && needsKey && c.plain(f.path) == "id" ||
+			(f.inner || needsKey) && !c.is(f, incidental|likeAmount|likeResult)
+		c.varying[f.path] = c.varying[f.path] || likely && c.varies("key", f)
+		return c.varying[f.path] && (shared || c.is(f, likeKey|likeScope))
 	})
 	if hasKey {
 		c.observe(line, fields, scope, false, func(f unknownField) bool {
@@ -151,87 +195,73 @@ const scope, condition, result, answer = "scope", "condition", "result", "answer
 // maxNamed is the number of suspects that an error names.
 const maxNamed = 5
 
-// err returns an error for the first line with suspects that were not cleared.
-func (c *fieldCheck) err() error {
-	var first suspect
-	var names []string
-	for _, s := range c.suspects {
-		if !c.innocent[s.pairing] && (names == nil || s.line == first.line && s.expected == first.expected) {
-			names = append(names, quote(s.path))
-			if len(names) == 1 || c.is(unknownField{path: first.path}, incidental) { // the remedy names the likeliest
-				first = s
+// questions returns a question for each expected field that has suspects which were not cleared. A field that is
+// suspected of several roles is asked about once.
+func (c *fieldCheck) questions() (all []*question) {
+	open := slices.DeleteFunc(slices.Clone(c.suspects), func(s suspect) bool { return c.innocent[s.pairing] })
+	for len(open) > 0 && len(all) <= maxQuestions {
+		first, likeliest := open[0], open[0]
+		var paths []string
+		for _, s := range open {
+			if s.line != first.line || s.expected != first.expected {
+				continue
+			}
+			if len(paths) > 0 && (first.expected == condition || first.expected == scope) {
+				break // each of these needs an item of its own
+			}
+			paths = append(paths, s.path)
+			if c.is(unknownField{path: likeliest.path}, incidental) {
+				likeliest = s
 			}
 		}
+		all = append(all, likeliest.question(paths))
+		open = slices.DeleteFunc(open, func(s suspect) bool { return slices.Contains(paths, s.path) })
 	}
-	if first.expected == result || first.expected == answer {
-		first.expected = "output"
-	}
-	harmless := flagFor(ignore + "=" + first.path)
-	switch {
-	case names == nil:
-		return nil
-	case first.expected == condition:
-		return wrong(first.line, "no model has a field like %s; if it does not affect the operation, add %s",
-			quote(first.path), harmless)
-	case first.expected == scope:
-		return wrong(first.line, "the unknown field %s may be a part of the key; add %s, or %s", quote(first.path),
-			flagFor("key="+first.path+"+"+first.path[:strings.LastIndexByte(first.path, '.')+1]+"key"), harmless)
-	}
-	return wrong(first.line, "the operation has no field %q, but the unknown field %s; add %s, or %s", first.expected,
-		strings.Join(names[:min(len(names), maxNamed)], " or "), flagFor(first.expected+"="+first.path), harmless)
+	return all
 }
 
-// hiddenOutcome returns an error if an unknown field suggests that an operation without an outcome did not succeed.
+// question returns the question about s. paths lists all suspects for its field in its line.
+func (s suspect) question(paths []string) *question {
+	harmless := itemFor(ignore, s.path)
+	switch s.expected {
+	case condition:
+		return ask(s.line, harmless, "no model has a field like %s; ignore it only if it does not affect the operation",
+			quote(s.path))
+	case scope:
+		key := s.path + "+" + s.path[:strings.LastIndexByte(s.path, '.')+1] + "key"
+		return ask(s.line, itemFor("key", key), "the unknown field %s may be a part of the key (if not, use %s)",
+			quote(s.path), harmless)
+	case result, answer:
+		s.expected = "output"
+	}
+	var names []string
+	for _, path := range paths[:min(len(paths), maxNamed)] {
+		names = append(names, quote(path))
+	}
+	return ask(s.line, itemFor(s.expected, s.path), "the operation has no field %q, but the unknown field %s "+
+		"(if that is something else, use %s)", s.expected, strings.Join(names, " or "), harmless)
+}
+
+// hiddenOutcome returns a question if an unknown field suggests that an operation without an outcome did not succeed.
 func (c *fieldCheck) hiddenOutcome(line int, fields []unknownField) error {
 	for _, f := range fields {
-		name, word := plainName(f.path), f.value.word()
+		name, word := c.plain(f.path), f.value.word()
 		byName, isFlag := outcomes[name]
 		byValue, isWord := outcomes[word]
 		field := "outcome"
 		switch {
-		case isWord && byValue != sim.OK && word != "info" && name != "old": // "info" is a logger's level
+		case slices.Contains(arguments, name):
+			continue
+		case isWord && byValue != sim.OK && word != "info": // "info" is a logger's level
 		case isFlag && word == strconv.FormatBool(byName != sim.OK):
 		case c.is(f, likeCode) && isError(f.value) && !isHTTPSuccess(word) && word != "404":
-		case c.is(f, likeError) && isError(f.value):
+		case (c.is(f, likeError) || slices.Contains(errorFields, name)) && isError(f.value):
 			field = "error"
 		default:
 			continue
 		}
-		return wrong(line, "the unknown field %s is %s, so the operation may not have succeeded; add %s, or %s",
-			quote(f.path), quote(word), flagFor(field+"="+f.path), flagFor(ignore+"="+f.path))
+		return ask(line, itemFor(field, f.path), "the unknown field %s is %s, so the operation may not have succeeded "+
+			"(if it did, use %s)", quote(f.path), quote(word), itemFor(ignore, f.path))
 	}
 	return nil
-}
-
-// likelyNames lists, for the fields that each entry needs, a pattern for the names that files use instead.
-var likelyNames = []struct {
-	field   string
-	pattern *regexp.Regexp
-}{
-	{"client", regexp.MustCompile(`^(client|proc|thread|worker|session|pid$|cid$|tid$|who$)`)},
-	{"call", regexp.MustCompile(`^(call|start|invo|begin|sent|t0$)`)},
-	{"return", regexp.MustCompile(`^(return|end|finish|complet|done|stop|rec(v|eiv)|t1$)`)},
-	{"input", regexp.MustCompile(`^(in|req|request|args|command|cmd)$`)},
-	{"op", regexp.MustCompile(`^(op(eration|type|code|name|kind)|kind|method|action|verb|command|cmd|func|fn)$`)},
-}
-
-// remedy returns the end of an error about an entry that lacks an essential field. It suggests a mapping for all such
-// fields whose names it can guess, or else shows the item for this one.
-func remedy(e *entry, field string, fields []unknownField) string {
-	has := map[string]bool{"client": e.clientName() != nil, "call": e.call != nil, "return": e.ret != nil,
-		"input": e.input != nil || e.op != nil, "op": field != "op" && (e.input != nil || e.op != nil)}
-	var items []string
-	for _, likely := range likelyNames {
-		for _, f := range fields {
-			if !has[likely.field] && likely.pattern.MatchString(plainName(f.path)) &&
-				f.value.is(kindMap) == (likely.field == "input") {
-				has[likely.field], items = true, append(items, likely.field+"="+f.path)
-			}
-		}
-	}
-	if !slices.ContainsFunc(items, func(item string) bool { return strings.HasPrefix(item, field+"=") }) &&
-		!(field == "op" && has["input"] && e.input == nil) {
-		return "; if it has another name, add " + flagFor(field+"=NAME")
-	}
-	return "; try " + flagFor(strings.Join(items, ","))
 }

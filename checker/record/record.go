@@ -5,8 +5,14 @@
 // Values are compared by type and structure: two values of a file get the same text exactly if they are equal. If 41
 // and "41" both occur, the one that comes second has its type appended, as in "41(text)".
 //
-// [Fields] maps other names of fields. An unknown field that could change the verdict is refused, with the mapping that
-// resolves the doubt.
+// A file may have the layout of a program's own structs. The readers infer one mapping from the whole file, and
+// [Fields] gives the items that they cannot infer. If items are lacking, one error asks for all of them. They ask
+// about an unknown field that could change the verdict, and about an error that may mean that a key has no value.
+//
+// [History.Lenient] handles lines that have more than one reading.
+//
+// A file is read again from its beginning if a late line changes the mapping. If the reader is no io.Seeker, that is
+// possible within its first 64 MB; beyond, the error names the mapping.
 //
 // Files may be packed by gzip, be in UTF-16, and have any line ends or a title before the data. An ambiguous file is
 // refused, with the line, the cause and a remedy. The size of an operation, its nesting and the size of a file are
@@ -36,6 +42,13 @@ type History struct {
 	Sessions []int
 	// Skipped counts the operations in the file that are in neither Ops nor Faults, such as those in comments.
 	Skipped int
+	// Guessed holds the items that the reader has added to the mapping.
+	Guessed Fields
+	// Errors lists the distinct texts of errors in the file, in the order of their first lines.
+	Errors []ErrorText
+
+	// doubts lists the lines that have more than one reading; see Lenient.
+	doubts []*doubt
 }
 
 // Fault is an action of Jepsen's nemesis, or another event that a file has beside the operations.
@@ -58,15 +71,8 @@ func ReadModel(r io.Reader, m model.Model) (*History, error) { return Fields{}.R
 
 // ReadModel is like the function [ReadModel] for a file whose fields f maps.
 func (f Fields) ReadModel(r io.Reader, m model.Model) (*History, error) {
-	b := newRequestBuilder(m, f)
-	skipped, err := readEntries(r, f, b.add)
-	if err == nil {
-		err = b.complete()
-	}
-	if err != nil {
-		return nil, err
-	}
-	return b.finish(skipped)
+	h, _, err := read(r, f, m.Name, func(b *builder) *requestBuilder { return newRequestBuilder(b, m) })
+	return h, err
 }
 
 // requestOf returns the input of an operation of a history that Read returned.

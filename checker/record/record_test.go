@@ -3,6 +3,7 @@ package record
 import (
 	"bytes"
 	"compress/gzip"
+	goflag "flag"
 	"fmt"
 	"strings"
 	"testing"
@@ -13,6 +14,15 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 )
+
+// TestMain seeds the properties, unless -rapid.seed does.
+func TestMain(m *testing.M) {
+	goflag.Parse()
+	if goflag.Lookup("rapid.seed").Value.String() == "0" {
+		goflag.Set("rapid.seed", "1")
+	}
+	m.Run()
+}
 
 // textOf returns a history as text: each operation with its client and its line, when it was called and when it ended.
 func textOf(h *History) string {
@@ -121,7 +131,7 @@ func TestReadExplainsErrors(t *testing.T) {
 		{edn + "{:process 0, :type :ok, :f :read", "7: the file ends within a list or map that begins in line 7"},
 		{"[" + edn, "7: the file ends within the list that begins in line 1"},
 		{"{:process 0, :type :ok, :f :read}", "1: process 0 ends an operation that it has not called"},
-		{edn + "{:process 1 :type :invoke}", "7: want the name of the operation as :f"},
+		{edn + "{:process 1 :type :invoke}", "7: want the name of the operation as :f; add --fields op=NAME"},
 		{edn + "{:process 1 :type}", `7: want a value for each key of the map, not "{:process 1 :type}"`},
 		{strings.Repeat(edn[:49], 2), "2: process 0 calls an operation before the one in line 1 has ended"},
 		{"{:a " + strings.Repeat("[", 1000), "1: want lists and maps nested at most 100 deep"},
@@ -132,7 +142,7 @@ func TestReadExplainsErrors(t *testing.T) {
 		{`{"client": 1, "call": 1, "input": "dance"}`, `1: unknown operation "dance"`},
 		{`{"client": 1, "call": 1, "return": 2, "input": "read", "outcome": "good"}`,
 			`1: want the outcome ok, failed or unknown, not "good"; ` +
-				"to translate it, add --fields outcome.good=MEANING"},
+				"a word of outcome means ok, missing, refused, failed or unknown; add --fields outcome.good=MEANING"},
 		{`{"client": 1, "call": 1, "input": "` + strings.Repeat("x", maxEntry), "1: want operations of at most 16 MB"},
 		{"\x1f\x8bxx", "want a file that gzip can unpack: unexpected EOF"},
 	} {

@@ -26,10 +26,11 @@ var answers = map[string]bool{
 // printedReply matches a model.Reply as fmt prints it, and so as the history of a run holds it.
 var printedReply = regexp.MustCompile(`^&?\{(true|false) (.*) \[(.*)\] <nil>\}$`)
 
-// setOutput sets the reply to a whole operation from v, the value in its output, which may also show that it did not
-// succeed. refused is set if the server has answered no.
-func (b *requestBuilder) setOutput(op *sim.Op, v *value, refused bool) (err error) {
+// setOutput sets the reply to the whole operation e from env, whose content may also show that it did not succeed.
+func (b *requestBuilder) setOutput(e *entry, op *sim.Op, env *envelope) (err error) {
 	in := requestOf(op)
+	v := b.contentOf(e, env)
+	refused := env.meaning != meansOK
 	if strings.HasSuffix(v.text, "<nil>}") {
 		if m := printedReply.FindStringSubmatch(v.text); m != nil {
 			op.Output = &model.Reply{No: m[1] == "true", Value: m[2], Values: strings.Fields(m[3])}
@@ -38,9 +39,8 @@ func (b *requestBuilder) setOutput(op *sim.Op, v *value, refused bool) (err erro
 	}
 	outcome, isOutcome := outcomes[v.word()]
 	switch {
-	case refused && in.Do == "read":
-		return wrong(v.line, `a read with "ok": false may have failed or found nothing; `+
-			`write "outcome": "failed" or "output": null, or add %s`, flagFor("ignore=output.ok"))
+	case env.meaning == meansRefused && in.Do == "read":
+		op.Outcome = sim.Failed
 	case returnsValue(in.Do):
 		op.Output, err = b.result(in, v)
 	case isOutcome && outcome != sim.OK && !refused && v.text != in.Value:
@@ -51,31 +51,94 @@ func (b *requestBuilder) setOutput(op *sim.Op, v *value, refused bool) (err erro
 		out := &model.Reply{No: true}
 		b.assign(&out.Value, v)
 		op.Output = out
+		if v.isZero() && !v.empty() {
+			b.zeroRefusals = append(b.zeroRefusals, out)
+		}
+		b.refusalsHaveValues = b.refusalsHaveValues || !v.isZero()
+	case in.Do == "cas" && env.decided && v.isZero(): // the struct shares its field value with reads
+		op.Output = done
 	default:
 		op.Output, err = b.acknowledgement(in, v)
 	}
 	return err
 }
 
-// openOutput returns v, the output of the entry e with the request in, as an envelope, also if it is a plain value.
-func (b *requestBuilder) openOutput(e *entry, in *model.Request, v *value) (envelope, error) {
-	if b.isEnvelope(in, v) {
-		if keys := keysOf(v); returnsValue(in.Do) && v.text != mappedEnvelope && b.opened[keys] == 0 {
-			b.opened[keys] = e.line
+// contentOf returns the value in env, the reply in the whole operation e. It is empty if the reply has none.
+func (b *requestBuilder) contentOf(e *entry, env *envelope) *value {
+	v := env.content
+	switch {
+	case env.notFound || env.meaning == meansMissing || env.meaning == meansRefused && returnsValue(env.do):
+		v = nil
+	case v != nil || env.meaning != meansOK:
+	case returnsValue(env.do):
+		v = b.fill(env.do, "output", nil, e.line)
+		if v == nil && len(env.flags) == 0 && !b.numeric() {
+			b.doubt(e, env.do, replyFlag{}, omittedZero)
 		}
-		env, err := b.openEnvelope(e, v)
-		env.refused = env.refused || env.missing && !returnsValue(in.Do)
-		if env.refused && in.Do == "dequeue" {
-			env.content = &value{line: v.line}
-		}
-		if _, isAnswer := answers[env.content.word()]; isAnswer && v.text == mappedEnvelope && !env.refused {
-			env.content, env.refused = openAnswer(in, env.content)
-		}
-		return env, err
+	case env.do == "cas" && env.absent && !env.decided && len(env.others) == 0:
+		b.doubt(e, env.do, replyFlag{}, emptyOutput)
 	}
-	env := envelope{outcome: sim.OK}
-	env.content, env.refused = openAnswer(in, v)
-	return env, nil
+	return cmp.Or(v, &value{line: e.line})
+}
+
+// openOutput returns v, the output of the entry e with the request in, as an envelope, also if it is a plain value or
+// nil. The envelope is valid until the next call.
+func (b *requestBuilder) openOutput(e *entry, in *model.Request, v *value) *envelope {
+	env := &b.env
+	*env = envelope{do: in.Do, key: in.Key, mayRefuse: b.mayRefuse(in), showsAbsence: b.showsAbsence(in), content: v,
+		flags: env.flags[:0], others: env.others[:0]}
+	if b.isEnvelope(in, v) {
+		if returnsValue(in.Do) && v.text != mappedEnvelope {
+			b.noteOpened(v, e.line)
+		}
+		env.content = nil
+		b.openEnvelope(e, v, env)
+		if v.text != mappedEnvelope {
+			return env
+		}
+	}
+	if env.content == nil || returnsValue(in.Do) || in.Do == "" {
+		return env
+	}
+	if env.content.is(kindBool) && (env.content.text != in.Value || in.Do == "cas") {
+		env.flags = append(env.flags, replyFlag{name: "output", path: strings.TrimSuffix(b.outputPrefix, "."),
+			kind: acceptFlag, set: env.content.text == "true", inner: true})
+		env.content = &value{line: e.line}
+		env.decided = true
+	}
+	content, refused := openAnswer(in, env.content)
+	env.content = content
+	env.no = env.no || refused
+	return env
+}
+
+// noteOpened records that the map v in a line was taken for a struct around the reply to a read.
+func (b *requestBuilder) noteOpened(v *value, line int) {
+	if sameKeys(v, b.lastOpened) {
+		return
+	}
+	b.lastOpened = v.clone()
+	if keys := keysOf(v); b.opened[keys] == 0 {
+		b.opened[keys] = line
+	}
+}
+
+// sameKeys reports whether two maps have the same keys in the same order. w may be nil.
+func sameKeys(v, w *value) bool {
+	same := w != nil && len(v.items) == len(w.items)
+	for i := 0; same && i < len(v.items); i += 2 {
+		same = v.items[i].text == w.items[i].text
+	}
+	return same
+}
+
+// showsAbsence reports whether the answer that the key has no value is a reply of the model to a request.
+func (b *requestBuilder) showsAbsence(in *model.Request) bool {
+	switch in.Do {
+	case "", "read", "dequeue", "drain", "delete", "remove":
+		return !b.is("bank")
+	}
+	return in.Do == "cas" && in.Old != ""
 }
 
 // openAnswer returns the value in a plain output, and whether the output is a refusal.
@@ -142,7 +205,8 @@ func numberOf(v *value) (string, error) {
 
 // assign sets a text of a reply to the name of v.
 func (b *requestBuilder) assign(text *string, v *value) {
-	if *text = b.name(v); b.untyped && v.is(kindNumber) {
+	*text = b.name(v)
+	if b.untyped && v.is(kindNumber) {
 		b.spellings.outputs = append(b.spellings.outputs, spelledOutput{text, v.line})
 	}
 }
@@ -212,7 +276,8 @@ func (b *requestBuilder) transactionResult(in *model.Request, v *value, called i
 			return nil, differs(v.line, "list of accesses", called)
 		}
 		for i, a := range v.items {
-			if results[i] = (value{}); len(a.items) > 2 {
+			results[i] = value{}
+			if len(a.items) > 2 {
 				results[i] = a.items[2]
 			}
 		}

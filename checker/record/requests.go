@@ -30,44 +30,51 @@ type requestBuilder struct {
 	// first line; see keysOf.
 	writtenMaps map[string]bool
 	opened      map[string]int
+	// lastOpened is the last of those envelopes, which saves the work for the next one with its keys.
+	lastOpened *value
 	// deferred lists the operations that wait in deferOperation. lookedAhead is set once that wait has ended.
 	deferred    []*entry
 	lookedAhead bool
+	// zeroRefusals lists the refusals with the value 0, and refusalsHaveValues is set if one has another value. If none
+	// has, the 0 is only the zero value of a field that reads use.
+	zeroRefusals       []*model.Reply
+	refusalsHaveValues bool
+	// env is the reply of the current whole operation.
+	env envelope
 }
 
-func newRequestBuilder(m model.Model, f Fields) *requestBuilder {
-	return &requestBuilder{builder: newBuilder(f), model: m, values: names{}, keys: names{},
+func newRequestBuilder(b *builder, m model.Model) *requestBuilder {
+	return &requestBuilder{builder: b, model: m, values: names{}, keys: names{},
 		reads: make(map[string]*model.Request), writtenMaps: make(map[string]bool), opened: make(map[string]int)}
 }
 
-// add adds an entry.
+// add implements sink.
 func (b *requestBuilder) add(e *entry) error {
-	switch {
-	case e.isNote():
-		return b.note(e)
-	case e.call != nil:
+	if !e.isEvent() {
 		return b.deferOperation(e)
 	}
-	ev, err := eventOf(e)
+	ev, err := b.eventOf(e)
 	if err != nil {
 		return err
+	}
+	if returnsValue(model.Operation(ev.do)) && !e.value.isZero() {
+		b.habits.readsInValue = true
+	}
+	if ev.key == nil && !ev.value.isPair() && e.kind.kind != kindKeyword {
+		ev.key = b.fill("", "key", nil, e.line)
 	}
 	b.observeEvent(e, &ev)
 	return b.shapeEvent(&ev)
 }
 
-// complete takes the decisions that need the whole file.
+// complete implements sink.
 func (b *requestBuilder) complete() error {
-	if err := b.addDeferred(); err != nil {
-		return err
-	}
-	if err := b.setShape(keyed, 0); err != nil {
-		return err
-	}
+	b.addDeferred()
+	b.setShape(keyed, 0)
 	if err := b.checkKeys(); err != nil {
 		return err
 	}
-	return b.spellings.resolve(func(visit func(string)) {
+	err := b.spellings.resolve(func(visit func(string)) {
 		for i := range b.h.Ops {
 			in := requestOf(&b.h.Ops[i])
 			visit(in.Value)
@@ -76,6 +83,12 @@ func (b *requestBuilder) complete() error {
 			}
 		}
 	})
+	if !b.refusalsHaveValues {
+		for _, out := range b.zeroRefusals {
+			out.Value = ""
+		}
+	}
+	return err
 }
 
 // is reports whether the model has one of the names.
@@ -103,12 +116,20 @@ func (b *requestBuilder) name(v *value) string {
 	return b.values.of(v)
 }
 
+// checkOperation returns an error unless the model has the operation with a name as the file has it.
+func (b *requestBuilder) checkOperation(do string, line int) error {
+	if b.model.Name == "" || slices.Contains(b.model.Operations, model.Operation(do)) {
+		return nil
+	}
+	return askMeaning(line, "op", do, "the model %s has no operation %s; want %s", b.model.Name, quote(do),
+		strings.Join(b.model.Operations, ", "))
+}
+
 // request returns the request with a name as the file has it, a key, which may be nil, and an argument.
 func (b *requestBuilder) request(do string, key, v *value) (*model.Request, error) {
 	in := &model.Request{Do: model.Operation(do)}
-	if b.model.Name != "" && !slices.Contains(b.model.Operations, in.Do) {
-		return nil, wrong(v.line, "the model %s has no operation %s; want %s%s",
-			b.model.Name, quote(do), strings.Join(b.model.Operations, ", "), askMeaning("op", do))
+	if err := b.checkOperation(do, v.line); err != nil {
+		return nil, err
 	}
 	if in.Do == "etcd" {
 		return nil, wrong(v.line, "want a request to etcd as a map with the field Type")
@@ -123,24 +144,25 @@ func (b *requestBuilder) request(do string, key, v *value) (*model.Request, erro
 		in.Txn, err = b.transaction(v)
 	case "cas":
 		if !v.isPair() {
-			return nil, wrong(v.line, "want [OLD NEW] for cas, not %s; if they are two fields, add %s", v.excerpt(),
-				flagFor("old=NAME,value=NAME"))
+			return nil, ask(v.line, "old=NAME,new=NAME", "want [OLD NEW] for cas, or two fields, not %s", v.excerpt())
 		}
 		in.Old, in.Value = b.name(&v.items[0]), b.name(&v.items[1])
 	case "transfer":
 		from, to, amount := v.field("from"), v.field("to"), v.field("amount")
 		if from == nil || to == nil || amount == nil {
-			return nil, wrong(v.line, "want from, to and amount for a transfer, not %s; for other names, add %s",
-				v.excerpt(), flagFor("from=NAME,to=NAME,amount=NAME"))
+			return nil, ask(v.line, "from=NAME,to=NAME,amount=NAME", "want from, to and amount for a transfer, not %s",
+				v.excerpt())
 		}
 		in.From, in.To, in.Value = from.String(), to.String(), amount.String()
 	case "append":
-		if in.Value = v.String(); b.is("log") { // elsewhere it becomes a part of a text
+		in.Value = v.String()
+		if b.is("log") { // elsewhere it becomes a part of a text
 			in.Value = b.name(v)
 		}
 	default:
 		in.Value = b.name(v)
 	}
+	b.habits.writesZero = b.habits.writesZero || in.Value == "0"
 	return in, err
 }
 
@@ -161,7 +183,8 @@ func (b *requestBuilder) transaction(v *value) ([]model.Access, error) {
 		}
 		switch do := model.Operation(a.items[0].word()); {
 		case do == "write" && len(a.items) == 3:
-			all[i].Write, all[i].Value = true, b.name(&a.items[2])
+			all[i].Write = true
+			all[i].Value = b.name(&a.items[2])
 		case do != "read":
 			return nil, wrong(a.line, "want :r or :w in a transaction, not %s", a.items[0].excerpt())
 		}
@@ -193,7 +216,8 @@ func (b *requestBuilder) admit(in *model.Request, client string, line int) (*mod
 		if in.Key != "" || in.Value == "" || in.Value == client {
 			break
 		}
-		if b.lock = cmp.Or(b.lock, in.Value); in.Value != b.lock {
+		b.lock = cmp.Or(b.lock, in.Value)
+		if in.Value != b.lock {
 			return nil, wrong(line, "acquire is called with %s and with %s, which may name locks or clients; "+
 				"give the name of the lock as key", quote(b.lock), quote(in.Value))
 		}
@@ -205,9 +229,16 @@ func (b *requestBuilder) admit(in *model.Request, client string, line int) (*mod
 func returnsValue(do string) bool { return do == "read" || do == "dequeue" || do == "drain" }
 
 // isOperation reports whether some model has an operation with a name.
-func isOperation(name string) bool {
-	return slices.ContainsFunc(model.Names(), func(modelName string) bool {
-		m, _ := model.Find(modelName)
-		return slices.Contains(m.Operations, model.Operation(name))
-	})
-}
+func isOperation(name string) bool { return operations[name] }
+
+// operations is the set of the operations of all models.
+var operations = func() map[string]bool {
+	all := make(map[string]bool)
+	for _, name := range model.Names() {
+		m, _ := model.Find(name)
+		for _, do := range m.Operations {
+			all[do] = true
+		}
+	}
+	return all
+}()

@@ -26,6 +26,8 @@ func (b *requestBuilder) event(e *event) error {
 			b.h.Lines[at])
 	case op.Outcome == sim.Failed && e.legacy && in.Do == "cas" && e.value.is(kindList):
 		op.Outcome, op.Output = sim.OK, &model.Reply{No: true}
+	case e.missing:
+		op.Output = done
 	case op.Outcome == sim.OK:
 		op.Output, err = b.completion(in, e, b.h.Lines[at])
 	}
@@ -35,7 +37,10 @@ func (b *requestBuilder) event(e *event) error {
 // invoke adds the call of an operation.
 func (b *requestBuilder) invoke(e *event) error {
 	if e.do == "" {
-		return wrong(e.line, "want the name of the operation as :f")
+		return ask(e.line, "op=NAME", "want the name of the operation as :f")
+	}
+	if do := model.Operation(e.do); isOperation(do) {
+		b.habits.of(do)
 	}
 	key, v := b.keyAndValue(e)
 	in, err := b.request(e.do, key, v)

@@ -1,7 +1,6 @@
 package record
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -11,11 +10,12 @@ import (
 
 // inputFields returns the unknown fields that may be arguments of the whole operation e: those of its input, and those
 // beside it.
-func inputFields(e *entry) (fields []unknownField) {
+func (b *builder) inputFields(e *entry) (fields []unknownField) {
 	for i := 0; e.input.is(kindMap) && i < len(e.input.items); i += 2 {
-		name := e.input.items[i].word()
+		name := b.fields.plain(e.input.items[i].text)
 		if !slices.Contains(arguments, name) && !slices.Contains([]string{"f", "do", "type"}, name) {
-			fields = append(fields, unknownField{"input." + e.input.items[i].text, &e.input.items[i+1], true})
+			path := b.fields.join(b.inputPrefixOf(e), e.input.items[i].text)
+			fields = append(fields, unknownField{path, &e.input.items[i+1], true})
 		}
 	}
 	for _, f := range e.others {
@@ -26,15 +26,23 @@ func inputFields(e *entry) (fields []unknownField) {
 	return fields
 }
 
+// inputPrefixOf returns the beginning of the paths of the fields in the input of e, as the file has them.
+func (b *builder) inputPrefixOf(e *entry) string {
+	if e.all.field("input") == nil {
+		return "op."
+	}
+	return b.inputPrefix
+}
+
 // observeInput looks for unknown fields that change the meaning of in, the request of the whole operation e.
 func (b *requestBuilder) observeInput(e *entry, in *model.Request) {
-	fields := inputFields(e)
+	fields := b.inputFields(e)
 	if len(fields) == 0 || in.Do == "txn" {
 		return
 	}
 	b.observeAmount(e, in.Do, fields)
 	if !b.is("bank") {
-		b.fields.observeKey(e.line, fields, in.Key != "", b.is("kv"))
+		b.fields.observeKey(e.line, fields, in.Do, in.Key != "", b.is("kv"))
 	}
 	b.fields.observe(e.line, fields, condition, false, func(f unknownField) bool {
 		return !returnsValue(in.Do) && b.fields.is(f, likeCondition) && isError(f.value) // neither empty nor 0
@@ -47,9 +55,10 @@ func (b *requestBuilder) observeAmount(e *entry, do string, fields []unknownFiel
 	if do != "add" || !b.is("counter") {
 		return
 	}
-	name, amount := cmp.Or(e.input, e.op, e.do, e.kind), e.value
-	if name.is(kindMap) {
-		name, amount = name.field("op", "f", "do", "type"), name.field("value")
+	name, from := e.opName()
+	amount := from.field("value")
+	if e.input != nil && e.input.kind != kindMap {
+		name = e.input
 	}
 	words := strings.Fields(name.word())
 	given := !amount.empty() || len(words) > 1 && !isIncrement(words)
@@ -67,8 +76,11 @@ func (b *requestBuilder) observeOutput(e *entry, in *model.Request, output *valu
 		yes, isAnswer := answers[f.value.word()]
 		return isAnswer && !yes && b.mayRefuse(in)
 	}
+	if env.meaning != meansOK || env.notFound {
+		return // the reply has no value that could stand elsewhere
+	}
 	b.fields.observe(e.line, e.others, "output", output != nil, func(f unknownField) bool {
-		return returnsValue(in.Do) && !f.value.empty() || refusal(f)
+		return returnsValue(in.Do) && !f.value.empty() || refusal(f) && !env.decided
 	})
 	if outputOf(e) == nil && returnsValue(in.Do) {
 		b.observeResult(e, output)
@@ -76,7 +88,7 @@ func (b *requestBuilder) observeOutput(e *entry, in *model.Request, output *valu
 	counts := in.Do == "acquire" || in.Do == "add" && b.is("counter") || in.Do == "append" && b.is("log")
 	b.fields.observe(e.line, env.others, "output", !env.absent, func(f unknownField) bool {
 		telling := !b.fields.is(f, incidental)
-		return returnsValue(in.Do) && !env.refused && telling && !f.value.empty() ||
+		return returnsValue(in.Do) && telling && !f.value.empty() ||
 			counts && f.value.is(kindNumber) && (telling || b.fields.is(f, likePosition))
 	})
 	if i := slices.IndexFunc(env.others, refusal); i >= 0 && !env.decided {
@@ -97,7 +109,7 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 		return
 	}
 	do := model.Operation(ev.do)
-	read := ev.kind == "ok" && returnsValue(do)
+	read := ev.kind == "ok" && returnsValue(do) && !ev.missing
 	b.fields.observe(e.line, e.others, "value", e.value != nil || e.output != nil, func(f unknownField) bool {
 		return !f.value.empty() && (read || ev.kind == "invoke" && do == "write")
 	})
@@ -107,17 +119,19 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 	case ev.kind != "invoke" || isNemesis(ev.process) || !isOperation(do):
 	case !b.is("bank"):
 		b.observeAmount(e, do, e.others)
-		b.fields.observeKey(e.line, e.others, ev.key != nil || ev.value.isPair() && do != "cas" ||
+		b.fields.observeKey(e.line, e.others, do, ev.key != nil || ev.value.isPair() && do != "cas" ||
 			b.shape == keyed, false)
 	}
 }
 
-// valueRemedy returns the end of the error about a whole operation without its argument.
-func (b *requestBuilder) valueRemedy(e *entry) string {
-	for _, f := range inputFields(e) {
+// askValue returns the question about a whole operation without its argument.
+func (b *requestBuilder) askValue(e *entry, do string) error {
+	item := "value=NAME"
+	for _, f := range b.inputFields(e) {
 		if !b.fields.is(f, incidental|likeKey|likeScope) && !f.value.empty() {
-			return "; try " + flagFor("value="+f.path)
+			item = itemFor("value", f.path)
+			break
 		}
 	}
-	return "; if it has another name, add " + flagFor("value=NAME")
+	return b.askField(e, item, "the argument of "+do+" as value")
 }

@@ -19,8 +19,12 @@ type Service struct {
 // ReadService reads the history of a service in r, as checker.WriteHistory writes it. Its inputs and outputs have the
 // types of the service. Errors are like those of [Read].
 func ReadService(r io.Reader, s Service) (*History, error) {
-	b := &serviceBuilder{builder: newBuilder(Fields{}), service: s}
-	skipped, err := readEntries(r, Fields{}, b.add)
+	b := &serviceBuilder{builder: newBuilder(Fields{}, new(survey)), service: s}
+	skipped, err := readEntries(r, b.add)
+	if err == nil {
+		b.askAboutFields()
+		err = b.questions.err(Fields{})
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +43,7 @@ func (b *serviceBuilder) add(e *entry) error {
 	switch {
 	case e.isNote():
 		return b.note(e)
-	case e.call == nil || input == nil:
+	case e.call == nil || input == nil || e.clientName() == nil:
 		return wrong(e.line, "want a line of JSON with client, call and input, not %s", e.all.excerpt())
 	}
 	in, err := b.service.ParseInput(input.String())
@@ -50,7 +54,7 @@ func (b *serviceBuilder) add(e *entry) error {
 		b.h.Skipped++
 		return nil
 	}
-	op, err := b.appendTimed(e, in, sim.OK)
+	op, err := b.appendTimed(e, in, &envelope{})
 	if err != nil {
 		return err
 	}

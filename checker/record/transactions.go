@@ -24,6 +24,9 @@ type Transactions struct {
 	Untimed bool
 	// Skipped is like History.Skipped.
 	Skipped int
+	// Guessed and Errors are like the fields of History.
+	Guessed Fields
+	Errors  []ErrorText
 }
 
 // ReadTransactions reads the history of transactions in r, as Elle takes them: a transaction is a list such as
@@ -36,18 +39,18 @@ func ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
 
 // ReadTransactions is like the function [ReadTransactions] for a file whose fields f maps.
 func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions, error) {
-	b := &transactionBuilder{builder: newBuilder(f), objects: objects, values: names{}, keys: names{},
-		lists: make(map[string][]string), servers: make(map[int]string)}
-	skipped, err := readEntries(r, f, b.add)
+	h, b, err := read(r, f, "txn", func(b *builder) *transactionBuilder {
+		return &transactionBuilder{builder: b, objects: objects, values: names{}, keys: names{},
+			lists: make(map[string][]string), servers: make(map[int]string)}
+	})
 	if err != nil {
 		return nil, err
 	}
-	h, err := b.finish(skipped)
-	if err != nil {
+	if err := b.askAboutDoubts(); err != nil {
 		return nil, err
 	}
 	t := &Transactions{Txns: make([]txn.Txn, len(h.Ops)), Lines: h.Lines, Clients: h.Clients, Faults: h.Faults,
-		Untimed: b.untimed, Skipped: h.Skipped}
+		Untimed: b.untimed, Skipped: h.Skipped, Guessed: h.Guessed, Errors: h.Errors}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		t.Txns[i] = txn.Txn{Process: op.Process, CallSeq: op.CallSeq, ReturnSeq: op.ReturnSeq, Outcome: op.Outcome,
@@ -57,6 +60,17 @@ func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions
 		}
 	}
 	return t, nil
+}
+
+// askAboutDoubts returns the questions about the lines with more than one reading, or nil. Unlike History, Transactions
+// has no lenient form.
+func (b *transactionBuilder) askAboutDoubts() error {
+	for _, d := range b.h.doubts {
+		if d.kind == falseFlag {
+			b.questions.add(d.question)
+		}
+	}
+	return b.questions.err(b.h.Guessed)
 }
 
 // transactionBuilder makes a history of transactions. The inputs of its operations are of the type []txn.Op.
@@ -72,32 +86,34 @@ type transactionBuilder struct {
 	called, untimed bool
 }
 
-// add adds an entry.
+// add implements sink.
 func (b *transactionBuilder) add(e *entry) error {
-	switch {
-	case e.isNote():
-		return b.note(e)
-	case e.call != nil:
+	if !e.isEvent() {
 		return b.operation(e)
-	case e.clientName() == nil:
+	}
+	if e.clientName() == nil {
 		e.process = &value{kind: kindNumber, text: "0"}
 	}
-	ev, err := eventOf(e)
+	ev, err := b.eventOf(e)
 	if err != nil {
 		return err
 	}
+	b.habits.readsInValue = b.habits.readsInValue || e.value != nil
 	return b.event(&ev)
 }
 
+// complete implements sink.
+func (b *transactionBuilder) complete() error { return nil }
+
 // operation adds a whole transaction.
 func (b *transactionBuilder) operation(e *entry) error {
-	replied, err := b.openOutput(e)
+	env := b.openOutput(e)
+	op, err := b.appendTimed(e, []txn.Op(nil), &env)
 	if err != nil {
 		return err
 	}
-	op, err := b.appendTimed(e, nil, replied)
-	if err != nil {
-		return err
+	if env.meaning == meansMissing || env.meaning == meansRefused {
+		op.Outcome = sim.Failed
 	}
 	if b.objects == txn.Lists && e.input.is(kindText) && strings.HasPrefix(e.input.text, "txn ") {
 		return b.textOperation(op, e)
@@ -107,30 +123,30 @@ func (b *transactionBuilder) operation(e *entry) error {
 		input = e.output
 	}
 	if input == nil {
-		return wrong(e.line, "want client and input in %s%s", e.all.excerpt(), remedy(e, "input", e.others))
+		return b.askField(e, "input=NAME", "the accesses of the transaction as input")
 	}
 	b.fields.observe(e.line, e.others, "output", e.output != nil, func(f unknownField) bool {
 		return isTransaction(f.value)
 	})
-	if op.Input, err = b.accesses(input, op.Outcome == sim.OK); err != nil || !answered {
+	op.Input, err = b.accesses(input, op.Outcome == sim.OK)
+	if err != nil || !answered {
 		return err
 	}
-	return b.complete(op, e.output, e.line)
+	return b.addReads(op, e.output, e.line)
 }
 
-// openOutput replaces an output that is a struct by its value, and returns the outcome that the struct shows.
-func (b *transactionBuilder) openOutput(e *entry) (sim.Outcome, error) {
+// openOutput returns the reply in e, and replaces an output that is a struct by its value.
+func (b *transactionBuilder) openOutput(e *entry) envelope {
+	env := envelope{do: "txn"}
 	if !e.output.is(kindMap) {
-		return sim.OK, nil
+		return env
 	}
-	env, err := b.openEnvelope(e, e.output)
+	b.openEnvelope(e, e.output, &env)
 	b.fields.observe(e.line, env.others, "output", !env.absent, func(f unknownField) bool {
 		return f.value.is(kindList)
 	})
-	if e.output = env.content; env.refused && env.outcome == sim.OK {
-		return sim.Failed, err
-	}
-	return env.outcome, err
+	e.output = cmp.Or(env.content, &value{line: e.line})
+	return env
 }
 
 // textOperation sets the accesses of op from an input such as "txn read x append y 1", and an output with one text for
@@ -152,7 +168,8 @@ func (b *transactionBuilder) textOperation(op *sim.Op, e *entry) error {
 			return wrong(e.line, `want a text for each access as the output, such as ["1 2", ""]`)
 		}
 	}
-	op.Input, b.servers[e.line] = txn.ListAccesses(&sim.Op{Input: in, Output: out}), in.Server
+	op.Input = txn.ListAccesses(&sim.Op{Input: in, Output: out})
+	b.servers[e.line] = in.Server
 	return nil
 }
 
@@ -167,7 +184,8 @@ func (b *transactionBuilder) event(e *event) error {
 		b.fault(e)
 		return nil
 	}
-	if b.called = b.called || e.kind == "invoke"; e.kind == "invoke" || !b.called {
+	b.called = b.called || e.kind == "invoke"
+	if e.kind == "invoke" || !b.called {
 		ops, err := b.accesses(e.value, false)
 		if err != nil {
 			return err
@@ -175,18 +193,19 @@ func (b *transactionBuilder) event(e *event) error {
 		if b.called {
 			return b.call(e, ops, "a transaction")
 		}
-		b.untimed, b.open[e.process] = true, openCall{index: len(b.h.Ops)}
+		b.untimed = true
+		b.open[e.process] = openCall{index: len(b.h.Ops)}
 		b.append(ops, e.process, e.line)
 	}
 	at, err := b.end(e, "a transaction")
 	if err != nil || b.h.Ops[at].Outcome != sim.OK {
 		return err
 	}
-	return b.complete(&b.h.Ops[at], e.value, b.h.Lines[at])
+	return b.addReads(&b.h.Ops[at], e.value, b.h.Lines[at])
 }
 
-// complete adds the values that were read to the transaction op from the line called.
-func (b *transactionBuilder) complete(op *sim.Op, v *value, called int) error {
+// addReads adds the values that were read to the transaction op from the line called.
+func (b *transactionBuilder) addReads(op *sim.Op, v *value, called int) error {
 	ops, err := b.accesses(v, true)
 	if err != nil {
 		return err
@@ -220,7 +239,8 @@ func (b *transactionBuilder) accesses(v *value, read bool) ([]txn.Op, error) {
 		do := model.Operation(a.items[0].word())
 		switch {
 		case len(a.items) == 3 && do == b.write():
-			op.Write, op.Value = true, b.values.of(&a.items[2])
+			op.Write = true
+			op.Value = b.values.of(&a.items[2])
 		case do != "read":
 			return nil, wrong(a.line, "want %s in a transaction, not %s", b.example(), a.excerpt())
 		case !read || len(a.items) < 3 || a.items[2].kind == kindNil:

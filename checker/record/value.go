@@ -51,14 +51,42 @@ func (v *value) empty() bool { return v == nil || v.kind < kindList && v.text ==
 // isPair reports whether v is a list of two elements.
 func (v *value) isPair() bool { return v.is(kindList) && len(v.items) == 2 }
 
+// isZero reports whether v is a value that Go's omitempty leaves out: empty, 0 or false.
+func (v *value) isZero() bool {
+	return v.empty() || v.kind == kindNumber && v.text == "0" || v.kind == kindBool && v.text == "false"
+}
+
 // word returns a scalar in lower case and without punctuation around it, for comparisons with the words of a format.
 func (v *value) word() string {
 	if v == nil {
 		return ""
 	}
-	return strings.ToLower(strings.TrimFunc(v.text, func(r rune) bool {
+	return wordOf(v.text)
+}
+
+// wordOf is value.word for a text.
+func wordOf(text string) string {
+	if isWord(text) {
+		return text
+	}
+	return strings.ToLower(strings.TrimFunc(text, func(r rune) bool {
 		return r <= ' ' || r == ':' || r == '.' || r == '\u00a0'
 	}))
+}
+
+// isWord reports whether text has only digits and lower-case letters of ASCII, as most words do.
+func isWord(text string) bool {
+	for i := range len(text) {
+		if c := text[i]; (c < 'a' || c > 'z') && (c < '0' || c > '9') {
+			return false
+		}
+	}
+	return true
+}
+
+// add appends a field to the map v.
+func (v *value) add(name string, field value) {
+	v.items = append(v.items, value{kind: kindText, text: name, line: v.line}, field)
 }
 
 // field returns the value of the first of the names that is a key of v, in any case. It returns nil if there is none.
@@ -81,7 +109,9 @@ func (v *value) clone() *value {
 	c := *v
 	c.items = slices.Clone(v.items)
 	for i := range c.items {
-		c.items[i] = *c.items[i].clone()
+		if len(c.items[i].items) > 0 {
+			c.items[i] = *c.items[i].clone()
+		}
 	}
 	return &c
 }
@@ -115,7 +145,8 @@ func (v *value) edn(canonical bool) string {
 	}
 	var parts []string
 	for i := range v.items {
-		if part := v.items[i].edn(canonical); v.kind == kindMap && i%2 == 1 {
+		part := v.items[i].edn(canonical)
+		if v.kind == kindMap && i%2 == 1 {
 			parts[len(parts)-1] += " " + part
 		} else {
 			parts = append(parts, part)

@@ -46,7 +46,7 @@ type WatchEvent struct {
 // ReadWatches reads the file watch.json of a report of etcd's robustness tests. Errors are like those of [Read].
 func ReadWatches(r io.Reader) ([]Watch, error) {
 	var all []Watch
-	_, err := readEntries(r, Fields{}, func(e *entry) error {
+	_, err := readEntries(r, func(e *entry) error {
 		request := e.all.field("request")
 		if !request.is(kindMap) {
 			return wrong(e.line, "want a watch with Request and Responses, not %s", e.all.excerpt())

@@ -1,0 +1,129 @@
+package record
+
+import (
+	"slices"
+
+	"schism/sim"
+)
+
+// doubtKind is a way in which a line can have more than one reading.
+type doubtKind uint8
+
+const (
+	// falseFlag is a flag such as "ok" that is false, which may be an answer or a timeout.
+	falseFlag doubtKind = iota
+	// sharedFlag is such a flag in the output of a write, which may share its struct with reads that use the flag.
+	sharedFlag
+	// emptyOutput is an empty struct as the output of a compare-and-set, which may have omitted a false flag.
+	emptyOutput
+	// omittedZero is a read without a result, which may have omitted the number 0.
+	omittedZero
+)
+
+// doubt is a set of lines with one operation that have the same readings.
+type doubt struct {
+	kind doubtKind
+	do   string
+	// flag is the plain name of the flag that the doubt is about, or "".
+	flag string
+	// implied is set if the lines omit the flag.
+	implied  bool
+	lines    []int
+	question *question
+}
+
+// doubt records that the reading of the operation e is in doubt. f is the flag that causes it, or zero.
+func (b *builder) doubt(e *entry, do string, f replyFlag, kind doubtKind) {
+	i := slices.IndexFunc(b.h.doubts, func(d *doubt) bool { return d.kind == kind && d.do == do && d.flag == f.name })
+	if i < 0 {
+		i = len(b.h.doubts)
+		d := &doubt{kind: kind, do: do, flag: f.name, implied: f.implied}
+		switch kind {
+		case emptyOutput:
+			d.question = ask(e.line, "omitted.cas.output=false", "the output of this cas is empty and counts as a "+
+				"success, but it may be a refusal (if not, use omitted.cas.output=true)")
+		case omittedZero:
+			d.question = ask(e.line, "omitted."+do+".output=0", "this %s has no result, but no result in the file is "+
+				"0, which may be omitted (if not, use omitted.%s.output=null)", do, do)
+		default:
+			d.question = b.falseQuestion(e.line, do, f)
+		}
+		b.h.doubts = append(b.h.doubts, d)
+	}
+	b.h.doubts[i].lines = append(b.h.doubts[i].lines, e.line)
+}
+
+// weighDoubts drops the doubts that the whole file dispels, and turns those that it cannot bound into questions. If the
+// file raises questions, the remaining doubts are asked with them, so that one answer is enough.
+func (b *builder) weighDoubts() {
+	b.h.doubts = slices.DeleteFunc(b.h.doubts, func(d *doubt) bool {
+		op := b.habits.of(d.do)
+		everTrue := op.flag(d.flag).trues > 0
+		switch d.kind {
+		case sharedFlag:
+			return !d.implied && (everTrue || len(d.lines) < 2)
+		case emptyOutput:
+			return slices.ContainsFunc(op.flags, flagUse.decides) || op.refusedByStatus
+		case omittedZero:
+			return !b.habits.writesZero || contentColumn(b.survey, b.mapping).omits() != "0"
+		}
+		if !everTrue && !d.implied {
+			b.questions.add(d.question) // the operation may not use the flag, and then no reading is the strictest
+		}
+		return returnsValue(d.do) && everTrue && b.isFoundFlag(d.flag)
+	})
+	if len(b.questions) > 0 {
+		for _, d := range b.h.doubts {
+			b.questions.add(d.question)
+		}
+	}
+}
+
+// isFoundFlag reports whether a flag such as "ok" says if a read has found a value: the file has answered writes, and
+// none of them has the flag.
+func (b *builder) isFoundFlag(name string) bool {
+	write := b.habits.of("write")
+	return write.answered > 0 && write.flag(name).name == ""
+}
+
+// Lenient returns the history in which the lines with more than one reading show as little as possible, and the error
+// that asks which reading is right. It returns nil and nil if the file has no such lines.
+//
+// For example, a read with "ok": false may have found nothing, or have timed out. h has the former reading, and the
+// lenient history the latter. If h is valid, or if the lenient history is invalid, the verdict holds for all readings.
+// Otherwise the verdict depends on the answer, and the caller should report the error instead.
+func (h *History) Lenient() (*History, error) {
+	if len(h.doubts) == 0 {
+		return nil, nil
+	}
+	var asked questions
+	doubted := make(map[int]string)
+	for _, d := range h.doubts {
+		asked.add(d.question)
+		for _, line := range d.lines {
+			doubted[line] = d.do
+		}
+	}
+	lenient := *h
+	lenient.doubts = nil
+	lenient.Ops = slices.Clone(h.Ops)
+	lenient.Clients = slices.Clone(h.Clients)
+	lenient.Sessions = slices.Clone(h.Sessions)
+	for i := range lenient.Ops {
+		op := &lenient.Ops[i]
+		if doubted[h.Lines[i]] != requestOf(op).Do {
+			continue
+		}
+		op.Outcome = sim.Unknown
+		op.Output = nil
+		op.ReturnSeq = sim.StillOpen
+		op.Return = sim.Never
+		// No operation of a process may follow one with an unknown outcome.
+		op.Process = len(lenient.Clients)
+		lenient.Clients = append(lenient.Clients, h.Clients[h.Ops[i].Process])
+		if lenient.Sessions != nil {
+			lenient.Sessions[i] = op.Process
+		}
+	}
+	return &lenient, asked.err(h.Guessed)
+}
