@@ -70,7 +70,7 @@ func (p *program) newCheck() *cobra.Command {
 		"the `size` past which a history has no verdict (default 3GiB, or less on a small machine)")
 	f.StringVar(&o.Level, "level", "", "the `level` that must hold, if not the default")
 	f.StringArrayVar(&o.fields, "fields", nil,
-		"the `mapping` of other names of fields, such as key=path,output=reply.data,op.0=read,ignore=ttl")
+		"the `mapping` of fields that check cannot infer, such as key=path,output=reply.data,op.0=read")
 	f.StringVar(&o.html, "html", "", "write a picture of the histories to this `file`, as a page")
 	f.BoolVar(&o.json, "json", false, "print a JSON object for each file")
 	var names []string
@@ -78,7 +78,22 @@ func (p *program) newCheck() *cobra.Command {
 		names = append(names, m.Name)
 	}
 	c.RegisterFlagCompletionFunc("model", cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))
+	c.RegisterFlagCompletionFunc("level", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+		return levelsOf(o.Model), cobra.ShellCompDirectiveNoFileComp
+	})
 	return c
+}
+
+// levelsOf returns the levels of the model with a name, or those of all models if the name is "".
+func levelsOf(name string) (levels []string) {
+	for _, m := range files.Models() {
+		for _, level := range m.Levels {
+			if (name == "" || name == m.Name) && !slices.Contains(levels, level) {
+				levels = append(levels, level)
+			}
+		}
+	}
+	return levels
 }
 
 // modelHelp returns the models with their levels, three to a line. Models with equal levels share an entry.

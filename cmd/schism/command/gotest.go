@@ -5,6 +5,8 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -45,5 +47,27 @@ func (p *program) newTest() *cobra.Command {
 		fmt.Fprintf(c.OutOrStdout(), "%s\n\nUsage:\n  %s\n\nExamples:\n%s\n\nFlags:\n", c.Long, c.UseLine(), c.Example)
 		gotest.Command{Stdout: c.OutOrStdout()}.PrintFlags()
 	}))
+	c.ValidArgsFunction = completeTest
 	return c
+}
+
+// flagLine matches the name of a flag in the help of package flag.
+var flagLine = regexp.MustCompile(`(?m)^  -([\w.-]+)`)
+
+// completeTest offers a shell the flags of test, which cobra does not know, or else files.
+func completeTest(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
+	name := strings.TrimLeft(begun, "-")
+	if name == begun {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	dashes := strings.TrimSuffix(begun, name)
+	var help strings.Builder
+	gotest.Command{Stdout: &help}.PrintFlags()
+	var flags []string
+	for _, m := range flagLine.FindAllStringSubmatch(help.String(), -1) {
+		if strings.HasPrefix(m[1], name) {
+			flags = append(flags, dashes+m[1])
+		}
+	}
+	return flags, cobra.ShellCompDirectiveNoFileComp
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/checker/reference"
 	"schism/scenarios"
 	"schism/sim/printable"
 )
@@ -56,6 +57,7 @@ func (p *program) newSave() *cobra.Command {
 	c.Flags().StringVarP(&o.output, "output", "o", "",
 		"the `file`, a directory, or - for standard output; by default a new file named after scenario and seed")
 	c.Flags().StringVar(&o.guards, "guards", "", "make a regression case against the violation with this `ID`")
+	c.RegisterFlagCompletionFunc("guards", cobra.FixedCompletions(reference.IDs(), cobra.ShellCompDirectiveNoFileComp))
 	return c
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"schism/checker/reference"
 	"schism/sim/printable"
 )
 
@@ -80,13 +81,13 @@ func (p *program) groups() []string {
 	return all
 }
 
-// complete offers a shell the names of scenarios and case files that begin as the argument does. Where there are none,
-// the shell offers directories and case files itself.
+// complete offers a shell the names of scenarios, violations and case files that begin as the argument does. Where
+// there are none, the shell offers directories and case files itself.
 func (p *program) complete(c *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
 	if c.Name() == "page" || c.Name() == "serve" || c.ValidateArgs(append(args, begun)) != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	if c.Name() == "merge" {
+	if c.Name() == "merge" || c.Name() == "check" {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
 	var names []string
@@ -98,6 +99,8 @@ func (p *program) complete(c *cobra.Command, args []string, begun string) ([]str
 		for _, both := range p.table.Comparisons() {
 			names = append(names, both.Name)
 		}
+	case "explain":
+		names = append(names, reference.IDs()...)
 	case "hunt", "ci", "list":
 		names = append(names, "all")
 		names = append(names, p.groups()...)
