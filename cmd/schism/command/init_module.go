@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,7 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,7 +49,66 @@ func (s starter) writeModule(c *cobra.Command, dir, server, from string) (err er
 	if err := s.write(dir); err != nil {
 		return err
 	}
-	return source.require(ctx, dir)
+	module, err := readModule(ctx, root)
+	if err != nil {
+		return err
+	}
+	return source.require(ctx, dir, module)
+}
+
+// serverModule holds the parts of the server's go.mod that a nested module needs, as go mod edit -json prints them.
+type serverModule struct {
+	root    string
+	Module  moduleRef
+	Replace []struct{ Old, New moduleRef }
+}
+
+type moduleRef struct{ Path, Version string }
+
+// String returns "path@version", or the path if there is no version.
+func (m moduleRef) String() string { return strings.TrimSuffix(m.Path+"@"+m.Version, "@") }
+
+// readModule reads the go.mod in the directory root.
+func readModule(ctx context.Context, root string) (serverModule, error) {
+	m := serverModule{root: root}
+	text, err := goOutput(ctx, root, nil, "mod", "edit", "-json")
+	if err != nil {
+		return m, err
+	}
+	return m, json.Unmarshal([]byte(text), &m)
+}
+
+// nestedPath returns the path of the module of the test. Only a path below that of m may import its internal packages.
+func (m serverModule) nestedPath() string {
+	if strings.HasPrefix(m.Module.Path, "gopkg.in/") { // such a path must end with its version
+		return "simulation"
+	}
+	return m.Module.Path + "/simulation"
+}
+
+// majorSuffix matches the end of a module path that names its major version.
+var majorSuffix = regexp.MustCompile(`(?:/|^gopkg\.in/.*\.)(v\d+)$`)
+
+// firstVersion returns the lowest version that the path of m allows.
+func (m serverModule) firstVersion() string {
+	if match := majorSuffix.FindStringSubmatch(m.Module.Path); match != nil {
+		return match[1] + ".0.0"
+	}
+	return "v0.0.0"
+}
+
+// replacements returns the flags of go mod edit with which a module in dir finds m. They repeat the replace lines of m,
+// since those count only in the main module.
+func (m serverModule) replacements(dir string) []string {
+	flags := []string{"-replace", m.Module.Path + "=" + relativePath(dir, m.root)}
+	for _, r := range m.Replace {
+		target := r.New.String()
+		if r.New.Version == "" && !filepath.IsAbs(target) {
+			target = relativePath(dir, filepath.Join(m.root, target))
+		}
+		flags = append(flags, "-replace", r.Old.String()+"="+target)
+	}
+	return flags
 }
 
 // moduleSource is the place of schism's module: a directory, or else a module path with a version.
@@ -82,9 +143,10 @@ func schismSource(from string) (moduleSource, error) {
 	return moduleSource{}, fmt.Errorf("want a clone of schism or a git URL for --from, not %q", from)
 }
 
-// require writes the files of a module in dir that depends on schism.
-func (s moduleSource) require(ctx context.Context, dir string) error {
-	env, replacement := []string{"GOWORK=off", "GOFLAGS=-mod=mod"}, s.path+"@"+s.version
+// require writes the files of a module in dir that depends on schism and on the server.
+func (s moduleSource) require(ctx context.Context, dir string, server serverModule) error {
+	env := []string{"GOWORK=off", "GOFLAGS=-mod=mod"}
+	replacement := s.path + "@" + s.version
 	if s.dir != "" {
 		replacement = relativePath(dir, s.dir)
 	} else { // a public proxy does not serve a module whose name differs from its address
@@ -94,8 +156,14 @@ func (s moduleSource) require(ctx context.Context, dir string) error {
 		}
 		env = append(env, "GOPRIVATE="+strings.TrimPrefix(private+","+s.path, ","))
 	}
-	for _, args := range [][]string{{"mod", "init", "simulation"}, {"mod", "edit", "-replace", "schism=" + replacement},
-		{"mod", "tidy"}} {
+	for _, args := range [][]string{
+		{"mod", "init", server.nestedPath()},
+		slices.Concat([]string{"mod", "edit"}, server.replacements(dir), []string{"-replace", "schism=" + replacement}),
+		{"mod", "tidy"},
+		// No file imports the server yet, so tidy would remove this line. list completes go.mod and go.sum for it.
+		{"mod", "edit", "-require", server.Module.Path + "@" + server.firstVersion()},
+		{"list", "-test", "-deps"},
+	} {
 		if _, err := goOutput(ctx, dir, env, args...); err != nil {
 			return err
 		}
