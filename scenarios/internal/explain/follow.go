@@ -346,7 +346,8 @@ func (t *trail) remarkOnRestarts() {
 }
 
 // outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
-// a write with one of the values, which their steps then name.
+// a write with one of the values, which their steps then name, or are on the server that has ended with the violation:
+// that server may have failed on a torn file, whatever the others have lost.
 func (t *trail) outages(values []string) (starts []*event, losses int) {
 	starts = t.latest(maxOutages, func(e *event) bool {
 		var lost []string
@@ -362,6 +363,10 @@ func (t *trail) outages(values []string) (starts []*event, losses int) {
 		}
 		return lost != nil
 	})
+	own := t.latest(1, func(e *event) bool { return len(e.program.undone) > 0 && e.Node == t.violation.Node })
+	if len(own) > 0 {
+		starts = append(own, slices.DeleteFunc(starts, func(e *event) bool { return e == own[0] })...)
+	}
 	losses = len(starts)
 	return append(starts, t.latest(maxOutages-losses, func(e *event) bool {
 		return len(e.program.undone) > 0 && !slices.Contains(starts, e)

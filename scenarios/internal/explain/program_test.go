@@ -64,3 +64,17 @@ func TestOnlyTheLastLagsAreShown(t *testing.T) {
 		t.Errorf("the first lag that is shown is that of event %d", first)
 	}
 }
+
+func TestPowerLossOfTheServerThatExitsComesFirst(t *testing.T) {
+	trace := newCausalTrace(words{})
+	const servers = maxOutages + 2
+	for i := range servers {
+		trace.Events = append(trace.Events, event{seq: uint64(i + 1), Node: sim.Server(i + 1), kind: sim.Start,
+			program: &programStep{undone: []string{"tore the write"}}})
+	}
+	q := &inquiry{causalTrace: trace, violation: &sim.Violation{Node: sim.Server(1)}}
+	starts, losses := (&trail{inquiry: q, end: servers}).outages(nil)
+	if losses != 1 || starts[0].Node != sim.Server(1) || len(starts) != maxOutages {
+		t.Errorf("%d starts, of which %d are losses, and the first is on %s", len(starts), losses, starts[0].Node)
+	}
+}
