@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/shrink"
 	"schism/sim"
 	"schism/sim/printable"
@@ -169,7 +170,7 @@ func (f *Failure) replayCase() string {
 	case f.noReplay && !f.listed():
 		return ""
 	}
-	return "SCHISM_CASE=" + printable.ShellWord(f.File) + " " + f.goTest()
+	return "SCHISM_CASE=" + checkout.ShellWord(f.File) + " " + f.goTest()
 }
 
 // listed reports whether the scenario is in the built-in table.
@@ -194,7 +195,7 @@ func (f *Failure) commands() (lines []string) {
 		return nil
 	}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format+"\n", args...)) }
-	r, file := f.Report, printable.ShellWord(f.File)
+	r, file := f.Report, checkout.ShellWord(f.File)
 	command := r.Command
 	if command == "" && f.listed() {
 		command = "go run schism/cmd/schism"

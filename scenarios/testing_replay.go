@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/testconfig"
 	"schism/scenarios/wholefile"
 	"schism/sim/printable"
@@ -79,7 +80,7 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	k, run := &CorpusCase{file, c}, watchTest(t, testconfig.CallingPackage())
 	run.Scenario, run.File = c.Scenario.Name, file
 	if os.Getenv("SCHISM_CASE") == file {
-		run.Command = "SCHISM_CASE=" + printable.ShellWord(file) + " " + run.Command
+		run.Command = "SCHISM_CASE=" + checkout.ShellWord(file) + " " + run.Command
 	}
 	var failure string
 	inflight.Do(run, func() {

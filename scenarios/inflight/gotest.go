@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/checkout"
 	"schism/sim/printable"
 )
 
@@ -24,13 +25,15 @@ func TestPattern(name string) string {
 // GoTest returns the command that runs a test of the package with the import path pkg.
 //
 // An import path works anywhere in its module, also in another checkout. A module inside another one is usually tested
-// from outside, with go test -C, so its command names the directory instead. So does that of a package without a path.
+// from outside, with go test -C, so its command names the directory instead, from the root of the checkout if it is in
+// one. So does that of a package without a path.
 func GoTest(pkg, test string) string {
 	info, ok := debug.ReadBuildInfo()
 	own := ok && strings.TrimSuffix(info.Path, ".test") == pkg
-	where, tags := printable.ShellWord(pkg), ""
+	where := printable.ShellWord(pkg)
+	tags := ""
 	if own && (pkg == "command-line-arguments" || modulesAround(packageDir) > 1) {
-		where = "-C " + printable.ShellWord(packageDir) + " ."
+		where = "-C " + checkout.ShellWord(packageDir) + " ."
 	}
 	if own {
 		tags = BuildTags()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -47,6 +48,16 @@ func TestPrintedCommandsWork(t *testing.T) {
 	out = expect(t, outer, "go test -C "+shellWord(dir)+" -tags sim -run TestSchism -args ci --seeds-per-scenario 1 "+
 		"--corpus '' --artifacts 'the artifacts'", 1)
 	expect(t, outer, "GOWORK= "+printedLine(t, out, "replay"), 1, "VIOLATION")
+
+	// In a Git repository, the command names no path of this checkout, and works in each of its directories.
+	expect(t, outer, "git init -q", 0)
+	out = expect(t, dir, "go test -tags sim -run TestSchism -args ci --seeds-per-scenario 1 --corpus '' "+
+		"--artifacts found", 1)
+	replay = printedLine(t, out, "replay")
+	if strings.Contains(replay, outer) {
+		t.Errorf("the command works only in this checkout: %s", replay)
+	}
+	expect(t, filepath.Join(dir, "found"), "GOWORK= "+replay, 1, "VIOLATION")
 
 	// The user's own command, at a path that needs quotes.
 	out = expect(t, dir, `ln -s "$TEST" cell && "$PWD/cell" ci cell/lose --seeds-per-scenario 1 --artifacts "$PWD"`, 1)

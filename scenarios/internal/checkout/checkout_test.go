@@ -1,0 +1,28 @@
+package checkout
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"schism/sim/printable"
+)
+
+func TestOnlyPathsInTheCheckoutBeginAtItsRoot(t *testing.T) {
+	root := filepath.Join(t.TempDir(), "project")
+	if err := os.MkdirAll(filepath.Join(root, ".git"), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	const findRoot = `"$(git rev-parse --show-toplevel)"`
+	for path, want := range map[string]string{
+		root:                              findRoot,
+		filepath.Join(root, "simulation"): findRoot + "/simulation",
+		filepath.Join(root, "a $b", "c"):  findRoot + "/'a $b/c'",
+		root + "-2":                       printable.ShellWord(root + "-2"),
+		"found/case.txtar":                "found/case.txtar",
+	} {
+		if got := shellWord(rootOf(filepath.Join(root, "simulation", "client")), path); got != want {
+			t.Errorf("%s: got %s, want %s", path, got, want)
+		}
+	}
+}
