@@ -67,6 +67,10 @@ func askedIn(v sim.View, s *sim.StepInfo, i int) sim.NodeID {
 			return v.OtherEnd(s.Node, f.Chan)
 		}
 	}
+	// The client of a whole program connects through its host or its process, which is no effect of the step.
+	if client, ok := s.Machine.(interface{ Asked() sim.NodeID }); ok {
+		return client.Asked()
+	}
 	return 0
 }
 

@@ -118,3 +118,10 @@ func TestTrialExplainsNoncommittalStatuses(t *testing.T) {
 		t.Error(r.Violations, r.Reasons())
 	}
 }
+
+func TestStoryNamesTheServerOfEachCall(t *testing.T) {
+	story := usual(t, correct("control"), "calm").Run(1, scenarios.Options{Story: true, EveryOperation: true}).Story()
+	if !strings.Contains(story, " asks n1: ") || strings.Contains(story, "has no connection yet") {
+		t.Error(story)
+	}
+}

@@ -23,6 +23,9 @@ func Of(c *harness.Case, o harness.Options) (*Recording, error) {
 		Reign: c.Scenario.System.Protocol.Reign, Servers: c.Servers, Nodes: []string{""},
 		States: make([][]State, c.Servers), Checks: []Check{}, Found: []Violation{}, Entries: []Entry{},
 		Moments: []Moment{}, Ops: []Op{}, Cuts: []Cuts{}, Lost: []Loss{}, Schedule: []string{}, Needed: []Cause{}}
+	if g := c.Guard; g != nil && g.Original != nil && g.Original.Seed != c.Seed {
+		r.film.OriginalSeed = fmt.Sprint(g.Original.Seed)
+	}
 	for i := range c.Servers {
 		r.film.Nodes = append(r.film.Nodes, sim.Server(i+1).String())
 		r.film.States[i] = []State{{First: 1}}

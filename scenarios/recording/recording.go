@@ -25,8 +25,10 @@ type Recording struct {
 	Scenario string `json:"scenario"`
 	Doc      string `json:"doc"`
 	// Seed is text, since JSON readers round numbers beyond 2^53.
-	Seed   string `json:"seed"`
-	Digest string `json:"digest"`
+	Seed string `json:"seed"`
+	// OriginalSeed is the seed of the run that was shrunk to this one, if shrinking has changed the seed.
+	OriginalSeed string `json:"originalSeed,omitempty"`
+	Digest       string `json:"digest"`
 	// Reign is the protocol's name for a reign, such as "term" or "epoch".
 	Reign   string   `json:"reign"`
 	Nodes   []string `json:"nodes"`

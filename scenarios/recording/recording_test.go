@@ -74,3 +74,16 @@ func TestMomentsNameTheirOperation(t *testing.T) {
 		t.Errorf("the story has %d questions and %d later moments of %d operations", len(asked), answers, len(r.Ops))
 	}
 }
+
+func TestShrunkRunNamesTheSeedThatFailed(t *testing.T) {
+	c, err := scenarios.CaseOf(scenarios.Must("raft/kv/canary"), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for original, want := range map[uint64]string{1: "", 3: "3"} {
+		c.Guard = &harness.Guard{Original: &harness.Case{Seed: original}}
+		if r, err := recording.Of(c, scenarios.Options{}); err != nil || r.OriginalSeed != want {
+			t.Errorf("shrunk from seed %d: got %q, %v", original, r.OriginalSeed, err)
+		}
+	}
+}

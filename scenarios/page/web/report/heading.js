@@ -22,7 +22,8 @@ export function drawHeading() {
   part('verdict').textContent = violation?.id ?? recording.verdict;
   part('verdict').className = recording.verdict;
   part('rule').textContent = recording.rule?.rule ?? '';
-  part('which').textContent = `${recording.scenario}, seed ${recording.seed}`;
+  const origin = recording.originalSeed ? `, shrunk from seed ${recording.originalSeed}` : '';
+  part('which').textContent = `${recording.scenario}, seed ${recording.seed}${origin}`;
   part('title').textContent = title;
   part('title').classList.toggle('long', title.length > 80);
   refill(part('cause'), ...cause.map(lineItem));
