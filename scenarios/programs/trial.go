@@ -49,22 +49,29 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 	}
 }
 
-// try makes the trial run. It returns an error only if the hunt would fail too, or if the cluster asks for one.
+// try makes the trial run. It returns an error if the hunt would fail too, if the hunt could pass only because of a
+// mistake in the test, or if the cluster asks for one.
 func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	c := b.withEvidence(trialCase(s))
 	t, err := b.survey(*c)
 	if err != nil { // a service of the user's need not accept values with a marker
 		c = trialCase(s)
-		if t, err = b.survey(*c); err != nil {
+		t, err = b.survey(*c)
+		if err != nil {
 			return []string{"There was no trial run: " + err.Error()}, nil
 		}
 	}
-	problems := t.clientProblems()
-	if problem := t.startProblem(); problem != "" {
-		problems = []string{problem}
-	}
-	if len(problems) > 0 && t.huntWouldFail(c) {
-		return nil, trialError(problems)
+	problems := t.problems()
+	if len(problems) > 0 {
+		whole := t.withAllChecks(c)
+		if whole.fails() {
+			return nil, trialError(problems)
+		}
+		// The final reads may have shown values that the few other reads have missed, as where gossip is slow.
+		problems = whole.problems()
+		if whole.hasMistake() {
+			return nil, trialError(problems)
+		}
 	}
 	if problem := t.replicationProblem(); problem != "" && b.allReplicate {
 		return nil, trialError([]string{problem})
@@ -74,14 +81,30 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	return append(problems, t.staleReads()...), nil
 }
 
-// huntWouldFail reports whether the case of the trial fails with all checks.
-func (t *trial) huntWouldFail(c *harness.Case) bool {
-	r := t.report
-	if ok, _, _ := r.Outcomes(); ok > 0 && r.Verdict != checker.Invalid {
-		r, _ = c.Run(harness.Options{})
+// problems describes all that does not fit in the start of the servers, or else in the clients.
+func (t *trial) problems() []string {
+	if problem := t.startProblem(); problem != "" {
+		return []string{problem}
 	}
-	ok, _, _ := r.Outcomes()
-	return r.Known == nil && (r.Verdict != checker.Valid || ok == 0)
+	return t.clientProblems()
+}
+
+// withAllChecks returns the trial of the same case as a hunt would run it, or t if that run could only fail as well.
+func (t *trial) withAllChecks(c *harness.Case) *trial {
+	if ok, _, _ := t.report.Outcomes(); ok == 0 || t.report.Verdict == checker.Invalid {
+		return t
+	}
+	whole, err := t.observe(c, harness.Options{})
+	if err != nil {
+		return t
+	}
+	return whole
+}
+
+// fails reports whether a hunt would fail with the run of the trial.
+func (t *trial) fails() bool {
+	ok, _, _ := t.report.Outcomes()
+	return t.report.Known == nil && (t.report.Verdict != checker.Valid || ok == 0)
 }
 
 func trialError(problems []string) error {
@@ -147,10 +170,18 @@ func (b *blueprint) templates() *requestTemplates {
 // survey runs a case without the checks that would end it at the first of several mistakes, or wait for a recovery. It
 // returns an error if the system does not accept the case.
 func (b *blueprint) survey(c harness.Case) (*trial, error) {
-	t := &trial{blueprint: b, Survey: node.NewSurvey()}
 	s := *c.Scenario
-	s.System.SafetyOnly, c.Scenario = true, &s
-	report, err := c.Run(harness.Options{Outside: true, Watch: t.Survey, Attachments: true})
+	s.System.SafetyOnly = true
+	c.Scenario = &s
+	return b.observe(&c, harness.Options{Outside: true})
+}
+
+// observe runs a case with the options o, and collects the facts of a trial.
+func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) {
+	t := &trial{blueprint: b, Survey: node.NewSurvey()}
+	o.Watch = t.Survey
+	o.Attachments = true
+	report, err := c.Run(o)
 	if err != nil {
 		return nil, err
 	}
@@ -168,12 +199,14 @@ func (t *trial) startProblem() string {
 	switch {
 	case v == nil:
 	case v.ID == node.NotReady:
-		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...)
+		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...) +
+			t.lookupAdvice()
 	case (ok == 0 || v.At < sim.Time(time.Second)) && !v.Node.IsClient() &&
 		(strings.HasPrefix(v.ID, "exit:") || strings.HasPrefix(v.ID, "panic:") && len(t.Attempts) == 0):
 		reason, _, _ := strings.Cut(v.Detail, "\n")
 		return fmt.Sprintf("%s, at %v. It has logged:%s\nGive it the flags, variables and files that it needs in "+
-			"Program.Args, Env and Files.", reason, time.Duration(v.At).Round(time.Millisecond), t.logs(v.Node))
+			"Program.Args, Env and Files.%s", reason, time.Duration(v.At).Round(time.Millisecond), t.logs(v.Node),
+			t.lookupAdvice())
 	}
 	return ""
 }
@@ -256,6 +289,9 @@ func (t *trial) wasOffered(id sim.NodeID, value string) bool {
 
 // formationAdvice returns the likely remedies for servers that have not formed a cluster.
 func (t *trial) formationAdvice() (advice string) {
+	if lookups := t.lookupAdvice(); lookups != "" {
+		return strings.TrimPrefix(lookups, "\n")
+	}
 	if _, private := t.Ports(); len(private) > 0 {
 		advice = fmt.Sprintf("They listen on localhost, port %s, which no other node can reach. If that is for their "+
 			"peers, give them {ip} in Program.Args, or else set:\n    Files: map[string]string{\"/etc/hosts\": "+
@@ -268,6 +304,34 @@ func (t *trial) formationAdvice() (advice string) {
 	return advice + "If they must start in order or be told to join, set one of:\n" +
 		"    Formation: &programs.Formation{InOrder: true},\n" +
 		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},"
+}
+
+// failedLookup matches the error of Go's resolver. Its group is the name of the host.
+var failedLookup = regexp.MustCompile(`\blookup ([\w.-]+)(?: on \S+)?: (?:no such host|dial|read|write|i/o|server)`)
+
+// lookupAdvice names the hosts that the servers have failed to resolve, on a new line. It returns "" if there are none.
+func (t *trial) lookupAdvice() string {
+	var text strings.Builder
+	for _, id := range t.servers {
+		if log := t.report.Attachments[id.String()+".log"]; log != nil {
+			text.WriteString(log.String())
+		}
+	}
+	for _, a := range t.Attempts {
+		text.WriteString("\n" + a.Reply)
+	}
+	const maxHosts = 5
+	var hosts []string
+	for _, m := range failedLookup.FindAllStringSubmatch(text.String(), -1) {
+		if len(hosts) < maxHosts && !slices.Contains(hosts, m[1]) {
+			hosts = append(hosts, m[1])
+		}
+	}
+	if hosts == nil {
+		return ""
+	}
+	return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". There is no DNS, and the nodes are named " +
+		"n1, n2 and so on.\nUse these names in Program.Args, or add the others to a file /etc/hosts in Program.Files."
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

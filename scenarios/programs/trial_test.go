@@ -3,6 +3,8 @@
 package programs_test
 
 import (
+	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -85,6 +87,46 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		} else {
 			t.Log(err)
 		}
+	}
+}
+
+func TestTrialShowsTheEndOfALongLineAndNamesUnresolvedHosts(t *testing.T) {
+	_, err := try(t, registers(withArgs("-database", "db.svc")))
+	contains(t, fmt.Sprint(err), `request=write context=c+ \.\.\. c+ error="lookup db.svc`, `cannot resolve db.svc\.`)
+	if strings.Contains(fmt.Sprint(err), "Formation") {
+		t.Errorf("the advice is for another cause: %v", err)
+	}
+}
+
+// At the level convergent, replicas that all seem to be empty agree, so a hunt would pass.
+func TestReadsThatReadNothingAreAnError(t *testing.T) {
+	for _, tt := range []struct{ model, read, want string }{
+		{"set", "POST /read -> values", `"read": "POST /read -> result.values",`},
+		{"set", "POST /read/all", "No read has returned a value"},
+		{"counter", "POST /read -> value", "No read has returned a value"},
+		{"counter", requests["counter"]["read"], ""},
+	} {
+		h := objectsHTTP(services.Workload{Model: tt.model, Level: "convergent", PerClient: []int{10}})
+		h.Requests = maps.Clone(h.Requests)
+		h.Requests["read"] = tt.read
+		_, err := try(t, objects(tt.model, h, "-local-reads"))
+		if (err == nil) != (tt.want == "") || !strings.Contains(fmt.Sprint(err), tt.want) {
+			t.Errorf("%s %s: want %q in: %v", tt.model, tt.read, tt.want, err)
+		}
+	}
+}
+
+func TestTrialNamesTheReplyForAnEmptyQueue(t *testing.T) {
+	h := objectsHTTP(services.Workload{Model: "queue", PerClient: []int{10}})
+	h.Requests = maps.Clone(h.Requests)
+	h.Requests["dequeue"] = "POST /dequeue?brief -> result.value"
+	const absent = `^200 \{"empty":true\}`
+	if warnings, err := try(t, objects("queue", h)); !strings.Contains(fmt.Sprint(warnings, err), absent) {
+		t.Errorf("want %s in: %s %v", absent, warnings, err)
+	}
+	h.Replies.Absent = absent
+	if warnings, err := try(t, objects("queue", h)); err != nil || warnings != "" {
+		t.Error(warnings, err)
 	}
 }
 

@@ -9,9 +9,11 @@ import (
 	"flag"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -33,6 +35,7 @@ var (
 	wavers     = flag.Bool("wavers", false, "lose the role during each update of the first 2 s, and still do it")
 	usurps     = flag.Bool("usurps", false, "let followers claim the role for a second")
 	stays      = flag.Bool("stays", false, "refuse all requests after a disk error, and keep running")
+	database   = flag.String("database", "", "a host that each request must reach")
 
 	name  = os.Getenv("HOSTNAME")
 	start = time.Now()
@@ -103,6 +106,12 @@ func perform(r model.Request) (model.Reply, error) {
 	defer mu.Unlock()
 	appends := slices.ContainsFunc(r.Txn, func(a model.Access) bool { return a.Write })
 	reads := r.Do == "read" || r.Do == "txn" && !appends
+	if *database != "" {
+		if _, err := net.LookupHost(*database); err != nil {
+			log.Printf("request=%s context=%s error=%q", r.Do, strings.Repeat("c", 400), err)
+			return model.Reply{}, errors.New("internal error")
+		}
+	}
 	switch {
 	case broken != nil:
 		return model.Reply{}, broken

@@ -15,7 +15,8 @@ import (
 )
 
 // clientHandler serves POST /OPERATION with a form. With ?strict, a key without a value is an error. With ?quiet, an
-// error has the status 200. With ?terse, a follower's error and a key without a value have the same reply.
+// error has the status 200. With ?terse, a follower's error and a key without a value have the same reply. With
+// ?brief, an empty reply has no field "result".
 func clientHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /{do}", func(w http.ResponseWriter, r *http.Request) {
@@ -37,6 +38,8 @@ func clientHandler() http.Handler {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		case r.URL.Query().Has("strict") && out.Value == "":
 			http.Error(w, "no such key: "+in.Key, http.StatusInternalServerError)
+		case r.URL.Query().Has("brief") && out.Value == "":
+			fmt.Fprint(w, `{"empty":true}`)
 		default:
 			json.NewEncoder(w).Encode(map[string]any{"ok": !out.No, "result": result(in, out)})
 		}

@@ -1,0 +1,186 @@
+package programs
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
+	"schism/sim"
+)
+
+// readProblem describes reads that do not return the values of the acknowledged updates as they are.
+func (t *trial) readProblem(acked []node.Attempt) string {
+	templates := t.templates()
+	// The amounts of these models have no marker.
+	hasAmounts := templates.workload.Model == "counter" || templates.workload.Model == "bank"
+	reads := t.attempts(func(a node.Attempt) bool {
+		r := requestOf(a.Op, "")
+		return !isUpdate(a) && slices.ContainsFunc(acked, func(w node.Attempt) bool {
+			return w.At < a.At && requestOf(w.Op, "").Key == r.Key &&
+				(hasAmounts || markedValue.MatchString(fmt.Sprint(w.Op)))
+		})
+	})
+	if len(reads) == 0 || hasAmounts && slices.ContainsFunc(reads, returnsAmount) {
+		return ""
+	}
+	if slices.ContainsFunc(reads, returnsMarkedValue) {
+		return t.absenceProblem()
+	}
+	template, _, _ := strings.Cut(templates.templates["read"], pathArrow)
+	for _, a := range slices.Backward(reads) {
+		r := requestOf(a.Op, "")
+		_, body, _ := strings.Cut(a.Reply, " ")
+		doc, _ := request.ParseJSON([]byte(body))
+		path, err := request.Find(doc, r, request.ShapeOf(templates.workload.Model, r) == request.List, isMarkedValue)
+		text := "The value of a read is wrapped:\n    " + describeAttempt(a)
+		if _, isHTTP := t.clients.(*httpClients); err == nil && isHTTP {
+			return text + "\nName its path, or set HTTP.Value:\n    " + t.field("read", template+pathArrow+path)
+		} else if at := markedValue.FindStringIndex(body); at != nil && isHTTP {
+			pattern := "/" + regexp.QuoteMeta(label.FindString(body[:at[0]])) + `([\w.~]+)/`
+			return text + "\nName a regular expression, or set HTTP.Value:\n    " +
+				t.field("read", template+pathArrow+pattern)
+		}
+	}
+	return "No read has returned a value that was written. The last answers were:" + t.lastReplies(reads) +
+		"\nUnless the servers lose all updates, correct this request or that of the update:\n    " +
+		t.field("read", templates.templates["read"])
+}
+
+// label matches the last word of a text, with the signs after it.
+var label = regexp.MustCompile(`[A-Za-z]*[^\w\n]*$`)
+
+// wholeValue matches a value of a trial run, or several that were appended to each other.
+var wholeValue = regexp.MustCompile(`^(` + markedValue.String() + `(_|~\d+B[a-zA-Z]*)?)+$`)
+
+func isMarkedValue(text string) bool { return wholeValue.MatchString(text) }
+
+// returnsMarkedValue reports whether the output of a read is a written value, or a list of such.
+func returnsMarkedValue(a node.Attempt) bool {
+	if out, ok := a.Output.(model.Reply); ok {
+		return isMarkedValue(out.Value) || slices.ContainsFunc(out.Values, isMarkedValue)
+	}
+	return isMarkedValue(fmt.Sprint(a.Output))
+}
+
+// returnsAmount reports whether the output of a read is a counter other than 0, or a list of balances.
+func returnsAmount(a node.Attempt) bool {
+	out, _ := a.Output.(model.Reply)
+	n, _ := strconv.Atoi(out.Value)
+	return n != 0 || len(out.Values) > 0
+}
+
+// readsInOwnFormat reports whether the clients have a service of the user's, and a read has returned a text that has a
+// written value in it. Only the judge of that service can tell whether the text is right.
+func (t *trial) readsInOwnFormat() bool {
+	h, isHTTP := t.clients.(*httpClients)
+	return isHTTP && h.Service != nil && !slices.ContainsFunc(t.servers, t.serves) &&
+		slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool {
+			return markedValue.MatchString(fmt.Sprint(a.Output))
+		})
+}
+
+// findsNothing reports whether a read or a dequeue has succeeded without a value.
+func findsNothing(a node.Attempt) bool {
+	out, _ := a.Output.(model.Reply)
+	text, _ := a.Output.(string)
+	return a.Outcome == sim.OK && out.Value+text == "" && len(out.Values) == 0
+}
+
+// emptinessProblem describes a reply that may be the server's way to say that a log, a set or a queue is empty, if the
+// clients have recognized no other. For a key without a value there is absenceProblem.
+func (t *trial) emptinessProblem() string {
+	reads := t.attempts(func(a node.Attempt) bool { return !isUpdate(a) || requestOf(a.Op, "").Do == "dequeue" })
+	if t.templates().workload.Model == "kv" || slices.ContainsFunc(reads, findsNothing) {
+		return ""
+	}
+	for _, a := range reads {
+		if t.missesPath(a) && t.serves(a.Server) {
+			return "The clients do not recognize this reply, so its outcome counts as unknown:\n    " +
+				describeAttempt(a) + "\nIf it means that there is no element, set:" +
+				"\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
+		}
+	}
+	return ""
+}
+
+// serves reports whether a server has returned a written value.
+func (t *trial) serves(id sim.NodeID) bool {
+	return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Server == id && returnsMarkedValue(a) })
+}
+
+// absenceProblem describes the reply to the read of a key without a value, if that does not count as such.
+func (t *trial) absenceProblem() string {
+	reads := t.attempts(func(a node.Attempt) bool { return requestOf(a.Op, "").Key == unwritten })
+	for _, a := range reads {
+		if a.Outcome == sim.Failed && slices.ContainsFunc(reads, findsNothing) {
+			continue // the key belongs to the shard of another server
+		}
+		if t.serves(a.Server) && a.Reply != "" && !findsNothing(a) {
+			text := "The read of a key without a value does not count as such:\n    " + describeAttempt(a)
+			if other := t.attempts(func(b node.Attempt) bool {
+				return !isUpdate(b) && !t.serves(b.Server) && replyPattern(b.Reply) == replyPattern(a.Reply)
+			}); len(other) > 0 {
+				return text + "\nBut a server that serves no reads answers alike:\n    " + describeAttempt(other[0]) +
+					"\nTell the two apart in Replies.Absent if you can. Or else keep Workload.Keys at 3, and give " +
+					"each key an empty value first:\n    " + t.blanksField()
+			}
+			return text + "\nSet:\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
+		}
+	}
+	return ""
+}
+
+// blanksField returns the field that sends the requests of blanks, ready to paste.
+func (t *trial) blanksField() string {
+	requests := t.blanks()
+	for i := range requests {
+		requests[i] = goString(requests[i])
+	}
+	return "Formation: &programs.Formation{Setup: []string{\n        " + strings.Join(requests, ", ") + "}},"
+}
+
+// staleReads returns a hint if the history is not linearizable, and empty or stale reads alone may explain that.
+func (t *trial) staleReads() []string {
+	templates := t.templates()
+	if templates == nil || t.report.ID() != checker.Linearizability {
+		return nil
+	}
+	for _, a := range slices.Backward(t.Attempts) {
+		if a.Outcome == sim.OK && !isUpdate(a) && !t.serves(a.Server) && slices.ContainsFunc(t.servers, t.serves) {
+			return []string{a.Server.String() + " answers each read without a value:\n    " + describeAttempt(a) +
+				"\nIf that is a refusal, name it in Replies.Refused, and not in Replies.Absent."}
+		}
+	}
+	history := slices.Clone(t.report.History)
+	for i := range history {
+		op := &history[i]
+		r := requestOf(op.Input, op.Client.String())
+		r.Server = ""
+		if op.Outcome == sim.OK {
+			output := op.Output.(interface{ ServiceOutput() any }).ServiceOutput()
+			if text, ok := output.(string); ok {
+				output = model.Reply{Value: text}
+			}
+			op.Output = output
+		}
+		op.Input = r
+		if r.Do == "read" {
+			op.CallSeq = 0
+			op.Process = len(history) + i
+		}
+	}
+	slices.SortStableFunc(history, func(a, b sim.Op) int { return cmp.Compare(a.CallSeq, b.CallSeq) })
+	m, _ := model.Find(templates.workload.Model)
+	if r, err := m.Judge(history, "", checker.DefaultBudget); err != nil || r.Verdict != checker.Valid {
+		return nil
+	}
+	return []string{"Reads are stale even without faults. If the system allows that, state its level in the clients:" +
+		"\n    Workload: services.Workload{Level: \"local-reads\"},"}
+}
