@@ -170,12 +170,14 @@ func TestReadsThatReadNothingDoNotPass(t *testing.T) {
 	for read, want := range map[string]string{
 		"GET /list": "level:convergent", "GET /list -> set": "", "GET /elements": "returned written data",
 	} {
-		h := huntSeeds(t, usual(t, exitingSet(read, "-give-up"), "split-2-3"), 2)
+		s := usual(t, exitingSet(read, "-give-up"), "split-2-3")
+		s.System.Trial = nil // it finds both mistakes, but the hunt must not pass without it either
+		h := huntSeeds(t, s, 2)
 		if h.Verdict() == checker.Valid {
 			t.Errorf("%s passes", read)
 		}
 		contains(t, fmt.Sprint(h.Findings, h.Tallies[0].NoVerdict), want)
-		contains(t, h.ChecksOff, "set Log.Leads and Log.Follows.*set Log.Applied.*set Log.State")
+		contains(t, h.ChecksOff, "set Log.Leads and Log.Follows.*set Log.Applied.*or Log.State")
 	}
 }
 

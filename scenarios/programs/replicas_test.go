@@ -3,6 +3,7 @@
 package programs_test
 
 import (
+	"io"
 	"strings"
 	"testing"
 
@@ -70,6 +71,20 @@ func TestLocalReadsCompareTheServers(t *testing.T) {
 		r := s.Run(1, scenarios.Options{})
 		if r.ID() != tt.want || tt.reason != "" && !strings.Contains(r.Violations[0].Detail, tt.reason) {
 			t.Errorf("%s with %s: %s %v, want %s", tt.mode, tt.request, r.ID(), r.Violations, tt.want)
+		}
+	}
+}
+
+func TestTrialChecksLocalReadsAndThePromise(t *testing.T) {
+	wrongPath, apart := replicas("correct"), replicas("correct")
+	wrongPath.LocalRead = "GET /no/such/hash"
+	apart.Server.Args = []string{"-id={name}", "-servers={name}"}
+	for want, c := range map[string]programs.Cluster{ // order: the cases are independent
+		"Check Cluster.LocalRead": wrongPath, "Not all servers take part": apart,
+	} {
+		err := scenarios.Table{promising(t, c, "far-behind")}.Try(io.Discard)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
 		}
 	}
 }

@@ -73,12 +73,27 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 			return nil, trialError(problems)
 		}
 	}
-	if problem := t.replicationProblem(); problem != "" && b.allReplicate {
+	if problem := t.localReadProblem(); problem != "" {
 		return nil, trialError([]string{problem})
-	} else if problem != "" {
+	}
+	switch problem, replicas := t.replicationProblem(); {
+	case problem == "":
+		return append(problems, t.staleReads()...), nil
+	case b.allReplicate || replicas <= s.System.Availability.MayBeDown:
+		return nil, trialError([]string{problem})
+	default:
 		return append(problems, problem), nil
 	}
-	return append(problems, t.staleReads()...), nil
+}
+
+// localReadProblem describes a Cluster.LocalRead that a server does not answer, or returns "".
+func (t *trial) localReadProblem() string {
+	for _, j := range t.report.Judgements {
+		if j.Title == node.ComparisonTitle && j.Verdict == checker.Invalid && j.Check != checker.ConvergenceCheck {
+			return "Check Cluster.LocalRead: " + j.Reason
+		}
+	}
+	return ""
 }
 
 // problems describes all that does not fit in the start of the servers, or else in the clients.
@@ -115,8 +130,14 @@ func trialError(problems []string) error {
 // trialCase returns a case of the system of s without faults, with the default settings.
 func trialCase(s *harness.Scenario) *harness.Case {
 	calm := *s
-	calm.Plan, calm.HealAt, calm.Settle, calm.Whole, calm.Pace = nemesis.Script(nil), 0, time.Minute, false, 0
-	calm.System.Sizes, calm.DuringStartup = nil, false
+	calm.Plan = nemesis.Script(nil)
+	calm.HealAt = 0
+	calm.Settle = 2 * time.Minute // enough for the operations, and for local reads that fail
+	calm.Whole = false
+	calm.Pace = 0
+	calm.System.Sizes = nil
+	calm.DuringStartup = false
+	calm.Busy = false
 	c := harness.DrawCase(&calm, 1, sim.NewSeeded(1))
 	for i := range c.Settings {
 		c.Settings[i] = c.Settings[i].Usual()
@@ -240,11 +261,12 @@ func (t *trial) logs(servers ...sim.NodeID) (text string) {
 
 // replicationProblem describes the servers that take no part in replication, or returns "". Servers are connected if
 // one holds a value that the other has acknowledged. Where no value can be seen, as with encrypted files and messages,
-// any data between them after the first acknowledgement connects them.
-func (t *trial) replicationProblem() string {
+// any data between them after the first acknowledgement connects them. With a problem, it also returns the number of
+// servers that are connected to the first one that has acknowledged a write.
+func (t *trial) replicationProblem() (problem string, replicas int) {
 	acked := t.acknowledged()
 	if len(acked) == 0 {
-		return ""
+		return "", 0
 	}
 	holdsOf := func(holder, origin sim.NodeID) bool {
 		return slices.ContainsFunc(acked, func(a node.Attempt) bool {
@@ -271,12 +293,12 @@ func (t *trial) replicationProblem() string {
 		})
 	}
 	if len(others) == 0 {
-		return ""
+		return "", 0
 	}
 	slices.Sort(group)
 	return fmt.Sprintf("Not all servers take part in replication, so a hunt would not test a cluster.\n"+
 		"In a calm run, %s on one side and %s on the other %s. The latter have logged:%s\n%s",
-		nodeList(group), nodeList(others), evidence, t.logs(others...), t.formationAdvice())
+		nodeList(group), nodeList(others), evidence, t.logs(others...), t.formationAdvice()), len(group)
 }
 
 // wasOffered reports whether a client has sent a value to a server. One that refuses it may have saved it first, so
