@@ -62,11 +62,6 @@ func (h *habits) has(do string) bool {
 	return slices.ContainsFunc(h.ops, func(op *habit) bool { return op.do == do })
 }
 
-// isTrue reports whether the flag with a plain name is true in some line whose operation satisfies a condition.
-func (h *habits) isTrue(name string, condition func(do string) bool) bool {
-	return slices.ContainsFunc(h.ops, func(op *habit) bool { return condition(op.do) && op.flag(name).trues > 0 })
-}
-
 // flag returns the use of the flag with a plain name, which is zero if no line has it.
 func (op *habit) flag(name string) flagUse {
 	for _, use := range op.flags {
