@@ -30,8 +30,10 @@ type step struct {
 	// Link is the name of the step in links. The released steps are numbered from 1, so a step that is inserted among
 	// them needs a name.
 	Link string `json:"link"`
-	// Text marks new terms with asterisks.
+	// Text makes one point in at most 40 words, and marks new terms with asterisks.
 	Text string `json:"text"`
+	// Details holds the remarks that the point does not need. The page shows them on a card, on request.
+	Details string `json:"details"`
 	// Run may have the protocol "both". Without a protocol, it is the run of the step before. The last step of a
 	// chapter has the start of its exercise.
 	Run Experiment `json:"run"`

@@ -10,9 +10,9 @@ func splitBrainChapter() chapter {
 		Steps: []step{
 			{Run: safe.on(halfIsEnough), ms: 1500,
 				Focus: "n5 c1",
-				Text: "Five servers keep copies of one record, color = blue, so that it survives a crash. The " +
-					"client c1 wrote it through the *leader* n5, which passed it to its *followers*. When enough " +
-					"servers have a write, the leader *commits* it: it is final."},
+				Text: "Five servers keep copies of one record, color = blue, to survive crashes. Client c1 " +
+					"wrote it through the *leader* n5, which passed it to its *followers*. Once enough servers " +
+					"have a write, the leader *commits* it: it is final."},
 			{ms: 2200, Asks: true,
 				Focus: "c1 c2",
 				Text: "A *partition* cuts the network, and each side sees only silence. Suppose that two " +
@@ -31,8 +31,9 @@ func splitBrainChapter() chapter {
 			{ms: 7000, Panel: "logs",
 				Focus: "index:3",
 				Text: "The network heals, but the damage stays. Each server lists its writes in a *log*, and " +
-					"the committed logs differ from *index* 3 on. To follow the newer leader, n1 and n5 would have " +
-					"to undo a commit. These servers shut down instead."},
+					"the committed logs conflict at *index* 3. So n1 and n5 halt.",
+				Details: "To follow the newer leader, n1 and n5 would have to undo their commit of green. A " +
+					"commit is final, so they shut down instead."},
 			{Run: safe, ms: 3300,
 				Focus: "c1 c2",
 				Text: "The same again, with one rule: electing and committing take a *quorum*, more than half " +
@@ -76,9 +77,10 @@ func quorumChapter() chapter {
 					"one server."},
 			{cue: "n3 leads", Panel: "overlap",
 				Focus: "n3",
-				Text: "n3 has moved across the cut, and is the only one there with green. Leaders are elected " +
-					"by vote, and n3 votes for no server whose log is older than its own. So only n3 could win. It " +
-					"will now copy green to the others."},
+				Text: "n3 has moved across the cut, and is the only one there with green. It votes for no " +
+					"server whose log is older than its own, so only n3 could become the leader.",
+				Details: "A leader needs the votes of a quorum, here all three servers of this side. n3 will now " +
+					"copy green to the other two."},
 			{ms: 2000,
 				Text: "Click a server and crash it, then another one. How many crashes does it take to freeze " +
 					"five servers?"},
@@ -110,9 +112,9 @@ func electionChapter() chapter {
 					"dashed request will not arrive."},
 			{cue: "candidate in term 2", ms: 17,
 				Focus: "n4 message:✓",
-				Text: "The votes are in flight (✓). Each server has one vote per term, and gives it to the " +
-					"first candidate whose log is not behind its own. So two candidates cannot both collect a " +
-					"quorum in the same term: *election safety*."},
+				Text: "The votes are in flight (✓). Each server has one vote per term, so two candidates cannot " +
+					"both collect a quorum in the same term: *election safety*.",
+				Details: "A server gives its vote to the first candidate whose log is not behind its own."},
 			{cue: "leads term 2", ms: 5,
 				Focus: "n4 message:+",
 				Text: "Three votes are a quorum: the candidate leads term 2, and announces it with an empty log " +
@@ -128,8 +130,10 @@ func electionChapter() chapter {
 			{Run: behind, ms: 2217, Panel: "logs",
 				Focus: "n4 log:green message:✕",
 				Text: "Here n4 has missed green, and times out first. The others refuse it (✕), because their " +
-					"logs are more *up to date*. They compare the term of the last entry, and then the length. So " +
-					"a new leader has every committed entry: *leader completeness*."},
+					"logs are more *up to date*. So a new leader has every committed entry: *leader " +
+					"completeness*.",
+				Details: "Of two logs, the one whose last entry has the higher term is more up to date. If those " +
+					"terms are equal, the longer log is."},
 			{Run: opening, ms: 4500,
 				Focus: "n1 n5",
 				Text: "That was *basic Raft*. Its co-author Ongaro added two rules. *Check-quorum*: n5 heard " +
@@ -166,9 +170,10 @@ func zabElectionSteps() []step {
 				"when a quorum agrees."},
 		{Run: restarted("both"), ms: 3250,
 			Focus: "leader",
-			Text: "Changing a vote is safe, because n3 leads only after a quorum has promised to follow " +
-				"its new epoch, and has copied its log. Above is Raft after the same faults: its timers chose " +
-				"among the same three servers."},
+			Text: "Changing a vote is safe, because n3 leads only after a quorum has promised to follow its " +
+				"new epoch, and has copied its log. For comparison, the upper row is Raft.",
+			Details: "Raft got the same faults. Its timers chose among the same three servers, since n4 had " +
+				"missed green."},
 	}
 }
 
@@ -183,8 +188,9 @@ func replicationChapter() chapter {
 			{Run: slow, cue: "appends “color = blue”", ms: 5, Messages: true,
 				Focus: "n5 log:blue message:+",
 				Text: "The leader appends each write to its log on disk, and sends it to the followers (+). An " +
-					"entry has an index and a term. The *next* index to send is already 3, because this leader " +
-					"does not wait for replies."},
+					"entry has an index and a term.",
+				Details: "The column “next” has the next index that the leader will send to each follower. It is " +
+					"already 3, because this leader does not wait for replies."},
 			{cue: "commits “color = blue”", Messages: true,
 				Focus: "n1 n2 n5 log:blue",
 				Text: "*Match* is the last index that a follower has acknowledged. With n1, n2 and the leader, " +
@@ -193,23 +199,26 @@ func replicationChapter() chapter {
 			{ms: 1300,
 				Focus: "log:blue",
 				Text: "Heartbeats carry the commit index, and each server *applies* committed entries to its " +
-					"copy, in order. All apply the same ones: *state machine safety*. A leader commits older " +
-					"entries only with one of its own term, hence its no-op."},
+					"copy, in order. All apply the same ones: *state machine safety*.",
+				Details: "A leader commits entries of older terms only together with one of its own term. That is " +
+					"why it begins with a no-op."},
 			{Run: diverged.with(heal(4000)), ms: 3500, Asks: true,
 				Focus: "log:green",
 				Text: "In a partition, n5 has appended green, which only n1 received. A new leader has " +
 					"committed red. What happens to green when the network heals?"},
 			{ms: 4400, Reveals: true,
 				Focus: "n1 n5 index:3",
-				Text: "It is overwritten. The logs agreed up to index 2, so n1 and n5 replaced the rest with the " +
-					"new leader's entries. That is safe: green was never committed. c1's outcome is *unknown*, so it " +
-					"must check before it retries."},
+				Text: "It is overwritten. The logs agreed up to index 2, so n1 and n5 replaced the rest with " +
+					"the new leader's entries. That is safe: green was never committed.",
+				Details: "c1 got no result, so the outcome of its write is unknown to it. It must check the record " +
+					"before it retries."},
 			{Link: "check", Run: diverged.with(fault(3350, "provoke n3 timeout"), heal(4060)),
 				cue: "n1 rejects the append", ms: 3, Messages: true,
 				Focus: "n1 n5 index:4 message:✕",
-				Text: "Each append names the index and term of the entry before it: the *consistency check*. In this " +
-					"run n3 leads, and names index 4 of term 2. n1 and n5 lack it, and refuse (✕). n3 will search " +
-					"backwards until the logs agree."},
+				Text: "Each append names the index and term of the entry before it: the *consistency check*. " +
+					"Here n3 names index 4 of term 2. n1 and n5 lack that entry, and refuse (✕).",
+				Details: "n3 leads in this run. It will search backwards until the logs agree, and then replace " +
+					"the entries that follow."},
 			{Run: blue("zab", 5), cue: "commits “color = blue”", ms: 5, Messages: true,
 				Focus: "n5 log:blue message:·",
 				Text: "ZAB replicates in much the same way. The leader *proposes* an entry, and a quorum " +

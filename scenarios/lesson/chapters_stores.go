@@ -44,8 +44,9 @@ func etcdChapter() chapter {
 			{cue: "deleted (revision 5)",
 				Focus: "c2 row:4 row:5 events",
 				Text: "c2 reconnects and *resumes* its watch from revision 4. etcd replays both changes from " +
-					"its history, in order. Had they been compacted, c2 would get an error, and would have to read " +
-					"the current state afresh."},
+					"its history, in order.",
+				Details: "Had the changes been compacted, c2 would get an error, and would have to read the " +
+					"current state afresh."},
 			{Run: blue("raft", 3).with(ask(1500, 1, "swap color blue green"), ask(1501, 2, "swap color blue red")),
 				ms:    2000,
 				Focus: "c1 c2 row:3",
@@ -54,9 +55,10 @@ func etcdChapter() chapter {
 					"second comparison fails and changes nothing."},
 			{Run: blue("raft", 3).with(ask(2500, 1, "join")), ms: 3000,
 				Focus: "c1 row:workers/c1",
-				Text: "A *lease* is a timer that a client must keep renewing. To announce that it is available " +
-					"for work, c1 has written the key workers/c1, attached to a lease of 2 seconds. Suppose that " +
-					"c1 now hangs, and does not renew it."},
+				Text: "A *lease* is a timer that a client must keep renewing. c1 has written the key " +
+					"workers/c1, attached to a lease of 2 seconds. Suppose that c1 now hangs.",
+				Details: "With this key, c1 announces that it is available for work. A client that hangs does not " +
+					"renew its lease."},
 			{cue: "has expired", ms: 200,
 				Focus: "c1 row:4",
 				Text: "The lease has expired, and etcd has deleted the key. In this way, a dead client drops " +
@@ -93,25 +95,27 @@ func zooKeeperChapter() chapter {
 					"and set a new watch. It may never see green, because a znode keeps only its latest value."},
 			{Run: blue("zab", 5).with(laggingRead...), cue: "That is stale",
 				Focus: "n2 c2",
-				Text: "Writes go through the leader, but each server answers reads from its own copy, which is " +
-					"fast. Here the messages to n2 are delayed. Green is committed, and c2 still reads blue: a " +
-					"*stale read*. It is not linearizable, but allowed."},
+				Text: "Each server answers reads from its own copy. Here the messages to n2 are delayed: green " +
+					"is committed, and c2 still reads blue. ZooKeeper allows this *stale read*.",
+				Details: "Only writes go through the leader. That makes reads fast, but they are not linearizable."},
 			{cue: "answers c2: color = green",
 				Focus: "n2 c2",
-				Text: "ZooKeeper still orders all writes, and a client never goes back in time. With *sync*, " +
-					"c2 makes its server catch up with the leader, and reads green. Sync consults no quorum, so " +
-					"under a replaced leader it can still be stale."},
+				Text:  "With *sync*, c2 makes its server catch up with the leader, and then reads green.",
+				Details: "Sync consults no quorum, so under a replaced leader the read can still be stale. Even " +
+					"without sync, ZooKeeper orders all writes, and a client never goes back in time."},
 			{Run: blue("zab", 3).with(ask(1500, 1, "lock"), split(2200, 1), ask(5000, 2, "lock"), ask(5500, 2, "store"),
 				ask(6000, 1, "store")), ms: 5400,
 				Focus: "c1 c2 row:/lock",
-				Text: "A simple *lock* is an ephemeral znode, since a second create fails. (The full recipe " +
-					"queues clients in numbered znodes.) c1 held /lock, was cut off, and its session expired. Now " +
-					"c2 holds it, but c1 may still act as the holder."},
+				Text: "A simple *lock* is an ephemeral znode. c1 held /lock, was cut off, and its session " +
+					"expired. Now c2 holds it, but c1 may still act as the holder.",
+				Details: "The znode works as a lock because a second create fails while it exists. The full recipe " +
+					"queues the clients in numbered znodes."},
 			{ms: 6200,
 				Focus: "c1 storage",
-				Text: "Both can still reach a storage outside ZooKeeper, and send the zxid of their lock as a " +
-					"*fencing token*. The storage remembers the highest token that it has seen. It accepts c2's " +
-					"write, and then refuses c1's older token."},
+				Text: "Both write to a storage outside ZooKeeper, with the zxid of their lock as a *fencing " +
+					"token*. The storage has accepted c2's token 1:6, so it refuses c1's older 1:4.",
+				Details: "The partition does not cut c1 off from the storage. The storage knows nothing of the " +
+					"lock, and only remembers the highest token that it has seen."},
 			{ms: 2500,
 				Focus: "c2",
 				Text: "c1 holds the lock, and has just been cut off. Click c2 and take the lock. Play until " +
@@ -140,17 +144,19 @@ func comparisonChapter() chapter {
 				Row: []string{"Default read", "linearizable: the leader consults a quorum",
 					"one server's copy: may be stale"},
 				Focus: "c2",
-				Text: "ZooKeeper, from n2's copy. etcd's default read is never stale: the leader first " +
-					"consults a quorum. Here the leader also answers; a real n2 would catch up, and then answer. " +
-					"The fast kind is etcd's optional *serializable* read."},
+				Text: "ZooKeeper, from n2's own copy. etcd's default read is never stale, because the leader " +
+					"first consults a quorum.",
+				Details: "Here etcd's leader also sends the answer. In real etcd, n2 would catch up with the " +
+					"leader, and then answer."},
 			{Run: five.with(split(2200, 1, 5), ask(3500, 2, "put color green"), ask(4000, 1, "get color local")),
 				ms: 6100,
 				Row: []string{"Without a quorum", "no writes; serializable reads still work",
 					"no writes; by default no reads"},
 				Focus: "c1",
-				Text: "Both commit only on the side with a quorum. On the other side, etcd still answers c1 if " +
-					"it asks for a serializable read. A ZooKeeper server that has lost its leader disconnects its " +
-					"clients by default."},
+				Text: "Both commit only on the side with a quorum. On the other side, etcd still answers c1's " +
+					"*serializable* read from one server's copy, while ZooKeeper answers nothing.",
+				Details: "A serializable read is optional in etcd: it is fast, and can be stale. A ZooKeeper " +
+					"server that has lost its leader disconnects its clients by default."},
 			{Run: five.with(fault(2200, "crash n5")), ms: 3700,
 				Row: []string{"Election", "Raft: random timeouts, one vote per term",
 					"ZAB: highest epoch, zxid, server number"},
@@ -167,8 +173,8 @@ func comparisonChapter() chapter {
 					"one-shot by default, without the value"},
 				Focus: "c2 events",
 				Text: "c2 set one watch in each system. etcd delivered both changes with their values, and " +
-					"ZooKeeper one notification. ZooKeeper 3.6 added watches that keep firing, but they do not " +
-					"replay missed changes."},
+					"ZooKeeper one notification.",
+				Details: "ZooKeeper 3.6 added watches that keep firing, but they do not replay missed changes."},
 			{Run: blue("both", 3).with(ask(1500, 1, "join")), ms: 5000, Panel: "data",
 				Row:   []string{"Temporary data", "a lease, renewed on request", "a session, renewed automatically"},
 				Focus: "c1 row:workers/c1 row:/workers/c1",

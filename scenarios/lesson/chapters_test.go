@@ -100,6 +100,25 @@ func TestExercisesLeaveTheMovesToTheReader(t *testing.T) {
 	}
 }
 
+// TestStepsAreShort bounds the texts that a class must read while it watches the stage. A sign between spaces, such as
+// the one in "color = blue", counts as a word.
+func TestStepsAreShort(t *testing.T) {
+	const wordsMax = 40
+	all, err := chapters()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range all {
+		for _, s := range c.Steps {
+			for _, text := range []string{s.Text, s.Details} {
+				if words := len(strings.Fields(text)); words > wordsMax {
+					t.Errorf("%s %s has %d words, want at most %d: %s", c.Name, s.Link, words, wordsMax, text)
+				}
+			}
+		}
+	}
+}
+
 func TestChaptersFitTheirRuns(t *testing.T) {
 	all, err := chapters()
 	if err != nil {
@@ -115,6 +134,9 @@ func TestChaptersFitTheirRuns(t *testing.T) {
 		var earlier [][]*film.Film
 		for i, s := range c.Steps {
 			fmt.Fprintf(&b, "%s %s: %s\n", c.Name, s.Link, s.Text)
+			if s.Details != "" {
+				fmt.Fprintf(&b, "  Details: %s\n", s.Details)
+			}
 			films, err := s.films()
 			if err != nil {
 				t.Fatal(err)

@@ -17,6 +17,8 @@ const STATES = {
   'the questions of a client': (page) => openCard(page, 'c1'),
   'a prediction': (page) => visit(page, '#v=2&chapter=split-brain&step=2'),
   'a violation': (page) => visit(page, '#v=2&chapter=split-brain&step=5'),
+  'the details of a step': (page) => press(page, 'Details'),
+  'the storage': (page) => visit(page, '#v=2&chapter=zookeeper&step=8'),
   'messages and logs': (page) => visit(page, '#v=2&chapter=replication&step=1'),
   'the comparison': (page) => visit(page, '#v=2&chapter=comparison&step=8'),
   'a challenge': (page) => press(page, 'Try to lose a committed write'),

@@ -20,8 +20,8 @@ export const executablePath = process.env.CHROMIUM ?? PLACES.find(existsSync) ??
 /** The address of the page as a file. */
 export const pageFile = pathToFileURL(process.env.SCHISM_PAGE ?? 'page.html').href;
 
-/** How long the page may take to run a cluster on a busy machine, in milliseconds. */
-export const PATIENCE = 60_000;
+/** The wait after which the page counts as hung, in milliseconds. On a busy machine, its start alone can take 40 s. */
+export const PATIENCE = 300_000;
 
 let browser = null;
 

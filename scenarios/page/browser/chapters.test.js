@@ -22,6 +22,15 @@ async function earlyTerms(page, step) {
   });
 }
 
+/** Opens the details of a step and closes them. Returns their terms that only a later step teaches. */
+async function readDetails(page, step) {
+  await press(page, 'Details');
+  assert.equal(await text(page, '#card:visible p'), step.details);
+  const terms = await earlyTerms(page, step);
+  await page.keyboard.press('Escape');
+  return terms;
+}
+
 /** Plays, and expects the attempt to fail with a reason. Then starts the exercise again. */
 async function fails(page, reason) {
   await until(page, /Not solved/, '#when');
@@ -144,6 +153,8 @@ catalog.chapters.forEach(({ name, title, steps, answers, right, outcome }, place
       if (step.focus.includes('events')) await shows(page, '#panel p.marked', /watch/);
       defects.push(...(await earlyTerms(page, step)));
       defects.push(...(await inspect(page, `${place + 1}-${name}-${String(i + 1).padStart(2, '0')}`)));
+      if (step.details) defects.push(...(await readDetails(page, step)));
+      else assert.equal(await text(page, '#details'), '');
       if (step.asks) await press(page, answers[right]);
       else if (i + 1 < steps.length) await page.keyboard.press(i % 2 ? 'PageDown' : 'ArrowRight');
     }

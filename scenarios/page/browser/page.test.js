@@ -211,9 +211,31 @@ onPage('the first screen begins the story, with a reply on its wire', async (pag
 
 onPage('the lock, the storage and the lease have a picture', async (page) => {
   await visit(page, '#v=2&chapter=zookeeper&step=8');
-  await shows(page, '.client', /believes it holds.*holds the lock.*storagetoken/);
+  await shows(page, '.client', /refusedtoken 1:4 is outdatedbelieves it holds.*token 1:6holds the lock/);
+  await shows(page, '#storage', /outside the cluster.*token 1:6/);
+  const storage = await page.locator('#storage').boundingBox();
+  const side = await page.locator('.verdict').last().boundingBox();
+  assert.ok(side.x + side.width <= storage.x + 1, 'the storage stands beside the last side');
   await visit(page, '#v=2&chapter=etcd&step=8');
   await shows(page, '.holding', /lease: 1\.\d s/);
+});
+
+onPage('a conflict is named above its index, and no full cell says "empty"', async (page) => {
+  await visit(page, '#v=2&chapter=split-brain&step=5');
+  assert.equal(await text(page, '#panel th'), 'index | 1 | 2 | 3: conflict | 4');
+  await shows(page, '.entry.conflict', /^green \| elected \| elected \| elected \| green$/);
+});
+
+onPage('a slow link is marked at the server that lags, and only the replies to c2 are drawn', async (page) => {
+  await visit(page, '#v=2&chapter=comparison&step=2');
+  assert.equal(await text(page, '#wires text'), 'slow to n2 | slow to n2');
+  const label = await page.locator('#wires text').first().boundingBox();
+  const server = await nodeOf(page, 'n2').boundingBox();
+  assert.ok(label.x < server.x + server.width / 2 && server.x + server.width / 2 < label.x + label.width);
+  const tips = await page.locator('#requests .tip').all();
+  assert.equal(tips.length, 2);
+  const [first, second] = await Promise.all(tips.map((tip) => tip.boundingBox()));
+  assert.ok(Math.abs(first.x - second.x) > first.width, 'each reply has its own end');
 });
 
 onPage('a client can be dragged away from all servers', async (page) => {
@@ -222,6 +244,9 @@ onPage('a client can be dragged away from all servers', async (page) => {
   await shows(page, '#say', /c1 is cut off from all servers/);
   assert.match(await page.locator('[data-client="0"]').innerText(), /cut off from all servers.*holds the lock/s);
   assert.deepEqual(await inspect(page, 'cut-off'), []);
+  await choose(page, 'c1', 'Write to the storage');
+  await until(page, /cut off from all servers.*token 1:4/, '[data-client="0"]');
+  assert.deepEqual(await inspect(page, 'cut-off-storage'), []);
 });
 
 for (const protocol of ['raft', 'both']) {

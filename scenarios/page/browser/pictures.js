@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { open, stop } from './browser.js';
 import { removeReports, report } from './report.js';
 import { freePlay, visit } from './reader.js';
-import { SIZES } from './screens.js';
+import { FONTS, SIZES, useFonts } from './screens.js';
 
 const FOLDER = new URL('../../../docs/pictures/', import.meta.url).pathname;
 
@@ -20,7 +20,9 @@ const PICTURES = {
 mkdirSync(FOLDER, { recursive: true });
 for (const [name, { act, of, ...window }] of Object.entries(PICTURES)) {
   const page = await (of ? report(of, window) : open(window));
+  await page.evaluate(useFonts, FONTS.wide);
   await act?.(page);
+  await page.evaluate(() => dispatchEvent(new Event('resize'))); // the wires follow the texts of the clients
   await page.mouse.move(0, 0);
   await page.screenshot({ path: `${FOLDER}${name}.png` });
   console.log(`docs/pictures/${name}.png`);

@@ -50,7 +50,7 @@ function layoutDefects() {
   // A text can be anywhere in the box of its client, depending on its font. So the whole box must be free.
   const clients = boxes('.client');
   const clientLines = lines('.client div > *');
-  const parts = [...boxes('.server, .label, .client > :not(div), .verdict > *, .row'), ...clientLines];
+  const parts = [...boxes('.server, .label, .client > :not(div), .verdict > *, .row, #storage'), ...clientLines];
   const crosses = (line, cut) => {
     const x = cut.right - (cut.width * (line.bottom - cut.top)) / cut.height;
     return line.left < x && x < line.right;
@@ -77,6 +77,9 @@ function layoutDefects() {
     ...clients
       .filter((client) => boxes('.label').some((label) => meet(client, label)))
       .map((client) => `${client.text} reaches the labels of the servers`),
+    ...lines('#storage small, #token')
+      .filter((line) => boxes('#storage').some((box) => line.left < box.left || line.right > box.right))
+      .map((line) => `${line.text} is wider than the storage`),
     ...lines('.verdict b')
       .filter((line) => boxes('.message').some((message) => meet(line, message)))
       .map((line) => `a message covers ${line.text}`),

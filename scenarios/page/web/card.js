@@ -1,14 +1,14 @@
-// The card of a server, a client or a message, which opens beside it.
+// The card of a server, a client, a message or a step, which opens beside it.
 
 /** @import {Card} from './state.js' */
 import { button, labelled } from './controls.js';
 import { keyed, part, refill } from './dom.js';
-import { messageCard, serverCard } from './notes.js';
+import { messageCard, serverCard, stepCard } from './notes.js';
 import { halt } from './player.js';
 import { clientCard } from './questions.js';
 import { changed, view } from './state.js';
 
-/** Returns the button of a card on the stage. @param {Card} card */
+/** Returns the button that opens a card. @param {Card} card */
 const ownerOf = ({ kind, row, index }) => keyed(`card${kind} ${row} ${index}`);
 
 /** Stops time and opens a card. @param {string} which its kind, row and index, such as "server 0 2" */
@@ -32,7 +32,7 @@ export function drawCard() {
   element.hidden = !owner;
   if (!view.card || !owner) return element.replaceChildren();
   const { kind, row, index } = view.card;
-  const content = { server: serverCard, client: clientCard }[kind] ?? messageCard;
+  const content = { server: serverCard, client: clientCard, step: stepCard }[kind] ?? messageCard;
   refill(element, labelled('Close', button('close', '×', 'close')), ...content(view.films[row], index));
   const left = owner.left > innerWidth / 2 ? owner.left - element.offsetWidth - 24 : owner.right + 24;
   element.style.transform = `translateX(${Math.max(8, Math.min(left, innerWidth - element.offsetWidth - 8))}px)`;

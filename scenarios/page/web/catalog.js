@@ -5,8 +5,8 @@
 import { part } from './dom.js';
 
 /**
- * @typedef {{link: string, text: string, focus: string, run: Experiment, at: number, panel: string, messages: boolean, asks: boolean,
- *   reveals: boolean, row: ?string[]}} Step
+ * @typedef {{link: string, text: string, details: string, focus: string, run: Experiment, at: number, panel: string,
+ *   messages: boolean, asks: boolean, reveals: boolean, row: ?string[]}} Step
  * @typedef {{name: string, title: string, steps: Step[], answers: string[], right: number, outcome: string,
  *   solution: Experiment, moves: string[]}} Chapter
  * @typedef {{name: string, title: string, task: string, question: string, answers: string[], right: number,

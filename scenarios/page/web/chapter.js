@@ -7,7 +7,7 @@ import { catalog } from './catalog.js';
 import { button } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { isOnStep } from './focus.js';
-import { glideTo, halt } from './player.js';
+import { glideTo, halt, player } from './player.js';
 import { isSolved } from './solved.js';
 import { isExercise, startOver, view } from './state.js';
 import { isTaught } from './terms.js';
@@ -63,12 +63,14 @@ export function feedback({ answers, right }) {
 
 /** Returns the text of the current step, or a way back to it. @param {Chapter} chapter @returns {Speech} */
 export function stepSpeech(chapter) {
-  const { text, run, asks, reveals } = chapter.steps[view.step];
+  const { text, details, run, asks, reveals } = chapter.steps[view.step];
   const remark = asks ? 'Predict' : reveals ? feedback(chapter) : '';
   const fresh = view.step > 0 && JSON.stringify(run) !== JSON.stringify(chapter.steps[view.step - 1].run);
   const basic = isTaught('basic raft') && run.protocol === 'raft' && run.switches.includes('no-pre-vote');
   const title = [fresh && 'New run', remark || (basic && 'Basic Raft')].filter(Boolean).join(' · ');
-  if (isOnStep()) return { title, text, more: asks ? answerButtons(chapter) : [] };
+  // A card stops time, so during a glide it would keep the reader from reaching the step.
+  const hasDetails = details !== '' && !player.gliding;
+  if (isOnStep()) return { title, text, hasDetails, more: asks ? answerButtons(chapter) : [] };
   return { title, more: [button('link', 'Return to the step', 'chapter', `${chapter.name} ${view.step}`)] };
 }
 

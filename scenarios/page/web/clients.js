@@ -1,4 +1,4 @@
-// The clients on the stage, each with its latest operation.
+// The clients on the stage, each with its latest operation, and the storage that their lock protects.
 
 /** @import {Op} from './film.js' */
 /** @import {Layout} from './layout.js' */
@@ -12,17 +12,17 @@ import { plain } from './terms.js';
 import { lookOf, sidesNow } from './verdicts.js';
 import { SECOND, clientName, range, serverName } from './words.js';
 
-/** Stands for the storage among the clients. */
-const STORAGE = -1;
+/** Reports whether a client has written to the storage that the lock protects. */
+export const hasStorage = () => view.films[0].exchanges.some((e) => e.server < 0 && e.sent <= view.t);
 
-/** @param {string} look */
-const storageBox = (look) =>
-  make(
-    'div',
-    { class: `client ${look} ${markOf('storage')}` },
-    make('i', { id: 'storage' }),
-    make('div', {}, make('span', {}, 'storage'), make('strong', {}, current(view.films[0].token) || 'no token yet')),
-  );
+/** Draws the storage beside the ground, since it belongs to no side of a partition. @param {Layout} layout */
+export function drawStorage(layout) {
+  const storage = part('storage');
+  storage.hidden = !hasStorage();
+  storage.className = markOf('storage');
+  storage.style.left = `${layout.width}px`;
+  refill(part('token'), current(view.films[0].token) || 'no token yet');
+}
 
 /** Returns the lock or the lease of a client, with the time that is left of a lease. @param {number} c */
 function holdingOf(c) {
@@ -48,25 +48,20 @@ export function drawClients(layout) {
   const { homes } = current(view.films[0].network);
   const sides = sidesNow();
   const shown = range(homes.length).filter((c) => c < 2 || homes[c] === c || opsOf(view.films[0], c, view.t).length);
-  if (view.films[0].exchanges.some((e) => e.server < 0 && e.sent <= view.t)) shown.push(STORAGE);
-  const boxes = [...Map.groupBy(shown, (c) => (c === STORAGE ? sides.length - 1 : Math.max(0, homes[c])))].flatMap(
-    ([k, here]) =>
-      here.map((c, place) => {
-        const width = (edges[k + 1] - edges[k]) / here.length;
-        const box =
-          c === STORAGE
-            ? storageBox(lookOf(sides[k]))
-            : make(
-                'div',
-                { class: `client ${lookOf(sides[k])} ${markOf(clientName(c))}`, 'data-client': c },
-                labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
-                make('div', {}, ...clientLines(c, homes[c] < 0)),
-              );
-        Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
-        box.classList.toggle('slim', width < 17 * rem());
-        box.classList.toggle('tight', width < 7.5 * rem());
-        return box;
-      }),
+  const boxes = [...Map.groupBy(shown, (c) => Math.max(0, homes[c]))].flatMap(([k, here]) =>
+    here.map((c, place) => {
+      const width = (edges[k + 1] - edges[k]) / here.length;
+      const box = make(
+        'div',
+        { class: `client ${lookOf(sides[k])} ${markOf(clientName(c))}`, 'data-client': c },
+        labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
+        make('div', {}, ...clientLines(c, homes[c] < 0)),
+      );
+      Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
+      box.classList.toggle('slim', width < 17 * rem());
+      box.classList.toggle('tight', width < 7.5 * rem());
+      return box;
+    }),
   );
   refill(part('clients'), ...boxes);
 }
@@ -89,8 +84,12 @@ function clientLines(c, cutOff) {
     return [request, ...results, ...holding, ...(cutOff ? [make('small', {}, connection)] : [])];
   }
   const result = resultOf(latest, latest.line, '');
-  if (holding.length) return [cutOff ? make('small', {}, connection) : request, result, ...holding];
-  return [request, result, make('small', {}, (!cutOff && plain(current(latest.badge).reason)) || connection)];
+  const reason = plain(current(latest.badge).reason);
+  if (!holding.length) return [request, result, make('small', {}, (!cutOff && reason) || connection)];
+  const isolation = cutOff ? [make('small', {}, connection)] : [];
+  // A lock takes one of the three lines. The storage's answer is about the token, so that replaces the request.
+  if (reason.startsWith('token')) return [...isolation, result, make('small', {}, reason), ...holding];
+  return [...(cutOff ? isolation : [request]), result, ...holding];
 }
 
 /**

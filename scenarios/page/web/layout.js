@@ -6,7 +6,7 @@ import { range } from './words.js';
 
 /**
  * @typedef {object} Layout
- * @property {number} width
+ * @property {number} width the width of the ground, to the right of which the storage stands
  * @property {number} height
  * @property {boolean} wide whether there is room for long words
  * @property {boolean} compact whether the labels of the servers are left out, to make room for tables
@@ -35,17 +35,22 @@ const HEIGHTS = {
 /** The heights on a phone, if two clusters share the screen with a text and two tables. */
 const COMPACT = { head: 1.6, arch: 0.8, disc: 2.5, label: 0.1, foot: 4.3 };
 
+/** The width of the storage's column, in rem. */
+const STORAGE_WIDTH = { wide: 8, narrow: 3.6 };
+
 /**
  * Lays out the servers. A side is about as wide as its share of them.
- * @param {number} width
+ * @param {number} stageWidth
  * @param {number[]} side the side of each server
  * @param {number} rows the number of protocols
- * @param {boolean} tables whether the text is about the tables of the stores
+ * @param {{tables: boolean, storage: boolean}} needs whether the text is about the tables of the stores, and whether
+ *   the storage is shown
  * @returns {Layout}
  */
-export function layOut(width, side, rows, tables) {
+export function layOut(stageWidth, side, rows, { tables, storage }) {
   const unit = rem();
-  const wide = width > Math.max(40, 7.6 * side.length) * unit;
+  const wide = stageWidth > Math.max(40, 7.6 * side.length) * unit;
+  const width = stageWidth - (storage ? STORAGE_WIDTH[wide ? 'wide' : 'narrow'] * unit : 0);
   const compact = tables && !wide && rows > 1;
   const { head, arch, disc, label, foot } = compact ? COMPACT : HEIGHTS[wide ? 'wide' : 'narrow'][rows - 1];
   const groups = range(Math.max(...side) + 1).map((k) => range(side.length).filter((i) => side[i] === k));

@@ -1,12 +1,12 @@
-// The cards of servers and messages.
+// The cards of servers, messages and steps.
 
 /** @import {Film} from './film.js' */
-import { button, menu } from './controls.js';
+import { button, menu, prose } from './controls.js';
 import { make } from './dom.js';
 import { isDown } from './film.js';
 import { linkMenu } from './links.js';
 import { roleOf, timeLeft } from './servers.js';
-import { current } from './state.js';
+import { current, view } from './state.js';
 import { isTaught, plain } from './terms.js';
 import { serverName } from './words.js';
 
@@ -60,6 +60,12 @@ export function serverCard(film, i) {
     ),
   ];
 }
+
+/** Returns the remarks on the current step of a chapter. */
+export const stepCard = () => [
+  make('h2', {}, 'Details'),
+  make('p', { class: 'remarks' }, ...prose(view.chapter?.steps[view.step].details ?? '')),
+];
 
 /** @param {Film} film @param {number} index */
 export function messageCard(film, index) {

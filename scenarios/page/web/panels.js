@@ -1,6 +1,6 @@
 // The views beside the stage: logs, data, quorums, and the comparison of the two stores.
 
-/** @import {Film} from './film.js' */
+/** @import {Film, Server} from './film.js' */
 import { catalog } from './catalog.js';
 import { button, table } from './controls.js';
 import { make, part, refill } from './dom.js';
@@ -39,16 +39,16 @@ function logGrid(film) {
     commits && view.messages && places.length < GRID_COLUMNS && leader?.match && leader.next
       ? [leader.match, leader.next]
       : [];
+  /** Reports whether a server has committed another entry at place k than some other server. */
+  const conflicts = (/** @type {Server} */ server, /** @type {number} */ k) =>
+    servers.some((other) => k < Math.min(other.commit, server.commit) && other.log[k] !== server.log[k]);
   const rows = servers.map((server, i) => [
     make('b', {}, serverName(i)),
     ...places.map((k) => {
       const entry = film.entries[server.log[k]];
       if (!entry) return make('span', { class: 'entry none' });
-      const conflict = servers.some(
-        (other) => k < Math.min(other.commit, server.commit) && other.log[k] !== server.log[k],
-      );
       const mark = markOf(`log:${entry.short}`, `index:${k + 1}`, `entry:${entry.text}`);
-      const look = `entry ${k < server.commit ? 'committed' : ''} ${conflict ? 'conflict' : ''} ${mark}`;
+      const look = `entry ${k < server.commit ? 'committed' : ''} ${conflicts(server, k) ? 'conflict' : ''} ${mark}`;
       return make(
         'span',
         { class: look, 'data-value': entry.short, title: plain(entry.text) },
@@ -61,7 +61,7 @@ function logGrid(film) {
   ]);
   const heads = [
     'index',
-    ...places.map((k) => String(k + 1)),
+    ...places.map((k) => `${k + 1}${servers.some((server) => conflicts(server, k)) ? ': conflict' : ''}`),
     ...(commits ? ['commit'] : []),
     ...(progress.length ? ['match', 'next'] : []),
   ];
@@ -73,8 +73,8 @@ const logLegend = () =>
     'p',
     {},
     isTaught('no-op')
-      ? 'Solid: committed, as far as this server knows. ≠: conflict.'
-      : "Solid: committed. ≠: conflict. Empty: a leader's first entry.",
+      ? 'Solid: committed, as far as this server knows.'
+      : "Solid: committed. “elected”: a new leader's first entry.",
   );
 
 /** Returns the data of the server that has applied the most, and the latest watch events. @param {Film} film */

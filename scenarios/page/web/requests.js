@@ -5,8 +5,11 @@
 import { rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { opsOf } from './film.js';
+import { isOnStep, markOf } from './focus.js';
+import { player } from './player.js';
 import { current, view } from './state.js';
 import { lookOf, sidesNow } from './verdicts.js';
+import { clientName } from './words.js';
 
 /** The time for which a watch event stays on its wire. */
 const EVENT_SHOWN = 0.9e9;
@@ -40,15 +43,22 @@ function portOf(selector) {
  * @param {number} row
  */
 function routeOf(layout, { client, server }, row) {
-  const start = portOf(`[data-client="${client}"] button`);
+  const port = portOf(`[data-client="${client}"] button`);
+  if (!port) return [];
   const unit = rem();
   const foot = layout.top(view.films.length);
-  const y = foot + (0.55 + 0.3 * ((client + row) % 2)) * unit;
-  const [x, top] = server < 0 ? (portOf('#storage') ?? []) : layout.spot(server, row);
-  if (!start || x === undefined) return [];
-  const trunk = [start, [start[0], y]];
+  // With two systems, a client has a wire to each. Both need their own lane and their own end, or they would merge.
+  const both = view.films.length > 1;
+  const lane = both ? 0.3 + 0.25 * (2 * (client % 2) + row) : 0.55 + 0.3 * (client % 2);
+  const y = foot + lane * unit;
+  const startX = port[0] + (both ? (0.5 - row) * (layout.wide ? 1.2 : 0.8) * unit : 0);
+  const trunk = [
+    [startX, port[1]],
+    [startX, y],
+  ];
+  if (server < 0) return [...trunk, [layout.width, y]];
+  const [x, top] = layout.spot(server, row);
   const shift = (client % 2 ? 0.4 : -0.4) * unit;
-  if (server < 0) return [...trunk, [x + shift, y], [x + shift, top]];
   if (foot - top < layout.line) return [...trunk, [x + shift, y], [x + shift, foot - 0.1 * unit]];
   const beside = x + Math.sign(shift) * (layout.wide ? 4.2 : 2.3) * unit;
   return [...trunk, [beside, y], [beside, top], [x + (Math.sign(shift) * layout.disc) / 2, top]];
@@ -75,10 +85,21 @@ function wireOf(layout, exchange, row) {
   );
 }
 
+/**
+ * Returns the clients whose wires are drawn. A step leaves out those that its text is not about. If it is about no
+ * client, it has all wires with one system, and none with two, which would have twice as many.
+ */
+function wiredClients() {
+  const all = [...view.films[0].connections.keys()];
+  if (!isOnStep() || player.gliding) return all;
+  const marked = all.filter((c) => markOf(clientName(c)));
+  return marked.length || view.films.length > 1 ? marked : all;
+}
+
 /** @param {Layout} layout */
 export function drawRequests(layout) {
   const wires = view.films.flatMap((film, row) =>
-    film.connections.flatMap((_, c) => {
+    wiredClients().flatMap((c) => {
       const exchange = latestExchange(film, c);
       return exchange ? wireOf(layout, exchange, row) : [];
     }),

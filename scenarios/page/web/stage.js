@@ -1,6 +1,6 @@
 // The stage: the picture of the cluster at one instant.
 
-import { drawClients } from './clients.js';
+import { drawClients, drawStorage, hasStorage } from './clients.js';
 import { button, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { isOnStep } from './focus.js';
@@ -14,7 +14,7 @@ import { drawWires } from './wires.js';
 
 export function layoutNow() {
   const tables = isOnStep() && view.panel === 'data' && view.chapter?.steps[view.step].panel === 'data';
-  return layOut(part('stage').clientWidth, sideOfEach(), view.films.length, tables);
+  return layOut(part('stage').clientWidth, sideOfEach(), view.films.length, { tables, storage: hasStorage() });
 }
 
 /** Reports whether any link is cut. */
@@ -54,6 +54,7 @@ export function drawStage() {
   slideGround(layout, looks);
   drawVerdicts(layout);
   drawClients(layout);
+  drawStorage(layout);
   furnish();
   view.films.forEach((film, row) => drawServers(layout, film, row));
   drawFrames(layout);

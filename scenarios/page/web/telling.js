@@ -14,7 +14,7 @@ import { seconds } from './words.js';
 
 /**
  * The contribution of a chapter or a challenge. Without a text, the sentence of the run is shown.
- * @typedef {{title?: string, text?: string, more?: Node[], buttons?: Node[]}} Speech
+ * @typedef {{title?: string, text?: string, hasDetails?: boolean, more?: Node[], buttons?: Node[]}} Speech
  */
 
 const INVITATION =
@@ -57,6 +57,7 @@ export function drawText() {
     ' ',
     view.after.length ? button('link', 'Redo', 'redo') : '',
   );
+  refill(part('details'), speech.hasDetails ? button('link', 'Details', 'card', 'step 0 0') : '');
   refill(part('say'), ...prose(speech.text || plain(sentence.text)));
   refill(part('more'), ...(speech.more ?? []));
   refill(part('guide'), ...(speech.buttons ?? []));

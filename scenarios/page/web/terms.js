@@ -19,7 +19,7 @@ const TERMS = {
   candidate: [/candidate/, [/^candidate$/, 'seeks a leader']],
   term: [/\bterms?\b/, [/learns of term \d+/, 'learns of a newer election'], [/,? term \d+|^t\d+, /, '']],
   'election safety': [/Election safety/, [/Election safety/, 'A guarantee']],
-  'no-op': [/no-op/, [/no-op/, 'empty']],
+  'no-op': [/no-op/, [/no-op/, 'elected']],
   'leader completeness': [/Leader completeness/, [/Leader completeness/, 'A guarantee']],
   'basic raft': [/basic Raft/i],
   'pre-vote': [/pre-vote/, [/wins the pre-vote/, 'has no leader']],

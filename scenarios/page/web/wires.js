@@ -1,6 +1,6 @@
 // The links from each leader to its followers, the impaired links, and the messages in flight.
 
-/** @import {Film, Network} from './film.js' */
+/** @import {Film, Link, Network} from './film.js' */
 /** @import {Layout} from './layout.js' */
 import { button, labelled, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
@@ -27,8 +27,6 @@ function wiresOf(layout, film, row) {
     const { members, leader } = side;
     const followers = members.filter((i) => leader >= 0 && i !== leader && current(film.servers[i]).follows === leader);
     const impaired = network.links.filter(({ from, to }) => members.includes(from) && members.includes(to));
-    /** The places of the labels. One that would cover another is left out. @type {number[][]} */
-    const labels = [];
     return make(
       'g',
       { class: lookOf(side) },
@@ -36,14 +34,24 @@ function wiresOf(layout, film, row) {
         .filter((to) => !troubleOf(network, leader, to))
         .map((to) => make('path', { d: arcOf(layout, row, { from: leader, to }).path })),
       ...impaired.map((link) => make('path', { class: 'trouble', d: arcOf(layout, row, link).path })),
-      ...impaired.flatMap((link) => {
-        const [x, y] = arcOf(layout, row, link).point(0.45);
-        if (labels.some(([a, b]) => Math.abs(a - x) < 4 * rem() && Math.abs(b - y) < rem())) return [];
-        labels.push([x, y]);
-        const { mark } = TROUBLES[link.trouble];
-        return make('text', { x, y }, link.from < link.to ? `${mark} →` : `← ${mark}`);
-      }),
+      ...troubleLabels(layout, row, impaired),
     );
+  });
+}
+
+/**
+ * Returns a label above each server whose incoming links are impaired. In the middle of a link, a label would stand
+ * above servers that have nothing to do with it.
+ * @param {Layout} layout
+ * @param {number} row
+ * @param {Link[]} impaired
+ */
+function troubleLabels(layout, row, impaired) {
+  return [...Map.groupBy(impaired, (link) => link.to)].map(([to, links]) => {
+    const marks = new Set(links.map((link) => TROUBLES[link.trouble].mark));
+    const [x, centre] = layout.spot(to, row);
+    const y = centre - layout.disc / 2 - Math.min(layout.arch / 2, rem());
+    return make('text', { x, y }, `${[...marks].join(', ')} to ${serverName(to)}`);
   });
 }
 
