@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -169,5 +170,5 @@ func patternOf(text string) string {
 	if len(pattern) > maxItemPart {
 		pattern = strings.ToValidUTF8(pattern[:maxItemPart-1], "") + "*"
 	}
-	return pattern
+	return cmp.Or(pattern, "*") // a text such as ":" has no word
 }

@@ -298,6 +298,7 @@ func FuzzInference(f *testing.F) {
 {"start":3,"end":4,"req":{"kind":"get"},"resp":{"data":1,"err":"no such x"},"ok":false} {"event":"heal","time":3}`)
 	f.Add("client,req_time,res_time,op_type,key,value,result,success\n1,1,2,get,x,,,false\n1,3,4,get,x,,1,true")
 	f.Add(`{"ClientId":0,"Kind":false,"Value":{"Op":0,"Key":"x"},"Id":0} {"Kind":true,"Value":{"Value":""},"Id":0}`)
+	f.Add(`{"client":1,"call":1,"return":2,"input":"get x","error":":"}`)
 	kv, _ := model.Find("kv")
 	f.Fuzz(func(t *testing.T, file string) {
 		h, err := ReadModel(strings.NewReader(file), kv)
