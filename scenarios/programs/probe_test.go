@@ -5,6 +5,7 @@ package programs_test
 import (
 	"bufio"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"os/exec"
@@ -59,6 +60,17 @@ func TestProbesRepeatUnderTheCollector(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRequestedSettings(t *testing.T) {
+	log := func(settings map[string][]string) string {
+		c := pair(probe("overtaking"))
+		maps.Copy(c.Settings, settings)
+		return fmt.Sprint(play(t, c, "").Attachments["n1.log"])
+	}
+	contains(t, log(nil), `2027-01-15 08:00:00`, `overtaken: false false`)
+	settings := map[string][]string{"go.points": {"fine"}, "clock.date": {"2030-06-30"}, "clock.time": {"23:59:50"}}
+	contains(t, log(settings), `2030-06-30 23:59:50`, `overtaken: true true`)
 }
 
 func TestProgramsObserve(t *testing.T) {

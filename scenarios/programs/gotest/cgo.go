@@ -22,7 +22,7 @@ func (s *suite) cgoFiles() []string {
 	})
 }
 
-var declaration = regexp.MustCompile(`(?m)^func (\S+?)\(`)
+var declaration = regexp.MustCompile(`(?m)^func ((?:Test|Example|Fuzz)(?:[\p{Lu}\p{Lo}\pN_][\pL\pN_]*)?)\(`)
 
 // reportCgoTests reports the selected tests in cgoFiles, unless the binary has another version of them.
 func (s *suite) reportCgoTests(built []string) {
@@ -30,9 +30,9 @@ func (s *suite) reportCgoTests(built []string) {
 		source, _ := os.ReadFile(filepath.Join(s.pkg.Dir, file))
 		for _, m := range declaration.FindAllStringSubmatch(string(source), -1) {
 			name := m[1]
-			if testName.MatchString(name) && name != "TestMain" && !slices.Contains(built, name) &&
-				s.selectTest(name) != nil {
-				s.record(name, notSimulated, new(outcome), notes{"not simulated: " + file + " needs cgo"})
+			if name != "TestMain" && !slices.Contains(built, name) && s.selectTest(name) != nil {
+				reason := "not simulated: " + file + " needs cgo"
+				s.record(&verdict{name: name, status: notSimulated, notes: notes{reason}})
 			}
 		}
 	}

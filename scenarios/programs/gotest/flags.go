@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -13,13 +14,18 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/node"
 )
 
 // options holds the arguments of the command.
 type options struct {
 	patterns  []string
 	run, skip pattern
-	tags      string
+	// listPattern is the value of -list, or nil.
+	listPattern *regexp.Regexp
+	tags        string
+	buildFlags  build.Flags
 	// own holds the arguments for the test binary that the command does not interpret.
 	own, env []string
 	// unknown is the first flag among them that does not follow -args, or "".
@@ -28,6 +34,13 @@ type options struct {
 	verbose, json, failFast, short, race, plain, cover, debug bool
 	coverPackages, coverProfile                               string
 	parallel                                                  int
+
+	together bool
+	leakRule leakRule
+	// date is zero unless it is given.
+	date time.Time
+	// delaysCount is set if -delay is given, and plainIsExplicit if -plain is.
+	delaysCount, plainIsExplicit bool
 
 	seeds                           harness.Seeds
 	shard                           harness.Shard
@@ -42,9 +55,10 @@ type options struct {
 
 // The flags that can change a run, beside -run and -skip, and the flags of go test that cannot be simulated.
 var (
-	changeRuns = strings.Fields("tags short race cover coverpkg parallel env delay timeout cputime shrink")
-	refused    = strings.Fields("bench benchmem benchtime fuzz fuzztime cpu cpuprofile memprofile blockprofile " +
-		"mutexprofile trace exec c o msan asan gcflags ldflags overlay toolexec list mod modfile C a n x work " +
+	changeRuns = strings.Fields("tags short race cover coverpkg parallel env delay timeout cputime shrink " +
+		"leaks together ldflags gcflags mod modfile")
+	refused = strings.Fields("bench benchmem benchtime fuzz fuzztime cpu cpuprofile memprofile blockprofile " +
+		"mutexprofile trace exec c o msan asan overlay toolexec C a n x work " +
 		"trimpath buildvcs pgo fullpath outputdir artifacts")
 )
 
@@ -67,19 +81,39 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	f.Func("shard", "do only one of n equal parts of the runs, `i/n`; auto in Kubernetes and Slurm",
 		func(s string) (err error) { o.shard, err = c.ParseShard(s); return err })
 	f.IntVar(&o.workers, "p", 0, "the `number` of runs at once; 0 is one for each processor")
-	f.DurationVar(&o.delay, "delay", longestDelay, "the longest `duration` by which a goroutine is delayed; 0 is none")
+	f.DurationVar(&o.delay, "delay", 0, "delay goroutines by up to this `duration`, and count all failures; 0 is no "+
+		"delay\n(default: up to 2s, with only a warning if a test fails by 100ms or more, or by its own timeout)")
+	f.Func("leaks", "the leaked goroutines that fail a test, by this `rule`: likely (default), all or none",
+		o.leakRule.set)
+	f.Func("date", "the `day` on which the runs begin, such as 2027-01-15 (default: the day after the last commit)",
+		func(s string) (err error) { o.date, err = node.ParseDate(s); return err })
+	f.BoolVar(&o.together, "together", false, "run all tests of a package in one process, to find bugs between them")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "fail a run after this `duration` of virtual time; 0 is never")
 	f.DurationVar(&o.cpuTime, "cputime", time.Minute, "end a run without a verdict after this `duration` of CPU time")
 	f.IntVar(&o.shrinkRuns, "shrink", 200, "the most `runs` for shrinking a failure")
-	f.BoolVar(&o.plain, "plain", true, "if a test fails in every seed, run it once under the real go test")
+	f.BoolVar(&o.plain, "plain", true, "if a test fails in every seed, run it once under the real go test;\n"+
+		"one that looks for real files, programs or servers only if this flag is given")
 	f.BoolVar(&o.debug, "debug", false, "save each shrunk run, and print the command that opens it in a debugger")
 	f.Func("env", "set a variable for the tests, `NAME=VALUE`; they see no others", func(s string) error {
-		if o.env = append(o.env, s); strings.Index(s, "=") < 1 {
+		o.env = append(o.env, s)
+		if strings.Index(s, "=") < 1 {
 			return errors.New("want NAME=VALUE")
 		}
 		return nil
 	})
 
+	addGoFlags(f, o)
+	return f
+}
+
+// addGoFlags adds the flags that go test has too.
+func addGoFlags(f *flag.FlagSet, o *options) {
+	f.Func("list", "print the names of the tests that match the `regexp`, and run none",
+		func(s string) (err error) { o.listPattern, err = regexp.Compile(s); return err })
+	f.StringVar(&o.buildFlags.LDFlags, "ldflags", "", "`arguments` for the linker")
+	f.StringVar(&o.buildFlags.GCFlags, "gcflags", "", "`arguments` for the compiler, outside the standard library")
+	f.StringVar(&o.buildFlags.Mod, "mod", "", "the `mode` for modules: readonly, vendor or mod")
+	f.StringVar(&o.buildFlags.ModFile, "modfile", "", "read this `file` in place of go.mod")
 	f.Func("run", "run only the tests that match the `regexp`", o.run.set)
 	f.Func("skip", "do not run the tests that match the `regexp`", o.skip.set)
 	f.StringVar(&o.tags, "tags", "", "a `list` of build tags")
@@ -95,7 +129,6 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	for _, name := range []string{"covermode", "shuffle", "vet"} {
 		f.String(name, "", "a `value` is accepted, and has no effect")
 	}
-	return f
 }
 
 // PrintFlags describes the flags on c.Stdout. It needs no other field.
@@ -107,7 +140,7 @@ func (c Command) PrintFlags() {
 
 // parseFlags reads arguments as go test does: flags may follow the packages, and unknown ones go to the test binary.
 func (c Command) parseFlags(args []string) (*options, error) {
-	o := &options{shard: harness.Whole, seeds: harness.Seeds{First: 1}} // no seeds
+	o := &options{shard: harness.Whole, leakRule: likelyLeaks, seeds: harness.Seeds{First: 1}} // no seeds
 	f := c.newFlagSet(o)
 	for len(args) > 0 {
 		arg := args[0]
@@ -116,7 +149,8 @@ func (c Command) parseFlags(args []string) (*options, error) {
 		args = args[1:]
 		switch {
 		case arg == "-args" || arg == "--args" || arg == "--":
-			o.own, args = append(o.own, args...), nil
+			o.own = append(o.own, args...)
+			args = nil
 		case !strings.HasPrefix(arg, "-") && o.own == nil:
 			o.patterns = append(o.patterns, arg)
 		case !strings.HasPrefix(arg, "-"):
@@ -126,7 +160,8 @@ func (c Command) parseFlags(args []string) (*options, error) {
 		case slices.Contains(refused, name):
 			return nil, fmt.Errorf("-%s is not supported; a flag of the tests with this name can follow -args", name)
 		case known == nil:
-			o.own, o.unknown = append(o.own, arg), cmp.Or(o.unknown, "-"+name)
+			o.own = append(o.own, arg)
+			o.unknown = cmp.Or(o.unknown, "-"+name)
 		default:
 			switch {
 			case hasValue:
@@ -172,12 +207,19 @@ func ignoredVariables(getenv func(string) string) (warnings []string) {
 
 // inherited returns those flags in a value of GOFLAGS that select code or tests. The build overrides them, and would
 // otherwise leave out tests that go test runs.
-func inherited(goFlags string) []string {
-	return slices.DeleteFunc(strings.Fields(goFlags), func(arg string) bool {
-		name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-		return name != "tags" && name != "race" && name != "short"
-	})
+func inherited(goFlags string) (args []string) {
+	for _, m := range goFlagPattern.FindAllStringSubmatch(goFlags, -1) {
+		arg := m[1] + m[2] + m[3]
+		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimLeft(arg, "-"), "test."), "=")
+		if slices.Contains(strings.Fields("tags race short run skip ldflags gcflags"), name) {
+			args = append(args, arg)
+		}
+	}
+	return args
 }
+
+// goFlagPattern matches a flag in GOFLAGS. One with spaces is quoted as a whole.
+var goFlagPattern = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
 
 func isBool(f *flag.Flag) bool {
 	_, ok := f.Value.(interface{ IsBoolFlag() bool })
@@ -198,6 +240,8 @@ func (o *options) set(f *flag.Flag, value string) error {
 		}
 		return fmt.Errorf("invalid value %q for -%s: %w", value, name, err)
 	}
+	o.delaysCount = o.delaysCount || name == "delay"
+	o.plainIsExplicit = o.plainIsExplicit || name == "plain"
 	switch {
 	case name == "coverprofile": // counters can change inlining, and so the places of delays
 		o.repeated = append(o.repeated, "-cover")
@@ -229,6 +273,9 @@ func (o *options) complete() error {
 	default:
 		o.seeds = harness.Seeds{First: 1, Last: 20}
 		o.fewSeeds = "20 seeds can miss a rare failure; -seeds 1-1000 or -time 1m tries more"
+	}
+	if !o.delaysCount {
+		o.delay = longestDelay
 	}
 	if o.workers == 0 {
 		o.workers = runtime.GOMAXPROCS(0)

@@ -35,7 +35,12 @@ func TestFlagsAreReadAsByGoTest(t *testing.T) {
 		"-cputime 0":                       "-cputime must be positive",
 		"-race=1 -short":                   "[] [] 1-20 [-race=1 -short]",
 		"-trimpath ./...":                  "-trimpath is not supported",
-		"-bench .":                         "-bench is not supported",
+		"-leaks some":                      `invalid value "some" for -leaks: want likely, all or none`,
+		"-date 15.1.2027":                  `invalid value "15.1.2027" for -date: want a date`,
+		"-date 2300-01-01":                 `invalid value "2300-01-01" for -date: want a date from 1970 to 2200`,
+		"-list (":                          `invalid value "(" for -list`,
+		"-leaks all -together -ldflags=-s -mod vendor": "[] [] 1-20 [-leaks all -together -ldflags -s -mod vendor]",
+		"-bench .": "-bench is not supported",
 	} {
 		o, err := command(nil).parseFlags(strings.Fields(args))
 		got := fmt.Sprint(err)
@@ -76,7 +81,8 @@ func TestPackageAfterUnknownFlagGetsAWarning(t *testing.T) {
 }
 
 func TestGoFlagsThatSelectTestsAreInherited(t *testing.T) {
-	if got := fmt.Sprint(inherited("-mod=vendor -tags=a,b --race -count=5")); got != "[-tags=a,b --race]" {
+	got := fmt.Sprintf("%q", inherited("-mod=vendor -tags=a,b --race -count=5 '-ldflags=-X a=b' -skip=A"))
+	if got != `["-tags=a,b" "--race" "-ldflags=-X a=b" "-skip=A"]` {
 		t.Error(got)
 	}
 }
@@ -97,6 +103,16 @@ func TestPatternIsRestrictedToOneTest(t *testing.T) {
 		if text, whole := p.restrict("TestA"); err != nil || fmt.Sprint(text, " ", whole) != want {
 			t.Errorf("%v: got %q, %v, %v, want %s", p, text, whole, err, want)
 		}
+	}
+}
+
+func TestSkippedSubtestsAreNamedExactly(t *testing.T) {
+	const want = `^TestA$/^b$|^TestA$/^b$/^\(c\|d\)$|^TestA$/x`
+	got := skipping([]string{"TestA/b/(c|d)", "TestA/b"}, "^TestA$/x")
+	var p pattern
+	err := p.set(got)
+	if again, _ := p.restrict("TestA"); got != want || again != want || err != nil {
+		t.Errorf("got %s, and in a replay %s, %v", got, again, err)
 	}
 }
 

@@ -1,6 +1,21 @@
 // Package gotest is the command "schism test". It runs the unmodified tests of Go packages in a simulated process, each
 // with many seeds and in virtual time, and shrinks the runs that fail. docs/start/go-tests.md describes it.
 //
+// # The runs of a seed
+//
+// A seed of a test usually has one run. It gets more in these cases:
+//
+//   - An assertion fails, or a goroutine leaks, after a pause that does not count. The next run shortens the delays to
+//     99 ms, or else to 1 ns. The failure is a warning unless that run has it too.
+//   - The clock has outrun goroutines that never wait, and the test has failed or hung. While a timer is pending, such
+//     goroutines pass 20,000 scheduling points in each millisecond only for 10 ms, and then ever fewer. The next run
+//     has 5 s at full speed, and decides. Without a timer they keep their speed, and 200 million points are a hang.
+//   - A subtest has ended the process. The next run skips it, so that the other subtests get their results. After three
+//     hangs or exhausted runs, a subtest is skipped in all further seeds.
+//
+// After the tests, their goroutines run on for 5 s, or for 100,000 scheduling points. If the package has a TestMain,
+// that happens only in even seeds, so that a check such as goleak sees in the others what it would see under go test.
+//
 // The package exists for cmd/schism, and is not a stable interface.
 package gotest
 
@@ -33,11 +48,12 @@ type Command struct {
 
 // Run runs the tests that the arguments select. The error is flag.ErrHelp if they ask for help.
 func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error) {
-	o, err := c.parseFlags(append(inherited(os.Getenv("GOFLAGS")), args...))
+	goFlags, _ := build.GoFlags() // help needs no go command, and its next call reports the error
+	o, err := c.parseFlags(append(inherited(goFlags), args...))
 	if err != nil {
 		return checker.Unknown, err
 	}
-	packages, err := build.Packages(o.patterns, o.tags)
+	packages, err := build.Packages(o.patterns, build.Source{Tags: o.tags, Flags: o.buildFlags})
 	if err != nil {
 		return checker.Unknown, err
 	}
@@ -90,12 +106,14 @@ func (s *session) testAll(ctx context.Context, packages []build.Package) (checke
 	verdict := checker.Valid
 	for _, p := range packages {
 		out := newPrinter(s.Stdout, p.ImportPath, s.options)
+		next := &suite{session: s, pkg: p, out: out}
 		if !hasTests(p) {
-			out.endPackage(skip, "?   \t"+p.ImportPath+"\t[no test files]")
+			verdict = verdict.And(next.reportUntested(ctx))
 			continue
 		}
-		v, err := (&suite{session: s, pkg: p, out: out}).test(ctx, s.timeLeft/time.Duration(left))
-		verdict, left = verdict.And(v), left-1
+		v, err := next.test(ctx, s.timeLeft/time.Duration(left))
+		verdict = verdict.And(v)
+		left--
 		if err != nil || s.failFast && v == checker.Invalid {
 			return verdict, err
 		}

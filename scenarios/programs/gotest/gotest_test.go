@@ -42,21 +42,36 @@ func mustMatch(t *testing.T, out string, expressions ...string) {
 	}
 }
 
-// note returns the text of the note with a label.
+// note returns the text of the first note with a label.
 func note(out, label string) string {
-	_, rest, _ := strings.Cut(out, "\n"+indent+label+" ")
+	_, rest, _ := strings.Cut(out, indent+label+" ")
 	text, _, _ := strings.Cut(rest, "\n")
 	return strings.TrimSpace(text)
 }
 
 // place returns an expression for the line of the package bugs that has a label.
-func place(t *testing.T, label string) string {
-	source, err := os.ReadFile("testdata/bugs/bugs_test.go")
+func place(t *testing.T, label string) string { return placeIn(t, "bugs", label) }
+
+func placeIn(t *testing.T, pkg, label string) string {
+	source, err := os.ReadFile("testdata/" + pkg + "/" + pkg + "_test.go")
 	before, _, found := strings.Cut(string(source), "// line: "+label+"\n")
 	if !found {
 		t.Fatal(label, err)
 	}
-	return `bugs_test.go:` + strconv.Itoa(1+strings.Count(before, "\n")) + `\b`
+	return pkg + `_test.go:` + strconv.Itoa(1+strings.Count(before, "\n")) + `\b`
+}
+
+// mustRepeat checks that the first replay command in out gives the same report, also with a busy garbage collector.
+func mustRepeat(t *testing.T, out, flags string) (again string) {
+	t.Helper()
+	t.Setenv("GOGC", "5")
+	t.Setenv("GOMAXPROCS", "2")
+	sums := regexp.MustCompile(`(?m)^( +(seeds|shown|also|debug) |FAIL\t|warning: ).*\n`)
+	again = run(t, checker.Invalid, note(out, "replay")+flags)
+	if diff := cmp.Diff(sums.ReplaceAllString(out, ""), sums.ReplaceAllString(again, "")); diff != "" {
+		t.Error(diff)
+	}
+	return again
 }
 
 func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
@@ -67,7 +82,8 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 		"TestOvertaken": {`came before`, `\(0 of the \d+ without delays\)`,
 			`needs .*started at ` + place(t, "send") + `\) is delayed by 3(\.\d+)?ms at ` +
 				place(t, "send") + `\n +delay `, `\t1 failed after a delay;`},
-		"TestDeadlock": {`(\[sync.Mutex.Lock\]:\n +` + place(t, "second") + `.*\n.*\n.*){2}`,
+		"TestDeadlock": {`(goroutine \d \[sync.Mutex.Lock\]:\n +` + place(t, "second") +
+			`.*\n.*\n +the lock is held by goroutine .*\n +){2}`,
 			`needs .* is preempted at .*\n +replay`},
 		"TestImpatient":           {`is delayed by 2\d(\.\d+)?ms .*\n +timeout `, `\t1 failed by a timeout;`},
 		"TestPropertyInBubble":    minimal,
@@ -76,17 +92,14 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			seeds := map[bool]string{false: "1-200", true: "1-20"}[strings.Contains(name, "Property")]
 			args := "./testdata/bugs -run " + name + " -seeds " + seeds
+			if name == "TestImpatient" {
+				args += " -delay 2s"
+			}
 			out := run(t, checker.Invalid, args)
 			mustMatch(t, out, want...)
 			run(t, checker.Valid, args+" -fixed")
 
-			t.Setenv("GOGC", "5")
-			t.Setenv("GOMAXPROCS", "2")
-			sums := regexp.MustCompile(`(?m)^(    (seeds|shown|also|debug) |FAIL\t).*\n`)
-			again := run(t, checker.Invalid, note(out, "replay")+" -debug")
-			if diff := cmp.Diff(sums.ReplaceAllString(out, ""), sums.ReplaceAllString(again, "")); diff != "" {
-				t.Error(diff)
-			}
+			again := mustRepeat(t, out, " -debug")
 			debug := strings.Fields(note(again, "debug"))
 			if out, err := exec.Command(debug[2], debug[3]).CombinedOutput(); err != nil ||
 				!strings.Contains(string(out), "=== RUN   "+name) {
@@ -97,14 +110,14 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 }
 
 func TestFailuresAreListedByStatus(t *testing.T) {
-	out := run(t, checker.Invalid, "./testdata/bugs -run Masked|Impatient -seeds 1-100")
+	out := run(t, checker.Invalid, "./testdata/bugs -run Masked|Impatient -seeds 1-100 -delay 2s")
 	mustMatch(t, out, `^failed by a timeout: TestImpatient\nfailed: TestMasked\nFAIL$`)
 }
 
 // TestTimeoutDoesNotHideWrongResult has two failing seeds with equal delays, of which the first only breaks a timeout.
 func TestTimeoutDoesNotHideWrongResult(t *testing.T) {
 	o, _ := command(nil).parseFlags([]string{"-delay=5ms", "-plain=false"})
-	packages, err := build.Packages([]string{"./testdata/bugs"}, "")
+	packages, err := build.Packages([]string{"./testdata/bugs"}, build.Source{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,18 +131,18 @@ func TestTimeoutDoesNotHideWrongResult(t *testing.T) {
 		want   status
 	}{{"expired", delayed}, {"early", failed}} {
 		for seed := uint64(1); ; seed++ {
-			o, err := s.execute(t.Context(), masked, seed, s.configure(masked, seed))
+			a, err := s.attempt(t.Context(), masked, seed, "")
 			if err != nil || seed > 1000 {
 				t.Fatal(seed, err)
 			}
-			if o.delay > 0 && strings.Contains(o.Output, step.output) {
-				masked.add(o)
+			if o := a.runs[0]; o.delay() > 0 && strings.Contains(o.Output, step.output) {
+				masked.add(a)
 				break
 			}
 		}
-		if shown, got, n := s.explain(t.Context(), masked); got != step.want ||
-			!strings.Contains(shown.Output, step.output) {
-			t.Errorf("got %v, want %v:\n%s%q", got, step.want, shown.Output, n)
+		v := s.conclude(t.Context(), masked, masked.tops[0])
+		if v.status != step.want || !strings.Contains(v.shown.run.Output, step.output) {
+			t.Errorf("got %v, want %v:\n%s%q", v.status, step.want, v.shown.run.Output, v.notes)
 		}
 	}
 }
@@ -140,7 +153,8 @@ func TestDelaysCanBeTurnedOff(t *testing.T) {
 
 func TestFailFastStopsAtTheFirstFailure(t *testing.T) {
 	out := run(t, checker.Invalid, "./testdata/bugs ./testdata/features -failfast -seeds 1-1000000")
-	if mustMatch(t, out, `seeds +1 of \d+ failed`, `\t1 failed;`); strings.Contains(out, "features") {
+	mustMatch(t, out, `seeds +1 of \d+ failed`, `\t1 failed;`)
+	if strings.Contains(out, "features") {
 		t.Error(out)
 	}
 }
@@ -158,14 +172,15 @@ func TestFeaturesOfGoTest(t *testing.T) {
 		" ./testdata/features -word hello")
 	mustMatch(t, out, `main true, word "hello", short true, variable "set"`, `^    --- PASS: TestSubtests/b \(6\d\.`,
 		`^--- PASS: Example `, `^--- SKIP: TestSkipped `, `^    --- PASS: FuzzAbs/seed#0 `,
-		`\t1 skipped, 9 passed; 200 runs, .*\tcoverage: 75.0% of statements$`)
+		`\t1 skipped, 10 passed; 220 runs, .*\tcoverage: 75.0% of statements$`)
 	text, _ := os.ReadFile(profile)
 	mustMatch(t, string(text), `features/abs.go:\S+ 1 40$`)
 	if _, err := os.Stat("testdata/features/testdata/in.txt"); err != nil {
 		t.Error(err)
 	}
 	out = run(t, checker.Valid, "-v -run Subtests|Files -skip Subtests/a|Files ./testdata/features")
-	if mustMatch(t, out, `PASS: TestSubtests/b`, `\t1 passed`); strings.Contains(out, "TestSubtests/a") {
+	mustMatch(t, out, `PASS: TestSubtests/b`, `\t1 passed`)
+	if strings.Contains(out, "TestSubtests/a") {
 		t.Error(out)
 	}
 	out = run(t, checker.Invalid, "./testdata/features -unknown")
@@ -195,24 +210,29 @@ func TestShardsAddUp(t *testing.T) {
 }
 
 func TestTimeGivesEachTestARun(t *testing.T) {
-	mustMatch(t, run(t, checker.Valid, "./testdata/features -time 1ns"), `9 passed; 10 runs`)
+	mustMatch(t, run(t, checker.Valid, "./testdata/features -time 1ns"), `10 passed; 11 runs`)
 }
 
 func TestLimitsAreNeverPasses(t *testing.T) {
 	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo ./testdata/cgoonly -seed 1 -cputime 1s "+
-		"-run Child|Itself|Program|Optional|Cgo|Name|Host|Computes")
+		"-run Child|Itself|Program|Optional|Cgo|Name|Host|Computes|Finalizer|Trace|Allocation")
 	mustMatch(t, out, `TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+$`,
 		`TestItself .*\n +not simulated: it starts a child process`, `not simulated: it looks for the program git`,
 		`not simulated: it looks for a DNS server`, `not simulated: it looks for the host 192.0.2.1:80`,
-		`SKIP: TestProgramInSubtest .*\n +not simulated`, `PASS: TestOptional .*\n +outside +it looked for`,
+		`SKIP: TestProgramInSubtest .*\n.*SKIP: .*\n.*not found.*\n +not simulated`,
+		`TestFinalizer .*\n.*no cleanup\n +not simulated: it calls the garbage collector`,
+		`TestTrace .*\n +not simulated: it needs the execution tracer at limits_test.go`,
+		`TestOneAllocation .*\n.*not one\n +not simulated: it reads the statistics of memory`,
+		`^warning: .* no allocation was counted in TestFewAllocations$`,
+		`PASS: TestOptional .*\n +outside +it looked for`,
 		`SKIP: TestCgo .*\n +not simulated: cgo_test.go needs cgo`, `^\? .*cgoonly \[not simulated: `,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
-		`^\? .*\t1 passed, 7 not simulated, 2 without a verdict;`,
+		`^\? .*\t2 passed, 10 not simulated, 2 without a verdict;`,
 		`^\? .*cgo \[not simulated: it does not build without cgo\]`)
 
-	out = run(t, checker.Invalid, "./testdata/limits -run Finalizer|Panic|Leak|Example")
-	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestFinalizer`,
-		`plain +it fails under go test too\n.*TestPanic`,
+	out = run(t, checker.Invalid, "./testdata/limits -run RealProcess|Panic|Leak|Example")
+	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestRealProcess`,
+		`plain +it fails under go test too, when it runs alone\n.*TestPanic`,
 		`^panic: assignment to entry in nil map\n.*\n.*TestPanic.func1`,
 		`blocked goroutines remain\n.*select \(no cases\)`, `^got:\nthis\nwant:\nthat$`)
 
@@ -221,12 +241,26 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 		`plain +under go test it has not ended within 100ms`)
 }
 
+func TestOnlyAnExplicitFlagLetsATestReachTheRealMachine(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "precious")
+	if err := os.WriteFile(file, nil, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	args := "./testdata/limits -run RealFile -seeds 1-5 -env FILE=" + file
+	mustMatch(t, run(t, checker.Invalid, args), `plain +go test was not tried`)
+	if _, err := os.Stat(file); err != nil {
+		t.Fatal(err)
+	}
+	mustMatch(t, run(t, checker.Invalid, args+" -plain"), `plain +it fails in every seed but passes under go test`)
+}
+
 func TestInterruptEndsARunThatComputes(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	out := cancelling{cancel: cancel}
 	args := strings.Fields("./testdata/limits -run Child|Forever|Computes$ -timeout 1m -cputime 24h -p 2")
 	_, err := command(&out).Run(ctx, args)
-	if mustMatch(t, out.String(), `^\? .*\[interrupted\]$`); err != context.Canceled {
+	mustMatch(t, out.String(), `^\? .*\[interrupted\]$`)
+	if err != context.Canceled {
 		t.Error(err)
 	}
 }
@@ -240,40 +274,6 @@ type cancelling struct {
 func (c *cancelling) Write(b []byte) (int, error) {
 	c.cancel()
 	return c.Builder.Write(b)
-}
-
-// TestOldModuleWithVendorFolder also has a tag, the testdata of a parent, and packages without tests or with an error.
-func TestOldModuleWithVendorFolder(t *testing.T) {
-	t.Chdir(t.TempDir())
-	t.Setenv("GOWORK", "off")
-	for name, text := range map[string]string{
-		"go.mod":                        "module old\n\ngo 1.14\n\nrequire example.org/lib v1.0.0\n",
-		"vendor/modules.txt":            "# example.org/lib v1.0.0\n## explicit\nexample.org/lib\n",
-		"vendor/example.org/lib/lib.go": "package lib\n\nconst Name = \"../testdata/shared\"\n",
-		"testdata/shared":               "",
-		"untested/untested.go":          "package untested\n",
-		"wrong/wrong_test.go":           "package wrong\n\nvar _ int = \"\"\n",
-		"tagged/doc.go":                 "package tagged\n",
-		"tagged/tagged_test.go": `//go:build mine
-
-package tagged
-
-import ("example.org/lib"; "os"; "testing"; "time")
-
-func TestOld(t *testing.T) {
-	<-time.After(time.Minute)
-	if _, err := os.Stat(lib.Name); err != nil { t.Error(err) }
-}`,
-	} {
-		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	mustMatch(t, run(t, checker.Invalid, "-tags mine ./..."), `^ok  \told/tagged\t.*\t1 passed`,
-		`^\?   \told/untested\t\[no test files\]$`, `wrong_test.go:3`, `^FAIL\told/wrong \[build failed\]$`)
 }
 
 // BenchmarkRaftSuite runs the tests of hashicorp/raft without delays, and reports the virtual time for each second of

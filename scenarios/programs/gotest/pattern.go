@@ -16,7 +16,8 @@ type alternative struct {
 }
 
 func (p *pattern) set(text string) error {
-	if *p = nil; text == "" {
+	*p = nil
+	if text == "" {
 		return nil
 	}
 	for _, one := range splitOutside(text, '|') {
@@ -48,7 +49,8 @@ func splitOutside(text string, separator byte) (parts []string) {
 		case c == ')':
 			parentheses--
 		case c == separator && parentheses == 0:
-			parts, start = append(parts, text[start:i]), i+1
+			parts = append(parts, text[start:i])
+			start = i + 1
 		}
 	}
 	return append(parts, text[start:])
@@ -70,4 +72,26 @@ func (p pattern) restrict(test string) (text string, whole bool) {
 	return strings.Join(parts, "|"), false
 }
 
-func exactly(test string) string { return "^" + test + "$" }
+// String returns the text of p.
+func (p pattern) String() string {
+	var parts []string
+	for _, a := range p {
+		parts = append(parts, a.test.String()+a.subtests)
+	}
+	return strings.Join(parts, "|")
+}
+
+// exactly returns the pattern for a test or subtest.
+func exactly(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
+// skipping returns the value of -test.skip that skips the named tests, and those that match the pattern skip. The
+// package testing uses only the first alternative that matches a part of a name, so a test must precede its subtests.
+// These were named earlier, since they cannot run once it is skipped.
+func skipping(names []string, skip string) string {
+	for _, name := range names {
+		skip = strings.TrimSuffix(exactly(name)+"|"+skip, "|")
+	}
+	return skip
+}

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf16"
-
-	"schism/checker"
 )
 
 const indent = "    "
@@ -29,6 +29,18 @@ type event struct {
 	Test    string   `json:",omitempty"`
 	Elapsed *float64 `json:",omitempty"`
 	Output  string   `json:",omitempty"`
+	// FailedBuild is the ImportPath of the build events that explain the failure of a package.
+	FailedBuild string `json:",omitempty"`
+	// Key and Value are those of an attribute.
+	Key   string `json:",omitempty"`
+	Value string `json:",omitempty"`
+}
+
+// buildEvent is a line of go test -json about a build.
+type buildEvent struct {
+	ImportPath string
+	Action     action
+	Output     string `json:",omitempty"`
 }
 
 func newPrinter(w io.Writer, pkg string, o *options) *printer {
@@ -38,10 +50,20 @@ func newPrinter(w io.Writer, pkg string, o *options) *printer {
 }
 
 func (p *printer) emit(e event) {
-	if e.Time, e.Package = time.Now(), p.pkg; p.json {
-		line, _ := json.Marshal(e)
-		fmt.Fprintf(p.w, "%s\n", escapeControls(line))
+	e.Time = time.Now()
+	e.Package = p.pkg
+	if p.json {
+		p.write(e)
 	}
+}
+
+func (p *printer) write(event any) {
+	line, _ := json.Marshal(event)
+	fmt.Fprintf(p.w, "%s\n", escapeControls(line))
+}
+
+func (p *printer) elapsed() *float64 {
+	return new(time.Since(p.start).Round(time.Millisecond).Seconds())
 }
 
 // escapeControls writes the characters outside printable ASCII as JSON escapes. The command would otherwise replace
@@ -76,49 +98,63 @@ func (p *printer) packageOutput(text string) {
 
 func (p *printer) endPackage(result action, line string) {
 	p.line("", line)
-	p.emit(event{Action: result, Elapsed: new(time.Since(p.start).Round(time.Millisecond).Seconds())})
+	p.emit(event{Action: result, Elapsed: p.elapsed()})
 }
 
-// test prints one run of a test, with the result and the notes for all of its runs.
-func (p *printer) test(name string, result status, shown *outcome, n notes) {
-	if !p.json && !p.verbose && result.verdict() == checker.Valid && len(n) == 0 {
+// failBuild reports a package that cannot be built.
+func (p *printer) failBuild(messages string) {
+	last := "FAIL\t" + p.pkg + " [build failed]"
+	if !p.json {
+		p.packageOutput(messages)
+		p.endPackage(fail, last)
 		return
 	}
-	entries := parseTranscript(shown.Output+shown.Races,
-		entry{action: result.action(), test: name, seconds: shown.Elapsed.Seconds()})
-	if result.verdict() == checker.Unknown { // its failures are not the test's fault
-		for i := range entries {
-			if entries[i].action == fail {
-				entries[i].action = skip
-			}
-		}
+	id := p.pkg + " [" + p.pkg + ".test]"
+	for line := range strings.Lines(messages) {
+		p.write(buildEvent{ImportPath: id, Action: "build-output", Output: strings.TrimSuffix(line, "\n") + "\n"})
 	}
+	p.write(buildEvent{ImportPath: id, Action: "build-fail"})
+	p.line("", last)
+	p.emit(event{Action: fail, Elapsed: p.elapsed(), FailedBuild: id})
+}
+
+// test prints the result of a top-level test.
+func (p *printer) test(v *verdict) {
+	if !p.json && !p.verbose && !v.isNotable() {
+		return
+	}
+	entries := compose(v)
 	switch {
 	case p.json:
-		p.printEvents(entries[:len(entries)-1])
+		p.printEvents(v, entries)
 	case p.verbose:
 		p.printProgress(entries)
-		p.printResults(entries, func(entry) bool { return true }, false)
-	case result.verdict() == checker.Invalid:
-		p.printResults(entries, func(e entry) bool { return e.action == fail }, true)
+		p.printResults(v, entries)
 	default:
-		p.line(name, entries[len(entries)-1].line())
-	}
-	for _, note := range n {
-		p.line(name, indent+note)
-	}
-	if p.json {
-		p.printEvents(entries[len(entries)-1:])
+		p.printResults(v, entries)
 	}
 }
 
-func (p *printer) printEvents(entries []entry) {
+// isNotable reports whether v is printed without -v.
+func (v *verdict) isNotable() bool {
+	return v.status > passed || len(v.notes) > 0 || slices.ContainsFunc(v.subtests, (*verdict).isNotable)
+}
+
+func (p *printer) printEvents(top *verdict, entries []entry) {
+	verdicts := top.byName()
 	for _, e := range entries {
-		if e.action != output && !e.isResult() {
-			p.emit(event{Action: e.action, Test: e.test})
-		}
-		if p.line(e.test, e.line()); e.isResult() {
-			p.emit(event{Action: e.action, Test: e.test, Elapsed: new(e.seconds)})
+		switch {
+		case e.isResult():
+			for _, note := range verdicts[e.test].notes {
+				p.line(e.test, indent+note)
+			}
+			p.line(e.test, e.line())
+			p.emit(event{Action: e.action, Test: e.test, Elapsed: new(math.Round(e.seconds*100) / 100)})
+		case e.action == output:
+			p.line(e.test, e.text)
+		default:
+			p.emit(event{Action: e.action, Test: e.test, Key: e.key, Value: e.value})
+			p.line(e.test, e.text)
 		}
 	}
 }
@@ -137,53 +173,41 @@ func (p *printer) printProgress(entries []entry) {
 	}
 }
 
-// printResults prints the results that are wanted as a tree. withOutput adds the log of each below it, and before them
-// all that the run has printed directly, as go test does without -v.
-func (p *printer) printResults(entries []entry, wanted func(entry) bool, withOutput bool) {
-	var started, last []string
-	results, logs, children := map[string]entry{}, map[string][]string{}, map[string][]string{}
+// printResults prints the results as a tree, each with its notes. Without -v it prints only the notable ones, and adds
+// the log of each that has not passed. Before them comes all that the tests have printed directly, as under go test.
+func (p *printer) printResults(top *verdict, entries []entry) {
+	results, logs, last := map[string]entry{}, map[string][]string{}, map[string][]string{}
 	for _, e := range entries {
 		switch {
-		case e.action == "run":
-			started = append(started, e.test)
 		case e.isResult():
 			results[e.test] = e
-		case e.action != output || !withOutput:
+		case e.action != output || p.verbose || top.status <= passed:
 		case e.afterResult:
-			last = append(last, e.text)
+			last[e.test] = append(last[e.test], e.text)
 		case strings.HasPrefix(e.text, indent):
 			logs[e.test] = append(logs[e.test], e.text)
 		default:
 			p.line(e.test, e.text)
 		}
 	}
-	for _, test := range started {
-		if parent := parentOf(test, results); wanted(results[test]) {
-			children[parent] = append(children[parent], test)
+	var print func(v *verdict, margin string)
+	print = func(v *verdict, margin string) {
+		if !p.verbose && !v.isNotable() {
+			return
 		}
-	}
-	var print func(test, margin string)
-	print = func(test, margin string) {
-		p.line(test, margin+results[test].line())
-		for _, text := range logs[test] {
-			p.line(test, margin+text)
+		p.line(v.name, margin+results[v.name].line())
+		for _, text := range logs[v.name] {
+			p.line(v.name, margin+text)
 		}
-		for _, sub := range children[test] {
+		for _, sub := range v.subtests {
 			print(sub, margin+indent)
 		}
-	}
-	print(started[0], "")
-	for _, text := range last {
-		p.line(started[0], text)
-	}
-}
-
-// parentOf returns the test that has started a subtest, whose own name may have slashes.
-func parentOf(test string, all map[string]entry) string {
-	for i := strings.LastIndex(test, "/"); i >= 0; i = strings.LastIndex(test[:i], "/") {
-		if _, ok := all[test[:i]]; ok {
-			return test[:i]
+		for _, text := range last[v.name] {
+			p.line(v.name, text)
+		}
+		for _, note := range v.notes {
+			p.line(v.name, margin+indent+note)
 		}
 	}
-	return ""
+	print(top, "")
 }

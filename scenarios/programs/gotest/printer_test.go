@@ -8,30 +8,85 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 	"schism/sim/printable"
 )
 
-// transcript is the output of a run that has ended within a subtest. ^ stands for the marker.
-const transcript = `from TestMain
-^=== RUN   TestA
-^=== RUN   TestA/good
-    a_test.go:3: fine
-^--- PASS: TestA/good (1.00s)
-^=== NAME  TestA
-    a_test.go:5: between
-^=== RUN   TestA/x/y
-    a_test.go:7: ` + "\x0f" + `wrong` + "\x0e" + `
-no newline^--- FAIL: TestA/x/y (2.00s)
-^=== NAME  TestA
-^=== RUN   TestA/open
-`
+// script builds the result of a run as the kernel and the package testing would.
+type script struct{ solo.Result }
 
-func printed(o options, result status, output string) string {
+// print adds output. ^ stands for the marker.
+func (s *script) print(text string) { s.Output += strings.ReplaceAll(text, "^", marker) }
+
+func (s *script) add(kind wire.TestKind, test int, text string) *wire.TestEvent {
+	s.Events = append(s.Events, solo.Event{TestEvent: wire.TestEvent{Kind: kind, Test: test, Text: text},
+		Offset: len(s.Output)})
+	return &s.Events[len(s.Events)-1].TestEvent
+}
+
+func (s *script) start(test, parent int, name string) {
+	s.print("^=== RUN   " + name + "\n")
+	s.add(wire.TestStarted, test, name).Parent = parent
+}
+
+func (s *script) outcome() *outcome {
+	return &outcome{plan: plan{test: &test{name: "TestA"}}, Result: s.Result, tests: readEvents(s.Events, "TestA")}
+}
+
+// endedWithinSubtest returns the verdict for a run that has ended within a subtest, and has printed a last text.
+func endedWithinSubtest(result status, last string) *verdict {
+	s := script{solo.Result{Elapsed: 3e9}}
+	s.print("from TestMain\n")
+	s.start(1, 0, "TestA")
+	s.start(2, 1, "TestA/good")
+	s.print("    a_test.go:3: fine\n")
+	s.add(wire.TestPassed, 2, "").Duration = 1e9
+	s.print("^--- PASS: TestA/good (1.00s)\n^=== NAME  TestA\n    a_test.go:5: between\n")
+	s.start(3, 1, "TestA/x/y")
+	s.print("    a_test.go:7: \x0fwrong\x0e\nno newline")
+	s.add(wire.TestFailed, 3, "").Duration = 2e9
+	s.print("^--- FAIL: TestA/x/y (2.00s)\n^=== NAME  TestA\n")
+	s.start(4, 1, "TestA/open")
+	s.print("^--- PASS: TestA/forged (0.00s)\n" + last)
+	shown := &finding{run: s.outcome(), status: result}
+	return &verdict{name: "TestA", status: result, shown: shown, notes: notes{"note"}, subtests: []*verdict{
+		{name: "TestA/good", status: passed}, {name: "TestA/x/y", status: result}, {name: "TestA/open", status: result},
+	}}
+}
+
+func printed(o options, v *verdict) string {
 	var b strings.Builder
-	run := &outcome{Result: solo.Result{Output: strings.ReplaceAll(output, "^", marker), Elapsed: 3e9}}
-	newPrinter(&b, "p", &o).test("TestA", result, run, notes{"note"})
+	newPrinter(&b, "p", &o).test(v)
 	return b.String()
+}
+
+func TestSubtestsAreShownWithTheirOwnRuns(t *testing.T) {
+	failing := func(number int) *finding {
+		var s script
+		s.start(1, 0, "TestA")
+		for i := range 2 {
+			s.start(2+i, 1, fmt.Sprint("TestA/", i))
+			s.print(fmt.Sprintf("    in run %d\n", number))
+			s.add(wire.TestPassed, 2+i, "")
+		}
+		return &finding{run: s.outcome(), status: failed}
+	}
+	v := &verdict{name: "TestA", status: failed, subtests: []*verdict{
+		{name: "TestA/0", status: failed, shown: failing(0), notes: notes{"first"}},
+		{name: "TestA/1", status: failed, shown: failing(1), notes: notes{"second"}},
+	}}
+	const want = `--- FAIL: TestA (0.00s)
+    --- FAIL: TestA/0 (0.00s)
+        in run 0
+        first
+    --- FAIL: TestA/1 (0.00s)
+        in run 1
+        second
+`
+	if diff := cmp.Diff(want, printed(options{}, v)); diff != "" {
+		t.Error(diff)
+	}
 }
 
 func TestFailureIsPrintedAsByGoTest(t *testing.T) {
@@ -44,7 +99,7 @@ no newline
     --- FAIL: TestA/open (0.00s)
     note
 `
-	if diff := cmp.Diff(want, printed(options{}, failed, transcript)); diff != "" {
+	if diff := cmp.Diff(want, printed(options{}, endedWithinSubtest(failed, ""))); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -59,12 +114,14 @@ func TestEventsEndEachTest(t *testing.T) {
 		var got []string
 		const controls = "\x7f\u009b\u202e\U0001f600"
 		var text strings.Builder
-		for line := range strings.Lines(printable.Text(printed(options{json: true}, result, transcript+controls))) {
+		events := printed(options{json: true}, endedWithinSubtest(result, controls))
+		for line := range strings.Lines(printable.Text(events)) {
 			var e event
 			if err := json.Unmarshal([]byte(line), &e); err != nil {
 				t.Fatal(line, err)
 			}
-			if text.WriteString(e.Output); e.Action != output {
+			text.WriteString(e.Output)
+			if e.Action != output {
 				got = append(got, strings.TrimSuffix(fmt.Sprint(e.Action, ":", e.Test), ":"))
 			}
 		}

@@ -6,13 +6,15 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim/printable"
 )
 
-// A report shows at most maxGroups groups of goroutines, with maxFrames frames each.
-const maxGroups, maxFrames = 12, 8
+// A report shows at most maxGroups groups of goroutines, with maxFrames frames and maxHolders holders each.
+const maxGroups, maxFrames, maxHolders = 12, 8, 4
 
 // The ranks of goroutines, in the order of their interest for a deadlock.
 const (
@@ -22,69 +24,83 @@ const (
 	rankOther
 )
 
-// group holds the goroutines that have the same state and the same frames outside the standard library.
-type group struct {
-	numbers []string
-	state   string
-	frames  []frame
-	rank    int
+// goroutine is a stack in a report of the Go runtime.
+type goroutine struct {
+	number int64
+	state  string
+	rank   int
+	// frames holds those outside the standard library, and allFrames all. The innermost is first.
+	frames, allFrames []frame
+	// creator is the place of its go statement, or "" in the standard library.
+	creator string
+	// isIdle is set for a test that waits only for other tests.
+	isIdle bool
+	// holders describes the holders of the lock for which it waits.
+	holders []string
 }
 
 type frame struct{ function, place string }
 
-// stacks holds groups, the most interesting first.
-type stacks []*group
+// stacks holds goroutines, the most interesting first.
+type stacks []*goroutine
 
 var (
-	headerPattern = regexp.MustCompile(`(?m)^goroutine (\d+) .*?\[([^,\]]*)`)
-	framePattern  = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(\S+):(\d+)`)
+	headerPattern  = regexp.MustCompile(`(?m)^goroutine (\d+) .*?\[([^,\]]*)`)
+	framePattern   = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(\S+):(\d+)`)
+	creatorPattern = regexp.MustCompile(`(?m)^created by .*\n\t(\S+):(\d+)`)
 	// waitsForTests matches the stack of a test that waits only for other tests.
 	waitsForTests = regexp.MustCompile(`(?m)^testing\.\(\*[TF]\)\.(Run|Parallel|Fuzz)\(|^testing/synctest\.Test\(`)
 )
 
-// parseStacks reads a report of the Go runtime. It leaves out the goroutines that are only in the standard library.
+// parseStacks reads a report of the Go runtime.
 func (s *suite) parseStacks(report string) (all stacks) {
 	for text := range strings.SplitSeq(report, "\n\n") {
 		header := headerPattern.FindStringSubmatch(text)
-		if header == nil || header[2] != "running" && waitsForTests.MatchString(text) {
+		if header == nil {
 			continue
 		}
-		g := &group{numbers: []string{header[1]}, state: stateOf(header[2], text)}
+		g := &goroutine{state: stateOf(header[2], text)}
+		g.isIdle = header[2] != "running" && waitsForTests.MatchString(text)
+		g.number, _ = strconv.ParseInt(header[1], 10, 64)
+		g.rank = rankOf(g.state, text)
 		for _, m := range framePattern.FindAllStringSubmatch(text, -1) {
-			if !s.binary.IsStandard(m[2]) {
-				g.frames = append(g.frames, frame{path.Base(m[1]), path.Base(m[2]) + ":" + m[3]})
+			f := frame{path.Base(m[1]), path.Base(m[2]) + ":" + m[3]}
+			g.allFrames = append(g.allFrames, f)
+			if !s.isStandard(m[2]) {
+				g.frames = append(g.frames, f)
 			}
 		}
-		g.rank = rankOf(g.state, text)
-		alike := func(h *group) bool { return h.state == g.state && slices.Equal(h.frames, g.frames) }
-		if i := slices.IndexFunc(all, alike); i >= 0 {
-			all[i].numbers = append(all[i].numbers, header[1])
-		} else if g.frames != nil {
-			all = append(all, g)
+		if m := creatorPattern.FindStringSubmatch(text); m != nil && !s.isStandard(m[1]) {
+			g.creator = path.Base(m[1]) + ":" + m[2]
 		}
+		all = append(all, g)
 	}
 	// The runtime prints goroutines in an order that depends on the garbage collector.
-	byNumber := func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }
-	for _, g := range all {
-		slices.SortFunc(g.numbers, byNumber)
-	}
-	slices.SortFunc(all, func(a, b *group) int {
-		return cmp.Or(cmp.Compare(a.rank, b.rank), byNumber(a.numbers[0], b.numbers[0]))
+	slices.SortFunc(all, func(a, b *goroutine) int {
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
 	})
 	return all
 }
 
-// stateOf corrects the states that the scheduler and the kernel borrow.
+// isStandard caches [build.Binary.IsStandard], which looks at the disk.
+func (s *suite) isStandard(file string) bool {
+	known, ok := s.standardFiles.Load(file)
+	if !ok {
+		known = s.binary.IsStandard(file)
+		s.standardFiles.Store(file, known)
+	}
+	return known.(bool)
+}
+
+// stateOf corrects the states that the kernel borrows.
 func stateOf(state, text string) string {
 	switch {
-	case state == "preempted" || strings.HasPrefix(state, "synctest.Wait") && !strings.Contains(text, "synctest.Wait("):
-		return "runnable"
 	case strings.Contains(text, "(*Kernel).delay(") || strings.Contains(text, "(*Kernel).stall("):
 		return "delayed"
 	case strings.Contains(text, "(*Kernel).suspend(") || strings.Contains(text, "(*Kernel).exit("):
 		return "running"
 	}
-	return state
+	return strings.TrimSuffix(state, " (leaked)")
 }
 
 func rankOf(state, text string) int {
@@ -99,39 +115,144 @@ func rankOf(state, text string) int {
 	return rankOther
 }
 
-// innermost returns " at a.go:7" for the first frame, or "".
-func (s stacks) innermost() string {
-	if len(s) == 0 {
-		return ""
+// of returns the goroutine with a number, or nil.
+func (s stacks) of(number int64) *goroutine {
+	if i := slices.IndexFunc(s, func(g *goroutine) bool { return g.number == number }); i >= 0 {
+		return s[i]
 	}
-	return " at " + s[0].frames[0].place
+	return nil
 }
 
-// testPlace returns " at a_test.go:7" for the line that the test's own function has reached, or "".
-func (s stacks) testPlace() string {
-	if len(s) == 0 || s[0].rank != rankTest {
-		return ""
+// addHolders gives each goroutine that waits for a lock the holders of that.
+func (s stacks) addHolders(waiters []wire.Waiter) {
+	byNumber := map[int64]*goroutine{}
+	for _, g := range s {
+		byNumber[g.number] = g
 	}
-	return " at " + s[0].frames[len(s[0].frames)-1].place
-}
-
-func (s stacks) lines() (lines []string) {
-	for _, g := range s[:min(len(s), maxGroups)] {
-		who := "goroutine " + g.numbers[0]
-		if len(g.numbers) > 1 {
-			who += fmt.Sprintf(" and %d more", len(g.numbers)-1)
+	for _, w := range waiters {
+		g := byNumber[w.Goroutine]
+		if g == nil {
+			continue
 		}
-		lines = append(lines, who+" ["+g.state+"]:")
-		for i, f := range g.frames {
-			if i < maxFrames-1 || i == len(g.frames)-1 {
-				lines = append(lines, "    "+f.place+" "+f.function)
-			} else if i == maxFrames-1 {
-				lines = append(lines, "    ...")
+		for _, h := range w.Holders[:min(len(w.Holders), maxHolders)] {
+			text := "the lock is held"
+			if h.Reads {
+				text += " for reading"
 			}
+			text += fmt.Sprint(" by goroutine ", h.Goroutine)
+			if h.Goroutine == w.Goroutine {
+				text += " itself"
+			} else if byNumber[h.Goroutine] == nil {
+				text += ", which has ended,"
+			}
+			g.holders = append(g.holders, text+" since "+cmp.Or(h.Place, "a call in the standard library"))
+		}
+		if more := len(w.Holders) - maxHolders; more > 0 {
+			g.holders = append(g.holders, "and by "+printable.Count(more, "other reader"))
 		}
 	}
-	if len(s) > maxGroups {
-		lines = append(lines, "and "+printable.Count(len(s)-maxGroups, "other stack")+", which -v shows")
+}
+
+// ofProgram leaves out the goroutines that are only in the standard library, and idle tests.
+func (s stacks) ofProgram() stacks {
+	return slices.DeleteFunc(slices.Clone(s), func(g *goroutine) bool { return g.frames == nil || g.isIdle })
+}
+
+// innermost returns " at a.go:7" for the first frame of the program, or "".
+func (s stacks) innermost() string {
+	if own := s.ofProgram(); len(own) > 0 {
+		return " at " + own[0].place()
+	}
+	return ""
+}
+
+// shownFrames returns the frames of the program, or all if it has none.
+func (g *goroutine) shownFrames() []frame {
+	if g.frames == nil {
+		return g.allFrames
+	}
+	return g.frames
+}
+
+// place returns the line at which g waits.
+func (g *goroutine) place() string {
+	if frames := g.shownFrames(); len(frames) > 0 {
+		return frames[0].place
+	}
+	return "an unknown place"
+}
+
+// outermost returns " at a_test.go:7" for the line that the function of g has reached, or "". g may be nil.
+func (g *goroutine) outermost() string {
+	if g == nil || g.frames == nil {
+		return ""
+	}
+	return " at " + g.frames[len(g.frames)-1].place
+}
+
+// innermostInTest is outermost for the innermost line in a test file, if there is one.
+func (g *goroutine) innermostInTest() string {
+	if g == nil {
+		return ""
+	}
+	if i := slices.IndexFunc(g.frames, func(f frame) bool { return strings.Contains(f.place, "_test.go:") }); i >= 0 {
+		return " at " + g.frames[i].place
+	}
+	return g.outermost()
+}
+
+// describeLeaks returns the stacks of leaked goroutines, with the places at which they were started.
+func describeLeaks(leaks []leaked) []string {
+	var all stacks
+	for _, l := range leaks {
+		all = append(all, l.goroutine)
+	}
+	return all.lines(true)
+}
+
+// lines describes the goroutines. Those that look alike share their lines.
+func (s stacks) lines(withCreators bool) (lines []string) {
+	var groups [][]string
+	var first []*goroutine
+	sizes := map[string]int{}
+	key := func(g *goroutine, body []string) string { return g.state + "\n" + strings.Join(body, "\n") }
+	for _, g := range s {
+		body := g.body(withCreators)
+		if sizes[key(g, body)] == 0 {
+			groups = append(groups, body)
+			first = append(first, g)
+		}
+		sizes[key(g, body)]++
+	}
+	for i, body := range groups[:min(len(groups), maxGroups)] {
+		who := fmt.Sprint("goroutine ", first[i].number)
+		if more := sizes[key(first[i], body)] - 1; more > 0 {
+			who += fmt.Sprintf(" and %d more", more)
+		}
+		lines = append(lines, who+" ["+first[i].state+"]:")
+		lines = append(lines, body...)
+	}
+	if len(groups) > maxGroups {
+		lines = append(lines, "and "+printable.Count(len(groups)-maxGroups, "other stack")+", which -v shows")
+	}
+	return lines
+}
+
+// body returns the lines below the header of g.
+func (g *goroutine) body(withCreator bool) (lines []string) {
+	frames := g.shownFrames()
+	for i, f := range frames {
+		if i < maxFrames-1 || i == len(frames)-1 {
+			lines = append(lines, indent+f.place+" "+f.function)
+		} else if i == maxFrames-1 {
+			lines = append(lines, indent+"...")
+		}
+	}
+	if withCreator && g.creator != "" {
+		lines = append(lines, indent+"started at "+g.creator)
+	}
+	for _, holder := range g.holders {
+		lines = append(lines, indent+holder)
 	}
 	return lines
 }

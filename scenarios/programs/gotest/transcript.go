@@ -1,16 +1,20 @@
 package gotest
 
 import (
+	"cmp"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
+	"time"
+
+	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // action is the kind of an event of go test -json.
 type action string
 
 const (
+	start  action = "run"
 	output action = "output"
 	pass   action = "pass"
 	fail   action = "fail"
@@ -20,13 +24,15 @@ const (
 // marker begins the lines with which the package testing frames the output under -test.v=test2json.
 const marker = "\x16"
 
-// entry is a line of output, or the start, pause, continuation or result of a test.
+// entry is a line of output, or the start, pause, continuation, attribute or result of a test.
 type entry struct {
 	action action
 	test   string
 	// text has no newline, and is empty for a result. seconds is the duration in a result.
 	text    string
 	seconds float64
+	// key and value are those of an attribute.
+	key, value string
 	// afterResult is set for output that has followed the result of the test, such as the diff of an example.
 	afterResult bool
 }
@@ -43,49 +49,100 @@ func (e entry) line() string {
 }
 
 var (
-	statusLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME) +(.*)$`)
-	resultLine = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.+) \(([\d.]+)s\)$`)
+	framingLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|ATTR) +(\S*)`)
+	resultLine  = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): `)
 	// Since Go 1.27, ^O and ^N enclose errors, and an escape precedes these characters in the test's own output.
 	unescape = strings.NewReplacer("\x1b\x1b", "\x1b", "\x1b\x16", `\x16`, "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e",
 		"\x0f", "", "\x0e", "")
 	unframedLine = regexp.MustCompile(`([^\n])` + marker)
 )
 
-// parseTranscript reads the output of a run of one test, and gives that the result last. The transcript ends with it,
-// and begins with its start. Output outside of any test, as that of TestMain, counts as the test's own. A subtest that
-// has not ended gets the same result.
-func parseTranscript(text string, last entry) []entry {
-	entries := []entry{{action: "run", test: last.test, text: "=== RUN   " + last.test}}
-	current, ended := last.test, false
-	var open []string
-	for line := range strings.Lines(unframedLine.ReplaceAllString(unescape.Replace(text), "$1\n"+marker)) {
-		line, framed := strings.CutPrefix(strings.TrimSuffix(line, "\n"), marker)
-		status, result := statusLine.FindStringSubmatch(line), resultLine.FindStringSubmatch(line)
-		switch {
-		case framed && status != nil:
-			if current = status[2]; current == "" {
-				current = last.test
-			}
-			if status[1] == "RUN" && current != last.test {
-				open = append(open, current)
-			}
-			if status[1] != "NAME" && (status[1] != "RUN" || current != last.test) {
-				entries = append(entries, entry{action: action(strings.ToLower(status[1])), test: current, text: line})
-			}
-		case framed && result != nil:
-			e := entry{action: action(strings.ToLower(result[1])), test: result[2]}
-			if e.seconds, _ = strconv.ParseFloat(result[3], 64); e.test == last.test {
-				last.seconds, ended = e.seconds, true
-			} else {
-				entries, open = append(entries, e), slices.DeleteFunc(open, func(t string) bool { return t == e.test })
-			}
-			current = last.test
-		case !framed || line != "PASS" && line != "FAIL":
-			entries = append(entries, entry{action: output, test: current, text: line, afterResult: ended})
+// transcriber merges the events of a run with its output. The frames in the output only assign its lines to tests.
+type transcriber struct {
+	entries []entry
+	// main gets the output outside of any test, and open holds the tests that have started and not ended.
+	main *subtest
+	open map[string]*subtest
+	// current is the name in the latest frame. afterResult is set if that was the result of a test.
+	current     string
+	afterResult bool
+}
+
+// transcript returns the entries of a run.
+func transcript(o *outcome) []entry {
+	t := transcriber{main: o.tests.main(), open: map[string]*subtest{}}
+	offset := 0
+	for _, e := range o.Events {
+		test := o.tests.all[e.Test]
+		added, ok := entryOf(e.TestEvent, test.name)
+		if !ok {
+			continue
+		}
+		t.addOutput(o.Output[offset:e.Offset])
+		offset = e.Offset
+		t.entries = append(t.entries, added)
+		if added.action == start {
+			t.open[test.name] = test
+		} else if added.isResult() {
+			delete(t.open, test.name)
+		}
+		if added.isResult() && t.current == test.name {
+			t.current = test.parent.name
 		}
 	}
-	for _, test := range slices.Backward(open) {
-		entries = append(entries, entry{action: last.action, test: test})
+	t.addOutput(o.Output[offset:])
+	return t.entries
+}
+
+// entryOf returns the entry for an event of a test. ok is false if go test has none.
+func entryOf(e wire.TestEvent, test string) (_ entry, ok bool) {
+	result := entry{test: test, seconds: time.Duration(e.Duration).Seconds()}
+	switch e.Kind {
+	case wire.TestStarted:
+		return startOf(test), true
+	case wire.TestPaused:
+		return entry{action: "pause", test: test, text: "=== PAUSE " + test}, true
+	case wire.TestContinued:
+		return entry{action: "cont", test: test, text: "=== CONT  " + test}, true
+	case wire.TestAttribute:
+		key, value, _ := strings.Cut(e.Text, " ")
+		return entry{action: "attr", test: test, text: "=== ATTR  " + test + " " + e.Text, key: key, value: value}, true
+	case wire.TestPassed:
+		result.action = pass
+	case wire.TestSkipped:
+		result.action = skip
+	case wire.TestFailed:
+		result.action = fail
 	}
-	return append(entries, last)
+	return result, result.isResult()
+}
+
+func startOf(test string) entry { return entry{action: start, test: test, text: "=== RUN   " + test} }
+
+func (t *transcriber) addOutput(text string) {
+	for line := range strings.Lines(unframedLine.ReplaceAllString(unescape.Replace(text), "$1\n"+marker)) {
+		line, framed := strings.CutPrefix(strings.TrimSuffix(line, "\n"), marker)
+		switch frame := framingLine.FindStringSubmatch(line); {
+		case framed && frame != nil:
+			t.current = frame[2]
+			t.afterResult = t.afterResult && frame[2] == "" // no test follows
+		case framed && resultLine.MatchString(line):
+			t.afterResult = true
+		case !framed || line != "PASS" && line != "FAIL":
+			owner := cmp.Or(t.open[t.current], t.main)
+			afterResult := t.afterResult && !strings.HasPrefix(line, indent)
+			t.entries = append(t.entries, entry{action: output, test: owner.name, text: line, afterResult: afterResult})
+		}
+	}
+}
+
+// ownOutput returns the output of the test of f, without that of its subtests.
+func ownOutput(f *finding) string {
+	var b strings.Builder
+	for _, e := range transcript(f.run) {
+		if e.action == output && e.test == f.test.name {
+			b.WriteString(e.text + "\n")
+		}
+	}
+	return b.String()
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"runtime"
@@ -15,14 +16,15 @@ import (
 type Package struct {
 	ImportPath, Dir           string
 	TestGoFiles, XTestGoFiles []string
-	// Module.Dir is "" outside a module.
-	Module struct{ Dir string }
+	// The fields of Module are "" outside a module.
+	Module struct{ Path, Dir string }
 	// Error is set if the package cannot be loaded.
 	Error *struct{ Err string }
 }
 
-// Packages returns the packages that go test would select by the patterns, including those that need cgo.
-func Packages(patterns []string, tags string) ([]Package, error) {
+// Packages returns the packages that go test would select by the patterns, including those that need cgo. Of s it
+// uses the tags and the flags.
+func Packages(patterns []string, s Source) ([]Package, error) {
 	if err := CheckPlatform(runtime.GOOS, runtime.GOARCH); err != nil {
 		return nil, err
 	}
@@ -31,7 +33,7 @@ func Packages(patterns []string, tags string) ([]Package, error) {
 		return nil, err
 	}
 	t.env = append(t.env, "CGO_ENABLED=1")
-	out, err := output(t.command(append([]string{"list", "-e", "-find", "-buildvcs=false", "-tags", tags,
+	out, err := output(t.listCommand(s, append([]string{"-e", "-find",
 		"-json=ImportPath,Dir,TestGoFiles,XTestGoFiles,Module,Error", "--"}, patterns...)...))
 	if err != nil {
 		return nil, err
@@ -58,6 +60,15 @@ func CgoUsers(s Source) []string {
 	}
 	return t.cgoUsers(s)
 }
+
+// GoFlags returns the value of GOFLAGS, which may come from "go env -w".
+func GoFlags() (string, error) {
+	out, err := output(exec.Command("go", "env", "GOFLAGS"))
+	return strings.TrimSpace(out), err
+}
+
+// ZoneFile returns the path of the toolchain's archive of time zones.
+func (b *Binary) ZoneFile() string { return filepath.Join(b.goroot, "lib", "time", "zoneinfo.zip") }
 
 // IsStandard reports whether a file in a stack trace of b belongs to the standard library or to the overlay.
 func (b *Binary) IsStandard(file string) bool {

@@ -13,8 +13,9 @@ import (
 const (
 	// looks is the number of times that the watchdog looks at a process within the limit.
 	looks = 5
-	// A step that uses no CPU is ended after idleLimit.
-	idleLimit = 2 * time.Minute
+	// A step is ended once it has used less than idleUse of CPU time in idleLimit. A process that is stuck outside the
+	// simulation still uses a little, for the timers of the runtime.
+	idleLimit, idleUse = 2 * time.Minute, 500 * time.Millisecond
 	// clockTick is the unit of the times in /proc.
 	clockTick = 10 * time.Millisecond
 )
@@ -51,17 +52,23 @@ func (w *watchdog) watch(p *os.Process, limit time.Duration) {
 			continue
 		}
 		used := cpuTime(p.Pid)
-		if idle += interval; used != last {
-			last, idle = used, 0
+		idle += interval
+		if used-last >= idleUse {
+			last = used
+			idle = 0
 		}
 		switch {
 		case beat != step:
-			step, first, idle = beat, used, 0
+			step = beat
+			first = used
+			last = used
+			idle = 0
 		case used-first < limit && idle < idleLimit:
 		case w.fired.Swap(true):
 			_ = p.Kill()
 		default: // the runtime prints the stacks, for which it gets as much time again
-			first, idle = used, 0
+			first = used
+			idle = 0
 			_ = p.Signal(syscall.SIGQUIT)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -59,6 +60,9 @@ func declarations(t *testing.T, prefix string) map[string][]string {
 // The runtime cannot import the kernel, so both declare the types and numbers that they share.
 func TestRuntimeAndKernelAgree(t *testing.T) {
 	hooks, guest := declarations(t, "runtime/"), declarations(t, "internal/schism/")
+	maps.Copy(hooks, declarations(t, "sync/"))
+	maps.Copy(hooks, declarations(t, "testing/"))
+	guest["TestListed"] = guest["TestListed"][:len(hooks["simTestListed"])] // the other kinds are the kernel's own
 	prefix := regexp.MustCompile(`^(sim|trap)`)
 	plain := func(list []string) []string {
 		list = slices.Clone(list)
@@ -70,6 +74,7 @@ func TestRuntimeAndKernelAgree(t *testing.T) {
 	for hook, name := range map[string]string{
 		"simControls": "Controls", "simArgs": "Call", "simPollOpen": "pollOpen", "simUniform": "Uniform",
 		"value of simPollOpen": "value of pollOpen", "value of simFirstPatience": "value of newLoop",
+		"simTestListed": "TestListed", "simLockWanted": "lockWanted", "value of simSourceRoot": "value of SourceRoot",
 	} {
 		if diff := cmp.Diff(plain(hooks[hook]), plain(guest[name])); diff != "" || len(hooks[hook]) == 0 {
 			t.Errorf("%s and %s differ or are missing:\n%s", hook, name, diff)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -46,15 +47,36 @@ var outside = map[string][]string{
 // suite is the test binary of a package, with its files.
 type suite struct{ Config }
 
+// packageFiles returns the files of a package, for the root directory. The folders of other packages stay empty.
+func packageFiles(t *testing.T, folder fs.FS) Files {
+	files := Files{}
+	err := fs.WalkDir(folder, ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || name == "." {
+			return err
+		}
+		if !e.IsDir() {
+			content, err := fs.ReadFile(folder, name)
+			files["/"+name] = string(content)
+			return err
+		}
+		files["/"+name+"/"] = ""
+		if sources, _ := fs.Glob(folder, name+"/*.go"); len(sources) > 0 && !strings.HasPrefix(name+"/", "testdata/") {
+			return fs.SkipDir
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
 func buildSuite(t *testing.T, pkg string) suite {
 	binary, err := build.Build(build.Source{Package: pkg, Test: true}, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := Files{}
-	if err := files.AddPackage("/", os.DirFS(binary.Dir)); err != nil {
-		t.Fatal(err)
-	}
+	files := packageFiles(t, os.DirFS(binary.Dir))
 	for _, name := range outside[pkg] {
 		content, err := os.ReadFile(filepath.Join(binary.Dir, name))
 		if err != nil {
@@ -110,7 +132,8 @@ func TestStandardLibrary(t *testing.T) {
 					t.Errorf("%s of %s passes; remove it from %s", test, pkg, listName)
 				}
 			}
-			if t.Logf("%s of %s: %v", pkg, s.Binary.Release, counts); counts["PASS"] == 0 {
+			t.Logf("%s of %s: %v", pkg, s.Binary.Release, counts)
+			if counts["PASS"] == 0 {
 				t.Error("no test has passed")
 			}
 		})

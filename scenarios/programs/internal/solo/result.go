@@ -41,30 +41,40 @@ type Result struct {
 	Elapsed   time.Duration
 	StepCount int
 
-	// FailedAt is the place at which a test was first marked as failed, such as "at a_test.go:7", or "". MetTimeout is
-	// set if a timer of that goroutine had just expired during a delay.
-	FailedAt   string
-	MetTimeout bool
-	// Outside names the first program or host that the process has looked for, or is "".
-	Outside string
-	// Interruptions lists those that have happened, unless the mode is [wire.Drawn].
+	// Events lists those of the tests, if the run has [Config.Tests].
+	Events []Event
+	// Waiters then lists the goroutines in Stacks that wait for a channel or for the package sync. A run that has
+	// succeeded has stacks only if a goroutine may have leaked.
+	Waiters []wire.Waiter
+	// Interruptions lists the delays that have happened, and also the switches unless the mode is [wire.Drawn].
 	Interruptions []Interruption
+}
+
+// Event is an event of a test, with its position in the other results.
+type Event struct {
+	wire.TestEvent
+	// Offset is the length of the output before it, and Interruptions the number of those before it.
+	Offset, Interruptions int
 }
 
 // Interruption is a switch at a scheduling point, or a delay.
 type Interruption struct {
 	// Point identifies it among the runs of one seed.
 	Point int64
-	// Delay is 0 for a switch.
+	// Delay is 0 for a switch. Timer is set for a switch at which a timer fires.
 	Delay time.Duration
-	// At is the virtual time of its step.
+	Timer bool
+	// At is the virtual time since the start.
 	At        time.Duration
 	Goroutine int64
 	// Place and Creator, the place of the go statement, are "" in the standard library.
 	Place, Creator string
 }
 
-func (r *run) end(e End, reason string) { r.End, r.Reason = e, reason }
+func (r *run) end(e End, reason string) {
+	r.End = e
+	r.Reason = reason
+}
 
 func (r *run) outOfCPU() {
 	r.end(Exhausted, fmt.Sprintf("it was stopped after %v of real CPU time", r.CPUTime))
@@ -75,22 +85,24 @@ func (r *run) observe(record wire.Record) {
 	switch record.Op {
 	case wire.Log:
 		r.output.Write(record.Data)
-	case wire.Failed:
-		r.FailedAt, r.MetTimeout = record.S, record.A != 0
-	case wire.Outside:
-		r.Outside = record.S
+	case wire.Test:
+		r.Events = append(r.Events, Event{wire.TestEventOf(record), r.output.Len(), len(r.Interruptions)})
 	case wire.Interruption:
-		r.Interruptions = append(r.Interruptions, Interruption{Point: record.A, Delay: time.Duration(record.B),
-			At: r.elapsed(), Goroutine: record.C, Place: record.S, Creator: string(record.Data)})
+		i := wire.InterruptOf(record)
+		r.Interruptions = append(r.Interruptions, Interruption{Point: i.Point, Delay: time.Duration(i.Delay),
+			Timer: i.Timer, At: time.Duration(i.At - uptime), Goroutine: i.Goroutine,
+			Place: i.Place, Creator: i.Creator})
 	case wire.Exit:
 		r.exited(record)
 	}
 }
 
 func (r *run) exited(record wire.Record) {
-	switch r.Stack = string(record.Data); record.A {
+	r.Stack = string(record.Data)
+	switch record.A {
 	case wire.Exited:
-		if r.end(Failed, fmt.Sprint("exit status ", record.B)); record.B == 0 && r.Races == "" {
+		r.end(Failed, fmt.Sprint("exit status ", record.B))
+		if record.B == 0 && r.Races == "" {
 			r.End = Succeeded
 		}
 	case wire.Signaled:
@@ -98,11 +110,13 @@ func (r *run) exited(record wire.Record) {
 	case wire.Panicked:
 		r.end(Crashed, "panic: "+record.S)
 	case wire.Spinning:
-		r.end(TimedOut, fmt.Sprintf("it has passed %d scheduling points without waiting", record.B))
+		r.end(TimedOut, fmt.Sprintf("it has done the work of %d scheduling points without waiting", record.B))
 	case wire.LogFlood:
 		r.end(TimedOut, fmt.Sprintf("it has printed more than %d MiB", record.B>>20))
 	case wire.Unsupported:
 		switch call := r.Binary.SystemCall(record.B); {
+		case record.B < 0:
+			r.end(Unsupported, "it needs "+record.S)
 		case call == "execve":
 			r.end(Unsupported, "it starts "+cmp.Or(record.S, "a child process"))
 		case record.S != "":

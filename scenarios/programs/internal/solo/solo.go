@@ -3,6 +3,7 @@
 package solo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,6 +36,8 @@ type Settings struct {
 	Lag    time.Duration
 	// Stalls are ordered at the start, unless the mode is [wire.Listed]. None may end in a crash.
 	Stalls []wire.GoroutineStall
+	// FinePoints sends the record of that name.
+	FinePoints bool
 }
 
 // Config describes a run.
@@ -42,9 +45,15 @@ type Config struct {
 	Binary *build.Binary
 	// Args begins with the name of the program.
 	Args, Env []string
-	// Disk is a result of [Files.Image], and Dir the working directory on it.
-	Disk wire.Frame
-	Dir  string
+	// Disk is a result of [Files.Image], to which Mounts adds its folders unless it is nil. Dir is the working
+	// directory.
+	Disk   wire.Frame
+	Mounts *Mounts
+	Dir    string
+	// Start is the wall clock at the start. If it is zero, the run begins in the first second of [node.Epoch].
+	Start time.Time
+	// Tests, if not nil, makes the process report its tests, and gives it the host of schism test.
+	Tests *wire.TestSettings
 
 	Seed int64
 	Settings
@@ -68,6 +77,11 @@ type run struct {
 	process *child.Process
 	output  strings.Builder
 	now     int64
+	copier  copier
+	// syncs counts the Sync records that have no answer yet.
+	syncs int
+	// interim is set while the process waits for the answer to an interim frame.
+	interim bool
 	// checked is the real time of the latest look at the CPU time.
 	checked time.Time
 }
@@ -85,15 +99,19 @@ func Run(ctx context.Context, c Config) (Result, error) {
 	for in := r.boot(); r.End == running && err == nil; {
 		in, err = r.step(in)
 	}
-	if err != nil {
+	switch {
+	case err != nil:
 		err = r.died(err)
-	} else if r.End != Succeeded && r.End != Failed {
-		r.Stacks = r.allStacks()
+	case r.interim: // it would take any request for that answer
+		p.Interrupt()
+	case r.End == Succeeded && r.Tests != nil:
+		err = r.askForStacks(true)
+	case r.End != Succeeded && r.End != Failed:
+		_ = r.askForStacks(false)
 	}
-	if r.Output, r.Elapsed = r.output.String(), r.elapsed(); ctx.Err() != nil {
-		err = ctx.Err()
-	}
-	return r.Result, err
+	r.Output = r.output.String()
+	r.Elapsed = r.elapsed()
+	return r.Result, cmp.Or(ctx.Err(), err)
 }
 
 func (r *run) elapsed() time.Duration { return time.Duration(r.now - uptime) }
@@ -107,8 +125,11 @@ func (r *run) timeLimit() int64 {
 
 // clock returns the Clock record. The wall clock depends on the seed, since programs seed their random numbers from it.
 func (r *run) clock() wire.Record {
-	phase := int64(uint64(r.Seed) % uint64(time.Second))
-	return wire.Record{Op: wire.Clock, A: r.now, B: node.Epoch + phase + r.now - uptime}
+	start := node.Epoch + int64(uint64(r.Seed)%uint64(time.Second))
+	if !r.Start.IsZero() {
+		start = r.Start.UnixNano()
+	}
+	return wire.Record{Op: wire.Clock, A: r.now, B: start + r.now - uptime}
 }
 
 // boot returns the first frame.
@@ -118,8 +139,17 @@ func (r *run) boot() wire.Frame {
 	in.Add(wire.Record{Op: wire.Schedule, A: r.Seed, B: int64(r.Yield), C: int64(r.Lag)})
 	in.Add(wire.Record{Op: wire.Limits, A: memory, B: logSize})
 	in.Add(wire.Record{Op: wire.Solo, A: int64(r.Mode), B: r.timeLimit(), S: r.Dir})
+	if r.FinePoints {
+		in.Add(wire.Record{Op: wire.FinePoints})
+	}
+	if r.Tests != nil {
+		in.Add(r.Tests.Record())
+	}
+	if r.Mounts != nil {
+		r.copier = r.Mounts.begin(&in)
+	}
 	for _, i := range r.Listed {
-		in.Add(wire.Record{Op: wire.Interruption, A: i.Point, B: int64(i.Delay)})
+		in.Add(wire.Interrupt{Point: i.Point, Delay: int64(i.Delay)}.Record())
 	}
 	for _, arg := range r.Args {
 		in.Add(wire.Record{Op: wire.Arg, S: arg})
@@ -144,42 +174,60 @@ func (s Settings) LongestDelay() time.Duration {
 	return longest
 }
 
-// step carries out one step, and returns the input of the next one.
+// step sends a frame, handles the answer, and returns the next frame.
 func (r *run) step(in wire.Frame) (wire.Frame, error) {
 	out, err := r.process.Step(in)
-	if r.StepCount++; r.Steps != nil {
+	if r.Steps != nil {
 		_, _ = r.Steps.Write(append(in, out...))
 	}
-	if err == nil {
-		r.Races += r.process.Races()
+	if err != nil {
+		return nil, err
 	}
+	r.Races += r.process.Races()
+	in = in[:0]
+	r.interim = true
 	var next int64
-	syncs := 0
 	for record := range out.Records() {
 		switch record.Op {
 		case wire.Sync:
-			syncs++
+			r.syncs++
 		case wire.RanAhead:
-			r.now, r.StepCount = record.A, r.StepCount+int(record.B)
+			r.now = record.A
+			r.StepCount += int(record.B)
 		case wire.Idle:
 			next = record.A
+			r.interim = false
+			r.StepCount++
+		case wire.Fetch:
+			if err := r.Mounts.fetch(r.copier, record, &in); err != nil {
+				r.end(Unsupported, "it needs a file that cannot be copied: "+err.Error())
+			}
 		default:
 			r.observe(record)
 		}
 	}
-	if err != nil || r.End != running {
-		return nil, err
+	switch {
+	case r.End != running:
+	case !r.interim:
+		r.beginStep(next, &in)
+	case r.hasSpentCPUTime():
+		r.outOfCPU()
+	default:
+		in.Add(wire.Record{Op: wire.Continue})
 	}
-	if syncs > 0 && (next == 0 || next > r.now+syncTime) {
+	return in, nil
+}
+
+// beginStep adds the records for the next step to a frame. next is the time of the next timer, or 0.
+func (r *run) beginStep(next int64, in *wire.Frame) {
+	if r.syncs > 0 && (next == 0 || next > r.now+syncTime) {
 		next = r.now + syncTime
 	}
 	r.advance(next)
-	in = in[:0]
 	in.Add(r.clock())
-	for range syncs {
+	for ; r.syncs > 0; r.syncs-- {
 		in.Add(wire.Record{Op: wire.Synced})
 	}
-	return in, nil
 }
 
 // advance sets the clock to the time of the next step, or ends the run if there is none within the limits.
@@ -207,14 +255,26 @@ func (r *run) hasSpentCPUTime() bool {
 	return r.process.CPUTime() > r.CPUTime
 }
 
-func (r *run) allStacks() string {
-	var request wire.Frame
-	request.Add(wire.Record{Op: wire.Stacks})
-	answer, _ := r.process.Step(request)
+// askForStacks gets the stacks of all goroutines, and their waits. With onlyLeaks there are none unless a goroutine may
+// have leaked.
+func (r *run) askForStacks(onlyLeaks bool) error {
+	request := wire.Record{Op: wire.Stacks}
+	if onlyLeaks {
+		request.A = 1
+	}
+	var in wire.Frame
+	in.Add(request)
+	answer, err := r.process.Step(in)
+	if err != nil && onlyLeaks { // the run has not succeeded as long as its leaks are unknown
+		return r.died(err)
+	}
 	for record := range answer.Records() {
-		if record.Op == wire.Stacks {
-			return string(record.Data)
+		switch record.Op {
+		case wire.Stacks:
+			r.Stacks = string(record.Data)
+		case wire.Blocked:
+			r.Waiters = append(r.Waiters, wire.WaiterOf(record))
 		}
 	}
-	return ""
+	return err
 }

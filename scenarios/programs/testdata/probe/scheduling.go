@@ -37,6 +37,18 @@ func handle(handler func()) func() {
 }
 
 var scheduling = map[string]func(){
+	// It reports whether a new goroutine, and then a timer, can come before the next statement.
+	"overtaking": func() {
+		var byGoroutine, byTimer bool
+		for range 200 {
+			started := make(chan bool, 1)
+			go func() { started <- true }()
+			byGoroutine = byGoroutine || len(started) > 0
+			<-started
+			byTimer = byTimer || !time.AfterFunc(time.Microsecond, func() {}).Stop()
+		}
+		fmt.Println("overtaken:", byGoroutine, byTimer)
+	},
 	"poll-atomic": func() { var b atomic.Bool; poll(func() { b.Store(true) }, b.Load) },
 	"poll-value": func() {
 		var v atomic.Value

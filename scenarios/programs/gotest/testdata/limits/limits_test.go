@@ -3,10 +3,12 @@ package limits
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/trace"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -51,6 +53,42 @@ func TestFinalizer(t *testing.T) {
 		}
 	}
 	t.Error("no cleanup")
+}
+
+func TestTrace(t *testing.T) {
+	trace.Start(io.Discard)
+	time.Sleep(time.Millisecond)
+	trace.Stop()
+}
+
+var sink []byte
+
+func allocations() float64 { return testing.AllocsPerRun(1, func() { sink = make([]byte, 100) }) }
+
+func TestFewAllocations(t *testing.T) {
+	if allocations() > 1 {
+		t.Error("too many")
+	}
+}
+
+func TestOneAllocation(t *testing.T) {
+	if allocations() != 1 {
+		t.Error("not one")
+	}
+}
+
+// TestRealProcess passes only outside the simulation, and nothing reveals why.
+func TestRealProcess(t *testing.T) {
+	if os.Getppid() == 0 {
+		t.Error("no parent")
+	}
+}
+
+// TestRealFile removes the file that a variable names.
+func TestRealFile(t *testing.T) {
+	if err := os.Remove(os.Getenv("FILE")); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestBroken(t *testing.T) {

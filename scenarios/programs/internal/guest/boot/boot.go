@@ -22,14 +22,14 @@ var Main = boot
 func boot() {
 	var k *kernel.Kernel
 	controls, args := simInit(func(c *kernel.Call) (uintptr, syscall.Errno) { return k.Call(c) })
-	k = kernel.New(goRuntime{}, controls)
 	if len(args) != 2 {
 		fail("this program was built for the simulator; its only argument is a file of recorded steps")
 	}
-	drive := serve
+	var w world = pipes{}
 	if args[1] != wire.Confined && args[1] != wire.Unconfined {
-		drive = load(args[1]).replay
+		w = load(args[1])
 	}
+	k = kernel.New(goRuntime{w}, controls)
 	if args[1] != wire.Unconfined {
 		confine()
 	}
@@ -37,22 +37,37 @@ func boot() {
 		for joined := false; !joined; runtime.Gosched() { // on a second thread, this goroutine can be ahead of main
 			_, joined = simRun()
 		}
-		drive(k)
-		syscall.Exit(0)
+		var in wire.Frame
+		for {
+			in = w.receive(in)
+			w.send(k.Step(in))
+		}
 	}()
 	simJoin()
 }
 
-// serve takes steps from the real standard input until the world closes it.
-func serve(k *kernel.Kernel) {
-	var in []byte
-	for read(0, &in) {
-		if frame, _ := wire.Cut(in); frame != nil {
-			write(k.Step(frame))
-			in = in[:0]
+// world is the source of the frames of a process, and the destination of its answers.
+type world interface {
+	// receive returns the next frame, for which it may use the space of buffer. If there is none, it ends the process.
+	receive(buffer []byte) wire.Frame
+	send(wire.Frame)
+}
+
+// pipes is the world behind the real standard input and output.
+type pipes struct{}
+
+func (pipes) receive(buffer []byte) wire.Frame {
+	buffer = buffer[:0]
+	for read(0, &buffer) {
+		if frame, _ := wire.Cut(buffer); frame != nil {
+			return frame
 		}
 	}
+	syscall.Exit(0)
+	return nil
 }
+
+func (pipes) send(out wire.Frame) { write(out) }
 
 // read appends input to b, and reports whether more may follow.
 func read(fd int, b *[]byte) bool {

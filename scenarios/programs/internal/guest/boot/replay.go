@@ -7,44 +7,52 @@ import (
 	"strconv"
 	"syscall"
 
-	"schism/scenarios/programs/internal/guest/kernel"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
-// recording holds the frames of one process: for each step the input, then the output.
-type recording []byte
+// recording is a world that repeats the steps of a file, and prints the log. It fails if the program departs from them.
+type recording struct {
+	// rest holds the frames that are left: for each step the input, then the output.
+	rest  []byte
+	steps int
+}
 
-func load(file string) recording {
+func load(file string) *recording {
 	fd, err := syscall.Open(file, syscall.O_RDONLY, 0)
 	if err != nil {
 		fail(file + ": " + err.Error())
 	}
 	defer syscall.Close(fd)
-	var b []byte
-	for read(fd, &b) {
+	r := new(recording)
+	for read(fd, &r.rest) {
 	}
-	return b
+	return r
 }
 
-// replay repeats the steps and prints the log. It fails if the program departs from the recording.
-func (r recording) replay(k *kernel.Kernel) {
-	steps := 0
-	for ; len(r) > 0 || steps == 0; steps++ {
-		var in, want wire.Frame
-		if in, r = wire.Cut(r); in == nil {
-			fail("the file is not a complete recording of steps")
-		}
-		got := k.Step(in)
-		for record := range got.Records() {
-			if record.Op == wire.Log || record.Op == wire.Exit {
-				write(record.Data)
-			}
-		}
-		if want, r = wire.Cut(r); !bytes.Equal(effects(got), effects(want)) {
-			fail("step " + strconv.Itoa(steps+1) + " differs from the recording; was it made with another build?")
+func (r *recording) receive([]byte) (in wire.Frame) {
+	if len(r.rest) == 0 && r.steps > 0 {
+		println("schism: replayed", r.steps, "steps")
+		syscall.Exit(0)
+	}
+	in, r.rest = wire.Cut(r.rest)
+	if in == nil {
+		fail("the file is not a complete recording of steps")
+	}
+	r.steps++
+	return in
+}
+
+func (r *recording) send(got wire.Frame) {
+	for record := range got.Records() {
+		if record.Op == wire.Log || record.Op == wire.Exit {
+			write(record.Data)
 		}
 	}
-	println("schism: replayed", steps, "steps")
+	var want wire.Frame
+	want, r.rest = wire.Cut(r.rest)
+	if !bytes.Equal(effects(got), effects(want)) {
+		fail("step " + strconv.Itoa(r.steps) + " differs from the recording; was it made with another build?")
+	}
 }
 
 // effects returns f without the records that may contain addresses.

@@ -7,10 +7,11 @@ import (
 	"unsafe"
 
 	"schism/scenarios/programs/internal/guest/kernel"
+	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // goRuntime implements [kernel.Runtime] with the functions that the overlay adds to the runtime.
-type goRuntime struct{}
+type goRuntime struct{ world world }
 
 func (goRuntime) Exec(args, env []string)   { simExec(args, env) }
 func (goRuntime) Run() (int64, bool)        { return simRun() }
@@ -18,9 +19,24 @@ func (goRuntime) Park(slot *unsafe.Pointer) { simPark(slot) }
 func (goRuntime) Ready(g unsafe.Pointer)    { simReady(g) }
 func (goRuntime) Printed() []byte           { return simPrinted() }
 func (goRuntime) Restart()                  { simRestart() }
+func (goRuntime) NextTimer() int64          { return simNextTimer() }
+func (goRuntime) FindLeaks()                { simFindLeaks() }
+
+func (goRuntime) Waiters() (all []wire.Waiter) {
+	simVisitBlocked(func(number uint64, test int, forLock, leaked bool) {
+		all = append(all, wire.Waiter{Goroutine: int64(number), Test: test, ForLock: forLock, Leaked: leaked})
+	})
+	return all
+}
+
+func (r goRuntime) Exchange(out wire.Frame) wire.Frame {
+	defer simSwap(simSwap(nil))
+	r.world.send(out)
+	return r.world.receive(nil)
+}
 
 func (goRuntime) Current() (g kernel.Goroutine) {
-	g.Number, g.Point, g.Creator, g.InBubble, g.Timed = simCurrent()
+	g.Number, g.Point, g.Creator, g.Test, g.InBubble, g.Timed, g.Late = simCurrent()
 	return g
 }
 
@@ -55,7 +71,16 @@ func simReady(unsafe.Pointer)
 func simRestart()
 
 //go:linkname simCurrent runtime.simCurrent
-func simCurrent() (number, point uint64, creator uintptr, nested, timed bool)
+func simCurrent() (number, point uint64, creator uintptr, test int, nested, timed, late bool)
+
+//go:linkname simNextTimer runtime.simNextTimer
+func simNextTimer() int64
+
+//go:linkname simFindLeaks runtime.simFindLeaks
+func simFindLeaks()
+
+//go:linkname simVisitBlocked runtime.simVisitBlocked
+func simVisitBlocked(func(number uint64, test int, forLock, leaked bool))
 
 //go:linkname simPrinted runtime.simPrinted
 func simPrinted() []byte

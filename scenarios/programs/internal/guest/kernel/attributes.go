@@ -183,6 +183,7 @@ func (f *file) touch(k *Kernel) {
 }
 
 func (k *Kernel) stat(n *fstree.Inode) syscall.Stat_t {
+	k.fetchEntries(n) // they decide the number of its links
 	st := syscall.Stat_t{Dev: 1, Ino: uint64(n.Number), Nlink: linkCount(n.Links), Mode: uint32(n.Mode),
 		Uid: uint32(n.Owner), Gid: uint32(n.Group), Size: n.Size + int64(len(n.Target)), Blksize: blockSize,
 		Blocks: n.Pages() * (blockSize / 512), Atim: syscall.NsecToTimespec(n.Accessed),

@@ -24,6 +24,7 @@ func (k *Kernel) listen(s *socket) errno {
 		return syscall.EADDRINUSE
 	}
 	s.state = listening
+	k.noteListener(s)
 	if s.isIP() {
 		k.reportListeners(s.local.port)
 	}
@@ -79,6 +80,10 @@ func (k *Kernel) incoming(from, to address) (*socket, errno) {
 	return s, 0
 }
 
+// loopbackWindow is the number of bytes that a local TCP connection of a test takes before the receiver must read.
+// Linux takes a few MiB, and tests rely on that when they write all their data first.
+const loopbackWindow = 2 << 20
+
 func (k *Kernel) connect(d *descriptor, to address) errno {
 	s := d.socket()
 	switch s.state {
@@ -101,14 +106,19 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 		k.send(s, wire.Record{Op: wire.Dial}.Along(k.route(from, to)))
 		k.reportTimeouts(s)
 	} else if s.peer, err = k.incoming(from, to); err == 0 {
-		if s.peer.peer = s; !s.isIP() {
+		s.peer.peer = s
+		if !s.isIP() {
 			s.remote = s.peer.local
+		} else if k.controls.testing {
+			s.window, s.peer.window = loopbackWindow, loopbackWindow
 		}
 		k.receive(s, wire.Record{Op: wire.Connected})
 	} else if s.family == syscall.AF_UNIX {
 		s.state = unconnected
+		k.noteRefusal(to, err)
 		return err
 	} else {
+		k.noteRefusal(to, err)
 		k.disconnect(s, err)
 	}
 	if s.isIP() && d.flags&syscall.O_NONBLOCK != 0 {

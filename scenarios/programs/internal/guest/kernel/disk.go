@@ -129,6 +129,7 @@ func (k *Kernel) endLinkable(n *fstree.Inode) {
 }
 
 func (k *Kernel) resize(n *fstree.Inode, size int64) errno {
+	k.fetch(n)
 	switch {
 	case isPseudo(n):
 		return syscall.EPERM

@@ -16,44 +16,41 @@ type interruptions struct {
 	listedSwitches map[uint64]bool
 	listedDelays   map[uint64]int64
 	listsDelays    bool
-	// delayedUntil is the latest end of a delay that takes time.
-	delayedUntil int64
 	// places caches placeOf.
 	places map[[3]uintptr]string
 }
 
 // list handles an Interruption record.
-func (k *Kernel) list(r wire.Record) {
-	if k.listedSwitches == nil {
-		k.listedSwitches, k.listedDelays = map[uint64]bool{}, map[uint64]int64{}
-	}
-	if r.B == 0 {
-		k.listedSwitches[uint64(r.A)] = true
+func (k *Kernel) list(i wire.Interrupt) {
+	if i.Delay == 0 {
+		k.listedSwitches[uint64(i.Point)] = true
 	} else {
-		k.listedDelays[uint64(r.A)], k.listsDelays = r.B, true
+		k.listedDelays[uint64(i.Point)] = i.Delay
+		k.listsDelays = true
 	}
 }
 
 // maySwitch reports whether the scheduler may carry out a switch that it has drawn.
-func (k *Kernel) maySwitch(callers [3]uintptr) bool {
-	g := k.runtime.Current()
-	if k.mode == wire.Listed && !k.listedSwitches[g.Point] {
+func (k *Kernel) maySwitch(m moment, callers [3]uintptr) bool {
+	if k.mode == wire.Listed && !k.listedSwitches[k.runtime.Current().Point+uint64(m)] {
 		return false
 	}
 	place := k.cachedPlace(callers)
 	if place == "" && k.mode == wire.Listed { // a drawn run has too many switches for this
 		place = innermostPlace()
 	}
-	k.reportInterruption(g, g.Point, place, 0)
+	k.reportInterruption(m, place, 0)
 	return true
 }
 
-// moment is added to the point of a delay, since a system call has two moments for one.
+// moment is added to the point of an interruption. A system call has two moments for a delay, and each point has a
+// second kind of switch, at which a timer fires.
 type moment uint64
 
 const (
 	atPoint moment = iota
 	beforeChange
+	withTimer
 )
 
 // momentOf returns the moment of a lag. The key of one before a change of a file is only the number of the call.
@@ -70,28 +67,31 @@ func (k *Kernel) delay(m moment, place string, d int64) { k.sleep(k.beginDelay(m
 
 // beginDelay records a delay of the calling goroutine, and returns the duration that it really takes.
 func (k *Kernel) beginDelay(m moment, place string, d int64) int64 {
-	g := k.runtime.Current()
-	if g.InBubble && k.isSolo { // its clock cannot advance meanwhile, so a duration would only use up the test's time
+	if !k.isSolo {
+		return d
+	}
+	if k.runtime.Current().InBubble { // its clock cannot advance meanwhile, so a duration would only use up time
 		d = 1
 	}
+	d = earlier(d, k.tests.MaxDelay)
 	if d > 1 {
-		k.delayedUntil = max(k.delayedUntil, k.now+d)
+		k.controls.pausedUntil = max(k.controls.pausedUntil, k.now+d+wakeTime)
 	}
-	if k.mode != wire.Drawn {
-		k.reportInterruption(g, g.Point+uint64(m), place, d)
-	}
+	k.reportInterruption(m, place, d)
 	return d
 }
 
-func (k *Kernel) reportInterruption(g Goroutine, point uint64, place string, d int64) {
-	k.out.Add(wire.Record{Op: wire.Interruption, A: int64(point), B: d, C: int64(g.Number), S: place,
-		Data: []byte(k.cachedPlace([3]uintptr{g.Creator}))})
+// wakeTime is the time after a delay in which a timer still counts as expired during it. The delayed goroutine itself
+// finds its timer expired only then.
+const wakeTime = millisecond
+
+func (k *Kernel) reportInterruption(m moment, place string, d int64) {
+	g := k.runtime.Current()
+	k.out.Add(wire.Interrupt{Point: int64(g.Point + uint64(m)), Delay: d, Timer: m == withTimer, At: k.now,
+		Goroutine: int64(g.Number), Place: place, Creator: k.cachedPlace([3]uintptr{g.Creator})}.Record())
 }
 
 func (k *Kernel) cachedPlace(callers [3]uintptr) string {
-	if k.places == nil {
-		k.places = map[[3]uintptr]string{}
-	}
 	place, ok := k.places[callers]
 	if !ok {
 		place = placeOf(callers[0], callers[1], callers[2])

@@ -152,6 +152,7 @@ func (k *Kernel) link(c *Call) errno {
 
 func (k *Kernel) unlink(e entry, rmdir bool) errno {
 	n := e.inode
+	k.fetchEntries(n)
 	switch {
 	case n == nil:
 		return syscall.ENOENT
@@ -174,6 +175,7 @@ func (k *Kernel) unlink(e entry, rmdir bool) errno {
 
 func (k *Kernel) rename(from, to entry) errno {
 	n, old := from.inode, to.inode
+	k.fetchEntries(old)
 	switch {
 	case from.isDots() || to.isDots():
 		return syscall.EBUSY

@@ -29,7 +29,7 @@ func (k *Kernel) renewWatch() {
 // observedCall handles the calls that the runtime makes only because of the observation. done is false for the others.
 func (k *Kernel) observedCall(c *Call) (result uintptr, done bool) {
 	switch c.trap {
-	case trapSwitch:
+	case trapSwitch, trapFire:
 		return uintptr(bit(k.mayInterrupt(0))), true
 	case trapWatch:
 		if r := k.currentPoint(); r.S != "" {

@@ -133,6 +133,9 @@ func (k *Kernel) child(dir *fstree.Inode, name string) (*fstree.Inode, errno) {
 		return nil, syscall.ENOENT
 	}
 	k.refresh(dir)
+	if dir.Entries[name] == nil {
+		k.noteMissing(dir, name)
+	}
 	return dir.Entries[name], 0
 }
 

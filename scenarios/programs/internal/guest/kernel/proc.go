@@ -78,8 +78,9 @@ func (k *Kernel) openDescriptors() (open []int) {
 	return open
 }
 
-// refresh brings the content of n up to date if it is a part of /proc.
+// refresh brings the content of n up to date if it is remote or a part of /proc.
 func (k *Kernel) refresh(n *fstree.Inode) {
+	k.fetch(n)
 	switch {
 	case n == k.proc.descriptors:
 		clear(n.Entries)

@@ -51,8 +51,11 @@ func (k *Kernel) stop(r wire.Record) {
 
 // exit ends the process with the stack of the calling goroutine. It does not return.
 func (k *Kernel) exit(cause, number int64, text string) {
-	stack := make([]byte, 32<<10)
-	k.stop(wire.Record{A: cause, B: number, S: text, Data: stack[:runtime.Stack(stack, false)]})
+	if cause == wire.Unsupported && k.isLingering() {
+		k.wait(new(queue)) // the tests have passed without this call
+	}
+	k.noteOfCaller(wire.TestExits, "")
+	k.stop(wire.Record{A: cause, B: number, S: text, Data: k.stacks(make([]byte, 32<<10), false)})
 	k.wait(new(queue))
 }
 

@@ -25,6 +25,8 @@ type stream struct {
 	linger              syscall.Linger
 	// resets is the value of the last Unread record.
 	resets bool
+	// window replaces [wire.WindowSize] if it is larger.
+	window int
 	// pipeSize is the capacity of a pipe, and 0 for a socket.
 	pipeSize int
 	// heard is the time of the dial, of the last record from the other end, or of the last probe.
@@ -36,7 +38,7 @@ func (s *socket) room(n int) int {
 	if s.isPipe() {
 		return s.pipeRoom(n)
 	}
-	return min(n, wire.WindowSize-s.unread)
+	return min(n, max(wire.WindowSize, s.window)-s.unread)
 }
 
 // closeResets reports whether closing s would reset its connection.

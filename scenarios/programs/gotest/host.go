@@ -1,0 +1,84 @@
+package gotest
+
+import (
+	"archive/zip"
+	"bytes"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/solo"
+)
+
+// zoneDir is the directory in which the package time looks for time zones.
+const zoneDir = "/usr/share/zoneinfo"
+
+// dir returns the simulated folder of the package. It does not depend on the real one, so a seed repeats elsewhere.
+func (s *suite) dir() string { return path.Join(wire.SourceRoot, s.pkg.ImportPath) }
+
+func (s *suite) executable() string { return "/bin/" + s.binary.Name }
+
+// prepare builds the binary and the files of its host. Each module of the binary is at the path that runtime.Caller
+// returns for its sources.
+func (s *suite) prepare() (err error) {
+	if s.binary, err = build.Build(s.source(), s.Stderr); err != nil {
+		return err
+	}
+	folders := map[string]fs.FS{}
+	for name, dir := range s.binary.Folders { // order: fills a map
+		folders[path.Join(wire.SourceRoot, name)] = os.DirFS(dir)
+	}
+	if m := s.pkg.Module; m.Dir != "" && strings.HasPrefix(s.pkg.ImportPath, m.Path) {
+		folders[path.Join(wire.SourceRoot, m.Path)] = os.DirFS(m.Dir)
+	} else {
+		folders[s.dir()] = os.DirFS(s.pkg.Dir)
+	}
+	// Some distributions leave the archive out of their toolchain.
+	archive, _ := os.ReadFile(s.binary.ZoneFile())
+	if zones, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive))); err == nil {
+		folders[zoneDir] = zones
+	}
+	s.mounts = solo.NewMounts(folders)
+	files := solo.System()
+	files[s.executable()] = "" // a test that starts itself again then gets as far as the attempt
+	s.disk = files.Image()
+	s.day = s.date
+	if s.day.IsZero() {
+		s.day = build.DayAfterCommit(s.pkg.Dir, node.EpochDate())
+	}
+	return nil
+}
+
+// config returns the configuration of a run with the given flags of the package testing.
+func (s *suite) config(seed uint64, flags ...string) solo.Config {
+	args := append([]string{s.executable(), "-test.timeout=" + s.timeout.String()}, flags...)
+	if s.short {
+		args = append(args, "-test.short")
+	}
+	if s.parallel > 0 {
+		args = append(args, "-test.parallel="+strconv.Itoa(s.parallel))
+	}
+	// Go uses the first variable of a name. A file that rapid saves would be lost with the disk.
+	env := slices.Concat(s.env, solo.Environment(), []string{"PWD=" + s.dir(), "RAPID_NOFAILFILE=true"})
+	// TestMain may look for goroutines that are still running, as goleak does. It would miss them if they always had
+	// the time to end.
+	tests := &wire.TestSettings{Youth: int64(shortYouth), HurriesMain: seed%2 == 1}
+	start := s.day.Add(node.DrawTimeOfDay(seed, time.Millisecond, 100*time.Millisecond, 3*time.Second))
+	c := solo.Config{Binary: s.binary, Args: append(args, s.own...), Env: env, Disk: s.disk, Mounts: s.mounts,
+		Dir: s.dir(), Start: start, Tests: tests, Timeout: s.timeout, CPUTime: s.cpuTime}
+	c.Seed, c.Settings = draw(seed, s.delay)
+	return c
+}
+
+// configure returns the configuration of the run of t with a seed. The flags for the output are the same whatever the
+// user has asked for, since printing has scheduling points.
+func (s *suite) configure(t *test, seed uint64, skip string) solo.Config {
+	return s.config(seed, "-test.v=test2json", "-test.paniconexit0", "-test.run="+t.run, "-test.skip="+skip)
+}

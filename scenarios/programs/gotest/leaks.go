@@ -1,0 +1,121 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/solo"
+)
+
+// leakRule is a value of -leaks. It selects the leaks that fail a test; the others are warnings.
+type leakRule string
+
+const (
+	// Many correct tests leave an idle worker behind. A leak is likely to be a bug if it waits for a lock, or if it
+	// depends on the schedule.
+	likelyLeaks leakRule = "likely"
+	allLeaks    leakRule = "all"
+	noLeaks     leakRule = "none"
+)
+
+func (r *leakRule) set(text string) error {
+	*r = leakRule(text)
+	if *r != likelyLeaks && *r != allLeaks && *r != noLeaks {
+		return errors.New("want likely, all or none")
+	}
+	return nil
+}
+
+// leaked is a goroutine that can never continue.
+type leaked struct {
+	*goroutine
+	test    *subtest
+	forLock bool
+}
+
+// findLeaks returns the goroutines that a run has left behind for ever, the most interesting first.
+func findLeaks(o *outcome) (all []leaked) {
+	if o.End != solo.Succeeded {
+		return nil
+	}
+	stuck := stuckWaiters(o.Waiters, o.goroutines)
+	for _, g := range o.goroutines {
+		if w, ok := stuck[g.number]; ok {
+			all = append(all, leaked{g, o.tests.all[w.Test], w.ForLock})
+		}
+	}
+	return all
+}
+
+// stuckWaiters returns the waiters that can never continue, by their numbers. The garbage collector finds those whose
+// channel or lock is out of reach. It misses a global lock, so the holders decide about that once nothing can run any
+// more: a waiter is stuck unless its holders wait, directly or not, for something that a later test could supply.
+func stuckWaiters(waiters []wire.Waiter, alive stacks) map[int64]wire.Waiter {
+	stuck := map[int64]wire.Waiter{}
+	for _, w := range waiters {
+		if w.Leaked || w.Settled && len(w.Holders) > 0 {
+			stuck[w.Goroutine] = w
+		}
+	}
+	isLost := func(h wire.Holder) bool {
+		_, isStuck := stuck[h.Goroutine]
+		return isStuck || alive.of(h.Goroutine) == nil
+	}
+	for before := -1; before != len(stuck); {
+		before = len(stuck)
+		for _, w := range waiters {
+			if !w.Leaked && !slices.ContainsFunc(w.Holders, isLost) {
+				delete(stuck, w.Goroutine)
+			}
+		}
+	}
+	return stuck
+}
+
+// judgeLeaks adds a finding for each test with a leak that fails it, and keeps the other leaks for warnings.
+func (s *suite) judgeLeaks(ctx context.Context, o *outcome) error {
+	for _, l := range o.leaks {
+		fails := s.leakRule == allLeaks || s.leakRule == likelyLeaks && l.forLock
+		if !fails && s.leakRule == likelyLeaks {
+			control, err := s.control(ctx, o.plan)
+			if err != nil {
+				return err
+			}
+			isSame := func(other leaked) bool { return other.place() == l.place() }
+			fails = control.End == solo.Succeeded && !slices.ContainsFunc(control.leaks, isSame)
+		}
+		hasLeak := func(f *finding) bool { return f.test == l.test && f.kind == leak }
+		if !fails {
+			o.tolerated = append(o.tolerated, l)
+		} else if !slices.ContainsFunc(o.findings, hasLeak) {
+			o.findings = append(o.findings, &finding{run: o, test: l.test, status: failed, kind: leak,
+				place: " at " + l.place(), before: o.Interruptions, metTimeout: o.tests.wasLate(l.test)})
+		}
+	}
+	return nil
+}
+
+// wasLate reports whether a timer of t, or of a test above or below it, has expired during a delay.
+func (s *subtests) wasLate(t *subtest) bool {
+	return slices.ContainsFunc(s.all, func(other *subtest) bool {
+		return other.end != nil && other.end.Late && (t.isWithin(other) || other.isWithin(t))
+	})
+}
+
+// controlSeed is the seed of each control run, so that a verdict does not depend on the other seeds of a call.
+const controlSeed = 0
+
+// control returns the run of the same subtests as p without switches and delays. It is made only once.
+func (s *suite) control(ctx context.Context, p plan) (*outcome, error) {
+	skip := skipping(p.leftOut, p.firstSkip)
+	run, _ := p.test.controls.LoadOrStore(skip, sync.OnceValues(func() (*outcome, error) {
+		p.config = s.configure(p.test, controlSeed, skip)
+		p.config.Settings = solo.Settings{Policy: wire.Newest}
+		p.config.Tests.Youth = int64(longYouth)
+		return s.observe(ctx, p)
+	}))
+	return run.(func() (*outcome, error))()
+}

@@ -1,0 +1,104 @@
+//go:build expensive && linux
+
+package gotest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"schism/checker"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// enterModule writes files into a new directory, and makes that the current one.
+func enterModule(t *testing.T, files map[string]string) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GOWORK", "off")
+	for name, text := range files {
+		must(t, os.MkdirAll(filepath.Dir(name), 0o777))
+		must(t, os.WriteFile(name, []byte(text), 0o666))
+	}
+}
+
+// TestOldModuleWithVendorFolder also has a tag, the testdata of a parent, and packages without tests or with an error.
+func TestOldModuleWithVendorFolder(t *testing.T) {
+	enterModule(t, map[string]string{
+		"go.mod":                        "module old\n\ngo 1.14\n\nrequire example.org/lib v1.0.0\n",
+		"vendor/modules.txt":            "# example.org/lib v1.0.0\n## explicit\nexample.org/lib\n",
+		"vendor/example.org/lib/lib.go": "package lib\n\nconst Name = \"../testdata/shared\"\n",
+		"testdata/shared":               "",
+		"untested/untested.go":          "package untested\n",
+		"wrong/wrong_test.go":           "package wrong\n\nvar _ int = \"\"\n",
+		"tagged/doc.go":                 "package tagged\n",
+		"tagged/tagged_test.go": `//go:build mine
+
+package tagged
+
+import ("example.org/lib"; "os"; "testing"; "time")
+
+func TestOld(t *testing.T) {
+	<-time.After(time.Minute)
+	if _, err := os.Stat(lib.Name); err != nil { t.Error(err) }
+}`,
+	})
+	mustMatch(t, run(t, checker.Invalid, "-tags mine -mod vendor ./..."), `^ok  \told/tagged\t.*\t1 passed`,
+		`^\?   \told/untested\t\[no test files\]$`, `wrong_test.go:3`, `^FAIL\told/wrong \[build failed\]$`)
+	mustMatch(t, run(t, checker.Invalid, "-json ./wrong"), `"Action":"build-output","Output":".*wrong_test.go:3`,
+		`^\{"ImportPath":"old/wrong \[old/wrong.test\]","Action":"build-fail"\}$`,
+		`"Action":"fail".*"FailedBuild":"old/wrong \[old/wrong.test\]"`)
+}
+
+func TestSettingsAndFilesOfAModule(t *testing.T) {
+	enterModule(t, map[string]string{
+		"go.mod":          "module m\n\ngo 1.26\n",
+		"go.env":          "GOFLAGS=-tags=extra '-ldflags=-X m/a.word=linked' -skip=Skipped\n",
+		"scripts/hook.sh": "#!/bin/sh\n",
+		"untested/u.go":   "package untested\n\nfunc Two() int { return 2 }\n",
+		"a/a.go":          "package a\n\nvar word string\n",
+		"a/a_test.go": `//go:build extra
+
+package a
+
+import ("os"; "testing"; "time")
+
+func TestSkipped(t *testing.T) { t.Fail() }
+
+func BenchmarkNothing(b *testing.B) {}
+
+func TestHost(t *testing.T) {
+	target, _ := os.Readlink("link")
+	info, _ := os.Stat("link")
+	t.Log(word, target, info.Mode(), info.ModTime().Unix(), time.Now().Format(time.DateOnly))
+}`,
+	})
+	must(t, os.Symlink("../scripts/hook.sh", "a/link"))
+	must(t, os.Chmod("scripts/hook.sh", 0o751))
+	must(t, os.Chtimes("scripts/hook.sh", time.Time{}, time.Unix(1234, 0)))
+	settings, _ := filepath.Abs("go.env")
+	t.Setenv("GOENV", settings)
+	t.Setenv("GOFLAGS", "")
+	t.Setenv("GIT_CEILING_DIRECTORIES", filepath.Dir(filepath.Dir(settings)))
+	const args = "-v -seed 1 -delay 0 -gcflags=-l -coverprofile profile ./..."
+	mustMatch(t, run(t, checker.Valid, args), `linked ../scripts/hook.sh -rwxr-x--x 1234 2027-01-15$`, `\t1 passed;`,
+		`m/untested\t\[no test files\]\tcoverage: 0.0%`)
+	profile, _ := os.ReadFile("profile")
+	mustMatch(t, string(profile), `^m/untested/u.go:3.\S+ 1 0$`)
+	mustMatch(t, run(t, checker.Valid, args+" -list Host|Nothing"), `\ATestHost\nBenchmarkNothing\nok  \tm/a\t`)
+
+	t.Setenv("GIT_COMMITTER_DATE", "2031-03-31T23:00:00Z")
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	must(t, exec.Command("git", "init").Run())
+	must(t, exec.Command("git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "--allow-empty",
+		"-m", "first").Run())
+	mustMatch(t, run(t, checker.Valid, args), ` 2031-04-01$`)
+	mustMatch(t, run(t, checker.Valid, args+" -date 1999-12-31"), ` 1999-12-31$`)
+}

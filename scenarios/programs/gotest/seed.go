@@ -1,0 +1,158 @@
+package gotest
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"schism/scenarios/internal/cover"
+	"schism/scenarios/programs/internal/solo"
+)
+
+const (
+	// countedPause is the longest delay that can make a test fail by default. A timeout of exactly 100 ms is common,
+	// and must survive it together with the slack of timers.
+	countedPause = 99 * time.Millisecond
+	// Goroutines that never wait run at full speed for shortYouth, and for longYouth in a run that confirms a failure.
+	shortYouth, longYouth = 10 * time.Millisecond, 5 * time.Second
+	// A seed is continued at most maxContinuations times, and not once maxHangs of its runs were exhausted.
+	maxContinuations = 200
+)
+
+// attempt holds the results of one seed of a test. They follow from the seed and from skip, but can take several runs:
+// a doubtful failure is tried under milder conditions, and after a subtest that ends its process, the others run
+// without it.
+type attempt struct {
+	seed uint64
+	// skip is the value of -test.skip in the first run.
+	skip     string
+	runs     []*outcome
+	findings []*finding
+	// excused holds the failures that have needed a pause which does not count.
+	excused []*finding
+	covered cover.Profile
+}
+
+// attempt runs t with a seed, and skips the subtests that match skip.
+func (s *suite) attempt(ctx context.Context, t *test, seed uint64, skip string) (*attempt, error) {
+	a := &attempt{seed: seed, skip: skip}
+	var leftOut []string
+	exhausted := 0
+	for {
+		p := plan{test: t, seed: seed, firstSkip: skip, leftOut: leftOut}
+		p.config = s.configure(t, seed, skipping(leftOut, skip))
+		if s.cover {
+			p.config.Cover = &a.covered
+		}
+		o, err := s.settle(ctx, a, p)
+		if err != nil {
+			return nil, err
+		}
+		if o.End == solo.Exhausted {
+			exhausted++
+		}
+		obstacles := o.obstacles()
+		isLeftOut := func(name string) bool { return slices.Contains(leftOut, name) }
+		switch {
+		case len(obstacles) == 0:
+			return a, nil
+		case len(leftOut) >= maxContinuations || exhausted == maxHangs || slices.ContainsFunc(obstacles, isLeftOut):
+			a.findings = append(a.findings, &finding{run: o, test: o.tests.main(), status: inconclusive})
+			return a, nil
+		}
+		leftOut = slices.Concat(leftOut, obstacles)
+	}
+}
+
+// obstacles returns the names of the subtests without which more tests of the run could end.
+func (o *outcome) obstacles() (names []string) {
+	for _, f := range o.findings {
+		if f.blamed && f.test.name == o.test.name {
+			return nil
+		}
+		if f.blamed && len(o.tests.open) > 0 {
+			names = append(names, f.test.name)
+		}
+	}
+	return names
+}
+
+// settle makes a run, and repeats it under milder conditions until none of its failures is doubtful. It adds their
+// results to a, and returns the last run.
+func (s *suite) settle(ctx context.Context, a *attempt, p plan) (*outcome, error) {
+	var paused, slowed []*finding
+	for {
+		o, err := s.execute(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		a.runs = append(a.runs, o)
+		var others []*finding
+		hasPaused, hasSlowed := false, false
+		for _, f := range o.findings {
+			switch {
+			case s.excuse(f) != nil:
+				paused = append(paused, f)
+				hasPaused = true
+			case f.mayBeSlow():
+				slowed = append(slowed, f)
+				hasSlowed = true
+			case f.status.isFailure():
+				if i := slices.IndexFunc(slowed, f.isLike); i >= 0 { // it is confirmed, and cheaper to shrink
+					f = slowed[i]
+				}
+				a.findings = append(a.findings, f)
+			default:
+				others = append(others, f)
+			}
+		}
+		tests := *p.config.Tests
+		switch {
+		case hasPaused && longest(o.Interruptions).Delay > countedPause:
+			tests.MaxDelay = int64(countedPause)
+		case hasPaused:
+			tests.MaxDelay = int64(overtake)
+		case hasSlowed:
+			tests.Youth = int64(longYouth)
+		default:
+			isConfirmed := func(f *finding) bool { return slices.ContainsFunc(a.findings, f.isLike) }
+			a.excused = append(a.excused, slices.DeleteFunc(paused, isConfirmed)...)
+			a.findings = append(a.findings, others...)
+			return o, nil
+		}
+		p.config.Tests = &tests
+	}
+}
+
+// excuse returns the delay that may have caused f and that does not count, or nil. No delay excuses a panic, a race, a
+// deadlock or a hang, and all count if the user has set -delay.
+func (o *options) excuse(f *finding) *solo.Interruption {
+	if o.delaysCount || f.kind != assertion && f.kind != leak {
+		return nil
+	}
+	if pause := longest(f.before); pause.Delay > countedPause {
+		return &pause
+	}
+	for _, pause := range slices.Backward(f.before) {
+		if f.metTimeout && pause.Delay > overtake {
+			return &pause
+		}
+	}
+	return nil
+}
+
+// longest returns the latest of the longest delays, or else a zero value.
+func longest(all []solo.Interruption) (pause solo.Interruption) {
+	for _, i := range all {
+		if i.Delay > 0 && i.Delay >= pause.Delay {
+			pause = i
+		}
+	}
+	return pause
+}
+
+// mayBeSlow reports whether f may have failed only because the clock has outrun a long computation.
+func (f *finding) mayBeSlow() bool {
+	return f.run.tests.slowed && f.run.config.Tests.Youth < int64(longYouth) &&
+		(f.kind == assertion || f.kind == hang || f.kind == leak)
+}

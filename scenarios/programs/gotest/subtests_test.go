@@ -1,0 +1,117 @@
+package gotest
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/solo"
+)
+
+func TestRunningTestsAreBlamedForTheEnd(t *testing.T) {
+	// parallel starts two parallel subtests, of which the given number continue.
+	parallel := func(continued int) *script {
+		s := new(script)
+		s.start(1, 0, "TestA")
+		for i := range 2 {
+			s.start(2+i, 1, fmt.Sprint("TestA/", i))
+			s.add(wire.TestPaused, 2+i, "")
+		}
+		for i := range continued {
+			s.add(wire.TestWaits, 1, "")
+			s.add(wire.TestContinued, 2+i, "")
+		}
+		return s
+	}
+	exited := parallel(2)
+	exited.add(wire.TestExits, 3, "")
+	exitedForSubtest := parallel(1)
+	exitedForSubtest.add(wire.TestExits, 1, "")
+	for name, c := range map[string]struct {
+		run  *script
+		end  solo.End
+		want string
+	}{
+		"the parent hangs":              {parallel(0), solo.Deadlocked, "TestA"},
+		"one waits for its turn":        {parallel(1), solo.TimedOut, "TestA/0"},
+		"both hang":                     {parallel(2), solo.Deadlocked, "TestA/0 TestA/1"},
+		"a fatal error has no owner":    {parallel(2), solo.Crashed, "TestA"},
+		"a panic has one":               {exited, solo.Crashed, "TestA/1"},
+		"the parent's server has quit":  {exitedForSubtest, solo.Unsupported, "TestA/0"},
+		"status 0 has ended it in time": {exited, solo.Succeeded, "TestA/1"},
+	} {
+		var got []string
+		for _, blamed := range c.run.outcome().tests.blamed(solo.Result{End: c.end}) {
+			got = append(got, blamed.name)
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %v, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestLookAfterAFailureExcusesNothing(t *testing.T) {
+	var s script
+	s.start(1, 0, "TestA")
+	s.add(wire.TestFailing, 1, "a_test.go:3")
+	s.add(wire.TestLooksOutside, 1, "a DNS server")
+	if tests := s.outcome().tests; tests.all[1].gap != nil || !tests.reachedOutside {
+		t.Errorf("got %+v, %v", tests.all[1].gap, tests.reachedOutside)
+	}
+}
+
+func TestPausesExcuseOnlyChecksAndLeaks(t *testing.T) {
+	for _, c := range []struct {
+		kind                           kind
+		pause                          time.Duration
+		metTimeout, isExplicit, excuse bool
+	}{
+		{kind: assertion, pause: 99 * time.Millisecond},
+		{kind: assertion, pause: 100 * time.Millisecond, excuse: true},
+		{kind: assertion, pause: time.Millisecond, metTimeout: true, excuse: true},
+		{kind: assertion, pause: time.Second, metTimeout: true, isExplicit: true},
+		{kind: leak, pause: time.Second, excuse: true},
+		{kind: crash, pause: time.Second}, {kind: dataRace, pause: time.Second},
+		{kind: deadlock, pause: time.Second}, {kind: hang, pause: time.Second},
+	} {
+		f := &finding{kind: c.kind, metTimeout: c.metTimeout, before: []solo.Interruption{{Delay: c.pause}, {}}}
+		if got := (&options{delaysCount: c.isExplicit}).excuse(f); (got != nil) != c.excuse {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
+
+func TestWaiterIsStuckOnlyIfAHolderIsLost(t *testing.T) {
+	waits := func(goroutine, holder int64) wire.Waiter {
+		return wire.Waiter{Goroutine: goroutine, ForLock: true, Settled: true,
+			Holders: []wire.Holder{{Goroutine: holder}}}
+	}
+	const ended = 99
+	unsettled := waits(10, ended)
+	unsettled.Settled = false
+	waiters := []wire.Waiter{
+		waits(1, 2), waits(2, 1), waits(3, ended), {Goroutine: 4, Leaked: true}, waits(5, 4),
+		waits(6, 7), waits(7, 8), {Goroutine: 8, Settled: true}, unsettled,
+	}
+	var alive stacks
+	for _, w := range waiters {
+		alive = append(alive, &goroutine{number: w.Goroutine})
+	}
+	if got := fmt.Sprint(slices.Sorted(maps.Keys(stuckWaiters(waiters, alive)))); got != "[1 2 3 4 5]" {
+		t.Error(got)
+	}
+}
+
+func TestBlocksOfAProfile(t *testing.T) {
+	table, err := parseBlocks("mode: count\nm/a:b/a.go:3.16,4.2 5 0\n")
+	if got := fmt.Sprint(table, err); got != "&{[{m/a:b/a.go  [3 16 4 2] 5}]} <nil>" {
+		t.Error(got)
+	}
+	if _, err := parseBlocks("m/a.go 1 0\n"); err == nil {
+		t.Error("a line without a span is accepted")
+	}
+}

@@ -1,0 +1,74 @@
+package gotest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/internal/cover"
+)
+
+// reportUntested reports a package without tests. With -cover its statements count as not reached, as under go test.
+func (s *suite) reportUntested(ctx context.Context) checker.Verdict {
+	line := "?   \t" + s.pkg.ImportPath + "\t[no test files]"
+	if s.cover && s.listPattern == nil {
+		table, err := s.untestedBlocks(ctx)
+		if err != nil {
+			s.out.failBuild(err.Error())
+			return checker.Invalid
+		}
+		if len(table.Blocks) > 0 {
+			s.profile.Count(table, nil)
+			line += "\tcoverage: 0.0% of statements"
+		}
+	}
+	s.out.endPackage(skip, line)
+	return checker.Valid
+}
+
+// untestedBlocks asks go test for the blocks of a package without tests. That runs none of its code.
+func (s *suite) untestedBlocks(ctx context.Context) (*cover.Table, error) {
+	dir, err := os.MkdirTemp("", "schism-cover-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	file := filepath.Join(dir, "profile")
+	args := slices.Concat([]string{"test", "-vet=off", "-covermode=count", "-coverprofile", file, "-tags", s.tags},
+		s.buildFlags.Arguments())
+	if s.coverPackages != "" {
+		args = append(args, "-coverpkg", s.coverPackages)
+	}
+	if out, err := exec.CommandContext(ctx, "go", append(args, s.argument())...).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("go test: %w\n%s", err, out)
+	}
+	profile, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return parseBlocks(string(profile))
+}
+
+// parseBlocks reads the blocks of a profile, whose lines are such as "p/a.go:3.16,4.2 1 0".
+func parseBlocks(profile string) (*cover.Table, error) {
+	table := new(cover.Table)
+	for line := range strings.Lines(profile) {
+		if strings.HasPrefix(line, "mode: ") {
+			continue
+		}
+		colon := strings.LastIndexByte(line, ':')
+		b := cover.Block{File: line[:max(colon, 0)]}
+		_, err := fmt.Sscanf(line[colon+1:], "%d.%d,%d.%d %d", &b.Span[0], &b.Span[1], &b.Span[2], &b.Span[3],
+			&b.Statements)
+		if err != nil {
+			return nil, fmt.Errorf("go test has written the line %q into its profile: %w", line, err)
+		}
+		table.Blocks = append(table.Blocks, b)
+	}
+	return table, nil
+}

@@ -1,0 +1,111 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// namedTests is the number of tests that a warning lists.
+const namedTests = 3
+
+// warnings holds the observations in a package that change no result. One cause has one warning for all its tests.
+type warnings struct {
+	// pauses and leaks are grouped by their places.
+	pauses, leaks []*warning
+	memory        warning
+}
+
+type warning struct {
+	place string
+	// tests holds the names of the tests, and seeds the first seed of each.
+	tests []string
+	seeds []uint64
+	// pause is the longest delay, and stack that of the first leaked goroutine.
+	pause time.Duration
+	stack []string
+}
+
+func (w *warning) add(test string, seed uint64) {
+	if !slices.Contains(w.tests, test) {
+		w.tests = append(w.tests, test)
+		w.seeds = append(w.seeds, seed)
+	}
+}
+
+// warningAt returns the warning for a place, and adds it if it is new.
+func warningAt(list *[]*warning, place string) *warning {
+	if i := slices.IndexFunc(*list, func(w *warning) bool { return w.place == place }); i >= 0 {
+		return (*list)[i]
+	}
+	w := &warning{place: place}
+	*list = append(*list, w)
+	return w
+}
+
+// addWarnings adds the warnings of a seed.
+func (s *suite) addWarnings(a *attempt) {
+	for i, f := range a.excused {
+		if slices.ContainsFunc(a.excused[:i], f.isLike) { // it has failed again with a shorter pause
+			continue
+		}
+		pause := s.excuse(f)
+		w := warningAt(&s.warnings.pauses, cmp.Or(pause.Place, "in the standard library"))
+		w.add(f.test.name, a.seed)
+		w.pause = max(w.pause, pause.Delay)
+	}
+	for _, o := range a.runs {
+		for _, l := range o.tolerated {
+			w := warningAt(&s.warnings.leaks, l.place())
+			w.add(l.test.name, a.seed)
+			if w.stack == nil {
+				w.stack = describeLeaks(slices.DeleteFunc(slices.Clone(o.tolerated), func(other leaked) bool {
+					return other.place() != w.place
+				}))
+			}
+		}
+	}
+	for _, f := range a.findings {
+		if f.status == passed && f.test.countsMemory {
+			s.warnings.memory.add(f.test.name, a.seed)
+		}
+	}
+}
+
+// subject returns "TestA (seed 3), TestB (seed 7) and 2 more".
+func (w *warning) subject(withSeeds bool) string {
+	var names []string
+	for i, name := range w.tests[:min(len(w.tests), namedTests)] {
+		if withSeeds {
+			name += fmt.Sprintf(" (seed %d)", w.seeds[i])
+		}
+		names = append(names, name)
+	}
+	text := strings.Join(names, ", ")
+	if more := len(w.tests) - namedTests; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}
+
+func (all *warnings) lines() (lines []string) {
+	for _, w := range all.pauses {
+		lines = append(lines, fmt.Sprintf(
+			"warning: after a pause of up to %v %s, %s did not pass; -delay %v counts that",
+			roundDuration(w.pause), w.place, w.subject(true), longestDelay))
+	}
+	for _, w := range all.leaks {
+		lines = append(lines, fmt.Sprintf("warning: a goroutine leaks at %s in %s; -leaks all counts that",
+			w.place, w.subject(true)))
+		for _, line := range w.stack {
+			lines = append(lines, indent+line)
+		}
+	}
+	if len(all.memory.tests) > 0 {
+		lines = append(lines, "warning: the statistics of memory are constant, so no allocation was counted in "+
+			all.memory.subject(false))
+	}
+	return lines
+}

@@ -1,0 +1,85 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"cmp"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// Goroutines that never wait may be polling, or working until a timer stops them, or doing a long computation that
+// ends. The first two would waste CPU time at full speed, so all slow down in proportion to their age once that exceeds
+// their youth. A timeout can then win against the third kind. So a test reports that it was slowed, and the world
+// confirms its failures with a longer youth.
+const (
+	// A test has hung after testHungSteps busy steps in a row in which no timer was pending and no clock was read.
+	testHungSteps = 10_000
+	// minFuel is the fuel of the slowest step.
+	minFuel = 200
+)
+
+// pace holds the speed of a test whose goroutines keep waking each other.
+type pace struct {
+	// age is the time for which they have done so.
+	age int64
+	// fuel is that of the next step, or 0 for the default.
+	fuel int64
+	// slowed is set once the test has reported that.
+	slowed bool
+}
+
+// rest is called after a step in which all goroutines have blocked.
+func (p *pace) rest() {
+	p.age = 0
+	p.fuel = 0
+}
+
+// hungSteps returns the number of busy steps after which a process that nothing else can stop has hung.
+func (k *Kernel) hungSteps() int64 {
+	if k.controls.testing {
+		return testHungSteps
+	}
+	return maxBusySteps
+}
+
+// slowDown returns the part of the given points that goroutines pass after they have not waited for the time age.
+func (k *Kernel) slowDown(points, age int64) int64 {
+	youth := cmp.Or(k.tests.Youth, loopYouth)
+	if age <= youth {
+		return points
+	}
+	if k.controls.testing && !k.pace.slowed {
+		k.pace.slowed = true
+		k.sendEvent(wire.TestEvent{Kind: wire.TestIsSlowed})
+	}
+	return points * youth / age
+}
+
+// paceBusyStep returns the time of the step after one in which a test has spent its fuel. timer is the time of the
+// runtime's next timer, or 0.
+func (k *Kernel) paceBusyStep(timer int64) int64 {
+	p := &k.pace
+	k.now = max(k.now, k.controls.now)
+	timer = earlier(timer, k.expire())
+	if timer > forever {
+		timer = 0
+	}
+	if timer == 0 && !k.hasReadClock() { // nothing could notice a faster clock
+		k.busySteps++
+		p.fuel = 0
+		return k.now + busyStep
+	}
+	k.busySteps = 0
+	if end := k.controls.pausedUntil - wakeTime; k.now < end { // the delayed goroutine may be the one to stop the work
+		return max(k.now+busyStep, earlier(timer, end))
+	}
+	// A slow step is a long one. Only if a timer cuts it short does it get less fuel.
+	length := max(busyStep, p.age/(k.tests.Youth/busyStep))
+	if timer != 0 {
+		length = max(busyStep, min(length, timer-k.now))
+	}
+	p.fuel = min(max(k.slowDown(fuel*(length/busyStep), p.age), minFuel), fuel)
+	p.age += length
+	return k.now + length
+}

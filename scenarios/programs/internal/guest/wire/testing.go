@@ -1,0 +1,187 @@
+package wire
+
+import "encoding/binary"
+
+// TestSettings is the content of a Testing record, which makes a process without a world one of schism test. Times are
+// in nanoseconds.
+type TestSettings struct {
+	// Youth is the time for which goroutines that never wait run at full speed while a timer is pending.
+	Youth int64
+	// MaxDelay shortens longer delays, unless it is 0.
+	MaxDelay int64
+	// HurriesMain lets TestMain continue at once after the tests. Otherwise their goroutines first run on for a while.
+	HurriesMain bool
+	// Holders makes the kernel track the holders of locks. That does not change the run.
+	Holders bool
+}
+
+// Record returns s as a record.
+func (s TestSettings) Record() Record {
+	return Record{Op: Testing, A: s.Youth, B: s.MaxDelay, C: pack(s.HurriesMain, s.Holders)}
+}
+
+// TestSettingsOf returns the content of a Testing record.
+func TestSettingsOf(r Record) TestSettings {
+	s := TestSettings{Youth: r.A, MaxDelay: r.B}
+	unpack(r.C, &s.HurriesMain, &s.Holders)
+	return s
+}
+
+// TestKind is the kind of a [TestEvent].
+type TestKind int64
+
+// The kinds of events, with the meaning of their Text. The package testing reports those up to TestsEnded.
+const (
+	TestListed    TestKind = iota // name of a test, benchmark, fuzz target or example
+	TestStarted                   // full name
+	TestPaused                    // it has called Parallel
+	TestContinued                 // its call of Parallel returns
+	TestWaits                     // its function has returned, and it waits for its parallel subtests
+	TestResumed                   // they have ended
+	TestAttribute                 // key, a space, and value
+	TestFailing                   // place of a failed check as the package testing prints it, or ""
+	TestRacing                    // it is marked as failed because of a data race
+	TestPassed                    // it has ended, as have its subtests
+	TestSkipped                   // likewise
+	TestFailed                    // likewise; also if only a subtest has failed
+	TestsBegin                    // no test has started; this kind is not sent to the world
+	TestsEnded                    // no test is running; likewise
+
+	// For the following kinds, the test is that of the calling goroutine.
+
+	TestLooksOutside // program or host
+	TestIsRefused    // local port or socket on which the process has never listened
+	TestMisses       // file or local UDP port that the real machine may have
+	TestCollects     // it has called the garbage collector, for which it may have set a finalizer
+	TestCountsMemory // it has read the statistics of memory
+	TestIsSlowed     // the clock has begun to outrun goroutines that never wait
+	TestExits        // an Exit record follows
+)
+
+// TestEvent is the content of a Test record.
+type TestEvent struct {
+	Kind TestKind
+	// Test counts the tests and subtests from 1 in the order of their start; 0 is none. Parent is set for TestStarted.
+	Test, Parent int
+	Text         string
+	// Goroutine is the number of the calling goroutine.
+	Goroutine int64
+	// Duration is that of a test that has ended, in nanoseconds.
+	Duration int64
+	// Timeout is set if a timer has ended the latest wait of the calling goroutine, and a delay has ended just now or
+	// still lasts. Late is set if a timer has ended any of its waits during a delay.
+	Timeout, Late bool
+}
+
+// Record returns e as a record.
+func (e TestEvent) Record() Record {
+	return Record{Op: Test, A: int64(e.Kind), B: int64(e.Test), C: pack(e.Timeout, e.Late), S: e.Text,
+		Data: appendNumbers(nil, int64(e.Parent), e.Goroutine, e.Duration)}
+}
+
+// TestEventOf returns the content of a Test record.
+func TestEventOf(r Record) TestEvent {
+	e := TestEvent{Kind: TestKind(r.A), Test: int(r.B), Text: r.S}
+	unpack(r.C, &e.Timeout, &e.Late)
+	var parent int64
+	cutNumbers(r.Data, &parent, &e.Goroutine, &e.Duration)
+	e.Parent = int(parent)
+	return e
+}
+
+// Interrupt is the content of an Interruption record. The world sets only Point and Delay.
+type Interrupt struct {
+	// Point identifies it among the runs of one seed. Delay is in nanoseconds, and 0 for a switch.
+	Point, Delay int64
+	// Timer is set for a switch at which a timer fires.
+	Timer bool
+	// At is the monotonic time.
+	At, Goroutine int64
+	// Place and Creator, the place of the go statement, are "" in the standard library.
+	Place, Creator string
+}
+
+// Record returns i as a record.
+func (i Interrupt) Record() Record {
+	return Record{Op: Interruption, A: i.Point, B: i.Delay, C: pack(i.Timer), S: i.Place,
+		Data: append(appendNumbers(nil, i.At, i.Goroutine), i.Creator...)}
+}
+
+// InterruptOf returns the content of an Interruption record.
+func InterruptOf(r Record) Interrupt {
+	i := Interrupt{Point: r.A, Delay: r.B, Place: r.S}
+	unpack(r.C, &i.Timer)
+	i.Creator = string(cutNumbers(r.Data, &i.At, &i.Goroutine))
+	return i
+}
+
+// Waiter is the content of a Blocked record: a goroutine that waits for a channel or for the package sync.
+type Waiter struct {
+	Goroutine int64
+	Test      int
+	// ForLock is set if it waits for a mutex. Leaked is set if no goroutine that can run has a reference to the object
+	// for which it waits. Settled is set if all goroutines have blocked after the tests, and no timer was pending.
+	ForLock, Leaked, Settled bool
+	// Holders lists the holders of its mutex, if they are tracked.
+	Holders []Holder
+}
+
+// Holder is a goroutine that has taken a mutex, which has not been released since.
+type Holder struct {
+	Goroutine int64
+	Reads     bool
+	// Place is the line at which it has taken the mutex, or "" in the standard library.
+	Place string
+}
+
+// Record returns w as a record. Its Data has a nested record for each holder.
+func (w Waiter) Record() Record {
+	var holders Frame
+	for _, h := range w.Holders {
+		holders.Add(Record{A: h.Goroutine, B: pack(h.Reads), S: h.Place})
+	}
+	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: pack(w.ForLock, w.Leaked, w.Settled), Data: holders}
+}
+
+// WaiterOf returns the content of a Blocked record.
+func WaiterOf(r Record) Waiter {
+	w := Waiter{Goroutine: r.A, Test: int(r.B)}
+	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled)
+	for nested := range Frame(r.Data).Records() {
+		w.Holders = append(w.Holders, Holder{Goroutine: nested.A, Reads: nested.B != 0, Place: nested.S})
+	}
+	return w
+}
+
+// pack returns the flags as the bits of a number, the first as the lowest.
+func pack(flags ...bool) (bits int64) {
+	for i, set := range flags {
+		if set {
+			bits |= 1 << i
+		}
+	}
+	return bits
+}
+
+func unpack(bits int64, flags ...*bool) {
+	for i, flag := range flags {
+		*flag = bits&(1<<i) != 0
+	}
+}
+
+func appendNumbers(b []byte, numbers ...int64) []byte {
+	for _, n := range numbers {
+		b = binary.AppendVarint(b, n)
+	}
+	return b
+}
+
+// cutNumbers reads the numbers at the start of b, and returns the rest.
+func cutNumbers(b []byte, numbers ...*int64) []byte {
+	for _, n := range numbers {
+		value, size := binary.Varint(b)
+		*n = value
+		b = b[max(size, 0):]
+	}
+	return b
+}

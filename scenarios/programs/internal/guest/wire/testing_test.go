@@ -1,0 +1,24 @@
+package wire
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func roundTrip[T interface{ Record() Record }](t *testing.T, want T, read func(Record) T) {
+	t.Helper()
+	if diff := cmp.Diff(want, read(want.Record())); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestRecordsOfTestsKeepTheirFields(t *testing.T) {
+	roundTrip(t, TestSettings{Youth: 1, MaxDelay: 2, Holders: true}, TestSettingsOf)
+	roundTrip(t, TestEvent{Kind: TestStarted, Test: 2, Parent: 300, Text: "a", Goroutine: 4, Duration: 5, Late: true},
+		TestEventOf)
+	roundTrip(t, Interrupt{Point: -1, Delay: 2, Timer: true, At: 3, Goroutine: 4, Place: "a", Creator: "b"},
+		InterruptOf)
+	roundTrip(t, Waiter{Goroutine: 1, Test: 2, ForLock: true, Settled: true,
+		Holders: []Holder{{Goroutine: 3, Place: "a"}, {Goroutine: 4, Reads: true}}}, WaiterOf)
+}
