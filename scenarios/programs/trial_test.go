@@ -5,6 +5,7 @@ package programs_test
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -260,21 +261,29 @@ func TestLeaderWithoutATermNeedNotBeTheLatest(t *testing.T) {
 	}
 }
 
-func TestFaultsAtAnUnknownLeaderDrawAServer(t *testing.T) {
-	s := scripted(t, registers(withArgs()), "1s crash leader\n2s recover")
-	crashed := map[string]bool{}
-	for seed := range uint64(4) {
-		r := s.Run(seed, scenarios.Options{Story: true, Attachments: true})
-		for _, id := range []string{"n1", "n2", "n3"} {
-			if r.Attachments[id+"-2.steps"] != nil {
-				crashed[id] = true
+func TestFaultsAtAnUnknownLeaderInferOrDrawAServer(t *testing.T) {
+	s := scripted(t, registers(withArgs()), "3s crash leader\n4s recover")
+	for _, inferred := range []string{"true", "false"} {
+		crashed := map[string]bool{}
+		for seed := range uint64(4) {
+			c := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+			i := slices.IndexFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == "leader.inferred" })
+			c.Settings[i].Value = inferred
+			r, err := c.Run(scenarios.Options{Story: true, Attachments: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, id := range []string{"n1", "n2", "n3"} {
+				if r.Attachments[id+"-2.steps"] != nil {
+					crashed[id] = true
+				}
+			}
+			if !strings.Contains(r.Story(), "an inferred or drawn server") || len(r.Notices) != 1 {
+				t.Fatal(r.Notices, r.Story())
 			}
 		}
-		if !strings.Contains(r.Story(), "a drawn server") || len(r.Notices) != 1 {
-			t.Fatal(r.Notices, r.Story())
+		if isLeader := len(crashed) == 1 && crashed["n1"]; isLeader != (inferred == "true") {
+			t.Errorf("with leader.inferred %s, %v have crashed; n1 leads", inferred, crashed)
 		}
-	}
-	if len(crashed) < 2 {
-		t.Errorf("only %v have crashed", crashed)
 	}
 }
