@@ -8,9 +8,9 @@ import (
 	"slices"
 )
 
-// oldHeaders is the number of if headers that broke ruleHeader when the rule was added. It may only fall: lower it
+// oldHeaders is the number of if headers in older code that break ruleHeader. It may only fall: lower it
 // after correcting some, so that new ones cannot take their place.
-const oldHeaders = 539
+const oldHeaders = 502
 
 // checkHeaders finds the if statements of f whose header hides a statement. A reader who skims conditions misses the
 // assignment in "if c.probes = 0; c.retry != 0".
