@@ -75,6 +75,7 @@ func (h *testHunt) runSeeds() {
 
 // search lets a library draw the runs. It returns false if the library leaves the test to runSeeds.
 func (h *testHunt) search() bool {
+	h.t.Helper()
 	h.setupErr = h.Preflight(context.Background())
 	return h.setupErr != nil || h.Search(h.try)
 }
