@@ -115,6 +115,7 @@ func TestHuntNamesAPollingLoopOnce(t *testing.T) {
 	c.Settings = nil
 	s := usual(t, c, "calm")
 	s.System.SafetyOnly = true
+	s.System.Trial = nil // it would end the hunt, since the probe serves no client
 	r := scenarios.HuntAll(context.Background(), scenarios.Table{s},
 		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}, Workers: 1})
 	if len(r.Notices) != 1 || len(r.Findings) > 0 {
