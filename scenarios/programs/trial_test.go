@@ -93,7 +93,8 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 
 func TestTrialShowsTheEndOfALongLineAndNamesUnresolvedHosts(t *testing.T) {
 	_, err := try(t, registers(withArgs("-database", "db.svc")))
-	contains(t, fmt.Sprint(err), `request=(read|write) context=c+ \.\.\. c+ error="lookup db.svc`, `cannot resolve db.svc\.`)
+	contains(t, fmt.Sprint(err), `request=(read|write) context=c+ \.\.\. c+ error="lookup db.svc`,
+		`cannot resolve db.svc\.`)
 	if strings.Contains(fmt.Sprint(err), "Formation") {
 		t.Errorf("the advice is for another cause: %v", err)
 	}
