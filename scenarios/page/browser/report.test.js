@@ -64,7 +64,7 @@ for (const [run, elements] of Object.entries(CAUSES)) {
 test('each event can be searched, selected and linked', async () => {
   const page = await report([...CANARY, '--light']);
   await shown(page, '#event', /n4 receives from n3: RequestVoteResponse t2 granted; counts yes from \{n3 n4\}/);
-  await shown(page, '#noEngine', 'schism show');
+  await shown(page, '#noEngine', 'replay that file');
   await shown(page, '#next', 'schism shrink raft/kv/canary --seed 1');
   await shown(page, '#otherTitle', /Without .*split.* passes/);
   await page.locator('.badge').nth(1).click();
