@@ -27,7 +27,7 @@ var (
 // forSearches lists the imports of packages that run many variants of a case.
 var forSearches = append([]string{"scenarios/internal/failure/interruptions", "scenarios/internal/observe/programio",
 	"scenarios/internal/failure/pool", "scenarios/internal/failure/caseedit",
-	"scenarios/internal/failure/cost"},
+	"scenarios/internal/failure/cost", "scenarios/internal/observe/copies"},
 	forTools...)
 
 // forReports lists the further imports of packages that describe the steps of a run.

@@ -34,6 +34,24 @@ func (r *Report) Causes() *Slice {
 	return causes
 }
 
+// Headline returns a plain sentence without a final period that says what has happened in the first violation, or "" if
+// there is none: "An acknowledged write was lost in a power failure". causes may be nil. Then the sentence follows from
+// the ID and the subkind alone, and names no fault. Headline is exported for schism's own packages only.
+func (r *Report) Headline(causes *Slice) string {
+	if causes != nil && causes.Headline != "" {
+		return causes.Headline
+	}
+	if len(r.Violations) == 0 {
+		return ""
+	}
+	v := r.Violations[0]
+	text := reference.Headline(v.ID, v.Subkind)
+	if _, builtIn := reference.Find(v.ID); builtIn && !strings.Contains(v.ID, ":") {
+		text = r.Scenario.System.Protocol.inOwnTerms(text)
+	}
+	return text
+}
+
 // Opening returns the lines with which every report of the run begins: the first violation, the rule that it breaks,
 // the steps of causes, which may be nil, and any further violations. It is exported for schism's own packages only.
 func (r *Report) Opening(causes *Slice) string {

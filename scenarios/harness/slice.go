@@ -13,6 +13,8 @@ import (
 // Slice has the causes of a violation: the events without which it would not have happened, as far as the order of
 // events and messages shows. Unless the run is small, it has mainly the events that decided or changed something.
 type Slice struct {
+	// Headline says in a sentence without a final period what has happened; see [Report.Headline].
+	Headline string
 	// Cause holds the steps that produced the contradicting facts, in order: up to three, or nine for whole programs.
 	Cause []CauseStep
 	// Loop holds the steps that recur at the end of a run that makes no progress, each once.

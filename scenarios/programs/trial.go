@@ -13,6 +13,7 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 	"schism/sim"
@@ -33,10 +34,7 @@ const (
 	unwritten = "unwritten"
 )
 
-var (
-	uniqueValue = regexp.MustCompile(`\b\d+(\.\d+)+`)
-	markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker)
-)
+var markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker)
 
 // newTrial returns the System.Trial of a cluster. Only its first call makes a run.
 func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
@@ -167,7 +165,7 @@ func (b *blueprint) withEvidence(c *harness.Case) *harness.Case {
 	for _, lines := range c.Workload {
 		for i, line := range lines {
 			if pause, op, ok := strings.Cut(line, " "); ok {
-				lines[i] = pause + " " + uniqueValue.ReplaceAllString(op, "${0}"+marker)
+				lines[i] = pause + " " + copies.Mark(op, marker)
 			}
 		}
 	}

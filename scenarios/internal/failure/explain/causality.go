@@ -38,6 +38,12 @@ type event struct {
 	finally []string
 	// pinned is set for evidence, which is always shown. breaks is set for a fault that does not only undo others.
 	pinned, breaks bool
+	// action is the fault, if the event is one. hit lists the nodes that it has hit, apart from their links.
+	action sim.Action
+	hit    []sim.NodeID
+	// undone lists the effects of a power failure before a start, and lost holds the data of the undone writes.
+	undone []string
+	lost   [][]byte
 	// wrote reports whether the node wrote to its disk.
 	wrote bool
 	// disk describes these writes. waits is set if a reply to a client waits until they are durable.
@@ -96,6 +102,9 @@ type causalTrace struct {
 	pendingFaults map[sim.NodeID][]uint64
 	faults        faultLog
 	programs      programLog
+	// writes lists all writes to files, and unsynced those of each machine that may not be durable.
+	writes   []*fileWrite
+	unsynced map[sim.NodeID][]machineWrite
 	// view is the world of the run, nil unless the trace also observes it.
 	view *sim.View
 	// hasLogs is set once the log of a server could be read.
@@ -138,7 +147,7 @@ func newCausalTrace(w words) *causalTrace {
 		faults: faultLog{outages: map[sim.Touch]*outage{}, byFault: map[uint64][]*outage{},
 			lastDropped: map[string]dropped{}},
 		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
-		marks: map[string]int{}, arrived: map[arrival]bool{},
+		marks: map[string]int{}, arrived: map[arrival]bool{}, unsynced: map[sim.NodeID][]machineWrite{},
 		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},
 	}
 }
@@ -185,6 +194,7 @@ func (t *causalTrace) Trace(r *sim.Record) {
 // event of every node, since all of them notice the silence.
 func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 	e.rank = RankPlot
+	e.action = r.Action
 	e.Said = []string{nemesis.Happened(r.When, r.Action)}
 	broken := brokenBy(r.Action)
 	e.breaks = broken != 0
@@ -207,6 +217,7 @@ func (t *causalTrace) traceFault(e *event, r *sim.Record) {
 			nodes = append(nodes, touch.From)
 		}
 	}
+	e.hit = nodes
 	if text := r.Action.String(); len(nodes) == 1 && !strings.Contains(text, nodes[0].String()) {
 		e.target = " (" + nodes[0].String() + ")"
 		if s := t.states[nodes[0]]; s != nil && !s.Leads && slices.Contains(strings.Fields(text), "leader") {

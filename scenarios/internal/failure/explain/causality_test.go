@@ -26,7 +26,8 @@ func TestALivelockShowsItsLoopOnce(t *testing.T) {
 			trace.Events = append(trace.Events, e)
 		}
 		v := &sim.Violation{ID: harness.Livelock, Seq: 100}
-		s := trace.investigate(nil, &harness.Report{Result: &sim.Result{Violation: v},
+		s := trace.investigate(nil, &harness.Report{Scenario: &harness.Scenario{},
+			Result:     &sim.Result{Violation: v},
 			Violations: []*sim.Violation{v}}).slice()
 		if !strings.HasSuffix(s.String(), want) || len(s.Loop) != len(loop) || len(s.Cause) != len(loop) {
 			t.Errorf("the slice opens with %v, and does not end with %q:\n%s", s.Cause, want, s)
@@ -42,7 +43,8 @@ func TestAReportDoesNotOpenWithAnIdleStepOfAClient(t *testing.T) {
 	}
 	trace.Events[10].kind, trace.Events[10].input = sim.Timeout, ""
 	v := &sim.Violation{ID: "liveness-answer", Seq: 10}
-	s := trace.investigate(nil, &harness.Report{Result: new(sim.Result), Violations: []*sim.Violation{v},
+	s := trace.investigate(nil, &harness.Report{Scenario: &harness.Scenario{},
+		Result: new(sim.Result), Violations: []*sim.Violation{v},
 		Judgements: []harness.Judgement{{Report: checker.Report{Check: v.ID, Verdict: checker.Invalid, Seen: v.Seq}}},
 	}).slice()
 	if len(s.Cause) != 1 || !strings.Contains(s.Cause[0].Text, "Refusal") {

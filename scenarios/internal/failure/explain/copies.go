@@ -11,9 +11,9 @@ import (
 
 // remarkOnCopies notes on the facts which servers had written a value to a file. Where a server answers without the
 // value, the remark is about that server alone: it may never have had the value, or have had it and lost it.
-func (t *trail) remarkOnCopies(value string, facts []*event) {
-	writes := slices.DeleteFunc(slices.Clone(t.programs.writes), func(w *fileWrite) bool {
-		return w.node.IsClient() || !contains(w.Data, value) || w.seq < t.callWith(value)
+func (t *trail) remarkOnCopies(value *value, facts []*event) {
+	writes := slices.DeleteFunc(slices.Clone(t.writes), func(w *fileWrite) bool {
+		return w.node.IsClient() || !value.isWrittenBy(w)
 	})
 	for _, fact := range facts {
 		e := cmp.Or(t.answerOf(fact), fact)
@@ -28,7 +28,7 @@ func (t *trail) remarkOnCopies(value string, facts []*event) {
 }
 
 // describeCopies names the servers that have made one of the writes by the event seq, and those that have synced none.
-func (t *trail) describeCopies(value string, writes []*fileWrite, seq uint64) string {
+func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) string {
 	var holders, durable []sim.NodeID
 	for _, w := range writes {
 		if w.seq <= seq {
@@ -50,17 +50,17 @@ func (t *trail) describeCopies(value string, writes []*fileWrite, seq uint64) st
 }
 
 // describeOwnCopy describes the first of the writes that the server of the step e has made before it.
-func (t *trail) describeOwnCopy(value string, writes []*fileWrite, e *event) string {
+func (t *trail) describeOwnCopy(value *value, writes []*fileWrite, e *event) string {
 	for _, w := range writes {
 		if w.node == e.Node && w.seq <= e.seq {
 			return fmt.Sprintf("%s first wrote %s to %s at %s", e.Node, value, shortPath(w.Name), t.Events[w.seq].at)
 		}
 	}
-	return fmt.Sprintf("%s has not written %s to a file in plain text", e.Node, value)
+	return fmt.Sprintf("%s has not written %s to a file in plain text, hexadecimal or base64", e.Node, value)
 }
 
 // mentions reports whether the server of the step e applies the value, or answers its write.
-func (t *trail) mentions(e *event, value string) bool {
+func (t *trail) mentions(e *event, value *value) bool {
 	if e.program == nil || e.Node.IsClient() {
 		return false
 	}
@@ -70,5 +70,5 @@ func (t *trail) mentions(e *event, value string) bool {
 			text += " " + op.text
 		}
 	}
-	return contains([]byte(text), value)
+	return value.isIn([]byte(text))
 }

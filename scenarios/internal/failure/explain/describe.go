@@ -120,6 +120,8 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	_, external := r.Machine.(sim.External) // its notes are about the process, not about requests
 	if external {
 		t.recordProgram(e, r)
+	} else {
+		t.recordDisk(e, r)
 	}
 	if r.Node.IsClient() {
 		t.describeClient(r, add)
@@ -130,7 +132,7 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	// The record of a program's exit repeats the notes of its last step.
 	if (decided == didDecide || t.openCalls[client].call != 0) && (!t.programs.any || e.kind != sim.Crashed) {
 		r.Notes(func(reason, decision string) {
-			if external && e.program.takesNote(reason, decision) {
+			if external && e.takesNote(reason, decision) {
 				return
 			}
 			add(decided, "%s -> %s", reason, decision)

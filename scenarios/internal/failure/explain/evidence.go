@@ -41,6 +41,8 @@ type inquiry struct {
 	// call.
 	hops     []hop
 	followed uint64
+	// written holds the values that the operations write. It is nil until valuesIn needs it.
+	written []*value
 }
 
 // investigate returns the inquiry into the first violation of r, the run of c, with the clues that its check has named.

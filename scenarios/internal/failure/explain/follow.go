@@ -1,9 +1,7 @@
 package explain
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,9 +17,8 @@ const (
 	// maxProgramCause is the number of steps with which the report about a program opens, and maxTrail the number of
 	// those that its slice always shows.
 	maxProgramCause, maxTrail = 9, 24
-	// maxValues is the number of values that are followed. maxOutages and maxLags are the numbers of the latest losses
-	// of power and lags that are shown.
-	maxValues, maxOutages, maxLags = 3, 6, 4
+	// maxOutages and maxLags are the numbers of the latest losses of power and lags that are shown.
+	maxOutages, maxLags = 6, 4
 )
 
 // follow replaces the clues by the trail of the violation through whole programs, the most important steps first: the
@@ -190,45 +187,12 @@ func (t *trail) elections() (all [][]*event) {
 	return all
 }
 
-// values returns the written values that the violation is about. Such a word has a digit, and is an argument of exactly
-// one operation, so that its bytes identify it in messages and files.
-func (q *inquiry) values() (values []string) {
-	writers := map[string]int{}
-	for _, op := range q.report.History {
-		_, arguments, _ := strings.Cut(fmt.Sprint(op.Input), " ")
-		for _, w := range wordsOf(arguments) {
-			writers[w]++
-		}
-	}
-	text := q.violation.Detail
-	for _, op := range q.report.Judged().Core {
-		text += fmt.Sprint(" ", op.Input, " ", op.Output)
-	}
-	for _, w := range wordsOf(text) {
-		if writers[w] == 1 && len(w) >= 3 && strings.Map(dropDigit, w) != w && len(values) < maxValues {
-			values = append(values, w)
-		}
-	}
-	return values
-}
-
-// callWith returns the event that calls the operation with a value, or else the first event. A short value such as 4.6
-// also occurs by chance in binary data, and a report must not show it before its write.
-func (q *inquiry) callWith(value string) uint64 {
-	for _, op := range q.report.History {
-		if slices.Contains(wordsOf(fmt.Sprint(op.Input)), value) {
-			return max(1, op.CallSeq)
-		}
-	}
-	return 1
-}
-
 // way returns the steps at which each server first received a value or wrote it to a file. A server that has refused
 // it, such as one that does not lead, does not count. way also notes on the facts which servers had the value.
-func (t *trail) way(value string, facts []*event) (steps []*event) {
+func (t *trail) way(value *value, facts []*event) (steps []*event) {
 	received, wrote := map[sim.NodeID]uint64{}, map[sim.NodeID]uint64{}
 	var offered *event // the last arrival from a client that has led to nothing so far
-	for seq := t.callWith(value); seq <= min(t.end, uint64(len(t.Events)-1)); seq++ {
+	for seq := max(1, value.write.CallSeq); seq <= min(t.end, uint64(len(t.Events)-1)); seq++ {
 		e := &t.Events[seq]
 		if e.program == nil || e.Node.IsClient() {
 			continue
@@ -255,7 +219,7 @@ func (t *trail) way(value string, facts []*event) (steps []*event) {
 		if writes && wrote[e.Node] == 0 {
 			wrote[e.Node] = seq
 			if !arrives {
-				e.Said = append(e.Said, "the data includes "+value)
+				e.Said = append(e.Said, "the data includes "+value.text)
 			}
 		}
 	}
@@ -264,7 +228,7 @@ func (t *trail) way(value string, facts []*event) (steps []*event) {
 		if p := e.program; len(wrote) > 0 && p.replied != 0 && p.receives(value) && !e.from.IsClient() &&
 			(wrote[e.Node] == 0 || wrote[e.Node] > p.replied) && !strings.Contains(p.replies[0], "=false") {
 			e.addOutcome(didDecide)
-			e.Said = append(e.Said, "it replies without having written "+value+" to a file")
+			e.Said = append(e.Said, "it replies without having written "+value.text+" to a file")
 		}
 	}
 	if steps == nil && offered != nil {
@@ -277,34 +241,18 @@ func (t *trail) way(value string, facts []*event) (steps []*event) {
 }
 
 // receives reports whether the input of the step has a value.
-func (p *programStep) receives(value string) bool {
+func (p *programStep) receives(value *value) bool {
 	if p.segment == nil {
 		return false
 	}
-	has := func(text string) bool { return contains([]byte(text), value) }
-	return contains(p.segment.Bytes(), value) || slices.ContainsFunc(p.segment.Messages(),
+	has := func(text string) bool { return value.isIn([]byte(text)) }
+	return value.isIn(p.segment.Bytes()) || slices.ContainsFunc(p.segment.Messages(),
 		func(m *programio.Message) bool { return slices.ContainsFunc(m.Texts, has) })
 }
 
 // writes reports whether the task writes a value to a file.
-func (p *programStep) writes(value string) bool {
-	return slices.ContainsFunc(p.ops, func(op fileOp) bool { return contains(op.Data, value) })
-}
-
-// contains reports whether data has the value other than within a longer number: 1.2 is not in 1.25 or in 127.0.1.2.
-func contains(data []byte, value string) bool {
-	for from := 0; ; from++ {
-		i := bytes.Index(data[from:], []byte(value))
-		if i < 0 {
-			return false
-		}
-		from += i
-		isDigit := func(i int) bool { return i >= 0 && i < len(data) && dropDigit(rune(data[i])) < 0 }
-		continues := func(i, step int) bool { return isDigit(i) || isDigit(i+step) && data[i] == '.' }
-		if !continues(from-1, -1) && !continues(from+len(value), 1) {
-			return true
-		}
-	}
+func (p *programStep) writes(value *value) bool {
+	return slices.ContainsFunc(p.ops, func(op fileOp) bool { return value.isIn(op.Data) })
 }
 
 // restarts returns the next start of the server after each of the given steps. There it has lost all that was only in
@@ -322,7 +270,7 @@ func (t *trail) restarts(steps []*event) (starts []*event) {
 		}
 		next := later[len(later)-1]
 		if !slices.ContainsFunc(starts, func(s *event) bool {
-			return s == next || s.at == next.at && len(next.program.undone) == 0
+			return s == next || s.at == next.at && len(next.undone) == 0
 		}) {
 			starts = append(starts, next)
 		}
@@ -353,12 +301,12 @@ func (t *trail) remarkOnRestarts() {
 // outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
 // a write with one of the values, which their steps then name, or are on the server that has ended with the violation:
 // that server may have failed on a torn file, whatever the others have lost.
-func (t *trail) outages(values []string) (starts []*event, losses int) {
+func (t *trail) outages(values []*value) (starts []*event, losses int) {
 	starts = t.latest(maxOutages, func(e *event) bool {
 		var lost []string
 		for _, value := range values {
-			if slices.ContainsFunc(e.program.lost, func(data []byte) bool { return contains(data, value) }) {
-				lost = append(lost, value)
+			if slices.ContainsFunc(e.lost, value.isIn) {
+				lost = append(lost, value.text)
 			}
 		}
 		for i, text := range e.Said {
@@ -368,13 +316,13 @@ func (t *trail) outages(values []string) (starts []*event, losses int) {
 		}
 		return lost != nil
 	})
-	own := t.latest(1, func(e *event) bool { return len(e.program.undone) > 0 && e.Node == t.violation.Node })
+	own := t.latest(1, func(e *event) bool { return len(e.undone) > 0 && e.Node == t.violation.Node })
 	if len(own) > 0 {
 		starts = append(own, slices.DeleteFunc(starts, func(e *event) bool { return e == own[0] })...)
 	}
 	losses = len(starts)
 	return append(starts, t.latest(maxOutages-losses, func(e *event) bool {
-		return len(e.program.undone) > 0 && !slices.Contains(starts, e)
+		return len(e.undone) > 0 && !slices.Contains(starts, e)
 	})...), losses
 }
 

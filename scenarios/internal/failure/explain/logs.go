@@ -148,9 +148,9 @@ func (q *inquiry) quotes() (all []quote) {
 func (t *causalTrace) isFirstStart(e *event) bool { return t.Events[e.program.head].Before == 0 }
 
 // weightOf rates the subject of a line. values are those that the violation is about.
-func weightOf(text string, values []string) int {
+func weightOf(text string, values []*value) int {
 	switch {
-	case slices.ContainsFunc(values, func(value string) bool { return contains([]byte(text), value) }):
+	case slices.ContainsFunc(values, func(v *value) bool { return v.isIn([]byte(text)) }):
 		return weightValue
 	case takeoverWords.MatchString(text):
 		return weightValue

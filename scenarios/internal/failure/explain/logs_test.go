@@ -72,7 +72,8 @@ func TestUnsyncedCopiesAreNamed(t *testing.T) {
 		5: "by now 1.1 has been written to files of n1 n2, 2 of 3 servers, but not synced on n1",
 		6: "by now 1.1 has been written to files of n1 n2, 2 of 3 servers",
 	} {
-		if got := (&trail{inquiry: &inquiry{causalTrace: trace}}).describeCopies("1.1", writes, seq); got != want {
+		if got := (&trail{inquiry: &inquiry{causalTrace: trace}}).describeCopies(&value{text: "1.1"},
+			writes, seq); got != want {
 			t.Errorf("at event %d: got %q", seq, got)
 		}
 	}

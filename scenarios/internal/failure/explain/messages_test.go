@@ -43,7 +43,8 @@ func TestADuplicateAnswerIsShown(t *testing.T) {
 	}
 	v := &sim.Violation{ID: "linearizability", Seq: ops[1].ReturnSeq}
 	judged := checker.Report{Check: v.ID, Verdict: checker.Invalid, Core: ops, Blocked: 1, Seen: v.Seq}
-	s := trace.investigate(nil, &harness.Report{Result: &sim.Result{History: ops}, Violations: []*sim.Violation{v},
+	s := trace.investigate(nil, &harness.Report{Scenario: &harness.Scenario{},
+		Result: &sim.Result{History: ops}, Violations: []*sim.Violation{v},
 		Judgements: []harness.Judgement{{Report: judged}},
 	}).slice().String()
 	if !strings.Contains(s, "<- n2 Grant (a duplicate)") || strings.Count(s, "duplicate") != 1 {

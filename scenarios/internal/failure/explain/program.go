@@ -44,10 +44,8 @@ type programStep struct {
 	reads []string
 	// printed holds the lines of the program's log, and uneven the notes about a short or a merged read.
 	printed, uneven []string
-	// lost holds the data of the writes that a loss of power has undone before this step.
-	lost [][]byte
-	// lags holds the delays of goroutines that began in this step, and undone the effects of a loss of power before it.
-	lags, undone []string
+	// lags holds the delays of goroutines that began in this step.
+	lags []string
 	// remarks follow the step in the opening of a report, such as how far a value had come; see follow.
 	remarks []string
 }
@@ -64,8 +62,7 @@ type programLog struct {
 	lagging map[sim.NodeID]laggingTask
 	// received maps each decoded message to the step at which it arrived.
 	received map[*programio.Message]uint64
-	// writes lists all writes. written holds the paths that have been changed or renamed to.
-	writes  []*fileWrite
+	// written holds the paths that have been changed or renamed to.
 	written map[string]bool
 	// opened holds the ends of connections that have been open.
 	opened map[connectionEnd]bool
@@ -97,6 +94,8 @@ type fileWrite struct {
 	// seq is the step of the write. synced is the step at which a sync has covered it, or 0.
 	head, seq, synced uint64
 	number            int
+	// renamedTo is the name that the next rename has given to the file, or "".
+	renamedTo string
 }
 
 const connectionRefused = "connection refused"
@@ -120,13 +119,13 @@ func (e *event) remark(format string, args ...any) {
 	e.program.remarks = append(e.program.remarks, fmt.Sprintf(format, args...))
 }
 
-// takesNote keeps a note that is not shown as a decision, and reports whether it has.
-func (p *programStep) takesNote(reason, decision string) bool {
-	switch {
+// takesNote keeps a note of a program that is not shown as a decision, and reports whether it has.
+func (e *event) takesNote(reason, decision string) bool {
+	switch p := e.program; {
 	case reason == programio.Reads:
 		p.reads = append(p.reads, decision)
 	case reason == programio.PowerLoss:
-		p.undone = append(p.undone, decision)
+		e.undone = append(e.undone, decision)
 	case reason == programio.ShortRead, reason == programio.MergedRead:
 		p.uneven = append(p.uneven, reason+" -> "+decision)
 	case strings.HasPrefix(decision, "lags "):
@@ -154,7 +153,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 		l.syncs[e.Node] = nil
 		l.dirty[e.Node] = nil
 		if p, ok := r.Machine.(programio.Program); ok {
-			e.program.lost = p.LostWrites()
+			e.lost = p.LostWrites()
 		}
 	case sim.Synced, sim.SyncFailed:
 		l.endSync(e)
@@ -177,7 +176,7 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 			if c.File().Op != programio.EndSync {
 				e.program.head = next
 			}
-			l.change(e, t.eventOr(e, e.program.head).program, fileOp{c.File(), c.String()})
+			t.change(e, t.eventOr(e, e.program.head).program, fileOp{c.File(), c.String()})
 		}
 		for _, m := range programio.MessagesIn(f.Msg) {
 			if asked := l.received[m.Request]; asked != 0 && t.eventOr(e, asked).program.replied == 0 {
@@ -253,16 +252,23 @@ func (l *programLog) endSync(e *event) {
 }
 
 // change adds a file operation of the step e to the task with the given head.
-func (l *programLog) change(e *event, head *programStep, op fileOp) {
+func (t *causalTrace) change(e *event, head *programStep, op fileOp) {
+	l := &t.programs
 	head.ops = append(head.ops, op)
 	l.written[cmp.Or(op.To, op.Name)] = true
 	switch op.Op {
 	case programio.Write:
-		w := &fileWrite{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.seq, number: len(l.writes) + 1}
-		l.writes = append(l.writes, w)
+		w := &fileWrite{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.seq, number: len(t.writes) + 1}
+		t.writes = append(t.writes, w)
 		l.dirty[e.Node] = append(l.dirty[e.Node], w)
+	case programio.Rename:
+		for _, w := range t.writes {
+			if w.node == e.Node && w.Name == op.Name && w.renamedTo == "" {
+				w.renamedTo = op.To
+			}
+		}
 	case programio.StartSync:
-		l.syncs[e.Node] = append(l.syncs[e.Node], pendingSync{head.head, op.Inode, len(l.writes)})
+		l.syncs[e.Node] = append(l.syncs[e.Node], pendingSync{head.head, op.Inode, len(t.writes)})
 	}
 }
 
@@ -358,8 +364,8 @@ func (t *causalTrace) describeRecovery(e *event) {
 		return
 	}
 	first := []string{startsAgain}
-	if len(p.undone) > 0 {
-		first = append(first, programio.PowerLoss+" "+joinUndone(p.undone))
+	if len(e.undone) > 0 {
+		first = append(first, programio.PowerLoss+" "+joinUndone(e.undone))
 	}
 	reads := slices.Compact(slices.DeleteFunc(p.reads, func(name string) bool { return !t.programs.written[name] }))
 	if excess := len(reads) - maxReads; excess > 1 {

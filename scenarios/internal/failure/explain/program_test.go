@@ -39,24 +39,15 @@ func TestFileOperationsAreFoldedIntoWhatTheyAchieve(t *testing.T) {
 	}
 }
 
-func TestValuesAreNotFoundWithinOtherNumbers(t *testing.T) {
-	for data, want := range map[string]bool{"1.2": true, "x=1.2.": true, "\x031.2\x00": true, "1.25 1.2": true,
-		"1.25": false, "11.2": false, "127.0.1.2": false, "1.2.3": false, "": false} {
-		if got := contains([]byte(data), "1.2"); got != want {
-			t.Errorf("%q: got %v", data, got)
-		}
-	}
-}
-
 func TestOnlyTheLastLagsAreShown(t *testing.T) {
 	trace := newCausalTrace(words{})
 	for seq := range uint64(40) {
-		p := &programStep{}
-		if !p.takesNote("a goroutine at a.go:1", "lags 1ms") || p.takesNote("fsync", "input/output error") {
+		e := event{seq: seq + 1, at: sim.Time(seq) * sim.Time(time.Millisecond), Node: sim.Server(1),
+			program: &programStep{}}
+		if !e.takesNote("a goroutine at a.go:1", "lags 1ms") || e.takesNote("fsync", "input/output error") {
 			t.Fatal("a lag must be kept apart, and an error must not")
 		}
-		trace.Events = append(trace.Events,
-			event{seq: seq + 1, at: sim.Time(seq) * sim.Time(time.Millisecond), Node: sim.Server(1), program: p})
+		trace.Events = append(trace.Events, e)
 	}
 	(&trail{inquiry: &inquiry{causalTrace: trace, report: &harness.Report{}}, end: 40}).interruptions(
 		[]*event{&trace.Events[40]})
@@ -70,19 +61,11 @@ func TestPowerLossOfTheServerThatExitsComesFirst(t *testing.T) {
 	const servers = maxOutages + 2
 	for i := range servers {
 		trace.Events = append(trace.Events, event{seq: uint64(i + 1), Node: sim.Server(i + 1), kind: sim.Start,
-			program: &programStep{undone: []string{"tore the write"}}})
+			program: &programStep{}, undone: []string{"tore the write"}})
 	}
 	q := &inquiry{causalTrace: trace, violation: &sim.Violation{Node: sim.Server(1)}}
 	starts, losses := (&trail{inquiry: q, end: servers}).outages(nil)
 	if losses != 1 || starts[0].Node != sim.Server(1) || len(starts) != maxOutages {
 		t.Errorf("%d starts, of which %d are losses, and the first is on %s", len(starts), losses, starts[0].Node)
-	}
-}
-
-func TestValueIsFollowedFromItsCallOn(t *testing.T) {
-	q := &inquiry{report: &harness.Report{Result: &sim.Result{History: []sim.Op{
-		{Input: "write x 14.6", CallSeq: 3}, {Input: "write x 4.6", CallSeq: 9}}}}}
-	if seq := q.callWith("4.6"); seq != 9 {
-		t.Errorf("the search begins at event %d", seq)
 	}
 }

@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/services"
 )
 
-// explained returns the opening and the lines of the report on a case of three servers, without the padding of columns.
-func explained(t *testing.T, server newServer, workload, schedule string) string {
+// caseOf returns a case of three servers.
+func caseOf(t *testing.T, server newServer, workload, schedule string) *scenarios.Case {
 	t.Helper()
 	table := scenarios.Table(scenarios.Usual("register", scenarios.System{Server: server, SafetyOnly: true,
 		Service: services.Workload{Operations: []string{"read", "write"}, Keys: []int{1}}.Service()}))
@@ -25,6 +26,25 @@ world disk * sync 100µs read 0s sync-error 0% write-error 0% capacity 0 honest 
 	if err != nil {
 		t.Fatal(err)
 	}
+	return c
+}
+
+// explained returns the report on the result of caseOf.
+func explained(t *testing.T, server newServer, workload, schedule string) string {
+	t.Helper()
+	return reportOn(t, caseOf(t, server, workload, schedule))
+}
+
+// asShrunk returns c, marked as the result of shrinking.
+func asShrunk(c *scenarios.Case) *scenarios.Case {
+	original := *c
+	c.Guard = &harness.Guard{Original: &original}
+	return c
+}
+
+// reportOn returns the opening and the lines of the report on a case, without the padding of columns.
+func reportOn(t *testing.T, c *scenarios.Case) string {
+	t.Helper()
 	r, slice, err := c.Explain()
 	if err != nil {
 		t.Fatal(err)
@@ -89,5 +109,39 @@ func TestAReadIsFollowedThroughAForwardingServer(t *testing.T) {
 		"n3 <- c3 Request #1 read x", `n2 <- n3 Fetch "": answers n3`, `n3 <- n2 Fetched "": answers c3`)
 	if strings.Contains(report, "Ping") {
 		t.Errorf("the run is so small that all its steps are shown:\n%s", report)
+	}
+}
+
+const (
+	writeThenRead = "c1 10ms n1 write x 1.1\nc1 200ms n1 read x\n"
+	powerFailure  = "100ms crash n1 losing 100%\n110ms restart n1\n"
+)
+
+func TestTheHeadlineClaimsOnlyWhatTheRunShows(t *testing.T) {
+	const missed = "A read missed an acknowledged write"
+	for _, test := range []struct {
+		name string
+		c    *scenarios.Case
+		want string
+	}{
+		{"an undone write", caseOf(t, newHasty, writeThenRead, powerFailure),
+			"An acknowledged write was lost in a power failure"},
+		{"no write to undo", asShrunk(caseOf(t, newForwarder, writeThenRead, powerFailure)),
+			missed + " after a power failure"},
+		{"a run that was not shrunk", caseOf(t, newForwarder, writeThenRead, powerFailure), missed},
+		{"a wiped disk", asShrunk(caseOf(t, newHasty, writeThenRead, "90ms crash n1\n95ms wipe n1\n"+powerFailure)),
+			missed + " after a crash, a loss of durable data and a power failure"},
+		{"a lasting cut", asShrunk(caseOf(t, newForwarder, writeThenRead, "50ms isolate n2\n"+powerFailure)),
+			missed + " after a power failure, during a partition"},
+		{"a late fault", asShrunk(caseOf(t, newForwarder, "c1 10ms n1 write x 1.1\nc1 10ms n2 read x\n",
+			powerFailure)), missed},
+	} {
+		r, slice, err := test.c.Explain()
+		if err != nil {
+			t.Fatalf("%s: %v", test.name, err)
+		}
+		if got := r.Headline(slice); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
 	}
 }

@@ -43,7 +43,7 @@ func (q *inquiry) slice() *harness.Slice {
 	in := t.withCauses(roots)
 	t.showLastReplies(in)
 	whole := q.wholeLines(in) // before pruning, which changes the events
-	s := &harness.Slice{Events: len(t.Events) - 1}
+	s := &harness.Slice{Headline: q.headline(), Events: len(t.Events) - 1}
 	if t.programs.any {
 		s.Width = programWidth
 	}

@@ -1,6 +1,7 @@
 package explain_test
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -10,7 +11,7 @@ import (
 	"schism/sim"
 )
 
-// This file has two systems with a mistake each. Neither gives reasons for its decisions, or lets its state be read.
+// This file has three systems with a mistake each. None gives reasons for its decisions, or lets its state be read.
 
 type request = scenarios.Request[model.Request]
 
@@ -22,7 +23,7 @@ func (b ballot) less(c ballot) bool {
 	return b.Round < c.Round || b.Round == c.Round && b.Server < c.Server
 }
 
-// message is a message of either system.
+// message is a message of any of them.
 type message struct {
 	kind   string
 	ballot ballot
@@ -154,6 +155,29 @@ func (s *forwarder) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		case "Fetched":
 			out.Send(s.request.Client, s.request.Answer(model.Reply{Value: m.value}))
 		}
+	}
+}
+
+// hasty is a server of a register that is not replicated. It keeps the value in base64, and never syncs its file.
+type hasty struct{ value string }
+
+func newHasty(sim.NodeID, []sim.NodeID) sim.Machine { return &hasty{} }
+
+func (s *hasty) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Start {
+		data, _ := ev.Disk.ReadFile("value")
+		value, _ := base64.StdEncoding.DecodeString(string(data))
+		s.value = string(value)
+	}
+	m, ok := ev.Msg.(*request)
+	switch {
+	case !ok:
+	case m.Op.Do == "write":
+		s.value = m.Op.Value
+		out.Replace("value", base64.StdEncoding.AppendEncode(nil, []byte(s.value)))
+		out.Send(m.Client, m.Answer(model.Reply{}))
+	default:
+		out.Send(m.Client, m.Answer(model.Reply{Value: s.value}))
 	}
 }
 

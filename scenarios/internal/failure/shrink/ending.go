@@ -10,6 +10,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
 
@@ -56,7 +57,7 @@ func (s *Shrinking) listEnding() bool {
 	}
 	p := s.past()
 	ending := p.ending()
-	isWriteOrWitness := func(op sim.Op) bool { return p.isInCore(op) || wordOf(op.Input, 0) != "read" }
+	isWriteOrWitness := func(op sim.Op) bool { return p.isInCore(op) || copies.Parse(op.Input).Verb != "read" }
 	choices := [][]sim.Op{filter(ending, p.isInCore), filter(ending, isWriteOrWitness), ending}
 	for _, kept := range slices.CompactFunc(choices, func(a, b []sim.Op) bool { return len(a) == len(b) }) {
 		c := p.withListedEnding(kept)

@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
 
@@ -40,7 +41,7 @@ type pastOp struct {
 }
 
 // kind returns the name and the outcome of op, such as "read ok".
-func (op pastOp) kind() string { return fmt.Sprint(wordOf(op.Input, 0), " ", op.Outcome) }
+func (op pastOp) kind() string { return fmt.Sprint(copies.Parse(op.Input).Verb, " ", op.Outcome) }
 
 // end returns the time at which op has returned, or that of its call if it has no known outcome.
 func (op pastOp) end() sim.Time {
@@ -100,8 +101,14 @@ func (p *past) findOps() {
 		next[client]++
 		// A counterexample leaves out a write that has failed, even if one of its reads has returned the value.
 		isOp := func(o sim.Op) bool {
-			value := wordOf(op.Input, 2)
-			return o.CallSeq == op.CallSeq || op.Outcome == sim.Failed && value != "" && value == wordOf(o.Output, 0)
+			if o.CallSeq == op.CallSeq {
+				return true
+			}
+			if op.Outcome != sim.Failed {
+				return false
+			}
+			value := copies.Parse(op.Input).Value
+			return value != "" && slices.Contains(strings.Fields(fmt.Sprint(o.Output)), value)
 		}
 		if len(core) <= maxWitnesses && slices.ContainsFunc(core, isOp) {
 			p.witnesses = append(p.witnesses, called)

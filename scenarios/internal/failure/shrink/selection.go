@@ -1,15 +1,14 @@
 package shrink
 
 import (
-	"fmt"
 	"math/bits"
 	"slices"
-	"strings"
 	"time"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
 
@@ -198,7 +197,8 @@ func (s *selection) earlyOps() {
 func (s *selection) opsOnKey() {
 	core := s.of.report.Judged().Core
 	s.ops = filter(s.ops, func(op pastOp) bool {
-		return slices.ContainsFunc(core, func(w sim.Op) bool { return wordOf(w.Input, 1) == wordOf(op.Input, 1) })
+		key := copies.Parse(op.Input).Key
+		return slices.ContainsFunc(core, func(w sim.Op) bool { return copies.Parse(w.Input).Key == key })
 	})
 }
 
@@ -242,7 +242,7 @@ func (s *selection) keepOpsNear(times []sim.Time) {
 func (s *selection) withoutKindOfOp() {
 	kind := pastOp.kind
 	if s.of.oneIn(2) {
-		kind = func(op pastOp) string { return wordOf(op.Input, 0) }
+		kind = func(op pastOp) string { return copies.Parse(op.Input).Verb }
 	}
 	s.ops = withoutKind(s.of.random, s.ops, kind)
 }
@@ -306,14 +306,6 @@ func someOf[T any, K comparable](r random, list []T, share int, kind func(T) K) 
 		list = slices.Delete(list, i, i+1)
 	}
 	return list
-}
-
-// wordOf returns the word with the index n in the text of an operation, or "".
-func wordOf(input any, n int) string {
-	if words := strings.Fields(fmt.Sprint(input)); n < len(words) {
-		return words[n]
-	}
-	return ""
 }
 
 // filter returns the elements of list that pass a test.

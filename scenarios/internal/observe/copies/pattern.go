@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/hex"
+	"iter"
+	"slices"
 	"strings"
 )
 
-// Pattern finds a text in data: as it is, in hexadecimal, or in base64.
+// Pattern finds a text in data: as it is, which is its first form, in hexadecimal, or in base64.
 type Pattern []form
 
 // form is one encoding of a text.
@@ -38,21 +40,74 @@ func NewPattern(text string) Pattern {
 	return p
 }
 
-// OccursIn reports whether data contains the text in any form.
+// OccursIn reports whether data contains the text in any form. A match may be part of a longer number. That is good
+// enough for aiming a fault, where a wrong match costs little; reports use [Pattern.StandsIn].
 func (p Pattern) OccursIn(data []byte) bool {
-	for _, f := range p {
-		for from := 0; ; from++ {
-			i := bytes.Index(data[from:], f.bytes)
-			if i < 0 {
-				break
-			}
-			from += i
-			if f.fitsAt(data, from) {
-				return true
+	for range p.matches(data) {
+		return true
+	}
+	return false
+}
+
+// StandsIn is like OccursIn, but it rejects the matches that are probably due to chance: those within a longer number
+// in a text, and those within a match of one of the longer patterns. The caller passes the other values of the run that
+// contain this one, since binary data does not show where a value ends: 1.2 is not in "\x041.25\x00" if a client has
+// written 1.25.
+func (p Pattern) StandsIn(data []byte, longer []Pattern) bool {
+	for from, to := range p.matches(data) {
+		hides := func(other Pattern) bool { return other.covers(data, from, to) }
+		isPlain := bytes.Equal(data[from:to], p[0].bytes) // in an encoding, digits are ordinary neighbours
+		if isPlain && isInLongerNumber(data, from, to) || slices.ContainsFunc(longer, hides) {
+			continue
+		}
+		return true
+	}
+	return false
+}
+
+// matches yields the start and the end of each match in data.
+func (p Pattern) matches(data []byte) iter.Seq2[int, int] {
+	return func(yield func(from, to int) bool) {
+		for _, f := range p {
+			for from := 0; ; from++ {
+				i := bytes.Index(data[from:], f.bytes)
+				if i < 0 {
+					break
+				}
+				from += i
+				if f.fitsAt(data, from) && !yield(from, from+len(f.bytes)) {
+					return
+				}
 			}
 		}
 	}
+}
+
+// covers reports whether a match in data includes data[from:to].
+func (p Pattern) covers(data []byte, from, to int) bool {
+	for start, end := range p.matches(data) {
+		if start <= from && to <= end {
+			return true
+		}
+	}
 	return false
+}
+
+// isInLongerNumber reports whether data[from:to] is part of a longer number that has text on both sides, as 1.2 is in
+// the time "00:00:01.234Z". Next to a byte that is no text, a digit may as well be a length or a tag.
+func isInLongerNumber(data []byte, from, to int) bool {
+	isDigit := func(i int) bool { return 0 <= i && i < len(data) && '0' <= data[i] && data[i] <= '9' }
+	isText := func(i int) bool {
+		return i < 0 || i >= len(data) || ' ' <= data[i] && data[i] <= '~' || data[i] == '\n'
+	}
+	start, end := from, to
+	for isDigit(start - 1) {
+		start--
+	}
+	for isDigit(end) || isDigit(end+1) && data[end] == '.' {
+		end++
+	}
+	return end-start > to-from && isText(start-1) && isText(end)
 }
 
 // fitsAt reports whether the bytes around a match allow it. A match must not continue an address, as "1.2" does in

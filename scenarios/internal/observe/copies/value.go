@@ -1,8 +1,6 @@
 package copies
 
 import (
-	"regexp"
-
 	"schism/checker"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
@@ -29,17 +27,13 @@ type transfer struct {
 	at       sim.Time
 }
 
-// unique matches the values that the default client passes to ServiceOf.Op, such as "2.17".
-var unique = regexp.MustCompile(`(\d+|probe)(\.\d+)+`)
-
-// newValue returns the value that an operation writes, or nil if it has no unique one. A compare-and-set names the old
-// value before the new one, so the last match counts.
+// newValue returns the value that an operation writes, or nil if it has no unique one.
 func newValue(operation string) *value {
-	all := unique.FindAllString(operation, -1)
-	if all == nil {
+	op := Parse(operation)
+	if op.Unique == nil {
 		return nil
 	}
-	return &value{Pattern: NewPattern(all[len(all)-1])}
+	return &value{Pattern: NewPattern(op.Value)}
 }
 
 // in returns the servers that have x in a medium.

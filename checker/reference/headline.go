@@ -1,0 +1,150 @@
+package reference
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Headline returns a plain sentence without a final period that says what has happened in a violation, such as "A
+// server voted twice in one reign". The sentence holds for every violation with this ID and subkind, so it names no
+// cause. The subkind may be "".
+func Headline(id, subkind string) string {
+	family, name, hasName := strings.Cut(id, ":")
+	if text, found := subkindHeadlines[subkind]; found && isAboutHistory(id) {
+		return text
+	}
+	if format, found := familyHeadlines[family]; found && hasName {
+		return fmt.Sprintf(format, name)
+	}
+	if text, found := headlines[id]; found {
+		return text
+	}
+	return fmt.Sprintf("The check %q failed", id)
+}
+
+// isAboutHistory reports whether id is that of a check of the clients' history.
+func isAboutHistory(id string) bool {
+	entry, _ := Find(id)
+	for _, e := range histories.Entries {
+		if e == entry {
+			return true
+		}
+	}
+	return false
+}
+
+// subkindHeadlines maps the subkinds of the checks of histories to their headlines.
+var subkindHeadlines = map[string]string{
+	"diverged": "The servers ended with different data",
+}
+
+// familyHeadlines maps each family of IDs to a format, whose argument is the part of the ID after the colon.
+var familyHeadlines = map[string]string{
+	"level":       "Clients got answers that the level %q forbids",
+	"panic":       "A node panicked in %s",
+	"exit":        "A process exited unexpectedly (%s)",
+	"fatal":       "A process died of a fatal error in %s",
+	"assertion":   "The assertion %q failed",
+	"data-race":   "Two goroutines had a data race in %s",
+	"hang":        "A process kept running without ever waiting (%s)",
+	"limit":       "A process exceeded the limit for its %s",
+	"unsupported": "A process made a system call that is not simulated (%s)",
+}
+
+// Headlines that several checks share.
+const (
+	twoLeaders       = "Two servers led the same reign"
+	twoCommits       = "Two servers committed different entries at one position"
+	incompleteLeader = "A new leader lacked a committed entry"
+	logsDiffer       = "Two logs that share an entry differed before it"
+	staleAnswer      = "An answer missed an acknowledged write"
+	noOrder          = "Clients got answers that fit no order of their operations"
+)
+
+// headlines maps IDs to their headlines. It has all general checks. Of the checks of the built-in protocols it has
+// those for a single property; the others cover several rules, and only their details can say which one was broken.
+var headlines = map[string]string{
+	"linearizability":    noOrder,
+	"osc":                noOrder,
+	"sequential":         noOrder,
+	"read-your-writes":   "A client's read missed its own update",
+	"monotonic-reads":    "A client's read missed an update that it had seen before",
+	"update-lost":        "An acknowledged update was lost",
+	"set-elements":       "A read of a set returned an element that was not added, or returned one twice",
+	"fencing":            "A resource accepted a write from a former holder of its lock",
+	"mutual-exclusion":   "Two clients held a lock at the same time",
+	"two-holders":        "Two workers acted under one lease at the same time",
+	"acts-without-lease": "A worker acted without having taken the lease",
+	"item-repeated":      "An item was done twice",
+	"believed-exclusion": "Two clients believed that they held a lock at the same time",
+	"lock-given":         "No client got a free lock",
+	"lock-belief":        "A former holder was told that it still held the lock",
+
+	"one-leader-per-reign":   twoLeaders,
+	"dual-commit":            twoCommits,
+	"dual-serve":             staleAnswer,
+	"commit-without-quorum":  "An entry was committed before it was durable on a quorum",
+	"ack-without-quorum":     "A write was acknowledged before it was durable on a quorum",
+	"lost-ack":               "A new leader lacked an acknowledged write",
+	"double-vote":            "A server voted for two candidates in one reign",
+	"vote-forgotten":         "A server forgot its vote",
+	"reign-regress":          "A server went back to an earlier reign",
+	"committed-truncated":    "A server removed or changed a committed entry",
+	"commit-regress":         "The committed or applied position of a server went back",
+	"applied-uncommitted":    "A server applied an uncommitted entry, or committed one that it lacked",
+	"state-divergence":       "Two servers had different states after the same entries",
+	"membership-divergence":  "Two servers had different memberships at one position",
+	"log-matching":           logsDiffer,
+	"minority-ack":           "A server that was cut off from every quorum acknowledged an operation",
+	"elected-without-quorum": "A server became the leader without a quorum",
+	"leader-incomplete":      incompleteLeader,
+	"served-without-quorum":  "A server answered without hearing from a quorum",
+	"agreement":              "Two servers decided different values at one position",
+	"apply-order":            "A server skipped, repeated or reordered a position",
+	"ack-undecided":          "A write was acknowledged before it was decided",
+	"decision-lost":          "A decided value was lost",
+
+	"liveness-leader":   "The servers elected no leader",
+	"liveness-answer":   "Operations got no answer",
+	"liveness-converge": "The logs of the servers did not converge",
+	"liveness-reigns":   "Elections did not come to an end",
+	"liveness-write":    "No write succeeded, although enough servers were up",
+	"liveness-down":     "A server stayed down",
+	"liveness-takeover": "No holder of the lease kept acting",
+	"liveness-item":     "An item that was due was not done",
+	"not-ready":         "The cluster did not form",
+	"service-leader":    "A working quorum elected no leader in time",
+	"service-steady":    "A working quorum lost its leader",
+	"service-answer":    "A working quorum with a leader did not answer in time",
+	"service-lag":       "A working follower did not apply a committed entry in time",
+	"livelock":          "The nodes kept taking steps without making progress",
+	"convergence":       "The servers did not reach the same state",
+	"few-reigns":        "The leader changed too often",
+	"steady-writes":     "Writes were interrupted for too long",
+
+	"process-lost":      "The process of a program ended outside the simulation",
+	"process-crash":     "A run ended the process of the farm's worker",
+	"client-output":     "The output of a client program had the wrong type",
+	"log-pattern":       "A pattern in Log matched a line without a number",
+	"invalid-view":      "A view of a server broke its contract",
+	"not-deterministic": "Two runs with equal choices differed",
+	"message-changed":   "A message changed after it was sent",
+	"client-overlap":    "A client called an operation while another was in progress",
+	"client-return":     "A client returned from an operation twice, or too early",
+	"observer":          "An observer of the system returned an error",
+
+	"raft-election-safety":      twoLeaders,
+	"raft-leader-append-only":   "A leader removed or overwrote an entry of its log",
+	"raft-log-matching":         logsDiffer,
+	"raft-leader-completeness":  incompleteLeader,
+	"raft-state-machine-safety": twoCommits,
+	"raft-commit-quorum":        "A leader committed an entry too early",
+	"raft-vote-up-to-date":      "A server voted for a candidate whose log was behind its own",
+	"raft-read-fresh":           "A read missed a committed entry",
+	"fresh-reads":               staleAnswer,
+	"zab-one-leader-per-epoch":  twoLeaders,
+	"zab-total-order":           "Two servers committed different transactions at one position",
+	"zab-leader-completeness":   "A new leader lacked a committed transaction",
+	"zab-commit-quorum":         "A transaction was committed before it was durable on a quorum",
+	"zab-committed-kept":        "A synchronization removed a committed transaction",
+}

@@ -1,0 +1,149 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// maxNamedKinds is the number of kinds of fault up to which a headline names them.
+const maxNamedKinds = 3
+
+// headline says what has happened, and claims only what the run shows. It blames a fault only if the loss of a value
+// was seen. Otherwise it says that the violation came after the faults, and does so only for a shrunk run, since most
+// faults of other runs have no part in the violation.
+func (q *inquiry) headline() string {
+	text := q.report.Headline(nil)
+	if missed := q.missedWrite(); missed != nil {
+		losers, keepers := q.fateOf(missed)
+		switch {
+		case losers != nil && keepers == nil:
+			return "An acknowledged write was lost in a power failure"
+		case losers != nil:
+			return "A read missed an acknowledged write that a power failure had undone on " + harness.Names(losers)
+		}
+		text = "A read missed an acknowledged write"
+	}
+	if !q.isShrunk() {
+		return text
+	}
+	return text + q.circumstancesOfViolation()
+}
+
+// isShrunk reports whether the case of the run is the result of shrinking.
+func (q *inquiry) isShrunk() bool {
+	return q.of != nil && q.of.Guard != nil && q.of.Guard.Original != nil
+}
+
+// circumstancesOfViolation names the kinds of the faults before the violation: " after a crash, during a partition".
+func (q *inquiry) circumstancesOfViolation() string {
+	var kinds []string
+	for _, e := range q.faultsBeforeViolation() {
+		if kind := kindOfFault(q.scheduled(e)); !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	if len(q.of.Interruptions) > 0 {
+		kinds = append(kinds, "an interruption of a goroutine")
+	}
+	if len(kinds) > maxNamedKinds {
+		return fmt.Sprintf(" after %d kinds of fault", len(kinds))
+	}
+	var clauses []string
+	i := slices.Index(kinds, aPartition)
+	isCut := i >= 0 && len(q.faults.situationAt(q.violation.Seq).cut) > 0
+	if isCut {
+		kinds = slices.Delete(kinds, i, i+1)
+	}
+	if len(kinds) > 0 {
+		clauses = append(clauses, " after "+enumerate(kinds))
+	}
+	if isCut {
+		clauses = append(clauses, " during "+aPartition)
+	}
+	return strings.Join(clauses, ",")
+}
+
+// enumerate returns "a", "a and b" or "a, b and c".
+func enumerate(items []string) string {
+	last := len(items) - 1
+	if last == 0 {
+		return items[0]
+	}
+	return strings.Join(items[:last], ", ") + " and " + items[last]
+}
+
+// faultsBeforeViolation returns the faults that have happened up to the violation, without those that only undo others.
+func (q *inquiry) faultsBeforeViolation() (faults []*event) {
+	for _, f := range q.report.Applied {
+		if e := q.Happening(f.Seq); e != nil && e.breaks && e.rank > rankNone && e.seq <= q.violation.Seq {
+			faults = append(faults, e)
+		}
+	}
+	return faults
+}
+
+// scheduled returns the fault of the schedule that is the event e, without a time limit. The world sees the faults
+// through a wrapper, so they are compared by their texts.
+func (q *inquiry) scheduled(e *event) sim.Action {
+	for _, entry := range q.report.Schedule {
+		if entry.Do.String() != e.action.String() {
+			continue
+		}
+		if limited, ok := entry.Do.(nemesis.Before); ok {
+			return limited.Do
+		}
+		return entry.Do
+	}
+	return e.action
+}
+
+const aPartition = "a partition"
+
+// kindOfFault returns a plain noun for a fault: "a power failure".
+func kindOfFault(fault sim.Action) string {
+	broken := brokenBy(fault)
+	switch f := fault.(type) {
+	case nemesis.Pause:
+		return "a pause"
+	case nemesis.StallGoroutine:
+		return "a stall of a goroutine"
+	case nemesis.Provoke:
+		return fmt.Sprintf("the action %q", f.What)
+	case nemesis.SetLinks, nemesis.AddRule, nemesis.Blackhole:
+		if broken&nemesis.TakesDelivery != 0 {
+			return "a loss of messages"
+		}
+	}
+	for _, kind := range faultKinds {
+		if broken&kind.all == kind.all && broken != ^nemesis.Takes(0) {
+			return kind.noun
+		}
+	}
+	return "a fault"
+}
+
+// faultKinds has a noun for the faults that violate all of some assumptions. The first row that fits counts.
+var faultKinds = []struct {
+	all  nemesis.Takes
+	noun string
+}{
+	{nemesis.TakesDurable, "a loss of durable data"},
+	{nemesis.TakesDiskSuccess, "a disk fault"},
+	{nemesis.TakesProcesses | nemesis.TakesUnsynced, "a power failure"},
+	{nemesis.TakesProcesses, "a crash"},
+	{nemesis.TakesDelivery, aPartition},
+	{nemesis.TakesOnce, "a duplication of messages"},
+	{nemesis.TakesLatency, "a delay of messages"},
+	{nemesis.TakesOrder, "a reordering of messages"},
+	{nemesis.TakesStreams, "a fault of connections"},
+	{nemesis.TakesDiskSpeed, "a slowdown of a disk"},
+	{nemesis.TakesSpeed, "a slowdown of a node"},
+	{nemesis.TakesWall, "a clock fault"},
+	{nemesis.TakesRate, "a clock fault"},
+	{nemesis.TakesRunning, "a clock fault"},
+}

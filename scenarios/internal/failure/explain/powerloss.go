@@ -1,0 +1,125 @@
+package explain
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/observe/programio"
+	"schism/sim"
+)
+
+// machineWrite is a change of a machine's file that may not be durable yet.
+type machineWrite struct {
+	*fileWrite
+	kind   sim.EffectKind
+	number sim.WriteSeq
+}
+
+// recordDisk records the writes of a machine's step. At a start, it finds the writes that a power failure has undone.
+// A program reports these by itself; see recordProgram.
+func (t *causalTrace) recordDisk(e *event, r *sim.Record) {
+	if t.view == nil || e.kind == sim.Crashed {
+		return
+	}
+	pending := t.unsynced[e.Node]
+	if e.kind == sim.Start {
+		if t.followsPowerLoss(e) {
+			e.findUndone(pending, r.Event.Disk)
+		}
+		pending = nil
+	}
+	durable := t.view.Durable(e.Node)
+	pending = slices.DeleteFunc(pending, func(w machineWrite) bool { return w.number <= durable })
+	number := t.view.Written(e.Node)
+	for _, f := range r.Effects {
+		switch f.Kind {
+		case sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate, sim.EffectRemove:
+			number++
+			change := programio.FileChange{Op: programio.Write, Name: f.Name, Data: bytes.Clone(f.Data)}
+			w := &fileWrite{FileChange: change, node: e.Node, head: e.seq, seq: e.seq}
+			t.writes = append(t.writes, w)
+			pending = append(pending, machineWrite{w, f.Kind, number})
+		}
+	}
+	t.unsynced[e.Node] = pending
+}
+
+// followsPowerLoss reports whether the power of the node has failed before the start e. It returns false if another
+// fault may have damaged the disk, since either could then have removed the data.
+func (t *causalTrace) followsPowerLoss(e *event) bool {
+	var broken nemesis.Takes
+	for _, seq := range e.Faults {
+		if fault := &t.Events[seq]; slices.Contains(fault.hit, e.Node) {
+			broken |= brokenBy(fault.action)
+		}
+	}
+	return broken&nemesis.TakesUnsynced != 0 && broken&nemesis.TakesDurable == 0
+}
+
+// findUndone records at the start e the pending writes whose data is not on the disk. It looks at the writes to a file
+// from the last one back to one that may have removed the data of the earlier ones, such as a replacement that has
+// survived.
+func (e *event) findUndone(pending []machineWrite, disk *sim.Disk) {
+	overwritten := map[string]bool{}
+	for _, w := range slices.Backward(pending) {
+		data, _ := disk.ReadFile(w.Name) // a file that is missing has no data
+		switch {
+		case overwritten[w.Name]:
+		case w.kind == sim.EffectTruncate || w.kind == sim.EffectRemove:
+			overwritten[w.Name] = true
+		case !bytes.Contains(data, w.Data):
+			e.lost = append(e.lost, w.Data)
+			if text := "undid a write to " + w.Name; !slices.Contains(e.undone, text) {
+				e.undone = slices.Insert(e.undone, 0, text)
+			}
+		case w.kind == sim.EffectReplace:
+			overwritten[w.Name] = true
+		}
+	}
+}
+
+// fateOf divides the servers that had written v to a file before the violation: a power failure has undone that on the
+// losers, and none has on the keepers. A server that writes the value again after its loss is a keeper.
+func (q *inquiry) fateOf(v *value) (losers, keepers []sim.NodeID) {
+	lastWrites := map[sim.NodeID]*fileWrite{}
+	var writers []sim.NodeID
+	for _, w := range q.writes {
+		if w.seq <= q.violation.Seq && !w.node.IsClient() && v.isWrittenBy(w) {
+			lastWrites[w.node] = w
+			writers = append(writers, w.node)
+		}
+	}
+	for _, n := range union(writers, nil) {
+		if start := q.undoneAt(lastWrites[n], v); start != nil && start.seq <= q.violation.Seq {
+			losers = append(losers, n)
+		} else {
+			keepers = append(keepers, n)
+		}
+	}
+	return losers, keepers
+}
+
+// undoneAt returns the start at which a server finds that a power failure has undone w, its write of v, or nil. The
+// data of a program is also gone if the creation of its file is undone, or the rename that has put the file in place.
+func (t *causalTrace) undoneAt(w *fileWrite, v *value) *event {
+	effects := []string{"undid the creation of " + w.Name}
+	if w.renamedTo != "" {
+		effects = append(effects, "undid the rename of "+w.Name+" to "+w.renamedTo)
+	}
+	removesFile := func(text string) bool {
+		text, _, _ = strings.Cut(text, " (and ")
+		return slices.Contains(effects, text)
+	}
+	for seq := w.seq + 1; seq < uint64(len(t.Events)); seq++ {
+		e := &t.Events[seq]
+		if e.Node != w.node || e.kind != sim.Start {
+			continue
+		}
+		if slices.ContainsFunc(e.lost, v.isIn) || slices.ContainsFunc(e.undone, removesFile) {
+			return e
+		}
+	}
+	return nil
+}

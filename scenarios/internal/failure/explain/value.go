@@ -1,0 +1,130 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/observe/copies"
+	"schism/sim"
+)
+
+// maxValues is the number of values that a report follows.
+const maxValues = 3
+
+// value is a value that a single operation of the run writes, so that its bytes identify it in messages and files.
+type value struct {
+	text    string
+	write   *sim.Op
+	pattern copies.Pattern
+	// longer holds the patterns of the other values of the run that contain this one, as 1.25 contains 1.2.
+	longer []copies.Pattern
+}
+
+func (v *value) String() string { return v.text }
+
+// isIn reports whether data has the value.
+func (v *value) isIn(data []byte) bool { return v.pattern.StandsIn(data, v.longer) }
+
+// isWrittenBy reports whether w puts the value into a file. A short value such as 4.6 also occurs by chance in binary
+// data, and a report must not show it before its operation is called.
+func (v *value) isWrittenBy(w *fileWrite) bool { return w.seq >= v.write.CallSeq && v.isIn(w.Data) }
+
+// writtenValues returns the values that identify an operation of the history, in the order of the calls. A unique value
+// belongs to the first operation that has it; a later one, such as a compare-and-set, only refers to it. Any other
+// value counts if it has a digit and three characters, and no other operation has it.
+func writtenValues(history []sim.Op) (all []*value) {
+	uses := map[string]int{}
+	isUnique := map[string]bool{}
+	for i := range history {
+		op := copies.Parse(history[i].Input)
+		texts := op.Unique
+		if texts == nil && len(op.Value) >= 3 && strings.Map(dropDigit, op.Value) != op.Value {
+			texts = []string{op.Value}
+		}
+		for _, text := range texts {
+			uses[text]++
+			isUnique[text] = op.Unique != nil
+			if uses[text] == 1 {
+				all = append(all, &value{text: text, write: &history[i], pattern: copies.NewPattern(text)})
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(v *value) bool { return !isUnique[v.text] && uses[v.text] > 1 })
+}
+
+// valuesIn returns the written values that text has, in the order of their calls.
+func (q *inquiry) valuesIn(text string) (found []*value) {
+	if q.written == nil {
+		q.written = writtenValues(q.report.History)
+	}
+	for _, v := range q.written {
+		if !strings.Contains(text, v.text) {
+			continue
+		}
+		v.longer = nil
+		for _, other := range q.written {
+			if other != v && strings.Contains(other.text, v.text) {
+				v.longer = append(v.longer, other.pattern)
+			}
+		}
+		if v.isIn([]byte(text)) {
+			found = append(found, v)
+		}
+	}
+	return found
+}
+
+// values returns the written values that the violation is about. A write that a read has missed comes first.
+func (q *inquiry) values() []*value {
+	text := q.violation.Detail
+	for _, op := range q.report.Judged().Core {
+		text += fmt.Sprint(" ", op.Input, " ", op.Output)
+	}
+	values := q.valuesIn(text)
+	if missed := q.missedWrite(); missed != nil {
+		values = slices.DeleteFunc(values, func(v *value) bool { return v == missed })
+		values = slices.Insert(values, 0, missed)
+	}
+	return values[:min(len(values), maxValues)]
+}
+
+// missedWrite returns the value of an acknowledged write that the wrong answer should have reflected, or nil if the
+// violation is of another kind. The answer is that of an operation without a value of its own. It was called after the
+// write had returned, has the same key, and shows nothing but values whose writes had returned before that write was
+// called. No other operation of the counterexample, such as a delete, may account for the answer.
+func (q *inquiry) missedWrite() *value {
+	judged := q.report.Judged()
+	if judged.Indirect || judged.Blocked < 0 || judged.Blocked >= len(judged.Core) {
+		return nil
+	}
+	read := judged.Core[judged.Blocked]
+	asked := copies.Parse(read.Input)
+	if read.Outcome != sim.OK || !isRead(asked) {
+		return nil
+	}
+	shown := q.valuesIn(fmt.Sprint(read.Output))
+	if len(shown) == 0 && copies.Parse(read.Output).Unique != nil {
+		return nil // no client has written the value in the answer
+	}
+	var missed *value
+	for _, op := range judged.Core {
+		parts := copies.Parse(op.Input)
+		if isRead(parts) {
+			continue
+		}
+		written := q.valuesIn(parts.Value)
+		if len(written) != 1 {
+			return nil
+		}
+		mayFollow := func(v *value) bool { return v.write.ReturnSeq > op.CallSeq }
+		hasSameKey := asked.Key == "" || asked.Key == parts.Key
+		if op.Outcome == sim.OK && op.ReturnSeq < read.CallSeq && hasSameKey && !slices.ContainsFunc(shown, mayFollow) {
+			missed = written[0]
+		}
+	}
+	return missed
+}
+
+// isRead reports whether an operation is known to be a read.
+func isRead(op copies.Operation) bool { return op.Verb == "read" || op.Verb == "get" }

@@ -1,0 +1,46 @@
+package copies
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"slices"
+	"testing"
+)
+
+func TestReportsDoNotFindAValueWithinAnotherNumber(t *testing.T) {
+	longer := []Pattern{NewPattern("1.25"), NewPattern("11.2")}
+	for data, want := range map[string]bool{
+		"1.2": true, "x=1.2.": true, "\x031.2\x00": true, "1.25 1.2": true,
+		"\x031.20\x01": true, // in protobuf, '0' is the tag of the field 6
+		"1.25":         false, "11.2": false, "127.0.1.2": false, "1.2.3": false, "": false,
+		"00:00:01.234Z": false, "\x041.25\x00": false, "\x0411.2\x00": false,
+	} {
+		if got := NewPattern("1.2").StandsIn([]byte(data), longer); got != want {
+			t.Errorf("%q: got %v", data, got)
+		}
+	}
+	for _, encode := range []func([]byte) string{hex.EncodeToString, base64.StdEncoding.EncodeToString} {
+		for _, prefix := range []string{"", "=", "x="} {
+			for text, want := range map[string]bool{"1.2;": true, "1.25;": false, "11.2;": false, "1.3;": false} {
+				data := encode([]byte(prefix + text))
+				if got := NewPattern("1.2").StandsIn([]byte(data), longer); got != want {
+					t.Errorf("%q as %s: got %v", prefix+text, data, got)
+				}
+			}
+		}
+	}
+}
+
+func TestParseFindsTheVerbTheKeyAndTheValue(t *testing.T) {
+	for text, want := range map[string][3]string{
+		"": {}, "read": {"read"}, "get x": {"get", "x"}, "put x 1.2": {"put", "x", "1.2"},
+		"put x five": {"put", "x", "five"}, "cas x 1.1 probe.2": {"cas", "x", "probe.2"},
+	} {
+		if op := Parse(text); !slices.Equal([]string{op.Verb, op.Key, op.Value}, want[:]) {
+			t.Errorf("%q: got %+v", text, op)
+		}
+	}
+	if got, want := Mark("cas x 1.1 2.10", "77"), "cas x 1.177 2.1077"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
