@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/scenarios/harness"
@@ -71,7 +72,12 @@ func (a Activity) String() string {
 
 // Covered returns a few lines on the work of the hunt: its Operations, its Activity, its Code if that was counted,
 // and its ChecksOff.
-func (r *HuntReport) Covered() (lines []string) {
+func (r *HuntReport) Covered() []string {
+	return slices.Concat(r.work(), r.Code.neverRan(), r.checksOffLines())
+}
+
+// work returns the lines of Covered that count the work which the hunt has done.
+func (r *HuntReport) work() (lines []string) {
 	if r.Operations.Called > 0 {
 		lines = append(lines, r.Operations.String())
 	}
@@ -79,7 +85,7 @@ func (r *HuntReport) Covered() (lines []string) {
 		lines = append(lines, r.Activity.String())
 	}
 	if r.Code != nil {
-		lines = append(lines, r.Code.summary()...)
+		lines = append(lines, r.Code.summary())
 	}
-	return append(lines, r.checksOffLines()...)
+	return lines
 }

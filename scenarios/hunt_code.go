@@ -31,19 +31,26 @@ func (c *CodeCoverage) UnmarshalJSON(b []byte) error { return c.profile.Unmarsha
 // maxUnreached is the number of functions in a summary.
 const maxUnreached = 5
 
-// summary returns lines with the share of the statements that have run, and the largest functions that have not.
-func (c *CodeCoverage) summary() []string {
+// summary returns a line with the share of the statements that have run.
+func (c *CodeCoverage) summary() string {
 	run, all := c.profile.Statements()
 	if all == 0 {
-		return []string{"no statements were counted; check Program.CoverPackages"}
+		return "no statements were counted; check Program.CoverPackages"
 	}
 	perMille := 1000 * run / all
 	line := fmt.Sprintf("%d of %s ran (%d.%d %%)", run, printable.Count(all, "statement"), perMille/10, perMille%10)
-	unreached := c.profile.Unreached()
-	if len(unreached) > 0 {
+	if unreached := c.profile.Unreached(); len(unreached) > 0 {
 		line += "; " + printable.Count(len(unreached), "function") + " never ran"
 	}
-	lines := []string{line}
+	return line
+}
+
+// neverRan returns a line for each of the largest functions that have not run. c may be nil.
+func (c *CodeCoverage) neverRan() (lines []string) {
+	if c == nil {
+		return nil
+	}
+	unreached := c.profile.Unreached()
 	for _, f := range unreached[:min(len(unreached), maxUnreached)] {
 		lines = append(lines, fmt.Sprintf("never ran: %v (%s)", f, printable.Count(f.Statements, "statement")))
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/result"
 	"schism/sim"
 )
 
@@ -24,7 +25,7 @@ type HuntSummary struct {
 	// Used and Obligations cover the valid runs, as in [Tally].
 	Used        checker.Used      `json:"used,omitzero"`
 	Obligations []ObligationTally `json:"obligations,omitempty"`
-	// Groups covers the other runs.
+	// Groups covers the other runs. Each subkind of a violation has a group of its own.
 	Groups []FindingGroup `json:"groups,omitempty"`
 	// Reached lists the marks in Scenario.Want that a run reached.
 	Reached []string `json:"reached,omitempty"`
@@ -36,6 +37,8 @@ type HuntSummary struct {
 	EndedEarly int `json:"ended_early,omitempty"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
+	// Spread is opaque. It counts the outcomes by ranges of seeds, for the page of the hunt.
+	Spread result.Spread `json:"spread,omitzero"`
 }
 
 // FindingGroup counts the runs that have the same violation, or no verdict.
@@ -75,6 +78,8 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	if other.Runs == 0 {
 		return
 	}
+	s.Spread = s.spread()
+	s.Spread.Add(other.spread())
 	if s.Runs == 0 || other.FirstSeed < s.FirstSeed {
 		s.FirstSeed = other.FirstSeed
 	}
@@ -94,7 +99,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Elections.merge(other.Elections)
 	s.Used = s.Used.Max(other.Used)
 	s.Obligations = addObligations(s.Obligations, other.Obligations)
-	s.Groups = addGroups(s.Groups, other.Groups)
+	s.Groups = addGroups(s.Groups, other.Groups, compareSubkinds)
 	s.Faults.add(other.Faults)
 	s.Notices = addNotices(s.Notices, other.Notices)
 	for _, m := range other.Reached {
@@ -102,6 +107,18 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 			s.Reached = slices.Insert(s.Reached, i, m)
 		}
 	}
+}
+
+// spread returns s.Spread. The summary of a single run need not have one, since it follows from the other fields.
+func (s *HuntSummary) spread() result.Spread {
+	if s.Runs != 1 {
+		return s.Spread
+	}
+	var outcome result.Outcome
+	for _, g := range s.Groups {
+		outcome = result.Outcome{Kind: g.Best.kind(), IsAccepted: g.Best.Known || g.Best.Expected}
+	}
+	return result.SpreadOf(s.FirstSeed, outcome)
 }
 
 // common removes the texts from a that b lacks, and returns the result.
@@ -147,15 +164,15 @@ func (s *HuntSummary) tally(of *Scenario) Tally {
 // has a group of its own.
 func (r *HuntReport) Groups() (groups []FindingGroup) {
 	for i := range r.Summaries {
-		groups = addGroups(groups, r.Summaries[i].Groups)
+		groups = addGroups(groups, r.Summaries[i].Groups, compareGroups)
 	}
 	return groups
 }
 
-// addGroups adds more to groups, which is sorted, and returns the result.
-func addGroups(groups, more []FindingGroup) []FindingGroup {
+// addGroups adds more to groups, which is sorted by compare, and returns the result.
+func addGroups(groups, more []FindingGroup, compare func(a, b FindingGroup) int) []FindingGroup {
 	for _, g := range more {
-		i, found := slices.BinarySearchFunc(groups, g, compareGroups)
+		i, found := slices.BinarySearchFunc(groups, g, compare)
 		if !found {
 			groups = slices.Insert(groups, i, g)
 			continue
@@ -180,4 +197,9 @@ func compareGroups(a, b FindingGroup) int {
 	}
 	return cmp.Or(cmp.Compare(a.Best.ID, b.Best.ID), cmp.Compare(a.Best.Reason, b.Best.Reason),
 		cmp.Compare(mutant(a.Best), mutant(b.Best)))
+}
+
+// compareSubkinds is compareGroups, but keeps the subkinds of a violation apart.
+func compareSubkinds(a, b FindingGroup) int {
+	return cmp.Or(compareGroups(a, b), cmp.Compare(a.Best.Subkind, b.Best.Subkind))
 }

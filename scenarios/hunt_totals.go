@@ -1,12 +1,14 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/observe/cover"
+	"schism/scenarios/internal/result"
 )
 
 // scenarioRun is the result of a run in a call of [HuntAll].
@@ -17,11 +19,17 @@ type scenarioRun struct {
 	finding *Finding
 	sum     *HuntSummary
 	code    *cover.Profile
+	// faults is set only for a run with a finding.
+	faults result.Faults
 }
 
 // newScenarioRun returns the result of the run r, whose finding is f or nil.
 func newScenarioRun(r *Report, f *Finding) *scenarioRun {
-	return &scenarioRun{report: r, finding: f, sum: summaryOf(r, r.Seed, f), code: harness.ProfileOf(r)}
+	run := &scenarioRun{report: r, finding: f, sum: summaryOf(r, r.Seed, f), code: harness.ProfileOf(r)}
+	if f != nil {
+		run.faults = faultsOf(r)
+	}
+	return run
 }
 
 // huntTotals adds up the runs of a call of [HuntAll]. It keeps 8 bytes of each valid run, in eventsPerRun.
@@ -34,6 +42,10 @@ type huntTotals struct {
 	// sums and spent have an element for each scenario.
 	sums  []HuntSummary
 	spent []time.Duration
+
+	// sampled holds the faults of the samples, for each finding without its seed.
+	samples []sample
+	sampled map[Finding][]result.Faults
 
 	findings     []Finding
 	eventsPerRun []float64
@@ -78,6 +90,23 @@ func (t *huntTotals) count(result *hunt.Result[*scenarioRun]) {
 	t.code.profile.Add(run.code)
 	if run.finding != nil {
 		t.findings = append(t.findings, *run.finding)
+		t.addSample(sample{*run.finding, run.faults})
+	}
+}
+
+// firstSamples is the number of the first failing runs of each scenario and violation that are samples in any case.
+const firstSamples = 32
+
+// addSample adds a failing run to the samples, if it is among the first of its kind or has a new set of faults.
+func (t *huntTotals) addSample(s sample) {
+	if s.Known || s.Expected {
+		return
+	}
+	group := s.Finding
+	group.Seed = 0
+	if faults := t.sampled[group]; len(faults) < firstSamples || !slices.Contains(faults, s.Faults) {
+		t.sampled[group] = append(faults, s.Faults)
+		t.samples = append(t.samples, s)
 	}
 }
 
@@ -97,6 +126,7 @@ func (t *huntTotals) report(outcome hunt.Outcome) *HuntReport {
 		Stopped: outcome.Stopped || outcome.Err != nil, Findings: t.findings})
 	r.Wall = outcome.Wall
 	r.EventsPerRun = t.eventsPerRun
+	r.Samples = t.samples
 	r.TrialError = outcome.Err
 	for place, i := range indexes {
 		tally := &r.Tallies[place]

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/result"
 )
 
 // Finding is the first violation of one run, or the fact that the run has no verdict.
@@ -17,6 +18,8 @@ type Finding struct {
 	Seed     uint64 `json:"seed"`
 	// ID is the ID of the violation, or "unknown".
 	ID string `json:"id"`
+	// Subkind is the subkind of a new violation. Known and expected violations have none, nor have earlier releases.
+	Subkind string `json:"subkind,omitempty"`
 	// Expected is set if the scenario is a mutant that must cause this violation.
 	Expected bool `json:"expected,omitempty"`
 	// Known is set if the run matches a [KnownFinding], whose Reason is copied.
@@ -85,6 +88,15 @@ type HuntReport struct {
 	// TrialError is the error of a trial run that has prevented the hunt; see System.Trial. It is also the NoVerdict
 	// of the scenario whose trial it was.
 	TrialError error
+	// Samples lists some failing runs of each scenario and violation, with their faults. Merged reports have none. It
+	// is exported for schism's own packages only.
+	Samples []sample
+}
+
+// sample is a failing run, with the kinds of fault that happened in it.
+type sample struct {
+	Finding
+	Faults result.Faults
 }
 
 // Tally has the results of one scenario in a hunt.

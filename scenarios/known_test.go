@@ -72,9 +72,13 @@ func TestKnownFindingsAreCountedAndDoNotFail(t *testing.T) {
 	}
 	log := &loggedTest{T: t}
 	scenarios.Hunt(log, eagerScenario(knownEager), scenarios.WithSeeds(twentySeeds))
-	want := fmt.Sprintf("known: eager/aimed seed %d: linearizability: issue 12 (%d runs)", r.Findings[0].Seed, r.Known)
+	want := fmt.Sprintf("known: eager/aimed seed %d: linearizability: issue 12 (%d runs)", r.Groups()[0].Best.Seed,
+		r.Known)
 	if !strings.Contains(log.text, want) {
 		t.Errorf("the log lacks %q:\n%s", want, log.text)
+	}
+	if lines := r.KnownSummary(); len(lines) != 1 || !strings.HasPrefix(lines[0], r.Findings[0].String()) {
+		t.Errorf("the summary does not begin with the first run: %q", lines)
 	}
 }
 

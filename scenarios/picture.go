@@ -35,8 +35,13 @@ func KeepReport(c *Case, file, command string) (string, error) {
 		return "", err
 	}
 	dir, name := filepath.Split(file)
+	return wholefile.Create(pageDir(dir), strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
+}
+
+// pageDir returns the directory for the pages of the cases in dir.
+func pageDir(dir string) string {
 	if slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata") {
-		dir = os.TempDir()
+		return os.TempDir()
 	}
-	return wholefile.Create(dir, strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
+	return dir
 }

@@ -5,13 +5,10 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"schism/checker"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/testconfig"
@@ -59,12 +56,11 @@ type testHunt struct {
 	runner *Runner
 	// test has the fields that all runs of the hunt have in common, for the watcher.
 	test inflight.Run
-	// sum adds up the runs so far, and known lists those that match a [KnownFinding].
-	sum   HuntSummary
-	known []Finding
-	// code is nil unless the hunt counts statements. total, if not nil, adds up the hunts of a [HuntEach].
+	// sum adds up the runs so far.
+	sum HuntSummary
+	// code is nil unless the hunt counts statements. table, if not nil, adds up the hunts of a [HuntEach].
 	code  *CodeCoverage
-	total *HuntReport
+	table *tableHunt
 	// complete is set once each of Seeds has been run, with the scenario's own faults and workload.
 	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
@@ -91,7 +87,7 @@ const (
 // watcher, then prints the seed of that run, and the command that repeats it.
 //
 // Runs that prove nothing fail the test; see [Tally.Vacuous]. Runs that match s.Known do not. Hunt logs them,
-// the faults that never fired, and [HuntReport.Covered].
+// the figures of the hunt, and what was not tested.
 //
 // Environment variables override the options:
 //
@@ -144,16 +140,17 @@ func (h *testHunt) hunt(options []Option) {
 	}
 }
 
-// HuntEach calls [Hunt] for each scenario of a table, in a subtest with the name of the scenario. It then logs
-// [HuntReport.Covered] for all of them together. In a table of whole programs, it begins with the greatest Weight.
+// HuntEach calls [Hunt] for each scenario of a table, in a subtest with the name of the scenario. It then logs the
+// result of all of them together, with one entry for each finding, and writes it as a page if there is a failure. In a
+// table of whole programs, it begins with the greatest Weight.
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config := testconfig.Config{Package: testconfig.CallingPackage()}
-	total := new(HuntReport)
+	total := new(tableHunt)
 	var hunted []*Scenario
 	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
 	for i, s := range heaviestProgramsFirst(table) {
-		h := &testHunt{Config: config, s: s, total: total}
+		h := &testHunt{Config: config, s: s, table: total}
 		passed := t.Run(s.Name, func(t *testing.T) {
 			t.Helper()
 			if other := duplicated(s, hunted); other != nil {
@@ -169,25 +166,10 @@ func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 			return
 		}
 		if !testing.Verbose() {
-			progress.report(time.Now(), i+1, total.Runs)
+			progress.report(time.Now(), i+1, total.runs)
 		}
 	}
-	concludeEach(t, total)
-}
-
-// concludeEach logs the total of a [HuntEach], and judges the runs of each system together.
-func concludeEach(t *testing.T, total *HuntReport) {
-	t.Helper()
-	if total.Runs == 0 {
-		return
-	}
-	for _, reason := range total.concludeSystems() {
-		t.Errorf("%s", reason)
-	}
-	t.Logf("%s in all:\n%s", printable.Count(total.Runs, "run"), strings.Join(total.Covered(), "\n"))
-	if lines := total.checksOffLines(); lines != nil && !testing.Verbose() && !t.Failed() { // the log is hidden
-		fmt.Fprintf(os.Stderr, "schism: %s: %s\n", t.Name(), printable.Log(strings.Join(lines, "\n")))
-	}
+	total.conclude(t)
 }
 
 // configure applies the options, and then the environment.
@@ -217,70 +199,6 @@ func (h *testHunt) caseOf(trial testconfig.Trial) *Case {
 		return trial.Case
 	}
 	return DrawCase(h.s, trial.Seed, sim.NewSeeded(trial.Seed))
-}
-
-// conclude logs the known findings and the faults that never fired. It fails the test if a run has failed, the runs
-// prove nothing, a mark was not reached, or too many runs were slow.
-func (h *testHunt) conclude() {
-	h.t.Helper()
-	r := reportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Findings: h.known})
-	h.saveCoverage()
-	reason := r.Tallies[0].NoVerdict
-	if h.total != nil { // the total covers what concerns the whole system
-		reason = noVerdict(&r.Tallies[0], &h.sum)
-		r.ChecksOff = nil
-		h.addTo(h.total)
-	} else {
-		r.Code = h.code // the functions that one scenario of many has not reached are of no interest
-	}
-	for _, line := range r.KnownSummary() {
-		logf(h.t, "%s", line)
-	}
-	for _, text := range r.Notices {
-		logf(h.t, "notice: %s", text)
-	}
-	for _, faults := range r.NeverFired {
-		logf(h.t, "never fired: %s", faults)
-	}
-	for _, mark := range h.s.Want {
-		if h.complete && r.Runs >= enoughSeeds && !slices.Contains(h.sum.Reached, mark) {
-			h.t.Errorf("none of %d runs reached the mark %s", r.Runs, mark)
-		}
-	}
-	switch {
-	case h.report != nil:
-		h.t.Fatalf("\n%s", printable.Log(h.report()))
-	case reason != "":
-		h.t.Fatalf("%s has no verdict: %s", h.s.Name, reason)
-	}
-	for _, line := range r.Covered() {
-		logf(h.t, "%s", line)
-	}
-	if slow := r.Slow(); slow != nil {
-		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)))
-	}
-}
-
-// failure shrinks and saves the failing run of a trial, and returns the message about it.
-func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case}
-	with := ""
-	if !trial.Drawn {
-		f.seed = fmt.Sprint(trial.Seed)
-		with = " with SCHISM_SEED=" + f.seed
-	}
-	if r.Verdict == checker.Invalid {
-		next := "shrinking it"
-		if h.ShrinkRuns != nil && *h.ShrinkRuns == 0 {
-			next = "saving it"
-		}
-		fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
-		if err := checkName(h.s.Name); err != nil {
-			f.note("only go test can replay the case", err)
-		}
-		h.keep(f, trial)
-	}
-	return f.String()
 }
 
 // keep shrinks and saves the case of a failure. So that the message is not lost, shrinking is aborted after a third of

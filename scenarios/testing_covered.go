@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"cmp"
 	"sync"
 
 	"schism/scenarios/harness"
@@ -40,16 +39,5 @@ func (h *testHunt) saveCoverage() {
 	testProfile.Add(h.code)
 	if err := testProfile.Save(h.CoverProfile); err != nil {
 		h.t.Errorf("SCHISM_COVERPROFILE: %v", err)
-	}
-}
-
-// addTo adds the work of the hunt to the total of a [HuntEach].
-func (h *testHunt) addTo(total *HuntReport) {
-	total.count(&h.sum)
-	total.Summaries = append(total.Summaries, h.sum)
-	total.Tallies = append(total.Tallies, h.sum.tally(h.s))
-	if h.code != nil {
-		total.Code = cmp.Or(total.Code, new(CodeCoverage))
-		total.Code.Add(h.code)
 	}
 }

@@ -139,9 +139,6 @@ func (h *testHunt) count(run *testRun, differs bool) error {
 		h.code.profile.Add(run.code)
 	}
 	if !run.fails() {
-		if run.finding != nil {
-			h.known = append(h.known, *run.finding)
-		}
 		return nil
 	}
 	if !run.trial.Unreported {

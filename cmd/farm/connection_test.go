@@ -69,5 +69,6 @@ func TestExternalServerWithCredentialsAndTLS(t *testing.T) {
 	to += " --creds user.creds"
 	s.start("work --slots 1", to)
 	s.start("serve buggy --seeds 1-20", brisk, to).exits(1)
-	s.start("status --download found", to).exits(0, "20 of 20 runs", "VIOLATION: buggy seed", "in buggy: found/buggy-")
+	s.start("status --download found", to).exits(0, "20 of 20 runs", "VIOLATION: buggy seed", "in buggy: found/buggy-",
+		" shrunk; needs ", "replay found/buggy-", "page    found/index.html")
 }

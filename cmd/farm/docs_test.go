@@ -126,7 +126,7 @@ func (s site) runReadyFiles() {
 	for _, all := range []string{
 		kubernetes + script("kubernetes-merge.yaml", 0), github + script("github.yml", 1), read("slurm.sh"),
 	} {
-		if out := s.run("rm shard-*\n" + all); !strings.Contains(out, "0 violations: valid\n10 runs in ") {
+		if out := s.run("rm shard-*\n" + all); !strings.Contains(out, "\nno violation in 10 runs: valid\n") {
 			s.Errorf("%s\nprints\n%s", all, out)
 		}
 	}

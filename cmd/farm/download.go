@@ -4,11 +4,14 @@ import (
 	"archive/zip"
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 
+	"schism/cmd/farm/internal/child"
 	"schism/cmd/farm/internal/ledger"
 	"schism/cmd/farm/internal/queue"
 	"schism/scenarios"
@@ -19,6 +22,24 @@ import (
 type storedCase struct {
 	Finding scenarios.Finding `json:"finding"`
 	Dir     string            `json:"directory,omitempty"`
+}
+
+// failure returns the description of a downloaded case, with the paths that its files have now. It returns nil if there
+// is none, as in the archives of earlier releases and of runs that have no case.
+func (c storedCase) failure() *scenarios.ResultFailure {
+	if c.Dir == "" {
+		return nil
+	}
+	var f scenarios.ResultFailure
+	data, err := os.ReadFile(filepath.Join(c.Dir, child.FailureFile))
+	if err != nil || json.Unmarshal(data, &f) != nil {
+		return nil
+	}
+	f.Case = filepath.ToSlash(filepath.Join(c.Dir, path.Base(f.Case)))
+	if f.Page != "" {
+		f.Page = filepath.ToSlash(filepath.Join(c.Dir, path.Base(f.Page)))
+	}
+	return &f
 }
 
 // download returns the cases of a hunt. Unless dir is "", it downloads each into a directory of its own in dir.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,7 +25,8 @@ type output struct {
 
 func (o *output) addFlags(c *cobra.Command, dir string) {
 	c.Flags().BoolVar(&o.asJSON, "json", false, "print a JSON object, with the finding of every run")
-	c.Flags().StringVar(&o.dir, "download", dir, "download the shrunk cases and their reports into this `directory`")
+	c.Flags().StringVar(&o.dir, "download", dir,
+		"download the shrunk cases and their reports, and write index.html, into this `directory`")
 }
 
 func (f farm) newStatus() *cobra.Command {
@@ -86,34 +88,58 @@ func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o outp
 		return nil, err
 	}
 	cases, downloadErr := download(c.Context(), conn, l, o.dir)
+	result := f.result(conn.Name, l, *report, cases)
+	if o.dir != "" && len(cases) > 0 && downloadErr == nil {
+		downloadErr = scenarios.SaveIndex(result, o.dir)
+	}
 	if o.asJSON {
 		_, left := l.Progress()
 		err = json.NewEncoder(c.OutOrStdout()).Encode(statusJSON{
 			Name: conn.Name, Build: l.Build, Seeds: l.Seeds.String(), Updated: l.Updated, RunsLeft: left, Rate: l.Rate,
-			Workers: append([]ledger.Worker{}, l.Workers...), Cases: cases, Hunt: f.HuntJSON(report)})
+			Workers: append([]ledger.Worker{}, l.Workers...), Cases: cases, Hunt: f.HuntJSON(report, result)})
 	} else {
-		err = f.writeText(c.OutOrStdout(), l, *report, cases)
+		_, err = io.WriteString(c.OutOrStdout(), state(l, cases)+result.Summary())
 	}
 	return report, cmp.Or(err, downloadErr)
 }
 
-// writeText prints the state of a hunt.
-func (f farm) writeText(w io.Writer, l *ledger.Ledger, report scenarios.HuntReport, cases []storedCase) error {
-	fmt.Fprintf(w, "seeds %v, build %s, saved %v ago\n%s\n", l.Seeds, l.Build,
+// result returns the result of the named hunt, with the stories of the cases that were downloaded.
+func (f farm) result(name string, l *ledger.Ledger, report scenarios.HuntReport, cases []storedCase) *scenarios.Result {
+	report.Interrupted = false // an incomplete hunt may still be running, so it must not be printed as stopped
+	result := f.Result(&report)
+	result.Title = "farm " + name
+	result.Plan = fmt.Sprintf("seeds %v, build %s; %s", l.Seeds, l.Build, progress(l))
+	for _, stored := range cases {
+		saved := stored.failure()
+		if saved == nil {
+			continue
+		}
+		saved.Command = f.Command("replay", saved.Case)
+		for _, c := range result.Checks {
+			for _, failure := range c.Failures {
+				if c.Scenario == stored.Finding.Scenario && failure.Kind == saved.Kind {
+					failure.Run = saved.Run
+					failure.Story = saved.Story
+				}
+			}
+		}
+	}
+	return result
+}
+
+// state returns the lines with the progress, the workers and the cases of a hunt.
+func state(l *ledger.Ledger, cases []storedCase) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "seeds %v, build %s, saved %v ago\n%s\n", l.Seeds, l.Build,
 		max(0, time.Since(l.Updated)).Round(time.Second), progress(l))
 	for _, worker := range l.Workers {
-		fmt.Fprintf(w, "worker %s: %s\n", worker.Name, printable.Count(worker.Slots, "slot"))
-	}
-	// An incomplete hunt may still be running, so it must not be printed as stopped.
-	report.Interrupted = false
-	if err := f.WriteHunt(w, &report); err != nil {
-		return err
+		fmt.Fprintf(&b, "worker %s: %s\n", worker.Name, printable.Count(worker.Slots, "slot"))
 	}
 	for _, c := range cases {
-		fmt.Fprintf(w, "report on %s in %s: %s\n", c.Finding.ID, c.Finding.Scenario,
+		fmt.Fprintf(&b, "report on %s in %s: %s\n", c.Finding.ID, c.Finding.Scenario,
 			cmp.Or(c.Dir, "stored; see --download"))
 	}
-	return nil
+	return b.String()
 }
 
 // progress returns a line such as "1200 of 4000 runs (30 %), 410 runs/s, 2 workers".

@@ -16,7 +16,7 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 // are compiled into them. Tests that repeat runs check their determinism. The first two watch runs from outside,
 // and the third gives them workers and time.
 var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/hunt",
-	"scenarios/programs/examples", "scenarios/programs/internal/build",
+	"scenarios/internal/result", "scenarios/programs/examples", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
 	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo", "scenarios/programs/gotest"}

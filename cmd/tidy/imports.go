@@ -76,6 +76,7 @@ var layers = []layer{
 		"scenarios/internal/plans/faultplan",
 		"scenarios/internal/observe/copies"}},
 	{"scenarios/internal/builtin/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
+	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile"}},
 	{"scenarios/internal/hunt", []string{"sim/digest"}},
 	{"scenarios/internal/failure/pool", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/failure/caseedit", append([]string{"scenarios/internal/observe/programio"}, forTools...)},

@@ -2,8 +2,6 @@
 package extension
 
 import (
-	"io"
-
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
@@ -24,9 +22,9 @@ type Host struct {
 	Build func() (string, error)
 	// Command returns a command line that runs a subcommand of this program.
 	Command func(subcommand string, args ...string) string
-	// WriteHunt prints a merged report. HuntJSON returns it in the form of hunt --json.
-	WriteHunt func(io.Writer, *scenarios.HuntReport) error
-	HuntJSON  func(*scenarios.HuntReport) any
+	// Result returns the result of a merged report. HuntJSON returns both in the form of hunt --json.
+	Result   func(*scenarios.HuntReport) *scenarios.Result
+	HuntJSON func(*scenarios.HuntReport, *scenarios.Result) any
 	// Exit returns the error with which a subcommand sets the exit code for a report. Interrupted is the error for an
 	// interrupt.
 	Exit        func(*scenarios.HuntReport) error

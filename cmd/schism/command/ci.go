@@ -46,8 +46,9 @@ func (p *program) newCI() *cobra.Command {
 		Long: "Ci replays the cases of the corpus, then runs each scenario with new seeds. The seeds follow\n" +
 			"from the hash of the commit: the first is the number in its first 12 digits. Without a commit it\n" +
 			"is 1. Ci prints the seeds, with which hunt repeats the runs.\n" +
-			"Each failure becomes a shrunk case file in the directory of the artifacts.\n" +
-			"The report has its text and the command that replays it, even if ci is interrupted.\n" +
+			"It shrinks up to 10 failures, and groups them into findings by the faults that they need.\n" +
+			"The directory of the artifacts gets the cases, their reports, and the page index.html.\n" +
+			"The result has a command that replays each finding, even if ci is interrupted.\n" +
 			"A case in the corpus that expects a violation, and still has it, is an open bug, and so a\n" +
 			"failure. A planted bug in a scenario (a mutant) must be found within 200 runs.\n" +
 			"A regression case is also run with other seeds and times, and fails only with a violation.\n" +
@@ -216,7 +217,7 @@ func runCI(c *cobra.Command, g *guard) error {
 		g.salvage(e)
 	}
 	g.interrupted = c.Context().Err() != nil
-	g.end(forPeople(c.OutOrStdout()))
+	g.conclude()
 	err = writeReports(files, g, c.OutOrStdout())
 	if g.died == "" {
 		err = cmp.Or(err, g.profile.save(g.code))
@@ -241,9 +242,7 @@ func (g *guard) check(c *cobra.Command) error {
 	g.stderr = c.ErrOrStderr()
 	g.replayCorpus(ctx)
 	g.runFresh(ctx)
-	for i := range g.checked {
-		g.explain(ctx, &g.checked[i])
-	}
+	g.saveFailures(ctx)
 	g.exhausted = context.Cause(ctx) == errMemory || overMemory(g.memory)
 	return nil
 }

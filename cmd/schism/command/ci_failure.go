@@ -1,87 +1,164 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
+	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
-	"schism/sim/printable"
+	"schism/sim"
 )
 
-// maxShrunk is the number of failures that ci makes smaller. The others become cases as they are.
-const maxShrunk = 10
+const (
+	// maxShrunk is the number of failures that ci makes smaller.
+	maxShrunk = 10
+	// maxExamples is the number of findings whose examples become cases, if they were not shrunk. maxCases is the
+	// number of the first failures of each scenario that do so, too.
+	maxExamples, maxCases = 20, 3
+)
 
-// explain makes a case file of each failure that a run can repeat, and writes the text of every failure.
-func (g *guard) explain(ctx context.Context, c *checked) {
-	if len(c.failures) > 0 {
-		c.result = passed // until they are looked at again
-	}
-	for i := range c.failures {
-		f := &c.failures[i]
-		inflight.Do(inflight.Run{Scenario: c.scenario, File: c.file, Seed: f.seed, Violation: f.id}, func() {
-			if f.result == failed && f.seeded {
-				g.keep(ctx, c, f)
-			}
-			if f.file == "" && c.file == "" && f.seeded && f.result != stale {
-				f.whole = g.shows(g.table.Must(c.scenario).Run(f.seed, scenarios.Options{})).Failure()
-			}
-		})
-		if f.file == "" {
-			f.text += f.whole
+// saveFailures shrinks the failures that are most likely to be different bugs, and saves others as they are.
+func (g *guard) saveFailures(ctx context.Context) {
+	start := time.Now()
+	done := make(map[*failure]bool)
+	order := g.NewOrder(g.newStillFails(ctx))
+	for g.shrunk < maxShrunk && g.shrink > 0 && ctx.Err() == nil {
+		next, found := order.Next()
+		if !found {
+			break
 		}
-		c.result = max(c.result, f.result)
+		g.shrunk++
+		g.keep(ctx, next.Check, next.Failure, true)
+		done[next.Failure] = true
+	}
+	keep := func(c *checked, f *failure) {
+		if !done[f] && f.HasSeed {
+			g.keep(ctx, c, f, false)
+			done[f] = true
+		}
+	}
+	for _, c := range g.Checks {
+		for _, f := range c.Failures[:min(len(c.Failures), maxCases)] {
+			keep(c, f)
+		}
+	}
+	findings, _ := g.Findings()
+	for _, f := range findings[:min(len(findings), maxExamples)] {
+		keep(f.Check, f.Failure)
+	}
+	g.saving = time.Since(start)
+}
+
+// newStillFails returns a function that runs the example of a failure without some of its faults, and reports whether
+// it fails as before. All its calls together get a fifth of the runs of one search of the shrinker, and the time of
+// one.
+func (g *guard) newStillFails(ctx context.Context) func(*checked, *failure) bool {
+	var runs int
+	var spent time.Duration
+	return func(c *checked, f *failure) (fails bool) {
+		s := g.table.Must(c.Scenario)
+		if runs >= scenarios.ShrinkBudget(s).Runs/5 || spent >= g.shrink || ctx.Err() != nil {
+			return false
+		}
+		start := time.Now()
+		inflight.Do(inflight.Run{Scenario: s.Name, Seed: f.Seed, Violation: f.ID}, func() {
+			r, err := exampleOf(s, f).Run(scenarios.Options{Budget: harness.QuickBudget})
+			fails = err == nil && r.Verdict == checker.Invalid && r.Known == nil && r.ID() == f.ID &&
+				r.Violations[0].Subkind == f.Subkind
+		})
+		runs++
+		spent += time.Since(start)
+		return fails
 	}
 }
 
-// keep writes the case of a failure into the artifact directory, smaller if there is time.
-func (g *guard) keep(ctx context.Context, c *checked, f *failure) {
-	noCase := func(err error) { f.text += "no case was kept: " + strings.TrimSuffix(err.Error(), "\n") + "\n" }
-	large, err := g.caseOfFailure(c, f)
-	if err != nil {
-		noCase(err)
-		return
+// exampleOf returns the case of the example of a failure in s, which has not been run yet.
+func exampleOf(s *scenarios.Scenario, f *failure) *scenarios.Case {
+	c := scenarios.DrawCase(s, f.Seed, sim.NewSeeded(f.Seed))
+	if f.Without != 0 {
+		c.Schedule = f.Without.RemoveFrom(c.Schedule)
 	}
-	o := scenarios.SaveOptions{Dir: g.artifacts, Name: runName(c, large),
-		Replay: func(file string) string { return g.again("replay", filepath.ToSlash(file)) }}
-	if g.shrunk < maxShrunk && g.shrink > 0 && ctx.Err() == nil {
-		g.shrunk++
-		budget := scenarios.ShrinkBudget(large.Scenario)
-		budget.Time = g.shrink
-		budget.Workers = g.workers
-		defer g.reportShrinking(g.stderr, &budget)()
-		o.Shrink = &budget
+	return c
+}
+
+// keep writes the case of a failure into the directory of the artifacts, if it has a violation. A fresh run without a
+// case gets its report alone.
+func (g *guard) keep(ctx context.Context, c *checked, f *failure, shrinks bool) {
+	if f.Status == failed {
+		var regressed *scenarios.Case
+		if i := slices.Index(g.Checks[:g.cases], c); i >= 0 {
+			regressed = g.regressed[i]
+		}
+		o := scenarios.SaveOptions{Dir: g.artifacts}
+		if shrinks {
+			budget := scenarios.ShrinkBudget(g.table.Must(c.Scenario))
+			budget.Time = g.shrink
+			budget.Workers = g.workers
+			defer g.reportShrinking(g.stderr, &budget)()
+			o.Shrink = &budget
+		}
+		g.saveExample(ctx, c, f, regressed, o)
 	}
-	saved := scenarios.Failure{Report: large.Settled}
-	if err := saved.Save(ctx, large, o); err != nil {
-		noCase(err)
-		return
+	if f.Case == "" && c.File == "" && f.Status != stale {
+		inflight.Do(inflight.Run{Scenario: c.Scenario, Seed: f.Seed, Violation: f.ID}, func() {
+			f.Report = g.shows(g.table.Must(c.Scenario).Run(f.Seed, scenarios.Options{})).Failure()
+		})
 	}
-	f.text += saved.String()
-	if c.file == "" {
-		f.text += "see      " + f.replay + "\n"
+}
+
+// saveExample saves the example of a failure, and sets its story. The example is the case regressed, or else the run of
+// the failure's seed. If that run has another result now, the failure becomes stale.
+func (p *program) saveExample(ctx context.Context, c *checked, f *failure, regressed *scenarios.Case,
+	o scenarios.SaveOptions) {
+	o.Replay = func(file string) string { return p.again("replay", filepath.ToSlash(file)) }
+	save := func() error {
+		large, err := p.caseOfFailure(c, f, regressed)
+		if err != nil {
+			return err
+		}
+		o.Name = runName(c, large)
+		saved := scenarios.Failure{Report: large.Settled}
+		if err := saved.Save(ctx, large, o); err != nil {
+			return err
+		}
+		original := f.Command
+		saved.Describe(f)
+		if f.Without != 0 {
+			f.Text += fmt.Sprintf("shrinking began with this run, changed so that it lacks %v\n", f.Without)
+		}
+		if c.File == "" {
+			f.Report += "see      " + original + "\n"
+		}
+		return nil
 	}
-	f.file = filepath.ToSlash(saved.File)
-	f.replay = o.Replay(saved.File)
+	inflight.Do(inflight.Run{Scenario: c.Scenario, File: c.File, Seed: f.Seed, Violation: f.ID}, func() {
+		if err := save(); err != nil {
+			f.Text += "no case was kept: " + strings.TrimSuffix(err.Error(), "\n") + "\n"
+		}
+	})
 }
 
 // caseOfFailure returns the case that fails. It repeats the run, and marks f as stale if the result is another one.
-func (g *guard) caseOfFailure(c *checked, f *failure) (*scenarios.Case, error) {
-	if f.kept != nil {
-		return f.kept, f.kept.Settle()
+func (p *program) caseOfFailure(c *checked, f *failure, regressed *scenarios.Case) (*scenarios.Case, error) {
+	if regressed != nil {
+		return regressed, regressed.Settle()
 	}
-	kept, err := scenarios.CaseOf(g.table.Must(c.scenario), f.seed)
-	if differs := (*scenarios.Unrepeatable)(nil); errors.As(err, &differs) {
-		f.result = stale
+	kept := exampleOf(p.table.Must(c.Scenario), f)
+	err := kept.Settle()
+	if _, differs := errors.AsType[*scenarios.Unrepeatable](err); differs {
+		f.Status = stale
 		return nil, err
 	}
-	if err == nil && kept.Expect != f.id {
-		f.result = stale
-		err = fmt.Errorf("the run ended with %s, and its repetition with %s: %s", f.id, kept.Expect, kept.Divergence())
+	if err == nil && kept.Expect != f.ID {
+		f.Status = stale
+		err = fmt.Errorf("the run ended with %s, and its repetition with %s: %s", f.ID, kept.Expect, kept.Divergence())
 	}
 	return kept, err
 }
@@ -89,48 +166,8 @@ func (g *guard) caseOfFailure(c *checked, f *failure) (*scenarios.Case, error) {
 // runName names the run that failed, in the names of files: the case of the corpus that was replayed, or the scenario
 // and its seed.
 func runName(c *checked, kept *scenarios.Case) string {
-	if c.file != "" {
-		return c.name()
+	if c.File != "" {
+		return c.Name()
 	}
 	return strings.TrimSuffix(kept.FileName(), caseExtension)
-}
-
-// headline returns one line about the failure: "raft-election-safety, seed 7, first of 12".
-func (f *failure) headline() string {
-	text := cmp.Or(f.title, f.id)
-	if f.seeded {
-		text += fmt.Sprintf(", seed %d", f.seed)
-	}
-	if f.times > 1 {
-		text += fmt.Sprintf(", first of %d", f.times)
-	}
-	return text
-}
-
-// block returns the text below the headline of f: the command that repeats it, then the run, then the mismatches of a
-// stale case.
-func (f *failure) block() string {
-	text := f.text + f.mismatches
-	if f.replay != "" {
-		text = "replay   " + f.replay + "\n" + text
-	}
-	return text
-}
-
-// rest returns a line with the number of further failures of c, which the reports do not describe; "" if there are
-// none.
-func (c *checked) rest() string {
-	if c.more == 0 {
-		return ""
-	}
-	return "and " + printable.Count(c.more, "run") + " with other violations\n"
-}
-
-// indented returns text with every line indented.
-func indented(text string) string {
-	var b strings.Builder
-	for line := range strings.Lines(text) {
-		b.WriteString("    " + line)
-	}
-	return b.String()
 }

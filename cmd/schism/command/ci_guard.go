@@ -32,98 +32,50 @@ type guard struct {
 	seedless bool
 	memory   int64
 
-	// checked has the result of each case of the corpus, then of each scenario.
-	checked []checked
-	cases   int
-	runs    int
-	mutants int
-	// most is the largest number of runs of one scenario, shrunk the number of failures that were made smaller.
-	most, shrunk int
-	wall         time.Duration
-	// unreached lists the marks that no new run has reached. They are a failure only with requireMarks.
-	unreached []string
-	// checksOff is HuntReport.ChecksOff of the runs with fresh seeds.
-	checksOff []string
-	// covered describes the work of the runs with fresh seeds, and code counts their statements on request.
-	covered []string
-	code    *scenarios.CodeCoverage
-	// neverFired and known are reported likewise: the faults that never fired, and the known findings.
-	neverFired, known []string
-	notices           []string
-	stderr            io.Writer
+	// Result has a check for each case of the corpus, then for each scenario. cases is the number of the former.
+	scenarios.Result
+	cases int
+	// regressed has an element for each case: the run that has an unexpected violation, or nil.
+	regressed []*scenarios.Case
+	// most is the largest number of runs of one scenario.
+	most int
+	// code counts the statements of the runs with fresh seeds, on request.
+	code   *scenarios.CodeCoverage
+	stderr io.Writer
+	// shrunk is the number of the failures that were chosen for shrinking, and saving the real time of that and of
+	// writing all cases.
+	shrunk int
+	saving time.Duration
 	// interrupted and exhausted are set if a signal, or a lack of memory, ended the run early.
 	interrupted, exhausted bool
 	// died describes the end of the process that made the runs, "" if it ended in order.
 	died string
 }
 
-// result is the result of a case or a scenario in the reports of ci.
-type result uint8
-
-// The results, from the least to the most severe.
-const (
-	passed result = iota
-	// weakened is a regression case that passes, but may no longer reach its bug. It is a warning.
-	weakened
-	skipped
-	unknown
-	stale
-	// open is a case that expects a violation and still has it: the bug is not fixed yet.
-	open
-	failed
+// The parts of a result: checked is a case of the corpus or a scenario, and failure is one thing that went wrong in it.
+type (
+	checked = scenarios.ResultCheck
+	failure = scenarios.ResultFailure
 )
 
-var resultNames = [...]string{"passed", "weakened", "not finished", "unknown", "stale", "open", "failed"}
+// The statuses of checks and failures, from the least to the most severe.
+const (
+	passed     = scenarios.ResultPassed
+	weakened   = scenarios.ResultWeakened
+	unfinished = scenarios.ResultUnfinished
+	unknown    = scenarios.ResultUnknown
+	stale      = scenarios.ResultStale
+	open       = scenarios.ResultOpen
+	failed     = scenarios.ResultFailed
+)
 
-// String returns the result's name.
-func (r result) String() string { return resultNames[r] }
-
-// checked is a case of the corpus, or a scenario with its seeds, and its result.
-type checked struct {
-	// file is that of the case, "" for a scenario. scenario is empty if the case cannot be read.
-	file, scenario, seeds string
-	result                result
-	runs                  int
-	spent                 time.Duration
-	failures              []failure
-	// more is the number of runs with further violations, which have no text of their own.
-	more int
-}
-
-// name names c: the file of a case without its extension, or the scenario.
-func (c *checked) name() string {
-	if c.file == "" {
-		return c.scenario
-	}
-	kept := scenarios.Kept{File: c.file}
-	return kept.Name()
-}
-
-// fail adds a failure.
-func (c *checked) fail(f failure) {
-	c.failures = append(c.failures, f)
-	c.result = max(c.result, f.result)
-}
-
-// failure is one thing that went wrong.
-type failure struct {
-	// title, if not "", replaces the ID in the headline.
-	title string
-
-	result result
-	// id is the ID of the violation, or a short name for another problem. seed is the seed of the run, if seeded.
-	id     string
-	seed   uint64
-	seeded bool
-	// times is how often it was seen.
-	times int
-	// text describes the failure, replay is the command that repeats it, and file the case that was written, if any.
-	// whole describes the run if there is no such case.
-	text, whole, replay, file string
-	// mismatches has a line for each difference between the run of a kept case and the result that the case expects.
-	mismatches string
-	// kept is the case, if there is one already.
-	kept *scenarios.Case
+// newFailure returns a failure that is not one of a seed. The command repeats it.
+func newFailure(status scenarios.ResultStatus, id, headline, command string) failure {
+	f := failure{Status: status}
+	f.ID = id
+	f.Headline = headline
+	f.Command = command
+	return f
 }
 
 // readCorpus lists the cases of this shard that are about the chosen scenarios. It includes those that cannot be read.
@@ -140,23 +92,24 @@ func (g *guard) readCorpus() error {
 		return err
 	}
 	for i, file := range files {
-		if oneLine(file) != file {
+		if printable.Text(file) != file || strings.ContainsAny(file, "\r\n") {
 			return fmt.Errorf("the name of a case file has unprintable characters: %s", printable.Excerpt(file))
 		}
 		if !g.shard.Has(i) {
 			continue
 		}
-		c := checked{file: filepath.ToSlash(file), result: skipped}
+		c := &checked{File: filepath.ToSlash(file), IsUnfinished: true}
 		if kept, err := g.table.ReadCase(file); err == nil {
 			if !slices.Contains(g.chosen, kept.Scenario) {
 				continue
 			}
-			c.scenario = kept.Scenario.Name
-			c.seeds = fmt.Sprint(kept.Seed)
+			c.Scenario = kept.Scenario.Name
+			c.Seeds = fmt.Sprint(kept.Seed)
 		}
-		g.checked = append(g.checked, c)
+		g.Checks = append(g.Checks, c)
 	}
-	g.cases = len(g.checked)
+	g.cases = len(g.Checks)
+	g.regressed = make([]*scenarios.Case, g.cases)
 	return nil
 }
 
@@ -178,93 +131,113 @@ func (g *guard) replayCorpus(ctx context.Context) {
 	for range min(g.processes(), g.cases) {
 		wg.Go(func() {
 			for i := int(next.Add(1)) - 1; i < g.cases && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				g.checked[i].replay(ctx, g)
+				g.regressed[i] = g.replay(ctx, g.Checks[i])
 				n := int(done.Add(1))
 				s.set(n, g.cases-n, "")
 			}
 		})
 	}
 	wg.Wait()
-	g.wall += time.Since(start)
-	for i := range g.checked {
-		g.runs += g.checked[i].runs
-	}
+	g.Wall += time.Since(start)
 }
 
-// replay replays a case of the corpus.
-func (c *checked) replay(ctx context.Context, g *guard) {
+// replay replays a case of the corpus. It returns the run that has an unexpected violation, or nil.
+func (g *guard) replay(ctx context.Context, c *checked) (regressed *scenarios.Case) {
 	start := time.Now()
-	c.result = passed
-	c.runs = 1
-	defer func() { c.spent = time.Since(start) }()
-	again := g.again("replay", c.file)
+	c.IsUnfinished = false
+	c.Runs = 1
+	defer func() { c.Spent = time.Since(start) }()
+	again := g.again("replay", c.File)
 	if g.strict {
 		again += " --strict"
 	}
-	kept, err := g.table.ReadCase(c.file)
+	kept, err := g.table.ReadCase(c.File)
 	if err != nil {
-		c.fail(failure{result: stale, id: "unreadable", times: 1, text: err.Error() + "\n", replay: again})
-		return
+		c.Fail(failureOfError("unreadable", err, again))
+		return nil
 	}
-	run := inflight.Run{Scenario: c.scenario, File: c.file}
-	inflight.Do(run, func() { c.compare(ctx, scenarios.CorpusCase{File: c.file, Case: kept}, g, again) })
-	if c.result > skipped {
-		run.Violation = c.failures[0].id
+	run := inflight.Run{Scenario: c.Scenario, File: c.File}
+	inflight.Do(run, func() { regressed = g.compare(ctx, c, scenarios.CorpusCase{File: c.File, Case: kept}, again) })
+	if c.Status() > unfinished {
+		run.Violation = c.Failures[0].ID
 		inflight.Found(run)
 	}
+	return regressed
 }
 
-// compare checks a saved case, and records the result. The command again repeats the check.
-func (c *checked) compare(ctx context.Context, k scenarios.CorpusCase, g *guard, again string) {
+// failureOfError returns the failure of a case that is stale because of an error.
+func failureOfError(id string, err error, command string) failure {
+	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
+	f := newFailure(stale, id, headline, command)
+	f.Text = rest
+	return f
+}
+
+// compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
+// that has an unexpected violation, or nil.
+func (g *guard) compare(ctx context.Context, c *checked, k scenarios.CorpusCase, again string) *scenarios.Case {
 	kept := k.Case
 	r, err := k.Check(ctx, g.strict)
 	if err != nil && ctx.Err() != nil {
-		c.result = skipped
-		return
+		c.IsUnfinished = true
+		return nil
 	}
 	if err != nil {
-		c.fail(failure{result: stale, id: "unplayable", times: 1, text: err.Error() + "\n", replay: again})
-		return
+		c.Fail(failureOfError("unplayable", err, again))
+		return nil
 	}
-	c.runs = r.Runs
-	f := failure{result: stale, id: "stale", seed: r.Run.Seed, seeded: true, times: 1, replay: again}
+	c.Runs = r.Runs
+	f := newFailure(stale, "stale", "", again)
+	f.Seed = r.Run.Seed
+	f.HasSeed = true
+	var regressed *scenarios.Case
 	switch id := r.Report.ID(); {
 	case r.Status == scenarios.CasePassed || r.Status == scenarios.CaseReproduced && !k.Open():
-		return
+		return nil
 	case r.Status == scenarios.CaseWeakened:
-		f.result = weakened
-		f.id = "weakened"
+		f.Status = weakened
+		f.ID = "weakened"
 	case r.Status == scenarios.CaseReproduced:
-		f.result = open
-		f.id = id
-		f.text = "still fails as saved: not fixed\n"
+		f.Status = open
+		f.ID = id
 	case r.Report.Verdict == checker.Invalid && id != kept.Expect:
-		f.result = failed
-		f.id = id
-		f.kept = r.Run
+		f.Status = failed
+		f.ID = id
+		f.Subkind = r.Report.Violations[0].Subkind
+		regressed = r.Run
 	case r.Report.Verdict == checker.Unknown:
-		f.result = unknown
-		f.id = id
+		f.Status = unknown
+		f.ID = id
 	}
-	save := g.again("save", c.file, "-o", c.file)
+	g.describeCase(&f, k, r)
+	c.Fail(f)
+	return regressed
+}
+
+// describeCase sets the texts of the failure of a saved case, whose status is set.
+func (g *guard) describeCase(f *failure, k scenarios.CorpusCase, r *scenarios.CaseResult) {
+	save := g.again("save", k.File, "-o", k.File)
 	switch {
 	case len(r.Weaknesses) > 0:
-		f.text = strings.Join(r.Weaknesses, "\n") + "\n"
-	case kept.Regression() && f.result != stale:
-		f.text = r.Summary(kept) + "\n"
-		f.whole = r.Report.Failure()
-	case f.result == stale && k.Open() && r.Report.Verdict == checker.Valid:
-		f.title = "no longer fails"
-		f.text = "if the bug is fixed, make this a regression case: " + save + "\n"
+		f.Headline = strings.Join(r.Weaknesses, "; ")
+		return
+	case f.Status == stale && k.Open() && r.Report.Verdict == checker.Valid:
+		f.Title = "no longer fails"
+		f.Headline = "if the bug is fixed, make this a regression case: " + save
+		return
+	case k.Case.Regression() && f.Status != stale:
+		f.Text = r.Summary(k.Case) + "\n"
+	case f.Status == open:
+		f.Text = "still fails as saved: not fixed\n"
 	default:
-		f.mismatches = mismatchLines(r.Mismatches)
-		f.whole = r.Report.Failure()
-		if f.result == stale {
-			f.title = "its run has changed"
-			f.text = "if this change is intended, run " + save + "\n"
-		}
+		f.Text = mismatchLines(r.Mismatches)
 	}
-	c.fail(f)
+	f.Report = r.Report.Failure()
+	f.Headline = r.Report.Headline(nil)
+	if f.Status == stale {
+		f.Title = "its run has changed"
+		f.Headline = "if this change is intended, run " + save
+	}
 }
 
 // mismatchLines returns a line for each mismatch of a stale case.

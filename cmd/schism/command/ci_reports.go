@@ -7,8 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
+	"schism/scenarios"
 	"schism/scenarios/wholefile"
 )
 
@@ -17,21 +19,22 @@ type reportFile struct {
 	name string
 	// added is set if the report is appended to the file: earlier commands of the step may have written to
 	// GitHub's summary.
-	added bool
-	write func(io.Writer, *guard) error
+	added  bool
+	render func() string
 }
 
 // reportFiles returns the report files to write after the run. It is called before the run, and fails if one of them
 // cannot be written, so that no long run ends without its reports.
 func reportFiles(g *guard) ([]reportFile, error) {
 	var all []reportFile
+	markdown := func() string { return g.Markdown(summaryRoom(g)) }
 	if g.junit != "" {
-		all = append(all, reportFile{g.junit, false, writeJUnit})
+		all = append(all, reportFile{g.junit, false, g.JUnit})
 	}
 	if g.summary != "" {
-		all = append(all, reportFile{g.summary, false, writeSummary})
+		all = append(all, reportFile{g.summary, false, markdown})
 	} else if name := os.Getenv("GITHUB_STEP_SUMMARY"); name != "" {
-		all = append(all, reportFile{name, true, writeSummary})
+		all = append(all, reportFile{name, true, markdown})
 	}
 	for _, f := range all {
 		if err := os.MkdirAll(filepath.Dir(f.name), 0o777); err != nil {
@@ -44,16 +47,29 @@ func reportFiles(g *guard) ([]reportFile, error) {
 	return all, nil
 }
 
-// writeReports writes all files, also if one of them fails, and annotates the change.
+// writeReports prints the result, writes all files, also if one of them fails, and annotates the change.
 func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 	var errs []error
+	if g.hasArtifacts() {
+		errs = append(errs, scenarios.SaveIndex(&g.Result, g.artifacts))
+	}
+	errs = append(errs, printForPeople(stdout, g.Text()))
 	if os.Getenv("GITHUB_ACTIONS") != "" {
-		errs = append(errs, writeAnnotations(toRunner(stdout), g))
+		_, err := io.WriteString(toRunner(stdout), g.Annotations(inWorkspace))
+		errs = append(errs, err)
 	}
 	for _, f := range files {
-		errs = append(errs, f.replace(g))
+		errs = append(errs, f.replace())
 	}
 	return errors.Join(errs...)
+}
+
+// hasArtifacts reports whether the run needs a page: it has saved a case, or the page of an earlier run would otherwise
+// show failures that are gone.
+func (g *guard) hasArtifacts() bool {
+	isSaved := func(f *failure) bool { return f.Case != "" }
+	return g.HasPage(g.artifacts) ||
+		slices.ContainsFunc(g.Checks, func(c *checked) bool { return slices.ContainsFunc(c.Failures, isSaved) })
 }
 
 // check fails if the report cannot be written.
@@ -70,7 +86,7 @@ func (f *reportFile) check() error {
 }
 
 // replace writes the report.
-func (f *reportFile) replace(g *guard) error {
+func (f *reportFile) replace() error {
 	var text bytes.Buffer
 	if info, err := os.Stat(f.name); f.added && err == nil && info.Mode().IsRegular() {
 		before, err := os.ReadFile(f.name)
@@ -79,9 +95,7 @@ func (f *reportFile) replace(g *guard) error {
 		}
 		text.Write(before)
 	}
-	if err := f.write(&text, g); err != nil {
-		return err
-	}
+	text.WriteString(f.render())
 	err := wholefile.Replace(f.name, text.Bytes())
 	if onlyInPlace(err) {
 		return os.WriteFile(f.name, text.Bytes(), 0o666)

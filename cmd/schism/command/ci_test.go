@@ -3,7 +3,6 @@ package command
 import (
 	"bytes"
 	"context"
-	"encoding/xml"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -41,24 +40,24 @@ func TestCIKeepsFreshFailures(t *testing.T) {
 	g := guardOf(t, 3, &broken)
 	g.runFresh(t.Context())
 	g.shrink = 1 << 40
-	c := &g.checked[0]
-	g.explain(t.Context(), c)
-	if c.result != failed || len(c.failures) != 1 || g.exitCode() != exitViolation || c.runs != 3 {
-		t.Fatalf("%d runs, %v with %d failures, exit code %d", c.runs, c.result, len(c.failures), g.exitCode())
+	c := g.Checks[0]
+	g.saveFailures(t.Context())
+	if c.Status() != failed || len(c.Failures) != 1 || g.exitCode() != exitViolation || c.Runs != 3 {
+		t.Fatalf("%d runs, %v with %d failures, exit code %d", c.Runs, c.Status(), len(c.Failures), g.exitCode())
 	}
-	f := &c.failures[0]
-	if f.times != 3 || f.seed != g.seeds.First || f.id != "raft-leader-completeness" {
-		t.Errorf("%s: %d times, want the first of 3", f.headline(), f.times)
+	f := c.Failures[0]
+	if f.Runs != 3 || f.Seed != g.seeds.First || f.ID != "raft-leader-completeness" {
+		t.Errorf("%s with seed %d: %d times, want the first of 3", f.ID, f.Seed, f.Runs)
 	}
-	if !strings.Contains(f.text, "\nshrunk   ") || !strings.Contains(f.replay, f.file) {
-		t.Errorf("got\n%s", f.block())
+	if !strings.Contains(f.Report, "\nshrunk   ") || !strings.Contains(f.Command, f.Case) {
+		t.Errorf("got\n%s", g.Text())
 	}
-	kept, err := scenarios.ReadCase(f.file)
+	kept, err := scenarios.ReadCase(f.Case)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if report, err := kept.Run(scenarios.Options{}); err != nil || report.ID() != f.id || len(kept.Drift(report)) > 0 {
-		t.Errorf("the result of the case is %v, %v, want %s", report.ID(), err, f.id)
+	if report, err := kept.Run(scenarios.Options{}); err != nil || report.ID() != f.ID || len(kept.Drift(report)) > 0 {
+		t.Errorf("the result of the case is %v, %v, want %s", report.ID(), err, f.ID)
 	}
 }
 
@@ -70,22 +69,22 @@ func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
 	broken.Finds = nil
 	for _, test := range []struct {
 		scenario *scenarios.Scenario
-		result   result
+		result   scenarios.ResultStatus
 		exit     exitCode
 	}{{mutant, passed, exitValid}, {&broken, open, exitViolation}} {
 		kept, err := scenarios.CaseOf(test.scenario, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		g := &guard{runs: 1, checked: []checked{{file: "canary.txtar", scenario: test.scenario.Name}}}
-		c := &g.checked[0]
-		c.compare(t.Context(), scenarios.Kept{File: c.file, Case: kept}, &guard{program: schism}, "again")
-		g.explain(t.Context(), c)
-		if c.result != test.result || g.exitCode() != test.exit {
-			t.Errorf("%v with exit code %d, want %v with %d", c.result, g.exitCode(), test.result, test.exit)
+		c := &checked{File: "canary.txtar", Scenario: test.scenario.Name}
+		g := &guard{program: schism, Result: scenarios.Result{Checks: []*checked{c}}}
+		g.compare(t.Context(), c, scenarios.Kept{File: c.File, Case: kept}, "again")
+		g.saveFailures(t.Context())
+		if c.Status() != test.result || g.exitCode() != test.exit {
+			t.Errorf("%v with exit code %d, want %v with %d", c.Status(), g.exitCode(), test.result, test.exit)
 		}
-		if test.result == open && !strings.HasPrefix(c.failures[0].text, "still fails as saved: not fixed\n") {
-			t.Errorf("got\n%s", c.failures[0].text)
+		if test.result == open && !strings.Contains(g.Text(), "\n    still fails as saved: not fixed\n") {
+			t.Errorf("got\n%s", g.Text())
 		}
 	}
 }
@@ -94,12 +93,12 @@ func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
 // deterministic. ci reports this instead of the violation.
 func TestCITellsWhatIsNotDeterministic(t *testing.T) {
 	g := guardOf(t, 1)
-	g.runs = 1
-	g.checked = []checked{{scenario: "raft/kv/calm", runs: 1}}
-	c := &g.checked[0]
-	g.addFindings(c, []scenarios.Finding{{Scenario: c.scenario, Seed: 3, ID: "gone"}})
-	g.explain(t.Context(), c)
-	if text := c.failures[0].text; !strings.Contains(text, "the run ended with gone, and its repetition with clean") {
+	f := failure{Status: failed, Runs: 1, HasSeed: true}
+	f.ID = "gone"
+	f.Seed = 3
+	g.Checks = []*checked{{Scenario: "raft/kv/calm", Runs: 1, Failures: []*failure{&f}}}
+	g.saveFailures(t.Context())
+	if text := g.Text(); !strings.Contains(text, "the run ended with gone, and its repetition with clean") {
 		t.Errorf("got\n%s", text)
 	}
 	if code := g.exitCode(); code != exitStale {
@@ -113,16 +112,16 @@ func TestCIMustFindMutants(t *testing.T) {
 	blind.Finds = []string{"no-such-violation"}
 	g := guardOf(t, 3, &blind)
 	g.runFresh(t.Context())
-	c := &g.checked[0]
-	if c.runs != scenarios.MutantRuns || c.failures[0].id != "mutant missed" || g.exitCode() != exitViolation {
-		t.Errorf("%d runs, %v, exit code %d", c.runs, c.failures, g.exitCode())
+	c := g.Checks[0]
+	if c.Runs != scenarios.MutantRuns || c.Failures[0].ID != "mutant missed" || g.exitCode() != exitViolation {
+		t.Errorf("%d runs, %v, exit code %d", c.Runs, c.Failures, g.exitCode())
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	g = guardOf(t, 3, &blind)
 	g.runFresh(ctx)
-	if c := &g.checked[0]; c.result != skipped || len(c.failures) > 0 || g.exitCode() != exitUnknown {
-		t.Errorf("%v with %d failures if ci is interrupted, exit code %d", c.result, len(c.failures), g.exitCode())
+	if c := g.Checks[0]; c.Status() != unfinished || len(c.Failures) > 0 || g.exitCode() != exitUnknown {
+		t.Errorf("%v with %d failures if ci is interrupted, exit code %d", c.Status(), len(c.Failures), g.exitCode())
 	}
 }
 
@@ -132,8 +131,9 @@ func TestCIFoundMutantsAreFinished(t *testing.T) {
 	report := g.hunt(t.Context(), "", g.chosen, scenarios.HuntOptions{Seeds: g.seeds, ExpectMutants: true})
 	interrupted, cancel := context.WithCancel(t.Context())
 	cancel()
-	if c := g.fresh(interrupted, report.Tallies[0], report); c.result != passed || c.runs >= 100 {
-		t.Errorf("%v after %d runs, want %v after fewer than 100", c.result, c.runs, passed)
+	g.addFresh(interrupted, report)
+	if c := g.Checks[0]; c.Status() != passed || c.Runs >= 100 {
+		t.Errorf("%v after %d runs, want %v after fewer than 100", c.Status(), c.Runs, passed)
 	}
 }
 
@@ -144,11 +144,12 @@ func TestCIWithoutARunIsNoSuccess(t *testing.T) {
 	if code := g.exitCode(); code != exitUnknown {
 		t.Errorf("exit code %d", code)
 	}
-	g = &guard{runs: 7, checked: []checked{{scenario: "a", result: passed}, {scenario: "b", result: skipped}}}
+	g = &guard{Result: scenarios.Result{Checks: []*checked{{Scenario: "a", Runs: 7},
+		{Scenario: "b", IsUnfinished: true}}}}
 	if code := g.exitCode(); code != exitUnknown {
 		t.Errorf("exit code %d if one scenario was not run", code)
 	}
-	g.checked[1].result = passed
+	g.Checks[1].IsUnfinished = false
 	if code := g.exitCode(); code != exitValid {
 		t.Errorf("exit code %d if all were", code)
 	}
@@ -177,8 +178,8 @@ func TestCIShardsDivideTheCorpus(t *testing.T) {
 			if err := g.readCorpus(); err != nil {
 				t.Fatal(err)
 			}
-			for _, c := range g.checked {
-				got = append(got, c.file)
+			for _, c := range g.Checks {
+				got = append(got, c.File)
 			}
 		}
 		slices.Sort(got)
@@ -210,11 +211,7 @@ func TestCIInterrupted(t *testing.T) {
 		strings.Contains(text, "out of time") {
 		t.Errorf("got %q", &stdout)
 	}
-	var report junitSuites
-	if err := xml.Unmarshal([]byte(read(t, junit)), &report); err != nil {
-		t.Fatal(err)
-	}
-	if s := report.Suite; s.Tests != len(s.Cases) || s.Tests < 10 || s.Failures > 0 {
+	if s := readJUnit(t, junit).Suite; s.Tests != len(s.Cases) || s.Tests < 10 || s.Failures > 0 {
 		t.Errorf("%d tests, %d failures", s.Tests, s.Failures)
 	}
 	if !strings.HasPrefix(read(t, summary), "## schism: interrupted\n") {

@@ -31,11 +31,11 @@ func (g *guard) findUnread() {
 		}
 		if n := g.countCases(dir); n > 0 {
 			dir = filepath.ToSlash(dir)
-			c := checked{file: dir}
-			c.fail(failure{result: unknown, id: "not replayed", times: 1, replay: g.again("replay", dir),
-				text: fmt.Sprintf("%s has %s of this table; --corpus %s replays them, and --corpus '' none\n", dir,
-					printable.Count(n, "saved case"), shellWord(dir))})
-			g.checked = append(g.checked, c)
+			headline := fmt.Sprintf("%s has %s of this table; --corpus %s replays them, and --corpus '' none", dir,
+				printable.Count(n, "saved case"), shellWord(dir))
+			c := &checked{File: dir}
+			c.Fail(newFailure(unknown, "not replayed", headline, g.again("replay", dir)))
+			g.Checks = append(g.Checks, c)
 		}
 		return nil
 	})

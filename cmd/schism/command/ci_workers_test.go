@@ -11,7 +11,7 @@ import (
 
 // TestCIDoesNotDependOnTheWorkers also gives the race detector both pools of ci, and the progress reporter.
 func TestCIDoesNotDependOnTheWorkers(t *testing.T) {
-	speed := regexp.MustCompile(` in [\d.]+ s, [\d.]+ runs/s`)
+	speed := regexp.MustCompile(` in [\d.]+ s: [\d.]+ runs/s`)
 	t.Setenv("GITHUB_STEP_SUMMARY", "")
 	t.Chdir(t.TempDir())
 	p := *schism

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,8 +18,8 @@ func MainExtended(table scenarios.Table, extend func(extension.Host) extension.G
 	p.name = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
 	p.extension = extend(extension.Host{
 		Table: table, Choose: p.choose, Build: p.build, Command: p.again,
-		WriteHunt:   func(w io.Writer, r *scenarios.HuntReport) error { return p.writeMerged(w, r, r.Verdict()) },
-		HuntJSON:    func(r *scenarios.HuntReport) any { return huntObject(r) },
+		Result:      func(r *scenarios.HuntReport) *scenarios.Result { return p.resultOf(r, p.name, huntOutput{}) },
+		HuntJSON:    func(r *scenarios.HuntReport, result *scenarios.Result) any { return huntObject(r, result) },
 		Exit:        func(r *scenarios.HuntReport) error { return verdictCode(r.Verdict()) },
 		Interrupted: exitInterrupted,
 	})

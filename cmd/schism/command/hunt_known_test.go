@@ -19,7 +19,7 @@ func TestKnownFindingsAndIdleTriggersAreReported(t *testing.T) {
 		never = `never fired: mine/register: faults that wait for the mark compacted`
 	)
 	for _, test := range [][]string{
-		{"hunt all --seeds 1-30", known, never, `0 new violations, \d+ known: valid`},
+		{"hunt all --seeds 1-30", known, never, `no new violation in 30 runs, \d+ with a known one: valid`},
 		{"hunt all --seeds 1-30 --json", `"violations":0`, `"known":true,"reason":"issue 12"`, `"never_fired":\["mine`},
 		{"ci --corpus= --seeds-per-scenario 30 --commit " + strings.Repeat("0123abcd", 5), known, never},
 	} {
@@ -48,8 +48,8 @@ func TestCIListsFewIdleTriggers(t *testing.T) {
 	root.SetArgs(strings.Fields("ci --corpus= --seeds-per-scenario 30 --commit " + testCommit))
 	root.SetOut(&out)
 	err := root.ExecuteContext(t.Context())
-	if err != nil || strings.Count(out.String(), "never fired: ") != maxMarks ||
-		!strings.Contains(out.String(), "\nand 2 more, which hunt --coverage lists\n") {
+	if err != nil || strings.Count(out.String(), "never fired: ") != 5 ||
+		!strings.Contains(out.String(), "\n  and 2 more, which hunt --coverage lists\n") {
 		t.Errorf("%v, want success, and five of the seven faults in\n%s", err, &out)
 	}
 }

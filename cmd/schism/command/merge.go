@@ -2,17 +2,15 @@ package command
 
 import (
 	"cmp"
-	"encoding/json"
+	"context"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"schism/checker"
-	"schism/scenarios"
 	"schism/sim/printable"
 )
 
@@ -22,7 +20,7 @@ func (p *program) newMerge() *cobra.Command {
 		Use:   "merge FILE...",
 		Short: "Add up the results of the shards of a hunt",
 		Long: "Merge reads the output of hunt --shard --json, or of merge --json, and prints the result of the\n" +
-			"whole hunt with the shortest run of each violation. It refuses a shard that is given twice, and\n" +
+			"whole hunt with a short run of each finding. It refuses a shard that is given twice, and\n" +
 			"shards of different hunts or builds. An empty file counts as a missing shard.\n" +
 			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
 			"3 no verdict, as when a shard is missing or was interrupted.",
@@ -40,7 +38,7 @@ func (p *program) newMerge() *cobra.Command {
 					return fmt.Errorf("%s: %w", file, err)
 				}
 			}
-			return p.merge(c.OutOrStdout(), &m, out)
+			return p.merge(c.Context(), c.OutOrStdout(), &m, out)
 		},
 	}
 	out.addFlags(c)
@@ -69,7 +67,7 @@ func readShard(name string) ([]byte, error) {
 }
 
 // merge prints the sum of the shards in m.
-func (p *program) merge(w io.Writer, m *merger, out huntOutput) error {
+func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOutput) error {
 	r, shards := m.result()
 	if err := out.profile.save(r.Code); err != nil && shards.Of > 0 {
 		return err
@@ -78,37 +76,23 @@ func (p *program) merge(w io.Writer, m *merger, out huntOutput) error {
 	if len(shards.Missing)+len(shards.Aborted) > 0 {
 		verdict = verdict.And(checker.Unknown)
 	}
-	if out.asJSON {
-		object := huntObject(r)
-		object.Shard, object.Verdict = shards, verdict.String()
-		return cmp.Or(json.NewEncoder(w).Encode(object), verdictCode(verdict))
-	}
-	if shards.Of == 0 {
+	if shards.Of == 0 && !out.asJSON {
 		fmt.Fprintln(w, "no verdict: all files are empty")
 		return exitUnknown
 	}
-	fmt.Fprintf(w, "%d of %s, seeds %s\n", len(shards.Indexes), printable.Count(shards.Of, "shard"), shards.Seeds)
-	list := func(label string, indexes []int) {
+	result := p.resultOf(r, "merge", out)
+	result.Verdict = verdict.String()
+	result.Plan = fmt.Sprintf("%d of %s, seeds %s", len(shards.Indexes), printable.Count(shards.Of, "shard"),
+		shards.Seeds)
+	remark := func(label string, indexes []int) {
 		if len(indexes) > 0 {
-			fmt.Fprintf(w, "%s shards: %s\n", label, strings.Trim(fmt.Sprint(indexes), "[]"))
+			result.Remarks = append(result.Remarks, label+" shards: "+strings.Trim(fmt.Sprint(indexes), "[]"))
 		}
 	}
-	list("missing", shards.Missing)
-	list("interrupted", shards.Aborted)
-	return cmp.Or(p.writeMerged(forPeople(w), r, verdict), verdictCode(verdict))
-}
-
-// writeMerged prints the result of a hunt, with the best finding for each violation.
-func (p *program) writeMerged(w io.Writer, r *scenarios.HuntReport, verdict checker.Verdict) error {
-	groups := slices.DeleteFunc(r.Groups(), func(g scenarios.FindingGroup) bool { return g.Best.Expected })
-	slices.SortStableFunc(groups, func(a, b scenarios.FindingGroup) int { return rank(a.Best) - rank(b.Best) })
-	for _, g := range groups {
-		f := g.Best
-		fmt.Fprintf(w, "%v (%s)\n", f, printable.Count(g.Runs, "run"))
-		if !f.Known {
-			fmt.Fprintf(w, "    %s\n", p.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
-		}
+	remark("missing", shards.Missing)
+	remark("interrupted", shards.Aborted)
+	if !out.asJSON {
+		fmt.Fprintln(w, result.Plan)
 	}
-	p.writeSlow(w, r)
-	return p.writeVerdict(w, r, verdict)
+	return cmp.Or(p.saveExamples(ctx, result, out.artifacts), out.write(w, r, result, shards), verdictCode(verdict))
 }

@@ -59,7 +59,7 @@ func merged(t *testing.T, p *program, files ...[]byte) ([]byte, error) {
 		}
 	}
 	var out bytes.Buffer
-	code := p.merge(&out, &m, huntOutput{asJSON: true})
+	code := p.merge(t.Context(), &out, &m, huntOutput{asJSON: true})
 	return out.Bytes(), code
 }
 
@@ -140,7 +140,7 @@ func FuzzMerge(f *testing.F) {
 		if m.add("file", data) != nil || len(m.results) == 0 {
 			return
 		}
-		_ = p.merge(io.Discard, &m, huntOutput{})
+		_ = p.merge(t.Context(), io.Discard, &m, huntOutput{})
 		out, code := merged(t, p, data)
 		if _, again := merged(t, p, out); again != code {
 			t.Errorf("%v, and %v for the output %s", code, again, out)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
+	"schism/checker/reference"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
@@ -54,19 +55,24 @@ func (p *program) repeatAlone(ctx context.Context, r inflight.Run) {
 // lostRun is a failure that a worker has left behind.
 type lostRun struct {
 	inflight.Run
-	failure
+	failure failure
 }
 
 // lostRuns returns the failures that a dead worker had found, and the runs that it did not finish.
 func (p *program) lostRuns(e *inflight.Ending) (all []lostRun) {
 	add := func(r inflight.Run, id, text string) {
-		f := failure{result: failed, id: id, seed: r.Seed, seeded: r.File == "", times: 1, text: text,
-			replay: p.again("replay", r.File)}
-		if f.seeded {
-			f.replay = p.again(showing(scenarios.Finding{ID: id}), r.Scenario, "--seed", fmt.Sprint(r.Seed))
+		f := newFailure(failed, id, "", p.again("replay", r.File))
+		f.Runs = 1
+		f.Text = text
+		if r.File == "" {
+			f.Seed = r.Seed
+			f.HasSeed = true
+			f.Command = p.again(showing(scenarios.Finding{ID: id}), r.Scenario, "--seed", fmt.Sprint(r.Seed))
 		}
 		if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID}, id) {
-			f.result = unknown
+			f.Status = unknown
+		} else {
+			f.Headline = reference.Headline(id, "")
 		}
 		all = append(all, lostRun{r, f})
 	}
@@ -89,7 +95,7 @@ const hangID, unfinishedID = "hang", "unfinished"
 
 var lossIDs = [...]string{inflight.Unfinished: unfinishedID, inflight.Hung: hangID, inflight.Crashed: inflight.CrashID}
 
-// exitSummary returns the last line of the report about a dead worker.
+// exitSummary returns the remark on a dead worker.
 func exitSummary(e *inflight.Ending) string {
 	return "the process that made the runs ended early (" + e.Status + "), and its valid runs are not counted"
 }
@@ -105,21 +111,24 @@ func (p *program) endHunt(c *cobra.Command, e *inflight.Ending, out huntOutput) 
 	}
 	fmt.Fprintln(text) // the worker may have left an incomplete line
 	verdict := checker.Unknown
-	for _, f := range p.lostRuns(e) {
-		fmt.Fprintf(text, "%v: %s\n%s", f.Run, oneLine(f.id), indented(f.block()))
-		found := scenarios.Finding{Scenario: f.Scenario, Seed: f.Seed, ID: f.id}
-		if r.Runs++; f.result == failed {
-			r.Violations, verdict = r.Violations+1, checker.Invalid
+	result := &scenarios.Result{Remarks: []string{exitSummary(e)}}
+	for _, l := range p.lostRuns(e) {
+		result.Checks = append(result.Checks, &checked{Scenario: l.Scenario, Runs: 1, Failures: []*failure{&l.failure}})
+		found := scenarios.Finding{Scenario: l.Scenario, Seed: l.Seed, ID: l.failure.ID}
+		r.Runs++
+		if l.failure.Status == failed {
+			r.Violations++
+			verdict = checker.Invalid
 		} else {
-			r.Unknown, found.ID = r.Unknown+1, harness.UnknownID
+			r.Unknown++
+			found.ID = harness.UnknownID
 		}
 		r.Findings = append(r.Findings, found)
 	}
-	fmt.Fprintf(text, "%s: %s\n", exitSummary(e), verdict)
+	result.Verdict = verdict.String()
+	fmt.Fprint(text, result.Text())
 	if out.asJSON {
-		object := huntObject(r)
-		object.Verdict = verdict.String()
-		if err := json.NewEncoder(c.OutOrStdout()).Encode(object); err != nil {
+		if err := json.NewEncoder(c.OutOrStdout()).Encode(huntObject(r, result)); err != nil {
 			return err
 		}
 	}
@@ -133,14 +142,13 @@ func (p *program) endHunt(c *cobra.Command, e *inflight.Ending, out huntOutput) 
 func (g *guard) salvage(e *inflight.Ending) {
 	g.died = exitSummary(e)
 	for _, s := range g.chosen {
-		g.checked = append(g.checked, checked{scenario: s.Name, result: skipped})
+		g.Checks = append(g.Checks, &checked{Scenario: s.Name, IsUnfinished: true})
 	}
-	for _, f := range g.lostRuns(e) {
-		for i := range g.checked {
-			if c := &g.checked[i]; c.file == f.File && (c.file != "" || c.scenario == f.Scenario) {
-				c.fail(f.failure)
-				c.runs++
-				g.runs++
+	for _, l := range g.lostRuns(e) {
+		for _, c := range g.Checks {
+			if c.File == l.File && (c.File != "" || c.Scenario == l.Scenario) {
+				c.Fail(l.failure)
+				c.Runs++
 			}
 		}
 	}

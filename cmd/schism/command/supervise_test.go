@@ -97,16 +97,17 @@ func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 	dir := t.TempDir()
 	for flaw, message := range map[string]string{"fatal": "an assertion fails", "exit": "exit status 0",
 		"overflow": "fatal error: stack overflow"} {
-		expect(t, dir, "cell hunt cell/"+flaw+" --seeds 7-9 --workers 1", 1, "^cell/"+flaw+" seed 7: process-crash$",
+		expect(t, dir, "cell hunt cell/"+flaw+" --seeds 7-9 --workers 1", 1,
+			"^VIOLATION: cell/"+flaw+" seed 7: process-crash$",
 			"^    replay   cell run cell/"+flaw+" --seed 7$", "^    .*"+message)
 	}
 	out := expect(t, dir, "cell hunt cell/bystander cell/culprit --seeds 1 --workers 2 --json", 1,
-		"^cell/culprit seed 1: process-crash$")
+		"^VIOLATION: cell/culprit seed 1: process-crash$")
 	if strings.Contains(out, "cell/bystander seed") {
 		t.Errorf("a healthy run is blamed:\n%s", out)
 	}
 	// This run is made for the estimate of the time.
-	expect(t, dir, "cell hunt cell/fatal cell/sound --seeds 7", 1, "^cell/fatal seed 7: process-crash$")
+	expect(t, dir, "cell hunt cell/fatal cell/sound --seeds 7", 1, "^VIOLATION: cell/fatal seed 7: process-crash$")
 	expect(t, dir, "cell hunt cell/fatal --seeds 7 --json 2>/dev/null", 1,
 		`^{.*"verdict":"invalid".*"first":{"scenario":"cell/fatal","seed":7,"id":"process-crash"`)
 	expect(t, dir, "SCHISM_HANG=x cell hunt cell/sound", 2, "SCHISM_HANG.*want a duration")
@@ -117,7 +118,7 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 	const flags = " --seeds-per-scenario 1 --workers 1 --junit j.xml"
 	for _, command := range []string{"cell", `"$TEST" -test.run TestSchism`} {
 		expect(t, dir, "rm -f j.xml; "+command+" ci cell/lose cell/fatal cell/exit"+flags, 1,
-			"^failed: cell/fatal: process-crash")
+			"^VIOLATION: cell/fatal seed 1000003: process-crash")
 		mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `tests="3" failures="2" errors="0" skipped="1"`,
 			`<failure message="process-crash, seed 1000003"`, "an assertion fails", "run cell/lose --seed 1000003")
 	}
@@ -126,7 +127,7 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "c.txtar"), fatal.Text(), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, dir, "cell ci cell/fatal --corpus ."+flags, 1, "^failed: c: process-crash", "cell replay c.txtar$")
+	expect(t, dir, "cell ci cell/fatal --corpus ."+flags, 1, "^REGRESSION: c: process-crash", "cell replay c.txtar$")
 }
 
 func TestHangHasNoVerdict(t *testing.T) {

@@ -89,7 +89,7 @@ var highlights = []struct {
 	{regexp.MustCompile(`^(verdict )(VALID)`), "1;32"},
 	{regexp.MustCompile(`^(verdict )(INVALID)`), "1;31"},
 	{regexp.MustCompile(`^(verdict )(UNKNOWN)`), "1;33"},
-	{regexp.MustCompile(`^()(VIOLATION(?::| \S+))`), "1;31"},
+	{regexp.MustCompile(`^()(REGRESSION:|VIOLATION(?::| \S+))`), "1;31"},
 	{regexp.MustCompile(`^(  )(t=[0-9.]+s)`), "2"},
 }
 

@@ -37,15 +37,15 @@ func TestCommandsReportMissingEvidence(t *testing.T) {
 		code int
 		want string
 	}{
-		{"hunt all --seeds 1-3", 3, "no verdict: silent: 0 of 6 operations succeeded"},
+		{"hunt all --seeds 1-3", 3, "no verdict: silent: no operation succeeded\n    0 of 6 operations succeeded"},
 		{"hunt all --seeds 1-3", 3, "6 of 12 operations succeeded (50.0 %)"},
 		{"hunt all --seeds 1-3 --json", 3, `{"called":12,"succeeded":6,"not_judged":6,"updates":8,`},
 		{"hunt all --seeds 1-3 --json", 3, `"vacuous":["silent"]`},
 		{"hunt answers --seeds 1-3", 0, "6 answers not judged"},
 		{"ci silent --seeds-per-scenario 3", 3, "no operation succeeded"},
 		{"ci answers --seeds-per-scenario 3", 0, "4 of 4 updates, 2 of 2 reads; 6 answers not judged"},
-		{"ci answers --seeds-per-scenario 3 --summary summary.md", 0, "checks that were off:"},
-		{"hunt answers --seeds 1-3", 0, "checks that were off:\n  recovery after the last fault: unset"},
+		{"ci answers --seeds-per-scenario 3 --summary summary.md", 0, "not tested:\n  check off: "},
+		{"hunt answers --seeds 1-3", 0, "not tested:\n  check off: recovery after the last fault: unset"},
 		{"hunt answers --seeds 1-3 --json", 0, `"checks_off":["recovery`},
 		{"run answers", 0, "not judged: the system has no Judge"},
 		{"run answers --json", 0, `"not_judged":true`},
@@ -56,7 +56,7 @@ func TestCommandsReportMissingEvidence(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", c.args, code, c.code, c.want, &out)
 		}
 	}
-	if page := read(t, "summary.md"); !strings.Contains(page, "were off\n\n    recovery after the last fault") {
+	if page := read(t, "summary.md"); !strings.Contains(page, "Not tested\n\n- check off: recovery after the last") {
 		t.Error(page)
 	}
 }
@@ -101,7 +101,7 @@ func TestUnreachedMarksFailOnlyIfRequired(t *testing.T) {
 		{"hunt idle --require-marks --json", exitUnknown, `"verdict":"unknown"`},
 		{"hunt answers mutant --require-marks", nil, "1 mutant found"},
 		{"merge shard", nil, "not reached by any run: idle: compacted"},
-		{"merge shard --require-marks", exitUnknown, "0 violations: unknown"},
+		{"merge shard --require-marks", exitUnknown, "1 scenario has no verdict: unknown"},
 		{"ci idle --seeds-per-scenario 3", nil, "not reached by any run: idle: compacted"},
 		{"ci idle --seeds-per-scenario 3 --require-marks", exitUnknown, "3 runs did not reach the mark compacted"},
 	} {

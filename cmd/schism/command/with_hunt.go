@@ -91,3 +91,11 @@ func summary(findings []scenarios.Finding) (found, first string) {
 	}
 	return cmp.Or(strings.Join(counts, ", "), "none"), cmp.Or(strings.Join(seeds, ", "), "-")
 }
+
+// showing returns the subcommand that shows a run with a finding.
+func showing(f scenarios.Finding) string {
+	if f.ID == scenarios.NotDeterministic {
+		return "diverge"
+	}
+	return "run"
+}

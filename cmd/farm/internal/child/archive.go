@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +19,9 @@ import (
 
 // The names of files in an archive. The page and the logs are named after the case.
 const caseFile, reportFile = "case.txtar", "report.txt"
+
+// FailureFile is the file of an archive that describes its case as a [scenarios.ResultFailure].
+const FailureFile = "failure.json"
 
 // document returns the archive for a shrink task. If the run yields no case, the report gives the reason.
 func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, error) {
@@ -44,8 +48,20 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 	if err := f.Save(context.Background(), c, o); err != nil {
 		return nil, err
 	}
-	report := strings.ReplaceAll(f.String(), dir+string(filepath.Separator), "") // as they are named in the archive
-	return archive(report+note+"replay   "+replay+"\n", os.DirFS(dir))
+	var failure scenarios.ResultFailure
+	failure.ID = r.Task.Shrink
+	failure.Subkind = c.Settled.Violations[0].Subkind
+	failure.Seed = r.Task.Seeds.First
+	f.Describe(&failure)
+	inArchive := strings.NewReplacer(dir+string(filepath.Separator), "", filepath.ToSlash(dir)+"/", "")
+	for _, text := range []*string{&failure.Report, &failure.Brief, &failure.Case, &failure.Page} {
+		*text = inArchive.Replace(*text)
+	}
+	data, _ := json.Marshal(failure) // plain data
+	if err := os.WriteFile(filepath.Join(dir, FailureFile), data, 0o666); err != nil {
+		return nil, err
+	}
+	return archive(failure.Report+note+"replay   "+replay+"\n", os.DirFS(dir))
 }
 
 // archive returns a zip archive with a report and with files, which may be nil.

@@ -1,9 +1,8 @@
-package command
+package result
 
 import (
 	"encoding/xml"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
 
@@ -23,6 +22,7 @@ import (
 //	    testcase  name classname time
 //	      failure, error, skipped  message type, and text
 //	      system-out  text
+//	    system-out  text
 //
 // The schema refuses properties and, since version 2.2.4 of the plugin, the file of a test case.
 type junitSuites struct {
@@ -40,6 +40,8 @@ type junitSuite struct {
 	Time       string          `xml:"time,attr"`
 	Properties []junitProperty `xml:"properties>property"`
 	Cases      []junitCase     `xml:"testcase"`
+	// Notes has the guarantees, the notices and the gaps of the hunt.
+	Notes string `xml:"system-out,omitempty"`
 }
 
 // junitCase is a case of the corpus, or a scenario.
@@ -66,21 +68,22 @@ type junitProblem struct {
 	Text    string `xml:",chardata"`
 }
 
-// writeJUnit writes the report in the format of JUnit. Cases that failed, are open or are stale count as failures, and
-// those without a verdict as errors.
+// JUnit returns the result in the format of JUnit, with a test for each check. Those that failed, are open or are stale
+// count as failures, and those without a verdict as errors.
 //
 // Readers merge tests with equal names, so a shard that passes could hide one that fails. Each shard runs every
 // scenario, and therefore adds its number to their names. A saved case runs in one shard, and keeps its name.
-func writeJUnit(w io.Writer, g *guard) error {
+func (r *Result) JUnit() string {
 	shard := ""
-	if g.shard.Of > 1 {
-		shard = " (shard " + g.shard.String() + ")"
+	if r.Shard != "" && r.Shard != "1/1" {
+		shard = " (shard " + r.Shard + ")"
 	}
-	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(g.wall.Seconds()), Properties: []junitProperty{
-		{"commit", g.commit}, {"shard", g.shard.String()}, {"verdict", g.outcome()}}}
-	for i := range g.checked {
-		c := junitCaseOf(&g.checked[i])
-		if g.checked[i].file == "" {
+	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(r.Wall.Seconds()), Properties: []junitProperty{
+		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.Verdict}, {"summary", r.Sentence()}},
+		Notes: printable.Text(r.Notes() + r.Gaps())}
+	for _, check := range r.Checks {
+		c := junitCaseOf(check)
+		if check.File == "" {
 			c.Name += shard
 		}
 		s.Cases = append(s.Cases, c)
@@ -94,12 +97,8 @@ func writeJUnit(w io.Writer, g *guard) error {
 			s.Skipped++
 		}
 	}
-	report, err := xml.MarshalIndent(junitSuites{Suite: s}, "", "  ")
-	if err != nil {
-		return err
-	}
-	_, err = io.WriteString(w, xml.Header+plainLines.Replace(string(report))+"\n")
-	return err
+	report, _ := xml.MarshalIndent(junitSuites{Suite: s}, "", "  ") // texts and integers always have an encoding
+	return xml.Header + plainLines.Replace(string(report)) + "\n"
 }
 
 // plainLines replaces the escapes of package xml for line feeds and tabs by the characters. Only attributes need the
@@ -107,9 +106,9 @@ func writeJUnit(w io.Writer, g *guard) error {
 var plainLines = strings.NewReplacer("&#xA;", "\n", "&#x9;", "\t")
 
 // junitCaseOf returns the element of the report for c.
-func junitCaseOf(c *checked) junitCase {
-	j := junitCase{Class: "fresh", Name: oneLine(c.name()), Time: junitSeconds(c.spent.Seconds())}
-	if c.file != "" {
+func junitCaseOf(c *Check) junitCase {
+	j := junitCase{Class: "fresh", Name: oneLine(c.Name()), Time: junitSeconds(c.Spent.Seconds())}
+	if c.File != "" {
 		j.Class = "corpus"
 	}
 	fact := func(name, value string) {
@@ -117,34 +116,33 @@ func junitCaseOf(c *checked) junitCase {
 			j.Facts += name + " " + oneLine(value) + "\n"
 		}
 	}
-	fact("scenario", c.scenario)
-	fact("file", c.file)
-	fact("seeds", c.seeds)
-	fact("runs", strconv.Itoa(c.runs))
+	fact("scenario", c.Scenario)
+	fact("file", c.File)
+	fact("seeds", c.Seeds)
+	fact("runs", strconv.Itoa(c.Runs))
 	problem := &junitProblem{}
-	for i := range c.failures {
-		f := &c.failures[i]
-		if f.result == weakened {
-			fact("weakened", f.text)
+	for _, f := range c.Failures {
+		if f.Status == Weakened {
+			fact("weakened", f.Headline+"\n"+f.Text)
 			continue
 		}
-		if f.seeded {
-			fact("seed", strconv.FormatUint(f.seed, 10))
+		if f.HasSeed {
+			fact("seed", strconv.FormatUint(f.Seed, 10))
 		}
-		fact("violation", f.id)
-		fact("case", f.file)
-		if f.result == c.result && problem.Message == "" {
-			problem.Message, problem.Type = oneLine(f.headline()), oneLine(f.id)
+		fact("violation", f.ID)
+		fact("case", f.Case)
+		if f.Status == c.Status() && problem.Message == "" {
+			problem.Message = oneLine(f.summary())
+			problem.Type = oneLine(f.ID)
 		}
-		problem.Text += oneLine(f.headline()) + "\n" + printable.Text(f.block())
+		problem.Text += oneLine(f.summary()) + "\n" + printable.Text(f.block())
 	}
-	problem.Text += c.rest()
-	switch c.result {
-	case failed, open, stale:
+	switch c.Status() {
+	case Failed, Open, Stale:
 		j.Failure = problem
-	case unknown:
+	case Unknown:
 		j.Error = problem
-	case skipped:
+	case Unfinished:
 		j.Skipped = &junitProblem{Message: "the run ended before"}
 	}
 	return j

@@ -1,0 +1,69 @@
+//go:build unix && expensive
+
+package command
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// registerWithThreeBugs returns the source of the tutorial's register, which lacks a sync, with two more bugs: a read
+// skips its write-back, and a server panics in a rare state.
+func registerWithThreeBugs(t *testing.T) string {
+	_, source, _ := strings.Cut(read(t, "../../../docs/start/your-protocol.md"), "<!-- file: register.go -->\n```go\n")
+	source, _, _ = strings.Cut(source, "```")
+	for old, bug := range map[string]string{
+		"\tif t.storing {\n\t\tout.Send(t.request.Client": "\tif t.storing || !op.Put {\n\t\tout.Send(t.request.Client",
+		"\tcase \"Store\":\n": "\tcase \"Store\":\n\t\tif m.version.Number+8 < s.stored.Number {\n" +
+			"\t\t\tpanic(\"an old version\")\n\t\t}\n",
+	} {
+		if !strings.Contains(source, old) {
+			t.Fatalf("the tutorial has no %q", old)
+		}
+		source = strings.Replace(source, old, bug, 1)
+	}
+	return source
+}
+
+// TestCIShowsEachOfThreeBugs checks that the frequent bug hides neither the one with the same violation nor the rare
+// one.
+func TestCIShowsEachOfThreeBugs(t *testing.T) {
+	dir := t.TempDir()
+	root, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{
+		"go.mod":      "module register\n\ngo 1.26.0\n",
+		"go.work":     fmt.Sprintf("go 1.26.0\n\nuse .\nuse %q\n", root),
+		"register.go": strings.Replace(registerWithThreeBugs(t), "\npackage register", "\npackage main", 1),
+		"main.go": "package main\n\nimport \"schism/cmd/schism/command\"\n\n" +
+			"func main() { command.Main(Table...) }\n",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("GOWORK", filepath.Join(dir, "go.work"))
+	expect(t, dir, "go build -o register .", 0)
+	// The budget in runs ends each search, so that the result does not depend on the speed of the machine.
+	out := expect(t, dir, "./register ci --commit 000000000001 --seeds-per-scenario 20 --shrink-time 1h 2>/dev/null", 1)
+	lines := strings.Split(strings.TrimSuffix(out, "\n"), "\n")
+	if len(lines) > 150 {
+		t.Errorf("%d lines, want at most 150:\n%s", len(lines), out)
+	}
+	end := strings.Join(lines[max(0, len(lines)-25):], "\n")
+	mustMatch(t, end, `^[3-6] findings in \d+ of \d+ runs: failed$`,
+		`^VIOLATION: .*: linearizability \(.*needs a power loss\)\n`+
+			`    An acknowledged write was lost in a power failure$`,
+		`^VIOLATION: .*: linearizability \(.*needs (no fault|a network fault|a delay)\)$`,
+		`^VIOLATION: .*: panic:\S*receive`)
+	if n := strings.Count(out, "notation "); n != 1 {
+		t.Errorf("the notation appears %d times:\n%s", n, out)
+	}
+	expect(t, dir, printedLine(t, end, "replay"), 1, "VIOLATION")
+	mustMatch(t, read(t, filepath.Join(dir, "schism-artifacts", "index.html")), `<a href="register-[^"]+\.html">`)
+}

@@ -1,0 +1,118 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"schism/sim/printable"
+)
+
+// exitCode returns the exit code for the results of the run.
+func (g *guard) exitCode() exitCode {
+	worst := passed
+	if g.runs() == 0 || g.exhausted || g.died != "" {
+		worst = unknown
+	}
+	for _, c := range g.Checks {
+		worst = max(worst, c.Status())
+	}
+	switch {
+	case g.interrupted:
+		return exitInterrupted
+	case worst == failed || worst == open:
+		return exitViolation
+	case worst == stale:
+		return exitStale
+	case worst > weakened:
+		return exitUnknown
+	}
+	return exitValid
+}
+
+// outcome returns the result of the run as one word.
+func (g *guard) outcome() string {
+	switch g.exitCode() {
+	case exitValid:
+		return "valid"
+	case exitViolation:
+		return "failed"
+	case exitStale:
+		return "stale"
+	case exitInterrupted:
+		return "interrupted"
+	}
+	return "unknown"
+}
+
+// begin prints the commit and its seeds, and whether there is neither a commit nor a corpus.
+func (g *guard) begin(w io.Writer) error {
+	text := fmt.Sprintf("commit  %s: %s\n", g.commit, g.plan())
+	if g.commit == noCommit {
+		text += "        no commit was found: these seeds are the same in each run; --commit HASH names one\n"
+	}
+	if g.missing != "" {
+		text += fmt.Sprintf("corpus  the directory %s does not exist: no case is replayed\n", g.missing)
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+// plan returns the seeds of the run, and its time.
+func (g *guard) plan() string {
+	text := fmt.Sprintf("seeds %s of each scenario", g.seeds)
+	if g.seedless {
+		text = fmt.Sprintf("seeds from %d on of each scenario", g.seeds.First)
+		if g.shard.Of > 1 {
+			text += fmt.Sprintf(", in steps of %d", g.shard.Of)
+		}
+	}
+	if g.shard.Of > 1 {
+		text += ", shard " + g.shard.String()
+	}
+	if g.bounded && g.time > 0 {
+		text += fmt.Sprintf(", for %s", plain(g.time))
+	}
+	return text
+}
+
+// runs returns the number of all runs, those of the saved cases included.
+func (g *guard) runs() (runs int) {
+	for _, c := range g.Checks {
+		runs += c.Runs
+	}
+	return runs
+}
+
+// conclude completes the result once all work is over.
+func (g *guard) conclude() {
+	g.Title = "ci"
+	if g.shard.Of > 1 {
+		g.Title += " " + g.shard.String()
+	}
+	g.Verdict = g.outcome()
+	g.Commit = g.commit
+	g.Shard = g.shard.String()
+	g.Plan = g.plan()
+	g.Figures = slices.Insert(g.Figures, 0, "corpus  "+g.Counts(true), "fresh   "+g.Counts(false))
+	if g.most > 0 {
+		flags := []string{"--seeds", g.seeds.Begin(g.most).String(), "--keep-going"}
+		g.Again = g.again("hunt", slices.Concat(g.patterns, flags)...)
+	}
+	if g.exhausted {
+		g.Remarks = append(g.Remarks, fmt.Sprintf("stopped, because more than %s of memory was in use", g.memoryText))
+	}
+	if g.died != "" {
+		g.Remarks = append(g.Remarks, g.died)
+		return
+	}
+	if g.interrupted {
+		g.Remarks = append(g.Remarks, stoppedEarly)
+	}
+	times := speed(g.runs(), max(g.Wall, 1).Seconds())
+	if g.shrunk > 0 {
+		times += fmt.Sprintf("; %.1f s more to shrink %s and to save the cases", g.saving.Seconds(),
+			printable.Count(g.shrunk, "failure"))
+	}
+	g.Figures = append(g.Figures, times)
+}

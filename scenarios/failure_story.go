@@ -1,0 +1,76 @@
+package scenarios
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/result"
+	"schism/scenarios/wholefile"
+	"schism/sim/printable"
+)
+
+// Describe sets the headline and the story of a failure in a [Result], whose example is the run of f. It follows
+// [Failure.Save], and is exported for schism's own packages only.
+func (f *Failure) Describe(in *ResultFailure) {
+	told, causes := f.explained()
+	causes = causes.Within(f.columns())
+	protocol := &told.Scenario.System.Protocol
+	opening := told.Opening(causes)
+	in.Headline = told.Headline(causes)
+	in.Story = result.Story{Report: f.String(), Brief: opening, Notation: protocol.Legend(opening),
+		WayPast: printable.Log(told.WayPast(f.Report)), Case: filepath.ToSlash(f.File),
+		Page: filepath.ToSlash(f.Picture)}
+	if entry, found := protocol.Reference(told.ID()); found {
+		in.Advice = entry.Advice()
+	}
+	for _, trouble := range f.trouble {
+		in.Brief += trouble + "\n"
+	}
+	if f.Shrunk != nil {
+		in.Brief += causes.Wrap("shrunk   " + f.Shrunk.String() + "\n")
+		in.Shrunk = &result.Shrunk{Faults: f.Shrunk.To.Faults, Events: f.Shrunk.To.Events, IsAborted: f.Shrunk.Aborted}
+		for _, e := range told.Schedule {
+			in.Shrunk.Needs |= result.FaultsOf(e.Do.Takes()).MostSpecific()
+		}
+	}
+	if f.Picture != "" {
+		in.Brief += "picture  " + f.Picture + "\n"
+	}
+	in.Brief = printable.Log(in.Brief)
+	if replay := f.replayCase(); replay != "" {
+		in.Command = replay
+	}
+}
+
+// SaveIndex writes the page of a result beside the reports of the cases in dir, and sets r.Index. It is exported for
+// schism's own packages only.
+func SaveIndex(r *Result, dir string) (err error) {
+	if filepath.Clean(pageDir(dir)) == filepath.Clean(os.TempDir()) {
+		// Other programs may have an index.html there.
+		dir = filepath.Join(os.TempDir(), "schism-"+wholefile.Stem(r.Title))
+	}
+	r.Index, err = r.SavePage(dir)
+	return err
+}
+
+// faultsOf returns the kinds of the faults that happened in a run.
+func faultsOf(r *Report) (all result.Faults) {
+	for _, e := range r.Schedule {
+		if hasFired(e, r.Result) {
+			all |= result.FaultsOf(e.Do.Takes())
+		}
+	}
+	return all
+}
+
+// repetition returns the message about a failure whose finding the earlier test has reported already. It has the brief
+// story and the commands.
+func (f *Failure) repetition(story *result.Story, earlier string) string {
+	commands := slices.DeleteFunc(f.commands(), func(line string) bool {
+		return strings.HasPrefix(line, "see ") || strings.HasPrefix(line, "explain ")
+	})
+	like := "like     " + earlier + ", whose report has the events and the advice\n"
+	return story.Brief + strings.Join(commands, "") + like
+}

@@ -1,0 +1,174 @@
+package result
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"schism/nemesis"
+)
+
+func TestFindings(t *testing.T) {
+	shrunk := func(kind Kind, needs Faults) *Failure { return shrunkTo(violation(kind, 10, 1, needs), "", "", needs) }
+	aborted := func(needs Faults, faults int) *Failure {
+		f := shrunk(wrongAnswer, needs)
+		f.Shrunk.IsAborted = true
+		f.Shrunk.Faults = faults
+		return f
+	}
+	lost, stale := Kind{"linearizability", "lost"}, Kind{"linearizability", "stale"}
+	for name, test := range map[string]struct {
+		failures []*Failure
+		want     []string
+	}{
+		"runs that were not shrunk claim no needs": {
+			[]*Failure{violation(wrongAnswer, 3, 1, crash), violation(wrongAnswer, 4, 1, network)},
+			[]string{"7 runs"}},
+		"subkinds differ": {
+			[]*Failure{violation(lost, 3, 1, 0), violation(stale, 4, 1, 0)},
+			[]string{"lost; 3 runs", "stale; 4 runs"}},
+		"a single finding has all runs of its kind": {
+			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, powerLoss|delay),
+				shrunk(wrongAnswer, powerLoss)},
+			[]string{"23 runs, 2 shrunk; needs a power loss"}},
+		"several findings have only their shrunk runs": {
+			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, powerLoss), shrunk(wrongAnswer, 0)},
+			[]string{"1 shrunk run; needs no fault", "1 shrunk run; needs a power loss",
+				"not shrunk: 21 more runs with linearizability"}},
+		"delays and partitions are alike": {
+			[]*Failure{shrunk(wrongAnswer, network), shrunk(wrongAnswer, delay)},
+			[]string{"20 runs, 2 shrunk; needs a network fault"}},
+		"a panic is one finding whatever it needs": {
+			[]*Failure{shrunk(aPanic, crash), shrunk(aPanic, duplicates)},
+			[]string{"20 runs, 2 shrunk; needs a crash"}},
+		"an aborted search joins a finding that explains it": {
+			[]*Failure{aborted(clock|powerLoss, 2), shrunk(wrongAnswer, powerLoss)},
+			[]string{"20 runs, 2 shrunk; needs a power loss"}},
+		"many faults are explained by none": {
+			[]*Failure{aborted(clock|crash, 40), shrunk(wrongAnswer, 0)},
+			[]string{"20 runs, 2 shrunk; needs no fault"}},
+		"an aborted search claims no needs": {
+			[]*Failure{aborted(powerLoss, 1), shrunk(wrongAnswer, 0)},
+			[]string{"1 shrunk run; needs no fault", "1 shrunk run; shrinking ended early, and left a power loss",
+				"not shrunk: 18 more runs with linearizability"}},
+	} {
+		r := new(Result)
+		for i, f := range test.failures {
+			r.Checks = append(r.Checks, &Check{Scenario: fmt.Sprint(i), Failures: []*Failure{f}})
+		}
+		var got []string
+		findings, rests := r.Findings()
+		for _, f := range findings {
+			got = append(got, f.facts())
+		}
+		for _, rest := range rests {
+			got = append(got, rest.String())
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+// TestOrder hides a bug that needs a partition behind a frequent one that needs a power loss. Shrinking arrives at the
+// frequent one whenever the run has a power loss.
+func TestOrder(t *testing.T) {
+	const all = powerLoss | crash | network
+	for name, test := range map[string]struct {
+		// other is a run that has failed by the hidden bug.
+		other Run
+		want  []string
+	}{
+		"a run lacks the fault": {Run{Seed: 9, Faults: network},
+			[]string{"case 1", "often 1", "panics 2", "rarely 9"}},
+		"a run fails without the fault": {Run{Seed: 9, Faults: all},
+			[]string{"case 1", "often 1", "panics 2", "rarely 9 without a power loss", "once 4"}},
+	} {
+		rare := violation(wrongAnswer, 2, 3, all)
+		rare.Others = []Run{test.other}
+		r := &Result{Checks: []*Check{
+			{Scenario: "rarely", Failures: []*Failure{rare}},
+			{Scenario: "once", Failures: []*Failure{violation(wrongAnswer, 1, 4, all), violation(aPanic, 1, 5, all)}},
+			{Scenario: "often", Failures: []*Failure{violation(wrongAnswer, 50, 1, all)}},
+			{Scenario: "panics", Failures: []*Failure{violation(aPanic, 9, 2, all)}},
+			{File: "case.txtar", Failures: []*Failure{violation(wrongAnswer, 0, 1, 0)}},
+		}}
+		before := runsOf(r.failures())
+		order := r.NewOrder(func(_ *Check, f *Failure) bool { return f.Seed == 9 && f.Without&network == 0 })
+		var got []string
+		for next, found := order.Next(); found; next, found = order.Next() {
+			text := fmt.Sprint(next.Check.Name(), " ", next.Seed)
+			if next.Without != 0 {
+				text += " without " + next.Without.String()
+			}
+			got = append(got, text)
+			shrunkTo(next.Failure, "", "", (next.Faults &^ next.Without &^ crash).MostSpecific())
+		}
+		if len(got) != 5 || !slices.Equal(got[:len(test.want)], test.want) || runsOf(r.failures()) != before {
+			t.Errorf("%s: got %q with %d runs, want %q with %d", name, got, runsOf(r.failures()), test.want, before)
+		}
+	}
+}
+
+func TestRemoveFrom(t *testing.T) {
+	schedule, err := nemesis.ParseSchedule("1s crash n1 losing 50%\n2s isolate n2\n3s pause n3\n4s recover\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for without, want := range map[Faults]string{
+		powerLoss: "[crash n1 isolate n2 pause n3 recover]",
+		crash:     "[isolate n2 pause n3 recover]",
+		timing:    "[crash n1 losing 50% recover]",
+	} {
+		var got []nemesis.Fault
+		for _, e := range without.RemoveFrom(schedule) {
+			got = append(got, e.Do)
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("without %v: got %v, want %s", without, got, want)
+		}
+	}
+}
+
+// TestSpreadIsExactInAnyOrder adds runs one by one, and in two parts, and compares both sums with a direct count.
+func TestSpreadIsExactInAnyOrder(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		first := rapid.SampledFrom([]uint64{0, 1000, math.MaxUint64 - 500}).Draw(t, "first")
+		last := rapid.SampledFrom([]uint64{first + 20, first + 500, math.MaxUint64}).Draw(t, "last")
+		seeds := rapid.SliceOfN(rapid.Uint64Range(first, last), 1, 60).Draw(t, "seeds")
+		outcome := func(seed uint64) Outcome { return Outcome{Kind: Kind{ID: fmt.Sprint(seed % 3)}} }
+		var whole Spread
+		var parts [2]Spread
+		for _, seed := range seeds {
+			whole.Add(SpreadOf(seed, outcome(seed)))
+			parts[seed%2].Add(SpreadOf(seed, outcome(seed)))
+		}
+		parts[1].Add(parts[0])
+		if diff := cmp.Diff(whole, parts[1]); diff != "" || whole.ranges() > maxRanges || whole.runs() != len(seeds) {
+			t.Fatalf("%d ranges with %d runs\n%s", whole.ranges(), whole.runs(), diff)
+		}
+		for _, row := range whole.Rows {
+			for i, got := range row.Runs {
+				low, high := whole.seedsOf(i)
+				isOther := func(seed uint64) bool { return seed < low || seed > high || outcome(seed) != row.Outcome }
+				if want := len(slices.DeleteFunc(slices.Clone(seeds), isOther)); got != want {
+					t.Fatalf("seeds %d-%d have %d runs with %v, want %d", low, high, got, row.Outcome, want)
+				}
+			}
+		}
+	})
+}
+
+func TestGridLeavesOutScenariosWithUncountedRuns(t *testing.T) {
+	older, damaged := scenario("of an earlier release", nil), scenario("damaged", nil)
+	older.Runs += 10
+	damaged.Spread.Rows[0].Runs = []int{40}
+	r := &Result{Checks: []*Check{older, scenario("whole", nil), damaged}}
+	if g := gridOf(r, nil); len(g.rows) != 1 || g.rows[0].check.Scenario != "whole" {
+		t.Errorf("got %+v", g.rows)
+	}
+}

@@ -1,0 +1,121 @@
+package result
+
+import "slices"
+
+// grid is the table of the scenarios by ranges of seeds. All its rows have the same ranges.
+type grid struct {
+	// frame has the seeds of all scenarios, and no runs.
+	frame Spread
+	rows  []gridRow
+}
+
+// gridRow is a scenario. Its total covers all its cells.
+type gridRow struct {
+	check *Check
+	cells []gridCell
+	total gridCell
+}
+
+// gridCell counts runs by their outcomes.
+type gridCell struct {
+	runs, failing, accepted int
+	// findings holds the sorted indexes of the findings to which the failing runs belong. A run that was not shrunk
+	// may belong to any finding of its kind whose faults its scenario had.
+	findings []int
+}
+
+// gridOf returns the grid of a result with the given findings. It has no row for a scenario whose spread lacks runs,
+// since such a row would show too few failures.
+func gridOf(r *Result, findings []*Finding) grid {
+	var g grid
+	for _, c := range r.Checks {
+		if c.File != "" || !c.Spread.isUsable() || c.Spread.runs() != c.Runs {
+			continue
+		}
+		if len(g.rows) == 0 || c.Spread.Low < g.frame.Low {
+			g.frame.Low = c.Spread.Low
+		}
+		g.frame.High = max(g.frame.High, c.Spread.High)
+		g.rows = append(g.rows, gridRow{check: c})
+	}
+	for i := range g.rows {
+		g.rows[i].fill(g.frame, findings)
+	}
+	return g
+}
+
+// fill counts the runs of the row in the ranges of frame.
+func (row *gridRow) fill(frame Spread, findings []*Finding) {
+	frame.count(&row.check.Spread)
+	row.cells = make([]gridCell, frame.ranges())
+	for _, outcome := range frame.Rows {
+		possible := possibleFindings(row.check, outcome.Kind, findings)
+		for i, runs := range outcome.Runs {
+			if runs <= 0 {
+				continue
+			}
+			first, last := frame.seedsOf(i)
+			indexes, shrunk := shrunkFindings(row.check, outcome.Kind, findings, first, last)
+			if shrunk < runs {
+				indexes = append(indexes, possible...)
+			}
+			row.cells[i].add(outcome.Outcome, runs, indexes)
+			row.total.add(outcome.Outcome, runs, indexes)
+		}
+	}
+}
+
+// add counts runs with one outcome, which belong to the findings with the given indexes if they have failed.
+func (c *gridCell) add(o Outcome, runs int, findings []int) {
+	c.runs += runs
+	switch {
+	case o.IsAccepted:
+		c.accepted += runs
+	case o.ID != "":
+		c.failing += runs
+		c.findings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.findings, findings))))
+	}
+}
+
+// shrunkFindings returns the indexes of the findings that have shrunk runs of a check and a kind with the seeds from
+// first to last, and the number of these runs.
+func shrunkFindings(c *Check, kind Kind, findings []*Finding, first, last uint64) (indexes []int, runs int) {
+	for i, f := range findings {
+		for _, l := range f.Members {
+			if l.Check == c && l.Kind == kind && l.Shrunk != nil && first <= l.Seed && l.Seed <= last {
+				indexes = append(indexes, i)
+				runs++
+			}
+		}
+	}
+	return indexes, runs
+}
+
+// possibleFindings returns the indexes of the findings of a kind whose faults the failing runs of a check had. If there
+// are none, it returns all findings of the kind.
+func possibleFindings(c *Check, kind Kind, findings []*Finding) []int {
+	var had Faults
+	for _, f := range c.Failures {
+		if f.Kind != kind {
+			continue
+		}
+		had |= f.Faults
+		for _, run := range f.Others {
+			had |= run.Faults
+		}
+	}
+	var all, possible []int
+	for i, f := range findings {
+		if f.Check.File != "" || f.Kind != kind {
+			continue
+		}
+		all = append(all, i)
+		if f.Shrunk == nil || had.offers(f.Shrunk.Needs.class()) {
+			possible = append(possible, i)
+		}
+	}
+	if possible == nil {
+		return all
+	}
+	return possible
+}

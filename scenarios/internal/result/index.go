@@ -1,0 +1,56 @@
+package result
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"schism/scenarios/wholefile"
+)
+
+// SavePage writes the page as index.html into the directory dir, which it makes if need be, and returns its name. It
+// replaces only the page of an earlier hunt with the same title. If a user's own file or the page of another test has
+// the name, the page becomes index-2.html, and so on.
+func (r *Result) SavePage(dir string) (string, error) {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return "", err
+	}
+	file, exists, err := r.pageFile(dir)
+	switch {
+	case err != nil:
+		return "", err
+	case exists:
+		return file, wholefile.Replace(file, []byte(r.Page(dir)))
+	}
+	return wholefile.Create(dir, "index", ".html", []byte(r.Page(dir)))
+}
+
+// HasPage reports whether dir has the page of an earlier hunt with the same title.
+func (r *Result) HasPage(dir string) bool {
+	_, exists, _ := r.pageFile(dir)
+	return exists
+}
+
+// pageFile looks in dir for the page of an earlier hunt with the same title.
+func (r *Result) pageFile(dir string) (file string, exists bool, err error) {
+	want := string(r.pageStart())
+	file = filepath.Join(dir, "index.html")
+	for n := 2; ; n++ {
+		f, err := os.Open(file)
+		if errors.Is(err, fs.ErrNotExist) {
+			return "", false, nil
+		}
+		if err != nil {
+			return "", false, err
+		}
+		start, _ := io.ReadAll(io.LimitReader(f, int64(len(want)))) // a file that cannot be read is not such a page
+		f.Close()
+		if string(start) == want {
+			return file, true, nil
+		}
+		file = filepath.Join(dir, fmt.Sprintf("index-%d.html", n))
+	}
+}

@@ -1,0 +1,156 @@
+package result
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Order chooses the failures of a result that are shrunk, so that a few searches show as many bugs as possible.
+//
+// Saved cases come first, and each kind is served once before any is served twice. After that, runs come first that
+// lack a fault which the shrunk ones need: if the first case needs a power loss, a failing run without one has another
+// cause.
+//
+// Often every failing run has that fault. Shrinking such a run then tends to arrive at the known bug, even if the run
+// has failed by another one. So Order also tries runs with the needed faults taken out, which costs one run each. If
+// the violation stays, it is shrunk from there, and cannot arrive at the known bug.
+type Order struct {
+	result     *Result
+	stillFails func(*Check, *Failure) bool
+	// served holds the failures that Next has returned, and tried the runs that stillFails was asked about.
+	served map[*Failure]bool
+	tried  map[triedRun]bool
+}
+
+type triedRun struct {
+	check   *Check
+	seed    uint64
+	without Faults
+}
+
+// NewOrder returns the order for the failures of r. The function stillFails runs the example of a failure without the
+// faults in Without, and reports whether the violation keeps its kind. It may return false to save time.
+func (r *Result) NewOrder(stillFails func(*Check, *Failure) bool) *Order {
+	return &Order{result: r, stillFails: stillFails, served: make(map[*Failure]bool), tried: make(map[triedRun]bool)}
+}
+
+// candidate is a run that may be shrunk next.
+type candidate struct {
+	Located
+	// other is the index of the run in Others, or -1 for the example.
+	other int
+	run   Run
+	// served counts the failures of its kind that were served.
+	served int
+	// needed holds the faults that the findings of its kind need. It is empty if there is no finding, or one that needs
+	// no fault, since no run can lack the needs of that one.
+	needed Faults
+	// hasNewFault is set if the run has a specific fault that no served run of its kind had, and isInNewScenario if
+	// none of these is from its scenario.
+	hasNewFault, isInNewScenario bool
+}
+
+// isUnexplained reports whether the run lacks the needs of each finding of its kind.
+func (c *candidate) isUnexplained() bool { return c.needed != 0 && c.run.Faults&c.needed == 0 }
+
+// Next returns the failure whose example should be shrunk next, or false if no run is worth that. The caller sets the
+// Story of the failure before it asks again. If the chosen run is not the example of its failure, it becomes a failure
+// of its own.
+func (o *Order) Next() (Located, bool) {
+	var all []candidate
+	for _, group := range byKind(o.result.failures()) {
+		all = append(all, o.candidates(group)...)
+	}
+	slices.SortStableFunc(all, compareCandidates)
+	if len(all) > 0 && (all[0].served == 0 || all[0].isUnexplained()) {
+		return o.serve(all[0]), true
+	}
+	if c, found := o.failsWithout(all); found {
+		return o.serve(c), true
+	}
+	for _, c := range all {
+		if c.hasNewFault || c.isInNewScenario {
+			return o.serve(c), true
+		}
+	}
+	return Located{}, false
+}
+
+// failsWithout returns a candidate that still fails without the faults which the findings of its kind need. It takes
+// the failures in turn, since stillFails may have time for only some runs.
+func (o *Order) failsWithout(all []candidate) (candidate, bool) {
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(a.other, b.other) })
+	for _, c := range all {
+		try := triedRun{c.Check, c.run.Seed, c.needed}
+		if c.needed == 0 || o.tried[try] {
+			continue
+		}
+		o.tried[try] = true
+		c.run.Without = c.needed
+		if o.stillFails(c.Check, &Failure{Kind: c.Kind, Run: c.run, HasSeed: true}) {
+			return c, true
+		}
+	}
+	return candidate{}, false
+}
+
+// serve makes the run of c the example of a failure, and returns that.
+func (o *Order) serve(c candidate) Located {
+	if c.other >= 0 {
+		c.Runs--
+		c.Others = slices.Delete(c.Others, c.other, c.other+1)
+		c.Failure = &Failure{Status: Failed, Kind: c.Kind, Runs: 1, HasSeed: true}
+		c.Check.Failures = append(c.Check.Failures, c.Failure)
+	}
+	c.Run = c.run
+	o.served[c.Failure] = true
+	return c.Located
+}
+
+// candidates returns the runs that may still be shrunk among failures of one kind.
+func (o *Order) candidates(group []Located) (all []candidate) {
+	findings := byNeeds(group)
+	if len(findings) > 0 && group[0].hasPlace() {
+		return nil
+	}
+	var needed, seen Faults
+	for _, f := range findings {
+		needed |= f.Shrunk.Needs.class()
+	}
+	if slices.ContainsFunc(findings, func(f *Finding) bool { return f.Shrunk.Needs == 0 }) {
+		needed = 0
+	}
+	served := slices.DeleteFunc(slices.Clone(group), func(l Located) bool { return !o.served[l.Failure] })
+	for _, l := range served {
+		seen |= l.Faults &^ l.Without
+	}
+	for _, l := range group {
+		if l.Status != Failed || !l.HasSeed {
+			continue
+		}
+		isNew := !slices.ContainsFunc(served, func(other Located) bool { return other.Check == l.Check })
+		for i, run := range slices.Concat([]Run{l.Run}, l.Others) {
+			if i > 0 || !o.served[l.Failure] {
+				all = append(all, candidate{Located: l, other: i - 1, run: run, served: len(served), needed: needed,
+					hasNewFault: len(served) > 0 && run.Faults&^seen&^timing != 0, isInNewScenario: isNew})
+			}
+		}
+	}
+	return all
+}
+
+// compareCandidates puts the run first that should be shrunk first.
+func compareCandidates(a, b candidate) int {
+	return cmp.Or(
+		trueFirst(a.Check.File != "", b.Check.File != ""),
+		trueFirst(a.served == 0, b.served == 0),
+		trueFirst(a.isUnexplained(), b.isUnexplained()),
+		cmp.Compare(a.served, b.served),
+		trueFirst(a.hasNewFault, b.hasNewFault),
+		trueFirst(a.isInNewScenario, b.isInNewScenario),
+		trueFirst(a.other < 0, b.other < 0),
+		// A scenario that often fails is aimed at a bug, so that its faults are likely to be the needed ones.
+		cmp.Compare(b.Runs, a.Runs),
+		cmp.Compare(a.run.Faults.count(), b.run.Faults.count()))
+}

@@ -1,0 +1,170 @@
+package result
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
+
+var (
+	wrongAnswer = Kind{ID: "linearizability"}
+	aPanic      = Kind{ID: "panic:store.(*Log).Append"}
+)
+
+// violation returns a failure of some runs, whose example has the given seed and faults.
+func violation(kind Kind, runs int, seed uint64, faults Faults) *Failure {
+	return &Failure{Status: Failed, Kind: kind, Runs: runs, HasSeed: true,
+		Run: Run{Seed: seed, Faults: faults, Headline: "Something is wrong", Command: "schism run"}}
+}
+
+// shrunkTo gives f the story of a case with one fault for each kind in needs, and returns f.
+func shrunkTo(f *Failure, name, headline string, needs Faults) *Failure {
+	brief := "VIOLATION " + f.ID + ": the detail\n  at 1s n1 answers c1 #2\n"
+	f.Headline = headline
+	f.Command = "schism replay found/" + name + ".txtar"
+	f.Story = Story{Brief: brief, Report: brief + "needed\n  the events\n", Case: "found/" + name + ".txtar",
+		Page: "found/" + name + ".html", Notation: []string{`"#2": request 2 of its client`},
+		Advice: "usually  a cause of " + f.ID + "\n", WayPast: "past it  list " + name + "\n",
+		Shrunk: &Shrunk{Needs: needs, Faults: needs.count(), Events: 30}}
+	return f
+}
+
+// scenario returns a check of the seeds 1 to 40, of which those in outcomes are not valid.
+func scenario(name string, outcomes map[uint64]Outcome, failures ...*Failure) *Check {
+	c := &Check{Scenario: name, Seeds: "1-40", Runs: 40, Spent: time.Second, Failures: failures}
+	for seed := uint64(1); seed <= 40; seed++ {
+		c.Spread.Add(SpreadOf(seed, outcomes[seed]))
+	}
+	return c
+}
+
+// failing returns a result that has something of each kind.
+func failing() *Result {
+	wrong, panics, known := Outcome{Kind: wrongAnswer}, Outcome{Kind: aPanic}, Outcome{Kind{ID: "dual-serve"}, true}
+	stale := &Failure{Status: Stale, Kind: Kind{ID: "stale"}, Title: "its run has changed", HasSeed: true,
+		Run: Run{Seed: 4, Headline: "if this change is intended, run schism save",
+			Command: "schism replay cases/old.txtar"},
+		Text: "mismatch its digest is 1, and was 2\n"}
+	late := func() *Failure {
+		return &Failure{Status: Unknown, Kind: Kind{ID: "out of time"},
+			Run: Run{Headline: "40 of 50 seeds were run", Command: "schism hunt"}}
+	}
+	return &Result{Title: "ci", Verdict: "failed", Commit: "710cbf4b16fe", Shard: "1/1", Wall: 5 * time.Second,
+		Plan: "seeds 1-50 of each scenario", Again: "schism hunt all --seeds 1-40 --keep-going",
+		Checks: []*Check{
+			{File: "cases/old.txtar", Scenario: "store/calm", Seeds: "4", Runs: 1, Failures: []*Failure{stale}},
+			{File: "cases/vote.txtar", Scenario: "store/dense", Seeds: "9", Runs: 3, Failures: []*Failure{shrunkTo(
+				violation(Kind{ID: "double-vote"}, 0, 9, 0), "vote", "A server voted twice in one term", crash)}},
+			scenario("store/calm", nil, late()),
+			scenario("store/split", map[uint64]Outcome{7: wrong, 30: wrong, 33: known}, late(),
+				shrunkTo(violation(wrongAnswer, 2, 7, network), "split-7", "A read returned an old value", network)),
+			scenario("store/blackout", map[uint64]Outcome{3: wrong, 12: wrong, 20: wrong, 21: panics},
+				shrunkTo(violation(wrongAnswer, 3, 3, powerLoss|crash|network), "blackout-3",
+					"An acknowledged write was lost in a power failure", powerLoss),
+				violation(aPanic, 1, 21, crash)),
+			{Scenario: "store/swarm", IsUnfinished: true},
+		},
+		Guarantees: &Table{Title: "what held", Header: []string{"faults", "strongest level", "oldest lost write"},
+			Rows:  [][]string{{"none", "linearizable", ""}, {"power losses", "eventual", "1.9 s"}},
+			Below: []string{"to pin this:", "  system.Promises = promises"}},
+		Known: []string{"known: store/split seed 33: dual-serve: not fixed yet (1 run)"}, KnownRuns: 1,
+		Notices:   []string{"n1 polls without a pause"},
+		NotTested: []string{"1 of 4 scenarios had no run: store/swarm", "never fired: store/blackout: crash n1"},
+		Figures:   []string{"950 of 1000 operations succeeded (95.0 %)"},
+		Remarks:   []string{"stopped before the end"}}
+}
+
+// renderings returns r in each format, by the extension of its golden file.
+func renderings(r *Result) map[string]string {
+	return map[string]string{".txt": r.Text(), ".md": r.Markdown(1 << 20), ".xml": r.JUnit(),
+		".json": string(r.JSON()) + "\n", ".html": r.Page("found"), ".log": r.Annotations(filepath.ToSlash)}
+}
+
+// TestRenderers compares each format with its golden file. The browser tests open failing.html.
+func TestRenderers(t *testing.T) {
+	clean := &Result{Title: "hunt", Verdict: "valid", Checks: []*Check{scenario("store/calm", nil)}}
+	for name, r := range map[string]*Result{"failing": failing(), "clean": clean} {
+		for extension, got := range renderings(r) {
+			file := filepath.Join("testdata", name+extension)
+			if got == "" || name == "clean" && extension == ".html" { // that page would mostly repeat the style
+				continue
+			}
+			if *rewrite {
+				if err := os.WriteFile(file, []byte(got), 0o666); err != nil {
+					t.Fatal(err)
+				}
+			}
+			want, err := os.ReadFile(file)
+			if diff := cmp.Diff(string(want), got); diff != "" || err != nil {
+				t.Errorf("%s: %v; -rewrite accepts this change (-want +got):\n%s", file, err, diff)
+			}
+		}
+	}
+}
+
+func TestEveryFormatShowsTheLists(t *testing.T) {
+	r := failing()
+	for extension, got := range renderings(r) {
+		for _, want := range []string{r.Sentence()[1:], r.NotTested[1], r.Notices[0], r.Guarantees.Rows[1][2],
+			r.Guarantees.Below[1]} {
+			if !strings.Contains(got, want) && extension != ".log" {
+				t.Errorf("%s lacks %q", extension, want)
+			}
+		}
+	}
+}
+
+func TestSingleReportIsShownWhole(t *testing.T) {
+	f := shrunkTo(violation(wrongAnswer, 2, 7, network), "split-7", "A read returned an old value", network)
+	r := &Result{Checks: []*Check{scenario("store/split", nil, f)}}
+	if text := r.Text(); !strings.Contains(text, indented(f.Report)) || strings.Contains(text, "notation") {
+		t.Errorf("want the report, and no second guide:\n%s", text)
+	}
+}
+
+func TestPageReplacesOnlyItsOwnEarlierPage(t *testing.T) {
+	dir := t.TempDir()
+	own := filepath.Join(dir, "index.html")
+	if err := os.WriteFile(own, []byte("the user's site"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		title, verdict, want string
+		hasPage              bool
+	}{
+		{"ci", "failed", "index-2.html", false},
+		{"TestStore", "failed", "index-3.html", false},
+		{"ci", "valid", "index-2.html", true},
+	} {
+		r := &Result{Title: test.title, Verdict: test.verdict}
+		hasPage := r.HasPage(dir)
+		file, err := r.SavePage(dir)
+		page, _ := os.ReadFile(file)
+		if err != nil || filepath.Base(file) != test.want || string(page) != r.Page(dir) || hasPage != test.hasPage {
+			t.Errorf("%+v: got %s, %v, %t", test, file, err, hasPage)
+		}
+	}
+	if text, _ := os.ReadFile(own); string(text) != "the user's site" {
+		t.Errorf("the user's file has %q", text)
+	}
+}
+
+func TestLinksAreRelativeAndEscaped(t *testing.T) {
+	for file, want := range map[string]string{
+		"found/a.html":                   "a.html",
+		"found/store-1f/case.html":       "store-1f/case.html",
+		"found/50% #1?.html":             "50%25%20%231%3F.html",
+		"found/javascript:alert(1).html": "./javascript:alert%281%29.html",
+	} {
+		if got := link("found", file); got != want {
+			t.Errorf("%s: got %s, want %s", file, got, want)
+		}
+	}
+}

@@ -1,0 +1,250 @@
+// Package result holds the result of a hunt as plain data, and renders it as text, Markdown, JUnit, JSON and a page.
+// It makes no runs.
+//
+// The data flows one way:
+//
+//	runs ─► HuntSummary ─► HuntReport ─► Result ─► renderers
+//
+// A [Result] records failures where they occurred, in a saved case or a scenario, because JUnit readers want a test for
+// each of these. People want one entry for each bug, so the other renderers show [Result.Findings].
+//
+// Tests, the subcommands and the farm fill in a Result, and have no wording of their own for it. A new fact about a
+// hunt is one more element of Figures, Notices or NotTested, which every renderer shows.
+package result
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"strings"
+	"time"
+
+	"schism/sim/printable"
+)
+
+// Result is the result of a hunt. Its texts may come from the system under test, so each renderer escapes them.
+type Result struct {
+	// Title names the hunt: a subcommand or a test.
+	Title string
+	// Verdict is the word for the exit code, such as "valid" or "stale".
+	Verdict string
+	// Checks lists the saved cases that were replayed, and then the scenarios.
+	Checks []*Check
+	// Remarks qualify the verdict: "stopped before the end".
+	Remarks []string
+	// Guarantees is nil unless the hunt has examined which guarantees hold.
+	Guarantees *Table
+	// Known has a line for each known finding that runs have matched, and KnownRuns counts these runs.
+	Known     []string
+	KnownRuns int
+	// Notices lists facts about the system that are no violations.
+	Notices []string
+	// NotTested lists the gaps of the hunt, each as its kind and a text: "never fired: store/aimed: crash n1".
+	NotTested []string
+	// Figures describes the work of the hunt: "52 restarts, 27 power losses that undid changes".
+	Figures []string
+
+	// Commit is the hash of the tested commit, and Shard a part of the work such as "2/4". Plan describes the seeds,
+	// and Again is the command that repeats the hunt. Each may be "".
+	Commit, Shard, Plan, Again string
+	// Index is the file of the page, "" if none was written.
+	Index string
+	// Wall is the real time of the runs.
+	Wall time.Duration
+}
+
+// Include adds the checks and the lists of a part of the hunt to r.
+func (r *Result) Include(part *Result) {
+	r.Checks = append(r.Checks, part.Checks...)
+	r.Guarantees = cmp.Or(r.Guarantees, part.Guarantees)
+	r.Known = append(r.Known, part.Known...)
+	r.KnownRuns += part.KnownRuns
+	r.Notices = append(r.Notices, part.Notices...)
+	r.NotTested = append(r.NotTested, part.NotTested...)
+	r.Figures = append(r.Figures, part.Figures...)
+}
+
+// Table is a small table of text. Each of its rows has as many cells as the header.
+type Table struct {
+	Title  string     `json:"title"`
+	Header []string   `json:"header"`
+	Rows   [][]string `json:"rows"`
+	// Below holds lines that follow the table. They keep their indentation, so they may be commands or source code.
+	Below []string `json:"below,omitempty"`
+}
+
+// Status is the outcome of a saved case or of a scenario.
+type Status uint8
+
+// The statuses, from the least to the most severe.
+const (
+	Passed Status = iota
+	// Weakened is a regression case that passes, but may no longer reach its bug. It is a warning.
+	Weakened
+	Unfinished
+	Unknown
+	Stale
+	// Open is a case that expects a violation and still has it: the bug is not fixed yet.
+	Open
+	Failed
+)
+
+var statusNames = [...]string{"passed", "weakened", "not finished", "unknown", "stale", "open", "failed"}
+
+// String returns the name of the status.
+func (s Status) String() string { return statusNames[s] }
+
+// Check is a saved case, or a scenario with its seeds.
+type Check struct {
+	// File is the file of the case, with slashes; it is "" for a scenario. Scenario is "" if the case cannot be read.
+	File, Scenario string
+	Seeds          string
+	Runs           int
+	Spent          time.Duration
+	// IsUnfinished is set if the hunt ended before the check had all its runs.
+	IsUnfinished bool
+	Failures     []*Failure
+	// Spread holds the outcomes of a scenario by ranges of seeds. Results of earlier releases lack it.
+	Spread Spread
+}
+
+// Name returns the file of a case without its directory and its extension, or else the scenario.
+func (c *Check) Name() string {
+	if c.File == "" {
+		return c.Scenario
+	}
+	return strings.TrimSuffix(path.Base(c.File), ".txtar")
+}
+
+// Status returns the most severe status of c and its failures.
+func (c *Check) Status() Status {
+	status := Passed
+	if c.IsUnfinished {
+		status = Unfinished
+	}
+	for _, f := range c.Failures {
+		status = max(status, f.Status)
+	}
+	return status
+}
+
+// Fail adds a failure.
+func (c *Check) Fail(f Failure) { c.Failures = append(c.Failures, &f) }
+
+// Add adds the runs of other, which has later seeds of the same scenario.
+func (c *Check) Add(other *Check) {
+	c.Seeds = strings.TrimSpace(c.Seeds + " " + other.Seeds)
+	c.Runs += other.Runs
+	c.Spent += other.Spent
+	c.Spread.Add(other.Spread)
+	c.Failures = append(c.Failures, other.Failures...)
+}
+
+// Kind holds the properties by which failing runs are grouped before anything is known about their causes.
+type Kind struct {
+	// ID is the ID of the violation, or a short name for another problem, such as "out of time".
+	ID string `json:"id"`
+	// Subkind is the subkind of the violation, or the place of a panic; "" is none.
+	Subkind string `json:"subkind,omitempty"`
+}
+
+// String returns "linearizability", or "linearizability (lost)".
+func (k Kind) String() string {
+	if k.Subkind == "" {
+		return k.ID
+	}
+	return k.ID + " (" + k.Subkind + ")"
+}
+
+// Run is a run that has failed.
+type Run struct {
+	Seed uint64
+	// Headline says on one line what has happened.
+	Headline string
+	// Command repeats the run.
+	Command string
+	// Faults holds the kinds of fault that happened in the run, if they were recorded.
+	Faults Faults
+	// Without holds the kinds of fault that are taken out of the run before it is shrunk; see [Order].
+	Without Faults
+}
+
+// Failure stands for the runs of one check that have failed in the same way, or for another problem of the check.
+type Failure struct {
+	Status Status
+	Kind
+	// Label, if not "", replaces the word for the status in lists: "SLOW". Title likewise replaces the ID.
+	Label, Title string
+	// Runs is the number of the failing runs, or 0 if the problem is not one of single runs.
+	Runs int
+	// Run is the example of the failure. Its Seed is valid only if HasSeed is set.
+	Run
+	HasSeed bool
+	// Others holds some further runs among Runs, which may show other bugs.
+	Others []Run
+	// Text holds whole lines that add to the headline.
+	Text string
+	Story
+}
+
+// Story describes the example of a failure after it was saved as a case. The zero value is none.
+type Story struct {
+	// Report is the whole report on the run. Brief is its beginning, which does not list the events.
+	Report, Brief string
+	// Notation explains the abbreviations in Brief. Advice and WayPast hold the lines of Report on the usual causes,
+	// and on how to continue the hunt.
+	Notation        []string
+	Advice, WayPast string
+	// Case and Page are the files of the case and of its report, with slashes. Each may be "".
+	Case, Page string
+	// Shrunk is nil if the run was not shrunk.
+	Shrunk *Shrunk
+}
+
+// Shrunk describes the case that shrinking has made of a run.
+type Shrunk struct {
+	// Needs holds the kinds of the faults that are left, and Faults their number.
+	Needs  Faults
+	Faults int
+	Events uint64
+	// IsAborted is set if a time limit or an interrupt has ended the search, so that some faults may be needless.
+	IsAborted bool
+}
+
+// summary returns one line about the failure within its check: "raft-election-safety, seed 7, first of 12".
+func (f *Failure) summary() string {
+	text := cmp.Or(f.Title, f.ID)
+	if f.HasSeed {
+		text += fmt.Sprintf(", seed %d", f.Seed)
+	}
+	if f.Runs > 1 {
+		text += fmt.Sprintf(", first of %d", f.Runs)
+	}
+	return text
+}
+
+// block returns all that is known about the failure: its command, its headline, its text and its report.
+func (f *Failure) block() string {
+	var b strings.Builder
+	if f.Command != "" {
+		b.WriteString("replay   " + f.Command + "\n")
+	}
+	if !strings.Contains(f.Text+f.Report, f.Headline) {
+		b.WriteString(f.Headline + "\n")
+	}
+	return b.String() + f.Text + f.Report
+}
+
+// oneLine returns text without control characters and line feeds.
+func oneLine(text string) string { return lineEnds.Replace(printable.Text(text)) }
+
+var lineEnds = strings.NewReplacer("\r", `\r`, "\n", `\n`)
+
+// indented returns text with every line indented.
+func indented(text string) string {
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		b.WriteString("    " + line)
+	}
+	return b.String()
+}

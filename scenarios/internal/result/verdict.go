@@ -1,0 +1,108 @@
+package result
+
+import (
+	"fmt"
+	"strings"
+
+	"schism/sim/printable"
+)
+
+// Sentence returns the verdict in one sentence: "3 findings in 110 of 380 runs; 1 saved case has regressed: failed".
+func (r *Result) Sentence() string {
+	findings, _ := r.Findings()
+	clauses := []string{r.violations(findings)}
+	add := func(n int, noun, singular, plural string) {
+		if n > 0 {
+			clauses = append(clauses, printable.Count(n, noun)+" "+printable.Plural(n, singular, plural))
+		}
+	}
+	var cases [len(statusNames)]int
+	var unknownRuns, failedScenarios, unknownScenarios int
+	for _, c := range r.Checks {
+		if c.File != "" {
+			cases[c.Status()]++
+			continue
+		}
+		problem := Passed // the most severe one that no count of runs covers
+		for _, f := range c.Failures {
+			switch {
+			case !f.HasSeed:
+				problem = max(problem, f.Status)
+			case f.Status != Failed:
+				unknownRuns += f.Runs
+			}
+		}
+		switch problem {
+		case Failed:
+			failedScenarios++
+		case Unknown:
+			unknownScenarios++
+		}
+	}
+	add(cases[Failed], "saved case", "has regressed", "have regressed")
+	add(cases[Open], "saved case", "still fails", "still fail")
+	add(cases[Stale], "saved case", "is stale", "are stale")
+	add(cases[Weakened], "saved case", "is weakened", "are weakened")
+	add(failedScenarios, "scenario", "fails as a whole", "fail as a whole")
+	add(unknownRuns, "run", "has no verdict", "have no verdict")
+	add(unknownScenarios, "scenario", "has no verdict", "have no verdict")
+	if cases[Unknown] > 0 { // one of these may be a whole directory, so they are not counted
+		clauses = append(clauses, "not every saved case has a verdict")
+	}
+	return strings.Join(clauses, "; ") + ": " + r.Verdict
+}
+
+// violations returns the clause on the violations in the runs of the scenarios.
+func (r *Result) violations(findings []*Finding) string {
+	var runs, failing, found int
+	for _, c := range r.Checks {
+		if c.File == "" {
+			runs += c.Runs
+		}
+	}
+	for _, l := range r.failures() {
+		if l.isViolation() {
+			failing += l.Runs
+		}
+	}
+	for _, f := range findings {
+		if f.isViolation() {
+			found++
+		}
+	}
+	all := printable.Count(runs, "run")
+	switch {
+	case found > 0:
+		return fmt.Sprintf("%s in %d of %s", printable.Count(found, "finding"), failing, all)
+	case r.KnownRuns > 0:
+		return fmt.Sprintf("no new violation in %s, %d with a known one", all, r.KnownRuns)
+	}
+	return "no violation in " + all
+}
+
+// Counts counts the saved cases, or else the scenarios, by their status: "2 cases, 1 passed, 1 failed".
+func (r *Result) Counts(ofCases bool) string {
+	var n [len(statusNames)]int
+	checks, runs := 0, 0
+	for _, c := range r.Checks {
+		if (c.File != "") == ofCases {
+			n[c.Status()]++
+			checks++
+			runs += c.Runs
+		}
+	}
+	text := printable.Count(checks, "case")
+	if !ofCases {
+		text = printable.Count(runs, "run") + " of " + printable.Count(checks, "scenario")
+	}
+	for status, count := range n {
+		switch {
+		case count == 0:
+		case ofCases:
+			text += fmt.Sprintf(", %d %s", count, Status(status))
+		default: // a bare number would seem to count runs
+			text += fmt.Sprintf(", %s %s", printable.Count(count, "scenario"), Status(status))
+		}
+	}
+	return text
+}

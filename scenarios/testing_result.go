@@ -1,0 +1,182 @@
+package scenarios
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/testconfig"
+	"schism/sim/printable"
+)
+
+// This file ends a [Hunt] and a [HuntEach]: it logs their results, and fails the test.
+
+// conclude logs the result of the hunt. It fails the test if a run has failed, the runs prove nothing, a mark was not
+// reached, or too many runs were slow.
+func (h *testHunt) conclude() {
+	h.t.Helper()
+	r := reportOf(Table{h.s}, []HuntSummary{h.sum}, MergeOptions{Stopped: !h.complete})
+	h.saveCoverage()
+	reason := r.Tallies[0].NoVerdict
+	if h.table != nil { // the result of the table covers what concerns the whole system
+		reason = noVerdict(&r.Tallies[0], &h.sum)
+		r.ChecksOff = nil
+		h.table.add(h)
+	} else {
+		r.Code = h.code // the functions that one scenario of many has not reached are of no interest
+	}
+	for _, mark := range h.s.Want {
+		if h.complete && r.Runs >= enoughSeeds && !slices.Contains(h.sum.Reached, mark) {
+			h.t.Errorf("none of %d runs reached the mark %s", r.Runs, mark)
+		}
+	}
+	res := r.Result(ResultOptions{})
+	text := res.Notes() + res.Gaps()
+	if h.report == nil && reason == "" {
+		text = res.Work() + text
+	}
+	if text != "" && r.Runs > 0 {
+		logf(h.t, "%s", strings.TrimSuffix(text, "\n"))
+	}
+	switch slow := r.Slow(); {
+	case h.report != nil:
+		h.t.Fatalf("\n%s", printable.Log(h.report()))
+	case reason != "":
+		h.t.Fatalf("%s has no verdict: %s", h.s.Name, reason)
+	case slow != nil:
+		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)))
+	}
+}
+
+// failure shrinks and saves the failing run of a trial, and returns the message about it.
+func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
+	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case}
+	with := ""
+	if !trial.Drawn {
+		f.seed = fmt.Sprint(trial.Seed)
+		with = " with SCHISM_SEED=" + f.seed
+	}
+	if r.Verdict != checker.Invalid {
+		return f.String()
+	}
+	next := "shrinking it"
+	if h.ShrinkRuns != nil && *h.ShrinkRuns == 0 {
+		next = "saving it"
+	}
+	fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
+	if err := checkName(h.s.Name); err != nil {
+		f.note("only go test can replay the case", err)
+	}
+	h.keep(f, trial)
+	if h.table == nil || h.report == nil { // the example of a slow hunt is a valid run, and so no finding
+		return f.String()
+	}
+	return h.table.describe(h, f)
+}
+
+// tableHunt adds up the hunts of a [HuntEach].
+type tableHunt struct {
+	hunts []*testHunt
+	runs  int
+	// saved maps the names of scenarios to their failures that were saved.
+	saved map[string]*ResultFailure
+}
+
+// add adds a hunt whose runs are over.
+func (t *tableHunt) add(h *testHunt) {
+	t.runs += h.sum.Runs
+	t.hunts = append(t.hunts, h)
+}
+
+// merged returns the report of the hunts so far.
+func (t *tableHunt) merged() *HuntReport {
+	var table Table
+	var sums []HuntSummary
+	var code *CodeCoverage
+	var o MergeOptions
+	for _, h := range t.hunts {
+		table = append(table, h.s)
+		sums = append(sums, h.sum)
+		o.Stopped = o.Stopped || !h.complete
+		if h.code != nil {
+			code = cmp.Or(code, new(CodeCoverage))
+			code.Add(h.code)
+		}
+	}
+	r := reportOf(table, sums, o)
+	r.Code = code
+	return r
+}
+
+// result returns the result of the report of the hunts, with the stories of the saved failures.
+func (t *tableHunt) result(r *HuntReport) *Result {
+	res := r.Result(ResultOptions{})
+	for i, c := range res.Checks {
+		for _, f := range c.Failures {
+			if saved := t.saved[c.Scenario]; saved != nil && f.Status == result.Failed && f.HasSeed {
+				f.Headline = saved.Headline
+				f.Command = saved.Command
+				f.Story = saved.Story
+			} else if f.HasSeed && t.hunts[i].Search == nil {
+				f.Command = fmt.Sprintf("SCHISM_SEED=%d %s", f.Seed, t.hunts[i].test.Command)
+			}
+		}
+	}
+	return res
+}
+
+// describe records the saved failure of the latest hunt, and returns the message about it. The message is short if an
+// earlier scenario has had the same finding.
+func (t *tableHunt) describe(h *testHunt, f *Failure) string {
+	saved := new(ResultFailure)
+	f.Describe(saved)
+	if t.saved == nil {
+		t.saved = make(map[string]*ResultFailure)
+	}
+	t.saved[h.s.Name] = saved
+	findings, _ := t.result(t.merged()).Findings()
+	for _, finding := range findings {
+		isOwn := func(l result.Located) bool { return l.Shrunk != nil && l.Shrunk == saved.Shrunk }
+		if !slices.ContainsFunc(finding.Members, isOwn) {
+			continue
+		}
+		for _, earlier := range t.hunts[:len(t.hunts)-1] {
+			isEarlier := func(l result.Located) bool { return l.Check.Scenario == earlier.s.Name }
+			if slices.ContainsFunc(finding.Members, isEarlier) {
+				return f.repetition(&saved.Story, earlier.t.Name())
+			}
+		}
+	}
+	return saved.Report
+}
+
+// conclude judges the runs of each system together, and logs the result of all hunts.
+func (t *tableHunt) conclude(test *testing.T) {
+	test.Helper()
+	if t.runs == 0 {
+		return
+	}
+	r := t.merged()
+	for _, reason := range r.concludeSystems() {
+		test.Errorf("%s", reason)
+	}
+	res := t.result(r)
+	res.Title = test.Name()
+	if test.Failed() && res.Verdict == checker.Valid.String() { // as with a mark that no run has reached
+		res.Verdict = result.Failed.String()
+	}
+	if len(t.saved) > 0 {
+		if err := SaveIndex(res, absolute(t.hunts[0].artifacts())); err != nil {
+			test.Logf("no page was kept: %v", err)
+		}
+	}
+	test.Log("\n" + printable.Log(strings.TrimSuffix(res.Summary(), "\n")))
+	if gaps := res.Gaps(); gaps != "" && !testing.Verbose() && !test.Failed() { // the log is hidden
+		fmt.Fprintf(os.Stderr, "schism: %s: %s", test.Name(), printable.Log(gaps))
+	}
+}
