@@ -103,7 +103,12 @@ func trySchism(t *testing.T, args []string) {
 	for i, word := range args {
 		if example, is := examples[word]; is {
 			args[i] = example
+		} else if strings.HasSuffix(word, ".txtar") && args[0] == "show" { // a file of a tutorial
+			args[i] = file
 		}
+	}
+	if len(args) == 2 && args[1] == "." && args[0] != "init" { // the tutorials run these on the reader's scenarios
+		args[1] = "--help"
 	}
 	switch {
 	case args[0] == "serve" || args[0] == "page" || args[0] == "mutate" || args[0] == "init":

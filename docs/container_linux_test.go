@@ -97,12 +97,14 @@ func findLostRename(s *shell) {
 	s.borrow("start/your-server.md", []string{"main.go"})
 	s.installToolLog()
 	s.run("schism init . --servers 1 --module simulation", false)
-	s.paste(logged + s.find(`then run: (schism linux go test .*)`) + " -run TestSimulation/server/crash-storm")
+	s.find(`then run: schism ci ./simulation`)
+	s.paste(logged + "schism linux go test -C simulation -run TestSimulation/server/crash-storm")
 	s.find(bug)
 	if _, err := os.Stat(s.find(`picture +'?(.*\.html)`)); err != nil {
 		s.t.Errorf("the page is not on the host: %v", err)
 	}
 	commands := []string{s.find(`replay +(SCHISM_SEED=.*)`), s.find(`case +(SCHISM_CASE=.*)`)}
+	see := s.find(`see +(schism replay .*)`)
 	s.run(readLog, false)
 	s.find(`(?m)^link [^/\s]+$`) // the server
 	for _, command := range commands {
@@ -111,6 +113,15 @@ func findLostRename(s *shell) {
 		s.run(readLog, false)
 		s.find(`^link \S+/simulation\.test\n$`) // go test never keeps its own binary
 	}
+
+	// The subcommands start the container by themselves, and keep the binary of the test.
+	s.paste(logged + see)
+	s.find(bug)
+	s.run(readLog, false)
+	s.run(logged+"schism diverge server/calm --other 2 >/dev/null || echo code $?", false)
+	s.find(`^code 4\n$`)
+	s.run(logged+"schism save server/calm -o 'my case.txtar' && ls *.txtar && "+readLog, false)
+	s.find(`\nmy case.txtar\n$`)
 }
 
 func passStreams(s *shell) {

@@ -17,11 +17,11 @@ import (
 // TestWorkflowRuns runs the command of the workflow in ci.md, on less.
 func TestWorkflowRuns(t *testing.T) {
 	page := read(t, "guides/ci.md")
-	m := regexp.MustCompile(`- run: go test .* -run TestSchism -args (ci .*)\n`).FindStringSubmatch(page)
+	m := regexp.MustCompile(`- run: schism ci \. (.*)\n`).FindStringSubmatch(page)
 	if m == nil {
 		t.Fatal("the page has no workflow")
 	}
-	args := strings.Fields(strings.ReplaceAll(m[1], "${{ matrix.shard }}", "2"))
+	args := strings.Fields(strings.ReplaceAll("ci "+m[1], "${{ matrix.shard }}", "2"))
 	dir := t.TempDir()
 	junit := filepath.Join(dir, "junit.xml")
 	args = append(args, "raft/kv/calm", "--time", "100ms", "--junit", junit, "--artifacts", filepath.Join(dir, "cases"),

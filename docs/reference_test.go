@@ -53,8 +53,8 @@ func TestReferenceHasTheHelpOfEachSubcommand(t *testing.T) {
 }
 
 // internalVariables pass values between schism's own processes.
-var internalVariables = []string{"SCHISM_FUZZ_FAILURES", "SCHISM_INTERNAL_ROLE", "SCHISM_INTERNAL_START",
-	"SCHISM_MUTANT"}
+var internalVariables = []string{"SCHISM_FUZZ_FAILURES", "SCHISM_INTERNAL_FORWARD", "SCHISM_INTERNAL_ROLE",
+	"SCHISM_INTERNAL_START", "SCHISM_MUTANT"}
 
 func TestReferenceListsEachVariable(t *testing.T) {
 	used := map[string]bool{}

@@ -164,6 +164,8 @@ func (s *shell) run(script string, fails bool) {
 	cmd.Dir = s.dir
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "SCHISM_") })
 	cmd.Env = append(cmd.Env, "GOWORK=", "GOFLAGS=", "TMPDIR="+filepath.Dir(where))
+	// On GitHub, ci would take other seeds, and write into the summary of the job.
+	cmd.Env = append(cmd.Env, "GITHUB_SHA=", "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY=")
 	cmd.Env = append(cmd.Env, s.env...)
 	out, err := cmd.CombinedOutput()
 	if (err != nil) != fails {

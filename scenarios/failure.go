@@ -39,6 +39,11 @@ type Failure struct {
 	// test cannot replay a case file.
 	seed     string
 	noReplay bool
+	// caseFirst puts the command for the case before that for the seed. A test that draws its seeds will not try this
+	// one again, so the case is all that guards against the bug.
+	caseFirst bool
+	// installed begins the subcommands for the case, or is "" if the installed command cannot reach its scenario.
+	installed string
 	// replay is SaveOptions.Replay.
 	replay func(file string) string
 	// isReused is set if an earlier test has shrunk the run, and saved File.
@@ -203,6 +208,8 @@ func (f *Failure) commands() (lines []string) {
 	command := r.Command
 	if command == "" && f.listed() {
 		command = "go run schism/cmd/schism"
+	} else if command == "" && f.File != "" {
+		command = f.installed
 	}
 	if r.Seeded && (f.listed() || f.Test != "") {
 		add("replay   SCHISM_SEED=%d %s", r.Seed, f.goTest())
@@ -213,6 +220,9 @@ func (f *Failure) commands() (lines []string) {
 		add("case     %s", replay)
 	} else if f.File != "" {
 		add("file     %s", f.File)
+	}
+	if f.caseFirst {
+		slices.Reverse(lines)
 	}
 	switch {
 	case command == "":

@@ -178,8 +178,9 @@ func TestHuntTellsHowARegisterLosesWrites(t *testing.T) {
 		`(?m)^shrunk   \d+ -> [1-3] faults?, 60 -> [12] operations?, `,
 		`(?m)^  t=\S+ +crash \S+ losing 100%( \(n1\))?$`,
 		`(?m)^  t=\S+ +c\d +<- n1: get -> `,
-		`(?m)^replay   SCHISM_SEED=\d+ go test schism/scenarios -run '\^TestHuntTellsHowARegisterLosesWrites\$'$`,
-		`(?m)^case     SCHISM_CASE=\S+/mine-register-\d+-linearizability\.txtar go test schism/scenarios -run `,
+		`(?m)^replay   SCHISM_SEED=\d+ go test schism/scenarios -count=1 ` +
+			`-run '\^TestHuntTellsHowARegisterLosesWrites\$'$`,
+		`(?m)^case     SCHISM_CASE=\S+/mine-register-\d+-linearizability\.txtar go test schism/scenarios -count=1 `,
 		`(?m)^identity digest=[0-9a-f]{16} events=\d+$`,
 	} {
 		if !regexp.MustCompile(want).MatchString(said) {

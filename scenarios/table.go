@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"schism/scenarios/entrypoint"
 	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
@@ -78,18 +79,22 @@ func (t Table) Find(name string) (*Scenario, error) {
 		}
 		compared = append(compared, c.Name)
 	}
-	unknown := "unknown scenario " + printable.Excerpt(name)
-	if near := cmp.Or(printable.Suggest(name, names), printable.Suggest(name, compared)); near != "" {
-		return nil, errors.New(unknown + near)
+	advice := cmp.Or(printable.Suggest(name, names), printable.Suggest(name, compared))
+	if advice == "" && t.BuiltIn() {
+		advice = "; see schism list"
+	} else if advice == "" {
+		some := names[:min(len(t), maxNamed)]
+		if more := len(t) - len(some); more > 0 {
+			some = append(some, fmt.Sprintf("and %d more", more))
+		}
+		advice = "; the table has " + strings.Join(some, ", ")
 	}
-	if t.BuiltIn() {
-		return nil, fmt.Errorf("%s; see schism list", unknown)
-	}
-	some := names[:min(len(t), maxNamed)]
-	if more := len(t) - len(some); more > 0 {
-		some = append(some, fmt.Sprintf("and %d more", more))
-	}
-	return nil, fmt.Errorf("%s; the table has %s", unknown, strings.Join(some, ", "))
+	return nil, unknownScenario(name, advice)
+}
+
+// unknownScenario returns the error for a name that a table lacks. The advice follows the name.
+func unknownScenario(name, advice string) error {
+	return &entrypoint.UnknownScenario{Name: name, Message: "unknown scenario " + printable.Excerpt(name) + advice}
 }
 
 // findOfCase is Find for the name in a case file. That name was not typed, so if it belongs to no built-in system, the
@@ -99,9 +104,8 @@ func (t Table) findOfCase(name string) (*Scenario, error) {
 	system, _, _ := strings.Cut(name, "/")
 	ofSystem := func(s *Scenario) bool { return strings.HasPrefix(s.Name, system+"/") }
 	if err != nil && t.BuiltIn() && !slices.ContainsFunc(t, ofSystem) {
-		err = fmt.Errorf("unknown scenario %s: it is not built in; in the package that has it, use "+
-			"SCHISM_CASE=FILE go test, or go test -run TestSchism -args SUBCOMMAND FILE if init wrote the test",
-			printable.Excerpt(name))
+		err = unknownScenario(name, ": it is not built in; use schism in the project whose test TestSchism has it, "+
+			"or SCHISM_CASE=FILE go test")
 	}
 	return s, err
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/scenarios/inflight"
 	"schism/scenarios/internal/result"
 	"schism/scenarios/internal/testconfig"
 	"schism/sim/printable"
@@ -55,7 +56,7 @@ func (h *testHunt) conclude() {
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case}
+	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case, caseFirst: h.Search != nil}
 	with := ""
 	if !trial.Drawn {
 		f.seed = fmt.Sprint(trial.Seed)
@@ -71,6 +72,9 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
 	if err := checkName(h.s.Name); err != nil {
 		f.note("only go test can replay the case", err)
+	} else {
+		_, notBuiltIn := Find(h.s.Name)
+		f.installed = inflight.Schism(notBuiltIn == nil)
 	}
 	h.keep(f, trial)
 	if h.table == nil || h.report == nil { // the example of a slow hunt is a valid run, and so no finding

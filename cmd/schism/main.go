@@ -13,6 +13,7 @@
 //	schism check history.edn --model register     the verdict on a history from any tool
 //	schism test ./...                             existing Go tests, by seed and in virtual time
 //	schism init ./cmd/myserver                    a starter test for an unmodified Go server
+//	schism hunt .                                 the scenarios of the test TestSchism in or below this folder
 //	schism linux go test                          a command in a Linux container, for macOS and Windows
 //	schism incidents                              published outages, each as a run
 //	schism serve                                  the teaching page, in a browser

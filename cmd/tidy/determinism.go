@@ -14,9 +14,10 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 
 // operating lists the directories among these that may use the operating system: they build and run whole programs, or
 // are compiled into them. Tests that repeat runs check their determinism. The first two watch runs from outside,
-// and the third gives them workers and time.
+// and the third gives them workers and time. The fourth searches the source of a project.
 var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/hunt",
-	"scenarios/internal/result", "scenarios/programs/examples", "scenarios/programs/internal/build",
+	"scenarios/entrypoint", "scenarios/internal/result", "scenarios/programs/examples",
+	"scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
 	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo", "scenarios/programs/gotest"}

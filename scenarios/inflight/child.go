@@ -75,6 +75,7 @@ func newChild(role string, args []string) (*child, error) {
 	if c.dir, err = os.MkdirTemp("", "schism-runs-"); err != nil {
 		return nil, err
 	}
+	c.Dir = packageDir // the child repeats the start of this process, which may have left its directory since
 	c.Args[0], c.Env = os.Args[0], append(os.Environ(), roleVariable+"="+role+":"+c.dir)
 	if c.input, err = c.StdinPipe(); err != nil {
 		c.close()

@@ -1,6 +1,7 @@
 package inflight
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/entrypoint"
 	"schism/scenarios/internal/checkout"
 	"schism/sim/printable"
 )
@@ -22,7 +24,8 @@ func TestPattern(name string) string {
 	return strings.Join(parts, "/")
 }
 
-// GoTest returns the command that runs a test of the package with the import path pkg.
+// GoTest returns the command that runs a test of the package with the import path pkg. Its flag -count=1 keeps the go
+// command from answering with a cached result.
 //
 // An import path works anywhere in its module, also in another checkout. A module inside another one is usually tested
 // from outside, with go test -C, so its command names the directory instead, from the root of the checkout if it is in
@@ -44,7 +47,21 @@ func GoTest(pkg, test string) string {
 	if host := os.Getenv("SCHISM_INTERNAL_START"); host != "" {
 		start = host + " linux " + start
 	}
-	return start + where + tags + " -run " + printable.ShellWord(TestPattern(test))
+	return start + where + tags + " -count=1 -run " + printable.ShellWord(TestPattern(test))
+}
+
+// Schism returns the beginning of a command that reaches the scenarios of this test process through the installed
+// command, anywhere in its project. It returns "" if the package has no test TestSchism. If isBuiltInName is set, the
+// scenario has the name of a built-in one, so the command must name the test.
+func Schism(isBuiltInName bool) string {
+	if flag.Lookup("test.run") == nil || entrypoint.File(packageDir) == "" {
+		return ""
+	}
+	start := cmp.Or(os.Getenv("SCHISM_INTERNAL_START"), "schism")
+	if isBuiltInName || !slices.Equal(entrypoint.InProject(packageDir), []string{packageDir}) {
+		start += " --in " + checkout.ShellWord(packageDir)
+	}
+	return start
 }
 
 // packageDir is the directory in which go test has started this process. A test may leave it.

@@ -1,6 +1,8 @@
 package rapidtest
 
 import (
+	"fmt"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -34,7 +36,7 @@ func inPackage(pkg string, options []scenarios.Option) []scenarios.Option {
 }
 
 // check is CheckCases, or Check if cases is nil.
-func check(t rapid.TB, s *scenarios.Scenario, cases *rapid.Generator[*scenarios.Case], options []scenarios.Option) {
+func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenarios.Case], options []scenarios.Option) {
 	t.Helper()
 	scenarios.Hunt(t, s, append(options, func(c *testconfig.Config) {
 		draws := make(map[uint64]int)
@@ -56,6 +58,12 @@ func check(t rapid.TB, s *scenarios.Scenario, cases *rapid.Generator[*scenarios.
 			}
 			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time}
 			rapid.Check(continuing{t, &p}, p.run)
+			if p.note != "" {
+				t.Cleanup(func() { // after the report
+					t.Helper()
+					t.Log(p.note)
+				})
+			}
 			if p.skipped > 0 {
 				t.Logf("the time limit has ended the search: %d of these tests were not run", p.skipped)
 			}
@@ -78,6 +86,29 @@ func (c continuing) FailNow() {
 	}
 }
 
+// Errorf holds back rapid's message about a failing run. That would come before the report, and would first offer
+// rapid's file of random numbers, which passes silently once the code has changed. The report offers the case instead.
+func (c continuing) Errorf(format string, args ...any) {
+	c.Helper()
+	message := fmt.Sprintf(format, args...)
+	headline := rapidFailure.FindString(message)
+	if headline == "" || c.property.failure == nil {
+		c.TB.Errorf("%s", message)
+		return
+	}
+	c.Fail()
+	c.property.note = headline
+	if seed := rapidSeed.FindString(message); seed != "" {
+		c.property.note += "; " + seed + " repeats its draws"
+	}
+}
+
+// These patterns match parts of rapid's message.
+var (
+	rapidFailure = regexp.MustCompile(`^\[rapid\] failed after \d+ tests`)
+	rapidSeed    = regexp.MustCompile(`-rapid\.seed=\d+`)
+)
+
 // property is the function that rapid checks, with its state.
 type property struct {
 	draw func(*rapid.T) testconfig.Trial
@@ -90,6 +121,8 @@ type property struct {
 	// failure is the error of the first failing run. confirmed is set once rapid has repeated its draws.
 	failure   error
 	confirmed bool
+	// note is the short form of rapid's message about the failure.
+	note string
 }
 
 // run is one call of the property. After a failure, rapid repeats the same draws once, and then tries to shrink them,

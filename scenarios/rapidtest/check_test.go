@@ -93,7 +93,7 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 		dir := t.TempDir()
 		out, passed := child(t, dir, args[0], args[1:]...)
 		for _, want := range []string{"VIOLATION no-fault: ", " -> 1 fault", "SCHISM_CASE=" + dir,
-			"go test schism/scenarios/rapidtest -run '^" + args[0] + "$'"} {
+			"go test schism/scenarios/rapidtest -count=1 -run '^" + args[0] + "$'"} {
 			if passed || !strings.Contains(out, want) || strings.Contains(out, "] draw") {
 				t.Fatalf("%v: want a failure with %q and without draws:\n%s", args, want, out)
 			}
@@ -102,6 +102,11 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 			t.Errorf("%v: want the report at the line of the test:\n%s", args, out)
 		}
 		ways := regexp.MustCompile(`SCHISM_CASE=\S+|SCHISM_SEED=\d+|-rapid.seed=\d+`).FindAllString(out, -1)
+		firstCommand := regexp.MustCompile(`SCHISM_\S+ go test|-rapid\.\w+=`).FindString(out)
+		isRapid := args[0] != "FuzzChild"
+		if isRapid && (!strings.HasPrefix(firstCommand, "SCHISM_CASE") || strings.Contains(out, "failfile")) {
+			t.Errorf("%v: want the case first, and no file of rapid:\n%s", args, out)
+		}
 		slices.Sort(ways)
 		if len(ways) < 2 {
 			t.Errorf("%v: want a seed and a case:\n%s", args, out)

@@ -9,6 +9,7 @@
 package container
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -17,7 +18,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"golang.org/x/term"
+	"schism/cmd/internal/child"
 )
 
 const (
@@ -46,6 +47,8 @@ type Command struct {
 	Start string
 	// Source is the directory of schism's module, or "" if it is not on this machine.
 	Source string
+	// Project is the absolute path of the folder in which the command works, or "" if Args show that.
+	Project string
 
 	Stdout, Stderr io.Writer
 }
@@ -71,7 +74,8 @@ func (c Command) Run(ctx context.Context) (int, error) {
 
 // prepare examines the host, and creates the files and folders that the container needs.
 func (c Command) prepare(ctx context.Context) (*plan, error) {
-	p := &plan{goos: runtime.GOOS, uid: os.Getuid(), gid: os.Getgid(), terminal: c.onTerminal(),
+	// An engine's terminal merges both outputs, and changes the ends of lines, so there is none if any is redirected.
+	p := &plan{goos: runtime.GOOS, uid: os.Getuid(), gid: os.Getgid(), terminal: child.OnTerminal(c.Stdout, c.Stderr),
 		start: c.Start, args: c.Args, environ: os.Environ()}
 	var err error
 	if p.engine, err = findEngine(ctx); err != nil {
@@ -81,7 +85,7 @@ func (c Command) prepare(ctx context.Context) (*plan, error) {
 		return nil, err
 	}
 	p.dir = resolve(p.dir)
-	project := projectDir(p.dir, c.Args)
+	project := cmp.Or(c.Project, projectDir(p.dir, c.Args))
 	if p.goEnv, err = readGoEnv(ctx, project); err != nil {
 		return nil, err
 	}
@@ -110,13 +114,9 @@ func (c Command) prepare(ctx context.Context) (*plan, error) {
 	return p, c.supplyBinary(ctx, p, resolve(executable))
 }
 
-// onTerminal reports whether the command gets a terminal. An engine's terminal merges both outputs, and changes the
-// ends of lines, so there is none if any stream is redirected.
-func (c Command) onTerminal() bool {
-	return isTerminal(os.Stdin) && isTerminal(c.Stdout) && isTerminal(c.Stderr)
-}
-
-func isTerminal(stream any) bool {
-	f, ok := stream.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
+// attach runs cmd with the streams of c, and returns its exit code.
+func (c Command) attach(cmd *exec.Cmd) (int, error) {
+	cmd.Stdout = c.Stdout
+	cmd.Stderr = c.Stderr
+	return child.Run(cmd)
 }

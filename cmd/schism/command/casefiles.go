@@ -63,6 +63,11 @@ var bySeverity = []exitCode{exitValid, exitUnknown, exitStale, exitUsage, exitVi
 
 // eachFile calls do for each file, also after an error, and returns the most severe exit code.
 func (p *program) eachFile(c *cobra.Command, files []string, do func(file string) error) error {
+	if p.forwards {
+		if err := p.foreignCases(files); err != nil {
+			return err
+		}
+	}
 	worst := exitValid
 	for _, file := range files {
 		err := do(file)

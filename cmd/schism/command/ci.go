@@ -104,12 +104,12 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 }
 
 // corpusDir returns the usual directory of the corpus. The built-in table has it from the root of its module, other
-// tables from the current directory.
+// tables from the folder of their test, or else from the current one.
 func (p *program) corpusDir() string {
 	if p.table.BuiltIn() {
 		return "scenarios/" + scenarios.CasesDir
 	}
-	return scenarios.CasesDir
+	return cmp.Or(p.testCases, scenarios.CasesDir)
 }
 
 // allowMissingCorpus leaves out the corpus if its directory does not exist.

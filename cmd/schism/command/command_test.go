@@ -24,6 +24,8 @@ var schism = &program{table: scenarios.All, name: builtInName, start: builtInSta
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"schism": schism.main, "cell": func() {
 		Main(cells...)
+	}, "installed": func() {
+		Main(scenarios.All...)
 	}, "mine": func() {
 		p := newProgram(mine, os.Args[0])
 		p.logEvery = 0 // on a busy machine a short search may take long

@@ -92,8 +92,8 @@ func (p *program) newInit() *cobra.Command {
 				p.warn(c, dir, "the test imports schism; unless your module has that, use --module and --from")
 			}
 			_, err = fmt.Fprintf(c.OutOrStdout(),
-				"wrote %s\nCheck its Args and %s, then run: %s -C %s -failfast\n",
-				filepath.Join(dir, starterFile), s.judgedBy(), p.onLinux("go test"), shellWord(dir))
+				"wrote %s\nCheck its Args and %s, then run: %s\n",
+				filepath.Join(dir, starterFile), s.judgedBy(), p.again("ci", relativePath(".", dir), "--time", "1m"))
 			return err
 		},
 	}

@@ -14,7 +14,8 @@ func (p *program) newLinux() *cobra.Command {
 		Use:   "linux [NAME=VALUE ...] COMMAND [ARGUMENT ...]",
 		Short: "Run a command in a Linux container",
 		Long: "Linux runs a command through Docker or Podman, in a container with your release of Go and with\n" +
-			"schism. Tests of whole programs need it on macOS and Windows. \"schism test\" uses it by itself.\n\n" +
+			"schism. On macOS and Windows, \"go test\" needs it for whole programs. The other subcommands use it by\n" +
+			"themselves.\n\n" +
 			"The container shares the current folder and that of a flag -C, with its Git repository, the modules\n" +
 			"and workspaces around it, the folders that those use or name as replacements, and Go's module cache.\n" +
 			"It gets the SCHISM_ variables, GOFLAGS and Go's settings for downloads. NAME=VALUE sets others.\n" +
@@ -36,10 +37,7 @@ func (p *program) newLinux() *cobra.Command {
 
 // runInContainer runs a command in a Linux container, and returns its exit code as the result of a subcommand.
 func (p *program) runInContainer(c *cobra.Command, args []string) error {
-	code, err := container.Command{
-		Args: args, Start: p.start, Source: builtFrom(),
-		Stdout: unescaped(c.OutOrStdout()), Stderr: unescaped(c.ErrOrStderr()),
-	}.Run(c.Context())
+	code, err := p.containerCommand(c, args).Run(c.Context())
 	switch {
 	case err == nil:
 		return exitCode(code)
@@ -49,20 +47,20 @@ func (p *program) runInContainer(c *cobra.Command, args []string) error {
 	return err
 }
 
+// containerCommand returns the command args for a container, with the streams of c.
+func (p *program) containerCommand(c *cobra.Command, args []string) container.Command {
+	return container.Command{
+		Args: args, Start: p.start, Source: builtFrom(),
+		Stdout: unescaped(c.OutOrStdout()), Stderr: unescaped(c.ErrOrStderr()),
+	}
+}
+
 // unescaped returns the writer behind an [output], for a program that needs the terminal itself.
 func unescaped(w io.Writer) io.Writer {
 	if o, ok := w.(*output); ok {
 		return o.to
 	}
 	return w
-}
-
-// onLinux returns the text with which the user runs a command that simulates processes.
-func (p *program) onLinux(command string) string {
-	if container.Needed() || container.HostStart() != "" {
-		return p.again("linux") + " " + command
-	}
-	return command
 }
 
 // fromHost returns the text with which the user starts a program that lies beside this process. It differs from start

@@ -9,7 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/cmd/internal/forward"
 	"schism/scenarios"
+	"schism/scenarios/entrypoint"
 	"schism/sim/printable"
 )
 
@@ -61,10 +63,19 @@ func (p *program) match(pattern string) (matches []*scenarios.Scenario, err erro
 		return []*scenarios.Scenario{s}, err
 	}
 	if len(matches) == 0 {
-		return nil, fmt.Errorf("no scenario matches %s%s", printable.Excerpt(pattern),
-			cmp.Or(p.longerPattern(pattern), printable.Suggest(pattern, p.groups()), "; see "+p.name+" list"))
+		advice := cmp.Or(p.longerPattern(pattern), printable.Suggest(pattern, p.groups()), "; see "+p.listCommand())
+		return nil, &entrypoint.UnknownScenario{Name: pattern,
+			Message: "no scenario matches " + printable.Excerpt(pattern) + advice}
 	}
 	return matches, nil
+}
+
+// listCommand returns the command that lists the table, for a message.
+func (p *program) listCommand() string {
+	if forward.Received != nil {
+		return p.again("list", "all")
+	}
+	return p.name + " list"
 }
 
 // glob returns the scenarios whose names match a well-formed pattern. If there are none, it returns the scenarios of

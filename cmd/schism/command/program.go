@@ -30,6 +30,11 @@ type program struct {
 	extension extension.Group
 	// worker holds the arguments with which a new process does the same as this one; nil if none does.
 	worker []string
+	// forwards is set in the installed command, which passes calls for other scenarios on to the user's test.
+	forwards bool
+	// In that test, testCases is its folder of cases as the caller names it. If all is not "", it replaces the operand
+	// "all" in printed commands, where that would mean the built-in scenarios.
+	testCases, all string
 }
 
 // The name of the command with the built-in table, how to start it from the root of schism's module, and from other
@@ -101,10 +106,14 @@ var testFunction = regexp.MustCompile(`(?:^|/)[^./]+\.(Test[^./]*)[^/]*$`)
 // directory for temporary files, or schism in a directory of Go's cache that is named for its hash.
 var temporary = regexp.MustCompile(`/go-build[0-9]+/b[0-9]+/|/[0-9a-f]{64}-d/[^/]*$`)
 
-// again returns a command that the user can run, such as "./schism replay small.txtar".
+// again returns a command that the user can run, such as "./schism replay small.txtar". Every printed subcommand is
+// spelled here, since only p knows how the user reaches its table.
 func (p *program) again(verb string, args ...string) string {
 	text := p.start + " " + verb
 	for _, arg := range args {
+		if arg == "all" && p.all != "" {
+			arg = p.all
+		}
 		text += " " + shellWord(arg)
 	}
 	return text

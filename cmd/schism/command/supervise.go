@@ -24,10 +24,16 @@ const cancelGrace = 4 * time.Second
 // supervise does the work of this process in a second one, the worker; see [inflight.Supervise]. It returns nil if the
 // caller must do the work itself.
 func (p *program) supervise(ctx context.Context, grace time.Duration) *inflight.Ending {
-	if _, supervised := inflight.Supervised(); supervised || p.worker == nil {
+	if isWorker() || p.worker == nil {
 		return nil
 	}
 	return inflight.Supervise(ctx, p.worker, grace)
+}
+
+// isWorker reports whether another process supervises this one.
+func isWorker() bool {
+	_, supervised := inflight.Supervised()
+	return supervised
 }
 
 // work is run in a worker. It does not return.

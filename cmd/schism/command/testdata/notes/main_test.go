@@ -4,6 +4,7 @@ package main
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"testing"
 
@@ -37,6 +38,14 @@ func TestSimulation(t *testing.T) {
 }
 
 func TestSchism(t *testing.T) {
+	switch os.Getenv("SETUP") {
+	case "fail":
+		t.Fatal("no server")
+	case "skip":
+		t.Skip("no server")
+	case "print":
+		fmt.Println("setting up")
+	}
 	if command.Run(table, flag.Args(), os.Stdout, os.Stderr) != 0 {
 		t.Fail()
 	}

@@ -1,24 +1,23 @@
-package container
+// Package child runs a command in place of this process: it gets the input and the signals, and supplies the exit code.
+package child
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
-	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
 	"syscall"
+
+	"golang.org/x/term"
 )
 
-// attach runs cmd with the streams of c, passes signals on to it, and returns its exit code as a shell would.
+// Run runs cmd with the input of this process, passes signals on to it, and returns its exit code as a shell would.
 //
 // Each interrupt must arrive once, since a second one ends a hunt without its report. So cmd gets a process group of
 // its own, which Ctrl-C does not reach. Only a process that uses the terminal must stay in the terminal's group.
-func (c Command) attach(cmd *exec.Cmd) (int, error) {
-	cmd.Stdout = c.Stdout
-	cmd.Stderr = c.Stderr
-	terminal := c.onTerminal()
+func Run(cmd *exec.Cmd) (int, error) {
+	terminal := OnTerminal(cmd.Stdout, cmd.Stderr)
 	if terminal || !isTerminal(os.Stdin) {
 		cmd.Stdin = os.Stdin
 	}
@@ -59,17 +58,12 @@ func exitCode(err error) (int, error) {
 	return exit.ExitCode(), nil
 }
 
-// decodeOutput runs cmd, and reads the JSON that it prints into v. An error includes the messages of the command.
-func decodeOutput(cmd *exec.Cmd, v any) error {
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
-		err = errors.New(string(bytes.TrimSpace(exit.Stderr)))
-	}
-	if err == nil {
-		err = json.Unmarshal(out, v)
-	}
-	if err != nil {
-		return fmt.Errorf("%s %s: %w", cmd.Args[0], cmd.Args[1], err)
-	}
-	return nil
+// OnTerminal reports whether the input of this process and both outputs are a terminal.
+func OnTerminal(stdout, stderr io.Writer) bool {
+	return isTerminal(os.Stdin) && isTerminal(stdout) && isTerminal(stderr)
+}
+
+func isTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
 }

@@ -1,0 +1,183 @@
+package forward
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"go/build/constraint"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/entrypoint"
+)
+
+const (
+	// quietTime is the time for which a build may run without a message.
+	quietTime = 3 * time.Second
+	// maxUnused is the time after which an unused binary is removed from the cache, as in Go's build cache.
+	maxUnused = 5 * 24 * time.Hour
+)
+
+// Test is a test binary. It has a file of its own, since a hunt starts its binary again, and another call may have
+// built newer code by then.
+type Test struct {
+	// Dir is the folder of the test's package.
+	Dir string
+	// Older is set if the test has a version of schism that knows no requests.
+	Older bool
+
+	// work is a temporary folder, which holds file.
+	work, file string
+}
+
+// Build builds the test in the folder dir, whose path is absolute. If that takes a while, it reports so to w. The
+// caller must close the result.
+func Build(ctx context.Context, dir string, w io.Writer) (*Test, error) {
+	cache, err := openCache()
+	if err != nil {
+		return nil, err
+	}
+	work, err := os.MkdirTemp(cache, "call-")
+	if err != nil {
+		return nil, err
+	}
+	t := &Test{Dir: dir, work: work, file: filepath.Join(work, "schism.test.exe")} // Windows needs the extension
+	// The go command does not link again if its output is up to date, and replaces the file if it is not. So each build
+	// starts from a hard link to the latest one, and concurrent builds need no lock.
+	latest := filepath.Join(cache, fmt.Sprintf("latest-%.6x", sha256.Sum256([]byte(dir))))
+	_ = os.Link(latest, t.file)
+	if err := t.compile(ctx, w); err != nil {
+		t.Close()
+		return nil, err
+	}
+	_ = os.Chtimes(t.file, time.Time{}, time.Now())
+	if link := filepath.Join(work, "latest"); os.Link(t.file, link) == nil {
+		_ = os.Rename(link, latest)
+	}
+	return t, nil
+}
+
+// Close removes the files of t.
+func (t *Test) Close() { os.RemoveAll(t.work) }
+
+// compile brings the file of t up to date, and sets Older.
+func (t *Test) compile(ctx context.Context, w io.Writer) error {
+	cmd := goCommand(ctx, t.Dir, "test", "-c", "-vet=off", "-o", t.file)
+	var out bytes.Buffer
+	cmd.Stdout = &out
+	cmd.Stderr = &out
+	done := make(chan error)
+	go func() { done <- cmd.Run() }()
+	var err error
+	select {
+	case err = <-done:
+	case <-time.After(quietTime):
+		fmt.Fprintf(w, "schism: building %s, which takes up to a minute the first time\n", entrypoint.Test)
+		err = <-done
+	}
+	// If build constraints exclude all tests, the go command succeeds, and leaves the previous binary in place.
+	if err == nil && strings.Contains(out.String(), "[no test files]") {
+		err = fmt.Errorf("build constraints exclude %s", filepath.Base(entrypoint.File(t.Dir)))
+	}
+	if err != nil {
+		return fmt.Errorf("building the test: %s", strings.TrimSpace(err.Error()+"\n"+out.String()))
+	}
+	binary, err := os.ReadFile(t.file)
+	t.Older = !bytes.Contains(binary, []byte(variable))
+	return err
+}
+
+// BuildsPrograms reports whether the test in the folder dir simulates whole programs, and so needs Linux.
+func BuildsPrograms(ctx context.Context, dir string) (bool, error) {
+	cmd := goCommand(ctx, dir, "list", "-e", "-test", "-deps")
+	cmd.Env = append(cmd.Environ(), "GOOS=linux")
+	var messages bytes.Buffer
+	cmd.Stderr = &messages
+	out, err := cmd.Output()
+	if err != nil {
+		return false, fmt.Errorf("go list: %s", strings.TrimSpace(err.Error()+"\n"+messages.String()))
+	}
+	return slices.Contains(strings.Fields(string(out)), "schism/scenarios/programs"), nil
+}
+
+// goCommand returns a call of the go command for the package of the test in dir, with the build tags that it needs.
+func goCommand(ctx context.Context, dir string, args ...string) *exec.Cmd {
+	source, _ := os.ReadFile(entrypoint.File(dir))
+	if tags := neededTags(string(source)); len(tags) > 0 && !strings.Contains(os.Getenv("GOFLAGS"), "-tags") {
+		args = append(args, "-tags", strings.Join(tags, ","))
+	}
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir = dir
+	// An interrupt lets the go command remove its temporary files. It is killed if it has not ended after the delay.
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	cmd.WaitDelay = 2 * time.Second
+	return cmd
+}
+
+// toolchainTag matches the build tags that the go command sets by itself: those of systems, processors, the compiler
+// and its modes, and, with a dot, those of releases and experiments. Setting one by hand breaks the standard library.
+var toolchainTag = regexp.MustCompile(`^(aix|android|darwin|dragonfly|\w+bsd|illumos|ios|js|linux|plan9|solaris|unix|` +
+	`wasip1|windows|386|amd64|arm|arm64|loong64|mips(64)?(le)?|ppc64(le)?|riscv64|s390x|wasm|` +
+	`cgo|gc|gccgo|race|msan|asan|ignore)$|\.`)
+
+// neededTags returns the user's own tags that the build constraint of a Go file asks for: sim for "sim && !race".
+func neededTags(source string) []string {
+	for line := range strings.Lines(source) {
+		if strings.HasPrefix(line, "package ") {
+			break
+		}
+		if expr, err := constraint.Parse(line); err == nil {
+			return ownTags(expr)
+		}
+	}
+	return nil
+}
+
+// ownTags returns the user's tags that satisfy expr. Of two alternatives, it takes the first.
+func ownTags(expr constraint.Expr) []string {
+	switch e := expr.(type) {
+	case *constraint.AndExpr:
+		return append(ownTags(e.X), ownTags(e.Y)...)
+	case *constraint.OrExpr:
+		return ownTags(e.X)
+	case *constraint.TagExpr:
+		if !toolchainTag.MatchString(e.Tag) {
+			return []string{e.Tag}
+		}
+	}
+	return nil
+}
+
+// openCache returns the folder for the binaries, and removes those that were not used for maxUnused.
+func openCache() (string, error) {
+	dir := os.Getenv("SCHISM_CACHE")
+	if dir == "" {
+		base, err := os.UserCacheDir()
+		if err != nil {
+			return "", fmt.Errorf("%w; set SCHISM_CACHE to a directory for binaries", err)
+		}
+		dir = filepath.Join(base, "schism")
+	}
+	dir, err := filepath.Abs(filepath.Join(dir, "commands"))
+	if err != nil {
+		return "", err
+	}
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		info, err := e.Info()
+		if err == nil && cacheEntry.MatchString(e.Name()) && time.Since(info.ModTime()) > maxUnused {
+			os.RemoveAll(filepath.Join(dir, e.Name()))
+		}
+	}
+	return dir, os.MkdirAll(dir, 0o777)
+}
+
+// cacheEntry matches the names that this package creates in the cache.
+var cacheEntry = regexp.MustCompile(`^call-\d+$|^latest-[0-9a-f]{12}$`)

@@ -1,0 +1,84 @@
+package forward
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestOnlyAFinishedSubcommandSucceeds(t *testing.T) {
+	for _, c := range []struct {
+		exit         int
+		began        bool
+		status, want string
+	}{
+		{0, true, "0", "0 <nil>"},
+		{0, true, "4", "4 <nil>"},
+		{1, true, "3", "3 <nil>"},
+		{1, true, "0", "failed after the subcommand"},
+		{3, true, "", "3 <nil>"},
+		{0, true, "", "exited before the end"},
+		{130, false, "", "130 <nil>"},
+		{1, false, "", "failed before the subcommand"},
+		{0, false, "", "was skipped"},
+	} {
+		code, err := outcome(c.exit, c.began, c.status)
+		if got := fmt.Sprint(code, " ", err); !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
+
+func TestFramesAreRemovedAcrossWrites(t *testing.T) {
+	const output = "\x16=== RUN   TestSchism\nPASS\n{\"a\":1}\x16--- PASS: TestSchism (0.00s)\n\x16PASS\n"
+	for cut := range len(output) {
+		var text strings.Builder
+		u := &unframed{to: &text}
+		fmt.Fprint(u, output[:cut])
+		fmt.Fprint(u, output[cut:])
+		if text.String() != "PASS\n{\"a\":1}" || strings.Count(u.frames.String(), "\n") != 3 {
+			t.Errorf("cut at %d: got %q and the frames %q", cut, &text, &u.frames)
+		}
+	}
+}
+
+func TestNeededTags(t *testing.T) {
+	for source, want := range map[string]string{
+		"package x\n//go:build late\n":                               "",
+		"// A licence.\n\n//go:build sim\n\npackage x":               "sim",
+		"//go:build linux && go1.26 && sim && slow && !quick && cgo": "sim,slow",
+		"//go:build sim || integration\r\n":                          "sim",
+	} {
+		if got := strings.Join(neededTags(source), ","); got != want {
+			t.Errorf("%q: got %q, want %q", source, got, want)
+		}
+	}
+}
+
+func TestCacheLosesOnlyItsOwnUnusedFiles(t *testing.T) {
+	t.Setenv("SCHISM_CACHE", t.TempDir())
+	dir, err := openCache()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const old = maxUnused + time.Hour
+	for name, age := range map[string]time.Duration{
+		"call-1": old, "call-2": 0, "latest-0123456789ab": old, "notes": old,
+	} {
+		file := filepath.Join(dir, name)
+		if err := os.WriteFile(file, nil, 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Chtimes(file, time.Time{}, time.Now().Add(-age)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, err = openCache()
+	left, _ := os.ReadDir(dir)
+	if got := fmt.Sprint(left, err); got != "[- call-2 - notes] <nil>" {
+		t.Errorf("got %s", got)
+	}
+}

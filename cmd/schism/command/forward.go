@@ -1,0 +1,292 @@
+package command
+
+// This file decides whose scenarios a call of the installed command means, and forwards it to the user's test.
+//
+// A call that works on the built-in table keeps that meaning. Any subcommand that fails there with an
+// entrypoint.UnknownScenario is forwarded instead, so a new subcommand only has to look up its scenarios before it
+// does any work. A folder such as "." is never a built-in scenario, and so takes the same way.
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/cmd/internal/container"
+	"schism/cmd/internal/forward"
+	"schism/scenarios"
+	"schism/scenarios/entrypoint"
+	"schism/sim/printable"
+)
+
+const (
+	// inFlag names the folder of the user's test.
+	inFlag  = "in"
+	inUsage = "run a subcommand on the scenarios of the test TestSchism in or below this `folder`"
+	// folderHelp ends the help of the subcommands that take patterns.
+	folderHelp = "\nA folder, such as \".\", selects your own scenarios: those of the test TestSchism in or below it."
+	// builtInOnly is the key of an annotation of the subcommands that other tables do not have.
+	builtInOnly = "built-in"
+)
+
+// destination is a test, with the call that it gets.
+type destination struct {
+	// dir is the absolute path of the test's folder.
+	dir  string
+	args []string
+	// all is the word that stands for all scenarios of the test in printed commands. It is "" if these need --in.
+	all string
+}
+
+// executeOrForward performs the subcommand in args, on the built-in table or on the user's.
+func (p *program) executeOrForward(root *cobra.Command, args []string) error {
+	c, _, _ := root.Find(args)
+	if folder, others := cutFlag(inFlag, args); folder != "" && c.Annotations[builtInOnly] == "" {
+		dir, err := testIn(folder)
+		if err != nil {
+			return err
+		}
+		if len(others) == 0 {
+			others = []string{"help"}
+		}
+		return p.forward(root, args, destination{dir: dir, args: others})
+	}
+	root.PersistentPreRun = p.remindOfOwnScenarios
+	err := root.Execute()
+	unknown, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err)
+	if !isUnknown || c.Annotations[builtInOnly] != "" {
+		return err
+	}
+	call, parseErr := p.parseCall(args)
+	if parseErr != nil {
+		return err
+	}
+	d, findErr := call.destination()
+	switch {
+	case findErr != nil:
+		return findErr
+	case d != nil:
+		return p.forward(root, args, *d)
+	case slices.Contains(call.operands, unknown.Name) && usualName.MatchString(unknown.Name) &&
+		!ofBuiltInSystem(unknown.Name):
+		return fmt.Errorf("unknown scenario %s: it is not built in, and no test %s with your own is near; see %s help",
+			printable.Excerpt(unknown.Name), entrypoint.Test, p.name)
+	}
+	return err
+}
+
+// usualName matches the names that scenarios.Usual gives, such as register/crash-storm. A built-in scenario with a
+// similar name would be a misleading suggestion for these.
+var usualName = regexp.MustCompile(`^[\w-]+/[\w-]+$`)
+
+// destination returns the test for a call that names a scenario which is not built in, or nil if there is none.
+func (c call) destination() (*destination, error) {
+	if i := slices.IndexFunc(c.operands, namesTestFolder); i >= 0 && c.takesPatterns {
+		return c.toFolder(i)
+	}
+	if i := slices.IndexFunc(c.operands, isStream); i >= 0 {
+		return nil, fmt.Errorf("%s is not of the built-in scenarios, and cannot be read twice; add --in .",
+			c.operands[i])
+	}
+	dirs := c.nearestTests()
+	if len(dirs) == 0 {
+		return nil, nil
+	}
+	dir, err := onlyTest(dirs)
+	if err != nil {
+		return nil, err
+	}
+	d := &destination{dir: dir, args: c.words()}
+	if slices.Equal(entrypoint.Near("."), dirs) {
+		d.all = relativePath(".", dir)
+	}
+	return d, nil
+}
+
+// toFolder returns the destination of a call whose operand with the index i is the folder of a test.
+func (c call) toFolder(i int) (*destination, error) {
+	folder := c.operands[i]
+	dir, err := testIn(folder)
+	if err != nil {
+		return nil, err
+	}
+	d := &destination{dir: dir}
+	c.operands = slices.Delete(slices.Clone(c.operands), i, i+1)
+	if slices.ContainsFunc(c.operands, namesTestFolder) {
+		return nil, fmt.Errorf("%s takes the scenarios of one folder at a time", c.verb)
+	}
+	// Beside a folder, patterns may also match built-in scenarios, so commands that repeat them need --in.
+	if len(c.operands) == 0 {
+		c.operands = []string{"all"}
+		if slices.Equal(entrypoint.Near("."), []string{dir}) {
+			d.all = folder
+		}
+	}
+	d.args = c.words()
+	return d, nil
+}
+
+// nearestTests returns the folders of the tests that may have the scenarios of c. A case in the folder of a test
+// belongs to that test. Otherwise the current folder decides, or, outside of a project, that of a file in c.
+func (c call) nearestTests() []string {
+	var nearFile []string
+	if i := slices.IndexFunc(c.operands, exists); i >= 0 {
+		path, _ := filepath.Abs(c.operands[i])
+		nearFile = entrypoint.Near(path)
+		if len(nearFile) == 1 && strings.HasPrefix(path, nearFile[0]+string(filepath.Separator)) {
+			return nearFile
+		}
+	}
+	if near := entrypoint.Near("."); len(near) > 0 {
+		return near
+	}
+	return nearFile
+}
+
+// namesTestFolder reports whether an operand is meant as a folder and not as a scenario. It is if the go command would
+// take it as a path, such as "." or "./...", or if that folder has the test.
+func namesTestFolder(operand string) bool {
+	first, _, _ := strings.Cut(filepath.ToSlash(operand), "/")
+	isPath := first == "." || first == ".." || filepath.IsAbs(operand)
+	return isPath && !namesCase(operand) || operand != "" && entrypoint.File(operand) != ""
+}
+
+// testIn returns the absolute path of the folder with the test, in or below a folder that the user has named.
+func testIn(folder string) (string, error) {
+	folder = strings.TrimSuffix(folder, "/...")
+	if !isDir(folder) {
+		return "", fmt.Errorf("%s is not a folder", folder)
+	}
+	if dirs := entrypoint.Below(folder); len(dirs) > 0 {
+		return onlyTest(dirs)
+	}
+	missing := fmt.Sprintf("there is no test %s in or below %s", entrypoint.Test, shellWord(folder))
+	if near := entrypoint.Near(folder); len(near) > 0 {
+		return "", fmt.Errorf("%s; did you mean %s?", missing, listFolders(near))
+	}
+	return "", fmt.Errorf("%s; see %s help", missing, builtInName)
+}
+
+// onlyTest returns the only element of dirs, or an error that asks the user to choose.
+func onlyTest(dirs []string) (string, error) {
+	if len(dirs) > 1 {
+		return "", fmt.Errorf("several folders have a test %s; choose one with --in: %s", entrypoint.Test,
+			listFolders(dirs))
+	}
+	return dirs[0], nil
+}
+
+// listFolders returns the folders as words of a command, joined by "or".
+func listFolders(dirs []string) string {
+	var words []string
+	for _, dir := range dirs {
+		words = append(words, shellWord(relativePath(".", dir)))
+	}
+	return strings.Join(words, " or ")
+}
+
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// isStream reports whether name is a pipe or a device. The attempt on the built-in table has consumed its content.
+func isStream(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && !info.IsDir() && !info.Mode().IsRegular()
+}
+
+// ofBuiltInSystem reports whether the first part of a name is that of a built-in scenario, as in raft/my-scenario.
+func ofBuiltInSystem(name string) bool {
+	system, _, _ := strings.Cut(name, "/")
+	return system == "compare" || slices.ContainsFunc(scenarios.All, func(s *scenarios.Scenario) bool {
+		return strings.HasPrefix(s.Name, system+"/")
+	})
+}
+
+// foreignCases returns an error that forwards the call if the files have cases of other scenarios, and none of built-in
+// ones.
+func (p *program) foreignCases(files []string) (foreign error) {
+	for _, file := range files {
+		_, err := p.table.ReadCase(file)
+		if err == nil {
+			return nil
+		}
+		if _, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err); isUnknown && foreign == nil {
+			foreign = err
+		}
+	}
+	return foreign
+}
+
+// remindOfOwnScenarios prints a note if a subcommand is about to take built-in scenarios in a project with its own. A
+// bare "schism ci" would otherwise pass there without a run of the user's code.
+func (p *program) remindOfOwnScenarios(c *cobra.Command, operands []string) {
+	if !acceptsPatterns(c) || isWorker() {
+		return
+	}
+	if _, err := p.search(operands); err != nil {
+		return
+	}
+	if dirs := entrypoint.Near("."); len(dirs) > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: these are the built-in scenarios; for your own, run: %s\n", p.name,
+			p.again(c.Name(), relativePath(".", dirs[0])))
+	}
+}
+
+// forward builds the test of d and runs it. If it needs a container, schism starts there with the arguments original.
+func (p *program) forward(root *cobra.Command, original []string, d destination) error {
+	code, err := p.runTest(root, original, d)
+	switch {
+	case root.Context().Err() != nil && (err != nil || code == int(exitViolation)):
+		return exitInterrupted
+	case err != nil:
+		return fmt.Errorf("%s: %w", relativePath(".", d.dir), err)
+	}
+	return exitCode(code)
+}
+
+// runTest is forward with the exit code of the test as its result.
+func (p *program) runTest(root *cobra.Command, original []string, d destination) (int, error) {
+	ctx := root.Context()
+	if container.Needed() {
+		needsLinux, err := forward.BuildsPrograms(ctx, d.dir)
+		if err != nil {
+			return 0, err
+		}
+		if needsLinux {
+			inLinux := p.containerCommand(root, append([]string{builtInName}, original...))
+			inLinux.Project = d.dir
+			return inLinux.Run(ctx)
+		}
+	}
+	test, err := forward.Build(ctx, d.dir, root.ErrOrStderr())
+	if err != nil {
+		return 0, err
+	}
+	defer test.Close()
+	if ctx.Err() != nil {
+		return 0, ctx.Err()
+	}
+	folder := relativePath(".", d.dir)
+	stdout := unescaped(root.OutOrStdout())
+	stderr := unescaped(root.ErrOrStderr())
+	if test.Older {
+		p.warn(root, folder, "this module has an older schism, which exits with 1 for every failure, and works in "+
+			"the folder of the test; upgrade schism in its go.mod")
+		return test.RunOlder(p.withAbsolutePaths(d.args), stdout, stderr)
+	}
+	r := forward.Request{Start: p.start + " --" + inFlag + " " + shellWord(folder), All: d.all}
+	if d.all != "" {
+		r.Short = p.start
+	}
+	if r.Dir, err = os.Getwd(); err != nil {
+		return 0, err
+	}
+	return test.Run(r, d.args, stdout, stderr)
+}

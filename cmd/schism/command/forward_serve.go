@@ -1,0 +1,62 @@
+package command
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"schism/cmd/internal/forward"
+	"schism/scenarios"
+)
+
+// Test gives the installed command the scenarios of a table. It must be called by a test with the name TestSchism:
+//
+//	func TestSchism(t *testing.T) {
+//		command.Test(t, table)
+//	}
+//
+// In the project of that test, "schism hunt ." then hunts in all scenarios of the table, and the other subcommands
+// take their names and their cases. The test starts in the folder of its package, as under go test. The subcommand,
+// and so each run, works in the folder of the caller.
+//
+// Under go test, the test is skipped unless a subcommand follows -args.
+func Test(t *testing.T, table scenarios.Table) {
+	t.Helper()
+	if flag.NArg() == 0 {
+		t.Skip("no subcommand")
+	}
+	if Run(table, flag.Args(), os.Stdout, os.Stderr) != 0 {
+		t.Fail()
+	}
+}
+
+// serve performs a subcommand for the installed command. It returns 0 if that has received the exit code, so that
+// package testing adds no report of a failure to the output.
+func (p *program) serve(r *forward.Request, args []string, stdout, stderr io.Writer) int {
+	p.name = builtInName
+	p.start = r.Start
+	if r.Short != "" && !slices.ContainsFunc(p.table, mayBeTakenAsBuiltIn) {
+		p.start = r.Short
+		p.all = r.All
+	}
+	p.testCases = filepath.ToSlash(filepath.Join(relativePath(r.Dir, "."), scenarios.CasesDir))
+	toProcess := stdout == io.Writer(os.Stdout)
+	err := r.Serve(func() int {
+		if toProcess {
+			stdout = os.Stdout // it is the real one only now
+		}
+		return p.run(args, stdout, stderr)
+	})
+	if err != nil {
+		fmt.Fprintf(stderr, "%s: %v\n", p.name, err)
+		return int(exitUsage)
+	}
+	return int(exitValid)
+}
+
+// mayBeTakenAsBuiltIn reports whether the name of s, or a pattern for its system, may select a built-in scenario.
+func mayBeTakenAsBuiltIn(s *scenarios.Scenario) bool { return s != nil && ofBuiltInSystem(s.Name) }
