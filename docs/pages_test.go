@@ -8,6 +8,7 @@
 //	                                      further word, only up to the line that begins with it
 //	<!-- coverage: raft/kv/calm -->       the table of a hunt with these arguments and --coverage
 //	<!-- case: FILE -->                   the file of a case, without its story
+//	<!-- excerpt: PAGE -->                some lines of an output in another page
 //	<!-- schedule -->                     a schedule of faults
 //	<!-- faults -->                       faults, each followed by two spaces or more and a remark
 //	<!-- file: register.go -->            a file that the reader writes

@@ -27,6 +27,8 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	case "case":
 		text, _, _ := strings.Cut(read(s.t, "../"+args), "-- story --\n")
 		return text
+	case "excerpt":
+		return s.excerpt(args, shown)
 	case "schedule":
 		if _, err := nemesis.ParseSchedule(shown); err != nil {
 			s.t.Error(err)
@@ -39,6 +41,21 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 		s.t.Fatalf("unknown origin of a block: %s", word)
 	}
 	return shown
+}
+
+// excerpt returns as many lines of a page as shown has, from the first line of shown on, without their indentation.
+func (s *session) excerpt(page, shown string) (text string) {
+	s.t.Helper()
+	first, _, _ := strings.Cut(shown, "\n")
+	before, after, found := strings.Cut(read(s.t, page), first)
+	if !found {
+		s.t.Fatalf("%s lacks the line %q", page, first)
+	}
+	indent := before[strings.LastIndexByte(before, '\n')+1:]
+	for _, line := range strings.SplitAfter(first+after, "\n")[:strings.Count(shown, "\n")] {
+		text += strings.TrimPrefix(line, indent)
+	}
+	return text
 }
 
 // installed spells printed commands as the installed command does.

@@ -161,8 +161,10 @@ func eventsOf(r *Report, causes *Slice, shrunk bool) string {
 		}
 	}
 	for _, j := range r.Judgements {
+		// The numbered steps already tell of a write and the read that contradicts it.
+		isTold := causes != nil && j.Check == checker.Linearizability && j.Check == r.ID() && len(j.Core) == 2
 		if j.Verdict == checker.Unknown && len(r.Violations) == 0 || j.Verdict == checker.Invalid &&
-			j.Explanation != "" {
+			j.Explanation != "" && !isTold {
 			b.WriteString(harness.Indent(j.Report.String()))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/bits"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -114,9 +115,11 @@ func (w *World) recoverMachine() {
 	}
 	cause := recover()
 	w.stepping = false
-	where := panicPath()
-	w.fail(&Violation{ID: "panic:" + panicSite(where),
-		Detail: fmt.Sprintf("%v, in %s", cause, strings.Join(where, " < "))})
+	functions, places := panicPath()
+	site := panicSite(functions)
+	place := places[slices.Index(functions, site)]
+	w.fail(&Violation{ID: "panic:" + site, Place: place,
+		Detail: fmt.Sprintf("%v, in %s, at %s", cause, strings.Join(functions, " < "), place)})
 	if w.cfg.Trace != nil {
 		w.info.Effects = w.out.list
 		w.traceStep()
@@ -136,11 +139,11 @@ func panicSite(path []string) string {
 	return path[0]
 }
 
-// panicPath returns the functions from the one that panicked outwards to the step of the machine.
-func panicPath() []string {
+// panicPath returns the functions from the one that panicked outwards to the step of the machine, and the file and
+// the line in each. A file has no directory, which would differ from checkout to checkout.
+func panicPath() (path, places []string) {
 	var pcs [64]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
-	var path []string
 	for {
 		f, more := frames.Next()
 		name := f.Function[strings.LastIndexByte(f.Function, '/')+1:]
@@ -149,15 +152,16 @@ func panicPath() []string {
 		}
 		if !strings.HasPrefix(name, "runtime.") && name != "" {
 			path = append(path, name)
+			places = append(places, fmt.Sprint(f.File[strings.LastIndexByte(f.File, '/')+1:], ":", f.Line))
 		}
 		if !more {
 			break
 		}
 	}
 	if len(path) == 0 {
-		path = []string{"unknown"}
+		return []string{"unknown"}, []string{"an unknown place"}
 	}
-	return path
+	return path, places
 }
 
 // foldEffects digests the messages among what the step asked for, and folds everything into the digest.

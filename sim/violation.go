@@ -25,6 +25,9 @@ type Violation struct {
 	// Nodes lists the first nodes that the violation is about, followed by zeros. Node, in whose step it was found,
 	// need not be among them; see [Violation.Involves].
 	Nodes [8]NodeID `json:"-"`
+	// Place is the file and the line at which a node has panicked or a program has ended, such as "store.go:31", or "".
+	// Unlike the ID, it changes when the file is edited.
+	Place string `json:",omitempty"`
 }
 
 // Violatef returns a violation with the given ID; the world fills in node, time and event number. It cites

@@ -4,6 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"path"
+	"reflect"
+	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -149,7 +153,13 @@ func TestMachinePanicIsAViolation(t *testing.T) {
 	})
 	if r.Violation == nil || r.Violation.ID != "panic:sim_test.panicHere" || r.Violation.Node != n1 ||
 		r.Stop != sim.StopViolation {
-		t.Errorf("violation %+v, stop %v", r.Violation, r.Stop)
+		t.Fatalf("violation %+v, stop %v", r.Violation, r.Stop)
+	}
+	f := runtime.FuncForPC(reflect.ValueOf(panicHere).Pointer())
+	file, line := f.FileLine(f.Entry())
+	place := fmt.Sprintf("%s:%d", path.Base(file), line)
+	if v := r.Violation; v.Place != place || !strings.HasSuffix(v.Detail, ", at "+place) {
+		t.Errorf("the place is %q, and the detail %q; want %s in both", v.Place, v.Detail, place)
 	}
 }
 

@@ -140,6 +140,7 @@ var headlines = map[string]string{
 	"raft-state-machine-safety": twoCommits,
 	"raft-commit-quorum":        "A leader committed an entry too early",
 	"raft-vote-up-to-date":      "A server voted for a candidate whose log was behind its own",
+	"raft-durability":           "Committed or durable state was lost",
 	"raft-read-fresh":           "A read missed a committed entry",
 	"fresh-reads":               staleAnswer,
 	"zab-one-leader-per-epoch":  twoLeaders,

@@ -103,7 +103,7 @@ var layers = []layer{
 		"scenarios/internal/builtin/raftkv",
 		"scenarios/internal/builtin/zabzk", "scenarios/internal/builtin/splitbrain"}, forSystems...)},
 	{"scenarios/examples", append([]string{"nemesis", "checker", "scenarios"}, forMachines...)},
-	{"scenarios/recording", slices.Concat(forReports, forTools)},
+	{"scenarios/recording", slices.Concat(forReports, forTools, []string{"scenarios/internal/failure/explain"})},
 	{"scenarios/programs", append([]string{"scenarios/programs/...", "scenarios/internal/observe/cover",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/plans/deployment",
 		"scenarios/services", "scenarios/internal/padding", "scenarios/internal/observe/programio",

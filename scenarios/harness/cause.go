@@ -15,6 +15,19 @@ type CauseStep struct {
 	At  sim.Time `json:"at"`
 	// Text is a sentence about the step, with the values that matter.
 	Text string `json:"text"`
+	// Fault is set if the step is a fault, and not one that only undoes others.
+	Fault bool `json:"fault,omitempty"`
+}
+
+// PassingRun is a run that differs from a failing one in a single fault, and has no violation. It is exported for
+// schism's own packages only.
+type PassingRun struct {
+	// Without is the line of the schedule that the run lacks. Instead is the fault in its place, or "".
+	Without, Instead string
+	// Text is a sentence about the difference and its effect.
+	Text string
+	// Moments is the timeline of the run.
+	Moments []TimelineEvent
 }
 
 // Causes repeats the run and returns the events that led to its first violation. It returns nil if there is no
@@ -49,13 +62,21 @@ func (r *Report) Headline(causes *Slice) string {
 	if _, builtIn := reference.Find(v.ID); builtIn && !strings.Contains(v.ID, ":") {
 		text = r.Scenario.System.Protocol.inOwnTerms(text)
 	}
+	if v.Place != "" {
+		text += " at " + v.Place
+	}
 	return text
 }
 
-// Opening returns the lines with which every report of the run begins: the first violation, the rule that it breaks,
-// the steps of causes, which may be nil, and any further violations. It is exported for schism's own packages only.
+// Opening returns the lines with which every report of the run begins: the headline, the first violation, the rule that
+// it breaks, the numbered steps and the passing run of causes, which may be nil, and any further violations. It is
+// exported for schism's own packages only.
 func (r *Report) Opening(causes *Slice) string {
+	if len(r.Violations) == 0 {
+		return ""
+	}
 	var b strings.Builder
+	b.WriteString(r.Headline(causes) + "\n")
 	for i, v := range r.Violations {
 		fmt.Fprintf(&b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Seq, v.At)
 		if i > 0 {
@@ -64,13 +85,17 @@ func (r *Report) Opening(causes *Slice) string {
 		if entry, found := r.Scenario.System.Protocol.Reference(v.ID); found {
 			fmt.Fprintf(&b, "  rule: %s\n", entry.Rule)
 		}
-		if causes != nil {
-			for _, step := range causes.Cause {
-				fmt.Fprintf(&b, "  at %s %s\n", step.At, step.Text)
-			}
+		if causes == nil {
+			continue
+		}
+		for n, step := range causes.Cause {
+			fmt.Fprintf(&b, "%3d. at %s %s\n", n+1, step.At, step.Text)
+		}
+		if causes.Passing != nil {
+			fmt.Fprintf(&b, "  %s\n", causes.Passing.Text)
 		}
 	}
-	return causes.wrap(b.String(), len("  at "))
+	return causes.wrap(b.String(), len("  1. "))
 }
 
 // Reference returns the entry of a violation ID in the terms of the protocol. It is exported for schism's own packages

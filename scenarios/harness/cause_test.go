@@ -13,7 +13,8 @@ func TestViolationsUseTheTermsOfTheProtocolAndHaveAStep(t *testing.T) {
 	r := &Report{Result: &sim.Result{Events: 7, End: 9}, Scenario: s}
 	r.addViolation(sim.Violatef("double-vote", "a reign, 3 reigns, few-reigns, foreign"))
 	r.addViolation(sim.Violatef("mine", "a reign"))
-	want := "VIOLATION double-vote: an epoch, 3 epochs, few-reigns, foreign   step 7  t=0.000000s\n" +
+	want := "A server voted for two candidates in one epoch\n" +
+		"VIOLATION double-vote: an epoch, 3 epochs, few-reigns, foreign   step 7  t=0.000000s\n" +
 		"  rule: A server votes for one candidate in an epoch.\n" +
 		"VIOLATION mine: a reign   step 7  t=0.000000s\n"
 	if got := r.Opening(nil); got != want {

@@ -20,7 +20,7 @@ var commonNotation = []Notation{
 	{`\b(c\d+) asks (n\d+)`, "the client $1 sends an operation to the server $2"},
 	{`  (c\d+): (put|get|set|create|delete)\b`,
 		"the client $1 gets the result of its $2; a call without a result is shown when it is made"},
-	{`\b(?:put|set|create) (\S+) (\d+\.\d+)\b`, "writes the value $2 to $1"},
+	{`\b(?:put|set|create|write) (\S+) (\d+\.\d+)\b`, `writes the value "$2" to $1`},
 	{`\bprobe\.\d+`, "the value of a write that schism adds to the workload, to see whether the servers answer"},
 	{`\B#(\d+)`, "request $1 of its client"},
 	{`\bsplit\b`, "cuts the links between the groups; clients in no group still reach every server"},

@@ -83,12 +83,16 @@ func (r *Reply) String() string {
 	return text + " -> " + outputText(r.Output, r.reads)
 }
 
-// outputText returns an output as people read it. An empty one is "ok" for a write, and two quotes for a read.
+// outputText returns an output as people read it. An empty one is "ok" for a write. For a read it has the words of
+// its judge: "nothing" for the models of package model, and otherwise two quotes.
 func outputText(output any, reads bool) string {
 	text := withoutZeroFields(output)
+	_, isOfModel := output.(model.Reply)
 	switch {
 	case !reads && (output == nil || text == ""):
 		return "ok"
+	case text == "" && isOfModel:
+		return "nothing"
 	case text == "":
 		return `""`
 	}

@@ -15,8 +15,11 @@ import (
 type Slice struct {
 	// Headline says in a sentence without a final period what has happened; see [Report.Headline].
 	Headline string
-	// Cause holds the steps that produced the contradicting facts, in order: up to three, or nine for whole programs.
+	// Cause holds the numbered steps, in order: those that produced the contradicting facts, and each fault of a shrunk
+	// run.
 	Cause []CauseStep
+	// Passing is a similar run without a violation. It is nil if the run was not shrunk, or if none was found.
+	Passing *PassingRun
 	// Loop holds the steps that recur at the end of a run that makes no progress, each once.
 	Loop []SliceLine
 	// Lines are in the order of their first events.

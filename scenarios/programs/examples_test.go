@@ -119,7 +119,7 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 			`\(main.go:\d+\);.* (meanwhile|waits,) goroutine \d+[^;]* sync.Map.Store.*needed`},
 		{"planted", "directory-order", "dense", `starts again; reads data/\d+, then data/\d+.*needed`},
 		{"planted", "no-sync", "crash-storm", `before its write to wal is synced.*undid the write of [^;]*; ` +
-			`the undone writes include \S+.*needed.*writes wal; replies 200 OK before`},
+			`this loses its copy of \S+.*needed.*writes wal; replies 200 OK before`},
 		// The story must show that the voter is ahead: it has applied more, or it has stored an entry before its vote.
 		{"raft", "any-log-wins", "isolate-leader", `(` + vote + `; by now n\d has applied up to |` +
 			`AppendEntries [^:]*Entries=[^:]*: durably writes state.*` + vote + `).*leads term.*needed`},

@@ -4,14 +4,16 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker"
 	"schism/checker/reference"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/explain"
 	"schism/sim/printable"
 )
 
 // Explanation holds the parts of a [Recording] that explain its first violation.
 type Explanation struct {
+	// Headline says in a sentence what has happened.
+	Headline string `json:"headline,omitempty"`
 	// Rule is the entry of the violation in the reference, nil if it has none.
 	Rule *reference.Entry `json:"rule,omitempty"`
 	// Cause, Loop and Summary are those of the [harness.Slice].
@@ -28,7 +30,10 @@ type Explanation struct {
 
 // Passing is the story of a run that passes without one line of the schedule.
 type Passing struct {
-	Without string   `json:"without"`
+	Without string `json:"without"`
+	// Instead is the fault that the run has in the place of that line, or "". Text is a sentence about the run.
+	Instead string   `json:"instead,omitempty"`
+	Text    string   `json:"text"`
 	Moments []Moment `json:"moments"`
 }
 
@@ -60,9 +65,12 @@ func Report(c *harness.Case, o harness.Options) (*Recording, error) {
 
 // Explain adds the events that the violation needed, which [harness.Case.Explain] returned.
 func (r *Recording) Explain(needed *harness.Slice) {
+	r.Headline = printable.Text(needed.Headline)
 	for _, step := range needed.Cause {
-		r.Cause = append(r.Cause, Cause{Event: step.Seq, At: step.At, Text: printable.Text(step.Text)})
+		text := printable.Text(step.Text)
+		r.Cause = append(r.Cause, Cause{Event: step.Seq, At: step.At, Text: text, Fault: step.Fault})
 	}
+	r.setPassing(needed.Passing)
 	r.Needed, r.Loop, r.Summary = causesOf(needed.Lines), causesOf(needed.Loop), needed.Summary()
 }
 
@@ -70,35 +78,32 @@ func (r *Recording) Explain(needed *harness.Slice) {
 func causesOf(lines []harness.SliceLine) []Cause {
 	causes := []Cause{}
 	for _, l := range lines {
-		causes = append(causes, Cause{l.Seq, l.At, printable.Text(l.Who() + "  " + l.Words() + l.Extent()), l.Steps})
+		text := printable.Text(l.Who() + "  " + l.Words() + l.Extent())
+		causes = append(causes, Cause{Event: l.Seq, At: l.At, Text: text, Steps: l.Steps})
 	}
 	return causes
 }
 
-// maxCompared is the number of runs in which Compare looks for a passing one.
-const maxCompared = 3
-
-// Compare sets r.Passing if the case of r passes without one of the last faults before its violation.
+// Compare sets r.Passing if the case of r passes with a change to one of the last faults before its violation. For a
+// shrunk case, Explain has done that already.
 func (r *Recording) Compare(c *harness.Case) {
-	runs := max(1, maxCompared/max(1, c.Scenario.System.Cost))
-	for i, e := range slices.Backward(c.Schedule) {
-		if runs == 0 || len(r.Found) == 0 || r.Found[0].ID == harness.Livelock {
-			return
-		}
-		if e.Do.Takes() == 0 || r.Applied[i] == 0 || r.Applied[i] > r.Found[0].Event {
-			continue
-		}
-		runs--
-		other := *c
-		other.Schedule = slices.Delete(slices.Clone(c.Schedule), i, i+1)
-		report, err := other.Run(harness.Options{Story: true, EveryOperation: true, Budget: harness.QuickBudget})
-		if err != nil || report.Verdict != checker.Valid {
-			continue
-		}
-		r.Passing = &Passing{Without: e.String(), Moments: []Moment{}}
-		for _, m := range report.Moments {
-			r.Passing.Moments = append(r.Passing.Moments, Moment{At: m.At, Kind: m.Kind, Text: printable.Text(m.Text)})
-		}
+	isShrunk := c.Guard != nil && c.Guard.Original != nil
+	if len(r.Found) == 0 || isShrunk && r.Headline != "" {
 		return
+	}
+	if report, err := c.Run(harness.Options{Budget: harness.QuickBudget}); err == nil {
+		r.setPassing(explain.Passing(c, report))
+	}
+}
+
+// setPassing sets r.Passing, unless run is nil.
+func (r *Recording) setPassing(run *harness.PassingRun) {
+	if run == nil {
+		return
+	}
+	r.Passing = &Passing{Without: run.Without, Instead: run.Instead, Text: printable.Text(run.Text),
+		Moments: []Moment{}}
+	for _, m := range run.Moments {
+		r.Passing.Moments = append(r.Passing.Moments, Moment{At: m.At, Kind: m.Kind, Text: printable.Text(m.Text)})
 	}
 }

@@ -84,6 +84,8 @@ type Cause struct {
 	Text  string   `json:"text"`
 	// Steps lists all events that the text is about.
 	Steps []uint64 `json:"steps,omitempty"`
+	// Fault is set for a numbered step that is a fault.
+	Fault bool `json:"fault,omitempty"`
 }
 
 // Moment is one sentence of the story.

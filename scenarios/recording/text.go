@@ -15,6 +15,9 @@ func (r *Recording) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s, seed %s: %s, %s, %.0f s\n%s\n", r.Scenario, r.Seed, printable.Count(r.Servers, "server"),
 		printable.Count(len(r.Nodes)-1-r.Servers, "client"), r.End.Sub(0).Seconds(), r.Doc)
+	if r.Headline != "" {
+		fmt.Fprintln(b, r.Headline)
+	}
 	for i, v := range r.Found {
 		fmt.Fprintf(b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Event, v.At)
 		if i == 0 {
@@ -48,13 +51,16 @@ func (r *Recording) WriteText(w io.Writer) error {
 	return b.Flush()
 }
 
-// writeCause writes the rule of the first violation, and the steps that broke it.
+// writeCause writes the rule of the first violation, the steps that broke it, and the passing run.
 func (r *Recording) writeCause(w io.Writer) {
 	if r.Rule != nil {
 		fmt.Fprintf(w, "  rule: %s\n", r.Rule.Rule)
 	}
-	for _, step := range r.Cause {
-		fmt.Fprintf(w, "  at %s %s\n", step.At, step.Text)
+	for n, step := range r.Cause {
+		fmt.Fprintf(w, "%3d. at %s %s\n", n+1, step.At, step.Text)
+	}
+	if r.Passing != nil {
+		fmt.Fprintf(w, "  %s\n", r.Passing.Text)
 	}
 }
 

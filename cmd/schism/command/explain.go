@@ -104,6 +104,7 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	if err != nil {
 		return err
 	}
+	slice.Passing = nil // the full search follows
 	slice = slice.Within(columns(out))
 	text := fmt.Sprintf("%s\nWhat led to it\n%s", report.Opening(slice), slice)
 	printForPeople(out, fmt.Sprintf("%s, seed %d%s\n%s\n", kept.Scenario.Name, kept.Seed, remark,

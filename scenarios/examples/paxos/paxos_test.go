@@ -147,7 +147,7 @@ func TestViewWithoutDecisionsHasNoVerdict(t *testing.T) {
 
 func TestReportsShowTheContradictingSteps(t *testing.T) {
 	for want, c := range map[string]plantedBug{
-		`at .* decides (\d+) .*\n(.*\n)?  at .* decides \d+ `: {ignoresPromises, "crash-storm", "agreement"},
+		`at .* decides (\d+) .*\n(.*\n)?  \d\. at .* decides \d+ `: {ignoresPromises, "crash-storm", "agreement"},
 		`then [xy] is .*\n(.*\n)?.*then it has no [xy]|no [xy].*\n(.*\n)?.*then [xy] is`: {
 			before(decide, func(s *server, _ *message) { clear(s.values) }), "calm", "state-divergence"},
 	} {

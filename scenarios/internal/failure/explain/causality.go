@@ -34,6 +34,8 @@ type event struct {
 	reasons string
 	// decision is the last decision of the step, with its reason.
 	decision string
+	// remarks follow the step in the opening of a report, such as how far a value had come.
+	remarks []string
 	// finally lists the outcomes that are shown only for the violating step and its context.
 	finally []string
 	// pinned is set for evidence, which is always shown. breaks is set for a fault that does not only undo others.
@@ -57,6 +59,8 @@ type event struct {
 	// which the step sends a message; see countAsked.
 	leads bool
 	asks  int
+	// ofRead reports whether the event belongs to a client with a read in progress, or receives from such a client.
+	ofRead bool
 	// duplicate reports whether the node has received the same message of the same step before.
 	duplicate bool
 	// serves reports whether the server sent the answer to an operation that the violation is about, or the message
@@ -135,9 +139,10 @@ type causalTrace struct {
 
 // operation is the text of an operation, with the event of its call.
 type operation struct {
-	text  string
-	call  uint64
-	input any
+	text   string
+	call   uint64
+	input  any
+	isRead bool
 }
 
 // newCausalTrace returns an empty trace.

@@ -10,15 +10,24 @@ import (
 	"schism/sim"
 )
 
-// cause returns the steps with which a report opens, in order. If the check has named too few, it adds the repeated
-// steps of a stall, the event that is closest in subject, the most relevant fault, and recurring turning points. lines
-// are those of the slice.
+// cause returns the numbered steps with which a report opens, in order. If the check has named too few, it adds the
+// repeated steps of a stall, the event that is closest in subject, the most relevant fault, and recurring turning
+// points. The required steps, and the messages that have ceased in a stall, come on top of these. lines are those of
+// the slice.
 func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []harness.CauseStep) {
+	add := func(step harness.CauseStep) {
+		if !slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == step.Seq }) {
+			steps = append(steps, step)
+		}
+	}
+	required := q.requiredSteps()
 	for _, l := range loop[:min(len(loop), maxCause-1)] {
 		steps = append(steps, harness.CauseStep{Seq: l.Seq, At: l.At, Text: plainly(l) + l.Extent()})
 	}
 	q.addBest(lines, func(l sliceLine) bool { return l.related && l.Nodes != nil })
-	q.addBest(lines, func(l sliceLine) bool { return l.first.breaks || l.first.outcomes&didLose != 0 })
+	q.addBest(lines, func(l sliceLine) bool {
+		return l.first.breaks && !slices.Contains(required, l.first) || l.first.outcomes&didLose != 0
+	})
 	for range maxCause - 1 {
 		q.addBest(lines, func(l sliceLine) bool { return l.rank == RankTurn && l.Times > 1 })
 	}
@@ -26,14 +35,42 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []ha
 		if len(steps) > 0 && c.Node.IsClient() && c.text+c.input+c.outcomeText() == "" {
 			continue // the timer of an idle client explains nothing
 		}
-		step := q.sentence(c)
-		if len(steps) < q.opening &&
-			!slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == step.Seq }) {
-			steps = append(steps, step)
+		if len(steps) < q.opening && !slices.Contains(required, c.event) {
+			add(q.sentence(c))
 		}
+	}
+	for _, e := range required {
+		add(q.sentence(q.clueOf(e)))
+	}
+	for _, step := range q.ceased() {
+		add(step)
 	}
 	slices.SortFunc(steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
 	return steps
+}
+
+// requiredSteps returns the events that are always numbered: the starts after the loss of a value, and the races. A
+// shrunk run also has each fault that shrinking has kept, and the last restart of the server at fault, since that
+// server has most probably recovered a wrong state.
+func (q *inquiry) requiredSteps() []*event {
+	if !q.isShrunk() {
+		return q.required
+	}
+	steps := slices.Concat(q.required, q.faultsUpTo(sim.StillOpen))
+	for e := q.Happening(q.last[q.suspect()]); e != nil && e.Before != 0; e = q.Happening(e.Before) {
+		if e.kind == sim.Start && e.seq <= q.violation.Seq {
+			return append(steps, e)
+		}
+	}
+	return steps
+}
+
+// clueOf returns the clue with the event e. If there is none, it returns one without a text.
+func (q *inquiry) clueOf(e *event) clue {
+	if i := slices.IndexFunc(q.clues, func(c clue) bool { return c.event == e }); i >= 0 {
+		return q.clues[i]
+	}
+	return clue{event: e}
 }
 
 // addBest adds the most relevant of the accepted lines to the clues.
@@ -73,10 +110,11 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 			text += q.standing(h.reply, q.followed, h.request.seq-1)
 		}
 	}
-	if e.program != nil {
-		text = strings.Join(append([]string{text}, e.program.remarks...), "; ")
+	if end := q.Happening(q.faults.endOf(e.seq)); end != nil && end.at > e.at {
+		text += fmt.Sprintf("; this lasts until %s", end.at)
 	}
-	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text + q.circumstances(e)}
+	text = strings.Join(append([]string{text}, e.remarks...), "; ")
+	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text + q.circumstances(e), Fault: e.breaks}
 }
 
 // plainly describes the line of one event as a sentence.

@@ -9,23 +9,46 @@ import (
 	"schism/sim"
 )
 
+// remark adds a remark to a step.
+func (e *event) remark(format string, args ...any) {
+	e.remarks = append(e.remarks, fmt.Sprintf(format, args...))
+}
+
 // remarkOnCopies notes on the facts which servers had written a value to a file. Where a server answers without the
 // value, the remark is about that server alone: it may never have had the value, or have had it and lost it.
 func (t *trail) remarkOnCopies(value *value, facts []*event) {
-	writes := slices.DeleteFunc(slices.Clone(t.writes), func(w *fileWrite) bool {
-		return w.node.IsClient() || !value.isWrittenBy(w)
-	})
+	writes := t.writesOf(value)
+	if writes == nil {
+		return // the servers keep no files, or keep the value in a form that cannot be recognized
+	}
 	for _, fact := range facts {
 		e := cmp.Or(t.answerOf(fact), fact)
 		switch {
+		case len(t.states) == 1:
+			// The line of a program's answer already has this remark.
+			if w := writes[0]; e.program == nil && t.mentions(e, value) && w.seq <= e.seq && !w.isSyncedAt(e.seq) {
+				e.remark("its write of %s to %s is not synced", value, w.Name)
+			}
 		case t.mentions(e, value):
 			e.remark("%s", t.describeCopies(value, writes, e.seq))
-		case e != fact && e.program != nil && !e.Node.IsClient() && len(writes) > 0 && writes[0].seq < e.seq &&
-			fact.seq == t.end:
+		case e != fact && t.isServerStep(e) && writes[0].seq < e.seq && fact.seq == t.end:
 			e.remark("%s", t.describeOwnCopy(value, writes, e))
 		}
 	}
 }
+
+// writesOf returns the writes of servers that put v into a file.
+func (t *causalTrace) writesOf(v *value) (writes []*fileWrite) {
+	for _, w := range t.writes {
+		if !w.node.IsClient() && v.isWrittenBy(w) {
+			writes = append(writes, w)
+		}
+	}
+	return writes
+}
+
+// isSyncedAt reports whether a sync has covered w by the event seq.
+func (w *fileWrite) isSyncedAt(seq uint64) bool { return w.synced != 0 && w.synced <= seq }
 
 // describeCopies names the servers that have made one of the writes by the event seq, and those that have synced none.
 func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) string {
@@ -34,7 +57,7 @@ func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) st
 		if w.seq <= seq {
 			holders = union(holders, []sim.NodeID{w.node})
 		}
-		if w.synced != 0 && w.synced <= seq {
+		if w.isSyncedAt(seq) {
 			durable = append(durable, w.node)
 		}
 	}
@@ -56,12 +79,12 @@ func (t *trail) describeOwnCopy(value *value, writes []*fileWrite, e *event) str
 			return fmt.Sprintf("%s first wrote %s to %s at %s", e.Node, value, shortPath(w.Name), t.Events[w.seq].at)
 		}
 	}
-	return fmt.Sprintf("%s has not written %s to a file in plain text, hexadecimal or base64", e.Node, value)
+	return fmt.Sprintf("%s has not been seen to write %s to a file", e.Node, value)
 }
 
 // mentions reports whether the server of the step e applies the value, or answers its write.
 func (t *trail) mentions(e *event, value *value) bool {
-	if e.program == nil || e.Node.IsClient() {
+	if !t.isServerStep(e) {
 		return false
 	}
 	text := e.outcomeText()

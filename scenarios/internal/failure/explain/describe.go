@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/changes"
+	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 	"schism/sim/printable"
@@ -123,8 +124,12 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	} else {
 		t.recordDisk(e, r)
 	}
+	e.ofRead = t.isReading(r.Node) || t.isReading(r.Event.From)
 	if r.Node.IsClient() {
 		t.describeClient(r, add)
+		if e.outcomes&didCall != 0 { // the step may end one operation, and begin the next
+			e.ofRead = t.isReading(r.Node) && (e.ofRead || e.outcomes&didReturn == 0)
+		}
 	} else if client = r.Event.From; !client.IsClient() || external {
 		decided = didDecide
 	}
@@ -166,6 +171,9 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	e.message = e.input
 	e.input += t.describeArrival(e, r.Event)
 }
+
+// isReading reports whether n is a client with a read in progress.
+func (t *causalTrace) isReading(n sim.NodeID) bool { return t.openCalls[n].isRead }
 
 // addOutcome adds a kind of outcome, and raises the rank accordingly.
 func (e *event) addOutcome(kind outcomeSet) {
@@ -220,7 +228,7 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 	for i := range r.Effects {
 		switch f := &r.Effects[i]; f.Kind {
 		case sim.EffectInvoke:
-			t.openCalls[r.Node] = operation{fmt.Sprint(f.Value), r.Seq, f.Value}
+			t.openCalls[r.Node] = operation{fmt.Sprint(f.Value), r.Seq, f.Value, isRead(copies.Parse(f.Value))}
 			add(didCall, "calls %v", f.Value)
 		case sim.EffectReturn:
 			var got any = f.Outcome
@@ -258,6 +266,9 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		s.starts++
 		if s.starts > 1 && (e.program != nil || !t.Restarts(e)) {
 			add(didTurn, startsAgain)
+		}
+		if e.program == nil && e.undone != nil { // the list of a program is complete only after its task
+			add(didTurn, "%s %s", programio.PowerLoss, joinUndone(e.undone))
 		}
 	case sim.SyncFailed, sim.WriteFailed:
 		add(didTurn, "gets a disk error")

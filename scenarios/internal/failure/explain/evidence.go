@@ -8,7 +8,7 @@ import (
 	"schism/sim"
 )
 
-// maxCause is the number of steps with which a report opens, after the violation and its rule. maxClues is the number
+// maxCause is the number of clues with which a report opens, after the violation and its rule. maxClues is the number
 // of steps that are never left out of a slice.
 const (
 	maxCause = 3
@@ -35,6 +35,8 @@ type inquiry struct {
 	clues []clue
 	// opening is the number of clues with which the report opens.
 	opening int
+	// required lists further steps with which it opens, however many there are.
+	required []*event
 	// differing is the first key in which two states differ, if that is the violation.
 	differing string
 	// hops lists the servers through which an operation has passed, the first one first. followed is the event of its
@@ -64,6 +66,8 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 	if t.programs.any {
 		t.describePrograms()
 		q.follow()
+	} else {
+		q.followMachines()
 	}
 	return q
 }

@@ -8,7 +8,8 @@ import (
 	"schism/scenarios/harness"
 )
 
-// Explain runs the case and returns the slice of its first violation, that is, the events that led to it.
+// Explain runs the case and returns the slice of its first violation, that is, the events that led to it. For a
+// shrunk case it makes a few more runs, to find one that passes.
 func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
 	r, trace, err := Follow(c)
 	if err != nil {
@@ -16,7 +17,11 @@ func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
 	}
 	q := trace.investigate(c, r)
 	q.showDivergence(c)
-	return r, q.slice(), nil
+	slice := q.slice()
+	if q.isShrunk() {
+		slice.Passing = Passing(c, r)
+	}
+	return r, slice, nil
 }
 
 // Follow runs the case and returns the report and the causal trace of the run. It fails if the run has no verdict or no

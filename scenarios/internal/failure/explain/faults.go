@@ -33,6 +33,8 @@ type outage struct {
 	explained bool
 	// lost counts the lost messages by kind.
 	lost map[string]int
+	// ended is the event at which the outage has ended, or 0.
+	ended uint64
 }
 
 // dropped is a lost message.
@@ -58,11 +60,40 @@ func (l *faultLog) outageAt(place sim.Touch) *outage {
 	return l.outages[place]
 }
 
+// endOutage ends the current outage of a link or a node, if there is one, at the event seq.
+func (l *faultLog) endOutage(place sim.Touch, seq uint64) {
+	if o := l.outages[place]; o != nil {
+		o.ended = seq
+		delete(l.outages, place)
+	}
+}
+
+// endOf returns the event at which the last of the cuts, crashes and pauses of a fault has ended. It returns 0 if one
+// of them lasts, or if the fault is of another kind.
+func (l *faultLog) endOf(fault uint64) (end uint64) {
+	for _, o := range l.byFault[fault] {
+		if o.ended == 0 {
+			return 0
+		}
+		end = max(end, o.ended)
+	}
+	wasPausing := false
+	for _, s := range l.situations {
+		isOfFault := func(n sim.NodeID) bool { return s.since[sim.Touch{From: n}] == fault }
+		isPausing := slices.ContainsFunc(s.paused, isOfFault)
+		if wasPausing && !isPausing {
+			return max(end, s.seq)
+		}
+		wasPausing = isPausing
+	}
+	return end
+}
+
 // addFault records the state of the world after a fault. An outage belongs to the fault that began it.
 func (l *faultLog) addFault(v sim.View, r *sim.Record) {
 	for _, place := range r.Touched {
 		if place.To == 0 && v.Up(place.From) || place.To != 0 && !v.IsCut(place.From, place.To) {
-			delete(l.outages, place)
+			l.endOutage(place, r.Seq)
 		} else if o := l.outageAt(place); !o.explained && brokenBy(r.Action) != 0 {
 			o.explained, l.byFault[r.Seq] = true, append(l.byFault[r.Seq], o)
 		}
@@ -93,7 +124,7 @@ func (l *faultLog) addStep(r *sim.Record) {
 		l.outageAt(sim.Touch{From: r.Node})
 		return
 	}
-	delete(l.outages, sim.Touch{From: r.Node})
+	l.endOutage(sim.Touch{From: r.Node}, r.Seq)
 	for _, o := range l.outages { // order: each is independent
 		o.explained = true
 	}
@@ -156,6 +187,17 @@ func brokenBy(a sim.Action) nemesis.Takes {
 		return f.Takes()
 	}
 	return ^nemesis.Takes(0)
+}
+
+// faultsUpTo returns the faults that have happened up to the event seq, without those that only undo others. It must
+// be called after describeFaults.
+func (q *inquiry) faultsUpTo(seq uint64) (faults []*event) {
+	for _, f := range q.report.Applied {
+		if e := q.Happening(f.Seq); e != nil && e.breaks && e.rank > rankNone && e.seq <= seq {
+			faults = append(faults, e)
+		}
+	}
+	return faults
 }
 
 // describeFaults adds to the text of each fault its effects in this run: the groups of servers that it separated, and

@@ -19,27 +19,25 @@ const (
 	maxProgramCause, maxTrail = 9, 24
 	// maxOutages and maxLags are the numbers of the latest losses of power and lags that are shown.
 	maxOutages, maxLags = 6, 4
+	// maxLosses is the number of starts after the loss of a value that are always numbered.
+	maxLosses = 2
 )
 
 // follow replaces the clues by the trail of the violation through whole programs, the most important steps first: the
 // contradicting facts, what the last loss of power undid, the votes for the leaders, and the way of each conflicting
 // value from its client through the servers and their restarts.
 func (q *inquiry) follow() {
-	t := &trail{inquiry: q, end: q.violation.Seq}
-	if q.report.Violation == nil && !isAbsence(q.report) {
-		t.end = 0
-		for _, c := range q.clues {
-			t.end = max(t.end, c.seq)
-		}
-	}
+	t := q.newTrail()
 	facts, others := t.facts()
 	outages, losses := t.outages(q.values())
+	races := t.interruptions(facts)
+	q.required = slices.Concat(outages[:min(losses, maxLosses)], races)
 	t.take(facts...)
 	for _, h := range q.hops {
 		t.take(h.step())
 	}
 	t.take(outages[:min(max(1, losses), len(outages))]...)
-	t.take(t.interruptions(facts)...)
+	t.take(races...)
 	elections := t.elections()
 	for _, steps := range elections {
 		if steps[1] == elections[0][1] || slices.Contains(facts, steps[1]) {
@@ -68,18 +66,47 @@ func (q *inquiry) follow() {
 	}
 	q.opening = min(maxProgramCause, max(maxCause, len(t.steps)))
 	t.remarkOnRestarts()
+	q.opening -= len(q.required)
 	t.take(slices.Concat(elections...)...)
 	t.take(outages...)
 	t.take(others...)
-	before := q.clues
-	q.clues = nil
+	var clues []clue
 	for _, e := range t.steps {
-		c := clue{event: e}
-		if i := slices.IndexFunc(before, func(c clue) bool { return c.event == e }); i >= 0 {
-			c = before[i]
-		}
-		q.clues = append(q.clues, c)
+		clues = append(clues, q.clueOf(e))
 	}
+	q.clues = clues
+}
+
+// followMachines adds the parts of the trail that the clues of machines lack: the starts after a power failure that has
+// undone a conflicting value, and the servers that had such a value in their files. If the logs can be read, the
+// holders of a commit say that already.
+func (q *inquiry) followMachines() {
+	t := q.newTrail()
+	values := q.values()
+	outages, losses := t.outages(values)
+	q.required = outages[:min(losses, maxLosses)]
+	for _, e := range q.required {
+		q.add(e.seq, "")
+	}
+	if q.hasLogs {
+		return
+	}
+	facts, _ := t.facts()
+	for _, value := range values {
+		t.remarkOnCopies(value, facts)
+	}
+}
+
+// newTrail returns a trail without steps.
+func (q *inquiry) newTrail() *trail {
+	t := &trail{inquiry: q, end: q.violation.Seq}
+	if q.report.Violation == nil && !isAbsence(q.report) {
+		t.end = 0
+		for _, c := range q.clues {
+			t.end = max(t.end, c.seq)
+		}
+	}
+	return t
 }
 
 // trail holds the steps that follow has found.
@@ -132,11 +159,16 @@ func (t *trail) facts() (facts, others []*event) {
 // latest returns up to n accepted steps of servers, the last first.
 func (t *trail) latest(n int, accept func(*event) bool) (found []*event) {
 	for seq := min(t.end, uint64(len(t.Events)-1)); seq > 0 && len(found) < n; seq-- {
-		if e := &t.Events[seq]; e.program != nil && !e.Node.IsClient() && accept(e) {
+		if e := &t.Events[seq]; t.isServerStep(e) && accept(e) {
 			found = append(found, e)
 		}
 	}
 	return found
+}
+
+// isServerStep reports whether e is a step of a server. In a run with programs, only their steps count.
+func (t *causalTrace) isServerStep(e *event) bool {
+	return e.Node != 0 && !e.Node.IsClient() && (e.program != nil || !t.programs.any)
 }
 
 // asked returns the step of another server whose reply the step e has received, or nil. If e has no input of its own,
@@ -219,7 +251,7 @@ func (t *trail) way(value *value, facts []*event) (steps []*event) {
 		if writes && wrote[e.Node] == 0 {
 			wrote[e.Node] = seq
 			if !arrives {
-				e.Said = append(e.Said, "the data includes "+value.text)
+				e.Said = append(e.Said, "the data includes "+value.String())
 			}
 		}
 	}
@@ -228,13 +260,13 @@ func (t *trail) way(value *value, facts []*event) (steps []*event) {
 		if p := e.program; len(wrote) > 0 && p.replied != 0 && p.receives(value) && !e.from.IsClient() &&
 			(wrote[e.Node] == 0 || wrote[e.Node] > p.replied) && !strings.Contains(p.replies[0], "=false") {
 			e.addOutcome(didDecide)
-			e.Said = append(e.Said, "it replies without having written "+value.text+" to a file")
+			e.Said = append(e.Said, "it replies without having written "+value.String()+" to a file")
 		}
 	}
 	if steps == nil && offered != nil {
 		steps = append(steps, offered)
 	}
-	if len(wrote) > 0 && len(t.states) > 1 {
+	if len(wrote) > 0 {
 		t.remarkOnCopies(value, facts)
 	}
 	return steps
@@ -296,34 +328,6 @@ func (t *trail) remarkOnRestarts() {
 				printable.Plural(len(others), "starts", "start"))
 		}
 	}
-}
-
-// outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
-// a write with one of the values, which their steps then name, or are on the server that has ended with the violation:
-// that server may have failed on a torn file, whatever the others have lost.
-func (t *trail) outages(values []*value) (starts []*event, losses int) {
-	starts = t.latest(maxOutages, func(e *event) bool {
-		var lost []string
-		for _, value := range values {
-			if slices.ContainsFunc(e.lost, value.isIn) {
-				lost = append(lost, value.text)
-			}
-		}
-		for i, text := range e.Said {
-			if lost != nil && strings.HasPrefix(text, programio.PowerLoss) {
-				e.Said[i] += "; the undone writes include " + strings.Join(lost, " and ")
-			}
-		}
-		return lost != nil
-	})
-	own := t.latest(1, func(e *event) bool { return len(e.undone) > 0 && e.Node == t.violation.Node })
-	if len(own) > 0 {
-		starts = append(own, slices.DeleteFunc(starts, func(e *event) bool { return e == own[0] })...)
-	}
-	losses = len(starts)
-	return append(starts, t.latest(maxOutages-losses, func(e *event) bool {
-		return len(e.undone) > 0 && !slices.Contains(starts, e)
-	})...), losses
 }
 
 // lastStored returns the last step before a vote at which the voter has stored a request of another kind from a server,

@@ -39,10 +39,11 @@ func (q *inquiry) isShrunk() bool {
 	return q.of != nil && q.of.Guard != nil && q.of.Guard.Original != nil
 }
 
-// circumstancesOfViolation names the kinds of the faults before the violation: " after a crash, during a partition".
+// circumstancesOfViolation names the kinds of the faults before the violation: ", after a crash, during a
+// partition".
 func (q *inquiry) circumstancesOfViolation() string {
 	var kinds []string
-	for _, e := range q.faultsBeforeViolation() {
+	for _, e := range q.faultsUpTo(q.violation.Seq) {
 		if kind := kindOfFault(q.scheduled(e)); !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
@@ -51,7 +52,7 @@ func (q *inquiry) circumstancesOfViolation() string {
 		kinds = append(kinds, "an interruption of a goroutine")
 	}
 	if len(kinds) > maxNamedKinds {
-		return fmt.Sprintf(" after %d kinds of fault", len(kinds))
+		return fmt.Sprintf(", after %d kinds of fault", len(kinds))
 	}
 	var clauses []string
 	i := slices.Index(kinds, aPartition)
@@ -60,12 +61,15 @@ func (q *inquiry) circumstancesOfViolation() string {
 		kinds = slices.Delete(kinds, i, i+1)
 	}
 	if len(kinds) > 0 {
-		clauses = append(clauses, " after "+enumerate(kinds))
+		clauses = append(clauses, "after "+enumerate(kinds))
 	}
 	if isCut {
-		clauses = append(clauses, " during "+aPartition)
+		clauses = append(clauses, "during "+aPartition)
 	}
-	return strings.Join(clauses, ",")
+	if clauses == nil {
+		return ""
+	}
+	return ", " + strings.Join(clauses, ", ")
 }
 
 // enumerate returns "a", "a and b" or "a, b and c".
@@ -75,16 +79,6 @@ func enumerate(items []string) string {
 		return items[0]
 	}
 	return strings.Join(items[:last], ", ") + " and " + items[last]
-}
-
-// faultsBeforeViolation returns the faults that have happened up to the violation, without those that only undo others.
-func (q *inquiry) faultsBeforeViolation() (faults []*event) {
-	for _, f := range q.report.Applied {
-		if e := q.Happening(f.Seq); e != nil && e.breaks && e.rank > rankNone && e.seq <= q.violation.Seq {
-			faults = append(faults, e)
-		}
-	}
-	return faults
 }
 
 // scheduled returns the fault of the schedule that is the event e, without a time limit. The world sees the faults

@@ -68,9 +68,9 @@ func TestUnsyncedCopiesAreNamed(t *testing.T) {
 	}
 	writes := []*fileWrite{{node: sim.Server(1), seq: 2, synced: 6}, {node: sim.Server(2), seq: 3, synced: 4}}
 	for seq, want := range map[uint64]string{
-		1: "no server has written 1.1 to a file yet",
-		5: "by now 1.1 has been written to files of n1 n2, 2 of 3 servers, but not synced on n1",
-		6: "by now 1.1 has been written to files of n1 n2, 2 of 3 servers",
+		1: `no server has written "1.1" to a file yet`,
+		5: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers, but not synced on n1`,
+		6: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers`,
 	} {
 		if got := (&trail{inquiry: &inquiry{causalTrace: trace}}).describeCopies(&value{text: "1.1"},
 			writes, seq); got != want {

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -24,14 +25,14 @@ func (t *causalTrace) recordDisk(e *event, r *sim.Record) {
 		return
 	}
 	pending := t.unsynced[e.Node]
-	if e.kind == sim.Start {
-		if t.followsPowerLoss(e) {
-			e.findUndone(pending, r.Event.Disk)
-		}
-		pending = nil
+	if e.kind == sim.Start && t.followsPowerLoss(e) {
+		e.findUndone(pending, r.Event.Disk)
 	}
-	durable := t.view.Durable(e.Node)
-	pending = slices.DeleteFunc(pending, func(w machineWrite) bool { return w.number <= durable })
+	// The writes of an earlier incarnation are not followed further, so a report must not call them unsynced.
+	for len(pending) > 0 && (e.kind == sim.Start || pending[0].number <= t.view.Durable(e.Node)) {
+		pending[0].synced = e.seq
+		pending = pending[1:]
+	}
 	number := t.view.Written(e.Node)
 	for _, f := range r.Effects {
 		switch f.Kind {
@@ -80,13 +81,29 @@ func (e *event) findUndone(pending []machineWrite, disk *sim.Disk) {
 	}
 }
 
+// trackName follows the files of earlier writes through an operation of a program in the step e.
+func (t *causalTrace) trackName(e *event, op programio.FileChange) {
+	if op.Op != programio.Create && op.Op != programio.Rename {
+		return
+	}
+	for _, w := range t.writes {
+		switch {
+		case w.node != e.Node || w.replaced != 0:
+		case cmp.Or(w.renamedTo, w.Name) == cmp.Or(op.To, op.Name):
+			w.replaced = e.seq
+		case op.Op == programio.Rename && w.Name == op.Name && w.renamedTo == "":
+			w.renamedTo = op.To
+		}
+	}
+}
+
 // fateOf divides the servers that had written v to a file before the violation: a power failure has undone that on the
 // losers, and none has on the keepers. A server that writes the value again after its loss is a keeper.
 func (q *inquiry) fateOf(v *value) (losers, keepers []sim.NodeID) {
 	lastWrites := map[sim.NodeID]*fileWrite{}
 	var writers []sim.NodeID
-	for _, w := range q.writes {
-		if w.seq <= q.violation.Seq && !w.node.IsClient() && v.isWrittenBy(w) {
+	for _, w := range q.writesOf(v) {
+		if w.seq <= q.violation.Seq {
 			lastWrites[w.node] = w
 			writers = append(writers, w.node)
 		}
@@ -104,22 +121,50 @@ func (q *inquiry) fateOf(v *value) (losers, keepers []sim.NodeID) {
 // undoneAt returns the start at which a server finds that a power failure has undone w, its write of v, or nil. The
 // data of a program is also gone if the creation of its file is undone, or the rename that has put the file in place.
 func (t *causalTrace) undoneAt(w *fileWrite, v *value) *event {
-	effects := []string{"undid the creation of " + w.Name}
+	placing := "undid the creation of " + w.Name
 	if w.renamedTo != "" {
-		effects = append(effects, "undid the rename of "+w.Name+" to "+w.renamedTo)
+		placing = "undid the rename of " + w.Name + " to " + w.renamedTo
 	}
-	removesFile := func(text string) bool {
-		text, _, _ = strings.Cut(text, " (and ")
-		return slices.Contains(effects, text)
-	}
+	removesFile := func(effect string) bool { return effect == placing || strings.HasPrefix(effect, placing+" (and ") }
 	for seq := w.seq + 1; seq < uint64(len(t.Events)); seq++ {
 		e := &t.Events[seq]
 		if e.Node != w.node || e.kind != sim.Start {
 			continue
 		}
-		if slices.ContainsFunc(e.lost, v.isIn) || slices.ContainsFunc(e.undone, removesFile) {
+		isInPlace := w.replaced == 0 || w.replaced > seq
+		if slices.ContainsFunc(e.lost, v.isIn) || isInPlace && slices.ContainsFunc(e.undone, removesFile) {
 			return e
 		}
 	}
 	return nil
+}
+
+// outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
+// a write with one of the values, which their steps then name, or are on the server that has ended with the violation:
+// that server may have failed on a torn file, whatever the others have lost.
+func (t *trail) outages(values []*value) (starts []*event, losses int) {
+	lost := map[*event][]string{}
+	for _, v := range values {
+		for _, w := range t.writesOf(v) {
+			if start := t.undoneAt(w, v); start != nil && !slices.Contains(lost[start], v.String()) {
+				lost[start] = append(lost[start], v.String())
+			}
+		}
+	}
+	starts = t.latest(maxOutages, func(e *event) bool { return lost[e] != nil })
+	for _, e := range starts {
+		for i, text := range e.Said {
+			if strings.HasPrefix(text, programio.PowerLoss) {
+				e.Said[i] += "; this loses its copy of " + enumerate(lost[e])
+			}
+		}
+	}
+	own := t.latest(1, func(e *event) bool { return len(e.undone) > 0 && e.Node == t.violation.Node })
+	if len(own) > 0 {
+		starts = append(own, slices.DeleteFunc(starts, func(e *event) bool { return e == own[0] })...)
+	}
+	losses = len(starts)
+	return append(starts, t.latest(maxOutages-losses, func(e *event) bool {
+		return len(e.undone) > 0 && !slices.Contains(starts, e)
+	})...), losses
 }

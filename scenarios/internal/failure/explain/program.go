@@ -46,8 +46,6 @@ type programStep struct {
 	printed, uneven []string
 	// lags holds the delays of goroutines that began in this step.
 	lags []string
-	// remarks follow the step in the opening of a report, such as how far a value had come; see follow.
-	remarks []string
 }
 
 // programLog holds the state that connects the steps of whole programs.
@@ -94,8 +92,10 @@ type fileWrite struct {
 	// seq is the step of the write. synced is the step at which a sync has covered it, or 0.
 	head, seq, synced uint64
 	number            int
-	// renamedTo is the name that the next rename has given to the file, or "".
+	// renamedTo is the name that the next rename has given to the file, or "". replaced is the step at which another
+	// file has taken its name, or 0.
 	renamedTo string
+	replaced  uint64
 }
 
 const connectionRefused = "connection refused"
@@ -112,11 +112,6 @@ func (l *programLog) describeConnection(e *event, channel sim.ChanID) {
 	default:
 		e.input = connectionRefused
 	}
-}
-
-// remark adds a remark to the step of a program.
-func (e *event) remark(format string, args ...any) {
-	e.program.remarks = append(e.program.remarks, fmt.Sprintf(format, args...))
 }
 
 // takesNote keeps a note of a program that is not shown as a decision, and reports whether it has.
@@ -256,17 +251,12 @@ func (t *causalTrace) change(e *event, head *programStep, op fileOp) {
 	l := &t.programs
 	head.ops = append(head.ops, op)
 	l.written[cmp.Or(op.To, op.Name)] = true
+	t.trackName(e, op.FileChange)
 	switch op.Op {
 	case programio.Write:
 		w := &fileWrite{FileChange: op.FileChange, node: e.Node, head: head.head, seq: e.seq, number: len(t.writes) + 1}
 		t.writes = append(t.writes, w)
 		l.dirty[e.Node] = append(l.dirty[e.Node], w)
-	case programio.Rename:
-		for _, w := range t.writes {
-			if w.node == e.Node && w.Name == op.Name && w.renamedTo == "" {
-				w.renamedTo = op.To
-			}
-		}
 	case programio.StartSync:
 		l.syncs[e.Node] = append(l.syncs[e.Node], pendingSync{head.head, op.Inode, len(t.writes)})
 	}

@@ -218,7 +218,7 @@ func (q *inquiry) showRaces() (opening []*event) {
 		if !crashed && len(q.states) > 1 && (!r.hasRival() || len(races) > maxRacing) {
 			continue // it has only changed the timing between the servers
 		}
-		e.program.remarks = append(e.program.remarks, texts[1:]...)
+		e.remarks = append(e.remarks, texts[1:]...)
 		if !slices.Contains(opening, e) {
 			q.remarkOnOverlap(e, resumed)
 			opening = append(opening, e)

@@ -87,7 +87,7 @@ func TestASmallRunShowsEveryCause(t *testing.T) {
 	report := explained(t, newForgetful, racingProposers, quickRestart)
 	wantInOrder(t, report, "n1 <- c1 Request #1 write x 1.1", "n1 n2 <- n1 Prepare {1 1}", "n1 <- n2 Promise {1 1}",
 		"n1 <- n1 Accept {1 1}", forgottenPromise, "n3 <- n2 Promise {1 3}", "crash n2", "restart n2", fatalAccept,
-		"n1 <- n2 Accepted {1 1}", "n3 <- n2 Promise {2 3}", `c3 <- n3: read x -> ""`, "(the run has")
+		"n1 <- n2 Accepted {1 1}", "n3 <- n2 Promise {2 3}", `c3 <- n3: read x -> nothing`, "(the run has")
 	if strings.Contains(report, "after asking") {
 		t.Errorf("a round with a quorum is described as forwarding:\n%s", report)
 	}
@@ -105,7 +105,7 @@ func TestAReadIsFollowedThroughAForwardingServer(t *testing.T) {
 	report := explained(t, pinging(newForwarder), "c1 10ms write x 1.1\nc3 200ms read x\n", "100ms cut n1 -> n2\n")
 	wantInOrder(t, report,
 		`n2 receives from n3 Fetch "": answers n3; this involved only n2, 1 of 3 servers; n2 is cut off from n1`,
-		`n3 answers c3: read x -> "", after asking n2`,
+		`n3 answers c3: read x -> nothing, after asking n2`,
 		"n3 <- c3 Request #1 read x", `n2 <- n3 Fetch "": answers n3`, `n3 <- n2 Fetched "": answers c3`)
 	if strings.Contains(report, "Ping") {
 		t.Errorf("the run is so small that all its steps are shown:\n%s", report)
@@ -127,12 +127,12 @@ func TestTheHeadlineClaimsOnlyWhatTheRunShows(t *testing.T) {
 		{"an undone write", caseOf(t, newHasty, writeThenRead, powerFailure),
 			"An acknowledged write was lost in a power failure"},
 		{"no write to undo", asShrunk(caseOf(t, newForwarder, writeThenRead, powerFailure)),
-			missed + " after a power failure"},
+			missed + ", after a power failure"},
 		{"a run that was not shrunk", caseOf(t, newForwarder, writeThenRead, powerFailure), missed},
 		{"a wiped disk", asShrunk(caseOf(t, newHasty, writeThenRead, "90ms crash n1\n95ms wipe n1\n"+powerFailure)),
-			missed + " after a crash, a loss of durable data and a power failure"},
+			missed + ", after a crash, a loss of durable data and a power failure"},
 		{"a lasting cut", asShrunk(caseOf(t, newForwarder, writeThenRead, "50ms isolate n2\n"+powerFailure)),
-			missed + " after a power failure, during a partition"},
+			missed + ", after a power failure, during a partition"},
 		{"a late fault", asShrunk(caseOf(t, newForwarder, "c1 10ms n1 write x 1.1\nc1 10ms n2 read x\n",
 			powerFailure)), missed},
 	} {
@@ -144,4 +144,28 @@ func TestTheHeadlineClaimsOnlyWhatTheRunShows(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
 	}
+}
+
+func TestEachFaultOfAShrunkRunIsANumberedStep(t *testing.T) {
+	report := reportOn(t, asShrunk(caseOf(t, newForgetful, racingProposers, quickRestart)))
+	wantInOrder(t, report, "1. at 0.000000s fault: ", "4. at 0.000000s fault: ",
+		"5. at 0.173000s fault: crash n2; this lasts until 0.175000s", "6. at 0.182100s n1 answers c1",
+		`the run passes without the fault "173ms crash n2"`+"\n")
+	if strings.Contains(report, "fault: restart") {
+		t.Errorf("the end of a fault is numbered:\n%s", report)
+	}
+}
+
+func TestAMachineIsToldWhatThePowerFailureUndid(t *testing.T) {
+	wantInOrder(t, reportOn(t, asShrunk(caseOf(t, newHasty, writeThenRead, powerFailure))),
+		"An acknowledged write was lost in a power failure\nVIOLATION linearizability: ",
+		`n1 answers c1: write x 1.1 -> ok`, `written to files of n1, 1 of 3 servers, but not synced on n1`,
+		"fault: crash n1 losing 100%", `the power loss undid a write to value; this loses its copy of "1.1"`,
+		"n1 answers c1: read x -> nothing")
+}
+
+func TestThePassingRunHasAMilderFaultIfThatIsEnough(t *testing.T) {
+	c := asShrunk(caseOf(t, newHasty, writeThenRead, powerFailure))
+	wantInOrder(t, reportOn(t, c), `the run passes if the fault "100ms crash n1 losing 100%" becomes "crash n1"`,
+		"; then c1's read x returns 1.1\n")
 }

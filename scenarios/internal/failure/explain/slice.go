@@ -56,7 +56,7 @@ func (q *inquiry) slice() *harness.Slice {
 			}
 		}
 	}
-	lines := linesOf(withoutRepeatedContents(t.prune(kept)))
+	lines := foldRepeats(linesOf(withoutRepeatedContents(t.prune(kept))), isPolling)
 	q.score(lines)
 	if isAbsence(r) {
 		lines = foldRepeats(lines, func(l sliceLine) bool { return l.rank < RankPlot })
@@ -104,13 +104,13 @@ func foldRepeats(lines []sliceLine, folds func(sliceLine) bool) []sliceLine {
 		}
 		key := l.Who() + harness.Names(l.From) + strings.Map(dropDigit, l.Words())
 		if i, ok := last[key]; ok {
-			kept[i].Times++
-			kept[i].Varied = kept[i].Varied || l.What != kept[i].What || l.Text != kept[i].Text
+			kept[i].Times += max(1, l.Times)
+			kept[i].Varied = kept[i].Varied || l.Varied || l.What != kept[i].What || l.Text != kept[i].Text
 			kept[i].Since = l.Since
 			continue
 		}
 		last[key] = len(kept)
-		l.Times = 1
+		l.Times = max(1, l.Times)
 		kept = append(kept, l)
 	}
 	slices.Reverse(kept)

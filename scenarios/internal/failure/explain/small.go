@@ -1,8 +1,6 @@
 package explain
 
 import (
-	"slices"
-
 	"schism/sim"
 )
 
@@ -47,36 +45,26 @@ func (q *inquiry) wholeLines(in []bool) []sliceLine {
 		}
 		steps = append(steps, &e)
 	}
-	lines := linesOf(withoutRepeatedContents(steps))
+	lines := foldRepeats(linesOf(withoutRepeatedContents(steps)), isPolling)
 	if len(lines) > maxWholeLines || q.hasLogs && len(lines) > MaxSliceLines {
 		return nil
 	}
-	return foldRetries(lines)
+	return lines
 }
 
-// foldRetries shows the equal lines of a client once, if nothing but other clients comes between them. A client that
-// waits for a restart would otherwise fill the slice with refused connections.
-func foldRetries(lines []sliceLine) (folded []sliceLine) {
-	since := 0 // the lines of folded from this index on are all of clients
-	for _, l := range lines {
-		if !l.first.Node.IsClient() {
-			folded = append(folded, l)
-			since = len(folded)
-			continue
-		}
-		isEqual := func(other sliceLine) bool {
-			return other.Who() == l.Who() && slices.Equal(other.From, l.From) && other.What == l.What &&
-				other.Text == l.Text
-		}
-		if i := slices.IndexFunc(folded[since:], isEqual); i >= 0 {
-			earlier := folded[since+i]
-			l.Times = max(1, earlier.Times) + 1
-			l.Since = earlier.Since
-			folded = slices.Delete(folded, since+i, since+i+1)
-		}
-		folded = append(folded, l)
+// isPolling reports whether a line belongs to the waiting of a client, which would fill a slice with its repetitions:
+// the refused connections before a restart, or the rounds of final reads. That is a step of a client that neither calls
+// nor ends an operation, or a step of a read that has no effect on its server. The operations that the violation is
+// about never count.
+func isPolling(l sliceLine) bool {
+	e := l.first
+	switch {
+	case l.rank == RankPlot || e.serves:
+		return false
+	case e.Node.IsClient():
+		return e.ofRead || e.outcomes&(didCall|didReturn) == 0
 	}
-	return folded
+	return e.ofRead && !e.wrote && e.outcomes&^(didRedirect|didDecide) == 0
 }
 
 // silentInputs describes the inputs that are worth a line only if the step leads to something.

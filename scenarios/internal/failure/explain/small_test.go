@@ -8,22 +8,35 @@ import (
 	"schism/sim"
 )
 
-func TestRetriesAreFoldedUntilAServerActs(t *testing.T) {
+func TestRetriesAndRepeatedReadsAreFolded(t *testing.T) {
 	c1, c2, n1 := sim.Client(1), sim.Client(2), sim.Server(1)
-	var lines []sliceLine
-	for i, n := range []sim.NodeID{c1, c2, c1, c1, n1, n1, c1} {
-		l := sliceLine{first: &event{}}
-		l.first.Node = n
-		l.Nodes = []sim.NodeID{n}
-		l.Since = sim.Time(i)
-		l.What = "connection refused"
-		lines = append(lines, l)
+	refused := func(n sim.NodeID) event { return event{Node: n, input: connectionRefused} }
+	write := func(value string) event {
+		return event{Node: c1, Said: []string{"calls put x " + value}, outcomes: didCall}
 	}
-	var got []string
-	for _, l := range foldRetries(lines) {
-		got = append(got, fmt.Sprintf("%s*%d@%d", l.Who(), max(1, l.Times), int(l.Since)))
-	}
-	if want := "c2*1@1 c1*3@0 n1*1@4 n1*1@5 c1*1@6"; strings.Join(got, " ") != want {
-		t.Errorf("got %v, want %s", got, want)
+	request := event{Node: n1, from: c2, input: "GET /x", ofRead: true}
+	answer := event{Node: c2, from: n1, Said: []string{"read x -> 1.1"}, outcomes: didReturn, ofRead: true}
+	repair := event{Node: n1, from: c2, input: "GET /x", ofRead: true, wrote: true}
+	blocked := answer
+	blocked.rank = RankPlot
+	for want, events := range map[string][]event{
+		"c2*1@1 c1*3@0":        {refused(c1), refused(c2), refused(c1), refused(c1)},
+		"c1*1@0 c1*1@1":        {write("1.1"), write("1.2")},
+		"n1*3@0 c2*3@1":        {request, answer, request, answer, request, answer},
+		"c2*2@0 c2*1@2":        {answer, answer, blocked},
+		"n1*1@0 n1*1@1 n1*1@2": {request, repair, repair},
+	} {
+		var lines []sliceLine
+		for i, e := range events {
+			e.at = sim.Time(i)
+			lines = append(lines, newLine([]*event{&e}))
+		}
+		var got []string
+		for _, l := range foldRepeats(lines, isPolling) {
+			got = append(got, fmt.Sprintf("%s*%d@%d", l.Who(), max(1, l.Times), int(l.Since)))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("got %v, want %s", got, want)
+		}
 	}
 }

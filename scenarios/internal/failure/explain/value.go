@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"schism/scenarios/internal/observe/copies"
@@ -21,7 +22,8 @@ type value struct {
 	longer []copies.Pattern
 }
 
-func (v *value) String() string { return v.text }
+// String returns the value in quotes, without which 1.2 would look like a time or a version.
+func (v *value) String() string { return strconv.Quote(v.text) }
 
 // isIn reports whether data has the value.
 func (v *value) isIn(data []byte) bool { return v.pattern.StandsIn(data, v.longer) }

@@ -44,7 +44,7 @@ func TestValuesIdentifyOneOperation(t *testing.T) {
 		"put x 100", "put y 100", "put x 7", "put x abc", "get x"} {
 		history = append(history, sim.Op{Input: input})
 	}
-	if got, want := fmt.Sprint(writtenValues(history)), "[1.1 1.2 2.1 2.2 v17]"; got != want {
+	if got, want := fmt.Sprint(writtenValues(history)), `["1.1" "1.2" "2.1" "2.2" "v17"]`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -49,12 +49,28 @@ func parseStack(report string) (s stack) {
 
 // culprit returns the function that has decided to end the program.
 func (s stack) culprit() string {
-	for _, f := range s {
-		if !messenger.MatchString(f.function) {
-			return path.Base(f.function)
-		}
+	if f, found := s.deciding(); found {
+		return path.Base(f.function)
 	}
 	return "main.main"
+}
+
+// place returns the file and the line of the culprit, such as "store.go:31", or "".
+func (s stack) place() string {
+	if f, found := s.deciding(); found {
+		return path.Base(f.place)
+	}
+	return ""
+}
+
+// deciding returns the innermost frame that is not that of a messenger.
+func (s stack) deciding() (frame, bool) {
+	for _, f := range s {
+		if !messenger.MatchString(f.function) {
+			return f, true
+		}
+	}
+	return frame{}, false
 }
 
 func (s stack) String() string {

@@ -1,0 +1,71 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// maxCeased is the number of steps that ceased returns.
+const maxCeased = 2
+
+// ceased returns the last messages between servers that are not sent any more during a stall, the latest first. The
+// loop of a stall is often only heartbeats, and the bug is in the exchange that has stopped: a snapshot that is never
+// followed by entries, or a refusal that is never answered.
+//
+// A kind of message counts as stopped if its last arrival at a server from a given peer lies before the second half of
+// the time since the last fault. If the violation is about one server, only its messages count.
+func (q *inquiry) ceased() (steps []harness.CauseStep) {
+	if !isStall(q.violation.ID) || q.violation.ID == harness.Livelock || q.violation.ID == harness.LivenessDown {
+		return nil
+	}
+	type stream struct {
+		from, to sim.NodeID
+		kind     string
+	}
+	end := q.Happening(min(q.violation.Seq, uint64(len(q.Events)-1)))
+	if end == nil {
+		return nil
+	}
+	quiet := end.at.Sub(q.Events[q.faults.situationAt(end.seq).seq].at) / 2
+	server := q.suspect()
+	seen := map[stream]bool{}
+	var kinds []string
+	for seq := end.seq; seq > 0 && len(steps) < maxCeased; seq-- {
+		e := &q.Events[seq]
+		if !q.isBetweenServers(e) || server != 0 && e.Node != server && e.from != server {
+			continue
+		}
+		kind, _, _ := strings.Cut(e.message, " ")
+		s := stream{e.from, e.Node, kind}
+		if seen[s] {
+			continue
+		}
+		seen[s] = true
+		if end.at.Sub(e.at) <= quiet || slices.Contains(kinds, kind) {
+			continue
+		}
+		kinds = append(kinds, kind)
+		text := fmt.Sprintf("%s; after this, %s gets no %s from %s", plainly(lineOf(*e)), e.Node, kind, e.from)
+		steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: text})
+	}
+	return steps
+}
+
+// isBetweenServers reports whether e is the arrival of a message with a known kind from one server at another.
+func (t *causalTrace) isBetweenServers(e *event) bool {
+	if e.kind != sim.Receive || e.message == "" || e.from == e.Node || e.Node.IsClient() || e.from.IsClient() {
+		return false
+	}
+	if e.program == nil {
+		return true
+	}
+	if e.program.segment == nil {
+		return false
+	}
+	messages := e.program.segment.Messages()
+	return len(messages) == 1 && messages[0].Method != ""
+}
