@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
 
@@ -28,7 +29,8 @@ func (r *Report) Write(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	d := document{title: r.Recording.Scenario + " seed " + r.Recording.Seed, frame: "report/index.html",
+	seed := cmp.Or(r.Recording.OriginalSeed, r.Recording.Seed)
+	d := document{title: r.Recording.Scenario + " seed " + seed, frame: "report/index.html",
 		style: "report/style.css", scripts: reportScripts, engine: r.Engine, data: string(data)}
 	return d.write(w)
 }

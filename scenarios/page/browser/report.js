@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,6 +10,9 @@ import { open } from './browser.js';
 
 /** The exit code of schism for a case that is stale. Its report shows the run as it is now. */
 const STALE = 4;
+
+/** The exit codes with which schism shrink has written a case: it is done, or has used up its budget. */
+const SHRUNK = [1, 3];
 
 const folder = mkdtempSync(join(tmpdir(), 'report-'));
 
@@ -25,6 +28,18 @@ const schism = (...args) =>
 export function save(scenario) {
   const file = join(folder, 'case.txtar');
   schism('save', scenario, '-o', file);
+  return file;
+}
+
+/** Shrinks the run with the arguments of schism shrink, and returns the name of the file with the case. */
+export function shrink(...args) {
+  const file = join(folder, `${args.join('').replaceAll('/', '-')}.txtar`);
+  if (existsSync(file)) return file;
+  try {
+    schism('shrink', ...args, '--runs', '200', '--time', '0', '-o', file);
+  } catch (error) {
+    assert.ok(SHRUNK.includes(error.status), `${error.stderr}`);
+  }
   return file;
 }
 

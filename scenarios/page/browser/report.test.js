@@ -5,12 +5,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { violations } from './axe.js';
 import { stop } from './browser.js';
-import { removeReports, report, save } from './report.js';
+import { removeReports, report, save, shrink } from './report.js';
 
 after(removeReports);
 after(stop);
 
 const CANARY = ['raft/kv/canary', '--seed', '1'];
+
+const SCREENS = { laptop: { width: 1366, height: 768 }, phone: { width: 390, height: 844 } };
 
 /**
  * Waits until an element with the text exists, and returns it. Tests read nothing after an action without this.
@@ -27,7 +29,9 @@ async function shown(page, selector, hasText) {
 /** For some runs, the elements that show the cause. */
 const CAUSES = {
   'raft/kv/canary --seed 1': [
-    ['#title', 'n4 leads term 2 without entry 13'],
+    ['#title', 'A new leader lacked a committed entry'],
+    ['#detail', 'n4 leads term 2 without entry 13'],
+    ['#otherText', /The run passes without the fault .*split/],
     ['#rule', 'A leader has every entry'],
     ['#cause li', /n5 commits entry 13 .* 3 of 5/],
     ['#cause li', /n4 leads term 2 .* n3 n4, 2 of 5/],
@@ -36,7 +40,7 @@ const CAUSES = {
     ['#diagram path.lost', /n4 → n5: PreVote.*cut/],
   ],
   'zab/zk/pipe-sync --seed 1': [
-    ['#title', /get \/x -> 2\.4 .* misses `set \/x 2\.10 -> ok/],
+    ['#detail', /get \/x -> 2\.4 .* misses `set \/x 2\.10 -> ok/],
     ['#cause li', /n5 answers c6: sync \/x .* only n5, 1 of 5/],
     ['#diagram text', 'leads epoch 1'],
     ['#diagram text', 'leads epoch 2'],
@@ -53,7 +57,12 @@ for (const [run, elements] of Object.entries(CAUSES)) {
   test(`the cause of ${run} is on the first screen`, async () => {
     const page = await report([...run.split(' '), '--light'], { width: 1280, height: 720 });
     const badges = ['1', '2', '3'].map((number) => ['.badge text', number]);
-    for (const [selector, text] of [...elements, ...badges, ['#diagram text', 'violation'], ['#legend', 'lost']]) {
+    for (const [selector, text] of [
+      ...elements,
+      ...badges,
+      ['#diagram text', 'violation'],
+      ['#legend li:not([hidden])', 'message'],
+    ]) {
       const { x, y, width, height } = await (await shown(page, selector, text)).boundingBox();
       assert.ok(x >= 0 && y >= 0 && x + width <= 1280 && y + height <= 720, `${text} is at ${x}, ${y}`);
     }
@@ -64,10 +73,8 @@ for (const [run, elements] of Object.entries(CAUSES)) {
 test('each event can be searched, selected and linked', async () => {
   const page = await report([...CANARY, '--light']);
   await shown(page, '#event', /n4 receives from n3: RequestVoteResponse t2 granted; counts yes from \{n3 n4\}/);
-  await shown(page, '#noEngine', 'replay that file');
   await shown(page, '#next', 'schism shrink raft/kv/canary --seed 1');
-  await shown(page, '#otherTitle', /Without .*split.* passes/);
-  await page.locator('.badge').nth(1).click();
+  await page.locator('.badge').filter({ hasText: 'commits entry 13' }).click();
   await shown(page, '#needed [aria-current]', 'commits 13');
   await page.getByLabel('Search').fill('n2 receives +5^1');
   await (await shown(page, '#matches a', 'n2 receives from n5')).click();
@@ -101,13 +108,92 @@ test('logs are aligned by position', async () => {
   );
 });
 
-test('a report has the terms of its protocol, the story, and only the faults before its violation', async () => {
-  const page = await report(['zab/zk/pipe-sync', '--light']);
+test('a report has the terms of its protocol, and only the faults before its violation', async () => {
+  const page = await report(['zab/zk/pipe-sync']);
   await shown(page, '#servers .entry', '2:8 setDataTxn /x 2.10');
-  await shown(page, '#story', 'n4 leads epoch 2');
+  await shown(page, '#needed', 'leads epoch 2');
   const times = (await page.locator('#faults label').allTextContents()).map(parseFloat);
   assert.ok(times.length > 0 && times.every((time) => time < 5.9), `${times}`);
 });
+
+test('a report tells its story once, and omits what does not apply', async () => {
+  const visible = (page, selector) => page.locator(selector).filter({ visible: true }).allTextContents();
+  const failing = await report([...CANARY, '--light']);
+  const titles = await visible(failing, 'h2');
+  assert.ok(titles.includes('Events that led to the violation') && !titles.includes('Story'), `${titles}`);
+  assert.ok(!titles.some((title) => title.startsWith('What if')), `${titles}`);
+  const legend = await visible(failing, '#legend li');
+  assert.ok(legend.includes('partition') && !legend.includes('down or paused'), `${legend}`);
+  const passing = await report(['raft/kv/calm', '--light']);
+  assert.ok((await visible(passing, 'h2')).includes('Story'));
+  assert.ok(!(await visible(passing, '#legend li')).includes('partition'));
+});
+
+test('each fault of a shrunk run is a numbered step, and the boldest mark of the diagram', async () => {
+  const page = await report([shrink('outage/old-data-2024', '--seed', '29'), '--light'], SCREENS.phone);
+  const { schedule } = await page.evaluate(() => JSON.parse(document.getElementById('data').textContent));
+  const faults = schedule.filter((line) => !/ (restart|recover|heal|mend)\b/.test(line));
+  assert.ok(faults.length > 1, `${schedule}`);
+  for (const selector of ['#cause .breaks', '#diagram .fault.breaks', '#diagram .badge rect'])
+    assert.equal(await page.locator(selector).count(), faults.length, selector);
+  const widths = (selector) =>
+    page.locator(selector).evaluateAll((all) => all.map((path) => parseFloat(getComputedStyle(path).strokeWidth)));
+  assert.ok(
+    Math.min(...(await widths('#diagram .fault.breaks'))) > Math.max(...(await widths('#diagram path:not(.breaks)'))),
+  );
+});
+
+/** Returns the labels and numbers of the diagram that cover another one or an arrow, or leave the diagram. It runs in the page. */
+function coveredLabels() {
+  const diagram = document.getElementById('diagram');
+  const frame = diagram.getBoundingClientRect();
+  const boxOf = (element) =>
+    Object.assign(element.getBoundingClientRect(), {
+      text: element.closest('.badge')?.lastChild.textContent ?? element.textContent,
+    });
+  const boxes = [...diagram.querySelectorAll(':not(.badge) > text, .badge > :is(circle, rect)')].map(boxOf);
+  const meet = (a, b) => a.left + 1 < b.right && b.left + 1 < a.right && a.top + 1 < b.bottom && b.top + 1 < a.bottom;
+  const points = [...diagram.querySelectorAll('.message')].flatMap((arrow) =>
+    Array.from({ length: 100 }, (_, i) => arrow.getPointAtLength((arrow.getTotalLength() * i) / 99)),
+  );
+  const isOnArrow = (box) =>
+    points.some(({ x, y }) => {
+      const [left, top] = [frame.left + x, frame.top + diagram.clientTop + y];
+      return meet(box, { left, right: left, top, bottom: top });
+    });
+  // The text in the bar of an operation or a reign is on the lane, where arrows begin and end.
+  const free = [...diagram.querySelectorAll('text:is(.soft, .strong, .lost)')].map(boxOf);
+  return [
+    ...boxes.flatMap((a, i) => boxes.slice(i + 1).flatMap((b) => (meet(a, b) ? `${a.text} covers ${b.text}` : []))),
+    ...boxes
+      .filter((box) => box.left < frame.left || box.right > frame.right + 1)
+      .map((box) => `${box.text} is cut off`),
+    ...free.filter(isOnArrow).map((box) => `${box.text} covers an arrow`),
+  ];
+}
+
+/** The arguments of schism show for reports with partitions, pauses, crashes and many faults. */
+const CROWDED = {
+  partition: () => CANARY,
+  leaders: () => ['zab/zk/pipe-sync', '--seed', '1'],
+  pause: () => ['etcd/unsafe-lock', '--seed', '3'],
+  crashes: () => [shrink('outage/old-data-2024', '--seed', '29')],
+};
+
+for (const [name, args] of Object.entries(CROWDED)) {
+  test(`no label covers another in the report with ${name}`, async () => {
+    const page = await report([...args(), '--light']);
+    for (const [screen, size] of Object.entries(SCREENS)) {
+      await page.setViewportSize(size);
+      await page.evaluate(() => dispatchEvent(new Event('resize'))); // the browser's own event may come later
+      if (process.env.SCREENSHOTS)
+        await page.screenshot({ path: `${process.env.SCREENSHOTS}/report-${name}-${screen}.png`, fullPage: true });
+      assert.equal(await page.locator('.badge').count(), await page.locator('#cause li').count(), screen);
+      assert.deepEqual(await page.evaluate(coveredLabels), [], screen);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), size.width, screen);
+    }
+  });
+}
 
 test('P15: without its fault the same case ends otherwise', async () => {
   const page = await report(CANARY);
@@ -133,7 +219,7 @@ test('text of a case stays text', async () => {
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll('lease-revoke lease 201', `put x ${MARKUP}`));
   const page = await report([file, '--light']);
   await page.getByLabel('Search').fill('<img');
-  for (const id of ['cause', 'diagram', 'needed', 'story', 'servers', 'matches']) await shown(page, `#${id}`, MARKUP);
+  for (const id of ['cause', 'diagram', 'needed', 'servers', 'matches']) await shown(page, `#${id}`, MARKUP);
   assert.equal(await page.locator('img').count(), 0);
   assert.deepEqual(page.errors, []);
 });

@@ -1,9 +1,9 @@
-// The diagram: a lane for each node, with the messages between them and the steps of the cause.
+// The diagram: a lane for each node, with the messages between them and the numbers of the steps of the cause.
 
 import { part } from '../dom.js';
 import { drawAxis, drawFaults, drawLanes, drawOperations, drawPartitions } from './lanes.js';
 import { countBelow, kindOf } from './run.js';
-import { shape, Sheet, TOP } from './sheet.js';
+import { LEFT, shape, Sheet, TOP } from './sheet.js';
 import { view } from './view.js';
 
 /** @import { Message } from './run.js' */
@@ -17,20 +17,32 @@ const [LOW_LANE, HIGH_LANE, LEGEND] = [27, 64, 36];
 /** The greatest length of a message that is its own label. Others are labelled with their kind. */
 const SHORT = 32;
 
-/** The radius of the circle around the number of a step, in pixels. */
-const BADGE = 10;
+/** Half the width of the badge with the number of a step, and the least distance of two badges, in pixels. */
+const [BADGE, BADGE_GAP] = [10, 22];
 
-/** Draws the diagram, as high as fits on the first screen. */
+/** Half the height of a label with its margin, in pixels. */
+const CLEARANCE = 8;
+
+/** The share of the screen from which on the diagram begins too low to be squeezed into the first one. */
+const BELOW_FOLD = 0.7;
+
+/** Draws the diagram, as high as fits on the first screen, or else on a screen of its own. */
 export function drawDiagram() {
   const svg = part('diagram');
   const { top, width } = svg.getBoundingClientRect();
-  const room = (innerHeight - (top + scrollY) - TOP - LEGEND) / view.scene.lanes.length;
+  const above = top + scrollY > BELOW_FOLD * innerHeight ? 0 : top + scrollY;
+  const room = (innerHeight - above - TOP - LEGEND) / view.scene.lanes.length;
   const sheet = new Sheet(width, Math.floor(Math.min(Math.max(room, LOW_LANE), HIGH_LANE)));
   const badges = badgesOf(sheet);
-  for (const draw of [drawPartitions, drawLanes, drawViolation, drawCaptions]) draw(sheet);
-  for (const draw of [drawFaults, drawAxis, drawOperations, drawMessages, drawSteps]) draw(sheet);
+  // What is drawn first gets the room for its label.
+  for (const draw of [drawPartitions, drawLanes]) draw(sheet);
+  drawFaults(sheet, true);
+  drawViolation(sheet);
+  drawFaults(sheet, false);
+  for (const draw of [drawAxis, drawOperations, drawMessages, drawSteps]) draw(sheet);
   svg.setAttribute('height', String(sheet.height));
   svg.replaceChildren(sheet.shapes, sheet.labels, ...badges);
+  for (const item of part('legend').querySelectorAll('li')) item.hidden = !svg.querySelector(item.dataset.for ?? '');
 }
 
 /**
@@ -40,35 +52,44 @@ export function drawDiagram() {
  */
 const pointOf = (sheet, event) => [sheet.x(event), sheet.y(view.run.nodeOf(event))];
 
-/** Returns a numbered circle for each visible step of the cause, and keeps labels away from it. @param {Sheet} sheet */
+/**
+ * Returns a badge with the number of each visible step of the cause, and keeps labels away from it. The badge of a
+ * fault is a square. Badges that would cover each other move apart along their lane, and are tied to their events.
+ * @param {Sheet} sheet
+ */
 function badgesOf(sheet) {
-  return view.run.cause.flatMap(({ event, text }, i) => {
-    if (!sheet.extent(event, event)) return [];
-    const [x, y] = pointOf(sheet, event);
-    sheet.taken.push([x - BADGE, x + BADGE, y]);
-    const content = [shape('circle', { cx: x, cy: y, r: BADGE }), shape('text', { x, y }, `${i + 1}`)];
-    return [shape('g', { class: 'badge', 'data-event': event }, shape('title', {}, text), ...content)];
+  const steps = view.run.cause.map((step, i) => ({ ...step, number: i + 1 }));
+  const visible = steps.filter(({ event }) => sheet.extent(event, event));
+  return [...Map.groupBy(visible, ({ event }) => view.run.nodeOf(event))].flatMap(([node, ofLane]) => {
+    const y = sheet.y(node);
+    const wanted = ofLane.map(({ event }) => sheet.x(event));
+    return spread(wanted, LEFT + BADGE, sheet.width - BADGE).map((x, i) => {
+      const { event, text, number, fault } = ofLane[i];
+      sheet.taken.push({ left: x - BADGE, right: x + BADGE, top: y - BADGE, bottom: y + BADGE });
+      if (x !== wanted[i]) sheet.labels.append(shape('path', { d: `M${x} ${y}H${wanted[i]}`, class: 'tether' }));
+      const outline = fault
+        ? shape('rect', { x: x - BADGE, y: y - BADGE, width: 2 * BADGE, height: 2 * BADGE, rx: 3 })
+        : shape('circle', { cx: x, cy: y, r: BADGE });
+      const content = [shape('title', {}, text), outline, shape('text', { x, y }, `${number}`)];
+      return shape('g', { class: 'badge', 'data-event': event }, ...content);
+    });
   });
 }
 
-/** Writes the first clause of each step of the cause beside its circle. @param {Sheet} sheet */
-function drawCaptions(sheet) {
-  for (const { event, text } of view.run.cause.toReversed()) {
-    if (!view.run.nodeOf(event) || !sheet.extent(event, event)) continue;
-    const [x, y] = pointOf(sheet, event);
-    const spots = [17, -17].flatMap((dy) => [0.5, 1, 0].map((share) => [x, y + dy, share]));
-    const visible = spots.filter((spot) => spot[1] < sheet.height - 5);
-    sheet.label(
-      text
-        .replace(/^\w+:? /, '')
-        .replace(/^receives from \w+ .*?: /, '') // the arrow has the message
-        .split('; ')[0]
-        .replace(/ \(.*\)/, ''),
-      'caption',
-      visible,
-      420,
-    );
+/**
+ * Returns ascending places near the wanted ones that are far enough apart for badges. If they do not all fit between
+ * the edges, the first ones lie left of the diagram.
+ * @param {number[]} wanted
+ * @param {number} left
+ * @param {number} right
+ */
+function spread(wanted, left, right) {
+  const places = [...wanted];
+  for (const i of places.keys()) places[i] = Math.max(places[i], i ? places[i - 1] + BADGE_GAP : left);
+  for (let i = places.length - 1; i >= 0; i--) {
+    places[i] = Math.min(places[i], i + 1 < places.length ? places[i + 1] - BADGE_GAP : right);
   }
+  return places;
 }
 
 /** @param {Sheet} sheet */
@@ -76,13 +97,14 @@ function drawViolation(sheet) {
   const { violation } = view.run;
   if (!violation || !sheet.extent(violation.event, violation.event)) return;
   const [x, y] = [sheet.x(violation.event), sheet.y(0)];
-  sheet.add('path', { d: `M${x} ${y - 6}V${sheet.height}`, class: 'violation' }, violation.detail);
-  const spots = [7, -7].map((offset) => [x + offset, y, offset < 0 ? 1 : 0]);
-  sheet.label('violation', 'caption', spots);
+  sheet.add('path', { d: `M${x} ${y + CLEARANCE}V${sheet.height}`, class: 'violation' }, violation.detail);
+  const spots = [0.5, 1, 0].map((share) => [x, y, share]);
+  sheet.label('violation', 'finding', spots);
 }
 
 /**
- * Draws the visible messages. Those of the cause and of the selected event get their labels first.
+ * Draws the visible messages. A message gets a label only where that covers no arrow and no bold line. Those of
+ * the cause and of the selected event get their labels first.
  * @param {Sheet} sheet
  */
 function drawMessages(sheet) {
@@ -94,15 +116,20 @@ function drawMessages(sheet) {
   if (visible.length > MOST_DRAWN) return;
   /** @param {Message} m */
   const isKey = (m) => !m.lost && (m.ended === event || (scene.chain.has(m.ended) && scene.chain.has(m.sent)));
+  const ordered = visible.toSorted((a, b) => Number(isKey(b)) - Number(isKey(a)) || b.ended - a.ended);
+  const spotsOf = ordered.map((m) => drawArrow(sheet, m, isKey(m)));
+  if (visible.length > MOST_LABELLED) return;
+  for (const { event } of [...view.run.cause.filter(({ fault }) => fault), ...view.run.recording.found.slice(0, 1)]) {
+    sheet.strokes.push([sheet.x(event), TOP, sheet.x(event), sheet.height]);
+  }
   const labelled = new Set(); // a broadcast has one label
-  for (const m of visible.toSorted((a, b) => Number(isKey(b)) - Number(isKey(a)) || b.ended - a.ended)) {
-    const spots = drawArrow(sheet, m, isKey(m));
+  for (const [i, m] of ordered.entries()) {
     const style = m.lost ? 'lost' : isKey(m) ? 'strong' : 'soft';
     const broadcast = `${m.sent} ${m.lost} ${kindOf(m)}`;
-    if (visible.length > MOST_LABELLED || labelled.has(broadcast)) continue;
+    if (labelled.has(broadcast)) continue;
     const name = m.text.startsWith(`${kindOf(m)} reply`) ? 'reply' : kindOf(m);
     const texts = isKey(m) && m.text.length <= SHORT ? [m.text, name] : [name];
-    if (texts.some((text) => sheet.label(text, style, spots))) labelled.add(broadcast);
+    if (texts.some((text) => sheet.label(text, style, spotsOf[i]))) labelled.add(broadcast);
   }
 }
 
@@ -120,17 +147,32 @@ function drawArrow(sheet, m, key) {
   const d = `M${x} ${y}${dy ? 'l' : `q${dx / 2} ${-sheet.lane} `}${dx * share} ${dy * share}`;
   const style = `message ${m.lost ? 'lost' : key ? 'key' : ''}`;
   sheet.add('path', { d, class: style, 'data-event': m.lost ? m.sent : m.ended }, view.run.describe(m));
-  const crossed = Math.max(1, Math.round(Math.abs(dy) / sheet.lane));
-  return Array.from({ length: crossed }, (_, i) => (i + 0.5) / crossed).flatMap((along) =>
-    [0.5, 1, 0].map((side) => [x + dx * along, y + (dy ? dy * along : -sheet.lane / 2), side]),
-  );
+  if (!dy) {
+    // A message to oneself is an arc, which rises half a lane. Its label stands below the lane.
+    const peak = y - sheet.lane / 2;
+    sheet.strokes.push([x, y, x + dx / 4, peak], [x + dx / 4, peak, x + (3 * dx) / 4, peak]);
+    sheet.strokes.push([x + (3 * dx) / 4, peak, x + dx, y]);
+    return [[x + dx / 2, y + sheet.lane / 2, 0.5]];
+  }
+  sheet.strokes.push([x, y, x + dx, y + dy]);
+  // A label stands between two lanes, beside the arrow. The flatter the arrow, the further it must stand from it.
+  const aside = 4 + Math.abs((dx / dy) * CLEARANCE);
+  const crossed = Math.round(Math.abs(dy) / sheet.lane);
+  const beside = Array.from({ length: crossed }, (_, i) => (i + 0.5) / crossed).flatMap((along) => [
+    [x + dx * along + aside, y + dy * along, 0],
+    [x + dx * along - aside, y + dy * along, 1],
+  ]);
+  // Within a zigzag there is no such room. Then the label of an important message stands behind its tail.
+  const behind = [0.5, 1, 0].map((share) => [x, y - Math.sign(dy) * (BADGE + CLEARANCE), share]);
+  return key ? [...beside, ...behind] : beside;
 }
 
 /** Draws a dot for each event of the explanation, and a ring around the selected event. @param {Sheet} sheet */
 function drawSteps(sheet) {
   for (const [event, { text }] of view.run.needed) {
     const [cx, cy] = pointOf(sheet, event);
-    if (sheet.extent(event, event)) sheet.add('circle', { cx, cy, r: 3, class: 'step', 'data-event': event }, text);
+    const isOnLane = view.run.nodeOf(event) && sheet.extent(event, event); // a fault has its line
+    if (isOnLane) sheet.add('circle', { cx, cy, r: 3, class: 'step', 'data-event': event }, text);
   }
   if (!view.event) return;
   const [cx, cy] = pointOf(sheet, view.event);

@@ -1,4 +1,4 @@
-// The schedule of the case. With an engine, the reader can leave out faults or add one, and run the case again.
+// The schedule of the case, in a report with an engine: the reader can leave out faults or add one, and run it again.
 
 import { make, part, refill } from '../dom.js';
 import { drawComparison } from './story.js';
@@ -8,19 +8,15 @@ import { look } from './view.js';
 /** @typedef {(text: string, schedule: string) => {recording: Recording}} OpenCase */
 
 /** Lists the faults that happened up to the violation. The others stay in the schedule. @param {Recording} saved */
-export function offerFaults({ schedule, applied = [], found }, enabled = false) {
+function offerFaults({ schedule, applied = [], found }) {
   const items = schedule.flatMap((line, i) => {
     if (!applied[i] || applied[i] > (found[0]?.event ?? Infinity)) return [];
-    const box = make('input', { type: 'checkbox', checked: true, value: i, disabled: !enabled });
+    const box = make('input', { type: 'checkbox', checked: true, value: i });
     return [make('li', {}, make('label', {}, box, ` ${line}`))];
   });
   refill(part('faults'), ...items);
   part('none').hidden = items.length > 0;
-  part('steer').hidden = !enabled;
-  part('noEngine').hidden = enabled;
-  part('runOn')
-    .closest('section')
-    ?.toggleAttribute('hidden', !enabled && !items.length);
+  part('whatIf').hidden = false;
 }
 
 /**
@@ -29,7 +25,7 @@ export function offerFaults({ schedule, applied = [], found }, enabled = false) 
  * @param {OpenCase} open
  */
 export function useEngine(saved, open) {
-  offerFaults(saved, true);
+  offerFaults(saved);
   part('runOn').addEventListener('submit', (event) => {
     event.preventDefault();
     try {
@@ -59,7 +55,7 @@ function runAgain(saved, open) {
   look(same ? saved : recording);
   part('back').hidden = same;
   if (same) return 'The same run again.';
-  drawComparison('The saved run', saved.moments);
+  drawComparison('The saved run', { text: '', moments: saved.moments });
   return recording.found.length
     ? `Another run, which breaks ${recording.found[0].id}.`
     : `Another run: ${recording.verdict}.`;

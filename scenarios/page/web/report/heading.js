@@ -1,7 +1,7 @@
 // The parts of the report that depend on the run alone: its cause, the reference, the checks and the commands.
 
 import { make, part, refill } from '../dom.js';
-import { lineItem } from './lines.js';
+import { numberedItem } from './lines.js';
 import { view } from './view.js';
 
 /**
@@ -14,19 +14,23 @@ export function fillSection(id, children) {
   part(id).closest('section')?.toggleAttribute('hidden', !children.length);
 }
 
-/** Writes the violation, its rule and the steps of its cause, or else the verdict. */
+/** Writes the headline, the violation, its rule and the steps of its cause, or else the verdict. */
 export function drawHeading() {
   const { recording, violation, cause } = view.run;
   const undecided = recording.checks.find((c) => c.verdict !== 'valid');
-  const [title, ...stack] = (violation?.detail || undecided?.reason || recording.doc).split('\n');
+  const [detail, ...stack] = (violation?.detail || undecided?.reason || recording.doc).split('\n');
   part('verdict').textContent = violation?.id ?? recording.verdict;
   part('verdict').className = recording.verdict;
   part('rule').textContent = recording.rule?.rule ?? '';
-  const origin = recording.originalSeed ? `, shrunk from seed ${recording.originalSeed}` : '';
-  part('which').textContent = `${recording.scenario}, seed ${recording.seed}${origin}`;
+  // A shrunk run may have another seed. The reader knows the one that has failed.
+  const seed = recording.originalSeed ? `shrunk from seed ${recording.originalSeed}` : `seed ${recording.seed}`;
+  part('which').textContent = `${recording.scenario}, ${seed}`;
+  const title = recording.headline ?? detail;
   part('title').textContent = title;
-  part('title').classList.toggle('long', title.length > 80);
-  refill(part('cause'), ...cause.map(lineItem));
+  part('title').classList.toggle('long', title.length > 100);
+  part('detail').textContent = detail;
+  part('detail').hidden = !recording.headline;
+  refill(part('cause'), ...cause.map((step) => numberedItem(step, cause)));
   fillSection('stack', stack.length ? [make('pre', {}, stack.join('\n'))] : []);
 }
 

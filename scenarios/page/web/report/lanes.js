@@ -10,6 +10,12 @@ import { view } from './view.js';
 /** The least distance between two times on the axis, in pixels. */
 const TICK = 130;
 
+/** The distances of a label from the start of its bar, in pixels. The second one leaves room for a number. */
+const INDENTS = [6, 17];
+
+/** The widths to which the label of a fault is cut, in turn, until it fits. */
+const FAULT_WIDTHS = [300, 170, 100, 46];
+
 /**
  * Draws each partition as a band, with a tint for each side and a wall between separated lanes.
  * @param {Sheet} sheet
@@ -20,7 +26,7 @@ export function drawPartitions(sheet) {
     const extent = sheet.extent(from, to);
     if (!extent) continue;
     sheet.add('rect', { ...extent, y: TOP - 17, height: 17, class: 'band' }, text);
-    sheet.label(text, 'strong', [[extent.x + 6, TOP - 8]], extent.width - 8);
+    sheet.label(text, 'strong', [[extent.x + 8, TOP - 7]], extent.width - 10);
     lanes.forEach((node, i) => {
       if (!nodes.includes(node)) return;
       const y = TOP + i * sheet.lane;
@@ -28,7 +34,7 @@ export function drawPartitions(sheet) {
       sheet.add('rect', { ...extent, y, height: sheet.lane, class: side }, text);
       if (node <= view.run.recording.servers && separates(node, lanes[i - 1])) {
         sheet.add('path', { d: `M${extent.x} ${y}h${extent.width}`, class: 'wall' });
-        sheet.walls.push([extent.x, extent.x + extent.width, y]);
+        sheet.strokes.push([extent.x, y, extent.x + extent.width, y]);
       }
     });
   }
@@ -56,7 +62,7 @@ export function drawLanes(sheet) {
     if (!extent || !view.scene.lanes.includes(node)) continue;
     const y = sheet.y(node);
     sheet.add('rect', { ...extent, y: y - 7, height: 14, class: style }, `${recording.nodes[node]} ${text}`);
-    const spots = [5, 17].map((indent) => [extent.x + indent, y]);
+    const spots = INDENTS.map((indent) => [extent.x + indent, y]);
     // The label of a holder must end before the overlap, which is drawn over its bar.
     const overlap = periods.find((p) => p.style === 'overlap' && p.node === node && from <= p.from && p.from <= to);
     const uncovered = overlap && style === 'leads' ? sheet.extent(from, overlap.from) : extent;
@@ -74,19 +80,28 @@ export function drawOperations(sheet) {
     const [y, text] = [sheet.y(op.client), `${op.text} → ${op.outcome === 'ok' ? op.answer : op.outcome}`];
     const event = op.returned || op.called;
     sheet.add('rect', { ...extent, y: y - 7, height: 14, rx: 3, class: `op ${op.outcome}`, 'data-event': event }, text);
-    sheet.label(text, 'op', [[extent.x + 6, y]], extent.width - 10);
+    INDENTS.some((indent) => sheet.label(text, 'op', [[extent.x + indent, y]], extent.width - indent - 4));
   }
 }
 
-/** Draws a line for each fault, the latest first. @param {Sheet} sheet */
-export function drawFaults(sheet) {
+/**
+ * Draws a line for some faults, the latest first. Those among the steps of the cause are bold.
+ * @param {Sheet} sheet
+ * @param {boolean} numbered whether to draw the faults among the steps, or the others
+ */
+export function drawFaults(sheet, numbered) {
   const { run, filter } = view;
   for (const { kind, event, text } of run.recording.moments.toReversed()) {
-    if (kind !== 'fault' || !sheet.extent(event, event) || (filter.narrow && !run.needed.has(event))) continue;
+    if (kind !== 'fault' || !sheet.extent(event, event)) continue;
+    const isStep = run.cause.some((step) => step.event === event && step.fault);
+    if (isStep !== numbered || (filter.narrow && !isStep && !run.needed.has(event))) continue;
     const [x, y] = [sheet.x(event), sheet.y(0)];
-    sheet.add('path', { d: `M${x} ${y - 6}V${sheet.height}`, class: 'fault', 'data-event': event }, text);
-    const spots = [5, 16, -5, -16].map((offset) => [x + offset, y, offset < 0 ? 1 : 0]);
-    sheet.label(text.split(': {')[0], 'strong', spots, 300);
+    const line = { d: `M${x} ${y + 8}V${sheet.height}`, class: numbered ? 'fault breaks' : 'fault' };
+    sheet.add('path', { ...line, 'data-event': event }, text);
+    const offsets = numbered ? [18, -18] : [0, -1]; // a numbered fault has its badge above its line
+    const spots = offsets.map((offset) => [x + offset, y, offset < 0 ? 1 : 0]);
+    const widths = numbered ? FAULT_WIDTHS : FAULT_WIDTHS.slice(0, 1);
+    widths.some((width) => sheet.label(text.split(': {')[0], numbered ? 'breaks' : 'soft', spots, width));
   }
 }
 

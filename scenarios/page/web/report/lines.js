@@ -8,10 +8,31 @@ import { seconds } from './run.js';
 /** The greatest number of lines in a list. */
 const MOST_LINES = 400;
 
-/** Returns an item with the time and the text of a line, as a link if it has an event. @param {Line} line */
-export function lineItem({ event, at, text }) {
-  const link = event > 0 && { href: `#e${event}`, 'data-event': event, 'data-key': `event ${event}` };
-  return make('li', {}, make('a', link || {}, make('time', {}, seconds(at)), ' ', make('span', {}, text)));
+/**
+ * Returns the link with the time and the text of a line. It has no target if the line has no event.
+ * @param {Line} line
+ */
+function lineLink({ event, at, text }) {
+  const target = event > 0 && { href: `#e${event}`, 'data-event': event, 'data-key': `event ${event}` };
+  return make('a', target || {}, make('time', {}, seconds(at)), ' ', make('span', {}, text));
+}
+
+/** Returns the item for a line. @param {Line} line */
+export const lineItem = (line) => make('li', {}, lineLink(line));
+
+/**
+ * Returns the item for a line, with the number of the step of the cause that it shows, if there is one.
+ * @param {Line} line
+ * @param {Line[]} cause
+ */
+export function numberedItem(line, cause) {
+  const link = lineLink(line);
+  const i = cause.findIndex(({ event }) => (line.steps ?? [line.event]).includes(event));
+  if (i >= 0) {
+    link.setAttribute('data-number', String(i + 1));
+    link.classList.toggle('breaks', Boolean(cause[i].fault));
+  }
+  return make('li', {}, link);
 }
 
 /** Returns a remark for a list, or nothing if the text is empty. @param {string|false|undefined} text */

@@ -4,21 +4,20 @@ import { part } from '../dom.js';
 import { startEngine } from '../engine.js';
 import { drawDiagram } from './diagram.js';
 import { drawEvent } from './event.js';
-import { offerFaults, useEngine } from './faults.js';
+import { useEngine } from './faults.js';
 import { drawAppendix, drawHeading } from './heading.js';
 import { FORMAT } from './recording.js';
 import { drawMatches } from './search.js';
 import { drawServers } from './servers.js';
 import { drawSteering, followAddress, useSteering } from './steer.js';
-import { drawComparison, drawStory } from './story.js';
+import { drawPassing, drawStory } from './story.js';
 import { look, view, watch } from './view.js';
 
 /** Draws the parts that depend on the changed values. @param {Partial<import('./view.js').View>} changed */
 function drawChanges(changed) {
   if (changed.run) {
-    const { passing } = changed.run.recording;
     for (const draw of [drawHeading, drawAppendix, drawMatches]) draw();
-    drawComparison(`Without “${passing?.without}”, the run passes`, passing?.moments);
+    drawPassing();
   }
   if (changed.filter) drawSteering();
   if ('event' in changed) for (const draw of [drawServers, drawEvent, drawStory]) draw();
@@ -32,7 +31,6 @@ async function start() {
   watch(drawChanges);
   look(recording);
   followAddress();
-  offerFaults(recording);
   useSteering();
   part('search').addEventListener('input', drawMatches);
   part('wholeLogs').addEventListener('change', drawServers);

@@ -4,7 +4,7 @@
 export const FORMAT = 1;
 
 /**
- * @typedef {{event: number, at: number, text: string, steps?: number[], kind?: string}} Line
+ * @typedef {{event: number, at: number, text: string, steps?: number[], kind?: string, fault?: boolean}} Line
  * @typedef {{id: string, detail: string, at: number, event: number, node: number}} Violation
  * @typedef {{event: number, up: boolean, paused?: boolean, leads?: boolean, reign: number, follows?: number,
  *   committed: number, applied: number, first: number, keep: number, add?: number[]}} State
@@ -47,10 +47,11 @@ export const FORMAT = 1;
  * @property {number[]} [applied]
  * @property {string[]} [legend]
  * @property {{rule: string, causes: string, look: string}} [rule]
+ * @property {string} [headline]
  * @property {Line[]} [cause]
  * @property {Line[]} [loop]
  * @property {string} [summary]
- * @property {{without: string, moments: Line[]}} [passing]
+ * @property {{without: string, text: string, moments: Line[]}} [passing]
  * @property {[string, string][]} [analyses]
  * @property {[string, string][]} [commands]
  */

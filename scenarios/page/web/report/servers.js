@@ -19,6 +19,7 @@ export function drawServers() {
   const marks = [...ends, (all.find(conflicts) ?? -1) + 1];
   const expanded = /** @type {HTMLInputElement} */ (part('wholeLogs')).checked;
   const positions = all.filter((p) => expanded || marks.some((mark) => p <= mark && p > mark - NEAR));
+  part('table').hidden = !all.length && !run.reigns.length; // the diagram already shows which servers run
   part('entryKey').hidden = !all.length;
   part('expand').hidden = !expanded && positions.length === all.length;
   const titles = positions.map(

@@ -8,6 +8,11 @@ export const [LEFT, TOP] = [52, 60];
 /** The size of a character of a label, in pixels. Labels have a monospaced font. */
 const [LETTER, LINE] = [6.65, 13];
 
+/** The least distance between two labels on a line, in pixels. */
+const SPACING = 5;
+
+/** @typedef {{left: number, right: number, top: number, bottom: number}} Box */
+/** @typedef {[x1: number, y1: number, x2: number, y2: number]} Stroke */
 /** @typedef {Record<string, string|number>} Attributes */
 
 /**
@@ -23,6 +28,28 @@ export function shape(tag, attributes, ...children) {
   return element;
 }
 
+/**
+ * Reports whether two boxes are too close for both to be read.
+ * @param {Box} a
+ * @param {Box} b
+ */
+const collide = (a, b) =>
+  a.left < b.right + SPACING && b.left < a.right + SPACING && a.top < b.bottom && b.top < a.bottom;
+
+/**
+ * Reports whether a straight line passes through a box.
+ * @param {Stroke} stroke
+ * @param {Box} box
+ */
+function crosses([x1, y1, x2, y2], box) {
+  const top = Math.max(box.top, Math.min(y1, y2));
+  const bottom = Math.min(box.bottom, Math.max(y1, y2));
+  if (top > bottom) return false;
+  // These are the ends of the part of the line that is at the height of the box.
+  const ends = y1 === y2 ? [x1, x2] : [top, bottom].map((y) => x1 + ((x2 - x1) * (y - y1)) / (y2 - y1));
+  return Math.min(...ends) <= box.right + 1 && Math.max(...ends) >= box.left - 1;
+}
+
 export class Sheet {
   /**
    * @param {number} width
@@ -34,10 +61,10 @@ export class Sheet {
     this.height = TOP + lane * view.scene.lanes.length;
     this.shapes = shape('g', {});
     this.labels = shape('g', {});
-    /** The room that is taken: the left and the right end, and the middle height. @type {number[][]} */
+    /** The room that labels and numbers have taken. @type {Box[]} */
     this.taken = [];
-    /** The same for the walls of partitions, which only captions cover. @type {number[][]} */
-    this.walls = [];
+    /** The lines that no further label may cover, such as arrows and the walls of partitions. @type {Stroke[]} */
+    this.strokes = [];
   }
 
   /** @param {number} event */
@@ -81,14 +108,12 @@ export class Sheet {
     if (text.length > letters && letters < 6) return false;
     const shown = text.length > letters ? `${text.slice(0, letters - 1)}…` : text;
     const width = shown.length * LETTER;
-    const obstacles = style === 'caption' ? this.taken : [...this.taken, ...this.walls];
     for (const [anchor, y, share = 0] of spots) {
       const x = anchor - share * width;
-      const overlaps = obstacles.some((t) => x < t[1] + 5 && x + width > t[0] - 5 && Math.abs(y - t[2]) < LINE);
-      if (overlaps || x < LEFT || x + width > this.width) continue;
-      this.taken.push([x, x + width, y]);
-      const box = { x: x - 3, y: y - 7, width: width + 6, height: 14, rx: 3, class: style };
-      if (style === 'caption') this.labels.append(shape('rect', box));
+      const box = { left: x, right: x + width, top: y - LINE / 2, bottom: y + LINE / 2 };
+      if (box.left < LEFT || box.right > this.width || box.bottom > this.height) continue;
+      if (this.taken.some((other) => collide(box, other)) || this.strokes.some((s) => crosses(s, box))) continue;
+      this.taken.push(box);
       this.labels.append(shape('text', { x, y, class: style }, shown));
       return true;
     }

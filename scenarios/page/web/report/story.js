@@ -1,14 +1,14 @@
-// The run in words: the events that led to the violation, the story, the logs of programs, and a passing run.
+// The run in words: the events that led to the violation or else the story, the logs of programs, and another run.
 
 import { part, refill } from '../dom.js';
 import { fillSection } from './heading.js';
-import { lineItem, lineItems, remark, scrollToEvent } from './lines.js';
+import { lineItem, lineItems, numberedItem, remark, scrollToEvent } from './lines.js';
 import { view } from './view.js';
 
 /** @import { Line } from './recording.js' */
 
-/** The number of lines that a comparison shows of each run. */
-const COMPARED = 12;
+/** The number of lines that a comparison shows of the other run. */
+const COMPARED = 3;
 
 /** Returns the log lines of the programs. Their times are cut to microseconds. @returns {Line[]} */
 export function logLines() {
@@ -24,9 +24,9 @@ export function logLines() {
 export function drawStory() {
   const { run, event } = view;
   const { needed, loop = [], summary, moments } = run.recording;
-  fillSection('needed', [...needed.map(lineItem), ...remark(summary)]);
+  fillSection('needed', [...needed.map((line) => numberedItem(line, run.cause)), ...remark(summary)]);
   fillSection('loop', loop.map(lineItem));
-  fillSection('story', lineItems(moments, event));
+  fillSection('story', needed.length ? [] : lineItems(moments, event));
   fillSection('logs', lineItems(logLines(), event));
   for (const id of ['needed', 'story', 'logs']) {
     for (const link of part(id).querySelectorAll(`[data-event="${event}"]`)) link.setAttribute('aria-current', 'true');
@@ -35,17 +35,23 @@ export function drawStory() {
 }
 
 /**
- * Writes the stories of this run and of another side by side, from their first difference.
+ * Writes another run beside the steps of this one: the first lines of its story that this one lacks.
  * @param {string} title
- * @param {Line[]} [other]
+ * @param {{text: string, moments: Line[]}} [other]
  */
 export function drawComparison(title, other) {
   part('comparison').hidden = !other;
   if (!other) return;
-  const { moments } = view.run.recording;
-  const differs = moments.findIndex(({ at, text }, i) => at !== other[i]?.at || text !== other[i].text);
-  const start = differs < 0 ? moments.length : differs;
+  const own = new Set(view.run.recording.moments.map(({ at, text }) => `${at} ${text}`));
+  const lines = other.moments.filter(({ at, text }) => !own.has(`${at} ${text}`)).slice(0, COMPARED);
   part('otherTitle').textContent = title;
-  refill(part('thisRun'), ...moments.slice(start, start + COMPARED).map(lineItem));
-  refill(part('otherRun'), ...other.slice(start, start + COMPARED).map((line) => lineItem({ ...line, event: 0 })));
+  part('otherText').textContent = other.text && `${other.text[0].toUpperCase()}${other.text.slice(1)}.`;
+  refill(part('otherRun'), ...lines.map((line) => lineItem({ ...line, event: 0 })));
+}
+
+/** Writes the nearest passing run. If no step is a fault, the run was not shrunk, and most differences are noise. */
+export function drawPassing() {
+  const { recording, cause } = view.run;
+  const moments = cause.some(({ fault }) => fault) ? recording.passing?.moments : [];
+  drawComparison('The nearest passing run', recording.passing && { ...recording.passing, moments: moments ?? [] });
 }
