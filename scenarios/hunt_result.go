@@ -53,7 +53,7 @@ type ResultOptions struct {
 // only.
 func (r *HuntReport) Result(o ResultOptions) *Result {
 	if o.Command == nil {
-		o.Command = func(string, ...string) string { return "" }
+		o.Command = noCommand
 	}
 	res := &Result{Verdict: r.Verdict().String(), Wall: r.Wall, KnownRuns: r.Known, Notices: r.Notices,
 		Figures: r.figures(), NotTested: r.notTested(&o)}
@@ -84,6 +84,9 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 	}
 	return res
 }
+
+// noCommand is the ResultOptions.Command of a result without commands.
+func noCommand(string, ...string) string { return "" }
 
 // addFailingRuns adds a failure to c for each group of runs that have a new violation, or no verdict.
 func (r *HuntReport) addFailingRuns(c *ResultCheck, s *Scenario, groups []FindingGroup, o *ResultOptions) {

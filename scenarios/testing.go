@@ -65,6 +65,8 @@ type testHunt struct {
 	complete bool
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
+	// unrepeatable is set if the run that has failed differs from its repetition.
+	unrepeatable *Finding
 	// setupErr is the error of the environment variables or of the trial run.
 	setupErr error
 }

@@ -121,12 +121,16 @@ func (t *tableHunt) merged() *HuntReport {
 func (t *tableHunt) result(r *HuntReport) *Result {
 	res := r.Result(ResultOptions{})
 	for i, c := range res.Checks {
+		if h := t.hunts[i]; h.unrepeatable != nil { // the summary does not count that run
+			c.Runs++
+			c.Fail(h.unrepeatable.failure(h.s, noCommand))
+		}
 		for _, f := range c.Failures {
 			if saved := t.saved[c.Scenario]; saved != nil && f.Status == result.Failed && f.HasSeed {
 				f.Headline = saved.Headline
 				f.Command = saved.Command
 				f.Story = saved.Story
-			} else if f.HasSeed && t.hunts[i].Search == nil {
+			} else if f.HasSeed {
 				f.Command = fmt.Sprintf("SCHISM_SEED=%d %s", f.Seed, t.hunts[i].test.Command)
 			}
 		}

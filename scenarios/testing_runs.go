@@ -129,6 +129,7 @@ func (h *testHunt) count(run *testRun, differs bool) error {
 	if differs && run.err == nil {
 		c := h.caseOf(run.trial)
 		run.err = &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
+		h.unrepeatable = &Finding{Scenario: h.s.Name, Seed: run.trial.Seed, ID: NotDeterministic}
 	}
 	if run.err != nil {
 		h.report = run.err.Error

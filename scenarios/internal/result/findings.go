@@ -223,6 +223,19 @@ func (l Located) Heading() string {
 	return oneLine(text)
 }
 
+// titles returns the title of a failure in a document, and a remark below it, which may be "". The headline of a
+// violation can stand alone. That of another problem, such as "40 of 50 seeds were run", needs a title above it.
+func (l Located) titles() (title, remark string) {
+	if l.HasSeed && l.Status >= Open && l.Headline != "" {
+		return l.Headline, ""
+	}
+	name := cmp.Or(l.Title, l.ID)
+	if name == Unknown.String() {
+		name = "a run has no verdict"
+	}
+	return l.Check.Name() + ": " + name, l.Headline
+}
+
 // scenarios returns the names of the scenarios in which the finding has occurred.
 func (f *Finding) scenarios() (names []string) {
 	for _, l := range f.Members {

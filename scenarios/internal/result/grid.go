@@ -2,7 +2,8 @@ package result
 
 import "slices"
 
-// grid is the table of the scenarios by ranges of seeds. All its rows have the same ranges.
+// grid is the table of the scenarios by ranges of seeds. All its rows have the same ranges, and those with
+// failures come first.
 type grid struct {
 	// frame has the seeds of all scenarios, and no runs.
 	frame Spread
@@ -19,9 +20,10 @@ type gridRow struct {
 // gridCell counts runs by their outcomes.
 type gridCell struct {
 	runs, failing, accepted int
-	// findings holds the sorted indexes of the findings to which the failing runs belong. A run that was not shrunk
-	// may belong to any finding of its kind whose faults its scenario had.
-	findings []int
+	// findings holds the sorted indexes of the findings to which the failing runs belong. If a kind has several
+	// findings, a run that was not shrunk may belong to any of them whose faults its scenario had. Those are in
+	// possible.
+	findings, possible []int
 }
 
 // gridOf returns the grid of a result with the given findings. It has no row for a scenario whose spread lacks runs,
@@ -41,6 +43,7 @@ func gridOf(r *Result, findings []*Finding) grid {
 	for i := range g.rows {
 		g.rows[i].fill(g.frame, findings)
 	}
+	slices.SortStableFunc(g.rows, func(a, b gridRow) int { return trueFirst(a.total.failing > 0, b.total.failing > 0) })
 	return g
 }
 
@@ -49,32 +52,43 @@ func (row *gridRow) fill(frame Spread, findings []*Finding) {
 	frame.count(&row.check.Spread)
 	row.cells = make([]gridCell, frame.ranges())
 	for _, outcome := range frame.Rows {
-		possible := possibleFindings(row.check, outcome.Kind, findings)
+		possible, isOnly := possibleFindings(row.check, outcome.Kind, findings)
 		for i, runs := range outcome.Runs {
 			if runs <= 0 {
 				continue
 			}
 			first, last := frame.seedsOf(i)
-			indexes, shrunk := shrunkFindings(row.check, outcome.Kind, findings, first, last)
-			if shrunk < runs {
-				indexes = append(indexes, possible...)
+			certain, shrunk := shrunkFindings(row.check, outcome.Kind, findings, first, last)
+			var perhaps []int
+			if isOnly {
+				certain = possible
+			} else if shrunk < runs {
+				perhaps = possible
 			}
-			row.cells[i].add(outcome.Outcome, runs, indexes)
-			row.total.add(outcome.Outcome, runs, indexes)
+			row.cells[i].add(outcome.Outcome, runs, certain, perhaps)
+			row.total.add(outcome.Outcome, runs, certain, perhaps)
 		}
 	}
 }
 
-// add counts runs with one outcome, which belong to the findings with the given indexes if they have failed.
-func (c *gridCell) add(o Outcome, runs int, findings []int) {
+// add counts runs with one outcome, and the indexes of their findings if they have failed.
+func (c *gridCell) add(o Outcome, runs int, findings, possible []int) {
 	c.runs += runs
 	switch {
 	case o.IsAccepted:
 		c.accepted += runs
 	case o.ID != "":
 		c.failing += runs
-		c.findings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.findings, findings))))
+		c.findings = union(c.findings, findings)
+		c.possible = slices.DeleteFunc(union(c.possible, possible), func(i int) bool {
+			return slices.Contains(c.findings, i)
+		})
 	}
+}
+
+// union returns the sorted indexes that are in a or in b.
+func union(a, b []int) []int {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // shrunkFindings returns the indexes of the findings that have shrunk runs of a check and a kind with the seeds from
@@ -92,8 +106,8 @@ func shrunkFindings(c *Check, kind Kind, findings []*Finding, first, last uint64
 }
 
 // possibleFindings returns the indexes of the findings of a kind whose faults the failing runs of a check had. If there
-// are none, it returns all findings of the kind.
-func possibleFindings(c *Check, kind Kind, findings []*Finding) []int {
+// are none, it returns all findings of the kind. isOnly is set if the kind has a single finding.
+func possibleFindings(c *Check, kind Kind, findings []*Finding) (possible []int, isOnly bool) {
 	var had Faults
 	for _, f := range c.Failures {
 		if f.Kind != kind {
@@ -104,7 +118,7 @@ func possibleFindings(c *Check, kind Kind, findings []*Finding) []int {
 			had |= run.Faults
 		}
 	}
-	var all, possible []int
+	var all []int
 	for i, f := range findings {
 		if f.Check.File != "" || f.Kind != kind {
 			continue
@@ -115,7 +129,7 @@ func possibleFindings(c *Check, kind Kind, findings []*Finding) []int {
 		}
 	}
 	if possible == nil {
-		return all
+		possible = all
 	}
-	return possible
+	return possible, len(all) == 1
 }

@@ -39,7 +39,7 @@ func (r *Result) Markdown(room int) string {
 		take(bullets("Notices", r.Notices))
 	gaps := take(bullets("Not tested", r.NotTested))
 	advice := take(folded("Notation and advice", codeBlock(guide(findings))))
-	work := take(folded("Figures", bullets("", r.plan())+bullets("", r.Figures)+codeBlock(r.Again)))
+	work := take(folded("Figures", bullets("", slices.Concat(r.plan(), r.Figures))+codeBlock(r.Again)))
 	const header = "\n| result | what | runs | seeds | violation |\n|---|---|--:|---|---|\n"
 	rows := fitting(r.rows(), room-len(header)-leastRoom, "| | and %d more | | | |\n")
 	checks := take(folded("Cases and scenarios", header+rows))
@@ -62,8 +62,12 @@ func (r *Result) plan() []string {
 
 // markdown returns the section of the finding with the given number.
 func (f *Finding) markdown(number int) string {
-	text := fmt.Sprintf("\n### %d. %s\n\n%s: %s: %s", number, prose(cmp.Or(f.Headline, f.Title, f.ID)), f.label(),
-		code(f.subject()), code(cmp.Or(f.Title, f.ID)))
+	title, remark := f.titles()
+	text := fmt.Sprintf("\n### %d. %s\n\n", number, prose(title))
+	if remark != "" {
+		text += prose(remark) + "\n\n"
+	}
+	text += fmt.Sprintf("%s: %s: %s", f.label(), code(f.subject()), code(cmp.Or(f.Title, f.ID)))
 	if facts := f.facts(); facts != "" {
 		text += " (" + prose(facts) + ")"
 	}

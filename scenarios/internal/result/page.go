@@ -1,7 +1,6 @@
 package result
 
 import (
-	"cmp"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/base64"
@@ -131,7 +130,8 @@ func findingsElement(findings []*Finding, rests []Rest, dir string) (all markup)
 
 // element returns the entry of the finding with the given index.
 func (f *Finding) element(index int, dir string) markup {
-	title := htmlf("%v", cmp.Or(f.Headline, f.Title, f.ID))
+	heading, remark := f.titles()
+	title := htmlf("%v", heading)
 	var links, details markup
 	if f.Page != "" {
 		title = htmlf(`<a href="%v">%v</a>`, link(dir, f.Page), title)
@@ -144,8 +144,10 @@ func (f *Finding) element(index int, dir string) markup {
 		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(text))
 	}
 	var facts markup
-	if text := f.facts(); text != "" {
-		facts = htmlf("<p class=\"facts\">%v</p>\n", text)
+	for _, text := range []string{remark, f.facts()} {
+		if text != "" {
+			facts += htmlf("<p class=\"facts\">%v</p>\n", text)
+		}
 	}
 	return htmlf("<article id=\"finding-%v\">\n<b class=\"number c%v\">%v</b>\n<div>\n<h3>%v</h3>\n%v<p>%v%v</p>\n"+
 		"%v%v</div>\n</article>\n", index+1, index%colours, index+1, title, facts, f.Heading(), links,
@@ -200,11 +202,10 @@ func (g grid) element() markup {
 		markup(rows.String()))
 }
 
-const gridFrame = `<p class="legend">A column covers %v.
-<span><i class="passed"></i> no violation</span> <span><i class="accepted"></i> known or expected</span>
-<span><i class="none"></i> no run</span>
-Other colours are those of the findings.
-A run that was not shrunk has the colour of each finding that it may belong to.</p>
+const gridFrame = `<p>A column covers %v. A failing run has the colour of its finding. If it was not shrunk, it has the
+colour of each finding that it may belong to.</p>
+<p class="legend"><span><i class="passed"></i> no violation</span>
+<span><i class="accepted"></i> known or expected</span> <span><i class="none"></i> no run</span></p>
 <div class="grid">
 <div class="row axis"><span class="cells"><span>seed %v</span><span>%v</span></span></div>
 %v</div>
@@ -217,7 +218,7 @@ func (c gridCell) element(first, last uint64) markup {
 		title = fmt.Sprintf("seed %d: %s", first, c.text())
 	}
 	var stripes markup
-	for _, index := range c.findings {
+	for _, index := range union(c.findings, c.possible) {
 		stripes += htmlf(`<i class="c%v">%v</i>`, index%colours, index+1)
 	}
 	switch {
@@ -234,7 +235,7 @@ func (c gridCell) element(first, last uint64) markup {
 	return htmlf(`<span title="%v">%v</span>`, title, stripes)
 }
 
-// text returns "20 runs", or "3 of 20 runs: findings 1, 2".
+// text returns "20 runs", or "3 of 20 runs: finding 1; perhaps finding 2".
 func (c gridCell) text() string {
 	text := printable.Count(c.runs, "run")
 	if c.failing > 0 {
@@ -243,12 +244,20 @@ func (c gridCell) text() string {
 	if c.accepted > 0 {
 		text += fmt.Sprintf(", %d known or expected", c.accepted)
 	}
-	if len(c.findings) == 0 {
-		return text
+	if len(c.findings) > 0 {
+		text += ": " + numbered(c.findings)
 	}
+	if len(c.possible) > 0 {
+		text += "; perhaps " + numbered(c.possible)
+	}
+	return text
+}
+
+// numbered names the findings with the given indexes: "findings 1, 2".
+func numbered(indexes []int) string {
 	var numbers []string
-	for _, index := range c.findings {
+	for _, index := range indexes {
 		numbers = append(numbers, strconv.Itoa(index+1))
 	}
-	return text + ": " + printable.Plural(len(numbers), "finding ", "findings ") + strings.Join(numbers, ", ")
+	return printable.Plural(len(numbers), "finding ", "findings ") + strings.Join(numbers, ", ")
 }
