@@ -35,7 +35,12 @@ func isAboutHistory(id string) bool {
 
 // subkindHeadlines maps the subkinds of the checks of histories to their headlines.
 var subkindHeadlines = map[string]string{
-	"diverged": "The servers ended with different data",
+	"unwritten": "An answer showed a value that no successful operation had written",
+	"duplicate": "An element appeared more often than it was written",
+	"malformed": "An operation got an answer that it can never have",
+	"total":     "A read showed balances that do not add up",
+	"lost":      "An acknowledged update was lost",
+	"diverged":  "The servers ended with different data",
 }
 
 // familyHeadlines maps each family of IDs to a format, whose argument is the part of the ID after the colon.

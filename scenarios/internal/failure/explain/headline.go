@@ -25,8 +25,9 @@ func (q *inquiry) headline() string {
 			return "An acknowledged write was lost in a power failure"
 		case losers != nil:
 			return "A read missed an acknowledged write that a power failure had undone on " + harness.Names(losers)
+		case q.violation.Subkind != lostUpdate:
+			text = "A read missed an acknowledged write"
 		}
-		text = "A read missed an acknowledged write"
 	}
 	if !q.isShrunk() {
 		return text

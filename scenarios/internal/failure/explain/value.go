@@ -6,8 +6,10 @@ import (
 	"strconv"
 	"strings"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // maxValues is the number of values that a report follows.
@@ -91,18 +93,17 @@ func (q *inquiry) values() []*value {
 	return values[:min(len(values), maxValues)]
 }
 
-// missedWrite returns the value of an acknowledged write that the wrong answer should have reflected, or nil if the
-// violation is of another kind. The answer is that of an operation without a value of its own. It was called after the
-// write had returned, has the same key, and shows nothing but values whose writes had returned before that write was
-// called. No other operation of the counterexample, such as a delete, may account for the answer.
+// missedWrite returns the value of an acknowledged write that the wrong answer should have shown, or nil if the
+// violation is of another kind. The answer is that of a read, and every other operation of the counterexample is a read
+// or writes a value of its own. One without a value, such as a delete, might account for the answer.
 func (q *inquiry) missedWrite() *value {
 	judged := q.report.Judged()
-	if judged.Indirect || judged.Blocked < 0 || judged.Blocked >= len(judged.Core) {
+	if judged.Indirect || judged.Blocked < 0 || judged.Blocked >= len(judged.Core) ||
+		!slices.Contains([]string{"", "order", lostUpdate}, q.violation.Subkind) {
 		return nil
 	}
 	read := judged.Core[judged.Blocked]
-	asked := copies.Parse(read.Input)
-	if read.Outcome != sim.OK || !isRead(asked) {
+	if read.Outcome != sim.OK || !isRead(copies.Parse(read.Input)) {
 		return nil
 	}
 	shown := q.valuesIn(fmt.Sprint(read.Output))
@@ -116,16 +117,41 @@ func (q *inquiry) missedWrite() *value {
 			continue
 		}
 		written := q.valuesIn(parts.Value)
-		if len(written) != 1 {
+		if len(written) != 1 || written[0].write.CallSeq != op.CallSeq {
 			return nil
 		}
-		mayFollow := func(v *value) bool { return v.write.ReturnSeq > op.CallSeq }
-		hasSameKey := asked.Key == "" || asked.Key == parts.Key
-		if op.Outcome == sim.OK && op.ReturnSeq < read.CallSeq && hasSameKey && !slices.ContainsFunc(shown, mayFollow) {
-			missed = written[0]
+		if v := written[0]; v.isAcknowledged() && v.isMissedBy(read, shown) {
+			missed = v
 		}
 	}
 	return missed
+}
+
+// lostUpdate is the subkind of a final state that lacks an acknowledged update.
+const lostUpdate = "lost"
+
+// isAcknowledged reports whether the write of v has succeeded. An answer may also be a refusal, as for a
+// compare-and-set, so only "ok", a position and the value itself count.
+func (v *value) isAcknowledged() bool {
+	answer := printable.Answer(v.write.Input, v.write.Output)
+	_, ignoresAnswer := v.write.Input.(harness.KVOp)
+	return v.write.Outcome == sim.OK &&
+		(ignoresAnswer || strings.HasPrefix(answer, "ok") || answer == v.text || strings.Map(dropDigit, answer) == "")
+}
+
+// isMissedBy reports whether a read that shows the given values should have shown v. It must be about the same key, and
+// be called after the write has returned. Unless the write adds to a collection, a value whose write may have followed
+// it is a valid answer too.
+func (v *value) isMissedBy(read sim.Op, shown []*value) bool {
+	write := copies.Parse(v.write.Input)
+	hasKey := write.Key != write.Value // "add 1.2" has none
+	if hasKey && write.Key != copies.Parse(read.Input).Key || v.write.ReturnSeq > read.CallSeq {
+		return false
+	}
+	if write.Verb == "add" || write.Verb == "append" {
+		return !strings.Contains(fmt.Sprint(read.Output), v.text) // appended values may have no separator
+	}
+	return !slices.ContainsFunc(shown, func(other *value) bool { return other.write.ReturnSeq > v.write.CallSeq })
 }
 
 // isRead reports whether an operation is known to be a read.

@@ -65,8 +65,12 @@ func TestAWriteIsMissedOnlyIfNothingElseExplainsTheAnswer(t *testing.T) {
 		"no acknowledgement":  {[]sim.Op{open, answered("get x", "1.2", 5, 6), read("")}, ""},
 		"a delete":            {[]sim.Op{first, answered("delete x", "ok", 3, 4), read("")}, ""},
 		"a value of no write": {[]sim.Op{first, read("9.9")}, ""},
-		"another key":         {[]sim.Op{first, answered("get y", "", 7, 8)}, ""},
-		"a blocked write":     {[]sim.Op{first, answered("cas x 1.1 1.3", "no", 7, 8)}, ""},
+		"a refusal":           {[]sim.Op{answered("cas x 1.1 1.3", "no", 1, 2), read("")}, ""},
+		"a removal":           {[]sim.Op{first, answered("remove x 1.1", "ok", 3, 4), read("1.1")}, ""},
+		"a set": {[]sim.Op{answered("add 1.1", "ok", 1, 2), answered("add 1.2", "ok", 3, 4),
+			answered("read at n2", "[1.2]", 7, 8)}, "1.1"},
+		"another key":     {[]sim.Op{first, answered("get y", "", 7, 8)}, ""},
+		"a blocked write": {[]sim.Op{first, answered("cas x 1.1 1.3", "no", 7, 8)}, ""},
 	} {
 		got := ""
 		if v := inquiryInto(test.history...).missedWrite(); v != nil {
