@@ -31,7 +31,7 @@ const (
 
 // clientHabits holds the values of these settings, and the state for them.
 type clientHabits struct {
-	rechecks, backsOff, readsFinally, skipsLate bool
+	rechecks, backsOff, readsFinally, skipsLate, isPersistent bool
 	// acknowledged lists the inputs of the writes that have succeeded, in that order.
 	acknowledged []any
 	// rechecked lists the operations that have replaced those of the workload.
@@ -51,6 +51,9 @@ func (h *host) drawHabits() {
 	h.habits = clientHabits{
 		readsFinally: r.optional(finallyReadingClients, true),
 		skipsLate:    r.optional(skippingClients, true),
+	}
+	if h.system.Protocol.Goroutines && r.hasFinalReads {
+		h.habits.isPersistent = Revise(r, persistentClients, false, true)
 	}
 	if !h.system.Protocol.Goroutines || len(r.Servers) == 1 || !h.isBusy() {
 		return

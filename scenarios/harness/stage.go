@@ -26,6 +26,11 @@ type stage struct {
 	// window is the time for which final reads are repeated, or 0 if the run has none. They begin at recovered or
 	// later.
 	window time.Duration
+	// mayExtend is set if the window may grow to maxFinalWindow. usualWindow is its length before that.
+	mayExtend   bool
+	usualWindow time.Duration
+	// notice is Run.Notice.
+	notice func(text string)
 	// readable returns the servers that must have the final state.
 	readable func(sim.View) []sim.NodeID
 	// final is the result of the last round, nil before the first has ended.
@@ -56,10 +61,24 @@ func (h *host) prepareStage() {
 		return
 	}
 	h.stage.window = min(max(finalWindow, h.bounds.Converge), maxFinalWindow)
-	if h.bounds.Converge > 0 && h.bounds.Baseline == 0 {
+	isPromised := h.bounds.Converge > 0 && h.bounds.Baseline == 0
+	if isPromised {
 		h.stage.window = h.bounds.Converge
 	}
+	h.stage.usualWindow = h.stage.window
+	// At a level with ordinary reads, answers that differ are wrong already.
+	h.stage.mayExtend = h.habits.isPersistent && !isPromised && !h.Run.hasOrdinaryReads
+	h.stage.notice = h.Run.Notice
 }
+
+// limit returns the time limit of a run of a scenario. It grows if the window does.
+func (s *stage) limit(of *Scenario) sim.Time {
+	return sim.Time(of.Length() + 2*s.window + s.turns.length())
+}
+
+// isOverdue reports whether a run whose window may grow has passed its time limit. The limit of a world cannot change,
+// so it allows for the longest window, and this condition ends the runs that have not needed that one.
+func (s *stage) isOverdue(of *Scenario, now sim.Time) bool { return s.mayExtend && now > s.limit(of) }
 
 // othersDone reports whether all clients but the first have finished their operations.
 func (s *stage) othersDone() bool {

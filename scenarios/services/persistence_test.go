@@ -1,0 +1,115 @@
+package services_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/scenarios"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// hindered is a server that ignores the messages for which ignores returns true.
+type hindered struct {
+	sim.Machine
+	ignores func(now sim.Time, m sim.Message) bool
+}
+
+func (h *hindered) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind != sim.Receive || !h.ignores(now, ev.Msg) {
+		h.Machine.Step(now, ev, out)
+	}
+}
+
+// hinderedProgram returns a system that counts as a whole program, and whose servers ignore some messages.
+func hinderedProgram(w services.Workload, ignores func(sim.NodeID, sim.Time, sim.Message) bool) scenarios.System {
+	y := system(w, variant{localReads: true})
+	y.Protocol.Goroutines = true
+	newServer := y.Server
+	y.Server = func(id sim.NodeID, all []sim.NodeID) sim.Machine {
+		return &hindered{newServer(id, all), func(now sim.Time, m sim.Message) bool { return ignores(id, now, m) }}
+	}
+	return y
+}
+
+// runSavedBefore runs the case of a calm run as if it had been saved before the final reads were persistent.
+func runSavedBefore(t *testing.T, y scenarios.System) *scenarios.Report {
+	c := scenarios.DrawCase(scenario(y, "calm"), 1, sim.NewSeeded(1))
+	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == "clients.persist" })
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestServerThatConvergesLateIsSlow(t *testing.T) {
+	behindFor := func(d time.Duration) scenarios.System {
+		w := services.Workload{Model: "set", Level: "eventual", PerClient: []int{4}}
+		return hinderedProgram(w, func(id sim.NodeID, now sim.Time, m sim.Message) bool {
+			return id == sim.Server(3) && m.Kind() == "Log" && now < sim.Time(d)
+		})
+	}
+	promised := behindFor(5 * time.Minute)
+	promised.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second, Converge: time.Minute}
+	for name, tt := range map[string]struct {
+		system scenarios.System
+		want   string
+		isSlow bool
+	}{
+		"in time":  {behindFor(40 * time.Second), "clean", false},
+		"late":     {behindFor(5 * time.Minute), "clean", true},
+		"never":    {behindFor(time.Hour), "level:eventual", false},
+		"promised": {promised, "level:eventual", false},
+	} {
+		r := scenario(tt.system, "calm").Run(1, scenarios.Options{})
+		if r.ID() != tt.want || strings.Contains(fmt.Sprint(r.Notices), "converge slowly") != tt.isSlow {
+			t.Errorf("%s: %s %s %q", name, r.ID(), r.Reasons(), r.Notices)
+		}
+	}
+	if r := runSavedBefore(t, behindFor(5*time.Minute)); r.ID() != "level:eventual" {
+		t.Errorf("a case without the setting: %s", r.ID())
+	}
+}
+
+func TestRunThatNeverSettlesEndsAtItsUsualLimit(t *testing.T) {
+	y := hinderedProgram(services.Workload{Model: "set", Level: "eventual", PerClient: []int{4}},
+		func(sim.NodeID, sim.Time, sim.Message) bool { return false })
+	y.Pending = func(sim.View) string { return "it never ends" }
+	before := runSavedBefore(t, y)
+	r := scenario(y, "calm").Run(1, scenarios.Options{})
+	// The world looks at the limit every 64 events, which take these idle servers up to half a minute.
+	if r.Stop != sim.StopLimit || r.Verdict != checker.Unknown || r.End.Sub(before.End) > time.Minute {
+		t.Errorf("%v at %v, but at %v without the setting", r.Verdict, r.End, before.End)
+	}
+}
+
+func TestFinalReadIsRetried(t *testing.T) {
+	answersOneIn := func(n int) scenarios.System {
+		finalReads := map[sim.NodeID]int{}
+		w := services.Workload{Model: "kv", Level: "eventual", Keys: []int{8}, PerClient: []int{10}}
+		return hinderedProgram(w, func(id sim.NodeID, _ sim.Time, m sim.Message) bool {
+			r, isRequest := m.(*scenarios.Request[model.Request])
+			if !isRequest || r.Op.Server == "" {
+				return false
+			}
+			finalReads[id]++
+			return finalReads[id]%n != 0
+		})
+	}
+	if r := scenario(answersOneIn(3), "calm").Run(1, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Error(r.Violations, r.Reasons())
+	}
+	if r := runSavedBefore(t, answersOneIn(3)); r.Verdict == checker.Valid {
+		t.Error("a case without the setting has retried its final reads")
+	}
+	r := scenario(answersOneIn(1000), "calm").Run(1, scenarios.Options{})
+	if r.ID() != "liveness-answer" || !strings.Contains(r.Violations[0].Detail, "at n3 got no reply") {
+		t.Error(r.Violations, r.Reasons())
+	}
+}
