@@ -67,7 +67,8 @@ func (f *finalReader[I]) lastFailure() string {
 }
 
 // extend lengthens the window to maxFinalWindow if the servers still differ at its end. For example, a system that
-// exchanges its state once a minute is slow, but has not diverged. Servers that agree on a wrong state get no more time.
+// exchanges its state once a minute is slow, but has not diverged. Servers that agree on a wrong state get no more
+// time.
 func (f *finalReader[I]) extend() {
 	if !f.mayExtend || f.window >= maxFinalWindow || !f.answersDiffer() {
 		return

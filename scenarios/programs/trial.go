@@ -28,13 +28,14 @@ type trial struct {
 }
 
 const (
-	// marker ends each value of a trial run, so that it can be found in replies, messages and files.
-	marker = "000707070707"
+	// marker ends each value of a trial run, so that it can be found in replies, messages and files. Its last digit is
+	// a zero, as in the value 1.10 of a hunt. A server that stores values as numbers drops it; see numberProblem.
+	marker = "000707070770"
 	// unwritten is a key that a trial run reads, and never writes.
 	unwritten = "unwritten"
 )
 
-var markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker)
+var markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker + `?`)
 
 // newTrial returns the System.Trial of a cluster. Only its first call makes a run.
 func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
@@ -66,7 +67,7 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if len(problems) > 0 {
 		whole := t.withAllChecks(c)
 		if whole.fails() {
-			return nil, trialError(append(problems, t.offsetAdvice(*c)...))
+			return nil, trialError(append(t.withViolation(problems), t.offsetAdvice(*c)...))
 		}
 		// The final reads may have shown values that the few other reads have missed, as where gossip is slow.
 		problems = whole.problems()
@@ -226,86 +227,6 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) 
 	}
 	t.report = report
 	return t, nil
-}
-
-// startProblem describes a server that has ended before any operation succeeded, or a cluster that has not formed.
-func (t *trial) startProblem() string {
-	ok, _, _ := t.report.Outcomes()
-	v := t.report.Violation
-	switch {
-	case v == nil:
-	case v.ID == node.NotReady && v.Node.IsDependency():
-		return v.Detail
-	case v.ID == node.NotReady:
-		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...) +
-			t.lookupAdvice()
-	case (ok == 0 || v.At < sim.Time(time.Second)) && (!v.Node.IsClient() || v.Node.IsDependency()) &&
-		(strings.HasPrefix(v.ID, "exit:") || strings.HasPrefix(v.ID, "panic:") && len(t.Attempts) == 0):
-		reason, _, _ := strings.Cut(v.Detail, "\n")
-		return fmt.Sprintf("%s, at %v. It has logged:%s\nGive it the flags, variables and files that it needs in "+
-			"Program.Args, Env and Files.%s", reason, time.Duration(v.At).Round(time.Millisecond), t.logs(v.Node),
-			t.lookupAdvice()+t.exitAdvice(v))
-	}
-	return ""
-}
-
-// logs returns the first and the last lines of the output of servers.
-func (t *trial) logs(servers ...sim.NodeID) (text string) {
-	shown := max(4, 16/len(servers))
-	for _, id := range servers {
-		var lines []string
-		if log := t.report.Attachments[id.String()+".log"]; log != nil {
-			for line := range strings.Lines(log.String()) {
-				_, line, _ = strings.Cut(line, " ")
-				if line = strings.TrimSpace(line); strings.HasPrefix(line, "--- ends") {
-					break
-				} else if line != "" && !strings.HasPrefix(line, "--- ") {
-					lines = append(lines, line)
-				}
-			}
-		}
-		if len(lines) > shown+1 {
-			lines = slices.Concat(lines[:shown/2], []string{"..."}, lines[len(lines)-shown/2:])
-		} else if len(lines) == 0 {
-			lines = []string{"(nothing)"}
-		}
-		for _, line := range lines {
-			text += "\n    " + id.String() + ": " + excerpt(line)
-		}
-	}
-	return text
-}
-
-// failedLookup matches the error of Go's resolver. Its group is the name of the host.
-var failedLookup = regexp.MustCompile(`\blookup ([\w.-]+)(?: on \S+)?: (?:no such host|dial|read|write|i/o|server)`)
-
-// lookupAdvice names the hosts that the servers have failed to resolve, on a new line. It returns "" if there are none.
-func (t *trial) lookupAdvice() string {
-	var text strings.Builder
-	for _, id := range t.servers {
-		if log := t.report.Attachments[id.String()+".log"]; log != nil {
-			text.WriteString(log.String())
-		}
-	}
-	for _, a := range t.Attempts {
-		text.WriteString("\n" + a.Reply)
-	}
-	const maxHosts = 5
-	var hosts []string
-	for _, m := range failedLookup.FindAllStringSubmatch(text.String(), -1) {
-		if len(hosts) < maxHosts && !slices.Contains(hosts, m[1]) {
-			hosts = append(hosts, m[1])
-		}
-	}
-	if hosts == nil {
-		return ""
-	}
-	if len(t.dependencies) > 0 {
-		return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". Give them the Host of a dependency, " +
-			"such as " + t.dependencies[0].Host + ", or change that field."
-	}
-	return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". There is no DNS, and the nodes are named " +
-		"n1, n2 and so on.\nUse these names in Program.Args, or add the others to a file /etc/hosts in Program.Files."
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

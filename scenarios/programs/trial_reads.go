@@ -3,6 +3,7 @@ package programs
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,7 +12,6 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/programs/internal/node"
-	"schism/scenarios/programs/internal/request"
 	"schism/sim"
 )
 
@@ -30,22 +30,17 @@ func (t *trial) readProblem(acked []node.Attempt) string {
 	if len(reads) == 0 || hasAmounts && slices.ContainsFunc(reads, returnsAmount) {
 		return ""
 	}
+	if a, value := t.missedValue(); value != "" {
+		return "The reply to a read holds the value " + withoutMarkers(value) + ", but the clients do not find it " +
+			"there:\n    " + describeAttempt(a) + t.readAdvice(a)
+	}
 	if slices.ContainsFunc(reads, returnsMarkedValue) {
 		return t.absenceProblem()
 	}
-	template, _, _ := strings.Cut(templates.templates["read"], pathArrow)
 	for _, a := range slices.Backward(reads) {
-		r := requestOf(a.Op, "")
-		_, body, _ := strings.Cut(a.Reply, " ")
-		doc, _ := request.ParseJSON([]byte(body))
-		path, err := request.Find(doc, r, request.ShapeOf(templates.workload.Model, r) == request.List, isMarkedValue)
-		text := "The value of a read is wrapped:\n    " + describeAttempt(a)
-		if _, isHTTP := t.clients.(*httpClients); err == nil && isHTTP {
-			return text + "\nName its path, or set HTTP.Value:\n    " + t.field("read", template+pathArrow+path)
-		} else if at := markedValue.FindStringIndex(body); at != nil && isHTTP {
-			pattern := "/" + regexp.QuoteMeta(label.FindString(body[:at[0]])) + `([\w.~]+)/`
-			return text + "\nName a regular expression, or set HTTP.Value:\n    " +
-				t.field("read", template+pathArrow+pattern)
+		if t.isHTTPSuccess(a) && len(t.valuesIn(a)) > 0 {
+			return "The clients do not find the value in the reply to a read:\n    " + describeAttempt(a) +
+				t.readAdvice(a)
 		}
 	}
 	return "No read has returned a value that was written. The last answers were:" + t.lastReplies(reads) +
@@ -53,8 +48,77 @@ func (t *trial) readProblem(acked []node.Attempt) string {
 		t.field("read", templates.templates["read"])
 }
 
-// label matches the last word of a text, with the signs after it.
-var label = regexp.MustCompile(`[A-Za-z]*[^\w\n]*$`)
+// missedValue returns a read whose reply holds a written value that its output lacks, and that value. The value is ""
+// if there is no such read, or if no read has returned any value.
+//
+// Only the last read of each key at each server counts, since a reply may list values that are still pending. The reply
+// for a register may also list its earlier values, so there only an output without any value counts.
+func (t *trial) missedValue() (node.Attempt, string) {
+	type place struct {
+		server sim.NodeID
+		key    string
+	}
+	seen := map[place]bool{}
+	for _, a := range slices.Backward(t.Attempts) {
+		at := place{a.Server, requestOf(a.Op, "").Key}
+		if isUpdate(a) || !t.isHTTPSuccess(a) || seen[at] || !t.serves(a.Server) {
+			continue
+		}
+		seen[at] = true
+		if value := t.lacks(a, valuesOf(a.Output)); value != "" {
+			return a, value
+		}
+	}
+	return node.Attempt{}, ""
+}
+
+// numberProblem describes a read that has returned a written value as another text of about the same number, such as
+// 1.1 for 1.10. A hunt would report a value that no operation has written.
+func (t *trial) numberProblem() string {
+	const tolerance = 1e-4 // it allows for a server that rounds the whole marker away
+	isWritten := map[string]bool{}
+	for _, op := range t.report.History {
+		isWritten[requestOf(op.Input, "").Value] = true
+	}
+	for _, a := range t.attempts(returnsValue) {
+		for _, text := range valuesOf(a.Output) {
+			read, err := strconv.ParseFloat(text, 64)
+			if err != nil || isWritten[text] {
+				continue
+			}
+			for _, op := range t.report.History {
+				value := requestOf(op.Input, "").Value
+				written, err := strconv.ParseFloat(value, 64)
+				if err == nil && math.Abs(written-read) < tolerance && isMarkedValue(value) {
+					return fmt.Sprintf("A value was written as %s, and read as %s. The server or the client seems to "+
+						"take it for a number.\n%s", value, text, t.textValuesAdvice())
+				}
+			}
+		}
+	}
+	return ""
+}
+
+// textValuesAdvice returns the advice that makes the written values differ from all numbers.
+func (t *trial) textValuesAdvice() string {
+	if h, isHTTP := t.clients.(*httpClients); isHTTP && h.Service != nil {
+		return "Let HTTP.Service write values that are not numbers."
+	}
+	return "For values that are not numbers, add this field to the workload of the clients:" +
+		"\n    Workload: services.Workload{ValueSize: []int{16}},"
+}
+
+// valuesOf returns the values in the output of a read.
+func valuesOf(output any) []string {
+	out, _ := output.(model.Reply)
+	if text, ok := output.(string); ok {
+		out.Value = text
+	}
+	if out.Value != "" {
+		return []string{out.Value}
+	}
+	return out.Values
+}
 
 // wholeValue matches a value of a trial run, or several that were appended to each other.
 var wholeValue = regexp.MustCompile(`^(` + markedValue.String() + `(_|~\d+B[a-zA-Z]*)?)+$`)
@@ -103,8 +167,7 @@ func (t *trial) emptinessProblem() string {
 	for _, a := range reads {
 		if t.missesPath(a) && t.serves(a.Server) {
 			return "The clients do not recognize this reply, so its outcome counts as unknown:\n    " +
-				describeAttempt(a) + "\nIf it means that there is no element, set:" +
-				"\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
+				describeAttempt(a) + t.absentAdvice("If it means that there is no element, set:", a)
 		}
 	}
 	return ""
@@ -131,10 +194,22 @@ func (t *trial) absenceProblem() string {
 					"\nTell the two apart in Replies.Absent if you can. Or else keep Workload.Keys at 3, and give " +
 					"each key an empty value first:\n    " + t.blanksField()
 			}
-			return text + "\nSet:\n    Replies: programs.Replies{Absent: " + replyPattern(a.Reply) + "},"
+			return text + t.absentAdvice("Set:", a)
 		}
 	}
 	return ""
+}
+
+// absentAdvice returns the field with which the reply to a counts as one without a value, after the text intro. Its
+// pattern matches no reply that had a value, since all those would then count as empty too.
+func (t *trial) absentAdvice(intro string, a node.Attempt) string {
+	pattern, alike := distinctPattern(a.Reply, t.attempts(func(b node.Attempt) bool {
+		return returnsValue(b) && (returnsMarkedValue(b) || returnsAmount(b))
+	}))
+	if alike != nil {
+		return noPatternAdvice(*alike)
+	}
+	return "\n" + intro + "\n    Replies: programs.Replies{Absent: " + pattern + "},"
 }
 
 // blanksField returns the field that sends the requests of blanks, ready to paste.

@@ -147,8 +147,11 @@ func (s *service) simpler(op model.Request) (all []model.Request) {
 	if op.Do == "transfer" || op.Do == "add" && s.Model == "counter" {
 		add(func(r *model.Request) { r.Value = "1" })
 	}
-	if s.Model != "kv" || !slices.Contains(s.Operations, "append") { // there the size also ends the value
-		add(func(r *model.Request) { r.Value = padding.Remove(r.Value) })
+	// In an append to a register, the size also ends the value. And without its size, 1.10 would come back as 1.1 from
+	// a server that guesses types, which is another failure.
+	endsValue := s.Model == "kv" && slices.Contains(s.Operations, "append")
+	if short := padding.Remove(op.Value); !endsValue && !strings.HasSuffix(short, "0") {
+		add(func(r *model.Request) { r.Value = short })
 	}
 	for i := range op.Txn {
 		if len(op.Txn) > 1 {

@@ -56,7 +56,8 @@ type Workload struct {
 	PerClient []int
 	// ValueSize is the size of the written values in bytes, at most 1 MiB; 0, the default, is as short as possible. A
 	// history has a value of 4,096 bytes as "1.2~4096B". The clients of whole programs send it in full, and check it
-	// when they read it. Machines get the short form.
+	// when they read it. Machines get the short form. Set a size if the server guesses types: it would take the
+	// shortest value 1.10 for a number, and return 1.1.
 	ValueSize []int
 }
 

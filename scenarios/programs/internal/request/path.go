@@ -4,25 +4,45 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"maps"
+	"io"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"schism/checker/model"
 )
 
-// ParseJSON returns the value of a JSON text. Numbers keep their digits, as json.Number.
-func ParseJSON(text []byte) (doc any, err error) {
-	if !json.Valid(text) {
-		return nil, fmt.Errorf("want JSON, not %.60q", text)
-	}
+// sequence holds the values of a text that has more than one, as in JSON lines. A path treats it as a list.
+type sequence []any
+
+// ParseJSON returns the value of a JSON text, or a sequence if the text has several. Numbers keep their digits, as
+// json.Number.
+func ParseJSON(text []byte) (any, error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
-	return doc, d.Decode(&doc)
+	var values sequence
+	for {
+		var value any
+		err := d.Decode(&value)
+		switch {
+		case err == io.EOF && len(values) == 1:
+			return values[0], nil
+		case err == io.EOF && len(values) > 1:
+			return values, nil
+		case err != nil || !endsValue(text, int(d.InputOffset())):
+			return nil, fmt.Errorf("want JSON, not %.60q", text)
+		}
+		values = append(values, value)
+	}
+}
+
+// endsValue reports whether a value of a sequence may end before text[end]. Without this rule, the date 2027-10-15
+// would be a sequence of three numbers.
+func endsValue(text []byte, end int) bool {
+	return end == len(text) || text[end-1] == '}' || text[end-1] == ']' || unicode.IsSpace(rune(text[end]))
 }
 
 // Pattern returns the regular expression in a path such as "/value=(\S+)/", or nil for a path into JSON.
@@ -42,11 +62,25 @@ func Pattern(shape Shape, path string) (*regexp.Regexp, error) {
 // joined by dots: "kvs.0.value". A name may be {key}, * stands for each element of a list, and "." is the whole value.
 // The suffix ":base64" decodes the strings in the result.
 func Follow(doc any, path string, r model.Request) (any, error) {
-	doc = follow(doc, stepsOf(path, r))
+	steps := stepsOf(path, r)
+	doc = follow(asSequence(doc, steps), steps)
 	if strings.HasSuffix(path, ":base64") {
 		return decode(doc)
 	}
 	return doc, nil
+}
+
+// asSequence returns doc as a sequence of one value if a path expects a list, and the rest of that path leads somewhere
+// in doc. A reply in JSON lines that has a single line looks like any other JSON text.
+func asSequence(doc any, steps []string) any {
+	switch doc.(type) {
+	case sequence, []any:
+		return doc
+	}
+	if len(steps) > 0 && isIndex(steps[0]) && follow(doc, steps) == nil && follow(doc, steps[1:]) != nil {
+		return sequence{doc}
+	}
+	return doc
 }
 
 // stepsOf returns the names and indexes of a path into the reply to r.
@@ -59,6 +93,10 @@ func stepsOf(path string, r model.Request) []string {
 }
 
 func follow(doc any, steps []string) any {
+	lines, isSequence := doc.(sequence)
+	if isSequence {
+		doc = []any(lines)
+	}
 	if len(steps) == 0 {
 		return doc
 	}
@@ -72,6 +110,10 @@ func follow(doc any, steps []string) any {
 			each := make([]any, len(doc))
 			for i := range doc {
 				each[i] = follow(doc[i], steps[1:])
+			}
+			// A line may hold statistics in place of an element, and an encoder may leave out an empty inner list.
+			if isSequence || slices.Contains(steps[1:], "*") {
+				each = slices.DeleteFunc(each, func(item any) bool { return item == nil })
 			}
 			return each
 		}
@@ -98,51 +140,4 @@ func decode(doc any) (_ any, err error) {
 		return each, nil
 	}
 	return doc, nil
-}
-
-// Find returns a path at which [Follow] yields a string that satisfies match, in the reply to r. With inList, the last
-// index on the way becomes a *, or is dropped, so that the path yields a list.
-func Find(doc any, r model.Request, inList bool, match func(string) bool) (path string, err error) {
-	steps, suffix, ok := find(doc, match)
-	if !ok {
-		return "", errors.New("no string matches")
-	}
-	for i, step := range slices.Backward(steps) {
-		if _, err := strconv.Atoi(step); err == nil && inList {
-			steps[i] = "*"
-			inList = false
-		} else if step == r.Key {
-			steps[i] = "{key}"
-		}
-	}
-	if path = strings.TrimSuffix(strings.Join(steps, "."), ".*"); path == "" || path == "*" {
-		path = "."
-	}
-	return path + suffix, nil
-}
-
-func find(doc any, match func(string) bool) (steps []string, suffix string, ok bool) {
-	switch doc := doc.(type) {
-	case string:
-		if match(doc) {
-			return nil, "", true
-		}
-		b, err := base64.StdEncoding.DecodeString(doc)
-		return nil, ":base64", err == nil && match(string(b))
-	case json.Number:
-		return nil, "", match(doc.String())
-	case map[string]any:
-		for _, name := range slices.Sorted(maps.Keys(doc)) {
-			if steps, suffix, ok := find(doc[name], match); ok {
-				return append([]string{name}, steps...), suffix, true
-			}
-		}
-	case []any:
-		for i := range doc {
-			if steps, suffix, ok := find(doc[i], match); ok {
-				return append([]string{strconv.Itoa(i)}, steps...), suffix, true
-			}
-		}
-	}
-	return nil, "", false
 }

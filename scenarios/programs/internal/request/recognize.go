@@ -19,12 +19,15 @@ import (
 // pass as unknown. So a reply without a value counts if it says so, or has the form of an answer.
 func Recognize(shape Shape, r model.Request, body []byte, path string, out model.Reply) error {
 	text := strings.TrimSpace(string(body))
+	doc, _ := ParseJSON(body)
+	if message := errorLine(doc); message != "" {
+		return fmt.Errorf("a line of the reply has the error %.60q", message)
+	}
 	// An encoder may give a failure the zero value of the result: {"count": 0, "error": "no quorum"}.
 	hasValue := out.Value != "" && out.Value != "0" || len(out.Values) > 0
 	if path != "" && (shape == Ack || hasValue) {
 		return nil
 	}
-	doc, _ := ParseJSON(body)
 	if message := errorField(doc); message != "" && (shape == Ack && r.Do != "delete" || !saysAbsent(message)) {
 		return fmt.Errorf("the reply has the error %.60q", message)
 	}
@@ -68,6 +71,15 @@ func errorField(doc any) string {
 	return ""
 }
 
+// errorLine returns the error in the last value of a sequence, or "". A server that streams its reply has sent the
+// status long before, so it can report a failure only there. The values before it are then incomplete.
+func errorLine(doc any) string {
+	if lines, ok := doc.(sequence); ok {
+		return errorField(lines[len(lines)-1])
+	}
+	return ""
+}
+
 // messagesIn returns the strings in a JSON value that do not report success. The value true counts as one.
 func messagesIn(doc any) (messages []string) {
 	switch doc := doc.(type) {
@@ -99,6 +111,8 @@ func hasPlace(doc any, steps []string) bool {
 		return true
 	}
 	switch doc := doc.(type) {
+	case sequence:
+		return slices.ContainsFunc(doc, func(line any) bool { return isIndex(steps[0]) && hasPlace(line, steps[1:]) })
 	case map[string]any:
 		if field, ok := doc[steps[0]]; ok {
 			return hasPlace(field, steps[1:])

@@ -45,7 +45,8 @@ func MayDecline(r model.Request) bool { return model.SignatureOf(r.Do).MayDeclin
 
 // FromBody returns the output of r in the body of a successful response. If the path is "", the body is the value
 // itself, or a list in JSON or with spaces or commas between its elements; that of an update is ignored. If the path of
-// an update leads nowhere, the result is an error: many servers report failures with the status of success.
+// an update leads nowhere, the result is an error: many servers report failures with the status of success. A list
+// consists of all matches of a regular expression, and any other output of the first.
 func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Reply, error) {
 	text := strings.TrimSpace(string(body))
 	switch pattern, err := Pattern(shape, path); {
@@ -53,6 +54,8 @@ func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Rep
 		return model.Reply{}, err
 	case pattern != nil && shape == Ack:
 		return acknowledgement(r, text, pattern)
+	case pattern != nil && shape == List:
+		return allMatches(r, text, pattern)
 	case pattern != nil:
 		m := append(pattern.FindStringSubmatch(text), "", "")
 		text = m[1]
@@ -79,7 +82,22 @@ func FromBody(shape Shape, r model.Request, body []byte, path string) (model.Rep
 	} else if doc == nil && shape == Ack {
 		return model.Reply{}, fmt.Errorf("want a value at the path %s", path)
 	}
+	if shape == List && strings.Contains(path, "*") {
+		doc = flatten(doc)
+	}
 	return FromValue(shape, r, doc)
+}
+
+// allMatches returns the elements in all matches of a pattern. The group of each match holds an element or a list.
+func allMatches(r model.Request, text string, pattern *regexp.Regexp) (out model.Reply, _ error) {
+	for _, m := range pattern.FindAllStringSubmatch(text, -1) {
+		part, err := FromBody(List, r, []byte(m[1]), "")
+		if err != nil {
+			return model.Reply{}, err
+		}
+		out.Values = append(out.Values, part.Values...)
+	}
+	return out, nil
 }
 
 // acknowledgement returns the output of an update whose reply must match a pattern. A group holds a Boolean, or the
@@ -144,6 +162,23 @@ func list(doc any) (values []string, err error) {
 		values = append(values, value)
 	}
 	return values, nil
+}
+
+// flatten joins the lists within a list, to which a path with several stars leads.
+func flatten(doc any) any {
+	items, isList := doc.([]any)
+	if !isList {
+		return doc
+	}
+	var flat []any
+	for _, item := range items {
+		if inner, isList := flatten(item).([]any); isList {
+			flat = append(flat, inner...)
+		} else {
+			flat = append(flat, item)
+		}
+	}
+	return flat
 }
 
 // balances returns accounts and their balances in turn. doc is such a list, or an object.

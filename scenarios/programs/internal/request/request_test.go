@@ -1,7 +1,12 @@
 package request
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/url"
+	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
 	"schism/checker/model"
@@ -19,7 +24,7 @@ func TestFill(t *testing.T) {
 	}
 }
 
-func TestFindReturnsAPathThatFollowAccepts(t *testing.T) {
+func TestSuggestedPathReadsTheValue(t *testing.T) {
 	r := model.Request{Do: "read", Key: "x"}
 	for _, tt := range []struct {
 		body, want string
@@ -30,12 +35,63 @@ func TestFindReturnsAPathThatFollowAccepts(t *testing.T) {
 		{`[{"Value": "MS4y"}]`, "0.Value:base64", Single},
 		{`{"items": ["1.2"]}`, "items", List},
 		{`{"items": [{"at": 1, "v": 1.2}]}`, "items.*.v", List},
+		{`{"text": "1.2"}`, "*.text", List},
+		{`{"streams": [{"lines": [[17, "1.2"]]}]}`, "streams.*.lines.*.1", List},
 	} {
-		doc, _ := ParseJSON([]byte(tt.body))
-		path, _ := Find(doc, r, tt.shape == List, func(text string) bool { return text == "1.2" })
-		out, err := FromBody(tt.shape, r, []byte(tt.body), path)
-		if path != tt.want || err != nil || append(out.Values, out.Value)[0] != "1.2" {
-			t.Errorf("%s: the path %q gives %v, %v; want the path %q", tt.body, path, out, err, tt.want)
+		paths := Suggest(tt.shape, r, tt.body, regexp.MustCompile(`1\.2`))
+		i := slices.IndexFunc(paths, func(path string) bool {
+			out, err := FromBody(tt.shape, r, []byte(tt.body), path)
+			return err == nil && out.Value+strings.Join(out.Values, " ") == "1.2"
+		})
+		if i < 0 || paths[i] != tt.want {
+			t.Errorf("%s: path %d of %q reads the value; want %q", tt.body, i, paths, tt.want)
 		}
 	}
+}
+
+func TestListHasAllElementsOfAReply(t *testing.T) {
+	const unknown = "unknown"
+	r := model.Request{Do: "read", Key: "x"}
+	for _, tt := range []struct{ path, body, want string }{
+		{`/t":"([\w.]+)/`, `{"t":"1.1"}` + "\n" + `{"t":"1.10"}`, "[1.1 1.10]"},
+		{`/page: (.*)/`, "page: 1.1, 1.2\npage: 1.3", "[1.1 1.2 1.3]"},
+		{`/all=(.*)/`, `all=["1.1","1.2"]`, "[1.1 1.2]"},
+		{`/t":"([\w.]+)/`, "", "[]"},
+		{`/t":"([\w.]+)/`, "busy", unknown},
+		{"*.t", "", "[]"},
+		{"*.t", `{"t":"1.1"}`, "[1.1]"},
+		{"*.t", `{"t":"1.1"}` + "\r\n" + `{"t":1.10}` + "\n", "[1.1 1.10]"},
+		{"*.t", `{"t":"1.1"}{"t":"1.2"}{"took":3}`, "[1.1 1.2]"},
+		{"*.t", `{"t":"1.1"} {"error":"shard is down"}`, unknown},
+		{"*.t", `{"t":"1.1"} {"t":`, unknown},
+		{"*.t", `{"error":"busy"}`, unknown},
+		{"*.t", `{"state":"starting"}`, unknown},
+		{"*.t", `[{"t":"1.1"},{"t":null}]`, "[1.1 ]"},
+		{"*.items.*", `[{"items":["1.1","1.2"]},{},{"items":["1.3"]}]`, "[1.1 1.2 1.3]"},
+		{"", "1.1 1.10", "[1.1 1.10]"},
+		{"", "1.1.2 2027-10-15", "[1.1.2 2027-10-15]"},
+		{"", "2027-10-15", "[2027-10-15]"},
+	} {
+		out, err := FromBody(List, r, []byte(tt.body), tt.path)
+		got := fmt.Sprint(out.Values)
+		if err != nil || Recognize(List, r, []byte(tt.body), tt.path, out) != nil {
+			got = unknown
+		}
+		if got != tt.want {
+			t.Errorf("%s in %q: got %s, want %s", tt.path, tt.body, got, tt.want)
+		}
+	}
+}
+
+func FuzzParseJSONAgreesOnSingleValues(f *testing.F) {
+	for _, text := range []string{"", "1.10", `{"a":1}{"a":2}`, "[1] x", "1-2", ` "a" `} {
+		f.Add([]byte(text))
+	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		doc, err := ParseJSON(text)
+		_, isSequence := doc.(sequence)
+		if isSingle := err == nil && !isSequence; isSingle != json.Valid(text) {
+			t.Errorf("%q: got %v, %v", text, doc, err)
+		}
+	})
 }

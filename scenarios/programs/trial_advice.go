@@ -1,0 +1,183 @@
+package programs
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/scenarios/internal/observe/copies"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
+	"schism/sim"
+)
+
+// This file finds the paths and patterns that a trial run suggests. Users paste them unread, and a wrong one either
+// blames a correct server or blinds the test. So each is first tried on all replies that the run has recorded.
+
+// isHTTPSuccess reports whether an attempt has a reply in HTTP whose body the clients have tried to read.
+func (t *trial) isHTTPSuccess(a node.Attempt) bool {
+	_, isHTTP := t.clients.(*httpClients)
+	return isHTTP && strings.HasPrefix(a.Reply, "2") && a.Outcome == sim.OK || t.missesPath(a)
+}
+
+// valuesIn returns the values of the key of the read a that occur in its reply, in any encoding.
+func (t *trial) valuesIn(a node.Attempt) (values []string) {
+	key := requestOf(a.Op, "").Key
+	reply := []byte(a.Reply)
+	for _, op := range t.report.History {
+		update := requestOf(op.Input, "")
+		if update.Key != key || op.Outcome == sim.Failed {
+			continue
+		}
+		if value := markedValue.FindString(update.Value); value != "" && copies.NewPattern(value).OccursIn(reply) {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+// lacks returns a value in the reply to the read a that an output of that read should have too, but does not have. It
+// returns "" if there is none. A register needs only one of the values, and none if it may have been deleted.
+func (t *trial) lacks(a node.Attempt, output []string) string {
+	w := t.templates().workload
+	isList := request.ShapeOf(w.Model, requestOf(a.Op, "")) == request.List
+	if !isList && (len(output) > 0 || slices.Contains(w.Operations, "delete")) {
+		return ""
+	}
+	for _, value := range t.valuesIn(a) {
+		if !slices.ContainsFunc(output, func(element string) bool { return strings.Contains(element, value) }) {
+			return value
+		}
+	}
+	return ""
+}
+
+// readAdvice returns the request with which the clients find the values in the reply to the read a, on a new line.
+func (t *trial) readAdvice(a node.Attempt) string {
+	h := t.clients.(*httpClients)
+	r := requestOf(a.Op, "")
+	shape := request.ShapeOf(h.workload.Model, r)
+	sent, _, _ := strings.Cut(h.templates["read"], pathArrow)
+	_, body, _ := strings.Cut(a.Reply, " ")
+	for _, path := range request.Suggest(shape, r, body, markedValue) {
+		template := strings.TrimSuffix(sent+pathArrow+path, pathArrow)
+		if !t.readsAll(template) {
+			continue
+		}
+		intro := "This request reads all replies of the trial run:"
+		if h.Value != nil && shape == request.Single {
+			intro = "Correct HTTP.Value, or remove it. Without it, this request reads all replies of the trial run:"
+		}
+		return "\n" + intro + "\n    " + t.field("read", template)
+	}
+	const none = "\nThe trial run has found no path that reads all its replies. Name a regular expression, "
+	if shape == request.Single {
+		return none + "or set HTTP.Value."
+	}
+	return none + "or use programs.Client."
+}
+
+// readsAll reports whether clients with the given template for reads would have found the values in each recorded
+// reply, each of them once, and nothing else. A reply without any value may get an unknown outcome, for which the next
+// trial run has advice.
+func (t *trial) readsAll(template string) bool {
+	h := *t.clients.(*httpClients)
+	h.Value = nil
+	h.templates = maps.Clone(h.templates)
+	h.templates["read"] = template
+	for _, a := range t.Attempts {
+		if isUpdate(a) || !t.isHTTPSuccess(a) || len(t.valuesIn(a)) == 0 {
+			continue
+		}
+		statusText, body, _ := strings.Cut(a.Reply, " ")
+		status, _ := strconv.Atoi(statusText)
+		out, outcome, err := h.result(h.exchange(a.Op, status, []byte(body)))
+		values := valuesOf(outputOf(a.Op, out))
+		if err != nil || outcome != sim.OK || t.lacks(a, values) != "" || !areWritten(values) {
+			return false
+		}
+	}
+	return true
+}
+
+// probeValue matches a value that the harness writes by itself, and which therefore has no marker.
+var probeValue = regexp.MustCompile(`^(0|probe)\.\d+(_|~\d+B)?$`)
+
+// areWritten reports whether all values are written ones, and none occurs twice.
+func areWritten(values []string) bool {
+	for i, value := range values {
+		if !isMarkedValue(value) && !probeValue.MatchString(value) || slices.Contains(values[:i], value) {
+			return false
+		}
+	}
+	return true
+}
+
+// varying matches the parts of a reply that may differ between servers and keys.
+var varying = regexp.MustCompile(`\b(\w*\d[\w.:]*|[xyz]|probe|` + unwritten + `)\b`)
+
+// stablePrefix returns the beginning of a reply, up to its first varying part.
+func stablePrefix(reply string) string {
+	first, rest, _ := strings.Cut(fmt.Sprintf("%.80s", reply), " ")
+	rest, _, _ = strings.Cut(rest, "\n")
+	if at := varying.FindStringIndex(rest); at != nil {
+		rest = rest[:at[0]]
+	}
+	return strings.TrimSpace(first + " " + rest)
+}
+
+// prefixPattern returns a regular expression for the replies that begin as the given one does.
+func prefixPattern(reply string) string { return "^" + regexp.QuoteMeta(stablePrefix(reply)) }
+
+// wholePattern returns a regular expression for the replies that differ from the given one only in its varying parts.
+func wholePattern(reply string) string {
+	first, rest, hasRest := strings.Cut(reply, " ")
+	parts := varying.Split(rest, -1)
+	for i := range parts {
+		parts[i] = strings.ReplaceAll(regexp.QuoteMeta(parts[i]), "\n", `\n`)
+	}
+	if hasRest {
+		first += " "
+	}
+	return "^" + regexp.QuoteMeta(first) + strings.Join(parts, `[\w.:]+`) + "$"
+}
+
+// replyPattern returns prefixPattern as a Go string.
+func replyPattern(reply string) string { return goPattern(prefixPattern(reply)) }
+
+func goPattern(pattern string) string {
+	if strconv.CanBackquote(pattern) {
+		return "`" + pattern + "`"
+	}
+	return strconv.Quote(pattern)
+}
+
+// distinctPattern returns a Go string with a regular expression that matches a reply, but that of none of the others.
+// The beginning of a reply is often not enough: {"key":"x","found":false} begins as {"key":"x","value":"1.2"} does. If
+// there is no such expression, distinctPattern returns one of the others that is too alike.
+func distinctPattern(reply string, others []node.Attempt) (pattern string, alike *node.Attempt) {
+	for _, candidate := range []string{prefixPattern(reply), wholePattern(reply)} {
+		re, err := regexp.Compile(candidate)
+		if err != nil { // the reply is not UTF-8
+			continue
+		}
+		i := slices.IndexFunc(others, func(a node.Attempt) bool { return re.MatchString(a.Reply) })
+		if i < 0 {
+			return goPattern(candidate), nil
+		}
+		alike = &others[i]
+	}
+	if alike == nil {
+		return replyPattern(reply), nil
+	}
+	return "", alike
+}
+
+// noPatternAdvice returns the advice for a reply that distinctPattern cannot tell from the reply to alike.
+func noPatternAdvice(alike node.Attempt) string {
+	return "\nThis reply has another meaning, but looks alike:\n    " + describeAttempt(alike) +
+		"\nWrite a pattern in Replies that tells the two apart, or use programs.Client."
+}

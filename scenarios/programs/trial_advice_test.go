@@ -1,0 +1,117 @@
+package programs
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"schism/checker/model"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// recordedTrial returns the trial of one server that acknowledges three updates. It answers the read after each with
+// reply, which gets the values so far.
+func recordedTrial(t *testing.T, modelName, path string, reply func(values []string) string) *trial {
+	update := map[string]string{"set": "add", "kv": "write"}[modelName]
+	checked, err := HTTP{Port: 80, Workload: services.Workload{Model: modelName},
+		Requests: map[string]string{update: "PUT /{key}/{value}", "read": "GET /{key}" + path}}.check()
+	if err != nil {
+		t.Fatal(err)
+	}
+	tr := &trial{blueprint: &blueprint{clients: checked}, Survey: node.NewSurvey(),
+		report: &harness.Report{Result: new(sim.Result)}, servers: []sim.NodeID{sim.Server(1)}}
+	var values []string
+	for i := range 3 {
+		values = append(values, fmt.Sprint("1.", i+1, marker))
+		tr.record(model.Request{Do: update, Key: "x", Value: values[i]}, "")
+		tr.record(model.Request{Do: "read", Key: "x"}, reply(values))
+	}
+	return tr
+}
+
+// record adds an operation that the server has answered with the status 200 and a body.
+func (t *trial) record(op model.Request, body string) {
+	a := t.clients.(*httpClients).Decode(op, response(200, body), true)
+	t.Attempts = append(t.Attempts, node.Attempt{At: sim.Time(len(t.Attempts)), Op: op, Server: sim.Server(1),
+		Outcome: a.Outcome, Output: a.Output, Reply: a.Reply, Problem: a.Problem})
+	t.report.History = append(t.report.History, sim.Op{Input: op, Outcome: a.Outcome})
+}
+
+// each returns a reply that has the item for each value between a head and a tail. The items are joined by sep.
+func each(head, item, sep, tail string) func([]string) string {
+	return func(values []string) string {
+		var items []string
+		for _, value := range values {
+			items = append(items, strings.ReplaceAll(item, "V", value))
+		}
+		return strings.ReplaceAll(head, "V", values[len(values)-1]) + strings.Join(items, sep) + tail
+	}
+}
+
+func TestSuggestedPathReadsAllRecordedReplies(t *testing.T) {
+	for _, tt := range []struct {
+		model, wrong, want string
+		reply              func([]string) string
+	}{
+		{"set", "", "*.text", each("", `{"text":"V"}`, "\n", "")},
+		{"set", " -> /^.{9}([\\w.]+)/", "*.text", each("", `{"text":"V"}`, "\n", "")},
+		{"set", "", "notes", each(`{"latest":"V","notes":[`, `"V"`, ",", "]}")},
+		{"set", "", "*.alerts.*.id", each("[", `{"alerts":[{"id":"V"}]}`, ",", "]")},
+		{"set", " -> 0.alerts.*.id", "*.alerts.*.id", each("[", `{"alerts":[{"id":"V"}]}`, ",", "]")},
+		{"set", "", "rows.*.1", each(`{"rows":[`, `[17,"V"]`, ",", "]}")},
+		{"set", "", `/li>([\w.~]+)/`, each("<ul>", "<li>V</li>", "", "</ul>")},
+		{"set", " -> /: (\\S+)/", `/notes: ([\w.~, ]+)/`, each("notes: ", "V", " ", "")},
+		{"set", "", `/(\d+\.\d[\w.~]*)/`, each("{", `"V":true`, ",", "}")},
+		{"kv", "", "now", each(`{"now":"V","older":[`, `"V"`, ",", "]}")},
+	} {
+		problems := fmt.Sprint(recordedTrial(t, tt.model, tt.wrong, tt.reply).clientProblems())
+		if !strings.Contains(problems, goString("GET /{key} -> "+tt.want)) {
+			t.Errorf("want the path %s in: %s", tt.want, problems)
+		}
+		if problems := recordedTrial(t, tt.model, pathArrow+tt.want, tt.reply).clientProblems(); len(problems) > 0 {
+			t.Errorf("with the path %s: %s", tt.want, problems)
+		}
+	}
+}
+
+func TestNoPathIsSuggestedIfNoneReadsAllReplies(t *testing.T) {
+	twice := each("", "V=V took 0.5s", ";", "")
+	if problems := fmt.Sprint(recordedTrial(t, "set", "", twice).clientProblems()); strings.Contains(problems, "GET") ||
+		!strings.Contains(problems, "no path") {
+		t.Error(problems)
+	}
+}
+
+func TestSuggestedPatternMatchesNoReplyWithAValue(t *testing.T) {
+	found := func(values []string) string { return `{"key":"x","hit":{"value":"` + values[len(values)-1] + `"}}` }
+	tr := recordedTrial(t, "kv", " -> hit.value", found)
+	tr.record(model.Request{Do: "read", Key: unwritten}, `{"key":"unwritten","miss":true}`)
+	const want = "Absent: `^200 \\{\"key\":\"[\\w.:]+\",\"miss\":true\\}$`"
+	if problems := fmt.Sprint(tr.clientProblems()); !strings.Contains(problems, want) {
+		t.Errorf("want %s in: %s", want, problems)
+	}
+
+	plain := func(values []string) string { return values[len(values)-1] }
+	tr = recordedTrial(t, "kv", "", plain)
+	tr.record(model.Request{Do: "read", Key: unwritten}, "0")
+	if problems := fmt.Sprint(tr.clientProblems()); strings.Contains(problems, "Absent:") ||
+		!strings.Contains(problems, "looks alike") {
+		t.Error(problems)
+	}
+}
+
+func TestTrialFindsValuesThatComeBackAsNumbers(t *testing.T) {
+	for format, want := range map[string]bool{"%v": true, "%.2f": true, "%e": true, "%.13f": false} {
+		problem := recordedTrial(t, "kv", "", func(values []string) string {
+			var number float64
+			fmt.Sscan(values[len(values)-1], &number)
+			return fmt.Sprintf(format, number)
+		}).numberProblem()
+		if strings.Contains(problem, "ValueSize") != want {
+			t.Errorf("%s: %q", format, problem)
+		}
+	}
+}

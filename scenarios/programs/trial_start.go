@@ -1,0 +1,123 @@
+package programs
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/programs/internal/node"
+	"schism/sim"
+)
+
+// startProblem describes a server that has ended before any operation succeeded, or a cluster that has not formed.
+func (t *trial) startProblem() string {
+	ok, _, _ := t.report.Outcomes()
+	v := t.report.Violation
+	switch {
+	case v == nil:
+	case v.ID == node.NotReady && v.Node.IsDependency():
+		return v.Detail
+	case v.ID == node.NotReady:
+		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...) +
+			t.lookupAdvice()
+	case (ok == 0 || v.At < sim.Time(time.Second)) && (!v.Node.IsClient() || v.Node.IsDependency()) &&
+		(strings.HasPrefix(v.ID, "exit:") || strings.HasPrefix(v.ID, "panic:") && len(t.Attempts) == 0):
+		return t.describeViolation(v) + "\nIf it lacks flags, variables or files, give them in Program.Args, Env and " +
+			"Files." + t.lookupAdvice() + t.exitAdvice(v)
+	}
+	return ""
+}
+
+// withViolation puts the violation that has ended the run before its problems, unless startProblem describes it. If no
+// server has ever replied, the violation replaces them: a server that has hung at its start listens on no port, and
+// advice about ports would mislead.
+func (t *trial) withViolation(problems []string) []string {
+	if t.report.Violation == nil || t.startProblem() != "" {
+		return problems
+	}
+	if !slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Reply != "" || a.Outcome == sim.OK }) {
+		problems = nil
+	}
+	return append([]string{t.describeViolation(t.report.Violation)}, problems...)
+}
+
+// logExcerpt matches a line of the log in the detail of a violation.
+var logExcerpt = regexp.MustCompile(`\n +log: .*`)
+
+// describeViolation returns a violation with its stack, and the log of its node.
+func (t *trial) describeViolation(v *sim.Violation) string {
+	detail := withoutMarkers(logExcerpt.ReplaceAllString(v.Detail, "")) // the whole log follows
+	reason, stack, hasStack := strings.Cut(detail, "\n")
+	text := fmt.Sprintf("VIOLATION %s: %s, at %v", v.ID, reason, time.Duration(v.At).Round(time.Millisecond))
+	if hasStack {
+		text += "\n" + stack
+	}
+	if v.Node == 0 {
+		return text
+	}
+	return text + "\nIt has logged:" + t.logs(v.Node)
+}
+
+// logs returns the first and the last lines of the output of servers.
+func (t *trial) logs(servers ...sim.NodeID) (text string) {
+	shown := max(4, 16/len(servers))
+	for _, id := range servers {
+		var lines []string
+		if log := t.report.Attachments[id.String()+".log"]; log != nil {
+			for line := range strings.Lines(log.String()) {
+				if strings.HasPrefix(line, "goroutine ") { // the runtime's stacks follow a fatal error
+					break
+				}
+				_, line, _ = strings.Cut(line, " ")
+				if line = strings.TrimSpace(line); strings.HasPrefix(line, "--- ends") {
+					break
+				} else if line != "" && !strings.HasPrefix(line, "--- ") {
+					lines = append(lines, line)
+				}
+			}
+		}
+		if len(lines) > shown+1 {
+			lines = slices.Concat(lines[:shown/2], []string{"..."}, lines[len(lines)-shown/2:])
+		} else if len(lines) == 0 {
+			lines = []string{"(nothing)"}
+		}
+		for _, line := range lines {
+			text += "\n    " + id.String() + ": " + excerpt(line)
+		}
+	}
+	return text
+}
+
+// failedLookup matches the error of Go's resolver. Its group is the name of the host.
+var failedLookup = regexp.MustCompile(`\blookup ([\w.-]+)(?: on \S+)?: (?:no such host|dial|read|write|i/o|server)`)
+
+// lookupAdvice names the hosts that the servers have failed to resolve, on a new line. It returns "" if there are none.
+func (t *trial) lookupAdvice() string {
+	var text strings.Builder
+	for _, id := range t.servers {
+		if log := t.report.Attachments[id.String()+".log"]; log != nil {
+			text.WriteString(log.String())
+		}
+	}
+	for _, a := range t.Attempts {
+		text.WriteString("\n" + a.Reply)
+	}
+	const maxHosts = 5
+	var hosts []string
+	for _, m := range failedLookup.FindAllStringSubmatch(text.String(), -1) {
+		if len(hosts) < maxHosts && !slices.Contains(hosts, m[1]) {
+			hosts = append(hosts, m[1])
+		}
+	}
+	if hosts == nil {
+		return ""
+	}
+	if len(t.dependencies) > 0 {
+		return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". Give them the Host of a dependency, " +
+			"such as " + t.dependencies[0].Host + ", or change that field."
+	}
+	return "\nThe servers cannot resolve " + strings.Join(hosts, ", ") + ". There is no DNS, and the nodes are named " +
+		"n1, n2 and so on.\nUse these names in Program.Args, or add the others to a file /etc/hosts in Program.Files."
+}
