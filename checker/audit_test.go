@@ -44,7 +44,7 @@ func TestWindowsExplainNothingElse(t *testing.T) {
 		if seed%4 == 0 {
 			r.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 		}
-		valid, _ := swapSpec.chained(ops)
+		valid, _, _ := swapSpec.chained(ops)
 		if valid != Valid {
 			broken++
 		}

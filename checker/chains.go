@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"schism/checker/internal/subkind"
 )
 
 // chains judges the operations of a register in which every write has another value, without a search.
@@ -137,7 +139,7 @@ func (c *chains) link() *contradiction {
 			continue
 		}
 		if v.writer == none && v.value != "" && v.firstEnd.op != none {
-			return c.contradict(v.firstEnd, v.firstEnd, fmt.Sprintf("%q was read, and nothing has written it", v.value))
+			return c.unwritten(v.firstEnd, fmt.Sprintf("%q was read, and nothing has written it", v.value))
 		}
 		if v.from == none {
 			continue
@@ -145,7 +147,7 @@ func (c *chains) link() *contradiction {
 		from, writer := &c.met[v.from], v.written(i)
 		switch {
 		case from.writer == none && from.value != "":
-			return c.contradict(writer, writer, fmt.Sprintf("%q was replaced, and nothing has written it", from.value))
+			return c.unwritten(writer, fmt.Sprintf("%q was replaced, and nothing has written it", from.value))
 		case from.next != none:
 			return c.contradict(c.met[from.next].written(int(from.next)), writer,
 				fmt.Sprintf("%q was replaced twice", from.value))
@@ -227,12 +229,20 @@ type contradiction struct {
 	reason   string
 	byClient bool
 	// core has the operations that show the contradiction, by index.
-	core []int32
+	core    []int32
+	subkind string
 }
 
 func (c *chains) contradict(ended, called moment, reason string) *contradiction {
-	found := &contradiction{ended: ended.op, called: called.op, reason: reason}
+	found := &contradiction{ended: ended.op, called: called.op, reason: reason, subkind: subkind.Order}
 	found.include(c, ended, called)
+	return found
+}
+
+// unwritten returns the contradiction that an operation has met a value which nothing has written.
+func (c *chains) unwritten(met moment, reason string) *contradiction {
+	found := c.contradict(met, met, reason)
+	found.subkind = subkind.Unwritten
 	return found
 }
 

@@ -177,7 +177,7 @@ func TestChecksAgree(t *testing.T) {
 	}
 	t.Run("chains", func(t *testing.T) {
 		compareChecks(t, distinct, func(ops []*operation[swapIn, swapOut]) Verdict {
-			v, core := swapSpec.chained(ops)
+			v, core, _ := swapSpec.chained(ops)
 			if v == Invalid && swapSpec.plain(core, 1_000_000, new(Effort)) == Valid {
 				t.Fatal("the core has an explanation")
 			}

@@ -1,9 +1,11 @@
 package checker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"schism/checker/internal/subkind"
 	"schism/sim"
 )
 
@@ -36,6 +38,7 @@ func (s *Spec[S, I, O]) decideParts(parts []part[I, O], history []sim.Op, limit 
 func (s *Spec[S, I, O]) refute(key string, found, report *Report) {
 	report.Verdict, report.Key, report.By = Invalid, key, ByDirect
 	report.Core, report.Blocked, report.Cause = slices.Clone(found.Core), found.Blocked, found.Cause
+	report.Subkind = cmp.Or(found.Subkind, subkind.Order)
 	core := make([]*operation[I, O], len(found.Core))
 	for i, op := range found.Core {
 		core[i] = &operation[I, O]{}

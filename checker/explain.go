@@ -1,12 +1,14 @@
 package checker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/anishathalye/porcupine"
 
+	"schism/checker/internal/subkind"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -25,12 +27,14 @@ type finder[S, I, O any] struct {
 	effort *Effort
 	// by is the check that decided about the whole part. It comes first for smaller parts, too.
 	by Checks
+	// subkind is that of the violation if the check that has found it knows one, and else "".
+	subkind string
 }
 
 // decide reports whether ops are linearizable, with at most limit steps for each search.
 func (f *finder[S, I, O]) decide(ops []*operation[I, O], limit int) (v Verdict) {
 	if f.by == ByChains {
-		if v, _ = f.spec.chained(ops); v != Unknown {
+		if v, _, _ = f.spec.chained(ops); v != Unknown {
 			return v
 		}
 	}
@@ -173,6 +177,7 @@ func (f *finder[S, I, O]) explain(found []operation[I, O], p *part[I, O], histor
 		printable.Plural(len(core), "shows", "show"))
 	report.Explanation = f.tell(core, report)
 	report.Verdict, report.Key, report.By = Invalid, p.key, f.by
+	report.Subkind = cmp.Or(f.subkind, subkind.Order)
 	report.confirm(f.spec.plain(core, confirmSteps, f.effort))
 }
 

@@ -93,11 +93,12 @@ func (s *Spec[S, I, O]) judgePart(p *part[I, O], history []sim.Op, limit int, re
 		return true
 	}
 	finder := finder[S, I, O]{spec: s, limit: limit, effort: effort, by: ByChains}
-	switch verdict, core := s.chained(p.ops); verdict {
+	switch verdict, core, kind := s.chained(p.ops); verdict {
 	case Valid:
 		report.By |= ByChains
 		return true
 	case Invalid:
+		finder.subkind = kind
 		finder.explain(s.until(core, finder.firstBlocked(core)), p, history, report)
 		return true
 	}

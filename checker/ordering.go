@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"schism/checker/internal/subkind"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -89,6 +90,7 @@ func (s *Spec[S, I, O]) judgeSessions(history []sim.Op, o Options) Report {
 	case Unknown:
 		report.Reason = fmt.Sprintf("the history: no answer after %d steps over %d operations", budget, len(ops))
 	case Invalid:
+		report.Subkind = subkind.Order
 		core := sessions.smallest(ops, int(budget))
 		for _, op := range core {
 			report.Core = append(report.Core, history[op.index])
@@ -107,7 +109,7 @@ func (s *Spec[S, I, O]) tryLinearizable(parts []part[I, O], limit int, report *R
 	var all Checks
 	for _, p := range parts {
 		verdict, by := Unknown, ByChains
-		if verdict, _ = s.chained(p.ops); verdict == Unknown {
+		if verdict, _, _ = s.chained(p.ops); verdict == Unknown {
 			verdict, by = s.decide(s.trim(p.ops), min(limit, easySteps), &report.Effort)
 		}
 		if verdict != Valid {

@@ -72,6 +72,7 @@ func JudgeRegisters(history []sim.Op, access func(*sim.Op) (RegisterAccess, bool
 				found.reason = called.Client.String() + " " + found.reason
 			}
 			r.Contradict(ended, called, found.reason)
+			r.Subkind = found.subkind
 			var core []sim.Op
 			for _, i := range found.core {
 				core = append(core, history[i])
@@ -88,24 +89,24 @@ func JudgeRegisters(history []sim.Op, access func(*sim.Op) (RegisterAccess, bool
 
 // chained judges the operations of one key without a search, if they are reads and writes of a register with another
 // value for each write. Unknown means that they are not. If they are not linearizable, chained returns some that show
-// it.
-func (s *Spec[S, I, O]) chained(ops []*operation[I, O]) (Verdict, []*operation[I, O]) {
+// it, and the subkind of the violation.
+func (s *Spec[S, I, O]) chained(ops []*operation[I, O]) (Verdict, []*operation[I, O], string) {
 	if s.Access == nil {
-		return Unknown, nil
+		return Unknown, nil, ""
 	}
 	c := newChains(len(ops))
 	for i, op := range ops {
 		if a, ok := s.Access(op.in, op.out); !ok || !a.isDistinct() || !c.add(int32(i), &a, op.call, op.ret) {
-			return Unknown, nil
+			return Unknown, nil, ""
 		}
 	}
 	found := c.judge()
 	if found == nil {
-		return Valid, nil
+		return Valid, nil, ""
 	}
 	core := make([]*operation[I, O], len(found.core))
 	for i, at := range found.core {
 		core[i] = ops[at]
 	}
-	return Invalid, core
+	return Invalid, core, found.subkind
 }

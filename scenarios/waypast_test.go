@@ -16,7 +16,8 @@ func TestReportEndsWithAWayPastItsViolation(t *testing.T) {
 	scenarios.Hunt(test, s, scenarios.WithShrinking(300), scenarios.WithArtifacts(t.TempDir()))
 	report := strings.Join(test.lines, "\n")
 	for _, want := range []string{
-		`ID: "linearizability", Takes: nemesis.TakesProcesses | nemesis.TakesUnsynced, Reason: "not fixed yet"})`,
+		`ID: "linearizability", Subkind: "order", Takes: nemesis.TakesProcesses | nemesis.TakesUnsynced, ` +
+			`Reason: "not fixed yet"})`,
 		"\n           system.Assumes |= nemesis.TakesUnsynced\n",
 	} {
 		if _, end, _ := strings.Cut(report, "\nidentity "); !strings.Contains(end, want) {

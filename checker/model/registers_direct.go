@@ -8,6 +8,7 @@ import (
 	"sort"
 
 	"schism/checker"
+	"schism/checker/internal/subkind"
 	"schism/sim"
 )
 
@@ -154,7 +155,9 @@ func (o *registerOp) refute(writes map[string][]valueWrite, overwrites []*regist
 		if len(writes[value]) > 0 {
 			cause = "no write of " + o.foundText() + " had been called when it returned"
 		}
-		return invalid(cause, o)
+		r := invalid(cause, o)
+		r.Subkind = subkind.Unwritten
+		return r
 	}
 	// Within one event, an operation returns before the next one is called.
 	n := sort.Search(len(overwrites), func(i int) bool { return overwrites[i].ReturnSeq > o.CallSeq })

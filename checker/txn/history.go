@@ -1,11 +1,13 @@
 package txn
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/subkind"
 	"schism/checker/model"
 	"schism/sim"
 )
@@ -40,6 +42,7 @@ func JudgeHistory(objects Object, level Level, history []sim.Op, accesses func(*
 	for _, why := range worst.Why {
 		lines = append(lines, "  "+why)
 	}
+	r.Subkind = cmp.Or(subkinds[worst.Name], subkind.Order)
 	r.Explanation = strings.Join(lines, "\n")
 	for i, t := range slices.Compact(slices.Sorted(slices.Values(worst.Txns))) {
 		r.Core = append(r.Core, history[t])
@@ -49,6 +52,11 @@ func JudgeHistory(objects Object, level Level, history []sim.Op, accesses func(*
 	}
 	return r
 }
+
+// subkinds holds the subkinds of the anomalies that are no wrong order. The cycles share one subkind, since one bug
+// commonly causes several kinds of them.
+var subkinds = map[string]string{"unwritten-value": subkind.Unwritten, "G1a": subkind.Unwritten,
+	"duplicate-element": subkind.Duplicate, "divergence": subkind.Diverged, "lost-append": subkind.Lost}
 
 // ListAccesses returns the accesses of a transaction on lists whose input is a [model.Request], and whose output is a
 // [model.Reply] or nil.

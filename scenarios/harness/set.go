@@ -74,8 +74,10 @@ func judgeElements(history []sim.Op) checker.Report {
 			switch call, ok := added[element]; {
 			case !ok || call > op.ReturnSeq:
 				r.Reason = fmt.Sprintf("%s read %q, which no client had added", op.Client, element)
+				r.Subkind = "unwritten"
 			case i > 0 && elements[i-1] == element:
 				r.Reason = fmt.Sprintf("%s read %q twice in one answer", op.Client, element)
+				r.Subkind = "duplicate"
 			default:
 				continue
 			}

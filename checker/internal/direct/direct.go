@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/subkind"
 	"schism/sim"
 )
 
@@ -69,15 +70,23 @@ type finding struct {
 	reason  string
 	// core holds the operations that show a violation. The first is the one with the wrong reply.
 	core []*op
-	// subkind is the subkind of a violation, or "".
+	// subkind is the subkind of a violation.
 	subkind string
 }
 
 var valid = finding{verdict: checker.Valid}
 
-// violation returns the finding that the first operation of core is wrong. Elements of core may be nil.
+// violation returns the finding that the first operation of core is wrong. Elements of core may be nil. Its
+// subkind is subkind.Order.
 func violation(core []*op, format string, args ...any) finding {
-	return finding{verdict: checker.Invalid, reason: fmt.Sprintf(format, args...), core: core}
+	return finding{verdict: checker.Invalid, reason: fmt.Sprintf(format, args...), core: core,
+		subkind: subkind.Order}
+}
+
+// of returns the violation f with another subkind.
+func (f finding) of(kind string) finding {
+	f.subkind = kind
+	return f
 }
 
 // Judge applies a check to each key of a well-formed history. A violation has a Cause, and an unknown verdict may have
@@ -95,7 +104,7 @@ func Judge(check Check, history []Op, o checker.Options) (report checker.Report,
 				rest[len(rest)-1].Process = len(rest) - 1
 			}
 		}
-		if report.Verdict == checker.Invalid && report.Subkind != diverged {
+		if report.Verdict == checker.Invalid && report.Subkind != subkind.Diverged {
 			return report, nil
 		}
 	}
@@ -124,7 +133,7 @@ func (p *part) judge(check Check, history []Op, o checker.Options, report *check
 	report.Effort.Keys++
 	report.Effort.Operations += len(p.ops)
 	f := check(p)
-	if report.Subkind == diverged && (f.verdict != checker.Invalid || f.subkind == diverged) {
+	if report.Subkind == subkind.Diverged && (f.verdict != checker.Invalid || f.subkind == subkind.Diverged) {
 		return f.verdict
 	}
 	report.Verdict = report.Verdict.And(f.verdict)

@@ -4,16 +4,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"schism/checker/internal/subkind"
 )
 
 // The checks in this file judge final reads: those that are marked with Request.Server. Package model leaves the mark
 // only on the last answer of each server.
-
-// The subkinds of the violations that final reads show.
-const (
-	diverged   = "diverged"
-	lostUpdate = "lost"
-)
 
 // Contents describes how the reads of a model show its updates.
 type Contents uint8
@@ -89,9 +85,11 @@ func (c Contents) written(initial func(key string) string) Check {
 			for _, value := range c.shown(o) {
 				seen[value]++
 				if writes[value] == 0 {
-					return violation([]*op{o}, "it shows %.40s, which no operation had written", value)
+					return violation([]*op{o}, "it shows %.40s, which no operation had written", value).
+						of(subkind.Unwritten)
 				} else if seen[value] > writes[value] {
-					return violation([]*op{o}, "it shows %.40s more often than it was written", value)
+					return violation([]*op{o}, "it shows %.40s more often than it was written", value).
+						of(subkind.Duplicate)
 				}
 			}
 			return finding{}
@@ -129,9 +127,8 @@ func (c Contents) equal(p *part) finding {
 	for _, o := range finals {
 		first := finals[0]
 		if a, b := c.shown(first), c.shown(o); !slices.Equal(a, b) {
-			f := violation([]*op{o, first}, "the servers have not converged: %s", c.difference(first, o))
-			f.subkind = diverged
-			return f
+			return violation([]*op{o, first}, "the servers have not converged: %s", c.difference(first, o)).
+				of(subkind.Diverged)
 		}
 	}
 	return finding{}
@@ -170,10 +167,8 @@ func (c Contents) kept(p *part, initial string) finding {
 		return valid
 	}
 	// The update need not be lost everywhere, since a server that did not answer may still have it.
-	f := violation([]*op{final, lost[0]}, "it is a final read, and lacks the acknowledged %.50s",
-		strings.TrimSpace(lost[0].in.Do+" "+lost[0].in.Value))
-	f.subkind = lostUpdate
-	return f
+	return violation([]*op{final, lost[0]}, "it is a final read, and lacks the acknowledged %.50s",
+		strings.TrimSpace(lost[0].in.Do+" "+lost[0].in.Value)).of(subkind.Lost)
 }
 
 // holds returns a function that reports whether the read final reflects an update, or another one that may have

@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"slices"
 
+	"schism/checker/internal/subkind"
 	"schism/sim/printable"
 )
 
@@ -51,7 +52,7 @@ func retains(p *part, reads []*op) finding {
 	for _, o := range reads {
 		for _, value := range o.out.Values {
 			if !added[value] {
-				return violation([]*op{o}, "it shows %.40s, which no operation added", value)
+				return violation([]*op{o}, "it shows %.40s, which no operation added", value).of(subkind.Unwritten)
 			}
 			observe(o, value)
 		}
@@ -59,7 +60,7 @@ func retains(p *part, reads []*op) finding {
 	switch {
 	case len(lost) > 0:
 		return violation([]*op{final, evidence[0]}, "it is the final read and lacks %.40s; %s lost in all", lost[0],
-			printable.Count(len(lost), "element"))
+			printable.Count(len(lost), "element")).of(subkind.Lost)
 	case len(final.out.Values) == 0:
 		return finding{reason: "no add was acknowledged before the final read of a set"}
 	}
@@ -83,7 +84,7 @@ func TotalQueue(p *part) finding {
 		}
 		for _, value := range delivered(o) {
 			if _, enqueued := surplus[value]; !enqueued {
-				return violation([]*op{o}, "no operation enqueued %.40s", value)
+				return violation([]*op{o}, "no operation enqueued %.40s", value).of(subkind.Unwritten)
 			}
 			surplus[value]++
 		}
@@ -100,7 +101,7 @@ func TotalQueue(p *part) finding {
 	case len(lost) <= unseen:
 		return finding{reason: count + " missing, which dequeues with unknown outcomes may have taken"}
 	default:
-		return violation(lost[:1], "its element is never delivered; %s missing in all", count)
+		return violation(lost[:1], "its element is never delivered; %s missing in all", count).of(subkind.Lost)
 	}
 }
 
@@ -160,8 +161,12 @@ func finalSums(p *part, initial int64, isFinal func(o *op, quiet uint64) bool) f
 	for _, o := range finals {
 		seen := l.postings[o.id].seen[0]
 		if !slices.ContainsFunc(sums, func(r span) bool { return r.low <= seen && seen <= r.high }) {
+			kind := subkind.Lost
+			if seen > sums[len(sums)-1].high {
+				kind = subkind.Duplicate
+			}
 			return violation([]*op{o}, "it is a final read; the acknowledged adds give %d, and %s with an unknown "+
-				"outcome cannot make up the difference", sum, printable.Count(len(optional), "add"))
+				"outcome cannot make up the difference", sum, printable.Count(len(optional), "add")).of(kind)
 		}
 	}
 	return valid

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"schism/checker/internal/literal"
+	"schism/checker/internal/subkind"
 	"schism/sim"
 )
 
@@ -38,9 +39,10 @@ func accountLists(p *part) finding {
 		for pair := range slices.Chunk(o.out.Values, 2) {
 			switch {
 			case len(pair) < 2:
-				return violation([]*op{o}, "it shows the account %.40s without a balance", pair[0])
+				return violation([]*op{o}, "it shows the account %.40s without a balance", pair[0]).
+					of(subkind.Malformed)
 			case reader[pair[0]] == o:
-				return violation([]*op{o}, "it shows the account %.40s twice", pair[0])
+				return violation([]*op{o}, "it shows the account %.40s twice", pair[0]).of(subkind.Malformed)
 			}
 			reader[pair[0]] = o
 		}
@@ -155,7 +157,7 @@ func bankLedger(p *part, initial []literal.Account) *ledger {
 func (l *ledger) parse(o *op, text string) int64 {
 	n, err := strconv.ParseInt(cmp.Or(text, "0"), 10, 64)
 	if err != nil && l.malformed.core == nil {
-		l.malformed = violation([]*op{o}, "no sum of the amounts is %.40s", text)
+		l.malformed = violation([]*op{o}, "no sum of the amounts is %.40s", text).of(subkind.Malformed)
 	}
 	return n
 }

@@ -3,6 +3,8 @@ package direct
 import (
 	"math/big"
 	"slices"
+
+	"schism/checker/internal/subkind"
 )
 
 // flow holds the sums of the positive and of the negative changes of a balance.
@@ -76,10 +78,11 @@ func totals(total *big.Int, overdraft bool) Check {
 			sum := new(big.Int)
 			for pair := range slices.Chunk(o.out.Values, 2) {
 				if _, ok := balance.SetString(pair[1], 10); !ok || balance.Sign() < 0 && !overdraft {
-					return violation([]*op{o}, "account %.40s has the balance %.40s", pair[0], pair[1])
+					return violation([]*op{o}, "account %.40s has the balance %.40s", pair[0], pair[1]).
+						of(subkind.Malformed)
 				}
 				if readers[pair[0]] == o {
-					return violation([]*op{o}, "it shows account %.40s twice", pair[0])
+					return violation([]*op{o}, "it shows account %.40s twice", pair[0]).of(subkind.Malformed)
 				}
 				readers[pair[0]] = o
 				sum.Add(sum, balance)
@@ -88,7 +91,8 @@ func totals(total *big.Int, overdraft bool) Check {
 				want, first = sum, o
 			}
 			if sum.Cmp(want) != 0 {
-				return violation([]*op{o, first}, "its total is %s, not %s", sum.String(), want.String())
+				return violation([]*op{o, first}, "its total is %s, not %s", sum.String(), want.String()).
+					of(subkind.Total)
 			}
 		}
 		return finding{}

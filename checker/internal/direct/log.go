@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"schism/checker/internal/subkind"
 	"schism/sim/printable"
 )
 
@@ -59,10 +60,10 @@ func (l *log) replies(p *part) finding {
 		position, err := strconv.ParseInt(o.out.Value, 10, 64)
 		switch {
 		case o.refused():
-			return violation([]*op{o}, "a log refuses no append")
+			return violation([]*op{o}, "a log refuses no append").of(subkind.Malformed)
 		case o.out.Value == "":
 		case err != nil || !l.gaps && strconv.FormatInt(position, 10) != o.out.Value:
-			return violation([]*op{o}, "%.40s is no position", o.out.Value)
+			return violation([]*op{o}, "%.40s is no position", o.out.Value).of(subkind.Malformed)
 		default:
 			l.positions[o] = position
 		}
@@ -82,9 +83,9 @@ func (l *log) prefixes(*part) finding {
 					"the two reads show %.40s and %.40s at the index %d", known[i], value, i)
 			case i < len(known):
 			case l.appends[value] == nil:
-				return violation([]*op{o}, "it shows %.40s, which no operation appended", value)
+				return violation([]*op{o}, "it shows %.40s, which no operation appended", value).of(subkind.Unwritten)
 			case seen[value]:
-				return violation([]*op{o, l.appends[value]}, "it shows %.40s twice", value)
+				return violation([]*op{o, l.appends[value]}, "it shows %.40s twice", value).of(subkind.Duplicate)
 			default:
 				seen[value] = true
 			}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+
+	"schism/checker/internal/subkind"
 )
 
 // Queue checks that a queue is linearizable. With unique values there are only four violations (Henzinger, Sezgin and
@@ -53,11 +55,11 @@ func deliveries(p *part) finding {
 		for _, value := range delivered(o) {
 			s := stocks[value]
 			if s.enqueue == nil {
-				return violation([]*op{o}, "no operation had enqueued %.40s", value)
+				return violation([]*op{o}, "no operation had enqueued %.40s", value).of(subkind.Unwritten)
 			}
 			if s.count == 0 {
 				return violation([]*op{o, s.enqueue, s.dequeue}, "%.40s is delivered more often than it was enqueued",
-					value)
+					value).of(subkind.Duplicate)
 			}
 			stocks[value] = stock{s.count - 1, s.enqueue, o}
 		}

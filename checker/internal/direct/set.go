@@ -3,6 +3,7 @@ package direct
 import (
 	"slices"
 
+	"schism/checker/internal/subkind"
 	"schism/sim"
 )
 
@@ -88,9 +89,9 @@ func (all *memberships) read(o *op) finding {
 	for _, value := range o.out.Values {
 		switch m := all.byValue[value]; {
 		case m == nil || m.adds == 0 && m.lastAdd == 0:
-			return violation([]*op{o}, "it shows %.40s, which no operation had added", value)
+			return violation([]*op{o}, "it shows %.40s, which no operation had added", value).of(subkind.Unwritten)
 		case m.reader == o:
-			return violation([]*op{o}, "it shows %.40s twice", value)
+			return violation([]*op{o}, "it shows %.40s twice", value).of(subkind.Duplicate)
 		case m.absent != nil && m.absent.ret < o.call:
 			return violation([]*op{o, m.absent}, "it shows %.40s, which was removed before it was called", value)
 		default:

@@ -159,7 +159,7 @@ func (s *Shrinking) Confirmed() bool {
 		o.Budget = 0
 	}
 	s.Result.Runs++
-	if r := s.Crew.Run(0, s.Best, o); r != nil && r.ID() == s.Best.Expect {
+	if r := s.Crew.Run(0, s.Best, o); r != nil && s.sameKind(r) {
 		return true
 	}
 	if s.Spin < s.maxSpin() && s.Best.Expect == harness.Livelock {
@@ -232,8 +232,19 @@ func inputs(c *harness.Case) string {
 // sameFailure reports whether r fails as the best case does. A new finding must not shrink into a known one with the
 // same ID, nor a wrong value into a contradiction of versions alone.
 func (s *Shrinking) sameFailure(r *harness.Report) bool {
-	return r.Verdict == checker.Invalid && r.ID() == s.Best.Expect && (r.Known == nil) == (s.report.Known == nil) &&
+	return r.Verdict == checker.Invalid && s.sameKind(r) && (r.Known == nil) == (s.report.Known == nil) &&
 		(!r.Judged().Indirect || s.report.Judged().Indirect || s.report.Verdict != checker.Invalid)
+}
+
+// sameKind reports whether the violation of r has the ID and the subkind of the best case's. Without the subkind, a
+// read of a corrupted value could shrink into a stale read, and the report would explain another bug than the hunt has
+// found. A best case whose run has no verdict accepts any subkind.
+func (s *Shrinking) sameKind(r *harness.Report) bool {
+	if r.ID() != s.Best.Expect {
+		return false
+	}
+	return len(r.Violations) == 0 || len(s.report.Violations) == 0 ||
+		r.Violations[0].Subkind == s.report.Violations[0].Subkind
 }
 
 // accept makes c the best case. r is the report of its run.

@@ -118,8 +118,8 @@ func (s *Shrunk) String() string {
 // Shrink searches for a smaller case whose first violation has the same ID as that of c. First it removes faults,
 // operations, clients and servers. Then it simplifies the network, the disks and the faults, and finally it makes times
 // shorter and rounder. If the violation needs bad luck, such as several losses in a row, the result has them as pins.
-// It may have another seed, and the violation may come about in another way: only its ID is preserved. It ends with a
-// recovery, so that it passes once the bug is fixed, and its guard holds the original run.
+// It may have another seed, and the violation may come about in another way: only its ID and its subkind are preserved.
+// It ends with a recovery, so that it passes once the bug is fixed, and its guard holds the original run.
 func Shrink(ctx context.Context, c *harness.Case, o ShrinkOptions) (*Shrunk, error) {
 	c, err := c.Literal()
 	if err != nil {
@@ -182,6 +182,9 @@ func (s *Shrinking) finish(want string) error {
 	if small.Expect != want {
 		return fmt.Errorf("%s: with full checks, the result of the smaller case is %s", small.Name(), small.Expect)
 	}
+	if !s.again && !s.sameKind(small.Settled) {
+		return fmt.Errorf("%s: with full checks, the smaller case has another subkind of %s", small.Name(), want)
+	}
 	s.Result.Case = small
 	s.Result.toOps = operationsOf(small, small.Settled)
 	s.Result.To.Events = small.Events
@@ -216,7 +219,7 @@ func (s *Shrinking) recovered() *harness.Case {
 		return c
 	}
 	caseedit.RecoverLate(c, cmp.Or(s.failedAt(), s.report.End))
-	if r := s.Crew.Run(0, c, harness.Options{}); r != nil && r.ID() == s.Best.Expect {
+	if r := s.Crew.Run(0, c, harness.Options{}); r != nil && s.sameKind(r) {
 		return c
 	}
 	if caseedit.Recovers(s.original) && !s.again {
