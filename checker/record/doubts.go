@@ -23,6 +23,8 @@ const (
 	// answeredSwap is a compare-and-set whose only known flag is about the whole line. That flag may only say that a
 	// reply came, while one with an unknown name holds the answer.
 	answeredSwap
+	// strayError is an unknown field with a text such as "deadline exceeded", in an operation that counts as a success.
+	strayError
 )
 
 // doubt is a set of lines with one operation that have the same readings.
@@ -53,6 +55,9 @@ func (b *builder) doubt(e *entry, do string, f replyFlag, kind doubtKind) {
 		case placeholder:
 			d.question = ask(e.line, "output."+f.name+"=MEANING", "this %s returns %s, which no operation writes, and "+
 				"which may stand for no value or for no answer", do, quote(f.path))
+		case strayError:
+			d.question = ask(e.line, itemFor("error", f.path), "the unknown field %s may hold an error, so the "+
+				"operation may not have succeeded (if it did, use %s)", quote(f.path), itemFor(ignore, f.path))
 		case answeredSwap: // its question needs the whole file
 		default:
 			d.question = b.falseQuestion(e.line, do, f)
@@ -60,6 +65,24 @@ func (b *builder) doubt(e *entry, do string, f replyFlag, kind doubtKind) {
 		b.h.doubts = append(b.h.doubts, d)
 	}
 	b.h.doubts[i].lines = append(b.h.doubts[i].lines, e.line)
+}
+
+// doubtStrayErrors records a doubt for each unknown field of the successful operation e whose text reads like an error.
+// Such words also occur in harmless fields, as in "role": "leader". So a field is cleared if it has a text in any line
+// with a result, and the user is asked only if a violation depends on it.
+func (b *builder) doubtStrayErrors(e *entry, env *envelope, fields []unknownField) {
+	hasResult := returnsValue(env.do) && !env.content.empty() || env.do == "txn" && isTransaction(e.output)
+	for _, f := range fields {
+		p := pairing{"error", f.path}
+		isWords := f.value.is(kindText) || f.value.is(kindKeyword) || f.value.is(kindSymbol)
+		switch {
+		case !isWords || f.value.empty() || b.fields.innocent[p]:
+		case hasResult || b.fields.is(f, incidental):
+			b.fields.innocent[p] = true
+		case b.errors.class(f.value.text) == transient:
+			b.doubt(e, env.do, replyFlag{name: f.path, path: f.path}, strayError)
+		}
+	}
 }
 
 // weighDoubts drops the doubts that the whole file dispels, and turns those that it cannot bound into questions. If the
@@ -75,6 +98,8 @@ func (b *builder) weighDoubts() {
 			return slices.ContainsFunc(op.flags, flagUse.decides) || op.refusedByStatus
 		case placeholder:
 			return false
+		case strayError:
+			return b.fields.innocent[pairing{"error", d.flag}]
 		case answeredSwap:
 			d.question = b.unknownFlagQuestion(op, func(use flagUse) bool { return use.trues < op.answered })
 			return d.question == nil

@@ -69,6 +69,8 @@ type fieldCheck struct {
 	// innocent records for each pairing whether its fields occur together.
 	innocent map[pairing]bool
 	suspects []suspect
+	// filled holds the parts of operations that some line has; see observePart.
+	filled map[string]bool
 	// first holds the first value of each field that may be a key.
 	first map[pairing]string
 	// varying holds the paths of those that have had another value since, and carriers where they occur.
@@ -84,10 +86,19 @@ type fieldCheck struct {
 // pairing is an expected field, and the path of an unknown one that may stand for it.
 type pairing struct{ expected, path string }
 
-// carrier is the path of an unknown field in reads, or in other operations.
+// carrier is the path of an unknown field in reads, in compare-and-sets, or in other operations.
 type carrier struct {
-	path  string
-	reads bool
+	path         string
+	reads, swaps bool
+}
+
+// isShared records that a field occurs in the operation do, and reports whether it also occurs in another of these
+// three groups of operations.
+func (c *fieldCheck) isShared(path, do string) bool {
+	own := carrier{path, returnsValue(do), do == "cas"}
+	c.carriers[own] = true
+	return slices.ContainsFunc([]carrier{{path, true, false}, {path, false, true}, {path, false, false}},
+		func(other carrier) bool { return other != own && c.carriers[other] })
 }
 
 // suspect is the first line that has a field in place of an expected one.
@@ -98,7 +109,7 @@ type suspect struct {
 
 func newFieldCheck() fieldCheck {
 	return fieldCheck{innocent: make(map[pairing]bool), first: make(map[pairing]string),
-		varying: make(map[string]bool), carriers: make(map[carrier]bool),
+		filled: make(map[string]bool), varying: make(map[string]bool), carriers: make(map[carrier]bool),
 		traits: make(map[string]trait), plains: make(map[string]string), paths: make(map[[2]string]string)}
 }
 
@@ -169,14 +180,13 @@ func (c *fieldCheck) varies(expected string, f unknownField) bool {
 
 // observeKey looks for the key of a request among unknown fields. If the request has none, a field is suspect if its
 // name suggests a key. So is any field that is not incidental, if it is a part of the input, or if the model needs
-// keys and both reads and changes have it.
+// keys and different kinds of operations have it.
 func (c *fieldCheck) observeKey(line int, fields []unknownField, do string, hasKey, needsKey bool) {
 	c.observe(line, fields, "key", hasKey, func(f unknownField) bool {
 		if f.value.empty() || f.value.is(kindBool) {
 			return false
 		}
-		c.carriers[carrier{f.path, returnsValue(do)}] = true
-		shared := f.inner || do == "" || c.carriers[carrier{f.path, !returnsValue(do)}]
+		shared := c.isShared(f.path, do) || f.inner || do == ""
 		likely := c.is(f, likeKey|likeScope) || f.inner && needsKey && c.plain(f.path) == "id" ||
 			(f.inner || needsKey) && !c.is(f, incidental|likeAmount|likeResult)
 		c.varying[f.path] = c.varying[f.path] || likely && c.varies("key", f)
@@ -199,7 +209,9 @@ const maxNamed = 5
 // questions returns a question for each expected field that has suspects which were not cleared. A field that is
 // suspected of several roles is asked about once.
 func (c *fieldCheck) questions() (all []*question) {
-	open := slices.DeleteFunc(slices.Clone(c.suspects), func(s suspect) bool { return c.innocent[s.pairing] })
+	open := slices.DeleteFunc(slices.Clone(c.suspects), func(s suspect) bool {
+		return c.innocent[s.pairing] || c.filled[s.expected]
+	})
 	for len(open) > 0 && len(all) <= maxQuestions {
 		first, likeliest := open[0], open[0]
 		var paths []string
@@ -234,6 +246,8 @@ func (s suspect) question(paths []string) *question {
 			quote(s.path), harmless)
 	case result, answer:
 		s.expected = "output"
+	case anyArgument, anyResult, anyAnswer, anyReply:
+		s.expected = fieldOfPart[s.expected]
 	}
 	var names []string
 	for _, path := range paths[:min(len(paths), maxNamed)] {

@@ -129,14 +129,20 @@ func (b *builder) settle(e *entry, env *envelope, returned bool) {
 	if m != meansOK {
 		if env.failure != nil || stated || !env.status.empty() {
 			b.habits.of(env.do).refusedByStatus = true
+		} else if slices.ContainsFunc(env.flags, func(f replyFlag) bool { return f.implied }) {
+			// The line may lack its flag because it got no reply, and not because the flag is false.
+			b.report(b.fields.hiddenOutcome(e.line, e.others))
+			b.doubtStrayErrors(e, env, e.others)
 		}
 		return
 	}
 	if !stated {
 		b.report(b.fields.hiddenOutcome(e.line, e.others))
+		b.doubtStrayErrors(e, env, e.others)
 	}
 	if e.outcome.empty() {
 		b.report(b.fields.hiddenOutcome(e.line, env.others))
+		b.doubtStrayErrors(e, env, env.others)
 	}
 }
 

@@ -75,10 +75,8 @@ func (b *requestBuilder) observeAmount(e *entry, do string, fields []unknownFiel
 // observeOutput looks for the reply to a successful request among the unknown fields of e, and of its envelope. The
 // parameter output is the field that was read, or nil.
 func (b *requestBuilder) observeOutput(e *entry, in *model.Request, output *value, env *envelope) {
-	refusal := func(f unknownField) bool {
-		yes, isAnswer := answers[f.value.word()]
-		return isAnswer && !yes && b.mayRefuse(in)
-	}
+	refusal := func(f unknownField) bool { return isRefusal(f) && b.mayRefuse(in) }
+	b.fields.observePart(e.line, e.others, anyReply, !outputOf(e).empty(), isReplyStruct)
 	if env.meaning != meansOK || env.notFound {
 		return // the reply has no value that could stand elsewhere
 	}
@@ -87,6 +85,10 @@ func (b *requestBuilder) observeOutput(e *entry, in *model.Request, output *valu
 	})
 	if outputOf(e) == nil && returnsValue(in.Do) {
 		b.observeResult(e, output)
+	}
+	b.observeReply(e.line, e.others, in.Do, env.content, env.decided)
+	if in.Do == "txn" {
+		b.observeReply(e.line, env.others, in.Do, env.content, env.decided)
 	}
 	counts := in.Do == "acquire" || in.Do == "add" && b.is("counter") || in.Do == "append" && b.is("log")
 	b.fields.observe(e.line, env.others, "output", !env.absent, func(f unknownField) bool {
@@ -108,10 +110,17 @@ func (b *requestBuilder) observeResult(e *entry, got *value) {
 
 // observeEvent looks for unknown fields of e that change the meaning of its event.
 func (b *requestBuilder) observeEvent(e *entry, ev *event) {
-	if len(e.others) == 0 {
+	if isNemesis(ev.process) {
 		return
 	}
 	do := model.Operation(ev.do)
+	b.observeArgument(e, ev, do)
+	if ev.kind == "ok" && !ev.missing {
+		b.observeReply(e.line, e.others, do, ev.value, false)
+	}
+	if len(e.others) == 0 {
+		return
+	}
 	read := ev.kind == "ok" && returnsValue(do) && !ev.missing
 	b.fields.observe(e.line, e.others, "value", e.value != nil || e.output != nil, func(f unknownField) bool {
 		return !f.value.empty() && (read || ev.kind == "invoke" && do == "write")
@@ -119,11 +128,11 @@ func (b *requestBuilder) observeEvent(e *entry, ev *event) {
 	switch {
 	case read:
 		b.observeResult(e, ev.value)
-	case ev.kind != "invoke" || isNemesis(ev.process) || !isOperation(do):
+	case ev.kind != "invoke" || !isOperation(do):
 	case !b.is("bank"):
 		b.observeAmount(e, do, e.others)
 		b.fields.observeKey(e.line, e.others, do, ev.key != nil || ev.value.isPair() && do != "cas" ||
-			b.shape == keyed, false)
+			b.shape == keyed, b.is("kv"))
 	}
 }
 

@@ -66,7 +66,7 @@ func (f Fields) ReadTransactions(r io.Reader, objects txn.Object) (*Transactions
 // has no lenient form.
 func (b *transactionBuilder) askAboutDoubts() error {
 	for _, d := range b.h.doubts {
-		if d.kind == falseFlag {
+		if d.kind == falseFlag || d.kind == strayError {
 			b.questions.add(d.question)
 		}
 	}
@@ -99,6 +99,9 @@ func (b *transactionBuilder) add(e *entry) error {
 		return err
 	}
 	b.habits.readsInValue = b.habits.readsInValue || e.value != nil
+	if ev.kind == "ok" {
+		b.fields.observePart(e.line, e.others, anyResult, hasReads(ev.value), holdsAccesses)
+	}
 	return b.event(&ev)
 }
 
@@ -107,6 +110,7 @@ func (b *transactionBuilder) complete() error { return nil }
 
 // operation adds a whole transaction.
 func (b *transactionBuilder) operation(e *entry) error {
+	b.fields.observePart(e.line, e.others, anyReply, !e.output.empty(), isReplyStruct)
 	env := b.openOutput(e)
 	op, err := b.appendTimed(e, []txn.Op(nil), &env)
 	if err != nil {
@@ -126,9 +130,8 @@ func (b *transactionBuilder) operation(e *entry) error {
 	if input == nil {
 		return b.askField(e, "input=NAME", "the accesses of the transaction as input")
 	}
-	b.fields.observe(e.line, e.others, "output", e.output != nil, func(f unknownField) bool {
-		return isTransaction(f.value)
-	})
+	b.fields.observe(e.line, e.others, "output", e.output != nil, holdsAccesses)
+	b.fields.observePart(e.line, e.others, anyResult, hasReads(e.output) || hasReads(input), holdsAccesses)
 	op.Input, err = b.accesses(input, op.Outcome == sim.OK)
 	if err != nil || !answered {
 		return err
@@ -176,7 +179,8 @@ func (b *transactionBuilder) textOperation(op *sim.Op, e *entry) error {
 
 // isTransaction reports whether v begins like a list of accesses.
 func isTransaction(v *value) bool {
-	return v.is(kindList) && len(v.items) > 0 && len(v.items[0].items) > 1 && isOperation(v.items[0].items[0].word())
+	return v.is(kindList) && len(v.items) > 0 && len(v.items[0].items) > 1 &&
+		isOperation(model.Operation(v.items[0].items[0].word()))
 }
 
 // event adds one of Jepsen's events.
