@@ -55,8 +55,9 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 	if o.Command == nil {
 		o.Command = noCommand
 	}
-	res := &Result{Verdict: r.Verdict().String(), Wall: r.Wall, KnownRuns: r.Known, Notices: r.Notices,
+	res := &Result{Verdict: r.Verdict().String(), Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
 		Figures: r.figures(), NotTested: r.notTested(&o)}
+	res.Include(r.plantedLosses())
 	if o.RequireMarks && len(r.Unreached) > 0 {
 		res.Verdict = r.Verdict().And(checker.Unknown).String()
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/result"
 	"schism/sim"
 )
@@ -35,6 +36,8 @@ type HuntSummary struct {
 	ChecksOff []string `json:"checks_off,omitempty"`
 	// EndedEarly counts the runs that a known finding has ended before they could be judged.
 	EndedEarly int `json:"ended_early,omitempty"`
+	// Losses is opaque. It counts, by class of faults, the runs in which a lost update would have shown.
+	Losses promise.Tally `json:"planted_losses,omitempty"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
 	// Spread is opaque. It counts the outcomes by ranges of seeds, for the page of the hunt.
@@ -50,12 +53,16 @@ type FindingGroup struct {
 }
 
 // summaryOf returns the summary of one run, which the given seed repeats. Its finding is nil if the run is valid.
+// The runner of r must not have made another run since.
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
 		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r),
 		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff}
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
+	}
+	if finding == nil || finding.Known {
+		s.Losses = plantLoss(r)
 	}
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
@@ -100,6 +107,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Used = s.Used.Max(other.Used)
 	s.Obligations = addObligations(s.Obligations, other.Obligations)
 	s.Groups = addGroups(s.Groups, other.Groups, compareSubkinds)
+	s.Losses = s.Losses.Add(other.Losses)
 	s.Faults.add(other.Faults)
 	s.Notices = addNotices(s.Notices, other.Notices)
 	for _, m := range other.Reached {

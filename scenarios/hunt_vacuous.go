@@ -5,20 +5,21 @@ import (
 	"path"
 	"reflect"
 	"slices"
-	"strings"
 
-	"schism/checker"
+	"schism/scenarios/internal/promise"
 	"schism/sim/printable"
 )
 
-// Vacuous reports whether the scenario has no verdict although its runs have one. That is so in four cases:
+// Vacuous reports whether the scenario has no verdict although its runs have one. That is so in these cases:
 //
 //   - None of its operations succeeded. A system that never answers passes every check of safety.
-//   - A known finding ended each of its runs, so that no history was judged.
-//   - In each run of its system the answers were wrong, and a known finding without any condition has hidden that. Such
-//     a hunt would pass whatever the servers answer.
+//   - A known finding ended each run of its system, so that no history was judged.
+//   - Its system has a ready workload, and in some class of faults the hunt could not have seen a lost update: a known
+//     finding hides every loss, or known findings kept each of ten or more runs from being judged.
 //   - Its system has a ready workload with reads, and no read in any of the system's scenarios returned written data.
 //     Empty replicas always agree.
+//   - Its system has a service of its own, in which a hunt cannot plant a loss, and a known finding either ended each
+//     run of the scenario, or hides all wrong answers and has matched each run of the system.
 //
 // Vacuous is false if the runs have found an unexpected violation or a mutant. NoVerdict describes the case.
 func (t *Tally) Vacuous() bool {
@@ -33,13 +34,30 @@ func noVerdict(t *Tally, sum *HuntSummary) string {
 	switch {
 	case t.hasFound():
 		return ""
-	case sum.Runs > 0 && sum.EndedEarly == sum.Runs:
-		return fmt.Sprintf("known findings ended every run before it was judged, or kept a server down (%s)",
-			printable.Count(sum.Runs, "run"))
+	case sum.hasEndedEarly() && len(sum.Losses) > 0: // the classes of the whole system decide
+		return ""
+	case sum.hasEndedEarly():
+		return endedEarly(sum)
 	case t.Operations.noneSucceeded():
 		return t.Operations.String()
 	}
 	return ""
+}
+
+// hasEndedEarly reports whether known findings have kept each run from being judged.
+func (s *HuntSummary) hasEndedEarly() bool { return s.Runs > 0 && s.EndedEarly == s.Runs }
+
+func endedEarly(sum *HuntSummary) string {
+	return fmt.Sprintf("known findings ended every run before it was judged, or kept a server down (%s)",
+		printable.Count(sum.Runs, "run"))
+}
+
+// systemOf returns the name of a scenario without its last part. A name of one part is a system of its own.
+func systemOf(s *Scenario) string {
+	if name := path.Dir(s.Name); name != "." {
+		return name
+	}
+	return s.Name
 }
 
 // systemRuns adds up the scenarios of one system in a hunt.
@@ -48,29 +66,28 @@ type systemRuns struct {
 	sum  HuntSummary
 	// tallies points to those of the scenarios that had runs.
 	tallies []*Tally
+	// scenarios also lists those without a run.
+	scenarios []*Scenario
 }
 
-// systems groups the scenarios that had runs by their names without the last part. A name of one part is a system of
-// its own.
+// systems groups the scenarios by their systems, and returns those that had runs.
 func (r *HuntReport) systems() (all []*systemRuns) {
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
-		if t.Runs == 0 {
-			continue
-		}
-		name := path.Dir(t.Scenario.Name)
-		if name == "." {
-			name = t.Scenario.Name
-		}
+		name := systemOf(t.Scenario)
 		at := slices.IndexFunc(all, func(s *systemRuns) bool { return s.name == name })
 		if at < 0 {
 			at = len(all)
 			all = append(all, &systemRuns{name: name})
 		}
-		all[at].sum.Add(&r.Summaries[i])
-		all[at].tallies = append(all[at].tallies, t)
+		s := all[at]
+		s.scenarios = append(s.scenarios, t.Scenario)
+		if t.Runs > 0 && i < len(r.Summaries) {
+			s.sum.Add(&r.Summaries[i])
+			s.tallies = append(s.tallies, t)
+		}
 	}
-	return all
+	return slices.DeleteFunc(all, func(s *systemRuns) bool { return len(s.tallies) == 0 })
 }
 
 // concludeSystems adds the results that need all scenarios of a system, since one short run may by chance read nothing,
@@ -95,8 +112,15 @@ func (r *HuntReport) concludeSystems() (sentences []string) {
 
 // noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
+	if reason := s.blindness(); reason != "" {
+		return reason
+	}
+	hasPlanted := len(s.sum.Losses) > 0
+	if hasPlanted && s.sum.hasEndedEarly() {
+		return endedEarly(&s.sum)
+	}
 	for _, g := range s.sum.Groups {
-		if g.Runs == s.sum.Runs && g.Best.Known && s.hidesAllAnswers(g.Best.ID) {
+		if !hasPlanted && g.Runs == s.sum.Runs && g.Best.Known && s.hidesAllAnswers(g.Best.ID) {
 			return fmt.Sprintf("every run has the violation %s (%s), whose known finding hides any other wrong answer",
 				g.Best.ID, printable.Count(g.Runs, "run"))
 		}
@@ -117,7 +141,7 @@ func (s *systemRuns) noVerdict() string {
 // hidesAllAnswers reports whether id is that of a judge of the answers, and each scenario lists it as known without any
 // further condition.
 func (s *systemRuns) hidesAllAnswers(id string) bool {
-	if id != checker.Linearizability && !strings.HasPrefix(id, checker.LevelCheck("")) {
+	if !promise.IsWrongAnswer(id) {
 		return false
 	}
 	isUnconditional := func(k KnownFinding) bool { return reflect.DeepEqual(k, KnownFinding{ID: id, Reason: k.Reason}) }

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"schism/nemesis"
@@ -21,6 +22,9 @@ import (
 // late-votes, bare-quorum, few-copies and small. Whole programs also get stalls. No scenario damages a file; see
 // [DamagedFiles].
 //
+// A system with a ready workload of package services also gets one-crash and late-crash, which crash all servers after
+// a quiet time. If the workload has promises, the classes of faults beyond the last one are added to y.Assumes.
+//
 // Whole programs with dependencies also get cut-off, late-replies, outage and mixed; with a lease, paused-holder,
 // early-heal, crashed-holder, stalled-holder, candidates, handover and wrong-clocks; and with a next release, upgrade.
 // Those without clients get only these, and calm.
@@ -32,6 +36,7 @@ import (
 // need more servers than y has. The scenarios have five servers, or the numbers in y.Sizes; small has three if the
 // system allows that. They have four or five clients, or none if y describes none.
 func Usual(name string, y System) []*Scenario {
+	y.Assumes |= harness.WorkloadOf(&y).Assumes()
 	if y.Protocol.Goroutines && y.Assumes&nemesis.TakesProcesses != 0 {
 		y.Assumes |= nemesis.TakesCause | nemesis.TakesDiskSuccess // a program restarts after a signal or a disk error
 	}
@@ -56,6 +61,7 @@ func consensusScenarios(name string, y System) []*Scenario {
 		faultplan.IsolateLeader, faultplan.OneWay, faultplan.Bridge, faultplan.Ring, faultplan.CrashStorm,
 		faultplan.ClockSkew} {
 		t.Doc = docFor(t, y.Sizes)
+		t = withPlainCrashes(t, y.Assumes)
 		if t.Budget.Takes&y.Assumes == 0 {
 			all = append(all, hostUsual(t, usualClients, y))
 		}
@@ -69,8 +75,14 @@ func consensusScenarios(name string, y System) []*Scenario {
 	}, faultplan.Dense(swarm), faultplan.Aimed(swarm)} {
 		all = append(all, hostUsual(t, usualClients, y))
 	}
-	if t := faultplan.Startup(y.Startup); y.Startup > 0 && t.Budget.Takes&y.Assumes == 0 {
-		all = append(all, hostUsual(t, usualClients, y))
+	startup := withPlainCrashes(faultplan.Startup(y.Startup), y.Assumes)
+	if y.Startup > 0 && startup.Budget.Takes&y.Assumes == 0 {
+		all = append(all, hostUsual(startup, usualClients, y))
+	}
+	if harness.WorkloadOf(&y) != nil {
+		for _, t := range situations.RareCrashes(&y) {
+			all = append(all, Hosting(harness.Scenario(t), y))
+		}
 	}
 	for _, t := range situations.For(&y) {
 		all = append(all, hostUsual(t, t.Clients, y))
@@ -80,6 +92,35 @@ func consensusScenarios(name string, y System) []*Scenario {
 		fit(s, name)
 	}
 	return all
+}
+
+// withPlainCrashes turns the power losses of a template into crashes of the process if the system assumes that there
+// are none. Otherwise that assumption would also remove the scenarios with the most crashes.
+func withPlainCrashes(t faultplan.Template, assumes nemesis.Takes) faultplan.Template {
+	if t.Budget.Takes&assumes != nemesis.TakesUnsynced {
+		return t
+	}
+	var plain func(f nemesis.Fault) nemesis.Fault
+	plain = func(f nemesis.Fault) nemesis.Fault {
+		switch f := f.(type) {
+		case nemesis.Before:
+			return nemesis.Before{At: f.At, Do: plain(f.Do)}
+		case nemesis.Crash:
+			return nemesis.Crash{Target: f.Target}
+		}
+		return f
+	}
+	plan := t.Plan
+	t.Plan = func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		schedule := plan(c, servers, clients)
+		for i := range schedule {
+			schedule[i].Do = plain(schedule[i].Do)
+		}
+		return schedule
+	}
+	t.Budget.Takes &^= nemesis.TakesUnsynced
+	t.Doc = strings.NewReplacer(", often with a loss of power", "", " and lose power", "").Replace(t.Doc)
+	return t
 }
 
 // usualFaults returns the faults of the random scenarios of the system y.

@@ -15,14 +15,10 @@ func TestReportEndsWithAWayPastItsViolation(t *testing.T) {
 	test := &transcript{T: t}
 	scenarios.Hunt(test, s, scenarios.WithShrinking(300), scenarios.WithArtifacts(t.TempDir()))
 	report := strings.Join(test.lines, "\n")
-	for _, want := range []string{
-		`ID: "linearizability", Subkind: "order", Takes: nemesis.TakesProcesses | nemesis.TakesUnsynced, ` +
-			`Reason: "not fixed yet"})`,
-		"\n           system.Assumes |= nemesis.TakesUnsynced\n",
-	} {
-		if _, end, _ := strings.Cut(report, "\nidentity "); !strings.Contains(end, want) {
-			t.Errorf("want %q at the end of\n%s", want, report)
-		}
+	_, end, _ := strings.Cut(report, "\npast it ")
+	if !strings.Contains(end, "\n           system.Assumes |= nemesis.TakesUnsynced\n") ||
+		strings.Contains(end, "KnownFinding") {
+		t.Errorf("want an assumption, and no finding that hides the judge, at the end of\n%s", report)
 	}
 
 	hunt := func(table scenarios.Table) *scenarios.HuntReport {

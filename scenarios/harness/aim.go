@@ -63,7 +63,7 @@ func (h *host) trackerConfig() copies.Config {
 		c.MayBeDown = (servers - 1) / 2
 	}
 	switch words := strings.Fields(h.Run.model); {
-	case slices.Contains(words, "convergent"): // updates may be lost
+	case slices.Contains(words, "convergent"), h.Run.mayLose(): // updates may be lost
 	case slices.Contains(words, "eventual"): // replication may follow the answer
 		c.Needed = 1
 	default:

@@ -95,6 +95,9 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	if s.passesExits() {
 		drawn.Settings = append(drawn.Settings, Setting{Name: knownExits, Value: asListed})
 	}
+	if p := r.Host.Run.promises; p != nil && p.Workload != nil && len(p.Workload.Promises) > 1 {
+		drawn.Settings = append(drawn.Settings, Setting{Name: promisedClass, Value: asStruck})
+	}
 	return drawn
 }
 

@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
@@ -20,6 +21,8 @@ type Deployment struct {
 	NoClients bool
 	// Settle is the least Scenario.Settle with which the lease can be judged.
 	Settle time.Duration
+	// Workload describes the service of the clients if that is a ready one.
+	Workload *promise.Workload
 }
 
 // Dependency is a program that the servers use. Faults lists the assumptions that plans may take from its nodes.

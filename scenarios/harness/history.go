@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"io"
 	"slices"
 
@@ -10,12 +11,20 @@ import (
 )
 
 // WriteHistory writes the operations of the clients as lines of JSON, which other tools can judge; see
-// [checker.WriteHistory]. If the run has a story, the faults and the changes of leaders are written, too.
+// [checker.WriteHistory]. If the run has a story, the faults and the changes of leaders are written, too. Under a
+// promise that lets a crash lose recent updates, the history is written as the judge has got it.
 func (r *Report) WriteHistory(w io.Writer) error {
 	var notes []checker.Note
 	history := outputs(r.History)
 	if r.model != "" {
-		notes, history = append(notes, checker.Note{Kind: "model", Text: r.model}), withListOutputs(history)
+		notes = append(notes, checker.Note{Kind: "model", Text: r.model})
+		history = withListOutputs(history)
+	}
+	if r.ready != nil && r.ready.owed.MayLose > 0 {
+		history = r.ready.Excuse(r.ready.Workload.Model, history, r.ready.owed.MayLose)
+		text := fmt.Sprintf("a crash may lose the last %v, so the updates at risk have an unknown outcome here, "+
+			"and the reads that rest on them are left out", r.ready.owed.MayLose)
+		notes = append(notes, checker.Note{Kind: "promise", Text: text})
 	}
 	for i := range r.Moments {
 		switch m := &r.Moments[i]; m.Kind {

@@ -112,9 +112,10 @@ func (r *Report) matchKnown(settings []Setting) {
 	}
 }
 
-// WayPast returns the lines with which a report of the run ends: a [KnownFinding] for its violation and, if the run was
-// shrunk, the assumption or the settings that leave out what it needs, as Go code. original is the run from which r
-// was shrunk, or nil. The result is "" without a new violation, and for mutants and built-in systems.
+// WayPast returns the lines with which a report of the run ends: the ways in which a hunt can continue. For a wrong
+// answer that is a weaker promise, and otherwise a [KnownFinding]. If the run was shrunk, they include the assumption
+// or the settings that leave out what it needs, as Go code. original is the run from which r was shrunk, or nil. The
+// result is "" without a new violation, and for mutants and built-in systems.
 func (r *Report) WayPast(original *Report) string {
 	s := r.Scenario
 	isBuiltIn := s.listed != nil // unlike InTable, this holds for the copy that a case runs, too

@@ -93,7 +93,8 @@ func PassExit(r *Run, v *sim.Violation, down time.Duration) bool {
 		soFar.matchKnown(r.settings)
 		exit.finding = soFar.Known
 	}
-	if exit.finding == nil && !log.allows(v.ID) {
+	isSurveyed := r.promises != nil && r.promises.PassesExit != nil && r.promises.PassesExit(v)
+	if exit.finding == nil && !log.allows(v.ID) && !isSurveyed {
 		return false
 	}
 	log.passed = append(log.passed, exit)

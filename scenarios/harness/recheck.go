@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
@@ -106,11 +107,13 @@ func (c *readyClient[I, O]) awaitRetry(out *sim.Effects) {
 
 // Literal returns a case with the result of c in which nothing is left for the run to decide by its own course. Its
 // reads name their keys, and it does not depend on Scenario.Known: it lists the known exits that it passes, and if its
-// result is a known exit, its run ends there. Settle, Explain and shrinking begin with this step.
+// result is a known exit, its run ends there. If the system has several promises, the case names the class of faults
+// that selects its promise. Settle, Explain and shrinking begin with this step.
 func (c *Case) Literal() (*Case, error) {
 	isRechecking := func(s Setting) bool { return s.Name == recheckingClients && s.Value == "true" }
 	recheck := slices.IndexFunc(c.Settings, isRechecking)
-	if recheck < 0 && !c.passesListedExits() {
+	class := slices.IndexFunc(c.Settings, isClassAsStruck)
+	if recheck < 0 && class < 0 && !c.passesListedExits() {
 		return c, nil
 	}
 	r, err := c.Run(Options{NoDigest: true, Repeats: true})
@@ -125,6 +128,9 @@ func (c *Case) Literal() (*Case, error) {
 		for _, op := range r.rechecked {
 			literal.Workload[op.client.Number()-1][op.n] = op.line
 		}
+	}
+	if class >= 0 && r.ready != nil {
+		literal.Settings[class].Value = max(promise.NoFaults, r.ready.Struck).Word()
 	}
 	if c.passesListedExits() {
 		literal.listOwnExits(r)

@@ -96,6 +96,8 @@ type Report struct {
 	of *Case
 	// model is ServiceOf.Model.
 	model string
+	// ready is nil unless the service of the run is a ready workload.
+	ready *ReadyRun
 	// drawsLeaders is set by Run.DrawLeaders.
 	drawsLeaders bool
 }

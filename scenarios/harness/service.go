@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 	"schism/sim/printable"
 	"schism/sim/recipe"
@@ -82,6 +83,8 @@ type ServiceOf[I, O any] struct {
 	// Model names the model, level and initial state with which the subcommand check judges as Judge does, such as
 	// "bank total a=10 b=10". A history file then begins with it, and needs no flags. It may be empty.
 	Model string
+	// Ready is set by package services. It is exported for schism's own packages only.
+	Ready *promise.Workload
 }
 
 // Call is one operation of a client, with the pause before it. It prints as "120ms n3 put x 1.2".
@@ -126,6 +129,7 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 	if y.Setup != nil {
 		y.Setup(r, &y)
 	}
+	r.checkReady(y.Ready)
 	r.model = y.Model
 	r.hasFinalReads = y.Final.Reads != nil
 	r.hasOrdinaryReads = y.Final.Ordinary != nil

@@ -5,6 +5,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -22,12 +23,15 @@ type clients interface {
 	// program returns the program of the clients, or nil if they need none.
 	program() *Program
 	service(r *node.Run, program func(sim.NodeID) *node.Program) harness.Service
+	// ready describes the service if it is known to be a ready workload, and is nil otherwise.
+	ready() *promise.Workload
 }
 
 // Client returns clients that each run the program p, whose main function calls [Serve]. The service, such as
 // one of package services, draws their operations and judges the outputs, which must survive encoding as JSON.
 func Client[I, O any](p Program, service harness.ServiceOf[I, O]) Clients {
-	return programClients[I, O]{p, func(*harness.Run) harness.ServiceOf[I, O] { return service }, checkService(service)}
+	of := func(*harness.Run) harness.ServiceOf[I, O] { return service }
+	return programClients[I, O]{main: p, of: of, workload: service.Ready, err: checkService(service)}
 }
 
 // ClientFor is [Client] for a service that depends on the run, for example on the number of its servers.
@@ -38,7 +42,9 @@ func ClientFor[I, O any](p Program, service func(*harness.Run) harness.ServiceOf
 type programClients[I, O any] struct {
 	main Program
 	of   func(*harness.Run) harness.ServiceOf[I, O]
-	err  error
+	// workload is nil for the clients of ClientFor.
+	workload *promise.Workload
+	err      error
 }
 
 func checkService[I, O any](y harness.ServiceOf[I, O]) error {
@@ -51,6 +57,8 @@ func checkService[I, O any](y harness.ServiceOf[I, O]) error {
 func (c programClients[I, O]) check() (clients, error) { return c, c.err }
 
 func (c programClients[I, O]) program() *Program { return &c.main }
+
+func (c programClients[I, O]) ready() *promise.Workload { return c.workload }
 
 func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *node.Program) harness.Service {
 	y := c.of(r.Run)

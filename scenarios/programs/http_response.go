@@ -112,7 +112,7 @@ func (c *httpClients) succeeds(x *httpExchange) bool {
 	case !x.strict:
 	case x.status == http.StatusAccepted:
 		// The operation may take effect later (RFC 9110, section 15.3.3), which only these levels allow.
-		return x.shape == request.Ack && (c.workload.Level == "eventual" || c.workload.Level == "convergent")
+		return x.shape == request.Ack && (c.level() == "eventual" || c.level() == "convergent")
 	case x.status == http.StatusPartialContent, x.status == http.StatusMultiStatus:
 		return false
 	}

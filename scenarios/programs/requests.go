@@ -10,6 +10,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/padding"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/request"
 	"schism/scenarios/services"
 )
@@ -78,6 +79,18 @@ func (t *requestTemplates) check(field string) error {
 	return nil
 }
 
+// ready implements clients.
+func (t *requestTemplates) ready() *promise.Workload { return t.workload.Service().Ready }
+
+// level returns the level that holds without faults.
+func (t *requestTemplates) level() string {
+	w := &t.workload
+	if len(w.Promises) > 0 && w.Promises[0].Level != "" {
+		return w.Promises[0].Level
+	}
+	return cmp.Or(w.Level, "linearizable")
+}
+
 // spreadKeys gives most runs of a linearizable key-value cluster many keys, unless the user has chosen them. With three
 // keys, a value that one server has lost is overwritten long before that server leads and answers a read. Three keys
 // remain the best way to see a stale read.
@@ -87,7 +100,7 @@ func (b *blueprint) spreadKeys() {
 	if t == nil || slices.Max(b.sizes) == 1 || b.writesBlanks() {
 		return
 	}
-	if w := &t.workload; w.Model == "kv" && cmp.Or(w.Level, "linearizable") == "linearizable" && len(w.Keys) == 0 {
+	if w := &t.workload; w.Model == "kv" && t.level() == "linearizable" && len(w.Keys) == 0 {
 		w.Keys = []int{few, many, many}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/internal/padding"
+	"schism/scenarios/internal/promise"
 )
 
 // drawer draws the operations of one run.
@@ -31,7 +32,7 @@ const (
 	probeKey = "probe"
 	probes   = 6
 	// probeClient begins the values of the probes, and those of the writes in turns.
-	probeClient = "0"
+	probeClient = promise.ProbeClient
 )
 
 // keyName returns the name of the i-th key: x, y, z, k4, k5 and so on.
@@ -119,7 +120,7 @@ func (s *service) probes() []model.Request {
 	for i := range probes {
 		// The choice 1 makes an access of a transaction an append.
 		pick := func(n int) int { return min(1, n-1) }
-		r := s.newDrawer(s.Keys[0], 0).request(do, pick, fmt.Sprint(probeClient, ".", i+1))
+		r := s.newDrawer(s.keysAt(s.ready.Promises[0].Level)[0], 0).request(do, pick, fmt.Sprint(probeClient, ".", i+1))
 		if s.Model == "kv" {
 			r.Key = probeKey
 		}

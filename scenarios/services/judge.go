@@ -1,22 +1,58 @@
 package services
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/checker/model"
 	"schism/checker/txn"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
-// judge implements ServiceOf.Judge.
-func (s *service) judge(history []sim.Op, budget checker.Budget) []checker.Report {
-	r := s.judgeAt(s.Level, history, budget)
+// judgeRun judges the history of a run by the promise that the run is owed. run is nil for a history that the caller
+// passes to ServiceOf.Judge by itself; then the first promise applies, without its window.
+func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Budget) []checker.Report {
+	var r checker.Report
+	level := s.ready.Promises[0].Level
+	if run == nil {
+		r = s.judgeAt(level, history, budget)
+	} else {
+		level, r = s.judgeOwed(run, history, budget)
+		run.Check = r.Check
+	}
 	if r.Title == "" && r.Check != checker.Linearizability {
-		r.Title = s.Level
+		r.Title = level
 	}
 	return []checker.Report{r}
+}
+
+// judgeOwed returns the level that a run is owed, and the report on its history.
+func (s *service) judgeOwed(run *promise.Run, history []sim.Op, budget checker.Budget) (string, checker.Report) {
+	p, isCovered := run.Owed()
+	if !isCovered {
+		return p.Level, checker.NotTold(checker.LevelCheck(p.Level), fmt.Sprintf(
+			"the run has %s, and Workload.Promises ends with %s; add a promise, or leave these faults out",
+			run.Class(), p.UpTo))
+	}
+	judge := func(window time.Duration) checker.Report {
+		return s.judgeAt(p.Level, run.Excuse(s.Model, history, window), budget)
+	}
+	r := judge(p.MayLose)
+	if r.Verdict != checker.Invalid || p.MayLose == 0 || run.IsTrying {
+		return p.Level, r
+	}
+	needed := run.LeastWindow(history, func(window time.Duration) bool {
+		return window > p.MayLose && judge(window).Verdict != checker.Invalid
+	})
+	if needed != promise.Forever {
+		r.Reason += fmt.Sprintf("; a crash may lose the last %v, but this loss reaches back %v", p.MayLose,
+			promise.Round(needed))
+	}
+	return p.Level, r
 }
 
 // judgeAt judges a history at a level.
@@ -54,8 +90,8 @@ func typed(history []sim.Op) []sim.Op {
 	return history
 }
 
-// final returns the final reads of the model. A mutex has none.
-func (s *service) final() harness.FinalReads[model.Request] {
+// final returns the final reads of the model at a level. A mutex has none.
+func (s *service) final(level string) harness.FinalReads[model.Request] {
 	switch s.Model {
 	case "mutex":
 		return harness.FinalReads[model.Request]{}
@@ -63,7 +99,7 @@ func (s *service) final() harness.FinalReads[model.Request] {
 		return harness.FinalReads[model.Request]{Reads: drain, Settled: isDrained}
 	}
 	f := harness.FinalReads[model.Request]{Reads: s.readAll, Settled: s.hasConverged}
-	if s.Level == s.levels()[0] { // the weaker levels judge all updates by the final reads, so none may follow them
+	if level == s.levels()[0] { // the weaker levels judge all updates by the final reads, so none may follow them
 		f.Ordinary = s.ordinaryReads
 	}
 	return f
@@ -113,14 +149,21 @@ func (s *service) ordinaryReads(history []sim.Op) (reads []model.Request) {
 	return reads
 }
 
-// hasConverged implements FinalReads.Settled. Where reads may be stale, answers that agree can all still lack the last
-// update, so the level itself decides.
-func (s *service) hasConverged(history []sim.Op) bool {
-	level := s.Level
-	if level == checker.Linearizable.String() {
-		level = "convergent"
+// isSettled implements FinalReads.Settled for a run, which may be nil. Where reads may be stale, answers that agree can
+// all still lack the last update, so the promise itself decides.
+func (s *service) isSettled(run *promise.Run, history []sim.Op) bool {
+	p := s.ready.Promises[0]
+	if run != nil {
+		p, _ = run.Owed()
+		if run.IsSurvey {
+			p = s.ready.Surveyed
+		}
+		history = run.Excuse(s.Model, history, p.MayLose)
 	}
-	return s.judgeAt(level, history, checker.DefaultBudget).Verdict != checker.Invalid
+	if p.Level == checker.Linearizable.String() {
+		p.Level = promise.Convergent
+	}
+	return s.judgeAt(p.Level, history, checker.DefaultBudget).Verdict != checker.Invalid
 }
 
 // drain implements FinalReads.Reads for queues. It dequeues once more than each queue can have elements.

@@ -5,6 +5,7 @@ import (
 
 	"schism/checker/model"
 	"schism/checker/txn"
+	"schism/scenarios/internal/promise"
 )
 
 // kind describes a model.
@@ -17,17 +18,24 @@ type kind struct {
 	maxKeys, maxValueSize int
 	// initial is the state at the start, as the flag --init has it.
 	initial string
+	// ladder lists the levels that a survey tries, the strongest first. It lacks the levels sequential and osc, whose
+	// searches can take half a minute for one history, and which are not comparable with local-reads.
+	ladder string
 }
 
 var kinds = []kind{
-	{"kv", []string{"write", "read", "cas", "delete", "append"}, 3, maxKeys, maxValueSize, ""},
-	{"log", []string{"append", "read"}, 1, maxKeys, maxValueSize, ""},
-	{"counter", []string{"add", "read", "increment"}, 1, maxKeys, 0, ""},
-	{"set", []string{"add", "read"}, 1, maxKeys, maxValueSize, ""},
-	{"queue", []string{"enqueue", "dequeue"}, 1, maxKeys, maxValueSize, ""},
-	{"bank", []string{"transfer", "read"}, 1, 1, 0, "a=100 b=100 c=100 d=100"},
-	{"mutex", []string{"acquire", "release"}, 1, maxKeys, 0, ""},
-	{"list-append", []string{"txn"}, 3, maxKeys, maxValueSize, ""},
+	{"kv", []string{"write", "read", "cas", "delete", "append"}, 3, maxKeys, maxValueSize, "",
+		"linearizable local-reads eventual convergent"},
+	{"log", []string{"append", "read"}, 1, maxKeys, maxValueSize, "",
+		"linearizable gaps local-reads eventual convergent"},
+	{"counter", []string{"add", "read", "increment"}, 1, maxKeys, 0, "",
+		"linearizable local-reads eventual convergent"},
+	{"set", []string{"add", "read"}, 1, maxKeys, maxValueSize, "", "linearizable local-reads eventual convergent"},
+	{"queue", []string{"enqueue", "dequeue"}, 1, maxKeys, maxValueSize, "", "linearizable total-queue"},
+	{"bank", []string{"transfer", "read"}, 1, 1, 0, "a=100 b=100 c=100 d=100", "linearizable local-reads total"},
+	{"mutex", []string{"acquire", "release"}, 1, maxKeys, 0, "", "linearizable"},
+	{"list-append", []string{"txn"}, 3, maxKeys, maxValueSize, "",
+		"strict-serializable serializable snapshot-isolation read-committed"},
 }
 
 // accounts holds the names in the initial state of a bank.
@@ -56,7 +64,7 @@ func (k kind) levels() []string {
 
 // defaultOperations returns the operations that are drawn by default, the simplest first.
 func (s *service) defaultOperations() []string {
-	if s.Level == "total-queue" {
+	if s.ready.Last().Level == "total-queue" {
 		return []string{"enqueue"} // a dequeue that times out may have taken any element, which leaves no verdict
 	}
 	names := slices.Clone(s.operations[:min(2, len(s.operations))])
@@ -66,9 +74,29 @@ func (s *service) defaultOperations() []string {
 	return names
 }
 
-func (s *service) defaultKeys() []int {
-	if s.Model == "kv" && slices.Contains([]string{"local-reads", "eventual", "convergent"}, s.Level) {
-		return []int{100, 100, s.keys}
+// manyKeys is the number of registers among which few lost writes are overwritten before the final reads.
+const manyKeys = 100
+
+// keysAt returns the numbers of keys for a run at the given level.
+func (s *service) keysAt(level string) []int {
+	switch {
+	case len(s.Keys) > 0:
+		return s.Keys
+	case s.Model == "kv" && slices.Contains(finalLevels, level):
+		return []int{manyKeys, manyKeys, s.keys}
 	}
 	return []int{s.keys}
 }
+
+// keysOf returns the numbers of keys for a run. A survey needs few keys to see stale reads, and many to see losses.
+func (s *service) keysOf(run *promise.Run) []int {
+	if run.IsSurvey && s.Model == "kv" && len(s.Keys) == 0 {
+		return []int{s.keys, manyKeys}
+	}
+	return s.keysAt(run.Expected().Level)
+}
+
+// finalLevels lists the levels that rest on final reads, the strongest first.
+var finalLevels = []string{localReads, "eventual", promise.Convergent}
+
+const localReads = "local-reads"

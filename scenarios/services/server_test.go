@@ -1,6 +1,7 @@
 package services_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -22,10 +23,15 @@ type variant struct {
 	noFinals   bool // all servers refuse final reads
 	deaf       bool // n3 ignores the log of n1
 	slow       bool // n1 sends its log only every 40 s
+
+	flushes time.Duration // n1 saves its log with this period, and not before each answer
+	wipes   bool          // n1 ignores its log at each start
+	noSync  bool          // n1 never syncs its log
 }
 
 func system(w services.Workload, v variant) scenarios.System {
 	service := w.Service()
+	w.Model = cmp.Or(w.Model, "kv")
 	return scenarios.System{Sizes: []int{3}, Service: service, Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
 		return &server{variant: v, id: id, model: w.Model, reads: service.ReadOnly, store: objects.New(w.Model)}
 	}}
@@ -40,6 +46,8 @@ type server struct {
 	log   []string
 }
 
+const flushTimer = 1
+
 type logMessage struct{ log []string }
 
 func (*logMessage) Kind() string                   { return "Log" }
@@ -53,6 +61,12 @@ func (s *server) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		if err != nil && !errors.Is(err, sim.ErrNotExist) {
 			out.Exit(err.Error())
 		} else if s.id == sim.Server(1) {
+			if s.wipes {
+				data = nil
+			}
+			if s.flushes > 0 {
+				out.SetTimer(flushTimer, s.flushes, s.flushes)
+			}
 			s.replay(strings.FieldsFunc(string(data), func(r rune) bool { return r == '\n' }))
 			s.save(out)
 			out.SetTimer(0, 0, 0)
@@ -60,7 +74,10 @@ func (s *server) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	case sim.WriteFailed, sim.SyncFailed:
 		out.Exit("the disk fails")
 	case sim.Timeout:
-		if s.localReads {
+		if ev.Timer == flushTimer {
+			s.save(out)
+			out.SetTimer(flushTimer, s.flushes, s.flushes)
+		} else if s.localReads {
 			out.SendSafe(sim.Server(2), &logMessage{slices.Clip(s.log)})
 			out.SendSafe(sim.Server(3), &logMessage{slices.Clip(s.log)})
 			if s.slow {
@@ -101,7 +118,13 @@ func (s *server) serve(r *scenarios.Request[model.Request], out *sim.Effects) {
 		return
 	case !reads:
 		s.log = append(s.log, fmt.Sprint(r.Client, " ", op))
-		s.save(out)
+		if s.flushes == 0 {
+			s.save(out)
+		}
+	}
+	if s.noSync {
+		out.Send(r.Client, r.Answer(s.store.Apply(op)))
+		return
 	}
 	out.SendSafe(r.Client, r.Answer(s.store.Apply(op)))
 }
@@ -114,5 +137,7 @@ func (s *server) save(out *sim.Effects) {
 		}
 	}
 	out.Replace("log", data)
-	out.Sync(0)
+	if !s.noSync {
+		out.Sync(0)
+	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 	"schism/sim/printable"
 )
 
@@ -42,6 +43,17 @@ type Workload struct {
 	//
 	// docs/guides/workloads.md lists all levels.
 	Level string
+	// Promises states the guarantees by class of faults, for a system whose guarantees weaken under harsher faults. A
+	// run is judged by the first promise that covers its faults. Faults beyond the last promise are left out of the
+	// default scenarios, and hunts list them as not tested. This server is linearizable, but flushes every second:
+	//
+	//	Promises: []services.Promise{
+	//		{UpTo: services.Pauses, Level: "linearizable"},
+	//		{UpTo: services.DiskErrors, Level: "linearizable", MayLose: 2 * time.Second},
+	//	},
+	//
+	// The subcommand survey measures what holds, and prints such lines. Without promises, Level holds under all faults.
+	Promises []Promise
 	// Operations lists the operations to draw. One that is listed twice is twice as frequent.
 	Operations []string
 
@@ -74,7 +86,8 @@ const (
 	pauses = defaultPerClient * time.Second
 )
 
-// Check returns an error if w names an unknown model, level or operation, or has a number out of range.
+// Check returns an error if w names an unknown model, level or operation, has a number out of range, or has promises
+// that contradict each other.
 func (w Workload) Check() error {
 	_, err := w.complete()
 	return err
@@ -89,7 +102,7 @@ func (w Workload) Service() harness.ServiceOf[model.Request, model.Reply] {
 	return harness.ServiceOf[model.Request, model.Reply]{
 		Op:    s.drawAlone,
 		Parse: s.parse, Plainer: s.simpler, ReadOnly: isRead, Probes: s.probes(), Judge: s.judge, Setup: s.setUp,
-		Final: s.final(), Model: strings.TrimSpace(strings.Join([]string{s.Model, s.Level, s.initial}, " ")),
+		Final: s.final(s.ready.Promises[0].Level), Model: s.modelAt(s.ready.Promises[0].Level), Ready: s.ready,
 	}
 }
 
@@ -97,6 +110,14 @@ func (w Workload) Service() harness.ServiceOf[model.Request, model.Reply] {
 type service struct {
 	Workload
 	kind
+	ready *promise.Workload
+	// judged holds the run whose history a wrapper of the judge is judging.
+	judged *currentRun
+}
+
+// modelAt returns the ServiceOf.Model for a level.
+func (s *service) modelAt(level string) string {
+	return strings.TrimSpace(strings.Join([]string{s.Model, level, s.initial}, " "))
 }
 
 // complete checks w, and fills in the defaults.
@@ -106,10 +127,13 @@ func (w Workload) complete() (*service, error) {
 	if i < 0 {
 		return nil, unknown("Model", w.Model, kindNames())
 	}
-	s := &service{w, kinds[i]}
+	s := &service{Workload: w, kind: kinds[i], judged: new(currentRun)}
 	levels := s.levels()
 	if s.Level = cmp.Or(s.Level, levels[0]); !slices.Contains(levels, s.Level) {
 		return nil, unknown("Level", s.Level, levels)
+	}
+	if err := s.completePromises(); err != nil {
+		return nil, err
 	}
 	s.Operations = orDefault(s.Operations, s.defaultOperations()...)
 	for _, name := range s.Operations {
@@ -117,10 +141,10 @@ func (w Workload) complete() (*service, error) {
 			return nil, unknown("Operations", name, s.operations)
 		}
 	}
-	s.Keys = orDefault(s.Keys, s.defaultKeys()...)
+	s.Keys = slices.Clone(s.Keys)
 	s.PerClient, s.ValueSize = orDefault(s.PerClient, defaultPerClient), orDefault(s.ValueSize, 0)
-	return s, cmp.Or(inRange("Keys", s.Keys, 1, s.maxKeys), inRange("PerClient", s.PerClient, 1, maxPerClient),
-		inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))
+	return s, cmp.Or(inRange("Keys", s.keysAt(s.Level), 1, s.maxKeys),
+		inRange("PerClient", s.PerClient, 1, maxPerClient), inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))
 }
 
 func orDefault[T any](list []T, defaults ...T) []T {
@@ -144,20 +168,27 @@ func inRange(field string, values []int, least, most int) error {
 
 // drawAlone is ServiceOf.Op outside of a run, with the first value of each list.
 func (s *service) drawAlone(pick func(int) int, unique string) model.Request {
-	return s.newDrawer(s.Keys[0], s.ValueSize[0]).draw(pick, unique)
+	return s.newDrawer(s.keysAt(s.ready.Promises[0].Level)[0], s.ValueSize[0]).draw(pick, unique)
 }
 
 // setUp implements ServiceOf.Setup. An Op, a number of operations or a pause that the caller has set in y stays.
 func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, model.Reply]) {
 	pick := func(name string, values []int) int { return harness.Vary(r, name, values[0], values[1:]...) }
-	d := s.newDrawer(pick("workload.keys", s.Keys), pick("workload.value-size", s.ValueSize))
-	if reflect.ValueOf(y.Op).Pointer() == reflect.ValueOf(s.drawAlone).Pointer() {
+	run := harness.PromisesOf(r)
+	s.bind(run, y)
+	d := s.newDrawer(pick("workload.keys", s.keysOf(run)), pick("workload.value-size", s.ValueSize))
+	if isSameMethod(y.Op, s.drawAlone) {
 		y.Op = d.draw
 	}
 	if n := pick("workload.per-client", s.PerClient); n != defaultPerClient { // Scenario.Busy may raise the default
 		y.PerClient = cmp.Or(y.PerClient, n)
 	}
 	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
+}
+
+// isSameMethod reports whether two functions are values of the same method, so that the caller has not replaced a.
+func isSameMethod[F any](a, b F) bool {
+	return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer()
 }
 
 // parse implements ServiceOf.Parse.

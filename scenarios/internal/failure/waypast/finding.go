@@ -22,15 +22,20 @@ func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFindin
 			continue
 		}
 		k := harness.KnownFinding{ID: v.ID, Subkind: v.Subkind, Reason: "not fixed yet"}
-		if isWide(k) {
+		// The needs are those of the shrunk run, and say nothing about a violation that only the original one has.
+		isShrunk := slices.ContainsFunc(r.Violations, func(other *sim.Violation) bool {
+			return other.ID == v.ID && other.Subkind == v.Subkind
+		})
+		switch {
+		case !isWide(k):
+			k.Detail = constantPart(message(v), r.Violations)
+		case isShrunk:
 			if !n.isGuess {
 				k.Takes = n.takes
 			}
 			for _, s := range n.settings {
 				k.Settings = append(k.Settings, s.String())
 			}
-		} else {
-			k.Detail = constantPart(message(v), r.Violations)
 		}
 		all = append(all, k)
 	}

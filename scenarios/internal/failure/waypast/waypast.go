@@ -1,30 +1,87 @@
-// Package waypast writes the end of a report: Go code with which a hunt gets past the violation, and can find the next
-// one. That is a known finding, and the assumption or the settings that leave out what the violation needs.
+// Package waypast writes the end of a report: the ways in which a hunt gets past the violation, and can find the next
+// one. The way that keeps the most checks comes first. For a wrong answer that is a weaker promise, and for a panic the
+// assumption or the settings that leave out what it needs. A known finding is offered only if it cannot hide the judge
+// of the answers.
 package waypast
 
 import (
+	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/promise"
 )
 
 // Text returns the lines for the failing run r. If r is the result of shrinking, shrunk is the guard of its case, and
-// original is the run from which it was shrunk. Otherwise shrunk is nil, and original is r. Text returns "" if no known
-// finding can match.
+// original is the run from which it was shrunk. Otherwise shrunk is nil, and original is r. Text returns "" if there is
+// no way past the violation.
 func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	var needs needs
 	if shrunk != nil {
 		needs = needsOf(r, original, shrunk.Aborted)
 	}
 	findings := findingsOf(r, original, needs)
-	if findings == nil {
+	var ways []way
+	switch {
+	case findings == nil:
 		return ""
+	case slices.ContainsFunc(findings, isWrongAnswer):
+		ways = pastWrongAnswer(r, original, needs)
+	case slices.ContainsFunc(findings, isWide):
+		ways = append([]way{listing(findings, shrunk)}, avoiding(r, needs)...)
+	default:
+		ways = append(avoiding(r, needs), listing(findings, shrunk))
 	}
-	lines := []string{"to hunt on until the bug is fixed, list it in your table of scenarios:"}
+	if y := r.Scenario.System; y.Bounds == (checker.Bounds{}) && slices.ContainsFunc(findings, isDivergence) {
+		ways = slices.Insert(ways, 0, way{"if the servers may need more than a minute to converge:",
+			"  system.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,",
+			"    Converge: 3 * time.Minute, Baseline: checker.DefaultBaseline}"})
+	}
+	// The harness refuses SafetyOnly for a system whose final states it must compare.
+	if strings.HasPrefix(r.ID(), "liveness-") && r.ID() != "liveness-write" && r.Scenario.System.Eventual.State == nil {
+		ways = append(ways, way{"if the system need not recover, turn off that check and the final reads:",
+			"  system.SafetyOnly = true"})
+	}
+	var lines []string
+	for i, w := range ways {
+		if i > 0 {
+			w[0] = "or " + w[0]
+		}
+		lines = append(lines, w...)
+	}
+	return "past it  " + strings.Join(lines, "\n         ") + "\n"
+}
+
+// A way is one way past a violation. Its first line is a sentence, which "or" may precede.
+type way []string
+
+// isWrongAnswer reports whether k is about the judge of the answers. Such a finding would hide every lost update.
+func isWrongAnswer(k harness.KnownFinding) bool { return promise.IsWrongAnswer(k.ID) }
+
+// pastWrongAnswer returns the ways past a wrong answer. A ready workload needs no assumption, since its promises keep
+// the faults in the hunt, and only ask less of the system under them.
+func pastWrongAnswer(r, original *harness.Report, n needs) []way {
+	isProgram := r.Scenario.System.Protocol.Goroutines
+	if harness.ReadyRunOf(r) == nil {
+		return append(avoiding(r, n), way{"if the system promises less, give it a services.Workload, whose levels " +
+			"the subcommand survey measures"})
+	}
+	survey := way{"if the system promises less, state that in Workload.Promises; a survey prints what holds"}
+	if start := cmp.Or(r.Command, original.Command, inflight.Schism(false)); start != "" {
+		survey = append(survey, "  "+start+" survey "+path.Dir(r.Scenario.Name))
+	}
+	return append([]way{survey}, n.withoutSettings(isProgram, n.takes == 0)...)
+}
+
+// listing returns the way that lists the findings as known.
+func listing(findings []harness.KnownFinding, shrunk *harness.Guard) way {
+	lines := way{"to hunt on until the bug is fixed, list it in your table of scenarios:"}
 	for _, k := range findings {
 		lines = append(lines, "  table = scenarios.Table(table).WithKnown(scenarios.KnownFinding{",
 			"    "+fields(k)+"})")
@@ -32,28 +89,22 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	if i := slices.IndexFunc(findings, isWide); i >= 0 {
 		lines = append(lines, warning(findings[i], shrunk))
 	}
+	return lines
+}
+
+// avoiding returns the ways that leave out the faults or the settings that the violation of r needs.
+func avoiding(r *harness.Report, n needs) []way {
 	if promised := r.Scenario.System.Availability.MayBeDown; r.ID() == "liveness-write" && promised > 0 {
 		// The promise takes servers down by any fault that the system allows, so no single assumption avoids that.
-		lines = append(lines, "or promise less, before the call of scenarios.Usual:",
-			fmt.Sprintf("  system.Availability.MayBeDown = %d", promised-1))
-	} else {
-		lines = append(lines, needs.avoidance(r.Scenario.System.Protocol.Goroutines)...)
-		if needs.mayNeedOnlyRestart(r) {
-			lines = append(lines, "other faults restart servers too; if the system need not survive any restart:",
-				"  system.Assumes |= "+source(nemesis.TakesProcesses))
-		}
+		return []way{{"promise less, before the call of scenarios.Usual:",
+			fmt.Sprintf("  system.Availability.MayBeDown = %d", promised-1)}}
 	}
-	if y := r.Scenario.System; y.Bounds == (checker.Bounds{}) && slices.ContainsFunc(findings, isDivergence) {
-		lines = append(lines, "or, if the servers may need more than a minute to converge:",
-			"  system.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,",
-			"    Converge: 3 * time.Minute, Baseline: checker.DefaultBaseline}")
+	ways := n.withoutFaults()
+	if n.mayNeedOnlyRestart(r) {
+		ways[0] = append(ways[0], "other faults restart servers too; if the system need not survive any restart:",
+			"  system.Assumes |= "+source(nemesis.TakesProcesses))
 	}
-	// The harness refuses SafetyOnly for a system whose final states it must compare.
-	if strings.HasPrefix(r.ID(), "liveness-") && r.ID() != "liveness-write" && r.Scenario.System.Eventual.State == nil {
-		lines = append(lines, "or, if the system need not recover, turn off that check and the final reads:",
-			"  system.SafetyOnly = true")
-	}
-	return "past it  " + strings.Join(lines, "\n         ") + "\n"
+	return append(ways, n.withoutSettings(r.Scenario.System.Protocol.Goroutines, ways == nil)...)
 }
 
 // isDivergence reports whether k is about final reads that still differed when their time was over.
@@ -146,38 +197,41 @@ func rarest(t nemesis.Takes) nemesis.Takes {
 	return 0
 }
 
-// avoidance returns the lines with the assumption and the settings that leave out the needs.
-func (n needs) avoidance(isProgram bool) (lines []string) {
-	if takes := rarest(n.takes); takes != 0 {
-		fault := n.faults[slices.IndexFunc(n.faults, func(e nemesis.Entry) bool { return e.Do.Takes()&takes != 0 })]
-		lines = append(lines, fmt.Sprintf("or leave out faults like %q, before the call of scenarios.Usual:", fault.Do),
-			"  system.Assumes |= "+source(takes))
-		if n.isGuess {
-			lines = append(lines, "but shrinking has ended too early to show that the violation needs such a fault")
-		}
+// withoutFaults returns the way with the assumption that leaves out the needed faults, or nil if there are none.
+func (n needs) withoutFaults() []way {
+	takes := rarest(n.takes)
+	if takes == 0 {
+		return nil
 	}
+	fault := n.faults[slices.IndexFunc(n.faults, func(e nemesis.Entry) bool { return e.Do.Takes()&takes != 0 })]
+	lines := way{fmt.Sprintf("leave out faults like %q, before the call of scenarios.Usual:", fault.Do),
+		"  system.Assumes |= " + source(takes)}
+	if n.isGuess {
+		lines = append(lines, "but shrinking has ended too early to show that the violation needs such a fault")
+	}
+	return []way{lines}
+}
+
+// withoutSettings returns the ways that leave out the needed settings. Those of the timing count only if the violation
+// needs nothing else.
+func (n needs) withoutSettings(isProgram, needsNoFault bool) (ways []way) {
 	settings := n.settings
-	if lines == nil && settings == nil {
+	if needsNoFault && settings == nil {
 		settings = n.timing
-	}
-	if settings == nil {
-		return lines
 	}
 	var entries []string
 	for _, s := range settings {
-		if !isProgram {
-			lines = append(lines, fmt.Sprintf("or leave the value %s out of the scenarios.Pick of %q", s.Value, s.Name))
-		}
+		ways = append(ways, way{fmt.Sprintf("leave the value %s out of the scenarios.Pick of %q", s.Value, s.Name)})
 		entries = append(entries, fmt.Sprintf("%q: {%q}", s.Name, s.Usual().Value))
 	}
-	if isProgram {
-		lines = append(lines, "or leave out the settings that it needs, in the programs.Cluster:",
-			"  Settings: map[string][]string{"+strings.Join(entries, ", ")+"},")
+	if !isProgram || settings == nil {
+		return ways
 	}
-	return lines
+	return []way{{"leave out the settings that it needs, in the programs.Cluster:",
+		"  Settings: map[string][]string{" + strings.Join(entries, ", ") + "},"}}
 }
 
-// mayNeedOnlyRestart reports whether the fault that avoidance leaves out may matter only because it has restarted a
+// mayNeedOnlyRestart reports whether the fault that withoutFaults leaves out may matter only because it has restarted a
 // program, as disk errors and signals do. A hunt without that fault would then fail alike after a plain crash.
 func (n needs) mayNeedOnlyRestart(r *harness.Report) bool {
 	const restarting = nemesis.TakesDiskSuccess | nemesis.TakesCause

@@ -161,3 +161,31 @@ func TestMoreTimeIsOfferedForDivergence(t *testing.T) {
 		}
 	}
 }
+
+func TestWrongAnswerGetsNoKnownFinding(t *testing.T) {
+	for _, id := range []string{"linearizability", "sequential", "level:eventual"} {
+		r := shrunkReport(t, "agreement", "1s crash n1\n")
+		r.Violations = append(r.Violations, &sim.Violation{ID: id})
+		if text := Text(r, r, new(harness.Guard)); strings.Contains(text, "KnownFinding") ||
+			!strings.Contains(text, "survey") {
+			t.Errorf("%s:\n%s", id, text)
+		}
+	}
+}
+
+func TestPanicGetsAssumptionBeforeKnownFinding(t *testing.T) {
+	r := shrunkReport(t, "panic:main.open", "1s crash n1 losing 100%\n")
+	before, _, found := strings.Cut(Text(r, r, new(harness.Guard)), "or to hunt on until the bug is fixed")
+	if !found || !strings.Contains(before, "system.Assumes |= nemesis.TakesUnsynced") {
+		t.Error(Text(r, r, new(harness.Guard)))
+	}
+}
+
+func TestFindingTakesNoFaultsFromAnotherViolation(t *testing.T) {
+	original := shrunkReport(t, "agreement", "1s crash n1\n")
+	shrunk := shrunkReport(t, "agreement", "1s crash n1\n")
+	shrunk.Violations[0].Subkind = "other"
+	if text := Text(shrunk, original, new(harness.Guard)); strings.Contains(text, "Takes: ") {
+		t.Error(text)
+	}
+}

@@ -1,0 +1,155 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/internal/promise"
+	"schism/sim"
+)
+
+// This file connects runs with package promise, which has the guarantees of a ready workload by class of faults.
+
+// promisedClass is the name of a setting that only cases have. It holds promise.Run.Least:
+//
+//	setting promise.class power-losses
+//
+// A case that was drawn, and has not been run yet, has the value asStruck instead.
+const promisedClass, asStruck = "promise.class", "as-struck"
+
+func isClassAsStruck(s Setting) bool { return s.Name == promisedClass && s.Value == asStruck }
+
+// WorkloadOf returns the description of the ready workload of y. It returns nil if y has another service, or one that
+// only its Setup returns. It is exported for schism's own packages only.
+func WorkloadOf(y *System) *promise.Workload {
+	service, isServiceOf := y.Service.(interface{ workload() *promise.Workload })
+	if w := y.Protocol.Deployment.Workload; w != nil || !isServiceOf {
+		return w
+	}
+	return service.workload()
+}
+
+func (y ServiceOf[I, O]) workload() *promise.Workload { return y.Ready }
+
+// PromisesOf returns the promises of the run r, and makes the run record its faults for them. It must be called during
+// the setup of the run. It is exported for schism's own packages only.
+func PromisesOf(r *Run) *promise.Run {
+	if r.promises != nil {
+		return r.promises
+	}
+	r.promises = &promise.Run{Planned: r.planned}
+	for _, s := range r.given {
+		if s.Name != promisedClass || s.Value == asStruck {
+			continue
+		}
+		class, err := promise.ParseClass(s.Value)
+		if err != nil {
+			panic(badSetting(fmt.Sprintf("setting %s: %v", s.Name, err)))
+		}
+		r.promises.Least = class
+	}
+	return r.promises
+}
+
+// isReady reports whether the service of the run is a ready workload.
+func (r *Run) isReady() bool { return r.promises != nil && r.promises.Workload != nil }
+
+// checkReady panics if the service w has promises that would have no effect in the run.
+func (r *Run) checkReady(w *promise.Workload) {
+	if w != nil && w.IsStated && !r.isReady() {
+		panic("harness: Workload.Promises needs the Setup of the ready service; call it from your own Setup")
+	}
+}
+
+// mayLose reports whether the promise that the run expects lets a crash lose recent updates.
+func (r *Run) mayLose() bool { return r.isReady() && r.promises.Expected().MayLose > 0 }
+
+// ReadyRun is a finished run of a ready workload. It is exported for schism's own packages only.
+type ReadyRun struct {
+	*promise.Run
+	// owed is the promise by which the run was judged.
+	owed   promise.Promise
+	host   *host
+	report *Report
+}
+
+// ReadyRunOf returns the run of the report, or nil if its service is not a ready workload. It is exported for schism's
+// own packages only.
+func ReadyRunOf(r *Report) *ReadyRun { return r.ready }
+
+// addPromises completes the report of a run with a ready workload.
+func (h *host) addPromises(r *Report) {
+	if !h.Run.isReady() {
+		return
+	}
+	r.ready = &ReadyRun{Run: h.Run.promises, host: h, report: r}
+	r.ready.owed, _ = r.ready.Owed()
+	// The second word is the level, which was the expected one until now.
+	if words := strings.Fields(r.model); len(words) > 1 && r.ready.Workload.IsStated {
+		words[1] = r.ready.owed.Level
+		r.model = strings.Join(words, " ")
+	}
+}
+
+// IsJudged reports whether the run has lasted until its history was judged.
+func (r *ReadyRun) IsJudged() bool { return r.report.Violation == nil && len(r.report.Judgements) > 0 }
+
+// History returns the operations that the judge of the service has got, or nil if the run was not judged.
+func (r *ReadyRun) History() []sim.Op {
+	if !r.IsJudged() {
+		return nil
+	}
+	history := r.report.History
+	if turns := &r.host.stage.turns; turns.failure != nil {
+		history = history[:turns.before]
+	}
+	return outputs(history)
+}
+
+// Judge returns the reports of the service's judge on a history. Like all methods of r, it must be called before the
+// runner makes its next run.
+func (r *ReadyRun) Judge(history []sim.Op) []checker.Report {
+	return r.host.clients.judge(history, r.host.budget)
+}
+
+// WithLoss returns the report that the run would have after promise.Outages.PlantLoss, or nil if the run has exposed no
+// update. The judge, the promises and the known findings apply as they do to the run itself; other checks are left out.
+func (r *ReadyRun) WithLoss() *Report {
+	history := r.History()
+	// An excerpt will not do for a judge of the user's, nor for a known finding, which may match another violation in
+	// the rest of the history.
+	if !r.IsWrapped && len(r.report.Scenario.Known) == 0 {
+		if excerpt := r.PlantLossInExcerpt(r.Workload.Model, history); excerpt != nil {
+			if report := r.rejudge(excerpt); report.Verdict == checker.Invalid {
+				return report
+			}
+		}
+	}
+	planted := r.PlantLoss(r.Workload.Model, history)
+	if planted == nil {
+		return nil
+	}
+	return r.rejudge(planted)
+}
+
+// rejudge returns the report that the run would have if the judge of its service had got another history.
+func (r *ReadyRun) rejudge(history []sim.Op) *Report {
+	other := *r.report
+	result := *other.Result
+	result.History = history
+	other.Result = &result
+	other.Violations = nil
+	other.Known = nil
+	other.Notices = slices.Clone(other.Notices)
+	var all []Judgement
+	r.IsTrying = true
+	for _, report := range r.Judge(history) {
+		all = append(all, Judgement{cmp.Or(report.Title, report.Check), report})
+	}
+	other.conclude(all)
+	r.host.concludeKnown(&other)
+	return &other
+}

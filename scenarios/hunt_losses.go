@@ -1,0 +1,216 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
+	"schism/sim/printable"
+)
+
+// A hunt tests its own checks. A passing run proves little if a lost update would have passed too, and a weak level, a
+// wide promise or a known finding can each bring that about. So the hunt plants a loss in a copy of the history of each
+// passing or known run of a ready workload, and judges that copy as it has judged the run.
+//
+// This tests the judge, and not the search: it cannot show that the faults would have provoked a loss.
+
+// plantLoss returns the tally of the run r, which is valid or known. It returns nil unless r has a ready workload. The
+// runner of r must not have made another run since.
+func plantLoss(r *Report) promise.Tally {
+	run := harness.ReadyRunOf(r)
+	if run == nil {
+		return nil
+	}
+	t := promise.ClassTally{Class: run.Class(), Runs: 1}
+	owed, _ := run.Owed()
+	switch {
+	case !run.IsJudged():
+		// The run may have ended before its faults. If it counted as a run without faults, that class could fill up
+		// with the early ends of all other classes.
+		t.Class = max(t.Class, run.Planned)
+		t.Unjudged = 1
+	case owed.Level == promise.Convergent:
+		t.Unchecked = 1
+	default:
+		if planted := run.WithLoss(); planted != nil {
+			countLoss(&t, r, planted, owed)
+		} else if isRefuted(r) {
+			// A server that deletes all its data leaves nothing to remove. The run has the loss already.
+			countLoss(&t, r, r, owed)
+		}
+	}
+	return promise.Tally{t}
+}
+
+// isRefuted reports whether the judge of the answers has found a violation in the run r.
+func isRefuted(r *Report) bool {
+	return slices.ContainsFunc(r.Judgements, func(j harness.Judgement) bool {
+		return j.Verdict == checker.Invalid && promise.IsWrongAnswer(j.Check)
+	})
+}
+
+// countLoss adds the result of a planted loss to t. r is the report of the run, and planted that of the copy.
+func countLoss(t *promise.ClassTally, r, planted *Report, owed promise.Promise) {
+	switch {
+	case planted.Verdict == checker.Invalid && planted.Known == nil:
+		t.Shown = 1
+	case isRefuted(planted):
+		t.Hidden = 1
+		if hidesEveryLoss(planted.Known, t.Class, r) {
+			t.BlindedBy = planted.Known.ID
+		}
+	case planted.Known != nil && len(planted.Judgements) == 0: // a known exit has kept a server down
+		t.Unjudged = 1
+	case owed.MayLose > 0:
+		t.Excused = 1
+	default:
+		t.Accepted = 1
+	}
+}
+
+// lossSubkinds lists the subkinds with which a known finding matches the violation of a lost update. A finding for
+// another one, such as diverged, hides a loss only in the runs that have its own violation as well.
+var lossSubkinds = []string{"", "lost", "order"}
+
+// hidesEveryLoss reports whether the known finding k, which has hidden the loss that was planted in the run r, would
+// hide a loss in any other run of the class. Counts alone cannot show that: a finding with a narrow condition may match
+// all three runs of a short hunt.
+func hidesEveryLoss(k *KnownFinding, class promise.Class, r *Report) bool {
+	hasOtherSizes := slices.ContainsFunc(r.Scenario.System.Sizes, func(n int) bool { return n != k.Servers })
+	isNarrow := k.Detail != "" || k.If != nil || len(k.Settings)+len(k.Marks)+len(k.NodeMarks) > 0 ||
+		k.Takes&^class.Needs() != 0 || k.Servers != 0 && hasOtherSizes
+	return slices.Contains(lossSubkinds, k.Subkind) && !isNarrow
+}
+
+// leastUnjudged is the number of runs of a class from which it has no verdict if known findings have ended them all.
+const leastUnjudged = 10
+
+// blindness returns the reason why the hunt could not have seen a loss in some class of faults, or "".
+func (s *systemRuns) blindness() string {
+	for _, c := range s.sum.Losses {
+		switch {
+		case c.Shown == 0 && c.BlindedBy != "" && s.allList(c.BlindedBy):
+			return fmt.Sprintf("with %s, the known finding %s hides every lost update (%d of %d planted). Remove it, "+
+				"and state what holds in Workload.Promises, as the subcommand survey prints it%s", c.Class, c.BlindedBy,
+				c.Hidden, c.Hidden, orAssume(c.Class))
+		case c.Unjudged == c.Runs && c.Runs >= leastUnjudged:
+			return fmt.Sprintf("with %s, known findings kept each of %d runs from being judged. Fix their bugs%s",
+				c.Class, c.Runs, orAssume(c.Class))
+		}
+	}
+	return ""
+}
+
+// orAssume returns the end of an advice: the way to leave out the faults of a class.
+func orAssume(class promise.Class) string {
+	switch {
+	case class == promise.NoFaults:
+		return ""
+	case class.Assumption() != "":
+		return "; or leave these faults untested: system.Assumes |= " + class.Assumption()
+	}
+	return "; or leave these faults untested, with a last promise " + promise.Promise{UpTo: class - 1}.Source()
+}
+
+// allList reports whether every scenario of the system lists a known finding with the given ID. If one does not, its
+// runs can show a loss, although this part of the hunt may not have reached it.
+func (s *systemRuns) allList(id string) bool {
+	return !slices.ContainsFunc(s.scenarios, func(scenario *Scenario) bool {
+		return !slices.ContainsFunc(scenario.Known, func(k KnownFinding) bool { return k.ID == id })
+	})
+}
+
+// plantedLosses returns the part of a result that describes the planted losses of each system.
+func (r *HuntReport) plantedLosses() *Result {
+	res := new(Result)
+	systems := slices.DeleteFunc(r.systems(), func(s *systemRuns) bool { return len(s.sum.Losses) == 0 })
+	for _, s := range systems {
+		prefix := ""
+		if len(systems) > 1 {
+			prefix = s.name + ": "
+		}
+		var counts []string
+		for _, c := range s.sum.Losses {
+			counts = append(counts, fmt.Sprintf("%d of %d with %s", c.Shown, c.Runs, c.Class))
+		}
+		res.Figures = append(res.Figures,
+			prefix+"runs in which a lost update would have shown: "+strings.Join(counts, ", "))
+		for _, text := range s.lossNotices() {
+			res.Notices = append(res.Notices, prefix+text)
+		}
+		for _, text := range s.untestedClasses() {
+			res.NotTested = append(res.NotTested, prefix+text)
+		}
+	}
+	return res
+}
+
+// lossNotices returns a sentence for each reason why fewer than half of the runs of a class would have shown a loss.
+// The window of a promise is no such reason, since most crashes follow their writes within seconds.
+func (s *systemRuns) lossNotices() (notices []string) {
+	var reasons []string
+	classes := map[string][]string{}
+	for _, c := range s.sum.Losses {
+		reason := lossReason(c)
+		if reason == "" {
+			continue
+		}
+		if classes[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		classes[reason] = append(classes[reason], c.Class.String())
+	}
+	for _, reason := range reasons {
+		notices = append(notices, reason+" (with "+strings.Join(classes[reason], ", ")+")")
+	}
+	return notices
+}
+
+// lossReason returns the main reason why the runs of c would rarely have shown a loss, or "" if they would.
+func lossReason(c promise.ClassTally) string {
+	const rarely = "most runs would not have shown a lost update, since "
+	unexposed := c.Runs - c.Shown - c.Excused - c.Unchecked - c.Accepted - c.Hidden - c.Unjudged
+	switch most := max(unexposed, c.Accepted, c.Hidden, c.Unjudged); {
+	case c.Unchecked > 0:
+		return "lost updates are not checked at the level convergent"
+	case 2*(c.Shown+c.Excused) >= c.Runs:
+		return ""
+	case most == unexposed:
+		return rarely + "no update of theirs was acknowledged and then read"
+	case most == c.Accepted:
+		return rarely + "the level or the judge accepts it"
+	case most == c.Hidden:
+		return rarely + "a known finding hides it"
+	}
+	return rarely + "a known finding kept them from being judged"
+}
+
+// untestedClasses returns a line for each reason why classes of faults have had no run that was judged.
+func (s *systemRuns) untestedClasses() (lines []string) {
+	y := &s.tallies[0].Scenario.System
+	w := harness.WorkloadOf(y)
+	var unpromised, assumed, unreached []string
+	for _, class := range promise.Classes()[1:] {
+		switch {
+		case s.sum.Losses.Has(class):
+		case w != nil && class > w.Last().UpTo:
+			unpromised = append(unpromised, class.String())
+		case class.IsAssumedAway(y.Assumes):
+			assumed = append(assumed, class.String())
+		case !slices.ContainsFunc(s.tallies, (*Tally).hasFound): // a failing run is in no class
+			unreached = append(unreached, class.String())
+		}
+	}
+	add := func(classes []string, reason string) {
+		if len(classes) > 0 {
+			lines = append(lines, strings.Join(classes, ", ")+": "+reason)
+		}
+	}
+	add(unpromised, "Workload.Promises ends before "+printable.Plural(len(unpromised), "this class", "these classes"))
+	add(assumed, "left out by System.Assumes")
+	add(unreached, "no judged run had these as its harshest faults")
+	return lines
+}

@@ -1,0 +1,152 @@
+package promise
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"schism/sim"
+)
+
+// Forever is longer than the age of any operation. As an age it means that no crash has followed the operation.
+const Forever = time.Duration(math.MaxInt64)
+
+// AnyAge is the window in which a crash may lose everything that came before it.
+const AnyAge = Forever - 1
+
+// Outages is the [sim.Observer] that records the crashes of a run, and the times in which the system was troubled: a
+// server was down, paused or slow, or cut off from another one.
+//
+// The age of an operation at a crash counts only the time without trouble. A server that flushes every 2 s cannot do so
+// while it is paused for 5 s, and a replica cannot catch up during a partition.
+type Outages struct {
+	// Struck is the highest class of the faults so far, or 0.
+	Struck Class
+	// IsTimed must be set before the run if ages are needed. Otherwise all time counts as free of trouble.
+	IsTimed bool
+
+	crashes []moment
+	// troubles is in order. Its last element ends at sim.MaxTime for as long as the trouble lasts.
+	troubles []span
+	// isCut is set while a link between two servers is broken.
+	isCut bool
+}
+
+// moment is an event of a run.
+type moment struct {
+	seq uint64
+	at  sim.Time
+}
+
+// span is the time from begin to end, without end.
+type span struct{ begin, end sim.Time }
+
+// Observe implements [sim.Observer].
+func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
+	isFault := s.Event.Kind == sim.Faulted
+	if isFault {
+		o.Struck = max(o.Struck, classOfAction(s.Action, s.At))
+	}
+	if s.Event.Kind == sim.Crashed && (!s.Node.IsClient() || s.Node.IsDependency()) {
+		o.crashes = append(o.crashes, moment{s.Seq, s.At})
+	}
+	if !o.IsTimed {
+		return nil
+	}
+	if isFault || o.isCut { // only a fault breaks a link, but a clog ends by itself
+		o.isCut = hasCut(v)
+	}
+	isImpaired := func(n sim.NodeID) bool { return v.Condition(n) != sim.Sound }
+	o.setTroubled(s.At, o.isCut || slices.ContainsFunc(v.Servers(), isImpaired) ||
+		slices.ContainsFunc(v.Dependencies(), isImpaired))
+	return nil
+}
+
+// hasCut reports whether a link between two servers delivers nothing.
+func hasCut(v sim.View) bool {
+	for _, from := range v.Servers() {
+		for _, to := range v.Servers() {
+			if from != to && v.LinkCondition(from, to) == sim.Broken {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// setTroubled records the state of the system from the time at on.
+func (o *Outages) setTroubled(at sim.Time, isTroubled bool) {
+	last := len(o.troubles) - 1
+	wasTroubled := last >= 0 && o.troubles[last].end == sim.MaxTime
+	switch {
+	case isTroubled && !wasTroubled:
+		o.troubles = append(o.troubles, span{at, sim.MaxTime})
+	case wasTroubled && !isTroubled:
+		o.troubles[last].end = at
+	}
+}
+
+// isTroubledAt reports whether the system was troubled at the time t.
+func (o *Outages) isTroubledAt(t sim.Time) bool {
+	return slices.ContainsFunc(o.troubles, func(s span) bool { return s.begin <= t && t < s.end })
+}
+
+// age returns the time without trouble between the return of op and the first crash after its call, or [Forever]. It is
+// at least a nanosecond, also for an operation that was in flight at the crash or never returned.
+func (o *Outages) age(op *sim.Op) time.Duration {
+	i := slices.IndexFunc(o.crashes, func(crash moment) bool { return crash.seq > op.CallSeq })
+	switch {
+	case i < 0:
+		return Forever
+	case op.Outcome != sim.OK:
+		return time.Nanosecond
+	}
+	crash := o.crashes[i].at
+	age := crash.Sub(op.Return)
+	for _, s := range o.troubles {
+		age -= max(0, min(crash, s.end).Sub(max(op.Return, s.begin)))
+	}
+	return max(time.Nanosecond, age)
+}
+
+// Ages returns the distinct ages of the operations that a crash has followed, in rising order. These are the windows at
+// which the result of [Outages.Excuse] changes.
+func (o *Outages) Ages(history []sim.Op) (ages []time.Duration) {
+	for i := range history {
+		if age := o.age(&history[i]); age != Forever && history[i].Outcome != sim.Failed {
+			ages = append(ages, age)
+		}
+	}
+	slices.Sort(ages)
+	return slices.Compact(ages)
+}
+
+// LeastWindow returns the smallest window for which `holds` returns true, or [Forever] if there is none. If holds
+// judges the history by a promise with that window, the result is a lower bound on the age of the oldest lost update.
+func (o *Outages) LeastWindow(history []sim.Op, holds func(window time.Duration) bool) time.Duration {
+	if holds(0) {
+		return 0
+	}
+	ages := o.Ages(history)
+	i, _ := slices.BinarySearchFunc(ages, 0, func(age time.Duration, _ int) int {
+		if holds(age) {
+			return 1
+		}
+		return -1
+	})
+	if i == len(ages) {
+		return Forever
+	}
+	return ages[i]
+}
+
+// Round returns an age with the precision that is worth printing: "3ms", "740ms", "1.6s" or "42s".
+func Round(age time.Duration) time.Duration {
+	switch {
+	case age >= 10*time.Second:
+		return age.Round(time.Second)
+	case age >= time.Second:
+		return age.Round(100 * time.Millisecond)
+	}
+	return max(time.Millisecond, age.Round(time.Millisecond))
+}

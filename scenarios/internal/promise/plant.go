@@ -1,0 +1,184 @@
+package promise
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker/model"
+	"schism/sim"
+)
+
+// ProbeClient begins the values of the probes, and those of the writes in turns: "0.3".
+const ProbeClient = "0"
+
+// PlantLoss returns a copy of the history of a ready workload in which acknowledged updates have vanished from later
+// answers. These are the updates before the last crash, as if that crash had erased all disks. In a run without a
+// crash, each update vanishes as soon as it is acknowledged.
+//
+// The probes stay, since they follow the faults: a hunt that could see only their loss has not tested anything.
+// PlantLoss returns nil if no answer changes, which means that the run has exposed no update.
+func (o *Outages) PlantLoss(modelName string, history []sim.Op) []sim.Op {
+	victims := victimsOf(history, o.lastCrash())
+	var planted []sim.Op
+	for i := range history {
+		op := &history[i]
+		if op.Outcome != sim.OK || op.CallSeq < o.lastCrash() {
+			continue
+		}
+		out, isChanged := without(modelName, op, victims)
+		if !isChanged {
+			continue
+		}
+		if planted == nil {
+			planted = slices.Clone(history)
+		}
+		planted[i].Output = out
+	}
+	return planted
+}
+
+// PlantLossInExcerpt returns a small part of the result of [Outages.PlantLoss]: the last read that changes, and the
+// updates of its key. It returns nil if no read changes. If the judge of a ready workload refutes this part, it also
+// refutes the whole, which would take several times as long.
+func (o *Outages) PlantLossInExcerpt(modelName string, history []sim.Op) (excerpt []sim.Op) {
+	victims := victimsOf(history, o.lastCrash())
+	for at, read := range slices.Backward(history) {
+		in := requestOf(&read)
+		if in.Do != "read" || read.Outcome != sim.OK || read.CallSeq < o.lastCrash() {
+			continue
+		}
+		out, isChanged := without(modelName, &read, victims)
+		if !isChanged {
+			continue
+		}
+		read.Output = out
+		for i := range history {
+			other := requestOf(&history[i])
+			if i == at {
+				excerpt = append(excerpt, read)
+			} else if other.Key == in.Key && other.Do != "read" {
+				excerpt = append(excerpt, history[i])
+			}
+		}
+		break
+	}
+	return excerpt
+}
+
+// lastCrash returns the event of the last crash, or 0 if there was none.
+func (o *Outages) lastCrash() uint64 {
+	if len(o.crashes) == 0 {
+		return 0
+	}
+	return o.crashes[len(o.crashes)-1].seq
+}
+
+// victim is an acknowledged update of one key, with the fields of its model.Request that a loss needs.
+type victim struct {
+	Value, From, To string
+	returnSeq       uint64
+}
+
+// victimsOf returns the updates of each key that were acknowledged before the event `before`, or all if that is 0.
+func victimsOf(history []sim.Op, before uint64) map[string][]victim {
+	victims := map[string][]victim{}
+	add := func(in model.Request, op *sim.Op) {
+		if !strings.HasPrefix(in.Value, ProbeClient+".") {
+			victims[in.Key] = append(victims[in.Key], victim{in.Value, in.From, in.To, op.ReturnSeq})
+		}
+	}
+	for i := range history {
+		op := &history[i]
+		in := requestOf(op)
+		if op.Outcome != sim.OK || before != 0 && op.ReturnSeq > before || replyOf(op).No {
+			continue
+		}
+		if in.Do != "read" && in.Do != "dequeue" && in.Do != "txn" {
+			add(in, op)
+		}
+		for _, a := range in.Txn {
+			if a.Write {
+				add(model.Request{Key: a.Key, Value: a.Value}, op)
+			}
+		}
+	}
+	return victims
+}
+
+// without returns the answer of op as it would be without the victims that were acknowledged before its call.
+func without(modelName string, op *sim.Op, victims map[string][]victim) (out model.Reply, isChanged bool) {
+	in := requestOf(op)
+	out = replyOf(op)
+	isLost := func(key, value string) bool {
+		return value != "" && slices.ContainsFunc(victims[key], func(v victim) bool {
+			return v.Value == value && v.returnSeq < op.CallSeq
+		})
+	}
+	remaining := func(key string, values []string) []string {
+		return slices.DeleteFunc(slices.Clone(values), func(value string) bool { return isLost(key, value) })
+	}
+	before := out
+	switch {
+	case in.Do == "txn":
+		out.Values = slices.Clone(out.Values)
+		for i, a := range in.Txn[:min(len(in.Txn), len(out.Values))] {
+			if !a.Write {
+				out.Values[i] = strings.Join(remaining(a.Key, strings.Fields(out.Values[i])), " ")
+			}
+		}
+	case in.Do == "acquire": // the lock has forgotten its holder
+		out.No = out.No && len(earlier(victims[in.Key], op)) == 0
+	case in.Do != "read" && in.Do != "dequeue":
+	case modelName == "counter":
+		for _, v := range earlier(victims[in.Key], op) {
+			out.Value = subtract(out.Value, v.Value)
+		}
+	case modelName == "bank":
+		out.Values = undoTransfers(out.Values, earlier(victims[in.Key], op))
+	case modelName == "kv" && slices.ContainsFunc(earlier(victims[in.Key], op), begins(out.Value)):
+		out.Value = ""
+	case isLost(in.Key, out.Value):
+		out.Value = ""
+	default:
+		out.Values = remaining(in.Key, out.Values)
+	}
+	return out, out.No != before.No || out.Value != before.Value || !slices.Equal(out.Values, before.Values)
+}
+
+// earlier returns the victims that were acknowledged before the call of op.
+func earlier(victims []victim, op *sim.Op) []victim {
+	return slices.DeleteFunc(slices.Clone(victims), func(v victim) bool { return v.returnSeq > op.CallSeq })
+}
+
+// begins returns the condition that a victim has written the value of a register, or the start to which others have
+// been appended. The value of an append ends with a separator, whereas the write of 1.2 does not begin 1.25.
+func begins(value string) func(victim) bool {
+	return func(v victim) bool {
+		isAppended := strings.HasSuffix(value, "_") || strings.HasSuffix(v.Value, "B")
+		return v.Value != "" && (v.Value == value || isAppended && strings.HasPrefix(value, v.Value))
+	}
+}
+
+// subtract returns the difference of two numbers. An empty text is 0.
+func subtract(a, b string) string {
+	x, _ := strconv.ParseInt(a, 10, 64)
+	y, _ := strconv.ParseInt(b, 10, 64)
+	return strconv.FormatInt(x-y, 10)
+}
+
+// undoTransfers returns the accounts and balances of a bank without the given transfers.
+func undoTransfers(accounts []string, transfers []victim) []string {
+	accounts = slices.Clone(accounts)
+	for i := 0; i+1 < len(accounts); i += 2 {
+		for _, t := range transfers {
+			switch accounts[i] {
+			case t.To:
+				accounts[i+1] = subtract(accounts[i+1], t.Value)
+			case t.From:
+				accounts[i+1] = subtract(accounts[i+1], "-"+t.Value)
+			}
+		}
+	}
+	return accounts
+}

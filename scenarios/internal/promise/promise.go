@@ -1,0 +1,143 @@
+// Package promise holds the guarantees of a ready workload by class of faults, such as "linearizable; a power loss may
+// lose the last two seconds". Three parts of schism meet here:
+//
+//   - Package harness records the faults and the crashes of a run in a [Run].
+//   - Package services judges the history by the promise that the run is owed, after [Outages.Excuse].
+//   - Hunts and surveys judge the history again, after [Outages.PlantLoss] or by other promises.
+//
+// The package edits histories, and has no judge of its own.
+package promise
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// Promise is services.Promise with its defaults.
+type Promise struct {
+	UpTo    Class
+	Level   string
+	MayLose time.Duration
+}
+
+// Source returns p as an element of a list of services.Promise in Go.
+func (p Promise) Source() string {
+	text := "{UpTo: services." + classes[p.UpTo].constant
+	if p.Level != "" {
+		text += fmt.Sprintf(", Level: %q", p.Level)
+	}
+	switch {
+	case p.MayLose == 0:
+	case p.MayLose%time.Second == 0:
+		text += fmt.Sprintf(", MayLose: %d * time.Second", p.MayLose/time.Second)
+	default:
+		text += fmt.Sprintf(", MayLose: %d * time.Millisecond", p.MayLose.Milliseconds())
+	}
+	return text + "}"
+}
+
+// Convergent is the level that allows every loss.
+const Convergent = "convergent"
+
+// IsWrongAnswer reports whether a violation with the given ID comes from a judge that would also report a lost update.
+func IsWrongAnswer(id string) bool {
+	_, isOrdering := checker.OrderingNamed(id)
+	return id == checker.Linearizability || isOrdering || strings.HasPrefix(id, checker.LevelCheck(""))
+}
+
+// Workload describes a ready workload. It does not change, and all runs share it.
+type Workload struct {
+	Model string
+	// Promises is in the order of its classes. If the user has stated none, it has one for all classes, and IsStated is
+	// not set.
+	Promises []Promise
+	IsStated bool
+	// Levels lists the levels that a survey tries, the strongest first.
+	Levels []string
+	// Surveyed is the promise by which the runs of a survey are made. Their final reads must suit every level, and
+	// continue until the replicas have caught up, but need not wait for the updates that a crash has lost.
+	Surveyed Promise
+	// HasWindows is set if the promises of the model can have a MayLose.
+	HasWindows bool
+}
+
+// Last returns the promise for the harshest faults.
+func (w *Workload) Last() Promise { return w.Promises[len(w.Promises)-1] }
+
+// Assumes returns the assumptions that keep the faults within the classes that have a promise. w may be nil.
+func (w *Workload) Assumes() nemesis.Takes {
+	if w == nil {
+		return 0
+	}
+	return w.Last().UpTo.Above()
+}
+
+// For returns the first promise that covers the class c. If there is none, it returns the last one and false.
+func (w *Workload) For(c Class) (p Promise, isCovered bool) {
+	i := slices.IndexFunc(w.Promises, func(p Promise) bool { return p.UpTo >= c })
+	if i < 0 {
+		return w.Last(), false
+	}
+	return w.Promises[i], true
+}
+
+// Run holds the facts that decide which promise a run is owed.
+type Run struct {
+	// Workload is nil unless the service of the run is a ready one.
+	Workload *Workload
+	Outages
+	// Planned is the class of the run's schedule. Least is the class of the run from which its case was made, or 0. A
+	// case keeps the promise of that run when the shrinker removes its harshest faults. Otherwise, the stale read that
+	// a promise allows after a power loss could shrink into a stale read after a crash, and pass for the original bug.
+	Planned, Least Class
+
+	// IsSurvey replaces the promises of the workload by Workload.Surveyed. Imposed, if not nil, then replaces that for
+	// the judge alone, so that the run stays the same.
+	IsSurvey bool
+	Imposed  *Promise
+	// PassesExit, if not nil, is called with each panic or exit of a program, and reports whether the run continues.
+	PassesExit func(*sim.Violation) bool
+	// IsTrying is set while only the verdict on a history is needed, and no reason.
+	IsTrying bool
+
+	// IsWrapped is set if the user has wrapped or replaced the judge of the workload.
+	IsWrapped bool
+	// Check is the checker.Report.Check of the latest verdict of the workload's own judge. Only runs with
+	// promises and those of a survey have it. It is "" if that judge was not called, as when the user has replaced it.
+	Check string
+}
+
+// Class returns the class of the run so far. A program that has exited and started again counts as crashed, if the
+// promises cover crashes at all.
+func (r *Run) Class() Class {
+	class := max(NoFaults, r.Struck, r.Least)
+	if len(r.crashes) > 0 && (r.IsSurvey || r.Workload.Last().UpTo >= Crashes) {
+		class = max(class, Crashes)
+	}
+	return class
+}
+
+// Owed returns the promise by which the run is judged. isCovered is false if the run has exceeded all promises.
+func (r *Run) Owed() (p Promise, isCovered bool) {
+	if r.IsSurvey {
+		return *cmp.Or(r.Imposed, &r.Workload.Surveyed), true
+	}
+	return r.Workload.For(r.Class())
+}
+
+// Expected returns the promise that the run is owed if all its faults strike. Its level selects the keys and the final
+// reads, which must be known before the run.
+func (r *Run) Expected() Promise {
+	if r.IsSurvey {
+		return r.Workload.Surveyed
+	}
+	p, _ := r.Workload.For(max(r.Planned, r.Least))
+	return p
+}

@@ -1,0 +1,57 @@
+package promise
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Tally counts, for each class of faults, what became of the losses that a hunt has planted in its passing and known
+// runs. It is in the order of the classes, and has only those with a run.
+type Tally []ClassTally
+
+// ClassTally counts the runs of one class. A run that is in none of the other counts has exposed no update.
+type ClassTally struct {
+	Class Class `json:"class"`
+	Runs  int   `json:"runs"`
+	// Shown counts the runs that the loss would have failed.
+	Shown int `json:"shown,omitempty"`
+	// Excused counts the runs in which the window of a promise allows the loss, Unchecked those at a level that allows
+	// every loss, and Accepted the others in which the judge has seen nothing wrong.
+	Excused   int `json:"excused,omitempty"`
+	Unchecked int `json:"unchecked,omitempty"`
+	Accepted  int `json:"accepted,omitempty"`
+	// Hidden counts the runs in which a known finding has hidden the loss. BlindedBy is the ID of such a finding if its
+	// conditions are so wide that it would hide every other loss of the class, too.
+	Hidden    int    `json:"hidden,omitempty"`
+	BlindedBy string `json:"blinded_by,omitempty"`
+	// Unjudged counts the runs that a known finding has kept from being judged.
+	Unjudged int `json:"unjudged,omitempty"`
+}
+
+// Add returns the sum of both tallies. It may change t, and keeps no reference to other.
+func (t Tally) Add(other Tally) Tally {
+	for _, c := range other {
+		i, found := slices.BinarySearchFunc(t, c.Class, func(c ClassTally, class Class) int {
+			return cmp.Compare(c.Class, class)
+		})
+		if !found {
+			t = slices.Insert(t, i, c)
+			continue
+		}
+		sum := &t[i]
+		sum.Runs += c.Runs
+		sum.Shown += c.Shown
+		sum.Excused += c.Excused
+		sum.Unchecked += c.Unchecked
+		sum.Accepted += c.Accepted
+		sum.Hidden += c.Hidden
+		sum.Unjudged += c.Unjudged
+		sum.BlindedBy = max(sum.BlindedBy, c.BlindedBy) // any choice will do that does not depend on the order
+	}
+	return t
+}
+
+// Has reports whether the class has a run.
+func (t Tally) Has(class Class) bool {
+	return slices.ContainsFunc(t, func(c ClassTally) bool { return c.Class == class })
+}

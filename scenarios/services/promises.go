@@ -1,0 +1,127 @@
+package services
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/scenarios/internal/promise"
+)
+
+// Promise is the guarantee of a system under the faults up to a class; see [Workload].Promises.
+type Promise struct {
+	// UpTo is the harshest class of faults that the promise covers. It is required.
+	UpTo Class
+	// Level is the level that holds under these faults. The default is Workload.Level.
+	Level string
+	// MayLose lets a crash or a power loss of any server lose the updates that were acknowledged at most this long
+	// before it. Older losses are violations. The time in which a server is down, paused, slow or cut off does not
+	// count. An update that is read back after such a crash, and then outlives MayLose, must not be lost any more.
+	//
+	// Allow for the flush itself: a server that flushes every 2 s needs about 3 s. MayLose is at most ten minutes, and
+	// only the models kv, log, set and counter can have it.
+	MayLose time.Duration
+}
+
+// Class is a class of faults. The classes form a ladder, on which each also has the faults of those before it. A run
+// belongs to the highest class that has struck in it.
+type Class = promise.Class
+
+// The classes of faults.
+const (
+	// NoFaults has none.
+	NoFaults Class = promise.NoFaults
+	// Network adds partitions, broken connections, and messages that are lost, late, repeated or out of order.
+	Network Class = promise.Network
+	// Pauses adds servers that pause, slow disks, and clocks that drift, jump or stand still.
+	Pauses Class = promise.Pauses
+	// Crashes adds processes that are killed or told to stop, and start again. Their files keep all writes.
+	Crashes Class = promise.Crashes
+	// PowerLosses adds crashes after which files may lack the writes that were not synced.
+	PowerLosses Class = promise.PowerLosses
+	// DiskErrors adds writes and syncs that fail, and the damaged files of scenarios.DamagedFiles.
+	DiskErrors Class = promise.DiskErrors
+)
+
+// maxMayLose keeps the scenario late-crash, which waits for twice that time, well within the longest run.
+const maxMayLose = 10 * time.Minute
+
+// windowModels lists the models from whose histories single updates can be excused.
+var windowModels = []string{"kv", "log", "set", "counter"}
+
+// completePromises checks the promises, and sets s.ready.
+func (s *service) completePromises() error {
+	s.ready = &promise.Workload{Model: s.Model, IsStated: len(s.Promises) > 0, Levels: strings.Fields(s.ladder),
+		HasWindows: slices.Contains(windowModels, s.Model)}
+	s.ready.Surveyed = s.surveyed()
+	for i, stated := range orDefault(s.Promises, Promise{UpTo: DiskErrors}) {
+		p := promise.Promise{UpTo: stated.UpTo, Level: cmp.Or(stated.Level, s.Level), MayLose: stated.MayLose}
+		field := fmt.Sprintf("Promises[%d]", i)
+		if !slices.Contains(s.levels(), p.Level) {
+			return unknown(field+".Level", p.Level, s.levels())
+		}
+		err := s.checkPromise(p)
+		if err == nil && i > 0 {
+			err = s.checkOrder(s.ready.Last(), p)
+		}
+		if err != nil {
+			return fmt.Errorf("in Workload.%s: %w", field, err)
+		}
+		s.ready.Promises = append(s.ready.Promises, p)
+	}
+	return nil
+}
+
+// checkPromise returns an error if the class or the window of p is wrong.
+func (s *service) checkPromise(p promise.Promise) error {
+	switch {
+	case !p.UpTo.IsValid():
+		return errors.New("want UpTo: services.NoFaults, Network, Pauses, Crashes, PowerLosses or DiskErrors")
+	case p.MayLose == 0:
+		return nil
+	case !s.ready.HasWindows:
+		return fmt.Errorf("the model %s cannot have MayLose, since the loss of one of its updates changes the "+
+			"results of others; the models %s can. End the promises before services.Crashes instead", s.Model,
+			strings.Join(windowModels, ", "))
+	case p.MayLose < time.Microsecond || p.MayLose > maxMayLose:
+		return fmt.Errorf("want MayLose from 1µs to %v, such as 2 * time.Second, not %v", maxMayLose, p.MayLose)
+	case p.UpTo < Crashes:
+		return fmt.Errorf("MayLose excuses only the losses of crashes, and UpTo ends with %s", p.UpTo)
+	case p.Level == promise.Convergent:
+		return errors.New(`the level convergent allows every loss; want the level "eventual" with MayLose`)
+	}
+	return nil
+}
+
+// checkOrder returns an error if the promise p cannot follow the promise before. A run with harsh faults also has mild
+// ones, so a system cannot promise more for it.
+func (s *service) checkOrder(before, p promise.Promise) error {
+	rank := func(level string) int { return slices.Index(s.ready.Levels, level) }
+	isStronger := rank(p.Level) == 0 && rank(before.Level) != 0 ||
+		slices.Contains(finalLevels, p.Level) && rank(p.Level) < rank(before.Level)
+	switch {
+	case p.UpTo <= before.UpTo:
+		return fmt.Errorf("want harsher faults than the %s of the promise before it, not %s", before.UpTo, p.UpTo)
+	case isStronger:
+		return fmt.Errorf("the level %s is stronger than %s, which the promise for milder faults has", p.Level,
+			before.Level)
+	case p.MayLose < before.MayLose && p.Level != promise.Convergent:
+		return fmt.Errorf("want MayLose of at least %v, which the promise for milder faults has", before.MayLose)
+	}
+	return nil
+}
+
+// surveyed returns promise.Workload.Surveyed.
+func (s *service) surveyed() promise.Promise {
+	p := promise.Promise{UpTo: DiskErrors, Level: s.ready.Levels[0]}
+	if slices.Contains(s.ready.Levels, localReads) {
+		p.Level = localReads
+	}
+	if s.ready.HasWindows {
+		p.MayLose = promise.AnyAge
+	}
+	return p
+}

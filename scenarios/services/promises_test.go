@@ -1,0 +1,270 @@
+package services_test
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/internal/promise"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// flushing is the server whose promises mayLose states.
+var flushing = variant{flushes: 2 * time.Second}
+
+func mayLose(model string) services.Workload {
+	return services.Workload{Model: model, Promises: []services.Promise{
+		{UpTo: services.Pauses}, {UpTo: services.DiskErrors, MayLose: 3 * time.Second}}}
+}
+
+func huntAll(t *testing.T, table scenarios.Table, seeds uint64) *scenarios.HuntReport {
+	return scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: seeds},
+		NoRepeat: true})
+}
+
+func TestWindowAllowsRecentLossesOnly(t *testing.T) { testWindows(t, true) }
+
+// testWindows makes either a sample of the runs, with one level for each workload and the scenarios with the most
+// crashes, or all of them.
+func testWindows(t *testing.T, sample bool) {
+	workloads := []services.Workload{mayLose("kv"), mayLose("log"), mayLose("set"), mayLose("counter"), mayLose("kv")}
+	workloads[4].Operations = []string{"read", "write", "cas", "delete", "append"}
+	table := func(w services.Workload, v variant) scenarios.Table {
+		y := system(w, v)
+		if sample {
+			return scenarios.Table{scenario(y, "late-crash"), scenario(y, "one-crash"), scenario(y, "blackout")}
+		}
+		return scenarios.Usual("s", y)
+	}
+	for i, w := range workloads {
+		for j, level := range []string{"linearizable", "local-reads", "eventual"} {
+			if sample && j != i%3 {
+				continue
+			}
+			t.Run(fmt.Sprint(w.Model, len(w.Operations), "/", level), func(t *testing.T) {
+				w.Level = level
+				if r := huntAll(t, table(w, flushing), 2); r.Verdict() != checker.Valid {
+					t.Errorf("a server that flushes every 2 s: %v, %v", r.Verdict(), r.Findings)
+				}
+				for _, v := range []variant{{flushes: 2 * time.Second, wipes: true}, {flushes: 10 * time.Second}} {
+					if r := huntAll(t, table(w, v), 10); r.First() == nil {
+						t.Errorf("%+v has passed %d runs", v, r.Runs)
+					}
+				}
+				strict := w
+				strict.Promises = nil
+				if r := huntAll(t, table(strict, flushing), 2); r.First() == nil {
+					t.Error("the server passes without a window, too")
+				}
+			})
+		}
+	}
+}
+
+// scripted returns a case with the given faults, in which only c1 has operations.
+func scripted(t *testing.T, y scenarios.System, faults string, operations ...string) *scenarios.Case {
+	t.Helper()
+	s := scenarios.Hosting(scenarios.Scenario{Name: "s/scripted", Servers: 3, Clients: 1, HealAt: 40 * time.Second,
+		Plan: scenarios.Scripted(faults)}, y)
+	c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+	c.Workload = scenarios.Workload{operations}
+	c.Probe = false
+	return c
+}
+
+func run(t *testing.T, c *scenarios.Case) *scenarios.Report {
+	t.Helper()
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestCrashOfFollowerDoesNotExcuseWriteForEver(t *testing.T) {
+	const faults = "1100ms crash n2\n1200ms restart n2\n30s crash n1\n31s recover"
+	for model, update := range map[string]string{"kv": "write x 1.1", "log": "append x 1.1", "set": "add x 1.1"} {
+		y := system(mayLose(model), variant{wipes: true})
+		r := run(t, scripted(t, y, faults, "1s n1 "+update, "2s n1 read x"))
+		if r.Verdict != checker.Invalid || !strings.Contains(r.Violations[0].Detail, "this loss reaches back 27s") {
+			t.Errorf("%s, read back after the first crash: %s", model, r.Story())
+		}
+		// Without that read, the first crash may have lost the write.
+		if r := run(t, scripted(t, y, faults, "1s n1 "+update)); r.Verdict != checker.Valid {
+			t.Errorf("%s, never read back: %s", model, r.Story())
+		}
+	}
+}
+
+func TestTroubledTimeDoesNotAgeWrite(t *testing.T) {
+	y := system(mayLose("kv"), variant{wipes: true})
+	for faults, want := range map[string]checker.Verdict{
+		"9s crash n1\n10s recover":                            checker.Invalid,
+		"2s pause n1\n9s crash n1\n10s recover":               checker.Valid,
+		"2s isolate n3\n9s crash n1\n10s recover":             checker.Valid,
+		"2s pause n1\n3s resume n1\n9s crash n1\n10s recover": checker.Invalid,
+	} {
+		if r := run(t, scripted(t, y, faults, "1s n1 write x 1.1")); r.Verdict != want {
+			t.Errorf("%q: got %v, want %v", faults, r.Verdict, want)
+		}
+	}
+}
+
+func TestCaseKeepsPromiseOfItsRun(t *testing.T) {
+	w := services.Workload{Promises: []services.Promise{
+		{UpTo: services.Crashes}, {UpTo: services.PowerLosses, MayLose: 3 * time.Second}}}
+	y := system(w, variant{wipes: true})
+	c := scripted(t, y, "20s crash n1 losing 100%\n21s recover", "1s n1 write x 1.1")
+	if err := c.Settle(); err != nil {
+		t.Fatal(err)
+	}
+	small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Workers: 1, Runs: 400})
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := small.Case.Text()
+	// Under the promise for plain crashes, the loss of the last millisecond would do.
+	if !bytes.Contains(text, []byte("setting promise.class power-losses")) ||
+		!bytes.Contains(text, []byte("a crash may lose the last 3s")) {
+		t.Fatalf("the shrunk case has another promise:\n%s", text)
+	}
+	table := scenarios.Table{c.Scenario}
+	parsed, err := table.ParseCase(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if drift := parsed.Drift(run(t, parsed)); drift != nil {
+		t.Error(drift)
+	}
+	parsed, err = table.ParseCase(bytes.Replace(text, []byte("class power-losses"), []byte("class floods"), 1))
+	if err == nil {
+		_, err = parsed.Run(scenarios.Options{})
+	}
+	if err == nil || !strings.Contains(err.Error(), "want a class of faults") {
+		t.Errorf("with an unknown class: %v", err)
+	}
+}
+
+func TestFaultsStayWithinLastPromise(t *testing.T) {
+	for _, class := range promise.Classes() {
+		w := services.Workload{Promises: []services.Promise{{UpTo: class}}}
+		for _, isProgram := range []bool{false, true} {
+			y := system(w, variant{})
+			y.Protocol.Goroutines = isProgram
+			y.Availability.MayBeDown = 1
+			y.Startup = 5 * time.Second
+			var harshest promise.Class
+			var names []string
+			for _, s := range scenarios.Usual("s", y) {
+				names = append(names, s.Name)
+				for seed := range uint64(20) {
+					harshest = max(harshest, promise.ClassOf(s.Schedule(seed).Takes()))
+				}
+			}
+			if harshest != class {
+				t.Errorf("up to %s: the harshest faults are %s", class, harshest)
+			}
+			for _, name := range []string{"s/crash-storm", "s/startup", "s/one-crash", "s/late-crash"} {
+				if slices.Contains(names, name) != (class >= services.Crashes) {
+					t.Errorf("up to %s: %s in %v", class, name, names)
+				}
+			}
+		}
+	}
+}
+
+func TestRunBeyondLastPromiseHasNoVerdict(t *testing.T) {
+	y := system(services.Workload{Promises: []services.Promise{{UpTo: services.Pauses}}}, variant{})
+	r := run(t, scripted(t, y, "2s crash n1\n3s recover", "1s n1 write x 1.1"))
+	if r.Verdict != checker.Unknown || !strings.Contains(r.Reasons(), "ends with pauses and clocks") {
+		t.Error(r.Story())
+	}
+}
+
+func TestFaultThatNeverStrikesDoesNotWeakenPromise(t *testing.T) {
+	w := services.Workload{Promises: []services.Promise{
+		{UpTo: services.Pauses}, {UpTo: services.Crashes, Level: "local-reads"}}}
+	c := scripted(t, system(w, variant{localReads: true, slow: true}), "", "1s n1 write x 1.1", "1s n2 read x")
+	late := nemesis.Entry{When: sim.Trigger{State: sim.StateAcknowledged, After: 5 * time.Second}}
+	for limit, want := range map[time.Duration]checker.Verdict{5500 * time.Millisecond: checker.Invalid,
+		time.Minute: checker.Valid} {
+		late.Do = nemesis.Before{At: limit, Do: nemesis.Crash{Target: nemesis.Nodes(sim.Server(3))}}
+		c.Schedule = nemesis.Schedule{late, {When: sim.Trigger{After: 9 * time.Second}, Do: nemesis.Recover{}}}
+		if r := run(t, c); r.Verdict != want {
+			t.Errorf("%v: %s", late.Do, r.Story())
+		}
+	}
+}
+
+// wrapped returns the system with a judge that passes a copy of the history to the ready one, and adds a report.
+func wrapped(w services.Workload, v variant) scenarios.System {
+	y := system(w, v)
+	service := w.Service()
+	judge, settled := service.Judge, service.Final.Settled
+	service.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+		return append(judge(slices.Clone(history), budget), checker.Passed("mine", 1))
+	}
+	service.Final.Settled = func(history []sim.Op) bool { return settled(history) }
+	y.Service = service
+	return y
+}
+
+func TestPromisesSurviveWrappedJudgeWithManyWorkers(t *testing.T) {
+	table := func(v variant) scenarios.Table {
+		y := wrapped(mayLose("kv"), v)
+		return scenarios.Table{scenario(y, "calm"), scenario(y, "one-crash"), scenario(y, "late-crash")}
+	}
+	if r := huntAll(t, table(flushing), 4); r.Verdict() != checker.Valid {
+		t.Errorf("%v, %v", r.Verdict(), r.Findings)
+	}
+	if r := huntAll(t, table(variant{wipes: true}), 2); r.First() == nil {
+		t.Error("a server that deletes its data has passed")
+	}
+}
+
+func TestHistoryFileHasVerdictOfItsRun(t *testing.T) {
+	y := system(mayLose("kv"), variant{wipes: true})
+	for _, faults := range []string{"2s crash n1\n3s recover", "9s crash n1\n10s recover"} {
+		r := run(t, scripted(t, y, faults, "1s n1 write x 1.1", "100ms n1 read x"))
+		checkFile(t, r, mayLose("kv"))
+	}
+}
+
+func TestWrongPromisesAreRefused(t *testing.T) {
+	type list = []services.Promise
+	for _, tt := range []struct {
+		model    string
+		promises list
+		want     string
+	}{
+		{"kv", list{{}}, "Promises[0]: want UpTo"},
+		{"kv", list{{UpTo: 9}}, "want UpTo"},
+		{"kv", list{{UpTo: services.Crashes, Level: "linearisable"}}, "Promises[0].Level"},
+		{"kv", list{{UpTo: services.Crashes, MayLose: 2}}, "such as 2 * time.Second"},
+		{"kv", list{{UpTo: services.Crashes, MayLose: -time.Second}}, "want MayLose from"},
+		{"kv", list{{UpTo: services.Crashes, MayLose: time.Hour}}, "want MayLose from"},
+		{"kv", list{{UpTo: services.Network, MayLose: time.Second}}, "only the losses of crashes"},
+		{"kv", list{{UpTo: services.Crashes, Level: "convergent", MayLose: time.Second}}, "allows every loss"},
+		{"kv", list{{UpTo: services.Crashes}, {UpTo: services.Crashes}}, "Promises[1]: want harsher faults"},
+		{"kv", list{{UpTo: services.Network, Level: "sequential"}, {UpTo: services.Crashes}}, "is stronger"},
+		{"kv", list{{UpTo: services.Network, Level: "eventual"}, {UpTo: services.Crashes, Level: "local-reads"}},
+			"is stronger"},
+		{"kv", list{{UpTo: services.Crashes, MayLose: time.Second}, {UpTo: services.PowerLosses}}, "at least 1s"},
+		{"queue", list{{UpTo: services.Crashes, MayLose: time.Second}}, "the model queue cannot have MayLose"},
+		{"bank", list{{UpTo: services.Crashes, MayLose: time.Second}}, "kv, log, set, counter can"},
+		{"mutex", list{{UpTo: services.Crashes, MayLose: time.Second}}, "cannot have MayLose"},
+		{"list-append", list{{UpTo: services.Crashes, MayLose: time.Second}}, "cannot have MayLose"},
+	} {
+		err := services.Workload{Model: tt.model, Promises: tt.promises}.Check()
+		if err == nil || !strings.Contains(err.Error(), tt.want) {
+			t.Errorf("%s %v: want %q in: %v", tt.model, tt.promises, tt.want, err)
+		}
+	}
+}
