@@ -91,9 +91,13 @@ func (p *program) newInit() *cobra.Command {
 			if module == "" && builtFrom() == "" {
 				p.warn(c, dir, "the test imports schism; unless your module has that, use --module and --from")
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(),
-				"wrote %s\nCheck its Args and %s, then run: %s\n",
-				filepath.Join(dir, starterFile), s.judgedBy(), p.again("ci", relativePath(".", dir), "--time", "1m"))
+			next := p.again("ci", relativePath(".", dir), "--time", "1m")
+			if s.Lease == "" { // workers have no levels
+				next = p.again("survey", relativePath(".", dir)) +
+					"\nIt shows what the server guarantees. State that in the test, and look for bugs: " + next
+			}
+			_, err = fmt.Fprintf(c.OutOrStdout(), "wrote %s\nCheck its Args and %s, then run: %s\n",
+				filepath.Join(dir, starterFile), s.judgedBy(), next)
 			return err
 		},
 	}

@@ -1,0 +1,139 @@
+package command
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"schism/scenarios"
+	"schism/scenarios/entrypoint"
+)
+
+// surveyFlags holds the flags of survey.
+type surveyFlags struct {
+	scenarios.SurveyOptions
+	show   string
+	asJSON bool
+}
+
+func (p *program) newSurvey() *cobra.Command {
+	var f surveyFlags
+	c := &cobra.Command{
+		Use:   "survey [SYSTEM|PATTERN]",
+		Short: "Measure what a system guarantees under each class of faults",
+		Long: "Survey runs a system with a ready workload under each class of faults: none, the network, pauses\n" +
+			"and clocks, crashes, power losses, and disk errors. It does not stop at a finding. It prints a table\n" +
+			"with the strongest level that held, the oldest lost update, panics and failed starts, and whether\n" +
+			"writes continued while a server was down. Below the table are commands that show these runs, and\n" +
+			"the promises with which a hunt requires what held.\n" +
+			"A survey describes, and is never a pass: compare the table with what the server documents.\n" +
+			"SYSTEM is the name of its scenarios without their last part. It is needed if the table has several.\n" +
+			"Exit code: 3 the table is printed, 1 the trial run has failed or --show has shown a violation,\n" +
+			"2 the service has no levels, 130 interrupted.",
+		Example: "  " + p.name + " survey --time 2m\n" +
+			"  " + p.name + " survey server --show crashes/one-crash/7/linearizable",
+		Args: takes(0, 1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if f.Workers < 0 || f.Time < 0 || f.Runs < 1 {
+				return errors.New("--workers and --time must not be negative, and --runs must be positive")
+			}
+			if f.show != "" && f.asJSON {
+				return errors.New("--show prints a story, and has no form in JSON")
+			}
+			return p.survey(c, args, f)
+		},
+	}
+	c.Flags().DurationVar(&f.Time, "time", 0, "stop after this time, such as 2m; the classes take turns")
+	c.Flags().IntVar(&f.Runs, "runs", 30, "the number of runs for each class of faults")
+	c.Flags().IntVar(&f.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
+	c.Flags().BoolVar(&f.asJSON, "json", false, "print the result as a JSON object")
+	c.Flags().StringVar(&f.show, "show", "", "shrink and explain one `RUN` of the survey, as the table names it")
+	return c
+}
+
+// survey surveys the system that args names, or the only one of the table.
+func (p *program) survey(c *cobra.Command, args []string, f surveyFlags) error {
+	chosen := p.table
+	if len(args) == 0 && p.table.BuiltIn() { // no built-in system has levels, so the call is meant for the user's test
+		return &entrypoint.UnknownScenario{Message: "there is no test " + entrypoint.Test + " here whose system " +
+			"could be surveyed; see " + p.name + " help init"}
+	}
+	if len(args) > 0 {
+		var err error
+		if chosen, err = p.systemNamed(args[0]); err != nil {
+			return err
+		}
+	}
+	subject, trialError, err := chosen.SurveySubject(c.ErrOrStderr())
+	switch {
+	case err != nil:
+		return err
+	case trialError != nil:
+		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, trialError)
+		return exitViolation
+	case f.show != "":
+		return p.showSurveyed(c, subject, f)
+	}
+	f.Command = func(reference string) string { return p.again("survey", subject.Name(), "--show", reference) }
+	progress, end := p.report(c.ErrOrStderr(), "survey", f.Time)
+	f.Progress = func(done, all int) { progress.set(done, all-done, "") }
+	r, err := subject.Survey(c.Context(), f.SurveyOptions)
+	end()
+	switch {
+	case err != nil && c.Context().Err() != nil:
+		return exitInterrupted
+	case err != nil:
+	case f.asJSON:
+		err = json.NewEncoder(c.OutOrStdout()).Encode(r)
+	default:
+		err = printForPeople(c.OutOrStdout(), r.Text())
+	}
+	switch {
+	case err != nil:
+		return err
+	case c.Context().Err() != nil:
+		return exitInterrupted
+	}
+	return exitUnknown
+}
+
+// systemNamed returns the scenarios of the system with the given name, or else those that the name selects in a hunt.
+func (p *program) systemNamed(name string) (scenarios.Table, error) {
+	var chosen scenarios.Table
+	for _, s := range p.table {
+		if path.Dir(s.Name) == name {
+			chosen = append(chosen, s)
+		}
+	}
+	if chosen != nil {
+		return chosen, nil
+	}
+	chosen, _, err := p.choose(name)
+	return chosen, err
+}
+
+// showSurveyed shrinks one run of a survey, and prints its story.
+func (p *program) showSurveyed(c *cobra.Command, subject *scenarios.SurveySubject, f surveyFlags) error {
+	large, err := subject.Case(f.show)
+	if err != nil {
+		return err
+	}
+	o := scenarios.ShrinkBudget(large.Scenario)
+	o.Workers = f.Workers
+	o.Time = f.Time
+	if o.Time == 0 {
+		o.Time = time.Minute
+	}
+	small, err := p.makeSmaller(c.Context(), c.ErrOrStderr(), large, o)
+	if err != nil {
+		return err
+	}
+	if err := printForPeople(c.OutOrStdout(), fmt.Sprintf("%sshrunk   %s\n", small.Case.Story, small)); err != nil {
+		return err
+	}
+	return exitViolation
+}

@@ -1,0 +1,261 @@
+package survey
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"schism/scenarios/internal/promise"
+)
+
+// Result is the result of a survey, in the form in which it is printed as JSON.
+type Result struct {
+	System string `json:"system"`
+	Model  string `json:"model"`
+	Runs   int    `json:"runs"`
+	// Interrupted is set if the time limit or the context has left out runs.
+	Interrupted bool `json:"interrupted"`
+	// Rows has an element for each class of faults.
+	Rows []*Row `json:"rows"`
+	// Promises holds the elements of Workload.Promises that pin what held, in Go. Statements holds further lines for
+	// the test.
+	Promises   []string `json:"promises"`
+	Statements []string `json:"statements,omitempty"`
+
+	// isPartial is set if the promises end before a class that the system does not assume away.
+	isPartial bool
+}
+
+// The values of Row.Status.
+const (
+	// measured means that most runs were judged. The level may still be "", if none has held.
+	measured = "measured"
+	// unjudged means that most runs ended before their final reads, and unexposed that no run has read an update back.
+	unjudged  = "too few runs judged"
+	unexposed = "no update read back"
+	assumed   = "assumed away"
+	notRun    = "no runs"
+)
+
+// Row describes the runs in which the faults of one class were the harshest.
+type Row struct {
+	Class  promise.Class `json:"class"`
+	Status string        `json:"status"`
+	Runs   int           `json:"runs"`
+	Judged int           `json:"judged"`
+	// Level is the strongest level that has held, apart from the losses below. It is never stronger than that of an
+	// earlier row.
+	Level string `json:"level"`
+	// OldestLoss is a lower bound on the age of the oldest update that a crash has lost, and RunsWithLoss counts the
+	// runs with any. OldestTried is the greatest age that a crash has met. AnyAge is set if the two are about equal.
+	OldestLoss   time.Duration `json:"oldest_loss_ns"`
+	OldestTried  time.Duration `json:"oldest_tried_ns"`
+	RunsWithLoss int           `json:"runs_with_loss"`
+	AnyAge       bool          `json:"any_age"`
+	// Failovers counts the runs that took each server down in turn, and FailoversStopped those in which no write
+	// succeeded meanwhile.
+	Failovers        int `json:"failovers"`
+	FailoversStopped int `json:"failovers_stopped"`
+	// KeptDown counts the runs in which a server exited at each start, so that its state could not be read.
+	KeptDown int `json:"kept_down"`
+	// Weaknesses describes why the row has less than the strongest level without a loss, or less than the row before
+	// it. Failures lists the panics, exits and other violations.
+	Weaknesses []Example `json:"weaknesses,omitempty"`
+	Failures   []Example `json:"failures,omitempty"`
+}
+
+// Example is something that runs have shown, with the command that shows one of them.
+type Example struct {
+	What    string `json:"what"`
+	Runs    int    `json:"runs"`
+	Command string `json:"command"`
+}
+
+// rowBuilder computes a row from its runs.
+type rowBuilder struct {
+	*Row
+	samples []*sample
+	levels  []string
+	command func(reference string) string
+}
+
+// result returns the result of the given runs.
+func (s *Subject) result(samples []*sample, command func(string) string) *Result {
+	r := &Result{System: s.name, Model: s.workload.Model, Runs: len(samples)}
+	strongest := 0
+	for _, class := range promise.Classes() {
+		b := rowBuilder{Row: &Row{Class: class, Status: notRun}, levels: s.workload.Levels, command: command}
+		b.samples = filter(samples, func(s *sample) bool { return s.struck == class })
+		switch {
+		case len(b.samples) > 0:
+			b.build(strongest)
+		case class.IsAssumedAway(s.system.Assumes):
+			b.Status = assumed
+		}
+		strongest = max(strongest, slices.Index(b.levels, b.Level))
+		r.Rows = append(r.Rows, b.Row)
+	}
+	r.Promises, r.isPartial = pins(r.Rows)
+	if s.system.Availability.MayBeDown > 0 && neverFailsOver(r.Rows) {
+		r.Statements = append(r.Statements, "system.Availability.MayBeDown = 0")
+	}
+	return r
+}
+
+func filter(samples []*sample, keep func(*sample) bool) []*sample {
+	return slices.DeleteFunc(slices.Clone(samples), func(s *sample) bool { return !keep(s) })
+}
+
+// build fills in the row. strongest is the index of the first level to try.
+func (b *rowBuilder) build(strongest int) {
+	b.Runs = len(b.samples)
+	b.countFailures()
+	judged := filter(b.samples, func(s *sample) bool { return s.levels != nil })
+	for _, s := range judged {
+		b.OldestTried = max(b.OldestTried, s.oldest)
+	}
+	level := b.levelOf(judged, strongest)
+	if level > strongest {
+		b.addWeakness("not "+b.levels[level-1], judged, level-1)
+	}
+	if level < len(b.levels) {
+		b.Level = b.levels[level]
+		b.OldestLoss = oldestLoss(judged, level)
+		b.AnyAge = b.isAnyAge(b.OldestLoss)
+		b.RunsWithLoss = b.addWeakness("lost updates", judged, level)
+	}
+	b.Judged = len(filter(judged, func(s *sample) bool {
+		return s.isComplete && (level == len(b.levels) || s.levels[level].isProven)
+	}))
+	switch {
+	case 2*b.Judged <= b.Runs:
+		b.Status = unjudged
+		b.Level = ""
+	case !slices.ContainsFunc(judged, func(s *sample) bool { return s.isExposed }) && len(b.Weaknesses) == 0:
+		b.Status = unexposed
+		b.Level = ""
+	default:
+		b.Status = measured
+	}
+}
+
+// levelOf returns the index of the level of the row, or len(b.levels) if none holds.
+//
+// A window comes before a weaker level, because local-reads takes many real losses for stale reads. But if a level
+// needs a window of any age, a weaker one that needs less describes the system better: a replica that serves old values
+// just after its restart has not lost them. convergent is the last resort, since it would hide how old a loss is.
+func (b *rowBuilder) levelOf(judged []*sample, strongest int) int {
+	best := len(b.levels)
+	for i := strongest; i < len(b.levels); i++ {
+		switch loss := oldestLoss(judged, i); {
+		case loss == promise.Forever:
+		case b.isAnyAge(loss) || b.levels[i] == promise.Convergent:
+			best = min(best, i)
+		default:
+			return i
+		}
+	}
+	return best
+}
+
+// oldestLoss returns the least window with which all runs keep the level with the given index.
+func oldestLoss(judged []*sample, level int) (loss time.Duration) {
+	for _, s := range judged {
+		loss = max(loss, s.levels[level].window)
+	}
+	return loss
+}
+
+// isAnyAge reports whether a loss reaches back so far that the survey has seen no sign of a limit. Clients write until
+// 15 s and the late crash comes at 45 s, so only that crash can lose an update of 25 s.
+func (b *rowBuilder) isAnyAge(loss time.Duration) bool {
+	const old = 25 * time.Second
+	return loss >= old && loss >= b.OldestTried*2/3
+}
+
+// addWeakness adds the runs that need a window at the level with the given index, and returns their number. The run
+// with the greatest window is the example.
+func (b *rowBuilder) addWeakness(what string, judged []*sample, level int) int {
+	runs := filter(judged, func(s *sample) bool { return s.levels[level].window > 0 })
+	if len(runs) > 0 {
+		worst := slices.MaxFunc(runs, func(a, b *sample) int {
+			return cmp.Compare(a.levels[level].window, b.levels[level].window)
+		})
+		b.Weaknesses = append(b.Weaknesses, Example{what, len(runs), b.command(worst.reference(b.levels[level]))})
+	}
+	return len(runs)
+}
+
+// countFailures counts the violations other than wrong answers, and the runs of the scenario failover.
+func (b *rowBuilder) countFailures() {
+	for _, s := range b.samples {
+		if s.isKeptDown {
+			b.KeptDown++
+		}
+		isStopped := slices.Contains(s.failures, noWrite)
+		if s.title() == failover && s.struck == s.class && (isStopped || s.isComplete) {
+			b.Failovers++
+			if isStopped {
+				b.FailoversStopped++
+			}
+		}
+		for _, id := range s.failures {
+			i := slices.IndexFunc(b.Failures, func(e Example) bool { return e.What == id })
+			if i < 0 {
+				i = len(b.Failures)
+				b.Failures = append(b.Failures, Example{What: id, Command: b.command(s.reference(id))})
+			}
+			b.Failures[i].Runs++
+		}
+	}
+}
+
+// neverFailsOver reports whether writes have stopped in each run that took the servers down in turn. If they have
+// stopped only in some, the system does fail over, and has a bug that the hunt should report.
+func neverFailsOver(rows []*Row) bool {
+	var runs, stopped int
+	for _, row := range rows {
+		runs += row.Failovers
+		stopped += row.FailoversStopped
+	}
+	return runs > 0 && stopped == runs
+}
+
+// pins returns the promises for the rows, up to the first one that has nothing to promise. The level convergent is
+// never pinned, since a test with it would pass whatever the servers lose.
+func pins(rows []*Row) (lines []string, isPartial bool) {
+	var all []promise.Promise
+	var window time.Duration
+	for _, row := range rows {
+		if row.Status == assumed {
+			continue
+		}
+		if row.Level == "" || row.Level == promise.Convergent || row.AnyAge {
+			isPartial = true
+			break
+		}
+		window = max(window, withMargin(row.OldestLoss))
+		if last := len(all) - 1; last >= 0 && all[last].Level == row.Level && all[last].MayLose == window {
+			all = all[:last]
+		}
+		all = append(all, promise.Promise{UpTo: row.Class, Level: row.Level, MayLose: window})
+	}
+	lines = []string{}
+	for _, p := range all {
+		lines = append(lines, p.Source())
+	}
+	return lines, isPartial
+}
+
+// withMargin returns a round window of at least 1.5 times a loss. The survey has seen only a lower bound, and a hunt
+// of many more runs comes closer to the true one.
+func withMargin(loss time.Duration) time.Duration {
+	least := loss * 3 / 2
+	for _, ms := range []time.Duration{0, 200, 500, 1000, 2000, 3000, 5000} {
+		if window := ms * time.Millisecond; window >= least {
+			return window
+		}
+	}
+	const step = 5 * time.Second
+	return (least + step - 1) / step * step
+}

@@ -1,0 +1,131 @@
+package survey
+
+import (
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
+	"schism/sim"
+)
+
+// sample holds what a survey keeps of a run.
+type sample struct {
+	plannedRun
+	// struck is the class of the faults that have happened, and so the row of the run.
+	struck promise.Class
+	// levels has an element for each of promise.Workload.Levels. It is nil if the run has ended before it was judged.
+	levels []measure
+	// isComplete is set if final reads have shown the state of each key. A server that never starts again has a
+	// linearizable history, too.
+	isComplete bool
+	// isExposed is set if the answers would have shown the loss of an update, and oldest is the age of the oldest
+	// operation at a crash.
+	isExposed bool
+	oldest    time.Duration
+	// failures lists the IDs of the violations other than wrong answers, and isKeptDown is set if the exits among them
+	// have prevented the final reads.
+	failures   []string
+	isKeptDown bool
+}
+
+// measure is the result of a history at one level.
+type measure struct {
+	// window is the least MayLose with which nothing refutes the level, or promise.Forever.
+	window time.Duration
+	// isProven is set if the history is then valid, and not only inconclusive.
+	isProven bool
+}
+
+// noWrite is the ID of the violation of a system that accepts no write while a server is down.
+const noWrite = "liveness-write"
+
+// sample makes the run.
+func (r plannedRun) sample() *sample {
+	s := &sample{plannedRun: r}
+	hasExited := false
+	report := r.with(nil, func(v *sim.Violation) bool {
+		hasExited = true
+		s.addFailure(v.ID)
+		return true
+	}).Run(r.seed, harness.Options{NoDigest: true})
+	run := harness.ReadyRunOf(report)
+	if run == nil { // a view of a server has panicked, or the service of this run is another one
+		s.struck = r.class
+		s.addFailure(report.ID())
+		return s
+	}
+	s.struck = run.Class()
+	for _, v := range report.Violations {
+		if v.ID != run.Check {
+			s.addFailure(v.ID)
+		}
+	}
+	if history := run.History(); history != nil {
+		s.measure(run, history)
+	} else {
+		s.struck = max(s.struck, r.class) // the run may have ended before its faults
+	}
+	s.isKeptDown = hasExited && s.levels != nil && !s.isComplete
+	return s
+}
+
+// with returns the scenario of r with a promise for its judge, which may be nil. `passes` is called with each panic or
+// exit, and reports whether the run continues. It does so only where the system must survive a restart.
+func (r plannedRun) with(imposed *promise.Promise, passes func(*sim.Violation) bool) *harness.Scenario {
+	s := *r.scenario
+	s.System = withSetup(s.System, func(run *promise.Run) {
+		run.Imposed = imposed
+		if s.System.Assumes&nemesis.TakesProcesses == 0 {
+			run.PassesExit = passes
+		}
+	})
+	return &s
+}
+
+func (s *sample) addFailure(id string) {
+	if !slices.Contains(s.failures, id) {
+		s.failures = append(s.failures, id)
+	}
+}
+
+// measure judges the history of the run at each level.
+func (s *sample) measure(run *harness.ReadyRun, history []sim.Op) {
+	w := run.Workload
+	run.IsTrying = true
+	verdict := func(level string, window time.Duration) checker.Verdict {
+		run.Imposed = &promise.Promise{UpTo: promise.DiskErrors, Level: level, MayLose: window}
+		verdict := checker.Valid
+		for _, report := range run.Judge(history) {
+			if report.Check == run.Check { // the others are those that a wrapper of the judge has added
+				verdict = verdict.And(report.Verdict)
+			}
+		}
+		return verdict
+	}
+	for i, level := range w.Levels {
+		if i > 0 && s.levels[0] == (measure{isProven: true}) { // the strongest level implies all others
+			s.levels = append(s.levels, s.levels[0])
+			continue
+		}
+		m := measure{window: promise.Forever}
+		holds := func(window time.Duration) bool {
+			v := verdict(level, window)
+			if v != checker.Invalid && window < m.window {
+				m = measure{window, v == checker.Valid}
+			}
+			return v != checker.Invalid
+		}
+		if w.HasWindows && level != promise.Convergent {
+			run.LeastWindow(history, holds)
+		} else {
+			holds(0)
+		}
+		s.levels = append(s.levels, m)
+	}
+	s.isComplete = !slices.Contains(w.Levels, promise.Convergent) || verdict(promise.Convergent, 0) != checker.Unknown
+	s.isExposed = run.PlantLoss(w.Model, history) != nil
+	s.oldest = slices.Max(append(run.Ages(history), 0))
+}

@@ -1,0 +1,154 @@
+// Package survey measures what a system with a ready workload guarantees. It runs the system under each class of
+// faults, judges every history at each level, and finds by bisection how old a lost update can be.
+//
+// A survey describes, and has no verdict. A server that answers before it has synced looks like one that may lose its
+// last millisecond, and only the server's documentation can tell whether that is a bug.
+package survey
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/hunt"
+	"schism/scenarios/internal/promise"
+)
+
+// DefaultRuns is the default of Options.Runs.
+const DefaultRuns = 30
+
+// Options configures a survey.
+type Options struct {
+	// Runs is the number of runs for each class of faults; 0 is DefaultRuns. The class without faults gets a fifth.
+	Runs int
+	// Workers is the number of runs at once; 0 is one for each processor.
+	Workers int
+	// Time ends the survey early, unless it is 0. The classes take turns, so that each has had runs by then.
+	Time time.Duration
+	// Progress, if not nil, is called after every run.
+	Progress func(done, all int)
+	// Command returns the command line that shows the run with the given reference; see [Subject.Case].
+	Command func(reference string) string
+}
+
+// Subject is a system that can be surveyed.
+type Subject struct {
+	name     string
+	system   harness.System
+	workload *promise.Workload
+	usual    func(name string, y harness.System) []*harness.Scenario
+}
+
+// New returns the system of the scenario s as a subject, or an error if its service has no levels. usual is
+// scenarios.Usual. New makes one run.
+func New(name string, s *harness.Scenario, usual func(string, harness.System) []*harness.Scenario) (*Subject, error) {
+	subject := &Subject{name: name, system: s.System, usual: usual}
+	// The survey is there to find the promises, so it ignores those that the test has, and their assumptions.
+	subject.system.Assumes &^= harness.WorkloadOf(&s.System).Assumes()
+	subject.system.SafetyOnly = false // which would turn off the final reads
+	refusal := fmt.Errorf("%s cannot be surveyed, since its service has no levels; give it a ready workload of "+
+		"package services, such as services.Workload{Model: \"kv\"}", name)
+	if s.Clients == 0 || s.System.Service == nil && s.System.Setup == nil {
+		return nil, refusal
+	}
+	calm := subject.scenarios(promise.NoFaults)[0]
+	run := harness.ReadyRunOf(calm.Run(1, harness.Options{NoDigest: true}))
+	switch {
+	case run == nil:
+		return nil, refusal
+	case run.IsJudged() && run.Check == "":
+		return nil, fmt.Errorf("%s cannot be surveyed, since its Judge never calls that of the ready workload", name)
+	}
+	subject.workload = run.Workload
+	return subject, nil
+}
+
+// Name returns the name of the system.
+func (s *Subject) Name() string { return s.name }
+
+// Survey makes the runs, and returns their result. It does not depend on the number of workers, unless the time limit
+// or the context ends the survey.
+func (s *Subject) Survey(ctx context.Context, o Options) (*Result, error) {
+	if o.Runs < 0 || o.Runs > maxRuns {
+		return nil, fmt.Errorf("want from 1 to %d runs for each class of faults, not %d", maxRuns, o.Runs)
+	}
+	if o.Runs == 0 {
+		o.Runs = DefaultRuns
+	}
+	var samples []*sample
+	h := hunt.Hunt[*sample]{Order: hunt.BySeed, Workers: o.Workers, Time: o.Time, RunsEachEntry: true,
+		Decide:   func(*hunt.Result[*sample]) hunt.Decision { return hunt.Continue },
+		Count:    func(r *hunt.Result[*sample]) { samples = append(samples, r.Value) },
+		Progress: o.Progress, Seeds: hunt.Seeds{First: 1, Step: 1, Count: o.Runs}}
+	for _, class := range promise.Classes() {
+		if plan := s.plan(class, o.Runs); len(plan) > 0 {
+			h.Entries = append(h.Entries, hunt.Entry[*sample]{Subject: classRuns{class, plan}, MaxRuns: len(plan)})
+		}
+	}
+	outcome := h.Run(ctx)
+	if len(samples) == 0 {
+		return nil, errors.Join(errors.New("the survey has ended before its first run"), ctx.Err())
+	}
+	r := s.result(samples, o.Command)
+	r.Interrupted = outcome.Interrupted
+	return r, nil
+}
+
+// maxRuns bounds Options.Runs, since a survey plans all its runs at the start.
+const maxRuns = 10_000
+
+// classRuns is the [hunt.Subject] for a class. The n-th seed of the hunt stands for the n-th run of the plan.
+type classRuns struct {
+	class promise.Class
+	plan  []plannedRun
+}
+
+func (c classRuns) Name() string                    { return c.class.Word() }
+func (c classRuns) Preflight(context.Context) error { return nil }
+
+func (c classRuns) NewRunner() hunt.Runner[*sample] {
+	return func(_ context.Context, job hunt.Job) (s *sample, digest uint64) {
+		run := c.plan[job.Seed-1]
+		inflight.Do(inflight.Run{Scenario: run.scenario.Name, Seed: run.seed}, func() { s = run.sample() })
+		return s, 0 // the hunt that follows the survey checks that runs repeat
+	}
+}
+
+// scenarios returns the default scenarios of the system without the classes of faults above the given one. They lack
+// the promise to serve while a server is down, whose breach would end each run before its last final reads.
+func (s *Subject) scenarios(class promise.Class) []*harness.Scenario {
+	return s.scenariosWith(class, 0)
+}
+
+// scenariosWith is scenarios for a system that promises to serve with the given number of servers down.
+func (s *Subject) scenariosWith(class promise.Class, mayBeDown int) []*harness.Scenario {
+	y := s.system
+	y.Assumes |= class.Above()
+	y.Availability.MayBeDown = mayBeDown
+	if w := cmp.Or(s.workload, harness.WorkloadOf(&y)); w != nil {
+		// The promises must not limit the faults. But a stated window still postpones the late crash, so that a survey
+		// can measure a flush period of minutes.
+		all := *w
+		all.Promises = append(slices.Clone(all.Promises), promise.Promise{UpTo: promise.DiskErrors})
+		y.Protocol.Deployment.Workload = &all
+	}
+	return s.usual(s.name+"/"+class.Word(), withSetup(y, func(run *promise.Run) { run.IsSurvey = true }))
+}
+
+// withSetup returns y with a Setup that first passes the promises of the run to change.
+func withSetup(y harness.System, change func(*promise.Run)) harness.System {
+	setUp := y.Setup
+	y.Setup = func(r *harness.Run) harness.System {
+		change(harness.PromisesOf(r))
+		if setUp == nil {
+			return harness.System{}
+		}
+		return setUp(r)
+	}
+	return y
+}

@@ -1,0 +1,168 @@
+package survey
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/result"
+	"schism/sim/printable"
+)
+
+// Text returns the result for people: the table, the commands that show its runs, and the lines for the test.
+func (r *Result) Text() string { return (&result.Result{Guarantees: r.table()}).Notes() }
+
+func (r *Result) table() *result.Table {
+	runs := printable.Count(r.Runs, "run")
+	t := &result.Table{
+		Title:  fmt.Sprintf("What %s guaranteed in %s of the model %s", r.System, runs, r.Model),
+		Header: []string{"faults", "judged", "level", "lost updates", "panics, failed starts"},
+	}
+	hasFailovers := slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Failovers > 0 })
+	if hasFailovers {
+		t.Header = append(t.Header, "writes with a server down")
+	}
+	for _, row := range r.Rows {
+		cells := []string{"+ " + row.Class.String(), fmt.Sprintf("%d/%d", row.Judged, row.Runs), row.level(),
+			row.losses(), row.failures()}
+		if row.Class == promise.NoFaults {
+			cells[0] = row.Class.String()
+		}
+		if hasFailovers {
+			cells = append(cells, row.failovers())
+		}
+		t.Rows = append(t.Rows, cells)
+	}
+	t.Below = slices.Concat(r.examples(), r.advice())
+	return t
+}
+
+func (row *Row) level() string {
+	switch {
+	case row.Status == assumed || row.Status == notRun:
+		return "not tested: " + row.Status
+	case row.Status != measured:
+		return "NO VERDICT: " + row.Status
+	case row.Level == "":
+		return "NONE"
+	}
+	return row.Level
+}
+
+func (row *Row) losses() string {
+	switch {
+	case row.Level == "":
+		return "-"
+	case row.Level == promise.Convergent:
+		return "NOT BOUNDED"
+	case row.AnyAge:
+		return fmt.Sprintf("OF ANY AGE (%v of %v tried)", promise.Round(row.OldestLoss), promise.Round(row.OldestTried))
+	case row.OldestLoss > 0 && row.OldestLoss >= row.OldestTried*9/10: // older updates may be lost too
+		return fmt.Sprintf("up to %v old, the oldest tried", promise.Round(row.OldestLoss))
+	case row.OldestLoss > 0:
+		return fmt.Sprintf("up to %v old", promise.Round(row.OldestLoss))
+	}
+	return "none seen"
+}
+
+// failures returns the cell with the failures of the row. Their IDs can be long, so they follow the table.
+func (row *Row) failures() string {
+	var exits, others int
+	for _, e := range row.Failures {
+		kind, _, _ := strings.Cut(e.What, ":")
+		switch {
+		case slices.Contains([]string{"panic", "exit", "fatal"}, kind):
+			exits++
+		case e.What != noWrite || row.FailoversStopped < e.Runs:
+			others++
+		}
+	}
+	var parts []string
+	if exits > 0 {
+		parts = append(parts, printable.Count(exits, "kind")+" of panic or exit")
+	}
+	if row.KeptDown > 0 {
+		parts = append(parts, "down for good in "+printable.Count(row.KeptDown, "run"))
+	}
+	if others > 0 {
+		parts = append(parts, printable.Count(others, "other violation"))
+	}
+	switch {
+	case row.Runs == 0:
+		return "-"
+	case parts == nil:
+		return "none seen"
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (row *Row) failovers() string {
+	switch {
+	case row.Failovers == 0:
+		return "-"
+	case row.FailoversStopped == 0:
+		return "continued"
+	}
+	return fmt.Sprintf("STOPPED in %d of %s", row.FailoversStopped, printable.Count(row.Failovers, "run"))
+}
+
+// examples returns the commands that show why rows are weakened. A failure is listed for its mildest class only.
+func (r *Result) examples() (lines []string) {
+	var listed []string
+	add := func(row *Row, e Example) {
+		lines = append(lines, fmt.Sprintf("  with %s: %s, in %s", row.Class, e.What, printable.Count(e.Runs, "run")),
+			"    "+e.Command)
+	}
+	for _, row := range r.Rows {
+		for _, e := range row.Weaknesses {
+			add(row, e)
+		}
+		for _, e := range row.Failures {
+			if !slices.Contains(listed, e.What) {
+				listed = append(listed, e.What)
+				add(row, e)
+			}
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return append([]string{"", "These commands show a run of each finding:"}, lines...)
+}
+
+// advice returns the lines that pin what held, and the request to check them.
+func (r *Result) advice() []string {
+	lines := []string{""}
+	if r.Interrupted {
+		lines = append(lines, "The survey has ended early, so the table rests on fewer runs than it should.")
+	}
+	lines = append(lines,
+		"A survey describes, and is no pass. Compare the table with what the server documents:",
+		"where it shows less than the documentation promises, you have found a bug.")
+	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.AnyAge }) {
+		lines = append(lines,
+			"A flush period of minutes also looks like a loss of any age. To measure one, state it as",
+			"the MayLose of a promise, which postpones the last crash, and survey again.")
+	}
+	if len(r.Promises) == 0 {
+		return append(lines, "", "There is nothing to pin, since no level with a bound on losses held without faults.")
+	}
+	imports := ""
+	if strings.Contains(strings.Join(r.Promises, ""), "time.") {
+		imports = `, and import "time"`
+	}
+	lines = append(lines, "", "To make hunts require what held, add this to the services.Workload"+imports+":",
+		"  Promises: []services.Promise{")
+	for _, p := range r.Promises {
+		lines = append(lines, "    "+p+",")
+	}
+	lines = append(lines, "  },")
+	if r.isPartial {
+		lines = append(lines, "Hunts then leave out the harsher faults, and list them as not tested.")
+	}
+	for _, statement := range r.Statements {
+		lines = append(lines, "Writes never continued with a server down. If that is by design, set:", "  "+statement)
+	}
+	return lines
+}

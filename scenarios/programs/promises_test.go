@@ -1,0 +1,149 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/internal/survey"
+	"schism/scenarios/programs"
+	"schism/scenarios/services"
+)
+
+// flusher returns the server of testdata/flusher, whose true guarantees follow from its flags. With peers, it has three
+// servers.
+func flusher(t *testing.T, w services.Workload, flags string) scenarios.System {
+	size := 1
+	if strings.Contains(flags, "-peers") {
+		size = 3
+	}
+	return programs.Cluster{Server: programs.Program{Package: "./testdata/flusher", Args: strings.Fields(flags)},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Workload: w},
+		Sizes:   []int{size}}.System(t)
+}
+
+// loss is the range in which the oldest lost write of a row must lie.
+type loss struct{ least, most time.Duration }
+
+func TestSurveyFindsGuaranteesOfSmallServers(t *testing.T) {
+	const ms = time.Millisecond
+	var none loss
+	anyAge := loss{25 * time.Second, time.Minute}
+	// A goroutine may lag for 100 ms at each of its steps, which adds to every period.
+	for flags, want := range map[string]struct{ crashes, power loss }{
+		"-mode sync":             {none, none},
+		"-mode nosync":           {none, anyAge},
+		"-mode flush":            {loss{1000 * ms, 2500 * ms}, loss{1000 * ms, 2500 * ms}},
+		"-mode flush -every 10s": {loss{5000 * ms, 10500 * ms}, loss{5000 * ms, 10500 * ms}},
+		"-mode late":             {loss{1, 500 * ms}, loss{1, 500 * ms}},
+		"-mode flush -wipe":      {anyAge, anyAge},
+		"-peers {peers}":         {none, none},
+	} {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			table := scenarios.Table(scenarios.Usual("s", flusher(t, services.Workload{Level: "linearizable"}, flags)))
+			subject, trialError, err := table.SurveySubject(io.Discard)
+			if trialError != nil || err != nil {
+				t.Fatal(trialError, err)
+			}
+			r, err := subject.Survey(t.Context(), survey.Options{Runs: 16, Workers: 1,
+				Command: func(reference string) string { return reference }})
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Log(r.Text())
+			losses := map[services.Class]loss{services.Crashes: want.crashes, services.PowerLosses: want.power}
+			for _, row := range r.Rows[:services.PowerLosses] {
+				level := "linearizable"
+				if strings.Contains(flags, "-peers") && row.Class < services.Pauses {
+					level = "local-reads"
+				} else if strings.Contains(flags, "-peers") {
+					level = "eventual" // the latest wall clock wins
+				}
+				lost := losses[row.Class]
+				if row.Level != level || row.OldestLoss < lost.least || row.OldestLoss > lost.most ||
+					row.AnyAge != (lost == anyAge) {
+					t.Errorf("with %s: want %s and a loss of %v, got %+v", row.Class, level, lost, row)
+				}
+			}
+		})
+	}
+}
+
+func huntTable(t *testing.T, table scenarios.Table, seeds int) *scenarios.HuntReport {
+	return scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{NoRepeat: true,
+		Seeds: scenarios.Seeds{First: 1, Last: uint64(seeds)}})
+}
+
+// flushPromises are those that the survey prints for the server that flushes every 2 s.
+var flushPromises = services.Workload{Promises: []services.Promise{
+	{UpTo: services.Pauses, Level: "linearizable"},
+	{UpTo: services.DiskErrors, Level: "linearizable", MayLose: 3 * time.Second},
+}}
+
+// testFlushingServerPasses makes at least the given number of runs.
+func testFlushingServerPasses(t *testing.T, runs int) {
+	table := scenarios.Usual("s", flusher(t, flushPromises, "-mode flush"))
+	r := huntTable(t, table, (runs+len(table)-1)/len(table))
+	if r.Verdict() != checker.Valid || r.Runs < runs {
+		t.Error(r.Result(scenarios.ResultOptions{}).Summary())
+	}
+}
+
+func TestFlushingServerKeepsItsPromises(t *testing.T) { testFlushingServerPasses(t, 36) }
+
+func TestServerThatDeletesItsDataBreaksPromises(t *testing.T) {
+	r := huntTable(t, scenarios.Usual("s", flusher(t, flushPromises, "-mode flush -wipe")), 2)
+	if r.First() == nil || r.Runs > 20 {
+		t.Error(r.Result(scenarios.ResultOptions{}).Summary())
+	}
+}
+
+func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
+	const valid, unknown, invalid = checker.Valid, checker.Unknown, checker.Invalid
+	lost := []scenarios.KnownFinding{
+		{ID: "level:eventual", Subkind: "lost", Takes: nemesis.TakesProcesses, Reason: "flush"}}
+	poisoned := []scenarios.KnownFinding{{ID: "panic:main.poisoned", Detail: "poisoned value", Reason: "poison"}}
+	for _, tt := range []struct {
+		flags, level string
+		assumes      nemesis.Takes
+		known        []scenarios.KnownFinding
+		want         checker.Verdict
+		// text must be in the summary. If it is "", the summary must have no notice about lost updates.
+		text string
+	}{
+		{"-mode sync", "linearizable", 0, nil, valid, ""},
+		{"-mode late", "linearizable", 0, nil, invalid, ""},
+		{"-wipe", "linearizable", 0, nil, invalid, ""},
+		{"-poison 2.7", "linearizable", 0, poisoned, valid, ""},
+		{"-poison 2.7 -mode late", "linearizable", 0, poisoned, invalid, ""},
+		{"-poison 2.7 -wipe", "linearizable", 0, poisoned, invalid, ""},
+		{"-mode nosync", "linearizable", nemesis.TakesUnsynced, nil, valid, "power losses: left out by System.Assumes"},
+		{"-mode memory", "linearizable", nemesis.TakesProcesses, nil, valid,
+			"crashes, power losses, disk errors: left out by System.Assumes"},
+		{"-peers {peers}", "eventual", 0, nil, valid, ""},
+		{"-peers {peers} -mode memory", "convergent", 0, nil, valid, "lost updates are not checked"},
+		{"-mode flush", "eventual", 0, lost, unknown, "hides every lost update"},
+		{"-mode flush -wipe", "eventual", 0, lost, unknown, "hides every lost update"},
+		{"-wipe", "convergent", 0, nil, valid, "lost updates are not checked"},
+		{"-boot 11s", "linearizable", 0, nil, valid, "most runs would not have shown a lost update"},
+		{"-fail 96", "linearizable", 0, nil, invalid, "liveness-answer"},
+	} {
+		t.Run(tt.flags+" "+tt.level, func(t *testing.T) {
+			y := flusher(t, services.Workload{Level: tt.level}, tt.flags)
+			y.Assumes = tt.assumes
+			r := huntTable(t, scenarios.Table(scenarios.Usual("s", y)).WithKnown(tt.known...), 1)
+			summary := r.Result(scenarios.ResultOptions{}).Summary()
+			hasNotice := tt.want == valid && strings.Contains(summary, "would not have shown")
+			if r.Verdict() != tt.want || !strings.Contains(summary, tt.text) || tt.text == "" && hasNotice {
+				t.Errorf("want %v and %q, got\n%s", tt.want, tt.text, summary)
+			}
+		})
+	}
+}

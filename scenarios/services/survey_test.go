@@ -1,0 +1,101 @@
+package services_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/internal/survey"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+func surveyOf(t *testing.T, y scenarios.System, workers int) (*survey.Subject, *survey.Result) {
+	t.Helper()
+	subject, trialError, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+	if trialError != nil || err != nil {
+		t.Fatal(trialError, err)
+	}
+	r, err := subject.Survey(t.Context(), survey.Options{Runs: 12, Workers: workers,
+		Command: func(reference string) string { return reference }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return subject, r
+}
+
+func TestSurveyPinsWhatHeld(t *testing.T) { testPins(t, true) }
+
+// testPins surveys either one of the servers, or all the others.
+func testPins(t *testing.T, sample bool) {
+	const linearizable = `Level: "linearizable"`
+	windowed := []string{"{UpTo: services.Pauses, " + linearizable + "}",
+		"{UpTo: services.DiskErrors, " + linearizable + ", MayLose: 3 * time.Second}"}
+	plain := services.Workload{}
+	modest := services.Workload{Promises: []services.Promise{{UpTo: services.Network}}}
+	for _, tt := range []struct {
+		name   string
+		system scenarios.System
+		want   []string
+	}{
+		{"sync", system(plain, variant{}), []string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
+		{"stated convergent", system(services.Workload{Level: "convergent"}, variant{}),
+			[]string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
+		{"stated too little", system(modest, variant{}),
+			[]string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
+		{"no sync", system(plain, variant{noSync: true}), []string{"{UpTo: services.Crashes, " + linearizable + "}"}},
+		{"wipes", system(plain, variant{wipes: true}), []string{"{UpTo: services.Pauses, " + linearizable + "}"}},
+		{"local reads", system(plain, variant{localReads: true}),
+			[]string{`{UpTo: services.DiskErrors, Level: "local-reads"}`}},
+		{"flushes", system(plain, flushing), windowed},
+		{"wrapped", wrapped(plain, flushing), windowed},
+		{"log", system(services.Workload{Model: "log"}, flushing), windowed},
+		{"set", system(services.Workload{Model: "set"}, flushing), windowed},
+		{"counter", system(services.Workload{Model: "counter"}, flushing), windowed},
+		{"bank", system(services.Workload{Model: "bank"}, variant{}),
+			[]string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
+	} {
+		if sample != (tt.name == "wrapped") {
+			continue
+		}
+		t.Run(tt.name, func(t *testing.T) {
+			_, r := surveyOf(t, tt.system, 0)
+			if diff := cmp.Diff(tt.want, r.Promises); diff != "" {
+				t.Errorf("%s\n%s", diff, r.Text())
+			}
+		})
+	}
+}
+
+func TestSurveyPromisesNothingWithoutFinalReads(t *testing.T) {
+	y := system(services.Workload{}, variant{})
+	server := y.Server
+	y.Server = func(id sim.NodeID, all []sim.NodeID) sim.Machine { return panicsAfterRestart{server(id, all)} }
+	y.Assumes = nemesis.TakesDiskSuccess
+	_, r := surveyOf(t, y, 0)
+	wantText(t, r.Text(), "NO VERDICT: too few runs judged", "1 kind of panic or exit", "not tested: assumed away",
+		"{UpTo: services.Pauses, ", "Hunts then leave out")
+}
+
+func TestSurveyRefusesServicesWithoutLevels(t *testing.T) {
+	own := system(services.Workload{}, variant{})
+	ready := services.Workload{}.Service()
+	own.Service = service{Op: ready.Op, Parse: ready.Parse, Judge: ready.Judge}
+	for want, y := range map[string]scenarios.System{
+		"its service has no levels": own,
+		"its Judge never calls":     changed(variant{}, func(s *service) { s.Judge = nil }),
+	} {
+		_, _, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q in: %v", want, err)
+		}
+	}
+	_, _, err := scenarios.Table(scenarios.All).SurveySubject(io.Discard)
+	if err == nil || !strings.Contains(err.Error(), "one system") {
+		t.Error(err)
+	}
+}

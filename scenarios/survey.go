@@ -1,0 +1,41 @@
+package scenarios
+
+import (
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/survey"
+)
+
+// The types of the subcommand survey. They are exported for schism's own packages only.
+type (
+	// SurveySubject is a system whose guarantees can be measured.
+	SurveySubject = survey.Subject
+	// SurveyOptions configures a survey.
+	SurveyOptions = survey.Options
+)
+
+// SurveySubject returns the one system to which the scenarios of t belong, or an error if there are several, or if its
+// service has no levels. If its trial run fails, trialError is set. It is exported for schism's own packages only.
+func (t Table) SurveySubject(warnings io.Writer) (s *SurveySubject, trialError, err error) {
+	var names []string
+	for _, scenario := range t {
+		if name := systemOf(scenario); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if len(names) != 1 {
+		return nil, nil, fmt.Errorf("a survey measures one system; name one of %s",
+			strings.Join(names[:min(len(names), maxNamed)], ", "))
+	}
+	// The scenario calm has the system as the user has described it. Others may have other sizes or clients.
+	calm := max(0, slices.IndexFunc(t, func(s *Scenario) bool { return path.Base(s.Name) == "calm" }))
+	if err := t[calm : calm+1].Try(warnings); err != nil {
+		return nil, err, nil
+	}
+	s, err = survey.New(names[0], t[calm], Usual)
+	return s, nil, err
+}
