@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/wholefile"
 )
 
@@ -80,17 +81,9 @@ func readCorpus(dir string, find func(name string) (*Scenario, error)) ([]Corpus
 	return all, nil
 }
 
-// CaseFiles returns the case files in a directory, sorted by name. It does not enter subdirectories.
-func CaseFiles(dir string) ([]string, error) {
-	entries, err := os.ReadDir(filepath.Clean(dir))
-	var files []string
-	for _, e := range entries {
-		if strings.EqualFold(filepath.Ext(e.Name()), harness.CaseExtension) {
-			files = append(files, filepath.Join(dir, e.Name()))
-		}
-	}
-	return files, err
-}
+// CaseFiles returns the case files in a directory, sorted by name. It does not enter subdirectories, and leaves out
+// hidden files, such as the lock files of editors.
+func CaseFiles(dir string) ([]string, error) { return casefiles.List(dir) }
 
 // ReadCase reads the case in the file with the given name.
 func ReadCase(name string) (*Case, error) { return readCase(name, Find) }

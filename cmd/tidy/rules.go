@@ -231,6 +231,8 @@ var exceptions = []exception{
 	{"scenarios/rapidtest/check.go", ruleClock, "time.Since", "a time limit aborts the search"},
 	{"scenarios/internal/checkout/", ruleImport, "os", "commands are printed after a run"},
 	{"scenarios/internal/checkout/", ruleImport, "path/filepath", "commands are printed after a run"},
+	{"scenarios/internal/casefiles/", ruleImport, "os", "cases are listed before a run"},
+	{"scenarios/internal/casefiles/", ruleImport, "path/filepath", "cases are listed before a run"},
 	{"scenarios/wholefile/", ruleImport, "math/rand/v2", "names of temporary files differ; what is in a file does not"},
 	{"scenarios/wholefile/", ruleImport, "os", "files are written after a run"},
 	{"scenarios/wholefile/", ruleImport, "path/filepath", "files are written after a run"},

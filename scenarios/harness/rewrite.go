@@ -9,6 +9,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/casefiles"
 	"schism/sim"
 )
 
@@ -24,7 +25,8 @@ func (c *Case) Rewrite(old []byte) []byte {
 	if err != nil {
 		return c.Text()
 	}
-	now, a := txtar.Parse(c.Text()), txtar.Parse(plainText(old))
+	now := txtar.Parse(c.Text())
+	a, _ := casefiles.Parse(old, respellMarker) // ParseCase has accepted it
 	a.Comment = retitled(a.Comment, now.Comment)
 	for _, f := range now.Files {
 		at := slices.IndexFunc(a.Files, func(x txtar.File) bool { return x.Name == f.Name })

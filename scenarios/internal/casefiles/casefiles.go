@@ -1,0 +1,107 @@
+// Package casefiles lists and reads the files of saved cases, for scenarios of machines, whole programs and schism test
+// alike. People keep these files in Git and edit them, so it undoes what editors do to a text, and refuses the result
+// of a merge that has not been completed. It does not know what a case contains.
+package casefiles
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/rogpeppe/go-internal/txtar"
+)
+
+// Extension ends the name of a case, in upper or lower case.
+const Extension = ".txtar"
+
+// List returns the case files in a directory, sorted by name. It does not enter subdirectories.
+func List(dir string) ([]string, error) {
+	entries, err := os.ReadDir(filepath.Clean(dir))
+	var files []string
+	for _, e := range entries {
+		if !IsHidden(e.Name()) && strings.EqualFold(filepath.Ext(e.Name()), Extension) {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	return files, err
+}
+
+// IsHidden reports whether a file with the given name belongs to an editor or to the system, as do ".#a.txtar" and
+// "#a.txtar#" of Emacs, and "._a.txtar" of macOS.
+func IsHidden(name string) bool {
+	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#")
+}
+
+// LineError is a mistake in a line of a case.
+type LineError struct {
+	// Line counts from 1.
+	Line   int
+	Reason string
+}
+
+// Error returns the line and the reason.
+func (e *LineError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Reason) }
+
+// Parse reads the archive of a case, whatever editor has saved it. The result is in UTF-8 without a byte-order mark,
+// has \n at the ends of lines, and has as many lines as data. An error is a [*LineError].
+//
+// If respell is not nil, it gets each line, and returns the line that takes its place.
+func Parse(data []byte, respell func(line string) string) (*txtar.Archive, error) {
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded(data)))
+	lines := strings.Split(text, "\n")
+	conflict := 0
+	for i, line := range lines {
+		switch trimmed := strings.TrimRight(line, " \t"); {
+		case strings.HasPrefix(line, "<<<<<<<"):
+			conflict = i + 1
+		case strings.HasPrefix(line, ">>>>>>>") && conflict > 0:
+			return nil, &LineError{conflict, "a merge has left a conflict here"}
+		case trimmed == "-- --": // the library would panic
+			return nil, &LineError{i + 1, "a file of the archive has no name"}
+		case strings.HasPrefix(trimmed, "-- ") && strings.HasSuffix(trimmed, " --"):
+			lines[i] = trimmed
+		}
+		if respell != nil {
+			lines[i] = respell(lines[i])
+		}
+	}
+	return txtar.Parse([]byte(strings.Join(lines, "\n"))), nil
+}
+
+// decoded returns data in UTF-8. Without a byte-order mark, it takes data for UTF-16 if every second byte at the
+// beginning is 0.
+func decoded(data []byte) []byte {
+	switch {
+	case bytes.HasPrefix(data, []byte("\xef\xbb\xbf")):
+		return data[3:]
+	case bytes.HasPrefix(data, []byte("\xff\xfe")):
+		return fromUTF16(data[2:], binary.LittleEndian)
+	case bytes.HasPrefix(data, []byte("\xfe\xff")):
+		return fromUTF16(data[2:], binary.BigEndian)
+	case len(data) < 4:
+	case data[0] != 0 && data[1] == 0 && data[2] != 0 && data[3] == 0:
+		return fromUTF16(data, binary.LittleEndian)
+	case data[0] == 0 && data[1] != 0 && data[2] == 0 && data[3] != 0:
+		return fromUTF16(data, binary.BigEndian)
+	}
+	return data
+}
+
+// fromUTF16 returns UTF-16 in UTF-8.
+func fromUTF16(data []byte, order binary.ByteOrder) []byte {
+	text := make([]byte, 0, len(data)/2)
+	for i := 0; i+1 < len(data); i += 2 {
+		r := rune(order.Uint16(data[i:]))
+		if utf16.IsSurrogate(r) && i+3 < len(data) {
+			r = utf16.DecodeRune(r, rune(order.Uint16(data[i+2:])))
+			i += 2
+		}
+		text = utf8.AppendRune(text, r)
+	}
+	return text
+}
