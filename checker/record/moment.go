@@ -78,12 +78,13 @@ func parseDate(text string) (moment, clock) {
 }
 
 // neverReturned reports whether v, the return of an operation, means that there was none: no value, infinity, the
-// largest int64 or more, Go's zero time, or -1 before the call.
+// largest int64 or more, Go's zero time, or -1 or 0 before the call.
 func neverReturned(v *value, call moment) bool {
 	switch v.word() {
 	case "", "inf", "+inf", "#inf", "infinity", "nan", "0001-01-01t00:00:00z":
 		return v.empty() || v.kind < kindList
 	}
-	m, _ := parseMoment(v.text)
-	return m.whole == math.MaxInt64 || m == moment{whole: -1} && m.compare(call) < 0
+	m, form := parseMoment(v.text)
+	isPlaceholder := m == moment{whole: -1} || m == moment{} && form == numbers
+	return m.whole == math.MaxInt64 || isPlaceholder && m.compare(call) < 0
 }

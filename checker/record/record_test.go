@@ -76,6 +76,9 @@ func TestReadTakesEachFormat(t *testing.T) {
 {"client": "a", "call": 5, "return": 6, "input": "cas x 1 2", "output": {"ok": false, "value": 3}}`,
 			"a:2 write x 1 -> ok ok [1 3]\nb:1 read x -> 1 ok [2 5]\na:3 cas x 1 \"a b\" -> ? unknown [4 -1]\n" +
 				"a:4 cas x 1 2 -> no, 3 ok [6 7]\n"},
+		"0 for no return": {`{"client": "a", "call": 0, "return": 0, "input": "get x", "output": "1"}
+{"client": "a", "call": 3, "return": 0, "input": "put x 2"}`,
+			"a:1 read x -> 1 ok [1 2]\na:2 write x 2 -> ? unknown [3 -1]\n"},
 		"an array of JSON": {`[
   {"client": 1, "call": "2026-01-31T12:00:00Z", "return": "2026-01-31T12:00:00.5Z", "input": "read",
    "output": ["a", "\u00e9\ud83d\ude00\n"]},
@@ -135,8 +138,8 @@ func TestReadExplainsErrors(t *testing.T) {
 		{edn + "{:process 1 :type}", `7: want a value for each key of the map, not "{:process 1 :type}"`},
 		{strings.Repeat(edn[:49], 2), "2: process 0 calls an operation before the one in line 1 has ended"},
 		{"{:a " + strings.Repeat("[", 1000), "1: want lists and maps nested at most 100 deep"},
-		{`{"client": 1, "call": 1, "return": 0, "input": "read"}`,
-			"1: the operation returns at 0, before it is called at 1"},
+		{`{"client": 1, "call": 2, "return": 1, "input": "read"}`,
+			"1: the operation returns at 1, before it is called at 2"},
 		{`{"client": 1, "call": "soon", "input": "read"}`,
 			`1: want a time, as a number or like 2026-01-31T12:00:00.5Z, not "soon"`},
 		{`{"client": 1, "call": 1, "input": "dance"}`, `1: unknown operation "dance"`},
