@@ -111,7 +111,8 @@ func (p *plan) foldersOf(ctx context.Context, file string) ([]string, error) {
 	}
 	for _, path := range paths {
 		if p.goos == "windows" && (drive.MatchString(path) || strings.Contains(path, `\`)) {
-			return nil, fmt.Errorf("%s: Linux cannot follow the path %s; want a relative one with slashes", file, path)
+			return nil, fmt.Errorf("%s: Linux cannot follow the path %s; want a relative one with slashes, "+
+				"to a folder on the same drive", file, path)
 		}
 		folders = append(folders, absolute(dir, path))
 	}
