@@ -111,6 +111,29 @@ func hasName(f *os.File, name string) bool {
 
 func markUsed(name string) { _ = os.Chtimes(name, time.Time{}, time.Now()) }
 
+// reuse makes file another name of the latest binary in the cache, unless that is damaged. The go command reads only
+// the start of a binary, and would take a truncated one for up to date. An intact one has a name with its hash.
+func (b *Binary) reuse(latest, file string) {
+	content, err := os.ReadFile(latest)
+	if err != nil {
+		return
+	}
+	if _, err := os.Stat(filepath.Join(filepath.Dir(latest), b.Name+"-"+hash(content))); err == nil {
+		_ = os.Link(latest, file)
+	}
+}
+
+// isDamaged reports whether the file with the given name exists, and differs from file, which has the given content.
+func isDamaged(name, file string, content []byte) bool {
+	stored, err := os.Stat(name)
+	built, _ := os.Stat(file)
+	if err != nil || os.SameFile(stored, built) {
+		return false
+	}
+	found, _ := os.ReadFile(name)
+	return !bytes.Equal(found, content)
+}
+
 // store checks a new binary, and gives it a name in the cache that depends on its content.
 func (b *Binary) store(file, cache string) error {
 	content, err := os.ReadFile(file)
@@ -123,6 +146,9 @@ func (b *Binary) store(file, cache string) error {
 	}
 	b.Hash = hash(content)
 	b.File = filepath.Join(cache, b.Name+"-"+b.Hash)
+	if isDamaged(b.File, file, content) {
+		_ = os.Remove(b.File)
+	}
 	const tries = 3 // another process may remove the file before it is held
 	for range tries {
 		// A rename would replace a file that another process holds. It is only for file systems without links.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"os"
 	"path/filepath"
@@ -14,7 +15,7 @@ import (
 )
 
 // The names in the folder of an overlay, beside its sources.
-const overlayList, rootLink = "overlay.json", "goroot"
+const overlayList, rootLink, sumFile = "overlay.json", "goroot", "checksum"
 
 // cachedOverlay returns the argument for -overlay. Computing the files costs more than a build that has nothing to do,
 // so they are kept in the cache. They get there from work by one rename, so a concurrent build sees all or none.
@@ -28,9 +29,12 @@ func (t *toolchain) cachedOverlay(cache, work string, mode overlay.Mode) (string
 		t.GOROOT = filepath.Join(dir, rootLink)
 	}
 	list := filepath.Join(dir, overlayList)
-	if _, err := os.Stat(list); err == nil {
-		markUsed(dir)
-		return list, nil
+	if _, err := os.Stat(dir); err == nil {
+		if sum, _ := os.ReadFile(filepath.Join(dir, sumFile)); string(sum) == checksum(dir) {
+			markUsed(dir)
+			return list, nil
+		}
+		removeFolder(dir) // a cleaner or a partial restore of the cache has damaged it
 	}
 	files, err := overlay.Files(src, mode)
 	if err != nil {
@@ -46,10 +50,28 @@ func (t *toolchain) cachedOverlay(cache, work string, mode overlay.Mode) (string
 			return "", err
 		}
 	}
+	if err := os.WriteFile(filepath.Join(draft, sumFile), []byte(checksum(draft)), 0o666); err != nil {
+		return "", err
+	}
 	if err := os.Rename(draft, dir); !os.IsExist(err) { // a concurrent build may have been faster
 		return list, err
 	}
 	return list, nil
+}
+
+// checksum returns a sum of the names and contents in the folder of an overlay, apart from sumFile.
+func checksum(dir string) string {
+	sum := crc32.NewIEEE()
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.Name() == sumFile {
+			continue
+		}
+		content, _ := os.ReadFile(filepath.Join(dir, e.Name())) // rootLink has none
+		fmt.Fprintln(sum, e.Name(), len(content))
+		sum.Write(content)
+	}
+	return fmt.Sprintf("%08x", sum.Sum32())
 }
 
 // writeOverlay writes the files and their list into the new folder draft, for use after a move to final.
