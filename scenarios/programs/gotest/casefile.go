@@ -11,13 +11,23 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim/printable"
 )
 
-// caseSchema is the version of the format of a case. maxVariants bounds the number of variants that a file may ask for.
-const caseSchema, maxVariants = 1, 1_000_000
+// The versions of the format of a case differ in their symptoms; see [symptom].
+const countedSchema, caseSchema = "1", "2"
+
+// maxVariants bounds the number of variants that a file may ask for.
+const maxVariants = 1_000_000
+
+// unsimulated is the kind of the symptom in a [record].
+const unsimulated kind = "not simulated"
+
+// repeatedKeywords lists the keywords that may have several lines.
+var repeatedKeywords = []string{"after", "flag", "needs"}
 
 // The files in the archive of a case.
 const fileCase, fileStory = "case", "story"
@@ -42,14 +52,6 @@ type caseFile struct {
 	comments []string
 	others   []txtar.File
 }
-
-// symptom identifies a failure of a test across edits.
-type symptom struct {
-	kind kind
-	site
-}
-
-func (s symptom) String() string { return strings.TrimSpace(string(s.kind) + " " + s.site.String()) }
 
 // need is an interruption that a failure has needed.
 type need struct {
@@ -87,20 +89,32 @@ func (c *caseFile) text() []byte {
 			lines = append(lines, fmt.Sprint(keyword, " ", value))
 		}
 	}
-	add("schema", caseSchema)
+	if c.symptom.isCounted {
+		add("schema", countedSchema)
+	} else {
+		add("schema", caseSchema)
+	}
 	add("test", c.test)
 	add("state", c.state())
 	add("symptom", c.symptom)
-	add("seed", c.seed)
-	add("date", c.date.Format(time.DateOnly))
-	add("run", quoteIfNeeded(c.run))
-	add("skip", quoteIfNeeded(c.skip))
-	for _, flag := range c.flags {
-		add("flag", quoteIfNeeded(flag))
+	for statement := range strings.SplitSeq(c.symptom.after, "\n") {
+		add("after", statement)
 	}
-	add("variants", c.variants)
-	for _, n := range c.needs {
-		add("needs", n)
+	if message := c.symptom.message; message != anyWords {
+		lines = append(lines, strings.TrimSpace("message "+string(message)))
+	}
+	if c.symptom.kind != unsimulated {
+		add("seed", c.seed)
+		add("date", c.date.Format(time.DateOnly))
+		add("run", quoteIfNeeded(c.run))
+		add("skip", quoteIfNeeded(c.skip))
+		for _, flag := range c.flags {
+			add("flag", quoteIfNeeded(flag))
+		}
+		add("variants", c.variants)
+		for _, n := range c.needs {
+			add("needs", n)
+		}
 	}
 	a := &txtar.Archive{Comment: []byte("A case of schism test.\n")}
 	a.Files = append(a.Files, txtar.File{Name: fileCase, Data: []byte(strings.Join(lines, "\n"))})
@@ -111,9 +125,27 @@ func (c *caseFile) text() []byte {
 	return txtar.Format(a)
 }
 
+// adopt gives c the comments and parts that the user has added to another case. It reports whether c has lacked any.
+func (c *caseFile) adopt(other *caseFile) bool {
+	before := len(c.comments) + len(c.others)
+	own := c.comments
+	for _, comment := range other.comments {
+		if !slices.Contains(own, comment) {
+			c.comments = append(c.comments, comment)
+		}
+	}
+	for _, part := range other.others {
+		isEqual := func(f txtar.File) bool { return f.Name == part.Name && bytes.Equal(f.Data, part.Data) }
+		if !slices.ContainsFunc(c.others, isEqual) {
+			c.others = append(c.others, part)
+		}
+	}
+	return len(c.comments)+len(c.others) > before
+}
+
 // quoteIfNeeded quotes a value that would not survive as the rest of a line.
 func quoteIfNeeded(value string) string {
-	if strings.HasPrefix(value, `"`) || strings.Join(strings.Fields(value), " ") != value {
+	if strings.HasPrefix(value, `"`) || singleSpaced(value) != value {
 		return strconv.Quote(value)
 	}
 	return value
@@ -128,37 +160,68 @@ func unquoteIfNeeded(value string) (string, error) {
 
 // parseCase reads a case. An error begins with the number of its line.
 func parseCase(data []byte) (*caseFile, error) {
-	data = bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))
-	if i := slices.Index(strings.Split(string(data), "\n"), "-- --"); i >= 0 { // the library would panic
-		return nil, fmt.Errorf("%d: a file of the archive has no name", i+1)
+	a, err := casefiles.Parse(data, nil)
+	if e, ok := errors.AsType[*casefiles.LineError](err); ok {
+		return nil, fmt.Errorf("%d: %s", e.Line, e.Reason)
 	}
-	a := txtar.Parse(data)
-	number := 1 + bytes.Count(a.Comment, []byte("\n"))
+	first := 1 + bytes.Count(a.Comment, []byte("\n"))
 	if len(a.Files) == 0 || a.Files[0].Name != fileCase {
-		return nil, fmt.Errorf("%d: want the line -- case --", number)
+		return nil, fmt.Errorf("%d: want the line -- case --", first)
 	}
-	c := &caseFile{date: node.EpochDate(), variants: defaultVariants}
-	for _, f := range a.Files[1:] {
-		if f.Name == fileStory && c.story == "" {
+	c := &caseFile{symptom: symptom{message: anyWords}, date: node.EpochDate(), variants: defaultVariants}
+	number := first
+	for i, f := range a.Files {
+		switch {
+		case i == 0:
+		case f.Name == fileCase:
+			return nil, fmt.Errorf("%d: a second part %q", number, fileCase)
+		case f.Name == fileStory && c.story == "":
 			c.story = string(f.Data)
-		} else {
+		default:
 			c.others = append(c.others, f)
 		}
+		number += 1 + bytes.Count(f.Data, []byte("\n"))
 	}
-	missing := []string{"schema", "test", "state", "symptom", "seed"}
-	for line := range strings.Lines(string(a.Files[0].Data)) {
-		number++
-		line = strings.TrimSpace(line)
-		keyword, value, _ := strings.Cut(line, " ")
-		if err := c.parseLine(keyword, strings.TrimSpace(value)); err != nil {
-			return nil, fmt.Errorf("%d: %w, not %s", number, err, printable.Excerpt(line))
-		}
-		missing = slices.DeleteFunc(missing, func(other string) bool { return other == keyword })
-	}
-	if len(missing) > 0 {
-		return nil, fmt.Errorf("%d: the line %q is missing", number, missing[0])
+	if err := c.parseLines(string(a.Files[0].Data), first); err != nil {
+		return nil, err
 	}
 	return c, nil
+}
+
+// parseLines reads the part "case", which follows the line with the given number.
+func (c *caseFile) parseLines(text string, number int) error {
+	seen := map[string]int{}
+	for line := range strings.Lines(text) {
+		number++
+		line = strings.TrimSpace(line)
+		if line == "" {
+			continue
+		}
+		keyword := strings.Fields(line)[0]
+		if strings.HasPrefix(keyword, "#") {
+			c.comments = append(c.comments, line)
+			continue
+		}
+		if seen[keyword] != 0 && !slices.Contains(repeatedKeywords, keyword) {
+			return fmt.Errorf("%d: a second %q, after that in line %d", number, keyword, seen[keyword])
+		}
+		if err := c.parseLine(keyword, strings.TrimSpace(line[len(keyword):])); err != nil {
+			return fmt.Errorf("%d: %w, not %s", number, err, printable.Excerpt(line))
+		}
+		seen[keyword] = number
+	}
+	for _, keyword := range []string{"schema", "test", "state", "symptom", "seed"} {
+		if seen[keyword] == 0 && (keyword != "seed" || c.symptom.kind != unsimulated) {
+			return fmt.Errorf("%d: the line %q is missing", number, keyword)
+		}
+	}
+	if line := max(seen["after"], seen["message"]); line != 0 && c.symptom.isCounted {
+		return fmt.Errorf("%d: this line needs schema 2", line)
+	}
+	if c.symptom.kind == unsimulated && (c.fixed || seen["needs"] != 0) {
+		return fmt.Errorf("%d: a test that is not simulated has \"state known\", and no needs", seen["symptom"])
+	}
+	return nil
 }
 
 func (c *caseFile) parseLine(keyword, value string) (err error) {
@@ -169,9 +232,9 @@ func (c *caseFile) parseLine(keyword, value string) (err error) {
 		return errors.New("want " + example)
 	}
 	switch keyword {
-	case "":
 	case "schema":
-		return want(value == strconv.Itoa(caseSchema), "schema 1; a later one needs a later schism")
+		c.symptom.isCounted = value == countedSchema
+		return want(value == countedSchema || value == caseSchema, "schema 1 or 2; a later one needs a later schism")
 	case "test":
 		c.test = value
 		return want(value != "" && !strings.Contains(value, " "), "a name such as TestGet/empty")
@@ -179,7 +242,12 @@ func (c *caseFile) parseLine(keyword, value string) (err error) {
 		c.fixed = value == "fixed"
 		return want(value == c.state(), `"state known" or "state fixed"`)
 	case "symptom":
-		return want(c.symptom.parse(value), `a symptom such as "a panic in Cache.Get at close(c.done)"`)
+		return want(c.symptom.parse(singleSpaced(value)), `a symptom such as "a panic in Cache.Get at close(c.done)"`)
+	case "after":
+		c.symptom.after = strings.TrimPrefix(c.symptom.after+"\n"+singleSpaced(value), "\n")
+		return want(value != "", "a statement")
+	case "message":
+		c.symptom.message = gist(singleSpaced(value))
 	case "seed":
 		c.seed, err = strconv.ParseUint(value, 10, 64)
 		return want(err == nil, "a whole number")
@@ -200,19 +268,18 @@ func (c *caseFile) parseLine(keyword, value string) (err error) {
 		c.variants, err = strconv.Atoi(value)
 		return want(err == nil && 0 < c.variants && c.variants <= maxVariants, "a number from 1 to a million")
 	case "needs":
-		n, ok := parseNeed(value)
+		n, ok := parseNeed(singleSpaced(value))
 		c.needs = append(c.needs, n)
 		return want(ok, `"switch", "timer" or "delay 5ms", and a place such as "pass 1 in Cache.Get at c.mu.Lock()"`)
 	default:
-		c.comments = append(c.comments, strings.TrimSpace(keyword+" "+value))
-		return want(strings.HasPrefix(keyword, "#"),
-			"schema, test, state, symptom, seed, date, run, skip, flag, variants or needs")
+		return want(false,
+			"schema, test, state, symptom, after, message, seed, date, run, skip, flag, variants or needs")
 	}
 	return nil
 }
 
 func (s *symptom) parse(text string) (ok bool) {
-	for _, k := range []kind{assertion, dataRace, crash, deadlock, hang, leak} {
+	for _, k := range []kind{assertion, dataRace, crash, deadlock, hang, leak, unsimulated} {
 		if rest, found := strings.CutPrefix(text+" ", string(k)+" "); found {
 			s.kind = k
 			s.site, ok = parseSite(strings.TrimSpace(rest))

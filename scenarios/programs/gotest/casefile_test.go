@@ -34,8 +34,26 @@ needs delay 3ms pass 7 in example.org/q.v2.Queue.Put
 mine
 `
 
+var sampleOfSchema2 = strings.NewReplacer("schema 1", "schema 2",
+	"seed 14", "after if err != nil {\nafter err := c.Get()\nmessage got * want cold\nseed 14").Replace(sampleCase)
+
+func TestCaseKeepsItsMessage(t *testing.T) {
+	const message = "message got * want cold\n"
+	for line, want := range map[string]gist{message: "got * want cold", "message\n": "", "": anyWords} {
+		text := strings.Replace(sampleOfSchema2, message, line, 1)
+		c, err := parseCase([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(text, string(c.text())); diff != "" || c.symptom.message != want {
+			t.Errorf("the message is %q, want %q\n%s", c.symptom.message, want, diff)
+		}
+	}
+}
+
 func TestCaseKeepsItsText(t *testing.T) {
-	for _, text := range []string{sampleCase, strings.ReplaceAll(sampleCase, "\n", "\r\n")} {
+	spaced := strings.NewReplacer(" --\n", " -- \n", "seed 14", "\tseed\t14 ", "#2 at", "#2  at").Replace(sampleCase)
+	for _, text := range []string{sampleCase, strings.ReplaceAll(sampleCase, "\n", "\r\n"), "\ufeff" + spaced} {
 		c, err := parseCase([]byte(text))
 		if err != nil {
 			t.Fatal(err)
@@ -52,7 +70,12 @@ func TestCaseKeepsItsText(t *testing.T) {
 
 func TestWrongCaseIsRefusedWithItsLine(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{"schema 1", "schema 2", "4: want schema 1; a later one"},
+		{"schema 1", "schema 3", "4: want schema 1 or 2; a later one"},
+		{"state fixed", "state fixed\nstate known", `7: a second "state", after that in line 6`},
+		{"-- notes.txt --", "-- case --", `19: a second part "case"`},
+		{"seed 14", "<<<<<<< HEAD\nseed 14\n=======\nseed 15\n>>>>>>> other", "8: a merge has left a conflict"},
+		{"seed 14", "seed 14\nmessage lost", "9: this line needs schema 2"},
+		{"a failure in TestGet", "not simulated in TestGet", `7: a test that is not simulated has "state known"`},
 		{"state fixed", "state open", `6: want "state known" or "state fixed", not "state open"`},
 		{"state fixed", "", `16: the line "state" is missing`},
 		{"a failure", "a mistake", "7: want a symptom"},
@@ -85,15 +108,17 @@ func checkStable(t rapid.TB, data []byte) {
 
 func TestEditedCaseIsRefusedOrStable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		from := rapid.IntRange(0, len(sampleCase)).Draw(t, "from")
-		to := rapid.IntRange(from, min(from+20, len(sampleCase))).Draw(t, "to")
+		sample := rapid.SampledFrom([]string{sampleCase, sampleOfSchema2}).Draw(t, "sample")
+		from := rapid.IntRange(0, len(sample)).Draw(t, "from")
+		to := rapid.IntRange(from, min(from+20, len(sample))).Draw(t, "to")
 		added := rapid.StringOfN(rapid.RuneFrom([]rune("-#\" \r\nat1")), 0, 6, -1).Draw(t, "added")
-		checkStable(t, []byte(sampleCase[:from]+added+sampleCase[to:]))
+		checkStable(t, []byte(sample[:from]+added+sample[to:]))
 	})
 }
 
 func FuzzCase(f *testing.F) {
 	f.Add([]byte(sampleCase))
+	f.Add([]byte(sampleOfSchema2))
 	f.Fuzz(func(t *testing.T, data []byte) { checkStable(t, data) })
 }
 

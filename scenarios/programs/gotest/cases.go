@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/hunt"
-	"schism/sim/printable"
 )
 
 // savedCase is a case in the folder of a package, with its results in this call.
@@ -23,20 +24,18 @@ type savedCase struct {
 	file string
 	// lines holds for each need the lines of its function.
 	lines [][]sourceLine
+	// twin is another known failure that covers this one and stands for it, or nil.
+	twin *savedCase
+
 	// gone names the test or function that does not exist any more, or is "".
 	gone string
-	// unchecked is the reason for which the variants say nothing although the test is selected, or "".
-	unchecked string
+	// leftOut is the reason for which the call does not ask for its variants, and unchecked the reason for which they
+	// say nothing although it does. Each may be "".
+	leftOut, unchecked string
 
-	// tried counts the variants that have run, and passed those in which the test has passed.
-	tried, passed int
-	// reached is set if the test has started in a variant, or if another result may have prevented that.
-	reached bool
-	// shownBy is the first variant that has shown the known failure, or that has failed in a regression case; or 0.
-	shownBy uint64
-	// example is a finding of the known failure, if possible from a seed. seeds counts the seeds that have one.
-	example *finding
-	seeds   int
+	evidence
+	// isRenewed is set once -save has replaced its file.
+	isRenewed bool
 }
 
 // caseDir returns the folder for the cases of the package, as a path from the current directory if it is below that.
@@ -55,82 +54,149 @@ func (s *suite) readCases() error {
 	if info, err := os.Stat(dir); err != nil && !errors.Is(err, fs.ErrPermission) || err == nil && !info.IsDir() {
 		return nil
 	}
-	entries, err := os.ReadDir(dir)
+	files, err := casefiles.List(dir)
 	if err != nil {
 		return err
 	}
-	for _, e := range entries {
-		file := filepath.Join(dir, e.Name())
-		if !strings.EqualFold(filepath.Ext(file), harness.CaseExtension) {
-			continue
-		}
-		data, err := os.ReadFile(file)
+	for _, file := range files {
+		c, err := readCase(file)
 		if err != nil {
 			return err
 		}
-		c, err := parseCase(data)
-		if err != nil {
-			return fmt.Errorf("%s:%w", file, err)
+		if c.symptom.kind == unsimulated {
+			s.records = append(s.records, &record{caseFile: c, file: file})
+		} else {
+			s.cases = append(s.cases, &savedCase{caseFile: c, file: file})
 		}
-		s.cases = append(s.cases, &savedCase{caseFile: c, file: file})
 	}
+	s.findMisplaced(files)
 	return nil
 }
 
-// symptomOf returns the symptom of a failure as a case has it.
-func (s *suite) symptomOf(f *finding) symptom { return symptom{f.kind, s.sources.siteOf(f.location)} }
+func readCase(file string) (*caseFile, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	c, err := parseCase(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s:%w", file, err)
+	}
+	return c, nil
+}
 
-// knownCase returns the known failure that f is, or nil. A regression case with the same symptom overrules it.
-func (s *suite) knownCase(f *finding) (known *savedCase) {
+// findMisplaced looks for cases that are not among the listed files, since they lie in a subfolder or have another
+// extension. The backup of a listed file, such as a.txtar.orig, is none.
+func (s *suite) findMisplaced(listed []string) {
+	const maxSize = 1 << 20
+	dir := s.caseDir()
+	_ = filepath.WalkDir(dir, func(file string, e fs.DirEntry, err error) error {
+		if err != nil || casefiles.IsHidden(e.Name()) && e.IsDir() {
+			return fs.SkipDir
+		}
+		info, err := e.Info()
+		isListed := slices.ContainsFunc(listed, func(other string) bool { return strings.HasPrefix(file, other) })
+		if err != nil || isListed || casefiles.IsHidden(e.Name()) || !e.Type().IsRegular() || info.Size() > maxSize {
+			return nil
+		}
+		if c, err := readCase(file); err == nil {
+			reason := "a case must lie directly in " + dir + ", and its name must end in " + casefiles.Extension
+			s.misplaced = append(s.misplaced, &savedCase{caseFile: c, file: file, unchecked: reason})
+		}
+		return nil
+	})
+}
+
+// findTwins gives each known failure that another one covers its twin. Two shards or branches may have saved the same
+// failure. Among equal cases, the one with the shortest name stands for all.
+func (s *suite) findTwins() {
+	covers := func(a, b *savedCase) bool {
+		return !a.fixed && !b.fixed && a.test == b.test && slices.Equal(a.flags, b.flags) &&
+			s.sources.covers(a.symptom, b.symptom)
+	}
+	byName := func(a, b *savedCase) int { return cmp.Compare(len(b.file), len(a.file)) }
+	for _, c := range slices.SortedStableFunc(slices.Values(s.cases), byName) {
+		for _, other := range s.cases {
+			if other != c && other.twin == nil && covers(other, c) {
+				c.twin = other
+			}
+		}
+	}
+}
+
+func topLevel(test string) string {
+	top, _, _ := strings.Cut(test, "/")
+	return top
+}
+
+// isOfTest reports whether c is a case of the test of f. Once its test is gone, it is one of any test that may be the
+// renamed one.
+func (s *suite) isOfTest(c *savedCase, f *finding) bool {
+	if c.test == f.test.name {
+		return true
+	}
+	top := topLevel(c.test)
+	subtest := strings.TrimPrefix(f.test.name, topLevel(f.test.name))
+	return !c.symptom.isCounted && c.test == top+subtest && top != togetherName && s.sources.function(top) == nil
+}
+
+// knownCases returns the known failures that f is. A regression case with its symptom overrules them.
+func (s *suite) knownCases(f *finding) (known []*savedCase) {
 	for _, c := range s.cases {
-		if c.test != f.test.name || !f.status.isFailure() || c.symptom != s.symptomOf(f) {
+		if !f.status.isFailure() || !s.isOfTest(c, f) || !s.sources.matches(c.symptom, f) {
 			continue
 		}
 		if c.fixed || c == s.shownCase {
 			return nil
 		}
-		known = cmp.Or(known, c)
+		if c.twin == nil {
+			known = append(known, c)
+		}
 	}
 	return known
 }
 
-// resembles reports whether f may be the failure of c. Once the line of a symptom has changed, each failure of that
-// kind may be.
+// resembles reports whether f may be the failure of c in another form. Once the line of a symptom has changed, each
+// failure of that kind may be.
 func (s *suite) resembles(c *savedCase, f *finding) bool {
-	return c.test == f.test.name && c.symptom.kind == f.kind &&
-		(c.symptom == s.symptomOf(f) || !s.sources.has(c.symptom.site))
-}
-
-// process returns the name of the test whose process runs the test of c.
-func (c *savedCase) process() string {
-	if slices.Contains(c.flags, "-together") {
-		return togetherName
+	y := c.symptom
+	if c.test != f.test.name || y.kind != f.kind {
+		return false
 	}
-	top, _, _ := strings.Cut(c.test, "/")
-	return top
+	isAlike := y.message.covers(f.message) || y.message.resembles(f.message)
+	return isAlike && s.sources.isAt(y, f) || !s.sources.hasLineOf(y)
 }
 
-// prepareCase returns the test that runs the variants of c, or nil if it cannot. names lists the package's tests.
+// prepareCase returns the test that runs the variants of c. If there is none, it gives c the reason. names lists the
+// package's tests.
 func (s *suite) prepareCase(c *savedCase, names []string) *test {
-	for _, flag := range c.flags {
-		if !slices.Contains(s.caseFlags, flag) {
-			c.unchecked = "it needs " + strings.Join(c.flags, " ")
-			return nil
-		}
-	}
-	if top, _, _ := strings.Cut(c.test, "/"); !slices.Contains(names, top) && (top != togetherName || names == nil) {
-		c.gone = "the test " + top
+	if missing := s.missingFlags(c.flags); len(missing) > 0 {
+		c.leftOut = "it needs " + strings.Join(missing, " ")
 		return nil
 	}
-	for _, n := range c.needs {
-		lines := s.sources.function(n.function)
+	if top := topLevel(c.test); !slices.Contains(names, top) && (top != togetherName || names == nil) {
+		s.explainAbsence(c, top)
+		return nil
+	}
+	o, err := s.withFlags(c.flags)
+	if err != nil {
+		c.unchecked = "it has a wrong flag: " + err.Error()
+		return nil
+	}
+	for i, n := range c.needs {
+		c.needs[i].site = s.sources.follow(n.site)
+		lines := s.sources.function(c.needs[i].function)
 		if lines == nil && c.fixed { // the fix of a known failure may have removed it
 			c.gone = "the function " + n.function
 			return nil
 		}
 		c.lines = append(c.lines, lines)
 	}
-	t := &test{name: c.process(), run: cmp.Or(c.run, exactly(c.process())), skip: c.skip, saved: c}
+	t := &test{name: topLevel(c.test), skip: c.skip, saved: c, options: o}
+	if o.together {
+		t.name = togetherName
+	}
+	t.run = cmp.Or(c.run, exactly(t.name))
 	// The value of -skip in a replay begins with that of the case.
 	if skip, _ := s.skip.restrict(t.name); strings.HasPrefix(skip, c.skip) {
 		t.skip = skip
@@ -140,20 +206,60 @@ func (s *suite) prepareCase(c *savedCase, names []string) *test {
 	return t
 }
 
-// selectCases returns the tests that run the variants of the selected cases. A replay of one seed has none.
+// explainAbsence gives c the reason for which the binary lacks its top-level test.
+func (s *suite) explainAbsence(c *savedCase, top string) {
+	lines := s.sources.function(top)
+	if lines == nil {
+		c.gone = "the test " + top
+		return
+	}
+	switch file := path.Base(lines[0].file); {
+	case slices.Contains(s.cgoFiles(), file):
+		c.unchecked = file + " needs cgo"
+	case slices.Contains(testFiles(s.pkg), file) && !s.race: // the list does not heed the tag race
+		c.unchecked = "the binary does not list " + top + " as a test"
+	default:
+		c.leftOut = "the build tags leave out " + file
+	}
+}
+
+// asksFor reports whether the flags that select tests and runs ask for the variants of c. If not, it gives c the
+// reason.
+func (s *suite) asksFor(c *savedCase) bool {
+	switch {
+	case s.isReplay:
+		c.leftOut = "-seed replays one run"
+	case !selects(s.run, s.skip, c.test):
+		c.leftOut = "-run or -skip leaves out " + c.test
+	}
+	return c.leftOut == ""
+}
+
+// selectCases returns the tests that run the variants of the selected cases.
 func (s *suite) selectCases(names []string) (tests []*test) {
 	for _, c := range s.cases {
-		if s.seeds.Count() == 1 || !selects(s.run, s.skip, c.test) {
+		if c.twin != nil || !s.asksFor(c) {
 			continue
 		}
-		t := s.prepareCase(c, names)
-		i := slices.IndexFunc(s.tests, func(host *test) bool { return s.together || host.name == c.process() })
-		if t != nil && i >= 0 {
-			t.host = s.tests[i]
+		if t := s.prepareCase(c, names); t != nil {
+			t.host = s.hostOf(c)
 			tests = append(tests, t)
 		}
 	}
 	return tests
+}
+
+// hostOf returns the test that reports the results of the variants of c. If the call has none, as for a failure of
+// TestMain under -together, it adds one that gets no seeds.
+func (s *suite) hostOf(c *savedCase) *test {
+	name := topLevel(c.test)
+	if i := slices.IndexFunc(s.tests, func(t *test) bool { return s.together || t.name == name }); i >= 0 {
+		return s.tests[i]
+	}
+	host := &test{name: name}
+	host.stopped.Store(true)
+	s.tests = append(s.tests, host)
+	return host
 }
 
 // selectShownCase makes the variants of the case that -case names the only test.
@@ -162,18 +268,22 @@ func (s *suite) selectShownCase(names []string) error {
 	if err != nil {
 		return err
 	}
-	for _, c := range s.cases {
-		if info, err := os.Stat(c.file); err == nil && os.SameFile(info, want) {
-			s.shownCase = c
-		}
+	isWanted := func(file string) bool {
+		info, err := os.Stat(file)
+		return err == nil && os.SameFile(info, want)
 	}
-	c := s.shownCase
-	if c == nil {
+	if slices.ContainsFunc(s.records, func(r *record) bool { return isWanted(r.file) }) {
+		return fmt.Errorf("%s has no variants, since it only records a test that is not simulated", s.caseName)
+	}
+	i := slices.IndexFunc(s.cases, func(c *savedCase) bool { return isWanted(c.file) })
+	if i < 0 {
 		return fmt.Errorf("%s is no case in %s", s.caseName, s.caseDir())
 	}
+	c := s.cases[i]
+	s.shownCase = c
 	t := s.prepareCase(c, names)
 	if t == nil {
-		return fmt.Errorf("%s cannot run: %s", c.file, cmp.Or(c.unchecked, c.gone+" is gone"))
+		return fmt.Errorf("%s cannot run: %s", c.file, cmp.Or(c.leftOut, c.unchecked, c.gone+" is gone"))
 	}
 	s.tests = []*test{t}
 	if s.seeds.Count() == 0 {
@@ -192,121 +302,10 @@ func (s *suite) runVariants(ctx context.Context, tests []*test) *counter {
 		c.Entries[i].MaxRuns = t.saved.variants
 	}
 	c.Run(ctx)
+	for _, t := range tests {
+		if t.saved.tried == 0 {
+			t.saved.leftOut = "another shard runs it, or -failfast has ended the call"
+		}
+	}
 	return c
-}
-
-// setKnownAside replaces the known failures of an attempt by findings that fail no test, and counts them.
-func setKnownAside(a *attempt) {
-	var counted []*savedCase
-	for i, f := range a.findings {
-		c := f.known
-		if c == nil {
-			continue
-		}
-		isSeed := f.run.test.saved == nil
-		if c.example == nil || isSeed && (c.seeds == 0 || f.compare(c.example) < 0) {
-			c.example = f
-		}
-		if isSeed && !slices.Contains(counted, c) {
-			c.seeds++
-			counted = append(counted, c)
-		}
-		excused := *f
-		excused.status = known
-		a.findings[i] = &excused
-	}
-}
-
-// addVariant adds an attempt of the test t of a case. The results that matter become those of its host.
-func (t *test) addVariant(a *attempt) {
-	c := t.saved
-	c.tried++
-	for _, f := range a.findings {
-		isOwn := f.test.name == c.test
-		c.reached = c.reached || isOwn || f.status != passed
-		if isOwn && f.status == passed {
-			c.passed++
-		}
-		if c.shownBy == 0 && (f.known == c || c.fixed && isOwn && f.status.isFailure()) {
-			c.shownBy = a.seed
-			t.stopped.Store(true)
-		}
-		if f.status >= known {
-			t.host.addOfVariant(f)
-		}
-	}
-}
-
-// isAbsent reports whether all variants of c have run without its failure.
-func (c *savedCase) isAbsent() bool { return c.tried == c.variants && c.shownBy == 0 }
-
-// concludeCase returns the lines about c at the end of its package, and counts it if it is stale.
-func (s *suite) concludeCase(c *savedCase) (lines []string) {
-	switch {
-	case c.isAbsent() && !c.reached:
-		c.gone = "the subtest " + c.test
-	case c.isAbsent() && c.passed == 0 && c.example == nil:
-		c.unchecked = c.test + " has passed in none of its variants"
-	case c.shownBy == 0 && 0 < c.tried && c.tried < c.variants:
-		c.unchecked = "other results have ended its variants after " + printable.Count(c.tried, "run")
-	}
-	if c.example != nil {
-		where := printable.Count(c.seeds, "seed")
-		if c.seeds == 0 {
-			where = "a variant"
-		}
-		lines = append(lines, fmt.Sprintf("known: %s has %s in %s; see %s", c.test, c.example.symptom(), where, c.file))
-		if s.seeds.Count() == 1 { // the user may have pasted the replay command of the failure
-			lines = append(lines, "    for its report, use -case "+printable.ShellWord(c.file)+" in place of -seed")
-		}
-	}
-	const repair = "write its new name into the file, or delete that"
-	var line string
-	switch {
-	case c.gone != "" && c.fixed:
-		s.stale++
-		line = fmt.Sprintf("stale: %s needs %s, which is gone; %s", c.file, c.gone, repair)
-	case c.gone != "":
-		line = fmt.Sprintf("warning: %s needs %s, which is gone; %s", c.file, c.gone, repair)
-	case c.unchecked != "":
-		line = fmt.Sprintf("warning: %s was not checked, since %s", c.file, c.unchecked)
-	case c.fixed && c.shownBy != 0:
-		line = fmt.Sprintf("regression: %s fails in variant %d of %s", c.test, c.shownBy, c.file)
-	case c.fixed || !c.isAbsent() || s.save:
-		return lines
-	case c.example != nil:
-		line = fmt.Sprintf("warning: the variants of %s no longer show its failure; -save renews them", c.file)
-	default:
-		line = fmt.Sprintf("warning: %s no longer shows its failure; if that is fixed, -save makes it a regression "+
-			"case; or delete it", c.file)
-	}
-	return append(lines, line)
-}
-
-// concludeCases prints the results of the cases, and saves them if the user has asked for that.
-func (s *suite) concludeCases(ctx context.Context) error {
-	for _, c := range s.cases {
-		s.out.packageOutput(strings.Join(s.concludeCase(c), "\n"))
-	}
-	if !s.save {
-		return nil
-	}
-	return s.saveCases(ctx)
-}
-
-// countCases returns the parts of a package's last line that are about its cases.
-func (s *suite) countCases() (parts []string) {
-	clean := 0
-	for _, c := range s.cases {
-		if c.fixed && c.isAbsent() && c.passed > 0 {
-			clean++
-		}
-	}
-	if clean > 0 {
-		parts = append(parts, printable.Count(clean, "regression case")+" passed")
-	}
-	if s.stale > 0 {
-		parts = append(parts, printable.Count(s.stale, "stale case"))
-	}
-	return parts
 }

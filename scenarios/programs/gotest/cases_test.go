@@ -109,7 +109,8 @@ func TestBothLivesOfACase(t *testing.T) {
 	edit(t, "m_test.go", `t.Error("wrong")`, "", `panic("later")`, "")
 	mustMatch(t, run(t, checker.Valid, few), `^warning: `+file+` no longer shows its failure`, `\t1 passed;`)
 	mustMatch(t, run(t, checker.Valid, few+"-save"), `(^saved: .* is now a regression case\n){3}`)
-	mustMatch(t, run(t, checker.Valid, few+"-run /count"), `\Aok .*\t1 passed, 1 regression case passed; 102 runs`)
+	mustMatch(t, run(t, checker.Valid, few+"-run /count"),
+		`\Aok .*\t1 passed, 1 regression case passed, 2 cases left out; 102 runs`)
 
 	// The bug is back in other words. The seeds miss it, and the case cannot become known again.
 	edit(t, "m.go", fix, "c.n.Swap(1 + n)")
@@ -129,9 +130,64 @@ func TestBothLivesOfACase(t *testing.T) {
 		`^FAIL\tm\t.*1 passed, 3 stale cases;`)
 
 	edit(t, file, "variants", "flag -race\nvariants")
-	mustMatch(t, run(t, checker.Valid, few+"-run /count"), `^warning: .* was not checked, since it needs -race$`)
+	mustMatch(t, run(t, checker.Valid, few+"-run /count -v"), `^left out: `+file+`, since it needs -race$`)
 	edit(t, file, "seed ", "seed x")
-	mustMatch(t, run(t, checker.Invalid, few), `\A`+file+`:7: want a whole number.*\n.*\[setup failed\]`)
+	mustMatch(t, run(t, checker.Invalid, few), `\A`+file+`:\d+: want a whole number.*\n.*\[setup failed\]`)
+}
+
+func TestManySequencesOfBugsAndEdits(t *testing.T) { checkSequences(t, 200) }
+
+const messageTests = `package m
+
+import ("errors"; "log"; "math/rand/v2"; "testing")
+
+func load() error { return errors.New("opened twice") }
+
+func TestCheck(t *testing.T) {
+	// more
+	if err := load(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestBare(t *testing.T) {
+	t.Log(t.TempDir(), rand.Int(), load())
+	t.FailNow()
+}
+
+func TestSilent(t *testing.T) {
+	t.Log("first")
+	load()
+	t.Fail()
+}
+
+func TestLoop(t *testing.T) {
+	for _, err := range []error{errors.ErrUnsupported, load()} {
+		t.Error(err)
+	}
+}
+
+func TestPanic(t *testing.T) { panic(load()) }
+
+func TestExit(t *testing.T) { log.Fatal(load()) }
+
+func TestOtherExit(t *testing.T) {
+	if false {
+		log.Fatal("no leader")
+	}
+	log.Fatal("no leader")
+}
+`
+
+func TestKnownFailureHidesNoOtherMessageOrExit(t *testing.T) {
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": messageTests})
+	const args = "-plain=false -seeds 1-2 "
+	mustMatch(t, run(t, checker.Invalid, args+"-save"), `another message at that line: "opened twice"`)
+	edit(t, "m_test.go", "// more", "if err := error(nil); err != nil {\nt.Fatal(err)\n}", "first", "second")
+	mustMatch(t, run(t, checker.Valid, args), `\t7 known to fail;`)
+	edit(t, "m_test.go", "opened twice", "data lost", "if false", "if true")
+	mustEnd(t, run(t, checker.Invalid, args+"-json"),
+		map[action]string{fail: "Check Bare Loop Panic Exit OtherExit", skip: "Silent"})
 }
 
 func TestEditedCheckRenewsItsKnownFailure(t *testing.T) {

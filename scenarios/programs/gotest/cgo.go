@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 // cgoFiles returns the test files that a build constraint leaves out without cgo.
@@ -14,7 +13,7 @@ func (s *suite) cgoFiles() []string {
 	with, without := build.Default, build.Default
 	with.CgoEnabled = true
 	without.CgoEnabled = false
-	with.BuildTags = strings.Fields(strings.ReplaceAll(s.tags, ",", " "))
+	with.BuildTags = splitTags(s.tags)
 	without.BuildTags = with.BuildTags
 	return slices.DeleteFunc(testFiles(s.pkg), func(name string) bool {
 		before, _ := with.MatchFile(s.pkg.Dir, name)
@@ -33,7 +32,9 @@ func (s *suite) reportCgoTests(built []string) {
 			name := m[1]
 			if name != "TestMain" && !slices.Contains(built, name) && s.selectTest(name) != nil {
 				reason := "not simulated: " + file + " needs cgo"
-				s.record(&verdict{name: name, status: notSimulated, notes: notes{reason}})
+				v := &verdict{name: name, status: notSimulated, notes: notes{reason}}
+				s.applyRecords(v)
+				s.record(v)
 			}
 		}
 	}

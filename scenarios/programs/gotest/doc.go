@@ -6,7 +6,8 @@
 // The seed draws go.scheduler and yield of the simulated host, and one of: no delays, lags of up to 5 or 100 ms, or two
 // stalls of 0.3 or 2 s. go.points is fine, and the time of day is drawn. A change of a file takes 10 to 100 µs, and all
 // of 127.0.0.0/8 is local. The process has Go's time zones, and below /src a private copy of the module and its
-// dependencies, whose files are read on demand. A file that is opened may have up to 512 MiB.
+// dependencies, whose files are read on demand. A file that is opened may have up to 512 MiB. Each was
+// modified on 2 January 1980, and has the permissions 644, or 755 if it is a directory or executable.
 //
 // A test that fails in each of at least five seeds, or hangs in the first three, is run once under the real go test.
 // If it has looked for a real file, program or server, that needs an explicit -plain.
@@ -29,45 +30,72 @@
 //     same output, results, delays and steps.
 //
 // In a module for a Go before 1.23, a timer that expires before the test waits for it is not noticed as a timeout
-// during a pause. -env GODEBUG=asynctimerchan=0 gives such a module the newer timers.
+// during a pause. -env GODEBUG=asynctimerchan=0 gives such a module the newer timers. There, and with
+// time.AfterFunc, a timer of 0 fires once a goroutine blocks or is preempted.
 //
 // After the tests, their goroutines run on for 5 s, or for 100,000 scheduling points. If the package has a TestMain,
 // that happens only in even seeds, so that a check such as goleak sees in the others what it would see under go test.
 // A goroutine that then waits for a lock is no leak if a global variable could still wake the lock's holder. If nothing
-// can run any more, it gets a warning.
+// can run any more, it gets a warning. A leak is a warning too if its goroutine, or the holder of its lock, has
+// blocked more than 100 ms after the tests.
 //
 // # Cases
 //
 // A case is a txtar archive in testdata/schism. Its part "story" is for readers, and -save keeps comments and further
 // parts. The part "case" has these lines:
 //
-//	schema 1
+//	schema 2
 //	test TestGet/cold          the test or subtest
 //	state known                or "fixed", in a regression case
-//	symptom a failure in TestGet #2 at t.Fatal(err)
+//	symptom a failure in TestGet at t.Fatal(err)
+//	after if err != nil {      up to four statements that guard or precede that line, the nearest first
+//	after _, err := c.Get(key)
+//	message key * not found    the words of the message; * stands for any words
 //	seed 14                    the run that has found the failure, with date, run and skip
 //	date 2027-01-15
 //	run ^TestGet$/cold         only if that was not the whole test; likewise skip
-//	flag -race                 a flag without which the variants are not run, and a warning says so
+//	flag -race                 a flag of the call that has found it
 //	variants 100
 //	needs switch pass 1 in Cache.Get at c.mu.Lock()
 //	needs delay 3ms pass 7 in example.org/queue.Queue.Put at q.items <- item
 //
-// A line of the code is named by its top-level function and its text; "#2" is the second equal line there. So it may
-// move, also to another file. A symptom is a failure, a data race, a panic, a deadlock, a hang or a leak, at the line
-// that the report names. A need is a switch, a delay, or a "timer" that fires early. Its pass counts the scheduling
-// points of all goroutines in that line.
+// A line of the code is named by its top-level function and its text. So it may move, also to another file. A symptom
+// is a failure, a data race, a panic, a deadlock, a hang or a leak, at the line that the report names. An exit, as by
+// log.Fatal, is a failure at the innermost line of the program. Among equal lines, a symptom names the one whose
+// earlier statements fit the lines "after" best; "#2" is the second of those that fit equally well. A need is a switch,
+// a delay, or a "timer" that fires early. Its "#2" is the second equal line, and its pass counts the scheduling points
+// of all goroutines in that line.
+//
+// The message is that of a failed check or of a panic, or the last line before an exit. It has no punctuation, no words
+// with digits, no dates, paths and stacks, and at most 50 words. Of the rest, -save keeps what the failing seeds and
+// some variants share. Messages at one line that share less than half of their words get separate cases, up to three.
+// The other kinds have no message, so a known deadlock also covers another one at which the test waits in the same
+// line.
 //
 // Variant 1 is the run that has found the failure. The others pause a goroutine for each need, mostly at its line and
 // pass, and otherwise nearby in its function; most of them have other random numbers. A known failure runs its variants
-// until one shows it, and a regression case runs all. They run in one shard, before the seeds, and not in a call with a
-// single seed. Any failure in a variant counts as in a seed.
+// until one shows it, and a regression case runs all. They run in one shard, before the seeds, and not under -seed.
+//
+// The variants have the case's -delay, -leaks, -parallel, -together and -timeout, and its flags for the tested package.
+// A call without its -race, -tags or -env leaves them out. A failure in a variant counts as in a seed. But if the case
+// has brought other flags than the call has, other failed checks, leaks and hangs than its own are ignored.
 //
 // Usually only the first failure of a subtest in a run counts. After a known one, the next counts too. Leaks are not
 // looked for in a run with a failure, even if that is known.
 //
-// If the line of a known failure is edited, the failure is new, and -save renews its case. Until the line of a
-// regression case is back, -save refuses each failure of that kind in its subtest.
+// A known failure stays known if its test or function is renamed. If its line is edited, that needs the same message,
+// and no other line with the old text. Otherwise the failure is new. In each case -save renews the file. Until the line
+// of a regression case is back, -save refuses each failure of that kind in its subtest.
+//
+// -save makes a known failure a regression case if no seed has it, and no variant has it, a new failure of its kind, or
+// a failure that ends the test before its line. It removes a known failure that another one covers. After an interrupt
+// it only saves the new failures.
+//
+// A case of schema 1 has no lines "after" and "message". Its "#2" is the second equal line, and "a failure" without a
+// line stands for each exit. -save upgrades such a known failure if the call finds it.
+//
+// A file with "symptom not simulated" records that its test and the subtests of that cannot be simulated. It needs only
+// the first four lines. The test TestMain stands for a package whose tests cannot start.
 //
 // # Frameworks
 //

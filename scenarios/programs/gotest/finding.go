@@ -28,10 +28,15 @@ type finding struct {
 	run    *outcome
 	test   *subtest
 	status status
-	// kind and location describe a failure. known is its case if it is a known one, or nil.
+	// kind and location describe a failure. isExit is set for one that has ended the process without a panic.
 	kind     kind
 	location location
-	known    *savedCase
+	isExit   bool
+	// text is its message, and message the gist of that. Only a failed check, an exit and a panic have one.
+	text    string
+	message gist
+	// known holds its cases if it is a known failure.
+	known []*savedCase
 	// blamed is set if the test has kept the run from reaching its regular end.
 	blamed bool
 	// metTimeout is set if the failure has followed a timer of the test that expired during a delay. wasLate is set if
@@ -41,11 +46,19 @@ type finding struct {
 	before []interruptions.Interruption
 }
 
-// symptom names the kind and the place of a failure. Failures of a test with equal symptoms count as the same.
+// symptom names the kind and the place of a failure.
 func (f *finding) symptom() string { return string(f.kind) + f.location.suffix() }
 
+// isLike reports whether two findings count as one failure in a report. A new failure never is like a known one, even
+// at the same line.
 func (f *finding) isLike(other *finding) bool {
-	return f.test.name == other.test.name && f.symptom() == other.symptom()
+	return f.test.name == other.test.name && f.kind == other.kind && f.location.place == other.location.place &&
+		slices.Equal(f.known, other.known)
+}
+
+func (f *finding) setMessage(text string) {
+	f.text = strings.TrimSpace(text)
+	f.message = gistOf(text, f.test.name)
 }
 
 var rapidDraw = regexp.MustCompile(`\[rapid\] draw .*`)
@@ -85,7 +98,7 @@ func (s *suite) judge(o *outcome) (all []*finding) {
 			continue
 		case t.end.Kind == wire.TestFailed && !t.failedBelow: // an example
 			f.failCheck(t.end, t.end.Late)
-			f.known = s.knownCase(f)
+			f.known = s.knownCases(f)
 		case t.end.Kind != wire.TestSkipped:
 			f.status = passed
 		case t.lookOutside() != nil:
@@ -119,6 +132,7 @@ func (s *suite) failuresOf(base finding, followsTimeout map[*solo.Event]bool) (a
 		f := add()
 		f.kind = crash
 		f.location = s.parseStacks(o.Stack).innermost()
+		f.setMessage(o.Reason)
 	}
 	for _, e := range t.failures {
 		if !crashed || e.Text != "" { // the package testing marks a test that panics as failed, without a line
@@ -126,7 +140,7 @@ func (s *suite) failuresOf(base finding, followsTimeout map[*solo.Event]bool) (a
 		}
 	}
 	if base.blamed && !crashed {
-		add().judgeEnd()
+		s.judgeEnd(add())
 	}
 	return all
 }
@@ -135,7 +149,7 @@ func (s *suite) failuresOf(base finding, followsTimeout map[*solo.Event]bool) (a
 // But a known failure must not hide a new one, so the next counts too; and -save must make that known as well.
 func (s *suite) leading(failures []*finding) []*finding {
 	for i, f := range failures {
-		f.known = s.knownCase(f)
+		f.known = s.knownCases(f)
 		if f.known == nil && !s.save || s.excuse(f) != nil {
 			return failures[:i+1]
 		}
@@ -147,6 +161,7 @@ func (s *suite) leading(failures []*finding) []*finding {
 func (f *finding) failCheck(e *solo.Event, metTimeout bool) {
 	f.kind = assertion
 	f.location = location{e.Text, e.File}
+	f.setMessage(messageOfCheck(e, f.run.Output))
 	f.before = f.run.Interruptions[:e.Interruptions]
 	f.metTimeout = metTimeout
 	f.wasLate = e.Late
@@ -156,7 +171,7 @@ func (f *finding) failCheck(e *solo.Event, metTimeout bool) {
 }
 
 // judgeEnd completes the finding of a test that has ended its run without a failed check or a panic.
-func (f *finding) judgeEnd() {
+func (s *suite) judgeEnd(f *finding) {
 	switch f.run.End {
 	case solo.Unsupported:
 		f.status = notSimulated
@@ -170,6 +185,9 @@ func (f *finding) judgeEnd() {
 		f.location = f.run.goroutines.of(f.test.goroutine).outermost()
 	default:
 		f.kind = assertion
+		f.isExit = true
+		f.location = s.parseStacks(f.run.Stack).innermost()
+		f.setMessage(lastWords(f.run.Output))
 	}
 }
 

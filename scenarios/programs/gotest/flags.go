@@ -33,28 +33,39 @@ type options struct {
 
 	verbose, json, failFast, short, race, plain, cover, debug bool
 	coverPackages, coverProfile, coverMode, vet               string
-	parallel                                                  int
 
-	together, save bool
+	runRules
+	save bool
+	// isReplay is set if -seed has chosen the seed.
+	isReplay bool
 	// caseName is the value of -case. caseFlags holds the flags that a saved failure may need, as a case lists them.
 	caseName  string
 	caseFlags []string
 
-	leakRule leakRule
 	// date is zero unless it is given.
 	date time.Time
-	// delaysCount is set if -delay is given, and plainIsExplicit if -plain is.
-	delaysCount, plainIsExplicit bool
+	// plainIsExplicit is set if -plain is given.
+	plainIsExplicit bool
 
 	seeds                           harness.Seeds
 	shard                           harness.Shard
-	time, timeout, cpuTime, delay   time.Duration
+	time, cpuTime                   time.Duration
 	workers, shrinkRuns, seedsCount int
 
 	// fewSeeds is a warning that a pass has had fewer seeds than the user may think, or "".
 	fewSeeds string
 	// repeated holds the flags that a command must repeat to get the same runs.
 	repeated []string
+}
+
+// runRules holds the options that a case brings along; see [broughtFlags].
+type runRules struct {
+	timeout, delay time.Duration
+	// delaysCount is set if -delay is given.
+	delaysCount bool
+	parallel    int
+	leakRule    leakRule
+	together    bool
 }
 
 // The flags that can change a run, beside -run and -skip, and the flags of go test that cannot be simulated.
@@ -65,9 +76,6 @@ var (
 		"mutexprofile trace exec c o msan asan overlay toolexec C a n x work " +
 		"trimpath buildvcs pgo fullpath outputdir artifacts")
 )
-
-// neededByCases lists the flags without which a failure may not show.
-var neededByCases = strings.Fields("tags race parallel env delay timeout leaks together")
 
 // manySeeds is the number of seeds that -time may use if -seeds is not given.
 const manySeeds = 1 << 30
@@ -94,8 +102,8 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 		o.leakRule.set)
 	f.Func("date", "the `day` on which the runs begin, such as 2027-01-15 (default: the day after the last commit)",
 		func(s string) (err error) { o.date, err = node.ParseDate(s); return err })
-	f.BoolVar(&o.save, "save", false, "save each failure in testdata/schism as a known one, which fails no call;\n"+
-		"turn the known failures that are fixed into regression cases")
+	f.BoolVar(&o.save, "save", false, "save each failure in testdata/schism as a known one, which fails no call,\n"+
+		"and record the tests that are not simulated;\nturn the known failures that are fixed into regression cases")
 	f.StringVar(&o.caseName, "case", "", "run only the variants of the case in this `file`, and report its\n"+
 		"failure in full; a seed is the number of a variant")
 	f.BoolVar(&o.together, "together", false, "run all tests of a package in one process, to find bugs between them")
@@ -151,7 +159,8 @@ func (c Command) PrintFlags() {
 
 // parseFlags reads arguments as go test does: flags may follow the packages, and unknown ones go to the test binary.
 func (c Command) parseFlags(args []string) (*options, error) {
-	o := &options{shard: harness.Whole, leakRule: likelyLeaks, seeds: harness.Seeds{First: 1}} // no seeds
+	o := &options{shard: harness.Whole, seeds: harness.Seeds{First: 1}} // no seeds
+	o.leakRule = likelyLeaks
 	f := c.newFlagSet(o)
 	for len(args) > 0 {
 		arg := args[0]
@@ -253,8 +262,11 @@ func (o *options) set(f *flag.Flag, value string) error {
 		return fmt.Errorf("invalid value %q for -%s: %w", value, name, err)
 	}
 	o.delaysCount = o.delaysCount || name == "delay"
+	if name == "seed" || name == "seeds" {
+		o.isReplay = name == "seed"
+	}
 	o.plainIsExplicit = o.plainIsExplicit || name == "plain"
-	if slices.Contains(neededByCases, name) {
+	if slices.Contains(broughtFlags, name) || slices.Contains(requiredFlags, name) {
 		o.addCaseFlag(f, value)
 	}
 	switch {

@@ -29,16 +29,6 @@ func run(t testing.TB, want checker.Verdict, args string) string {
 	return out.String()
 }
 
-// mustMatch checks that each expression matches out. A dot matches no newline.
-func mustMatch(t *testing.T, out string, expressions ...string) {
-	t.Helper()
-	for _, e := range expressions {
-		if !regexp.MustCompile("(?m)" + e).MatchString(out) {
-			t.Errorf("no match for %s in:\n%s", e, out)
-		}
-	}
-}
-
 // note returns the text of the first note with a label.
 func note(out, label string) string {
 	_, rest, _ := strings.Cut(out, indent+label+" ")
@@ -221,12 +211,15 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 		`TestFinalizer .*\n.*no cleanup\n +not simulated: it calls the garbage collector`,
 		`TestTrace .*\n +not simulated: it needs the execution tracer at limits_test.go`,
 		`TestOneAllocation .*\n.*not one\n +not simulated: it reads the statistics of memory`,
-		`^warning: .* no allocation was counted in TestFewAllocations$`,
-		`PASS: TestOptional .*\n +outside +it looked for`,
+		`; -v lists 2 warnings$`,
 		`SKIP: TestCgo .*\n +not simulated: cgo_test.go needs cgo`, `^\? .*cgoonly \[not simulated: `,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
 		`^\? .*\t2 passed, 10 not simulated, 2 without a verdict;`,
 		`^\? .*cgo \[not simulated: it does not build without cgo\]`)
+
+	mustMatch(t, run(t, checker.Valid, "./testdata/limits -seed 1 -v -run Optional|FewAllocations"),
+		`^warning: .* no allocation was counted in TestFewAllocations$`,
+		`PASS: TestOptional .*\n +outside +it looked for`)
 
 	out = run(t, checker.Invalid, "./testdata/limits -run RealProcess|Panic|Leak|Example")
 	mustMatch(t, out, `plain +it fails in every seed but passes under go test.*\n.*TestRealProcess`,

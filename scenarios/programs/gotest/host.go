@@ -48,6 +48,7 @@ func (s *suite) prepare() (err error) {
 	if zones, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive))); err == nil {
 		folders[zoneDir] = zones
 	}
+	s.start = s.startProcess
 	s.mounts = solo.NewMounts(folders)
 	files := solo.System()
 	files[s.executable()] = "" // a test that starts itself again then gets as far as the attempt
@@ -59,8 +60,8 @@ func (s *suite) prepare() (err error) {
 	return nil
 }
 
-// start makes the run of a plan, in a fresh or in a prepared process.
-func (s *suite) start(ctx context.Context, p plan) (solo.Result, error) {
+// startProcess makes the run of a plan, in a fresh or in a prepared process.
+func (s *suite) startProcess(ctx context.Context, p plan) (solo.Result, error) {
 	if p.isFresh {
 		return solo.Run(ctx, p.config)
 	}
@@ -68,13 +69,13 @@ func (s *suite) start(ctx context.Context, p plan) (solo.Result, error) {
 }
 
 // config returns the configuration of a run with the given flags of the package testing.
-func (s *suite) config(seed uint64, day time.Time, flags ...string) solo.Config {
-	args := append([]string{s.executable(), "-test.timeout=" + s.timeout.String()}, flags...)
+func (s *suite) config(o *options, seed uint64, day time.Time, flags ...string) solo.Config {
+	args := append([]string{s.executable(), "-test.timeout=" + o.timeout.String()}, flags...)
 	if s.short {
 		args = append(args, "-test.short")
 	}
-	if s.parallel > 0 {
-		args = append(args, "-test.parallel="+strconv.Itoa(s.parallel))
+	if o.parallel > 0 {
+		args = append(args, "-test.parallel="+strconv.Itoa(o.parallel))
 	}
 	// Go uses the first variable of a name. A file that rapid saves would be lost with the disk.
 	env := slices.Concat(s.env, solo.Environment(), []string{"PWD=" + s.dir(), "RAPID_NOFAILFILE=true"})
@@ -85,9 +86,9 @@ func (s *suite) config(seed uint64, day time.Time, flags ...string) solo.Config 
 	// the time to end.
 	tests := &wire.TestSettings{Youth: int64(shortYouth), HurriesMain: seed%2 == 1}
 	start := day.Add(node.DrawTimeOfDay(seed, time.Millisecond, 100*time.Millisecond, 3*time.Second))
-	c := solo.Config{Binary: s.binary, Args: append(args, s.own...), Env: env, Disk: s.disk, Mounts: s.mounts,
-		Dir: s.dir(), Start: start, Tests: tests, Timeout: s.timeout, CPUTime: s.cpuTime}
-	c.Seed, c.Settings = draw(seed, s.delay)
+	c := solo.Config{Binary: s.binary, Args: append(args, o.own...), Env: env, Disk: s.disk, Mounts: s.mounts,
+		Dir: s.dir(), Start: start, Tests: tests, Timeout: o.timeout, CPUTime: s.cpuTime}
+	c.Seed, c.Settings = draw(seed, o.delay)
 	return c
 }
 
@@ -99,9 +100,9 @@ func (s *suite) configure(t *test, seed uint64, skip string) solo.Config {
 		flags = append(flags, "-ginkgo.no-color", "-ginkgo.json-report="+wire.AssertionDevice)
 	}
 	if t.saved == nil {
-		return s.config(seed, s.day, flags...)
+		return s.config(s.optionsOf(t), seed, s.day, flags...)
 	}
-	c := s.config(t.saved.seed, t.saved.date, flags...)
+	c := s.config(s.optionsOf(t), t.saved.seed, t.saved.date, flags...)
 	t.saved.vary(&c, seed)
 	return c
 }

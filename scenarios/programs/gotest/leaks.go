@@ -35,6 +35,9 @@ type leaked struct {
 	test    *subtest
 	forLock bool
 	heldBy  []wire.Holder
+	// isLate is set if it has blocked only long after the tests, or if the holder of its lock has. A timer that the
+	// test has left behind is then the cause.
+	isLate bool
 }
 
 // findLeaks returns the goroutines that a run has left behind for ever, the most interesting first.
@@ -43,9 +46,10 @@ func findLeaks(o *outcome) (all []leaked) {
 		return nil
 	}
 	stuck := stuckWaiters(o.Waiters, o.goroutines)
+	isLate := lateWaiters(o.Waiters)
 	for _, g := range o.goroutines {
 		if w, ok := stuck[g.number]; ok {
-			all = append(all, leaked{g, o.tests.all[w.Test], w.ForLock, w.Holders})
+			all = append(all, leaked{g, o.tests.all[w.Test], w.ForLock, w.Holders, isLate[g.number]})
 		}
 	}
 	return all
@@ -55,13 +59,14 @@ func findLeaks(o *outcome) (all []leaked) {
 // leaks. The holder of the lock waits for something that a global variable keeps reachable. That is usually a deadlock
 // too, but a later test could end it, for example by sending a job to a global pool.
 func (o *outcome) lockedOut() (all []leaked) {
+	isLate := lateWaiters(o.Waiters)
 	for _, w := range o.Waiters {
 		if o.End != solo.Succeeded || !w.Settled || len(w.Holders) == 0 {
 			continue
 		}
 		g := o.goroutines.of(w.Goroutine)
 		if g != nil && !slices.ContainsFunc(o.leaks, func(l leaked) bool { return l.goroutine == g }) {
-			all = append(all, leaked{g, o.tests.all[w.Test], w.ForLock, w.Holders})
+			all = append(all, leaked{g, o.tests.all[w.Test], w.ForLock, w.Holders, isLate[g.number]})
 		}
 	}
 	return all
@@ -112,19 +117,30 @@ func stuckWaiters(waiters []wire.Waiter, alive stacks) map[int64]wire.Waiter {
 	return stuck
 }
 
+// lateWaiters returns the numbers of the waiters whose wait is late, or that wait for the lock of such a waiter.
+func lateWaiters(waiters []wire.Waiter) map[int64]bool {
+	late := map[int64]bool{}
+	isLate := func(h wire.Holder) bool { return late[h.Goroutine] }
+	for before := -1; before != len(late); {
+		before = len(late)
+		for _, w := range waiters {
+			if w.IsLate || slices.ContainsFunc(w.Holders, isLate) {
+				late[w.Goroutine] = true
+			}
+		}
+	}
+	return late
+}
+
 // judgeLeaks adds a finding for each test with a leak that fails it, and keeps the other leaks for warnings.
 func (s *suite) judgeLeaks(ctx context.Context, o *outcome) error {
 	var tests []*subtest
 	failures := map[*subtest][]*finding{}
 	for _, l := range o.leaks {
-		fails := s.leakRule == allLeaks || s.leakRule == likelyLeaks && l.forLock
-		if !fails && s.leakRule == likelyLeaks {
-			control, err := s.control(ctx, o.plan)
-			if err != nil {
-				return err
-			}
-			isSame := func(other leaked) bool { return other.location() == l.location() }
-			fails = control.End == solo.Succeeded && !slices.ContainsFunc(control.leaks, isSame)
+		f := &finding{run: o, test: l.test, status: failed, kind: leak, location: l.location(), before: o.Interruptions}
+		fails, err := s.failsTest(ctx, l, f)
+		if err != nil {
+			return err
 		}
 		if !fails {
 			o.tolerated = append(o.tolerated, l)
@@ -133,7 +149,6 @@ func (s *suite) judgeLeaks(ctx context.Context, o *outcome) error {
 		if failures[l.test] == nil {
 			tests = append(tests, l.test)
 		}
-		f := &finding{run: o, test: l.test, status: failed, kind: leak, location: l.location(), before: o.Interruptions}
 		if !slices.ContainsFunc(failures[l.test], f.isLike) {
 			f.metTimeout = o.tests.wasLate(l.test)
 			failures[l.test] = append(failures[l.test], f)
@@ -143,6 +158,26 @@ func (s *suite) judgeLeaks(ctx context.Context, o *outcome) error {
 		o.findings = append(o.findings, s.leading(failures[t])...)
 	}
 	return nil
+}
+
+// failsTest reports whether a leak, which has the finding f, fails its test.
+func (s *suite) failsTest(ctx context.Context, l leaked, f *finding) (bool, error) {
+	t := f.run.test
+	rule := s.optionsOf(t).leakRule
+	switch {
+	case rule != likelyLeaks || l.isLate:
+		return rule == allLeaks, nil
+	case l.forLock:
+		return true, nil
+	case t.saved != nil && t.saved.test == l.test.name && s.sources.matches(t.saved.symptom, f):
+		return true, nil // the leak of a case is not gone if the control run now has it too
+	}
+	control, err := s.control(ctx, f.run.plan)
+	if err != nil {
+		return false, err
+	}
+	isSame := func(other leaked) bool { return other.location() == l.location() }
+	return control.End == solo.Succeeded && !slices.ContainsFunc(control.leaks, isSame), nil
 }
 
 // wasLate reports whether a timer of t, or of a test above or below it, has expired during a delay.
@@ -159,7 +194,7 @@ const controlSeed = 0
 func (s *suite) control(ctx context.Context, p plan) (*outcome, error) {
 	skip := skipping(p.leftOut, p.firstSkip)
 	run, _ := p.test.controls.LoadOrStore(skip, sync.OnceValues(func() (*outcome, error) {
-		p.config = s.configure(&test{run: p.test.run}, controlSeed, skip)
+		p.config = s.configure(&test{run: p.test.run, options: p.test.options}, controlSeed, skip)
 		p.config.Settings = solo.Settings{Policy: wire.Newest}
 		p.config.Tests.Youth = int64(longYouth)
 		return s.observe(ctx, p)

@@ -12,13 +12,6 @@ import (
 	"schism/checker"
 )
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // enterModule writes files into a new directory, and makes that the current one.
 func enterModule(t testing.TB, files map[string]string) {
 	t.Chdir(t.TempDir())
@@ -106,7 +99,8 @@ func TestHost(t *testing.T) {
 	t.Setenv("GOFLAGS", "")
 	t.Setenv("GIT_CEILING_DIRECTORIES", filepath.Dir(filepath.Dir(settings)))
 	const args = "-v -seed 1 -delay 0 -gcflags=-l -coverprofile profile ./..."
-	mustMatch(t, run(t, checker.Valid, args), `linked ../scripts/hook.sh -rwxr-x--x 1234 2027-01-15$`, `\t1 passed;`,
+	mustMatch(t, run(t, checker.Valid, args), `linked ../scripts/hook.sh -rwxr-xr-x 315619200 2027-01-15$`,
+		`\t1 passed;`,
 		`m/untested\t\[no test files\]\tcoverage: 0.0%`)
 	profile, _ := os.ReadFile("profile")
 	mustMatch(t, string(profile), `^m/untested/u.go:3.\S+ 1 0$`)
@@ -141,4 +135,138 @@ func TestAll(t *testing.T) {
 	mustEnd(t, events, map[action]string{fail: "All All/false", pass: "All/true"})
 	mustMatch(t, events, `"Test":"TestAll/false","Output":"    m_test.go:6: the assertion Always \\"it holds\\" has`)
 	mustMatch(t, run(t, checker.Invalid, "-seed 1 -vet printf"), `m_test.go:8:.*Logf format %d`, `\[build failed\]`)
+}
+
+const hostTests = `package m
+
+import ("bytes"; "os"; "runtime"; "runtime/metrics"; "runtime/pprof"; "sync"; "testing"; "time")
+
+func TestCounts(t *testing.T) {
+	go time.Sleep(time.Hour)
+	stacks := make([]byte, 1<<20)
+	samples := []metrics.Sample{{Name: "/sched/goroutines:goroutines"}}
+	metrics.Read(samples)
+	profiled, _ := runtime.GoroutineProfile(make([]runtime.StackRecord, 10))
+	for _, n := range []int{runtime.NumGoroutine(), pprof.Lookup("goroutine").Count(), int(samples[0].Value.Uint64()),
+		profiled, 1 + bytes.Count(stacks[:runtime.Stack(stacks, true)], []byte("\n\n"))} {
+		if n != 3 { t.Error(n) }
+	}
+}
+
+func TestReload(t *testing.T) {
+	before, _ := os.Stat("go.mod")
+	os.WriteFile("go.mod", nil, 0o644)
+	if after, _ := os.Stat("go.mod"); !after.ModTime().After(before.ModTime()) { t.Error(before.ModTime()) }
+}
+
+func TestLateTimers(t *testing.T) {
+	mu := new(sync.Mutex)
+	expired := make(chan int)
+	for id := range 2 {
+		time.AfterFunc(3*time.Second, func() { mu.Lock(); defer mu.Unlock(); expired <- id })
+	}
+}
+
+func TestForgottenUnlock(t *testing.T) {
+	mu := new(sync.Mutex)
+	for range 2 {
+		go func() { time.Sleep(time.Millisecond); mu.Lock() }()
+	}
+}
+
+func TestFreeSlotWins(t *testing.T) {
+	slots := make(chan bool, 1)
+	slots <- true
+	select {
+	case <-time.NewTimer(0).C:
+		t.Fatal("timed out")
+	case <-slots:
+	}
+}
+
+func TestTimerFiresOnceItsGoroutineBlocks(t *testing.T) {
+	stop := make(chan bool)
+	defer close(stop)
+	start := time.Now()
+	go func() {
+		for {
+			select {
+			case <-stop:
+				return
+			default:
+				runtime.Gosched()
+			}
+		}
+	}()
+	<-time.NewTimer(0).C
+	if time.Since(start) >= time.Millisecond { t.Error(time.Since(start)) }
+}
+`
+
+func TestHostAgreesWithGo(t *testing.T) {
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.22\n", "m_test.go": hostTests})
+	const args = "-plain=false -date 2020-01-10 -delay 0 "
+	mustMatch(t, run(t, checker.Valid, args+"-skip Forgotten|FreeSlot"),
+		`\Aok .*\t4 passed;.*-v lists \d warnings?\n\z`)
+	mustMatch(t, run(t, checker.Invalid, args+"-run Forgotten"), `seeds +20 of 20 failed`)
+	mustMatch(t, run(t, checker.Invalid, args+"-run FreeSlot -seeds 1-100"), `seeds +\d\d? of 100 failed`,
+		`needs .* is preempted by a timer`)
+}
+
+func TestDamagedCacheHealsItself(t *testing.T) {
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n",
+		"m_test.go": "package m\n\nimport \"testing\"\n\nfunc TestA(t *testing.T) {}\n"})
+	cache := t.TempDir()
+	t.Setenv("SCHISM_CACHE", cache)
+	run(t, checker.Valid, "-seed 1")
+	for pattern, damage := range map[string]func(string) error{
+		"overlay-*/runtime-proc.go": os.Remove,
+		"overlay-*/runtime-time.go": func(file string) error { return os.Truncate(file, 100) },
+		"latest-*":                  func(file string) error { return os.Truncate(file, 100_000) },
+	} {
+		files, _ := filepath.Glob(filepath.Join(cache, "programs", pattern))
+		if len(files) != 1 {
+			t.Fatal(pattern, files)
+		}
+		must(t, damage(files[0]))
+		run(t, checker.Valid, "-seed 1")
+	}
+}
+
+const poolTests = `package m
+
+import ("sync"; "testing")
+
+func TestA(t *testing.T) { Acquire() }
+
+func TestB(t *testing.T) {
+	var wg sync.WaitGroup
+	wg.Go(Acquire)
+	wg.Wait()
+}
+
+func TestC(t *testing.T) { t.Run("sub", func(*testing.T) { Acquire() }) }
+
+func TestOther(t *testing.T) { select {} }
+`
+
+func TestFailuresWithOneCauseHaveOneReport(t *testing.T) {
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n", "m_test.go": poolTests,
+		"m.go": "package m\n\nimport \"sync\"\n\nvar mu sync.Mutex\n\nfunc Acquire() { mu.Lock(); mu.Lock() }\n"})
+	const args = "-plain=false -seeds 1-2 "
+	mustMatch(t, run(t, checker.Invalid, args), `replay .*TestA.*\n--- FAIL: TestOther`, `\t4 failed;`,
+		`replay .*TestOther.*\n--- FAIL: TestB .*\n--- FAIL: TestC .*\n +--- FAIL: TestC/sub .*\n`+
+			`same cause: a deadlock at m.go:7, as in the report of TestA, also fails TestB TestC/sub;`)
+	mustMatch(t, run(t, checker.Invalid, args+"-v"), `replay .*TestB`, `replay .*TestC`)
+}
+
+func TestPackageThatIsNotSimulatedCanBeRecorded(t *testing.T) {
+	enterModule(t, map[string]string{"go.mod": "module m\n\ngo 1.26\n",
+		"m_test.go": "package m\n\nimport (\"os/exec\"; \"testing\")\n\n" +
+			"func TestMain(m *testing.M) { exec.Command(\"docker\").Run(); m.Run() }\n\nfunc TestA(t *testing.T) {}\n"})
+	mustMatch(t, run(t, checker.Unknown, "-save"), `^saved: .* records that the package is not simulated`)
+	mustMatch(t, run(t, checker.Valid, ""), `\A\? .*\[not simulated: .*docker.*; see testdata/schism/TestMain-.*\n\z`)
+	must(t, os.WriteFile("testdata/schism/old.txtar", []byte(sampleCase), 0o666))
+	edit(t, "testdata/schism/old.txtar", "flag -race\n", "")
+	mustMatch(t, run(t, checker.Unknown, ""), `^no verdict: .*old.txtar was not checked, since its package is not`)
 }

@@ -24,8 +24,8 @@ const (
 
 // excuse returns the pause that may have caused f and that does not count, or nil. No pause excuses a panic, a race, a
 // deadlock or a hang, and all count if the user has set -delay.
-func (o *options) excuse(f *finding) *interruptions.Interruption {
-	if o.delaysCount || f.kind != assertion && f.kind != leak {
+func (s *suite) excuse(f *finding) *interruptions.Interruption {
+	if s.optionsOf(f.run.test).delaysCount || f.kind != assertion && f.kind != leak {
 		return nil
 	}
 	pauses := f.pauses()

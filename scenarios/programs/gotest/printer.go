@@ -179,11 +179,13 @@ func (p *printer) printResults(top *verdict, entries []entry) {
 	results := map[string]entry{}
 	logs := map[string][]string{}
 	last := map[string][]string{}
+	verdicts := top.byName()
 	for _, e := range entries {
 		switch {
 		case e.isResult():
 			results[e.test] = e
 		case e.action != output || p.verbose || top.status <= known:
+		case !top.hasReport() || verdicts[e.test] != nil && verdicts[e.test].repeats:
 		case e.afterResult:
 			last[e.test] = append(last[e.test], e.text)
 		case strings.HasPrefix(e.text, indent):
@@ -206,6 +208,9 @@ func (p *printer) printResults(top *verdict, entries []entry) {
 		}
 		for _, text := range last[v.name] {
 			p.line(v.name, text)
+		}
+		if v.repeats {
+			return
 		}
 		for _, note := range v.notes {
 			p.line(v.name, margin+indent+note)

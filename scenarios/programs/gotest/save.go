@@ -3,10 +3,12 @@ package gotest
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
-	"schism/scenarios/harness"
+	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 	"schism/scenarios/wholefile"
@@ -17,76 +19,165 @@ import (
 // A case has no needs if shrinking leaves more than maxSavedNeeds. Its story has the last storyLines lines of output.
 const maxSavedNeeds, storyLines = 12, 40
 
-// saveCases writes a case for each new failure, and updates the known failures that their variants no longer show.
-func (s *suite) saveCases(ctx context.Context) error {
-	var saved []*finding
-	for _, f := range s.failures {
-		isSaved := func(other *finding) bool { return other.isLike(f.example) }
-		if !slices.ContainsFunc(saved, isSaved) { // it may have two statuses
-			saved = append(saved, f.example)
-			if err := s.saveFailure(ctx, f); err != nil {
+// Up to sampledVariants variants of a new case run before it is saved, until sampledFailures of them have failed. A
+// failure of a single seed would not show which words of its message are random.
+const sampledVariants, sampledFailures = 30, 8
+
+// savingTime is the real time after an interrupt in which failures are still shrunk. The rest are saved as they are.
+const savingTime = 3 * time.Second
+
+// saveCases writes a case for each new failure. If the hunt is complete, it also updates the other cases.
+func (s *suite) saveCases(ctx context.Context, isComplete bool) error {
+	lenient, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(savingTime, cancel) })()
+	for _, f := range mergeStatuses(s.failures) {
+		for _, c := range s.casesOf(lenient, f) {
+			if err := s.saveNew(c); err != nil {
 				return err
 			}
 		}
 	}
-	for _, c := range s.cases {
-		var err error
-		switch {
-		case c.fixed || !c.isAbsent() || c.gone != "" || c.unchecked != "":
-		case c.example != nil:
-			err = s.renew(ctx, c, &failure{example: c.example, mayShrink: true})
-		default:
-			err = s.promote(c)
-		}
-		if err != nil {
-			return err
+	if err := s.saveRecords(); err != nil || !isComplete {
+		return err
+	}
+	// A promotion would change the result of the runs that renew the other cases, so it comes last.
+	steps := []func(context.Context, *savedCase) error{s.mergeIntoTwin, s.renewIfOutdated, s.promoteIfGone}
+	for _, step := range steps {
+		for _, c := range s.cases {
+			if ctx.Err() != nil {
+				return ctx.Err()
+			}
+			if err := step(ctx, c); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// saveFailure saves a failure that is not known. It replaces the known failure whose line was edited, if there is one.
-func (s *suite) saveFailure(ctx context.Context, f *failure) error {
+// mergeStatuses returns one failure for each symptom. A symptom may have failed with two statuses.
+func mergeStatuses(all []*failure) (merged []*failure) {
+	for _, f := range all {
+		i := slices.IndexFunc(merged, func(other *failure) bool { return other.example.isLike(f.example) })
+		if i < 0 {
+			merged = append(merged, f)
+			continue
+		}
+		for _, w := range f.wordings {
+			merged[i].wordings.add(w.example, w.shared)
+		}
+	}
+	return merged
+}
+
+// newCase is a case that is about to be saved, with a finding of its failure.
+type newCase struct {
+	*caseFile
+	example *finding
+}
+
+// saveNew saves a failure that is not known. It replaces a known failure that has only changed its form.
+func (s *suite) saveNew(n newCase) error {
 	for _, c := range s.cases {
-		if c.fixed && s.resembles(c, f.example) {
+		if c.fixed && s.resembles(c, n.example) {
 			const refusal = "not saved: %s has %s, against which %s guards; fix it, or delete that file"
-			s.out.packageOutput(fmt.Sprintf(refusal, c.test, f.example.symptom(), c.file))
+			s.out.packageOutput(fmt.Sprintf(refusal, c.test, n.example.symptom(), c.file))
 			return nil
 		}
 	}
 	for _, c := range s.cases {
-		if c.example == nil && s.resembles(c, f.example) {
-			return s.renew(ctx, c, f)
+		isFree := c.found == nil && c.twin == nil && !c.isRenewed && (c.isAbsent() || !s.sources.hasLineOf(c.symptom))
+		if isFree && s.resembles(c, n.example) {
+			return s.renew(c, n.caseFile)
 		}
 	}
-	c, err := s.caseOf(ctx, f)
-	if err != nil {
-		return err
-	}
-	// With the hash, shards that save on different machines choose the same name for the same failure only.
-	stem := fmt.Sprintf("%s-%.6s", wholefile.Stem(c.test), digest.Digest(0).Text(c.test).Text(c.symptom.String()))
-	file, err := wholefile.Create(s.caseDir(), stem, harness.CaseExtension, c.text())
-	if err == nil {
-		s.out.packageOutput(fmt.Sprintf("saved: %s is a known failure", file))
-	}
-	return err
+	return s.create(n.caseFile, "is a known failure")
 }
 
-// renew replaces the known failure c by the case of f.
-func (s *suite) renew(ctx context.Context, c *savedCase, f *failure) error {
-	renewed, err := s.caseOf(ctx, f)
-	if err != nil {
-		return err
+// create writes a new file. With the hash, shards on different machines choose the same name for the same failure only.
+func (s *suite) create(c *caseFile, news string) error {
+	y := c.symptom
+	hash := digest.Digest(0).Text(c.test).Text(y.String()).Text(y.after).Text(string(y.message))
+	stem := fmt.Sprintf("%s-%.6s", wholefile.Stem(c.test), hash)
+	file := filepath.Join(s.caseDir(), stem+casefiles.Extension)
+	// Another shard may have saved it meanwhile.
+	if other, err := readCase(file); err != nil || other.test != c.test || other.symptom != y || other.fixed {
+		file, err = wholefile.Create(s.caseDir(), stem, casefiles.Extension, c.text())
+		if err != nil {
+			return err
+		}
 	}
+	s.out.packageOutput("saved: " + file + " " + news)
+	return nil
+}
+
+// mergeIntoTwin removes c if it has a twin, which gets the user's additions.
+func (s *suite) mergeIntoTwin(_ context.Context, c *savedCase) error {
+	if c.twin == nil {
+		return nil
+	}
+	kept := c.twin
+	for kept.twin != nil {
+		kept = kept.twin
+	}
+	if kept.isRenewed { // it may no longer cover c
+		return nil
+	}
+	if kept.adopt(c.caseFile) {
+		if err := wholefile.Replace(kept.file, kept.text()); err != nil {
+			return err
+		}
+	}
+	return s.remove(c.file, kept.file+" has the same failure")
+}
+
+// renewIfOutdated renews a known failure that the call has found, if its variants no longer show it, if it has schema
+// 1, or if its line, the statements before that, or the name of its test have changed.
+func (s *suite) renewIfOutdated(ctx context.Context, c *savedCase) error {
+	if c.found == nil {
+		return nil
+	}
+	found := mergeStatuses(c.found)
+	now := s.sources.symptomOf(found[0].example)
+	now.message = c.symptom.message
+	if !c.isAbsent() && now == c.symptom && c.test == found[0].example.test.name {
+		return nil
+	}
+	// A case of schema 1 may stand for several failures, such as all exits of its test.
+	var renewed []newCase
+	for _, f := range found {
+		f.mayShrink = true
+		if !c.symptom.isCounted {
+			f.wordings = wordings{{example: f.example, shared: c.symptom.message, takesAll: true}}
+		}
+		renewed = append(renewed, s.casesOf(ctx, f)...)
+	}
+	if ctx.Err() != nil { // the old case may be better
+		return ctx.Err()
+	}
+	for _, n := range renewed[1:] {
+		if err := s.create(n.caseFile, "is a known failure"); err != nil {
+			return err
+		}
+	}
+	return s.renew(c, renewed[0].caseFile)
+}
+
+// renew replaces the file of the known failure c. The other runs of this call still see the old case.
+func (s *suite) renew(c *savedCase, renewed *caseFile) error {
 	renewed.variants = c.variants
-	renewed.comments = c.comments
-	renewed.others = c.others
-	*c = savedCase{caseFile: renewed, file: c.file, example: f.example}
-	return s.rewrite(c, "is renewed, and still a known failure")
+	renewed.adopt(c.caseFile)
+	c.isRenewed = true
+	return s.rewrite(c.file, renewed, "is renewed, and still a known failure")
 }
 
-// promote turns a known failure into a regression case. It drops the needs whose functions the fix has removed.
-func (s *suite) promote(c *savedCase) error {
+// promoteIfGone turns a known failure that is gone into a regression case. It drops the needs whose functions the fix
+// has removed.
+func (s *suite) promoteIfGone(_ context.Context, c *savedCase) error {
+	if c.fixed || c.isRenewed || !c.isGone() {
+		return nil
+	}
 	c.fixed = true
 	news := "is now a regression case"
 	c.needs = slices.DeleteFunc(c.needs, func(n need) bool {
@@ -96,53 +187,107 @@ func (s *suite) promote(c *savedCase) error {
 		}
 		return isGone
 	})
-	return s.rewrite(c, news)
+	return s.rewrite(c.file, c.caseFile, news)
 }
 
-func (s *suite) rewrite(c *savedCase, news string) error {
-	if err := wholefile.Replace(c.file, c.text()); err != nil {
+func (s *suite) rewrite(file string, c *caseFile, news string) error {
+	if err := wholefile.Replace(file, c.text()); err != nil {
 		return err
 	}
-	s.out.packageOutput("saved: " + c.file + " " + news)
+	s.out.packageOutput("saved: " + file + " " + news)
 	return nil
 }
 
-// caseOf returns a failure as a known one. It shrinks it if the report has not done that.
-func (s *suite) caseOf(ctx context.Context, f *failure) (*caseFile, error) {
+// casesOf returns a failure as known ones, one for each of its wordings.
+func (s *suite) casesOf(ctx context.Context, f *failure) (all []newCase) {
+	first := s.caseOf(ctx, f)
+	// A message that only a variant has had was in no report. It may widen a wording, but gets no case of its own.
+	sampled := slices.Clone(f.wordings)
+	for _, other := range s.sample(ctx, first, f.example) {
+		sampled.add(other, other.message)
+	}
+	for _, w := range sampled[:min(len(sampled), len(f.wordings))] {
+		n := newCase{new(*first), f.example}
+		if !w.shared.covers(f.example.message) {
+			n = newCase{s.caseOf(ctx, &failure{example: w.example, mayShrink: f.mayShrink}), w.example}
+		}
+		n.symptom.message = w.shared
+		all = append(all, n)
+	}
+	return all
+}
+
+// sample runs variants of c, the new case of f, and returns their failures at the same line.
+func (s *suite) sample(ctx context.Context, c *caseFile, f *finding) (found []*finding) {
+	if f.kind != assertion && f.kind != crash { // the others have no message
+		return nil
+	}
+	saved := &savedCase{caseFile: c}
+	for _, n := range c.needs {
+		saved.lines = append(saved.lines, s.sources.function(n.function))
+	}
+	from := f.run.test
+	t := &test{name: from.name, run: from.run, saved: saved, options: from.options}
+	deadline := time.Now().Add(s.cpuTime)
+	for number, failures := uint64(2), 0; number < 2+sampledVariants && failures < sampledFailures; number++ {
+		if time.Now().After(deadline) { // as for the shrinker
+			break
+		}
+		// Subtests that have ended the process would do so again, and a hang takes long.
+		o, err := s.execute(ctx, plan{test: t, seed: number, firstSkip: c.skip, leftOut: f.run.leftOut,
+			config: s.configure(t, number, skipping(f.run.leftOut, c.skip))})
+		if err != nil || o.End == solo.Exhausted || o.End == solo.TimedOut {
+			break
+		}
+		if o.findingLike(f) != nil {
+			failures++
+		}
+		for _, other := range o.findings {
+			if other.isLike(f) && s.excuse(other) == nil {
+				found = append(found, other)
+			}
+		}
+	}
+	return found
+}
+
+// caseOf returns the example of a failure as a known one. It shrinks it if the report has not done that.
+func (s *suite) caseOf(ctx context.Context, f *failure) *caseFile {
 	best := f.example
-	if f.shrunk == nil && f.mayShrink {
+	wasInterrupted := f.shrunk != nil && f.shrunk.ctx.Err() != nil && f.shrunk.cutShort
+	if f.mayShrink && (f.shrunk == nil || wasInterrupted) {
 		f.shrunk = s.shrink(ctx, f.example, s.shrinkRuns)
 	}
 	if f.shrunk != nil {
 		best = f.shrunk.best
 	}
 	r := f.example.run
-	c := &caseFile{test: best.test.name, symptom: s.symptomOf(best), seed: r.seed, date: s.day, skip: r.firstSkip,
-		flags: s.caseFlags, variants: defaultVariants, story: s.storyOf(best)}
+	c := &caseFile{test: best.test.name, symptom: s.sources.symptomOf(f.example), seed: r.seed, date: s.day,
+		skip: r.firstSkip, flags: s.optionsOf(r.test).caseFlags, variants: defaultVariants, story: s.storyOf(best)}
 	if r.test.run != exactly(r.test.name) {
 		c.run = r.test.run
 	}
 	if from := r.test.saved; from != nil {
 		c.seed = from.seed
 		c.date = from.date
-		c.flags = from.flags
 	}
-	var err error
 	if best.run.config.Mode == wire.Listed && len(best.run.Interruptions) <= maxSavedNeeds {
-		c.needs, err = s.locate(ctx, best.run.config)
+		c.needs = s.locate(ctx, best.run.plan)
 	}
-	if err == nil {
-		err = ctx.Err()
-	}
-	return c, err
+	return c
 }
 
-// locate repeats a shrunk run, and returns its interruptions as needs. Each must have a line of the program.
-func (s *suite) locate(ctx context.Context, c solo.Config) (needs []need, err error) {
-	tests := *c.Tests
+// locate repeats a shrunk run, and returns its interruptions as needs. Each must have a line of the program. A case
+// without needs is weaker but valid, so an error only leaves it without them.
+func (s *suite) locate(ctx context.Context, p plan) (needs []need) {
+	tests := *p.config.Tests
 	tests.Locates = true
-	c.Tests = &tests
-	r, err := solo.Run(ctx, c)
+	p.config.Tests = &tests
+	p.isFresh = true
+	r, err := s.start(ctx, p)
+	if err != nil {
+		return nil
+	}
 	for _, e := range r.Events {
 		if e.Kind != wire.TestIsInterrupted || e.Interruptions == len(r.Interruptions) {
 			continue
@@ -154,18 +299,24 @@ func (s *suite) locate(ctx context.Context, c solo.Config) (needs []need, err er
 			needs = append(needs, n)
 		}
 	}
-	return needs, err
+	return needs
 }
 
-// storyOf returns the end of the output of a failure, and its stacks. The margin keeps a line from ending the story.
+// storyOf returns the end of the output of a failure, and its stacks.
 func (s *suite) storyOf(f *finding) string {
 	output := ownOutput(f)
 	lines := slices.Collect(strings.Lines(output))
-	lines = append(lines[max(0, len(lines)-storyLines):], s.describeEnd(f, output)...)
+	return asStory(append(lines[max(0, len(lines)-storyLines):], s.describeEnd(f, output)...)...)
+}
+
+// asStory returns lines as the story of a case. The margin keeps a line from ending the story.
+func asStory(lines ...string) string {
 	var b strings.Builder
-	for _, line := range lines {
-		line = printable.Text(strings.TrimPrefix(strings.TrimSuffix(line, "\n"), indent))
-		b.WriteString(strings.TrimRight(indent+line, " ") + "\n")
+	for _, text := range lines {
+		for line := range strings.SplitSeq(strings.TrimSuffix(text, "\n"), "\n") {
+			line = printable.Text(strings.TrimPrefix(line, indent))
+			b.WriteString(strings.TrimRight(indent+line, " ") + "\n")
+		}
 	}
 	return b.String()
 }

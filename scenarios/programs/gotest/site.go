@@ -75,7 +75,35 @@ type sourceLine struct {
 	site
 	// mayYield is set if it may have a scheduling point.
 	mayYield bool
+	// leading is the statement that guards or precedes it, or nil.
+	leading *lineage
 }
+
+// lineage is the first line of a statement, with those that lead to it. These are the statements before it in its
+// block, then the one that has the block, and so on. The lines within an earlier statement are not among them.
+type lineage struct {
+	statement string
+	before    *lineage
+}
+
+// logCall matches a statement such as t.Logf(...) or fmt.Println(...).
+var logCall = regexp.MustCompile(`^([\w.()]+\.(Log|Print|Debug|Info)(f|ln)?|println)\(`)
+
+// leadingStatements returns up to n statements that lead to the line, the nearest first. It leaves out log calls, which
+// come and go.
+func (l sourceLine) leadingStatements(n int) (statements []string) {
+	for at := l.leading; at != nil && len(statements) < n; at = at.before {
+		if !logCall.MatchString(at.statement) {
+			statements = append(statements, at.statement)
+		}
+	}
+	return statements
+}
+
+// isInFileOf reports whether l is in the same file as another location of its package.
+func (l location) isInFileOf(other location) bool { return path.Base(l.file) == path.Base(other.file) }
+
+func singleSpaced(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // sources converts between the locations and the sites of a binary. It is safe for concurrent use.
 type sources struct {
@@ -126,10 +154,22 @@ func (s *sources) function(name string) (lines []sourceLine) {
 	return lines
 }
 
-// has reports whether a site still names a line.
-func (s *sources) has(at site) bool {
-	return at.function == "" ||
-		slices.ContainsFunc(s.function(at.function), func(line sourceLine) bool { return line.site == at })
+// follow returns the site of a line whose function has been renamed, if only one function of the tested package has
+// such a line. Otherwise it returns at.
+func (s *sources) follow(at site) site {
+	if s.function(at.function) != nil {
+		return at
+	}
+	var found []site
+	for _, line := range s.linesOf(s.home) {
+		if line.statement == at.statement && line.repetition == at.repetition {
+			found = append(found, line.site)
+		}
+	}
+	if len(found) != 1 {
+		return at
+	}
+	return found[0]
 }
 
 // linesOf returns the lines of all declarations in a package. It reads them only once.
@@ -184,6 +224,7 @@ func parseLines(file string, text []byte, prefix string) (lines []sourceLine) {
 	}
 	statements := strings.Split(string(text), "\n")
 	seen := map[site]int{}
+	lineages := map[int]*lineage{}
 	for _, declaration := range syntax.Decls {
 		name := prefix + cmp.Or(nameOf(declaration), strings.ReplaceAll(path.Base(file), " ", "_"))
 		yields := map[int]bool{}
@@ -192,15 +233,49 @@ func parseLines(file string, text []byte, prefix string) (lines []sourceLine) {
 				yields[lineOf(node.Pos())] = true
 			}
 		}
+		leading := leadingLines(declaration, lineOf)
 		for n := lineOf(declaration.Pos()); n <= lineOf(declaration.End()); n++ {
-			first := site{function: name, statement: strings.Join(strings.Fields(statements[n-1]), " ")}
-			line := sourceLine{location{fmt.Sprint(path.Base(file), ":", n), file}, first, yields[n]}
+			first := site{function: name, statement: singleSpaced(statements[n-1])}
+			line := sourceLine{location{fmt.Sprint(path.Base(file), ":", n), file}, first, yields[n], nil}
+			line.leading = lineages[leading[n]]
+			lineages[n] = &lineage{first.statement, line.leading}
 			line.repetition = seen[first]
 			seen[first]++
 			lines = append(lines, line)
 		}
 	}
 	return lines
+}
+
+// leadingLines maps the lines of a declaration to the earlier ones that guard or precede them.
+func leadingLines(declaration ast.Decl, lineOf func(token.Pos) int) map[int]int {
+	leading := map[int]int{}
+	for node := range ast.Preorder(declaration) {
+		var list []ast.Stmt
+		switch node := node.(type) {
+		case *ast.BlockStmt:
+			list = node.List
+		case *ast.CaseClause:
+			list = node.Body
+		case *ast.CommClause:
+			list = node.Body
+		default:
+			continue
+		}
+		before := lineOf(node.Pos())
+		for _, statement := range list {
+			first := lineOf(statement.Pos())
+			if before < first {
+				leading[first] = before
+			}
+			// The blocks within the statement are visited later, and overrule this.
+			for n := first + 1; n <= lineOf(statement.End()); n++ {
+				leading[n] = first
+			}
+			before = first
+		}
+	}
+	return leading
 }
 
 // nameOf returns the name of a function or method, or "" for other declarations and for init.

@@ -1,7 +1,10 @@
 package gotest
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+	"unicode"
 
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
@@ -16,9 +19,12 @@ type subtest struct {
 	goroutine int64
 	// waits is set while it waits for its turn as a parallel test, or for its parallel subtests.
 	waits bool
-	// failures holds its failed checks, the first of each line. end is its result, or nil.
+	// failures holds its failed checks, the first of each line and message. messages maps their lines to these
+	// messages, without digits.
 	failures []*solo.Event
-	end      *solo.Event
+	messages map[string][]string
+	// stop is the failed check that has ended its goroutine, and end is its result. Each may be nil.
+	stop, end *solo.Event
 	// raced is set if a data race was noticed during it, and failedBelow if one of its subtests has failed.
 	raced, failedBelow bool
 	// The reports of its races lie between these offsets in those of the run.
@@ -76,9 +82,7 @@ func (s *subtests) addOfTesting(e *solo.Event) {
 		t.raced = true
 		t.racesTo = e.Races
 	case wire.TestFailing:
-		if !slices.ContainsFunc(t.failures, func(earlier *solo.Event) bool { return earlier.Text == e.Text }) {
-			t.failures = append(t.failures, e)
-		}
+		t.addFailure(e)
 	case wire.TestPassed, wire.TestSkipped, wire.TestFailed:
 		t.end = e
 		s.open = slices.DeleteFunc(s.open, func(other *subtest) bool { return other == t })
@@ -88,6 +92,27 @@ func (s *subtests) addOfTesting(e *solo.Event) {
 			above.failedBelow = true
 		}
 	}
+}
+
+// maxMessages is the number of different messages at one line that a run keeps for a test.
+const maxMessages = 50
+
+// addFailure adds a failed check, unless it repeats an earlier one. A loop may report a known failure, and then a new
+// one at the same line. A failure without a message adds nothing to its line: a library calls Errorf, and then FailNow.
+func (t *subtest) addFailure(e *solo.Event) {
+	if e.Stops && e.Goroutine == t.goroutine {
+		t.stop = cmp.Or(t.stop, e)
+	}
+	message := strings.Join(strings.FieldsFunc(e.Logged+e.Message, unicode.IsDigit), "")
+	earlier := t.messages[e.Text]
+	if earlier != nil && (message == "" || len(earlier) == maxMessages || slices.Contains(earlier, message)) {
+		return
+	}
+	if t.messages == nil {
+		t.messages = map[string][]string{}
+	}
+	t.messages[e.Text] = append(earlier, message)
+	t.failures = append(t.failures, e)
 }
 
 func (s *subtests) addOfKernel(e *solo.Event) {

@@ -90,7 +90,8 @@ func TestPausesExcuseOnlyChecksAndLeaks(t *testing.T) {
 		if c.isOwn {
 			f.before[0].Goroutine = f.test.goroutine
 		}
-		if got := (&options{delaysCount: c.isExplicit}).excuse(f); (got != nil) != c.excuse {
+		f.run = &outcome{plan: plan{test: &test{options: &options{runRules: runRules{delaysCount: c.isExplicit}}}}}
+		if got := new(suite).excuse(f); (got != nil) != c.excuse {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}

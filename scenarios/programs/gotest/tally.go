@@ -26,6 +26,8 @@ type test struct {
 	// unless that is nil.
 	saved *savedCase
 	host  *test
+	// options, if not nil, takes the place of the call's options, since the case has brought its own flags.
+	options *options
 	// stopped is set once further seeds are not worth their time. retired holds the subtests of which that is true.
 	stopped atomic.Bool
 	retired atomic.Pointer[[]string]
@@ -33,10 +35,11 @@ type test struct {
 	controls sync.Map
 
 	// tops lists the tallies of the top-level tests, and tallies holds all by their names.
-	tops      []*tally
-	tallies   map[string]*tally
-	exhausted int
-	hasFailed bool
+	tops    []*tally
+	tallies map[string]*tally
+	// seeds counts the seeds that it has had, and exhausted the runs that have met a limit of real resources.
+	seeds, exhausted int
+	hasFailed        bool
 	// shrunk counts its subtests whose failures were shrunk.
 	shrunk int
 	// reachedOutside is set if a run has looked for anything that the real machine may have.
@@ -69,6 +72,8 @@ type failure struct {
 	// example is the first of the simplest among them.
 	example *finding
 	seeds   int
+	// wordings holds their messages.
+	wordings wordings
 	// status is that of the example, until shrinking corrects it. shrunk is nil before.
 	status status
 	shrunk *shrinker
@@ -114,6 +119,7 @@ func (t *test) tallyOf(s *subtest) *tally {
 
 // add adds the results of a seed.
 func (t *test) add(a *attempt) {
+	t.seeds++
 	for _, o := range a.runs {
 		for _, s := range o.tests.all[1:] {
 			t.tallyOf(s)
@@ -200,25 +206,38 @@ func (t *tally) add(findings []*finding) {
 		t.named = append(t.named, worst.run.seed)
 	}
 	for i, f := range findings {
-		if f.status.isFailure() && !slices.ContainsFunc(findings[:i], f.isLike) {
+		if !f.status.isFailure() {
+			continue
+		}
+		first := slices.IndexFunc(findings[:i], f.isLike)
+		if first < 0 {
 			t.addFailure(f, 1)
+		} else if findings[first].message != f.message {
+			t.addFailure(f, 0)
 		}
 	}
 }
 
-// addFailure adds f for the given number of seeds. A seed is a better example than a variant, which has none.
 func (t *tally) addFailure(f *finding, seeds int) {
 	t.failedWithoutGap = t.failedWithoutGap || !f.mayNeedGap()
-	for _, earlier := range t.failures {
-		if earlier.example.isLike(f) && earlier.status == f.status {
-			if earlier.seeds == 0 && seeds > 0 || f.compare(earlier.example) < 0 {
-				earlier.example = f
-			}
-			earlier.seeds += seeds
-			return
-		}
+	t.failures = addFailure(t.failures, f, seeds)
+}
+
+// addFailure adds f to a list, for the given number of seeds. A seed is a better example than a variant, which has
+// none.
+func addFailure(all []*failure, f *finding, seeds int) []*failure {
+	i := slices.IndexFunc(all, func(other *failure) bool { return other.example.isLike(f) && other.status == f.status })
+	if i < 0 {
+		i = len(all)
+		all = append(all, &failure{example: f, status: f.status})
 	}
-	t.failures = append(t.failures, &failure{example: f, seeds: seeds, status: f.status})
+	sum := all[i]
+	if sum.seeds == 0 && seeds > 0 || f.compare(sum.example) < 0 {
+		sum.example = f
+	}
+	sum.seeds += seeds
+	sum.wordings.add(f, f.message)
+	return all
 }
 
 // mayNeedGap reports whether the failure f may be the result of something that the host does not have.

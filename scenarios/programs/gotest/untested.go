@@ -3,6 +3,7 @@ package gotest
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,14 +19,14 @@ func (s *suite) reportUntested(ctx context.Context) checker.Verdict {
 	if err := s.readCases(); err != nil {
 		return s.giveUp(failed, err.Error(), "setup failed")
 	}
+	s.sources = &sources{folders: map[string]fs.FS{s.dir(): os.DirFS(s.pkg.Dir)}, home: s.pkg.ImportPath}
 	s.selectCases(nil)
-	for _, c := range s.cases {
-		s.out.packageOutput(strings.Join(s.concludeCase(c), "\n"))
+	s.concludeCases()
+	parts, least := s.countCases()
+	if least > passed {
+		return s.giveUp(least, "", "no test files")
 	}
-	if s.stale > 0 {
-		return s.giveUp(failed, "", "no test files")
-	}
-	line := "?   \t" + s.pkg.ImportPath + "\t[no test files]"
+	line := strings.TrimSpace("?   \t" + s.pkg.ImportPath + "\t[no test files] " + strings.Join(parts, ", "))
 	if s.cover && s.listPattern == nil {
 		table, err := s.untestedBlocks(ctx)
 		if err != nil {

@@ -96,21 +96,21 @@ func TestTestsMeetOnlyTogether(t *testing.T) {
 
 func TestLongPausesAndTimeoutsInPausesAreWarnings(t *testing.T) {
 	const args = "./testdata/timing -run FreshTicket|AnswerHealthy -seeds 1-40"
-	out := run(t, checker.Valid, args)
-	mustMatch(t, out,
+	mustMatch(t, run(t, checker.Valid, args), `\Aok .*\t2 passed;.*; -v lists \d+ warnings\n\z`)
+	mustMatch(t, run(t, checker.Valid, args+" -v"),
 		`^warning: after a pause of up to 2s at timing_test.go:\d+, TestFreshTicketHealthy \(seed \d+\) did`,
-		`^warning: .* TestAnswerHealthy \(seed`, `\A(warning: .*\n)+ok .*\t2 passed;.*\n\z`)
+		`^warning: .* TestAnswerHealthy \(seed`)
 	mustEnd(t, run(t, checker.Valid, args+" -json"), map[action]string{pass: "FreshTicketHealthy AnswerHealthy"})
 	mustMatch(t, run(t, checker.Invalid, args+" -delay 2s"), `^failed by a timeout: TestAnswerHealthy$`,
 		`^failed after a delay: TestFreshTicketHealthy$`)
 
 	// The timeout of this test is shorter than a lag.
-	mustMatch(t, run(t, checker.Valid, "./testdata/bugs -run Impatient -seeds 1-100"), `^warning: .* TestImpatient`)
+	mustMatch(t, run(t, checker.Valid, "./testdata/bugs -run Impatient -seeds 1-100 -v"), `^warning: .* TestImpatient`)
 }
 
 func TestPausesThatUseUpAMarginOfTheTestAreWarnings(t *testing.T) {
 	const args = "./testdata/timing -run ShortTicket|HeadStart -seeds 1-60"
-	mustMatch(t, run(t, checker.Valid, args), `^warning: .* TestShortTicketHealthy`,
+	mustMatch(t, run(t, checker.Valid, args+" -v"), `^warning: .* TestShortTicketHealthy`,
 		`^warning: .* TestHeadStartHealthy`)
 	mustMatch(t, run(t, checker.Invalid, args+" -delay 99ms"), `\t2 failed after a delay;`)
 }
@@ -148,7 +148,11 @@ func TestTimersAndTheCalendarHaveTheirSchedules(t *testing.T) {
 		fail: "NotDroppedInUse StaleCallback ChildRunsFirst AlarmSecond SameDay",
 		pass: "StaleCallbackHealthy ChildRunsFirstHealthy TimerIsNeverEarlyHealthy",
 	})
-	mustMatch(t, out, `is preempted by a timer at`, `another day than 2030-06-30`, `replay .* -date 2030-06-30 `)
+	mustMatch(t, out, `is preempted by a timer at`, `another day than 2030-06-30`, `replay .* -date 2030-06-30 `,
+		`"Test":"TestSameDay","Output":" +needs +the clock to start at 23:59:5\d\.\d+ UTC`)
+	if n := strings.Count(out, "the clock to start"); n > 2 {
+		t.Errorf("%d failures need a time of day:\n%s", n, out)
+	}
 }
 
 func TestPassingRunThatDoesNotRepeatIsAWarning(t *testing.T) {
@@ -160,14 +164,14 @@ func TestPassingRunThatDoesNotRepeatIsAWarning(t *testing.T) {
 func TestLeaks(t *testing.T) {
 	at := func(label string) string { return placeIn(t, "leaks", label) }
 	const args = "./testdata/leaks -plain=false "
-	out := run(t, checker.Invalid, args+"-seeds 1-60 -run (LockOrderInBackground|MissedResult|ImpatientCaller)$")
+	out := run(t, checker.Invalid, args+"-v -seeds 1-60 -run (LockOrderInBackground|MissedResult|ImpatientCaller)$")
 	mustMatch(t, out, `\t1 passed, 2 failed;`, `a leak at `+at("missed"),
 		`^warning: after a pause .* TestImpatientCaller`,
 		`(goroutine \d \[sync.Mutex.Lock\]:\n +`+at("second")+`.*\n +started at .*\n`+
 			` +the lock is held by goroutine \d since `+at("first")+`\n +){2}`)
 
 	const others = "-seeds 1-4 -skip Order|Missed|Impatient "
-	out = run(t, checker.Invalid, args+others)
+	out = run(t, checker.Invalid, args+others+"-v")
 	forgotten := `\n +the lock is held for reading by goroutine 3, which has ended, since ` + at("forgotten")
 	mustMatch(t, out, `\t8 passed, 4 failed;`, `a leak at `+at("flusher"), `^panic: send on closed channel`,
 		`started at .*`+forgotten, `TestDeadlockOnGlobalLock`+forgotten,

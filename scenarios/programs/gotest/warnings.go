@@ -14,10 +14,15 @@ import (
 const namedTests = 3
 
 // warnings holds the observations in a package that change no result. One cause has one warning for all its tests.
+//
+// Most are about correct tests, which cannot be blamed for a long pause or for an idle connection. The line of the
+// package only counts those, and -v lists them.
 type warnings struct {
-	// pauses, leaks and lockedOut are grouped by their places.
-	pauses, leaks, lockedOut []*warning
-	memory                   warning
+	// These are grouped by their places. lateLockedOut holds the waits for a lock that late timers have caused.
+	pauses, leaks, lockedOut, lateLockedOut []*warning
+	// memory holds the tests that count allocations, and outside those that pass without a program or host that they
+	// have looked for.
+	memory, outside warning
 	// differences holds the tests with a seed that has not repeated.
 	differences warning
 }
@@ -71,7 +76,11 @@ func (s *suite) addWarnings(a *attempt) {
 			}
 		}
 		for _, l := range o.lockedOut() {
-			w := warningAt(&s.warnings.lockedOut, l.place())
+			list := &s.warnings.lockedOut
+			if l.isLate {
+				list = &s.warnings.lateLockedOut
+			}
+			w := warningAt(list, l.place())
 			w.add(l.test.name, a.seed)
 			if w.details == nil {
 				isUninvolved := func(g *goroutine) bool { return g != l.goroutine && !l.isHeldBy(g) }
@@ -109,7 +118,14 @@ func (w *warning) indented() (lines []string) {
 	return lines
 }
 
-func (all *warnings) lines() (lines []string) {
+// countMinor returns the number of the warnings that only -v lists.
+func (all *warnings) countMinor() int {
+	byPlace := len(all.pauses) + len(all.leaks) + len(all.lateLockedOut)
+	return byPlace + min(len(all.memory.tests), 1) + len(all.outside.tests)
+}
+
+// minorLines returns the warnings that only -v lists. Those about the outside are notes of their tests.
+func (all *warnings) minorLines() (lines []string) {
 	for _, w := range all.pauses {
 		lines = append(lines, fmt.Sprintf(
 			"warning: after a pause of up to %v %s, %s did not pass; -delay %v counts that",
@@ -120,15 +136,26 @@ func (all *warnings) lines() (lines []string) {
 			w.place, w.subject(true)))
 		lines = append(lines, w.indented()...)
 	}
-	for _, w := range all.lockedOut {
-		lines = append(lines, fmt.Sprintf("warning: a goroutine still waits for a lock at %s after %s, "+
-			"and no other can run", w.place, w.subject(true)))
-		lines = append(lines, w.indented()...)
-	}
+	lines = append(lines, describeLockedOut(all.lateLockedOut)...)
 	if len(all.memory.tests) > 0 {
 		lines = append(lines, "warning: the statistics of memory are constant, so no allocation was counted in "+
 			all.memory.subject(false))
 	}
+	return lines
+}
+
+func describeLockedOut(all []*warning) (lines []string) {
+	for _, w := range all {
+		lines = append(lines, fmt.Sprintf("warning: a goroutine still waits for a lock at %s after %s, "+
+			"and no other can run", w.place, w.subject(true)))
+		lines = append(lines, w.indented()...)
+	}
+	return lines
+}
+
+// lines returns the warnings that are always printed.
+func (all *warnings) lines() []string {
+	lines := describeLockedOut(all.lockedOut)
 	if w := all.differences; len(w.tests) > 0 {
 		lines = append(lines, "warning: two runs of one seed differ in "+w.subject(true)+
 			", so a failure may not replay; see the limits in docs/reference/programs.md")

@@ -14,13 +14,16 @@ func (f Files) Image() (image wire.Frame) {
 	return image
 }
 
-// tempDir is the result of os.TempDir in a simulated process, and home that of os.UserHomeDir.
-const tempDir, home = "/tmp", "/root"
+// TempDir is the result of os.TempDir in a simulated process.
+const TempDir = "/tmp"
+
+// home is the result of os.UserHomeDir there.
+const home = "/root"
 
 // System returns the files of a minimal host.
 func System() Files {
 	return Files{
-		tempDir + "/": "", home + "/": "",
+		TempDir + "/": "", home + "/": "",
 		"/etc/hosts": "127.0.0.1 localhost\n127.0.1.1 n1\n", "/etc/nsswitch.conf": "hosts: files dns\n",
 		"/etc/passwd": "root:x:0:0:root:/root:/bin/sh\n", "/etc/group": "root:x:0:\n",
 	}

@@ -84,9 +84,9 @@ func buildSuite(t *testing.T, pkg string) suite {
 		}
 		files[filepath.Join("/", name)] = string(content) // the root is its own parent
 	}
-	maps.Copy(files, map[string]string{tempDir + "/": "", "/usr/bin/": "", "/" + binary.Name: "",
+	maps.Copy(files, map[string]string{TempDir + "/": "", "/usr/bin/": "", "/" + binary.Name: "",
 		"/etc/hosts": "127.0.0.1 localhost\n127.0.1.1 n1\n", "/etc/group": "root:x:0:\n", "/etc/passwd": ""})
-	return suite{Config{Binary: binary, Env: []string{"HOME=" + tempDir}, Disk: files.Image(), Dir: "/", Seed: 1,
+	return suite{Config{Binary: binary, Env: []string{"HOME=" + TempDir}, Disk: files.Image(), Dir: "/", Seed: 1,
 		Settings: Settings{Yield: 16}, Timeout: 90 * time.Second, CPUTime: time.Minute, MaxSteps: 200_000}}
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"schism/scenarios/programs/internal/guest/fstree"
 	"schism/scenarios/programs/internal/guest/wire"
@@ -17,6 +18,11 @@ import (
 
 // maxFileSize bounds a mounted file that a process opens, since that may need a copy of the whole file.
 const maxFileSize = 512 << 20
+
+// mountTime is the time at which each mounted file was last modified, in nanoseconds. The real time is that of the
+// checkout, which differs between machines and can lie after the date of a run. A zip file can hold this one in any
+// zone.
+var mountTime = time.Date(1980, time.January, 2, 0, 0, 0, 0, time.UTC).UnixNano()
 
 // Mounts holds real folders, of which each run gets a private copy. A directory or file is copied when the process
 // first uses it, and a large file in parts, so the size of a folder costs nothing. Mounts is safe for concurrent runs.
@@ -30,10 +36,10 @@ type Mounts struct {
 // directory of [Config.Disk] other than the root.
 func NewMounts(folders map[string]fs.FS) *Mounts { return &Mounts{folders: folders} }
 
-// entry is a name in a mounted directory. Its mode is that of Linux, and its time is in nanoseconds.
+// entry is a name in a mounted directory. Its mode is that of Linux.
 type entry struct {
-	name, target         string
-	mode, size, modified int64
+	name, target string
+	mode, size   int64
 }
 
 // locate returns the innermost folder that contains a path, and the name in it. The folder is nil if there is none.
@@ -76,7 +82,8 @@ func (m *Mounts) list(dir string) ([]entry, error) {
 }
 
 // describe returns the entry for a name in a folder. ok is false for a device, a pipe or a socket. A symbolic link that
-// leads out of the folder becomes a copy of its target, since that is not mounted.
+// leads out of the folder becomes a copy of its target, since that is not mounted. The entry has only the permissions
+// that Git records, since the others depend on the umask of the checkout.
 func describe(folder fs.FS, name string) (e entry, ok bool) {
 	info, err := fs.Lstat(folder, name)
 	if err != nil {
@@ -91,18 +98,17 @@ func describe(folder fs.FS, name string) (e entry, ok bool) {
 		}
 	}
 	e.name = path.Base(name)
-	e.mode = int64(info.Mode().Perm())
-	if !info.ModTime().IsZero() {
-		e.modified = info.ModTime().UnixNano()
-	}
 	switch info.Mode().Type() {
 	case 0:
-		e.mode |= fstree.Regular
+		e.mode = fstree.Regular | 0o644
+		if info.Mode()&0o100 != 0 {
+			e.mode |= 0o111
+		}
 		e.size = info.Size()
 	case fs.ModeDir:
-		e.mode |= fstree.Directory
+		e.mode = fstree.Directory | 0o755
 	case fs.ModeSymlink:
-		e.mode |= fstree.Symlink
+		e.mode = fstree.Symlink | 0o777
 	default:
 		return e, false
 	}
@@ -134,10 +140,10 @@ func (m *Mounts) fetch(c copier, request wire.Record, in *wire.Frame) error {
 	entries, err := m.list(f.path)
 	for i, e := range entries {
 		number := request.B + int64(i)
-		in.Add(wire.Record{Op: wire.Inode, A: number, B: e.mode, C: e.modified, Data: []byte(e.target)})
+		in.Add(wire.Record{Op: wire.Inode, A: number, B: e.mode, C: mountTime, Data: []byte(e.target)})
 		in.Add(wire.Record{Op: wire.Link, A: number, B: inode, S: e.name})
 		if e.size > 0 {
-			in.Add(wire.Record{Op: wire.Resize, A: number, B: e.size, C: e.modified})
+			in.Add(wire.Record{Op: wire.Resize, A: number, B: e.size, C: mountTime})
 		}
 		if e.size > 0 || e.mode&fstree.TypeMask == fstree.Directory {
 			in.Add(wire.Record{Op: wire.Remote, A: number})

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"testing"
 	"testing/fstest"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -36,6 +35,9 @@ func copyAll(t *testing.T, m *Mounts) map[string]string {
 	for _, n := range tree.Inodes {
 		data := make([]byte, n.Size)
 		n.Read(data, 0)
+		if n.Modified != mountTime && n.Size == 0 && !n.Is(fstree.Directory) {
+			t.Errorf("%s was modified at %d", n.Path(), n.Modified)
+		}
 		if !n.Is(fstree.Directory) {
 			files[n.Path()] = fmt.Sprintf("%o %s%s", n.Mode, data, n.Target)
 		}
@@ -43,7 +45,7 @@ func copyAll(t *testing.T, m *Mounts) map[string]string {
 	return files
 }
 
-func TestMountsKeepModesAndLinks(t *testing.T) {
+func TestMountsKeepLinksAndTheModesOfGit(t *testing.T) {
 	dir := t.TempDir()
 	must := func(err error) {
 		t.Helper()
@@ -67,20 +69,20 @@ func TestMountsKeepModesAndLinks(t *testing.T) {
 		"/src/m/sub/deep/v2": fstest.MapFS{"d": {Data: []byte("d"), Mode: 0o644}},
 	}))
 	want := map[string]string{
-		"src/m/sub/b.go": "100750 b", "src/m/.git/HEAD": "100400 ", "src/m/linked": "120777 sub/b.go",
-		"src/m/dangling": "120777 ../none", "src/m/testdata/c": "100600 c", "src/m/sub/deep/v2/d": "100644 d",
+		"src/m/sub/b.go": "100755 b", "src/m/.git/HEAD": "100644 ", "src/m/linked": "120777 sub/b.go",
+		"src/m/dangling": "120777 ../none", "src/m/testdata/c": "100644 c", "src/m/sub/deep/v2/d": "100644 d",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestListingHasTimesAndDoesNotChange(t *testing.T) {
-	folder := fstest.MapFS{"a": {Data: []byte("abc"), ModTime: time.Unix(5, 0)}}
+func TestListingDoesNotChange(t *testing.T) {
+	folder := fstest.MapFS{"a": {Data: []byte("abc")}}
 	m := NewMounts(map[string]fs.FS{"/m": folder})
 	for range 2 {
 		got, err := m.list("/m")
-		if err != nil || len(got) != 1 || got[0].modified != 5e9 || got[0].size != 3 {
+		if err != nil || len(got) != 1 || got[0].size != 3 {
 			t.Errorf("got %+v, %v", got, err)
 		}
 		folder["b"] = &fstest.MapFile{}

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 		os.Stdout, _ = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	}
 	code := m.Run()
-	if *mode == "count" && runtime.NumGoroutine() > 2 { // the second one drives the simulation
+	if *mode == "count" && runtime.NumGoroutine() > 1 {
 		fmt.Println("a goroutine is still running")
 		code = 1
 	}

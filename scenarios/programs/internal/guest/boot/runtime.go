@@ -27,8 +27,9 @@ func (goRuntime) NextTimer() int64          { return simNextTimer() }
 func (goRuntime) FindLeaks()                { simFindLeaks() }
 
 func (goRuntime) Waiters() (all []wire.Waiter) {
-	simVisitBlocked(func(number uint64, test int, forLock, leaked bool) {
-		all = append(all, wire.Waiter{Goroutine: int64(number), Test: test, ForLock: forLock, Leaked: leaked})
+	simVisitBlocked(func(number uint64, test int, since int64, forLock, leaked bool) {
+		all = append(all, wire.Waiter{Goroutine: int64(number), Test: test, Since: since, ForLock: forLock,
+			Leaked: leaked})
 	})
 	return all
 }
@@ -86,7 +87,7 @@ func simNextTimer() int64
 func simFindLeaks()
 
 //go:linkname simVisitBlocked runtime.simVisitBlocked
-func simVisitBlocked(func(number uint64, test int, forLock, leaked bool))
+func simVisitBlocked(func(number uint64, test int, since int64, forLock, leaked bool))
 
 //go:linkname simPrinted runtime.simPrinted
 func simPrinted() []byte

@@ -18,6 +18,11 @@ const (
 	lingerPoints, stepPoints, pollPoints = 100_000, 10, 1000
 )
 
+// A wait that begins more than lateWait after the tests is late. Goroutines that were busy when the tests ended get
+// that long to reach their deadlock, while a timer that fires seconds later meets a test that has abandoned its
+// channels.
+const lateWait = 100 * millisecond
+
 // maxNoted is the number of the kernel's latest events that are not sent again.
 const maxNoted = 64
 
@@ -34,6 +39,8 @@ type tests struct {
 	// lingerer holds the goroutine that waits while the others run on, up to lingerUntil and for pointsLeft.
 	lingerer                queue
 	lingerUntil, pointsLeft int64
+	// endedAt is the time at which that has begun, or 0.
+	endedAt int64
 	// settled is set if that has ended because nothing could run any more.
 	settled bool
 
@@ -71,7 +78,7 @@ func (k *Kernel) testCall(c *Call) int {
 		k.tests.failed = true
 	}
 	if e.Kind == wire.TestFailing {
-		e.File = fileOfCaller(e.Text)
+		e = failedCheck(e)
 	}
 	k.tests.noted = k.tests.noted[:0]
 	k.sendEvent(e)
@@ -81,6 +88,18 @@ func (k *Kernel) testCall(c *Call) int {
 		k.runtime.Exchange(k.takeOutput())
 	}
 	return e.Test
+}
+
+// failedCheck completes an event TestFailing. The package testing has put the message below the place, and two bits
+// into the duration.
+func failedCheck(e wire.TestEvent) wire.TestEvent {
+	const hasLogged, stops = 1, 2
+	e.Text, e.Logged, _ = strings.Cut(e.Text, "\n")
+	e.File = fileOfCaller(e.Text)
+	e.IsBare = e.Duration&hasLogged == 0
+	e.Stops = e.Duration&stops != 0
+	e.Duration = 0
+	return e
 }
 
 // fileOfCaller returns the path of the file for a place such as "a.go:7" in the calling goroutine, or "".
@@ -147,6 +166,7 @@ func (k *Kernel) linger() {
 		return
 	}
 	t.lingered = t.started
+	t.endedAt = k.controls.now
 	t.lingerUntil = min(k.now+lingerTime, k.timeLimit-second) // TestMain needs time too
 	t.pointsLeft = lingerPoints
 	k.wait(&t.lingerer)

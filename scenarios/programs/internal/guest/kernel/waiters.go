@@ -111,6 +111,7 @@ func (k *Kernel) reportStacks(onlyLeaks bool) {
 	slices.SortFunc(waiters, func(a, b wire.Waiter) int { return cmp.Compare(a.Goroutine, b.Goroutine) })
 	for _, w := range waiters {
 		w.Settled = k.tests.settled
+		w.IsLate = k.tests.endedAt != 0 && w.Since > k.tests.endedAt+lateWait
 		if w.ForLock {
 			w.Holders = k.tests.holdersFor(w.Goroutine)
 		}

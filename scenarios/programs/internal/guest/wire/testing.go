@@ -81,22 +81,31 @@ type TestEvent struct {
 	// Timeout is set if a timer has ended the latest wait of the calling goroutine, and a delay has ended just now or
 	// still lasts. Late is set if a timer has ended any of its waits during a delay.
 	Timeout, Late bool
+
+	// Logged is the start of the latest message that the goroutine of TestFailing has logged. IsBare is set if it has
+	// called Fail or FailNow directly, so that the message may belong to something else. Stops is set if the failure
+	// ends the goroutine.
+	Logged        string
+	IsBare, Stops bool
 }
 
 // Record returns e as a record.
 func (e TestEvent) Record() Record {
-	numbers := appendNumbers(nil, int64(e.Parent), e.Goroutine, e.Duration, e.Pass, e.Wall)
-	return Record{Op: Test, A: int64(e.Kind), B: int64(e.Test), C: pack(e.Timeout, e.Late), S: e.Text,
-		Data: append(numbers, e.File...)}
+	numbers := appendNumbers(nil, int64(e.Parent), e.Goroutine, e.Duration, e.Pass, e.Wall, int64(len(e.File)))
+	return Record{Op: Test, A: int64(e.Kind), B: int64(e.Test), C: pack(e.Timeout, e.Late, e.IsBare, e.Stops),
+		S: e.Text, Data: append(append(numbers, e.File...), e.Logged...)}
 }
 
 // TestEventOf returns the content of a Test record.
 func TestEventOf(r Record) TestEvent {
 	e := TestEvent{Kind: TestKind(r.A), Test: int(r.B), Text: r.S}
-	unpack(r.C, &e.Timeout, &e.Late)
-	var parent int64
-	e.File = string(cutNumbers(r.Data, &parent, &e.Goroutine, &e.Duration, &e.Pass, &e.Wall))
+	unpack(r.C, &e.Timeout, &e.Late, &e.IsBare, &e.Stops)
+	var parent, fileSize int64
+	texts := cutNumbers(r.Data, &parent, &e.Goroutine, &e.Duration, &e.Pass, &e.Wall, &fileSize)
+	fileSize = min(max(fileSize, 0), int64(len(texts)))
 	e.Parent = int(parent)
+	e.File = string(texts[:fileSize])
+	e.Logged = string(texts[fileSize:])
 	return e
 }
 
@@ -107,6 +116,10 @@ type Waiter struct {
 	// ForLock is set if it waits for a mutex. Leaked is set if no goroutine that can run has a reference to the object
 	// for which it waits. Settled is set if all goroutines have blocked after the tests, and no timer was pending.
 	ForLock, Leaked, Settled bool
+	// Since is the time at which the wait has begun. The record has only IsLate, which is set if that was long after
+	// the end of the tests.
+	Since  int64
+	IsLate bool
 	// Holders lists the holders of its mutex, if they are tracked.
 	Holders []Holder
 }
@@ -125,13 +138,14 @@ func (w Waiter) Record() Record {
 	for _, h := range w.Holders {
 		holders.Add(Record{A: h.Goroutine, B: pack(h.Reads), S: h.Place})
 	}
-	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: pack(w.ForLock, w.Leaked, w.Settled), Data: holders}
+	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: pack(w.ForLock, w.Leaked, w.Settled, w.IsLate),
+		Data: holders}
 }
 
 // WaiterOf returns the content of a Blocked record.
 func WaiterOf(r Record) Waiter {
 	w := Waiter{Goroutine: r.A, Test: int(r.B)}
-	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled)
+	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled, &w.IsLate)
 	for nested := range Frame(r.Data).Records() {
 		w.Holders = append(w.Holders, Holder{Goroutine: nested.A, Reads: nested.B != 0, Place: nested.S})
 	}
