@@ -33,9 +33,13 @@ func (t Table) SurveySubject(warnings io.Writer) (s *SurveySubject, trialError, 
 	}
 	// The scenario calm has the system as the user has described it. Others may have other sizes or clients.
 	calm := max(0, slices.IndexFunc(t, func(s *Scenario) bool { return path.Base(s.Name) == "calm" }))
-	if err := t[calm : calm+1].Try(warnings); err != nil {
+	s, err = survey.New(names[0], t[calm], Usual)
+	if err != nil {
+		return nil, nil, err
+	}
+	// The trial run must not fail a server for the level that the test still states.
+	if err := (Table{s.Calm()}).WithKnown(t[calm].Known...).Try(warnings); err != nil {
 		return nil, err, nil
 	}
-	s, err = survey.New(names[0], t[calm], Usual)
-	return s, nil, err
+	return s, nil, nil
 }

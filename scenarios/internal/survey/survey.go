@@ -56,8 +56,7 @@ func New(name string, s *harness.Scenario, usual func(string, harness.System) []
 	if s.Clients == 0 || s.System.Service == nil && s.System.Setup == nil {
 		return nil, refusal
 	}
-	calm := subject.scenarios(promise.NoFaults)[0]
-	run := harness.ReadyRunOf(calm.Run(1, harness.Options{NoDigest: true}))
+	run := harness.ReadyRunOf(subject.Calm().Run(1, harness.Options{NoDigest: true}))
 	switch {
 	case run == nil:
 		return nil, refusal
@@ -70,6 +69,9 @@ func New(name string, s *harness.Scenario, usual func(string, harness.System) []
 
 // Name returns the name of the system.
 func (s *Subject) Name() string { return s.name }
+
+// Calm returns the scenario of the survey that has no faults.
+func (s *Subject) Calm() *harness.Scenario { return s.scenarios(promise.NoFaults)[0] }
 
 // Survey makes the runs, and returns their result. It does not depend on the number of workers, unless the time limit
 // or the context ends the survey.
