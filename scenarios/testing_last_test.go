@@ -36,7 +36,7 @@ func TestTheLastFailingCaseIsToldAtTheEnd(t *testing.T) {
 	}
 	f.end()
 	for _, want := range []string{"VIOLATION raft-leader-completeness: ", "\nshrunk   ",
-		dir + "/raft-kv-canary-1-raft-leader-completeness.txtar go test schism/scenarios " +
+		dir + "/raft-kv-canary-1-raft-leader-completeness.txtar go test schism/scenarios -count=1 " +
 			"-run '^TestScenarios$/^raft$/^kv$/^canary$'\n",
 		"\nexplain  go run schism/cmd/schism explain /"} {
 		if !strings.Contains(f.said, want) {
