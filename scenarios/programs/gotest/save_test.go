@@ -199,6 +199,12 @@ func TestKnownFailureSurvivesARenameAndAnEditOfItsLine(t *testing.T) {
 	p.mustCall(t, checker.Invalid, "")
 }
 
+func TestKnownFailureOfADeletedTestCoversNoOtherTest(t *testing.T) {
+	p, load := withKnownFailure(t, fatal, "")
+	p.tests[0] = &fakeTest{name: "TestB", steps: []*fakeStep{{method: "Flush", check: fatal, errors: load.errors}}}
+	p.mustCall(t, checker.Invalid, "", `needs the test TestA, which is gone; write`)
+}
+
 func TestRandomWordsOfASingleSeedAreNotSaved(t *testing.T) {
 	for _, message := range []string{"got %s for the key", "%s"} {
 		step := &fakeStep{method: "Get", check: fatal, errors: [slots]string{message, message, message}}

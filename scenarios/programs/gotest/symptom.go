@@ -172,7 +172,7 @@ func (s *sources) hasLineOf(y symptom) bool {
 // isAt reports whether a failure is of the kind of y, and at its line.
 //
 // If that line is gone, it may have moved to another function, or have been edited. A fix often removes it too, so the
-// new line counts only if the message can confirm it, or if the whole function was renamed.
+// new line counts only if the message can confirm it, or if the function was only renamed.
 func (s *sources) isAt(y symptom, f *finding) bool {
 	if y.kind != f.kind {
 		return false
@@ -189,13 +189,24 @@ func (s *sources) isAt(y symptom, f *finding) bool {
 	}
 	isRenamed := s.function(y.function) == nil
 	keep := y.isEqual
-	if y.message.hasWords() && (isRenamed || at.function == y.function) {
+	switch {
+	case isRenamed:
+		keep = y.isUnchanged
+	case !y.message.hasWords():
+		return false
+	case at.function == y.function:
 		keep = y.isSimilar
 	}
-	if !isRenamed && !y.message.hasWords() {
-		return false
-	}
 	return y.choose(s.linesLike(at.function, f.location, keep)) == f.location.place
+}
+
+// isUnchanged reports whether line, and the statements that lead to it, are those of y, apart from the function's name.
+// An equal line is not enough: the case of a deleted test would cover a deadlock at wg.Wait() in each other test.
+func (y symptom) isUnchanged(line sourceLine) bool {
+	isSame := func(a, b string) bool {
+		return a == b || strings.HasPrefix(a, "func ") && strings.HasPrefix(b, "func ")
+	}
+	return y.isEqual(line) && slices.EqualFunc(strings.Split(y.after, "\n"), line.leadingStatements(maxAfter), isSame)
 }
 
 // matches reports whether f has the symptom y.
