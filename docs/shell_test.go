@@ -81,6 +81,8 @@ func (s *shell) borrow(page string, files []string) {
 var (
 	// finding matches the first statement of a bug: a violation, or the message of an ordinary test.
 	finding = regexp.MustCompile(`VIOLATION \S+|_test\.go:\d+: \S.*`)
+	// huntFinding matches a finding of the subcommand hunt, with the ID of its violation.
+	huntFinding = regexp.MustCompile(`(?m)^VIOLATION: \S+ seed \d+: (\S+)`)
 	// replayLine matches the command that repeats a failure.
 	replayLine = regexp.MustCompile(`(?m)^ +replay +(.*)$`)
 )
@@ -89,6 +91,9 @@ var (
 func (s *shell) replay() {
 	s.t.Helper()
 	bug, command := finding.FindString(s.printed), replayLine.FindStringSubmatch(s.printed)
+	if m := huntFinding.FindStringSubmatch(s.printed); m != nil {
+		bug = "VIOLATION " + m[1]
+	}
 	if bug == "" || command == nil {
 		s.t.Fatalf("the commands have failed without a bug that can be replayed:\n%s", s.printed)
 	}

@@ -13,7 +13,9 @@ import (
 	"encoding/json"
 	"os"
 	"strconv"
+	"sync"
 	"testing"
+	"time"
 )
 
 // variable holds the request as JSON. A test binary that lacks this text has a library that knows no requests.
@@ -68,6 +70,12 @@ func (r *Request) Serve(run func() int) error {
 	if err := os.Chdir(r.Dir); err != nil {
 		return err
 	}
+	// The goroutine has ended before the test does, so that a check for leaked goroutines passes.
+	done := make(chan struct{})
+	var watcher sync.WaitGroup
+	watcher.Go(func() { exitWithParent(done) })
+	defer watcher.Wait()
+	defer close(done)
 	os.Stdout = realStdout
 	code := run()
 	os.Stdout = discard
@@ -75,4 +83,20 @@ func (r *Request) Serve(run func() int) error {
 		return err
 	}
 	return os.Chdir(testDir) // for the cleanups of the test
+}
+
+// parent is the process that has started this one.
+var parent = os.Getppid()
+
+// exitWithParent ends this process if its parent ends before done is closed. The installed command passes signals on,
+// but it cannot pass on SIGKILL, and a hunt would go on for hours. On Unix, an orphan gets a new parent.
+func exitWithParent(done <-chan struct{}) {
+	for os.Getppid() == parent {
+		select {
+		case <-done:
+			return
+		case <-time.After(time.Second):
+		}
+	}
+	os.Exit(1)
 }

@@ -38,6 +38,7 @@ func (p *program) addExtension(root *cobra.Command) {
 			root.RemoveCommand(old)
 		}
 		c.GroupID = g.Title
+		neverForward(c)
 		root.AddCommand(c)
 	}
 }

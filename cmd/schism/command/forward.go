@@ -30,9 +30,12 @@ const (
 	inUsage = "run a subcommand on the scenarios of the test TestSchism in or below this `folder`"
 	// folderHelp ends the help of the subcommands that take patterns.
 	folderHelp = "\nA folder, such as \".\", selects your own scenarios: those of the test TestSchism in or below it."
-	// builtInOnly is the key of an annotation of the subcommands that other tables do not have.
-	builtInOnly = "built-in"
+	// notForwarded is the key of the annotation that neverForward sets.
+	notForwarded = "not forwarded"
 )
+
+// neverForward marks a subcommand that a user's test does not have. It also keeps its own flag --in, if it has one.
+func neverForward(c *cobra.Command) { c.Annotations = map[string]string{notForwarded: "true"} }
 
 // destination is a test, with the call that it gets.
 type destination struct {
@@ -46,7 +49,11 @@ type destination struct {
 // executeOrForward performs the subcommand in args, on the built-in table or on the user's.
 func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 	c, _, _ := root.Find(args)
-	if folder, others := cutFlag(inFlag, args); folder != "" && c.Annotations[builtInOnly] == "" {
+	// A shell that completes a word must not wait for a build.
+	if c.Annotations[notForwarded] != "" || len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		return root.Execute()
+	}
+	if folder, others := cutFlag(inFlag, args); folder != "" {
 		dir, err := testIn(folder)
 		if err != nil {
 			return err
@@ -59,7 +66,7 @@ func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 	root.PersistentPreRun = p.remindOfOwnScenarios
 	err := root.Execute()
 	unknown, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err)
-	if !isUnknown || c.Annotations[builtInOnly] != "" {
+	if !isUnknown {
 		return err
 	}
 	call, parseErr := p.parseCall(args)

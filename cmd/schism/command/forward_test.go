@@ -123,6 +123,9 @@ func TestForwarding(t *testing.T) {
 		expect(t, top, "installed hunt .", 2, "wrong.go:3")
 	})
 	expect(t, top, `ls "$SCHISM_CACHE/commands"`, 0, `\Alatest-\w+\n\z`)
+
+	// The output ends only once the test and its worker have ended, too.
+	interrupt(t, top, "rm 'the sim/wrong.go'; FLAW= exec installed hunt . --seeds 1-100000000", syscall.SIGKILL)
 }
 
 // firstCommand returns the text from the first occurrence of start to the end of its line.
