@@ -52,7 +52,9 @@ func Build(ctx context.Context, dir string, w io.Writer) (*Test, error) {
 	// The go command does not link again if its output is up to date, and replaces the file if it is not. So each build
 	// starts from a hard link to the latest one, and concurrent builds need no lock.
 	latest := filepath.Join(cache, fmt.Sprintf("latest-%.6x", sha256.Sum256([]byte(dir))))
-	_ = os.Link(latest, t.file)
+	if isWhole(latest) {
+		_ = os.Link(latest, t.file)
+	}
 	if err := t.compile(ctx, w); err != nil {
 		t.Close()
 		return nil, err
@@ -60,8 +62,28 @@ func Build(ctx context.Context, dir string, w io.Writer) (*Test, error) {
 	_ = os.Chtimes(t.file, time.Time{}, time.Now())
 	if link := filepath.Join(work, "latest"); os.Link(t.file, link) == nil {
 		_ = os.Rename(link, latest)
+		_ = os.WriteFile(latest+sizeSuffix, []byte(sizeOf(t.file)), 0o666)
 	}
 	return t, nil
+}
+
+// sizeSuffix ends the name of the file that holds the size of a binary in the cache.
+const sizeSuffix = ".size"
+
+// isWhole reports whether a binary in the cache still has its size. The go command reads only the start of a binary,
+// and would take a truncated one for up to date.
+func isWhole(binary string) bool {
+	size, err := os.ReadFile(binary + sizeSuffix)
+	return err == nil && string(size) == sizeOf(binary)
+}
+
+// sizeOf returns the size of a file as text, or "" if it does not exist.
+func sizeOf(file string) string {
+	info, err := os.Stat(file)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprint(info.Size())
 }
 
 // Close removes the files of t.
@@ -180,4 +202,4 @@ func openCache() (string, error) {
 }
 
 // cacheEntry matches the names that this package creates in the cache.
-var cacheEntry = regexp.MustCompile(`^call-\d+$|^latest-[0-9a-f]{12}$`)
+var cacheEntry = regexp.MustCompile(`^call-\d+$|^latest-[0-9a-f]{12}(\.size)?$`)

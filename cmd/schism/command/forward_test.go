@@ -73,10 +73,10 @@ func TestForwarding(t *testing.T) {
 
 	t.Run("names and folders", func(t *testing.T) {
 		expect(t, top, "installed list . 2>/dev/null", 0, `\Anotes/calm .*\n\z`)
-		expect(t, docs, "installed list ../...", 0, `\Anotes/calm `)
-		expect(t, top, "installed list 'the sim' 'notes/*'", 0, `\Anotes/calm `)
-		expect(t, "/", "installed --in "+shellWord(top)+" list", 0, `\Anotes/calm `)
-		expect(t, docs, "installed run notes/clam", 2, `\Aschism: unknown scenario .* notes/calm\?\n\z`)
+		expect(t, docs, "installed list ../...", 0, `^notes/calm `)
+		expect(t, top, "installed list 'the sim' 'notes/*'", 0, `^notes/calm `)
+		expect(t, "/", "installed --in "+shellWord(top)+" list", 0, `^notes/calm `)
+		expect(t, docs, "installed run notes/clam", 2, `^schism: unknown scenario .* notes/calm\?\n\z`)
 		expect(t, docs, "installed hunt unrelated/...", 2, `; see installed list '\.\./the sim'$`)
 	})
 	t.Run("paths and exit codes", func(t *testing.T) {
@@ -122,7 +122,7 @@ func TestForwarding(t *testing.T) {
 		writeIn(t, top, "the sim/wrong.go", "package main\n\nvar _ int = \"\"\n")
 		expect(t, top, "installed hunt .", 2, "wrong.go:3")
 	})
-	expect(t, top, `ls "$SCHISM_CACHE/commands"`, 0, `\Alatest-\w+\n\z`)
+	expect(t, top, `ls "$SCHISM_CACHE/commands"`, 0, `\Alatest-\w+\nlatest-\w+\.size\n\z`)
 
 	// The output ends only once the test and its worker have ended, too.
 	interrupt(t, top, "rm 'the sim/wrong.go'; FLAW= exec installed hunt . --seeds 1-100000000", syscall.SIGKILL)
@@ -163,6 +163,13 @@ func TestForwardingToAnOlderLibrary(t *testing.T) {
 	expect(t, top, "installed save notes/calm -o docs/a.txtar", 0, "upgrade schism",
 		`^\["save","--output=/.*project/docs/a.txtar","notes/calm"\]$`)
 	expect(t, top, "installed --in . replay docs --strict", 0, `^\["replay","--strict=true","/.*project/docs"\]$`)
+
+	// A truncated binary in the cache is built again.
+	binaries, _ := filepath.Glob(filepath.Join(os.Getenv("SCHISM_CACHE"), "commands", "latest-????????????"))
+	if len(binaries) != 1 || os.Truncate(binaries[0], 100_000) != nil {
+		t.Fatalf("cannot truncate %q", binaries)
+	}
+	expectJSON(t, top, "installed run notes/calm", 0)
 
 	// The binary of the previous call must not run in place of a test that is no longer built.
 	writeIn(t, top, "the sim/main_test.go", "//go:build plan9\n\n"+olderTest)
