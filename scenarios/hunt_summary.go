@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/result"
 	"schism/sim"
@@ -30,6 +31,8 @@ type HuntSummary struct {
 	Groups []FindingGroup `json:"groups,omitempty"`
 	// Reached lists the marks in Scenario.Want that a run reached.
 	Reached []string `json:"reached,omitempty"`
+	// Sometimes is opaque. It records which assertions of that kind the runs have evaluated, and which have held.
+	Sometimes sometimesTally `json:"sometimes,omitempty"`
 	// Notices lists the first texts of Run.Notice in sorted order.
 	Notices []string `json:"notices,omitempty"`
 	// ChecksOff lists the texts of Run.CheckOff that all runs have recorded.
@@ -67,6 +70,7 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
 	}
+	s.Sometimes = s.Sometimes.add(harness.SometimesOf(r))
 	for _, m := range r.Scenario.Want {
 		if slices.ContainsFunc(r.Reached, func(x sim.Reached) bool { return x.Mark == m }) {
 			s.Reached = append(s.Reached, m)
@@ -110,6 +114,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Losses = s.Losses.Add(other.Losses)
 	s.Faults.add(other.Faults)
 	s.Notices = addNotices(s.Notices, other.Notices)
+	s.Sometimes = s.Sometimes.add(other.Sometimes)
 	for _, m := range other.Reached {
 		if i, found := slices.BinarySearch(s.Reached, m); !found {
 			s.Reached = slices.Insert(s.Reached, i, m)

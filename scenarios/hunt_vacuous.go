@@ -107,8 +107,13 @@ func (r *HuntReport) concludeSystems() (sentences []string) {
 		}
 	}
 	r.ChecksOff = checksOff(systems)
+	r.Notices = addNotices(r.Notices, weakSpots(systems))
 	return sentences
 }
+
+// fewReads is the number of reads below which a correct system may return no written data at all. In a short run with
+// many faults, each read can fail or come before the first write of its key.
+const fewReads = 30
 
 // noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
@@ -134,8 +139,11 @@ func (s *systemRuns) noVerdict() string {
 	case !o.isDivided(): // the results of an earlier release may have had the data
 		return ""
 	}
-	return fmt.Sprintf("none of %s returned written data; check the requests, and how their replies are read",
-		printable.Count(o.ReadyReads, "read"))
+	advice := "check the requests, and how their replies are read"
+	if o.ReadyReads < fewReads {
+		advice = "that can happen by chance in so few, so make more runs"
+	}
+	return fmt.Sprintf("none of %s returned written data; %s", printable.Count(o.ReadyReads, "read"), advice)
 }
 
 // hidesAllAnswers reports whether id is that of a judge of the answers, and each scenario lists it as known without any

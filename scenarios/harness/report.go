@@ -100,6 +100,8 @@ type Report struct {
 	ready *ReadyRun
 	// drawsLeaders is set by Run.DrawLeaders.
 	drawsLeaders bool
+	// sometimes is the result of SometimesOf.
+	sometimes map[string]bool
 }
 
 // LivenessDown is the ID of the violation of a server that is down after the last fault. It has stopped by itself, or

@@ -100,6 +100,9 @@ func TestAssertions(t *testing.T) {
 	if r.Violations != nil || !maps.Equal(marks, map[string]int{"has-started": 1, "is-true": 1}) {
 		t.Errorf("got %v with the marks %v", r.Violations, marks)
 	}
+	r.Scenario.System.Trial = nil // it would end the hunt, since the program serves no client
+	contains(t, huntSeeds(t, r.Scenario, 2).Notices,
+		`^\[asserts: the assertion Sometimes "is false" has not held[^"]*$`)
 }
 
 func TestFaultsAimAtLeadersWithoutTerms(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
@@ -74,8 +75,14 @@ func ParseFailedAssertion(line []byte) (_ FailedAssertion, ok bool) {
 
 // asserted handles a line of the SDK.
 func (p *process) asserted(line []byte) {
-	switch a := evaluationIn(line); {
-	case a == nil:
+	a := evaluationIn(line)
+	if a == nil {
+		return
+	}
+	if a.Type == "sometimes" {
+		harness.NoteSometimes(p.run.Run, readable(a.Message), a.Condition)
+	}
+	switch {
 	case a.Condition && a.Type != "always":
 		p.out.Mark(a.name())
 	case a.hasFailed():
