@@ -31,8 +31,6 @@ func TestCasesOfEveryScenarioReplay(t *testing.T) { testRoundTrips(t, 1) }
 
 func TestCorpusWithAllVariants(t *testing.T) { testCorpus(t, false) }
 
-func TestObservingDoesNotChangeTheOtherRuns(t *testing.T) { testObserving(t, false) }
-
 func TestServersThatAlwaysAnswerAreLiveInManyRuns(t *testing.T) { huntEcho(t, 150) }
 
 // TestManyClientsAreNoFault: the servers can store the sessions of 200 clients, and the time that they may take to

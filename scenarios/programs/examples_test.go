@@ -25,7 +25,7 @@ import (
 
 var (
 	first = flag.Uint64("schism.first", 1, "the first seed of the healthy examples")
-	seeds = flag.Uint64("schism.runs", 24, "the number of runs of each healthy example")
+	seeds = flag.Uint64("schism.runs", 12, "the number of runs of each healthy example")
 )
 
 // examples returns the cluster of each example with a planted bug, or healthy for "".

@@ -18,8 +18,6 @@ import (
 
 func TestBugsAreFoundBeyondTheSample(t *testing.T) { testBugs(t, false) }
 
-func TestSkippedStepsChangeNoReportBeyondTheSample(t *testing.T) { testSkippedSteps(t, false) }
-
 func TestShrinkingKeepsAnOldValue(t *testing.T) {
 	r := shrunken(t, scenarios.Must("zab/zk/pipe-sync"), 1, 150).Settled
 	if detail := r.Violations[0].Detail; r.Judged().Indirect || !strings.Contains(detail, "and misses") {

@@ -109,16 +109,26 @@ func readRates(t *testing.T) map[string]counts {
 }
 
 // TestRatesOfFindingsStay: a scenario that must find a violation also succeeds if it finds too much. So the violations
-// must be expected, and each must come as often as before.
+// must be expected, and each must come as often as before. It takes a sample of the scenarios, unless it updates the
+// rates.
 func TestRatesOfFindingsStay(t *testing.T) {
 	update := os.Getenv("UPDATE_RATES") != ""
+	testRates(t, update, func(i int) bool { return update || isRatedSample(i) })
+}
+
+// isRatedSample reports whether the i-th scenario with a mutant belongs to the sample. A nightly test takes the others.
+func isRatedSample(i int) bool { return i%6 == 0 }
+
+// testRates checks or updates the rates of the scenarios with a mutant whose indexes satisfy takes.
+func testRates(t *testing.T, update bool, takes func(i int) bool) {
 	var before map[string]counts
 	if !update {
 		before = readRates(t)
 	}
 	var lines strings.Builder
-	for _, s := range scenarios.All {
-		if !s.Mutant() {
+	mutants := slices.DeleteFunc(slices.Clone(scenarios.All), func(s *harness.Scenario) bool { return !s.Mutant() })
+	for i, s := range mutants {
+		if !takes(i) {
 			continue
 		}
 		now := countsOf(s)

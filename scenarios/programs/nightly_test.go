@@ -1,0 +1,17 @@
+//go:build expensive && nightly && linux
+
+package programs_test
+
+import "testing"
+
+// TestCorrectProgramsInManyRuns repeats the tests that take the flag -schism.runs with more seeds.
+func TestCorrectProgramsInManyRuns(t *testing.T) {
+	const manySeeds = 24
+	sample := *seeds
+	t.Cleanup(func() { *seeds = sample })
+	*seeds = max(sample, manySeeds)
+	t.Run("healthy", TestHealthyExamples)
+	t.Run("repeat", TestRunsRepeat)
+	t.Run("leaks", TestNothingLeaks)
+	t.Run("planted", TestProgramsThatAreCorrectOnLinuxPass)
+}
