@@ -189,6 +189,6 @@ func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 	c := plantedCluster("directory-order")
 	f := &scenarios.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}
 	f.Keep(60, t.TempDir())
-	contains(t, f, `Settings: \[\]string\{.*"disk.listing hashed"`, `system.Assumes \|= nemesis.Takes`,
+	contains(t, f, `setting  disk.listing hashed`, `system.Assumes \|= nemesis.Takes`,
 		`Settings: map\[string\]\[\]string\{.*"disk.listing": \{"sorted"\}`)
 }

@@ -38,7 +38,11 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	default:
 		ways = append(avoiding(r, needs), listing(findings, shrunk))
 	}
-	if y := r.Scenario.System; y.Bounds == (checker.Bounds{}) && slices.ContainsFunc(findings, isDivergence) {
+	// With this setting, the final reads have already waited for as long as any bound could make them.
+	hasWaited := slices.ContainsFunc(r.Settings, func(s harness.Setting) bool {
+		return s.String() == "clients.persist true"
+	})
+	if r.Scenario.System.Bounds == (checker.Bounds{}) && !hasWaited && slices.ContainsFunc(findings, isDivergence) {
 		ways = slices.Insert(ways, 0, way{"if the servers may need more than a minute to converge:",
 			"  system.Bounds = checker.Bounds{Leader: 10 * time.Second, Answer: 10 * time.Second,",
 			"    Converge: 3 * time.Minute, Baseline: checker.DefaultBaseline}"})

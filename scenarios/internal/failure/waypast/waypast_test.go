@@ -159,6 +159,10 @@ func TestMoreTimeIsOfferedForDivergence(t *testing.T) {
 		if text := Text(r, r, nil); strings.Contains(text, "Converge: ") != want {
 			t.Errorf("%q:\n%s", subkind, text)
 		}
+		r.Settings = append(r.Settings, harness.Setting{Name: "clients.persist", Value: "true"})
+		if text := Text(r, r, nil); strings.Contains(text, "Converge: ") {
+			t.Errorf("%q, after the longest wait:\n%s", subkind, text)
+		}
 	}
 }
 
