@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/result"
 	"schism/scenarios/wholefile"
 	"schism/sim/printable"
@@ -30,18 +32,38 @@ func (f *Failure) Describe(in *ResultFailure) {
 	}
 	if f.Shrunk != nil {
 		in.Brief += causes.Wrap("shrunk   " + f.Shrunk.String() + "\n")
-		in.Shrunk = &result.Shrunk{Faults: f.Shrunk.To.Faults, Events: f.Shrunk.To.Events, IsAborted: f.Shrunk.Aborted}
-		for _, e := range told.Schedule {
-			in.Shrunk.Needs |= result.FaultsOf(e.Do.Takes()).MostSpecific()
-		}
+		in.Shrunk = shrunkOf(f.Shrunk, told)
 	}
 	if f.Picture != "" {
 		in.Brief += "picture  " + f.Picture + "\n"
 	}
 	in.Brief = printable.Log(in.Brief)
-	if replay := f.replayCase(); replay != "" {
+	if f.installed != "" && f.File != "" {
+		in.Command = f.installed + " replay " + checkout.ShellWord(f.File)
+	} else if replay := f.replayCase(); replay != "" {
 		in.Command = replay
 	}
+}
+
+// shrunkOf describes the result of shrinking, whose run with its story is r.
+func shrunkOf(s *Shrunk, r *Report) *result.Shrunk {
+	isExit := func(m harness.TimelineEvent) bool { return m.Kind == harness.MomentExit }
+	shrunk := &result.Shrunk{Faults: s.To.Faults, Events: s.To.Events, IsAborted: s.Aborted,
+		HasExit: slices.ContainsFunc(r.Moments, isExit), HasRestart: r.Restarts > 0}
+	for _, e := range r.Schedule {
+		shrunk.Needs |= result.FaultsOf(e.Do.Takes()).MostSpecific()
+	}
+	if shrunk.Needs == 0 && len(s.Case.Interruptions) > 0 {
+		shrunk.Needs = result.Interruption
+		shrunk.Settings = []string{"yield", "lag", "go.scheduler"} // any of these can interrupt a goroutine
+		return shrunk
+	}
+	for _, setting := range r.Settings {
+		if setting != setting.Usual() {
+			shrunk.Settings = append(shrunk.Settings, setting.Name)
+		}
+	}
+	return shrunk
 }
 
 // SaveIndex writes the page of a result beside the reports of the cases in dir, and sets r.Index. It is exported for

@@ -116,7 +116,9 @@ func (r *HuntReport) addFailingRuns(c *ResultCheck, s *Scenario, groups []Findin
 }
 
 // kind returns the properties by which f is grouped with other runs.
-func (f *Finding) kind() result.Kind { return result.Kind{ID: f.ID, Subkind: f.Subkind} }
+func (f *Finding) kind() result.Kind {
+	return result.Kind{ID: f.ID, Subkind: f.Subkind, Place: f.Place}
+}
 
 // failure returns the run of f, which belongs to s, as a failure.
 func (f *Finding) failure(s *Scenario, command func(string, ...string) string) ResultFailure {
@@ -127,7 +129,7 @@ func (f *Finding) failure(s *Scenario, command func(string, ...string) string) R
 	failure := ResultFailure{Status: result.Unknown, Kind: f.kind(), Runs: 1, HasSeed: true,
 		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
 	if !f.Unknown() {
-		run := Report{Scenario: s, Violations: []*sim.Violation{{ID: f.ID, Subkind: f.Subkind}}}
+		run := Report{Scenario: s, Violations: []*sim.Violation{{ID: f.ID, Subkind: f.Subkind, Place: f.Place}}}
 		failure.Status = result.Failed
 		failure.Headline = run.Headline(nil)
 	}

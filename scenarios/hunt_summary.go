@@ -27,7 +27,7 @@ type HuntSummary struct {
 	// Used and Obligations cover the valid runs, as in [Tally].
 	Used        checker.Used      `json:"used,omitzero"`
 	Obligations []ObligationTally `json:"obligations,omitempty"`
-	// Groups covers the other runs. Each subkind of a violation has a group of its own.
+	// Groups covers the other runs. Each subkind and each place of a violation has a group of its own.
 	Groups []FindingGroup `json:"groups,omitempty"`
 	// Reached lists the marks in Scenario.Want that a run reached.
 	Reached []string `json:"reached,omitempty"`
@@ -212,7 +212,8 @@ func compareGroups(a, b FindingGroup) int {
 		cmp.Compare(mutant(a.Best), mutant(b.Best)))
 }
 
-// compareSubkinds is compareGroups, but keeps the subkinds of a violation apart.
+// compareSubkinds is compareGroups, but keeps the subkinds and the places of a violation apart.
 func compareSubkinds(a, b FindingGroup) int {
-	return cmp.Or(compareGroups(a, b), cmp.Compare(a.Best.Subkind, b.Best.Subkind))
+	return cmp.Or(compareGroups(a, b), cmp.Compare(a.Best.Subkind, b.Best.Subkind),
+		cmp.Compare(a.Best.Place, b.Best.Place))
 }

@@ -18,8 +18,10 @@ type Finding struct {
 	Seed     uint64 `json:"seed"`
 	// ID is the ID of the violation, or "unknown".
 	ID string `json:"id"`
-	// Subkind is the subkind of a new violation. Known and expected violations have none, nor have earlier releases.
+	// Subkind and Place are those of a new violation; see [sim.Violation]. Known and expected violations have neither,
+	// nor have the results of earlier releases.
 	Subkind string `json:"subkind,omitempty"`
+	Place   string `json:"place,omitempty"`
 	// Expected is set if the scenario is a mutant that must cause this violation.
 	Expected bool `json:"expected,omitempty"`
 	// Known is set if the run matches a [KnownFinding], whose Reason is copied.

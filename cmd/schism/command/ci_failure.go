@@ -71,7 +71,7 @@ func (g *guard) newStillFails(ctx context.Context) func(*checked, *failure) bool
 		inflight.Do(inflight.Run{Scenario: s.Name, Seed: f.Seed, Violation: f.ID}, func() {
 			r, err := exampleOf(s, f).Run(scenarios.Options{Budget: harness.QuickBudget})
 			fails = err == nil && r.Verdict == checker.Invalid && r.Known == nil && r.ID() == f.ID &&
-				r.Violations[0].Subkind == f.Subkind
+				r.Violations[0].Subkind == f.Subkind && r.Violations[0].Place == f.Place
 		})
 		runs++
 		spent += time.Since(start)
@@ -82,8 +82,13 @@ func (g *guard) newStillFails(ctx context.Context) func(*checked, *failure) bool
 // exampleOf returns the case of the example of a failure in s, which has not been run yet.
 func exampleOf(s *scenarios.Scenario, f *failure) *scenarios.Case {
 	c := scenarios.DrawCase(s, f.Seed, sim.NewSeeded(f.Seed))
-	if f.Without != 0 {
-		c.Schedule = f.Without.RemoveFrom(c.Schedule)
+	if faults := f.Without.Faults; faults != 0 {
+		c.Schedule = faults.RemoveFrom(c.Schedule)
+	}
+	for i, setting := range c.Settings {
+		if slices.Contains(f.Without.Settings, setting.Name) {
+			c.Settings[i] = setting.Usual()
+		}
 	}
 	return c
 }
@@ -130,7 +135,7 @@ func (p *program) saveExample(ctx context.Context, c *checked, f *failure, regre
 		}
 		original := f.Command
 		saved.Describe(f)
-		if f.Without != 0 {
+		if !f.Without.IsZero() {
 			f.Text += fmt.Sprintf("shrinking began with this run, changed so that it lacks %v\n", f.Without)
 		}
 		if c.File == "" {

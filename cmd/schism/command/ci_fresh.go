@@ -65,7 +65,7 @@ func (g *guard) huntMutants(ctx context.Context, report *scenarios.HuntReport) m
 	further := make(map[string]*scenarios.HuntReport)
 	pending := report.Pending
 	report.Pending = nil
-	for _, t := range report.Tallies {
+	for i, t := range report.Tallies {
 		name, runs := t.Scenario.Name, t.Runs
 		if !slices.Contains(pending, name) {
 			continue
@@ -77,7 +77,9 @@ func (g *guard) huntMutants(ctx context.Context, report *scenarios.HuntReport) m
 			more.Missed = nil // the first report lists it
 			further[name] = more
 			report.Mutants += more.Mutants
-			if more.Mutants > 0 {
+			if more.Mutants > 0 { // the scenario has proved its point, even if its first runs have not
+				report.Tallies[i].Mutants = more.Mutants
+				report.Tallies[i].NoVerdict = ""
 				continue
 			}
 			runs += more.Runs

@@ -49,11 +49,12 @@ func reportFiles(g *guard) ([]reportFile, error) {
 
 // writeReports prints the result, writes all files, also if one of them fails, and annotates the change.
 func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
-	var errs []error
 	if g.hasArtifacts() {
-		errs = append(errs, scenarios.SaveIndex(&g.Result, g.artifacts))
+		if err := scenarios.SaveIndex(&g.Result, g.artifacts); err != nil { // the exit code must remain the verdict
+			g.Remarks = append(g.Remarks, "no page was kept: "+err.Error())
+		}
 	}
-	errs = append(errs, printForPeople(stdout, g.Text()))
+	errs := []error{printForPeople(stdout, g.Text())}
 	if os.Getenv("GITHUB_ACTIONS") != "" {
 		_, err := io.WriteString(toRunner(stdout), g.Annotations(inWorkspace))
 		errs = append(errs, err)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 
 	"golang.org/x/exp/stats"
 
@@ -67,6 +68,9 @@ func (p *program) saveExamples(ctx context.Context, result *scenarios.Result, di
 		if f.Status == failed && f.HasSeed && ctx.Err() == nil {
 			p.saveExample(ctx, f.Check, f.Failure, nil, scenarios.SaveOptions{Dir: dir})
 			f.Status = failed // a run that does not repeat, as with another build, has still failed
+			if f.Case == "" {
+				result.Remarks = append(result.Remarks, f.Check.Scenario+": "+strings.TrimSuffix(f.Text, "\n"))
+			}
 		}
 	}
 	return scenarios.SaveIndex(result, dir)

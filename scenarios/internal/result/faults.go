@@ -11,7 +11,7 @@ import (
 // because one run has reached it by a partition, and another one by lost messages.
 type Faults uint16
 
-// The kinds of fault, from the most to the least specific.
+// The kinds of fault, from the most to the least specific. The farm stores their values.
 const (
 	damage Faults = 1 << iota
 	diskError
@@ -22,6 +22,9 @@ const (
 	crash
 	network
 	delay
+	// Interruption is a switch or a delay of a goroutine. It is no fault of the schedule, and nearly every run has
+	// some. So it counts only for a shrunk run that needs nothing else.
+	Interruption
 )
 
 // timing holds the kinds that only decide when a message arrives, or whether it does. They can mostly replace each
@@ -42,6 +45,7 @@ var faultKinds = [...]struct {
 	{nemesis.TakesProcesses | nemesis.TakesSteps, "a crash"},
 	{nemesis.TakesDelivery | nemesis.TakesStreams, "a network fault"},
 	{nemesis.TakesLatency | nemesis.TakesOrder | nemesis.TakesSpeed | nemesis.TakesDiskSpeed, "a delay"},
+	{0, "an interruption of a goroutine"},
 }
 
 // FaultsOf returns all kinds to which faults that take t belong. A power loss, for example, is also a crash.
@@ -85,18 +89,6 @@ func withPower(fault nemesis.Fault) nemesis.Fault {
 
 // MostSpecific returns the first kind in f, or 0 if there is none.
 func (f Faults) MostSpecific() Faults { return f & -f }
-
-// class returns the part of the needed faults f by which findings differ. That is only the most specific kind, because
-// the others have mostly just set the scene: a lost write needs a power loss, whether or not a partition came before.
-func (f Faults) class() Faults {
-	if f.MostSpecific()&timing != 0 {
-		return timing
-	}
-	return f.MostSpecific()
-}
-
-// offers reports whether a run with the faults f has what a class needs.
-func (f Faults) offers(class Faults) bool { return class == 0 || f&class != 0 }
 
 func (f Faults) count() int { return bits.OnesCount16(uint16(f)) }
 

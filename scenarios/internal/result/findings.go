@@ -123,29 +123,55 @@ func byNeeds(group []Located) (findings []*Finding) {
 
 // findingFor returns the finding to which the shrunk failure l belongs, or nil. All findings have the kind of l.
 func findingFor(l Located, findings []*Finding) *Finding {
-	needs := l.Shrunk.Needs
+	class := l.Shrunk.class()
 	for _, f := range findings {
-		if l.hasPlace() || f.Shrunk.Needs.class() == needs.class() {
+		if l.hasPlace() || f.Shrunk.class() == class {
 			return f
 		}
 	}
-	if l.Shrunk.isExact() {
+	if l.Shrunk.isExact() || !l.Without.IsZero() { // a run that lacks the needs of the findings is none of them
 		return nil
 	}
 	// Some of the faults are probably needless, so any finding whose needs they meet can explain the run. Every run
 	// meets the needs of a finding without faults. That one comes last, and does not explain a run that is left with a
 	// few specific faults.
 	for _, f := range findings {
-		if needs&f.Shrunk.Needs.class() != 0 {
+		if l.Shrunk.Needs&f.Shrunk.class() != 0 {
 			return f
 		}
 	}
 	for _, f := range findings {
-		if f.Shrunk.Needs == 0 && (needs.class() == timing || l.Shrunk.Faults > fewFaults) {
+		if f.Shrunk.needsNoFault() && (class == 0 || class == timing || l.Shrunk.Faults > fewFaults) {
 			return f
 		}
 	}
 	return nil
+}
+
+// class returns the kinds of fault by which the findings of one violation differ, or 0 if s needs no fault.
+//
+// Only the most specific kind counts, because the others have mostly just set the scene: a lost write needs a power
+// loss, whether or not a partition came before. And a fault counts as its effect. A bug in elections, for example,
+// shows after a partition, after a provoked campaign, or when a disk error stops the leader. These are one class, since
+// to the other servers a server that stays down is merely silent.
+func (s *Shrunk) class() Faults {
+	kinds := s.Needs
+	replace := func(kind, by Faults) {
+		if kinds&kind != 0 {
+			kinds = kinds&^kind | by
+		}
+	}
+	if s.HasExit {
+		replace(diskError|provocation, crash)
+	}
+	replace(provocation, delay)
+	if !s.HasRestart {
+		replace(powerLoss|crash, network)
+	}
+	if kinds.MostSpecific()&timing != 0 {
+		return timing
+	}
+	return kinds.MostSpecific()
 }
 
 // hasPlace reports whether the kind names a place in the source. That identifies a bug better than its faults do.
@@ -156,6 +182,8 @@ func (k Kind) hasPlace() bool { return strings.HasPrefix(k.ID, "panic:") }
 const fewFaults = 3
 
 func (s *Shrunk) isExact() bool { return !s.IsAborted && s.Faults <= fewFaults }
+
+func (s *Shrunk) needsNoFault() bool { return s.Needs&^Interruption == 0 }
 
 // compareShrunk puts the better example first.
 func compareShrunk(a, b *Shrunk) int {

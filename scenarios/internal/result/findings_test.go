@@ -20,7 +20,13 @@ func TestFindings(t *testing.T) {
 		f.Shrunk.Faults = faults
 		return f
 	}
-	lost, stale := Kind{"linearizability", "lost"}, Kind{"linearizability", "stale"}
+	lost, stale := Kind{ID: "linearizability", Subkind: "lost"}, Kind{ID: "linearizability", Subkind: "stale"}
+	acting := func(needs Faults, hasExit, hasRestart bool) *Failure {
+		f := shrunk(wrongAnswer, needs)
+		f.Shrunk.HasExit = hasExit
+		f.Shrunk.HasRestart = hasRestart
+		return f
+	}
 	for name, test := range map[string]struct {
 		failures []*Failure
 		want     []string
@@ -42,6 +48,18 @@ func TestFindings(t *testing.T) {
 		"delays and partitions are alike": {
 			[]*Failure{shrunk(wrongAnswer, network), shrunk(wrongAnswer, delay)},
 			[]string{"20 runs, 2 shrunk; needs a network fault"}},
+		"faults that only silence a server are alike": {
+			[]*Failure{shrunk(wrongAnswer, network), acting(crash, false, false), acting(diskError, true, false),
+				acting(provocation, false, false)},
+			[]string{"40 runs, 4 shrunk; needs a network fault"}},
+		"a disk error is a crash only if it stops the server": {
+			[]*Failure{shrunk(wrongAnswer, crash), acting(diskError, true, true), acting(diskError, false, true)},
+			[]string{"2 shrunk runs; needs a crash", "1 shrunk run; needs a disk error",
+				"not shrunk: 27 more runs with linearizability"}},
+		"the places of a panic differ": {
+			[]*Failure{violation(Kind{ID: aPanic.ID, Place: "log.go:7"}, 3, 1, 0),
+				violation(Kind{ID: aPanic.ID, Place: "log.go:9"}, 4, 1, 0)},
+			[]string{"3 runs", "4 runs"}},
 		"a panic is one finding whatever it needs": {
 			[]*Failure{shrunk(aPanic, crash), shrunk(aPanic, duplicates)},
 			[]string{"20 runs, 2 shrunk; needs a crash"}},
@@ -98,19 +116,40 @@ func TestOrder(t *testing.T) {
 			{File: "case.txtar", Failures: []*Failure{violation(wrongAnswer, 0, 1, 0)}},
 		}}
 		before := runsOf(r.failures())
-		order := r.NewOrder(func(_ *Check, f *Failure) bool { return f.Seed == 9 && f.Without&network == 0 })
+		order := r.NewOrder(func(_ *Check, f *Failure) bool { return f.Seed == 9 && f.Without.Faults&network == 0 })
 		var got []string
 		for next, found := order.Next(); found; next, found = order.Next() {
 			text := fmt.Sprint(next.Check.Name(), " ", next.Seed)
-			if next.Without != 0 {
+			if !next.Without.IsZero() {
 				text += " without " + next.Without.String()
 			}
 			got = append(got, text)
-			shrunkTo(next.Failure, "", "", (next.Faults &^ next.Without &^ crash).MostSpecific())
+			shrunkTo(next.Failure, "", "", (next.Faults &^ next.Without.Faults &^ crash).MostSpecific())
 		}
 		if len(got) != 5 || !slices.Equal(got[:len(test.want)], test.want) || runsOf(r.failures()) != before {
 			t.Errorf("%s: got %q with %d runs, want %q with %d", name, got, runsOf(r.failures()), test.want, before)
 		}
+	}
+}
+
+// TestOrderResetsTheSettingsOfARace hides a bug that needs no fault behind a race, which needs none either.
+func TestOrderResetsTheSettingsOfARace(t *testing.T) {
+	f := violation(wrongAnswer, 3, 1, 0)
+	f.Others = []Run{{Seed: 2}, {Seed: 3}}
+	r := &Result{Checks: []*Check{{Scenario: "calm", Failures: []*Failure{f}}}}
+	order := r.NewOrder(func(_ *Check, f *Failure) bool { return f.Seed == 3 })
+	race, _ := order.Next()
+	shrunkTo(race.Failure, "", "", Interruption).Shrunk.Settings = []string{"lag"}
+	next, found := order.Next()
+	if !found || next.Seed != 3 || next.Without.String() != "its setting of lag" {
+		t.Fatalf("got %+v, want the seed 3 without lag", next.Failure)
+	}
+	shrunkTo(next.Failure, "", "", 0).Shrunk.IsAborted = true
+	if findings, _ := r.Findings(); len(findings) != 2 {
+		t.Errorf("want two findings:\n%s", r.Summary())
+	}
+	if _, found := order.Next(); found {
+		t.Error("a run is tried, although none can lack the needs of the second finding")
 	}
 }
 

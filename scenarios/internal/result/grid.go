@@ -124,7 +124,8 @@ func possibleFindings(c *Check, kind Kind, findings []*Finding) (possible []int,
 			continue
 		}
 		all = append(all, i)
-		if f.Shrunk == nil || had.offers(f.Shrunk.Needs.class()) {
+		if f.Shrunk == nil || f.Shrunk.needsNoFault() ||
+			had&(f.Shrunk.class()|f.Shrunk.Needs.MostSpecific()) != 0 {
 			possible = append(possible, i)
 		}
 	}

@@ -172,7 +172,7 @@ func TestAnnotationsAreAsManyAsGitHubShows(t *testing.T) {
 func TestUsersTextStaysText(t *testing.T) {
 	for _, evil := range []string{"EVIL<script>\"'`|\\|</code>]]>&amp;\x1b*_\n```\n# EVIL", "EVIL https://example.com",
 		"EVIL @someone", "EVIL :smile:"} {
-		f := shrunkTo(violation(Kind{evil, evil}, 2, 7, 0), evil, evil, 0)
+		f := shrunkTo(violation(Kind{evil, evil, evil}, 2, 7, 0), evil, evil, 0)
 		f.Text = evil + "\n"
 		list := []string{evil}
 		r := &Result{Title: evil, Verdict: "failed", Again: evil, Plan: evil, Remarks: list, Known: list, Notices: list,

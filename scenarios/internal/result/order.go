@@ -13,7 +13,8 @@ import (
 //
 // Often every failing run has that fault. Shrinking such a run then tends to arrive at the known bug, even if the run
 // has failed by another one. So Order also tries runs with the needed faults taken out, which costs one run each. If
-// the violation stays, it is shrunk from there, and cannot arrive at the known bug.
+// the violation stays, it is shrunk from there, and cannot arrive at the known bug. A finding that
+// needs no fault has the settings of its case taken out instead, such as those that interrupt goroutines.
 type Order struct {
 	result     *Result
 	stillFails func(*Check, *Failure) bool
@@ -25,11 +26,12 @@ type Order struct {
 type triedRun struct {
 	check   *Check
 	seed    uint64
-	without Faults
+	without string
 }
 
 // NewOrder returns the order for the failures of r. The function stillFails runs the example of a failure without the
-// faults in Without, and reports whether the violation keeps its kind. It may return false to save time.
+// faults and the settings in Without, and reports whether the violation keeps its kind. It may return false to save
+// time.
 func (r *Result) NewOrder(stillFails func(*Check, *Failure) bool) *Order {
 	return &Order{result: r, stillFails: stillFails, served: make(map[*Failure]bool), tried: make(map[triedRun]bool)}
 }
@@ -42,16 +44,18 @@ type candidate struct {
 	run   Run
 	// served counts the failures of its kind that were served.
 	served int
-	// needed holds the faults that the findings of its kind need. It is empty if there is no finding, or one that needs
-	// no fault, since no run can lack the needs of that one.
-	needed Faults
+	// needed holds the needs of the findings of its kind. It is zero if there is no finding, or if no run can lack the
+	// needs of one, because that has neither faults nor settings.
+	needed Removal
 	// hasNewFault is set if the run has a specific fault that no served run of its kind had, and isInNewScenario if
 	// none of these is from its scenario.
 	hasNewFault, isInNewScenario bool
 }
 
 // isUnexplained reports whether the run lacks the needs of each finding of its kind.
-func (c *candidate) isUnexplained() bool { return c.needed != 0 && c.run.Faults&c.needed == 0 }
+func (c *candidate) isUnexplained() bool {
+	return c.needed.Faults != 0 && c.needed.Settings == nil && c.run.Faults&c.needed.Faults == 0
+}
 
 // Next returns the failure whose example should be shrunk next, or false if no run is worth that. The caller sets the
 // Story of the failure before it asks again. If the chosen run is not the example of its failure, it becomes a failure
@@ -82,8 +86,8 @@ func (o *Order) failsWithout(all []candidate) (candidate, bool) {
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(a.other, b.other) })
 	for _, c := range all {
-		try := triedRun{c.Check, c.run.Seed, c.needed}
-		if c.needed == 0 || o.tried[try] {
+		try := triedRun{c.Check, c.run.Seed, c.needed.String()}
+		if c.needed.IsZero() || o.tried[try] {
 			continue
 		}
 		o.tried[try] = true
@@ -114,16 +118,11 @@ func (o *Order) candidates(group []Located) (all []candidate) {
 	if len(findings) > 0 && group[0].hasPlace() {
 		return nil
 	}
-	var needed, seen Faults
-	for _, f := range findings {
-		needed |= f.Shrunk.Needs.class()
-	}
-	if slices.ContainsFunc(findings, func(f *Finding) bool { return f.Shrunk.Needs == 0 }) {
-		needed = 0
-	}
+	needed := needsOf(findings)
+	var seen Faults
 	served := slices.DeleteFunc(slices.Clone(group), func(l Located) bool { return !o.served[l.Failure] })
 	for _, l := range served {
-		seen |= l.Faults &^ l.Without
+		seen |= l.Faults &^ l.Without.Faults
 	}
 	for _, l := range group {
 		if l.Status != Failed || !l.HasSeed {
@@ -138,6 +137,28 @@ func (o *Order) candidates(group []Located) (all []candidate) {
 		}
 	}
 	return all
+}
+
+// needsOf returns the change after which a run can be none of the findings, or zero if there is no such change.
+func needsOf(findings []*Finding) (needed Removal) {
+	for _, f := range findings {
+		if f.Shrunk.needsNoFault() && len(f.Shrunk.Settings) == 0 {
+			return Removal{}
+		}
+		if f.Shrunk.needsNoFault() {
+			needed.Settings = append(needed.Settings, f.Shrunk.Settings...)
+			continue
+		}
+		needed.Faults |= f.Shrunk.class()
+		for _, l := range f.Members {
+			if l.Shrunk.isExact() {
+				needed.Faults |= l.Shrunk.Needs.MostSpecific()
+			}
+		}
+	}
+	slices.Sort(needed.Settings)
+	needed.Settings = slices.Compact(needed.Settings)
+	return needed
 }
 
 // compareCandidates puts the run first that should be shrunk first.

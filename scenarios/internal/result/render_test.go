@@ -1,6 +1,7 @@
 package result
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
 	"path/filepath"
@@ -32,7 +33,7 @@ func shrunkTo(f *Failure, name, headline string, needs Faults) *Failure {
 	f.Story = Story{Brief: brief, Report: brief + "needed\n  the events\n", Case: "found/" + name + ".txtar",
 		Page: "found/" + name + ".html", Notation: []string{`"#2": request 2 of its client`},
 		Advice: "usually  a cause of " + f.ID + "\n", WayPast: "past it  list " + name + "\n",
-		Shrunk: &Shrunk{Needs: needs, Faults: needs.count(), Events: 30}}
+		Shrunk: &Shrunk{Needs: needs, Faults: needs.count(), Events: 30, HasRestart: true}}
 	return f
 }
 
@@ -52,6 +53,9 @@ func failing() *Result {
 		Run: Run{Seed: 4, Headline: "if this change is intended, run schism save",
 			Command: "schism replay cases/old.txtar"},
 		Text: "mismatch its digest is 1, and was 2\n"}
+	notShrunk := violation(aPanic, 1, 21, crash)
+	notShrunk.Headline = "A node panicked in store.(*Log).Append at log.go:31"
+	notShrunk.Command = "schism run store/blackout --seed 21"
 	late := func() *Failure {
 		return &Failure{Status: Unknown, Kind: Kind{ID: "out of time"},
 			Run: Run{Headline: "40 of 50 seeds were run", Command: "schism hunt"}}
@@ -68,7 +72,7 @@ func failing() *Result {
 			scenario("store/blackout", map[uint64]Outcome{3: wrong, 12: wrong, 20: wrong, 21: panics},
 				shrunkTo(violation(wrongAnswer, 3, 3, powerLoss|crash|network), "blackout-3",
 					"An acknowledged write was lost in a power failure", powerLoss),
-				violation(aPanic, 1, 21, crash)),
+				notShrunk),
 			{Scenario: "store/swarm", IsUnfinished: true},
 		},
 		Guarantees: &Table{Title: "what held", Header: []string{"faults", "strongest level", "oldest lost write"},
@@ -118,6 +122,35 @@ func TestEveryFormatShowsTheLists(t *testing.T) {
 				t.Errorf("%s lacks %q", extension, want)
 			}
 		}
+	}
+}
+
+// TestGuideShowsARealResult checks that the example in the guide is the text of a result.
+func TestGuideShowsARealResult(t *testing.T) {
+	guide, err := os.ReadFile("../../../docs/guides/hunts.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := failing()
+	r.Checks = []*Check{r.Checks[1], r.Checks[3], r.Checks[4]}
+	r.Checks[1].Failures = r.Checks[1].Failures[1:]
+	r = &Result{Verdict: r.Verdict, Checks: r.Checks, NotTested: r.NotTested[1:]}
+	if want := "```\n" + r.Summary() + "```\n"; !strings.Contains(string(guide), want) {
+		t.Errorf("the guide lacks\n%s", want)
+	}
+}
+
+// TestStoredFailureKeepsItsMeaning reads a failure as the farm has stored it.
+func TestStoredFailureKeepsItsMeaning(t *testing.T) {
+	const stored = `{"id":"linearizability","subkind":"lost","Seed":3,"Headline":"A write was lost","Report":"whole",
+		"Brief":"short","Case":"case.txtar","Page":"case.html","Shrunk":{"Needs":160,"Faults":2,"HasRestart":true}}`
+	want := Failure{Kind: Kind{ID: "linearizability", Subkind: "lost"}, Run: Run{Seed: 3, Headline: "A write was lost"},
+		Story: Story{Report: "whole", Brief: "short", Case: "case.txtar", Page: "case.html",
+			Shrunk: &Shrunk{Needs: powerLoss | network, Faults: 2, HasRestart: true}}}
+	var got Failure
+	err := json.Unmarshal([]byte(stored), &got)
+	if diff := cmp.Diff(want, got); diff != "" || err != nil {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 }
 

@@ -144,16 +144,21 @@ func (c *Check) Add(other *Check) {
 type Kind struct {
 	// ID is the ID of the violation, or a short name for another problem, such as "out of time".
 	ID string `json:"id"`
-	// Subkind is the subkind of the violation, or the place of a panic; "" is none.
+	// Subkind is the subkind of the violation, and Place the file and the line of a panic or an exit. Each may be "".
 	Subkind string `json:"subkind,omitempty"`
+	Place   string `json:"place,omitempty"`
 }
 
-// String returns "linearizability", or "linearizability (lost)".
+// String returns "linearizability (lost)", or "panic:main.apply at store.go:31".
 func (k Kind) String() string {
-	if k.Subkind == "" {
-		return k.ID
+	text := k.ID
+	if k.Subkind != "" {
+		text += " (" + k.Subkind + ")"
 	}
-	return k.ID + " (" + k.Subkind + ")"
+	if k.Place != "" {
+		text += " at " + k.Place
+	}
+	return text
 }
 
 // Run is a run that has failed.
@@ -165,11 +170,32 @@ type Run struct {
 	Command string
 	// Faults holds the kinds of fault that happened in the run, if they were recorded.
 	Faults Faults
-	// Without holds the kinds of fault that are taken out of the run before it is shrunk; see [Order].
-	Without Faults
+	// Without is taken out of the run before it is shrunk; see [Order].
+	Without Removal
+}
+
+// Removal is a change that takes the needs of known findings out of a run. The zero value changes nothing.
+type Removal struct {
+	Faults Faults
+	// Settings names the settings that get their default values.
+	Settings []string
+}
+
+// IsZero reports whether r changes nothing.
+func (r Removal) IsZero() bool { return r.Faults == 0 && len(r.Settings) == 0 }
+
+// String lists the faults and the settings: "a power loss and its setting of lag".
+func (r Removal) String() string {
+	names := r.Faults.names()
+	if len(r.Settings) > 0 {
+		names = append(names, printable.Plural(len(r.Settings), "its setting of ", "its settings of ")+
+			strings.Join(r.Settings, ", "))
+	}
+	return listOf(names)
 }
 
 // Failure stands for the runs of one check that have failed in the same way, or for another problem of the check.
+// The farm stores it as JSON, so the fields of it and of its parts keep their names.
 type Failure struct {
 	Status Status
 	Kind
@@ -207,6 +233,10 @@ type Shrunk struct {
 	Needs  Faults
 	Faults int
 	Events uint64
+	// Settings names the settings that the run needs, or that stand in for each other in causing its interruptions.
+	Settings []string
+	// HasExit is set if a server has stopped by itself in the run, and HasRestart if one has started again.
+	HasExit, HasRestart bool
 	// IsAborted is set if a time limit or an interrupt has ended the search, so that some faults may be needless.
 	IsAborted bool
 }

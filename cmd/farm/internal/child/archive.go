@@ -51,6 +51,7 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 	var failure scenarios.ResultFailure
 	failure.ID = r.Task.Shrink
 	failure.Subkind = c.Settled.Violations[0].Subkind
+	failure.Place = c.Settled.Violations[0].Place
 	failure.Seed = r.Task.Seeds.First
 	f.Describe(&failure)
 	inArchive := strings.NewReplacer(dir+string(filepath.Separator), "", filepath.ToSlash(dir)+"/", "")

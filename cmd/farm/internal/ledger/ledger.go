@@ -80,8 +80,8 @@ func (l *Ledger) Difference(other *Ledger) string {
 	return ""
 }
 
-// Count adds a result if its task is open, and reports whether it was. It opens a shrink task for each violation or
-// subkind that is new in the scenario.
+// Count adds a result if its task is open, and reports whether it was. It opens a shrink task for each violation,
+// subkind or place that is new in the scenario.
 func (l *Ledger) Count(r *Result) bool {
 	key := r.Task.Key()
 	t, open := l.Open[key]
@@ -97,7 +97,9 @@ func (l *Ledger) Count(r *Result) bool {
 	a := l.Accounts[slices.IndexFunc(l.Accounts, func(a *Account) bool { return a.Summary.Scenario == t.Scenario })]
 	for _, g := range r.Summary.Groups {
 		f := g.Best
-		isAlike := func(old scenarios.Finding) bool { return fails(old) && old.ID == f.ID && old.Subkind == f.Subkind }
+		isAlike := func(old scenarios.Finding) bool {
+			return fails(old) && old.ID == f.ID && old.Subkind == f.Subkind && old.Place == f.Place
+		}
 		if fails(f) && !a.has(isAlike) {
 			l.open(Task{Scenario: t.Scenario, Seeds: scenarios.Seeds{First: f.Seed, Last: f.Seed}, Shrink: f.ID})
 		}

@@ -80,8 +80,8 @@ VIOLATION linearizability: the detail
 needed
   the events
 panic:store.(*Log).Append, seed 21
-replay   schism run
-Something is wrong
+replay   schism run store/blackout --seed 21
+A node panicked in store.(*Log).Append at log.go:31
 </failure>
       <system-out>scenario store/blackout
 seeds 1-40
