@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 const (
@@ -22,6 +23,9 @@ const (
 	// maxExamples is the number of findings whose examples become cases, if they were not shrunk. maxCases is the
 	// number of the first failures of each scenario that do so, too.
 	maxExamples, maxCases = 20, 3
+	// otherCasesTime bounds the real time for the latter. The report on a long run of a whole program takes many
+	// seconds, and these reports only repeat the findings.
+	otherCasesTime = time.Minute
 )
 
 // saveFailures shrinks the failures that are most likely to be different bugs, and saves others as they are.
@@ -38,20 +42,29 @@ func (g *guard) saveFailures(ctx context.Context) {
 		g.keep(ctx, next.Check, next.Failure, true)
 		done[next.Failure] = true
 	}
-	keep := func(c *checked, f *failure) {
-		if !done[f] && f.HasSeed {
-			g.keep(ctx, c, f, false)
-			done[f] = true
-		}
-	}
-	for _, c := range g.Checks {
-		for _, f := range c.Failures[:min(len(c.Failures), maxCases)] {
-			keep(c, f)
-		}
-	}
 	findings, _ := g.Findings()
 	for _, f := range findings[:min(len(findings), maxExamples)] {
-		keep(f.Check, f.Failure)
+		if !done[f.Failure] && f.HasSeed {
+			g.keep(ctx, f.Check, f.Failure, false)
+			done[f.Failure] = true
+		}
+	}
+	deadline := time.Now().Add(otherCasesTime)
+	left := 0
+	for _, c := range g.Checks {
+		for _, f := range c.Failures[:min(len(c.Failures), maxCases)] {
+			switch {
+			case done[f] || !f.HasSeed:
+			case time.Now().After(deadline):
+				left++
+			default:
+				g.keep(ctx, c, f, false)
+			}
+		}
+	}
+	if left > 0 {
+		g.Figures = append(g.Figures, fmt.Sprintf("saving cases was stopped after %s, with %s left",
+			plain(otherCasesTime), printable.Count(left, "failure")))
 	}
 	g.saving = time.Since(start)
 }
