@@ -243,8 +243,11 @@ func (s *Shrinking) sameKind(r *harness.Report) bool {
 	if r.ID() != s.Best.Expect {
 		return false
 	}
-	return len(r.Violations) == 0 || len(s.report.Violations) == 0 ||
-		r.Violations[0].Subkind == s.report.Violations[0].Subkind
+	if len(r.Violations) == 0 || len(s.report.Violations) == 0 {
+		return true
+	}
+	v, best := r.Violations[0], s.report.Violations[0]
+	return v.Subkind == best.Subkind && v.Place == best.Place // one function may have two panics
 }
 
 // accept makes c the best case. r is the report of its run.
