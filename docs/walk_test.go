@@ -19,8 +19,9 @@ import (
 var (
 	walk   = regexp.MustCompile("<!-- walk -->\n```sh\n((?s:.*?))```\n")
 	walked = regexp.MustCompile("<!-- walked -->\n```\n((?s:.*?))```\n")
-	// failed is the message of the test that fails.
-	failed = regexp.MustCompile(`(?m)^ +(VIOLATION (?s:.*?)\n +identity .*\n)`)
+	// failed is the message of the test that fails, from its headline on. violationID is the start of its second line.
+	failed      = regexp.MustCompile(`(?m)^ +(\S.*\n +VIOLATION (?s:.*?)\n +identity .*\n)`)
+	violationID = regexp.MustCompile(`VIOLATION [^:]+`)
 	// copied is a line of it that can be copied.
 	copied = regexp.MustCompile(`(?m)^(replay|case|see|explain) +(.*)$`)
 )
@@ -50,7 +51,7 @@ func TestWalkFromARedRunToItsCause(t *testing.T) {
 	if message == "" {
 		t.Fatalf("%s has not found the bug:\n%s", walker, said)
 	}
-	violation, _, _ := strings.Cut(message, ":")
+	violation := violationID.FindString(message)
 	lines := copied.FindAllStringSubmatch(message, -1)
 	if len(lines) != 4 {
 		t.Fatalf("%d lines can be copied, want 4:\n%s", len(lines), message)

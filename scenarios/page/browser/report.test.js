@@ -36,7 +36,7 @@ const CAUSES = {
     ['#cause li', /n5 commits entry 13 .* 3 of 5/],
     ['#cause li', /n4 leads term 2 .* n3 n4, 2 of 5/],
     ['#diagram text', 'partition {n1 n2 n5} | {n3 n4}'],
-    ['#diagram text', 'RequestVoteResponse t2 granted'],
+    ['#diagram text', 'RequestVote t2 last 11^1'],
     ['#diagram path.lost', /n4 → n5: PreVote.*cut/],
   ],
   'zab/zk/pipe-sync --seed 1': [

@@ -17,7 +17,8 @@ const maxCeased = 2
 // followed by entries, or a refusal that is never answered.
 //
 // A kind of message counts as stopped if its last arrival at a server from a given peer lies before the second half of
-// the time since the last fault. If the violation is about one server, only its messages count.
+// the time since the last fault. If the violation is about one server, only its messages count. The messages
+// up to the last election, and its late votes, are left out: votes rightly stop once there is a leader.
 func (q *inquiry) ceased() (steps []harness.CauseStep) {
 	if !isStall(q.violation.ID) || q.violation.ID == harness.Livelock || q.violation.ID == harness.LivenessDown {
 		return nil
@@ -33,13 +34,20 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 	quiet := end.at.Sub(q.Events[q.faults.situationAt(end.seq).seq].at) / 2
 	server := q.suspect()
 	seen := map[stream]bool{}
-	var kinds []string
-	for seq := end.seq; seq > 0 && len(steps) < maxCeased; seq-- {
+	elected := q.lastChange(reignLed, end.seq, 0).seq
+	var kinds []string // that need no further step
+	if won := q.Happening(elected); won != nil {
+		kinds = append(kinds, won.kindOfMessage())
+		if vote := q.Happening(won.SentBy); vote != nil {
+			kinds = append(kinds, vote.kindOfMessage())
+		}
+	}
+	for seq := end.seq; seq > elected && len(steps) < maxCeased; seq-- {
 		e := &q.Events[seq]
 		if !q.isBetweenServers(e) || server != 0 && e.Node != server && e.from != server {
 			continue
 		}
-		kind, _, _ := strings.Cut(e.message, " ")
+		kind := e.kindOfMessage()
 		s := stream{e.from, e.Node, kind}
 		if seen[s] {
 			continue
@@ -53,6 +61,12 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 		steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: text})
 	}
 	return steps
+}
+
+// kindOfMessage returns the first word of the message that e receives, or "".
+func (e *event) kindOfMessage() string {
+	kind, _, _ := strings.Cut(e.message, " ")
+	return kind
 }
 
 // isBetweenServers reports whether e is the arrival of a message with a known kind from one server at another.

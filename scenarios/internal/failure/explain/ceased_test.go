@@ -19,10 +19,14 @@ func TestAStallShowsTheMessagesThatHaveCeased(t *testing.T) {
 			from: from, kind: sim.Receive, input: message, message: message})
 	}
 	receive(n2, n1, "Vote 1")
+	receive(n1, n2, "Voted 1")
+	trace.Events[2].SentBy = 1
+	trace.changes = []change{{kind: reignLed, seq: 2, node: n1}}
 	receive(n2, n1, "Append 1")
 	receive(n2, n1, "Append 2")
 	receive(n1, n2, "Refusal 2")
 	receive(n3, n1, "Snapshot 2")
+	receive(n2, n1, "Vote 1") // a late duplicate
 	for range 10 {
 		receive(n2, n1, "Ping")
 		receive(n3, n1, "Append 3")

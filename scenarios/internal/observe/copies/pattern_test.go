@@ -10,7 +10,7 @@ import (
 func TestReportsDoNotFindAValueWithinAnotherNumber(t *testing.T) {
 	longer := []Pattern{NewPattern("1.25"), NewPattern("11.2")}
 	for data, want := range map[string]bool{
-		"1.2": true, "x=1.2.": true, "\x031.2\x00": true, "1.25 1.2": true,
+		"1.2": true, "1.2~8Bab": true, "x=1.2.": true, "\x031.2\x00": true, "1.25 1.2": true,
 		"\x031.20\x01": true, // in protobuf, '0' is the tag of the field 6
 		"1.25":         false, "11.2": false, "127.0.1.2": false, "1.2.3": false, "": false,
 		"00:00:01.234Z": false, "\x041.25\x00": false, "\x0411.2\x00": false,
