@@ -96,7 +96,7 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 		drawn.Settings = append(drawn.Settings, Setting{Name: knownExits, Value: asListed})
 	}
 	if p := r.Host.Run.promises; p != nil && p.Workload != nil && len(p.Workload.Promises) > 1 {
-		drawn.Settings = append(drawn.Settings, Setting{Name: promisedClass, Value: asStruck})
+		drawn.Settings = append(drawn.Settings, Setting{Name: promisedClass, Value: asStruck, usual: asStruck})
 	}
 	return drawn
 }

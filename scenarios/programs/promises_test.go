@@ -98,6 +98,13 @@ func testFlushingServerPasses(t *testing.T, runs int) {
 
 func TestFlushingServerKeepsItsPromises(t *testing.T) { testFlushingServerPasses(t, 36) }
 
+func TestTrialRunTakesPlaceUnderPromises(t *testing.T) {
+	s := scenarios.Usual("s", flusher(t, flushPromises, "-mode flush"))[0]
+	if warnings, err := s.System.Trial(s); err != nil || len(warnings) > 0 {
+		t.Error(warnings, err)
+	}
+}
+
 func TestServerThatDeletesItsDataBreaksPromises(t *testing.T) {
 	r := huntTable(t, scenarios.Usual("s", flusher(t, flushPromises, "-mode flush -wipe")), 2)
 	if r.First() == nil || r.Runs > 20 {

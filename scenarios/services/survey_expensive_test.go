@@ -18,7 +18,7 @@ func TestSurveyPinsWhatHeldBeyondTheSample(t *testing.T) { testPins(t, false) }
 func TestSurveyDoesNotDependOnWorkers(t *testing.T) {
 	_, one := surveyOf(t, wrapped(services.Workload{}, flushing), 1)
 	_, four := surveyOf(t, wrapped(services.Workload{}, flushing), 4)
-	if diff := cmp.Diff(one, four); diff != "" {
+	if diff := cmp.Diff(one.Text(), four.Text()); diff != "" {
 		t.Error(diff)
 	}
 	if row := one.Rows[3]; row.OldestLoss < time.Second || row.OldestLoss > 2100*time.Millisecond {

@@ -234,7 +234,7 @@ func (p *program) foreignCases(files []string) (foreign error) {
 // remindOfOwnScenarios prints a note if a subcommand is about to take built-in scenarios in a project with its own. A
 // bare "schism ci" would otherwise pass there without a run of the user's code.
 func (p *program) remindOfOwnScenarios(c *cobra.Command, operands []string) {
-	if !acceptsPatterns(c) || isWorker() {
+	if !acceptsPatterns(c) || isWorker() || c.Name() == "survey" { // no built-in system can be surveyed
 		return
 	}
 	if _, err := p.search(operands); err != nil {

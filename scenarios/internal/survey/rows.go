@@ -62,6 +62,9 @@ type Row struct {
 	// it. Failures lists the panics, exits and other violations.
 	Weaknesses []Example `json:"weaknesses,omitempty"`
 	Failures   []Example `json:"failures,omitempty"`
+
+	// isPinned is set if the printed promises cover the class.
+	isPinned bool
 }
 
 // Example is something that runs have shown, with the command that shows one of them.
@@ -122,7 +125,7 @@ func (b *rowBuilder) build(strongest int) {
 		b.Level = b.levels[level]
 		b.OldestLoss = oldestLoss(judged, level)
 		b.AnyAge = b.isAnyAge(b.OldestLoss)
-		b.RunsWithLoss = b.addWeakness("lost updates", judged, level)
+		b.RunsWithLoss = b.addWeakness("lost updates that were acknowledged or read", judged, level)
 	}
 	b.Judged = len(filter(judged, func(s *sample) bool {
 		return s.isComplete && (level == len(b.levels) || s.levels[level].isProven)
@@ -234,6 +237,7 @@ func pins(rows []*Row) (lines []string, isPartial bool) {
 			isPartial = true
 			break
 		}
+		row.isPinned = true
 		window = max(window, withMargin(row.OldestLoss))
 		if last := len(all) - 1; last >= 0 && all[last].Level == row.Level && all[last].MayLose == window {
 			all = all[:last]

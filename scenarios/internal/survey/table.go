@@ -97,6 +97,11 @@ func (row *Row) failures() string {
 	return strings.Join(parts, ", ")
 }
 
+// hasBugs reports whether the row has failures other than writes that stopped while a server was down.
+func (row *Row) hasBugs() bool {
+	return slices.ContainsFunc(row.Failures, func(e Example) bool { return e.What != noWrite })
+}
+
 func (row *Row) failovers() string {
 	switch {
 	case row.Failovers == 0:
@@ -160,6 +165,10 @@ func (r *Result) advice() []string {
 	lines = append(lines, "  },")
 	if r.isPartial {
 		lines = append(lines, "Hunts then leave out the harsher faults, and list them as not tested.")
+	}
+	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.isPinned && row.hasBugs() }) {
+		lines = append(lines,
+			"No promise excuses a panic, an exit or another violation, so a hunt will report those of the table.")
 	}
 	for _, statement := range r.Statements {
 		lines = append(lines, "Writes never continued with a server down. If that is by design, set:", "  "+statement)
