@@ -52,7 +52,7 @@ func (row *Row) level() string {
 
 func (row *Row) losses() string {
 	switch {
-	case row.Level == "":
+	case row.Level == "" && row.OldestLoss == 0: // a loss that was seen counts even if most runs have no verdict
 		return "-"
 	case row.Level == promise.Convergent:
 		return "NOT BOUNDED"

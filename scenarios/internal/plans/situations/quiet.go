@@ -6,6 +6,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/sim"
 )
 
 // The other plans crash servers within milliseconds or seconds after a write. If the system may lose its last seconds,
@@ -60,8 +61,16 @@ func RareCrashes(y *harness.System) []faultplan.Template {
 }
 
 // oneCrash draws the time of the crash, since a fixed one could always fall just after a periodic flush.
+//
+// Half of its power losses keep some unsynced writes. A cluster that never syncs would otherwise lose its membership
+// too, and never answer the reads that show the lost updates.
 func (p *planBuilder) oneCrash() {
-	p.Add(at(p.Within(clientsEnd/3, clientsEnd-ms)), p.crash(nemesis.All))
+	when := at(p.Within(clientsEnd/3, clientsEnd-ms))
+	loss := p.loss(sim.PowerLoss{}, totalLoss)
+	if loss == totalLoss && p.OneIn(2) {
+		loss.Drop = 10 * sim.Percent
+	}
+	p.Add(when, nemesis.Crash{Target: nemesis.All, Loss: loss})
 }
 
 // lateCrash crashes all servers at the time `late`. Half of the runs have an early crash too, so that the late one

@@ -14,35 +14,39 @@ import (
 )
 
 func TestSurveyShowsLossOnlyWithoutFsync(t *testing.T) {
-	for _, syncs := range []bool{true, false} {
-		workload := services.Workload{PerClient: []int{12}}
-		clients := programs.Client(programs.Program{Package: "."}, workload.Service())
-		cluster, err := etcd.Config{Clients: clients}.Cluster()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !syncs {
-			cluster.Server.Args = append(cluster.Server.Args, "--unsafe-no-fsync")
-		}
-		table := scenarios.Table(scenarios.Usual("etcd", cluster.System(t)))
-		subject, trialError, err := table.SurveySubject(io.Discard)
-		if trialError != nil || err != nil {
-			t.Fatal(trialError, err)
-		}
-		r, err := subject.Survey(t.Context(), scenarios.SurveyOptions{Runs: 6,
-			Command: func(reference string) string { return reference }})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Log(r.Text())
-		for _, row := range r.Rows {
-			isIntact := row.Level == "linearizable" && row.OldestLoss == 0
-			switch {
-			case (syncs || row.Class < services.PowerLosses) && !isIntact:
-				t.Errorf("syncs: %t; want no loss with %s: %+v", syncs, row.Class, row)
-			case !syncs && row.Class == services.PowerLosses && row.RunsWithLoss == 0:
-				t.Errorf("want a loss with %s: %+v", row.Class, row)
-			}
+	t.Run("fsync", func(t *testing.T) { testSurvey(t, true, 6) })
+	// Most power losses leave such a cluster without a leader, so it takes more runs to read a loss.
+	t.Run("no-fsync", func(t *testing.T) { testSurvey(t, false, 12) })
+}
+
+func testSurvey(t *testing.T, syncs bool, runs int) {
+	workload := services.Workload{PerClient: []int{12}}
+	clients := programs.Client(programs.Program{Package: "."}, workload.Service())
+	cluster, err := etcd.Config{Clients: clients}.Cluster()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !syncs {
+		cluster.Server.Args = append(cluster.Server.Args, "--unsafe-no-fsync")
+	}
+	table := scenarios.Table(scenarios.Usual("etcd", cluster.System(t)))
+	subject, trialError, err := table.SurveySubject(io.Discard)
+	if trialError != nil || err != nil {
+		t.Fatal(trialError, err)
+	}
+	r, err := subject.Survey(t.Context(), scenarios.SurveyOptions{Runs: runs,
+		Command: func(reference string) string { return reference }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Log(r.Text())
+	for _, row := range r.Rows {
+		isIntact := row.Level == "linearizable" && row.OldestLoss == 0
+		switch {
+		case (syncs || row.Class < services.PowerLosses) && !isIntact:
+			t.Errorf("syncs: %t; want no loss with %s: %+v", syncs, row.Class, row)
+		case !syncs && row.Class == services.PowerLosses && row.RunsWithLoss == 0:
+			t.Errorf("want a loss with %s: %+v", row.Class, row)
 		}
 	}
 }
