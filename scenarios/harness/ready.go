@@ -40,7 +40,7 @@ func PromisesOf(r *Run) *promise.Run {
 	if r.promises != nil {
 		return r.promises
 	}
-	r.promises = &promise.Run{Planned: r.planned}
+	r.promises = &promise.Run{Planned: r.planned, Outages: promise.Outages{Unwrap: unwrapFault}}
 	for _, s := range r.given {
 		if s.Name != promisedClass || s.Value == asStruck {
 			continue
@@ -52,6 +52,21 @@ func PromisesOf(r *Run) *promise.Run {
 		r.promises.Least = class
 	}
 	return r.promises
+}
+
+// unwrapFault implements promise.Outages.Unwrap. Stories, coverage and forks wrap the faults of a run, and must not
+// change its promise.
+func unwrapFault(a sim.Action) sim.Action {
+	switch a := a.(type) {
+	case watchedFault:
+		return unwrapFault(a.Action)
+	case gated:
+		if a.point.passed {
+			return nil
+		}
+		return unwrapFault(a.Action)
+	}
+	return a
 }
 
 // isReady reports whether the service of the run is a ready workload.

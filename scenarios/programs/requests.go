@@ -51,7 +51,8 @@ func (t *requestTemplates) check(field string) error {
 	if err := (services.Workload{Model: w.Model, Operations: names}).Check(); err != nil {
 		return fmt.Errorf("in %s: %s", field, strings.Replace(err.Error(), " in Workload.Operations", "", 1))
 	}
-	if len(w.Operations) == 0 && w.Level == "total-queue" {
+	isTotalQueue := func(p services.Promise) bool { return p.Level == "total-queue" }
+	if len(w.Operations) == 0 && (w.Level == "total-queue" || slices.ContainsFunc(w.Promises, isTotalQueue)) {
 		w.Operations = []string{"enqueue"}
 	} else if len(w.Operations) == 0 {
 		w.Operations = names

@@ -203,6 +203,18 @@ func TestFaultThatNeverStrikesDoesNotWeakenPromise(t *testing.T) {
 	}
 }
 
+func TestObservingRunDoesNotChangeItsPromise(t *testing.T) {
+	w := services.Workload{Promises: []services.Promise{
+		{UpTo: services.NoFaults}, {UpTo: services.Network, Level: "local-reads"}}}
+	c := scripted(t, system(w, variant{localReads: true, slow: true}), "5s isolate n3\n6s recover",
+		"1s n1 write x 1.1", "1s n2 read x")
+	for _, o := range []scenarios.Options{{}, {Story: true}, {Coverage: true}} {
+		if r, err := c.Run(o); err != nil || r.Verdict != checker.Valid {
+			t.Errorf("%+v: %v, %v", o, r.Verdict, err)
+		}
+	}
+}
+
 // wrapped returns the system with a judge that passes a copy of the history to the ready one, and adds a report.
 func wrapped(w services.Workload, v variant) scenarios.System {
 	y := system(w, v)

@@ -132,7 +132,9 @@ func (p *program) showSurveyed(c *cobra.Command, subject *scenarios.SurveySubjec
 	if err != nil {
 		return err
 	}
-	if err := printForPeople(c.OutOrStdout(), fmt.Sprintf("%sshrunk   %s\n", small.Case.Story, small)); err != nil {
+	text := fmt.Sprintf("%sshrunk   %s\n", small.Case.Story, small) +
+		"judged   not by your promises, but by one that the run just misses, so that a loss keeps most of its age\n"
+	if err := printForPeople(c.OutOrStdout(), text); err != nil {
 		return err
 	}
 	return exitViolation

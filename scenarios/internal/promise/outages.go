@@ -24,6 +24,9 @@ type Outages struct {
 	Struck Class
 	// IsTimed must be set before the run if ages are needed. Otherwise all time counts as free of trouble.
 	IsTimed bool
+	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action has
+	// left the fault out.
+	Unwrap func(sim.Action) sim.Action
 
 	crashes []moment
 	// troubles is in order. Its last element ends at sim.MaxTime for as long as the trouble lasts.
@@ -45,7 +48,7 @@ type span struct{ begin, end sim.Time }
 func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	isFault := s.Event.Kind == sim.Faulted
 	if isFault {
-		o.Struck = max(o.Struck, classOfAction(s.Action, s.At))
+		o.Struck = max(o.Struck, classOfAction(o.Unwrap(s.Action), s.At))
 	}
 	if s.Event.Kind == sim.Crashed && (!s.Node.IsClient() || s.Node.IsDependency()) {
 		o.crashes = append(o.crashes, moment{s.Seq, s.At})
