@@ -143,6 +143,9 @@ func (w Workload) complete() (*service, error) {
 	}
 	s.Keys = slices.Clone(s.Keys)
 	s.PerClient, s.ValueSize = orDefault(s.PerClient, defaultPerClient), orDefault(s.ValueSize, 0)
+	if s.maxValueSize == 0 && slices.Max(s.ValueSize) > 0 {
+		return nil, fmt.Errorf("the model %s writes no values; remove Workload.ValueSize", s.Model)
+	}
 	return s, cmp.Or(inRange("Keys", s.keysAt(s.Level), 1, s.maxKeys),
 		inRange("PerClient", s.PerClient, 1, maxPerClient), inRange("ValueSize", s.ValueSize, 0, s.maxValueSize))
 }

@@ -185,12 +185,12 @@ func typedHistory(s *scenarios.Scenario) (history []sim.Op) {
 
 func TestWrongWorkloadsAreRefused(t *testing.T) {
 	for want, w := range map[string]services.Workload{
-		"one of kv, log":        {Model: "logs"},
-		"Workload.Level":        {Model: "queue", Level: "local-reads"},
-		"enqueue, dequeue":      {Model: "queue", Operations: []string{"read"}},
-		"Keys from 1":           {Keys: []int{3, 0}},
-		"ValueSize from 0 to 0": {Model: "counter", ValueSize: []int{8}},
-		"PerClient":             {PerClient: []int{1 << 30}},
+		"one of kv, log":            {Model: "logs"},
+		"Workload.Level":            {Model: "queue", Level: "local-reads"},
+		"enqueue, dequeue":          {Model: "queue", Operations: []string{"read"}},
+		"Keys from 1":               {Keys: []int{3, 0}},
+		"remove Workload.ValueSize": {Model: "counter", ValueSize: []int{8}},
+		"PerClient":                 {PerClient: []int{1 << 30}},
 	} {
 		if err := w.Check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %s", w, err, want)

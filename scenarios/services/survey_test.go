@@ -1,6 +1,7 @@
 package services_test
 
 import (
+	"context"
 	"io"
 	"strings"
 	"testing"
@@ -79,6 +80,26 @@ func TestSurveyPromisesNothingWithoutFinalReads(t *testing.T) {
 	_, r := surveyOf(t, y, 0)
 	wantText(t, r.Text(), "NO VERDICT: too few runs judged", "1 kind of panic or exit", "not tested: assumed away",
 		"{UpTo: services.Pauses, ", "Hunts then leave out")
+}
+
+func TestSurveyThatEndsEarlyPromisesNothing(t *testing.T) {
+	table := scenarios.Table(scenarios.Usual("s", system(services.Workload{}, variant{})))
+	subject, _, err := table.SurveySubject(io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	r, err := subject.Survey(ctx, survey.Options{Workers: 1, Command: func(string) string { return "" },
+		Progress: func(done, _ int) {
+			if done >= 4 {
+				interrupt()
+			}
+		}})
+	if err != nil || len(r.Promises) > 0 {
+		t.Fatal(err, r)
+	}
+	wantText(t, r.Text(), "Give the survey more time", "not tested: no runs")
 }
 
 func TestSurveyRefusesServicesWithoutLevels(t *testing.T) {

@@ -97,7 +97,7 @@ func (c call) destination() (*destination, error) {
 		return c.toFolder(i)
 	}
 	if i := slices.IndexFunc(c.operands, isStream); i >= 0 {
-		return nil, fmt.Errorf("%s is not of the built-in scenarios, and cannot be read twice; add --in .",
+		return nil, fmt.Errorf("%s is not of the built-in scenarios, and cannot be read twice; add \"--in .\"",
 			c.operands[i])
 	}
 	dirs := c.nearestTests()

@@ -24,6 +24,8 @@ type Result struct {
 
 	// isPartial is set if the promises end before a class that the system does not assume away.
 	isPartial bool
+	// isTooShort is set if the survey has ended too early for any promise.
+	isTooShort bool
 }
 
 // The values of Row.Status.
@@ -82,9 +84,13 @@ type rowBuilder struct {
 	command func(reference string) string
 }
 
+// leastRuns is the number of runs that each class needs if a survey that has ended early is to print promises. With
+// fewer, they would end at the first class without a verdict, and so turn off faults for no reason.
+const leastRuns = 3
+
 // result returns the result of the given runs.
-func (s *Subject) result(samples []*sample, command func(string) string) *Result {
-	r := &Result{System: s.name, Model: s.workload.Model, Runs: len(samples)}
+func (s *Subject) result(samples []*sample, isInterrupted bool, command func(string) string) *Result {
+	r := &Result{System: s.name, Model: s.workload.Model, Runs: len(samples), Interrupted: isInterrupted}
 	strongest := 0
 	for _, class := range promise.Classes() {
 		b := rowBuilder{Row: &Row{Class: class, Status: notRun}, levels: s.workload.Levels, command: command}
@@ -97,6 +103,12 @@ func (s *Subject) result(samples []*sample, command func(string) string) *Result
 		}
 		strongest = max(strongest, slices.Index(b.levels, b.Level))
 		r.Rows = append(r.Rows, b.Row)
+	}
+	hasFewRuns := func(row *Row) bool { return row.Status != assumed && row.Runs < leastRuns }
+	if isInterrupted && slices.ContainsFunc(r.Rows[1:], hasFewRuns) {
+		r.Promises = []string{}
+		r.isTooShort = true
+		return r
 	}
 	r.Promises, r.isPartial = pins(r.Rows)
 	if s.system.Availability.MayBeDown > 0 && neverFailsOver(r.Rows) {
@@ -144,21 +156,14 @@ func (b *rowBuilder) build(strongest int) {
 
 // levelOf returns the index of the level of the row, or len(b.levels) if none holds.
 //
-// A window comes before a weaker level, because local-reads takes many real losses for stale reads. But if a level
-// needs a window of any age, a weaker one that needs less describes the system better: a replica that serves old values
-// just after its restart has not lost them. convergent is the last resort, since it would hide how old a loss is.
+// A window comes before a weaker level, even one of any age. The weaker levels accept many real losses, so they would
+// understate them: local-reads takes a loss for a stale read if the key is written again.
 func (b *rowBuilder) levelOf(judged []*sample, strongest int) int {
-	best := len(b.levels)
-	for i := strongest; i < len(b.levels); i++ {
-		switch loss := oldestLoss(judged, i); {
-		case loss == promise.Forever:
-		case b.isAnyAge(loss) || b.levels[i] == promise.Convergent:
-			best = min(best, i)
-		default:
-			return i
-		}
+	level := strongest
+	for level < len(b.levels) && oldestLoss(judged, level) == promise.Forever {
+		level++
 	}
-	return best
+	return level
 }
 
 // oldestLoss returns the least window with which all runs keep the level with the given index.
@@ -169,11 +174,12 @@ func oldestLoss(judged []*sample, level int) (loss time.Duration) {
 	return loss
 }
 
-// isAnyAge reports whether a loss reaches back so far that the survey has seen no sign of a limit. Clients write until
-// 15 s and the late crash comes at 45 s, so only that crash can lose an update of 25 s.
+// isAnyAge reports whether a loss reaches back so far that the survey has seen no sign of a limit. That is so if the
+// late crash has lost any update, even only the last one. Clients write for about the first 15 s of a run, so that one
+// is younger than the oldest by this time.
 func (b *rowBuilder) isAnyAge(loss time.Duration) bool {
-	const old = 25 * time.Second
-	return loss >= old && loss >= b.OldestTried*2/3
+	const old, writing = 25 * time.Second, 20 * time.Second
+	return loss >= max(old, b.OldestTried-writing)
 }
 
 // addWeakness adds the runs that need a window at the level with the given index, and returns their number. The run

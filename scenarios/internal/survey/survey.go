@@ -28,7 +28,7 @@ type Options struct {
 	Runs int
 	// Workers is the number of runs at once; 0 is one for each processor.
 	Workers int
-	// Time ends the survey early, unless it is 0. The classes take turns, so that each has had runs by then.
+	// Time ends the survey early, unless it is 0. The classes take turns, and runs that have begun are finished.
 	Time time.Duration
 	// Progress, if not nil, is called after every run.
 	Progress func(done, all int)
@@ -83,7 +83,7 @@ func (s *Subject) Survey(ctx context.Context, o Options) (*Result, error) {
 		o.Runs = DefaultRuns
 	}
 	var samples []*sample
-	h := hunt.Hunt[*sample]{Order: hunt.BySeed, Workers: o.Workers, Time: o.Time, RunsEachEntry: true,
+	h := hunt.Hunt[*sample]{Order: hunt.BySeed, Workers: o.Workers, Time: o.Time,
 		Decide:   func(*hunt.Result[*sample]) hunt.Decision { return hunt.Continue },
 		Count:    func(r *hunt.Result[*sample]) { samples = append(samples, r.Value) },
 		Progress: o.Progress, Seeds: hunt.Seeds{First: 1, Step: 1, Count: o.Runs}}
@@ -96,9 +96,7 @@ func (s *Subject) Survey(ctx context.Context, o Options) (*Result, error) {
 	if len(samples) == 0 {
 		return nil, errors.Join(errors.New("the survey has ended before its first run"), ctx.Err())
 	}
-	r := s.result(samples, o.Command)
-	r.Interrupted = outcome.Interrupted
-	return r, nil
+	return s.result(samples, outcome.Interrupted, o.Command), nil
 }
 
 // maxRuns bounds Options.Runs, since a survey plans all its runs at the start.

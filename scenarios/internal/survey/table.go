@@ -150,6 +150,9 @@ func (r *Result) advice() []string {
 			"A flush period of minutes also looks like a loss of any age. To measure one, state it as",
 			"the MayLose of a promise, which postpones the last crash, and survey again.")
 	}
+	if r.isTooShort {
+		return append(lines, "", "Some classes have had too few runs for a promise. Give the survey more time.")
+	}
 	if len(r.Promises) == 0 {
 		return append(lines, "", "There is nothing to pin, since no level with a bound on losses held without faults.")
 	}
