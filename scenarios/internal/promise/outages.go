@@ -24,8 +24,8 @@ type Outages struct {
 	Struck Class
 	// IsTimed must be set before the run if ages are needed. Otherwise all time counts as free of trouble.
 	IsTimed bool
-	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action has
-	// left the fault out.
+	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action
+	// has left the fault out.
 	Unwrap func(sim.Action) sim.Action
 
 	crashes []moment
