@@ -39,7 +39,7 @@ func TestGuests(t *testing.T) {
 	}{
 		{"test ./first -run TestStore/store/calm", "replay case"},
 		{"run ./cmd/guests run hasty/split-2-3", "again"},
-		{"run ./cmd/guests hunt hasty/split-2-3", "go"},
+		{"run ./cmd/guests hunt hasty/split-2-3", "replay"},
 		{"run ./cmd/guests shrink hasty/split-2-3 --runs 100 -o small.txtar", "replay"},
 		{"run ./cmd/guests ci hasty/split-2-3 --commit 710cbf4b16fe --seeds-per-scenario 1 --shrink-time 1s",
 			"see replay again"},
@@ -62,9 +62,6 @@ func runsAsPrinted(t *testing.T, dir, out string, words []string) {
 			continue
 		}
 		command := strings.TrimSpace(line[1])
-		if word == "go" {
-			command = "go " + command
-		}
 		c := exec.Command("sh", "-c", command)
 		c.Dir, c.Env = dir, append(os.Environ(), "GOWORK=", "GOFLAGS=")
 		if again, err := c.CombinedOutput(); err == nil || !strings.Contains(string(again), "linearizability") {

@@ -99,7 +99,7 @@ var features = []feature{
 	{"a system that is not deterministic is detected", func(t *testing.T, g *guest) {
 		const first = `(?s)NOT DETERMINISTIC: .*the order of a map.*differ first at record .*  left .*Start\n.*send Greeting to n`
 		shows(t, run(t, 4, "save", g.wavering), first, `the system is not deterministic`)
-		shows(t, run(t, 1, "hunt", g.wavering), `not-deterministic\n    guests diverge `)
+		shows(t, run(t, 1, "hunt", g.wavering), `not-deterministic\n.*\n    replay +guests diverge `)
 		f := &found{T: t}
 		func() {
 			defer func() { recover() }()
