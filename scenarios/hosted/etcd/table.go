@@ -63,6 +63,7 @@ var variants = []variant{
 	{name: "dense", sizes: three, workload: fast},
 	{name: "aimed", sizes: three, workload: fast},
 	{name: "new-leaders", sizes: three, workload: busy},
+	{name: "short-terms", sizes: three, workload: busy, weight: 2}, // etcd has no flag for smaller appends
 	{name: "blackout", sizes: three, workload: busy},
 	{name: "far-behind", sizes: three, workload: maintained},
 	{name: "late-votes", sizes: three, workload: busy},
