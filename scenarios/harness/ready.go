@@ -18,6 +18,8 @@ import (
 //	setting promise.class power-losses
 //
 // A case that was drawn, and has not been run yet, has the value asStruck instead.
+//
+// The setting keeps a case under the promise of its original run, even if shrinking has removed the harshest fault.
 const promisedClass, asStruck = "promise.class", "as-struck"
 
 func isClassAsStruck(s Setting) bool { return s.Name == promisedClass && s.Value == asStruck }

@@ -23,6 +23,14 @@ type Promise struct {
 	//
 	// Allow for the flush itself: a server that flushes every 2 s needs about 3 s. MayLose is at most ten minutes, and
 	// only the models kv, log, set and counter can have it.
+	//
+	// A read of an update that a crash was allowed to lose is ignored, and an exported history gives that update an
+	// unknown outcome. If a single server has recovered an update after a crash, all time counts towards its age,
+	// except in runs with power losses or disk errors.
+	//
+	// A read cannot identify an addition to a counter, a deletion, or an append to a key that already has a value. If
+	// such an update survives a crash that was allowed to lose it, its later loss can go unnoticed. In a counter at the
+	// level eventual, recent additions that survived can also hide the loss of an old one.
 	MayLose time.Duration
 	// DirtyReads lets a server show an update while it is still saving it. A crash within a second of such a read may
 	// then lose the update, unless it was acknowledged. MayLose includes this, and the same models can have it.

@@ -5,6 +5,9 @@
 //
 // A server gets a [model.Request] and answers with a [model.Reply]; package model describes both for each model.
 // Written values are unique. Each run ends with final reads from every server; see [harness.FinalReads].
+//
+// The workloads accept a log whose positions start at 1, and a re-entrant lock. The command schism check accepts
+// neither, so it can reject the exported history of a valid run.
 package services
 
 import (
@@ -33,6 +36,9 @@ type Workload struct {
 	//	bank         transfer, read                    the accounts a, b, c and d must begin with 100 each
 	//	mutex        acquire, release                  the owner is the client that asks; it may be re-entrant
 	//	list-append  txn                               reads of lists and appends to them, as one transaction
+	//
+	// An addition to a counter may return the new sum. An acquire may return a fencing token, which grows with each new
+	// holder. A re-entrant lock may need one release for each acquire, or a single release for all of them.
 	Model string
 	// Level is the guarantee that the system gives. The default is "linearizable", or "strict-serializable" for
 	// list-append. These are for systems that answer reads from the state of any server:
@@ -41,7 +47,10 @@ type Workload struct {
 	//	eventual     the servers converge, and keep every acknowledged update; any write to a key may win
 	//	convergent   the servers converge, but may lose updates
 	//
-	// docs/guides/workloads.md lists all levels.
+	// docs/guides/judging.md describes the other levels.
+	//
+	// The three levels above depend on the final reads, so their runs have no verdict under System.SafetyOnly. At the
+	// level total-queue, a run has no verdict if the time for the final reads ends before the queue is empty.
 	Level string
 	// Promises states the guarantees by class of faults, for a system whose guarantees weaken under harsher faults. A
 	// run is judged by the first promise that covers its faults. Faults beyond the last promise are left out of the
