@@ -10,6 +10,9 @@ import (
 
 // CodeCoverage counts how often each statement of whole programs has run, in all their processes. It can be stored as
 // JSON. The zero value is empty.
+//
+// The counts of a process survive a simulated crash. They are lost if the process dies during its initialization, or
+// from a fatal error of the Go runtime. In a sharded hunt, pass --coverprofile to each shard and to merge.
 type CodeCoverage struct{ profile cover.Profile }
 
 // Add adds the counts of other, which may be nil.

@@ -176,6 +176,9 @@ func seeingElections(setUp func(*Run) System) func(*Run) System {
 //
 // Each fault hits one of the given files, or any if there are none. A name that ends with "*" means the last file that
 // begins so, such as "data/wal-*". DamagedFiles panics if y.Assumes lists nemesis.TakesDurable or TakesProcesses.
+//
+// Even a careful server can fail this scenario, because a damaged record at the end of a log looks like a write that a
+// crash has interrupted. The server discards that record, and may thereby forget a vote that it had synced.
 func DamagedFiles(name string, y System, files ...string) *Scenario {
 	if y.Assumes&(nemesis.TakesDurable|nemesis.TakesProcesses) != 0 {
 		panic("scenarios: DamagedFiles needs a system that assumes neither durable files nor lasting processes")
