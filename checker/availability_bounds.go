@@ -32,6 +32,10 @@ type Availability struct {
 	// servers, or for a primary with one backup. The default scenarios then end by taking servers down in turn. The
 	// number holds for the largest of System.Sizes; smaller clusters need a majority. It needs no other field, and
 	// must not come from System.Setup.
+	//
+	// In each turn, a write must succeed within five times the longer of Bounds.Leader and Bounds.Answer. If the Bounds
+	// have no Baseline, the limit is the sum of the two. Bounds.Converge limits the time that the servers get to catch
+	// up before a turn.
 	MayBeDown int
 	// BareQuorum is MayBeDown for any minority, and promises more: the other servers need no time to catch up first.
 	// The scenario bare-quorum then ends with a minority that never returns, so no probe or judge may need them all.

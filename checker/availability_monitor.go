@@ -21,6 +21,10 @@ const ServiceCheck = "service"
 //	service-steady  to keep its leader
 //	service-lag     to apply a committed entry on each follower within Availability.Lag
 //
+// The deadlines hold only once the messages that earlier faults have delayed no longer arrive; see [sim.Timeliness]. A
+// lost message between a follower and its leader waives service-lag. A lost message between the client and the core
+// waives service-answer. With a Baseline, so does a lost message within the core.
+//
 // A leader that is impaired, for example by a slow disk or a lossy link, may still hold a quorum. Then the core cannot
 // replace it, and owes nothing. If the membership changes, the core must be a quorum of each membership that a server
 // uses.
