@@ -11,6 +11,17 @@ import (
 
 // StallGoroutine stops one goroutine in each of the servers, which must be whole programs, when it next reaches a
 // place. It is a failpoint that needs no change of the program. [Recover] ends it, and so does the end of the process.
+//
+//	stall goroutine n2 at store.go:31 from apply.go:7 pass 3 for 1s then crash
+//
+// The fault has these options:
+//   - "from apply.go:7" stops the goroutine only if the call came from that line.
+//   - "pass 3" stops a goroutine only when the place is reached for the third time.
+//   - "then crash" crashes the process before the goroutine continues.
+//   - "draw 7", instead of "at store.go:31", picks a random place with the seed 7. The shrinker writes the picked place
+//     into the case.
+//
+// The checks of availability treat a server as faulty while one of its goroutines is stalled.
 type StallGoroutine struct {
 	Target Target
 	Stall  sim.Stall

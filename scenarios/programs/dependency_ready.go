@@ -61,6 +61,9 @@ func redisModule() map[string]string {
 //
 // It logs each command as it arrives, also from a script, with the first 80 bytes of each argument: "RPUSH sent 7".
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.
+//
+// Scripts lack the Lua libraries bit, struct and cmsgpack. The replies are tested against those of a real Redis, which
+// are recorded in testdata/redis/answers.txt.
 func RedisDependency() Dependency {
 	return Dependency{Host: "redis", standsInFor: "Redis", module: redisModule(),
 		Program: Program{Package: ".", Log: Log{Show: `^(failover|the key|DEL|unsupported) `}}}
@@ -70,6 +73,8 @@ func RedisDependency() Dependency {
 // to a second. So an acknowledged write can be lost, and a lock with it. Strings, lists, hashes, sets and sorted sets
 // are replicated; a key of another type ends the run. The log still has the lost commands, so an item that is done
 // again needs Lease.MayRepeat. WAIT lets the replica catch up.
+//
+// A failover in which two primaries are active at once is not simulated.
 func RedisFailoverDependency() Dependency {
 	d := RedisDependency()
 	d.Program.Args = []string{"-lag=1s"}

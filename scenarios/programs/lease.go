@@ -29,6 +29,12 @@ import (
 // The wall clocks of the servers are 1.1 ms apart, so that identities that are derived from the time differ. The
 // offsets that faults give these clocks excuse nothing. If the servers rely on synchronized clocks, add
 // nemesis.TakesWall, TakesRate and TakesRunning to System.Assumes.
+//
+// The default scenario late-request delays a request of the holder until another server has taken the lease. These
+// lines do the same in a schedule of your own:
+//
+//	0s after holder-request#2 hold leader -> d1
+//	0s after holder-overtaken release all -> d1
 type Lease struct {
 	// Duration is the time after which a lease expires unless it is renewed. The default faults scale with it. If
 	// waiting servers seldom try to take the lease, add the time between two attempts. A second trial run crashes the
