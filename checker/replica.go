@@ -31,7 +31,8 @@ type Replica interface {
 	FirstPosition() Position
 	// LastPosition is the highest position of the log, whether it is durable or not.
 	LastPosition() Position
-	// CommittedPosition is the highest position that the server knows to be committed.
+	// CommittedPosition is the highest position that the server knows to be committed. It must count only
+	// entries that EntryAt returns: if a library has committed entry 9 but not handed it out yet, the result is 8.
 	CommittedPosition() Position
 	// AppliedPosition is the highest position that the server has applied to its state.
 	AppliedPosition() Position

@@ -19,6 +19,15 @@ import (
 //
 // Holds and Sees have defaults for the operations of [Set] and [KV]. Sees also has one for the ready workloads of sets,
 // and of keys that are only read and written. Updates are the operations that the Service does not declare read-only.
+//
+// With the defaults for KV, a put must win over the puts that its server had already acknowledged. If ReadYourWrites is
+// AnyServer, a put must also win over the earlier puts of its session. Of any other two puts, either may win. A sum,
+// such as the value of a counter, does not show which updates it contains, so check a sum with System.Judge.
+//
+// The servers get at least the time Bounds.Converge to agree. If a run ends sooner while they still differ, it has no
+// verdict. In a run with busy clients, a system that sets both Bounds.Converge and a Baseline gets at most five times
+// Bounds.Converge. Servers that have crashed for good are not compared, so an update that only they hold counts as
+// lost. The rules of this paragraph also apply to System.Decisions.
 type Eventual struct {
 	// State returns the replicated data of a server as a list of items, in any order: the elements for Set, and
 	// "key=value" for KV. Leave out data that need not become equal. A run continues until all states are equal and
