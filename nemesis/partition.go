@@ -12,7 +12,7 @@ import (
 var partitionFaults = family{"Partitions", []form{
 	{"split", (*parser).split, []example{
 		{"split {n1 n2} | {n3 n4 n5}", "no messages between the groups", github2018},
-		{"split {n1 n2} | rest", "the same, with all other servers as the last group", github2018},
+		{"split {n1 n2} | rest", "cuts n1 and n2 off from all other servers", github2018},
 		{"split leader+1 | rest", "cuts the leader and one other server off from the rest", relateIQ},
 	}},
 	{"isolate", func(p *parser) Fault { return Isolate{p.target()} }, []example{
@@ -31,8 +31,8 @@ var partitionFaults = family{"Partitions", []form{
 		{"ring all", "each server reaches a different majority of the servers", cloudflare2020},
 	}},
 	{"cut", func(p *parser) Fault { from, to := p.arrow(); return Cut{from, to} }, []example{
-		{"cut n1 -> n3", "nothing arrives on this link", mnesiaEC2},
-		{"cut n2", "the same for all links of n2, in both directions", mnesiaEC2},
+		{"cut n1 -> n3", "nothing that n1 sends reaches n3", mnesiaEC2},
+		{"cut n2", "cuts all links to and from n2", mnesiaEC2},
 	}},
 	{"mend", func(p *parser) Fault { from, to := p.arrow(); return Mend{from, to} }, []example{
 		{"mend n1 -> n3", "undoes all cuts of this link", ""},

@@ -13,18 +13,18 @@ import (
 var ruleFaults = family{"Messages", []form{
 	{"rule", (*parser).rule, []example{
 		{"rule drop AppendEntries from n1 to * for 200ms",
-			"loses all messages of this kind for 200 ms", etcd3462},
+			"loses all AppendEntries messages from n1 for 200 ms", etcd3462},
 		{"rule drop * with entries from leader to * for 5s",
 			"loses all messages with log entries or snapshots; heartbeats and votes pass",
 			smallMTU},
 		{"rule delay *Response by 1s from * to * share 50% count 9",
 			"delays each matching message by 1 s with a chance of 50%, at most 9 times", keeperAcks},
 		{"rule duplicate RequestVote by 1s from * to *",
-			"each message of this kind arrives again after 1 s", etcd14890},
+			"each RequestVote message arrives again after 1 s", etcd14890},
 		{"rule truncate * from n1 to n2 count 1",
 			"in a whole program, the connection ends after a random part of the next write", ec2Resets},
 		{"rule truncate * from n1 to n2 for 2s",
-			"the first write is cut short, and so is each later write that is the longest so far", ec2Resets},
+			"for 2 s, the connection ends in the middle of each write that is the longest so far", ec2Resets},
 	}},
 	{"clear rules", func(*parser) Fault { return ClearRules{} }, []example{
 		{"clear rules", "ends all rules", ""},

@@ -128,6 +128,9 @@ type Protocol struct {
 	// Marks has the text of the story for each mark of the machines that belongs there: for "log-truncated" it is
 	// "removes entries that its leader does not have". If it is nil, explanations show the names of all
 	// marks, and stories the decisions with which a server begins or ceases to lead; see [sim.Effects.Decide].
+	//
+	// If the machines record the mark "leader-elected" themselves, list it here or in MarkNames. The world then records
+	// neither that mark nor "leader-stepped-down". Otherwise the first election may count twice.
 	Marks map[string]string
 	// Messages lists the kinds of the messages between servers; faults can drop, delay and repeat each kind.
 	// Replication lists the kinds that carry log entries: a server that gets none of them can still vote.
