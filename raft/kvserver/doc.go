@@ -17,7 +17,7 @@
 // leader once Raft has confirmed that it still leads, serializable ones by any voter from what it has, and those of
 // keys by learners, too. The leader keeps the time of leases: when it begins to lead it gives each its whole time and
 // some more, or what it had left at its last checkpoint, and asks for its end by the log. Watches go over channels,
-// to any voter. docs/reference/scenarios.md compares all this with etcd 3.7.
+// to any voter.
 //
 // The package judges nothing. A client says what it knows: without a session nothing recognises a write that is asked
 // for twice, so a write whose answer is lost is Unknown, and is asked for again only where a server has said that it
@@ -40,6 +40,26 @@
 //     pass the history through kvspec.WithoutDeposed before kvspec.JudgeLeases.
 //   - Raft.ForwardProposals makes followers pass writes and reads on, instead of naming the leader. It is off by
 //     default, unlike in etcd. Swarms draw it.
+//
+// # Differences from etcd 3.7
+//
+//   - The store has no authentication, and lacks the requests Status, Snapshot and Defragment.
+//   - The quota counts the bytes of the stored changes, whereas etcd counts the pages of its database file. So the
+//     store reaches its quota later, and a compaction frees space without a defragmentation. The judge of histories
+//     accepts ErrNoSpace however much data is stored.
+//   - A server without a leader refuses a request at once. In etcd, the request waits until it times out.
+//   - etcd refuses a watch with the watch ID -1. The store answers with the requested ID, unless another watch has that
+//     ID, and gives no reason.
+//   - A transaction can put a key, and also delete an open-ended range that contains the key. That can crash etcd or
+//     lose the key (etcd 22376). The store accepts the transaction, and sends two watch events for the key. The checks
+//     would report those events, so no scenario generates such a transaction.
+//   - etcd lets a nested transaction delete a key that an earlier one in the same request has put (etcd 16380). The
+//     store rejects that request with ErrDuplicateKey.
+//
+// Joint consensus can change several members at once, but the scenarios use it only to replace one server.
+//
+// A server takes a corrupted last entry of its log for an interrupted write, and drops the entry even if it was synced.
+// If an earlier entry is corrupted, the server refuses to start.
 //
 // # Checked rules
 //

@@ -45,6 +45,12 @@
 //   - ZOOKEEPER-4026: 3.8.0 returns no stat for a create in a multi.
 //   - ZOOKEEPER-2623: 3.8.0 mishandles a check outside a multi. This store answers Unimplemented.
 //
+// # Differences from ZooKeeper 3.9
+//
+// The store supports only the requests of package zkapi. It has no quotas, SASL, TLS, read-only mode or local sessions.
+// It also lacks a race that ZooKeeper's source shows: if a znode expires and a client creates a new one at the same
+// path, ZooKeeper can delete the new znode by mistake.
+//
 // # Checked rules
 //
 // In the built-in scenarios, a reference implementation executes the committed log, and each reply is compared with
