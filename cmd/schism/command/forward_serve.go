@@ -23,6 +23,10 @@ import (
 // take their names and their cases. The test starts in the folder of its package, as under go test. The subcommand,
 // and so each run, works in the folder of the caller.
 //
+// For a scenario that is not built in, the command looks for the nearest such test in the Git repository or module. It
+// builds the test with the build tags that the test's file needs. If the test does not compile, or ends before it calls
+// Test, the exit code is 2.
+//
 // Under go test, the test is skipped unless a subcommand follows -args.
 func Test(t *testing.T, table scenarios.Table) {
 	t.Helper()
