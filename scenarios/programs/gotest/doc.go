@@ -9,6 +9,31 @@
 // dependencies, whose files are read on demand. A file that is opened may have up to 512 MiB. Each was
 // modified on 2 January 1980, and has the permissions 644, or 755 if it is a directory or executable.
 //
+// The simulated date is the day after the last commit, or 2027-01-15 if there is no commit. With half of the seeds, the
+// clock starts just before the end of a minute or a day. If a failure depends on the starting time, the report's line
+// "needs" gives that time.
+//
+// Code in the standard library is never delayed, even when the tested package is part of that library.
+//
+// # Results
+//
+// Each subtest has its own result. With -json, each test appears once, and fails if any of its seeds has failed. Tests
+// that fail for the same cause share one report, unless -v is set.
+//
+// A test hangs if it is still running when its -timeout expires in virtual time. A deadlock is reported as a hang if a
+// ticker keeps waking some goroutine.
+//
+// A test is "not simulated" if it needs cgo or makes an unsupported call. A test also gets this result if it looks for
+// a program or server outside the simulation, and then skips itself or fails with every seed. So does a test that
+// relies on finalizers or counts allocations, and fails with every seed.
+//
+// By default, a failed assertion or a leak is only a warning if it needs a delay of 100 ms or more. It is also a
+// warning if it needs one of the test's timers to expire during a delay. With an explicit -delay, both fail the test. A
+// delay never excuses a panic, a data race, a deadlock or a hang.
+//
+// By default, a leak fails its test if the goroutine waits for a lock, or if the leak disappears in a run without
+// forced switches and delays. The next section has the exceptions.
+//
 // A test that fails in each of at least five seeds, or hangs in the first three, is run once under the real go test.
 // If it has looked for a real file, program or server, that needs an explicit -plain.
 //
@@ -86,6 +111,11 @@
 // A call without its -race, -tags or -env leaves them out. A failure in a variant counts as in a seed. But if the case
 // has brought other flags than the call has, other failed checks, leaks and hangs than its own are ignored.
 //
+// A case is also left out if -run, -skip, -seed, -shard or build tags exclude it, or if its test skips itself. The
+// summary of the package counts these cases. A regression case that names a missing test or function is stale, and the
+// exit code is 1, as it is for a malformed file. If a regression case cannot run for another reason, the exit code is
+// 3. For example, a known failure may end the test too early, or the file may be in a subfolder of testdata/schism.
+//
 // Usually only the first failure of a subtest in a run counts. After a known one, the next counts too. Leaks are not
 // looked for in a run with a failure, even if that is known.
 //
@@ -105,6 +135,9 @@
 //
 // A file with "symptom not simulated" records that its test and the subtests of that cannot be simulated. It needs only
 // the first four lines. The test TestMain stands for a package whose tests cannot start.
+//
+// A test that is recorded as not simulated still runs, and fails the call if it panics. Once the test passes, -save
+// removes the record. Without -save, the command never changes the files in testdata/schism.
 //
 // # Frameworks
 //
