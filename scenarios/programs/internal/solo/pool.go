@@ -17,7 +17,11 @@ import (
 // Pool makes the same runs as [Run], but begins them in prepared processes. All its runs must have the same Binary,
 // Mounts, CPUTime and MaxSteps. The zero value is ready, and is safe for concurrent runs.
 //
-// docs/contributing/program-internals.md describes the method.
+// If a package is slow to initialize, its template runs the initialization before it is forked. The pool starts a fresh
+// process whenever a copy could behave differently. For example, an init function that reads os.Args would have seen
+// the template's arguments.
+//
+// docs/contributing/program-internals.md has an overview.
 type Pool struct {
 	mu    sync.Mutex
 	shelf shelf
