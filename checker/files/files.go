@@ -34,6 +34,7 @@ type Options struct {
 	// Initial is the state before the first operation, such as "0" or "a=10 b=20"; "" is the empty state.
 	Initial string
 	// Steps bounds each search; 0 is DefaultSteps.
+	// A bound on steps, unlike one on time, gives the same verdict on every computer.
 	Steps int
 	// Fields maps the fields of the file, as [record.ParseFields] reads it, such as "key=path,output=reply.data".
 	Fields string
@@ -49,6 +50,12 @@ type Options struct {
 }
 
 // Judge judges the history in a file, in the folder of a Jepsen run, or in a report of etcd's robustness tests.
+//
+// In the folder of a Jepsen run, Judge reads history.edn, or else history.json, history.txt or jepsen.log.
+//
+// Judge replays a report of etcd revision by revision, and uses the reads and watch events to work out which timed-out
+// writes took effect. It also checks compactions and reads of past revisions. It counts the lines of the report as if
+// its files were joined into one, in the order of their names.
 func Judge(fsys fs.FS, name string, o Options) (*Result, error) {
 	names, err := historyFiles(fsys, name)
 	if err != nil {

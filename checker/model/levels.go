@@ -49,6 +49,10 @@ func (m Model) Levels() (names []string) {
 // level, or if the amounts in the history add up to more than 63 bits.
 //
 // If the history has final reads, see [Request].Server, then every level but "convergent" includes "eventual".
+//
+// At the levels that come from Jepsen, the verdict is unknown if there is an object that no client reads. It is also
+// unknown if a queue lacks elements that timed-out dequeues could have taken. A queue with a drain is hard to judge if
+// a value is enqueued more than once, or if the level is "osc" or "sequential".
 func (m Model) JudgeLevel(history []sim.Op, initial, level string, o checker.Options) (checker.Report, error) {
 	hasFinals := m.hasFinalReads(history)
 	if slices.Contains(m.finalLevels(), level) || level == eventual && m.Name == "counter" && hasFinals {

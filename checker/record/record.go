@@ -17,6 +17,45 @@
 // Files may be packed by gzip, be in UTF-16, and have any line ends or a title before the data. An ambiguous file is
 // refused, with the line, the cause and a remedy. The size of an operation, its nesting and the size of a file are
 // bounded.
+//
+// A file may contain comments that begin with ";", "//" or "# ". Its operations may be wrapped in a list, as in
+// {"history": [...]} or (def h [...]). Calls and returns may be on separate lines, and Go's omitempty may have left
+// fields out.
+//
+// # Values
+//
+// The number 41 equals 41.0. The order of the elements in a map or a set does not matter, and an empty string means "no
+// value". An operation that is written as one string, such as "write x 41", has no types. The models counter and bank
+// read the string "41" as a number.
+//
+// # Jepsen histories
+//
+//   - In old logs, whose lines contain "jepsen.util - ", :fail has a second meaning. A compare-and-set that ends with
+//     :fail and has no error shows that the register did not hold the expected value.
+//   - If the :value of every call is a pair such as [x 1], each pair is a key and a value. If only some calls have a
+//     pair, each pair is a single value.
+//   - The lines of the process :nemesis are faults. So are the lines of other processes that have a name instead of a
+//     number, unless they call operations such as read or write.
+//   - The lines must be in the order of their events. A file is refused if its :time fields contradict that order. A
+//     return may be logged up to a second out of order.
+//   - An :ok line must have the same key and the same written values as its :invoke line. Where the :invoke line has
+//     nil, the :ok line may fill in a value.
+//
+// # JSON Lines
+//
+//   - An operation never returned if its field "return" is missing, null or the largest int64. The numbers -1 and 0
+//     mean the same if they are less than the time of the call.
+//   - The output may be an object with the result in its field "value", and with the optional fields "status", "ok",
+//     "found" and "error".
+//   - A failed compare-and-set can record the value that it found, as in {"ok": false, "value": 3}. This form is not
+//     available if the stored values are themselves objects with such fields.
+//   - A transaction has the list of its steps in "input". Its "output" repeats the list with the results of the reads,
+//     as in [["r", "x", [1, 2]], ["append", "y", 1]].
+//   - A line without a client or an operation, such as {"at": 30, "note": "split 2|3"}, describes a fault.
+//
+// To show for how long a stale value had been out of date, a report needs times in a known unit. Jepsen's :time counts
+// nanoseconds. In JSON Lines, write the times in ISO 8601, or add the times of the call and the return in seconds, as
+// in "seconds": [0.2, 0.3].
 package record
 
 import (

@@ -57,6 +57,33 @@ type Txn struct {
 }
 
 // Anomaly is a contradiction between transactions.
+//
+// Every level forbids these anomalies:
+//   - unwritten-value, duplicate-element, incompatible-order and reordered-appends: no order of the writes could have
+//     produced the result of a read.
+//   - divergence and lost-append: the final reads differ between servers, or lack an acknowledged append.
+//   - G0: transactions overwrite each other's writes in a cycle. For example, T1 overwrites T2 on one key, and T2
+//     overwrites T1 on another key.
+//
+// [ReadCommitted] also forbids these:
+//   - G1a: a transaction read a value from a transaction that aborted.
+//   - G1b: a transaction read a value from a transaction that went on to overwrite the value.
+//   - G1c: transactions read or overwrite each other's writes in a cycle.
+//   - future-read: a transaction read a value that it wrote only later.
+//
+// [SnapshotIsolation] also forbids these:
+//   - internal: a read contradicts an earlier step of its own transaction, for example by missing a write.
+//   - lost-update: T1 read a key, T2 changed the key, and T1 then overwrote that change.
+//   - G-single and G-nonadjacent: a transaction did not read from a single snapshot.
+//   - no-order: no order of the writes explains all the reads together.
+//
+// [Serializable] also forbids G2, a cycle that snapshot isolation allows. For example, each of two transactions misses
+// the other's write.
+//
+// The suffix "-process" means that one client's transactions took effect out of order. The suffix "-realtime" means
+// that T1 ended before T2 began, but T2 took effect first. [NamedLevels] has the levels that forbid these anomalies.
+//
+// As in Elle, a transaction with an unknown outcome counts as committed once a read shows one of its writes.
 type Anomaly struct {
 	// Name is the name in the literature: "G0", "G1a", "G1b", "G1c", "G-single", "G-nonadjacent" or "G2". A cycle that
 	// needs the order within processes has the suffix "-process", and one that needs the order in time "-realtime".
