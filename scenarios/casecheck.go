@@ -54,6 +54,13 @@ type CaseResult struct {
 // all these runs are valid, whatever their digests are. With strict, it is stale if its own run has changed or if it is
 // weakened. Every other case is run once, and is stale if the run has changed.
 //
+// The shrunk run and the original run each have variants. A run with up to 32 faults and operations has 150 variants.
+// They change the seed, drop the pins, or scale the gaps between events to between 75 and 300 %. A larger run has 50
+// variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
+//
+// A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
+// variants, the case has no verdict.
+//
 // Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
 func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
 	result, _, err := k.check(ctx, strict)

@@ -23,6 +23,13 @@ type ShrinkOptions = shrink.ShrinkOptions
 
 // ShrinkBudget returns the options with which tests and the subcommand ci shrink a failure of s: 3000 runs, or fewer if
 // the system has a Cost, and 20 million events.
+//
+// The number of runs is divided by System.Cost, but is at least 300. The subcommand shrink takes its limits from --runs
+// and --events. With the same limits, a failure shrinks to the same case on every computer.
+//
+// Shrinking also stops when it is interrupted or its time runs out, and then returns the smallest case so far. The time
+// limit is --time for shrink, and --shrink-time for ci. A test may use a third of the time that remains until it times
+// out.
 func ShrinkBudget(s *Scenario) ShrinkOptions { return shrink.Budget(s) }
 
 // Shrunk is the result of [Shrink]. Its fields are:

@@ -70,6 +70,13 @@
 // A rerun calls System.Setup again and does not change the original run or its digest. A run has at most 12 reruns
 // for each kind of obligation.
 //
+// # Editing a case
+//
+// A line in the section "pins" sets the outcome of random choices. For example, "loss n1 n2 since 3.2s times 2 = 1"
+// makes the network lose two messages from n1 to n2, starting at 3.2 s. If the section "interruptions" is missing, the
+// seed decides where goroutines are switched or delayed. The subcommand save keeps comments, and sections of your own
+// such as "notes.txt".
+//
 // # Cases of schema 1
 //
 // Such files can still be replayed, and the subcommand save rewrites them as schema 2. An old failure that now passes
