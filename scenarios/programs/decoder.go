@@ -10,6 +10,10 @@ import (
 // that is not recognized, or for protobuf messages whose type is not found. It is called only in runs that are
 // explained or traced, and cannot change them.
 //
+// The built-in decoders recognize HTTP/1, HTTP/2, gRPC, the Redis protocol, net/rpc, JSON-RPC and the transport of
+// hashicorp/raft. They also decode JSON, gob, msgpack and protobuf, but neither TLS nor compressed data. Set
+// Cluster.Decoder to add a decoder of your own.
+//
 // The built-in decoders take the names of protobuf fields from the descriptors in the sender's binary. A message of
 // gRPC has the type that its method declares. Any other message is named only if it has at least four fields, and fits
 // exactly one type. If a protocol answers in order, its replies are shown without their requests once some bytes could
