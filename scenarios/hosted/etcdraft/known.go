@@ -7,6 +7,14 @@ import (
 )
 
 // The reasons of the known findings.
+//   - singleServerRead: after a power loss, the only server of a cluster restarts with an old commit index, and serves
+//     a stale read.
+//   - leaseRead: an isolated leader still trusts its lease, and serves reads after a new leader has committed entries.
+//     This happens even without clock drift.
+//   - electionDeadlock: only some servers learn that a membership change is committed, and afterwards no server can win
+//     an election.
+//   - overtakenChange: a server receives a snapshot while a committed membership change is waiting to be applied. The
+//     server then applies that older change on top of the snapshot.
 const (
 	singleServerRead = "https://github.com/etcd-io/raft/pull/105"
 	leaseRead        = "https://github.com/etcd-io/raft/issues/166"
