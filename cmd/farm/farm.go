@@ -28,6 +28,12 @@
 //     runs stay, but the cases and the full list of findings of that time can be missing. JetStream's setting
 //     "sync_interval: always" prevents this.
 //
+// # Data in NATS
+//
+// A hunt with the name "nightly" uses the subjects "schism.nightly.>". To remove its data, delete the streams
+// schism_nightly_queue and schism_nightly_state, and the object store schism_nightly. The data grows with the number of
+// findings, and not with the number of passing runs.
+//
 // # Limits
 //
 // A task has at most 5,000 seeds, and a hunt has at most 5,000 open tasks.
