@@ -20,6 +20,7 @@ var known = []scenarios.KnownFinding{
 		Reason: unreported},
 	{ID: "liveness-leader", Subkind: checker.Stuck, Marks: []string{markReconfigures}, If: candidateIsIgnored,
 		Reason: unreported},
+	// If TrailingLogs is small, a follower can panic after it receives a snapshot that is older than its state.
 	{ID: "panic:raft.(*Raft).processLogs", NodeMarks: []string{markRegresses}, Reason: unreported},
 	// A follower that fails to store entries just after a truncation still counts the removed ones, and leaves a gap.
 	{ID: "panic:raft.NewRaft", Detail: "log not found", NodeMarks: []string{markTruncated, markAppendFails},
