@@ -133,11 +133,42 @@ type ballot struct {
 func (t *causalTrace) traceElection(e *event, reign sim.Reign) {
 	text := fmt.Sprintf("leads %s %d", t.Words.reign, reign)
 	if voters := t.voters[ballot{reign, e.Node}]; voters != nil {
-		text += " with votes cast by " + t.count(voters)
+		text += t.describeVotes(e, reign, voters)
 	} else if members := t.voters[ballot{reign, 0}]; members != nil {
 		text += ", entered by " + t.count(members)
 	}
 	t.changes = append(t.changes, change{reignLed, e.seq, e.Node, uint64(reign), uint64(reign), text})
+}
+
+// describeVotes describes the votes with which a server has begun to lead in the event e. It counts only those that can
+// have arrived, as the server itself does. If all five servers vote for a candidate that wrongly leads after the second
+// vote, "5 of 5" would hide the bug.
+func (t *causalTrace) describeVotes(e *event, reign sim.Reign, voters []sim.NodeID) string {
+	var arrived, missing []sim.NodeID
+	for _, voter := range voters {
+		votes := t.changesOf(reignVoted, uint64(reign), voter)
+		if voter == e.Node || len(votes) == 0 || t.hasHeard(e, voter, votes[0].seq) {
+			arrived = append(arrived, voter)
+		} else {
+			missing = append(missing, voter)
+		}
+	}
+	if len(arrived) == 0 || len(missing) == 0 {
+		return " with votes cast by " + t.count(voters)
+	}
+	return fmt.Sprintf(" with votes cast by %s (it has not received the %s of %s)", t.count(arrived),
+		printable.Plural(len(missing), "vote", "votes"), harness.Names(missing))
+}
+
+// hasHeard reports whether the node of e has received, in e or before, a message that sender sent in the event since or
+// later.
+func (t *causalTrace) hasHeard(e *event, sender sim.NodeID, since uint64) bool {
+	for ; e.seq > since; e = &t.Events[e.Before] {
+		if e.from == sender && e.SentBy >= since {
+			return true
+		}
+	}
+	return false
 }
 
 // traceApplied records the entries that a server has compacted, applied, or restored from a snapshot.
