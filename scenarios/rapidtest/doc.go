@@ -11,5 +11,5 @@
 // [Case], [Schedule], [ScheduleOf], [Partition], [Fault] and [Workload], and pass it to [CheckCases].
 //
 // rapid prefers small numbers, which here would mean few and short faults. These generators therefore take only a seed
-// from rapid, and draw from it evenly. rapid cannot shrink their values.
+// from rapid, and draw from it evenly. rapid cannot shrink their values, so -rapid.shrinktime has no effect.
 package rapidtest

@@ -12,7 +12,8 @@ import (
 )
 
 // Fuzz makes f a fuzz test of s. Each input is three numbers, which select a seed, so every input is a valid run.
-// Without -fuzz, the test runs the seeds 1 to 10 and the inputs in testdata/fuzz.
+// Without -fuzz, the test runs the seeds 1 to 10 and the inputs in testdata/fuzz. Code coverage does not help the
+// fuzzer to find better inputs, because a small change to an input gives an unrelated run.
 //
 // It obeys the options and variables of [scenarios.Hunt]; their seeds replace the first ten. Use -fuzztime to bound the
 // time.

@@ -155,6 +155,7 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 	} else if seeds, err = scenarios.CommitSeeds(g.commit, count); err != nil {
 		return nil, err
 	}
+	// Each shard is judged alone. A shard that misses a planted bug fails, even if another shard finds the bug.
 	g.seeds = seeds.Shard(g.shard)
 	if err := g.readCorpus(); err != nil {
 		return nil, err
