@@ -56,7 +56,7 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 			if c.SeedsGiven {
 				return false
 			}
-			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time}
+			p := property{draw: draw, try: try, drawsCases: cases != nil, start: time.Now(), limit: c.Time}
 			rapid.Check(continuing{t, &p}, p.run)
 			if p.note != "" {
 				t.Cleanup(func() { // after the report
@@ -98,8 +98,12 @@ func (c continuing) Errorf(format string, args ...any) {
 	}
 	c.Fail()
 	c.property.note = headline
-	if seed := rapidSeed.FindString(message); seed != "" {
+	if seed := rapidSeed.FindString(message); seed != "" && c.property.drawsCases {
 		c.property.note += "; " + seed + " repeats its draws"
+	}
+	if file := rapidFile.FindStringSubmatch(message); file != nil {
+		c.property.note += "\nrapid keeps its random numbers in " + file[1] +
+			"\nit tries that file first when the test runs again; you can delete the file, and should not commit it"
 	}
 }
 
@@ -107,12 +111,16 @@ func (c continuing) Errorf(format string, args ...any) {
 var (
 	rapidFailure = regexp.MustCompile(`^\[rapid\] failed after \d+ tests`)
 	rapidSeed    = regexp.MustCompile(`-rapid\.seed=\d+`)
+	rapidFile    = regexp.MustCompile(`-rapid\.failfile=("[^"]+")`)
 )
 
 // property is the function that rapid checks, with its state.
 type property struct {
 	draw func(*rapid.T) testconfig.Trial
 	try  func(testconfig.Trial) error
+	// drawsCases is set if a generator draws whole cases. Only then is rapid's seed worth printing, since the failing
+	// run has no value of SCHISM_SEED.
+	drawsCases bool
 	// limit bounds the real time since start, 0 is no bound. skipped counts the calls after it.
 	start   time.Time
 	limit   time.Duration

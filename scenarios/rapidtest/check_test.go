@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -120,6 +121,22 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 				t.Errorf("%v with %s: want a failure with %q:\n%s", args, way, want, again)
 			}
 		}
+	}
+}
+
+func TestFailureHasOneSeedAndNamesRapidsFile(t *testing.T) {
+	dir := t.TempDir()
+	out, _ := child(t, dir, "TestChildCheck")
+	files, _ := filepath.Glob(filepath.Join(dir, "testdata", "rapid", "*", "*.fail"))
+	if len(files) != 1 || !strings.Contains(out, filepath.Base(files[0])) {
+		t.Errorf("want the name of rapid's one file, %q:\n%s", files, out)
+	}
+	seeds := slices.Compact(regexp.MustCompile(`(?i)seed=\d+`).FindAllString(out, -1))
+	if len(seeds) != 1 {
+		t.Fatalf("want one seed, got %q:\n%s", seeds, out)
+	}
+	if again, _ := child(t, dir, "TestChildCheck", "-rapid.seed=99"); !strings.Contains(again, seeds[0]) {
+		t.Errorf("want %s again, from rapid's file:\n%s", seeds[0], again)
 	}
 }
 
