@@ -63,20 +63,20 @@ func (p *program) find(name string) (*scenarios.Scenario, error) {
 	return nil, err
 }
 
-// staleCase returns the first difference between the run of the case and the one that was kept, "" if there is none. It
-// fails if the run has no verdict: a search for a smaller case would end with nothing.
-func staleCase(file string, kept *scenarios.Case) (string, error) {
+// staleCase runs a case. It returns the report, and the first difference between this run and the one that was kept, ""
+// if there is none. It fails if the run has no verdict: a search for a smaller case would end with nothing.
+func staleCase(file string, kept *scenarios.Case) (*scenarios.Report, string, error) {
 	report, err := kept.Run(scenarios.Options{Story: true})
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("%s: %w", file, err)
+		return nil, "", fmt.Errorf("%s: %w", file, err)
 	case report.Verdict == checker.Unknown:
-		return "", fmt.Errorf("%s: the run has no verdict: %s", file, report.Reasons())
+		return nil, "", fmt.Errorf("%s: the run has no verdict: %s", file, report.Reasons())
 	}
 	if mismatches := kept.Drift(report); len(mismatches) > 0 && kept.Expect != "" && !kept.Regression() {
-		return mismatches[0], kept.Repeats(report)
+		return report, mismatches[0], kept.Repeats(report)
 	}
-	return "", nil
+	return report, "", nil
 }
 
 // caseTarget is the destination of a case: a file, or stdout.

@@ -84,6 +84,16 @@ func (g *guard) runs() (runs int) {
 	return runs
 }
 
+// caseRuns returns the number of runs that checked the saved cases. A regression case takes many runs.
+func (g *guard) caseRuns() (runs int) {
+	for _, c := range g.Checks {
+		if c.File != "" {
+			runs += c.Runs
+		}
+	}
+	return runs
+}
+
 // conclude completes the result once all work is over.
 func (g *guard) conclude() {
 	g.Title = "ci"
@@ -110,6 +120,9 @@ func (g *guard) conclude() {
 		g.Remarks = append(g.Remarks, stoppedEarly)
 	}
 	times := speed(g.runs(), max(g.Wall, 1).Seconds())
+	if saved := g.caseRuns(); saved > 0 { // the verdict counts only the fresh runs
+		times += fmt.Sprintf(" (%d fresh, %d to check the saved cases)", g.runs()-saved, saved)
+	}
 	if g.shrunk > 0 {
 		times += fmt.Sprintf("; %.1f s more to shrink %s and to save the cases", g.saving.Seconds(),
 			printable.Count(g.shrunk, "failure"))

@@ -43,7 +43,7 @@ func (p *program) newExplain() *cobra.Command {
 				return explainID(c.OutOrStdout(), args[0], err)
 			}
 			if err == nil && shrink && namesCase(args[0]) {
-				_, err = staleCase(args[0], kept)
+				_, _, err = staleCase(args[0], kept)
 			}
 			remark := ""
 			if err == nil && shrink {
@@ -92,7 +92,7 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	report, slice, err := kept.Explain()
 	end()
 	if errors.Is(err, scenarios.ErrClean) {
-		stale, err := staleCase(kept.Scenario.Name, kept)
+		_, stale, err := staleCase(kept.Scenario.Name, kept)
 		if err != nil {
 			return err
 		}

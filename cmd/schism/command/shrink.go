@@ -42,15 +42,9 @@ func (p *program) newShrink() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if namesCase(args[0]) {
-				stale, err := staleCase(args[0], large)
-				if err != nil {
-					return err
-				}
-				if stale != "" {
-					fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; it is made smaller as it is now\n",
-						p.name, args[0], stale)
-				}
+			original, err := p.originalRun(c.ErrOrStderr(), args[0], large)
+			if err != nil {
+				return err
 			}
 			target := targetOf(output, smallName(args[0], large), c.OutOrStdout())
 			if err := target.check(); err != nil {
@@ -65,7 +59,7 @@ func (p *program) newShrink() *cobra.Command {
 				return err
 			}
 			if file != "-" {
-				if err := p.writeShrunk(c.OutOrStdout(), small, file); err != nil {
+				if err := p.writeShrunk(c.OutOrStdout(), original, small, file); err != nil {
 					return err
 				}
 			}
@@ -85,6 +79,18 @@ func (p *program) newShrink() *cobra.Command {
 	c.Flags().Uint64Var(&o.Events, "events", 0, "stop after this number of events in all runs; 0 is no bound")
 	c.Flags().IntVar(&o.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	return c
+}
+
+// originalRun returns the report of the case that arg names. If that is a stale file, it warns on stderr.
+func (p *program) originalRun(stderr io.Writer, arg string, large *scenarios.Case) (*scenarios.Report, error) {
+	if !namesCase(arg) {
+		return large.Settled, nil
+	}
+	report, stale, err := staleCase(arg, large)
+	if err == nil && stale != "" {
+		fmt.Fprintf(stderr, "%s: %s is stale: %s; it is made smaller as it is now\n", p.name, arg, stale)
+	}
+	return report, err
 }
 
 // smallName returns the name of the file for the smaller case: that of the large one with "-small" at its end.
@@ -122,14 +128,22 @@ func (p *program) reportShrinking(stderr io.Writer, o *scenarios.ShrinkOptions) 
 	return end
 }
 
-// writeShrunk prints the command that repeats a smaller case, a test if the case is of a scenario that tests find by
-// its name, and the story.
-func (p *program) writeShrunk(w io.Writer, s *scenarios.Shrunk, file string) error {
+// writeShrunk prints the command that repeats a smaller case, its differences from the original run, a test if the case
+// is of a scenario that tests find by its name, the story, and the name of its file.
+func (p *program) writeShrunk(w io.Writer, original *scenarios.Report, s *scenarios.Shrunk, file string) error {
 	bound := ""
 	if !s.Done {
 		bound = ", stopped before the end\n        " + s.Note()
 	}
 	text := fmt.Sprintf("replay  %s\nshrunk  %s%s\n", p.again("replay", file), s, bound)
+	if started := len(original.History); started < s.From.Ops {
+		text += fmt.Sprintf("        this counts planned operations; the original run started only %d of them\n",
+			started)
+	}
+	if s.Case.Seed != original.Seed {
+		text += fmt.Sprintf("seed    %d -> %d: shrinking found a smaller run with another seed\n",
+			original.Seed, s.Case.Seed)
+	}
 	if slices.Contains(scenarios.All, s.Case.Scenario) {
 		text += "test    " + s.Case.TestSnippet(file) + "\n"
 	}
@@ -140,5 +154,5 @@ func (p *program) writeShrunk(w io.Writer, s *scenarios.Shrunk, file string) err
 	if r := s.Case.Settled; r != nil {
 		story += r.WayPast(nil)
 	}
-	return printForPeople(w, text+"\n"+story)
+	return printForPeople(w, text+"\n"+story+"wrote   "+file+"\n")
 }
