@@ -147,7 +147,7 @@ func (t *causalTrace) describeVotes(e *event, reign sim.Reign, voters []sim.Node
 	var arrived, missing []sim.NodeID
 	for _, voter := range voters {
 		votes := t.changesOf(reignVoted, uint64(reign), voter)
-		if voter == e.Node || len(votes) == 0 || t.hasHeard(e, voter, votes[0].seq) {
+		if voter == e.Node || len(votes) == 0 || t.hasArrived(&t.Events[votes[0].seq], e) {
 			arrived = append(arrived, voter)
 		} else {
 			missing = append(missing, voter)
@@ -160,11 +160,15 @@ func (t *causalTrace) describeVotes(e *event, reign sim.Reign, voters []sim.Node
 		printable.Plural(len(missing), "vote", "votes"), harness.Names(missing))
 }
 
-// hasHeard reports whether the node of e has received, in e or before, a message that sender sent in the event since or
-// later.
-func (t *causalTrace) hasHeard(e *event, sender sim.NodeID, since uint64) bool {
-	for ; e.seq > since; e = &t.Events[e.Before] {
-		if e.from == sender && e.SentBy >= since {
+// hasArrived reports whether the candidate has received, in its event e or before, a message that can hold the vote
+// cast in the event vote. That is any message which the voter has sent since, except for its answer to another request
+// of the candidate, such as a delayed PreVote.
+func (t *causalTrace) hasArrived(vote, e *event) bool {
+	for ; e.seq > vote.seq; e = &t.Events[e.Before] {
+		if e.from != vote.Node || e.SentBy < vote.seq {
+			continue
+		}
+		if sent := &t.Events[e.SentBy]; sent.from != e.Node || sent.message == vote.message {
 			return true
 		}
 	}
