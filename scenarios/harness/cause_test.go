@@ -36,6 +36,22 @@ func TestLegendHasOnlyTheNotationOfItsText(t *testing.T) {
 	}
 }
 
+func TestLegendIgnoresTheTextOfPrograms(t *testing.T) {
+	const operation = "\n  t=2s  c1  calls put x 1.2\n"
+	want := []string{`"put x 1.2": writes the value "1.2" to x`}
+	for _, text := range []string{
+		"  t=1s  n1  log -> write tcp 10.0.0.1:80: broken pipe",
+		"  t=1s  n1  syncs data; log -> retry #3\n              after a split vote",
+		"  1. at 1s n1: log -> set timeout 1.5",
+		"exit status 1 after the log line: freeze failed\n    log: freeze failed",
+		"panic: write tcp 10.0.0.1:80: broken pipe",
+	} {
+		if got := new(Protocol).Legend(text + operation); !slices.Equal(got, want) {
+			t.Errorf("the legend of %q is %q, want %q", text, got, want)
+		}
+	}
+}
+
 func TestOutputsShowTheFieldsThatAreSet(t *testing.T) {
 	type reply struct {
 		No    bool

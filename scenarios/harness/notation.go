@@ -43,10 +43,16 @@ var commonNotation = []Notation{
 // Legend returns a line for each abbreviation in text. It is exported for schism's own packages only.
 func (p *Protocol) Legend(text string) (lines []string) {
 	faults := settingLine.ReplaceAllString(text, "") // a setting may have the name of a fault, as split does
+	faults = foreignText.ReplaceAllString(faults, "")
 	return append(legend(commonNotation, faults), legend(p.Notation, text)...)
 }
 
 var settingLine = regexp.MustCompile(`(?m)^setting .*`)
+
+// foreignText matches text that comes from a program, in which words such as "write" and "split" are not schism's
+// notation: a quotation from a log, up to the end of its wrapped line, and an IP address, which begins like a value.
+var foreignText = regexp.MustCompile(
+	`(?m)(?:(?:^|[ ;:] )log(?:\s+->|:)|\blog\s+line:).*(?:\n {5}.*)*|\b\d+(?:\.\d+){3}\b`)
 
 // legend returns a line for each of the given abbreviations that text has.
 func legend(notation []Notation, text string) (lines []string) {
