@@ -59,3 +59,25 @@ func TestSilentBuildReportsProgress(t *testing.T) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
+
+func TestProgressDoesNotRepeatItself(t *testing.T) {
+	cmd := exec.Command("cat")
+	stdin, err := cmd.StdinPipe()
+	if cmd.Err != nil || err != nil {
+		t.Skip(cmd.Err, err)
+	}
+	ticks := make(chan time.Time)
+	go func() {
+		ticks <- time.Now()
+		ticks <- time.Now()
+		stdin.Close()
+	}()
+	var log strings.Builder
+	err = runWithProgress(cmd, "p", 9, &log, ticks)
+	if got := log.String(); err != nil || strings.Count(got, "\n") != 2 || strings.Count(got, "first build") != 1 {
+		t.Errorf("got %q, %v; want two lines with one hint", got, err)
+	}
+	if line := progress(3, 9, time.Second); line == progress(3, 9, time.Minute) {
+		t.Errorf("a slow package repeats the line %q", line)
+	}
+}
