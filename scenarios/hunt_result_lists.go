@@ -35,7 +35,10 @@ func (r *HuntReport) figures() (lines []string) {
 	}
 	sum.Waivers = nil
 	if sum.Met+sum.Waived+sum.Missed > 0 {
-		lines = append(lines, fmt.Sprintf("obligations in valid runs: %v", sum))
+		lines = append(lines, fmt.Sprintf("obligations (deadlines for progress) in valid runs: %v", sum))
+	}
+	if sum.Waived > 0 {
+		lines = append(lines, "a deadline is waived if the servers have an excuse, such as a fault or a lost message")
 	}
 	if sum.Missed > 0 {
 		lines = append(lines, "a missed deadline fails a hunt only if the system is stuck, or misses it too often")
