@@ -104,7 +104,7 @@ func findLostRename(s *shell) {
 		s.t.Errorf("the page is not on the host: %v", err)
 	}
 	commands := []string{s.find(`replay +(SCHISM_SEED=.*)`), s.find(`case +(SCHISM_CASE=.*)`)}
-	see := s.find(`see +(schism replay .*)`)
+	see := s.find(`timeline +(schism replay .*)`)
 	s.run(readLog, false)
 	s.find(`(?m)^link [^/\s]+$`) // the server
 	for _, command := range commands {

@@ -23,7 +23,7 @@ var (
 	failed      = regexp.MustCompile(`(?m)^ +(\S.*\n +VIOLATION (?s:.*?)\n +identity .*\n)`)
 	violationID = regexp.MustCompile(`VIOLATION [^:]+`)
 	// copied is a line of it that can be copied.
-	copied = regexp.MustCompile(`(?m)^(replay|case|see|explain) +(.*)$`)
+	copied = regexp.MustCompile(`(?m)^(replay|case|timeline|explain) +(.*)$`)
 )
 
 // walkPage is the page with the walk.

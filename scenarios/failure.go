@@ -39,9 +39,9 @@ type Failure struct {
 	// test cannot replay a case file.
 	seed     string
 	noReplay bool
-	// caseFirst puts the command for the case before that for the seed. A test that draws its seeds will not try this
-	// one again, so the case is all that guards against the bug.
-	caseFirst bool
+	// caseOnly makes the command for the case, if there is one, the only command that repeats the run. A test that
+	// draws its seeds may never try this one again, so the case is all that guards against the bug.
+	caseOnly bool
 	// installed begins the subcommands for the case, or is "" if the installed command cannot reach its scenario.
 	installed string
 	// replay is SaveOptions.Replay.
@@ -213,6 +213,13 @@ func (f *Failure) commands() (lines []string) {
 	} else if command == "" && f.File != "" {
 		command = f.installed
 	}
+	if replay := f.replayCase(); f.caseOnly && replay != "" {
+		add("replay   %s", replay)
+		if command != "" {
+			add("explain  %s explain %s", command, file)
+		}
+		return lines
+	}
 	if r.Seeded && (f.listed() || f.Test != "") {
 		add("replay   SCHISM_SEED=%d %s", r.Seed, f.goTest())
 	} else if f.seed != "" {
@@ -223,16 +230,13 @@ func (f *Failure) commands() (lines []string) {
 	} else if f.File != "" {
 		add("file     %s", f.File)
 	}
-	if f.caseFirst {
-		slices.Reverse(lines)
-	}
 	switch {
 	case command == "":
 	case f.File != "":
-		add("see      %s replay %s", command, file)
+		add("timeline %s replay %s", command, file)
 		add("explain  %s explain %s", command, file)
 	case r.Seeded:
-		add("see      %s run %s --seed %d", command, r.Scenario.Name, r.Seed)
+		add("timeline %s run %s --seed %d", command, r.Scenario.Name, r.Seed)
 		add("shrink   %s shrink %s --seed %d", command, r.Scenario.Name, r.Seed)
 	}
 	return lines

@@ -91,7 +91,7 @@ func faultsOf(r *Report) (all result.Faults) {
 // story and the commands.
 func (f *Failure) repetition(story *result.Story, earlier string) string {
 	commands := slices.DeleteFunc(f.commands(), func(line string) bool {
-		return strings.HasPrefix(line, "see ") || strings.HasPrefix(line, "explain ")
+		return strings.HasPrefix(line, "timeline ") || strings.HasPrefix(line, "explain ")
 	})
 	like := "like     " + earlier + ", whose report has the events and the advice\n"
 	return story.Brief + strings.Join(commands, "") + like

@@ -57,7 +57,7 @@ func (h *testHunt) conclude() {
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case, caseFirst: h.Search != nil}
+	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case, caseOnly: h.Search != nil}
 	with := ""
 	if !trial.Drawn {
 		f.seed = fmt.Sprint(trial.Seed)

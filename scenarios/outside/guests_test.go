@@ -42,7 +42,7 @@ func TestGuests(t *testing.T) {
 		{"run ./cmd/guests hunt hasty/split-2-3", "replay"},
 		{"run ./cmd/guests shrink hasty/split-2-3 --runs 100 -o small.txtar", "replay"},
 		{"run ./cmd/guests ci hasty/split-2-3 --commit 710cbf4b16fe --seeds-per-scenario 1 --shrink-time 1s",
-			"see replay again"},
+			"timeline replay again"},
 	} {
 		out, err := run(strings.Fields(failing.args)...)
 		if err == nil || !strings.Contains(out, "linearizability") {

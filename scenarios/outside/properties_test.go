@@ -41,7 +41,7 @@ func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
 		if t.Logf("%s", out); c.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), " shrunk  ") {
 			t.Fatalf("%s has not found and shrunk the bug", script)
 		}
-		runsAsPrinted(t, dir, string(out), []string{"replay", "case"})
+		runsAsPrinted(t, dir, string(out), []string{"replay"})
 	}
 }
 

@@ -108,6 +108,9 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 		if isRapid && (!strings.HasPrefix(firstCommand, "SCHISM_CASE") || strings.Contains(out, "failfile")) {
 			t.Errorf("%v: want the case first, and no file of rapid:\n%s", args, out)
 		}
+		if strings.Count(out, " go test ") != 1 || !strings.Contains(out, "replay   SCHISM_CASE=") {
+			t.Errorf("%v: want one command that repeats the failure:\n%s", args, out)
+		}
 		slices.Sort(ways)
 		if len(ways) < 2 {
 			t.Errorf("%v: want a seed and a case:\n%s", args, out)

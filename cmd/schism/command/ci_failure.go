@@ -152,7 +152,7 @@ func (p *program) saveExample(ctx context.Context, c *checked, f *failure, regre
 			f.Text += fmt.Sprintf("shrinking began with this run, changed so that it lacks %v\n", f.Without)
 		}
 		if c.File == "" {
-			f.Report += "see      " + original + "\n"
+			f.Report += "timeline " + original + "\n"
 		}
 		return nil
 	}

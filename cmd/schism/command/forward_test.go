@@ -99,7 +99,7 @@ func TestForwarding(t *testing.T) {
 		expect(t, top, firstCommand(t, out, "installed replay schism-artifacts/"), 1, "VIOLATION")
 		expect(t, top, firstCommand(t, out, "installed hunt "), 1, "notes/calm")
 		out = expect(t, top, "go test -C 'the sim' -tags sim -run TestSimulation", 1)
-		expect(t, docs, "installed "+strings.TrimPrefix(printedLine(t, out, "see"), "schism "), 1, "VIOLATION")
+		expect(t, docs, "installed "+strings.TrimPrefix(printedLine(t, out, "timeline"), "schism "), 1, "VIOLATION")
 	})
 	t.Run("the corpus is that of the test", func(t *testing.T) {
 		expect(t, top, "mkdir -p 'the sim/testdata/cases' && rm -f ./*.txtar && "+

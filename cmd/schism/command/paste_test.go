@@ -62,5 +62,5 @@ func TestPrintedCommandsWork(t *testing.T) {
 	// The user's own command, at a path that needs quotes.
 	out = expect(t, dir, `ln -s "$TEST" cell && "$PWD/cell" ci cell/lose --seeds-per-scenario 1 --artifacts "$PWD"`, 1)
 	expect(t, outer, printedLine(t, out, "replay"), 1, "VIOLATION")
-	expect(t, outer, printedLine(t, out, "see"), 1, "VIOLATION")
+	expect(t, outer, printedLine(t, out, "timeline"), 1, "VIOLATION")
 }
