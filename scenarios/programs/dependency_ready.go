@@ -56,8 +56,9 @@ func redisModule() map[string]string {
 // client-side caching; rueidis needs its option DisableCache. For Redlock, set Instances.
 //
 // Its replies to the usual commands of locks and job queues are corrected to those of Redis 7.0. If a server uses a
-// missing feature, the trial run and the hunt name it. Three known differences get no such notice: MAXLEN ~ trims a
-// stream exactly, INFO has only a few fields, and in Lua the operator .. and cjson do not round numbers to 14 digits.
+// missing feature, the trial run and the hunt name it. These known differences get no such notice: MAXLEN ~ trims a
+// stream exactly, INFO has only a few fields, SELECT has no upper limit, a SUBSCRIBE in a transaction takes effect just
+// after it, and in Lua the operator .. and cjson do not round numbers to 14 digits.
 //
 // It logs each command as it arrives, also from a script, with the first 80 bytes of each argument: "RPUSH sent 7".
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // version is the release of Redis whose answers are recorded in answers.txt.
@@ -17,6 +16,9 @@ const notifications = "keyspace notifications"
 // plan returns the step for a request. It leaves requests with too few arguments to miniredis, which refuses them.
 func (s *session) plan(request []string) step {
 	name, args := request[0], request[1:]
+	if s.inTransaction && changesSubscriptions(name) {
+		return constant(value{deferred: request})
+	}
 	switch name {
 	case "INFO":
 		return s.info(request)
@@ -43,8 +45,8 @@ func (s *session) plan(request []string) step {
 	case "HVALS": // the order must be that of HKEYS
 		return step{append([]string{"HGETALL"}, args...), valuesOf}
 	case "SELECT":
-		if text(args[0]).number() > 15 {
-			return constant(failure("ERR DB index is out of range"))
+		if text(args[0]).number() > 15 && s.replicas > 0 {
+			s.logUnsupported("the replication of databases above 15")
 		}
 		s.database = args[0]
 	case "WATCH":
@@ -129,7 +131,10 @@ func (s *session) watch(keys []string) step {
 	return unchanged(command...)
 }
 
-// wait lets the replica catch up, if there is one. It lasts until its timeout if the client asks for more replicas.
+// wait lets the replica catch up, if there is one.
+//
+// A client that asks for more replicas was written for a deployment that has them, where WAIT returns at once. To wait
+// for the timeout, as a lone Redis does, would make such a client fail although it is correct.
 func (s *session) wait(request []string) step {
 	if reply := s.newSession(nil).call(request...); reply.isError() || s.inTransaction || s.isScript {
 		return constant(reply)
@@ -142,14 +147,7 @@ func (s *session) wait(request []string) step {
 		s.replicate()
 	}
 	if wanted > s.replicas {
-		var timeout <-chan time.Time
-		if ms := text(request[2]).number(); ms > 0 {
-			timeout = time.After(time.Duration(ms) * time.Millisecond)
-		}
-		select {
-		case <-timeout:
-		case <-s.closed:
-		}
+		s.logUnsupported(fmt.Sprintf("WAIT %d: it lacks the replicas, and answers %d at once", wanted, s.replicas))
 	}
 	return constant(number(s.replicas))
 }
@@ -193,6 +191,8 @@ func (s *session) info(request []string) step {
 	sections := []string{
 		"# Server\r\nredis_version:" + version + "\r\nredis_mode:standalone\r\n",
 		fmt.Sprintf("# Clients\r\nconnected_clients:%d\r\n", s.connections.Load()),
+		fmt.Sprintf("# Stats\r\ntotal_connections_received:%d\r\ntotal_commands_processed:%d\r\n",
+			s.lastClient.Load(), s.server.TotalCommands()),
 		"# Replication\r\nrole:master\r\nconnected_slaves:" + strconv.Itoa(s.replicas) + "\r\n",
 		"# Cluster\r\ncluster_enabled:0\r\n",
 	}
@@ -201,7 +201,7 @@ func (s *session) info(request []string) step {
 	}
 	var chosen []string
 	for _, name := range request[1:] {
-		i := indexOf([]string{"server", "clients", "replication", "cluster"}, name)
+		i := indexOf([]string{"server", "clients", "stats", "replication", "cluster"}, name)
 		if i < 0 {
 			s.logUnsupported("INFO " + strings.ToLower(name))
 			return constant(text(""))

@@ -25,9 +25,9 @@ type redis struct {
 	log    io.Writer
 	// connections counts the open connections.
 	connections atomic.Int64
-	// lastID numbers clients and tasks. tasks holds the functions of session.atomically by their numbers.
-	lastID atomic.Int64
-	tasks  sync.Map
+	// lastClient numbers the clients, and lastTask the functions of session.atomically, which tasks holds.
+	lastClient, lastTask atomic.Int64
+	tasks                sync.Map
 	// digests maps the digest of a script to that of its corrected form.
 	digests sync.Map
 	// replicas is 0 or 1. copying is held while the replica catches up.

@@ -97,7 +97,8 @@ func startRealServer(t *testing.T) string {
 	check(err)
 	check(free.Close())
 	host, port, _ := net.SplitHostPort(free.Addr().String())
-	server := exec.CommandContext(t.Context(), "redis-server", "--bind", host, "--port", port, "--dir", t.TempDir())
+	server := exec.CommandContext(t.Context(), "redis-server", "--bind", host, "--port", port, "--dir", t.TempDir(),
+		"--databases", "32")
 	output, err := server.StdoutPipe()
 	check(err)
 	check(server.Start())

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,8 +22,6 @@ type session struct {
 	id       int
 	name     string
 	database string
-	// closed is closed when the client has gone.
-	closed   chan struct{}
 	isScript bool
 	// queued holds the steps of a transaction, and watched the database and the name of each watched key.
 	inTransaction bool
@@ -70,8 +69,7 @@ func (s *session) call(command ...string) value {
 // serve answers the requests of a connection in the background.
 func (r *redis) serve(conn net.Conn) {
 	s := r.newSession(nil)
-	s.id = int(r.lastID.Add(1))
-	s.closed = make(chan struct{})
+	s.id = int(r.lastClient.Add(1))
 	requests := make(chan []string)
 	go s.read(conn, requests)
 	go s.respond(conn, requests)
@@ -80,7 +78,6 @@ func (r *redis) serve(conn net.Conn) {
 // read runs beside respond, so that a blocked command notices the end of its client, and takes no job with it.
 func (s *session) read(conn net.Conn, requests chan<- []string) {
 	defer close(requests)
-	defer close(s.closed)
 	defer s.peer.Close()
 	reader := bufio.NewReader(conn)
 	for {
@@ -104,16 +101,10 @@ func (s *session) respond(conn net.Conn, requests <-chan []string) {
 	for request := range requests {
 		s.expire()
 		s.logRequest(request)
-		switch name := strings.TrimPrefix(request[0], "P"); {
-		case name == "SUBSCRIBE" || name == "UNSUBSCRIBE" || !s.peer.Resp3 && isSubscribed():
-			if strings.Contains(strings.Join(request, " "), " __key") {
-				s.logUnsupported(notifications)
-			}
-			out.Resp3 = s.peer.Resp3
-			s.server.Dispatch(out, request)
-		default:
-			reply := s.answer(request)
-			out.WriteRaw(string(reply.encode(nil, s.peer.Resp3)))
+		if changesSubscriptions(request[0]) && !s.inTransaction || !s.peer.Resp3 && isSubscribed() {
+			s.runAsSubscriber(out, request)
+		} else {
+			s.write(out, s.answer(request))
 		}
 		out.Flush()
 		if request[0] == "QUIT" {
@@ -123,6 +114,36 @@ func (s *session) respond(conn net.Conn, requests <-chan []string) {
 	conn.Close()
 	s.server.Dispatch(out, []string{"UNSUBSCRIBE"})
 	s.server.Dispatch(out, []string{"PUNSUBSCRIBE"})
+}
+
+func changesSubscriptions(command string) bool {
+	name := strings.TrimPrefix(command, "P")
+	return name == "SUBSCRIBE" || name == "UNSUBSCRIBE"
+}
+
+// runAsSubscriber runs a request in out, the peer that has the subscriptions.
+func (s *session) runAsSubscriber(out *server.Peer, request []string) {
+	if strings.Contains(strings.Join(request, " "), " __key") {
+		s.logUnsupported(notifications)
+	}
+	out.Resp3 = s.peer.Resp3
+	s.server.Dispatch(out, request)
+}
+
+// write sends a reply. The subscriptions of a transaction change only now, just after its other commands, since out
+// writes their replies straight to the connection.
+func (s *session) write(out *server.Peer, reply value) {
+	switch {
+	case reply.deferred != nil:
+		s.runAsSubscriber(out, reply.deferred)
+	case slices.ContainsFunc(reply.elements, func(v value) bool { return v.deferred != nil }):
+		out.WriteLen(len(reply.elements))
+		for _, element := range reply.elements {
+			s.write(out, element)
+		}
+	default:
+		out.WriteRaw(string(reply.encode(nil, s.peer.Resp3)))
+	}
 }
 
 // answer returns the reply of Redis to a request.
@@ -159,7 +180,7 @@ func (s *session) atomically(task func(*session) value) step {
 		return constant(task(s))
 	}
 	var reply value
-	id := strconv.FormatInt(s.lastID.Add(1), 10)
+	id := strconv.FormatInt(s.lastTask.Add(1), 10)
 	s.tasks.Store(id, func(script *session) { reply = task(script) })
 	return step{[]string{"EVAL", "redis.call(unpack(ARGV))", "0", runTask, id}, func(value) value { return reply }}
 }

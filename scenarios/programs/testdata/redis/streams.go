@@ -79,6 +79,9 @@ func (s *session) readHistory(args, streams []string) value {
 			reply.elements = append(reply.elements, fresh.elements...)
 			continue
 		}
+		if !isID(after) {
+			return invalidID
+		}
 		s.call("XGROUP", "CREATECONSUMER", key, args[0], args[1])
 		var entries []value
 		for _, p := range g.pending {
@@ -101,6 +104,18 @@ func countIn(options []string, byDefault int) int {
 		return text(options[i]).number()
 	}
 	return byDefault
+}
+
+var invalidID = failure("ERR Invalid stream ID specified as stream command argument")
+
+// isID reports whether id is a time, with or without a sequence number.
+func isID(id string) bool {
+	for _, part := range strings.SplitN(id, "-", 2) {
+		if _, err := strconv.ParseUint(part, 10, 64); err != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // parseID returns the time and the sequence number of an ID. A missing part is 0.
@@ -219,6 +234,9 @@ func (g group) autoClaim(args []string) value {
 	leastIdle, err := strconv.Atoi(args[1])
 	if err != nil {
 		return g.call("XAUTOCLAIM", args...)
+	}
+	if first := args[2]; first != "-" && first != "+" && !isID(strings.TrimPrefix(first, "(")) {
+		return invalidID
 	}
 	var options []string
 	if indexOf(args[3:], "JUSTID") >= 0 {

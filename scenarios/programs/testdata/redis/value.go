@@ -15,6 +15,8 @@ type value struct {
 	text     string
 	elements []value
 	isNull   bool
+	// deferred, in an element of the reply to EXEC, is a request whose reply belongs here; see session.write.
+	deferred []string
 }
 
 var (
