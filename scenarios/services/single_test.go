@@ -96,6 +96,37 @@ func TestCrashesDoNotKeepSavedUpdateYoung(t *testing.T) {
 	}
 }
 
+// The server answers one read as if it had not loaded its file yet, which the level eventual allows. Its second crash
+// loses only the addition of 2, which is within the window.
+func TestStaleReadAfterRestartIsNoLossOfSavedUpdate(t *testing.T) {
+	const faults = "2s crash n1\n2100ms restart n1\n6s crash n1\n6100ms restart n1\n9s recover"
+	for name, empty := range map[string]model.Reply{"set": {}, "counter": {Value: "0"}} {
+		w := mayLose(name)
+		w.Level = "eventual"
+		isLoading := false
+		y := single(w, func(s *server, ev sim.Event, out *sim.Effects) bool {
+			r, ok := ev.Msg.(*scenarios.Request[model.Request])
+			switch {
+			case ok && r.Op.Value == "2":
+				out.Send(ev.From, r.Answer(s.store.Apply(r.Op)))
+			case ok && r.Op.Do == "read" && isLoading:
+				out.Send(ev.From, r.Answer(empty))
+			default:
+				isLoading = isLoading || ev.Kind == sim.Start
+				return false
+			}
+			isLoading = false
+			return true
+		})
+		c := scripted(t, y, faults, "1s n1 add x 7", "4s n1 add x 2", "100ms n1 read x", "2s n1 read x")
+		c.Servers = 1
+		r := run(t, c)
+		if loss := harness.ReadyRunOf(r).OldestSavedLoss(name, r.History); loss.Age > 0 || r.Verdict != checker.Valid {
+			t.Errorf("%s: a saved loss of the age %v in %s", name, loss.Age, r.Story())
+		}
+	}
+}
+
 func TestSurveyPinsNoWindowForLossOfSavedUpdates(t *testing.T) {
 	_, r := surveyOf(t, single(services.Workload{Model: "counter"}, wipesAtFourthStart), 1)
 	wantText(t, r.Text(), "EVEN SAVED ONES", "survived an earlier crash")

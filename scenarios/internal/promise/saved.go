@@ -44,8 +44,13 @@ func (o *Outages) OldestSavedLoss(modelName string, history []sim.Op) (oldest Sa
 		for _, shows := range reads {
 			next := o.crashesBefore(history[shows].CallSeq)
 			pair := readPair{history, &history[shows], op, o.crashes[next-1].seq}
-			if lost := pair.lostUpdate(modelName); lost != nil && o.crashes[next].at.Sub(lost.Return) > oldest.Age {
-				oldest = SavedLoss{o.crashes[next].at.Sub(lost.Return), shows, i}
+			lost := pair.lostUpdate(modelName)
+			if lost == nil {
+				continue
+			}
+			age := o.crashes[next].at.Sub(lost.Return)
+			if age > oldest.Age && !pair.reappears(modelName, lost, o.crashes[incarnation-1].seq) {
+				oldest = SavedLoss{age, shows, i}
 			}
 		}
 		lastReads[in.Key] = append(reads, i)
@@ -132,6 +137,35 @@ func (p readPair) lostAddition() *sim.Op {
 		missing -= max(0, number(requestOf(lost).Value))
 	}
 	return lost
+}
+
+// reappears reports whether a later read shows the update that the second read lacks. The second read was then only
+// stale, as that of a server which answers while it still loads its files. crash is the last crash before that read.
+func (p readPair) reappears(modelName string, update *sim.Op, crash uint64) bool {
+	wanted := requestOf(update)
+	return slices.ContainsFunc(p.history, func(later sim.Op) bool {
+		in, out := requestOf(&later), replyOf(&later)
+		switch {
+		case in.Do != "read" || in.Key != wanted.Key || later.Outcome != sim.OK || later.CallSeq < p.second.CallSeq:
+			return false
+		case modelName == "counter":
+			return number(out.Value) > number(replyOf(p.second).Value)+p.mostAdded(crash, later.ReturnSeq)
+		}
+		return out.Value == wanted.Value || slices.Contains(out.Values, wanted.Value)
+	})
+}
+
+// mostAdded returns the greatest amount by which new additions can have raised the counter between two events.
+func (p readPair) mostAdded(from, to uint64) (sum int64) {
+	for i := range p.history {
+		op := &p.history[i]
+		in := requestOf(op)
+		isOver := op.Outcome == sim.Failed || op.Outcome == sim.OK && op.ReturnSeq < from
+		if in.Key == requestOf(p.first).Key && op.CallSeq < to && !isOver {
+			sum += max(0, number(in.Value))
+		}
+	}
+	return sum
 }
 
 // number returns the value of a decimal text, or 0 if it has none.
