@@ -133,3 +133,17 @@ func TestMinorityLeavesTheWeakestServers(t *testing.T) {
 		}
 	}
 }
+
+func TestProvocationNeedNotComeFromAServer(t *testing.T) {
+	s := newStage()
+	for i := range 10 {
+		s.write(fmt.Sprint("1.", i+1), 1, 2)
+	}
+	for _, from := range []sim.NodeID{0, sim.Server(9)} {
+		ev := &sim.Event{Kind: sim.Receive, From: from, Msg: text("snapshot")}
+		err := s.Observe(s.world.View(), &sim.StepInfo{At: s.now, Node: sim.Server(2), Event: ev})
+		if err != nil || s.Leader() != sim.Server(1) {
+			t.Errorf("from %v: the leader is %v, error %v", from, s.Leader(), err)
+		}
+	}
+}

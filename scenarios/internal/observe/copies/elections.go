@@ -78,6 +78,7 @@ func (e *elections) opened(n sim.NodeID, channel sim.ChanID) {
 func (e *elections) received(n, from sim.NodeID, now sim.Time) {
 	s := e.server(n)
 	switch {
+	case from == 0 || from.Number() > len(e.servers): // a provocation may name any sender
 	case now < s.campaignsUntil && s.voted&only(from) != 0:
 		s.answered |= only(from)
 		if 2*(1+s.answered.Len()) > len(e.servers) {
