@@ -26,7 +26,7 @@ func (t *trial) withRefusals(warnings []string, err error) ([]string, error) {
 	if err != nil {
 		return warnings, fmt.Errorf("%w\n\nThe cause may be a limit of the simulation:%s", err, list)
 	}
-	return append(warnings, "A dependency has refused requests, so the servers may not behave as usual:"+list), nil
+	return append(warnings, "A dependency lacks features that the servers use, so they may misbehave:"+list), nil
 }
 
 // firstOf returns at most n of the texts, followed by the number of the others.

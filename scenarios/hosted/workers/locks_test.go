@@ -66,7 +66,7 @@ func TestVerdictsOnLocks(t *testing.T) {
 		{"-every=1m leader", rare, "crashed-holder", 1, `^valid.*few faults hit them at work`},
 		{"-every=1m -bug=ignore-renewal leader", rare, "cut-off", 5, `^two-holders`},
 		{"-every=1m -notify leader", leader, "calm", 0, `raise Lease.Takeover.*not support keyspace notifications`},
-		{"-notify leader", leader, "calm", 0, `^valid.*not support keyspace notifications`},
+		{"-notify leader", leader, "calm", 0, `^valid.*lacks features.*not support keyspace notifications`},
 		{"-exit -bug=wrong-owner leader", leader, "calm", 1, `exit:.*keep exiting.*MayExit`},
 		{"-exit leader", leader, "cut-off", 1, `^valid`},
 		{"cron", cron, "wrong-clocks", 2, `^valid.*set Lease.Holds`},
