@@ -49,9 +49,9 @@ func membershipBugs() []membershipBug {
 		{"any change at once (M03)", raft.ConfigSafety, raft.AtApply, raft.Rules{Next: atOnce}},
 		{"a change stays in force when its entry is removed (M04)", raft.ConfigSafety, raft.AtAppend,
 			raft.Rules{ConfigKept: func(raft.Index, raft.Index) bool { return true }}},
-		{"a snapshot does not change the membership (M05)", raft.ConfigSafety, raft.AtAppend,
+		{"a server ignores a snapshot's membership (M05)", raft.ConfigSafety, raft.AtAppend,
 			raft.Rules{ConfigRestored: func(_, have raft.Membership) raft.Membership { return have }}},
-		{"a snapshot does not change the membership (M05)", raft.ConfigSafety, raft.AtApply,
+		{"a server ignores a snapshot's membership (M05)", raft.ConfigSafety, raft.AtApply,
 			raft.Rules{ConfigRestored: func(_, have raft.Membership) raft.Membership { return have }}},
 		{"snapshots have no joint memberships (M06)", raft.ConfigSafety, raft.AtApply,
 			raft.Rules{ConfigRestored: func(m, _ raft.Membership) raft.Membership { return withoutOutgoing(m) }}},
@@ -70,7 +70,7 @@ func membershipBugs() []membershipBug {
 				}
 				return quorum.CommittedIndex(quorum.Joint{Incoming: j.Incoming}, acked)
 			}}},
-		{"learners count (E13)", raft.CommitQuorum, raft.AtApply, raft.Rules{
+		{"learners count towards the quorum (E13)", raft.CommitQuorum, raft.AtApply, raft.Rules{
 			Counts: func(m *raft.Membership) quorum.Joint {
 				return quorum.Joint{Incoming: m.Voters.Incoming | m.Learners, Outgoing: m.Voters.Outgoing}
 			}}},

@@ -109,7 +109,7 @@ func saveTail(s *server, out *sim.Effects) {
 
 // TestInvariantsBite breaks the protocol in one place after the other, and sees that the ghost names what is broken.
 // Several invariants can be the first to notice a bug; each of them has a bug here that it notices. The IDs in
-// brackets follow the scheme of docs/evidence/bugs.md.
+// brackets follow the scheme in the comment of scenarios/internal/builtin/zoo.
 func TestInvariantsBite(t *testing.T) {
 	half := zab.Rules{Quorum: few, MayLead: few,
 		EpochOpen: func(e *zab.Ensemble, have zab.Servers, self zab.Slot) bool {
@@ -131,7 +131,7 @@ func TestInvariantsBite(t *testing.T) {
 		{want: zab.LeaderCompleteness, name: "the leader knows less than its followers (E2, D2)", rules: zab.Rules{
 			Supersedes: youngest,
 			Ahead:      func(zab.Epoch, zab.Zxid, zab.Epoch, zab.Zxid) bool { return false }}},
-		{want: zab.HistoryFirst, name: "the epoch is current before its history is durable (S2)",
+		{want: zab.HistoryFirst, name: "a server saves the new epoch before its log is durable (S2)",
 			rules: zab.Rules{Waits: waitsBut(zab.DutyHistory)}},
 		{want: zab.SnapshotFirst, name: "the leader's snapshot is not durable before the log is cut (S14)",
 			rules: zab.Rules{Waits: waitsBut(zab.DutySnapshot)}},

@@ -43,8 +43,8 @@ func TestWhatIsNotMendedInTheCaseIsNotMendedInItsNeighbours(t *testing.T) {
 func TestSliceOfAWatchSaysWhatItWasTold(t *testing.T) {
 	const toldValue = `c\d +<- n\d WatchResponse watch \d+ `
 	for bug, last := range map[string]string{
-		"events come in the order of their keys": toldValue + `created (?s:.*)` + toldValue + `(PUT|DELETE) `,
-		"watches never begin":                    `n\d +<- c\d Request #0 watch (?s:.*)Ping`,
+		"events are sorted by key instead of by revision": toldValue + `created (?s:.*)` + toldValue + `(PUT|DELETE) `,
+		"watches never begin":                             `n\d +<- c\d Request #0 watch (?s:.*)Ping`,
 	} {
 		i := slices.IndexFunc(watchMutants, func(m raftMutant) bool { return m.bug == bug })
 		m := &watchMutants[i]

@@ -20,11 +20,11 @@ type change struct{ file, function, code string }
 
 // slips are such mistakes.
 var slips = []slip{
-	{mutant[struct{}]{"", "a longer log is up to date, whatever its last term", nil,
+	{mutant[struct{}]{"", "a voter compares logs by length, and ignores their last terms", nil,
 		"raft/kv/swarm", 5, []string{raft.VoteUpToDate}}, []change{
 		{"raft/rules.go", "func upToDate(candidate, own Position) bool", "return candidate.Index >= own.Index"},
 	}},
-	{mutant[struct{}]{"", "a log without the last entry counts as up to date", nil,
+	{mutant[struct{}]{"", "a candidate gets votes although its log is one entry behind", nil,
 		"raft/kv/swarm", 2, []string{raft.VoteUpToDate}}, []change{
 		{"raft/rules.go", "func upToDate(candidate, own Position) bool",
 			"return candidate.Term > own.Term || candidate.Term == own.Term && candidate.Index+1 >= own.Index"},
@@ -33,7 +33,7 @@ var slips = []slip{
 		"etcd/member-remove", 1, []string{raft.CommitQuorum}}, []change{
 		{"raft/quorum/quorum.go", "func (m Members) Quorum() int", "return (m.Len() + 1) / 2"},
 	}},
-	{mutant[struct{}]{"", "the new half of a joint membership decides alone", nil,
+	{mutant[struct{}]{"", "during joint consensus, only the new voters count", nil,
 		"etcd/member-replace", 13, []string{raft.CommitQuorum}}, []change{
 		{"raft/quorum/quorum.go", "func (j Joint) VoteResult(yes, no Members) Result",
 			"return j.Incoming.VoteResult(yes, no)"},
@@ -88,7 +88,7 @@ var slips = []slip{
 		{"raft/lease.go", "func (n *Node) renewLease()",
 			"return"},
 	}},
-	{mutant[struct{}]{"", "the active ensemble is not saved", nil,
+	{mutant[struct{}]{"", "the current membership is not saved to disk", nil,
 		"zab/zk/reconfig-crowd", 1, []string{zab.ActiveCommitted}}, []change{
 		{"zab/reconfig.go", "func (p *Peer) logActive(out *sim.Effects)",
 			"return"},
@@ -103,17 +103,17 @@ var slips = []slip{
 		{"zab/zkserver/reconfig.go", "func (s *Server) ensemble(members []zkapi.Member) (zab.Ensemble, bool)",
 			"if n := len(members); n > 1 && members[0] == members[n-1] { members = members[1:] }"},
 	}},
-	{mutant[struct{}]{"", "each client sees the digests in an access list", nil,
+	{mutant[struct{}]{"", "every client can read the password hashes in an access list", nil,
 		"zab/zk/crowd", 2, []string{zkspec.Access}}, []change{
 		{"zab/ztree/apply.go", "func shown(acl []zkapi.ACL, ids []zkapi.Identity) []zkapi.ACL",
 			"if acl != nil { return acl }"},
 	}},
-	{mutant[struct{}]{"", "a read overtakes an open write of its client", nil,
+	{mutant[struct{}]{"", "a read overtakes a pending write of the same client", nil,
 		"zab/zk/crowd", 1, []string{zkspec.ReplyOrder}}, []change{
 		{"zab/zkserver/request.go", "func (s *Server) advance(c *connection, out *sim.Effects)",
 			"if n := len(c.queue); n > 1 && s.ready(&c.queue[n-1]) { slices.Reverse(c.queue) }"},
 	}},
-	{mutant[struct{}]{"", "a learner that has got a snapshot waits for the next election", nil,
+	{mutant[struct{}]{"", "after receiving a snapshot, a follower hangs until the next election", nil,
 		"zab/zk/crowd", 1, []string{zab.HandshakeMoves}}, []change{
 		{"zab/synchronization.go", "func (p *Peer) acceptHistory(out *sim.Effects)",
 			"if p.learn.sync.Mode == Snap { return }"},

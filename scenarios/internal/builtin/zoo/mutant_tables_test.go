@@ -15,20 +15,20 @@ type mutantTable[Setup any] struct {
 var (
 	raftTables = []mutantTable[raftkv.RaftSetup]{
 		{"Raft", protocolMutants},
-		{"Raft with bad elections", raftElectionMutants},
+		{"Raft under frequent elections", raftElectionMutants},
 		{"Raft: changes of the membership", memberMutants},
-		{"The store over Raft, and its reads", raftMutants},
-		{"The store over Raft: rare requests", requestMutants},
+		{"The etcd-like store and its reads", raftMutants},
+		{"The etcd-like store: rare requests", requestMutants},
 		{"Locks, elections and leases", recipeMutants},
-		{"Watches of the store over Raft", watchMutants},
-		{"Service while a quorum of servers works: Raft", serviceMutants},
+		{"The etcd-like store: watches", watchMutants},
+		{"Availability of Raft", serviceMutants},
 	}
 	zabTables = []mutantTable[zabzk.ZabSetup]{
-		{"ZAB and the store over it", zabMutants},
-		{"ZAB without good elections", zabElectionMutants},
-		{"ZAB and the store over it: rare requests and settings", zabRequestMutants},
-		{"Sessions, watches and queues of the store over ZAB", checkMutants},
-		{"Promises of the store over ZAB, too little and too much", promiseMutants},
-		{"Service while a quorum of servers works: ZAB", zabServiceMutants},
+		{"ZAB and the ZooKeeper-like store", zabMutants},
+		{"ZAB when elections choose an outdated leader", zabElectionMutants},
+		{"The ZooKeeper-like store: rare requests and settings", zabRequestMutants},
+		{"The ZooKeeper-like store: sessions, watches and queues", checkMutants},
+		{"The ZooKeeper-like store: expiry and access control", promiseMutants},
+		{"Availability of ZAB", zabServiceMutants},
 	}
 )

@@ -1,5 +1,12 @@
 // Package zoo plants bugs in the built-in systems, and tests that schism finds, shrinks and explains them. It has only
 // tests. docs/evidence/bugs.md lists the bugs.
+//
+// The letter in a bug's ID stands for a part of the protocol:
+//
+//   - In Raft, C is commits, D reads, E elections, F flow control, M membership, P persistence, R replication,
+//     S snapshots, and X answers to clients.
+//   - In ZAB, B is broadcast, D discovery, E elections, M the state machine, R reconfiguration, S synchronization, and
+//     W watches and access lists.
 package zoo
 
 import (
@@ -109,9 +116,9 @@ func (m *failingMutant) test(t *testing.T) {
 
 // slowBugs are the bugs whose one run takes seconds. They are tested with the build tag expensive.
 var slowBugs = []string{
-	"the keys of a lease are deleted one after the other",
+	"the keys of a revoked lease are not deleted atomically",
 	"a transaction may put a key twice",
-	"votes for the same transaction are ordered by server, even if their epochs differ",
+	"votes with equal zxids are ranked by server ID, even if their epochs differ",
 }
 
 func TestBugsAreFound(t *testing.T) { testBugs(t, true) }

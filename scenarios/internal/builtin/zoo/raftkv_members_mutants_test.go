@@ -45,39 +45,40 @@ func oneHalf(m, _ raft.Membership) raft.Membership {
 
 // memberMutants are bugs of changes of the membership, of learners, and of transfers of leadership.
 var memberMutants = []raftMutant{
-	{"M01", "the membership changes before an entry of the term is committed",
+	{"M01", "a leader changes the membership before it has committed an entry in its term",
 		inRaft(proposing(func(p *raft.ConfigProposal) { p.Committed = p.Term })),
 		"etcd/member-add", 4, []string{raft.ConfigSafety}},
 	{"M02", "several changes of the membership are under way at once",
 		inRaft(proposing(func(p *raft.ConfigProposal) { p.Pending = false })),
 		"etcd/member-replace", 2, []string{raft.ConfigSafety}},
-	{"M03", "a server is replaced in one step", inRaft(raft.Rules{Next: inOneStep}),
+	{"M03", "a server is replaced in one step, without joint consensus", inRaft(raft.Rules{Next: inOneStep}),
 		"etcd/joint-change", 1, []string{raft.ConfigSafety}},
-	{"M04", "a change stays active after its entry is removed", inRaft(raft.Rules{
+	{"M04", "a membership change stays in force after its log entry is truncated", inRaft(raft.Rules{
 		ConfigKept: func(_, _ raft.Index) bool { return true },
 	}), "etcd/member-remove", 1, []string{raft.ConfigSafety}},
-	{"M05", "a snapshot does not change the membership", inRaft(raft.Rules{
+	{"M05", "a server ignores a snapshot's membership", inRaft(raft.Rules{
 		ConfigRestored: func(_, have raft.Membership) raft.Membership { return have },
 	}), "etcd/member-add", 1, []string{raft.ConfigSafety}},
-	{"M06", "a restart loses half of a joint membership", inRaft(raft.Rules{ConfigRestored: oneHalf}),
+	{"M06", "a server that restarts during joint consensus forgets the old voters",
+		inRaft(raft.Rules{ConfigRestored: oneHalf}),
 		"etcd/joint-change", 1, []string{raft.ConfigSafety}},
-	{"M07", "a new leader does not end the joint membership of its predecessor", inRaft(raft.Rules{
+	{"M07", "a new leader never ends the joint consensus that its predecessor began", inRaft(raft.Rules{
 		LeavesJoint: func(own bool) bool { return own },
 	}), "etcd/joint-change", 3, []string{"liveness-converge"}},
 	{"M10", "a removed leader goes on leading", inRaft(raft.Rules{
 		Retires: func(bool) bool { return false },
 	}), "etcd/leader-removal", 1, []string{raft.ConfigSafety}},
-	{"C04", "the new half of a joint membership commits alone", inRaft(raft.Rules{
+	{"C04", "during joint consensus, the new voters commit without the old ones", inRaft(raft.Rules{
 		Committed: func(j quorum.Joint, acked []raft.Index) raft.Index {
 			return quorum.CommittedIndex(quorum.Joint{Incoming: j.Incoming}, acked)
 		},
 	}), "etcd/joint-change", 3, []string{raft.CommitQuorum}},
-	{"E13", "learners count", inRaft(raft.Rules{
+	{"E13", "learners count towards the quorum", inRaft(raft.Rules{
 		Counts: func(m *raft.Membership) quorum.Joint {
 			return quorum.Joint{Incoming: m.Voters.Incoming | m.Learners, Outgoing: m.Voters.Outgoing}
 		},
 	}), "etcd/member-promote", 1, []string{raft.CommitQuorum}},
-	{"E14", "learners and servers outside the membership campaign", inRaft(raft.Rules{
+	{"E14", "learners and non-members start elections", inRaft(raft.Rules{
 		MayCampaign: func(_, unapplied bool) bool { return !unapplied },
 	}), "etcd/member-demote", 3, []string{raft.ConfigSafety, raft.LeaderSublog}},
 	{"E15", "a server that does not know yet that it is a voter refuses to vote", inRaft(raft.Rules{
@@ -86,17 +87,17 @@ var memberMutants = []raftMutant{
 	{"E23", "a server campaigns before it has applied a committed change of the membership", inRaft(raft.Rules{
 		MayCampaign: func(voter, _ bool) bool { return voter },
 	}), "etcd/late-apply", 13, []string{raft.ConfigSafety}},
-	{"", "a server that restarts forgets that all changes but the last are committed", inRaft(raft.Rules{
+	{"", "a restarted server treats earlier membership changes as uncommitted", inRaft(raft.Rules{
 		CommitAtStart: func(commit, _ raft.Index) raft.Index { return commit },
 	}), "etcd/member-replace", 11, []string{raft.ConfigSafety, raft.LeaderCompleteness, raft.StateMachineSafety}},
-	{"E24", "a leader waits for ever for a successor that was never told", inRaft(raft.Rules{
+	{"E24", "a leadership transfer hangs for ever if its message is lost", inRaft(raft.Rules{
 		TransferOver:    func(_, _ time.Duration) bool { return false },
 		TransferRepeats: func() bool { return false },
 	}), "etcd/leader-removal", 2, []string{raft.Upkeep}},
 	{"", "servers report a membership that is not committed", inServers(kvserver.Rules{
 		Tells: func(_, inForce raft.Membership) raft.Membership { return inForce },
 	}), "etcd/member-add", 7, []string{kvspec.Members}},
-	{"M11", "new servers with the names of removed ones elect a leader before they are members", around(newFounding),
+	{"M11", "servers that reuse the IDs of removed ones elect their own leader before they join", around(newFounding),
 		"etcd/member-renewed", 27, []string{raft.LeaderCompleteness}},
 }
 

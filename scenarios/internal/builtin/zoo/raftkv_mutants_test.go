@@ -36,33 +36,33 @@ var raftMutants = []raftMutant{
 	{"D03", "a read does not wait until earlier entries are applied", inServers(kvserver.Rules{
 		Serves: func(_, _ raft.Index) bool { return true },
 	}), "raft/kv/swarm", 22, []string{"dual-serve"}},
-	{"D04", "a server reads without making sure that it leads", inServers(kvserver.Rules{
+	{"D04", "a server answers a read without confirming that it is the leader", inServers(kvserver.Rules{
 		Confirms: func(op *kvapi.Op) bool { return op.Kind != kvapi.Range },
 	}), "raft/kv/isolate-leader", 1, []string{"minority-ack", "dual-serve"}},
-	{"X01", "a repeated request is done twice", inServers(kvserver.Rules{
+	{"X01", "a retried request is applied twice", inServers(kvserver.Rules{
 		Repeated: func(_, _ kvapi.Seq) bool { return false },
 	}), "raft/kv/swarm", 1, []string{kvserver.SessionOnce, checker.Linearizability}},
 	{"S07", "a snapshot loses the sessions", inServers(kvserver.Rules{
 		Keeps: func(kvapi.Session) bool { return false },
 	}), "raft/kv/crash-storm", 1, []string{"state-divergence"}},
-	{"", "a lease is reported as ended before its end is applied", inServers(kvserver.Rules{
+	{"", "a lease is reported as expired before its revocation is applied", inServers(kvserver.Rules{
 		AwaitsEnd: func() bool { return false },
 	}), "etcd/lease-checkpoint", 582, []string{kvspec.LeaseGone}},
 	{"", "a new leader does not extend leases", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "raft/kv/isolate-leader", 10, []string{kvspec.LeaseKept}},
-	{"", "a txn without changes gets a revision", inStores(mvcc.Rules{
+	{"", "a transaction that changes nothing increases the revision", inStores(mvcc.Rules{
 		Revises: func(int) bool { return true },
 	}), "raft/kv/calm", 1, []string{checker.Linearizability}},
-	{"", "a key that is put without a lease keeps the one that it had", inStores(mvcc.Rules{
+	{"", "a put without a lease leaves the key's old lease attached", inStores(mvcc.Rules{
 		Attached: func(old, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return max(old, given) },
 	}), "raft/kv/swarm", 3, []string{checker.Linearizability}},
 	{"", "a snapshot loses the leases of keys", inStores(mvcc.Rules{
 		Restored: func(kvapi.LeaseID) kvapi.LeaseID { return 0 },
 	}), "raft/kv/crash-storm", 4, []string{"state-divergence"}},
-	{"", "a range is read in two pieces, and changes in between", around(newTearing),
+	{"", "a range read is not atomic", around(newTearing),
 		"etcd/bank", 1, []string{kvspec.BankWhole}},
-	{"", "a hash depends on where the log begins", around(newHashingLog),
+	{"", "the store's hash depends on how far the log is compacted", around(newHashingLog),
 		"raft/kv/crash-storm", 1, []string{kvspec.SameHash}},
 	{"", "compaction removes current values", inStores(mvcc.Rules{
 		Keeps: func(bool, kvapi.Revision, kvapi.Revision) bool { return false },

@@ -41,7 +41,7 @@ var protocolMutants = []raftMutant{
 			return term
 		},
 	}), "raft/kv/calm", 1, []string{raft.OneVote}},
-	{"E05", "a vote is repeated in later terms without a check of the log", inRaft(raft.Rules{
+	{"E05", "a server repeats its vote in later terms without comparing logs", inRaft(raft.Rules{
 		VoteKept:   func(_, _ raft.Term, vote sim.NodeID) sim.NodeID { return vote },
 		VoteStands: func(vote, candidate sim.NodeID) bool { return vote == candidate },
 	}), "raft/kv/split-2-2-1", 2, []string{raft.VoteUpToDate}},
@@ -56,12 +56,12 @@ var protocolMutants = []raftMutant{
 			return votes.With(slot)
 		},
 	}), "etcd/late-messages", 5, []string{raft.ElectionSafety}},
-	{"E10", "a candidate counts answers to its pre-vote", inRaft(raft.Rules{
+	{"E10", "a candidate counts pre-votes as real votes", inRaft(raft.Rules{
 		VoteCounts: func(role raft.Role, preVote bool) bool {
 			return role == raft.Candidate || role == raft.PreCandidate && preVote
 		},
 	}), "etcd/figure-8", 1, []string{raft.ElectionSafety}},
-	{"E11", "two of five acknowledgements commit", inRaft(raft.Rules{Committed: halfCommitted}),
+	{"E11", "an entry is committed when two of five servers have it", inRaft(raft.Rules{Committed: halfCommitted}),
 		"raft/kv/split-2-3", 1, []string{raft.CommitQuorum}},
 	{"E16", "a granted pre-vote carries the term of the voter", inRaft(raft.Rules{
 		PreVoteTerm: func(_, own raft.Term) raft.Term { return own },
@@ -69,7 +69,7 @@ var protocolMutants = []raftMutant{
 	{"E17", "leaders of older terms are not answered", inRaft(raft.Rules{
 		TellsTerm: func() bool { return false },
 	}), "etcd/move-leader", 3, []string{"service-lag", "liveness-leader"}},
-	{"E18", "a server that hears from a leader votes for candidates", inRaft(raft.Rules{
+	{"E18", "a server grants votes although it still hears from its leader", inRaft(raft.Rules{
 		Sticky: func(_, _ bool) bool { return false },
 	}), "etcd/partial-partition", 1, []string{raftkv.FewReigns}},
 	{"E20", "all election timeouts are the same, and there are no pre-votes", inConfig(func(c *kvserver.Config) {
@@ -79,25 +79,25 @@ var protocolMutants = []raftMutant{
 	{"R01", "entries are accepted without a check of the previous entry", inRaft(raft.Rules{
 		PrevMatches: func(_ raft.Term, ok bool, _ raft.Term) bool { return ok },
 	}), "etcd/figure-8", 1, []string{raft.LogMatching}},
-	{"R02", "every append removes the rest of the log", inRaft(raft.Rules{
+	{"R02", "an append truncates the follower's log even without a conflict", inRaft(raft.Rules{
 		Conflicts: func(_, _ raft.Term) bool { return true },
 	}), "etcd/figure-8", 1, []string{"panic:raft.(*Node).accept"}},
-	{"R04", "a follower acknowledges its whole log", inRaft(raft.Rules{
+	{"R04", "a follower acknowledges its whole log, not just the matching part", inRaft(raft.Rules{
 		AckIndex: func(_, last raft.Index) raft.Index { return last },
 	}), "etcd/late-messages", 2, []string{raft.MatchSanity}},
-	{"R09", "a leader sends a follower entries that are compacted", inRaft(raft.Rules{
+	{"R09", "a leader tries to send compacted entries instead of a snapshot", inRaft(raft.Rules{
 		NeedsSnapshot: func(bool) bool { return false },
 	}), "etcd/far-behind", 1, []string{"panic:raft.(*Log).Entries"}},
 	{"R11", "a follower obeys a leader of an older term", around(newObedient),
 		"etcd/late-messages", 1, []string{raft.LeaderStays}},
 
-	{"C01", "entries of older terms are committed by counting", inRaft(raft.Rules{
+	{"C01", "a leader commits entries of older terms by counting replicas", inRaft(raft.Rules{
 		CommitAllowed: func(_, _ raft.Term) bool { return true },
 	}), "etcd/figure-8", 1, []string{raft.CommitQuorum}},
-	{"C02", "a follower commits entries that may differ from the leader's (R07 for heartbeats)", inRaft(raft.Rules{
+	{"C02", "a follower commits entries that may differ from the leader's", inRaft(raft.Rules{
 		FollowerCommit: func(commit, _, last raft.Index) raft.Index { return min(commit, last) },
 	}), "etcd/late-messages", 2, []string{raft.StateMachineSafety}},
-	{"C03", "a leader counts entries of its own that are not durable", inRaft(raft.Rules{
+	{"C03", "a leader counts its own unsynced entries towards the quorum", inRaft(raft.Rules{
 		LeaderAck: func(_, last raft.Index) raft.Index { return last },
 	}), "etcd/figure-8", 1, []string{raft.CommitQuorum}},
 	{"X03", "a leader commits without a quorum", inRaft(raft.Rules{
@@ -111,7 +111,7 @@ var protocolMutants = []raftMutant{
 	{"P04", "removed entries come back after a restart", inRaft(raft.Rules{
 		Replaces: func(_, _ raft.Term) bool { return false },
 	}), "etcd/figure-8", 1, []string{raft.Durability}},
-	{"P06", "new entries count as durable because removed ones were", inRaft(raft.Rules{
+	{"P06", "entries that replace truncated ones count as durable before they are synced", inRaft(raft.Rules{
 		DurableAfterCut: func(durable, _ raft.Index) raft.Index { return durable },
 	}), "etcd/figure-8", 1, []string{raft.MatchSanity}},
 	{"P07", "errors of the disk are ignored", around(newDeafToFailure),
@@ -121,7 +121,7 @@ var protocolMutants = []raftMutant{
 		"raft/kv/bad-sectors", 4, []string{raft.TermSanity}},
 	{"", "leases are measured by wall clocks", around(newWallTimed),
 		"etcd/lease-reads-wall", 2, []string{raft.LeaseExclusive}},
-	{"D05", "a lease begins when the answers arrive", inRaft(raft.Rules{
+	{"D05", "a leader starts its lease when heartbeats are answered, not when they are sent", inRaft(raft.Rules{
 		LeaseStart: func(_, answered sim.Time) sim.Time { return answered },
 	}), "etcd/lease-reads", 1, []string{raft.LeaseExclusive}},
 	{"D06", "leases ignore the drift of clocks", inRaft(raft.Rules{
@@ -131,20 +131,20 @@ var protocolMutants = []raftMutant{
 		c.Raft.CheckQuorum = false
 		c.Raft.Rules = &raft.Rules{LeaseTrusted: func(_, over bool) bool { return !over }}
 	}), "etcd/lease-reads", 4, []string{raft.LeaseExclusive}},
-	{"", "a server that restarts forgets its promise to the leader", inRaft(raft.Rules{
+	{"", "a restarted server votes before the leader's lease has expired", inRaft(raft.Rules{
 		PledgeBinds: func(time.Duration) bool { return false },
 	}), "etcd/lease-reads", 19, []string{raft.LeaseExclusive}},
 	{"", "a lease outlives a leadership transfer", inRaft(raft.Rules{
 		LeaseTrusted: func(checkQuorum, _ bool) bool { return checkQuorum },
 	}), "etcd/lease-reads", 1, []string{raft.LeaseExclusive}},
 
-	{"S01", "a snapshot replaces a log that goes beyond it", inRaft(raft.Rules{
+	{"S01", "installing a snapshot discards the valid entries that follow it", inRaft(raft.Rules{
 		SnapshotKeepsLog: func(bool) bool { return false },
 	}), "etcd/rolling-crash", 46, []string{raft.LogMatching}},
 	{"S02", "a log that conflicts with the snapshot is kept", inRaft(raft.Rules{
 		SnapshotKeepsLog: func(bool) bool { return true },
 	}), "etcd/late-messages", 2, []string{raft.SnapshotPrefix}},
-	{"S03", "a snapshot is installed that is older than the state", inRaft(raft.Rules{
+	{"S03", "a server installs a snapshot that is older than its own state", inRaft(raft.Rules{
 		SnapshotStale: func(_, _ raft.Index) bool { return false },
 	}), "raft/kv/swarm", 15, []string{raft.IndexOrder}},
 	{"S06", "pieces of two snapshots are put together", inRaft(raft.Rules{
@@ -160,10 +160,11 @@ var protocolMutants = []raftMutant{
 	{"F02", "the count of bytes in flight stays too high", inRaft(raft.Rules{
 		InflightKept: func(bytes int) int { return bytes },
 	}), "raft/kv/calm", 1, []string{raft.Accounting}},
-	{"F04", "entries that exceed a batch are never applied", inRaft(raft.Rules{
+	{"F04", "committed entries that do not fit into one batch are never applied", inRaft(raft.Rules{
 		Handed: func(_, commit raft.Index) raft.Index { return commit },
 	}), "raft/kv/swarm", 1, []string{harness.Livelock}},
-	{"F05", "heartbeats prevent an election although all entries of the leader are lost", around(newHeartbeating),
+	{"F05", "heartbeats prevent an election while the network drops all of the leader's entries",
+		around(newHeartbeating),
 		"etcd/entries-lost", 1, []string{"steady-writes"}},
 }
 

@@ -37,10 +37,10 @@ var recipeMutants = []raftMutant{
 	{"", "a new leader does not extend the leases of locks", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "etcd/lock", 1, []string{kvspec.LeaseKept}},
-	{"", "a new leader does not extend the leases of elected leaders", inServers(kvserver.Rules{
+	{"", "a new Raft leader does not extend the leases that clients use for elections", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "etcd/election", 1, []string{checker.MutualExclusion}},
-	{"", "a lease is renewed although its time is over", inServers(kvserver.Rules{
+	{"", "an expired lease can be renewed", inServers(kvserver.Rules{
 		Renews: func(time.Duration) bool { return true },
 	}), "etcd/lease-under-pause", 10, []string{kvspec.LeaseKept, kvspec.LeaseGone}},
 	{"", "a leader does not look for expired leases", inConfig(func(c *kvserver.Config) { c.LeaseEvery = time.Hour }),

@@ -30,7 +30,7 @@ var watchMutants = []raftMutant{
 	{"", "watches are canceled without a reason", around(newFickle), "etcd/watch", 1, []string{kvspec.WatchCanceled}},
 	{"", "watches get events that they filter out", around(newUnfiltered),
 		"etcd/watch", 1, []string{kvspec.WatchFilter}},
-	{"", "events come in the order of their keys", around(newRetelling(byKey)),
+	{"", "events are sorted by key instead of by revision", around(newRetelling(byKey)),
 		"etcd/watch", 1, []string{kvspec.WatchOrdered}},
 	{"", "events lack the previous value", around(newRetelling(func(m *kvapi.WatchResponse) {
 		for i := range m.Events {
@@ -44,16 +44,16 @@ var watchMutants = []raftMutant{
 			}
 		}
 	})), "etcd/watch", 1, []string{kvspec.WatchPrevKV}},
-	{"", "a watch from before the compaction gets the remaining events", inStores(mvcc.Rules{
+	{"", "a watch from a compacted revision gets the remaining events instead of an error", inStores(mvcc.Rules{
 		Compacted: func(_, _ kvapi.Revision) bool { return false },
 	}), "etcd/watch", 4, []string{kvspec.WatchResumable, kvspec.WatchReliable}},
 	{"", "the compacted revision itself can no longer be read", inStores(mvcc.Rules{
 		Compacted: func(r, compacted kvapi.Revision) bool { return r <= compacted },
 	}), "etcd/watch", 2, []string{kvspec.WatchCompacted, kvspec.SerializableReads}},
-	{"", "a renewed lease keeps its old checkpoint", inServers(kvserver.Rules{
+	{"", "renewing a lease does not reset the saved remainder of its TTL", inServers(kvserver.Rules{
 		Clears: func() bool { return false },
 	}), "etcd/lease-checkpoint", 95, []string{kvspec.LeaseKept}},
-	{"", "the keys of a lease are deleted one after the other", inStores(mvcc.Rules{
+	{"", "the keys of a revoked lease are not deleted atomically", inStores(mvcc.Rules{
 		Revoked: func(keys []string) (apart [][]string) {
 			for i := range keys {
 				apart = append(apart, keys[i:i+1])

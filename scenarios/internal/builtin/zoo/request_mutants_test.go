@@ -19,10 +19,10 @@ var requestMutants = []raftMutant{
 	{"", "a transaction may put a key twice", inStores(mvcc.Rules{
 		Disjoint: func(bool) bool { return true },
 	}), "raft/kv/swarm", 5, []string{checker.Linearizability}},
-	{"", "a transaction is done up to the part that fails", inStores(mvcc.Rules{
+	{"", "a failed transaction is partly applied", inStores(mvcc.Rules{
 		Checked: func(kvapi.Code) kvapi.Code { return kvapi.OK },
 	}), "raft/kv/swarm", 4, []string{checker.Linearizability}},
-	{"", "a put that keeps the lease of a key detaches it", inStores(mvcc.Rules{
+	{"", "a put detaches the key's lease although it should keep it", inStores(mvcc.Rules{
 		Attached: func(_, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return given },
 	}), "raft/kv/swarm", 101, []string{checker.Linearizability}},
 }
@@ -32,7 +32,7 @@ var zabRequestMutants = []zabMutant{
 	{"", "requests are validated against the changes of a multi that has failed", treeRules(ztree.Rules{
 		Rollback: func(_, after int) int { return after },
 	}), "zab/zk/swarm", 117, []string{zkspec.LinearizableWrites}},
-	{"", "more than half of the servers are a quorum, ignoring weights", configured(func(c *zkserver.Config) {
+	{"", "quorums ignore the weights of the servers", configured(func(c *zkserver.Config) {
 		most := func(e *zab.Ensemble, have zab.Servers) bool { return 2*(have&e.Voters).Len() > e.Voters.Len() }
 		c.Zab.Rules = &zab.Rules{Quorum: most, MayLead: most}
 	}), "zab/zk/swarm", 4, []string{zab.CommitQuorum, zab.HandshakeMoves}},

@@ -34,7 +34,7 @@ var serviceMutants = []raftMutant{
 	{"", "elections take three times as long", strict(inConfig(func(c *kvserver.Config) {
 		c.Raft.ElectionMin, c.Raft.ElectionMax = 3*c.Raft.ElectionMin, 3*c.Raft.ElectionMax
 	})), "raft/kv/crash-storm", 7, []string{"service-leader"}},
-	{"", "a leader stops when one follower lacks ten entries", inRaft(raft.Rules{
+	{"", "a leader stops committing when one follower is ten entries behind", inRaft(raft.Rules{
 		Committed: func(j quorum.Joint, acked []raft.Index) raft.Index {
 			return min(committedBy(j, acked), slices.Min(acked)+10)
 		},
@@ -144,7 +144,7 @@ var zabServiceMutants = []zabMutant{
 	{"", "no snapshot of the tree is ever made, and the log grows",
 		configured(func(c *zkserver.Config) { c.SnapshotEvery = 1 << 30 }),
 		"zab/zk/swarm", 1, []string{"liveness-converge"}},
-	{"", "a follower commits with the next proposal or the tenth ping", strict(decorated(newLazyZK)),
+	{"", "a follower delays each commit until the next proposal or the tenth ping", strict(decorated(newLazyZK)),
 		"zab/zk/calm", 1, []string{zab.Upkeep}},
 	{"", "a follower applies commits only at each eighth ping", strict(decorated(newLaggingZK)),
 		"zab/zk/calm", 1, []string{"service-lag"}},

@@ -33,13 +33,13 @@ func TestHarmIsFoundWithoutTheCheckOfItsCause(t *testing.T) {
 		seed uint64
 		harm string
 	}{
-		{"a leader waits for ever for a successor that was never told", 2, "service-answer"},
+		{"a leadership transfer hangs for ever if its message is lost", 2, "service-answer"},
 		{"a follower obeys a leader of an older term", 3, "panic:raft.(*Node).accept"},
 		{"a read is answered only when the client asks again", 12, "service-answer"},
-		{"a follower commits with the next proposal or the tenth ping", 3, "service-lag"},
+		{"a follower delays each commit until the next proposal or the tenth ping", 3, "service-lag"},
 		{"an observer that joins misses proposals that are not committed yet", 7, zab.Contiguous},
-		{"learners get new proposals only after they have accepted the history", 11, "liveness-down"},
-		{"a check outside a Multi sets data", 1, zkspec.LinearizableWrites},
+		{"a leader sends no new proposals to a follower that is still synchronizing", 11, "liveness-down"},
+		{"a version check outside a multi overwrites the node's data", 1, zkspec.LinearizableWrites},
 		{"sessions end after half of their timeout", 2, zkspec.SessionEarly},
 	} {
 		s := withoutFinder(raftTables, c.bug)

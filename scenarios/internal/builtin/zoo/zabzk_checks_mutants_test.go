@@ -59,9 +59,9 @@ var checkMutants = []zabMutant{
 		"zab/zk/clock-skew", 18, []string{zkspec.SessionEarly}},
 	{"", "a new leader expires sessions at once", storeRules(zkserver.Rules{Refreshes: func() bool { return false }}),
 		"zab/zk/isolate-leader", 1, []string{zkspec.SessionEarly}},
-	{"", "reads report transactions that are committed but not applied", decorated(newForeteller),
+	{"", "a read returns the zxid of a transaction that is not yet applied", decorated(newForeteller),
 		"zab/zk/busy", 36, []string{zkspec.SameTree}},
-	{"", "sequential names are numbered by the present children", treeRules(ztree.Rules{
+	{"", "sequential nodes reuse numbers after a sibling is deleted", treeRules(ztree.Rules{
 		Number: func(_, children zkapi.Version) zkapi.Version { return children },
 	}), "zab/zk/sequential-queue", 1, []string{zkspec.QueueTwice}},
 	{"", "items of a queue expire", func(s *zabzk.ZabSetup) {

@@ -41,13 +41,13 @@ func waitsBut(duty zab.Duty) func(*zabzk.ZabSetup) {
 // zabMutants are bugs of ZooKeeper. The first letter of an id is the part that has the bug: E is the election, D the
 // discovery, S the synchronization, B the broadcast, M the state machine, W watches, R reconfig.
 var zabMutants = []zabMutant{
-	{"E1", "votes for the same transaction are ordered by server, even if their epochs differ", zabRules(zab.Rules{
+	{"E1", "votes with equal zxids are ranked by server ID, even if their epochs differ", zabRules(zab.Rules{
 		Supersedes: func(a, b zab.Vote, weight int) bool {
 			return weight > 0 && (a.PeerEpoch > b.PeerEpoch || a.PeerEpoch == b.PeerEpoch && a.Zxid > b.Zxid ||
 				a.Zxid == b.Zxid && a.Leader > b.Leader)
 		}},
 	), "zab/zk/swarm", 7, []string{harness.Livelock}},
-	{"E2", "votes are ordered by server alone, and a leader ignores newer histories", zabRules(zab.Rules{
+	{"E2", "the highest server ID wins an election, even with an outdated log", zabRules(zab.Rules{
 		Supersedes: func(a, b zab.Vote, weight int) bool { return weight > 0 && a.Leader > b.Leader },
 		Ahead:      func(zab.Epoch, zab.Zxid, zab.Epoch, zab.Zxid) bool { return false }},
 	), "zab/zk/swarm", 3, []string{zab.LeaderCompleteness, "panic:zab.(*Peer).cutHistory"}},
@@ -66,16 +66,16 @@ var zabMutants = []zabMutant{
 	), "zab/zk/interrupted", 45, []string{zab.OnePromise}},
 	{"D5", "an epoch is promised before the promise is durable", waitsBut(zab.DutyPromise),
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
-	{"S1", "a history is accepted before the epoch is durable", waitsBut(zab.DutyCurrentEpoch),
+	{"S1", "a follower acknowledges a new leader before the epoch is durable", waitsBut(zab.DutyCurrentEpoch),
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
-	{"S1b", "a history is accepted long before its epoch is written", decorated(newLateEpoch),
+	{"S1b", "a follower acknowledges a new leader long before it writes the epoch", decorated(newLateEpoch),
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
-	{"S2", "the epoch is current before its history is durable", waitsBut(zab.DutyHistory),
+	{"S2", "a server saves the new epoch before its log is durable", waitsBut(zab.DutyHistory),
 		"zab/zk/swarm", 1, []string{zab.HistoryFirst}},
-	{"S3", "a history is accepted before it is written", zabRules(zab.Rules{
+	{"S3", "a follower acknowledges a new leader's log before writing it", zabRules(zab.Rules{
 		Accepts: func(_, _ int) int { return 0 }},
 	), "zab/zk/swarm", 1, []string{zab.CommitQuorum}},
-	{"S4", "a history is accepted when it is handed to the disk", zabRules(zab.Rules{
+	{"S4", "a follower acknowledges a new leader's log before syncing it to disk", zabRules(zab.Rules{
 		Waits: func(d zab.Duty) bool { return d != zab.DutyHistory && d != zab.DutyCurrentEpoch }},
 	), "zab/zk/swarm", 1, []string{zab.AckDurable}},
 	{"S11", "a server drops the part of its log that it does not know to be committed", zabRules(zab.Rules{
@@ -88,13 +88,13 @@ var zabMutants = []zabMutant{
 	), "zab/zk/interrupted", 1, []string{"panic:zab.(*Peer).cutHistory"}},
 	{"S13", "an elected leader saves uncommitted transactions in a snapshot", decorated(newTailSaver),
 		"zab/zk/dirty-snapshot", 1, []string{"state-divergence"}},
-	{"S14", "a leader's snapshot is not durable before the log is cut", waitsBut(zab.DutySnapshot),
+	{"S14", "a follower truncates its log before the leader's snapshot is durable", waitsBut(zab.DutySnapshot),
 		"zab/zk/crash-storm", 1, []string{zab.SnapshotFirst}},
-	{"S15", "a log that cannot be cut stays as it is", decorated(newNoTrunc),
+	{"S15", "a follower ignores the leader's request to truncate its log", decorated(newNoTrunc),
 		"zab/zk/swarm", 2, []string{zab.CommitQuorum}},
-	{"S17", "learners get new proposals only after they have accepted the history", decorated(newLateForwarding),
+	{"S17", "a leader sends no new proposals to a follower that is still synchronizing", decorated(newLateForwarding),
 		"zab/zk/busy", 11, []string{zab.Upkeep, zab.LeaderStays}},
-	{"S21", "a learner older than the leader's cache gets only the cache", zabRules(zab.Rules{
+	{"S21", "a follower that needs a snapshot gets only the recent transactions", zabRules(zab.Rules{
 		ChooseSync: func(last zab.Zxid, h zab.LogView) zab.SyncChoice {
 			if c := zab.DefaultRules().ChooseSync(last, h); c.Mode != zab.Snap {
 				return c
@@ -111,25 +111,25 @@ var zabMutants = []zabMutant{
 		AsksLeader: func() bool { return false }}), "zab/zk/busy", 1, []string{zkspec.StrictSync}},
 	{"B8", "proposals are applied before they are committed", decorated(newHasty),
 		"zab/zk/swarm", 1, []string{zab.CommitQuorum}},
-	{"M1", "a transaction counts as applied when its first part is", treeRules(ztree.Rules{
+	{"M1", "a multi counts as applied after its first operation", treeRules(ztree.Rules{
 		Processed: func(part, _ int) bool { return part == 0 }},
 	), "zab/zk/crash-storm", 1, []string{"state-divergence"}},
-	{"M2", "closing a session again deletes newer nodes, too", treeRules(ztree.Rules{
+	{"M2", "replaying the close of a session deletes the wrong ephemeral nodes", treeRules(ztree.Rules{
 		ClosedPaths: func(t *ztree.Tree, s zkapi.SessionID, _ []string) []string { return t.Ephemerals(s) }},
 	), "zab/zk/fuzzy-snapshots", 3, []string{"state-divergence"}},
-	{"M4", "requests are validated without outstanding changes", treeRules(ztree.Rules{
+	{"M4", "the validation of a request ignores writes that are still in progress", treeRules(ztree.Rules{
 		Outstanding: func(string) bool { return false }},
 	), "zab/zk/swarm", 1, []string{zkspec.LinearizableWrites}},
 	{"M5", "a session that is being closed may still write", treeRules(ztree.Rules{
 		Expired: func(known, _ bool) bool { return !known }},
 	), "zab/zk/swarm", 2297, []string{zabzk.OrphanNodes}},
-	{"M7", "a server executes requests of a client that has left it", storeRules(zkserver.Rules{
+	{"M7", "a server executes requests of a client that has moved to another server", storeRules(zkserver.Rules{
 		Owns: func(_, _ sim.NodeID) bool { return true }},
 	), "zab/zk/moving-clients", 1, []string{zkspec.ClientOrder}},
-	{"M8", "a server that is behind serves a client that has seen more", storeRules(zkserver.Rules{
+	{"M8", "a lagging server accepts a client that has seen a newer zxid", storeRules(zkserver.Rules{
 		Serves: func(_, _ zkapi.Zxid) bool { return true }},
 	), "zab/zk/swarm", 31, []string{zkspec.SessionOrder}},
-	{"M10", "a check outside a Multi sets data", treeRules(ztree.Rules{
+	{"M10", "a version check outside a multi overwrites the node's data", treeRules(ztree.Rules{
 		OuterCheck: func(op *zkapi.Op) *zkapi.Op {
 			return &zkapi.Op{Kind: zkapi.SetData, Path: op.Path, Version: op.Version}
 		}},
@@ -140,7 +140,7 @@ var zabMutants = []zabMutant{
 	{"W4", "access lists are not restored", treeRules(ztree.Rules{
 		Restored: func([]zkapi.ACL) []zkapi.ACL { return nil }},
 	), "zab/zk/fuzzy-snapshots", 1, []string{"state-divergence"}},
-	{"R1", "a pending ensemble decides without the active one", zabRules(zab.Rules{
+	{"R1", "during a reconfig, the new members form a quorum without the old ones", zabRules(zab.Rules{
 		InForce: func(active, pending *zab.Ensemble) (*zab.Ensemble, *zab.Ensemble) {
 			if pending != nil {
 				return pending, nil
@@ -151,7 +151,7 @@ var zabMutants = []zabMutant{
 	{"R3", "a removed leader goes on leading", zabRules(zab.Rules{
 		Remains: func(*zab.Ensemble, zab.Slot) bool { return true }},
 	), "zab/zk/reconfig", 6, []string{zab.LeaderInEnsemble}},
-	{"R5", "a server that looks for a leader does not take over a newer ensemble", zabRules(zab.Rules{
+	{"R5", "during an election, a server ignores a newer membership", zabRules(zab.Rules{
 		Adopts: func(_, _ *zab.Ensemble) bool { return false }},
 	), "zab/zk/reconfig", 1, []string{"service-lag", "liveness-converge"}},
 }

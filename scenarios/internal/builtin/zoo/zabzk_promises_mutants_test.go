@@ -15,7 +15,7 @@ var promiseMutants = []zabMutant{
 	{"", "sessions last four times as long as they should", storeRules(zkserver.Rules{
 		Lasts: func(timeout zkapi.Millis) zkapi.Millis { return 4 * timeout },
 	}), "zab/zk/swarm", 5, []string{zkspec.SessionLate}},
-	{"", "followers do not tell their leader which clients they hear", storeRules(zkserver.Rules{
+	{"", "followers do not tell the leader which sessions are alive", storeRules(zkserver.Rules{
 		Reports: func() bool { return false },
 	}), "zab/zk/calm", 1, []string{zkspec.SessionEarly}},
 	{"", "any password can resume a session", storeRules(zkserver.Rules{
