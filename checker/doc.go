@@ -53,4 +53,26 @@
 // This package has no protocol. It sees servers as a [Replica] and operations through a Spec, and shares no code with
 // the systems that it judges. [JudgeOrdering] judges weaker guarantees, under which reads may be stale, and package txn
 // judges transactions over several keys.
+//
+// # Methods
+//
+// A history is valid if some order of its operations explains all replies. Searching for that order can be slow, so the
+// judges try shortcuts first, and search only if no shortcut decides.
+//
+// Two shortcuts can only prove a history valid. [ByPositions] sorts the operations by the positions that the servers
+// report, such as revisions, and replays that order. [ByWindows] lets porcupine rearrange short sections of that order.
+// The special rules for registers can only prove a history invalid, when no write explains a value that was read.
+//
+// The other methods can reach both verdicts:
+//
+//   - [ByChains] works out when a register with unique values must have held each value. The history is invalid if the
+//     register must have held two values at once.
+//   - [ByPorcupine] and [ByFrontier] are complete searches, which take turns.
+//   - [ByDirect] applies the rules of sets, queues, logs, counters and banks. It finds a broken rule, or builds an
+//     order and replays it.
+//   - For the levels osc and sequential, [JudgeOrdering] searches the orders that keep each client's own order.
+//   - The reports of etcd's robustness tests are replayed in the order of their revisions. A report is invalid if the
+//     replay fails, no matter which of the timed-out writes are assumed to have taken effect.
+//   - Package txn rejects transactions whose dependency graph has a cycle. Without a cycle, transactions on lists are
+//     valid. For registers, and under snapshot isolation, a search follows.
 package checker
