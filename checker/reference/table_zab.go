@@ -2,18 +2,18 @@ package reference
 
 var zab = Group{"ZAB", []Entry{
 	{"zab-one-leader-per-epoch",
-		"At most one server is established as the leader of an epoch.",
-		"a quorum that is too small; counting a repeated promise",
+		"Each epoch has at most one established leader, that is, a leader whose log a quorum has accepted.",
+		"a quorum that is too small; counting a follower that had already accepted the epoch from another leader",
 		"the followers of both leaders"},
 	{"zab-one-promise",
 		"A server promises to follow only one leader in each epoch, even if the server restarts.",
 		"treating an epoch that is already accepted as a new epoch; not saving the accepted epoch",
 		"the LeaderInfo messages in which the two leaders proposed the epoch"},
 	{"zab-same-transaction",
-		"If two servers have a transaction with the same ID (zxid), their histories are equal up to that " +
+		"If two servers have a transaction with the same ID (zxid), their logs are equal up to that " +
 			"transaction, in memory and on disk.",
 		"a leader that only sends missing transactions (DIFF) when the follower must first truncate its log " +
-			"(TRUNC); a change that is not written",
+			"(TRUNC); a log that changes in memory but not on disk",
 		"the last time that the server synchronized with a leader"},
 	{"zab-total-order",
 		"All servers commit the same transaction at a position.",
@@ -21,7 +21,7 @@ var zab = Group{"ZAB", []Entry{
 			"synchronizing with a leader",
 		"the last time that the server synchronized with a leader"},
 	{"zab-leader-completeness",
-		"An established leader has every committed transaction.",
+		"A leader that has finished synchronizing with a quorum has every committed transaction.",
 		"a quorum that is too small; ranking the candidates wrongly in an election",
 		"the servers that had the missing transaction, and the followers of the leader"},
 	{"zab-epoch-later",
@@ -29,25 +29,27 @@ var zab = Group{"ZAB", []Entry{
 		"choosing the epoch without considering the followers' epochs",
 		"the FollowerInfo messages, in which the followers report their accepted epochs"},
 	{"zab-epoch-sanity",
-		"A server stores two epochs: the latest that it has accepted, and its current one. Neither epoch " +
-			"decreases or differs from its copy on disk, and the current epoch never exceeds the accepted epoch.",
-		"an epoch that is not written; following an older leader",
+		"A server's accepted epoch (the last that it promised to follow) is at least its current epoch (the " +
+			"last in which it synchronized). Neither epoch ever decreases, and both are the same in memory as " +
+			"on disk.",
+		"an epoch that is not written to disk; following the leader of an earlier epoch",
 		"the step that changed the epoch"},
 	{"zab-ack-durable",
 		"A transaction or an epoch is durable before it is acknowledged.",
-		"an acknowledgement before the sync; a missing write",
+		"acknowledging before the data is written and synced to disk",
 		"the last step before the violation"},
 	{"zab-history-first",
-		"A server makes the leader's history durable before it adopts the leader's epoch as its current one.",
+		"A follower syncs the new leader's transactions to disk before it records the leader's epoch as its " +
+			"current epoch.",
 		"writing the epoch before the log is synced",
 		"how the server handled the NewLeader message"},
 	{"zab-snapshot-committed",
 		"A snapshot holds only committed transactions.",
-		"taking a snapshot after replaying uncommitted transactions, or during a synchronization",
+		"taking a snapshot after replaying uncommitted transactions, or while synchronizing with a leader",
 		"the step that made the snapshot"},
 	{"zab-snapshot-first",
 		"A server compacts only the part of its log that a durable snapshot covers.",
-		"compaction before the sync; a received snapshot that is not saved",
+		"compacting before the snapshot is synced to disk; a received snapshot that is not saved",
 		"the last step before the violation"},
 	{"zab-committed-kept",
 		"A server never loses a committed transaction by synchronizing with a leader.",
@@ -58,9 +60,10 @@ var zab = Group{"ZAB", []Entry{
 		"a wrong quorum; counting observers, which have no vote; committing the whole log when a server starts",
 		"the servers that had the transaction"},
 	{"zab-active-committed",
-		"A server switches to a new membership (ensemble) when the reconfig transaction that defines the " +
-			"membership is committed, and no earlier.",
-		"activating an ensemble when it is proposed; an ensemble that is lost in a restart or a synchronization",
+		"A server switches to a new membership exactly when the membership change (the reconfig transaction) is " +
+			"committed.",
+		"switching as soon as the change is proposed; losing the membership in a restart, or while " +
+			"synchronizing with a leader",
 		"the reconfig transaction"},
 	{"zab-leader-in-ensemble",
 		"Once a membership change (reconfig) has replaced the leader, the old leader commits no more transactions.",
@@ -72,7 +75,8 @@ var zab = Group{"ZAB", []Entry{
 		"proposals that a server misses while it synchronizes with the leader",
 		"the last time that the server synchronized with a leader"},
 	{"zab-integrity",
-		"Only the established leader of an epoch creates transactions in that epoch.",
+		"Only the leader of an epoch creates transactions in that epoch, and only after a quorum has " +
+			"synchronized with that leader.",
 		"a leader that proposes a transaction before a quorum has acknowledged its NewLeader message",
 		"which phase of the protocol the proposing server was in"},
 	{"zab-index-order",
@@ -81,9 +85,9 @@ var zab = Group{"ZAB", []Entry{
 		"a position that a truncation or a snapshot does not update",
 		"the last step before the violation"},
 	{"zab-handshake-moves",
-		"While a server joins a leader, each side takes the next step of their handshake as soon as the " +
-			"conditions for that step are met.",
-		"a condition that is not checked again after a sync or a message",
+		"The handshake between a leader and a joining server never stalls: each side continues as soon as the " +
+			"message or disk sync that it waits for arrives.",
+		"a server that does not check whether it can continue after a disk sync or a message",
 		"the last step before the violation"},
 	{"zab-upkeep",
 		"A server syncs its writes, and removes old log segments. A leader disconnects followers and " +
@@ -92,27 +96,27 @@ var zab = Group{"ZAB", []Entry{
 		"code that omits one of these duties after a write, a commit or a timeout",
 		"the last step before the violation"},
 	{"zab-leader-stays",
-		"A message makes an established leader step down only if that message announces a later epoch or a " +
-			"new membership.",
+		"Ordinary messages do not make a leader step down, or a follower leave its leader. The only valid " +
+			"reasons are a later epoch, a new membership, or running out of transaction IDs.",
 		"a valid message that is mistaken for a protocol error",
 		"the last message"},
 	{"zab-timer-rule",
-		"A server has a timer running in every phase of the protocol, so that it never waits for ever.",
+		"A server has a timer running in every phase of the protocol, so that it never waits forever.",
 		"a timer that is not set in a new phase, or has the wrong duration",
 		"the last step before the violation"},
 	{"zab-election-rule",
-		"In each election round, a server votes for the candidate with the newest history. A server follows a " +
-			"leader only if a quorum supports that leader.",
+		"In each election round, a server votes for the candidate with the most up-to-date log. A server " +
+			"follows a leader only if a quorum supports that leader.",
 		"comparing the epoch, the transaction ID and the server ID in the wrong order; counting old votes; a " +
 			"wrong quorum",
 		"the last votes that the server received"},
 	{"zab-discovery-rule",
-		"A leader begins an epoch only after a quorum of servers has connected to the leader and accepted " +
-			"that epoch for the first time. No server in that quorum may have a newer history than the leader.",
-		"a wrong quorum; counting a repeated promise, or a follower with a later history",
-		"the servers that the leader counts, and their histories"},
+		"A leader begins an epoch only after a quorum has accepted that epoch. A server does not count toward " +
+			"this quorum if it had accepted the epoch before, or if its log is newer than the leader's.",
+		"a wrong quorum; counting a follower that had already accepted the epoch, or that has a newer log",
+		"the servers that the leader counts, and their logs"},
 	{"zab-sync-rule",
-		"No server serves clients until a quorum has accepted the new leader's whole history.",
+		"No server serves clients until a quorum has accepted the new leader's whole log.",
 		"a leader that sends a follower only some of the missing transactions, or tells the follower too " +
 			"early to start serving (UpToDate)",
 		"the acknowledgements of the NewLeader message"},
@@ -120,23 +124,25 @@ var zab = Group{"ZAB", []Entry{
 		"A leader sends every transaction and every commit to its followers and observers. The leader commits " +
 			"a transaction once a quorum has acknowledged it. During a membership change, the leader needs " +
 			"quorums of both the old and the new members.",
-		"a server that is left out; a wrong quorum; counting only the old or only the new members",
+		"a leader that skips a server when it broadcasts; a wrong quorum; counting only the old or only the new " +
+			"members",
 		"the acknowledgements that the leader received"},
 	{"zab-step-down-rule",
 		"A leader steps down if it stops hearing from a quorum, but must not time out while a quorum still " +
-			"answers. A server must stop after a disk error.",
-		"a wrong count of live followers; an ignored error",
+			"answers. Any server must exit after a disk error.",
+		"a wrong count of live followers; ignoring a disk error",
 		"the servers that the leader can reach"},
 	{"zab-snapshot-rule",
-		"Compaction shortens the log on disk, and not only in memory.",
-		"a log that is cut in memory only",
+		"Compaction shortens the log on disk as well as in memory. A restarted server does not append to a log " +
+			"that ends before its snapshot.",
+		"a log that is compacted in memory only",
 		"the last step before the violation"},
 	{"zab-reconfig-rule",
 		"A leader proposes a new membership only if a quorum of the new members is synchronized with the " +
-			"leader. The change takes effect only after it is committed. If the leader must hand over, it picks a " +
-			"voter that has logged the change.",
-		"a missing check before the proposal; a change that stays pending after its transaction is removed " +
-			"from the log",
+			"leader. The change takes effect only after it is committed. If the change replaces the leader, the " +
+			"successor must be a voter that has logged the change.",
+		"proposing a change without checking the new members; a change that stays pending after its transaction " +
+			"is removed from the log",
 		"the transaction that changes the membership"},
 }}
 
@@ -148,37 +154,37 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 	{"session-order",
 		"The transaction IDs (zxids) in successive replies to one client never decrease.",
 		"a server that accepts a client although the client has seen newer transactions than the server has applied",
-		"the client's move between servers"},
+		"the moment when the client switched servers"},
 	{"linearizable-writes",
 		"Each update appears to take effect at one instant between its call and its return.",
 		"validating a request without regard to changes that are proposed but not yet applied; a batch of " +
 			"operations (multi) that is not atomic; a lost update",
-		"the updates of the same node"},
+		"the updates of the same znode"},
 	{"ordered-sequential-consistency",
-		"The reply to a read carries a transaction ID (zxid), and shows the tree as it was just after that " +
+		"The reply to a read carries a transaction ID (zxid), and shows the data tree as it was just after that " +
 			"transaction.",
-		"uncommitted or partly applied state; a wrong result of a read",
+		"reading uncommitted or partly applied state; computing the result of a read wrongly",
 		"the updates up to that zxid"},
 	{"strict-sync",
 		"After a client's sync request returns, the client sees every update that was completed before the " +
 			"request began.",
-		"a sync that a deposed leader, or a follower, answers without a quorum",
+		"a deposed leader or a follower that answers a sync request without contacting a quorum",
 		"the server that answered the sync"},
 	{"same-tree",
-		"If two replies carry the same transaction ID (zxid) and show the same node of the tree, they agree " +
-			"on that node's state.",
+		"If two replies carry the same transaction ID (zxid) and show the same znode, they agree on that " +
+			"znode's state.",
 		"a transaction that is applied twice or not at all after a snapshot",
 		"the restarts and snapshots of both servers"},
 	{"durable",
-		"Every transaction that a client has seen is in the final log.",
+		"Every transaction that a client has seen is still in the log at the end of the run.",
 		"a reply before the commit; a leader that lacks committed transactions",
 		"the election after the reply"},
 	{"access",
-		"An operation is permitted if and only if the access list allows it.",
-		"checking the wrong permission or node; credentials that stay in effect after their connection has closed",
+		"An operation is permitted if and only if the access control list (ACL) allows it.",
+		"checking the wrong permission or znode; credentials that stay in effect after their connection has closed",
 		"the last change of the access list"},
 	{"reply-order",
-		"The replies on a connection follow the order of its requests.",
+		"A server answers the requests of a connection in order, and refuses invalid requests.",
 		"a read that overtakes a write; a request that is not validated",
 		"the outstanding requests of the connection"},
 	{"session-refused",
@@ -192,30 +198,30 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 			"deadlines; measuring the timeout with the wrong clock",
 		"the server that the client was connected to, and any elections or clock faults"},
 	{"session-late",
-		"The session of a silent client expires.",
+		"A session expires if its client sends nothing for longer than the session timeout.",
 		"a session that a new leader does not track, or that is renewed although its client has sent nothing",
 		"the last message of the client"},
 	{"session-end",
 		"Once a session has ended, no reply shows the ephemeral nodes that the session created.",
-		"a create that races with the close of its session",
-		"the order of the create and the close"},
+		"creating an ephemeral node while its session is being closed",
+		"whether the node was created before or after the session was closed"},
 	{"no-orphans",
 		"Closing a session deletes all ephemeral nodes of that session, and no other nodes.",
-		"a create that races with the close; a snapshot or a batch of operations (multi) that forgets which " +
-			"session owns a node",
-		"the order of the create and the close"},
+		"creating an ephemeral node while its session is being closed; a snapshot or a batch of operations " +
+			"(multi) that forgets which session owns a node",
+		"whether the node was created before or after the session was closed"},
 	{"node-early",
 		"The servers' periodic cleanup deletes only two kinds of nodes: containers that have lost their last " +
 			"child, and childless nodes whose time to live has expired.",
-		"a condition that is missing, or is not checked again when the deletion is proposed",
+		"a cleanup that omits one of these conditions, or misses a change to the node just before the deletion",
 		"the last changes of the node"},
 	{"node-late",
 		"The servers eventually delete container nodes that have lost their last child, and childless nodes " +
 			"whose time to live has expired.",
-		"a timer that a new leader does not set",
+		"a new leader that does not start the cleanup timer",
 		"the last change of the node"},
 	{"watch-order",
-		"A client gets the watch event for a change before it sees any later state.",
+		"A client gets the watch event for a change before any reply that reflects this change or a later one.",
 		"events that are queued behind replies",
 		"the last messages to the client"},
 	{"watch-lost",
@@ -227,7 +233,7 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 		"A client gets events only for changes that it watches, and gets no event twice.",
 		"a one-time watch that stays set after it fires; a wrong comparison of transaction IDs when a client " +
 			"restores its watches (SetWatches)",
-		"the previous event of the path"},
+		"the previous event for the same znode"},
 	{"watch-list",
 		"A client that reconnects registers all its active watches again, and no other watches.",
 		"a client that keeps watches which have already fired, or forgets one kind of watch",
@@ -242,7 +248,7 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 		"the operation that created the item"},
 	{"queue-order",
 		"Items get ascending sequence numbers as they are added to a queue, and are taken in that order.",
-		"a sequence number that goes back; an unsorted list of children",
+		"a sequence number that decreases; a consumer that does not sort the queue's child nodes",
 		"the names of both items"},
 	{"reconfig-arguments",
 		"A request to change the membership gets the error BadArguments if and only if the new membership is " +
@@ -250,12 +256,13 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 		"a missing or too strict validation",
 		"the request"},
 	{"group-joined",
-		"A client acts as a member of a group only if it has succeeded in creating its node under the group's node.",
+		"A client joins a group by creating a child of the group's znode. The client acts as a member only if " +
+			"that request has succeeded.",
 		"a client that assumes that the group's node is permanent, although servers delete empty container nodes",
 		"the deletion of the group's node"},
 	{"tree-upkeep",
-		"A server frees its records of applied changes and closed connections. When a client resumes a " +
-			"session, the leader restarts the session's timeout.",
+		"A server stops tracking a pending change once it is applied, and a connection once it is closed. When " +
+			"a client resumes a session, the leader restarts the session's timeout.",
 		"code that omits the bookkeeping after a commit, a closed connection or a snapshot",
 		"the last step before the violation"},
 	{"zk-txn-rule",
@@ -263,7 +270,7 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 			"correct store.",
 		"a missing check of the version, the parent, the access list or the session; ignoring changes that " +
 			"are proposed but not yet applied",
-		"the request, and earlier updates of its node"},
+		"the request, and earlier updates of the same znode"},
 	{"zk-state-rule",
 		"After each transaction, a server has as many tree nodes and sessions as schism's model of a correct store.",
 		"a transaction that is applied in part; a snapshot that omits state",
@@ -271,7 +278,7 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 	{"zk-snapshot-rule",
 		"Loading a snapshot and replaying the log restores the server's tree exactly, even if the tree " +
 			"changed while the snapshot was written.",
-		"a transaction that is not idempotent; a snapshot that claims to include later transactions than it does",
+		"a transaction that is not idempotent; a snapshot that is labelled with too high a transaction ID",
 		"the transactions that were applied while the snapshot was written"},
 	{"zk-reply-rule",
 		"Each field of a reply has the value that schism's model of a correct store returns. A server sends " +
@@ -281,7 +288,7 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 	{"zk-session-rule",
 		"Each session has a unique ID, and lasts as long as its client stays in contact. A server asks the " +
 			"leader before it lets a client resume a session.",
-		"a missing check when a client connects; a connection that outlives its session",
+		"not validating the session when a client connects; a connection that outlives its session",
 		"the last step before the violation"},
 	{"zk-watch-rule",
 		"A client gets an event if and only if it watches the change and the access lists let it see the node.",
