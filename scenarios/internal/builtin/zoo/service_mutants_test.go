@@ -137,7 +137,7 @@ func (d *discreet) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 // zabServiceMutants are such bugs of ZAB.
 var zabServiceMutants = []zabMutant{
-	{"", "elections take three times as long", strict(configured(func(c *zkserver.Config) {
+	{"", "elections take three times as long in ZAB", strict(configured(func(c *zkserver.Config) {
 		c.Zab.FinalizeWait = 1500 * time.Millisecond
 	})),
 		"zab/zk/crash-storm", 1, []string{"service-leader"}},

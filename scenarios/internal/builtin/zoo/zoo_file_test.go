@@ -53,3 +53,14 @@ func (c *catch) cells() string {
 	}
 	return fmt.Sprintf("%s | %d ms", runs, max(c.Milliseconds[1], 1))
 }
+
+// Two mutants with one name would share one measurement.
+func TestMutantsHaveDifferentNames(t *testing.T) {
+	seen := map[string]bool{}
+	for _, m := range failingMutants() {
+		if seen[m.name()] {
+			t.Errorf("two mutants are named %q", m.name())
+		}
+		seen[m.name()] = true
+	}
+}
