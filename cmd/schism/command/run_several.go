@@ -56,6 +56,9 @@ func outline(r *scenarios.Report) string {
 		fmt.Fprintf(&b, "VIOLATION %v\n", v)
 	}
 	fmt.Fprintf(&b, "verdict %s", strings.ToUpper(r.Verdict.String()))
+	if r.Verdict == checker.Unknown {
+		b.WriteString(": " + r.Reasons())
+	}
 	if r.Scenario.Found(r) {
 		b.WriteString(", as expected of this scenario")
 	}
