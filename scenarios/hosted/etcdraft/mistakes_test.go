@@ -34,7 +34,7 @@ var mistakes = []mistake{
 		wrapped(func(n *raft.RawNode) library { return impatient{n} })},
 	{"a failed snapshot is not reported", "liveness-converge", "swarm", 400,
 		wrapped(func(n *raft.RawNode) library { return silent{n} })},
-	{"snapshots have the first membership", "liveness-answer", "members", 50,
+	{"snapshots record the initial members instead of the current ones", "liveness-answer", "members", 50,
 		wrapped(func(n *raft.RawNode) library { return &unchanged{RawNode: n} })},
 	{"a repeated proposal is applied again", "state-divergence", "late", 50, func(s *Server) sim.Machine {
 		store := s.cfg.Store
