@@ -114,7 +114,8 @@ func bugRows[Setup any](t *testing.T, of *mutantTable[Setup], sources map[string
 	t.Helper()
 	var table strings.Builder
 	fmt.Fprintf(&table, "\n### %s\n\n", of.title)
-	table.WriteString("| ID | bug | source | scenario and first seed | check | runs to find it | time |\n")
+	table.WriteString("| our ID | bug | source | scenario, and its lowest failing seed | check | " +
+		"runs to find it, from various starting seeds: median (quartiles) | median CPU time |\n")
 	table.WriteString("|---|---|---|---|---|---|---|\n")
 	zoo := readZoo(t)
 	for i := range of.mutants {

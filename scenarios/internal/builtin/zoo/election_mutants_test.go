@@ -12,7 +12,7 @@ var zabElectionMutants = []zabMutant{
 	{"", "a leader chooses its epoch before a quorum has connected", zabRules(zab.Rules{
 		EpochOpen: func(_ *zab.Ensemble, connected zab.Servers, self zab.Slot) bool { return connected.Has(self) },
 	}), "zab/zk/bad-elections", 1, []string{"panic:zab.(*Peer).handleSync"}},
-	{"", "a leader chooses its epoch when only one follower has connected", zabRules(zab.Rules{
+	{"", "a leader chooses its epoch once one follower connects, even if a quorum needs more", zabRules(zab.Rules{
 		EpochOpen: func(_ *zab.Ensemble, connected zab.Servers, self zab.Slot) bool {
 			return connected.Has(self) && connected.Len() >= 2
 		},

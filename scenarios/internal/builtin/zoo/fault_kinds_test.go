@@ -27,8 +27,9 @@ type need struct {
 
 // needs has a run for every kind of fault that does harm.
 var needs = []need{
-	{"split", "an answer to an earlier heartbeat confirms a read", "raft/kv/swarm", 4},
-	{"split leader", "an answer to an earlier heartbeat confirms a read", "raft/kv/swarm", 3},
+	{"split", "a leader confirms a read with a heartbeat that it sent before the read arrived", "raft/kv/swarm", 4},
+	{"split leader", "a leader confirms a read with a heartbeat that it sent before the read arrived",
+		"raft/kv/swarm", 3},
 	{"isolate", "a leader reads before it has committed anything in its term", "raft/kv/catalogue", 8},
 	{"deafen", "half of the servers are a quorum", "zab/zk/swarm", 199},
 	{"mute", "a leader starts its lease when heartbeats are answered, not when they are sent", "etcd/lease-reads", 1},
@@ -41,7 +42,7 @@ var needs = []need{
 	{"crash midway", "a retried request is applied twice", "raft/kv/catalogue", 25},
 	{"crash forever", "a leader reads before it has committed anything in its term", "raft/kv/lost-leaders", 190},
 	{"wipe", "", "raft/kv/wiped", 1},
-	{"pause", "an answer to an earlier heartbeat confirms a read", "raft/kv/swarm", 17},
+	{"pause", "a leader confirms a read with a heartbeat that it sent before the read arrived", "raft/kv/swarm", 17},
 	{"slow", "a read does not wait until earlier entries are applied", "raft/kv/swarm", 22},
 	{"drag", "a leader reads before it has committed anything in its term", "raft/kv/catalogue", 17},
 	{"provoke", "a leader reads before it has committed anything in its term", "raft/kv/catalogue", 10},
@@ -55,11 +56,12 @@ var needs = []need{
 	{"links queue", "a leader reads before it has committed anything in its term", "raft/kv/swarm", 1024},
 	{"links spacing", "a leader reads before it has committed anything in its term", "raft/kv/catalogue", 1},
 	{"clog", "a leader reads before it has committed anything in its term", "raft/kv/swarm", 13},
-	{"hold", "an answer to an earlier heartbeat confirms a read", "raft/kv/swarm", 9},
-	{"rule drop", "leaders of older terms are not answered", "etcd/move-leader", 3},
+	{"hold", "a leader confirms a read with a heartbeat that it sent before the read arrived", "raft/kv/swarm", 9},
+	{"rule drop", "a server never tells an outdated leader about the newer term, so that leader stays",
+		"etcd/move-leader", 3},
 	{"rule delay", "a leader reads before it has committed anything in its term", "raft/kv/swarm", 60},
 	{"rule duplicate", "a duplicated vote is counted twice", "etcd/late-messages", 5},
-	{"reset channels", "the compacted revision itself can no longer be read", "etcd/watch", 4},
+	{"reset channels", "a compaction at revision N makes N unreadable, not just the older revisions", "etcd/watch", 4},
 	{"half-open", "watches of a client that reconnects are not set again", "zab/zk/catalogue", 73},
 	{"firewall", "votes with equal zxids are ranked by server ID, even if their epochs differ",
 		"zab/zk/rare", 165},
@@ -84,9 +86,9 @@ var needs = []need{
 
 	{"drift", "leases ignore the drift of clocks", "etcd/lease-reads", 2},
 	{"freeze", "a read does not wait until earlier entries are applied", "raft/kv/swarm", 114},
-	{"jump", "leases are measured by wall clocks", "etcd/lease-reads-wall", 6},
-	{"slew", "leases are measured by wall clocks", "etcd/lease-reads-wall", 5},
-	{"coarsen", "leases are measured by wall clocks", "etcd/lease-reads-wall", 3},
+	{"jump", "the leader's lease is timed by the wall clock, which can jump", "etcd/lease-reads-wall", 6},
+	{"slew", "the leader's lease is timed by the wall clock, which can jump", "etcd/lease-reads-wall", 5},
+	{"coarsen", "the leader's lease is timed by the wall clock, which can jump", "etcd/lease-reads-wall", 3},
 }
 
 // TestEachFaultIsNeeded makes the runs of needs, each with and without the faults of its kind.

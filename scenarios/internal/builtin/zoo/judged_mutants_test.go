@@ -98,7 +98,7 @@ var slips = []slip{
 		{"zab/reconfig.go", "func (p *Peer) Refuses(next *Ensemble, from Zxid) Refusal",
 			"return BadArguments"},
 	}},
-	{mutant[struct{}]{"", "a reconfig may name a server twice", nil,
+	{mutant[struct{}]{"", "an invalid reconfig that lists a server twice is accepted", nil,
 		"zab/zk/reconfig-crowd", 5, []string{zkspec.LinearizableWrites, zkspec.ReconfigArguments}}, []change{
 		{"zab/zkserver/reconfig.go", "func (s *Server) ensemble(members []zkapi.Member) (zab.Ensemble, bool)",
 			"if n := len(members); n > 1 && members[0] == members[n-1] { members = members[1:] }"},

@@ -20,7 +20,7 @@ var (
 		{"The etcd-like store and its reads", raftMutants},
 		{"The etcd-like store: rare requests", requestMutants},
 		{"Locks, elections and leases", recipeMutants},
-		{"The etcd-like store: watches", watchMutants},
+		{"The etcd-like store: watches, compaction and leases", watchMutants},
 		{"Availability of Raft", serviceMutants},
 	}
 	zabTables = []mutantTable[zabzk.ZabSetup]{

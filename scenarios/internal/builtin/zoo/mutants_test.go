@@ -117,7 +117,7 @@ func (m *failingMutant) test(t *testing.T) {
 // slowBugs are the bugs whose one run takes seconds. They are tested with the build tag expensive.
 var slowBugs = []string{
 	"the keys of a revoked lease are not deleted atomically",
-	"a transaction may put a key twice",
+	"a server accepts an invalid transaction that puts one key twice",
 	"votes with equal zxids are ranked by server ID, even if their epochs differ",
 }
 

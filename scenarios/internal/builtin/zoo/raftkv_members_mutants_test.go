@@ -87,9 +87,10 @@ var memberMutants = []raftMutant{
 	{"E23", "a server campaigns before it has applied a committed change of the membership", inRaft(raft.Rules{
 		MayCampaign: func(voter, _ bool) bool { return voter },
 	}), "etcd/late-apply", 13, []string{raft.ConfigSafety}},
-	{"", "a restarted server treats earlier membership changes as uncommitted", inRaft(raft.Rules{
-		CommitAtStart: func(commit, _ raft.Index) raft.Index { return commit },
-	}), "etcd/member-replace", 11, []string{raft.ConfigSafety, raft.LeaderCompleteness, raft.StateMachineSafety}},
+	{"", "a restarted server uses an outdated membership, although its log proves a newer one committed",
+		inRaft(raft.Rules{
+			CommitAtStart: func(commit, _ raft.Index) raft.Index { return commit },
+		}), "etcd/member-replace", 11, []string{raft.ConfigSafety, raft.LeaderCompleteness, raft.StateMachineSafety}},
 	{"E24", "a leadership transfer hangs for ever if its message is lost", inRaft(raft.Rules{
 		TransferOver:    func(_, _ time.Duration) bool { return false },
 		TransferRepeats: func() bool { return false },

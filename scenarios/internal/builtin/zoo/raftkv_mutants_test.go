@@ -30,7 +30,7 @@ var raftMutants = []raftMutant{
 	{"D01", "a leader reads before it has committed anything in its term", inRaft(raft.Rules{
 		ReadAllowed: func(_, _ raft.Term) bool { return true },
 	}), "raft/kv/swarm", 5, []string{"raft-read-fresh"}},
-	{"D02", "an answer to an earlier heartbeat confirms a read", inRaft(raft.Rules{
+	{"D02", "a leader confirms a read with a heartbeat that it sent before the read arrived", inRaft(raft.Rules{
 		ReadConfirmed: func(_, _ raft.Round) bool { return true },
 	}), "raft/kv/swarm", 3, []string{"raft-read-fresh", "minority-ack"}},
 	{"D03", "a read does not wait until earlier entries are applied", inServers(kvserver.Rules{
@@ -48,7 +48,7 @@ var raftMutants = []raftMutant{
 	{"", "a lease is reported as expired before its revocation is applied", inServers(kvserver.Rules{
 		AwaitsEnd: func() bool { return false },
 	}), "etcd/lease-checkpoint", 582, []string{kvspec.LeaseGone}},
-	{"", "a new leader does not extend leases", inServers(kvserver.Rules{
+	{"", "leases expire early after a leader change", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "raft/kv/isolate-leader", 10, []string{kvspec.LeaseKept}},
 	{"", "a transaction that changes nothing increases the revision", inStores(mvcc.Rules{

@@ -63,10 +63,10 @@ var protocolMutants = []raftMutant{
 	}), "etcd/figure-8", 1, []string{raft.ElectionSafety}},
 	{"E11", "an entry is committed when two of five servers have it", inRaft(raft.Rules{Committed: halfCommitted}),
 		"raft/kv/split-2-3", 1, []string{raft.CommitQuorum}},
-	{"E16", "a granted pre-vote carries the term of the voter", inRaft(raft.Rules{
+	{"E16", "a granted pre-vote carries the voter's term instead of the requested term", inRaft(raft.Rules{
 		PreVoteTerm: func(_, own raft.Term) raft.Term { return own },
 	}), "raft/kv/calm", 1, []string{"service-leader"}},
-	{"E17", "leaders of older terms are not answered", inRaft(raft.Rules{
+	{"E17", "a server never tells an outdated leader about the newer term, so that leader stays", inRaft(raft.Rules{
 		TellsTerm: func() bool { return false },
 	}), "etcd/move-leader", 3, []string{"service-lag", "liveness-leader"}},
 	{"E18", "a server grants votes although it still hears from its leader", inRaft(raft.Rules{
@@ -119,7 +119,7 @@ var protocolMutants = []raftMutant{
 
 	{"P08", "a server that cannot read its disk starts with an empty one", around(newForgetful),
 		"raft/kv/bad-sectors", 4, []string{raft.TermSanity}},
-	{"", "leases are measured by wall clocks", around(newWallTimed),
+	{"", "the leader's lease is timed by the wall clock, which can jump", around(newWallTimed),
 		"etcd/lease-reads-wall", 2, []string{raft.LeaseExclusive}},
 	{"D05", "a leader starts its lease when heartbeats are answered, not when they are sent", inRaft(raft.Rules{
 		LeaseStart: func(_, answered sim.Time) sim.Time { return answered },
@@ -163,7 +163,7 @@ var protocolMutants = []raftMutant{
 	{"F04", "committed entries that do not fit into one batch are never applied", inRaft(raft.Rules{
 		Handed: func(_, commit raft.Index) raft.Index { return commit },
 	}), "raft/kv/swarm", 1, []string{harness.Livelock}},
-	{"F05", "heartbeats prevent an election while the network drops all of the leader's entries",
+	{"F05", "a leader whose entries are all lost stays in office by sending separate, empty heartbeats",
 		around(newHeartbeating),
 		"etcd/entries-lost", 1, []string{"steady-writes"}},
 }

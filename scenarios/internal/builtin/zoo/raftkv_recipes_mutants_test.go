@@ -22,22 +22,23 @@ func inElections(change func(*kvserver.ElectionWork)) func(*raftkv.RaftSetup) {
 
 // recipeMutants are bugs of locks and elections, and of the leases on which they rely.
 var recipeMutants = []raftMutant{
-	{"", "every client that waits for the lock holds it", inLocks(func(w *kvserver.LockWork) {
+	{"", "all clients that ask for the lock get it at the same time", inLocks(func(w *kvserver.LockWork) {
 		w.Owns = func(_, _ kvapi.Revision) bool { return true }
 	}), "etcd/lock", 1, []string{checker.MutualExclusion}},
 	{"", "nobody ever holds the lock", inLocks(func(w *kvserver.LockWork) {
 		w.Owns = func(_, _ kvapi.Revision) bool { return false }
 	}), "etcd/lock", 1, []string{locks.LockGiven}},
-	{"", "a deposed leader still publishes values", inElections(func(w *kvserver.ElectionWork) {
-		w.Proclaim = func(op kvapi.Op) kvapi.Op {
-			op.If = nil
-			return op
-		}
-	}), "etcd/election", 1, []string{kvspec.DeposedProclaim}},
-	{"", "a new leader does not extend the leases of locks", inServers(kvserver.Rules{
+	{"", "an elected client can still write its leader key after it is deposed",
+		inElections(func(w *kvserver.ElectionWork) {
+			w.Proclaim = func(op kvapi.Op) kvapi.Op {
+				op.If = nil
+				return op
+			}
+		}), "etcd/election", 1, []string{kvspec.DeposedProclaim}},
+	{"", "the leases of locks expire early after a leader change", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "etcd/lock", 1, []string{kvspec.LeaseKept}},
-	{"", "a new Raft leader does not extend the leases that clients use for elections", inServers(kvserver.Rules{
+	{"", "the lease of an elected client expires early when the Raft leader changes", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "etcd/election", 1, []string{checker.MutualExclusion}},
 	{"", "an expired lease can be renewed", inServers(kvserver.Rules{
@@ -45,10 +46,10 @@ var recipeMutants = []raftMutant{
 	}), "etcd/lease-under-pause", 10, []string{kvspec.LeaseKept, kvspec.LeaseGone}},
 	{"", "a leader does not look for expired leases", inConfig(func(c *kvserver.Config) { c.LeaseEvery = time.Hour }),
 		"etcd/watch", 1, []string{kvspec.LeaseOver}},
-	{"", "a new leader extends leases by a minute too much", inServers(kvserver.Rules{
+	{"", "leases expire a minute late after a leader change", inServers(kvserver.Rules{
 		Promoted: func(left, grace time.Duration) time.Duration { return left + grace + time.Minute },
 	}), "etcd/lease-checkpoint", 1, []string{kvspec.LeaseOver}},
-	{"", "a new leader extends leases by 15 s too much", inServers(kvserver.Rules{
+	{"", "leases expire 15 s late after a leader change", inServers(kvserver.Rules{
 		Promoted: func(left, grace time.Duration) time.Duration { return left + grace + 15*time.Second },
 	}), "etcd/swarm", 8, []string{kvspec.LeaseOver}},
 }

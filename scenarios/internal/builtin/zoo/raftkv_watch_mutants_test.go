@@ -28,7 +28,7 @@ var watchMutants = []raftMutant{
 	}), "etcd/watch", 11, []string{kvspec.WatchResumable, kvspec.WatchReliable, kvspec.WatchAtomic}},
 	{"", "watches never begin", around(newHeedless), "etcd/watch", 1, []string{kvspec.WatchComplete}},
 	{"", "watches are canceled without a reason", around(newFickle), "etcd/watch", 1, []string{kvspec.WatchCanceled}},
-	{"", "watches get events that they filter out", around(newUnfiltered),
+	{"", "a watch gets events that its filter should exclude", around(newUnfiltered),
 		"etcd/watch", 1, []string{kvspec.WatchFilter}},
 	{"", "events are sorted by key instead of by revision", around(newRetelling(byKey)),
 		"etcd/watch", 1, []string{kvspec.WatchOrdered}},
@@ -37,20 +37,21 @@ var watchMutants = []raftMutant{
 			m.Events[i].Prev = nil
 		}
 	})), "etcd/watch", 1, []string{kvspec.WatchPrevKV}},
-	{"", "events have the new value as the previous one", around(newRetelling(func(m *kvapi.WatchResponse) {
-		for i := range m.Events {
-			if e := &m.Events[i]; e.Prev != nil {
-				e.Prev = &e.KV
+	{"", "an event's field for the previous value holds the new value",
+		around(newRetelling(func(m *kvapi.WatchResponse) {
+			for i := range m.Events {
+				if e := &m.Events[i]; e.Prev != nil {
+					e.Prev = &e.KV
+				}
 			}
-		}
-	})), "etcd/watch", 1, []string{kvspec.WatchPrevKV}},
+		})), "etcd/watch", 1, []string{kvspec.WatchPrevKV}},
 	{"", "a watch from a compacted revision gets the remaining events instead of an error", inStores(mvcc.Rules{
 		Compacted: func(_, _ kvapi.Revision) bool { return false },
 	}), "etcd/watch", 4, []string{kvspec.WatchResumable, kvspec.WatchReliable}},
-	{"", "the compacted revision itself can no longer be read", inStores(mvcc.Rules{
+	{"", "a compaction at revision N makes N unreadable, not just the older revisions", inStores(mvcc.Rules{
 		Compacted: func(r, compacted kvapi.Revision) bool { return r <= compacted },
 	}), "etcd/watch", 2, []string{kvspec.WatchCompacted, kvspec.SerializableReads}},
-	{"", "renewing a lease does not reset the saved remainder of its TTL", inServers(kvserver.Rules{
+	{"", "a new leader gives a renewed lease only the time that was left before the renewal", inServers(kvserver.Rules{
 		Clears: func() bool { return false },
 	}), "etcd/lease-checkpoint", 95, []string{kvspec.LeaseKept}},
 	{"", "the keys of a revoked lease are not deleted atomically", inStores(mvcc.Rules{

@@ -13,10 +13,10 @@ import (
 // requestMutants are bugs of the store over Raft that only some requests show: reads of old revisions, transactions
 // that break a rule, puts that keep a part of the key.
 var requestMutants = []raftMutant{
-	{"", "the revision before the compacted one can be read", inStores(mvcc.Rules{
+	{"", "after a compaction at revision N, a read at N-1 succeeds instead of failing", inStores(mvcc.Rules{
 		Compacted: func(r, compacted kvapi.Revision) bool { return r+1 < compacted },
 	}), "raft/kv/swarm", 86, []string{checker.Linearizability}},
-	{"", "a transaction may put a key twice", inStores(mvcc.Rules{
+	{"", "a server accepts an invalid transaction that puts one key twice", inStores(mvcc.Rules{
 		Disjoint: func(bool) bool { return true },
 	}), "raft/kv/swarm", 5, []string{checker.Linearizability}},
 	{"", "a failed transaction is partly applied", inStores(mvcc.Rules{
@@ -29,7 +29,7 @@ var requestMutants = []raftMutant{
 
 // zabRequestMutants are bugs of ZAB and its store that only some requests or settings show.
 var zabRequestMutants = []zabMutant{
-	{"", "requests are validated against the changes of a multi that has failed", treeRules(ztree.Rules{
+	{"", "later requests are validated as if a failed multi-operation request had taken effect", treeRules(ztree.Rules{
 		Rollback: func(_, after int) int { return after },
 	}), "zab/zk/swarm", 117, []string{zkspec.LinearizableWrites}},
 	{"", "quorums ignore the weights of the servers", configured(func(c *zkserver.Config) {

@@ -46,9 +46,10 @@ var serviceMutants = []raftMutant{
 	{"", "no snapshot is ever made, and the log grows",
 		inConfig(func(c *kvserver.Config) { c.SnapshotEvery = 1 << 30 }),
 		"raft/kv/swarm", 1, []string{"liveness-converge"}},
-	{"", "nine of ten heartbeats do not say what is committed", strict(around(newDiscreet)),
+	{"", "a leader omits the commit index from nine of ten heartbeats", strict(around(newDiscreet)),
 		"raft/kv/calm", 1, []string{"service-lag"}},
-	{"", "without CheckQuorum, a candidate that cannot win holds up the election", around(newDeferential),
+	{"", "when CheckQuorum is off, even a rejected vote request resets a follower's election timer",
+		around(newDeferential),
 		"raft/kv/deaf-candidate", 28, []string{"service-leader"}},
 }
 

@@ -173,7 +173,7 @@ func TestCasesWithoutAVerdictHaveNothingToExplain(t *testing.T) {
 
 func TestOperationsThatTheViolationIsNotAboutAreToldOnce(t *testing.T) {
 	i := slices.IndexFunc(recipeMutants, func(m raftMutant) bool {
-		return m.bug == "a deposed leader still publishes values"
+		return m.bug == "an elected client can still write its leader key after it is deposed"
 	})
 	m := &recipeMutants[i]
 	s := told(shrunken(t, m.mutated(), m.seed, 300), t)

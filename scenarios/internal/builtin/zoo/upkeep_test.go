@@ -39,7 +39,7 @@ func TestHarmIsFoundWithoutTheCheckOfItsCause(t *testing.T) {
 		{"a follower delays each commit until the next proposal or the tenth ping", 3, "service-lag"},
 		{"an observer that joins misses proposals that are not committed yet", 7, zab.Contiguous},
 		{"a leader sends no new proposals to a follower that is still synchronizing", 11, "liveness-down"},
-		{"a version check outside a multi overwrites the node's data", 1, zkspec.LinearizableWrites},
+		{"a version check that is sent on its own overwrites the znode's data", 1, zkspec.LinearizableWrites},
 		{"sessions end after half of their timeout", 2, zkspec.SessionEarly},
 	} {
 		s := withoutFinder(raftTables, c.bug)

@@ -19,7 +19,7 @@ import (
 
 // checkMutants are bugs for which there is a special check or a special scenario.
 var checkMutants = []zabMutant{
-	{"", "watches of children get no events", storeRules(zkserver.Rules{
+	{"", "a watch on a znode's list of children never fires", storeRules(zkserver.Rules{
 		Tells: func(e zkapi.WatchEvent) (zkapi.WatchEvent, bool) { return e, e.Type != zkapi.NodeChildrenChanged },
 	}), "zab/zk/watches", 1, []string{zkspec.WatchLost}},
 	{"", "the event of a deletion has the path of the parent", storeRules(zkserver.Rules{
@@ -44,7 +44,7 @@ var checkMutants = []zabMutant{
 	{"", "watches of a client that reconnects are not set again", treeRules(ztree.Rules{
 		Rejoins: func() bool { return false },
 	}), "zab/zk/watches", 1, []string{zkspec.WatchLost}},
-	{"", "a client forgets its child watches", func(s *zabzk.ZabSetup) {
+	{"", "a client that reconnects forgets its watches on znodes' children", func(s *zabzk.ZabSetup) {
 		s.MutateClient = func(c *zkserver.ClientConfig) {
 			c.Brings = func(all zkapi.WatchList) zkapi.WatchList {
 				all.Child = nil
@@ -55,16 +55,16 @@ var checkMutants = []zabMutant{
 
 	{"", "a server that cannot read its disk starts with an empty one", decorated(newForgetfulZK),
 		"zab/zk/bad-sectors", 4, []string{zab.EpochSanity}},
-	{"ZK-1366", "sessions are measured by wall clocks", decorated(newWallTimedZK),
+	{"ZK-1366", "session timeouts are measured by the wall clock, which can jump", decorated(newWallTimedZK),
 		"zab/zk/clock-skew", 18, []string{zkspec.SessionEarly}},
 	{"", "a new leader expires sessions at once", storeRules(zkserver.Rules{Refreshes: func() bool { return false }}),
 		"zab/zk/isolate-leader", 1, []string{zkspec.SessionEarly}},
 	{"", "a read returns the zxid of a transaction that is not yet applied", decorated(newForeteller),
 		"zab/zk/busy", 36, []string{zkspec.SameTree}},
-	{"", "sequential nodes reuse numbers after a sibling is deleted", treeRules(ztree.Rules{
+	{"", "a new queue item reuses a sequence number after another item is deleted", treeRules(ztree.Rules{
 		Number: func(_, children zkapi.Version) zkapi.Version { return children },
 	}), "zab/zk/sequential-queue", 1, []string{zkspec.QueueTwice}},
-	{"", "items of a queue expire", func(s *zabzk.ZabSetup) {
+	{"", "queue items expire before a client takes them", func(s *zabzk.ZabSetup) {
 		s.Recipe = zabzk.SequentialQueue(func(w *zkserver.QueueWork) { w.TTL = 200 }).Recipe
 		s.Tune = func(c *zkserver.Config) { c.ContainerEvery = 500 * time.Millisecond }
 	}, "zab/zk/sequential-queue", 1, []string{zkspec.QueueLost}},

@@ -104,23 +104,23 @@ var zabMutants = []zabMutant{
 	), "zab/zk/crash-storm", 1, []string{"panic:zab.(*Peer).handleSync"}},
 	{"B1", "transactions are acknowledged before they are durable", waitsBut(zab.DutyAck),
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
-	{"B4", "a leader goes on without a quorum", zabRules(zab.Rules{
+	{"B4", "a leader does not step down when it loses its quorum", zabRules(zab.Rules{
 		MayLead: func(*zab.Ensemble, zab.Servers) bool { return true }},
 	), "zab/zk/swarm", 1, []string{"service-lag", "liveness-converge"}},
 	{"B7", "a server answers a sync without asking the leader", storeRules(zkserver.Rules{
 		AsksLeader: func() bool { return false }}), "zab/zk/busy", 1, []string{zkspec.StrictSync}},
 	{"B8", "proposals are applied before they are committed", decorated(newHasty),
 		"zab/zk/swarm", 1, []string{zab.CommitQuorum}},
-	{"M1", "a multi counts as applied after its first operation", treeRules(ztree.Rules{
+	{"M1", "a multi-operation request counts as applied after its first operation", treeRules(ztree.Rules{
 		Processed: func(part, _ int) bool { return part == 0 }},
 	), "zab/zk/crash-storm", 1, []string{"state-divergence"}},
-	{"M2", "replaying the close of a session deletes the wrong ephemeral nodes", treeRules(ztree.Rules{
+	{"M2", "replaying the close of a session deletes the wrong ephemeral znodes", treeRules(ztree.Rules{
 		ClosedPaths: func(t *ztree.Tree, s zkapi.SessionID, _ []string) []string { return t.Ephemerals(s) }},
 	), "zab/zk/fuzzy-snapshots", 3, []string{"state-divergence"}},
 	{"M4", "the validation of a request ignores writes that are still in progress", treeRules(ztree.Rules{
 		Outstanding: func(string) bool { return false }},
 	), "zab/zk/swarm", 1, []string{zkspec.LinearizableWrites}},
-	{"M5", "a session that is being closed may still write", treeRules(ztree.Rules{
+	{"M5", "a closing session can still create an ephemeral znode, which is never deleted", treeRules(ztree.Rules{
 		Expired: func(known, _ bool) bool { return !known }},
 	), "zab/zk/swarm", 2297, []string{zabzk.OrphanNodes}},
 	{"M7", "a server executes requests of a client that has moved to another server", storeRules(zkserver.Rules{
@@ -129,15 +129,15 @@ var zabMutants = []zabMutant{
 	{"M8", "a lagging server accepts a client that has seen a newer zxid", storeRules(zkserver.Rules{
 		Serves: func(_, _ zkapi.Zxid) bool { return true }},
 	), "zab/zk/swarm", 31, []string{zkspec.SessionOrder}},
-	{"M10", "a version check outside a multi overwrites the node's data", treeRules(ztree.Rules{
+	{"M10", "a version check that is sent on its own overwrites the znode's data", treeRules(ztree.Rules{
 		OuterCheck: func(op *zkapi.Op) *zkapi.Op {
 			return &zkapi.Op{Kind: zkapi.SetData, Path: op.Path, Version: op.Version}
 		}},
 	), "zab/zk/fuzzy-snapshots", 1, []string{zkspec.ReplyOrder}},
-	{"W2", "a watch event comes after an answer that shows the change", storeRules(zkserver.Rules{
+	{"W2", "a client reads changed data before it gets the watch event for that change", storeRules(zkserver.Rules{
 		EventsFirst: func() bool { return false }},
 	), "zab/zk/watches", 1, []string{zkspec.WatchLost}},
-	{"W4", "access lists are not restored", treeRules(ztree.Rules{
+	{"W4", "access lists are lost when a server loads a snapshot", treeRules(ztree.Rules{
 		Restored: func([]zkapi.ACL) []zkapi.ACL { return nil }},
 	), "zab/zk/fuzzy-snapshots", 1, []string{"state-divergence"}},
 	{"R1", "during a reconfig, the new members form a quorum without the old ones", zabRules(zab.Rules{

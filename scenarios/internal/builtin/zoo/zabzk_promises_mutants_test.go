@@ -21,17 +21,17 @@ var promiseMutants = []zabMutant{
 	{"", "any password can resume a session", storeRules(zkserver.Rules{
 		Resumes: func(_, _ zkapi.Password) bool { return true },
 	}), "zab/zk/crowd", 1, []string{zkspec.SessionRefused}},
-	{"", "nodes expire after half of their TTL", treeRules(ztree.Rules{
+	{"", "znodes expire after half of their TTL", treeRules(ztree.Rules{
 		Abandoned: func(owner zkapi.SessionID, had bool, age zkapi.Millis) bool {
 			return owner == zkapi.ContainerOwner && had || owner.TTL() > 0 && age > owner.TTL()/2
 		},
 	}), "zab/zk/swarm", 8, []string{zkspec.NodeEarly}},
-	{"", "containers that never had children are deleted", treeRules(ztree.Rules{
+	{"", "a container znode is deleted too early, before it gets its first child", treeRules(ztree.Rules{
 		Abandoned: func(owner zkapi.SessionID, _ bool, age zkapi.Millis) bool {
 			return owner == zkapi.ContainerOwner || owner.TTL() > 0 && age > owner.TTL()
 		},
 	}), "zab/zk/swarm", 4, []string{zkspec.NodeEarly}},
-	{"", "containers are never deleted", treeRules(ztree.Rules{
+	{"", "a container znode is not deleted after its last child is gone", treeRules(ztree.Rules{
 		Abandoned: func(owner zkapi.SessionID, _ bool, age zkapi.Millis) bool {
 			return owner.TTL() > 0 && age > owner.TTL()
 		},
