@@ -20,7 +20,7 @@ var faultTables = regexp.MustCompile(`(?s)(<!-- examples of package nemesis -->\
 func TestFaultsHaveTheirExamples(t *testing.T) {
 	const page = "reference/faults.md"
 	var b strings.Builder
-	var incidents footnotes
+	var faults []nemesis.Fault
 	family := ""
 	for _, e := range nemesis.Examples() {
 		f, err := nemesis.ParseFault(e.Text)
@@ -31,19 +31,12 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 		if e.Family != family {
 			family = e.Family
 			fmt.Fprintf(&b, "\n### %s\n\n", family)
-			b.WriteString("| fault | effect | violates | [source](#sources) |\n|---|---|---|---|\n")
+			b.WriteString("| fault | effect | similar incident in a real system |\n|---|---|---|\n")
 		}
-		takes := ""
-		if f.Takes() != 0 {
-			takes = f.Takes().String()
-		}
-		text := strings.ReplaceAll(e.Text, "|", `\|`)
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", text, e.Effect, takes, incidents.cite(e.Incident))
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", faultCell(e.Text), e.Effect, e.Incident)
+		faults = append(faults, f)
 	}
-	b.WriteString("\n### Sources\n\n")
-	for i, text := range incidents {
-		fmt.Fprintf(&b, "%d. %s\n", i+1, text)
-	}
+	b.WriteString(assumptionTable(t, faults))
 	text := read(t, page)
 	fresh := faultTables.ReplaceAllStringFunc(text, func(all string) string {
 		m := faultTables.FindStringSubmatch(all)
@@ -62,16 +55,76 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 	}
 }
 
-// footnotes is a numbered list of texts without duplicates.
-type footnotes []string
+// faultAssumptions describes each constant of the type nemesis.Takes.
+var faultAssumptions = []struct {
+	takes         nemesis.Takes
+	name, meaning string
+}{
+	{nemesis.TakesDelivery, "TakesDelivery", "every message arrives"},
+	{nemesis.TakesLatency, "TakesLatency", "messages arrive within the configured latency"},
+	{nemesis.TakesOrder, "TakesOrder", "messages arrive roughly in the order in which they were sent"},
+	{nemesis.TakesOnce, "TakesOnce", "no message arrives twice"},
+	{nemesis.TakesStreams, "TakesStreams", "connections can be opened, and stay open until one end closes them"},
+	{nemesis.TakesProcesses, "TakesProcesses", "processes do not crash"},
+	{nemesis.TakesSteps, "TakesSteps", "a server never crashes partway through handling an event"},
+	{nemesis.TakesSpeed, "TakesSpeed", "processes are never paused or slowed down"},
+	{nemesis.TakesUnsynced, "TakesUnsynced", "written data survives even if it was not synced"},
+	{nemesis.TakesDiskSpeed, "TakesDiskSpeed", "disks are as fast as configured"},
+	{nemesis.TakesDiskSuccess, "TakesDiskSuccess", "disk writes and syncs succeed"},
+	{nemesis.TakesDurable, "TakesDurable", "synced data is never lost or corrupted"},
+	{nemesis.TakesWall, "TakesWall", "wall clocks show the right time, apart from drift"},
+	{nemesis.TakesRate, "TakesRate", "clocks run at the configured speed"},
+	{nemesis.TakesRunning, "TakesRunning", "clocks never stop"},
+	{nemesis.TakesCause, "TakesCause", "nothing outside a server forces it to act, for example to start an election"},
+}
 
-// cite adds a text to the list, and returns its number. It returns "" for an empty text.
-func (f *footnotes) cite(text string) string {
-	if text == "" {
-		return ""
+// assumptionTable returns the section that lists each assumption with the faults that break it.
+func assumptionTable(t *testing.T, faults []nemesis.Fault) string {
+	t.Helper()
+	var b strings.Builder
+	b.WriteString("\n### Assumptions\n\n")
+	b.WriteString("| if your system assumes that | add this to `System.Assumes` | to leave out faults like these |\n")
+	b.WriteString("|---|---|---|\n")
+	var described nemesis.Takes
+	for _, a := range faultAssumptions {
+		described |= a.takes
+		fmt.Fprintf(&b, "| %s | `nemesis.%s` | %s |\n", a.meaning, a.name, faultsThatBreak(a.takes, faults))
 	}
-	if !slices.Contains(*f, text) {
-		*f = append(*f, text)
+	for _, f := range faults {
+		if missing := f.Takes() &^ described; missing != 0 {
+			t.Errorf("%v breaks the assumption %v, which has no description", f, missing)
+		}
 	}
-	return fmt.Sprint(slices.Index(*f, text) + 1)
+	return b.String()
+}
+
+// faultsThatBreak lists the faults that break an assumption. If all faults with the same first word break it, that word
+// stands for all of them.
+func faultsThatBreak(assumption nemesis.Takes, faults []nemesis.Fault) string {
+	ambiguous := map[string]bool{}
+	for _, f := range faults {
+		if f.Takes()&assumption == 0 {
+			word, _, _ := strings.Cut(f.String(), " ")
+			ambiguous[word] = true
+		}
+	}
+	var cells []string
+	for _, f := range faults {
+		if f.Takes()&assumption == 0 {
+			continue
+		}
+		text := f.String()
+		if word, _, _ := strings.Cut(text, " "); !ambiguous[word] {
+			text = word
+		}
+		if cell := faultCell(text); !slices.Contains(cells, cell) {
+			cells = append(cells, cell)
+		}
+	}
+	return strings.Join(cells, ", ")
+}
+
+// faultCell formats a fault as code for a Markdown table.
+func faultCell(text string) string {
+	return "`" + strings.ReplaceAll(text, "|", `\|`) + "`"
 }

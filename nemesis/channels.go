@@ -11,14 +11,19 @@ var channelFaults = family{"Channels", []form{
 		from, to := p.arrow()
 		return Blackhole{from, to, p.take("off")}
 	}, []example{
-		{"blackhole n1 -> n2", "connections stay open, and lose all that n1 sends", etcd18052},
-		{"blackhole n1 -> n2 off", "ends the blackhole, and closes the connections", ""},
+		{"blackhole n1 -> n2",
+			"the connections stay open, but everything that n1 sends to n2 on them is lost", etcd18052},
+		{"blackhole n1 -> n2 off", "ends the fault `blackhole`, and closes the affected connections", ""},
 	}},
 	{"half-open", func(p *parser) Fault { from, to := p.oneWay(); return HalfOpen{from, to} }, []example{
-		{"half-open n1 -> n2", "closes connections at n1 only; n2 learns of it when it sends", cortex2020},
+		{"half-open n1 -> n2",
+			"closes n1's end of its connections to n2; n2 notices only when it next sends data", cortex2020},
 	}},
 	{"firewall", func(p *parser) Fault { from, to := p.arrow(); return Firewall{from, to} }, []example{
-		{"firewall n1 -> n2", "n1 cannot open new connections to n2, until mend", conntrack},
+		{"firewall n1 -> n2",
+			"n1 cannot open new connections to n2, but existing connections keep working; to undo this fault, add " +
+				"the line `mend n1 -> n2`",
+			conntrack},
 	}},
 }}
 

@@ -16,7 +16,7 @@ var clockFaults = family{"Clocks", []form{
 		p.checkEffect(by == 0, "a jump")
 		return JumpWall{t, by}
 	}, []example{
-		{"jump n1 by -5s", "the wall clock goes back by 5 s; timers do not notice", leapSecond},
+		{"jump n1 by -5s", "n1's wall clock goes back by 5 s; its timers are not affected", leapSecond},
 	}},
 	{"slew", func(p *parser) Fault {
 		s := SlewWall{Target: p.target()}
@@ -33,13 +33,14 @@ var clockFaults = family{"Clocks", []form{
 		{"coarsen n1 16ms", "the wall clock moves in steps of 16 ms", golang11313},
 	}},
 	{"drift", func(p *parser) Fault { return Drift{p.target(), p.ppm()} }, []example{
-		{"drift n1 -500ppm", "both clocks are slow by 500 millionths: 0.5 ms a second", cockroach7326},
+		{"drift n1 -500ppm",
+			"n1's wall clock and monotonic clock lose 0.5 ms every second (500 parts per million)", cockroach7326},
 	}},
 	{"undrift", func(p *parser) Fault { return Undrift{p.target()} }, []example{
 		{"undrift n1", "restores the configured speed of the clocks", ""},
 	}},
 	{"freeze", func(p *parser) Fault { return Freeze{p.target()} }, []example{
-		{"freeze n1", "both clocks stop", vmClock},
+		{"freeze n1", "stops n1's wall clock and monotonic clock", vmClock},
 	}},
 	{"thaw", func(p *parser) Fault { return Thaw{p.target()} }, []example{
 		{"thaw n1", "lets frozen clocks run again", ""},

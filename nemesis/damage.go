@@ -24,28 +24,35 @@ var damageFaults = family{"Damaged disks", []form{
 		p.absolute()
 		return RestoreDisk{t, p.length()}
 	}, []example{
-		{"restore n3 disk as of 10s", "resets the files of a stopped server to their state at 10 s", etcd13509},
+		{"restore n3 disk as of 10s", "if n3 is down, resets its files to what they were 10 s into the run", etcd13509},
 	}},
 	{"lose", (*parser).loseFile, []example{
-		{"lose n3 file raft-*", "deletes the newest matching file of a stopped server", etcd19601},
-		{"lose n3 file raft-* bytes 100", "removes the last 100 bytes of the newest matching file", etcd11488},
+		{"lose n3 file raft-*", "if n3 is down, deletes its newest file that matches `raft-*`", etcd19601},
+		{"lose n3 file raft-* bytes 100",
+			"if n3 is down, removes the last 100 bytes of its newest file that matches `raft-*`", etcd11488},
 	}},
 	{"rot", func(p *parser) Fault { t, n, file := p.damage("bits"); return Rot{t, n, file} }, []example{
-		{"rot n1 bits 3", "flips 3 bits", corruption},
+		{"rot n1 bits 3", "flips 3 bits anywhere in n1's files", corruption},
 		{"rot n1 file raft-* bits 3",
-			"flips 3 bits in the newest matching file; break and misdirect accept a file too", corruption},
+			"flips 3 bits in n1's newest file that matches `raft-*`", corruption},
 	}},
 	{"break", func(p *parser) Fault { t, n, file := p.damage("sectors"); return BreakSectors{t, n, file} }, []example{
-		{"break n1 sectors 2", "2 sectors of 512 bytes cannot be read", corruption},
+		{"break n1 sectors 2",
+			"makes 2 sectors of 512 bytes unreadable; to damage a particular file, write `file NAME` before " +
+				"`sectors`",
+			corruption},
 	}},
 	{"misdirect", func(p *parser) Fault {
 		t, n, file := p.damage("sectors")
 		return Misdirect{t, n, file}
 	}, []example{
-		{"misdirect n1 sectors 2", "2 sectors hold data that belongs to other sectors", corruption},
+		{"misdirect n1 sectors 2",
+			"moves the data of 2 sectors to the wrong place; to damage a particular file, write `file NAME` before " +
+				"`sectors`",
+			corruption},
 	}},
 	{"repair", func(p *parser) Fault { return Repair{p.target()} }, []example{
-		{"repair n1", "undoes rot, break and misdirect", ""},
+		{"repair n1", "undoes the damage that the faults `rot`, `break` and `misdirect` did to n1's disk", ""},
 	}},
 }}
 

@@ -16,13 +16,16 @@ var delayFaults = family{"Held messages", []form{
 		p.checkEffect(c.For == 0, "a duration")
 		return c
 	}, []example{
-		{"clog n1 -> all for 2s", "delays all messages; they arrive together after 2 s", github2012},
+		{"clog n1 -> all for 2s",
+			"holds back n1's messages to other servers, and delivers them together after 2 s", github2012},
 	}},
 	{"hold", func(p *parser) Fault { from, to := p.arrow(); return Hold{from, to} }, []example{
-		{"hold n1 -> all", "delays all messages until release", github2012},
+		{"hold n1 -> all",
+			"holds back n1's messages to other servers, until a `release` line in the schedule delivers them",
+			github2012},
 	}},
 	{"release", func(p *parser) Fault { from, to := p.arrow(); return Release{from, to} }, []example{
-		{"release n1 -> all", "delivers all held messages at once", ""},
+		{"release n1 -> all", "ends the fault `hold`, and delivers the waiting messages at once", ""},
 	}},
 }}
 

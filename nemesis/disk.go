@@ -10,10 +10,10 @@ import (
 // diskFaults change how disks behave. The contents of the disks stay as they are.
 var diskFaults = family{"Disks", []form{
 	{"disk", (*parser).setDisk, []example{
-		{"disk n1 sync 10ms..1s read 1ms", "a sync takes 10 ms to 1 s, a read 1 ms", patroni},
-		{"disk n1 sync-error 5%", "5% of the syncs fail, and lose the data", fsync},
+		{"disk n1 sync 10ms..1s read 1ms", "a sync takes 10 ms to 1 s, and a read takes 1 ms", patroni},
+		{"disk n1 sync-error 5%", "5% of the syncs fail, and the data that they should have saved is lost", fsync},
 		{"disk n1 write-error 1%", "1% of the writes fail", etcd10823},
-		{"disk n1 capacity 65536", "writes beyond 65,536 bytes fail", etcd8935},
+		{"disk n1 capacity 65536", "limits n1's disk to 65,536 bytes; writes that do not fit fail", etcd8935},
 		{"disk n1 lying", "syncs report success, but make nothing durable", fsync},
 		{"disk n1 names-lying", "syncs do not make the creation or removal of files durable", etcd6368},
 	}},
@@ -21,7 +21,7 @@ var diskFaults = family{"Disks", []form{
 		{"reset disk n1", "restores the configured behaviour of the disk", ""},
 	}},
 	{"stall disk", func(p *parser) Fault { return StallDisk{p.target(), p.take("blocking")} }, []example{
-		{"stall disk n1", "syncs hang until the disk is reset", patroni},
+		{"stall disk n1", "n1's syncs hang; to undo this fault, add the line `reset disk n1`", patroni},
 		{"stall disk n1 blocking", "syncs hang, and block the whole server", patroni},
 	}},
 	{"fill disk", (*parser).fillDisk, []example{

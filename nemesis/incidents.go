@@ -2,13 +2,15 @@ package nemesis
 
 // Incidents that operators have published, for the examples of faults. Each has a link to its source.
 const (
-	cloudflare2020 = "[Cloudflare 2020](https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/): " +
-		"one server reached both others, which did not reach each other"
+	cloudflare2020 = "[Cloudflare 2020](https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/): two " +
+		"servers could not reach each other, but both could reach the third"
 	github2018 = "[GitHub 2018](https://byu-se.github.io/idb/incidents/13.html): two sites lost their link for 43 s"
 
-	survey     = "(https://github.com/aphyr/partitions-post)"
-	relateIQ   = "[RelateIQ 2013]" + survey + ": a primary was cut off from both secondaries, and took writes"
-	github2012 = "[GitHub 2012]" + survey + ": messages were held up for 90 s, and both servers of a pair were active"
+	survey   = "(https://github.com/aphyr/partitions-post)"
+	relateIQ = "[RelateIQ 2013]" + survey + ": a primary was cut off from both secondaries, but kept accepting " +
+		"writes"
+	github2012 = "[GitHub 2012]" + survey + ": messages were held up for 90 s, and both servers of a failover pair " +
+		"became active"
 	bcm5709    = "[network cards]" + survey + ": a card lost all packets that came in, and still sent heartbeats"
 	mnesiaEC2  = "[Mnesia on EC2]" + survey + ": two servers were online, and did not reach each other"
 	googleLoss = "[Google]" + survey + ": in the first year of a cluster, five racks lose half of their packets"
@@ -24,10 +26,10 @@ const (
 		"packets of one connection overtook each other"
 	etcd3462 = "[etcd 3462](https://github.com/etcd-io/etcd/issues/3462): answers to heartbeats were dropped, since " +
 		"a buffer was full"
-	keeperAcks = "[ClickHouse Keeper](https://github.com/ClickHouse/NuRaft/pull/121): answers about snapshots came " +
-		"after the time limit of the leader"
-	etcd14890 = "[etcd 14890](https://github.com/etcd-io/etcd/issues/14890): a client sent a write again, and both " +
-		"were committed"
+	keeperAcks = "[ClickHouse Keeper](https://github.com/ClickHouse/NuRaft/pull/121): a follower acknowledged a " +
+		"snapshot after the leader had stopped waiting"
+	etcd14890 = "[etcd 14890](https://github.com/etcd-io/etcd/issues/14890): a client retried a write, and the " +
+		"write was committed twice"
 	defragmented = "[etcd at Gardener](https://github.com/gardener/etcd-backup-restore/issues/1061): a scheduled " +
 		"defragmentation stalled all members, one after the other"
 
@@ -35,26 +37,31 @@ const (
 		"caused-by-mtu-and-icmp-issue/4194): a link lost only large packets"
 	cortex2020 = "[Cortex 2020](https://github.com/cortexproject/cortex/pull/2278): an etcd server died, and its " +
 		"clients waited on open connections"
-	etcd18052 = "[etcd 18052](https://github.com/etcd-io/etcd/issues/18052): a connection is open, without data"
-	conntrack = "[Kubernetes 71261](https://github.com/kubernetes/kubernetes/issues/71261): the table of connections " +
-		"was full"
+	etcd18052 = "[etcd 18052](https://github.com/etcd-io/etcd/issues/18052): a connection stayed open, but stopped " +
+		"delivering data"
+	conntrack = "[Kubernetes 71261](https://github.com/kubernetes/kubernetes/issues/71261): Linux dropped packets " +
+		"because its connection-tracking table was full"
 
 	etcd1986 = "[etcd 1986](https://github.com/etcd-io/etcd/issues/1986): the machine of the leader was " +
-		"terminated, and the others elected nobody"
-	etcd14139 = "[etcd 14139](https://github.com/etcd-io/etcd/issues/14139): data differs after all servers restart"
-	etcd11488 = "[etcd 11488](https://github.com/etcd-io/etcd/issues/11488): after a hard reboot, the log ends in zeros"
-	etcd13967 = "[etcd 3.5](https://github.com/etcd-io/etcd/pull/13967): a crash between two writes made data differ"
-	vMotion   = "[CockroachDB](https://github.com/cockroachdb/docs/pull/10399): a virtual machine moves to another host"
-	roblox    = "[Roblox 2021](https://postmortems.info/t/roblox-down-for-73-hours-50-million-users/758): Consul was " +
+		"terminated, and the other servers elected no new leader"
+	etcd14139 = "[etcd 14139](https://github.com/etcd-io/etcd/issues/14139): the servers' data became inconsistent " +
+		"when all of them rebooted at once"
+	etcd11488 = "[etcd 11488](https://github.com/etcd-io/etcd/issues/11488): after a hard reboot, the log ended in " +
+		"zeros"
+	etcd13967 = "[etcd 3.5](https://github.com/etcd-io/etcd/pull/13967): a server crashed partway through saving a " +
+		"change, and then disagreed with the other servers"
+	vMotion = "[CockroachDB](https://github.com/cockroachdb/docs/pull/10399): a virtual machine was suspended " +
+		"while it moved to another host"
+	roblox = "[Roblox 2021](https://postmortems.info/t/roblox-down-for-73-hours-50-million-users/758): Consul was " +
 		"slow for 73 hours"
-	serverDensity = "[Server Density 2016](http://status.serverdensity.com/incidents/mkndjdppmhpf): a server was " +
-		"too slow to count"
+	serverDensity = "[Server Density 2016](http://status.serverdensity.com/incidents/mkndjdppmhpf): a cluster lost " +
+		"its quorum while one server was down and another was slow"
 
 	patroni = "[etcd for " +
 		"Patroni](https://postgresqlblog.com/posts/2026-01-05_Case-Study--How-a-7-Second-Disk-Latency-" +
 		"Caused-a-Database-Outage--Patroni---etcd--a1169f328616.html): a sync took seconds"
 	fsync = "[PostgreSQL](https://knowledge.enterprisedb.com/hc/en-us/articles/13522554539164-Lost-async-page-write-" +
-		"Linux-and-fsync-errors): after a failed sync, the next one succeeds without the data"
+		"Linux-and-fsync-errors): after a failed sync, the next sync reported success although the data was lost"
 	etcd8935  = "[etcd 8935](https://github.com/etcd-io/etcd/issues/8935): a disk was full"
 	etcd10823 = "[etcd 10823](https://github.com/etcd-io/etcd/issues/10823): a new file of the log could not be " +
 		"written, although the disk had room"
@@ -62,20 +69,21 @@ const (
 		"its folder was not synced"
 	etcdMesos30 = "[etcd on Mesos](https://github.com/mesosphere-backup/etcd-mesos/issues/30): servers ran out of " +
 		"space while they compacted"
-	etcd10254 = "[etcd 10254](https://github.com/etcd-io/etcd/issues/10254): a server restarts without its data"
-	etcd8486  = "[etcd 8486](https://github.com/etcd-io/etcd/issues/8486): a member without its data was removed, " +
-		"and added with the same name"
-	etcd13509  = "[etcd 13509](https://github.com/etcd-io/etcd/issues/13509): a server restarted with an older copy"
+	etcd10254 = "[etcd 10254](https://github.com/etcd-io/etcd/issues/10254): a server restarted without its data"
+	etcd8486  = "[etcd 8486](https://github.com/etcd-io/etcd/issues/8486): a member that had lost its data was " +
+		"removed, and added again under the same name"
+	etcd13509 = "[etcd 13509](https://github.com/etcd-io/etcd/issues/13509): a server was restarted with an older " +
+		"copy of its data directory"
 	etcd19601  = "[etcd 19601](https://github.com/etcd-io/etcd/issues/19601): a file of the log was missing"
 	corruption = "[1.53 million disks](https://www.usenix.org/legacy/events/fast08/tech/full_papers/bairavasundaram/" +
-		"bairavasundaram_html/index.html): 400,000 wrong checksums in 41 months"
+		"bairavasundaram_html/index.html): a study found 400,000 wrong checksums in 41 months"
 
 	leapSecond = "[Cloudflare " +
-		"2017](https://blog.cloudflare.com/how-and-why-the-leap-second-affected-cloudflare-dns/): " +
-		"a leap second"
-	cockroach7326 = "[CockroachDB 7326](https://github.com/cockroachdb/cockroach/issues/7326): a clock was 2 s off " +
-		"within 5 minutes"
+		"2017](https://blog.cloudflare.com/how-and-why-the-leap-second-affected-cloudflare-dns/): a leap second " +
+		"made the clock go backwards"
+	cockroach7326 = "[CockroachDB 7326](https://github.com/cockroachdb/cockroach/issues/7326): a clock drifted by " +
+		"2 s within 5 minutes"
 	golang11313 = "[Windows XP](https://github.com/golang/go/issues/11313): the clock went in steps of 15.6 ms"
 	vmClock     = "[CockroachDB 46199](https://github.com/cockroachdb/cockroach/issues/46199): the clock of a " +
-		"virtual machine stands still while it moves"
+		"virtual machine stood still during a move to another host"
 )

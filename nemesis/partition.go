@@ -11,12 +11,12 @@ import (
 // partitionFaults cut links, so that they deliver nothing.
 var partitionFaults = family{"Partitions", []form{
 	{"split", (*parser).split, []example{
-		{"split {n1 n2} | {n3 n4 n5}", "no messages between the groups", github2018},
+		{"split {n1 n2} | {n3 n4 n5}", "drops all messages between the two groups", github2018},
 		{"split {n1 n2} | rest", "cuts n1 and n2 off from all other servers", github2018},
 		{"split leader+1 | rest", "cuts the leader and one other server off from the rest", relateIQ},
 	}},
 	{"isolate", func(p *parser) Fault { return Isolate{p.target()} }, []example{
-		{"isolate leaders", "each server that claims to lead is alone", github2012},
+		{"isolate leaders", "cuts each server that claims to be the leader off from all other servers", github2012},
 	}},
 	{"deafen", func(p *parser) Fault { return Deafen{p.target()} }, []example{
 		{"deafen leader", "the leader can send, but receives nothing from other servers", bcm5709},
@@ -35,7 +35,7 @@ var partitionFaults = family{"Partitions", []form{
 		{"cut n2", "cuts all links to and from n2", mnesiaEC2},
 	}},
 	{"mend", func(p *parser) Fault { from, to := p.arrow(); return Mend{from, to} }, []example{
-		{"mend n1 -> n3", "undoes all cuts of this link", ""},
+		{"mend n1 -> n3", "restores the link from n1 to n3 after it was cut", ""},
 	}},
 }}
 

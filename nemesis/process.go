@@ -5,25 +5,31 @@ import "schism/sim"
 // processFaults stop processes and start them again.
 var processFaults = family{"Processes", []form{
 	{"crash", (*parser).crash, []example{
-		{"crash n3", "the process ends; written data stays, also without a sync", etcd14139},
+		{"crash n3", "kills n3's process; the disk keeps all written data, even data that was not synced", etcd14139},
 		{"crash n3 losing 50% tearing 10% garbage 1%",
-			"the power fails: 50% of the writes without a sync are lost", etcd11488},
-		{"crash leader forever", "the process ends, and neither restart nor recover starts it again", etcd1986},
-		{"crash n3 midway", "the process ends within its next step that writes", etcd13967},
+			"n3 loses power: 50% of its unsynced writes are lost, and 10% of the rest are saved in part; each sector " +
+				"that a partial write misses has a 1% chance of holding garbage",
+			etcd11488},
+		{"crash leader forever", "kills the leader's process, which stays down for the rest of the run", etcd1986},
+		{"crash n3 midway",
+			"kills n3 partway through handling the next event that makes it write to disk; for example, n3 may " +
+				"write only the first of two entries",
+			etcd13967},
 	}},
 	{"restart", func(p *parser) Fault { return Restart{p.target()} }, []example{
-		{"restart n3", "starts the process with the data that is left", ""},
+		{"restart n3", "if n3 is down, starts it again with the files that are on its disk", ""},
 	}},
 	{"pause", func(p *parser) Fault { return Pause{p.target()} }, []example{
-		{"pause leader", "the process is suspended, and its clock keeps running", vMotion},
+		{"pause leader", "suspends the leader's process, while its clock keeps running", vMotion},
 	}},
 	{"resume", func(p *parser) Fault { return Resume{p.target()} }, []example{
-		{"resume all", "ends pauses", ""},
+		{"resume all", "lets all paused servers continue", ""},
 	}},
 	{"provoke", func(p *parser) Fault {
 		return Provoke{p.target(), p.known("provocation", p.plain("what to provoke"))}
 	}, []example{
-		{"provoke n2 snapshot", "n2 performs this action of the protocol at once", defragmented},
+		{"provoke n2 snapshot",
+			"makes n2 take a snapshot at once; each system defines which actions a schedule can provoke", defragmented},
 	}},
 }}
 

@@ -5,13 +5,22 @@ import "schism/sim"
 // recoveryFaults undo the faults of several families at once.
 var recoveryFaults = family{"Recovery", []form{
 	{"heal", func(*parser) Fault { return Heal{} }, []example{
-		{"heal", "undoes all cuts, clogs, holds and blackholes", ""},
+		{"heal",
+			"ends all network partitions, and the faults [`clog`, `hold`](#held-messages) and " +
+				"[`blackhole`](#channels)",
+			""},
 	}},
 	{"recover", func(*parser) Fault { return Recover{} }, []example{
-		{"recover", "undoes every fault, and restarts every node, unless it crashed forever; lost data stays lost", ""},
+		{"recover",
+			"ends all active faults, and restarts the nodes that are down; it does not undo disk damage, clock " +
+				"jumps or the fault `crash ... forever`",
+			""},
 	}},
 	{"core", func(p *parser) Fault { return Core{p.target()} }, []example{
-		{"core {n1 n3 n4}", "acts like recover; afterwards, only these servers are required to answer", ""},
+		{"core {n1 n3 n4}",
+			"ends all active faults and restarts crashed nodes, as the line `recover` does; from then on, schism " +
+				"requires only n1, n3 and n4 to answer clients",
+			""},
 	}},
 }}
 

@@ -18,16 +18,22 @@ var ruleFaults = family{"Messages", []form{
 			"loses all messages with log entries or snapshots; heartbeats and votes pass",
 			smallMTU},
 		{"rule delay *Response by 1s from * to * share 50% count 9",
-			"delays each matching message by 1 s with a chance of 50%, at most 9 times", keeperAcks},
+			"delays a random 50% of the messages whose type ends in `Response` by 1 s; stops after delaying 9 " +
+				"messages",
+			keeperAcks},
 		{"rule duplicate RequestVote by 1s from * to *",
 			"each RequestVote message arrives again after 1 s", etcd14890},
 		{"rule truncate * from n1 to n2 count 1",
-			"in a whole program, the connection ends after a random part of the next write", ec2Resets},
+			"closes the connection at a random byte of the next data that n1 sends to n2 " +
+				"([whole programs](programs.md) only)",
+			ec2Resets},
 		{"rule truncate * from n1 to n2 for 2s",
-			"for 2 s, the connection ends in the middle of each write that is the longest so far", ec2Resets},
+			"closes the connection partway through n1's next write to n2; during the 2 s, this happens again " +
+				"whenever a write is longer than the last interrupted one",
+			ec2Resets},
 	}},
 	{"clear rules", func(*parser) Fault { return ClearRules{} }, []example{
-		{"clear rules", "ends all rules", ""},
+		{"clear rules", "ends all faults that begin with the word `rule`", ""},
 	}},
 }}
 

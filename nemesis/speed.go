@@ -13,26 +13,31 @@ var speedFaults = family{"Slow servers", []form{
 		s.Min, s.Max = p.between()
 		return s
 	}, []example{
-		{"slow n2 5ms..50ms", "each task within n2 waits 5 to 50 ms", roblox},
+		{"slow n2 5ms..50ms",
+			"background work that n2 queues for itself (with `Effects.Run`) waits 5 to 50 ms before it starts", roblox},
 	}},
 	{"unslow", func(p *parser) Fault { return Unslow{p.target()} }, []example{
-		{"unslow n2", "undoes slow", ""},
+		{"unslow n2", "ends the fault `slow` on n2", ""},
 	}},
 	{"drag", func(p *parser) Fault {
 		d := Drag{Target: p.target()}
 		d.Min, d.Max = p.between()
 		return d
 	}, []example{
-		{"drag n2 1ms..5ms", "n2 is busy for 1 to 5 ms after each step", serverDensity},
+		{"drag n2 1ms..5ms",
+			"simulates a slow processor: n2 is busy for 1 to 5 ms after each event that it handles", serverDensity},
 	}},
 	{"undrag", func(p *parser) Fault { return Undrag{p.target()} }, []example{
-		{"undrag n2", "undoes drag", ""},
+		{"undrag n2", "ends the fault `drag` on n2", ""},
 	}},
 	{"stall goroutine", (*parser).stallGoroutine, []example{
-		{"stall goroutine n2 at store.go:31 for 1s", "in a whole program, the next goroutine that reaches this line " +
-			"stops for 1 s", etcd13967},
+		{"stall goroutine n2 at store.go:31 for 1s",
+			"the next goroutine of n2 that reaches line 31 of `store.go` stops for 1 s " +
+				"([whole programs](programs.md) only)",
+			etcd13967},
 		{"stall goroutine n2 draw 7 pass 3 for 1s then crash",
-			"a goroutine stops when a random line is reached for the third time; then the process crashes and restarts",
+			"picks a random line of n2's source code, using the seed 7; the third time that line runs, its " +
+				"goroutine stops for 1 s; n2 then crashes and restarts",
 			etcd13967},
 	}},
 }}
