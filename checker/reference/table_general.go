@@ -32,11 +32,11 @@ var logs = Group{"Replicated logs", []Entry{
 	{"vote-forgotten",
 		"A server remembers its vote for the whole reign, even if the server restarts.",
 		"a vote that is not written, not synced before it is sent, or not read back after a restart",
-		"the vote, and the restart after it"},
+		"the vote, and whether the server restarted afterwards"},
 	{"reign-regress",
 		"The reign of a server never decreases, even if the server restarts.",
 		"a reign that is not written, not synced before it is sent, or not read back after a restart",
-		"the step that raised the reign, and the restart after it"},
+		"the step that raised the reign, and whether the server restarted afterwards"},
 	{"committed-truncated",
 		"A server never removes or changes a committed entry.",
 		"an old or repeated message that truncates the log; a recovery that drops the end of the log",
@@ -70,8 +70,8 @@ var logs = Group{"Replicated logs", []Entry{
 		"answering a read from local state; a leader that counts old answers as proof that it still leads",
 		"the step that sent the reply"},
 	{"elected-without-quorum",
-		"A server becomes the leader only with enough votes: the servers that did not vote for it must be too " +
-			"few to form a quorum.",
+		"A server becomes the leader only with enough votes, usually a majority. Every possible quorum must " +
+			"include a server that voted for this leader.",
 		"a quorum that is too small; counting duplicate votes, old votes or votes of non-voting members",
 		"the votes that the leader received"},
 	{"leader-incomplete",
@@ -94,7 +94,7 @@ var logs = Group{"Replicated logs", []Entry{
 		"the previous position that the server applied"},
 	{"ack-undecided",
 		"A write is decided (committed) before the client is told that the write succeeded.",
-		"replying as soon as the write is proposed; reporting the wrong log position for the write in Reply.At",
+		"replying as soon as the write is proposed; a reply that gives schism the wrong log position for the write",
 		"the step that sent the reply"},
 	{"decision-lost",
 		"At the end of a run, at least one server still has each decided value.",
@@ -112,10 +112,10 @@ var progress = Group{"Progress", []Entry{
 		"After the last fault, every operation gets an answer.",
 		"a message that is never retried; a leader that cannot commit; a client that sends a type of request " +
 			"that the server does not handle",
-		"the repeated steps, and the commit position of the leader"},
+		"what the servers keep doing at the end of the run, and the commit position of the leader"},
 	{"liveness-converge",
-		"After the last fault, the servers end up with equal logs. If the scenario limits the growth of the " +
-			"logs, the servers must also compact them.",
+		"After the last fault, the servers end up with equal logs. Some scenarios also check that each server " +
+			"compacts its log before the log gets too long.",
 		"lost entries or snapshots that are never sent again; a leader that never finds the position at which " +
 			"a follower's log matches its own",
 		"which messages to the lagging server were lost, and which keep repeating"},
@@ -141,8 +141,8 @@ var progress = Group{"Progress", []Entry{
 		"a worker that removes or acknowledges an item before doing the work",
 		"the faults that hit the lease holder just after the item was due"},
 	{"not-ready",
-		"The servers form their cluster within the time limit of the test's Formation setting. Each service " +
-			"that they depend on becomes ready within Dependency.Within.",
+		"By default, the servers must form their cluster within 30 s, and each service that they depend on must be " +
+			"ready within 1 s. To change these limits, set Formation.Within and Dependency.Within in your test.",
 		"a wrong join request or readiness condition; a server that cannot recover from a crash during its " +
 			"first start",
 		"the startup step or the service that the report names, and the programs' logs"},
@@ -176,7 +176,8 @@ var progress = Group{"Progress", []Entry{
 			"the updates",
 		"the messages that the lagging server missed"},
 	{"few-reigns",
-		"Clients are served in at most three terms, even if the link between two servers keeps failing.",
+		"A broken link between two servers must not cause repeated changes of leader. The check fails if the " +
+			"successful replies of a run come from more than three different terms.",
 		"elections without PreVote during a partial partition",
 		"the server that raises the term"},
 	{"steady-writes",
@@ -234,8 +235,9 @@ var histories = Group{"Histories of clients", []Entry{
 			"the holder without checking",
 		"the replies that gave the lock to each client"},
 	{"two-holders",
-		"Two workers never act as the lease holder at once, unless the overlap is brief or a pause or delay " +
-			"explains it.",
+		"Two workers may both act as the lease holder for at most 1.5 s; set Lease.Overlap to change this limit. " +
+			"Overlaps are excused during and shortly after a fault that pauses or delays either worker or the lock " +
+			"service.",
 		"a worker that keeps working after losing the lease; a worker that releases its lock too early, or " +
 			"releases another worker's lock; a lock service that forgets a lock",
 		"why the first holder lost the lease, and what that worker logged afterwards"},
@@ -270,8 +272,9 @@ var runs = Group{"Machines, programs and tests", []Entry{
 			"message; state that is restored wrongly after a restart",
 		"the message of the panic, and the input of the last step"},
 	{"exit:",
-		"A server exits only after SIGTERM or a disk fault. A worker that competes for a lease may also exit " +
-			"after holding the lease, or after any fault. To allow other exits, set Log.Exits or Program.MayExit.",
+		"A server exits only after SIGTERM or a disk fault. A worker that competes for a lease may also exit at " +
+			"any time after it first gets the lease, or after any fault. To allow other exits, set Log.Exits or " +
+			"Program.MayExit.",
 		"calling log.Fatal on a network error; refusing to start because a crash left a file partly written",
 		"the last lines that the process logged"},
 	{"fatal:",
@@ -293,7 +296,8 @@ var runs = Group{"Machines, programs and tests", []Entry{
 		"a retry without a pause; a loop that ignores io.EOF",
 		"the stack"},
 	{"limit:",
-		"A program uses no more memory, and writes no more log output, than the test's Limits allow.",
+		"A program stays within its limits on memory and log output, which you can set in Program.Limits. In a " +
+			"report, the exceeded limit follows the colon of the ID.",
 		"allocating a buffer whose size comes from unchecked input; logging in a loop; a limit that is too low",
 		"the stack and the log"},
 	{"unsupported:",
@@ -313,13 +317,14 @@ var runs = Group{"Machines, programs and tests", []Entry{
 		"different types in the client program and in the test",
 		"the error of the JSON decoder"},
 	{"log-pattern",
-		"Where schism reads a number from a log line, such as a term or a fencing token, your regular " +
-			"expression captures a number.",
+		"If your regular expression extracts a value such as a term or a fencing token from a log line, the " +
+			"captured text must parse as a number.",
 		"a pattern in the test's Log or Lease setting that also matches unrelated lines",
 		"the log line that the report quotes"},
 	{"invalid-view",
-		"A view is code that you write so that schism can read a server's state. Each view must obey its " +
-			"documented rules: for example, Replica must number the log entries consecutively from 1.",
+		"A view is code that you write so that schism can read a server's state. Each view must obey the rules of " +
+			"the interface that it implements. For example, the interface checker.Replica requires log entries to " +
+			"be numbered consecutively from 1.",
 		"positions that are off by one; a log with holes; reading the state of a server that has not started yet",
 		"your implementation of the view, before you suspect the protocol"},
 	{"not-deterministic",
@@ -361,7 +366,7 @@ var paxos = Group{"The Multi-Paxos example", []Entry{
 		"After an acceptor has promised a ballot, it never takes part in a lower ballot.",
 		"an acceptor that does not compare a ballot with its promise; a promise that is not written, or not " +
 			"read back after a restart",
-		"the promise, and the restart after it"},
+		"the step that made the promise, and whether the acceptor restarted afterwards"},
 	{"unsafe-proposal",
 		"If the promises of a quorum report accepted values, the leader proposes the value with the highest ballot.",
 		"ignoring the accepted values in the promises; comparing their ballots wrongly; waiting for too few promises",

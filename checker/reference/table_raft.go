@@ -56,7 +56,7 @@ var raft = Group{"Raft", []Entry{
 	{"raft-prefix-within-term",
 		"The entries of a term have consecutive indexes.",
 		"a leader that truncates or replaces its own log; two leaders in one term",
-		"the previous entry of the term"},
+		"the entry that the report names, and the last entry created before it in the same term"},
 	{"raft-config-safety",
 		"A server uses the membership that its log specifies. Only one membership change is in progress at a time.",
 		"overlapping changes; a leader that starts a change before it has committed an entry in its term; a " +
@@ -88,7 +88,8 @@ var raft = Group{"Raft", []Entry{
 		"the step at which the server lost the entry"},
 	{"raft-upkeep",
 		"A server syncs its writes, removes old log segments, and stays within its configured limits.",
-		"code that omits the sync after a write, or the cleanup after a compaction or a timeout",
+		"a write without a sync; old segments that are kept after a compaction; a transfer of leadership that is " +
+			"not cancelled when it times out",
 		"the last step before the violation"},
 	{"raft-leader-stays",
 		"A leader does not step down in response to a message, unless the message has a later term or the " +
@@ -111,10 +112,10 @@ var raft = Group{"Raft", []Entry{
 		"restarting the timer after refusing a vote; not setting the timer after a change of role",
 		"the input of the last step"},
 	{"raft-vote-rule",
-		"A server grants a vote or pre-vote unless Raft forbids the vote. For example, the server must refuse " +
-			"if the candidate's term or log is outdated, or if the server has voted for another candidate in that " +
+		"A server must refuse the votes and pre-votes that Raft forbids, and grant all others. For example, Raft " +
+			"forbids voting for a candidate whose term or log is outdated, and voting for two candidates in one " +
 			"term.",
-		"a condition that is missing or reversed",
+		"a missing or reversed check of the candidate's term, the candidate's log or the server's earlier vote",
 		"why the server granted or refused the vote"},
 	{"raft-campaign-rule",
 		"A server starts an election only if it is a voter and has applied the committed membership changes. " +
@@ -136,8 +137,9 @@ var raft = Group{"Raft", []Entry{
 		"a limit that is not checked, or is off by one",
 		"the messages of the last step"},
 	{"raft-step-down-rule",
-		"A leader steps down on a timeout if and only if CheckQuorum is on and no quorum has answered for a " +
-			"whole election timeout. Any server must exit after a disk error.",
+		"A server gives up its role when it can no longer do its work. After a disk error, the server must exit. " +
+			"With the setting CheckQuorum, a leader must step down if no quorum has answered for a whole election " +
+			"timeout. No other timeout makes a leader step down.",
 		"miscounting the voters that have answered; ignoring a disk error",
 		"the servers that the leader can reach"},
 	{"raft-transfer-rule",
@@ -148,7 +150,8 @@ var raft = Group{"Raft", []Entry{
 		"the log of the successor"},
 	{"raft-membership-rule",
 		"A leader proposes a membership change only if it can reach a quorum of the new members. A learner (a " +
-			"non-voting member) becomes a voter only after its log has nearly caught up.",
+			"non-voting member) becomes a voter only after its log has nearly caught up. The leader sends entries " +
+			"only to members.",
 		"proposing a change without these checks; still sending entries to a removed server",
 		"the proposed change"},
 	{"raft-snapshot-rule",
@@ -222,8 +225,8 @@ var etcd = Group{"Stores like etcd's", []Entry{
 		"waiting requests that get no answer when the leader changes or a snapshot is installed",
 		"the last step before the violation"},
 	{"kv-state-rule",
-		"After each log entry, a server's store has the same current and compacted revision as schism's model " +
-			"of a correct store.",
+		"After each log entry, a server's store is at the same revision as schism's model of a correct store. The " +
+			"store and the model also agree on how far the history has been compacted.",
 		"an operation that raises the revision by too much or too little; earlier damage by a compaction or a " +
 			"snapshot",
 		"the last applied entry, and earlier operations on its keys"},
@@ -236,8 +239,8 @@ var etcd = Group{"Stores like etcd's", []Entry{
 		"reporting a failure although the request is already proposed, and may still commit",
 		"the steps between the request and the refusal"},
 	{"kv-lease-rule",
-		"A lease ends soon after its deadline, and cannot be renewed once it is overdue. Checkpoints, the log " +
-			"entries that record a lease's remaining time, are accurate.",
+		"Once a lease's deadline has passed, the leader must stop renewing the lease and revoke it soon. When the " +
+			"leader saves a lease's remaining time in the log (a checkpoint), that time must be accurate.",
 		"a wrong deadline after a renewal, an election or a checkpoint; using the wall clock",
 		"the renewals and checkpoints of the lease, and any election or clock fault"},
 	{"kv-stream-rule",

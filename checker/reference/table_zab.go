@@ -111,8 +111,9 @@ var zab = Group{"ZAB", []Entry{
 			"wrong quorum",
 		"the last votes that the server received"},
 	{"zab-discovery-rule",
-		"A leader begins an epoch only after a quorum has accepted that epoch. A server does not count toward " +
-			"this quorum if it had accepted the epoch before, or if its log is newer than the leader's.",
+		"A leader proposes a new epoch, and begins it only after a quorum has accepted the proposal. A server " +
+			"counts toward this quorum only if the proposed epoch is new to that server. A server whose log is " +
+			"newer than the leader's does not count.",
 		"a wrong quorum; counting a follower that had already accepted the epoch, or that has a newer log",
 		"the servers that the leader counts, and their logs"},
 	{"zab-sync-rule",
@@ -128,8 +129,9 @@ var zab = Group{"ZAB", []Entry{
 			"members",
 		"the acknowledgements that the leader received"},
 	{"zab-step-down-rule",
-		"A leader steps down if it stops hearing from a quorum, but must not time out while a quorum still " +
-			"answers. Any server must exit after a disk error.",
+		"A server gives up its role when it can no longer do its work. After a disk error, the server must exit. A " +
+			"leader must step down if it stops hearing from a quorum, but must not time out while a quorum still " +
+			"answers.",
 		"a wrong count of live followers; ignoring a disk error",
 		"the servers that the leader can reach"},
 	{"zab-snapshot-rule",
@@ -258,11 +260,12 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 	{"group-joined",
 		"A client joins a group by creating a child of the group's znode. The client acts as a member only if " +
 			"that request has succeeded.",
-		"a client that assumes that the group's node is permanent, although servers delete empty container nodes",
+		"the servers deleted the group's node when it was empty, so the request to join failed, and the client " +
+			"ignored the error",
 		"the deletion of the group's node"},
 	{"tree-upkeep",
-		"A server stops tracking a pending change once it is applied, and a connection once it is closed. When " +
-			"a client resumes a session, the leader restarts the session's timeout.",
+		"A server removes applied changes from its list of pending changes, and forgets closed connections. When a " +
+			"client resumes a session, the leader restarts the session's timeout.",
 		"code that omits the bookkeeping after a commit, a closed connection or a snapshot",
 		"the last step before the violation"},
 	{"zk-txn-rule",
