@@ -120,12 +120,15 @@ func TestInvariantsBite(t *testing.T) {
 		rules      zab.Rules
 		breaker    breaker
 	}{
-		{want: zab.LeaderCompleteness, name: "half of the servers are a quorum (E10)", rules: half},
-		{want: zab.CommitQuorum, name: "half of the servers are a quorum (E10)", rules: half},
-		{want: zab.OneLeaderPerEpoch, name: "half of the servers are a quorum (E10)", rules: half},
+		{want: zab.LeaderCompleteness, name: "exactly half of the servers are mistaken for a quorum (E10)",
+			rules: half},
+		{want: zab.CommitQuorum, name: "exactly half of the servers are mistaken for a quorum (E10)",
+			rules: half},
+		{want: zab.OneLeaderPerEpoch, name: "exactly half of the servers are mistaken for a quorum (E10)",
+			rules: half},
 		{want: zab.EpochLater, name: "an epoch that a follower has accepted is proposed again (D1)",
 			rules: zab.Rules{NextEpoch: reuses}},
-		{want: zab.OnePromise, name: "an epoch is promised to two leaders (D4)", rules: zab.Rules{
+		{want: zab.OnePromise, name: "a follower supports two leaders in the same epoch (D4)", rules: zab.Rules{
 			Promises: func(accepted, proposed zab.Epoch) (bool, bool) { return proposed >= accepted, true }},
 			breaker: breaker{before: loseEpochs}},
 		{want: zab.LeaderCompleteness, name: "the leader knows less than its followers (E2, D2)", rules: zab.Rules{

@@ -11,6 +11,22 @@
 //
 //	go run . --mistake hashicorp/figure-8 hunt patterns/new-leaders
 //	go run . --mistake hashicorp/healthy replay testdata/cases/hashicorp/figure-8.txtar
+//
+// # Method
+//
+// Each cluster is tested in two setups. The setup "init" is the test that schism init writes, with the server's
+// arguments and requests filled in. The setup "patterns" adds log patterns.
+//
+// Each hunt is "hunt all" with a time limit and one worker. Its CPU time includes the servers' processes and the trial
+// run, but not the build. When two commits are compared, the servers and the mistakes come from the working tree, so
+// that both commits hunt the same bugs.
+//
+// hashicorp.go repairs the real bugs of hashicorp/raft in a copy of the library, so that a real bug cannot be mistaken
+// for a planted one. The library sends at most two log entries in a message, and takes a snapshot after ten entries.
+//
+// A heavier workload did not find bugs faster. We hunted six of the bugs for 15 CPU seconds each, in the scenarios
+// far-behind, new-leaders and blackout. The bugs showed in 40 runs with the default number of clients, and in 37 runs
+// with three times as many clients.
 package main
 
 import (

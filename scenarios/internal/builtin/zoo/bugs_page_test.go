@@ -114,9 +114,9 @@ func bugRows[Setup any](t *testing.T, of *mutantTable[Setup], sources map[string
 	t.Helper()
 	var table strings.Builder
 	fmt.Fprintf(&table, "\n### %s\n\n", of.title)
-	table.WriteString("| our ID | bug | source | scenario, and its lowest failing seed | check | " +
-		"runs to find it, from various starting seeds: median (quartiles) | median CPU time |\n")
-	table.WriteString("|---|---|---|---|---|---|---|\n")
+	table.WriteString("| planted bug | scenario that finds it | reported as | " +
+		"number of runs needed: median (quartiles) | median CPU time |\n")
+	table.WriteString("|---|---|---|---|---|\n")
 	zoo := readZoo(t)
 	for i := range of.mutants {
 		m := &of.mutants[i]
@@ -132,8 +132,14 @@ func bugRows[Setup any](t *testing.T, of *mutantTable[Setup], sources map[string
 				break
 			}
 		}
-		fmt.Fprintf(&table, "| %s | %s | %s | `%s` %d | `%s` | %s |\n", id, m.bug, source, m.scenario, m.seed,
-			strings.Join(m.finds, "`, `"), soon.cells())
+		bug := m.bug
+		if id != "" {
+			bug = id + ": " + bug
+		}
+		if source != "" {
+			bug += " (" + source + ")"
+		}
+		fmt.Fprintf(&table, "| %s | `%s` | `%s` | %s |\n", bug, m.scenario, strings.Join(m.finds, "`, `"), soon.cells())
 	}
 	return table.String()
 }

@@ -12,15 +12,15 @@ var zabElectionMutants = []zabMutant{
 	{"", "a leader chooses its epoch before a quorum has connected", zabRules(zab.Rules{
 		EpochOpen: func(_ *zab.Ensemble, connected zab.Servers, self zab.Slot) bool { return connected.Has(self) },
 	}), "zab/zk/bad-elections", 1, []string{"panic:zab.(*Peer).handleSync"}},
-	{"", "a leader chooses its epoch once one follower connects, even if a quorum needs more", zabRules(zab.Rules{
+	{"", "a leader chooses its epoch after hearing from one follower instead of a quorum", zabRules(zab.Rules{
 		EpochOpen: func(_ *zab.Ensemble, connected zab.Servers, self zab.Slot) bool {
 			return connected.Has(self) && connected.Len() >= 2
 		},
 	}), "zab/zk/bad-elections", 1, []string{"panic:zab.(*Peer).handleSync"}},
-	{"", "a new leader carries on although a follower has a newer log", zabRules(zab.Rules{
+	{"", "a new ZAB leader fails to step down when a follower has a newer log", zabRules(zab.Rules{
 		Ahead: func(zab.Epoch, zab.Zxid, zab.Epoch, zab.Zxid) bool { return false },
 	}), "zab/zk/bad-elections", 1, []string{"panic:zab.(*Peer).handleSync"}},
-	{"", "a new leader carries on although a follower has a longer log of the same epoch", zabRules(zab.Rules{
+	{"", "a new ZAB leader fails to step down when a follower has a longer log of the same epoch", zabRules(zab.Rules{
 		Ahead: func(follower zab.Epoch, _ zab.Zxid, leader zab.Epoch, _ zab.Zxid) bool { return follower > leader },
 	}), "zab/zk/bad-elections", 6, []string{"panic:zab.(*Peer).cutHistory"}},
 }

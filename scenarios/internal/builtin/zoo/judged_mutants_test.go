@@ -29,11 +29,11 @@ var slips = []slip{
 		{"raft/rules.go", "func upToDate(candidate, own Position) bool",
 			"return candidate.Term > own.Term || candidate.Term == own.Term && candidate.Index+1 >= own.Index"},
 	}},
-	{mutant[struct{}]{"", "half of the members are a quorum", nil,
+	{mutant[struct{}]{"", "Raft mistakes exactly half of the members for a quorum", nil,
 		"etcd/member-remove", 1, []string{raft.CommitQuorum}}, []change{
 		{"raft/quorum/quorum.go", "func (m Members) Quorum() int", "return (m.Len() + 1) / 2"},
 	}},
-	{mutant[struct{}]{"", "during joint consensus, only the new voters count", nil,
+	{mutant[struct{}]{"", "during joint consensus, elections and commits ignore the old configuration", nil,
 		"etcd/member-replace", 13, []string{raft.CommitQuorum}}, []change{
 		{"raft/quorum/quorum.go", "func (j Joint) VoteResult(yes, no Members) Result",
 			"return j.Incoming.VoteResult(yes, no)"},
@@ -45,7 +45,7 @@ var slips = []slip{
 		{"raft/start.go", "func (n *Node) replay(rec []byte) error",
 			"if r, _ := decodeRecord(rec); r.kind == recordState { n.term = r.term; return nil }"},
 	}},
-	{mutant[struct{}]{"", "a server that restarts has lost the last entry of its log", nil,
+	{mutant[struct{}]{"", "a Raft server loses its last synced log entry when it restarts", nil,
 		"raft/kv/swarm", 1, []string{raft.Durability}}, []change{
 		{"raft/start.go", "func (n *Node) inferCommit()",
 			"if i := n.log.LastIndex(); i > max(n.log.base.Index, n.commit) { n.log.cut(i - 1) }"},
@@ -64,7 +64,7 @@ var slips = []slip{
 		{"zab/start.go", "func readEpoch(d *sim.Disk, file string) (Epoch, error)",
 			"if file == AcceptedEpochFile { return readEpoch(d, CurrentEpochFile) }"},
 	}},
-	{mutant[struct{}]{"", "a server that restarts has lost the last transaction of its history", nil,
+	{mutant[struct{}]{"", "a ZAB server loses its last synced log entry when it restarts", nil,
 		"zab/zk/swarm", 1, []string{zab.AckDurable}}, []change{
 		{"zab/start.go", "func (p *Peer) useSnapshot(m image) error",
 			"if h := &p.history; h.LastIndex() > max(h.base.Index, m.at.Index) { h.cut(h.LastIndex() - 1) }"},
@@ -73,7 +73,7 @@ var slips = []slip{
 		"zab/zk/reconfig", 4, []string{zab.ActiveCommitted}}, []change{
 		{"zab/reconfig.go", "func (p *Peer) seen(e *Ensemble)", "if p.state == Looking { return }"},
 	}},
-	{mutant[struct{}]{"", "half of the voters are a quorum", nil,
+	{mutant[struct{}]{"", "ZAB mistakes exactly half of the voters for a quorum", nil,
 		"zab/zk/reconfig", 1, []string{zab.CommitQuorum}}, []change{
 		{"zab/quorum.go", "func (e *Ensemble) Quorum(have Servers) bool",
 			"return 2*(have&e.Voters).Len() >= e.Voters.Len()"},
@@ -83,7 +83,7 @@ var slips = []slip{
 		{"raft/kvserver/watch.go", "func (s *Server) cancel(i int, id kvapi.WatchID, out *sim.Effects)",
 			"return"},
 	}},
-	{mutant[struct{}]{"", "a leader never has a lease", nil,
+	{mutant[struct{}]{"", "a leader never obtains a read lease, although lease reads are enabled", nil,
 		"etcd/lease-reads", 1, []string{raft.Upkeep}}, []change{
 		{"raft/lease.go", "func (n *Node) renewLease()",
 			"return"},

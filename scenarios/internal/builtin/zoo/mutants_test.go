@@ -118,7 +118,7 @@ func (m *failingMutant) test(t *testing.T) {
 var slowBugs = []string{
 	"the keys of a revoked lease are not deleted atomically",
 	"a server accepts an invalid transaction that puts one key twice",
-	"votes with equal zxids are ranked by server ID, even if their epochs differ",
+	"in an election, a higher server ID can wrongly outrank a newer epoch",
 }
 
 func TestBugsAreFound(t *testing.T) { testBugs(t, true) }

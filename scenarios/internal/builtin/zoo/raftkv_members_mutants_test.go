@@ -81,13 +81,13 @@ var memberMutants = []raftMutant{
 	{"E14", "learners and non-members start elections", inRaft(raft.Rules{
 		MayCampaign: func(_, unapplied bool) bool { return !unapplied },
 	}), "etcd/member-demote", 3, []string{raft.ConfigSafety, raft.LeaderSublog}},
-	{"E15", "a server that does not know yet that it is a voter refuses to vote", inRaft(raft.Rules{
+	{"E15", "a new voter blocks elections by refusing to vote until it learns of its promotion", inRaft(raft.Rules{
 		MayVote: func(voter bool) bool { return voter },
 	}), "etcd/leader-removal", 40, []string{"service-leader"}},
 	{"E23", "a server campaigns before it has applied a committed change of the membership", inRaft(raft.Rules{
 		MayCampaign: func(voter, _ bool) bool { return voter },
 	}), "etcd/late-apply", 13, []string{raft.ConfigSafety}},
-	{"", "a restarted server uses an outdated membership, although its log proves a newer one committed",
+	{"", "a restarted server overlooks a committed membership change in its log",
 		inRaft(raft.Rules{
 			CommitAtStart: func(commit, _ raft.Index) raft.Index { return commit },
 		}), "etcd/member-replace", 11, []string{raft.ConfigSafety, raft.LeaderCompleteness, raft.StateMachineSafety}},
@@ -98,7 +98,7 @@ var memberMutants = []raftMutant{
 	{"", "servers report a membership that is not committed", inServers(kvserver.Rules{
 		Tells: func(_, inForce raft.Membership) raft.Membership { return inForce },
 	}), "etcd/member-add", 7, []string{kvspec.Members}},
-	{"M11", "servers that reuse the IDs of removed ones elect their own leader before they join", around(newFounding),
+	{"M11", "new servers with reused IDs elect their own leader instead of joining the cluster", around(newFounding),
 		"etcd/member-renewed", 27, []string{raft.LeaderCompleteness}},
 }
 

@@ -27,7 +27,7 @@ func inStores(r mvcc.Rules) func(*raftkv.RaftSetup) {
 
 // raftMutants are bugs of the store, and, with ids that begin with D, of reads.
 var raftMutants = []raftMutant{
-	{"D01", "a leader reads before it has committed anything in its term", inRaft(raft.Rules{
+	{"D01", "a leader serves reads before it has committed anything in its term", inRaft(raft.Rules{
 		ReadAllowed: func(_, _ raft.Term) bool { return true },
 	}), "raft/kv/swarm", 5, []string{"raft-read-fresh"}},
 	{"D02", "a leader confirms a read with a heartbeat that it sent before the read arrived", inRaft(raft.Rules{
@@ -45,7 +45,7 @@ var raftMutants = []raftMutant{
 	{"S07", "a snapshot loses the sessions", inServers(kvserver.Rules{
 		Keeps: func(kvapi.Session) bool { return false },
 	}), "raft/kv/crash-storm", 1, []string{"state-divergence"}},
-	{"", "a lease is reported as expired before its revocation is applied", inServers(kvserver.Rules{
+	{"", "a server tells a client that a lease is gone while the lease still exists", inServers(kvserver.Rules{
 		AwaitsEnd: func() bool { return false },
 	}), "etcd/lease-checkpoint", 582, []string{kvspec.LeaseGone}},
 	{"", "leases expire early after a leader change", inServers(kvserver.Rules{
@@ -54,7 +54,7 @@ var raftMutants = []raftMutant{
 	{"", "a transaction that changes nothing increases the revision", inStores(mvcc.Rules{
 		Revises: func(int) bool { return true },
 	}), "raft/kv/calm", 1, []string{checker.Linearizability}},
-	{"", "a put without a lease leaves the key's old lease attached", inStores(mvcc.Rules{
+	{"", "a put without a lease fails to detach the key's old lease", inStores(mvcc.Rules{
 		Attached: func(old, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return max(old, given) },
 	}), "raft/kv/swarm", 3, []string{checker.Linearizability}},
 	{"", "a snapshot loses the leases of keys", inStores(mvcc.Rules{
@@ -62,7 +62,7 @@ var raftMutants = []raftMutant{
 	}), "raft/kv/crash-storm", 4, []string{"state-divergence"}},
 	{"", "a range read is not atomic", around(newTearing),
 		"etcd/bank", 1, []string{kvspec.BankWhole}},
-	{"", "the store's hash depends on how far the log is compacted", around(newHashingLog),
+	{"", "after log compaction, servers report different hashes for the same data", around(newHashingLog),
 		"raft/kv/crash-storm", 1, []string{kvspec.SameHash}},
 	{"", "compaction removes current values", inStores(mvcc.Rules{
 		Keeps: func(bool, kvapi.Revision, kvapi.Revision) bool { return false },

@@ -30,10 +30,10 @@ var protocolMutants = []raftMutant{
 		_, vote := m.(*raft.RequestVoteResponse)
 		return vote
 	}), "etcd/rolling-crash", 1, []string{raft.OneVote}},
-	{"E02", "a server that becomes a follower forgets its vote", inRaft(raft.Rules{
+	{"E02", "a server forgets its vote in the current term when it becomes a follower", inRaft(raft.Rules{
 		VoteKept: func(_, _ raft.Term, _ sim.NodeID) sim.NodeID { return 0 },
 	}), "etcd/figure-8", 1, []string{raft.OneVote}},
-	{"E04", "a candidate saves its vote with the previous term", inRaft(raft.Rules{
+	{"E04", "a candidate saves its previous term to disk instead of the new term", inRaft(raft.Rules{
 		TermSaved: func(role raft.Role, term raft.Term) raft.Term {
 			if role == raft.Candidate {
 				return term - 1
@@ -41,7 +41,7 @@ var protocolMutants = []raftMutant{
 			return term
 		},
 	}), "raft/kv/calm", 1, []string{raft.OneVote}},
-	{"E05", "a server repeats its vote in later terms without comparing logs", inRaft(raft.Rules{
+	{"E05", "in a later term, a server votes for the same candidate without comparing logs", inRaft(raft.Rules{
 		VoteKept:   func(_, _ raft.Term, vote sim.NodeID) sim.NodeID { return vote },
 		VoteStands: func(vote, candidate sim.NodeID) bool { return vote == candidate },
 	}), "raft/kv/split-2-2-1", 2, []string{raft.VoteUpToDate}},
@@ -66,10 +66,10 @@ var protocolMutants = []raftMutant{
 	{"E16", "a granted pre-vote carries the voter's term instead of the requested term", inRaft(raft.Rules{
 		PreVoteTerm: func(_, own raft.Term) raft.Term { return own },
 	}), "raft/kv/calm", 1, []string{"service-leader"}},
-	{"E17", "a server never tells an outdated leader about the newer term, so that leader stays", inRaft(raft.Rules{
+	{"E17", "a server fails to tell an outdated leader about the newer term", inRaft(raft.Rules{
 		TellsTerm: func() bool { return false },
 	}), "etcd/move-leader", 3, []string{"service-lag", "liveness-leader"}},
-	{"E18", "a server grants votes although it still hears from its leader", inRaft(raft.Rules{
+	{"E18", "a server grants votes while its leader is healthy, causing needless leader changes", inRaft(raft.Rules{
 		Sticky: func(_, _ bool) bool { return false },
 	}), "etcd/partial-partition", 1, []string{raftkv.FewReigns}},
 	{"E20", "all election timeouts are the same, and there are no pre-votes", inConfig(func(c *kvserver.Config) {
@@ -108,16 +108,16 @@ var protocolMutants = []raftMutant{
 		_, ack := m.(*raft.AppendEntriesResponse)
 		return ack
 	}), "etcd/rolling-crash", 1, []string{raft.MatchSanity}},
-	{"P04", "removed entries come back after a restart", inRaft(raft.Rules{
+	{"P04", "log entries that were truncated after a conflict reappear after a restart", inRaft(raft.Rules{
 		Replaces: func(_, _ raft.Term) bool { return false },
 	}), "etcd/figure-8", 1, []string{raft.Durability}},
-	{"P06", "entries that replace truncated ones count as durable before they are synced", inRaft(raft.Rules{
+	{"P06", "after truncating its log, a server treats new, unsynced entries as durable", inRaft(raft.Rules{
 		DurableAfterCut: func(durable, _ raft.Index) raft.Index { return durable },
 	}), "etcd/figure-8", 1, []string{raft.MatchSanity}},
 	{"P07", "errors of the disk are ignored", around(newDeafToFailure),
 		"etcd/disk-full", 1, []string{raft.MatchSanity}},
 
-	{"P08", "a server that cannot read its disk starts with an empty one", around(newForgetful),
+	{"P08", "a server ignores a disk read error, and starts with empty state", around(newForgetful),
 		"raft/kv/bad-sectors", 4, []string{raft.TermSanity}},
 	{"", "the leader's lease is timed by the wall clock, which can jump", around(newWallTimed),
 		"etcd/lease-reads-wall", 2, []string{raft.LeaseExclusive}},
@@ -127,14 +127,15 @@ var protocolMutants = []raftMutant{
 	{"D06", "leases ignore the drift of clocks", inRaft(raft.Rules{
 		LeaseLength: func(length time.Duration, _ int32) time.Duration { return length },
 	}), "etcd/lease-reads", 2, []string{raft.LeaseExclusive}},
-	{"D08", "a leader relies on its lease without checking the quorum", inConfig(func(c *kvserver.Config) {
-		c.Raft.CheckQuorum = false
-		c.Raft.Rules = &raft.Rules{LeaseTrusted: func(_, over bool) bool { return !over }}
-	}), "etcd/lease-reads", 4, []string{raft.LeaseExclusive}},
+	{"D08", "a leader trusts its read lease even with CheckQuorum off, which is unsafe",
+		inConfig(func(c *kvserver.Config) {
+			c.Raft.CheckQuorum = false
+			c.Raft.Rules = &raft.Rules{LeaseTrusted: func(_, over bool) bool { return !over }}
+		}), "etcd/lease-reads", 4, []string{raft.LeaseExclusive}},
 	{"", "a restarted server votes before the leader's lease has expired", inRaft(raft.Rules{
 		PledgeBinds: func(time.Duration) bool { return false },
 	}), "etcd/lease-reads", 19, []string{raft.LeaseExclusive}},
-	{"", "a lease outlives a leadership transfer", inRaft(raft.Rules{
+	{"", "a leader still trusts its read lease after starting a leadership transfer", inRaft(raft.Rules{
 		LeaseTrusted: func(checkQuorum, _ bool) bool { return checkQuorum },
 	}), "etcd/lease-reads", 1, []string{raft.LeaseExclusive}},
 
@@ -147,23 +148,23 @@ var protocolMutants = []raftMutant{
 	{"S03", "a server installs a snapshot that is older than its own state", inRaft(raft.Rules{
 		SnapshotStale: func(_, _ raft.Index) bool { return false },
 	}), "raft/kv/swarm", 15, []string{raft.IndexOrder}},
-	{"S06", "pieces of two snapshots are put together", inRaft(raft.Rules{
+	{"S06", "a follower mixes pieces of two different snapshots into one", inRaft(raft.Rules{
 		SnapshotSame: func(_, _ raft.SnapshotID) bool { return true },
 	}), "etcd/far-behind", 1, []string{"panic:raft.(*Node).receivedChunk"}},
 	{"S06b", "a piece of a snapshot is accepted at any offset", inRaft(raft.Rules{
 		ChunkContinues: func(_, _ int) bool { return true },
 	}), "etcd/late-messages", 1, []string{"panic:raft.(*Node).receivedChunk"}},
 
-	{"F01", "a leader never repeats a lost probe", inRaft(raft.Rules{
+	{"F01", "a leader fails to retry a lost message while searching for a follower's log position", inRaft(raft.Rules{
 		ProbePaused: func(paused bool) bool { return paused },
 	}), "raft/kv/split-2-3", 1, []string{"service-lag", "liveness-converge"}},
-	{"F02", "the count of bytes in flight stays too high", inRaft(raft.Rules{
+	{"F02", "a leader fails to reset its count of the bytes in flight to a follower", inRaft(raft.Rules{
 		InflightKept: func(bytes int) int { return bytes },
 	}), "raft/kv/calm", 1, []string{raft.Accounting}},
 	{"F04", "committed entries that do not fit into one batch are never applied", inRaft(raft.Rules{
 		Handed: func(_, commit raft.Index) raft.Index { return commit },
 	}), "raft/kv/swarm", 1, []string{harness.Livelock}},
-	{"F05", "a leader whose entries are all lost stays in office by sending separate, empty heartbeats",
+	{"F05", "heartbeats keep a leader in office although the network drops all its log entries",
 		around(newHeartbeating),
 		"etcd/entries-lost", 1, []string{"steady-writes"}},
 }

@@ -28,7 +28,7 @@ var recipeMutants = []raftMutant{
 	{"", "nobody ever holds the lock", inLocks(func(w *kvserver.LockWork) {
 		w.Owns = func(_, _ kvapi.Revision) bool { return false }
 	}), "etcd/lock", 1, []string{locks.LockGiven}},
-	{"", "an elected client can still write its leader key after it is deposed",
+	{"", "in an election among clients, a deposed winner can still publish a value as leader",
 		inElections(func(w *kvserver.ElectionWork) {
 			w.Proclaim = func(op kvapi.Op) kvapi.Op {
 				op.If = nil
@@ -38,7 +38,7 @@ var recipeMutants = []raftMutant{
 	{"", "the leases of locks expire early after a leader change", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "etcd/lock", 1, []string{kvspec.LeaseKept}},
-	{"", "the lease of an elected client expires early when the Raft leader changes", inServers(kvserver.Rules{
+	{"", "in an election among clients, the winner's lease expires early", inServers(kvserver.Rules{
 		Promoted: func(_, _ time.Duration) time.Duration { return 0 },
 	}), "etcd/election", 1, []string{checker.MutualExclusion}},
 	{"", "an expired lease can be renewed", inServers(kvserver.Rules{

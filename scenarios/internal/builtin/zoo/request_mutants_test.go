@@ -22,7 +22,7 @@ var requestMutants = []raftMutant{
 	{"", "a failed transaction is partly applied", inStores(mvcc.Rules{
 		Checked: func(kvapi.Code) kvapi.Code { return kvapi.OK },
 	}), "raft/kv/swarm", 4, []string{checker.Linearizability}},
-	{"", "a put detaches the key's lease although it should keep it", inStores(mvcc.Rules{
+	{"", "a put detaches the key's lease although the client asked to keep the lease", inStores(mvcc.Rules{
 		Attached: func(_, given kvapi.LeaseID, _ bool) kvapi.LeaseID { return given },
 	}), "raft/kv/swarm", 101, []string{checker.Linearizability}},
 }

@@ -28,10 +28,10 @@ var serviceMutants = []raftMutant{
 		},
 		Committed: func(_ quorum.Joint, acked []raft.Index) raft.Index { return slices.Min(acked) },
 	}), "raft/kv/split-2-3", 1, []string{"service-leader"}},
-	{"", "elections take seven times as long", strict(inConfig(func(c *kvserver.Config) {
+	{"", "elections take seven times as long as they should", strict(inConfig(func(c *kvserver.Config) {
 		c.Raft.ElectionMin, c.Raft.ElectionMax = 7*c.Raft.ElectionMin, 7*c.Raft.ElectionMax
 	})), "raft/kv/isolate-leader", 1, []string{"service-leader"}},
-	{"", "elections take three times as long", strict(inConfig(func(c *kvserver.Config) {
+	{"", "elections take three times as long as they should", strict(inConfig(func(c *kvserver.Config) {
 		c.Raft.ElectionMin, c.Raft.ElectionMax = 3*c.Raft.ElectionMin, 3*c.Raft.ElectionMax
 	})), "raft/kv/crash-storm", 7, []string{"service-leader"}},
 	{"", "a leader stops committing when one follower is ten entries behind", inRaft(raft.Rules{
@@ -138,7 +138,7 @@ func (d *discreet) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 
 // zabServiceMutants are such bugs of ZAB.
 var zabServiceMutants = []zabMutant{
-	{"", "elections take three times as long in ZAB", strict(configured(func(c *zkserver.Config) {
+	{"", "ZAB elections take three times as long as they should", strict(configured(func(c *zkserver.Config) {
 		c.Zab.FinalizeWait = 1500 * time.Millisecond
 	})),
 		"zab/zk/crash-storm", 1, []string{"service-leader"}},

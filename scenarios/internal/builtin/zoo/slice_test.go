@@ -173,7 +173,7 @@ func TestCasesWithoutAVerdictHaveNothingToExplain(t *testing.T) {
 
 func TestOperationsThatTheViolationIsNotAboutAreToldOnce(t *testing.T) {
 	i := slices.IndexFunc(recipeMutants, func(m raftMutant) bool {
-		return m.bug == "an elected client can still write its leader key after it is deposed"
+		return m.bug == "in an election among clients, a deposed winner can still publish a value as leader"
 	})
 	m := &recipeMutants[i]
 	s := told(shrunken(t, m.mutated(), m.seed, 300), t)

@@ -22,7 +22,7 @@ var checkMutants = []zabMutant{
 	{"", "a watch on a znode's list of children never fires", storeRules(zkserver.Rules{
 		Tells: func(e zkapi.WatchEvent) (zkapi.WatchEvent, bool) { return e, e.Type != zkapi.NodeChildrenChanged },
 	}), "zab/zk/watches", 1, []string{zkspec.WatchLost}},
-	{"", "the event of a deletion has the path of the parent", storeRules(zkserver.Rules{
+	{"", "a watch event names the parent instead of the deleted znode", storeRules(zkserver.Rules{
 		Tells: func(e zkapi.WatchEvent) (zkapi.WatchEvent, bool) {
 			if e.Type == zkapi.NodeDeleted {
 				e.Path = zkapi.Parent(e.Path)
@@ -38,10 +38,10 @@ var checkMutants = []zabMutant{
 	{"", "a client that reconnects does not get the events that it missed", treeRules(ztree.Rules{
 		Missed: func(zkapi.Zxid, zkapi.Zxid) bool { return false },
 	}), "zab/zk/watches", 1, []string{zkspec.WatchLost}},
-	{"", "a client that reconnects gets events that it has seen", treeRules(ztree.Rules{
+	{"", "after reconnecting, a client gets the same events again", treeRules(ztree.Rules{
 		Missed: func(relative, changed zkapi.Zxid) bool { return changed >= relative },
 	}), "zab/zk/watches", 4, []string{zkspec.WatchUnasked}},
-	{"", "watches of a client that reconnects are not set again", treeRules(ztree.Rules{
+	{"", "a server fails to restore a client's watches when the client reconnects", treeRules(ztree.Rules{
 		Rejoins: func() bool { return false },
 	}), "zab/zk/watches", 1, []string{zkspec.WatchLost}},
 	{"", "a client that reconnects forgets its watches on znodes' children", func(s *zabzk.ZabSetup) {
@@ -53,22 +53,23 @@ var checkMutants = []zabMutant{
 		}
 	}, "zab/zk/watches", 1, []string{zkspec.WatchList}},
 
-	{"", "a server that cannot read its disk starts with an empty one", decorated(newForgetfulZK),
+	{"", "a server ignores a disk read error, and starts with empty state", decorated(newForgetfulZK),
 		"zab/zk/bad-sectors", 4, []string{zab.EpochSanity}},
 	{"ZK-1366", "session timeouts are measured by the wall clock, which can jump", decorated(newWallTimedZK),
 		"zab/zk/clock-skew", 18, []string{zkspec.SessionEarly}},
-	{"", "a new leader expires sessions at once", storeRules(zkserver.Rules{Refreshes: func() bool { return false }}),
+	{"", "a new leader expires sessions that have not timed out",
+		storeRules(zkserver.Rules{Refreshes: func() bool { return false }}),
 		"zab/zk/isolate-leader", 1, []string{zkspec.SessionEarly}},
 	{"", "a read returns the zxid of a transaction that is not yet applied", decorated(newForeteller),
 		"zab/zk/busy", 36, []string{zkspec.SameTree}},
-	{"", "a new queue item reuses a sequence number after another item is deleted", treeRules(ztree.Rules{
+	{"", "a queue reuses a sequence number, so the same item appears to be taken twice", treeRules(ztree.Rules{
 		Number: func(_, children zkapi.Version) zkapi.Version { return children },
 	}), "zab/zk/sequential-queue", 1, []string{zkspec.QueueTwice}},
-	{"", "queue items expire before a client takes them", func(s *zabzk.ZabSetup) {
+	{"", "a queue loses items because they are wrongly given a TTL", func(s *zabzk.ZabSetup) {
 		s.Recipe = zabzk.SequentialQueue(func(w *zkserver.QueueWork) { w.TTL = 200 }).Recipe
 		s.Tune = func(c *zkserver.Config) { c.ContainerEvery = 500 * time.Millisecond }
 	}, "zab/zk/sequential-queue", 1, []string{zkspec.QueueLost}},
-	{"", "an observer that joins misses proposals that are not committed yet", zabRules(zab.Rules{
+	{"", "an observer never receives the transactions that were in flight when it joined", zabRules(zab.Rules{
 		Informed: func(_, last zab.Index) zab.Index { return last },
 	}), "zab/zk/observer-join", 1, []string{zab.LeaderStays}},
 }

@@ -41,7 +41,7 @@ func waitsBut(duty zab.Duty) func(*zabzk.ZabSetup) {
 // zabMutants are bugs of ZooKeeper. The first letter of an id is the part that has the bug: E is the election, D the
 // discovery, S the synchronization, B the broadcast, M the state machine, W watches, R reconfig.
 var zabMutants = []zabMutant{
-	{"E1", "votes with equal zxids are ranked by server ID, even if their epochs differ", zabRules(zab.Rules{
+	{"E1", "in an election, a higher server ID can wrongly outrank a newer epoch", zabRules(zab.Rules{
 		Supersedes: func(a, b zab.Vote, weight int) bool {
 			return weight > 0 && (a.PeerEpoch > b.PeerEpoch || a.PeerEpoch == b.PeerEpoch && a.Zxid > b.Zxid ||
 				a.Zxid == b.Zxid && a.Leader > b.Leader)
@@ -51,9 +51,9 @@ var zabMutants = []zabMutant{
 		Supersedes: func(a, b zab.Vote, weight int) bool { return weight > 0 && a.Leader > b.Leader },
 		Ahead:      func(zab.Epoch, zab.Zxid, zab.Epoch, zab.Zxid) bool { return false }},
 	), "zab/zk/swarm", 3, []string{zab.LeaderCompleteness, "panic:zab.(*Peer).cutHistory"}},
-	{"E10", "half of the servers are a quorum", configured(zabzk.HalfQuorum),
+	{"E10", "exactly half of the servers are mistaken for a quorum", configured(zabzk.HalfQuorum),
 		"zab/zk/swarm", 1, []string{zab.OneLeaderPerEpoch, zab.CommitQuorum}},
-	{"D1", "an epoch that a voter has accepted is proposed again", zabRules(zab.Rules{
+	{"D1", "a new leader reuses an epoch number instead of choosing a higher one", zabRules(zab.Rules{
 		NextEpoch: func(proposed, accepted zab.Epoch) zab.Epoch {
 			if accepted > proposed || proposed == 0 {
 				return accepted + 1
@@ -61,10 +61,10 @@ var zabMutants = []zabMutant{
 			return proposed
 		}},
 	), "zab/zk/interrupted", 2, []string{zab.EpochLater}},
-	{"D4", "an epoch is promised to two leaders", zabRules(zab.Rules{
+	{"D4", "a follower supports two different leaders in the same epoch", zabRules(zab.Rules{
 		Promises: func(accepted, proposed zab.Epoch) (bool, bool) { return proposed >= accepted, true }},
 	), "zab/zk/interrupted", 45, []string{zab.OnePromise}},
-	{"D5", "an epoch is promised before the promise is durable", waitsBut(zab.DutyPromise),
+	{"D5", "a follower acknowledges a proposed epoch before syncing it to disk", waitsBut(zab.DutyPromise),
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
 	{"S1", "a follower acknowledges a new leader before the epoch is durable", waitsBut(zab.DutyCurrentEpoch),
 		"zab/zk/swarm", 1, []string{zab.AckDurable}},
@@ -78,7 +78,7 @@ var zabMutants = []zabMutant{
 	{"S4", "a follower acknowledges a new leader's log before syncing it to disk", zabRules(zab.Rules{
 		Waits: func(d zab.Duty) bool { return d != zab.DutyHistory && d != zab.DutyCurrentEpoch }},
 	), "zab/zk/swarm", 1, []string{zab.AckDurable}},
-	{"S11", "a server drops the part of its log that it does not know to be committed", zabRules(zab.Rules{
+	{"S11", "a server acts as if its log ended at the last commit that it has seen", zabRules(zab.Rules{
 		HistoryEnd: func(logged, committed, saved zab.Position) zab.Position {
 			if committed.Index > saved.Index {
 				return committed
@@ -107,29 +107,30 @@ var zabMutants = []zabMutant{
 	{"B4", "a leader does not step down when it loses its quorum", zabRules(zab.Rules{
 		MayLead: func(*zab.Ensemble, zab.Servers) bool { return true }},
 	), "zab/zk/swarm", 1, []string{"service-lag", "liveness-converge"}},
-	{"B7", "a server answers a sync without asking the leader", storeRules(zkserver.Rules{
+	{"B7", "a server answers a client's sync request without asking the leader", storeRules(zkserver.Rules{
 		AsksLeader: func() bool { return false }}), "zab/zk/busy", 1, []string{zkspec.StrictSync}},
 	{"B8", "proposals are applied before they are committed", decorated(newHasty),
 		"zab/zk/swarm", 1, []string{zab.CommitQuorum}},
-	{"M1", "a multi-operation request counts as applied after its first operation", treeRules(ztree.Rules{
+	{"M1", "a server marks a multi-operation request as fully applied after only one operation", treeRules(ztree.Rules{
 		Processed: func(part, _ int) bool { return part == 0 }},
 	), "zab/zk/crash-storm", 1, []string{"state-divergence"}},
-	{"M2", "replaying the close of a session deletes the wrong ephemeral znodes", treeRules(ztree.Rules{
-		ClosedPaths: func(t *ztree.Tree, s zkapi.SessionID, _ []string) []string { return t.Ephemerals(s) }},
-	), "zab/zk/fuzzy-snapshots", 3, []string{"state-divergence"}},
+	{"M2", "when reapplying its log, a server deletes the wrong ephemeral znodes for a closed session",
+		treeRules(ztree.Rules{
+			ClosedPaths: func(t *ztree.Tree, s zkapi.SessionID, _ []string) []string { return t.Ephemerals(s) }},
+		), "zab/zk/fuzzy-snapshots", 3, []string{"state-divergence"}},
 	{"M4", "the validation of a request ignores writes that are still in progress", treeRules(ztree.Rules{
 		Outstanding: func(string) bool { return false }},
 	), "zab/zk/swarm", 1, []string{zkspec.LinearizableWrites}},
 	{"M5", "a closing session can still create an ephemeral znode, which is never deleted", treeRules(ztree.Rules{
 		Expired: func(known, _ bool) bool { return !known }},
 	), "zab/zk/swarm", 2297, []string{zabzk.OrphanNodes}},
-	{"M7", "a server executes requests of a client that has moved to another server", storeRules(zkserver.Rules{
+	{"M7", "after a client switches servers, its old requests are executed out of order", storeRules(zkserver.Rules{
 		Owns: func(_, _ sim.NodeID) bool { return true }},
 	), "zab/zk/moving-clients", 1, []string{zkspec.ClientOrder}},
 	{"M8", "a lagging server accepts a client that has seen a newer zxid", storeRules(zkserver.Rules{
 		Serves: func(_, _ zkapi.Zxid) bool { return true }},
 	), "zab/zk/swarm", 31, []string{zkspec.SessionOrder}},
-	{"M10", "a version check that is sent on its own overwrites the znode's data", treeRules(ztree.Rules{
+	{"M10", "a request that should only check a znode's version overwrites its data", treeRules(ztree.Rules{
 		OuterCheck: func(op *zkapi.Op) *zkapi.Op {
 			return &zkapi.Op{Kind: zkapi.SetData, Path: op.Path, Version: op.Version}
 		}},
