@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -57,25 +56,41 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 
 // faultAssumptions describes each constant of the type nemesis.Takes.
 var faultAssumptions = []struct {
-	takes         nemesis.Takes
-	name, meaning string
+	takes                 nemesis.Takes
+	name, meaning, faults string
 }{
-	{nemesis.TakesDelivery, "TakesDelivery", "every message arrives"},
-	{nemesis.TakesLatency, "TakesLatency", "messages arrive within the configured latency"},
-	{nemesis.TakesOrder, "TakesOrder", "messages arrive roughly in the order in which they were sent"},
-	{nemesis.TakesOnce, "TakesOnce", "no message arrives twice"},
-	{nemesis.TakesStreams, "TakesStreams", "connections can be opened, and stay open until one end closes them"},
-	{nemesis.TakesProcesses, "TakesProcesses", "processes do not crash"},
-	{nemesis.TakesSteps, "TakesSteps", "a server never crashes partway through handling an event"},
-	{nemesis.TakesSpeed, "TakesSpeed", "processes are never paused or slowed down"},
-	{nemesis.TakesUnsynced, "TakesUnsynced", "written data survives even if it was not synced"},
-	{nemesis.TakesDiskSpeed, "TakesDiskSpeed", "disks are as fast as configured"},
-	{nemesis.TakesDiskSuccess, "TakesDiskSuccess", "disk writes and syncs succeed"},
-	{nemesis.TakesDurable, "TakesDurable", "synced data is never lost or corrupted"},
-	{nemesis.TakesWall, "TakesWall", "wall clocks show the right time, apart from drift"},
-	{nemesis.TakesRate, "TakesRate", "clocks run at the configured speed"},
-	{nemesis.TakesRunning, "TakesRunning", "clocks never stop"},
-	{nemesis.TakesCause, "TakesCause", "nothing outside a server forces it to act, for example to start an election"},
+	{nemesis.TakesDelivery, "TakesDelivery", "every message arrives",
+		"partitions, and other faults that lose messages"},
+	{nemesis.TakesLatency, "TakesLatency", "messages are never unusually late",
+		"faults that delay or hold back messages"},
+	{nemesis.TakesOrder, "TakesOrder", "messages arrive roughly in the order in which they were sent",
+		"faults that reorder or duplicate messages, or delay some more than others"},
+	{nemesis.TakesOnce, "TakesOnce", "no message arrives twice",
+		"faults that duplicate messages"},
+	{nemesis.TakesStreams, "TakesStreams", "connections can be opened, and stay open until one end closes them",
+		"faults that break or block connections, including `rule drop`, since dropping a message ends its connection"},
+	{nemesis.TakesProcesses, "TakesProcesses", "processes do not crash",
+		"all crashes"},
+	{nemesis.TakesSteps, "TakesSteps", "a server never crashes partway through handling an event",
+		"the fault `crash ... midway`"},
+	{nemesis.TakesSpeed, "TakesSpeed", "processes are never paused or slowed down",
+		"faults that pause, block or slow down a server or a goroutine"},
+	{nemesis.TakesUnsynced, "TakesUnsynced", "written data survives even if it was not synced",
+		"power losses and failed syncs"},
+	{nemesis.TakesDiskSpeed, "TakesDiskSpeed", "disks never slow down",
+		"slow and hanging disks"},
+	{nemesis.TakesDiskSuccess, "TakesDiskSuccess", "disk writes and syncs succeed",
+		"write errors, failed syncs and full disks"},
+	{nemesis.TakesDurable, "TakesDurable", "synced data is never lost or corrupted",
+		"[damaged disks](#damaged-disks), and disks that only pretend to sync"},
+	{nemesis.TakesWall, "TakesWall", "wall clocks show the right time, apart from drift",
+		"the [clock faults](#clocks) `jump`, `slew` and `coarsen`"},
+	{nemesis.TakesRate, "TakesRate", "clocks never change their speed",
+		"the fault `drift`"},
+	{nemesis.TakesRunning, "TakesRunning", "clocks never stop",
+		"the fault `freeze`"},
+	{nemesis.TakesCause, "TakesCause", "servers decide for themselves when to start an election or take a snapshot",
+		"the fault `provoke`, which forces such actions"},
 }
 
 // assumptionTable returns the section that lists each assumption with the faults that break it.
@@ -83,12 +98,13 @@ func assumptionTable(t *testing.T, faults []nemesis.Fault) string {
 	t.Helper()
 	var b strings.Builder
 	b.WriteString("\n### Assumptions\n\n")
-	b.WriteString("| if your system assumes that | add this to `System.Assumes` | to leave out faults like these |\n")
+	b.WriteString("Each constant is named after the guarantee that its faults *take* away.\n\n")
+	b.WriteString("| if your system assumes that | add this to `System.Assumes` | schism then leaves out |\n")
 	b.WriteString("|---|---|---|\n")
 	var described nemesis.Takes
 	for _, a := range faultAssumptions {
 		described |= a.takes
-		fmt.Fprintf(&b, "| %s | `nemesis.%s` | %s |\n", a.meaning, a.name, faultsThatBreak(a.takes, faults))
+		fmt.Fprintf(&b, "| %s | `nemesis.%s` | %s |\n", a.meaning, a.name, a.faults)
 	}
 	for _, f := range faults {
 		if missing := f.Takes() &^ described; missing != 0 {
@@ -96,32 +112,6 @@ func assumptionTable(t *testing.T, faults []nemesis.Fault) string {
 		}
 	}
 	return b.String()
-}
-
-// faultsThatBreak lists the faults that break an assumption. If all faults with the same first word break it, that word
-// stands for all of them.
-func faultsThatBreak(assumption nemesis.Takes, faults []nemesis.Fault) string {
-	ambiguous := map[string]bool{}
-	for _, f := range faults {
-		if f.Takes()&assumption == 0 {
-			word, _, _ := strings.Cut(f.String(), " ")
-			ambiguous[word] = true
-		}
-	}
-	var cells []string
-	for _, f := range faults {
-		if f.Takes()&assumption == 0 {
-			continue
-		}
-		text := f.String()
-		if word, _, _ := strings.Cut(text, " "); !ambiguous[word] {
-			text = word
-		}
-		if cell := faultCell(text); !slices.Contains(cells, cell) {
-			cells = append(cells, cell)
-		}
-	}
-	return strings.Join(cells, ", ")
 }
 
 // faultCell formats a fault as code for a Markdown table.

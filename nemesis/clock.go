@@ -37,7 +37,7 @@ var clockFaults = family{"Clocks", []form{
 			"n1's wall clock and monotonic clock lose 0.5 ms every second (500 parts per million)", cockroach7326},
 	}},
 	{"undrift", func(p *parser) Fault { return Undrift{p.target()} }, []example{
-		{"undrift n1", "restores the configured speed of the clocks", ""},
+		{"undrift n1", "ends the fault `drift` on n1", ""},
 	}},
 	{"freeze", func(p *parser) Fault { return Freeze{p.target()} }, []example{
 		{"freeze n1", "stops n1's wall clock and monotonic clock", vmClock},

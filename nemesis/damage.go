@@ -14,7 +14,8 @@ var damageFaults = family{"Damaged disks", []form{
 	}},
 	{"replace", func(p *parser) Fault { return Replace{p.target()} }, []example{
 		{"replace n3",
-			"replaces n3 by a new server with an empty disk; n3 must be down, and no longer a member", etcd8486},
+			"if n3 is down, replaces it by a new server with an empty disk; your test must first remove n3 from the " +
+				"cluster's membership", etcd8486},
 	}},
 	{"restore", func(p *parser) Fault {
 		t := p.target()

@@ -14,15 +14,16 @@ var diskFaults = family{"Disks", []form{
 		{"disk n1 sync-error 5%", "5% of the syncs fail, and the data that they should have saved is lost", fsync},
 		{"disk n1 write-error 1%", "1% of the writes fail", etcd10823},
 		{"disk n1 capacity 65536", "limits n1's disk to 65,536 bytes; writes that do not fit fail", etcd8935},
-		{"disk n1 lying", "syncs report success, but make nothing durable", fsync},
-		{"disk n1 names-lying", "syncs do not make the creation or removal of files durable", etcd6368},
+		{"disk n1 lying", "every disk sync reports success, but makes nothing durable", fsync},
+		{"disk n1 names-lying", "a disk sync does not make the creation or removal of files durable", etcd6368},
 	}},
 	{"reset disk", func(p *parser) Fault { return ResetDisk{p.target()} }, []example{
-		{"reset disk n1", "restores the configured behaviour of the disk", ""},
+		{"reset disk n1",
+			"ends the faults that make n1's disk slow or unreliable; lost or damaged data is not restored", ""},
 	}},
 	{"stall disk", func(p *parser) Fault { return StallDisk{p.target(), p.take("blocking")} }, []example{
-		{"stall disk n1", "n1's syncs hang; to undo this fault, add the line `reset disk n1`", patroni},
-		{"stall disk n1 blocking", "syncs hang, and block the whole server", patroni},
+		{"stall disk n1", "every disk sync on n1 hangs; to undo this fault, add the line `reset disk n1`", patroni},
+		{"stall disk n1 blocking", "every disk sync hangs, and blocks the whole server", patroni},
 	}},
 	{"fill disk", (*parser).fillDisk, []example{
 		{"fill disk n1 4000 in 20s",

@@ -12,7 +12,7 @@ const (
 	github2012 = "[GitHub 2012]" + survey + ": messages were held up for 90 s, and both servers of a failover pair " +
 		"became active"
 	bcm5709    = "[network cards]" + survey + ": a card lost all packets that came in, and still sent heartbeats"
-	mnesiaEC2  = "[Mnesia on EC2]" + survey + ": two servers were online, and did not reach each other"
+	mnesiaEC2  = "[Mnesia on EC2]" + survey + ": two servers were online, but could not reach each other"
 	googleLoss = "[Google]" + survey + ": in the first year of a cluster, five racks lose half of their packets"
 	discovery  = "[Elasticsearch on EC2]" + survey + ": answers took more than 3 s, and two servers became master"
 	ebs2011    = "[AWS 2011]" + survey + ": all traffic went to a network with a lower capacity"
@@ -22,7 +22,7 @@ const (
 		"direction only"
 	twoPaths = "[VMware](https://royreznik.substack.com/p/debug-and-chill-2-strange-packet): a network delivered " +
 		"packets twice"
-	reordering = "[service providers](http://blog.ipspace.net/2014/10/packet-reordering-and-service-providers.html): " +
+	reordering = "[ipSpace blog](http://blog.ipspace.net/2014/10/packet-reordering-and-service-providers.html): " +
 		"packets of one connection overtook each other"
 	etcd3462 = "[etcd 3462](https://github.com/etcd-io/etcd/issues/3462): answers to heartbeats were dropped, since " +
 		"a buffer was full"
@@ -46,8 +46,8 @@ const (
 		"terminated, and the other servers elected no new leader"
 	etcd14139 = "[etcd 14139](https://github.com/etcd-io/etcd/issues/14139): the servers' data became inconsistent " +
 		"when all of them rebooted at once"
-	etcd11488 = "[etcd 11488](https://github.com/etcd-io/etcd/issues/11488): after a hard reboot, the log ended in " +
-		"zeros"
+	etcd11488 = "[etcd 11488](https://github.com/etcd-io/etcd/issues/11488): after a hard reboot, the write-ahead " +
+		"log ended in zeros"
 	etcd13967 = "[etcd 3.5](https://github.com/etcd-io/etcd/pull/13967): a server crashed partway through saving a " +
 		"change, and then disagreed with the other servers"
 	vMotion = "[CockroachDB](https://github.com/cockroachdb/docs/pull/10399): a virtual machine was suspended " +
@@ -63,10 +63,10 @@ const (
 	fsync = "[PostgreSQL](https://knowledge.enterprisedb.com/hc/en-us/articles/13522554539164-Lost-async-page-write-" +
 		"Linux-and-fsync-errors): after a failed sync, the next sync reported success although the data was lost"
 	etcd8935  = "[etcd 8935](https://github.com/etcd-io/etcd/issues/8935): a disk was full"
-	etcd10823 = "[etcd 10823](https://github.com/etcd-io/etcd/issues/10823): a new file of the log could not be " +
+	etcd10823 = "[etcd 10823](https://github.com/etcd-io/etcd/issues/10823): a new write-ahead log file could not be " +
 		"written, although the disk had room"
-	etcd6368 = "[etcd 6368](https://github.com/etcd-io/etcd/issues/6368): a new file of the log could be lost, since " +
-		"its folder was not synced"
+	etcd6368 = "[etcd 6368](https://github.com/etcd-io/etcd/issues/6368): a new write-ahead log file could be lost, " +
+		"since its folder was not synced"
 	etcdMesos30 = "[etcd on Mesos](https://github.com/mesosphere-backup/etcd-mesos/issues/30): servers ran out of " +
 		"space while they compacted"
 	etcd10254 = "[etcd 10254](https://github.com/etcd-io/etcd/issues/10254): a server restarted without its data"
@@ -74,9 +74,9 @@ const (
 		"removed, and added again under the same name"
 	etcd13509 = "[etcd 13509](https://github.com/etcd-io/etcd/issues/13509): a server was restarted with an older " +
 		"copy of its data directory"
-	etcd19601  = "[etcd 19601](https://github.com/etcd-io/etcd/issues/19601): a file of the log was missing"
-	corruption = "[1.53 million disks](https://www.usenix.org/legacy/events/fast08/tech/full_papers/bairavasundaram/" +
-		"bairavasundaram_html/index.html): a study found 400,000 wrong checksums in 41 months"
+	etcd19601  = "[etcd 19601](https://github.com/etcd-io/etcd/issues/19601): a write-ahead log file was missing"
+	corruption = "[a study of disk corruption](https://www.usenix.org/legacy/events/fast08/tech/full_papers/" +
+		"bairavasundaram/bairavasundaram_html/index.html): 1.53 million disks had 400,000 damaged blocks in 41 months"
 
 	leapSecond = "[Cloudflare " +
 		"2017](https://blog.cloudflare.com/how-and-why-the-leap-second-affected-cloudflare-dns/): a leap second " +

@@ -22,7 +22,7 @@ var linkFaults = family{"Links", []form{
 			"each link from n1 carries at most 16 messages at a time, and drops any further ones", ebs2011},
 	}},
 	{"reset links", func(p *parser) Fault { from, to := p.arrow(); return ResetLinks{from, to} }, []example{
-		{"reset links all", "restores the configured behaviour of the links", ""},
+		{"reset links all", "ends the faults that begin with the word `links`; partitions remain", ""},
 	}},
 }}
 

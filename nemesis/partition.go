@@ -16,7 +16,7 @@ var partitionFaults = family{"Partitions", []form{
 		{"split leader+1 | rest", "cuts the leader and one other server off from the rest", relateIQ},
 	}},
 	{"isolate", func(p *parser) Fault { return Isolate{p.target()} }, []example{
-		{"isolate leaders", "cuts each server that claims to be the leader off from all other servers", github2012},
+		{"isolate leaders", "disconnects every server that claims to be the leader from all other servers", github2012},
 	}},
 	{"deafen", func(p *parser) Fault { return Deafen{p.target()} }, []example{
 		{"deafen leader", "the leader can send, but receives nothing from other servers", bcm5709},
@@ -25,7 +25,9 @@ var partitionFaults = family{"Partitions", []form{
 		{"mute leader", "the leader can receive, but its messages to other servers are lost", oneWay},
 	}},
 	{"bridge", func(p *parser) Fault { return Bridge{p.target()} }, []example{
-		{"bridge all", "splits the cluster in half, except for one server that reaches both halves", cloudflare2020},
+		{"bridge all",
+			"one server still reaches everyone; the others form two groups that cannot reach each other",
+			cloudflare2020},
 	}},
 	{"ring", func(p *parser) Fault { return Ring{p.target()} }, []example{
 		{"ring all", "each server reaches a different majority of the servers", cloudflare2020},

@@ -7,8 +7,8 @@ var processFaults = family{"Processes", []form{
 	{"crash", (*parser).crash, []example{
 		{"crash n3", "kills n3's process; the disk keeps all written data, even data that was not synced", etcd14139},
 		{"crash n3 losing 50% tearing 10% garbage 1%",
-			"n3 loses power: 50% of its unsynced writes are lost, and 10% of the rest are saved in part; each sector " +
-				"that a partial write misses has a 1% chance of holding garbage",
+			"n3 loses power: 50% of its unsynced writes are lost, and 10% of the rest are saved in part; in those " +
+				"partial writes, 1% of the unsaved sectors hold garbage",
 			etcd11488},
 		{"crash leader forever", "kills the leader's process, which stays down for the rest of the run", etcd1986},
 		{"crash n3 midway",

@@ -18,8 +18,8 @@ var recoveryFaults = family{"Recovery", []form{
 	}},
 	{"core", func(p *parser) Fault { return Core{p.target()} }, []example{
 		{"core {n1 n3 n4}",
-			"ends all active faults and restarts crashed nodes, as the line `recover` does; from then on, schism " +
-				"requires only n1, n3 and n4 to answer clients",
+			"ends all active faults, and restarts the nodes that are down; from then on, schism requires only n1, n3 " +
+				"and n4 to answer clients",
 			""},
 	}},
 }}

@@ -18,18 +18,17 @@ var ruleFaults = family{"Messages", []form{
 			"loses all messages with log entries or snapshots; heartbeats and votes pass",
 			smallMTU},
 		{"rule delay *Response by 1s from * to * share 50% count 9",
-			"delays a random 50% of the messages whose type ends in `Response` by 1 s; stops after delaying 9 " +
-				"messages",
+			"adds a 1 s delay to 50% of the messages whose type ends in `Response`; stops after delaying 9 messages",
 			keeperAcks},
 		{"rule duplicate RequestVote by 1s from * to *",
 			"each RequestVote message arrives again after 1 s", etcd14890},
 		{"rule truncate * from n1 to n2 count 1",
-			"closes the connection at a random byte of the next data that n1 sends to n2 " +
-				"([whole programs](programs.md) only)",
+			"delivers only part of the next data that n1 sends to n2, and then closes the connection ([whole " +
+				"programs](programs.md) only)",
 			ec2Resets},
 		{"rule truncate * from n1 to n2 for 2s",
-			"closes the connection partway through n1's next write to n2; during the 2 s, this happens again " +
-				"whenever a write is longer than the last interrupted one",
+			"for 2 s, closes connections while n1 is sending data to n2; after each interruption, only larger " +
+				"transfers are interrupted, so that a retry succeeds",
 			ec2Resets},
 	}},
 	{"clear rules", func(*parser) Fault { return ClearRules{} }, []example{

@@ -14,7 +14,8 @@ var speedFaults = family{"Slow servers", []form{
 		return s
 	}, []example{
 		{"slow n2 5ms..50ms",
-			"background work that n2 queues for itself (with `Effects.Run`) waits 5 to 50 ms before it starts", roblox},
+			"adds a delay of 5 to 50 ms before each of n2's background tasks (a [machine](hosting.md) starts these " +
+				"with `Effects.Run`)", roblox},
 	}},
 	{"unslow", func(p *parser) Fault { return Unslow{p.target()} }, []example{
 		{"unslow n2", "ends the fault `slow` on n2", ""},
@@ -36,8 +37,8 @@ var speedFaults = family{"Slow servers", []form{
 				"([whole programs](programs.md) only)",
 			etcd13967},
 		{"stall goroutine n2 draw 7 pass 3 for 1s then crash",
-			"picks a random line of n2's source code, using the seed 7; the third time that line runs, its " +
-				"goroutine stops for 1 s; n2 then crashes and restarts",
+			"stops a goroutine for 1 s at a random source line, then crashes and restarts n2; `draw 7` seeds the " +
+				"choice of the line, and `pass 3` waits for its third execution",
 			etcd13967},
 	}},
 }}
