@@ -13,7 +13,8 @@ import (
 type Entry struct {
 	// ID stands for a family of IDs if it ends with a colon, such as "panic:".
 	ID string `json:"id"`
-	// Rule is the guarantee that the violation breaks, as a sentence.
+	// Rule is the guarantee that the violation breaks, as a sentence. It says "must" or "may", since a plain statement
+	// would read like a description of the bug.
 	Rule string `json:"rule"`
 	// Causes lists common bugs that break the rule, and Look names the part of a run that distinguishes them.
 	Causes string `json:"causes"`

@@ -2,147 +2,142 @@ package reference
 
 var zab = Group{"ZAB", []Entry{
 	{"zab-one-leader-per-epoch",
-		"Each epoch has at most one established leader, that is, a leader whose log a quorum has accepted.",
+		"In each epoch, at most one leader may get its log accepted by a quorum.",
 		"a quorum that is too small; counting a follower that had already accepted the epoch from another leader",
 		"the followers of both leaders"},
 	{"zab-one-promise",
-		"A server promises to follow only one leader in each epoch, even if the server restarts.",
+		"A server must never promise to follow two different leaders in one epoch, even after a restart.",
 		"treating an epoch that is already accepted as a new epoch; not saving the accepted epoch",
 		"the LeaderInfo messages in which the two leaders proposed the epoch"},
 	{"zab-same-transaction",
-		"If two servers have a transaction with the same ID (zxid), their logs are equal up to that " +
-			"transaction, in memory and on disk.",
-		"a leader that only sends missing transactions (DIFF) when the follower must first truncate its log " +
-			"(TRUNC); a log that changes in memory but not on disk",
-		"the last time that the server synchronized with a leader"},
+		"If two servers have a transaction with the same ID (zxid), their logs must be equal up to that transaction, " +
+			"in memory and on disk.",
+		"a leader that fails to make a follower truncate its log (TRUNC); a log that changes in memory but not on " +
+			"disk",
+		"the server's last synchronization with a leader"},
 	{"zab-total-order",
-		"All servers commit the same transaction at a position.",
+		"All servers must commit the same transaction at each log position.",
 		"uncommitted transactions that wrongly stay at the end of a log after a restart, or after " +
 			"synchronizing with a leader",
-		"the last time that the server synchronized with a leader"},
+		"the server's last synchronization with a leader"},
 	{"zab-leader-completeness",
-		"A leader that has finished synchronizing with a quorum has every committed transaction.",
+		"A leader that has finished synchronizing with a quorum must have every committed transaction.",
 		"a quorum that is too small; ranking the candidates wrongly in an election",
 		"the servers that had the missing transaction, and the followers of the leader"},
 	{"zab-epoch-later",
-		"A leader's new epoch is later than every epoch that the servers of its quorum have accepted.",
+		"A leader's new epoch must be later than every epoch that the servers of its quorum have accepted.",
 		"choosing the epoch without considering the followers' epochs",
 		"the FollowerInfo messages, in which the followers report their accepted epochs"},
 	{"zab-epoch-sanity",
-		"A server's accepted epoch (the last that it promised to follow) is at least its current epoch (the " +
-			"last in which it synchronized). Neither epoch ever decreases, and both are the same in memory as " +
-			"on disk.",
+		"A server's current epoch must not exceed its accepted epoch, which is the last one that it promised to " +
+			"follow. Both must be saved on disk, and must never decrease.",
 		"an epoch that is not written to disk; following the leader of an earlier epoch",
-		"the step that changed the epoch"},
+		"what changed the epoch"},
 	{"zab-ack-durable",
-		"A transaction or an epoch is durable before it is acknowledged.",
+		"A transaction or an epoch must be durable before it is acknowledged.",
 		"acknowledging before the data is written and synced to disk",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zab-history-first",
-		"A follower syncs the new leader's transactions to disk before it records the leader's epoch as its " +
+		"A follower must sync the new leader's transactions to disk before it records the leader's epoch as its " +
 			"current epoch.",
 		"writing the epoch before the log is synced",
 		"how the server handled the NewLeader message"},
 	{"zab-snapshot-committed",
-		"A snapshot holds only committed transactions.",
+		"A snapshot must hold only committed transactions.",
 		"taking a snapshot after replaying uncommitted transactions, or while synchronizing with a leader",
-		"the step that made the snapshot"},
+		"what triggered the snapshot"},
 	{"zab-snapshot-first",
-		"A server compacts only the part of its log that a durable snapshot covers.",
+		"A server may compact only the part of its log that a durable snapshot covers.",
 		"compacting before the snapshot is synced to disk; a received snapshot that is not saved",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zab-committed-kept",
-		"A server never loses a committed transaction by synchronizing with a leader.",
+		"A server must keep its committed transactions when it synchronizes with a leader.",
 		"truncating the log at the wrong transaction; a leader that is behind",
 		"whether the leader sent missing transactions (DIFF), an order to truncate (TRUNC) or a snapshot (SNAP)"},
 	{"zab-commit-quorum",
-		"A transaction is durable on a quorum before any server commits it.",
+		"A transaction must be durable on a quorum before any server commits it.",
 		"a wrong quorum; counting observers, which have no vote; committing the whole log when a server starts",
 		"the servers that had the transaction"},
 	{"zab-active-committed",
-		"A server switches to a new membership exactly when the membership change (the reconfig transaction) is " +
+		"A server must switch to a new membership exactly when the membership change (the reconfig transaction) is " +
 			"committed.",
 		"switching as soon as the change is proposed; losing the membership in a restart, or while " +
 			"synchronizing with a leader",
 		"the reconfig transaction"},
 	{"zab-leader-in-ensemble",
-		"Once a membership change (reconfig) has replaced the leader, the old leader commits no more transactions.",
-		"a leader that goes on to commit the transactions that are queued behind the reconfig",
+		"Once a membership change (reconfig) has replaced the leader, the old leader must stop committing " +
+			"transactions.",
+		"committing the transactions that are queued behind the reconfig",
 		"the reconfig transaction"},
 	{"zab-contiguous",
-		"In a server's log, the transaction IDs (zxids) of each epoch are consecutive, and the epochs are in " +
-			"ascending order.",
+		"In a server's log, the transaction IDs (zxids) of each epoch must be consecutive, and the epochs must " +
+			"ascend.",
 		"proposals that a server misses while it synchronizes with the leader",
-		"the last time that the server synchronized with a leader"},
+		"the server's last synchronization with a leader"},
 	{"zab-integrity",
-		"Only the leader of an epoch creates transactions in that epoch, and only after a quorum has " +
-			"synchronized with that leader.",
+		"Only the leader of an epoch may create transactions in that epoch, and only after a quorum has synchronized " +
+			"with that leader.",
 		"a leader that proposes a transaction before a quorum has acknowledged its NewLeader message",
 		"which phase of the protocol the proposing server was in"},
 	{"zab-index-order",
-		"On each server, applied position ≤ committed position ≤ last position of the log. The applied and " +
-			"committed positions never decrease while the server runs.",
+		"Each server must keep applied position ≤ committed position ≤ last log position. The first two must never " +
+			"decrease while the server runs.",
 		"a position that a truncation or a snapshot does not update",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zab-handshake-moves",
-		"The handshake between a leader and a joining server never stalls: each side continues as soon as the " +
-			"message or disk sync that it waits for arrives.",
-		"a server that does not check whether it can continue after a disk sync or a message",
-		"the last step before the violation"},
+		"The handshake between a leader and a joining server must not stall.",
+		"a server that keeps waiting although the expected message has arrived or its disk sync has finished",
+		"what the server did last"},
 	{"zab-upkeep",
-		"A server syncs its writes, and removes old log segments. A leader disconnects followers and " +
-			"observers that stop answering. A server that serves clients has committed every transaction that its " +
-			"leader has told it to commit.",
-		"code that omits one of these duties after a write, a commit or a timeout",
-		"the last step before the violation"},
+		"A server must sync after writing, and remove old log segments. A leader must disconnect servers that stop " +
+			"answering. A follower that serves clients must obey the leader's commit messages at once.",
+		"code that omits one of these duties",
+		"what the server did last"},
 	{"zab-leader-stays",
-		"Ordinary messages do not make a leader step down, or a follower leave its leader. The only valid " +
-			"reasons are a later epoch, a new membership, or running out of transaction IDs.",
+		"A message must not cause a server to stop leading or following. The exceptions are a later epoch, a new " +
+			"membership, and running out of transaction IDs.",
 		"a valid message that is mistaken for a protocol error",
 		"the last message"},
 	{"zab-timer-rule",
-		"A server has a timer running in every phase of the protocol, so that it never waits forever.",
+		"A server must have a timer running in every phase of the protocol, so that it never waits forever.",
 		"a timer that is not set in a new phase, or has the wrong duration",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zab-election-rule",
-		"In each election round, a server votes for the candidate with the most up-to-date log. A server " +
-			"follows a leader only if a quorum supports that leader.",
+		"In each election round, a server must vote for the candidate with the most up-to-date log. A server may " +
+			"follow a leader only if a quorum supports that leader.",
 		"comparing the epoch, the transaction ID and the server ID in the wrong order; counting old votes; a " +
 			"wrong quorum",
 		"the last votes that the server received"},
 	{"zab-discovery-rule",
-		"A leader proposes a new epoch, and begins it only after a quorum has accepted the proposal. A server " +
-			"counts toward this quorum only if the proposed epoch is new to that server. A server whose log is " +
-			"newer than the leader's does not count.",
-		"a wrong quorum; counting a follower that had already accepted the epoch, or that has a newer log",
+		"A leader may begin its epoch only after a quorum has accepted that epoch. It must not count servers whose " +
+			"log is newer than its own, or that had accepted the same epoch earlier.",
+		"a wrong quorum; counting a follower that accepted the epoch from another leader",
 		"the servers that the leader counts, and their logs"},
 	{"zab-sync-rule",
-		"No server serves clients until a quorum has accepted the new leader's whole log.",
+		"A server must not serve clients until a quorum has accepted the new leader's whole log.",
 		"a leader that sends a follower only some of the missing transactions, or tells the follower too " +
 			"early to start serving (UpToDate)",
 		"the acknowledgements of the NewLeader message"},
 	{"zab-broadcast-rule",
-		"A leader sends every transaction and every commit to its followers and observers. The leader commits " +
-			"a transaction once a quorum has acknowledged it. During a membership change, the leader needs " +
+		"A leader must send every transaction and every commit to its followers and observers. The leader must " +
+			"commit a transaction once a quorum has acknowledged it. During a membership change, the leader needs " +
 			"quorums of both the old and the new members.",
-		"a leader that skips a server when it broadcasts; a wrong quorum; counting only the old or only the new " +
-			"members",
+		"a broadcast that skips a server; a wrong quorum; counting only the old or only the new members",
 		"the acknowledgements that the leader received"},
 	{"zab-step-down-rule",
-		"A server gives up its role when it can no longer do its work. After a disk error, the server must exit. A " +
-			"leader must step down if it stops hearing from a quorum, but must not time out while a quorum still " +
-			"answers.",
+		"After a disk error, a server must exit. A leader must step down if it stops hearing from a quorum, but must " +
+			"not time out while a quorum still answers.",
 		"a wrong count of live followers; ignoring a disk error",
 		"the servers that the leader can reach"},
 	{"zab-snapshot-rule",
-		"Compaction shortens the log on disk as well as in memory. A restarted server does not append to a log " +
-			"that ends before its snapshot.",
+		"Compaction must shorten the log on disk as well as in memory. If the log ends before the snapshot, a " +
+			"restarting server must repair the log.",
 		"a log that is compacted in memory only",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zab-reconfig-rule",
-		"A leader proposes a new membership only if a quorum of the new members is synchronized with the " +
-			"leader. The change takes effect only after it is committed. If the change replaces the leader, the " +
-			"successor must be a voter that has logged the change.",
+		"A leader may propose a new membership only if a quorum of the new members is synchronized with the leader. " +
+			"The change may take effect only after it is committed. If the change replaces the leader, the successor " +
+			"must be a voter that has logged the change.",
 		"proposing a change without checking the new members; a change that stays pending after its transaction " +
 			"is removed from the log",
 		"the transaction that changes the membership"},
@@ -150,152 +145,151 @@ var zab = Group{"ZAB", []Entry{
 
 var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 	{"zxid-order",
-		"Each update has a transaction ID (zxid) of its own, and a later update has a higher zxid.",
-		"two leaders that commit; a wrong zxid in the reply",
+		"Each update must have a higher transaction ID (zxid) than all earlier updates.",
+		"two leaders that commit concurrently; a wrong zxid in the reply",
 		"the servers that answered"},
 	{"session-order",
-		"The transaction IDs (zxids) in successive replies to one client never decrease.",
-		"a server that accepts a client although the client has seen newer transactions than the server has applied",
-		"the moment when the client switched servers"},
+		"The transaction IDs (zxids) in successive replies to one client must never decrease.",
+		"accepting a client that has seen newer transactions than the server has applied",
+		"when the client switched servers"},
 	{"linearizable-writes",
-		"Each update appears to take effect at one instant between its call and its return.",
+		"Each update must appear to take effect at one instant between its call and its return.",
 		"validating a request without regard to changes that are proposed but not yet applied; a batch of " +
 			"operations (multi) that is not atomic; a lost update",
 		"the updates of the same znode"},
 	{"ordered-sequential-consistency",
-		"The reply to a read carries a transaction ID (zxid), and shows the data tree as it was just after that " +
+		"The reply to a read carries a transaction ID (zxid), and must show the data tree as it was just after that " +
 			"transaction.",
 		"reading uncommitted or partly applied state; computing the result of a read wrongly",
 		"the updates up to that zxid"},
 	{"strict-sync",
-		"After a client's sync request returns, the client sees every update that was completed before the " +
+		"After a client's sync request returns, the client must see every update that was completed before the " +
 			"request began.",
 		"a deposed leader or a follower that answers a sync request without contacting a quorum",
 		"the server that answered the sync"},
 	{"same-tree",
-		"If two replies carry the same transaction ID (zxid) and show the same znode, they agree on that " +
+		"If two replies carry the same transaction ID (zxid) and show the same znode, they must agree on that " +
 			"znode's state.",
 		"a transaction that is applied twice or not at all after a snapshot",
-		"the restarts and snapshots of both servers"},
+		"the restarts and snapshots of the servers that replied"},
 	{"durable",
-		"Every transaction that a client has seen is still in the log at the end of the run.",
+		"Every transaction that a client has seen must still be in the log at the end of the run.",
 		"a reply before the commit; a leader that lacks committed transactions",
 		"the election after the reply"},
 	{"access",
-		"An operation is permitted if and only if the access control list (ACL) allows it.",
+		"An operation must be permitted if and only if the access control list (ACL) allows it.",
 		"checking the wrong permission or znode; credentials that stay in effect after their connection has closed",
 		"the last change of the access list"},
 	{"reply-order",
-		"A server answers the requests of a connection in order, and refuses invalid requests.",
+		"A server must answer the requests of a connection in order, and refuse invalid requests.",
 		"a read that overtakes a write; a request that is not validated",
 		"the outstanding requests of the connection"},
 	{"session-refused",
-		"A server closes the connection if a client tries to resume a session that has ended, or gives the " +
-			"wrong password.",
+		"A client must be disconnected if it gives the wrong password or tries to resume an ended session.",
 		"resuming a session without checking it",
 		"the client's request to connect"},
 	{"session-early",
-		"A session expires only after its client was silent for the whole timeout.",
+		"A session may expire only after its client was silent for the whole timeout.",
 		"a follower that does not tell the leader that the client is active; a new leader that uses old " +
 			"deadlines; measuring the timeout with the wrong clock",
 		"the server that the client was connected to, and any elections or clock faults"},
 	{"session-late",
-		"A session expires if its client sends nothing for longer than the session timeout.",
+		"A session must expire if its client sends nothing for longer than the session timeout.",
 		"a session that a new leader does not track, or that is renewed although its client has sent nothing",
 		"the last message of the client"},
 	{"session-end",
-		"Once a session has ended, no reply shows the ephemeral nodes that the session created.",
-		"creating an ephemeral node while its session is being closed",
-		"whether the node was created before or after the session was closed"},
+		"Once a session has ended, no reply may show the ephemeral znodes that the session created.",
+		"creating an ephemeral znode while its session is being closed",
+		"whether the znode was created before or after the session was closed"},
 	{"no-orphans",
-		"Closing a session deletes all ephemeral nodes of that session, and no other nodes.",
-		"creating an ephemeral node while its session is being closed; a snapshot or a batch of operations " +
-			"(multi) that forgets which session owns a node",
-		"whether the node was created before or after the session was closed"},
+		"Closing a session must delete all ephemeral znodes of that session, and no other znodes.",
+		"creating an ephemeral znode while its session is being closed; a snapshot or a batch of operations (multi) " +
+			"that forgets which session owns a znode",
+		"whether the znode was created before or after the session was closed"},
 	{"node-early",
-		"The servers' periodic cleanup deletes only two kinds of nodes: containers that have lost their last " +
-			"child, and childless nodes whose time to live has expired.",
-		"a cleanup that omits one of these conditions, or misses a change to the node just before the deletion",
-		"the last changes of the node"},
+		"The periodic cleanup may delete a znode only if it has no children. The znode must also be an emptied " +
+			"container, or be past its time to live.",
+		"a cleanup that omits one of these conditions, or misses a change to the znode just before the deletion",
+		"the last changes of the znode"},
 	{"node-late",
-		"The servers eventually delete container nodes that have lost their last child, and childless nodes " +
-			"whose time to live has expired.",
+		"The servers must eventually delete emptied container znodes, and childless znodes whose time to live has " +
+			"expired.",
 		"a new leader that does not start the cleanup timer",
-		"the last change of the node"},
+		"the last change of the znode"},
 	{"watch-order",
-		"A client gets the watch event for a change before any reply that reflects this change or a later one.",
+		"When a watched znode changes, the client must get the event before any reply that reflects this or a later " +
+			"change.",
 		"events that are queued behind replies",
 		"the last messages to the client"},
 	{"watch-lost",
-		"A client gets an event for each change that it watches, even if the client has reconnected.",
-		"a kind of change that triggers no watch; a wrong comparison of transaction IDs when a client " +
-			"restores its watches (SetWatches)",
+		"A client must get an event for each change that it watches, even if the client has reconnected.",
+		"an operation that forgets to trigger watches; comparing transaction IDs wrongly when a client restores its " +
+			"watches (SetWatches)",
 		"the request that set the watch, and the change"},
 	{"watch-unasked",
-		"A client gets events only for changes that it watches, and gets no event twice.",
-		"a one-time watch that stays set after it fires; a wrong comparison of transaction IDs when a client " +
-			"restores its watches (SetWatches)",
+		"A client must get events only for changes that it watches, and no event twice.",
+		"a one-time watch that stays set after it fires; comparing transaction IDs wrongly when a client restores " +
+			"its watches (SetWatches)",
 		"the previous event for the same znode"},
 	{"watch-list",
-		"A client that reconnects registers all its active watches again, and no other watches.",
+		"A client that reconnects must register all its active watches again, and no other watches.",
 		"a client that keeps watches which have already fired, or forgets one kind of watch",
 		"the SetWatches request"},
 	{"queue-twice",
-		"No item of a queue is taken twice.",
+		"No item of a queue may be taken twice.",
 		"a delete that succeeds twice; a consumer that takes an item although it failed to delete the item",
 		"the deletes of the item"},
 	{"queue-lost",
-		"An item stays in its queue until it is taken.",
-		"losing the write that created the item's node; an incomplete list of the queue's child nodes",
+		"An item must stay in its queue until it is taken.",
+		"losing the write that created the item's znode; an incomplete list of the queue's child znodes",
 		"the operation that created the item"},
 	{"queue-order",
-		"Items get ascending sequence numbers as they are added to a queue, and are taken in that order.",
-		"a sequence number that decreases; a consumer that does not sort the queue's child nodes",
+		"Items must get ascending sequence numbers as they are added to a queue, and must be taken in that order.",
+		"a sequence number that decreases; a consumer that does not sort the queue's child znodes",
 		"the names of both items"},
 	{"reconfig-arguments",
-		"A request to change the membership gets the error BadArguments if and only if the new membership is " +
+		"A request to change the membership must get the error BadArguments if and only if the new membership is " +
 			"invalid.",
 		"a missing or too strict validation",
 		"the request"},
 	{"group-joined",
-		"A client joins a group by creating a child of the group's znode. The client acts as a member only if " +
+		"A client joins a group by creating a child of the group's znode. The client may act as a member only if " +
 			"that request has succeeded.",
-		"the servers deleted the group's node when it was empty, so the request to join failed, and the client " +
-			"ignored the error",
-		"the deletion of the group's node"},
+		"ignoring a failed request to join, after the servers deleted the empty group's znode",
+		"the deletion of the group's znode"},
 	{"tree-upkeep",
-		"A server removes applied changes from its list of pending changes, and forgets closed connections. When a " +
-			"client resumes a session, the leader restarts the session's timeout.",
+		"A server must free its records of applied changes and closed connections. When a client resumes a session, " +
+			"the leader must restart the session's timeout.",
 		"code that omits the bookkeeping after a commit, a closed connection or a snapshot",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zk-txn-rule",
-		"Each request becomes at most one transaction, which has the same outcome as in schism's model of a " +
-			"correct store.",
-		"a missing check of the version, the parent, the access list or the session; ignoring changes that " +
-			"are proposed but not yet applied",
+		"Each request must become at most one transaction, whose outcome must match schism's model of a correct " +
+			"store.",
+		"not checking the session, or the znode's version, parent or access list; ignoring changes that are proposed " +
+			"but not yet applied",
 		"the request, and earlier updates of the same znode"},
 	{"zk-state-rule",
-		"After each transaction, a server has as many tree nodes and sessions as schism's model of a correct store.",
+		"After each transaction, a server must have as many znodes and sessions as schism's model of a correct store.",
 		"a transaction that is applied in part; a snapshot that omits state",
 		"the last applied transaction"},
 	{"zk-snapshot-rule",
-		"Loading a snapshot and replaying the log restores the server's tree exactly, even if the tree " +
-			"changed while the snapshot was written.",
+		"Loading a snapshot and replaying the log must restore the server's tree exactly, even if the tree changed " +
+			"while the snapshot was written.",
 		"a transaction that is not idempotent; a snapshot that is labelled with too high a transaction ID",
 		"the transactions that were applied while the snapshot was written"},
 	{"zk-reply-rule",
-		"Each field of a reply has the value that schism's model of a correct store returns. A server sends " +
-			"each reply without needless delay.",
-		"a wrong update of a node's metadata (Stat); a server that does not go on to the next queued request",
-		"the request, and the earlier steps of its server"},
+		"Each field of a reply must match schism's model of a correct store. A server must reply without needless " +
+			"delay.",
+		"a wrong update of a znode's metadata (Stat); a server that does not go on to the next queued request",
+		"the request, and what its server did earlier"},
 	{"zk-session-rule",
-		"Each session has a unique ID, and lasts as long as its client stays in contact. A server asks the " +
-			"leader before it lets a client resume a session.",
+		"Each session must have a unique ID, and must last as long as its client stays in contact. A client may " +
+			"resume a session only after the leader has validated it.",
 		"not validating the session when a client connects; a connection that outlives its session",
-		"the last step before the violation"},
+		"what the server did last"},
 	{"zk-watch-rule",
-		"A client gets an event if and only if it watches the change and the access lists let it see the node.",
-		"a watch that is not set; a one-time watch that stays set after it fires; a wrong comparison of " +
-			"transaction IDs when a client restores its watches (SetWatches)",
-		"the request that set the watch, and the changes of the node"},
+		"A client must get events for exactly the changes that it watches and has permission to see.",
+		"a watch that is not set; a one-time watch that stays set after it fires; comparing transaction IDs wrongly " +
+			"when a client restores its watches (SetWatches)",
+		"the request that set the watch, and the changes of the znode"},
 }}

@@ -15,7 +15,7 @@ func TestViolationsUseTheTermsOfTheProtocolAndHaveAStep(t *testing.T) {
 	r.addViolation(sim.Violatef("mine", "a reign"))
 	want := "A server voted for two candidates in one epoch\n" +
 		"VIOLATION double-vote: an epoch, 3 epochs, few-reigns, foreign   step 7  t=0.000000s\n" +
-		"  rule: A server votes for at most one candidate in an epoch.\n" +
+		"  rule: A server must vote for at most one candidate in an epoch.\n" +
 		"VIOLATION mine: a reign   step 7  t=0.000000s\n"
 	if got := r.Opening(nil); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
