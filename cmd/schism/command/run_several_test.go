@@ -4,11 +4,18 @@ import (
 	"strings"
 	"testing"
 
+	"schism/nemesis"
 	"schism/scenarios"
+	"schism/sim"
 )
 
 func TestOutlineSaysWhyARunHasNoVerdict(t *testing.T) {
-	r := scenarios.Must("raft/kv/calm").Run(1, scenarios.Options{MaxEvents: 10})
+	schedule, err := nemesis.ParseSchedule("3s hold all") // the run ends before the servers could recover
+	if err != nil {
+		t.Fatal(err)
+	}
+	runner := scenarios.NewRunner(scenarios.Must("raft/kv/split-2-3"))
+	r := runner.RunWith(sim.NewSeeded(1), schedule, scenarios.Options{})
 	if text := outline(r); r.Reasons() == "" || !strings.Contains(text, "verdict UNKNOWN: "+r.Reasons()) {
 		t.Error(text)
 	}
