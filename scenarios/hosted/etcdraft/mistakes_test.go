@@ -26,17 +26,17 @@ type mistake struct {
 }
 
 var mistakes = []mistake{
-	{"messages leave before the entries are durable", "commit-without-quorum", "swarm", 20,
+	{"acknowledging entries before they are on disk", "commit-without-quorum", "swarm", 20,
 		func(s *Server) sim.Machine { return hasty{s} }},
-	{"the hard state is not written", "reign-regress", "swarm", 100,
+	{"not saving the hard state to disk", "reign-regress", "swarm", 100,
 		func(s *Server) sim.Machine { return forgetful{s} }},
-	{"a read does not wait until its index is applied", "dual-serve", "late", 50,
+	{"answering a read before applying the log up to the read index", "dual-serve", "late", 50,
 		wrapped(func(n *raft.RawNode) library { return impatient{n} })},
-	{"a failed snapshot is not reported", "liveness-converge", "swarm", 400,
+	{"not reporting a failed snapshot transfer to the library", "liveness-converge", "swarm", 400,
 		wrapped(func(n *raft.RawNode) library { return silent{n} })},
-	{"snapshots record the initial members instead of the current ones", "liveness-answer", "members", 50,
+	{"saving an outdated list of members in snapshots", "liveness-answer", "members", 50,
 		wrapped(func(n *raft.RawNode) library { return &unchanged{RawNode: n} })},
-	{"a repeated proposal is applied again", "state-divergence", "late", 50, func(s *Server) sim.Machine {
+	{"applying a repeated proposal twice", "state-divergence", "late", 50, func(s *Server) sim.Machine {
 		store := s.cfg.Store
 		s.cfg.Store = func() Store { return repeating{store().(*kv)} }
 		return s

@@ -114,8 +114,9 @@ func TestPageListsTheMistakes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, m := range mistakes {
-		if row := fmt.Sprintf("\n| %s | `%s` |\n", m.name, m.id); !strings.Contains(string(text), row) {
-			t.Errorf("the page has no row%s", row)
+		row := regexp.MustCompile(fmt.Sprintf("(?m)^\\| %s \\| .* \\(`%s`\\) \\|$", m.name, m.id))
+		if !row.Match(text) {
+			t.Errorf("the page has no row for %q with the violation %s", m.name, m.id)
 		}
 	}
 }

@@ -32,7 +32,7 @@ const CAUSES = {
     ['#title', 'A new leader lacked a committed entry'],
     ['#detail', 'n4 leads term 2 without entry 13'],
     ['#otherText', /The run passes without the fault .*split/],
-    ['#rule', 'A leader has every entry'],
+    ['#rule', 'A leader must have every entry'],
     ['#cause li', /n5 commits entry 13 .* 3 of 5/],
     ['#cause li', /n4 leads term 2 .* n3 n4, 2 of 5/],
     ['#diagram text', 'partition {n1 n2 n5} | {n3 n4}'],
