@@ -131,7 +131,7 @@ var progress = Group{"Progress", []Entry{
 		"a server that rejects its own files when it restarts; a fault schedule that never restarts a stopped server",
 		"the last start or exit of the server"},
 	{"liveness-takeover",
-		"After the last fault, some worker must hold the lease and keep working.",
+		"If workers compete for a lease, one of them must hold it and keep working after the last fault.",
 		"a worker that never tries to take the lease again; a lock without an expiry; a request without a timeout",
 		"the logs and stacks of the workers"},
 	{"liveness-item",

@@ -254,7 +254,7 @@ var zookeeper = Group{"Stores like ZooKeeper's", []Entry{
 		"the request"},
 	{"group-joined",
 		"A client joins a group by creating a child of the group's znode. The client may act as a member only if " +
-			"that request has succeeded.",
+			"it has created that child.",
 		"ignoring a failed request to join, after the servers deleted the empty group's znode",
 		"the deletion of the group's znode"},
 	{"tree-upkeep",
