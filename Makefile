@@ -126,7 +126,7 @@ weights: ## measure the weights in scenarios/weights.go, and how soon hunts find
 mistakes: ## measure how soon hunts find mistakes in whole programs (Linux; MISTAKES="-commits main,. raft")
 	set -f; GOWORK=off go run -C scenarios/hosted/benchmark . $(MISTAKES)
 
-zoo: ## measure how soon hunts find each planted bug, for docs/evidence/bugs.md, and how many small bugs survive (half an hour)
+zoo: ## measure how soon hunts find each planted bug, for the README of the zoo, and how many small bugs survive (half an hour)
 	GOMEMLIMIT=3GiB go test -tags expensive ./scenarios/internal/builtin/zoo -run TestZoo -schism.zoo -v -timeout 2h
 	UPDATE_DOCS=1 go test ./scenarios/internal/builtin/zoo -run TestPageListsAllBugs
 	go run ./cmd/schism mutate --every 40

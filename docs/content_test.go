@@ -60,11 +60,19 @@ func TestEveryFaultHasALine(t *testing.T) {
 	}
 }
 
-// TestPagesCountTheBugs compares the number of bugs in README.md with the heading of bugs.md.
+// zooPage lists the bugs that the tests plant.
+const zooPage = "scenarios/internal/builtin/zoo/README.md"
+
+// TestPagesCountTheBugs compares the number of bugs in the links to the zoo's list with the heading of that list.
 func TestPagesCountTheBugs(t *testing.T) {
-	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "evidence/bugs.md"))
-	if heading == nil || !strings.Contains(read(t, "../README.md"), "["+heading[1]+"](docs/evidence/bugs.md)") {
-		t.Errorf("README.md has another number of bugs than the heading %q", heading)
+	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "../"+zooPage))
+	if heading == nil {
+		t.Fatalf("%s has no heading with the number of bugs", zooPage)
+	}
+	for page, target := range map[string]string{"../README.md": zooPage, "evidence/bugs.md": "../../" + zooPage} {
+		if want := "[" + heading[1] + "](" + target + ")"; !strings.Contains(read(t, page), want) {
+			t.Errorf("%s lacks %s", page, want)
+		}
 	}
 }
 
@@ -73,7 +81,7 @@ var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
 // TestLinksLeadSomewhere follows each link to a file or to a heading. The index must have a link to each page.
 func TestLinksLeadSomewhere(t *testing.T) {
-	for _, page := range pages(t) {
+	for _, page := range append(pages(t), "../"+zooPage) {
 		text := read(t, page)
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			file, heading, _ := strings.Cut(m[1], "#")

@@ -12,7 +12,7 @@ import (
 )
 
 // bugsPage is the page that lists the mutants. Its tables are the ones that this test writes.
-const bugsPage = "../../../../docs/evidence/bugs.md"
+const bugsPage = "README.md"
 
 // raftSources has the origin of each mutant of Raft with an ID: a rule that it breaks, or a report of the same bug.
 var raftSources = map[string]string{

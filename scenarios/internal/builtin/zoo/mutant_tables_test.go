@@ -5,7 +5,7 @@ import (
 	"schism/scenarios/internal/builtin/zabzk"
 )
 
-// mutantTable is a list of mutants with the title that it has in docs/evidence/bugs.md.
+// mutantTable is a list of mutants with the title that it has in README.md.
 type mutantTable[Setup any] struct {
 	title   string
 	mutants []mutant[Setup]

@@ -1,5 +1,5 @@
 // Package zoo plants bugs in the built-in systems, and tests that schism finds, shrinks and explains them. It has only
-// tests. docs/evidence/bugs.md lists the bugs.
+// tests. README.md lists the bugs.
 //
 // The letter in a bug's ID stands for a part of the protocol:
 //

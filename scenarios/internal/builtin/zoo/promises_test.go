@@ -10,7 +10,7 @@ import (
 // They are names of mutants.
 type promise struct{ says, little, much string }
 
-// promises is the table of docs/evidence/bugs.md that shows that no check looks in one direction only.
+// promises is the table of README.md that shows that no check looks in one direction only.
 var promises = []promise{
 	{"a leader stays in office until it fails or is removed",
 		"a follower starts an election at every hundredth heartbeat",

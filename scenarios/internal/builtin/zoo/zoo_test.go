@@ -28,7 +28,7 @@ const (
 	zooTime  = 3 * time.Second
 )
 
-// TestZoo measures how soon hunts find each mutant. It writes the figures that docs/evidence/bugs.md shows.
+// TestZoo measures how soon hunts find each mutant. It writes the figures that README.md shows.
 func TestZoo(t *testing.T) {
 	if !*flagZoo {
 		t.Skip("ask for it by -schism.zoo")
