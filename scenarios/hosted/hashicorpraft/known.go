@@ -20,6 +20,8 @@ var known = []scenarios.KnownFinding{
 		Reason: unreported},
 	{ID: "liveness-leader", Subkind: checker.Stuck, Marks: []string{markReconfigures}, If: candidateIsIgnored,
 		Reason: unreported},
+	{ID: "liveness-leader", Subkind: checker.Stuck, Marks: []string{markReconfigures}, If: lastLeaderAbstains,
+		Reason: unreported},
 	// If TrailingLogs is small, a follower can panic after it receives a snapshot that is older than its state.
 	{ID: "panic:raft.(*Raft).processLogs", NodeMarks: []string{markRegresses}, Reason: unreported},
 	// A follower that fails to store entries just after a truncation still counts the removed ones, and leaves a gap.
@@ -92,6 +94,23 @@ func abstainerBlocks(r *scenarios.Report, _ *sim.Violation) (blocks bool) {
 		}
 	}
 	return blocks
+}
+
+// lastLeaderAbstains reports whether the last leader has stopped being a voter. For example, the only voter adds a
+// second voter, and demotes itself before that server has learned of either change. The library lets a server campaign
+// only if its latest membership makes it a voter, so neither of the two ever campaigns.
+func lastLeaderAbstains(r *scenarios.Report, _ *sim.Violation) (abstains bool) {
+	var leader sim.NodeID
+	for _, m := range r.Reached {
+		switch m.Mark {
+		case sim.MarkLeaderElected:
+			leader = m.Node
+			abstains = false
+		case markAbstains:
+			abstains = abstains || m.Node == leader
+		}
+	}
+	return abstains
 }
 
 // keepsFailedPipeline reports whether a follower has failed to store entries, and the leader has not ended that

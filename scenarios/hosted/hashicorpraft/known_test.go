@@ -23,6 +23,9 @@ func TestKnownFindingsNeedTheirCauses(t *testing.T) {
 		{abstainerBlocks, "n2 abstains, n2 rejects, n1 leads", false}, // the cluster has got over it
 		{abstainerBlocks, "n1 leads, n2 abstains, n3 rejects", false},
 		{abstainerBlocks, "n2 abstains, n2 leads, n1 leads, n2 rejects", false},
+		{lastLeaderAbstains, "n2 abstains, n1 leads, n1 abstains", true},
+		{lastLeaderAbstains, "n1 leads, n2 abstains", false},
+		{lastLeaderAbstains, "n1 leads, n1 abstains, n2 leads", false},
 		{candidateIsIgnored, "n1 leads" + often("n2 ignores"), true},
 		{candidateIsIgnored, "n1 leads" + often("n2 ignores") + ", n3 leads, n2 ignores", false},
 		{candidateIsIgnored, "n1 leads" + often("n2 rejects"), false},
