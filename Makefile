@@ -112,8 +112,8 @@ shrink: ## shrink failures of the mutants and of whole programs, and print what 
 	go test -C scenarios/internal/builtin/zoo -run TestFailuresOfMutantsShrink -timeout 1h \
 		-schism.shrink -schism.without "$(WITHOUT)"
 ifeq ($(shell uname),Linux)
-	go test -C scenarios/internal/failure/shrink -tags expensive,nightly -run TestFailuresOfProgramsShrink -timeout 1h \
-		-schism.shrink -schism.without "$(WITHOUT)"
+	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive,nightly -run TestFailuresOfProgramsShrink \
+		-timeout 1h -schism.shrink -schism.without "$(WITHOUT)"
 endif
 
 survival: ## measure how many regression cases survive harmless changes of their system

@@ -1,4 +1,4 @@
-module hosted/benchmark
+module schism/scenarios/hosted/benchmark
 
 go 1.26.0
 
