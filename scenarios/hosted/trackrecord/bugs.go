@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"time"
 
 	"schism/scenarios"
 	"schism/sim"
@@ -27,6 +28,8 @@ type bug struct {
 	servers int
 	// needs, if set, is a mark of this bug's cause, and unless one that points to another bug.
 	needs, unless string
+	// otherCause, if set, reports whether a run has the cause of another bug with the same symptom.
+	otherCause func(*scenarios.Report) bool
 }
 
 const (
@@ -37,6 +40,7 @@ const (
 	compacts    = "compacts"
 	resumes     = "resumes-compaction"
 	installs    = "snapshot-installs"
+	hasVoters   = "has-voters" // a member logs its voters at each start
 )
 
 var bugs = []bug{
@@ -71,7 +75,8 @@ var bugs = []bug{
 		release: "3.5.17", fixed: "3.5.36", symptom: `^watch-.*left out: DELETE`, needs: compacts,
 		unless: failedTxn},
 	{guest: etcdGuest, issue: 13766, title: "a crash under load skips an entry",
-		release: "3.5.2", fixed: "3.5.5", symptom: diverges, servers: 3, unless: resumes},
+		release: "3.5.2", fixed: "3.5.5", symptom: diverges, servers: 3, unless: resumes,
+		otherCause: restartsAfterDefragmentation},
 	{guest: raftGuest, issue: 661, title: "a vote is saved in two writes",
 		release: "1.7.3", symptom: `^one-leader`},
 	{guest: raftGuest, issue: 695, title: "a heartbeat changes the term under a running leader",
@@ -86,8 +91,29 @@ func (b *bug) shows(r *scenarios.Report) bool {
 	switch {
 	case len(r.Violations) == 0, b.servers != 0 && b.servers != r.Scenario.Servers,
 		b.needs != "" && !reached(b.needs), reached(b.unless),
+		b.otherCause != nil && b.otherCause(r),
 		r.Known != nil && path.Base(r.Known.Reason) != strconv.Itoa(b.issue):
 		return false
 	}
 	return regexp.MustCompile("(?s)" + b.symptom).MatchString(r.ID() + ": " + r.Violations[0].Detail)
+}
+
+// restartsAfterDefragmentation reports whether a member has restarted soon after a defragmentation, and before the
+// violation. That is the cause of 14685. The member applies entries twice, and its revisions then differ from those of
+// the others, as they do after 13766. The next commit of its database ends the danger.
+func restartsAfterDefragmentation(r *scenarios.Report) bool {
+	const soon = 2 * time.Second
+	defragmented := map[sim.NodeID]sim.Time{}
+	for _, m := range r.Reached {
+		if m.At > r.Violations[0].At {
+			break
+		}
+		if m.Mark == defragments {
+			defragmented[m.Node] = m.At
+		}
+		if at, found := defragmented[m.Node]; found && m.Mark == hasVoters && m.At.Sub(at) <= soon {
+			return true
+		}
+	}
+	return false
 }

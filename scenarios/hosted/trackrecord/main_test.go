@@ -7,6 +7,10 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
+
+	"schism/scenarios"
+	"schism/sim"
 )
 
 func TestRowsAreReplacedOrAppended(t *testing.T) {
@@ -16,6 +20,29 @@ func TestRowsAreReplacedOrAppended(t *testing.T) {
 	} {
 		if got := withRow(text, key, "| new |"); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyAnEarlyRestartPointsToTheDefragmentation(t *testing.T) {
+	at := func(seconds int) sim.Time { return sim.Time(time.Duration(seconds) * time.Second) }
+	for _, tt := range []struct {
+		server, restart, violation int
+		want                       bool
+	}{
+		{1, 6, 10, true},
+		{2, 6, 10, false}, // another member restarts
+		{1, 8, 10, false},
+		{1, 7, 6, false}, // the restart comes after the violation
+	} {
+		r := &scenarios.Report{Result: new(sim.Result)}
+		r.Violations = append(r.Violations, &sim.Violation{At: at(tt.violation)})
+		r.Reached = []sim.Reached{
+			{Mark: defragments, Node: sim.Server(1), At: at(5)},
+			{Mark: hasVoters, Node: sim.Server(tt.server), At: at(tt.restart)},
+		}
+		if got := restartsAfterDefragmentation(r); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
 		}
 	}
 }
