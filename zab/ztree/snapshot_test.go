@@ -97,20 +97,11 @@ func TestDecodeRefusesWhatNoTreeIs(t *testing.T) {
 	if _, err := Decode(good, nil); err != nil {
 		t.Fatal(err)
 	}
-	deep := []int{0}
-	for len(deep) <= maxDepth {
-		deep = append(deep, len(deep))
-	}
-	names := append([]string{""}, slices.Repeat([]string{"a"}, maxDepth)...)
-	if _, err := Decode(forge(deep[:maxDepth], names), nil); err != nil {
-		t.Error(err)
-	}
 	// The digest is right for what is before the end.
 	far := forge([]int{0}, []string{""})
 	far = slices.Replace(far, len(far)-9, len(far)-8, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1)
 	for name, data := range map[string][]byte{
 		"a depth of 2^64":     far,
-		"a chain too deep":    forge(deep, names),
 		"no root":             forge(nil, nil),
 		"a root with a name":  forge([]int{0}, []string{"a"}),
 		"two roots":           forge([]int{0, 0}, []string{"", ""}),

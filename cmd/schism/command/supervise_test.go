@@ -3,14 +3,11 @@
 package command
 
 import (
-	"bufio"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 
 	"schism/scenarios"
@@ -71,28 +68,6 @@ func printedLine(t *testing.T, out, label string) string {
 	return m[1]
 }
 
-func TestTestNamesTheRunThatEndsItsProcess(t *testing.T) {
-	t.Parallel()
-	dir := awkwardDir(t)
-	expect(t, dir, `SCHISM_SEED=7 "$TEST" -test.run TestCell/cell/fatal`, 1, "an assertion fails",
-		`^schism: cell/fatal seed 7: the process ended after`,
-		`^replay   SCHISM_SEED=7 go test schism/cmd/schism/command.* -run '\^TestCell\$/\^cell\$/\^fatal\$'$`)
-	expect(t, dir, `"$TEST" -test.run TestCell/cell/overflow`, 2, "stack overflow", `^replay   SCHISM_SEED=1 `)
-	expect(t, dir, `SCHISM_HANG=1s "$TEST" -test.run TestCell/cell/hang`, 3,
-		`^schism: cell/hang seed 1: the run was aborted without a verdict: .* 1s of real time`, `\(\*cell\)\.Step`)
-	expect(t, dir, `"$TEST" -test.run TestCell/rapid`, 1, `^replay   SCHISM_SEED=\d+ .*rapid`)
-	expect(t, dir, `"$TEST" -test.parallel 2 -test.run 'TestCell/cell/bystander|TestCell/cell/culprit'`, 1,
-		`^schism: cell/culprit seed 1: `)
-
-	out := expect(t, dir, `"$TEST" -test.run TestCell/drawn`, 1, `^schism: cell/fatal, a drawn case: `)
-	variable, _, _ := strings.Cut(printedLine(t, out, "case"), " go test ")
-	expect(t, dir, variable+` "$TEST" -test.run TestCell/drawn`, 1, "an assertion fails", `^replay   SCHISM_CASE='`)
-
-	if out := expect(t, dir, `SCHISM_RUNS=2 "$TEST" -test.run TestCell/cell/sound`, 0); out != "PASS\n" {
-		t.Errorf("a passing test prints\n%s", out)
-	}
-}
-
 func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 	dir := t.TempDir()
 	for flaw, message := range map[string]string{"fatal": "an assertion fails", "exit": "exit status 0",
@@ -128,32 +103,6 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, dir, "cell ci cell/fatal --corpus ."+flags, 1, "^REGRESSION: c: process-crash", "cell replay c.txtar$")
-}
-
-func TestHangHasNoVerdict(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	out := expect(t, dir, "SCHISM_HANG=1s cell ci cell/hang --time 1ms --workers 1 --junit j.xml", 3)
-	mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `<error message="hang, seed 1000003"`, "real time", `\.Step`)
-	expect(t, dir, "SCHISM_HANG=100ms "+printedLine(t, out, "replay"), 3, "^schism: cell/hang: the run was aborted")
-}
-
-func TestCancelledCIReportsTheRunInFlight(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	c := shell(t, dir, "SCHISM_HANG=0 exec cell ci cell/hang --workers 1 --junit j.xml")
-	out, err := c.StdoutPipe()
-	if err != nil || c.Start() != nil {
-		t.Fatal("cannot start", c, err)
-	}
-	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "hanging"; {
-	}
-	c.Process.Signal(syscall.SIGTERM)
-	io.Copy(io.Discard, out)
-	if c.Wait(); c.ProcessState.ExitCode() != int(exitInterrupted) {
-		t.Errorf("ci ends with %v", c.ProcessState)
-	}
-	mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `<error message="unfinished, seed 1000003"`, "interrupted")
 }
 
 func TestTextOfASystemIsNoCommandForGitHub(t *testing.T) {

@@ -1,4 +1,8 @@
-package explain_test
+// Package reporttest tests the packages explain and recording on whole runs. It has only tests.
+//
+// These tests import the package scenarios, which imports both. Beside the internal tests of either package, they would
+// make go test compile scenarios and the lesson a second time.
+package reporttest
 
 import (
 	"strings"

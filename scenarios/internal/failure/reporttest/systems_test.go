@@ -1,4 +1,4 @@
-package explain_test
+package reporttest
 
 import (
 	"encoding/base64"
