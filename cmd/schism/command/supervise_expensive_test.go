@@ -55,7 +55,8 @@ func TestCancelledCIReportsTheRunInFlight(t *testing.T) {
 	}
 	c.Process.Signal(syscall.SIGTERM)
 	io.Copy(io.Discard, out)
-	if c.Wait(); c.ProcessState.ExitCode() != int(exitInterrupted) {
+	c.Wait()
+	if c.ProcessState.ExitCode() != int(exitInterrupted) {
 		t.Errorf("ci ends with %v", c.ProcessState)
 	}
 	mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `<error message="unfinished, seed 1000003"`, "interrupted")
