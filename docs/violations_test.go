@@ -18,7 +18,7 @@ const builtInSection = `
 ## The built-in systems
 
 The following checks are written for schism's own protocols and models. To read the rule and the usual causes of one of
-these violations, run ` + "`schism explain ID`" + `.
+these violations, run a command such as ` + "`schism explain raft-one-vote`" + `.
 
 | system | IDs |
 |---|---|
