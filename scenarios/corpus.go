@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,9 +10,13 @@ import (
 	"slices"
 	"strings"
 
+	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/casefiles"
+	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/wholefile"
+	"schism/sim"
 )
 
 // CasesDir is the directory of the built-in corpus, relative to the directory of this package. Its cases are replayed
@@ -106,4 +111,184 @@ func readCase(name string, find func(name string) (*Scenario, error)) (*Case, er
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return c, nil
+}
+
+// Guard describes the failure for which a case was saved. See [harness.Guard] for its fields.
+type Guard = harness.Guard
+
+// CaseStatus is the outcome of checking a saved case.
+type CaseStatus string
+
+// The outcomes of [CorpusCase.Check].
+const (
+	// CasePassed means that all runs of the case are valid, as it expects.
+	CasePassed CaseStatus = "passed"
+	// CaseWeakened means that a regression case passes, but may no longer reach its bug.
+	CaseWeakened CaseStatus = "weakened"
+	// CaseReproduced means that the case of a failure fails exactly as it was saved.
+	CaseReproduced CaseStatus = "reproduced"
+	// CaseRegressed means that a run has a violation, although the case expects none.
+	CaseRegressed CaseStatus = "regression"
+	// CaseStale means that the run differs from the saved one, and that this counts as a failure.
+	CaseStale CaseStatus = "stale"
+	// CaseUnknown means that a run of a regression case has no verdict.
+	CaseUnknown CaseStatus = "unknown"
+)
+
+// CaseResult is the result of [CorpusCase.Check].
+type CaseResult struct {
+	Status CaseStatus
+	// Run is the run on which the status rests: the case itself, or a variant of a regression case that is not valid.
+	// Report is its report, with a story. Runs is the number of all runs that were checked.
+	Run    *Case
+	Report *Report
+	Runs   int
+	// Mismatches lists the differences between the case's own run and the saved one; see [harness.Case.Drift].
+	// Weaknesses lists the reasons why a regression case is weakened.
+	Mismatches, Weaknesses []string
+	// replaced is the number of variants without a verdict, which Runs does not count.
+	replaced int
+}
+
+// Check replays the case as tests and the subcommands replay and ci do.
+//
+// A regression case is run with its own seed, and as a fixed list of variants with other seeds and times. It passes if
+// all these runs are valid, whatever their digests are. With strict, it is stale if its own run has changed or if it is
+// weakened. Every other case is run once, and is stale if the run has changed.
+//
+// The shrunk run and the original run each have variants. A run with up to 32 faults and operations has 150 variants.
+// They change the seed, drop the pins, or scale the gaps between events to between 75 and 300 %. A larger run has 50
+// variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
+//
+// A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
+// variants, the case has no verdict.
+//
+// Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
+func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
+	result, _, err := k.check(ctx, strict)
+	return result, err
+}
+
+// check is Check. It also returns the runs of a regression case, nil for other cases.
+func (k *CorpusCase) check(ctx context.Context, strict bool) (*CaseResult, *regression.Result, error) {
+	c := k.Case
+	report, mismatches, err := k.Replay()
+	if err != nil {
+		return nil, nil, err
+	}
+	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
+	var runs *regression.Result
+	if c.Regression() {
+		if runs, err = regression.Run(ctx, c, report); err == nil {
+			err = r.addVariants(runs)
+		}
+		if err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", k.File, err)
+		}
+	}
+	r.Status = r.status(c, strict)
+	return r, runs, nil
+}
+
+// addVariants adds the runs of a regression case to the result of its own run.
+func (r *CaseResult) addVariants(runs *regression.Result) (err error) {
+	r.Runs, r.replaced = runs.Runs, runs.Replaced
+	switch runs.Failed {
+	case nil:
+		r.Weaknesses = runs.Weaknesses(r.Run)
+	case r.Run:
+	default:
+		r.Run = runs.Failed
+		if r.Report, err = r.Run.Run(Options{Story: true}); err == nil && r.Report.Verdict == checker.Valid {
+			err = &Unrepeatable{Run: r.Run.Name(), Text: r.Run.Divergence()}
+		}
+	}
+	return err
+}
+
+// status returns the status of the case c, whose result is r.
+func (r *CaseResult) status(c *Case, strict bool) CaseStatus {
+	switch verdict := r.Report.Verdict; {
+	case verdict == checker.Invalid && (c.Expect == Clean || c.Expect == ""):
+		return CaseRegressed
+	case verdict == checker.Unknown && c.Regression():
+		return CaseUnknown
+	case len(r.Mismatches)+len(r.Weaknesses) > 0 && (strict || !c.Regression()):
+		return CaseStale
+	case verdict == checker.Unknown:
+		return CaseUnknown
+	case verdict == checker.Invalid:
+		return CaseReproduced
+	case len(r.Weaknesses) > 0:
+		return CaseWeakened
+	}
+	return CasePassed
+}
+
+// Summary returns one line about the result of the case c, such as "regression: linearizability is back".
+func (r *CaseResult) Summary(c *Case) string {
+	where := ""
+	if r.Run != c {
+		where = fmt.Sprintf(" in a variant of the case, with seed %d", r.Run.Seed)
+	}
+	id := r.Report.ID()
+	switch {
+	case r.Status == CaseRegressed && c.Guard == nil:
+		return "violation: " + id + ", and the case expects none"
+	case r.Status == CaseRegressed && c.Guard.Violation == id:
+		return "regression: " + id + " is back" + where
+	case r.Status == CaseRegressed:
+		return "regression: " + id + where + "; the case guards against " + c.Guard.Violation
+	case r.Status == CaseUnknown:
+		return "no verdict" + where + ": " + r.Report.Reasons()
+	case r.Status == CaseReproduced:
+		return "fails as saved: " + id
+	case r.Status == CaseStale && len(r.Mismatches) > 0:
+		return "stale: " + r.Mismatches[0]
+	case len(r.Weaknesses) > 0:
+		return "weakened: " + r.Weaknesses[0]
+	case r.replaced > 0:
+		return fmt.Sprintf("passed: %d runs are valid, and %d more had no verdict; the case guards against %s", r.Runs,
+			r.replaced, c.Guard.Violation)
+	case c.Regression():
+		return fmt.Sprintf("passed: %d runs are valid; the case guards against %s", r.Runs, c.Guard.Violation)
+	}
+	return "passed"
+}
+
+// Accept makes the case expect the result that its run has now, and then checks it. The case of a failure whose run is
+// clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite].
+func (k *CorpusCase) Accept(ctx context.Context) (*CaseResult, error) {
+	c := k.Case
+	failed := c.Expect != Clean && c.Expect != ""
+	if failed {
+		addMissingRecovery(c)
+	}
+	if err := c.Settle(); err != nil {
+		return nil, err
+	}
+	r, runs, err := k.check(ctx, false)
+	if err == nil && failed && r.Status == CaseWeakened {
+		c.Guard = runs.Attainable(*c.Guard)
+		r.Weaknesses = runs.Weaknesses(c)
+		r.Status = r.status(c, false)
+	}
+	return r, err
+}
+
+// addMissingRecovery adds a recovery to the case of a failure if only its absence keeps the run from passing. Shrunk
+// cases of schema 1 have none.
+func addMissingRecovery(c *Case) {
+	if caseedit.Recovers(c) {
+		return
+	}
+	if r, err := c.Run(Options{}); err != nil || r.ID() == c.Expect || r.ID() == Clean {
+		return
+	}
+	recovered := caseedit.Inputs(c)
+	// The file does not record the time of the violation.
+	caseedit.RecoverLate(recovered, sim.Time(c.Scenario.System.Startup+c.Scenario.HealAt/4))
+	if r, err := recovered.Run(Options{}); err == nil && r.ID() == Clean {
+		c.Schedule = recovered.Schedule
+	}
 }

@@ -1,14 +1,21 @@
 package scenarios
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/page"
+	"schism/scenarios/recording"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 )
@@ -159,4 +166,67 @@ func (f *Failure) reuseSaved(c *Case, dir string) bool {
 		return true
 	}
 	return false
+}
+
+// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a new
+// directory beside the file of the case. It returns that directory, or "" if the system has no Build or no such files.
+func KeepAttachments(c *Case, file string) (string, error) {
+	if c.Scenario.System.Build == "" {
+		return "", nil
+	}
+	r, err := c.Run(Options{Attachments: true, Budget: harness.QuickBudget})
+	if err != nil || len(r.Attachments) == 0 {
+		return "", err
+	}
+	stem := strings.TrimSuffix(file, harness.CaseExtension)
+	dir := stem + ".logs"
+	for n := 2; ; n++ {
+		if err = os.Mkdir(dir, 0o777); !errors.Is(err, fs.ErrExist) {
+			break
+		}
+		dir = fmt.Sprintf("%s.%d.logs", stem, n)
+	}
+	if err != nil {
+		return "", err
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Attachments)) {
+		err := os.WriteFile(filepath.Join(dir, filepath.Base(name)), r.Attachments[name].Bytes(), 0o666)
+		if err != nil {
+			return "", err
+		}
+	}
+	return dir, nil
+}
+
+// maxPictured is the greatest number of events of a run that is written as a page. Browsers are slow with more.
+const maxPictured = 200_000
+
+// KeepReport writes a page that shows the run of the case c, beside the file of the case, and returns its name. The
+// name is "" for a run that is too long. No file is replaced. The page holds the run, and needs neither schism nor the
+// tested system. A directory in testdata is meant to be committed, so the page of a case there becomes a temporary
+// file.
+func KeepReport(c *Case, file, command string) (string, error) {
+	if c.Events > maxPictured {
+		return "", nil
+	}
+	film, err := recording.Report(c, harness.Options{Budget: harness.QuickBudget})
+	if err != nil {
+		return "", err
+	}
+	film.Again = command
+	film.Compare(c)
+	var text bytes.Buffer
+	if err := (&page.Report{Recording: film}).Write(&text); err != nil {
+		return "", err
+	}
+	dir, name := filepath.Split(file)
+	return wholefile.Create(pageDir(dir), strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
+}
+
+// pageDir returns the directory for the pages of the cases in dir.
+func pageDir(dir string) string {
+	if slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata") {
+		return os.TempDir()
+	}
+	return dir
 }

@@ -140,3 +140,27 @@ func (t Table) Replay(tb TB, file string) {
 	tb.Helper()
 	replayPath(tb, file, t.Find)
 }
+
+// WithKnown returns a copy of the table in which every scenario also has the given known findings. [Hunt], [HuntAll]
+// and the subcommands hunt and ci count the runs that match one of them, and do not fail. WithKnown panics if a finding
+// is not valid.
+func (t Table) WithKnown(known ...KnownFinding) Table {
+	table := make(Table, len(t))
+	for i, s := range t {
+		c := *s
+		c.Known = slices.Concat(s.Known, known)
+		table[i] = Hosting(c, c.System)
+	}
+	return table
+}
+
+// Hosting returns a copy of s with the system y. Without a Plan there are no faults. Everything that schism does with
+// its own scenarios works with the result: [Hunt], [Shrink], explanations, cases and coverage.
+//
+// It panics if y lacks a required part: Server or Setup, and those of its Service. With a Service, s needs at least
+// one client.
+func Hosting(s Scenario, y System) *Scenario {
+	hosting := s.WithSystem(y)
+	hosting.Equip(allTools, false)
+	return hosting
+}

@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/testconfig"
@@ -242,5 +244,82 @@ func logf(t TB, format string, args ...any) {
 	t.Helper()
 	if t, ok := t.(interface{ Logf(string, ...any) }); ok {
 		t.Logf("%s", printable.Log(fmt.Sprintf(format, args...)))
+	}
+}
+
+// CleanupTB has the methods of a test that [TellLast] needs. *testing.T has them.
+type CleanupTB interface {
+	TB
+	Failed() bool
+	Cleanup(func())
+	Logf(format string, args ...any)
+}
+
+// WithScenarios names the scenarios whose cases [TellLast] replays for SCHISM_CASE, besides those in [All].
+func WithScenarios(table ...*Scenario) Option { return func(c *testconfig.Config) { c.Table = table } }
+
+// TellLast is for property tests that draw and run cases themselves; with rapid, package schism/scenarios/rapidtest
+// does all of this. TellLast returns a function that the test must call with each failing case and its report. Once the
+// test has failed, the last of these cases is shrunk, saved and printed as [Hunt] does it.
+//
+// TellLast obeys SCHISM_ARTIFACTS. With SCHISM_CASE it replays that case, and skips the rest of the test; a case of
+// your own scenario needs [WithScenarios].
+func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
+	t.Helper()
+	h := &testHunt{t: t}
+	h.Package = testconfig.CallingPackage()
+	h.configure(options)
+	if h.CaseFile != "" {
+		h.replay(slices.Concat(h.Table, All))
+		if t, ok := t.(skipper); ok {
+			t.Skipf("%s has passed; with SCHISM_CASE no other cases are drawn", h.CaseFile)
+		}
+	}
+	var last *Failure
+	t.Cleanup(func() {
+		if t.Failed() && last != nil {
+			h.keep(last, testconfig.Trial{Case: last.first, Drawn: true})
+			t.Logf("\n%s", last)
+		}
+	})
+	return func(c *Case, r *Report) {
+		last = &Failure{Report: r, Package: h.Package, Test: t.Name(), first: c,
+			noReplay: !slices.Contains(h.Table, c.Scenario)}
+	}
+}
+
+// testProfile adds up the code coverage of all hunts of a test binary.
+var testProfile struct {
+	sync.Mutex
+	CodeCoverage
+}
+
+// prepareCoverage builds the programs with counters, if SCHISM_COVERPROFILE asks for them and there are any.
+func (h *testHunt) prepareCoverage() {
+	h.t.Helper()
+	if h.CoverProfile == "" {
+		return
+	}
+	switch err := harness.PrepareCodeCoverage(h.s); err {
+	case harness.ErrNoPrograms:
+	case nil:
+		h.code = new(CodeCoverage)
+	default:
+		h.t.Fatalf("SCHISM_COVERPROFILE: %v", err)
+	}
+}
+
+// saveCoverage adds the code coverage of the hunt to the profile. It writes the file after each hunt, since no hunt can
+// detect that it is the last one.
+func (h *testHunt) saveCoverage() {
+	h.t.Helper()
+	if h.code == nil {
+		return
+	}
+	testProfile.Lock()
+	defer testProfile.Unlock()
+	testProfile.Add(h.code)
+	if err := testProfile.Save(h.CoverProfile); err != nil {
+		h.t.Errorf("SCHISM_COVERPROFILE: %v", err)
 	}
 }

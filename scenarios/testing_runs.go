@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
+	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/testconfig"
+	"schism/sim/printable"
 )
 
 // This file makes the runs of a [Hunt]: by seeds, as the subject of a hunt, or as a library such as rapid draws them.
@@ -146,4 +149,45 @@ func (h *testHunt) count(run *testRun, differs bool) error {
 		h.report = func() string { return h.failure(run.trial, run.report) }
 	}
 	return errors.New(h.s.Name + ": " + run.report.ID())
+}
+
+// tableProgress reports the progress of [HuntEach], since go test prints nothing before the end of a test.
+type tableProgress struct {
+	w         io.Writer
+	test      string
+	scenarios int
+	start     time.Time
+	// reported is the time from start to the last line.
+	reported time.Duration
+}
+
+// report prints a line unless the last one is recent, or all scenarios are done.
+func (p *tableProgress) report(now time.Time, done, runs int) {
+	const every = 10 * time.Second
+	if spent := now.Sub(p.start); spent-p.reported >= every && done < p.scenarios {
+		p.reported = spent
+		fmt.Fprintf(p.w, "schism: %s: %s, %.1f runs/s, %d of %d scenarios\n", p.test, printable.Count(runs, "run"),
+			float64(runs)/spent.Seconds(), done, p.scenarios)
+	}
+}
+
+// watchTest makes sure that the test process has a watcher, which reports a run that ends the process. It returns the
+// fields that all runs of the test t in the package pkg have in common.
+func watchTest(t TB, pkg string) inflight.Run {
+	t.Helper()
+	if err := inflight.Watch(); err != nil {
+		t.Fatalf("%v", err)
+	}
+	return inflight.Run{Test: inflight.TestPattern(t.Name()), Command: inflight.GoTest(pkg, t.Name())}
+}
+
+// flight returns the run of a trial for the watcher. No seed repeats a drawn case, so the watcher gets its text.
+func (h *testHunt) flight(trial testconfig.Trial) inflight.Run {
+	r := h.test
+	if trial.Drawn {
+		r.Scenario, r.Case, r.Artifacts = trial.Case.Scenario.Name, string(trial.Case.Text()), h.artifacts()
+	} else {
+		r.Scenario, r.Seed = h.s.Name, trial.Seed
+	}
+	return r
 }

@@ -7,7 +7,34 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/result"
 	"schism/scenarios/internal/survey"
+)
+
+// The types of the result of a hunt, which tests, subcommands and the farm print. They are exported for schism's own
+// packages only.
+type (
+	// Result is the result of a hunt as plain data, with a method for each format.
+	Result = result.Result
+	// ResultCheck is a saved case or a scenario in a [Result].
+	ResultCheck = result.Check
+	// ResultFailure is a failure of a [ResultCheck].
+	ResultFailure = result.Failure
+	// ResultStatus is the status of a check or a failure.
+	ResultStatus = result.Status
+	// ResultTable is a table of text in a [Result].
+	ResultTable = result.Table
+)
+
+// The statuses in a [Result], from the least to the most severe. They are exported for schism's own packages only.
+const (
+	ResultPassed     = result.Passed
+	ResultWeakened   = result.Weakened
+	ResultUnfinished = result.Unfinished
+	ResultUnknown    = result.Unknown
+	ResultStale      = result.Stale
+	ResultOpen       = result.Open
+	ResultFailed     = result.Failed
 )
 
 // The types of the subcommand survey. They are exported for schism's own packages only.

@@ -1,16 +1,51 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
 
 	"schism/nemesis"
 	"schism/raft"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
+	"schism/scenarios/internal/builtin/updatedelete"
 	"schism/scenarios/internal/builtin/zabzk"
+	"schism/scenarios/internal/failure/explain"
+	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/zab"
 )
+
+// All is the table of the built-in scenarios, in the order in which they are listed.
+var All = listed(raftkv.RaftKVScenarios, raftkv.EtcdScenarios, raftkv.EtcdRecipes, raftkv.EtcdMemberScenarios,
+	raftkv.EtcdStories, raftkv.EtcdIncidents, zabzk.ZabZKScenarios, zabzk.ZabZKStories, zabzk.ZabZKMoments,
+	zabzk.ZabZKCrowds, raftkv.EtcdTraps, zabzk.ZabZKTraps, raftkv.RaftKVElections, zabzk.ZabZKElections,
+	raftkv.AvailabilityScenarios, raftkv.Corners, zabzk.Corners, damageScenarios, raftkv.Outages, zabzk.Outages,
+	raftkv.Dense, zabzk.Dense, updatedelete.Scenarios)
+
+// allTools are the functions of this package that methods of [Case] and [Report] call.
+var allTools = harness.Tools{Explain: explain.Explain, Failure: failureOf, WayPast: waypast.Text}
+
+// listed returns one table with the scenarios of all lists.
+func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
+	all := slices.Concat(lists...)
+	for _, s := range all {
+		s.Weight = weightOf(s)
+		s.Equip(allTools, true)
+		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
+	}
+	return all
+}
+
+// ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.
+// The operations of the workload are read when the case is run, since only the system can parse them.
+func ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, Find) }
+
+// Find returns the scenario in [All] with the given name. The error suggests similar names.
+func Find(name string) (*Scenario, error) { return Table(All).Find(name) }
+
+// Must is Find for names that certainly exist. It panics if there is no such scenario.
+func Must(name string) *Scenario { return Table(All).Must(name) }
 
 // damaged returns a template of scenarios in which the disks of up to two servers lose or falsify data, while servers
 // are cut off. kinds are the faults that do this; no server survives them. b is the budget for these faults.

@@ -1,6 +1,9 @@
 package scenarios
 
 import (
+	"context"
+	"fmt"
+
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/sim"
@@ -274,3 +277,68 @@ type Workload = harness.Workload
 // ParseWorkload reads a workload that Workload.String has printed. It ignores empty lines and lines that begin with #.
 // It does not parse the operations, which only the system can do. An error names the line, counted from 1.
 func ParseWorkload(text string) (Workload, error) { return harness.ParseWorkload(text) }
+
+// ServiceOf describes clients whose operations have the type I and whose answers have the type O; see
+// [harness.ServiceOf] for its fields, and for an example.
+type ServiceOf[I, O any] = harness.ServiceOf[I, O]
+
+// Call is one operation of a client of a [ServiceOf], with the pause before it. It prints as "120ms n3 put x 1.2".
+type Call[I any] = harness.Call[I]
+
+// Request is the message that the ready client sends to a server. Its methods Answer and Refuse return the reply.
+type Request[I any] = harness.Request[I]
+
+// Clients describes clients that are machines of your own; see [harness.Clients] for its fields.
+type Clients[O fmt.Stringer, In, Out any] = harness.Clients[O, In, Out]
+
+// Script is the work of one client of [Clients]: a list of operations, or a recipe.
+type Script[O fmt.Stringer, In, Out any] = harness.Script[O, In, Out]
+
+// Eventual lists the guarantees of an eventually consistent system: convergence, no lost updates, read-your-writes and
+// monotonic reads. See [harness.Eventual] for its fields.
+type Eventual = harness.Eventual
+
+// SessionScope selects the operations of a client among which a session guarantee holds.
+type SessionScope = harness.SessionScope
+
+// The scopes of session guarantees.
+const (
+	// SameServer covers the operations of a client that one server has answered.
+	SameServer = harness.SameServer
+	// AnyServer covers all operations of a client.
+	AnyServer = harness.AnyServer
+)
+
+// SetOp is an operation of [Set]: "add 1.2" or "read". A server answers a read with a []string of its elements, which
+// it must not change afterwards, and an add with nil.
+type SetOp = harness.SetOp
+
+// Set returns a ready service: clients add unique elements to a grow-only set and read all of it. Its judge requires
+// only that a read returns elements that were added, each once. System.Eventual adds the guarantees of the system.
+func Set() ServiceOf[SetOp, []string] { return harness.Set() }
+
+// KnownFinding describes the violations of a bug that is not fixed yet, by their ID and by conditions such as
+// Subkind and Marks that narrow it, with a Reason. See [harness.KnownFinding] for the fields, and [Table.WithKnown].
+type KnownFinding = harness.KnownFinding
+
+// Moment is one event of a run as a story prints it.
+//
+// Deprecated: Use [TimelineEvent].
+type Moment = harness.TimelineEvent
+
+// Kept is a case of a corpus, with the name of its file.
+//
+// Deprecated: Use [CorpusCase].
+type Kept = CorpusCase
+
+// Neighbour searches for the smallest single change with which the case passes.
+//
+// Deprecated: Use [NearestPassing].
+func Neighbour(ctx context.Context, c *Case, o ExplainOptions) (*Neighbours, error) {
+	return NearestPassing(ctx, c, o)
+}
+
+// Fate is the result of [NoReturn]: the event after which the violation was inevitable.
+//
+// Deprecated: Use [PointOfNoReturn].
+type Fate = PointOfNoReturn
