@@ -20,7 +20,8 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 // forTools lists the imports of packages that work with runs of any system. forSystems lists those of the built-in
 // systems: the harness, and nothing that is closed to the systems of users.
 var (
-	forTools   = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness"}
+	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
+		"scenarios/internal/edition"}
 	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks"}, forTools...)
 )
 
@@ -55,8 +56,9 @@ var layers = []layer{
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference",
 		"scenarios/internal/observe/missed", "scenarios/internal/casefiles", "scenarios/internal/classify",
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
-		"checker/model", "scenarios/internal/observe/lease",
-		"scenarios/internal/observe/copies", "scenarios/internal/promise"}},
+		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
+		"scenarios/internal/observe/copies", "scenarios/internal/promise", "scenarios/internal/edition"}},
+	{"scenarios/internal/edition", nil},
 	{"scenarios/internal/promise", []string{"sim", "nemesis", "checker", "checker/model"}},
 	{"scenarios/internal/survey", append([]string{"scenarios/inflight", "scenarios/internal/hunt",
 		"scenarios/internal/promise", "scenarios/internal/result", "scenarios/internal/plans/situations",

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/edition"
 	"schism/sim"
 )
 
@@ -111,6 +112,9 @@ func (s Scenario) WithSystem(y System) *Scenario {
 
 // check panics if the system y lacks a part that s needs. y is complete: it has the parts that Setup returns.
 func (s *Scenario) check(y *System) {
+	if err := edition.Check(y.Edition); err != nil {
+		panic(fmt.Sprintf("the system of the scenario %s: %v", s.Name, err))
+	}
 	s.checkPromises(y)
 	s.checkViews(y)
 	switch {

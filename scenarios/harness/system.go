@@ -15,6 +15,9 @@ import (
 // to one call of Setup. The results of the functions must depend on their arguments alone, not on the time, global
 // random numbers or the order of a map.
 type System struct {
+	// Edition selects a set of defaults; 0 is 1. See programs.Cluster.Edition, which sets it for whole programs. Set it
+	// here, not in Setup.
+	Edition int
 	// Server returns the machine of the server id. It is called each time the server starts; the Start event brings the
 	// contents of its disk. servers lists all servers, id included, and must not be changed. If the machine implements
 	// [sim.Leader], faults can aim at the leader, and the story shows when it changes.

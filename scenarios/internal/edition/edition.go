@@ -1,0 +1,75 @@
+// Package edition lists the defaults that a test selects with its field Edition.
+//
+// A better default can fail a test that passes today, so it cannot simply replace the old one. It becomes a [Change] of
+// the latest edition instead. A change that only finds more real bugs needs no edition.
+package edition
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Latest is the newest edition. The edition 0 of a test that does not set the field behaves as the edition 1.
+const Latest = 2
+
+// Notice is the line that a hunt prints if a test of whole programs names no edition.
+const Notice = "the test has the defaults of edition 1; for the current ones, add Edition: 2 to its programs.Cluster"
+
+// Change names one difference between two editions. Cases record the name, so it never changes.
+type Change string
+
+// The changes; [Table] describes them.
+const (
+	WorkerExits Change = "worker-exits"
+)
+
+// Area is the kind of thing that a change affects.
+type Area string
+
+// The areas of changes.
+const (
+	Settings   Area = "settings"
+	Operations Area = "operations"
+	Scenarios  Area = "default scenarios"
+	Verdict    Area = "verdict"
+)
+
+// Row describes a change for the manual.
+type Row struct {
+	Change Change
+	// Since is the first edition that has the change.
+	Since int
+	Area  Area
+	// Before and After describe the behaviour without and with the change, in whole sentences.
+	Before, After string
+}
+
+// Table lists all that the editions change.
+var Table = []Row{
+	{WorkerExits, 2, Verdict,
+		"A worker that keeps exiting with an error in the trial run gets a notice, unless its exits stop all work.",
+		"Such exits fail the trial run, unless `Program.MayExit` is set."},
+}
+
+// In reports whether the given edition has the change. It panics if [Table] lacks c.
+func (c Change) In(edition int) bool {
+	at := slices.IndexFunc(Table, func(r Row) bool { return r.Change == c })
+	if at < 0 {
+		panic(fmt.Sprintf("edition: the table has no row for the change %q", string(c)))
+	}
+	return edition >= Table[at].Since
+}
+
+// Setting returns the name under which a case records the change.
+func (c Change) Setting() string { return "edition." + string(c) }
+
+// Check returns an error unless this release of schism has the edition.
+func Check(edition int) error {
+	switch {
+	case edition < 0:
+		return fmt.Errorf("want an Edition from 1 to %d, not %d", Latest, edition)
+	case edition > Latest:
+		return fmt.Errorf("want an Edition from 1 to %d, not %d; a later one needs a newer schism", Latest, edition)
+	}
+	return nil
+}
