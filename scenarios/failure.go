@@ -326,7 +326,7 @@ func shrunkOf(s *Shrunk, r *Report) *result.Shrunk {
 	}
 	if shrunk.Needs == 0 && len(s.Case.Interruptions) > 0 {
 		shrunk.Needs = result.Interruption
-		shrunk.Settings = []string{"yield", "lag", "go.scheduler"} // any of these can interrupt a goroutine
+		shrunk.Settings = slices.Clone(r.Scenario.System.Protocol.Deployment.Timing.Goroutines)
 		return shrunk
 	}
 	for _, setting := range r.Settings {

@@ -5,6 +5,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
@@ -23,6 +24,8 @@ type Deployment struct {
 	Settle time.Duration
 	// Workload describes the service of the clients if that is a ready one.
 	Workload *promise.Workload
+	// Timing names the settings that only decide the order of events.
+	Timing interruptions.Settings
 }
 
 // Dependency is a program that the servers use. Faults lists the assumptions that plans may take from its nodes.

@@ -26,7 +26,7 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			"equal states on all servers: set Cluster.LocalRead or Log.State"},
 		{applied && !has(func(p *node.Patterns) bool { return p.NoOp != nil || p.Restored != nil }),
 			"no skipped or missing entry: set Log.NoOp or Log.Restored"},
-		{!slices.Contains(b.settings.race, raceOn), `data races: set Settings["go.race"]`},
+		{!slices.Contains(b.settings.host[raceSetting], raceOn), `data races: set Settings["go.race"]`},
 	} {
 		if check.isOff {
 			r.CheckOff(check.text)

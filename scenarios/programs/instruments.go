@@ -16,27 +16,17 @@ const raceSlowdown = 10
 // instruments are the additions to the binaries of the servers in one run.
 type instruments struct{ race, cover bool }
 
-func checkRace(values ...string) error {
-	for _, value := range values {
-		if value != raceOff && value != raceOn {
-			return fmt.Errorf("want %s or %s, not %q", raceOff, raceOn, value)
-		}
+// prepareInstruments builds the binaries that a run or its hunt needs. Only a case, or a hunt with coverage, can need
+// one that [Cluster.Build] has not built.
+func (b *blueprint) prepareInstruments(r *harness.Run, race bool) {
+	values := []string{raceOff}
+	if race {
+		values = []string{raceOn}
 	}
-	return nil
-}
-
-// drawInstruments draws whether a run has the race detector, and builds the binaries that the run or its hunt needs.
-// Only a case, or a hunt with coverage, can need one that [Cluster.Build] has not built.
-func (b *blueprint) drawInstruments(r *harness.Run) (race bool) {
-	value := harness.Opt(r, raceSetting, raceOff, b.settings.race)
-	if err := checkRace(value); err != nil {
-		harness.Refuse(fmt.Errorf("setting %s: %w", raceSetting, err))
-	}
-	values := append([]string{value}, b.settings.race...)
+	values = append(values, b.settings.host[raceSetting]...)
 	if err := b.buildInstruments(values, harness.Profile(r) != nil); err != nil {
 		harness.Refuse(err)
 	}
-	return value == raceOn
 }
 
 // buildInstruments builds the servers for the given values of raceSetting.

@@ -155,10 +155,6 @@ func steersSearch(s harness.Setting) bool {
 	return isGrouped && slices.Contains([]string{"workload", "clients", "leader"}, group)
 }
 
-// timingSettings select the interleavings of whole programs. A race shows with many of their values, and the shrinker
-// often keeps one only because the run would otherwise take another course.
-var timingSettings = []string{"yield", "lag", "split", "go.scheduler", "net.reads"}
-
 // fewFaults is the greatest number of faults of a shrunk run that all count as needed. A run with more has mostly kept
 // some for their effect on its timing, and a finding that required all of them would match hardly any other run.
 const fewFaults = 3
@@ -176,7 +172,7 @@ func needsOf(r, original *harness.Report, isAborted bool) needs {
 	for _, s := range r.Settings {
 		switch {
 		case s == s.Usual(), !slices.Contains(original.Settings, s), steersSearch(s):
-		case r.Scenario.System.Protocol.Goroutines && slices.Contains(timingSettings, s.Name):
+		case r.Scenario.System.Protocol.Deployment.Timing.Has(s.Name):
 			n.timing = append(n.timing, s)
 		default:
 			n.settings = append(n.settings, s)

@@ -1,0 +1,72 @@
+package programs
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/edition"
+	"schism/sim"
+)
+
+// drawnSettings returns the settings of a case of a cluster, in the order of their draws.
+func drawnSettings(t *testing.T, given map[string][]string, edition int, seed uint64) string {
+	t.Helper()
+	s, err := parseSettings(given, edition)
+	if err != nil {
+		return err.Error()
+	}
+	r := harness.NewRun(&harness.Scenario{Name: "s/calm", Servers: 1, System: harness.System{
+		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }}}, seed)
+	s.draw(r)
+	var all []string
+	for _, h := range hostSettings {
+		all = append(all, h.name+" "+r.Setting(h.name))
+	}
+	return strings.Join(all, ", ") + ","
+}
+
+func TestSettingsAreCheckedAndSpelledAsCasesHaveThem(t *testing.T) {
+	for _, tt := range []struct{ name, value, want string }{
+		{"lag", "1000ms", "lag 1s,"},
+		{"yield", "07", "yield 7,"},
+		{"strict-sync", "1", "strict-sync true,"},
+		{"disk.power-loss", "posix", "disk.power-loss posix,"},
+		{"go.race", "on", "go.race on,"},
+		{"split", "-1", `want a value of type int that is not negative, not "-1"`},
+		{"lag", "soon", `want a value of type time.Duration that is not negative, not "soon"`},
+		{"disk.names", "ntfs", `want one of any-sync, ext4, xfs, not "ntfs"`},
+		{"go.race", "yes", `want off or on, not "yes"`},
+		{"host.version", "1", "want a name without a dot, or one of go.scheduler, "},
+	} {
+		if got := drawnSettings(t, map[string][]string{tt.name: {tt.value}}, 1, 1); !strings.Contains(got, tt.want) {
+			t.Errorf("%s %s: got %q, want %q", tt.name, tt.value, got, tt.want)
+		}
+	}
+}
+
+func TestEditionChangesTheDefaultOfASetting(t *testing.T) {
+	table := hostSettings
+	defer func() { hostSettings = table }()
+	hostSettings = slices.Clone(table)
+	h := &hostSettings[slices.IndexFunc(table, func(h setting) bool { return h.name == "clock.offsets" })]
+	h.since = edition.WorkerExits
+	h.newDefault = "spread"
+	for _, tt := range []struct {
+		edition int
+		given   map[string][]string
+		want    string
+	}{{1, nil, "distinct"}, {2, nil, "spread"}, {2, map[string][]string{h.name: {"seconds"}}, "seconds"}} {
+		if got := drawnSettings(t, tt.given, tt.edition, 1); !strings.Contains(got, h.name+" "+tt.want+",") {
+			t.Errorf("edition %d with %v: got %q, want %s", tt.edition, tt.given, got, tt.want)
+		}
+	}
+}
+
+func TestTimingSettingsComeFromTheTable(t *testing.T) {
+	if got, want := fmt.Sprint(timingSettings()), "{[yield lag go.scheduler] [split net.reads]}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
