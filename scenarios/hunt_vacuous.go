@@ -108,6 +108,7 @@ func (r *HuntReport) concludeSystems() (sentences []string) {
 	}
 	r.ChecksOff = checksOff(systems)
 	r.Notices = addNotices(r.Notices, weakSpots(systems))
+	r.Notices = addNotices(r.Notices, withoutEdition(systems))
 	return sentences
 }
 

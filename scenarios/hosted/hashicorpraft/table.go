@@ -134,7 +134,8 @@ const recovery = 12 * time.Second
 
 func system(reads []string, o operator) (scenarios.System, error) {
 	y, err := programs.Cluster{
-		Server: server, Sizes: []int{3, 3, 3, 5},
+		Edition: 1,
+		Server:  server, Sizes: []int{3, 3, 3, 5},
 		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
 			func(r *scenarios.Run) scenarios.ServiceOf[model.Request, model.Reply] {
 				return o.service(r.Servers)
