@@ -87,11 +87,58 @@ func TestWrongCaseIsRefusedWithItsLine(t *testing.T) {
 		{"3ms", "-3ms", `16: want "switch"`},
 		{"-- case --", "-- head --", "2: want the line -- case --"},
 		{"-- story --", "-- --", "17: a file of the archive has no name"},
+		{sampleCase, "no archive\n", "2: want the line -- case --"},
+		{"seed 14", "", `16: the line "seed" is missing`},
+		{"test TestGet/cold", "test", "5: want a name"},
+		{"test TestGet/cold", "test Test Get", "5: want a name"},
+		{"run ^TestGet$/cold", `run "Get`, "10: want a value of -run"},
+		{`skip "a  b"`, `skip "a`, "11: want a value of -skip"},
+		{`skip "a  b"`, "skip (", "11: want a value of -skip"},
+		{"flag -race", `flag "-race`, "12: want a flag"},
+		{"flag -race", "flag", "12: want a flag"},
+		{"variants 7", "variants 1000001", "13: want a number"},
+		{"variants 7", "passed -1 of 10 seeds", "13: want a count"},
+		{"variants 7", "passed 1 of 10 seeds or so", "13: want a count"},
+		{"pass 1 in", "pass 0 in", `14: want "switch"`},
+		{"pass 1 in", "pass 9999999999 in", `14: want "switch"`},
+		{"3ms", "2h", `16: want "switch"`},
 	} {
 		_, err := parseCase([]byte(strings.Replace(sampleCase, c.old, c.new, 1)))
 		if !strings.HasPrefix(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: got %v, want %s", c.new, err, c.want)
 		}
+	}
+}
+
+func TestRecordNeedsNoSeedAndAllowsNoVariants(t *testing.T) {
+	const text = "-- case --\nschema 2\ntest TestA\nstate known\nsymptom not simulated\n"
+	const wrong = `5: a test that is not simulated has "state known"`
+	for _, c := range []struct{ old, new, want string }{
+		{"", "", "<nil>"},
+		{"test TestA", "", `5: the line "test" is missing`},
+		{"known", "fixed", wrong},
+		{"simulated\n", "simulated\nneeds switch pass 1 in f\n", wrong},
+	} {
+		_, err := parseCase([]byte(strings.Replace(text, c.old, c.new, 1)))
+		if !strings.HasPrefix(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %v, want %s", c.new, err, c.want)
+		}
+	}
+}
+
+func TestCaseKeepsTheAdditionsOfItsUser(t *testing.T) {
+	parse := func(text string) *caseFile {
+		c, err := parseCase([]byte(text))
+		must(t, err)
+		return c
+	}
+	const bare = "-- case --\nschema 2\ntest TestA\nstate known\nsymptom a hang\nseed 1\nflag \"\\\"a\"\n"
+	c := parse(bare + "-- a --\n1\n-- story --\nours\n-- story --\nmine\n")
+	c.adopt(parse(bare + "-- a --\n1\n-- a --\n2\n-- b --\n1\n"))
+	_, got, _ := strings.Cut(string(c.text()), "flag ")
+	const want = "\"\\\"a\"\nvariants 100\n-- story --\nours\n-- a --\n1\n-- story --\nmine\n-- a --\n2\n-- b --\n1\n"
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
 	}
 }
 
