@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/sim/printable"
 )
@@ -199,7 +200,7 @@ func (s *systemRuns) untestedClasses() (lines []string) {
 	y := &s.tallies[0].Scenario.System
 	w := harness.WorkloadOf(y)
 	var unpromised, assumed, unreached []string
-	for _, class := range promise.Classes()[1:] {
+	for _, class := range classify.Classes()[1:] {
 		switch {
 		case s.sum.Losses.Has(class):
 		case w != nil && class > w.Last().UpTo:

@@ -28,7 +28,7 @@ var (
 // forSearches lists the imports of packages that run many variants of a case.
 var forSearches = append([]string{"scenarios/internal/failure/interruptions", "scenarios/internal/observe/programio",
 	"scenarios/internal/failure/pool", "scenarios/internal/failure/caseedit",
-	"scenarios/internal/failure/cost", "scenarios/internal/observe/copies"},
+	"scenarios/internal/failure/cost", "scenarios/internal/observe/copies", "scenarios/internal/classify"},
 	forTools...)
 
 // forReports lists the further imports of packages that describe the steps of a run.
@@ -59,10 +59,11 @@ var layers = []layer{
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
 		"scenarios/internal/observe/copies", "scenarios/internal/promise", "scenarios/internal/edition"}},
 	{"scenarios/internal/edition", nil},
-	{"scenarios/internal/promise", []string{"sim", "nemesis", "checker", "checker/model"}},
+	{"scenarios/internal/promise", []string{"sim", "nemesis", "checker", "checker/model",
+		"scenarios/internal/classify"}},
 	{"scenarios/internal/survey", append([]string{"scenarios/inflight", "scenarios/internal/hunt",
 		"scenarios/internal/promise", "scenarios/internal/result", "scenarios/internal/plans/situations",
-		"scenarios/internal/failure/waypast"}, forTools...)},
+		"scenarios/internal/failure/waypast", "scenarios/internal/classify"}, forTools...)},
 	{"scenarios/internal/observe/lease", []string{"sim", "checker"}},
 	{"scenarios/internal/plans/deployment", []string{"sim", "nemesis", "scenarios/harness",
 		"scenarios/internal/plans/faultplan", "scenarios/internal/observe/lease"}},
@@ -86,7 +87,8 @@ var layers = []layer{
 		"scenarios/internal/plans/faultplan",
 		"scenarios/internal/observe/copies"}},
 	{"scenarios/internal/builtin/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
-	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile"}},
+	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile",
+		"scenarios/internal/classify"}},
 	{"scenarios/internal/hunt", []string{"sim/digest"}},
 	{"scenarios/internal/failure/pool", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/failure/caseedit", append([]string{"scenarios/internal/observe/programio"}, forTools...)},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
@@ -47,7 +48,7 @@ func PromisesOf(r *Run) *promise.Run {
 		if s.Name != promisedClass || s.Value == asStruck {
 			continue
 		}
-		class, err := promise.ParseClass(s.Value)
+		class, err := classify.ParseClass(s.Value)
 		if err != nil {
 			panic(badSetting(fmt.Sprintf("setting %s: %v", s.Name, err)))
 		}

@@ -47,7 +47,8 @@ const (
 	NoFaults Class = promise.NoFaults
 	// Network adds partitions, broken connections, and messages that are lost, late, repeated or out of order.
 	Network Class = promise.Network
-	// Pauses adds servers that pause, slow disks, and clocks that drift, jump or stand still.
+	// Pauses adds servers that pause, slow disks, clocks that drift, jump or stand still, and provoked actions that
+	// leave the process running, such as a snapshot.
 	Pauses Class = promise.Pauses
 	// Crashes adds processes that are killed or told to stop, and start again. Their files keep all writes.
 	Crashes Class = promise.Crashes

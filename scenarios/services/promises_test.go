@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -195,7 +196,7 @@ func TestCaseKeepsPromiseOfItsRun(t *testing.T) {
 }
 
 func TestFaultsStayWithinLastPromise(t *testing.T) {
-	for _, class := range promise.Classes() {
+	for _, class := range classify.Classes() {
 		w := services.Workload{Promises: []services.Promise{{UpTo: class}}}
 		for _, isProgram := range []bool{false, true} {
 			y := system(w, variant{})
@@ -207,7 +208,7 @@ func TestFaultsStayWithinLastPromise(t *testing.T) {
 			for _, s := range scenarios.Usual("s", y) {
 				names = append(names, s.Name)
 				for seed := range uint64(20) {
-					harshest = max(harshest, promise.ClassOf(s.Schedule(seed).Takes()))
+					harshest = max(harshest, classify.ClassOf(s.Schedule(seed).Takes(), isProgram))
 				}
 			}
 			if harshest != class {

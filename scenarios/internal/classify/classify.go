@@ -1,5 +1,5 @@
-// Package classify answers two questions that the public types leave to each caller: which fault an action is, and
-// whether a node is a server.
+// Package classify answers the questions that the public types leave to each caller: which fault an action is, to
+// which kind and class that fault belongs, and whether a node is a server.
 package classify
 
 import (

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -28,6 +30,8 @@ type Outages struct {
 	Struck Class
 	// IsTimed must be set before the run if ages are needed. Otherwise all time counts as free of trouble.
 	IsTimed bool
+	// IsProgram must be set before the run if the servers are whole programs.
+	IsProgram bool
 	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action
 	// has left the fault out.
 	Unwrap func(sim.Action) sim.Action
@@ -37,6 +41,8 @@ type Outages struct {
 	troubles []span
 	// isCut is set while a link between two servers is broken.
 	isCut bool
+	// isProvoked is set once a provocation has struck.
+	isProvoked bool
 	// isAlone is set at a crash if the system is one server without dependencies.
 	isAlone bool
 }
@@ -54,11 +60,14 @@ type span struct{ begin, end sim.Time }
 func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	isFault := s.Event.Kind == sim.Faulted
 	if isFault {
-		o.Struck = max(o.Struck, classOfAction(o.Unwrap(s.Action), s.At))
+		o.addFault(o.Unwrap(s.Action), s.At)
 	}
 	if s.Event.Kind == sim.Crashed && (!s.Node.IsClient() || s.Node.IsDependency()) {
 		o.crashes = append(o.crashes, moment{s.Seq, s.At})
 		o.isAlone = len(v.Servers()) == 1 && len(v.Dependencies()) == 0
+		if o.isProvoked { // only the run shows whether the provocation of a machine ends its process
+			o.Struck = max(o.Struck, Crashes)
+		}
 	}
 	if !o.IsTimed {
 		return nil
@@ -70,6 +79,17 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	o.setTroubled(s.At, o.isCut || slices.ContainsFunc(v.Servers(), isImpaired) ||
 		slices.ContainsFunc(v.Dependencies(), isImpaired))
 	return nil
+}
+
+// addFault records an action that the world has applied at the given time. The world also reports the faults whose time
+// limit had passed, although they have done nothing.
+func (o *Outages) addFault(a sim.Action, at sim.Time) {
+	var takes nemesis.Takes
+	if fault, expiry := classify.Fault(a); fault != nil && at < expiry {
+		takes = fault.Takes()
+	}
+	o.Struck = max(o.Struck, classify.ClassOf(takes, o.IsProgram))
+	o.isProvoked = o.isProvoked || takes&nemesis.TakesCause != 0
 }
 
 // hasCut reports whether a link between two servers delivers nothing.

@@ -17,6 +17,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -40,7 +41,7 @@ func (p Promise) Window() string {
 
 // Source returns p as an element of a list of services.Promise in Go.
 func (p Promise) Source() string {
-	text := "{UpTo: services." + classes[p.UpTo].constant
+	text := "{UpTo: services." + classify.ConstantOf(p.UpTo)
 	if p.Level != "" {
 		text += fmt.Sprintf(", Level: %q", p.Level)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 )
 
 // Faults is a set of kinds of fault. The kinds are coarse, since one bug must not become several findings merely
@@ -13,50 +14,43 @@ type Faults uint16
 
 // The kinds of fault, from the most to the least specific. The farm stores their values.
 const (
-	damage Faults = 1 << iota
-	diskError
-	clock
-	provocation
-	duplicates
-	powerLoss
-	crash
-	network
-	delay
+	damage      = Faults(classify.Damage)
+	diskError   = Faults(classify.DiskError)
+	clock       = Faults(classify.WrongClock)
+	provocation = Faults(classify.Provocation)
+	duplicates  = Faults(classify.Duplicates)
+	powerLoss   = Faults(classify.PowerLoss)
+	crash       = Faults(classify.Crash)
+	network     = Faults(classify.NetworkFault)
+	delay       = Faults(classify.Delay)
 	// Interruption is a switch or a delay of a goroutine. It is no fault of the schedule, and nearly every run has
 	// some. So it counts only for a shrunk run that needs nothing else.
-	Interruption
+	Interruption = delay << 1
 )
 
 // timing holds the kinds that only decide when a message arrives, or whether it does. They can mostly replace each
 // other.
 const timing = network | delay
 
-// faultKinds has a row for each kind, in the order of the constants.
-var faultKinds = [...]struct {
-	takes nemesis.Takes
-	name  string
+// faultNames lists the kinds in the order of the constants.
+var faultNames = []struct {
+	kind Faults
+	name string
 }{
-	{nemesis.TakesDurable, "a damaged disk"},
-	{nemesis.TakesDiskSuccess, "a disk error"},
-	{nemesis.TakesWall | nemesis.TakesRate | nemesis.TakesRunning, "a wrong clock"},
-	{nemesis.TakesCause, "a provoked action"},
-	{nemesis.TakesOnce, "duplicate messages"},
-	{nemesis.TakesUnsynced, "a power loss"},
-	{nemesis.TakesProcesses | nemesis.TakesSteps, "a crash"},
-	{nemesis.TakesDelivery | nemesis.TakesStreams, "a network fault"},
-	{nemesis.TakesLatency | nemesis.TakesOrder | nemesis.TakesSpeed | nemesis.TakesDiskSpeed, "a delay"},
-	{0, "an interruption of a goroutine"},
+	{damage, "a damaged disk"},
+	{diskError, "a disk error"},
+	{clock, "a wrong clock"},
+	{provocation, "a provoked action"},
+	{duplicates, "duplicate messages"},
+	{powerLoss, "a power loss"},
+	{crash, "a crash"},
+	{network, "a network fault"},
+	{delay, "a delay"},
+	{Interruption, "an interruption of a goroutine"},
 }
 
 // FaultsOf returns all kinds to which faults that take t belong. A power loss, for example, is also a crash.
-func FaultsOf(t nemesis.Takes) (all Faults) {
-	for i, kind := range faultKinds {
-		if t&kind.takes != 0 {
-			all |= 1 << i
-		}
-	}
-	return all
-}
+func FaultsOf(t nemesis.Takes) Faults { return Faults(classify.KindsOf(t)) }
 
 // RemoveFrom returns a schedule without the faults of the kinds in f. A power loss becomes a plain crash, unless f has
 // crashes too, so that the run stays as near to the original as possible.
@@ -95,9 +89,9 @@ func (f Faults) count() int { return bits.OnesCount16(uint16(f)) }
 // names returns the names of the kinds in f.
 func (f Faults) names() []string {
 	names := []string{}
-	for i, kind := range faultKinds {
-		if f&(1<<i) != 0 {
-			names = append(names, kind.name)
+	for _, row := range faultNames {
+		if f&row.kind != 0 {
+			names = append(names, row.name)
 		}
 	}
 	return names

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/plans/situations"
 	"schism/scenarios/internal/promise"
 )
@@ -39,7 +40,8 @@ const seedsPerRun = 20
 func (s *source) next() (plannedRun, bool) {
 	for range seedsPerRun {
 		s.seed++
-		if promise.ClassOf(s.scenario.Schedule(s.seed).Takes()) == s.class {
+		takes := s.scenario.Schedule(s.seed).Takes()
+		if classify.ClassOf(takes, s.scenario.System.Protocol.Goroutines) == s.class {
 			return s.plannedRun, true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
@@ -110,7 +111,7 @@ func (s *Subject) result(samples []*sample, isInterrupted bool, command func(str
 	r := &Result{System: s.name, Model: s.workload.Model, Runs: len(samples), Interrupted: isInterrupted}
 	r.Notices = s.noticesOf(samples)
 	strongest := 0
-	for _, class := range promise.Classes() {
+	for _, class := range classify.Classes() {
 		b := rowBuilder{Row: &Row{Class: class, Status: notRun}, levels: s.workload.Levels, command: command}
 		b.samples = filter(samples, func(s *sample) bool { return s.struck == class })
 		switch {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 	"schism/sim/printable"
@@ -70,7 +71,7 @@ func (s *Subject) parseReference(reference string) (run plannedRun, shown string
 	if len(parts) < 4 {
 		return run, "", fmt.Errorf("want the form %s, as the survey prints it", "crashes/one-crash/7/linearizable")
 	}
-	if run.class, err = promise.ParseClass(parts[0]); err != nil {
+	if run.class, err = classify.ParseClass(parts[0]); err != nil {
 		return run, "", err
 	}
 	if run.seed, err = strconv.ParseUint(parts[2], 10, 64); err != nil {

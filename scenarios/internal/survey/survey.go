@@ -12,8 +12,10 @@ import (
 	"slices"
 	"time"
 
+	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/hunt"
 	"schism/scenarios/internal/promise"
 )
@@ -47,7 +49,11 @@ type Subject struct {
 func New(name string, s *harness.Scenario, usual func(string, harness.System) []*harness.Scenario) (*Subject, error) {
 	subject := &Subject{name: name, system: s.System, usual: usual}
 	// The survey is there to find the promises, so it ignores those that the test has, and their assumptions.
-	subject.system.Assumes &^= harness.WorkloadOf(&s.System).Assumes()
+	added := harness.WorkloadOf(&s.System).Assumes()
+	if s.System.Protocol.Goroutines && added&nemesis.TakesProcesses != 0 { // scenarios.Usual has left out signals, too
+		added |= nemesis.TakesCause
+	}
+	subject.system.Assumes &^= added
 	subject.system.SafetyOnly = false // which would turn off the final reads
 	refusal := fmt.Errorf("%s cannot be surveyed, since its service has no levels; give it a ready workload of "+
 		"package services, such as services.Workload{Model: \"kv\"}", name)
@@ -83,7 +89,7 @@ func (s *Subject) Survey(ctx context.Context, o Options) (*Result, error) {
 		Decide:   func(*hunt.Result[*sample]) hunt.Decision { return hunt.Continue },
 		Count:    func(r *hunt.Result[*sample]) { samples = append(samples, r.Value) },
 		Progress: o.Progress, Seeds: hunt.Seeds{First: 1, Step: 1, Count: o.Runs}}
-	for _, class := range promise.Classes() {
+	for _, class := range classify.Classes() {
 		if plan := s.plan(class, o.Runs); len(plan) > 0 {
 			h.Entries = append(h.Entries, hunt.Entry[*sample]{Subject: classRuns{class, plan}, MaxRuns: len(plan)})
 		}

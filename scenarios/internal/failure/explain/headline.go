@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -89,10 +90,8 @@ func (q *inquiry) scheduled(e *event) sim.Action {
 		if entry.Do.String() != e.action.String() {
 			continue
 		}
-		if limited, ok := entry.Do.(nemesis.Before); ok {
-			return limited.Do
-		}
-		return entry.Do
+		fault, _ := classify.Fault(entry.Do)
+		return fault
 	}
 	return e.action
 }

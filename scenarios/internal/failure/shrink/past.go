@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
@@ -89,7 +90,7 @@ func (p *past) findFaults() {
 	found := map[int]bool{}
 	hits := p.report.Hits
 	for _, f := range p.report.Applied {
-		if b, limited := f.What.(nemesis.Before); limited && f.At >= sim.Time(b.At) {
+		if _, expiry := classify.Fault(f.What); f.At >= expiry {
 			continue
 		}
 		isMissed := len(hits) > 0 && hits[0].Missed != "" && !p.keepsMissed

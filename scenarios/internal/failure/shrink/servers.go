@@ -5,6 +5,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 )
 
@@ -69,10 +70,7 @@ func (s *Shrinking) viable(c *harness.Case) bool {
 
 // permanent reports whether a recovery does not undo the fault of e.
 func permanent(e nemesis.Entry) bool {
-	do := e.Do
-	if b, ok := do.(nemesis.Before); ok {
-		do = b.Do
-	}
+	do, _ := classify.Fault(e.Do)
 	switch do.(type) {
 	case nemesis.CrashForever, nemesis.Core:
 		return true

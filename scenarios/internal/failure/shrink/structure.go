@@ -10,6 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/sim"
 )
@@ -73,12 +74,9 @@ func (s *Shrinking) atInstants() bool {
 			if f.When.Mark == nemesis.MarkTurn {
 				break
 			}
-			do := f.What.(nemesis.Fault)
-			if b, ok := do.(nemesis.Before); ok {
-				if f.At >= sim.Time(b.At) {
-					continue
-				}
-				do = b.Do
+			do, expiry := classify.Fault(f.What)
+			if f.At >= expiry {
+				continue
 			}
 			c.Schedule = append(c.Schedule, nemesis.Entry{When: sim.Trigger{After: time.Duration(f.At)}, Do: do})
 		}
@@ -90,11 +88,8 @@ func (s *Shrinking) pinStalls() bool {
 	var pinned nemesis.Schedule
 	changes := false
 	for _, e := range s.Best.Schedule {
-		do, bounded := e.Do.(nemesis.Before)
-		if !bounded {
-			do.Do = e.Do
-		}
-		g, stalls := do.Do.(nemesis.StallGoroutine)
+		do, _ := classify.Fault(e.Do)
+		g, stalls := do.(nemesis.StallGoroutine)
 		if !stalls || g.Stall.At != "" {
 			pinned = append(pinned, e)
 			continue

@@ -6,6 +6,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/sim"
 )
@@ -122,8 +123,6 @@ func (s *Shrinking) fewerUndos() bool {
 
 // kindOf returns the kind of the fault in e, such as "crash".
 func kindOf(e nemesis.Entry) string {
-	if b, ok := e.Do.(nemesis.Before); ok {
-		e.Do = b.Do
-	}
-	return harness.FaultKind(e.Do.String())
+	do, _ := classify.Fault(e.Do)
+	return harness.FaultKind(do.String())
 }
