@@ -16,7 +16,8 @@ import (
 // wide promise or a known finding can each bring that about. So the hunt plants a loss in a copy of the history of each
 // passing or known run of a ready workload, and judges that copy as it has judged the run.
 //
-// This tests the judge, and not the search: it cannot show that the faults would have provoked a loss.
+// This tests the judge, and not the search: it cannot show that the faults would have provoked a loss. A judge of the
+// user's never gets such a copy, so the hunt tests the workload's own judge in its place, and says so.
 
 // plantLoss returns the tally of the run r, which is valid or known. It returns nil unless r has a ready workload. The
 // runner of r must not have made another run since.
@@ -25,7 +26,7 @@ func plantLoss(r *Report) promise.Tally {
 	if run == nil {
 		return nil
 	}
-	t := promise.ClassTally{Class: run.Class(), Runs: 1}
+	t := promise.ClassTally{Class: run.Class(), Runs: 1, IsWrapped: run.IsWrapped}
 	owed, _ := run.Owed()
 	switch {
 	case !run.IsJudged():
@@ -35,6 +36,12 @@ func plantLoss(r *Report) promise.Tally {
 		t.Unjudged = 1
 	case owed.Level == promise.Convergent:
 		t.Unchecked = 1
+	case !run.RestsOnOwnJudge():
+		t.Untested = 1
+		if isRefuted(r) && hidesEveryLoss(r.Known, t.Class, r) { // the run itself shows that the test is blind
+			t.Untested = 0
+			countLoss(&t, r, r, owed)
+		}
 	default:
 		if planted := run.WithLoss(); planted != nil {
 			countLoss(&t, r, planted, owed)
@@ -135,12 +142,13 @@ func (r *HuntReport) plantedLosses() *Result {
 		if len(systems) > 1 {
 			prefix = s.name + ": "
 		}
-		var counts []string
-		for _, c := range s.sum.Losses {
-			counts = append(counts, fmt.Sprintf("%d of %d with %s", c.Shown, c.Runs, c.Class))
+		if figure := s.lossFigure(); figure != "" {
+			res.Figures = append(res.Figures, prefix+figure)
 		}
-		res.Figures = append(res.Figures,
-			prefix+"runs in which a lost update would have shown: "+strings.Join(counts, ", "))
+		if s.hasUserJudge() {
+			res.NotTested = append(res.NotTested,
+				prefix+"whether your own Judge reports a lost update: it only gets histories that have happened")
+		}
 		for _, text := range s.lossNotices() {
 			res.Notices = append(res.Notices, prefix+text)
 		}
@@ -149,6 +157,28 @@ func (r *HuntReport) plantedLosses() *Result {
 		}
 	}
 	return res
+}
+
+// hasUserJudge reports whether the user has wrapped or replaced the judge of the workload.
+func (s *systemRuns) hasUserJudge() bool {
+	return slices.ContainsFunc(s.sum.Losses, func(c promise.ClassTally) bool { return c.IsWrapped })
+}
+
+// lossFigure returns the line that counts the runs which would have shown a loss, or "" if no run was tested.
+func (s *systemRuns) lossFigure() string {
+	var counts []string
+	for _, c := range s.sum.Losses {
+		if tested := c.Runs - c.Untested; tested > 0 {
+			counts = append(counts, fmt.Sprintf("%d of %d with %s", c.Shown, tested, c.Class))
+		}
+	}
+	switch {
+	case counts == nil:
+		return ""
+	case s.hasUserJudge():
+		return "runs in which the workload's own judge would have shown a lost update: " + strings.Join(counts, ", ")
+	}
+	return "runs in which a lost update would have shown: " + strings.Join(counts, ", ")
 }
 
 // lossNotices returns a sentence for each reason why fewer than half of the runs of a class would have shown a loss.
@@ -175,18 +205,19 @@ func (s *systemRuns) lossNotices() (notices []string) {
 // lossReason returns the main reason why the runs of c would rarely have shown a loss, or "" if they would.
 func lossReason(c promise.ClassTally) string {
 	const rarely = "most runs would not have shown a lost update, since "
-	unexposed := c.Runs - c.Shown - c.Excused - c.Unchecked - c.Accepted - c.Undecided - c.Hidden - c.Unjudged
+	tested := c.Runs - c.Untested
+	unexposed := tested - c.Shown - c.Excused - c.Unchecked - c.Accepted - c.Undecided - c.Hidden - c.Unjudged
 	switch most := max(unexposed, c.Accepted, c.Undecided, c.Hidden, c.Unjudged); {
 	case c.Unchecked > 0:
 		return "lost updates are not checked at the level convergent"
-	case 2*(c.Shown+c.Excused) >= c.Runs:
+	case 2*(c.Shown+c.Excused) >= tested:
 		return ""
 	case most == unexposed && c.Class >= promise.Crashes:
 		return rarely + "no update from before their last crash was read after it"
 	case most == unexposed:
 		return rarely + "no update of theirs was acknowledged and then read"
 	case most == c.Accepted:
-		return rarely + "the level or the judge accepts it"
+		return rarely + "the level accepts it"
 	case most == c.Undecided:
 		return "it is not known whether most runs would have shown a lost update, since the judge could not decide that"
 	case most == c.Hidden:

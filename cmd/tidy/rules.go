@@ -172,7 +172,7 @@ var exceptions = []exception{
 	{"sim/step.go", ruleImport, "runtime", "the functions of a panic name the violation; no addresses"},
 	{"sim/time.go", ruleFloat, "float64", "Ratio.String prints a percentage; it decides nothing"},
 	{"checker/model/*", rulePointerText, "(reflect.Value).Pointer", "compares two functions; prints nothing"},
-	{"scenarios/services/services.go", rulePointerText, "(reflect.Value).Pointer", "compares two functions"},
+	{"scenarios/services/bind.go", rulePointerText, "(reflect.Value).Pointer", "recognises the judge of a workload"},
 
 	{"sim/simtest/golden.go", ruleImport, "os", "golden files are read and written by tests, not by runs"},
 	{"sim/simtest/golden.go", ruleImport, "path/filepath", "golden files are read and written by tests, not by runs"},

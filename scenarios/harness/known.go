@@ -40,6 +40,8 @@ type KnownFinding struct {
 	Marks, NodeMarks []string
 	Within           time.Duration
 	// If, if not nil, is a further condition, for evidence of the cause that the other fields cannot express.
+	// A hunt also calls it with the violations of the losses that it plants in copies of histories, to find out whether
+	// the finding would hide them. So it must only return its answer, and not, for example, fail the test.
 	If func(r *Report, v *sim.Violation) bool `json:"-"`
 	// Reason names the bug in reports, for instance by the address of its issue. It is required.
 	Reason string

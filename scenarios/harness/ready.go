@@ -75,9 +75,12 @@ func unwrapFault(a sim.Action) sim.Action {
 // isReady reports whether the service of the run is a ready workload.
 func (r *Run) isReady() bool { return r.promises != nil && r.promises.Workload != nil }
 
-// checkReady panics if the service w has promises that would have no effect in the run.
-func (r *Run) checkReady(w *promise.Workload) {
-	if w != nil && w.IsStated && !r.isReady() {
+// checkReady records whether the judge, which the setup of the run has left, is that of the ready workload. It panics
+// if the service w has promises that would have no effect in the run.
+func (r *Run) checkReady(w *promise.Workload, judge promise.Judge) {
+	if r.isReady() {
+		r.promises.IsWrapped = !promise.IsSameFunc(judge, r.promises.OwnJudge)
+	} else if w != nil && w.IsStated {
 		panic("harness: Workload.Promises needs the Setup of the ready service; call it from your own Setup")
 	}
 }
@@ -136,13 +139,24 @@ func (r *ReadyRun) Judge(history []sim.Op) []checker.Report {
 	return r.host.clients.judge(history, r.host.budget)
 }
 
+// RestsOnOwnJudge reports whether the judge of the workload can stand in for that of the service, which must not get a
+// planted loss. That is so if they are the same, or have given the same verdict on the history of the run.
+func (r *ReadyRun) RestsOnOwnJudge() bool {
+	if !r.IsWrapped {
+		return true
+	}
+	own := r.OwnJudge(r.History(), r.host.budget)[0]
+	return slices.ContainsFunc(r.report.Judgements, func(j Judgement) bool {
+		return j.Check == own.Check && j.Verdict == own.Verdict
+	})
+}
+
 // WithLoss returns the report that the run would have after promise.Outages.PlantLoss, or nil if the run has exposed no
-// update. The judge, the promises and the known findings apply as they do to the run itself; other checks are left out.
+// update. The workload's own judge, the promises and the known findings apply; other checks are left out.
 func (r *ReadyRun) WithLoss() *Report {
 	history := r.History()
-	// An excerpt will not do for a judge of the user's, nor for a known finding, which may match another violation in
-	// the rest of the history.
-	if !r.IsWrapped && len(r.report.Scenario.Known) == 0 {
+	// An excerpt will not do for a known finding, which may match another violation in the rest of the history.
+	if len(r.report.Scenario.Known) == 0 {
 		if excerpt := r.PlantLossInExcerpt(history); excerpt != nil {
 			if report := r.rejudge(excerpt); report.Verdict == checker.Invalid {
 				return report
@@ -156,7 +170,7 @@ func (r *ReadyRun) WithLoss() *Report {
 	return r.rejudge(planted)
 }
 
-// rejudge returns the report that the run would have if the judge of its service had got another history.
+// rejudge returns the report that the run would have if the judge of its workload had got another history.
 func (r *ReadyRun) rejudge(history []sim.Op) *Report {
 	other := *r.report
 	result := *other.Result
@@ -167,7 +181,7 @@ func (r *ReadyRun) rejudge(history []sim.Op) *Report {
 	other.Notices = slices.Clone(other.Notices)
 	var all []Judgement
 	r.IsTrying = true
-	for _, report := range r.host.clients.judge(history, r.Workload.BudgetForLoss(r.host.budget, history)) {
+	for _, report := range r.OwnJudge(history, r.Workload.BudgetForLoss(r.host.budget, history)) {
 		all = append(all, Judgement{cmp.Or(report.Title, report.Check), report})
 	}
 	other.conclude(all)

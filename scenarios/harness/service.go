@@ -62,7 +62,7 @@ type ServiceOf[I, O any] struct {
 	// that Op draws; an empty list means none.
 	Probes []I
 	// Judge returns reports on the history of a finished run, the most important first. budget bounds each search. If
-	// Judge is nil, the harness checks only that operations are answered.
+	// Judge is nil, the harness checks only that operations are answered. It only gets histories that have happened.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
 
 	// These fields are for the ready client. It sends a [Request] to the server that the call names. If there is no
@@ -130,7 +130,7 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 	if y.Setup != nil {
 		y.Setup(r, &y)
 	}
-	r.checkReady(y.Ready)
+	r.checkReady(y.Ready, y.Judge)
 	r.model = y.Model
 	r.hasFinalReads = y.Final.Reads != nil
 	r.hasOrdinaryReads = y.Final.Ordinary != nil

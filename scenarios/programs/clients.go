@@ -3,7 +3,6 @@ package programs
 import (
 	"errors"
 
-	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/node"
@@ -70,14 +69,8 @@ func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *nod
 
 // over returns the service of the run r with clients that use a transport.
 func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
-	judge := y.Judge
 	if r.Comparison != nil {
-		y.Judge = func(history []sim.Op, budget checker.Budget) (reports []checker.Report) {
-			if judge != nil {
-				reports = judge(history, budget)
-			}
-			return append(reports, r.Comparison.Reports()...)
-		}
+		y.Setup = withComparison(y.Setup, r.Comparison)
 	}
 	y.Client = func(id sim.NodeID, servers []sim.NodeID, s harness.Script[harness.Call[I], I, O]) sim.Machine {
 		return node.NewClient(y.DefaultClient(id, servers, s), y.ReadOnly, transport(id))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/checker/model"
+	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 	"schism/sim"
@@ -100,4 +101,16 @@ func (l *localRead) state(reply string, outcome sim.Outcome) (string, bool) {
 	}
 	out, err := request.FromBody(request.Single, model.Request{}, []byte(reply), l.path)
 	return out.Value, err == nil && (out.Value != "" || l.hasKey())
+}
+
+// withComparison returns a ServiceOf.Setup that calls setUp, which may be nil, and then adds the reports of c to those
+// of the judge. If the judge were wrapped before the setup, a built-in workload would take it for one of the user's.
+func withComparison[I, O any](setUp func(*harness.Run, *harness.ServiceOf[I, O]),
+	c *node.Comparison) func(*harness.Run, *harness.ServiceOf[I, O]) {
+	return func(r *harness.Run, y *harness.ServiceOf[I, O]) {
+		if setUp != nil {
+			setUp(r, y)
+		}
+		y.Judge = harness.PromisesOf(r).AddReports(y.Judge, c.Reports)
+	}
 }

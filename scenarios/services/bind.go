@@ -1,6 +1,7 @@
 package services
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,8 +19,9 @@ import (
 //	ready := service.Judge
 //	service.Judge = func(h []sim.Op, b checker.Budget) []checker.Report { return append(ready(h, b), mine(h)) }
 //
-// So the setup of a run replaces a judge that is not wrapped by one for that run. A wrapped one is called as it is,
-// while currentRun holds the run for the inner judge. The same goes for FinalReads.Settled.
+// So the setup of a run replaces the judge of a workload by one for that run, also if the user has taken it from
+// another workload. A judge of the user's is called as it is, while currentRun holds the run for the inner judge. The
+// same goes for FinalReads.Settled.
 
 // currentRun passes a run through the wrappers of the user. All runs of a service share it.
 type currentRun struct {
@@ -48,7 +50,49 @@ func (c *currentRun) during(run *promise.Run, f func()) {
 
 // judge implements ServiceOf.Judge.
 func (s *service) judge(history []sim.Op, budget checker.Budget) []checker.Report {
+	if len(history) == 1 {
+		if q, isQuery := history[0].Input.(*ownerQuery); isQuery {
+			q.owner = s
+			return nil
+		}
+	}
 	return s.judgeRun(s.judged.run.Load(), history, budget)
+}
+
+// ownerQuery is the input of the only operation in a history with which ownerOf asks a judge for its service.
+type ownerQuery struct{ owner *service }
+
+// ownerOf returns the service whose ServiceOf.Judge is `judge`, or nil if that is a function of the user's. The judges
+// of all services share their code, so it can recognise them, and never calls a function of the user's.
+func (s *service) ownerOf(judge promise.Judge) *service {
+	var q ownerQuery
+	if reflect.ValueOf(judge).Pointer() == reflect.ValueOf(s.given.Judge).Pointer() {
+		judge([]sim.Op{{Input: &q}}, 0)
+	}
+	return q.owner
+}
+
+// judgeFor returns the judge of s for a run, which applies the promises of s to the faults of that run. The run belongs
+// to another service if the user has lent the judge to that one.
+func (s *service) judgeFor(run *promise.Run) promise.Judge {
+	return func(history []sim.Op, budget checker.Budget) []checker.Report {
+		if !needsRun(run) {
+			return s.judgeRun(nil, history, budget)
+		}
+		own := *run
+		own.Workload = s.ready
+		reports := s.judgeRun(&own, history, budget)
+		run.Check = own.Check
+		return reports
+	}
+}
+
+// withoutForeign returns a copy of the history without the operations that the model lacks, which a user has added.
+func (s *service) withoutForeign(history []sim.Op) []sim.Op {
+	return slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool {
+		in, _ := op.Input.(model.Request)
+		return !slices.Contains(s.operations, in.Do)
+	})
 }
 
 // hasConverged implements FinalReads.Settled.
@@ -59,29 +103,17 @@ func (s *service) hasConverged(history []sim.Op) bool {
 // bind makes y, the copy of the service for one run, follow the promises of that run.
 func (s *service) bind(run *promise.Run, y *harness.ServiceOf[model.Request, model.Reply]) {
 	run.Workload = s.ready
-	run.IsTimed = run.IsSurvey || slices.ContainsFunc(s.ready.Promises, hasWindow)
+	run.IsTimed = run.IsSurvey || s.hasWindow()
 	if first, level := s.firstLevel(), run.Expected().Level; level != first {
 		y.Final.Ordinary = s.final(level).Ordinary
 		if y.Model == s.modelAt(first) {
 			y.Model = s.modelAt(level)
 		}
 	}
-	run.IsWrapped = !isSameMethod(y.Judge, s.judge)
-	switch judge := y.Judge; {
-	case judge == nil:
-	case needsRun(run) && !run.IsWrapped:
-		y.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
-			return s.judgeRun(run, history, budget)
-		}
-	default:
-		y.Judge = func(history []sim.Op, budget checker.Budget) (reports []checker.Report) {
-			s.judged.during(run, func() { reports = judge(history, budget) })
-			return reports
-		}
-	}
+	s.bindJudge(run, y)
 	switch settled := y.Final.Settled; {
 	case settled == nil:
-	case needsRun(run) && isSameMethod(settled, s.hasConverged):
+	case needsRun(run) && promise.IsSameFunc(settled, s.given.Final.Settled):
 		y.Final.Settled = func(history []sim.Op) bool { return s.isSettled(run, history) }
 	default:
 		y.Final.Settled = func(history []sim.Op) (isSettled bool) {
@@ -91,4 +123,27 @@ func (s *service) bind(run *promise.Run, y *harness.ServiceOf[model.Request, mod
 	}
 }
 
-func hasWindow(p promise.Promise) bool { return p.MayLose > 0 }
+// bindJudge is the part of bind that passes the run to y.Judge.
+func (s *service) bindJudge(run *promise.Run, y *harness.ServiceOf[model.Request, model.Reply]) {
+	judge := y.Judge
+	if owner := s.ownerOf(judge); owner != nil {
+		run.IsTimed = run.IsTimed || owner.hasWindow()
+		run.OwnJudge = owner.judgeFor(run)
+		y.Judge = run.OwnJudge
+		return
+	}
+	run.OwnJudge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+		return s.judgeFor(run)(s.withoutForeign(history), budget)
+	}
+	if judge != nil {
+		y.Judge = func(history []sim.Op, budget checker.Budget) (reports []checker.Report) {
+			s.judged.during(run, func() { reports = judge(history, budget) })
+			return reports
+		}
+	}
+}
+
+// hasWindow reports whether a promise of s has MayLose or DirtyReads.
+func (s *service) hasWindow() bool {
+	return slices.ContainsFunc(s.ready.Promises, func(p promise.Promise) bool { return p.MayLose > 0 })
+}

@@ -53,17 +53,16 @@ func TestPlantedLossShowsInEveryModel(t *testing.T) {
 	}
 }
 
-// A hunt judges only an excerpt with the loss, unless the judge is wrapped.
+// A hunt judges only an excerpt with the loss, unless the test has a known finding.
 func TestExcerptShowsOnlyLossesThatWholeHistoryShows(t *testing.T) {
 	for _, w := range workloads {
 		if w.Model == "mutex" || w.Model == "queue" { // they have no reads, and so no excerpts
 			continue
 		}
 		w.PerClient = []int{8}
-		losses := func(y scenarios.System) promise.Tally {
-			return lossesOf(huntAll(t, scenarios.Table{scenario(y, "one-crash")}, 2))
-		}
-		if diff := cmp.Diff(losses(wrapped(w, variant{})), losses(system(w, variant{}))); diff != "" {
+		table := scenarios.Table{scenario(system(w, variant{}), "one-crash")}
+		whole := table.WithKnown(scenarios.KnownFinding{ID: "other", Reason: "it never matches"})
+		if diff := cmp.Diff(lossesOf(huntAll(t, whole, 2)), lossesOf(huntAll(t, table, 2))); diff != "" {
 			t.Errorf("%s: %s", name(w), diff)
 		}
 	}
@@ -169,24 +168,15 @@ func TestWeakChecksGiveNotice(t *testing.T) {
 	lenient := changed(variant{}, func(s *service) {
 		s.Judge = func([]sim.Op, checker.Budget) []checker.Report { return []checker.Report{checker.Passed("mine", 1)} }
 	})
-	undecided := changed(variant{}, func(s *service) {
-		judge := s.Judge
-		s.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
-			reports := judge(history, budget)
-			if reports[0].Verdict == checker.Invalid {
-				reports[0] = checker.NotTold(reports[0].Check, "too hard")
-			}
-			return reports
-		}
-	})
+	total := system(services.Workload{Model: "bank", Level: "total-overdraft"}, variant{})
 	rarelyWrites := changed(variant{}, func(s *service) {
 		s.Op = func(func(int) int, string) model.Request { return model.Request{Do: "read", Key: "probe"} }
 	})
 	for want, y := range map[string]scenarios.System{
 		"lost updates are not checked at the level convergent": convergent,
-		"the level or the judge accepts it":                    lenient,
+		"the level accepts it":                                 total,
+		"whether your own Judge reports a lost update":         lenient,
 		"from before their last crash was read after it":       rarelyWrites,
-		"the judge could not decide that":                      undecided,
 	} {
 		r := huntAll(t, scenarios.Table{scenario(y, "one-crash")}, 2)
 		if r.Verdict() != checker.Valid {

@@ -13,7 +13,6 @@ package services
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -108,11 +107,12 @@ func (w Workload) Service() harness.ServiceOf[model.Request, model.Reply] {
 	if err != nil {
 		panic("services: " + err.Error())
 	}
-	return harness.ServiceOf[model.Request, model.Reply]{
+	s.given = harness.ServiceOf[model.Request, model.Reply]{
 		Op: s.drawAlone, Parse: s.parse, Plainer: s.simpler,
 		ReadOnly: promise.IsRead, Probes: s.probes(), Judge: s.judge, Setup: s.setUp,
 		Final: s.final(s.firstLevel()), Model: s.modelAt(s.firstLevel()), Ready: s.ready,
 	}
+	return s.given
 }
 
 // service is a Workload with its defaults, and the description of its model.
@@ -122,6 +122,8 @@ type service struct {
 	ready *promise.Workload
 	// surveyedOperations replaces Operations in a survey, whose runs must not depend on the promises.
 	surveyedOperations []string
+	// given is the result of Workload.Service. The setup of a run compares with it to see what the user has changed.
+	given harness.ServiceOf[model.Request, model.Reply]
 	// judged holds the run whose history a wrapper of the judge is judging.
 	judged *currentRun
 }
@@ -194,7 +196,7 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	pick := func(name string, values []int) int { return harness.Vary(r, name, values[0], values[1:]...) }
 	run := harness.PromisesOf(r)
 	s.bind(run, y)
-	if isSameMethod(y.Final.Reads, drain) && harness.Revise(r, fullDrain, false, true) {
+	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Revise(r, fullDrain, false, true) {
 		y.Final.Reads = drainFully
 	}
 	d := s.newDrawer(pick("workload.keys", s.keysOf(run)), pick("workload.value-size", s.ValueSize))
@@ -203,18 +205,13 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 		surveyed.Operations = s.surveyedOperations
 		d.service = &surveyed
 	}
-	if isSameMethod(y.Op, s.drawAlone) {
+	if promise.IsSameFunc(y.Op, s.given.Op) {
 		y.Op = d.draw
 	}
 	if n := pick("workload.per-client", s.PerClient); n != defaultPerClient { // Scenario.Busy may raise the default
 		y.PerClient = cmp.Or(y.PerClient, n)
 	}
 	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
-}
-
-// isSameMethod reports whether two functions are values of the same method, so that the caller has not replaced a.
-func isSameMethod[F any](a, b F) bool {
-	return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer()
 }
 
 // parse implements ServiceOf.Parse.

@@ -3,6 +3,7 @@ package services_test
 import (
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -113,6 +114,109 @@ func TestPromisesUpToPausesKeepOnlyTheProvocationsOfMachines(t *testing.T) {
 		i := slices.IndexFunc(table, func(s *scenarios.Scenario) bool { return strings.HasSuffix(s.Name, "/swarm") })
 		if got := slices.Contains(table[i].Swarm.Kinds, nemesis.KindProvoke); got == isProgram {
 			t.Errorf("whole programs: %t, provocations: %t", isProgram, got)
+		}
+	}
+}
+
+func TestJudgeOfAnotherWorkloadIsUsed(t *testing.T) {
+	promises := []services.Promise{{UpTo: services.DiskErrors}}
+	for _, tt := range []struct {
+		promises []services.Promise
+		when     staleness
+		want     checker.Verdict
+	}{
+		{promises, always, checker.Invalid},
+		{nil, always, checker.Invalid},
+		{promises, never, checker.Valid},
+	} {
+		s := services.Workload{Level: "local-reads", Keys: []int{3}, Promises: tt.promises}.Service()
+		s.Judge = services.Workload{Level: "linearizable"}.Service().Judge
+		r := huntAll(t, withFaults(shelfSystem(s, tt.when), ""), 2)
+		if r.Verdict() != tt.want || strings.Contains(summary(r), "your own Judge") {
+			t.Errorf("%+v: %v, %s", tt, r.Verdict(), summary(r))
+		}
+	}
+}
+
+func TestJudgeOfAnotherWorkloadKeepsItsPromises(t *testing.T) {
+	strict := services.Workload{Promises: []services.Promise{{UpTo: services.DiskErrors}}}
+	y := system(strict, variant{wipes: true})
+	s := strict.Service()
+	s.Judge = mayLose("kv").Service().Judge
+	y.Service = s
+	for faults, want := range map[string]checker.Verdict{
+		"2s crash n1\n3s recover":               checker.Valid,
+		"2s pause n1\n9s crash n1\n10s recover": checker.Valid,
+		"9s crash n1\n10s recover":              checker.Invalid,
+	} {
+		if r := run(t, scripted(t, y, faults, "1s n1 write x 1.1")); r.Verdict != want {
+			t.Errorf("%q: got %v, want %v", faults, r.Verdict, want)
+		}
+	}
+}
+
+func TestOpOfAnotherWorkloadIsUsed(t *testing.T) {
+	s := services.Workload{Operations: []string{"read"}}.Service()
+	s.Op = services.Workload{Operations: []string{"write"}}.Service().Op
+	c := scenarios.DrawCase(withFaults(shelfSystem(s, never), "")[0], 1, sim.NewSeeded(1))
+	if first := c.Workload[0][0]; !strings.Contains(first, "write") {
+		t.Errorf("the first operation is %q", first)
+	}
+}
+
+func TestWrapperOfJudgeGetsOnlyHistoriesThatHappened(t *testing.T) {
+	for _, isWrappedInSetup := range []bool{false, true} {
+		for when, want := range map[staleness]checker.Verdict{never: checker.Valid, always: checker.Invalid} {
+			var violations atomic.Int64
+			wrap := func(s *service) {
+				inner := s.Judge
+				s.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+					reports := inner(history, budget)
+					if reports[0].Verdict == checker.Invalid {
+						violations.Add(1)
+					}
+					return reports
+				}
+			}
+			s := services.Workload{}.Service()
+			if setUp := s.Setup; isWrappedInSetup {
+				s.Setup = func(r *scenarios.Run, s *service) {
+					setUp(r, s)
+					wrap(s)
+				}
+			} else {
+				wrap(&s)
+			}
+			r := huntAll(t, withFaults(shelfSystem(s, when), ""), 2)
+			if r.Verdict() != want || (violations.Load() > 0) != (when == always) {
+				t.Errorf("the wrapper has seen %d violations: %s", violations.Load(), summary(r))
+			}
+			if when == never {
+				wantText(t, summary(r), "the workload's own judge would have shown a lost update: 2 of 2",
+					"whether your own Judge reports a lost update")
+			}
+		}
+	}
+}
+
+func TestReplacedJudgeIsNotTested(t *testing.T) {
+	for _, judge := range []func([]sim.Op, checker.Budget) []checker.Report{
+		nil,
+		func([]sim.Op, checker.Budget) []checker.Report { return []checker.Report{checker.Passed("mine", 1)} },
+		// This one passes the stale reads that the workload's own judge refutes.
+		func([]sim.Op, checker.Budget) []checker.Report {
+			return []checker.Report{checker.Passed(checker.Linearizability, 1)}
+		},
+	} {
+		for _, when := range []staleness{never, always} {
+			s := services.Workload{}.Service()
+			s.Judge = judge
+			r := huntAll(t, withFaults(shelfSystem(s, when), ""), 1)
+			agrees := judge != nil && judge(nil, 0)[0].Check == checker.Linearizability && when == never
+			if strings.Contains(summary(r), "would have shown") != agrees {
+				t.Error(summary(r))
+			}
+			wantText(t, summary(r), "whether your own Judge reports a lost update")
 		}
 	}
 }

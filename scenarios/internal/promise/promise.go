@@ -124,7 +124,10 @@ type Run struct {
 	// IsTrying is set while only the verdict on a history is needed, and no reason.
 	IsTrying bool
 
-	// IsWrapped is set if the user has wrapped or replaced the judge of the workload.
+	// OwnJudge is the judge of the workload for this run. Only it may get a history that has not happened, since a
+	// judge of the user's may act on a violation, for example by failing the test.
+	OwnJudge Judge
+	// IsWrapped is set if the service has another judge than OwnJudge: the user has wrapped or replaced that one.
 	IsWrapped bool
 	// Check is the checker.Report.Check of the latest verdict of the workload's own judge. Only runs with
 	// promises and those of a survey have it. It is "" if that judge was not called, as when the user has replaced it.

@@ -28,6 +28,10 @@ type ClassTally struct {
 	BlindedBy string `json:"blinded_by,omitempty"`
 	// Unjudged counts the runs that a known finding has kept from being judged.
 	Unjudged int `json:"unjudged,omitempty"`
+	// Untested counts the runs that got no loss, since the user's judge does not rest on that of the workload.
+	Untested int `json:"untested,omitempty"`
+	// IsWrapped is set if a run had a judge of the user's, which a planted loss never reaches.
+	IsWrapped bool `json:"wrapped,omitempty"`
 }
 
 // Add returns the sum of both tallies. It may change t, and keeps no reference to other.
@@ -49,6 +53,8 @@ func (t Tally) Add(other Tally) Tally {
 		sum.Undecided += c.Undecided
 		sum.Hidden += c.Hidden
 		sum.Unjudged += c.Unjudged
+		sum.Untested += c.Untested
+		sum.IsWrapped = sum.IsWrapped || c.IsWrapped
 		sum.BlindedBy = max(sum.BlindedBy, c.BlindedBy) // any choice will do that does not depend on the order
 	}
 	return t
