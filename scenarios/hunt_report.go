@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/result"
 	"schism/sim/printable"
@@ -63,6 +64,9 @@ type HuntReport struct {
 	Unreached []string
 	// Interrupted is set if the context or the time bound ended the hunt early.
 	Interrupted bool
+	// End is the reason for which the hunt has ended. It prints as a word, such as "complete", "failure", "time-limit"
+	// or "interrupt". [MergeHunts] takes MergeOptions.Interrupted as a time limit.
+	End ending.Reason
 	// EventsPerRun has the number of events of each run.
 	EventsPerRun []float64
 	// Elections has the times without a leader, for systems with an Availability.
@@ -212,7 +216,7 @@ type MergeOptions struct {
 
 // MergeHunts returns the report of a hunt in the given scenarios from the summaries of its parts, which must not have a
 // run in common. It ignores summaries of other scenarios. The report has no real times, EventsPerRun, Coverage or Code,
-// and each Tally.Seeds is only the first seed.
+// and each Tally.Seeds is the smallest range that has the seeds of all runs.
 func MergeHunts(all []*Scenario, parts []HuntSummary, o MergeOptions) *HuntReport {
 	sums := emptySummaries(all)
 	place := places(all)
@@ -222,6 +226,33 @@ func MergeHunts(all []*Scenario, parts []HuntSummary, o MergeOptions) *HuntRepor
 		}
 	}
 	return reportOf(all, sums, o)
+}
+
+// With returns the report of the hunt r together with further hunts for its pending mutants, in the seeds that follow.
+// These hunts have no time limit. It is exported for schism's own packages only.
+func (r *HuntReport) With(further []*HuntReport) *HuntReport {
+	var all []*Scenario
+	for _, t := range r.Tallies {
+		all = append(all, t.Scenario)
+	}
+	hunts := append([]*HuntReport{r}, further...)
+	var parts []HuntSummary
+	for _, h := range hunts {
+		parts = append(parts, h.Summaries...)
+	}
+	// The option Interrupted would keep a mutant that has had all its runs from counting as missed.
+	sum := MergeHunts(all, parts, MergeOptions{ExpectMutants: true, Stopped: r.Interrupted})
+	sum.Interrupted = r.Interrupted
+	sum.End = r.End
+	sum.Code = r.Code
+	place := places(all)
+	for _, h := range hunts {
+		sum.Samples = append(sum.Samples, h.Samples...)
+		for _, t := range h.Tallies {
+			sum.Tallies[place[t.Scenario.Name]].Spent += t.Spent
+		}
+	}
+	return sum
 }
 
 // emptySummaries returns a summary without runs for each scenario.
@@ -250,6 +281,12 @@ func reportOf(all []*Scenario, sums []HuntSummary, o MergeOptions) *HuntReport {
 		r.conclude(s, &sums[i], o)
 	}
 	r.concludeSystems()
+	switch {
+	case o.Stopped && r.Violations > 0:
+		r.End = ending.Failure
+	case o.Interrupted:
+		r.End = ending.TimeLimit
+	}
 	if len(o.Findings) > 0 {
 		r.Findings = slices.Clone(o.Findings)
 	}
@@ -290,7 +327,7 @@ const MutantRuns = 200
 // conclude adds the tally of a scenario to the report, and the mutant, the marks and the faults that its runs missed.
 func (r *HuntReport) conclude(s *Scenario, sum *HuntSummary, o MergeOptions) {
 	t := sum.tally(s)
-	t.Seeds = Seeds{First: sum.FirstSeed, Last: sum.FirstSeed}
+	t.Seeds = sum.seeds()
 	t.NoVerdict = noVerdict(&t, sum)
 	r.Tallies = append(r.Tallies, t)
 	switch {

@@ -29,12 +29,9 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 	if o.Command == nil {
 		o.Command = noCommand
 	}
-	res := &Result{Verdict: r.Verdict().String(), Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
+	res := &Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
 		Figures: r.figures(), NotTested: r.notTested(&o)}
 	res.Include(r.plantedLosses())
-	if o.RequireMarks && len(r.Unreached) > 0 {
-		res.Verdict = r.Verdict().And(checker.Unknown).String()
-	}
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
 		c := &ResultCheck{Scenario: t.Scenario.Name, Runs: t.Runs, Spent: t.Spent, IsUnfinished: t.Runs == 0}
@@ -42,11 +39,7 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 			c.Spread = r.Summaries[i].spread()
 			r.addFailingRuns(c, t.Scenario, r.Summaries[i].Groups, &o)
 		}
-		switch {
-		case t.Runs == 0:
-		case t.Seeds.First == t.Seeds.Last && c.Spread.High > t.Seeds.First: // a merged tally has only its first seed
-			c.Seeds = Seeds{First: t.Seeds.First, Last: c.Spread.High}.String()
-		default:
+		if t.Runs > 0 {
 			c.Seeds = t.Seeds.String()
 		}
 		r.addProblems(c, t, &o)
@@ -57,6 +50,7 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 			res.Known = append(res.Known, fmt.Sprintf("%v (%s)", g.Best, printable.Count(g.Runs, "run")))
 		}
 	}
+	res.Verdict = res.VerdictWord()
 	return res
 }
 

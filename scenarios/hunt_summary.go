@@ -18,7 +18,10 @@ type HuntSummary struct {
 	Scenario string `json:"scenario"`
 	Runs     int    `json:"runs"`
 	// FirstSeed is the lowest seed of the runs.
-	FirstSeed  uint64        `json:"first_seed,string"`
+	FirstSeed uint64 `json:"first_seed,string"`
+	// SeedStep is the greatest common divisor of the distances between the seeds. It is 0 for a single run, and in the
+	// results of earlier releases.
+	SeedStep   uint64        `json:"seed_step,string,omitempty"`
 	Events     uint64        `json:"events"`
 	Virtual    time.Duration `json:"virtual_ns"`
 	Operations Operations    `json:"operations"`
@@ -91,9 +94,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	}
 	s.Spread = s.spread()
 	s.Spread.Add(other.spread())
-	if s.Runs == 0 || other.FirstSeed < s.FirstSeed {
-		s.FirstSeed = other.FirstSeed
-	}
+	s.addSeeds(other)
 	switch {
 	case other.Events == 0: // the process of the run has died, so its checks are not known
 	case s.Events == 0:
@@ -120,6 +121,42 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 			s.Reached = slices.Insert(s.Reached, i, m)
 		}
 	}
+}
+
+// addSeeds updates FirstSeed and SeedStep for the runs of other. It must be called before these runs are counted.
+func (s *HuntSummary) addSeeds(other *HuntSummary) {
+	if s.Runs == 0 {
+		s.FirstSeed = other.FirstSeed
+	}
+	first := min(s.FirstSeed, other.FirstSeed)
+	distance := max(s.FirstSeed, other.FirstSeed) - first
+	s.SeedStep = gcd(distance, gcd(s.seedStep(), other.seedStep()))
+	s.FirstSeed = first
+}
+
+// seedStep returns s.SeedStep, or 1 if an earlier release has not recorded it.
+func (s *HuntSummary) seedStep() uint64 {
+	if s.Runs > 1 {
+		return max(s.SeedStep, 1)
+	}
+	return 0
+}
+
+// gcd returns the greatest common divisor of a and b. That of a and 0 is a.
+func gcd(a, b uint64) uint64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
+
+// seeds returns the smallest range that has the seeds of all runs, such as 1-37/4.
+func (s *HuntSummary) seeds() Seeds {
+	seeds := Seeds{First: s.FirstSeed, Last: max(s.FirstSeed, s.spread().High)}
+	if s.SeedStep > 1 {
+		seeds.Step = s.SeedStep
+	}
+	return seeds
 }
 
 // spread returns s.Spread. The summary of a single run need not have one, since it follows from the other fields.

@@ -177,9 +177,7 @@ func (t *tableHunt) conclude(test *testing.T) {
 	}
 	res := t.result(r)
 	res.Title = test.Name()
-	if test.Failed() && res.Verdict == checker.Valid.String() { // as with a mark that no run has reached
-		res.Verdict = result.Failed.String()
-	}
+	res.HasFailedTest = test.Failed() // as with a mark that no run has reached
 	if len(t.saved) > 0 {
 		if err := SaveIndex(res, absolute(t.hunts[0].artifacts())); err != nil {
 			test.Logf("no page was kept: %v", err)

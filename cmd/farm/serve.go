@@ -99,11 +99,11 @@ func (f farm) serve(c *cobra.Command, patterns []string, o *serveOptions) error 
 		}
 		return err
 	}
-	report, err := f.print(c, conn, l, o.output)
+	result, err := f.print(c, conn, l, o.output)
 	if err != nil {
 		return err
 	}
-	return f.Exit(report)
+	return f.Exit(result)
 }
 
 // newLedger returns the ledger of the hunt that the arguments describe.

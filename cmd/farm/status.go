@@ -73,9 +73,9 @@ type statusJSON struct {
 	Hunt any `json:"hunt"`
 }
 
-// print downloads the cases of a hunt, prints its state, and returns its report. It prints the state even if a download
+// print downloads the cases of a hunt, prints its state, and returns its result. It prints the state even if a download
 // fails.
-func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o output) (*scenarios.HuntReport, error) {
+func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o output) (*scenarios.Result, error) {
 	var findings []scenarios.Finding
 	if o.asJSON {
 		var err error
@@ -100,7 +100,7 @@ func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o outp
 	} else {
 		_, err = io.WriteString(c.OutOrStdout(), state(l, cases)+result.Summary())
 	}
-	return report, cmp.Or(err, downloadErr)
+	return result, cmp.Or(err, downloadErr)
 }
 
 // result returns the result of the named hunt, with the stories of the cases that were downloaded.

@@ -25,8 +25,8 @@ type Host struct {
 	// Result returns the result of a merged report. HuntJSON returns both in the form of hunt --json.
 	Result   func(*scenarios.HuntReport) *scenarios.Result
 	HuntJSON func(*scenarios.HuntReport, *scenarios.Result) any
-	// Exit returns the error with which a subcommand sets the exit code for a report. Interrupted is the error for an
+	// Exit returns the error with which a subcommand sets the exit code for a result. Interrupted is the error for an
 	// interrupt.
-	Exit        func(*scenarios.HuntReport) error
+	Exit        func(*scenarios.Result) error
 	Interrupted error
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/scenarios"
+	"schism/scenarios/ending"
 )
 
 // ciOptions has the values of the flags of ci.
@@ -131,6 +132,7 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 		return nil, errors.New("--time 0 needs --seeds-per-scenario: nothing else ends the run")
 	}
 	g := &guard{program: p, ciOptions: o, patterns: patterns, seedless: o.perScenario == 0}
+	g.IsCI = true
 	var err error
 	if g.chosen, _, err = p.choose(patterns...); err != nil {
 		return nil, err
@@ -212,19 +214,15 @@ func runCI(c *cobra.Command, g *guard) error {
 	} else {
 		g.salvage(e)
 	}
-	g.interrupted = c.Context().Err() != nil
+	if c.Context().Err() != nil {
+		g.End = ending.Interrupt
+	}
 	g.conclude()
 	err = writeReports(files, g, c.OutOrStdout())
 	if g.died == "" {
 		err = cmp.Or(err, g.profile.save(g.code))
 	}
-	if err != nil {
-		return err
-	}
-	if code := g.exitCode(); code != exitValid {
-		return code
-	}
-	return nil
+	return cmp.Or(err, exitOf(&g.Result))
 }
 
 // check replays the corpus, runs the new seeds, and saves the failures.
@@ -239,6 +237,9 @@ func (g *guard) check(c *cobra.Command) error {
 	g.replayCorpus(ctx)
 	g.runFresh(ctx)
 	g.saveFailures(ctx)
-	g.exhausted = context.Cause(ctx) == errMemory || overMemory(g.memory)
+	if context.Cause(ctx) == errMemory || overMemory(g.memory) {
+		g.End = ending.Memory
+		g.Remarks = append(g.Remarks, fmt.Sprintf("stopped, because more than %s of memory was in use", g.memoryText))
+	}
 	return nil
 }

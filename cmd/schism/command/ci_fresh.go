@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/scenarios"
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
 
@@ -31,15 +32,17 @@ func (g *guard) addFresh(ctx context.Context, report *scenarios.HuntReport) {
 		c.Seeds = "trial run"
 		c.Runs = 1
 		g.Checks = append(g.Checks, c)
+		g.End = ending.Failure
 		return
 	}
-	further := g.huntMutants(ctx, report)
+	if report.End == ending.TimeLimit { // the caller knows better why the context has ended
+		g.End = report.End
+	}
+	if len(report.Pending) > 0 {
+		report = report.With(g.huntMutants(ctx, report))
+	}
 	fresh := report.Result(options)
-	options.RequireMarks = false // the marks of a scenario are judged by its first runs
 	for i, c := range fresh.Checks {
-		if more := further[c.Scenario]; more != nil {
-			c.Add(more.Result(options).Checks[0])
-		}
 		g.finish(ctx, c, report.Tallies[i].Scenario, slices.Contains(report.Pending, c.Scenario))
 	}
 	g.code = report.Code
@@ -59,35 +62,14 @@ func (g *guard) hunt(ctx context.Context, title string, all []*scenarios.Scenari
 	return report
 }
 
-// huntMutants hunts each pending mutant of the report in further seeds, and updates the report's counts and lists of
-// mutants. It returns the reports of these hunts by the names of their scenarios.
-func (g *guard) huntMutants(ctx context.Context, report *scenarios.HuntReport) map[string]*scenarios.HuntReport {
-	further := make(map[string]*scenarios.HuntReport)
-	pending := report.Pending
-	report.Pending = nil
-	for i, t := range report.Tallies {
-		name, runs := t.Scenario.Name, t.Runs
-		if !slices.Contains(pending, name) {
-			continue
-		}
-		if runs < scenarios.MutantRuns {
-			o := scenarios.HuntOptions{Seeds: g.seeds.After(runs, scenarios.MutantRuns-runs), Workers: g.workers,
+// huntMutants hunts each pending mutant of the report in further seeds, and returns the reports of these hunts.
+func (g *guard) huntMutants(ctx context.Context, report *scenarios.HuntReport) (further []*scenarios.HuntReport) {
+	for _, t := range report.Tallies {
+		name := t.Scenario.Name
+		if slices.Contains(report.Pending, name) && t.Runs < scenarios.MutantRuns {
+			o := scenarios.HuntOptions{Seeds: g.seeds.After(t.Runs, scenarios.MutantRuns-t.Runs), Workers: g.workers,
 				KeepGoing: true, ExpectMutants: true}
-			more := g.hunt(ctx, name, []*scenarios.Scenario{t.Scenario}, o)
-			more.Missed = nil // the first report lists it
-			further[name] = more
-			report.Mutants += more.Mutants
-			if more.Mutants > 0 { // the scenario has proved its point, even if its first runs have not
-				report.Tallies[i].Mutants = more.Mutants
-				report.Tallies[i].NoVerdict = ""
-				continue
-			}
-			runs += more.Runs
-		}
-		if runs >= scenarios.MutantRuns {
-			report.Missed = append(report.Missed, name)
-		} else {
-			report.Pending = append(report.Pending, name)
+			further = append(further, g.hunt(ctx, name, []*scenarios.Scenario{t.Scenario}, o))
 		}
 	}
 	return further

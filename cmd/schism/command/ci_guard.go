@@ -46,8 +46,6 @@ type guard struct {
 	// writing all cases.
 	shrunk int
 	saving time.Duration
-	// interrupted and exhausted are set if a signal, or a lack of memory, ended the run early.
-	interrupted, exhausted bool
 	// died describes the end of the process that made the runs, "" if it ended in order.
 	died string
 }
@@ -60,7 +58,6 @@ type (
 
 // The statuses of checks and failures, from the least to the most severe.
 const (
-	passed     = scenarios.ResultPassed
 	weakened   = scenarios.ResultWeakened
 	unfinished = scenarios.ResultUnfinished
 	unknown    = scenarios.ResultUnknown

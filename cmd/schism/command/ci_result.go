@@ -5,45 +5,9 @@ import (
 	"io"
 	"slices"
 
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
-
-// exitCode returns the exit code for the results of the run.
-func (g *guard) exitCode() exitCode {
-	worst := passed
-	if g.runs() == 0 || g.exhausted || g.died != "" {
-		worst = unknown
-	}
-	for _, c := range g.Checks {
-		worst = max(worst, c.Status())
-	}
-	switch {
-	case g.interrupted:
-		return exitInterrupted
-	case worst == failed || worst == open:
-		return exitViolation
-	case worst == stale:
-		return exitStale
-	case worst > weakened:
-		return exitUnknown
-	}
-	return exitValid
-}
-
-// outcome returns the result of the run as one word.
-func (g *guard) outcome() string {
-	switch g.exitCode() {
-	case exitValid:
-		return "valid"
-	case exitViolation:
-		return "failed"
-	case exitStale:
-		return "stale"
-	case exitInterrupted:
-		return "interrupted"
-	}
-	return "unknown"
-}
 
 // begin prints the commit and its seeds, and whether there is neither a commit nor a corpus.
 func (g *guard) begin(w io.Writer) error {
@@ -76,14 +40,6 @@ func (g *guard) plan() string {
 	return text
 }
 
-// runs returns the number of all runs, those of the saved cases included.
-func (g *guard) runs() (runs int) {
-	for _, c := range g.Checks {
-		runs += c.Runs
-	}
-	return runs
-}
-
 // caseRuns returns the number of runs that checked the saved cases. A regression case takes many runs.
 func (g *guard) caseRuns() (runs int) {
 	for _, c := range g.Checks {
@@ -100,7 +56,6 @@ func (g *guard) conclude() {
 	if g.shard.Of > 1 {
 		g.Title += " " + g.shard.String()
 	}
-	g.Verdict = g.outcome()
 	g.Commit = g.commit
 	g.Shard = g.shard.String()
 	g.Plan = g.plan()
@@ -109,19 +64,16 @@ func (g *guard) conclude() {
 		flags := []string{"--seeds", g.seeds.Begin(g.most).String(), "--keep-going"}
 		g.Again = g.again("hunt", slices.Concat(g.patterns, flags)...)
 	}
-	if g.exhausted {
-		g.Remarks = append(g.Remarks, fmt.Sprintf("stopped, because more than %s of memory was in use", g.memoryText))
-	}
 	if g.died != "" {
 		g.Remarks = append(g.Remarks, g.died)
 		return
 	}
-	if g.interrupted {
+	if g.End == ending.Interrupt {
 		g.Remarks = append(g.Remarks, stoppedEarly)
 	}
-	times := speed(g.runs(), max(g.Wall, 1).Seconds())
+	times := speed(g.Runs(), max(g.Wall, 1).Seconds())
 	if saved := g.caseRuns(); saved > 0 { // the verdict counts only the fresh runs
-		times += fmt.Sprintf(" (%d fresh, %d to check the saved cases)", g.runs()-saved, saved)
+		times += fmt.Sprintf(" (%d fresh, %d to check the saved cases)", g.Runs()-saved, saved)
 	}
 	if g.shrunk > 0 {
 		times += fmt.Sprintf("; %.1f s more to shrink %s and to save the cases", g.saving.Seconds(),

@@ -20,6 +20,9 @@ import (
 // testCommit is the hash of a commit.
 const testCommit = "710cbf4b16fe0000000000000000000000000000"
 
+// passed is the status of a check without a failure.
+const passed = scenarios.ResultPassed
+
 // guardOf returns a run of ci over scenarios that need not be in the table, without a corpus.
 func guardOf(t *testing.T, seeds int, all ...*scenarios.Scenario) *guard {
 	t.Helper()
@@ -31,6 +34,9 @@ func guardOf(t *testing.T, seeds int, all ...*scenarios.Scenario) *guard {
 	g.chosen = all
 	return g
 }
+
+// exitCode returns the exit code of the run so far.
+func (g *guard) exitCode() exitCode { return exitCode(g.ExitCode()) }
 
 // TestCIKeepsFreshFailures: a violation in a fresh run becomes a case that fails in the same way, is counted, and is
 // reported once for each ID.
@@ -77,7 +83,7 @@ func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &checked{File: "canary.txtar", Scenario: test.scenario.Name}
-		g := &guard{program: schism, Result: scenarios.Result{Checks: []*checked{c}}}
+		g := &guard{program: schism, Result: scenarios.Result{IsCI: true, Checks: []*checked{c}}}
 		g.compare(t.Context(), c, scenarios.Kept{File: c.File, Case: kept}, "again")
 		g.saveFailures(t.Context())
 		if c.Status() != test.result || g.exitCode() != test.exit {
@@ -127,7 +133,7 @@ func TestCIWithoutARunIsNoSuccess(t *testing.T) {
 	if code := g.exitCode(); code != exitUnknown {
 		t.Errorf("exit code %d", code)
 	}
-	g = &guard{Result: scenarios.Result{Checks: []*checked{{Scenario: "a", Runs: 7},
+	g = &guard{Result: scenarios.Result{IsCI: true, Checks: []*checked{{Scenario: "a", Runs: 7},
 		{Scenario: "b", IsUnfinished: true}}}}
 	if code := g.exitCode(); code != exitUnknown {
 		t.Errorf("exit code %d if one scenario was not run", code)

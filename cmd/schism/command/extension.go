@@ -20,7 +20,7 @@ func MainExtended(table scenarios.Table, extend func(extension.Host) extension.G
 		Table: table, Choose: p.chooseForHunt, Build: p.build, Command: p.again,
 		Result:      func(r *scenarios.HuntReport) *scenarios.Result { return p.resultOf(r, p.name, huntOutput{}) },
 		HuntJSON:    func(r *scenarios.HuntReport, result *scenarios.Result) any { return huntObject(r, result) },
-		Exit:        func(r *scenarios.HuntReport) error { return verdictCode(r.Verdict()) },
+		Exit:        exitOf,
 		Interrupted: exitInterrupted,
 	})
 	p.main()

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
 
@@ -94,18 +94,10 @@ func (o *huntOutput) addFlags(c *cobra.Command) {
 	o.profile.addFlag(c)
 }
 
-// verdict returns the verdict of a hunt under the flags.
-func (o huntOutput) verdict(r *scenarios.HuntReport) checker.Verdict {
-	if o.requireMarks && len(r.Unreached) > 0 {
-		return r.Verdict().And(checker.Unknown)
-	}
-	return r.Verdict()
-}
-
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
 func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput) error {
 	if e := p.supervise(c.Context(), 0); e != nil {
-		return p.endHunt(c, e, out)
+		return p.endHunt(c, chosen, e, out)
 	}
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
@@ -124,17 +116,13 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	end := p.reportHunt(c.ErrOrStderr(), "hunt", &o)
 	r := scenarios.HuntAll(c.Context(), chosen, o)
 	end()
-	aborted := r.Interrupted && c.Context().Err() != nil
-	verdict := out.verdict(r)
+	result := p.resultOf(r, "hunt", out)
 	if r.TrialError != nil {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, r.TrialError)
-		verdict = checker.Invalid
 		if !out.asJSON { // a script still gets its object
-			return verdictCode(verdict)
+			return exitOf(result)
 		}
 	}
-	result := p.resultOf(r, "hunt", out)
-	result.Verdict = verdict.String()
 	result.Plan = "seeds " + o.Seeds.String()
 	if n := o.Seeds.First; out.countLike {
 		result.Remarks = append(result.Remarks,
@@ -143,19 +131,12 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if shard != nil {
 		result.Title += " " + o.Shard.String()
 		shard.Summaries = r.Summaries
-		if aborted {
+		if r.End == ending.Interrupt {
 			shard.Aborted = shard.Indexes
 		}
 	}
-	err = cmp.Or(p.saveExamples(c.Context(), result, out.artifacts), out.write(c.OutOrStdout(), r, result, shard),
-		out.profile.save(r.Code))
-	switch {
-	case err != nil:
-		return err
-	case aborted:
-		return exitInterrupted
-	}
-	return verdictCode(verdict)
+	return cmp.Or(p.saveExamples(c.Context(), result, out.artifacts), out.write(c.OutOrStdout(), r, result, shard),
+		out.profile.save(r.Code), exitOf(result))
 }
 
 // reportHunt sets o.Progress so that the hunt reports its progress on stderr, until the returned function is called.

@@ -55,7 +55,7 @@ func huntObject(r *scenarios.HuntReport, result *scenarios.Result) *huntJSON {
 		Operations: r.Operations, Activity: r.Activity, Code: r.Code, Vacuous: vacuous,
 		Runs: r.Runs, Violations: r.Violations, MutantsFound: r.Mutants, Unknown: r.Unknown,
 		Events: r.Events, VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
-		Verdict: result.Verdict, Interrupted: r.Interrupted, First: r.First(),
+		Verdict: result.VerdictWord(), Interrupted: r.Interrupted, First: r.First(),
 		Findings:   append([]scenarios.Finding{}, r.Findings...),
 		Missed:     append([]string{}, r.Missed...),
 		Pending:    append([]string{}, r.Pending...),

@@ -35,6 +35,14 @@ func (p *program) resultOf(r *scenarios.HuntReport, subcommand string, out huntO
 	return result
 }
 
+// exitOf returns the error, and so the exit code, of a subcommand that ends with a result.
+func exitOf(result *scenarios.Result) error {
+	if code := exitCode(result.ExitCode()); code != exitValid {
+		return code
+	}
+	return nil
+}
+
 // speed returns "380 runs in 8.0 s: 48 runs/s".
 func speed(runs int, seconds float64) string {
 	return fmt.Sprintf("%s in %.1f s: %s", printable.Count(runs, "run"), seconds, rate.Text(float64(runs)/seconds))

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/checker"
 	"schism/sim/printable"
 )
 
@@ -72,16 +71,11 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	if err := out.profile.save(r.Code); err != nil && shards.Of > 0 {
 		return err
 	}
-	verdict := out.verdict(r)
-	if len(shards.Missing)+len(shards.Aborted) > 0 {
-		verdict = verdict.And(checker.Unknown)
-	}
 	if shards.Of == 0 && !out.asJSON {
 		fmt.Fprintln(w, "no verdict: all files are empty")
 		return exitUnknown
 	}
 	result := p.resultOf(r, "merge", out)
-	result.Verdict = verdict.String()
 	result.Plan = fmt.Sprintf("%d of %s, seeds %s", len(shards.Indexes), printable.Count(shards.Of, "shard"),
 		shards.Seeds)
 	remark := func(label string, indexes []int) {
@@ -94,5 +88,5 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	if !out.asJSON {
 		fmt.Fprintln(w, result.Plan)
 	}
-	return cmp.Or(p.saveExamples(ctx, result, out.artifacts), out.write(w, r, result, shards), verdictCode(verdict))
+	return cmp.Or(p.saveExamples(ctx, result, out.artifacts), out.write(w, r, result, shards), exitOf(result))
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
@@ -111,7 +112,7 @@ func compareShards(x, y *huntJSON) string {
 // shard.
 func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	if len(m.results) == 0 {
-		return &scenarios.HuntReport{}, &shardJSON{}
+		return &scenarios.HuntReport{End: ending.MissingShard}, &shardJSON{}
 	}
 	slices.SortFunc(m.results, func(a, b *huntJSON) int { return a.Shard.Indexes[0] - b.Shard.Indexes[0] })
 	sum := *m.results[0].Shard
@@ -136,7 +137,14 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	}
 	o.Stopped = o.Stopped || len(sum.Missing) > 0
 	r := scenarios.MergeHunts(m.chosen, parts, o)
-	r.Wall, r.Coverage = time.Duration(seconds*float64(time.Second)), m.coverage()
+	switch {
+	case len(sum.Missing) > 0:
+		r.End = ending.MissingShard
+	case len(sum.Aborted) > 0:
+		r.End = ending.InterruptedShard
+	}
+	r.Wall = time.Duration(seconds * float64(time.Second))
+	r.Coverage = m.coverage()
 	if m.results[0].Code != nil {
 		r.Code = new(scenarios.CodeCoverage)
 		for _, part := range m.results {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/checker"
 	"schism/checker/reference"
 	"schism/scenarios"
+	"schism/scenarios/ending"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 )
@@ -107,45 +107,50 @@ func exitSummary(e *inflight.Ending) string {
 }
 
 // endHunt prints the result of a hunt whose worker has ended, unless the worker has done so.
-func (p *program) endHunt(c *cobra.Command, e *inflight.Ending, out huntOutput) error {
+func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput) error {
 	if e.Exited {
 		return exitCode(e.Code)
 	}
-	r, text := &scenarios.HuntReport{Interrupted: true}, c.OutOrStdout()
+	result := &scenarios.Result{End: ending.Crash, Remarks: []string{exitSummary(e)}}
+	if c.Context().Err() != nil {
+		result.End = ending.Interrupt
+	}
+	lost := p.lostRuns(e)
+	for _, l := range lost {
+		result.Checks = append(result.Checks, &checked{Scenario: l.Scenario, Runs: 1, Failures: []*failure{&l.failure}})
+	}
+	text := c.OutOrStdout()
 	if out.asJSON {
 		text = c.ErrOrStderr()
 	}
-	fmt.Fprintln(text) // the worker may have left an incomplete line
-	verdict := checker.Unknown
-	result := &scenarios.Result{Remarks: []string{exitSummary(e)}}
-	for _, l := range p.lostRuns(e) {
-		result.Checks = append(result.Checks, &checked{Scenario: l.Scenario, Runs: 1, Failures: []*failure{&l.failure}})
-		found := scenarios.Finding{Scenario: l.Scenario, Seed: l.Seed, ID: l.failure.ID}
-		r.Runs++
-		if l.failure.Status == failed {
-			r.Violations++
-			verdict = checker.Invalid
-		} else {
-			r.Unknown++
-			found.ID = harness.UnknownID
-		}
-		r.Findings = append(r.Findings, found)
-	}
-	result.Verdict = verdict.String()
-	fmt.Fprint(text, result.Text())
+	fmt.Fprint(text, "\n", result.Text()) // the worker may have left an incomplete line
 	if out.asJSON {
-		if err := json.NewEncoder(c.OutOrStdout()).Encode(huntObject(r, result)); err != nil {
+		if err := json.NewEncoder(c.OutOrStdout()).Encode(huntObject(reportOfLost(chosen, lost), result)); err != nil {
 			return err
 		}
 	}
-	if c.Context().Err() != nil {
-		return exitInterrupted
+	return exitOf(result)
+}
+
+// reportOfLost adds up the runs that a dead worker has left behind, like the parts of any other hunt.
+func reportOfLost(chosen []*scenarios.Scenario, lost []lostRun) *scenarios.HuntReport {
+	o := scenarios.MergeOptions{Interrupted: true}
+	var parts []scenarios.HuntSummary
+	for _, l := range lost {
+		found := scenarios.Finding{Scenario: l.Scenario, Seed: l.Seed, ID: l.failure.ID}
+		if l.failure.Status != failed {
+			found.ID = harness.UnknownID
+		}
+		o.Findings = append(o.Findings, found)
+		parts = append(parts, scenarios.HuntSummary{Scenario: l.Scenario, Runs: 1, FirstSeed: l.Seed,
+			Groups: []scenarios.FindingGroup{{Best: found, Runs: 1}}})
 	}
-	return verdictCode(verdict)
+	return scenarios.MergeHunts(chosen, parts, o)
 }
 
 // salvage fills g with the results of a worker that has died. Cases and scenarios without a failure are not finished.
 func (g *guard) salvage(e *inflight.Ending) {
+	g.End = ending.Crash
 	g.died = exitSummary(e)
 	for _, s := range g.chosen {
 		g.Checks = append(g.Checks, &checked{Scenario: s.Name, IsUnfinished: true})

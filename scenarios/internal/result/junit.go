@@ -79,7 +79,7 @@ func (r *Result) JUnit() string {
 		shard = " (shard " + r.Shard + ")"
 	}
 	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(r.Wall.Seconds()), Properties: []junitProperty{
-		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.Verdict}, {"summary", r.Sentence()}},
+		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.VerdictWord()}, {"summary", r.Sentence()}},
 		Notes: printable.Text(r.Notes() + r.Gaps())}
 	for _, check := range r.Checks {
 		c := junitCaseOf(check)

@@ -88,7 +88,7 @@ func checkJUnit(t *testing.T, report io.Reader) map[string]int {
 // manyFailures returns a result with a scenario for each status, and n more that are unknown. Each failure has the
 // text, and an ID of its own.
 func manyFailures(n int, text string) *Result {
-	r := &Result{Verdict: "failed", Wall: 7 * time.Second, Notices: []string{"a notice"}}
+	r := &Result{IsCI: true, Wall: 7 * time.Second, Notices: []string{"a notice"}}
 	add := func(name string, status Status) {
 		c := &Check{Scenario: name, Runs: 1, IsUnfinished: status == Unfinished}
 		if status != Passed && status != Unfinished {
@@ -140,7 +140,7 @@ func TestUsersTextStaysText(t *testing.T) {
 		f := shrunkTo(violation(Kind{evil, evil, evil}, 2, 7, 0), evil, evil, 0)
 		f.Text = evil + "\n"
 		list := []string{evil}
-		r := &Result{Title: evil, Verdict: "failed", Again: evil, Plan: evil, Remarks: list, Known: list, Notices: list,
+		r := &Result{Title: evil, IsCI: true, Again: evil, Plan: evil, Remarks: list, Known: list, Notices: list,
 			NotTested: list, Figures: list, Guarantees: &Table{evil, list, [][]string{list}, list},
 			Checks: []*Check{scenario(evil, map[uint64]Outcome{7: {Kind: f.Kind}}, f)}}
 		checkJUnit(t, strings.NewReader(r.JUnit()))

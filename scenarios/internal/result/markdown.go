@@ -13,7 +13,7 @@ import (
 // Markdown returns the result as Markdown of at most room bytes. If all of it would be larger, it has the numbers of
 // the findings and the checks that are left out. If even the verdict does not fit, it is empty.
 func (r *Result) Markdown(room int) string {
-	head := fmt.Sprintf("## schism: %s\n\n**%s**\n", r.Verdict, r.Sentence()) + bullets("", r.Remarks)
+	head := fmt.Sprintf("## schism: %s\n\n**%s**\n", r.VerdictWord(), r.Sentence()) + bullets("", r.Remarks)
 	if len(head)+leastRoom > room {
 		return ""
 	}

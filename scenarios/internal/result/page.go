@@ -39,7 +39,8 @@ func htmlf(format string, args ...any) markup {
 // links are relative, so it works wherever the directory is copied.
 func (r *Result) Page(dir string) string {
 	findings, rests := r.Findings()
-	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", r.Verdict, r.Title,
+	verdict := r.VerdictWord()
+	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
 		capitalized(r.Sentence()), listElement(r.Remarks))
 	body += section("Findings", findingsElement(findings, rests, dir))
 	if t := r.Guarantees; t != nil {
@@ -52,7 +53,7 @@ func (r *Result) Page(dir string) string {
 	body += section("Not tested", listElement(r.NotTested))
 	hash := sha256.Sum256([]byte(pageStyle))
 	allowed := markup(base64.StdEncoding.EncodeToString(hash[:]))
-	return string(r.pageStart() + htmlf(pageFrame, allowed, r.Title, r.Verdict, markup(pageStyle), body))
+	return string(r.pageStart() + htmlf(pageFrame, allowed, r.Title, verdict, markup(pageStyle), body))
 }
 
 // pageStart returns the first lines of the page, by which a later hunt with the same title recognizes it.

@@ -60,7 +60,7 @@ func failing() *Result {
 		return &Failure{Status: Unknown, Kind: Kind{ID: "out of time"},
 			Run: Run{Headline: "40 of 50 seeds were run", Command: "schism hunt"}}
 	}
-	return &Result{Title: "ci", Verdict: "failed", Commit: "710cbf4b16fe", Shard: "1/1", Wall: 5 * time.Second,
+	return &Result{Title: "ci", IsCI: true, Commit: "710cbf4b16fe", Shard: "1/1", Wall: 5 * time.Second,
 		Plan: "seeds 1-50 of each scenario", Again: "schism hunt all --seeds 1-40 --keep-going",
 		Checks: []*Check{
 			{File: "cases/old.txtar", Scenario: "store/calm", Seeds: "4", Runs: 1, Failures: []*Failure{stale}},
@@ -93,7 +93,7 @@ func renderings(r *Result) map[string]string {
 
 // TestRenderers compares each format with its golden file. The browser tests open failing.html.
 func TestRenderers(t *testing.T) {
-	clean := &Result{Title: "hunt", Verdict: "valid", Checks: []*Check{scenario("store/calm", nil)}}
+	clean := &Result{Title: "hunt", Checks: []*Check{scenario("store/calm", nil)}}
 	for name, r := range map[string]*Result{"failing": failing(), "clean": clean} {
 		for extension, got := range renderings(r) {
 			file := filepath.Join("testdata", name+extension)
@@ -134,7 +134,7 @@ func TestGuideShowsARealResult(t *testing.T) {
 	r := failing()
 	r.Checks = []*Check{r.Checks[1], r.Checks[3], r.Checks[4]}
 	r.Checks[1].Failures = r.Checks[1].Failures[1:]
-	r = &Result{Verdict: r.Verdict, Checks: r.Checks, NotTested: r.NotTested[1:]}
+	r = &Result{IsCI: true, Checks: r.Checks, NotTested: r.NotTested[1:]}
 	if want := "```\n" + r.Summary() + "```\n"; !strings.Contains(string(guide), want) {
 		t.Errorf("the guide lacks\n%s", want)
 	}
@@ -169,14 +169,14 @@ func TestPageReplacesOnlyItsOwnEarlierPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, test := range []struct {
-		title, verdict, want string
-		hasPage              bool
+		title, want     string
+		passes, hasPage bool
 	}{
-		{"ci", "failed", "index-2.html", false},
-		{"TestStore", "failed", "index-3.html", false},
-		{"ci", "valid", "index-2.html", true},
+		{"ci", "index-2.html", false, false},
+		{"TestStore", "index-3.html", false, false},
+		{"ci", "index-2.html", true, true},
 	} {
-		r := &Result{Title: test.title, Verdict: test.verdict}
+		r := &Result{Title: test.title, Checks: []*Check{scenario("store/calm", nil)}, HasFailedTest: !test.passes}
 		hasPage := r.HasPage(dir)
 		file, err := r.SavePage(dir)
 		page, _ := os.ReadFile(file)

@@ -19,6 +19,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
 
@@ -26,10 +27,17 @@ import (
 type Result struct {
 	// Title names the hunt: a subcommand or a test.
 	Title string
-	// Verdict is the word for the exit code, such as "valid" or "stale".
+	// Verdict holds the VerdictWord of the result as HuntReport.Result has made it. It remains for programs of earlier
+	// releases, and no renderer reads it.
 	Verdict string
 	// Checks lists the saved cases that were replayed, and then the scenarios.
 	Checks []*Check
+	// End is the reason for which the hunt has ended.
+	End ending.Reason
+	// IsCI is set for the subcommand ci. It owes each check all its runs, and has its own words for verdicts.
+	IsCI bool
+	// HasFailedTest is set if the Go test that has made the hunt has failed, perhaps for a reason that no check shows.
+	HasFailedTest bool
 	// Remarks qualify the verdict: "stopped before the end".
 	Remarks []string
 	// Guarantees is nil unless the hunt has examined which guarantees hold.

@@ -4,8 +4,83 @@ import (
 	"fmt"
 	"strings"
 
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
+
+// The exit codes of the subcommands that hunt. They never change.
+const (
+	exitValid       = 0
+	exitViolation   = 1
+	exitUnknown     = 3
+	exitStale       = 4
+	exitInterrupted = 130
+)
+
+// status returns the most severe status that counts for the verdict. A hunt without runs proves nothing, and neither
+// does one that has ended prematurely. A violation stands, however the hunt has ended.
+func (r *Result) status() Status {
+	worst := Passed
+	if r.Runs() == 0 || r.End.IsPremature() {
+		worst = Unknown
+	}
+	for _, c := range r.Checks {
+		// A hunt with a time limit may not get to every scenario. It lists those under "not tested", and passes.
+		if status := c.Status(); status != Unfinished || r.IsCI {
+			worst = max(worst, status)
+		}
+	}
+	return worst
+}
+
+// Runs returns the number of all runs, those of the saved cases included.
+func (r *Result) Runs() (runs int) {
+	for _, c := range r.Checks {
+		runs += c.Runs
+	}
+	return runs
+}
+
+// ExitCode returns the exit code of the subcommand that has the result r.
+func (r *Result) ExitCode() int {
+	if r.End == ending.Interrupt {
+		return exitInterrupted
+	}
+	return r.codeOfChecks()
+}
+
+// codeOfChecks returns the exit code that r has unless it was interrupted.
+func (r *Result) codeOfChecks() int {
+	switch r.status() {
+	case Failed, Open:
+		return exitViolation
+	case Stale:
+		return exitStale
+	case Unknown, Unfinished:
+		return exitUnknown
+	}
+	return exitValid
+}
+
+// VerdictWord returns the verdict as one word: "valid", "unknown" or "invalid". The subcommand ci calls the last of
+// these "failed", and also has the words "stale" and "interrupted".
+func (r *Result) VerdictWord() string {
+	switch code := r.codeOfChecks(); {
+	case r.IsCI && r.End == ending.Interrupt:
+		return "interrupted"
+	case code == exitViolation && r.IsCI:
+		return "failed"
+	case code == exitViolation:
+		return "invalid"
+	case code == exitStale:
+		return "stale"
+	case code == exitUnknown:
+		return "unknown"
+	case r.HasFailedTest:
+		return "failed"
+	}
+	return "valid"
+}
 
 // Sentence returns the verdict in one sentence: "3 findings in 110 of 380 runs; 1 saved case has regressed: failed".
 func (r *Result) Sentence() string {
@@ -49,7 +124,7 @@ func (r *Result) Sentence() string {
 	if cases[Unknown] > 0 { // one of these may be a whole directory, so they are not counted
 		clauses = append(clauses, "not every saved case has a verdict")
 	}
-	return strings.Join(clauses, "; ") + ": " + r.Verdict
+	return strings.Join(clauses, "; ") + ": " + r.VerdictWord()
 }
 
 // violations returns the clause on the violations in the runs of the scenarios.

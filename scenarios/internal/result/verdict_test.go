@@ -1,0 +1,78 @@
+package result
+
+import (
+	"testing"
+
+	"schism/scenarios/ending"
+)
+
+// checkWith returns a scenario of one run that has the given status.
+func checkWith(status Status) *Check {
+	c := &Check{Scenario: status.String(), Runs: 1, IsUnfinished: status == Unfinished}
+	if status != Passed && status != Unfinished {
+		c.Fail(Failure{Status: status, Kind: Kind{ID: "problem"}})
+	}
+	return c
+}
+
+// verdict is the word and the exit code of a result.
+type verdict struct {
+	word string
+	code int
+}
+
+// verdicts lists the verdicts of hunt and of ci for the statuses of their checks and the reason of their end.
+var verdicts = []struct {
+	statuses []Status
+	end      ending.Reason
+	hunt, ci verdict
+}{
+	{nil, ending.Complete, verdict{"unknown", 3}, verdict{"unknown", 3}},
+	{[]Status{Passed}, ending.Complete, verdict{"valid", 0}, verdict{"valid", 0}},
+	{[]Status{Passed, Weakened}, ending.Complete, verdict{"valid", 0}, verdict{"valid", 0}},
+	{[]Status{Passed, Unknown}, ending.Complete, verdict{"unknown", 3}, verdict{"unknown", 3}},
+	{[]Status{Stale, Unknown}, ending.Complete, verdict{"stale", 4}, verdict{"stale", 4}},
+	{[]Status{Stale, Open}, ending.Complete, verdict{"invalid", 1}, verdict{"failed", 1}},
+	{[]Status{Failed, Stale, Unknown}, ending.Complete, verdict{"invalid", 1}, verdict{"failed", 1}},
+	{[]Status{Failed, Unfinished}, ending.Failure, verdict{"invalid", 1}, verdict{"failed", 1}},
+	{[]Status{Passed}, ending.TimeLimit, verdict{"valid", 0}, verdict{"valid", 0}},
+	{[]Status{Passed, Unfinished}, ending.TimeLimit, verdict{"valid", 0}, verdict{"unknown", 3}},
+	{[]Status{Passed}, ending.Pending, verdict{"valid", 0}, verdict{"valid", 0}},
+	{[]Status{Passed}, ending.Interrupt, verdict{"unknown", 130}, verdict{"interrupted", 130}},
+	{[]Status{Failed}, ending.Interrupt, verdict{"invalid", 130}, verdict{"interrupted", 130}},
+	{[]Status{Passed}, ending.Memory, verdict{"unknown", 3}, verdict{"unknown", 3}},
+	{[]Status{Unfinished}, ending.Crash, verdict{"unknown", 3}, verdict{"unknown", 3}},
+	{[]Status{Failed}, ending.Crash, verdict{"invalid", 1}, verdict{"failed", 1}},
+	{[]Status{Passed}, ending.MissingShard, verdict{"unknown", 3}, verdict{"unknown", 3}},
+	{[]Status{Failed}, ending.MissingShard, verdict{"invalid", 1}, verdict{"failed", 1}},
+	{[]Status{Passed}, ending.InterruptedShard, verdict{"unknown", 3}, verdict{"unknown", 3}},
+}
+
+// eachVerdict calls check with each result of the table verdicts, and the verdict that it must have.
+func eachVerdict(check func(r *Result, want verdict)) {
+	for _, test := range verdicts {
+		var checks []*Check
+		for _, status := range test.statuses {
+			checks = append(checks, checkWith(status))
+		}
+		check(&Result{Title: "hunt", Checks: checks, End: test.end}, test.hunt)
+		check(&Result{Title: "ci", Checks: checks, End: test.end, IsCI: true}, test.ci)
+	}
+}
+
+func TestVerdictFollowsFromTheChecksAndTheEnd(t *testing.T) {
+	eachVerdict(func(r *Result, want verdict) {
+		if got := (verdict{r.VerdictWord(), r.ExitCode()}); got != want {
+			t.Errorf("%s with %s, ended by %s: got %v, want %v", r.Title, r.Counts(false), r.End, got, want)
+		}
+	})
+}
+
+func TestHuntOfAFailedTestIsNeverValid(t *testing.T) {
+	for status, want := range map[Status]string{Passed: "failed", Unknown: "unknown", Failed: "invalid"} {
+		r := &Result{Checks: []*Check{checkWith(status)}, HasFailedTest: true}
+		if got := r.VerdictWord(); got != want {
+			t.Errorf("%s: got %s, want %s", status, got, want)
+		}
+	}
+}
