@@ -65,6 +65,8 @@ type testHunt struct {
 	table *tableHunt
 	// complete is set once each of Seeds has been run, with the scenario's own faults and workload.
 	complete bool
+	// isOutOfTime is set if the time limit has left out some of Seeds.
+	isOutOfTime bool
 	// report returns the message about the run that has failed; it is nil while none has.
 	report func() string
 	// unrepeatable is set if the run that has failed differs from its repetition.

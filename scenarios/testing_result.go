@@ -109,6 +109,7 @@ func (t *tableHunt) merged() *HuntReport {
 		table = append(table, h.s)
 		sums = append(sums, h.sum)
 		o.Stopped = o.Stopped || !h.complete
+		o.Interrupted = o.Interrupted || h.isOutOfTime
 		if h.code != nil {
 			code = cmp.Or(code, new(CodeCoverage))
 			code.Add(h.code)

@@ -70,6 +70,7 @@ func (h *testHunt) runSeeds() {
 	switch {
 	case h.report != nil:
 	case outcome.Interrupted:
+		h.isOutOfTime = true
 		logf(h.t, "the time limit has ended the hunt after %d of %d seeds", h.sum.Runs, h.Seeds.Count())
 	default:
 		h.complete = h.CaseOf == nil

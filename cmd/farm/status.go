@@ -14,6 +14,7 @@ import (
 	"schism/cmd/farm/internal/queue"
 	"schism/cmd/internal/rate"
 	"schism/scenarios"
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
 
@@ -105,7 +106,10 @@ func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o outp
 
 // result returns the result of the named hunt, with the stories of the cases that were downloaded.
 func (f farm) result(name string, l *ledger.Ledger, report scenarios.HuntReport, cases []storedCase) *scenarios.Result {
-	report.Interrupted = false // an incomplete hunt may still be running, so it must not be printed as stopped
+	if report.Interrupted { // an incomplete hunt may still be running, so it must not be printed as stopped
+		report.End = ending.Pending
+	}
+	report.Interrupted = false
 	result := f.Result(&report)
 	result.Title = "farm " + name
 	result.Plan = fmt.Sprintf("seeds %v, build %s; %s", l.Seeds, l.Build, progress(l))

@@ -26,13 +26,24 @@ const (
 	InterruptedShard
 )
 
-// names holds the words of JSON and JUnit, which scripts read. They never change.
-var names = [...]string{Complete: "complete", Failure: "failure", TimeLimit: "time-limit", Pending: "pending",
-	Interrupt: "interrupt", Memory: "memory", Crash: "crash", MissingShard: "missing-shard",
-	InterruptedShard: "interrupted-shard"}
+// words holds the name of each reason, which scripts read and which never changes, and its text for people.
+var words = [...]struct{ name, text string }{
+	Complete:         {"complete", ""},
+	Failure:          {"failure", ""},
+	TimeLimit:        {"time-limit", "stopped by the time limit"},
+	Pending:          {"pending", "not all runs have been made"},
+	Interrupt:        {"interrupt", "stopped by an interrupt"},
+	Memory:           {"memory", "stopped for lack of memory"},
+	Crash:            {"crash", "stopped by the end of its process"},
+	MissingShard:     {"missing-shard", "not every shard has a result"},
+	InterruptedShard: {"interrupted-shard", "an interrupt has stopped a shard"},
+}
 
-// String returns the name of r, such as "time-limit".
-func (r Reason) String() string { return names[r] }
+// String returns the name of r in JSON and JUnit, such as "time-limit".
+func (r Reason) String() string { return words[r].name }
+
+// Text returns r as a clause, such as "stopped by the time limit". It returns "" if the verdict says enough.
+func (r Reason) Text() string { return words[r].text }
 
 // IsPremature reports whether the hunt has done less than its user has asked for. A time limit is no such reason, since
 // the user has set it.

@@ -239,7 +239,7 @@ func (g *guard) check(c *cobra.Command) error {
 	g.saveFailures(ctx)
 	if context.Cause(ctx) == errMemory || overMemory(g.memory) {
 		g.End = ending.Memory
-		g.Remarks = append(g.Remarks, fmt.Sprintf("stopped, because more than %s of memory was in use", g.memoryText))
+		g.Remarks = append(g.Remarks, fmt.Sprintf("more than %s of memory was in use", g.memoryText))
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ type junitReport struct {
 	Suite struct {
 		Tests    int        `xml:"tests,attr"`
 		Failures int        `xml:"failures,attr"`
+		Errors   int        `xml:"errors,attr"`
 		Cases    []struct{} `xml:"testcase"`
 	} `xml:"testsuite"`
 }

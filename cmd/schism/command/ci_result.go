@@ -5,7 +5,6 @@ import (
 	"io"
 	"slices"
 
-	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
 
@@ -56,6 +55,7 @@ func (g *guard) conclude() {
 	if g.shard.Of > 1 {
 		g.Title += " " + g.shard.String()
 	}
+	g.ForOwn = g.forOwn
 	g.Commit = g.commit
 	g.Shard = g.shard.String()
 	g.Plan = g.plan()
@@ -67,9 +67,6 @@ func (g *guard) conclude() {
 	if g.died != "" {
 		g.Remarks = append(g.Remarks, g.died)
 		return
-	}
-	if g.End == ending.Interrupt {
-		g.Remarks = append(g.Remarks, stoppedEarly)
 	}
 	times := speed(g.Runs(), max(g.Wall, 1).Seconds())
 	if saved := g.caseRuns(); saved > 0 { // the verdict counts only the fresh runs

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -126,6 +127,19 @@ func TestCIFoundMutantsAreFinished(t *testing.T) {
 	}
 }
 
+// TestJUnitIsGreenOnlyIfCIPasses: a time limit that leaves a scenario without a run denies the verdict, although no
+// check has failed.
+func TestJUnitIsGreenOnlyIfCIPasses(t *testing.T) {
+	junit := filepath.Join(t.TempDir(), "junit.xml")
+	for flag, want := range map[string]exitCode{"--seeds-per-scenario=1": exitValid, "--time=1ns": exitUnknown} {
+		args := []string{"ci", "raft/kv/calm", "zab/zk/calm", "--corpus=", "--workers=1", "--junit", junit, flag}
+		code := exitCode(schism.run(args, io.Discard, io.Discard))
+		if s := readJUnit(t, junit).Suite; code != want || (s.Failures+s.Errors == 0) != (want == exitValid) {
+			t.Errorf("%s: exit code %d with the report\n%s", flag, code, read(t, junit))
+		}
+	}
+}
+
 // TestCIWithoutARunIsNoSuccess: ci succeeds only if every scenario had a run.
 func TestCIWithoutARunIsNoSuccess(t *testing.T) {
 	g := guardOf(t, 1)
@@ -196,12 +210,12 @@ func TestCIInterrupted(t *testing.T) {
 		t.Errorf("exit code %d, want %d; on stderr %q", code, exitInterrupted, &stderr)
 	}
 	text := stdout.String()
-	if !strings.Contains(text, "stopped before the end\n") || strings.Contains(text, "not found") ||
-		strings.Contains(text, "out of time") {
+	if !strings.Contains(text, "; stopped by an interrupt: interrupted\n") ||
+		strings.Contains(text, "not found") || strings.Contains(text, "out of time") {
 		t.Errorf("got %q", &stdout)
 	}
-	if s := readJUnit(t, junit).Suite; s.Tests != len(s.Cases) || s.Tests < 10 || s.Failures > 0 {
-		t.Errorf("%d tests, %d failures", s.Tests, s.Failures)
+	if s := readJUnit(t, junit).Suite; s.Tests != len(s.Cases) || s.Tests < 10 || s.Failures > 0 || s.Errors != 1 {
+		t.Errorf("%d tests, %d failures, %d errors", s.Tests, s.Failures, s.Errors)
 	}
 	if !strings.HasPrefix(read(t, summary), "## schism: interrupted\n") {
 		t.Errorf("got %q", read(t, summary))

@@ -95,8 +95,9 @@ func TestHuntInterrupted(t *testing.T) {
 	}
 	surviveInterrupts()
 	for _, test := range []struct{ flag, want string }{
-		{"--keep-going", "stopped before the end\n"},
-		{"--json", `"interrupted":true`},
+		{"--keep-going", "; stopped by an interrupt: unknown\n"},
+		{"--json", `"verdict":"unknown","interrupted":true`},
+		{"--json", `"end":"interrupt"`},
 	} {
 		var stdout, stderr bytes.Buffer
 		done := make(chan int)

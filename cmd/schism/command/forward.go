@@ -232,17 +232,21 @@ func (p *program) foreignCases(files []string) (foreign error) {
 }
 
 // remindOfOwnScenarios prints a note if a subcommand is about to take built-in scenarios in a project with its own. A
-// bare "schism ci" would otherwise pass there without a run of the user's code.
+// bare "schism ci" passes there without a run of the user's code, so the result of a hunt repeats the note.
 func (p *program) remindOfOwnScenarios(c *cobra.Command, operands []string) {
-	if !acceptsPatterns(c) || isWorker() || c.Name() == "survey" { // no built-in system can be surveyed
+	if !acceptsPatterns(c) || c.Name() == "survey" { // no built-in system can be surveyed
 		return
 	}
 	if _, err := p.search(operands); err != nil {
 		return
 	}
-	if dirs := entrypoint.Near("."); len(dirs) > 0 {
-		fmt.Fprintf(c.ErrOrStderr(), "%s: these are the built-in scenarios; for your own, run: %s\n", p.name,
-			p.again(c.Name(), relativePath(".", dirs[0])))
+	dirs := entrypoint.Near(".")
+	if len(dirs) == 0 {
+		return
+	}
+	p.forOwn = p.again(c.Name(), relativePath(".", dirs[0]))
+	if !isWorker() { // its supervisor has printed the note
+		fmt.Fprintf(c.ErrOrStderr(), "%s: these are the built-in scenarios; for your own, run: %s\n", p.name, p.forOwn)
 	}
 }
 

@@ -38,6 +38,8 @@ type huntJSON struct {
 	Slow        []scenarios.ObligationTally `json:"slow"`
 	// Best holds the shortest run of each violation.
 	Best []scenarios.FindingGroup `json:"best"`
+	// End is the reason for which the hunt has ended.
+	End string `json:"end"`
 	// Result is the JSON form of the result. New lists belong there, and need no field of their own.
 	Result json.RawMessage `json:"result,omitempty"`
 	Shard  *shardJSON      `json:"shard,omitempty"`
@@ -55,7 +57,7 @@ func huntObject(r *scenarios.HuntReport, result *scenarios.Result) *huntJSON {
 		Operations: r.Operations, Activity: r.Activity, Code: r.Code, Vacuous: vacuous,
 		Runs: r.Runs, Violations: r.Violations, MutantsFound: r.Mutants, Unknown: r.Unknown,
 		Events: r.Events, VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
-		Verdict: result.VerdictWord(), Interrupted: r.Interrupted, First: r.First(),
+		Verdict: result.VerdictWord(), Interrupted: r.Interrupted, End: result.End.String(), First: r.First(),
 		Findings:   append([]scenarios.Finding{}, r.Findings...),
 		Missed:     append([]string{}, r.Missed...),
 		Pending:    append([]string{}, r.Pending...),

@@ -14,16 +14,11 @@ import (
 	"schism/sim/printable"
 )
 
-// stoppedEarly is the remark on a hunt that an interrupt or a time limit has ended.
-const stoppedEarly = "stopped before the end"
-
 // resultOf returns the result of the report of a subcommand, with the speed of its runs.
 func (p *program) resultOf(r *scenarios.HuntReport, subcommand string, out huntOutput) *scenarios.Result {
 	result := r.Result(scenarios.ResultOptions{Command: p.again, RequireMarks: out.requireMarks})
 	result.Title = subcommand
-	if r.Interrupted {
-		result.Remarks = append(result.Remarks, stoppedEarly)
-	}
+	result.ForOwn = p.forOwn
 	seconds := max(r.Wall, 1).Seconds()
 	result.Figures = append(result.Figures, fmt.Sprintf("%s, %.3g million events/s, %.0f s of virtual time",
 		speed(r.Runs, seconds), float64(r.Events)/seconds/1e6, r.Virtual.Seconds()))

@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/ending"
 )
 
 func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
@@ -13,11 +14,11 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 		runs []int
 		want string
 	}{
-		{[]int{0, 4, 0}, "\nstopped before the end\nno violation in 4 runs: valid\nnot tested:\n" +
+		{[]int{0, 4, 0}, "\nstopped by the time limit\nno violation in 4 runs: valid\nnot tested:\n" +
 			"  2 of 3 scenarios had no run: " + scenarios.All[0].Name + ", " + scenarios.All[2].Name + "\n"},
-		{[]int{1, 4, 1}, "\nstopped before the end\nno violation in 6 runs: valid\n"},
+		{[]int{1, 4, 1}, "\nstopped by the time limit\nno violation in 6 runs: valid\n"},
 	} {
-		r := &scenarios.HuntReport{Interrupted: true}
+		r := &scenarios.HuntReport{Interrupted: true, End: ending.TimeLimit}
 		for i, runs := range test.runs {
 			r.Tallies = append(r.Tallies, scenarios.Tally{Scenario: scenarios.All[i], Runs: runs})
 			r.Runs += runs

@@ -63,7 +63,8 @@ func TestMergeHasNoVerdictIfASignalEndedAShard(t *testing.T) {
 	cancel()
 	const hunt = "hunt raft/kv/calm --seeds 1-2 --json --shard "
 	got, code := merged(t, schism, outputOf(t.Context(), schism, hunt+"1/2"), outputOf(ended, schism, hunt+"2/2"))
-	if code != exitUnknown || !bytes.Contains(got, []byte(`"aborted":[2]`)) {
+	if code != exitUnknown || !bytes.Contains(got, []byte(`"aborted":[2]`)) ||
+		!bytes.Contains(got, []byte(`"end":"interrupted-shard"`)) {
 		t.Errorf("%v: %s", code, got)
 	}
 }

@@ -61,6 +61,7 @@ func TestCIWritesItsReportsIntoFilesIfStdoutIsClosed(t *testing.T) {
 	c := exec.Command(self)
 	c.Args = strings.Fields("schism ci raft/kv/calm --corpus= --seeds-per-scenario 20 --commit " + testCommit +
 		" --junit " + junit)
+	c.Dir = filepath.Dir(junit) // the folder of this package has a TestSchism
 	var stderr bytes.Buffer
 	c.Stderr = &stderr
 	stdout, err := c.StdoutPipe()

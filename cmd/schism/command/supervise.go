@@ -111,7 +111,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	if e.Exited {
 		return exitCode(e.Code)
 	}
-	result := &scenarios.Result{End: ending.Crash, Remarks: []string{exitSummary(e)}}
+	result := &scenarios.Result{End: ending.Crash, Remarks: []string{exitSummary(e)}, ForOwn: p.forOwn}
 	if c.Context().Err() != nil {
 		result.End = ending.Interrupt
 	}

@@ -84,7 +84,7 @@ func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 	// This run is made for the estimate of the time.
 	expect(t, dir, "cell hunt cell/fatal cell/sound --seeds 7", 1, "^VIOLATION: cell/fatal seed 7: process-crash$")
 	expect(t, dir, "cell hunt cell/fatal --seeds 7 --json 2>/dev/null", 1,
-		`^{.*"verdict":"invalid".*"first":{"scenario":"cell/fatal","seed":7,"id":"process-crash"`)
+		`^{.*"verdict":"invalid".*"first":{"scenario":"cell/fatal","seed":7,"id":"process-crash"`, `"end":"crash"`)
 	expect(t, dir, "SCHISM_HANG=x cell hunt cell/sound", 2, "SCHISM_HANG.*want a duration")
 }
 
@@ -94,7 +94,7 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 	for _, command := range []string{"cell", `"$TEST" -test.run TestSchism`} {
 		expect(t, dir, "rm -f j.xml; "+command+" ci cell/lose cell/fatal cell/exit"+flags, 1,
 			"^VIOLATION: cell/fatal seed 1000003: process-crash")
-		mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `tests="3" failures="2" errors="0" skipped="1"`,
+		mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `tests="4" failures="2" errors="1" skipped="1"`,
 			`<failure message="process-crash, seed 1000003"`, "an assertion fails", "run cell/lose --seed 1000003")
 	}
 

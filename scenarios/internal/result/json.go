@@ -5,6 +5,7 @@ import "encoding/json"
 // resultJSON is the JSON form of a result. It leaves out the figures, which the object of hunt --json has as numbers.
 type resultJSON struct {
 	Sentence   string        `json:"sentence"`
+	Remarks    []string      `json:"remarks,omitempty"`
 	Findings   []findingJSON `json:"findings"`
 	NotShrunk  []Rest        `json:"not_shrunk,omitempty"`
 	Guarantees *Table        `json:"guarantees,omitempty"`
@@ -33,7 +34,7 @@ type findingJSON struct {
 func (r *Result) JSON() json.RawMessage {
 	findings, rests := r.Findings()
 	object := resultJSON{Sentence: r.Sentence(), Findings: []findingJSON{}, NotShrunk: rests, Guarantees: r.Guarantees,
-		Notices: r.Notices, NotTested: r.NotTested}
+		Notices: r.Notices, NotTested: r.notTested(), Remarks: r.remarks()}
 	for _, f := range findings {
 		j := findingJSON{Status: f.Status.String(), Kind: f.Kind, Headline: f.Headline, Runs: runsOf(f.Members),
 			Scenarios: f.scenarios(), Scenario: f.Check.Scenario, Command: f.Command, Case: f.Case, Page: f.Page}

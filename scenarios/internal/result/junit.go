@@ -40,11 +40,11 @@ type junitSuite struct {
 	Time       string          `xml:"time,attr"`
 	Properties []junitProperty `xml:"properties>property"`
 	Cases      []junitCase     `xml:"testcase"`
-	// Notes has the guarantees, the notices and the gaps of the hunt.
+	// Notes has the remarks, the guarantees, the notices and the gaps of the hunt.
 	Notes string `xml:"system-out,omitempty"`
 }
 
-// junitCase is a case of the corpus, or a scenario.
+// junitCase is a case of the corpus, a scenario, or a fact about the whole hunt.
 type junitCase struct {
 	Class   string        `xml:"classname,attr"`
 	Name    string        `xml:"name,attr"`
@@ -69,7 +69,7 @@ type junitProblem struct {
 }
 
 // JUnit returns the result in the format of JUnit, with a test for each check. Those that failed, are open or are stale
-// count as failures, and those without a verdict as errors.
+// count as failures, and those without a verdict as errors. Tests of the class "hunt" concern the hunt as a whole.
 //
 // Readers merge tests with equal names, so a shard that passes could hide one that fails. Each shard runs every
 // scenario, and therefore adds its number to their names. A saved case runs in one shard, and keeps its name.
@@ -79,26 +79,46 @@ func (r *Result) JUnit() string {
 		shard = " (shard " + r.Shard + ")"
 	}
 	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(r.Wall.Seconds()), Properties: []junitProperty{
-		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.VerdictWord()}, {"summary", r.Sentence()}},
-		Notes: printable.Text(r.Notes() + r.Gaps())}
+		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.VerdictWord()}, {"end", r.End.String()},
+		{"summary", r.Sentence()}}, Notes: printable.Text(lines("", r.remarks()) + r.Notes() + r.Gaps())}
 	for _, check := range r.Checks {
 		c := junitCaseOf(check)
 		if check.File == "" {
 			c.Name += shard
 		}
-		s.Cases = append(s.Cases, c)
-		s.Tests++
-		switch {
-		case c.Failure != nil:
-			s.Failures++
-		case c.Error != nil:
-			s.Errors++
-		case c.Skipped != nil:
-			s.Skipped++
-		}
+		s.add(c)
+	}
+	whole := func(name string) junitCase {
+		return junitCase{Class: "hunt", Name: name + shard, Time: junitSeconds(0)}
+	}
+	// Readers show a report as passed unless one of its tests has a failure or an error. A skipped test will not do.
+	if r.End.IsPremature() || r.VerdictWord() != "valid" && s.Failures+s.Errors == 0 {
+		c := whole("verdict")
+		c.Error = &junitProblem{Message: r.Sentence(), Type: r.End.String(),
+			Text: printable.Text(lines("", r.remarks()))}
+		s.add(c)
+	}
+	if r.ForOwn != "" {
+		c := whole("your own scenarios")
+		c.Skipped = &junitProblem{Message: ownDidNotRun, Text: oneLine(r.ForOwn) + "\n"}
+		s.add(c)
 	}
 	report, _ := xml.MarshalIndent(junitSuites{Suite: s}, "", "  ") // texts and integers always have an encoding
 	return xml.Header + plainLines.Replace(string(report)) + "\n"
+}
+
+// add adds a test to the suite, and counts it.
+func (s *junitSuite) add(c junitCase) {
+	s.Cases = append(s.Cases, c)
+	s.Tests++
+	switch {
+	case c.Failure != nil:
+		s.Failures++
+	case c.Error != nil:
+		s.Errors++
+	case c.Skipped != nil:
+		s.Skipped++
+	}
 }
 
 // plainLines replaces the escapes of package xml for line feeds and tabs by the characters. Only attributes need the
@@ -143,7 +163,7 @@ func junitCaseOf(c *Check) junitCase {
 	case Unknown:
 		j.Error = problem
 	case Unfinished:
-		j.Skipped = &junitProblem{Message: "the run ended before"}
+		j.Skipped = &junitProblem{Message: "the hunt ended before this test was complete"}
 	}
 	return j
 }

@@ -13,7 +13,7 @@ import (
 // Markdown returns the result as Markdown of at most room bytes. If all of it would be larger, it has the numbers of
 // the findings and the checks that are left out. If even the verdict does not fit, it is empty.
 func (r *Result) Markdown(room int) string {
-	head := fmt.Sprintf("## schism: %s\n\n**%s**\n", r.VerdictWord(), r.Sentence()) + bullets("", r.Remarks)
+	head := fmt.Sprintf("## schism: %s\n\n**%s**\n", r.VerdictWord(), r.Sentence()) + bullets("", r.remarks())
 	if len(head)+leastRoom > room {
 		return ""
 	}
@@ -37,7 +37,7 @@ func (r *Result) Markdown(room int) string {
 	found += take(bullets("", counts))
 	notes := take(r.Guarantees.markdown()) + take(bullets("Known findings", r.Known)) +
 		take(bullets("Notices", r.Notices))
-	gaps := take(bullets("Not tested", r.NotTested))
+	gaps := take(bullets("Not tested", r.notTested()))
 	advice := take(folded("Notation and advice", codeBlock(guide(findings))))
 	work := take(folded("Figures", bullets("", slices.Concat(r.plan(), r.Figures))+codeBlock(r.Again)))
 	const header = "\n| result | what | runs | seeds | violation |\n|---|---|--:|---|---|\n"

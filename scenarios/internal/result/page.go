@@ -41,7 +41,7 @@ func (r *Result) Page(dir string) string {
 	findings, rests := r.Findings()
 	verdict := r.VerdictWord()
 	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
-		capitalized(r.Sentence()), listElement(r.Remarks))
+		capitalized(r.Sentence()), listElement(r.remarks()))
 	body += section("Findings", findingsElement(findings, rests, dir))
 	if t := r.Guarantees; t != nil {
 		body += section(capitalized(t.Title), t.element())
@@ -50,7 +50,7 @@ func (r *Result) Page(dir string) string {
 	body += section("Known findings", listElement(r.Known))
 	body += section("Notices", listElement(r.Notices))
 	body += section("Figures", listElement(slices.Concat(r.plan(), r.Figures))+preElement(r.Again))
-	body += section("Not tested", listElement(r.NotTested))
+	body += section("Not tested", listElement(r.notTested()))
 	hash := sha256.Sum256([]byte(pageStyle))
 	allowed := markup(base64.StdEncoding.EncodeToString(hash[:]))
 	return string(r.pageStart() + htmlf(pageFrame, allowed, r.Title, verdict, markup(pageStyle), body))

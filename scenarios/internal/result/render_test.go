@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"schism/scenarios/ending"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
@@ -82,7 +84,7 @@ func failing() *Result {
 		Notices:   []string{"n1 polls without a pause"},
 		NotTested: []string{"1 of 4 scenarios had no run: store/swarm", "never fired: store/blackout: crash n1"},
 		Figures:   []string{"950 of 1000 operations succeeded (95.0 %)"},
-		Remarks:   []string{"stopped before the end"}}
+		End:       ending.TimeLimit}
 }
 
 // renderings returns r in each format, by the extension of its golden file.

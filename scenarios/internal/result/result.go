@@ -38,8 +38,11 @@ type Result struct {
 	IsCI bool
 	// HasFailedTest is set if the Go test that has made the hunt has failed, perhaps for a reason that no check shows.
 	HasFailedTest bool
-	// Remarks qualify the verdict: "stopped before the end".
+	// Remarks qualify the verdict: "missing shards: 2".
 	Remarks []string
+	// ForOwn is set if the hunt has taken the built-in scenarios in a project that has its own. It is the command that
+	// runs those.
+	ForOwn string
 	// Guarantees is nil unless the hunt has examined which guarantees hold.
 	Guarantees *Table
 	// Known has a line for each known finding that runs have matched, and KnownRuns counts these runs.
@@ -70,6 +73,22 @@ func (r *Result) Include(part *Result) {
 	r.Notices = append(r.Notices, part.Notices...)
 	r.NotTested = append(r.NotTested, part.NotTested...)
 	r.Figures = append(r.Figures, part.Figures...)
+}
+
+// remarks returns r.Remarks, after the reason of the end unless that is a part of the sentence.
+func (r *Result) remarks() []string {
+	if text := r.End.Text(); text != "" && !r.End.IsPremature() {
+		return append([]string{text}, r.Remarks...)
+	}
+	return r.Remarks
+}
+
+// notTested returns r.NotTested, after the project's own scenarios if they did not run.
+func (r *Result) notTested() []string {
+	if r.ForOwn == "" {
+		return r.NotTested
+	}
+	return append([]string{"your own scenarios, which this command runs: " + r.ForOwn}, r.NotTested...)
 }
 
 // Table is a small table of text. Each of its rows has as many cells as the header.

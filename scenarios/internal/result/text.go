@@ -22,7 +22,7 @@ func (r *Result) Text() string {
 func (r *Result) Summary() string {
 	var b strings.Builder
 	b.WriteString(r.Work())
-	b.WriteString(lines("", r.Remarks))
+	b.WriteString(lines("", r.remarks()))
 	b.WriteString(r.Sentence() + "\n")
 	findings, rests := r.Findings()
 	for i, f := range findings {
@@ -57,10 +57,11 @@ func (r *Result) Notes() string {
 
 // Gaps returns the lines on what was not tested.
 func (r *Result) Gaps() string {
-	if len(r.NotTested) == 0 {
+	gaps := r.notTested()
+	if len(gaps) == 0 {
 		return ""
 	}
-	return "not tested:\n" + lines("  ", r.NotTested)
+	return "not tested:\n" + lines("  ", gaps)
 }
 
 // lines returns each text on a line that begins with prefix.

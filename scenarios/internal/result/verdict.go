@@ -124,8 +124,17 @@ func (r *Result) Sentence() string {
 	if cases[Unknown] > 0 { // one of these may be a whole directory, so they are not counted
 		clauses = append(clauses, "not every saved case has a verdict")
 	}
+	if r.End.IsPremature() {
+		clauses = append(clauses, r.End.Text())
+	}
+	if r.ForOwn != "" {
+		clauses = append(clauses, ownDidNotRun)
+	}
 	return strings.Join(clauses, "; ") + ": " + r.VerdictWord()
 }
+
+// ownDidNotRun is the clause for Result.ForOwn.
+const ownDidNotRun = "these were the built-in scenarios, and your own did not run"
 
 // violations returns the clause on the violations in the runs of the scenarios.
 func (r *Result) violations(findings []*Finding) string {

@@ -1,6 +1,9 @@
 package result
 
 import (
+	"html"
+	"regexp"
+	"strings"
 	"testing"
 
 	"schism/scenarios/ending"
@@ -74,5 +77,66 @@ func TestHuntOfAFailedTestIsNeverValid(t *testing.T) {
 		if got := r.VerdictWord(); got != want {
 			t.Errorf("%s: got %s, want %s", status, got, want)
 		}
+	}
+}
+
+// humanFormats returns the formats of r that show its sentence, without the escapes of HTML and XML.
+func humanFormats(r *Result) map[string]string {
+	all := renderings(r)
+	delete(all, ".log")
+	for extension, text := range all {
+		all[extension] = strings.ToLower(html.UnescapeString(text))
+	}
+	return all
+}
+
+func TestEveryFormatShowsTheVerdictAndTheEnd(t *testing.T) {
+	isRed := regexp.MustCompile(`<(failure|error) `).MatchString
+	eachVerdict(func(r *Result, want verdict) {
+		for extension, text := range humanFormats(r) {
+			if !strings.Contains(text, ": "+want.word) || !strings.Contains(text, r.End.Text()) {
+				t.Errorf("%s lacks %q or %q:\n%s", extension, want.word, r.End.Text(), text)
+			}
+		}
+		if text := r.Summary(); r.End.Text() != "" && strings.Count(text, r.End.Text()) != 1 ||
+			strings.HasPrefix(text, "\n") {
+			t.Errorf("want the end %s once:\n%s", r.End, text)
+		}
+		junit := r.JUnit()
+		checkJUnit(t, strings.NewReader(junit))
+		if isRed(junit) != (want.code != 0) || !strings.Contains(junit, `name="end" value="`+r.End.String()) {
+			t.Errorf("the exit code %d has the report\n%s", want.code, junit)
+		}
+	})
+}
+
+func TestJUnitHasATestForAVerdictThatNoCheckExplains(t *testing.T) {
+	for _, test := range []struct {
+		status Status
+		end    ending.Reason
+		want   bool
+	}{
+		{Passed, ending.TimeLimit, false},
+		{Unfinished, ending.TimeLimit, true},
+		{Unknown, ending.Complete, false},
+		{Failed, ending.Complete, false},
+		{Failed, ending.Interrupt, true},
+	} {
+		r := &Result{IsCI: true, Checks: []*Check{checkWith(test.status)}, End: test.end}
+		if junit := r.JUnit(); strings.Contains(junit, `classname="hunt" name="verdict"`) != test.want {
+			t.Errorf("%+v: got\n%s", test, junit)
+		}
+	}
+}
+
+func TestEveryFormatSaysThatTheOwnScenariosDidNotRun(t *testing.T) {
+	r := &Result{IsCI: true, Checks: []*Check{checkWith(Passed)}, ForOwn: "schism ci ./simulation"}
+	for extension, text := range humanFormats(r) {
+		if !strings.Contains(text, "your own did not run: valid") || !strings.Contains(text, r.ForOwn) {
+			t.Errorf("%s:\n%s", extension, text)
+		}
+	}
+	if junit := r.JUnit(); !strings.Contains(junit, `errors="0" skipped="1"`) || r.ExitCode() != 0 {
+		t.Errorf("the exit code %d has the report\n%s", r.ExitCode(), junit)
 	}
 }

@@ -5,6 +5,7 @@
       <property name="commit" value=""></property>
       <property name="shard" value=""></property>
       <property name="verdict" value="valid"></property>
+      <property name="end" value="complete"></property>
       <property name="summary" value="no violation in 40 runs: valid"></property>
     </properties>
     <testcase classname="fresh" name="store/calm" time="1.000">

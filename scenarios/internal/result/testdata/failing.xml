@@ -5,6 +5,7 @@
       <property name="commit" value="710cbf4b16fe"></property>
       <property name="shard" value="1/1"></property>
       <property name="verdict" value="failed"></property>
+      <property name="end" value="time-limit"></property>
       <property name="summary" value="3 findings in 6 of 120 runs; 1 saved case has regressed; 1 saved case is stale; 2 scenarios have no verdict: failed"></property>
     </properties>
     <testcase classname="corpus" name="old" time="0.000">
@@ -94,12 +95,13 @@ violation panic:store.(*Log).Append
 </system-out>
     </testcase>
     <testcase classname="fresh" name="store/swarm" time="0.000">
-      <skipped message="the run ended before"></skipped>
+      <skipped message="the hunt ended before this test was complete"></skipped>
       <system-out>scenario store/swarm
 runs 0
 </system-out>
     </testcase>
-    <system-out>what held:
+    <system-out>stopped by the time limit
+what held:
   faults        strongest level  oldest lost write
   none          linearizable     
   power losses  eventual         1.9 s
