@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -108,5 +109,25 @@ func TestStoriesShowNamesThatWereNotChecked(t *testing.T) {
 		if !strings.Contains(r.Story(), want) {
 			t.Errorf("%q is missing in\n%s", want, r.Story())
 		}
+	}
+}
+
+// TestRunOfASeedShowsOnlyScriptedFaultsThatDidNotHappen: the plan also has a fault that waits in vain at a drawn time.
+func TestRunOfASeedShowsOnlyScriptedFaultsThatDidNotHappen(t *testing.T) {
+	const never = "1s after log-truncated#99 crash n1"
+	s := *Must("raft/kv/calm")
+	drawn := func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		delay := c.Index(sim.Key{Decision: sim.DecideConfig}, 100)
+		return Scripted(fmt.Sprintf("%dms after log-truncated#99 crash n2", delay))(c, servers, clients)
+	}
+	s.Plan = nemesis.Merge(Scripted(never+"\n1s after leader-elected restart n3\n9s recover"), drawn)
+	r := s.Run(1, Options{Story: true})
+	if story := r.Story(); strings.Count(story, "did not happen") != 1 || !strings.Contains(story, "  "+never+"\n") ||
+		strings.Contains(story, "had no effect") {
+		t.Error(story)
+	}
+	r.Violation = sim.Violatef("early-end", "the run has ended before the fault was due")
+	if story := r.Story(); strings.Contains(story, "did not happen") {
+		t.Error(story)
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -216,17 +218,21 @@ func (r *Report) writeObligations(b *strings.Builder, width int) {
 // maxMissed is the number of faults that a story lists as missed, in each of two lists.
 const maxMissed = 5
 
-// writeMissed lists the faults of a case that waited for a mark or a state in vain, and those that had no effect. It
-// does nothing for the run of a seed, which has many: its schedule was drawn without any knowledge of the run.
+// writeMissed lists the faults of a case that waited for a mark or a state in vain, and those that had no effect. The
+// run of a seed has many of both, since its schedule was drawn without any knowledge of the run. Of these, it lists
+// only the scripted faults that waited in vain.
 func (r *Report) writeMissed(b *strings.Builder, width int) {
-	if r.Seeded {
-		return
-	}
 	missed := r.inVain()
+	if r.Seeded {
+		missed = r.scripted(missed)
+	}
 	for i, line := range missed {
 		missed[i] += r.unchecked(line)
 	}
 	r.writeAtMost(b, width, "did not happen", missed)
+	if r.Seeded {
+		return
+	}
 	missed = nil
 	for _, h := range r.Hits {
 		if h.Missed != "" {
@@ -234,6 +240,28 @@ func (r *Report) writeMissed(b *strings.Builder, width int) {
 		}
 	}
 	r.writeAtMost(b, width, "had no effect", missed)
+}
+
+// otherSeeds is the number of further seeds whose schedules must have a fault if it is to count as scripted.
+const otherSeeds = 8
+
+// scripted returns those lines of the schedule that the plan has for other seeds, too. A plan is a function, so there
+// is no other way to tell its scripted faults from the drawn ones. It returns none if a violation has cut the run
+// short, and leaves out the faults that wait for a suspicion, which a correct system never raises.
+func (r *Report) scripted(lines []string) []string {
+	if len(lines) == 0 || r.Violation != nil {
+		return nil
+	}
+	runner := NewRunner(r.Scenario)
+	for i := uint64(1); i <= otherSeeds && len(lines) > 0; i++ {
+		schedule := r.Scenario.DrawSchedule(sim.NewSeeded(r.Seed+i), runner.servers, runner.clients)
+		lines = slices.DeleteFunc(lines, func(line string) bool {
+			return !slices.ContainsFunc(schedule, func(e nemesis.Entry) bool {
+				return e.When.Mark != nemesis.MarkFewCopies && e.String() == line
+			})
+		})
+	}
+	return lines
 }
 
 // writeLeaderless lists the faults that aimed at the leader while there was none.
