@@ -5,7 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"go/build/constraint"
+	"go/build"
 	"io"
 	"os"
 	"os/exec"
@@ -91,7 +91,7 @@ func (t *Test) Close() { os.RemoveAll(t.work) }
 
 // compile brings the file of t up to date, and sets Older.
 func (t *Test) compile(ctx context.Context, w io.Writer) error {
-	cmd := goCommand(ctx, t.Dir, "test", "-c", "-vet=off", "-o", t.file)
+	cmd := goCommand(ctx, t.Dir, build.Default.GOOS, "test", "-c", "-vet=off", "-o", t.file)
 	var out bytes.Buffer
 	cmd.Stdout = &out
 	cmd.Stderr = &out
@@ -112,13 +112,31 @@ func (t *Test) compile(ctx context.Context, w io.Writer) error {
 		return fmt.Errorf("building the test: %s", strings.TrimSpace(err.Error()+"\n"+out.String()))
 	}
 	binary, err := os.ReadFile(t.file)
-	t.Older = !bytes.Contains(binary, []byte(variable))
+	if err == nil {
+		t.Older, err = isOlder(binary)
+	}
 	return err
+}
+
+// commandSymbol begins the names of the functions of package command in a binary, in every release. A binary keeps
+// these names for its stack traces, even if it is stripped.
+const commandSymbol = "schism/cmd/schism/command."
+
+// isOlder reports whether a test binary has a version of schism that knows no requests. It returns an error if the
+// binary has no version at all. Such a test would ignore the subcommand, and pass.
+func isOlder(binary []byte) (bool, error) {
+	switch {
+	case bytes.Contains(binary, []byte(variable)):
+		return false, nil
+	case bytes.Contains(binary, []byte(commandSymbol)):
+		return true, nil
+	}
+	return false, fmt.Errorf("%s does not call command.Test; see schism help", entrypoint.Test)
 }
 
 // BuildsPrograms reports whether the test in the folder dir simulates whole programs, and so needs Linux.
 func BuildsPrograms(ctx context.Context, dir string) (bool, error) {
-	cmd := goCommand(ctx, dir, "list", "-e", "-test", "-deps")
+	cmd := goCommand(ctx, dir, "linux", "list", "-e", "-test", "-deps")
 	cmd.Env = append(cmd.Environ(), "GOOS=linux")
 	var messages bytes.Buffer
 	cmd.Stderr = &messages
@@ -129,11 +147,14 @@ func BuildsPrograms(ctx context.Context, dir string) (bool, error) {
 	return slices.Contains(strings.Fields(string(out)), "schism/scenarios/programs"), nil
 }
 
-// goCommand returns a call of the go command for the package of the test in dir, with the build tags that it needs.
-func goCommand(ctx context.Context, dir string, args ...string) *exec.Cmd {
+// goCommand returns a call of the go command for the package of the test in dir, with the build tags that it needs on
+// the system goos.
+func goCommand(ctx context.Context, dir, goos string, args ...string) *exec.Cmd {
 	source, _ := os.ReadFile(entrypoint.File(dir))
-	if tags := neededTags(string(source)); len(tags) > 0 && !strings.Contains(os.Getenv("GOFLAGS"), "-tags") {
-		args = append(args, "-tags", strings.Join(tags, ","))
+	if expr := constraintOf(string(source)); expr != nil {
+		// The flag replaces the tags of GOFLAGS, so it repeats them. If go env fails, so does the command itself.
+		flags, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
+		args = append(args, "-tags="+strings.Join(neededTags(expr, goos, tagsIn(string(flags))), ","))
 	}
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = dir
@@ -141,40 +162,6 @@ func goCommand(ctx context.Context, dir string, args ...string) *exec.Cmd {
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 2 * time.Second
 	return cmd
-}
-
-// toolchainTag matches the build tags that the go command sets by itself: those of systems, processors, the compiler
-// and its modes, and, with a dot, those of releases and experiments. Setting one by hand breaks the standard library.
-var toolchainTag = regexp.MustCompile(`^(aix|android|darwin|dragonfly|\w+bsd|illumos|ios|js|linux|plan9|solaris|unix|` +
-	`wasip1|windows|386|amd64|arm|arm64|loong64|mips(64)?(le)?|ppc64(le)?|riscv64|s390x|wasm|` +
-	`cgo|gc|gccgo|race|msan|asan|ignore)$|\.`)
-
-// neededTags returns the user's own tags that the build constraint of a Go file asks for: sim for "sim && !race".
-func neededTags(source string) []string {
-	for line := range strings.Lines(source) {
-		if strings.HasPrefix(line, "package ") {
-			break
-		}
-		if expr, err := constraint.Parse(line); err == nil {
-			return ownTags(expr)
-		}
-	}
-	return nil
-}
-
-// ownTags returns the user's tags that satisfy expr. Of two alternatives, it takes the first.
-func ownTags(expr constraint.Expr) []string {
-	switch e := expr.(type) {
-	case *constraint.AndExpr:
-		return append(ownTags(e.X), ownTags(e.Y)...)
-	case *constraint.OrExpr:
-		return ownTags(e.X)
-	case *constraint.TagExpr:
-		if !toolchainTag.MatchString(e.Tag) {
-			return []string{e.Tag}
-		}
-	}
-	return nil
 }
 
 // openCache returns the folder for the binaries, and removes those that were not used for maxUnused.

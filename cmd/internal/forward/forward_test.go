@@ -46,14 +46,36 @@ func TestFramesAreRemovedAcrossWrites(t *testing.T) {
 }
 
 func TestNeededTags(t *testing.T) {
-	for source, want := range map[string]string{
-		"package x\n//go:build late\n":                               "",
-		"// A licence.\n\n//go:build sim\n\npackage x":               "sim",
-		"//go:build linux && go1.26 && sim && slow && !quick && cgo": "sim,slow",
-		"//go:build sim || integration\r\n":                          "sim",
+	if expr := constraintOf("package x\n//go:build late\n"); expr != nil {
+		t.Errorf("a line after the package clause is the constraint %v", expr)
+	}
+	for _, test := range []struct{ source, goFlags, want string }{
+		{"// A licence.\n\n//go:build sim\n\npackage x", "", "sim"},
+		{"//go:build linux && go1.26 && sim && slow && !quick && cgo", "", "sim,slow"},
+		{"//go:build sim || integration\r\n", "", "sim"},
+		{"//go:build darwin || sim", "", "sim"},
+		{"//go:build unix || sim", "", ""},
+		{"//go:build (windows && slow) || sim", "", "sim"},
+		{"//go:build plan9", "", ""},
+		{"//go:build sim", "-tags=netgo\n", "netgo,sim"},
+		{"//go:build sim", "-tags=old -trimpath '--tags=netgo osusergo'", "netgo,osusergo,sim"},
+		{"//go:build sim || integration", "-mod=mod -tags=netgo,integration", "netgo,integration"},
 	} {
-		if got := strings.Join(neededTags(source), ","); got != want {
-			t.Errorf("%q: got %q, want %q", source, got, want)
+		got := neededTags(constraintOf(test.source), "linux", tagsIn(test.goFlags))
+		if strings.Join(got, ",") != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}
+
+func TestOnlyATestThatHasSchismIsOlder(t *testing.T) {
+	for binary, want := range map[string]string{
+		"schism/cmd/schism/command.Test " + variable: "false <nil>",
+		"schism/cmd/schism/command.Run":              "true <nil>",
+		"example.com/notes.TestSchism":               "false TestSchism does not call command.Test; see schism help",
+	} {
+		if got := fmt.Sprint(isOlder([]byte(binary))); got != want {
+			t.Errorf("%s: got %s, want %s", binary, got, want)
 		}
 	}
 }

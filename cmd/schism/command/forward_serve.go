@@ -1,6 +1,7 @@
 package command
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -11,6 +12,8 @@ import (
 
 	"schism/cmd/internal/forward"
 	"schism/scenarios"
+	"schism/scenarios/entrypoint"
+	"schism/sim/printable"
 )
 
 // Test gives the installed command the scenarios of a table. It must be called by a test with the name TestSchism:
@@ -64,3 +67,26 @@ func (p *program) serve(r *forward.Request, args []string, stdout, stderr io.Wri
 
 // mayBeTakenAsBuiltIn reports whether the name of s, or a pattern for its system, may select a built-in scenario.
 func mayBeTakenAsBuiltIn(s *scenarios.Scenario) bool { return s != nil && ofBuiltInSystem(s.Name) }
+
+// correctUnknown returns the error for a forwarded call with the arguments args, which has failed with err. The test
+// does not know the built-in scenarios. If err calls one of them unknown, then another operand has caused the
+// forwarding: either that one is wrong, or the call mixes the two tables.
+func (p *program) correctUnknown(err error, args []string) error {
+	isBuiltIn := func(operand string) bool {
+		_, err := (&program{table: scenarios.All}).match(operand)
+		return err == nil
+	}
+	unknown, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err)
+	if !isUnknown || !isBuiltIn(unknown.Name) {
+		return err
+	}
+	call, _ := p.parseCall(args) // the subcommand has accepted its flags
+	if !slices.Contains(call.operands, unknown.Name) {
+		return err // the name comes from a file
+	}
+	if _, err := p.search(slices.DeleteFunc(call.operands, isBuiltIn)); err != nil {
+		return err
+	}
+	return fmt.Errorf("%s is built in, and one command takes either the built-in scenarios or your own",
+		printable.Excerpt(unknown.Name))
+}

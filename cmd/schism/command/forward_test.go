@@ -77,6 +77,7 @@ func TestForwarding(t *testing.T) {
 		expect(t, top, "installed list 'the sim' 'notes/*'", 0, `^notes/calm `)
 		expect(t, "/", "installed --in "+shellWord(top)+" list", 0, `^notes/calm `)
 		expect(t, docs, "installed run notes/clam", 2, `^schism: unknown scenario .* notes/calm\?\n\z`)
+		expect(t, docs, "installed list raft/kv/calm nosuch", 2, `^schism: unknown scenario "nosuch"`)
 		expect(t, docs, "installed hunt unrelated/...", 2, `; see installed list '\.\./the sim'$`)
 	})
 	t.Run("paths and exit codes", func(t *testing.T) {
@@ -139,13 +140,16 @@ func firstCommand(t *testing.T, out, start string) string {
 	return start + rest
 }
 
-// olderTest stands for a test with a library that knows no requests. Like that, it can only pass or fail.
+// olderTest stands for a test with a library that knows no requests. Like that, it can only pass or fail, and its
+// binary has the name of the function Run.
 const olderTest = `package main
 
 import ("encoding/json"; "flag"; "os"; "testing")
 
 func TestSchism(t *testing.T) {
 	switch flag.Arg(0) {
+	case "version":
+		t.Log("schism/cmd/schism/command.Run")
 	case "list":
 		t.SkipNow()
 	case "hunt":
@@ -170,6 +174,14 @@ func TestForwardingToAnOlderLibrary(t *testing.T) {
 		t.Fatalf("cannot truncate %q", binaries)
 	}
 	expectJSON(t, top, "installed run notes/calm", 0)
+
+	// Each alternative of a build constraint counts, and so do the tags of GOFLAGS.
+	writeIn(t, top, "the sim/main_test.go", "//go:build (plan9 || sim) && mine\n\n"+olderTest)
+	expectJSON(t, top, "GOFLAGS=-tags=mine installed run notes/calm", 0)
+
+	// A test without any library would pass whatever the subcommand is.
+	writeIn(t, top, "the sim/main_test.go", "package main\n\nimport \"testing\"\n\nfunc TestSchism(*testing.T) {}\n")
+	expect(t, top, "installed ci .", 2, `\A(.*building.*\n)?.*TestSchism does not call command.Test.*\n\z`)
 
 	// The binary of the previous call must not run in place of a test that is no longer built.
 	writeIn(t, top, "the sim/main_test.go", "//go:build plan9\n\n"+olderTest)

@@ -35,8 +35,8 @@ type program struct {
 	// forOwn is set if the subcommand takes the built-in scenarios in a project with its own. It is the command that
 	// takes those instead.
 	forOwn string
-	// In the user's test, testCases is its folder of cases as the caller names it. If all is not "", it replaces the operand
-	// "all" in printed commands, where that would mean the built-in scenarios.
+	// In the user's test, testCases is its folder of cases as the caller names it. If all is not "", it replaces the
+	// operand "all" in printed commands, where that would mean the built-in scenarios.
 	testCases, all string
 }
 
