@@ -67,13 +67,26 @@ func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *nod
 	return over(r, y, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
 }
 
+// setUpClients is the name of the setting with which the clients follow the changes of ServiceOf.Setup. Cases without
+// it were saved when the clients ignored these changes.
+const setUpClients = "clients.set-up"
+
 // over returns the service of the run r with clients that use a transport.
 func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
+	ofClients := y
+	if setUp := y.Setup; setUp != nil {
+		y.Setup = func(run *harness.Run, changed *harness.ServiceOf[I, O]) {
+			setUp(run, changed)
+			if harness.Revise(run, setUpClients, false, true) {
+				ofClients = *changed
+			}
+		}
+	}
 	if r.Comparison != nil {
 		y.Setup = withComparison(y.Setup, r.Comparison)
 	}
 	y.Client = func(id sim.NodeID, servers []sim.NodeID, s harness.Script[harness.Call[I], I, O]) sim.Machine {
-		return node.NewClient(y.DefaultClient(id, servers, s), y.ReadOnly, transport(id))
+		return node.NewClient(ofClients.DefaultClient(id, servers, s), ofClients.ReadOnly, transport(id))
 	}
 	return y
 }
