@@ -42,6 +42,8 @@ func CrashStorm(config CrashStormConfig) Plan {
 			p := pace{config.Start, config.Until - config.Margin, config.DownMin, config.DownMax,
 				config.UpMin, config.UpMax}
 			p.turns(aspectOf(c, aspectStorm, 0), s.crash)
+		}
+		if len(servers) > 0 && config.Until >= config.Margin { // or else the limit of these crashes is negative
 			s.awaitMarks(aspectOf(c, aspectStormMarks, 0))
 		}
 		s.schedule.Sort()
