@@ -31,6 +31,8 @@ type promise struct {
 	// had one, plus 1.
 	reruns     int
 	triedAfter sim.Time
+	// isExplained is set once count.FirstMiss names a slow recovery.
+	isExplained bool
 }
 
 // assumption is a level of [sim.Timeliness].
@@ -273,8 +275,12 @@ func (l *Ledger) abandon(v liveView, o *obligation, f failure, describe func() s
 	found := l.miss(v, o, describe)
 	switch {
 	case !o.open || o.mode == hardDeadlines:
+	case l.trial != nil && l.trial.over:
 	case l.trial != nil:
 		l.trial.abandoned(o, f.conclusive && l.timeliness(v, o).Timely <= max(0, o.start.Add(-f.grace)))
+		if l.trial.over {
+			l.trial.recovering = l.mayBeRecovering(v, o)
+		}
 	case f.conclusive || o.triedAfter != f.disturbed+1:
 		o.triedAfter = f.disturbed + 1
 		found = l.confirm(v, o, o.seq, describe)

@@ -22,6 +22,8 @@ type trial struct {
 	// over is set once the trial is decided. evidence is "" unless the suspect is stuck.
 	over     bool
 	evidence string
+	// recovering is not nil if the evidence is an operation that a slow recovery can explain.
+	recovering *givenUp
 }
 
 // concerns reports whether o is the suspect. t may be nil.
@@ -33,7 +35,6 @@ func (t *trial) concerns(o *obligation) bool {
 func (t *trial) abandoned(o *obligation, conclusive bool) {
 	conclusive = conclusive && o.seq >= t.seq && o.id == t.suspect.id
 	switch {
-	case t.over:
 	case t.concerns(o) && conclusive:
 		t.over = true
 		t.evidence = "the client gives up again"
@@ -59,6 +60,12 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 	if t.evidence == "" {
 		return nil
 	}
+	if t.recovering != nil {
+		if at, recovers := l.awaitRecovery(t); recovers {
+			o.explainMiss(at)
+			return nil
+		}
+	}
 	if o.waiver != "" {
 		o.count.waive(o.waiver, -1)
 	}
@@ -79,12 +86,10 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 func (t *trial) run(w *sim.World, l *Ledger) {
 	v := w.View()
 	o := t.suspect
-	l.trial = t
-	t.at = v.Now()
 	if !slices.ContainsFunc(l.held, func(same *obligation) bool { return same.open && t.concerns(same) }) {
 		return
 	}
-	w.Stabilize((l.intolerable(v, o.servers) | impaired(v, o.servers)).of(v.Servers())...)
+	t.stabilize(w, l)
 	for !t.over && v.Now() < t.at.Add(o.horizon) && w.Step() {
 	}
 	stop := w.Result().Stop
@@ -102,6 +107,15 @@ func (t *trial) run(w *sim.World, l *Ledger) {
 	if !t.over && since.Healthy <= t.at && since.Timely <= t.at.Add(waited/settlingDivisor) {
 		t.evidence = fmt.Sprintf("this lasts for another %s", waited.Truncate(time.Millisecond))
 	}
+}
+
+// stabilize begins the trial in the world w, whose ledger is l.
+func (t *trial) stabilize(w *sim.World, l *Ledger) {
+	v := w.View()
+	l.trial = t
+	t.at = v.Now()
+	quorum := t.suspect.servers
+	w.Stabilize((l.intolerable(v, quorum) | impaired(v, quorum)).of(v.Servers())...)
 }
 
 // intolerable returns the servers outside quorum that are partly connected to it, if the system does not promise

@@ -66,7 +66,8 @@ func TestAnswersAreMetWaivedOrMissed(t *testing.T) {
 		{"no quorum", 3, asleep, promised, "0s crash {n2 n3}\n9s recover", "clean", "fault"},
 		{"slow", 5, slow, promised, "", "service-answer", "1 missed"},
 		{"slow, with a baseline", 5, slow, estimate, "", "clean", "service-answer: t="},
-		{"asleep, with a baseline", 5, asleep, estimate, "", "service-answer", "stuck"},
+		{"asleep, with a baseline", 5, asleep, estimate, "", "clean", "the recovery is slow"},
+		{"never awake, with a baseline", 5, sleeper{wakes: sim.MaxTime}, estimate, "", "service-answer", "stuck"},
 	} {
 		r := sleepers(c.servers, c.server, c.a, c.faults).Run(1, scenarios.Options{})
 		if r.ID() != c.result || !strings.Contains(r.Story(), c.says) {

@@ -82,13 +82,25 @@ func (w *World) step(n *process) {
 
 // stepOrExit steps the machine of n. If the machine panics, its only effect is that the process ends.
 func (w *World) stepOrExit(n *process, now Time) {
+	returned := false
 	defer func() {
+		if !returned && ownsPanic(n.machine) {
+			return
+		}
 		if cause := recover(); cause != nil {
 			w.out.list = w.out.list[:0]
 			w.out.Exit(fmt.Sprint("panic: ", cause))
 		}
 	}()
 	n.machine.Step(now, w.event, &w.out)
+	returned = true
+}
+
+// ownsPanic reports whether m is a machine of the harness, such as its default client, that is panicking in schism's
+// own code. Such a panic is no bug of the system under test, so the world does not recover from it.
+func ownsPanic(m Machine) bool {
+	harness, ok := m.(interface{ OwnsPanic() bool })
+	return ok && harness.OwnsPanic()
 }
 
 // fail ends the run with the violation err.
@@ -110,7 +122,7 @@ func (w *World) fail(err error) {
 
 // recoverMachine turns the panic of a machine into a violation. Panics of anything else go on.
 func (w *World) recoverMachine() {
-	if !w.stepping {
+	if !w.stepping || ownsPanic(w.View().Machine(w.info.Node)) {
 		return
 	}
 	cause := recover()

@@ -17,7 +17,7 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 // and the third gives them workers and time. The fourth searches the source of a project.
 var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/hunt",
 	"scenarios/entrypoint", "scenarios/internal/result", "scenarios/programs/examples",
-	"scenarios/programs/internal/build",
+	"scenarios/internal/ownpanic", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
 	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo", "scenarios/programs/gotest"}

@@ -67,6 +67,9 @@
 // well. Lags of 50 ms or more can cause elections in whole programs. If their logs show no leaders, an error in one
 // update is therefore waived, but not one in the same client's next update.
 //
+// A server that has completed no such read or write since the last fault may still be recovering. So in a second rerun
+// the default client repeats its operation for the same extra time. If it succeeds, the deadline only counts as missed.
+//
 // A rerun calls System.Setup again and does not change the original run or its digest. A run has at most 12 reruns
 // for each kind of obligation.
 //

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/ownpanic"
 	"schism/sim/printable"
 )
 
@@ -23,7 +24,13 @@ const (
 	Hung
 	// Crashed is a run that ends a new process, too.
 	Crashed
+	// Panicked is a run in which schism's own code panics, also in a new process. It has no verdict.
+	Panicked
 )
+
+// IsOwnPanic reports whether the output of a process ends with a panic of schism's own code, and not of the system
+// under test.
+func IsOwnPanic(output string) bool { return ownpanic.InOutput(output) }
 
 // Loss is a run that its process did not finish.
 type Loss struct {
@@ -69,30 +76,37 @@ func findCrash(ctx context.Context, entries []entry, command func(Run) (args, en
 			continue
 		}
 		args, env := command(e.Run)
-		if text, crashed := repeat(ctx, e.Run, args, env); crashed {
-			return []Loss{e.loss(Crashed, text)}
+		if cause, text := repeat(ctx, e.Run, args, env); cause != Unfinished {
+			return []Loss{e.loss(cause, text)}
 		}
 	}
 	return nil
 }
 
-// repeat makes the run r in a new process. If the process dies meanwhile, text has its exit status and its output.
-func repeat(ctx context.Context, r Run, args, env []string) (text string, crashed bool) {
+// repeat makes the run r in a new process. If the process dies meanwhile, text describes its end. Otherwise the cause
+// is Unfinished.
+func repeat(ctx context.Context, r Run, args, env []string) (_ Cause, text string) {
 	c, err := newChild(worker, args)
 	if err != nil {
-		return "", false
+		return Unfinished, ""
 	}
 	defer c.close()
 	var output excerpt
 	c.Env, c.Stdout, c.Stderr = append(c.Env, env...), &output, &output
 	c.WaitDelay = time.Second // its own children may hold the output open
 	if appendLine(c.dir, onlyFile, r) != nil || c.Start() != nil {
-		return "", false
+		return Unfinished, ""
 	}
 	defer context.AfterFunc(ctx, func() { _ = c.Process.Signal(os.Kill) })()
 	_ = c.Wait() // it never exits with 0 by itself
 	left := readEntries(c.dir)
-	crashed = ctx.Err() == nil && slices.ContainsFunc(left, func(e entry) bool { return e.same(r) && e.Hang == "" })
-	return fmt.Sprintf("the run ends the process, also when it is repeated alone: %v\n%s", c.ProcessState, &output),
-		crashed
+	if ctx.Err() != nil || !slices.ContainsFunc(left, func(e entry) bool { return e.same(r) && e.Hang == "" }) {
+		return Unfinished, ""
+	}
+	if IsOwnPanic(string(output.tail)) {
+		return Panicked, "schism has panicked in its own code, so the run has no verdict\n" +
+			"unless this message names a mistake in your test, it is a bug in schism:\n" + output.String()
+	}
+	return Crashed,
+		fmt.Sprintf("the run ends the process, also when it is repeated alone: %v\n%s", c.ProcessState, &output)
 }

@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/inflight"
 	"schism/scenarios/rapidtest"
@@ -85,7 +86,11 @@ var cells = func() (table scenarios.Table) {
 		s.Name = "cell/" + flaw
 		table = append(table, s)
 	}
-	return table
+	// The harness panics at this plan, without any function of the cell on its stack.
+	misplanned := *table[0]
+	misplanned.Name = "cell/misplanned"
+	misplanned.Plan = nemesis.Script(nemesis.Schedule{{Do: nemesis.Crash{Target: nemesis.Nodes(sim.Server(9))}}})
+	return append(table, &misplanned)
 }()
 
 // TestCell has the tests of a user, which other tests run in a new process.

@@ -75,7 +75,7 @@ func (p *program) lostRuns(e *inflight.Ending) (all []lostRun) {
 			f.HasSeed = true
 			f.Command = p.again(showing(scenarios.Finding{ID: id}), r.Scenario, "--seed", fmt.Sprint(r.Seed))
 		}
-		if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID}, id) {
+		if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID, ownPanicID}, id) {
 			f.Status = unknown
 		} else {
 			f.Headline = reference.Headline(id, "")
@@ -97,9 +97,10 @@ func (p *program) lostRuns(e *inflight.Ending) (all []lostRun) {
 }
 
 // The names of lost runs without a verdict in reports.
-const hangID, unfinishedID = "hang", "unfinished"
+const hangID, unfinishedID, ownPanicID = "hang", "unfinished", "schism-error"
 
-var lossIDs = [...]string{inflight.Unfinished: unfinishedID, inflight.Hung: hangID, inflight.Crashed: inflight.CrashID}
+var lossIDs = [...]string{inflight.Unfinished: unfinishedID, inflight.Hung: hangID, inflight.Crashed: inflight.CrashID,
+	inflight.Panicked: ownPanicID}
 
 // exitSummary returns the remark on a dead worker.
 func exitSummary(e *inflight.Ending) string {

@@ -88,6 +88,18 @@ func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 	expect(t, dir, "SCHISM_HANG=x cell hunt cell/sound", 2, "SCHISM_HANG.*want a duration")
 }
 
+func TestPanicOfSchismIsNoViolation(t *testing.T) {
+	dir := t.TempDir()
+	for _, line := range []string{"cell hunt cell/misplanned --seeds 7",
+		"cell ci cell/misplanned --seeds-per-scenario 1 --workers 1"} {
+		out := expect(t, dir, line, 3, "cell/misplanned seed .*schism-error", "schism has panicked in its own code",
+			"the plan of the scenario cell/misplanned")
+		if strings.Contains(out, "VIOLATION") {
+			t.Errorf("%s blames the system:\n%s", line, out)
+		}
+	}
+}
+
 func TestCIWritesReportsAfterACrash(t *testing.T) {
 	dir := t.TempDir()
 	const flags = " --seeds-per-scenario 1 --workers 1 --junit j.xml"

@@ -63,7 +63,7 @@ func (e *Executor) Hunt(ctx context.Context, t ledger.Task) (*ledger.Result, err
 }
 
 // huntSeed runs a task with one seed. A crash is a finding if it recurs in a new process. A timeout depends on the
-// machine, so it leaves the run without a verdict.
+// machine, so it leaves the run without a verdict, and so does a panic of schism's own code.
 func (e *Executor) huntSeed(ctx context.Context, t ledger.Task) (*ledger.Result, error) {
 	answer, err := e.call(ctx, request{Task: t})
 	if isDeath(err) && !errors.Is(err, errTimeout) {
@@ -73,7 +73,7 @@ func (e *Executor) huntSeed(ctx context.Context, t ledger.Task) (*ledger.Result,
 		return answer.Result, err
 	}
 	r, id := &ledger.Result{Task: t}, CrashID
-	if errors.Is(err, errTimeout) {
+	if d, _ := errors.AsType[*death](err); errors.Is(err, errTimeout) || inflight.IsOwnPanic(string(d.output)) {
 		id = harness.UnknownID
 	}
 	r.AddUnfinished(t.Seeds.First, id)

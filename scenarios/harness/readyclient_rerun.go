@@ -1,0 +1,39 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/sim"
+)
+
+// The checks of progress call the methods in this file during a rerun, to tell a slow recovery from a stuck server.
+
+// WasServed reports whether the server that c has asked last has completed an operation of the same kind as the last
+// one of c, read or write, between two times.
+func (c *readyClient[I, O]) WasServed(from, to sim.Time) bool {
+	if c.script.stage == nil {
+		return false
+	}
+	history := c.script.stage.view.History()
+	return slices.ContainsFunc(history, func(op sim.Op) bool {
+		a, isAnswered := op.Output.(*answered)
+		input, isOfService := op.Input.(I)
+		return isAnswered && isOfService && from <= op.Return && op.Return <= to &&
+			a.server == c.servers[c.server] && c.service.reads(input) == c.wasRead
+	})
+}
+
+// Persist makes c call its open operation again until it succeeds, and then call succeeded. A repeated write may take
+// effect twice, which does no harm because the history of a rerun is not judged.
+func (c *readyClient[I, O]) Persist(succeeded func()) { c.succeeded = succeeded }
+
+// prepareRepeat ends the open operation of a client that persists, and sets the timer for the next call of it.
+func (c *readyClient[I, O]) prepareRepeat(out *sim.Effects) {
+	c.repeated = c.open
+	c.open = nil
+	c.born++ // the next request needs a number of its own
+	c.hangUp(out)
+	out.StopTimer(timerPatience)
+	out.StopTimer(timerGiveUp)
+	out.SetTimer(timerPause, c.service.Patience, c.service.Patience)
+}
