@@ -71,7 +71,28 @@ func (s *service) judgeAt(level string, history []sim.Op, budget checker.Budget)
 	if err != nil {
 		return checker.NotTold(checker.LevelCheck(level), err.Error())
 	}
+	if level == "total-queue" && r.Subkind == "lost" && !wasEmptied(history) {
+		return checker.NotTold(r.Check, "elements are missing, but no dequeue has emptied the queues at the end")
+	}
 	return r
+}
+
+// wasEmptied reports whether the history has final dequeues, or ends for each queue with a dequeue that found nothing.
+// The level total-queue takes that for granted, as Jepsen does. But a run under System.SafetyOnly has no final reads,
+// so its missing elements may simply be in the queue.
+func wasEmptied(history []sim.Op) bool {
+	holdsElements := map[string]bool{}
+	for _, op := range history {
+		in := op.Input.(model.Request)
+		switch out, _ := op.Output.(model.Reply); {
+		case op.Outcome != sim.OK:
+		case in.Server != "":
+			return true
+		default:
+			holdsElements[in.Key] = in.Do != "dequeue" || out.Value != ""
+		}
+	}
+	return !slices.ContainsFunc(updatedKeys(history), func(key string) bool { return holdsElements[key] })
 }
 
 // typed returns a copy of a history in which requests name their client, and no reply is a pointer.

@@ -49,7 +49,7 @@ type Workload struct {
 	// docs/guides/judging.md describes the other levels.
 	//
 	// The three levels above depend on the final reads, so their runs have no verdict under System.SafetyOnly. At the
-	// level total-queue, a run has no verdict if the time for the final reads ends before the queue is empty.
+	// level total-queue, a run has no verdict if it ends before the queue is empty, as it may under System.SafetyOnly.
 	Level string
 	// Promises states the guarantees by class of faults, for a system whose guarantees weaken under harsher faults. A
 	// run is judged by the first promise that covers its faults. Faults beyond the last promise are left out of the

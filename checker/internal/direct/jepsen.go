@@ -107,10 +107,11 @@ func TotalQueue(p *part) finding {
 	}
 }
 
-// isPartlyDrained reports whether final dequeues have delivered elements, and none has found the queue empty.
+// isPartlyDrained reports whether final dequeues have been answered, and the last one has still delivered an
+// element. An earlier one that found nothing does not count, since the later elements show that it was wrong.
 func isPartlyDrained(p *part) bool {
 	final := filter(p.ops, func(o *op) bool { return o.in.Server != "" && o.out != nil })
-	return len(final) > 0 && !slices.ContainsFunc(final, func(o *op) bool { return len(delivered(o)) == 0 })
+	return len(final) > 0 && len(delivered(final[len(final)-1])) > 0
 }
 
 // ifRead is the check that ends the rules of a level about reads: without a read, they prove nothing.
