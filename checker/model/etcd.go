@@ -230,6 +230,9 @@ func (e *EtcdRequest) String() string {
 
 // String returns the reply in a few words.
 func (r *EtcdReply) String() string {
+	if r == nil { // as in every other Reply; package fmt would print the same, but only after a costly panic
+		return "<nil>"
+	}
 	if r.Revision < 1 && len(r.Results) == 0 {
 		return cmp.Or(r.Refusal, "ok")
 	}
