@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"sync"
 
 	"schism/scenarios"
 	"schism/sim/printable"
@@ -95,21 +96,32 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 // build identifies the code that makes the runs: it hashes the executable, and the builds of the whole programs in the
 // table. A commit would miss local changes, and go run records none.
 func (p *program) build() (string, error) {
-	name, err := os.Executable()
+	executable, err := executableHash()
 	if err != nil {
 		return "", err
 	}
-	f, err := os.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
 	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return "", err
-	}
+	h.Write(executable)
 	for _, s := range p.table {
 		fmt.Fprintln(h, s.Name, s.System.Build)
 	}
 	return fmt.Sprintf("%.8x", h.Sum(nil)), nil
 }
+
+// executableHash returns the hash of this program's file, which it reads only once.
+var executableHash = sync.OnceValues(func() ([]byte, error) {
+	name, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	h := sha256.New()
+	if _, err := io.Copy(h, f); err != nil {
+		return nil, err
+	}
+	return h.Sum(nil), nil
+})
