@@ -121,6 +121,8 @@ var forms = []struct {
 	{"stall goroutine n1 at store.go:31 from apply.go:7 pass 3 for 1s then crash", nemesis.StallGoroutine{
 		Target: nemesis.Nodes(n1), Stall: sim.Stall{At: "store.go:31", From: "apply.go:7", Pass: 3, For: time.Second,
 			Crash: true}}},
+	{"stall goroutine all at wal.go:9 across restarts for 1ms", nemesis.StallGoroutine{Target: nemesis.All,
+		Stall: sim.Stall{At: "wal.go:9", For: time.Millisecond, AcrossRestarts: true}}},
 	{"stall goroutine leader draw 4711 for 1s", nemesis.StallGoroutine{Target: nemesis.Leader,
 		Stall: sim.Stall{Draw: 4711, For: time.Second}}},
 	{"break n1 sectors 2", nemesis.BreakSectors{Target: nemesis.Nodes(n1), Sectors: 2}},

@@ -10,13 +10,16 @@ import (
 )
 
 // StallGoroutine stops one goroutine in each of the servers, which must be whole programs, when it next reaches a
-// place. It is a failpoint that needs no change of the program. [Recover] ends it, and so does the end of the process.
+// place. It is a failpoint that needs no change of the program. [Recover] ends it, and so does the end of the process
+// unless it has the option "across restarts".
 //
 //	stall goroutine n2 at store.go:31 from apply.go:7 pass 3 for 1s then crash
 //
 // The fault has these options:
 //   - "from apply.go:7" stops the goroutine only if the call came from that line.
 //   - "pass 3" stops a goroutine only when the place is reached for the third time.
+//   - "across restarts" keeps the stall prepared in the later processes of the server, until it has happened. Each of
+//     them counts the passes from its start. At the time 0s, such a stall precedes the first start of the servers.
 //   - "then crash" crashes the process before the goroutine continues.
 //   - "draw 7", instead of "at store.go:31", picks a random place with the seed 7. The shrinker writes the picked place
 //     into the case.
@@ -41,6 +44,10 @@ func (p *parser) stallGoroutine() Fault {
 	}
 	if p.take("pass") {
 		s.Pass = p.number(math.MaxInt32)
+	}
+	if p.take("across") {
+		p.expect("restarts")
+		s.AcrossRestarts = true
 	}
 	s.For = p.lengthAfter("for")
 	if s.Crash = p.take("then"); s.Crash {
@@ -83,6 +90,9 @@ func (g StallGoroutine) String() string {
 	if s.Pass > 0 {
 		text += " pass " + strconv.Itoa(s.Pass)
 	}
+	if s.AcrossRestarts {
+		text += " across restarts"
+	}
 	if text += " for " + s.For.String(); s.Crash {
 		text += " then crash"
 	}
@@ -97,7 +107,7 @@ func (g StallGoroutine) Takes() Takes {
 	return TakesSpeed
 }
 
-// Plainer implements [Fault]: without the crash or the caller, at an earlier pass, shorter, or in fewer servers.
+// Plainer implements [Fault]: without one of the options, at an earlier pass, shorter, or in fewer servers.
 func (g StallGoroutine) Plainer() []Fault {
 	with := func(change func(s *sim.Stall)) Fault {
 		plain := g
@@ -107,6 +117,9 @@ func (g StallGoroutine) Plainer() []Fault {
 	var list []Fault
 	if g.Stall.Crash {
 		list = append(list, with(func(s *sim.Stall) { s.Crash = false }))
+	}
+	if g.Stall.AcrossRestarts {
+		list = append(list, with(func(s *sim.Stall) { s.AcrossRestarts = false }))
 	}
 	if g.Stall.From != "" {
 		list = append(list, with(func(s *sim.Stall) { s.From = "" }))

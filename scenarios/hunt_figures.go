@@ -79,7 +79,7 @@ func (a Activity) String() string {
 // Covered returns a few lines on the work of the hunt: its Operations, its Activity, its Code if that was counted,
 // and its ChecksOff.
 func (r *HuntReport) Covered() []string {
-	return slices.Concat(r.work(), r.Code.neverRan(), r.checksOffLines())
+	return slices.Concat(r.work(), r.linesLeft(), r.Code.neverRan(), r.checksOffLines())
 }
 
 // work returns the lines of Covered that count the work which the hunt has done.
@@ -94,8 +94,32 @@ func (r *HuntReport) work() (lines []string) {
 	if r.Runs > 0 && r.Activity.Runs == r.Runs {
 		lines = append(lines, r.Activity.String())
 	}
+	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return []string{sum.Lines.Figure()} })...)
 	if r.Code != nil {
 		lines = append(lines, r.Code.summary())
+	}
+	return lines
+}
+
+// linesLeft returns the texts that name the lines at which the scenario every-line has not crashed.
+func (r *HuntReport) linesLeft() []string {
+	return r.bySystem(func(sum *HuntSummary) []string { return sum.Lines.Gaps() })
+}
+
+// bySystem returns the texts that are not "" for the sum of each system. If the hunt has several systems, each text
+// begins with the name of its system.
+func (r *HuntReport) bySystem(textsOf func(sum *HuntSummary) []string) (lines []string) {
+	systems := r.systems()
+	for _, s := range systems {
+		for _, text := range textsOf(&s.sum) {
+			switch {
+			case text == "":
+			case len(systems) > 1:
+				lines = append(lines, s.name+": "+text)
+			default:
+				lines = append(lines, text)
+			}
+		}
 	}
 	return lines
 }

@@ -216,7 +216,7 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 		list("not reached by any run", r.Unreached)
 	}
 	list("never fired", r.NeverFired)
-	return append(lines, r.Code.neverRan()...)
+	return slices.Concat(lines, r.linesLeft(), r.Code.neverRan())
 }
 
 // withoutRuns returns a line with the scenarios that have had no run, or nil if there are none.

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/plans/sweep"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/result"
 	"schism/sim"
@@ -44,6 +45,8 @@ type HuntSummary struct {
 	EndedEarly int `json:"ended_early,omitempty"`
 	// Losses is opaque. It counts, by class of faults, the runs in which a lost update would have shown.
 	Losses promise.Tally `json:"planted_losses,omitempty"`
+	// Lines is opaque. It records the lines that change files, and those at which the scenario every-line has crashed.
+	Lines sweep.Tally `json:"file_lines,omitzero"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
 	Faults firingTally `json:"faults"`
 	// Spread is opaque. It counts the outcomes by ranges of seeds, for the page of the hunt.
@@ -62,7 +65,7 @@ type FindingGroup struct {
 // The runner of r must not have made another run since.
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
-		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r),
+		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r), Lines: linesOf(r),
 		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff}
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
@@ -114,6 +117,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Groups = addGroups(s.Groups, other.Groups, compareSubkinds)
 	s.Losses = s.Losses.Add(other.Losses)
 	s.Faults.add(other.Faults)
+	s.Lines.Add(other.Lines)
 	s.Notices = addNotices(s.Notices, other.Notices)
 	s.Sometimes = s.Sometimes.add(other.Sometimes)
 	for _, m := range other.Reached {

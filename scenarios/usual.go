@@ -20,8 +20,8 @@ import (
 // system with a Startup also gets startup, whose faults hit the cluster while it forms.
 //
 // More have busy clients, and steer into the situations in which consensus fails: new-leaders, blackout, far-behind,
-// late-votes, bare-quorum, few-copies and small. Whole programs also get short-terms and stalls. No scenario damages a
-// file; see [DamagedFiles].
+// late-votes, bare-quorum, few-copies and small. Whole programs also get short-terms, stalls and every-line, which
+// crashes the servers at each line that changes a file. No scenario damages a file; see [DamagedFiles].
 //
 // A system with a ready workload of package services also gets one-crash and late-crash, which crash all servers after
 // a quiet time. If the workload has promises, the classes of faults beyond the last one are added to y.Assumes.
@@ -84,6 +84,9 @@ func consensusScenarios(name string, y System) []*Scenario {
 		for _, t := range situations.RareCrashes(&y) {
 			all = append(all, Hosting(harness.Scenario(t), y))
 		}
+	}
+	if situations.CanSweep(&y) {
+		all = append(all, sweepScenario(y))
 	}
 	for _, t := range situations.For(&y) {
 		all = append(all, hostUsual(t, t.Clients, y))

@@ -56,6 +56,9 @@ type Config struct {
 	// many events; 0 is no bound.
 	Limit     Time
 	MaxEvents uint64
+	// StartAt is the time at which the nodes start for the first time. Faults before that time precede their first
+	// steps, whereas the chooser orders a fault and a start that have the same time.
+	StartAt Time
 	// KeepBeyondLimit keeps the events that are due after Limit, so that [World.Stabilize] can lift it. A greater Limit
 	// is no substitute, since it can change which message a full queue drops.
 	KeepBeyondLimit bool

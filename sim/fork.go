@@ -1,6 +1,9 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Fork makes into an independent copy of w: from equal choices both go on equally. It returns into, or a new
 // world if into is nil. What was in into is gone, and its memory is used: machines of into must not be looked at
@@ -80,6 +83,7 @@ func (n *process) forkInto(dst *process) {
 	backlog, storage, disk, old := dst.backlog, dst.storage, dst.disk, dst.machine
 	*dst = *n
 	dst.revisits = 0
+	dst.lastingStalls = slices.Clone(n.lastingStalls)
 	dst.backlog = append(backlog[:0], n.backlog...)
 	dst.storage.outbox = append(storage.outbox[:0], n.storage.outbox...)
 	dst.storage.waiting = append(storage.waiting[:0], n.storage.waiting...)

@@ -39,8 +39,10 @@ type process struct {
 	// doomed says that the process ends in the middle of its next step that writes, and doom how.
 	doomed bool
 	doom   PowerLoss
-	// stalls counts the goroutines that are stalled; see [Control.Stall].
-	stalls int
+	// stalls holds the indexes in Result.Stalls of the goroutines that are stalled; see [Control.Stall].
+	stalls []int
+	// lastingStalls holds the stalls with AcrossRestarts that have not happened yet.
+	lastingStalls []Stalled
 	// dead says that the node never starts again.
 	dead bool
 	// replaced counts the machines that had the name of the node before.
@@ -121,7 +123,8 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.backlog = n.backlog[:0]
 	n.faultyAt = 0
 	n.revisits = 0
-	n.stalls = 0
+	n.stalls = nil
+	n.lastingStalls = nil
 	n.last.heard = 0
 	n.clearTimers()
 	n.taskMin = c.TaskMin
@@ -182,6 +185,7 @@ func (n *process) start(w *World) {
 	}
 	if n.external, _ = n.machine.(External); n.external != nil {
 		n.external.Attach(Host{w, n})
+		n.prepareLastingStalls()
 	}
 }
 
@@ -195,7 +199,7 @@ func (w *World) end(n *process) {
 	n.doomed = false
 	n.detach()
 	n.life++
-	n.stalls = 0
+	w.crashStalls(n)
 	n.clearTimers()
 	w.leaveStates(n)
 	n.storage.reset()

@@ -34,6 +34,10 @@ func (s *Seeded) Reset(seed uint64) {
 	s.used, s.seed = 0, seed
 }
 
+// Seed returns the seed of s. A plan that works through a list can take the position in that list from it, so that
+// consecutive seeds never repeat an entry.
+func (s *Seeded) Seed() uint64 { return s.seed }
+
 // scramble maps 64 bits to 64 bits, one to one, so that every input bit moves every output bit: the
 // finaliser of splitmix64.
 func scramble(x uint64) uint64 {

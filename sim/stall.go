@@ -2,13 +2,15 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
 // Stall describes where and for how long one goroutine of a whole program stops; see [Control.Stall].
 type Stall struct {
 	// At is the place, "store.go:31": a lock, a channel or atomic operation, or a call that changes a file. From, if
-	// not "", is the place from which its function must have been called.
+	// not "", is the place from which its function must have been called. For a call that changes a file, it may also
+	// be one of the next six callers.
 	At, From string
 	// Draw selects the place if At is "". Each number selects about one of the places that the process passes, and all
 	// places have the same chance, however often they are passed.
@@ -18,6 +20,9 @@ type Stall struct {
 	For  time.Duration
 	// Crash ends the process before the goroutine continues. The process starts again after a moment.
 	Crash bool
+	// AcrossRestarts keeps the stall prepared in the later processes of the server, until it has happened. Each of them
+	// counts the passes from its start, so the stall can hit the code that recovers from a crash.
+	AcrossRestarts bool
 }
 
 // Stalled is a [Stall] that has happened. Its At, From and Pass name the place and the pass, also if they were drawn.
@@ -26,6 +31,8 @@ type Stalled struct {
 	Node NodeID
 	// Fault is the index of its fault in Result.Applied.
 	Fault int
+	// Crashed is set if the process has ended while the goroutine was stalled.
+	Crashed bool
 }
 
 // place returns "store.go:31 from apply.go:7".
@@ -45,23 +52,49 @@ type staller interface {
 }
 
 // Stall prepares a stall in the process of the server id, which must run a whole program. It happens at most once, and
-// is cancelled if the process ends. While a goroutine is stalled, its node is [Impaired].
+// is cancelled if the process ends, unless s has AcrossRestarts. While a goroutine is stalled, its node is [Impaired].
 func (c Control) Stall(id NodeID, s Stall) {
 	m, ok := c.w.View().Machine(id).(staller)
 	switch {
-	case !c.Up(id):
+	case !c.Up(id) && !s.AcrossRestarts:
 		c.running(id)
-	case !ok:
+		return
+	case c.Up(id) && !ok:
 		c.nodeUnless(id, true, "was no server with a whole program")
-	default:
-		c.record(Act{Kind: ActStall, Touch: Touch{From: id}})
-		m.Stall(len(c.w.result.Applied), s)
+		return
 	}
+	c.record(Act{Kind: ActStall, Touch: Touch{From: id}})
+	fault := len(c.w.result.Applied)
+	if ok {
+		m.Stall(fault, s)
+	}
+	if n := c.w.node(id); s.AcrossRestarts && n != nil {
+		n.lastingStalls = append(n.lastingStalls, Stalled{Stall: s, Node: id, Fault: fault})
+	}
+}
+
+// prepareLastingStalls prepares the stalls with AcrossRestarts in a process that is about to start.
+func (n *process) prepareLastingStalls() {
+	if m, ok := n.machine.(staller); ok {
+		for _, s := range n.lastingStalls {
+			m.Stall(s.Fault, s.Stall)
+		}
+	}
+}
+
+// crashStalls records that the process of n ends while its goroutines are stalled.
+func (w *World) crashStalls(n *process) {
+	for _, i := range n.stalls {
+		w.result.Stalls[i].Crashed = true
+	}
+	n.stalls = nil
 }
 
 // EndStalls cancels the stalls of the server id that have not happened, and lets its stalled goroutines continue.
 func (c Control) EndStalls(id NodeID) {
-	c.node(id)
+	if n := c.node(id); n != nil {
+		n.lastingStalls = nil
+	}
 	if m, ok := c.w.View().Machine(id).(staller); ok {
 		if wake := m.EndStalls(); wake != nil {
 			c.w.deliver(id, id, wake)
@@ -71,16 +104,22 @@ func (c Control) EndStalls(id NodeID) {
 
 // Stalled records that a goroutine has stopped, and Unstalled that it continues. Observers see each as a fault.
 func (h Host) Stalled(s Stalled) {
+	if i := slices.IndexFunc(h.n.lastingStalls, func(l Stalled) bool { return l.Fault == s.Fault }); i >= 0 {
+		h.n.lastingStalls = slices.Delete(h.n.lastingStalls, i, i+1)
+		s.AcrossRestarts = true
+	}
+	index := len(h.w.result.Stalls)
 	h.w.result.Stalls = append(h.w.result.Stalls, s)
-	h.n.stalls++
-	h.announce(len(h.w.result.Stalls)-1, stallBegins)
+	h.n.stalls = append(h.n.stalls, index)
+	h.announce(index, stallBegins)
 }
 
 // Unstalled ends the stall of the given fault; see Stalled.
 func (h Host) Unstalled(fault int) {
 	for i, s := range h.w.result.Stalls {
 		if s.Fault == fault && s.Node == h.n.id {
-			h.n.stalls, h.n.faultyAt = h.n.stalls-1, h.w.now
+			h.n.stalls = slices.DeleteFunc(h.n.stalls, func(index int) bool { return index == i })
+			h.n.faultyAt = h.w.now
 			h.announce(i, stallEnds)
 		}
 	}

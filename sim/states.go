@@ -46,7 +46,7 @@ func (c *Config) state(name string) State {
 		in = c.States(name)
 	}
 	if in == nil && name == StateStalled { // protocols may have had a state of this name before the world did
-		return func(v View, n NodeID) bool { return v.w.node(n).stalls > 0 }
+		return func(v View, n NodeID) bool { return len(v.w.node(n).stalls) > 0 }
 	}
 	return in
 }

@@ -205,7 +205,7 @@ func (w *World) impairment(n *process) string {
 		return "the tasks of %s wait otherwise than at the start"
 	case n.stepMax > 0:
 		return "every step of %s takes a while"
-	case n.stalls > 0:
+	case len(n.stalls) > 0:
 		return "a goroutine of %s is stalled"
 	case n.id.IsDependency() && (n.paused || n.machine == nil && !n.starting):
 		return "the dependency %s does not run"

@@ -118,7 +118,7 @@ func (w *World) Reset(c Config) {
 	w.resetNetwork()
 	w.planFaults()
 	for i := range w.nodes {
-		w.schedule(0, &pending{kind: pendStart, dest: uint16(i), life: w.nodes[i].life})
+		w.schedule(c.StartAt, &pending{kind: pendStart, dest: uint16(i), life: w.nodes[i].life})
 	}
 }
 

@@ -18,7 +18,8 @@ func Under(r *Run, c edition.Change) bool {
 	if r.Setting(name) != "" {
 		return true
 	}
-	has := c.In(r.edition)
+	// A stall at a named line must happen in any edition, and only its case can say whether it did so when it was saved.
+	has := c.In(r.edition) || c == edition.FileStalls && r.namesLine
 	if r.replays {
 		at := slices.IndexFunc(r.given, func(s Setting) bool { return s.Name == name })
 		has = at >= 0 && r.given[at].Value != off

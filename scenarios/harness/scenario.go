@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/plans/sweep"
 	"schism/sim"
 )
 
@@ -76,7 +77,12 @@ type Tools struct {
 	WayPast func(r, original *Report, shrunk *Guard) string
 	// Servers, if not nil, returns the number of servers for the runs of s, at most s.Servers.
 	Servers func(s *Scenario) int
+	// Lines, if not nil, returns the lines at which the plan of the scenario crashes servers.
+	Lines func() *sweep.List
 }
+
+// ToolsOf returns the tools of s. It is exported for schism's own packages only.
+func ToolsOf(s *Scenario) Tools { return s.tools }
 
 // WithSystem returns a copy of s with the system y. Without a Plan there are no faults. It panics if y lacks a required
 // part. Use scenarios.Hosting instead, which also calls Equip.

@@ -128,6 +128,12 @@ var hostSettings = []setting{
 		set:      func(r *runSettings, i int) { r.FinePoints = i > 0 }},
 	{name: "clock.date", draw: requested, values: []string{"2027-01-15"}, expand: expandDate, parse: parseDate},
 	{name: "clock.time", draw: requested, values: []string{"08:00:00"}, expand: expandTime, parse: parseTime},
+	{name: "disk.name-order", draw: requested, values: []string{"kept", "any"},
+		meanings: []string{
+			"as POSIX allows, but not ext4 or XFS, a power loss can undo a change of a name and keep a later one " +
+				"in the same directory",
+		},
+		set: func(r *runSettings, i int) { r.Disk.ReordersNames = i > 0 }},
 }
 
 // strictSync is the setting with which only a sync of its own directory makes a name durable.

@@ -21,6 +21,7 @@ type Change string
 // The changes; [Table] describes them.
 const (
 	WorkerExits Change = "worker-exits"
+	FileStalls  Change = "file-stalls"
 )
 
 // Area is the kind of thing that a change affects.
@@ -49,6 +50,9 @@ var Table = []Row{
 	{WorkerExits, 2, Verdict,
 		"A worker that keeps exiting with an error in the trial run gets a notice, unless its exits stop all work.",
 		"Such exits fail the trial run, unless `Program.MayExit` is set."},
+	{FileStalls, 2, Scenarios,
+		"Random stalls miss the calls that create or truncate a file, allocate its space, or change its attributes.",
+		"They hit every call that changes a file, as a stall at a named line does in both editions."},
 }
 
 // In reports whether the given edition has the change. It panics if [Table] lacks c.

@@ -143,8 +143,23 @@ type Observation struct {
 	From, To  uint64
 	MaxPoints int
 
+	// MaxChanges bounds the number of Changes, which cover the whole run.
+	MaxChanges int
+
 	Points        []Point
 	Interruptions []Interruption
+	Changes       []ChangingCall
+}
+
+// ChangingCall is a system call with which a server has changed a file, or made a change durable.
+type ChangingCall struct {
+	At          sim.Time
+	Node        sim.NodeID
+	Incarnation int
+	// Call names its kind: "a write".
+	Call string
+	// Lines holds the line of the program that has made the call, and then up to seven lines of its callers.
+	Lines []string
 }
 
 // Point is a scheduling point that a goroutine has reached.

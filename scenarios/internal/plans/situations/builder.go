@@ -72,6 +72,14 @@ func (p *planBuilder) others(n sim.NodeID) []sim.NodeID {
 // minority is the number of servers that a quorum can do without.
 func (p *planBuilder) minority() int { return (len(p.servers) - 1) / 2 }
 
+// sigterm is the provocation that restarts a whole program gracefully.
+const sigterm = "sigterm"
+
+// provokes reports whether the system has the named provocation.
+func (p *planBuilder) provokes(name string) bool {
+	return slices.ContainsFunc(p.system.Protocol.Provocations, func(v harness.Provocation) bool { return v.Name == name })
+}
+
 // nodes returns the target of the given nodes, in order.
 func nodes(some ...sim.NodeID) nemesis.Target {
 	return nemesis.Nodes(slices.Sorted(slices.Values(some))...)

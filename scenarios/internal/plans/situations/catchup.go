@@ -1,7 +1,6 @@
 package situations
 
 import (
-	"slices"
 	"time"
 
 	"schism/nemesis"
@@ -55,8 +54,7 @@ func (p *planBuilder) absence(n sim.NodeID, begin, back time.Duration) {
 		p.Add(at(begin), p.crash(nodes(n)))
 		p.Add(at(back-50*ms), nemesis.Restart{Target: nodes(n)})
 	}
-	if slices.ContainsFunc(p.system.Protocol.Provocations,
-		func(v harness.Provocation) bool { return v.Name == harness.TakeSnapshot }) {
+	if p.provokes(harness.TakeSnapshot) {
 		p.Add(at(back-200*ms), nemesis.Provoke{Target: nodes(p.others(n)...), What: harness.TakeSnapshot})
 	}
 	p.Add(at(back), mendAll)

@@ -36,7 +36,11 @@ func (e *evidence) Observe(o *programio.Observation) { e.observation = o }
 
 // selectInterruptions adds the records that decide the switches and delays of this incarnation to the first frame.
 func (p *process) selectInterruptions() {
-	rules := wire.SchedulingRules{Keyed: p.run.KeyedDraws}
+	rules := wire.SchedulingRules{Keyed: p.run.KeyedDraws, AllChanges: p.run.StallsAtAllChanges}
+	if p.observation != nil && p.observation.MaxChanges > 0 && !p.id.IsClient() {
+		rules.AllChanges = true
+		rules.ReportsChanges = true
+	}
 	switch {
 	case p.id.IsClient(): // no report shows the goroutines of a client, so they stay drawn
 	case p.run.Listed != nil:
@@ -69,6 +73,14 @@ func (p *process) askForPoints() {
 func (p *process) observed(point wire.Point) {
 	p.observation.Points = append(p.observation.Points, programio.Point{Seq: p.host.View().Seq(), Node: p.id,
 		Goroutine: point.Goroutine, Place: point.Place, Call: point.Call})
+}
+
+// changing handles a Changing record.
+func (p *process) changing(c wire.FileChange) {
+	if o := p.observation; len(o.Changes) < o.MaxChanges && len(c.Lines) > 0 {
+		o.Changes = append(o.Changes, programio.ChangingCall{At: p.host.View().Now(), Node: p.id,
+			Incarnation: p.incarnation(), Call: c.Call, Lines: c.Lines})
+	}
 }
 
 // interrupted handles an Interruption record.

@@ -2,6 +2,8 @@ package volume
 
 import (
 	"fmt"
+	"path"
+	"slices"
 
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/fstree"
@@ -31,15 +33,22 @@ const maxUndone = 100
 type outage struct {
 	*Volume
 	loss sim.PowerLoss
-	// stopped holds the files and directories, and stale the sectors of files, that get no more changes because an
-	// earlier one was lost.
-	stopped map[int64]bool
+	// stopped holds the sequences, and stale the sectors of files, that get no more changes because an earlier one was
+	// lost.
+	stopped map[sequence]bool
 	stale   map[[2]int64]bool
+}
+
+// sequence identifies changes of which a loss of power keeps a prefix: those of a file, of a directory or of the whole
+// journal. If name is not "", they are only the changes of that name in the directory.
+type sequence struct {
+	inode int64
+	name  string
 }
 
 // LosePower implements [sim.Volume].
 func (v *Volume) LosePower(loss sim.PowerLoss) {
-	o := outage{v, loss, map[int64]bool{}, map[[2]int64]bool{}}
+	o := outage{v, loss, map[sequence]bool{}, map[[2]int64]bool{}}
 	stranded := v.stranded
 	v.stranded = nil
 	v.undid = false
@@ -48,14 +57,15 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 		o.zeroFill(r)
 	}
 	for _, c := range v.take(all) {
-		a, b := o.sequences(&c)
-		stopped := o.stopped[a] || o.stopped[b]
+		sequences := o.sequences(&c)
+		stopped := slices.ContainsFunc(sequences, func(s sequence) bool { return o.stopped[s] })
 		switch {
 		case !stopped && c.Op == wire.Write:
 			o.write(c.Record)
 		case stopped || o.chance(decideDrop, loss.Drop):
-			o.stopped[a] = true
-			o.stopped[b] = true
+			for _, s := range sequences {
+				o.stopped[s] = true
+			}
 			if !c.isData() && len(v.Undone) < maxUndone {
 				v.Undone = append(v.Undone, powerLoss+" undid "+noun(c.Record))
 			}
@@ -72,21 +82,39 @@ func (v *Volume) LosePower(loss sim.PowerLoss) {
 	v.Size = v.space(v.durable)
 }
 
-// sequences returns the keys in o.stopped of the two sequences that c belongs to, which may be the same. A truncation
-// is ordered with the writes to its file, and on ext4 and XFS also with all changes of names: a log cannot be empty
-// while the earlier rename of its snapshot is undone.
-func (o *outage) sequences(c *change) (first, second int64) {
+// sequences returns the sequences that c belongs to. A truncation is ordered with the writes to its file, and on ext4
+// and XFS also with all changes of names: a log cannot be empty while the earlier rename of its snapshot is undone.
+func (o *outage) sequences(c *change) []sequence {
 	switch {
+	case !c.isData() && o.config.ReordersNames:
+		return o.namesOf(c)
 	case !c.isData():
-		return o.directories(c)
+		from, to := o.directories(c)
+		return []sequence{{inode: from}, {inode: to}}
 	case c.Op != wire.Write && o.config.ordersSizes():
-		return c.A, wholeJournal
+		return []sequence{{inode: c.A}, {inode: wholeJournal}}
 	}
-	return c.A, c.A
+	return []sequence{{inode: c.A}}
+}
+
+// namesOf returns the sequences of a change of names under ReordersNames. The renames of directories keep their order,
+// since a directory could otherwise end up inside itself.
+func (o *outage) namesOf(c *change) []sequence {
+	names := []sequence{{c.B, path.Base(c.S)}}
+	if c.Op != wire.Rename {
+		return names
+	}
+	names = append(names, sequence{c.C, path.Base(string(c.Data))})
+	if n := o.durable.Inodes[c.A]; n != nil && n.Is(fstree.Directory) {
+		names = append(names, sequence{inode: wholeJournal})
+	}
+	return names
 }
 
 // journalEnded reports whether a change in the journal has been lost, so that no file can get a new size or new blocks.
-func (o *outage) journalEnded() bool { return o.config.ordersSizes() && o.stopped[wholeJournal] }
+func (o *outage) journalEnded() bool {
+	return o.config.ordersSizes() && o.stopped[sequence{inode: wholeJournal}]
+}
 
 // Undid reports whether the latest loss of power has undone a change.
 func (v *Volume) Undid() bool { return v.undid }

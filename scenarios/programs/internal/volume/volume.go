@@ -3,11 +3,12 @@
 //  1. The crash of a process loses nothing.
 //  2. A sync of a file makes its earlier writes and truncations durable. It need not cover any other file.
 //  3. Changes of names become durable in order, when a sync commits the journal; see [Names]. In strict mode only a
-//     sync of their directory covers them, and they are ordered only within a directory. A rename is atomic.
+//     sync of their directory covers them, and they are ordered only within a directory. With ReordersNames, a loss of
+//     power keeps only the order of the changes to one name. A rename is atomic.
 //  4. A loss of power keeps, for each sector, a prefix of its unsynced writes.
 //  5. Names, sizes and blocks share one journal, of which a loss of power keeps a prefix. An append enters it late, so
-//     it can be lost before a change that is kept, but cannot be kept after one that is lost. Neither the strict mode
-//     nor the POSIX mode has this rule.
+//     it can be lost before a change that is kept, but cannot be kept after one that is lost. The strict mode, the
+//     POSIX mode and ReordersNames do not have this rule.
 //  6. After a failed sync of a file, later syncs neither save the writes that it covered nor report an error.
 package volume
 
@@ -47,10 +48,13 @@ type Rules struct {
 	// POSIX lets a loss of power do what the standard allows, but neither ext4 nor XFS does: leave garbage in a torn
 	// append, and decide the size of each file apart from the names.
 	POSIX bool
+	// ReordersNames lets a loss of power keep an unsynced change of a name, and undo an earlier change of another name
+	// in the same directory.
+	ReordersNames bool
 }
 
 // ordersSizes reports whether the sizes and blocks of files are in one sequence with the changes of names.
-func (r Rules) ordersSizes() bool { return !r.Strict && !r.POSIX }
+func (r Rules) ordersSizes() bool { return !r.Strict && !r.POSIX && !r.ReordersNames }
 
 // Volume implements [sim.Volume].
 type Volume struct {

@@ -154,7 +154,7 @@ func (f *file) writeAt(k *Kernel, b []byte, offset *int64) (int, errno) {
 	if len(b) == 0 {
 		return 0, 0
 	}
-	k.lagBefore(syscall.SYS_WRITE, "a write")
+	k.beforeChange(syscall.SYS_WRITE)
 	n := f.inode
 	at := *offset
 	if f.flags&syscall.O_APPEND != 0 {
@@ -243,7 +243,7 @@ func (f *file) call(k *Kernel, c *Call) (int, errno) {
 		if isPseudo(f.inode) {
 			return 0, syscall.EINVAL
 		}
-		k.lagBefore(syscall.SYS_FSYNC, "an fsync")
+		k.beforeChange(syscall.SYS_FSYNC)
 		if c.trap == syscall.SYS_FDATASYNC {
 			return 0, k.sync(f.inode, dataOnly)
 		}

@@ -23,6 +23,7 @@ type interruptions struct {
 // configureInterruptions handles a Scheduling record.
 func (k *Kernel) configureInterruptions(rules wire.SchedulingRules) {
 	k.mode = rules.Mode
+	k.changePlaces = changePlaces{areAll: rules.AllChanges, areReported: rules.ReportsChanges}
 	k.controls.asks = k.mode != wire.Drawn
 	if rules.Keyed {
 		k.controls.key = k.controls.sched | 1

@@ -301,7 +301,7 @@ func (k *Kernel) msync(r region, flags uintptr) (err errno) {
 		}
 	}
 	for _, n := range files {
-		k.lagBefore(syscall.SYS_FSYNC, "an fsync")
+		k.beforeChange(syscall.SYS_FSYNC)
 		err = cmp.Or(err, k.sync(n, dataOnly))
 	}
 	return err

@@ -11,7 +11,7 @@ import (
 
 // nameCall handles the calls that change directories.
 func (k *Kernel) nameCall(c *Call) errno {
-	k.lagBefore(c.trap, "a change of a directory")
+	k.beforeChange(c.trap)
 	switch c.trap {
 	case syscall.SYS_SYMLINKAT:
 		if c.text(0) == "" {

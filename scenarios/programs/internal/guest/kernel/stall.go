@@ -88,7 +88,7 @@ func (k *Kernel) stallAtPoint(callers [2]uintptr) {
 	if p == nil && k.tests.Locates {
 		k.stallBeforeCall()
 	}
-	k.pass(p)
+	k.pass(p, nil)
 }
 
 // stallBeforeCall may stall the calling goroutine at the line of the program from which it has made a system call.
@@ -96,15 +96,31 @@ func (k *Kernel) stallBeforeCall() {
 	if k.stalls.surveyed == 0 {
 		return
 	}
+	var lines callingLines
+	room := lines[:2]
+	if k.changePlaces.areAll {
+		room = lines[:]
+	}
+	names := k.findCallers(room)
+	k.pass(k.stalls.placeNamed(names), names)
+}
+
+// callingLines has room for the line of a system call and for the lines of its callers. A stall can name any of the
+// callers, since many programs change all their files through a few layers of wrappers.
+type callingLines [8]string
+
+// findCallers fills lines with the innermost lines of the program on the stack, and returns the part that it has used.
+func (k *Kernel) findCallers(lines []string) []string {
 	var callers [32]uintptr
-	names := make([]string, 0, 2)
+	found := 0
 	depth := runtime.Callers(0, callers[:])
-	for i := 0; i < depth && len(names) < 2; i++ {
+	for i := 0; i < depth && found < len(lines); i++ {
 		if line := k.lines.at(callers[i]); line != "" && fitsSchedule(line) {
-			names = append(names, line)
+			lines[found] = line
+			found++
 		}
 	}
-	k.pass(k.stalls.placeNamed(names))
+	return lines[:found]
 }
 
 // fitsSchedule reports whether the text of a schedule can name a line.
@@ -123,7 +139,7 @@ func (s *stalls) placeIn(callers ...uintptr) *place {
 	return s.placeNamed(names)
 }
 
-// placeNamed returns the place of up to two lines, or nil if there are none.
+// placeNamed returns the place of the first two lines, or nil if there are none.
 func (s *stalls) placeNamed(names []string) *place {
 	if len(names) == 0 {
 		return nil
@@ -148,8 +164,9 @@ func scramble(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// pass counts a pass of p, which may be nil, and carries out the first stall that is due.
-func (k *Kernel) pass(p *place) {
+// pass counts a pass of p, which may be nil, and carries out the first stall that is due. lines is empty, or holds the
+// line of p and those of its callers.
+func (k *Kernel) pass(p *place, lines []string) {
 	if p == nil {
 		return
 	}
@@ -157,7 +174,7 @@ func (k *Kernel) pass(p *place) {
 	due := -1
 	pass := int64(0)
 	for i, s := range k.stalls.armed {
-		if n := k.passesFor(s, p); n >= max(1, s.Pass) && due < 0 {
+		if n := k.passesFor(s, p, lines); n >= max(1, s.Pass) && due < 0 {
 			due, pass = i, n
 		}
 	}
@@ -165,7 +182,9 @@ func (k *Kernel) pass(p *place) {
 		s := k.stalls.armed[due].GoroutineStall
 		k.stalls.armed = slices.Delete(k.stalls.armed, due, due+1)
 		s.At = p.at
-		s.From = p.from
+		if s.From == "" {
+			s.From = p.from
+		}
 		s.Draw = 0
 		s.Pass = pass
 		k.stall(s)
@@ -173,9 +192,10 @@ func (k *Kernel) pass(p *place) {
 }
 
 // passesFor counts a pass of p for s. It returns the passes since s was ordered, or 0 if s does not select p.
-func (k *Kernel) passesFor(s *stall, p *place) int64 {
+func (k *Kernel) passesFor(s *stall, p *place, lines []string) int64 {
 	if s.At != "" {
-		if s.At != p.at || s.From != "" && s.From != p.from {
+		isFromCaller := s.From == "" || s.From == p.from || len(lines) > 2 && slices.Contains(lines[2:], s.From)
+		if s.At != p.at || !isFromCaller {
 			return 0
 		}
 		s.passed++

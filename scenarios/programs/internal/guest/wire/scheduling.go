@@ -5,17 +5,20 @@ type SchedulingRules struct {
 	Mode Mode
 	// Keyed makes the scheduler's draws at a point depend only on the goroutine and the number of its points.
 	Keyed bool
+	// AllChanges lets a goroutine stall before every call that changes a file. Otherwise it stalls only before writes,
+	// fsyncs and changes of directories. ReportsChanges asks for a FileChange before each of these calls.
+	AllChanges, ReportsChanges bool
 }
 
 // Record returns s as a record.
 func (s SchedulingRules) Record() Record {
-	return Record{Op: Scheduling, A: int64(s.Mode), B: pack(s.Keyed)}
+	return Record{Op: Scheduling, A: int64(s.Mode), B: pack(s.Keyed, s.AllChanges, s.ReportsChanges)}
 }
 
 // SchedulingRulesOf returns the content of a Scheduling record.
 func SchedulingRulesOf(r Record) SchedulingRules {
 	s := SchedulingRules{Mode: Mode(r.A)}
-	unpack(r.B, &s.Keyed)
+	unpack(r.B, &s.Keyed, &s.AllChanges, &s.ReportsChanges)
 	return s
 }
 

@@ -37,3 +37,25 @@ func StallOf(r Record) GoroutineStall {
 	}
 	return s
 }
+
+// FileChange is the content of a Changing record: a goroutine is about to make a call that changes a file.
+type FileChange struct {
+	// Call names the kind of the call: "a write".
+	Call string
+	// Lines holds the line of the program that makes the call, and then the lines of its callers.
+	Lines []string
+}
+
+// Record returns c as a record.
+func (c FileChange) Record() Record {
+	r := Record{Op: Changing, S: c.Call}
+	for _, line := range c.Lines {
+		r.Data = append(append(r.Data, line...), ' ')
+	}
+	return r
+}
+
+// FileChangeOf returns the content of a Changing record.
+func FileChangeOf(r Record) FileChange {
+	return FileChange{Call: r.S, Lines: strings.Fields(string(r.Data))}
+}

@@ -1,0 +1,114 @@
+package situations
+
+import (
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/plans/faultplan"
+	"schism/scenarios/internal/plans/sweep"
+	"schism/sim"
+)
+
+// EveryLine is the name of the scenario that crashes servers at each line that changes a file.
+const EveryLine = "every-line"
+
+// Every run of that scenario takes the servers through the same life, so that a line which one run has passed in some
+// phase is likely to be passed in that phase by the others too. The first phase is calm. The others begin just before
+// these times.
+const (
+	fallsBehindAt = 4 * time.Second
+	losesPowerAt  = 8 * time.Second
+	stopsAt       = 11 * time.Second
+	lifeLength    = 13 * time.Second
+)
+
+// phases holds the times at which the phases begin.
+var phases = [...]time.Duration{0, fallsBehindAt - ms, losesPowerAt - ms, stopsAt - ms}
+
+// Phases returns the times at which the phases begin in the runs of s, which has the plan of [Sweep].
+func Phases(s *harness.Scenario) (times []sim.Time) {
+	for _, t := range phases {
+		times = append(times, sim.Time(s.System.Startup+t*(s.HealAt/lifeLength)))
+	}
+	return times
+}
+
+// CanSweep reports whether the servers of y are whole programs that may stall and crash.
+func CanSweep(y *harness.System) bool {
+	return y.Protocol.Goroutines && y.Assumes&(nemesis.TakesProcesses|nemesis.TakesSpeed) == 0
+}
+
+// Sweep returns the template whose runs crash at the entries of a list. Its plan calls list, which may make runs. With
+// an empty list, the servers only go through their life.
+func Sweep(y *harness.System, list func() *sweep.List) faultplan.Template {
+	return situation{name: EveryLine, servers: 1, length: lifeLength, isPlain: true,
+		doc: "Servers are killed or lose power at a line that changes a file; each seed takes the next line",
+		draw: func(p *planBuilder) {
+			p.life()
+			if l := list(); len(l.Entries) > 0 {
+				p.crashAtLine(p.entryOf(l))
+			}
+		},
+	}.template(y)
+}
+
+// life adds the faults that make servers run the code for elections, for catching up, for recovery and for a shutdown.
+// It draws nothing.
+func (p *planBuilder) life() {
+	const back = fallsBehindAt + 2500*ms
+	if p.minority() > 0 {
+		p.Add(at(fallsBehindAt), nemesis.Isolate{Target: nemesis.Leader})
+		p.Add(at(back-ms), nemesis.ResetChannels{A: nemesis.All, B: nemesis.All})
+		p.Add(at(back), mendAll)
+	}
+	if p.provokes(harness.TakeSnapshot) {
+		p.Add(at(back-200*ms), nemesis.Provoke{Target: nemesis.All, What: harness.TakeSnapshot})
+	}
+	// With slow syncs, the crash is likely to interrupt a change, and so leaves files that recovery must repair.
+	slow := sim.DiskProfile{SyncMin: 20 * ms, SyncMax: 100 * ms}
+	p.Add(at(losesPowerAt-500*ms), nemesis.SetDisk{Target: nemesis.All, Disk: slow})
+	crash := nemesis.Crash{Target: nemesis.All}
+	if p.system.Assumes&nemesis.TakesUnsynced == 0 {
+		crash.Loss = partialLoss
+	}
+	p.Add(at(losesPowerAt), crash, nemesis.ResetDisk{Target: nemesis.All})
+	p.Add(at(losesPowerAt+restartDelay), nemesis.Restart{Target: nemesis.All})
+	if p.provokes(sigterm) {
+		p.Add(at(stopsAt), nemesis.Provoke{Target: nemesis.All, What: sigterm})
+	}
+}
+
+// partialLoss is a loss of power that keeps some unsynced changes, and parts of some writes.
+var partialLoss = sim.PowerLoss{Drop: 50 * sim.Percent, Tear: 50 * sim.Percent}
+
+// restartDelay is the time for which a crashed server is down.
+const restartDelay = 100 * ms
+
+// entryOf returns the entry of the run's seed. A chooser without a seed, such as that of a property test, draws one.
+func (p *planBuilder) entryOf(l *sweep.List) sweep.Entry {
+	if seeded, ok := p.Chooser.(*sim.Seeded); ok {
+		return l.Of(seeded.Seed())
+	}
+	return oneOf(p, l.Entries...)
+}
+
+// crashAtLine crashes each server once, when it gets to the line of e. The replicas often do so at the same moment, and
+// then none of them can repair the others.
+func (p *planBuilder) crashAtLine(e sweep.Entry) {
+	pass := oneOf(p, e.Passes...)
+	// In the longer window, other goroutines have time to rely on the change that has not happened.
+	window := oneOf(p, ms, ms, 50*ms)
+	stall := sim.Stall{At: e.At, From: e.From, Pass: pass.Number, AcrossRestarts: true, For: window, Crash: true}
+	if e.LosesPower {
+		stall.For = time.Second
+		stall.Crash = false
+		loss := oneOf(p, totalLoss, partialLoss)
+		for _, n := range p.servers {
+			c := p.chain(sim.Trigger{State: sim.StateStalled, On: n}, p.End)
+			c.then(window, nemesis.Crash{Target: nodes(n), Loss: loss})
+			c.then(restartDelay, nemesis.Restart{Target: nodes(n)})
+		}
+	}
+	p.Add(at(phases[pass.Phase]), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
+}

@@ -1,0 +1,173 @@
+// Package sweep lists the crashes with which a scenario covers all lines of a program that change files.
+//
+// A program has hundreds of places at which a goroutine can stall, but only a few dozen of them change files. Random
+// draws take long to hit each of these, so a [List] enumerates them from the calls that some runs have made. The
+// package makes no runs and draws no faults.
+package sweep
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"schism/scenarios/internal/observe/programio"
+	"schism/sim"
+)
+
+// List holds the entries of a sweep.
+type List struct {
+	// Entries has every line among its first len(Lines) elements, so that a short hunt crashes at all of them.
+	Entries []Entry
+	// Lines lists the lines of the entries in sorted order. Forming lists the other lines that change files, which the
+	// runs have passed only before the first phase.
+	Lines, Forming []string
+}
+
+// Entry is one crash of a sweep.
+type Entry struct {
+	// At is the line. From is one of its callers, or "" if all its calls have had the same callers.
+	At, From string
+	// Passes holds the first pass of the line, or else the later passes among which a run draws.
+	Passes []Pass
+	// LosesPower is set for a power loss, and unset for a kill.
+	LosesPower bool
+}
+
+// Pass is the pass of a line with the given Number. A process counts from the start of the Phase, or from its own start
+// if that is later.
+type Pass struct{ Phase, Number int }
+
+// maxNumber bounds Pass.Number. Other seeds give other runs, which are less likely to get to a high number.
+const maxNumber = 16
+
+// New returns the list for the calls of some runs. phases holds the times at which the phases of each run begin, in
+// ascending order. The list has power losses only if losesPower is set.
+func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *List {
+	byLine := map[string][]call{}
+	forming := map[string]bool{}
+	for run, calls := range runs {
+		for _, c := range calls {
+			line := c.Lines[0]
+			begun, _ := slices.BinarySearch(phases, c.At+1)
+			if begun == 0 {
+				forming[line] = true
+				continue
+			}
+			byLine[line] = append(byLine[line], call{c, counter{run, c.Node, c.Incarnation, begun - 1}})
+		}
+	}
+	l := &List{Lines: slices.Sorted(maps.Keys(byLine))}
+	var sites []site
+	for _, line := range l.Lines {
+		delete(forming, line)
+		sites = append(sites, sitesOf(byLine[line])...)
+	}
+	l.Forming = slices.Sorted(maps.Keys(forming))
+	slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.rank, b.rank) })
+	// Each round visits all sites. Neighbours begin with different entries, so that a part of a round has all kinds.
+	const mostRounds = 4
+	for round := range mostRounds {
+		for i, s := range sites {
+			if entries := s.entries(losesPower); round < len(entries) {
+				l.Entries = append(l.Entries, entries[(i+round)%len(entries)])
+			}
+		}
+	}
+	return l
+}
+
+// Of returns the entry of a seed. Seed 1 has the first, and any n consecutive seeds have n different entries, up to the
+// length of the list. The list must not be empty.
+func (l *List) Of(seed uint64) Entry {
+	n := uint64(len(l.Entries))
+	return l.Entries[(seed%n+n-1)%n]
+}
+
+// call is a call in one of the phases.
+type call struct {
+	programio.ChangingCall
+	counter counter
+}
+
+// counter identifies the calls that one stall would count: those of one process in one phase.
+type counter struct {
+	run                int
+	node               sim.NodeID
+	incarnation, phase int
+}
+
+// site is one use of a line. A line has several sites if it has several callers, or if it makes several kinds of calls,
+// as os.WriteFile does with a creation and a write.
+type site struct {
+	at, from string
+	// passes is sorted, and not empty. rank is the number of the sites of the same line before this one.
+	passes []Pass
+	rank   int
+}
+
+// sitesOf returns the sites of the calls of one line.
+func sitesOf(calls []call) (sites []site) {
+	type use struct{ from, kind string }
+	var uses []use
+	depth := forkOf(calls)
+	for _, c := range calls {
+		if u := (use{c.caller(depth), c.Call}); !slices.Contains(uses, u) {
+			uses = append(uses, u)
+		}
+	}
+	for _, u := range uses {
+		s := site{at: calls[0].Lines[0], from: u.from, rank: len(sites)}
+		counts := map[counter]int{}
+		for _, c := range calls {
+			if u.from != "" && !slices.Contains(c.Lines[1:], u.from) {
+				continue
+			}
+			counts[c.counter]++ // a stall cannot name the kind of a call, so it counts all kinds
+			pass := Pass{c.counter.phase, counts[c.counter]}
+			isEarly := pass.Number <= maxNumber || len(s.passes) == 0
+			if c.Call == u.kind && isEarly && !slices.Contains(s.passes, pass) {
+				s.passes = append(s.passes, pass)
+			}
+		}
+		slices.SortFunc(s.passes, func(a, b Pass) int {
+			return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Number, b.Number))
+		})
+		sites = append(sites, s)
+	}
+	return sites
+}
+
+// forkOf returns the lowest depth at which two of the calls have different callers, or 0 if there is none. That skips
+// the wrappers which all calls of a line go through.
+func forkOf(calls []call) (fork int) {
+	for _, c := range calls {
+		for depth := 1; depth < max(len(c.Lines), len(calls[0].Lines)) && (fork == 0 || depth < fork); depth++ {
+			if c.caller(depth) != calls[0].caller(depth) {
+				fork = depth
+			}
+		}
+	}
+	return fork
+}
+
+// caller returns the line of the caller at a depth from 1 on, or "" if there is none.
+func (c *call) caller(depth int) string {
+	if depth == 0 || depth >= len(c.Lines) {
+		return ""
+	}
+	return c.Lines[depth]
+}
+
+// entries returns the crashes at s: a kill and a power loss, at the first pass and at a later one.
+func (s *site) entries(losesPower bool) (all []Entry) {
+	for _, passes := range [][]Pass{s.passes[:1], s.passes[1:]} {
+		if len(passes) == 0 {
+			continue
+		}
+		all = append(all, Entry{At: s.at, From: s.from, Passes: passes})
+		if losesPower {
+			all = append(all, Entry{At: s.at, From: s.from, Passes: passes, LosesPower: true})
+		}
+	}
+	return all
+}

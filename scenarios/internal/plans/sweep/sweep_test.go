@@ -1,0 +1,96 @@
+package sweep
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"schism/scenarios/internal/observe/programio"
+	"schism/sim"
+)
+
+// listOf returns the list for one run whose phases begin at the times 10 and 20. Each call is written as its time, the
+// incarnation of its process, its kind and its lines.
+func listOf(losesPower bool, calls ...string) *List {
+	var run []programio.ChangingCall
+	for _, text := range calls {
+		f := strings.Fields(text)
+		at, _ := strconv.Atoi(f[0])
+		incarnation, _ := strconv.Atoi(f[1])
+		run = append(run, programio.ChangingCall{At: sim.Time(at), Incarnation: incarnation, Call: f[2], Lines: f[3:]})
+	}
+	return New([][]programio.ChangingCall{run}, []sim.Time{10, 20}, losesPower)
+}
+
+func TestEntries(t *testing.T) {
+	for _, tt := range []struct {
+		name  string
+		calls []string
+		want  string
+	}{
+		{"no calls", nil, "[]"},
+		{"one pass has no later one", []string{"10 1 write a"}, "[{a  [{0 1}] false}]"},
+		{"a phase counts anew", []string{"10 1 write a", "19 1 write a", "20 1 write a"},
+			"[{a  [{0 1}] false} {a  [{0 2} {1 1}] false}]"},
+		{"a process counts anew", []string{"10 1 write a", "11 2 write a"}, "[{a  [{0 1}] false}]"},
+		{"a line that only recovery reaches", []string{"25 2 remove a"}, "[{a  [{1 1}] false}]"},
+		{"each kind of call, with the passes of both", []string{"10 1 create a", "10 1 write a"},
+			"[{a  [{0 1}] false} {a  [{0 2}] false}]"},
+		{"the callers behind a wrapper", []string{"10 1 write a wrap x main", "11 1 write a wrap y other"},
+			"[{a x [{0 1}] false} {a y [{0 1}] false}]"},
+		{"all lines before a second caller", []string{"10 1 write a x", "10 1 write a y", "10 1 write b x"},
+			"[{a x [{0 1}] false} {b  [{0 1}] false} {a y [{0 1}] false}]"},
+		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write a"}, "[{a  [{0 1}] false}]"},
+	} {
+		if got := fmt.Sprint(listOf(false, tt.calls...).Entries); got != tt.want {
+			t.Errorf("%s:\ngot  %s\nwant %s", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestConsecutiveSeedsHaveDifferentEntries(t *testing.T) {
+	l := listOf(true, "10 1 write a", "11 1 write a", "12 1 write b", "13 1 write c", "21 1 write c")
+	const entries = 4 + 2 + 4
+	for _, first := range []uint64{0, 1, 7, math.MaxUint64 - entries} {
+		seen := map[string]bool{}
+		for i := range uint64(entries) {
+			seen[fmt.Sprint(l.Of(first+i))] = true
+		}
+		if len(seen) != entries || len(l.Entries) != entries {
+			t.Errorf("the seeds from %d have %d of %d entries, want %d", first, len(seen), len(l.Entries), entries)
+		}
+	}
+	if got := l.Of(1).At + l.Of(2).At + l.Of(3).At; got != "abc" {
+		t.Errorf("the first seeds have the lines %s", got)
+	}
+}
+
+func TestTalliesJoinTheLinesWithACrash(t *testing.T) {
+	l := listOf(true, "1 1 mkdir boot", "1 1 write a", "10 1 write a", "10 1 write b", "10 1 write c")
+	var sum Tally
+	for _, s := range []sim.Stalled{
+		{Stall: sim.Stall{At: "a"}, Crashed: true},
+		{Stall: sim.Stall{At: "b"}}, // a recovery has ended this stall
+		{Stall: sim.Stall{At: "c"}, Crashed: true},
+		{Stall: sim.Stall{At: "lock"}, Crashed: true},
+	} {
+		var stored Tally
+		text, _ := json.Marshal(l.Tally([]sim.Stalled{s}))
+		if err := json.Unmarshal(text, &stored); err != nil {
+			t.Fatal(err)
+		}
+		sum.Add(stored)
+	}
+	want := []string{"crashed at 2 of 3 lines that change files", "no crash at these lines, which change files: b",
+		"not swept, since they change files only while the cluster forms: boot"}
+	if got := append([]string{sum.Figure()}, sum.Gaps()...); !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+	if none := listOf(true).Tally(nil); none.Figure() != "" || none.Gaps() != nil {
+		t.Errorf("a program without files has %q and %q", none.Figure(), none.Gaps())
+	}
+}

@@ -1,0 +1,91 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"syscall"
+
+	"schism/scenarios/programs/internal/guest/wire"
+)
+
+// changingCall is a system call that changes a file, or makes a change durable. A goroutine can stall before each such
+// call, so that a crash can fall between any two of them.
+type changingCall struct {
+	trap uintptr
+	// noun names the call in stories.
+	noun string
+	// If lags is set, a goroutine can also lag before the call, and its handler calls [Kernel.beforeChange] once it
+	// has found that the call is about a file. The other calls are places only under [wire.SchedulingRules.AllChanges],
+	// because cases were saved while they were none.
+	lags bool
+}
+
+const changeOfDirectory, changeOfAttributes = "a change of a directory", "a change of attributes"
+
+// changingCalls lists the calls that change files. SYS_WRITE stands for all calls that write, such as pwritev and
+// copy_file_range. SYS_FSYNC also stands for fdatasync and msync. A store to mapped memory is no call, and so no place.
+var changingCalls = [...]changingCall{
+	{syscall.SYS_WRITE, "a write", true},
+	{syscall.SYS_FSYNC, "an fsync", true},
+	{syscall.SYS_MKDIRAT, changeOfDirectory, true},
+	{syscall.SYS_UNLINKAT, changeOfDirectory, true},
+	{syscall.SYS_RENAMEAT, changeOfDirectory, true},
+	{sysRenameat2, changeOfDirectory, true},
+	{syscall.SYS_LINKAT, changeOfDirectory, true},
+	{syscall.SYS_SYMLINKAT, changeOfDirectory, true},
+	{syscall.SYS_OPENAT, "a creation", false},
+	{syscall.SYS_TRUNCATE, "a truncation", false},
+	{syscall.SYS_FTRUNCATE, "a truncation", false},
+	{syscall.SYS_FALLOCATE, "an allocation", false},
+	{syscall.SYS_SYNC, "a sync", false},
+	{sysSyncfs, "a sync", false},
+	{syscall.SYS_FCHMOD, changeOfAttributes, false},
+	{syscall.SYS_FCHMODAT, changeOfAttributes, false},
+	{sysFchmodat2, changeOfAttributes, false},
+	{syscall.SYS_FCHOWN, changeOfAttributes, false},
+	{syscall.SYS_FCHOWNAT, changeOfAttributes, false},
+	{syscall.SYS_UTIMENSAT, changeOfAttributes, false},
+}
+
+// changingCallOf returns the row of changingCalls for a system call, or nil.
+func changingCallOf(trap uintptr) *changingCall {
+	for i := range changingCalls {
+		if changingCalls[i].trap == trap {
+			return &changingCalls[i]
+		}
+	}
+	return nil
+}
+
+// changePlaces holds the parts of [wire.SchedulingRules] that are about changingCalls.
+type changePlaces struct{ areAll, areReported bool }
+
+// beforeChange may delay one of the changingCalls that lag.
+func (k *Kernel) beforeChange(trap uintptr) {
+	call := changingCallOf(trap)
+	k.spendChangeTime()
+	k.passChange(call)
+	k.lag([2]uintptr{trap}, func() string { return "before " + call.noun })
+}
+
+// beforeCall may stall the calling goroutine if c is one of the changingCalls that do not lag. It runs before c has
+// looked at any file, since other goroutines can change the files during a stall.
+func (k *Kernel) beforeCall(c *Call) {
+	const changingFlags = syscall.O_CREAT | syscall.O_TRUNC | openTemporary
+	if !k.changePlaces.areAll || c.trap == syscall.SYS_OPENAT && c.arg[2]&changingFlags == 0 {
+		return
+	}
+	if call := changingCallOf(c.trap); call != nil && !call.lags {
+		k.passChange(call)
+	}
+}
+
+// passChange reports a call if the world has asked for that, and may stall the calling goroutine before it.
+func (k *Kernel) passChange(call *changingCall) {
+	if k.changePlaces.areReported {
+		var lines callingLines
+		change := wire.FileChange{Call: call.noun, Lines: k.findCallers(lines[:])}
+		k.out.Add(change.Record())
+	}
+	k.stallBeforeCall()
+}

@@ -1,0 +1,128 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/sim"
+)
+
+// generations returns a cluster of testdata/generations with a mistake, or with "none".
+func generations(mistake string) programs.Cluster {
+	return programs.Cluster{Server: programs.Program{Package: "./testdata/generations", Args: []string{mistake}},
+		Clients: raft("").Clients, Sizes: []int{1}}
+}
+
+// lineOfGenerations returns the line of that program which ends with the given comment.
+func lineOfGenerations(t *testing.T, comment string) string {
+	before, _, _ := strings.Cut(readFile(t, "testdata/generations/main.go"), "// "+comment+"\n")
+	return fmt.Sprint("main.go:", 1+strings.Count(before, "\n"))
+}
+
+// scriptedGenerations returns a scenario of the cluster c with the given faults.
+func scriptedGenerations(t *testing.T, c programs.Cluster, faults string) *scenarios.Scenario {
+	s := usual(t, c, "dense")
+	s.Plan = scenarios.Scripted(faults + "\n8s recover")
+	return s
+}
+
+func TestStallsAtCallsThatChangeFiles(t *testing.T) {
+	create, remove := lineOfGenerations(t, "CREATE"), lineOfGenerations(t, "REMOVE")
+	const restart = "\n2s crash n1\n3s restart n1"
+	for _, tt := range []struct{ name, faults, story string }{
+		{"a write", "1s stall goroutine n1 at " + lineOfGenerations(t, "WRITE") + " for 10ms then crash", `stalls at`},
+		{"a creation", "1s stall goroutine n1 at " + create + " for 10ms then crash", `stalls at ` + create},
+		{"a line without a call", "1s stall goroutine n1 at main.go:3 for 10ms", `had no effect`},
+		{"a restart cancels a stall", "1s stall goroutine n1 at " + remove + " for 10ms" + restart, `had no effect`},
+		{"across restarts", "1s stall goroutine n1 at " + remove + " across restarts for 10ms" + restart,
+			`t=3.\d+s +a goroutine of n1 stalls at ` + remove},
+		{"the first start", "0s stall goroutine n1 at " + lineOfGenerations(t, "DIRECTORY") + " across restarts for 1s",
+			`t=0.000\d+s +a goroutine of n1 stalls`},
+		{"a recovery cancels it", "1s stall goroutine n1 at " + remove + " across restarts for 10ms\n2s crash n1",
+			`had no effect`},
+	} {
+		r := scriptedGenerations(t, generations("none"), tt.faults).Run(1, scenarios.Options{Story: true})
+		if contains(t, r.Story(), tt.story); r.Verdict != checker.Valid || len(r.Stalls) > 1 {
+			t.Errorf("%s: %d stalls, and the verdict is %v", tt.name, len(r.Stalls), r.Verdict)
+		}
+	}
+}
+
+func TestOlderCasesHaveNoStallAtACreation(t *testing.T) {
+	faults := "1s stall goroutine n1 at " + lineOfGenerations(t, "CREATE") + " for 10ms"
+	c := scenarios.DrawCase(scriptedGenerations(t, generations("none"), faults), 1, sim.NewSeeded(1))
+	for _, want := range []int{1, 0} {
+		if r, err := c.Run(scenarios.Options{}); err != nil || len(r.Stalls) != want {
+			t.Fatalf("with the settings %v: %v, want %d stalls", c.Settings, err, want)
+		}
+		c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
+			return s.Name == "edition.file-stalls"
+		})
+	}
+}
+
+func TestMarkerCanOutliveTheNameOfItsFile(t *testing.T) {
+	cut := "1s stall goroutine n1 at " + lineOfGenerations(t, "DIRECTORY") + " for 1s\n" +
+		"10ms when stalled on n1 crash n1 losing 50%"
+	for _, tt := range []struct {
+		mistake, order string
+		want           checker.Verdict
+	}{{"early-marker", "any", checker.Invalid}, {"early-marker", "kept", checker.Valid}, {"none", "any", checker.Valid}} {
+		c := generations(tt.mistake)
+		c.Settings = map[string][]string{"strict-sync": {"true"}, "disk.power-loss": {"posix"},
+			"disk.name-order": {tt.order}}
+		table := scenarios.Table{scriptedGenerations(t, c, cut)}
+		report := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 30}})
+		if report.Verdict() != tt.want {
+			t.Errorf("%+v: %v", tt, report.Findings)
+		}
+	}
+}
+
+func TestShardsCrashAtEveryLine(t *testing.T) {
+	const lines = 6
+	var parts []scenarios.HuntSummary
+	table := scenarios.Table{usual(t, generations("none"), "every-line")}
+	for shard := 1; shard <= 2; shard++ {
+		own := scenarios.Table{usual(t, generations("none"), "every-line")} // each process lists the lines itself
+		report := scenarios.HuntAll(t.Context(), own, scenarios.HuntOptions{
+			Seeds: scenarios.Seeds{First: 1, Last: lines}, Shard: scenarios.Shard{Index: shard, Of: 2}})
+		contains(t, report.Result(scenarios.ResultOptions{}).Text(), `crashed at 3 of 6 lines that change files`,
+			`no crash at these lines, which change files: main.go:\d+, main.go:\d+, main.go:\d+\n`)
+		var stored scenarios.HuntSummary
+		text, _ := json.Marshal(report.Summaries[0])
+		if err := json.Unmarshal(text, &stored); err != nil || report.Verdict() != checker.Valid {
+			t.Fatal(err, report.Findings)
+		}
+		parts = append(parts, stored)
+	}
+	text := scenarios.MergeHunts(table, parts, scenarios.MergeOptions{}).Result(scenarios.ResultOptions{}).Text()
+	if contains(t, text, `crashed at 6 of 6 lines that change files`); strings.Contains(text, "no crash at") {
+		t.Errorf("no line is left:\n%s", text)
+	}
+}
+
+// Only a crash in the middle of a recovery shows the mistake, and only a recovery passes the line.
+func TestSweepFindsAMistakeInRecovery(t *testing.T) {
+	s := usual(t, generations("early-cleanup"), "every-line")
+	found := scenarios.HuntAll(t.Context(), scenarios.Table{s},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 60}}).First()
+	if found == nil {
+		t.Fatal("the sweep has not found the mistake")
+	}
+	c, err := scenarios.CaseOf(s, found.Seed)
+	if err != nil || c.Expect != found.ID {
+		t.Fatalf("the case of %v: %v, %v", found, c.Expect, err)
+	}
+	if r := usual(t, generations("none"), "every-line").Run(found.Seed, scenarios.Options{}); r.ID() != scenarios.Clean {
+		t.Errorf("without the mistake: %v", r.Violations)
+	}
+}

@@ -1,0 +1,61 @@
+package scenarios
+
+import (
+	"sync"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/plans/situations"
+	"schism/scenarios/internal/plans/sweep"
+	"schism/sim"
+)
+
+// The list of the lines that change files comes from the runs of the first listingSeeds seeds. Each draws its own
+// settings and operations, on which the lines depend. maxListedCalls bounds the calls that are kept of each run.
+const (
+	listingSeeds   = 4
+	maxListedCalls = 100_000
+)
+
+// sweepScenario returns the scenario every-line for the system y. It lists the lines when its plan is first needed, so
+// that a command which runs other scenarios does not pay for that.
+func sweepScenario(y System) *Scenario {
+	var s *Scenario
+	list := sync.OnceValue(func() *sweep.List { return listLines(*s) })
+	t := situations.Sweep(&y, list)
+	s = hostUsual(t, t.Clients, y)
+	tools := harness.ToolsOf(s)
+	tools.Lines = list
+	s.Equip(tools, false)
+	return s
+}
+
+// listLines returns the list for the scenario every-line. It runs s without the crashes at lines, and without checks
+// that could end a run early. The list depends only on the build and the test, so all commands and shards agree on it.
+func listLines(s Scenario) *sweep.List {
+	s.Plan = situations.Sweep(&s.System, func() *sweep.List { return new(sweep.List) }).Plan
+	s.System.SafetyOnly = true
+	var runs [][]programio.ChangingCall
+	var phases []sim.Time
+	for seed := uint64(1); seed <= listingSeeds; seed++ {
+		c := DrawCase(&s, seed, sim.NewSeeded(seed))
+		phases = situations.Phases(c.Scenario)
+		seen := &programio.Observation{MaxChanges: maxListedCalls}
+		if _, err := caseedit.Observed(c, seen).Run(Options{Outside: true, NoDigest: true, Repeats: true}); err != nil {
+			panic("scenarios: listing the lines that change files: " + err.Error())
+		}
+		runs = append(runs, seen.Changes)
+	}
+	return sweep.New(runs, phases, s.System.Assumes&nemesis.TakesUnsynced == 0)
+}
+
+// linesOf returns the lines at which the run r has crashed, if its scenario is every-line.
+func linesOf(r *Report) sweep.Tally {
+	list := harness.ToolsOf(r.Scenario).Lines
+	if list == nil {
+		return sweep.Tally{}
+	}
+	return list().Tally(r.Stalls)
+}
