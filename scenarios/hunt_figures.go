@@ -27,6 +27,9 @@ type Activity struct {
 	Restarts int `json:"restarts"`
 	// LossyOutages counts the times that a server lost power, and with it an unsynced change of its disk.
 	LossyOutages int `json:"lossy_outages"`
+	// Isolations and IsolationsWithElection add up the fields of [Report] with these names.
+	Isolations             int `json:"isolations,omitempty"`
+	IsolationsWithElection int `json:"isolations_with_election,omitempty"`
 	// Tenures counts the times that a server took a programs.Lease, and Actions the actions of the holders.
 	Tenures int `json:"tenures,omitempty"`
 	Actions int `json:"actions,omitempty"`
@@ -38,7 +41,8 @@ type Activity struct {
 // activityOf counts the events of one run.
 func activityOf(r *Report) Activity {
 	a := Activity{Runs: 1, RunsWithLeader: min(r.Leaders, 1), LeaderChanges: max(r.Leaders-1, 0),
-		Restarts: r.Restarts, LossyOutages: r.LossyOutages}
+		Restarts: r.Restarts, LossyOutages: r.LossyOutages,
+		Isolations: r.Isolations, IsolationsWithElection: r.IsolationsWithElection}
 	if m := harness.LeaseOf(r); m != nil && m.Acts != nil {
 		a.Tenures = len(m.Tenures)
 		a.Actions = m.Actions()
@@ -55,6 +59,8 @@ func (a *Activity) add(other Activity) {
 	a.LeaderChanges += other.LeaderChanges
 	a.Restarts += other.Restarts
 	a.LossyOutages += other.LossyOutages
+	a.Isolations += other.Isolations
+	a.IsolationsWithElection += other.IsolationsWithElection
 	a.Tenures += other.Tenures
 	a.Actions += other.Actions
 	a.Watched += other.Watched
@@ -76,6 +82,15 @@ func (a Activity) String() string {
 	return printable.Count(a.LeaderChanges, "leader change") + ", " + text
 }
 
+// isolations returns "22 of 24 long isolations of the leader led to an election", or "" if there were none.
+func (a Activity) isolations() string {
+	if a.Isolations == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d of %s of the leader led to an election", a.IsolationsWithElection,
+		printable.Count(a.Isolations, "long isolation"))
+}
+
 // Covered returns a few lines on the work of the hunt: its Operations, its Activity, its Code if that was counted,
 // and its ChecksOff.
 func (r *HuntReport) Covered() []string {
@@ -94,7 +109,9 @@ func (r *HuntReport) work() (lines []string) {
 	if r.Runs > 0 && r.Activity.Runs == r.Runs {
 		lines = append(lines, r.Activity.String())
 	}
-	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return []string{sum.Lines.Figure()} })...)
+	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string {
+		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Lines.Figure()}
+	})...)
 	if r.Code != nil {
 		lines = append(lines, r.Code.summary())
 	}

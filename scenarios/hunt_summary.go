@@ -45,6 +45,8 @@ type HuntSummary struct {
 	EndedEarly int `json:"ended_early,omitempty"`
 	// Losses is opaque. It counts, by class of faults, the runs in which a lost update would have shown.
 	Losses promise.Tally `json:"planted_losses,omitempty"`
+	// TimeScale is the line on the time scale of the system, or "" if it has none; see System.TimeScale.
+	TimeScale string `json:"time_scale,omitempty"`
 	// Lines is opaque. It records the lines that change files, and those at which the scenario every-line has crashed.
 	Lines sweep.Tally `json:"file_lines,omitzero"`
 	// Faults is opaque. HuntReport.NeverFired follows from it.
@@ -66,7 +68,7 @@ type FindingGroup struct {
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
 		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r), Lines: linesOf(r),
-		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff}
+		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff, TimeScale: scaleTextOf(r)}
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
 	}
@@ -118,6 +120,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Losses = s.Losses.Add(other.Losses)
 	s.Faults.add(other.Faults)
 	s.Lines.Add(other.Lines)
+	s.TimeScale = max(s.TimeScale, other.TimeScale) // they are equal, unless one has no runs
 	s.Notices = addNotices(s.Notices, other.Notices)
 	s.Sometimes = s.Sometimes.add(other.Sometimes)
 	for _, m := range other.Reached {

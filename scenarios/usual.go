@@ -30,6 +30,9 @@ import (
 // early-heal, crashed-holder, stalled-holder, candidates, handover, wrong-clocks and late-request; and with a next
 // release, upgrade. Those without clients get only these, and calm.
 //
+// From edition 2 on, there are also long-outage, hung-disk and, for whole programs, rolling-restart. The scenarios are
+// then stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is not valid.
+//
 // If y promises Availability.MayBeDown, the scenario failover takes each server down in turn, and the other scenarios
 // with faults end with two such turns; see [nemesis.MarkTurn].
 //
@@ -50,15 +53,31 @@ func Usual(name string, y System) []*Scenario {
 		s := Hosting(harness.Scenario(t), y)
 		fit(s, name)
 		s.Weight = max(1, t.Weight)
+		if y.Protocol.Lease > 0 { // these plans scale with the lease
+			fixTimes(s)
+		}
 		all = append(all, s)
 	}
+	scale := scaleOf(y)
+	for _, s := range all {
+		tools := harness.ToolsOf(s)
+		tools.Scale = scale
+		s.Equip(tools, false)
+	}
 	return all
+}
+
+// fixTimes keeps the time scale from stretching the plan of s.
+func fixTimes(s *Scenario) {
+	tools := harness.ToolsOf(s)
+	tools.HasFixedTimes = true
+	s.Equip(tools, false)
 }
 
 // consensusScenarios returns the scenarios of [Usual] whose faults hit the servers and the links between them.
 func consensusScenarios(name string, y System) []*Scenario {
 	var all []*harness.Scenario
-	for _, t := range []faultplan.Template{faultplan.Calm, faultplan.SplitTwoThree, faultplan.SplitThreeWays,
+	for _, t := range []faultplan.Template{faultplan.Calm, twoThreeSplit(&y), faultplan.SplitThreeWays,
 		faultplan.IsolateLeader, faultplan.OneWay, faultplan.Bridge, faultplan.Ring, faultplan.CrashStorm,
 		faultplan.ClockSkew} {
 		t.Doc = docFor(t, &y)
@@ -93,6 +112,9 @@ func consensusScenarios(name string, y System) []*Scenario {
 	}
 	all = append(all, smallScenario(y))
 	for _, s := range all {
+		if s.DuringStartup || s.Name == situations.LateCrash || s.Name == situations.LongOutage {
+			fixTimes(s)
+		}
 		fit(s, name)
 	}
 	return all

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/plans/faultplan"
@@ -25,10 +26,8 @@ const smallServers = 3
 // smallServers on, or else the largest. If y lists none, it has smallServers if the system works with them.
 func smallScenario(y System) *Scenario {
 	if len(y.Sizes) > 0 {
-		sizes := slices.Sorted(slices.Values(y.Sizes))
-		largest := sizes[len(sizes)-1]
-		size := sizes[slices.IndexFunc(sizes, func(n int) bool { return n >= smallServers || n == largest })]
-		y.Availability.MayBeDown = copies.MayBeDown(y.Availability, size, largest)
+		size := smallSize(y.Sizes)
+		y.Availability.MayBeDown = copies.MayBeDown(y.Availability, size, slices.Max(y.Sizes))
 		y.Sizes = []int{size}
 	}
 	t := situations.Small(&y)
@@ -46,6 +45,13 @@ func smallScenario(y System) *Scenario {
 	}
 	s.Equip(tools, false)
 	return s
+}
+
+// smallSize returns the smallest of the sizes from smallServers on, or else the largest.
+func smallSize(sizes []int) int {
+	sizes = slices.Sorted(slices.Values(sizes))
+	largest := sizes[len(sizes)-1]
+	return sizes[slices.IndexFunc(sizes, func(n int) bool { return n >= smallServers || n == largest })]
 }
 
 // worksWhenSmall reports whether the system of s serves with smallServers in a run that has no faults but its turns. A
@@ -73,7 +79,7 @@ type duplicate struct {
 }
 
 // duplicates begins with the partitions that cut no link in a small cluster, and so are like calm. With three servers,
-// both splits cut off one server, and both a ring and a bridge cut one link.
+// both splits cut off one server that need not be the leader, and both a ring and a bridge cut one link.
 var duplicates = []duplicate{
 	{faultplan.IsolateLeader, faultplan.Calm, 1},
 	{faultplan.OneWay, faultplan.Calm, 1},
@@ -91,7 +97,26 @@ func (d *duplicate) holdsFor(y *System, servers int) bool {
 	if len(y.Protocol.Deployment.Nodes()) > 0 && servers < smallServers {
 		return false
 	}
+	if d.of.Name == faultplan.SplitTwoThree.Name && edition.MinoritySplit.In(y.Edition) {
+		return false // that split always cuts off the leader
+	}
 	return servers <= d.upTo
+}
+
+// twoThreeSplit returns the template of split-2-3 for the edition of the system y.
+func twoThreeSplit(y *System) faultplan.Template {
+	if edition.MinoritySplit.In(y.Edition) {
+		return faultplan.MinoritySplit()
+	}
+	return faultplan.SplitTwoThree
+}
+
+// splitDoc returns the description of split-2-3 for a system y that does not always have five servers.
+func splitDoc(y *System) string {
+	if edition.MinoritySplit.In(y.Edition) {
+		return "Partition with the leader in the minority: that side must stop, the others elect a new leader"
+	}
+	return "Partition of the leader and one other server from the rest; of three servers, they are the majority"
 }
 
 // docFor returns the description of a template for the system y. Those of most partitions count five servers.
@@ -107,6 +132,8 @@ func docFor(t faultplan.Template, y *System) string {
 		case d.holdsFor(y, largest):
 			return fmt.Sprintf("Like %s with %s, so a hunt of all scenarios skips it", d.of.Name,
 				printable.Count(largest, "server"))
+		case t.Name == faultplan.SplitTwoThree.Name:
+			doc = splitDoc(y)
 		case d.upTo > 1:
 			doc = "Scaled from five servers: " + t.Doc
 		}
@@ -142,6 +169,9 @@ func isUsual(s *Scenario, t faultplan.Template) bool {
 	servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
 	if path.Base(s.Name) != t.Name || !strings.HasSuffix(s.Doc, t.Doc) && s.Doc != docFor(t, &s.System) {
 		return false
+	}
+	if t.Name == faultplan.SplitTwoThree.Name {
+		t = twoThreeSplit(&s.System)
 	}
 	faults := slices.DeleteFunc(s.Plan(sim.NewSeeded(1), servers, nil), caseedit.IsTurn)
 	return faults.String() == fitting(t.Plan)(sim.NewSeeded(1), servers, nil).String()

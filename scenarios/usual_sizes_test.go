@@ -39,7 +39,7 @@ func TestDescriptionsThatCountFiveServersSaySo(t *testing.T) {
 	for size, scaled := range map[int]bool{3: true, 5: false} {
 		server := func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }
 		table := Table(Usual("x", System{Sizes: []int{size}, Server: server}))
-		if doc := table.Must("x/split-2-3").Doc; strings.HasPrefix(doc, "Scaled from five") != scaled {
+		if doc := table.Must("x/bridge").Doc; strings.HasPrefix(doc, "Scaled from five") != scaled {
 			t.Errorf("with %d servers: %s", size, doc)
 		}
 	}

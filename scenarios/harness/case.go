@@ -86,6 +86,7 @@ func CaseOf(s *Scenario, seed uint64) (*Case, error) {
 // DrawCase returns a case whose schedule and workload are drawn from c, such as the source of a property test. The seed
 // decides everything else. The case was not run yet, so it has no expected result; Case.Settle adds it.
 func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
+	s = s.scaled()
 	r := NewRunner(s.withServers(s.size(c)))
 	drawn := &Case{Scenario: s, Seed: seed, Servers: len(r.servers), Network: s.Network, Disk: s.Disk, Probe: true,
 		Schedule: s.DrawSchedule(c, r.servers, r.clients)}
@@ -166,19 +167,29 @@ func (c *Case) Name() string { return fmt.Sprintf("%s seed %d", c.Scenario.Name,
 // Run runs the case. It returns an error if the case has operations, settings or states that the system does not have.
 func (c *Case) Run(o Options) (*Report, error) { return c.Runner().RunCase(c, o) }
 
-// Runner returns a runner for c, and for all cases with the same scenario, number of servers, network and disk.
+// Runner returns a runner for c, and for all cases with the same scenario, number of servers, network, disk and time
+// scale.
 func (c *Case) Runner() *Runner {
-	s := *c.Scenario
+	factor, _ := c.timeScale() // RunCase reports the error
+	s := *c.Scenario.atScale(factor)
+	s.scale = factor
 	s.Servers = c.Servers
 	s.Network = c.Network
 	s.Disk = c.Disk
 	return NewRunner(&s)
 }
 
-// RunCase runs a case. The case must have the scenario, the number of servers, the network and the disk of the runner,
-// see [Case.Runner]. RunCase returns an error if the case has operations, settings or states that the system does not
-// have.
+// RunCase runs a case. The case must have the scenario, the number of servers, the network, the disk and the time
+// scale of the runner, see [Case.Runner]. RunCase returns an error if the case has operations, settings or states that
+// the system does not have.
 func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
+	switch factor, err := c.timeScale(); {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+	case factor != r.Scenario.factor():
+		return nil, fmt.Errorf("%s: the case has the time scale %d, and its runner %d", c.Name(), factor,
+			r.Scenario.factor())
+	}
 	if err := r.names(c).Check(c.Schedule); err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}

@@ -186,6 +186,11 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	if err := c.parseHead(files.take(dir+fileCase).inPlace(), find); err != nil {
 		return err
 	}
+	factor, err := c.timeScale()
+	if err != nil {
+		return fmt.Errorf("case: %w", err)
+	}
+	c.Scenario = c.Scenario.atScale(factor)
 	c.workloadText = files.take(dir + fileWorkload).inPlace()
 	if c.Workload, err = ParseWorkload(c.workloadText); err != nil {
 		return fmt.Errorf("case: %w", err)

@@ -78,6 +78,10 @@ type Report struct {
 	// Leaders is the number of successive leaders; a server that follows itself counts once. Restarts counts the starts
 	// of servers after their first.
 	Leaders, Restarts int
+	// Isolations counts the partitions that have cut a known leader off from a working majority, for at least 3 s times
+	// the time scale. IsolationsWithElection counts those in which another server began to lead. Both are 0 unless the
+	// scenario has a time scale; see System.TimeScale.
+	Isolations, IsolationsWithElection int
 	// FinalReads is the number of operations in History that are [FinalReads].
 	FinalReads int
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number

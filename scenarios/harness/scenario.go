@@ -8,6 +8,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/plans/sweep"
+	"schism/scenarios/internal/timescale"
 	"schism/sim"
 )
 
@@ -65,6 +66,8 @@ type Scenario struct {
 	tools      Tools
 	// hostedServers is Servers as WithSystem has got it. The shrinker lowers Servers in its copies.
 	hostedServers int
+	// scale is the time scale that HealAt and Settle have already, or 0 if none was applied; see [Scenario.scaled].
+	scale int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
 }
@@ -79,6 +82,10 @@ type Tools struct {
 	Servers func(s *Scenario) int
 	// Lines, if not nil, returns the lines at which the plan of the scenario crashes servers.
 	Lines func() *sweep.List
+	// Scale, if not nil, returns the time scale of the system. HasFixedTimes is set if that scale must leave the plan and
+	// the pauses of the clients as they are, because they do not depend on the timeouts of elections.
+	Scale         func() timescale.Scale
+	HasFixedTimes bool
 }
 
 // ToolsOf returns the tools of s. It is exported for schism's own packages only.
@@ -162,6 +169,7 @@ func (s *Scenario) Length() time.Duration { return s.HealTime() + s.Settle }
 
 // Schedule returns the faults of the run with the given seed.
 func (s *Scenario) Schedule(seed uint64) nemesis.Schedule {
+	s = s.scaled()
 	c := sim.NewSeeded(seed)
 	r := NewRunner(s.withServers(s.size(c)))
 	return s.DrawSchedule(c, r.servers, r.clients)

@@ -138,15 +138,19 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 		r.disrupts = func(input any) bool { op, ok := input.(I); return ok && y.Disrupts(op) }
 	}
 	y.PerClient, y.Pause = y.load(r)
-	y.Patience = cmp.Or(y.Patience, defaultPatience)
-	y.GiveUp = cmp.Or(y.GiveUp, defaultGiveUp)
+	y.setTimeouts(r.timeouts)
 	if y.Probes == nil && y.Op != nil {
 		y.Probes = y.writesByOp()
 	}
 	writeEvery := y.writeEvery(r)
 	c := Clients[Call[I], I, O]{
 		Draw: func(calls []Call[I], c sim.Chooser, id sim.NodeID) []Call[I] {
-			return y.draw(calls, c, id, len(r.Servers), writeEvery)
+			first := len(calls)
+			calls = y.draw(calls, c, id, len(r.Servers), writeEvery)
+			for i := first; i < len(calls); i++ {
+				calls[i].Pause *= r.pauses
+			}
+			return calls
 		}, Recipe: y.Recipe, Parse: y.parse, Writes: y.writes, Retry: y.Patience, Judge: y.Judge,
 		Input:   func(c *Call[I]) any { return c.Op },
 		Machine: y.Client,
@@ -161,6 +165,12 @@ func (y ServiceOf[I, O]) player(before player, r *Run) player {
 		c.Machine = y.ready
 	}
 	return c.player(before, r)
+}
+
+// setTimeouts gives Patience and GiveUp their defaults at a time scale, unless they are set.
+func (y *ServiceOf[I, O]) setTimeouts(scale time.Duration) {
+	y.Patience = cmp.Or(y.Patience, scale*defaultPatience)
+	y.GiveUp = cmp.Or(y.GiveUp, scale*defaultGiveUp)
 }
 
 // load returns the number of operations of each client in the run r, and the longest pause before one.

@@ -35,6 +35,8 @@ type stage struct {
 	readable func(sim.View) []sim.NodeID
 	// final is the result of the last round, nil before the first has ended.
 	final *checker.Report
+	// timeouts is that of the Run.
+	timeouts time.Duration
 	// isImpatient is set under Options.Patience.
 	isImpatient bool
 	// finalReads counts the final reads that have been called.
@@ -53,7 +55,7 @@ type stage struct {
 func (h *host) prepareStage() {
 	h.stage = stage{begin: sim.Time(h.system.Startup), healed: h.healed, recovered: h.healed.Add(h.bounds.Leader),
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
-		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits}
+		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts}
 	if h.isBusy() {
 		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
 	}
@@ -73,7 +75,11 @@ func (h *host) prepareStage() {
 
 // limit returns the time limit of a run of a scenario. It grows if the window does.
 func (s *stage) limit(of *Scenario) sim.Time {
-	return sim.Time(of.Length() + 2*s.window + s.turns.length())
+	limit := sim.Time(of.Length() + 2*s.window + s.turns.length())
+	if of.factor() > 1 { // the test has not asked for so much time, so the limit of the world is no mistake of it
+		return min(limit, sim.MaxTime)
+	}
+	return limit
 }
 
 // isOverdue reports whether a run whose window may grow has passed its time limit. The limit of a world cannot change,

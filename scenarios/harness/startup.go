@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/timescale"
 	"schism/sim"
 )
 
-// DrawSchedule calls s.Plan, and postpones its faults by System.Startup. It is exported for schism's own packages only.
+// DrawSchedule calls s.Plan, stretches its faults by the time scale, and postpones them by System.Startup. It is
+// exported for schism's own packages only.
 func (s *Scenario) DrawSchedule(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-	return s.Postpone(s.Plan(c, servers, clients))
+	return s.Postpone(timescale.Stretch(s.Plan(c, servers, clients), s.planFactor()))
 }
 
 // Postpone turns a schedule whose times count from the end of System.Startup into one for a run. It is exported for

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/timescale"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -85,7 +86,8 @@ func (r *Report) tell(parts storyParts) string {
 	opening := parts.before + parts.after
 	happened := parts.happened
 	for _, setting := range r.Settings {
-		if setting != setting.Usual() && setting.Name != skippingClients { // the story shows the late operations
+		isUnusual := setting != setting.Usual() || setting.Name == timescale.Setting
+		if isUnusual && setting.Name != skippingClients { // the story shows the late operations
 			fmt.Fprintf(&b, "setting %s\n", setting)
 			if opening != "" { // the notation explains the settings of a failure
 				opening += "setting " + setting.String() + "\n"

@@ -20,8 +20,11 @@ type Change string
 
 // The changes; [Table] describes them.
 const (
-	WorkerExits Change = "worker-exits"
-	FileStalls  Change = "file-stalls"
+	WorkerExits   Change = "worker-exits"
+	FileStalls    Change = "file-stalls"
+	TimeScale     Change = "time-scale"
+	MinoritySplit Change = "minority-split"
+	LifeEvents    Change = "life-events"
 )
 
 // Area is the kind of thing that a change affects.
@@ -53,6 +56,15 @@ var Table = []Row{
 	{FileStalls, 2, Scenarios,
 		"Random stalls miss the calls that create or truncate a file, allocate its space, or change its attributes.",
 		"They hit every call that changes a file, as a stall at a named line does in both editions."},
+	{TimeScale, 2, Scenarios,
+		"Faults, runs and deadlines suit a failover of up to 2 s, unless `System.TimeScale` is set.",
+		"They are stretched by a measured [time scale](../guides/hunts.md#the-time-scale)."},
+	{MinoritySplit, 2, Scenarios,
+		"In `split-2-3`, the leader has one other server at its side, which is a majority of three servers.",
+		"With three or four servers, the leader is alone."},
+	{LifeEvents, 2, Scenarios,
+		"No scenario has an outage of minutes, a graceful rolling restart or a hung disk.",
+		"The scenarios `long-outage`, `rolling-restart` and `hung-disk` have these faults."},
 }
 
 // In reports whether the given edition has the change. It panics if [Table] lacks c.

@@ -131,6 +131,19 @@ var (
 	}
 )
 
+// MinoritySplit returns SplitTwoThree with a plan that leaves the leader alone if there are three or four servers. With
+// another server at its side, it would have a majority of three, and half of four.
+func MinoritySplit() Template {
+	t := SplitTwoThree
+	t.Plan = func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		if n := len(servers); n == 3 || n == 4 {
+			return Episodes(nemesis.IsolateLeader)(c, servers, clients)
+		}
+		return SplitTwoThree.Plan(c, servers, clients)
+	}
+	return t
+}
+
 // half is the share of the writes without a sync that are lost when the machine of a leader fails.
 const half = 50 * sim.Percent
 

@@ -37,6 +37,7 @@ func planOf(y *harness.System, s situation) nemesis.Plan {
 		if len(servers) >= s.servers {
 			s.draw(p)
 		} else {
+			p.End = min(p.End, heal)
 			p.blackouts() // the only situation for a cluster of any size
 		}
 		// A wrong rule for commits shows only in some situations. The scenarios of machines keep their runs.

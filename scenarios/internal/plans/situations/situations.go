@@ -75,6 +75,7 @@ func For(y *harness.System) (templates []faultplan.Template) {
 	if promises(y) && !y.SafetyOnly {
 		all = append(slices.Clip(all), failover)
 	}
+	all = append(slices.Clip(all), lifeEvents(y)...)
 	if y.Protocol.Goroutines {
 		all = append(slices.Clip(all), shortTerms, stalls)
 	}
@@ -99,8 +100,12 @@ func (s situation) template(y *harness.System) faultplan.Template {
 		network.Tail = 0
 		network.TailMax = 0
 	}
+	pace := 3
+	if s.name == LongOutage { // the operations of fast clients would end soon after its beginning
+		pace = 0
+	}
 	return faultplan.Template{
-		Name: s.name, Doc: s.doc, Servers: defaultServers, Clients: cmp.Or(s.clients, 5), Pace: 3, Busy: true,
+		Name: s.name, Doc: s.doc, Servers: defaultServers, Clients: cmp.Or(s.clients, 5), Pace: pace, Busy: true,
 		Plan: planOf(y, s), Budget: nemesis.Budget{Takes: takes &^ y.Assumes},
 		HealAt: s.healAt(), Settle: 2 * time.Minute, Network: network, Disk: faultplan.SSD,
 	}

@@ -1,0 +1,78 @@
+// Package isolation counts how often a partition that isolates the leader lasts until another server leads. If few do,
+// the faults are shorter than the system's timeouts, and a clean hunt has hardly tested its elections.
+package isolation
+
+import (
+	"slices"
+	"time"
+
+	"schism/sim"
+)
+
+// Counter is an observer of one run. An isolation begins when a fault cuts the leader off, in both directions, from a
+// majority of servers that run and reach each other. It ends with the first fault after which that does not hold.
+type Counter struct {
+	// Leader returns the server that has begun to lead last, or 0 if none is known to lead.
+	Leader func(sim.View) sim.NodeID
+	// Least is the length of the shortest isolation that counts. Many plans have shorter ones on purpose.
+	Least time.Duration
+
+	// Isolations counts those that have ended, and Elections those among them in which another server began to lead.
+	Isolations, Elections int
+
+	// isolated is the isolated leader, or 0. isReplaced is set once a server of the majority leads.
+	isolated   sim.NodeID
+	since      sim.Time
+	isReplaced bool
+}
+
+// Observe implements [sim.Observer].
+func (c *Counter) Observe(v sim.View, s *sim.StepInfo) error {
+	if c.isolated != 0 && !c.isReplaced {
+		leader := c.Leader(v)
+		c.isReplaced = leader != 0 && isApart(v, leader, c.isolated)
+	}
+	if s.Event.Kind != sim.Faulted {
+		return nil
+	}
+	if c.isolated != 0 && !isIsolated(v, c.isolated) {
+		c.end(s.At)
+	}
+	if leader := c.Leader(v); c.isolated == 0 && leader != 0 && v.Up(leader) && isIsolated(v, leader) {
+		c.isolated = leader
+		c.since = s.At
+		c.isReplaced = false
+	}
+	return nil
+}
+
+// end ends the current isolation at the given time.
+func (c *Counter) end(at sim.Time) {
+	c.isolated = 0
+	if at.Sub(c.since) < c.Least {
+		return
+	}
+	c.Isolations++
+	if c.isReplaced {
+		c.Elections++
+	}
+}
+
+// isIsolated reports whether the servers that are cut off from n could elect a leader.
+func isIsolated(v sim.View, n sim.NodeID) bool {
+	var others []sim.NodeID
+	for _, other := range v.Servers() {
+		if v.Up(other) && isApart(v, n, other) {
+			others = append(others, other)
+		}
+	}
+	for _, a := range others {
+		if slices.ContainsFunc(others, func(b sim.NodeID) bool { return a != b && v.IsCut(a, b) }) {
+			return false
+		}
+	}
+	return 2*len(others) > len(v.Servers())
+}
+
+// isApart reports whether both links between two servers are cut.
+func isApart(v sim.View, a, b sim.NodeID) bool { return a != b && v.IsCut(a, b) && v.IsCut(b, a) }

@@ -1,0 +1,88 @@
+package situations
+
+import (
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/edition"
+	"schism/sim"
+)
+
+// This file has the ordinary events in the life of a cluster that the other plans are too short or too abrupt for.
+
+// LongOutage is the name of the scenario in which a server is away for minutes.
+const LongOutage = "long-outage"
+
+var (
+	longOutage = situation{name: LongOutage, needs: nemesis.TakesProcesses, servers: 3, isPlain: true,
+		draw: (*planBuilder).longOutage, length: 140 * time.Second,
+		doc: "A server is down or cut off for more than two minutes, so that its peers give up on it"}
+	rollingRestart = situation{name: "rolling-restart", needs: nemesis.TakesProcesses | nemesis.TakesCause, servers: 1,
+		draw: (*planBuilder).rollingRestart, length: 14 * time.Second, isPlain: true,
+		doc: "One server after the other gets SIGTERM and restarts, with or without time to catch up"}
+	hungDisk = situation{name: "hung-disk", needs: nemesis.TakesDiskSpeed, servers: 1, isPlain: true,
+		draw: (*planBuilder).hungDisk,
+		doc:  "The syncs of some servers hang for seconds; then the disks work again, or the power fails"}
+)
+
+// lifeEvents returns the situations of this file that the edition and the servers of y allow.
+func lifeEvents(y *harness.System) []situation {
+	switch {
+	case !edition.LifeEvents.In(y.Edition):
+		return nil
+	case y.Protocol.Goroutines:
+		return []situation{longOutage, rollingRestart, hungDisk}
+	}
+	return []situation{longOutage, hungDisk}
+}
+
+// longOutage keeps one server away until the end of the faults. Sessions, leases, reconnection backoffs and the
+// retention of logs often have limits of one or two minutes.
+func (p *planBuilder) longOutage() {
+	begin := p.Within(2*time.Second, 15*time.Second)
+	away := oneOf(p, nodes(oneOf(p, p.servers...)), nemesis.Leader)
+	if p.system.Assumes&nemesis.TakesDelivery == 0 && p.OneIn(2) {
+		p.Add(at(begin), nemesis.Isolate{Target: away})
+	} else {
+		p.Add(at(begin), p.crash(away))
+	}
+}
+
+// rollingRestart stops each server gracefully. A careful operator waits until the previous server has started again,
+// and then a little longer. A careless one stops the next server while the previous one is still shutting down.
+func (p *planBuilder) rollingRestart() {
+	begin := p.Within(1000*ms, 4000*ms)
+	last := p.End - 2*time.Second
+	isCareful := !p.OneIn(3)
+	wait := oneOf(p, 2000*ms, 1000*ms, 100*ms)
+	when := at(begin)
+	for _, n := range p.shuffled() {
+		p.addBefore(when, last, nemesis.Provoke{Target: nodes(n), What: sigterm})
+		if isCareful {
+			when = sim.Trigger{State: sim.StateStarted, On: n, Since: begin, After: p.Within(wait/2, wait)}
+		} else {
+			when.After += p.Within(20*ms, 400*ms)
+		}
+	}
+}
+
+// hungDisk lets the syncs of the leader, of one server or of all followers hang for longer than an election takes. A
+// server whose heartbeats do not wait for its disk keeps its role meanwhile. The loss of power shows whether a write
+// was acknowledged without the syncs.
+func (p *planBuilder) hungDisk() {
+	begin := p.Within(1000*ms, 3000*ms)
+	end := begin + p.Within(3000*ms, 6000*ms)
+	hung := nemesis.StallDisk{Target: nodes(oneOf(p, p.servers...))}
+	if len(p.servers) > 1 {
+		hung.Target = oneOf(p, nemesis.Leader, nemesis.Leader, hung.Target, nemesis.Followers)
+	}
+	// The goroutine of a program blocks in its sync by itself.
+	hung.Blocking = !p.system.Protocol.Goroutines && p.system.Assumes&nemesis.TakesSpeed == 0 && p.OneIn(2)
+	p.Add(at(begin), hung)
+	if p.OneIn(2) {
+		p.Add(at(end-ms), nemesis.Crash{Target: nemesis.All, Loss: p.loss(totalLoss)})
+		p.Add(at(end+restartDelay), nemesis.Restart{Target: nemesis.All})
+	}
+	p.Add(at(end), nemesis.ResetDisk{Target: nemesis.All})
+}

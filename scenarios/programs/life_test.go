@@ -1,0 +1,35 @@
+//go:build expensive && linux
+
+package programs_test
+
+import (
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+)
+
+func TestHealthyRaftSurvivesTheScenariosOfEdition2(t *testing.T) {
+	c := raft("")
+	c.Edition = 2
+	c.Server.Log.Leads = "" // the measurement and the count of elections must not need them
+	c.Server.Log.Follows = ""
+	y := c.System(t)
+	y.Availability.MayBeDown = 1
+	all := scenarios.Table(scenarios.Usual("raft", y))
+	var table scenarios.Table
+	for _, title := range []string{"split-2-3", "long-outage", "rolling-restart", "hung-disk", "every-line"} {
+		table = append(table, all.Must("raft/"+title))
+	}
+	report := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2},
+		NoRepeat: true})
+	if report.Verdict() != checker.Valid {
+		t.Errorf("%v: %v", report.Verdict(), report.Findings)
+	}
+	contains(t, report.Covered(), `time scale 1: after the loss of a server, the next write succeeded within \d+ms`,
+		`[1-9] of \d long isolations? of the leader led to an election`, `crashed at 2 of \d lines`)
+	if r := all.Must("raft/rolling-restart").Run(1, scenarios.Options{}); r.Restarts < 3 {
+		t.Errorf("the rolling restart has restarted %d of 3 servers", r.Restarts)
+	}
+	t.Log(report.Covered())
+}
