@@ -18,7 +18,7 @@ func Under(r *Run, c edition.Change) bool {
 	if r.Setting(name) != "" {
 		return true
 	}
-	// A stall at a named line must happen in any edition, and only its case can say whether it did so when it was saved.
+	// A stall at a named line must happen in any edition. Only its case shows whether it did so when it was saved.
 	has := c.In(r.edition) || c == edition.FileStalls && r.namesLine
 	if r.replays {
 		at := slices.IndexFunc(r.given, func(s Setting) bool { return s.Name == name })

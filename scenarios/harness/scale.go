@@ -78,7 +78,8 @@ const longIsolation = 3 * time.Second
 func (h *host) watchIsolations() {
 	h.isolations = isolation.Counter{}
 	if h.scenario.tools.Scale != nil {
-		h.isolations = isolation.Counter{Leader: h.knownLeader, Least: longIsolation * time.Duration(h.scenario.factor())}
+		h.isolations.Leader = h.knownLeader
+		h.isolations.Least = longIsolation * time.Duration(h.scenario.factor())
 		h.watch = append(h.watch, &h.isolations)
 	}
 }

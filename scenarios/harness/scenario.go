@@ -82,8 +82,8 @@ type Tools struct {
 	Servers func(s *Scenario) int
 	// Lines, if not nil, returns the lines at which the plan of the scenario crashes servers.
 	Lines func() *sweep.List
-	// Scale, if not nil, returns the time scale of the system. HasFixedTimes is set if that scale must leave the plan and
-	// the pauses of the clients as they are, because they do not depend on the timeouts of elections.
+	// Scale, if not nil, returns the time scale of the system. HasFixedTimes is set if that scale must leave the plan
+	// and the pauses of the clients as they are, because they do not depend on the timeouts of elections.
 	Scale         func() timescale.Scale
 	HasFixedTimes bool
 }

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/timescale"
 	"schism/sim"
 	"schism/sim/printable"
@@ -222,11 +223,11 @@ const maxMissed = 5
 
 // writeMissed lists the faults of a case that waited for a mark or a state in vain, and those that had no effect. The
 // run of a seed has many of both, since its schedule was drawn without any knowledge of the run. Of these, it lists
-// only the scripted faults that waited in vain.
+// only the scripted faults that waited in vain, and the stalls at a named line that no goroutine reached.
 func (r *Report) writeMissed(b *strings.Builder, width int) {
 	missed := r.inVain()
 	if r.Seeded {
-		missed = r.scripted(missed)
+		missed = append(r.scripted(missed), r.unreachedLines()...)
 	}
 	for i, line := range missed {
 		missed[i] += r.unchecked(line)
@@ -242,6 +243,21 @@ func (r *Report) writeMissed(b *strings.Builder, width int) {
 		}
 	}
 	r.writeAtMost(b, width, "had no effect", missed)
+}
+
+// unreachedLines returns the stalls at a named line that did not happen. It returns none if a violation has cut the run
+// short.
+func (r *Report) unreachedLines() (lines []string) {
+	for _, h := range r.Hits {
+		if h.Missed == "" || h.index >= len(r.Schedule) || r.Violation != nil {
+			continue
+		}
+		do, _ := classify.Fault(r.Schedule[h.index].Do)
+		if stall, ok := do.(nemesis.StallGoroutine); ok && stall.Stall.At != "" {
+			lines = append(lines, h.entry+": "+h.Missed)
+		}
+	}
+	return lines
 }
 
 // otherSeeds is the number of further seeds whose schedules must have a fault if it is to count as scripted.

@@ -40,10 +40,10 @@ type System struct {
 	// Startup is the time that the servers have to form a cluster. The ready client begins after it, and the times of a
 	// scenario's Plan and HealAt count from its end. Cases have the times of the run. Set it here, not in Setup.
 	Startup time.Duration
-	// TimeScale stretches the default scenarios for a system with long timeouts. It multiplies the times of their faults,
-	// the pauses and default timeouts of the clients of a [ServiceOf], and the default Bounds. It is 1, 2, 4 or 8. With
-	// 0 it is measured from the time that a failover takes, or is 1 before edition 2. Cases record it. It has no effect
-	// on scenarios of your own. Set it here, not in Setup.
+	// TimeScale stretches the default scenarios for a system with long timeouts. It multiplies the times of their
+	// faults, the pauses and default timeouts of the clients of a [ServiceOf], and the default Bounds. It is 1, 2, 4 or
+	// 8. With 0 it is measured from the time that a failover takes, or is 1 before edition 2. Cases record it. It has
+	// no effect on scenarios of your own. Set it here, not in Setup.
 	TimeScale int
 	// Trial, if not nil, is called before a hunt of s. It can make a run to find mistakes in the test itself, which
 	// the hunt would report as bugs of the system. An error ends the hunt. Set it here, not in Setup.

@@ -36,21 +36,22 @@ func scriptedGenerations(t *testing.T, c programs.Cluster, faults string) *scena
 
 func TestStallsAtCallsThatChangeFiles(t *testing.T) {
 	create, remove := lineOfGenerations(t, "CREATE"), lineOfGenerations(t, "REMOVE")
-	const restart = "\n2s crash n1\n3s restart n1"
+	const restart, unreached = "\n2s crash n1\n3s restart n1", `did not happen .* no goroutine reached`
 	for _, tt := range []struct{ name, faults, story string }{
 		{"a write", "1s stall goroutine n1 at " + lineOfGenerations(t, "WRITE") + " for 10ms then crash", `stalls at`},
 		{"a creation", "1s stall goroutine n1 at " + create + " for 10ms then crash", `stalls at ` + create},
-		{"a line without a call", "1s stall goroutine n1 at main.go:3 for 10ms", `had no effect`},
-		{"a restart cancels a stall", "1s stall goroutine n1 at " + remove + " for 10ms" + restart, `had no effect`},
+		{"a line without a call", "1s stall goroutine n1 at main.go:3 for 10ms", unreached},
+		{"a restart cancels a stall", "1s stall goroutine n1 at " + remove + " for 10ms" + restart, unreached},
 		{"across restarts", "1s stall goroutine n1 at " + remove + " across restarts for 10ms" + restart,
 			`t=3.\d+s +a goroutine of n1 stalls at ` + remove},
 		{"the first start", "0s stall goroutine n1 at " + lineOfGenerations(t, "DIRECTORY") + " across restarts for 1s",
 			`t=0.000\d+s +a goroutine of n1 stalls`},
 		{"a recovery cancels it", "1s stall goroutine n1 at " + remove + " across restarts for 10ms\n2s crash n1",
-			`had no effect`},
+			unreached},
 	} {
 		r := scriptedGenerations(t, generations("none"), tt.faults).Run(1, scenarios.Options{Story: true})
-		if contains(t, r.Story(), tt.story); r.Verdict != checker.Valid || len(r.Stalls) > 1 {
+		contains(t, r.Story(), tt.story)
+		if r.Verdict != checker.Valid || len(r.Stalls) > 1 {
 			t.Errorf("%s: %d stalls, and the verdict is %v", tt.name, len(r.Stalls), r.Verdict)
 		}
 	}
@@ -75,12 +76,15 @@ func TestMarkerCanOutliveTheNameOfItsFile(t *testing.T) {
 	for _, tt := range []struct {
 		mistake, order string
 		want           checker.Verdict
-	}{{"early-marker", "any", checker.Invalid}, {"early-marker", "kept", checker.Valid}, {"none", "any", checker.Valid}} {
+	}{
+		{"early-marker", "any", checker.Invalid},
+		{"early-marker", "kept", checker.Valid},
+		{"none", "any", checker.Valid},
+	} {
 		c := generations(tt.mistake)
 		c.Settings = map[string][]string{"strict-sync": {"true"}, "disk.power-loss": {"posix"},
 			"disk.name-order": {tt.order}}
-		table := scenarios.Table{scriptedGenerations(t, c, cut)}
-		report := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 30}})
+		report := huntTable(t, scenarios.Table{scriptedGenerations(t, c, cut)}, 30)
 		if report.Verdict() != tt.want {
 			t.Errorf("%+v: %v", tt, report.Findings)
 		}
@@ -105,7 +109,8 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 		parts = append(parts, stored)
 	}
 	text := scenarios.MergeHunts(table, parts, scenarios.MergeOptions{}).Result(scenarios.ResultOptions{}).Text()
-	if contains(t, text, `crashed at 6 of 6 lines that change files`); strings.Contains(text, "no crash at") {
+	contains(t, text, `crashed at 6 of 6 lines that change files`)
+	if strings.Contains(text, "no crash at") {
 		t.Errorf("no line is left:\n%s", text)
 	}
 }
@@ -113,8 +118,7 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 // Only a crash in the middle of a recovery shows the mistake, and only a recovery passes the line.
 func TestSweepFindsAMistakeInRecovery(t *testing.T) {
 	s := usual(t, generations("early-cleanup"), "every-line")
-	found := scenarios.HuntAll(t.Context(), scenarios.Table{s},
-		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 60}}).First()
+	found := huntTable(t, scenarios.Table{s}, 60).First()
 	if found == nil {
 		t.Fatal("the sweep has not found the mistake")
 	}
@@ -122,7 +126,8 @@ func TestSweepFindsAMistakeInRecovery(t *testing.T) {
 	if err != nil || c.Expect != found.ID {
 		t.Fatalf("the case of %v: %v, %v", found, c.Expect, err)
 	}
-	if r := usual(t, generations("none"), "every-line").Run(found.Seed, scenarios.Options{}); r.ID() != scenarios.Clean {
+	correct := usual(t, generations("none"), "every-line")
+	if r := correct.Run(found.Seed, scenarios.Options{}); r.ID() != scenarios.Clean {
 		t.Errorf("without the mistake: %v", r.Violations)
 	}
 }

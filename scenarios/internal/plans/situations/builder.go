@@ -78,7 +78,8 @@ const sigterm = "sigterm"
 
 // provokes reports whether the system has the named provocation.
 func (p *planBuilder) provokes(name string) bool {
-	return slices.ContainsFunc(p.system.Protocol.Provocations, func(v harness.Provocation) bool { return v.Name == name })
+	return slices.ContainsFunc(p.system.Protocol.Provocations,
+		func(v harness.Provocation) bool { return v.Name == name })
 }
 
 // nodes returns the target of the given nodes, in order.
