@@ -51,22 +51,29 @@ func redisModule() map[string]string {
 	return files
 }
 
+// firstRedis is an archive with the module of the first version of the stand-in.
+//
+//go:embed testdata/redis-version-1.txtar
+var firstRedis string
+
 // RedisDependency returns miniredis, a Redis in Go, at redis:6379. Keys expire in virtual time. It has scripts and
 // transactions, but no replication, Sentinel, sharding, eviction, keyspace notifications, functions, CONFIG or
 // client-side caching; rueidis needs its option DisableCache. For Redlock, set Instances.
 //
-// Its replies to the usual commands of locks and job queues are corrected to those of Redis 7.0. If a server uses a
-// missing feature, the trial run and the hunt name it. These known differences get no such notice: MAXLEN ~ trims a
-// stream exactly, INFO has only a few fields, SELECT has no upper limit, a SUBSCRIBE in a transaction takes effect just
-// after it, and in Lua the operator .. and cjson do not round numbers to 14 digits.
+// Its replies to the usual commands of locks and job queues are corrected to those of Redis 7.0, and so are the effects
+// of each writing command on WATCH, on expiries and in a transaction. If a server uses a missing feature, the trial run
+// and the hunt name it. These known differences get no such notice: MAXLEN ~ trims a stream exactly, INFO has only a
+// few fields, SELECT has no upper limit, a SUBSCRIBE in a transaction takes effect just after it, and in Lua the
+// operator .. and cjson do not round numbers to 14 digits.
 //
 // It logs each command as it arrives, also from a script, with the first 80 bytes of each argument: "RPUSH sent 7".
 // [Lease] can match these lines. A command that fails, or belongs to an aborted transaction, is logged too.
 //
-// Scripts lack the Lua libraries bit, struct and cmsgpack. The replies are tested against those of a real Redis, which
-// are recorded in testdata/redis/answers.txt.
+// Scripts lack cjson.null and the Lua libraries bit, struct and cmsgpack. The replies are tested against those of a
+// real Redis, which are recorded in answers.txt and writes.txt in testdata/redis. A case without the setting
+// redis.version was saved with a less exact stand-in, and still runs with that one.
 func RedisDependency() Dependency {
-	return Dependency{Host: "redis", standsInFor: "Redis", module: redisModule(),
+	return Dependency{Host: "redis", standsInFor: "Redis", module: redisModule(), formerModule: firstRedis,
 		Program: Program{Package: ".", Log: Log{Show: `^(failover|the key|DEL|unsupported) `}}}
 }
 

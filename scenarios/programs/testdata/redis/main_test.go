@@ -35,6 +35,24 @@ func TestWriteSurvivesAFailoverAfterWait(t *testing.T) {
 	}
 }
 
+func TestBlockedClientsAreServedInTurn(t *testing.T) {
+	r := newRedis(io.Discard)
+	defer r.Close()
+	var clients []*session
+	for range 3 {
+		clients = append(clients, r.newSession(nil))
+		clients[len(clients)-1].answer(strings.Fields("BLMOVE jobs taken LEFT LEFT 0"))
+	}
+	close(clients[0].gone)
+	r.newSession(nil).answer(strings.Fields("RPUSH jobs a b"))
+	r.serveWaiters()
+	for i, want := range []string{"", "a", "b"} {
+		if got := clients[i].awaitReply(nullArray); got.text != want {
+			t.Errorf("the client %d gets %q, want %q", i, got.text, want)
+		}
+	}
+}
+
 func TestLimitsOfTheReplicaAreLogged(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, tt := range []struct {

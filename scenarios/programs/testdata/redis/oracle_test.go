@@ -47,11 +47,7 @@ func compare(t *testing.T, lines []string) {
 	var log bytes.Buffer
 	r := newRedis(&log)
 	defer r.Close()
-	c := clients{open: map[bool]*client{}, dial: func() net.Conn {
-		near, far := net.Pipe()
-		r.serve(far)
-		return near
-	}}
+	c := clientsOf(r)
 	defer c.close()
 	for _, line := range lines {
 		request, want, _ := strings.Cut(line, arrow)
@@ -98,7 +94,7 @@ func startRealServer(t *testing.T) string {
 	check(free.Close())
 	host, port, _ := net.SplitHostPort(free.Addr().String())
 	server := exec.CommandContext(t.Context(), "redis-server", "--bind", host, "--port", port, "--dir", t.TempDir(),
-		"--databases", "32")
+		"--databases", "32", "--save", "")
 	output, err := server.StdoutPipe()
 	check(err)
 	check(server.Start())
@@ -116,6 +112,15 @@ func startRealServer(t *testing.T) string {
 type clients struct {
 	dial func() net.Conn
 	open map[bool]*client
+}
+
+// clientsOf returns the clients of a stand-in.
+func clientsOf(r *redis) clients {
+	return clients{open: map[bool]*client{}, dial: func() net.Conn {
+		near, far := net.Pipe()
+		r.serve(far)
+		return near
+	}}
 }
 
 type client struct {
@@ -154,7 +159,7 @@ func (c clients) play(line string) string {
 	default:
 		fmt.Fprintf(client, "*%d\r\n", len(words))
 		for _, w := range words {
-			w = strings.Trim(w, "`")
+			w = strings.ReplaceAll(strings.Trim(w, "`"), `\n`, "\n")
 			fmt.Fprintf(client, "$%d\r\n%s\r\n", len(w), w)
 		}
 	}

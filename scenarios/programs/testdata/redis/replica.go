@@ -8,17 +8,11 @@ import (
 	"io/fs"
 	"log"
 	"os"
-	"slices"
 	"time"
-
-	"github.com/alicebob/miniredis/v2/server"
 )
 
-const dumpBegins = "schism copies the keys"
-
-// dump returns the commands that rebuild all keys. It is a script, so that it sees one instant, which is ARGV[1].
+// dump returns the commands that rebuild all keys. ARGV[1] is the current time.
 const dump = `
-redis.call('ECHO', '` + dumpBegins + `')
 local all = {}
 local function add(...) all[#all + 1] = {...} end
 for db = 0, 15 do
@@ -49,10 +43,8 @@ return all`
 
 const replica = "replica"
 
-// replicate saves the state with which the next process begins.
+// replicate saves the state with which the next process begins. The caller has the turn.
 func (r *redis) replicate() {
-	r.copying.Lock()
-	defer r.copying.Unlock()
 	r.expire()
 	reply := must(r.newSession(nil).call("EVAL", dump, "0", fmt.Sprint(time.Now().UnixMilli())))
 	check(os.WriteFile(replica+".new", reply.encode(nil, false), 0o666))
@@ -72,14 +64,6 @@ func (r *redis) restore() {
 		must(s.call(command.texts()...))
 	}
 	fmt.Fprintln(r.log, "failover to a replica, which may lack the latest writes")
-}
-
-// isCopying reports whether the command of a script belongs to the script dump.
-func (r *redis) isCopying(peer *server.Peer, args []string) bool {
-	if slices.Equal(args, []string{dumpBegins}) {
-		r.copier.Store(peer.Ctx)
-	}
-	return peer.Ctx == r.copier.Load()
 }
 
 // must ends the process if a reply is an error.

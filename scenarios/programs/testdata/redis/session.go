@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/alicebob/miniredis/v2/server"
@@ -21,33 +20,22 @@ type session struct {
 
 	id       int
 	name     string
-	database string
+	database int
 	isScript bool
-	// queued holds the steps of a transaction, and watched the database and the name of each watched key.
-	inTransaction bool
-	queued        []step
-	watched       map[[2]string]bool
+	// transaction is nil outside of MULTI.
+	transaction *transaction
+	// waiter is the blocked request of the client, or nil. gone is closed when the client has disconnected.
+	waiter *waiter
+	gone   chan struct{}
 }
-
-// step is the way to answer a request: miniredis gets the command, and fix turns its reply into that of Redis. The two
-// are apart because the reply to a command in a transaction comes only with EXEC.
-type step struct {
-	command []string
-	fix     func(value) value
-}
-
-func unchanged(command ...string) step { return step{command, func(v value) value { return v }} }
-
-// constant returns a step with a known reply. Its command only takes a place in a transaction.
-func constant(reply value) step { return step{[]string{"PING"}, func(value) value { return reply }} }
 
 // ownPeer is the name of the peers of sessions. All other peers belong to scripts.
 const ownPeer = "session"
 
 // newSession returns a session with the given state of miniredis, which is nil for a new client.
 func (r *redis) newSession(state any) *session {
-	const bufferSize = 128 // each command of a script has a session
-	s := &session{redis: r, database: "0", watched: map[[2]string]bool{}}
+	const bufferSize = 128 // each script has a session
+	s := &session{redis: r, gone: make(chan struct{})}
 	s.replies = bufio.NewReaderSize(&s.buffer, bufferSize)
 	s.peer = server.NewPeer(bufio.NewWriterSize(&s.buffer, bufferSize))
 	s.peer.ClientName = ownPeer
@@ -60,11 +48,12 @@ func (s *session) call(command ...string) value {
 	s.server.Dispatch(s.peer, command)
 	s.peer.Flush()
 	reply, err := readValue(s.replies)
-	if err != nil { // a blocking command has no reply if its client has gone
-		return nullArray
-	}
+	check(err)
 	return reply
 }
+
+// key returns the key with the given name in the session's database.
+func (s *session) key(name string) key { return key{s.database, name} }
 
 // serve answers the requests of a connection in the background.
 func (r *redis) serve(conn net.Conn) {
@@ -78,7 +67,7 @@ func (r *redis) serve(conn net.Conn) {
 // read runs beside respond, so that a blocked command notices the end of its client, and takes no job with it.
 func (s *session) read(conn net.Conn, requests chan<- []string) {
 	defer close(requests)
-	defer s.peer.Close()
+	defer close(s.gone)
 	reader := bufio.NewReader(conn)
 	for {
 		v, err := readValue(reader)
@@ -99,12 +88,17 @@ func (s *session) respond(conn net.Conn, requests <-chan []string) {
 	out.ClientName = ownPeer
 	isSubscribed := func() bool { return out.Ctx != nil && s.newSession(out.Ctx).call("ECHO", "").isError() }
 	for request := range requests {
+		s.turn.Lock()
 		s.expire()
 		s.logRequest(request)
-		if changesSubscriptions(request[0]) && !s.inTransaction || !s.peer.Resp3 && isSubscribed() {
+		if changesSubscriptions(request[0]) && s.transaction == nil || !s.peer.Resp3 && isSubscribed() {
+			s.turn.Unlock()
 			s.runAsSubscriber(out, request)
 		} else {
-			s.write(out, s.answer(request))
+			reply := s.answer(request)
+			s.serveWaiters()
+			s.turn.Unlock()
+			s.write(out, s.awaitReply(reply))
 		}
 		out.Flush()
 		if request[0] == "QUIT" {
@@ -112,6 +106,9 @@ func (s *session) respond(conn net.Conn, requests <-chan []string) {
 		}
 	}
 	conn.Close()
+	s.turn.Lock()
+	s.unwatch()
+	s.turn.Unlock()
 	s.server.Dispatch(out, []string{"UNSUBSCRIBE"})
 	s.server.Dispatch(out, []string{"PUNSUBSCRIBE"})
 }
@@ -146,61 +143,29 @@ func (s *session) write(out *server.Peer, reply value) {
 	}
 }
 
-// answer returns the reply of Redis to a request.
+// answer returns the reply of Redis to a request. The caller has the turn.
 func (s *session) answer(request []string) value {
-	next := s.plan(request)
-	fix := func(reply value) value { return s.fixError(request, next.fix(reply)) }
-	reply := s.call(next.command...)
-	switch name := request[0]; {
-	case !s.inTransaction:
-		s.inTransaction = name == "MULTI" && !reply.isError()
-	case name == "EXEC" || name == "DISCARD":
-		for i, queued := range s.queued[:min(len(s.queued), len(reply.elements))] {
-			reply.elements[i] = queued.fix(reply.elements[i])
-		}
-		s.inTransaction = false
-		s.queued = nil
-		clear(s.watched)
-	case reply.text == "QUEUED":
-		s.queued = append(s.queued, step{fix: fix})
+	if reply, isHandled := s.transact(request); isHandled {
 		return reply
-	case !s.server.IsRegisteredCommand(name):
-		s.call("GET") // an unknown command must abort the transaction, as this malformed one does
 	}
-	return fix(reply)
+	reply := s.run(request)
+	if reply.isNull {
+		return s.block(request, reply)
+	}
+	return reply
 }
 
-// runTask is the command by which a script runs one of redis.tasks.
-const runTask = "SCHISM.RUN"
-
-// atomically returns a step that runs task while no other command can run. Only scripts have that privilege in
-// miniredis, so the step is a script that calls back.
-func (s *session) atomically(task func(*session) value) step {
-	if s.isScript {
-		return constant(task(s))
+// run carries out a request at once, even if it is one that may block.
+func (s *session) run(request []string) value {
+	if reply := checkArity(request); reply.isError() {
+		return reply
 	}
-	var reply value
-	id := strconv.FormatInt(s.lastTask.Add(1), 10)
-	s.tasks.Store(id, func(script *session) { reply = task(script) })
-	return step{[]string{"EVAL", "redis.call(unpack(ARGV))", "0", runTask, id}, func(value) value { return reply }}
-}
-
-// intercept is the hook of miniredis. It answers the commands of scripts.
-func (r *redis) intercept(peer *server.Peer, command string, args ...string) (handled bool) {
-	if peer.ClientName == ownPeer || r.isCopying(peer, args) {
-		return false
+	if s.server.IsReadOnlyCommand(request[0]) {
+		return s.fixError(request, s.execute(request))
 	}
-	s := r.newSession(peer.Ctx)
-	s.isScript = true
-	if command == runTask && len(args) == 1 {
-		if task, found := r.tasks.LoadAndDelete(args[0]); found {
-			task.(func(*session))(s)
-			peer.WriteOK()
-			return true
-		}
-	}
-	request := append([]string{command}, args...)
-	r.logRequest(request)
-	peer.WriteRaw(string(s.answer(request).encode(nil, false)))
-	return true
+	before := s.watchedBy(request)
+	reply := s.fixError(request, s.execute(request))
+	s.noticeChanges(before, request, reply)
+	s.forgetDeletedStreams()
+	return reply
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -8,59 +9,127 @@ import (
 	"strings"
 )
 
-// This file corrects the commands on the pending entries of a consumer group. miniredis ignores the least idle time of
-// XCLAIM, counts deliveries wrongly, and hides a pending entry that was deleted from its stream.
+// This file corrects the commands on streams. miniredis ignores the least idle time of XCLAIM, counts deliveries
+// wrongly, hides a pending entry that was deleted from its stream, and forgets the ID of a deleted last entry.
 
-func (s *session) planStream(request []string) step {
-	name := request[0]
+func (s *session) executeOnStream(request []string) value {
 	// onGroup runs a correction if the group exists. Otherwise miniredis has the right reply.
-	onGroup := func(correction func(group, []string) value) step {
-		return s.atomically(func(s *session) value {
-			if g, exists := s.group(request[1], request[2]); exists {
-				return correction(g, request[3:])
-			}
-			return s.call(request...)
-		})
+	onGroup := func(correction func(group, []string) value) value {
+		if g, exists := s.group(request[1], request[2]); exists {
+			return correction(g, request[3:])
+		}
+		return s.call(request...)
 	}
-	switch {
+	switch name := request[0]; {
 	case name == "XINFO":
 		s.logUnsupported("all fields of XINFO: some are missing, and the lag is wrong")
-	case name == "XACK" && len(request) >= 4:
+	case name == "XDEL" && slices.ContainsFunc(request[2:], isNoID) && s.DB(s.database).Type(request[1]) == "stream":
+		return invalidID // miniredis would delete the entries before the bad ID
+	case name == "XGROUP" && strings.EqualFold(request[1], "CREATE"):
+		return s.createGroup(request)
+	case name == "XADD" || name == "XDEL" || name == "XTRIM":
+		return s.changeEntries(request)
+	case name == "XACK":
 		return onGroup(group.acknowledge)
-	case name == "XCLAIM" && len(request) >= 6:
+	case name == "XCLAIM":
 		return onGroup(group.claim)
-	case name == "XAUTOCLAIM" && len(request) >= 6:
+	case name == "XAUTOCLAIM":
 		return onGroup(group.autoClaim)
 	case name == "XPENDING" && len(request) == 3:
 		return onGroup(group.summarize)
 	case name == "XPENDING" && len(request) >= 6:
-		return unchanged(withInclusiveRange(request)...)
+		return s.call(withInclusiveRange(request)...)
 	case name == "XREAD" || name == "XREADGROUP":
-		return s.planRead(request)
+		return s.readStreams(request)
 	}
-	return unchanged(request...)
+	return s.call(request...)
 }
 
-func (s *session) planRead(request []string) step {
-	read := unchanged(request...)
+// createGroup runs XGROUP CREATE, of which miniredis checks neither the ID nor the options.
+func (s *session) createGroup(request []string) value {
+	switch id, options := request[4], request[5:]; {
+	case id != "$" && !isID(id):
+		return invalidID
+	case !hasOnly(options, "MKSTREAM", "ENTRIESREAD"):
+		return syntaxError
+	}
+	return s.call(request...)
+}
+
+// lastID returns the greatest ID that a stream has ever had.
+func (s *session) lastID(stream string) string {
+	last := cmp.Or(s.deletedTops[s.key(stream)], "0-0")
+	top := s.call("XREVRANGE", stream, "+", "-", "COUNT", "1").elements
+	if len(top) > 0 && compareIDs(top[0].elements[0].text, last) > 0 {
+		return top[0].elements[0].text
+	}
+	return last
+}
+
+// changeEntries runs a command that adds or deletes entries, and makes sure that IDs only grow.
+func (s *session) changeEntries(request []string) value {
+	stream := request[1]
+	last := s.lastID(stream)
+	if id := newID(request); isID(id) && last != "0-0" && compareIDs(id, last) <= 0 {
+		return failure("ERR The ID specified in XADD is equal or smaller than the target stream top item")
+	}
+	reply := s.call(request...)
+	if request[0] == "XADD" && !reply.isError() && !reply.isNull {
+		last = reply.text
+	}
+	delete(s.deletedTops, s.key(stream))
+	if s.lastID(stream) != last {
+		s.deletedTops[s.key(stream)] = last
+	}
+	return reply
+}
+
+// newID returns the ID in a request XADD, which follows the options. It returns "" for other requests.
+func newID(request []string) string {
+	for i := 2; request[0] == "XADD" && i < len(request); i++ {
+		switch strings.ToUpper(request[i]) {
+		case "NOMKSTREAM":
+		case "MAXLEN", "MINID", "LIMIT":
+			i++
+			if i < len(request) && (request[i] == "~" || request[i] == "=") {
+				i++
+			}
+		default:
+			return request[i]
+		}
+	}
+	return ""
+}
+
+// forgetDeletedStreams removes the last IDs of the streams that no longer exist.
+func (r *redis) forgetDeletedStreams() {
+	maps.DeleteFunc(r.deletedTops, func(k key, _ string) bool { return !r.exists(k) })
+}
+
+// readStreams runs XREAD or XREADGROUP without blocking.
+func (s *session) readStreams(request []string) (reply value) {
+	if at, timeout := blockOption(request); at > 0 && s.isScript {
+		return notFromScript
+	} else if at > 0 && timeout >= 0 {
+		request = slices.Delete(slices.Clone(request), at, at+2)
+	}
 	at := indexOf(request, "STREAMS")
 	streams := request[at+1:]
 	isOld := func(id string) bool { return id != ">" }
 	if request[0] == "XREADGROUP" && at >= 4 && len(streams)%2 == 0 &&
 		slices.ContainsFunc(streams[len(streams)/2:], isOld) {
-		read = s.atomically(func(s *session) value { return s.readHistory(request[2:at], streams) })
+		reply = s.readHistory(request[2:at], streams)
+	} else {
+		reply = s.call(request...)
 	}
-	return step{read.command, func(reply value) value {
-		reply = read.fix(reply)
-		if !s.peer.Resp3 || len(reply.elements) == 0 {
-			return reply
-		}
-		byKey := value{kind: '%'}
-		for _, stream := range reply.elements {
-			byKey.elements = append(byKey.elements, stream.elements...)
-		}
-		return byKey
-	}}
+	if !s.peer.Resp3 || len(reply.elements) == 0 {
+		return reply
+	}
+	byKey := value{kind: '%'}
+	for _, stream := range reply.elements {
+		byKey.elements = append(byKey.elements, stream.elements...)
+	}
+	return byKey
 }
 
 // readHistory is XREADGROUP for entries that were delivered before. args holds the group, the consumer and the options,
@@ -117,6 +186,8 @@ func isID(id string) bool {
 	}
 	return true
 }
+
+func isNoID(id string) bool { return !isID(id) }
 
 // parseID returns the time and the sequence number of an ID. A missing part is 0.
 func parseID(id string) []int {
@@ -210,6 +281,9 @@ func (g group) claim(args []string) value {
 	if i := slices.IndexFunc(ids, func(arg string) bool { return strings.Trim(arg, "0123456789-") != "" }); i >= 0 {
 		ids, options = ids[:i], ids[i:]
 	}
+	if !hasOnly(options, "FORCE JUSTID", "IDLE TIME RETRYCOUNT LASTID") {
+		return syntaxError
+	}
 	claimed := array()
 	for _, id := range ids {
 		p := pendingEntry{id: id, idleMS: leastIdle, deliveries: 1} // only FORCE claims an entry that is not pending
@@ -229,6 +303,18 @@ func (g group) claim(args []string) value {
 	return claimed
 }
 
+// hasOnly reports whether each option is one of flags, or one of withValue that its value follows.
+func hasOnly(options []string, flags, withValue string) bool {
+	for i := 0; i < len(options); i++ {
+		if indexOf(strings.Fields(withValue), options[i]) >= 0 && i+1 < len(options) {
+			i++
+		} else if indexOf(strings.Fields(flags), options[i]) < 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // autoClaim takes the consumer, the least idle time, the first ID and the options.
 func (g group) autoClaim(args []string) value {
 	leastIdle, err := strconv.Atoi(args[1])
@@ -237,6 +323,9 @@ func (g group) autoClaim(args []string) value {
 	}
 	if first := args[2]; first != "-" && first != "+" && !isID(strings.TrimPrefix(first, "(")) {
 		return invalidID
+	}
+	if !hasOnly(args[3:], "JUSTID", "COUNT") {
+		return syntaxError
 	}
 	var options []string
 	if indexOf(args[3:], "JUSTID") >= 0 {

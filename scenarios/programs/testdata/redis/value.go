@@ -30,6 +30,13 @@ func number(n int) value            { return value{kind: ':', text: strconv.Itoa
 func failure(s string) value        { return value{kind: '-', text: s} }
 func array(elements ...value) value { return value{kind: '*', elements: elements} }
 
+func boolean(b bool) value {
+	if b {
+		return number(1)
+	}
+	return number(0)
+}
+
 func (v value) isError() bool     { return v.kind == '-' }
 func (v value) isAggregate() bool { return strings.IndexByte("*%~>", v.kind) >= 0 }
 
