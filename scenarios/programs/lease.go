@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/programs/internal/node"
 )
@@ -23,8 +24,9 @@ import (
 // for holder-request, when the holder sends data to the first dependency, and for holder-overtaken, when a server takes
 // the lease while its predecessor cannot reach that dependency.
 //
-// A server may exit once it has held the lease, or has met a fault; it is then started again. But a run without faults
-// fails when holders exit with an error for the second time, unless Program.MayExit is set.
+// A server may exit once it has held the lease, or has met a fault; it is then started again. But from edition 2 on,
+// a run without faults fails when holders exit with an error for the second time, unless Program.MayExit is set. In the
+// first edition, that gives only a notice, and the checks of progress still apply.
 //
 // The wall clocks of the servers are 1.1 ms apart, so that identities that are derived from the time differ. The
 // offsets that faults give these clocks excuse nothing. If the servers rely on synchronized clocks, add
@@ -141,6 +143,10 @@ func (b *blueprint) describeLease(y *harness.System) {
 	}
 }
 
+// holdersMayFail is the name of the setting that records edition.WorkerExits. It is no ordinary change of an edition,
+// since the cases that lack it were saved under the strict rule.
+const holdersMayFail = "lease.holders-may-fail"
+
 // watchLease adds the checks of the lease to a run, and lists those that are off.
 func (b *blueprint) watchLease(r *node.Run) {
 	if b.lease == nil {
@@ -152,6 +158,7 @@ func (b *blueprint) watchLease(r *node.Run) {
 		use.listChecksOff(r.Run)
 		rules.Steady = use.steady
 	}
+	rules.HoldersMayFail = harness.Revise(r.Run, holdersMayFail, false, !edition.WorkerExits.In(b.edition))
 	r.Lease = lease.New(&rules, r.Healed)
 	harness.WatchLease(r.Run, r.Lease)
 	if b.lease.Acts == nil {

@@ -67,7 +67,6 @@ func TestVerdictsOnLocks(t *testing.T) {
 		{"-every=1m -bug=ignore-renewal leader", rare, "cut-off", 5, `^two-holders`},
 		{"-every=1m -notify leader", leader, "calm", 0, `raise Lease.Takeover.*not support keyspace notifications`},
 		{"-notify leader", leader, "calm", 0, `^valid.*lacks features.*not support keyspace notifications`},
-		{"-exit -bug=wrong-owner leader", leader, "calm", 1, `exit:.*keep exiting.*MayExit`},
 		{"-exit leader", leader, "cut-off", 1, `^valid`},
 		{"cron", cron, "wrong-clocks", 2, `^valid.*set Lease.Holds`},
 		{"-bug=release cron", cron, "wrong-clocks", 20, `^item-repeated`},
@@ -88,10 +87,21 @@ func TestVerdictsOnLocks(t *testing.T) {
 }
 
 func TestHolderMayExitByDesign(t *testing.T) {
-	c := locks("-exit -bug=wrong-owner leader", leader)
-	c.Server.MayExit = true
-	if got := verdict(t, c, "calm", 1); !strings.HasPrefix(got, "valid") {
-		t.Error(got)
+	for _, tt := range []struct {
+		edition int
+		mayExit bool
+		want    string
+		notices int
+	}{{0, false, `^valid`, 1}, {2, false, `exit:.*keep exiting.*MayExit`, 0}, {2, true, `^valid`, 0}} {
+		c := locks("-exit -bug=wrong-owner leader", leader)
+		c.Edition = tt.edition
+		c.Server.MayExit = tt.mayExit
+		got := verdict(t, c, "calm", 1)
+		r := scenarios.Usual("locks", c.System(t))[0].Run(1, scenarios.Options{})
+		notices := strings.Count(fmt.Sprint(r.Notices), "holders keep exiting")
+		if !regexp.MustCompile("(?s)"+tt.want).MatchString(got) || notices != tt.notices {
+			t.Errorf("%+v: got %s, with the notices %q", tt, got, r.Notices)
+		}
 	}
 }
 

@@ -51,8 +51,8 @@ type Row struct {
 // Table lists all that the editions change.
 var Table = []Row{
 	{WorkerExits, 2, Verdict,
-		"A worker that keeps exiting with an error in the trial run gets a notice, unless its exits stop all work.",
-		"Such exits fail the trial run, unless `Program.MayExit` is set."},
+		"A worker that keeps exiting with an error without any fault gets a notice, unless its exits stop all work.",
+		"Such exits are a violation, unless `Program.MayExit` is set."},
 	{FileStalls, 2, Scenarios,
 		"Random stalls miss the calls that create or truncate a file, allocate its space, or change its attributes.",
 		"They hit every call that changes a file, as a stall at a named line does in both editions."},

@@ -97,16 +97,17 @@ func (m *Monitor) judged() (all []*series) {
 	return all
 }
 
-// HolderFailed records that a holder exits with an error, which the test does not declare as expected.
-func (m *Monitor) HolderFailed(at sim.Time) {
+// HolderFailed records that a holder exits with an error, which the test does not declare as expected. It reports
+// whether that has happened before in a run without faults. A single exit may come from a race at the start.
+func (m *Monitor) HolderFailed(at sim.Time) (isRepeated bool) {
 	if !m.hasFaults {
 		m.failures = append(m.failures, at)
 	}
+	return len(m.failures) > 1
 }
 
-// KeepsFailing reports whether holders have exited with an error more than once, in a run without faults. A single exit
-// may come from a race at the start.
-func (m *Monitor) KeepsFailing() bool { return len(m.failures) > 1 }
+// KeepsFailing reports whether holders have exited with an error more often than the rules allow.
+func (m *Monitor) KeepsFailing() bool { return len(m.failures) > 1 && !m.HoldersMayFail }
 
 // MakeTrial lets the run wait as long as Rules.Takeover for each pattern to match.
 func (m *Monitor) MakeTrial() { m.isTrial = true }
