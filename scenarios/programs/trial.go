@@ -25,6 +25,8 @@ type trial struct {
 	*node.Survey
 	report  *harness.Report
 	servers []sim.NodeID
+	// serving caches the results of serves.
+	serving map[sim.NodeID]bool
 }
 
 const (

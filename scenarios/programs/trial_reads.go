@@ -20,12 +20,17 @@ func (t *trial) readProblem(acked []node.Attempt) string {
 	templates := t.templates()
 	// The amounts of these models have no marker.
 	hasAmounts := templates.workload.Model == "counter" || templates.workload.Model == "bank"
+	firstUpdate := map[string]sim.Time{}
+	for _, w := range acked {
+		key := requestOf(w.Op, "").Key
+		if at, isKnown := firstUpdate[key]; (!isKnown || w.At < at) &&
+			(hasAmounts || markedValue.MatchString(fmt.Sprint(w.Op))) {
+			firstUpdate[key] = w.At
+		}
+	}
 	reads := t.attempts(func(a node.Attempt) bool {
-		r := requestOf(a.Op, "")
-		return !isUpdate(a) && slices.ContainsFunc(acked, func(w node.Attempt) bool {
-			return w.At < a.At && requestOf(w.Op, "").Key == r.Key &&
-				(hasAmounts || markedValue.MatchString(fmt.Sprint(w.Op)))
-		})
+		at, isUpdated := firstUpdate[requestOf(a.Op, "").Key]
+		return !isUpdate(a) && isUpdated && at < a.At
 	})
 	if len(reads) == 0 || hasAmounts && slices.ContainsFunc(reads, returnsAmount) {
 		return ""
@@ -89,9 +94,18 @@ func (t *trial) missedValue() (node.Attempt, string) {
 // 1.1 for 1.10. A hunt would report a value that no operation has written.
 func (t *trial) numberProblem() string {
 	const tolerance = 1e-4 // it allows for a server that rounds the whole marker away
+	type writtenNumber struct {
+		text   string
+		number float64
+	}
+	var numbers []writtenNumber
 	isWritten := map[string]bool{}
 	for _, op := range t.report.History {
-		isWritten[requestOf(op.Input, "").Value] = true
+		value := requestOf(op.Input, "").Value
+		isWritten[value] = true
+		if number, err := strconv.ParseFloat(value, 64); err == nil && isMarkedValue(value) {
+			numbers = append(numbers, writtenNumber{value, number})
+		}
 	}
 	for _, a := range t.attempts(returnsValue) {
 		for _, text := range valuesOf(a.Output) {
@@ -99,12 +113,10 @@ func (t *trial) numberProblem() string {
 			if err != nil || isWritten[text] {
 				continue
 			}
-			for _, op := range t.report.History {
-				value := requestOf(op.Input, "").Value
-				written, err := strconv.ParseFloat(value, 64)
-				if err == nil && math.Abs(written-read) < tolerance && isMarkedValue(value) {
+			for _, written := range numbers {
+				if math.Abs(written.number-read) < tolerance {
 					return fmt.Sprintf("A value was written as %s, and read as %s. The server or the client seems to "+
-						"take it for a number.\n%s", value, text, t.textValuesAdvice())
+						"take it for a number.\n%s", written.text, text, t.textValuesAdvice())
 				}
 			}
 		}
@@ -188,7 +200,10 @@ func (t *trial) emptinessProblem() string {
 
 // serves reports whether a server has returned a written value.
 func (t *trial) serves(id sim.NodeID) bool {
-	return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Server == id && returnsMarkedValue(a) })
+	if t.serving == nil {
+		t.serving = serversOf(t.attempts(returnsMarkedValue))
+	}
+	return t.serving[id]
 }
 
 // absenceProblem describes the reply to the read of a key without a value, if that does not count as such.

@@ -21,10 +21,11 @@ func (t *trial) replicationProblem(mayBeDown int) (problem string, replicas int)
 	if len(acked) == 0 || len(t.dependencies) > 0 && !t.allReplicate { // a dependency may hold all state
 		return "", 0
 	}
+	offered := t.offers()
 	holdsOf := func(holder, origin sim.NodeID) bool {
 		return slices.ContainsFunc(acked, func(a node.Attempt) bool {
 			value := markedValue.FindString(fmt.Sprint(a.Op))
-			return (origin == 0 || a.Server == origin && !t.wasOffered(holder, value)) && value != "" &&
+			return (origin == 0 || a.Server == origin && !offered[offer{holder, value}]) && value != "" &&
 				t.Holds(holder, value)
 		})
 	}
@@ -90,12 +91,20 @@ func areShards(groups [][]sim.NodeID, acked []node.Attempt, mayBeDown int) bool 
 	return !slices.Contains(hasKeys, false)
 }
 
-// wasOffered reports whether a client has sent a value to a server. One that refuses it may have saved it first, so
-// that it holds the value without any replication.
-func (t *trial) wasOffered(id sim.NodeID, value string) bool {
-	return slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool {
-		return a.Server == id && markedValue.FindString(fmt.Sprint(a.Op)) == value
-	})
+// offer is a value that a client has sent to a server. One that refuses it may have saved it first, so that it holds
+// the value without any replication.
+type offer struct {
+	server sim.NodeID
+	value  string
+}
+
+// offers returns the set of all offers in the run.
+func (t *trial) offers() map[offer]bool {
+	all := map[offer]bool{}
+	for _, a := range t.Attempts {
+		all[offer{a.Server, markedValue.FindString(fmt.Sprint(a.Op))}] = true
+	}
+	return all
 }
 
 // formationAdvice returns the likely remedies for servers that have not formed a cluster.
