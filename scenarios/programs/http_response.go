@@ -47,6 +47,13 @@ func (c *httpClients) Decode(op any, received []byte, closed bool) *node.Answer 
 	if x.redirects() {
 		a.Redirect = response.Header.Get("Location")
 		a.MayBeDone = x.strict && x.status == http.StatusFound && x.request.Do != "read"
+		if _, isCommand := op.(node.Command); x.losesMethodInGo() && !isCommand {
+			a.Followed = func() {
+				c.notice(fmt.Sprintf("a server redirects %s with the status %d: the clients repeat the request, but "+
+					"Go's http.Client would send a GET without the body; 307 and 308 keep both", x.template.method,
+					x.status))
+			}
+		}
 	}
 	out, outcome, err := c.result(x)
 	a.Outcome = outcome
@@ -102,6 +109,12 @@ func (x *httpExchange) redirects() bool {
 		return x.request.Do == "read" && x.template.method == http.MethodGet
 	}
 	return false
+}
+
+// losesMethodInGo reports whether package net/http would follow the redirect with another method.
+func (x *httpExchange) losesMethodInGo() bool {
+	return (x.status == http.StatusMovedPermanently || x.status == http.StatusFound) &&
+		x.template.method != http.MethodGet && x.template.method != http.MethodHead
 }
 
 // succeeds reports whether the status means that the operation is done, and that the body is its whole result.

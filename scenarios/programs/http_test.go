@@ -302,6 +302,33 @@ func TestHeaderReplacesTheHost(t *testing.T) {
 	if strings.Count(got, "Host:") != 1 || !strings.Contains(got, "\r\nHost: kv\r\n") {
 		t.Errorf("got %q", got)
 	}
+	for keepsHost, want := range map[bool]string{false: "n2:80", true: "kv"} { // order: the cases are independent
+		c.(*httpClients).keepsHost = keepsHost
+		got := string(c.(*httpClients).Encode(harness.KVOp{}, node.Caller{HasMoved: true}, &url.URL{Host: "n2:80"}))
+		if strings.Count(got, "Host:") != 1 || !strings.Contains(got, "\r\nHost: "+want+"\r\n") {
+			t.Errorf("after a redirect, want the host %s in %q", want, got)
+		}
+	}
+}
+
+func TestRedirectThatGoWouldFollowByGetHasANotice(t *testing.T) {
+	checked, _ := HTTP{Port: 80, Get: "GET /{key}", Put: "PUT /{key} {value}"}.check()
+	c := checked.(*httpClients)
+	for _, tt := range []struct {
+		isPut  bool
+		status int
+		want   bool
+	}{{true, 301, true}, {true, 302, true}, {true, 307, false}, {true, 308, false}, {false, 301, false}} {
+		notice := ""
+		c.notice = func(text string) { notice = text }
+		reply := fmt.Appendf(nil, "HTTP/1.1 %d Moved\r\nLocation: http://n2/x\r\n\r\n", tt.status)
+		if a := c.Decode(harness.KVOp{Key: "x", Put: tt.isPut}, reply, true); a.Followed != nil {
+			a.Followed()
+		}
+		if strings.Contains(notice, fmt.Sprint("PUT with the status ", tt.status)) != tt.want {
+			t.Errorf("%+v: the notice is %q", tt, notice)
+		}
+	}
 }
 
 func TestUnrecognizedRedisRepliesAreUnknown(t *testing.T) {

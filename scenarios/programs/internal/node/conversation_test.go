@@ -45,3 +45,13 @@ func TestUpdateThatMayBeDoneGoesOnlyToAnotherServer(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnAbsoluteRedirectMovesTheCaller(t *testing.T) {
+	servers := []sim.NodeID{sim.Server(1), sim.Server(2)}
+	for location, want := range map[string]bool{"//n2/x": false, "http://n2/x": true} {
+		c := conversation{protocol: redirector{}, url: &url.URL{Scheme: "http", Host: "n1"}, server: servers[0]}
+		if _, redirected := c.receive(servers, []byte(location), true); !redirected || c.caller.HasMoved != want {
+			t.Errorf("%s: redirected is %t, and HasMoved %t", location, redirected, c.caller.HasMoved)
+		}
+	}
+}

@@ -206,7 +206,7 @@ func (o *operator) perform(now sim.Time, ev *sim.Event, out *sim.Effects) (done 
 			o.problems[o.current.server] = fmt.Sprint("no answer within ", requestPatience)
 		}
 		o.current = attempt{number: firstCommand + sim.Token(o.tries), server: s.To[o.turn%len(s.To)], op: s.Request,
-			caller: Caller{operatorName, uint64(o.next + 1)}}
+			caller: Caller{Client: operatorName, Seq: uint64(o.next + 1)}}
 		o.tries++
 		o.turn++
 		o.until = now.Add(requestPatience)
