@@ -133,7 +133,8 @@ func (k *CorpusCase) testFailure(strict bool, save string) (string, error) {
 	case r.Status == CaseWeakened: // the log of a passing test is hidden without -v
 		fmt.Fprintf(os.Stderr, "schism: %s is weakened:\n  %s\n", k.File, strings.Join(r.Weaknesses, "\n  "))
 		return "", nil
-	case r.Status == CaseStale && r.Report.ID() == Clean && c.Expect != Clean && c.Expect != "":
+	case r.Status == CaseStale && r.Report.ID() == Clean && c.Expect != Clean && c.Expect != "" &&
+		c.ChangedArguments() == "":
 		return fmt.Sprintf("%s is stale:\n  %s\nThe case does not fail any more. If the bug is fixed, keep the "+
 			"case as a regression test: save it again, so that it expects clean.\nsave     %s", k.File, mismatches,
 			save), nil

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/checker"
@@ -67,6 +68,8 @@ type Case struct {
 
 	// workloadText is the source of Workload in a parsed case, for the line numbers of errors.
 	workloadText string
+	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
+	arguments string
 }
 
 // Clean is the value of Case.Expect for a run without a violation.
@@ -124,6 +127,7 @@ func (c *Case) Settle() error {
 	before := *c
 	defer c.updateGuard(&before)
 	c.Build = c.Scenario.System.Build
+	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
 	c.Expect = r.ID()
 	c.Events = r.Events
 	c.Digest = r.Digest
@@ -247,6 +251,16 @@ func (r *Report) Reasons() string {
 	return strings.Join(all, "; ")
 }
 
+// ChangedArguments describes how the arguments of the servers differ from those with which c was saved. It returns ""
+// if they do not, or if c does not record them.
+func (c *Case) ChangedArguments() string {
+	now := c.Scenario.System.Protocol.Deployment.Arguments
+	if c.arguments == "" || c.arguments == now {
+		return ""
+	}
+	return fmt.Sprintf("it was saved with the arguments %s, and the test now has %s", printable.Text(c.arguments), now)
+}
+
 // Drift returns the differences between r, a run of c, and the result that c expects. It returns nil if there are none.
 // A case with differences is stale: its run has changed since the case was saved.
 func (c *Case) Drift(r *Report) []string {
@@ -260,6 +274,9 @@ func (c *Case) Drift(r *Report) []string {
 	}
 	for _, p := range r.Idle {
 		add("the pin %q has no effect: the run makes no such choice", p.String())
+	}
+	if changed := c.ChangedArguments(); changed != "" && (len(drift) > 0 || r.Digest != c.Digest) {
+		drift = slices.Insert(drift, 0, changed) // it is the likely cause of the rest
 	}
 	if r.Digest == c.Digest {
 		return drift

@@ -122,6 +122,9 @@ func (c *Case) expectation() string {
 	if build := strings.Join(strings.Fields(c.Build), " "); build != "" {
 		line("build", "%s", build)
 	}
+	if c.arguments != "" {
+		line("arguments", "%s", c.arguments)
+	}
 	line("events", "%d", c.Events)
 	line("digest", "%s", c.Digest)
 	for i, d := range c.Checkpoints[:min(len(c.Checkpoints), maxShownCheckpoints)] {

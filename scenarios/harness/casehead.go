@@ -75,6 +75,7 @@ var headWords = map[string]func(c *Case, value string) error{
 	"needs":    headNeeds,
 	"build":    func(c *Case, value string) error { c.Build = value; return nil },
 
+	"arguments":      func(c *Case, value string) error { c.arguments = value; return nil },
 	"snapshot-every": headSnapshotEvery,
 	"setting":        headSetting,
 	"events":         headNumber(func(c *Case) *uint64 { return &c.Events }),

@@ -24,6 +24,8 @@ type Deployment struct {
 	Settle time.Duration
 	// Workload describes the service of the clients if that is a ready one.
 	Workload *promise.Workload
+	// Arguments describes the command lines of the servers, on one line. Cases record it.
+	Arguments string
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
 }
