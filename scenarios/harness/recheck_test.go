@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -63,5 +64,81 @@ func TestRecheckAimsReadsAtRecentWrites(t *testing.T) {
 		if !slices.Equal(s.rechecked, want) {
 			t.Errorf("%s: recorded %v, want %v", tt.name, s.rechecked, want)
 		}
+	}
+}
+
+func TestOnlyWholeProgramsDrawTheHabitsOfTheirClients(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*host)
+		want   string
+	}{
+		{"a busy cluster of programs", func(*host) {}, "persists true, insists true, backs off true"},
+		{"machines", func(h *host) { h.system.Protocol.Goroutines = false },
+			"persists false, insists false, backs off false"},
+		{"no final reads", func(h *host) { h.Run.hasFinalReads = false },
+			"persists false, insists true, backs off true"},
+		{"no promise", func(h *host) { h.system.Availability.MayBeDown = 0 },
+			"persists true, insists false, backs off true"},
+		{"not busy", func(h *host) { h.scenario.Busy = false }, "persists true, insists true, backs off false"},
+		{"one server", func(h *host) { h.Run.Servers = h.Run.Servers[:1] },
+			"persists true, insists false, backs off false"},
+	} {
+		h := rigRunner(rigScenario()).Host
+		h.scenario.Busy = true
+		h.system.Protocol.Goroutines = true
+		h.system.Availability.MayBeDown = 1
+		h.Run.hasFinalReads = true
+		tt.change(h)
+		h.drawHabits()
+		b := h.habits
+		rigWant(t, tt.name, fmt.Sprintf("persists %v, insists %v, backs off %v", b.isPersistent, b.insists, b.backsOff),
+			tt.want)
+	}
+}
+
+func TestWritesAreRememberedOnlyForRechecks(t *testing.T) {
+	s := new(stage)
+	rigSteps(rigClient(s, "put x"), "call opened answer")
+	rigWant(t, "remembered writes", len(s.acknowledged), 0)
+}
+
+func TestRefusedClientBacksOffDuringFaults(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		client   int
+		backsOff bool
+		healed   sim.Time
+		want     string
+	}{
+		{"c2", 2, true, 11 * rigSecond, "retry in 40ms"},
+		{"c1", 1, true, 11 * rigSecond, "retry in 20ms"},
+		{"the setting is off", 2, false, 11 * rigSecond, "retry in 20ms"},
+		{"after the heal", 2, true, 10 * rigSecond, "retry in 20ms"},
+	} {
+		s := &stage{view: rigWorld{}.view(t), healed: tt.healed, clientHabits: clientHabits{backsOff: tt.backsOff}}
+		c := rigClient(s, "get x")
+		c.id = sim.Client(tt.client)
+		rigWant(t, tt.name, rigSteps(c, "call refusal refusal refusal"), tt.want)
+	}
+}
+
+func TestLiteralCopiesOnlyACaseThatLeavesSomethingToItsRun(t *testing.T) {
+	for _, tt := range []struct {
+		setting Setting
+		want    bool
+	}{
+		{Setting{Name: recheckingClients, Value: "true"}, true},
+		{Setting{Name: promisedClass, Value: asStruck}, true},
+		{Setting{Name: knownExits, Value: asListed}, true},
+		{Setting{Name: recheckingClients, Value: "false"}, false},
+		{Setting{Name: backingOffClients, Value: "true"}, false},
+	} {
+		c := &Case{Scenario: rigScenario(), Servers: 3, Settings: []Setting{tt.setting}}
+		literal, err := c.Literal()
+		if err != nil {
+			t.Fatal(err)
+		}
+		rigWant(t, tt.setting.String(), literal != c, tt.want)
 	}
 }

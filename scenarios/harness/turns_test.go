@@ -122,3 +122,238 @@ func TestClusterThatRefusesEverythingStillOwesAWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestTurnsNeedARunThatJudgesTheRecovery(t *testing.T) {
+	for _, tt := range []struct {
+		name             string
+		revives, isWhole bool
+		want             int
+	}{
+		{name: "the recovery is judged", revives: true, want: 2},
+		{name: "safety only"},
+		{name: "a run that lasts until its limit", revives: true, isWhole: true},
+	} {
+		h := NewRunner(rigScenario()).Host
+		h.aims.turns = 2
+		h.revives = tt.revives
+		h.scenario.Whole = tt.isWhole
+		rigWant(t, tt.name, h.turnRules().count, tt.want)
+	}
+}
+
+func TestTurnsBeginWhenTheRunCouldEnd(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*host)
+		want   bool
+	}{
+		{"all is done", func(*host) {}, true},
+		{"the system has time left to recover", func(h *host) { h.stage.recovered = 11 * rigSecond }, false},
+		{"another client is busy", func(h *host) { h.stage.view = rigWorld{isBusy: true}.view(t) }, false},
+		{"the system is not live again", func(h *host) { h.live.Reset(0) }, false},
+		{"work is pending", func(h *host) { h.y.Pending = func(sim.View) string { return "a lease" } }, false},
+	} {
+		r := NewRunner(rigScenario())
+		r.Run(1, Options{})
+		h := r.Host
+		h.live.NeedsWrite(nil)
+		h.stage.view = rigWorld{}.view(t)
+		tt.change(h)
+		rigWant(t, tt.name, h.beginTurns(h.stage.view), tt.want)
+	}
+}
+
+func TestPromiseThatNoClientHasCheckedLeavesNoVerdict(t *testing.T) {
+	for _, tt := range []struct {
+		name           string
+		turns          turnRules
+		mayBeDown      int
+		isInconclusive bool
+	}{
+		{"no client takes the turns", turnRules{count: 1}, 1, true},
+		{"the turns are skipped", turnRules{count: 1, isTaken: true, areSkipped: true}, 1, true},
+		{"a client takes the turns", turnRules{count: 1, isTaken: true}, 1, false},
+		{"the run has no turns", turnRules{}, 1, false},
+		{"nothing is promised", turnRules{count: 1}, 0, false},
+	} {
+		h := &host{stage: stage{turns: tt.turns}}
+		h.system.Availability.MayBeDown = tt.mayBeDown
+		rigWant(t, tt.name, len(h.judgeTurns()) > 0, tt.isInconclusive)
+	}
+}
+
+func TestClientTakesTurnsIfItHasSomethingToAskFor(t *testing.T) {
+	for _, tt := range []struct {
+		name      string
+		mayBeDown int
+		final     *finalReader[string]
+		want      bool
+	}{
+		{"a promised write", 1, nil, true},
+		{"final reads", 0, new(finalReader[string]), true},
+		{"neither", 0, nil, false},
+	} {
+		service := rigService()
+		taker := newTurnTaker(&service, &stage{turns: turnRules{count: 1, mayBeDown: tt.mayBeDown}}, tt.final)
+		rigWant(t, tt.name, taker != nil, tt.want)
+	}
+}
+
+// rigTaker returns the first client before the first of two turns. One of its three servers may be down.
+func rigTaker(v sim.View) *turnTaker[string] {
+	s := &stage{view: v, copies: rigCopies(v), readable: workingServers, turns: turnRules{count: 2, mayBeDown: 1,
+		catchUp: time.Minute, reading: time.Minute, writing: time.Minute, begin: func(sim.View) bool { return true }}}
+	service := rigService()
+	taker := newTurnTaker(&service, s, nil)
+	taker.working = v.Servers()
+	taker.since = v.Now()
+	return taker
+}
+
+// rigTurnStep describes the next step of the client: the marks that it passes, and its operation or its wait.
+func rigTurnStep(taker *turnTaker[string]) string {
+	var out sim.Effects
+	call, wait := taker.next(&out)
+	step := "the end"
+	if call != nil {
+		step = call.Op
+	} else if wait > 0 {
+		step = fmt.Sprint("wait ", wait)
+	}
+	if marks := rigEffects(&out); marks != "" {
+		return marks + ", " + step
+	}
+	return step
+}
+
+func TestClusterRefusesEverythingIfNothingHasSucceededSinceTheHeal(t *testing.T) {
+	history := func(op sim.Op) rigWorld { return rigWorld{history: []sim.Op{op}} }
+	for _, tt := range []struct {
+		name  string
+		world rigWorld
+		want  bool
+	}{
+		{"a refusal after the heal", history(rigOp(5, "get x", sim.Failed)), true},
+		{"an answer before the heal", history(rigOp(1, "get x", sim.OK)), true},
+		{"an answer after the heal", history(rigOp(5, "get x", sim.OK)), false},
+		{"time is left to recover", rigWorld{now: 9 * rigSecond}, false},
+		{"another client still tries", rigWorld{isBusy: true}, false},
+	} {
+		taker := rigTaker(tt.world.view(t))
+		taker.healed = 5 * rigSecond
+		taker.recovered = 10 * rigSecond
+		rigWant(t, tt.name, taker.refusesEverything(), tt.want)
+	}
+}
+
+func TestTurnsAreLeftOutIfTheFinalReadsHaveFailed(t *testing.T) {
+	for _, tt := range []struct {
+		name  string
+		final *finalReader[string]
+		want  string
+	}{
+		{"no final reads", nil, "put x 0.7"},
+		{"they have succeeded", &finalReader[string]{}, "put x 0.7"},
+		{"they have failed", &finalReader[string]{gaveUp: true}, "the end"},
+	} {
+		taker := rigTaker(rigWorld{}.view(t))
+		taker.final = tt.final
+		rigWant(t, tt.name, rigTurnStep(taker), tt.want)
+	}
+}
+
+func TestTurnWaitsForServersToCatchUp(t *testing.T) {
+	all := []int{1, 2, 3}
+	for _, tt := range []struct {
+		name       string
+		succeeded  bool
+		holders    []int
+		mayBeDown  int
+		sinceWrite time.Duration
+		want       string
+	}{
+		{"no write has succeeded", false, all, 1, 0, "put x 0.7"},
+		{"all servers have the value", true, all, 1, time.Second, "wait 100ms, then closing-turn, wait 2ms"},
+		{"n3 is behind", true, all[:2], 1, 0, "wait 100ms, then wait 100ms"},
+		{"n3 is still behind after a second", true, all[:2], 1, time.Second, "put x 0.7"},
+		{"a single server must be able to take over", true, all, 2, 0, "wait 100ms, then wait 100ms"},
+	} {
+		v := rigWorld{}.view(t)
+		taker := rigTaker(v)
+		taker.enter(taker.catchUp)
+		taker.succeeded = tt.succeeded
+		taker.copies = rigCopies(v, tt.holders)
+		taker.turns.mayBeDown = tt.mayBeDown
+		taker.wroteAt = v.Now().Add(-tt.sinceWrite)
+		got := rigTurnStep(taker)
+		if taker.writes == 0 {
+			got += ", then " + rigTurnStep(taker)
+		}
+		rigWant(t, tt.name, got, tt.want)
+	}
+}
+
+func TestTurnReadsEverythingBeforeItWrites(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*turnTaker[string])
+		// want lists the first two operations. The first one succeeds.
+		want string
+	}{
+		{"final reads", func(*turnTaker[string]) {}, "get x; put x 0.7"},
+		{"no final reads", func(k *turnTaker[string]) { k.final = nil }, "put x 0.7; closing-turn-over, wait 2ms"},
+		{"no time for reads", func(k *turnTaker[string]) { k.turns.reading = 0 },
+			"put x 0.7; closing-turn-over, wait 2ms"},
+		{"after the last turn", func(k *turnTaker[string]) { k.begun = 3 }, "put x 0.7; the end"},
+	} {
+		taker := rigTaker(rigWorld{}.view(t))
+		taker.final = &finalReader[string]{FinalReads: rigFinalReads()}
+		taker.enter(taker.survey)
+		tt.change(taker)
+		first := rigTurnStep(taker)
+		taker.record(true)
+		rigWant(t, tt.name, first+"; "+rigTurnStep(taker), tt.want)
+	}
+}
+
+func TestNextTurnFollowsAtOnceIfNoServerMustCatchUp(t *testing.T) {
+	for _, tt := range []struct {
+		name, faults string
+		mayBeDown    int
+		want         string
+	}{
+		{"all servers run", "", 1, "closing-turn, wait 2ms"},
+		{"a server has crashed", "1s crash n3", 1, "put x 0.7"},
+		{"a single server must be able to take over", "", 2, "put x 0.7"},
+	} {
+		taker := rigTaker(rigWorld{faults: tt.faults}.view(t))
+		taker.turns.mayBeDown = tt.mayBeDown
+		taker.begun = 1
+		taker.endTurn(new(sim.Effects))
+		rigWant(t, tt.name, rigTurnStep(taker), tt.want)
+	}
+}
+
+func TestFinalReadsAreRepeatedAfterTheTurnsUnlessTheyHaveOrdinaryOnes(t *testing.T) {
+	for _, hasOrdinary := range []bool{false, true} {
+		taker := rigTaker(rigWorld{}.view(t))
+		taker.begun = 3
+		taker.final = &finalReader[string]{done: true}
+		if hasOrdinary {
+			taker.final.Ordinary = func([]sim.Op) []string { return nil }
+		}
+		taker.endTurn(nil)
+		rigWant(t, fmt.Sprint("with ordinary reads ", hasOrdinary), taker.final.done, hasOrdinary)
+	}
+}
+
+func TestFailedTurnNamesTheServersThatLackTheLastValue(t *testing.T) {
+	const failure = "no write has succeeded for 1m0s after n1 n2 n3 were all back"
+	v := rigWorld{}.view(t)
+	taker := rigTaker(v)
+	rigWant(t, "no value is known", taker.failure().Reason, failure)
+	taker.copies = rigCopies(v, []int{1, 2}, []int{1})
+	rigWant(t, "n2 and n3 are behind", taker.failure().Reason, failure+
+		"; n2 lacks the last acknowledged value, and last stored one at "+rigSecond.String()+
+		"; no written value was ever seen in the files of n3")
+}
