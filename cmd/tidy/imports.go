@@ -69,7 +69,7 @@ var layers = []layer{
 	{"scenarios/internal/survey", append([]string{"scenarios/inflight", "scenarios/internal/hunt",
 		"scenarios/internal/promise", "scenarios/internal/result", "scenarios/internal/plans/situations",
 		"scenarios/internal/failure/waypast", "scenarios/internal/classify"}, forTools...)},
-	{"scenarios/internal/observe/lease", []string{"sim", "checker"}},
+	{"scenarios/internal/observe/lease", []string{"sim", "checker", "scenarios/internal/classify"}},
 	{"scenarios/internal/plans/deployment", []string{"sim", "nemesis", "scenarios/harness",
 		"scenarios/internal/plans/faultplan", "scenarios/internal/observe/lease"}},
 	{"scenarios/internal/observe/copies", []string{"sim", "checker", "scenarios/internal/observe/programio"}},

@@ -1,5 +1,5 @@
 // Package classify answers the questions that the public types leave to each caller: which fault an action is, to
-// which kind and class that fault belongs, and whether a node is a server.
+// which kind and class that fault belongs, whether a node is a server, and whether a system is in trouble.
 package classify
 
 import (

@@ -20,8 +20,8 @@ const AnyAge = Forever - 1
 // therefore allows dirty reads and nothing else: a crash may lose an update that was read, but never acknowledged.
 const Unacknowledged = time.Nanosecond
 
-// Outages is the [sim.Observer] that records the crashes of a run, and the times in which the system was troubled: a
-// server was down, paused or slow, or cut off from another one.
+// Outages is the [sim.Observer] that records the crashes of a run, and the times in which the system was troubled, as
+// package classify defines that: a server, a dependency or a link between them was faulty.
 //
 // The age of an operation at a crash counts only the time without trouble. A server that flushes every 2 s cannot do so
 // while it is paused for 5 s, and a replica cannot catch up during a partition.
@@ -39,8 +39,8 @@ type Outages struct {
 	crashes []moment
 	// troubles is in order. Its last element ends at sim.MaxTime for as long as the trouble lasts.
 	troubles []span
-	// isCut is set while a link between two servers is broken.
-	isCut bool
+	// hasFaultyLink is the latest result of classify.HasFaultyLink.
+	hasFaultyLink bool
 	// isProvoked is set once a provocation has struck.
 	isProvoked bool
 	// isAlone is set at a crash if the system is one server without dependencies.
@@ -72,12 +72,10 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	if !o.IsTimed {
 		return nil
 	}
-	if isFault || o.isCut { // only a fault breaks a link, but a clog ends by itself
-		o.isCut = hasCut(v)
+	if isFault || o.hasFaultyLink { // only a fault breaks a link, but a clog or a rule ends by itself
+		o.hasFaultyLink = classify.HasFaultyLink(v)
 	}
-	isImpaired := func(n sim.NodeID) bool { return v.Condition(n) != sim.Sound }
-	o.setTroubled(s.At, o.isCut || slices.ContainsFunc(v.Servers(), isImpaired) ||
-		slices.ContainsFunc(v.Dependencies(), isImpaired))
+	o.setTroubled(s.At, o.hasFaultyLink || classify.HasFaultyNode(v, nil))
 	return nil
 }
 
@@ -90,18 +88,6 @@ func (o *Outages) addFault(a sim.Action, at sim.Time) {
 	}
 	o.Struck = max(o.Struck, classify.ClassOf(takes, o.IsProgram))
 	o.isProvoked = o.isProvoked || takes&nemesis.TakesCause != 0
-}
-
-// hasCut reports whether a link between two servers delivers nothing.
-func hasCut(v sim.View) bool {
-	for _, from := range v.Servers() {
-		for _, to := range v.Servers() {
-			if from != to && v.LinkCondition(from, to) == sim.Broken {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // setTroubled records the state of the system from the time at on.

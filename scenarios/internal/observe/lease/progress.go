@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -213,9 +214,5 @@ func (m *Monitor) missed(v sim.View, check string, s series, lack string) checke
 // hasLastingFault reports whether a worker, a dependency or a link between them is faulty. Without this condition, the
 // shrinker would remove the end of a fault, and the case would fail with any program.
 func (m *Monitor) hasLastingFault(v sim.View) bool {
-	nodes := slices.Concat(v.Servers(), v.Dependencies())
-	return slices.ContainsFunc(nodes, func(a sim.NodeID) bool {
-		isFaulty := func(b sim.NodeID) bool { return a != b && v.LinkCondition(a, b) != sim.Sound }
-		return v.Condition(a) != sim.Sound && !m.exited[a] || slices.ContainsFunc(nodes, isFaulty)
-	})
+	return classify.HasFaultyNode(v, m.exited) || classify.HasFaultyLink(v)
 }
