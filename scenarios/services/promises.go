@@ -34,6 +34,9 @@ type Promise struct {
 	MayLose time.Duration
 	// DirtyReads lets a server show an update while it is still saving it. A crash within a second of such a read may
 	// then lose the update, unless it was acknowledged. MayLose includes this, and the same models can have it.
+	//
+	// As with MayLose, faulty time does not count towards that second. A server whose disk hangs or fails may still be
+	// trying to save the update, and its answers do not show whether it has given up.
 	DirtyReads bool
 }
 

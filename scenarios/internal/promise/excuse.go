@@ -69,14 +69,15 @@ func (o *Outages) Excuse(modelName string, history []sim.Op, window time.Duratio
 }
 
 // dirtyTime bounds the time for which a server may show an update that it is still saving. Without a bound, it could
-// lose an update of any age, if only the network had dropped the acknowledgement.
+// lose an update of any age, if only the network had dropped the acknowledgement. As for a window, troubled time does
+// not count: a server whose disk hangs or fails may still be trying to save the update.
 const dirtyTime = time.Second
 
 // atRisk reports for each operation whether a crash may have undone its effect, or the state that it has read.
 //
-// A read during trouble is at risk, too. A follower that is cut off may show a write long after the others have lost
-// it. But a final read that ends the history of its key is never at risk: nothing can contradict it any more, and the
-// weak levels have no verdict without it.
+// A read is also at risk if it may come from a replica that has not learned of a loss; see mayBeOutdated. But a final
+// read that ends the history of its key is never at risk: nothing can contradict it any more, and the weak levels have
+// no verdict without it.
 func (o *Outages) atRisk(history []sim.Op, window time.Duration) []bool {
 	isAtRisk := make([]bool, len(history))
 	isUsedLater := map[string]bool{}
@@ -89,11 +90,18 @@ func (o *Outages) atRisk(history []sim.Op, window time.Duration) []bool {
 		case in.Do != "read":
 			isAtRisk[i] = o.age(op) <= window
 		case op.Outcome == sim.OK && (in.Server == "" || isUsedLater[in.Key]):
-			isAtRisk[i] = o.age(op) <= window || o.isTroubledAt(op.Call)
+			isAtRisk[i] = o.age(op) <= window || o.mayBeOutdated(op)
 		}
 		isUsedLater[in.Key] = true
 	}
 	return isAtRisk
+}
+
+// mayBeOutdated reports whether a read may show an update that an earlier crash has lost. For example, a follower that
+// is cut off shows a write long after the others have lost it. That takes a crash before the read, trouble during it,
+// and a second node.
+func (o *Outages) mayBeOutdated(read *sim.Op) bool {
+	return !o.isAlone && o.crashesBefore(read.ReturnSeq) > 0 && o.isTroubledAt(read.Call)
 }
 
 // excuser applies the rules of [Outages.Excuse] to a history.
