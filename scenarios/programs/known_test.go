@@ -192,3 +192,20 @@ func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 	contains(t, f, `setting  disk.listing hashed`, `system.Assumes \|= nemesis.Takes`,
 		`Settings: map\[string\]\[\]string\{.*"disk.listing": \{"sorted"\}`)
 }
+
+func TestFatalErrorIsExcusedOnlyAfterADiskError(t *testing.T) {
+	for faults, want := range map[string]string{
+		"2s disk n1 write-error 100%\n3s recover": harness.Clean,
+		"": "fatal:main.main",
+	} {
+		bug := "-bug=unlock"
+		if faults == "" {
+			bug = "-bug=unlock-at-start"
+		}
+		s := scenarios.Hosting(scenarios.Scenario{Name: "s/disk", Servers: 1, Clients: 4, HealAt: 3 * time.Second,
+			Plan: scenarios.Scripted(faults)}, exitingStore(bug).System(t))
+		if r := s.Run(1, scenarios.Options{}); r.ID() != want || faults != "" && r.Restarts == 0 {
+			t.Errorf("%s: %s after %d restarts, want %s", bug, r.ID(), r.Restarts, want)
+		}
+	}
+}

@@ -67,7 +67,7 @@ func (p *process) raced(report string, answer wire.Frame) bool {
 			p.output(r.Data)
 		}
 	}
-	p.save(report)
+	p.save(strings.Replace(report, wire.DiskErrorLine, "", 1))
 	writer := slices.MinFunc(accesses, func(a, b access) int {
 		return cmp.Or(cmp.Compare(b.kind, a.kind), cmp.Compare(a.culprit(), b.culprit()))
 	})

@@ -21,7 +21,8 @@ var (
 	giveUp = flag.Bool("give-up", false, "never ask a peer again once it has failed to answer")
 	peers  = flag.String("peers", "", "the other servers")
 	bug    = flag.String("bug", "", `"metrics" and "handler" panic at the second write; with "start" n2 exits at `+
-		`once, and with "late" it panics before it has copied the set`)
+		`once, and with "late" it panics before it has copied the set; "unlock" has a fatal error at a failed write, `+
+		`and "unlock-at-start" has one at once`)
 
 	mu     sync.Mutex
 	values = map[string]string{}
@@ -30,6 +31,9 @@ var (
 )
 
 func check(err error) {
+	if err != nil && *bug == "unlock" {
+		new(sync.Mutex).Unlock()
+	}
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -107,6 +111,8 @@ func main() {
 	switch isN2 := os.Getenv("HOSTNAME") == "n2"; {
 	case isN2 && *bug == "start":
 		log.Fatal("the license has expired")
+	case *bug == "unlock-at-start":
+		mu.Unlock()
 	case isN2 && *bug == "late":
 		time.AfterFunc(2900*time.Millisecond, metrics)
 	}

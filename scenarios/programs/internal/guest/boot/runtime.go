@@ -46,6 +46,11 @@ func (goRuntime) Current() (g kernel.Goroutine) {
 	return g
 }
 
+func (goRuntime) WriteStderr(text string) {
+	defer simSwap(simSwap(nil))
+	transfer(syscall.SYS_WRITE, 2, []byte(text))
+}
+
 func (goRuntime) Real(trap uintptr, a [6]uintptr) (uintptr, syscall.Errno) {
 	template.hasMappings = true
 	defer simSwap(simSwap(nil))

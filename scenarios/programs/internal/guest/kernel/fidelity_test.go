@@ -31,6 +31,8 @@ type system struct {
 // noRuntime is enough for calls that do not block.
 type noRuntime struct{ Runtime }
 
+func (noRuntime) WriteStderr(string) {}
+
 func simulated() func(uintptr, [6]uintptr) (uintptr, errno) {
 	k := New(noRuntime{}, new(Controls))
 	k.host, k.args = wire.Servers+1, []string{"test"}
