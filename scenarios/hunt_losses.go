@@ -40,7 +40,8 @@ func plantLoss(r *Report) promise.Tally {
 		t.Untested = 1
 		if isRefuted(r) && hidesEveryLoss(r.Known, t.Class, r) { // the run itself shows that the test is blind
 			t.Untested = 0
-			countLoss(&t, r, r, owed)
+			t.Hidden = 1
+			t.BlindedBy = r.Known.ID
 		}
 	default:
 		if planted := run.WithLoss(); planted != nil {
@@ -67,6 +68,7 @@ func countLoss(t *promise.ClassTally, r, planted *Report, owed promise.Promise) 
 		t.Shown = 1
 	case isRefuted(planted):
 		t.Hidden = 1
+		t.HiddenBy = planted.Known.ID
 		if hidesEveryLoss(planted.Known, t.Class, r) {
 			t.BlindedBy = planted.Known.ID
 		}
@@ -85,26 +87,53 @@ func countLoss(t *promise.ClassTally, r, planted *Report, owed promise.Promise) 
 // another one, such as diverged, hides a loss only in the runs that have its own violation as well.
 var lossSubkinds = []string{"", "lost", "order"}
 
-// hidesEveryLoss reports whether the known finding k, which has hidden the loss that was planted in the run r, would
-// hide a loss in any other run of the class. Counts alone cannot show that: a finding with a narrow condition may match
-// all three runs of a short hunt.
+// hidesEveryLoss reports whether the known finding k, which has hidden the loss that was planted in the run r, is
+// certain to hide a loss in any other run of the class. Then one run proves the hunt blind. For any other finding the
+// counts decide; see leastHiddenInClass.
 func hidesEveryLoss(k *KnownFinding, class promise.Class, r *Report) bool {
 	hasOtherSizes := slices.ContainsFunc(r.Scenario.System.Sizes, func(n int) bool { return n != k.Servers })
 	isNarrow := k.Detail != "" || k.If != nil || len(k.Settings)+len(k.Marks)+len(k.NodeMarks) > 0 ||
 		k.Takes&^class.Needs() != 0 || k.Servers != 0 && hasOtherSizes
-	return slices.Contains(lossSubkinds, k.Subkind) && !isNarrow
+	return promise.IsWrongAnswer(k.ID) && slices.Contains(lossSubkinds, k.Subkind) && !isNarrow
 }
 
 // leastUnjudged is the number of runs of a class from which it has no verdict if known findings have ended them all.
 const leastUnjudged = 10
 
+// A hunt has no verdict if known findings have hidden this many planted losses, and none has shown: in one class of
+// faults, or in all of them together. Fewer prove nothing, since a narrow finding may match all runs of a short hunt.
+const (
+	leastHiddenInClass = 10
+	leastHiddenInAll   = 5
+)
+
+// blindingFinding returns the ID of a known finding that would hide every loss in the runs of c, or "".
+func (s *systemRuns) blindingFinding(c promise.ClassTally) string {
+	var shown, hidden int
+	for _, other := range s.sum.Losses {
+		shown += other.Shown
+		hidden += other.Hidden
+	}
+	isMeasured := c.Hidden >= leastHiddenInClass || shown == 0 && hidden >= leastHiddenInAll
+	haveAllRun := len(s.tallies) == len(s.scenarios)
+	switch {
+	case c.Shown > 0:
+		return ""
+	case s.allList(c.BlindedBy):
+		return c.BlindedBy
+	case isMeasured && (haveAllRun || s.allList(c.HiddenBy)):
+		return c.HiddenBy
+	}
+	return ""
+}
+
 // blindness returns the reason why the hunt could not have seen a loss in some class of faults, or "".
 func (s *systemRuns) blindness() string {
 	for _, c := range s.sum.Losses {
-		switch {
-		case c.Shown == 0 && c.BlindedBy != "" && s.allList(c.BlindedBy):
+		switch id := s.blindingFinding(c); {
+		case id != "":
 			return fmt.Sprintf("with %s, the known finding %s hides every lost update (%d of %d planted). Remove it, "+
-				"and state what holds in Workload.Promises, as the subcommand survey prints it%s", c.Class, c.BlindedBy,
+				"and state what holds in Workload.Promises, as the subcommand survey prints it%s", c.Class, id,
 				c.Hidden, c.Hidden, orAssume(c.Class))
 		case c.Unjudged == c.Runs && c.Runs >= leastUnjudged:
 			return fmt.Sprintf("with %s, known findings kept each of %d runs from being judged. Fix their bugs%s",

@@ -167,7 +167,17 @@ func (r *ReadyRun) WithLoss() *Report {
 	if planted == nil {
 		return nil
 	}
-	return r.rejudge(planted)
+	report := r.rejudge(planted)
+	if report.Known == nil {
+		return report
+	}
+	// The judge names one key. A finding about that key would not hide the loss of another one.
+	for planted := range r.PlantLossByKey(r.Workload.Model, history) {
+		if other := r.rejudge(planted); other.Verdict == checker.Invalid && other.Known == nil {
+			return other
+		}
+	}
+	return report
 }
 
 // rejudge returns the report that the run would have if the judge of its workload had got another history.

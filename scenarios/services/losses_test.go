@@ -228,3 +228,37 @@ func TestReportOfWrongAnswerOffersSurveyAndNoFinding(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestFindingThatHidesAllPlantedLossesLeavesNoVerdict(t *testing.T) {
+	always := func(*scenarios.Report, *sim.Violation) bool { return true }
+	afterCrash := func(r *scenarios.Report, _ *sim.Violation) bool { return r.Restarts > 0 }
+	for _, tt := range []struct {
+		known   scenarios.KnownFinding
+		server  variant
+		hasCalm bool
+		seeds   uint64
+		want    checker.Verdict
+	}{
+		{scenarios.KnownFinding{Detail: "key"}, variant{wipes: true}, false, 5, checker.Unknown},
+		{scenarios.KnownFinding{Detail: "cannot be linearized"}, variant{wipes: true}, false, 5, checker.Unknown},
+		{scenarios.KnownFinding{If: always}, variant{}, false, 5, checker.Unknown},
+		{scenarios.KnownFinding{If: always}, variant{}, false, 4, checker.Valid}, // too few runs to tell
+		{scenarios.KnownFinding{If: afterCrash}, variant{}, true, 9, checker.Valid},
+		{scenarios.KnownFinding{If: afterCrash}, variant{}, true, 10, checker.Unknown},
+		{scenarios.KnownFinding{Detail: "other words"}, variant{}, false, 5, checker.Valid},
+		{scenarios.KnownFinding{Detail: `key "x"`}, variant{}, false, 10, checker.Valid},
+	} {
+		y := system(services.Workload{PerClient: []int{5}}, tt.server)
+		y.Assumes = nemesis.TakesUnsynced
+		table := scenarios.Table{scenario(y, "late-crash")}
+		if tt.hasCalm {
+			table = append(table, scenario(y, "calm"))
+		}
+		tt.known.ID = checker.Linearizability
+		tt.known.Reason = "open"
+		r := huntAll(t, table.WithKnown(tt.known), tt.seeds)
+		if r.Verdict() != tt.want || strings.Contains(summary(r), "hides every") != (tt.want == checker.Unknown) {
+			t.Errorf("%q in %d seeds: %s", tt.known.Detail, tt.seeds, summary(r))
+		}
+	}
+}

@@ -1,6 +1,8 @@
 package promise
 
 import (
+	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,7 +22,35 @@ const ProbeClient = "0"
 // The probes stay, since they follow the faults: a hunt that could see only their loss has not tested anything.
 // PlantLoss returns nil if no answer changes, which means that the run has exposed no update.
 func (o *Outages) PlantLoss(modelName string, history []sim.Op) []sim.Op {
-	l := o.lossIn(modelName, history)
+	return o.lossIn(modelName, history).plantIn(history)
+}
+
+// PlantLossByKey yields the results of [Outages.PlantLoss] if only the updates of one key vanish, for a few keys. It
+// yields nothing if only one key has such updates.
+func (o *Outages) PlantLossByKey(modelName string, history []sim.Op) iter.Seq[[]sim.Op] {
+	const maxKeys = 3
+	return func(yield func([]sim.Op) bool) {
+		all := o.lossIn(modelName, history)
+		if len(all.victims) < 2 {
+			return
+		}
+		yielded := 0
+		for _, key := range slices.Sorted(maps.Keys(all.victims)) {
+			one := loss{modelName, all.from, map[string][]victim{key: all.victims[key]}}
+			planted := one.plantIn(history)
+			if planted == nil {
+				continue
+			}
+			yielded++
+			if !yield(planted) || yielded == maxKeys {
+				return
+			}
+		}
+	}
+}
+
+// plantIn returns a copy of the history with the loss, or nil if no answer changes.
+func (l *loss) plantIn(history []sim.Op) []sim.Op {
 	var planted []sim.Op
 	for i := range history {
 		out, isChanged := l.answer(&history[i])

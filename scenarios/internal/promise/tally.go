@@ -22,9 +22,10 @@ type ClassTally struct {
 	Accepted  int `json:"accepted,omitempty"`
 	// Undecided counts the runs in which the judge has reached no verdict on the loss.
 	Undecided int `json:"undecided,omitempty"`
-	// Hidden counts the runs in which a known finding has hidden the loss. BlindedBy is the ID of such a finding if its
-	// conditions are so wide that it would hide every other loss of the class, too.
+	// Hidden counts the runs in which a known finding has hidden the loss, and HiddenBy is the ID of such a finding.
+	// BlindedBy is that ID too if the finding has no condition that another loss of the class could fail to meet.
 	Hidden    int    `json:"hidden,omitempty"`
+	HiddenBy  string `json:"hidden_by,omitempty"`
 	BlindedBy string `json:"blinded_by,omitempty"`
 	// Unjudged counts the runs that a known finding has kept from being judged.
 	Unjudged int `json:"unjudged,omitempty"`
@@ -56,6 +57,7 @@ func (t Tally) Add(other Tally) Tally {
 		sum.Untested += c.Untested
 		sum.IsWrapped = sum.IsWrapped || c.IsWrapped
 		sum.BlindedBy = max(sum.BlindedBy, c.BlindedBy) // any choice will do that does not depend on the order
+		sum.HiddenBy = max(sum.HiddenBy, c.HiddenBy)
 	}
 	return t
 }
