@@ -21,8 +21,8 @@ type Finding struct {
 	Seed     uint64 `json:"seed"`
 	// ID is the ID of the violation, or "unknown".
 	ID string `json:"id"`
-	// Subkind and Place are those of a new violation; see [sim.Violation]. Known and expected violations have neither,
-	// nor have the results of earlier releases.
+	// Subkind and Place are those of a new violation; see [sim.Violation]. Known violations have only the Place.
+	// Expected ones have neither, nor have the results of earlier releases.
 	Subkind string `json:"subkind,omitempty"`
 	Place   string `json:"place,omitempty"`
 	// Expected is set if the scenario is a mutant that must cause this violation.
@@ -169,6 +169,8 @@ func (f Finding) String() string {
 	switch {
 	case f.Expected:
 		label = "mutant found"
+	case f.Known && f.Place != "":
+		return fmt.Sprintf("known: %s seed %d: %s: %s, at %s", f.Scenario, f.Seed, f.ID, f.Reason, f.Place)
 	case f.Known:
 		return fmt.Sprintf("known: %s seed %d: %s: %s", f.Scenario, f.Seed, f.ID, f.Reason)
 	case f.Unknown():
@@ -177,14 +179,15 @@ func (f Finding) String() string {
 	return fmt.Sprintf("%s: %s seed %d: %s", label, f.Scenario, f.Seed, f.ID)
 }
 
-// KnownSummary returns a line for each known finding that runs of the hunt have matched, with the number of these runs
-// and the first of them: "known: store/dense seed 7: dual-serve: issue 12 (3 runs)".
+// KnownSummary returns a line for each known finding that runs of the hunt have matched, and for each place in the code
+// at which they have. It has the number of these runs and the first of them:
+// "known: store/dense seed 7: dual-serve: issue 12 (3 runs)".
 func (r *HuntReport) KnownSummary() []string {
-	type bug struct{ id, reason string }
+	type bug struct{ id, reason, place string }
 	var firsts []Finding
 	runs := make(map[bug]int)
 	for _, f := range r.Findings {
-		if b := (bug{f.ID, f.Reason}); f.Known {
+		if b := (bug{f.ID, f.Reason, f.Place}); f.Known {
 			if runs[b]++; runs[b] == 1 {
 				firsts = append(firsts, f)
 			}
@@ -192,14 +195,15 @@ func (r *HuntReport) KnownSummary() []string {
 	}
 	var lines []string
 	for _, f := range firsts {
-		lines = append(lines, fmt.Sprintf("%v (%s)", f, printable.Count(runs[bug{f.ID, f.Reason}], "run")))
+		lines = append(lines, fmt.Sprintf("%v (%s)", f, printable.Count(runs[bug{f.ID, f.Reason, f.Place}], "run")))
 	}
 	return lines
 }
 
 // knownFinding returns the finding of a run whose violations are known.
 func knownFinding(r *harness.Report) *Finding {
-	return &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: r.ID(), Known: true, Reason: r.Known.Reason}
+	return &Finding{Scenario: r.Scenario.Name, Seed: r.Seed, ID: r.ID(), Known: true, Reason: r.Known.Reason,
+		Place: r.Violations[0].Place}
 }
 
 // MergeOptions describes the hunt whose parts [MergeHunts] adds up.

@@ -218,7 +218,7 @@ func (s *HuntSummary) tally(of *Scenario) Tally {
 }
 
 // Groups returns the findings of all scenarios, grouped and sorted by violation ID. Each mutant and each known finding
-// has a group of its own.
+// has a group of its own, and so has each place in the code at which a known finding has matched.
 func (r *HuntReport) Groups() (groups []FindingGroup) {
 	for i := range r.Summaries {
 		groups = addGroups(groups, r.Summaries[i].Groups, compareGroups)
@@ -258,8 +258,14 @@ func compareGroups(a, b FindingGroup) int {
 		}
 		return f.Reason
 	}
+	knownPlace := func(f Finding) string { // a second place may be a second bug, which the finding hides
+		if f.Known {
+			return f.Place
+		}
+		return ""
+	}
 	return cmp.Or(cmp.Compare(a.Best.ID, b.Best.ID), cmp.Compare(bug(a.Best), bug(b.Best)),
-		cmp.Compare(mutant(a.Best), mutant(b.Best)))
+		cmp.Compare(mutant(a.Best), mutant(b.Best)), cmp.Compare(knownPlace(a.Best), knownPlace(b.Best)))
 }
 
 // compareSubkinds is compareGroups, but keeps the subkinds and the places of a violation apart.

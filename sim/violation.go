@@ -28,6 +28,10 @@ type Violation struct {
 	// Place is the file and the line at which a node has panicked or a program has ended, such as "store.go:31", or "".
 	// Unlike the ID, it changes when the file is edited.
 	Place string `json:",omitempty"`
+	// Source is the text of the line at Place in a whole program, or "". Unlike Place, it survives edits elsewhere.
+	// If the file has that text more than once, Source begins with as many earlier lines as it takes to tell the
+	// places apart. One space stands for each run of white space.
+	Source string `json:"-"`
 }
 
 // Violatef returns a violation with the given ID; the world fills in node, time and event number. It cites

@@ -27,6 +27,9 @@ type KnownFinding struct {
 	// Detail is a text that the detail of the violation must contain. Use it for a text of your own, such as the
 	// message of a panic: the wording of schism's checks may change.
 	Detail string
+	// Source is the text of the line at which a whole program must have panicked or exited, as the report of the
+	// failure suggests it; "" is any line. It keeps apart two exits of one function that have the same message.
+	Source string `json:",omitempty"`
 	// Settings are settings that the run must have, each a name and a value: "pre-vote false". See [Pick].
 	Settings []string
 	// Takes is what the faults in the run's schedule must take, all of it. nemesis.TakesUnsynced, for example, requires
@@ -91,7 +94,7 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		})
 	}
 	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)
-	return v.ID == k.ID && (k.Subkind == "" || k.Subkind == v.Subkind) &&
+	return v.ID == k.ID && (k.Subkind == "" || k.Subkind == v.Subkind) && (k.Source == "" || k.Source == v.Source) &&
 		(strings.Contains(v.Detail, k.Detail) || strings.Contains(v.Detail, detail)) &&
 		(k.Servers == 0 || k.Servers == r.Scenario.Servers) && k.Takes&^r.Schedule.Takes() == 0 &&
 		!slices.ContainsFunc(k.Settings, lacksSetting) && !lacks(k.Marks, func(sim.NodeID) bool { return true }) &&

@@ -194,7 +194,11 @@ func (h *host) concludeKnown(r *Report) {
 	}
 	for _, e := range log.passed {
 		text := "a run has continued after the known finding " + e.violation.ID
-		if (r.Known == nil || r.ID() != e.violation.ID) && !slices.Contains(r.Notices, text) {
+		if e.violation.Place != "" {
+			text += " at " + e.violation.Place
+		}
+		isCounted := r.Known != nil && r.ID() == e.violation.ID && r.Violations[0].Place == e.violation.Place
+		if !isCounted && !slices.Contains(r.Notices, text) {
 			r.Notices = append(r.Notices, text)
 		}
 	}

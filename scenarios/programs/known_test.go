@@ -184,7 +184,8 @@ func TestReadsThatReadNothingDoNotPass(t *testing.T) {
 func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 	panics := usual(t, exitingStore("-bug=metrics"), "calm").Run(1, scenarios.Options{})
 	contains(t, panics.Failure(),
-		`\{\n +ID: "panic:main.metrics", Detail: "has no label", Reason: "not fixed yet"\}\)\n$`)
+		`\{\n +ID: "panic:main.metrics", Detail: "has no label", Source: "func metrics.*", `+
+			`Reason: "not fixed yet"\}\)\n$`)
 
 	c := plantedCluster("directory-order")
 	f := &scenarios.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}
@@ -208,4 +209,26 @@ func TestFatalErrorIsExcusedOnlyAfterADiskError(t *testing.T) {
 			t.Errorf("%s: %s after %d restarts, want %s", bug, r.ID(), r.Restarts, want)
 		}
 	}
+}
+
+func TestKnownFindingDoesNotHideASecondLineOfItsFunction(t *testing.T) {
+	plain := usual(t, exitingStore("-bug=twins"), "calm")
+	first := plain.Run(1, scenarios.Options{})
+	v := first.Violations[0]
+	const source = `case writes == 2 && *bug == "twins": panic("twin")`
+	if suggestion := fmt.Sprintf("Source: %q", source); !strings.Contains(first.Failure(), suggestion) {
+		t.Fatalf("want %s in\n%s", suggestion, first.Failure())
+	}
+	known := scenarios.KnownFinding{ID: v.ID, Detail: "twin", Source: source, Reason: "the first twin"}
+	second := huntSeeds(t, withKnown(plain, known), 1).First()
+	if second == nil || second.ID != v.ID || second.Place == v.Place {
+		t.Fatalf("after %s at %s, the hunt has found %v", v.ID, v.Place, second)
+	}
+	// A finding without the condition matches both lines, and the result names both.
+	known.Source = ""
+	h := huntSeeds(t, withKnown(plain, known), 1)
+	if h.Verdict() != checker.Valid {
+		t.Errorf("%v: %v", h.Verdict(), h.Findings)
+	}
+	contains(t, h.Result(scenarios.ResultOptions{}).Notes(), "known: .* at "+v.Place, "notice: .* at "+second.Place)
 }

@@ -29,6 +29,7 @@ func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFindin
 		switch {
 		case !isWide(k):
 			k.Detail = constantPart(message(v), r.Violations)
+			k.Source = v.Source
 		case isShrunk:
 			if !n.isGuess {
 				k.Takes = n.takes
@@ -43,15 +44,18 @@ func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFindin
 }
 
 // KnownExits returns known findings, as Go literals, that together match the given panics and exits. Each has the
-// constant part of a message, so that it does not hide another exit of the same function.
+// constant part of a message and the text of its line, so that it does not hide another exit of the same function.
 func KnownExits(exits []*sim.Violation) (literals []string) {
 	var all []harness.KnownFinding
 	for _, v := range exits {
-		covers := func(k harness.KnownFinding) bool { return k.ID == v.ID && strings.Contains(v.Detail, k.Detail) }
+		covers := func(k harness.KnownFinding) bool {
+			return k.ID == v.ID && k.Source == v.Source && strings.Contains(v.Detail, k.Detail)
+		}
 		if slices.ContainsFunc(all, covers) {
 			continue
 		}
-		k := harness.KnownFinding{ID: v.ID, Detail: constantPart(message(v), exits), Reason: "not fixed yet"}
+		k := harness.KnownFinding{ID: v.ID, Detail: constantPart(message(v), exits), Source: v.Source,
+			Reason: "not fixed yet"}
 		all = append(all, k)
 		literals = append(literals, "scenarios.KnownFinding{"+fields(k)+"}")
 	}
@@ -115,6 +119,9 @@ func fields(k harness.KnownFinding) string {
 	}
 	if k.Detail != "" {
 		text += fmt.Sprintf(", Detail: %q", k.Detail)
+	}
+	if k.Source != "" {
+		text += fmt.Sprintf(", Source: %q", k.Source)
 	}
 	if k.Takes != 0 {
 		text += ", Takes: " + source(k.Takes)

@@ -4,6 +4,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -64,6 +65,44 @@ func (s stack) place() string {
 		return path.Base(f.place)
 	}
 	return ""
+}
+
+// source returns sim.Violation.Source for the result of place. linesOf returns the lines of a file, or nil.
+func (s stack) source(linesOf func(file string) []string) string {
+	f, _ := s.outsideLogger().deciding()
+	colon := strings.LastIndex(f.place, ":")
+	if colon < 0 {
+		return ""
+	}
+	number, _ := strconv.Atoi(f.place[colon+1:])
+	lines := linesOf(f.place[:colon])
+	if number < 1 || number > len(lines) {
+		return ""
+	}
+	return distinctText(lines, number)
+}
+
+// distinctText returns the shortest text that ends with the line of the given number, and with no other line of the
+// file. For example, a function may have many lines "log.Fatal(err)", which differ only in the calls before them.
+func distinctText(lines []string, number int) (text string) {
+	const maxLines = 8
+	endingAt := func(last, length int) string {
+		return strings.Join(strings.Fields(strings.Join(lines[max(0, last-length):last], " ")), " ")
+	}
+	var rivals []int
+	for other := 1; other <= len(lines); other++ {
+		if other != number {
+			rivals = append(rivals, other)
+		}
+	}
+	for length := 1; length <= maxLines; length++ {
+		text = endingAt(number, length)
+		rivals = slices.DeleteFunc(rivals, func(other int) bool { return endingAt(other, length) != text })
+		if len(rivals) == 0 {
+			break
+		}
+	}
+	return text
 }
 
 // outsideLogger returns the frames that have led to the call of a logger's Fatal or Panic, or s if there is no such

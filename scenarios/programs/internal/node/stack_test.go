@@ -26,3 +26,36 @@ func TestPlaceOfExitIsTheCallOfTheLogger(t *testing.T) {
 		}
 	}
 }
+
+func TestSourceTellsEqualLinesApart(t *testing.T) {
+	lines := strings.Split(`func main() {
+	if err := load(); err != nil {
+		log.Fatal(err)
+	}
+	err  := save()
+	if err != nil {
+		log.Fatal(err)
+	}
+	err = serve()
+	if err != nil {
+		log.Fatal(err)
+	}
+	panic("the end")`, "\n")
+	for place, want := range map[string]string{
+		"m/main.go:3":  "if err := load(); err != nil { log.Fatal(err)",
+		"m/main.go:7":  "err := save() if err != nil { log.Fatal(err)",
+		"m/main.go:11": "err = serve() if err != nil { log.Fatal(err)",
+		"m/main.go:13": `panic("the end")`,
+		"m/main.go:14": "",
+		"m/main.go:0":  "",
+		"m/other.go:3": "",
+		"":             "",
+	} {
+		got := stack{{"main.main", place}}.source(func(file string) []string {
+			return map[string][]string{"m/main.go": lines}[file]
+		})
+		if got != want {
+			t.Errorf("the source at %q is %q, want %q", place, got, want)
+		}
+	}
+}

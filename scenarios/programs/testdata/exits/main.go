@@ -22,7 +22,7 @@ var (
 	peers  = flag.String("peers", "", "the other servers")
 	bug    = flag.String("bug", "", `"metrics" and "handler" panic at the second write; with "start" n2 exits at `+
 		`once, and with "late" it panics before it has copied the set; "unlock" has a fatal error at a failed write, `+
-		`and "unlock-at-start" has one at once`)
+		`and "unlock-at-start" has one at once; "twins" has equal panics at two lines`)
 
 	mu     sync.Mutex
 	values = map[string]string{}
@@ -72,6 +72,10 @@ func put(_ http.ResponseWriter, r *http.Request) {
 		time.AfterFunc(5*time.Millisecond, metrics)
 	case writes == 2 && *bug == "handler":
 		metrics()
+	case writes == 2 && *bug == "twins":
+		panic("twin")
+	case writes == 4 && *bug == "twins":
+		panic("twin")
 	}
 }
 
