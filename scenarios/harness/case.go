@@ -221,6 +221,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	if o.Turn != nil {
 		o.Turn.chooser = chooser
 	}
+	r.origin.seed = c.Seed
 	report := r.play(r.origin.record(chooser), c.Schedule, o)
 	report.Seed = c.Seed
 	report.Draws = pinned.Asked

@@ -39,6 +39,7 @@ type passedExit struct {
 // exitLog decides which exits a run passes, and records them.
 type exitLog struct {
 	scenario *Scenario
+	seed     uint64
 	schedule nemesis.Schedule
 	// listed is set if Scenario.Known decides. Otherwise allowed holds the words of the case's setting.
 	listed  bool
@@ -89,7 +90,7 @@ func PassExit(r *Run, v *sim.Violation, down time.Duration) bool {
 			Reached: slices.Concat(view.Reached(), r.tale.reached)}
 		soFar := &Report{Result: result, Scenario: log.scenario, Schedule: log.schedule, Settings: r.drawn(),
 			Verdict: checker.Invalid, Violations: []*sim.Violation{v}, Virtual: time.Duration(v.At),
-			latest: r.tale.latest}
+			Seed: log.seed, latest: r.tale.latest}
 		soFar.matchKnown(r.settings)
 		exit.finding = soFar.Known
 	}

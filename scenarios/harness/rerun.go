@@ -11,7 +11,9 @@ import (
 // origin holds the inputs of the current run, so that it can be repeated whatever its chooser is.
 type origin struct {
 	// of is the case of the run, nil if its workload was drawn.
-	of       *Case
+	of *Case
+	// seed is the Report.Seed of the run, which the conditions of known findings may read before the run ends.
+	seed     uint64
 	schedule nemesis.Schedule
 	options  Options
 	// If seeded is set, start is the state of the chooser before the run. Otherwise answers lists all choices so far.
@@ -24,6 +26,7 @@ type origin struct {
 func (o *origin) begin(c sim.Chooser, of *Case) sim.Chooser {
 	s, seeded := c.(*sim.Seeded)
 	o.of = of
+	o.seed = 0
 	o.answers = o.answers[:0]
 	o.seeded = seeded
 	if seeded {
@@ -101,6 +104,7 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 	}
 	twin := r.twin
 	from := &r.origin
+	twin.origin.seed = from.seed
 	chooser := sim.NewSwitch(from.replay())
 	if from.of == nil {
 		twin.draw(chooser, from.schedule)

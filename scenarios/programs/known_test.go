@@ -115,7 +115,7 @@ func TestRunsWithOnlyAKnownPanicAreJudgedAndCounted(t *testing.T) {
 func TestOnlyExitsThatMeetTheConditionsArePassed(t *testing.T) {
 	plain := usual(t, exitingStore("-bug=metrics"), "calm")
 	early := knownPanic
-	early.If = func(r *scenarios.Report, _ *sim.Violation) bool { return len(r.History) < 15 }
+	early.If = func(r *scenarios.Report, _ *sim.Violation) bool { return r.Seed == 1 && len(r.History) < 15 }
 	c, err := scenarios.CaseOf(withKnown(plain, early), 1)
 	if err != nil || c.Expect != knownPanic.ID || c.Settled.Known != nil {
 		t.Fatalf("%v: %s", err, c.Text())

@@ -220,3 +220,16 @@ func TestReplacedJudgeIsNotTested(t *testing.T) {
 		}
 	}
 }
+
+func TestConditionOfKnownFindingSeesTheSeed(t *testing.T) {
+	known := scenarios.KnownFinding{ID: checker.Linearizability, Reason: "one seed",
+		If: func(r *scenarios.Report, _ *sim.Violation) bool { return r.Seed == 2 }}
+	s := withFaults(shelfSystem(services.Workload{}.Service(), always), "").WithKnown(known)[0]
+	for _, seed := range []uint64{1, 2} {
+		ofSeed := s.Run(seed, scenarios.Options{})
+		ofCase := run(t, scenarios.DrawCase(s, seed, sim.NewSeeded(seed)))
+		if want := seed == 2; (ofSeed.Known != nil) != want || (ofCase.Known != nil) != want {
+			t.Errorf("seed %d: the run is known as %v, and its case as %v", seed, ofSeed.Known, ofCase.Known)
+		}
+	}
+}
