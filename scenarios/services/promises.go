@@ -61,9 +61,6 @@ const (
 	DiskErrors Class = promise.DiskErrors
 )
 
-// maxMayLose keeps the scenario late-crash, which waits for twice that time, well within the longest run.
-const maxMayLose = 10 * time.Minute
-
 // windowModels lists the models from whose histories single updates can be excused.
 var windowModels = []string{"kv", "log", "set", "counter"}
 
@@ -108,8 +105,9 @@ func (s *service) checkPromise(p promise.Promise, hasDirtyReads bool) error {
 		return fmt.Errorf("the model %s cannot have %s, since the loss of one of its updates changes the "+
 			"results of others; the models %s can. End the promises before services.Crashes instead", s.Model,
 			field, strings.Join(windowModels, ", "))
-	case p.MayLose != 0 && (p.MayLose < time.Microsecond || p.MayLose > maxMayLose):
-		return fmt.Errorf("want MayLose from 1µs to %v, such as 2 * time.Second, not %v", maxMayLose, p.MayLose)
+	case p.MayLose != 0 && (p.MayLose < time.Microsecond || p.MayLose > promise.MaxMayLose):
+		return fmt.Errorf("want MayLose from 1µs to %v, such as 2 * time.Second, not %v", promise.MaxMayLose,
+			p.MayLose)
 	case p.UpTo < Crashes:
 		return fmt.Errorf("%s excuses only the losses of crashes, and UpTo ends with %s", field, p.UpTo)
 	case p.Level == promise.Convergent:

@@ -28,6 +28,10 @@ type Promise struct {
 	MayLose time.Duration
 }
 
+// MaxMayLose is the greatest window that a user can state. It keeps the scenario late-crash, which waits for twice that
+// time, well within the longest run.
+const MaxMayLose = 10 * time.Minute
+
 // AllowsLoss reports whether p lets a crash lose recent updates that were acknowledged.
 func (p Promise) AllowsLoss() bool { return p.MayLose > Unacknowledged }
 

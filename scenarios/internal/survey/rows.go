@@ -116,11 +116,10 @@ func (s *Subject) result(samples []*sample, isInterrupted bool, command func(str
 		b.samples = filter(samples, func(s *sample) bool { return s.struck == class })
 		switch {
 		case len(b.samples) > 0:
-			b.build(strongest)
+			strongest = b.build(strongest)
 		case class.IsAssumedAway(s.system.Assumes):
 			b.Status = assumed
 		}
-		strongest = max(strongest, slices.Index(b.levels, b.Level))
 		r.Rows = append(r.Rows, b.Row)
 	}
 	hasFewRuns := func(row *Row) bool { return row.Status != assumed && row.Runs < leastRuns }
@@ -166,8 +165,9 @@ func filter(samples []*sample, keep func(*sample) bool) []*sample {
 	return slices.DeleteFunc(slices.Clone(samples), func(s *sample) bool { return !keep(s) })
 }
 
-// build fills in the row. strongest is the index of the first level to try.
-func (b *rowBuilder) build(strongest int) {
+// build fills in the row. strongest is the index of the first level to try. build returns that index for the next
+// row, which is len(b.levels) if no level is left. A refuted level stays refuted even if the row has no verdict.
+func (b *rowBuilder) build(strongest int) int {
 	b.Runs = len(b.samples)
 	b.countFailures()
 	judged := filter(b.samples, func(s *sample) bool { return s.levels != nil })
@@ -201,6 +201,7 @@ func (b *rowBuilder) build(strongest int) {
 	default:
 		b.Status = measured
 	}
+	return level
 }
 
 // addLosses describes the updates that crashes have lost at the level with the given index.
@@ -300,7 +301,7 @@ func neverFailsOver(rows []*Row) bool {
 }
 
 // pins returns the promises for the rows, up to the first one that has nothing to promise. The level convergent is
-// never pinned, since a test with it would pass whatever the servers lose.
+// never pinned, since a test with it would pass whatever the servers lose, nor is a window that a workload refuses.
 func pins(rows []*Row) []string {
 	var all []promise.Promise
 	var window time.Duration
@@ -308,11 +309,12 @@ func pins(rows []*Row) []string {
 		if row.Status == assumed {
 			continue
 		}
-		if row.Level == "" || row.Level == promise.Convergent || row.AnyAge || row.LosesSaved {
+		if row.Level == "" || row.Level == promise.Convergent || row.AnyAge || row.LosesSaved ||
+			row.OldestLoss > promise.MaxMayLose {
 			break
 		}
 		row.isPinned = true
-		window = max(window, withMargin(pooledLoss(row, rows)))
+		window = max(window, min(withMargin(pooledLoss(row, rows)), promise.MaxMayLose))
 		if row.DirtyReads {
 			window = max(window, promise.Unacknowledged)
 		}
