@@ -79,6 +79,9 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	return nil
 }
 
+// SeesDependencies asks for the events of dependencies. The crash of a database may lose the updates of its servers.
+func (o *Outages) SeesDependencies() {}
+
 // addFault records an action that the world has applied at the given time. The world also reports the faults whose time
 // limit had passed, although they have done nothing.
 func (o *Outages) addFault(a sim.Action, at sim.Time) {
