@@ -56,11 +56,13 @@ func (o *Outages) Excuse(modelName string, history []sim.Op, window time.Duratio
 			op.Outcome = sim.Unknown
 			op.Output = nil
 			op.ReturnSeq = sim.StillOpen
-		case in.Do == "read" && e.mayShowAny(&op, excused[in.Key]):
+		case in.Do == "read":
+			if e.mayShowAny(&op, excused[in.Key]) {
+				continue
+			}
+		case replyOf(&op).No: // a refusal is a read of the state, which may be lost
 			continue
-		case in.Do != "read" && replyOf(&op).No: // a refusal is a read of the state, which may be lost
-			continue
-		case in.Do != "read":
+		default:
 			op.Output = model.Reply{} // its position or sum may count updates that were lost
 		}
 		result = append(result, op)
@@ -120,7 +122,7 @@ func (e *excuser) excusedUpdates() map[string][]int {
 	for i := range e.history {
 		op := &e.history[i]
 		in := requestOf(op)
-		if in.Do != "read" || op.Outcome != sim.OK || e.isAtRisk[i] {
+		if in.Do != "read" || e.isAtRisk[i] {
 			continue
 		}
 		out := replyOf(op)
@@ -192,7 +194,7 @@ func replyOf(op *sim.Op) model.Reply {
 	if wrapped, ok := output.(interface{ ServiceOutput() any }); ok { // as in the history of a report
 		output = wrapped.ServiceOutput()
 	}
-	if out, ok := output.(*model.Reply); ok && out != nil {
+	if out, _ := output.(*model.Reply); out != nil {
 		return *out
 	}
 	out, _ := output.(model.Reply)

@@ -25,7 +25,7 @@ type SavedLoss struct {
 // cluster, where an update can outlive a crash in the memory of another server, and none after a power loss or a disk
 // error, since a recovered update need not have been synced.
 func (o *Outages) OldestSavedLoss(modelName string, history []sim.Op) (oldest SavedLoss) {
-	if !o.isAlone || o.Struck > Crashes || len(o.crashes) < 2 {
+	if !o.isAlone || o.Struck > Crashes {
 		return oldest
 	}
 	lastReads := map[string][]int{} // for each key, its last read in each incarnation
@@ -80,7 +80,7 @@ func (p readPair) updates() (saved, others []*sim.Op) {
 		switch in := requestOf(op); {
 		case in.Key != key || in.Do == "read" || op.CallSeq > p.second.ReturnSeq:
 		case op.Outcome == sim.Failed || replyOf(op).No:
-		case op.Outcome == sim.OK && op.ReturnSeq < p.earlierCrash:
+		case op.ReturnSeq < p.earlierCrash: // an operation with an unknown outcome never returns
 			saved = append(saved, op)
 		default:
 			others = append(others, op)
@@ -160,7 +160,7 @@ func (p readPair) mostAdded(from, to uint64) (sum int64) {
 	for i := range p.history {
 		op := &p.history[i]
 		in := requestOf(op)
-		isOver := op.Outcome == sim.Failed || op.Outcome == sim.OK && op.ReturnSeq < from
+		isOver := op.Outcome == sim.Failed || op.ReturnSeq < from
 		if in.Key == requestOf(p.first).Key && op.CallSeq < to && !isOver {
 			sum += max(0, number(in.Value))
 		}
