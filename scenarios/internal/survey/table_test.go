@@ -3,6 +3,7 @@ package survey
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
@@ -24,6 +25,74 @@ func TestRarePanicIsNotBlamedForMissingVerdict(t *testing.T) {
 		row := Row{Status: unjudged, Runs: 12, Judged: 2, Failures: []Example{{What: "panic:main.f", Runs: panics}}}
 		if got := row.isSpoiledByExits(); got != want {
 			t.Errorf("with %d panics: got %v", panics, got)
+		}
+	}
+}
+
+func TestExitsSpoilOnlyARowWithoutAnotherReason(t *testing.T) {
+	exits := []Example{{What: "exit:main.f", Runs: 9}}
+	for _, tt := range []struct {
+		row  Row
+		want bool
+	}{
+		{Row{Status: measured, Failures: exits}, false},
+		{Row{Status: unjudged, Failures: exits, Reason: "too slow"}, false},
+		{Row{Status: unjudged, Failures: exits, Reason: "too slow", KeptDown: 1}, true},
+		{Row{Status: unjudged, Failures: []Example{{What: "hang:cpu", Runs: 9}}}, false},
+		{Row{Status: unjudged, Failures: []Example{{What: "panic:f", Runs: 9, Detail: promise.RecoveredPanic}}}, false},
+	} {
+		tt.row.Runs = 12
+		if got := tt.row.isSpoiledByExits(); got != tt.want {
+			t.Errorf("%+v: got %t", tt.row, got)
+		}
+	}
+}
+
+func TestCellDescribesTheLosses(t *testing.T) {
+	for want, row := range map[string]Row{
+		"-":                              {},
+		"none seen":                      {Level: "strong"},
+		"only dirty reads":               {Level: "strong", DirtyReads: true},
+		"up to 2s old":                   {OldestLoss: 2 * time.Second, OldestTried: time.Minute},
+		"up to 2s old, the oldest tried": {Level: "strong", OldestLoss: 2 * time.Second, OldestTried: 2 * time.Second},
+	} {
+		if got := row.losses(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestStoppedWritesAreAFailureOnlyOutsideOfFailovers(t *testing.T) {
+	for _, tt := range []struct {
+		failure Example
+		want    string
+	}{
+		{Example{What: noWrite, Runs: 1}, "none seen"},
+		{Example{What: noWrite, Runs: 2}, noWrite},
+		{Example{What: "hang:cpu", Runs: 1}, "hang:cpu"},
+	} {
+		row := Row{Runs: 2, FailoversStopped: 1, Failures: []Example{tt.failure}}
+		if got := row.failures(); got != tt.want {
+			t.Errorf("%+v: got %q, want %q", tt.failure, got, tt.want)
+		}
+	}
+}
+
+func TestAdviceNamesWhatThePinsLeaveOpen(t *testing.T) {
+	const leftOut, reported = "leave out the harsher faults", "No promise excuses"
+	bug := []Example{{What: "hang:cpu"}}
+	for _, tt := range []struct {
+		row                    Row
+		isLeftOut, hasReported bool
+	}{
+		{Row{isPinned: true}, false, false},
+		{Row{Status: assumed}, false, false},
+		{Row{Failures: bug}, true, false},
+		{Row{isPinned: true, Failures: bug}, false, true},
+	} {
+		text := strings.Join((&Result{Rows: []*Row{&tt.row}, Promises: []string{"{}"}}).advice(), "\n")
+		if strings.Contains(text, leftOut) != tt.isLeftOut || strings.Contains(text, reported) != tt.hasReported {
+			t.Errorf("%+v:\n%s", tt.row, text)
 		}
 	}
 }
