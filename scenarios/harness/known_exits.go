@@ -136,8 +136,8 @@ func needsAllServers(id string) bool {
 // workload judge the final reads, and have the same ID for that as for wrong answers.
 func restsOnFinalReads(j Judgement) bool {
 	isFinal := func(op sim.Op) bool {
-		in, ok := op.Input.(model.Request)
-		return ok && in.Server != ""
+		in, _ := op.Input.(model.Request)
+		return in.Server != ""
 	}
 	isLevel := strings.HasPrefix(j.Check, checker.LevelCheck(""))
 	return isLevel && (len(j.Core) == 0 || slices.ContainsFunc(j.Core, isFinal))

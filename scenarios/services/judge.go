@@ -104,7 +104,7 @@ func typed(history []sim.Op) []sim.Op {
 			in.Client = op.Client.String()
 			op.Input = in
 		}
-		if out, ok := op.Output.(*model.Reply); ok && out != nil {
+		if out, _ := op.Output.(*model.Reply); out != nil {
 			op.Output = *out
 		}
 	}
