@@ -45,6 +45,8 @@ func TestLegendIgnoresTheTextOfPrograms(t *testing.T) {
 		"  1. at 1s n1: log -> set timeout 1.5",
 		"exit status 1 after the log line: freeze failed\n    log: freeze failed",
 		"panic: write tcp 10.0.0.1:80: broken pipe",
+		"the write of 1.6 was lost",
+		"  t=1s  provoke n1 split\n  t=1s  c5: the request freeze for n1: succeeds at n1",
 	} {
 		if got := new(Protocol).Legend(text + operation); !slices.Equal(got, want) {
 			t.Errorf("the legend of %q is %q, want %q", text, got, want)

@@ -44,10 +44,16 @@ var commonNotation = []Notation{
 func (p *Protocol) Legend(text string) (lines []string) {
 	faults := settingLine.ReplaceAllString(text, "") // a setting may have the name of a fault, as split does
 	faults = foreignText.ReplaceAllString(faults, "")
+	faults = prose.ReplaceAllString(faults, "")
 	return append(legend(commonNotation, faults), legend(p.Notation, text)...)
 }
 
 var settingLine = regexp.MustCompile(`(?m)^setting .*`)
+
+// prose matches the words of the notation where they have their plain meaning, as in "the write of 1.6", or are the
+// name of an operator's request, as in "provoke n1 split".
+var prose = regexp.MustCompile(`\b(?:put|set|create|write|freeze) (?:of|to|at|in|on|by|for|from|with|is|was)\b|` +
+	`\b(?:provoke \S+|the request|operator's request) "?[\w-]+`)
 
 // foreignText matches text that comes from a program, in which words such as "write" and "split" are not schism's
 // notation: a quotation from a log, up to the end of its wrapped line, and an IP address, which begins like a value.
