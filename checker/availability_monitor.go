@@ -166,8 +166,13 @@ func (s *Service) fault(v liveView, st *sim.StepInfo) {
 // update finds the core and its leader, and waives the obligations that they no longer have.
 func (s *Service) update(v liveView) {
 	revisitAll(v)
+	isQuorum := s.split.Suffices
+	if isDisrupted(v) { // without a core, nothing is owed
+		isQuorum = func(ServerSet) bool { return false }
+		s.disturbed = v.Now()
+	}
 	switch {
-	case !s.core.update(v, s.split.Suffices):
+	case !s.core.update(v, isQuorum):
 		if waited := v.Now().Sub(s.election.start); s.election.open && !s.election.counted && s.timelyElection &&
 			waited > s.Leader.Usual {
 			s.elections.settle(waited)
@@ -198,6 +203,15 @@ func (s *Service) update(v liveView) {
 			s.ledger.waive(&f.obligation, waivedOutside)
 		}
 	}
+}
+
+// isDisrupted reports whether a client has suspended the promise of availability, as an operator does who moves the
+// leadership or has removed a server.
+func isDisrupted(v liveView) bool {
+	return slices.ContainsFunc(v.Clients(), func(id sim.NodeID) bool {
+		c, ok := v.Machine(id).(interface{ DisruptsService() bool })
+		return ok && c.DisruptsService()
+	})
 }
 
 // revisitAll asks for the next step of each server: after a change of the core or of its leader, the same state of a

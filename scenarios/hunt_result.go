@@ -203,6 +203,7 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 	for _, text := range r.ChecksOff {
 		lines = append(lines, "check off: "+text)
 	}
+	lines = append(lines, r.unexercised()...)
 	list := func(label string, items []string) {
 		for i, item := range items {
 			if left := len(items) - i; i == maxMarks && left > 1 && r.Coverage == nil {

@@ -37,6 +37,8 @@ type HuntSummary struct {
 	Reached []string `json:"reached,omitempty"`
 	// Sometimes is opaque. It records which assertions of that kind the runs have evaluated, and which have held.
 	Sometimes sometimesTally `json:"sometimes,omitempty"`
+	// Exercised is opaque. It records which operations have met a fault, and which operator's requests have succeeded.
+	Exercised sometimesTally `json:"exercised,omitempty"`
 	// Notices lists the first texts of Run.Notice in sorted order.
 	Notices []string `json:"notices,omitempty"`
 	// ChecksOff lists the texts of Run.CheckOff that all runs have recorded.
@@ -79,6 +81,7 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 		s.Elections.add(gap)
 	}
 	s.Sometimes = s.Sometimes.add(harness.SometimesOf(r))
+	s.Exercised = s.Exercised.add(exercisedBy(r))
 	for _, m := range r.Scenario.Want {
 		if slices.ContainsFunc(r.Reached, func(x sim.Reached) bool { return x.Mark == m }) {
 			s.Reached = append(s.Reached, m)
@@ -123,6 +126,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.TimeScale = max(s.TimeScale, other.TimeScale) // they are equal, unless one has no runs
 	s.Notices = addNotices(s.Notices, other.Notices)
 	s.Sometimes = s.Sometimes.add(other.Sometimes)
+	s.Exercised = s.Exercised.add(other.Exercised)
 	for _, m := range other.Reached {
 		if i, found := slices.BinarySearch(s.Reached, m); !found {
 			s.Reached = slices.Insert(s.Reached, i, m)

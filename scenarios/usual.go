@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,9 @@ import (
 // Whole programs with dependencies also get cut-off, late-replies, outage and mixed; with a lease, paused-holder,
 // early-heal, crashed-holder, stalled-holder, candidates, handover, wrong-clocks and late-request; and with a next
 // release, upgrade. Those without clients get only these, and calm.
+//
+// Whole programs with an operator's requests also get maintenance, whose faults aim at these. The other scenarios with
+// faults, apart from startup, send them at random times.
 //
 // From edition 2 on, there are also long-outage, hung-disk and, for whole programs, rolling-restart. The scenarios are
 // then stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is not valid.
@@ -60,6 +64,7 @@ func Usual(name string, y System) []*Scenario {
 	}
 	scale := scaleOf(y)
 	for _, s := range all {
+		addRequests(s)
 		tools := harness.ToolsOf(s)
 		tools.Scale = scale
 		s.Equip(tools, false)
@@ -72,6 +77,19 @@ func fixTimes(s *Scenario) {
 	tools := harness.ToolsOf(s)
 	tools.HasFixedTimes = true
 	s.Equip(tools, false)
+}
+
+// addRequests makes the operator send its requests in a default scenario, if the system has any. They need a cluster
+// that has formed.
+func addRequests(s *Scenario) {
+	if len(s.System.Protocol.Deployment.Operator) == 0 || s.DuringStartup || s.HealAt == 0 {
+		return
+	}
+	s.Budget.Takes |= nemesis.TakesCause
+	plansItsOwn := slices.Contains([]string{situations.Maintenance, situations.EveryLine}, path.Base(s.Name))
+	if !plansItsOwn {
+		s.Plan = situations.WithRequests(&s.System, s.Plan, s.HealAt)
+	}
 }
 
 // consensusScenarios returns the scenarios of [Usual] whose faults hit the servers and the links between them.

@@ -37,6 +37,9 @@ type Config struct {
 	// Provoke, if not nil, returns a message that makes the server n do something that a fault names, and who is to
 	// have sent it; false if there is none. It must be a function of the world and its arguments.
 	Provoke func(v View, n NodeID, what string) (from NodeID, m Message, ok bool)
+	// Operate, if not nil, is asked before Provoke. If a client performs the named action for the server n, it returns
+	// the order for that client and true. It is for schism's own packages only.
+	Operate func(v View, n NodeID, what string) (o Order, ok bool)
 	// States, if not nil, returns the state of servers with the given name, or nil if there is none. It is called
 	// before the run, for each trigger that waits for a state.
 	States func(name string) State

@@ -147,12 +147,41 @@ func (c Control) HalfOpen(at, with NodeID) {
 
 // Provoke implements [Faults].
 func (c Control) Provoke(id NodeID, what string) {
+	if c.order(id, what) {
+		return
+	}
 	if n := c.running(id); n != nil && n.machine != nil && c.w.cfg.Provoke != nil {
 		if from, m, ok := c.w.cfg.Provoke(c.w.View(), id, what); ok {
 			n.faultyAt = c.w.now
 			c.w.deliver(from, id, m)
 		}
 	}
+}
+
+// Order is a provocation that a client carries out; see Config.Operate. It is for schism's own packages only.
+type Order struct {
+	Client  NodeID
+	Message Message
+	// Missed, if not "", is the reason why nothing is delivered, as in [Act].
+	Missed string
+}
+
+// order delivers the order for a provocation, and reports whether it is one that a client carries out. The server need
+// not run: an operator may well remove one that is down.
+func (c Control) order(id NodeID, what string) bool {
+	if c.w.cfg.Operate == nil {
+		return false
+	}
+	o, ok := c.w.cfg.Operate(c.w.View(), id, what)
+	if !ok {
+		return false
+	}
+	c.nodeUnless(id, o.Missed != "", o.Missed)
+	if o.Missed == "" {
+		c.node(o.Client)
+		c.w.deliver(o.Client, o.Client, o.Message)
+	}
+	return true
 }
 
 // Blackhole implements [Faults].

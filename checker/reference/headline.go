@@ -80,6 +80,7 @@ var headlines = map[string]string{
 	"mutual-exclusion":   "Two clients held a lock at the same time",
 	"two-holders":        "Two workers acted under one lease at the same time",
 	"acts-without-lease": "A worker acted without having taken the lease",
+	"position-repeated":  "Two updates got the same position",
 	"item-repeated":      "An item was done twice",
 	"believed-exclusion": "Two clients believed that they held a lock at the same time",
 	"lock-given":         "No client got a free lock",

@@ -241,6 +241,12 @@ var histories = Group{"Histories of clients", []Entry{
 		"ignoring an error from the request for the lock; starting work during a shutdown; a pattern in Lease.Holds " +
 			"that misses the line that the worker prints on taking the lease",
 		"the log of the worker since its start"},
+	{"position-repeated",
+		"If you set Workload.UniquePositions, two acknowledged updates of one log or queue must not return the same " +
+			"position.",
+		"a counter that is derived from the stored elements, which a purge or a compaction has removed; a counter " +
+			"that is not durable",
+		"the restarts, the changes of the leader and the operator's requests between the two updates"},
 	{"item-repeated",
 		"The workers must not repeat any item of work, such as a scheduled job.",
 		"a crash, a pause or a lost reply after a worker has done an item, but before the item is recorded as done",

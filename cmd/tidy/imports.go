@@ -33,7 +33,7 @@ var forSearches = append([]string{"scenarios/internal/failure/interruptions", "s
 
 // forReports lists the further imports of packages that describe the steps of a run.
 var forReports = []string{"scenarios/internal/observe/changes", "scenarios/internal/observe/programio",
-	"scenarios/internal/observe/lease", "scenarios/internal/classify"}
+	"scenarios/internal/observe/lease", "scenarios/internal/classify", "scenarios/internal/maintenance"}
 
 // layers is the dependency law. It does not apply to tests, whose imports do not become imports of the package.
 var layers = []layer{
@@ -54,6 +54,7 @@ var layers = []layer{
 	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference",
+		"scenarios/internal/maintenance",
 		"scenarios/internal/observe/missed", "scenarios/internal/casefiles", "scenarios/internal/classify",
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
@@ -77,11 +78,12 @@ var layers = []layer{
 		"scenarios/internal/checkout", "scenarios/entrypoint", "scenarios/internal/ownpanic"}},
 	{"scenarios/internal/ownpanic", nil},
 	{"scenarios/internal/casefiles", nil},
+	{"scenarios/internal/maintenance", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/classify", []string{"sim", "nemesis"}},
 	{"scenarios/internal/checkout", []string{"sim/printable"}},
 	{"scenarios/internal/observe/stall", nil},
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding",
-		"scenarios/internal/promise"}},
+		"scenarios/internal/edition", "scenarios/internal/promise"}},
 	{"scenarios/internal/padding", []string{"sim", "checker/model"}},
 	{"scenarios/internal/observe/readback", []string{"sim", "checker/model", "scenarios/harness"}},
 	{"scenarios/internal/failure/waypast",
@@ -91,6 +93,7 @@ var layers = []layer{
 	{"scenarios/internal/plans/faultplan", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/plans/situations", []string{"sim", "nemesis", "scenarios/harness",
 		"scenarios/internal/plans/faultplan", "scenarios/internal/plans/sweep", "scenarios/internal/edition",
+		"scenarios/internal/maintenance", "scenarios/internal/classify",
 		"scenarios/internal/observe/copies"}},
 	{"scenarios/internal/builtin/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
 	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile",
@@ -124,7 +127,7 @@ var layers = []layer{
 	{"scenarios/recording", slices.Concat(forReports, forTools, []string{"scenarios/internal/failure/explain"})},
 	{"scenarios/programs", append([]string{"scenarios/programs/...", "scenarios/internal/observe/cover",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/plans/deployment",
-		"scenarios/internal/promise",
+		"scenarios/internal/promise", "scenarios/internal/maintenance",
 		"scenarios/internal/ownpanic",
 		"scenarios/services", "scenarios/internal/padding", "scenarios/internal/observe/programio",
 		"scenarios/internal/observe/copies", "scenarios/internal/failure/interruptions"}, forTools...)},

@@ -209,6 +209,9 @@ func (p *clientsPlayer[O, In, Out]) probe(healed, leader sim.Time) bool {
 
 // machine implements player.
 func (p *clientsPlayer[O, In, Out]) machine(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+	if id.Number() > len(p.parts) { // it sends the operator's requests, and calls no operations
+		return p.Machine(id, servers, Script[O, In, Out]{})
+	}
 	part := &p.parts[id.Number()-1]
 	s := Script[O, In, Out]{Ops: part.ops, Recipe: part.played(), stage: p.stage}
 	if id.Number() == 1 && len(p.probes) > 0 {

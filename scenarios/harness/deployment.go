@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/maintenance"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
@@ -26,6 +27,8 @@ type Deployment struct {
 	Workload *promise.Workload
 	// Arguments describes the command lines of the servers, on one line. Cases record it.
 	Arguments string
+	// Operator lists the operator's requests. Each run has extra clients that send them, after those of the scenario.
+	Operator maintenance.Requests
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
 }
@@ -43,6 +46,11 @@ func (d *Deployment) Nodes() (nodes []sim.NodeID) {
 		nodes = append(nodes, dependency.Nodes...)
 	}
 	return nodes
+}
+
+// requests returns the operator's requests for the runs of s.
+func (s *Scenario) requests() maintenance.Requests {
+	return s.System.Protocol.Deployment.Operator.AtScale(s.factor())
 }
 
 // WatchLease adds the checks of m to a run. Faults at the leader then hit the holder, unless a server claims to lead.

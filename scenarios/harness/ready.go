@@ -43,7 +43,7 @@ func PromisesOf(r *Run) *promise.Run {
 	if r.promises != nil {
 		return r.promises
 	}
-	r.promises = &promise.Run{Planned: r.planned, Outages: promise.Outages{Unwrap: unwrapFault}}
+	r.promises = &promise.Run{Planned: r.planned}
 	for _, s := range r.given {
 		if s.Name != promisedClass || s.Value == asStruck {
 			continue
@@ -57,8 +57,17 @@ func PromisesOf(r *Run) *promise.Run {
 	return r.promises
 }
 
-// unwrapFault implements promise.Outages.Unwrap. Stories, coverage and forks wrap the faults of a run, and must not
-// change its promise.
+// promisedFault implements promise.Outages.Unwrap. An operator's request belongs to no class of faults.
+func (h *host) promisedFault(a sim.Action) sim.Action {
+	a = unwrapFault(a)
+	if _, isRequest := h.system.Protocol.Deployment.Operator.Of(a); isRequest {
+		return nil
+	}
+	return a
+}
+
+// unwrapFault returns the fault inside an action. Stories, coverage and forks wrap the faults of a run, and must
+// not change its promise.
 func unwrapFault(a sim.Action) sim.Action {
 	switch a := a.(type) {
 	case watchedFault:

@@ -86,6 +86,9 @@ func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.N
 		y.Setup = withComparison(y.Setup, r.Comparison)
 	}
 	y.Client = func(id sim.NodeID, servers []sim.NodeID, s harness.Script[harness.Call[I], I, O]) sim.Machine {
+		if id.Number() > len(r.Clients) {
+			return node.NewSender(transport(id))
+		}
 		return node.NewClient(ofClients.DefaultClient(id, servers, s), ofClients.ReadOnly, transport(id))
 	}
 	return y

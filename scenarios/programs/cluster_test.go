@@ -43,7 +43,24 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"LocalRead: want a port":  func(c *Cluster) { c.LocalRead = "GET /hash" },
 		"LocalRead: {key} needs":  func(c *Cluster) { c.LocalRead = "GET :80/{key}" },
 		"LocalRead: error pars":   func(c *Cluster) { c.LocalRead = "GET :80/hash -> /(/" },
-		"needs Op or Draw":        func(c *Cluster) { c.Clients = Client(c.Server, harness.ServiceOf[int, int]{}) },
+		`["A"]: want a name of`:   operating("A", OperatorRequest{Send: "x"}),
+		"built-in provocation":    operating("sigterm", OperatorRequest{Send: "x"}),
+		`["a"]: want Send`:        operating("a", OperatorRequest{}),
+		`["a"]: want a port`:      operating("a", OperatorRequest{Send: "{others:POST /a}"}),
+		`["a"]: unknown placeh`:   operating("a", OperatorRequest{Send: "{key}"}),
+		`["a"]: error parsing`:    operating("a", OperatorRequest{Send: "x", Accept: "("}),
+		"want Within from 0":      operating("a", OperatorRequest{Send: "x", Within: -1}),
+		"Removes and Adds, not":   operating("a", OperatorRequest{Send: "x", Removes: true, Adds: true}),
+		"a request with Removes":  operating("a", OperatorRequest{Send: "x", Adds: true}),
+		"at least three servers": func(c *Cluster) {
+			c.Sizes = []int{2}
+			operating("a", OperatorRequest{Send: "x", Removes: true})(c)
+		},
+		"has the mark a-succeeded": func(c *Cluster) {
+			c.Server.Log.Marks = map[string]string{"a-succeeded": "x"}
+			operating("a", OperatorRequest{Send: "x"})(c)
+		},
+		"needs Op or Draw": func(c *Cluster) { c.Clients = Client(c.Server, harness.ServiceOf[int, int]{}) },
 	} {
 		c := Cluster{Server: Program{Package: "./server"}, Clients: Client(Program{Package: "./client"}, harness.KV(1))}
 		spoil(&c)
@@ -51,6 +68,11 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
+}
+
+// operating returns a function that gives a cluster one request of an operator.
+func operating(name string, r OperatorRequest) func(*Cluster) {
+	return func(c *Cluster) { c.Operator = map[string]OperatorRequest{name: r} }
 }
 
 var templates = map[string]string{

@@ -77,9 +77,7 @@ func (f *Formation) plan(b *blueprint, s scope) (*node.Formation, error) {
 	p := &planner{blueprint: b, scope: s,
 		Formation: node.Formation{End: sim.Time(f.within()), ReadyLog: map[sim.NodeID]*regexp.Regexp{}}}
 	p.files, p.id = map[string]string{}, s.servers[0]
-	if _, speaksHTTP := b.clients.(*httpClients); !speaksHTTP {
-		p.HTTP = &httpClients{}
-	}
+	p.HTTP = b.commandHTTP()
 	p.Accept = p.pattern("Accept", f.Accept)
 	for _, id := range s.servers {
 		if !f.InOrder {
@@ -152,16 +150,29 @@ func (p *planner) request(field, template string, to []sim.NodeID) {
 	if p.fail(field, err); text == "" {
 		return
 	}
-	m := httpRequest.FindStringSubmatch(text)
-	switch {
-	case m == nil && p.HTTP == nil:
-		p.fail(field, fmt.Errorf(`want a request such as "POST /join BODY", not %q`, text))
-	case m != nil && m[1] == "" && p.HTTP != nil:
-		p.fail(field, fmt.Errorf(`want a port, as in "GET :8080/ready", in %q: the clients do not speak HTTP`, text))
+	p.fail(field, p.checkCommand(text))
+	p.add(node.Step{Request: node.Command(text), IsHTTP: httpRequest.MatchString(text), To: to})
+}
+
+// commandHTTP returns the protocol for an operator's requests in HTTP, or nil if the clients speak HTTP themselves.
+func (b *blueprint) commandHTTP() node.Protocol {
+	if _, speaksHTTP := b.clients.(*httpClients); speaksHTTP {
+		return nil
 	}
-	if m != nil {
-		_, err = request.Pattern(request.Ack, splitRequest(text).path)
-		p.fail(field, err)
+	return &httpClients{}
+}
+
+// checkCommand returns an error unless the clients can send an operator's request, whose placeholders are filled in.
+func (b *blueprint) checkCommand(text string) error {
+	_, speaksHTTP := b.clients.(*httpClients)
+	switch m := httpRequest.FindStringSubmatch(text); {
+	case m == nil && speaksHTTP:
+		return fmt.Errorf(`want a request such as "POST /join BODY", not %q`, text)
+	case m == nil:
+		return nil
+	case m[1] == "" && !speaksHTTP:
+		return fmt.Errorf(`want a port, as in "GET :8080/ready", in %q: the clients do not speak HTTP`, text)
 	}
-	p.add(node.Step{Request: node.Command(text), IsHTTP: m != nil, To: to})
+	_, err := request.Pattern(request.Ack, splitRequest(text).path)
+	return err
 }

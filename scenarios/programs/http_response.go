@@ -160,6 +160,9 @@ func (c *httpClients) result(x *httpExchange) (out model.Reply, o sim.Outcome, e
 		}
 	case x.status/100 == 3 && !request.MayDecline(r): // a redirect has no result, whatever the path of the request is
 	default:
+		if c.returnsPosition(r) {
+			r.Do = "append" // the reply to an enqueue is otherwise dropped
+		}
 		out, err = request.FromBody(x.shape, r, x.body, x.template.path)
 		if err == nil && x.strict && !(x.shape == request.Ack && c.declaresDone(x)) {
 			err = request.Recognize(x.shape, r, x.body, x.template.path, out)

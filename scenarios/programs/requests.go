@@ -9,6 +9,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/padding"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/request"
@@ -22,6 +23,10 @@ type requestTemplates struct {
 	replies   replyPatterns
 	// surveyed holds the Keys and Operations that the workload would have without its promises.
 	surveyed services.Workload
+	// listed holds the operations that the test names. putsOffDequeues is set if workload lacks dequeues only because
+	// of its level.
+	listed          []string
+	putsOffDequeues bool
 	// lenient is set in the copy for a run with the setting "client.replies lenient".
 	lenient bool
 }
@@ -56,7 +61,9 @@ func (t *requestTemplates) check(field string) error {
 	t.surveyed = *w
 	t.surveyed.Promises = nil
 	t.surveyed.Operations = operationsOf(&t.surveyed, names)
+	hasOperations := len(w.Operations) > 0
 	w.Operations = operationsOf(w, names)
+	t.putsOffDequeues = !hasOperations && w.Model == "queue" && !slices.Contains(w.Operations, "dequeue")
 	if err := w.Check(); err != nil {
 		return err
 	}
@@ -96,6 +103,9 @@ func operationsOf(w *services.Workload, names []string) []string {
 // that it has printed would show other runs once the user has pasted them.
 func (t *requestTemplates) workloadOf(r *harness.Run) services.Workload {
 	w := t.workload
+	if t.putsOffDequeues && harness.Under(r, edition.QueueReads) {
+		w.Operations = nil // package services draws them
+	}
 	if harness.PromisesOf(r).IsSurvey {
 		w.Keys = t.surveyed.Keys
 		w.Operations = t.surveyed.Operations
@@ -104,7 +114,16 @@ func (t *requestTemplates) workloadOf(r *harness.Run) services.Workload {
 }
 
 // ready implements clients.
-func (t *requestTemplates) ready() *promise.Workload { return t.workload.Service().Ready }
+func (t *requestTemplates) ready() *promise.Workload {
+	w := t.workload.Service().Ready
+	w.Operations = slices.Concat(w.Operations, t.listed)
+	return w
+}
+
+// returnsPosition reports whether the reply to r must be its position; see services.Workload.UniquePositions.
+func (t *requestTemplates) returnsPosition(r model.Request) bool {
+	return t.workload.UniquePositions && (r.Do == "append" || r.Do == "enqueue")
+}
 
 // level returns the level that holds without faults.
 func (t *requestTemplates) level() string { return firstLevel(&t.workload) }

@@ -21,7 +21,7 @@ type Call struct {
 	Op string
 	// Request is Op in parsed form, for the services of package services and for scenarios.KV, whose "put" is a
 	// "write". Its values have their full size, and Client is set. It is the zero value for other operations, such as
-	// those of a [Formation].
+	// those of a [Formation] and of Cluster.Operator.
 	Request model.Request
 	// Server is the host name of the server to ask, such as "n2". Servers lists all of them.
 	Server  string

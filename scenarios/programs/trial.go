@@ -45,7 +45,12 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 	var warnings []string
 	var err error
 	return func(s *harness.Scenario) ([]string, error) {
-		once.Do(func() { warnings, err = b.try(s) })
+		once.Do(func() {
+			warnings, err = b.try(s)
+			if err == nil {
+				warnings = append(warnings, b.operatorWarnings(s)...)
+			}
+		})
 		return warnings, err
 	}
 }

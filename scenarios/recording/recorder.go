@@ -31,10 +31,10 @@ func Of(c *harness.Case, o harness.Options) (*Recording, error) {
 		r.film.Nodes = append(r.film.Nodes, sim.Server(i+1).String())
 		r.film.States[i] = []State{{First: 1}}
 	}
-	for i := range c.Scenario.Clients {
+	r.clients = c.Scenario.Clients + c.Scenario.System.Protocol.Deployment.Operator.Senders(c.Servers)
+	for i := range r.clients {
 		r.film.Nodes = append(r.film.Nodes, sim.Client(i+1).String())
 	}
-	r.clients = c.Scenario.Clients
 	for _, id := range c.Scenario.System.Protocol.Deployment.Nodes() {
 		r.film.Nodes = append(r.film.Nodes, id.String())
 	}

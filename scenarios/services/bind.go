@@ -31,7 +31,9 @@ type currentRun struct {
 }
 
 // needsRun reports whether the verdict on the history of a run can differ from that of the plain judge.
-func needsRun(run *promise.Run) bool { return run.Workload.IsStated || run.IsSurvey }
+func needsRun(run *promise.Run) bool {
+	return run.Workload.IsStated || run.IsSurvey || run.BlamesDequeues
+}
 
 // during calls f while c holds the run, if the verdict needs it.
 func (c *currentRun) during(run *promise.Run, f func()) {

@@ -24,10 +24,20 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 		level, r = s.judgeOwed(run, history, budget)
 		run.Check = r.Check
 	}
+	if blamesDequeues(run, level, r) {
+		r = s.blameDequeues(history, budget, r)
+	}
 	if r.Title == "" && r.Check != checker.Linearizability {
 		r.Title = level
 	}
-	return []checker.Report{r}
+	if !s.UniquePositions || run != nil && run.IsSurvey {
+		return []checker.Report{r}
+	}
+	if run != nil { // a position may be given again once its update was lost, if the promise allows that loss
+		p, _ := run.Owed()
+		history = run.Excuse(s.Model, history, p.MayLose)
+	}
+	return []checker.Report{r, judgePositions(typed(history))}
 }
 
 // judgeOwed returns the level that a run is owed, and the report on its history.
@@ -61,6 +71,9 @@ func (s *service) judgeAt(level string, history []sim.Op, budget checker.Budget)
 		return checker.NotTold(checker.LevelCheck(level), err.Error()+"; a server must answer with a model.Reply")
 	}
 	history = typed(history)
+	if s.Redelivers {
+		history = slices.DeleteFunc(history, isUnansweredDequeue)
+	}
 	m, ok := model.Find(s.Model)
 	if !ok {
 		levels := txn.NamedLevels()
@@ -117,6 +130,9 @@ func (s *service) final(level string) harness.FinalReads[model.Request] {
 	case "mutex":
 		return harness.FinalReads[model.Request]{}
 	case "queue":
+		if s.Redelivers {
+			return harness.FinalReads[model.Request]{Reads: drainRedelivered, Settled: isRedelivered}
+		}
 		return harness.FinalReads[model.Request]{Reads: drain, Settled: isDrained}
 	}
 	f := harness.FinalReads[model.Request]{Reads: s.readAll, Settled: s.hasConverged}

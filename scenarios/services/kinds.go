@@ -64,8 +64,8 @@ func (k kind) levels() []string {
 
 // defaultOperations returns the operations that are drawn by default at a level, the simplest first.
 func (s *service) defaultOperations(level string) []string {
-	if level == "total-queue" {
-		return []string{"enqueue"} // a dequeue that times out may have taken any element, which leaves no verdict
+	if level == totalQueue {
+		return []string{"enqueue"} // setUpQueue may add dequeues
 	}
 	names := slices.Clone(s.operations[:min(2, len(s.operations))])
 	if names[len(names)-1] == "read" {

@@ -12,6 +12,7 @@ package services
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -64,6 +65,14 @@ type Workload struct {
 	Promises []Promise
 	// Operations lists the operations to draw. One that is listed twice is twice as frequent.
 	Operations []string
+	// UniquePositions declares that the reply to each append or enqueue is its position in the log or the queue, such
+	// as a sequence number or an offset. No two acknowledged updates of one object may then have the same position, at
+	// any level, even if the earlier element is gone.
+	UniquePositions bool
+	// Redelivers declares that a dequeue without an answer takes nothing from a queue, as where the server delivers an
+	// element again until the client confirms it. Such a dequeue then excuses no loss, and the final reads wait for
+	// missing elements to return. It needs the level total-queue.
+	Redelivers bool
 
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.
 
@@ -122,6 +131,8 @@ type service struct {
 	ready *promise.Workload
 	// surveyedOperations replaces Operations in a survey, whose runs must not depend on the promises.
 	surveyedOperations []string
+	// hasDefaultOperations is set if the user has listed none.
+	hasDefaultOperations bool
 	// given is the result of Workload.Service. The setup of a run compares with it to see what the user has changed.
 	given harness.ServiceOf[model.Request, model.Reply]
 	// judged holds the run whose history a wrapper of the judge is judging.
@@ -151,12 +162,23 @@ func (w Workload) complete() (*service, error) {
 	if err := s.completePromises(); err != nil {
 		return nil, err
 	}
+	switch {
+	case s.UniquePositions && s.Model != "log" && s.Model != "queue":
+		return nil, fmt.Errorf("want the model log or queue with Workload.UniquePositions, not %s", s.Model)
+	case s.Redelivers && s.firstLevel() != totalQueue:
+		return nil, errors.New("want the model queue and the level total-queue with Workload.Redelivers")
+	}
+	s.hasDefaultOperations = len(s.Operations) == 0
 	s.surveyedOperations = orDefault(s.Operations, s.defaultOperations(s.Level)...)
 	s.Operations = orDefault(s.Operations, s.defaultOperations(s.ready.Last().Level)...)
 	for _, name := range s.Operations {
 		if !slices.Contains(s.operations, name) {
 			return nil, unknown("Operations", name, s.operations)
 		}
+	}
+	s.ready.Operations = s.Operations
+	if s.hasDefaultOperations {
+		s.ready.Operations = s.defaultOperations(s.levels()[0]) // with the dequeues that total-queue may put off
 	}
 	s.Keys = slices.Clone(s.Keys)
 	s.PerClient, s.ValueSize = orDefault(s.PerClient, defaultPerClient), orDefault(s.ValueSize, 0)
@@ -205,11 +227,13 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 		surveyed.Operations = s.surveyedOperations
 		d.service = &surveyed
 	}
+	perClient := pick("workload.per-client", s.PerClient)
+	s.setUpQueue(r, d)
 	if promise.IsSameFunc(y.Op, s.given.Op) {
 		y.Op = d.draw
 	}
-	if n := pick("workload.per-client", s.PerClient); n != defaultPerClient { // Scenario.Busy may raise the default
-		y.PerClient = cmp.Or(y.PerClient, n)
+	if perClient != defaultPerClient { // Scenario.Busy may raise the default
+		y.PerClient = cmp.Or(y.PerClient, perClient)
 	}
 	y.Pause = cmp.Or(y.Pause, pauses/time.Duration(max(defaultPerClient, y.PerClient)))
 }

@@ -48,7 +48,8 @@ func KindsOf(t nemesis.Takes) (all Kinds) {
 }
 
 // ClassOf returns the highest class of the faults that violate the assumptions t. isProgram is set if the servers are
-// whole programs. Their provocations (sigterm, upgrade and rollback) all end the process, and so count as crashes.
+// whole programs. Their provocations (sigterm, upgrade and rollback) all end the process, and so count as crashes. The
+// caller leaves an operator's requests out of t.
 func ClassOf(t nemesis.Takes, isProgram bool) Class {
 	if isProgram && t&nemesis.TakesCause != 0 {
 		t |= nemesis.TakesProcesses

@@ -25,6 +25,7 @@ const (
 	TimeScale     Change = "time-scale"
 	MinoritySplit Change = "minority-split"
 	LifeEvents    Change = "life-events"
+	QueueReads    Change = "queue-reads"
 )
 
 // Area is the kind of thing that a change affects.
@@ -50,6 +51,11 @@ type Row struct {
 
 // Table lists all that the editions change.
 var Table = []Row{
+	{QueueReads, 2, Operations,
+		"At the level `total-queue`, clients dequeue only after the faults. A run has no verdict if an unanswered " +
+			"dequeue may have taken a missing element.",
+		"In most runs, clients also dequeue during the faults. Each unanswered dequeue excuses one missing " +
+			"element, unless `Workload.Redelivers` is set."},
 	{WorkerExits, 2, Verdict,
 		"A worker that keeps exiting with an error without any fault gets a notice, unless its exits stop all work.",
 		"Such exits are a violation, unless `Program.MayExit` is set."},

@@ -73,6 +73,8 @@ func IsWrongAnswer(id string) bool {
 // Workload describes a ready workload. It does not change, and all runs share it.
 type Workload struct {
 	Model string
+	// Operations lists the operations that the test describes, whether or not it draws them.
+	Operations []string
 	// Promises is in the order of its classes. If the user has stated none, it has one for all classes, and IsStated is
 	// not set.
 	Promises []Promise
@@ -125,6 +127,8 @@ type Run struct {
 	Imposed  *Promise
 	// PassesExit, if not nil, is called with each panic or exit of a program, and reports whether the run continues.
 	PassesExit func(*sim.Violation) bool
+	// BlamesDequeues accepts a queue that lacks no more elements than its unanswered dequeues can have taken.
+	BlamesDequeues bool
 	// IsTrying is set while only the verdict on a history is needed, and no reason.
 	IsTrying bool
 

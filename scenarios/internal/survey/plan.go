@@ -40,7 +40,7 @@ const seedsPerRun = 20
 func (s *source) next() (plannedRun, bool) {
 	for range seedsPerRun {
 		s.seed++
-		takes := s.scenario.Schedule(s.seed).Takes()
+		takes := s.scenario.System.Protocol.Deployment.Operator.Faults(s.scenario.Schedule(s.seed)).Takes()
 		if classify.ClassOf(takes, s.scenario.System.Protocol.Goroutines) == s.class {
 			return s.plannedRun, true
 		}

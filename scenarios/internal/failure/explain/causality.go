@@ -106,6 +106,8 @@ type causalTrace struct {
 	pendingFaults map[sim.NodeID][]uint64
 	faults        faultLog
 	programs      programLog
+	// requests lists the operator's requests that were sent, in order.
+	requests []*request
 	// writes lists all writes to files, and unsynced those of each machine that may not be durable.
 	writes   []*fileWrite
 	unsynced map[sim.NodeID][]machineWrite
@@ -186,6 +188,7 @@ func (t *causalTrace) Trace(r *sim.Record) {
 		}
 		t.faults.addStep(r)
 		t.describe(&e, r)
+		t.followRequests(&e, r)
 	}
 	if r.Violation != nil {
 		e.addOutcome(didViolate)

@@ -50,13 +50,14 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []ha
 }
 
 // requiredSteps returns the events that are always numbered: the starts after the loss of a value, and the races. A
-// shrunk run also has each fault that shrinking has kept, and the last restart of the server at fault, since that
-// server has most probably recovered a wrong state.
+// shrunk run also has each fault that shrinking has kept, the work on each operator's request, the complaint of a
+// restarted server, and the last restart of the server at fault, since that server has most probably recovered a wrong
+// state.
 func (q *inquiry) requiredSteps() []*event {
 	if !q.isShrunk() {
 		return q.required
 	}
-	steps := slices.Concat(q.required, q.faultsUpTo(sim.StillOpen))
+	steps := slices.Concat(q.required, q.faultsUpTo(sim.StillOpen), q.workOnRequests(), q.complaint())
 	for e := q.Happening(q.last[q.suspect()]); e != nil && e.Before != 0; e = q.Happening(e.Before) {
 		if e.kind == sim.Start && e.seq <= q.violation.Seq {
 			return append(steps, e)

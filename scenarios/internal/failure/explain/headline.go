@@ -46,7 +46,11 @@ func (q *inquiry) isShrunk() bool {
 func (q *inquiry) circumstancesOfViolation() string {
 	var kinds []string
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
-		if kind := kindOfFault(q.scheduled(e)); !slices.Contains(kinds, kind) {
+		kind := kindOfFault(q.scheduled(e))
+		if r, ok := q.report.Scenario.System.Protocol.Deployment.Operator.Of(q.scheduled(e)); ok {
+			kind = fmt.Sprintf("the operator's request %q", r.Name)
+		}
+		if !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
 	}

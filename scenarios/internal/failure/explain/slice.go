@@ -42,6 +42,7 @@ func (q *inquiry) slice() *harness.Slice {
 	q.showHalt(roots)
 	q.showLogs(roots)
 	q.showRefusals(roots)
+	q.showRequests(roots)
 	in := t.withCauses(roots)
 	t.showLastReplies(in)
 	whole := q.wholeLines(in) // before pruning, which changes the events

@@ -106,6 +106,11 @@ func avoiding(r *harness.Report, n needs) []way {
 		return []way{{"promise less, before the call of scenarios.Usual:",
 			fmt.Sprintf("  system.Availability.MayBeDown = %d", promised-1)}}
 	}
+	for _, e := range n.faults { // no assumption leaves out an operator's request
+		if request, ok := r.Scenario.System.Protocol.Deployment.Operator.Of(e.Do); ok {
+			return []way{{fmt.Sprintf("leave the request %q out of Cluster.Operator", request.Name)}}
+		}
+	}
 	ways := n.withoutFaults()
 	if n.mayNeedOnlyRestart(r) {
 		ways[0] = append(ways[0], "other faults restart servers too; if the system need not survive any restart:",

@@ -54,7 +54,11 @@ func (p *planBuilder) absence(n sim.NodeID, begin, back time.Duration) {
 		p.Add(at(begin), p.crash(nodes(n)))
 		p.Add(at(back-50*ms), nemesis.Restart{Target: nodes(n)})
 	}
-	if p.provokes(harness.TakeSnapshot) {
+	if r, ok := p.system.Protocol.Deployment.Operator.Named(harness.TakeSnapshot); ok {
+		for _, other := range p.others(n) {
+			p.request(at(back-400*ms), r, other) // unlike a machine, a program needs some time for it
+		}
+	} else if p.provokes(harness.TakeSnapshot) {
 		p.Add(at(back-200*ms), nemesis.Provoke{Target: nodes(p.others(n)...), What: harness.TakeSnapshot})
 	}
 	p.Add(at(back), mendAll)

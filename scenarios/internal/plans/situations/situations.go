@@ -79,6 +79,9 @@ func For(y *harness.System) (templates []faultplan.Template) {
 	if y.Protocol.Goroutines {
 		all = append(slices.Clip(all), shortTerms, stalls)
 	}
+	if len(y.Protocol.Deployment.Operator) > 0 {
+		all = append(slices.Clip(all), aimedAtRequests)
+	}
 	for _, s := range all {
 		if s.needs&y.Assumes == 0 && (len(y.Sizes) == 0 || slices.Max(y.Sizes) >= s.servers) {
 			templates = append(templates, s.template(y))

@@ -161,6 +161,9 @@ func (p *process) arrive(ev *sim.Event) {
 	if s != nil && p.run.Lease != nil {
 		p.noteDelivery(ev.From, s)
 	}
+	if s != nil && len(s.data) > 0 {
+		p.run.Maintenance.noteArrival(ev.From, p.id)
+	}
 	switch {
 	case ev.Kind == sim.Timeout && ev.Timer == timerNetwork:
 		p.checkConnections()

@@ -1,0 +1,186 @@
+package situations
+
+import (
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/maintenance"
+	"schism/sim"
+)
+
+// This file has the plans for a system with an operator's requests.
+
+// Maintenance is the name of the scenario whose faults aim at the requests.
+const Maintenance = "maintenance"
+
+var aimedAtRequests = situation{name: Maintenance, servers: 1, draw: (*planBuilder).maintenance, isPlain: true,
+	doc: "Servers crash, stall and are cut off during the operator's requests, and just after them"}
+
+// WithRequests returns a plan that adds the operator's requests to the faults of another one. They are drawn after
+// those faults, which therefore stay as they are. A run without faults gets no requests.
+func WithRequests(y *harness.System, plan nemesis.Plan, healAt time.Duration) nemesis.Plan {
+	if len(y.Protocol.Deployment.Operator) == 0 {
+		return plan
+	}
+	return func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		faults := plan(c, servers, clients)
+		p := newPlanBuilder(c, y, servers, min(healAt, time.Duration(harness.LastInstant(faults))))
+		if p.End <= start {
+			return faults
+		}
+		p.scatterRequests(slices.ContainsFunc(faults, losesServers))
+		all := slices.Concat(faults, p.Schedule)
+		all.Sort()
+		return all
+	}
+}
+
+// losesServers reports whether an entry takes servers away for good.
+func losesServers(e nemesis.Entry) bool {
+	switch do, _ := classify.Fault(e.Do); do.(type) {
+	case nemesis.Core, nemesis.CrashForever:
+		return true
+	}
+	return false
+}
+
+// scatterRequests draws requests at random times. Most runs get none that disrupts, since those turn the checks of
+// availability off, and change the leader that the other faults have aimed at. After a change of the members or of the
+// number of replicas, the servers that are lost for good might be needed, so such runs never get one.
+func (p *planBuilder) scatterRequests(losesServers bool) {
+	mayDisrupt := p.OneIn(3) && !losesServers
+	requests := p.someRequests(mayDisrupt)
+	if len(requests) == 0 {
+		return
+	}
+	for range oneOf(p, 0, 2, 5, 12) {
+		r := oneOf(p, requests...)
+		n := oneOf(p, p.servers...)
+		t := p.Within(start, p.End)
+		p.request(at(t), r, n)
+		if r.Removes {
+			p.addAgain(t+p.Within(500*ms, 4000*ms), n)
+		}
+	}
+}
+
+// someRequests draws the requests that a run sends by its own choice: all of them, or in half of the runs one. A run
+// with a single kind repeats it often enough for two to meet. An addition only follows a removal.
+func (p *planBuilder) someRequests(mayDisrupt bool) maintenance.Requests {
+	requests := p.system.Protocol.Deployment.Operator.Where(func(r maintenance.Request) bool {
+		return !r.Adds && (mayDisrupt || !r.Disrupts) && (!r.Removes || maintenance.MayBeRemoved(len(p.servers)) > 0)
+	})
+	if len(requests) > 1 && p.OneIn(2) {
+		return maintenance.Requests{oneOf(p, requests...)}
+	}
+	return requests
+}
+
+// request adds a request for the server n. Unlike Add, it ignores System.Assumes: the test has listed the request.
+func (p *planBuilder) request(when sim.Trigger, r maintenance.Request, n sim.NodeID) {
+	if when.After < p.End {
+		p.Schedule = append(p.Schedule, nemesis.Entry{When: when, Do: nemesis.Provoke{Target: nodes(n), What: r.Name}})
+	}
+}
+
+// addAgain draws a request that adds the server n at the time t, if the system has one, and returns it. The operator
+// repeats it a while later, which has no effect if the first has succeeded.
+func (p *planBuilder) addAgain(t time.Duration, n sim.NodeID) (r maintenance.Request, ok bool) {
+	additions := p.system.Protocol.Deployment.Operator.Where(func(r maintenance.Request) bool { return r.Adds })
+	if len(additions) == 0 {
+		return r, false
+	}
+	r = oneOf(p, additions...)
+	p.request(at(t), r, n)
+	p.request(at(t+2500*ms), r, n)
+	return r, true
+}
+
+// maintenance draws rounds of one request and a fault that is aimed at it. One run in eight has no faults, since
+// requests can also do harm by themselves.
+func (p *planBuilder) maintenance() {
+	requests := p.someRequests(true)
+	if len(requests) == 0 { // the only request removes a server, and this run has too few
+		p.blackouts()
+		return
+	}
+	isCalm := p.OneIn(8)
+	if !isCalm {
+		p.conditions()
+	}
+	round := oneOf(p, 1500*ms, 700*ms, 3000*ms)
+	for t := start + p.Within(500*ms, 1500*ms); t < p.End-time.Second; t += p.Within(round/2, round*3/2) {
+		r := oneOf(p, requests...)
+		n := oneOf(p, p.servers...)
+		p.request(at(t), r, n)
+		if p.OneIn(4) { // two requests overlap
+			other := oneOf(p, requests...)
+			p.request(at(t+p.Within(0, oneOf(p, 5*ms, 100*ms))), other, oneOf(p, n, n, oneOf(p, p.servers...)))
+		}
+		if !isCalm && (!r.Removes || p.OneIn(2)) { // a removal must often succeed, or nothing would be added
+			p.strikeRequest(r, n, t)
+		}
+		if !r.Removes {
+			continue
+		}
+		t += p.Within(800*ms, 2500*ms)
+		if addition, ok := p.addAgain(t, n); ok && !isCalm {
+			p.strikeRequest(addition, n, t)
+		}
+	}
+}
+
+// strikeRequest draws a fault for the request r, which is sent for the server n at the time t. The server that does
+// the work is n, or often the leader.
+func (p *planBuilder) strikeRequest(r maintenance.Request, n sim.NodeID, t time.Duration) {
+	const patience = 1000 * ms
+	worker := oneOf(p, nodes(n), nodes(n), nemesis.Leader)
+	soon := oneOf(p, 0, p.Within(0, 10*ms), p.Within(0, 60*ms), p.Within(0, 400*ms))
+	inFlight := p.chain(sim.Trigger{State: r.InFlight(), Since: t}, t+patience)
+	switch p.Index(10) {
+	case 0, 1:
+		inFlight.reboot(soon, oneOf(p, worker, worker, nemesis.All))
+	case 2, 3: // between two steps of a procedure on the disk
+		step := sim.Trigger{State: oneOf(p, sim.StateWrote, sim.StateSynced), On: n, Since: t,
+			Nth: 1 + p.Index(oneOf(p, 3, 8))}
+		p.chain(step, t+patience).reboot(0, nodes(n))
+	case 4: // the result may not be durable yet
+		p.chain(sim.Trigger{Mark: r.Succeeded(), Since: t}, t+patience).reboot(soon, oneOf(p, nemesis.All, worker))
+	case 5, 6: // clients' operations overtake the procedure
+		p.stallRequest(n, t)
+	case 7:
+		inFlight.then(soon, nemesis.Pause{Target: worker})
+		inFlight.then(p.Within(100*ms, 1500*ms), nemesis.Resume{Target: nemesis.All})
+	default:
+		if len(p.servers) == 1 {
+			p.stallRequest(n, t)
+			return
+		}
+		// The request spreads to some servers only, or passes by one that is away.
+		if p.OneIn(3) {
+			inFlight = p.chain(at(max(start, t-p.Within(0, 1000*ms))), p.End)
+			worker = nodes(oneOf(p, p.servers...))
+		}
+		inFlight.then(soon, oneOf[nemesis.Fault](p, nemesis.Isolate{Target: worker}, nemesis.Deafen{Target: worker}))
+		inFlight.then(p.Within(500*ms, 2000*ms), mendAll)
+	}
+}
+
+// reboot adds a crash of the target after the duration d, and a restart soon after it.
+func (c *chain) reboot(d time.Duration, target nemesis.Target) {
+	c.then(d, c.crash(target))
+	c.then(c.Within(5*ms, 300*ms), nemesis.Restart{Target: nemesis.All})
+}
+
+// stallRequest draws stalls in the server n just before the time t. Each selects about one of the places that the
+// process passes from then on, so several are needed for one to lie in the code of the request.
+func (p *planBuilder) stallRequest(n sim.NodeID, t time.Duration) {
+	crashes := p.OneIn(2) && p.system.Assumes&nemesis.TakesProcesses == 0
+	for range oneOf(p, 2, 6) {
+		s := sim.Stall{Draw: p.Index(1e6), For: p.Within(50*ms, oneOf(p, 300*ms, 1200*ms)), Crash: crashes}
+		p.Add(at(t-ms), nemesis.StallGoroutine{Target: nodes(n), Stall: s})
+	}
+}
