@@ -2,6 +2,7 @@ package checker
 
 import (
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -87,6 +88,46 @@ func TestOneHistoryOfAHundredIsAudited(t *testing.T) {
 	}
 	if samples < 50 || samples > 200 {
 		t.Errorf("%d of 10,000 histories are samples", samples)
+	}
+}
+
+// TestAuditBudgetExposesAJudgeThatWronglySaysValid: the direct check accepts everything, and the read is stale.
+func TestAuditBudgetExposesAJudgeThatWronglySaysValid(t *testing.T) {
+	lenient := *cellSpec
+	lenient.Decide = func(*Spec[string, cellIn, cellOut], []sim.Op, Options) Report { return Passed("", 1) }
+	stale := *new(history).op(1, 1, 2, put("1"), saw("")).lost(3, 3, put("2")).op(2, 4, 5, get(), saw(""))
+	for budget, want := range map[Budget]Verdict{0: Valid, DefaultBudget: Valid, 2 * DefaultBudget: Valid,
+		AuditBudget: Unknown, 4 * AuditBudget: Unknown} {
+		if r := Judge(&lenient, stale, budget); r.Verdict != want || r.Confirmed {
+			t.Errorf("with the budget %d: got %v, want %v", budget, r, want)
+		}
+	}
+}
+
+// TestAuditDoesNotRelyOnItsChoiceOfLostWrites: the specification denies that the read can see the lost write.
+func TestAuditDoesNotRelyOnItsChoiceOfLostWrites(t *testing.T) {
+	misleading := *cellSpec
+	misleading.Observes = func(_, _ *cellIn, _ *cellOut) bool { return false }
+	r := Passed(Linearizability, 2)
+	Audit(&r, &misleading, *new(history).lost(1, 1, put("1")).op(2, 2, 3, get(), saw("1")))
+	if !r.Confirmed {
+		t.Errorf("got %v", r)
+	}
+}
+
+// TestHistoryIsConfirmedOnlyIfEveryKeyIs: the key x has many concurrent writes, of which the first must come last.
+func TestHistoryIsConfirmedOnlyIfEveryKeyIs(t *testing.T) {
+	for writers, want := range map[int]bool{2: true, 20: false} {
+		h := new(history).op(1, 1, 2, cellIn{Op: "put", Key: "easy", Value: "1"}, saw(""))
+		for i := range writers {
+			h.op(i+1, uint64(10+i), uint64(100+i), put(strconv.Itoa(i)), saw(""))
+		}
+		h.op(1, 200, 201, get(), saw("0"))
+		r := Passed(Linearizability, len(*h))
+		Audit(&r, cellSpec, *h)
+		if r.Verdict != Valid || r.Confirmed != want || r.Agreed != ByPorcupine {
+			t.Errorf("%d writers: got %v, confirmed: %t", writers, r, r.Confirmed)
+		}
 	}
 }
 

@@ -39,7 +39,8 @@
 // position that the operation had in the order of the servers: if this order explains all replies, no search is needed.
 // The same is true of a register in which each write has another value. Otherwise, porcupine and a search of this
 // package take turns. [Report] has the checks that decided and those that agreed. Packages kvspec and zkspec use Judge
-// for the stores over Raft and ZAB, and judge the operations that need not be linearizable.
+// for the stores over Raft and ZAB, and judge the operations that need not be linearizable. [Audit] lets porcupine
+// alone confirm a valid history.
 //
 // [SplitBrain] is an observer that ends a run at the event at which two sides both make progress. [Agreement] checks
 // logs that are unlike Raft's, and [Sessions] the histories of eventually consistent systems.

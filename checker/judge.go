@@ -23,10 +23,10 @@ func LevelCheck(level string) string { return "level:" + level }
 // the system.
 //
 // Several checks share the work; [Report].By has those that decided. Porcupine alone judges the core of each violation
-// again, unless Spec.Decide has found it, and one valid history of a hundred as a whole: the events of the history
-// decide which.
+// again, unless Spec.Decide has found it. With [AuditBudget] it also judges every valid history as a whole. With other
+// budgets it judges one of a hundred, and the events of the history decide which.
 func Judge[S, I, O any](spec *Spec[S, I, O], history []sim.Op, budget Budget) Report {
-	return spec.judge(history, int(budget), IsSample(history, AuditEvery))
+	return spec.judge(history, int(budget), budget.Audits(history))
 }
 
 // judge is Judge. If audit is set, porcupine judges a valid history as a whole.

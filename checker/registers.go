@@ -82,9 +82,17 @@ func JudgeRegisters(history []sim.Op, access func(*sim.Op) (RegisterAccess, bool
 		}
 	}
 	if IsSample(history, AuditEvery) {
-		r.askPorcupine(history, access)
+		AuditRegisters(&r, history, access)
 	}
 	return r
+}
+
+// AuditRegisters is [Audit] for a report of [JudgeRegisters]. That function has no budget, and audits only one history
+// of [AuditEvery] by itself. To have every history of a hunt audited, call AuditRegisters if [Budget.Audits] holds.
+func AuditRegisters(r *Report, history []sim.Op, access func(*sim.Op) (RegisterAccess, bool)) {
+	if r.Verdict == Valid {
+		r.askPorcupine(history, access)
+	}
 }
 
 // chained judges the operations of one key without a search, if they are reads and writes of a register with another

@@ -89,6 +89,8 @@ type Report struct {
 	// Disagreed those that reached another one. Then Verdict is Unknown, and package checker has a fault. All three are
 	// empty if a report does not come from [Judge] or [JudgeRegisters].
 	By, Agreed, Disagreed Checks
+	// Confirmed is set if the history is valid, and an [Audit] has found each of its keys linearizable.
+	Confirmed bool
 	// Effort says what the verdict cost.
 	Effort Effort
 }

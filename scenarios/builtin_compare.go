@@ -53,7 +53,8 @@ func FindComparison(name string) (Comparison, bool) {
 // Write makes the runs of both protocols with the given seed, writes their stories side by side, and returns the
 // worse verdict.
 func (c Comparison) Write(w io.Writer, seed uint64) (checker.Verdict, error) {
-	left, right := c.Raft.Run(seed, harness.Options{Story: true}), c.ZAB.Run(seed, harness.Options{Story: true})
+	o := harness.Options{Story: true, Audit: true}
+	left, right := c.Raft.Run(seed, o), c.ZAB.Run(seed, o)
 	b := sideBySide{width: c.columnWidth()}
 	fmt.Fprintf(&b, "%s, seed %d: %s\n\n", c.Name, seed, c.Raft.Doc)
 	b.row("", "Raft", "ZAB")

@@ -109,6 +109,9 @@ func (r *HuntReport) work() (lines []string) {
 	if r.Runs > 0 && r.Activity.Runs == r.Runs {
 		lines = append(lines, r.Activity.String())
 	}
+	if r.Audits.Histories > 0 {
+		lines = append(lines, r.Audits.String())
+	}
 	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string {
 		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Lines.Figure()}
 	})...)

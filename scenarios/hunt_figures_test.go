@@ -107,3 +107,44 @@ func TestAllCoresChangeNoMessage(t *testing.T) {
 		}
 	}
 }
+
+// TestPorcupineConfirmsEachHistoryOfAHunt covers each way to the judges: registers, a specification, and both stores.
+func TestPorcupineConfirmsEachHistoryOfAHunt(t *testing.T) {
+	kv := parrots("a/kv", parrot{""}, nil)
+	service := scenarios.KV(1)
+	service.Op = func(func(int) int, string) scenarios.KVOp { return scenarios.KVOp{Key: "x"} }
+	service.PerClient = 2
+	kv.System.Service = service
+	table := scenarios.Table{kv, registers(false), scenarios.Must("raft/kv/calm"), scenarios.Must("zab/zk/calm")}
+	r := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}})
+	if r.Audits.Histories != 8 || r.Audits.Confirmed != 8 {
+		t.Errorf("%d runs: %v", r.Runs, r.Audits)
+	}
+	audited, plain := table[2].Run(1, scenarios.Options{Audit: true}), table[2].Run(1, scenarios.Options{})
+	if audited.Digest != plain.Digest || !strings.Contains(audited.Story(), "; confirmed by porcupine\n") ||
+		strings.Contains(plain.Story(), "porcupine") {
+		t.Errorf("with an audit:\n%s\nwithout one:\n%s", audited.Story(), plain.Story())
+	}
+}
+
+// TestHuntHasNoVerdictIfPorcupineRefutesAValidHistory: the direct check of the specification accepts every history, but
+// its steps allow none.
+func TestHuntHasNoVerdictIfPorcupineRefutesAValidHistory(t *testing.T) {
+	type spec = checker.Spec[int, scenarios.KVOp, string]
+	s := parrots("a/lenient", parrot{"1"}, nil)
+	s.System.Judge = scenarios.Linearizable(&spec{
+		Init:   func() int { return 0 },
+		Step:   func(int, *scenarios.KVOp, *string) (int, bool) { return 0, false },
+		Decide: func(*spec, []sim.Op, checker.Options) checker.Report { return checker.Passed("", 1) },
+	})
+	r := huntAndMerge(t, s)
+	if r.Unknown != r.Runs || r.Audits.Histories > 0 || !strings.Contains(r.Findings[0].Reason, "porcupine finds no") {
+		t.Errorf("%v: %v", r.Audits, r.Findings)
+	}
+	test := &transcript{T: t}
+	scenarios.Hunt(test, s)
+	if text := strings.Join(test.lines, "\n"); !strings.Contains(text, "porcupine finds no") ||
+		!strings.Contains(text, "SCHISM_SEED=1 ") {
+		t.Error(text)
+	}
+}

@@ -75,6 +75,8 @@ type HuntReport struct {
 	Operations Operations
 	// Activity counts the leader changes, restarts and power losses of all runs.
 	Activity Activity
+	// Audits counts the linearizable histories, and those of them that porcupine has confirmed.
+	Audits harness.Audits
 	// Code is nil unless HuntOptions.CodeCoverage is set.
 	Code *CodeCoverage
 	// Tallies has one element for each scenario, in the given order.
@@ -313,6 +315,7 @@ func (r *HuntReport) count(s *HuntSummary) {
 	r.Virtual += s.Virtual
 	r.Operations.add(s.Operations)
 	r.Activity.add(s.Activity)
+	r.Audits.Add(s.Audits)
 	r.Elections.merge(s.Elections)
 	for _, g := range s.Groups {
 		r.Findings = append(r.Findings, g.Best)

@@ -22,12 +22,13 @@ type HuntSummary struct {
 	FirstSeed uint64 `json:"first_seed,string"`
 	// SeedStep is the greatest common divisor of the distances between the seeds. It is 0 for a single run, and in the
 	// results of earlier releases.
-	SeedStep   uint64        `json:"seed_step,string,omitempty"`
-	Events     uint64        `json:"events"`
-	Virtual    time.Duration `json:"virtual_ns"`
-	Operations Operations    `json:"operations"`
-	Activity   Activity      `json:"activity,omitzero"`
-	Elections  Elections     `json:"elections,omitempty"`
+	SeedStep   uint64         `json:"seed_step,string,omitempty"`
+	Events     uint64         `json:"events"`
+	Virtual    time.Duration  `json:"virtual_ns"`
+	Operations Operations     `json:"operations"`
+	Activity   Activity       `json:"activity,omitzero"`
+	Audits     harness.Audits `json:"porcupine,omitzero"`
+	Elections  Elections      `json:"elections,omitempty"`
 	// Used and Obligations cover the valid runs, as in [Tally].
 	Used        checker.Used      `json:"used,omitzero"`
 	Obligations []ObligationTally `json:"obligations,omitempty"`
@@ -69,7 +70,7 @@ type FindingGroup struct {
 // The runner of r must not have made another run since.
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
-		Operations: operationsOf(r), Activity: activityOf(r), Faults: firingOf(r), Lines: linesOf(r),
+		Operations: operationsOf(r), Activity: activityOf(r), Audits: r.Audits, Faults: firingOf(r), Lines: linesOf(r),
 		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff, TimeScale: scaleTextOf(r)}
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
@@ -116,6 +117,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Virtual += other.Virtual
 	s.Operations.add(other.Operations)
 	s.Activity.add(other.Activity)
+	s.Audits.Add(other.Audits)
 	s.Elections.merge(other.Elections)
 	s.Used = s.Used.Max(other.Used)
 	s.Obligations = addObligations(s.Obligations, other.Obligations)

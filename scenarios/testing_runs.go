@@ -115,7 +115,7 @@ func (h *testHunt) summarize(runner *Runner, trial testconfig.Trial) (*testRun, 
 
 // run makes the run of a trial. runner is for a trial without a case.
 func (h *testHunt) run(runner *Runner, trial testconfig.Trial) (r *Report, err error) {
-	o := Options{CodeCoverage: h.code != nil}
+	o := Options{CodeCoverage: h.code != nil, Audit: true}
 	switch c := trial.Case; {
 	case c == nil && (trial.Drawn || h.CaseOf != nil), c != nil && c.Scenario != h.s:
 		return nil, fmt.Errorf("the generator must draw cases of the test's scenario, %s", h.s.Name)

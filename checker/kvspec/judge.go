@@ -34,7 +34,7 @@ func JudgeKnowing(history []sim.Op, known func() []Told, budget checker.Budget) 
 	all := checker.NotTold(checker.Linearizability, "the revisions are in no order")
 	if o.revisions.Verdict.And(o.fresh.Verdict) == checker.Valid {
 		all, o.local = judgeStore(history, replies, o.local, known, budget)
-		if checker.IsSample(history, checker.AuditEvery) {
+		if budget.Audits(history) {
 			checker.Audit(&all, New(), linearizedOps(replies))
 		}
 	} else if o.local.Verdict == checker.Valid {

@@ -124,6 +124,9 @@ func (m Model) judgeLocalReads(history []sim.Op, final []bool, initial string, o
 	}
 	o.Ordering = checker.Linearizable
 	o.Sessions = nil
+	if o.Budget == checker.AuditBudget { // reads that all begin at once would exhaust the steps of most audits
+		o.Budget = checker.DefaultBudget
+	}
 	r, err := m.judgeOrdering(moved, initial, o)
 	for i := range r.Core {
 		if op := &r.Core[i]; op.CallSeq == 0 && requestOf(op).Do == "read" {

@@ -62,7 +62,7 @@ func JudgeKnowing(history []sim.Op, commits *Commits, budget checker.Budget) []c
 		} else {
 			writes, sequential = judgeTree(history, updates, sequential, budget)
 		}
-		if checker.IsSample(history, checker.AuditEvery) {
+		if budget.Audits(history) {
 			checker.Audit(&writes, New(), chosen(history, nil))
 		}
 	}

@@ -42,8 +42,12 @@ func KV(keys int) ServiceOf[KVOp, string] {
 		Parse:    parseKV,
 		Plainer:  plainerKV,
 		ReadOnly: func(op KVOp) bool { return !op.Put },
-		Judge: func(history []sim.Op, _ checker.Budget) []checker.Report {
-			return []checker.Report{checker.JudgeRegisters(history, accessOfKV)}
+		Judge: func(history []sim.Op, budget checker.Budget) []checker.Report {
+			r := checker.JudgeRegisters(history, accessOfKV)
+			if budget.Audits(history) {
+				checker.AuditRegisters(&r, history, accessOfKV)
+			}
+			return []checker.Report{r}
 		},
 	}
 }

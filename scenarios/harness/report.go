@@ -71,6 +71,8 @@ type Report struct {
 
 	// Judgements has the result of each check on the finished run. It is empty if a violation ended the run.
 	Judgements []Judgement
+	// Audits counts the history of the run if it is linearizable, and Options.Audit is set.
+	Audits Audits
 	// NotJudged is set if the run finished with successful operations, and the system has no judge for their answers.
 	NotJudged bool
 	// Leaderless is set if no server that was running at the end implements [sim.Leader].
@@ -222,6 +224,8 @@ type ReportJSON struct {
 	NotJudged bool `json:"not_judged,omitempty"`
 	// Obligations is Report.Obligations.
 	Obligations []checker.Obligations `json:"obligations,omitempty"`
+	// Audits is Report.Audits.
+	Audits Audits `json:"porcupine,omitzero"`
 }
 
 // OutcomesJSON has the number of operations with each outcome.
@@ -250,7 +254,7 @@ func (r *Report) JSON() *ReportJSON {
 		Violations: []ViolationJSON{}, Digest: r.Digest.String(), Events: r.Events,
 		Delivered: r.Delivered, Dropped: r.Dropped, VirtualS: r.Virtual.Seconds(),
 		Marks: map[string]int{}, Schedule: r.Schedule.String(), SeedText: strconv.FormatUint(r.Seed, 10),
-		Obligations: r.Obligations,
+		Obligations: r.Obligations, Audits: r.Audits,
 	}
 	j.NotJudged = r.NotJudged
 	j.Operations.OK, j.Operations.Failed, j.Operations.Unknown = r.Outcomes()

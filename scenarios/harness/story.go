@@ -139,13 +139,13 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	passed := 0
 	for _, j := range r.Judgements {
 		switch valid := j.Verdict == checker.Valid; {
-		case valid && short && !strings.HasPrefix(j.Check, "lineariz"):
-		case valid && r.Brief && !strings.HasPrefix(j.Check, "lineariz"):
+		case valid && short && !j.isOfLinearizability():
+		case valid && r.Brief && !j.isOfLinearizability():
 			passed++
 		case r.Brief && j.Verdict == checker.Invalid && j.Explanation != "": // the opening has the reason
 			fmt.Fprintf(b, "  %-*s %s:\n%s", width, j.Name, j.Verdict, Indent(j.Explanation))
 		default:
-			fmt.Fprintf(b, "  %-*s %s: %s\n", width, j.Name, j.Verdict, j.Reason)
+			fmt.Fprintf(b, "  %-*s %s: %s%s\n", width, j.Name, j.Verdict, j.Reason, r.auditRemark(&j))
 			if !valid && j.Explanation != "" {
 				b.WriteString(Indent(j.Explanation))
 			}

@@ -126,7 +126,7 @@ func (g *guard) keep(ctx context.Context, c *checked, f *failure, shrinks bool) 
 	}
 	if f.Case == "" && c.File == "" && f.Status != stale {
 		inflight.Do(inflight.Run{Scenario: c.Scenario, Seed: f.Seed, Violation: f.ID}, func() {
-			f.Report = g.shows(g.table.Must(c.Scenario).Run(f.Seed, scenarios.Options{})).Failure()
+			f.Report = g.shows(g.table.Must(c.Scenario).Run(f.Seed, scenarios.Options{Audit: true})).Failure()
 		})
 	}
 }

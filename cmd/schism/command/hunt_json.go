@@ -5,6 +5,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 )
 
 // huntJSON is the JSON object that hunt --json prints.
@@ -38,6 +39,8 @@ type huntJSON struct {
 	Slow        []scenarios.ObligationTally `json:"slow"`
 	// Best holds the shortest run of each violation.
 	Best []scenarios.FindingGroup `json:"best"`
+	// Audits counts the histories that porcupine has confirmed.
+	Audits harness.Audits `json:"porcupine,omitzero"`
 	// End is the reason for which the hunt has ended.
 	End string `json:"end"`
 	// Result is the JSON form of the result. New lists belong there, and need no field of their own.
@@ -54,7 +57,7 @@ func huntObject(r *scenarios.HuntReport, result *scenarios.Result) *huntJSON {
 		}
 	}
 	return &huntJSON{
-		Operations: r.Operations, Activity: r.Activity, Code: r.Code, Vacuous: vacuous,
+		Operations: r.Operations, Activity: r.Activity, Audits: r.Audits, Code: r.Code, Vacuous: vacuous,
 		Runs: r.Runs, Violations: r.Violations, MutantsFound: r.Mutants, Unknown: r.Unknown,
 		Events: r.Events, VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
 		Verdict: result.VerdictWord(), Interrupted: r.Interrupted, End: result.End.String(), First: r.First(),

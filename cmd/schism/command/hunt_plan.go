@@ -43,7 +43,7 @@ func expectedTime(ctx context.Context, chosen []*scenarios.Scenario, o *scenario
 	made := 0
 	for made < samples && time.Since(start) < sampleTime && ctx.Err() == nil {
 		s, seed := chosen[made*len(chosen)/samples], o.Seeds.First
-		inflight.Do(inflight.Run{Scenario: s.Name, Seed: seed}, func() { s.Run(seed, scenarios.Options{}) })
+		inflight.Do(inflight.Run{Scenario: s.Name, Seed: seed}, func() { s.Run(seed, scenarios.Options{Audit: true}) })
 		made++
 	}
 	runs := 0.0

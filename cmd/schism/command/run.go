@@ -96,7 +96,7 @@ type display struct {
 func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) (*scenarios.Report, error)) (
 	*scenarios.Report, error) {
 
-	o := scenarios.Options{Story: true, Outside: d.past}
+	o := scenarios.Options{Story: true, Audit: true, Outside: d.past}
 	finish, err := openTrace(&o, c.OutOrStdout(), d)
 	if err != nil {
 		return nil, err

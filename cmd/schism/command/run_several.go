@@ -33,7 +33,7 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 	verdict := checker.Valid
 	var outlines []string
 	for _, s := range chosen {
-		report := s.Run(seed, scenarios.Options{Story: true})
+		report := s.Run(seed, scenarios.Options{Story: true, Audit: true})
 		if !s.Found(report) {
 			verdict = verdict.And(report.Verdict)
 		}

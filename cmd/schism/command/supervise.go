@@ -50,7 +50,7 @@ func (p *program) work(interrupted <-chan struct{}, args []string, stdout, stder
 func (p *program) repeatAlone(ctx context.Context, r inflight.Run) {
 	inflight.Do(r, func() {
 		if r.File == "" {
-			p.table.Must(r.Scenario).Run(r.Seed, scenarios.Options{})
+			p.table.Must(r.Scenario).Run(r.Seed, scenarios.Options{Audit: true})
 		} else if c, err := p.table.ReadCase(r.File); err == nil {
 			_, _ = (&scenarios.CorpusCase{File: r.File, Case: c}).Check(ctx, false)
 		}

@@ -40,7 +40,7 @@ type junitSuite struct {
 	Time       string          `xml:"time,attr"`
 	Properties []junitProperty `xml:"properties>property"`
 	Cases      []junitCase     `xml:"testcase"`
-	// Notes has the remarks, the guarantees, the notices and the gaps of the hunt.
+	// Notes has the figures, the remarks, the guarantees, the notices and the gaps of the hunt.
 	Notes string `xml:"system-out,omitempty"`
 }
 
@@ -80,7 +80,8 @@ func (r *Result) JUnit() string {
 	}
 	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(r.Wall.Seconds()), Properties: []junitProperty{
 		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.VerdictWord()}, {"end", r.End.String()},
-		{"summary", r.Sentence()}}, Notes: printable.Text(lines("", r.remarks()) + r.Notes() + r.Gaps())}
+		{"summary", r.Sentence()}}}
+	s.Notes = printable.Text(lines("", r.Figures) + lines("", r.remarks()) + r.Notes() + r.Gaps())
 	for _, check := range r.Checks {
 		c := junitCaseOf(check)
 		if check.File == "" {

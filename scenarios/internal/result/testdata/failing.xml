@@ -100,7 +100,8 @@ violation panic:store.(*Log).Append
 runs 0
 </system-out>
     </testcase>
-    <system-out>stopped by the time limit
+    <system-out>950 of 1000 operations succeeded (95.0 %)
+stopped by the time limit
 what held:
   faults        strongest level  oldest lost write
   none          linearizable     
