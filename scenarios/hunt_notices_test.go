@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"schism/nemesis"
+	"schism/sim"
 )
 
 // mergedReport returns the report on summaries of the scenarios store/a and store/b that have passed through JSON, as
@@ -56,5 +60,108 @@ func TestHuntWithFewEmptyReadsAsksForMoreRuns(t *testing.T) {
 		if got := r.Tallies[0].NoVerdict; !strings.Contains(got, want) {
 			t.Errorf("%d reads: got %q, want %q in it", reads, got, want)
 		}
+	}
+}
+
+func TestWeakSpotsNeedAUserSystemWithoutAFinding(t *testing.T) {
+	starved := HuntSummary{Runs: 1, Operations: Operations{Called: leastCalls, Succeeded: 1}}
+	found := starved
+	found.Groups = summaryWith(1, newBug).Groups
+	for name, test := range map[string]struct {
+		s    *Scenario
+		sum  HuntSummary
+		want int
+	}{
+		"starved":        {&Scenario{Name: "a"}, starved, 1},
+		"built in":       {All[0], starved, 0},
+		"with a finding": {&Scenario{Name: "a"}, found, 0},
+		"few operations": {&Scenario{Name: "a"}, HuntSummary{Runs: 1,
+			Operations: Operations{Called: 9, Succeeded: 1}}, 0},
+		"healthy updates": {&Scenario{Name: "a"}, HuntSummary{Runs: 1, Operations: Operations{Called: 90, Succeeded: 90,
+			Updates: 90, UpdatesSucceeded: 90}}, 0},
+	} {
+		test.sum.Scenario = test.s.Name
+		if got := MergeHunts(Table{test.s}, []HuntSummary{test.sum}, MergeOptions{}).Notices; len(got) != test.want {
+			t.Errorf("%s: got the notices %q", name, got)
+		}
+	}
+}
+
+func TestOnlyWholeProgramsWithoutAnEditionGetItsNotice(t *testing.T) {
+	for _, test := range []struct {
+		isProgram     bool
+		edition, want int
+	}{{false, 0, 0}, {true, 0, 1}, {true, 2, 0}} {
+		var s Scenario
+		s.System.Protocol.Goroutines = test.isProgram
+		s.System.Edition = test.edition
+		if got := reportOn(s, summaryWith(1), MergeOptions{}).Notices; len(got) != test.want {
+			t.Errorf("%+v: got the notices %q", test, got)
+		}
+	}
+}
+
+func TestSometimesHoldsIfItHasInAnyRun(t *testing.T) {
+	sum := sometimesTally(nil).add(nil)
+	if sum != nil {
+		t.Errorf("runs without assertions have the tally %v", sum)
+	}
+	if sum = sum.add(sometimesTally{"a": true}).add(sometimesTally{"a": false}); !sum["a"] {
+		t.Errorf("got %v", sum)
+	}
+}
+
+func TestFaultsThatNeverFired(t *testing.T) {
+	const waiting = "faults that wait for the mark "
+	for _, test := range []struct {
+		// applied is the number of the first entries that were applied, at 5 s of a run of 10 s.
+		schedule     string
+		applied      int
+		isLeaderless bool
+		want         string
+	}{
+		{"10s crash n1", 0, false, ""},
+		{"11s crash n1", 0, false, "11s crash n1"},
+		{"11s restart n1", 0, false, ""},
+		{"0s after compacted crash n1", 0, false, waiting + "compacted"},
+		{"0s after compacted crash n1", 0, true, waiting + "compacted"},
+		{"0s after compacted crash n1", 1, false, ""},
+		{"0s after compacted before 4s crash n1", 1, false, waiting + "compacted"},
+		{"0s after compacted crash n1\n0s after compacted#2 crash n2", 1, false, "0s after compacted#2 crash n2"},
+		{"0s after few-copies crash n1", 0, false, ""},
+		{"0s after leader-elected crash n1", 0, false, waiting + "leader-elected"},
+		{"0s after leader-elected crash n1", 0, true, ""},
+		{"0s after leader-stepped-down crash n1", 0, true, ""},
+		{"0s when reign-raised crash n1", 0, true, ""},
+	} {
+		schedule, err := nemesis.ParseSchedule(test.schedule)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := &Report{Schedule: schedule, Leaderless: test.isLeaderless,
+			Result: &sim.Result{End: sim.Time(10 * time.Second)}}
+		for _, e := range schedule[:test.applied] {
+			r.Applied = append(r.Applied, sim.AppliedFault{At: sim.Time(5 * time.Second), When: e.When})
+		}
+		var tally firingTally
+		for range enoughPlanned {
+			if never := tally.neverFired(); len(never) > 0 {
+				t.Errorf("%+v: after %d runs already: %q", test, tally.Runs, never)
+			}
+			tally.add(firingOf(r))
+		}
+		if got := strings.Join(tally.neverFired(), ", "); got != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}
+
+func TestConditionHasFiredIfItHasInAnyRun(t *testing.T) {
+	var tally firingTally
+	for _, fired := range []bool{true, false} {
+		tally.add(firingTally{Runs: 1, Conditions: []conditionTally{{Planned: enoughPlanned, Fired: fired}}})
+	}
+	if never := tally.neverFired(); len(never) > 0 {
+		t.Errorf("got %q", never)
 	}
 }

@@ -14,7 +14,9 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/ending"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/result"
 	"schism/sim"
 )
 
@@ -126,5 +128,147 @@ func TestHuntAllMakesTheTrialRun(t *testing.T) {
 	}
 	if _, wasWarned := warned.LoadAndDelete("a warning of the good trial"); !wasWarned || warnings.Len() == 0 {
 		t.Errorf("the warnings are %q", warnings.String())
+	}
+}
+
+// unjudgeable returns a scenario none of whose runs has a verdict.
+func unjudgeable() *Scenario {
+	s := dice("unknown", 2)
+	s.System.Judge = func([]sim.Op, checker.Budget) []checker.Report {
+		return []checker.Report{checker.NotTold("zero", "no answer")}
+	}
+	return s
+}
+
+func TestWhichRunsEndAHunt(t *testing.T) {
+	failing := func(finds string, isKnown bool) *Scenario {
+		s := dice("always", 1)
+		s.Finds = strings.Fields(finds)
+		if isKnown {
+			s.Known = []KnownFinding{{ID: "zero", Reason: "open"}}
+		}
+		return s
+	}
+	for name, test := range map[string]struct {
+		s    *Scenario
+		o    HuntOptions
+		want string // the runs, the violations, the mutants, the known runs and the end
+	}{
+		"valid":             {dice("never", 1<<30), HuntOptions{}, "3 0 0 0 complete"},
+		"unknown":           {unjudgeable(), HuntOptions{}, "3 0 0 0 complete"},
+		"new":               {failing("", false), HuntOptions{}, "1 1 0 0 failure"},
+		"keep going":        {failing("", false), HuntOptions{KeepGoing: true}, "3 3 0 0 complete"},
+		"known":             {failing("", true), HuntOptions{}, "3 0 0 3 complete"},
+		"unexpected mutant": {failing("zero", false), HuntOptions{}, "1 1 0 0 failure"},
+		"another bug":       {failing("one", false), HuntOptions{ExpectMutants: true}, "1 1 0 0 failure"},
+		"known mutant":      {failing("zero", true), HuntOptions{ExpectMutants: true}, "1 0 1 0 complete"},
+	} {
+		test.o.Seeds = Seeds{First: 1, Last: 3}
+		test.o.Workers = 1
+		r := HuntAll(t.Context(), Table{test.s}, test.o)
+		if got := fmt.Sprint(r.Runs, r.Violations, r.Mutants, r.Known, r.End); got != test.want {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
+		if len(r.Samples) != r.Violations+r.Unknown {
+			t.Errorf("%s: %d samples", name, len(r.Samples))
+		}
+	}
+}
+
+func TestOnlyACancellationThatLeavesOutRunsIsAnInterrupt(t *testing.T) {
+	all := Table{dice("never", 1<<30)}
+	for last, want := range map[uint64]ending.Reason{1: ending.Complete, 2: ending.Interrupt} {
+		ctx, cancel := context.WithCancel(t.Context())
+		o := HuntOptions{Seeds: Seeds{First: 1, Last: last}, Workers: 1}
+		o.Progress = func(int, int, *HuntReport) { cancel() }
+		if r := HuntAll(ctx, all, o); r.End != want {
+			t.Errorf("with %d seeds: got %v, want %v", last, r.End, want)
+		}
+		cancel()
+	}
+	ctx, cancel := context.WithDeadline(t.Context(), time.Unix(0, 0))
+	defer cancel()
+	if r := HuntAll(ctx, all, HuntOptions{Seeds: Seeds{First: 1, Last: 2}, Workers: 1}); r.End != ending.TimeLimit {
+		t.Errorf("after a deadline: got %v", r.End)
+	}
+}
+
+func TestFailedTrialBlamesOnlyItsScenario(t *testing.T) {
+	fails := func(*Scenario) ([]string, error) { return nil, errors.New("wrong port") }
+	good, bad, mutant := dice("good", 1), dice("bad", 1), dice("mutant", 1)
+	good.Want = []string{"mark"}
+	bad.System.Trial = fails
+	mutant.System.Trial = fails
+	mutant.Finds = []string{"zero"}
+	o := HuntOptions{Seeds: Seeds{First: 1, Last: 3}, CodeCoverage: true}
+	r := HuntAll(t.Context(), Table{good, mutant, bad}, o)
+	if r.Tallies[0].Vacuous() || r.Tallies[1].Vacuous() || len(r.Unreached) > 0 || r.End != ending.Failure {
+		t.Errorf("%+v", r)
+	}
+	if code := r.Result(ResultOptions{}).ExitCode(); code != 1 {
+		t.Errorf("exit code %d", code)
+	}
+	if r := HuntAll(t.Context(), Table{good}, o); len(r.Unreached) > 0 {
+		t.Errorf("a hunt that a violation has ended misses %q", r.Unreached)
+	}
+}
+
+func TestShardsDivideAllButExpectedMutants(t *testing.T) {
+	mutant := dice("mutant", 1<<30)
+	mutant.Finds = []string{"zero"}
+	for _, test := range []struct {
+		o    HuntOptions
+		want string
+	}{
+		{HuntOptions{Seeds: Seeds{First: 1, Last: 4}, Shard: Shard{Index: 2, Of: 2}}, "[plain 2 mutant 2]"},
+		{HuntOptions{Seeds: Seeds{First: 1, Last: 4}, Shard: Shard{Index: 2, Of: 2}, ExpectMutants: true}, "[plain 2]"},
+		{HuntOptions{Seeds: Seeds{First: 2, Last: 1}}, "[plain 0 mutant 0]"},
+	} {
+		var got []any
+		for _, tally := range HuntAll(t.Context(), Table{dice("plain", 1<<30), mutant}, test.o).Tallies {
+			got = append(got, tally.Scenario.Name, tally.Runs)
+		}
+		if fmt.Sprint(got) != test.want {
+			t.Errorf("%+v: got %v, want %s", test.o, got, test.want)
+		}
+	}
+}
+
+func TestEntriesDependOnWhetherTheTimeIsShared(t *testing.T) {
+	program := &Scenario{}
+	program.System.Protocol.Goroutines = true
+	for _, test := range []struct {
+		s    *Scenario
+		o    HuntOptions
+		want string
+	}{
+		{program, HuntOptions{}, "[true true true]"},
+		{program, HuntOptions{NoRepeat: true}, "[false false false]"},
+		{program, HuntOptions{ShareTime: true}, "[false true true]"},
+		{&Scenario{}, HuntOptions{ShareTime: true}, "[true true true]"},
+	} {
+		if got := fmt.Sprint(test.o.repeatsFirst(Table{test.s, test.s, test.s})); got != test.want {
+			t.Errorf("%+v: the first runs that are repeated are %s, want %s", test.o, got, test.want)
+		}
+	}
+	single := Table(Usual("single", System{Service: KV(1), Sizes: []int{1},
+		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return thrower("") }}))
+	all := Table{single.Must("single/calm"), single.Must("single/one-way")}
+	for sharesTime, want := range map[bool]int{false: 0, true: 1} {
+		o := HuntOptions{ShareTime: sharesTime}
+		if e := o.entries(all); e[0].MaxRuns != 0 || e[1].MaxRuns != want {
+			t.Errorf("ShareTime %t: the bounds on the runs are %d and %d", sharesTime, e[0].MaxRuns, e[1].MaxRuns)
+		}
+	}
+}
+
+func TestLaterSamplesNeedOtherFaults(t *testing.T) {
+	totals := huntTotals{sampled: make(map[Finding][]result.Faults)}
+	for range firstSamples + 5 {
+		totals.addSample(sample{newBug, 0})
+	}
+	totals.addSample(sample{newBug, 1})
+	if len(totals.samples) != firstSamples+1 {
+		t.Errorf("%d samples, want %d", len(totals.samples), firstSamples+1)
 	}
 }

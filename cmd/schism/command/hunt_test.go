@@ -1,6 +1,8 @@
 package command
 
 import (
+	"context"
+	"io"
 	"strings"
 	"testing"
 
@@ -36,6 +38,74 @@ func TestMissedObligationsAreExplained(t *testing.T) {
 		out := schism.resultOf(&scenarios.HuntReport{Tallies: []scenarios.Tally{tally}}, "hunt", huntOutput{}).Text()
 		if strings.Count(out, "fails a hunt only if") != missed {
 			t.Errorf("with %d missed: got\n%s", missed, out)
+		}
+	}
+}
+
+func TestHuntPrintsOnlyWhatItsFlagsAskFor(t *testing.T) {
+	outcome := "valid"
+	p := newProgram(scenarios.Table{dictated("a", &outcome), dictated("b", &outcome)}, "mine")
+	for args, want := range map[string]string{
+		"a --seeds 1":               "",
+		"a --seeds 2-3":             "",
+		"a --seeds 2":               "only the seed",
+		"all --seeds 1":             "plan:",
+		"all --seeds 1 --json":      "",
+		"all --seeds 1 --shard 1/1": "",
+	} {
+		out := string(outputOf(t.Context(), p, "hunt "+args))
+		for _, text := range []string{"only the seed", "plan:"} {
+			if strings.Contains(out, text) != (text == want) {
+				t.Errorf("%s: got\n%s", args, out)
+			}
+		}
+	}
+}
+
+// failsOnce is a writer whose first write fails.
+type failsOnce struct{ hasFailed bool }
+
+func (w *failsOnce) Write(p []byte) (int, error) {
+	if w.hasFailed {
+		return len(p), nil
+	}
+	w.hasFailed = true
+	return 0, io.ErrShortWrite
+}
+
+func TestTablesFollowOnlyAResultThatWasWritten(t *testing.T) {
+	r := &scenarios.HuntReport{Coverage: new(scenarios.Coverage)}
+	result := new(scenarios.Result)
+	if err := (huntOutput{margins: true}).write(new(failsOnce), r, result, nil); err == nil {
+		t.Error("the error of the first write is lost")
+	}
+	var out strings.Builder
+	if err := (huntOutput{}).write(&out, new(scenarios.HuntReport), result, nil); err != nil ||
+		out.String() != result.Summary() {
+		t.Errorf("without flags: %v:\n%s", err, &out)
+	}
+}
+
+func TestHuntSavesOnlyRunsWithAViolation(t *testing.T) {
+	for _, test := range []struct {
+		ctx     context.Context
+		status  scenarios.ResultStatus
+		hasSeed bool
+		want    bool
+	}{
+		{t.Context(), failed, true, true},
+		{t.Context(), failed, false, false},
+		{t.Context(), unknown, true, false},
+		{cancelled(), failed, true, false},
+	} {
+		outcome := "bug"
+		f := failureOfSeed("bug", "", "")
+		f.Status = test.status
+		f.HasSeed = test.hasSeed
+		result := &scenarios.Result{Checks: []*checked{{Scenario: "a", Runs: 1, Failures: []*failure{f}}}}
+		err := newProgram(scenarios.Table{dictated("a", &outcome)}, "mine").saveExamples(test.ctx, result, t.TempDir())
+		if err != nil || (f.Case != "") != test.want || len(result.Remarks) > 0 {
+			t.Errorf("%+v: %v:\n%s", test, err, result.Text())
 		}
 	}
 }

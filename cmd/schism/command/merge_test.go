@@ -80,6 +80,8 @@ func TestShardFromTheEnvironment(t *testing.T) {
 		"ID=3 MIN=1 MAX=3 COUNT=3":                "3/3",
 		"ID=5 MIN=1 MAX=7 COUNT=4 STEP=2":         "3/4",
 		"ID=2 MIN=1 MAX=7 COUNT=3 STEP=1":         "not evenly spaced",
+		"ID=2 MIN=1 MAX=7 COUNT=4 STEP=2":         "not evenly spaced",
+		"ID=3 MIN=1 MAX=7":                        "want a number in SLURM_ARRAY_TASK_COUNT",
 		"ID=2":                                    "want a number in SLURM_ARRAY_TASK_MIN",
 		"":                                        "neither",
 	} {

@@ -281,3 +281,104 @@ func TestOneSeedInFiftyIsRepeatedWhateverTheStep(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstRunIsRepeatedOnlyOnRequest(t *testing.T) {
+	h, _ := huntOf(1, Entry[Decision]{Subject: &fake{restless: true}})
+	h.Count = func(r *Result[Decision]) {
+		if r.Differs || Repeats("fake", r.Seed) {
+			t.Errorf("the seed %d was repeated", r.Seed)
+		}
+	}
+	h.Run(t.Context())
+}
+
+func TestOnlyTheContextInterrupts(t *testing.T) {
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	h, counted := huntOf(5, Entry[Decision]{Subject: &fake{}})
+	if o := h.Run(cancelled); !o.Interrupted || len(*counted) > 0 {
+		t.Errorf("a cancelled hunt has the outcome %+v after the runs %v", o, *counted)
+	}
+	h.Seeds.Count = 0
+	if o := h.Run(cancelled); o.Interrupted {
+		t.Error("a hunt without runs to leave out is interrupted")
+	}
+	// A failure in a hunt that shares its time leaves out runs that come earlier in the order.
+	failing := Entry[Decision]{Subject: &fake{decisions: map[uint64]Decision{2: EndHunt}}}
+	h, counted = huntOf(5, failing, Entry[Decision]{Subject: &fake{}})
+	h.SharesTime = true
+	s := newState(h)
+	for range 2 {
+		r := s.take(t.Context(), 0)
+		r.Value = failing.Subject.(*fake).decisions[r.Seed]
+		s.add(0, r)
+	}
+	if r := s.take(t.Context(), 0); r != nil {
+		t.Errorf("the run %+v follows the failure", r)
+	}
+	if o := s.finish(t.Context()); o.Interrupted || !o.Stopped {
+		t.Errorf("a failed hunt has the outcome %+v after the runs %v", o, *counted)
+	}
+}
+
+// TestWhichRunsCountAfterAFailure: two workers take the first runs, and the later one finishes before the earlier one
+// fails. Only a hunt that shares its time among several entries counts the later run.
+func TestWhichRunsCountAfterAFailure(t *testing.T) {
+	for _, test := range []struct {
+		entries    int
+		sharesTime bool
+		// early is the number of runs that are counted before the failure, and all the number in the end.
+		early, all int
+	}{{1, true, 0, 1}, {2, false, 0, 1}, {2, true, 1, 2}} {
+		h, counted := huntOf(3, slices.Repeat([]Entry[Decision]{{Subject: &fake{}}}, test.entries)...)
+		h.SharesTime = test.sharesTime
+		h.Workers = 2
+		s := newState(h)
+		first := s.take(t.Context(), 0)
+		s.add(1, s.take(t.Context(), 1))
+		early := len(*counted)
+		first.Value = EndHunt
+		s.add(0, first)
+		s.finish(t.Context())
+		if early != test.early || len(*counted) != test.all {
+			t.Errorf("%+v: %d runs are counted early, and in the end %v", test, early, *counted)
+		}
+	}
+}
+
+func TestRunsOfOneEntryCountInOrderIfTheTimeIsShared(t *testing.T) {
+	h, counted := huntOf(3, Entry[Decision]{Subject: &fake{}, Weight: 100}, Entry[Decision]{Subject: &fake{}})
+	h.SharesTime = true
+	h.Workers = 3
+	s := newState(h)
+	var runs []*Result[Decision]
+	for worker := range 3 {
+		runs = append(runs, s.take(t.Context(), worker))
+	}
+	s.add(1, runs[1])
+	s.add(0, runs[0])
+	if got := fmt.Sprint(*counted); got != "[{0 1} {0 2}]" {
+		t.Errorf("while the third run is in flight, the counted ones are %s", got)
+	}
+	s.add(2, runs[2])
+	h.Workers = 1
+	*counted = nil
+	h.Run(t.Context())
+	if len(*counted) != 6 {
+		t.Errorf("the whole hunt has the runs %v", *counted)
+	}
+}
+
+func TestJobsComeInRounds(t *testing.T) {
+	order := newJobOrder(3, 8, 16)
+	order.stopAt = 20
+	order.finish(2)
+	order.finish(2)
+	var got []int
+	for job, ok := order.next(); ok; job, ok = order.next() {
+		got = append(got, job)
+	}
+	if want := []int{0, 1, 3, 4, 6, 9, 7, 10, 12, 15, 18, 13, 16, 19}; !slices.Equal(got, want) || order.needed != 2 {
+		t.Errorf("got %v with %d entries left, want %v with 2", got, order.needed, want)
+	}
+}

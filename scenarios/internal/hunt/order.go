@@ -69,7 +69,7 @@ func (r *jobOrder) next() (job int, ok bool) {
 			continue
 		}
 		r.at = 0
-		if r.end == r.seeds || r.end*r.entries >= r.stopAt {
+		if r.end*r.entries >= r.stopAt { // that holds after the last round at the latest
 			return 0, false
 		}
 		r.end = min(r.seeds, r.end+min(r.end, r.widest))

@@ -124,6 +124,10 @@ func TestEveryFormatShowsTheLists(t *testing.T) {
 				t.Errorf("%s lacks %q", extension, want)
 			}
 		}
+		// The object of hunt --json has the figures as numbers.
+		if !strings.Contains(got, r.Figures[0]) && extension != ".log" && extension != ".json" {
+			t.Errorf("%s lacks the figures", extension)
+		}
 	}
 }
 

@@ -140,3 +140,26 @@ func TestEveryFormatSaysThatTheOwnScenariosDidNotRun(t *testing.T) {
 		t.Errorf("the exit code %d has the report\n%s", r.ExitCode(), junit)
 	}
 }
+
+func TestJUnitNamesOnlyRealShards(t *testing.T) {
+	for shard, want := range map[string]string{"": `"schism"`, "1/1": `"schism"`, "2/4": `"schism (shard 2/4)"`} {
+		if junit := (&Result{Shard: shard}).JUnit(); !strings.Contains(junit, "<testsuite name="+want) {
+			t.Errorf("shard %q: got\n%s", shard, junit)
+		}
+	}
+}
+
+func TestJUnitShowsTheFirstOfTheMostSevereFailures(t *testing.T) {
+	c := checkWith(Unknown)
+	c.Fail(Failure{Status: Failed, Kind: Kind{ID: "first"}})
+	c.Fail(Failure{Status: Failed, Kind: Kind{ID: "second"}})
+	if got := junitCaseOf(c).Failure; got.Type != "first" {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestRemovalIsZeroOnlyWithoutFaultsAndSettings(t *testing.T) {
+	if !(Removal{}).IsZero() || (Removal{Faults: crash}).IsZero() || (Removal{Settings: []string{"lag"}}).IsZero() {
+		t.Error("IsZero is wrong")
+	}
+}

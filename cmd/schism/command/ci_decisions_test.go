@@ -1,0 +1,426 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/inflight"
+	"schism/sim"
+)
+
+// These tests cover the decisions of ci with a scenario of two operations, whose result the test dictates.
+
+// dictated returns the scenario of that name. *outcome is the result of its runs: "valid", "unknown", or the ID of a
+// violation, which a subkind may follow.
+func dictated(name string, outcome *string) *scenarios.Scenario {
+	s := unjudged(name, constant{})
+	s.System.Judge = func([]sim.Op, checker.Budget) []checker.Report {
+		id, subkind, _ := strings.Cut(*outcome, " ")
+		r := checker.Passed(id, 1)
+		switch id {
+		case "valid":
+		case "unknown":
+			r.Verdict = checker.Unknown
+		default:
+			r.Verdict = checker.Invalid
+			r.Subkind = subkind
+		}
+		return []checker.Report{r}
+	}
+	s.System.Cost = 100 // so a regression case has few variants
+	return scenarios.Hosting(*s, s.System)
+}
+
+// guardFor returns a run of ci with three seeds and without a corpus, for a table of the given scenarios.
+func guardFor(t *testing.T, table ...*scenarios.Scenario) *guard {
+	t.Helper()
+	g, err := newProgram(table, "mine").newGuard([]string{"all"}, ciOptions{commit: testCommit, perScenario: 3,
+		shardText: "1/1", memoryText: "8GiB", artifacts: t.TempDir(), workers: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return g
+}
+
+// cancelled returns a context that has ended.
+func cancelled() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}
+
+// savedAs returns a case of s that was saved with each of the outcomes in turn. So "bug valid" is a regression case.
+func savedAs(t *testing.T, s *scenarios.Scenario, outcome *string, outcomes string) *scenarios.Case {
+	t.Helper()
+	c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+	for _, *outcome = range strings.Fields(outcomes) {
+		if err := c.Settle(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return c
+}
+
+func TestFlagsOfCIAndHuntAreChecked(t *testing.T) {
+	t.Chdir(t.TempDir())
+	outcome := "valid"
+	table := scenarios.Table{dictated("a", &outcome), dictated("b", &outcome)}
+	const ci = "ci a --commit 000000000001 "
+	for line, want := range map[string]string{
+		ci + "--seeds-per-scenario 1 --workers -1":      "must not be negative",
+		ci + "--seeds-per-scenario 1 --time -1s":        "must not be negative",
+		ci + "--seeds-per-scenario -1 --time 1ns":       "must not be negative",
+		ci + "--seeds-per-scenario 1 --shrink-time -1s": "must not be negative",
+		ci + "--time 0": "nothing else ends the run",
+		ci + "--seeds-per-scenario 1 --shard 1/2":            "each of the 2 shards needs a seed",
+		ci + "--time 1ns --shard 1/2":                        "shard 1/2, for 1ns\n",
+		ci + "--seeds-per-scenario 1":                        "of each scenario\n",
+		ci + "--seeds-per-scenario 1 --time 0":               "of each scenario\n",
+		ci + "--seeds-per-scenario 1 --time 1h":              "of each scenario, for 1h\n",
+		ci + "--corpus nowhere":                              "is not a directory",
+		ci + "--seeds-per-scenario 1 --corpus " + os.DevNull: "is not a directory",
+		"hunt a --seeds 1 --workers -1":                      "must not be negative",
+		"hunt a --seeds 1 --time -1s":                        "must not be negative",
+		"hunt a --seeds 1-2 --require-marks":                 ": valid\n",
+		"hunt a --seeds 1-2 --shard 1/2":                     ": valid\n",
+		"hunt a --shard 1/2 --require-marks":                 "give --require-marks to merge",
+	} {
+		var out strings.Builder
+		Run(table, strings.Fields(line), &out, &out)
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%s: want %q in\n%s", line, want, &out)
+		}
+	}
+}
+
+func TestTimeBoundsCIUnlessOnlyTheSeedsAreGiven(t *testing.T) {
+	c := schism.newCI()
+	o := ciOptions{workers: 1}
+	o.complete(c)
+	if !o.bounded {
+		t.Error("the default time does not bound a run without a number of seeds")
+	}
+}
+
+func TestStatusOfASavedCase(t *testing.T) {
+	for _, test := range []struct {
+		saved, now, finds string
+		hasChanged        bool
+		want              scenarios.ResultStatus
+		text              string
+	}{
+		{saved: "valid", now: "valid", want: passed},
+		{saved: "valid", now: "valid", hasChanged: true, want: stale, text: "its run has changed"},
+		{saved: "valid", now: "bug", want: failed, text: "mismatch"},
+		{saved: "valid", now: "unknown", want: unknown},
+		{saved: "bug", now: "bug", want: open, text: "not fixed"},
+		{saved: "bug", now: "bug", finds: "bug", want: passed},
+		{saved: "bug", now: "bug", hasChanged: true, want: stale, text: "its run has changed"},
+		{saved: "bug", now: "other", want: failed},
+		{saved: "bug", now: "valid", want: stale, text: "no longer fails"},
+		{saved: "bug", now: "valid", finds: "bug", want: stale, text: "its run has changed"},
+		{saved: "bug valid", now: "valid", want: passed},
+		{saved: "bug valid", now: "bug", want: failed, text: "regression"},
+		{saved: "bug valid", now: "valid", hasChanged: true, want: stale, text: "mismatch"},
+	} {
+		var outcome string
+		s := dictated("a", &outcome)
+		s.Finds = strings.Fields(test.finds)
+		kept := savedAs(t, s, &outcome, test.saved)
+		if test.hasChanged {
+			kept.Digest++
+		}
+		outcome = test.now
+		g := guardFor(t, s)
+		g.strict = true
+		c := &checked{File: "a.txtar", Scenario: s.Name}
+		g.Checks = append(g.Checks, c)
+		g.compare(t.Context(), c, scenarios.CorpusCase{File: c.File, Case: kept}, "again")
+		if text := g.Text(); c.Status() != test.want || !strings.Contains(text, test.text) {
+			t.Errorf("%+v: got %v:\n%s", test, c.Status(), text)
+		}
+	}
+}
+
+func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
+	var outcome string
+	s := dictated("a", &outcome)
+	unplayable := savedAs(t, s, &outcome, "valid")
+	unplayable.Schedule = scenarios.Scripted("1s crash n9")(nil, nil, nil)
+	for _, test := range []struct {
+		ctx  context.Context
+		kept *scenarios.Case
+		want scenarios.ResultStatus
+	}{
+		{cancelled(), savedAs(t, s, &outcome, "bug valid"), unfinished},
+		{cancelled(), savedAs(t, s, &outcome, "valid"), passed},
+		{t.Context(), unplayable, stale},
+	} {
+		c := new(checked)
+		guardFor(t, s).compare(test.ctx, c, scenarios.CorpusCase{Case: test.kept}, "")
+		if c.Status() != test.want {
+			t.Errorf("got %v, want %v", c.Status(), test.want)
+		}
+	}
+	for ctx, want := range map[context.Context]scenarios.ResultStatus{t.Context(): stale, cancelled(): unfinished} {
+		g := guardFor(t, s)
+		g.corpus = t.TempDir()
+		writeFile(t, filepath.Join(g.corpus, "unreadable.txtar"), nil)
+		if err := g.readCorpus(); err != nil {
+			t.Fatal(err)
+		}
+		g.replayCorpus(ctx)
+		if g.Checks[0].Status() != want {
+			t.Errorf("an unreadable case is %v, want %v", g.Checks[0].Status(), want)
+		}
+	}
+}
+
+// writeFile writes a file, and creates its folder.
+func writeFile(t *testing.T, name string, data []byte) {
+	t.Helper()
+	if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o777), os.WriteFile(name, data, 0o666)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestScenarioThatHasHadTooFewRuns(t *testing.T) {
+	plain := &scenarios.Scenario{}
+	mutant := &scenarios.Scenario{Finds: []string{"bug"}}
+	for _, test := range []struct {
+		s                                    *scenarios.Scenario
+		runs                                 int
+		isSeedless, isPending, isInterrupted bool
+		want                                 scenarios.ResultStatus
+	}{
+		{s: plain, runs: 3, want: passed},
+		{s: plain, runs: 3, isInterrupted: true, want: passed},
+		{s: plain, runs: 0, want: unfinished},
+		{s: plain, runs: 2, want: unknown},
+		{s: plain, runs: 2, isInterrupted: true, want: unfinished},
+		{s: plain, runs: 2, isSeedless: true, want: passed},
+		{s: mutant, runs: 2, want: passed},
+		{s: mutant, runs: 2, isPending: true, want: unknown},
+		{s: mutant, runs: 2, isPending: true, isInterrupted: true, want: unfinished},
+	} {
+		g := &guard{program: schism, seeds: scenarios.Seeds{First: 1, Last: 3}, seedless: test.isSeedless}
+		ctx := t.Context()
+		if test.isInterrupted {
+			ctx = cancelled()
+		}
+		c := &checked{Runs: test.runs}
+		g.finish(ctx, c, test.s, test.isPending)
+		if c.Status() != test.want {
+			t.Errorf("%+v: got %v", test, c.Status())
+		}
+	}
+}
+
+func TestOnlyPendingMutantsWithFewRunsAreHuntedFurther(t *testing.T) {
+	outcome := "valid"
+	a, b, c := dictated("a", &outcome), dictated("b", &outcome), dictated("c", &outcome)
+	report := &scenarios.HuntReport{Pending: []string{"b", "c"}, Tallies: []scenarios.Tally{{Scenario: a},
+		{Scenario: b, Runs: scenarios.MutantRuns}, {Scenario: c, Runs: scenarios.MutantRuns - 2}}}
+	if further := guardFor(t, a, b, c).huntMutants(t.Context(), report); len(further) != 1 || further[0].Runs != 2 {
+		t.Errorf("got %+v", further)
+	}
+}
+
+// failureOfSeed returns a failure of the run with the seed 1.
+func failureOfSeed(id, subkind, place string) *failure {
+	f := &failure{Status: failed, Runs: 1, HasSeed: true}
+	f.ID = id
+	f.Subkind = subkind
+	f.Place = place
+	f.Seed = 1
+	return f
+}
+
+func TestChangedRunMustFailAsBefore(t *testing.T) {
+	lost := failureOfSeed("bug", "lost", "")
+	for _, test := range []struct {
+		now  string
+		f    *failure
+		want bool
+	}{
+		{"bug lost", lost, true},
+		{"valid", failureOfSeed(scenarios.Clean, "", ""), false},
+		{"other lost", lost, false},
+		{"bug order", lost, false},
+		{"bug lost", failureOfSeed("bug", "lost", "main.go:7"), false},
+		{"known", failureOfSeed("known", "", ""), false},
+	} {
+		s := dictated("a", &test.now)
+		s.Known = []scenarios.KnownFinding{{ID: "known", Reason: "open"}}
+		g := guardFor(t, s)
+		g.shrink = time.Hour
+		if got := g.newStillFails(t.Context())(&checked{Scenario: "a"}, test.f); got != test.want {
+			t.Errorf("%s after %v: got %t", test.now, test.f.Kind, got)
+		}
+	}
+}
+
+func TestChangedRunsHaveABudget(t *testing.T) {
+	outcome := "bug"
+	s := dictated("a", &outcome)
+	c, f := &checked{Scenario: "a"}, failureOfSeed("bug", "", "")
+	g := guardFor(t, s)
+	if g.newStillFails(t.Context())(c, f) {
+		t.Error("a run was made without any time for shrinking")
+	}
+	g.shrink = time.Hour
+	if g.newStillFails(cancelled())(c, f) {
+		t.Error("a run was made after an interrupt")
+	}
+	stillFails := g.newStillFails(t.Context())
+	for range scenarios.ShrinkBudget(s).Runs / 5 {
+		stillFails(c, f)
+	}
+	if stillFails(c, f) {
+		t.Error("a run was made beyond the budget")
+	}
+}
+
+func TestWhichFailuresAreShrunkAndSaved(t *testing.T) {
+	for _, test := range []struct {
+		shrink       time.Duration
+		ctx          context.Context
+		before, want int
+	}{
+		{time.Hour, t.Context(), 0, 1},
+		{time.Hour, t.Context(), maxShrunk, maxShrunk},
+		{time.Hour, cancelled(), 0, 0},
+		{0, t.Context(), 0, 0},
+	} {
+		outcome := "bug"
+		g := guardFor(t, dictated("a", &outcome))
+		g.shrink = test.shrink
+		g.shrunk = test.before
+		ofRun, ofScenario := failureOfSeed("bug", "", ""), newFailure(failed, "slow", "", "")
+		g.Checks = []*checked{{Scenario: "a", Runs: 1, Failures: []*failure{ofRun, &ofScenario}}}
+		g.saveFailures(test.ctx)
+		if g.shrunk != test.want || ofScenario.Status != failed || ofScenario.Text+ofScenario.Report != "" {
+			t.Errorf("%+v: %d failures are shrunk:\n%s", test, g.shrunk, g.Text())
+		}
+		cases, _ := scenarios.CaseFiles(g.artifacts)
+		isShrunk := g.shrunk > test.before
+		if len(cases) != 1 || !g.hasArtifacts() || (ofRun.Shrunk != nil) != isShrunk ||
+			!strings.Contains(ofRun.Report, "\ntimeline ") {
+			t.Errorf("%+v: the cases are %q:\n%s", test, cases, g.Text())
+		}
+	}
+}
+
+func TestFailureWithoutACaseGetsAReportOnlyOfARunThatRepeats(t *testing.T) {
+	for _, test := range []struct {
+		now, file    string
+		status, want scenarios.ResultStatus
+		hasReport    bool
+	}{
+		{"unknown", "", unknown, unknown, true},
+		{"unknown", "a.txtar", unknown, unknown, false},
+		{"valid", "", failed, stale, false},
+	} {
+		g := guardFor(t, dictated("a", &test.now))
+		f := failureOfSeed("bug", "", "")
+		f.Status = test.status
+		g.keep(t.Context(), &checked{Scenario: "a", File: test.file}, f, false)
+		if f.Status != test.want || (f.Report != "") != test.hasReport {
+			t.Errorf("%+v: got %+v", test, f)
+		}
+	}
+}
+
+func TestPageOfAnEarlierRunIsReplaced(t *testing.T) {
+	g := guardFor(t, mine...)
+	if g.hasArtifacts() {
+		t.Error("a run without failures needs a page")
+	}
+	if err := scenarios.SaveIndex(&g.Result, g.artifacts); err != nil || !g.hasArtifacts() {
+		t.Errorf("the earlier page would stay: %v", err)
+	}
+}
+
+func TestWhichCasesCountAsUnread(t *testing.T) {
+	var outcome string
+	a, other := dictated("a", &outcome), dictated("other", &outcome)
+	texts := map[string][]byte{"other": savedAs(t, other, &outcome, "valid").Text(), "damaged": nil}
+	for _, outcomes := range []string{"valid", "bug", "bug valid"} {
+		texts[outcomes] = savedAs(t, a, &outcome, outcomes).Text()
+	}
+	for _, test := range []struct {
+		dir, saved, corpus string
+		want               int
+	}{
+		{"x/cases", "bug", "", 1},
+		{"testdata/x", "bug", "", 1},
+		{"x", "bug", "", 0},
+		{"x", "valid", "", 1},
+		{".", "valid", "", 0},
+		{".", "bug valid", "", 1},
+		{"x", "other", "", 0},
+		{"x", "damaged", "", 0},
+		{"x", "valid", "x", 0},
+		{"x", "valid", "y", 1},
+		{"_x", "valid", "", 0},
+		{"artifacts", "valid", "", 0},
+	} {
+		t.Chdir(t.TempDir())
+		writeFile(t, filepath.Join(test.dir, "a.txtar"), texts[test.saved])
+		writeFile(t, ".a-hidden-file", nil) // it must not end the search of its folder
+		g := &guard{program: newProgram(scenarios.Table{a, other}, "mine"), chosen: scenarios.Table{a},
+			ciOptions: ciOptions{searchCases: true, corpus: test.corpus, artifacts: "artifacts"}}
+		g.findUnread()
+		if len(g.Checks) != test.want {
+			t.Errorf("%+v: got\n%s", test, g.Text())
+		}
+	}
+}
+
+func TestReportIsAddedOnlyToTheSummaryOfGitHub(t *testing.T) {
+	for added, want := range map[bool]string{false: "new", true: "newnew"} {
+		f := reportFile{filepath.Join(t.TempDir(), "report"), added, func() string { return "new" }}
+		if err := errors.Join(f.replace(), f.replace()); err != nil || read(t, f.name) != want {
+			t.Errorf("added %t: got %q and %v", added, read(t, f.name), err)
+		}
+	}
+	inPlace := map[error]bool{fs.ErrPermission: true, syscall.EBUSY: true, syscall.EROFS: true, io.EOF: false}
+	for err, want := range inPlace {
+		if onlyInPlace(err) != want {
+			t.Errorf("%v: want %t", err, want)
+		}
+	}
+}
+
+func TestFailuresOfADeadWorkerGoToTheirChecks(t *testing.T) {
+	found := inflight.Run{Scenario: "a", Violation: "bug"}
+	for _, test := range []struct {
+		lost inflight.Run
+		// want holds the numbers of failures of the case x.txtar, and of the scenarios a and b.
+		want string
+	}{
+		{found, "0 1 0"},
+		{inflight.Run{Scenario: "a"}, "0 2 0"},
+		{inflight.Run{Scenario: "b", Violation: "bug"}, "0 1 1"},
+		{inflight.Run{Scenario: "a", Violation: "bug", File: "x.txtar"}, "1 1 0"},
+	} {
+		g := &guard{program: schism, chosen: scenarios.Table{{Name: "a"}, {Name: "b"}}}
+		g.Checks = []*checked{{File: "x.txtar"}}
+		g.salvage(&inflight.Ending{Found: []inflight.Run{found}, Lost: []inflight.Loss{{Run: test.lost}}})
+		got := fmt.Sprint(len(g.Checks[0].Failures), len(g.Checks[1].Failures), len(g.Checks[2].Failures))
+		if got != test.want {
+			t.Errorf("%+v: got %s", test, got)
+		}
+	}
+}
