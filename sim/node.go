@@ -1,6 +1,9 @@
 package sim
 
-import "strconv"
+import (
+	"slices"
+	"strconv"
+)
 
 // NodeID names a node. Servers are Server(1), Server(2), … and print as n1, n2, …;
 // clients are Client(1), Client(2), … and print as c1, c2, …; dependencies print as d1, d2, …. The zero value is
@@ -39,21 +42,47 @@ func (id NodeID) Number() int {
 	return int(id &^ clientBit)
 }
 
+// names holds the process's names for nodes; see [Rename].
+var names = struct {
+	firstServer  int
+	dependencies []string
+}{firstServer: 1}
+
+// Rename changes how the whole process prints and parses nodes, until restore is called. The servers count from
+// firstServer, which is 0 or 1, and the first dependencies have the given names. It is for programs that are told
+// their names by another convention, since a report must call a node what its own messages call it.
+//
+// No run may be in progress during either call. Rename is exported for schism's own packages only.
+func Rename(firstServer int, dependencies []string) (restore func()) {
+	former := names
+	names.firstServer = firstServer
+	names.dependencies = dependencies
+	return func() { names = former }
+}
+
 // String returns "n3" for a server, "c3" for a client, "d3" for a dependency and "-" for no node.
 func (id NodeID) String() string {
 	switch {
 	case id == 0:
 		return "-"
+	case id.IsDependency() && id.Number() <= len(names.dependencies):
+		return names.dependencies[id.Number()-1]
 	case id.IsDependency():
 		return "d" + strconv.Itoa(id.Number())
 	case id.IsClient():
 		return "c" + strconv.Itoa(id.Number())
 	}
-	return "n" + strconv.Itoa(id.Number())
+	return "n" + strconv.Itoa(id.Number()-1+names.firstServer)
 }
 
 // ParseNodeID reads what String writes. It returns false for anything else.
 func ParseNodeID(s string) (NodeID, bool) {
+	if i := slices.Index(names.dependencies, s); i >= 0 {
+		return Dependency(i + 1), true
+	}
+	if s == "n0" && names.firstServer == 0 {
+		return Server(1), true
+	}
 	if len(s) < 2 || s[0] != 'n' && s[0] != 'c' && s[0] != 'd' || s[1] == '0' || s[1] == '+' {
 		return 0, false
 	}
@@ -63,7 +92,8 @@ func ParseNodeID(s string) (NodeID, bool) {
 	}
 	switch {
 	case s[0] == 'n':
-		return Server(int(n)), true
+		id := Server(int(n) + 1 - names.firstServer)
+		return id, !id.IsClient()
 	case s[0] == 'c':
 		return Client(int(n)), true
 	case s[0] == 'd' && n <= MaxDependencies:
