@@ -1,8 +1,11 @@
 package node
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
@@ -33,6 +36,24 @@ func (e *evidence) TakeLog() (lines []string) {
 
 // Observe implements [programio.Program].
 func (e *evidence) Observe(o *programio.Observation) { e.observation = o }
+
+// ListInterruptions sets r.Listed to the interruptions in the case of the run, or to nil if the run draws them.
+func (r *Run) ListInterruptions() {
+	if r.Interruptions == nil {
+		return
+	}
+	r.Listed = []interruptions.Interruption{}
+	for _, line := range r.Interruptions {
+		i, err := interruptions.Parse(line)
+		if err != nil {
+			harness.Refuse(err)
+		}
+		if !slices.Contains(r.Servers, i.Node) {
+			harness.Refuse(fmt.Errorf("interruption %q: the case has no server %s", line, i.Node))
+		}
+		r.Listed = append(r.Listed, i)
+	}
+}
 
 // selectInterruptions adds the records that decide the switches and delays of this incarnation to the first frame.
 func (p *process) selectInterruptions() {

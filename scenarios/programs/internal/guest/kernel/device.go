@@ -22,7 +22,19 @@ const (
 	deviceCount
 )
 
-func deviceAt(path string) (device, bool) {
+// connectPipes replaces the standard input and output, which no program has used yet, by the control device.
+func (k *Kernel) connectPipes() {
+	k.hasPipes = true
+	k.fds = k.fds[:0]
+	k.install(controlDevice, syscall.O_RDONLY)
+	k.install(controlDevice, syscall.O_WRONLY)
+	k.install(logDevice, syscall.O_WRONLY)
+}
+
+func (k *Kernel) deviceAt(path string) (device, bool) {
+	if k.hasPipes && (path == "/dev/stdin" || path == "/dev/stdout") {
+		return controlDevice, true
+	}
 	switch path {
 	case "/dev/null", "/dev/stdin":
 		return nullDevice, true

@@ -77,7 +77,7 @@ func (k *Kernel) resolve(fd uintptr, path string, follow following) (entry, errn
 func (k *Kernel) walk(dir *fstree.Inode, path string, follow following) (entry, errno) {
 	for links := 0; links <= maxSymlinks; {
 		if path[0] == '/' {
-			if d, ok := deviceAt(path); ok {
+			if d, ok := k.deviceAt(path); ok {
 				return entry{dir: k.tree.Inodes[fstree.Root], inode: d.inode(k), name: path}, 0
 			}
 			dir, path = k.mount(path)

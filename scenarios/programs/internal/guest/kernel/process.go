@@ -39,6 +39,7 @@ type process struct {
 
 	logged, logLimit int64
 	control          []byte
+	hasPipes         bool // the standard input and output are the control device
 	controlReaders   queue
 }
 
