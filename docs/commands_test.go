@@ -115,6 +115,8 @@ func trySchism(t *testing.T, args []string) {
 		args = append(args, "--help") // each is tested elsewhere, and mutate hunts for an hour
 	case args[0] == "test":
 		args = []string{"test", "-help"} // it builds the standard library, and go-tests.md runs it
+	case args[0] == "maelstrom":
+		args = append(args, "--help") // it needs a node, and your-raft.md runs it with one
 	case args[0] == "linux":
 		args = []string{"linux", "--help"} // TestTutorialsInAContainer runs it
 	case args[0] == "show":

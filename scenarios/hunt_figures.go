@@ -149,7 +149,7 @@ func (r *HuntReport) bySystem(textsOf func(sum *HuntSummary) []string) (lines []
 func (r *HuntReport) updatesOfProgramRun() int {
 	var updates, runs int
 	for _, t := range r.Tallies {
-		if t.Scenario.System.Protocol.Goroutines {
+		if p := &t.Scenario.System.Protocol; p.Goroutines && !p.Deployment.FromFlags {
 			updates += t.Operations.UpdatesSucceeded
 			runs += t.Runs
 		}

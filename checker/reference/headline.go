@@ -139,6 +139,14 @@ var headlines = map[string]string{
 	"client-return":     "A client returned from an operation twice, or too early",
 	"observer":          "An observer of the system returned an error",
 
+	"maelstrom-message":      "A node printed a line that is not a valid message",
+	"maelstrom-setup":        "A node did not acknowledge its setup",
+	"maelstrom-answer":       "The nodes did not answer one type of request",
+	"maelstrom-recovery":     "The nodes did not serve again after the last fault",
+	"maelstrom-availability": "Too few requests succeeded",
+	"maelstrom-echo":         "A node echoed another value than it was sent",
+	"maelstrom-unique-ids":   "Two requests got the same ID",
+
 	"raft-election-safety":      twoLeaders,
 	"raft-leader-append-only":   "A leader removed or overwrote an entry of its log",
 	"raft-log-matching":         logsDiffer,

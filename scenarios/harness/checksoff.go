@@ -35,6 +35,9 @@ const (
 // checks of a cluster, so package programs lists those.
 func (h *host) listChecksOff() {
 	y := &h.y
+	if y.Protocol.Deployment.FromFlags {
+		return
+	}
 	if y.SafetyOnly {
 		h.Run.CheckOff(recoveryOff)
 	}

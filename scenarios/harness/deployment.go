@@ -29,6 +29,9 @@ type Deployment struct {
 	Arguments string
 	// Operator lists the operator's requests. Each run has extra clients that send them, after those of the scenario.
 	Operator maintenance.Requests
+	// FromFlags is set if the flags of a subcommand describe the whole test. Its user has no Go code in which to change
+	// a System, so reports leave out such advice.
+	FromFlags bool
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
 }

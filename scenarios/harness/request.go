@@ -160,6 +160,12 @@ type answered struct {
 	reads bool
 }
 
+// Answered returns the output of an operation as the default client records it, for a client of another package. isRead
+// is set if an empty output means that there was no value. Answered is exported for schism's own packages only.
+func Answered(output any, server sim.NodeID, isRead bool) any {
+	return &answered{output: output, server: server, reads: isRead}
+}
+
 // String returns the output without the other fields.
 func (a *answered) String() string { return outputText(a.output, a.reads) }
 

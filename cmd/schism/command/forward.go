@@ -73,6 +73,9 @@ func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 	if parseErr != nil {
 		return err
 	}
+	if test := maelstromTestOf(call); test != nil {
+		return p.replayMaelstrom(root, slices.Concat(test, args))
+	}
 	d, findErr := call.destination()
 	switch {
 	case findErr != nil:

@@ -8,18 +8,19 @@ import (
 
 // commonFlags lists the flags that most users need, for each subcommand that has many flags.
 var commonFlags = map[string][]string{
-	"check":   {"model", "level", "html"},
-	"ci":      {"time", "corpus", "junit", "shard"},
-	"explain": {"seed", "shrink"},
-	"hunt":    {"seeds", "time", "keep-going", "artifacts"},
-	"init":    {"module", "servers", "port"},
-	"mutate":  {"every", "time"},
-	"replay":  {"aligned", "details"},
-	"run":     {"seed", "trace"},
-	"show":    {"seed", "output", "format"},
-	"shrink":  {"seed", "output", "time"},
-	"survey":  {"time", "runs"},
-	"test":    {"run", "seeds", "seed", "time", "save", "race", "v"},
+	"check":     {"model", "level", "html"},
+	"ci":        {"time", "corpus", "junit", "shard"},
+	"explain":   {"seed", "shrink"},
+	"hunt":      {"seeds", "time", "keep-going", "artifacts"},
+	"init":      {"module", "servers", "port"},
+	"maelstrom": {"workload", "bin", "node-count", "time-limit", "rate", "nemesis", "test-count"},
+	"mutate":    {"every", "time"},
+	"replay":    {"aligned", "details"},
+	"run":       {"seed", "trace"},
+	"show":      {"seed", "output", "format"},
+	"shrink":    {"seed", "output", "time"},
+	"survey":    {"time", "runs"},
+	"test":      {"run", "seeds", "seed", "time", "save", "race", "v"},
 }
 
 var (

@@ -29,7 +29,7 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	findings := findingsOf(r, original, needs)
 	var ways []way
 	switch {
-	case findings == nil:
+	case findings == nil, r.Scenario.System.Protocol.Deployment.FromFlags:
 		return ""
 	case slices.ContainsFunc(findings, isWrongAnswer):
 		ways = pastWrongAnswer(r, original, needs)

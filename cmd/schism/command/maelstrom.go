@@ -1,0 +1,289 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"schism/cmd/internal/container"
+	"schism/scenarios"
+	"schism/scenarios/programs/maelstrom"
+)
+
+func (p *program) newMaelstrom() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "maelstrom [test] [FLAG ...] [FOLDER] [SUBCOMMAND ...]",
+		Short: "Test a Go node for Jepsen's Maelstrom by seed, in virtual time",
+		Long: "Maelstrom tests an unmodified Go node with the flags of \"maelstrom test\". It compiles the main\n" +
+			"package in FOLDER, or the one that --bin stands for, and runs it with many seeds. It needs no JVM.\n" +
+			"The first failure is shrunk and saved, and comes with a command that replays it.\n\n" +
+			"Beside partitions, --nemesis has faults that Maelstrom lacks. The result lists those that you\n" +
+			"have not asked for. It also has the messages per operation, and the stable latencies.\n\n" +
+			"The flags may be followed by a subcommand, such as run, ci or explain, which then works on the\n" +
+			"scenario maelstrom/WORKLOAD.\n\n" +
+			"Exit code: 0 valid, 1 violation, 3 no verdict, 130 interrupted.",
+		Example: p.example("maelstrom -w echo --node-count 1 --time-limit 10",
+			"maelstrom test -w lin-kv --bin ./raft --node-count 3 --time-limit 20 --nemesis partition",
+			"maelstrom -w broadcast --node-count 5 ./gossip run maelstrom/broadcast --seed 7"),
+		DisableFlagParsing:    true, // those after a subcommand are its own
+		DisableFlagsInUseLine: true,
+	}
+	call := newMaelstromCall(c.Flags())
+	c.RunE = func(c *cobra.Command, args []string) error {
+		err := call.parse(args)
+		switch help, _ := c.Flags().GetBool("help"); {
+		case help:
+			return c.Help()
+		case err != nil:
+			return maelstromFlagError(c, err)
+		case container.Needed():
+			return p.runInContainer(c, append([]string{builtInName, c.Name()}, args...))
+		}
+		return p.runMaelstrom(c, call)
+	}
+	return c
+}
+
+// maelstromCall holds the arguments of the subcommand maelstrom.
+type maelstromCall struct {
+	flags *pflag.FlagSet
+	// test holds the flags in ofTest, which determine the runs.
+	test   *maelstrom.Test
+	ofTest *flag.FlagSet
+	// bin is the folder, or else the value of --bin.
+	bin string
+	// subcommand begins with the name of another subcommand, or is nil.
+	subcommand []string
+
+	// These flags are for the hunt that takes place without another subcommand.
+	seeds, artifacts string
+	count            int
+	shrinkTime       time.Duration
+	hunt             scenarios.HuntOptions
+	asJSON           bool
+}
+
+// newMaelstromCall returns a call whose flags are in f.
+func newMaelstromCall(f *pflag.FlagSet) *maelstromCall {
+	m := &maelstromCall{flags: f, ofTest: flag.NewFlagSet("maelstrom", flag.ContinueOnError)}
+	m.test = maelstrom.NewTest(m.ofTest)
+	shorthands := map[string]string{"workload": "w", "node": "n"}
+	m.ofTest.VisitAll(func(of *flag.Flag) {
+		converted := pflag.PFlagFromGoFlag(of)
+		converted.Shorthand = shorthands[of.Name]
+		f.AddFlag(converted)
+	})
+	f.StringVar(&m.bin, "bin", "",
+		"the `path` of the node's folder, of its Go file, or of its binary, which need not exist")
+	f.IntVar(&m.count, "test-count", 0, "run this `number` of seeds; by default 50, and down to 3 for a large test")
+	f.StringVar(&m.seeds, "seeds", "", "run the seeds from A to B, `A-B`")
+	f.DurationVar(&m.hunt.Time, "time", 0, "start no further seed after this real time, such as 10m")
+	f.IntVar(&m.hunt.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
+	f.DurationVar(&m.shrinkTime, "shrink-time", 2*time.Minute, "abort shrinking a failure after this real time")
+	f.StringVar(&m.artifacts, "artifacts", "schism-artifacts", "the `directory` for the case of a failure")
+	f.BoolVar(&m.asJSON, "json", false, "print the result as a JSON object")
+	f.SetInterspersed(false)
+	return m
+}
+
+// huntFlags lists the flags that only the default hunt reads.
+var huntFlags = []string{"test-count", "seeds", "time", "workers", "shrink-time", "artifacts", "json"}
+
+// afterMaelstrom lists the subcommands that may follow the flags.
+var afterMaelstrom = []string{"list", "run", "hunt", "ci", "merge", "replay", "save", "shrink", "explain", "show",
+	"diverge"}
+
+// parse reads the arguments. As in Maelstrom, they may begin with "test", and the words that are neither flags nor the
+// folder are the node's own arguments.
+func (m *maelstromCall) parse(args []string) error {
+	if len(args) > 0 && args[0] == "test" {
+		args = args[1:]
+	}
+	var operands, afterDashes []string
+	for len(args) > 0 {
+		if err := m.flags.Parse(args); err != nil {
+			return err
+		}
+		args = m.flags.Args()
+		switch {
+		case len(args) == 0:
+		case m.flags.ArgsLenAtDash() == 0:
+			afterDashes = args
+			args = nil
+		case slices.Contains(afterMaelstrom, args[0]):
+			m.subcommand = args
+			args = nil
+		default:
+			operands = append(operands, args[0])
+			args = args[1:]
+		}
+	}
+	if m.bin == "" && len(operands) > 0 {
+		if !exists(operands[0]) {
+			return fmt.Errorf("there is no folder %s", shellWord(operands[0]))
+		}
+		m.bin = operands[0]
+		operands = operands[1:]
+	}
+	for _, arg := range slices.Concat(operands, afterDashes) {
+		_ = m.flags.Set("arg", arg) // any text is a valid argument
+	}
+	return m.check()
+}
+
+// check returns an error if flags contradict each other.
+func (m *maelstromCall) check() error {
+	if i := slices.IndexFunc(huntFlags, m.flags.Changed); i >= 0 && m.subcommand != nil {
+		return fmt.Errorf("--%s has no effect before %s; if that subcommand has such a flag, put it after its name",
+			huntFlags[i], m.subcommand[0])
+	}
+	switch {
+	case m.hunt.Workers < 0 || m.hunt.Time < 0 || m.shrinkTime < 0:
+		return errors.New("--workers, --time and --shrink-time must not be negative")
+	case m.flags.Changed("test-count") && (m.count < 1 || m.seeds != ""):
+		return errors.New("want either --test-count with a positive number, or --seeds")
+	}
+	return nil
+}
+
+// jepsenFlags lists the flags that Maelstrom inherits from Jepsen, and that schism lacks.
+var jepsenFlags = []string{"nodes-file", "username", "password", "strict-host-key-checking", "no-ssh",
+	"ssh-private-key", "leave-db-running", "logging-json"}
+
+// maelstromFlagError is flagError for the subcommand maelstrom.
+func maelstromFlagError(c *cobra.Command, err error) error {
+	unknown, isUnknown := errors.AsType[*pflag.NotExistError](err)
+	if isUnknown && slices.Contains(jepsenFlags, unknown.GetSpecifiedName()) {
+		return fmt.Errorf("the flag --%s of Maelstrom is not supported", unknown.GetSpecifiedName())
+	}
+	return flagError(c, err)
+}
+
+// words returns the arguments that select the same test again, with the given source of the node.
+func (m *maelstromCall) words(source string) (words []string) {
+	m.ofTest.VisitAll(func(f *flag.Flag) {
+		if !m.flags.Changed(f.Name) {
+			return
+		}
+		switch value := f.Value.(flag.Getter).Get().(type) {
+		case []string:
+			for _, each := range value {
+				words = append(words, "--"+f.Name, each)
+			}
+		case bool:
+			if value {
+				words = append(words, "--"+f.Name)
+			}
+		default:
+			words = append(words, "--"+f.Name, f.Value.String())
+		}
+	})
+	return append(words, "--bin", source)
+}
+
+// runMaelstrom builds the node, and performs the subcommand of the call on its scenario, or else hunts.
+func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
+	source, err := maelstrom.Source(cmp.Or(call.bin, "."))
+	if err != nil {
+		return err
+	}
+	words := call.words(source)
+	s, y, err := call.test.Build(c.Context(), source, words, c.ErrOrStderr())
+	if c.Context().Err() != nil {
+		return exitInterrupted
+	}
+	if err != nil {
+		return err
+	}
+	defer call.test.Close()
+	// This program has no worker, since the nodes are processes of their own already.
+	own := &program{table: scenarios.Table{scenarios.Hosting(s, y)}, name: p.name, start: p.again(c.Name(), words...),
+		logEvery: p.logEvery}
+	if call.subcommand != nil {
+		stdout, stderr := unescaped(c.OutOrStdout()), unescaped(c.ErrOrStderr())
+		return exitCode(own.execute(c.Context(), call.subcommand, stdout, stderr))
+	}
+	return own.huntNode(c, call, source)
+}
+
+// maelstromTestOf returns the arguments of the subcommand maelstrom that has saved the first case in a call, or nil if
+// the call has no such case.
+func maelstromTestOf(c call) []string {
+	files, _ := caseFiles(c.operands) // the subcommand reports a wrong operand
+	if len(files) == 0 || isStream(files[0]) {
+		return nil
+	}
+	text, _ := os.ReadFile(files[0])
+	return maelstrom.ArgumentsOf(text)
+}
+
+// replayMaelstrom runs the subcommand maelstrom with the given arguments.
+func (p *program) replayMaelstrom(root *cobra.Command, args []string) error {
+	root.SetArgs(append([]string{"maelstrom"}, args...))
+	return root.Execute()
+}
+
+// huntNode hunts in the only scenario of p, shrinks and saves the first failure, and prints the result.
+func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string) (err error) {
+	o := call.hunt
+	o.Seeds, err = scenarios.ParseSeeds(cmp.Or(call.seeds, "1-"+strconv.Itoa(cmp.Or(call.count, call.test.Seeds()))))
+	if err != nil {
+		return err
+	}
+	s := p.table[0]
+	if !call.asJSON {
+		fmt.Fprintf(c.OutOrStdout(), "%s with the node in %s, seeds %s\n", s.Name, shellWord(source), o.Seeds)
+	}
+	if call.test.HasLogs() { // among parallel runs, any seed could be the first
+		s.Run(o.Seeds.First, scenarios.Options{})
+	}
+	end := p.reportHunt(c.ErrOrStderr(), "hunt", &o)
+	r := scenarios.HuntAll(c.Context(), p.table, o)
+	end()
+	out := huntOutput{asJSON: call.asJSON}
+	result := p.resultOf(r, c.Name(), out)
+	result.Plan = "seeds " + o.Seeds.String()
+	// The other figures count leaders, restarts and power losses, which these runs do not have.
+	result.Figures = slices.Concat([]string{r.Operations.String()}, call.test.Figures(),
+		[]string{speed(r.Runs, max(r.Wall, 1).Seconds())})
+	p.saveNodeFailure(c, call, result)
+	if out.asJSON {
+		err = out.write(c.OutOrStdout(), r, result, nil)
+	} else {
+		err = printForPeople(c.OutOrStdout(), result.Text())
+	}
+	if c.Context().Err() != nil { // it may have come during the shrinking
+		return cmp.Or[error](err, exitInterrupted)
+	}
+	return cmp.Or(err, exitOf(result))
+}
+
+// saveNodeFailure shrinks and saves the violation of a result, if it has one.
+func (p *program) saveNodeFailure(c *cobra.Command, call *maelstromCall, result *scenarios.Result) {
+	findings, _ := result.Findings()
+	for _, f := range findings {
+		if f.Status != failed || !f.HasSeed || c.Context().Err() != nil {
+			continue
+		}
+		o := scenarios.SaveOptions{Dir: call.artifacts}
+		end := func() {}
+		if call.shrinkTime > 0 {
+			budget := scenarios.ShrinkBudget(p.table[0])
+			budget.Time = call.shrinkTime
+			budget.Workers = call.hunt.Workers
+			end = p.reportShrinking(c.ErrOrStderr(), &budget)
+			o.Shrink = &budget
+		}
+		p.saveExample(c.Context(), f.Check, f.Failure, nil, o)
+		end()
+		f.Status = failed // a run that does not repeat has still failed
+	}
+}

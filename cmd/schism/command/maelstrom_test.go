@@ -1,0 +1,46 @@
+package command
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"schism/scenarios"
+)
+
+func TestMaelstromDividesItsArguments(t *testing.T) {
+	for args, want := range map[string]string{
+		"test -w echo --bin ~/go/bin/echo --node-count 1": "--node-count 1 --workload echo --bin ~/go/bin/echo;",
+		"--rate 0.5 testdata --race --test-count 3":       "--race --rate 0.5 --bin testdata;",
+		"-n a -n b --bin x one -- --two run":              "--arg one --arg --two --arg run --node a --node b --bin x;",
+		"testdata -w echo run maelstrom/echo --seed 3":    "--workload echo --bin testdata;run maelstrom/echo --seed 3",
+	} {
+		call := newMaelstromCall(pflag.NewFlagSet("maelstrom", pflag.ContinueOnError))
+		err := call.parse(strings.Fields(args))
+		got := strings.Join(call.words(call.bin), " ") + ";" + strings.Join(call.subcommand, " ")
+		if err != nil || got != want {
+			t.Errorf("%s: got %q and %v, want %q", args, got, err, want)
+		}
+	}
+}
+
+func TestMaelstromRefusesWhatItCannotDo(t *testing.T) {
+	for args, want := range map[string]string{
+		"test --nodes-file hosts":      "the flag --nodes-file of Maelstrom is not supported",
+		"--node-cuont 3":               "did you mean --node-count",
+		"serve":                        "there is no folder serve",
+		"--json replay case.txtar":     "--json has no effect before replay",
+		"--test-count 2 --seeds 1-3":   "want either --test-count",
+		"--time -1s":                   "must not be negative",
+		"test -w kafka --bin testdata": "the workload kafka is not supported",
+		"test -w echo --bin echo.rb":   "echo.rb is not a Go program",
+	} {
+		var stdout, stderr bytes.Buffer
+		code := Run(scenarios.All, append([]string{"maelstrom"}, strings.Fields(args)...), &stdout, &stderr)
+		if code != int(exitUsage) || !strings.Contains(stderr.String(), want) {
+			t.Errorf("%s: got the exit code %d and %q, want %q", args, code, &stderr, want)
+		}
+	}
+}

@@ -1,0 +1,230 @@
+package cluster
+
+import (
+	"time"
+
+	"schism/checker/model"
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/maelstrom/protocol"
+	"schism/scenarios/programs/internal/maelstrom/workload"
+	"schism/sim"
+)
+
+// call is an operation of a client, with its node and the pause before it.
+type call = harness.Call[model.Request]
+
+// schedule holds the calls of all clients in one run. They are drawn together, since a workload hands out its values
+// and keys in the order of time.
+type schedule struct {
+	run *run
+	// calls has an element for each client. It is nil until the first client asks.
+	calls [][]call
+}
+
+func (r *run) newSchedule() *schedule { return &schedule{run: r} }
+
+// callsOf implements ServiceOf.Draw.
+func (s *schedule) callsOf(c sim.Chooser, id sim.NodeID) []call {
+	if s.calls == nil {
+		s.draw(c)
+	}
+	return s.calls[id.Number()-1]
+}
+
+// draw spreads operations over the time limit, and gives each to any client. As in Maelstrom, the times between them
+// are uniform, and each client stays with one node.
+func (s *schedule) draw(c sim.Chooser) {
+	r := s.run
+	servers := r.host.Servers
+	s.calls = make([][]call, len(r.host.Clients))
+	if r.Pause == 0 {
+		return
+	}
+	key := sim.Key{Decision: sim.DecideWorkload}
+	pick := func(n int) int { return c.Index(key, n) }
+	generate := r.Workload.NewGenerator(pick, len(servers))
+	previous := make([]time.Duration, len(s.calls))
+	for at := time.Duration(0); at < r.Limit; {
+		client := pick(len(s.calls))
+		node := client % len(servers)
+		s.calls[client] = append(s.calls[client],
+			call{Pause: at - previous[client], First: servers[node], Op: generate(node)})
+		previous[client] = at
+		// The choice 0 gives the longest pause, and so the fewest operations.
+		at += max(time.Microsecond, (2*r.Pause - c.Span(key, 0, 2*r.Pause)).Truncate(time.Microsecond))
+	}
+}
+
+// exchange is a request of a client, with its reply.
+type exchange struct {
+	op      model.Request
+	node    sim.NodeID
+	request *protocol.Message
+	// callSeq is the CallSeq of the operation in the history.
+	callSeq uint64
+	// isExtra is set if the ending has added the request to see whether the nodes answer.
+	isExtra bool
+
+	// reply is nil if there has been none. mistake is the error of Workload.Decode.
+	reply   *protocol.Message
+	mistake error
+	// stray is the last message that the client has got meanwhile without an in_reply_to of its own requests, or nil.
+	stray   *protocol.Message
+	outcome sim.Outcome
+	answer  model.Reply
+	// start and end are the times of the call and the return.
+	start, end sim.Time
+}
+
+// pollInterval is the time after which a client looks again whether the nodes are ready, or other clients are done.
+const pollInterval = 100 * time.Millisecond
+
+// clientTimer ends a pause, or the wait for a reply.
+const clientTimer sim.TimerID = 0
+
+// client behaves as Maelstrom's clients do: it has one request at a time, and never sends a request twice.
+type client struct {
+	machine
+	run *run
+	id  sim.NodeID
+	// calls lists the operations of the workload that have not begun. ending is nil except in the first client.
+	calls  []call
+	ending *ending
+
+	// deadline is the time from which no operation of the workload begins. It is 0 until the nodes are ready.
+	deadline sim.Time
+	// idleSince is the time from which the next pause counts.
+	idleSince sim.Time
+	// open is the exchange in progress, or nil. msgID is the msg_id of the last request.
+	open  *exchange
+	msgID int
+	// hasFinished is set after the last operation of the workload, and isDone after that of the ending.
+	hasFinished, isDone bool
+}
+
+// newClient implements ServiceOf.Client.
+func (r *run) newClient(id sim.NodeID, _ []sim.NodeID, s harness.Script[call, model.Request, model.Reply]) sim.Machine {
+	c := &client{run: r, id: id, calls: s.Ops}
+	if id.Number() == 1 {
+		c.ending = &ending{run: r}
+	}
+	return c
+}
+
+// Done reports whether the client has ended its last operation.
+func (c *client) Done() bool { return c.isDone }
+
+// Step implements [sim.Machine].
+func (c *client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	m, isMessage := ev.Msg.(*protocol.Message)
+	if isMessage {
+		c.run.receive(now, m)
+	}
+	switch {
+	case ev.Kind == sim.Start:
+		out.SetTimer(clientTimer, startup, startup)
+		return
+	case ev.Kind == sim.Timeout && c.open != nil:
+		c.finish(now, nil, out)
+	case ev.Kind == sim.Timeout:
+	case !isMessage || c.open == nil:
+		return
+	case m.Answers(c.msgID):
+		c.finish(now, m, out)
+	default:
+		c.ignore(m)
+		return
+	}
+	c.proceed(now, out)
+}
+
+// ignore handles a message that does not answer the open request. A late reply to an earlier request is normal.
+func (c *client) ignore(m *protocol.Message) {
+	for id := range c.msgID {
+		if id > 0 && m.Answers(id) {
+			return
+		}
+	}
+	c.open.stray = m
+}
+
+// proceed begins the next operation if it is due, or else sets the timer for it.
+func (c *client) proceed(now sim.Time, out *sim.Effects) {
+	next, due := c.next(now)
+	switch {
+	case next != nil:
+		c.begin(now, next, out)
+	case due == sim.Never:
+		c.isDone = true
+		out.StopTimer(clientTimer)
+	default:
+		out.SetTimer(clientTimer, due.Sub(now), due.Sub(now))
+	}
+}
+
+// next returns the exchange that is due now. If there is none, it returns the time at which there may be one, which is
+// sim.Never after the last.
+func (c *client) next(now sim.Time) (_ *exchange, due sim.Time) {
+	servers := c.run.host.Servers
+	if c.deadline == 0 {
+		if len(c.run.ready) < len(servers) {
+			return nil, now.Add(pollInterval)
+		}
+		c.deadline = now.Add(c.run.Limit)
+		c.idleSince = now
+	}
+	if len(c.calls) > 0 && c.idleSince.Add(c.calls[0].Pause) < c.deadline {
+		first := c.calls[0]
+		if due := c.idleSince.Add(first.Pause); now < due {
+			return nil, due
+		}
+		c.calls = c.calls[1:]
+		// A case may name no node, or one that the shrinker has removed.
+		return &exchange{op: first.Op, node: servers[max(0, first.First.Number()-1)%len(servers)]}, now
+	}
+	if !c.hasFinished {
+		c.hasFinished = true
+		c.run.busy--
+	}
+	if c.ending == nil {
+		return nil, sim.Never
+	}
+	return c.ending.next(c.host.View())
+}
+
+// begin sends the request of e.
+func (c *client) begin(now sim.Time, e *exchange, out *sim.Effects) {
+	w := c.run.Workload
+	c.msgID++
+	body := w.Request(e.op)
+	body["msg_id"] = c.msgID
+	e.request = protocol.New(c.id.String(), e.node.String(), body)
+	e.callSeq = c.host.View().Seq()
+	e.start = now
+	c.open = e
+	c.run.exchanges = append(c.run.exchanges, e)
+	out.Invoke(e.op)
+	c.run.send(now, e.node, e.request, out)
+	out.SetTimer(clientTimer, w.Timeout, w.Timeout)
+}
+
+// finish ends the open exchange with a reply, which is nil after a timeout.
+func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects) {
+	e := c.open
+	c.open = nil
+	c.idleSince = now
+	e.end = now
+	e.reply = reply
+	if reply != nil {
+		e.answer, e.outcome, e.mistake = c.run.Workload.Decode(e.op, reply)
+	}
+	if e.mistake != nil {
+		c.run.host.Notice("a request of the type " + e.request.Type + " got a reply that " + e.mistake.Error() +
+			"; as in Maelstrom, its outcome counts as unknown")
+	}
+	var output any
+	if e.outcome == sim.OK {
+		output = harness.Answered(e.answer, e.node, workload.IsRead(e.op))
+	}
+	out.Return(output, e.outcome)
+}

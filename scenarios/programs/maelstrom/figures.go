@@ -1,0 +1,70 @@
+package maelstrom
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"schism/scenarios/programs/internal/maelstrom/cluster"
+)
+
+// maxRecorded bounds the runs whose figures are kept, and so the memory of a long hunt.
+const maxRecorded = 1000
+
+// figures collects the figures of the runs of a hunt. It is safe for concurrent use.
+type figures struct {
+	mu       sync.Mutex
+	runs     map[uint64]cluster.Figures
+	hasEnded bool
+}
+
+// add implements cluster.Test.Record.
+func (f *figures) add(run cluster.Figures) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.runs == nil {
+		f.runs = map[uint64]cluster.Figures{}
+	}
+	if !f.hasEnded && run.Operations > 0 && len(f.runs) < maxRecorded {
+		f.runs[run.Run] = run
+	}
+}
+
+// end ends the recording, and returns the lines for the result.
+func (f *figures) end() (lines []string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.hasEnded = true
+	if len(f.runs) == 0 {
+		return nil
+	}
+	var sum cluster.Figures
+	var worst float64
+	for run := range maps.Values(f.runs) {
+		sum.Operations += run.Operations
+		sum.Messages += run.Messages
+		sum.PeerMessages += run.PeerMessages
+		sum.StableLatencies = append(sum.StableLatencies, run.StableLatencies...)
+		worst = max(worst, perOperation(run.PeerMessages, run))
+	}
+	lines = append(lines, fmt.Sprintf(
+		"messages per operation: %.2f between servers (%.2f in the worst run), %.2f in all",
+		perOperation(sum.PeerMessages, sum), worst, perOperation(sum.Messages, sum)))
+	if all := sum.StableLatencies; len(all) > 0 {
+		slices.Sort(all)
+		lines = append(lines, fmt.Sprintf("stable latencies: median %d ms, 95 %% %d ms, 99 %% %d ms, maximum %d ms",
+			percentile(all, 50), percentile(all, 95), percentile(all, 99), percentile(all, 100)))
+	}
+	return lines
+}
+
+func perOperation(messages int, of cluster.Figures) float64 {
+	return float64(messages) / float64(of.Operations)
+}
+
+// percentile returns a percentile of sorted times as Jepsen computes it, in whole milliseconds.
+func percentile(sorted []time.Duration, percent int) int64 {
+	return sorted[min(len(sorted)-1, len(sorted)*percent/100)].Milliseconds()
+}

@@ -1,0 +1,160 @@
+// Package maelstrom implements the subcommand "schism maelstrom", which tests an unmodified Go node for Jepsen's
+// Maelstrom. It turns the flags of "maelstrom test" into a scenario, and leaves hunting and reporting to the command.
+//
+// This package serves schism's command, and is not stable API.
+package maelstrom
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/maelstrom/cluster"
+	"schism/scenarios/programs/internal/maelstrom/service"
+	"schism/scenarios/programs/internal/node"
+	"schism/sim"
+)
+
+// Test is one call of the subcommand. Parse its flags, and then call [Test.Build].
+type Test struct {
+	flags
+	cluster *cluster.Test
+	figures figures
+	// restoreNames is nil unless the test has renamed the nodes.
+	restoreNames func()
+}
+
+// NewTest returns a test whose flags are in set.
+func NewTest(set *flag.FlagSet) *Test {
+	t := new(Test)
+	t.flags.define(set)
+	return t
+}
+
+// Source returns the folder or the Go file with the node's main package. bin is the value of Maelstrom's flag --bin,
+// which may also name the node's binary, whether that exists or not.
+func Source(bin string) (string, error) { return findSource(bin) }
+
+// Build checks the flags, and builds the node from the result of [Source]. It returns the arguments for
+// scenarios.Hosting. The cases of the scenario keep args; see [ArgumentsOf]. The progress of a long build, and the logs
+// that the flags ask for, go to stderr.
+//
+// From then on the process calls the nodes as Maelstrom does, until [Test.Close].
+func (t *Test) Build(ctx context.Context, source string, args []string, stderr io.Writer) (
+	harness.Scenario, harness.System, error) {
+
+	c, firstNode, err := t.flags.check()
+	if err == nil {
+		c.Program, err = t.buildProgram(ctx, source, stderr)
+	}
+	if err != nil {
+		return harness.Scenario{}, harness.System{}, err
+	}
+	c.Command = joinArguments(args)
+	s, y := t.begin(c, firstNode, stderr)
+	return s, y, nil
+}
+
+// begin is the end of Build, once c has its program.
+func (t *Test) begin(c *cluster.Test, firstNode int, logs io.Writer) (harness.Scenario, harness.System) {
+	c.Record = t.figures.add
+	c.Logs = t.logsOfFirstRun(logs)
+	t.cluster = c
+	t.restoreNames = sim.Rename(firstNode, service.Names)
+	return c.Scenario()
+}
+
+// Close restores schism's own names for nodes. No run may be in progress.
+func (t *Test) Close() {
+	if t.restoreNames != nil {
+		t.restoreNames()
+	}
+}
+
+// The limits of a node. Its log has none that matters, since Maelstrom's library logs every message.
+const (
+	maxMemory = 1 << 30
+	maxLog    = 1 << 40
+	maxStep   = 5 * time.Second
+	// raceSlowdown multiplies maxStep under the race detector.
+	raceSlowdown = 10
+)
+
+// shownLines matches the lines of a node's log that a report shows.
+var shownLines = regexp.MustCompile(`(?i)\b(panic|fatal|exception|leader|candidate|follower)\b[^{]*$`)
+
+// buildProgram builds the node.
+func (t *Test) buildProgram(ctx context.Context, source string, progress io.Writer) (node.Program, error) {
+	s, err := sourceAt(source)
+	if err != nil {
+		return node.Program{}, err
+	}
+	s.Race = t.race
+	binary, err := build.WithContext(ctx, s, progress)
+	if err != nil && strings.Contains(err.Error(), "go.work") { // the workspace above the node does not list it
+		s.IgnoresWorkspace = true
+		binary, err = build.WithContext(ctx, s, progress)
+	}
+	if err != nil {
+		return node.Program{}, fmt.Errorf("building %s: %w", source, err)
+	}
+	p := node.Program{
+		Binary: binary, Args: slices.Concat([]string{binary.Name}, t.args),
+		Env: []string{"HOME=/", "USER=root", "TZ=UTC"}, Files: map[string]string{tempDir + "/": ""},
+		Patterns: node.Patterns{Show: shownLines}, Memory: maxMemory, LogSize: maxLog, StepTime: maxStep,
+	}
+	if t.race {
+		p.StepTime *= raceSlowdown
+	}
+	return p, nil
+}
+
+// tempDir is the result of os.TempDir in a node.
+const tempDir = "/tmp"
+
+// HasLogs reports whether the flags ask for the logs of a run. Only the first run of the process prints them.
+func (t *Test) HasLogs() bool { return t.logStderr || t.logSend || t.logReceive }
+
+// logsOfFirstRun returns cluster.Test.Logs. A hunt and its shrinking make hundreds of runs, whose logs nobody could
+// tell apart.
+func (t *Test) logsOfFirstRun(w io.Writer) func() cluster.Logs {
+	var hasRun atomic.Bool
+	return func() (logs cluster.Logs) {
+		if hasRun.Swap(true) {
+			return logs
+		}
+		if t.logStderr {
+			logs.Nodes = w
+		}
+		if t.logSend {
+			logs.Sent = w
+		}
+		if t.logReceive {
+			logs.Received = w
+		}
+		return logs
+	}
+}
+
+// The default number of seeds is workBudget divided by the work of one run, but from minSeeds to maxSeeds.
+const workBudget, minSeeds, maxSeeds = 100_000, 3, 50
+
+// Seeds returns the default number of seeds of a test that was built. It depends on the flags alone, so that the
+// result of a test is the same on every computer.
+func (t *Test) Seeds() int {
+	const idleRate = 10 // timers and heartbeats of a node, in requests per second
+	work := float64(t.cluster.Nodes) * (t.rate + idleRate) * t.cluster.Limit.Seconds()
+	return max(minSeeds, min(maxSeeds, int(workBudget/work)))
+}
+
+// Figures returns lines with the messages per operation and the stable latencies of all runs so far. It ends their
+// recording, since the runs of the shrinker would distort them.
+func (t *Test) Figures() []string { return t.figures.end() }

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"sync/atomic"
+
+	"nodes/wire"
+)
+
+func echo(handle func(wire.Msg)) {
+	wire.Handlers["echo"] = handle
+	wire.Run(nil)
+}
+
+func replyRight(m wire.Msg) { wire.Reply(m, wire.Body{"echo": m.Body["echo"]}) }
+func replyNever(wire.Msg)   {}
+func replyWrong(m wire.Msg) { wire.Reply(m, wire.Body{"echo": "hello"}) }
+func replyWithExtraField(m wire.Msg) {
+	wire.Reply(m, wire.Body{"echo": m.Body["echo"], "mood": "good"})
+}
+func replyToNobody(wire.Msg) { wire.Send("n7", wire.Body{"type": "echo_ok"}) }
+func replyByPanic(wire.Msg)  { panic("no echo here") }
+
+func replyAfterPrinting(m wire.Msg) {
+	fmt.Println("got an echo")
+	replyRight(m)
+}
+
+func replyWithoutReference(m wire.Msg) {
+	wire.Send(m.Src, wire.Body{"type": "echo_ok", "echo": m.Body["echo"]})
+}
+
+func replyMostly(m wire.Msg) {
+	if m.Int("msg_id") != 3 {
+		replyRight(m)
+	}
+}
+
+func noNewline() {
+	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
+		fmt.Print(`{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}`)
+	}
+}
+
+var generated atomic.Int64
+
+func ids(next func() any) {
+	wire.Handlers["generate"] = func(m wire.Msg) { wire.Reply(m, wire.Body{"id": next()}) }
+	wire.Run(nil)
+}
+
+func withName() any    { return fmt.Sprint(wire.Self, "-", generated.Add(1)) }
+func withoutName() any { return generated.Add(1) }
+func fromOracle() any  { return wire.Ask("lin-tso", wire.Body{"type": "ts"}).Body["ts"] }

@@ -1,0 +1,47 @@
+// Command nodes is the node for Maelstrom that its first argument names. One program holds them all, so that the tests
+// link only once.
+package main
+
+import (
+	"os"
+
+	"nodes/counter"
+	"nodes/gossip"
+	"nodes/raftkv"
+)
+
+var nodes = map[string]func(){
+	"echo-right":         func() { echo(replyRight) },
+	"echo-prints":        func() { echo(replyAfterPrinting) },
+	"echo-silent":        func() { echo(replyNever) },
+	"echo-wrong":         func() { echo(replyWrong) },
+	"echo-extra-field":   func() { echo(replyWithExtraField) },
+	"echo-no-reference":  func() { echo(replyWithoutReference) },
+	"echo-no-receiver":   func() { echo(replyToNobody) },
+	"echo-panics":        func() { echo(replyByPanic) },
+	"echo-forgets":       func() { echo(replyMostly) },
+	"no-newline":         noNewline,
+	"ids-right":          func() { ids(withName) },
+	"ids-no-name":        func() { ids(withoutName) },
+	"ids-timestamps":     func() { ids(fromOracle) },
+	"broadcast-resends":  func() { gossip.Main(true) },
+	"broadcast-once":     func() { gossip.Main(false) },
+	"counter-right":      func() { counter.Main(counter.None) },
+	"counter-blind":      func() { counter.Main(counter.BlindWrite) },
+	"counter-stale-read": func() { counter.Main(counter.StaleRead) },
+	"crdt-right":         func() { crdt(true) },
+	"crdt-alone":         func() { crdt(false) },
+	"proxy-lin":          func() { proxy("lin-kv") },
+	"proxy-seq":          func() { proxy("seq-kv") },
+	"proxy-lww":          func() { proxy("lww-kv") },
+	"primary":            func() { primary(false) },
+	"primary-hangs":      func() { primary(true) },
+	"raft-right":         func() { raftkv.Main(raftkv.None) },
+	"raft-local-read":    func() { raftkv.Main(raftkv.LocalRead) },
+	"raft-any-vote":      func() { raftkv.Main(raftkv.AnyVote) },
+	"raft-own-commits":   func() { raftkv.Main(raftkv.OwnCommits) },
+	"txn-right":          func() { transactions(inLinKV) },
+	"txn-alone":          func() { transactions(inMemory) },
+}
+
+func main() { nodes[os.Args[1]]() }
