@@ -187,7 +187,7 @@ func TestVerdictOfRunThatHasPassedAnExit(t *testing.T) {
 		{"a wrong answer", "", "linearizability", second, true, "linearizability"},
 		{"nothing is left to judge", "", weak, 50 * second, true, "exit:a"},
 		{"a wrong answer is left", "", weak + " linearizability", 50 * second, false, "linearizability"},
-		{"only the recovery was judged", "", "convergence", 50 * second, false, UnknownID},
+		{"only the recovery was judged", "", "convergence", 50 * second, true, "exit:a"},
 		{"a missed deadline", "liveness-leader", "", 59 * second, false, UnknownID},
 		{"a missed deadline long after the exit", "liveness-leader", "", second, false, "liveness-leader"},
 		{"a broken invariant", "election-safety", "", 59 * second, false, "election-safety"},

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/services"
@@ -104,6 +105,23 @@ func TestCrashOfFollowerDoesNotExcuseWriteForEver(t *testing.T) {
 	}
 }
 
+func TestOnlyALossBeyondTheWindowIsGivenAnAge(t *testing.T) {
+	const crash = "9s crash n1\n10s recover"
+	stated := services.Workload{Promises: []services.Promise{{UpTo: services.DiskErrors}}}
+	for name, c := range map[string]*scenarios.Case{
+		"no loss":   scripted(t, system(mayLose("kv"), variant{}), crash, "1s n1 write x 1.1"),
+		"no window": scripted(t, system(stated, variant{wipes: true}), crash, "1s n1 write x 1.1"),
+		"a stale read": scripted(t, system(mayLose("kv"), variant{localReads: true, slow: true}), crash,
+			"1s n1 write y 1.1", "10s n1 write x 1.2", "1s n2 read x"),
+	} {
+		r := run(t, c)
+		text := fmt.Sprint(r.Judgements)
+		if strings.Contains(text, "reaches back") || (r.Verdict == checker.Valid) != (name == "no loss") {
+			t.Errorf("%s: %s", name, r.Story())
+		}
+	}
+}
+
 func TestDirtyReadsExcuseNoAcknowledgedUpdate(t *testing.T) {
 	updates := map[string]string{"kv": "write x 1.1", "log": "append x 1.1", "set": "add x 1.1", "counter": "add x 3"}
 	for model, update := range updates {
@@ -156,6 +174,24 @@ func TestTroubledTimeDoesNotAgeWrite(t *testing.T) {
 	} {
 		if r := run(t, scripted(t, y, faults, "1s n1 write x 1.1")); r.Verdict != want {
 			t.Errorf("%q: got %v, want %v", faults, r.Verdict, want)
+		}
+	}
+}
+
+func TestTroubleWithADependencyDoesNotAgeWrite(t *testing.T) {
+	y := system(mayLose("kv"), variant{wipes: true})
+	y.Protocol.Deployment.Dependencies = []harness.Dependency{{Nodes: []sim.NodeID{sim.Dependency(1)}}}
+	for fault, want := range map[string]checker.Verdict{
+		"":                             checker.Invalid,
+		"2s cut n1 -> d1":              checker.Valid,
+		"2s pause d1":                  checker.Valid,
+		"2s blackhole n1 -> d1":        checker.Valid,
+		"2s rule drop * from n1 to d1": checker.Valid,
+		"2s cut n1 -> d1\n3s heal":     checker.Invalid,
+	} {
+		c := scripted(t, y, fault+"\n9s crash n1\n10s recover", "1s n1 write x 1.1")
+		if r := run(t, c); r.Verdict != want {
+			t.Errorf("%q: got %v, want %v", fault, r.Verdict, want)
 		}
 	}
 }

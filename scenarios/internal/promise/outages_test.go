@@ -101,7 +101,7 @@ func TestRunBelongsToTheHarshestClassThatStruck(t *testing.T) {
 		{"1s before 2s crash n1 losing 50%", false, PowerLosses, 1},
 		{"1s provoke n1 snapshot", false, Pauses, 0},
 		{"1s provoke n1 sigterm", true, Crashes, 0},
-		{"1s provoke n1 stop; 1s heal", false, Crashes, 1},
+		{"1s pause n1; 2s provoke n1 stop; 3s resume n1", false, Crashes, 1},
 	} {
 		o := Outages{IsProgram: tt.isProgram}
 		observe(t, &o, 2, 1, tt.faults)

@@ -244,12 +244,12 @@ func earlier(victims []victim, op *sim.Op) []victim {
 	return slices.DeleteFunc(slices.Clone(victims), func(v victim) bool { return v.returnSeq > op.CallSeq })
 }
 
-// begins returns the condition that a victim has written the value of a register, or the start to which others have
-// been appended. The value of an append ends with a separator, whereas the write of 1.2 does not begin 1.25.
+// begins returns the condition that a victim has written the start of a register's value, to which others have been
+// appended. The value of an append ends with a separator, whereas the write of 1.2 does not begin 1.25.
 func begins(value string) func(victim) bool {
 	return func(v victim) bool {
 		isAppended := strings.HasSuffix(value, "_") || strings.HasSuffix(v.Value, "B")
-		return v.Value != "" && (v.Value == value || isAppended && strings.HasPrefix(value, v.Value))
+		return v.Value != "" && isAppended && strings.HasPrefix(value, v.Value)
 	}
 }
 

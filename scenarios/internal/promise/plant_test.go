@@ -28,7 +28,7 @@ func TestPlantedLossRemovesAcknowledgedUpdatesFromLaterAnswers(t *testing.T) {
 		{"the answer of an update", "kv", "", "1 write x a; 2 cas x b c -> a", ""},
 		{"a list", "log", "", "1 append x a; 2 append x b -> ?; 3 read x -> [a,b]", "3 -> [b]"},
 		{"a concurrent list", "log", "", "1-3 append x a; 2 read x -> [a]", ""},
-		{"an empty element", "set", "", `1 add x ""; 2 read x -> [,b]`, ""},
+		{"an empty element", "set", "", `1 add x ""; 2 add x a; 3 read x -> [a,b]`, "3 -> [b]"},
 		{"a queue", "queue", "", "1 enqueue x a; 2 dequeue x -> a", "2 -> empty"},
 		{"a part of an element", "queue", "", "1 enqueue x a_; 2 dequeue x -> a_b_", ""},
 		{"a counter", "counter", "", "1 add x 3; 2 add x 4 -> ?; 3 read x -> 7", "3 -> 4"},

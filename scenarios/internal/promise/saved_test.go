@@ -40,7 +40,7 @@ func TestSavedLossNeedsARecoveredUpdateThatALaterCrashLoses(t *testing.T) {
 		{"the value in the answer of an update", "kv", "", shown + "11 read x; 12 cas x b c -> a", 9},
 		{"a counter", "counter", "", added + "11 read x -> 0", 9},
 		{"the newest additions", "counter", "", "0.9 add x 5; 1.9 add x 2; 6 read x -> 7; 11 read x -> 5", 8},
-		{"more than the additions", "counter", "", "0.9 add x 5; 6 read x -> 9; 11 read x -> 0", 9},
+		{"more than the additions", "counter", "", "0 read x; 0.9 add x 5; 6 read x -> 9; 11 read x -> 0", 9},
 		{"an unsaved addition", "counter", "", "0.9 add x 5; 5.5 add x 2; 6 read x -> 7; 11 read x -> 5", 0},
 		{"an addition after the read", "counter", "", added + "7 add x 6; 11 read x -> 0", 9},
 		{"a subtraction", "counter", "", added + "7 add x -5; 11 read x -> 0", 0},

@@ -281,3 +281,12 @@ func TestRunWithoutARefusedUpdateGetsNoAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestModelWithoutTheLevelConvergentNeedsNoFinalReads(t *testing.T) {
+	subject := subjectOf(t, systemOf(flaws{noFinals: true}), "crash")
+	subject.workload.Levels = []string{"linearizable"}
+	s := plannedRun{promise.Crashes, titled(subject.scenarios(promise.Crashes), "calm"), 1}.sample(t.Context())
+	if !s.isComplete {
+		t.Errorf("%+v", s)
+	}
+}
