@@ -142,6 +142,14 @@ func TestAnswerOfAnotherTypeIsAViolationOfTheServer(t *testing.T) {
 	}
 }
 
+func TestPanicInAFunctionOfTheServiceIsAViolation(t *testing.T) {
+	c := rigClient(nil, "get x")
+	c.service.ReadOnly = func(string) bool { panic("a bug of the test") }
+	w := sim.NewWorld(sim.Config{Clients: 1, NewClient: func(sim.NodeID) sim.Machine { return c },
+		Chooser: sim.NewSeeded(1), Limit: 2 * rigSecond})
+	rigWant(t, "the end of the run", w.Run().Stop, sim.StopViolation)
+}
+
 func TestOnlyTheFirstClientReadsFinally(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -248,6 +256,9 @@ func TestLastWriteAmongTheProbesWaitsForTheHeal(t *testing.T) {
 		c.next = tt.next
 		rigWant(t, tt.name, c.probeIsEarly(), tt.want)
 	}
+	c := rigClient(nil, "put")
+	c.script.NotBefore = make([]sim.Time, 1)
+	rigWant(t, "a client without a stage", c.probeIsEarly(), 0)
 }
 
 func TestOnlyAnAnsweredWriteIsRememberedAndProvesTheRecovery(t *testing.T) {

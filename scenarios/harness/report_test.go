@@ -16,6 +16,8 @@ func TestRestartsCountOnlyIncarnationsThatHaveBegun(t *testing.T) {
 	} {
 		rigWant(t, faults, restarts(rigWorld{faults: faults}.view(t)), want)
 	}
+	world := NewRunner(rigScenario()).World(sim.NewSeeded(1), Options{})
+	rigWant(t, "before the first start", restarts(world.View()), 0)
 }
 
 func TestJudgedIsTheFailedCheckOfTheFirstViolation(t *testing.T) {

@@ -135,6 +135,26 @@ func TestFaultThatWaitsPostponesTheHealUnlessItBelongsToATurn(t *testing.T) {
 	}
 }
 
+func TestNodesStartLaterOnlyForAStallThatMustPrecedeThem(t *testing.T) {
+	stall := func(after time.Duration, s sim.Stall) nemesis.Entry {
+		return nemesis.Entry{When: sim.Trigger{After: after}, Do: nemesis.StallGoroutine{Stall: s}}
+	}
+	lasting := sim.Stall{At: "wal.go:9", AcrossRestarts: true}
+	for _, tt := range []struct {
+		name                  string
+		schedule              nemesis.Schedule
+		namesLine, startsLate bool
+	}{
+		{"a drawn stall at the start", nemesis.Schedule{stall(0, sim.Stall{})}, false, false},
+		{"a lasting stall at the start", nemesis.Schedule{stall(0, lasting), stall(0, sim.Stall{})}, true, true},
+		{"a later one", nemesis.Schedule{stall(time.Second, lasting)}, true, false},
+	} {
+		f := NewRunner(rigScenario()).forecast(tt.schedule)
+		rigWant(t, tt.name+": a line is named", f.namesLine, tt.namesLine)
+		rigWant(t, tt.name+": the nodes start later", f.startAt > 0, tt.startsLate)
+	}
+}
+
 func TestSizesOfTheSystemPrecedeThoseOfTheTools(t *testing.T) {
 	s := rigScenario()
 	c := sim.NewSeeded(1)

@@ -243,6 +243,8 @@ func TestClusterRefusesEverythingIfNothingHasSucceededSinceTheHeal(t *testing.T)
 		taker.healed = 5 * rigSecond
 		taker.recovered = 10 * rigSecond
 		rigWant(t, tt.name, taker.refusesEverything(), tt.want)
+		taker.turns.mayBeDown = 0
+		rigWant(t, tt.name+", without a promise", taker.refusesEverything(), false)
 	}
 }
 
@@ -272,6 +274,7 @@ func TestTurnWaitsForServersToCatchUp(t *testing.T) {
 		sinceWrite time.Duration
 		want       string
 	}{
+		{"no write is promised", false, all, 0, 0, "closing-turn, wait 2ms, then closing-turn-over, wait 2ms"},
 		{"no write has succeeded", false, all, 1, 0, "put x 0.7"},
 		{"all servers have the value", true, all, 1, time.Second, "wait 100ms, then closing-turn, wait 2ms"},
 		{"n3 is behind", true, all[:2], 1, 0, "wait 100ms, then wait 100ms"},
@@ -345,6 +348,10 @@ func TestFinalReadsAreRepeatedAfterTheTurnsUnlessTheyHaveOrdinaryOnes(t *testing
 		taker.endTurn(nil)
 		rigWant(t, fmt.Sprint("with ordinary reads ", hasOrdinary), taker.final.done, hasOrdinary)
 	}
+	taker := rigTaker(rigWorld{}.view(t))
+	taker.begun = 3
+	taker.enter(taker.endTurn)
+	rigWant(t, "without final reads", rigTurnStep(taker), "the end")
 }
 
 func TestFailedTurnNamesTheServersThatLackTheLastValue(t *testing.T) {
