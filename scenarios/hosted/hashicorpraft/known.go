@@ -1,6 +1,7 @@
 package hashicorpraft
 
 import (
+	"regexp"
 	"slices"
 
 	"schism/checker"
@@ -30,6 +31,9 @@ var known = []scenarios.KnownFinding{
 	{ID: "liveness-answer", Subkind: checker.Stuck, If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: "liveness-write", If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: checker.ConvergenceCheck, If: loopsOnSnapshot, Reason: snapshotLoop},
+	{ID: "liveness-answer", Subkind: checker.Stuck, Marks: []string{markDiscards}, Reason: unreported},
+	{ID: "liveness-write", Marks: []string{markDiscards}, Reason: unreported},
+	{ID: checker.ConvergenceCheck, Marks: []string{markDiscards}, Reason: unreported},
 	{ID: "liveness-answer", Subkind: checker.Stuck, If: keepsFailedPipeline, Reason: deadPipeline},
 	{ID: checker.ConvergenceCheck, If: keepsFailedPipeline, Reason: deadPipeline},
 }
@@ -73,6 +77,38 @@ func loopsOnSnapshot(r *scenarios.Report, _ *sim.Violation) bool {
 			if loops[m.Node]++; loops[m.Node] == repetitions {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// discardWatcher records markDiscards if a follower keeps losing the snapshot that it has just received, and still does
+// so after the last fault. If the follower's own snapshots are newer than the leader's, the library deletes the
+// received one as the oldest, and then fails to restore it.
+//
+// The mark of an observer, unlike one of Log.Marks, leaves the digest of a run as it is.
+type discardWatcher struct {
+	run *scenarios.Run
+	// replies counts the replies of each server that report such a loss.
+	replies map[sim.NodeID]int
+}
+
+var discarded = regexp.MustCompile(`failed to open snapshot \S+ open \S+ no such file or directory`)
+
+// Observe implements [sim.Observer].
+func (w *discardWatcher) Observe(_ sim.View, step *sim.StepInfo) error {
+	if w.loops(step) {
+		w.run.Mark(step, markDiscards)
+	}
+	return nil
+}
+
+// loops counts the replies in a step, and reports whether one of them shows the loop.
+func (w *discardWatcher) loops(step *sim.StepInfo) bool {
+	for i := range step.Effects {
+		if message, ok := step.Effects[i].Msg.(interface{ Bytes() []byte }); ok && discarded.Match(message.Bytes()) {
+			w.replies[step.Node]++
+			return w.replies[step.Node] >= repetitions && step.At >= w.run.Healed
 		}
 	}
 	return false

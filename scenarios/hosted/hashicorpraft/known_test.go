@@ -50,3 +50,35 @@ func TestKnownFindingsNeedTheirCauses(t *testing.T) {
 		}
 	}
 }
+
+// reply is a message between two programs.
+type reply struct {
+	sim.Message
+	text string
+}
+
+func (r reply) Bytes() []byte { return []byte(r.text) }
+
+func TestOnlyALastingLossOfSnapshotsIsKnown(t *testing.T) {
+	const failure = "failed to open snapshot 8-21-5: open data/snapshots/8-21-5/meta.json: "
+	for _, tt := range []struct {
+		cause         string
+		replies, last int
+		want          bool
+	}{
+		{"no such file or directory", repetitions, 10, true},
+		{"no such file or directory", repetitions - 1, 10, false},
+		{"no such file or directory", repetitions, 9, false},
+		{"input/output error", repetitions, 10, false},
+	} {
+		w := discardWatcher{&scenarios.Run{Healed: 10}, map[sim.NodeID]int{}}
+		step := &sim.StepInfo{At: sim.Time(tt.last), Effects: []sim.Effect{{Msg: reply{text: failure + tt.cause}}}}
+		got := false
+		for range tt.replies {
+			got = w.loops(step)
+		}
+		if got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
+		}
+	}
+}

@@ -34,6 +34,9 @@ const (
 	markCompacted    = "entry-is-compacted"
 )
 
+// markDiscards is the mark of discardWatcher.
+const markDiscards = "snapshot-discarded"
+
 var server = programs.Program{
 	Package: module + "/server",
 	Args: strings.Fields(`-name {name} -servers {servers} -reads {reads} -timeout {timeout} -no-pre-vote={no-pre-vote}
@@ -155,6 +158,15 @@ func system(reads []string, o operator) (scenarios.System, error) {
 	}
 	y.Protocol.Marks[markInstalled] = "has installed a snapshot of the leader"
 	y.Protocol.Marks[markTruncated] = "removes entries that its leader does not have"
+	y.Protocol.Marks[markDiscards] = "keeps deleting the snapshot of the leader before it restores it"
+	setUp := y.Setup
+	y.Setup = func(r *scenarios.Run) scenarios.System {
+		parts := setUp(r)
+		parts.Observers = func() []sim.Observer {
+			return []sim.Observer{&discardWatcher{r, map[sim.NodeID]int{}}}
+		}
+		return parts
+	}
 	y.Cost = 50
 	y.Bounds = checker.Bounds{Leader: recovery / 2, Answer: recovery, Converge: recovery,
 		Baseline: checker.DefaultBaseline}
