@@ -131,3 +131,22 @@ func TestSweepFindsAMistakeInRecovery(t *testing.T) {
 		t.Errorf("without the mistake: %v", r.Violations)
 	}
 }
+
+func TestSweepIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
+	lines := func(c programs.Cluster, seeds int) (crashed, all int) {
+		report := huntTable(t, scenarios.Table{usual(t, c, "every-line")}, seeds)
+		if report.Verdict() != checker.Valid {
+			t.Error(report.Findings)
+		}
+		for _, line := range report.Covered() {
+			_, _ = fmt.Sscanf(line, "crashed at %d of %d", &crashed, &all)
+		}
+		return crashed, all
+	}
+	unattended := journal("")
+	unattended.Operator = nil
+	_, without := lines(unattended, 1)
+	if crashed, all := lines(journal(""), 16); all <= without || crashed != all {
+		t.Errorf("crashed at %d of %d lines; without the operator, there are %d", crashed, all, without)
+	}
+}

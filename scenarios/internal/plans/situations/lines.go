@@ -5,6 +5,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/maintenance"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/sweep"
 	"schism/sim"
@@ -53,8 +54,8 @@ func Sweep(y *harness.System, list func() *sweep.List) faultplan.Template {
 	}.template(y)
 }
 
-// life adds the faults that make servers run the code for elections, for catching up, for recovery and for a shutdown.
-// It draws nothing.
+// life adds the faults that make servers run the code for elections, for catching up, for the operator's requests, for
+// recovery and for a shutdown. It draws nothing.
 func (p *planBuilder) life() {
 	const back = fallsBehindAt + 2500*ms
 	if p.minority() > 0 {
@@ -62,9 +63,7 @@ func (p *planBuilder) life() {
 		p.Add(at(back-ms), nemesis.ResetChannels{A: nemesis.All, B: nemesis.All})
 		p.Add(at(back), mendAll)
 	}
-	if p.provokes(harness.TakeSnapshot) {
-		p.Add(at(back-200*ms), nemesis.Provoke{Target: nemesis.All, What: harness.TakeSnapshot})
-	}
+	p.requestsOfLife()
 	// With slow syncs, the crash is likely to interrupt a change, and so leaves files that recovery must repair.
 	slow := sim.DiskProfile{SyncMin: 20 * ms, SyncMax: 100 * ms}
 	p.Add(at(losesPowerAt-500*ms), nemesis.SetDisk{Target: nemesis.All, Disk: slow})
@@ -76,6 +75,37 @@ func (p *planBuilder) life() {
 	p.Add(at(losesPowerAt+restartDelay), nemesis.Restart{Target: nemesis.All})
 	if p.provokes(sigterm) {
 		p.Add(at(stopsAt), nemesis.Provoke{Target: nemesis.All, What: sigterm})
+	}
+}
+
+// requestsOfLife sends each request of the operator for each server. The harmless ones are sent again while a server is
+// away, so that it needs a snapshot to catch up. After the recovery, the last server is removed and added again.
+func (p *planBuilder) requestsOfLife() {
+	all := p.system.Protocol.Deployment.Operator
+	harmless := all.Where(func(r maintenance.Request) bool { return !r.Disrupts })
+	for i, r := range harmless {
+		t := time.Duration(i) * time.Second / time.Duration(len(harmless))
+		for _, n := range p.servers {
+			p.request(at(2*time.Second+t.Truncate(ms)), r, n)
+			p.request(at(fallsBehindAt+time.Second+t.Truncate(ms)), r, n)
+		}
+	}
+	disrupting := all.Where(func(r maintenance.Request) bool { return r.Disrupts && !r.Removes && !r.Adds })
+	for i, r := range disrupting {
+		for j, n := range p.servers { // one at a time, since they may exclude each other
+			t := time.Duration(i*len(p.servers)+j) * time.Second / time.Duration(len(disrupting)*len(p.servers))
+			p.request(at(3*time.Second+t.Truncate(ms)), r, n)
+		}
+	}
+	removals := all.Where(func(r maintenance.Request) bool { return r.Removes })
+	if len(removals) == 0 || maintenance.MayBeRemoved(len(p.servers)) == 0 {
+		return
+	}
+	last := p.servers[len(p.servers)-1]
+	p.request(at(losesPowerAt+1300*ms), removals[0], last)
+	if additions := all.Where(func(r maintenance.Request) bool { return r.Adds }); len(additions) > 0 {
+		p.request(at(stopsAt-700*ms), additions[0], last)
+		p.request(at(lifeLength-200*ms), additions[len(additions)-1], last) // the first may have failed
 	}
 }
 
