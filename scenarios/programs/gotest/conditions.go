@@ -9,8 +9,8 @@ import (
 // of broughtFlags whatever the call has, so that no flag of a call can switch a regression case off. Those of
 // requiredFlags need another build, or a value that may be a secret, so a call without them leaves the case out.
 var (
-	broughtFlags  = strings.Fields("parallel delay timeout leaks together")
-	requiredFlags = strings.Fields("tags race env")
+	broughtFlags  = strings.Fields("parallel delay timeout leaks together pointtime")
+	requiredFlags = strings.Fields("tags race env childpkg")
 )
 
 // splitFlags sorts the flags of a case. The flags of the tested package come last there.

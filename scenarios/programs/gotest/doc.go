@@ -35,7 +35,11 @@
 // forced switches and delays. The next section has the exceptions.
 //
 // A test that fails in each of at least five seeds, or hangs in the first three, is run once under the real go test.
-// If it has looked for a real file, program or server, that needs an explicit -plain.
+// If it has looked for a real file, program or server, that needs an explicit -plain. So it does if it has started a
+// program that go test would not build.
+//
+// Without -v and -json, a log of more than 200 lines is cut to its last 100. The whole log is saved in the cache, as
+// are the files that the failing run has written and not removed, up to 16 MiB.
 //
 // # The runs of a seed
 //
@@ -51,8 +55,10 @@
 //     has 5 s at full speed, and decides. Without a timer they keep their speed, and 200 million points are a hang.
 //   - A subtest has ended the process. The next run skips it, so that the other subtests get their results. After three
 //     hangs or exhausted runs, a subtest is skipped in all further seeds.
+//   - It has failed under -pointtime. The next run is without that flag, and decides. A failure that this run lacks is
+//     a warning.
 //   - It has passed, and is the first seed or one of the others that a hunt repeats. The second attempt must have the
-//     same output, results, delays and steps.
+//     same output, results, delays and steps. The summary counts these repeats.
 //
 // In a module for a Go before 1.23, a timer that expires before the test waits for it is not noticed as a timeout
 // during a pause. -env GODEBUG=asynctimerchan=0 gives such a module the newer timers, and Go 1.27 has no others. With
@@ -63,6 +69,40 @@
 // A goroutine that then waits for a lock is no leak if a global variable could still wake the lock's holder. If nothing
 // can run any more, it gets a warning. A leak is a warning too if its goroutine, or the holder of its lock, has
 // blocked more than 100 ms after the tests.
+//
+// # Child processes
+//
+// A test can start its own binary, or a main package of its module. Each child has its own scheduler, memory and
+// signals, and the settings of the run with a seed of its own. The processes share the clock, the files and the
+// sockets, and take turns by the seed. A child starts after 1 ms, and each of its system calls takes 2 µs. Up to 100
+// may be alive at once, and all are killed when the test's process ends. -cputime is for all of them together.
+//
+// The first of these rules that applies chooses the program for a path:
+//
+//  1. A file that the test's own go build has written is the package of that command.
+//  2. The name of the test's binary is that binary.
+//  3. A name in -childpkg is its package.
+//  4. Scripts, and the paths in /bin, /sbin and /usr, are not simulated.
+//  5. Any other name is the main package of the module that has this name, or whose function main is in the file
+//     NAME.go. Among several, the one with the most folders of the path wins. The file need not exist, unless it is in
+//     a folder that the test has made below /tmp.
+//
+// exec.Command finds each name in PATH, and exec.LookPath finds none. The go command has only the subcommands build and
+// run, for one package or file, with the flags -C, -o, -tags, -ldflags, -gcflags, -race, -trimpath, -buildvcs and -v.
+// They compile the real module, and not the test's copy of it.
+//
+// A child that maps a file, calls syscall.Exec, uses control messages, opens /dev/stdout while that is a pipe or a
+// file, or stops itself is not simulated. Of SysProcAttr, only Setpgid, Pgid, Setsid and Pdeathsig are. There is no
+// warning about these differences from Linux: a child inherits only the descriptors that its command lists, prints no
+// stacks after SIGQUIT, ignores -test.timeout, and is not ended by Go when all its goroutines are asleep.
+//
+// A data race in a child fails the test. A panic does not, since the test may expect it, but gets a warning. The report
+// of a failure shows the children that have crashed, and their goroutines that had waited for a lock for more than 1 s
+// at the first failure of the run. That of a deadlock or a hang shows the stacks of all children. Leaks are not looked
+// for in children, and -debug opens only the test's own process. -cover counts the children too.
+//
+// The first child gets drawn stalls as the test does, and child number n gets each with a chance of 1 in n. The needs
+// of a case stall each process that passes their lines, and each process counts its own passes.
 //
 // # Cases
 //
@@ -107,9 +147,10 @@
 // pass, and otherwise nearby in its function; most of them have other random numbers. A known failure runs its variants
 // until one shows it, and a regression case runs all. They run in one shard, before the seeds, and not under -seed.
 //
-// The variants have the case's -delay, -leaks, -parallel, -together and -timeout, and its flags for the tested package.
-// A call without its -race, -tags or -env leaves them out. A failure in a variant counts as in a seed. But if the case
-// has brought other flags than the call has, other failed checks, leaks and hangs than its own are ignored.
+// The variants have the case's -delay, -leaks, -parallel, -pointtime, -together and -timeout, and its flags for the
+// tested package. A call without its -race, -tags, -env or -childpkg leaves them out. A failure in a variant counts as
+// in a seed. But if the case has brought other flags than the call has, other failed checks, leaks and hangs than its
+// own are ignored.
 //
 // A case is also left out if -run, -skip, -seed, -shard or build tags exclude it, or if its test skips itself. The
 // summary of the package counts these cases. A regression case that names a missing test or function is stale, and the

@@ -53,6 +53,8 @@ type finding struct {
 // symptom names the kind and the place of a failure.
 func (f *finding) symptom() string { return string(f.kind) + f.location.suffix() }
 
+func (f *finding) isFailure() bool { return f.status.isFailure() }
+
 // isLike reports whether two findings count as one failure in a report. A new failure never is like a known one, even
 // at the same line.
 func (f *finding) isLike(other *finding) bool {
@@ -210,7 +212,8 @@ func (s *suite) judgeEnd(f *finding) {
 // obstacle returns the reason for which f is not simulated.
 func (s *suite) obstacle(f *finding) string {
 	if f.blamed && f.run.End == solo.Unsupported {
-		return f.run.Reason + s.parseStacks(f.run.Stack).innermost().suffix()
+		reason := f.run.Reason + s.parseStacks(f.run.Stack).innermost().suffix() + f.run.inChild(f.run.Culprit)
+		return strings.TrimSuffix(reason+"; "+f.run.Advice, "; ")
 	}
 	if f.status.isFailure() {
 		return describeGap(f.test.gap)

@@ -26,6 +26,8 @@ type options struct {
 	listPattern *regexp.Regexp
 	tags        string
 	buildFlags  build.Flags
+	// childPackages maps the names of programs to their packages.
+	childPackages map[string]string
 	// own holds the arguments for the test binary that the command does not interpret.
 	own, env []string
 	// unknown is the first flag among them that does not follow -args, or "".
@@ -60,7 +62,7 @@ type options struct {
 
 // runRules holds the options that a case brings along; see [broughtFlags].
 type runRules struct {
-	timeout, delay time.Duration
+	timeout, delay, pointTime time.Duration
 	// delaysCount is set if -delay is given.
 	delaysCount bool
 	parallel    int
@@ -71,11 +73,14 @@ type runRules struct {
 // The flags that can change a run, beside -run and -skip, and the flags of go test that cannot be simulated.
 var (
 	changeRuns = strings.Fields("tags short race cover coverpkg parallel env delay timeout cputime shrink " +
-		"leaks together ldflags gcflags mod modfile")
+		"leaks together ldflags gcflags mod modfile pointtime childpkg")
 	refused = strings.Fields("bench benchmem benchtime fuzz fuzztime cpu cpuprofile memprofile blockprofile " +
 		"mutexprofile trace exec c o msan asan overlay toolexec C a n x work " +
 		"trimpath buildvcs pgo fullpath outputdir artifacts")
 )
+
+// maxPointTime bounds -pointtime. A real scheduling point takes less than a microsecond.
+const maxPointTime = time.Millisecond
 
 // manySeeds is the number of seeds that -time may use if -seeds is not given.
 const manySeeds = 1 << 30
@@ -110,6 +115,11 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	f.BoolVar(&o.together, "together", false, "run all tests of a package in one process, to find bugs between them")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "fail a run after this `duration` of virtual time; 0 is never")
 	f.DurationVar(&o.cpuTime, "cputime", time.Minute, "end a run without a verdict after this `duration` of CPU time")
+	f.DurationVar(&o.pointTime, "pointtime", 0, "let each lock, channel operation or other scheduling point take\n"+
+		"this `duration` of virtual time, such as 300ns. Tests that work for a fixed time\n"+
+		"then end sooner. A failure counts only if its seed also fails without this flag")
+	f.Func("childpkg", "build the program that tests start under a name from a main package, `NAME=PACKAGE`\n"+
+		"(default: the module's main package or file of that name)", o.setChildPackage)
 	f.IntVar(&o.shrinkRuns, "shrink", 200, "the most `runs` for shrinking a failure")
 	f.BoolVar(&o.plain, "plain", true, "if a test fails in every seed, run it once under the real go test;\n"+
 		"a test that looks for real files, programs or servers is run in this way\nonly if you pass the flag yourself")
@@ -299,8 +309,11 @@ func (o *options) addCaseFlag(f *flag.Flag, value string) {
 
 // complete checks the options, and fills in the defaults that depend on other flags.
 func (o *options) complete() error {
-	if min(o.time, o.timeout, o.delay) < 0 || min(o.workers, o.shrinkRuns, o.seedsCount, o.parallel) < 0 {
+	if min(o.time, o.timeout, o.delay, o.pointTime) < 0 || min(o.workers, o.shrinkRuns, o.seedsCount, o.parallel) < 0 {
 		return errors.New("numbers and durations must not be negative")
+	}
+	if o.pointTime > maxPointTime {
+		return fmt.Errorf("-pointtime must be at most %v", maxPointTime)
 	}
 	if o.cpuTime <= 0 {
 		return errors.New("-cputime must be positive")

@@ -32,6 +32,7 @@ type Command struct {
 
 // Run runs the tests that the arguments select. The error is flag.ErrHelp if they ask for help.
 func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error) {
+	c.Stderr = &lockedWriter{w: c.Stderr}
 	goFlags, _ := build.GoFlags() // help needs no go command, and its next call reports the error
 	o, err := c.parseFlags(append(inherited(goFlags), args...))
 	if err != nil {

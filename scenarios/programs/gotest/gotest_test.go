@@ -160,7 +160,7 @@ func TestFeaturesOfGoTest(t *testing.T) {
 		" ./testdata/features -word hello")
 	mustMatch(t, out, `main true, word "hello", short true, variable "set"`, `^    --- PASS: TestSubtests/b \(6\d\.`,
 		`^--- PASS: Example `, `^--- SKIP: TestSkipped `, `^    --- PASS: FuzzAbs/seed#0 `,
-		`\t1 skipped, 10 passed; 220 runs, .*\tcoverage: 75.0% of statements$`)
+		`\t1 skipped, 10 passed; 220 runs and .*\tcoverage: 75.0% of statements$`)
 	text, _ := os.ReadFile(profile)
 	mustMatch(t, string(text), `features/abs.go:\S+ 1 40$`)
 	if _, err := os.Stat("testdata/features/testdata/in.txt"); err != nil {
@@ -203,9 +203,10 @@ func TestTimeGivesEachTestARun(t *testing.T) {
 
 func TestLimitsAreNeverPasses(t *testing.T) {
 	out := run(t, checker.Unknown, "./testdata/limits ./testdata/cgo ./testdata/cgoonly -seed 1 -cputime 1s "+
-		"-run Child|Itself|Program|Optional|Cgo|Name|Host|Computes|Finalizer|Trace|Allocation")
-	mustMatch(t, out, `TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+$`,
-		`TestItself .*\n +not simulated: it starts a child process`, `not simulated: it looks for the program git`,
+		"-run Child|Program|Optional|Cgo|Name|Host|Computes|Finalizer|Trace|Allocation")
+	mustMatch(t, out,
+		`TestChild .*\n +not simulated: it starts the child process git at limits_test.go:\d+; the module`,
+		`not simulated: it looks for the program git`,
 		`not simulated: it looks for a DNS server`, `not simulated: it looks for the host 192.0.2.1:80`,
 		`SKIP: TestProgramInSubtest .*\n.*SKIP: .*\n.*not found.*\n +not simulated`,
 		`TestFinalizer .*\n.*no cleanup\n +not simulated: it calls the garbage collector`,
@@ -214,7 +215,7 @@ func TestLimitsAreNeverPasses(t *testing.T) {
 		`; -v lists 2 warnings$`,
 		`SKIP: TestCgo .*\n +not simulated: cgo_test.go needs cgo`, `^\? .*cgoonly \[not simulated: `,
 		`no verdict: it was stopped after 1s of real CPU time\n.*\n.*TestComputes`,
-		`^\? .*\t2 passed, 10 not simulated, 2 without a verdict;`,
+		`^\? .*\t2 passed, 9 not simulated, 2 without a verdict;`,
 		`^\? .*cgo \[not simulated: it does not build without cgo\]`)
 
 	mustMatch(t, run(t, checker.Valid, "./testdata/limits -seed 1 -v -run Optional|FewAllocations"),

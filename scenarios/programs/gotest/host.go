@@ -10,7 +10,6 @@ import (
 	"path"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"schism/scenarios/programs/internal/build"
@@ -37,11 +36,7 @@ func (s *suite) prepare() (err error) {
 	for name, dir := range s.binary.Folders { // order: fills a map
 		folders[path.Join(wire.SourceRoot, name)] = os.DirFS(dir)
 	}
-	if m := s.pkg.Module; m.Dir != "" && strings.HasPrefix(s.pkg.ImportPath, m.Path) {
-		folders[path.Join(wire.SourceRoot, m.Path)] = os.DirFS(m.Dir)
-	} else {
-		folders[s.dir()] = os.DirFS(s.pkg.Dir)
-	}
+	folders[path.Join(wire.SourceRoot, s.modulePath())] = os.DirFS(s.moduleDir())
 	s.sources = &sources{folders: maps.Clone(folders), home: s.pkg.ImportPath}
 	// Some distributions leave the archive out of their toolchain.
 	archive, _ := os.ReadFile(s.binary.ZoneFile())
@@ -49,9 +44,10 @@ func (s *suite) prepare() (err error) {
 		folders[zoneDir] = zones
 	}
 	s.start = s.startProcess
+	s.saveFolder = s.binary.SaveFolder
 	s.mounts = solo.NewMounts(folders)
 	files := solo.System()
-	files[s.executable()] = "" // a test that starts itself again then gets as far as the attempt
+	files[s.executable()] = "" // a test may look for its own binary before it starts that
 	s.disk = files.Image()
 	s.day = s.date
 	if s.day.IsZero() {
@@ -84,10 +80,10 @@ func (s *suite) config(o *options, seed uint64, day time.Time, flags ...string) 
 	}
 	// TestMain may look for goroutines that are still running, as goleak does. It would miss them if they always had
 	// the time to end.
-	tests := &wire.TestSettings{Youth: int64(shortYouth), HurriesMain: seed%2 == 1}
+	tests := &wire.TestSettings{Youth: int64(shortYouth), HurriesMain: seed%2 == 1, PointTime: int64(o.pointTime)}
 	start := day.Add(node.DrawTimeOfDay(seed, time.Millisecond, 100*time.Millisecond, 3*time.Second))
 	c := solo.Config{Binary: s.binary, Args: append(args, o.own...), Env: env, Disk: s.disk, Mounts: s.mounts,
-		Dir: s.dir(), Start: start, Tests: tests, Timeout: o.timeout, CPUTime: s.cpuTime}
+		Dir: s.dir(), Start: start, Tests: tests, Programs: s.program, Timeout: o.timeout, CPUTime: s.cpuTime}
 	c.Seed, c.Settings = draw(seed, o.delay)
 	return c
 }

@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/solo"
 )
 
 // A pause is a delay that takes time. It can reveal a race, but it can also use up a margin of a correct test. This
@@ -39,7 +40,9 @@ func (s *suite) excuse(f *finding) *interruptions.Interruption {
 	case f.wasLate:
 		return new(longest(pauses))
 	}
-	own := slices.DeleteFunc(pauses, func(i interruptions.Interruption) bool { return i.Goroutine != f.test.goroutine })
+	own := slices.DeleteFunc(pauses, func(i interruptions.Interruption) bool {
+		return i.Goroutine != f.test.goroutine || solo.ProcessOf(i) != 0
+	})
 	if f.kind == assertion && total(own) > shortPause {
 		return new(longest(own))
 	}

@@ -31,6 +31,9 @@ func (s *suite) tryPlain(ctx context.Context, t *test, name string) string {
 	if t.reachedOutside && !s.plainIsExplicit {
 		return "go test was not tried, since the test would reach the real machine; -plain tries it anyway"
 	}
+	if t.prebuilt != "" && !s.plainIsExplicit {
+		return "go test was not tried, since it would not build " + t.prebuilt + "; -plain tries it anyway"
+	}
 	if t.plainOutput == nil {
 		t.plainOutput = s.runPlain(ctx, t)
 	}
@@ -51,6 +54,8 @@ func (s *suite) tryPlain(ctx context.Context, t *test, name string) string {
 		return "go test succeeds, but prints no result for it"
 	case strings.Contains(text, "panic: test timed out"):
 		return fmt.Sprintf("under go test it has not ended within %v", s.plainTimeout())
+	case strings.Contains(text, "=== RUN   "+name+"\n") && t.prebuilt != "":
+		return "it fails under go test too" + alone + ", but go test has not built " + t.prebuilt
 	case strings.Contains(text, "=== RUN   "+name+"\n"):
 		return "it fails under go test too" + alone
 	default:

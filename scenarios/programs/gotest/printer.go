@@ -123,7 +123,11 @@ func (p *printer) test(v *verdict) {
 	if !p.json && !p.verbose && !v.isNotable() {
 		return
 	}
-	entries := compose(v)
+	p.entries(v, compose(v))
+}
+
+// entries prints the result of a top-level test with the given entries.
+func (p *printer) entries(v *verdict, entries []entry) {
 	switch {
 	case p.json:
 		p.printEvents(v, entries)

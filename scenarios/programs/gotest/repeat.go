@@ -24,7 +24,7 @@ func (a *attempt) trace() (lines []string) {
 			lines = append(lines, strings.TrimSpace(realAddress.ReplaceAllString(e.line(), "0x")))
 		}
 		for _, i := range o.Interruptions {
-			lines = append(lines, describe(i))
+			lines = append(lines, o.describe(i))
 		}
 		lines = append(lines, fmt.Sprintf("%s after %v and %d steps", o.Reason, o.Elapsed, o.StepCount))
 	}
@@ -35,9 +35,7 @@ func (a *attempt) digest() uint64 {
 	return uint64(digest.Digest(0).Text(strings.Join(a.trace(), "\n")))
 }
 
-func (a *attempt) hasFailure() bool {
-	return slices.ContainsFunc(a.findings, func(f *finding) bool { return f.status.isFailure() })
-}
+func (a *attempt) hasFailure() bool { return slices.ContainsFunc(a.findings, (*finding).isFailure) }
 
 func (a *attempt) isExhausted() bool {
 	return slices.ContainsFunc(a.runs, func(o *outcome) bool { return o.End == solo.Exhausted })

@@ -28,7 +28,9 @@ type attempt struct {
 	findings []*finding
 	// excused holds the failures that have needed a pause which does not count.
 	excused []*finding
-	covered cover.Profile
+	// unconfirmed holds the failures under -pointtime that the same seed has not had without it.
+	unconfirmed []*finding
+	covered     cover.Profile
 	// earlier is the first attempt of the seed if this one has repeated it, or nil.
 	earlier *attempt
 }
@@ -40,6 +42,7 @@ func (s *suite) attempt(ctx context.Context, t *test, seed uint64, skip string) 
 
 // complete makes the runs of a new attempt.
 func (s *suite) complete(ctx context.Context, t *test, a *attempt) (*attempt, error) {
+	defer s.progress.begin(t.name + " with " + plan{test: t, seed: a.seed}.origin())()
 	var leftOut []string
 	exhausted := 0
 	for {
@@ -84,13 +87,21 @@ func (o *outcome) obstacles() (names []string) {
 // settle makes a run, and repeats it under milder conditions until none of its failures is doubtful. It adds their
 // results to a, and returns the last run.
 func (s *suite) settle(ctx context.Context, a *attempt, p plan) (*outcome, error) {
-	var paused, slowed []*finding
+	var paused, slowed, charged []*finding
 	for {
 		o, err := s.execute(ctx, p)
 		if err != nil {
 			return nil, err
 		}
 		a.runs = append(a.runs, o)
+		tests := *p.config.Tests
+		if tests.PointTime != 0 && slices.ContainsFunc(o.findings, (*finding).isFailure) {
+			// The charge is only a guess at the speed of a real machine, so it must not fail a test.
+			charged = slices.DeleteFunc(slices.Clone(o.findings), func(f *finding) bool { return !f.isFailure() })
+			tests.PointTime = 0
+			p.config.Tests = &tests
+			continue
+		}
 		var others []*finding
 		hasPaused, hasSlowed := false, false
 		for _, f := range o.findings {
@@ -114,7 +125,6 @@ func (s *suite) settle(ctx context.Context, a *attempt, p plan) (*outcome, error
 				others = append(others, f)
 			}
 		}
-		tests := *p.config.Tests
 		switch {
 		case hasPaused && longest(o.Interruptions).Delay > countedPause:
 			tests.MaxDelay = int64(countedPause)
@@ -125,6 +135,7 @@ func (s *suite) settle(ctx context.Context, a *attempt, p plan) (*outcome, error
 		default:
 			isConfirmed := func(f *finding) bool { return slices.ContainsFunc(a.findings, f.isLike) }
 			a.excused = append(a.excused, slices.DeleteFunc(paused, isConfirmed)...)
+			a.unconfirmed = append(a.unconfirmed, slices.DeleteFunc(charged, isConfirmed)...)
 			a.findings = append(a.findings, others...)
 			return o, nil
 		}

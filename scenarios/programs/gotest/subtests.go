@@ -168,7 +168,7 @@ func (s *subtests) blamed(r solo.Result) []*subtest {
 		return nil
 	case complete && r.End == solo.Failed && (s.main().failedBelow || r.Races != ""):
 		return nil
-	case r.End == solo.Deadlocked || r.End == solo.TimedOut || r.End == solo.Exhausted:
+	case r.HasStalled():
 		return s.running()
 	case s.exiter != nil:
 		return []*subtest{s.exiter}

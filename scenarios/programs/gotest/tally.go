@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -44,6 +45,8 @@ type test struct {
 	shrunk int
 	// reachedOutside is set if a run has looked for anything that the real machine may have.
 	reachedOutside bool
+	// prebuilt is the name of a program that it has started, and that go test would not build; or "".
+	prebuilt string
 	// plainOutput is the result of go test, once it has run.
 	plainOutput *plainOutput
 }
@@ -127,6 +130,9 @@ func (t *test) add(a *attempt) {
 			t.tallyOf(s)
 		}
 		t.reachedOutside = t.reachedOutside || o.tests.reachedOutside || o.End == solo.Unsupported
+		if i := slices.IndexFunc(o.Children, func(c solo.Child) bool { return c.IsPrebuilt }); i >= 0 {
+			t.prebuilt = path.Base(o.Children[i].Path)
+		}
 		if o.End == solo.Exhausted {
 			t.exhausted++
 		}

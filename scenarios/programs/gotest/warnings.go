@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/failure/interruptions"
+	"schism/sim/printable"
 )
 
 // namedTests is the number of tests that a warning lists.
@@ -20,6 +21,10 @@ const namedTests = 3
 type warnings struct {
 	// These are grouped by their places. lateLockedOut holds the waits for a lock that late timers have caused.
 	pauses, leaks, lockedOut, lateLockedOut []*warning
+	// crashes holds those of child processes, and ownCrashes those of children that run the binary of the tests.
+	crashes, ownCrashes []*warning
+	// unconfirmed holds the failures that need -pointtime, by their symptoms.
+	unconfirmed []*warning
 	// memory holds the tests that count allocations, and outside those that pass without a program or host that they
 	// have looked for.
 	memory, outside warning
@@ -65,7 +70,15 @@ func (s *suite) addWarnings(a *attempt) {
 		w.add(f.test.name, a.seed)
 		w.pause = max(w.pause, pause.Delay)
 	}
+	for _, f := range a.unconfirmed {
+		w := warningAt(&s.warnings.unconfirmed, f.symptom())
+		w.add(f.test.name, a.seed)
+		if w.details == nil && f.text != "" {
+			w.details = []string{printable.Excerpt(f.text)}
+		}
+	}
 	for _, o := range a.runs {
+		s.addCrashes(o)
 		for _, l := range o.tolerated {
 			w := warningAt(&s.warnings.leaks, l.place())
 			w.add(l.test.name, a.seed)
@@ -111,8 +124,8 @@ func (w *warning) subject(withSeeds bool) string {
 	return text
 }
 
-func (w *warning) indented() (lines []string) {
-	for _, line := range w.details {
+func indented(details []string) (lines []string) {
+	for _, line := range details {
 		lines = append(lines, indent+line)
 	}
 	return lines
@@ -120,7 +133,7 @@ func (w *warning) indented() (lines []string) {
 
 // countMinor returns the number of the warnings that only -v lists.
 func (all *warnings) countMinor() int {
-	byPlace := len(all.pauses) + len(all.leaks) + len(all.lateLockedOut)
+	byPlace := len(all.pauses) + len(all.leaks) + len(all.lateLockedOut) + len(all.ownCrashes)
 	return byPlace + min(len(all.memory.tests), 1) + len(all.outside.tests)
 }
 
@@ -134,9 +147,10 @@ func (all *warnings) minorLines() (lines []string) {
 	for _, w := range all.leaks {
 		lines = append(lines, fmt.Sprintf("warning: a goroutine leaks at %s in %s; -leaks all counts that",
 			w.place, w.subject(true)))
-		lines = append(lines, w.indented()...)
+		lines = append(lines, indented(w.details)...)
 	}
 	lines = append(lines, describeLockedOut(all.lateLockedOut)...)
+	lines = append(lines, describeCrashes(all.ownCrashes)...)
 	if len(all.memory.tests) > 0 {
 		lines = append(lines, "warning: the statistics of memory are constant, so no allocation was counted in "+
 			all.memory.subject(false))
@@ -148,18 +162,22 @@ func describeLockedOut(all []*warning) (lines []string) {
 	for _, w := range all {
 		lines = append(lines, fmt.Sprintf("warning: a goroutine still waits for a lock at %s after %s, "+
 			"and no other can run", w.place, w.subject(true)))
-		lines = append(lines, w.indented()...)
+		lines = append(lines, indented(w.details)...)
 	}
 	return lines
 }
 
 // lines returns the warnings that are always printed.
 func (all *warnings) lines() []string {
-	lines := describeLockedOut(all.lockedOut)
+	lines := append(describeLockedOut(all.lockedOut), describeCrashes(all.crashes)...)
+	for _, w := range all.unconfirmed {
+		lines = append(lines, "warning: "+w.subject(true)+" had "+w.place+" under -pointtime, but not without it")
+		lines = append(lines, indented(w.details)...)
+	}
 	if w := all.differences; len(w.tests) > 0 {
 		lines = append(lines, "warning: two runs of one seed differ in "+w.subject(true)+
 			", so a failure may not replay; see the limits in docs/reference/programs.md")
-		lines = append(lines, w.indented()...)
+		lines = append(lines, indented(w.details)...)
 	}
 	return lines
 }

@@ -18,7 +18,8 @@ import (
 
 // Interruption is a switch to another goroutine at a scheduling point, or a delay there.
 type Interruption struct {
-	// Node and Incarnation identify the process of a whole program. They are zero in a test.
+	// Node and Incarnation identify the process of a whole program. In a test, Node is zero, and Incarnation is
+	// the ID of a child process, or zero for the process of the test itself.
 	Node        sim.NodeID
 	Incarnation int
 	// Point identifies the interruption in its process, among the runs of one seed.

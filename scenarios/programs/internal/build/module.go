@@ -12,19 +12,38 @@ func WriteModule(files map[string]string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	return writeFolder(cache, "module", files)
+}
+
+// SaveFolder writes files into a directory in the cache beside b, where they stay for up to five days, and returns its
+// path. The names of the files are relative paths with slashes.
+func (b *Binary) SaveFolder(name string, files map[string]string) (string, error) {
+	return writeFolder(filepath.Dir(b.File), name, files)
+}
+
+// writeFolder names the directory after its content. It gets there by one rename, so others see all files or none.
+func writeFolder(cache, name string, files map[string]string) (string, error) {
 	work, err := os.MkdirTemp(cache, "build-")
 	if err != nil {
 		return "", err
 	}
 	defer os.RemoveAll(work)
 	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(work, name), []byte(content), 0o666); err != nil {
+		if !filepath.IsLocal(name) {
+			return "", fmt.Errorf("the name %q leads out of its folder", name)
+		}
+		file := filepath.Join(work, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+			return "", err
+		}
+		if err := os.WriteFile(file, []byte(content), 0o666); err != nil {
 			return "", err
 		}
 	}
-	module := filepath.Join(cache, "module-"+hash(fmt.Append(nil, files)))
-	if err := os.Rename(work, module); err != nil && !os.IsExist(err) {
+	dir := filepath.Join(cache, name+"-"+hash(fmt.Append(nil, files)))
+	if err := os.Rename(work, dir); err != nil && !os.IsExist(err) {
 		return "", err
 	}
-	return module, nil
+	markUsed(dir)
+	return dir, nil
 }

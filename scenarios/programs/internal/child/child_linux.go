@@ -135,6 +135,9 @@ func (p *Process) Races() string {
 // CPUTime returns the CPU time that the process has used, without the earlier runs of a template.
 func (p *Process) CPUTime() time.Duration { return p.templateTime + p.RunTime() }
 
+// Group returns the group of the process.
+func (p *Process) Group() *Group { return p.group }
+
 // Interrupt makes the current or the next step fail. Unlike the other methods, any goroutine may call it.
 func (p *Process) Interrupt() { _ = p.cmd.Process.Kill() }
 

@@ -40,6 +40,9 @@ func (*Process) Suspend() error { return errors.ErrUnsupported }
 // Resume does nothing.
 func (*Process) Resume() {}
 
+// Group returns nil.
+func (*Process) Group() *Group { return nil }
+
 // Interrupt does nothing.
 func (*Process) Interrupt() {}
 

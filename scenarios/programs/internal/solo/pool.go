@@ -105,12 +105,12 @@ func (c Config) sharedStart() string {
 			c.Args[i] = name + "="
 		}
 	}
-	return string(newRun(c).boot())
+	return string(newRun(context.Background(), c).boot())
 }
 
 // runCopy makes a run in a copy of t. It then returns t to the pool, or ends it.
 func (p *Pool) runCopy(ctx context.Context, c Config, t *template) (*run, error) {
-	r := newRun(c)
+	r := newRun(ctx, c)
 	in, err := t.begin(r)
 	if err != nil {
 		return r, err
@@ -162,13 +162,14 @@ func (t *template) firstFrame(r *run) (in wire.Frame) {
 	if t.stage() == wire.BeforeInit {
 		return r.boot()
 	}
-	r.addArgs(&in)
+	addWords(&in, wire.Arg, r.Args)
 	return in
 }
 
 func (p progress) clone() progress {
 	p.Events = slices.Clone(p.Events)
 	p.Interruptions = slices.Clone(p.Interruptions)
+	p.written = maps.Clone(p.written)
 	p.copier = maps.Clone(p.copier)
 	return p
 }

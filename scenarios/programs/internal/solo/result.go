@@ -32,6 +32,8 @@ const (
 type Result struct {
 	End    End
 	Reason string
+	// Advice says what the user can do about the reason, or is "".
+	Advice string
 	// Output is that of both standard streams.
 	Output string
 	// Races holds the reports of the race detector. A run with any has not succeeded.
@@ -49,6 +51,18 @@ type Result struct {
 	Waiters []wire.Waiter
 	// Interruptions lists the delays that have happened, and also the switches unless the mode is [wire.Drawn].
 	Interruptions []interruptions.Interruption
+
+	// Children lists the descendants of a test in the order of their start. Culprit is the ID of the one to which
+	// Reason and Stack belong, or 0.
+	Children []Child
+	Culprit  int
+	// Files lists the files that a test has written, unless the run has succeeded or its real process has ended.
+	Files []WrittenFile
+}
+
+// HasStalled reports whether the run was ended because its processes have not ended by themselves.
+func (r *Result) HasStalled() bool {
+	return r.End == Deadlocked || r.End == TimedOut || r.End == Exhausted
 }
 
 // Event is an event of a test, with its position in the other results.
@@ -65,25 +79,41 @@ func (r *run) end(e End, reason string) {
 	r.Reason = reason
 }
 
-func (r *run) outOfCPU() {
-	r.end(Exhausted, fmt.Sprintf("it was stopped after %v of real CPU time", r.CPUTime))
-}
+func (r *run) outOfCPU() { r.end(r.causeOf(&child.Death{Hung: true})) }
 
 // observe adds a record of the kernel to the result.
 func (r *run) observe(record wire.Record) {
 	switch record.Op {
 	case wire.Log:
 		r.output.Write(record.Data)
+	case wire.Write:
+		if r.Tests != nil {
+			r.written[record.A] = true
+		}
 	case wire.Test:
-		r.Events = append(r.Events, Event{TestEvent: wire.TestEventOf(record), Offset: r.output.Len(),
-			Races: len(r.Races), Interruptions: len(r.Interruptions)})
+		r.addEvent(wire.TestEventOf(record))
 	case wire.Interruption:
-		i := wire.InterruptOf(record)
-		r.Interruptions = append(r.Interruptions, interruptions.Interruption{Point: i.Point,
-			Delay: time.Duration(i.Delay), Timer: i.Timer, At: time.Duration(i.At - uptime), Goroutine: i.Goroutine,
-			Place: i.Place, Creator: i.Creator})
+		r.interrupted(wire.InterruptOf(record), 0)
 	case wire.Exit:
 		r.exited(record)
+	}
+}
+
+func (r *run) addEvent(e wire.TestEvent) {
+	r.Events = append(r.Events, Event{TestEvent: e, Offset: r.output.Len(), Races: len(r.Races),
+		Interruptions: len(r.Interruptions)})
+	if e.Kind == wire.TestFailing { // the cleanup of the test usually kills its children
+		r.askChildrenForStacks()
+	}
+}
+
+// interrupted adds an interruption of the child with the given ID, or of the program itself if pid is 0.
+func (r *run) interrupted(i wire.Interrupt, pid int) {
+	delay := time.Duration(i.Delay)
+	r.Interruptions = append(r.Interruptions, interruptions.Interruption{Incarnation: pid, Point: i.Point, Delay: delay,
+		Timer: i.Timer, At: time.Duration(i.At - uptime), Goroutine: i.Goroutine, Place: i.Place, Creator: i.Creator})
+	if delay > interruptions.Overtake {
+		r.pausedUntil = max(r.pausedUntil, i.At+i.Delay)
 	}
 }
 
@@ -126,22 +156,54 @@ func (r *run) died(err error) error {
 		return err
 	}
 	r.death = d
-	switch fatal := fatalError.FindString(d.Stderr); {
-	case d.Hung:
-		r.outOfCPU()
-	case strings.HasSuffix(fatal, "memory limit exceeded") || strings.HasSuffix(fatal, "out of memory"):
-		r.end(Exhausted, fmt.Sprintf("its heap and files need more than %d GiB", memory>>30))
-	case strings.HasPrefix(d.Stderr, "SIGSYS"):
-		r.end(Unsupported, "it makes a system call from assembly code")
-	case fatal != "":
-		r.end(Crashed, fatal)
-	default:
+	end, reason := r.causeOf(d)
+	if end == running {
 		return fmt.Errorf("its process has failed outside the simulation: %w", err)
 	}
-	for goroutine := range strings.SplitSeq(d.Stderr, "\n\n") {
-		if r.Stack == "" && strings.Contains(goroutine, " [running") {
-			r.Stack = goroutine
+	r.end(end, reason)
+	r.Stack = cmp.Or(r.Stack, runningGoroutine(d.Stderr))
+	return nil
+}
+
+// causeOf classifies the end of a real process. The result is running if the program is not the cause.
+func (r *run) causeOf(d *child.Death) (_ End, reason string) {
+	switch fatal := fatalError.FindString(d.Stderr); {
+	case d.Hung:
+		return Exhausted, fmt.Sprintf("it was stopped after %v of real CPU time", r.CPUTime)
+	case strings.HasSuffix(fatal, "memory limit exceeded") || strings.HasSuffix(fatal, "out of memory"):
+		return Exhausted, fmt.Sprintf("its heap and files need more than %d GiB", memory>>30)
+	case strings.HasPrefix(d.Stderr, "SIGSYS"):
+		return Unsupported, "it makes a system call from assembly code"
+	case fatal != "":
+		return Crashed, fatal
+	}
+	return running, ""
+}
+
+// runningGoroutine returns the stack of the first running goroutine in a report of the Go runtime, or "".
+func runningGoroutine(report string) string {
+	for goroutine := range strings.SplitSeq(report, "\n\n") {
+		if strings.Contains(goroutine, " [running") {
+			return goroutine
 		}
 	}
-	return nil
+	return ""
+}
+
+// realDetails matches the parts of a stack that can differ between two runs of a seed: the arguments of calls, the
+// addresses of frames, and the numbers of threads.
+var realDetails = regexp.MustCompile(`(?m)\([^()\n]*\)$| fp=0x.*| gp=0x\S+ m=\S+( mp=\S+)?`)
+
+// kernelFrame matches a frame that the simulation has added to a stack.
+var kernelFrame = regexp.MustCompile(`(?m)^(internal/schism/|runtime\.sim).*\n.*\n`)
+
+// withoutRealDetails returns a stack as a process of the simulation may read it.
+func withoutRealDetails(stack string) string {
+	stack = kernelFrame.ReplaceAllString(strings.TrimSuffix(stack, "\n")+"\n", "")
+	return realDetails.ReplaceAllStringFunc(stack, func(detail string) string {
+		if strings.HasPrefix(detail, "(") {
+			return "(...)"
+		}
+		return ""
+	})
 }

@@ -1,5 +1,5 @@
 // Package solo runs one simulated program to its end, without a world: there are no other hosts and no faults, and the
-// clock jumps to the next timer whenever all goroutines block.
+// clock jumps to the next timer whenever all goroutines block. A test can start child processes on its host.
 package solo
 
 import (
@@ -22,6 +22,8 @@ import (
 const (
 	// uptime is the monotonic clock at the start, and syncTime the longest duration of an fsync.
 	uptime, syncTime = int64(time.Hour), int64(time.Millisecond)
+
+	hostName = "n1"
 
 	memory, logSize = 2 << 30, 64 << 20
 	// checkEvery is the real time between two looks at the CPU time. A count of steps would not do: one can take long.
@@ -55,6 +57,9 @@ type Config struct {
 	Start time.Time
 	// Tests, if not nil, makes the process report its tests, and gives it the host of schism test.
 	Tests *wire.TestSettings
+	// Programs returns the program for a command of a test. If it is nil, each command is refused. Its error ends the
+	// run.
+	Programs func(context.Context, wire.Command) (Program, error)
 
 	Seed int64
 	Settings
@@ -75,6 +80,8 @@ type Config struct {
 type run struct {
 	Config
 	progress
+	family
+	ctx     context.Context
 	process *child.Process
 	// template is nil if the process is a fresh one.
 	template *template
@@ -94,6 +101,11 @@ type progress struct {
 	syncs int
 	// interim is set while the process waits for the answer to an interim frame.
 	interim bool
+	// testSteps counts the steps of the test's own process. pausedUntil is the latest end of a delay in any process.
+	testSteps   uint64
+	pausedUntil int64
+	// written holds the inodes to which a test has written.
+	written map[int64]bool
 }
 
 // Run runs a program in a fresh process. The error is that of ctx, or of a real process that has failed for a reason
@@ -103,8 +115,8 @@ func Run(ctx context.Context, c Config) (Result, error) {
 	return r.Result, err
 }
 
-func newRun(c Config) *run {
-	return &run{Config: c, progress: progress{now: uptime}, checked: time.Now()}
+func newRun(ctx context.Context, c Config) *run {
+	return &run{Config: c, ctx: ctx, progress: progress{now: uptime, written: map[int64]bool{}}, checked: time.Now()}
 }
 
 func (c Config) processConfig() child.Config {
@@ -113,7 +125,7 @@ func (c Config) processConfig() child.Config {
 }
 
 func runFresh(ctx context.Context, c Config) (r *run, err error) {
-	r = newRun(c)
+	r = newRun(ctx, c)
 	r.process, err = child.Start(c.processConfig())
 	if err != nil {
 		return r, err
@@ -128,6 +140,13 @@ func runFresh(ctx context.Context, c Config) (r *run, err error) {
 func (r *run) complete(in wire.Frame) (err error) {
 	for r.End == running && err == nil {
 		in, err = r.step(in)
+	}
+	if err == nil && r.End != Succeeded {
+		r.askChildrenForStacks()
+	}
+	r.buryAll()
+	if err == nil && r.End != Succeeded && !r.interim {
+		r.askForFiles()
 	}
 	switch {
 	case err != nil:
@@ -164,30 +183,26 @@ func (r *run) clock() wire.Record {
 	return wire.Record{Op: wire.Clock, A: r.now, B: start + r.now - uptime}
 }
 
+// addClock adds the records with which each step begins. The delays of a process can make the timers of the others
+// expire, so these must know of them too.
+func (r *run) addClock(in *wire.Frame) {
+	in.Add(r.clock())
+	if r.Children != nil && r.pausedUntil != 0 {
+		in.Add(wire.Record{Op: wire.Paused, A: r.pausedUntil})
+	}
+}
+
 // boot returns the first frame.
 func (r *run) boot() wire.Frame {
 	in := slices.Clone(r.Disk)
-	in.Add(wire.Record{Op: wire.Host, B: r.Seed | 1, C: int64(r.Policy)})
-	in.Add(wire.Record{Op: wire.Schedule, A: r.Seed, B: int64(r.Yield), C: int64(r.Lag)})
-	in.Add(wire.Record{Op: wire.Limits, A: memory, B: logSize})
-	in.Add(wire.Record{Op: wire.Solo, A: int64(r.Mode), B: r.timeLimit(), S: r.Dir})
-	if r.FinePoints {
-		in.Add(wire.Record{Op: wire.FinePoints})
-	}
-	if r.Tests != nil {
-		in.Add(r.Tests.Record())
-	}
+	r.addSettings(&in, r.Seed, wire.Record{Op: wire.Solo, A: int64(r.Mode), B: r.timeLimit(), S: r.Dir})
 	if r.Mounts != nil {
 		r.copier = r.Mounts.begin(&in)
 	}
-	for _, i := range r.Listed {
-		in.Add(wire.Interrupt{Point: i.Point, Delay: int64(i.Delay)}.Record())
-	}
-	r.addArgs(&in)
-	for _, variable := range r.Env {
-		in.Add(wire.Record{Op: wire.Env, S: variable})
-	}
-	in.Add(wire.Record{Op: wire.Boot, A: wire.Servers + 1, B: int64(uint64(r.Seed) % wire.Ports), S: "n1"})
+	r.addListed(&in, 0)
+	addWords(&in, wire.Arg, r.Args)
+	addWords(&in, wire.Env, r.Env)
+	in.Add(wire.Record{Op: wire.Boot, A: wire.Servers + 1, B: int64(uint64(r.Seed) % wire.Ports), S: hostName})
 	in.Add(r.clock())
 	for i := 0; i < len(r.Stalls) && r.Mode != wire.Listed; i++ {
 		in.Add(r.Stalls[i].Record(wire.Stall))
@@ -195,9 +210,24 @@ func (r *run) boot() wire.Frame {
 	return in
 }
 
-func (r *run) addArgs(in *wire.Frame) {
-	for _, arg := range r.Args {
-		in.Add(wire.Record{Op: wire.Arg, S: arg})
+// addSettings adds the records that configure the kernel of a process, with the given seed and Solo record.
+func (r *run) addSettings(in *wire.Frame, seed int64, solo wire.Record) {
+	in.Add(wire.Record{Op: wire.Host, B: seed | 1, C: int64(r.Policy)})
+	in.Add(wire.Record{Op: wire.Schedule, A: seed, B: int64(r.Yield), C: int64(r.Lag)})
+	in.Add(wire.Record{Op: wire.Limits, A: memory, B: logSize})
+	in.Add(solo)
+	if r.FinePoints {
+		in.Add(wire.Record{Op: wire.FinePoints})
+	}
+	if r.Tests != nil {
+		in.Add(r.Tests.Record())
+	}
+}
+
+// addWords adds a record of the kind Arg or Env for each word.
+func addWords(in *wire.Frame, op wire.Op, words []string) {
+	for _, word := range words {
+		in.Add(wire.Record{Op: op, S: word})
 	}
 }
 
@@ -212,10 +242,7 @@ func (s Settings) LongestDelay() time.Duration {
 
 // step sends a frame, handles the answer, and returns the next frame.
 func (r *run) step(in wire.Frame) (wire.Frame, error) {
-	out, err := r.process.Step(in)
-	if r.Steps != nil {
-		_, _ = r.Steps.Write(append(in, out...))
-	}
+	out, err := r.exchange(in)
 	if err != nil {
 		return nil, err
 	}
@@ -224,8 +251,36 @@ func (r *run) step(in wire.Frame) (wire.Frame, error) {
 	}
 	r.Races += r.process.Races()
 	in = in[:0]
+	next, err := r.absorb(out, &in, nil)
+	if !r.interim {
+		r.StepCount++
+		r.testSteps++
+	}
+	switch {
+	case err != nil || r.End != running:
+	case !r.interim:
+		err = r.beginStep(next, &in)
+	case r.hasSpentCPUTime():
+		r.outOfCPU()
+	default:
+		in.Add(wire.Record{Op: wire.Continue})
+	}
+	return in, err
+}
+
+// exchange sends a frame to the test's own process, and returns the answer.
+func (r *run) exchange(in wire.Frame) (wire.Frame, error) {
+	out, err := r.process.Step(in)
+	if r.Steps != nil {
+		_, _ = r.Steps.Write(append(in, out...))
+	}
+	return out, err
+}
+
+// absorb handles an answer of the test's own process, and returns the time of its next timer, or 0. It adds the records
+// for that process to in, and the result of a child's call to result.
+func (r *run) absorb(out wire.Frame, in, result *wire.Frame) (next int64, err error) {
 	r.interim = true
-	var next int64
 	for record := range out.Records() {
 		switch record.Op {
 		case wire.Sync:
@@ -236,37 +291,42 @@ func (r *run) step(in wire.Frame) (wire.Frame, error) {
 		case wire.Idle:
 			next = record.A
 			r.interim = false
-			r.StepCount++
 		case wire.Fetch, wire.FetchPages:
-			if err := r.Mounts.fetch(r.copier, record, &in); err != nil {
+			if err := r.Mounts.fetch(r.copier, record, in); err != nil {
 				r.end(Unsupported, "it needs a file that cannot be copied: "+err.Error())
 			}
+		case wire.Spawn:
+			err = r.spawn(wire.CommandOf(record), in)
+		case wire.Signal, wire.Retry:
+			r.deliver(record)
+		case wire.Returned:
+			result.Add(record)
+			r.now = max(r.now, wire.CallResultOf(record).Now)
 		default:
 			r.observe(record)
 		}
 	}
-	switch {
-	case r.End != running:
-	case !r.interim:
-		r.beginStep(next, &in)
-	case r.hasSpentCPUTime():
-		r.outOfCPU()
-	default:
-		in.Add(wire.Record{Op: wire.Continue})
-	}
-	return in, nil
+	return next, err
 }
 
-// beginStep adds the records for the next step to a frame. next is the time of the next timer, or 0.
-func (r *run) beginStep(next int64, in *wire.Frame) {
+// beginStep adds the records for the next step to a frame. next is the time of the next timer, or 0. Children take
+// their steps first.
+func (r *run) beginStep(next int64, in *wire.Frame) (err error) {
 	if r.syncs > 0 && (next == 0 || next > r.now+syncTime) {
 		next = r.now + syncTime
 	}
+	if len(r.living) > 0 {
+		next, err = r.runChildren(next)
+		if err != nil || r.End != running {
+			return err
+		}
+	}
 	r.advance(next)
-	in.Add(r.clock())
+	r.addClock(in)
 	for ; r.syncs > 0; r.syncs-- {
 		in.Add(wire.Record{Op: wire.Synced})
 	}
+	return nil
 }
 
 // advance sets the clock to the time of the next step, or ends the run if there is none within the limits.
@@ -291,29 +351,35 @@ func (r *run) hasSpentCPUTime() bool {
 		return false
 	}
 	r.checked = time.Now()
-	return r.process.CPUTime() > r.CPUTime
+	return r.process.CPUTime()+r.family.cpuTime() > r.CPUTime
 }
 
 // askForStacks gets the stacks of all goroutines, and their waits. With onlyLeaks there are none unless a goroutine may
 // have leaked.
-func (r *run) askForStacks(onlyLeaks bool) error {
+func (r *run) askForStacks(onlyLeaks bool) (err error) {
 	request := wire.Record{Op: wire.Stacks}
 	if onlyLeaks {
 		request.A = 1
 	}
-	var in wire.Frame
-	in.Add(request)
-	answer, err := r.process.Step(in)
+	r.Stacks, r.Waiters, err = askProcess(r.process, request)
 	if err != nil && onlyLeaks { // the run has not succeeded as long as its leaks are unknown
 		return r.died(err)
 	}
+	return err
+}
+
+// askProcess sends a request for Stacks, and returns the answer.
+func askProcess(p *child.Process, request wire.Record) (stacks string, waiters []wire.Waiter, _ error) {
+	var in wire.Frame
+	in.Add(request)
+	answer, err := p.Step(in)
 	for record := range answer.Records() {
 		switch record.Op {
 		case wire.Stacks:
-			r.Stacks = string(record.Data)
+			stacks = string(record.Data)
 		case wire.Blocked:
-			r.Waiters = append(r.Waiters, wire.WaiterOf(record))
+			waiters = append(waiters, wire.WaiterOf(record))
 		}
 	}
-	return err
+	return stacks, waiters, err
 }

@@ -18,8 +18,6 @@ import (
 
 func TestChild(t *testing.T) { exec.Command("git").Run() }
 
-func TestItself(t *testing.T) { exec.Command(os.Args[0]).Run() }
-
 func TestProgram(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)

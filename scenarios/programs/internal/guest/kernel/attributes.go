@@ -88,7 +88,9 @@ func (k *Kernel) operand(c *Call) (*fstree.Inode, errno) {
 	if flags&^(atNoFollow|atEmptyPath|ignored) != 0 {
 		return nil, syscall.EINVAL
 	}
-	k.noteStatus(c.text(1))
+	if n := k.noteStatus(c.text(1)); n != nil {
+		return n, 0
+	}
 	return k.lookupAt(c.arg[0], c.text(1), flags)
 }
 

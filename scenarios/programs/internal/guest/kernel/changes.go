@@ -62,6 +62,10 @@ type changePlaces struct{ areAll, areReported bool }
 
 // beforeChange may delay one of the changingCalls that lag.
 func (k *Kernel) beforeChange(trap uintptr) {
+	if k.served != nil {
+		k.leaveLagToChild(trap)
+		return
+	}
 	call := changingCallOf(trap)
 	k.spendChangeTime()
 	k.passChange(call)

@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"cmp"
 	"container/heap"
 	"slices"
 )
@@ -41,9 +42,9 @@ func (k *Kernel) waitForSocket(s *socket, direction int) {
 
 // timerOf returns the time of the next timer of s, or 0. A socket without a descriptor has none.
 func (k *Kernel) timerOf(s *socket) (next int64) {
-	for _, fd := range s.fds {
+	for _, d := range s.fds {
 		next = earlier(next, k.connectionTimer(s))
-		for direction, at := range k.fds[fd].deadline {
+		for direction, at := range d.deadline {
 			if len(s.events[direction].queue) > 0 {
 				next = earlier(next, at)
 			}
@@ -75,15 +76,17 @@ func (k *Kernel) nextSocket() *socket {
 // expireSockets handles the timers of sockets that are due, in the order of their descriptors. It returns the time of
 // the next one, or 0.
 func (k *Kernel) expireSockets() int64 {
-	var due []uintptr
+	var due []*descriptor
 	for s := k.nextSocket(); s != nil && s.timer.due <= k.now; s = k.nextSocket() {
 		due = append(due, s.fds...)
 		k.deadlines.heap.move(s, 0)
 	}
-	slices.Sort(due)
-	for _, fd := range due {
-		s := k.fds[fd].socket()
-		k.expireDeadlines(k.fds[fd], s)
+	slices.SortFunc(due, func(a, b *descriptor) int {
+		return cmp.Or(cmp.Compare(a.pid, b.pid), cmp.Compare(a.number, b.number))
+	})
+	for _, d := range due {
+		s := d.socket()
+		k.expireDeadlines(d, s)
 		k.expireConnection(s)
 		k.reschedule(s)
 	}

@@ -24,7 +24,10 @@ func scanDeadlines(k *Kernel) (due []unsafe.Pointer, next int64) {
 	for _, d := range k.fds {
 		for direction := 0; direction < 2 && d.socket() != nil; direction++ {
 			at := d.deadline[direction]
-			waiters := d.socket().events[direction].queue
+			var waiters []unsafe.Pointer
+			for _, w := range d.socket().events[direction].queue {
+				waiters = append(waiters, w.goroutine)
+			}
 			switch {
 			case at == 0 || len(waiters) == 0 || slices.Contains(due, waiters[0]):
 			case at <= k.now:

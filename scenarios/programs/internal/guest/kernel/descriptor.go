@@ -41,6 +41,9 @@ type descriptor struct {
 	*description
 	poller
 	closeOnExec bool
+	// pid and number are its place among the descriptors of the host.
+	pid    int
+	number uintptr
 }
 
 // socket returns the socket of d, or nil if d is nil or another object.
@@ -110,10 +113,10 @@ func (k *Kernel) duplicate(d *description, fd uintptr, closeOnExec bool) (int, e
 	for uintptr(len(k.fds)) <= fd {
 		k.fds = append(k.fds, nil)
 	}
-	k.fds[fd] = &descriptor{description: d, closeOnExec: closeOnExec}
+	k.fds[fd] = &descriptor{description: d, closeOnExec: closeOnExec, pid: k.pid, number: fd}
 	d.refs++
 	if s := k.fds[fd].socket(); s != nil {
-		s.fds = append(s.fds, fd)
+		s.fds = append(s.fds, k.fds[fd])
 		k.reschedule(s)
 	}
 	return int(fd), 0
@@ -123,10 +126,10 @@ func (k *Kernel) close(fd uintptr) {
 	if d := k.descriptor(fd); d != nil {
 		k.fds[fd] = nil
 		if f := d.file(); f != nil && f.flags&openPath == 0 {
-			k.dropLocks(holder{inode: f.inode})
+			k.dropLocks(holder{inode: f.inode, pid: k.pid})
 		}
 		if s := d.socket(); s != nil {
-			s.fds = slices.DeleteFunc(s.fds, func(other uintptr) bool { return other == fd })
+			s.fds = slices.DeleteFunc(s.fds, func(other *descriptor) bool { return other == d })
 			k.reschedule(s) // or the heap would keep its buffers
 		}
 		d.refs--
@@ -172,9 +175,11 @@ func (k *Kernel) descriptorCall(c *Call) (int, errno) {
 	return 0, 0
 }
 
+// maxBuffers is the greatest length of a list of buffers.
+const maxBuffers = 1024
+
 // vectorCall handles the reads and writes that take a list of buffers, an offset, or both.
 func (k *Kernel) vectorCall(c *Call) (int, errno) {
-	const maxBuffers = 1024
 	reads := c.trap == syscall.SYS_READV || c.trap == syscall.SYS_PREAD64 || c.trap == syscall.SYS_PREADV ||
 		c.trap == sysPreadv2
 	offset := int64(c.arg[3])
@@ -249,6 +254,9 @@ func (k *Kernel) write(d *descriptor, b []byte) (int, errno) {
 
 // block waits for an event if a call on a blocking descriptor could not proceed. It reports whether it has waited.
 func (k *Kernel) block(d *descriptor, direction int, err errno) bool {
+	if err == syscall.EAGAIN && k.served != nil { // the child may have left out pollReset
+		d.seen[direction] = d.socket().events[direction].count
+	}
 	if err != syscall.EAGAIN || d.flags&syscall.O_NONBLOCK != 0 {
 		return false
 	}
@@ -303,26 +311,29 @@ func (k *Kernel) fcntl(d *descriptor, c *Call) (int, errno) {
 	return 0, 0
 }
 
+// The requests FIONREAD and FIONBIO.
+const ioctlUnread, ioctlNonblocking = 0x541b, 0x5421
+
 func (k *Kernel) ioctl(d *descriptor, c *Call) errno {
-	const unread, setNonblocking, clone, cloneRange = 0x541b, 0x5421, 0x40049409, 0x4020940d
+	const clone, cloneRange = 0x40049409, 0x4020940d
 	const terminal, f2fs = 'T', 0xf5
 	request := uint32(c.arg[1])
 	f := d.file()
 	switch family := byte(request >> 8); {
 	case k.legacy:
-	case request == setNonblocking:
+	case request == ioctlNonblocking:
 		d.flags &^= syscall.O_NONBLOCK
 		if *pointer[int32](c, 2) != 0 {
 			d.flags |= syscall.O_NONBLOCK
 		}
 		return 0
-	case request == unread && f != nil && f.inode.Is(fstree.Regular):
+	case request == ioctlUnread && f != nil && f.inode.Is(fstree.Regular):
 		*pointer[int32](c, 2) = int32(f.inode.Size - f.offset)
 		return 0
 	case request == clone || request == cloneRange: // ext4 shares no blocks between files
 		return syscall.EOPNOTSUPP
 	case family != terminal && family != f2fs,
-		f == nil && (request == unread || request == syscall.TIOCOUTQ), request >= 0x5450 && request <= 0x5460:
+		f == nil && (request == ioctlUnread || request == syscall.TIOCOUTQ), request >= 0x5450 && request <= 0x5460:
 		return k.unsupported(c, "the request 0x"+strconv.FormatUint(uint64(request), 16))
 	}
 	return syscall.ENOTTY

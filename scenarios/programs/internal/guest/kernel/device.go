@@ -35,6 +35,11 @@ func (k *Kernel) deviceAt(path string) (device, bool) {
 	if k.hasPipes && (path == "/dev/stdin" || path == "/dev/stdout") {
 		return controlDevice, true
 	}
+	if k.served != nil {
+		if d, ok := k.standardStreamOfChild(path); ok {
+			return d, true
+		}
+	}
 	switch path {
 	case "/dev/null", "/dev/stdin":
 		return nullDevice, true
@@ -94,7 +99,7 @@ func (d device) write(k *Kernel, b []byte) (int, errno) {
 		k.out.Add(wire.Record{Op: wire.Control, Data: b})
 	case assertionDevice:
 		if k.controls.testing {
-			k.sendEvent(wire.TestEvent{Kind: wire.TestReports, Test: k.runtime.Current().Test, Text: string(b)})
+			k.sendEvent(wire.TestEvent{Kind: wire.TestReports, Test: k.caller().Test, Text: string(b)})
 			break
 		}
 		k.log(nil)

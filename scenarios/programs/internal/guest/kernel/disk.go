@@ -18,8 +18,6 @@ const blockSize = fstree.PageSize
 // fileSystem is the page cache. The world gets each change, and decides which of them survive a loss of power.
 type fileSystem struct {
 	tree        *fstree.Tree
-	cwd         *fstree.Inode
-	umask       uintptr
 	files       []*file
 	locks       []lock
 	lockWaiters queue
@@ -28,7 +26,8 @@ type fileSystem struct {
 	orphans []*fstree.Inode
 	// If listingSalt is not 0, directories are listed by the hashes of their names, and not sorted.
 	listingSalt uint64
-	proc        procFiles
+	// pseudoInodes counts the inodes that are not on the disk.
+	pseudoInodes int64
 	// devices holds the inodes of the devices that were used.
 	devices [deviceCount]*fstree.Inode
 
@@ -85,6 +84,10 @@ const (
 // sync blocks until the world has made the changes of n durable.
 func (k *Kernel) sync(n *fstree.Inode, kind syncKind) errno {
 	k.collectStores(n, 0, n.Size)
+	if k.served != nil { // a test has no loss of power, so only the duration matters
+		k.served.result.Outcome = wire.Syncs
+		return 0
+	}
 	if k.legacy {
 		kind = withMetadata
 	}

@@ -118,8 +118,8 @@ func (k *Kernel) openUnnamed(c *Call, flags, mode uintptr) (*fstree.Inode, errno
 func (f *file) close(k *Kernel) {
 	k.files = slices.DeleteFunc(k.files, func(other *file) bool { return other == f })
 	k.release(f.inode)
-	k.dropLocks(holder{f.inode, f, false})
-	k.dropLocks(holder{f.inode, f, true})
+	k.dropLocks(holder{inode: f.inode, file: f})
+	k.dropLocks(holder{inode: f.inode, file: f, flock: true})
 }
 
 func (f *file) read(k *Kernel, b []byte) (int, errno)  { return f.readAt(k, b, &f.offset) }

@@ -21,17 +21,34 @@ type gaps struct {
 
 func newGaps() gaps { return gaps{listened: map[uint16]bool{}} }
 
-// noteStatus is called when the program asks for the status of a path.
-func (k *Kernel) noteStatus(path string) {
-	if name, ok := strings.CutPrefix(path, wire.ProgramDir+"/"); ok && k.isSolo {
-		// If the lookup failed, the test could ignore the error of its command, and pass without having done its work.
-		if calledFrom("os/exec.Command") {
-			k.exit(wire.Unsupported, syscall.SYS_EXECVE, "the child process "+name)
-		}
+// noteStatus is called when the program asks for the status of a path. It returns an inode that stands in for the file,
+// or nil.
+func (k *Kernel) noteStatus(path string) *fstree.Inode {
+	name, isProgram := strings.CutPrefix(path, wire.ProgramDir+"/")
+	switch {
+	case !k.isSolo:
+	case isProgram && !k.isCalledByCommand():
 		k.noteOfCaller(wire.TestLooksOutside, "the program "+name)
-	} else if path == wire.RestartPath && k.isSolo {
+	case isProgram && k.controls.testing:
+		// If the lookup failed, the test could ignore the error of its command, and pass without having done its work.
+		// So it succeeds, and the world decides about the program when that starts.
+		return k.newPseudo(fstree.Regular | 0o755)
+	case isProgram:
+		k.exit(wire.Unsupported, syscall.SYS_EXECVE, "the child process "+name)
+	case path == wire.RestartPath && k.served != nil:
+		k.exit(wire.Unsupported, -1, path)
+	case path == wire.RestartPath:
 		k.restart()
 	}
+	return nil
+}
+
+// isCalledByCommand reports whether exec.Command has made the current call.
+func (k *Kernel) isCalledByCommand() bool {
+	if k.served != nil {
+		return k.served.request.ByCommand
+	}
+	return calledFrom("os/exec.Command")
 }
 
 // noteDestination is called when s connects or sends to an address, which may be outside this host.
@@ -57,9 +74,11 @@ func (k *Kernel) noteListener(s *socket) {
 }
 
 // noteRefusal is called when a connection to an address of this host has failed. Unless the test has once listened
-// there itself, it probably expects a server of the real machine, such as a database.
+// there itself, it probably expects a server of the real machine, such as a database. A test with children may
+// instead be waiting for one of them to listen.
 func (k *Kernel) noteRefusal(to address, err errno) {
 	switch {
+	case k.spawned > 0:
 	case to.isFile() && err == syscall.ENOENT:
 		k.noteOfCaller(wire.TestIsRefused, "a server at "+to.path)
 	case to.path == "" && !k.tests.listened[to.port]:

@@ -18,8 +18,6 @@ const ofdGetLock, ofdSetLock, ofdSetLockWait = 36, 37, 38
 //	flock  belongs to an open file, covers all of it, and conflicts only with other locks of flock
 //	OFD    belongs to an open file, and conflicts with OFD and POSIX locks
 //	POSIX  belongs to the process, and ends when any descriptor of the file is closed
-//
-// A host has one process, so two POSIX locks never conflict.
 type lock struct {
 	holder
 	// kind is F_RDLCK or F_WRLCK, and in a request also F_UNLCK.
@@ -30,13 +28,14 @@ type lock struct {
 // holder identifies the locks that replace each other. Their ranges are disjoint.
 type holder struct {
 	inode *fstree.Inode
-	// file is nil for a POSIX lock.
+	// A POSIX lock has a pid, and the others have a file.
+	pid   int
 	file  *file
 	flock bool
 }
 
 func (l lock) conflicts(other lock) bool {
-	return l.inode == other.inode && l.flock == other.flock && l.file != other.file &&
+	return l.inode == other.inode && l.flock == other.flock && l.holder != other.holder &&
 		l.first <= other.last && other.first <= l.last &&
 		l.kind != syscall.F_UNLCK && (l.kind == syscall.F_WRLCK || other.kind == syscall.F_WRLCK)
 }
@@ -74,9 +73,15 @@ func (k *Kernel) setLock(l lock, wait bool) errno {
 }
 
 // dropLocks releases all locks of h.
+//
+// A child repeats its whole call of flock, and so comes here in each attempt. If that woke the other waiters although
+// nothing was released, two children would keep waking each other.
 func (k *Kernel) dropLocks(h holder) {
+	before := len(k.locks)
 	k.locks = slices.DeleteFunc(k.locks, func(l lock) bool { return l.holder == h })
-	k.wake(&k.lockWaiters)
+	if k.served == nil || len(k.locks) < before {
+		k.wake(&k.lockWaiters)
+	}
 }
 
 func (k *Kernel) flock(f *file, operation uintptr) errno {
@@ -85,7 +90,7 @@ func (k *Kernel) flock(f *file, operation uintptr) errno {
 	if kind < 0 {
 		return syscall.EINVAL
 	}
-	h := holder{f.inode, f, true}
+	h := holder{inode: f.inode, file: f, flock: true}
 	k.dropLocks(h) // a conversion is not atomic: if it fails, the old lock is gone
 	return k.setLock(lock{h, int16(kind), 0, math.MaxInt64}, operation&syscall.LOCK_NB == 0)
 }
@@ -95,6 +100,8 @@ func (k *Kernel) lockCommand(f *file, command uintptr, request *syscall.Flock_t)
 	l, err := f.parseLock(request)
 	if command >= ofdGetLock {
 		l.file = f
+	} else {
+		l.pid = k.pid
 	}
 	switch query := command == syscall.F_GETLK || command == ofdGetLock; {
 	case query && request.Type == syscall.F_UNLCK:
@@ -116,7 +123,8 @@ func (k *Kernel) lockCommand(f *file, command uintptr, request *syscall.Flock_t)
 	return 0
 }
 
-// parseLock returns a request as a POSIX lock. A length of 0 has no end, and a negative one ends before the start.
+// parseLock returns a request as a lock without an owner. A length of 0 has no end, and a negative one ends before the
+// start.
 func (f *file) parseLock(r *syscall.Flock_t) (lock, errno) {
 	bases := [...]int64{0, f.offset, f.inode.Size}
 	if r.Whence < 0 || int(r.Whence) >= len(bases) {
@@ -137,7 +145,7 @@ func (f *file) parseLock(r *syscall.Flock_t) (lock, errno) {
 }
 
 func (l lock) describe() syscall.Flock_t {
-	d := syscall.Flock_t{Type: l.kind, Start: l.first, Pid: pid}
+	d := syscall.Flock_t{Type: l.kind, Start: l.first, Pid: int32(l.pid)}
 	if l.last != math.MaxInt64 {
 		d.Len = l.last - l.first + 1
 	}

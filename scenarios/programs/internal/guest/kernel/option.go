@@ -204,7 +204,10 @@ func (k *Kernel) getOption(s *socket, c *Call) errno {
 	case o == levelSocket|syscall.SO_ACCEPTCONN:
 		store(int32(bit(s.state == listening)))
 	case o == levelSocket|syscall.SO_PEERCRED && s.family == syscall.AF_UNIX:
-		store(pid, 0, 0)
+		if k.spawned > 0 {
+			return k.unsupported(c, "SO_PEERCRED among several processes")
+		}
+		store(firstPid, 0, 0)
 	case o == optionLinger:
 		store(s.linger.Onoff, s.linger.Linger)
 	case o == optionSendBuffer || o == optionReceiveBuffer:

@@ -35,6 +35,15 @@ func (p *pace) rest() {
 	p.fuel = 0
 }
 
+// chargePoints lets the time pass that the scheduling points of a step cost under [wire.TestSettings.PointTime]. No
+// goroutine runs meanwhile, as on a processor that is busy.
+func (k *Kernel) chargePoints(points int64) {
+	if charge := points * k.tests.PointTime; charge > 0 {
+		k.entered += charge // the charge is no reading of the clock
+		k.catchUp(k.controls.now + charge)
+	}
+}
+
 // hungSteps returns the number of busy steps after which a process that nothing else can stop has hung.
 func (k *Kernel) hungSteps() int64 {
 	if k.controls.testing {
@@ -65,7 +74,7 @@ func (k *Kernel) paceBusyStep(timer int64) int64 {
 	if timer > forever {
 		timer = 0
 	}
-	if timer == 0 && !k.hasReadClock() { // nothing could notice a faster clock
+	if timer == 0 && !k.hasReadClock() && !k.hasCompany() { // nothing could notice a faster clock
 		k.busySteps++
 		p.fuel = 0
 		return k.now + busyStep

@@ -3,7 +3,6 @@
 package kernel
 
 import (
-	"path"
 	"strconv"
 	"strings"
 	"syscall"
@@ -135,6 +134,7 @@ func (k *Kernel) child(dir *fstree.Inode, name string) (*fstree.Inode, errno) {
 	}
 	k.refresh(dir)
 	if dir.Entries[name] == nil {
+		k.refuseOtherProcess(dir, name)
 		k.noteMissing(dir, name)
 	}
 	return dir.Entries[name], 0
@@ -175,7 +175,7 @@ func (k *Kernel) chdir(n *fstree.Inode) errno {
 }
 
 func (k *Kernel) getcwd(b []byte) (int, errno) {
-	name := path.Clean("/"+k.cwd.Path()) + "\x00"
+	name := absolutePath(k.cwd) + "\x00"
 	switch {
 	case k.cwd.Links == 0:
 		return 0, syscall.ENOENT

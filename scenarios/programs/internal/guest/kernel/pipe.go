@@ -26,7 +26,7 @@ func (k *Kernel) newPipe(fds *[2]int32, flags uintptr) errno {
 
 // pipeRoom returns the number of bytes that the pipe s takes of a write of n bytes.
 func (s *socket) pipeRoom(n int) int {
-	if free := s.pipeSize - s.unread; free >= n || n > pipeAtom {
+	if free := max(0, s.pipeSize-s.unread); free >= n || n > pipeAtom {
 		return min(n, free)
 	}
 	return 0

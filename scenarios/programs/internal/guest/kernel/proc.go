@@ -3,12 +3,14 @@
 package kernel
 
 import (
+	"cmp"
 	"path"
 	"strconv"
 	"strings"
 	"syscall"
 
 	"schism/scenarios/programs/internal/guest/fstree"
+	"schism/scenarios/programs/internal/guest/wire"
 )
 
 // firstPseudo is the number of the first inode that is not on the disk: a device, a pipe, a socket or a part of /proc.
@@ -18,17 +20,16 @@ const firstPseudo = 1 << 40
 func isPseudo(n *fstree.Inode) bool { return n.Number >= firstPseudo }
 
 // procFiles is /proc, which is built when a path first leads there. It is not an entry of the root directory, since
-// that is also the working directory of the program.
+// that is also the working directory of the program. Each process has its own, in which it sees no other process.
 type procFiles struct {
 	// descriptors is self/fd.
 	root, descriptors *fstree.Inode
-	pseudoInodes      int64
 }
 
 func (k *Kernel) newPseudo(mode int64) *fstree.Inode {
-	k.proc.pseudoInodes++
+	k.pseudoInodes++
 	now := k.controls.wall
-	return &fstree.Inode{Number: firstPseudo + k.proc.pseudoInodes, Links: 1,
+	return &fstree.Inode{Number: firstPseudo + k.pseudoInodes, Links: 1,
 		Attributes: fstree.Attributes{Mode: mode, Accessed: now, Modified: now, Changed: now}}
 }
 
@@ -58,8 +59,9 @@ func (k *Kernel) procRoot() *fstree.Inode {
 	for _, f := range k.procTexts() {
 		k.procEntry(f.name, fstree.Regular|0o444)
 	}
+	self := k.procSelf()
 	for _, link := range [...][2]string{
-		{"self", itoa(pid)}, {"mounts", "self/mounts"}, {"net", "self/net"}, {self + "exe", k.executable()},
+		{"self", itoa(int64(k.pid))}, {"mounts", "self/mounts"}, {"net", "self/net"}, {self + "exe", k.executable()},
 		{self + "root", "/"},
 	} {
 		k.procEntry(link[0], fstree.Symlink|0o777).Target = link[1]
@@ -68,7 +70,18 @@ func (k *Kernel) procRoot() *fstree.Inode {
 	return k.proc.root
 }
 
-func (k *Kernel) executable() string { return "/" + k.args[0] }
+func (t *task) executable() string { return cmp.Or(t.program, "/"+t.args[0]) }
+
+// refuseOtherProcess is called when a directory lacks a name. It ends the caller if Linux would have the folder of
+// another process there.
+func (k *Kernel) refuseOtherProcess(dir *fstree.Inode, name string) {
+	if dir != k.proc.root {
+		return
+	}
+	if pid, err := strconv.Atoi(name); err == nil && k.taskWith(uintptr(pid)) != k.task {
+		k.exit(wire.Unsupported, -1, "the folder of another process in /proc")
+	}
+}
 
 // ReplaceArgs replaces the arguments in /proc. It reports false if the program has seen the old ones there.
 func (k *Kernel) ReplaceArgs(args []string) bool {
@@ -92,12 +105,13 @@ func (k *Kernel) refresh(n *fstree.Inode) {
 	case n == k.proc.descriptors:
 		clear(n.Entries)
 		for _, fd := range k.openDescriptors() {
-			k.procEntry(self+"fd/"+strconv.Itoa(fd), fstree.Symlink|0o700).Target = k.describe(k.fds[fd])
+			link := k.procEntry(k.procSelf()+"fd/"+strconv.Itoa(fd), fstree.Symlink|0o700)
+			link.Target = k.describe(k.fds[fd])
 		}
 	case isPseudo(n) && n.Is(fstree.Regular):
 		for _, f := range k.procTexts() {
 			if n.Path() == "proc/"+f.name {
-				k.showedArgs = k.showedArgs || f.name == self+"cmdline"
+				k.showedArgs = k.showedArgs || f.name == k.procSelf()+"cmdline"
 				n.Content = fstree.Content{}
 				n.Write([]byte(f.text), 0)
 			}
@@ -123,8 +137,8 @@ func (k *Kernel) describe(d *descriptor) string {
 
 func itoa(n int64) string { return strconv.FormatInt(n, 10) }
 
-// self is the directory of the process.
-const self = "100/"
+// procSelf returns the directory of the process.
+func (t *task) procSelf() string { return strconv.Itoa(t.pid) + "/" }
 
 // The memory that the process claims to have, in KiB. Its real size would differ from run to run.
 const virtualSize, residentSize = 1 << 20, 16 << 10
@@ -134,6 +148,10 @@ type procText struct{ name, text string }
 // procTexts returns the files that libraries for metrics read. The process has used no CPU time, as in getrusage.
 func (k *Kernel) procTexts() []procText {
 	const ticks, page = 100, blockSize >> 10
+	self := k.procSelf()
+	pid := strconv.Itoa(k.pid)
+	parent := strconv.Itoa(k.parentPid())
+	relatives := parent + " " + strconv.Itoa(k.group) + " " + strconv.Itoa(k.session)
 	name := path.Base(k.args[0])
 	name = name[:min(len(name), 15)]
 	uptime, idle := itoa(k.now/second), itoa(k.now/second*ticks)
@@ -149,11 +167,12 @@ func (k *Kernel) procTexts() []procText {
 		{self + "mounts", "/dev/root / ext4 rw,relatime 0 0\nproc /proc proc rw 0 0\n"},
 		{self + "mountinfo", "1 1 0:1 / / rw,relatime - ext4 /dev/root rw\n2 1 0:2 / /proc rw - proc proc rw\n"},
 		{self + "net/netstat", "IpExt: InOctets OutOctets\nIpExt: 0 0\n"},
-		{self + "stat", itoa(pid) + " (" + name + ") R 0 100 100 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 " +
+		{self + "stat", pid + " (" + name + ") R " + relatives + " 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 " +
 			itoa(k.started/(second/ticks)) + " " + itoa(virtualSize<<10) + " " + itoa(residentSize/page) +
 			" 18446744073709551615" + strings.Repeat(" 0", 27) + "\n"},
 		{self + "statm", itoa(virtualSize/page) + " " + itoa(residentSize/page) + " 0 0 0 0 0\n"},
-		{self + "status", "Name:\t" + name + "\nState:\tR (running)\nTgid:\t100\nPid:\t100\nPPid:\t0\nTracerPid:\t0\n" +
+		{self + "status", "Name:\t" + name + "\nState:\tR (running)\nTgid:\t" + pid + "\nPid:\t" + pid + "\n" +
+			"PPid:\t" + parent + "\nTracerPid:\t0\n" +
 			"Uid:\t0\t0\t0\t0\nGid:\t0\t0\t0\t0\nGroups:\t\n" + kibibytes(virtualSize, "VmPeak", "VmSize") +
 			kibibytes(residentSize, "VmHWM", "VmRSS", "RssAnon") + kibibytes(0, "VmSwap") +
 			"Threads:\t1\nCpus_allowed_list:\t0-1\nvoluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n"},

@@ -11,27 +11,23 @@ import (
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
-const pid = 100
-
 // The actions for a signal; any other value is a handler.
 const (
 	signalDefault = iota
 	signalIgnore
 )
 
-// process holds the identity, the signals and the standard streams of the program.
+// process holds the signals and the standard streams of the program.
 type process struct {
-	args, env []string
-	hostName  string
-	entropy   *rand.Rand
-	exited    bool
+	hostName string
+	entropy  *rand.Rand
+	exited   bool
 	// showedArgs is set once the program has opened the file with its arguments.
 	showedArgs bool
 	// tolerant makes unsupported calls return ENOSYS instead of ending the process.
 	tolerant bool
 	// started is the monotonic time of the first step.
 	started int64
-	limits  [resources]syscall.Rlimit
 
 	actions       [65]uintptr
 	signals       []uintptr
@@ -55,6 +51,9 @@ func (k *Kernel) stop(r wire.Record) {
 
 // exit ends the process with the stack of the calling goroutine. It does not return.
 func (k *Kernel) exit(cause, number int64, text string) {
+	if k.served != nil {
+		k.abandon(wire.CallResult{Outcome: wire.Exits, Cause: cause, Value: number, Text: text})
+	}
 	if cause == wire.Unsupported && k.isLingering() {
 		k.wait(new(queue)) // the tests have passed without this call
 	}
@@ -73,10 +72,17 @@ func (k *Kernel) unsupported(c *Call, variant string) errno {
 
 // probed is unsupported for a call that Go's standard library tries first, and replaces by equivalent ones after err.
 func (k *Kernel) probed(c *Call, variant string, err errno) errno {
-	if k.legacy || calledByLibrary() {
+	if k.legacy || k.isCalledByLibrary() {
 		return err
 	}
 	return k.unsupported(c, variant)
+}
+
+func (k *Kernel) isCalledByLibrary() bool {
+	if k.served != nil {
+		return k.served.request.ByLibrary
+	}
+	return calledByLibrary()
 }
 
 // calledByLibrary reports whether the first caller outside the kernel and the package syscall is an internal package of
@@ -116,7 +122,7 @@ func (k *Kernel) setAction(number, action uintptr) {
 	}
 }
 
-// processCall handles exits and signals.
+// processCall handles exits, signals and child processes.
 func (k *Kernel) processCall(c *Call) (int, errno) {
 	switch c.trap {
 	case trapExit, syscall.SYS_EXIT_GROUP:
@@ -145,6 +151,17 @@ func (k *Kernel) processCall(c *Call) (int, errno) {
 		first := k.signals[0]
 		k.signals = k.signals[1:]
 		return int(first), 0
+	case trapBrokenPipe: // a write to the standard output or error has failed with EPIPE
+		if k.actions[syscall.SIGPIPE] == signalDefault {
+			k.exit(wire.Signaled, int64(syscall.SIGPIPE), syscall.SIGPIPE.String())
+		}
+		k.signal(uintptr(syscall.SIGPIPE))
+	case syscall.SYS_EXECVE:
+		return k.execve(c)
+	case trapSpawn:
+		return k.spawn(c)
+	case syscall.SYS_WAIT4, syscall.SYS_WAITID:
+		return k.waitCall(c)
 	case syscall.SYS_KILL, syscall.SYS_TKILL:
 		return 0, k.kill(c, c.arg[0], c.arg[1])
 	case syscall.SYS_TGKILL:
@@ -153,30 +170,19 @@ func (k *Kernel) processCall(c *Call) (int, errno) {
 	return 0, 0
 }
 
-// kill sends a signal. The process is the only one, and leads its group.
-func (k *Kernel) kill(c *Call, process, number uintptr) errno {
-	switch s := syscall.Signal(number); {
-	case !isSelf(process) && int32(process) != -pid:
-		return syscall.ESRCH
-	case number >= uintptr(len(k.actions)):
-		return syscall.EINVAL
-	case s == syscall.SIGSTOP || s > syscall.SIGSTOP && s <= syscall.SIGTTOU && k.actions[number] == signalDefault:
-		return k.unsupported(c, "a signal that stops the process")
-	}
-	k.signal(number)
-	if k.exited {
-		k.wait(new(queue))
-	}
-	return 0
-}
-
 // infoCall handles questions about the process and its host. The process belongs to root.
 func (k *Kernel) infoCall(c *Call) (int, errno) {
 	switch c.trap {
-	case syscall.SYS_GETPID, syscall.SYS_GETTID, syscall.SYS_GETPGID, syscall.SYS_GETSID:
-		return pid, 0
+	case syscall.SYS_GETPID, syscall.SYS_GETTID:
+		return k.pid, 0
+	case syscall.SYS_GETPPID:
+		return k.parentPid(), 0
+	case syscall.SYS_GETPGID:
+		return k.taskWith(c.arg[0]).group, 0
+	case syscall.SYS_GETSID:
+		return k.taskWith(c.arg[0]).session, 0
 	case syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID, syscall.SYS_GETGROUPS,
-		syscall.SYS_GETPPID, syscall.SYS_SCHED_YIELD:
+		syscall.SYS_SCHED_YIELD:
 	case syscall.SYS_GETRESUID, syscall.SYS_GETRESGID:
 		*pointer[uint32](c, 0) = 0
 		*pointer[uint32](c, 1) = 0

@@ -35,7 +35,10 @@ func (k *Kernel) resourceCall(c *Call) (int, errno) {
 	case syscall.SYS_SETRLIMIT:
 		return 0, k.limit(c, c.arg[0], pointer[syscall.Rlimit](c, 1), nil)
 	case syscall.SYS_PRLIMIT64:
-		if !isSelf(c.arg[0]) {
+		if k.taskWith(c.arg[0]) != k.task {
+			return 0, k.unsupported(c, "another process")
+		}
+		if !k.isSelf(c.arg[0]) {
 			return 0, syscall.ESRCH
 		}
 		return 0, k.limit(c, c.arg[1], pointer[syscall.Rlimit](c, 2), pointer[syscall.Rlimit](c, 3))
@@ -43,7 +46,7 @@ func (k *Kernel) resourceCall(c *Call) (int, errno) {
 		switch {
 		case c.arg[1] == 0 || c.arg[1]%8 != 0:
 			return 0, syscall.EINVAL
-		case !isSelf(c.arg[0]):
+		case !k.isSelf(c.arg[0]):
 			return 0, syscall.ESRCH
 		}
 		*pointer[uint64](c, 2) = 1<<cpus - 1
@@ -83,7 +86,7 @@ func (k *Kernel) resourceCall(c *Call) (int, errno) {
 	return 0, 0
 }
 
-func isSelf(process uintptr) bool { return process == 0 || process == pid }
+func (k *Kernel) isSelf(pid uintptr) bool { return pid == 0 || int(pid) == k.pid }
 
 // limit stores the limit of a resource in old, and replaces it with next; either may be nil. Only the limit for
 // descriptors is enforced. The others bound resources of which the process uses none, by its own account.

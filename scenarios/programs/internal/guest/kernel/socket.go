@@ -49,7 +49,7 @@ type socket struct {
 	// wantsControl is set once an option has asked for control messages.
 	wantsControl bool
 	// fds lists its descriptors.
-	fds   []uintptr
+	fds   []*descriptor
 	timer socketTimer
 
 	stream
@@ -115,7 +115,7 @@ func (k *Kernel) newSocket(c *Call) (int, errno) {
 		return 0, syscall.EAFNOSUPPORT
 	case s.family == syscall.AF_NETLINK && protocol == syscall.NETLINK_ROUTE:
 		s.kind = syscall.SOCK_RAW
-		s.local.port = pid
+		s.local.port = uint16(k.pid)
 	case s.family == syscall.AF_NETLINK:
 		return 0, k.unsupported(c, "a netlink protocol other than NETLINK_ROUTE")
 	case !s.isIP() && s.family != syscall.AF_UNIX:

@@ -52,7 +52,7 @@ func (s *socket) room(n int) int {
 	if s.isPipe() {
 		return s.pipeRoom(n)
 	}
-	return min(n, max(wire.WindowSize, s.window)-s.unread)
+	return max(0, min(n, max(wire.WindowSize, s.window)-s.unread))
 }
 
 // closeResets reports whether closing s would reset its connection.

@@ -136,7 +136,7 @@ func (k *Kernel) locateInterruption() {
 }
 
 func (k *Kernel) sendEvent(e wire.TestEvent) {
-	g := k.runtime.Current()
+	g := k.caller()
 	e.Goroutine = int64(g.Number)
 	e.Timeout = g.Timed && k.now < k.controls.pausedUntil
 	e.Late = g.Late
@@ -150,7 +150,7 @@ func (k *Kernel) noteOfCaller(kind wire.TestKind, text string) {
 	if !k.controls.testing {
 		return
 	}
-	g := k.runtime.Current()
+	g := k.caller()
 	e := wire.TestEvent{Kind: kind, Test: g.Test}
 	if kind == wire.TestLooksOutside || kind == wire.TestIsRefused { // each spec of Ginkgo has its own goroutines
 		e.Goroutine = int64(g.Number)
@@ -191,7 +191,7 @@ func (k *Kernel) limitLingering(next, points int64) int64 {
 	if t.pointsLeft > 0 && (timers && next < t.lingerUntil || len(k.syncs) > 0 && k.now < t.lingerUntil) {
 		return next
 	}
-	t.settled = !timers && len(k.syncs) == 0
+	t.settled = !timers && len(k.syncs) == 0 && !k.hasLiveChildren()
 	k.wake(&t.lingerer)
 	return k.now + 1
 }

@@ -112,6 +112,7 @@ func (k *Kernel) reportStacks(onlyLeaks bool) {
 	for _, w := range waiters {
 		w.Settled = k.tests.settled
 		w.IsLate = k.tests.endedAt != 0 && w.Since > k.tests.endedAt+lateWait
+		w.IsLong = k.isChild && k.now-w.Since > wire.LongWait
 		if w.ForLock {
 			w.Holders = k.tests.holdersFor(w.Goroutine)
 		}

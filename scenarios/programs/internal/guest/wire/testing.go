@@ -16,17 +16,21 @@ type TestSettings struct {
 	// Locates counts a scheduling point in the standard library as one of the program's line that has led to it, so
 	// that a stall can happen there. In the mode Listed, it adds the events TestIsInterrupted.
 	Locates bool
+	// PointTime is the virtual time that a step takes for each of its scheduling points.
+	PointTime int64
 }
 
 // Record returns s as a record.
 func (s TestSettings) Record() Record {
-	return Record{Op: Testing, A: s.Youth, B: s.MaxDelay, C: pack(s.HurriesMain, s.Holders, s.Locates)}
+	return Record{Op: Testing, A: s.Youth, B: s.MaxDelay, C: pack(s.HurriesMain, s.Holders, s.Locates),
+		Data: appendNumbers(nil, s.PointTime)}
 }
 
 // TestSettingsOf returns the content of a Testing record.
 func TestSettingsOf(r Record) TestSettings {
 	s := TestSettings{Youth: r.A, MaxDelay: r.B}
 	unpack(r.C, &s.HurriesMain, &s.Holders, &s.Locates)
+	cutNumbers(r.Data, &s.PointTime)
 	return s
 }
 
@@ -125,12 +129,15 @@ type Waiter struct {
 	// for which it waits. Settled is set if all goroutines have blocked after the tests, and no timer was pending.
 	ForLock, Leaked, Settled bool
 	// Since is the time at which the wait has begun. The record has only IsLate, which is set if that was long after
-	// the end of the tests.
-	Since  int64
-	IsLate bool
+	// the end of the tests, and IsLong, which is set in a child process if that was more than LongWait ago.
+	Since          int64
+	IsLate, IsLong bool
 	// Holders lists the holders of its mutex, if they are tracked.
 	Holders []Holder
 }
+
+// LongWait is the time, in nanoseconds, after which a goroutine of a child process is suspected to be stuck.
+const LongWait = 1_000_000_000
 
 // Holder is a goroutine that has taken a mutex, which has not been released since.
 type Holder struct {
@@ -146,14 +153,14 @@ func (w Waiter) Record() Record {
 	for _, h := range w.Holders {
 		holders.Add(Record{A: h.Goroutine, B: pack(h.Reads), S: h.Place})
 	}
-	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: pack(w.ForLock, w.Leaked, w.Settled, w.IsLate),
-		Data: holders}
+	flags := pack(w.ForLock, w.Leaked, w.Settled, w.IsLate, w.IsLong)
+	return Record{Op: Blocked, A: w.Goroutine, B: int64(w.Test), C: flags, Data: holders}
 }
 
 // WaiterOf returns the content of a Blocked record.
 func WaiterOf(r Record) Waiter {
 	w := Waiter{Goroutine: r.A, Test: int(r.B)}
-	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled, &w.IsLate)
+	unpack(r.C, &w.ForLock, &w.Leaked, &w.Settled, &w.IsLate, &w.IsLong)
 	for nested := range Frame(r.Data).Records() {
 		w.Holders = append(w.Holders, Holder{Goroutine: nested.A, Reads: nested.B != 0, Place: nested.S})
 	}

@@ -19,10 +19,23 @@ func TestRecordsOfTestsKeepTheirFields(t *testing.T) {
 		TestEventOf)
 	roundTrip(t, Interrupt{Point: -1, Delay: 2, Timer: true, At: 3, Goroutine: 4, Place: "a", Creator: "b"},
 		InterruptOf)
-	roundTrip(t, TestSettings{Locates: true}, TestSettingsOf)
+	roundTrip(t, TestSettings{Locates: true, PointTime: 300}, TestSettingsOf)
 	roundTrip(t, TestEvent{Kind: TestIsInterrupted, Text: "a.go:1", File: "/src/m/a.go", Pass: 9, Wall: 3}, TestEventOf)
 	roundTrip(t, TestEvent{Kind: TestFailing, File: "/src/m/a.go", Logged: "lost", IsBare: true,
 		InnerFile: "/src/m/helper.go", InnerLine: 7}, TestEventOf)
-	roundTrip(t, Waiter{Goroutine: 1, Test: 2, ForLock: true, Settled: true, IsLate: true,
+	roundTrip(t, Waiter{Goroutine: 1, Test: 2, ForLock: true, Settled: true, IsLate: true, IsLong: true,
 		Holders: []Holder{{Goroutine: 3, Place: "a"}, {Goroutine: 4, Reads: true}}}, WaiterOf)
+}
+
+func TestRecordsOfChildProcessesKeepTheirFields(t *testing.T) {
+	roundTrip(t, Command{Path: "/a", Dir: "/b", Args: []string{"a", ""}, Env: []string{"A=1"},
+		Files: []uintptr{^uintptr(0), 4}, SetsGroup: true, Group: 1, DeathSignal: 2, IgnoredSignals: 3, Process: 4,
+		Test: 5, Exists: true, Head: "#!"}, CommandOf)
+	call := &ForwardedCall{Trap: 1, Ticket: 2, Now: 3, ByCommand: true}
+	for i := range call.Args {
+		call.Args[i] = CallArgument{Direction: InOut, Word: uintptr(i), Data: []byte{byte(i)}}
+	}
+	roundTrip(t, call, func(r Record) *ForwardedCall { return new(ForwardedCallOf(r)) })
+	result := &CallResult{Outcome: Exits, Value: -1, Errno: 2, Cause: 3, Text: "a", Now: 4, Buffers: [6][]byte{5: {1}}}
+	roundTrip(t, result, func(r Record) *CallResult { return new(CallResultOf(r)) })
 }
