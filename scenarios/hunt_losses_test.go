@@ -1,11 +1,15 @@
 package scenarios
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
 	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
+	"schism/sim"
 )
 
 func TestLossThatTheJudgeCannotDecideHasNotice(t *testing.T) {
@@ -13,5 +17,115 @@ func TestLossThatTheJudgeCannotDecideHasNotice(t *testing.T) {
 	countLoss(&c, &Report{}, &Report{Verdict: checker.Unknown}, promise.Promise{})
 	if reason := lossReason(c); !strings.Contains(reason, "the judge could not decide that") {
 		t.Errorf("%+v: %q", c, reason)
+	}
+}
+
+func TestWhatBecomesOfAPlantedLoss(t *testing.T) {
+	judged := func(check string, verdict checker.Verdict) []harness.Judgement {
+		return []harness.Judgement{{Report: checker.Report{Check: check, Verdict: verdict}}}
+	}
+	refuted := judged(checker.Linearizability, checker.Invalid)
+	known := &KnownFinding{ID: "a", Detail: "narrow"}
+	for i, test := range []struct {
+		planted Report
+		want    promise.ClassTally
+	}{
+		{Report{Verdict: checker.Invalid, Judgements: refuted}, promise.ClassTally{Shown: 1}},
+		{Report{Verdict: checker.Invalid, Judgements: refuted, Known: known},
+			promise.ClassTally{Hidden: 1, HiddenBy: "a"}},
+		{Report{Verdict: checker.Invalid, Known: known}, promise.ClassTally{Unjudged: 1}},
+		{Report{Verdict: checker.Invalid, Judgements: judged("liveness", checker.Invalid), Known: known},
+			promise.ClassTally{Accepted: 1}},
+		{Report{Verdict: checker.Valid, Judgements: judged(checker.Linearizability, checker.Valid)},
+			promise.ClassTally{Accepted: 1}},
+	} {
+		var got promise.ClassTally
+		countLoss(&got, &Report{Scenario: new(Scenario)}, &test.planted, promise.Promise{})
+		if got != test.want {
+			t.Errorf("row %d: got %+v", i, got)
+		}
+	}
+}
+
+func TestWhichKnownFindingsAreCertainToHideEveryLoss(t *testing.T) {
+	for i, test := range []struct {
+		k     KnownFinding
+		sizes []int
+		want  bool
+	}{
+		{KnownFinding{}, []int{1, 3}, true},
+		{KnownFinding{Subkind: "lost", Takes: nemesis.TakesProcesses, Servers: 3}, []int{3}, true},
+		{KnownFinding{Servers: 3}, []int{1, 3}, false},
+		{KnownFinding{ID: "panic:main"}, nil, false},
+		{KnownFinding{Subkind: "diverged"}, nil, false},
+		{KnownFinding{Detail: "key"}, nil, false},
+		{KnownFinding{If: func(*Report, *sim.Violation) bool { return true }}, nil, false},
+		{KnownFinding{Marks: []string{"compacted"}}, nil, false},
+		{KnownFinding{Takes: nemesis.TakesUnsynced}, nil, false},
+	} {
+		r := &Report{Scenario: &Scenario{System: System{Sizes: test.sizes}}}
+		test.k.ID = cmp.Or(test.k.ID, checker.Linearizability)
+		if got := hidesEveryLoss(&test.k, promise.Crashes, r); got != test.want {
+			t.Errorf("row %d: got %t", i, got)
+		}
+	}
+}
+
+func TestCountsThatProveAHuntBlind(t *testing.T) {
+	hidden := func(n int) promise.ClassTally {
+		return promise.ClassTally{Class: promise.Crashes, Runs: n, Hidden: n, HiddenBy: "a"}
+	}
+	shown := promise.ClassTally{Class: promise.Network, Runs: 1, Shown: 1}
+	unjudged := func(n, runs int) promise.Tally {
+		return promise.Tally{{Class: promise.Crashes, Runs: runs, Unjudged: n}}
+	}
+	lists := &Scenario{Known: []KnownFinding{{ID: "a"}}}
+	for i, test := range []struct {
+		losses promise.Tally
+		// other, if not nil, is a second scenario, which has had a run if hasRun is set.
+		other        *Scenario
+		hasRun, want bool
+	}{
+		{losses: promise.Tally{hidden(leastHiddenInAll - 1)}},
+		{losses: promise.Tally{hidden(leastHiddenInAll)}, want: true},
+		{losses: promise.Tally{shown, hidden(leastHiddenInClass - 1)}},
+		{losses: promise.Tally{shown, hidden(leastHiddenInClass)}, want: true},
+		{losses: promise.Tally{hidden(leastHiddenInClass)}, other: new(Scenario)},
+		{losses: promise.Tally{hidden(leastHiddenInClass)}, other: new(Scenario), hasRun: true, want: true},
+		{losses: promise.Tally{hidden(leastHiddenInClass)}, other: lists, want: true},
+		{losses: unjudged(leastUnjudged, leastUnjudged), want: true},
+		{losses: unjudged(leastUnjudged, leastUnjudged+1)},
+		{losses: unjudged(leastUnjudged-1, leastUnjudged-1)},
+	} {
+		s := systemRuns{sum: HuntSummary{Losses: test.losses}, scenarios: Table{lists}, tallies: []*Tally{{}}}
+		if test.other != nil {
+			s.scenarios = append(s.scenarios, test.other)
+		}
+		if test.hasRun {
+			s.tallies = append(s.tallies, new(Tally))
+		}
+		if got := s.blindness(); (got != "") != test.want {
+			t.Errorf("row %d: got %q", i, got)
+		}
+	}
+}
+
+func TestRunsWithoutAnExposedUpdateHaveTheReasonOfTheirClass(t *testing.T) {
+	for class, want := range map[promise.Class]string{promise.Network: "and then read", promise.Crashes: "last crash"} {
+		if got := lossReason(promise.ClassTally{Class: class, Runs: 1}); !strings.Contains(got, want) {
+			t.Errorf("%v: got %q", class, got)
+		}
+	}
+}
+
+func TestClassesBeyondTheLastPromiseAreNotTested(t *testing.T) {
+	upToPowerLosses := &promise.Workload{Promises: []promise.Promise{{UpTo: promise.PowerLosses}}}
+	for w, want := range map[*promise.Workload]string{nil: "network, ", upToPowerLosses: "disk errors: Workload."} {
+		var scenario Scenario
+		scenario.System.Protocol.Deployment.Workload = w
+		s := systemRuns{tallies: []*Tally{{Scenario: &scenario}}}
+		if got := s.untestedClasses(); !strings.HasPrefix(got[0], want) {
+			t.Errorf("got %q, want %q first", got, want)
+		}
 	}
 }

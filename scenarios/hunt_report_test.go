@@ -192,6 +192,13 @@ func TestEarlyEndsOfOneScenarioCountUnlessLossesArePlanted(t *testing.T) {
 	}
 }
 
+func TestEarlyEndsAreReportedOnce(t *testing.T) {
+	r := reportOn(Scenario{}, HuntSummary{Runs: 2, EndedEarly: 2}, MergeOptions{})
+	if sentences := r.concludeSystems(); !r.Tallies[0].Vacuous() || len(sentences) > 0 {
+		t.Errorf("the scenario has the reason %q, and its system %q", r.Tallies[0].NoVerdict, sentences)
+	}
+}
+
 func TestScenarioWithoutRunsSharesNoVerdictOfItsSystem(t *testing.T) {
 	empty := Operations{Called: 50, Succeeded: 50, Reads: 50, ReadyReads: 50}
 	r := mergedReport(t, HuntSummary{Scenario: "store/a", Runs: 1, Operations: empty})

@@ -247,7 +247,7 @@ func TestEntriesDependOnWhetherTheTimeIsShared(t *testing.T) {
 		{program, HuntOptions{ShareTime: true}, "[false true true]"},
 		{&Scenario{}, HuntOptions{ShareTime: true}, "[true true true]"},
 	} {
-		if got := fmt.Sprint(test.o.repeatsFirst(Table{test.s, test.s, test.s})); got != test.want {
+		if got := fmt.Sprint(test.o.repeatsFirst(Table{test.s, program, program})); got != test.want {
 			t.Errorf("%+v: the first runs that are repeated are %s, want %s", test.o, got, test.want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -316,7 +317,7 @@ func TestWhichFailuresAreShrunkAndSaved(t *testing.T) {
 		cases, _ := scenarios.CaseFiles(g.artifacts)
 		isShrunk := g.shrunk > test.before
 		if len(cases) != 1 || !g.hasArtifacts() || (ofRun.Shrunk != nil) != isShrunk ||
-			!strings.Contains(ofRun.Report, "\ntimeline ") {
+			!strings.Contains(ofRun.Report, ".html\n") {
 			t.Errorf("%+v: the cases are %q:\n%s", test, cases, g.Text())
 		}
 	}
@@ -421,6 +422,20 @@ func TestFailuresOfADeadWorkerGoToTheirChecks(t *testing.T) {
 		got := fmt.Sprint(len(g.Checks[0].Failures), len(g.Checks[1].Failures), len(g.Checks[2].Failures))
 		if got != test.want {
 			t.Errorf("%+v: got %s", test, got)
+		}
+	}
+}
+
+func TestCorpusRefusesNamesThatWouldActOnReports(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("files cannot have such names here")
+	}
+	for _, name := range []string{"a\nb.txtar", "a\x1bb.txtar"} {
+		g := guardFor(t, mine...)
+		g.corpus = t.TempDir()
+		writeFile(t, filepath.Join(g.corpus, name), nil)
+		if err := g.readCorpus(); err == nil {
+			t.Errorf("the name %q is accepted", name)
 		}
 	}
 }

@@ -218,7 +218,7 @@ func (g *guard) describeCase(f *failure, k scenarios.CorpusCase, r *scenarios.Ca
 	case len(r.Weaknesses) > 0:
 		f.Headline = strings.Join(r.Weaknesses, "; ")
 		return
-	case f.Status == stale && k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
+	case k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
 		f.Title = "no longer fails"
 		f.Headline = "if the bug is fixed, make this a regression case: " + save
 		return

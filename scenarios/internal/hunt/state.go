@@ -166,6 +166,6 @@ func (s *state[R]) count(isReady func(job int) bool) {
 // finish counts the last results, once all workers have ended. After an interruption, earlier jobs may be missing.
 func (s *state[R]) finish(ctx context.Context) Outcome {
 	_, isLeft := s.order.next()
-	s.count(func(job int) bool { return job < s.order.stopAt || s.shares != nil })
+	s.count(func(job int) bool { return job < s.order.stopAt })
 	return Outcome{Seeds: s.seeds, Interrupted: ctx.Err() != nil && isLeft, Stopped: s.isStopped()}
 }
