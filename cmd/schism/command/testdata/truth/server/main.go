@@ -1,0 +1,143 @@
+// Command server runs the store of package truth as a whole program. It saves its data in a file, or in Redis.
+package main
+
+import (
+	"encoding/json"
+	"flag"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"schism/cmd/schism/command/testdata/truth"
+)
+
+// medium is the place of the saved data.
+type medium interface {
+	// load returns the last snapshot, and whether a power loss has removed an unsynced write.
+	load() (saved []byte, hasLostPower bool)
+	save(snapshot []byte) error
+}
+
+// server guards the store with two locks, so that it can observe faults while it saves.
+type server struct {
+	medium
+	began time.Time
+	// saving is held from a snapshot until it is durable. It is taken before mu.
+	saving, mu sync.Mutex
+	store      *truth.Store
+}
+
+func main() {
+	name := flag.String("name", "n1", "the name of this server")
+	model := flag.String("model", "kv", "the model")
+	mistake := flag.String("mistake", "correct", "the mistake")
+	after := flag.String("after", "always", "the trigger of the mistake")
+	usesRedis := flag.Bool("redis", false, "save the data in Redis")
+	flag.Parse()
+	if *name != "n1" {
+		go sendHeartbeats(*name)
+		log.Print("serves")
+		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(refuse)))
+	}
+	s := &server{medium: file{}, began: time.Now()}
+	if *usesRedis {
+		s.medium = new(redis)
+	}
+	saved, hasLostPower := s.load()
+	switches := truth.Switches{Model: *model, Mistake: truth.Mistake(*mistake), After: truth.Trigger(*after)}
+	s.store = truth.Start(switches, time.Since(s.began), saved, func(line string) { log.Print(line) })
+	if hasLostPower {
+		s.notice(truth.PowerLoss)
+	}
+	s.flush()
+	go every(truth.Tick, func() { s.use(s.store.Tick) })
+	go every(truth.Tick, s.flush)
+	go s.receiveHeartbeats()
+	http.HandleFunc("/{do}/{key}", s.serve)
+	http.HandleFunc("/snapshot", func(http.ResponseWriter, *http.Request) { s.notice(truth.Provoked) })
+	log.Print("serves")
+	log.Fatal(http.ListenAndServe(":8080", nil))
+}
+
+func every(period time.Duration, do func()) {
+	for range time.Tick(period) {
+		do()
+	}
+}
+
+func refuse(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }
+
+func sendHeartbeats(name string) {
+	every(truth.Tick, func() {
+		if c, err := net.Dial("udp", "n1:7000"); err == nil {
+			io.WriteString(c, name)
+			c.Close()
+		}
+	})
+}
+
+func (s *server) receiveHeartbeats() {
+	c, err := net.ListenPacket("udp", ":7000")
+	if err != nil {
+		log.Fatal(err)
+	}
+	name := make([]byte, 8)
+	for {
+		if n, _, err := c.ReadFrom(name); err == nil {
+			s.use(func(now time.Duration) { s.store.Hear(string(name[:n]), now) })
+		}
+	}
+}
+
+// use calls do with the store's lock, and then exits if that is the store's mistake.
+func (s *server) use(do func(now time.Duration)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	do(time.Since(s.began))
+	if s.store.Makes(truth.Exits) {
+		log.Fatal(truth.LogExit)
+	}
+}
+
+func (s *server) notice(t truth.Trigger) { s.use(func(now time.Duration) { s.store.Notice(t, now) }) }
+
+// flush returns once all updates so far are durable.
+func (s *server) flush() {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	var snapshot []byte
+	s.use(func(time.Duration) { snapshot = s.store.Snapshot() })
+	for snapshot != nil && s.save(snapshot) != nil {
+		if s.medium == (file{}) {
+			s.notice(truth.DiskError)
+			if s.isLate() { // otherwise its unsaved updates could reach any age
+				log.Fatal("the disk fails")
+			}
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+func (s *server) isLate() (isLate bool) {
+	s.use(func(time.Duration) { isLate = s.store.Makes(truth.FlushesLate) })
+	return isLate
+}
+
+func (s *server) serve(w http.ResponseWriter, r *http.Request) {
+	var a truth.Answer
+	s.use(func(now time.Duration) { a = s.store.Do(r.PathValue("do"), r.PathValue("key"), r.FormValue("v"), now) })
+	if !s.isLate() {
+		s.flush()
+	}
+	switch {
+	case a.IsRefused:
+		refuse(w, r)
+	case r.PathValue("do") == "read" && (s.store.Model == "log" || s.store.Model == "set"):
+		json.NewEncoder(w).Encode(append([]string{}, a.Values...))
+	default:
+		io.WriteString(w, a.Value)
+	}
+}

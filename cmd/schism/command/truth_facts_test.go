@@ -1,0 +1,238 @@
+package command_test
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"schism/checker/model"
+	"schism/cmd/schism/command/testdata/truth"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// facts is the truth about one run. It comes from the store's log, from the text of the schedule, and from the answers
+// that reached the clients; no judge has a part in it. Many runs neither keep the claim for certain nor break it
+// blatantly, and then every verdict is accepted.
+type facts struct {
+	*subject
+	report *scenarios.Report
+	log    string
+	// harshest is an upper bound on the class of the run, and firstFault a lower bound on the time of its faults.
+	harshest   services.Class
+	firstFault sim.Time
+}
+
+// faultClasses gives the class of a fault by its text, as the comments of services.Class describe it. The first match
+// counts, and a fault without one is taken for a disk error.
+var faultClasses = []struct {
+	pattern *regexp.Regexp
+	class   services.Class
+}{
+	{regexp.MustCompile(`losing|tearing|garbage`), services.PowerLosses},
+	{regexp.MustCompile(`crash|sigterm|^core`), services.Crashes},
+	{regexp.MustCompile(`^(heal|recover|mend|release|restart|resume|clear|reset (links|disk)|un\w+|thaw)`),
+		services.NoFaults},
+	{regexp.MustCompile(`^(split|isolate|deafen|mute|bridge|ring|cut|links|clog|hold|reset channels|rule)`),
+		services.Network},
+	{regexp.MustCompile(`^(blackhole|half-open|firewall)`), services.Network},
+	{regexp.MustCompile(`^(pause|slow|drag|stall|jump|slew|coarsen|drift|freeze|provoke)`), services.Pauses},
+}
+
+func classOf(f nemesis.Fault) services.Class {
+	if limited, ok := f.(nemesis.Before); ok {
+		f = limited.Do
+	}
+	for _, row := range faultClasses {
+		if row.pattern.MatchString(f.String()) {
+			return row.class
+		}
+	}
+	return services.DiskErrors
+}
+
+// triggerClasses holds the class of faults that each trigger proves.
+var triggerClasses = map[truth.Trigger]services.Class{truth.Always: services.NoFaults,
+	truth.Provoked: services.Pauses, truth.Network: services.Network, truth.Pause: services.Pauses,
+	truth.Crash: services.Crashes, truth.PowerLoss: services.PowerLosses, truth.DiskError: services.DiskErrors}
+
+func factsOf(s *subject, r *scenarios.Report) *facts {
+	f := &facts{subject: s, report: r, harshest: services.NoFaults, firstFault: sim.MaxTime}
+	if log := r.Attachments["n1.log"]; log != nil {
+		f.log = log.String()
+	}
+	for _, e := range r.Schedule {
+		f.harshest = max(f.harshest, classOf(e.Do))
+		f.firstFault = min(f.firstFault, sim.Time(e.When.After))
+	}
+	return f
+}
+
+// keepsClaim reports whether the test allows all that the store has done in the run.
+func (f *facts) keepsClaim() bool {
+	if !strings.Contains(f.log, truth.LogMistake) {
+		return true
+	}
+	class := triggerClasses[f.After]
+	if f.After == truth.Provoked && f.isProgram() {
+		class = services.NoFaults // an operator's request is no fault
+	}
+	if f.Mistake == truth.FlushesLate {
+		if strings.Count(f.log, truth.LogStart) == 1 {
+			return true
+		}
+		class = max(class, services.Crashes)
+	}
+	p, isClaimed := f.claim(class)
+	allowsLoss := !isClaimed || p.Level == "convergent"
+	switch f.Mistake {
+	case truth.FlushesLate:
+		return allowsLoss || p.MayLose >= lateFlush
+	case truth.ReadsStale:
+		// A queue that calls itself empty at the very end has lost its elements, as far as any client can know.
+		return p.Level != "linearizable" && (f.Model != "queue" || f.breach() != loss)
+	case truth.Forgets:
+		return allowsLoss
+	case truth.NeverRecovers:
+		return f.SafetyOnly && !f.isProgram() // a refusal of a whole program leaves the outcome open
+	}
+	return f.Mistake == truth.RecoversSlowly
+}
+
+func (f *facts) isProgram() bool { return f.report.Scenario.System.Protocol.Goroutines }
+
+// The blatant breaches.
+const (
+	exit      = "exit"
+	outage    = "outage"
+	staleRead = "stale read"
+	loss      = "loss"
+)
+
+// breach returns the blatant breach of the run, or "".
+func (f *facts) breach() string {
+	p, isClaimed := f.claim(f.harshest)
+	switch {
+	case strings.Contains(f.log, truth.LogExit) && !f.mayExit():
+		return exit
+	case f.Mistake == truth.NeverRecovers && !f.SafetyOnly && f.staysDown():
+		return outage
+	case !isClaimed || p.Level == "convergent":
+		return ""
+	}
+	history := f.report.History
+	isLast := map[string]bool{}
+	found := ""
+	for i, op := range slices.Backward(history) {
+		in := op.Input.(model.Request)
+		if op.Outcome != sim.OK || in.Do != "read" && in.Do != "dequeue" {
+			continue
+		}
+		isFinal := in.Server != "" && !isLast[in.Key]
+		isLast[in.Key] = true
+		switch {
+		case !f.lacksUpdate(&history[i], p.MayLose):
+		case isFinal:
+			return loss
+		case p.Level == "linearizable":
+			found = staleRead
+		}
+	}
+	return found
+}
+
+// mayExit reports whether the run may have had a fault after which the exit of a whole program is no failure.
+func (f *facts) mayExit() bool {
+	hasSignal := strings.Contains(f.report.Schedule.String(), "sigterm")
+	return f.isProgram() && (f.harshest == services.DiskErrors || hasSignal)
+}
+
+// staysDown reports whether operations were called after the last fault, and none of them has succeeded.
+func (f *facts) staysDown() bool {
+	called := 0
+	for _, op := range f.report.History {
+		if op.Call > sim.Time(f.report.Scenario.HealTime()) {
+			if op.Outcome == sim.OK {
+				return false
+			}
+			called++
+		}
+	}
+	return called > 0
+}
+
+// lacksUpdate reports whether a read or a dequeue has missed an update that was acknowledged before it, and that no
+// crash was allowed to lose.
+func (f *facts) lacksUpdate(read *sim.Op, mayLose time.Duration) bool {
+	var updates []string
+	taken := 0
+	for i := range f.report.History {
+		op := &f.report.History[i]
+		in := op.Input.(model.Request)
+		isSafe := mayLose == 0 || op.Return.Add(mayLose+time.Second) < f.firstFault
+		switch {
+		case in.Key != read.Input.(model.Request).Key || in.Do == "read" || op.Outcome == sim.Failed:
+		case in.Do == "delete":
+			return false
+		case in.Do == "dequeue":
+			if op.CallSeq < read.ReturnSeq && (op.Outcome != sim.OK || replyOf(op).Value != "") {
+				taken++
+			}
+		case op.Outcome == sim.OK && op.ReturnSeq < read.CallSeq && isSafe:
+			updates = append(updates, in.Value)
+		}
+	}
+	out := replyOf(read)
+	switch f.Model {
+	case "counter":
+		return sum(out.Value) < sum(updates...)
+	case "log", "set":
+		return slices.ContainsFunc(updates, func(value string) bool { return !slices.Contains(out.Values, value) })
+	}
+	return out.Value == "" && len(updates) > taken
+}
+
+func sum(numbers ...string) (total int) {
+	for _, text := range numbers {
+		n, _ := strconv.Atoi(text)
+		total += n
+	}
+	return total
+}
+
+func replyOf(op *sim.Op) model.Reply {
+	output := op.Output
+	if wrapped, ok := output.(interface{ ServiceOutput() any }); ok {
+		output = wrapped.ServiceOutput()
+	}
+	if reply, ok := output.(*model.Reply); ok {
+		return *reply
+	}
+	reply, _ := output.(model.Reply)
+	return reply
+}
+
+// situation describes the truth about the run in a few words.
+func (f *facts) situation() string {
+	switch {
+	case f.breach() != "":
+		return f.breach()
+	case !f.keepsClaim():
+		return "in doubt"
+	case strings.Contains(f.log, truth.LogMistake):
+		return "allowed mistake"
+	}
+	return "kept"
+}
+
+// calmLog returns the log of a calm run of the store.
+func calmLog(s *subject) string {
+	if s.After == truth.Always && s.Mistake != truth.Correct {
+		return truth.LogStart + truth.LogMistake
+	}
+	return truth.LogStart
+}

@@ -1,0 +1,50 @@
+//go:build expensive && linux
+
+package command_test
+
+import (
+	"fmt"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/programs"
+)
+
+func TestVerdictsOnProgramsAreTrue(t *testing.T) {
+	seen := checkVerdicts(t, 25, func(c chance) (*subject, scenarios.System, string) {
+		s := drawSubject(c, true)
+		return s, clusterOf(s).System(c), "exit:main.(*server).use"
+	})
+	seen.require(t, "kept: valid", "allowed mistake: valid")
+}
+
+// operations holds the update and the read of each model.
+var operations = map[string][2]string{"kv": {"write", "read"}, "log": {"append", "read"}, "set": {"add", "read"},
+	"counter": {"add", "read"}, "queue": {"enqueue", "dequeue"}}
+
+// clusterOf returns the store as a cluster of whole programs.
+func clusterOf(s *subject) programs.Cluster {
+	update, read := operations[s.Model][0], operations[s.Model][1]
+	c := programs.Cluster{
+		Edition: s.Edition,
+		Server: programs.Program{Package: "./testdata/truth/server", Args: []string{"-name={name}", "-model=" + s.Model,
+			"-mistake=" + string(s.Mistake), "-after=" + string(s.After), fmt.Sprint("-redis=", s.UsesRedis)}},
+		Clients: programs.HTTP{Port: 8080, Refused: []int{503}, Workload: s.Workload, Requests: map[string]string{
+			update: "POST /" + update + "/{key}?v={value}", read: "POST /" + read + "/{key}"}},
+		Sizes: s.Sizes,
+	}
+	if s.Workload.Operations != nil {
+		c.Clients.(programs.HTTP).Requests["delete"] = "POST /delete/{key}"
+	}
+	if s.Provokes {
+		c.Operator = map[string]programs.OperatorRequest{"snapshot": {Send: "POST /snapshot"}}
+	}
+	switch {
+	case s.UsesRedis:
+		c.Dependencies = []programs.Dependency{programs.RedisDependency()}
+		c.Dependencies[0].Within = s.Startup
+	case s.Startup > 0:
+		c.Formation = &programs.Formation{Within: s.Startup, ReadyLog: "serves"}
+	}
+	return c
+}
