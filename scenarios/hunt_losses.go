@@ -27,7 +27,7 @@ func plantLoss(r *Report) promise.Tally {
 		return nil
 	}
 	t := promise.ClassTally{Class: run.Class(), Runs: 1, IsWrapped: run.IsWrapped}
-	owed, _ := run.Owed()
+	owed := run.Enforced()
 	switch {
 	case !run.IsJudged():
 		// The run may have ended before its faults. If it counted as a run without faults, that class could fill up

@@ -130,6 +130,7 @@ func (s *service) bindJudge(run *promise.Run, y *harness.ServiceOf[model.Request
 	judge := y.Judge
 	if owner := s.ownerOf(judge); owner != nil {
 		run.IsTimed = run.IsTimed || owner.hasWindow()
+		run.Lender = owner.ready
 		run.OwnJudge = owner.judgeFor(run)
 		y.Judge = run.OwnJudge
 		return

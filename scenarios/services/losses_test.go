@@ -262,3 +262,14 @@ func TestFindingThatHidesAllPlantedLossesLeavesNoVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestPlantedLossesGoToABorrowedJudge(t *testing.T) {
+	y := system(services.Workload{Level: "convergent", PerClient: []int{5}}, variant{})
+	s := y.Service.(service)
+	s.Judge = services.Workload{}.Service().Judge
+	y.Service = s
+	text := summary(huntAll(t, scenarios.Table{scenario(y, "calm")}, 2))
+	if strings.Contains(text, "not checked") || !strings.Contains(text, "would have shown: 2 of 2") {
+		t.Errorf("the linearizable judge checks for lost updates, but the result is\n%s", text)
+	}
+}

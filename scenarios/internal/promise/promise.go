@@ -115,6 +115,8 @@ const RecoveredPanic = "the HTTP server has recovered it (to accept that, set Pr
 type Run struct {
 	// Workload is nil unless the service of the run is a ready one.
 	Workload *Workload
+	// Lender is the workload whose judge the service has, if that is the judge of any workload.
+	Lender *Workload
 	Outages
 	// Planned is the class of the run's schedule. Least is the class of the run from which its case was made, or 0. A
 	// case keeps the promise of that run when the shrinker removes its harshest faults. Otherwise, the stale read that
@@ -158,6 +160,13 @@ func (r *Run) Owed() (p Promise, isCovered bool) {
 		return *cmp.Or(r.Imposed, &r.Workload.Surveyed), true
 	}
 	return r.Workload.For(r.Class())
+}
+
+// Enforced returns the promise that the judge of a hunt's run applies. It is the owed one, unless the user has taken
+// the judge from another workload.
+func (r *Run) Enforced() Promise {
+	p, _ := cmp.Or(r.Lender, r.Workload).For(r.Class())
+	return p
 }
 
 // Expected returns the promise that the run is owed if all its faults strike. Its level selects the keys and the final
