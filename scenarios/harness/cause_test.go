@@ -98,3 +98,67 @@ func TestASettingIsNotExplainedAsAFault(t *testing.T) {
 		t.Errorf("got %q", lines)
 	}
 }
+
+func TestCausesNeedARepetitionWithTheSameViolation(t *testing.T) {
+	failure := func(id string, digest sim.Digest) *Report {
+		return &Report{Result: &sim.Result{Digest: digest}, Violations: []*sim.Violation{{ID: id}}}
+	}
+	for _, tt := range []struct {
+		name   string
+		again  *Report
+		change func(r *Report)
+		want   bool
+	}{
+		{"a case", failure("lost", 1), func(*Report) {}, true},
+		{"a seed", failure("lost", 1), func(r *Report) { r.of, r.Seeded = nil, true }, true},
+		{"neither", failure("lost", 1), func(r *Report) { r.of = nil }, false},
+		{"no violation", failure(UnknownID, 1), func(r *Report) { r.Violations = nil }, false},
+		{"an error", nil, func(*Report) {}, false},
+		{"another violation", failure("stale", 1), func(*Report) {}, false},
+		{"another digest", failure("lost", 2), func(*Report) {}, false},
+		{"a repetition that ends at a passed exit", failure("lost", 2),
+			func(r *Report) { r.passed = []passedExit{{violation: r.Violations[0]}} }, true},
+	} {
+		r := failure("lost", 1)
+		r.Scenario = rigScenario()
+		r.Scenario.tools.Explain = func(*Case) (*Report, *Slice, error) {
+			if tt.again == nil {
+				return nil, nil, ErrClean
+			}
+			return tt.again, new(Slice), nil
+		}
+		r.of = &Case{Scenario: r.Scenario}
+		tt.change(r)
+		rigWant(t, tt.name, r.Causes() != nil, tt.want)
+	}
+}
+
+func TestHeadlineOfTheCausesPrecedesThatOfTheID(t *testing.T) {
+	r := &Report{Scenario: rigScenario(), Violations: []*sim.Violation{{ID: "double-vote"}}}
+	rigWant(t, "with a headline", r.Headline(&Slice{Headline: "Mine"}), "Mine")
+	rigWant(t, "without one", r.Headline(new(Slice)), r.Headline(nil))
+}
+
+func TestWordsOfAProgramOrOfAUsersCheckAreNotTranslated(t *testing.T) {
+	for _, id := range []string{"one reign", "panic:reign"} {
+		r := &Report{Result: new(sim.Result), Scenario: rigScenario()}
+		r.Scenario.System.Protocol.Reign = "epoch"
+		r.addViolation(sim.Violatef(id, "a reign"))
+		rigWant(t, id, r.Violations[0].Detail, "a reign")
+		rigMentions(t, id, r.Headline(nil), "epoch", false)
+	}
+}
+
+func TestExitIsNamedAfterTheFunctionAtItsPlace(t *testing.T) {
+	const frame = "at main.load (store/store.go:31)"
+	for _, tt := range []struct{ id, detail, want string }{
+		{"exit:log.hook", "at log.hook (log.go:9)\n" + frame, "exit:main.load"},
+		{"exit", frame, "exit"},
+		{"race:main.save", frame, "race:main.save"},
+		{"exit:log.hook", "in main.load (store.go:31)", "exit:log.hook"},
+		{"exit:log.hook", frame + " and more", "exit:log.hook"},
+	} {
+		v := &sim.Violation{ID: tt.id, Detail: tt.detail, Place: "store.go:31"}
+		rigWant(t, tt.id+" "+tt.detail, idAtPlace(v), tt.want)
+	}
+}

@@ -105,3 +105,74 @@ func FuzzParseSet(f *testing.F) {
 		}
 	})
 }
+
+func TestGuaranteesWithAllTheirPartsAreAccepted(t *testing.T) {
+	state := func(sim.Machine) []string { return nil }
+	for _, tt := range []struct {
+		name   string
+		system System
+		want   string
+	}{
+		{"partial decisions", System{Decisions: checker.Decisions{Partial: true, Of: noDecisions}}, ""},
+		{"safety only", System{SafetyOnly: true}, ""},
+		{"a state alone", System{Eventual: Eventual{State: state}}, ""},
+		{"Holds", System{Service: Set(), Eventual: Eventual{State: state, Holds: setHolds}}, ""},
+		{"Holds without a service", System{Eventual: Eventual{State: state, Holds: setHolds}}, "needs a Service"},
+		{"own writes", System{Service: Set(), Eventual: Eventual{Sees: setSees, ReadYourWrites: AnyServer}}, ""},
+		{"monotonic reads", System{Service: Set(), Eventual: Eventual{Sees: setSees, MonotonicReads: AnyServer}}, ""},
+	} {
+		rigRefuses(t, tt.name, tt.want, func() { rigScenario().checkViews(&tt.system) })
+	}
+}
+
+func TestSessionNeedsEvidenceOnlyForWhatIsPromised(t *testing.T) {
+	anonymous := []sim.Op{{Input: KVOp{}, Outcome: sim.OK}}
+	for _, tt := range []struct {
+		name    string
+		scope   SessionScope
+		history []sim.Op
+	}{
+		{"no guarantee", 0, kvHistory("c1 n1 put a, c1 n1 get")},
+		{"no operations", SameServer, nil},
+		{"any server may have answered", AnyServer, anonymous},
+	} {
+		for _, r := range kvHost(tt.scope).eventualJudge(tt.history).sessions() {
+			rigWant(t, tt.name, r.Verdict, checker.Valid)
+		}
+	}
+}
+
+func TestEqualStatesAdmitThatLostUpdatesAreNotChecked(t *testing.T) {
+	v := rigWorld{}.view(t)
+	for _, tt := range []struct {
+		name           string
+		eventual       Eventual
+		wantsAdmission bool
+	}{
+		{"without Holds", Eventual{State: sameStates}, true},
+		{"with Holds", Eventual{State: sameStates, Holds: setHolds}, false},
+		{"different states", Eventual{State: differentStates()}, false},
+	} {
+		j := &eventualJudge{Eventual: tt.eventual}
+		rigMentions(t, tt.name, j.states(v, v.Servers())[1].Reason, "Eventual.Holds", tt.wantsAdmission)
+	}
+}
+
+func TestOnlyAnAcknowledgedUpdateCanBeLost(t *testing.T) {
+	for _, tt := range []struct {
+		history  string
+		hasHolds bool
+		want     checker.Verdict
+	}{
+		{"c1 n1 put a", true, checker.Invalid},
+		{"c1 n1 put a", false, checker.Valid},
+		{"c1 ? put a", true, checker.Valid},
+		{"c1 n1 get a", true, checker.Valid},
+	} {
+		j := kvHost(0).eventualJudge(kvHistory(tt.history))
+		if !tt.hasHolds {
+			j.Holds = nil
+		}
+		rigWant(t, tt.history, j.updatesKept([][]string{nil}).Verdict, tt.want)
+	}
+}

@@ -15,3 +15,53 @@ func TestWithRemarksPlacesThem(t *testing.T) {
 		}
 	}
 }
+
+func TestRewriteRemovesOnlyFilesThatTheCaseNoLongerHas(t *testing.T) {
+	const files = "-- pins --\nloss dull\n-- notes --\nmine\n"
+	c, err := parseRigCase(rigHead, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Pins = nil
+	text := string(c.Rewrite(rigCaseText(rigHead, files)))
+	for file, want := range map[string]bool{"schedule": true, "notes": true, "pins": false} {
+		rigMentions(t, file, text, "-- "+file+" --", want)
+	}
+}
+
+func TestTitleIsAWholeLineWithASeedAndAResult(t *testing.T) {
+	rigWant(t, "a title", isTitle([]byte("rig seed 7: clean\n")), true)
+	for _, line := range []string{
+		"rig seed 7: fails often\n", "rig issue 7: clean\n", "rig seed 7: clean", "rig seed x: clean\n",
+		"rig seed 7 clean\n",
+	} {
+		rigWant(t, line, isTitle([]byte(line)), false)
+	}
+}
+
+func TestFilesMeanTheSameIfTheyParseToTheSame(t *testing.T) {
+	for _, tt := range []struct{ file, spelled, printed string }{
+		{fileWorkload, "C1  get x\n", "c1 get x\n"},
+		{fileSchedule, "1000ms  heal\n", rigSchedule(t, "1s heal").String()},
+		{filePins, "loss  dull\n", "loss dull\n"},
+	} {
+		rigWant(t, tt.file+" in another spelling", sameMeaning(tt.file, tt.spelled, tt.printed), true)
+		rigWant(t, tt.file+" that became empty", sameMeaning(tt.file, tt.spelled, ""), false)
+		rigWant(t, tt.file+" that does not parse", sameMeaning(tt.file, "nonsense\n", ""), false)
+	}
+}
+
+func TestRewrittenHeadChangesOnlyTheLinesWithNewValues(t *testing.T) {
+	for _, tt := range []struct{ name, text, before, now, want string }{
+		{"remarks and spelling stay", "# why\n\nSEED  1\n", "seed 1\n", "seed 1\n", "# why\n\nSEED  1\n"},
+		{"a line is removed", "seed 1\nbuild a\n", "seed 1\nbuild a\n", "seed 1\n", "seed 1\n"},
+		{"the schema is raised", "schema 1\n", "", "schema 2\n", "schema 2\n"},
+		{"a new guard precedes the result", "seed 1\nexpect a\n", "seed 1\nexpect a\n", "seed 1\nguards a\nexpect a\n",
+			"seed 1\nguards a\nexpect a\n"},
+		{"an old guard keeps its place", "expect a\nguards a\n", "guards a\nexpect a\n", "guards b\nexpect a\n",
+			"expect a\nguards b\n"},
+	} {
+		rigWant(t, tt.name, rewriteHead(tt.text, tt.before, tt.now), tt.want)
+	}
+	rigWant(t, "the keyword of a remark", headWord("# seed 1\n"), "")
+}

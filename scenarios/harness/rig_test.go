@@ -265,3 +265,19 @@ func rigWant[T comparable](t *testing.T, name string, got, want T) {
 		t.Errorf("%s: got %q, want %q", name, fmt.Sprint(got), fmt.Sprint(want))
 	}
 }
+
+// rigFails checks that the text of err contains want. If want is "", err must be nil.
+func rigFails(t *testing.T, name string, err error, want string) {
+	t.Helper()
+	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		t.Errorf("%s: the error is %v, want %q", name, err, want)
+	}
+}
+
+// rigMentions checks whether text contains the words.
+func rigMentions(t *testing.T, name, text, words string, want bool) {
+	t.Helper()
+	if got := strings.Contains(text, words); got != want {
+		t.Errorf("%s: contains %q is %v, want %v, in:\n%s", name, words, got, want, text)
+	}
+}

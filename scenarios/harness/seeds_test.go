@@ -99,3 +99,10 @@ func TestParseSeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestBothEndsOfARangeOfSeedsAreNumbers(t *testing.T) {
+	for _, text := range []string{"x-5", "0-x"} {
+		_, err := ParseSeeds(text)
+		rigFails(t, text, err, "want a range")
+	}
+}

@@ -1,0 +1,36 @@
+package harness
+
+import "testing"
+
+func TestHeadOfACaseIsChecked(t *testing.T) {
+	for head, want := range map[string]string{
+		"schema 1\nscenario rig\nseed 1": "",
+		"scenario rig\nschema 2\nseed 1": "",
+		"schema 3\nscenario rig\nseed 1": "schema:",
+		"schema 2\nseed 1\nscenario rig": "the scenario before",
+
+		rigHead + "seed 2":                   "a second",
+		rigHead + "setting a 1\nsetting b 2": "",
+		rigHead + "servers 3":                "",
+		rigHead + "servers 0":                "servers:",
+		rigHead + "servers 4":                "servers:",
+		rigHead + "snapshot-every 1":         "",
+		rigHead + "snapshot-every 0":         "snapshot-every:",
+		rigHead + "expect lost":              "",
+		rigHead + "expect":                   "expect:",
+		rigHead + "expect two words":         "expect:",
+
+		rigHead + "snapshot-every 99999999999999999999": "snapshot-every:",
+	} {
+		_, err := parseRigCase(head, "")
+		rigFails(t, head, err, want)
+	}
+}
+
+func TestOriginalRunHasOnlyParameters(t *testing.T) {
+	const files = "-- original/workload --\n-- original/schedule --\n-- original/case --\nseed 2\n"
+	for line, want := range map[string]string{"servers 2": "", "expect lost": "the original run"} {
+		_, err := parseRigCase(rigHead+"guards lost", files+line)
+		rigFails(t, line, err, want)
+	}
+}
