@@ -146,6 +146,15 @@ func TestAddedServerHasItsDutiesAgain(t *testing.T) {
 	}
 }
 
+func TestServerWhoseRemovalIsInDoubtMayStillLead(t *testing.T) {
+	c := members("-refuses")
+	c.LocalRead = ""
+	r := operate(c.System(t), "2s provoke n1 remove")
+	if r.Verdict != checker.Valid || !strings.Contains(oneLine(r.Story()), "final reads valid: answered by n1") {
+		t.Error(r.Story())
+	}
+}
+
 func TestOperatorKeepsAMajority(t *testing.T) {
 	r := operate(members().System(t), "1s provoke n1 remove;2s provoke n2 remove;3s provoke n3 remove")
 	if log := fmt.Sprint(r.Attachments["n2.log"]); r.Verdict != checker.Valid || successes(r, "remove") != 1 ||

@@ -53,6 +53,9 @@ func (m *Maintenance) standingOf(id sim.NodeID) standing {
 
 func (m *Maintenance) isRemoved(id sim.NodeID) bool { return m.standingOf(id) == isOutside }
 
+// IsInDoubt reports whether the operator cannot know if the server is a member.
+func (p *process) IsInDoubt() bool { return p.run.Maintenance.standingOf(p.id) == isInDoubt }
+
 // outsiders returns the number of servers that are not known to be members.
 func (m *Maintenance) outsiders() int {
 	seats := slices.Collect(maps.Values(m.seats)) // order: they are only counted

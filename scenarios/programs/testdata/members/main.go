@@ -15,9 +15,10 @@ import (
 )
 
 var (
-	exits  = flag.Bool("exits", false, "a removed server exits; otherwise it never answers again")
-	joins  = flag.Bool("joins", false, "this is a new server")
-	silent = flag.Bool("silent", false, "carry out a removal, but do not answer")
+	exits   = flag.Bool("exits", false, "a removed server exits; otherwise it never answers again")
+	joins   = flag.Bool("joins", false, "this is a new server")
+	silent  = flag.Bool("silent", false, "carry out a removal, but do not answer")
+	refuses = flag.Bool("refuses", false, "the other servers refuse all requests, and n1 fails to remove itself")
 
 	mu      sync.Mutex
 	values  = map[string]string{}
@@ -61,6 +62,10 @@ func lead() {
 		return ""
 	})
 	http.HandleFunc("DELETE /members/{name}", func(w http.ResponseWriter, r *http.Request) {
+		if *refuses {
+			http.Error(w, "the leadership was lost", http.StatusInternalServerError)
+			return
+		}
 		if r.PathValue("name") == "n1" {
 			http.Error(w, "n1 must stay", http.StatusConflict)
 			return
@@ -86,11 +91,14 @@ func handle(pattern string, do func(*http.Request) string) {
 func follow(name string) {
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "n1:8080"})
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		if !isRemoved(name) {
+		switch {
+		case *refuses:
+			http.Error(w, "not the leader", http.StatusConflict)
+		case !isRemoved(name):
 			proxy.ServeHTTP(w, r)
-		} else if *exits {
+		case *exits:
 			log.Fatal("removed")
-		} else {
+		default:
 			select {}
 		}
 	})
