@@ -138,11 +138,12 @@ func firstLevel(w *services.Workload) string {
 
 // spreadKeys gives most runs of a linearizable key-value cluster many keys, unless the user has chosen them. With three
 // keys, a value that one server has lost is overwritten long before that server leads and answers a read. Three keys
-// remain the best way to see a stale read.
+// remain the best way to see a stale read. A single server gets many keys only if it has an operator, whose compactions
+// may lose old values.
 func (b *blueprint) spreadKeys() {
 	const few, many = 3, 48
 	t := b.templates()
-	if t == nil || slices.Max(b.sizes) == 1 || b.writesBlanks() {
+	if t == nil || slices.Max(b.sizes) == 1 && len(b.operator.described) == 0 || b.writesBlanks() {
 		return
 	}
 	for _, w := range []*services.Workload{&t.workload, &t.surveyed} {

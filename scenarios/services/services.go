@@ -78,7 +78,7 @@ type Workload struct {
 
 	// Keys is the number of objects. By default kv and list-append have 3, and the others 1. At the three levels above,
 	// kv mostly has 100, so that few lost writes are overwritten before the final reads. In a linearizable cluster of
-	// whole programs it mostly has 48.
+	// whole programs it mostly has 48, and so it has in a single program with an operator's requests.
 	Keys []int
 	// PerClient is the number of operations of each client; the default is 30, which scenarios with busy clients
 	// raise. More operations get shorter pauses.
