@@ -26,7 +26,7 @@ type subject struct {
 	mistakes []mistake
 }
 
-var subjects = []*subject{hashicorp, exampleRaft, exampleKV, exampleCounter}
+var subjects = []*subject{hashicorp, exampleRaft, exampleKV, exampleCounter, exampleJournal, exampleQueue}
 
 // mistake is one bug of a subject.
 type mistake struct {
