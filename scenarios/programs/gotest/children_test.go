@@ -66,6 +66,8 @@ func TestLimitsOfChildProcessesAreNamed(t *testing.T) {
 		`it starts go env at`, `it starts the script notary at`, `with SysProcAttr.Credential at`,
 		`kill with a signal that stops the process at`, `the folder of another process in /proc at`,
 		`mmap with a file`+inChild, `with syscall.Exec`+inChild, `/dev/stdout for a pipe or a file`+inChild)
+	mustMatch(t, run(t, checker.Unknown, "-seed 1 -run Computes -cputime 200ms"),
+		`no verdict: it was stopped after 200ms of real CPU time(.*\n)+ +that was in the child process children.test `)
 }
 
 func TestBugsInChildProcessesAreReportedAndRepeat(t *testing.T) {
@@ -114,11 +116,15 @@ func TestCaseReachesAChildProcess(t *testing.T) {
 	mustMatch(t, run(t, checker.Invalid, "-plain=false -seed 2 -case "+file), `got 2, want 3`)
 }
 
-func TestCoverageIncludesChildProcesses(t *testing.T) {
+func TestRaceDetectorAndCoverageReachChildProcesses(t *testing.T) {
 	enterChildren(t)
 	// With -race, the build shares its standard library with the tests of the package solo.
-	out := run(t, checker.Invalid, "-plain=false -race -cover -seed 1 -delay 0 -run Race|BugCount")
-	mustMatch(t, out, `^--- FAIL: TestRace`, `a data race at main.go:\d+$`, `coverage: 100.0% of statements$`)
+	profile := filepath.Join(t.TempDir(), "cover.out")
+	out := run(t, checker.Invalid, "-plain=false -race -seed 1 -run Race|BugCount -coverprofile "+profile)
+	mustMatch(t, out, `^--- FAIL: TestRace`, `a data race at main.go:\d+$`)
+	text, err := os.ReadFile(profile)
+	must(t, err)
+	mustMatch(t, string(text), `^example.org/children/count.go:\S+ 3 [1-9]`) // only the child calls Add
 }
 
 func TestPointTimeShortensWorkAndFailsNoTest(t *testing.T) {

@@ -99,7 +99,8 @@
 // A data race in a child fails the test. A panic does not, since the test may expect it, but gets a warning. The report
 // of a failure shows the children that have crashed, and their goroutines that had waited for a lock for more than 1 s
 // at the first failure of the run. That of a deadlock or a hang shows the stacks of all children. Leaks are not looked
-// for in children, and -debug opens only the test's own process. -cover counts the children too.
+// for in children, and -debug opens only the test's own process. -cover counts the children too, and adds their main
+// packages to the covered ones.
 //
 // The first child gets drawn stalls as the test does, and child number n gets each with a chance of 1 in n. The needs
 // of a case stall each process that passes their lines, and each process counts its own passes.

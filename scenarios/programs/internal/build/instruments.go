@@ -57,6 +57,8 @@ func (s Source) coverFlags(packages []listed) []string {
 			}
 		}
 		patterns = strings.Join(own, ",")
+	} else if !s.Test { // the go command links the runtime for coverage only if the main package has counters
+		patterns += "," + packages[len(packages)-1].ImportPath
 	}
 	if patterns == "" {
 		return flags

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"syscall"
 	"time"
 
 	"schism/scenarios/internal/failure/interruptions"
@@ -164,7 +163,10 @@ func (r *run) deliver(record wire.Record) {
 }
 
 // The numbers of signals on Linux. The package syscall lacks some of them on other systems.
-const signalKill, signalContinue, signalStop = 9, 18, 19
+const (
+	signalHangUp, signalInterrupt, signalKill, signalPipe, signalTerminate = 1, 2, 9, 13, 15
+	signalContinue, signalStop                                             = 18, 19
+)
 
 // earlier returns the earlier of two times, of which 0 is never.
 func earlier(a, b int64) int64 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
@@ -349,8 +351,8 @@ func (r *run) childExited(m *member, exit wire.Record) error {
 		m.printed = append(m.printed, "\n", withoutRealDetails(c.Stack))
 		return r.endChild(m, crashStatus)
 	case wire.Signaled:
-		if s := syscall.Signal(exit.B); s == syscall.SIGHUP || s == syscall.SIGINT || s == syscall.SIGTERM ||
-			s == syscall.SIGPIPE || s == signalKill {
+		switch exit.B {
+		case signalHangUp, signalInterrupt, signalKill, signalPipe, signalTerminate:
 			return r.endChild(m, exit.B)
 		}
 		// Go treats the other deadly signals, such as SIGQUIT, as crashes. It would also print all stacks, but in an

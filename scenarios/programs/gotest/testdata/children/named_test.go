@@ -61,12 +61,16 @@ func TestBugLockedOut(t *testing.T) {
 func init() {
 	roles["deadlock"] = func([]string) {
 		var mu sync.Mutex
-		mu.Lock() // line: held
+		mu.Lock()
 		fmt.Println("ready")
 		go func() {
-			mu.Lock() // line: wanted
+			mu.Lock()
 		}()
-		make(chan int) <- 1 // line: send
+		make(chan int) <- 1
+	}
+	roles["compute"] = func([]string) {
+		for {
+		}
 	}
 	roles["map"] = func([]string) {
 		syscall.Mmap(int(must(os.Open("count.go")).Fd()), 0, 1, syscall.PROT_READ, syscall.MAP_SHARED)
@@ -74,6 +78,8 @@ func init() {
 	roles["exec"] = func([]string) { syscall.Exec(os.Args[0], nil, nil) }
 	roles["stdout"] = func([]string) { os.WriteFile("/dev/stdout", nil, 0) }
 }
+
+func TestComputes(t *testing.T) { as("compute").Run() }
 
 func TestLimitForeign(t *testing.T) { exec.Command("/bin/true").Run() }
 func TestLimitTwin(t *testing.T)    { expect(t, output(exec.Command("./twin")), "a") }

@@ -233,7 +233,7 @@ func (k *Kernel) await(selector int, options uintptr) (*task, errno) {
 }
 
 // childInfo is the start of a siginfo_t for SIGCHLD.
-type childInfo struct{ signal, errno, code, _, pid, uid, status int32 }
+type childInfo struct{ signal, _, code, _, pid, _, status int32 }
 
 func (t *task) info() childInfo {
 	const exited, killed = 1, 2
