@@ -50,7 +50,7 @@ func findSource(bin string) (string, error) {
 // otherLanguages lists the extensions of scripts and archives that are no Go program.
 var otherLanguages = []string{".rb", ".py", ".js", ".ts", ".clj", ".jar", ".sh"}
 
-const nameTheFolder = "give --bin the folder with the node's main package"
+const nameTheFolder = "give --bin the node's folder or Go file"
 
 func notGo(bin string) error {
 	return fmt.Errorf("%s is not a Go program, and schism can simulate only nodes that are written in Go; "+
@@ -58,7 +58,7 @@ func notGo(bin string) error {
 }
 
 // findByName returns the main package whose binary has the name of bin. If there is none, the binary may have got its
-// name from the flag -o, and the main package is that in its folder, or in the current one.
+// name from the flag -o. The main package is then that in its folder or in the current one, or has a similar name.
 func findByName(bin string) (string, error) {
 	name := strings.TrimSuffix(filepath.Base(bin), ".exe")
 	found := mainPackages(filepath.Dir(bin), func(p mainPackage) bool {
@@ -72,7 +72,39 @@ func findByName(bin string) (string, error) {
 			return dir, nil
 		}
 	}
+	for _, dir := range mainPackages(filepath.Dir(bin), func(mainPackage) bool { return true }) {
+		found = append(found, programsIn(dir)...)
+	}
+	found = slices.DeleteFunc(found, func(source string) bool { return !endAlike(filepath.Base(source), name) })
+	if len(found) > 0 {
+		return choose(bin, found)
+	}
 	return "", fmt.Errorf("no main package in or below this folder has the name of %s; %s", bin, nameTheFolder)
+}
+
+// programsIn returns the folder of a main package, or its files with a function main if it has several.
+func programsIn(dir string) []string {
+	entries, _ := os.ReadDir(dir)
+	var files []string
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) != ".go" {
+			continue
+		}
+		file := filepath.Join(dir, e.Name())
+		if text, _ := os.ReadFile(file); mainFunction.Match(text) {
+			files = append(files, file)
+		}
+	}
+	if len(files) > 1 {
+		return files
+	}
+	return []string{dir}
+}
+
+// endAlike reports whether one name ends with all words of the other, as maelstrom-txn-c does with txn_c.go.
+func endAlike(a, b string) bool {
+	words := func(name string) string { return "-" + strings.ReplaceAll(strings.TrimSuffix(name, ".go"), "_", "-") }
+	return strings.HasSuffix(words(a), words(b)) || strings.HasSuffix(words(b), words(a))
 }
 
 // choose returns the one folder among those found that bin stands for. Learners often copy a module with its name
@@ -129,8 +161,9 @@ func mainPackages(beside string, matches func(mainPackage) bool) (found []string
 }
 
 var (
-	skipped    = regexp.MustCompile(`^[._]|^(testdata|vendor|node_modules)$|@v\d`)
-	moduleLine = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
+	skipped      = regexp.MustCompile(`^[._]|^(testdata|vendor|node_modules)$|@v\d`)
+	mainFunction = regexp.MustCompile(`(?m)^func main\(`)
+	moduleLine   = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
 )
 
 // importPathOf returns the import path of the package in dir, or "" if no module contains it.

@@ -28,7 +28,8 @@ func TestBinaryLeadsToItsSource(t *testing.T) {
 		"go.mod": "module example.org/glomers\n", "cmd/echo/main.go": mainFile, "lib/lib.go": "package lib\n",
 		"2/go.mod": "module maelstrom-ids\n", "2/main.go": mainFile,
 		"3a/go.mod": "module gossip\n", "3a/main.go": mainFile, "3b/go.mod": "module gossip\n", "3b/main.go": mainFile,
-		"run": "#!/bin/sh\n",
+		"all/txn.go": mainFile + "func main() {}\n", "all/txn_c.go": mainFile + "func main() {}\n",
+		"part_4_counter/main.go": mainFile, "run": "#!/bin/sh\n",
 	})
 	for bin, want := range map[string]string{
 		"cmd/echo":             "cmd/echo",
@@ -37,6 +38,9 @@ func TestBinaryLeadsToItsSource(t *testing.T) {
 		"go/bin/maelstrom-ids": "2",
 		"3b/gossip":            "3b",
 		"3a/node":              "3a",
+		"bin/counter":          "part_4_counter",
+		"bin/maelstrom-txn-c":  "all/txn_c.go",
+		"bin/ounter":           "no main package",
 		"bin/gossip":           "any of 3a, 3b",
 		"bin/lib":              "no main package",
 		"run":                  "not a Go program",

@@ -122,9 +122,11 @@ func (l lane) partition() nemesis.Fault {
 		return nemesis.Ring{Of: nemesis.Nodes(order...)}
 	}
 	size := sizes[shape%len(sizes)]
-	slices.Sort(order[:size])
-	slices.Sort(order[size:])
-	return nemesis.Split{Groups: [][]sim.NodeID{order[:size], order[size:]}}
+	groups := [][]sim.NodeID{order[:size], order[size:]}
+	slices.Sort(groups[0])
+	slices.Sort(groups[1])
+	slices.SortFunc(groups, slices.Compare)
+	return nemesis.Split{Groups: groups}
 }
 
 func (l lane) pause() nemesis.Fault {
