@@ -161,6 +161,11 @@ func (t Table) WithKnown(known ...KnownFinding) Table {
 // one client.
 func Hosting(s Scenario, y System) *Scenario {
 	hosting := s.WithSystem(y)
-	hosting.Equip(allTools, false)
+	// A copy of a default scenario keeps its plan, and so the time scale and the lines that belong to that plan.
+	tools, own := allTools, harness.ToolsOf(&s)
+	tools.Scale = own.Scale
+	tools.HasFixedTimes = own.HasFixedTimes
+	tools.Lines = own.Lines
+	hosting.Equip(tools, false)
 	return hosting
 }

@@ -163,7 +163,9 @@ func TestScaleLeavesSomePlansAsTheyAre(t *testing.T) {
 			y := standbys(2, time.Second, nil)
 			y.Startup = 30 * time.Second
 			y.TimeScale = scale
-			schedules = append(schedules, standbyScenario(y, title).Schedule(1).String())
+			// A known finding makes a copy of each scenario, which must keep the scale.
+			table := scenarios.Table(scenarios.Usual("s", y)).WithKnown(scenarios.KnownFinding{ID: "x", Reason: "y"})
+			schedules = append(schedules, table.Must("s/"+title).Schedule(1).String())
 		}
 		if (schedules[0] != schedules[1]) != isStretched {
 			t.Errorf("%s has the schedules %q", title, schedules)

@@ -97,6 +97,7 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 	table := scenarios.Table{usual(t, generations("none"), "every-line")}
 	for shard := 1; shard <= 2; shard++ {
 		own := scenarios.Table{usual(t, generations("none"), "every-line")} // each process lists the lines itself
+		own = own.WithKnown(scenarios.KnownFinding{ID: "never", Reason: "a copy keeps the list"})
 		report := scenarios.HuntAll(t.Context(), own, scenarios.HuntOptions{
 			Seeds: scenarios.Seeds{First: 1, Last: lines}, Shard: scenarios.Shard{Index: shard, Of: 2}})
 		contains(t, report.Result(scenarios.ResultOptions{}).Text(), `crashed at 3 of 6 lines that change files`,
