@@ -64,17 +64,23 @@ func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *L
 	}
 	l.Forming = slices.Sorted(maps.Keys(forming))
 	slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.rank, b.rank) })
-	// Each round visits all sites. Neighbours begin with different entries, so that a part of a round has all kinds.
-	const mostRounds = 4
-	for round := range mostRounds {
-		for i, s := range sites {
-			if entries := s.entries(losesPower); round < len(entries) {
-				l.Entries = append(l.Entries, entries[(i+round)%len(entries)])
+	for _, r := range rounds {
+		for _, s := range sites {
+			passes := s.passes[:1]
+			if r.isLater {
+				passes = s.passes[1:]
+			}
+			if len(passes) > 0 && (losesPower || !r.losesPower) {
+				l.Entries = append(l.Entries, Entry{At: s.at, From: s.from, Passes: passes, LosesPower: r.losesPower})
 			}
 		}
 	}
 	return l
 }
+
+// rounds lists the crashes at each site, in the order in which a list has them. A kill at the first pass comes first:
+// runs reach that pass most surely, and a kill keeps the half-finished change, which a power loss may undo.
+var rounds = []struct{ isLater, losesPower bool }{{false, false}, {true, true}, {true, false}, {false, true}}
 
 // Of returns the entry of a seed. Seed 1 has the first, and any n consecutive seeds have n different entries, up to the
 // length of the list. The list must not be empty.
@@ -156,18 +162,4 @@ func (c *call) caller(depth int) string {
 		return ""
 	}
 	return c.Lines[depth]
-}
-
-// entries returns the crashes at s: a kill and a power loss, at the first pass and at a later one.
-func (s *site) entries(losesPower bool) (all []Entry) {
-	for _, passes := range [][]Pass{s.passes[:1], s.passes[1:]} {
-		if len(passes) == 0 {
-			continue
-		}
-		all = append(all, Entry{At: s.at, From: s.from, Passes: passes})
-		if losesPower {
-			all = append(all, Entry{At: s.at, From: s.from, Passes: passes, LosesPower: true})
-		}
-	}
-	return all
 }

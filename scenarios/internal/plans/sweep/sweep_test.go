@@ -64,8 +64,9 @@ func TestConsecutiveSeedsHaveDifferentEntries(t *testing.T) {
 			t.Errorf("the seeds from %d have %d of %d entries, want %d", first, len(seen), len(l.Entries), entries)
 		}
 	}
-	if got := l.Of(1).At + l.Of(2).At + l.Of(3).At; got != "abc" {
-		t.Errorf("the first seeds have the lines %s", got)
+	const kills = "{a  [{0 1}] false} {b  [{0 1}] false} {c  [{0 1}] false}"
+	if got := fmt.Sprint(l.Of(1), l.Of(2), l.Of(3)); got != kills {
+		t.Errorf("the first seeds have the entries %s", got)
 	}
 }
 
