@@ -151,3 +151,17 @@ func TestSweepIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
 		t.Errorf("crashed at %d of %d lines; without the operator, there are %d", crashed, all, without)
 	}
 }
+
+func TestStallBeforeTheFirstStartIsNoOutage(t *testing.T) {
+	faults := "0s stall goroutine n1 at " + lineOfGenerations(t, "CREATE") + " from " +
+		lineOfGenerations(t, "RESAVE") + " across restarts for 1ms then crash\n2s crash n1\n3s restart n1"
+	s := scriptedGenerations(t, generations("early-cleanup"), faults)
+	_, steps, err := scenarios.DrawCase(s, 1, sim.NewSeeded(1)).Explain()
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, steps, `stalls at main.go`)
+	if strings.Contains(steps.String(), "this lasts until 0.000001s") {
+		t.Error(steps)
+	}
+}

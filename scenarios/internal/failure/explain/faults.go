@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/observe/programio"
 	"schism/sim"
 	"schism/sim/printable"
@@ -89,9 +90,19 @@ func (l *faultLog) endOf(fault uint64) (end uint64) {
 	return end
 }
 
+// stallsGoroutine reports whether a is the fault that stalls a goroutine.
+func stallsGoroutine(a sim.Action) bool {
+	_, ok := a.(nemesis.StallGoroutine)
+	return ok
+}
+
 // addFault records the state of the world after a fault. An outage belongs to the fault that began it.
 func (l *faultLog) addFault(v sim.View, r *sim.Record) {
-	for _, place := range r.Touched {
+	touched := r.Touched
+	if do, _ := classify.Fault(r.Action); stallsGoroutine(do) {
+		touched = nil // a stall may wait for a server to start, but is never the reason why that server is down
+	}
+	for _, place := range touched {
 		if place.To == 0 && v.Up(place.From) || place.To != 0 && !v.IsCut(place.From, place.To) {
 			l.endOutage(place, r.Seq)
 		} else if o := l.outageAt(place); !o.explained && brokenBy(r.Action) != 0 {

@@ -67,7 +67,7 @@ func restore() {
 		remove(markers)
 		markers = nil
 	}
-	save()
+	save() // RESAVE
 	remove(markers)
 	remove(states[:len(states)-1])
 }
