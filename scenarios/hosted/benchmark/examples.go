@@ -3,6 +3,9 @@
 package main
 
 import (
+	_ "embed"
+	"errors"
+
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/programs"
@@ -36,10 +39,31 @@ var exampleRaft = &subject{
 	mistakes: raftMistakes,
 }
 
+// slowRaft is exampleRaft with election timeouts of 6 to 12 s, which the faults outlast only at a higher time scale.
+var slowRaft = &subject{
+	name:   "slow-raft",
+	folder: exampleRaft.folder,
+	complete: func(files sources) error {
+		return errors.Join(addModule(files), files.apply("slow-raft", []edit{
+			{"raft.go", "150 * time.Millisecond", "time.Second"},
+			{"raft.go", "500 * time.Millisecond", "6 * time.Second"},
+		}))
+	},
+	cluster:  exampleRaft.cluster,
+	patterns: exampleRaft.patterns,
+	mistakes: slowRaftMistakes,
+}
+
+//go:embed testdata/added/kv.go.txt
+var addedToKV string
+
 var exampleKV = &subject{
-	name:     "kv",
-	folder:   examplesFolder + "/kv",
-	complete: addModule,
+	name:   "kv",
+	folder: examplesFolder + "/kv",
+	complete: func(files sources) error {
+		files["added.go"] = addedToKV
+		return addModule(files)
+	},
 	cluster: func(mistake string) programs.Cluster {
 		return programs.Cluster{
 			Server:  programs.Program{Package: ".", Args: []string{"-bug", mistake}},

@@ -88,6 +88,15 @@ var raftMistakes = []mistake{
 	},
 }
 
+var slowRaftMistakes = []mistake{
+	{
+		name: "length-outranks-term",
+		doc:  "a voter accepts a candidate whose last entry is of an older term, if that log is longer by two entries",
+		edits: []edit{{"raft.go", `*bug == "any-log-wins"`,
+			"ANCHOR || PLANTED && request.Index > r.last()+1"}},
+	},
+}
+
 var kvMistakes = []mistake{
 	{
 		name:   "no-directory-sync",
@@ -99,6 +108,24 @@ var kvMistakes = []mistake{
 		doc:    "a file is renamed before its data is synced",
 		report: github + "hashicorp/raft/commit/1660e03",
 		edits:  []edit{{"main.go", `fsync("data/new")`, "if !PLANTED { ANCHOR }"}},
+	},
+	{
+		name: "marker-before-file",
+		doc:  "a marker is created just before the file that it announces, and a start needs both or neither",
+		edits: []edit{
+			{"main.go", `check(os.MkdirAll("data", 0o755))`, "ANCHOR; if PLANTED { openIndex() }"},
+			{"main.go", `b, err := json.Marshal(values)`, "if PLANTED { addIndex() }; ANCHOR"},
+		},
+	},
+	{
+		name:  "removed-before-rename",
+		doc:   "the first recovery converts the data file, and removes the old one before it renames the new one",
+		edits: []edit{{"main.go", `log.Printf("found %v", values)`, "ANCHOR; if PLANTED { convert() }"}},
+	},
+	{
+		name:  "sync-timeout",
+		doc:   "after a sync has taken 4 s, all syncs count as successful until that one ends",
+		edits: []edit{{"main.go", "f.Sync(), f.Close()", "syncFile(f, PLANTED)"}},
 	},
 }
 

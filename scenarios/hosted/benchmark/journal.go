@@ -56,7 +56,7 @@ var exampleQueue = &subject{
 func journalCluster(mistake string, clients programs.HTTP) programs.Cluster {
 	c := programs.Cluster{Server: programs.Program{Package: ".", Args: []string{"-bug", mistake}}, Clients: clients,
 		Sizes: []int{1}}
-	setNewFields(&c, `{"Edition": 2, "Operator": {"compact": {"Send": "POST /compact"}}}`)
+	setNewFields(&c, `{"Operator": {"compact": {"Send": "POST /compact"}}}`)
 	return c
 }
 

@@ -36,7 +36,7 @@ func TestCasesAndMistakesCorrespond(t *testing.T) {
 
 func TestArgumentsSelectTargetsOrAreRefused(t *testing.T) {
 	for args, want := range map[string]string{
-		"kv":                     "[kv/healthy kv/no-directory-sync kv/no-file-sync]",
+		"slow-raft":              "[slow-raft/healthy slow-raft/length-outranks-term]",
 		"*/short-* */*-batch":    "[raft/short-batch counter/short-read]",
 		"kv figure-9":            `no mistake matches "figure-9"; -list prints all`,
 		"[":                      `no mistake matches "["; -list prints all`,

@@ -26,7 +26,7 @@ type subject struct {
 	mistakes []mistake
 }
 
-var subjects = []*subject{hashicorp, exampleRaft, exampleKV, exampleCounter, exampleJournal, exampleQueue}
+var subjects = []*subject{hashicorp, exampleRaft, slowRaft, exampleKV, exampleCounter, exampleJournal, exampleQueue}
 
 // mistake is one bug of a subject.
 type mistake struct {
@@ -76,6 +76,7 @@ func (t target) table(setups ...string) (table scenarios.Table, _ error) {
 	}
 	for _, setup := range setups {
 		cluster := t.subject.cluster(t.name)
+		setNewFields(&cluster, `{"Edition": 2}`) // as init writes it
 		cluster.Server.Dir = dir
 		cluster.AllReplicate = cluster.Sizes[0] > 1
 		if setup == withPatterns {
