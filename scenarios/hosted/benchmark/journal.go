@@ -64,6 +64,6 @@ func journalCluster(mistake string, clients programs.HTTP) programs.Cluster {
 // benchmark is also built with older commits, whose hunts must then do without these fields; see [worker].
 func setNewFields(to any, fields string) {
 	if err := json.Unmarshal([]byte(fields), to); err != nil {
-		panic(err)
+		panic("setting new fields: " + err.Error())
 	}
 }
