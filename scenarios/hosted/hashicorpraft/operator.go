@@ -1,76 +1,66 @@
 package hashicorpraft
 
 import (
-	"slices"
-	"strings"
 	"time"
 
-	"schism/checker"
-	"schism/checker/model"
-	"schism/scenarios"
+	"schism/nemesis"
+	"schism/scenarios/programs"
 	"schism/sim"
 )
 
-// operator describes the tasks among the operations of the clients.
-type operator struct {
-	// tasks are drawn with equal chances. Each NODE stands for a server, and "and" joins steps that begin at once.
-	tasks []string
-	// every is the mean number of operations for each task.
-	every int
+// operator lists the requests of an operator. The server answers as soon as it has begun a change, and may remove any
+// number of voters. So the requests do not declare Removes and Adds, and the checks follow Log.Members instead.
+var operator = map[string]programs.OperatorRequest{
+	"snapshot":     {Send: "raft snapshot"},
+	"transfer":     disrupting("raft transfer"),
+	"add-voter":    disrupting("raft add-voter {name}"),
+	"add-nonvoter": disrupting("raft add-nonvoter {name}"),
+	"demote":       disrupting("raft demote {name}"),
+	"remove":       disrupting("raft remove {name}"),
+}
+
+func disrupting(send string) programs.OperatorRequest {
+	return programs.OperatorRequest{Send: send, Disrupts: true, Within: time.Second}
+}
+
+// routine describes the requests of a scenario that sends far more of them than the default ones do.
+type routine struct {
+	// steps are drawn with equal chances. The requests of a step begin at once, each for a server of its own.
+	steps [][]string
+	// pause is the mean time between two steps.
+	pause time.Duration
 }
 
 var (
-	maintenance = operator{[]string{"raft snapshot", "raft transfer"}, 4}
+	transfers = routine{[][]string{{"snapshot"}, {"transfer"}}, 200 * ms}
 	// Voters are added more often than removed, so that clusters stay large enough to be split. The next change would
 	// repair a wrong membership, so changes are few, and some come in pairs.
-	membership = operator{[]string{"raft add-voter NODE", "raft add-voter NODE and add-voter NODE",
-		"raft add-voter NODE and add-voter NODE and add-voter NODE", "raft add-nonvoter NODE and add-voter NODE",
-		"raft demote NODE", "raft remove NODE and snapshot", "raft remove NODE and demote NODE",
-		"raft transfer and add-voter NODE", "raft transfer", "raft transfer"}, 7}
+	membership = routine{[][]string{{"add-voter"}, {"add-voter", "add-voter"}, {"add-voter", "add-voter", "add-voter"},
+		{"add-nonvoter", "add-voter"}, {"demote"}, {"remove", "snapshot"}, {"remove", "demote"},
+		{"transfer", "add-voter"}, {"transfer"}, {"transfer"}}, 300 * ms}
 )
 
-// isTask reports whether op is a task. Its whole text is in Do.
-func isTask(op model.Request) bool { return strings.HasPrefix(op.Do, "raft ") }
-
-// service returns the service with the tasks of o. Its judge does not see them.
-func (o operator) service(servers []sim.NodeID) scenarios.ServiceOf[model.Request, model.Reply] {
-	y := service
-	y.GiveUp = 5 * time.Second // a leader that removes itself causes an election
-	if len(o.tasks) == 0 {
-		return y
-	}
-	y.Op = func(pick func(n int) int, unique string) model.Request {
-		if pick(o.every) < o.every-1 {
-			return service.Op(pick, unique)
-		}
-		task := o.tasks[pick(len(o.tasks))]
-		for strings.Contains(task, "NODE") {
-			task = strings.Replace(task, "NODE", servers[pick(len(servers))].String(), 1)
-		}
-		return model.Request{Do: task}
-	}
-	y.Parse = func(text string) (model.Request, error) {
-		if task := (model.Request{Do: text}); isTask(task) {
-			return task, nil
-		}
-		return service.Parse(text)
-	}
-	y.ReadOnly = func(op model.Request) bool { return isTask(op) || service.ReadOnly(op) } // a task may be sent twice
-	y.Disrupts = func(op model.Request) bool { return isTask(op) && op.Do != "raft snapshot" }
-	y.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
-		return service.Judge(withoutTasks(history), budget)
-	}
-	if final := service.Final; final.Reads != nil {
-		y.Final.Reads = func(history []sim.Op, server sim.NodeID) []model.Request {
-			return final.Reads(withoutTasks(history), server)
+// requests returns the part of operator that r sends.
+func (r routine) requests() map[string]programs.OperatorRequest {
+	used := map[string]programs.OperatorRequest{}
+	for _, step := range r.steps {
+		for _, name := range step {
+			used[name] = operator[name]
 		}
 	}
-	if settled := service.Final.Settled; settled != nil {
-		y.Final.Settled = func(history []sim.Op) bool { return settled(withoutTasks(history)) }
-	}
-	return y
+	return used
 }
 
-func withoutTasks(history []sim.Op) []sim.Op {
-	return slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool { return isTask(op.Input.(model.Request)) })
+// plan returns the plan that sends the requests of r until the given time.
+func (r routine) plan(until time.Duration) nemesis.Plan {
+	return func(c sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
+		b := &nemesis.Builder{Chooser: c, End: until}
+		for t := b.Within(0, 2*r.pause); t < until; t += b.Within(ms, 2*r.pause) {
+			for _, name := range r.steps[b.Index(len(r.steps))] {
+				server := nemesis.Nodes(servers[b.Index(len(servers))])
+				b.Add(sim.Trigger{After: t}, nemesis.Provoke{Target: server, What: name})
+			}
+		}
+		return b.Schedule
+	}
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/programs"
@@ -63,13 +62,13 @@ var server = programs.Program{
 // its own.
 var operatedVariants = []struct {
 	name, base, doc, want string
-	operator              operator
+	routine               routine
 	plan                  nemesis.Plan
 	weight                int
 	sizes                 []int
 }{
 	{"transfers", "dense", "Short faults, while an operator moves the leadership and takes snapshots", markInstalled,
-		maintenance, nil, 2, nil},
+		transfers, nil, 2, nil},
 	{"membership", "dense", "Short faults, while an operator adds, demotes and removes servers", markReconfigures,
 		membership, nil, 2, nil},
 	{"membership-elections", "new-leaders", "The leader fails just as it changes the membership or hands over",
@@ -85,7 +84,7 @@ func Table(reads string) (scenarios.Table, error) {
 	} else if reads != "" {
 		return nil, fmt.Errorf("want reads by barrier, verify or memory, not %q", reads)
 	}
-	steady, err := system(modes, operator{})
+	steady, err := system(modes, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +101,7 @@ func Table(reads string) (scenarios.Table, error) {
 		s.Servers, s.System.Sizes = 5, []int{5}
 	}
 	for _, v := range operatedVariants {
-		y, err := system(modes, v.operator)
+		y, err := system(modes, v.routine.requests())
 		if err != nil {
 			return nil, err
 		}
@@ -111,6 +110,7 @@ func Table(reads string) (scenarios.Table, error) {
 		if v.plan != nil {
 			s.Plan = v.plan
 		}
+		s.Plan = nemesis.Merge(s.Plan, v.routine.plan(s.HealAt))
 		if v.sizes != nil {
 			s.Servers, s.System.Sizes = v.sizes[0], v.sizes
 		}
@@ -135,14 +135,14 @@ func availability(r *scenarios.Run) checker.Availability {
 // retries a follower that it could not reach.
 const recovery = 12 * time.Second
 
-func system(reads []string, o operator) (scenarios.System, error) {
+func system(reads []string, requests map[string]programs.OperatorRequest) (scenarios.System, error) {
+	patient := service
+	patient.GiveUp = 5 * time.Second // a leader that removes itself causes an election
 	y, err := programs.Cluster{
 		Edition: 1,
 		Server:  server, Sizes: []int{3, 3, 3, 5},
-		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
-			func(r *scenarios.Run) scenarios.ServiceOf[model.Request, model.Reply] {
-				return o.service(r.Servers)
-			}),
+		Clients:  programs.Client(programs.Program{Package: module + "/client"}, patient),
+		Operator: requests,
 		// The first values are the library's defaults, and the others make rare paths frequent.
 		Settings: map[string][]string{
 			"reads":              reads,

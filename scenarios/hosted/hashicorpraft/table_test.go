@@ -5,10 +5,12 @@ package hashicorpraft
 import (
 	"flag"
 	"fmt"
+	"slices"
 	"testing"
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/sim"
 )
 
 func table(t *testing.T, reads string) scenarios.Table {
@@ -53,6 +55,18 @@ func TestReadsFromMemoryAreFound(t *testing.T) {
 		}
 	}
 	t.Error("50 seeds have not found the bug")
+}
+
+func TestOperatorChangesTheMembership(t *testing.T) {
+	all := table(t, "")
+	for name, mark := range map[string]string{"transfers": markTransfers, "membership": markReconfigures,
+		"membership-elections": markReconfigures} {
+		r := all.Must("hashicorp/"+name).Run(1, scenarios.Options{})
+		count := len(slices.DeleteFunc(r.Reached, func(m sim.Reached) bool { return m.Mark != mark }))
+		if count < 3 {
+			t.Errorf("%s has reached %s %d times", name, mark, count)
+		}
+	}
 }
 
 func TestClientsFindTheLeader(t *testing.T) {
