@@ -12,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/programs"
+	"schism/scenarios/recording"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -228,6 +229,10 @@ func TestBugsOfMaintenanceAreFoundShrunkAndExplained(t *testing.T) {
 			}
 			if drift := saved.Drift(mustRun(t, saved)); drift != nil {
 				t.Error(drift)
+			}
+			film, err := recording.Report(saved, scenarios.Options{})
+			if err != nil || !slices.Contains(film.Nodes, "c6") {
+				t.Errorf("the recording lacks the sender: %v", err)
 			}
 			saved.Scenario = usual(t, tt.cluster(""), "maintenance")
 			saved.Interruptions = nil
