@@ -74,6 +74,7 @@ func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenari
 		e.host(system, exitID)
 		e.checkRuns()
 		e.checkOutputs()
+		*e = examination{} // the command's library keeps every table, whose functions would keep the reports alive
 	})
 	return seen
 }
