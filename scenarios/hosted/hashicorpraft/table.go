@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/programs"
@@ -136,12 +137,13 @@ func availability(r *scenarios.Run) checker.Availability {
 const recovery = 12 * time.Second
 
 func system(reads []string, requests map[string]programs.OperatorRequest) (scenarios.System, error) {
-	patient := service
-	patient.GiveUp = 5 * time.Second // a leader that removes itself causes an election
 	y, err := programs.Cluster{
 		Edition: 1,
 		Server:  server, Sizes: []int{3, 3, 3, 5},
-		Clients:  programs.Client(programs.Program{Package: module + "/client"}, patient),
+		Clients: programs.ClientFor(programs.Program{Package: module + "/client"},
+			func(r *scenarios.Run) scenarios.ServiceOf[model.Request, model.Reply] {
+				return serviceFor(r, len(requests) > 0)
+			}),
 		Operator: requests,
 		// The first values are the library's defaults, and the others make rare paths frequent.
 		Settings: map[string][]string{

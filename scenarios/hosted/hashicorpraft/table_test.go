@@ -69,6 +69,23 @@ func TestOperatorChangesTheMembership(t *testing.T) {
 	}
 }
 
+func TestCaseWithTasksAmongItsOperationsReplays(t *testing.T) {
+	c, err := table(t, "").ParseCase([]byte("-- case --\nschema 2\nscenario hashicorp/transfers\nseed 1\n" +
+		"servers 3\n" +
+		"-- workload --\nc1 3s append x 1.1\nc1 1s raft transfer\nc1 3s read x\n-- schedule --\n10s recover\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := c.Run(scenarios.Options{Story: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	isTransfer := func(m sim.Reached) bool { return m.Mark == markTransfers }
+	if r.Verdict != checker.Valid || !slices.ContainsFunc(r.Reached, isTransfer) {
+		t.Errorf("want a valid run with a transfer, not\n%s", r.Story())
+	}
+}
+
 func TestClientsFindTheLeader(t *testing.T) {
 	r := table(t, "").Must("hashicorp/isolate-leader").Run(1, scenarios.Options{Story: true})
 	if ok, _, _ := r.Outcomes(); ok < len(r.History)*9/10 || r.CutAcked[0] == 0 {
