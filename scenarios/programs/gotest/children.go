@@ -67,22 +67,51 @@ func (s *suite) describeChildren(f *finding) (lines []string) {
 // describeChild returns the stacks of a child that has crashed, has ended the run, or may be stuck. Otherwise it
 // returns nil.
 func (s *suite) describeChild(f *finding, c solo.Child) []string {
-	all := s.parseStacks(c.Stacks)
-	all.addHolders(c.Waiters)
-	var heading string
 	switch {
 	case c.Crash != "":
 		return s.describeCrash(c)
 	case c.Process == f.run.Culprit:
-		heading = "that was in " + childName(c) + ":"
-		all = s.parseStacks(f.run.Stack)
+		return underHeading("that was in "+childName(c)+":", s.parseStacks(f.run.Stack))
 	case f.run.HasStalled():
-		heading = "in " + childName(c) + ":"
-	default:
-		heading = fmt.Sprintf("at the first failure, %s had waited for a lock for more than %v:", childName(c),
-			time.Duration(wire.LongWait))
-		all = slices.DeleteFunc(all, func(g *goroutine) bool { return !isInLongWait(g, c.Waiters) })
+		return underHeading("in "+childName(c)+":", s.stacksOf(c))
 	}
+	return s.describeLongWaits(c)
+}
+
+func (s *suite) stacksOf(c solo.Child) stacks {
+	all := s.parseStacks(c.Stacks)
+	all.addHolders(c.Waiters)
+	return all
+}
+
+// describeLongWaits returns the stacks of the goroutines of a child that may be deadlocked, or nil.
+func (s *suite) describeLongWaits(c solo.Child) []string {
+	heading := fmt.Sprintf("at the first failure, %s had waited for a lock for more than %v:", childName(c),
+		time.Duration(wire.LongWait))
+	isUninvolved := func(g *goroutine) bool { return !isInLongWait(g, c.Waiters) }
+	return underHeading(heading, slices.DeleteFunc(s.stacksOf(c), isUninvolved))
+}
+
+// describeUnconfirmed returns the lines below the warning for a failure that needs -pointtime. It gets no report, but
+// may still be a real bug that the other run of its seed has missed.
+func (s *suite) describeUnconfirmed(f *finding) (lines []string) {
+	if f.text != "" {
+		lines = append(lines, printable.Excerpt(f.text))
+	}
+	for _, c := range f.run.Children {
+		own := s.describeLongWaits(c)
+		if c.Crash != "" {
+			own = s.describeCrash(c)
+		}
+		if own != nil {
+			return append(lines, own...)
+		}
+	}
+	return lines
+}
+
+// underHeading returns a heading with the stacks of the program, or nil if there are none.
+func underHeading(heading string, all stacks) []string {
 	if all = all.ofProgram(); len(all) == 0 {
 		return nil
 	}

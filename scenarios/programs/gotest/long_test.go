@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )
 
@@ -28,6 +29,21 @@ func TestFailureUnderPointTimeCountsOnlyIfItAlsoOccursWithout(t *testing.T) {
 	must(t, err)
 	mustMatch(t, string(text), `^flag -pointtime=300ns$`)
 	p.mustCall(t, checker.Valid, "-seeds 7-7", `\Aknown: .* in a variant`)
+}
+
+func TestUnconfirmedFailureShowsAChildThatIsStuck(t *testing.T) {
+	const report = "goroutine 7 [sync.Mutex.Lock]:\nm.vote()\n\t/src/m/raft.go:5\n\n" +
+		"goroutine 8 [chan send]:\nm.apply()\n\t/src/m/raft.go:9\n\n" +
+		"goroutine 9 [sleep]:\nm.tick()\n\t/src/m/raft.go:12\n"
+	waiter := wire.Waiter{Goroutine: 7, ForLock: true, Holders: []wire.Holder{{Goroutine: 8, Place: "raft.go:8"}}}
+	healthy := solo.Child{Process: 101, Path: "/raftd", Stacks: report, Waiters: []wire.Waiter{waiter}}
+	waiter.IsLong = true
+	stuck := solo.Child{Process: 102, Path: "/raftd", Stacks: report, Waiters: []wire.Waiter{waiter}}
+	f := failureAt("load").of(hang)
+	f.run.Children = []solo.Child{healthy, stuck}
+	s, _ := tableSuite(t, "")
+	mustMatch(t, strings.Join(s.describeUnconfirmed(f), "\n"), `\A.* raftd \(102\) had waited for a lock`,
+		`raft.go:5 m.vote\n +the lock is held by goroutine 8 since raft.go:8\n.*\n +raft.go:9 m.apply\z`)
 }
 
 func TestInterruptPrintsTheResultsSoFar(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"schism/scenarios/internal/failure/interruptions"
-	"schism/sim/printable"
 )
 
 // namedTests is the number of tests that a warning lists.
@@ -73,8 +72,8 @@ func (s *suite) addWarnings(a *attempt) {
 	for _, f := range a.unconfirmed {
 		w := warningAt(&s.warnings.unconfirmed, f.symptom())
 		w.add(f.test.name, a.seed)
-		if w.details == nil && f.text != "" {
-			w.details = []string{printable.Excerpt(f.text)}
+		if w.details == nil {
+			w.details = s.describeUnconfirmed(f)
 		}
 	}
 	for _, o := range a.runs {
