@@ -31,6 +31,9 @@ func (o *Outages) Excuse(modelName string, history []sim.Op, window time.Duratio
 	}
 	e := excuser{modelName: modelName, history: history, isAtRisk: o.atRisk(history, window)}
 	e.hasAppends = slices.ContainsFunc(history, func(op sim.Op) bool { return requestOf(&op).Do == "append" })
+	e.hasSubtractions = slices.ContainsFunc(history, func(op sim.Op) bool {
+		return strings.HasPrefix(requestOf(&op).Value, "-")
+	})
 	mayBeDirty := o.atRisk(history, dirtyTime)
 	if saved := o.OldestSavedLoss(modelName, history); saved.Age > window {
 		for _, i := range []int{saved.shows, saved.lacks} {
@@ -113,6 +116,8 @@ type excuser struct {
 	isAtRisk  []bool
 	// hasAppends is set if the value of a register may consist of several updates.
 	hasAppends bool
+	// hasSubtractions is set if a negative number is added to a counter.
+	hasSubtractions bool
 }
 
 // excusedUpdates returns the indexes of the excused updates of each key.
@@ -169,8 +174,8 @@ func (e *excuser) mayShowAny(read *sim.Op, updates []int) bool {
 		switch {
 		case e.history[i].CallSeq > read.ReturnSeq:
 			return false
-		case e.modelName == "counter":
-			return true
+		case e.modelName == "counter": // unless additions cancel each other, a sum of 0 includes none of them
+			return out.Value != "0" || e.hasSubtractions
 		case e.modelName != "kv":
 			return slices.Contains(out.Values, in.Value)
 		case in.Do == "delete": // the key is empty then, or holds only later appends

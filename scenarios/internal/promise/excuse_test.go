@@ -36,6 +36,8 @@ func TestWindowExcusesOnlyWhatACrashMayHaveLost(t *testing.T) {
 		{"the last final read", "kv", "10 11", "9 write x a; 10.5 read x at n1 -> a", ""},
 		{"an earlier final read", "kv", "10 11", "9 write x a; 10.5 read x at n1 -> a; 12 read x at n1",
 			"9 -> ?; 10.5 gone"},
+		{"a sum that includes nothing", "counter", "10", "1 add x 2; 9 add x 3; 9.5 read x -> 0", "9 -> ?"},
+		{"additions that cancel", "counter", "10", "1 add x -3; 9 add x 3; 9.5 read x -> 0", "9 -> ?; 9.5 gone"},
 		{"a read without an answer", "counter", "10", "9 add x 3; 9.5 read x -> ?", "9 -> ?"},
 		{"a replica that is cut off", "kv", "10 10-20", "9 write x a; 15 read x -> a", "9 -> ?; 15 gone"},
 		{"a single server has no replica", "kv", "alone 10 10-20", "9 write x a; 15 read x -> a", ""},
