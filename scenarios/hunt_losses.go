@@ -217,6 +217,10 @@ func (s *systemRuns) lossNotices() (notices []string) {
 	classes := map[string][]string{}
 	for _, c := range s.sum.Losses {
 		reason := lossReason(c)
+		if c.Hidden > 0 && c.Shown == 0 && !strings.HasSuffix(reason, knownHides) {
+			// The other runs have other reasons, but the user must learn what the finding has done.
+			reason = strings.TrimPrefix(reason+"; in some runs, a known finding hides a lost update", "; ")
+		}
 		if reason == "" {
 			continue
 		}
@@ -230,6 +234,8 @@ func (s *systemRuns) lossNotices() (notices []string) {
 	}
 	return notices
 }
+
+const knownHides = "a known finding hides it"
 
 // lossReason returns the main reason why the runs of c would rarely have shown a loss, or "" if they would.
 func lossReason(c promise.ClassTally) string {
@@ -250,7 +256,7 @@ func lossReason(c promise.ClassTally) string {
 	case most == c.Undecided:
 		return "it is not known whether most runs would have shown a lost update, since the judge could not decide that"
 	case most == c.Hidden:
-		return rarely + "a known finding hides it"
+		return rarely + knownHides
 	}
 	return rarely + "a known finding kept them from being judged"
 }

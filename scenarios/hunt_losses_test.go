@@ -129,3 +129,23 @@ func TestClassesBeyondTheLastPromiseAreNotTested(t *testing.T) {
 		}
 	}
 }
+
+func TestHiddenLossIsNamedBesideOtherReasons(t *testing.T) {
+	for _, test := range []struct {
+		tally promise.ClassTally
+		want  int
+	}{
+		{promise.ClassTally{Hidden: 1, Accepted: 1}, 1},
+		{promise.ClassTally{Hidden: 1, Excused: 1}, 1},
+		{promise.ClassTally{Hidden: 2}, 1},
+		{promise.ClassTally{Hidden: 1, Shown: 1}, 0},
+		{promise.ClassTally{Accepted: 2}, 0},
+	} {
+		test.tally.Class = promise.Crashes
+		test.tally.Runs = 2
+		s := systemRuns{sum: HuntSummary{Losses: promise.Tally{test.tally}}}
+		if got := s.lossNotices(); strings.Count(strings.Join(got, "\n"), "known finding hides") != test.want {
+			t.Errorf("%+v: got %q", test.tally, got)
+		}
+	}
+}
