@@ -191,5 +191,5 @@ func (w *writeWatch) Observe(_ sim.View, s *sim.StepInfo) error {
 	default:
 		return nil
 	}
-	return sim.Violatef("time-scale", "the measurement is complete")
+	return errors.New("the measurement is complete")
 }
