@@ -13,7 +13,7 @@ func TestPlanHasOnlyTheFaultsThatWereAskedFor(t *testing.T) {
 	servers := []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}
 	const links = `reset links {n1 n2 n3}.*|links {n1 n2 n3}.* `
 	for name, faults := range map[string]string{
-		"partition": `heal|split {n\d} \| {n\d n\d}|ring {n\d n\d n\d}`,
+		"partition": `heal|split ({n1} \| {n2 n3}|{n1 n\d} \| {n\d})|ring {n\d n\d n\d}`,
 		"delay":     links + `latency \S+`,
 		"reorder":   links + `reorder \S+ within \S+`,
 		"duplicate": links + `duplicate \S+ within \S+`,
