@@ -87,8 +87,19 @@ func (s *service) judgeAt(level string, history []sim.Op, budget checker.Budget)
 	if level == "total-queue" && r.Subkind == "lost" && !wasEmptied(history) {
 		return checker.NotTold(r.Check, "elements are missing, but no dequeue has emptied the queues at the end")
 	}
+	if r.Verdict == checker.Invalid && s.takesLastReadsForFinal(level) && !slices.ContainsFunc(history, isFinalRead) {
+		return checker.NotTold(r.Check, "the last reads lack updates, but the run has no final reads")
+	}
 	return r
 }
+
+// takesLastReadsForFinal reports whether the level is one of Jepsen's or Maelstrom's that, in a history without final
+// reads, judge the last ordinary reads in their place. In a run under System.SafetyOnly, these may simply be stale.
+func (s *service) takesLastReadsForFinal(level string) bool {
+	return s.Model == "counter" && level == "eventual" || level == "final-read"
+}
+
+func isFinalRead(op sim.Op) bool { return op.Input.(model.Request).Server != "" }
 
 // wasEmptied reports whether the history has final dequeues, or ends for each queue with a dequeue that found nothing.
 // The level total-queue takes that for granted, as Jepsen does. But a run under System.SafetyOnly has no final reads,
