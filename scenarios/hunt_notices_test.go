@@ -165,3 +165,14 @@ func TestConditionHasFiredIfItHasInAnyRun(t *testing.T) {
 		t.Errorf("got %q", never)
 	}
 }
+
+func TestOnlyProgramsWithoutAnEditionGetItsNotice(t *testing.T) {
+	program := Protocol{Goroutines: true}
+	systems := []System{{Protocol: program}, {Protocol: program, Edition: 1}, {Protocol: program, Edition: 2}, {}}
+	for i, y := range systems {
+		got := withoutEdition([]*systemRuns{{scenarios: Table{{System: y}}}})
+		if (got != nil) != (i == 0) {
+			t.Errorf("system %d has the notices %q", i, got)
+		}
+	}
+}
