@@ -6,6 +6,7 @@ package main
 
 import (
 	"crypto/sha256"
+	_ "embed"
 	"errors"
 	"fmt"
 	"maps"
@@ -23,6 +24,11 @@ const (
 	outputDir      = "bin/dist"
 	commandPackage = "./cmd/schism"
 )
+
+// readme introduces schism to the reader of an archive, who may have no clone of the repository.
+//
+//go:embed README.txt
+var readme []byte
 
 var platformPattern = regexp.MustCompile(`^(linux|darwin|windows)/(amd64|arm64)$`)
 
@@ -109,7 +115,7 @@ func membersFor(goos, arch string) ([]member, error) {
 		modules = slices.AppendSeq(modules, strings.Lines(string(list)))
 	}
 	text, err := licenses(modules)
-	return append(members, member{"LICENSES", 0o644, text}), err
+	return append(members, member{"LICENSES", 0o644, text}, member{"README.txt", 0o644, readme}), err
 }
 
 // build returns the command for the platform that env selects.

@@ -52,6 +52,7 @@ func TestReleaseHasTheBuildsOfEachPlatform(t *testing.T) {
 		{"schism.exe", "windows/arm64 cgo=0 -tags=page build -trimpath ", 0o755},
 		{"schism-linux-arm64", "linux/arm64 cgo=0 -tags=page build -trimpath ", 0o755},
 		{"LICENSES", "==== Go ====\n\nterms of goroot\n==== linux-module ====\n\nterms of module\n==== windows", 0o644},
+		{"README.txt", "schism finds", 0o644},
 	} {
 		name := "schism-windows-arm64/" + want.name
 		content := string(must(fs.ReadFile(archive, name)))
