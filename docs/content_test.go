@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -76,12 +77,16 @@ func TestPagesCountTheBugs(t *testing.T) {
 	}
 }
 
+// modulePages describe the separate modules, whose own tests run their commands.
+var modulePages = []string{"../cmd/farm/README.md", "../scenarios/hosted/etcd/README.md",
+	"../scenarios/hosted/etcdraft/README.md", "../scenarios/hosted/hashicorpraft/README.md"}
+
 // link matches a link with its target.
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
 // TestLinksLeadSomewhere follows each link to a file or to a heading. The index must have a link to each page.
 func TestLinksLeadSomewhere(t *testing.T) {
-	for _, page := range append(pages(t), "../"+zooPage) {
+	for _, page := range slices.Concat(pages(t), modulePages, []string{"../" + zooPage}) {
 		text := read(t, page)
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			file, heading, _ := strings.Cut(m[1], "#")

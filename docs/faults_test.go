@@ -30,9 +30,9 @@ func TestFaultsHaveTheirExamples(t *testing.T) {
 		if e.Family != family {
 			family = e.Family
 			fmt.Fprintf(&b, "\n### %s\n\n", family)
-			b.WriteString("| fault | effect | similar incident in a real system |\n|---|---|---|\n")
+			b.WriteString("| fault | effect |\n|---|---|\n")
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", faultCell(e.Text), e.Effect, e.Incident)
+		fmt.Fprintf(&b, "| %s | %s |\n", faultCell(e.Text), e.Effect)
 		faults = append(faults, f)
 	}
 	b.WriteString(assumptionTable(t, faults))

@@ -6,7 +6,6 @@
 //	<!-- output fails: ... -->            the same of a command that must fail
 //	<!-- failure: raft/kv/canary 1 -->    the message of a test that fails with this scenario and seed; with a
 //	                                      further word, only up to the line that begins with it
-//	<!-- coverage: raft/kv/calm -->       the table of a hunt with these arguments and --coverage
 //	<!-- case: FILE -->                   the file of a case, without its story
 //	<!-- excerpt: PAGE -->                some lines of an output in another page
 //	<!-- schedule -->                     a schedule of faults

@@ -1,9 +1,7 @@
 package docs
 
 import (
-	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,43 +12,6 @@ import (
 )
 
 const commandPage = "reference/command.md"
-
-// commandHelp is the part of the page that comes from the help of the command.
-var commandHelp = regexp.MustCompile(`(?s)(<!-- help of the command -->\n).*(<!-- end of the help -->\n)`)
-
-// subcommand matches a line of the main help that names a subcommand.
-var subcommand = regexp.MustCompile(`(?m)^  ([a-z]+)  +[A-Z]`)
-
-// processors matches the default of the one flag that depends on the machine.
-var processors = regexp.MustCompile(`(the number of hunts at once) \(default \d+\)`)
-
-func TestReferenceHasTheHelpOfEachSubcommand(t *testing.T) {
-	s := &session{t}
-	root := s.output("help", false)
-	help := fmt.Sprintf("\n## Subcommands\n\n```\n%s```\n", root)
-	for _, m := range subcommand.FindAllStringSubmatch(root, -1) {
-		text := processors.ReplaceAllString(s.output("help "+m[1], false), "$1")
-		help += fmt.Sprintf("\n### %s\n\n```\n%s```\n", m[1], text)
-	}
-	if !strings.Contains(help, "\n### hunt\n") {
-		t.Fatalf("no subcommands were found in\n%s", root)
-	}
-	text := read(t, commandPage)
-	at := commandHelp.FindStringSubmatchIndex(text)
-	if at == nil {
-		t.Fatal("the page has no comments between which the help stands")
-	}
-	switch fresh := text[:at[3]] + help + "\n" + text[at[4]:]; {
-	case fresh == text:
-	case os.Getenv("UPDATE_DOCS") != "":
-		if err := os.WriteFile(commandPage, []byte(fresh), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	default:
-		t.Errorf("%s is out of date (-real +page); UPDATE_DOCS=1 go test ./docs corrects it:\n%s", commandPage,
-			cmp.Diff(strings.Split(fresh, "\n"), strings.Split(text, "\n")))
-	}
-}
 
 // internalVariables pass values between schism's own processes.
 var internalVariables = []string{"SCHISM_FUZZ_FAILURES", "SCHISM_INTERNAL_FORWARD", "SCHISM_INTERNAL_ROLE",

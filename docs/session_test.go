@@ -22,8 +22,6 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 		return s.output(args, fails)
 	case "failure":
 		return s.failure(args)
-	case "coverage":
-		return s.coverage(args)
 	case "case":
 		text, _, _ := strings.Cut(read(s.t, "../"+args), "-- story --\n")
 		return text
@@ -37,9 +35,7 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	case "faults", "farm", "walk", "walked", "bugs", "file", "change", "sh", "prints": // other tests check these
 		return shown
 	}
-	if !strings.HasPrefix(word, "guest") { // the modules in scenarios/hosted test these
-		s.t.Fatalf("unknown origin of a block: %s", word)
-	}
+	s.t.Fatalf("unknown origin of a block: %s", word)
 	return shown
 }
 
@@ -70,18 +66,6 @@ func (s *session) output(args string, fails bool) string {
 		s.t.Errorf("schism %s: exit code %d\n%s", args, code, stderr.String())
 	}
 	return installed.Replace(stdout.String())
-}
-
-// coverage returns the table of a hunt: its lines are indented.
-func (s *session) coverage(args string) string {
-	s.t.Helper()
-	var table strings.Builder
-	for line := range strings.Lines(s.output("hunt "+args+" --coverage", false)) {
-		if strings.HasPrefix(line, "  ") {
-			table.WriteString(line)
-		}
-	}
-	return table.String()
 }
 
 // failure returns the message of a test that runs a scenario with a seed, "raft/kv/canary 1".

@@ -17,6 +17,8 @@ import (
 var (
 	// pageBlock matches commands, or a file with its name.
 	pageBlock = regexp.MustCompile("(?s)<!-- farm(?:: (\\S+))? -->\n```\\w+\n(.*?)```\n")
+	// shardsSection matches the section of ci.md about shards.
+	shardsSection = regexp.MustCompile(`(?s)\n## Shards\n.*?\n## `)
 	// yamlScript matches a literal block of YAML, up to the next key or list item.
 	yamlScript = regexp.MustCompile(`(?m) \|\n((?: {10,}.*\n)+)`)
 )
@@ -41,16 +43,20 @@ func (s site) run(script string) string {
 	return string(out)
 }
 
-// TestPageOnManyMachines runs the commands of the page, with addresses on loopback, and then its ready files.
+// TestPageOnManyMachines runs the commands for shards and farms, with addresses on loopback, and then the job files.
 func TestPageOnManyMachines(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "planted")
 	s.writeCertificate()
 	s.run("cp cert.pem ca.pem")
 	s.run(`go build -C '` + must(filepath.Abs("../..")) + `' -o "$PWD/schism" ./cmd/schism`)
+	pages := shardsSection.FindString(readDoc("guides/ci.md")) + string(must(os.ReadFile("README.md")))
+	if !strings.Contains(pages, "schism merge") {
+		t.Fatal("ci.md has no section on shards")
+	}
 	page := strings.NewReplacer("../schism", "'"+must(filepath.Abs("../.."))+"'", "127.0.0.1:4222", freeAddress(),
 		"hunt.example.com:4222", freeAddress(), "nats.example.com", s.serverWithAccounts(),
-	).Replace(readDoc("guides/many-machines.md"))
+	).Replace(pages)
 	blocks := pageBlock.FindAllStringSubmatch(page, -1)
 	if 2*len(blocks) != strings.Count(page, "```") {
 		t.Error("the page has a block that this test does not run")

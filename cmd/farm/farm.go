@@ -7,8 +7,8 @@
 //
 //	func main() { farm.Main(mine.Scenarios...) }
 //
-// The package is a module of its own, so that other users of schism do not depend on NATS. See
-// docs/guides/many-machines.md.
+// The package is a module of its own, so that other users of schism do not depend on NATS. The file
+// README.md in its folder shows how to start a farm.
 //
 // # Failures
 //

@@ -13,7 +13,7 @@ import (
 )
 
 // page has the chapter about applications of the library.
-const page = "../../../docs/guides/etcd-raft.md"
+const page = "README.md"
 
 // block matches a block of the chapter that this test performs: its word, whether it fails, its file and its text.
 var block = regexp.MustCompile("(?m)^<!-- guest(\\w+)( fails)?(?:: (.*))? -->\n```\\w*\n((?s:.*?))^```\n")
