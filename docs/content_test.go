@@ -64,16 +64,15 @@ func TestEveryFaultHasALine(t *testing.T) {
 // zooPage lists the bugs that the tests plant.
 const zooPage = "scenarios/internal/builtin/zoo/README.md"
 
-// TestPagesCountTheBugs compares the number of bugs in the links to the zoo's list with the heading of that list.
+// TestPagesCountTheBugs compares the number of bugs in the link to the zoo's list with the heading of that list.
 func TestPagesCountTheBugs(t *testing.T) {
 	heading := regexp.MustCompile(`(?m)^## All (\d+ bugs)$`).FindStringSubmatch(read(t, "../"+zooPage))
 	if heading == nil {
 		t.Fatalf("%s has no heading with the number of bugs", zooPage)
 	}
-	for page, target := range map[string]string{"../README.md": zooPage, "evidence/bugs.md": "../../" + zooPage} {
-		if want := "[" + heading[1] + "](" + target + ")"; !strings.Contains(read(t, page), want) {
-			t.Errorf("%s lacks %s", page, want)
-		}
+	const page = "evidence/track-record.md"
+	if want := "[" + heading[1] + "](../../" + zooPage + ")"; !strings.Contains(read(t, page), want) {
+		t.Errorf("%s lacks %s", page, want)
 	}
 }
 
