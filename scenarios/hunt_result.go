@@ -30,7 +30,7 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 		o.Command = noCommand
 	}
 	res := &Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
-		Figures: r.figures(), NotTested: r.notTested(&o)}
+		Figures: r.figures(), NotTested: r.notTested(&o), Claims: r.claims()}
 	res.Include(r.plantedLosses())
 	for i := range r.Tallies {
 		t := &r.Tallies[i]

@@ -48,6 +48,8 @@ type HuntSummary struct {
 	EndedEarly int `json:"ended_early,omitempty"`
 	// Losses is opaque. It counts, by class of faults, the runs in which a lost update would have shown.
 	Losses promise.Tally `json:"planted_losses,omitempty"`
+	// Checked is opaque. It records the claims by which the runs were judged, and under which faults.
+	Checked promise.Checked `json:"checked,omitempty"`
 	// TimeScale is the line on the time scale of the system, or "" if it has none; see System.TimeScale.
 	TimeScale string `json:"time_scale,omitempty"`
 	// Lines is opaque. It records the lines that change files, and those at which the scenario every-line has crashed.
@@ -75,6 +77,7 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
 	}
+	s.Checked = checkedBy(r)
 	if finding == nil || finding.Known {
 		s.Losses = plantLoss(r)
 	}
@@ -123,6 +126,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Obligations = addObligations(s.Obligations, other.Obligations)
 	s.Groups = addGroups(s.Groups, other.Groups, compareSubkinds)
 	s.Losses = s.Losses.Add(other.Losses)
+	s.Checked = s.Checked.Add(other.Checked)
 	s.Faults.add(other.Faults)
 	s.Lines.Add(other.Lines)
 	s.TimeScale = max(s.TimeScale, other.TimeScale) // they are equal, unless one has no runs

@@ -29,19 +29,26 @@ func (h *testHunt) conclude() {
 		reason = noVerdict(&r.Tallies[0], &h.sum)
 		r.ChecksOff = nil
 		r.Summaries[0].Losses = nil
+		r.Summaries[0].Checked = nil
 		h.table.add(h)
 	} else {
 		r.Code = h.code // the functions that one scenario of many has not reached are of no interest
 	}
+	hasMissedMark := false
 	for _, mark := range h.s.Want {
 		if h.complete && r.Runs >= enoughSeeds && !slices.Contains(h.sum.Reached, mark) {
 			h.t.Errorf("none of %d runs reached the mark %s", r.Runs, mark)
+			hasMissedMark = true
 		}
 	}
 	res := r.Result(ResultOptions{})
 	text := res.Notes() + res.Gaps()
 	if h.report == nil && reason == "" {
 		text = res.Work() + text
+	}
+	if len(res.Claims) > 0 {
+		res.HasFailedTest = hasMissedMark || h.report != nil
+		text += res.Sentence() + "\n"
 	}
 	if text != "" && r.Runs > 0 {
 		logf(h.t, "%s", strings.TrimSuffix(text, "\n"))
@@ -185,8 +192,14 @@ func (t *tableHunt) conclude(test *testing.T) {
 		}
 	}
 	test.Log("\n" + printable.Log(strings.TrimSuffix(res.Summary(), "\n")))
-	if gaps := res.Gaps(); gaps != "" && !testing.Verbose() && !test.Failed() { // the log is hidden
+	if testing.Verbose() || test.Failed() { // otherwise the log is hidden
+		return
+	}
+	if gaps := res.Gaps(); gaps != "" {
 		fmt.Fprintf(os.Stderr, "schism: %s: %s", test.Name(), printable.Log(gaps))
+	}
+	if len(res.Claims) > 0 {
+		fmt.Fprintf(os.Stderr, "schism: %s: %s\n", test.Name(), printable.Log(res.Sentence()))
 	}
 }
 

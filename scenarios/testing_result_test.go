@@ -37,7 +37,8 @@ func TestTableTellsEachFindingOnce(t *testing.T) {
 		`VIOLATION linearizability: `: 2,
 		`look at  `:                   1,
 		`like     \S+/a/first, `:      1,
-		`1 finding in 2 of 2 runs: invalid\n +VIOLATION: a/first seed 1: linearizability \(.*2 shrunk runs; ` +
+		`1 finding in 2 of 2 runs; checked the claim linearizable without faults: invalid\n` +
+			` +VIOLATION: a/first seed 1: linearizability \(.*2 shrunk runs; ` +
 			`needs no fault\)\n.*\n +replay   SCHISM_CASE=`: 1,
 	} {
 		if got := len(regexp.MustCompile(pattern).FindAll(out, -1)); got != want {

@@ -34,6 +34,8 @@ type Deployment struct {
 	FromFlags bool
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
+	// Narrowed names the settings of the simulation of which the test leaves out values that runs draw by default.
+	Narrowed []string
 }
 
 // Dependency is a program that the servers use. Faults lists the assumptions that plans may take from its nodes.

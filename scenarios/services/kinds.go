@@ -77,6 +77,9 @@ func (s *service) defaultOperations(level string) []string {
 // manyKeys is the number of registers among which few lost writes are overwritten before the final reads.
 const manyKeys = 100
 
+// enoughKeys is the number of registers below which the about 60 writes of a run overwrite most of their values.
+const enoughKeys = 32
+
 // keysAt returns the numbers of keys for a run at the given level.
 func (s *service) keysAt(level string) []int {
 	switch {

@@ -69,6 +69,7 @@ var windowModels = []string{"kv", "log", "set", "counter"}
 func (s *service) completePromises() error {
 	s.ready = &promise.Workload{Model: s.Model, IsStated: len(s.Promises) > 0, Levels: strings.Fields(s.ladder),
 		HasWindows: slices.Contains(windowModels, s.Model)}
+	s.ready.HasFewKeys = s.Model == "kv" && len(s.Keys) > 0 && slices.Max(s.Keys) < enoughKeys
 	s.ready.Surveyed = s.surveyed()
 	for i, stated := range orDefault(s.Promises, Promise{UpTo: DiskErrors}) {
 		p := promise.Promise{UpTo: stated.UpTo, Level: cmp.Or(stated.Level, s.Level), MayLose: stated.MayLose}

@@ -56,7 +56,7 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 		t.Errorf("%d lines, want at most 150:\n%s", len(lines), out)
 	}
 	end := strings.Join(lines[max(0, len(lines)-25):], "\n")
-	mustMatch(t, end, `^[3-6] findings in \d+ of \d+ runs: failed$`,
+	mustMatch(t, end, `^[3-6] findings in \d+ of \d+ runs; checked the claim linearizable under .*: failed$`,
 		`^VIOLATION: .*: linearizability \(.*needs a power loss\)\n`+
 			`    An acknowledged write was lost in a power failure$`,
 		`^VIOLATION: .*: linearizability \(.*needs (no fault|a network fault|a delay)\)$`,

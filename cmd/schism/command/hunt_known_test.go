@@ -19,7 +19,7 @@ func TestKnownFindingsAndIdleTriggersAreReported(t *testing.T) {
 		never = `never fired: mine/register: faults that wait for the mark compacted`
 	)
 	for _, test := range [][]string{
-		{"hunt all --seeds 1-30", known, never, `no new violation in 30 runs, \d+ with a known one: valid`},
+		{"hunt all --seeds 1-30", known, never, `no new violation in 30 runs, \d+ with a known one; .*: valid`},
 		{"hunt all --seeds 1-30 --json", `"violations":0`, `"known":true,"reason":"issue 12"`, `"never_fired":\["mine`},
 		{"ci --corpus= --seeds-per-scenario 30 --commit " + strings.Repeat("0123abcd", 5), known, never},
 	} {

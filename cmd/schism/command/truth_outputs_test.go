@@ -20,6 +20,8 @@ type outcome struct {
 	code         int
 	stdout, text string
 	verdicts     map[string]string
+	// claims is the part of the sentence that names the claims.
+	claims string
 }
 
 // huntObject holds the fields of hunt --json that the test reads.
@@ -65,6 +67,9 @@ func (e *examination) checkOutputs() {
 	if other.code != whole.code && !interrupts {
 		e.Fatalf("the exit codes differ: %d and %d\n%s\n%s", whole.code, other.code, whole.text, other.text)
 	}
+	if other.claims != whole.claims && !interrupts {
+		e.Fatalf("the sentences name different claims:\n%s\n%s", whole.text, other.text)
+	}
 	if other.code == 0 && whole.code != 0 {
 		e.Fatalf("an interruption has turned the exit code %d into 0:\n%s", whole.code, other.text)
 	}
@@ -102,6 +107,7 @@ func (e *examination) checkHunt(o outcome) bool {
 	case isKept && e.alarms > 0:
 		e.Fatalf("the wrapped judge has seen a violation that did not happen")
 	}
+	e.checkClaim(got.Result.Sentence, o)
 	e.seen[fmt.Sprint("hunts with the exit code ", o.code)]++
 	return true
 }
@@ -173,6 +179,7 @@ func (e *examination) execute(interrupts bool, args ...string) outcome {
 		}
 	}
 	read("text", stdout)
+	o.claims = claimsInSentence.FindString(sentence.FindString(stdout))
 	var object huntObject
 	if json.Unmarshal([]byte(stdout), &object) == nil {
 		o.verdicts["JSON"] = object.Verdict

@@ -86,6 +86,8 @@ type Workload struct {
 	Surveyed Promise
 	// HasWindows is set if the promises of the model can have a MayLose.
 	HasWindows bool
+	// HasFewKeys is set if the user has given the model kv so few keys that most writes are soon overwritten.
+	HasFewKeys bool
 }
 
 // Last returns the promise for the harshest faults.

@@ -38,6 +38,8 @@ type Result struct {
 	IsCI bool
 	// HasFailedTest is set if the Go test that has made the hunt has failed, perhaps for a reason that no check shows.
 	HasFailedTest bool
+	// Claims holds the clauses of the sentence that say what was checked, and under which faults.
+	Claims []string
 	// Remarks qualify the verdict: "missing shards: 2".
 	Remarks []string
 	// ForOwn is set if the hunt has taken the built-in scenarios in a project that has its own. It is the command that
@@ -68,6 +70,7 @@ type Result struct {
 func (r *Result) Include(part *Result) {
 	r.Checks = append(r.Checks, part.Checks...)
 	r.Guarantees = cmp.Or(r.Guarantees, part.Guarantees)
+	r.Claims = append(r.Claims, part.Claims...)
 	r.Known = append(r.Known, part.Known...)
 	r.KnownRuns += part.KnownRuns
 	r.Notices = append(r.Notices, part.Notices...)

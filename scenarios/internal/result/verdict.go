@@ -124,6 +124,7 @@ func (r *Result) Sentence() string {
 	if cases[Unknown] > 0 { // one of these may be a whole directory, so they are not counted
 		clauses = append(clauses, "not every saved case has a verdict")
 	}
+	clauses = append(clauses, r.Claims...)
 	if r.End.IsPremature() {
 		clauses = append(clauses, r.End.Text())
 	}

@@ -1,0 +1,153 @@
+package scenarios
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/promise"
+)
+
+// This file finds the claims that a hunt has checked, for the sentence of its verdict. The word "valid" alone would
+// mean the same for a linearizable store under all faults as for a test that allows every loss, or injects no fault.
+
+// checkedBy returns the claim that has judged the run r. It returns nil for a built-in system, whose claim no user has
+// stated, and for one whose answers nothing judges. The runner of r must not have made another run since.
+func checkedBy(r *Report) promise.Checked {
+	if r.Scenario.InTable() || r.NotJudged && harness.LeaseOf(r) == nil {
+		return nil
+	}
+	isUnknown := func(j harness.Judgement) bool { return j.Verdict == checker.Unknown }
+	isJudged := r.Violation == nil && len(r.Judgements) > 0 && !slices.ContainsFunc(r.Judgements, isUnknown)
+	run := harness.ReadyRunOf(r)
+	switch {
+	case run == nil && !isJudged: // only the judgements would show what such a system claims
+		return nil
+	case run != nil && (!isJudged || r.Known != nil && isRefuted(r)):
+		return promise.Checked{{Claim: "the claim " + cmp.Or(run.Lender, run.Workload).Claim(promise.NoFaults)}}
+	case r.Known != nil && isRefuted(r):
+		return nil
+	}
+	check := promise.Check{Claim: claimOfJudges(r), Struck: struckIn(r)}
+	check.Class = classify.ClassOf(check.Struck, r.Scenario.System.Protocol.Goroutines)
+	if run != nil && run.RestsOnOwnJudge() {
+		check.Class = run.Class()
+		check.Claim = "the claim " + cmp.Or(run.Lender, run.Workload).Claim(check.Class)
+	}
+	checked := promise.Checked{check}
+	if m := harness.LeaseOf(r); m != nil {
+		check.Claim = claimOfLease(m.Rules)
+		if r.Scenario.System.Protocol.Deployment.NoClients {
+			checked = nil
+		}
+		checked = checked.Add(promise.Checked{check})
+	}
+	return checked
+}
+
+// claimOfJudges returns the claim of a run that no built-in workload has judged.
+func claimOfJudges(r *Report) string {
+	for _, j := range r.Judgements {
+		switch {
+		case j.Check == checker.Linearizability:
+			return "the claim linearizable"
+		case promise.IsWrongAnswer(j.Check):
+			return "the claim " + strings.TrimPrefix(j.Check, checker.LevelCheck(""))
+		}
+	}
+	return "the rules of the test"
+}
+
+// claimOfLease returns the claim that the rules make about workers.
+func claimOfLease(rules *lease.Rules) string {
+	var parts []string
+	if rules.Acts != nil {
+		parts = append(parts, fmt.Sprintf("one holder acts at a time (two may overlap for %v)", rules.Overlap))
+	}
+	if rules.Accepted != nil {
+		parts = append(parts, "fencing tokens never fall")
+	}
+	switch {
+	case rules.MayRepeat:
+		parts = append(parts, "each item is done at least once")
+	case rules.Due != nil:
+		parts = append(parts, "each item is done exactly once")
+	case rules.Done != nil:
+		parts = append(parts, "no item is done twice")
+	}
+	return "the claim that " + strings.Join(parts, " and that ")
+}
+
+// struckIn returns the assumptions that the faults of the run have violated. An operator's request is no fault.
+func struckIn(r *Report) (all nemesis.Takes) {
+	for _, applied := range r.Applied {
+		fault, expiry := classify.Fault(applied.What)
+		_, isRequest := r.Scenario.System.Protocol.Deployment.Operator.Of(applied.What)
+		if fault == nil || applied.At >= expiry || isRequest {
+			continue
+		}
+		takes := fault.Takes()
+		if takes&nemesis.TakesDiskSuccess != 0 { // a failed sync also drops unsynced data, but is no power failure
+			takes &^= nemesis.TakesUnsynced
+		}
+		all |= takes
+	}
+	return all
+}
+
+// claims returns Result.Claims. Systems with equal clauses share them.
+func (r *HuntReport) claims() (clauses []string) {
+	systems := slices.DeleteFunc(r.systems(), func(s *systemRuns) bool { return s.scenarios[0].InTable() })
+	var texts []string
+	names := map[string][]string{}
+	for _, s := range systems {
+		text := strings.Join(append(s.sum.Checked.Clauses(), s.caveats()...), "; ")
+		if names[text] == nil && text != "" {
+			texts = append(texts, text)
+		}
+		names[text] = append(names[text], s.name)
+	}
+	for _, text := range texts {
+		if len(names[text]) < len(systems) {
+			text = "for " + strings.Join(names[text], ", ") + ", " + text
+		}
+		clauses = append(clauses, text)
+	}
+	return clauses
+}
+
+// caveats returns the ways in which the system could lose acknowledged writes and still pass, apart from those that its
+// claim allows. A hunt that has found a violation gets none, since it has not passed and may have ended early.
+func (s *systemRuns) caveats() []string {
+	y := &s.tallies[0].Scenario.System
+	d := &y.Protocol.Deployment
+	if len(s.sum.Checked) == 0 || s.sum.Operations.Called == 0 || d.FromFlags ||
+		slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+		return nil
+	}
+	expected := y.Assumes | nemesis.TakesProcesses | nemesis.TakesUnsynced
+	if s.isCluster() {
+		expected |= nemesis.TakesDelivery
+	}
+	all := []string{promise.FaultCaveat(expected &^ s.sum.Checked.Struck()), promise.SettingsCaveat(d.Narrowed)}
+	if y.SafetyOnly {
+		all = append(all, promise.SafetyCaveat)
+	}
+	if slices.ContainsFunc(s.tallies, func(t *Tally) bool { return t.Known > 0 }) {
+		all = append(all, promise.KnownCaveat)
+	}
+	return slices.DeleteFunc(all, func(caveat string) bool { return caveat == "" })
+}
+
+// isCluster reports whether some runs of the system can have more than one server.
+func (s *systemRuns) isCluster() bool {
+	return slices.ContainsFunc(s.scenarios, func(scenario *Scenario) bool {
+		return slices.Max(append([]int{scenario.Servers}, scenario.System.Sizes...)) > 1
+	})
+}
