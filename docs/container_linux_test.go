@@ -103,8 +103,9 @@ func findLostRename(s *shell) {
 	if _, err := os.Stat(s.find(`picture +'?(.*\.html)`)); err != nil {
 		s.t.Errorf("the page is not on the host: %v", err)
 	}
-	commands := []string{s.find(`replay +(SCHISM_SEED=.*)`), s.find(`case +(SCHISM_CASE=.*)`)}
-	see := s.find(`timeline +(schism replay .*)`)
+	seed, test := s.find(`fails with seed (\d+)`), s.find(`replay +SCHISM_CASE=.* (schism linux go test .*)`)
+	commands := []string{"SCHISM_SEED=" + seed + " " + test, s.find(`replay +(SCHISM_CASE=.*)`)}
+	see := "schism replay " + s.find(`replay +SCHISM_CASE=(.*) schism linux go test `)
 	s.run(readLog, false)
 	s.find(`(?m)^link [^/\s]+$`) // the server
 	for _, command := range commands {

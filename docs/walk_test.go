@@ -20,10 +20,10 @@ var (
 	walk   = regexp.MustCompile("<!-- walk -->\n```sh\n((?s:.*?))```\n")
 	walked = regexp.MustCompile("<!-- walked -->\n```\n((?s:.*?))```\n")
 	// failed is the message of the test that fails, from its headline on. violationID is the start of its second line.
-	failed      = regexp.MustCompile(`(?m)^ +(\S.*\n +VIOLATION (?s:.*?)\n +identity .*\n)`)
+	failed      = regexp.MustCompile(`(?m)^ +(\S.*\n +VIOLATION (?s:.*?)\n +replay .*\n)`)
 	violationID = regexp.MustCompile(`VIOLATION [^:]+`)
-	// copied is a line of it that can be copied.
-	copied = regexp.MustCompile(`(?m)^(replay|case|timeline|explain) +(.*)$`)
+	// copied is its command, with the file of the case.
+	copied = regexp.MustCompile(`(?m)^replay +(SCHISM_CASE=(\S+) .*)$`)
 )
 
 // walkPage is the page with the walk.
@@ -32,8 +32,8 @@ const walkPage = "guides/cases.md"
 // walker is the test whose message the page shows.
 const walker = "^TestScenarios$/^raft$/^kv$/^swarm$"
 
-// TestWalkFromARedRunToItsCause breaks a rule of Raft in a copy of the module, as the page says, and does what
-// the failing test tells it to do: each line fails in the same way.
+// TestWalkFromARedRunToItsCause breaks a rule of Raft in a copy of the module, as the page says, and pastes the
+// command of the failing test. That and the subcommands for its case must fail in the same way.
 func TestWalkFromARedRunToItsCause(t *testing.T) {
 	text := read(t, walkPage)
 	commands := walk.FindStringSubmatch(text)
@@ -52,13 +52,14 @@ func TestWalkFromARedRunToItsCause(t *testing.T) {
 		t.Fatalf("%s has not found the bug:\n%s", walker, said)
 	}
 	violation := violationID.FindString(message)
-	lines := copied.FindAllStringSubmatch(message, -1)
-	if len(lines) != 4 {
-		t.Fatalf("%d lines can be copied, want 4:\n%s", len(lines), message)
+	line := copied.FindStringSubmatch(message)
+	if line == nil || strings.Count(message, "go test")+strings.Count(message, "go run") != 1 {
+		t.Fatalf("want one command:\n%s", message)
 	}
-	for _, line := range lines {
-		if said = fails(t, dir, kept, line[2]); !strings.Contains(said, violation+":") {
-			t.Errorf("%s does not show %s:\n%s", line[2], violation, said)
+	const schism = "go run schism/cmd/schism "
+	for _, command := range []string{line[1], schism + "replay " + line[2], schism + "explain " + line[2]} {
+		if said = fails(t, dir, kept, command); !strings.Contains(said, violation+":") {
+			t.Errorf("%s does not show %s:\n%s", command, violation, said)
 		}
 	}
 	canary := "SCHISM_CASE=$PWD/scenarios/testdata/cases/raft-kv-canary-1.txtar go test schism/scenarios " +

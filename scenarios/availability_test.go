@@ -120,8 +120,8 @@ func TestHuntFailsAboveTheBaseline(t *testing.T) {
 		scenarios.Hunt(log, sleepers(3, sleeper{delay: 150 * time.Millisecond}, a, ""),
 			scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 10}), scenarios.WithArtifacts(t.TempDir()),
 			scenarios.WithShrinking(20))
-		for _, want := range []string{"service-answer is missed in 10 of 10 runs", "replay   SCHISM_SEEDS=1-10 go test",
-			"VIOLATION service-answer", "case     SCHISM_CASE="} {
+		for _, want := range []string{"service-answer is missed in 10 of 10 runs", "again    SCHISM_SEEDS=1-10 go test",
+			"VIOLATION service-answer", "replay   SCHISM_CASE=", "1 scenario fails as a whole"} {
 			if strings.Contains(log.text, want) != fails {
 				t.Errorf("baseline %v, %q: %s", baseline, want, log.text)
 			}

@@ -161,7 +161,7 @@ func TestCasesInTests(t *testing.T) {
 	slower := release{false, 990 * time.Millisecond, "opened"}.table()
 	expect("PASS", func(s *spy) { slower.Replay(s, dir) })
 	expect("FAIL there is no case", func(s *spy) { slower.Replay(s, t.TempDir()) })
-	expect("FAIL "+file+": regression: ", func(s *spy) { broken.table().Replay(s, dir) })
+	expect("\n"+file+": regression: ", func(s *spy) { broken.table().Replay(s, dir) })
 	expect("shrinking used up its budget", func(s *spy) {
 		scenarios.Hunt(s, broken.table()[0], scenarios.WithShrinking(3), scenarios.WithArtifacts(t.TempDir()))
 	})

@@ -12,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/brief"
 	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/result"
@@ -20,7 +21,7 @@ import (
 	"schism/sim/printable"
 )
 
-// Failure is the message about a failing run, with commands to repeat and explain the run.
+// Failure is the report of a failing run, with the command that repeats the run.
 type Failure struct {
 	// Report is the report of the failing run.
 	Report *Report
@@ -33,7 +34,7 @@ type Failure struct {
 	// logs is the directory with the attachments of the case in File, "" if there is none.
 	logs string
 	// Test is the name of the test that has failed, and Package the import path of its package. If Package is "", the
-	// commands run the test of all scenarios in this package.
+	// command runs the test of the built-in scenarios.
 	Test, Package string
 	// first is the case that failed, if the run was not made from a seed alone; else it is nil. kept is the case in
 	// File.
@@ -42,11 +43,6 @@ type Failure struct {
 	// test cannot replay a case file.
 	seed     string
 	noReplay bool
-	// caseOnly makes the command for the case, if there is one, the only command that repeats the run. A test that
-	// draws its seeds may never try this one again, so the case is all that guards against the bug.
-	caseOnly bool
-	// installed begins the subcommands for the case, or is "" if the installed command cannot reach its scenario.
-	installed string
 	// replay is SaveOptions.Replay.
 	replay func(file string) string
 	// isReused is set if an earlier test has shrunk the run, and saved File.
@@ -55,54 +51,35 @@ type Failure struct {
 	trouble []string
 }
 
-// maxTimeline is the greatest number of lines in a timeline.
-const maxTimeline = 40
+// String returns the text that a failing test prints: the headline, the violation, the numbered steps and one command.
+func (f *Failure) String() string { return printable.Log(f.brief().String()) }
 
-// String returns the text that a failing test prints.
-func (f *Failure) String() string {
-	var b strings.Builder
-	r := f.Report
+// brief returns the report of the run, or of the shrunk run if there is one.
+func (f *Failure) brief() brief.Report {
 	told, causes := f.explained()
 	causes = causes.Within(f.columns())
-	opening := told.Opening(causes)
-	b.WriteString(opening)
-	if len(r.Violations) == 0 {
-		fmt.Fprintf(&b, "verdict %s\n", r.Verdict)
+	b := harness.BriefOf(told, causes)
+	switch told.Verdict {
+	case checker.Valid:
+		b.Headline = "The run is valid"
+	case checker.Unknown:
+		b.Headline = "The run has no verdict: " + told.Reasons()
 	}
-	commands := f.commands()
-	if len(commands) > 0 {
-		b.WriteString(commands[0])
-		commands = commands[1:]
-	}
+	b.Notes += causes.Wrap(f.shrinking(told))
 	for _, trouble := range f.trouble {
-		fmt.Fprintf(&b, "%s\n", trouble)
+		b.Notes += trouble + "\n"
 	}
-	if f.Shrunk != nil {
-		b.WriteString(causes.Wrap(f.shrinking(told)))
-	} else if f.isReused {
-		b.WriteString("shrunk   by an earlier test; delete its case to shrink the run again\n")
-	}
-	events := ""
-	for _, setting := range told.Settings {
-		if setting != setting.Usual() {
-			events += fmt.Sprintf("setting  %s\n", setting)
-		}
-	}
-	events += eventsOf(told, causes, f.isShrunk())
-	b.WriteString(causes.Wrap(events + r.Scenario.System.Protocol.Guide(opening+events, told.ID())))
-	if s := r.Scenario; s.Swarm != nil && f.Shrunk == nil {
-		b.WriteString("drawn by\n" + harness.Indent(s.Swarm.Describe(s.Servers, s.Clients)))
-	}
-	b.WriteString(strings.Join(commands, ""))
 	if f.logs != "" {
-		fmt.Fprintf(&b, "logs     %s\n", f.logs)
+		b.Notes += "logs     " + f.logs + "\n"
 	}
 	if f.Picture != "" {
-		fmt.Fprintf(&b, "picture  %s\n", f.Picture)
+		b.Notes += "picture  " + f.Picture + "\n"
 	}
-	fmt.Fprintf(&b, "identity digest=%s events=%d\n", r.Digest, r.Events)
-	b.WriteString(told.WayPast(r))
-	return printable.Log(b.String())
+	if f.File != "" && f.replayCase() == "" {
+		b.Notes += "case     " + f.File + "\n"
+	}
+	b.Command = cmp.Or(f.replayCase(), f.replaySeed())
+	return b
 }
 
 // columns returns the width that the variable COLUMNS leaves for the message, or 0. The output of a test or of CI is
@@ -116,28 +93,31 @@ func (f *Failure) columns() int {
 	return columns - testIndent*int(sim.Bit(f.Test != ""))
 }
 
-// isShrunk reports whether the message describes a shrunk run, which may be that of a saved case.
-func (f *Failure) isShrunk() bool {
-	c := cmp.Or(f.kept, f.first)
-	return f.Shrunk != nil || c != nil && c.Guard != nil && c.Guard.Original != nil
-}
-
-// shrinking describes the result of shrinking, whose run is small. The original violation is a second example, which
-// can rule out causes that look alike in the smallest case.
+// shrinking returns the lines on the result of shrinking, whose run is small, or "" if there was none. The settings of
+// a shrunk run belong to its cause, since the shrinker has tried to reset each of them.
 func (f *Failure) shrinking(small *Report) string {
-	b := new(strings.Builder)
-	fmt.Fprintf(b, "shrunk   %s\n", f.Shrunk)
-	if note := f.Shrunk.Note(); note != "" {
-		fmt.Fprintf(b, "         %s\n", note)
-	} else if f.Shrunk.To.Faults > 0 {
-		b.WriteString("         shrinking could not remove any of the remaining faults\n")
+	text := ""
+	switch {
+	case f.Shrunk != nil:
+		text = fmt.Sprintf("shrunk   %s\n", f.Shrunk)
+		if note := f.Shrunk.Note(); note != "" {
+			text += "         " + note + "\n"
+		}
+	case f.isReused:
+		text = "shrunk   by an earlier test; delete its case to shrink the run again\n"
+	default:
+		return ""
 	}
-	if was := f.Report.Violations; len(was) > 0 && len(small.Violations) > 0 &&
-		was[0].Detail != small.Violations[0].Detail {
-		first, _, _ := strings.Cut(was[0].Detail, "\n")
-		fmt.Fprintf(b, "original %s\n", first)
+	var settings []string
+	for _, setting := range small.Settings {
+		if setting != setting.Usual() {
+			settings = append(settings, setting.String())
+		}
 	}
-	return b.String()
+	if settings == nil {
+		return text
+	}
+	return "setting  " + strings.Join(settings, "; ") + "\n" + text
 }
 
 // explained returns the run that the message describes, which is the shrunk one if there is one, and the causes of its
@@ -149,31 +129,6 @@ func (f *Failure) explained() (*Report, *Slice) {
 	return f.Report, f.Report.Causes()
 }
 
-// eventsOf returns the causes of a run, or its timeline if they are nil, and the judgements that add to its violations.
-// Only a shrunk run is known to need its faults.
-func eventsOf(r *Report, causes *Slice, shrunk bool) string {
-	var b strings.Builder
-	switch {
-	case causes != nil && shrunk:
-		fmt.Fprintf(&b, "needed\n%s", causes)
-	case causes != nil:
-		fmt.Fprintf(&b, "events   of a run that was not shrunk: the violation may not need all of them\n%s", causes)
-	default:
-		for _, line := range timeline(r) {
-			fmt.Fprintf(&b, "  %s\n", line)
-		}
-	}
-	for _, j := range r.Judgements {
-		// The numbered steps already tell of a write and the read that contradicts it.
-		isTold := causes != nil && j.Check == checker.Linearizability && j.Check == r.ID() && len(j.Core) == 2
-		if j.Verdict == checker.Unknown && len(r.Violations) == 0 || j.Verdict == checker.Invalid &&
-			j.Explanation != "" && !isTold {
-			b.WriteString(harness.Indent(j.Report.String()))
-		}
-	}
-	return b.String()
-}
-
 // replayCase returns the command that repeats the case in File, "" if there is none.
 func (f *Failure) replayCase() string {
 	switch {
@@ -181,10 +136,27 @@ func (f *Failure) replayCase() string {
 		return ""
 	case f.replay != nil:
 		return f.replay(f.File)
-	case f.noReplay && !f.listed():
+	case f.Test == "" && f.Report.Command != "":
+		return f.Report.Command + " replay " + checkout.ShellWord(f.File)
+	case (f.noReplay || f.Package == "") && !f.listed():
 		return ""
 	}
 	return "SCHISM_CASE=" + checkout.ShellWord(f.File) + " " + f.goTest()
+}
+
+// replaySeed returns the command that repeats the run from its seed, "" if there is none.
+func (f *Failure) replaySeed() string {
+	switch r := f.Report; {
+	case f.seed != "":
+		return "SCHISM_SEED=" + f.seed + " " + f.goTest()
+	case !r.Seeded:
+		return r.Replay
+	case f.Test == "" && r.Command != "":
+		return fmt.Sprintf("%s run %s --seed %d", r.Command, r.Scenario.Name, r.Seed)
+	case f.Test != "" || f.listed():
+		return fmt.Sprintf("SCHISM_SEED=%d %s", r.Seed, f.goTest())
+	}
+	return ""
 }
 
 // listed reports whether the scenario is in the built-in table.
@@ -203,116 +175,20 @@ func (f *Failure) goTest() string {
 	return inflight.GoTest(f.Package, f.Test)
 }
 
-// commands returns lines with commands: the first repeats the run, the others show more of it.
-func (f *Failure) commands() (lines []string) {
-	if f.replay != nil {
-		return nil
-	}
-	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format+"\n", args...)) }
-	r, file := f.Report, checkout.ShellWord(f.File)
-	command := r.Command
-	if command == "" && f.listed() {
-		command = "go run schism/cmd/schism"
-	} else if command == "" && f.File != "" {
-		command = f.installed
-	}
-	if replay := f.replayCase(); f.caseOnly && replay != "" {
-		add("replay   %s", replay)
-		if command != "" {
-			add("explain  %s explain %s", command, file)
-		}
-		return lines
-	}
-	if r.Seeded && (f.listed() || f.Test != "") {
-		add("replay   SCHISM_SEED=%d %s", r.Seed, f.goTest())
-	} else if f.seed != "" {
-		add("replay   SCHISM_SEED=%s %s", f.seed, f.goTest())
-	}
-	if replay := f.replayCase(); replay != "" {
-		add("case     %s", replay)
-	} else if f.File != "" {
-		add("file     %s", f.File)
-	}
-	switch {
-	case command == "":
-	case f.File != "":
-		add("timeline %s replay %s", command, file)
-		add("explain  %s explain %s", command, file)
-	case r.Seeded:
-		add("timeline %s run %s --seed %d", command, r.Scenario.Name, r.Seed)
-		add("shrink   %s shrink %s --seed %d", command, r.Scenario.Name, r.Seed)
-	}
-	return lines
-}
-
-// timeline returns the faults and the operations of the run in order, as text.
-func timeline(r *Report) []string {
-	type line struct {
-		seq  uint64
-		at   sim.Time
-		text string
-	}
-	var lines []line
-	for _, f := range r.Applied {
-		lines = append(lines, line{f.Seq, f.At, f.What.String()})
-	}
-	for _, s := range r.Stalls {
-		if f := r.Applied[s.Fault]; !strings.Contains(f.What.String(), s.At) {
-			lines[s.Fault].text += fmt.Sprintf(" (%s stalls at %s)", s.Node, s.At)
-		}
-	}
-	for i := range r.History {
-		op := &r.History[i]
-		text := fmt.Sprintf("%s %v -> %s", op.Client, op.Input, op.Outcome)
-		if op.Outcome == sim.OK {
-			text = fmt.Sprintf("%s %v -> %v", op.Client, op.Input, op.Output)
-		}
-		lines = append(lines, line{op.CallSeq, op.Call, text})
-	}
-	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.seq, b.seq) })
-	var texts []string
-	for i, l := range lines {
-		if i == maxTimeline {
-			texts = append(texts, fmt.Sprintf("… and %d more faults and operations", len(lines)-i))
-			break
-		}
-		texts = append(texts, fmt.Sprintf("t=%-11s %s", l.at, l.text))
-	}
-	return texts
-}
-
 // failureOf returns the message about a run that was not shrunk.
 func failureOf(r *Report) string { return (&Failure{Report: r}).String() }
 
-// Describe sets the headline and the story of a failure in a [Result], whose example is the run of f. It follows
-// [Failure.Save], and is exported for schism's own packages only.
+// Describe sets the headline and the story of a failure in a [Result], whose example is the run of f. After
+// [Failure.Save], it also sets the command. Describe is exported for schism's own packages only.
 func (f *Failure) Describe(in *ResultFailure) {
-	told, causes := f.explained()
-	causes = causes.Within(f.columns())
-	protocol := &told.Scenario.System.Protocol
-	opening := told.Opening(causes)
-	in.Headline = told.Headline(causes)
-	in.Story = result.Story{Report: f.String(), Brief: opening, Notation: protocol.Legend(opening),
-		WayPast: printable.Log(told.WayPast(f.Report)), Case: filepath.ToSlash(f.File),
+	b := f.brief()
+	in.Headline = b.Headline
+	in.Command = cmp.Or(f.replayCase(), in.Command)
+	in.Story = result.Story{Account: b, Report: printable.Log(b.String()), Case: filepath.ToSlash(f.File),
 		Page: filepath.ToSlash(f.Picture)}
-	if entry, found := protocol.Reference(told.ID()); found {
-		in.Advice = entry.Advice()
-	}
-	for _, trouble := range f.trouble {
-		in.Brief += trouble + "\n"
-	}
 	if f.Shrunk != nil {
-		in.Brief += causes.Wrap("shrunk   " + f.Shrunk.String() + "\n")
+		told, _ := f.explained()
 		in.Shrunk = shrunkOf(f.Shrunk, told)
-	}
-	if f.Picture != "" {
-		in.Brief += "picture  " + f.Picture + "\n"
-	}
-	in.Brief = printable.Log(in.Brief)
-	if f.installed != "" && f.File != "" {
-		in.Command = f.installed + " replay " + checkout.ShellWord(f.File)
-	} else if replay := f.replayCase(); replay != "" {
-		in.Command = replay
 	}
 }
 
@@ -356,14 +232,4 @@ func faultsOf(r *Report) (all result.Faults) {
 		}
 	}
 	return all
-}
-
-// repetition returns the message about a failure whose finding the earlier test has reported already. It has the brief
-// story and the commands.
-func (f *Failure) repetition(story *result.Story, earlier string) string {
-	commands := slices.DeleteFunc(f.commands(), func(line string) bool {
-		return strings.HasPrefix(line, "timeline ") || strings.HasPrefix(line, "explain ")
-	})
-	like := "like     " + earlier + ", whose report has the events and the advice\n"
-	return story.Brief + strings.Join(commands, "") + like
 }

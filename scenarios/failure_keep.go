@@ -27,8 +27,8 @@ type SaveOptions struct {
 	// Dir is the directory for the files. Name begins their names, and the violation follows; the default is the
 	// scenario and the seed. File, if not "", is the whole name of the case instead, and replaces such a file.
 	Dir, Name, File string
-	// Replay, if not nil, returns the command that replays the case in a file. The page shows it. The message of the
-	// failure then leaves all commands to the caller; by default it has those for go test.
+	// Replay, if not nil, returns the command that replays the case in a file. The report and the page show it. The
+	// default is a command for go test.
 	Replay func(file string) string
 }
 

@@ -10,10 +10,14 @@ import (
 	"schism/scenarios"
 )
 
-func TestReportEndsWithAWayPastItsViolation(t *testing.T) {
+func TestReplayShowsAWayPastItsViolation(t *testing.T) {
 	s := registers(true)
 	test := &transcript{T: t}
-	scenarios.Hunt(test, s, scenarios.WithShrinking(300), scenarios.WithArtifacts(t.TempDir()))
+	dir := t.TempDir()
+	scenarios.Hunt(test, s, scenarios.WithShrinking(300), scenarios.WithArtifacts(dir))
+	t.Setenv("SCHISM_CASE", must(scenarios.CaseFiles(dir))[0])
+	test = &transcript{T: t}
+	scenarios.Hunt(test, s)
 	report := strings.Join(test.lines, "\n")
 	_, end, _ := strings.Cut(report, "\npast it ")
 	if !strings.Contains(end, "\n           system.Assumes |= nemesis.TakesUnsynced\n") ||

@@ -176,12 +176,9 @@ func TestHuntTellsHowARegisterLosesWrites(t *testing.T) {
 	for _, want := range []string{
 		`(?m)^VIOLATION linearizability: `,
 		`(?m)^shrunk   \d+ -> [1-3] faults?, 60 -> [12] operations?, `,
-		`(?m)^  t=\S+ +crash \S+ losing 100%( \(n1\))?$`,
-		`(?m)^  t=\S+ +c\d +<- n1: get -> `,
-		`(?m)^replay   SCHISM_SEED=\d+ go test schism/scenarios -count=1 ` +
-			`-run '\^TestHuntTellsHowARegisterLosesWrites\$'$`,
-		`(?m)^case     SCHISM_CASE=\S+/mine-register-\d+-linearizability\.txtar go test schism/scenarios -count=1 `,
-		`(?m)^identity digest=[0-9a-f]{16} events=\d+$`,
+		`(?m)^ +\d\. at \S+ fault: crash \S+ losing 100%`,
+		`(?m)^replay   SCHISM_CASE=\S+/mine-register-\d+-linearizability\.txtar go test schism/scenarios -count=1 ` +
+			`-run '\^TestHuntTellsHowARegisterLosesWrites\$'\n1 finding in 1 of \d+ runs?.*: invalid$`,
 	} {
 		if !regexp.MustCompile(want).MatchString(said) {
 			t.Errorf("it does not say %s", want)
@@ -192,8 +189,12 @@ func TestHuntTellsHowARegisterLosesWrites(t *testing.T) {
 		t.Fatalf("the cases %v are kept, %v", files, err)
 	}
 	t.Setenv("SCHISM_CASE", files[0])
-	if said := hunted(t, registers(true)); !strings.Contains(said, "VIOLATION linearizability: ") {
-		t.Errorf("the case does not fail again: %s", said)
+	said = hunted(t, registers(true))
+	for _, want := range []string{`(?m)^VIOLATION linearizability: `, `(?m)^  t=\S+ +crash \S+ losing 100%( \(n1\))?$`,
+		`(?m)^  t=\S+ +c\d +<- n1: get -> `, `(?m)^verdict INVALID .* digest [0-9a-f]{16}$`} {
+		if !regexp.MustCompile(want).MatchString(said) {
+			t.Errorf("the replay of the case does not say %s:\n%s", want, said)
+		}
 	}
 	if said := hunted(t, registers(false)); !strings.Contains(said, "is stale:\n  its result is clean") {
 		t.Errorf("the case of a bug that is fixed is not stale: %s", said)

@@ -201,7 +201,7 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 		}
 	}
 	for _, text := range r.ChecksOff {
-		lines = append(lines, "check off: "+text)
+		lines = append(lines, result.CheckOff+text)
 	}
 	lines = append(lines, r.unexercised()...)
 	list := func(label string, items []string) {

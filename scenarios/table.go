@@ -100,7 +100,10 @@ func unknownScenario(name, advice string) error {
 // findOfCase is Find for the name in a case file. That name was not typed, so if it belongs to no built-in system, the
 // file is of another table, and similar names would mislead.
 func (t Table) findOfCase(name string) (*Scenario, error) {
-	s, err := t.Find(name)
+	s, err := t.findWithProperty(name)
+	if missingProperty(err) != "" {
+		return nil, err
+	}
 	system, _, _ := strings.Cut(name, "/")
 	ofSystem := func(s *Scenario) bool { return strings.HasPrefix(s.Name, system+"/") }
 	if err != nil && t.BuiltIn() && !slices.ContainsFunc(t, ofSystem) {
@@ -108,6 +111,31 @@ func (t Table) findOfCase(name string) (*Scenario, error) {
 			"or SCHISM_CASE=FILE go test")
 	}
 	return s, err
+}
+
+// findWithProperty is Find with a better error for the case of a property. A test usually adds its property to a
+// scenario by itself, so that no table has the scenario of its cases.
+func (t Table) findWithProperty(name string) (*Scenario, error) {
+	s, err := t.Find(name)
+	if err == nil {
+		return s, nil
+	}
+	for _, base := range slices.Concat(t, All) {
+		if id, found := strings.CutPrefix(name, base.Name+"+"); found {
+			return nil, &entrypoint.UnknownScenario{Name: name, Property: id, Message: fmt.Sprintf(
+				"unknown scenario %s: add the result of WithProperty to your table, or replay the case with "+
+					"SCHISM_CASE=FILE go test -run TEST, where TEST has the property", printable.Excerpt(name))}
+		}
+	}
+	return nil, err
+}
+
+// missingProperty returns the ID of the property if err is that of findWithProperty about one, or else "".
+func missingProperty(err error) string {
+	if unknown, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err); isUnknown {
+		return unknown.Property
+	}
+	return ""
 }
 
 // Must is Find for names that are known to exist. It panics if there is no such scenario.
@@ -138,7 +166,7 @@ func (t Table) ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(
 // Replay checks the case in a file, or all cases in a directory, as a test; see the function [Replay].
 func (t Table) Replay(tb TB, file string) {
 	tb.Helper()
-	replayPath(tb, file, t.Find)
+	replayPath(tb, file, t.findWithProperty)
 }
 
 // WithKnown returns a copy of the table in which every scenario also has the given known findings. [Hunt], [HuntAll]

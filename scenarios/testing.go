@@ -71,6 +71,9 @@ type testHunt struct {
 	report func() string
 	// unrepeatable is set if the run that has failed differs from its repetition.
 	unrepeatable *Finding
+	// hasUncounted is set if sum does not count the runs truly, so that the hunt cannot word its verdict: a run has
+	// ended with an error, or a fuzzer makes runs in other processes.
+	hasUncounted bool
 	// setupErr is the error of the environment variables or of the trial run.
 	setupErr error
 }
@@ -84,16 +87,18 @@ const (
 )
 
 // Hunt is a property test: it runs s with one seed after the other. The first run that is not valid fails the test.
-// Hunt then shrinks the run, saves it as a case in a file, and prints the causes of the failure with commands to
-// repeat it. If there were 30 seeds or more, Hunt also fails if no run has reached one of the marks in s.Want. The
-// first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the two runs differ, Hunt fails with the
-// first event that does.
+// Hunt then shrinks the run, saves it as a case in a file, and prints the steps that led to the failure, with a
+// command that repeats it. If there were 30 seeds or more, Hunt also fails if no run has reached one of the marks in
+// s.Want. The first seed, and one in 50 of the others, is run twice, as in [HuntAll]; if the two runs differ, Hunt
+// fails with the first event that does.
 //
 // A run that exits, overflows its stack or is stuck ends the test process. A second process of the test binary, the
 // watcher, then prints the seed of that run, and the command that repeats it.
 //
 // Runs that prove nothing fail the test; see [Tally.Vacuous]. Runs that match s.Known do not. Hunt logs them,
 // the figures of the hunt, and what was not tested.
+//
+// If s has a property, Hunt first replays the regression cases of s in testdata/cases.
 //
 // Environment variables override the options:
 //
@@ -112,7 +117,8 @@ const (
 // SCHISM_COVERPROFILE names a file for the statement coverage of whole programs, summed over all hunts of the package.
 // SCHISM_SEED has precedence over SCHISM_SEEDS, and SCHISM_SEEDS over SCHISM_RUNS.
 //
-// The case in SCHISM_CASE is checked as by [Replay]. If it belongs to another scenario, the test is skipped.
+// The case in SCHISM_CASE is checked as by [Replay], and its failure is printed with the timeline and the events. If it
+// belongs to another scenario, the test is skipped.
 func Hunt(t TB, s *Scenario, options ...Option) {
 	t.Helper()
 	h := &testHunt{t: t, s: s}
@@ -131,6 +137,7 @@ func (h *testHunt) hunt(options []Option) {
 		h.replay(Table{s})
 		return
 	}
+	h.replayProperty()
 	h.prepareCoverage()
 	defer func() {
 		h.t.Helper()
@@ -152,7 +159,7 @@ func (h *testHunt) hunt(options []Option) {
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config := testconfig.Config{Package: testconfig.CallingPackage()}
-	total := new(tableHunt)
+	total := &tableHunt{saved: make(map[string]*ResultFailure)}
 	var hunted []*Scenario
 	progress := tableProgress{w: os.Stderr, test: t.Name(), scenarios: len(table), start: time.Now()}
 	for i, s := range heaviestProgramsFirst(table) {

@@ -38,7 +38,7 @@ func TestTheLastFailingCaseIsToldAtTheEnd(t *testing.T) {
 	for _, want := range []string{"VIOLATION raft-leader-completeness: ", "\nshrunk   ",
 		dir + "/raft-kv-canary-1-raft-leader-completeness.txtar go test schism/scenarios -count=1 " +
 			"-run '^TestScenarios$/^raft$/^kv$/^canary$'\n",
-		"\nexplain  go run schism/cmd/schism explain /"} {
+		"\nreplay   SCHISM_CASE="} {
 		if !strings.Contains(f.said, want) {
 			t.Errorf("it does not say %q:\n%s", want, f.said)
 		}

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"schism/checker"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/testconfig"
@@ -20,9 +19,12 @@ import (
 // Replay checks the case in a file, or each case in a directory, with [CorpusCase.Check]. The scenarios must be in
 // [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is stale. A weakened
 // regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest.
+//
+// In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; [Hunt] replays them.
+// With SCHISM_STRICT=1 they fail the test.
 func Replay(t TB, file string) {
 	t.Helper()
-	replayPath(t, file, Find)
+	replayPath(t, file, Table(All).findWithProperty)
 }
 
 // replayPath is Replay with a function that returns the scenario of a name.
@@ -39,7 +41,13 @@ func replayPath(t TB, path string, find func(name string) (*Scenario, error)) {
 	if len(files) == 0 {
 		t.Fatalf("there is no case in %s", path)
 	}
+	strict, _ := testconfig.Switch("SCHISM_STRICT") // replayFile reports a wrong value
 	for _, file := range files {
+		if _, err := readCase(file, find); missingProperty(err) != "" && !strict {
+			fmt.Fprint(os.Stderr, printable.Log(fmt.Sprintf("schism: %s leaves %s to the test with the property %s\n",
+				t.Name(), file, missingProperty(err))))
+			continue
+		}
 		if parent, ok := t.(*testing.T); ok {
 			parent.Run(filepath.Base(file), func(t *testing.T) { t.Helper(); replayFile(t, file, find) })
 		} else {
@@ -62,6 +70,21 @@ func (h *testHunt) replay(table Table) {
 	})
 }
 
+// replayProperty checks the regression cases of the hunt's scenario in [CasesDir], if the scenario has a property. No
+// other test may know that property, and the cases would then guard nothing.
+func (h *testHunt) replayProperty() {
+	h.t.Helper()
+	if !strings.Contains(h.s.Name, "+") {
+		return
+	}
+	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
+	for _, file := range files {
+		if c, err := readCase(file, Table{h.s}.Find); err == nil && c.Regression() {
+			replayFile(h.t, file, Table{h.s}.Find)
+		}
+	}
+}
+
 // skipper is a test that can be skipped.
 type skipper interface{ Skipf(string, ...any) }
 
@@ -81,16 +104,14 @@ func replayFile(t TB, file string, find func(name string) (*Scenario, error)) {
 	run := watchTest(t, testconfig.CallingPackage())
 	run.Scenario = c.Scenario.Name
 	run.File = file
-	if os.Getenv("SCHISM_CASE") == file {
-		run.Command = "SCHISM_CASE=" + checkout.ShellWord(file) + " " + run.Command
-	}
+	run.Command = "SCHISM_CASE=" + checkout.ShellWord(absolute(file)) + " " + run.Command
 	var failure string
 	inflight.Do(run, func() {
 		if save {
 			err = k.saveAgain()
 		}
 		if err == nil {
-			failure, err = k.testFailure(strict, "SCHISM_SAVE=1 "+run.Command)
+			failure, err = k.testFailure(strict, run.Command)
 		}
 	})
 	if err != nil {
@@ -118,14 +139,15 @@ func (k *CorpusCase) saveAgain() error {
 	return wholefile.Replace(k.File, k.Case.Rewrite(old))
 }
 
-// testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command save
-// saves the case again.
-func (k *CorpusCase) testFailure(strict bool, save string) (string, error) {
+// testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command replay
+// repeats that check.
+func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 	r, err := k.Check(context.Background(), strict)
 	if err != nil {
 		return "", err
 	}
 	c := k.Case
+	save := "SCHISM_SAVE=1 " + replay
 	mismatches := strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
 	switch {
 	case r.Status == CasePassed:
@@ -141,15 +163,22 @@ func (k *CorpusCase) testFailure(strict bool, save string) (string, error) {
 	case r.Status == CaseStale:
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
 	}
-	return fmt.Sprintf("%s: %s\n%s", k.File, r.Summary(c), r.story()), nil
+	r.Report.Replay = replay
+	var text strings.Builder
+	if k.isRequested() {
+		err = r.Report.WriteStory(&text)
+	} else {
+		text.WriteString(failureOf(r.Report))
+	}
+	return fmt.Sprintf("\n%s%s: %s", &text, k.File, r.Summary(c)), err
 }
 
-// story returns the story of r.Run, with the causes of its violation if it has one.
-func (r *CaseResult) story() string {
-	if r.Report.Verdict == checker.Invalid {
-		if _, needed, err := r.Run.Explain(); err == nil {
-			return r.Report.Explained(needed)
-		}
+// isRequested reports whether SCHISM_CASE names the file of k. The test then prints as much as the subcommand replay.
+func (k *CorpusCase) isRequested() bool {
+	requested, err := os.Stat(os.Getenv("SCHISM_CASE"))
+	if err != nil {
+		return false
 	}
-	return r.Report.Story()
+	file, err := os.Stat(k.File)
+	return err == nil && os.SameFile(requested, file)
 }

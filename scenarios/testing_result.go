@@ -10,7 +10,6 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
-	"schism/scenarios/inflight"
 	"schism/scenarios/internal/result"
 	"schism/scenarios/internal/testconfig"
 	"schism/sim/printable"
@@ -46,30 +45,35 @@ func (h *testHunt) conclude() {
 	if h.report == nil && reason == "" {
 		text = res.Work() + text
 	}
-	if len(res.Claims) > 0 {
-		res.HasFailedTest = hasMissedMark || h.report != nil
-		text += res.Sentence() + "\n"
+	res.HasFailedTest = hasMissedMark
+	slow := r.Slow()
+	verdict := ""
+	if h.table == nil && !h.hasUncounted { // a table has one verdict, after its last scenario
+		verdict = res.Sentence()
+	}
+	if len(res.Claims) > 0 && h.report == nil && slow == nil { // otherwise the verdict follows the report
+		text += verdict
 	}
 	if text != "" && r.Runs > 0 {
 		logf(h.t, "%s", strings.TrimSuffix(text, "\n"))
 	}
-	switch slow := r.Slow(); {
+	switch {
 	case h.report != nil:
-		h.t.Fatalf("\n%s", printable.Log(h.report()))
+		h.t.Fatalf("\n%s", printable.Log(h.report()+verdict))
 	case reason != "":
 		h.t.Fatalf("%s has no verdict: %s", h.s.Name, reason)
 	case slow != nil:
-		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)))
+		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)+verdict))
 	}
 }
 
 // failure shrinks and saves the failing run of a trial, and returns the message about it.
 func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
-	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case, caseOnly: h.Search != nil}
+	f := &Failure{Report: r, Package: h.Package, Test: h.t.Name(), first: trial.Case}
 	with := ""
 	if !trial.Drawn {
 		f.seed = fmt.Sprint(trial.Seed)
-		with = " with SCHISM_SEED=" + f.seed
+		with = " with seed " + f.seed
 	}
 	if r.Verdict != checker.Invalid {
 		return f.String()
@@ -81,15 +85,13 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	fmt.Fprintf(os.Stderr, "schism: %s fails%s: %s; %s\n", h.t.Name(), with, r.ID(), next)
 	if err := checkName(h.s.Name); err != nil {
 		f.note("only go test can replay the case", err)
-	} else {
-		_, notBuiltIn := Find(h.s.Name)
-		f.installed = inflight.Schism(notBuiltIn == nil)
 	}
 	h.keep(f, trial)
-	if h.table == nil || h.report == nil { // the example of a slow hunt is a valid run, and so no finding
-		return f.String()
+	if h.table != nil && h.report != nil { // the example of a slow hunt is a valid run, and so no finding
+		h.table.saved[h.s.Name] = new(ResultFailure)
+		f.Describe(h.table.saved[h.s.Name])
 	}
-	return h.table.describe(h, f)
+	return f.String()
 }
 
 // tableHunt adds up the hunts of a [HuntEach].
@@ -148,31 +150,6 @@ func (t *tableHunt) result(r *HuntReport) *Result {
 	return res
 }
 
-// describe records the saved failure of the latest hunt, and returns the message about it. The message is short if an
-// earlier scenario has had the same finding.
-func (t *tableHunt) describe(h *testHunt, f *Failure) string {
-	saved := new(ResultFailure)
-	f.Describe(saved)
-	if t.saved == nil {
-		t.saved = make(map[string]*ResultFailure)
-	}
-	t.saved[h.s.Name] = saved
-	findings, _ := t.result(t.merged()).Findings()
-	for _, finding := range findings {
-		isOwn := func(l result.Located) bool { return l.Shrunk != nil && l.Shrunk == saved.Shrunk }
-		if !slices.ContainsFunc(finding.Members, isOwn) {
-			continue
-		}
-		for _, earlier := range t.hunts[:len(t.hunts)-1] {
-			isEarlier := func(l result.Located) bool { return l.Check.Scenario == earlier.s.Name }
-			if slices.ContainsFunc(finding.Members, isEarlier) {
-				return f.repetition(&saved.Story, earlier.t.Name())
-			}
-		}
-	}
-	return saved.Report
-}
-
 // conclude judges the runs of each system together, and logs the result of all hunts.
 func (t *tableHunt) conclude(test *testing.T) {
 	test.Helper()
@@ -190,6 +167,7 @@ func (t *tableHunt) conclude(test *testing.T) {
 		if err := SaveIndex(res, absolute(t.hunts[0].artifacts())); err != nil {
 			test.Logf("no page was kept: %v", err)
 		}
+		res.Figures = nil // they would separate the reports from the verdict, and the page has them
 	}
 	test.Log("\n" + printable.Log(strings.TrimSuffix(res.Summary(), "\n")))
 	if testing.Verbose() || test.Failed() { // otherwise the log is hidden
@@ -221,7 +199,7 @@ func (h *testHunt) slowFailure(slow []ObligationTally) string {
 		b.WriteString("  System.Availability holds the deadlines.\n")
 	}
 	if h.Search == nil {
-		fmt.Fprintf(&b, "replay   SCHISM_SEEDS=%v %s\n", h.Seeds.Begin(h.sum.Runs), h.test.Command)
+		fmt.Fprintf(&b, "again    SCHISM_SEEDS=%v %s\n", h.Seeds.Begin(h.sum.Runs), h.test.Command)
 	}
 	return b.String() + h.slowExample(slow[0])
 }

@@ -35,11 +35,10 @@ func TestTableTellsEachFindingOnce(t *testing.T) {
 	}
 	for pattern, want := range map[string]int{
 		`VIOLATION linearizability: `: 2,
-		`look at  `:                   1,
-		`like     \S+/a/first, `:      1,
-		`1 finding in 2 of 2 runs; checked the claim linearizable without faults: invalid\n` +
-			` +VIOLATION: a/first seed 1: linearizability \(.*2 shrunk runs; ` +
-			`needs no fault\)\n.*\n +replay   SCHISM_CASE=`: 1,
+		`replay   SCHISM_CASE=`:       2,
+		`VIOLATION: `:                 1,
+		`VIOLATION: a/first seed 1: linearizability \(.*2 shrunk runs; needs no fault\)\n.*\n` +
+			` +1 finding in 2 of 2 runs; checked the claim linearizable without faults: invalid\nFAIL`: 1,
 	} {
 		if got := len(regexp.MustCompile(pattern).FindAll(out, -1)); got != want {
 			t.Errorf("%s matches %d times, want %d:\n%s", pattern, got, want, out)

@@ -135,6 +135,7 @@ func (h *testHunt) count(run *testRun, differs bool) error {
 		run.err = &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
 		h.unrepeatable = &Finding{Scenario: h.s.Name, Seed: run.trial.Seed, ID: NotDeterministic}
 	}
+	h.hasUncounted = h.hasUncounted || run.err != nil || run.trial.Unreported
 	if run.err != nil {
 		h.report = run.err.Error
 		return run.err

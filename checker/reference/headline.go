@@ -129,7 +129,7 @@ var headlines = map[string]string{
 	"steady-writes":     "Writes were interrupted for too long",
 
 	"process-lost":      "The process of a program ended outside the simulation",
-	"process-crash":     "A run ended the process of the farm's worker",
+	"process-crash":     "A run ended the process in which it was simulated",
 	"client-output":     "The output of a client program had the wrong type",
 	"log-pattern":       "A pattern in Log matched a line without a number",
 	"invalid-view":      "A view of a server broke its contract",

@@ -99,7 +99,7 @@ func (f farm) print(c *cobra.Command, conn *queue.Conn, l *ledger.Ledger, o outp
 			Name: conn.Name, Build: l.Build, Seeds: l.Seeds.String(), Updated: l.Updated, RunsLeft: left, Rate: l.Rate,
 			Workers: append([]ledger.Worker{}, l.Workers...), Cases: cases, Hunt: f.HuntJSON(report, result)})
 	} else {
-		_, err = io.WriteString(c.OutOrStdout(), state(l, cases)+result.Summary())
+		_, err = io.WriteString(c.OutOrStdout(), state(l, cases)+result.Text())
 	}
 	return result, cmp.Or(err, downloadErr)
 }

@@ -20,6 +20,8 @@ const Test = "TestSchism"
 type UnknownScenario struct {
 	Name    string
 	Message string
+	// Property is the ID of a property, if Name is that of a known scenario with that property added.
+	Property string
 }
 
 // Error implements error.

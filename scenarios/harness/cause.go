@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/checker/reference"
+	"schism/scenarios/internal/brief"
 	"schism/sim"
 )
 
@@ -86,35 +87,37 @@ func idAtPlace(v *sim.Violation) string {
 	return v.ID
 }
 
-// Opening returns the lines with which every report of the run begins: the headline, the first violation, the rule that
-// it breaks, the numbered steps and the passing run of causes, which may be nil, and any further violations. It is
-// exported for schism's own packages only.
-func (r *Report) Opening(causes *Slice) string {
+// BriefOf returns the report of the failing run r, without a command. causes may be nil; then the report has no steps.
+// BriefOf is exported for schism's own packages only.
+func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 	if len(r.Violations) == 0 {
-		return ""
+		return b
 	}
-	var b strings.Builder
-	b.WriteString(r.Headline(causes) + "\n")
-	for i, v := range r.Violations {
-		fmt.Fprintf(&b, "VIOLATION %s: %s   step %d  t=%s\n", v.ID, v.Detail, v.Seq, v.At)
-		if i > 0 {
-			continue
-		}
-		if entry, found := r.Scenario.System.Protocol.Reference(v.ID); found {
-			fmt.Fprintf(&b, "  rule: %s\n", entry.Rule)
-		}
-		if causes == nil {
-			continue
-		}
-		for n, step := range causes.Cause {
-			fmt.Fprintf(&b, "%3d. at %s %s\n", n+1, step.At, step.Text)
-		}
-		if causes.Passing != nil {
-			fmt.Fprintf(&b, "  %s\n", causes.Passing.Text)
-		}
+	b.Headline = r.Headline(causes)
+	for _, v := range r.Violations {
+		b.Violations = append(b.Violations, fmt.Sprintf("%s: %s   step %d  t=%s", v.ID, v.Detail, v.Seq, v.At))
 	}
-	return causes.wrap(b.String(), len("  1. "))
+	if entry, found := r.Scenario.System.Protocol.Reference(r.Violations[0].ID); found {
+		b.Rule = entry.Rule
+	}
+	if r.Known != nil {
+		b.Notes = "known    " + r.Known.Reason + "\n"
+	}
+	if causes == nil {
+		return b
+	}
+	b.Width = causes.Width
+	for _, step := range causes.Cause {
+		b.Steps = append(b.Steps, fmt.Sprintf("at %s %s", step.At, step.Text))
+	}
+	if causes.Passing != nil {
+		b.Passing = causes.Passing.Text
+	}
+	return b
 }
+
+// Opening returns the text of [BriefOf]. It is exported for schism's own packages only.
+func (r *Report) Opening(causes *Slice) string { return BriefOf(r, causes).String() }
 
 // Reference returns the entry of a violation ID in the terms of the protocol. It is exported for schism's own packages
 // only.

@@ -127,9 +127,27 @@ func (r *Report) WayPast(original *Report) string {
 	if len(r.Violations) == 0 || r.Known != nil || s.Mutant() || isBuiltIn || s.tools.WayPast == nil {
 		return ""
 	}
-	var shrunk *Guard
-	if r.of != nil && r.of.Guard != nil && r.of.Guard.Original != nil {
-		shrunk = r.of.Guard
+	return s.tools.WayPast(r, cmp.Or(original, r), r.shrunkGuard())
+}
+
+// shrunkGuard returns the guard of the run's case if that is the result of shrinking, or else nil.
+func (r *Report) shrunkGuard() *Guard {
+	if r.of == nil || r.of.Guard == nil || r.of.Guard.Original == nil {
+		return nil
 	}
-	return s.tools.WayPast(r, cmp.Or(original, r), shrunk)
+	return r.of.Guard
+}
+
+// repeatOriginal repeats the run from which the failing run r was shrunk. It returns nil if r was not shrunk, or if the
+// code has changed, so that the original no longer has the violation of r.
+func (r *Report) repeatOriginal() *Report {
+	shrunk := r.shrunkGuard()
+	if shrunk == nil || len(r.Violations) == 0 {
+		return nil
+	}
+	original, err := shrunk.Original.Run(Options{Budget: QuickBudget})
+	if err != nil || original.ID() != r.ID() {
+		return nil
+	}
+	return original
 }

@@ -64,6 +64,9 @@ type Report struct {
 	// Command is the command at the beginning of the lines that a user can copy, such as "./mine"; "" is that of
 	// schism's own module, "go run ./cmd/schism".
 	Command string
+	// Replay is the whole command that [Report.WriteStory] prints for a failing run, such as "./mine replay a.txtar".
+	// The default is the subcommand run with the seed, or no command if the seed alone does not determine the run.
+	Replay string
 	// Brief makes the story count the checks that passed, in place of a line for each.
 	Brief bool
 	// Columns is the width of the terminal that shows the story, or 0. It is for schism's own packages only.
@@ -180,8 +183,8 @@ func (r *Report) conclude(all []Judgement) {
 	}
 }
 
-// Failure returns the message with which a test reports the run if it does not shrink it: the violations, a timeline,
-// and commands to repeat the run.
+// Failure returns the message with which a test reports the run if it does not shrink it: the violations, the steps
+// that led to the first of them, and a command that repeats the run.
 func (r *Report) Failure() string {
 	if !r.Scenario.Equipped() {
 		return r.Story()

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode/utf8"
 
+	"schism/scenarios/internal/brief"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -111,30 +111,10 @@ func (s *Slice) Within(columns int) *Slice {
 
 // wrap breaks the lines of text that are wider than s allows, and indents their continuations. s may be nil.
 func (s *Slice) wrap(text string, indent int) string {
-	if s == nil || s.Width == 0 {
+	if s == nil {
 		return text
 	}
-	var b strings.Builder
-	indent = min(indent, s.Width/3)
-	for line := range strings.Lines(text) {
-		for utf8.RuneCountInString(strings.TrimSuffix(line, "\n")) > s.Width {
-			end := breakAt(string([]rune(line)[:s.Width]))
-			b.WriteString(strings.TrimRight(line[:end], " ") + "\n")
-			line = strings.Repeat(" ", indent) + strings.TrimLeft(line[end:], " ")
-		}
-		b.WriteString(line)
-	}
-	return b.String()
-}
-
-// breakAt returns the best place in the second half of a line at which to break it.
-func breakAt(line string) int {
-	for _, separator := range []string{"; ", ": ", " -> ", ", ", " "} {
-		if i := strings.LastIndex(line, separator); i > len(line)/2 {
-			return i + strings.Index(separator, " ")
-		}
-	}
-	return len(line)
+	return brief.Wrap(text, s.Width, indent)
 }
 
 // Extent returns a remark for a line whose events did not all happen at its time, such as " (3 steps within 2ms)",

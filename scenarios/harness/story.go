@@ -21,29 +21,45 @@ const maxMoments = 60
 // minLabel is the least width of the column of labels.
 const minLabel = 15
 
-// WriteStory writes the story of the run for people: the faults and the leaders in order, the violations, the outcomes
-// of the operations, the verdict, a command that repeats the run, and [Report.WayPast]. It repeats a failing run to
-// find its [Report.Causes].
+// WriteStory writes the story of the run for people: the faults and the leaders in order, the outcomes of the
+// operations, and at last the verdict. For a failing run it adds the events that led to the violation, the report that
+// a test would print, and [Report.WayPast]. It repeats such a run to find its [Report.Causes].
 func (r *Report) WriteStory(w io.Writer) error {
-	var causes *Slice
-	if r.Scenario.System.Timeline == nil || !r.Brief { // a short timeline consists of the causes
-		causes = r.Causes().Within(r.Columns)
+	causes := r.Causes().Within(r.Columns)
+	failure := BriefOf(r, causes)
+	if len(r.Violations) > 0 {
+		failure.Command = r.replayCommand()
 	}
-	parts := storyParts{happened: r.timeline(), after: r.violations(causes), again: r.again(), causes: causes}
-	_, err := io.WriteString(w, r.tell(parts)+printable.Text(r.WayPast(nil)))
+	parts := storyParts{happened: r.timeline(), after: failure.String(), causes: causes,
+		wayPast: r.WayPast(r.repeatOriginal())}
+	if causes != nil && (r.Scenario.System.Timeline == nil || !r.Brief) { // a short timeline consists of the causes
+		parts.happened = strings.TrimPrefix(parts.happened+"\n"+r.events(causes), "\n")
+	}
+	if shrunk := r.shrunkGuard(); shrunk != nil {
+		// The user knows the failure by the seed of the original run. Shrinking may have chosen another one.
+		parts.origin = fmt.Sprintf("shrunk from seed %d", shrunk.Original.Seed)
+	}
+	_, err := io.WriteString(w, r.tell(parts))
 	return err
 }
 
-// again returns the line with the command that repeats the run, "" if a seed alone does not determine the run.
-func (r *Report) again() string {
-	if !r.Seeded {
-		return ""
+// replayCommand returns the command that repeats the run, "" if none is known.
+func (r *Report) replayCommand() string {
+	if r.Replay != "" || !r.Seeded {
+		return r.Replay
 	}
-	return fmt.Sprintf("again   %s replay %s --seed %d --digest %s\n", cmp.Or(r.Command, "go run ./cmd/schism"),
-		r.Scenario.Name, r.Seed, r.Digest)
+	return fmt.Sprintf("%s run %s --seed %d", cmp.Or(r.Command, "go run ./cmd/schism"), r.Scenario.Name, r.Seed)
 }
 
-// Story returns the text that WriteStory writes, without the causes and the command that repeats the run.
+// events returns the causes of the violation under a heading. Only a shrunk run is known to need its faults.
+func (r *Report) events(causes *Slice) string {
+	if r.shrunkGuard() != nil {
+		return "needed\n" + causes.String()
+	}
+	return "events   of a run that was not shrunk: the violation may not need all of them\n" + causes.String()
+}
+
+// Story returns the text that WriteStory writes, without the causes, the command and the ways past a violation.
 func (r *Report) Story() string {
 	return r.Tell(r.timeline())
 }
@@ -51,37 +67,32 @@ func (r *Report) Story() string {
 // Tell returns the story of the run, with happened in the place of the timeline. It replaces unprintable characters,
 // which the messages and reports of a hosted system may contain. Tell is exported for schism's own packages only.
 func (r *Report) Tell(happened string) string {
-	return r.tell(storyParts{before: r.violations(nil), happened: happened})
+	return r.tell(storyParts{before: r.Opening(nil), happened: happened})
 }
 
 // Explained returns the story of the run, with the causes of its violation in the place of the timeline.
 func (r *Report) Explained(causes *Slice) string {
-	return r.tell(storyParts{before: r.violations(causes), happened: causes.String(), causes: causes})
+	return r.tell(storyParts{before: r.Opening(causes), happened: causes.String(), causes: causes})
 }
 
 // storyParts holds the parts in which the forms of a story differ. Each may be empty.
 type storyParts struct {
 	// happened is the timeline, or its substitute. The violations stand either before or after it.
 	before, happened, after string
-	// again is the line with the command that repeats the run.
-	again string
+	// origin replaces the seed in the first line.
+	origin string
+	// wayPast is the result of [Report.WayPast].
+	wayPast string
 	// causes gives the width of the text.
 	causes *Slice
-}
-
-// violations returns the violations with their causes, which may be nil, and the known finding that they match.
-func (r *Report) violations(causes *Slice) string {
-	if r.Known != nil {
-		return r.Opening(causes) + "known   " + r.Known.Reason + "\n"
-	}
-	return r.Opening(causes)
 }
 
 // tell returns a story with the given parts.
 func (r *Report) tell(parts storyParts) string {
 	var b strings.Builder
 	s := r.Scenario
-	fmt.Fprintf(&b, "%s, seed %d: %s, %s, %.0f s\n%s\n", s.Name, r.Seed, printable.Count(s.Servers, "server"),
+	origin := cmp.Or(parts.origin, fmt.Sprintf("seed %d", r.Seed))
+	fmt.Fprintf(&b, "%s, %s: %s, %s, %.0f s\n%s\n", s.Name, origin, printable.Count(s.Servers, "server"),
 		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), s.Doc)
 	b.WriteString(parts.before)
 	opening := parts.before + parts.after
@@ -103,23 +114,26 @@ func (r *Report) tell(parts storyParts) string {
 		b.WriteString(happened + "\n")
 	}
 	short := s.System.Timeline != nil
-	if guide := r.guide(opening+happened, parts.after); guide != "" && (!short || opening != "") {
-		b.WriteString(parts.causes.Wrap(guide) + "\n")
+	if guide := r.guide(opening+happened, parts); guide != "" && (!short || opening != "") {
+		b.WriteString(guide + "\n")
 	}
 	r.writeResults(&b, short)
-	fmt.Fprintf(&b, "\nverdict %s   %s, %s delivered, %d lost   digest %s\n%s", strings.ToUpper(r.Verdict.String()),
-		printable.Count(r.Events, "event"), printable.Count(r.Delivered, "message"), r.Dropped, r.Digest, parts.again)
+	if parts.wayPast != "" {
+		b.WriteString("\n" + parts.wayPast)
+	}
+	fmt.Fprintf(&b, "\nverdict %s   %s, %s delivered, %d lost   digest %s\n", strings.ToUpper(r.Verdict.String()),
+		printable.Count(r.Events, "event"), printable.Count(r.Delivered, "message"), r.Dropped, r.Digest)
 	return printable.Text(b.String())
 }
 
-// guide returns the notation of text, then violations, which may be empty, and then the advice for the first violation.
-func (r *Report) guide(text, violations string) string {
+// guide returns the notation of text, then parts.after, and then the advice for the first violation.
+func (r *Report) guide(text string, parts storyParts) string {
 	p := &r.Scenario.System.Protocol
-	legend := p.Guide(text, "")
-	if legend != "" && violations != "" {
+	legend := parts.causes.Wrap(p.Guide(text, ""))
+	if legend != "" && parts.after != "" {
 		legend += "\n"
 	}
-	return legend + violations + p.Guide("", r.ID())
+	return legend + parts.after + parts.causes.Wrap(p.Guide("", r.ID()))
 }
 
 // writeResults writes the outcomes of the operations, and the results of the checks. A short story has fewer of both.
@@ -142,8 +156,10 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 		case valid && short && !j.isOfLinearizability():
 		case valid && r.Brief && !j.isOfLinearizability():
 			passed++
-		case r.Brief && j.Verdict == checker.Invalid && j.Explanation != "": // the opening has the reason
-			fmt.Fprintf(b, "  %-*s %s:\n%s", width, j.Name, j.Verdict, Indent(j.Explanation))
+		case r.Brief && j.Verdict == checker.Invalid: // the line of the violation has the reason
+			if j.Explanation != "" {
+				fmt.Fprintf(b, "  %-*s %s:\n%s", width, j.Name, j.Verdict, Indent(j.Explanation))
+			}
 		default:
 			fmt.Fprintf(b, "  %-*s %s: %s%s\n", width, j.Name, j.Verdict, j.Reason, r.auditRemark(&j))
 			if !valid && j.Explanation != "" {

@@ -19,7 +19,7 @@ func storyReport() *Report {
 // emptyTimeline is a System.Timeline, which makes a story short.
 func emptyTimeline(*Report) []TimelineEvent { return nil }
 
-func TestStoryHasTheCausesUnlessItIsBothShortAndBrief(t *testing.T) {
+func TestStoryHasTheStepsAndUnlessShortAndBriefTheEvents(t *testing.T) {
 	for _, tt := range []struct{ isShort, isBrief, want bool }{
 		{false, true, true},
 		{true, false, true},
@@ -30,14 +30,15 @@ func TestStoryHasTheCausesUnlessItIsBothShortAndBrief(t *testing.T) {
 		r.Brief = tt.isBrief
 		r.of = &Case{Scenario: r.Scenario}
 		r.Scenario.tools.Explain = func(*Case) (*Report, *Slice, error) {
-			return r, &Slice{Cause: []CauseStep{{Text: "n1 forgets"}}}, nil
+			return r, &Slice{Cause: []CauseStep{{Text: "n1 forgets"}}, Lines: []SliceLine{{Text: "an event"}}}, nil
 		}
 		if tt.isShort {
 			r.Scenario.System.Timeline = emptyTimeline
 		}
 		var b strings.Builder
 		rigFails(t, "writing", r.WriteStory(&b), "")
-		rigMentions(t, fmt.Sprintf("%+v", tt), b.String(), "n1 forgets", tt.want)
+		rigMentions(t, fmt.Sprintf("%+v", tt), b.String(), "n1 forgets", true)
+		rigMentions(t, fmt.Sprintf("%+v", tt), b.String(), "an event", tt.want)
 	}
 }
 
@@ -77,9 +78,9 @@ func TestEmptyLinesStandOnlyBetweenPartsOfAStory(t *testing.T) {
 	r.Scenario.Doc = "Nothing happens."
 	r.Scenario.System.Protocol.Notation = []Notation{{`b(\d)`, "ballot $1"}}
 	rigMentions(t, "no guide", r.Story(), "\n\n\n", false)
-	rigWant(t, "violations alone", r.guide("", "lost\n"), "lost\n")
-	rigMentions(t, "a notation alone", r.guide("b4", ""), "\n\n", false)
-	rigMentions(t, "both", r.guide("b4", "lost\n"), "\n\nlost", true)
+	rigWant(t, "violations alone", r.guide("", storyParts{after: "lost\n"}), "lost\n")
+	rigMentions(t, "a notation alone", r.guide("b4", storyParts{after: ""}), "\n\n", false)
+	rigMentions(t, "both", r.guide("b4", storyParts{after: "lost\n"}), "\n\nlost", true)
 }
 
 func TestShorterStoriesOmitOnlyPassedChecksOtherThanLinearizability(t *testing.T) {
@@ -97,7 +98,7 @@ func TestShorterStoriesOmitOnlyPassedChecksOtherThanLinearizability(t *testing.T
 		{"brief", "mine", checker.Valid, "", "passed"},
 		{"brief", "mine", checker.Unknown, "PROOF", "REASON PROOF"},
 		{"brief", "mine", checker.Invalid, "PROOF", "PROOF"}, // the opening has the reason
-		{"brief", "mine", checker.Invalid, "", "REASON"},
+		{"brief", "mine", checker.Invalid, "", ""},
 		{"brief", "linearizable", checker.Valid, "", "REASON"},
 	} {
 		r := storyReport()
@@ -122,7 +123,7 @@ func TestLabelsAreAsWideAsTheLongestThatIsShown(t *testing.T) {
 		want    bool
 	}{
 		{false, checker.Valid, true},
-		{true, checker.Invalid, true},
+		{true, checker.Unknown, true},
 		{true, checker.Valid, false},
 	} {
 		r := storyReport()

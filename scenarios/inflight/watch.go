@@ -103,7 +103,7 @@ func (l Loss) report() string {
 		if err != nil {
 			return fmt.Sprintf("%sno case was kept: %v\n%s", text, err, rest)
 		}
-		text += fmt.Sprintf("case     SCHISM_CASE=%s %s\n", checkout.ShellWord(file), l.Command)
+		text += fmt.Sprintf("replay   SCHISM_CASE=%s %s\n", checkout.ShellWord(file), l.Command)
 	case l.Command == "":
 	case l.File != "":
 		text += fmt.Sprintf("replay   %s\n", l.Command)

@@ -37,12 +37,11 @@ func TestGuests(t *testing.T) {
 	for _, failing := range []struct {
 		args, printed string // printed has the first words of lines with commands
 	}{
-		{"test ./first -run TestStore/store/calm", "replay case"},
-		{"run ./cmd/guests run hasty/split-2-3", "again"},
+		{"test ./first -run TestStore/store/calm", "replay"},
+		{"run ./cmd/guests run hasty/split-2-3", "replay"},
 		{"run ./cmd/guests hunt hasty/split-2-3", "replay"},
 		{"run ./cmd/guests shrink hasty/split-2-3 --runs 100 -o small.txtar", "replay"},
-		{"run ./cmd/guests ci hasty/split-2-3 --commit 710cbf4b16fe --seeds-per-scenario 1 --shrink-time 1s",
-			"timeline replay again"},
+		{"run ./cmd/guests ci hasty/split-2-3 --commit 710cbf4b16fe --seeds-per-scenario 1 --shrink-time 1s", "replay"},
 	} {
 		out, err := run(strings.Fields(failing.args)...)
 		if err == nil || !strings.Contains(out, "linearizability") {

@@ -183,15 +183,30 @@ func TestReadsThatReadNothingDoNotPass(t *testing.T) {
 
 func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 	panics := usual(t, exitingStore("-bug=metrics"), "calm").Run(1, scenarios.Options{})
-	contains(t, panics.Failure(),
+	contains(t, storyOf(t, panics),
 		`\{\n +ID: "panic:main.metrics", Detail: "has no label", Source: "func metrics.*", `+
-			`Reason: "not fixed yet"\}\)\n$`)
+			`Reason: "not fixed yet"\}\)\n\nverdict INVALID .*\n$`)
 
 	c := plantedCluster("directory-order")
 	f := &scenarios.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}
 	f.Keep(60, t.TempDir())
-	contains(t, f, `setting  disk.listing hashed`, `system.Assumes \|= nemesis.Takes`,
+	contains(t, f, `setting  .*disk.listing hashed`)
+	saved, err := scenarios.Table{f.Report.Scenario}.ReadCase(f.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, storyOf(t, mustRun(t, saved)), `system.Assumes \|= nemesis.Takes`,
 		`Settings: map\[string\]\[\]string\{.*"disk.listing": \{"sorted"\}`)
+}
+
+// storyOf returns the text that the subcommands run and replay print for r.
+func storyOf(t *testing.T, r *scenarios.Report) string {
+	t.Helper()
+	var story strings.Builder
+	if err := r.WriteStory(&story); err != nil {
+		t.Fatal(err)
+	}
+	return story.String()
 }
 
 func TestFatalErrorIsExcusedOnlyAfterADiskError(t *testing.T) {
@@ -216,8 +231,8 @@ func TestKnownFindingDoesNotHideASecondLineOfItsFunction(t *testing.T) {
 	first := plain.Run(1, scenarios.Options{})
 	v := first.Violations[0]
 	const source = `case writes == 2 && *bug == "twins": panic("twin")`
-	if suggestion := fmt.Sprintf("Source: %q", source); !strings.Contains(first.Failure(), suggestion) {
-		t.Fatalf("want %s in\n%s", suggestion, first.Failure())
+	if suggestion := fmt.Sprintf("Source: %q", source); !strings.Contains(storyOf(t, first), suggestion) {
+		t.Fatalf("want %s in\n%s", suggestion, storyOf(t, first))
 	}
 	known := scenarios.KnownFinding{ID: v.ID, Detail: "twin", Source: source, Reason: "the first twin"}
 	second := huntSeeds(t, withKnown(plain, known), 1).First()

@@ -56,14 +56,8 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 			if c.SeedsGiven {
 				return false
 			}
-			p := property{draw: draw, try: try, drawsCases: cases != nil, start: time.Now(), limit: c.Time}
+			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time}
 			rapid.Check(continuing{t, &p}, p.run)
-			if p.note != "" {
-				t.Cleanup(func() { // after the report
-					t.Helper()
-					t.Log(p.note)
-				})
-			}
 			if p.skipped > 0 {
 				t.Logf("the time limit has ended the search: %d of these tests were not run", p.skipped)
 			}
@@ -91,26 +85,19 @@ func (c continuing) FailNow() {
 func (c continuing) Errorf(format string, args ...any) {
 	c.Helper()
 	message := fmt.Sprintf(format, args...)
-	headline := rapidFailure.FindString(message)
-	if headline == "" || c.property.failure == nil {
+	if !rapidFailure.MatchString(message) || c.property.failure == nil {
 		c.TB.Errorf("%s", message)
 		return
 	}
 	c.Fail()
-	c.property.note = headline
-	if seed := rapidSeed.FindString(message); seed != "" && c.property.drawsCases {
-		c.property.note += "; " + seed + " repeats its draws"
-	}
 	if file := rapidFile.FindStringSubmatch(message); file != nil {
-		c.property.note += "\nrapid keeps its random numbers in " + file[1] +
-			"\nit tries that file first when the test runs again; you can delete the file, and should not commit it"
+		c.Logf("rapid has written %s; you can delete that file, and should not commit it", file[1])
 	}
 }
 
 // These patterns match parts of rapid's message.
 var (
 	rapidFailure = regexp.MustCompile(`^\[rapid\] failed after \d+ tests`)
-	rapidSeed    = regexp.MustCompile(`-rapid\.seed=\d+`)
 	rapidFile    = regexp.MustCompile(`-rapid\.failfile=("[^"]+")`)
 )
 
@@ -118,9 +105,6 @@ var (
 type property struct {
 	draw func(*rapid.T) testconfig.Trial
 	try  func(testconfig.Trial) error
-	// drawsCases is set if a generator draws whole cases. Only then is rapid's seed worth printing, since the failing
-	// run has no value of SCHISM_SEED.
-	drawsCases bool
 	// limit bounds the real time since start, 0 is no bound. skipped counts the calls after it.
 	start   time.Time
 	limit   time.Duration
@@ -129,8 +113,6 @@ type property struct {
 	// failure is the error of the first failing run. confirmed is set once rapid has repeated its draws.
 	failure   error
 	confirmed bool
-	// note is the short form of rapid's message about the failure.
-	note string
 }
 
 // run is one call of the property. After a failure, rapid repeats the same draws once, and then tries to shrink them,

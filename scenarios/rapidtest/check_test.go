@@ -87,7 +87,6 @@ func child(t *testing.T, dir, test string, args ...string) (out string, passed b
 }
 
 func TestFailuresAreShrunkAndReplay(t *testing.T) {
-	identity := regexp.MustCompile(`identity .*`)
 	for _, args := range [][]string{
 		{"TestChildCheck"}, {"TestChildCases"}, {"TestChildCases", "SCHISM_SEEDS=5-9"}, {"FuzzChild"},
 	} {
@@ -102,27 +101,28 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 		if !regexp.MustCompile(`check_test.go:\d+: *\n`).MatchString(out) {
 			t.Errorf("%v: want the report at the line of the test:\n%s", args, out)
 		}
-		ways := regexp.MustCompile(`SCHISM_CASE=\S+|SCHISM_SEED=\d+|-rapid.seed=\d+`).FindAllString(out, -1)
-		firstCommand := regexp.MustCompile(`SCHISM_\S+ go test|-rapid\.\w+=`).FindString(out)
-		isRapid := args[0] != "FuzzChild"
-		if isRapid && (!strings.HasPrefix(firstCommand, "SCHISM_CASE") || strings.Contains(out, "failfile")) {
-			t.Errorf("%v: want the case first, and no file of rapid:\n%s", args, out)
+		ways := regexp.MustCompile(`SCHISM_\w+=\S+|-rapid\.\w+=\S+`).FindAllString(out, -1)
+		if len(ways) != 1 || strings.Count(out, " go test ") != 1 || !strings.Contains(out, "replay   SCHISM_CASE=") {
+			t.Fatalf("%v: want one command that repeats the failure:\n%s", args, out)
 		}
-		if strings.Count(out, " go test ") != 1 || !strings.Contains(out, "replay   SCHISM_CASE=") {
-			t.Errorf("%v: want one command that repeats the failure:\n%s", args, out)
+		if args[0] != "FuzzChild" && !regexp.MustCompile(`replay .*\n +1 finding in 1 of .*\nFAIL`).MatchString(out) {
+			t.Errorf("%v: want the verdict after the command, and nothing after that:\n%s", args, out)
 		}
-		slices.Sort(ways)
-		if len(ways) < 2 {
-			t.Errorf("%v: want a seed and a case:\n%s", args, out)
+		if again, passed := child(t, t.TempDir(), args[0], ways[0]); passed ||
+			!strings.Contains(again, "fails as saved: no-fault") {
+			t.Errorf("%v with %s: want the same failure:\n%s", args, ways[0], again)
 		}
-		for _, way := range slices.Compact(ways) {
-			want := identity.FindString(out)
-			if strings.HasPrefix(way, "SCHISM_CASE") {
-				want = "fails as saved: no-fault"
+		seed := regexp.MustCompile(`fails with seed (\d+)`).FindStringSubmatch(out)
+		if seed == nil {
+			if len(args) > 1 || args[0] != "TestChildCases" { // no seed stands for a drawn case
+				t.Errorf("%v: want a seed:\n%s", args, out)
 			}
-			if again, passed := child(t, t.TempDir(), args[0], way); passed || !strings.Contains(again, want) {
-				t.Errorf("%v with %s: want a failure with %q:\n%s", args, way, want, again)
-			}
+			continue
+		}
+		want := regexp.MustCompile(`(?s)VIOLATION .*shrunk [^(]*`).FindString(out)
+		if again, passed := child(t, t.TempDir(), args[0], "SCHISM_SEED="+seed[1]); passed ||
+			!strings.Contains(again, want) {
+			t.Errorf("%v with seed %s: want a failure with %q:\n%s", args, seed[1], want, again)
 		}
 	}
 }
@@ -134,7 +134,7 @@ func TestFailureHasOneSeedAndNamesRapidsFile(t *testing.T) {
 	if len(files) != 1 || !strings.Contains(out, filepath.Base(files[0])) {
 		t.Errorf("want the name of rapid's one file, %q:\n%s", files, out)
 	}
-	seeds := slices.Compact(regexp.MustCompile(`(?i)seed=\d+`).FindAllString(out, -1))
+	seeds := slices.Compact(regexp.MustCompile(`(?i)seed[= ]\d+`).FindAllString(out, -1))
 	if len(seeds) != 1 {
 		t.Fatalf("want one seed, got %q:\n%s", seeds, out)
 	}

@@ -79,7 +79,9 @@ func (p *program) newCI() *cobra.Command {
 // addFlags adds the flags of ci to c.
 func (o *ciOptions) addFlags(c *cobra.Command) {
 	f := c.Flags()
-	f.StringVar(&o.corpus, "corpus", o.corpus, "the `directory` with the saved cases; '' is none")
+	f.StringVar(&o.corpus, "corpus", o.corpus,
+		"the `directory` with the saved cases; '' is none; by default testdata/cases beside the scenarios")
+	f.Lookup("corpus").DefValue = "" // the help of the built-in table also stands for "ci . --help"
 	f.StringVar(&o.commit, "commit", "",
 		"the `hash` of the commit; by default $GITHUB_SHA, or that of this binary or directory")
 	f.DurationVar(&o.time, "time", 2*time.Minute, "the time for new seeds")

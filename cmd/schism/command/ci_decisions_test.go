@@ -329,13 +329,15 @@ func TestFailureWithoutACaseGetsAReportOnlyOfARunThatRepeats(t *testing.T) {
 		status, want scenarios.ResultStatus
 		hasReport    bool
 	}{
-		{"unknown", "", unknown, unknown, true},
+		{"bug", "", failed, failed, true},
+		{"unknown", "", unknown, unknown, false}, // its headline has the reason
 		{"unknown", "a.txtar", unknown, unknown, false},
 		{"valid", "", failed, stale, false},
 	} {
 		g := guardFor(t, dictated("a", &test.now))
 		f := failureOfSeed("bug", "", "")
 		f.Status = test.status
+		g.artifacts = os.DevNull // no case can be written there
 		g.keep(t.Context(), &checked{Scenario: "a", File: test.file}, f, false)
 		if f.Status != test.want || (f.Report != "") != test.hasReport {
 			t.Errorf("%+v: got %+v", test, f)

@@ -124,11 +124,24 @@ func (g *guard) keep(ctx context.Context, c *checked, f *failure, shrinks bool) 
 		}
 		g.saveExample(ctx, c, f, regressed, o)
 	}
-	if f.Case == "" && c.File == "" && f.Status != stale {
-		inflight.Do(inflight.Run{Scenario: c.Scenario, Seed: f.Seed, Violation: f.ID}, func() {
-			f.Report = g.shows(g.table.Must(c.Scenario).Run(f.Seed, scenarios.Options{Audit: true})).Failure()
-		})
+	if f.Case == "" && c.File == "" {
+		g.describeSeed(c, f)
 	}
+}
+
+// describeSeed repeats the run of a failure's seed, and sets the report of the failure. If the run has another result
+// now, as with another build, the failure keeps its headline and gets no steps.
+func (p *program) describeSeed(c *checked, f *failure) {
+	s := p.table.Must(c.Scenario)
+	isRepeatable := f.ID != inflight.CrashID && f.ID != scenarios.NotDeterministic
+	if f.Status != failed || !f.HasSeed || !isRepeatable || !s.Equipped() {
+		return
+	}
+	inflight.Do(inflight.Run{Scenario: c.Scenario, Seed: f.Seed, Violation: f.ID}, func() {
+		if r := s.Run(f.Seed, scenarios.Options{}); r.ID() == f.ID {
+			(&scenarios.Failure{Report: r}).Describe(f)
+		}
+	})
 }
 
 // saveExample saves the example of a failure, and sets its story. The example is the case regressed, or else the run of
@@ -146,13 +159,9 @@ func (p *program) saveExample(ctx context.Context, c *checked, f *failure, regre
 		if err := saved.Save(ctx, large, o); err != nil {
 			return err
 		}
-		original := f.Command
 		saved.Describe(f)
 		if !f.Without.IsZero() {
 			f.Text += fmt.Sprintf("shrinking began with this run, changed so that it lacks %v\n", f.Without)
-		}
-		if c.File == "" {
-			f.Report += "timeline " + original + "\n"
 		}
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -55,15 +56,17 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 	if len(lines) > 150 {
 		t.Errorf("%d lines, want at most 150:\n%s", len(lines), out)
 	}
-	end := strings.Join(lines[max(0, len(lines)-25):], "\n")
-	mustMatch(t, end, `^[3-6] findings in \d+ of \d+ runs; checked the claim linearizable under .*: failed$`,
+	mustMatch(t, out, `^[3-6] findings in \d+ of \d+ runs; checked the claim linearizable under .*: failed\n\z`,
 		`^VIOLATION: .*: linearizability \(.*needs a power loss\)\n`+
 			`    An acknowledged write was lost in a power failure$`,
 		`^VIOLATION: .*: linearizability \(.*needs (no fault|a network fault|a delay)\)$`,
 		`^VIOLATION: .*: panic:\S*receive`)
-	if n := strings.Count(out, "notation "); n != 1 {
-		t.Errorf("the notation appears %d times:\n%s", n, out)
+	// Each finding has its whole report, and its command shows the same headline, violation and steps.
+	for _, entry := range strings.Split(out, "\nVIOLATION: ")[1:] {
+		_, report, _ := strings.Cut(strings.ReplaceAll(entry, "\n    ", "\n"), "\n")
+		report = regexp.MustCompile(`(?s)\n(setting|shrunk|picture) .*`).ReplaceAllString(report, "")
+		mustMatch(t, report, `^VIOLATION `, `^  1\. at `)
+		expect(t, dir, printedLine(t, entry, "replay"), 1, regexp.QuoteMeta(report))
 	}
-	expect(t, dir, printedLine(t, end, "replay"), 1, "VIOLATION")
 	mustMatch(t, read(t, filepath.Join(dir, "schism-artifacts", "index.html")), `<a href="register-[^"]+\.html">`)
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +16,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/entrypoint"
 	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
@@ -96,7 +98,13 @@ func (g *guard) readCorpus() error {
 			continue
 		}
 		c := &checked{File: filepath.ToSlash(file), IsUnfinished: true}
-		if kept, err := g.table.ReadCase(file); err == nil {
+		kept, err := g.table.ReadCase(file)
+		if other, ok := errors.AsType[*entrypoint.UnknownScenario](err); ok && other.Property != "" && !g.strict {
+			g.NotTested = append(g.NotTested, fmt.Sprintf("the case %s: it needs the property %s, so only the Go test "+
+				"with that property replays it", c.File, other.Property))
+			continue
+		}
+		if err == nil {
 			if !slices.Contains(g.chosen, kept.Scenario) {
 				continue
 			}
@@ -229,12 +237,12 @@ func (g *guard) describeCase(f *failure, k scenarios.CorpusCase, r *scenarios.Ca
 	default:
 		f.Text = mismatchLines(r.Mismatches)
 	}
-	f.Report = r.Report.Failure()
-	f.Headline = r.Report.Headline(nil)
 	if f.Status == stale {
 		f.Title = "its run has changed"
 		f.Headline = "if this change is intended, run " + save
+		return
 	}
+	(&scenarios.Failure{Report: r.Report}).Describe(f)
 }
 
 // mismatchLines returns a line for each mismatch of a stale case.

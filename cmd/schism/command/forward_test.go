@@ -96,11 +96,12 @@ func TestForwarding(t *testing.T) {
 		expect(t, docs, "cat 1.json | installed merge /dev/stdin --in ..", 3, "missing")
 	})
 	t.Run("printed commands", func(t *testing.T) {
-		out := expect(t, top, "installed ci . --seeds-per-scenario 1", 1, `installed hunt \. --seeds`)
+		out := expect(t, top, "installed ci . --seeds-per-scenario 1", 1)
 		expect(t, top, firstCommand(t, out, "installed replay schism-artifacts/"), 1, "VIOLATION")
+		out = expect(t, top, "FLAW= installed ci . --seeds-per-scenario 1", 0, `installed hunt \. --seeds`)
 		expect(t, top, firstCommand(t, out, "installed hunt "), 1, "notes/calm")
 		out = expect(t, top, "go test -C 'the sim' -tags sim -run TestSimulation", 1)
-		expect(t, docs, "installed "+strings.TrimPrefix(printedLine(t, out, "timeline"), "schism "), 1, "VIOLATION")
+		expect(t, docs, printedLine(t, out, "replay"), 1, "VIOLATION")
 	})
 	t.Run("the corpus is that of the test", func(t *testing.T) {
 		expect(t, top, "mkdir -p 'the sim/testdata/cases' && rm -f ./*.txtar && "+

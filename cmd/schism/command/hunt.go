@@ -135,8 +135,8 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 			shard.Aborted = shard.Indexes
 		}
 	}
-	return cmp.Or(p.saveExamples(c.Context(), result, out.artifacts), out.write(c.OutOrStdout(), r, result, shard),
-		out.profile.save(r.Code), exitOf(result))
+	return cmp.Or(p.describeExamples(c.Context(), result, out.artifacts),
+		out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
 }
 
 // reportHunt sets o.Progress so that the hunt reports its progress on stderr, until the returned function is called.

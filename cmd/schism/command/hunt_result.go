@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"path"
+	"path/filepath"
 	"strings"
 
 	"golang.org/x/exp/stats"
@@ -43,38 +45,80 @@ func speed(runs int, seconds float64) string {
 	return fmt.Sprintf("%s in %.1f s: %s", printable.Count(runs, "run"), seconds, rate.Text(float64(runs)/seconds))
 }
 
-// write prints the result of the report r as the flags ask. The tables that they ask for follow the text.
+// write prints the result of the report r as the flags ask. The tables that they ask for precede the text.
 func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenarios.Result, shard *shardJSON) error {
 	if o.asJSON {
 		object := huntObject(r, result)
 		object.Shard = shard
 		return json.NewEncoder(w).Encode(object)
 	}
-	err := printForPeople(w, result.Summary())
-	if err == nil && r.Coverage != nil {
-		err = writeCoverage(forPeople(w), r.Coverage, columns(w))
+	if r.Coverage != nil {
+		if err := writeCoverage(forPeople(w), r.Coverage, columns(w)); err != nil {
+			return err
+		}
 	}
-	if err == nil && o.margins {
-		err = writeMargins(w, r)
+	if o.margins {
+		if err := writeMargins(w, r); err != nil {
+			return err
+		}
 	}
-	return err
+	return printForPeople(w, result.Text())
 }
 
-// saveExamples saves the example of each finding as a case in dir, without shrinking it, and writes the page of the
-// result. It does nothing if dir is "".
-func (p *program) saveExamples(ctx context.Context, result *scenarios.Result, dir string) error {
-	if dir == "" {
-		return nil
-	}
+// describeExamples sets the report of the example of each finding. Unless dir is "", it also saves these runs as cases
+// in dir, without shrinking them, and writes the page of the result.
+func (p *program) describeExamples(ctx context.Context, result *scenarios.Result, dir string) error {
 	findings, _ := result.Findings()
 	for _, f := range findings[:min(len(findings), maxExamples)] {
-		if f.Status == failed && f.HasSeed && ctx.Err() == nil {
+		if f.Status != failed || !f.HasSeed || ctx.Err() != nil {
+			continue
+		}
+		if dir != "" {
 			p.saveExample(ctx, f.Check, f.Failure, nil, scenarios.SaveOptions{Dir: dir})
 			f.Status = failed // a run that does not repeat, as with another build, has still failed
 			if f.Case == "" {
 				result.Remarks = append(result.Remarks, f.Check.Scenario+": "+strings.TrimSuffix(f.Text, "\n"))
+				f.Text = ""
 			}
 		}
+		if f.Case == "" {
+			p.describeSeed(f.Check, f.Failure)
+		}
 	}
+	if dir == "" {
+		return nil
+	}
+	noteOlderCases(result, dir)
 	return scenarios.SaveIndex(result, dir)
+}
+
+// noteOlderCases adds a figure that names the cases of the result, if the directory dir also holds others. The user may
+// still need those, so they are not deleted. But a pattern such as *.txtar would take them, too.
+func noteOlderCases(result *scenarios.Result, dir string) {
+	const mostNames = 5
+	isNew := make(map[string]bool)
+	for _, c := range result.Checks {
+		for _, f := range c.Failures {
+			isNew[path.Base(f.Case)] = true
+		}
+	}
+	files, _ := scenarios.CaseFiles(dir) // a directory that cannot be read has no cases
+	var names []string
+	for _, file := range files {
+		if name := filepath.Base(file); isNew[name] {
+			names = append(names, name)
+		}
+	}
+	older := len(files) - len(names)
+	if older == 0 {
+		return
+	}
+	text := fmt.Sprintf("cases   %s still holds %s from before this run", dir, printable.Count(older, "case"))
+	if more := len(names) - mostNames; more > 0 {
+		names = append(names[:mostNames], fmt.Sprintf("and %d more", more))
+	}
+	if len(names) > 0 {
+		text += "; this run wrote " + strings.Join(names, ", ")
+	}
+	result.Figures = append(result.Figures, text)
 }

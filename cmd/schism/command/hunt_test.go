@@ -16,8 +16,8 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 		runs []int
 		want string
 	}{
-		{[]int{0, 4, 0}, "\nstopped by the time limit\nno violation in 4 runs: valid\nnot tested:\n" +
-			"  2 of 3 scenarios had no run: " + scenarios.All[0].Name + ", " + scenarios.All[2].Name + "\n"},
+		{[]int{0, 4, 0}, "\nnot tested:\n  2 of 3 scenarios had no run: " + scenarios.All[0].Name + ", " +
+			scenarios.All[2].Name + "\nstopped by the time limit\nno violation in 4 runs: valid\n"},
 		{[]int{1, 4, 1}, "\nstopped by the time limit\nno violation in 6 runs: valid\n"},
 	} {
 		r := &scenarios.HuntReport{Interrupted: true, End: ending.TimeLimit}
@@ -103,7 +103,8 @@ func TestHuntSavesOnlyRunsWithAViolation(t *testing.T) {
 		f.Status = test.status
 		f.HasSeed = test.hasSeed
 		result := &scenarios.Result{Checks: []*checked{{Scenario: "a", Runs: 1, Failures: []*failure{f}}}}
-		err := newProgram(scenarios.Table{dictated("a", &outcome)}, "mine").saveExamples(test.ctx, result, t.TempDir())
+		p := newProgram(scenarios.Table{dictated("a", &outcome)}, "mine")
+		err := p.describeExamples(test.ctx, result, t.TempDir())
 		if err != nil || (f.Case != "") != test.want || len(result.Remarks) > 0 {
 			t.Errorf("%+v: %v:\n%s", test, err, result.Text())
 		}

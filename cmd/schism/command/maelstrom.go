@@ -255,11 +255,7 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	result.Figures = slices.Concat([]string{r.Operations.String()}, call.test.Figures(),
 		[]string{speed(r.Runs, max(r.Wall, 1).Seconds())})
 	p.saveNodeFailure(c, call, result)
-	if out.asJSON {
-		err = out.write(c.OutOrStdout(), r, result, nil)
-	} else {
-		err = printForPeople(c.OutOrStdout(), result.Text())
-	}
+	err = out.write(c.OutOrStdout(), r, result, nil)
 	if c.Context().Err() != nil { // it may have come during the shrinking
 		return cmp.Or[error](err, exitInterrupted)
 	}
@@ -285,5 +281,10 @@ func (p *program) saveNodeFailure(c *cobra.Command, call *maelstromCall, result 
 		p.saveExample(c.Context(), f.Check, f.Failure, nil, o)
 		end()
 		f.Status = failed // a run that does not repeat has still failed
+		if f.Case == "" {
+			p.describeSeed(f.Check, f.Failure)
+		} else {
+			noteOlderCases(result, call.artifacts)
+		}
 	}
 }

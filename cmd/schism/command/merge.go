@@ -88,5 +88,5 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	if !out.asJSON {
 		fmt.Fprintln(w, result.Plan)
 	}
-	return cmp.Or(p.saveExamples(ctx, result, out.artifacts), out.write(w, r, result, shards), exitOf(result))
+	return cmp.Or(p.describeExamples(ctx, result, out.artifacts), out.write(w, r, result, shards), exitOf(result))
 }

@@ -32,15 +32,15 @@ func TestPrintedCommandsWork(t *testing.T) {
 	t.Setenv("FLAW", "lose")
 
 	out := expect(t, dir, "go test -tags sim -run TestSimulation", 1)
-	expect(t, dir, printedLine(t, out, "replay"), 1, "VIOLATION")
-	replay := printedLine(t, out, "case")
-	expect(t, dir, replay, 1, "fails as saved")
+	replay := printedLine(t, out, "replay")
+	expect(t, dir, replay, 1, "VIOLATION", "fails as saved")
 	fixed := expect(t, dir, "FLAW= "+replay, 1, "does not fail any more")
 	expect(t, dir, "FLAW= "+printedLine(t, fixed, "save  "), 0)
 	expect(t, dir, "cat notes-*.txtar", 0, "^expect clean$")
 
-	out = expect(t, dir, "FLAW= go test -tags sim -run TestSchism -args run notes/calm", 0)
-	expect(t, dir, "FLAW= "+printedLine(t, out, "again"), 0, "verdict VALID")
+	out = expect(t, dir, "go test -tags sim -run TestSchism -args run notes/calm", 1)
+	expect(t, dir, printedLine(t, out, "replay"), 1, "verdict INVALID")
+	expect(t, dir, "FLAW= "+printedLine(t, out, "replay"), 0, "verdict VALID")
 
 	// A module inside another one is tested from outside.
 	outer := filepath.Dir(dir)
@@ -62,5 +62,6 @@ func TestPrintedCommandsWork(t *testing.T) {
 	// The user's own command, at a path that needs quotes.
 	out = expect(t, dir, `ln -s "$TEST" cell && "$PWD/cell" ci cell/lose --seeds-per-scenario 1 --artifacts "$PWD"`, 1)
 	expect(t, outer, printedLine(t, out, "replay"), 1, "VIOLATION")
-	expect(t, outer, printedLine(t, out, "timeline"), 1, "VIOLATION")
+	out = expect(t, dir, `"$PWD/cell" hunt cell/lose`, 1)
+	expect(t, outer, printedLine(t, out, "replay"), 1, "VIOLATION")
 }

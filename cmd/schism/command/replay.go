@@ -115,13 +115,14 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 		return err
 	}
 	out := c.OutOrStdout()
+	r.Report.Replay = p.again("replay", file)
+	if r.Status == scenarios.CaseRegressed && r.Run != kept {
+		r.Report.Replay = p.again("replay", p.keepVariant(c, file, r.Run))
+	}
 	if !o.brief || r.Status == scenarios.CaseRegressed {
 		if err := p.printStory(out, r.Report, o.details); err != nil {
 			return err
 		}
-	}
-	if r.Status == scenarios.CaseRegressed && r.Run != kept {
-		p.keepVariant(c, file, r.Run)
 	}
 	if r.Status == scenarios.CaseStale && !o.brief {
 		printForPeople(out, mismatchLines(r.Mismatches))
@@ -147,17 +148,18 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	return p.stale(c, file, r.Mismatches[0])
 }
 
-// keepVariant writes the failing variant of the regression case in file to a temporary file, and prints its name.
-func (p *program) keepVariant(c *cobra.Command, file string, variant *scenarios.Case) {
+// keepVariant writes the failing variant of the regression case in file to a temporary file, and returns its name, so
+// that the user can shrink and explain the variant. If that fails, it returns file.
+func (p *program) keepVariant(c *cobra.Command, file string, variant *scenarios.Case) string {
 	name, err := "", variant.Settle()
 	if err == nil {
 		name, err = scenarios.KeepFailure(variant, os.TempDir(), variant.RunName())
 	}
 	if err != nil {
 		p.warn(c, file, "the variant was not saved: "+err.Error())
-		return
+		return file
 	}
-	fmt.Fprintf(c.OutOrStdout(), "explain %s\n", p.again("explain", name, "--shrink"))
+	return name
 }
 
 // stale reports that the run of a case has changed, and returns the exit code.
@@ -178,6 +180,10 @@ func (p *program) runCase(c *cobra.Command, file string, d display) error {
 		r, err := kept.Run(o)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		r.Replay = p.again("replay", file)
+		if d.past {
+			r.Replay = p.again("run", d.withFlags(file)...)
 		}
 		if mismatches = kept.Drift(r); !d.past && len(mismatches) > 0 {
 			return r, kept.Repeats(r)

@@ -58,7 +58,9 @@ func (p *program) newRun() *cobra.Command {
 				return err
 			}
 			report, err := p.show(c, show, func(o scenarios.Options) (*scenarios.Report, error) {
-				return s.Run(seed, o), nil
+				r := s.Run(seed, o)
+				r.Replay = p.again("run", show.withFlags(s.Name, "--seed", fmt.Sprint(seed))...)
+				return r, nil
 			})
 			if err != nil {
 				return err
@@ -90,6 +92,14 @@ type display struct {
 	traceFile string
 	// historyFile is the file for the history; "" is none.
 	historyFile string
+}
+
+// withFlags returns the arguments of the subcommand run, followed by the flags of d that change the run.
+func (d display) withFlags(args ...string) []string {
+	if d.past {
+		return append(args, "--past-violations")
+	}
+	return args
 }
 
 // show makes a run with the given function, prints it in the form d, and returns its report.

@@ -27,7 +27,7 @@ func TestTestNamesTheRunThatEndsItsProcess(t *testing.T) {
 		`^schism: cell/culprit seed 1: `)
 
 	out := expect(t, dir, `"$TEST" -test.run TestCell/drawn`, 1, `^schism: cell/fatal, a drawn case: `)
-	variable, _, _ := strings.Cut(printedLine(t, out, "case"), " go test ")
+	variable, _, _ := strings.Cut(printedLine(t, out, "replay"), " go test ")
 	expect(t, dir, variable+` "$TEST" -test.run TestCell/drawn`, 1, "an assertion fails", `^replay   SCHISM_CASE='`)
 
 	if out := expect(t, dir, `SCHISM_RUNS=2 "$TEST" -test.run TestCell/cell/sound`, 0); out != "PASS\n" {

@@ -80,7 +80,7 @@ func (s screen) render(text string) string {
 
 // commandLine matches the label of a command, which must stay in one piece to be pasted.
 var commandLine = regexp.MustCompile(
-	`^ *(again|replay|timeline|explain|test|as a diagram|all events|to change it) +\S`)
+	`^ *(again|replay|inspect|test|as a diagram|all events|to change it) +\S`)
 
 // highlights lists the parts of lines that get a style. The second group of a pattern is the part.
 var highlights = []struct {

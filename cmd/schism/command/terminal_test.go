@@ -21,9 +21,9 @@ func TestStoriesFitTheTerminal(t *testing.T) {
 				t.Errorf("%s has other words at the width %d:\n%s", args, width, shown)
 			}
 			for line := range strings.Lines(shown) {
-				if strings.HasPrefix(line, "again ") != strings.Contains(line, " --digest ") {
+				if strings.HasPrefix(line, "replay ") != strings.Contains(line, " --seed ") {
 					t.Errorf("the command is broken: %s", line)
-				} else if utf8.RuneCountInString(line) > width+1 && !strings.HasPrefix(line, "again ") {
+				} else if utf8.RuneCountInString(line) > width+1 && !strings.HasPrefix(line, "replay ") {
 					t.Errorf("%s is wider than %d: %s", args, width, line)
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"schism/scenarios/internal/brief"
 	"schism/sim/printable"
 )
 
@@ -52,11 +53,13 @@ func (f *Failure) level() string {
 	return "error"
 }
 
-// message returns the text of an annotation, without the end of a long one.
-func (f *Failure) message() string {
-	text := printable.Text(f.block())
+// message returns the text of an annotation. A long one is cut before its command.
+func (l Located) message() string {
+	r := l.report()
+	text := printable.Text(r.String())
 	if len(text) <= maxMessage {
 		return text
 	}
-	return strings.ToValidUTF8(text[:maxMessage-len("…\n")], "") + "…\n"
+	end := "…\n" + printable.Text(brief.Report{Command: r.Command, Label: r.Label}.String())
+	return strings.ToValidUTF8(text[:max(0, maxMessage-len(end))], "") + end
 }

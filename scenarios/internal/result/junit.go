@@ -81,7 +81,8 @@ func (r *Result) JUnit() string {
 	s := junitSuite{Name: "schism" + shard, Time: junitSeconds(r.Wall.Seconds()), Properties: []junitProperty{
 		{"commit", r.Commit}, {"shard", r.Shard}, {"verdict", r.VerdictWord()}, {"end", r.End.String()},
 		{"summary", r.Sentence()}}}
-	s.Notes = printable.Text(lines("", r.Figures) + lines("", r.remarks()) + r.Notes() + r.Gaps())
+	s.Notes = printable.Text(lines("", r.Figures) + lines("", r.remarks()) + r.Notes() +
+		lines("not tested: ", r.notTested()))
 	for _, check := range r.Checks {
 		c := junitCaseOf(check)
 		if check.File == "" {
@@ -156,7 +157,7 @@ func junitCaseOf(c *Check) junitCase {
 			problem.Message = oneLine(f.summary())
 			problem.Type = oneLine(f.ID)
 		}
-		problem.Text += oneLine(f.summary()) + "\n" + printable.Text(f.block())
+		problem.Text += oneLine(f.summary()) + "\n" + printable.Text(Located{c, f}.report().String())
 	}
 	switch c.Status() {
 	case Failed, Open, Stale:

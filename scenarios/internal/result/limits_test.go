@@ -31,7 +31,7 @@ func TestReportsReadBack(t *testing.T) {
 		t.Errorf("got %+v, want %q", f, want)
 	}
 	const head = "::error file=cases/a%2Cb%3Ac.txtar,title=schism%3A a%2Cb%3Ac%3A <id>%2C seed 7::" +
-		"replay   again%0Aa <b> & \"c\"%0A]]> 100%25, d"
+		"a <b> & \"c\"%0A]]> 100%25, d"
 	if got := r.Annotations(filepath.ToSlash); !strings.HasPrefix(got, head) || strings.Count(got, "\n") != 1 {
 		t.Errorf("got  %q\nwant %q", got, head)
 	}
@@ -127,7 +127,7 @@ func TestAnnotationsAreAsManyAsGitHubShows(t *testing.T) {
 			t.Errorf("%d failures: the last annotation is %.80s", failures, last)
 		}
 		if _, message, _ := strings.Cut(lines[0], "id%2C seed 7::"); len(message) > 4096+len("%0A%0A") ||
-			!strings.HasPrefix(message, "replay   again%0A") || !strings.HasSuffix(message, "…%0A") {
+			!strings.HasPrefix(message, "é") || !strings.HasSuffix(message, "…%0Areplay   again%0A") {
 			t.Errorf("a message of %d bytes: %.40q", len(message), message)
 		}
 	}

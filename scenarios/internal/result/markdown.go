@@ -38,12 +38,11 @@ func (r *Result) Markdown(room int) string {
 	notes := take(r.Guarantees.markdown()) + take(bullets("Known findings", r.Known)) +
 		take(bullets("Notices", r.Notices))
 	gaps := take(bullets("Not tested", r.notTested()))
-	advice := take(folded("Notation and advice", codeBlock(guide(findings))))
 	work := take(folded("Figures", bullets("", slices.Concat(r.plan(), r.Figures))+codeBlock(r.Again)))
 	const header = "\n| result | what | runs | seeds | violation |\n|---|---|--:|---|---|\n"
 	rows := fitting(r.rows(), room-len(header)-leastRoom, "| | and %d more | | | |\n")
 	checks := take(folded("Cases and scenarios", header+rows))
-	return head + found + advice + notes + checks + work + gaps
+	return head + found + notes + checks + work + gaps
 }
 
 // leastRoom suffices for a line that counts omissions, and for the frame of a folded section.
@@ -62,16 +61,13 @@ func (r *Result) plan() []string {
 
 // markdown returns the section of the finding with the given number.
 func (f *Finding) markdown(number int) string {
-	title, remark := f.titles()
+	title, _ := f.titles()
 	text := fmt.Sprintf("\n### %d. %s\n\n", number, prose(title))
-	if remark != "" {
-		text += prose(remark) + "\n\n"
-	}
 	text += fmt.Sprintf("%s: %s: %s", f.label(), code(f.subject()), code(cmp.Or(f.Title, f.ID)))
 	if facts := f.facts(); facts != "" {
 		text += " (" + prose(facts) + ")"
 	}
-	return text + "\n" + codeBlock(f.Command) + folded("Report", codeBlock(f.Text+cmp.Or(f.Brief, f.Report)))
+	return text + "\n" + codeBlock(f.report().String())
 }
 
 // rows returns a row of a table for each check, the most severe first.

@@ -141,8 +141,8 @@ func (f *Finding) element(index int, dir string) markup {
 	if file := f.Case; file != "" {
 		links += htmlf(` · <a href="%v">case</a>`, link(dir, file))
 	}
-	if text := f.Text + f.Report; text != "" {
-		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(text))
+	if r := f.report(); r.Violations != nil || r.Notes != "" {
+		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(r.String()))
 	}
 	var facts markup
 	for _, text := range []string{remark, f.facts()} {

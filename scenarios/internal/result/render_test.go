@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/scenarios/ending"
+	"schism/scenarios/internal/brief"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
@@ -29,12 +30,11 @@ func violation(kind Kind, runs int, seed uint64, faults Faults) *Failure {
 
 // shrunkTo gives f the story of a case with one fault for each kind in needs, and returns f.
 func shrunkTo(f *Failure, name, headline string, needs Faults) *Failure {
-	brief := "VIOLATION " + f.ID + ": the detail\n  at 1s n1 answers c1 #2\n"
 	f.Headline = headline
 	f.Command = "schism replay found/" + name + ".txtar"
-	f.Story = Story{Brief: brief, Report: brief + "needed\n  the events\n", Case: "found/" + name + ".txtar",
-		Page: "found/" + name + ".html", Notation: []string{`"#2": request 2 of its client`},
-		Advice: "usually  a cause of " + f.ID + "\n", WayPast: "past it  list " + name + "\n",
+	account := brief.Report{Headline: headline, Violations: []string{f.ID + ": the detail"},
+		Steps: []string{"at 1s n1 answers c1"}}
+	f.Story = Story{Account: account, Case: "found/" + name + ".txtar", Page: "found/" + name + ".html",
 		Shrunk: &Shrunk{Needs: needs, Faults: needs.count(), Events: 30, HasRestart: true}}
 	return f
 }
@@ -141,7 +141,7 @@ func TestGuideShowsARealResult(t *testing.T) {
 	r.Checks = []*Check{r.Checks[1], r.Checks[3], r.Checks[4]}
 	r.Checks[1].Failures = r.Checks[1].Failures[1:]
 	r = &Result{IsCI: true, Checks: r.Checks, NotTested: r.NotTested[1:]}
-	if want := "```\n" + r.Summary() + "```\n"; !strings.Contains(string(guide), want) {
+	if want := "```\n" + r.Text() + "```\n"; !strings.Contains(string(guide), want) {
 		t.Errorf("the guide lacks\n%s", want)
 	}
 }
@@ -158,13 +158,66 @@ func TestStoredFailureKeepsItsMeaning(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
+	if text := (Located{&Check{}, &got}).report().String(); text != "short" {
+		t.Errorf("its report is %q", text)
+	}
 }
 
-func TestSingleReportIsShownWhole(t *testing.T) {
-	f := shrunkTo(violation(wrongAnswer, 2, 7, network), "split-7", "A read returned an old value", network)
-	r := &Result{Checks: []*Check{scenario("store/split", nil, f)}}
-	if text := r.Text(); !strings.Contains(text, indented(f.Report)) || strings.Contains(text, "notation") {
-		t.Errorf("want the report, and no second guide:\n%s", text)
+func TestEachFindingHasItsWholeReportInEachFormat(t *testing.T) {
+	r := failing()
+	findings, _ := r.Findings()
+	for _, f := range findings {
+		report := f.report().String()
+		if !strings.HasSuffix(report, " "+f.Command+"\n") || !strings.Contains(report, f.Account.String()) {
+			t.Errorf("the report lacks its steps or its command:\n%s", report)
+		}
+		for format, has := range map[string]bool{
+			"text":     strings.Contains(r.Text(), indented(report)),
+			"Markdown": strings.Contains(r.Markdown(1<<20), report),
+			"JUnit":    strings.Contains(r.JUnit(), report),
+			"GitHub":   strings.Contains(r.Annotations(filepath.ToSlash), annotationMessage.Replace(report)),
+		} {
+			if !has {
+				t.Errorf("%s lacks\n%s", format, report)
+			}
+		}
+	}
+	for _, text := range []string{r.Text(), r.Summary()} {
+		if !strings.HasSuffix(text, "\n"+r.Sentence()+"\n") || strings.Contains(text, r.Again) {
+			t.Errorf("want the verdict last, and no command for the whole hunt:\n%s", text)
+		}
+	}
+}
+
+func TestOnlyACommandThatRepeatsTheFailureIsCalledReplay(t *testing.T) {
+	for _, test := range []struct {
+		file, id string
+		hasSeed  bool
+		want     string
+	}{
+		{"", "linearizability", true, "replay   schism\n"},
+		{"a.txtar", "unreadable", false, "replay   schism\n"},
+		{"", "not-deterministic", true, "inspect  schism\n"},
+		{"", "out of time", false, "inspect  schism\n"},
+	} {
+		f := &Failure{Kind: Kind{ID: test.id}, Run: Run{Command: "schism"}, HasSeed: test.hasSeed}
+		if got := (Located{&Check{File: test.file}, f}).report().String(); got != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}
+
+func TestChecksThatAreOffTakeOneLine(t *testing.T) {
+	off := []string{CheckOff + "leaders: set A", CheckOff + "store: replicas: set B", CheckOff + "mine"}
+	passing := &Result{Checks: []*Check{scenario("store/calm", nil)}, NotTested: off}
+	if got, want := passing.Gaps(), "checks off: leaders (set A); store: replicas (set B); mine\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	r := failing()
+	r.NotTested = append(off, "never fired: crash n1")
+	want := "not tested:\n  never fired: crash n1\nchecks off: leaders; store: replicas; mine\n"
+	if got := r.Gaps(); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"schism/scenarios/ending"
+	"schism/scenarios/internal/brief"
 	"schism/sim/printable"
 )
 
@@ -243,14 +244,13 @@ type Failure struct {
 	Story
 }
 
-// Story describes the example of a failure after it was saved as a case. The zero value is none.
+// Story describes the example of a failure after its run was repeated. The zero value is none.
 type Story struct {
-	// Report is the whole report on the run. Brief is its beginning, which does not list the events.
+	// Account is the report of the run. The failure has its command.
+	Account brief.Report `json:",omitzero"`
+	// Report holds the text of Account, for programs of earlier releases. The failures that those have stored lack
+	// Account. They have a long text in Report, and its beginning in Brief.
 	Report, Brief string
-	// Notation explains the abbreviations in Brief. Advice and WayPast hold the lines of Report on the usual causes,
-	// and on how to continue the hunt.
-	Notation        []string
-	Advice, WayPast string
 	// Case and Page are the files of the case and of its report, with slashes. Each may be "".
 	Case, Page string
 	// Shrunk is nil if the run was not shrunk.
@@ -281,18 +281,6 @@ func (f *Failure) summary() string {
 		text += fmt.Sprintf(", first of %d", f.Runs)
 	}
 	return text
-}
-
-// block returns all that is known about the failure: its command, its headline, its text and its report.
-func (f *Failure) block() string {
-	var b strings.Builder
-	if f.Command != "" {
-		b.WriteString("replay   " + f.Command + "\n")
-	}
-	if !strings.Contains(f.Text+f.Report, f.Headline) {
-		b.WriteString(f.Headline + "\n")
-	}
-	return b.String() + f.Text + f.Report
 }
 
 // oneLine returns text without control characters and line feeds.

@@ -1,42 +1,77 @@
 package result
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"unicode"
+
+	"schism/scenarios/internal/brief"
 )
 
 // maxListed is the number of findings that text lists one by one. A user's own check may have very many IDs.
 const maxListed = 20
 
-// Text returns the result for a terminal or a log. People read those from the end, so the long reports come first, and
-// the last lines suffice to know what is wrong.
+// Text returns the result for a terminal or a log. People read those from the end, so the figures come first, then the
+// report of each finding, and the verdict is the last line.
 func (r *Result) Text() string {
-	findings, _ := r.Findings()
-	return reports(findings[:min(len(findings), maxListed)]) + r.Summary()
+	return r.text(func(f *Finding) string { return indented(f.report().String()) }, "\n")
 }
 
-// Summary returns the text without the reports.
+// Summary is Text with only the headline of each report. It is for a test whose subtests have shown the reports.
 func (r *Result) Summary() string {
-	var b strings.Builder
-	b.WriteString(r.Work())
-	b.WriteString(lines("", r.remarks()))
-	b.WriteString(r.Sentence() + "\n")
+	return r.text(func(f *Finding) string { return indented(brief.Report{Headline: f.Headline}.String()) }, "")
+}
+
+// text returns the result with the lines of body below the heading of each finding. gap stands around the findings.
+func (r *Result) text(body func(*Finding) string, gap string) string {
 	findings, rests := r.Findings()
-	for i, f := range findings {
-		if i == maxListed {
-			fmt.Fprintf(&b, "… and %d more\n", len(findings)-i)
-			break
+	work := *r
+	if len(findings) > 0 {
+		work.Again = "" // each finding has its own command
+	}
+	var b strings.Builder
+	b.WriteString(work.Work() + r.Notes() + r.Gaps())
+	for _, f := range findings[:min(len(findings), maxListed)] {
+		b.WriteString(gap + f.Heading())
+		if facts := f.facts(); facts != "" {
+			b.WriteString(" (" + facts + ")")
 		}
-		b.WriteString(f.entry())
+		b.WriteString("\n" + body(f))
+	}
+	if len(findings) > 0 {
+		b.WriteString(gap)
+	}
+	if more := len(findings) - maxListed; more > 0 {
+		fmt.Fprintf(&b, "… and %d more\n", more)
 	}
 	for _, rest := range rests {
 		b.WriteString(oneLine(rest.String()) + "\n")
 	}
-	return b.String() + r.Notes() + r.Gaps()
+	return b.String() + lines("", r.remarks()) + r.Sentence() + "\n"
 }
+
+// report returns the report of a failure. That of a failure without a story has no violation and no steps.
+func (l Located) report() brief.Report {
+	r := l.Account
+	if stored := cmp.Or(l.Brief, l.Report); r.Headline == "" && stored != "" {
+		r.Notes = stored // it begins with the headline
+	} else {
+		r.Headline = oneLine(l.Headline)
+	}
+	r.Notes += l.Text
+	r.Command = l.Command
+	// The word "replay" promises that the command fails in the same way. A single run does not if the problem is one of
+	// many runs together, or a difference between two.
+	if l.Check.File == "" && (!l.HasSeed || l.ID == notDeterministic) {
+		r.Label = "inspect"
+	}
+	return r
+}
+
+// notDeterministic is the ID of a run that differs from its repetition.
+const notDeterministic = "not-deterministic"
 
 // Work returns the lines with the figures, the command that repeats the hunt, and its page.
 func (r *Result) Work() string {
@@ -55,13 +90,36 @@ func (r *Result) Notes() string {
 	return r.Guarantees.text() + lines("", r.Known) + lines("notice: ", r.Notices)
 }
 
-// Gaps returns the lines on what was not tested.
+// CheckOff begins each element of Result.NotTested that is a check which is off. The name of the check follows, and
+// then a colon and the way to turn it on.
+const CheckOff = "check off: "
+
+// Gaps returns the lines on what was not tested. The checks that are off share one line. That says how to turn them on
+// only if there is no violation, since a user who has one to fix needs no further checks yet.
 func (r *Result) Gaps() string {
-	gaps := r.notTested()
-	if len(gaps) == 0 {
-		return ""
+	var gaps, off []string
+	for _, gap := range r.notTested() {
+		check, isOff := strings.CutPrefix(gap, CheckOff)
+		colon := strings.LastIndex(check, ": ")
+		switch {
+		case !isOff:
+			gaps = append(gaps, gap)
+		case colon < 0:
+			off = append(off, check)
+		case r.codeOfChecks() == exitViolation:
+			off = append(off, check[:colon])
+		default:
+			off = append(off, check[:colon]+" ("+check[colon+len(": "):]+")")
+		}
 	}
-	return "not tested:\n" + lines("  ", gaps)
+	text := ""
+	if len(gaps) > 0 {
+		text = "not tested:\n" + lines("  ", gaps)
+	}
+	if len(off) > 0 {
+		text += "checks off: " + strings.Join(off, "; ") + "\n"
+	}
+	return text
 }
 
 // lines returns each text on a line that begins with prefix.
@@ -72,80 +130,6 @@ func lines(prefix string, texts []string) string {
 	}
 	return b.String()
 }
-
-// entry returns the lines of a finding in the summary.
-func (f *Finding) entry() string {
-	text := f.Heading()
-	if facts := f.facts(); facts != "" {
-		text += " (" + facts + ")"
-	}
-	text += "\n"
-	if f.Headline != "" {
-		text += "    " + oneLine(f.Headline) + "\n"
-	}
-	if f.Command != "" {
-		text += "    replay   " + f.Command + "\n"
-	}
-	return text
-}
-
-// reports returns the texts and the reports of the findings. A single report is shown whole. Of several, each is cut to
-// its beginning, and their notation and advice follow once.
-func reports(findings []*Finding) string {
-	told := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Report == "" })
-	var b strings.Builder
-	for _, f := range findings {
-		text := f.Text + f.Report
-		if len(told) > 1 {
-			text = f.Text + f.Brief
-		}
-		if text != "" {
-			fmt.Fprintf(&b, "%s, %s:\n%s\n", oneLine(f.Check.Name()), oneLine(f.example()), indented(text))
-		}
-	}
-	if len(told) > 1 {
-		if text := guide(told); text != "" {
-			b.WriteString(text + "\n")
-		}
-	}
-	return b.String()
-}
-
-// example names the example of a finding within its check.
-func (f *Finding) example() string {
-	if f.HasSeed {
-		return fmt.Sprintf("seed %d", f.Seed)
-	}
-	return f.ID
-}
-
-// guide returns the notation of the brief reports of several findings, the advice on each of their violations, and the
-// way past the first of them.
-func guide(findings []*Finding) string {
-	var notation, advice []string
-	var advised, wayPast string
-	for _, f := range findings {
-		for _, line := range f.Notation {
-			if !slices.ContainsFunc(notation, func(old string) bool { return shape(old) == shape(line) }) {
-				notation = append(notation, line)
-			}
-		}
-		if f.Advice != "" && !slices.Contains(advice, f.Advice) {
-			advice = append(advice, f.Advice)
-			advised += "about " + oneLine(f.ID) + ":\n" + indented(f.Advice)
-		}
-		if f.WayPast != "" && wayPast == "" {
-			wayPast = "about " + oneLine(f.subject()) + ":\n" + indented(f.WayPast)
-		}
-	}
-	if len(notation) == 0 {
-		return advised + wayPast
-	}
-	return "notation " + strings.Join(notation, "\n         ") + "\n" + advised + wayPast
-}
-
-// shape returns a line of notation without its numbers, since "<- n1" and "<- n2" need only one explanation.
-func shape(line string) string { return strings.Join(strings.FieldsFunc(line, unicode.IsDigit), "") }
 
 // text returns the table with aligned columns, or "" if t is nil.
 func (t *Table) text() string {

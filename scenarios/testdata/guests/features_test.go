@@ -41,11 +41,11 @@ var features = []feature{
 	}},
 	{"the history is judged", func(t *testing.T, g *guest) {
 		shows(t, run(t, 1, "run", g.buggy, "--seed", g.seed),
-			`linearizability invalid: c[1-4] read "[0-9.]*" after "[0-9.]+" had replaced it`)
+			`VIOLATION linearizability: c[1-4] read "[0-9.]*" after "[0-9.]+" had replaced it`)
 	}},
 	{"a replay verifies the digest", func(t *testing.T, g *guest) {
-		again := regexp.MustCompile(`again +guests (replay .*)`).FindStringSubmatch(run(t, 0, "run", g.sound))
-		run(t, 0, strings.Fields(again[1])...)
+		digest := regexp.MustCompile(`digest (\w+)\n$`).FindStringSubmatch(run(t, 0, "run", g.sound))
+		run(t, 0, "replay", g.sound, "--seed", "1", "--digest", digest[1])
 		shows(t, run(t, 4, "replay", g.sound, "--seed", "1", "--digest", "0123456789abcdef"),
 			`: stale: the digest of this run`)
 	}},
@@ -99,7 +99,7 @@ var features = []feature{
 	{"a system that is not deterministic is detected", func(t *testing.T, g *guest) {
 		const first = `(?s)NOT DETERMINISTIC: .*the order of a map.*differ first at record .*  left .*Start\n.*send Greeting to n`
 		shows(t, run(t, 4, "save", g.wavering), first, `the system is not deterministic`)
-		shows(t, run(t, 1, "hunt", g.wavering), `not-deterministic\n.*\n    replay +guests diverge `)
+		shows(t, run(t, 1, "hunt", g.wavering), `not-deterministic\n.*\n    inspect +guests diverge `)
 		f := &found{T: t}
 		func() {
 			defer func() { recover() }()

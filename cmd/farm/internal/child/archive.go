@@ -55,14 +55,14 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 	failure.Seed = r.Task.Seeds.First
 	f.Describe(&failure)
 	inArchive := strings.NewReplacer(dir+string(filepath.Separator), "", filepath.ToSlash(dir)+"/", "")
-	for _, text := range []*string{&failure.Report, &failure.Brief, &failure.Case, &failure.Page} {
+	for _, text := range []*string{&failure.Report, &failure.Account.Notes, &failure.Case, &failure.Page} {
 		*text = inArchive.Replace(*text)
 	}
 	data, _ := json.Marshal(failure) // plain data
 	if err := os.WriteFile(filepath.Join(dir, FailureFile), data, 0o666); err != nil {
 		return nil, err
 	}
-	return archive(failure.Report+note+"replay   "+replay+"\n", os.DirFS(dir))
+	return archive(note+failure.Report, os.DirFS(dir))
 }
 
 // archive returns a zip archive with a report and with files, which may be nil.

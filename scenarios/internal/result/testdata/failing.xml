@@ -10,9 +10,9 @@
     </properties>
     <testcase classname="corpus" name="old" time="0.000">
       <failure message="its run has changed, seed 4" type="stale">its run has changed, seed 4
-replay   schism replay cases/old.txtar
 if this change is intended, run schism save
 mismatch its digest is 1, and was 2
+replay   schism replay cases/old.txtar
 </failure>
       <system-out>scenario store/calm
 file cases/old.txtar
@@ -24,12 +24,10 @@ violation stale
     </testcase>
     <testcase classname="corpus" name="vote" time="0.000">
       <failure message="double-vote, seed 9" type="double-vote">double-vote, seed 9
-replay   schism replay found/vote.txtar
 A server voted twice in one term
 VIOLATION double-vote: the detail
-  at 1s n1 answers c1 #2
-needed
-  the events
+  1. at 1s n1 answers c1
+replay   schism replay found/vote.txtar
 </failure>
       <system-out>scenario store/dense
 file cases/vote.txtar
@@ -42,8 +40,8 @@ case found/vote.txtar
     </testcase>
     <testcase classname="fresh" name="store/calm" time="1.000">
       <error message="out of time" type="out of time">out of time
-replay   schism hunt
 40 of 50 seeds were run
+inspect  schism hunt
 </error>
       <system-out>scenario store/calm
 seeds 1-40
@@ -53,15 +51,13 @@ violation out of time
     </testcase>
     <testcase classname="fresh" name="store/split" time="1.000">
       <failure message="linearizability, seed 7, first of 2" type="linearizability">out of time
-replay   schism hunt
 40 of 50 seeds were run
+inspect  schism hunt
 linearizability, seed 7, first of 2
-replay   schism replay found/split-7.txtar
 A read returned an old value
 VIOLATION linearizability: the detail
-  at 1s n1 answers c1 #2
-needed
-  the events
+  1. at 1s n1 answers c1
+replay   schism replay found/split-7.txtar
 </failure>
       <system-out>scenario store/split
 seeds 1-40
@@ -74,15 +70,13 @@ case found/split-7.txtar
     </testcase>
     <testcase classname="fresh" name="store/blackout" time="1.000">
       <failure message="linearizability, seed 3, first of 3" type="linearizability">linearizability, seed 3, first of 3
-replay   schism replay found/blackout-3.txtar
 An acknowledged write was lost in a power failure
 VIOLATION linearizability: the detail
-  at 1s n1 answers c1 #2
-needed
-  the events
+  1. at 1s n1 answers c1
+replay   schism replay found/blackout-3.txtar
 panic:store.(*Log).Append, seed 21
-replay   schism run store/blackout --seed 21
 A node panicked in store.(*Log).Append at log.go:31
+replay   schism run store/blackout --seed 21
 </failure>
       <system-out>scenario store/blackout
 seeds 1-40
@@ -110,9 +104,8 @@ to pin this:
   system.Promises = promises
 known: store/split seed 33: dual-serve: not fixed yet (1 run)
 notice: n1 polls without a pause
-not tested:
-  1 of 4 scenarios had no run: store/swarm
-  never fired: store/blackout: crash n1
+not tested: 1 of 4 scenarios had no run: store/swarm
+not tested: never fired: store/blackout: crash n1
 </system-out>
   </testsuite>
 </testsuites>

@@ -1,0 +1,101 @@
+// Package brief holds the report of a failure, and writes it as text. Tests, subcommands and pages all show this one
+// report, so that a user recognizes a failure wherever it appears:
+//
+//	An acknowledged write was lost in a power failure
+//	VIOLATION linearizability: c1 read "" after "1.2" had replaced it   step 29  t=0.501000s
+//	  rule: Each operation must appear to take effect at one instant between its call and its return.
+//	  1. at 0.000000s n1 answers c1: put x 1.2 -> 1.2; its write of "1.2" to stored is not synced
+//	  2. at 0.001000s fault: crash all losing 100% (n1)
+//	  3. at 0.501000s n1 answers c1: get x -> ""
+//	replay   schism replay lost-put.txtar
+//
+// The package does not choose the steps; package explain does. The timeline, the events and the advice are no part of
+// the report. Its command prints them.
+package brief
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+)
+
+// Report is the report of a failure. Each part may be empty. The farm stores it as JSON, so its fields keep their
+// names.
+type Report struct {
+	// Headline says in one sentence what has happened.
+	Headline string
+	// Violations holds the ID, the detail and the time of each violation. Rule, Steps and Passing are about the first.
+	Violations []string
+	Rule       string
+	// Steps holds the text of each numbered step, without its number: "at 0.001000s fault: crash n1".
+	Steps []string
+	// Passing describes a small change of the faults with which the run passes.
+	Passing string
+	// Notes holds whole lines about the run and its files. They are never broken, since they may name files.
+	Notes string
+	// Command repeats the failure. If it does something else, such as comparing two runs, Label is the word before it.
+	Command, Label string
+	// Width, if not 0, is the number of columns beyond which the lines before Notes continue on the next.
+	Width int
+}
+
+// String returns the text of the report.
+func (r Report) String() string {
+	var b strings.Builder
+	if r.Headline != "" {
+		b.WriteString(r.Headline + "\n")
+	}
+	for i, violation := range r.Violations {
+		b.WriteString("VIOLATION " + violation + "\n")
+		if i == 0 {
+			r.writeCause(&b)
+		}
+	}
+	text := Wrap(b.String(), r.Width, len("  1. ")) + r.Notes
+	if r.Command == "" {
+		return text
+	}
+	return text + fmt.Sprintf("%-8s %s\n", cmp.Or(r.Label, "replay"), r.Command)
+}
+
+// writeCause writes the lines below the first violation.
+func (r Report) writeCause(b *strings.Builder) {
+	if r.Rule != "" {
+		fmt.Fprintf(b, "  rule: %s\n", r.Rule)
+	}
+	for i, step := range r.Steps {
+		fmt.Fprintf(b, "%3d. %s\n", i+1, step)
+	}
+	if r.Passing != "" {
+		fmt.Fprintf(b, "  %s\n", r.Passing)
+	}
+}
+
+// Wrap breaks the lines of text that are wider than width, and indents their continuations. A width of 0 is no limit.
+func Wrap(text string, width, indent int) string {
+	if width == 0 {
+		return text
+	}
+	var b strings.Builder
+	indent = min(indent, width/3)
+	for line := range strings.Lines(text) {
+		for utf8.RuneCountInString(strings.TrimSuffix(line, "\n")) > width {
+			end := breakAt(string([]rune(line)[:width]))
+			b.WriteString(strings.TrimRight(line[:end], " ") + "\n")
+			line = strings.Repeat(" ", indent) + strings.TrimLeft(line[end:], " ")
+		}
+		b.WriteString(line)
+	}
+	return b.String()
+}
+
+// breakAt returns the best place in the second half of a line at which to break it.
+func breakAt(line string) int {
+	for _, separator := range []string{"; ", ": ", " -> ", ", ", " "} {
+		if i := strings.LastIndex(line, separator); i > len(line)/2 {
+			return i + strings.Index(separator, " ")
+		}
+	}
+	return len(line)
+}
