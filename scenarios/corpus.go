@@ -127,7 +127,7 @@ const (
 	CaseWeakened CaseStatus = "weakened"
 	// CaseReproduced means that the case of a failure fails exactly as it was saved.
 	CaseReproduced CaseStatus = "reproduced"
-	// CaseRegressed means that a run has a violation, although the case expects none.
+	// CaseRegressed means that a run has a violation, although the case expects none. That run may be a variant.
 	CaseRegressed CaseStatus = "regression"
 	// CaseStale means that the run differs from the saved one, and that this counts as a failure.
 	CaseStale CaseStatus = "stale"
@@ -226,6 +226,9 @@ func (r *CaseResult) status(c *Case, strict bool) CaseStatus {
 }
 
 // Summary returns one line about the result of the case c, such as "regression: linearizability is back".
+//
+// A violation "is back" only if c itself has it. The variants are so many that almost any bug of the system fails one
+// of them, often with the same ID. But after a change of the code, the bug of c may fail only a variant, too.
 func (r *CaseResult) Summary(c *Case) string {
 	where := ""
 	if r.Run != c {
@@ -235,10 +238,12 @@ func (r *CaseResult) Summary(c *Case) string {
 	switch {
 	case r.Status == CaseRegressed && c.Guard == nil:
 		return "violation: " + id + ", and the case expects none"
+	case r.Status == CaseRegressed && r.Run != c:
+		return "violation: " + id + where + ", but not in the case itself; this may be another bug"
 	case r.Status == CaseRegressed && c.Guard.Violation == id:
-		return "regression: " + id + " is back" + where
+		return "regression: " + id + " is back"
 	case r.Status == CaseRegressed:
-		return "regression: " + id + where + "; the case guards against " + c.Guard.Violation
+		return "regression: " + id + "; the case guards against " + c.Guard.Violation
 	case r.Status == CaseUnknown:
 		return "no verdict" + where + ": " + r.Report.Reasons()
 	case r.Status == CaseReproduced:

@@ -97,10 +97,11 @@ func TestResultsOfRegressionCases(t *testing.T) {
 		{broken, "", "", scenarios.CaseRegressed, scenarios.CaseRegressed, "is back"},
 		{release{false, later, "opened"}, "", "", scenarios.CasePassed, scenarios.CaseStale, `the build "1s"`},
 		{release{true, later, "opened"}, "", "", scenarios.CaseRegressed, scenarios.CaseRegressed,
-			"is back in a variant"},
+			"but not in the case itself; this may be another bug"},
 		{release{false, time.Second, "x"}, "", "", scenarios.CaseWeakened, scenarios.CaseStale, "the mark opened"},
 		{fixed, " crash n1", " after never crash n1", scenarios.CaseWeakened, scenarios.CaseStale, "never hits"},
-		{broken, " crash n1", " pause n1", scenarios.CaseRegressed, scenarios.CaseRegressed, "is back"}, // the original
+		{broken, " crash n1", " pause n1", scenarios.CaseRegressed, scenarios.CaseRegressed,
+			"may be another bug"}, // the original run fails
 	} {
 		edited := strings.Replace(string(text), test.old, test.new, 1)
 		k := scenarios.CorpusCase{Case: must(test.code.table().ParseCase([]byte(edited)))}

@@ -115,8 +115,8 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 	case guarded && !kept.Regression():
 		p.warn(c, file, "the regression case fails, and now expects "+kept.Expect)
 	case result.Status == scenarios.CaseRegressed:
-		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s: see %s", result.Report.ID(),
-			p.again("replay", file)))
+		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s; the fix may be incomplete, "+
+			"or this may be another bug: see %s", result.Report.ID(), p.again("replay", file)))
 	case result.Status == scenarios.CaseWeakened || result.Status == scenarios.CaseUnknown:
 		p.warn(c, file, result.Summary(kept))
 	}
