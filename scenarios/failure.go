@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -190,27 +189,6 @@ func (f *Failure) Describe(in *ResultFailure) {
 		told, _ := f.explained()
 		in.Shrunk = shrunkOf(f.Shrunk, told)
 	}
-}
-
-// shrunkOf describes the result of shrinking, whose run with its story is r.
-func shrunkOf(s *Shrunk, r *Report) *result.Shrunk {
-	isExit := func(m harness.TimelineEvent) bool { return m.Kind == harness.MomentExit }
-	shrunk := &result.Shrunk{Faults: s.To.Faults, Events: s.To.Events, IsAborted: s.Aborted,
-		HasExit: slices.ContainsFunc(r.Moments, isExit), HasRestart: r.Restarts > 0}
-	for _, e := range r.Schedule {
-		shrunk.Needs |= result.FaultsOf(e.Do.Takes()).MostSpecific()
-	}
-	if shrunk.Needs == 0 && len(s.Case.Interruptions) > 0 {
-		shrunk.Needs = result.Interruption
-		shrunk.Settings = slices.Clone(r.Scenario.System.Protocol.Deployment.Timing.Goroutines)
-		return shrunk
-	}
-	for _, setting := range r.Settings {
-		if setting != setting.Usual() {
-			shrunk.Settings = append(shrunk.Settings, setting.Name)
-		}
-	}
-	return shrunk
 }
 
 // SaveIndex writes the page of a result beside the reports of the cases in dir, and sets r.Index. It is exported for

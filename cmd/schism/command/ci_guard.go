@@ -209,6 +209,7 @@ func (g *guard) compare(ctx context.Context, c *checked, k scenarios.CorpusCase,
 		f.Status = failed
 		f.ID = id
 		f.Subkind = r.Report.Violations[0].Subkind
+		f.IsOfVariant = r.Run != kept
 		regressed = r.Run
 	case r.Report.Verdict == checker.Unknown:
 		f.Status = unknown

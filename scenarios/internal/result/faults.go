@@ -28,6 +28,12 @@ const (
 	Interruption = delay << 1
 )
 
+// PowerLoss and Crash are the kinds that [Shrunk.Avoidable] may hold.
+const (
+	PowerLoss = powerLoss
+	Crash     = crash
+)
+
 // timing holds the kinds that only decide when a message arrives, or whether it does. They can mostly replace each
 // other.
 const timing = network | delay

@@ -15,8 +15,8 @@ type Located struct {
 	*Failure
 }
 
-// Finding is a group of failures that probably have one cause. Each failure of a saved case is a finding of its own.
-// Those of the scenarios are grouped by their [Kind], and then by the faults that they need after shrinking.
+// Finding is a group of failures that look alike; groups.go has the rules. It may hold several bugs, and one bug may be
+// in several findings. Each failure of a saved case is a finding of its own.
 //
 // A run that was not shrunk is not known to need any fault. It counts for the finding of its kind if there is only one.
 // If there are several, it counts for none of them, and is part of a [Rest].
@@ -51,8 +51,10 @@ func (r *Result) failures() (all []Located) {
 // isViolation reports whether l stands for runs of a scenario that have a violation.
 func (l Located) isViolation() bool { return l.Check.File == "" && l.Status == Failed && l.HasSeed }
 
-// isRegression reports whether l is a saved case with a violation that it does not expect.
-func (l Located) isRegression() bool { return l.Check.File != "" && l.Status == Failed }
+// isRegression reports whether l is a saved case whose own run has a violation that it does not expect.
+func (l Located) isRegression() bool {
+	return l.Check.File != "" && l.Status == Failed && !l.IsOfVariant
+}
 
 // byKind divides failures into those of single saved cases, and those of scenarios with equal kinds and statuses.
 func byKind(failures []Located) (groups [][]Located) {
@@ -78,146 +80,34 @@ func byKind(failures []Located) (groups [][]Located) {
 
 // Findings returns the findings, with the regressions first, and the runs that count for none of them.
 func (r *Result) Findings() (findings []*Finding, rests []Rest) {
-	for _, group := range byKind(r.failures()) {
-		split := byNeeds(group)
-		if len(split) <= 1 {
-			f := &Finding{Located: group[0], Members: group}
-			if len(split) == 1 {
-				f.Located = split[0].Located
-			} else if i := slices.IndexFunc(group, func(l Located) bool { return l.Case != "" }); i >= 0 {
-				f.Located = group[i]
+	failures := r.failures()
+	ofShrunk := groupShrunk(slices.DeleteFunc(slices.Clone(failures), func(l Located) bool { return !l.isViolation() }))
+	for _, group := range byKind(failures) {
+		kind := group[0].Kind
+		var owners []*Finding
+		if group[0].isViolation() {
+			owners = slices.DeleteFunc(slices.Clone(ofShrunk), func(f *Finding) bool { return !f.hasKind(kind) })
+		}
+		switch len(owners) {
+		case 0:
+			example := max(0, slices.IndexFunc(group, func(l Located) bool { return l.Case != "" }))
+			owners = []*Finding{{Located: group[example], Members: group}}
+		case 1:
+			others := slices.DeleteFunc(owners[0].Members, func(l Located) bool { return l.Kind == kind })
+			owners[0].Members = append(others, group...)
+		default:
+			if runs := runsOf(group) - shrunkRunsOf(group); runs > 0 {
+				rests = append(rests, Rest{Kind: kind, Runs: runs})
 			}
-			findings = append(findings, f)
-			continue
 		}
-		findings = append(findings, split...)
-		rest := Rest{Kind: group[0].Kind, Runs: runsOf(group)}
-		for _, f := range split {
-			rest.Runs -= runsOf(f.Members)
-		}
-		if rest.Runs > 0 {
-			rests = append(rests, rest)
+		for _, f := range owners {
+			if !slices.Contains(findings, f) {
+				findings = append(findings, f)
+			}
 		}
 	}
-	findings = joinMissingUpdates(findings)
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return findings, rests
-}
-
-// missingUpdate lists the violations by which an eventually consistent system shows that a server has lost an update.
-// Which of them a run gets depends only on who looks first: the writer, an earlier reader, or the final reads. In a
-// linearizable system, all three would be one violation.
-var missingUpdate = []string{"read-your-writes", "monotonic-reads", "update-lost"}
-
-// joinMissingUpdates joins the findings that miss an update because of the same kind of fault. Those that need no
-// fault, or only another timing, stay apart: there a stale read and a lost update usually have different causes.
-func joinMissingUpdates(findings []*Finding) (joined []*Finding) {
-	isLossByFault := func(f *Finding) bool {
-		return f.isViolation() && slices.Contains(missingUpdate, f.ID) && f.Shrunk != nil && f.Shrunk.isExact() &&
-			f.Shrunk.class()&^(timing|Interruption) != 0
-	}
-	for _, f := range findings {
-		i := slices.IndexFunc(joined, func(other *Finding) bool {
-			return isLossByFault(f) && isLossByFault(other) && f.ID != other.ID &&
-				f.Shrunk.class() == other.Shrunk.class() && f.Shrunk.Needs == other.Shrunk.Needs
-		})
-		if i < 0 {
-			joined = append(joined, f)
-			continue
-		}
-		joined[i].Members = slices.Concat(joined[i].Members, f.Members)
-		if compareShrunk(f.Shrunk, joined[i].Shrunk) < 0 {
-			joined[i].Located = f.Located
-		}
-	}
-	return joined
-}
-
-// byNeeds divides the shrunk failures among those of one kind by the faults that they need. Each member of the findings
-// stands for its example alone.
-func byNeeds(group []Located) (findings []*Finding) {
-	shrunk := slices.DeleteFunc(slices.Clone(group), func(l Located) bool { return l.Shrunk == nil })
-	slices.SortStableFunc(shrunk, func(a, b Located) int { return compareShrunk(a.Shrunk, b.Shrunk) })
-	for _, l := range shrunk {
-		single := *l.Failure
-		single.Runs = 1
-		member := Located{l.Check, &single}
-		if f := findingFor(l, findings); f != nil {
-			f.Members = append(f.Members, member)
-		} else {
-			findings = append(findings, &Finding{Located: l, Members: []Located{member}})
-		}
-	}
-	return findings
-}
-
-// findingFor returns the finding to which the shrunk failure l belongs, or nil. All findings have the kind of l.
-func findingFor(l Located, findings []*Finding) *Finding {
-	class := l.Shrunk.class()
-	for _, f := range findings {
-		if l.hasPlace() || f.Shrunk.class() == class {
-			return f
-		}
-	}
-	if l.Shrunk.isExact() || !l.Without.IsZero() { // a run that lacks the needs of the findings is none of them
-		return nil
-	}
-	// Some of the faults are probably needless, so any finding whose needs they meet can explain the run. Every run
-	// meets the needs of a finding without faults. That one comes last, and does not explain a run that is left with a
-	// few specific faults.
-	for _, f := range findings {
-		if l.Shrunk.Needs&f.Shrunk.class() != 0 {
-			return f
-		}
-	}
-	for _, f := range findings {
-		if f.Shrunk.needsNoFault() && (class == 0 || class == timing || l.Shrunk.Faults > fewFaults) {
-			return f
-		}
-	}
-	return nil
-}
-
-// class returns the kinds of fault by which the findings of one violation differ, or 0 if s needs no fault.
-//
-// Only the most specific kind counts, because the others have mostly just set the scene: a lost write needs a power
-// loss, whether or not a partition came before. And a fault counts as its effect. A bug in elections, for example,
-// shows after a partition, after a provoked campaign, or when a disk error stops the leader. These are one class, since
-// to the other servers a server that stays down is merely silent.
-func (s *Shrunk) class() Faults {
-	kinds := s.Needs
-	replace := func(kind, by Faults) {
-		if kinds&kind != 0 {
-			kinds = kinds&^kind | by
-		}
-	}
-	if s.HasExit {
-		replace(diskError|provocation, crash)
-	}
-	replace(provocation, delay)
-	if !s.HasRestart {
-		replace(powerLoss|crash, network)
-	}
-	if kinds.MostSpecific()&timing != 0 {
-		return timing
-	}
-	return kinds.MostSpecific()
-}
-
-// hasPlace reports whether the kind names a place in the source. That identifies a bug better than its faults do.
-func (k Kind) hasPlace() bool { return strings.HasPrefix(k.ID, "panic:") }
-
-// fewFaults is the greatest number of faults of a shrunk run that all count as needed. A run with more has mostly kept
-// some for their effect on its timing.
-const fewFaults = 3
-
-func (s *Shrunk) isExact() bool { return !s.IsAborted && s.Faults <= fewFaults }
-
-func (s *Shrunk) needsNoFault() bool { return s.Needs&^Interruption == 0 }
-
-// compareShrunk puts the better example first.
-func compareShrunk(a, b *Shrunk) int {
-	return cmp.Or(trueFirst(a.isExact(), b.isExact()), cmp.Compare(a.Faults, b.Faults), cmp.Compare(a.Events, b.Events))
 }
 
 // trueFirst compares two conditions.
@@ -256,7 +146,7 @@ func (l Located) label() string {
 		return l.Label
 	case l.isRegression():
 		return "REGRESSION"
-	case l.isViolation():
+	case l.isViolation() || l.IsOfVariant:
 		return "VIOLATION"
 	case l.Status == Unknown:
 		return "no verdict"
@@ -309,19 +199,19 @@ func (f *Finding) hasKind(kind Kind) bool {
 	return slices.ContainsFunc(f.Members, func(l Located) bool { return l.Kind == kind })
 }
 
-// otherIDs returns the violations that the finding has beside that of its example; see [joinMissingUpdates].
-func (f *Finding) otherIDs() (ids []string) {
+// otherKinds returns the violations that the runs of the finding have in place of that of its example.
+func (f *Finding) otherKinds() (kinds []Kind) {
 	for _, l := range f.Members {
-		if l.ID != f.ID && !slices.Contains(ids, l.ID) {
-			ids = append(ids, l.ID)
+		if l.Kind != f.Kind && !slices.Contains(kinds, l.Kind) {
+			kinds = append(kinds, l.Kind)
 		}
 	}
-	return ids
+	return kinds
 }
 
-// shrunkRuns returns the number of the finding's runs that were shrunk.
-func (f *Finding) shrunkRuns() (runs int) {
-	for _, l := range f.Members {
+// shrunkRunsOf returns the number of the runs of failures that were shrunk.
+func shrunkRunsOf(failures []Located) (runs int) {
+	for _, l := range failures {
 		if l.Shrunk != nil {
 			runs++
 		}
@@ -332,8 +222,10 @@ func (f *Finding) shrunkRuns() (runs int) {
 // count returns the extent of the finding, such as "86 runs, 4 shrunk". It returns "" if the example is all of it.
 func (f *Finding) count() string {
 	const mostNames = 3
-	runs, shrunk := runsOf(f.Members), f.shrunkRuns()
+	runs, shrunk := runsOf(f.Members), shrunkRunsOf(f.Members)
 	switch {
+	case f.IsOfVariant:
+		return onlyVariant
 	case f.Check.File != "":
 		return ""
 	case runs == shrunk && runs > 0:
@@ -367,8 +259,12 @@ func (f *Finding) needs() string {
 // facts returns the subkind, the count, the needs and the other violations of the finding, as far as it has them.
 func (f *Finding) facts() string {
 	facts := slices.DeleteFunc([]string{f.Subkind, f.count(), f.needs()}, func(fact string) bool { return fact == "" })
-	if others := f.otherIDs(); others != nil {
-		facts = append(facts, "also seen as "+listOf(others))
+	var others []string
+	for _, kind := range f.otherKinds() {
+		others = append(others, kind.String())
+	}
+	if others != nil {
+		facts = append(facts, "other runs have "+listOf(others))
 	}
 	return oneLine(strings.Join(facts, "; "))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -27,6 +28,15 @@ func TestFindings(t *testing.T) {
 		f.Shrunk.HasRestart = hasRestart
 		return f
 	}
+	with := func(f *Failure, change func(*Shrunk)) *Failure {
+		change(f.Shrunk)
+		return f
+	}
+	overwritten := func(s *Shrunk) { s.IsOverwritten = true }
+	avoiding := func(kinds Faults) func(*Shrunk) { return func(s *Shrunk) { s.Avoidable = kinds } }
+	alsoLost := func(s *Shrunk) { s.Further = []Kind{lost} }
+	stuck, leaderless := Kind{ID: "liveness-answer"}, Kind{ID: "liveness-leader"}
+	anExit := Kind{ID: "exit:main.load", Place: "log.go:7"}
 	for name, test := range map[string]struct {
 		failures []*Failure
 		want     []string
@@ -45,25 +55,68 @@ func TestFindings(t *testing.T) {
 			[]*Failure{violation(wrongAnswer, 3, 1, 0), shrunk(wrongAnswer, powerLoss), shrunk(wrongAnswer, 0)},
 			[]string{"1 shrunk run; needs no fault", "1 shrunk run; needs a power loss",
 				"not shrunk: 21 more runs with linearizability"}},
-		"delays and partitions are alike": {
-			[]*Failure{shrunk(wrongAnswer, network), shrunk(wrongAnswer, delay)},
-			[]string{"20 runs, 2 shrunk; needs a network fault"}},
+		"failures that need no restart are alike": {
+			[]*Failure{shrunk(wrongAnswer, network), shrunk(wrongAnswer, delay), shrunk(wrongAnswer, duplicates),
+				shrunk(wrongAnswer, clock), shrunk(wrongAnswer, Interruption), shrunk(wrongAnswer, 0)},
+			[]string{"60 runs, 6 shrunk; needs no fault"}},
+		"a value that comes back differs from a stale read": {
+			[]*Failure{shrunk(wrongAnswer, network), with(shrunk(wrongAnswer, duplicates), overwritten),
+				with(shrunk(wrongAnswer, delay), overwritten)},
+			[]string{"1 shrunk run; needs a network fault", "2 shrunk runs; needs duplicate messages",
+				"not shrunk: 27 more runs with linearizability"}},
+		"after a restart, it does not matter whether a value comes back": {
+			[]*Failure{shrunk(wrongAnswer, crash), with(shrunk(wrongAnswer, crash), overwritten)},
+			[]string{"20 runs, 2 shrunk; needs a crash"}},
+		"a crash and a power loss differ": {
+			[]*Failure{shrunk(wrongAnswer, crash), shrunk(wrongAnswer, powerLoss),
+				with(shrunk(wrongAnswer, powerLoss), avoiding(powerLoss))},
+			[]string{"2 shrunk runs; needs a crash", "1 shrunk run; needs a power loss",
+				"not shrunk: 27 more runs with linearizability"}},
 		"faults that only silence a server are alike": {
-			[]*Failure{shrunk(wrongAnswer, network), acting(crash, false, false), acting(diskError, true, false),
+			[]*Failure{with(shrunk(wrongAnswer, powerLoss), avoiding(powerLoss|crash)), shrunk(wrongAnswer, network),
+				acting(crash, false, false), acting(diskError, true, false), acting(diskError, false, false),
 				acting(provocation, false, false)},
-			[]string{"40 runs, 4 shrunk; needs a network fault"}},
+			[]string{"60 runs, 6 shrunk; needs a network fault"}},
 		"a disk error is a crash only if it stops the server": {
 			[]*Failure{shrunk(wrongAnswer, crash), acting(diskError, true, true), acting(diskError, false, true)},
 			[]string{"2 shrunk runs; needs a crash", "1 shrunk run; needs a disk error",
 				"not shrunk: 27 more runs with linearizability"}},
-		"updates that are missing after the same fault are alike": {
+		"a server that exits may lose unsynced writes": {
+			[]*Failure{acting(diskError, true, true), shrunk(wrongAnswer, powerLoss)},
+			[]string{"20 runs, 2 shrunk; needs a power loss"}},
+		"a server that exits may lose nothing": {
+			[]*Failure{acting(provocation, true, true), shrunk(wrongAnswer, delay)},
+			[]string{"20 runs, 2 shrunk; needs a delay"}},
+		"violations after the same kind of restart are alike": {
 			[]*Failure{shrunk(Kind{ID: "read-your-writes"}, powerLoss), shrunk(Kind{ID: "update-lost"}, powerLoss),
-				shrunk(Kind{ID: "monotonic-reads"}, crash), shrunk(Kind{ID: "convergence"}, powerLoss)},
-			[]string{"20 runs, 2 shrunk; needs a power loss; also seen as update-lost",
-				"10 runs, 1 shrunk; needs a crash", "10 runs, 1 shrunk; needs a power loss"}},
+				shrunk(Kind{ID: "monotonic-reads"}, crash), shrunk(lost, powerLoss|delay)},
+			[]string{"30 runs, 3 shrunk; needs a power loss; other runs have update-lost and linearizability (lost)",
+				"10 runs, 1 shrunk; needs a crash"}},
+		"a panic and a stuck system differ from a wrong answer": {
+			[]*Failure{shrunk(wrongAnswer, crash), shrunk(aPanic, crash), shrunk(stuck, crash)},
+			slices.Repeat([]string{"10 runs, 1 shrunk; needs a crash"}, 3)},
+		"missed deadlines are alike": {
+			[]*Failure{shrunk(stuck, network), shrunk(leaderless, delay)},
+			[]string{"20 runs, 2 shrunk; needs a network fault; other runs have liveness-leader"}},
 		"a stale read and a lost update in a partition differ": {
 			[]*Failure{shrunk(Kind{ID: "read-your-writes"}, network), shrunk(Kind{ID: "update-lost"}, network)},
 			[]string{"10 runs, 1 shrunk; needs a network fault", "10 runs, 1 shrunk; needs a network fault"}},
+		"two violations of one small run are alike": {
+			[]*Failure{shrunk(lost, network), with(shrunk(stuck, delay), alsoLost)},
+			[]string{"lost; 20 runs, 2 shrunk; needs a network fault; other runs have liveness-answer"}},
+		"two violations of one small run differ if their triggers do": {
+			[]*Failure{shrunk(lost, crash), with(shrunk(stale, delay), alsoLost)},
+			[]string{"lost; 10 runs, 1 shrunk; needs a crash", "stale; 10 runs, 1 shrunk; needs a delay"}},
+		"two violations of one large run prove nothing": {
+			[]*Failure{shrunk(lost, network), with(aborted(network, 40), alsoLost)},
+			[]string{"lost; 10 runs, 1 shrunk; needs a network fault",
+				"10 runs, 1 shrunk; shrinking ended early, and left a network fault"}},
+		"an exit at one place is one finding whatever it needs": {
+			[]*Failure{shrunk(anExit, powerLoss), shrunk(anExit, crash)},
+			[]string{"20 runs, 2 shrunk; needs a power loss"}},
+		"aborted searches are alike": {
+			[]*Failure{aborted(powerLoss|network, 9), aborted(crash|network, 12), aborted(network, 30)},
+			[]string{"30 runs, 3 shrunk; shrinking ended early, and left a network fault"}},
 		"the places of a panic differ": {
 			[]*Failure{violation(Kind{ID: aPanic.ID, Place: "log.go:7"}, 3, 1, 0),
 				violation(Kind{ID: aPanic.ID, Place: "log.go:9"}, 4, 1, 0)},
@@ -152,12 +205,31 @@ func TestOrderResetsTheSettingsOfARace(t *testing.T) {
 	if !found || next.Seed != 3 || next.Without.String() != "its setting of lag" {
 		t.Fatalf("got %+v, want the seed 3 without lag", next.Failure)
 	}
-	shrunkTo(next.Failure, "", "", 0).Shrunk.IsAborted = true
+	shrunkTo(next.Failure, "", "", 0).Shrunk.IsOverwritten = true
 	if findings, _ := r.Findings(); len(findings) != 2 {
 		t.Errorf("want two findings:\n%s", r.Summary())
 	}
 	if _, found := order.Next(); found {
 		t.Error("a run is tried, although none can lack the needs of the second finding")
+	}
+}
+
+// TestFailingVariantIsNoRegression checks each format. The result must stay red.
+func TestFailingVariantIsNoRegression(t *testing.T) {
+	f := violation(wrongAnswer, 0, 9, 0)
+	f.IsOfVariant = true
+	r := &Result{IsCI: true, Checks: []*Check{{File: "fixed.txtar", Runs: 3, Failures: []*Failure{f}}}}
+	if r.ExitCode() != exitViolation || !strings.Contains(r.Sentence(), "1 saved case fails only in a variant") {
+		t.Errorf("exit code %d: %s", r.ExitCode(), r.Sentence())
+	}
+	for extension, text := range renderings(r) {
+		want := "may be another bug"
+		if extension == ".json" {
+			want = `"only_variant":true`
+		}
+		if !strings.Contains(text, want) || strings.Contains(strings.ToLower(text), "regress") {
+			t.Errorf("%s lacks %q, or names a regression:\n%s", extension, want, text)
+		}
 	}
 }
 

@@ -20,10 +20,9 @@ type gridRow struct {
 // gridCell counts runs by their outcomes.
 type gridCell struct {
 	runs, failing, accepted int
-	// findings holds the sorted indexes of the findings to which the failing runs belong. If a kind has several
-	// findings, a run that was not shrunk may belong to any of them whose faults its scenario had. Those are in
-	// possible.
-	findings, possible []int
+	// findings holds the sorted indexes of the findings that have their example or a shrunk run among the failing runs.
+	// The other failing runs have not been examined, so the grid does not assign them to any finding.
+	findings []int
 }
 
 // gridOf returns the grid of a result with the given findings. It has no row for a scenario whose spread lacks runs,
@@ -51,86 +50,39 @@ func gridOf(r *Result, findings []*Finding) grid {
 func (row *gridRow) fill(frame Spread, findings []*Finding) {
 	frame.count(&row.check.Spread)
 	row.cells = make([]gridCell, frame.ranges())
-	for _, outcome := range frame.Rows {
-		possible, isOnly := possibleFindings(row.check, outcome.Kind, findings)
-		for i, runs := range outcome.Runs {
-			if runs <= 0 {
-				continue
-			}
-			first, last := frame.seedsOf(i)
-			certain, shrunk := shrunkFindings(row.check, outcome.Kind, findings, first, last)
-			var perhaps []int
-			if isOnly {
-				certain = possible
-			} else if shrunk < runs {
-				perhaps = possible
-			}
-			row.cells[i].add(outcome.Outcome, runs, certain, perhaps)
-			row.total.add(outcome.Outcome, runs, certain, perhaps)
+	for i := range row.cells {
+		cell := &row.cells[i]
+		for _, outcome := range frame.Rows {
+			cell.add(outcome.Outcome, outcome.Runs[i])
+			row.total.add(outcome.Outcome, outcome.Runs[i])
 		}
+		first, last := frame.seedsOf(i)
+		cell.findings = examinedFindings(row.check, findings, first, last)
 	}
+	row.total.findings = examinedFindings(row.check, findings, frame.Low, frame.High)
 }
 
-// add counts runs with one outcome, and the indexes of their findings if they have failed.
-func (c *gridCell) add(o Outcome, runs int, findings, possible []int) {
+// add counts runs with one outcome.
+func (c *gridCell) add(o Outcome, runs int) {
+	runs = max(runs, 0) // a file may be damaged
 	c.runs += runs
 	switch {
 	case o.IsAccepted:
 		c.accepted += runs
 	case o.ID != "":
 		c.failing += runs
-		c.findings = union(c.findings, findings)
-		c.possible = slices.DeleteFunc(union(c.possible, possible), func(i int) bool {
-			return slices.Contains(c.findings, i)
-		})
 	}
 }
 
-// union returns the sorted indexes that are in a or in b.
-func union(a, b []int) []int {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
-}
-
-// shrunkFindings returns the indexes of the findings that have shrunk runs of a check and a kind with the seeds from
-// first to last, and the number of these runs.
-func shrunkFindings(c *Check, kind Kind, findings []*Finding, first, last uint64) (indexes []int, runs int) {
+// examinedFindings returns the indexes of the findings that have their example or a shrunk run among the seeds from
+// first to last of a check.
+func examinedFindings(c *Check, findings []*Finding, first, last uint64) (indexes []int) {
+	isInRange := func(l Located) bool { return l.Check == c && l.HasSeed && first <= l.Seed && l.Seed <= last }
+	isShrunkInRange := func(l Located) bool { return l.Shrunk != nil && isInRange(l) }
 	for i, f := range findings {
-		for _, l := range f.Members {
-			if l.Check == c && l.Kind == kind && l.Shrunk != nil && first <= l.Seed && l.Seed <= last {
-				indexes = append(indexes, i)
-				runs++
-			}
+		if isInRange(f.Located) || slices.ContainsFunc(f.Members, isShrunkInRange) {
+			indexes = append(indexes, i)
 		}
 	}
-	return indexes, runs
-}
-
-// possibleFindings returns the indexes of the findings of a kind whose faults the failing runs of a check had. If there
-// are none, it returns all findings of the kind. isOnly is set if the kind has a single finding.
-func possibleFindings(c *Check, kind Kind, findings []*Finding) (possible []int, isOnly bool) {
-	var had Faults
-	for _, f := range c.Failures {
-		if f.Kind != kind {
-			continue
-		}
-		had |= f.Faults
-		for _, run := range f.Others {
-			had |= run.Faults
-		}
-	}
-	var all []int
-	for i, f := range findings {
-		if f.Check.File != "" || !f.hasKind(kind) {
-			continue
-		}
-		all = append(all, i)
-		if f.Shrunk == nil || f.Shrunk.needsNoFault() ||
-			had&(f.Shrunk.class()|f.Shrunk.Needs.MostSpecific()) != 0 {
-			possible = append(possible, i)
-		}
-	}
-	if possible == nil {
-		possible = all
-	}
-	return possible, len(all) == 1
+	return indexes
 }

@@ -17,12 +17,16 @@ type resultJSON struct {
 type findingJSON struct {
 	Status string `json:"status"`
 	Kind
-	Headline  string   `json:"headline,omitempty"`
-	Runs      int      `json:"runs"`
-	Scenarios []string `json:"scenarios"`
-	Scenario  string   `json:"scenario"`
+	// OtherKinds lists the violations that other runs of the finding have.
+	OtherKinds []Kind   `json:"other_violations,omitempty"`
+	Headline   string   `json:"headline,omitempty"`
+	Runs       int      `json:"runs"`
+	Scenarios  []string `json:"scenarios"`
+	Scenario   string   `json:"scenario"`
 	// Seed is text, since many readers of JSON round numbers beyond 2^53.
 	Seed *uint64 `json:"seed_text,string,omitempty"`
+	// IsOfVariant is set if only a variant of a regression case fails.
+	IsOfVariant bool `json:"only_variant,omitempty"`
 	// Needs is absent if the example was not shrunk to the end, and empty if it needs no fault.
 	Needs   []string `json:"needs,omitzero"`
 	Command string   `json:"command,omitempty"`
@@ -38,6 +42,8 @@ func (r *Result) JSON() json.RawMessage {
 	for _, f := range findings {
 		j := findingJSON{Status: f.Status.String(), Kind: f.Kind, Headline: f.Headline, Runs: runsOf(f.Members),
 			Scenarios: f.scenarios(), Scenario: f.Check.Scenario, Command: f.Command, Case: f.Case, Page: f.Page}
+		j.OtherKinds = f.otherKinds()
+		j.IsOfVariant = f.IsOfVariant
 		if f.HasSeed {
 			j.Seed = &f.Seed
 		}

@@ -114,11 +114,10 @@ func (o *Order) serve(c candidate) Located {
 
 // candidates returns the runs that may still be shrunk among failures of one kind.
 func (o *Order) candidates(group []Located) (all []candidate) {
-	findings := byNeeds(group)
-	if len(findings) > 0 && group[0].hasPlace() {
+	if shrunkRunsOf(group) > 0 && group[0].hasPlace() {
 		return nil
 	}
-	needed := needsOf(findings)
+	needed := needsOf(groupShrunk(group))
 	var seen Faults
 	served := slices.DeleteFunc(slices.Clone(group), func(l Located) bool { return !o.served[l.Failure] })
 	for _, l := range served {
@@ -142,17 +141,15 @@ func (o *Order) candidates(group []Located) (all []candidate) {
 // needsOf returns the change after which a run can be none of the findings, or zero if there is no such change.
 func needsOf(findings []*Finding) (needed Removal) {
 	for _, f := range findings {
-		if f.Shrunk.needsNoFault() && len(f.Shrunk.Settings) == 0 {
-			return Removal{}
-		}
-		if f.Shrunk.needsNoFault() {
-			needed.Settings = append(needed.Settings, f.Shrunk.Settings...)
-			continue
-		}
-		needed.Faults |= f.Shrunk.class()
-		for _, l := range f.Members {
-			if l.Shrunk.isExact() {
-				needed.Faults |= l.Shrunk.Needs.MostSpecific()
+		for i, l := range f.Members {
+			switch s := l.Shrunk; {
+			case i > 0 && !s.isExact():
+			case !s.needsNoFault():
+				needed.Faults |= s.decisiveFaults()
+			case len(s.Settings) == 0:
+				return Removal{}
+			default:
+				needed.Settings = append(needed.Settings, s.Settings...)
 			}
 		}
 	}
@@ -161,10 +158,39 @@ func needsOf(findings []*Finding) (needed Removal) {
 	return needed
 }
 
+// decisiveFaults returns the kinds of fault without which a run is unlikely to shrink to one like s.
+//
+// Only the most specific kind counts, because the others have mostly just set the scene: a lost write needs a power
+// loss, whether or not a partition came before. Faults with the same effect count too. A disk error that stops a server
+// acts as a crash, and a server that stays down is merely silent, as it is in a partition.
+func (s *Shrunk) decisiveFaults() Faults {
+	effects := s.Needs
+	replace := func(kind, by Faults) {
+		if effects&kind != 0 {
+			effects = effects&^kind | by
+		}
+	}
+	if s.HasExit {
+		replace(diskError|provocation, crash)
+	}
+	replace(provocation, delay)
+	if !s.HasRestart {
+		replace(powerLoss|crash, network)
+	}
+	decisive := effects.MostSpecific()
+	if decisive&timing != 0 {
+		decisive = timing
+	}
+	if s.isExact() {
+		decisive |= s.Needs.MostSpecific()
+	}
+	return decisive
+}
+
 // compareCandidates puts the run first that should be shrunk first.
 func compareCandidates(a, b candidate) int {
 	return cmp.Or(
-		trueFirst(a.Check.File != "", b.Check.File != ""),
+		trueFirst(a.isRegression(), b.isRegression()),
 		trueFirst(a.served == 0, b.served == 0),
 		trueFirst(a.isUnexplained(), b.isUnexplained()),
 		cmp.Compare(a.served, b.served),

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"schism/scenarios/internal/brief"
 	"schism/sim/printable"
 )
 
@@ -123,8 +124,9 @@ func findingsElement(findings []*Finding, rests []Rest, dir string) (all markup)
 	for _, rest := range rests {
 		notes = append(notes, rest.String())
 	}
-	if slices.ContainsFunc(findings, func(f *Finding) bool { return runsOf(f.Members) > 1 }) {
-		notes = append(notes, "A finding groups runs that have failed alike, so it may hold more than one bug.")
+	if len(findings) > 1 || len(findings) == 1 && runsOf(findings[0].Members) > 1 {
+		notes = append(notes, "A finding groups runs that have failed alike. It may hold several bugs, and one bug "+
+			"may cause several findings.")
 	}
 	return all + listElement(notes)
 }
@@ -141,7 +143,8 @@ func (f *Finding) element(index int, dir string) markup {
 	if file := f.Case; file != "" {
 		links += htmlf(` · <a href="%v">case</a>`, link(dir, file))
 	}
-	if r := f.report(); r.Violations != nil || r.Notes != "" {
+	r := f.report()
+	if r.Violations != nil || r.Notes != "" {
 		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(r.String()))
 	}
 	var facts markup
@@ -150,9 +153,26 @@ func (f *Finding) element(index int, dir string) markup {
 			facts += htmlf("<p class=\"facts\">%v</p>\n", text)
 		}
 	}
-	return htmlf("<article id=\"finding-%v\">\n<b class=\"number c%v\">%v</b>\n<div>\n<h3>%v</h3>\n%v<p>%v%v</p>\n"+
-		"%v%v</div>\n</article>\n", index+1, index%colours, index+1, title, facts, f.Heading(), links,
+	return htmlf("<article id=\"finding-%v\">\n<b class=\"number c%v\">%v</b>\n<div>\n<h3>%v</h3>\n%v%v<p>%v%v</p>\n"+
+		"%v%v</div>\n</article>\n", index+1, index%colours, index+1, title, causeElement(r), facts, f.Heading(), links,
 		preElement(f.Command), details)
+}
+
+// causeElement returns the violation of a report with its numbered steps, or "" if it has none. Of a violation with a
+// stack, it shows the first line.
+func causeElement(r brief.Report) markup {
+	if len(r.Violations) == 0 {
+		return ""
+	}
+	violation, _, _ := strings.Cut(r.Violations[0], "\n")
+	var steps markup
+	for _, step := range r.Steps {
+		steps += htmlf("<li>%v</li>\n", step)
+	}
+	if steps != "" {
+		steps = "<ol>\n" + steps + "</ol>\n"
+	}
+	return htmlf("<p class=\"violation\">%v</p>\n%v", violation, steps)
 }
 
 // link returns the address of a file in a page that lies in dir.
@@ -203,53 +223,48 @@ func (g grid) element() markup {
 		markup(rows.String()))
 }
 
-const gridFrame = `<p>A column covers %v. A failing run has the colour of its finding. If it was not shrunk, it has the
-colour of each finding that it may belong to.</p>
+const gridFrame = `<p>A column covers %v. A cell has the colour of a finding if one of its runs was shrunk, or is the
+example of that finding.</p>
 <p class="legend"><span><i class="passed"></i> no violation</span>
+<span><i class="failing"></i> failed, not shrunk</span>
 <span><i class="accepted"></i> known or expected</span> <span><i class="none"></i> no run</span></p>
 <div class="grid">
 <div class="row axis"><span class="cells"><span>seed %v</span><span>%v</span></span></div>
 %v</div>
 `
 
-// element returns the cell for the seeds from first to last. It has a stripe for each of its findings.
+// element returns the cell for the seeds from first to last. If it has several findings, it shows the first.
 func (c gridCell) element(first, last uint64) markup {
 	title := fmt.Sprintf("seeds %d-%d: %s", first, last, c.text())
 	if first == last {
 		title = fmt.Sprintf("seed %d: %s", first, c.text())
 	}
-	var stripes markup
-	for _, index := range union(c.findings, c.possible) {
-		stripes += htmlf(`<i class="c%v">%v</i>`, index%colours, index+1)
-	}
+	class, number := "none", ""
 	switch {
-	case stripes != "":
+	case len(c.findings) > 0:
+		class = fmt.Sprintf("c%d", c.findings[0]%colours)
+		number = strconv.Itoa(c.findings[0] + 1)
 	case c.failing > 0:
-		stripes = `<i class="failing"></i>`
+		class = "failing"
 	case c.accepted > 0:
-		stripes = `<i class="accepted"></i>`
+		class = "accepted"
 	case c.runs > 0:
-		stripes = `<i class="passed"></i>`
-	default:
-		stripes = `<i class="none"></i>`
+		class = "passed"
 	}
-	return htmlf(`<span title="%v">%v</span>`, title, stripes)
+	return htmlf(`<i class="%v" title="%v">%v</i>`, class, title, number)
 }
 
-// text returns "20 runs", or "3 of 20 runs: finding 1; perhaps finding 2".
+// text returns "20 runs", or "3 of 20 runs failed, see finding 1".
 func (c gridCell) text() string {
 	text := printable.Count(c.runs, "run")
 	if c.failing > 0 {
-		text = fmt.Sprintf("%d of %s", c.failing, text)
-	}
-	if c.accepted > 0 {
-		text += fmt.Sprintf(", %d known or expected", c.accepted)
+		text = fmt.Sprintf("%d of %s failed", c.failing, text)
 	}
 	if len(c.findings) > 0 {
-		text += ": " + numbered(c.findings)
+		text += ", see " + numbered(c.findings)
 	}
-	if len(c.possible) > 0 {
-		text += "; perhaps " + numbered(c.possible)
+	if c.accepted > 0 {
+		text += fmt.Sprintf("; %d known or expected", c.accepted)
 	}
 	return text
 }

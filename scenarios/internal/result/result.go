@@ -237,6 +237,8 @@ type Failure struct {
 	// Run is the example of the failure. Its Seed is valid only if HasSeed is set.
 	Run
 	HasSeed bool
+	// IsOfVariant is set if a regression case has no violation itself, but one of its variants has.
+	IsOfVariant bool `json:",omitempty"`
 	// Others holds some further runs among Runs, which may show other bugs.
 	Others []Run
 	// Text holds whole lines that add to the headline.
@@ -267,6 +269,13 @@ type Shrunk struct {
 	Settings []string
 	// HasExit is set if a server has stopped by itself in the run, and HasRestart if one has started again.
 	HasExit, HasRestart bool
+	// Avoidable holds PowerLoss if the violation stays with plain crashes. It also holds Crash if the violation stays
+	// when the servers are only paused or cut off instead.
+	Avoidable Faults `json:",omitempty"`
+	// IsOverwritten is set if a value that had been replaced was written again.
+	IsOverwritten bool `json:",omitempty"`
+	// Further lists the violations that the run has after its first one.
+	Further []Kind `json:",omitempty"`
 	// IsAborted is set if a time limit or an interrupt has ended the search, so that some faults may be needless.
 	IsAborted bool
 }
@@ -280,8 +289,14 @@ func (f *Failure) summary() string {
 	if f.Runs > 1 {
 		text += fmt.Sprintf(", first of %d", f.Runs)
 	}
+	if f.IsOfVariant {
+		text += ", " + onlyVariant
+	}
 	return text
 }
+
+// onlyVariant qualifies a failure with IsOfVariant.
+const onlyVariant = "only a variant of the case fails, so this may be another bug"
 
 // oneLine returns text without control characters and line feeds.
 func oneLine(text string) string { return lineEnds.Replace(printable.Text(text)) }

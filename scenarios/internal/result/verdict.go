@@ -2,6 +2,7 @@ package result
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/scenarios/ending"
@@ -92,8 +93,12 @@ func (r *Result) Sentence() string {
 		}
 	}
 	var cases [len(statusNames)]int
-	var unknownRuns, failedScenarios, unknownScenarios int
+	var failedVariants, unknownRuns, failedScenarios, unknownScenarios int
 	for _, c := range r.Checks {
+		if slices.ContainsFunc(c.Failures, func(f *Failure) bool { return f.IsOfVariant }) {
+			failedVariants++
+			continue
+		}
 		if c.File != "" {
 			cases[c.Status()]++
 			continue
@@ -115,6 +120,7 @@ func (r *Result) Sentence() string {
 		}
 	}
 	add(cases[Failed], "saved case", "has regressed", "have regressed")
+	add(failedVariants, "saved case", "fails only in a variant", "fail only in variants")
 	add(cases[Open], "saved case", "still fails", "still fail")
 	add(cases[Stale], "saved case", "is stale", "are stale")
 	add(cases[Weakened], "saved case", "is weakened", "are weakened")

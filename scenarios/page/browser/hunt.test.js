@@ -68,18 +68,21 @@ for (const [screen, size] of Object.entries(SCREENS)) {
   }
 }
 
-test('a cell of the grid has the colour of its finding', async () => {
+test('a cell of the grid has one colour, which is neutral unless a run was shrunk', async () => {
   const page = await open({ url: GOLDEN });
   const colours = (locator) => locator.evaluateAll((all) => all.map((e) => getComputedStyle(e).backgroundColor));
   const finding = (hasText) => colours(page.locator('article', { hasText }).locator('.number'));
-  const cell = (hasText, seeds) => colours(page.locator('.row', { hasText }).locator(`[title^="seeds ${seeds}:"] i`));
+  const cell = (hasText, seeds) => colours(page.locator('.row', { hasText }).locator(`[title^="seeds ${seeds}:"]`));
   const [stale] = await finding('A read returned an old value');
   const [lost] = await finding('An acknowledged write was lost');
-  assert.notEqual(stale, lost);
+  const [neutral] = await colours(page.locator('.legend .failing'));
+  const [passed] = await colours(page.locator('.legend .passed'));
+  assert.equal(new Set([stale, lost, neutral, passed]).size, 4);
+  assert.equal(await page.locator('.cells i *').count(), 0);
+  assert.deepEqual(await cell('store/split', '6-7'), [stale]);
   assert.deepEqual(await cell('store/blackout', '2-3'), [lost]);
-  // These runs were not shrunk. Only the second one had a power loss.
-  assert.deepEqual(await cell('store/split', '30-31'), [stale]);
-  assert.deepEqual(await cell('store/blackout', '12-13'), [stale, lost]);
+  assert.deepEqual(await cell('store/split', '30-31'), [neutral]);
+  assert.deepEqual(await cell('store/blackout', '12-13'), [neutral]);
 });
 
 test('a finding links to its report after the artifacts have moved', async () => {
@@ -89,6 +92,10 @@ test('a finding links to its report after the artifacts have moved', async () =>
   renameSync(join(folder, 'on the runner'), join(folder, 'downloaded'));
   const page = await open({ url: pathToFileURL(join(folder, 'downloaded', 'index.html')).href });
   assert.equal(await page.locator('h1').textContent(), '1 finding in 3 of 3 runs: invalid');
+  const steps = await page.locator('article ol li:visible').allTextContents();
+  assert.ok(steps.length > 1, 'the card has no steps');
+  const printed = `${hunt.stdout}`.replace(/\s+/g, ' ');
+  for (const [i, step] of steps.entries()) assert.ok(printed.includes(`${i + 1}. ${step}`), `${step} is not printed`);
   await page.locator('article h3 a').click();
   await page.waitForSelector('#diagram text', { state: 'attached' });
   assert.match(page.url(), /\/downloaded\/raft-kv-canary-\d-raft-leader-completeness\.html/);

@@ -1,0 +1,183 @@
+package result
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// This file decides which shrunk runs form one finding. Every subcommand, test and farm groups its failures here.
+//
+// Two runs are in one finding if they have the same trigger and related violations. Both notions are coarse on purpose.
+// One bug fails runs in many ways, and a user who has fixed it must hunt again anyway, which shows any second bug that
+// the finding has held.
+
+// trigger is a class of the circumstances that a bug needs.
+type trigger uint8
+
+const (
+	// byTiming covers all failures in which no server has to forget anything. Partitions, delays, duplicates, pauses
+	// and servers that stay down can replace each other there, and so can the default losses of the network.
+	byTiming trigger = iota
+	// byOverwrite is like byTiming, but a value that had been replaced was written again. That tells a write that is
+	// applied twice or too late from a stale read, although clients see the same.
+	byOverwrite
+	// byCrash needs a server that restarts without its memory, and byPowerLoss one that also lacks unsynced writes.
+	byCrash
+	byPowerLoss
+	// byDiskFault needs a damaged disk, or an error of a disk after which the server continues.
+	byDiskFault
+)
+
+// needsRestart reports whether the bugs of t concern the state that a server keeps on its disk.
+func (t trigger) needsRestart() bool { return t >= byCrash }
+
+// triggers returns the triggers that the bug of s may have, the most likely one first. There are several if shrinking
+// has left that open.
+func (s *Shrunk) triggers() (all []trigger) {
+	hasDiskFault := s.Needs&damage != 0 || s.Needs&diskError != 0 && !s.HasExit
+	if hasDiskFault {
+		all = append(all, byDiskFault)
+	}
+	crashes := s.Needs & (powerLoss | crash)
+	if crashes&powerLoss != 0 {
+		crashes |= crash
+	}
+	crashes &^= s.Avoidable
+	// A server that exits, as after a disk error or a signal, may have lost any part of its state, or none.
+	hasOtherRestart := s.HasExit && (s.Needs&(powerLoss|crash) == 0 || s.Needs&(diskError|provocation) != 0)
+	isCertain := false
+	switch {
+	case !s.HasRestart: // to the others, a server that stays down is merely silent
+	case crashes&powerLoss != 0:
+		all = append(all, byPowerLoss, byCrash)
+		isCertain = true
+	case hasOtherRestart && !hasDiskFault:
+		all = append(all, byCrash, byPowerLoss, byDiskFault)
+	case crashes != 0 || hasOtherRestart:
+		all = append(all, byCrash)
+		isCertain = true
+	}
+	switch {
+	case isCertain && s.isExact():
+		return all[:1]
+	case isCertain && s.Faults <= fewFaults:
+		return all
+	}
+	own, other := byTiming, byOverwrite
+	if s.IsOverwritten {
+		own, other = other, own
+	}
+	if len(all) == 0 && s.isExact() {
+		return []trigger{own}
+	}
+	return append(all, own, other)
+}
+
+// fewFaults is the greatest number of faults of a shrunk run that all count as needed. A run with more has mostly kept
+// some for their effect on its timing.
+const fewFaults = 3
+
+func (s *Shrunk) isExact() bool { return !s.IsAborted && s.Faults <= fewFaults }
+
+func (s *Shrunk) needsNoFault() bool { return s.Needs&^Interruption == 0 }
+
+// compareShrunk puts the better example first.
+func compareShrunk(a, b *Shrunk) int {
+	return cmp.Or(trueFirst(a.isExact(), b.isExact()), trueFirst(a.Avoidable == 0, b.Avoidable == 0),
+		cmp.Compare(a.Faults, b.Faults), cmp.Compare(a.Events, b.Events))
+}
+
+// grouping holds the findings of the shrunk runs so far.
+type grouping struct {
+	findings []*Finding
+	triggers map[*Finding]trigger
+	// together holds the pairs of violations that one shrunk run has had, in both orders.
+	together map[[2]Kind]bool
+}
+
+// groupShrunk returns the findings of the shrunk runs among failures. Each member stands for its example alone.
+func groupShrunk(failures []Located) []*Finding {
+	shrunk := slices.DeleteFunc(slices.Clone(failures), func(l Located) bool { return l.Shrunk == nil })
+	// The runs with a certain trigger begin the findings, which the others then join.
+	slices.SortStableFunc(shrunk, func(a, b Located) int {
+		byCertainty := cmp.Compare(len(a.Shrunk.triggers()), len(b.Shrunk.triggers()))
+		return cmp.Or(byCertainty, compareShrunk(a.Shrunk, b.Shrunk))
+	})
+	g := grouping{triggers: make(map[*Finding]trigger), together: make(map[[2]Kind]bool)}
+	for _, l := range shrunk {
+		for _, further := range l.Shrunk.Further {
+			if l.Shrunk.isExact() { // a run with many faults may well meet two bugs
+				g.together[[2]Kind{l.Kind, further}] = true
+				g.together[[2]Kind{further, l.Kind}] = true
+			}
+		}
+	}
+	for _, l := range shrunk {
+		f := g.findingFor(l)
+		if f == nil {
+			f = &Finding{Located: l}
+			g.findings = append(g.findings, f)
+			g.triggers[f] = l.Shrunk.triggers()[0]
+		}
+		if l.Shrunk.isExact() && !f.Shrunk.isExact() {
+			f.Located = l
+		}
+		single := *l.Failure
+		single.Runs = 1
+		f.Members = append(f.Members, Located{l.Check, &single})
+	}
+	return g.findings
+}
+
+// findingFor returns the finding to which the shrunk failure l belongs, or nil. It prefers one that has the kind of l.
+func (g *grouping) findingFor(l Located) *Finding {
+	hasKind := func(f *Finding) bool { return f.hasKind(l.Kind) }
+	if i := slices.IndexFunc(g.findings, hasKind); i >= 0 && l.hasPlace() {
+		return g.findings[i]
+	}
+	isRelated := func(f *Finding) bool { return g.areRelated(l.Kind, f.Kind, g.triggers[f]) }
+	for _, fits := range []func(*Finding) bool{hasKind, isRelated} {
+		for _, t := range l.Shrunk.triggers() {
+			for _, f := range g.findings {
+				if g.triggers[f] == t && fits(f) {
+					return f
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// areRelated reports whether one bug with the trigger t is a likely cause of two different violations.
+//
+// A small run that has both violations is good evidence for that. Without it, the violations must be of one family. A
+// system that is stuck misses whichever deadline comes first. And state that a restart has lost is noticed by whichever
+// check looks first: an invariant, the next read, or the final reads. Without a restart, however, a stale read and a
+// lost update usually have different causes.
+func (g *grouping) areRelated(a, b Kind, t trigger) bool {
+	switch {
+	case g.together[[2]Kind{a, b}]:
+		return true
+	case a.hasPlace() || b.hasPlace():
+		return false
+	case a.isAboutProgress() || b.isAboutProgress():
+		return a.isAboutProgress() && b.isAboutProgress()
+	}
+	return t.needsRestart()
+}
+
+// hasPlace reports whether the kind names a place in the source. That identifies a bug better than its faults do.
+func (k Kind) hasPlace() bool {
+	return k.Place != "" || hasAnyPrefix(k.ID, "panic:", "fatal:", "data-race:", "assertion:")
+}
+
+// isAboutProgress reports whether the kind is a violation of liveness.
+func (k Kind) isAboutProgress() bool {
+	return hasAnyPrefix(k.ID, "liveness-", "service-", "livelock", "not-ready", "few-reigns", "steady-writes",
+		"lock-given", "maelstrom-answer", "maelstrom-recovery", "maelstrom-availability")
+}
+
+func hasAnyPrefix(text string, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(text, prefix) })
+}
