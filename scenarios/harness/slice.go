@@ -15,9 +15,12 @@ import (
 type Slice struct {
 	// Headline says in a sentence without a final period what has happened; see [Report.Headline].
 	Headline string
-	// Cause holds the numbered steps, in order: those that produced the contradicting facts, and each fault of a shrunk
-	// run.
+	// Cause holds the numbered steps, in order: those that produced the contradicting facts, those that did the damage,
+	// and the faults of a shrunk run. There are at most eight.
 	Cause []CauseStep
+	// Overwritten is set if an answer has missed an update, and a running server was seen to replace that update by an
+	// older state. NeedsLoss is set if the violation of a shrunk run needs a message that is lost at random.
+	Overwritten, NeedsLoss bool
 	// Passing is a similar run without a violation. It is nil if the run was not shrunk, or if none was found.
 	Passing *PassingRun
 	// Loop holds the steps that recur at the end of a run that makes no progress, each once.

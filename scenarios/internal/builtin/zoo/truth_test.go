@@ -266,7 +266,7 @@ func audit(t *testing.T, s *harness.Scenario, seed uint64, checked map[string]in
 	if _, found := reference.Find(r.ID()); !found || causes == nil || r.Violations[0].Seq == 0 {
 		t.Fatalf("%v has no entry in the reference, no causes or no step", r.Violations[0])
 	}
-	const most = 3 + 2 + 2 // the clues, the starts after a loss, and the messages that cease in a stall
+	const most = 8
 	if len(causes.Cause) > most || len(causes.Cause) == 0 && r.Violation != nil {
 		t.Errorf("the report opens with %d steps:\n%s", len(causes.Cause), r.Explained(causes))
 	}

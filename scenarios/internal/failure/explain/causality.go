@@ -21,6 +21,8 @@ type event struct {
 	input string
 	// message is the input without remarks, such as on its age.
 	message string
+	// content is the whole text of the message of a machine, which message may have cut.
+	content string
 	kind    sim.EventKind
 	// from is the node that sent the input; 0 if no node did, as for a timer.
 	from sim.NodeID
@@ -46,6 +48,10 @@ type event struct {
 	// undone lists the effects of a power failure before a start, and lost holds the data of the undone writes.
 	undone []string
 	lost   [][]byte
+	// forgotten lists the fields of a machine that a restart has changed.
+	forgotten []string
+	// sends is the number of messages that the step has sent.
+	sends int
 	// wrote reports whether the node wrote to its disk.
 	wrote bool
 	// disk describes these writes. waits is set if a reply to a client waits until they are durable.
@@ -106,6 +112,8 @@ type causalTrace struct {
 	pendingFaults map[sim.NodeID][]uint64
 	faults        faultLog
 	programs      programLog
+	// chanceLosses holds a pin for each message or segment that the loss rate of its link has dropped.
+	chanceLosses []sim.Pin
 	// requests lists the operator's requests that were sent, in order.
 	requests []*request
 	// writes lists all writes to files, and unsynced those of each machine that may not be durable.
@@ -152,7 +160,7 @@ func newCausalTrace(w words) *causalTrace {
 	return &causalTrace{
 		Words: w, Events: make([]event, 1), last: map[sim.NodeID]uint64{}, pendingFaults: map[sim.NodeID][]uint64{},
 		faults: faultLog{outages: map[sim.Touch]*outage{}, byFault: map[uint64][]*outage{},
-			lastDropped: map[string]dropped{}},
+			lastDropped: map[string]loss{}},
 		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
 		marks: map[string]int{}, arrived: map[arrival]bool{}, unsynced: map[sim.NodeID][]machineWrite{},
 		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,62 +8,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/sim"
 )
-
-// cause returns the numbered steps with which a report opens, in order. If the check has named too few, it adds the
-// repeated steps of a stall, the event that is closest in subject, the most relevant fault, and recurring turning
-// points. The required steps, and the messages that have ceased in a stall, come on top of these. lines are those of
-// the slice.
-func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) (steps []harness.CauseStep) {
-	add := func(step harness.CauseStep) {
-		if !slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == step.Seq }) {
-			steps = append(steps, step)
-		}
-	}
-	required := q.requiredSteps()
-	for _, l := range loop[:min(len(loop), maxCause-1)] {
-		steps = append(steps, harness.CauseStep{Seq: l.Seq, At: l.At, Text: plainly(l) + l.Extent()})
-	}
-	q.addBest(lines, func(l sliceLine) bool { return l.related && l.Nodes != nil })
-	q.addBest(lines, func(l sliceLine) bool {
-		return l.first.breaks && !slices.Contains(required, l.first) || l.first.outcomes&didLose != 0
-	})
-	for range maxCause - 1 {
-		q.addBest(lines, func(l sliceLine) bool { return l.rank == RankTurn && l.Times > 1 })
-	}
-	for _, c := range q.clues {
-		if len(steps) > 0 && c.Node.IsClient() && c.text+c.input+c.outcomeText() == "" {
-			continue // the timer of an idle client explains nothing
-		}
-		if len(steps) < q.opening && !slices.Contains(required, c.event) {
-			add(q.sentence(c))
-		}
-	}
-	for _, e := range required {
-		add(q.sentence(q.clueOf(e)))
-	}
-	for _, step := range q.ceased() {
-		add(step)
-	}
-	slices.SortFunc(steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
-	return steps
-}
-
-// requiredSteps returns the events that are always numbered: the starts after the loss of a value, and the races. A
-// shrunk run also has each fault that shrinking has kept, the work on each operator's request, the complaint of a
-// restarted server, and the last restart of the server at fault, since that server has most probably recovered a wrong
-// state.
-func (q *inquiry) requiredSteps() []*event {
-	if !q.isShrunk() {
-		return q.required
-	}
-	steps := slices.Concat(q.required, q.faultsUpTo(sim.StillOpen), q.workOnRequests(), q.complaint())
-	for e := q.Happening(q.last[q.suspect()]); e != nil && e.Before != 0; e = q.Happening(e.Before) {
-		if e.kind == sim.Start && e.seq <= q.violation.Seq {
-			return append(steps, e)
-		}
-	}
-	return steps
-}
 
 // clueOf returns the clue with the event e. If there is none, it returns one without a text.
 func (q *inquiry) clueOf(e *event) clue {
@@ -104,7 +47,7 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	case committed.seq == e.seq && len(e.Said) == 0:
 		text = strings.Join(append([]string{e.Node.String() + " " + committed.text}, e.finally...), "; ")
 	default:
-		text = plainly(lineOf(*e))
+		text = plainly(lineOf(q.withInput(*e)))
 	}
 	for _, h := range q.hops {
 		if e == h.step() {
@@ -114,8 +57,21 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	if end := q.Happening(q.faults.endOf(e.seq)); end != nil && end.at > e.at {
 		text += fmt.Sprintf("; this lasts until %s", end.at)
 	}
-	text = strings.Join(append([]string{text}, e.remarks...), "; ")
-	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text + q.circumstances(e), Fault: e.breaks}
+	text = strings.Join(append([]string{text}, e.remarks...), "; ") + e.describeForgotten()
+	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text, Fault: e.breaks}
+}
+
+// withInput returns e with an input that names its kind, if it is the step of a machine without a message. The kind
+// tells the reader where to look in Step. The outcomes of a server with a log that can be read say that already.
+func (t *causalTrace) withInput(e event) event {
+	switch {
+	case e.input != "" || !t.isServerStep(&e) || e.program != nil || t.hasLogs || slices.Contains(e.Said, startsAgain):
+	case e.isRestart():
+		e.input = startsAgain
+	default:
+		e.input = silentInputs[e.kind]
+	}
+	return e
 }
 
 // plainly describes the line of one event as a sentence.
@@ -185,6 +141,9 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 		text += fmt.Sprintf("; it has applied up to %d, but %d is committed", applied.to, committed.to)
 	}
 	quorums := len(q.states) > 1 && q.Words.system.Eventual.State == nil
+	if q.damage.isOverwritten || slices.Contains(q.damage.steps, answer) {
+		return text // the step that did the damage says more than the number of servers
+	}
 	if heard := q.influences(answer, since); quorums && 2*len(heard) <= len(q.states) {
 		text += "; this involved only " + q.count(heard)
 	}
@@ -201,15 +160,23 @@ func (t *causalTrace) startBefore(e *event) uint64 {
 
 // influences returns the servers with a step after the event since that is e or one of its causes.
 func (t *causalTrace) influences(e *event, since uint64) (servers []sim.NodeID) {
+	for _, c := range t.causesSince(e, since) {
+		servers = append(servers, c.Node)
+	}
+	return union(servers, []sim.NodeID{e.Node})
+}
+
+// causesSince returns the steps of servers after the event since that are e or one of its causes, the last first.
+func (t *causalTrace) causesSince(e *event, since uint64) (steps []*event) {
 	causes := map[uint64]bool{e.seq: true}
 	for seq := e.seq; seq > since; seq-- {
 		if c := &t.Events[seq]; causes[seq] && c.Node != 0 && !c.Node.IsClient() {
 			causes[c.Before] = true
 			causes[c.SentBy] = true
-			servers = append(servers, c.Node)
+			steps = append(steps, c)
 		}
 	}
-	return union(servers, []sim.NodeID{e.Node})
+	return steps
 }
 
 // circumstances describes the faults that matter at the step e: the servers that its server cannot hear, and the

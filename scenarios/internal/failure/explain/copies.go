@@ -18,6 +18,9 @@ func (e *event) remark(format string, args ...any) {
 // value, the remark is about that server alone: it may never have had the value, or have had it and lost it.
 func (t *trail) remarkOnCopies(value *value, facts []*event) {
 	writes := t.writesOf(value)
+	if t.damage.isOverwritten {
+		return // the update had arrived, so its number of copies does not matter
+	}
 	if writes == nil {
 		return // the servers keep no files, or keep the value in a form that cannot be recognized
 	}
@@ -29,9 +32,11 @@ func (t *trail) remarkOnCopies(value *value, facts []*event) {
 			if w := writes[0]; e.program == nil && t.mentions(e, value) && w.seq <= e.seq && !w.isSyncedAt(e.seq) {
 				e.remark("its write of %s to %s is not synced", value, w.Name)
 			}
-		case t.mentions(e, value):
+		case len(t.damage.steps) > 0 && fact.seq == t.end: // the damage says more about the wrong answer
+		case t.mentions(e, value) && (fact.seq != t.end || t.report.Violation != nil):
 			e.remark("%s", t.describeCopies(value, writes, e.seq))
-		case e != fact && t.isServerStep(e) && writes[0].seq < e.seq && fact.seq == t.end:
+		case e != fact && t.isServerStep(e) && writes[0].seq < e.seq && fact.seq == t.end && len(t.hops) == 0 &&
+			!t.mentions(e, value):
 			e.remark("%s", t.describeOwnCopy(value, writes, e))
 		}
 	}

@@ -164,8 +164,14 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 	if e.wrote || e.outcomes&^(didRedirect|didDecide|didCall|didReturn) != 0 {
 		e.reasons = ""
 	}
+	for i := range r.Effects {
+		if r.Effects[i].Msg != nil {
+			e.sends++
+		}
+	}
 	e.input = describeInput(r)
 	if !external { // a program's messages bound their own texts
+		e.content = e.input
 		e.input = Shortened(e.input, maxSliceText)
 	} else if e.kind == sim.Opened || e.kind == sim.Closed {
 		t.programs.describeConnection(e, r.Event.Chan)

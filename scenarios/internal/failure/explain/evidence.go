@@ -35,8 +35,12 @@ type inquiry struct {
 	clues []clue
 	// opening is the number of clues with which the report opens.
 	opening int
-	// required lists further steps with which it opens, however many there are.
+	// required lists further steps with which it opens, the most important first.
 	required []*event
+	// damage shows what has become of an update that an answer has missed.
+	damage damage
+	// needsLoss is set if the violation of a shrunk run needs a message that is lost by chance.
+	needsLoss bool
 	// differing is the first key in which two states differ, if that is the violation.
 	differing string
 	// hops lists the servers through which an operation has passed, the first one first. followed is the event of its
@@ -69,10 +73,16 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 	q.addChanges()
 	if t.programs.any {
 		t.describePrograms()
+	}
+	q.damage = q.findDamage()
+	if t.programs.any {
 		q.follow()
 	} else {
 		q.followMachines()
 	}
+	var losses []*event
+	losses, q.needsLoss = q.neededLosses()
+	q.required = withoutNil(slices.Concat(q.complaints(), losses, q.required))
 	return q
 }
 
@@ -246,9 +256,13 @@ func (t *causalTrace) answerOf(e *event) *event {
 	return nil
 }
 
-// pin makes the clues roots of the slice that are always shown.
+// pin makes the clues, the damage and the required steps roots of the slice that are always shown.
 func (q *inquiry) pin(roots map[uint64]rank) {
-	for _, c := range q.clues {
+	clues := slices.Clone(q.clues)
+	for _, e := range slices.Concat(q.damage.events(), q.required) {
+		clues = append(clues, clue{event: e})
+	}
+	for _, c := range clues {
 		roots[c.seq] = RankPlot
 		c.pinned = true
 		c.rank = RankPlot

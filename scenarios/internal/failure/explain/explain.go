@@ -29,7 +29,8 @@ func Explain(c *harness.Case) (*harness.Report, *harness.Slice, error) {
 func Follow(c *harness.Case) (*harness.Report, *causalTrace, error) {
 	runner := c.Runner()
 	trace := TrailOf(runner)
-	r, err := runner.RunCase(c, harness.Options{Story: true, Trace: trace, Watch: trace, Repeats: true})
+	r, err := runner.RunCase(c,
+		harness.Options{Story: true, Trace: trace, Watch: trace, Repeats: true, Losses: &trace.chanceLosses})
 	if err != nil {
 		return nil, nil, err
 	}

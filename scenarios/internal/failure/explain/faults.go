@@ -22,7 +22,9 @@ type faultLog struct {
 	// byFault lists the outages that each fault began.
 	byFault map[uint64][]*outage
 	// lastDropped holds for each kind of message the last one that a lossy link or a rule has dropped.
-	lastDropped map[string]dropped
+	lastDropped map[string]loss
+	// lost lists all lost messages, in order.
+	lost []loss
 	// situations holds the situation after each fault, in order.
 	situations []situation
 }
@@ -36,12 +38,6 @@ type outage struct {
 	lost map[string]int
 	// ended is the event at which the outage has ended, or 0.
 	ended uint64
-}
-
-// dropped is a lost message.
-type dropped struct {
-	sentBy uint64
-	to     sim.NodeID
 }
 
 // situation holds the cut links and the paused nodes from the event seq on.
@@ -143,13 +139,19 @@ func (l *faultLog) addStep(r *sim.Record) {
 
 // addLoss records a lost message.
 func (l *faultLog) addLoss(r *sim.Record) {
+	lost := loss{sentBy: r.SentBy, from: r.From, to: r.To, at: r.At, kind: programio.Kind(r.Msg),
+		content: r.Msg.String(), isByChance: r.Lost == "lost"}
+	if s, ok := r.Msg.(programio.Segment); ok {
+		lost.content = string(s.Bytes())
+	}
+	l.lost = append(l.lost, lost)
 	switch r.Lost {
 	case "cut":
-		l.outageAt(sim.Touch{From: r.From, To: r.To}).lost[programio.Kind(r.Msg)]++
+		l.outageAt(sim.Touch{From: r.From, To: r.To}).lost[lost.kind]++
 	case "down":
-		l.outageAt(sim.Touch{From: r.To}).lost[programio.Kind(r.Msg)]++
+		l.outageAt(sim.Touch{From: r.To}).lost[lost.kind]++
 	case "lost", "rule", "queue full":
-		l.lastDropped[programio.Kind(r.Msg)] = dropped{r.SentBy, r.To}
+		l.lastDropped[lost.kind] = lost
 	}
 }
 
@@ -238,9 +240,7 @@ func (t *causalTrace) describeFaults(r *harness.Report) {
 	for _, kind := range slices.Sorted(maps.Keys(t.faults.lastDropped)) {
 		d := t.faults.lastDropped[kind]
 		if e := t.Happening(d.sentBy); e != nil && e.Node != 0 {
-			e.addOutcome(didLose)
-			e.Said = append(e.Said, fmt.Sprintf("its %s to %s is lost", kind, d.to))
-			e.reasons = ""
+			t.showLoss(d)
 		}
 	}
 }

@@ -14,9 +14,8 @@ import (
 
 // The bounds of follow.
 const (
-	// maxProgramCause is the number of steps with which the report about a program opens, and maxTrail the number of
-	// those that its slice always shows.
-	maxProgramCause, maxTrail = 9, 24
+	// maxTrail is the number of steps that the slice of a program always shows.
+	maxTrail = 24
 	// maxOutages and maxLags are the numbers of the latest losses of power and lags that are shown.
 	maxOutages, maxLags = 6, 4
 	// maxLosses is the number of starts after the loss of a value that are always numbered.
@@ -38,9 +37,6 @@ func (q *inquiry) follow() {
 	q.required = slices.Concat(outages[:min(losses, maxLosses)], races, turningPoints)
 	t.take(facts...)
 	t.take(turningPoints...)
-	for _, h := range q.hops {
-		t.take(h.step())
-	}
 	t.take(outages[:min(max(1, losses), len(outages))]...)
 	t.take(races...)
 	elections := t.elections()
@@ -51,6 +47,9 @@ func (q *inquiry) follow() {
 		}
 	}
 	t.take(t.loggedTakeover(t.contradicted())...)
+	for _, h := range q.hops {
+		t.take(h.step())
+	}
 	var ways []*event
 	for _, value := range q.values() {
 		way := t.way(value, facts)
@@ -69,9 +68,8 @@ func (q *inquiry) follow() {
 		t.take(t.Happening(t.lastChange(reignLed, t.end, 0).seq))
 		t.take(t.latest(maxCause, func(e *event) bool { return e.outcomes&didDecide != 0 })...)
 	}
-	q.opening = min(maxProgramCause, max(maxCause, len(t.steps)))
+	q.opening = min(maxSteps, max(maxCause, len(t.steps)))
 	t.remarkOnRestarts()
-	q.opening -= len(q.required)
 	t.take(slices.Concat(elections...)...)
 	t.take(outages...)
 	t.take(others...)

@@ -19,7 +19,12 @@ const maxNamedKinds = 3
 // faults of other runs have no part in the violation.
 func (q *inquiry) headline() string {
 	text := q.report.Headline(nil)
-	if missed := q.missedWrite(); missed != nil {
+	switch missed := q.missedWrite(); {
+	case q.damage.isOverwritten && q.damage.isErased:
+		text = "A server erased a value that it had stored"
+	case q.damage.isOverwritten:
+		text = "A replaced value came back"
+	case missed != nil:
 		losers, keepers := q.fateOf(missed)
 		switch {
 		case losers != nil && keepers == nil:
@@ -53,6 +58,9 @@ func (q *inquiry) circumstancesOfViolation() string {
 		if !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
+	}
+	if q.needsLoss && !slices.Contains(kinds, aLossOfMessages) {
+		kinds = append(kinds, aLossOfMessages)
 	}
 	if len(q.of.Interruptions) > 0 {
 		kinds = append(kinds, "an interruption of a goroutine")
@@ -100,7 +108,7 @@ func (q *inquiry) scheduled(e *event) sim.Action {
 	return e.action
 }
 
-const aPartition = "a partition"
+const aPartition, aLossOfMessages = "a partition", "a loss of messages"
 
 // kindOfFault returns a plain noun for a fault: "a power failure".
 func kindOfFault(fault sim.Action) string {
@@ -114,7 +122,7 @@ func kindOfFault(fault sim.Action) string {
 		return fmt.Sprintf("the action %q", f.What)
 	case nemesis.SetLinks, nemesis.AddRule, nemesis.Blackhole:
 		if broken&nemesis.TakesDelivery != 0 {
-			return "a loss of messages"
+			return aLossOfMessages
 		}
 	}
 	for _, kind := range faultKinds {

@@ -39,7 +39,9 @@ func (t *causalTrace) recordDisk(e *event, r *sim.Record) {
 		case sim.EffectAppend, sim.EffectReplace, sim.EffectTruncate, sim.EffectRemove:
 			number++
 			change := programio.FileChange{Op: programio.Write, Name: f.Name, Data: bytes.Clone(f.Data)}
-			w := &fileWrite{FileChange: change, node: e.Node, head: e.seq, seq: e.seq}
+			w := &fileWrite{FileChange: change, node: e.Node, head: e.seq, seq: e.seq, number: len(t.writes) + 1,
+				clears: f.Kind == sim.EffectReplace || f.Kind == sim.EffectRemove ||
+					f.Kind == sim.EffectTruncate && f.Min == 0}
 			t.writes = append(t.writes, w)
 			pending = append(pending, machineWrite{w, f.Kind, number})
 		}

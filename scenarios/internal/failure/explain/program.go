@@ -94,6 +94,8 @@ type fileWrite struct {
 	// seq is the step of the write. synced is the step at which a sync has covered it, or 0.
 	head, seq, synced uint64
 	number            int
+	// clears is set if a machine replaces or removes all of the file.
+	clears bool
 	// renamedTo is the name that the next rename has given to the file, or "". replaced is the step at which another
 	// file has taken its name, or 0.
 	renamedTo string

@@ -19,6 +19,9 @@ type request struct {
 	end      uint64
 }
 
+// includes reports whether a server has received data of r in the step e.
+func (r *request) includes(e *event) bool { return slices.Contains(r.receipts, e.seq) }
+
 // followRequests adds the step e to the request to which it belongs, if there is one.
 func (t *causalTrace) followRequests(e *event, r *sim.Record) {
 	if order, ok := r.Event.Msg.(maintenance.Order); ok {

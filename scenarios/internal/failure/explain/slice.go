@@ -46,7 +46,8 @@ func (q *inquiry) slice() *harness.Slice {
 	in := t.withCauses(roots)
 	t.showLastReplies(in)
 	whole := q.wholeLines(in) // before pruning, which changes the events
-	s := &harness.Slice{Headline: q.headline(), Events: len(t.Events) - 1}
+	s := &harness.Slice{Headline: q.headline(), Events: len(t.Events) - 1,
+		Overwritten: q.damage.isOverwritten, NeedsLoss: q.needsLoss}
 	if t.programs.any {
 		s.Width = programWidth
 		s.Undecoded = t.isMostlyUndecoded()

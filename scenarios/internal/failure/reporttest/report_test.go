@@ -150,10 +150,12 @@ func TestTheHeadlineClaimsOnlyWhatTheRunShows(t *testing.T) {
 	}
 }
 
-func TestEachFaultOfAShrunkRunIsANumberedStep(t *testing.T) {
+func TestTheFaultsOfAShrunkRunFillTheRoomThatTheDamageLeaves(t *testing.T) {
 	report := reportOn(t, asShrunk(caseOf(t, newForgetful, racingProposers, quickRestart)))
-	wantInOrder(t, report, "1. at 0.000000s fault: ", "4. at 0.000000s fault: ",
-		"5. at 0.173000s fault: crash n2; this lasts until 0.175000s", "6. at 0.182100s n1 answers c1",
+	wantInOrder(t, report, "1. at 0.000000s fault: ", "2. at 0.000000s fault: ",
+		"3. at 0.173000s fault: crash n2; this lasts until 0.175000s",
+		"4. at 0.175000s n2: starts again; its memory no longer has state.Promised.Round=1",
+		"6. at 0.182100s n1 answers c1", "8. at 0.334200s n3 answers c3",
 		`the run passes without the fault "173ms crash n2"`+"\n")
 	if strings.Contains(report, "fault: restart") {
 		t.Errorf("the end of a fault is numbered:\n%s", report)

@@ -1,0 +1,195 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+	"unicode/utf8"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// A report has up to maxSteps numbered steps, which take up to maxStepLines lines of stepWidth characters, not counting
+// the number and the time. The whole report then fits on one screen.
+const maxSteps, maxStepLines, stepWidth = 8, 13, 100
+
+// firstFaults is the number of faults that rank above the lesser clues.
+const firstFaults = 2
+
+// cause returns the numbered steps with which a report opens, in order. lines are those of the slice, and loop holds
+// the steps that repeat in a stall.
+//
+// The steps compete for the room in this order:
+//
+//  1. the two facts that contradict each other;
+//  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
+//  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
+//  4. in a stall, the steps that repeat, and the messages that have ceased;
+//  5. the other clues, and the other faults of a shrunk run.
+func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.CauseStep {
+	var faults, requests []*event
+	if q.isShrunk() {
+		requests = q.workOnRequests()
+		faults = q.faultsByWeight(requests)
+	}
+	required := slices.Concat(q.damage.steps, q.required, requests)
+	repeats := q.tellingRepeats(loop)
+	if len(q.damage.events()) == 0 {
+		q.addFillers(lines, slices.Concat(required, faults))
+	}
+	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats))
+	const facts = 2
+	c := &choice{inquiry: q}
+	c.addEvents(clues[:min(len(clues), facts)])
+	c.addEvents(required)
+	c.addEvents(faults[:min(len(faults), firstFaults)])
+	if q.isShrunk() || len(q.damage.steps) > 0 {
+		c.addEvents(slices.Concat(q.complaint(), q.lastRestarts()))
+	}
+	c.addEvents(q.damage.support)
+	for _, step := range slices.Concat(repeats, q.ceased()) {
+		c.add(step)
+	}
+	if !q.damage.isOverwritten { // the other clues are about the read, which is innocent
+		c.addEvents(clues)
+	}
+	c.addEvents(faults)
+	slices.SortFunc(c.steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
+	return q.withCircumstances(c.steps)
+}
+
+// choice holds the steps that have been chosen so far, and the number of their lines.
+type choice struct {
+	*inquiry
+	steps []harness.CauseStep
+	lines int
+}
+
+// add adds a step, unless its event has one already, or there is no room for it.
+func (c *choice) add(step harness.CauseStep) {
+	lines := (utf8.RuneCountInString(step.Text) + stepWidth - 1) / stepWidth
+	if len(c.steps) == maxSteps || c.lines+lines > maxStepLines ||
+		slices.ContainsFunc(c.steps, func(other harness.CauseStep) bool { return other.Seq == step.Seq }) {
+		return
+	}
+	c.steps = append(c.steps, step)
+	c.lines += lines
+}
+
+// addEvents adds the steps of the events.
+func (c *choice) addEvents(events []*event) {
+	for _, e := range events {
+		c.add(c.sentence(c.clueOf(e)))
+	}
+}
+
+// tellingRepeats returns the first steps of a loop that are not routine.
+func (q *inquiry) tellingRepeats(loop []harness.SliceLine) (steps []harness.CauseStep) {
+	for _, l := range loop {
+		e := q.Happening(l.Seq)
+		isShown := slices.ContainsFunc(q.required, func(other *event) bool {
+			return other.Node == e.Node && other.input == e.input && other.outcomeText() == e.outcomeText()
+		})
+		if len(steps) < maxCause-1 && !isShown && (q.violation.ID == harness.Livelock || !q.isRoutine(e)) {
+			steps = append(steps, harness.CauseStep{Seq: l.Seq, At: l.At, Text: plainly(l) + l.Extent()})
+		}
+	}
+	return steps
+}
+
+// addFillers adds clues in case the check has named too few: the event that is closest in subject, the most relevant
+// fault that is not among the given events, and recurring turning points.
+func (q *inquiry) addFillers(lines []sliceLine, given []*event) {
+	q.addBest(lines, func(l sliceLine) bool { return l.related && l.Nodes != nil })
+	q.addBest(lines, func(l sliceLine) bool {
+		return l.first.breaks && !slices.Contains(given, l.first) ||
+			l.first.outcomes&didLose != 0 && !q.isShrunk() // neededLosses has found those of a shrunk run
+	})
+	for range maxCause - 1 {
+		q.addBest(lines, func(l sliceLine) bool { return l.rank == RankTurn && l.Times > 1 })
+	}
+}
+
+// openingClues returns the most important clues that are not among the given events. taken is the number of their
+// places that other steps have taken.
+func (q *inquiry) openingClues(given []*event, taken int) (clues []*event) {
+	for _, c := range q.clues {
+		if q.programs.any && slices.Contains(q.required, c.event) {
+			taken++ // the opening of a trail includes its required steps
+		}
+		isIdle := c.Node.IsClient() && c.text+c.input+c.outcomeText() == "" // the timer of a client explains nothing
+		if taken+len(clues) < q.opening && !slices.Contains(given, c.event) && (!isIdle || taken+len(clues) == 0) {
+			clues = append(clues, c.event)
+		}
+	}
+	return clues
+}
+
+// faultsByWeight returns the faults of the run, the most telling first: the requests of an operator, the faults that
+// have hit a server at fault, and then the others. Faults of one weight are in reverse order, and those after the
+// violation come last. So does a request that one of the steps in work shows already.
+func (q *inquiry) faultsByWeight(work []*event) []*event {
+	servers := q.serversAtFault()
+	weight := func(e *event) int {
+		i := slices.IndexFunc(q.requests, func(r *request) bool { return r.fault == e.seq })
+		switch {
+		case e.seq > q.violation.Seq:
+			return 0
+		case i >= 0 && slices.ContainsFunc(work, q.requests[i].includes):
+			return 0
+		case i >= 0:
+			return 3
+		case slices.ContainsFunc(e.hit, func(n sim.NodeID) bool { return slices.Contains(servers, n) }):
+			return 2
+		}
+		return 1
+	}
+	faults := q.faultsUpTo(sim.StillOpen)
+	slices.Reverse(faults)
+	slices.SortStableFunc(faults, func(a, b *event) int { return cmp.Compare(weight(b), weight(a)) })
+	return faults
+}
+
+// serversAtFault returns the servers that are most likely to have made the mistake, the most likely first.
+func (q *inquiry) serversAtFault() []sim.NodeID {
+	if len(q.damage.servers) > 0 {
+		return q.damage.servers
+	}
+	if q.stuckClient() != 0 {
+		var servers []sim.NodeID
+		for _, e := range q.required {
+			servers = append(servers, e.Node)
+		}
+		return servers
+	}
+	return []sim.NodeID{q.suspect()}
+}
+
+// lastRestarts returns the last restarts before the violation of up to two servers at fault, since such a server has
+// most probably recovered a wrong state.
+func (q *inquiry) lastRestarts() (starts []*event) {
+	const maxRestarts = 2
+	for _, n := range q.serversAtFault() {
+		e := q.Happening(q.last[n])
+		for e != nil && (e.kind != sim.Start || e.seq > q.violation.Seq) {
+			e = q.Happening(e.Before)
+		}
+		if e != nil && e.isRestart() && len(starts) < maxRestarts && !slices.Contains(starts, e) {
+			starts = append(starts, e)
+		}
+	}
+	return starts
+}
+
+// withCircumstances adds the circumstances of each step, unless an earlier step of its node has had the same.
+func (q *inquiry) withCircumstances(steps []harness.CauseStep) []harness.CauseStep {
+	last := map[sim.NodeID]string{}
+	for i, step := range steps {
+		e := q.Happening(step.Seq)
+		if text := q.circumstances(e); text != last[e.Node] {
+			steps[i].Text += text
+			last[e.Node] = text
+		}
+	}
+	return steps
+}

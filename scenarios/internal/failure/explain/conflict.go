@@ -1,0 +1,186 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"schism/scenarios/internal/observe/copies"
+	"schism/sim"
+)
+
+// conflict is a wrong answer together with the update that it should have shown. It chooses the steps between the two:
+// what has become of the update on the servers from which the answer came.
+//
+// The choice rests on guesses, such as which update was missed. So each remark states only what its step has done, and
+// stays true if the guess is wrong.
+type conflict struct {
+	*inquiry
+	// read is the operation with the wrong answer, and answer the step that has sent it.
+	read   sim.Op
+	answer *event
+	// update is the last operation before the read that has written or shown the newer value, or has deleted the key.
+	update sim.Op
+	// newer is nil if the update is a deletion. older is the value in the wrong answer, or nil if it has none.
+	newer, older *value
+	// consulted holds, for each server that can have influenced the answer, the last step in which it did. The most
+	// likely source of the answer comes first.
+	consulted []*event
+	// memories holds the memories of these servers. It is nil if their fields cannot be read.
+	memories map[sim.NodeID][]memory
+}
+
+// findConflict returns the conflict behind the violation, or nil if the violation is of another kind.
+func (q *inquiry) findConflict() *conflict {
+	judged := q.report.Judged()
+	if judged.Indirect || judged.Blocked < 0 || judged.Blocked >= len(judged.Core) {
+		return nil
+	}
+	c := &conflict{inquiry: q, read: judged.Core[judged.Blocked]}
+	returned := q.Happening(c.read.ReturnSeq)
+	if returned == nil || returned.kind != sim.Receive || q.answerOf(returned) == nil {
+		return nil
+	}
+	c.answer = q.answerOf(returned)
+	shown := q.valuesIn(fmt.Sprint(c.read.Output))
+	for _, op := range judged.Core {
+		if op.Outcome != sim.OK || op.ReturnSeq > c.read.CallSeq || op.ReturnSeq < c.update.ReturnSeq {
+			continue
+		}
+		if v, isUpdate := q.updateBy(op, shown); isUpdate {
+			c.update = op
+			c.newer = v
+		}
+	}
+	if c.update.ReturnSeq == 0 {
+		return nil
+	}
+	if len(shown) == 1 && !c.isCollection() {
+		c.older = shown[0]
+	}
+	c.consulted = c.findConsulted()
+	return c
+}
+
+// updateBy returns a value that op writes or reads, and that is not among those shown. For a deletion it returns nil
+// and true.
+func (q *inquiry) updateBy(op sim.Op, shown []*value) (v *value, isUpdate bool) {
+	parts := copies.Parse(op.Input)
+	if parts.Verb == "delete" || parts.Verb == "del" {
+		return nil, len(shown) > 0
+	}
+	values := q.valuesIn(fmt.Sprint(op.Input))
+	values = slices.DeleteFunc(values, func(v *value) bool { return v.write.CallSeq != op.CallSeq })
+	if len(values) == 0 {
+		values = q.valuesIn(fmt.Sprint(op.Output))
+	}
+	for _, v := range values {
+		if !slices.Contains(shown, v) {
+			return v, true
+		}
+	}
+	return nil, false
+}
+
+// isCollection reports whether the update adds to the older values, instead of replacing them.
+func (c *conflict) isCollection() bool {
+	if c.newer == nil {
+		return false
+	}
+	verb := copies.Parse(c.newer.write.Input).Verb
+	return verb == "add" || verb == "append"
+}
+
+// findConsulted returns the value of c.consulted.
+func (c *conflict) findConsulted() (steps []*event) {
+	add := func(e *event) {
+		if !slices.ContainsFunc(steps, func(other *event) bool { return other.Node == e.Node }) {
+			steps = append(steps, e)
+		}
+	}
+	for _, h := range slices.Backward(c.hops) {
+		add(h.reply)
+	}
+	for _, e := range c.causesSince(c.answer, c.requestOfRead()-1) {
+		add(e)
+	}
+	return steps
+}
+
+// requestOfRead returns the event from which on the servers have worked on the read. A client may have tried other
+// servers before.
+func (c *conflict) requestOfRead() uint64 {
+	if p := c.answer.program; p != nil && p.answers != 0 {
+		return p.answers
+	}
+	return c.read.CallSeq
+}
+
+// concerns reports whether the memory of a server after the step e can explain the conflict.
+func (c *conflict) concerns(e *event) bool {
+	since := c.update.CallSeq
+	for _, v := range []*value{c.newer, c.older} {
+		if v != nil {
+			since = min(since, v.write.CallSeq)
+		}
+	}
+	return e.seq >= since &&
+		slices.ContainsFunc(c.consulted, func(last *event) bool { return last.Node == e.Node && e.seq <= last.seq })
+}
+
+// receives reports whether the input of e has the value v, which may be nil.
+func (e *event) receives(v *value) bool {
+	switch {
+	case v == nil || e.seq < v.write.CallSeq:
+		return false
+	case e.program != nil:
+		return e.program.receives(v)
+	}
+	return e.kind == sim.Receive && v.isIn([]byte(e.content))
+}
+
+// arrivals returns the steps up to last at which the server of last has received v, in order.
+func (t *causalTrace) arrivals(v *value, last *event) (steps []*event) {
+	for e := last; e != nil && v != nil && e.seq >= v.write.CallSeq; e = t.Happening(e.Before) {
+		if e.receives(v) {
+			steps = append(steps, e)
+		}
+	}
+	slices.Reverse(steps)
+	return steps
+}
+
+// writesUpTo returns the writes in which the server of last has put v into a file, up to that step. v may be nil.
+func (t *causalTrace) writesUpTo(v *value, last *event) []*fileWrite {
+	if v == nil {
+		return nil
+	}
+	return slices.DeleteFunc(t.writesOf(v), func(w *fileWrite) bool { return w.node != last.Node || w.seq > last.seq })
+}
+
+// taskOf returns the step whose input has begun the work of e. That is e itself, unless e follows a sync or a lag.
+func (t *causalTrace) taskOf(e *event) *event {
+	if e.program != nil {
+		return t.Happening(e.program.head)
+	}
+	task := e
+	for e.kind == sim.Synced && task != nil && (task == e || !task.wrote) {
+		task = t.Happening(task.Before)
+	}
+	return cmp.Or(task, e)
+}
+
+// triggers returns e, the step that has sent its input, and so on, as far as these are steps of servers after the event
+// since.
+func (t *causalTrace) triggers(e *event, since uint64) (steps []*event) {
+	for ; e != nil && e.seq > since && t.isServerStep(e); e = t.Happening(e.SentBy) {
+		e = t.taskOf(e)
+		steps = append(steps, e)
+	}
+	return steps
+}
+
+// wayOfUpdate returns the steps that have led to the answer to the update, the last first.
+func (c *conflict) wayOfUpdate() []*event {
+	return c.triggers(c.answerOf(c.Happening(c.update.ReturnSeq)), c.update.CallSeq)
+}

@@ -1,0 +1,117 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/cost"
+	"schism/sim"
+)
+
+// loss is a message that has not arrived.
+type loss struct {
+	sentBy   uint64
+	from, to sim.NodeID
+	at       sim.Time
+	// kind is the name of the message, and content its text or its bytes.
+	kind, content string
+	// isByChance is set if the loss rate of the link has dropped the message.
+	isByChance bool
+}
+
+// text returns the outcome of the step that has sent the message.
+func (l loss) text() string { return fmt.Sprintf("its %s to %s is lost", l.kind, l.to) }
+
+// showLoss adds a loss to the step that has sent the message, and returns that step.
+func (t *causalTrace) showLoss(l loss) *event {
+	e := t.Happening(l.sentBy)
+	if e != nil && !slices.Contains(e.Said, l.text()) {
+		e.addOutcome(didLose)
+		e.Said = append(e.Said, l.text())
+		e.reasons = ""
+	}
+	return e
+}
+
+// The search for needed losses makes up to maxLossRuns runs of a typical system, and leastLossRuns of an expensive one.
+// It returns up to maxNeededLosses steps.
+const maxLossRuns, leastLossRuns, maxNeededLosses = 24, 5, 2
+
+// neededLosses reports whether the violation of a shrunk run needs messages that are lost by chance, and returns the
+// steps of the last of them. Most networks lose some messages without any fault, so the schedule does not show these.
+//
+// A long run loses many messages that do not matter, such as heartbeats. So the search repeats the run with only the
+// first n losses, and bisects n. The last loss of the shortest list that fails is needed. The search then keeps that
+// loss, and continues with those before it.
+func (q *inquiry) neededLosses() (steps []*event, isNeeded bool) {
+	candidates := slices.DeleteFunc(slices.Clone(q.chanceLosses), func(p sim.Pin) bool {
+		return p.Since > q.violation.At
+	})
+	if !q.isShrunk() || len(candidates) == 0 || q.violation.ID == harness.Livelock {
+		return nil, false
+	}
+	runs := cost.Runs(q.of.Scenario, maxLossRuns, leastLossRuns)
+	var needed []sim.Pin
+	for len(candidates) > 0 && len(needed) < maxNeededLosses && runs > 0 {
+		runs--
+		if q.failsWith(needed) {
+			break
+		}
+		isNeeded = true
+		passes, fails := 0, len(candidates)
+		for ; fails-passes > 1 && runs > 0; runs-- {
+			if middle := (passes + fails) / 2; q.failsWith(slices.Concat(candidates[:middle], needed)) {
+				fails = middle
+			} else {
+				passes = middle
+			}
+		}
+		if fails-passes > 1 {
+			break
+		}
+		needed = slices.Insert(needed, 0, candidates[passes])
+		candidates = candidates[:passes]
+	}
+	for _, pin := range slices.Backward(needed) {
+		steps = append(steps, q.showChanceLoss(pin))
+	}
+	return steps, isNeeded
+}
+
+// failsWith reports whether the run has its violation if only the given messages are lost by chance.
+func (q *inquiry) failsWith(losses []sim.Pin) bool {
+	c := caseedit.Inputs(q.of)
+	c.Pins = slices.Concat(losses, []sim.Pin{{Decision: sim.DecideLoss, Dull: true}},
+		slices.DeleteFunc(c.Pins, func(p sim.Pin) bool { return p.Decision == sim.DecideLoss }))
+	r, err := c.Run(harness.Options{Repeats: true})
+	return err == nil && r.ID() == q.report.ID()
+}
+
+// showChanceLoss returns the step that shows the loss of a pin, with a remark, or nil. A connection sends a lost
+// segment again, so there the loss shows as a late arrival.
+func (q *inquiry) showChanceLoss(pin sim.Pin) *event {
+	for _, l := range q.faults.lost {
+		if l.isByChance && l.from == pin.From && l.to == pin.To && l.at == pin.Since {
+			e := q.showLoss(l)
+			if e != nil && !slices.Contains(e.remarks, neededLoss) {
+				e.remark(neededLoss)
+			}
+			return e
+		}
+	}
+	for i := range q.Events {
+		e := &q.Events[i]
+		sent := q.Happening(e.SentBy)
+		if sent != nil && e.Node == pin.To && sent.Node == pin.From && sent.at == pin.Since &&
+			e.at.Sub(sent.at) >= sim.RetransmitDelay {
+			e.remark("a lost packet has held it up; " + neededLoss)
+			return e
+		}
+	}
+	return nil
+}
+
+// neededLoss is the remark on a step that neededLosses returns.
+const neededLoss = "the failure needs this random loss"

@@ -1,0 +1,238 @@
+package explain
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/scenarios/internal/observe/copies"
+	"schism/sim"
+)
+
+// overwrite is the step at which a server that had the newer value of a conflict has gone back to the older state.
+type overwrite struct {
+	// stored is the step at which the server got the newer value, or nil.
+	step, stored *event
+	// remark describes the change.
+	remark string
+	// isCertain is false if the step may only have copied the older value, as a compaction does.
+	isCertain bool
+}
+
+// findOverwrite returns the overwrite on the server of last, up to that step, or nil. It uses the most direct evidence
+// that the run has: the fields of the server, its files, or the messages that it has received.
+func (c *conflict) findOverwrite(last *event) *overwrite {
+	inMemory := c.overwriteInMemory(last)
+	inFiles := c.overwriteInFiles(last)
+	switch {
+	case inMemory != nil && (inFiles == nil || inMemory.step.kind != sim.Start):
+		return inMemory
+	case inFiles != nil:
+		return inFiles
+	}
+	return c.overwriteByMessage(last)
+}
+
+// overwriteInMemory returns the step since which a field that had the newer value has the older one, or none. After a
+// deletion, that is a field that had the older value before.
+func (c *conflict) overwriteInMemory(last *event) *overwrite {
+	all := c.memories[last.Node]
+	if len(all) == 0 {
+		return nil
+	}
+	if c.older == nil {
+		return c.erasureInMemory(all)
+	}
+	for _, path := range all[len(all)-1].older {
+		i := sinceWhen(all, func(m memory) bool { return slices.Contains(m.older, path) })
+		o := &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), isCertain: all[i].step.kind != sim.Start,
+			remark: fmt.Sprintf("this sets %s back to %s", path, c.older)}
+		hadOlder := slices.ContainsFunc(all[:i], func(m memory) bool { return slices.Contains(m.older, path) })
+		switch {
+		case c.newer == nil && hadOlder && o.step.seq > c.update.CallSeq:
+			return o
+		case o.stored == nil || slices.Contains(all[i].newer, path):
+		case slices.Contains(all[i-1].newer, path):
+			o.remark = fmt.Sprintf("this changes %s from %s back to %s", path, c.newer, c.older)
+			return o
+		default:
+			return o
+		}
+	}
+	return nil
+}
+
+// erasureInMemory returns the step since which a field that had the newer value is empty or gone, or since which a
+// collection lacks that value.
+//
+// Servers also keep a value in fields for the operation at hand, and clear these later. So a field does not count if
+// the end of the update clears it, or if other fields still have the value. One with the key of the read in its path
+// counts in spite of other fields, since a log may keep every value.
+func (c *conflict) erasureInMemory(all []memory) *overwrite {
+	final := all[len(all)-1]
+	key := strconv.Quote(copies.Parse(c.read.Input).Key)
+	for _, m := range slices.Backward(all) {
+		for _, path := range m.newer {
+			i := sinceWhen(all, func(m memory) bool {
+				return !slices.Contains(m.newer, path) && (c.isCollection() || !slices.Contains(m.refilled, path))
+			})
+			if i == len(all) || c.storedIn(all[:i], path) == nil || c.endsUpdate(all[i].step) ||
+				!strings.Contains(path, key) && len(all[i].newer)+len(final.newer) > 0 {
+				continue
+			}
+			remark := "this clears " + path
+			if slices.Contains(all[i-1].newer, path) {
+				remark = fmt.Sprintf("this removes %s from %s", c.newer, path)
+			}
+			return &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), remark: remark,
+				isCertain: all[i].step.kind != sim.Start}
+		}
+	}
+	return nil
+}
+
+// storedIn returns the first step after which the field path has the newer value, or nil. A field that gets it only
+// during the read does not count, since it probably collects the replies for that read.
+func (c *conflict) storedIn(all []memory, path string) *event {
+	for _, m := range all {
+		if m.step.seq < c.read.CallSeq && slices.Contains(m.newer, path) {
+			return m.step
+		}
+	}
+	return nil
+}
+
+// sinceWhen returns the index from which on all memories are accepted.
+func sinceWhen(all []memory, accept func(memory) bool) int {
+	i := len(all)
+	for i > 0 && accept(all[i-1]) {
+		i--
+	}
+	return i
+}
+
+// endsUpdate reports whether e has led to the answer to the write of the newer value, or to the update.
+func (c *conflict) endsUpdate(e *event) bool {
+	steps := c.wayOfUpdate()
+	if returned := c.Happening(c.newer.write.ReturnSeq); returned != nil {
+		steps = append(steps, c.answerOf(returned))
+	}
+	return slices.Contains(steps, e)
+}
+
+// overwriteInFiles returns the last write that has brought the older value back after the update.
+//
+// A log keeps both values, so their order counts. If a server writes all of its log or state each time, a write brings
+// the older value back if it has more copies of that value than the previous write had.
+func (c *conflict) overwriteInFiles(last *event) *overwrite {
+	ofOlder := c.writesUpTo(c.older, last)
+	ofNewer := c.writesUpTo(c.newer, last)
+	if c.newer != nil && len(ofNewer) == 0 {
+		return nil
+	}
+	for i, w := range slices.Backward(ofOlder) {
+		if j := slices.Index(ofNewer, w); j >= 0 {
+			hasMore := j > 0 && c.older.count(w.Data) > c.older.count(ofNewer[j-1].Data)
+			if !hasMore || c.older.precedes(c.newer, w.Data) {
+				continue
+			}
+		} else if len(ofNewer) > 0 && w.number < ofNewer[len(ofNewer)-1].number ||
+			c.newer == nil && w.seq < c.update.ReturnSeq {
+			return nil
+		}
+		o := &overwrite{step: c.Happening(w.head)}
+		o.isCertain = o.step.receives(c.older)
+		o.remark = fmt.Sprintf("this writes the older %s to %s", c.older, shortPath(cmp.Or(w.renamedTo, w.Name)))
+		if i > 0 {
+			o.remark += " again"
+		}
+		if c.newer != nil {
+			o.remark += ", after " + c.newer.String()
+			o.stored = c.Happening(ofNewer[0].head)
+		}
+		return o
+	}
+	return nil
+}
+
+// count returns the number of times that data has v in plain text.
+func (v *value) count(data []byte) int { return bytes.Count(data, []byte(v.text)) }
+
+// precedes reports whether the last copy of v in data lies before the last copy of other.
+func (v *value) precedes(other *value, data []byte) bool {
+	return bytes.LastIndex(data, []byte(v.text)) < bytes.LastIndex(data, []byte(other.text))
+}
+
+// overwriteByMessage returns the last request with the older value that has followed those with the newer one, on a
+// server whose fields and files show neither value. The server has answered with the older value since.
+func (c *conflict) overwriteByMessage(last *event) *overwrite {
+	all := c.memories[last.Node]
+	if len(all) > 0 && len(all[len(all)-1].older) > 0 || c.writesUpTo(c.older, last) != nil ||
+		last != c.consulted[0] || len(c.hops) == 0 && len(c.consulted) > 1 && c.asksOthers() {
+		return nil
+	}
+	ofNewer := slices.DeleteFunc(c.arrivals(c.newer, last), (*event).isReply)
+	ofOlder := slices.DeleteFunc(c.arrivals(c.older, last), (*event).isReply)
+	if len(ofNewer) == 0 || len(ofOlder) == 0 {
+		return nil
+	}
+	stored, step := ofNewer[len(ofNewer)-1], ofOlder[len(ofOlder)-1]
+	if step.seq <= stored.seq || c.startBefore(last) > stored.seq {
+		return nil
+	}
+	return &overwrite{step: step, stored: stored, isCertain: true,
+		remark: fmt.Sprintf("this brings it the older %s after %s", c.older, c.newer)}
+}
+
+// asksOthers reports whether the answer to the read has waited for a message of another server.
+func (c *conflict) asksOthers() bool { return len(c.triggers(c.answer, c.read.CallSeq)) > 1 }
+
+// isReply reports whether the input of e answers a request of its node.
+func (e *event) isReply() bool {
+	if e.program == nil || e.program.segment == nil || len(e.program.segment.Messages()) == 0 {
+		return e.isAnswer
+	}
+	return e.program.segment.Messages()[0].Request != nil
+}
+
+// repetitionBehind returns the step with which the repetition of the older value began, and adds a remark to it. It
+// follows the messages with that value back from the step e, and takes the first of them whose receiver had got the
+// value before. It returns nil if there is none, as after a message that was only late.
+func (c *conflict) repetitionBehind(e *event) *event {
+	if all := c.arrivals(c.older, e); len(all) > 0 {
+		e = all[len(all)-1] // the message may have waited in a queue
+	}
+	var origin, first *event
+	way := c.triggers(e, 0)
+	for _, step := range way {
+		if !step.receives(c.older) {
+			break
+		}
+		if earlier := c.sameArrivalBefore(step, way); earlier != nil {
+			origin, first = step, earlier
+		}
+	}
+	if origin == nil {
+		return nil
+	}
+	text := fmt.Sprintf("%s first got %s at %s", origin.Node, c.older, first.at)
+	if sender := c.Happening(origin.SentBy); sender != nil && sender.kind == sim.Timeout && !origin.duplicate {
+		text += fmt.Sprintf(", and %s has sent it again on a timer", sender.Node)
+	}
+	origin.remark("%s", text)
+	return origin
+}
+
+// sameArrivalBefore returns the first step at which the node of e has received the older value in a message of the same
+// kind. The steps in way do not count, since one request may pass through a server twice.
+func (c *conflict) sameArrivalBefore(e *event, way []*event) *event {
+	for _, earlier := range c.arrivals(c.older, e) {
+		if earlier.kindOfMessage() == e.kindOfMessage() && !slices.Contains(way, earlier) {
+			return earlier
+		}
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+// shortRounds returns the steps at which a server has continued with the update or with the read of a conflict,
+// although too few of the servers that it had asked have replied. Their remarks list the replies. That shows a quorum
+// that is too small, a reply that is counted twice, and a reply that belongs to an earlier request.
+func (c *conflict) shortRounds() (steps []*event) {
+	if c.Words.system.Eventual.State != nil {
+		return nil // such a system needs no quorum
+	}
+	var reader sim.NodeID
+	if !c.asksOthers() {
+		reader = c.answer.Node
+	}
+	for _, e := range c.withFirstTries(c.wayOfUpdate(), c.update) {
+		if c.remarkOnRound(e, c.update, reader) {
+			steps = append(steps, e)
+			break
+		}
+	}
+	for _, e := range slices.Backward(c.withFirstTries(c.triggers(c.answer, c.read.CallSeq), c.read)) {
+		if c.remarkOnRound(e, c.read, 0) {
+			return append(steps, e)
+		}
+	}
+	return steps
+}
+
+// withFirstTries extends the triggers of the answer to op if they begin with a timer. The timer has probably repeated a
+// request, so they continue with the last message that has made the same server ask others.
+func (t *causalTrace) withFirstTries(steps []*event, op sim.Op) []*event {
+	if len(steps) == 0 || steps[len(steps)-1].kind != sim.Timeout {
+		return steps
+	}
+	for e := steps[len(steps)-1]; e != nil && e.seq > op.CallSeq; e = t.Happening(e.Before) {
+		if e.isReply() && e.asks > 1 {
+			return append(steps, t.triggers(e, op.CallSeq)...)
+		}
+	}
+	return steps
+}
+
+// remarkOnRound adds a remark to e if it receives the last reply of a short round of op, and reports whether it does.
+// A round is short if the server and those that have replied are no majority, or do not include the server needed,
+// which may be 0. A server that answers reads by itself is needed for each update.
+func (t *causalTrace) remarkOnRound(e *event, op sim.Op, needed sim.NodeID) bool {
+	request := t.requestOf(e)
+	if request == nil || len(t.states) < 2 || request.asks < len(t.states)/2 {
+		return false
+	}
+	var senders, stale []sim.NodeID
+	for other := e; other != nil && other.seq > op.CallSeq; other = t.Happening(other.Before) {
+		switch request := t.requestOf(other); {
+		case other.from.IsClient() || other.kindOfMessage() != e.kindOfMessage():
+		case request != nil && request.seq < op.CallSeq:
+			stale = append(stale, other.from)
+		default:
+			senders = append(senders, other.from)
+		}
+	}
+	heard := union(senders, []sim.NodeID{e.Node})
+	if 2*len(heard) > len(t.states) && (needed == 0 || slices.Contains(heard, needed)) {
+		return false
+	}
+	slices.Sort(senders)
+	kind := e.kindOfMessage()
+	if strings.HasPrefix(e.message, kind+" reply") {
+		kind += " replies"
+	}
+	text := fmt.Sprintf("since the call of %s, it has received %s only from %s", op.Client, kind,
+		harness.Names(senders))
+	if len(stale) > 0 {
+		text = fmt.Sprintf("since the call of %s, it has received %s from %s in reply to earlier requests",
+			op.Client, kind, harness.Names(union(stale, nil)))
+	} else if len(union(senders, nil)) < len(senders) {
+		text += ", so some more than once"
+	}
+	e.remark("%s", text)
+	return true
+}
+
+// requestOf returns the step of the server of e that has sent the request to which e receives a reply, or nil.
+func (t *causalTrace) requestOf(e *event) *event {
+	if !e.isReply() || e.from.IsClient() || !t.receivesMessage(e) || e.SentBy == 0 {
+		return nil
+	}
+	if request := t.Happening(t.taskOf(t.Happening(e.SentBy)).SentBy); request != nil && request.Node == e.Node {
+		return request
+	}
+	return nil
+}

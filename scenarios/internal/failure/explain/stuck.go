@@ -1,0 +1,181 @@
+package explain
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/sim"
+)
+
+var (
+	// errorWords matches the lines in which a server logs an error.
+	errorWords = regexp.MustCompile(`(?i)\b(err(or)?|fatal|panic|fail(s|ed|ure)?|corrupt(ed|ion)?|invalid|` +
+		`cannot|can't|could not|couldn't|unable to|unexpected|mismatch|refus(es|ed|ing)|reject(s|ed|ing)|denied|` +
+		`not ready|no such)\b`)
+	// noError matches the fields with which a line says that there was no error.
+	noError = regexp.MustCompile(`(?i)\berr(or)?"?[=:] ?"?(<nil>|nil|null|none|"|$)`)
+	// errorReply matches the fields of a reply that reports an error, in HTTP, Redis or JSON.
+	errorReply = regexp.MustCompile(`^5\d\d\b|^4(0[0-35-9]|[1-9]\d)\b|^-[A-Z]+|(?i:^err(or)?\b)`)
+	// heartbeatWords matches the messages whose only purpose is to show that their sender is alive.
+	heartbeatWords = regexp.MustCompile(`(?i)heartbeat|keep-?alive|\b(ping|pong|beat|alive|tick|healthz?)\b`)
+)
+
+// isOutage reports whether the violation is that a server does not start, has stopped, or does not answer.
+func (q *inquiry) isOutage() bool {
+	family, _, _ := strings.Cut(q.violation.ID, ":")
+	return isStall(q.violation.ID) ||
+		slices.Contains([]string{"exit", "fatal", "panic", "not-ready", "maelstrom-recovery"}, family)
+}
+
+// complaints returns the steps at which the servers say why they do not work: the last error line, and the last error
+// reply to a client. If they are silent, it returns the step at which the operation of the stuck client ends up.
+func (q *inquiry) complaints() (steps []*event) {
+	if !q.isOutage() {
+		return nil
+	}
+	server := q.suspect()
+	var reply *event
+	if isStall(q.violation.ID) {
+		reply = q.lastErrorReply()
+	}
+	if reply != nil && server == 0 {
+		server = reply.Node
+	}
+	line := q.lastErrorLine(server)
+	if line == nil && isStall(q.violation.ID) {
+		line = q.lastErrorLine(0)
+	}
+	if reply == nil {
+		return []*event{line, q.deadEnd()}
+	}
+	return []*event{line, reply}
+}
+
+// lastErrorLine returns the last step before the violation in which a server has logged an error, with that line. If
+// the server is 0, all servers count. Only the last incarnation of a server matters, and errors that follow from any
+// crash or partition do not. The result is nil if there is no such line.
+func (q *inquiry) lastErrorLine(server sim.NodeID) *event {
+	isDone := map[sim.NodeID]bool{}
+	for seq := min(q.violation.Seq, uint64(len(q.Events)-1)); seq > 0; seq-- {
+		e := &q.Events[seq]
+		if e.program == nil || e.Node.IsClient() || isDone[e.Node] || server != 0 && e.Node != server {
+			continue
+		}
+		isDone[e.Node] = e.kind == sim.Start
+		for _, line := range slices.Backward(e.program.printed) {
+			if isErrorLine(line) && !strings.Contains(q.violation.Detail, line) {
+				e.quote(line)
+				return e
+			}
+		}
+	}
+	return nil
+}
+
+// isErrorLine reports whether a line of a log is about an error that is not routine.
+func isErrorLine(line string) bool {
+	return errorWords.MatchString(noError.ReplaceAllString(line, "")) && !routineWords.MatchString(line)
+}
+
+// lastErrorReply returns the last step since the last fault at which a server has received a request of a client, and
+// has replied with an error. If the violation is about a client, only its last operation counts. The result may be
+// nil.
+func (q *inquiry) lastErrorReply() *event {
+	end := min(q.violation.Seq, uint64(len(q.Events)-1))
+	client := q.stuckClient()
+	since := q.faults.situationAt(end).seq
+	for _, op := range q.report.History {
+		if op.Client == client && op.CallSeq < end {
+			since = max(since, op.CallSeq)
+		}
+	}
+	for seq := end; seq > since; seq-- {
+		e := &q.Events[seq]
+		if e.program != nil && e.from.IsClient() && (client == 0 || e.from == client) &&
+			slices.ContainsFunc(e.program.replies, errorReply.MatchString) {
+			return e
+		}
+	}
+	return nil
+}
+
+// stuckClient returns the client that a stall is about, or 0.
+func (q *inquiry) stuckClient() sim.NodeID {
+	if len(q.subjects) > 0 && q.subjects[0].IsClient() && isStall(q.violation.ID) {
+		return q.subjects[0]
+	}
+	return 0
+}
+
+// deadEnd returns the step at which the last request of the stuck client ends up, or nil. It follows the request from
+// server to server, and takes the step at the end of the longest such way.
+func (q *inquiry) deadEnd() *event {
+	const maxDepth = 8
+	client := q.stuckClient()
+	isRequest := func(e *event) bool { return e.from == client && q.receivesMessage(e) }
+	requests := q.newTrail().latest(1, isRequest)
+	if client == 0 || len(requests) == 0 {
+		return nil
+	}
+	last := requests[0]
+	depths := map[uint64]int{last.seq: 1}
+	for seq := last.seq + 1; seq < min(q.violation.Seq, uint64(len(q.Events))); seq++ {
+		e := &q.Events[seq]
+		depth := depths[e.SentBy]
+		if depth == 0 || depth == maxDepth || !q.isServerStep(e) || !q.receivesMessage(e) || e.isHeartbeat() {
+			continue
+		}
+		depths[seq] = depth + 1
+		if depth+1 > depths[last.seq] {
+			last = e
+		}
+	}
+	if last.program == nil && last.sends == 0 {
+		last.remark("it sends nothing")
+	} else if last.program != nil && last.program.replied == 0 && !last.isReply() && len(q.programs.received) > 0 {
+		last.remark("it is not seen to reply")
+	}
+	return last
+}
+
+// isHeartbeat reports whether e receives a message whose name is that of a heartbeat, or the reply to one, and does
+// nothing about it.
+func (e *event) isHeartbeat() bool {
+	if e.outcomes != 0 {
+		return false
+	}
+	if e.program == nil || e.program.segment == nil {
+		return heartbeatWords.MatchString(e.kindOfMessage())
+	}
+	for _, m := range e.program.segment.Messages() {
+		if m.Request != nil && heartbeatWords.MatchString(m.Request.String()) {
+			return true
+		}
+	}
+	return heartbeatWords.MatchString(e.message)
+}
+
+// isRoutine reports whether a step that repeats in a stall says nothing about it. That is a heartbeat, a call, the
+// opening or closing of a connection, or a step without an outcome that was also common while the system still made
+// progress.
+func (q *inquiry) isRoutine(e *event) bool {
+	if e.isHeartbeat() || e.outcomes&^didCall == 0 && e.kind != sim.Receive {
+		return true
+	}
+	if e.outcomes != 0 || q.halt == nil {
+		return false
+	}
+	shape := strings.Map(dropDigit, e.input)
+	times := 0
+	for i := range q.Events {
+		other := &q.Events[i]
+		if other.at >= q.halt.At {
+			break
+		}
+		if other.kind == sim.Receive && strings.Map(dropDigit, other.input) == shape {
+			times++
+		}
+	}
+	return times >= minRepeats
+}
