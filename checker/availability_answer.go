@@ -23,6 +23,7 @@ func (s *Service) client(v liveView, st *sim.StepInfo) *sim.Violation {
 	r := &s.calls[st.Node.Number()-1]
 	for i := range st.Effects {
 		switch f := &st.Effects[i]; {
+		case isBetweenAttempts(st.Effects, i):
 		case f.Kind == sim.EffectInvoke && s.Answer.total() > 0:
 			s.call(v, st.Node, f.Value)
 		case !r.open:
@@ -87,7 +88,7 @@ func (s *Service) returned(v liveView, r *request, outcome sim.Outcome) (found *
 		f := failure{disturbed: max(s.disturbed, s.since), grace: s.grace()}
 		f.conclusive = r.open && r.start >= f.disturbed.Add(f.grace) && !s.busy(r)
 		return s.ledger.abandon(v, o, f, func() string {
-			return s.describe("%s gave up %v, called at %s", r.node, r.input, r.start)
+			return s.describe("%s gave up %v, called at %s", r.node, r.input, r.start) + lastError(v, r.node)
 		})
 	case v.Now() > r.deadline:
 		found = s.ledger.miss(v, o, func() string { return s.waits(r) })

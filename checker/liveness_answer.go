@@ -28,6 +28,32 @@ type waiting struct {
 // HTTP's 202 Accepted. The system owes no further answer to that operation, which does not count as a success either.
 const MarkNoncommittal = "noncommittal-answer"
 
+// openOutcome is the output of an operation that a reply has left with an unknown outcome.
+type openOutcome interface {
+	// Continues reports whether the client calls another attempt in the same step. All attempts are one obligation.
+	Continues() bool
+	// LooksDone reports whether the reply looks like success.
+	LooksDone() bool
+}
+
+// isBetweenAttempts reports whether the effect effects[i] ends an attempt that another one follows, or begins that one.
+func isBetweenAttempts(effects []sim.Effect, i int) bool {
+	if effects[i].Kind == sim.EffectInvoke && i > 0 {
+		i--
+	}
+	if effects[i].Kind != sim.EffectReturn {
+		return false
+	}
+	o, ok := effects[i].Value.(openOutcome)
+	return ok && o.Continues()
+}
+
+// looksDone reports whether the effect f ends an operation with success, or with a reply that looks like it.
+func looksDone(f *sim.Effect) bool {
+	o, isOpen := f.Value.(openOutcome)
+	return f.Outcome == sim.OK || isOpen && o.LooksDone()
+}
+
 // turn records that the client turns to another server.
 func (w *waiting) turn(now sim.Time, outside bool) {
 	if w.outside {
@@ -42,6 +68,9 @@ func (w *waiting) turn(now sim.Time, outside bool) {
 func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 	w := &l.waiting[st.Node.Number()-1]
 	for i := range st.Effects {
+		if isBetweenAttempts(st.Effects, i) {
+			continue
+		}
 		switch f := &st.Effects[i]; f.Kind {
 		case sim.EffectInvoke:
 			*w = waiting{pending: true, since: st.At, input: f.Value}
@@ -66,8 +95,7 @@ func (l *Liveness) client(v liveView, st *sim.StepInfo) *sim.Violation {
 				}
 			}
 			l.ledger.meet(&w.obligation)
-			l.wrote = l.wrote || l.writes != nil && l.whole && w.since >= l.healed && f.Outcome == sim.OK &&
-				l.writes(w.input)
+			l.wrote = l.wrote || l.writes != nil && l.whole && w.since >= l.healed && looksDone(f) && l.writes(w.input)
 			w.pending = false
 			l.returned = st.At
 			if w.disrupts {
@@ -111,8 +139,16 @@ func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
 		l.ledger.waive(&w.obligation, waivedUnknown)
 	}
 	return l.ledger.abandon(v, &w.obligation, f, func() string {
-		return l.describe(v, "%s gave up %v (called at %s)", w.node, w.input, w.since)
+		return l.describe(v, "%s gave up %v (called at %s)", w.node, w.input, w.since) + lastError(v, w.node)
 	})
+}
+
+// lastError returns a clause with the reply that explains why a client has given up, or "".
+func lastError(v liveView, client sim.NodeID) string {
+	if c, ok := v.Machine(client).(interface{ LastError() string }); ok && c.LastError() != "" {
+		return "; " + c.LastError()
+	}
+	return ""
 }
 
 // suspectsElection reports whether a client puts the end of its last operation down to an election that no check sees.

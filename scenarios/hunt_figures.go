@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/readback"
 	"schism/scenarios/wholefile"
@@ -177,14 +178,15 @@ type Operations struct {
 
 // operationsOf counts the operations of one run.
 func operationsOf(r *Report) Operations {
-	o := Operations{Called: len(r.History), Updates: r.Updates, UpdatesSucceeded: r.UpdatesSucceeded}
+	calls := attempts.Calls(r.History)
+	o := Operations{Called: len(calls), Updates: r.Updates, UpdatesSucceeded: r.UpdatesSucceeded}
 	o.Succeeded, _, _ = r.Outcomes()
 	if r.NotJudged {
 		o.NotJudged = o.Succeeded
 	}
 	o.Reads = o.Called - o.Updates
 	o.ReadsSucceeded = o.Succeeded - o.UpdatesSucceeded
-	o.ReadyReads, o.ReadsWithData = readback.Count(r.History)
+	o.ReadyReads, o.ReadsWithData = readback.Count(calls)
 	return o
 }
 

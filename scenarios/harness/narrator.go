@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/observe/changes"
 	"schism/sim"
@@ -338,10 +339,19 @@ func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
 		if f.Kind != sim.EffectReturn || f.Outcome != sim.Unknown || !c.cuts && !c.ops.every {
 			continue
 		}
-		if c.gaveUp++; c.ops.every || c.gaveUp <= toldPerCut {
+		// A follower answers most updates with an error, which is no event of the partition.
+		u, _ := f.Value.(*attempts.Unknown)
+		if u != nil && u.IsSuperseded && u.IsUsual && !c.ops.every {
+			continue
+		}
+		c.gaveUp++
+		if c.ops.every || c.gaveUp <= toldPerCut {
 			what := "an operation"
 			if o := c.openOf(s.Node); o != nil {
 				what = quoted(o.text)
+			}
+			if u != nil {
+				what += " after " + quoted(printable.Text(u.Reply))
 			}
 			c.noteOp(s, c.tell(s.Node), MomentGiveUp,
 				fmt.Sprintf("%s gives up %s: it may or may not take effect", s.Node, what))

@@ -74,8 +74,7 @@ var recheckAges = [...]int{0, 1, 0, 2, 0, 4, 1, 8}
 // recheck returns the operation to call in place of the next one of the script.
 func (c *readyClient[I, O]) recheck(call Call[I]) I {
 	s := c.script.stage
-	isProbe := c.next >= len(c.script.Ops)-len(c.script.NotBefore)
-	if c.busyUntil() == 0 || !s.rechecks || isProbe || len(s.acknowledged) == 0 || !c.service.reads(call.Op) {
+	if c.busyUntil() == 0 || !s.rechecks || c.isProbe() || len(s.acknowledged) == 0 || !c.service.reads(call.Op) {
 		return call.Op
 	}
 	age := recheckAges[(c.next+c.id.Number())%len(recheckAges)]
@@ -105,7 +104,8 @@ func (c *readyClient[I, O]) awaitRetry(out *sim.Effects) {
 	if s := c.script.stage; s != nil && s.backsOff && c.id.Number() > 1 && s.view.Now() < s.healed {
 		factor <<= min(max(0, c.refusals-len(c.servers)+1), maxDoublings)
 	}
-	out.SetTimer(timerPatience, factor*refusedMin, factor*refusedMax)
+	least := c.leastPause()
+	out.SetTimer(timerPatience, max(least, factor*refusedMin), max(least, factor*refusedMax))
 }
 
 // Literal returns a case with the result of c in which nothing is left for the run to decide by its own course. Its

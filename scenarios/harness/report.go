@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
 	"schism/sim"
@@ -130,8 +131,7 @@ func (r *Report) addNarration(c *narrator) {
 
 // countUpdates sets r.Updates and r.UpdatesSucceeded.
 func (r *Report) countUpdates(isWrite func(input any) bool) {
-	for i := range r.History {
-		op := &r.History[i]
+	for _, op := range attempts.Calls(r.History) {
 		if !isWrite(op.Input) {
 			continue
 		}
@@ -192,10 +192,11 @@ func (r *Report) Failure() string {
 	return r.Scenario.tools.Failure(r)
 }
 
-// Outcomes returns the number of operations with each outcome.
+// Outcomes returns the number of operations with each outcome. The attempts of a client that moves on to the next
+// server after an unknown outcome count as one operation, here and in Updates.
 func (r *Report) Outcomes() (ok, failed, unknown int) {
-	for i := range r.History {
-		switch r.History[i].Outcome {
+	for _, op := range attempts.Calls(r.History) {
+		switch op.Outcome {
 		case sim.OK:
 			ok++
 		case sim.Failed:

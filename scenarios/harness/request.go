@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
+	"schism/scenarios/internal/attempts"
 	"schism/sim"
 )
 
@@ -180,14 +181,19 @@ func (a *answered) Fold(d sim.Digest) sim.Digest { return d.MixString(fmt.Sprint
 func outputs(history []sim.Op) []sim.Op {
 	var plain []sim.Op
 	for i := range history {
-		a, ok := history[i].Output.(*answered)
-		if !ok {
+		var output any
+		switch recorded := history[i].Output.(type) {
+		case *answered:
+			output = recorded.output
+		case *attempts.Unknown:
+		default:
 			continue
 		}
 		if plain == nil {
 			plain = append(plain, history...)
+			attempts.KeepSessions(plain)
 		}
-		plain[i].Output = a.output
+		plain[i].Output = output
 	}
 	if plain == nil {
 		return history

@@ -41,6 +41,10 @@ type stage struct {
 	isImpatient bool
 	// finalReads counts the final reads that have been called.
 	finalReads int
+	// records has an element for each server once a reply has left the outcome of an update open. servesSince is the
+	// first time after that, and after the heal, at which an update has succeeded, or 0.
+	records     []serverRecord
+	servesSince sim.Time
 
 	clientHabits
 	turns turnRules

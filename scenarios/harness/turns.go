@@ -109,7 +109,7 @@ func (h *host) judgeTurns() []checker.Report {
 // since a wrong one is the better clue. The later ones are left out: their final reads are incomplete.
 func (h *host) judgeFailedTurn(history []sim.Op) (list []Judgement) {
 	t := &h.stage.turns
-	for _, report := range append(h.clients.judge(outputs(history[:t.before]), h.budget), *t.failure) {
+	for _, report := range append(h.judgeAnswers(history[:t.before], h.budget), *t.failure) {
 		list = append(list, Judgement{cmp.Or(report.Title, report.Check), report})
 	}
 	return list

@@ -30,6 +30,7 @@ import (
 //	{servers:{name}={ip}:80}         the text after the colon for each server, joined by commas
 //	{peers:{name}:80}                the same without the node itself
 //	{peers(;):{name}}                another separator than the comma
+//	{peers...:-peer {name}:80}       as a whole argument: each word for each peer is an argument of its own
 //	{first:-bootstrap}               the text for n1 only; if it is a whole argument, the others have none
 //	{others:-join=n1:80}             the text for all but n1
 //	{new:-init}                      the text for the first start, or with a [Formation] until the server is ready
@@ -158,12 +159,18 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		return text
 	}
 	for _, arg := range c.Args {
-		if text := expand("Args", arg); text != "" || !isCondition.MatchString(arg) {
+		if list, ok := asSeparateArguments(arg); ok {
+			p.Args = append(p.Args, strings.Fields(expand("Args", list))...)
+		} else if text := expand("Args", arg); text != "" || !isCondition.MatchString(arg) {
 			p.Args = append(p.Args, text)
 		}
 	}
 	for _, arg := range c.JoinArgs {
-		p.JoinArgs = append(p.JoinArgs, expand("JoinArgs", arg))
+		if list, ok := asSeparateArguments(arg); ok {
+			p.JoinArgs = append(p.JoinArgs, strings.Fields(expand("JoinArgs", list))...)
+		} else {
+			p.JoinArgs = append(p.JoinArgs, expand("JoinArgs", arg))
+		}
 	}
 	for _, variable := range slices.Backward(c.Env) { // Go uses the first of two variables with one name
 		p.Env = append(p.Env, expand("Env", variable))

@@ -105,11 +105,16 @@ var hostSettings = []setting{
 			"as POSIX allows, but not ext4 or XFS, a power loss can leave random bytes, and reorder sizes and names",
 		},
 		set: func(r *runSettings, i int) { r.Disk.POSIX = i > 0 }},
-	{name: "client.replies", draw: revised, values: []string{"strict", "lenient"},
+	{name: repliesSetting, draw: revised, values: []string{"strict", "lenient", learnedReplies},
+		since: edition.LearnedReplies, newDefault: learnedReplies,
 		meanings: []string{
 			"a read without a value at its path has found none, each 2xx is success, and each 302 is followed",
+			"a reply is an answer only if a run without faults has proven it, and a client moves on after any other",
 		},
-		set: func(r *runSettings, i int) { r.LenientClients = i > 0 }},
+		set: func(r *runSettings, i int) {
+			r.LenientClients = i == 1
+			r.learns = i == 2
+		}},
 	{name: "go.draws", draw: revised, values: []string{"keyed", "shared"},
 		meanings: []string{"all goroutines draw their switches from one sequence of random numbers"},
 		set:      func(r *runSettings, i int) { r.KeyedDraws = i == 0 }},

@@ -76,6 +76,15 @@ var placeholder = regexp.MustCompile(`\{(\{` + word + `\})\}|\{(` + word + `)\}|
 // isCondition matches a template that begins with a condition.
 var isCondition = regexp.MustCompile(`^\{(first|others|new):`)
 
+// separateArguments matches the beginning of an argument that stands for several: "{peers...:-peer {name}:7000}".
+var separateArguments = regexp.MustCompile(`^\{(servers|peers)\.\.\.:`)
+
+// asSeparateArguments returns a template whose words are the arguments for which the given one stands. It returns false
+// for an ordinary argument.
+func asSeparateArguments(argument string) (template string, ok bool) {
+	return separateArguments.ReplaceAllString(argument, "{${1}( ):"), separateArguments.MatchString(argument)
+}
+
 func (s scope) expand(template string) (string, error) {
 	var b strings.Builder
 	for {

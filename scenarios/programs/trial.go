@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
+	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"
 )
 
@@ -34,7 +35,7 @@ const (
 	// a zero, as in the value 1.10 of a hunt. A server that stores values as numbers drops it; see numberProblem.
 	marker = "000707070770"
 	// unwritten is a key that a trial run reads, and never writes.
-	unwritten = "unwritten"
+	unwritten = shapes.Unwritten
 )
 
 var markedValue = regexp.MustCompile(`\d+(\.\d+)+` + marker + `?`)
@@ -79,13 +80,13 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if len(problems) > 0 {
 		whole := t.withAllChecks(c)
 		if whole.fails() {
-			problems = slices.Concat(t.isolationProblems(), t.withViolation(problems), t.offsetAdvice(*c))
+			problems = slices.Concat(t.withViolation(t.isolationProblems(), problems), t.offsetAdvice(*c))
 			return nil, trialError(problems)
 		}
 		// The final reads may have shown values that the few other reads have missed, as where gossip is slow.
 		problems = whole.problems()
 		if whole.hasMistake() {
-			return nil, trialError(problems)
+			return nil, trialError(whole.afterViolation(problems...))
 		}
 	}
 	if problem := t.localReadProblem(); problem != "" {
@@ -103,12 +104,12 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	case problem == "":
 		return append(problems, t.staleReads()...), nil
 	case replicas <= mayBeDown:
-		return nil, trialError([]string{problem})
+		return nil, trialError(t.afterViolation(problem))
 	case b.allReplicate:
-		return nil, trialError([]string{problem,
-			"If that is intended, as for a witness or a shard without replicas, remove Cluster.AllReplicate."})
+		return nil, trialError(t.afterViolation(problem,
+			"If that is intended, as for a witness or a shard without replicas, remove Cluster.AllReplicate."))
 	default:
-		return append(problems, problem), nil
+		return append(problems, t.afterViolation(problem)...), nil
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
@@ -162,11 +163,16 @@ func goPattern(pattern string) string {
 	return strconv.Quote(pattern)
 }
 
-// These match the words by which a reply names its meaning.
-var (
-	namesAbsence = regexp.MustCompile(`(?i)not.?found|no.?such|n[o']t.?exist|empty|miss|absent|\bnil\b`)
-	namesRefusal = regexp.MustCompile(`(?i)leader|follower|primary|master|slave|read.?only`)
-)
+// namesRefusal matches the words by which a reply says that the server does not lead.
+var namesRefusal = regexp.MustCompile(`(?i)leader|follower|primary|master|slave|read.?only`)
+
+// editionAdvice returns the line that precedes the advice on a pattern in a test whose edition has no learned replies.
+func (t *trial) editionAdvice() string {
+	if edition.LearnedReplies.In(t.edition) {
+		return ""
+	}
+	return "\nThe clients learn what such replies mean if you add this field to the Cluster:\n    Edition: 2,"
+}
 
 // distinctPattern returns a Go string with a regular expression that matches a reply, but that of none of the others.
 // If there is no such expression, it returns one of the others that is too alike.

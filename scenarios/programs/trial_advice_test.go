@@ -10,6 +10,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/shapes"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -23,7 +24,7 @@ func recordedTrial(t *testing.T, modelName, path string, reply func(values []str
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := &trial{blueprint: &blueprint{clients: checked}, Survey: node.NewSurvey(),
+	tr := &trial{blueprint: &blueprint{clients: checked, settings: new(settings)}, Survey: node.NewSurvey(),
 		report: &harness.Report{Result: new(sim.Result)}, servers: []sim.NodeID{sim.Server(1)}}
 	var values []string
 	for i := range 3 {
@@ -123,12 +124,13 @@ func TestSuggestedPatternMatchesNoOtherError(t *testing.T) {
 		meaning           *regexp.Regexp
 		seen, same, other string
 	}{
-		{namesAbsence, "-ERR open data/756e77: no such file", "-ERR open data/78: no such file",
+		{shapes.NamesAbsence, "-ERR open data/756e77: no such file", "-ERR open data/78: no such file",
 			"-ERR open data/78: input/output error"},
-		{namesAbsence, "500 error: unwritten is not set", "500 error: k17 is not set", "500 error: x is damaged"},
-		{namesAbsence, `200 {"code":404,"took":3}`, `200 {"code":404,"took":12}`, `200 {"code":500,"took":3}`},
-		{namesAbsence, "500", "500", "500 input/output error"},
-		{namesAbsence, "500 no such key: unwritten", "500 no such key: x", "500 no space left"},
+		{shapes.NamesAbsence, "500 error: unwritten is not set", "500 error: k17 is not set",
+			"500 error: x is damaged"},
+		{shapes.NamesAbsence, `200 {"code":404,"took":3}`, `200 {"code":404,"took":12}`, `200 {"code":500,"took":3}`},
+		{shapes.NamesAbsence, "500", "500", "500 input/output error"},
+		{shapes.NamesAbsence, "500 no such key: unwritten", "500 no such key: x", "500 no space left"},
 		{namesRefusal, "500 put x: not the leader", "500 put k4: not the leader", "500 put x: sync failed"},
 		{namesRefusal, "500 not the leader, try n1", "500 not the leader, try", "500 not synced"},
 	} {

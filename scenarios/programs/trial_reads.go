@@ -12,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"
 )
 
@@ -219,8 +220,8 @@ func (t *trial) absenceProblem() string {
 				return !isUpdate(b) && !t.serves(b.Server) && replyPattern(b.Reply) == replyPattern(a.Reply)
 			}); len(other) > 0 {
 				return text + "\nBut a server that serves no reads answers alike:\n    " + describeAttempt(other[0]) +
-					"\nTell the two apart in Replies.Absent if you can. Or else keep Workload.Keys at 3, and give " +
-					"each key an empty value first:\n    " + t.blanksField()
+					t.editionAdvice() + "\nTell the two apart in Replies.Absent if you can. Or else keep " +
+					"Workload.Keys at 3, and give each key an empty value first:\n    " + t.blanksField()
 			}
 			return text + t.absentAdvice("Set:", a)
 		}
@@ -231,14 +232,18 @@ func (t *trial) absenceProblem() string {
 // absentAdvice returns the field with which the reply to a counts as one without a value, after the text intro. Its
 // pattern matches no reply that had a value, since all those would then count as empty too.
 func (t *trial) absentAdvice(intro string, a node.Attempt) string {
-	pattern, alike := distinctPattern(a.Reply, namesAbsence, t.attempts(func(b node.Attempt) bool {
+	if t.learns() {
+		return "\nThe clients could not learn what it means. If it says that there is no value, match it with " +
+			"Replies.Absent."
+	}
+	pattern, alike := distinctPattern(a.Reply, shapes.NamesAbsence, t.attempts(func(b node.Attempt) bool {
 		return returnsValue(b) && (returnsMarkedValue(b) || returnsAmount(b))
 	}))
 	if alike != nil {
-		return noPatternAdvice(*alike)
+		return t.editionAdvice() + noPatternAdvice(*alike)
 	}
-	text := "\n" + intro + "\n    Replies: programs.Replies{Absent: " + pattern + "},"
-	if !namesAbsence.MatchString(a.Reply) {
+	text := t.editionAdvice() + "\n" + intro + "\n    Replies: programs.Replies{Absent: " + pattern + "},"
+	if !shapes.NamesAbsence.MatchString(a.Reply) {
 		text += "\nIf the server answers alike when it cannot read its disk, a hunt takes that for a lost update. " +
 			"Then also set:\n    system.Assumes |= nemesis.TakesDiskSuccess"
 	}

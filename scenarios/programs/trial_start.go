@@ -30,17 +30,31 @@ func (t *trial) startProblem() string {
 	return ""
 }
 
-// withViolation puts the violation that has ended the run before its problems, unless startProblem describes it. If no
-// server has ever replied, the violation replaces them: a server that has hung at its start listens on no port, and
-// advice about ports would mislead.
-func (t *trial) withViolation(problems []string) []string {
+// withViolation puts the violation that has ended the run before its likely causes and its problems, unless
+// startProblem describes it. If no server has ever replied, the violation replaces the problems: a server that has hung
+// at its start listens on no port, and advice about ports would mislead.
+func (t *trial) withViolation(causes, problems []string) []string {
 	if t.report.Violation == nil || t.startProblem() != "" {
-		return problems
+		return slices.Concat(causes, problems)
 	}
 	if !slices.ContainsFunc(t.Attempts, func(a node.Attempt) bool { return a.Reply != "" || a.Outcome == sim.OK }) {
 		problems = nil
 	}
-	return append([]string{t.describeViolation(t.report.Violation)}, problems...)
+	return t.afterViolation(slices.Concat(causes, problems)...)
+}
+
+// afterViolation returns the problems of the run, after the violation that has ended it, if there is one. For example,
+// a leader that panics early has not replicated anything yet, which is no fault of the formation.
+func (t *trial) afterViolation(problems ...string) []string {
+	v := t.report.Violation
+	switch {
+	case v == nil:
+		return problems
+	case len(problems) == 0:
+		return []string{t.describeViolation(v)}
+	}
+	return append([]string{t.describeViolation(v), "That has ended the run, which may be the cause of what follows."},
+		problems...)
 }
 
 // logExcerpt matches a line of the log in the detail of a violation.

@@ -136,7 +136,8 @@ func (p *program) writeShrunk(w io.Writer, original *scenarios.Report, s *scenar
 		bound = ", stopped before the end\n        " + s.Note()
 	}
 	text := fmt.Sprintf("replay  %s\nshrunk  %s%s\n", p.again("replay", file), s, bound)
-	if started := len(original.History); started < s.From.Ops {
+	ok, failed, unknown := original.Outcomes()
+	if started := ok + failed + unknown; started < s.From.Ops {
 		text += fmt.Sprintf("        this counts planned operations; the original run started only %d of them\n",
 			started)
 	}

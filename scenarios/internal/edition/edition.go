@@ -20,12 +20,13 @@ type Change string
 
 // The changes; [Table] describes them.
 const (
-	WorkerExits   Change = "worker-exits"
-	FileStalls    Change = "file-stalls"
-	TimeScale     Change = "time-scale"
-	MinoritySplit Change = "minority-split"
-	LifeEvents    Change = "life-events"
-	QueueReads    Change = "queue-reads"
+	WorkerExits    Change = "worker-exits"
+	FileStalls     Change = "file-stalls"
+	TimeScale      Change = "time-scale"
+	MinoritySplit  Change = "minority-split"
+	LifeEvents     Change = "life-events"
+	QueueReads     Change = "queue-reads"
+	LearnedReplies Change = "learned-replies"
 )
 
 // Area is the kind of thing that a change affects.
@@ -51,6 +52,11 @@ type Row struct {
 
 // Table lists all that the editions change.
 var Table = []Row{
+	{LearnedReplies, 2, Operations,
+		"A reply with the status of success counts as success, and a client stays at a server that answers an " +
+			"update with an error. The test declares other meanings in `Replies`.",
+		"A run without faults [shows what the replies mean](#replies). After any other reply, the outcome is " +
+			"unknown, and the client moves on to the next server."},
 	{QueueReads, 2, Operations,
 		"At the level `total-queue`, clients dequeue only after the faults. A run has no verdict if an unanswered " +
 			"dequeue may have taken a missing element.",

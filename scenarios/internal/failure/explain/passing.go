@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/cost"
 	"schism/sim"
 	"schism/sim/printable"
@@ -99,7 +100,9 @@ func rightAnswer(failed, passing *harness.Report) string {
 	}
 	blocked := judged.Core[judged.Blocked]
 	ofClient := func(r *harness.Report) []sim.Op {
-		return slices.DeleteFunc(slices.Clone(r.History), func(op sim.Op) bool { return op.Client != blocked.Client })
+		return slices.DeleteFunc(slices.Clone(r.History), func(op sim.Op) bool {
+			return op.Client != blocked.Client || attempts.IsSuperseded(op)
+		})
 	}
 	wrong, right := ofClient(failed), ofClient(passing)
 	n := slices.IndexFunc(wrong, func(op sim.Op) bool { return op.CallSeq == blocked.CallSeq })

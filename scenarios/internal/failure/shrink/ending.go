@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
@@ -82,15 +83,13 @@ func (s *Shrinking) listEnding() bool {
 	return false
 }
 
-// isInCore reports whether op belongs to the counterexample.
-func (p *past) isInCore(op sim.Op) bool {
-	return slices.ContainsFunc(p.report.Judged().Core, func(w sim.Op) bool { return w.CallSeq == op.CallSeq })
-}
+// isInCore reports whether an attempt of the call op belongs to the counterexample.
+func (p *past) isInCore(op sim.Op) bool { return p.inCore[op.CallSeq] }
 
 // ending returns the operations of the ending that began before the violation.
 func (p *past) ending() []sim.Op {
 	last := p.lastListedOp()
-	return filter(p.report.History, func(op sim.Op) bool {
+	return filter(attempts.Calls(p.report.History), func(op sim.Op) bool {
 		return op.Client == sim.Client(1) && op.CallSeq > last.CallSeq && op.Call <= p.end
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/sim"
 )
 
@@ -48,8 +49,7 @@ func (s *Shrinking) lastOps() bool {
 	}
 	var calls []call
 	next := make([]int, len(s.Best.Workload))
-	for i := range s.report.History {
-		op := &s.report.History[i]
+	for _, op := range attempts.Calls(s.report.History) {
 		if client := op.Client.Number() - 1; next[client] < len(s.Best.Workload[client]) {
 			calls = append(calls, call{op.Call, client, next[client]})
 			next[client]++

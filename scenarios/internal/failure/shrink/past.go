@@ -9,6 +9,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/copies"
@@ -31,6 +32,8 @@ type past struct {
 	lastTurn []pastFault
 	// witnesses are the operations that contradict each other, and ops the others, in the order of their calls.
 	witnesses, ops []pastOp
+	// inCore holds the CallSeq of each call that has an attempt in the counterexample.
+	inCore map[uint64]bool
 }
 
 // pastFault is the entry of the schedule with the given index, which has happened at a time.
@@ -123,7 +126,8 @@ func (p *past) findLastTurn() {
 func (p *past) findOps() {
 	next := make([]int, len(p.Best.Workload))
 	core := p.report.Judged().Core
-	for _, op := range p.report.History {
+	p.inCore = attempts.CallsOf(p.report.History, core)
+	for _, op := range attempts.Calls(p.report.History) {
 		client := op.Client.Number() - 1
 		if client >= len(next) || !p.isFromWorkload(op, next[client]) {
 			continue
@@ -131,17 +135,14 @@ func (p *past) findOps() {
 		called := pastOp{Op: op, client: client, n: next[client]}
 		next[client]++
 		// A counterexample leaves out a write that has failed, even if one of its reads has returned the value.
-		isOp := func(o sim.Op) bool {
-			if o.CallSeq == op.CallSeq {
-				return true
-			}
+		hasRead := func(o sim.Op) bool {
 			if op.Outcome != sim.Failed {
 				return false
 			}
 			value := copies.Parse(op.Input).Value
 			return value != "" && slices.Contains(strings.Fields(fmt.Sprint(o.Output)), value)
 		}
-		if len(core) <= maxWitnesses && slices.ContainsFunc(core, isOp) {
+		if len(core) <= maxWitnesses && (p.isInCore(op) || slices.ContainsFunc(core, hasRead)) {
 			p.witnesses = append(p.witnesses, called)
 		} else if op.Call <= p.end {
 			p.ops = append(p.ops, called)

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/cost"
 	"schism/sim"
 )
@@ -298,7 +299,9 @@ func (s *Shrinking) detach(c *harness.Case, r *harness.Report) *harness.Report {
 	for _, ops := range [][]sim.Op{r.History, r.Judged().Core} {
 		for i := range ops {
 			ops[i].Input = fmt.Sprint(ops[i].Input)
-			ops[i].Output = fmt.Sprint(ops[i].Output)
+			if !attempts.IsSuperseded(ops[i]) {
+				ops[i].Output = fmt.Sprint(ops[i].Output)
+			}
 		}
 	}
 	return r

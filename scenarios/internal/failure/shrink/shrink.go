@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
 	"schism/sim/printable"
@@ -62,7 +63,7 @@ type operations struct{ all, final int }
 func operationsOf(c *harness.Case, r *harness.Report) operations {
 	all := c.Workload.Ops() + max(len(probeOps(c, r)), r.FinalReads)
 	if slices.ContainsFunc(c.Schedule, caseedit.IsTurn) { // turns have writes of their own
-		all = max(all, len(r.History))
+		all = max(all, len(attempts.Calls(r.History)))
 	}
 	return operations{all, r.FinalReads}
 }

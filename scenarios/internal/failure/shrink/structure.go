@@ -10,6 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/sim"
@@ -22,8 +23,8 @@ func (s *Shrinking) cutTail() bool {
 		return false
 	}
 	called := make(map[sim.NodeID]int)
-	for i := range s.report.History {
-		if op := &s.report.History[i]; op.Call <= at {
+	for _, op := range attempts.Calls(s.report.History) {
+		if op.Call <= at {
 			called[op.Client]++
 		}
 	}
@@ -197,8 +198,8 @@ func (s *Shrinking) keepOps(c *harness.Case, keeps func(client, n int) bool) {
 func (s *Shrinking) timeTaken(client int) func(n int) time.Duration {
 	lines := s.Best.Workload[client]
 	var calls []sim.Time
-	for i := range s.report.History {
-		if op := &s.report.History[i]; op.Client == sim.Client(client+1) {
+	for _, op := range attempts.Calls(s.report.History) {
+		if op.Client == sim.Client(client+1) {
 			calls = append(calls, op.Call)
 		}
 	}
@@ -258,8 +259,9 @@ func probeOps(c *harness.Case, r *harness.Report) (ops []*sim.Op) {
 		return nil
 	}
 	left := len(c.Workload[0])
-	for i := range r.History {
-		if op := &r.History[i]; op.Client == sim.Client(1) {
+	calls := attempts.Calls(r.History)
+	for i := range calls {
+		if op := &calls[i]; op.Client == sim.Client(1) {
 			left--
 			if left < 0 {
 				ops = append(ops, op)
@@ -276,8 +278,8 @@ func (s *Shrinking) probeAsOps() bool {
 		return false
 	}
 	free := sim.Time(0)
-	for i := range s.report.History {
-		if op := &s.report.History[i]; op.Client == sim.Client(1) && op.Return <= ops[0].Call {
+	for _, op := range attempts.Calls(s.report.History) {
+		if op.Client == sim.Client(1) && op.Return <= ops[0].Call {
 			free = op.Return
 		}
 	}

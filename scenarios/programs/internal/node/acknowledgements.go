@@ -44,8 +44,12 @@ func (a acknowledgements) add(op, output any, reply string) (notices []string) {
 	return notices
 }
 
-// noteSuccess gives notice if the result with which an operation has succeeded looks like an error.
+// noteSuccess gives notice if the result with which an operation has succeeded looks like an error. Learned
+// replies need no such guess.
 func (r *Run) noteSuccess(op any, success *result) {
+	if r.Replies != nil {
+		return
+	}
 	if r.acknowledgements == nil {
 		r.acknowledgements = acknowledgements{}
 	}

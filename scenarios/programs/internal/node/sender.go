@@ -189,6 +189,10 @@ func (s *sender) conclude(now sim.Time, wall sim.Time, r *result, out *sim.Effec
 	f := s.flight()
 	server := cmp.Or(r.server, s.current.server)
 	problem := readable(cmp.Or(r.reply, r.problem))
+	replies := s.node().run.Replies
+	if replies != nil && r.outcome == sim.OK && r.reply != "" && replies.IsError(r.reply) {
+		r.outcome = sim.Unknown
+	}
 	if r.outcome == sim.OK || match(f.Accept, r.reply+r.problem) != nil {
 		out.Mark(f.Succeeded())
 		s.end(f, true, "succeeds at "+server.String())

@@ -34,6 +34,11 @@ type Attempt struct {
 	Reply, Problem string
 	// Noncommittal is that of the Answer.
 	Noncommittal bool
+	// IsAnswered is set if a server has replied, or a client program has returned an error.
+	IsAnswered bool
+	// Began and Ended are the world's times of the attempt, and Seq is the event of its end.
+	Began, Ended sim.Time
+	Seq          uint64
 }
 
 // maxHeld bounds the bytes that are kept for each server.

@@ -35,6 +35,7 @@ var (
 	wavers     = flag.Bool("wavers", false, "lose the role during each update of the first 2 s, and still do it")
 	usurps     = flag.Bool("usurps", false, "let followers claim the role for a second")
 	stays      = flag.Bool("stays", false, "refuse all requests after a disk error, and keep running")
+	panics     = flag.Bool("panics", false, "let the leader panic after 5 s")
 	database   = flag.String("database", "", "a host that each request must reach")
 
 	name  = os.Getenv("HOSTNAME")
@@ -52,9 +53,13 @@ var errFollower = errors.New("not the leader")
 func main() {
 	flag.Parse()
 	store = objects.New(*modelName)
+	noteStart()
 	if name == "n1" {
 		recoverLog()
 		log.Print("leads")
+		if *panics {
+			time.AfterFunc(5*time.Second, func() { panic("the leader has a bug") })
+		}
 		time.AfterFunc(time.Second, func() { log.Print("accepts members") })
 	} else {
 		go follow()
@@ -153,6 +158,7 @@ func peerHandler() http.Handler {
 		}
 	})
 	mux.HandleFunc("GET /log", func(w http.ResponseWriter, r *http.Request) {
+		lastHeard.Store(int64(time.Since(start)))
 		mu.Lock()
 		all := slices.Clone(entries)
 		mu.Unlock()

@@ -29,7 +29,11 @@ func clientHandler() http.Handler {
 		for _, a := range accesses {
 			in.Txn = append(in.Txn, model.Access{Write: a[0] == "append", Key: a[1], Value: a[2]})
 		}
+		if intercept(w, in) {
+			return
+		}
 		switch out, err := perform(in); {
+		case err == nil && reword(w, in, out):
 		case r.URL.Query().Has("terse") && (err != nil || !slices.ContainsFunc(saved(), sameKey(in))):
 			w.WriteHeader(http.StatusInternalServerError)
 		case err != nil && r.URL.Query().Has("quiet"):
@@ -119,6 +123,8 @@ func converse(conn net.Conn) {
 
 func redisReply(in model.Request) []byte {
 	switch out, err := perform(in); {
+	case errors.Is(err, errFollower) && *atFollower != "":
+		return []byte(*atFollower + "\r\n")
 	case errors.Is(err, errFollower):
 		return []byte("-MOVED 0 n1:6379\r\n")
 	case err != nil:

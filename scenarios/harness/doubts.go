@@ -1,0 +1,60 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/promise"
+	"schism/sim"
+)
+
+// judgeAnswers returns the reports of the service on the history of a run. If the meaning of some replies is in doubt,
+// it judges the history both ways; see [attempts.Doubt].
+func (h *host) judgeAnswers(recorded []sim.Op, budget checker.Budget) []checker.Report {
+	history := outputs(recorded)
+	doubts := attempts.DoubtsOf(recorded)
+	if doubts == nil || !h.clients.hasJudge() {
+		return h.clients.judge(history, budget)
+	}
+	own, isOnlyJudge := h.ownJudge(history)
+	var reports []checker.Report
+	question := doubts.Refuted()
+	// Most histories are valid with the probable meanings, which also leave far fewer unknown outcomes to search.
+	resolved := own(doubts.Resolve(history), budget)
+	switch {
+	case !hasVerdict(resolved, checker.Invalid) && !hasVerdict(resolved, checker.Unknown) && isOnlyJudge:
+		reports = resolved
+	case !hasVerdict(resolved, checker.Invalid):
+		reports = h.clients.judge(history, budget)
+	default:
+		question = doubts.Question(history, func(other []sim.Op) bool {
+			return hasVerdict(own(other, budget), checker.Invalid)
+		})
+		reports = h.clients.judge(history, budget)
+	}
+	if question == "" || hasVerdict(reports, checker.Invalid) {
+		return reports
+	}
+	return append(reports, checker.NotTold(attempts.QuestionCheck, question))
+}
+
+// ownJudge returns a judge for histories that have not happened, which a judge of the user's must not get. It also
+// reports whether that is the judge of the service.
+func (h *host) ownJudge(history []sim.Op) (_ promise.Judge, isOnlyJudge bool) {
+	if run := h.Run.promises; h.Run.isReady() {
+		return func(other []sim.Op, budget checker.Budget) []checker.Report {
+			defer func(was bool) { run.IsTrying = was }(run.IsTrying)
+			run.IsTrying = true
+			return run.OwnJudge(other, budget)
+		}, !run.IsWrapped
+	}
+	if _, isKV := history[0].Input.(KVOp); isKV {
+		return KV(1).Judge, false
+	}
+	return func([]sim.Op, checker.Budget) []checker.Report { return nil }, false
+}
+
+func hasVerdict(reports []checker.Report, v checker.Verdict) bool {
+	return slices.ContainsFunc(reports, func(r checker.Report) bool { return r.Verdict == v })
+}

@@ -1,0 +1,112 @@
+package shapes
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/checker/model"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
+	"schism/scenarios/programs/internal/node"
+)
+
+// Set holds the shapes whose meaning a calm run has shown. A case stores it as JSON, so its fields never change. Each
+// list is sorted.
+type Set struct {
+	// Done maps the name of an update to the replies that answer it. The default rules decide for other updates.
+	Done map[string][]string `json:"done,omitempty"`
+	// Dropped lists the replies that look like success, although their updates have left no trace.
+	Dropped []string `json:"dropped,omitempty"`
+	// HasValues is set if a read has returned a written value. Otherwise the default rules decide for all reads.
+	HasValues bool `json:"values,omitempty"`
+	// Absent lists the replies that say that there is no value. Ambiguous lists those that may also be errors, such as
+	// a bare status 500.
+	Absent    []string `json:"absent,omitempty"`
+	Ambiguous []string `json:"ambiguous,omitempty"`
+	// Errors lists the errors of a healthy cluster. Refusals lists those that came only from servers that have
+	// acknowledged no update, and that probably mean that an update has no effect.
+	Errors   []string `json:"errors,omitempty"`
+	Refusals []string `json:"refusals,omitempty"`
+}
+
+// String returns the set as a case has it, on one line.
+func (s *Set) String() string {
+	text, _ := json.Marshal(s) // it has only strings
+	return string(text)
+}
+
+// Parse reads a set that String has printed.
+func Parse(text string) (*Set, error) {
+	s := new(Set)
+	if err := json.Unmarshal([]byte(text), s); err != nil {
+		return nil, fmt.Errorf(`want an object such as {"done":{"write":["200 ok"]}}: %w`, err)
+	}
+	return s, nil
+}
+
+// requestOf returns an operation of a ready workload or of [harness.KV] as a request. It returns the zero value for
+// other operations.
+func requestOf(op any) model.Request {
+	if kv, ok := op.(harness.KVOp); ok && kv.Put {
+		return model.Request{Do: "write", Key: kv.Key, Value: kv.Value}
+	} else if ok {
+		return model.Request{Do: "read", Key: kv.Key}
+	}
+	r, _ := op.(model.Request)
+	return r
+}
+
+// replyOf returns the output of an attempt as a reply.
+func replyOf(a *node.Attempt) model.Reply {
+	if text, ok := a.Output.(string); ok {
+		return model.Reply{Value: text}
+	}
+	out, _ := a.Output.(model.Reply)
+	return out
+}
+
+// noValue returns the output with which the operation op finds nothing.
+func noValue(op any) any {
+	if _, ok := op.(harness.KVOp); ok {
+		return ""
+	}
+	return model.Reply{}
+}
+
+// asksForValue reports whether r is a read or a dequeue.
+func asksForValue(r model.Request) bool { return model.SignatureOf(r.Do).ReturnsValue }
+
+func isUpdate(r model.Request) bool { return !promise.IsRead(r) }
+
+// content is the kind of the output of a read.
+type content int
+
+const (
+	// empty is the initial state, data is one that updates can lead to, and text is anything else, such as an error.
+	empty content = iota
+	data
+	text
+)
+
+var (
+	// uniqueValue matches the values of the workloads, and writtenValue an output that begins with one.
+	uniqueValue  = regexp.MustCompile(`(\d+|probe)(\.\d+)+`)
+	writtenValue = regexp.MustCompile(`^(\d+|probe)(\.\d+){1,2}($|[_~])`)
+)
+
+// contentOf classifies the output of a read or a dequeue in the named model.
+func contentOf(modelName string, out model.Reply) content {
+	isAmount := func(value string) bool { return isInteger(strings.TrimPrefix(value, "-")) }
+	switch {
+	case out.Value == "" && len(out.Values) == 0, modelName == "counter" && out.Value == "0":
+		return empty
+	case modelName == "counter" && isAmount(out.Value),
+		modelName == "bank" && slices.ContainsFunc(out.Values, isAmount),
+		writtenValue.MatchString(out.Value), slices.ContainsFunc(out.Values, writtenValue.MatchString):
+		return data
+	}
+	return text
+}

@@ -1,0 +1,155 @@
+// Package shapes learns the meaning of replies from a run without faults, and applies it in other runs.
+//
+// The shape of a reply is its text without the parts that vary. A calm run proves some shapes: that of an
+// acknowledgement by reading the value back, and that of an absent value by reading a key that has none. It cannot
+// prove that a reply means "no effect", nor show the replies that only faults bring out. All other replies therefore
+// leave the outcome unknown, and one that looks like success is an [attempts.Doubt].
+package shapes
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Unwritten is a key that a calm run reads, and never writes.
+const Unwritten = "unwritten"
+
+const (
+	// number stands for words that are likely to vary, and anyWord for one that has varied in a calm run.
+	number, anyWord = "#", "*"
+	// maxShape bounds the length of a shape, and maxReply the part of a reply that it is made from.
+	maxShape, maxReply = 300, 1 << 20
+)
+
+// keys lists the names of keys and accounts that have no digit.
+var keys = []string{"x", "y", "z", "a", "b", "c", "d", "probe", Unwritten}
+
+// codeLabels lists the endings of the words after which a number carries the meaning of a reply.
+var codeLabels = []string{"code", "status", "err", "errno", "error"}
+
+// numbers matches a list of varying words, whose length varies too.
+var numbers = regexp.MustCompile(`#(?:[^\pL\d#*]*#)+`)
+
+// Of returns the shape of a reply: `201 {"key":"x","index":17}` becomes `201 {"key":"#","index":#}`. A word varies if
+// it is a key or has a digit, as values, times, addresses and most identifiers do. The status, the number 0 and a code
+// stay, since they often tell success from failure. The shape of a shape is that shape.
+func Of(reply string) string {
+	var b strings.Builder
+	previous := ""
+	reply = strings.Join(strings.Fields(strings.ToValidUTF8(reply[:min(len(reply), maxReply)], "?")), " ")
+	for i, token := range tokens(reply) {
+		isStatus := i == 0 && len(token) == 3 && isInteger(token)
+		switch {
+		case token == separator:
+			b.WriteString("/")
+			continue
+		case !isWord(token):
+			b.WriteString(token)
+			continue
+		case isStatus, token == "0", isInteger(token) && isCodeLabel(previous):
+			b.WriteString(token)
+		case strings.ContainsAny(token, "0123456789"), slices.Contains(keys, token):
+			b.WriteString(number)
+		default:
+			b.WriteString(token)
+		}
+		previous = token
+	}
+	shape := numbers.ReplaceAllString(b.String(), number)
+	end := 0
+	for _, token := range tokens(shape) { // a part of a word could have another shape
+		if end+len(token) > maxShape {
+			break
+		}
+		end += len(token)
+	}
+	return strings.TrimSpace(shape[:end])
+}
+
+// separator divides the replies in a list. No shape has it.
+const separator = "|"
+
+// OfList returns the shapes of the replies in a list such as "200 ok | 201 created".
+func OfList(list string) (shapes []string) {
+	for reply := range strings.SplitSeq(list, separator) {
+		if shape := Of(strings.TrimSpace(reply)); shape != "" {
+			shapes = append(shapes, shape)
+		}
+	}
+	return shapes
+}
+
+// tokens divides a text into words and single other bytes. A dot, dash or tilde between two words joins them.
+func tokens(text string) (all []string) {
+	for text != "" {
+		end := 1
+		for isWordByte(text[0]) && end < len(text) {
+			joins := strings.IndexByte(".-~", text[end]) >= 0 && end+1 < len(text) && isWordByte(text[end+1])
+			if !joins && !isWordByte(text[end]) {
+				break
+			}
+			end++
+		}
+		all = append(all, text[:end])
+		text = text[end:]
+	}
+	return all
+}
+
+func isWordByte(c byte) bool {
+	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '_' || c >= 0x80
+}
+
+func isWord(token string) bool { return isWordByte(token[0]) }
+
+func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
+
+func isCodeLabel(word string) bool {
+	word = strings.ToLower(word)
+	return slices.ContainsFunc(codeLabels, func(label string) bool { return strings.HasSuffix(word, label) })
+}
+
+// matches reports whether a shape is the given pattern, in which anyWord stands for one word.
+func matches(pattern, shape string) bool {
+	if pattern == shape || !strings.Contains(pattern, anyWord) {
+		return pattern == shape
+	}
+	return slices.EqualFunc(tokens(pattern), tokens(shape), func(p, token string) bool {
+		return p == token || p == anyWord && (isWord(token) || token == number)
+	})
+}
+
+// has reports whether a shape matches one of the patterns.
+func has(patterns []string, shape string) bool {
+	return slices.ContainsFunc(patterns, func(p string) bool { return matches(p, shape) })
+}
+
+// minVariants is the number of words in one place from which that place counts as varying.
+const minVariants = 5
+
+// generalize replaces each word of the shapes by anyWord if many of them differ only in that word, as replies do that
+// have a random identifier without a digit. The status never varies.
+func generalize(shapes []string) {
+	distinct := slices.Compact(slices.Sorted(slices.Values(shapes)))
+	variants := map[string]int{}
+	var patterns []string
+	for _, shape := range distinct {
+		all := tokens(shape)
+		for i, token := range all {
+			if i == 0 || !isWord(token) {
+				continue
+			}
+			pattern := strings.Join(all[:i], "") + anyWord + strings.Join(all[i+1:], "")
+			variants[pattern]++
+			if variants[pattern] == minVariants {
+				patterns = append(patterns, pattern)
+			}
+		}
+	}
+	for i, shape := range shapes {
+		if at := slices.IndexFunc(patterns, func(p string) bool { return matches(p, shape) }); at >= 0 {
+			shapes[i] = patterns[at]
+		}
+	}
+}
