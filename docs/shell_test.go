@@ -39,6 +39,10 @@ type shell struct {
 	printed string
 	// borrowed is set once dir holds the files of another page.
 	borrowed bool
+	// firstFailure is the output of the first commands that have failed. isChanged is set once the page has changed a
+	// file.
+	firstFailure string
+	isChanged    bool
 }
 
 func (s *shell) perform(word, args, shown string, fails bool) string {
@@ -51,9 +55,17 @@ func (s *shell) perform(word, args, shown string, fails bool) string {
 	case "file":
 		s.write(args, shown)
 	case "change":
+		if !s.isChanged {
+			s.checkFirstFailure()
+		}
+		s.isChanged = true
 		s.change(args, shown)
 	case "sh":
-		if s.run(shown, fails); fails && s.borrowed {
+		s.run(shown, fails)
+		if fails && s.firstFailure == "" {
+			s.firstFailure = s.printed
+		}
+		if fails && s.borrowed {
 			s.replay()
 		}
 	case "prints":

@@ -20,8 +20,8 @@ import (
 // [All]; use [Table.Replay] for your own. The test fails if a run is not valid, or if a case is stale. A weakened
 // regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest.
 //
-// In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; [Hunt] replays them.
-// With SCHISM_STRICT=1 they fail the test.
+// In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; with SCHISM_STRICT=1
+// they fail the test. The [Hunt] with such a property replays its own regression cases.
 func Replay(t TB, file string) {
 	t.Helper()
 	replayPath(t, file, Table(All).findWithProperty)
@@ -44,8 +44,9 @@ func replayPath(t TB, path string, find func(name string) (*Scenario, error)) {
 	strict, _ := testconfig.Switch("SCHISM_STRICT") // replayFile reports a wrong value
 	for _, file := range files {
 		if _, err := readCase(file, find); missingProperty(err) != "" && !strict {
-			fmt.Fprint(os.Stderr, printable.Log(fmt.Sprintf("schism: %s leaves %s to the test with the property %s\n",
-				t.Name(), file, missingProperty(err))))
+			fmt.Fprint(os.Stderr, printable.Log(fmt.Sprintf(
+				"schism: %s skips %s: only the test with the property %s can replay it\n", t.Name(), file,
+				missingProperty(err))))
 			continue
 		}
 		if parent, ok := t.(*testing.T); ok {

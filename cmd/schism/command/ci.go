@@ -46,8 +46,8 @@ func (p *program) newCI() *cobra.Command {
 		Short: "Test a commit: replay the saved cases, then try new seeds",
 		Long: "Ci tests one commit. It replays your saved cases, and then runs each scenario with new seeds. The\n" +
 			"first seed comes from the first 12 digits of the commit's hash, or is 1 if there is no commit.\n\n" +
-			"Ci shrinks up to 10 failures, and prints a command that replays each finding. It writes the\n" +
-			"cases, their reports and the page index.html into the directory that --artifacts names.\n\n" +
+			"Ci shrinks up to 10 failures, and prints a report for each finding. It writes the\n" +
+			"cases, their pages and the page index.html into the directory that --artifacts names.\n\n" +
 			"A saved case fails if its bug is still open or has come back. A scenario with a planted bug fails\n" +
 			"if 200 runs do not find that bug. If ci notices case files outside the default directory, it ends\n" +
 			"without a verdict; name the right directory with --corpus.\n\n" +

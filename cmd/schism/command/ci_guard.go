@@ -100,8 +100,8 @@ func (g *guard) readCorpus() error {
 		c := &checked{File: filepath.ToSlash(file), IsUnfinished: true}
 		kept, err := g.table.ReadCase(file)
 		if other, ok := errors.AsType[*entrypoint.UnknownScenario](err); ok && other.Property != "" && !g.strict {
-			g.NotTested = append(g.NotTested, fmt.Sprintf("the case %s: it needs the property %s, so only the Go test "+
-				"with that property replays it", c.File, other.Property))
+			g.NotTested = append(g.NotTested,
+				fmt.Sprintf("the case %s: only the Go test with the property %s can replay it", c.File, other.Property))
 			continue
 		}
 		if err == nil {

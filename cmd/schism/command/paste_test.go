@@ -38,6 +38,9 @@ func TestPrintedCommandsWork(t *testing.T) {
 	expect(t, dir, "FLAW= "+printedLine(t, fixed, "save  "), 0)
 	expect(t, dir, "cat notes-*.txtar", 0, "^expect clean$")
 
+	out = expect(t, dir, "FLAW= go test -tags sim -run TestProperty", 1)
+	expect(t, dir, "FLAW= "+printedLine(t, out, "replay"), 1, "VIOLATION idle", "fails as saved")
+
 	out = expect(t, dir, "go test -tags sim -run TestSchism -args run notes/calm", 1)
 	expect(t, dir, printedLine(t, out, "replay"), 1, "verdict INVALID")
 	expect(t, dir, "FLAW= "+printedLine(t, out, "replay"), 0, "verdict VALID")

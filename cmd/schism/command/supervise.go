@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -79,6 +80,9 @@ func (p *program) lostRuns(e *inflight.Ending) (all []lostRun) {
 			f.Status = unknown
 		} else {
 			f.Headline = reference.Headline(id, "")
+			detail, rest, _ := strings.Cut(text, "\n")
+			f.Account.Violations = []string{id + ": " + detail}
+			f.Text = rest
 		}
 		all = append(all, lostRun{r, f})
 	}

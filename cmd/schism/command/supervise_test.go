@@ -74,6 +74,7 @@ func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 		"overflow": "fatal error: stack overflow"} {
 		expect(t, dir, "cell hunt cell/"+flaw+" --seeds 7-9 --workers 1", 1,
 			"^VIOLATION: cell/"+flaw+" seed 7: process-crash$",
+			"^    A run ended the process in which it was simulated\n    VIOLATION process-crash: ",
 			"^    replay   cell run cell/"+flaw+" --seed 7$", "^    .*"+message)
 	}
 	out := expect(t, dir, "cell hunt cell/bystander cell/culprit --seeds 1 --workers 2 --json", 1,

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -35,6 +36,15 @@ func (n *note) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 
 func TestSimulation(t *testing.T) {
 	t.Run("it's lost", func(t *testing.T) { scenarios.HuntEach(t, table) })
+}
+
+func TestProperty(t *testing.T) {
+	scenarios.Hunt(t, table[0].WithProperty("idle", func(r *scenarios.Report) error {
+		if len(r.History) > 0 {
+			return errors.New("a client has called")
+		}
+		return nil
+	}))
 }
 
 func TestSchism(t *testing.T) {
