@@ -27,9 +27,9 @@ func TestPattern(name string) string {
 // GoTest returns the command that runs a test of the package with the import path pkg. Its flag -count=1 keeps the go
 // command from answering with a cached result.
 //
-// An import path works anywhere in its module, also in another checkout. A module inside another one is usually tested
-// from outside, with go test -C, so its command names the directory instead, from the root of the checkout if it is in
-// one. So does that of a package without a path.
+// An import path works anywhere in its module, also in another checkout. A module inside another one, or in a folder of
+// its checkout, is usually tested from outside, with go test -C. So its command names the directory instead, from the
+// root of the checkout if it is in one. So does that of a package without a path.
 //
 // In a container of the subcommand linux, the command is one for the host, and starts a container again.
 func GoTest(pkg, test string) string {
@@ -37,7 +37,7 @@ func GoTest(pkg, test string) string {
 	own := ok && strings.TrimSuffix(info.Path, ".test") == pkg
 	where := printable.ShellWord(pkg)
 	tags := ""
-	if own && (pkg == "command-line-arguments" || modulesAround(packageDir) > 1) {
+	if own && (pkg == "command-line-arguments" || modulesAround(packageDir) > 1 || checkout.IsOutsideModules()) {
 		where = "-C " + checkout.ShellWord(packageDir) + " ."
 	}
 	if own {

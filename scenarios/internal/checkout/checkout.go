@@ -21,6 +21,17 @@ func ShellWord(path string) string {
 	return shellWord(cmp.Or(rootOf(startDir), os.Getenv("GITHUB_WORKSPACE")), path)
 }
 
+// IsOutsideModules reports whether this process has started in a checkout whose root has no go.mod. An import path does
+// not work there.
+func IsOutsideModules() bool {
+	root := rootOf(startDir)
+	if root == "" {
+		return false
+	}
+	_, err := os.Stat(filepath.Join(root, "go.mod"))
+	return err != nil
+}
+
 func shellWord(root, path string) string {
 	const findRoot = `"$(git rev-parse --show-toplevel)"`
 	relative, err := filepath.Rel(root, path)
