@@ -34,8 +34,10 @@ type Deployment struct {
 	FromFlags bool
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
-	// Narrowed names the settings of the simulation of which the test leaves out values that runs draw by default.
+	// Narrowed names the settings of which the test leaves out values.
 	Narrowed []string
+	// Epilogue is the time that the clients may need after their last operation, to compare the servers.
+	Epilogue time.Duration
 }
 
 // Dependency is a program that the servers use. Faults lists the assumptions that plans may take from its nodes.

@@ -30,9 +30,15 @@ const (
 	skippingClients       = "clients.skip-late"
 )
 
+// epilogueTime is the name of the setting that adds Deployment.Epilogue to the time limit of a run. Without it, a calm
+// run whose servers differ reaches its limit while the client still waits for them, and has no verdict.
+const epilogueTime = "clients.epilogue"
+
 // clientHabits holds the values of these settings, and the state for them.
 type clientHabits struct {
 	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists bool
+	// epilogue is the time that the setting epilogueTime adds.
+	epilogue time.Duration
 	// acknowledged lists the inputs of the writes that have succeeded, in that order.
 	acknowledged []any
 	// rechecked lists the operations that have replaced those of the workload.
@@ -55,6 +61,11 @@ func (h *host) drawHabits() {
 	}
 	if h.system.isWholeProgram() && r.hasFinalReads {
 		h.habits.isPersistent = Revise(r, persistentClients, false, true)
+	}
+	// The time limit of a run with final reads has room for the epilogue already.
+	epilogue := h.system.Protocol.Deployment.Epilogue
+	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Revise(r, epilogueTime, false, true) {
+		h.habits.epilogue = epilogue
 	}
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {
 		h.habits.insists = Revise(r, insistingClients, false, true)

@@ -79,7 +79,7 @@ func (h *host) prepareStage() {
 
 // limit returns the time limit of a run of a scenario. It grows if the window does.
 func (s *stage) limit(of *Scenario) sim.Time {
-	limit := sim.Time(of.Length() + 2*s.window + s.turns.length())
+	limit := sim.Time(of.Length() + 2*s.window + s.turns.length() + s.epilogue)
 	if of.factor() > 1 { // the test has not asked for so much time, so the limit of the world is no mistake of it
 		return min(limit, sim.MaxTime)
 	}

@@ -75,6 +75,16 @@ func TestLocalReadsCompareTheServers(t *testing.T) {
 	}
 }
 
+func TestLocalReadsThatDifferFailACalmRunOfAPlainService(t *testing.T) {
+	c := replicas("drops-writes")
+	service := scenarios.KV(3)
+	c.Clients = programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Service: &service}
+	c.LocalRead = "GET /local/{key} -> Value"
+	if r := usual(t, c, "calm").Run(1, scenarios.Options{}); r.ID() != "convergence" {
+		t.Errorf("got %s: %s", r.ID(), r.Reasons())
+	}
+}
+
 func TestTrialChecksLocalReadsAndThePromise(t *testing.T) {
 	wrongPath, apart := replicas("correct"), replicas("correct")
 	wrongPath.LocalRead = "GET /no/such/hash"

@@ -38,8 +38,8 @@ func (c *Comparison) Reports() []checker.Report {
 }
 
 const (
-	// comparisonWindow is the time that the servers have to become equal, as for the final reads.
-	comparisonWindow = time.Minute
+	// ComparisonWindow is the time that the servers have to become equal, as for the final reads.
+	ComparisonWindow = time.Minute
 	// firstLocalRead is the number of the first attempt. Those of the formation stay far below it.
 	firstLocalRead = 2 * firstCommand
 )
@@ -168,13 +168,13 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string) {
 	c.reads = nil
 	waited := v.Now().Sub(c.since)
-	if waited < comparisonWindow {
-		pause := min(retryInterval+waited, comparisonWindow-waited)
+	if waited < ComparisonWindow {
+		pause := min(retryInterval+waited, ComparisonWindow-waited)
 		out.SetTimer(timerOperator, pause, pause)
 		return
 	}
 	c.report = &checker.Report{Check: check, Title: ComparisonTitle, Verdict: checker.Invalid, Blocked: -1,
-		Reason: fmt.Sprintf("after %v of local reads, %s", comparisonWindow, reason), Seen: v.Seq(), SeenAt: v.Now()}
+		Reason: fmt.Sprintf("after %v of local reads, %s", ComparisonWindow, reason), Seen: v.Seq(), SeenAt: v.Now()}
 	c.done = true
 	out.StopTimer(timerOperator)
 }
