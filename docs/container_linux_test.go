@@ -97,7 +97,7 @@ func findLostRename(s *shell) {
 	s.borrow("start/your-server.md", []string{"main.go"})
 	s.installToolLog()
 	s.run("schism init . --servers 1 --module simulation", false)
-	s.find(`then run: schism survey ./simulation`)
+	s.find(`then run: schism ci \.`)
 	s.paste(logged + "schism linux go test -C simulation -run TestSimulation/server/crash-storm")
 	s.find(bug)
 	if _, err := os.Stat(s.find(`picture +'?(.*\.html)`)); err != nil {

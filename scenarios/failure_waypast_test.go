@@ -20,7 +20,7 @@ func TestReplayShowsAWayPastItsViolation(t *testing.T) {
 	scenarios.Hunt(test, s)
 	report := strings.Join(test.lines, "\n")
 	_, end, _ := strings.Cut(report, "\npast it ")
-	if !strings.Contains(end, "\n           system.Assumes |= nemesis.TakesUnsynced\n") ||
+	if !strings.Contains(end, "\n           system.Assumes |= nemesis.TakesUnsynced // writes lost in a ") ||
 		strings.Contains(end, "KnownFinding") {
 		t.Errorf("want an assumption, and no finding that hides the judge, at the end of\n%s", report)
 	}

@@ -10,6 +10,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/promise"
 )
@@ -143,6 +144,21 @@ func (s *systemRuns) caveats() []string {
 		all = append(all, promise.KnownCaveat)
 	}
 	return slices.DeleteFunc(all, func(caveat string) bool { return caveat == "" })
+}
+
+// faultlessClaim returns the reason why the promises of a cluster are too weak for a verdict, or "". Servers are
+// replicated to survive faults, so a test that never separates them has not tested the replication.
+func (s *systemRuns) faultlessClaim() string {
+	y := &s.scenarios[0].System
+	w := harness.WorkloadOf(y)
+	if w == nil || w.Last().UpTo >= promise.Network || !s.isCluster() || !edition.NetworkPromise.In(y.Edition) ||
+		slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+		return ""
+	}
+	whole := w.Last()
+	whole.UpTo = promise.DiskErrors
+	return "Workload.Promises ends before network faults, so no run has separated the servers. State what the " +
+		"documentation of the system promises under faults, for example: " + w.PromiseLine(whole)
 }
 
 // isCluster reports whether some runs of the system can have more than one server.

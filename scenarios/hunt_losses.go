@@ -133,7 +133,7 @@ func (s *systemRuns) blindness() string {
 		switch id := s.blindingFinding(c); {
 		case id != "":
 			return fmt.Sprintf("with %s, the known finding %s hides every lost update (%d of %d planted). Remove it, "+
-				"and state what holds in Workload.Promises, as the subcommand survey prints it%s", c.Class, id,
+				"and state in Workload.Promises what the documentation of the system allows%s", c.Class, id,
 				c.Hidden, c.Hidden, orAssume(c.Class))
 		case c.Unjudged == c.Runs && c.Runs >= leastUnjudged:
 			return fmt.Sprintf("with %s, known findings kept each of %d runs from being judged. Fix their bugs%s",
@@ -143,15 +143,13 @@ func (s *systemRuns) blindness() string {
 	return ""
 }
 
-// orAssume returns the end of an advice: the way to leave out the faults of a class.
+// orAssume returns the end of an advice: the way to leave out the faults of a class. There is none for the milder
+// classes, since a test without them would leave out the crashes too.
 func orAssume(class promise.Class) string {
-	switch {
-	case class == promise.NoFaults:
+	if class.Assumption() == 0 {
 		return ""
-	case class.Assumption() != "":
-		return "; or leave these faults untested: system.Assumes |= " + class.Assumption()
 	}
-	return "; or leave these faults untested, with a last promise " + promise.Promise{UpTo: class - 1}.Source()
+	return "; or leave these faults untested: " + promise.AssumeLine(class.Assumption())
 }
 
 // allList reports whether every scenario of the system lists a known finding with the given ID. If one does not, its

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"reflect"
@@ -16,6 +17,7 @@ import (
 //   - A known finding ended each run of its system, so that no history was judged.
 //   - Its system has a ready workload, and in some class of faults the hunt could not have seen a lost update: a known
 //     finding hides every loss, or known findings kept each of ten or more runs from being judged.
+//   - From edition 2 on: its system is a cluster, and Workload.Promises ends before network faults.
 //   - Its system has a ready workload with reads, and no read in any of the system's scenarios returned written data.
 //     Empty replicas always agree.
 //   - Its system has a service of its own, in which a hunt cannot plant a loss, and a known finding either ended each
@@ -118,7 +120,7 @@ const fewReads = 30
 
 // noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
-	if reason := s.blindness(); reason != "" {
+	if reason := cmp.Or(s.faultlessClaim(), s.blindness()); reason != "" {
 		return reason
 	}
 	hasPlanted := len(s.sum.Losses) > 0

@@ -143,6 +143,12 @@ func restsOnFinalReads(j Judgement) bool {
 	return isLevel && (len(j.Core) == 0 || slices.ContainsFunc(j.Core, isFinal))
 }
 
+// isDownAtFinalReads reports whether a passed exit has kept a server down after the faults, and so late that the server
+// has had less than the time of the final reads to catch up.
+func (h *host) isDownAtFinalReads(r *Report) bool {
+	return h.Run.exits.downAfter(max(h.healed, r.End.Add(-h.stage.window)))
+}
+
 // excuseExits removes the failures from the report of a finished run that a server may have caused which a known
 // finding kept down. It reports whether too little is left for a verdict.
 func (h *host) excuseExits(r *Report) (unjudged bool) {
@@ -157,7 +163,7 @@ func (h *host) excuseExits(r *Report) (unjudged bool) {
 		switch {
 		case j.Verdict == checker.Valid:
 			return false
-		case restsOnFinalReads(j) && log.downAfter(r.End.Add(-h.stage.window)):
+		case restsOnFinalReads(j) && h.isDownAtFinalReads(r):
 			unjudged = true
 			return true
 		}

@@ -116,6 +116,7 @@ func (h *host) addPromises(r *Report) {
 		return
 	}
 	r.ready = &ReadyRun{Run: h.Run.promises, host: h, report: r}
+	r.ready.HasServerDown = h.isDownAtFinalReads(r)
 	r.ready.owed, _ = r.ready.Owed()
 	// The second word is the level, which was the expected one until now.
 	if words := strings.Fields(r.model); len(words) > 1 && r.ready.Workload.IsStated {

@@ -83,7 +83,7 @@ func huntTable(t *testing.T, table scenarios.Table, seeds int) *scenarios.HuntRe
 		Seeds: scenarios.Seeds{First: 1, Last: uint64(seeds)}})
 }
 
-// flushPromises are those that the survey prints for the server that flushes every 2 s.
+// flushPromises are those that the survey offers for the server that flushes every 2 s.
 var flushPromises = services.Workload{Promises: []services.Promise{
 	{UpTo: services.Pauses, Level: "linearizable"},
 	{UpTo: services.DiskErrors, Level: "linearizable", MayLose: 3 * time.Second},

@@ -11,6 +11,8 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
+	"schism/nemesis"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"
@@ -245,7 +247,7 @@ func (t *trial) absentAdvice(intro string, a node.Attempt) string {
 	text := t.editionAdvice() + "\n" + intro + "\n    Replies: programs.Replies{Absent: " + pattern + "},"
 	if !shapes.NamesAbsence.MatchString(a.Reply) {
 		text += "\nIf the server answers alike when it cannot read its disk, a hunt takes that for a lost update. " +
-			"Then also set:\n    system.Assumes |= nemesis.TakesDiskSuccess"
+			"Then also set:\n    " + promise.AssumeLine(nemesis.TakesDiskSuccess)
 	}
 	return text
 }
@@ -294,8 +296,14 @@ func (t *trial) staleReads() []string {
 	if r, err := m.Judge(history, "", checker.DefaultBudget); err != nil || r.Verdict != checker.Valid {
 		return nil
 	}
-	return []string{"Reads are stale even without faults. If the system allows that, state its level in the clients:" +
-		"\n    Workload: services.Workload{Level: \"local-reads\"},"}
+	return []string{"Reads are stale even without faults. That is a bug, unless the documentation of the system " +
+		"allows it.\nIf it does, " + t.levelAdvice("local-reads")}
+}
+
+// levelAdvice returns the end of a sentence, and the line that gives the workload of the clients another level.
+func (t *trial) levelAdvice(level string) string {
+	w := cmp.Or(t.clients.ready(), &promise.Workload{Model: "kv"})
+	return "state that level in the services.Workload of the clients:\n    " + w.LevelLine(level)
 }
 
 // returnsValue reports whether the operation of a is a read, or an update with a value in its reply, such as dequeue.

@@ -66,6 +66,9 @@ type ownerQuery struct{ owner *service }
 
 // ownerOf returns the service whose ServiceOf.Judge is `judge`, or nil if that is a function of the user's. The judges
 // of all services share their code, so it can recognise them, and never calls a function of the user's.
+//
+// This needs reflection, since Go cannot compare functions. The other way to recognise a judge is to call it with the
+// query, but ServiceOf.Judge promises that a function of the user's only gets histories that have happened.
 func (s *service) ownerOf(judge promise.Judge) *service {
 	var q ownerQuery
 	if reflect.ValueOf(judge).Pointer() == reflect.ValueOf(s.given.Judge).Pointer() {

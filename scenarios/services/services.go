@@ -61,7 +61,8 @@ type Workload struct {
 	//		{UpTo: services.DiskErrors, Level: "linearizable", MayLose: 2 * time.Second},
 	//	},
 	//
-	// The subcommand survey measures what holds, and prints such lines. Without promises, Level holds under all faults.
+	// Take the promises from the documentation of the system; the subcommand survey compares them with what it does.
+	// Without promises, Level holds under all faults. From edition 2 on, those of a cluster must cover Network.
 	Promises []Promise
 	// Operations lists the operations to draw. One that is listed twice is twice as frequent.
 	Operations []string

@@ -156,7 +156,7 @@ func TestSurveyWithoutCrashesPassesOnlyRecoveredPanics(t *testing.T) {
 		return scenarios.System{}
 	}
 	_, r := surveyOf(t, y, 1)
-	wantText(t, r.Text(), "Promises: ", ".WithKnown(", "AllowHandlerPanics")
+	wantText(t, r.Text(), ".WithKnown(", "AllowHandlerPanics")
 }
 
 func TestPromisesDoNotChangeTheRunsOfASurvey(t *testing.T) {

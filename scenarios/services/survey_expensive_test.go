@@ -13,7 +13,7 @@ import (
 	"schism/scenarios/services"
 )
 
-func TestSurveyPinsWhatHeldBeyondTheSample(t *testing.T) { testPins(t, false) }
+func TestSurveyOffersTheClaimOrLessBeyondTheSample(t *testing.T) { testOffers(t, false) }
 
 func TestSurveyDoesNotDependOnWorkers(t *testing.T) {
 	_, one := surveyOf(t, wrapped(services.Workload{}, flushing), 1)
@@ -31,7 +31,7 @@ func TestEachFindingOfSurveyHasFailingCase(t *testing.T) {
 	y.Availability.MayBeDown = 1
 	subject, r := surveyOf(t, y, 0)
 	wantText(t, r.Text(), "OF ANY AGE", "STOPPED in", "not linearizable", "system.Availability.MayBeDown = 0",
-		"Compare the table with what the server documents")
+		"That is a bug, unless the server's documentation allows it")
 	for _, row := range r.Rows {
 		for _, e := range append(row.Weaknesses, row.Failures...) {
 			c, err := subject.Case(e.Command)

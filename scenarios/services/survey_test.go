@@ -30,13 +30,14 @@ func surveyOf(t *testing.T, y scenarios.System, workers int) (*survey.Subject, *
 	return subject, r
 }
 
-func TestSurveyPinsWhatHeld(t *testing.T) { testPins(t, true) }
+func TestSurveyOffersTheClaimOrLess(t *testing.T) { testOffers(t, true) }
 
-// testPins surveys either one of the servers, or all the others.
-func testPins(t *testing.T, sample bool) {
+// testOffers surveys either one of the servers, or all the others.
+func testOffers(t *testing.T, sample bool) {
 	const linearizable = `Level: "linearizable"`
 	windowed := []string{"{UpTo: services.Pauses, " + linearizable + "}",
 		"{UpTo: services.DiskErrors, " + linearizable + ", MayLose: 3 * time.Second}"}
+	unchanged := []string{"{UpTo: services.DiskErrors, " + linearizable + "}"}
 	plain := services.Workload{}
 	modest := services.Workload{Promises: []services.Promise{{UpTo: services.Network}}}
 	for _, tt := range []struct {
@@ -44,13 +45,12 @@ func testPins(t *testing.T, sample bool) {
 		system scenarios.System
 		want   []string
 	}{
-		{"sync", system(plain, variant{}), []string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
+		{"sync", system(plain, variant{}), unchanged},
 		{"stated convergent", system(services.Workload{Level: "convergent"}, variant{}),
-			[]string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
-		{"stated too little", system(modest, variant{}),
-			[]string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
-		{"no sync", system(plain, variant{noSync: true}), []string{"{UpTo: services.Crashes, " + linearizable + "}"}},
-		{"wipes", system(plain, variant{wipes: true}), []string{"{UpTo: services.Pauses, " + linearizable + "}"}},
+			[]string{`{UpTo: services.DiskErrors, Level: "convergent"}`}},
+		{"stated too little", system(modest, variant{}), []string{"{UpTo: services.Network, " + linearizable + "}"}},
+		{"no sync", system(plain, variant{noSync: true}), unchanged},
+		{"wipes", system(plain, variant{wipes: true}), unchanged},
 		{"local reads", system(plain, variant{localReads: true}),
 			[]string{`{UpTo: services.DiskErrors, Level: "local-reads"}`}},
 		{"dirty reads", system(plain, variant{dirty: true}),
@@ -60,8 +60,7 @@ func testPins(t *testing.T, sample bool) {
 		{"log", system(services.Workload{Model: "log"}, flushing), windowed},
 		{"set", system(services.Workload{Model: "set"}, flushing), windowed},
 		{"counter", system(services.Workload{Model: "counter"}, flushing), windowed},
-		{"bank", system(services.Workload{Model: "bank"}, variant{}),
-			[]string{"{UpTo: services.DiskErrors, " + linearizable + "}"}},
+		{"bank", system(services.Workload{Model: "bank"}, variant{}), unchanged},
 	} {
 		if sample != (tt.name == "wrapped") {
 			continue
@@ -82,7 +81,10 @@ func TestSurveyPromisesNothingWithoutFinalReads(t *testing.T) {
 	y.Assumes = nemesis.TakesDiskSuccess
 	_, r := surveyOf(t, y, 0)
 	wantText(t, r.Text(), "NO VERDICT: too few runs judged", "1 kind of panic or exit", "not tested: assumed away",
-		"{UpTo: services.Pauses, ", "Hunts then leave out", "cannot recover", "To measure it, fix them")
+		"cannot recover", "To measure it, fix them")
+	if text := r.Text(); strings.Contains(text, "UpTo") {
+		t.Error(text)
+	}
 }
 
 // hooked is a machine that calls a function before each step.

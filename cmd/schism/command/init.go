@@ -15,6 +15,8 @@ import (
 	"text/template"
 
 	"github.com/spf13/cobra"
+
+	"schism/scenarios/entrypoint"
 )
 
 //go:embed init_test.go.txt
@@ -40,12 +42,12 @@ var leaseDependencies = map[string]string{
 // Dependency returns the line for the program that grants the lease.
 func (s starter) Dependency() string { return leaseDependencies[s.Lease] }
 
-// judgedBy returns the field of the cluster that the user must adapt.
-func (s starter) judgedBy() string {
+// toCheck returns the parts of the test that the user must adapt.
+func (s starter) toCheck() string {
 	if s.Lease != "" {
-		return "Lease"
+		return "claim and Args"
 	}
-	return "Clients"
+	return "claim, Args and Clients"
 }
 
 // Cluster reports whether there is more than one server.
@@ -61,7 +63,8 @@ func (p *program) newInit() *cobra.Command {
 		Use:   "init DIRECTORY",
 		Short: "Write a starter test for a Go server",
 		Long: "Init writes a test that runs the unmodified main package in DIRECTORY under the default faults.\n" +
-			"It assumes a key-value service over HTTP; its comments show how to change that.\n\n" +
+			"It assumes a linearizable key-value service over HTTP. Its comments show how to claim less, and\n" +
+			"how to use another protocol.\n\n" +
 			"With --module, the test gets a module of its own, so your module does not depend on schism.\n" +
 			"Without that flag, init writes schism_test.go into DIRECTORY. No existing file is changed.",
 		Example: "  schism init ./cmd/myserver --module simulation\n  schism init . --servers 1 --port 9000",
@@ -91,13 +94,8 @@ func (p *program) newInit() *cobra.Command {
 			if module == "" && builtFrom() == "" {
 				p.warn(c, dir, "the test imports schism; unless your module has that, use --module and --from")
 			}
-			next := p.again("ci", relativePath(".", dir), "--time", "1m")
-			if s.Lease == "" { // workers have no levels
-				next = p.again("survey", relativePath(".", dir)) +
-					"\nIt shows what the server guarantees. State that in the test, and look for bugs: " + next
-			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "wrote %s\nCheck its Args and %s, then run: %s\n",
-				filepath.Join(dir, starterFile), s.judgedBy(), next)
+			_, err = fmt.Fprintf(c.OutOrStdout(), "wrote %s\nCheck its %s, then run: %s\n",
+				filepath.Join(dir, starterFile), s.toCheck(), p.again("ci", folderForCI(dir)))
 			return err
 		},
 	}
@@ -109,6 +107,16 @@ func (p *program) newInit() *cobra.Command {
 	c.Flags().StringVar(&from, "from", "",
 		"the `source` of schism for --module: a clone, or a git URL[@revision]; by default this command's")
 	return c
+}
+
+// folderForCI returns the operand with which ci finds the test in dir. That is "." unless the test is outside of the
+// current folder, or that has another test too.
+func folderForCI(dir string) string {
+	folder := relativePath(".", dir)
+	if found := entrypoint.Below("."); len(found) == 1 && relativePath(".", found[0]) == folder {
+		return "."
+	}
+	return folder
 }
 
 const starterFile = "schism_test.go"

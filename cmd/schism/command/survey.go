@@ -24,16 +24,15 @@ func (p *program) newSurvey() *cobra.Command {
 	var f surveyFlags
 	c := &cobra.Command{
 		Use:   "survey [SYSTEM|PATTERN]",
-		Short: "Measure what a system guarantees under each class of faults",
-		Long: "Survey measures what your system guarantees. It runs the system under increasingly harsh faults,\n" +
-			"from none at all to power losses and disk errors. The system must use a built-in workload.\n\n" +
-			"For each class of faults, survey prints the strongest consistency level that held, and the age of\n" +
-			"the oldest lost write. It also reports panics, failed starts, and whether writes succeeded while\n" +
-			"a server was down. Finally it prints promises, which you can paste into your test to make later\n" +
-			"hunts require the same guarantees.\n\n" +
-			"Survey does not decide whether the system is correct, so compare its table with what you\n" +
-			"intended. If your test has several systems, name one: for the scenario server/calm, SYSTEM is\n" +
-			"\"server\".\n\n" +
+		Short: "Compare a system with its claim under each class of faults",
+		Long: "Survey compares your system with the claim of its test. It runs the system under increasingly harsh\n" +
+			"faults, from none at all to power losses and disk errors. The system must use a built-in workload.\n\n" +
+			"For each class of faults, survey prints whether the claim held, the strongest consistency level\n" +
+			"that held, and the age of the oldest lost write. It also reports panics, failed starts, and\n" +
+			"whether writes succeeded while a server was down.\n\n" +
+			"A broken claim is a bug, unless the documentation of the system allows it. For that case, survey\n" +
+			"offers a weaker promise, provided that hunts would still notice the loss of an old write.\n\n" +
+			"If your test has several systems, name one: for the scenario server/calm, SYSTEM is \"server\".\n\n" +
 			"Exit code: 3 the table is printed, 1 the trial run has failed or --show has shown a violation, 2\n" +
 			"the workload has no consistency levels, 130 interrupted.",
 		Example: "  " + p.name + " survey --time 2m\n" +

@@ -11,6 +11,7 @@ import (
 
 var (
 	claimsInSentence = regexp.MustCompile(`checked the [^:]*`)
+	crashCaveat      = regexp.MustCompile(`; writes lost in [^;]*a crash( or a disk error)? go unnoticed`)
 	claimClause      = regexp.MustCompile(`; checked the claim ([\w-]+)(?: \(([^)]*)\))? (without faults|under [^;:]*)`)
 )
 
@@ -32,7 +33,7 @@ func (e *examination) checkClaim(text string, o outcome) {
 	switch {
 	case clauses == nil && (hasValidRun || o.code == 0 && !strings.Contains(text, "no run has checked the claim")):
 		e.Fatalf("the sentence names no claim:\n%s", o.text)
-	case o.code == 0 && harshest < services.Crashes && !strings.Contains(text, "a crash go unnoticed"):
+	case o.code == 0 && harshest < services.Crashes && !crashCaveat.MatchString(text):
 		e.Fatalf("the sentence does not say that crashes were not tested:\n%s", o.text)
 	}
 	if hasExit { // a restart after a known exit counts as a crash

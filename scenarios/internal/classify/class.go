@@ -27,18 +27,18 @@ var classes = [...]struct {
 	name, constant string
 	// needs lists the assumptions that nearly all runs of the class violate.
 	needs nemesis.Takes
-	// assumption names the one assumption that leaves out the class, if there is one.
-	assumption string
+	// assumption is the one assumption that leaves out the class, if there is one.
+	assumption nemesis.Takes
 }{
 	NoFaults: {name: "no faults", constant: "NoFaults"},
 	Network:  {name: "network", constant: "Network"},
 	Pauses:   {name: "pauses and clocks", constant: "Pauses"},
 	Crashes: {name: "crashes", constant: "Crashes",
-		needs: nemesis.TakesProcesses, assumption: "nemesis.TakesProcesses"},
+		needs: nemesis.TakesProcesses, assumption: nemesis.TakesProcesses},
 	PowerLosses: {name: "power losses", constant: "PowerLosses",
-		needs: nemesis.TakesProcesses | nemesis.TakesUnsynced, assumption: "nemesis.TakesUnsynced"},
+		needs: nemesis.TakesProcesses | nemesis.TakesUnsynced, assumption: nemesis.TakesUnsynced},
 	DiskErrors: {name: "disk errors", constant: "DiskErrors",
-		needs: nemesis.TakesDiskSuccess, assumption: "nemesis.TakesDiskSuccess"},
+		needs: nemesis.TakesDiskSuccess, assumption: nemesis.TakesDiskSuccess},
 }
 
 // Classes returns all classes, from the mildest to the harshest.
@@ -95,8 +95,8 @@ func (c Class) Above() (t nemesis.Takes) {
 // of faults: a run of the class Pauses may have a pause, a slow disk or a wrong clock.
 func (c Class) Needs() nemesis.Takes { return classes[c].needs }
 
-// Assumption returns the constant for System.Assumes that leaves out the faults of c, or "" if that needs several.
-func (c Class) Assumption() string { return classes[c].assumption }
+// Assumption returns the assumption that leaves out the faults of c, or 0 if that needs several.
+func (c Class) Assumption() nemesis.Takes { return classes[c].assumption }
 
 // IsAssumedAway reports whether the default scenarios of a system with the given assumptions lack the faults of c.
 // Provocations do not count, since most systems have none.

@@ -27,6 +27,7 @@ const (
 	LifeEvents     Change = "life-events"
 	QueueReads     Change = "queue-reads"
 	LearnedReplies Change = "learned-replies"
+	NetworkPromise Change = "network-promise"
 )
 
 // Area is the kind of thing that a change affects.
@@ -65,6 +66,9 @@ var Table = []Row{
 	{WorkerExits, 2, Verdict,
 		"A worker that keeps exiting with an error without any fault gets a notice, unless its exits stop all work.",
 		"Such exits are a violation, unless `Program.MayExit` is set."},
+	{NetworkPromise, 2, Verdict,
+		"A cluster whose `Workload.Promises` ends before network faults can pass a hunt without any fault.",
+		"Such a hunt has no verdict."},
 	{FileStalls, 2, Scenarios,
 		"Random stalls miss the calls that create or truncate a file, allocate its space, or change its attributes.",
 		"They hit every call that changes a file, as a stall at a named line does in both editions."},

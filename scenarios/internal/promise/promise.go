@@ -131,6 +131,8 @@ type Run struct {
 	Imposed  *Promise
 	// PassesExit, if not nil, is called with each panic or exit of a program, and reports whether the run continues.
 	PassesExit func(*sim.Violation) bool
+	// HasServerDown is set after the run if such exits may have kept a server from the final reads.
+	HasServerDown bool
 	// BlamesDequeues accepts a queue that lacks no more elements than its unanswered dequeues can have taken.
 	BlamesDequeues bool
 	// IsTrying is set while only the verdict on a history is needed, and no reason.

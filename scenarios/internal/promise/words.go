@@ -18,6 +18,9 @@ const (
 	SafetyCaveat = "lost writes go unnoticed unless a client happens to read them"
 )
 
+// AllowsEveryLoss reports whether a level accepts the loss of any update. A bank keeps its total without a transfer.
+func AllowsEveryLoss(level string) bool { return level == Convergent || level == "total" }
+
 // Allows returns the behaviours that p allows although they are not linearizable, or "" if it allows none. first is the
 // mildest class of faults to which p applies.
 func (w *Workload) Allows(p Promise, first Class) string {
@@ -38,9 +41,10 @@ func (w *Workload) Allows(p Promise, first Class) string {
 // allowedByLevel is the part of Allows that depends on the level. The other levels are standard terms, and none of them
 // is ever suggested in place of one that would show more lost writes.
 func (w *Workload) allowedByLevel(level string) (parts []string) {
-	switch level {
-	case Convergent, "total":
+	if AllowsEveryLoss(level) {
 		return []string{"acknowledged writes may be lost"}
+	}
+	switch level {
 	case "serializable", "snapshot-isolation", "read-committed":
 		return []string{"reads may be stale, so lost writes can pass for late ones"}
 	case "local-reads", "eventual":
@@ -88,7 +92,7 @@ var faultWords = []struct {
 	{nemesis.TakesCause, nemesis.TakesProcesses, "a shutdown or another provoked action"},
 	{nemesis.TakesSteps, nemesis.TakesProcesses, "a crash in the middle of a step"},
 	{nemesis.TakesUnsynced, nemesis.TakesProcesses, "a power failure"},
-	{nemesis.TakesDiskSuccess, nemesis.TakesProcesses, "a disk error"},
+	{nemesis.TakesDiskSuccess, 0, "a disk error"},
 	{nemesis.TakesDurable, nemesis.TakesProcesses | nemesis.TakesUnsynced | nemesis.TakesDiskSuccess, "a damaged file"},
 }
 

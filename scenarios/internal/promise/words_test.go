@@ -42,7 +42,7 @@ func TestEveryAssumptionHasACaveat(t *testing.T) {
 	}
 	for untested, want := range map[nemesis.Takes]string{
 		0:               "",
-		Pauses.Above():  "writes lost in a crash go unnoticed",
+		Pauses.Above():  "writes lost in a crash or a disk error go unnoticed",
 		Crashes.Above(): "writes lost in a power failure or a disk error go unnoticed",
 	} {
 		if got := FaultCaveat(untested); got != want {

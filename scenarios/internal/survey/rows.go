@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/promise"
@@ -21,8 +22,8 @@ type Result struct {
 	Interrupted bool `json:"interrupted"`
 	// Rows has an element for each class of faults.
 	Rows []*Row `json:"rows"`
-	// Promises holds the elements of Workload.Promises that pin what held, in Go. Statements holds further lines for
-	// the test.
+	// Promises holds the elements of Workload.Promises, in Go: the claim of the test, weakened for those broken rows
+	// whose losses have a bound. Statements holds further lines for the test.
 	Promises   []string `json:"promises"`
 	Statements []string `json:"statements,omitempty"`
 	// Known holds the known findings, in Go, with which a hunt under these promises gets past the panics and exits.
@@ -32,6 +33,9 @@ type Result struct {
 
 	// isTooShort is set if the survey has ended too early for any promise.
 	isTooShort bool
+	// claim is the workload of the test, and offered holds Promises as values.
+	claim   *promise.Workload
+	offered []promise.Promise
 }
 
 // The values of Row.Status.
@@ -45,12 +49,24 @@ const (
 	notRun    = "no runs"
 )
 
+// The values of Row.ClaimStatus.
+const (
+	held      = "held"
+	broken    = "broken"
+	undecided = "no verdict"
+	unclaimed = "not claimed"
+	untested  = "not tested"
+)
+
 // Row describes the runs in which the faults of one class were the harshest.
 type Row struct {
 	Class  promise.Class `json:"class"`
 	Status string        `json:"status"`
 	Runs   int           `json:"runs"`
 	Judged int           `json:"judged"`
+	// Claim is the promise of the test for the class, in words, or "" if it has none. ClaimStatus says whether it held.
+	Claim       string `json:"claim"`
+	ClaimStatus string `json:"claim_status"`
 	// Reason says why one of the runs has no verdict, if most have none. It is "" if failures have ended them.
 	Reason string `json:"reason,omitempty"`
 	// Level is the strongest level that has held, apart from the losses below. It is never stronger than that of an
@@ -70,15 +86,16 @@ type Row struct {
 	// succeeded meanwhile.
 	Failovers        int `json:"failovers"`
 	FailoversStopped int `json:"failovers_stopped"`
-	// KeptDown counts the runs in which a server exited at each start, so that its state could not be read.
+	// KeptDown counts the runs in which exits kept a server down, so that its state could not be read.
 	KeptDown int `json:"kept_down"`
 	// Weaknesses describes why the row has less than the strongest level without a loss, or less than the row before
 	// it. Failures lists the panics, exits and other violations.
 	Weaknesses []Example `json:"weaknesses,omitempty"`
 	Failures   []Example `json:"failures,omitempty"`
 
-	// isPinned is set if the printed promises cover the class.
-	isPinned bool
+	// brokenRuns counts the runs that have broken the claim. isAllowed is set if the offered promises allow them.
+	brokenRuns int
+	isAllowed  bool
 	// showsRefused is set if a run has read a refused update.
 	showsRefused bool
 }
@@ -102,13 +119,14 @@ type rowBuilder struct {
 	command func(reference string) string
 }
 
-// leastRuns is the number of runs that each class needs if a survey that has ended early is to print promises. With
-// fewer, they would end at the first class without a verdict, and so turn off faults for no reason.
+// leastRuns is the number of runs that each class needs if a survey that has ended early is to offer promises. With
+// fewer, a level or a window would rest on chance.
 const leastRuns = 3
 
 // result returns the result of the given runs.
 func (s *Subject) result(samples []*sample, isInterrupted bool, command func(string) string) *Result {
-	r := &Result{System: s.name, Model: s.workload.Model, Runs: len(samples), Interrupted: isInterrupted}
+	r := &Result{System: s.name, Model: s.workload.Model, Runs: len(samples), Interrupted: isInterrupted,
+		Promises: []string{}, claim: s.claim}
 	r.Notices = s.noticesOf(samples)
 	strongest := 0
 	for _, class := range classify.Classes() {
@@ -120,16 +138,19 @@ func (s *Subject) result(samples []*sample, isInterrupted bool, command func(str
 		case class.IsAssumedAway(s.system.Assumes):
 			b.Status = assumed
 		}
+		b.compare(s.claim)
 		r.Rows = append(r.Rows, b.Row)
 	}
 	hasFewRuns := func(row *Row) bool { return row.Status != assumed && row.Runs < leastRuns }
 	if isInterrupted && slices.ContainsFunc(r.Rows[1:], hasFewRuns) {
-		r.Promises = []string{}
 		r.isTooShort = true
 		return r
 	}
-	r.Promises = pins(r.Rows)
-	r.Known = waypast.KnownExits(pinnedExits(r.Rows, samples))
+	r.offered = offer(s.claim, r.Rows)
+	for _, p := range r.offered {
+		r.Promises = append(r.Promises, p.Source())
+	}
+	r.Known = waypast.KnownExits(claimedExits(r.Rows, samples))
 	if s.system.Availability.MayBeDown > 0 && neverFailsOver(r.Rows) {
 		r.Statements = append(r.Statements, "system.Availability.MayBeDown = 0")
 	}
@@ -148,12 +169,15 @@ func (s *Subject) noticesOf(samples []*sample) []string {
 	return all[:min(len(all), maxNotices)]
 }
 
-// pinnedExits returns the panics and exits in the classes that the printed promises cover.
-func pinnedExits(rows []*Row, samples []*sample) (exits []*sim.Violation) {
+// claimedExits returns the panics and exits that a hunt would meet. It leaves out the classes in which they have ended
+// most runs, since a hunt with these as known findings would judge hardly any.
+func claimedExits(rows []*Row, samples []*sample) (exits []*sim.Violation) {
 	for _, s := range samples {
-		isPinned := slices.ContainsFunc(rows, func(row *Row) bool { return row.Class == s.struck && row.isPinned })
+		isHunted := slices.ContainsFunc(rows, func(row *Row) bool {
+			return row.Class == s.struck && row.Claim != "" && row.Status != unjudged
+		})
 		for _, v := range s.failures {
-			if isPinned && isExit(v.ID) {
+			if isHunted && isExit(v.ID) {
 				exits = append(exits, v)
 			}
 		}
@@ -202,6 +226,38 @@ func (b *rowBuilder) build(strongest int) int {
 		b.Status = measured
 	}
 	return level
+}
+
+// compare records whether the runs have kept the claim of the test. One run suffices to break it. It holds only if most
+// runs prove it, and some could have shown a loss.
+func (b *rowBuilder) compare(claim *promise.Workload) {
+	p, isCovered := claim.For(b.Class)
+	if !isCovered {
+		b.ClaimStatus = unclaimed
+		return
+	}
+	b.Claim = claim.Claim(b.Class)
+	level := slices.Index(b.levels, p.Level)
+	refuting := filter(b.samples, func(s *sample) bool { return s.verdictOn(level, p.MayLose) == checker.Invalid })
+	proving := filter(b.samples, func(s *sample) bool {
+		return s.isComplete && s.verdictOn(level, p.MayLose) == checker.Valid
+	})
+	b.brokenRuns = len(refuting)
+	switch {
+	case b.Runs == 0:
+		b.ClaimStatus = untested
+	case len(refuting) > 0:
+		b.ClaimStatus = broken
+	case 2*len(proving) > b.Runs && b.Status != unexposed:
+		b.ClaimStatus = held
+	default:
+		b.ClaimStatus = undecided
+	}
+	// The weaknesses lack a level that a milder class has refuted already, and one that the survey does not measure.
+	if len(refuting) > 0 && (len(b.Weaknesses) == 0 || level < 0) {
+		b.Weaknesses = append(b.Weaknesses,
+			Example{What: "not " + p.Level, Runs: len(refuting), Command: b.command(refuting[0].reference(p.Level))})
+	}
 }
 
 // addLosses describes the updates that crashes have lost at the level with the given index.
@@ -298,60 +354,4 @@ func neverFailsOver(rows []*Row) bool {
 		stopped += row.FailoversStopped
 	}
 	return runs > 0 && stopped == runs
-}
-
-// pins returns the promises for the rows, up to the first one that has nothing to promise. The level convergent is
-// never pinned, since a test with it would pass whatever the servers lose, nor is a window that a workload refuses.
-func pins(rows []*Row) []string {
-	var all []promise.Promise
-	var window time.Duration
-	for _, row := range rows {
-		if row.Status == assumed {
-			continue
-		}
-		if row.Level == "" || row.Level == promise.Convergent || row.AnyAge || row.LosesSaved ||
-			row.OldestLoss > promise.MaxMayLose {
-			break
-		}
-		row.isPinned = true
-		window = max(window, min(withMargin(pooledLoss(row, rows)), promise.MaxMayLose))
-		if row.DirtyReads {
-			window = max(window, promise.Unacknowledged)
-		}
-		if last := len(all) - 1; last >= 0 && all[last].Level == row.Level && all[last].MayLose == window {
-			all = all[:last]
-		}
-		all = append(all, promise.Promise{UpTo: row.Class, Level: row.Level, MayLose: window})
-	}
-	lines := []string{}
-	for _, p := range all {
-		lines = append(lines, p.Source())
-	}
-	return lines
-}
-
-// pooledLoss returns the oldest loss of all rows that is at most twice as old as that of the given row. Losses of 1.2 s
-// at crashes and 1.9 s at power losses are most likely samples of one flush period, so the older one is the better
-// estimate for both. Losses of 1 ms and 1 s have different causes.
-func pooledLoss(row *Row, rows []*Row) time.Duration {
-	loss := row.OldestLoss
-	for _, other := range rows {
-		if other.OldestLoss <= 2*row.OldestLoss && !other.AnyAge {
-			loss = max(loss, other.OldestLoss)
-		}
-	}
-	return loss
-}
-
-// withMargin returns a round window of at least 1.5 times a loss. The survey has seen only a lower bound, and a hunt
-// of many more runs comes closer to the true one.
-func withMargin(loss time.Duration) time.Duration {
-	least := loss * 3 / 2
-	for _, ms := range []time.Duration{0, 200, 500, 1000, 2000, 3000, 5000} {
-		if window := ms * time.Millisecond; window >= least {
-			return window
-		}
-	}
-	const step = 5 * time.Second
-	return (least + step - 1) / step * step
 }

@@ -1,7 +1,6 @@
 package survey
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -11,22 +10,6 @@ import (
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
-
-func TestOnlySimilarLossesShareAWindow(t *testing.T) {
-	for loss, want := range map[time.Duration]string{
-		0:                       `Crashes, Level: "linearizable"}`,
-		time.Millisecond:        `Crashes, Level: "linearizable", MayLose: 200 * time.Millisecond}`,
-		1200 * time.Millisecond: `PowerLosses, Level: "linearizable", MayLose: 3 * time.Second}`,
-	} {
-		lines := pins([]*Row{
-			{Class: promise.Crashes, Level: "linearizable", OldestLoss: loss},
-			{Class: promise.PowerLosses, Level: "linearizable", OldestLoss: 1900 * time.Millisecond},
-		})
-		if !strings.HasSuffix(lines[0], want) {
-			t.Errorf("with a loss of %v at crashes: %q", loss, lines)
-		}
-	}
-}
 
 const forever = promise.Forever
 
@@ -54,7 +37,9 @@ func inFailover(s *sample) { s.scenario.Name = "s/" + failover }
 func incomplete(s *sample) { s.isComplete = false }
 
 func resultOf(y harness.System, isInterrupted bool, runs ...*sample) *Result {
-	subject := &Subject{system: y, workload: &promise.Workload{Levels: []string{"strong", "weak"}}}
+	w := claimOf(strongClaim)
+	w.Levels = w.Levels[:2]
+	subject := &Subject{system: y, workload: w, claim: w}
 	return subject.result(runs, isInterrupted, func(string) string { return "" })
 }
 
@@ -81,41 +66,7 @@ func TestRowsShowWhatHeld(t *testing.T) {
 	}
 }
 
-func TestPinsEndAtTheFirstRowWithNothingToPromise(t *testing.T) {
-	const calm = `{UpTo: services.Pauses, Level: "strong"}`
-	const window = calm + ` {UpTo: services.Crashes, Level: "strong", MayLose: %d * time.Second}`
-	for _, tt := range []struct {
-		row  Row
-		want string
-	}{
-		{Row{Level: "strong"}, `{UpTo: services.Crashes, Level: "strong"}`},
-		{Row{Level: "weak"}, calm + ` {UpTo: services.Crashes, Level: "weak"}`},
-		{Row{Level: "strong", DirtyReads: true}, calm + ` {UpTo: services.Crashes, Level: "strong", DirtyReads: true}`},
-		{Row{Level: "strong", OldestLoss: time.Second}, fmt.Sprintf(window, 2)},
-		{Row{Level: "strong", OldestLoss: 8 * time.Minute}, fmt.Sprintf(window, 600)},
-		{Row{Level: "strong", OldestLoss: 11 * time.Minute}, calm},
-		{Row{}, calm},
-		{Row{Level: promise.Convergent}, calm},
-		{Row{Level: "strong", AnyAge: true}, calm},
-		{Row{Level: "strong", LosesSaved: true}, calm},
-	} {
-		tt.row.Class = promise.Crashes
-		lines := pins([]*Row{{Class: promise.Network, Status: assumed}, {Class: promise.Pauses, Level: "strong"},
-			&tt.row})
-		if got := strings.Join(lines, " "); got != tt.want {
-			t.Errorf("got %s, want %s", got, tt.want)
-		}
-	}
-}
-
-func TestLossOfAnyAgeDoesNotWidenAWindow(t *testing.T) {
-	row := &Row{OldestLoss: 20 * time.Second}
-	if got := pooledLoss(row, []*Row{row, {OldestLoss: 30 * time.Second, AnyAge: true}}); got != row.OldestLoss {
-		t.Error(got)
-	}
-}
-
-func TestInterruptedSurveyPinsOnlyWithEnoughRuns(t *testing.T) {
+func TestInterruptedSurveyOffersOnlyWithEnoughRuns(t *testing.T) {
 	onlyNetwork := harness.System{Assumes: promise.Network.Above()}
 	for _, tt := range []struct {
 		runs                  int
@@ -131,10 +82,10 @@ func TestInterruptedSurveyPinsOnlyWithEnoughRuns(t *testing.T) {
 	}
 }
 
-func TestOnlyExitsOfPinnedClassesBecomeKnown(t *testing.T) {
+func TestOnlyExitsOfJudgedClassesBecomeKnown(t *testing.T) {
 	r := resultOf(harness.System{}, false,
 		runOf(promise.NoFaults, 0, 0, failing("exit:a", "fatal:b", "panic:c", "hang")),
-		runOf(promise.Network, forever, forever, failing("exit:d")))
+		runOf(promise.Network, 0, 0, failing("exit:d"), incomplete))
 	if got := strings.Join(r.Known, " "); len(r.Known) != 3 || strings.Contains(got, "exit:d") {
 		t.Error(got)
 	}
@@ -171,5 +122,38 @@ func TestClassThatIsAssumedAwayIsNamed(t *testing.T) {
 	r := resultOf(harness.System{Assumes: nemesis.TakesUnsynced}, false)
 	if got := r.Rows[promise.PowerLosses-1].level(); got != "not tested: assumed away" {
 		t.Error(got)
+	}
+}
+
+func TestRowSaysWhetherTheClaimHeld(t *testing.T) {
+	const class = promise.Crashes
+	weak := promise.Promise{UpTo: promise.DiskErrors, Level: "weak"}
+	windowed := promise.Promise{UpTo: promise.DiskErrors, Level: "strong", MayLose: time.Second}
+	for i, tt := range []struct {
+		claim promise.Promise
+		runs  []*sample
+		want  string
+	}{
+		{strongClaim, []*sample{runOf(class, 0, 0)}, "held"},
+		{strongClaim, []*sample{runOf(class, 0, 0), runOf(class, 0, 0), runOf(class, forever, 0)}, "BROKEN in 1 run"},
+		{strongClaim, []*sample{runOf(class, 1, 0, incomplete)}, "BROKEN in 1 run"},
+		{strongClaim, []*sample{runOf(class, 0, 0, incomplete)}, "no verdict"},
+		{strongClaim, []*sample{runOf(class, 0, 0, func(s *sample) { s.isExposed = false })}, "no verdict"},
+		{strongClaim, nil, "not tested"},
+		{weak, []*sample{runOf(class, forever, 0)}, "held"},
+		{weak, []*sample{runOf(promise.Network, forever, forever), runOf(class, forever, 1)}, "BROKEN in 1 run"},
+		{windowed, []*sample{runOf(class, time.Second, 0)}, "held"},
+		{windowed, []*sample{runOf(class, 2*time.Second, 0)}, "BROKEN in 1 run"},
+		{promise.Promise{UpTo: promise.Pauses, Level: "strong"}, []*sample{runOf(class, forever, 0)}, "not claimed"},
+	} {
+		w := claimOf(tt.claim)
+		w.Levels = w.Levels[:2]
+		r := (&Subject{workload: w, claim: w}).result(tt.runs, false, func(string) string { return "" })
+		row := r.Rows[class-1]
+		isBroken := strings.HasPrefix(tt.want, "BROKEN")
+		if row.claim() != tt.want || strings.Contains(r.Text(), "That is a bug, unless") != isBroken ||
+			isBroken && len(row.Weaknesses) == 0 {
+			t.Errorf("case %d: want %s in\n%s", i, tt.want, r.Text())
+		}
 	}
 }

@@ -18,8 +18,11 @@ type sample struct {
 	plannedRun
 	// struck is the class of the faults that have happened, and so the row of the run.
 	struck promise.Class
-	// levels has an element for each of promise.Workload.Levels. It is nil if the run has ended before it was judged.
+	// levels has an element for each of promise.Workload.Levels. It is nil if the run has ended before it was judged,
+	// or if it is kept down.
 	levels []measure
+	// claimed is the verdict by the claim of the test, if the level of that claim is not among those levels.
+	claimed checker.Verdict
 	// isComplete is set if final reads have shown the state of each key. A server that never starts again has a
 	// linearizable history, too.
 	isComplete bool
@@ -30,7 +33,7 @@ type sample struct {
 	// losesSaved is set if the run has a promise.SavedLoss, and showsRefused if it has read a refused update.
 	losesSaved, showsRefused bool
 	// failures lists the violations other than wrong answers, and isKeptDown is set if the exits among them have
-	// prevented the final reads.
+	// kept a server from the final reads.
 	failures   []*sim.Violation
 	isKeptDown bool
 	// doubt says why the run has no verdict, or is "". notices holds the texts of harness.Run.Notice.
@@ -55,8 +58,8 @@ type canceller struct{ ctx context.Context }
 
 func (c canceller) Observe(sim.View, *sim.StepInfo) error { return c.ctx.Err() }
 
-// sample makes the run. It returns nil if the context ends first.
-func (r plannedRun) sample(ctx context.Context) *sample {
+// sample makes the run, for a test with the given claim. It returns nil if the context ends first.
+func (r plannedRun) sample(ctx context.Context, claim *promise.Workload) *sample {
 	s := &sample{plannedRun: r}
 	hasExited := false
 	report := r.with(nil, func(v *sim.Violation) bool {
@@ -83,13 +86,35 @@ func (r plannedRun) sample(ctx context.Context) *sample {
 			s.failures = append(s.failures, v)
 		}
 	}
-	if history := run.History(); history != nil {
-		s.measure(run, history)
-	} else {
+	history := run.History()
+	if history == nil {
 		s.struck = max(s.struck, r.class) // the run may have ended before its faults
+		return s
 	}
-	s.isKeptDown = hasExited && s.levels != nil && !s.isComplete
+	s.measure(run, history, claim)
+	// The data of a server that is down may well be on its disk, while the others answer from their empty memory.
+	if run.HasServerDown || hasExited && !s.isComplete {
+		s.isKeptDown = true
+		s.isComplete = false
+		s.levels = nil
+	}
 	return s
+}
+
+// verdictOn returns the verdict on the run at the level with the given index, and with the given window. The index -1
+// stands for the claim of the test.
+func (s *sample) verdictOn(level int, window time.Duration) checker.Verdict {
+	switch {
+	case s.levels == nil:
+		return checker.Unknown
+	case level < 0:
+		return s.claimed
+	case s.levels[level].window > window:
+		return checker.Invalid
+	case s.levels[level].isProven:
+		return checker.Valid
+	}
+	return checker.Unknown
 }
 
 // with returns the scenario of r with a promise for its judge, which may be nil. `passes` is called with each panic or
@@ -121,7 +146,7 @@ func isExit(id string) bool {
 func isRecovered(detail string) bool { return strings.Contains(detail, promise.RecoveredPanic) }
 
 // measure judges the history of the run at each level.
-func (s *sample) measure(run *harness.ReadyRun, history []sim.Op) {
+func (s *sample) measure(run *harness.ReadyRun, history []sim.Op, claim *promise.Workload) {
 	w := run.Workload
 	run.IsTrying = true
 	verdict := func(level string, window time.Duration) checker.Verdict {
@@ -153,6 +178,14 @@ func (s *sample) measure(run *harness.ReadyRun, history []sim.Op) {
 			holds(0)
 		}
 		s.levels = append(s.levels, m)
+	}
+	p, _ := claim.For(s.struck)
+	switch {
+	case slices.Contains(w.Levels, p.Level):
+	case s.levels[0] == measure{isProven: true}:
+		s.claimed = checker.Valid
+	default:
+		s.claimed = verdict(p.Level, p.MayLose)
 	}
 	s.isComplete = !slices.Contains(w.Levels, promise.Convergent) || verdict(promise.Convergent, 0) != checker.Unknown
 	s.isExposed = run.PlantLoss(w.Model, history) != nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
@@ -23,13 +24,17 @@ func (s *Subject) Case(reference string) (*harness.Case, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the run %s: %w", printable.Excerpt(reference), err)
 	}
-	measured := run.sample(context.Background())
+	measured := run.sample(context.Background(), s.claim)
 	levels := s.workload.Levels
 	imposed := promise.Promise{UpTo: promise.DiskErrors, Level: levels[len(levels)-1]}
+	claimed, _ := s.claim.For(measured.struck)
 	switch i := slices.Index(levels, shown); {
 	case i >= 0 && measured.levels != nil && measured.levels[i].window > 0:
 		imposed.Level = shown
 		imposed.MayLose = s.justBelow(measured.levels[i].window)
+	case i < 0 && shown == claimed.Level && measured.verdictOn(i, claimed.MayLose) == checker.Invalid:
+		imposed.Level = shown
+		imposed.MayLose = claimed.MayLose
 	case !measured.hasFailure(shown):
 		return nil, fmt.Errorf("the run %s does not show that any more; has the system changed since the survey?",
 			printable.Excerpt(reference))

@@ -1,8 +1,8 @@
-// Package survey measures what a system with a ready workload guarantees. It runs the system under each class of
+// Package survey compares a system with the claim of its test, class by class. It runs the system under each class of
 // faults, judges every history at each level, and finds by bisection how old a lost update can be.
 //
-// A survey describes, and has no verdict. A server that answers before it has synced looks like one that may lose its
-// last millisecond, and only the server's documentation can tell whether that is a bug.
+// A survey has no verdict. A server that answers before it has synced looks like one that may lose its last
+// millisecond, and only the server's documentation can tell whether the server or the claim is wrong.
 package survey
 
 import (
@@ -36,10 +36,11 @@ type Options struct {
 
 // Subject is a system that can be surveyed.
 type Subject struct {
-	name     string
-	system   harness.System
-	workload *promise.Workload
-	usual    func(name string, y harness.System) []*harness.Scenario
+	name   string
+	system harness.System
+	// workload is that of the runs of the survey, and claim the one by which hunts judge the system.
+	workload, claim *promise.Workload
+	usual           func(name string, y harness.System) []*harness.Scenario
 	// notices holds those of the run that New has made. They may explain why no other run finishes in time.
 	notices []string
 }
@@ -48,7 +49,7 @@ type Subject struct {
 // scenarios.Usual. New makes one run.
 func New(name string, s *harness.Scenario, usual func(string, harness.System) []*harness.Scenario) (*Subject, error) {
 	subject := &Subject{name: name, system: s.System, usual: usual}
-	// The survey is there to find the promises, so it ignores those that the test has, and their assumptions.
+	// The survey also measures the classes beyond the last promise, so it drops the assumptions that leave them out.
 	added := harness.WorkloadOf(&s.System).Assumes()
 	if s.System.Protocol.Goroutines && added&nemesis.TakesProcesses != 0 { // scenarios.Usual has left out signals, too
 		added |= nemesis.TakesCause
@@ -68,6 +69,10 @@ func New(name string, s *harness.Scenario, usual func(string, harness.System) []
 		return nil, fmt.Errorf("%s cannot be surveyed, since its Judge never calls that of the ready workload", name)
 	}
 	subject.workload = run.Workload
+	subject.claim = cmp.Or(harness.WorkloadOf(&s.System), run.Workload)
+	if run.Lender != nil && run.Lender != run.Workload {
+		subject.claim = run.Lender
+	}
 	subject.notices = run.SystemNotices()
 	return subject, nil
 }
@@ -91,7 +96,8 @@ func (s *Subject) Survey(ctx context.Context, o Options) (*Result, error) {
 		Progress: o.Progress, Seeds: hunt.Seeds{First: 1, Step: 1, Count: o.Runs}}
 	for _, class := range classify.Classes() {
 		if plan := s.plan(class, o.Runs); len(plan) > 0 {
-			h.Entries = append(h.Entries, hunt.Entry[*sample]{Subject: classRuns{class, plan}, MaxRuns: len(plan)})
+			runs := classRuns{class, plan, s.claim}
+			h.Entries = append(h.Entries, hunt.Entry[*sample]{Subject: runs, MaxRuns: len(plan)})
 		}
 	}
 	outcome := h.Run(ctx)
@@ -109,6 +115,7 @@ const maxRuns = 10_000
 type classRuns struct {
 	class promise.Class
 	plan  []plannedRun
+	claim *promise.Workload
 }
 
 func (c classRuns) Name() string                    { return c.class.Word() }
@@ -117,7 +124,7 @@ func (c classRuns) Preflight(context.Context) error { return nil }
 func (c classRuns) NewRunner() hunt.Runner[*sample] {
 	return func(ctx context.Context, job hunt.Job) (s *sample, digest uint64) {
 		run := c.plan[job.Seed-1]
-		inflight.Do(inflight.Run{Scenario: run.scenario.Name, Seed: run.seed}, func() { s = run.sample(ctx) })
+		inflight.Do(inflight.Run{Scenario: run.scenario.Name, Seed: run.seed}, func() { s = run.sample(ctx, c.claim) })
 		return s, 0 // the hunt that follows the survey checks that runs repeat
 	}
 }

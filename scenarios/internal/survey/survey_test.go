@@ -23,6 +23,8 @@ type flaws struct {
 	forgets, noFinals bool
 	// exits lists the details of exits that the store reports at its first request, as a whole program would.
 	exits []string
+	// down is the time after each exit for which the server counts as down, although it answers.
+	down time.Duration
 }
 
 // store is a single server for the model kv, whose values belong to its run.
@@ -41,7 +43,7 @@ func (s *store) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		return
 	}
 	for ; len(s.exits) > 0; s.exits = s.exits[1:] {
-		if !harness.PassExit(s.run, &sim.Violation{ID: "exit:a", Detail: s.exits[0]}, 0) {
+		if !harness.PassExit(s.run, &sim.Violation{ID: "exit:a", Detail: s.exits[0]}, s.down) {
 			panic("the run ends")
 		}
 	}
@@ -93,8 +95,9 @@ func subjectOf(t *testing.T, y harness.System, titles ...string) *Subject {
 
 func sampleOf(t *testing.T, y harness.System, title string) *sample {
 	t.Helper()
-	scenario := titled(subjectOf(t, y, "crash").scenarios(promise.Crashes), title)
-	return plannedRun{promise.Crashes, scenario, 1}.sample(t.Context())
+	subject := subjectOf(t, y, "crash")
+	scenario := titled(subject.scenarios(promise.Crashes), title)
+	return plannedRun{promise.Crashes, scenario, 1}.sample(t.Context(), subject.claim)
 }
 
 func TestSampleHasTheLeastWindowOfEachLevel(t *testing.T) {
@@ -116,8 +119,9 @@ func TestServerIsKeptDownIfItExitsAndIsNeverRead(t *testing.T) {
 		assumes              nemesis.Takes
 		isJudged, isKeptDown bool
 	}{
-		{flaws{noFinals: true, exits: []string{"ends"}}, 0, true, true},
-		{flaws{noFinals: true, exits: []string{"ends", recovered}}, 0, true, true},
+		{flaws{noFinals: true, exits: []string{"ends"}}, 0, false, true},
+		{flaws{noFinals: true, exits: []string{"ends", recovered}}, 0, false, true},
+		{flaws{forgets: true, exits: []string{"ends"}, down: time.Hour}, 0, false, true},
 		{flaws{noFinals: true, exits: []string{recovered}}, 0, true, false},
 		{flaws{exits: []string{"ends"}}, 0, true, false},
 		{flaws{exits: []string{"ends"}}, nemesis.TakesProcesses, false, false},
@@ -256,6 +260,28 @@ func TestCaseShowsWhatItsReferenceNames(t *testing.T) {
 	}
 }
 
+func TestClaimAtALevelThatIsNotMeasuredIsJudged(t *testing.T) {
+	for forgets, want := range map[bool]string{false: held, true: broken} {
+		y := systemOf(flaws{forgets: forgets})
+		y.Service = services.Workload{Level: "sequential", PerClient: []int{30}, Keys: []int{1}}.Service()
+		subject := subjectOf(t, y, "crash")
+		r, err := subject.Survey(t.Context(), Options{Runs: 6, Command: func(name string) string { return name }})
+		if err != nil {
+			t.Fatal(err)
+		}
+		row := r.Rows[promise.Crashes-1]
+		if row.ClaimStatus != want || row.isAllowed {
+			t.Fatalf("want %s and no offer:\n%s", want, r.Text())
+		}
+		if forgets {
+			c, err := subject.Case(row.Weaknesses[len(row.Weaknesses)-1].Command)
+			if err != nil || c.Expect != "sequential" {
+				t.Errorf("the command shows %v, %v", c, err)
+			}
+		}
+	}
+}
+
 func TestShownRunGetsAWindowThatIsTooShort(t *testing.T) {
 	for _, tt := range []struct {
 		hasWindows   bool
@@ -285,8 +311,8 @@ func TestRunWithoutARefusedUpdateGetsNoAdvice(t *testing.T) {
 func TestModelWithoutTheLevelConvergentNeedsNoFinalReads(t *testing.T) {
 	subject := subjectOf(t, systemOf(flaws{noFinals: true}), "crash")
 	subject.workload.Levels = []string{"linearizable"}
-	s := plannedRun{promise.Crashes, titled(subject.scenarios(promise.Crashes), "calm"), 1}.sample(t.Context())
-	if !s.isComplete {
+	run := plannedRun{promise.Crashes, titled(subject.scenarios(promise.Crashes), "calm"), 1}
+	if s := run.sample(t.Context(), subject.claim); !s.isComplete {
 		t.Errorf("%+v", s)
 	}
 }

@@ -19,15 +19,15 @@ func (r *Result) table() *result.Table {
 	runs := printable.Count(r.Runs, "run")
 	t := &result.Table{
 		Title:  fmt.Sprintf("What %s guaranteed in %s of the model %s", r.System, runs, r.Model),
-		Header: []string{"faults", "judged", "level", "lost updates", "panics, failed starts"},
+		Header: []string{"faults", "claim", "judged", "level", "lost updates", "panics, failed starts"},
 	}
 	hasFailovers := slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Failovers > 0 })
 	if hasFailovers {
 		t.Header = append(t.Header, "writes with a server down")
 	}
 	for _, row := range r.Rows {
-		cells := []string{"+ " + row.Class.String(), fmt.Sprintf("%d/%d", row.Judged, row.Runs), row.level(),
-			row.losses(), row.failures()}
+		cells := []string{"+ " + row.Class.String(), row.claim(), fmt.Sprintf("%d/%d", row.Judged, row.Runs),
+			row.level(), row.losses(), row.failures()}
 		if row.Class == promise.NoFaults {
 			cells[0] = row.Class.String()
 		}
@@ -36,8 +36,15 @@ func (r *Result) table() *result.Table {
 		}
 		t.Rows = append(t.Rows, cells)
 	}
-	t.Below = slices.Concat(r.reasons(), r.examples(), r.advice())
+	t.Below = slices.Concat(r.comparison(), r.reasons(), r.examples(), r.advice())
 	return t
+}
+
+func (row *Row) claim() string {
+	if row.ClaimStatus == broken {
+		return "BROKEN in " + printable.Count(row.brokenRuns, "run")
+	}
+	return row.ClaimStatus
 }
 
 func (row *Row) level() string {
@@ -62,7 +69,7 @@ func (row *Row) losses() string {
 		return fmt.Sprintf("OF ANY AGE (%v of %v tried)", promise.Round(row.OldestLoss), promise.Round(row.OldestTried))
 	case row.LosesSaved:
 		return fmt.Sprintf("EVEN SAVED ONES (%v old)", promise.Round(row.OldestLoss))
-	case row.OldestLoss > 0 && row.OldestLoss >= row.OldestTried*9/10: // older updates may be lost too
+	case row.losesOldestTried():
 		return fmt.Sprintf("up to %v old, the oldest tried", promise.Round(row.OldestLoss))
 	case row.OldestLoss > 0:
 		return fmt.Sprintf("up to %v old", promise.Round(row.OldestLoss))
@@ -179,66 +186,4 @@ func (r *Result) examples() (lines []string) {
 		return nil
 	}
 	return append([]string{"", "These commands show a run of each finding:"}, lines...)
-}
-
-// advice returns the lines that pin what held, and the request to check them.
-func (r *Result) advice() []string {
-	lines := []string{""}
-	if r.Interrupted {
-		lines = append(lines, "The survey has ended early, so the table rests on fewer runs than it should.")
-	}
-	lines = append(lines,
-		"A survey describes, and is no pass. Compare the table with what the server documents:",
-		"where it shows less than the documentation promises, you have found a bug.")
-	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.AnyAge }) {
-		lines = append(lines,
-			"A flush period of minutes also looks like a loss of any age. To measure one, state it as",
-			"the MayLose of a promise, which postpones the last crash, and survey again.")
-	}
-	if slices.ContainsFunc(r.Rows, (*Row).isSpoiledByExits) {
-		lines = append(lines,
-			"Panics or exits have left a row without a verdict. To measure it, fix them, or give the server",
-			"the flag with which it recovers. If it exits on purpose, to be started again, set Program.MayExit.")
-	}
-	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.showsRefused }) {
-		lines = append(lines, "Check the refusals before you trust the table:")
-		for _, line := range promise.RefusalAdvice() {
-			lines = append(lines, "  "+line)
-		}
-	}
-	if r.isTooShort {
-		return append(lines, "", "Some classes have had too few runs for a promise. Give the survey more time.")
-	}
-	if len(r.Promises) == 0 {
-		return append(lines, "", "There is nothing to pin, since no level with a bound on losses held without faults.")
-	}
-	imports := ""
-	if strings.Contains(strings.Join(r.Promises, ""), "time.") {
-		imports = `, and import "time"`
-	}
-	lines = append(lines, "", "To make hunts require what held, add this to the services.Workload"+imports+":",
-		"  Promises: []services.Promise{")
-	for _, p := range r.Promises {
-		lines = append(lines, "    "+p+",")
-	}
-	lines = append(lines, "  },")
-	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return !row.isPinned && row.Status != assumed }) {
-		lines = append(lines, "Hunts then leave out the harsher faults, and list them as not tested.")
-	}
-	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.isPinned && row.hasBugs() }) {
-		lines = append(lines,
-			"No promise excuses a panic, an exit or another violation, so a hunt will report those of the table.")
-	}
-	if len(r.Known) > 0 {
-		lines = append(lines, "To hunt on until the panics and exits are fixed, list them in your table of scenarios:",
-			"  table = scenarios.Table(table).WithKnown(")
-		for _, k := range r.Known {
-			lines = append(lines, "    "+k+",")
-		}
-		lines = append(lines, "  )")
-	}
-	for _, statement := range r.Statements {
-		lines = append(lines, "Writes never continued with a server down. If that is by design, set:", "  "+statement)
-	}
-	return lines
 }

@@ -10,7 +10,9 @@ import (
 )
 
 func TestReadOfRefusedUpdateIsNamed(t *testing.T) {
-	subject := &Subject{workload: &promise.Workload{Levels: []string{promise.Convergent}}}
+	w := &promise.Workload{Levels: []string{promise.Convergent},
+		Promises: []promise.Promise{{UpTo: promise.DiskErrors, Level: promise.Convergent}}}
+	subject := &Subject{workload: w, claim: w}
 	run := &sample{plannedRun: plannedRun{promise.Network, new(harness.Scenario), 1}, struck: promise.Network,
 		levels: []measure{{window: promise.Forever}}, isComplete: true, showsRefused: true}
 	text := subject.result([]*sample{run}, false, func(string) string { return "" }).Text()
@@ -78,21 +80,24 @@ func TestStoppedWritesAreAFailureOnlyOutsideOfFailovers(t *testing.T) {
 	}
 }
 
-func TestAdviceNamesWhatThePinsLeaveOpen(t *testing.T) {
-	const leftOut, reported = "leave out the harsher faults", "No promise excuses"
+func TestAdviceNamesWhatTheOfferLeavesOpen(t *testing.T) {
+	const offered, refused, reported = "Only if the documentation", "no weaker promise", "No promise excuses"
 	bug := []Example{{What: "hang:cpu"}}
 	for _, tt := range []struct {
-		row                    Row
-		isLeftOut, hasReported bool
+		row  Row
+		want string
 	}{
-		{Row{isPinned: true}, false, false},
-		{Row{Status: assumed}, false, false},
-		{Row{Failures: bug}, true, false},
-		{Row{isPinned: true, Failures: bug}, false, true},
+		{Row{Claim: "strong", ClaimStatus: held}, ""},
+		{Row{ClaimStatus: unclaimed, Failures: bug}, ""},
+		{Row{Claim: "strong", ClaimStatus: held, Failures: bug}, reported},
+		{Row{Claim: "strong", ClaimStatus: broken}, refused},
+		{Row{Claim: "strong", ClaimStatus: broken, isAllowed: true}, offered},
 	} {
-		text := strings.Join((&Result{Rows: []*Row{&tt.row}, Promises: []string{"{}"}}).advice(), "\n")
-		if strings.Contains(text, leftOut) != tt.isLeftOut || strings.Contains(text, reported) != tt.hasReported {
-			t.Errorf("%+v:\n%s", tt.row, text)
+		text := strings.Join((&Result{Rows: []*Row{&tt.row}, claim: claimOf(strongClaim)}).advice(), "\n")
+		for _, part := range []string{offered, refused, reported} {
+			if strings.Contains(text, part) != (part == tt.want) {
+				t.Errorf("%+v:\n%s", tt.row, text)
+			}
 		}
 	}
 }

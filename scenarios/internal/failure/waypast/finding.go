@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
@@ -57,7 +58,7 @@ func KnownExits(exits []*sim.Violation) (literals []string) {
 		k := harness.KnownFinding{ID: v.ID, Detail: constantPart(message(v), exits), Source: v.Source,
 			Reason: "not fixed yet"}
 		all = append(all, k)
-		literals = append(literals, "scenarios.KnownFinding{"+fields(k)+"}")
+		literals = append(literals, literal(k))
 	}
 	return literals
 }
@@ -111,9 +112,9 @@ func constantPart(text string, shrunk []*sim.Violation) (longest string) {
 	return longest
 }
 
-// fields returns the fields of k that are set, as in a literal of Go.
-func fields(k harness.KnownFinding) string {
-	text := fmt.Sprintf("ID: %q", k.ID)
+// literal returns k as a literal of Go.
+func literal(k harness.KnownFinding) string {
+	text := fmt.Sprintf("scenarios.KnownFinding{ID: %q", k.ID)
 	if k.Subkind != "" {
 		text += fmt.Sprintf(", Subkind: %q", k.Subkind)
 	}
@@ -124,10 +125,10 @@ func fields(k harness.KnownFinding) string {
 		text += fmt.Sprintf(", Source: %q", k.Source)
 	}
 	if k.Takes != 0 {
-		text += ", Takes: " + source(k.Takes)
+		text += ", Takes: " + promise.TakesSource(k.Takes)
 	}
 	if k.Settings != nil {
 		text += fmt.Sprintf(", Settings: %#v", k.Settings)
 	}
-	return text + fmt.Sprintf(", Reason: %q", k.Reason)
+	return text + fmt.Sprintf(", Reason: %q}", k.Reason)
 }

@@ -50,7 +50,7 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	// The harness refuses SafetyOnly for a system whose final states it must compare.
 	if strings.HasPrefix(r.ID(), "liveness-") && r.ID() != "liveness-write" && r.Scenario.System.Eventual.State == nil {
 		ways = append(ways, way{"if the system need not recover, turn off that check and the final reads:",
-			"  system.SafetyOnly = true"})
+			"  " + promise.SafetyOnlyLine})
 	}
 	var lines []string
 	for i, w := range ways {
@@ -79,7 +79,7 @@ func pastWrongAnswer(r, original *harness.Report, n needs) []way {
 	if w := harness.ReadyRunOf(r).Workload; w.ShowsRefusedUpdate(r.History) {
 		return []way{promise.RefusalAdvice()}
 	}
-	survey := way{"if the system promises less, state that in Workload.Promises; a survey prints what holds"}
+	survey := way{"only if its documentation promises less, state that in Workload.Promises; a survey shows the gap"}
 	if start := cmp.Or(r.Command, original.Command, inflight.Schism(false)); start != "" {
 		survey = append(survey, "  "+start+" survey "+path.Dir(r.Scenario.Name))
 	}
@@ -89,9 +89,12 @@ func pastWrongAnswer(r, original *harness.Report, n needs) []way {
 // listing returns the way that lists the findings as known.
 func listing(findings []harness.KnownFinding, shrunk *harness.Guard) way {
 	lines := way{"to hunt on until the bug is fixed, list it in your table of scenarios:"}
+	var literals []string
 	for _, k := range findings {
-		lines = append(lines, "  table = scenarios.Table(table).WithKnown(scenarios.KnownFinding{",
-			"    "+fields(k)+"})")
+		literals = append(literals, literal(k))
+	}
+	for _, line := range promise.KnownLines(literals) {
+		lines = append(lines, "  "+line)
 	}
 	if i := slices.IndexFunc(findings, isWide); i >= 0 {
 		lines = append(lines, warning(findings[i], shrunk))
@@ -108,13 +111,14 @@ func avoiding(r *harness.Report, n needs) []way {
 	}
 	for _, e := range n.faults { // no assumption leaves out an operator's request
 		if request, ok := r.Scenario.System.Protocol.Deployment.Operator.Of(e.Do); ok {
-			return []way{{fmt.Sprintf("leave the request %q out of Cluster.Operator", request.Name)}}
+			return []way{{fmt.Sprintf("leave the request %q out of Cluster.Operator", request.Name),
+				"writes lost only after that request then go unnoticed"}}
 		}
 	}
 	ways := n.withoutFaults()
 	if n.mayNeedOnlyRestart(r) {
 		ways[0] = append(ways[0], "other faults restart servers too; if the system need not survive any restart:",
-			"  system.Assumes |= "+source(nemesis.TakesProcesses))
+			"  "+promise.AssumeLine(nemesis.TakesProcesses))
 	}
 	return append(ways, n.withoutSettings(r.Scenario.System.Protocol.Goroutines, ways == nil)...)
 }
@@ -213,7 +217,7 @@ func (n needs) withoutFaults() []way {
 	}
 	fault := n.faults[slices.IndexFunc(n.faults, func(e nemesis.Entry) bool { return e.Do.Takes()&takes != 0 })]
 	lines := way{fmt.Sprintf("leave out faults like %q, before the call of scenarios.Usual:", fault.Do),
-		"  system.Assumes |= " + source(takes)}
+		"  " + promise.AssumeLine(takes)}
 	if n.isGuess {
 		lines = append(lines, "but shrinking has ended too early to show that the violation needs such a fault")
 	}
@@ -227,16 +231,17 @@ func (n needs) withoutSettings(isProgram, needsNoFault bool) (ways []way) {
 	if needsNoFault && settings == nil {
 		settings = n.timing
 	}
-	var entries []string
+	var names, values []string
 	for _, s := range settings {
 		ways = append(ways, way{fmt.Sprintf("leave the value %s out of the scenarios.Pick of %q", s.Value, s.Name)})
-		entries = append(entries, fmt.Sprintf("%q: {%q}", s.Name, s.Usual().Value))
+		names = append(names, s.Name)
+		values = append(values, s.Usual().Value)
 	}
 	if !isProgram || settings == nil {
 		return ways
 	}
 	return []way{{"leave out the settings that it needs, in the programs.Cluster:",
-		"  Settings: map[string][]string{" + strings.Join(entries, ", ") + "},"}}
+		"  " + promise.SettingsLine(names, values)}}
 }
 
 // mayNeedOnlyRestart reports whether the fault that withoutFaults leaves out may matter only because it has restarted a
@@ -244,17 +249,4 @@ func (n needs) withoutSettings(isProgram, needsNoFault bool) (ways []way) {
 func (n needs) mayNeedOnlyRestart(r *harness.Report) bool {
 	const restarting = nemesis.TakesDiskSuccess | nemesis.TakesCause
 	return r.Scenario.System.Protocol.Goroutines && r.Restarts > 0 && rarest(n.takes)&restarting != 0
-}
-
-// source returns t as an expression of Go: "nemesis.TakesProcesses | nemesis.TakesDiskSpeed".
-func source(t nemesis.Takes) string {
-	var constants []string
-	for name := range strings.FieldsSeq(t.String()) {
-		constant := "nemesis.Takes"
-		for word := range strings.SplitSeq(name, "-") {
-			constant += strings.ToUpper(word[:1]) + word[1:]
-		}
-		constants = append(constants, constant)
-	}
-	return strings.Join(constants, " | ")
 }

@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
@@ -42,7 +43,7 @@ func TestEveryAssumptionIsRankedAndSpelledAsItsConstant(t *testing.T) {
 	var all nemesis.Takes
 	for _, takes := range byRarity {
 		all |= takes
-		name := strings.TrimPrefix(source(takes), "nemesis.")
+		name := strings.TrimPrefix(promise.TakesSource(takes), "nemesis.")
 		if !strings.Contains(string(declarations), "// "+name+" ") {
 			t.Errorf("there is no constant %s", name)
 		}
@@ -115,7 +116,9 @@ func TestWayPastClaimsOnlyWhatShrinkingHasShown(t *testing.T) {
 		isAborted      bool
 		want, unwanted []string
 	}{
-		{"agreement", one, false, []string{`"disk.names xfs"`, "Takes: "}, []string{"leader.inferred", doubt}},
+		{"agreement", one, false, []string{`"disk.names xfs"`, "Takes: ",
+			"}}, // writes lost only with other values of disk.names go unnoticed\n"},
+			[]string{"leader.inferred", doubt}},
 		{"agreement", one, true, []string{"Takes: ", "Assumes"}, []string{"disk.names", doubt}},
 		{"agreement", many, true, []string{"Assumes", doubt, "case further"}, []string{"disk.names", "Takes: "}},
 		{"liveness-write", one, false, []string{"system.Availability.MayBeDown = 0"}, []string{"Assumes"}},

@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	mode   = flag.String("mode", "sync", "sync, nosync, flush (periodically), late (5 ms after the reply) or memory")
-	every  = flag.Duration("every", 2*time.Second, "the period of the mode flush")
+	mode   = flag.String("mode", "sync", "sync, nosync, flush or lazy (writes or syncs periodically), late or memory")
+	every  = flag.Duration("every", 2*time.Second, "the period of the modes flush and lazy")
 	wipe   = flag.Bool("wipe", false, "ignore all data at the start")
 	fail   = flag.Int("fail", 0, "the percentage of requests that get the status 500, until the first probe")
 	boot   = flag.Duration("boot", 0, "the time that a start takes")
@@ -96,7 +96,11 @@ func save(lines []byte) {
 		pending = nil
 	case "sync", "nosync":
 		flush()
-	case "late":
+	case "lazy":
+		_, err := journal.Write(pending)
+		must(err)
+		pending = []byte("\n") // which makes the next flush sync
+	case "late": // 5 ms after the reply
 		time.AfterFunc(5*time.Millisecond, func() { locked(flush) })
 	}
 }
@@ -148,7 +152,7 @@ func main() {
 	if *mode != "memory" {
 		open()
 	}
-	if *mode == "flush" {
+	if *mode == "flush" || *mode == "lazy" {
 		go func() {
 			for range time.Tick(*every) {
 				locked(flush)
