@@ -115,7 +115,7 @@ function drawMessages(sheet) {
   part('closer').hidden = visible.length <= MOST_DRAWN;
   if (visible.length > MOST_DRAWN) return;
   /** @param {Message} m */
-  const isKey = (m) => !m.lost && (m.ended === event || (scene.chain.has(m.ended) && scene.chain.has(m.sent)));
+  const isKey = (m) => m.ended === event || scene.isBold(m);
   const ordered = visible.toSorted((a, b) => Number(isKey(b)) - Number(isKey(a)) || b.ended - a.ended);
   const spotsOf = ordered.map((m) => drawArrow(sheet, m, isKey(m)));
   if (visible.length > MOST_LABELLED) return;
@@ -145,7 +145,7 @@ function drawArrow(sheet, m, key) {
   const badge = view.run.cause.some(({ event }) => event === m.ended);
   const share = 1 - Math.min(0.4, (badge || m.lost ? BADGE + 1 : 3) / Math.hypot(dx, dy));
   const d = `M${x} ${y}${dy ? 'l' : `q${dx / 2} ${-sheet.lane} `}${dx * share} ${dy * share}`;
-  const style = `message ${m.lost ? 'lost' : key ? 'key' : ''}`;
+  const style = `message ${m.lost ? 'lost' : ''} ${key ? 'key' : ''}`;
   sheet.add('path', { d, class: style, 'data-event': m.lost ? m.sent : m.ended }, view.run.describe(m));
   if (!dy) {
     // A message to oneself is an arc, which rises half a lane. Its label stands below the lane.

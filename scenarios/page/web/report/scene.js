@@ -72,17 +72,29 @@ export class Scene {
     return chain;
   }
 
-  /** Returns the messages that arrive in the explanation, and the first loss on each link of those that it sends. */
+  /**
+   * Returns the messages that arrive in the explanation, and of those that it sends, the bold losses and the
+   * first loss on each link.
+   */
   #neededMessages() {
     const links = new Set();
     /** @param {number} event */
     const isNeeded = (event) => this.run.needed.has(event) || this.chain.has(event);
     const start = this.run.cause[0]?.event ?? 0;
     return this.run.messages.filter((m) => {
-      if (!m.lost) return this.run.needed.has(m.ended) || (this.chain.has(m.ended) && this.chain.has(m.sent));
+      if (!m.lost) return this.run.needed.has(m.ended) || this.isBold(m);
       const link = `${m.from},${m.to},${m.sent >= start}`;
-      return isNeeded(m.sent) && !links.has(link) && links.add(link);
+      return this.isBold(m) || (isNeeded(m.sent) && !links.has(link) && links.add(link));
     });
+  }
+
+  /**
+   * Reports whether a message belongs to a numbered step: it leads to the step, or the step has sent it and it is lost.
+   * @param {Message} m
+   */
+  isBold(m) {
+    if (m.lost) return this.run.cause.some((step) => step.event === m.sent);
+    return this.chain.has(m.ended) && this.chain.has(m.sent);
   }
 
   /** Returns the place of any event on the axis. @param {number} event */
