@@ -107,8 +107,12 @@ func (p *program) explain(c *cobra.Command, kept *scenarios.Case, remark string,
 	slice.Passing = nil // the full search follows
 	slice = slice.Within(columns(out))
 	text := fmt.Sprintf("%s\nWhat led to it\n%s", report.Opening(slice), slice)
+	advised := report.ID()
+	if slice.Overwritten {
+		advised = "" // the steps show the cause, and the usual ones would mislead
+	}
 	printForPeople(out, fmt.Sprintf("%s, seed %d%s\n%s\n", kept.Scenario.Name, kept.Seed, remark,
-		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, report.ID())))))
+		printable.Text(text+slice.Wrap(kept.Scenario.System.Protocol.Guide(text, advised)))))
 	err = p.analyze(c, kept, o, func(title, text string) error { return printForPeople(out, title+"\n"+text+"\n") })
 	if err != nil {
 		return err

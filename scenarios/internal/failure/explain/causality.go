@@ -48,6 +48,8 @@ type event struct {
 	// undone lists the effects of a power failure before a start, and lost holds the data of the undone writes.
 	undone []string
 	lost   [][]byte
+	// losses lists those of Said that are about a lost message, and belong into a numbered step.
+	losses []string
 	// forgotten lists the fields of a machine that a restart has changed.
 	forgotten []string
 	// sends is the number of messages that the step has sent.

@@ -49,6 +49,11 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	default:
 		text = plainly(lineOf(q.withInput(*e)))
 	}
+	for _, lost := range e.losses {
+		if !strings.Contains(text, lost) {
+			text += "; " + lost
+		}
+	}
 	for _, h := range q.hops {
 		if e == h.step() {
 			text += q.standing(h.reply, q.followed, h.request.seq-1)

@@ -44,7 +44,7 @@ func (q *inquiry) ceased() (steps []harness.CauseStep) {
 	}
 	for seq := end.seq; seq > elected && len(steps) < maxCeased; seq-- {
 		e := &q.Events[seq]
-		if !q.isBetweenServers(e) || server != 0 && e.Node != server && e.from != server {
+		if !q.isBetweenServers(e) || e.isHeartbeat() || server != 0 && e.Node != server && e.from != server {
 			continue
 		}
 		kind := e.kindOfMessage()

@@ -24,7 +24,7 @@ const firstFaults = 2
 //  1. the two facts that contradict each other;
 //  2. the damage, the servers' complaints, the lost messages that the failure needs, and the other required steps;
 //  3. in a shrunk run, the operator's requests, the faults that matter most, and the restarts of the servers at fault;
-//  4. in a stall, the steps that repeat, and the messages that have ceased;
+//  4. in a stall, the steps that repeat, and the messages that have ceased unless a server says what is wrong;
 //  5. the other clues, and the other faults of a shrunk run.
 func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.CauseStep {
 	var faults, requests []*event
@@ -47,7 +47,10 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 		c.addEvents(slices.Concat(q.complaint(), q.lastRestarts()))
 	}
 	c.addEvents(q.damage.support)
-	for _, step := range slices.Concat(repeats, q.ceased()) {
+	if !q.hasComplaint {
+		repeats = append(repeats, q.ceased()...)
+	}
+	for _, step := range repeats {
 		c.add(step)
 	}
 	if !q.damage.isOverwritten { // the other clues are about the read, which is innocent
@@ -90,6 +93,11 @@ func (q *inquiry) tellingRepeats(loop []harness.SliceLine) (steps []harness.Caus
 		isShown := slices.ContainsFunc(q.required, func(other *event) bool {
 			return other.Node == e.Node && other.input == e.input && other.outcomeText() == e.outcomeText()
 		})
+		if e.program != nil && e.isReply() { // the line of a program's request shows the reply too
+			isShown = isShown || slices.ContainsFunc(loop, func(other harness.SliceLine) bool {
+				return slices.Equal(other.Nodes, []sim.NodeID{e.from}) && slices.Equal(other.From, []sim.NodeID{e.Node})
+			})
+		}
 		if len(steps) < maxCause-1 && !isShown && (q.violation.ID == harness.Livelock || !q.isRoutine(e)) {
 			steps = append(steps, harness.CauseStep{Seq: l.Seq, At: l.At, Text: plainly(l) + l.Extent()})
 		}

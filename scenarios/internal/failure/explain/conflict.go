@@ -151,11 +151,13 @@ func (t *causalTrace) arrivals(v *value, last *event) (steps []*event) {
 }
 
 // writesUpTo returns the writes in which the server of last has put v into a file, up to that step. v may be nil.
-func (t *causalTrace) writesUpTo(v *value, last *event) []*fileWrite {
-	if v == nil {
-		return nil
+func (t *causalTrace) writesUpTo(v *value, last *event) (writes []*fileWrite) {
+	for _, w := range t.writes {
+		if v != nil && w.node == last.Node && w.seq <= last.seq && v.isWrittenBy(w) {
+			writes = append(writes, w)
+		}
 	}
-	return slices.DeleteFunc(t.writesOf(v), func(w *fileWrite) bool { return w.node != last.Node || w.seq > last.seq })
+	return writes
 }
 
 // taskOf returns the step whose input has begun the work of e. That is e itself, unless e follows a sync or a lag.

@@ -30,9 +30,13 @@ func (q *inquiry) findDamage() (d damage) {
 	if c == nil {
 		return d
 	}
-	if !c.addOverwrite(&d) && !q.hasLogs && c.newer != nil {
-		d.steps = c.shortRounds()
-		if !c.addRestart(&d) && (len(d.steps) > 0 || !c.addUnusedReply(&d)) && !c.addRefusal(&d) {
+	isLost := slices.ContainsFunc(c.consulted, func(last *event) bool {
+		return c.addOverwrite(&d, last) || c.addRestart(&d, last)
+	})
+	if !d.isOverwritten && !q.hasLogs && c.newer != nil {
+		rounds := c.shortRounds()
+		d.steps = append(d.steps, rounds...)
+		if !isLost && (len(rounds) > 0 || !c.addUnusedReply(&d)) && !c.addRefusal(&d) {
 			c.addAbsence(&d)
 		}
 	}
@@ -41,31 +45,28 @@ func (q *inquiry) findDamage() (d damage) {
 	return d
 }
 
-// addOverwrite adds the first overwrite on a consulted server, and reports whether there is one.
-func (c *conflict) addOverwrite(d *damage) bool {
-	for _, last := range c.consulted {
-		o := c.findOverwrite(last)
-		if o == nil || !o.isCertain && (c.hasLogs || c.isUndoneAt(last)) {
-			continue
-		}
-		o.step.remark("%s", o.remark)
-		d.steps = append(d.steps, o.step)
-		d.servers = append(d.servers, last.Node)
-		d.isOverwritten = o.isCertain
-		d.isErased = c.older == nil
-		if origin := c.repetitionBehind(o.step); origin != nil {
-			d.steps = append(d.steps, origin)
-			d.servers = append(d.servers, origin.Node)
-		} else {
-			d.servers = append(d.servers, c.serversBehind(o.step)...)
-			d.support = append(d.support, o.stored)
-		}
-		if o.step.kind == sim.Start {
-			d.steps = append(d.steps, c.lastFileWith(last))
-		}
-		return true
+// addOverwrite adds the overwrite on the server of last, and reports whether there is one.
+func (c *conflict) addOverwrite(d *damage, last *event) bool {
+	o := c.findOverwrite(last)
+	if o == nil || !o.isCertain && (c.hasLogs || c.isUndoneAt(last)) {
+		return false
 	}
-	return false
+	o.step.remark("%s", o.remark)
+	d.steps = append(d.steps, o.step)
+	d.servers = append(d.servers, last.Node)
+	d.isOverwritten = o.isCertain
+	d.isErased = c.older == nil
+	if o.step.kind == sim.Start {
+		d.steps = append(d.steps, c.lastFileWith(last))
+		d.support = append(d.support, o.stored)
+	} else if origin := c.repetitionBehind(o.step); origin != nil {
+		d.steps = append(d.steps, origin)
+		d.servers = append(d.servers, origin.Node)
+	} else {
+		d.servers = append(d.servers, c.serversBehind(o.step)...)
+		d.support = append(d.support, o.stored)
+	}
+	return true
 }
 
 // isUndoneAt reports whether a power failure has undone the last write of the newer value on the server of last.
@@ -86,29 +87,26 @@ func (c *conflict) serversBehind(e *event) (servers []sim.NodeID) {
 	return servers
 }
 
-// addRestart adds a restart of a consulted server that had written the newer value to a file, or had received it. It
-// reports whether there is one.
-func (c *conflict) addRestart(d *damage) bool {
-	for _, last := range c.consulted {
-		start := c.Happening(c.startBefore(last))
-		had := c.arrivals(c.newer, last)
-		writes := c.writesUpTo(c.newer, last)
-		if len(writes) > 0 {
-			had = append(had, c.Happening(writes[0].head))
-		}
-		isLater := func(e *event) bool { return e.seq >= start.seq }
-		if len(had) == 0 || slices.ContainsFunc(had, isLater) || c.holdsNewer(last) {
-			continue
-		}
-		d.servers = append(d.servers, last.Node)
-		stored := had[len(had)-1]
-		if i := slices.IndexFunc(had, c.mayStore); i >= 0 && len(writes) == 0 {
-			stored = had[i]
-		}
-		d.steps = append(d.steps, c.lastFileWith(last), stored)
-		return true
+// addRestart reports whether the server of last has restarted since it got the newer value. It then adds the step at
+// which the server has written the value to a file, or should have.
+func (c *conflict) addRestart(d *damage, last *event) bool {
+	had := c.arrivals(c.newer, last)
+	writes := c.writesUpTo(c.newer, last)
+	if len(writes) > 0 {
+		had = append(had, c.Happening(writes[0].head))
 	}
-	return false
+	start := c.startBefore(last)
+	isLater := func(e *event) bool { return e.seq >= start }
+	if c.hasLogs || len(had) == 0 || slices.ContainsFunc(had, isLater) || c.holdsNewer(last) {
+		return false
+	}
+	stored := had[len(had)-1]
+	if i := slices.IndexFunc(had, c.mayStore); i >= 0 && len(writes) == 0 {
+		stored = had[i]
+	}
+	d.servers = append(d.servers, last.Node)
+	d.steps = append(d.steps, c.lastFileWith(last), stored)
+	return true
 }
 
 // holdsNewer reports whether a field of the server of last is known to hold the newer value after that step.
@@ -226,10 +224,10 @@ func (c *conflict) addAbsence(d *damage) {
 	news, lost := c.newsFor(last.Node)
 	switch {
 	case lost != nil && (news == nil || news.seq > last.seq):
-		d.steps = append(d.steps, c.showLoss(*lost))
+		d.steps = append(d.steps, c.showLoss(*lost, lost.text()))
 	case news == nil:
 	case news.seq > last.seq:
-		news.remark("this comes after its part in the read of %s", c.read.Client)
+		news.remark("this is too late for the operation of %s", c.read.Client)
 		d.steps = append(d.steps, news)
 	default:
 		d.steps = append(d.steps, news)

@@ -39,6 +39,8 @@ type inquiry struct {
 	required []*event
 	// damage shows what has become of an update that an answer has missed.
 	damage damage
+	// hasComplaint is set if a required step shows why a server does not work, in its own words.
+	hasComplaint bool
 	// needsLoss is set if the violation of a shrunk run needs a message that is lost by chance.
 	needsLoss bool
 	// differing is the first key in which two states differ, if that is the violation.

@@ -240,7 +240,7 @@ func (t *causalTrace) describeFaults(r *harness.Report) {
 	for _, kind := range slices.Sorted(maps.Keys(t.faults.lastDropped)) {
 		d := t.faults.lastDropped[kind]
 		if e := t.Happening(d.sentBy); e != nil && e.Node != 0 {
-			t.showLoss(d)
+			e.addLoss(d)
 		}
 	}
 }

@@ -24,13 +24,28 @@ type loss struct {
 // text returns the outcome of the step that has sent the message.
 func (l loss) text() string { return fmt.Sprintf("its %s to %s is lost", l.kind, l.to) }
 
-// showLoss adds a loss to the step that has sent the message, and returns that step.
-func (t *causalTrace) showLoss(l loss) *event {
-	e := t.Happening(l.sentBy)
-	if e != nil && !slices.Contains(e.Said, l.text()) {
+// addLoss adds a loss to the outcomes of the step that has sent the message, unless it is among them.
+func (e *event) addLoss(l loss) {
+	if !slices.ContainsFunc(e.Said, l.isIn) {
 		e.addOutcome(didLose)
 		e.Said = append(e.Said, l.text())
 		e.reasons = ""
+	}
+}
+
+// isIn reports whether an outcome is about l.
+func (l loss) isIn(outcome string) bool { return outcome == l.text() || outcome == l.text()+byChance }
+
+// byChance follows the text of a loss that the failure needs.
+const byChance = " by chance, and the failure needs that"
+
+// showLoss returns the step that has sent a lost message, or nil. Its numbered step then has the given text.
+func (t *causalTrace) showLoss(l loss, text string) *event {
+	e := t.Happening(l.sentBy)
+	if e != nil {
+		e.addLoss(l)
+		e.Said[slices.IndexFunc(e.Said, l.isIn)] = text
+		e.losses = append(slices.DeleteFunc(e.losses, l.isIn), text)
 	}
 	return e
 }
@@ -94,11 +109,7 @@ func (q *inquiry) failsWith(losses []sim.Pin) bool {
 func (q *inquiry) showChanceLoss(pin sim.Pin) *event {
 	for _, l := range q.faults.lost {
 		if l.isByChance && l.from == pin.From && l.to == pin.To && l.at == pin.Since {
-			e := q.showLoss(l)
-			if e != nil && !slices.Contains(e.remarks, neededLoss) {
-				e.remark(neededLoss)
-			}
-			return e
+			return q.showLoss(l, l.text()+byChance)
 		}
 	}
 	for i := range q.Events {
@@ -106,12 +117,9 @@ func (q *inquiry) showChanceLoss(pin sim.Pin) *event {
 		sent := q.Happening(e.SentBy)
 		if sent != nil && e.Node == pin.To && sent.Node == pin.From && sent.at == pin.Since &&
 			e.at.Sub(sent.at) >= sim.RetransmitDelay {
-			e.remark("a lost packet has held it up; " + neededLoss)
+			e.remark("it is late because a packet is lost" + byChance)
 			return e
 		}
 	}
 	return nil
 }
-
-// neededLoss is the remark on a step that neededLosses returns.
-const neededLoss = "the failure needs this random loss"

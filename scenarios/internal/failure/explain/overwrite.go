@@ -71,27 +71,32 @@ func (c *conflict) overwriteInMemory(last *event) *overwrite {
 // Servers also keep a value in fields for the operation at hand, and clear these later. So a field does not count if
 // the end of the update clears it, or if other fields still have the value. One with the key of the read in its path
 // counts in spite of other fields, since a log may keep every value.
-func (c *conflict) erasureInMemory(all []memory) *overwrite {
+//
+// Of several such steps the last one counts, since the earlier ones may only have cleared a cache.
+func (c *conflict) erasureInMemory(all []memory) (last *overwrite) {
 	final := all[len(all)-1]
 	key := strconv.Quote(copies.Parse(c.read.Input).Key)
-	for _, m := range slices.Backward(all) {
-		for _, path := range m.newer {
-			i := sinceWhen(all, func(m memory) bool {
-				return !slices.Contains(m.newer, path) && (c.isCollection() || !slices.Contains(m.refilled, path))
-			})
-			if i == len(all) || c.storedIn(all[:i], path) == nil || c.endsUpdate(all[i].step) ||
-				!strings.Contains(path, key) && len(all[i].newer)+len(final.newer) > 0 {
-				continue
-			}
-			remark := "this clears " + path
-			if slices.Contains(all[i-1].newer, path) {
-				remark = fmt.Sprintf("this removes %s from %s", c.newer, path)
-			}
-			return &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), remark: remark,
-				isCertain: all[i].step.kind != sim.Start}
+	var paths []string
+	for _, m := range all {
+		paths = append(paths, m.newer...)
+	}
+	slices.Sort(paths)
+	for _, path := range slices.Compact(paths) {
+		i := sinceWhen(all, func(m memory) bool {
+			return !slices.Contains(m.newer, path) && (c.isCollection() || !slices.Contains(m.refilled, path))
+		})
+		if i == len(all) || c.storedIn(all[:i], path) == nil || c.endsUpdate(all[i].step) ||
+			!strings.Contains(path, key) && len(all[i].newer)+len(final.newer) > 0 ||
+			last != nil && last.step.seq >= all[i].step.seq {
+			continue
+		}
+		last = &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), remark: "this clears " + path,
+			isCertain: all[i].step.kind != sim.Start}
+		if slices.Contains(all[i-1].newer, path) {
+			last.remark = fmt.Sprintf("this removes %s from %s", c.newer, path)
 		}
 	}
-	return nil
+	return last
 }
 
 // storedIn returns the first step after which the field path has the newer value, or nil. A field that gets it only
@@ -123,37 +128,47 @@ func (c *conflict) endsUpdate(e *event) bool {
 	return slices.Contains(steps, e)
 }
 
-// overwriteInFiles returns the last write that has brought the older value back after the update.
-//
-// A log keeps both values, so their order counts. If a server writes all of its log or state each time, a write brings
-// the older value back if it has more copies of that value than the previous write had.
+// overwriteInFiles returns the write that has brought the older value back after the update. It is certain only if its
+// step has received that value.
 func (c *conflict) overwriteInFiles(last *event) *overwrite {
 	ofOlder := c.writesUpTo(c.older, last)
 	ofNewer := c.writesUpTo(c.newer, last)
-	if c.newer != nil && len(ofNewer) == 0 {
+	w := c.returningWrite(ofOlder, ofNewer)
+	if w == nil {
 		return nil
 	}
-	for i, w := range slices.Backward(ofOlder) {
-		if j := slices.Index(ofNewer, w); j >= 0 {
-			hasMore := j > 0 && c.older.count(w.Data) > c.older.count(ofNewer[j-1].Data)
-			if !hasMore || c.older.precedes(c.newer, w.Data) {
-				continue
-			}
-		} else if len(ofNewer) > 0 && w.number < ofNewer[len(ofNewer)-1].number ||
-			c.newer == nil && w.seq < c.update.ReturnSeq {
-			return nil
+	o := &overwrite{step: c.Happening(w.head)}
+	o.isCertain = o.step.receives(c.older)
+	o.remark = fmt.Sprintf("this writes the older %s to %s", c.older, shortPath(cmp.Or(w.renamedTo, w.Name)))
+	if w != ofOlder[0] {
+		o.remark += " again"
+	}
+	if c.newer != nil {
+		o.remark += ", after " + c.newer.String()
+		o.stored = c.Happening(ofNewer[0].head)
+	}
+	return o
+}
+
+// returningWrite returns the write of the older value that has undone the update, or nil. Its arguments are the writes
+// of one server with each value.
+//
+// A log keeps both values, so their order counts: the result is the first write of the older value after the last one
+// of the newer value. But if a server writes all of its log or state each time, many writes have both. Such a write
+// counts if it has more copies of the older value than the previous one, and these follow or replace the newer value.
+func (c *conflict) returningWrite(ofOlder, ofNewer []*fileWrite) *fileWrite {
+	for _, w := range ofOlder {
+		if c.newer == nil && w.seq >= c.update.ReturnSeq ||
+			len(ofNewer) > 0 && w.number > ofNewer[len(ofNewer)-1].number {
+			return w
 		}
-		o := &overwrite{step: c.Happening(w.head)}
-		o.isCertain = o.step.receives(c.older)
-		o.remark = fmt.Sprintf("this writes the older %s to %s", c.older, shortPath(cmp.Or(w.renamedTo, w.Name)))
-		if i > 0 {
-			o.remark += " again"
+	}
+	for i := len(ofNewer) - 1; i > 0; i-- {
+		before, now := ofNewer[i-1].Data, ofNewer[i].Data
+		if slices.Contains(ofOlder, ofNewer[i]) && c.older.count(now) > c.older.count(before) &&
+			(c.newer.precedes(c.older, now) || c.newer.count(now) < c.newer.count(before)) {
+			return ofNewer[i]
 		}
-		if c.newer != nil {
-			o.remark += ", after " + c.newer.String()
-			o.stored = c.Happening(ofNewer[0].head)
-		}
-		return o
 	}
 	return nil
 }

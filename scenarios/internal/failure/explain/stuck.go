@@ -46,6 +46,7 @@ func (q *inquiry) complaints() (steps []*event) {
 	if line == nil && isStall(q.violation.ID) {
 		line = q.lastErrorLine(0)
 	}
+	q.hasComplaint = line != nil || reply != nil && q.violation.ID == "liveness-answer"
 	if reply == nil {
 		return []*event{line, q.deadEnd()}
 	}
@@ -156,11 +157,12 @@ func (e *event) isHeartbeat() bool {
 	return heartbeatWords.MatchString(e.message)
 }
 
-// isRoutine reports whether a step that repeats in a stall says nothing about it. That is a heartbeat, a call, the
-// opening or closing of a connection, or a step without an outcome that was also common while the system still made
-// progress.
+// isRoutine reports whether a step that repeats in a stall says nothing about it. That is a heartbeat, the opening
+// or closing of a connection, the waiting of a client, or a step without an outcome that was also common while the
+// system still made progress.
 func (q *inquiry) isRoutine(e *event) bool {
-	if e.isHeartbeat() || e.outcomes&^didCall == 0 && e.kind != sim.Receive {
+	if e.isHeartbeat() || e.kind != sim.Receive && (e.outcomes == 0 || e.Node.IsClient()) ||
+		e.Node.IsClient() && q.hasComplaint {
 		return true
 	}
 	if e.outcomes != 0 || q.halt == nil {

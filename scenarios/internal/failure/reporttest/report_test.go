@@ -13,11 +13,17 @@ import (
 	"schism/scenarios/services"
 )
 
-// caseOf returns a case of three servers.
+// caseOf returns a case of three servers, in which only the answers are checked.
 func caseOf(t *testing.T, server newServer, workload, schedule string) *scenarios.Case {
 	t.Helper()
-	table := scenarios.Table(scenarios.Usual("register", scenarios.System{Server: server, SafetyOnly: true,
-		Service: services.Workload{Operations: []string{"read", "write"}, Keys: []int{1}}.Service()}))
+	table := scenarios.Usual("register", scenarios.System{Server: server, SafetyOnly: true,
+		Service: services.Workload{Operations: []string{"read", "write"}, Keys: []int{1}}.Service()})
+	return parseCase(t, table, workload, schedule)
+}
+
+// parseCase returns a case of the scenario register/calm with three servers, and a network without chance.
+func parseCase(t *testing.T, table scenarios.Table, workload, schedule string) *scenarios.Case {
+	t.Helper()
 	c, err := table.ParseCase([]byte(`-- case --
 schema 2
 scenario register/calm

@@ -57,12 +57,19 @@ func (p Pattern) StandsIn(data []byte, longer []Pattern) bool {
 	for from, to := range p.matches(data) {
 		hides := func(other Pattern) bool { return other.covers(data, from, to) }
 		isPlain := bytes.Equal(data[from:to], p[0].bytes) // in an encoding, digits are ordinary neighbours
-		if isPlain && isInLongerNumber(data, from, to) || slices.ContainsFunc(longer, hides) {
+		if isPlain && (isInLongerNumber(data, from, to) || isVersion(data, from)) ||
+			slices.ContainsFunc(longer, hides) {
 			continue
 		}
 		return true
 	}
 	return false
+}
+
+// isVersion reports whether the number at data[from:] is one of the versions in an HTTP message, such as "HTTP/1.1".
+// That is also the first value of a run.
+func isVersion(data []byte, from int) bool {
+	return bytes.HasSuffix(data[:from], []byte("HTTP/")) || bytes.HasSuffix(data[:from], []byte("http-client/"))
 }
 
 // matches yields the start and the end of each match in data.

@@ -19,6 +19,13 @@ func TestReportsDoNotFindAValueWithinAnotherNumber(t *testing.T) {
 			t.Errorf("%q: got %v", data, got)
 		}
 	}
+	for data, want := range map[string]bool{
+		"GET /x HTTP/1.1\r\nUser-Agent: Go-http-client/1.1\r\n": false, "PUT /x/1.1 HTTP/1.1\r\n": true,
+	} {
+		if got := NewPattern("1.1").StandsIn([]byte(data), nil); got != want {
+			t.Errorf("%q: got %v", data, got)
+		}
+	}
 	for _, encode := range []func([]byte) string{hex.EncodeToString, base64.StdEncoding.EncodeToString} {
 		for _, prefix := range []string{"", "=", "x="} {
 			for text, want := range map[string]bool{"1.2;": true, "1.25;": false, "11.2;": false, "1.3;": false} {
