@@ -136,7 +136,7 @@ func (s *systemRuns) caveats() []string {
 	if s.isCluster() {
 		expected |= nemesis.TakesDelivery
 	}
-	all := []string{promise.FaultCaveat(expected &^ s.sum.Checked.Struck()), promise.SettingsCaveat(d.Narrowed)}
+	all := append([]string{promise.FaultCaveat(expected &^ s.sum.Checked.Struck())}, d.Caveats...)
 	if y.SafetyOnly {
 		all = append(all, promise.SafetyCaveat)
 	}

@@ -34,8 +34,8 @@ type Deployment struct {
 	FromFlags bool
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
-	// Narrowed names the settings of which the test leaves out values.
-	Narrowed []string
+	// Caveats lists the ways in which the Cluster lets lost writes pass, for the sentence of the verdict.
+	Caveats []string
 	// Epilogue is the time that the clients may need after their last operation, to compare the servers.
 	Epilogue time.Duration
 }

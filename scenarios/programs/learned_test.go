@@ -14,6 +14,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -148,6 +149,10 @@ func TestEachAnswerToTheQuestionGivesAVerdict(t *testing.T) {
 			r := settling(t, c, leaderAlone).Run(1, scenarios.Options{})
 			contains(t, fmt.Sprint(outcomeOf(r), r.Notices), want)
 		}
+		// With the second answer, a store that loses writes has passed. The line and the verdict must both say so.
+		contains(t, question, regexp.QuoteMeta(answers[1][0]+"} /* "+promise.SuccessesCaveat+" */"))
+		hunt := huntTable(t, scenarios.Table{settling(t, c, leaderAlone)}, 1)
+		contains(t, hunt.Result(scenarios.ResultOptions{}).Sentence(), promise.SuccessesCaveat+": valid$")
 	}
 }
 

@@ -80,8 +80,13 @@ func TestLocalReadsThatDifferFailACalmRunOfAPlainService(t *testing.T) {
 	service := scenarios.KV(3)
 	c.Clients = programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Service: &service}
 	c.LocalRead = "GET /local/{key} -> Value"
-	if r := usual(t, c, "calm").Run(1, scenarios.Options{}); r.ID() != "convergence" {
+	s := usual(t, c, "calm")
+	if r := s.Run(1, scenarios.Options{}); r.ID() != "convergence" {
 		t.Errorf("got %s: %s", r.ID(), r.Reasons())
+	}
+	s.System.Protocol.Deployment.Epilogue = 0
+	if r := s.Run(1, scenarios.Options{}); r.ID() != "unknown" {
+		t.Errorf("got %s without the epilogue, so this run does not need it", r.ID())
 	}
 }
 

@@ -30,7 +30,6 @@ type storeTest struct {
 }
 
 // pastes has a function for each kind of advice that machines get. It does to a test what the given lines would do.
-// Only whole programs get Settings and Level; TestStarterClaimsWork pastes those.
 var pastes = map[string]func(test *storeTest, lines string){
 	"system.Assumes":    func(test *storeTest, lines string) { test.system.Assumes |= takesIn(lines) },
 	"system.SafetyOnly": func(test *storeTest, _ string) { test.system.SafetyOnly = true },
@@ -58,6 +57,13 @@ var pastes = map[string]func(test *storeTest, lines string){
 				DirtyReads: strings.Contains(literal, "DirtyReads: true")})
 		}
 	},
+}
+
+// pastedElsewhere names the test that pastes each kind of advice that only whole programs get.
+var pastedElsewhere = map[string]string{
+	"Level":     "TestStarterClaimsWork",
+	"Settings":  "TestStarterClaimsWork",
+	"Successes": "TestEachAnswerToTheQuestionGivesAVerdict in package programs",
 }
 
 func submatch(pattern, text string) string {
@@ -231,7 +237,7 @@ func TestPastedAdviceHidesNoLoss(t *testing.T) {
 	})
 	seen.require(t, append(slices.Collect(maps.Keys(pastes)), "admitted passes")...)
 	for kind, reason := range adviceKinds {
-		if reason == "" && pastes[kind] == nil && kind != "Settings" && kind != "Level" {
+		if reason == "" && pastes[kind] == nil && pastedElsewhere[kind] == "" {
 			t.Errorf("the advice %s can hide lost writes, and is never pasted", kind)
 		}
 	}

@@ -29,22 +29,25 @@ var adviceKinds = map[string]string{
 	"table":             "",
 	"Level":             "",
 	"Promises":          "",
+	"Successes":         "",
 	"Settings":          "",
 
 	"system.Availability.MayBeDown": "the other scenarios still have partitions and crashes; it is pasted all the same",
 	"system.Bounds":                 "the final reads only wait for longer; it is pasted all the same",
-	"Replies":                       "it describes replies that were no acknowledgement, or a read without a value",
+	"Replies":                       "its patterns describe replies that the trial run has seen",
 	"Refused":                       "it describes a status that was no acknowledgement",
 	"Formation":                     "it forms the cluster before the clients begin",
 	"Workload":                      "each of its fields counts as advice of its own",
 	"ValueSize":                     "it only makes the values longer",
 	"clock.offsets":                 "this setting moves the wall clocks apart, and leaves out no fault",
+	"Edition":                       "the defaults of a later edition only check more",
+	"TLS":                           "it only changes how the clients connect",
 	"Files":                         "it gives the servers a file",
 }
 
 // goLine matches the beginning of a statement or a field of Go in a text for people.
 var goLine = regexp.MustCompile(`(?m)\b((?:system|table|cluster)(?:\.\w+)*) \|?= |` +
-	`(?:^|: |Workload\{)\s*([A-Z]\w+): (?:&?programs\.|services\.|map\[|\[\]|%q,$|"[^"]*"\}?,$)`)
+	`(?:^|: |Workload\{)\s*([A-Z]\w+): (?:&?programs\.|services\.|map\[|\[\]|(?:%q|\d+|true|false),$|"[^"]*"\}?,$)`)
 
 func TestAllAdviceIsListed(t *testing.T) {
 	const root = "../../../"
@@ -52,8 +55,10 @@ func TestAllAdviceIsListed(t *testing.T) {
 	visit := func(name string, text string) {
 		for _, m := range goLine.FindAllStringSubmatch(text, -1) {
 			kind := m[1] + m[2]
-			if kind == "Settings" && strings.Contains(text, `{"clock.offsets": `) {
-				kind = "clock.offsets"
+			for _, part := range []string{"clock.offsets", "Successes"} { // these differ from the rest of their field
+				if strings.Contains(text, part) {
+					kind = part
+				}
 			}
 			found = append(found, kind)
 			switch reason, isListed := adviceKinds[kind]; {

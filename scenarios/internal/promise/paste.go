@@ -38,6 +38,12 @@ func SettingsLine(names, values []string) string {
 	return commented("Settings: map[string][]string{"+strings.Join(entries, ", ")+"},", SettingsCaveat(names))
 }
 
+// SuccessesField returns the field that lists the replies which report success, given as a string of Go. It may stand
+// in the middle of a sentence.
+func SuccessesField(replies string) string {
+	return "Replies: programs.Replies{Successes: " + replies + "} /* " + SuccessesCaveat + " */"
+}
+
 // KnownLines returns the statement that lists known findings, which are given as literals of Go.
 func KnownLines(findings []string) []string {
 	lines := []string{commented("table = scenarios.Table(table).WithKnown(", KnownCaveat)}

@@ -16,6 +16,8 @@ const (
 	KnownCaveat = "runs with a known finding may hide lost writes"
 	// SafetyCaveat belongs to System.SafetyOnly, which turns off the final reads.
 	SafetyCaveat = "lost writes go unnoticed unless a client happens to read them"
+	// SuccessesCaveat belongs to Replies.Successes, with which every other reply counts as an error.
+	SuccessesCaveat = "lost writes go unnoticed if they were acknowledged in other words"
 )
 
 // AllowsEveryLoss reports whether a level accepts the loss of any update. A bank keeps its total without a transfer.

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -205,7 +206,7 @@ func SuccessesField(shapes ...string) string {
 	if strings.Contains(list, `"`) && strconv.CanBackquote(list) {
 		literal = "`" + list + "`"
 	}
-	return "Replies: programs.Replies{Successes: " + literal + "}"
+	return promise.SuccessesField(literal)
 }
 
 // refusal returns the doubt of an update that has probably been refused, or nil. A leader may give the reply of a

@@ -1,0 +1,72 @@
+package scenarios
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// sharedMemory is a server whose values all servers of a run share.
+type sharedMemory map[string]string
+
+func (m sharedMemory) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	r, isRequest := ev.Msg.(*Request[model.Request])
+	switch {
+	case !isRequest:
+	case r.Op.Do == "write":
+		m[r.Op.Key] = r.Op.Value
+		out.Send(r.Client, r.Answer(model.Reply{}))
+	default:
+		out.Send(r.Client, r.Answer(model.Reply{Value: m[r.Op.Key]}))
+	}
+}
+
+func TestClusterNeedsAPromiseForNetworkFaultsFromEdition2(t *testing.T) {
+	for _, tt := range []struct {
+		edition, servers int
+		upTo             services.Class
+		want             checker.Verdict
+	}{
+		{2, 3, services.NoFaults, checker.Unknown},
+		{1, 3, services.NoFaults, checker.Valid},
+		{2, 1, services.NoFaults, checker.Valid},
+		{2, 3, services.Network, checker.Valid},
+	} {
+		y := System{Edition: tt.edition, Sizes: []int{tt.servers}, TimeScale: 1,
+			Service: services.Workload{Promises: []services.Promise{{UpTo: tt.upTo}}}.Service(),
+			Setup: func(*Run) System {
+				m := sharedMemory{}
+				return System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return m }}
+			}}
+		r := HuntAll(t.Context(), Usual("s", y)[:1], HuntOptions{Seeds: Seeds{First: 1, Last: 1}})
+		text := r.Result(ResultOptions{}).Summary()
+		hasAdvice := strings.Contains(text, `Promises: []services.Promise{{UpTo: services.DiskErrors, Level: "lin`)
+		if r.Verdict() != tt.want || hasAdvice != (tt.want == checker.Unknown) ||
+			!strings.Contains(text, "checked the claim linearizable without faults; writes lost in ") ||
+			strings.Contains(text, "lost in a partition") != (tt.servers > 1 || tt.upTo == services.NoFaults) {
+			t.Errorf("%+v:\n%s", tt, text)
+		}
+	}
+}
+
+func TestClaimOfWorkersNamesTheirRules(t *testing.T) {
+	set := regexp.MustCompile("x")
+	for want, rules := range map[string]lease.Rules{
+		"one holder acts at a time (two may overlap for 5s) and that fencing tokens never fall": {
+			Acts: set, Overlap: 5 * time.Second, Accepted: set},
+		"no item is done twice":           {Done: set},
+		"each item is done exactly once":  {Done: set, Due: set},
+		"each item is done at least once": {Done: set, Due: set, MayRepeat: true},
+	} {
+		if got := claimOfLease(&rules); got != "the claim that "+want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
