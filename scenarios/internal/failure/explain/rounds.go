@@ -3,7 +3,6 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"schism/scenarios/harness"
 	"schism/sim"
@@ -72,7 +71,7 @@ func (t *causalTrace) remarkOnRound(e *event, op sim.Op, needed sim.NodeID) bool
 	}
 	slices.Sort(senders)
 	kind := e.kindOfMessage()
-	if strings.HasPrefix(e.message, kind+" reply") {
+	if e.program != nil && e.program.repliesToMethod() {
 		kind += " replies"
 	}
 	text := fmt.Sprintf("since the call of %s, it has received %s only from %s", op.Client, kind,
@@ -96,4 +95,13 @@ func (t *causalTrace) requestOf(e *event) *event {
 		return request
 	}
 	return nil
+}
+
+// repliesToMethod reports whether the input of the step is a reply that has no name but that of its request.
+func (p *programStep) repliesToMethod() bool {
+	if p.segment == nil || len(p.segment.Messages()) == 0 {
+		return false
+	}
+	request := p.segment.Messages()[0].Request
+	return request != nil && request.Method != ""
 }
