@@ -186,8 +186,8 @@ func (f *Failure) Describe(in *ResultFailure) {
 	in.Story = result.Story{Account: b, Report: printable.Log(b.String()), Case: filepath.ToSlash(f.File),
 		Page: filepath.ToSlash(f.Picture)}
 	if f.Shrunk != nil {
-		told, _ := f.explained()
-		in.Shrunk = shrunkOf(f.Shrunk, told)
+		told, causes := f.explained()
+		in.Shrunk = shrunkOf(f.Shrunk, told, causes)
 	}
 }
 

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -14,11 +15,16 @@ import (
 
 // This file collects the facts about a shrunk run by which a result groups failures into findings.
 
-// shrunkOf describes the result of shrinking, whose run with its story is r.
-func shrunkOf(s *Shrunk, r *Report) *result.Shrunk {
+// shrunkOf describes the result of shrinking, whose run with its story is r. causes may be nil.
+func shrunkOf(s *Shrunk, r *Report, causes *harness.Slice) *result.Shrunk {
 	isExit := func(m harness.TimelineEvent) bool { return m.Kind == harness.MomentExit }
 	shrunk := &result.Shrunk{Faults: s.To.Faults, Events: s.To.Events, IsAborted: s.Aborted,
 		HasExit: slices.ContainsFunc(r.Moments, isExit), HasRestart: r.Restarts > 0}
+	if causes != nil {
+		shrunk.IsOverwritten = causes.Overwritten
+		shrunk.NeedsLoss = causes.NeedsLoss
+	}
+	shrunk.IsTransient = !shrunk.IsOverwritten && isTransient(s.Case, r)
 	shrunk.Further = furtherViolations(s.Case, r)
 	shrunk.Avoidable = avoidableFaults(s.Case, r)
 	for _, e := range r.Schedule {
@@ -63,6 +69,36 @@ func furtherViolations(c *Case, r *Report) (kinds []result.Kind) {
 		}
 	}
 	return kinds
+}
+
+// isTransient reports whether r, the run of c, has a wrong answer that is right if its operation comes well after the
+// last fault. That holds for a stale read, but not if a write has damaged the state.
+func isTransient(c *Case, r *Report) bool {
+	const settling = 2 * time.Second
+	if r.Violation != nil || len(r.Violations) == 0 {
+		return false
+	}
+	judged := r.Judged()
+	if judged.Blocked < 0 || judged.Blocked >= len(judged.Core) {
+		return false
+	}
+	wrong := judged.Core[judged.Blocked]
+	last := harness.LastInstant(c.Schedule)
+	line := 0
+	for _, op := range r.History {
+		if op.Client == wrong.Client && op.CallSeq < wrong.CallSeq {
+			line++
+		}
+	}
+	client := wrong.Client.Number() - 1
+	if client < 0 || client >= len(c.Workload) || line >= len(c.Workload[client]) { // as for a final read
+		return false
+	}
+	later := caseedit.Inputs(c)
+	caseedit.RemoveEnding(later)
+	later.Workload[client][line] = harness.WithPause(c.Workload[client][line], max(0, last.Sub(wrong.Call))+settling)
+	again, err := later.Run(Options{NoDigest: true, Budget: harness.QuickBudget})
+	return err == nil && again.Verdict == checker.Valid
 }
 
 // avoidableFaults reports which of the power losses and crashes of c can be replaced by a milder fault, so that the

@@ -252,6 +252,8 @@ func (f *Finding) needs() string {
 		return ""
 	case s.IsAborted && s.Needs != 0:
 		return fmt.Sprintf("shrinking ended early, and left %v", s.Needs)
+	case s.Needs == 0 && s.NeedsLoss:
+		return "needs a lost message"
 	}
 	return "needs " + f.Shrunk.Needs.String()
 }

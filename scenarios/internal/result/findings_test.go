@@ -33,6 +33,7 @@ func TestFindings(t *testing.T) {
 		return f
 	}
 	overwritten := func(s *Shrunk) { s.IsOverwritten = true }
+	transient := func(s *Shrunk) { s.IsTransient = true }
 	avoiding := func(kinds Faults) func(*Shrunk) { return func(s *Shrunk) { s.Avoidable = kinds } }
 	alsoLost := func(s *Shrunk) { s.Further = []Kind{lost} }
 	stuck, leaderless := Kind{ID: "liveness-answer"}, Kind{ID: "liveness-leader"}
@@ -59,11 +60,17 @@ func TestFindings(t *testing.T) {
 			[]*Failure{shrunk(wrongAnswer, network), shrunk(wrongAnswer, delay), shrunk(wrongAnswer, duplicates),
 				shrunk(wrongAnswer, clock), shrunk(wrongAnswer, Interruption), shrunk(wrongAnswer, 0)},
 			[]string{"60 runs, 6 shrunk; needs no fault"}},
+		"a message that is lost by default is named": {
+			[]*Failure{with(shrunk(wrongAnswer, 0), func(s *Shrunk) { s.NeedsLoss = true })},
+			[]string{"10 runs, 1 shrunk; needs a lost message"}},
 		"a value that comes back differs from a stale read": {
-			[]*Failure{shrunk(wrongAnswer, network), with(shrunk(wrongAnswer, duplicates), overwritten),
-				with(shrunk(wrongAnswer, delay), overwritten)},
+			[]*Failure{with(shrunk(wrongAnswer, network), transient),
+				with(shrunk(wrongAnswer, duplicates), overwritten), with(shrunk(wrongAnswer, delay), overwritten)},
 			[]string{"1 shrunk run; needs a network fault", "2 shrunk runs; needs duplicate messages",
 				"not shrunk: 27 more runs with linearizability"}},
+		"other lasting damage may come from the bug that overwrites": {
+			[]*Failure{shrunk(wrongAnswer, network), with(shrunk(wrongAnswer, delay), overwritten)},
+			[]string{"20 runs, 2 shrunk; needs a delay"}},
 		"after a restart, it does not matter whether a value comes back": {
 			[]*Failure{shrunk(wrongAnswer, crash), with(shrunk(wrongAnswer, crash), overwritten)},
 			[]string{"20 runs, 2 shrunk; needs a crash"}},
@@ -201,6 +208,7 @@ func TestOrderResetsTheSettingsOfARace(t *testing.T) {
 	order := r.NewOrder(func(_ *Check, f *Failure) bool { return f.Seed == 3 })
 	race, _ := order.Next()
 	shrunkTo(race.Failure, "", "", Interruption).Shrunk.Settings = []string{"lag"}
+	race.Shrunk.IsTransient = true
 	next, found := order.Next()
 	if !found || next.Seed != 3 || next.Without.String() != "its setting of lag" {
 		t.Fatalf("got %+v, want the seed 3 without lag", next.Failure)

@@ -19,7 +19,7 @@ const (
 	// byTiming covers all failures in which no server has to forget anything. Partitions, delays, duplicates, pauses
 	// and servers that stay down can replace each other there, and so can the default losses of the network.
 	byTiming trigger = iota
-	// byOverwrite is like byTiming, but a value that had been replaced was written again. That tells a write that is
+	// byOverwrite is like byTiming, but a server has replaced an update by an older state. That tells a write that is
 	// applied twice or too late from a stale read, although clients see the same.
 	byOverwrite
 	// byCrash needs a server that restarts without its memory, and byPowerLoss one that also lacks unsynced writes.
@@ -68,7 +68,9 @@ func (s *Shrunk) triggers() (all []trigger) {
 	if s.IsOverwritten {
 		own, other = other, own
 	}
-	if len(all) == 0 && s.isExact() {
+	// A bug that overwrites values also has runs in which the older value wins before the newer one is stored. So a run
+	// is known to have another bug only if it does no lasting damage.
+	if len(all) == 0 && s.isExact() && (s.IsOverwritten || s.IsTransient) {
 		return []trigger{own}
 	}
 	return append(all, own, other)

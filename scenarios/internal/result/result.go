@@ -272,8 +272,12 @@ type Shrunk struct {
 	// Avoidable holds PowerLoss if the violation stays with plain crashes. It also holds Crash if the violation stays
 	// when the servers are only paused or cut off instead.
 	Avoidable Faults `json:",omitempty"`
-	// IsOverwritten is set if a value that had been replaced was written again.
+	// IsOverwritten is set if a running server was seen to replace an update by an older state.
 	IsOverwritten bool `json:",omitempty"`
+	// IsTransient is set if the violation is a wrong answer that is right if its operation comes later.
+	IsTransient bool `json:",omitempty"`
+	// NeedsLoss is set if the violation needs a message that the network loses at random.
+	NeedsLoss bool `json:",omitempty"`
 	// Further lists the violations that the run has after its first one.
 	Further []Kind `json:",omitempty"`
 	// IsAborted is set if a time limit or an interrupt has ended the search, so that some faults may be needless.
