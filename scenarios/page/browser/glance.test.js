@@ -95,6 +95,27 @@ onPage('the two values that disagree are the largest things on the stage', async
   }
 });
 
+/** Returns the names of the servers that stand below each value of a conflict. It runs in the page. */
+function serversBelowValues() {
+  const servers = [...document.querySelectorAll('.server')];
+  return [...document.querySelectorAll('#conflict p')].map((value) => {
+    const { left, right } = value.getBoundingClientRect();
+    const isBelow = (box) => left <= box.left && box.right <= right;
+    const names = servers.filter((s) => isBelow(s.getBoundingClientRect())).map((s) => s.textContent.slice(0, 2));
+    return `${value.querySelector('b').textContent}: ${names.join(' ')}`;
+  });
+}
+
+onPage('each value of a conflict stands above the servers that have it, also after the heal', async (page) => {
+  for (const viewport of [TALL_PHONE, LAPTOP]) {
+    await page.setViewportSize(viewport);
+    for (const step of [3, 5]) {
+      await visitStep(page, step);
+      assert.deepEqual(await page.evaluate(serversBelowValues), ['green: n1 n5', 'deleted: n2 n3 n4']);
+    }
+  }
+});
+
 onPage('the step about the logs shows two different committed entries, and its banner names them', async (page) => {
   await visitStep(page, 5);
   await shows(page, '#verdict', /Two different entries are committed at index 3/);

@@ -197,6 +197,12 @@ for (const [name, link, selector, pattern] of [
     /^etcd ✓ committed \| ZooKeeper ✓ committed$/,
   ],
   [
+    'a frozen side says in words that a commit is from before the partition',
+    played('both', 3, '1.4s split {n5 c1} | {n1 n2 n3 n4 c2}', CREATE),
+    '[data-client="0"]',
+    /^c1earlier: write color = blueetcd ✓ committed/,
+  ],
+  [
     'etcd confirms the delete of a missing key',
     played('raft', 2.2, '', 'at 2s delete color'),
     '#say',

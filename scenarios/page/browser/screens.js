@@ -76,6 +76,11 @@ export function layoutDefects() {
     const x = cut.right - (cut.width * (line.bottom - cut.top)) / cut.height;
     return line.left < x && x < line.right;
   };
+  /** Reports whether a heading reaches the gap around a cut, which is at least 12 pixels wide. */
+  const touches = (line, cut) => {
+    const x = (y) => cut.right - (cut.width * (y - cut.top)) / cut.height;
+    return line.left < x(line.top) + 6 && x(line.bottom) - 6 < line.right;
+  };
   const bar = document.getElementById('buttons');
   const foot = getComputedStyle(bar).position === 'fixed' ? bar.getBoundingClientRect().top : innerHeight;
   const onPhone = '[data-do=guess], [data-mode=chapter] :is(#stage, #say, #more, #panel)';
@@ -92,6 +97,9 @@ export function layoutDefects() {
     ...clientLines
       .filter((line) => boxes('.blade').some((cut) => crosses(line, cut)))
       .map((line) => `${line.text} crosses the cut`),
+    ...lines('.verdict b')
+      .filter((line) => line.width && boxes('.blade').some((cut) => touches(line, cut)))
+      .map((line) => `${line.text} touches the cut`),
     ...[...clients, ...boxes('.status')]
       .filter((box) => boxes('#heal').some((button) => meet(box, button)))
       .map((box) => `the button of the cut covers ${box.text}`),

@@ -55,7 +55,7 @@ export function drawClients(layout) {
         'div',
         { class: `client ${lookOf(sides[k])} ${markOf(clientName(c))}`, 'data-client': c },
         labelled(`${clientName(c)}, a client`, button('', clientName(c), 'card', `client 0 ${c}`)),
-        make('div', {}, ...clientLines(c, homes[c] < 0)),
+        make('div', {}, ...clientLines(c, homes[c] < 0, lookOf(sides[k]) === '')),
       );
       Object.assign(box.style, { left: `${edges[k] + place * width}px`, width: `${width}px` });
       box.classList.toggle('slim', width < 17 * rem());
@@ -70,14 +70,17 @@ export function drawClients(layout) {
  * Returns the lines beside a client. With one protocol there are three: its request, the result, and a detail.
  * @param {number} c
  * @param {boolean} cutOff
+ * @param {boolean} frozen whether the side of the client cannot commit
  */
-function clientLines(c, cutOff) {
+function clientLines(c, cutOff, frozen) {
   const ops = view.films.map((film) => opsOf(film, c, view.t).at(-1));
   const server = current(view.films[0].connections[c]);
   const connection = cutOff ? '✕ cut off from all servers' : server < 0 ? '' : `connected to ${serverName(server)}`;
   const latest = ops.filter((op) => op !== undefined).sort((a, b) => b.line - a.line)[0];
   if (!latest) return [make('span', {}, 'a client'), make('small', {}, connection)];
-  const request = make('span', {}, ...prose(latest.text));
+  // An old result fades. On a frozen side it also needs a word, since "committed" seems to contradict the heading.
+  const earlier = frozen && ops.every((op) => !op || view.t >= op.old);
+  const request = make('span', {}, earlier ? 'earlier: ' : '', ...prose(latest.text));
   const holding = holdingOf(c);
   if (ops.length > 1) {
     const results = view.films.map((film, row) => resultOf(ops[row], latest.line, `${systemName(film)} `));

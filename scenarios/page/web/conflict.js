@@ -7,22 +7,41 @@ import { LEAN } from './ground.js';
 import { current, sideOfEach, view } from './state.js';
 import { range, serverName } from './words.js';
 
-/** Returns the first film that has a conflict now. A drag previews the sides instead, and a prediction hides it. */
-export const filmInConflict = () =>
-  view.held || isPredicting() ? undefined : view.films.find((film) => current(film.conflict).length);
+/** Returns the first film that has a conflict now. A prediction hides it. */
+const firstConflict = () => (isPredicting() ? undefined : view.films.find((film) => current(film.conflict).length));
+
+/** Returns the film whose conflict is shown. A drag previews the sides instead. */
+export const filmInConflict = () => (view.held ? undefined : firstConflict());
 
 /**
- * Returns the borders between the values. If each side has its own value, these are the cuts.
+ * Returns the servers in the order in which they stand within their sides. In a conflict, those with the same value
+ * stand together, so that each value can be written above its own servers.
+ * @returns {number[]}
+ */
+export function orderOfServers() {
+  const film = firstConflict();
+  const inConflict = film ? current(film.conflict).flatMap(({ servers }) => servers) : [];
+  return [...new Set([...inConflict, ...range(sideOfEach().length)])];
+}
+
+/**
+ * Returns the borders between the values. If each side has its own value, these are the cuts. Otherwise they lie
+ * between the servers that have the values, unless the sides mix these.
  * @param {Layout} layout
  * @param {import('./film.js').Version[]} versions
  */
-function bordersOf({ edges, width, height }, versions) {
+function bordersOf({ edges, width, height, spot }, versions) {
   const side = sideOfEach();
   const followsCuts =
     versions.length === edges.length - 1 && versions.every(({ servers }, k) => servers.every((i) => side[i] === k));
-  if (!followsCuts) return range(versions.length + 1).map((k) => (k * width) / versions.length);
   // The cuts are slanted, so at the height of the values they are further right.
-  return [0, ...edges.slice(1, -1).map((x) => x + 0.7 * height * LEAN), width];
+  if (followsCuts) return [0, ...edges.slice(1, -1).map((x) => x + 0.7 * height * LEAN), width];
+  const places = versions.map(({ servers }) => servers.map((i) => spot(i, 0)[0]));
+  const gaps = places.slice(1).map((next, k) => [Math.max(...places[k]), Math.min(...next)]);
+  if (gaps.some(([left, right]) => left >= right)) {
+    return range(versions.length + 1).map((k) => (k * width) / versions.length);
+  }
+  return [0, ...gaps.map(([left, right]) => (left + right) / 2), width];
 }
 
 /** @param {Layout} layout */
@@ -32,7 +51,8 @@ export function drawConflict(layout) {
   element.hidden = !film;
   part('sides').hidden = Boolean(film);
   if (!film) return refill(element);
-  const versions = current(film.conflict);
+  const leftmost = (/** @type {number[]} */ servers) => Math.min(...servers.map((i) => layout.spot(i, 0)[0]));
+  const versions = current(film.conflict).toSorted((a, b) => leftmost(a.servers) - leftmost(b.servers));
   const borders = bordersOf(layout, versions);
   const widths = versions.map((_, k) => borders[k + 1] - borders[k]);
   const system = view.films.length > 1 ? `${film.name}: ` : '';

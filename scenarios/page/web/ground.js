@@ -7,6 +7,9 @@ const SLIDE = 480; // milliseconds
 /** The slant of a cut, as a share of the height. */
 export const LEAN = 0.045;
 
+/** Returns half of the width of a cut, in pixels. @param {import('./layout.js').Layout} layout */
+export const halfCut = ({ wide }) => (wide ? 9 : 6);
+
 /** The place of each cut at half of the height, and half of its width. @type {{x: number, gap: number}[]} */
 let blades = [];
 let slides = 0;
@@ -23,7 +26,7 @@ export function slideGround(layout, looks) {
   const wanted = [layout.edges, layout.height, looks].join();
   if (wanted === target) return;
   target = wanted;
-  const gap = layout.wide ? 9 : 6;
+  const gap = halfCut(layout);
   const goal = layout.edges.slice(1, -1).map((x) => ({ x, gap }));
   const start = goal.map((g, i) => blades[i] ?? { x: blades.length ? layout.width + 60 : g.x, gap: 0 });
   for (const blade of blades.slice(goal.length)) {

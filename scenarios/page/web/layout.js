@@ -90,16 +90,17 @@ function withHead(heights, head) {
  * @param {boolean} needs.tables whether the text is about the tables of the stores
  * @param {boolean} needs.storage whether the storage is shown
  * @param {boolean} needs.conflict whether the values of a conflict are shown
+ * @param {number[]} needs.order all servers, in the order in which they stand within their sides
  * @param {number} needs.room the least height, in pixels
  * @returns {Layout}
  */
-export function layOut(stageWidth, side, rows, { tables, storage, conflict, room }) {
+export function layOut(stageWidth, side, rows, { tables, storage, conflict, order, room }) {
   const unit = rem();
   const wide = stageWidth > Math.max(40, 7.6 * side.length) * unit;
   const size = wide ? 'wide' : 'narrow';
   const width = stageWidth - (storage ? STORAGE_WIDTH[size] * unit : 0);
   const compact = tables && !wide && rows > 1;
-  const groups = range(Math.max(...side) + 1).map((k) => range(side.length).filter((i) => side[i] === k));
+  const groups = range(Math.max(...side) + 1).map((k) => order.filter((i) => side[i] === k));
   const widths = groups.map((group) => (width * (group.length + 1)) / (side.length + groups.length));
   const edges = widths.reduce((all, w) => [...all, all[all.length - 1] + w], [0]);
   const columns = groups.map((group, k) =>

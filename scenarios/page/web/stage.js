@@ -1,7 +1,7 @@
 // The stage: the picture of the cluster at one instant.
 
 import { drawClients, drawStorage, hasStorage } from './clients.js';
-import { drawConflict, filmInConflict } from './conflict.js';
+import { drawConflict, filmInConflict, orderOfServers } from './conflict.js';
 import { button, rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { isOnStep } from './focus.js';
@@ -32,6 +32,7 @@ export function layoutNow() {
     tables,
     storage: hasStorage(),
     conflict: Boolean(filmInConflict()),
+    order: orderOfServers(),
     room: roomForStage(),
   });
 }

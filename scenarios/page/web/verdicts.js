@@ -6,6 +6,7 @@ import { filmInConflict } from './conflict.js';
 import { rem } from './controls.js';
 import { make, part, refill } from './dom.js';
 import { isPredicting } from './focus.js';
+import { LEAN, halfCut } from './ground.js';
 import { current, view } from './state.js';
 import { isTaught } from './terms.js';
 import { range } from './words.js';
@@ -35,8 +36,21 @@ export function lookOf({ live, status }) {
   return status === 'can commit' ? 'live' : 'open';
 }
 
+/**
+ * Returns the left and the right end of the ground of a side, at the height of its heading.
+ * @param {Layout} layout
+ * @param {number} k the index of the side
+ */
+function roomForHeading(layout, k) {
+  const { edges, height } = layout;
+  // A cut is slanted. It is furthest right at the upper edge of the heading, and furthest left at the lower one.
+  const left = k > 0 ? edges[k] + height * LEAN + halfCut(layout) : 0;
+  const right = edges[k + 1] + (k + 2 < edges.length ? (height - 2 * layout.top(0)) * LEAN - halfCut(layout) : 0);
+  return { left, right };
+}
+
 /** @param {Layout} layout */
-export function drawVerdicts({ edges }) {
+export function drawVerdicts(layout) {
   const { servers, quorum } = view.films[0];
   const rule = isTaught('quorum') && 2 * quorum > servers.length ? `quorum: ${quorum}` : `${quorum} are enough`;
   const headings = sidesNow().map((side, k, sides) => {
@@ -51,8 +65,9 @@ export function drawVerdicts({ edges }) {
       make('b', {}, `${reach} of ${servers.length}`, ...(isPredicting() ? [] : [': ', make('span', {}, status)])),
       make('span', { class: 'pips' }, make('span', {}, ...pips), rule),
     );
-    const width = edges[k + 1] - edges[k];
-    Object.assign(heading.style, { left: `${edges[k]}px`, width: `${width}px` });
+    const { left, right } = roomForHeading(layout, k);
+    const width = right - left;
+    Object.assign(heading.style, { left: `${left}px`, width: `${width}px` });
     heading.style.setProperty('--letters', String(`2 of 5: ${status}`.length));
     heading.classList.toggle('slim', width < 8 * rem());
     return heading;
