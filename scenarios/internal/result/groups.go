@@ -129,6 +129,9 @@ func groupShrunk(failures []Located) []*Finding {
 		single.Runs = 1
 		f.Members = append(f.Members, Located{l.Check, &single})
 	}
+	slices.SortStableFunc(g.findings, func(a, b *Finding) int {
+		return cmp.Or(compareShrunk(a.Shrunk, b.Shrunk), cmp.Compare(g.triggers[a], g.triggers[b]))
+	})
 	return g.findings
 }
 

@@ -147,24 +147,27 @@ func (f *Finding) element(index int, dir string) markup {
 	if r.Violations != nil || r.Notes != "" {
 		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(r.String()))
 	}
-	var facts markup
-	for _, text := range []string{remark, f.facts()} {
-		if text != "" {
-			facts += htmlf("<p class=\"facts\">%v</p>\n", text)
-		}
+	cause := causeElement(r)
+	if remark != "" {
+		cause += htmlf("<p class=\"violation\">%v</p>\n", remark)
 	}
-	return htmlf("<article id=\"finding-%v\">\n<b class=\"number c%v\">%v</b>\n<div>\n<h3>%v</h3>\n%v%v<p>%v%v</p>\n"+
-		"%v%v</div>\n</article>\n", index+1, index%colours, index+1, title, causeElement(r), facts, f.Heading(), links,
+	subject := f.Heading()
+	if facts := f.facts(); facts != "" {
+		subject += " (" + facts + ")"
+	}
+	return htmlf("<article id=\"finding-%v\">\n<b class=\"number c%v\">%v</b>\n<h3>%v</h3>\n<div>\n%v<p>%v%v</p>\n"+
+		"%v%v</div>\n</article>\n", index+1, index%colours, index+1, title, cause, subject, links,
 		preElement(f.Command), details)
 }
 
-// causeElement returns the violation of a report with its numbered steps, or "" if it has none. Of a violation with a
-// stack, it shows the first line.
+// causeElement returns the violation of a report with its numbered steps, or "" if it has none. It leaves out the
+// stack of the violation, and the number of its event, which would read like one of the steps.
 func causeElement(r brief.Report) markup {
 	if len(r.Violations) == 0 {
 		return ""
 	}
 	violation, _, _ := strings.Cut(r.Violations[0], "\n")
+	violation, _, _ = strings.Cut(violation, "   step ")
 	var steps markup
 	for _, step := range r.Steps {
 		steps += htmlf("<li>%v</li>\n", step)

@@ -100,7 +100,7 @@ function serversBelowValues() {
   const servers = [...document.querySelectorAll('.server')];
   return [...document.querySelectorAll('#conflict p')].map((value) => {
     const { left, right } = value.getBoundingClientRect();
-    const isBelow = (box) => left <= box.left && box.right <= right;
+    const isBelow = ({ x, width }) => left < x + width / 2 && x + width / 2 < right; // the cuts are slanted
     const names = servers.filter((s) => isBelow(s.getBoundingClientRect())).map((s) => s.textContent.slice(0, 2));
     return `${value.querySelector('b').textContent}: ${names.join(' ')}`;
   });
