@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -114,10 +115,17 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 	for i := range c.Settings {
 		c.Settings[i] = c.Settings[i].Usual()
 	}
-	drawn := c.Workload.Clone()
 	begin := s.System.Startup
-	c.Workload = failoverWorkload(drawn, longestFailover)
-	first, ok := nextWrite(c, begin)
+	var drawn Workload
+	var first time.Duration
+	var ok bool
+	for _, drawn = range measuredWorkloads(c.Workload) {
+		c.Workload = failoverWorkload(drawn, longestFailover)
+		first, ok = nextWrite(c, begin)
+		if ok {
+			break
+		}
+	}
 	if !ok {
 		return 0, errors.New("no failover was measured, since no write succeeded in a run without faults")
 	}
@@ -137,6 +145,41 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 		longest = max(longest, served-loss)
 	}
 	return longest, nil
+}
+
+// measuredWorkloads returns the operations with which a failover can be measured, the best first. In that one, all
+// clients repeat a single write with new values. A system may have a leader for each shard, or one for enqueues and one
+// for dequeues. Among mixed operations, some would then succeed at once, whichever server is lost.
+func measuredWorkloads(drawn Workload) []Workload {
+	value := func(client, i int) string { return fmt.Sprintf("%d.%d", client+1, i+1) } // as in ServiceOf.Op
+	for client, lines := range drawn {
+		for i, line := range lines {
+			_, write := cutOperation(line)
+			before, after, hasValue := strings.Cut(write, value(client, i))
+			if !hasValue {
+				continue
+			}
+			repeated := drawn.Clone()
+			for client, lines := range repeated {
+				for i, line := range lines {
+					head, _ := cutOperation(line)
+					lines[i] = head + before + value(client, i) + after
+				}
+			}
+			return []Workload{repeated, drawn}
+		}
+	}
+	return []Workload{drawn}
+}
+
+// cutOperation splits a line of a workload before its operation. head has the pause and the first server, if any.
+func cutOperation(line string) (head, op string) {
+	_, op = harness.CutPause(line)
+	first, rest, _ := strings.Cut(op, " ")
+	if _, isServer := sim.ParseNodeID(first); isServer {
+		op = rest
+	}
+	return strings.TrimSuffix(line, op), op
 }
 
 // failoverWorkload returns the drawn operations with the pauses for a measurement. The second client begins after the

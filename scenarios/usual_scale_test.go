@@ -36,7 +36,7 @@ func (s *standby) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	wait := s.timeout + time.Duration(s.id.Number()-1)*interval/4
 	switch m := ev.Msg.(type) {
 	case *scenarios.Request[string]:
-		if s.leads {
+		if s.leads || m.Op == "take" { // as if that operation had a leader of its own
 			out.Send(m.Client, m.Answer("ok"))
 		} else {
 			out.Send(m.Client, m.Refuse())
@@ -111,6 +111,18 @@ func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 		if tt.override != 1 && tt.scale != "" && report.Verdict() != checker.Valid {
 			t.Errorf("%+v: %v", tt, report.Findings)
 		}
+	}
+}
+
+func TestTimeScaleIgnoresUpdatesThatAnotherLeaderServes(t *testing.T) {
+	y := standbys(2, 7*time.Second, nil)
+	y.Service = scenarios.ServiceOf[string, string]{Op: func(pick func(int) int, v string) string {
+		return []string{"take", "put " + v}[pick(2)]
+	}}
+	report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "calm")},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1})
+	if text := strings.Join(report.Covered(), "\n"); !strings.Contains(text, "time scale 4") {
+		t.Error(text)
 	}
 }
 
