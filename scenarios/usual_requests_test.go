@@ -72,3 +72,31 @@ func TestFarBehindGetsItsSnapshots(t *testing.T) {
 		}
 	}
 }
+
+func TestUndoingFollowsItsRequest(t *testing.T) {
+	pair := maintenance.Requests{
+		{Name: "down", Disrupts: true, IsUndone: true, Within: time.Second},
+		{Name: "up", Disrupts: true, Undoes: "down", Within: time.Second},
+	}
+	for _, title := range []string{"maintenance", "new-leaders"} {
+		s := withRequests(0, pair...).Must("s/" + title)
+		undone, isAimedAt := 0, false
+		for seed := range uint64(40) {
+			var sent []string
+			for _, e := range s.Schedule(seed) {
+				if r, ok := pair.Of(e.Do); ok {
+					sent = append(sent, r.Name)
+				}
+				isAimedAt = isAimedAt || e.When.State == "up-in-flight"
+			}
+			if i := slices.Index(sent, "up"); i == 0 {
+				t.Errorf("%s seed %d sends %v", s.Name, seed, sent)
+			} else if i > 0 {
+				undone++
+			}
+		}
+		if undone == 0 || isAimedAt != (title == "maintenance") {
+			t.Errorf("%s: %d runs undo the request; a fault waits for that: %t", s.Name, undone, isAimedAt)
+		}
+	}
+}

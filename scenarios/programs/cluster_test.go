@@ -52,6 +52,9 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"want Within from 0":      operating("a", OperatorRequest{Send: "x", Within: -1}),
 		"Removes and Adds, not":   operating("a", OperatorRequest{Send: "x", Removes: true, Adds: true}),
 		"a request with Removes":  operating("a", OperatorRequest{Send: "x", Adds: true}),
+		`in Undoes, not "b"`:      operating("a", OperatorRequest{Send: "x", Undoes: "b"}),
+		"either has Undoes or is": operating("a", OperatorRequest{Send: "x", Undoes: "a"}),
+		"want no Removes or Adds": operating("a", OperatorRequest{Send: "x", Undoes: "b", Removes: true}),
 		"at least three servers": func(c *Cluster) {
 			c.Sizes = []int{2}
 			operating("a", OperatorRequest{Send: "x", Removes: true})(c)

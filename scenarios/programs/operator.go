@@ -55,6 +55,12 @@ type OperatorRequest struct {
 	// Both must succeed only once the change has taken effect. After any error but a refusal, the operator cannot know
 	// whether it has, and asks no more of the server than of a removed one.
 	Removes, Adds bool
+	// Undoes names a request that takes redundancy away until this one has succeeded, as "scale-down" does if it lowers
+	// the number of replicas. The operator sends this request a while after that one, and both imply Disrupts. In
+	// between, System.Availability is not checked, and no particular server needs to have the data. That lasts for the
+	// rest of the run if the first request ends with any error but a refusal, since it may still take effect. The
+	// scenario "every-line" sends neither request.
+	Undoes string
 }
 
 // operatorRequests is a checked Cluster.Operator.
@@ -68,11 +74,20 @@ type operatorRequests struct {
 func (b *blueprint) checkOperator(requests map[string]OperatorRequest, sample scope) (operatorRequests, error) {
 	o := operatorRequests{templates: map[string]string{}, accepts: map[string]*regexp.Regexp{}}
 	var errs []error
+	isUndone := map[string]bool{}
+	for _, r := range requests { // order: fills a map
+		isUndone[r.Undoes] = true
+	}
 	for _, name := range slices.Sorted(maps.Keys(requests)) {
 		r := requests[name]
-		described := maintenance.Request{Name: name, Disrupts: r.Disrupts || r.Removes || r.Adds, Removes: r.Removes,
-			Adds: r.Adds, Within: r.Within}
+		described := maintenance.Request{Name: name, Removes: r.Removes, Adds: r.Adds, Undoes: r.Undoes,
+			IsUndone: isUndone[name], Within: r.Within}
+		described.Disrupts = r.Disrupts || described.IsReversal() || described.NeedsReversal()
 		err := cmp.Or(b.checkRequest(described), b.checkTemplate(r.Send, sample))
+		_, exists := requests[r.Undoes]
+		if err == nil && r.Undoes != "" && !exists {
+			err = fmt.Errorf("want the name of another request in Undoes, not %q", r.Undoes)
+		}
 		if err == nil && r.Accept != "" {
 			o.accepts[name], err = regexp.Compile(r.Accept)
 		}
@@ -101,6 +116,10 @@ func (b *blueprint) checkRequest(r maintenance.Request) error {
 		return fmt.Errorf("want another name, since Log.Marks has the mark %s", r.Succeeded())
 	case r.Removes && r.Adds:
 		return errors.New("want one of Removes and Adds, not both")
+	case r.Undoes != "" && r.IsUndone:
+		return errors.New("want a request that either has Undoes or is named in that field, not both")
+	case (r.Undoes != "" || r.IsUndone) && (r.Removes || r.Adds):
+		return errors.New("want no Removes or Adds in a request that has Undoes or is named in that field")
 	case r.Removes && maintenance.MayBeRemoved(slices.Max(b.sizes)) == 0:
 		return errors.New("want Sizes with at least three servers for Removes")
 	case r.Within < 0 || r.Within > time.Minute:

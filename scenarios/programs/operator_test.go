@@ -156,6 +156,26 @@ func TestServerWhoseRemovalIsInDoubtMayStillLead(t *testing.T) {
 	}
 }
 
+// The servers of members do not survive the loss of n1, as if the number of replicas were 1.
+func TestNoServerMayBeDownUntilARequestIsUndone(t *testing.T) {
+	c := members()
+	c.Operator = map[string]programs.OperatorRequest{
+		"down": {Send: "GET /members/n2"}, "up": {Send: "GET /members/n3", Undoes: "down"}}
+	y := c.System(t)
+	y.Availability.MayBeDown = 1
+	const turn = "0s after closing-turn isolate n1"
+	for script, want := range map[string]string{
+		"2s provoke n1 down;" + turn:                  "clean",
+		"2s provoke n1 down;3s provoke n1 up;" + turn: "liveness-write",
+	} {
+		r := operate(y, script)
+		wasRead := strings.Contains(oneLine(r.Story()), "final reads valid: answered by")
+		if r.ID() != want || want == "clean" && !wasRead {
+			t.Errorf("%s: want %s:\n%s", script, want, r.Story())
+		}
+	}
+}
+
 func TestOperatorKeepsAMajority(t *testing.T) {
 	r := operate(members().System(t), "1s provoke n1 remove;2s provoke n2 remove;3s provoke n3 remove")
 	if log := fmt.Sprint(r.Attachments["n2.log"]); r.Verdict != checker.Valid || successes(r, "remove") != 1 ||

@@ -39,7 +39,9 @@ func trialRequests(all maintenance.Requests, servers int) (schedule nemesis.Sche
 	const pause = 2 * time.Second
 	t := pause
 	for _, requests := range []maintenance.Requests{
-		all.Where(func(r maintenance.Request) bool { return !r.Removes && !r.Adds }),
+		all.Where(func(r maintenance.Request) bool { return !r.NeedsReversal() && !r.IsReversal() }),
+		all.Where(func(r maintenance.Request) bool { return r.IsUndone }),
+		all.Where(func(r maintenance.Request) bool { return r.Undoes != "" }),
 		all.Where(func(r maintenance.Request) bool { return r.Removes }),
 		all.Where(func(r maintenance.Request) bool { return r.Adds }),
 	} {

@@ -19,8 +19,11 @@ import (
 // Request describes one kind of request. See programs.OperatorRequest for the fields.
 type Request struct {
 	Name string
-	// Disrupts is also set if Removes or Adds is.
+	// Disrupts is also set if any of the next four fields is.
 	Disrupts, Removes, Adds bool
+	Undoes                  string
+	// IsUndone is set if another request has this one in its field Undoes.
+	IsUndone bool
 	// Within is 0 for the default until [Requests.AtScale] has filled that in.
 	Within time.Duration
 }
@@ -30,6 +33,12 @@ func (r Request) InFlight() string { return r.Name + "-in-flight" }
 
 // Succeeded returns the name of the mark that records the success of the request.
 func (r Request) Succeeded() string { return r.Name + "-succeeded" }
+
+// IsReversal reports whether the request makes sense only after another one.
+func (r Request) IsReversal() bool { return r.Adds || r.Undoes != "" }
+
+// NeedsReversal reports whether the cluster lacks a server or some redundancy after the request.
+func (r Request) NeedsReversal() bool { return r.Removes || r.IsUndone }
 
 // Requests lists the requests of a system, sorted by name.
 type Requests []Request
@@ -80,6 +89,11 @@ func (all Requests) Faults(schedule nemesis.Schedule) nemesis.Schedule {
 // Where returns the requests for which keep returns true.
 func (all Requests) Where(keep func(Request) bool) Requests {
 	return slices.DeleteFunc(slices.Clone(all), func(r Request) bool { return !keep(r) })
+}
+
+// Reversals returns the requests that reverse r.
+func (all Requests) Reversals(r Request) Requests {
+	return all.Where(func(other Request) bool { return r.Removes && other.Adds || other.Undoes == r.Name })
 }
 
 // Senders returns the number of senders in a run with the given number of servers. There are enough for a request to

@@ -61,17 +61,18 @@ func (p *planBuilder) scatterRequests(losesServers bool) {
 		n := oneOf(p, p.servers...)
 		t := p.Within(start, p.End)
 		p.request(at(t), r, n)
-		if r.Removes {
-			p.addAgain(t+p.Within(500*ms, 4000*ms), n)
+		if r.NeedsReversal() {
+			p.reverse(r, t+p.Within(500*ms, 4000*ms), n)
 		}
 	}
 }
 
 // someRequests draws the requests that a run sends by its own choice: all of them, or in half of the runs one. A run
-// with a single kind repeats it often enough for two to meet. An addition only follows a removal.
+// with a single kind repeats it often enough for two to meet. Reversals are left to reverse.
 func (p *planBuilder) someRequests(mayDisrupt bool) maintenance.Requests {
 	requests := p.system.Protocol.Deployment.Operator.Where(func(r maintenance.Request) bool {
-		return !r.Adds && (mayDisrupt || !r.Disrupts) && (!r.Removes || maintenance.MayBeRemoved(len(p.servers)) > 0)
+		isPossible := !r.Removes || maintenance.MayBeRemoved(len(p.servers)) > 0
+		return isPossible && !r.IsReversal() && (mayDisrupt || !r.Disrupts)
 	})
 	if len(requests) > 1 && p.OneIn(2) {
 		return maintenance.Requests{oneOf(p, requests...)}
@@ -86,14 +87,15 @@ func (p *planBuilder) request(when sim.Trigger, r maintenance.Request, n sim.Nod
 	}
 }
 
-// addAgain draws a request that adds the server n at the time t, if the system has one, and returns it. The operator
-// repeats it a while later, which has no effect if the first has succeeded.
-func (p *planBuilder) addAgain(t time.Duration, n sim.NodeID) (r maintenance.Request, ok bool) {
-	additions := p.system.Protocol.Deployment.Operator.Where(func(r maintenance.Request) bool { return r.Adds })
-	if len(additions) == 0 {
+// reverse draws a request that reverses an earlier one for the server n at the time t, if the system has one, and
+// returns it. The operator repeats it a while later, since the first may fail.
+func (p *planBuilder) reverse(earlier maintenance.Request, t time.Duration, n sim.NodeID) (r maintenance.Request,
+	ok bool) {
+	reversals := p.system.Protocol.Deployment.Operator.Reversals(earlier)
+	if len(reversals) == 0 {
 		return r, false
 	}
-	r = oneOf(p, additions...)
+	r = oneOf(p, reversals...)
 	p.request(at(t), r, n)
 	p.request(at(t+2500*ms), r, n)
 	return r, true
@@ -120,15 +122,15 @@ func (p *planBuilder) maintenance() {
 			other := oneOf(p, requests...)
 			p.request(at(t+p.Within(0, oneOf(p, 5*ms, 100*ms))), other, oneOf(p, n, n, oneOf(p, p.servers...)))
 		}
-		if !isCalm && (!r.Removes || p.OneIn(2)) { // a removal must often succeed, or nothing would be added
+		if !isCalm && (!r.NeedsReversal() || p.OneIn(2)) { // it must often succeed, or nothing would be reversed
 			p.strikeRequest(r, n, t)
 		}
-		if !r.Removes {
+		if !r.NeedsReversal() {
 			continue
 		}
 		t += p.Within(800*ms, 2500*ms)
-		if addition, ok := p.addAgain(t, n); ok && !isCalm {
-			p.strikeRequest(addition, n, t)
+		if reversal, ok := p.reverse(r, t, n); ok && !isCalm {
+			p.strikeRequest(reversal, n, t)
 		}
 	}
 }

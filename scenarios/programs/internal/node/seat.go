@@ -53,8 +53,11 @@ func (m *Maintenance) standingOf(id sim.NodeID) standing {
 
 func (m *Maintenance) isRemoved(id sim.NodeID) bool { return m.standingOf(id) == isOutside }
 
-// IsInDoubt reports whether the operator cannot know if the server is a member.
-func (p *process) IsInDoubt() bool { return p.run.Maintenance.standingOf(p.id) == isInDoubt }
+// IsInDoubt reports whether the operator cannot know if the server is a member, or if it still has a copy of the data.
+func (p *process) IsInDoubt() bool {
+	m := p.run.Maintenance
+	return m.standingOf(p.id) == isInDoubt || m.standingOf(p.id) == isMember && m.isReduced()
+}
 
 // outsiders returns the number of servers that are not known to be members.
 func (m *Maintenance) outsiders() int {

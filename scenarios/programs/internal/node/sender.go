@@ -23,6 +23,8 @@ type Maintenance struct {
 	open map[sim.NodeID]*flight
 	// seats holds the standing of each server that a request has tried to remove.
 	seats map[sim.NodeID]*seat
+	// reductions maps the name of each request that another undoes to its state.
+	reductions map[string]reduction
 	// problems maps the name of each request that has failed to its last problems.
 	problems map[string][]string
 }
@@ -47,6 +49,8 @@ type flight struct {
 	// problems describes the attempts that have failed. isInDoubt is set if one of them may still take effect.
 	problems  []string
 	isInDoubt bool
+	// isOvertaken is set if this request undoes another one, which was in flight at the same time.
+	isOvertaken bool
 }
 
 // noteArrival records that a server has received data from a node, which may be a sender.
@@ -94,6 +98,7 @@ func NewSender(t Transport) sim.Machine {
 	if m.open == nil {
 		m.open = map[sim.NodeID]*flight{}
 		m.seats = map[sim.NodeID]*seat{}
+		m.reductions = map[string]reduction{}
 		m.problems = map[string][]string{}
 	}
 	return &sender{Transport: t, commander: newCommander(t, m.HTTP), Maintenance: m}
@@ -112,7 +117,7 @@ func (s *sender) Done() bool { return s.IsIdle() }
 // differ from that of the whole cluster.
 func (s *sender) DisruptsService() bool {
 	f := s.flight()
-	return f != nil && f.Disrupts || s.outsiders() > 0
+	return f != nil && f.Disrupts || s.outsiders() > 0 || s.isReduced()
 }
 
 // Take implements [maintenance.Sender].
@@ -125,6 +130,7 @@ func (s *sender) Take(o maintenance.Order) (obstacle string) {
 	if obstacle := s.beginChange(run, f); obstacle != "" {
 		return obstacle
 	}
+	s.beginReduction(f)
 	f.untried = s.addressees(run.Servers, o)
 	s.open[s.node().id] = f
 	return ""
@@ -218,6 +224,7 @@ func (s *sender) giveUp(f *flight, problem string) {
 func (s *sender) end(f *flight, succeeded bool, text string) {
 	b := s.node()
 	s.endChange(f, succeeded)
+	s.endReduction(f, succeeded)
 	if !succeeded {
 		s.problems[f.Name] = f.problems
 	}
