@@ -44,11 +44,11 @@ func CanSweep(y *harness.System) bool {
 // an empty list, the servers only go through their life.
 func Sweep(y *harness.System, list func() *sweep.List) faultplan.Template {
 	return situation{name: EveryLine, servers: 1, length: lifeLength, isPlain: true,
-		doc: "Servers are killed or lose power at a line that changes a file; each seed takes the next line",
+		doc: "Servers are killed or lose power at a line that changes a file; each seed takes the next lines",
 		draw: func(p *planBuilder) {
 			p.life()
 			if l := list(); len(l.Entries) > 0 {
-				p.crashAtLine(p.entryOf(l))
+				p.crashAtLines(p.entriesOf(l))
 			}
 		},
 	}.template(y)
@@ -80,6 +80,9 @@ func (p *planBuilder) life() {
 
 // requestsOfLife sends each request of the operator for each server. The harmless ones are sent again while a server is
 // away, so that it needs a snapshot to catch up. After the recovery, the last server is removed and added again.
+//
+// A request that another undoes is left out. It may discard the files that a crash has damaged, and a crash during it
+// would keep the run from taking its turns, in which a damaged server shows.
 func (p *planBuilder) requestsOfLife() {
 	all := p.system.Protocol.Deployment.Operator
 	harmless := all.Where(func(r maintenance.Request) bool { return !r.Disrupts })
@@ -90,7 +93,9 @@ func (p *planBuilder) requestsOfLife() {
 			p.request(at(fallsBehindAt+time.Second+t.Truncate(ms)), r, n)
 		}
 	}
-	disrupting := all.Where(func(r maintenance.Request) bool { return r.Disrupts && !r.Removes && !r.Adds })
+	disrupting := all.Where(func(r maintenance.Request) bool {
+		return r.Disrupts && !r.NeedsReversal() && !r.IsReversal()
+	})
 	for i, r := range disrupting {
 		for j, n := range p.servers { // one at a time, since they may exclude each other
 			t := time.Duration(i*len(p.servers)+j) * time.Second / time.Duration(len(disrupting)*len(p.servers))
@@ -115,30 +120,37 @@ var partialLoss = sim.PowerLoss{Drop: 50 * sim.Percent, Tear: 50 * sim.Percent}
 // restartDelay is the time for which a crashed server is down.
 const restartDelay = 100 * ms
 
-// entryOf returns the entry of the run's seed. A chooser without a seed, such as that of a property test, draws one.
-func (p *planBuilder) entryOf(l *sweep.List) sweep.Entry {
+// entriesOf returns the entries of the run's seed. A chooser without a seed, as in a property test, draws one.
+func (p *planBuilder) entriesOf(l *sweep.List) []sweep.Entry {
 	if seeded, ok := p.Chooser.(*sim.Seeded); ok {
 		return l.Of(seeded.Seed())
 	}
-	return oneOf(p, l.Entries...)
+	return []sweep.Entry{oneOf(p, l.Entries...)}
 }
 
-// crashAtLine crashes each server once, when it gets to the line of e. The replicas often do so at the same moment, and
-// then none of them can repair the others.
-func (p *planBuilder) crashAtLine(e sweep.Entry) {
-	pass := oneOf(p, e.Passes...)
-	// In the longer window, other goroutines have time to rely on the change that has not happened.
-	window := oneOf(p, ms, ms, 50*ms)
-	stall := sim.Stall{At: e.At, From: e.From, Pass: pass.Number, AcrossRestarts: true, For: window, Crash: true}
-	if e.LosesPower {
-		stall.For = time.Second
-		stall.Crash = false
-		loss := oneOf(p, totalLoss, partialLoss)
-		for _, n := range p.servers {
-			c := p.chain(sim.Trigger{State: sim.StateStalled, On: n}, p.End)
-			c.then(window, nemesis.Crash{Target: nodes(n), Loss: loss})
-			c.then(restartDelay, nemesis.Restart{Target: nodes(n)})
+// crashAtLines crashes each server once for each entry, when it gets to that line. The replicas often do so at the same
+// moment, and then none of them can repair the others. The entries must agree in LosesPower.
+func (p *planBuilder) crashAtLines(entries []sweep.Entry) {
+	for i, e := range entries {
+		pass := oneOf(p, e.Passes...)
+		// In the longer window, other goroutines have time to rely on the change that has not happened.
+		window := oneOf(p, ms, ms, 50*ms)
+		stall := sim.Stall{At: e.At, From: e.From, Pass: pass.Number, AcrossRestarts: true, For: window, Crash: true}
+		if e.LosesPower {
+			stall.For = time.Second
+			stall.Crash = false
+			p.losePowerInStall(i+1, window)
 		}
+		p.Add(at(phases[pass.Phase]), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
 	}
-	p.Add(at(phases[pass.Phase]), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
+}
+
+// losePowerInStall cuts the power of each server the duration d after the beginning of its nth stall.
+func (p *planBuilder) losePowerInStall(nth int, d time.Duration) {
+	loss := oneOf(p, totalLoss, partialLoss)
+	for _, n := range p.servers {
+		c := p.chain(sim.Trigger{State: sim.StateStalled, On: n, Nth: nth}, p.End)
+		c.then(d, nemesis.Crash{Target: nodes(n), Loss: loss})
+		c.then(restartDelay, nemesis.Restart{Target: nodes(n)})
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/scenarios/internal/plans/sweep"
 	"schism/sim"
 )
 
@@ -157,5 +158,23 @@ func TestOnlyProgramsGetShortTermsAndTruncations(t *testing.T) {
 				t.Errorf("for programs %v, the presence of %q is wrong", isProgram, fault)
 			}
 		}
+	}
+}
+
+func TestEachStallOfABatchHasItsPowerLoss(t *testing.T) {
+	p := newPlanBuilder(sim.NewSeeded(1), new(harness.System), []sim.NodeID{sim.Server(1)}, lifeLength)
+	var batch []sweep.Entry
+	for _, line := range []string{"a.go:1", "b.go:2", "c.go:3"} {
+		batch = append(batch, sweep.Entry{At: line, Passes: []sweep.Pass{{Number: 1}}, LosesPower: true})
+	}
+	p.crashAtLines(batch)
+	var losses []int
+	for _, e := range p.Schedule {
+		if strings.Contains(e.Do.String(), "losing") && e.When.State == sim.StateStalled {
+			losses = append(losses, e.When.Nth)
+		}
+	}
+	if !slices.Equal(losses, []int{1, 2, 3}) || strings.Count(p.Schedule.String(), "stall goroutine") != len(batch) {
+		t.Errorf("the schedule is:\n%v", p.Schedule)
 	}
 }

@@ -18,6 +18,10 @@ import (
 type List struct {
 	// Entries has every line among its first len(Lines) elements, so that a short hunt crashes at all of them.
 	Entries []Entry
+	// batches has the entries of a long list once more, in groups that share a run. A run of a large program takes
+	// seconds, and a crash only a small part of that. The batches come first. The single entries follow, since one
+	// crash can keep a run from reaching another line, or hide the damage of an earlier crash.
+	batches [][]Entry
 	// Lines lists the lines of the entries in sorted order. Forming lists the other lines that change files, which the
 	// runs have passed only before the first phase.
 	Lines, Forming []string
@@ -65,6 +69,7 @@ func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *L
 	l.Forming = slices.Sorted(maps.Keys(forming))
 	slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.rank, b.rank) })
 	for _, r := range rounds {
+		first := len(l.Entries)
 		for _, s := range sites {
 			passes := s.passes[:1]
 			if r.isLater {
@@ -74,19 +79,45 @@ func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *L
 				l.Entries = append(l.Entries, Entry{At: s.at, From: s.from, Passes: passes, LosesPower: r.losesPower})
 			}
 		}
+		if len(sites) > maxUnbatched {
+			l.batches = append(l.batches, batchesOf(l.Entries[first:])...)
+		}
 	}
 	return l
+}
+
+// A list with more than maxUnbatched sites has batches. Each of its rounds then takes batchesPerRound runs, or more if
+// a run would have more than maxBatch entries: the servers must have time to serve between their crashes.
+const (
+	maxUnbatched    = 16
+	batchesPerRound = 8
+	maxBatch        = 16
+)
+
+// batchesOf deals the entries of a round to batches. Neighbours get into different batches, since they are often steps
+// of one procedure, which ends with the first crash.
+func batchesOf(round []Entry) [][]Entry {
+	n := max(min(len(round), batchesPerRound), (len(round)+maxBatch-1)/maxBatch)
+	batches := make([][]Entry, n)
+	for i, e := range round {
+		batches[i%n] = append(batches[i%n], e)
+	}
+	return batches
 }
 
 // rounds lists the crashes at each site, in the order in which a list has them. A kill at the first pass comes first:
 // runs reach that pass most surely, and a kill keeps the half-finished change, which a power loss may undo.
 var rounds = []struct{ isLater, losesPower bool }{{false, false}, {true, true}, {true, false}, {false, true}}
 
-// Of returns the entry of a seed. Seed 1 has the first, and any n consecutive seeds have n different entries, up to the
-// length of the list. The list must not be empty.
-func (l *List) Of(seed uint64) Entry {
-	n := uint64(len(l.Entries))
-	return l.Entries[(seed%n+n-1)%n]
+// Of returns the entries of a seed, which are a batch or a single one. Seed 1 has the first, and any n consecutive
+// seeds have n different results, up to the length of the list. The list must not be empty.
+func (l *List) Of(seed uint64) []Entry {
+	n := uint64(len(l.batches) + len(l.Entries))
+	i := int((seed%n + n - 1) % n)
+	if i < len(l.batches) {
+		return l.batches[i]
+	}
+	return []Entry{l.Entries[i-len(l.batches)]}
 }
 
 // call is a call in one of the phases.
@@ -115,9 +146,9 @@ type site struct {
 func sitesOf(calls []call) (sites []site) {
 	type use struct{ from, kind string }
 	var uses []use
-	depth := forkOf(calls)
-	for _, c := range calls {
-		if u := (use{c.caller(depth), c.Call}); !slices.Contains(uses, u) {
+	callers := callersOf(calls)
+	for i, c := range calls {
+		if u := (use{callers[i], c.Call}); !slices.Contains(uses, u) {
 			uses = append(uses, u)
 		}
 	}
@@ -141,6 +172,27 @@ func sitesOf(calls []call) (sites []site) {
 		sites = append(sites, s)
 	}
 	return sites
+}
+
+// callersOf returns the caller that stands for each of the calls of one line, or "". That is the caller at the second
+// fork of the stacks, or else at the first. The first often only separates two variants of a helper, such as writeFile
+// and writeFileAndSync, each of which writes many kinds of files. Further forks mostly separate the occasions on which
+// one file is written, and would make the list several times as long.
+func callersOf(calls []call) []string {
+	first := forkOf(calls)
+	branches := map[string][]call{}
+	for _, c := range calls {
+		branches[c.caller(first)] = append(branches[c.caller(first)], c)
+	}
+	second := map[string]int{}
+	for caller, branch := range branches { // order: fills a map
+		second[caller] = forkOf(branch)
+	}
+	callers := make([]string, len(calls))
+	for i, c := range calls {
+		callers[i] = cmp.Or(c.caller(second[c.caller(first)]), c.caller(first))
+	}
+	return callers
 }
 
 // forkOf returns the lowest depth at which two of the calls have different callers, or 0 if there is none. That skips

@@ -42,6 +42,9 @@ func TestEntries(t *testing.T) {
 			"[{a  [{0 1}] false} {a  [{0 2}] false}]"},
 		{"the callers behind a wrapper", []string{"10 1 write a wrap x main", "11 1 write a wrap y other"},
 			"[{a x [{0 1}] false} {a y [{0 1}] false}]"},
+		{"the callers of one of two wrappers", []string{"10 1 write a plain x", "10 1 write a synced y 1",
+			"10 1 write a synced y 2", "10 1 write a synced z"},
+			"[{a plain [{0 1}] false} {a y [{0 1}] false} {a z [{0 1}] false} {a y [{0 2}] false}]"},
 		{"all lines before a second caller", []string{"10 1 write a x", "10 1 write a y", "10 1 write b x"},
 			"[{a x [{0 1}] false} {b  [{0 1}] false} {a y [{0 1}] false}]"},
 		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write a"}, "[{a  [{0 1}] false}]"},
@@ -64,9 +67,39 @@ func TestConsecutiveSeedsHaveDifferentEntries(t *testing.T) {
 			t.Errorf("the seeds from %d have %d of %d entries, want %d", first, len(seen), len(l.Entries), entries)
 		}
 	}
-	const kills = "{a  [{0 1}] false} {b  [{0 1}] false} {c  [{0 1}] false}"
+	const kills = "[{a  [{0 1}] false}] [{b  [{0 1}] false}] [{c  [{0 1}] false}]"
 	if got := fmt.Sprint(l.Of(1), l.Of(2), l.Of(3)); got != kills {
 		t.Errorf("the first seeds have the entries %s", got)
+	}
+}
+
+func TestLongListsBeginWithBatches(t *testing.T) {
+	for _, tt := range []struct{ lines, runs, largest int }{{16, 16, 1}, {17, 8, 3}, {128, 8, 16}, {200, 13, 16}} {
+		var calls []string
+		for i := range tt.lines {
+			calls = append(calls, fmt.Sprint("10 1 write f:", 100+i))
+		}
+		l := listOf(true, calls...)
+		for round, losesPower := range []bool{false, true} {
+			var lines []string
+			largest := 0
+			for i := range tt.runs {
+				entries := l.Of(uint64(1 + round*tt.runs + i))
+				largest = max(largest, len(entries))
+				for _, e := range entries {
+					if e.LosesPower == losesPower {
+						lines = append(lines, e.At)
+					}
+				}
+			}
+			slices.Sort(lines)
+			if !slices.Equal(lines, l.Lines) || largest != tt.largest {
+				t.Errorf("%+v: round %d has up to %d entries in a run, and the lines %v", tt, round, largest, lines)
+			}
+		}
+		if next := l.Of(uint64(1 + 2*tt.runs)); len(next) != 1 || next[0].At != "f:100" {
+			t.Errorf("%+v: after the two rounds come %v", tt, next)
+		}
 	}
 }
 
