@@ -41,13 +41,18 @@ func needsHolders(r solo.Result) bool {
 		slices.ContainsFunc(r.Children, func(c solo.Child) bool { return slices.ContainsFunc(c.Waiters, isShown) })
 }
 
+// concerns reports whether a child was started by the test of f, or by a test above or below it.
+func (f *finding) concerns(c solo.Child) bool {
+	owner := f.run.tests.all[c.Test]
+	return owner.isWithin(f.test) || f.test.isWithin(owner)
+}
+
 // describeChildren returns the lines about the child processes that may have caused a failure. A test sees only that a
 // child has stopped answering, and often discards its output.
 func (s *suite) describeChildren(f *finding) (lines []string) {
 	shown := 0
 	for _, c := range f.run.Children {
-		owner := f.run.tests.all[c.Test]
-		if !owner.isWithin(f.test) && !f.test.isWithin(owner) {
+		if !f.concerns(c) {
 			continue
 		}
 		own := s.describeChild(f, c)
@@ -92,7 +97,7 @@ func (s *suite) describeLongWaits(c solo.Child) []string {
 	return underHeading(heading, slices.DeleteFunc(s.stacksOf(c), isUninvolved))
 }
 
-// describeUnconfirmed returns the lines below the warning for a failure that needs -pointtime. It gets no report, but
+// describeUnconfirmed returns the details of a failure that has occurred only under -pointtime. It is not shrunk, but
 // may still be a real bug that the other run of its seed has missed.
 func (s *suite) describeUnconfirmed(f *finding) (lines []string) {
 	if f.text != "" {

@@ -55,8 +55,9 @@
 //     has 5 s at full speed, and decides. Without a timer they keep their speed, and 200 million points are a hang.
 //   - A subtest has ended the process. The next run skips it, so that the other subtests get their results. After three
 //     hangs or exhausted runs, a subtest is skipped in all further seeds.
-//   - It has failed under -pointtime. The next run is without that flag, and decides. A failure that this run lacks is
-//     a warning.
+//   - It has failed under -pointtime, and may only have missed a deadline: it has no data race, and no panic or
+//     deadlock before its first failed check. The next run is without that flag. If that run lacks the failure, the
+//     test has no verdict.
 //   - It has passed, and is the first seed or one of the others that a hunt repeats. The second attempt must have the
 //     same output, results, delays and steps. The summary counts these repeats.
 //

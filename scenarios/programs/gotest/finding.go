@@ -43,6 +43,8 @@ type finding struct {
 	known []*savedCase
 	// blamed is set if the test has kept the run from reaching its regular end.
 	blamed bool
+	// isUnconfirmed is set if it has no verdict, since it is a failure that has occurred only under -pointtime.
+	isUnconfirmed bool
 	// metTimeout is set if the failure has followed a timer of the test that expired during a delay. wasLate is set if
 	// such a timer has ended any earlier wait of the failing goroutine, such as a sleep.
 	metTimeout, wasLate bool

@@ -117,7 +117,7 @@ func (c Command) newFlagSet(o *options) *flag.FlagSet {
 	f.DurationVar(&o.cpuTime, "cputime", time.Minute, "end a run without a verdict after this `duration` of CPU time")
 	f.DurationVar(&o.pointTime, "pointtime", 0, "let each lock, channel operation or other scheduling point take\n"+
 		"this `duration` of virtual time, such as 300ns. Tests that work for a fixed time\n"+
-		"then end sooner. A failure counts only if its seed also fails without this flag")
+		"then end sooner. A failed check that occurs only with this flag gives no verdict")
 	f.Func("childpkg", "build the program that tests start under a name from a main package, `NAME=PACKAGE`\n"+
 		"(default: the module's main package or file of that name)", o.setChildPackage)
 	f.IntVar(&o.shrinkRuns, "shrink", 200, "the most `runs` for shrinking a failure")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )
@@ -18,9 +19,12 @@ func TestFailureUnderPointTimeCountsOnlyIfItAlsoOccursWithout(t *testing.T) {
 	step := &fakeStep{method: "Load", check: fatal, errors: [slots]string{"too slow"}}
 	p := newFakePackage(t, t.TempDir(), &fakeTest{name: "TestA", steps: []*fakeStep{step}})
 	step.only = func(run plan) bool { return run.config.Tests.PointTime != 0 }
-	p.mustCall(t, checker.Valid, "-pointtime 300ns -save",
-		`\Awarning: TestA \(seed 1\) had a failure at a_test.go:4 under -pointtime, but not without it$`,
-		`^ +"too slow"\nok `)
+	p.mustCall(t, checker.Unknown, "-pointtime 300ns -save",
+		`no verdict: a failure at a_test.go:4 has occurred under -pointtime, but not without it\n +"too slow"$`,
+		`replay .* -pointtime 300ns `, `\t1 without a verdict`)
+	if cases := p.cases(); len(cases) > 0 {
+		t.Errorf("an unconfirmed failure was saved: %v", cases)
+	}
 
 	step.only = nil
 	p.mustCall(t, checker.Invalid, "-pointtime 300ns -save", `seeds +2 of 6 failed`, `replay .* -pointtime 300ns `,
@@ -29,6 +33,38 @@ func TestFailureUnderPointTimeCountsOnlyIfItAlsoOccursWithout(t *testing.T) {
 	must(t, err)
 	mustMatch(t, string(text), `^flag -pointtime=300ns$`)
 	p.mustCall(t, checker.Valid, "-seeds 7-7", `\Aknown: .* in a variant`)
+}
+
+func TestOnlyMissedDeadlinesNeedAConfirmationWithoutPointTime(t *testing.T) {
+	other := solo.Program{Binary: new(build.Binary)}
+	failedCheck := []solo.Event{{TestEvent: wire.TestEvent{Kind: wire.TestFailing, Text: "a_test.go:4"}}}
+	for _, tt := range []struct {
+		name     string
+		kind     kind
+		events   []solo.Event
+		children []solo.Child
+		want     bool
+	}{
+		{"a failed check", assertion, failedCheck, nil, true},
+		{"a hang", hang, nil, nil, true},
+		{"a leak", leak, nil, nil, true},
+		{"a deadlock", deadlock, nil, nil, false},
+		{"a panic", crash, nil, nil, false},
+		{"a panic after a failed check", crash, failedCheck, nil, true},
+		{"a race", dataRace, failedCheck, nil, false},
+		{"a healthy child", assertion, failedCheck, []solo.Child{{Program: other}}, true},
+		{"a child's panic", assertion, failedCheck, []solo.Child{{Program: other, Crash: "panic"}}, false},
+		{"a panic of the binary of the tests", assertion, failedCheck, []solo.Child{{Crash: "panic"}}, true},
+	} {
+		f := failureAt("load").of(tt.kind)
+		f.run.config.Tests = &wire.TestSettings{PointTime: 300}
+		f.run.Events = tt.events
+		f.run.Children = tt.children
+		f.run.tests.all = []*subtest{f.test}
+		if got := f.mayNeedCharge(); got != tt.want {
+			t.Errorf("%s: got %v, want %v", tt.name, got, tt.want)
+		}
+	}
 }
 
 func TestUnconfirmedFailureShowsAChildThatIsStuck(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/internal/observe/cover"
+	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )
 
@@ -28,9 +29,7 @@ type attempt struct {
 	findings []*finding
 	// excused holds the failures that have needed a pause which does not count.
 	excused []*finding
-	// unconfirmed holds the failures under -pointtime that the same seed has not had without it.
-	unconfirmed []*finding
-	covered     cover.Profile
+	covered cover.Profile
 	// earlier is the first attempt of the seed if this one has repeated it, or nil.
 	earlier *attempt
 }
@@ -95,16 +94,21 @@ func (s *suite) settle(ctx context.Context, a *attempt, p plan) (*outcome, error
 		}
 		a.runs = append(a.runs, o)
 		tests := *p.config.Tests
-		if tests.PointTime != 0 && slices.ContainsFunc(o.findings, (*finding).isFailure) {
-			// The charge is only a guess at the speed of a real machine, so it must not fail a test.
-			charged = slices.DeleteFunc(slices.Clone(o.findings), func(f *finding) bool { return !f.isFailure() })
+		var others, findings []*finding
+		for _, f := range o.findings {
+			if f.mayNeedCharge() {
+				charged = append(charged, f)
+			} else {
+				findings = append(findings, f)
+			}
+		}
+		if len(findings) < len(o.findings) && !slices.ContainsFunc(findings, (*finding).isFailure) {
 			tests.PointTime = 0
 			p.config.Tests = &tests
 			continue
 		}
-		var others []*finding
 		hasPaused, hasSlowed := false, false
-		for _, f := range o.findings {
+		for _, f := range findings {
 			f, err := s.narrow(ctx, f)
 			if err != nil {
 				return nil, err
@@ -135,12 +139,46 @@ func (s *suite) settle(ctx context.Context, a *attempt, p plan) (*outcome, error
 		default:
 			isConfirmed := func(f *finding) bool { return slices.ContainsFunc(a.findings, f.isLike) }
 			a.excused = append(a.excused, slices.DeleteFunc(paused, isConfirmed)...)
-			a.unconfirmed = append(a.unconfirmed, slices.DeleteFunc(charged, isConfirmed)...)
-			a.findings = append(a.findings, others...)
+			a.findings = slices.Concat(a.findings, others, unconfirmed(slices.DeleteFunc(charged, isConfirmed)))
 			return o, nil
 		}
 		p.config.Tests = &tests
 	}
+}
+
+// mayNeedCharge reports whether f is a failure under -pointtime that may only be a missed deadline. The charge is a
+// guess at the speed of a real machine, so such a failure counts only if its seed also has it without the flag.
+//
+// A data race is a bug at any speed, and so is a panic or a deadlock, unless it follows a failed check. So is the panic
+// of a child process, which the test sees only as a missing answer; but a test may start its own binary to see it
+// panic. Another run could not refute these failures, since it has another order of events.
+func (f *finding) mayNeedCharge() bool {
+	isFailedCheck := func(e solo.Event) bool { return e.Kind == wire.TestFailing && e.Text != "" }
+	hasCrashed := func(c solo.Child) bool {
+		return c.Crash != "" && c.Binary != f.run.config.Binary && f.concerns(c)
+	}
+	switch {
+	case !f.isFailure() || f.run.config.Tests.PointTime == 0, f.kind == dataRace:
+		return false
+	case f.kind == crash || f.kind == deadlock:
+		return slices.ContainsFunc(f.run.Events, isFailedCheck)
+	}
+	return !slices.ContainsFunc(f.run.Children, hasCrashed)
+}
+
+// unconfirmed returns the findings for failures under -pointtime that their seed has not had without it. The other run
+// may have missed a real bug, so their tests have no verdict, unless the failure is known anyway.
+func unconfirmed(failures []*finding) (all []*finding) {
+	for _, f := range failures {
+		if f.known == nil {
+			doubt := *f
+			doubt.status = inconclusive
+			doubt.blamed = false
+			doubt.isUnconfirmed = true
+			all = append(all, &doubt)
+		}
+	}
+	return all
 }
 
 // mayBeSlow reports whether f may have failed only because the clock has outrun a long computation.

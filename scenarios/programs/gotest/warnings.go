@@ -22,8 +22,6 @@ type warnings struct {
 	pauses, leaks, lockedOut, lateLockedOut []*warning
 	// crashes holds those of child processes, and ownCrashes those of children that run the binary of the tests.
 	crashes, ownCrashes []*warning
-	// unconfirmed holds the failures that need -pointtime, by their symptoms.
-	unconfirmed []*warning
 	// memory holds the tests that count allocations, and outside those that pass without a program or host that they
 	// have looked for.
 	memory, outside warning
@@ -68,13 +66,6 @@ func (s *suite) addWarnings(a *attempt) {
 		w := warningAt(&s.warnings.pauses, cmp.Or(pause.Place, "in the standard library"))
 		w.add(f.test.name, a.seed)
 		w.pause = max(w.pause, pause.Delay)
-	}
-	for _, f := range a.unconfirmed {
-		w := warningAt(&s.warnings.unconfirmed, f.symptom())
-		w.add(f.test.name, a.seed)
-		if w.details == nil {
-			w.details = s.describeUnconfirmed(f)
-		}
 	}
 	for _, o := range a.runs {
 		s.addCrashes(o)
@@ -169,10 +160,6 @@ func describeLockedOut(all []*warning) (lines []string) {
 // lines returns the warnings that are always printed.
 func (all *warnings) lines() []string {
 	lines := append(describeLockedOut(all.lockedOut), describeCrashes(all.crashes)...)
-	for _, w := range all.unconfirmed {
-		lines = append(lines, "warning: "+w.subject(true)+" had "+w.place+" under -pointtime, but not without it")
-		lines = append(lines, indented(w.details)...)
-	}
 	if w := all.differences; len(w.tests) > 0 {
 		lines = append(lines, "warning: two runs of one seed differ in "+w.subject(true)+
 			", so a failure may not replay; see the limits in docs/reference/programs.md")
