@@ -83,7 +83,10 @@ func delays(r *harness.Report) string {
 		took := min(op.Return, r.End).Sub(op.Call)
 		if op.Call < r.Applied[0].At || op.Call >= r.Applied[len(r.Applied)-1].At {
 			others = append(others, took)
-		} else if during++; took > slowAnswer {
+			continue
+		}
+		during++
+		if took > slowAnswer {
 			slow = append(slow, took)
 		}
 	}
