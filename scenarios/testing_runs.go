@@ -110,7 +110,7 @@ func (h *testHunt) summarize(runner *Runner, trial testconfig.Trial) (*testRun, 
 	if run.fails() {
 		run.report = r
 	}
-	return run, uint64(r.Digest)
+	return run, digestOf(r)
 }
 
 // run makes the run of a trial. runner is for a trial without a case.

@@ -13,9 +13,10 @@ import (
 var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenarios"}
 
 // operating lists the directories among these that may use the operating system: they build and run whole programs, or
-// are compiled into them. Tests that repeat runs check their determinism. The first two watch runs from outside,
-// and the third gives them workers and time. The fourth searches the source of a project.
-var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall", "scenarios/internal/hunt",
+// are compiled into them. Tests that repeat runs check their determinism. The first three watch runs from outside,
+// and the fourth gives them workers and time. The fifth searches the source of a project.
+var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall",
+	"scenarios/internal/observe/expense", "scenarios/internal/hunt",
 	"scenarios/entrypoint", "scenarios/internal/result", "scenarios/programs/examples",
 	"scenarios/internal/ownpanic", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",

@@ -1,10 +1,12 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/stall"
 	"schism/sim"
 )
@@ -49,29 +51,56 @@ func (s *Scenario) allowance(maxEvents int) allowance {
 	return allowance{stretch: stretch, recent: stretch / 10, all: usualStretches * lengths * stretch}
 }
 
-// run runs the world to its end. After each stretch of events it checks for progress; see [allowance]. exhausted is
-// true if the run used up all its events although it still made progress.
-func (r *Runner) run(o Options) (result *sim.Result, exhausted bool) {
+// run runs the world to its end. After each stretch of events it checks for progress; see [allowance]. cut is nil
+// unless the run has stopped halfway without a violation. Then it holds the only judgement on the run.
+func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 	a := r.Scenario.allowance(o.MaxEvents)
 	var watch *stall.Watch
+	between := uint64(stall.Events)
 	if r.Scenario.System.Build == "" { // whole programs have a check of their own, and may be compiled in a step
 		watch = stall.Start(r.Scenario.Name)
 		defer watch.Stop()
+	} else {
+		r.meter = r.newMeter()
+		defer func() { r.meter = nil }()
+		between = 1 // a single step of a program may take seconds
 	}
 	for begin := sim.Time(0); ; begin = result.End {
-		for r.world.Advance(stall.Events) {
+		for r.world.Advance(between) {
 			watch.Pulse()
+			if r.meter.Check(r.world.View()) {
+				break
+			}
 		}
 		result = r.world.Result()
 		long := o.MaxEvents == 0 && result.End.Sub(begin) > usualLength
 		switch {
+		case r.meter.Reason() != "": // a violation of this event may rest on an aborted rerun
+			return aborted(result, r.meter.Reason())
+		case result.Violation != nil && result.Violation.ID == expense.AbortID:
+			return aborted(result, result.Violation.Detail)
 		case result.Stop != sim.StopEvents || !long && !a.answering(result):
-			return result, false
+			return result, nil
 		case result.Events >= a.all:
-			return result, true
+			return result, exhausted()
 		}
 		r.world.Extend(result.Events + a.stretch)
 	}
+}
+
+// newMeter returns the meter for the current run, which has whole programs.
+func (r *Runner) newMeter() *expense.Meter {
+	if !r.origin.hasSeed { // a trial run has the name of a scenario, but not its faults
+		return expense.NewMeter("a run")
+	}
+	return expense.NewMeter(fmt.Sprintf("%s seed %d", r.Scenario.Name, r.origin.seed))
+}
+
+// aborted returns the results of [Runner.run] for a run that was aborted.
+func aborted(result *sim.Result, reason string) (*sim.Result, []Judgement) {
+	result.Violation = nil
+	result.Stop = sim.StopEvents
+	return result, []Judgement{{expense.AbortID, checker.NotTold(expense.AbortID, reason)}}
 }
 
 // answering reports whether an operation succeeded among the last events of a stretch.

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"slices"
 	"time"
 
 	"schism/checker"
@@ -13,7 +14,9 @@ type origin struct {
 	// of is the case of the run, nil if its workload was drawn.
 	of *Case
 	// seed is the Report.Seed of the run, which the conditions of known findings may read before the run ends.
-	seed     uint64
+	seed uint64
+	// hasSeed is set if Runner.Run with that seed makes the same run.
+	hasSeed  bool
 	schedule nemesis.Schedule
 	options  Options
 	// If seeded is set, start is the state of the chooser before the run. Otherwise answers lists all choices so far.
@@ -27,6 +30,7 @@ func (o *origin) begin(c sim.Chooser, of *Case) sim.Chooser {
 	s, seeded := c.(*sim.Seeded)
 	o.of = of
 	o.seed = 0
+	o.hasSeed = false
 	o.answers = o.answers[:0]
 	o.seeded = seeded
 	if seeded {
@@ -122,6 +126,10 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 	if from.options.Hasty {
 		end := r.world.View().Now().Add(r.Host.hastyWait())
 		config.Until = func(v sim.View) bool { return v.Now() >= end }
+	}
+	if r.meter != nil {
+		config.Observers = append(slices.Clip(config.Observers), r.meter.StartRerun(from.options.Watch))
+		defer r.meter.EndRerun()
 	}
 	config.KeepBeyondLimit = true
 	config.MaxEvents += seq

@@ -9,13 +9,15 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/stall"
 )
 
 // exitNoVerdict is the exit code of the commands for a run without a verdict.
 const exitNoVerdict = 3
 
-// AbortHangs makes a run that is stuck in one event end the process. It returns an error if SCHISM_HANG is malformed.
+// AbortHangs makes a run that is stuck in one event end the process. It returns an error if SCHISM_HANG is malformed,
+// or a variable that bounds the CPU time of whole programs.
 func AbortHangs() error {
 	text := cmp.Or(os.Getenv("SCHISM_HANG"), "30s")
 	limit, err := time.ParseDuration(text)
@@ -23,7 +25,7 @@ func AbortHangs() error {
 		return fmt.Errorf("SCHISM_HANG=%q: want a duration such as 2m, or 0", text)
 	}
 	stall.Detect(limit, abort)
-	return nil
+	return expense.CheckEnvironment()
 }
 
 // abort ends the process, because a run of a scenario is stuck. The oldest run of that scenario in flight gets the

@@ -28,6 +28,8 @@ const (
 	QueueReads     Change = "queue-reads"
 	LearnedReplies Change = "learned-replies"
 	NetworkPromise Change = "network-promise"
+	CheapPolling   Change = "cheap-polling"
+	RunLimit       Change = "run-limit"
 )
 
 // Area is the kind of thing that a change affects.
@@ -63,6 +65,13 @@ var Table = []Row{
 			"dequeue may have taken a missing element.",
 		"In most runs, clients also dequeue during the faults. Each unanswered dequeue excuses one missing " +
 			"element, unless `Workload.Redelivers` is set."},
+	{CheapPolling, 2, Settings,
+		"A loop around a `select` with an empty `default` is simulated pass by pass, and so is much of a loop with " +
+			"a timer below a millisecond.",
+		"Such loops [take little CPU time](#expensive-runs)."},
+	{RunLimit, 2, Verdict,
+		"A run of whole programs may take any amount of CPU time.",
+		"After 3 minutes of CPU time, it [ends without a verdict](#expensive-runs)."},
 	{WorkerExits, 2, Verdict,
 		"A worker that keeps exiting with an error without any fault gets a notice, unless its exits stop all work.",
 		"Such exits are a violation, unless `Program.MayExit` is set."},

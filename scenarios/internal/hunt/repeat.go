@@ -19,12 +19,15 @@ func Repeats(name string, seed uint64) bool {
 	return seed%repeatEvery == uint64(place)%repeatEvery
 }
 
+// Aborted is the digest of a run that was aborted. That happens at no fixed event, so it is compared with no other.
+const Aborted = ^uint64(0)
+
 // Try makes the run of a job, twice if the job asks for that. It returns the last result, and whether the runs differ.
 func Try[R any](ctx context.Context, run Runner[R], job Job) (result R, differs bool) {
 	result, first := run(ctx, job)
-	if !job.IsRepeated {
+	if !job.IsRepeated || first == Aborted {
 		return result, false
 	}
 	result, second := run(ctx, job)
-	return result, first != second
+	return result, first != second && second != Aborted
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/maelstrom/cluster"
 	"schism/scenarios/programs/internal/maelstrom/service"
@@ -45,7 +46,7 @@ func Source(bin string) (string, error) { return findSource(bin) }
 
 // Build checks the flags, and builds the node from the result of [Source]. It returns the arguments for
 // scenarios.Hosting. The cases of the scenario keep args; see [ArgumentsOf]. The progress of a long build, and the logs
-// that the flags ask for, go to stderr.
+// that the flags ask for, go to stderr. Once ctx is cancelled, each run is aborted unless it ends soon.
 //
 // From then on the process calls the nodes as Maelstrom does, until [Test.Close].
 func (t *Test) Build(ctx context.Context, source string, args []string, stderr io.Writer) (
@@ -59,6 +60,7 @@ func (t *Test) Build(ctx context.Context, source string, args []string, stderr i
 		return harness.Scenario{}, harness.System{}, err
 	}
 	c.Command = joinArguments(args)
+	c.Observers = func() []sim.Observer { return []sim.Observer{expense.AbortOnInterrupt(ctx)} }
 	s, y := t.begin(c, firstNode, stderr)
 	return s, y, nil
 }
@@ -68,6 +70,7 @@ func (t *Test) begin(c *cluster.Test, firstNode int, logs io.Writer) (harness.Sc
 	c.Record = t.figures.add
 	c.Logs = t.logsOfFirstRun(logs)
 	t.cluster = c
+	c.CPULimit = t.cpuLimit()
 	t.restoreNames = sim.Rename(firstNode, service.Names)
 	return c.Scenario()
 }
@@ -108,7 +111,8 @@ func (t *Test) buildProgram(ctx context.Context, source string, progress io.Writ
 	}
 	p := node.Program{
 		Binary: binary, Args: slices.Concat([]string{binary.Name}, t.args),
-		Env: []string{"HOME=/", "USER=root", "TZ=UTC"}, Files: map[string]string{tempDir + "/": ""},
+		Env:      []string{"HOME=/", "USER=root", "TZ=UTC"},
+		Files:    map[string]string{tempDir + "/": "", installDir + "/": ""},
 		Patterns: node.Patterns{Show: shownLines}, Memory: maxMemory, LogSize: maxLog, StepTime: maxStep,
 	}
 	if t.race {
@@ -117,8 +121,9 @@ func (t *Test) buildProgram(ctx context.Context, source string, progress io.Writ
 	return p, nil
 }
 
-// tempDir is the result of os.TempDir in a node.
-const tempDir = "/tmp"
+// The empty folders of a node. tempDir is the result of os.TempDir. installDir is ~/maelstrom, where many users have
+// unpacked Maelstrom, and where their nodes therefore put logs.
+const tempDir, installDir = "/tmp", "/maelstrom"
 
 // HasLogs reports whether the flags ask for the logs of a run. Only the first run of the process prints them.
 func (t *Test) HasLogs() bool { return t.logStderr || t.logSend || t.logReceive }
@@ -149,10 +154,23 @@ const workBudget, minSeeds, maxSeeds = 100_000, 3, 50
 
 // Seeds returns the default number of seeds of a test that was built. It depends on the flags alone, so that the
 // result of a test is the same on every computer.
-func (t *Test) Seeds() int {
+func (t *Test) Seeds() int { return max(minSeeds, min(maxSeeds, int(workBudget/t.work()))) }
+
+// work estimates the cost of one run, as the number of requests times the number of nodes.
+func (t *Test) work() float64 {
 	const idleRate = 10 // timers and heartbeats of a node, in requests per second
-	work := float64(t.cluster.Nodes) * (t.rate + idleRate) * t.cluster.Limit.Seconds()
-	return max(minSeeds, min(maxSeeds, int(workBudget/work)))
+	return float64(t.cluster.Nodes) * (t.rate + idleRate) * t.cluster.Limit.Seconds()
+}
+
+// cpuLimit returns the CPU time after which a run is aborted. A node that floods the others with each request needs
+// about a quarter of a millisecond for each unit of work.
+func (t *Test) cpuLimit() time.Duration {
+	const leastSeconds, secondsPerUnit, mostSeconds = 30, 0.001, 1e6
+	limit := time.Duration(min(leastSeconds+secondsPerUnit*t.work(), mostSeconds)) * time.Second
+	if t.race {
+		limit *= raceSlowdown
+	}
+	return limit
 }
 
 // Figures returns lines with the messages per operation and the stable latencies of all runs so far. It ends their

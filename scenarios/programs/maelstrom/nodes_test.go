@@ -59,6 +59,7 @@ const (
 func TestCorrectNodesPass(t *testing.T) {
 	for _, line := range []string{
 		"echo-right" + echoFlags,
+		"echo-logs-at-home" + echoFlags,
 		"ids-right" + idFlags + " --availability total",
 		"ids-timestamps --workload unique-ids --latency 20 --latency-dist exponential" + smallFlags,
 		"broadcast-resends" + broadcastFlags,
@@ -135,6 +136,15 @@ func TestWrongNodesFail(t *testing.T) {
 				t.Errorf("want %s with %#q, got\n%s", c.id, c.detail, r.Failure())
 			}
 		})
+	}
+}
+
+func TestNodeThatPilesUpBusyLoopsIsRefused(t *testing.T) {
+	_, s := scenarioOf(t, "echo-retries --rate 1000"+echoFlags, nil)
+	r := s.Run(1, scenarios.Options{})
+	const want = `^aborted: n0 has 100 goroutines in loops that do not wait.* One of them is at \w+\.go:\d+\.`
+	if r.Verdict != checker.Unknown || !regexp.MustCompile(want).MatchString(r.Reasons()) {
+		t.Errorf("got %v with %q, want no verdict with %#q", r.Verdict, r.Reasons(), want)
 	}
 }
 

@@ -51,3 +51,6 @@ func (*Process) Kill() {}
 
 // Group holds the processes of one world.
 type Group struct{}
+
+// ThreadTime returns 0.
+func (*Group) ThreadTime() time.Duration { return 0 }

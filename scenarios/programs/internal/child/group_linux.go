@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -20,6 +21,18 @@ type Group struct {
 	// thread is the pinned thread, or 0.
 	thread, cpu int
 	steps       int
+	// earlierTime is the CPU time of the threads that the group has freed, while it had them. pinnedAt is the reading
+	// of the current thread's CPU clock when the group got it.
+	earlierTime, pinnedAt time.Duration
+}
+
+// ThreadTime returns the CPU time that the stepping thread has used while the group had processes. It returns 0 if
+// pinning is off, since the caller then has no thread of its own.
+func (g *Group) ThreadTime() time.Duration {
+	if g.thread == 0 {
+		return g.earlierTime
+	}
+	return g.earlierTime + threadTime(g.thread) - g.pinnedAt
 }
 
 // rebalanceEvery is the number of steps after which Linux may move a group to an idle CPU.
@@ -70,6 +83,7 @@ func (g *Group) claimThread() {
 	if len(g.processes) == 0 && allowed().Count() > 1 && os.Getenv("GOMAXPROCS") == "" {
 		runtime.LockOSThread()
 		g.thread = unix.Gettid()
+		g.pinnedAt = threadTime(g.thread)
 		g.cpu = claim()
 		g.pinThread(g.thread)
 	}
@@ -81,6 +95,7 @@ func (g *Group) remove(pid int) {
 	if len(g.processes) > 0 || g.thread == 0 {
 		return
 	}
+	g.earlierTime = g.ThreadTime()
 	release(g.cpu)
 	_ = unix.SchedSetaffinity(g.thread, allowed())
 	if unix.Gettid() == g.thread {

@@ -78,9 +78,16 @@ func (w *watchdog) watch(p *os.Process, limit time.Duration) {
 }
 
 // cpuTime returns the CPU time of a process, or 0 if it is not available.
-func cpuTime(pid int) time.Duration {
-	const scheduledTime = 2 // the number of the clock is that of clock_getcpuclockid(3)
+func cpuTime(pid int) time.Duration { return readClock(^pid<<3 | scheduledTime) }
+
+// threadTime is cpuTime for a thread of this process.
+func threadTime(id int) time.Duration { return readClock(^id<<3 | perThread | scheduledTime) }
+
+// The lowest bits in the number of a CPU clock, as clock_getcpuclockid(3) and pthread_getcpuclockid(3) set them.
+const scheduledTime, perThread = 2, 4
+
+func readClock(number int) time.Duration {
 	var t unix.Timespec
-	_ = unix.ClockGettime(int32(^pid<<3|scheduledTime), &t)
+	_ = unix.ClockGettime(int32(number), &t)
 	return time.Duration(t.Nano())
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -65,6 +66,17 @@ func (s stack) place() string {
 		return path.Base(f.place)
 	}
 	return ""
+}
+
+// ownPlace is place for the innermost frame in the user's own modules, if there is one. linesOf is as for source.
+func (s stack) ownPlace(linesOf func(file string) []string) string {
+	for _, f := range s {
+		file := f.place[:strings.LastIndex(f.place, ":")]
+		if !strings.Contains(file, "@") && linesOf(file) != nil {
+			return path.Base(f.place)
+		}
+	}
+	return cmp.Or(s.place(), "an unknown line")
 }
 
 // source returns sim.Violation.Source for the result of place. linesOf returns the lines of a file, or nil.

@@ -18,7 +18,8 @@ func main() {
 		stuck()
 	}
 	go http.ListenAndServe(":8080", http.NotFoundHandler())
-	groups := []map[string]func(){repeating, failing, network, tcp, addresses, system, scheduling, mappings, keys}
+	groups := []map[string]func(){repeating, failing, network, tcp, addresses, system, scheduling, mappings, keys,
+		expensive}
 	for _, probes := range groups {
 		if probe := probes[os.Args[1]]; probe != nil {
 			probe()

@@ -25,6 +25,11 @@ func (goRuntime) Printed() []byte           { return simPrinted() }
 func (goRuntime) Restart()                  { simRestart() }
 func (goRuntime) NextTimer() int64          { return simNextTimer() }
 func (goRuntime) FindLeaks()                { simFindLeaks() }
+func (goRuntime) StartProfile()             { simStartProfile() }
+
+func (goRuntime) EndProfile(visit func(kind int, waited int64, stack []uintptr)) {
+	simEndProfile(visit)
+}
 
 func (goRuntime) Waiters() (all []wire.Waiter) {
 	simVisitBlocked(func(number uint64, test int, since int64, forLock, leaked bool) {
@@ -93,6 +98,12 @@ func simFindLeaks()
 
 //go:linkname simVisitBlocked runtime.simVisitBlocked
 func simVisitBlocked(func(number uint64, test int, since int64, forLock, leaked bool))
+
+//go:linkname simStartProfile runtime.simStartProfile
+func simStartProfile()
+
+//go:linkname simEndProfile runtime.simEndProfile
+func simEndProfile(func(kind int, waited int64, stack []uintptr))
 
 //go:linkname simPrinted runtime.simPrinted
 func simPrinted() []byte

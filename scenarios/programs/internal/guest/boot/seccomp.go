@@ -17,7 +17,7 @@ var runtimeCalls = [...]uint32{
 	syscall.SYS_RT_SIGACTION, syscall.SYS_RT_SIGPROCMASK, syscall.SYS_RT_SIGRETURN, syscall.SYS_SIGALTSTACK,
 	syscall.SYS_SCHED_YIELD, syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_GETTIME, syscall.SYS_EPOLL_CREATE1,
 	syscall.SYS_EPOLL_CTL, syscall.SYS_EPOLL_PWAIT, syscall.SYS_EVENTFD2, syscall.SYS_PRCTL,
-	syscall.SYS_RESTART_SYSCALL,
+	syscall.SYS_RESTART_SYSCALL, syscall.SYS_SETITIMER,
 }
 
 // zeroCalls lists the calls that golang.org/x/sys/unix makes from assembly, and that return 0 without any effect.

@@ -25,6 +25,9 @@ func (k *Kernel) configureInterruptions(rules wire.SchedulingRules) {
 	k.mode = rules.Mode
 	k.changePlaces = changePlaces{areAll: rules.AllChanges, areReported: rules.ReportsChanges}
 	k.controls.asks = k.mode != wire.Drawn
+	k.controls.parksIdle = rules.CheapPolling
+	k.remembersNaps = rules.CheapPolling
+	k.maxPollers = rules.MaxPollers
 	if rules.Keyed {
 		k.controls.key = k.controls.sched | 1
 	}

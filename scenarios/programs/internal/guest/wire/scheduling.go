@@ -8,17 +8,24 @@ type SchedulingRules struct {
 	// AllChanges lets a goroutine stall before every call that changes a file. Otherwise it stalls only before writes,
 	// fsyncs and changes of directories. ReportsChanges asks for a FileChange before each of these calls.
 	AllChanges, ReportsChanges bool
+	// CheapPolling suspends a goroutine in an idle loop until one of its channels may be ready. It also lets a
+	// process that has often slept for less than a millisecond always sleep that long.
+	CheapPolling bool
+	// MaxPollers, if not 0, ends the process once that many of its goroutines are in other loops that do not wait.
+	// These then share the speed of one processor, so that the process gets there quickly.
+	MaxPollers int64
 }
 
 // Record returns s as a record.
 func (s SchedulingRules) Record() Record {
-	return Record{Op: Scheduling, A: int64(s.Mode), B: pack(s.Keyed, s.AllChanges, s.ReportsChanges)}
+	return Record{Op: Scheduling, A: int64(s.Mode), B: pack(s.Keyed, s.AllChanges, s.ReportsChanges, s.CheapPolling),
+		C: s.MaxPollers}
 }
 
 // SchedulingRulesOf returns the content of a Scheduling record.
 func SchedulingRulesOf(r Record) SchedulingRules {
-	s := SchedulingRules{Mode: Mode(r.A)}
-	unpack(r.B, &s.Keyed, &s.AllChanges, &s.ReportsChanges)
+	s := SchedulingRules{Mode: Mode(r.A), MaxPollers: r.C}
+	unpack(r.B, &s.Keyed, &s.AllChanges, &s.ReportsChanges, &s.CheapPolling)
 	return s
 }
 
@@ -62,3 +69,18 @@ func (p Point) Record() Record {
 
 // PointOf returns the content of an Observed record.
 func PointOf(r Record) Point { return Point{Goroutine: r.A, Place: r.S, Call: string(r.Data)} }
+
+// SelectPlace is the content of a Select record.
+type SelectPlace struct {
+	// ID identifies the select in its process.
+	ID int64
+	// File begins with the path of its module. Line is that of the select, or that of its case if it has only one.
+	File string
+	Line int
+}
+
+// Record returns p as a record.
+func (p SelectPlace) Record() Record { return Record{Op: Select, A: p.ID, B: int64(p.Line), S: p.File} }
+
+// SelectPlaceOf returns the content of a Select record.
+func SelectPlaceOf(r Record) SelectPlace { return SelectPlace{ID: r.A, Line: int(r.B), File: r.S} }

@@ -50,6 +50,10 @@ type Test struct {
 	// Recovery requires each type of request to succeed again after the last fault.
 	Recovery bool
 
+	// CPULimit is the CPU time after which a run is aborted, or 0.
+	CPULimit time.Duration
+	// Observers is that of the system. It may be nil.
+	Observers func() []sim.Observer
 	// Logs, if not nil, is called when a run starts its first node.
 	Logs func() Logs
 	// Record, if not nil, gets the figures of each run that is judged. Several runs may call it at once.
@@ -109,6 +113,10 @@ var notation = []harness.Notation{
 // the latencies that a run reports.
 const maxLag = 2 * time.Millisecond
 
+// maxPollers bounds the goroutines of a node that loop without waiting. Each of them runs in every step, so a node
+// that starts one for each request would never finish a run.
+const maxPollers = 100
+
 // run holds the state that the machines of one run share.
 type run struct {
 	*Test
@@ -136,9 +144,10 @@ type run struct {
 func (t *Test) setUp(h *harness.Run) harness.System {
 	r := &run{Test: t, id: h.Rand(sim.Client(1)).Uint64(), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
 	yields := node.Yields()
-	r.host = &node.Run{Run: h, KeyedDraws: true,
-		Yield: max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
-		Lag:   max(0, harness.Pick(h, "lag", 0, maxLag)),
+	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
+		CPULimit: t.CPULimit,
+		Yield:    max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
+		Lag:      max(0, harness.Pick(h, "lag", 0, maxLag)),
 	}
 	r.host.ListInterruptions()
 	harness.Pick(h, CommandSetting, t.Command, t.Command) // a setting without alternatives would not be saved
@@ -152,7 +161,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 		h.CheckOff(text)
 	}
 	return harness.System{
-		Server: r.newServer,
+		Server: r.newServer, Observers: t.Observers,
 		Service: harness.ServiceOf[model.Request, model.Reply]{
 			Draw: r.newSchedule().callsOf, Parse: t.Workload.Parse, ReadOnly: workload.IsRead, Client: r.newClient,
 			Judge: r.judge, Model: t.Workload.Model,

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"os"
+	"path/filepath"
 	"sync/atomic"
 
 	"nodes/wire"
@@ -36,6 +37,25 @@ func replyMostly(m wire.Msg) {
 	if m.Int("msg_id") != 3 {
 		replyRight(m)
 	}
+}
+
+// replyAndRetry starts a goroutine that retries for ever, without a pause.
+func replyAndRetry(m wire.Msg) {
+	go func() {
+		var hasSucceeded atomic.Bool
+		for !hasSucceeded.Load() {
+		}
+	}()
+	replyRight(m)
+}
+
+// replyAndLog writes a file into the folder in which its author has unpacked Maelstrom.
+func replyAndLog(m wire.Msg) {
+	home, _ := os.UserHomeDir()
+	if err := os.WriteFile(filepath.Join(home, "maelstrom", "node.log"), nil, 0o666); err != nil {
+		panic(err)
+	}
+	replyRight(m)
 }
 
 func noNewline() {

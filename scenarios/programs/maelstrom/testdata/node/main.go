@@ -20,6 +20,8 @@ var nodes = map[string]func(){
 	"echo-no-receiver":   func() { echo(replyToNobody) },
 	"echo-panics":        func() { echo(replyByPanic) },
 	"echo-forgets":       func() { echo(replyMostly) },
+	"echo-retries":       func() { echo(replyAndRetry) },
+	"echo-logs-at-home":  func() { echo(replyAndLog) },
 	"no-newline":         noNewline,
 	"ids-right":          func() { ids(withName) },
 	"ids-no-name":        func() { ids(withoutName) },
