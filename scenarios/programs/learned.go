@@ -57,7 +57,7 @@ func (b *blueprint) calmRun(y harness.System) shapes.Calm {
 	calm := shapes.Calm{Model: b.learnedModel()}
 	b.addReads(c)
 	t, err := b.observe(c, harness.Options{Outside: true, NoDigest: true, Repeats: true})
-	if err == nil && t.report.Violation != nil {
+	if err == nil && t.report.Violation != nil && len(t.acknowledged()) > 0 {
 		// Reads may have seemed stuck, since no error is known yet to mean "no value". A survey does not end there.
 		t, err = b.survey(*c)
 	}

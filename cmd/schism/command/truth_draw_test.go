@@ -33,6 +33,10 @@ type subject struct {
 	Startup time.Duration
 	// UsesRedis is only for whole programs.
 	UsesRedis bool
+	// ErrorStatus is that of the errors of a whole program whose test declares no replies, or 0 if the test declares
+	// them. Rewords is the flag of that program, and HasAnswered is set if the test has Replies.Successes.
+	ErrorStatus          int
+	Rewords, HasAnswered bool
 	// Script is a schedule of faults. If it is "", Pick selects one of the default scenarios.
 	Script string
 	Pick   int
@@ -109,7 +113,20 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s.Pick = c.below(1024, "scenario")
 	s.Seeds.First = uint64(1 + c.below(1000, "seed"))
 	s.Seeds.Last = s.Seeds.First + 1
+	if isProgram && s.Edition == 2 {
+		s.drawWording(c)
+	}
 	return s
+}
+
+// drawWording draws the replies of a whole program whose clients learn them.
+func (s *subject) drawWording(c chance) {
+	s.ErrorStatus = oneOf(c, "error status", 0, 500, 500, 200, 200)
+	s.Rewords = oneOf(c, "rewords", false, true)
+	s.HasAnswered = oneOf(c, "has answered", false, false, true)
+	if s.ErrorStatus == 200 && !s.HasAnswered { // without the answer, no run of several servers has a verdict
+		s.HasAnswered = oneOf(c, "answers after all", true, false)
+	}
 }
 
 // drawWorkload draws a level, or promises that weaken from one class to the next.

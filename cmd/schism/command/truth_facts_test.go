@@ -1,6 +1,7 @@
 package command_test
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -22,6 +23,8 @@ type facts struct {
 	*subject
 	report *scenarios.Report
 	log    string
+	// history is that of the report, with the outcomes that the replies really mean.
+	history []sim.Op
 	// harshest is an upper bound on the class of the run, and firstFault a lower bound on the time of its faults.
 	harshest   services.Class
 	firstFault sim.Time
@@ -65,11 +68,32 @@ func factsOf(s *subject, r *scenarios.Report) *facts {
 	if log := r.Attachments["n1.log"]; log != nil {
 		f.log = log.String()
 	}
+	f.history = trueHistory(r.History)
 	for _, e := range r.Schedule {
 		f.harshest = max(f.harshest, classOf(e.Do))
 		f.firstFault = min(f.firstFault, sim.Time(e.When.After))
 	}
 	return f
+}
+
+// trueHistory returns a history in which the replies that the clients could not interpret have their true meanings.
+func trueHistory(history []sim.Op) []sim.Op {
+	history = slices.Clone(history)
+	for i := range history {
+		op := &history[i]
+		if op.Outcome != sim.Unknown {
+			continue
+		}
+		next := slices.IndexFunc(history, func(later sim.Op) bool { return later.Call > op.Return })
+		switch reply := fmt.Sprint(op.Output); {
+		case strings.HasSuffix(reply, truth.NotLeader):
+			op.Outcome = sim.Failed
+		case strings.HasSuffix(reply, truth.Noted) && next >= 0:
+			op.Outcome = sim.OK
+			op.ReturnSeq = history[next].CallSeq - 1
+		}
+	}
+	return history
 }
 
 // keepsClaim reports whether the test allows all that the store has done in the run.
@@ -124,7 +148,7 @@ func (f *facts) breach() string {
 	case !isClaimed || p.Level == "convergent":
 		return ""
 	}
-	history := f.report.History
+	history := f.history
 	isLast := map[string]bool{}
 	found := ""
 	for i, op := range slices.Backward(history) {
@@ -154,7 +178,7 @@ func (f *facts) mayExit() bool {
 // staysDown reports whether operations were called after the last fault, and none of them has succeeded.
 func (f *facts) staysDown() bool {
 	called := 0
-	for _, op := range f.report.History {
+	for _, op := range f.history {
 		if op.Call > sim.Time(f.report.Scenario.HealTime()) {
 			if op.Outcome == sim.OK {
 				return false
@@ -170,8 +194,8 @@ func (f *facts) staysDown() bool {
 func (f *facts) lacksUpdate(read *sim.Op, mayLose time.Duration) bool {
 	var updates []string
 	taken := 0
-	for i := range f.report.History {
-		op := &f.report.History[i]
+	for i := range f.history {
+		op := &f.history[i]
 		in := op.Input.(model.Request)
 		isSafe := mayLose == 0 || op.Return.Add(mayLose+time.Second) < f.firstFault
 		switch {

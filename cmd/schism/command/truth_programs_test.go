@@ -3,9 +3,11 @@
 package command_test
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 
+	"schism/cmd/schism/command/testdata/truth"
 	"schism/scenarios"
 	"schism/scenarios/programs"
 )
@@ -25,16 +27,24 @@ var operations = map[string][2]string{"kv": {"write", "read"}, "log": {"append",
 // clusterOf returns the store as a cluster of whole programs.
 func clusterOf(s *subject) programs.Cluster {
 	update, read := operations[s.Model][0], operations[s.Model][1]
+	clients := programs.HTTP{Port: 8080, Workload: s.Workload, Requests: map[string]string{
+		update: "POST /" + update + "/{key}?v={value}", read: "POST /" + read + "/{key}"}}
+	if s.ErrorStatus == 0 {
+		clients.Refused = []int{503}
+	}
+	if s.HasAnswered {
+		clients.Replies.Successes = "200 | 200 " + truth.Noted
+	}
 	c := programs.Cluster{
 		Edition: s.Edition,
 		Server: programs.Program{Package: "./testdata/truth/server", Args: []string{"-name={name}", "-model=" + s.Model,
-			"-mistake=" + string(s.Mistake), "-after=" + string(s.After), fmt.Sprint("-redis=", s.UsesRedis)}},
-		Clients: programs.HTTP{Port: 8080, Refused: []int{503}, Workload: s.Workload, Requests: map[string]string{
-			update: "POST /" + update + "/{key}?v={value}", read: "POST /" + read + "/{key}"}},
-		Sizes: s.Sizes,
+			"-mistake=" + string(s.Mistake), "-after=" + string(s.After), fmt.Sprint("-redis=", s.UsesRedis),
+			fmt.Sprint("-error-status=", cmp.Or(s.ErrorStatus, 503)), fmt.Sprint("-rewords=", s.Rewords)}},
+		Clients: clients,
+		Sizes:   s.Sizes,
 	}
 	if s.Workload.Operations != nil {
-		c.Clients.(programs.HTTP).Requests["delete"] = "POST /delete/{key}"
+		clients.Requests["delete"] = "POST /delete/{key}"
 	}
 	if s.Provokes {
 		c.Operator = map[string]programs.OperatorRequest{"snapshot": {Send: "POST /snapshot"}}

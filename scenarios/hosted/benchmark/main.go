@@ -6,6 +6,7 @@
 //	go run . -list
 //	go run . -ranges 1 -cpu 20s raft 'hashicorp/*snapshot*'
 //	go run . -commits main,. hashicorp
+//	go run . -setups init,learned raft slow-raft hashicorp
 //
 // If the first argument is --mistake, it is the command schism for the scenarios of one mistake:
 //
@@ -15,7 +16,9 @@
 // # Method
 //
 // Each cluster is tested in two setups. The setup "init" is the test that schism init writes, with the server's
-// arguments and requests filled in. The setup "patterns" adds log patterns.
+// arguments and requests filled in, and the status of a refusal declared. The setup "patterns" adds log patterns. On
+// request there is a third, "learned", which declares no reply. It cannot find hashicorp/unknown-outcome-refused, which
+// is a mistake only if the status promises that a write has no effect.
 //
 // Each hunt is "hunt all" with a time limit and one worker. Its CPU time includes the servers' processes and the trial
 // run, but not the build. When two commits are compared, the servers and the mistakes come from the working tree, so
@@ -102,8 +105,8 @@ func parseOptions(args []string) (o options, err error) {
 	o.commits = strings.Split(*commits, ",")
 	o.setups = strings.Split(*setups, ",")
 	for _, setup := range o.setups {
-		if setup != initAlone && setup != withPatterns {
-			return o, fmt.Errorf("-setups: want %s or %s, not %q", initAlone, withPatterns, setup)
+		if setup != initAlone && setup != withPatterns && setup != learned {
+			return o, fmt.Errorf("-setups: want %s, %s or %s, not %q", initAlone, withPatterns, learned, setup)
 		}
 	}
 	o.targets, err = selectTargets(flags.Args())

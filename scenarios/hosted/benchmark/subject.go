@@ -44,6 +44,8 @@ const healthy = "healthy"
 const (
 	initAlone    = "init"
 	withPatterns = "patterns"
+	// learned is initAlone without the declared status of a refusal, so the clients must learn the replies.
+	learned = "learned"
 )
 
 // initWorkload is the workload in the test that init writes.
@@ -53,7 +55,7 @@ func (s *subject) setups() []string {
 	if s.patterns == nil {
 		return []string{initAlone}
 	}
-	return []string{initAlone, withPatterns}
+	return []string{initAlone, withPatterns, learned}
 }
 
 func (s *subject) control() target { return target{s, mistake{name: healthy, doc: "no mistake"}} }
@@ -81,6 +83,10 @@ func (t target) table(setups ...string) (table scenarios.Table, _ error) {
 		cluster.AllReplicate = cluster.Sizes[0] > 1
 		if setup == withPatterns {
 			cluster.Server.Log = *t.subject.patterns
+		}
+		if clients, isHTTP := cluster.Clients.(programs.HTTP); isHTTP && setup == learned {
+			clients.Refused = nil
+			cluster.Clients = clients
 		}
 		system, err := cluster.Build()
 		if err != nil {

@@ -164,6 +164,8 @@ func (l *learner) dropByJudge(isProven map[string]bool) {
 	events := map[string][]uint64{}
 	for _, x := range l.exchanges {
 		switch {
+		case x.Outcome == sim.OK && asksForValue(x.request) && contentOf(l.Model, replyOf(x.Attempt)) == text:
+			dropped = append(dropped, x.Seq) // an error that counts as a value would keep every history invalid
 		case !x.looksDone():
 		case slices.Contains(l.set.Dropped, x.shape):
 			dropped = append(dropped, x.Seq)

@@ -106,9 +106,13 @@ func TestLearn(t *testing.T) {
 }
 
 func TestJudgeFindsTheDroppedUpdateWithoutAValue(t *testing.T) {
-	calm := calmOf("counter", "n1 add x 1 -> 200 ok", "n2 add x 1 -> 200 sent", "n1 read x -> 200 5")
+	calm := calmOf("counter", "n1 add x 1 -> 200 ok", "n2 add x 1 -> 200 sent", "n1 read x -> 200 5",
+		"n2 read x -> 200 ask n1")
 	for culprit, want := range map[uint64]string{1: "[200 sent]", 100: "[]"} {
-		calm.IsInvalidWithout = func(events []uint64) bool { return !slices.Contains(events, culprit) }
+		calm.IsInvalidWithout = func(events []uint64) bool {
+			const wrongRead = 3
+			return !slices.Contains(events, culprit) || !slices.Contains(events, wrongRead)
+		}
 		if got := fmt.Sprint(Learn(calm).Dropped); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}

@@ -66,6 +66,14 @@ const (
 	silence = 6 * Tick
 )
 
+// The replies of the whole program that a test does not declare. The first two come after the status of the errors.
+const (
+	NotLeader = "not the leader"
+	TryLater  = "try later"
+	// Noted is the body with which a server that rewords them acknowledges updates, once its mistake has begun.
+	Noted = "noted"
+)
+
 // Switches select the behaviour of a store.
 type Switches struct {
 	// Model is kv, log, set, counter or queue.

@@ -30,6 +30,11 @@ type server struct {
 	store      *truth.Store
 }
 
+var (
+	errorStatus = flag.Int("error-status", http.StatusServiceUnavailable, "the status of an error")
+	rewords     = flag.Bool("rewords", false, "acknowledge updates in other words once the mistake has begun")
+)
+
 func main() {
 	name := flag.String("name", "n1", "the name of this server")
 	model := flag.String("model", "kv", "the model")
@@ -40,7 +45,9 @@ func main() {
 	if *name != "n1" {
 		go sendHeartbeats(*name)
 		log.Print("serves")
-		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(refuse)))
+		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			refuse(w, truth.NotLeader)
+		})))
 	}
 	s := &server{medium: file{}, began: time.Now()}
 	if *usesRedis {
@@ -68,7 +75,10 @@ func every(period time.Duration, do func()) {
 	}
 }
 
-func refuse(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }
+func refuse(w http.ResponseWriter, reason string) {
+	w.WriteHeader(*errorStatus)
+	io.WriteString(w, reason)
+}
 
 func sendHeartbeats(name string) {
 	every(truth.Tick, func() {
@@ -128,14 +138,21 @@ func (s *server) isLate() (isLate bool) {
 
 func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 	var a truth.Answer
-	s.use(func(now time.Duration) { a = s.store.Do(r.PathValue("do"), r.PathValue("key"), r.FormValue("v"), now) })
+	var hasBegun bool
+	do := r.PathValue("do")
+	s.use(func(now time.Duration) {
+		a = s.store.Do(do, r.PathValue("key"), r.FormValue("v"), now)
+		hasBegun = s.store.Makes(s.store.Mistake)
+	})
 	if !s.isLate() {
 		s.flush()
 	}
 	switch {
 	case a.IsRefused:
-		refuse(w, r)
-	case r.PathValue("do") == "read" && (s.store.Model == "log" || s.store.Model == "set"):
+		refuse(w, truth.TryLater)
+	case *rewords && hasBegun && do != "read" && do != "dequeue":
+		io.WriteString(w, truth.Noted)
+	case do == "read" && (s.store.Model == "log" || s.store.Model == "set"):
 		json.NewEncoder(w).Encode(append([]string{}, a.Values...))
 	default:
 		io.WriteString(w, a.Value)
