@@ -1,12 +1,15 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/observe/copies"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
@@ -179,7 +182,7 @@ func (c *readyClient[I, O]) repeatLimit() int {
 	if _, isRepeatable := fresh(c.original, 1); isRepeatable {
 		return attempts.MaxRepeats
 	}
-	if c.isProbe() {
+	if c.isProbe() && (c.service.Op != nil || copies.Parse(c.original).Unique == nil) {
 		return 2 * len(c.servers)
 	}
 	return 0
@@ -207,11 +210,25 @@ func (c *readyClient[I, O]) supersede(out *sim.Effects) bool {
 	c.unknown = nil
 	c.repeats++
 	c.born++ // a server that recognises repeated requests must see a new one
-	op, _ := fresh(c.original, c.repeats)
+	op := c.nextAttempt()
 	c.open = &Request[I]{Client: c.id, Number: c.born + uint64(c.next), Op: op}
 	out.Invoke(op)
 	c.beginWrite()
 	return true
+}
+
+// nextAttempt returns the operation of the attempt with the number c.repeats. If a probe has a unique value that only
+// its service can replace, that service draws another probe, since a judge may rely on unique values.
+func (c *readyClient[I, O]) nextAttempt() I {
+	op, isFresh := fresh(c.original, c.repeats)
+	if isFresh || copies.Parse(op).Unique == nil {
+		return op
+	}
+	unique, _ := attempts.FreshValue(fmt.Sprint(promise.ProbeClient, ".", c.next+1), c.repeats)
+	if drawn, ok := c.service.writeOf(unique); ok {
+		return drawn
+	}
+	return op
 }
 
 // withRenewedOld returns an operation of the script with the old value that it stands for. A cas is drawn to replace

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 	"schism/scenarios/programs/internal/resp"
@@ -146,6 +147,17 @@ func TestWrongClientsAreRefused(t *testing.T) {
 		if _, err := c.check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %s", c, err, want)
 		}
+	}
+}
+
+func TestPeersAsSeparateArguments(t *testing.T) {
+	s := scope{id: sim.Server(2), servers: []sim.NodeID{sim.Server(1), sim.Server(2), sim.Server(3)}}
+	c := &compiled{binary: new(build.Binary), Program: Program{
+		Args: []string{"{peers...:-peer {name}:7}", "a {peers( ):{name}}"}, JoinArgs: []string{"{servers...:{name}}"}}}
+	p, err := c.configure(s)
+	const want = `["-peer" "n1:7" "-peer" "n3:7" "a n1 n3"] ["n1" "n2" "n3"]`
+	if got := fmt.Sprintf("%q %q", p.Args[1:], p.JoinArgs); got != want || err != nil {
+		t.Errorf("got %s, %v; want %s", got, err, want)
 	}
 }
 

@@ -4,6 +4,7 @@ package programs_test
 
 import (
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,8 +14,10 @@ import (
 
 	"schism/checker"
 	"schism/checker/model"
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/survey"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
 	"schism/sim"
@@ -131,6 +134,51 @@ func TestRedisClientsLearnReplies(t *testing.T) {
 		c.Clients = programs.Redis{Port: 6379, Workload: services.Workload{PerClient: []int{14}}}
 		contains(t, outcomeOf(settling(t, c, leaderCrashes).Run(1, scenarios.Options{})), want)
 	}
+}
+
+func TestClientProgramsMoveOn(t *testing.T) {
+	client := programs.Program{Package: "./testdata/objects/client"}
+	text := scenarios.ServiceOf[string, model.Reply]{PerClient: 5,
+		Op: func(_ func(int) int, unique string) string { return "write x " + unique },
+		Judge: func(history []sim.Op, _ checker.Budget) []checker.Report {
+			for i, op := range history {
+				if slices.ContainsFunc(history[:i], func(other sim.Op) bool { return other.Input == op.Input }) {
+					t.Errorf("%v is repeated", op.Input)
+				}
+			}
+			return nil
+		}}
+	for _, clients := range []programs.Clients{programs.Client(client, text),
+		programs.Client(client, services.Workload{Model: "kv", PerClient: []int{5}}.Service())} {
+		c := undeclared("kv")
+		c.Clients = clients
+		r := settling(t, c, leaderCrashes).Run(1, scenarios.Options{})
+		if outcomeOf(r) != "valid" || 2*r.UpdatesSucceeded < r.Updates {
+			t.Errorf("%s, and %d of %d updates succeed", outcomeOf(r), r.UpdatesSucceeded, r.Updates)
+		}
+	}
+}
+
+func TestOperatorMovesOnAfterAnErrorWithTheStatusOfSuccess(t *testing.T) {
+	c := undeclared("log", "-follower=200 ask the leader")
+	c = withHTTP(c, func(h *programs.HTTP) { h.Replies.Successes = "200 done" })
+	c.Operator = map[string]programs.OperatorRequest{"ping": {Send: "POST /read"}}
+	contains(t, settling(t, c, "2s provoke n2 ping").Run(1, scenarios.Options{Story: true}).Story(), "succeeds at n1")
+}
+
+func TestSurveyAsksWhatAReplyMeans(t *testing.T) {
+	y := undeclared("log", "-alone=200 stored here", "-loses").System(t)
+	y.TimeScale = 1
+	y.Assumes = nemesis.TakesProcesses | nemesis.TakesUnsynced | nemesis.TakesDiskSuccess | nemesis.TakesRunning
+	subject, trialError, err := scenarios.Table(scenarios.Usual("s", y)).SurveySubject(io.Discard)
+	if trialError != nil || err != nil {
+		t.Fatal(trialError, err)
+	}
+	r, err := subject.Survey(t.Context(), survey.Options{Runs: 3, Workers: 1, Command: strings.TrimSpace})
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, r.Text(), `network .*a reply is in doubt`, `"200 stored here" mean\?.* makes every unproven reply one`)
 }
 
 func TestEachAnswerToTheQuestionGivesAVerdict(t *testing.T) {

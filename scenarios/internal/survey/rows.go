@@ -45,8 +45,10 @@ const (
 	// unjudged means that most runs ended before their final reads, and unexposed that no run has read an update back.
 	unjudged  = "too few runs judged"
 	unexposed = "no update read back"
-	assumed   = "assumed away"
-	notRun    = "no runs"
+	// inDoubt means that the result of a run depends on the meaning of a reply.
+	inDoubt = "a reply is in doubt"
+	assumed = "assumed away"
+	notRun  = "no runs"
 )
 
 // The values of Row.ClaimStatus.
@@ -67,7 +69,8 @@ type Row struct {
 	// Claim is the promise of the test for the class, in words, or "" if it has none. ClaimStatus says whether it held.
 	Claim       string `json:"claim"`
 	ClaimStatus string `json:"claim_status"`
-	// Reason says why one of the runs has no verdict, if most have none. It is "" if failures have ended them.
+	// Reason says why one of the runs has no verdict, if most have none or a reply is in doubt. It is "" if failures have
+	// ended them.
 	Reason string `json:"reason,omitempty"`
 	// Level is the strongest level that has held, apart from the losses below. It is never stronger than that of an
 	// earlier row.
@@ -212,7 +215,11 @@ func (b *rowBuilder) build(strongest int) int {
 	b.Judged = len(filter(judged, func(s *sample) bool {
 		return s.isComplete && (level == len(b.levels) || s.levels[level].isProven)
 	}))
-	switch {
+	switch asks := slices.IndexFunc(judged, func(s *sample) bool { return s.question != "" }); {
+	case asks >= 0:
+		b.Status = inDoubt
+		b.Level = ""
+		b.Reason = judged[asks].question
 	case 2*b.Judged <= b.Runs:
 		b.Status = unjudged
 		b.Level = ""
@@ -248,7 +255,7 @@ func (b *rowBuilder) compare(claim *promise.Workload) {
 		b.ClaimStatus = untested
 	case len(refuting) > 0:
 		b.ClaimStatus = broken
-	case 2*len(proving) > b.Runs && b.Status != unexposed:
+	case 2*len(proving) > b.Runs && b.Status != unexposed && b.Status != inDoubt:
 		b.ClaimStatus = held
 	default:
 		b.ClaimStatus = undecided

@@ -47,10 +47,13 @@ func TestRowsShowWhatHeld(t *testing.T) {
 	const first, second = promise.NoFaults, promise.Network
 	unproven := func(s *sample) { s.levels[0].isProven = false }
 	unexposed := func(s *sample) { s.isExposed = false }
+	asks := func(s *sample) { s.question = "what does it mean?" }
 	for _, tt := range []struct {
 		runs []*sample
 		want string
 	}{
+		{[]*sample{runOf(first, 0, 0), runOf(second, 0, 0), runOf(second, 0, 0), runOf(second, 0, 0, asks)},
+			"strong, NO VERDICT: a reply is in doubt"},
 		{[]*sample{runOf(first, 0, 0), runOf(second, forever, 0)}, "strong, weak"},
 		{[]*sample{runOf(first, forever, 0), runOf(second, 0, 0)}, "weak, weak"},
 		{[]*sample{runOf(first, forever, forever), runOf(second, 0, 0)}, "NONE, NONE"},

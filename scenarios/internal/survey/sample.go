@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
@@ -39,6 +40,8 @@ type sample struct {
 	// doubt says why the run has no verdict, or is "". notices holds the texts of harness.Run.Notice.
 	doubt   string
 	notices []string
+	// question asks for the meaning of a reply on which the measures depend, or is "".
+	question string
 }
 
 // measure is the result of a history at one level.
@@ -92,6 +95,7 @@ func (r plannedRun) sample(ctx context.Context, claim *promise.Workload) *sample
 		return s
 	}
 	s.measure(run, history, claim)
+	s.ask(run, history, attempts.DoubtsOf(report.History), claim)
 	// The data of a server that is down may well be on its disk, while the others answer from their empty memory.
 	if run.HasServerDown || hasExited && !s.isComplete {
 		s.isKeptDown = true
@@ -99,6 +103,24 @@ func (r plannedRun) sample(ctx context.Context, claim *promise.Workload) *sample
 		s.levels = nil
 	}
 	return s
+}
+
+// ask sets s.question if the probable meaning of a reply would break the claim. If the run has broken that already, the
+// same goes for the strongest level that has held, which the survey may offer in its place.
+func (s *sample) ask(run *harness.ReadyRun, history []sim.Op, doubts *attempts.Doubts, claim *promise.Workload) {
+	p, _ := claim.For(s.struck)
+	if s.verdictOn(slices.Index(run.Workload.Levels, p.Level), p.MayLose) == checker.Invalid {
+		at := slices.IndexFunc(s.levels, func(m measure) bool { return m.window != promise.Forever })
+		if at < 0 {
+			return
+		}
+		p.Level = run.Workload.Levels[at]
+		p.MayLose = s.levels[at].window
+	}
+	run.Imposed = &promise.Promise{UpTo: promise.DiskErrors, Level: p.Level, MayLose: p.MayLose}
+	s.question = doubts.Question(history, func(other []sim.Op) bool {
+		return run.OwnJudge(other, checker.DefaultBudget)[0].Verdict == checker.Invalid
+	})
 }
 
 // verdictOn returns the verdict on the run at the level with the given index, and with the given window. The index -1

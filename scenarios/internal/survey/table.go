@@ -149,8 +149,14 @@ func clipped(text string) string {
 	return printable.Text(text)
 }
 
-// reasons returns the lines that explain the first row with a Reason.
+// reasons returns the lines that explain the first row with a Reason. A question comes first, and is not clipped, since
+// it ends with its answers.
 func (r *Result) reasons() []string {
+	for _, row := range r.Rows {
+		if row.Status == inDoubt {
+			return []string{"", fmt.Sprintf("With %s, a run had no verdict: %s", row.Class, printable.Text(row.Reason))}
+		}
+	}
 	for _, row := range r.Rows {
 		if row.Reason != "" {
 			return []string{"", fmt.Sprintf("With %s, a run had no verdict: %s", row.Class, clipped(row.Reason))}

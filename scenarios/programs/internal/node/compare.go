@@ -140,6 +140,9 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	c.current = attempt{}
 	c.reads = c.reads[1:]
 	state, ok := c.State(r.reply, r.outcome)
+	if replies := c.clients.node().run.Replies; !ok && replies != nil && r.reply != "" {
+		ok = replies.IsAbsence(r.reply)
+	}
 	first, isKnown := c.first[request]
 	switch {
 	case r.server != 0 && r.server != asked:

@@ -92,6 +92,9 @@ func (r *Reader) IsError(reply string) bool {
 	return r.Set != nil && r.isUsual(shape) && !has(r.Successes, shape) && !has(r.Set.Ambiguous, shape)
 }
 
+// IsAbsence implements [node.Replies].
+func (r *Reader) IsAbsence(reply string) bool { return r.Set != nil && has(r.Set.Absent, Of(reply)) }
+
 func (r *Reader) isUsual(shape string) bool {
 	return has(r.Set.Errors, shape) || has(r.Set.Dropped, shape)
 }

@@ -116,7 +116,7 @@ func matches(pattern, shape string) bool {
 		return pattern == shape
 	}
 	return slices.EqualFunc(tokens(pattern), tokens(shape), func(p, token string) bool {
-		return p == token || p == anyWord && (isWord(token) || token == number)
+		return p == token || p == anyWord && isVariable(token)
 	})
 }
 
@@ -125,31 +125,55 @@ func has(patterns []string, shape string) bool {
 	return slices.ContainsFunc(patterns, func(p string) bool { return matches(p, shape) })
 }
 
-// minVariants is the number of words in one place from which that place counts as varying.
+// minVariants is the number of words that must occur once in a place for that place to count as varying. A word with a
+// meaning, such as "stored" or "deleted", occurs many times.
 const minVariants = 5
 
-// generalize replaces each word of the shapes by anyWord if many of them differ only in that word, as replies do that
-// have a random identifier without a digit. The status never varies.
+// generalize replaces a word of the shapes by anyWord if those with the same punctuation have many words in its place,
+// as replies do that have a random identifier without a digit. The status never varies.
 func generalize(shapes []string) {
-	distinct := slices.Compact(slices.Sorted(slices.Values(shapes)))
-	variants := map[string]int{}
-	var patterns []string
-	for _, shape := range distinct {
+	type place struct {
+		punctuation string
+		index       int
+	}
+	// visit passes each word of a shape to `change`, and returns the shape with the results in their place.
+	visit := func(shape string, change func(at place, word string) string) string {
 		all := tokens(shape)
+		punctuation := strings.Join(slices.DeleteFunc(slices.Clone(all), isVariable), "")
 		for i, token := range all {
-			if i == 0 || !isWord(token) {
-				continue
-			}
-			pattern := strings.Join(all[:i], "") + anyWord + strings.Join(all[i+1:], "")
-			variants[pattern]++
-			if variants[pattern] == minVariants {
-				patterns = append(patterns, pattern)
+			if i > 0 && isVariable(token) {
+				all[i] = change(place{punctuation, i}, token)
 			}
 		}
+		return strings.Join(all, "")
+	}
+	type occurrence struct {
+		place
+		word string
+	}
+	counts := map[occurrence]int{}
+	variants := map[place]int{}
+	for _, shape := range shapes {
+		visit(shape, func(at place, word string) string {
+			counts[occurrence{at, word}]++
+			switch counts[occurrence{at, word}] {
+			case 1:
+				variants[at]++
+			case 2:
+				variants[at]--
+			}
+			return word
+		})
 	}
 	for i, shape := range shapes {
-		if at := slices.IndexFunc(patterns, func(p string) bool { return matches(p, shape) }); at >= 0 {
-			shapes[i] = patterns[at]
-		}
+		shapes[i] = visit(shape, func(at place, word string) string {
+			if variants[at] >= minVariants {
+				return anyWord
+			}
+			return word
+		})
 	}
 }
+
+// isVariable reports whether anyWord can stand for a token.
+func isVariable(token string) bool { return isWord(token) || token == number }

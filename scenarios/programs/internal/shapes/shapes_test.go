@@ -88,7 +88,9 @@ func TestLearn(t *testing.T) {
 	const known = `{"done":{"write":["200 ok"]},"values":true,`
 	for _, tt := range []struct{ lines, want string }{
 		{write + "n1 read x -> 200 {V}", `{}`},
-		{"n1 write x V -> 200 id W; " + read, `{"done":{"write":["200 id *"]},"values":true}`},
+		{"n1 write x V -> 200 id W, W; " + read, `{"done":{"write":["200 id *, *"]},"values":true}`},
+		{write + read + "; n1 write y 2V -> 503 e; n1 write y 3V -> 503 f; n1 write y 4V -> 503 g; " +
+			"n1 write y 5V -> 503 h", known + `"errors":["503 e","503 f","503 g","503 h"]}`},
 		{write + "n2 write x 2V -> 200 sent; " + read,
 			`{"done":{"write":["200 ok"]},"dropped":["200 sent"],"values":true}`},
 		{write + "n2 read x -> 404 none; n2 read x -> 200 V", known + `"absent":["404 none"]}`},
