@@ -18,13 +18,17 @@ func offer(claim *promise.Workload, rows []*Row) (all []promise.Promise) {
 		return claim.Promises // the levels of the survey are neither weaker nor stronger than that one
 	}
 	previous := claim.Promises[0]
+	// Each class has the faults of the milder ones too. Once a row has losses without a bound, a bound in a later row
+	// only shows that its runs have missed these.
+	isBounded := true
 	for _, row := range rows {
 		p, isCovered := claim.For(row.Class)
 		if !isCovered {
 			break
 		}
 		p = weaker(claim, p, previous)
-		if row.ClaimStatus == broken && row.hasBoundedLosses() {
+		isBounded = isBounded && (row.ClaimStatus != broken || row.hasBoundedLosses())
+		if row.ClaimStatus == broken && isBounded {
 			row.isAllowed = true
 			p = weaker(claim, p, promise.Promise{Level: row.Level, MayLose: windowFor(row, rows)})
 		}

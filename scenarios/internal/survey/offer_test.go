@@ -73,6 +73,7 @@ func TestOfferIsNeverStrongerThanTheClaim(t *testing.T) {
 	}{
 		{claimOf(weak), nil, []promise.Promise{weak}},
 		{claimOf(weak), []Row{flushes}, windowed},
+		{claimOf(weak), []Row{{Class: promise.Network}, flushes}, []promise.Promise{weak}},
 		{claimOf(weak, convergent), []Row{flushes}, append(slices.Clone(windowed), convergent)},
 	} {
 		if got := offerFor(tt.claim, tt.rows...); !slices.Equal(got, tt.want) {
