@@ -42,7 +42,7 @@ func (q *inquiry) follow() {
 	elections := t.elections()
 	for _, steps := range elections {
 		if steps[1] == elections[0][1] || slices.Contains(facts, steps[1]) {
-			t.take(steps[:min(3, len(steps))]...)
+			t.take(steps[:2]...)
 			t.take(t.lastStored(steps[0]))
 		}
 	}
@@ -61,6 +61,9 @@ func (q *inquiry) follow() {
 		if q.violation.ID == "state-divergence" && e.program != nil && e.program.hash != "" {
 			e.remark("the hash of its state %s", e.program.hash)
 		}
+	}
+	if elections != nil { // another answer to the same request shows what the deciding voter should have done
+		t.take(elections[0][:min(3, len(elections[0]))]...)
 	}
 	t.take(t.restarts(slices.Concat(t.steps, ways))...)
 	t.take(ways...)
