@@ -16,10 +16,13 @@ import (
 // exitNoVerdict is the exit code of the commands for a run without a verdict.
 const exitNoVerdict = 3
 
+// defaultHangLimit is the real time that a run may spend in one event, unless SCHISM_HANG is set.
+const defaultHangLimit = 30 * time.Second
+
 // AbortHangs makes a run that is stuck in one event end the process. It returns an error if SCHISM_HANG is malformed,
 // or a variable that bounds the CPU time of whole programs.
 func AbortHangs() error {
-	text := cmp.Or(os.Getenv("SCHISM_HANG"), "30s")
+	text := cmp.Or(os.Getenv("SCHISM_HANG"), defaultHangLimit.String())
 	limit, err := time.ParseDuration(text)
 	if err != nil || limit < 0 {
 		return fmt.Errorf("SCHISM_HANG=%q: want a duration such as 2m, or 0", text)

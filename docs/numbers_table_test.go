@@ -1,0 +1,238 @@
+package docs
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/raft/quorum"
+	"schism/scenarios"
+	"schism/zab"
+)
+
+// statements lists the limits and defaults that the pages state, each with the place in the source that decides it.
+func statements(r sourceReader) []statement {
+	return slices.Concat(statementsOfTutorials(r), statementsOfGuides(r), statementsOfHunts(r),
+		statementsOfReference(r), statementsOfPrograms(r), statementsOfCosts(r), statementsOfOtherPages(r))
+}
+
+// The folders that most rows refer to.
+const (
+	commandDir   = "cmd/schism/command/"
+	harnessDir   = "scenarios/harness/"
+	internalDir  = "scenarios/internal/"
+	programsDir  = "scenarios/programs/"
+	gotestDir    = programsDir + "gotest/"
+	nodeDir      = programsDir + "internal/node/"
+	maelstromDir = programsDir + "internal/maelstrom/"
+)
+
+func statementsOfTutorials(r sourceReader) []statement {
+	const goTests, yourRaft = "start/go-tests.md", "start/your-raft.md"
+	var releases []any
+	for _, release := range r.list(programsDir+"internal/overlay/overlay.go", "Releases = []string{…}") {
+		releases = append(releases, strings.TrimPrefix(release.(string), "go"))
+	}
+	countedPause := r.constant(gotestDir+"pauses.go", "countedPause").(int64)
+	return []statement{
+		states("start/install.md", "needs Go {} or {}.", releases...),
+		states("../README.md", "Go {} or {}.", releases...),
+
+		states(goTests, "each test runs with {} seeds",
+			r.literal(gotestDir+"flags.go", "default:\n\t\to.seeds = harness.Seeds{First: 1, Last: …}")),
+		states(goTests, "makes {} extra runs", r.constant(gotestDir+"variants.go", "defaultVariants")),
+		states(goTests, "each of at least {} seeds", r.constant(gotestDir+"tally.go", "enoughSeeds")),
+		states(goTests, "progress every {} seconds", r.constant(gotestDir+"progress.go", "progressInterval")),
+		states(goTests, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
+		states(goTests, "a delay of {} ms or more", countedPause+int64(time.Millisecond)),
+
+		states("start/your-server.md", "runs them all for {} minutes",
+			r.literal(commandDir+"ci.go", `"time", …, "the`)),
+		states("start/your-workers.md", "for up to {} s.", r.constant(programsDir+"lease.go", "defaultOverlap")),
+		states("start/your-protocol.md", "loses {} % of the messages", scenarios.LAN().Loss),
+
+		states(yourRaft, "| {} seconds after the last fault",
+			r.constant(maelstromDir+"cluster/ending.go", "recoveryTime")),
+		states(yourRaft, "makes up to {} runs", r.constant(programsDir+"maelstrom/maelstrom.go", "maxSeeds")),
+		states(yourRaft, "may have up to {} MiB", r.constant(maelstromDir+"protocol/reader.go", "MaxLine")),
+		states(yourRaft, "instead of the default of {} minutes",
+			r.literal(gotestDir+"flags.go", `"timeout", …, "fail`)),
+		states(yourRaft, "instead of the default of {} minute,", r.literal(gotestDir+"flags.go", `"cputime", …, "end`)),
+	}
+}
+
+func statementsOfGuides(r sourceReader) []statement {
+	const availability = "guides/availability.md"
+	election := r.literal(harnessDir+"host.go", "election := … * time.Duration(").(int64)
+	bounds := checker.Timing{Election: time.Duration(election)}.Bounds()
+	stuckAfter := r.constant(harnessDir+"views.go", "stuckAfter").(int64)
+	horizon := r.literal("checker/liveness.go", "horizon: … * max(b.Leader,").(int64)
+	return []statement{
+		states(availability, "the deadline ({} s by default)", stuckAfter*int64(bounds.Leader)),
+		states(availability, "that extra time, {} s by default", horizon*int64(bounds.Leader)),
+		states(availability, "need more than {} s after a restart", bounds.Leader),
+		states(availability, "expects up to {} % of", checker.DefaultBaseline),
+		states(availability, "allow {} % of the runs", checker.DefaultBaseline),
+		states(availability, "election timeouts of up to {} s,", election),
+		states(availability, "more than {} new terms", bounds.Reigns),
+		states(availability, "clusters of up to {} servers", checker.MaxServers),
+		// The search is bounded by its steps. The comment on that bound derives the number of servers from it.
+		states(availability, "With more than {} servers",
+			r.literal("checker/availability_quorum.go", "exhaustive for up to … servers")),
+
+		states("guides/cases.md", "up to {} times with other seeds",
+			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
+		states("guides/ci.md", "shrinks up to {} failing runs", r.constant(commandDir+"ci_failure.go", "maxShrunk")),
+		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
+			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
+		states("guides/reports.md", "up to {} steps", r.constant(internalDir+"failure/explain/choice.go", "maxSteps")),
+		states("guides/teaching.md", "at most {} servers, and lasts at most {} simulated",
+			r.constant("scenarios/lesson/lesson.go", "maxServers"),
+			r.constant("scenarios/lesson/lesson.go", "maxSeconds")),
+		states("guides/workloads.md", "crashes within {} second after",
+			r.constant(internalDir+"promise/excuse.go", "dirtyTime")),
+	}
+}
+
+func statementsOfHunts(r sourceReader) []statement {
+	const hunts, timescale = "guides/hunts.md", internalDir + "timescale/timescale.go"
+	failover := r.constant(timescale, "baseFailover").(int64)
+	scales := r.list(timescale, "factors = []int{…}")
+	const life = internalDir + "plans/situations/life.go"
+	outageEnds := r.literal(life, "(*planBuilder).longOutage, length: …,").(int64)
+	outageBegins := r.list(life, "longOutage() {\n\tbegin := p.Within(…)")
+	shortestOutage := time.Duration(outageEnds - outageBegins[1].(int64))
+	return []statement{
+		states(hunts, "most scenarios have {} servers, or {} if",
+			r.constant(internalDir+"plans/situations/situations.go", "defaultServers"),
+			r.literal(programsDir+"cluster.go", "b.sizes = []int{…}")),
+		states(hunts, "about {} s by default", r.constant(internalDir+"plans/situations/quiet.go", "leastQuiet")),
+		states(hunts, "cut off for more than {} minutes", shortestOutage.Truncate(time.Minute)),
+		states(hunts, "replaces its leader within {} s.", failover),
+		states(hunts, "| up to {} s, or none within {} s | up to {} s | up to {} s |", failover,
+			r.constant("scenarios/usual_scale.go", "longestFailover"),
+			failover*scales[1].(int64), failover*scales[2].(int64)),
+		states(hunts, "| time scale | {} | {} | {} | {} |", scales...),
+		states(hunts, "at least {} s times the scale", r.constant(harnessDir+"scale.go", "longIsolation")),
+		states(hunts, "names the {} largest functions", r.constant("scenarios/hunt_figures.go", "maxUnreached")),
+		states(hunts, "one valid history in {}.", checker.AuditEvery),
+		states(hunts, "planned in at least {} runs", r.constant("scenarios/hunt_notices.go", "enoughPlanned")),
+		states(hunts, "test with {} seeds or more", r.constant("scenarios/testing.go", "enoughSeeds")),
+		states(hunts, "before its {}th run", r.constant("scenarios/hunt_report.go", "enoughRuns")),
+		states(hunts, "about one run in {}.", r.constant(internalDir+"hunt/repeat.go", "repeatEvery")),
+		states(hunts, "at least {} in the whole hunt, or at least {} under",
+			r.constant("scenarios/hunt_losses.go", "leastHiddenInAll"),
+			r.constant("scenarios/hunt_losses.go", "leastHiddenInClass")),
+
+		states("reference/hosting.md", "deadlines by {}, {}, {} or {},", scales...),
+		states("reference/programs.md", "a failover of up to {} s,", failover),
+	}
+}
+
+func statementsOfReference(r sourceReader) []statement {
+	const hosting, violations = "reference/hosting.md", "reference/violations.md"
+	const cache, maelstromServer = programsDir + "internal/build/cache.go", maelstromDir + "cluster/server.go"
+	const incidents = internalDir + "builtin/raftkv/incidents.go"
+	return []statement{
+		states(commandPage, "one event. The default is {} s,",
+			r.constant("scenarios/inflight/hang.go", "defaultHangLimit")),
+		states(commandPage, "after {} days, or when the cache exceeds {} GiB",
+			r.constant(cache, "maxUnused"), r.constant(cache, "maxCacheSize")),
+		states(commandPage, "terminal. The default is {}.",
+			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
+
+		states(hosting, "keys (at most {})", r.literal(harnessDir+"kv.go", "keys > … {")),
+		states(hosting, "After {} s by default", r.constant(harnessDir+"service.go", "defaultGiveUp")),
+		states("reference/scenarios.md", "supports at most {} servers", min(quorum.MaxMembers, zab.MaxServers)),
+
+		states(violations, "from at most {} terms", r.constant(incidents, "maxReigns")),
+		states(violations, "more than {} seconds without answering", r.constant(incidents, "maxStandstill")),
+		states(violations, "for more than {} s;", r.constant(programsDir+"lease.go", "defaultOverlap")),
+		states(violations, "form their cluster within {} s,", r.constant(programsDir+"formation.go", "defaultWithin")),
+		states(violations, "be ready within {} s.", r.literal(programsDir+"dependency.go", "cmp.Or(d.Within, …)")),
+		states(violations, "init_ok within {} s.", r.constant(maelstromServer, "initTimeout")),
+		states(violations, "topology_ok within {} s.", r.constant(maelstromServer, "topologyTimeout")),
+		states(violations, "succeed again within {} s ", r.constant(maelstromDir+"cluster/ending.go", "recoveryTime")),
+	}
+}
+
+func statementsOfPrograms(r sourceReader) []statement {
+	const page, settings = "reference/programs.md", programsDir + "settings_table.go"
+	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
+	return []statement{
+		states(page, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
+		states(page, "avoid that server for {} s.", r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
+		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
+		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
+		states(page, "takes longer than {} s ", r.constant(internalDir+"maintenance/maintenance.go", "defaultWithin")),
+		states(page, "`yield` | `{}`, `{}`, `{}` |", r.list(nodeDir+"process.go", "return []int{…}")...),
+		states(page, "`lag` | `{}s`, `{}ms`, `{}ms` |", lags...),
+		states(page, "`split` | `{}`, `{}` |", r.list(settings, `"split", timing: ofNetwork, values: []string{…}`)...),
+		states(page, "clocks are {} ms apart", r.constant(nodeDir+"offset.go", "spreadStep")),
+		states(page, "instead of on {}.", r.literal(settings, `"clock.date", draw: requested, values: []string{…}`)),
+		states(page, "delays goroutines by up to {} ms", lags[len(lags)-1]),
+		states(page, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),
+		states(page, "crashes at up to {} lines", r.constant(internalDir+"plans/sweep/sweep.go", "maxBatch")),
+		states(page, "use more than {} GiB of memory", r.constant(programsDir+"program.go", "defaultMemory")),
+		states(page, "log more than {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
+		states(page, "more than {} CPU seconds", r.constant(programsDir+"program.go", "defaultStep")),
+		states(page, "has at most {} servers", r.constant(programsDir+"cluster.go", "maxServers")),
+	}
+}
+
+func statementsOfCosts(r sourceReader) []statement {
+	const page, expense = "reference/programs.md", internalDir + "observe/expense/"
+	notice := r.constant(expense+"meter.go", "defaultNotice").(int64)
+	runLimit := r.constant(programsDir+"cluster.go", "runLimit")
+	return []statement{
+		states(commandPage, "CPU time. The default is {} s,", notice),
+		states(commandPage, "The default is {} minutes under", runLimit),
+		states(page, "After {} minutes of CPU time", runLimit),
+		states(page, "Once a run has used {} CPU seconds", notice),
+		states(page, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
+		states(page, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
+		states(page, "less than a millisecond {} times in a row",
+			r.constant(programsDir+"internal/guest/kernel/schedule.go", "maxNaps")),
+		states("start/your-raft.md", "has {} such goroutines, or after {} CPU seconds",
+			r.constant(maelstromDir+"cluster/cluster.go", "maxPollers"),
+			r.constant(programsDir+"maelstrom/maelstrom.go", "leastSeconds").(int64)*int64(time.Second)),
+	}
+}
+
+func statementsOfOtherPages(r sourceReader) []statement {
+	const testingPage = "contributing/testing.md"
+	const oracle, benchmark = "scenarios/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
+	return []statement{
+		states(testingPage, "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
+		states(testingPage, "gets {} hunts with different seeds, of at most {} CPU seconds",
+			r.literal(benchmark, `"ranges", …, "the`), r.literal(benchmark, `"cpu", …, "the`)),
+		states("../scenarios/hosted/etcd/README.md", "stand for {}, {} and {}.",
+			r.literal("scenarios/hosted/etcd/etcd.go", `{"3.5": …,`),
+			r.literal("scenarios/hosted/etcd/etcd.go", `, "3.6": …,`),
+			r.literal("scenarios/hosted/etcd/etcd.go", `, "3.7": …}`)),
+	}
+}
+
+// otherNumbers lists the phrases whose numbers are examples or counts, although their sentences seem to state a limit.
+var otherNumbers = []statement{
+	states("../README.md", "16 of 20 planted bugs, each within 45 CPU seconds"),
+	states("../scenarios/hosted/etcd/README.md", "on one, three or five servers"),
+	states("../scenarios/hosted/hashicorpraft/README.md", "run on three or five servers"),
+	states("contributing/testing.md", "about one in 40 of the bugs"),
+	states("contributing/testing.md", "at least 80 % as often"),
+	states("contributing/testing.md", "each of 14 small disk, network and scheduling bugs within 160 runs"),
+	states("guides/availability.md", "end with two turns"),
+	states("guides/hunts.md", "a snapshot every 10,000 entries"),
+	states("reference/hosting.md", "If two logs share"),
+	states("reference/programs.md", "two parts: 0 means never, and 4 means one write in four"),
+	states("reference/programs.md", "at least three workers, because some bugs involve three"),
+	states("reference/violations.md", "If two logs have"),
+	states("reference/violations.md", "Two workers must not"),
+	states("reference/violations.md", "over two responses"),
+	states("start/go-tests.md", "`-delay 5ms` delays goroutines by up to 5 ms"),
+	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
+	states("start/your-raft.md", "may compute for five minutes"),
+	states("start/your-raft.md", "hangs after two minutes"),
+	states("start/your-workers.md", "allows two workers"),
+}
