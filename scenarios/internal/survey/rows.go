@@ -69,8 +69,8 @@ type Row struct {
 	// Claim is the promise of the test for the class, in words, or "" if it has none. ClaimStatus says whether it held.
 	Claim       string `json:"claim"`
 	ClaimStatus string `json:"claim_status"`
-	// Reason says why one of the runs has no verdict, if most have none or a reply is in doubt. It is "" if failures have
-	// ended them.
+	// Reason says why one of the runs has no verdict, if most have none or a reply is in doubt. It is "" if
+	// failures have ended them.
 	Reason string `json:"reason,omitempty"`
 	// Level is the strongest level that has held, apart from the losses below. It is never stronger than that of an
 	// earlier row.
