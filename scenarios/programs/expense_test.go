@@ -13,6 +13,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/programs"
+	"schism/sim"
 )
 
 // ownEvents returns the number of events by which a run exceeds one whose servers only answer the client.
@@ -108,6 +109,22 @@ func TestExpensiveRunExplainsItselfAndEnds(t *testing.T) {
 		t.Errorf("got %v with %v, want no verdict", r.Verdict, r.Violation)
 	}
 	contains(t, r.Reasons(), `^aborted: the run has used 1s of CPU time, a limit that SCHISM_CPUTIME sets`)
+}
+
+func TestInterruptEndsARunThatWouldTakeLong(t *testing.T) {
+	t.Setenv("SCHISM_EXPENSIVE", "0")
+	s := usual(t, pair(probe("hashing")), "calm")
+	s.System.Trial = nil
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s.System.Observers = func() []sim.Observer {
+		cancel()
+		return nil
+	}
+	r := scenarios.HuntAll(ctx, scenarios.Table{s}, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
+	if !r.Interrupted || len(r.Findings) != 1 || r.Findings[0].Reason != "aborted: the run was interrupted" {
+		t.Errorf("got Interrupted %v with the findings %v", r.Interrupted, r.Findings)
+	}
 }
 
 // The two runs of the first seed are aborted at different events, which must not count as nondeterminism.
