@@ -59,18 +59,9 @@ func isOperation(input any, name string) bool {
 }
 
 // unexercised returns the lines for the operations and requests that no run of their system has exercised.
-func (r *HuntReport) unexercised() (lines []string) {
-	systems := r.systems()
-	for _, s := range systems {
-		for _, line := range slices.Sorted(maps.Keys(s.sum.Exercised)) {
-			switch {
-			case s.sum.Exercised[line]:
-			case len(systems) > 1:
-				lines = append(lines, s.name+": "+line)
-			default:
-				lines = append(lines, line)
-			}
-		}
-	}
-	return lines
+func (r *HuntReport) unexercised() []string {
+	return r.bySystem(func(sum *HuntSummary) []string {
+		lines := slices.Sorted(maps.Keys(sum.Exercised))
+		return slices.DeleteFunc(lines, func(line string) bool { return sum.Exercised[line] })
+	})
 }
