@@ -24,13 +24,18 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 		level, r = s.judgeOwed(run, history, budget)
 		run.Check = r.Check
 	}
-	if blamesDequeues(run, level, r) {
+	// Beyond the promises a run has no verdict, and no further check may give it one.
+	isCovered := true
+	if run != nil {
+		_, isCovered = run.Owed()
+	}
+	if isCovered && blamesDequeues(run, level, r) {
 		r = s.blameDequeues(history, budget, r)
 	}
 	if r.Title == "" && r.Check != checker.Linearizability {
 		r.Title = level
 	}
-	if !s.UniquePositions || run != nil && run.IsSurvey {
+	if !isCovered || !s.UniquePositions || run != nil && run.IsSurvey {
 		return []checker.Report{r}
 	}
 	if run != nil { // a position may be given again once its update was lost, if the promise allows that loss

@@ -80,6 +80,8 @@ func TestQueuesAreJudgedByTheirDeclarations(t *testing.T) {
 	plain := services.Workload{Operations: both}
 	redelivers := services.Workload{Operations: both, Redelivers: true}
 	positions := services.Workload{Operations: both, UniquePositions: true}
+	calmOnly := positions
+	calmOnly.Promises = []services.Promise{{UpTo: services.NoFaults}}
 	late := broker{swallows: true, returns: 45 * time.Second}
 	for name, tt := range map[string]struct {
 		edition  int
@@ -97,6 +99,8 @@ func TestQueuesAreJudgedByTheirDeclarations(t *testing.T) {
 		"positions that grow":                {2, positions, broker{}, "clean"},
 		"positions that begin anew":          {2, positions, broker{resets: true}, "position-repeated"},
 		"such positions, but no declaration": {2, plain, broker{resets: true}, "clean"},
+		"a crash beyond the promises":        {2, calmOnly, broker{}, "unknown"},
+		"positions beyond the promises":      {2, calmOnly, broker{resets: true}, "unknown"},
 	} {
 		if r := brokerScenario(tt.edition, tt.workload, tt.broker).Run(1, scenarios.Options{}); r.ID() != tt.want {
 			t.Errorf("%s: got %s, want %s: %v", name, r.ID(), tt.want, r.Judgements)

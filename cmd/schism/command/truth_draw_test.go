@@ -31,8 +31,8 @@ type subject struct {
 	Sizes              []int
 	// Startup is the time for the cluster to form, or for its dependency to start.
 	Startup time.Duration
-	// UsesRedis is only for whole programs.
-	UsesRedis bool
+	// UsesRedis is only for whole programs. So is ChangesMembers, which lets the operator remove and add servers.
+	UsesRedis, ChangesMembers bool
 	// ErrorStatus is that of the errors of a whole program whose test declares no replies, or 0 if the test declares
 	// them. Rewords is the flag of that program, and HasAnswered is set if the test has Replies.Successes.
 	ErrorStatus          int
@@ -116,7 +116,24 @@ func drawSubject(c chance, isProgram bool) *subject {
 	if isProgram && s.Edition == 2 {
 		s.drawWording(c)
 	}
+	s.drawDeclarations(c, isProgram)
 	return s
+}
+
+// drawDeclarations draws the positions and the redelivery that a workload may declare, and the membership changes.
+func (s *subject) drawDeclarations(c chance, isProgram bool) {
+	w := &s.Workload
+	if !isProgram && (s.Model == "log" || s.Model == "queue") {
+		s.GivesPositions = oneOf(c, "positions", false, true)
+		w.UniquePositions = s.GivesPositions
+	}
+	if w.Level == "total-queue" { // the store never redelivers, so an unanswered dequeue may break this claim
+		w.Redelivers = oneOf(c, "redelivers", false, true)
+	}
+	// A removed server stops its heartbeats, which the store would take for a fault of the network.
+	if isProgram && slices.Max(s.Sizes) >= 3 && s.After != truth.Network {
+		s.ChangesMembers = oneOf(c, "changes members", false, true)
+	}
 }
 
 // drawWording draws the replies of a whole program whose clients learn them.

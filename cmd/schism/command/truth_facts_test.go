@@ -98,6 +98,10 @@ func trueHistory(history []sim.Op) []sim.Op {
 
 // keepsClaim reports whether the test allows all that the store has done in the run.
 func (f *facts) keepsClaim() bool {
+	if f.Workload.Redelivers && slices.ContainsFunc(f.report.History, isUnansweredDequeue) || f.repeatsPosition() ||
+		f.mayHaveLostData() {
+		return false
+	}
 	if !strings.Contains(f.log, truth.LogMistake) {
 		return true
 	}
@@ -127,6 +131,33 @@ func (f *facts) keepsClaim() bool {
 	return f.Mistake == truth.RecoversSlowly
 }
 
+func isUnansweredDequeue(op sim.Op) bool {
+	return op.Outcome == sim.Unknown && op.Input.(model.Request).Do == "dequeue"
+}
+
+// repeatsPosition reports whether two acknowledged updates of a key have got the same position.
+func (f *facts) repeatsPosition() bool {
+	isTaken := map[[2]string]bool{}
+	for i, op := range f.history {
+		in := op.Input.(model.Request)
+		if !f.GivesPositions || op.Outcome != sim.OK || in.Do != "append" && in.Do != "enqueue" {
+			continue
+		}
+		place := [2]string{in.Key, replyOf(&f.history[i]).Value}
+		if isTaken[place] {
+			return true
+		}
+		isTaken[place] = true
+	}
+	return false
+}
+
+// mayHaveLostData reports whether the operator may have removed the only server that holds data. With the status
+// 200, its refusal counts as a success.
+func (f *facts) mayHaveLostData() bool {
+	return strings.Contains(f.report.Schedule.String(), "provoke n1 remove") && f.ErrorStatus == 200
+}
+
 func (f *facts) isProgram() bool { return f.report.Scenario.System.Protocol.Goroutines }
 
 // The blatant breaches.
@@ -135,16 +166,21 @@ const (
 	outage    = "outage"
 	staleRead = "stale read"
 	loss      = "loss"
+	position  = "repeated position"
 )
 
 // breach returns the blatant breach of the run, or "".
 func (f *facts) breach() string {
 	p, isClaimed := f.claim(f.harshest)
 	switch {
+	case strings.Contains(f.report.Schedule.String(), "provoke n1 remove"): // from then on, it may owe nothing
+		return ""
 	case strings.Contains(f.log, truth.LogExit) && !f.mayExit():
 		return exit
 	case f.Mistake == truth.NeverRecovers && !f.SafetyOnly && f.staysDown():
 		return outage
+	case isClaimed && p.MayLose == 0 && f.Judge != "borrowed" && f.repeatsPosition():
+		return position
 	case !isClaimed || p.Level == "convergent":
 		return ""
 	}
@@ -203,7 +239,8 @@ func (f *facts) lacksUpdate(read *sim.Op, mayLose time.Duration) bool {
 		case in.Do == "delete":
 			return false
 		case in.Do == "dequeue":
-			if op.CallSeq < read.ReturnSeq && (op.Outcome != sim.OK || replyOf(op).Value != "") {
+			mayHaveTaken := op.Outcome != sim.OK && (!f.Workload.Redelivers || f.Judge == "borrowed")
+			if op.CallSeq < read.ReturnSeq && (mayHaveTaken || replyOf(op).Value != "") {
 				taken++
 			}
 		case op.Outcome == sim.OK && op.ReturnSeq < read.CallSeq && isSafe:

@@ -46,8 +46,13 @@ func clusterOf(s *subject) programs.Cluster {
 	if s.Workload.Operations != nil {
 		clients.Requests["delete"] = "POST /delete/{key}"
 	}
+	c.Operator = map[string]programs.OperatorRequest{}
 	if s.Provokes {
-		c.Operator = map[string]programs.OperatorRequest{"snapshot": {Send: "POST /snapshot"}}
+		c.Operator["snapshot"] = programs.OperatorRequest{Send: "POST /snapshot"}
+	}
+	if s.ChangesMembers {
+		c.Operator["remove"] = programs.OperatorRequest{Send: "DELETE /members?name={name}", Removes: true}
+		c.Operator["add"] = programs.OperatorRequest{Send: "PUT /members?name={name}", Adds: true}
 	}
 	switch {
 	case s.UsesRedis:

@@ -36,6 +36,7 @@ func TestVerdictsOnMachinesAreTrue(t *testing.T) {
 		return s, machineSystem(s), machineExit
 	})
 	seen.require(t, "kept: valid", "allowed mistake: valid", "loss: invalid", "loss: known", "stale read: invalid",
+		"repeated position: invalid",
 		"exit: invalid", "exit: known", "outage: invalid", "interrupted", "merged",
 		"claim named: without faults", "claim named: network faults", "claim named: power losses")
 }

@@ -80,6 +80,8 @@ type Switches struct {
 	Model   string
 	Mistake Mistake
 	After   Trigger
+	// GivesPositions makes the answer to each append and enqueue the number of the earlier ones for its key.
+	GivesPositions bool
 }
 
 // Store is the state of the first server in one process. Its times come from the monotonic clock of that process.
@@ -194,7 +196,12 @@ func (s *Store) Do(do, key, value string, now time.Duration) Answer {
 		s.data[key] = append(s.data[key], value)
 	}
 	s.isDirty = true
-	return Answer{}
+	if !s.GivesPositions {
+		return Answer{}
+	}
+	all := "all of " + key // a dequeue removes nothing from this list
+	s.data[all] = append(s.data[all], "")
+	return Answer{Value: strconv.Itoa(len(s.data[all]) - 1)}
 }
 
 // read returns the answer to a read of a key with the given values.

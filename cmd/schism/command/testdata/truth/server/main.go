@@ -64,6 +64,11 @@ func main() {
 	go every(truth.Tick, s.flush)
 	go s.receiveHeartbeats()
 	http.HandleFunc("/{do}/{key}", s.serve)
+	http.HandleFunc("/members", func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("name") == "n1" {
+			refuse(w, truth.TryLater)
+		}
+	})
 	http.HandleFunc("/snapshot", func(http.ResponseWriter, *http.Request) { s.notice(truth.Provoked) })
 	log.Print("serves")
 	log.Fatal(http.ListenAndServe(":8080", nil))
