@@ -64,7 +64,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 
 func statementsOfGuides(r sourceReader) []statement {
 	const availability = "guides/availability.md"
-	election := r.literal(harnessDir+"host.go", "election := … * time.Duration(").(int64)
+	election := r.constant(harnessDir+"host.go", "defaultElection").(int64)
 	bounds := checker.Timing{Election: time.Duration(election)}.Bounds()
 	stuckAfter := r.constant(harnessDir+"views.go", "stuckAfter").(int64)
 	horizon := r.literal("checker/liveness.go", "horizon: … * max(b.Leader,").(int64)
@@ -142,7 +142,7 @@ func statementsOfReference(r sourceReader) []statement {
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
-		states(hosting, "keys (at most {})", r.literal(harnessDir+"kv.go", "keys > … {")),
+		states(hosting, "keys (at most {})", r.constant(harnessDir+"kv.go", "maxKVKeys")),
 		states(hosting, "After {} s by default", r.constant(harnessDir+"service.go", "defaultGiveUp")),
 		states("reference/scenarios.md", "supports at most {} servers", min(quorum.MaxMembers, zab.MaxServers)),
 
@@ -150,7 +150,7 @@ func statementsOfReference(r sourceReader) []statement {
 		states(violations, "more than {} seconds without answering", r.constant(incidents, "maxStandstill")),
 		states(violations, "for more than {} s;", r.constant(programsDir+"lease.go", "defaultOverlap")),
 		states(violations, "form their cluster within {} s,", r.constant(programsDir+"formation.go", "defaultWithin")),
-		states(violations, "be ready within {} s.", r.literal(programsDir+"dependency.go", "cmp.Or(d.Within, …)")),
+		states(violations, "be ready within {} s.", r.constant(programsDir+"dependency.go", "defaultDependencyWithin")),
 		states(violations, "init_ok within {} s.", r.constant(maelstromServer, "initTimeout")),
 		states(violations, "topology_ok within {} s.", r.constant(maelstromServer, "topologyTimeout")),
 		states(violations, "succeed again within {} s ", r.constant(maelstromDir+"cluster/ending.go", "recoveryTime")),

@@ -97,11 +97,14 @@ func checkDependencies(given []Dependency, sample scope) (dependencies, error) {
 	return all, nil
 }
 
+// defaultDependencyWithin is the default of Dependency.Within.
+const defaultDependencyWithin = time.Second
+
 // check returns d in checked form. before is the number of instances of the dependencies before it.
 func (d Dependency) check(before int, sample scope) (_ *dependency, err error) {
 	const possible = nemesis.TakesSpeed | nemesis.TakesProcesses | nemesis.TakesUnsynced
 	d.Instances = cmp.Or(d.Instances, 1)
-	d.Within = cmp.Or(d.Within, time.Second)
+	d.Within = cmp.Or(d.Within, defaultDependencyWithin)
 	_, isNode := sim.ParseNodeID(d.Host)
 	switch log := d.Program.Log; {
 	case isNode || !hostName.MatchString(d.Host):
