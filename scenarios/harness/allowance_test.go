@@ -39,8 +39,8 @@ func TestRunContinuesAfterAStretchOnlyIfItMakesProgress(t *testing.T) {
 		r := NewRunner(rigScenario())
 		r.world = sim.NewWorld(sim.Config{Clients: 1, NewClient: func(sim.NodeID) sim.Machine { return client },
 			Chooser: r.chooser, Limit: 3600 * rigSecond, MaxEvents: 10}) // a first stretch of ten events
-		result, isExhausted := r.run(Options{MaxEvents: tt.maxEvents})
+		result, cut := r.run(Options{MaxEvents: tt.maxEvents})
 		rigWant(t, tt.name, result.Stop, tt.want)
-		rigWant(t, tt.name+": exhausted", isExhausted, false)
+		rigWant(t, tt.name+": cut short", cut != nil, false)
 	}
 }

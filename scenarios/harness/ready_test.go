@@ -91,7 +91,7 @@ func TestHistoryFileNamesTheLevelThatWasOwed(t *testing.T) {
 	} {
 		h := &host{}
 		h.Run.promises = &promise.Run{Workload: tt.workload}
-		r := &Report{model: tt.model}
+		r := &Report{Result: &sim.Result{}, model: tt.model}
 		h.addPromises(r)
 		if r.model != tt.want {
 			t.Errorf("got %q, want %q", r.model, tt.want)
