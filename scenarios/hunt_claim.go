@@ -41,7 +41,7 @@ func checkedBy(r *Report) promise.Checked {
 		check.Class = run.Class()
 		check.Claim = "the claim " + cmp.Or(run.Lender, run.Workload).Claim(check.Class)
 	}
-	checked := promise.Checked{check}
+	checked := promise.Checked{check}.Add(milderChecks(run, check))
 	if m := harness.LeaseOf(r); m != nil {
 		check.Claim = claimOfLease(m.Rules)
 		if r.Scenario.System.Protocol.Deployment.NoClients {
@@ -50,6 +50,24 @@ func checkedBy(r *Report) promise.Checked {
 		checked = checked.Add(promise.Checked{check})
 	}
 	return checked
+}
+
+// milderChecks returns a check for network faults and for pauses, if they have struck in a run beside its harshest
+// faults, and have the same claim. A run with a partition and a pause has checked the claim under both. run is nil
+// without a built-in workload.
+func milderChecks(run *harness.ReadyRun, harshest promise.Check) (checks promise.Checked) {
+	var w *promise.Workload
+	if run != nil {
+		w = cmp.Or(run.Lender, run.Workload)
+	}
+	for class := promise.Network; class < min(harshest.Class, promise.Crashes); class++ {
+		// The class of a provocation depends on its effect, so it counts only as the harshest fault of a run.
+		struck := harshest.Struck & (class - 1).Above() &^ class.Above() &^ nemesis.TakesCause
+		if struck != 0 && (w == nil || w.Claim(class) == w.Claim(harshest.Class)) {
+			checks = append(checks, promise.Check{Claim: harshest.Claim, Class: class, Struck: struck})
+		}
+	}
+	return checks
 }
 
 // claimOfJudges returns the claim of a run that no built-in workload has judged.

@@ -56,6 +56,25 @@ func TestClusterNeedsAPromiseForNetworkFaultsFromEdition2(t *testing.T) {
 	}
 }
 
+func TestVerdictNamesTheMilderFaultsOfARunIfTheyHaveTheSameClaim(t *testing.T) {
+	weaker := []services.Promise{{UpTo: services.Network}, {UpTo: services.DiskErrors, Level: "local-reads"}}
+	for want, promises := range map[string][]services.Promise{
+		"checked the claim linearizable under network faults": nil,
+		"under pauses and clocks;":                            weaker,
+	} {
+		y := System{Service: services.Workload{Promises: promises}.Service(), Setup: func(*Run) System {
+			m := sharedMemory{}
+			return System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return m }}
+		}}
+		s := Hosting(Scenario{Name: "s/mixed", Servers: 3, Clients: 2, HealAt: 3 * time.Second,
+			Plan: Scripted("1s isolate n1\n2s pause n2\n3s recover")}, y)
+		r := HuntAll(t.Context(), []*Scenario{s}, HuntOptions{Seeds: Seeds{First: 1, Last: 1}})
+		if text := r.Result(ResultOptions{}).Sentence(); !strings.Contains(text, want) {
+			t.Errorf("got %q, want %q", text, want)
+		}
+	}
+}
+
 func TestClaimOfWorkersNamesTheirRules(t *testing.T) {
 	set := regexp.MustCompile("x")
 	for want, rules := range map[string]lease.Rules{
