@@ -1,10 +1,12 @@
 package scenarios
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
@@ -24,8 +26,9 @@ func shrunkOf(s *Shrunk, r *Report, causes *harness.Slice) *result.Shrunk {
 		shrunk.IsOverwritten = causes.Overwritten
 		shrunk.NeedsLoss = causes.NeedsLoss
 	}
-	shrunk.IsTransient = !shrunk.IsOverwritten && isTransient(s.Case, r)
-	shrunk.Further = furtherViolations(s.Case, r)
+	whole := wholeRun(s.Case)
+	shrunk.IsTransient = !shrunk.IsOverwritten && isTransient(s.Case, r, whole)
+	shrunk.Further = furtherViolations(r, whole)
 	shrunk.Avoidable = avoidableFaults(s.Case, r)
 	for _, e := range r.Schedule {
 		shrunk.Needs |= result.FaultsOf(e.Do.Takes()).MostSpecific()
@@ -48,20 +51,30 @@ func kindOf(v *sim.Violation) result.Kind {
 	return result.Kind{ID: v.ID, Subkind: v.Subkind, Place: v.Place}
 }
 
-// furtherViolations returns the other violations of r, the run of c. They include those that clients see if no
-// invariant stops the run, and if it ends with final reads, which the shrinker may have removed.
-func furtherViolations(c *Case, r *Report) (kinds []result.Kind) {
+// wholeRun returns the run of c in which no invariant stops the clients, and which ends with final reads, although the
+// shrinker may have removed those. It returns nil if c does not end its faults, since even a correct system may then
+// fail the checks at the end.
+func wholeRun(c *Case) *Report {
+	c = caseedit.Inputs(c)
+	caseedit.RestoreFinalReads(c)
+	if !caseedit.Recovers(c) {
+		return nil
+	}
+	whole, err := c.Run(Options{Outside: true, NoDigest: true, Budget: harness.QuickBudget})
+	if err != nil {
+		return nil
+	}
+	return whole
+}
+
+// furtherViolations returns the other violations of the run r, and those of its result of wholeRun.
+func furtherViolations(r, whole *Report) (kinds []result.Kind) {
 	if len(r.Violations) == 0 {
 		return nil
 	}
 	violations := r.Violations
-	whole := caseedit.Inputs(c)
-	caseedit.RestoreFinalReads(whole)
-	if caseedit.Recovers(whole) { // otherwise even a correct system may fail the checks at the end
-		continued, err := whole.Run(Options{Outside: true, NoDigest: true, Budget: harness.QuickBudget})
-		if err == nil {
-			violations = slices.Concat(violations, continued.Violations)
-		}
+	if whole != nil {
+		violations = slices.Concat(violations, whole.Violations)
 	}
 	for _, v := range violations {
 		if kind := kindOf(v); kind != kindOf(violations[0]) && !slices.Contains(kinds, kind) {
@@ -72,8 +85,8 @@ func furtherViolations(c *Case, r *Report) (kinds []result.Kind) {
 }
 
 // isTransient reports whether r, the run of c, has a wrong answer that is right if its operation comes well after the
-// last fault. That holds for a stale read, but not if a write has damaged the state.
-func isTransient(c *Case, r *Report) bool {
+// last fault. That holds for a stale read, but not if a write has damaged the state. whole is the result of wholeRun.
+func isTransient(c *Case, r, whole *Report) bool {
 	const settling = 2 * time.Second
 	if r.Violation != nil || len(r.Violations) == 0 {
 		return false
@@ -83,6 +96,11 @@ func isTransient(c *Case, r *Report) bool {
 		return false
 	}
 	wrong := judged.Core[judged.Blocked]
+	isWrong := func(op sim.Op) bool { return op.CallSeq == wrong.CallSeq }
+	at := slices.IndexFunc(r.History, isWrong)
+	if at >= 0 && whole != nil && endsWithAnswer(whole.History, r.History[at]) {
+		return false
+	}
 	last := harness.LastInstant(c.Schedule)
 	line := 0
 	for _, op := range r.History {
@@ -99,6 +117,19 @@ func isTransient(c *Case, r *Report) bool {
 	later.Workload[client][line] = harness.WithPause(c.Workload[client][line], max(0, last.Sub(wrong.Call))+settling)
 	again, err := later.Run(Options{NoDigest: true, Budget: harness.QuickBudget})
 	return err == nil && again.Verdict == checker.Valid
+}
+
+// endsWithAnswer reports whether a final read in a history has returned the same answer for the same key as op.
+//
+// A read that goes through a log can itself take part in the race that damages the state. Moving it to a later time
+// then makes the run pass, and only the final reads show that the damage was lasting.
+func endsWithAnswer(history []sim.Op, op sim.Op) bool {
+	asked, isOfModel := op.Input.(model.Request)
+	return isOfModel && slices.ContainsFunc(history, func(final sim.Op) bool {
+		in, _ := final.Input.(model.Request)
+		return in.Server != "" && in.Key == asked.Key && final.Outcome == sim.OK &&
+			fmt.Sprint(final.Output) == fmt.Sprint(op.Output)
+	})
 }
 
 // avoidableFaults reports which of the power losses and crashes of c can be replaced by a milder fault, so that the

@@ -105,6 +105,9 @@ func TestFindings(t *testing.T) {
 		"missed deadlines are alike": {
 			[]*Failure{shrunk(stuck, network), shrunk(leaderless, delay)},
 			[]string{"20 runs, 2 shrunk; needs a network fault; other runs have liveness-leader"}},
+		"a system that stalls without a restart also stalls with one": {
+			[]*Failure{shrunk(stuck, crash), shrunk(stuck, network), shrunk(leaderless, powerLoss)},
+			[]string{"20 runs, 2 shrunk; needs a network fault", "10 runs, 1 shrunk; needs a power loss"}},
 		"a stale read and a lost update in a partition differ": {
 			[]*Failure{shrunk(Kind{ID: "read-your-writes"}, network), shrunk(Kind{ID: "update-lost"}, network)},
 			[]string{"10 runs, 1 shrunk; needs a network fault", "10 runs, 1 shrunk; needs a network fault"}},

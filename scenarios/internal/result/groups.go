@@ -96,17 +96,34 @@ type grouping struct {
 	triggers map[*Finding]trigger
 	// together holds the pairs of violations that one shrunk run has had, in both orders.
 	together map[[2]Kind]bool
+	// stalls holds the violations of liveness that some shrunk run has had without a restart.
+	stalls map[Kind]bool
+}
+
+// triggersOf returns the triggers of l in the light of the other runs. A system that never gets over a lost message
+// also stalls after a crash, which loses the messages in flight. So that crash is no sign of a second bug.
+func (g *grouping) triggersOf(l Located) []trigger {
+	own := l.Shrunk.triggers()
+	if g.stalls[l.Kind] && own[0].needsRestart() {
+		return append([]trigger{byTiming, byOverwrite}, own...)
+	}
+	return own
 }
 
 // groupShrunk returns the findings of the shrunk runs among failures. Each member stands for its example alone.
 func groupShrunk(failures []Located) []*Finding {
 	shrunk := slices.DeleteFunc(slices.Clone(failures), func(l Located) bool { return l.Shrunk == nil })
+	g := grouping{triggers: make(map[*Finding]trigger), together: make(map[[2]Kind]bool), stalls: make(map[Kind]bool)}
+	for _, l := range shrunk {
+		if l.isAboutProgress() && !l.Shrunk.triggers()[0].needsRestart() {
+			g.stalls[l.Kind] = true
+		}
+	}
 	// The runs with a certain trigger begin the findings, which the others then join.
 	slices.SortStableFunc(shrunk, func(a, b Located) int {
-		byCertainty := cmp.Compare(len(a.Shrunk.triggers()), len(b.Shrunk.triggers()))
+		byCertainty := cmp.Compare(len(g.triggersOf(a)), len(g.triggersOf(b)))
 		return cmp.Or(byCertainty, compareShrunk(a.Shrunk, b.Shrunk))
 	})
-	g := grouping{triggers: make(map[*Finding]trigger), together: make(map[[2]Kind]bool)}
 	for _, l := range shrunk {
 		for _, further := range l.Shrunk.Further {
 			if l.Shrunk.isExact() { // a run with many faults may well meet two bugs
@@ -120,7 +137,7 @@ func groupShrunk(failures []Located) []*Finding {
 		if f == nil {
 			f = &Finding{Located: l}
 			g.findings = append(g.findings, f)
-			g.triggers[f] = l.Shrunk.triggers()[0]
+			g.triggers[f] = g.triggersOf(l)[0]
 		}
 		if l.Shrunk.isExact() && !f.Shrunk.isExact() {
 			f.Located = l
@@ -143,7 +160,7 @@ func (g *grouping) findingFor(l Located) *Finding {
 	}
 	isRelated := func(f *Finding) bool { return g.areRelated(l.Kind, f.Kind, g.triggers[f]) }
 	for _, fits := range []func(*Finding) bool{hasKind, isRelated} {
-		for _, t := range l.Shrunk.triggers() {
+		for _, t := range g.triggersOf(l) {
 			for _, f := range g.findings {
 				if g.triggers[f] == t && fits(f) {
 					return f
