@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/brief"
 	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/failure/shrink"
+	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/result"
 	"schism/scenarios/wholefile"
 	"schism/sim"
@@ -108,10 +109,8 @@ func (f *Failure) shrinking(small *Report) string {
 		return ""
 	}
 	var settings []string
-	for _, setting := range small.Settings {
-		if setting != setting.Usual() {
-			settings = append(settings, setting.String())
-		}
+	for _, setting := range waypast.SettingsLeft(small, f.Report) {
+		settings = append(settings, setting.String())
 	}
 	if settings == nil {
 		return text

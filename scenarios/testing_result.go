@@ -27,6 +27,7 @@ func (h *testHunt) conclude() {
 	if h.table != nil { // the result of the table covers what concerns the whole system
 		reason = noVerdict(&r.Tallies[0], &h.sum)
 		r.ChecksOff = nil
+		r.Notices = nil
 		r.Summaries[0].Losses = nil
 		r.Summaries[0].Checked = nil
 		h.table.add(h)

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -148,7 +149,7 @@ func (p *program) describeSeed(c *checked, f *failure) {
 // the failure's seed. If that run has another result now, the failure becomes stale.
 func (p *program) saveExample(ctx context.Context, c *checked, f *failure, regressed *scenarios.Case,
 	o scenarios.SaveOptions) {
-	o.Replay = func(file string) string { return p.again("replay", filepath.ToSlash(file)) }
+	o.Replay = func(file string) string { return cmp.Or(p.parent, p).again("replay", filepath.ToSlash(file)) }
 	save := func() error {
 		large, err := p.caseOfFailure(c, f, regressed)
 		if err != nil {

@@ -206,7 +206,7 @@ func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
 	defer call.test.Close()
 	// This program has no worker, since the nodes are processes of their own already.
 	own := &program{table: scenarios.Table{scenarios.Hosting(s, y)}, name: p.name, start: p.again(c.Name(), words...),
-		logEvery: p.logEvery}
+		logEvery: p.logEvery, parent: p}
 	if call.subcommand != nil {
 		stdout, stderr := unescaped(c.OutOrStdout()), unescaped(c.ErrOrStderr())
 		return exitCode(own.execute(c.Context(), call.subcommand, stdout, stderr))

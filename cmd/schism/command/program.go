@@ -32,6 +32,9 @@ type program struct {
 	worker []string
 	// forwards is set in the installed command, which passes calls for other scenarios on to the user's test.
 	forwards bool
+	// parent is the installed command, if the subcommand maelstrom has made this program for the test of a node. The
+	// cases of that test record its flags, so the parent replays them without any.
+	parent *program
 	// forOwn is set if the subcommand takes the built-in scenarios in a project with its own. It is the command that
 	// takes those instead.
 	forOwn string

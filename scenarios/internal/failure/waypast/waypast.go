@@ -157,6 +157,14 @@ type needs struct {
 	isGuess bool
 }
 
+// SettingsLeft returns the settings that the shrunk run r may need: those of its original which differ from their
+// defaults, and which shrinking has left. It omits those that the shrinker has set itself.
+func SettingsLeft(r, original *harness.Report) []harness.Setting {
+	return slices.DeleteFunc(slices.Clone(r.Settings), func(s harness.Setting) bool {
+		return s == s.Usual() || !slices.Contains(original.Settings, s) || steersSearch(s)
+	})
+}
+
 // steersSearch reports whether a setting belongs to the workload or to the aim of the faults. A bug of the system does
 // not depend on those, and a user who left them out would only weaken the hunt.
 func steersSearch(s harness.Setting) bool {
@@ -178,9 +186,8 @@ func needsOf(r, original *harness.Report, isAborted bool) needs {
 	if isAborted { // the shrinker may not have tried to reset any setting
 		return n
 	}
-	for _, s := range r.Settings {
+	for _, s := range SettingsLeft(r, original) {
 		switch {
-		case s == s.Usual(), !slices.Contains(original.Settings, s), steersSearch(s):
 		case r.Scenario.System.Protocol.Deployment.Timing.Has(s.Name):
 			n.timing = append(n.timing, s)
 		default:

@@ -196,3 +196,14 @@ func TestFindingTakesNoFaultsFromAnotherViolation(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestSettingsLeftAreThoseOfTheOriginalThatABugMayNeed(t *testing.T) {
+	needed := harness.Setting{Name: "disk.listing", Value: "hashed"}
+	steering := harness.Setting{Name: "clients.persist", Value: "true"}
+	ofShrinker := harness.Setting{Name: "batch", Value: "1"}
+	original := &harness.Report{Settings: []harness.Setting{needed, steering}}
+	shrunk := &harness.Report{Settings: []harness.Setting{steering, needed, ofShrinker}}
+	if got := SettingsLeft(shrunk, original); len(got) != 1 || got[0] != needed {
+		t.Errorf("got %v", got)
+	}
+}
