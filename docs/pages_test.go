@@ -8,6 +8,8 @@
 //	                                      further word, only up to the line that begins with it
 //	<!-- case: FILE -->                   the file of a case, without its story
 //	<!-- excerpt: PAGE -->                some lines of an output in another page
+//	<!-- lines: PAGE -->                  lines that the page has in this order, perhaps with others between them
+//	<!-- lines: run raft/kv/calm -->      the same for the output of the command schism
 //	<!-- schedule -->                     a schedule of faults
 //	<!-- faults -->                       faults, each followed by two spaces or more and a remark
 //	<!-- file: register.go -->            a file that the reader writes

@@ -27,6 +27,9 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 		return text
 	case "excerpt":
 		return s.excerpt(args, shown)
+	case "lines":
+		s.requireLines(args, shown)
+		return shown
 	case "schedule":
 		if _, err := nemesis.ParseSchedule(shown); err != nil {
 			s.t.Error(err)
@@ -52,6 +55,25 @@ func (s *session) excerpt(page, shown string) (text string) {
 		text += strings.TrimPrefix(line, indent)
 	}
 	return text
+}
+
+// requireLines fails unless a page, or the output of a command, has the shown lines in their order.
+func (s *session) requireLines(origin, shown string) {
+	s.t.Helper()
+	var rest string
+	if strings.HasSuffix(origin, ".md") {
+		rest = read(s.t, origin)
+	} else {
+		rest = s.output(origin, false)
+	}
+	for line := range strings.Lines(shown) {
+		_, after, found := strings.Cut(rest, line)
+		if !found {
+			s.t.Errorf("%s lacks this line, or has it earlier: %s", origin, line)
+			continue
+		}
+		rest = after
+	}
 }
 
 // installed spells printed commands as the installed command does.

@@ -176,6 +176,8 @@ func (s *shell) run(script string, fails bool) {
 		}
 		script = strings.ReplaceAll(script, "../schism", "'"+root+"'")
 	}
+	// A limit of real time would give other runs on a busy machine.
+	script = strings.ReplaceAll(script, "schism ci .\n", "schism ci . --seeds-per-scenario 2\n")
 	where := filepath.Join(s.t.TempDir(), "where")
 	cmd := exec.Command("sh", "-ec", "trap 'pwd >"+where+"' EXIT\n"+script)
 	cmd.Dir = s.dir
