@@ -7,7 +7,6 @@
 //	<!-- failure: raft/kv/canary 1 -->    the message of a test that fails with this scenario and seed; with a
 //	                                      further word, only up to the line that begins with it
 //	<!-- case: FILE -->                   the file of a case, without its story
-//	<!-- excerpt: PAGE -->                some lines of an output in another page
 //	<!-- lines: PAGE -->                  lines that the page has in this order, perhaps with others between them
 //	<!-- lines: run raft/kv/calm -->      the same for the output of the command schism
 //	<!-- schedule -->                     a schedule of faults

@@ -25,8 +25,6 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	case "case":
 		text, _, _ := strings.Cut(read(s.t, "../"+args), "-- story --\n")
 		return text
-	case "excerpt":
-		return s.excerpt(args, shown)
 	case "lines":
 		s.requireLines(args, shown)
 		return shown
@@ -40,21 +38,6 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	}
 	s.t.Fatalf("unknown origin of a block: %s", word)
 	return shown
-}
-
-// excerpt returns as many lines of a page as shown has, from the first line of shown on, without their indentation.
-func (s *session) excerpt(page, shown string) (text string) {
-	s.t.Helper()
-	first, _, _ := strings.Cut(shown, "\n")
-	before, after, found := strings.Cut(read(s.t, page), first)
-	if !found {
-		s.t.Fatalf("%s lacks the line %q", page, first)
-	}
-	indent := before[strings.LastIndexByte(before, '\n')+1:]
-	for _, line := range strings.SplitAfter(first+after, "\n")[:strings.Count(shown, "\n")] {
-		text += strings.TrimPrefix(line, indent)
-	}
-	return text
 }
 
 // requireLines fails unless a page, or the output of a command, has the shown lines in their order.
