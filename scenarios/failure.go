@@ -184,8 +184,18 @@ func (f *Failure) Describe(in *ResultFailure) {
 	in.Command = cmp.Or(f.replayCase(), in.Command)
 	in.Story = result.Story{Account: b, Report: printable.Log(b.String()), Case: filepath.ToSlash(f.File),
 		Page: filepath.ToSlash(f.Picture)}
+	told := f.Report
+	if f.kept != nil && f.kept.Settled != nil {
+		told = f.kept.Settled
+	}
+	protocol := &told.Scenario.System.Protocol
+	in.Notation = protocol.Legend(in.Report)
+	in.WayPast = printable.Log(told.WayPast(f.Report))
+	if entry, found := protocol.Reference(told.ID()); found {
+		in.Advice = entry.Advice()
+	}
 	if f.Shrunk != nil {
-		told, causes := f.explained()
+		_, causes := f.explained()
 		in.Shrunk = shrunkOf(f.Shrunk, told, causes)
 	}
 }

@@ -253,6 +253,10 @@ type Story struct {
 	// Report holds the text of Account, for programs of earlier releases. The failures that those have stored lack
 	// Account. They have a long text in Report, and its beginning in Brief.
 	Report, Brief string
+	// Notation explains the abbreviations in Report. Advice names the usual causes, and WayPast the ways to continue
+	// the hunt. They remain for programs of earlier releases, and no renderer reads them.
+	Notation        []string
+	Advice, WayPast string
 	// Case and Page are the files of the case and of its report, with slashes. Each may be "".
 	Case, Page string
 	// Shrunk is nil if the run was not shrunk.
