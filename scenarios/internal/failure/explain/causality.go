@@ -59,6 +59,10 @@ type event struct {
 	// disk describes these writes. waits is set if a reply to a client waits until they are durable.
 	disk  string
 	waits bool
+	// sendsSafely is set if a message of the step to a server waits until these writes are durable.
+	sendsSafely bool
+	// hasTimer is set if a timer of a machine is running after the step.
+	hasTimer bool
 	// program is set for the step of a whole program.
 	program *programStep
 	// isAnswer reports whether the input answers a message that the node itself had sent.
@@ -121,6 +125,8 @@ type causalTrace struct {
 	// writes lists all writes to files, and unsynced those of each machine that may not be durable.
 	writes   []*fileWrite
 	unsynced map[sim.NodeID][]machineWrite
+	// timers lists the running timers of each machine.
+	timers map[sim.NodeID][]sim.TimerID
 	// view is the world of the run, nil unless the trace also observes it.
 	view *sim.View
 	// hasLogs is set once the log of a server could be read.
@@ -166,6 +172,7 @@ func newCausalTrace(w words) *causalTrace {
 		entries: map[entryKey]string{}, decided: map[checker.Position]string{}, voters: map[ballot][]sim.NodeID{},
 		marks: map[string]int{}, arrived: map[arrival]bool{}, unsynced: map[sim.NodeID][]machineWrite{},
 		states: map[sim.NodeID]*serverState{}, openCalls: map[sim.NodeID]operation{}, returns: map[uint64]operation{},
+		timers: map[sim.NodeID][]sim.TimerID{},
 	}
 }
 

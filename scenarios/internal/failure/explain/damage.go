@@ -19,7 +19,7 @@ type damage struct {
 }
 
 // findDamage returns the damage behind the violation. It is empty unless the violation is an answer that has missed an
-// update.
+// update or shows one twice, or final reads that differ.
 //
 // On the servers from which the answer came, the update was overwritten, or lost in a restart, or received and not
 // used, or it has not arrived in time. The first of these that the run shows counts. In the last two cases the servers
@@ -27,8 +27,11 @@ type damage struct {
 func (q *inquiry) findDamage() (d damage) {
 	c := q.findConflict()
 	q.probeMemory(c)
+	if c == nil && q.violation.Subkind == duplicatedUpdate && len(q.values()) > 0 {
+		return q.findSecondCopy()
+	}
 	if c == nil {
-		return d
+		return q.followUpdates()
 	}
 	isLost := slices.ContainsFunc(c.consulted, func(last *event) bool {
 		return c.addOverwrite(&d, last) || c.addRestart(&d, last)
@@ -42,6 +45,36 @@ func (q *inquiry) findDamage() (d damage) {
 	}
 	d.steps = withoutNil(d.steps)
 	d.support = withoutNil(d.support)
+	return d
+}
+
+// duplicatedUpdate is the subkind of an answer that shows an update more often than it was written.
+const duplicatedUpdate = "duplicate"
+
+// findSecondCopy returns the damage behind a value that an answer of a shrunk run shows twice. It is the first step at
+// which a server receives and writes the value for the second time, with the step at which it first did. Both messages
+// must be of one kind, since a protocol with two phases rightly stores a value in each of them.
+func (q *inquiry) findSecondCopy() (d damage) {
+	shown := q.valuesIn(q.report.Judged().Cause)
+	if !q.isShrunk() || q.hasLogs || len(shown) != 1 {
+		return d
+	}
+	v := shown[0]
+	var stores []*event
+	for _, w := range q.writesOf(v) {
+		e := q.Happening(w.head)
+		if e == nil || e.seq > q.violation.Seq || !e.receives(v) || slices.Contains(stores, e) {
+			continue
+		}
+		for _, first := range stores {
+			if first.Node == e.Node && first.seq < e.seq && first.kindOfMessage() == e.kindOfMessage() {
+				e.remark("so %s receives and writes %s again, as it did at %s", e.Node, v, first.at)
+				d.steps = []*event{e, first}
+				return d
+			}
+		}
+		stores = append(stores, e)
+	}
 	return d
 }
 

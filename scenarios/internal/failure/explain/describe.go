@@ -125,6 +125,7 @@ func (t *causalTrace) describe(e *event, r *sim.Record) {
 		t.recordProgram(e, r)
 	} else {
 		t.recordDisk(e, r)
+		t.recordTimers(e, r)
 	}
 	e.ofRead = t.isReading(r.Node) || t.isReading(r.Event.From)
 	if r.Node.IsClient() {

@@ -3,7 +3,8 @@
 //
 // A report opens with a few numbered steps, which choice.go ranks. If an answer has missed an update, damage.go finds
 // what has become of that update, from the fields of machines, from files and from messages. If a server does not work,
-// stuck.go finds its last complaint. losses.go finds the lost messages that a shrunk run needs.
+// stuck.go finds its last complaint. losses.go finds the lost messages that a shrunk run needs. If no value identifies
+// an update, as with a counter, updates.go follows all updates of a shrunk run.
 //
 // For a long run, Explain first leaves out the operations that are unrelated to the violation, and then routine
 // elections and old faults. If the system is stuck, it keeps the faults around the last progress, because the cause is

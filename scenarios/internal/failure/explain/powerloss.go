@@ -44,6 +44,8 @@ func (t *causalTrace) recordDisk(e *event, r *sim.Record) {
 					f.Kind == sim.EffectTruncate && f.Min == 0}
 			t.writes = append(t.writes, w)
 			pending = append(pending, machineWrite{w, f.Kind, number})
+		case sim.EffectSendSafe:
+			e.sendsSafely = e.sendsSafely || !f.To.IsClient()
 		}
 	}
 	t.unsynced[e.Node] = pending

@@ -29,7 +29,8 @@ func (q *inquiry) isOutage() bool {
 }
 
 // complaints returns the steps at which the servers say why they do not work: the last error line, and the last error
-// reply to a client. If they are silent, it returns the step at which the operation of the stuck client ends up.
+// reply to a client. If they are silent, it returns the step at which the operation of the stuck client ends up,
+// and the step since which that server has had no timer.
 func (q *inquiry) complaints() (steps []*event) {
 	if !q.isOutage() {
 		return nil
@@ -48,7 +49,8 @@ func (q *inquiry) complaints() (steps []*event) {
 	}
 	q.hasComplaint = line != nil || reply != nil && q.violation.ID == "liveness-answer"
 	if reply == nil {
-		return []*event{line, q.deadEnd()}
+		end := q.deadEnd()
+		return []*event{line, end, q.lastTimer(end)}
 	}
 	return []*event{line, reply}
 }

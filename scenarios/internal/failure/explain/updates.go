@@ -1,0 +1,218 @@
+package explain
+
+import (
+	"bytes"
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/copies"
+	"schism/sim"
+)
+
+// The bounds of followUpdates: the steps at which an update has met with an accident, and the other steps.
+const maxAccidents, maxUpdateSteps = 3, 5
+
+// followUpdates returns the damage behind final reads that differ or lack an update, if no value identifies an update,
+// as with a counter. It is empty for other violations.
+//
+// A shrunk run has few updates. So the steps are those at which a server takes an update from a client, and those at
+// which a server with one of the final reads gets news of it. The steps with an accident come first: a message that is
+// sent before a sync, is lost, or overtakes another one. Of the others, those nearest to an accident or a fault follow.
+func (q *inquiry) followUpdates() (d damage) {
+	if q.violation.ID != "level:eventual" || !q.isShrunk() || q.programs.any || q.hasLogs || len(q.values()) > 0 {
+		return d
+	}
+	var end *event
+	for _, op := range q.report.Judged().Core {
+		returned := q.Happening(op.ReturnSeq)
+		if returned == nil || !isRead(copies.Parse(op.Input)) || q.answerOf(returned) == nil {
+			continue
+		}
+		answer := q.answerOf(returned)
+		d.servers = append(d.servers, answer.Node)
+		if end == nil || answer.seq > end.seq {
+			end = answer
+		}
+	}
+	if end == nil {
+		return d
+	}
+	readers := slices.Clone(d.servers)
+	changes := q.lastingChanges(end)
+	isUpdate := func(e *event) bool {
+		return e != nil && e.from.IsClient() && !e.ofRead && (e.wrote || len(changes[e.seq]) > 0)
+	}
+	for seq := end.seq - 1; seq > 0; seq-- {
+		e := &q.Events[seq]
+		isNews := q.isBetweenServers(e) && slices.Contains(readers, e.Node)
+		switch {
+		case !q.isServerStep(e) || e.kind != sim.Receive:
+		case isUpdate(e) || isNews && len(changes[seq]) > 0:
+			e.remarkOnChanges(changes[seq])
+			if len(d.steps) < maxAccidents && q.showAccidents(e, readers) {
+				d.steps = append(d.steps, e)
+				d.servers = append(d.servers, e.Node)
+			} else {
+				d.support = append(d.support, e)
+			}
+		case isNews && !e.duplicate && isUpdate(q.Happening(e.SentBy)):
+			d.support = append(d.support, e)
+		}
+	}
+	q.sortByNearness(d.support, d.steps)
+	d.support = d.support[:min(len(d.support), maxUpdateSteps)]
+	return d
+}
+
+// sortByNearness sorts steps by their time from the nearest accident or fault. Steps that are equally near keep their
+// order.
+func (q *inquiry) sortByNearness(steps, accidents []*event) {
+	anchors := slices.Clone(accidents)
+	for _, f := range q.report.Applied {
+		if e := q.Happening(f.Seq); e != nil && e.breaks {
+			anchors = append(anchors, e)
+		}
+	}
+	distance := func(e *event) time.Duration {
+		least := time.Duration(math.MaxInt64)
+		for _, anchor := range anchors {
+			least = min(least, e.at.Sub(anchor.at).Abs())
+		}
+		return least
+	}
+	slices.SortStableFunc(steps, func(a, b *event) int { return cmp.Compare(distance(a), distance(b)) })
+}
+
+// showAccidents adds remarks on what has gone wrong with the messages of the step e, and reports whether anything has.
+// readers lists the servers of the final reads.
+func (q *inquiry) showAccidents(e *event, readers []sim.NodeID) (found bool) {
+	if !e.from.IsClient() {
+		overtaken := q.overtakenBy(e)
+		if overtaken != nil {
+			e.remark("it overtakes %s", overtaken.message)
+		}
+		return overtaken != nil
+	}
+	if arrival, w := q.earlyMessage(e); arrival != nil {
+		e.remark("it sends %s to %s before its write to %s is synced", arrival.kindOfMessage(), arrival.Node, w.Name)
+		found = true
+	}
+	for _, l := range q.faults.lost {
+		if l.sentBy == e.seq && slices.Contains(readers, l.to) {
+			q.showLoss(l, l.text())
+			found = true
+		}
+	}
+	return found
+}
+
+// overtakenBy returns the first arrival after e of a message of the same kind, on the same link, from an earlier step.
+// The result may be nil.
+func (t *causalTrace) overtakenBy(e *event) *event {
+	for seq := e.seq + 1; seq < uint64(len(t.Events)); seq++ {
+		later := &t.Events[seq]
+		if later.kind == sim.Receive && later.Node == e.Node && later.from == e.from && later.SentBy < e.SentBy &&
+			!later.duplicate && later.kindOfMessage() == e.kindOfMessage() {
+			return later
+		}
+	}
+	return nil
+}
+
+// earlyMessage returns the arrival of a message that the step e has sent to another server without waiting for a sync,
+// and a write of that step that a power failure has undone. Both are nil unless both exist.
+func (t *causalTrace) earlyMessage(e *event) (*event, *fileWrite) {
+	i := slices.IndexFunc(t.writes, func(w *fileWrite) bool {
+		start := t.Happening(w.synced) // a start ends the wait for a sync
+		return w.seq == e.seq && start != nil &&
+			slices.ContainsFunc(start.lost, func(data []byte) bool { return bytes.Equal(data, w.Data) })
+	})
+	for seq := e.seq + 1; i >= 0 && !e.sendsSafely && seq < uint64(len(t.Events)); seq++ {
+		if arrival := &t.Events[seq]; arrival.SentBy == e.seq && t.isBetweenServers(arrival) {
+			return arrival, t.writes[i]
+		}
+	}
+	return nil, nil
+}
+
+// fieldChange is a field after a step that has changed it. before is its former text, or "" if it had none.
+type fieldChange struct {
+	field
+	before string
+}
+
+// changeProbe is a tracer that finds the fields that each step of a server changes, in a repetition of the run.
+type changeProbe struct {
+	*causalTrace
+	// end is the last event that matters. A field that changes after the time quiet is restless.
+	end      uint64
+	quiet    sim.Time
+	restless map[string]bool
+	// texts holds the fields of each server after its last step, by path.
+	texts   map[sim.NodeID]map[string]string
+	changes map[uint64][]fieldChange
+	// read counts the fields that were read. isIncomplete is set once the fields of a step are missing.
+	read         int
+	isIncomplete bool
+}
+
+// lastingChanges returns the changes of fields up to the step end, by event number, or nil if they cannot be read. It
+// leaves out the fields that still change long after the last update and the last fault, such as a count of heartbeats.
+func (q *inquiry) lastingChanges(end *event) map[uint64][]fieldChange {
+	busy := q.Events[q.faults.situationAt(end.seq).seq].at
+	for _, op := range q.report.History {
+		if !isRead(copies.Parse(op.Input)) {
+			busy = max(busy, op.Call)
+		}
+	}
+	p := &changeProbe{causalTrace: q.causalTrace, end: end.seq, quiet: busy.Add(end.at.Sub(busy) / 2),
+		restless: map[string]bool{}, texts: map[sim.NodeID]map[string]string{}, changes: map[uint64][]fieldChange{}}
+	r, err := q.of.Run(harness.Options{Trace: p, Repeats: true, Budget: harness.QuickBudget})
+	if err != nil || r.Digest != q.report.Digest || p.isIncomplete {
+		return nil
+	}
+	for seq, changes := range p.changes { // order: each step has its own list
+		p.changes[seq] = slices.DeleteFunc(changes, func(c fieldChange) bool { return p.restless[c.path] })
+	}
+	return p.changes
+}
+
+// Trace implements [sim.Tracer].
+func (p *changeProbe) Trace(r *sim.Record) {
+	e := p.Happening(r.Seq)
+	if r.Lost != "" || r.Action != nil || r.Machine == nil || e == nil || e.Node != r.Node || e.kind == sim.Crashed ||
+		!p.isServerStep(e) || e.seq > p.end || p.isIncomplete {
+		return
+	}
+	fields, isWhole := fieldsOf(r.Machine)
+	p.read += len(fields)
+	p.isIncomplete = !isWhole || p.read > maxProbed
+	texts := make(map[string]string, len(fields))
+	for _, f := range fields {
+		texts[f.path] = f.text
+		if before := p.texts[e.Node][f.path]; before != f.text {
+			p.changes[e.seq] = append(p.changes[e.seq], fieldChange{f, before})
+			p.restless[f.path] = p.restless[f.path] || e.at > p.quiet
+		}
+	}
+	p.texts[e.Node] = texts
+}
+
+// remarkOnChanges names the first of the fields that the step e has changed.
+func (e *event) remarkOnChanges(changes []fieldChange) {
+	const maxNamed, maxValue = 2, 16
+	var texts []string
+	for _, c := range changes[:min(len(changes), maxNamed)] {
+		text := c.path + " to " + quoteUnlessWord(Shortened(c.text, maxValue))
+		if c.before != "" {
+			text += " (from " + quoteUnlessWord(Shortened(c.before, maxValue)) + ")"
+		}
+		texts = append(texts, text)
+	}
+	if texts != nil {
+		e.remark("this sets %s", Shortened(enumerate(texts), maxSliceText))
+	}
+}
