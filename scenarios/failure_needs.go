@@ -98,7 +98,7 @@ func isTransient(c *Case, r, whole *Report) bool {
 	wrong := judged.Core[judged.Blocked]
 	isWrong := func(op sim.Op) bool { return op.CallSeq == wrong.CallSeq }
 	at := slices.IndexFunc(r.History, isWrong)
-	if at >= 0 && whole != nil && endsWithAnswer(whole.History, r.History[at]) {
+	if at >= 0 && whole != nil && mayHaveLasted(whole.History, r.History[at]) {
 		return false
 	}
 	last := harness.LastInstant(c.Schedule)
@@ -119,16 +119,18 @@ func isTransient(c *Case, r, whole *Report) bool {
 	return err == nil && again.Verdict == checker.Valid
 }
 
-// endsWithAnswer reports whether a final read in a history has returned the same answer for the same key as op.
+// mayHaveLasted reports whether the wrong answer of op may show lasting damage. That is so if a final read of the
+// history has the same answer for the same key, or if a later update may have repaired that key.
 //
 // A read that goes through a log can itself take part in the race that damages the state. Moving it to a later time
 // then makes the run pass, and only the final reads show that the damage was lasting.
-func endsWithAnswer(history []sim.Op, op sim.Op) bool {
+func mayHaveLasted(history []sim.Op, op sim.Op) bool {
 	asked, isOfModel := op.Input.(model.Request)
-	return isOfModel && slices.ContainsFunc(history, func(final sim.Op) bool {
-		in, _ := final.Input.(model.Request)
-		return in.Server != "" && in.Key == asked.Key && final.Outcome == sim.OK &&
-			fmt.Sprint(final.Output) == fmt.Sprint(op.Output)
+	return isOfModel && slices.ContainsFunc(history, func(other sim.Op) bool {
+		in, _ := other.Input.(model.Request)
+		isRepeated := in.Server != "" && other.Outcome == sim.OK && fmt.Sprint(other.Output) == fmt.Sprint(op.Output)
+		isLaterUpdate := in.Do != "read" && other.ReturnSeq > op.CallSeq
+		return in.Key == asked.Key && (isRepeated || isLaterUpdate)
 	})
 }
 

@@ -7,21 +7,27 @@ import (
 	"schism/sim"
 )
 
-func TestWrongAnswerLastsIfAFinalReadRepeatsIt(t *testing.T) {
+func TestWrongAnswerMayHaveLasted(t *testing.T) {
 	read := func(key, server, value string) sim.Op {
 		return sim.Op{Input: model.Request{Do: "read", Key: key, Server: server}, Output: model.Reply{Value: value},
 			Outcome: sim.OK}
 	}
+	write := func(returnSeq uint64) sim.Op {
+		return sim.Op{Input: model.Request{Do: "write", Key: "x", Value: "new"}, ReturnSeq: returnSeq, Outcome: sim.OK}
+	}
 	wrong := read("x", "", "old")
+	wrong.CallSeq = 10
 	for name, tt := range map[string]struct {
-		final sim.Op
+		other sim.Op
 		want  bool
 	}{
 		"the same answer":     {read("x", "n2", "old"), true},
 		"another answer":      {read("x", "n2", "new"), false},
+		"an earlier write":    {write(9), false},
+		"a later write":       {write(11), true},
 		"that of another key": {read("y", "n2", "old"), false},
 	} {
-		if got := endsWithAnswer([]sim.Op{wrong, read("x", "n1", "new"), tt.final}, wrong); got != tt.want {
+		if got := mayHaveLasted([]sim.Op{wrong, read("x", "n1", "new"), tt.other}, wrong); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}
