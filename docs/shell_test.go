@@ -37,8 +37,6 @@ type shell struct {
 	env []string
 	// printed is the output of the last commands.
 	printed string
-	// borrowed is set once dir holds the files of another page.
-	borrowed bool
 	// firstFailure is the output of the first commands that have failed. isChanged is set once the page has changed a
 	// file.
 	firstFailure string
@@ -47,9 +45,10 @@ type shell struct {
 
 func (s *shell) perform(word, args, shown string, fails bool) string {
 	s.t.Helper()
-	if m := borrowing.FindStringSubmatch(args); m != nil {
-		args = m[1]
-		s.borrow(m[3], strings.Fields(m[2]))
+	borrowed := borrowing.FindStringSubmatch(args)
+	if borrowed != nil {
+		args = borrowed[1]
+		s.borrow(borrowed[3], strings.Fields(borrowed[2]))
 	}
 	switch word {
 	case "file":
@@ -65,7 +64,7 @@ func (s *shell) perform(word, args, shown string, fails bool) string {
 		if fails && s.firstFailure == "" {
 			s.firstFailure = s.printed
 		}
-		if fails && s.borrowed {
+		if fails && borrowed != nil {
 			s.replay()
 		}
 	case "prints":
@@ -81,7 +80,7 @@ var borrowing = regexp.MustCompile(`^(\S*) ?with (.+) of (\S+)$`)
 func (s *shell) borrow(page string, files []string) {
 	s.t.Helper()
 	name := strings.TrimSuffix(filepath.Base(page), ".md")
-	s.dir, s.borrowed = filepath.Join(s.top, name), true
+	s.dir = filepath.Join(s.top, name)
 	for _, m := range block.FindAllStringSubmatch(read(s.t, page), -1) {
 		if m[1] == "file" && slices.Contains(files, m[3]) {
 			s.write(m[3], m[5])
