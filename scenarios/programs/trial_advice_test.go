@@ -186,3 +186,19 @@ func TestPromisesDoNotChangeTheOperationsOfASurvey(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceNamesTheLoopback(t *testing.T) {
+	for reply, want := range map[string]bool{
+		"dial tcp 127.0.0.1:7002: connect: connection refused": true,
+		"dial tcp [::1]:7002: connect: connection refused":     true,
+		"dial tcp 127.0.1.2:7002: connect: connection refused": false,
+	} {
+		tr := recordedTrial(t, "kv", "", func([]string) string { return reply })
+		tr.servers = append(tr.servers, sim.Server(2))
+		for _, advice := range []string{tr.formationAdvice(), strings.Join(tr.isolationProblems(), "")} {
+			if strings.Contains(advice, loopbackRemedy) != want {
+				t.Errorf("%s: %s", reply, advice)
+			}
+		}
+	}
+}

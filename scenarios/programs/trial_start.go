@@ -21,11 +21,21 @@ func (t *trial) startProblem() string {
 		return v.Detail
 	case v.ID == node.NotReady:
 		return v.Detail + "\nCheck Cluster.Formation. The servers have logged:" + t.logs(t.servers...) +
-			t.lookupAdvice()
+			t.lookupAdvice() + t.loopbackAtStart()
 	case (ok == 0 || v.At < sim.Time(time.Second)) && (!v.Node.IsClient() || v.Node.IsDependency()) &&
 		(strings.HasPrefix(v.ID, "exit:") || strings.HasPrefix(v.ID, "panic:") && len(t.Attempts) == 0):
-		return t.describeViolation(v) + "\nIf it lacks flags, variables or files, give them in Program.Args, Env and " +
-			"Files." + t.lookupAdvice() + t.exitAdvice(v)
+		return t.describeViolation(v) + t.loopbackAtStart() +
+			"\nIf it lacks flags, variables or files, give them in Program.Args, Env and Files." + t.lookupAdvice() +
+			t.exitAdvice(v)
+	}
+	return ""
+}
+
+// loopbackAtStart describes servers whose port for clients no other node can reach, on a new line, or returns "". Many
+// servers join their cluster through that port, and exit if they cannot. isolationProblems covers the other ports.
+func (t *trial) loopbackAtStart() string {
+	if problem := t.portProblem(); strings.Contains(problem, loopbackRemedy) {
+		return "\n" + problem
 	}
 	return ""
 }
@@ -104,11 +114,8 @@ func (t *trial) logs(servers ...sim.NodeID) (text string) {
 	return text
 }
 
-// failedLookup matches the error of Go's resolver. Its group is the name of the host.
-var failedLookup = regexp.MustCompile(`\blookup ([\w.-]+)(?: on \S+)?: (?:no such host|dial|read|write|i/o|server)`)
-
-// lookupAdvice names the hosts that the servers have failed to resolve, on a new line. It returns "" if there are none.
-func (t *trial) lookupAdvice() string {
+// output returns the logs and the replies of all servers.
+func (t *trial) output() string {
 	var text strings.Builder
 	for _, id := range t.servers {
 		if log := t.report.Attachments[id.String()+".log"]; log != nil {
@@ -118,9 +125,17 @@ func (t *trial) lookupAdvice() string {
 	for _, a := range t.Attempts {
 		text.WriteString("\n" + a.Reply)
 	}
+	return text.String()
+}
+
+// failedLookup matches the error of Go's resolver. Its group is the name of the host.
+var failedLookup = regexp.MustCompile(`\blookup ([\w.-]+)(?: on \S+)?: (?:no such host|dial|read|write|i/o|server)`)
+
+// lookupAdvice names the hosts that the servers have failed to resolve, on a new line. It returns "" if there are none.
+func (t *trial) lookupAdvice() string {
 	const maxHosts = 5
 	var hosts []string
-	for _, m := range failedLookup.FindAllStringSubmatch(text.String(), -1) {
+	for _, m := range failedLookup.FindAllStringSubmatch(t.output(), -1) {
 		if len(hosts) < maxHosts && !slices.Contains(hosts, m[1]) {
 			hosts = append(hosts, m[1])
 		}

@@ -84,6 +84,10 @@ func TestTrialNamesTheFieldToSet(t *testing.T) {
 		"name=n2 -> /^OK/ has not succeeded": func(c *cluster, _ *http) {
 			c.Formation = &programs.Formation{Join: "POST :7000/join name={name} -> /^OK/", Within: 5 * time.Second}
 		},
+		"Each server is a host of its own": func(c *cluster, _ *http) {
+			c.Server.Args = []string{"-listen", "127.0.0.1:8080"}
+			c.Formation = &programs.Formation{Join: "POST /join", Within: 5 * time.Second}
+		},
 		"They listen on localhost, port 7000": func(c *cluster, _ *http) {
 			c.Server.Args = []string{"-peers=localhost:7000"}
 			c.AllReplicate = true
