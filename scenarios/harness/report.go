@@ -86,7 +86,8 @@ type Report struct {
 	Leaders, Restarts int
 	// Isolations counts the partitions that have cut a known leader off from a working majority, for at least 3 s times
 	// the time scale. IsolationsWithElection counts those in which another server began to lead. Both are 0 unless the
-	// scenario has a time scale; see System.TimeScale.
+	// scenario has a time scale; see System.TimeScale. An isolation does not count if an election in it
+	// would have gone unnoticed.
 	Isolations, IsolationsWithElection int
 	// FinalReads is the number of operations in History that are [FinalReads].
 	FinalReads int

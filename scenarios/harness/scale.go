@@ -79,6 +79,7 @@ func (h *host) watchIsolations() {
 	h.isolations = isolation.Counter{}
 	if h.scenario.tools.Scale != nil {
 		h.isolations.Leader = h.knownLeader
+		h.isolations.Chances = h.chancesToSeeLeader
 		h.isolations.Least = longIsolation * time.Duration(h.scenario.factor())
 		h.watch = append(h.watch, &h.isolations)
 	}
@@ -93,4 +94,13 @@ func (h *host) knownLeader(sim.View) sim.NodeID {
 		return h.stage.copies.Leader()
 	}
 	return 0
+}
+
+// chancesToSeeLeader counts the moments at which knownLeader could have shown a new leader: every event if the servers
+// report their leader, and otherwise the writes that would have revealed it.
+func (h *host) chancesToSeeLeader(v sim.View) uint64 {
+	if h.tale.leader != 0 || !h.infersLeader {
+		return v.Seq()
+	}
+	return uint64(h.stage.copies.RevealingWrites())
 }

@@ -140,6 +140,16 @@ func (t *Tracker) IsVisible() bool { return 2*t.seen > t.acknowledged }
 
 func (t *Tracker) isVisibleInFiles() bool { return 2*t.stored > t.acknowledged }
 
+// RevealingWrites returns the number of writes so far that could reveal a new leader while the old one is cut off. That
+// is 0 unless the values are visible in files. Messages reveal a leader only by a broadcast, and a leader of three
+// servers that cannot reach one of them sends each value only once.
+func (t *Tracker) RevealingWrites() int {
+	if !t.isVisibleInFiles() {
+		return 0
+	}
+	return t.begun
+}
+
 // Answered returns the number of calls of Acknowledge.
 func (t *Tracker) Answered() int { return t.answered }
 

@@ -14,6 +14,9 @@ import (
 type Counter struct {
 	// Leader returns the server that has begun to lead last, or 0 if none is known to lead.
 	Leader func(sim.View) sim.NodeID
+	// Chances counts the moments at which Leader could have shown a new leader. An inferred leader, for example, shows
+	// only when it stores a write. An isolation without a known election counts only if its second half has a chance.
+	Chances func(sim.View) uint64
 	// Least is the length of the shortest isolation that counts. Many plans have shorter ones on purpose.
 	Least time.Duration
 
@@ -24,6 +27,9 @@ type Counter struct {
 	isolated   sim.NodeID
 	since      sim.Time
 	isReplaced bool
+	// chances is the last result of Chances, which has last grown at the time lastChance.
+	chances    uint64
+	lastChance sim.Time
 }
 
 // Observe implements [sim.Observer].
@@ -31,6 +37,7 @@ func (c *Counter) Observe(v sim.View, s *sim.StepInfo) error {
 	if c.isolated != 0 && !c.isReplaced {
 		leader := c.Leader(v)
 		c.isReplaced = leader != 0 && isApart(v, leader, c.isolated)
+		c.noteChances(c.Chances(v), s.At)
 	}
 	if s.Event.Kind != sim.Faulted {
 		return nil
@@ -42,14 +49,25 @@ func (c *Counter) Observe(v sim.View, s *sim.StepInfo) error {
 		c.isolated = leader
 		c.since = s.At
 		c.isReplaced = false
+		c.chances = c.Chances(v)
 	}
 	return nil
+}
+
+// noteChances records the result of Chances at the given time.
+func (c *Counter) noteChances(chances uint64, at sim.Time) {
+	if chances > c.chances {
+		c.lastChance = at
+	}
+	c.chances = chances
 }
 
 // end ends the current isolation at the given time.
 func (c *Counter) end(at sim.Time) {
 	c.isolated = 0
-	if at.Sub(c.since) < c.Least {
+	length := at.Sub(c.since)
+	wasWatched := at.Sub(c.lastChance) <= length/2
+	if length < c.Least || !c.isReplaced && !wasWatched {
 		return
 	}
 	c.Isolations++
