@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,6 +41,21 @@ func scaleTextOf(r *Report) string {
 	return ""
 }
 
+// errNoFailover is the result of a measurement in which the cluster has not recovered from the loss of a server.
+var errNoFailover = errors.New("there is no failover")
+
+// failoverWarning returns a warning if the system of s promises to work without a server, and the measurement of its
+// time scale has shown that it does not. Otherwise it returns "". Most runs of such a system wait out a deadline.
+func failoverWarning(s *Scenario) string {
+	scale := harness.ToolsOf(s).Scale
+	if scale == nil || s.System.SafetyOnly || s.System.Availability.MayBeDown == 0 || s.Mutant() ||
+		!scale().LacksFailover {
+		return ""
+	}
+	return fmt.Sprintf("In %s, %s.\nAvailability.MayBeDown promises a failover, so many runs may be slow, and fail "+
+		"with a violation of liveness.", path.Dir(s.Name), scale().Reason)
+}
+
 // In the runs that measure a failover, the first client works from the start. The others begin one after the other when
 // the server is lost, since a client that waits for the answer of a lost leader notices nothing until it gives up. The
 // pauses of each client grow, so that its operations last for longer than longestFailover.
@@ -72,7 +88,7 @@ func measureScale(y System) (scale timescale.Scale) {
 	for seed := uint64(1); seed <= 3; seed++ {
 		failover, err := measureFailover(s, seed)
 		if err != nil && seed == 1 {
-			return timescale.Scale{Factor: 1, Reason: err.Error()}
+			return timescale.Scale{Factor: 1, Reason: err.Error(), LacksFailover: errors.Is(err, errNoFailover)}
 		}
 		if err == nil {
 			failovers = append(failovers, failover)
@@ -139,7 +155,7 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 		}
 		served, ok := nextWrite(c, loss+oldAnswers)
 		if !ok {
-			return 0, fmt.Errorf("there is no failover: no write succeeded within %v after the loss of %v",
+			return 0, fmt.Errorf("%w: no write succeeded within %v after the loss of %v", errNoFailover,
 				longestFailover, lost)
 		}
 		longest = max(longest, served-loss)

@@ -217,3 +217,24 @@ func TestSecondEditionSplitsOffAMinority(t *testing.T) {
 		}
 	}
 }
+
+func TestHuntWarnsAtOnceOfAMissingFailover(t *testing.T) {
+	for i, tt := range []struct {
+		timeout   time.Duration
+		mayBeDown int
+		want      bool
+	}{{0, 1, true}, {0, 0, false}, {time.Second, 1, false}} {
+		y := standbys(2, tt.timeout, nil)
+		y.Availability.MayBeDown = tt.mayBeDown
+		name := fmt.Sprint("s", i, time.Now().UnixNano()) // a process prints each warning only once
+		var warnings strings.Builder
+		o := scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}, Workers: 1, Warnings: &warnings}
+		o.Progress = func(int, int, *scenarios.HuntReport) {
+			if count := strings.Count(warnings.String(), "there is no failover"); count != int(sim.Bit(tt.want)) {
+				t.Errorf("%+v: %q", tt, &warnings)
+			}
+		}
+		calm := scenarios.Table(scenarios.Usual(name, y)).Must(name + "/calm")
+		scenarios.HuntAll(t.Context(), scenarios.Table{calm}, o)
+	}
+}

@@ -28,6 +28,8 @@ type Scale struct {
 	Factor int
 	// Reason says how the factor was found. It is "" if the system has nothing that could be measured.
 	Reason string
+	// LacksFailover is set if no write has succeeded after the loss of a server. Reason then has the details.
+	LacksFailover bool
 }
 
 // String returns the line for the summary of a hunt, or "" if s has no reason.
