@@ -116,7 +116,8 @@ func (r *HuntReport) addProblems(c *ResultCheck, t *Tally, o *ResultOptions) {
 	}
 	run := func(seed uint64) string { return o.Command("run", s.Name, "--seed", fmt.Sprint(seed)) }
 	if r.TrialError != nil && t.NoVerdict == r.TrialError.Error() {
-		add(result.Failed, "trial", "The trial run has failed", "").Text = strings.TrimSuffix(t.NoVerdict, "\n") + "\n"
+		f := add(result.Failed, result.TrialID, "The trial run has failed", "")
+		f.Text = strings.TrimSuffix(t.NoVerdict, "\n") + "\n"
 		return
 	}
 	for _, slow := range t.Slow() {

@@ -441,3 +441,61 @@ func TestCorpusRefusesNamesThatWouldActOnReports(t *testing.T) {
 		}
 	}
 }
+
+func TestShrinkingHasAnOverallBound(t *testing.T) {
+	first, second := "bug", "other"
+	for limit, want := range map[time.Duration]int{time.Nanosecond: 1, time.Hour: 2} {
+		g := guardFor(t, dictated("a", &first), dictated("b", &second))
+		g.shrink = limit
+		g.stderr = io.Discard
+		g.runFresh(t.Context())
+		g.saveFailures(t.Context())
+		findings, _ := g.Findings()
+		if len(findings) != 2 || findings[0].Case == "" || findings[1].Case == "" || min(g.shrunk, 2) != want {
+			t.Errorf("%v: %d failures were shrunk:\n%s", limit, g.shrunk, g.Text())
+		}
+	}
+}
+
+func TestSalvageCountsOnlyTheScenariosThatRun(t *testing.T) {
+	y := dictated("a", new("valid")).System
+	y.Sizes = []int{3}
+	g := guardFor(t, scenarios.Usual("s", y)...)
+	g.salvage(&inflight.Ending{})
+	if want := len(scenarios.Table(g.chosen).Distinct()); len(g.Checks) != want || want == len(g.chosen) {
+		t.Errorf("%d checks for %d of %d scenarios", len(g.Checks), want, len(g.chosen))
+	}
+}
+
+func TestInterruptedHuntSavesItsFindings(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s := dictated("a", new("bug"))
+	judge := s.System.Judge
+	s.System.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+		cancel()
+		return judge(history, budget)
+	}
+	dir := t.TempDir()
+	var stdout, stderr strings.Builder
+	root := newProgram(scenarios.Table{scenarios.Hosting(*s, s.System)}, "mine").newRoot()
+	root.SetArgs([]string{"hunt", "a", "--keep-going", "--workers", "1", "--artifacts", dir})
+	root.SetOut(&stdout)
+	root.SetErr(&stderr)
+	err := root.ExecuteContext(ctx)
+	files, _ := scenarios.CaseFiles(dir)
+	if err != exitInterrupted || len(files) != 1 || !strings.Contains(stderr.String(), "mine run a --seed 1\n") {
+		t.Errorf("%v, with the cases %v:\n%s%s", err, files, &stderr, &stdout)
+	}
+}
+
+func TestSeedOfACommitIsNotTakenForACount(t *testing.T) {
+	p := newProgram(scenarios.Table{dictated("a", new("valid"))}, "mine")
+	for seed, want := range map[string]bool{"100": true, "83658035673225": false} {
+		var stdout strings.Builder
+		p.execute(t.Context(), []string{"hunt", "a", "--seeds", seed}, &stdout, io.Discard)
+		if strings.Contains(stdout.String(), "only the seed") != want {
+			t.Errorf("--seeds %s:\n%s", seed, &stdout)
+		}
+	}
+}

@@ -21,6 +21,10 @@ import (
 const (
 	// maxShrunk is the number of failures that ci makes smaller.
 	maxShrunk = 10
+	// allShrinking is the multiple of --shrink-time after which no further failure is shrunk. The flag bounds only the
+	// search. Each failure takes ten or more runs besides: to repeat and explain it before and after the search,
+	// for its logs and its page, and to group it with others. With long runs, these take most of the time.
+	allShrinking = 2 * maxShrunk
 	// maxExamples is the number of findings whose examples become cases, if they were not shrunk. maxCases is the
 	// number of the first failures of each scenario that do so, too.
 	maxExamples, maxCases = 20, 3
@@ -35,6 +39,11 @@ func (g *guard) saveFailures(ctx context.Context) {
 	done := make(map[*failure]bool)
 	order := g.NewOrder(g.newStillFails(ctx))
 	for g.shrunk < maxShrunk && g.shrink > 0 && ctx.Err() == nil {
+		if g.shrunk > 0 && time.Since(start)/allShrinking > g.shrink {
+			g.Figures = append(g.Figures, fmt.Sprintf("shrinking ended after %s, having used over %d times "+
+				"--shrink-time", printable.Count(g.shrunk, "failure"), allShrinking))
+			break
+		}
 		next, found := order.Next()
 		if !found {
 			break

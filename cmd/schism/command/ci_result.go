@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"schism/scenarios/ending"
 	"schism/sim/printable"
 )
 
@@ -66,6 +67,9 @@ func (g *guard) conclude() {
 	}
 	if g.died != "" {
 		g.Remarks = append(g.Remarks, g.died)
+		return
+	}
+	if g.End == ending.Failure { // the trial run has failed, and its time is not measured
 		return
 	}
 	times := speed(g.Runs(), max(g.Wall, 1).Seconds())

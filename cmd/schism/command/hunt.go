@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -58,7 +59,7 @@ func (p *program) newHunt() *cobra.Command {
 			if out.requireMarks && o.Shard.Of > 1 {
 				return errors.New("another shard may reach a mark: give --require-marks to merge instead")
 			}
-			out.countLike = strings.Trim(seeds, "0123456789") == "" && o.Seeds.First > 1
+			out.countLike = strings.Trim(seeds, "0123456789") == "" && o.Seeds.First > 1 && o.Seeds.First <= maxCount
 			return p.hunt(c, chosen, o, out)
 		},
 	}
@@ -72,6 +73,9 @@ func (p *program) newHunt() *cobra.Command {
 	out.addFlags(c)
 	return c
 }
+
+// maxCount is the largest single seed that may be meant as a number of seeds. Those that ci prints are far larger.
+const maxCount = 1_000_000_000
 
 // huntOutput holds the flags of hunt and merge that shape the result.
 type huntOutput struct {
@@ -135,7 +139,14 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 			shard.Aborted = shard.Indexes
 		}
 	}
-	return cmp.Or(p.describeExamples(c.Context(), result, out.artifacts),
+	ctx := c.Context()
+	if ctx.Err() != nil && out.artifacts != "" && !out.asJSON { // a script gets its object at once
+		p.announceSaving(c.ErrOrStderr(), result)
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), otherCasesTime)
+		defer cancel()
+	}
+	return cmp.Or(p.describeExamples(ctx, result, out.artifacts),
 		out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
 }
 

@@ -65,6 +65,21 @@ func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenario
 	return printForPeople(w, result.Text())
 }
 
+// announceSaving prints the command that repeats each finding of an interrupted hunt, before their cases are saved.
+// That can take minutes, and the sender of the signal may kill the process before the result is printed.
+func (p *program) announceSaving(stderr io.Writer, result *scenarios.Result) {
+	commands := ""
+	findings, _ := result.Findings()
+	for _, f := range findings {
+		if f.Status == failed && f.HasSeed {
+			commands += "    " + f.Command + "\n"
+		}
+	}
+	if commands != "" {
+		fmt.Fprintf(stderr, "%s: saving the cases of these runs; interrupt again to skip that:\n%s", p.name, commands)
+	}
+}
+
 // describeExamples sets the report of the example of each finding. Unless dir is "", it also saves these runs as cases
 // in dir, without shrinking them, and writes the page of the result.
 func (p *program) describeExamples(ctx context.Context, result *scenarios.Result, dir string) error {

@@ -87,7 +87,7 @@ func newMaelstromCall(f *pflag.FlagSet) *maelstromCall {
 	f.StringVar(&m.seeds, "seeds", "", "run the seeds from A to B, `A-B`")
 	f.DurationVar(&m.hunt.Time, "time", 0, "start no further seed after this real time, such as 10m")
 	f.IntVar(&m.hunt.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
-	f.DurationVar(&m.shrinkTime, "shrink-time", 2*time.Minute, "abort shrinking a failure after this real time")
+	f.DurationVar(&m.shrinkTime, "shrink-time", 2*time.Minute, "end the search for a smaller case after this real time")
 	f.StringVar(&m.artifacts, "artifacts", "schism-artifacts", "the `directory` for the case of a failure")
 	f.BoolVar(&m.asJSON, "json", false, "print the result as a JSON object")
 	f.SetInterspersed(false)

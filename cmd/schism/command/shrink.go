@@ -111,6 +111,7 @@ func (p *program) makeSmaller(ctx context.Context, stderr io.Writer, large *scen
 // reportShrinking sets o.Tried and o.Progress so that shrinking reports its progress on stderr, until end is called.
 func (p *program) reportShrinking(stderr io.Writer, o *scenarios.ShrinkOptions) (end func()) {
 	s, end := p.report(stderr, "shrink", o.Time)
+	s.set(0, -1, "repeating the failing run before the search")
 	size := ""
 	o.Tried = func(runs int) {
 		left := -1

@@ -157,7 +157,7 @@ func reportOfLost(chosen []*scenarios.Scenario, lost []lostRun) *scenarios.HuntR
 func (g *guard) salvage(e *inflight.Ending) {
 	g.End = ending.Crash
 	g.died = exitSummary(e)
-	for _, s := range g.chosen {
+	for _, s := range withoutRepeats(g.chosen, g.patterns) {
 		g.Checks = append(g.Checks, &checked{Scenario: s.Name, IsUnfinished: true})
 	}
 	for _, l := range g.lostRuns(e) {

@@ -33,7 +33,8 @@ type huntObject struct {
 }
 
 var (
-	sentence    = regexp.MustCompile(`(?mi)(?:violation in|findings? in \d+ of) \d+ runs?\b[^<\n"]*: (\w+)`)
+	sentence = regexp.MustCompile(`(?mi)(?:(?:violation in|findings? in \d+ of) \d+ runs?|` +
+		`(?-i:the trial run has failed))\b[^<\n"]*: (\w+)`)
 	redInJUnit  = regexp.MustCompile(`<(failure|error)\b`)
 	exitVerdict = map[int][]string{0: {"valid"}, 1: {"invalid", "failed"}, 3: {"unknown"},
 		130: {"interrupted", "unknown", "invalid"}}

@@ -106,6 +106,7 @@ func (r *Result) Sentence() string {
 		problem := Passed // the most severe one that no count of runs covers
 		for _, f := range c.Failures {
 			switch {
+			case f.isOfTrial(): // the first clause has it
 			case !f.HasSeed:
 				problem = max(problem, f.Status)
 			case f.Status != Failed:
@@ -165,10 +166,25 @@ func (r *Result) violations(findings []*Finding) string {
 	switch {
 	case found > 0:
 		return fmt.Sprintf("%s in %d of %s", printable.Count(found, "finding"), failing, all)
+	case r.hasFailedTrial():
+		return "the trial run has failed"
 	case r.KnownRuns > 0:
 		return fmt.Sprintf("no new violation in %s, %d with a known one", all, r.KnownRuns)
 	}
 	return "no violation in " + all
+}
+
+// TrialID is the ID of the failure of a trial run.
+const TrialID = "trial"
+
+// isOfTrial reports whether f is the failure of a trial run. A violation with the same ID would have a seed.
+func (f *Failure) isOfTrial() bool { return f.ID == TrialID && !f.HasSeed }
+
+// hasFailedTrial reports whether a trial run has ended the hunt before its first seed.
+func (r *Result) hasFailedTrial() bool {
+	return slices.ContainsFunc(r.Checks, func(c *Check) bool {
+		return c.File == "" && slices.ContainsFunc(c.Failures, (*Failure).isOfTrial)
+	})
 }
 
 // Counts counts the saved cases, or else the scenarios, by their status: "2 cases, 1 passed, 1 failed".

@@ -163,3 +163,12 @@ func TestRemovalIsZeroOnlyWithoutFaultsAndSettings(t *testing.T) {
 		t.Error("IsZero is wrong")
 	}
 }
+
+func TestSentenceOfAFailedTrialDeniesNoViolation(t *testing.T) {
+	c := &Check{Scenario: "a", Runs: 1}
+	c.Fail(Failure{Status: Failed, Kind: Kind{ID: TrialID}})
+	r := &Result{Checks: []*Check{c}, End: ending.Failure, IsCI: true}
+	if got, want := r.Sentence(), "the trial run has failed: failed"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
