@@ -146,10 +146,10 @@ func (s *systemRuns) blindness() string {
 // orAssume returns the end of an advice: the way to leave out the faults of a class. There is none for the milder
 // classes, since a test without them would leave out the crashes too.
 func orAssume(class promise.Class) string {
-	if class.Assumption() == 0 {
+	if classify.AssumptionOf(class) == 0 {
 		return ""
 	}
-	return "; or leave these faults untested: " + promise.AssumeLine(class.Assumption())
+	return "; or leave these faults untested: " + promise.AssumeLine(classify.AssumptionOf(class))
 }
 
 // allList reports whether every scenario of the system lists a known finding with the given ID. If one does not, its

@@ -29,16 +29,21 @@ var classes = [...]struct {
 	needs nemesis.Takes
 	// assumption is the one assumption that leaves out the class, if there is one.
 	assumption nemesis.Takes
+	// assumptionName is its constant in package nemesis.
+	assumptionName string
 }{
 	NoFaults: {name: "no faults", constant: "NoFaults"},
 	Network:  {name: "network", constant: "Network"},
 	Pauses:   {name: "pauses and clocks", constant: "Pauses"},
 	Crashes: {name: "crashes", constant: "Crashes",
-		needs: nemesis.TakesProcesses, assumption: nemesis.TakesProcesses},
+		needs: nemesis.TakesProcesses, assumption: nemesis.TakesProcesses,
+		assumptionName: "nemesis.TakesProcesses"},
 	PowerLosses: {name: "power losses", constant: "PowerLosses",
-		needs: nemesis.TakesProcesses | nemesis.TakesUnsynced, assumption: nemesis.TakesUnsynced},
+		needs: nemesis.TakesProcesses | nemesis.TakesUnsynced, assumption: nemesis.TakesUnsynced,
+		assumptionName: "nemesis.TakesUnsynced"},
 	DiskErrors: {name: "disk errors", constant: "DiskErrors",
-		needs: nemesis.TakesDiskSuccess, assumption: nemesis.TakesDiskSuccess},
+		needs: nemesis.TakesDiskSuccess, assumption: nemesis.TakesDiskSuccess,
+		assumptionName: "nemesis.TakesDiskSuccess"},
 }
 
 // Classes returns all classes, from the mildest to the harshest.
@@ -95,8 +100,11 @@ func (c Class) Above() (t nemesis.Takes) {
 // of faults: a run of the class Pauses may have a pause, a slow disk or a wrong clock.
 func (c Class) Needs() nemesis.Takes { return classes[c].needs }
 
-// Assumption returns the assumption that leaves out the faults of c, or 0 if that needs several.
-func (c Class) Assumption() nemesis.Takes { return classes[c].assumption }
+// Assumption returns the constant for System.Assumes that leaves out the faults of c, or "" if that needs several.
+func (c Class) Assumption() string { return classes[c].assumptionName }
+
+// AssumptionOf returns the value of the constant that [Class.Assumption] names, or 0.
+func AssumptionOf(c Class) nemesis.Takes { return classes[c].assumption }
 
 // IsAssumedAway reports whether the default scenarios of a system with the given assumptions lack the faults of c.
 // Provocations do not count, since most systems have none.
