@@ -148,7 +148,7 @@ func TestInterruptedHuntResumes(t *testing.T) {
 	s.release()
 	s.start(work.args)
 	for range 2 { // the second time prints the stored result
-		s.start(serve.args).exits(0, "50 of 50 runs (100 %)", "no violation in 50 runs: valid")
+		s.start(serve.args).exits(0, "50 of 50 runs (100 %)", "no violation in 50 runs; checked", ": valid\n")
 	}
 }
 
