@@ -55,7 +55,7 @@ func TestPageAndHeadlineCoverAllBugs(t *testing.T) {
 		}
 		return string(text)
 	}
-	table := read(page)
+	table, _, _ := strings.Cut(read(page), "## Real bugs in other projects") // which has rows for the same systems
 	for _, b := range bugs {
 		if want := b.release + " | " + b.link(); !strings.Contains(table, want) {
 			t.Errorf("the page lacks %s", want)
