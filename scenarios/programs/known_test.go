@@ -184,8 +184,8 @@ func TestReadsThatReadNothingDoNotPass(t *testing.T) {
 func TestReportsOfProgramsEndWithTheirWayPast(t *testing.T) {
 	panics := usual(t, exitingStore("-bug=metrics"), "calm").Run(1, scenarios.Options{})
 	contains(t, storyOf(t, panics),
-		`\{\n +ID: "panic:main.metrics", Detail: "has no label", Source: "func metrics.*", `+
-			`Reason: "not fixed yet"\}\)\n\nverdict INVALID .*\n$`)
+		`KnownFinding\{ID: "panic:main.metrics", Detail: "has no label", Source: "func metrics.*", `+
+			`Reason: "not fixed yet"\},?\s*\)\n\nverdict INVALID .*\n$`)
 
 	c := plantedCluster("directory-order")
 	f := &scenarios.Failure{Report: shortestFailure(t, usual(t, c, "dense"))}

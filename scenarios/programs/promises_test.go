@@ -147,7 +147,13 @@ func TestHuntsOfBlindAndSoundSetups(t *testing.T) {
 		t.Run(tt.flags+" "+tt.level, func(t *testing.T) {
 			y := flusher(t, services.Workload{Level: tt.level}, tt.flags)
 			y.Assumes = tt.assumes
-			r := huntTable(t, scenarios.Table(scenarios.Usual("s", y)).WithKnown(tt.known...), 1)
+			// One seed gives only three runs with crashes, and two of them may rightly show no loss, for example
+			// because they crash before the first write. The absence of a notice needs a larger sample.
+			seeds := 1
+			if tt.want == valid && tt.text == "" {
+				seeds = 2
+			}
+			r := huntTable(t, scenarios.Table(scenarios.Usual("s", y)).WithKnown(tt.known...), seeds)
 			summary := r.Result(scenarios.ResultOptions{}).Summary()
 			hasNotice := tt.want == valid && strings.Contains(summary, "would not have shown")
 			if r.Verdict() != tt.want || !strings.Contains(summary, tt.text) || tt.text == "" && hasNotice {

@@ -131,7 +131,8 @@ func TestPointTimeShortensWorkAndFailsNoTest(t *testing.T) {
 	enterChildren(t)
 	const args = "-seed 1 -delay 0 -v -run Pace "
 	mustMatch(t, run(t, checker.Valid, args), `rounds: 1\d\d\d$`)
-	mustMatch(t, run(t, checker.Valid, args+"-pointtime 1us"), `rounds: [3-5]\d\d$`, `\t3 passed;`)
+	mustMatch(t, run(t, checker.Unknown, args+"-pointtime 1us"), `rounds: [3-5]\d\d$`,
+		`\t2 passed, 1 without a verdict;`)
 }
 
 func TestLongLogIsSavedWithTheFilesOfItsRun(t *testing.T) {
