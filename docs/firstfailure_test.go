@@ -32,7 +32,8 @@ func (s *shell) checkFirstFailure() {
 	s.run(command, true)
 	for _, out := range []string{s.firstFailure, s.printed} {
 		lines := strings.Count(failureToVerdict.FindString(out), "\n")
-		if s.t.Logf("%d lines from the headline to the verdict", lines); lines == 0 || lines > maxFailureLines {
+		s.t.Logf("%d lines from the headline to the verdict", lines)
+		if lines == 0 || lines > maxFailureLines {
 			s.t.Errorf("want at most %d of them:\n%s", maxFailureLines, out)
 		}
 	}

@@ -156,7 +156,8 @@ func Fresh(r model.Request, n int) (_ model.Request, ok bool) {
 		r.Txn = slices.Clone(r.Txn)
 		for i := range r.Txn {
 			if a := &r.Txn[i]; a.Write {
-				if a.Value, ok = FreshValue(a.Value, n); !ok {
+				a.Value, ok = FreshValue(a.Value, n)
+				if !ok {
 					break
 				}
 			}
