@@ -72,6 +72,9 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if problem := t.leaseProblem(); problem != "" {
 		return nil, trialError([]string{problem})
 	}
+	if problem := t.foreignPortProblem(); problem != "" {
+		return nil, trialError([]string{problem})
+	}
 	problems := t.problems()
 	if len(problems) == 0 && harness.ReadyRunOf(t.report) != nil && !slices.ContainsFunc(t.Attempts, returnsValue) {
 		// The workload draws only updates, so only its final reads can show whether the clients are able to read.

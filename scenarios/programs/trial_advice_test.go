@@ -196,7 +196,7 @@ func TestAdviceNamesTheLoopback(t *testing.T) {
 		tr := recordedTrial(t, "kv", "", func([]string) string { return reply })
 		tr.servers = append(tr.servers, sim.Server(2))
 		for _, advice := range []string{tr.formationAdvice(), strings.Join(tr.isolationProblems(), "")} {
-			if strings.Contains(advice, loopbackRemedy) != want {
+			if strings.Contains(advice, loopbackCause) != want {
 				t.Errorf("%s: %s", reply, advice)
 			}
 		}

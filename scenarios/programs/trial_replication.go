@@ -2,7 +2,6 @@ package programs
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -125,42 +124,4 @@ func (t *trial) formationAdvice() (advice string) {
 	return advice + "If they must start in order or be told to join, set one of:\n" +
 		"    Formation: &programs.Formation{InOrder: true},\n" +
 		"    Formation: &programs.Formation{Join: \"POST /join?id={name}&addr={ip}:PORT\"},"
-}
-
-// loopbackRemedy ends all advice on the loopback. No setting of the test helps a server whose source has the address.
-const loopbackRemedy = "Each server is a host of its own, so the loopback address 127.0.0.1 never leads to another " +
-	"node.\nIf the server's source fixes that address, change it: listen on all addresses, and dial the peers as " +
-	"n1, n2 and so on."
-
-// refusedLoopback matches the error of a dial to the node's own loopback. Its group is the address.
-var refusedLoopback = regexp.MustCompile(`\bdial tcp[46]? ((?:127\.0\.0\.1|\[::1\]):\d+): connect: connection refused`)
-
-// localhostAdvice returns the remedy for servers that listen on their loopback, or have dialed it in vain. It returns
-// "" if there is no sign of either.
-func (t *trial) localhostAdvice() string {
-	if _, private := t.Ports(); len(private) > 0 {
-		return fmt.Sprintf("They listen on localhost, port %s, which no other node can reach. If that is for their "+
-			"peers, give them {ip} in Program.Args, or else set:\n    Files: map[string]string{\"/etc/hosts\": "+
-			"\"{ip} localhost\\n{servers(\\n):{ip} {name}}\"},\n%s\n", strings.Trim(fmt.Sprint(private), "[]"),
-			loopbackRemedy)
-	}
-	if m := refusedLoopback.FindStringSubmatch(t.output()); m != nil {
-		return fmt.Sprintf("A server has dialed %s in vain. If that is meant to be a peer, give it the addresses "+
-			"of its peers in Program.Args, with {peers:...}.\n%s\n", m[1], loopbackRemedy)
-	}
-	return ""
-}
-
-// isolationProblems describes servers that use their loopback, and have never heard from each other. Their errors to
-// clients are then only a consequence.
-func (t *trial) isolationProblems() []string {
-	advice := strings.TrimSpace(t.localhostAdvice())
-	if advice == "" || len(t.servers) < 2 || len(t.dependencies) > 0 || t.portProblem() != "" {
-		return nil
-	}
-	talk := func(a, b sim.NodeID) bool { return t.Talk(a, b, 0) }
-	if len(connectedGroups(t.servers, talk)) < len(t.servers) {
-		return nil
-	}
-	return []string{"The servers have exchanged no data, which may be the cause of all that follows.\n" + advice}
 }

@@ -31,15 +31,6 @@ func (t *trial) startProblem() string {
 	return ""
 }
 
-// loopbackAtStart describes servers whose port for clients no other node can reach, on a new line, or returns "". Many
-// servers join their cluster through that port, and exit if they cannot. isolationProblems covers the other ports.
-func (t *trial) loopbackAtStart() string {
-	if problem := t.portProblem(); strings.Contains(problem, loopbackRemedy) {
-		return "\n" + problem
-	}
-	return ""
-}
-
 // withViolation puts the violation that has ended the run before its likely causes and its problems, unless
 // startProblem describes it. If no server has ever replied, the violation replaces the problems: a server that has hung
 // at its start listens on no port, and advice about ports would mislead.

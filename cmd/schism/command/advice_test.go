@@ -43,6 +43,7 @@ var adviceKinds = map[string]string{
 	"Edition":                       "the defaults of a later edition only check more",
 	"TLS":                           "it only changes how the clients connect",
 	"Files":                         "it gives the servers a file",
+	"LoopbackPorts":                 "its connections cross the simulated network, and meet all faults",
 }
 
 // goLine matches the beginning of a statement or a field of Go in a text for people.

@@ -25,8 +25,8 @@ func NewDirectTransport(r *Run, id sim.NodeID, p Protocol) Transport {
 }
 
 func newDirectTransport(r *Run, id sim.NodeID, p Protocol) *directTransport {
-	return &directTransport{base: base{id: id, run: r}, conversation: conversation{protocol: p},
-		dialed: map[sim.ChanID]bool{}}
+	return &directTransport{base: base{id: id, run: r}, dialed: map[sim.ChanID]bool{},
+		conversation: conversation{protocol: p, ports: r.LoopbackPorts}}
 }
 
 func (*directTransport) Detach()             {}

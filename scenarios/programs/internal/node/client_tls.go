@@ -17,7 +17,7 @@ type tlsTransport struct {
 // NewTLSTransport returns the transport of a client whose program is tlsclient.
 func NewTLSTransport(r *Run, id sim.NodeID, p *Program, protocol Protocol) Transport {
 	return &tlsTransport{programTransport: &programTransport[[]byte]{process: newProcess(r, id, p)},
-		conversation: conversation{protocol: protocol}}
+		conversation: conversation{protocol: protocol, ports: r.LoopbackPorts}}
 }
 
 func (t *tlsTransport) step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) *result {
@@ -44,6 +44,9 @@ func (t *tlsTransport) step(now sim.Time, ev *sim.Event, out *sim.Effects, next 
 // forward returns the request to the program for the current address.
 func (t *tlsTransport) forward() *attempt {
 	t.requests++
-	return &attempt{number: t.requests, server: t.server, op: fmt.Sprintf("%s:%d %s", t.url.Hostname(), t.port(),
-		t.request())}
+	host := t.url.Hostname()
+	if isLoopbackName(host) {
+		host = "localhost"
+	}
+	return &attempt{number: t.requests, server: t.server, op: fmt.Sprintf("%s:%d %s", host, t.port(), t.request())}
 }

@@ -55,3 +55,28 @@ func TestOnlyAnAbsoluteRedirectMovesTheCaller(t *testing.T) {
 		}
 	}
 }
+
+// fixedPort is a protocol whose requests all name the port 8080.
+type fixedPort struct{ Protocol }
+
+func (fixedPort) URL(_ any, _ Caller, server sim.NodeID) string {
+	return "http://" + server.String() + ":8080/x"
+}
+
+func TestListedPortsSelectTheServer(t *testing.T) {
+	servers := []sim.NodeID{sim.Server(1), sim.Server(2)}
+	c := conversation{protocol: fixedPort{}, ports: LoopbackPorts{{8080, 8081, 8082}}}
+	if r := c.beginAttempt(servers, &attempt{server: servers[1]}); r != nil || c.url.Host != "n2:8081" {
+		t.Errorf("the request for n2 goes to %s, with the result %+v", c.url, r)
+	}
+	for host, want := range map[string]sim.NodeID{
+		"localhost:8080": servers[0], "127.0.0.1:8081": servers[1], "[::1]:8081": servers[1], ":8081": servers[1],
+		"localhost:8082": 0, "localhost:9000": 0, "elsewhere:8080": 0,
+	} {
+		next := c
+		next.server = 0
+		if r := next.locate(servers, "http://"+host+"/x"); next.server != want || (r == nil) != (want != 0) {
+			t.Errorf("%s leads to %v, with the result %+v", host, next.server, r)
+		}
+	}
+}

@@ -16,11 +16,18 @@ type Survey struct {
 
 	// ports holds the ports of all listeners. The value is set if other nodes can connect.
 	ports map[uint16]bool
+	// listeners holds each node with each port on which it has listened.
+	listeners map[listener]bool
 	// held holds the bytes that each server has written to its disk, or received from other servers.
 	held map[sim.NodeID][]byte
 	// lastHeard holds the last time at which one server has received data from another.
 	lastHeard map[[2]sim.NodeID]sim.Time
 	run       *Run
+}
+
+type listener struct {
+	node sim.NodeID
+	port uint16
 }
 
 // Attempt is an operation at one server, with its result.
@@ -46,7 +53,8 @@ const maxHeld = 64 << 20
 
 // NewSurvey returns an observer for one run.
 func NewSurvey() *Survey {
-	return &Survey{ports: map[uint16]bool{}, held: map[sim.NodeID][]byte{}, lastHeard: map[[2]sim.NodeID]sim.Time{}}
+	return &Survey{ports: map[uint16]bool{}, listeners: map[listener]bool{}, held: map[sim.NodeID][]byte{},
+		lastHeard: map[[2]sim.NodeID]sim.Time{}}
 }
 
 // Observe implements [sim.Observer].
@@ -63,6 +71,7 @@ func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
 	}
 	for port, reachable := range p.listening { // order: fills a map
 		s.ports[port] = s.ports[port] || reachable
+		s.listeners[listener{p.id, port}] = true
 	}
 	if m, ok := st.Event.Msg.(*segment); ok && !st.Event.From.IsClient() && st.Event.From != st.Node &&
 		(m.op == wire.Bytes || m.op == wire.Datagram) {
@@ -89,6 +98,16 @@ func (s *Survey) Ports() (reachable, private []int) {
 		}
 	}
 	return reachable, private
+}
+
+// PortsOf returns the ports on which a node has listened, in ascending order.
+func (s *Survey) PortsOf(id sim.NodeID) (ports []int) {
+	for _, port := range slices.Sorted(maps.Keys(s.ports)) {
+		if s.listeners[listener{id, port}] {
+			ports = append(ports, int(port))
+		}
+	}
+	return ports
 }
 
 // Holds reports whether a server has written a value to its disk or received it from another server, as it is, in

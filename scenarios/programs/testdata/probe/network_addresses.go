@@ -83,6 +83,18 @@ var addresses = map[string]func(){
 			}
 		}
 	},
+	// gossip LISTEN ADDRESS listens for UDP on each node. n1 sends from that socket, and prints the sender of the reply.
+	"gossip": func() {
+		c := must(net.ListenPacket("udp", os.Args[2]))
+		if !isFirst() {
+			go echo(c, must(os.Hostname()))
+			return
+		}
+		must(c.WriteTo([]byte{1}, must(net.ResolveUDPAddr("udp", os.Args[3]))))
+		b := make([]byte, 100)
+		n, from, _ := c.ReadFrom(b)
+		fmt.Println(string(b[:n]), "from", from)
+	},
 	// share opens three sockets on one port of n2, and closes the last one. n1 counts the answers of each.
 	"share": func() {
 		network := os.Args[2]

@@ -36,12 +36,14 @@ func (k *Kernel) listen(s *socket) errno {
 
 // isPublic reports whether other nodes can reach the address of s.
 func (k *Kernel) isPublic(s *socket) bool {
-	return s.isIP() && s.covers(address{host: k.host, port: s.local.port})
+	own := address{host: k.host, port: s.local.port}
+	return s.isIP() && (s.covers(own) || s.local.host.isLoopback() && k.isListed(own))
 }
 
 // reportListeners reports to the world whether other nodes can connect to a port.
 func (k *Kernel) reportListeners(port uint16) {
-	_, err := k.receiver(syscall.SOCK_STREAM, address{}, address{host: k.host, port: port})
+	from, to := k.inbound(syscall.SOCK_STREAM, address{}, address{host: k.host, port: port})
+	_, err := k.receiver(syscall.SOCK_STREAM, from, to)
 	k.out.Add(wire.Record{Op: wire.Listen, A: int64(port), B: int64(bit(err == 0))})
 }
 
@@ -106,10 +108,10 @@ func (k *Kernel) connect(d *descriptor, to address) errno {
 	s.heard = k.now
 	s.state = connecting
 	k.reschedule(s)
-	if !k.isLocal(to.host) {
+	if target := k.outbound(to); !k.isLocal(target.host) {
 		k.lastDial++
 		s.id, k.connections[k.lastDial] = k.lastDial, s
-		k.send(s, wire.Record{Op: wire.Dial}.Along(k.route(from, to)))
+		k.send(s, wire.Record{Op: wire.Dial}.Along(k.route(from, target)))
 		k.reportTimeouts(s)
 	} else if s.peer, err = k.incoming(from, to); err == 0 {
 		s.peer.peer = s

@@ -180,6 +180,7 @@ func (k *Kernel) sendUDP(s *socket, to address, b []byte) errno {
 		return syscall.EMSGSIZE
 	}
 	from, err := k.source(s, to)
+	to = k.outbound(to)
 	switch {
 	case err != 0:
 		return err

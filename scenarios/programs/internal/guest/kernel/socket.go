@@ -21,6 +21,8 @@ type network struct {
 	connections map[int64]*socket
 	lastDial    int64
 	deadlines   deadlines
+	// portOwners maps the listed ports of the loopback to their servers; see loopback.go.
+	portOwners map[uint16]ip
 }
 
 type socketState uint8

@@ -107,12 +107,15 @@ func (k *Kernel) arrive(r wire.Record) {
 	from, to := addressOf(r.Route().From), addressOf(r.Route().To)
 	switch s := k.connections[r.A]; {
 	case r.Op == wire.Datagram:
+		from, to = k.inbound(syscall.SOCK_DGRAM, from, to)
 		if k.deliver(from, to, r.Data) != 0 && r.A != 0 {
 			k.out.Add(wire.Record{Op: wire.Refused}.Along(r.Route()))
 		}
 	case r.Op == wire.Refused:
+		to, from = k.inbound(syscall.SOCK_DGRAM, to, from) // the news travels against the route of the datagram
 		k.refused(from, to)
 	case r.Op == wire.Dial:
+		from, to = k.inbound(syscall.SOCK_STREAM, from, to)
 		k.dialed(r.A, from, to)
 	case s != nil:
 		k.receive(s, r)
