@@ -85,6 +85,7 @@ func TestStarterClaimsWork(t *testing.T) {
 	}{
 		{3, "-peers {peers}", "calm"},
 		{3, "-peers {peers}", "clock-skew"},
+		{3, "-peers {peers} -mode memory", "crash-storm"},
 		{1, "-mode lazy -every 1s", "crash-storm"},
 		{1, "-mode flush -every 1s", "crash-storm"},
 		{1, "-mode nosync", "crash-storm"},
