@@ -13,8 +13,9 @@ import (
 // the number and the time. The whole report then fits on one screen.
 const maxSteps, maxStepLines, stepWidth = 8, 13, 100
 
-// firstFaults is the number of faults that rank above the lesser clues.
-const firstFaults = 2
+// firstClues is the number of clues that rank above all other steps: the two facts that contradict each other.
+// firstFaults is the number of faults that rank above the other clues.
+const firstClues, firstFaults = 2, 2
 
 // cause returns the numbered steps with which a report opens, in order. lines are those of the slice, and loop holds
 // the steps that repeat in a stall.
@@ -38,9 +39,8 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 		q.addFillers(lines, slices.Concat(required, faults))
 	}
 	clues := q.openingClues(slices.Concat(q.required, faults), len(repeats))
-	const facts = 2
 	c := &choice{inquiry: q}
-	c.addEvents(clues[:min(len(clues), facts)])
+	c.addEvents(clues[:min(len(clues), firstClues)])
 	c.addEvents(required)
 	c.addEvents(faults[:min(len(faults), firstFaults)])
 	if q.isShrunk() || len(q.damage.steps) > 0 {
@@ -126,7 +126,8 @@ func (q *inquiry) openingClues(given []*event, taken int) (clues []*event) {
 			taken++ // the opening of a trail includes its required steps
 		}
 		isIdle := c.Node.IsClient() && c.text+c.input+c.outcomeText() == "" // the timer of a client explains nothing
-		if taken+len(clues) < q.opening && !slices.Contains(given, c.event) && (!isIdle || taken+len(clues) == 0) {
+		filled := taken + len(clues)
+		if filled < q.opening && !slices.Contains(given, c.event) && (!isIdle || filled == 0) {
 			clues = append(clues, c.event)
 		}
 	}

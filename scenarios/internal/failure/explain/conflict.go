@@ -116,6 +116,13 @@ func (c *conflict) requestOfRead() uint64 {
 	return c.read.CallSeq
 }
 
+// asksOthers reports whether the answer to the read has waited for a message of another server.
+func (c *conflict) asksOthers() bool { return len(c.triggers(c.answer, c.read.CallSeq)) > 1 }
+
+// isFromReplies reports whether the server has made its answer from the replies of others, as in a read from a quorum,
+// and has not merely forwarded the read. No single server is then known to be the source of the answer.
+func (c *conflict) isFromReplies() bool { return len(c.hops) == 0 && c.asksOthers() }
+
 // concerns reports whether the memory of a server after the step e can explain the conflict.
 func (c *conflict) concerns(e *event) bool {
 	since := c.update.CallSeq
@@ -126,6 +133,14 @@ func (c *conflict) concerns(e *event) bool {
 	}
 	return e.seq >= since &&
 		slices.ContainsFunc(c.consulted, func(last *event) bool { return last.Node == e.Node && e.seq <= last.seq })
+}
+
+// isReply reports whether the input of e answers a request of its node.
+func (e *event) isReply() bool {
+	if e.program == nil || e.program.segment == nil || len(e.program.segment.Messages()) == 0 {
+		return e.isAnswer
+	}
+	return e.program.segment.Messages()[0].Request != nil
 }
 
 // receives reports whether the input of e has the value v, which may be nil.

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"cmp"
-	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
@@ -18,14 +17,24 @@ type field struct {
 	text string
 }
 
+// fieldText returns the text of a field for a report. It is shortened, and quoted unless it is a single word.
+func fieldText(text string) string {
+	const maxLength = 16
+	text = Shortened(text, maxLength)
+	if strings.ContainsFunc(text, notInNodeName) {
+		return strconv.Quote(text)
+	}
+	return text
+}
+
 // maxFields is the size of the largest machine whose memory is read, and maxFieldDepth the nesting that is followed.
 const maxFields, maxFieldDepth = 4000, 12
 
 // fieldsOf returns the fields of m that do not have their zero values, in the order of their declarations and keys. It
 // returns false if m is too large.
 //
-// The result may lack parts of the state, so a report can say what a field holds, but never that no field holds a
-// value.
+// The result may lack parts of the state, so a report may state the content of a field, but never that no field holds
+// a value.
 func fieldsOf(m sim.Machine) ([]field, bool) {
 	w := &fieldWalker{}
 	w.walk("", reflect.ValueOf(m))
@@ -41,6 +50,7 @@ type fieldWalker struct {
 	open []reflect.Type
 }
 
+// walk adds the fields of v, which has the given path.
 func (w *fieldWalker) walk(path string, v reflect.Value) {
 	w.visited++
 	if !v.IsValid() || w.visited > maxFields || len(w.open) > maxFieldDepth || slices.Contains(w.open, v.Type()) {
@@ -137,13 +147,11 @@ func keyText(k reflect.Value) (string, bool) {
 func leafText(v reflect.Value) (string, bool) {
 	switch {
 	case v.Type() == reflect.TypeFor[sim.NodeID]():
-		var n sim.NodeID
-		reflect.ValueOf(&n).Elem().SetUint(v.Uint()) // a field that is not exported cannot be converted
-		return n.String(), true
+		return sim.NodeID(v.Uint()).String(), true
 	case v.Kind() == reflect.String:
 		return v.String(), true
 	case v.Kind() == reflect.Bool:
-		return fmt.Sprint(v.Bool()), true
+		return strconv.FormatBool(v.Bool()), true
 	case v.CanInt():
 		return strconv.FormatInt(v.Int(), 10), true
 	case v.CanUint() && v.Kind() != reflect.Uintptr:

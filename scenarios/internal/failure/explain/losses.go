@@ -76,8 +76,10 @@ func (q *inquiry) neededLosses() (steps []*event, isNeeded bool) {
 		}
 		isNeeded = true
 		passes, fails := 0, len(candidates)
-		for ; fails-passes > 1 && runs > 0; runs-- {
-			if middle := (passes + fails) / 2; q.failsWith(slices.Concat(candidates[:middle], needed)) {
+		for fails-passes > 1 && runs > 0 {
+			runs--
+			middle := (passes + fails) / 2
+			if q.failsWith(slices.Concat(candidates[:middle], needed)) {
 				fails = middle
 			} else {
 				passes = middle

@@ -46,11 +46,11 @@ func (c *conflict) overwriteInMemory(last *event) *overwrite {
 	if c.older == nil {
 		return c.erasureInMemory(all)
 	}
-	for _, path := range all[len(all)-1].older {
-		i := sinceWhen(all, func(m memory) bool { return slices.Contains(m.older, path) })
+	for _, path := range c.lastMemory(last).older {
+		i := sinceWhen(all, hasOlderAt(path))
 		o := &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), isCertain: all[i].step.kind != sim.Start,
 			remark: fmt.Sprintf("this sets %s back to %s", path, c.older)}
-		hadOlder := slices.ContainsFunc(all[:i], func(m memory) bool { return slices.Contains(m.older, path) })
+		hadOlder := slices.ContainsFunc(all[:i], hasOlderAt(path))
 		switch {
 		case c.newer == nil && hadOlder && o.step.seq > c.update.CallSeq:
 			return o
@@ -85,13 +85,17 @@ func (c *conflict) erasureInMemory(all []memory) (last *overwrite) {
 		i := sinceWhen(all, func(m memory) bool {
 			return !slices.Contains(m.newer, path) && (c.isCollection() || !slices.Contains(m.refilled, path))
 		})
-		if i == len(all) || c.storedIn(all[:i], path) == nil || c.endsUpdate(all[i].step) ||
-			!strings.Contains(path, key) && len(all[i].newer)+len(final.newer) > 0 ||
-			last != nil && last.step.seq >= all[i].step.seq {
+		stored := c.storedIn(all[:i], path)
+		if i == len(all) || stored == nil {
 			continue
 		}
-		last = &overwrite{step: all[i].step, stored: c.storedIn(all[:i], path), remark: "this clears " + path,
-			isCertain: all[i].step.kind != sim.Start}
+		step := all[i].step
+		isKeptElsewhere := len(all[i].newer) > 0 || len(final.newer) > 0
+		isTemporary := c.endsUpdate(step) || isKeptElsewhere && !strings.Contains(path, key)
+		if isTemporary || last != nil && last.step.seq >= step.seq {
+			continue
+		}
+		last = &overwrite{step: step, stored: stored, remark: "this clears " + path, isCertain: step.kind != sim.Start}
 		if slices.Contains(all[i-1].newer, path) {
 			last.remark = fmt.Sprintf("this removes %s from %s", c.newer, path)
 		}
@@ -158,8 +162,9 @@ func (c *conflict) overwriteInFiles(last *event) *overwrite {
 // counts if it has more copies of the older value than the previous one, and these follow or replace the newer value.
 func (c *conflict) returningWrite(ofOlder, ofNewer []*fileWrite) *fileWrite {
 	for _, w := range ofOlder {
-		if c.newer == nil && w.seq >= c.update.ReturnSeq ||
-			len(ofNewer) > 0 && w.number > ofNewer[len(ofNewer)-1].number {
+		followsDeletion := c.newer == nil && w.seq >= c.update.ReturnSeq
+		followsNewer := len(ofNewer) > 0 && w.number > ofNewer[len(ofNewer)-1].number
+		if followsDeletion || followsNewer {
 			return w
 		}
 	}
@@ -182,11 +187,12 @@ func (v *value) precedes(other *value, data []byte) bool {
 }
 
 // overwriteByMessage returns the last request with the older value that has followed those with the newer one, on a
-// server whose fields and files show neither value. The server has answered with the older value since.
+// server whose fields and files do not show the older value. Only the source of the answer counts, since nothing else
+// proves that a server has stored the value that it has received.
 func (c *conflict) overwriteByMessage(last *event) *overwrite {
-	all := c.memories[last.Node]
-	if len(all) > 0 && len(all[len(all)-1].older) > 0 || c.writesUpTo(c.older, last) != nil ||
-		last != c.consulted[0] || len(c.hops) == 0 && len(c.consulted) > 1 && c.asksOthers() {
+	isVisible := len(c.lastMemory(last).older) > 0 || c.writesUpTo(c.older, last) != nil
+	isSource := last == c.consulted[0] && (len(c.consulted) == 1 || !c.isFromReplies())
+	if isVisible || !isSource {
 		return nil
 	}
 	ofNewer := slices.DeleteFunc(c.arrivals(c.newer, last), (*event).isReply)
@@ -200,17 +206,6 @@ func (c *conflict) overwriteByMessage(last *event) *overwrite {
 	}
 	return &overwrite{step: step, stored: stored, isCertain: true,
 		remark: fmt.Sprintf("this brings it the older %s after %s", c.older, c.newer)}
-}
-
-// asksOthers reports whether the answer to the read has waited for a message of another server.
-func (c *conflict) asksOthers() bool { return len(c.triggers(c.answer, c.read.CallSeq)) > 1 }
-
-// isReply reports whether the input of e answers a request of its node.
-func (e *event) isReply() bool {
-	if e.program == nil || e.program.segment == nil || len(e.program.segment.Messages()) == 0 {
-		return e.isAnswer
-	}
-	return e.program.segment.Messages()[0].Request != nil
 }
 
 // repetitionBehind returns the step with which the repetition of the older value began, and adds a remark to it. It
@@ -233,7 +228,7 @@ func (c *conflict) repetitionBehind(e *event) *event {
 	if origin == nil {
 		return nil
 	}
-	text := fmt.Sprintf("%s first got %s at %s", origin.Node, c.older, first.at)
+	text := fmt.Sprintf("%s already got %s at %s", origin.Node, c.older, first.at)
 	if sender := c.Happening(origin.SentBy); sender != nil && sender.kind == sim.Timeout && !origin.duplicate {
 		text += fmt.Sprintf(", and %s has sent it again on a timer", sender.Node)
 	}

@@ -57,11 +57,12 @@ func (t *causalTrace) remarkOnRound(e *event, op sim.Op, needed sim.NodeID) bool
 	}
 	var senders, stale []sim.NodeID
 	for other := e; other != nil && other.seq > op.CallSeq; other = t.Happening(other.Before) {
-		switch request := t.requestOf(other); {
-		case other.from.IsClient() || other.kindOfMessage() != e.kindOfMessage():
-		case request != nil && request.seq < op.CallSeq:
+		if other.from.IsClient() || other.kindOfMessage() != e.kindOfMessage() {
+			continue
+		}
+		if asked := t.requestOf(other); asked != nil && asked.seq < op.CallSeq {
 			stale = append(stale, other.from)
-		default:
+		} else {
 			senders = append(senders, other.from)
 		}
 	}

@@ -116,9 +116,12 @@ func (q *inquiry) stuckClient() sim.NodeID {
 func (q *inquiry) deadEnd() *event {
 	const maxDepth = 8
 	client := q.stuckClient()
+	if client == 0 {
+		return nil
+	}
 	isRequest := func(e *event) bool { return e.from == client && q.receivesMessage(e) }
 	requests := q.newTrail().latest(1, isRequest)
-	if client == 0 || len(requests) == 0 {
+	if len(requests) == 0 {
 		return nil
 	}
 	last := requests[0]
@@ -163,8 +166,9 @@ func (e *event) isHeartbeat() bool {
 // or closing of a connection, the waiting of a client, or a step without an outcome that was also common while the
 // system still made progress.
 func (q *inquiry) isRoutine(e *event) bool {
-	if e.isHeartbeat() || e.kind != sim.Receive && (e.outcomes == 0 || e.Node.IsClient()) ||
-		e.Node.IsClient() && q.hasComplaint {
+	isIdle := e.kind != sim.Receive && e.outcomes == 0
+	isWaiting := e.Node.IsClient() && (e.kind != sim.Receive || q.hasComplaint)
+	if e.isHeartbeat() || isIdle || isWaiting {
 		return true
 	}
 	if e.outcomes != 0 || q.halt == nil {

@@ -41,13 +41,13 @@ func (t *causalTrace) lastTimer(deadEnd *event) *event {
 	e := t.Happening(t.last[deadEnd.Node])
 	for e != nil && !e.hasTimer && e.kind != sim.Start && e.kind != sim.Crashed {
 		before := t.Happening(e.Before)
-		switch {
-		case before == nil || !before.hasTimer:
+		if before == nil || !before.hasTimer {
 			e = before
 			continue
-		case e.kind == sim.Timeout:
+		}
+		if e.kind == sim.Timeout {
 			e.remark("from here on, %s has no timer running", e.Node)
-		default:
+		} else {
 			e.remark("it stops a timer, and from here on, %s has no timer running", e.Node)
 		}
 		return e

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
@@ -130,89 +129,13 @@ func (t *causalTrace) earlyMessage(e *event) (*event, *fileWrite) {
 		return w.seq == e.seq && start != nil &&
 			slices.ContainsFunc(start.lost, func(data []byte) bool { return bytes.Equal(data, w.Data) })
 	})
-	for seq := e.seq + 1; i >= 0 && !e.sendsSafely && seq < uint64(len(t.Events)); seq++ {
+	if i < 0 || e.sendsSafely {
+		return nil, nil
+	}
+	for seq := e.seq + 1; seq < uint64(len(t.Events)); seq++ {
 		if arrival := &t.Events[seq]; arrival.SentBy == e.seq && t.isBetweenServers(arrival) {
 			return arrival, t.writes[i]
 		}
 	}
 	return nil, nil
-}
-
-// fieldChange is a field after a step that has changed it. before is its former text, or "" if it had none.
-type fieldChange struct {
-	field
-	before string
-}
-
-// changeProbe is a tracer that finds the fields that each step of a server changes, in a repetition of the run.
-type changeProbe struct {
-	*causalTrace
-	// end is the last event that matters. A field that changes after the time quiet is restless.
-	end      uint64
-	quiet    sim.Time
-	restless map[string]bool
-	// texts holds the fields of each server after its last step, by path.
-	texts   map[sim.NodeID]map[string]string
-	changes map[uint64][]fieldChange
-	// read counts the fields that were read. isIncomplete is set once the fields of a step are missing.
-	read         int
-	isIncomplete bool
-}
-
-// lastingChanges returns the changes of fields up to the step end, by event number, or nil if they cannot be read. It
-// leaves out the fields that still change long after the last update and the last fault, such as a count of heartbeats.
-func (q *inquiry) lastingChanges(end *event) map[uint64][]fieldChange {
-	busy := q.Events[q.faults.situationAt(end.seq).seq].at
-	for _, op := range q.report.History {
-		if !isRead(copies.Parse(op.Input)) {
-			busy = max(busy, op.Call)
-		}
-	}
-	p := &changeProbe{causalTrace: q.causalTrace, end: end.seq, quiet: busy.Add(end.at.Sub(busy) / 2),
-		restless: map[string]bool{}, texts: map[sim.NodeID]map[string]string{}, changes: map[uint64][]fieldChange{}}
-	r, err := q.of.Run(harness.Options{Trace: p, Repeats: true, Budget: harness.QuickBudget})
-	if err != nil || r.Digest != q.report.Digest || p.isIncomplete {
-		return nil
-	}
-	for seq, changes := range p.changes { // order: each step has its own list
-		p.changes[seq] = slices.DeleteFunc(changes, func(c fieldChange) bool { return p.restless[c.path] })
-	}
-	return p.changes
-}
-
-// Trace implements [sim.Tracer].
-func (p *changeProbe) Trace(r *sim.Record) {
-	e := p.Happening(r.Seq)
-	if r.Lost != "" || r.Action != nil || r.Machine == nil || e == nil || e.Node != r.Node || e.kind == sim.Crashed ||
-		!p.isServerStep(e) || e.seq > p.end || p.isIncomplete {
-		return
-	}
-	fields, isWhole := fieldsOf(r.Machine)
-	p.read += len(fields)
-	p.isIncomplete = !isWhole || p.read > maxProbed
-	texts := make(map[string]string, len(fields))
-	for _, f := range fields {
-		texts[f.path] = f.text
-		if before := p.texts[e.Node][f.path]; before != f.text {
-			p.changes[e.seq] = append(p.changes[e.seq], fieldChange{f, before})
-			p.restless[f.path] = p.restless[f.path] || e.at > p.quiet
-		}
-	}
-	p.texts[e.Node] = texts
-}
-
-// remarkOnChanges names the first of the fields that the step e has changed.
-func (e *event) remarkOnChanges(changes []fieldChange) {
-	const maxNamed, maxValue = 2, 16
-	var texts []string
-	for _, c := range changes[:min(len(changes), maxNamed)] {
-		text := c.path + " to " + quoteUnlessWord(Shortened(c.text, maxValue))
-		if c.before != "" {
-			text += " (from " + quoteUnlessWord(Shortened(c.before, maxValue)) + ")"
-		}
-		texts = append(texts, text)
-	}
-	if texts != nil {
-		e.remark("this sets %s", Shortened(enumerate(texts), maxSliceText))
-	}
 }

@@ -63,7 +63,8 @@ func TestTheWriteThatBringsAValueBackIsAStep(t *testing.T) {
 		steps := stepsOf(t, c)
 		wantInOrder(t, steps, "A replaced value came back, after a loss of messages\n",
 			"its Done to n2 is lost by chance, and the failure needs that\n", "n1 answers c2: write x 2.1",
-			`n1 receives from n2 Forward "1.1"`, `n1 first got "1.1" at 0.011000s, and n2 has sent it again on a timer`,
+			`n1 receives from n2 Forward "1.1"`,
+			`n1 already got "1.1" at 0.011000s, and n2 has sent it again on a timer`,
 			`n3 receives from n1 Copy "1.1" version 3`, test.want, "n3 answers c2: read x -> 1.1\n")
 		r, slice, _ := c.Explain()
 		if !slice.Overwritten || !slice.NeedsLoss {

@@ -37,7 +37,7 @@ func TestTheRepeatedWriteOfAProgramIsAStep(t *testing.T) {
 		"memory": `this brings it the older "1.1" after "2.1"`,
 	} {
 		wantInOrder(t, stepsOfProgram(t, mode, workload, schedule), "A replaced value came back",
-			"n1 answers c2: put x 2.1", "n1 receives from n2 PUT /kv/x?v=1.1", want, `n1 first got "1.1" at 1.10`,
+			"n1 answers c2: put x 2.1", "n1 receives from n2 PUT /kv/x?v=1.1", want, `n1 already got "1.1" at 1.10`,
 			"n1 answers c2: get x -> 1.1")
 	}
 }
