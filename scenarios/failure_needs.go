@@ -9,6 +9,7 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/result"
@@ -102,12 +103,7 @@ func isTransient(c *Case, r, whole *Report) bool {
 		return false
 	}
 	last := harness.LastInstant(c.Schedule)
-	line := 0
-	for _, op := range r.History {
-		if op.Client == wrong.Client && op.CallSeq < wrong.CallSeq {
-			line++
-		}
-	}
+	line := lineOfCall(r.History, wrong)
 	client := wrong.Client.Number() - 1
 	if client < 0 || client >= len(c.Workload) || line >= len(c.Workload[client]) { // as for a final read
 		return false
@@ -117,6 +113,16 @@ func isTransient(c *Case, r, whole *Report) bool {
 	later.Workload[client][line] = harness.WithPause(c.Workload[client][line], max(0, last.Sub(wrong.Call))+settling)
 	again, err := later.Run(Options{NoDigest: true, Budget: harness.QuickBudget})
 	return err == nil && again.Verdict == checker.Valid
+}
+
+// lineOfCall returns the index of the call of op among those of its client. All attempts of a call have the same index.
+func lineOfCall(history []sim.Op, op sim.Op) (line int) {
+	for _, other := range history {
+		if other.Client == op.Client && other.CallSeq < op.CallSeq && !attempts.IsSuperseded(other) {
+			line++
+		}
+	}
+	return line
 }
 
 // mayHaveLasted reports whether the wrong answer of op may show lasting damage. That is so if a final read of the
@@ -141,14 +147,14 @@ func mayHaveLasted(history []sim.Op, op sim.Op) bool {
 // a server that misses a write. A crash does that as well as a partition, although the bug has nothing to do with
 // restarts. And if the budget of the shrinker ends early, it leaves a power loss where a plain crash would do.
 func avoidableFaults(c *Case, r *Report) (avoidable result.Faults) {
+	if len(r.Violations) == 0 || r.Restarts == 0 {
+		return 0
+	}
 	var kinds result.Faults
 	for _, e := range c.Schedule {
 		if !isLateStart(e) {
 			kinds |= result.FaultsOf(e.Do.Takes())
 		}
-	}
-	if len(r.Violations) == 0 || r.Restarts == 0 {
-		return 0
 	}
 	isSilenceEnough := slices.ContainsFunc(c.Schedule, isLateStart)
 	if kinds&result.Crash != 0 {

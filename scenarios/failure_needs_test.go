@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"schism/checker/model"
+	"schism/scenarios/internal/attempts"
 	"schism/sim"
 )
 
@@ -29,6 +30,22 @@ func TestWrongAnswerMayHaveLasted(t *testing.T) {
 	} {
 		if got := mayHaveLasted([]sim.Op{wrong, read("x", "n1", "new"), tt.other}, wrong); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
+		}
+	}
+}
+
+func TestAttemptsOfACallAreOneLineOfTheWorkload(t *testing.T) {
+	superseded := &attempts.Unknown{IsSuperseded: true}
+	history := []sim.Op{
+		{Client: sim.Client(1), CallSeq: 1, Output: superseded},
+		{Client: sim.Client(2), CallSeq: 2},
+		{Client: sim.Client(1), CallSeq: 3, Output: superseded},
+		{Client: sim.Client(1), CallSeq: 4},
+		{Client: sim.Client(1), CallSeq: 5},
+	}
+	for i, want := range []int{0, 0, 0, 0, 1} {
+		if got := lineOfCall(history, history[i]); got != want {
+			t.Errorf("operation %d: got line %d, want %d", i, got, want)
 		}
 	}
 }
