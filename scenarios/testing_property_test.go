@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -48,4 +49,12 @@ func TestCaseOfAPropertyGuardsItsOwnTest(t *testing.T) {
 	expect("regression: no-restart is back", hunt)
 	t.Setenv("SCHISM_STRICT", "1")
 	expect("add the result of WithProperty", replay)
+
+	t.Setenv("SCHISM_STRICT", "")
+	isBroken = false
+	damaged := strings.Replace(string(must(os.ReadFile(file))), "-- schedule --\n", "-- schedule --\n1s wobble\n", 1)
+	if err := os.WriteFile(file, []byte(damaged), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	expect("wobble", hunt)
 }

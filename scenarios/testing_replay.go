@@ -80,7 +80,16 @@ func (h *testHunt) replayProperty() {
 	}
 	files, _ := CaseFiles(CasesDir) // without the directory, nothing was saved
 	for _, file := range files {
-		if c, err := readCase(file, Table{h.s}.Find); err == nil && c.Regression() {
+		isOwn := false
+		c, err := readCase(file, func(name string) (*Scenario, error) {
+			isOwn = name == h.s.Name
+			return Table{h.s}.Find(name)
+		})
+		switch {
+		case !isOwn:
+		case err != nil: // Replay skips the file, so no other test would report that
+			h.t.Fatalf("%v", err)
+		case c.Regression():
 			replayFile(h.t, file, Table{h.s}.Find)
 		}
 	}
