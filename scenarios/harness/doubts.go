@@ -27,6 +27,10 @@ func (h *host) judgeAnswers(recorded []sim.Op, budget checker.Budget) []checker.
 		reports = resolved
 	case !hasVerdict(resolved, checker.Invalid):
 		reports = h.clients.judge(history, budget)
+		if question == "" && doubts.MayExcuse() && hasVerdict(resolved, checker.Unknown) &&
+			!hasVerdict(reports, checker.Unknown) {
+			question = "some replies are in doubt, and the history has no verdict with their probable meanings"
+		}
 	default:
 		question = doubts.Question(history, func(other []sim.Op) bool {
 			return hasVerdict(own(other, budget), checker.Invalid)

@@ -76,10 +76,13 @@ func (d *Doubts) resolve(history []sim.Op, selects func(*Doubt) bool) []sim.Op {
 	return history
 }
 
+// MayExcuse reports whether the unknown outcome of one of the doubts could hide a violation.
+func (d *Doubts) MayExcuse() bool { return len(d.questions) > 0 }
+
 // Question returns the question on which the verdict of a history depends, or "". The history itself must have no
 // violation. d may be nil.
 func (d *Doubts) Question(history []sim.Op, isInvalid func([]sim.Op) bool) string {
-	if d == nil || len(d.questions) == 0 || d.refuted != "" {
+	if d == nil || !d.MayExcuse() || d.refuted != "" {
 		return d.Refuted()
 	}
 	// A violation may need several doubts together. It is put down to the one that completes it.
