@@ -181,7 +181,7 @@ func (r *Reader) doubt(a *node.Attempt, in model.Request, shape string) *attempt
 			"success, lost updates can go unnoticed", shape))
 		return nil
 	}
-	evidence := fmt.Sprintf("No run without faults has proven it. If it reports the success of a %s", in.Do)
+	evidence := "No run without faults has proven it. If it reports the success of " + withArticle(in.Do)
 	if d.IsRefuted {
 		d.Outcome = sim.Failed // so the client moves on, and the run can still find other bugs
 		d.Output = nil
@@ -230,7 +230,15 @@ func (r *Reader) refusal(a *node.Attempt, in model.Request, shape string) *attem
 	if r.Model == "" {
 		remedy = "let the client program return programs.ErrRefused for it"
 	}
-	d.Question = fmt.Sprintf("can a %s take effect after the reply %q? If it cannot, the server has a bug: %s", in.Do,
-		shape, remedy)
+	d.Question = fmt.Sprintf("can %s take effect after the reply %q? If it cannot, the server has a bug: %s",
+		withArticle(in.Do), shape, remedy)
 	return d
+}
+
+// withArticle returns the name of an operation after its indefinite article: "a write", "an append".
+func withArticle(name string) string {
+	if strings.IndexAny(name, "aeiou") == 0 {
+		return "an " + name
+	}
+	return "a " + name
 }
