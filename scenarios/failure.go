@@ -52,11 +52,10 @@ type Failure struct {
 }
 
 // String returns the text that a failing test prints: the headline, the violation, the numbered steps and one command.
-func (f *Failure) String() string { return printable.Log(f.brief().String()) }
+func (f *Failure) String() string { return printable.Log(f.account(f.explained()).String()) }
 
-// brief returns the report of the run, or of the shrunk run if there is one.
-func (f *Failure) brief() brief.Report {
-	told, causes := f.explained()
+// account returns the report of the failure. Its arguments are the results of explained.
+func (f *Failure) account(told *Report, causes *Slice) brief.Report {
 	causes = causes.Within(f.columns())
 	b := harness.BriefOf(told, causes)
 	switch told.Verdict {
@@ -179,24 +178,23 @@ func failureOf(r *Report) string { return (&Failure{Report: r}).String() }
 // Describe sets the headline and the story of a failure in a [Result], whose example is the run of f. After
 // [Failure.Save], it also sets the command. Describe is exported for schism's own packages only.
 func (f *Failure) Describe(in *ResultFailure) {
-	b := f.brief()
-	in.Headline = b.Headline
+	told, causes := f.explained()
+	account := f.account(told, causes)
+	in.Headline = account.Headline
 	in.Command = cmp.Or(f.replayCase(), in.Command)
-	in.Story = result.Story{Account: b, Report: printable.Log(b.String()), Case: filepath.ToSlash(f.File),
-		Page: filepath.ToSlash(f.Picture)}
-	told := f.Report
-	if f.kept != nil && f.kept.Settled != nil {
-		told = f.kept.Settled
+	in.Story = result.Story{Account: account, Case: filepath.ToSlash(f.File), Page: filepath.ToSlash(f.Picture)}
+	if f.Shrunk != nil {
+		in.Shrunk = shrunkOf(f.Shrunk, told, causes)
 	}
+
+	// Only programs that were written for earlier releases read the other fields.
+	in.Report = printable.Log(account.String())
+	in.Brief = in.Report
 	protocol := &told.Scenario.System.Protocol
 	in.Notation = protocol.Legend(in.Report)
 	in.WayPast = printable.Log(told.WayPast(f.Report))
 	if entry, found := protocol.Reference(told.ID()); found {
 		in.Advice = entry.Advice()
-	}
-	if f.Shrunk != nil {
-		_, causes := f.explained()
-		in.Shrunk = shrunkOf(f.Shrunk, told, causes)
 	}
 }
 

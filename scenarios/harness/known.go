@@ -122,12 +122,17 @@ func (r *Report) matchKnown(settings []Setting) {
 // or the settings that leave out what it needs, as Go code. original is the run from which r was shrunk, or nil. The
 // result is "" without a new violation, and for mutants and built-in systems.
 func (r *Report) WayPast(original *Report) string {
-	s := r.Scenario
-	isBuiltIn := s.listed != nil // unlike InTable, this holds for the copy that a case runs, too
-	if len(r.Violations) == 0 || r.Known != nil || s.Mutant() || isBuiltIn || s.tools.WayPast == nil {
+	if !r.needsWayPast() {
 		return ""
 	}
-	return s.tools.WayPast(r, cmp.Or(original, r), r.shrunkGuard())
+	return r.Scenario.tools.WayPast(r, cmp.Or(original, r), r.shrunkGuard())
+}
+
+// needsWayPast reports whether the run has a new violation of a user's system.
+func (r *Report) needsWayPast() bool {
+	s := r.Scenario
+	isBuiltIn := s.listed != nil // unlike InTable, this holds for the copy that a case runs, too
+	return len(r.Violations) > 0 && r.Known == nil && !s.Mutant() && !isBuiltIn && s.tools.WayPast != nil
 }
 
 // shrunkGuard returns the guard of the run's case if that is the result of shrinking, or else nil.
@@ -142,7 +147,7 @@ func (r *Report) shrunkGuard() *Guard {
 // code has changed, so that the original no longer has the violation of r.
 func (r *Report) repeatOriginal() *Report {
 	shrunk := r.shrunkGuard()
-	if shrunk == nil || len(r.Violations) == 0 {
+	if shrunk == nil {
 		return nil
 	}
 	original, err := shrunk.Original.Run(Options{Budget: QuickBudget})

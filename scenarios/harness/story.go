@@ -30,8 +30,10 @@ func (r *Report) WriteStory(w io.Writer) error {
 	if len(r.Violations) > 0 {
 		failure.Command = r.replayCommand()
 	}
-	parts := storyParts{happened: r.timeline(), after: failure.String(), causes: causes,
-		wayPast: r.WayPast(r.repeatOriginal())}
+	parts := storyParts{happened: r.timeline(), after: failure.String(), causes: causes}
+	if r.needsWayPast() {
+		parts.wayPast = r.WayPast(r.repeatOriginal())
+	}
 	if causes != nil && (r.Scenario.System.Timeline == nil || !r.Brief) { // a short timeline consists of the causes
 		parts.happened = strings.TrimPrefix(parts.happened+"\n"+r.events(causes), "\n")
 	}

@@ -250,8 +250,8 @@ type Failure struct {
 type Story struct {
 	// Account is the report of the run. The failure has its command.
 	Account brief.Report `json:",omitzero"`
-	// Report holds the text of Account, for programs of earlier releases. The failures that those have stored lack
-	// Account. They have a long text in Report, and its beginning in Brief.
+	// Report and Brief hold the text of Account, for programs of earlier releases. The failures that those have stored
+	// lack Account. They have a long text in Report, and its beginning in Brief.
 	Report, Brief string
 	// Notation explains the abbreviations in Report. Advice names the usual causes, and WayPast the ways to continue
 	// the hunt. They remain for programs of earlier releases, and no renderer reads them.

@@ -55,7 +55,8 @@ func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, er
 	failure.Seed = r.Task.Seeds.First
 	f.Describe(&failure)
 	inArchive := strings.NewReplacer(dir+string(filepath.Separator), "", filepath.ToSlash(dir)+"/", "")
-	for _, text := range []*string{&failure.Report, &failure.Account.Notes, &failure.Case, &failure.Page} {
+	texts := []*string{&failure.Report, &failure.Brief, &failure.Account.Notes, &failure.Case, &failure.Page}
+	for _, text := range texts {
 		*text = inArchive.Replace(*text)
 	}
 	data, _ := json.Marshal(failure) // plain data
