@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,19 +26,18 @@ func checkedBy(r *Report) promise.Checked {
 	isUnknown := func(j harness.Judgement) bool { return j.Verdict == checker.Unknown }
 	isJudged := r.Violation == nil && len(r.Judgements) > 0 && !slices.ContainsFunc(r.Judgements, isUnknown)
 	run := harness.ReadyRunOf(r)
-	switch {
-	case run == nil && !isJudged: // only the judgements would show what such a system claims
-		return nil
-	case run != nil && (!isJudged || r.Known != nil && isRefuted(r)):
-		return promise.Checked{{Claim: "the claim " + cmp.Or(run.Lender, run.Workload).Claim(promise.NoFaults)}}
-	case r.Known != nil && isRefuted(r):
-		return nil
+	isExcused := r.Known != nil && isRefuted(r)
+	if !isJudged || isExcused {
+		if run == nil { // only the judgements would show the claim of such a system
+			return nil
+		}
+		return promise.Checked{{Claim: claimOfWorkload(run, promise.NoFaults)}}
 	}
 	check := promise.Check{Claim: claimOfJudges(r), Struck: struckIn(r)}
 	check.Class = classify.ClassOf(check.Struck, r.Scenario.System.Protocol.Goroutines)
 	if run != nil && run.RestsOnOwnJudge() {
 		check.Class = run.Class()
-		check.Claim = "the claim " + cmp.Or(run.Lender, run.Workload).Claim(check.Class)
+		check.Claim = claimOfWorkload(run, check.Class)
 	}
 	checked := promise.Checked{check}.Add(milderChecks(run, check))
 	if m := harness.LeaseOf(r); m != nil {
@@ -56,18 +54,20 @@ func checkedBy(r *Report) promise.Checked {
 // faults, and have the same claim. A run with a partition and a pause has checked the claim under both. run is nil
 // without a built-in workload.
 func milderChecks(run *harness.ReadyRun, harshest promise.Check) (checks promise.Checked) {
-	var w *promise.Workload
-	if run != nil {
-		w = cmp.Or(run.Lender, run.Workload)
-	}
 	for class := promise.Network; class < min(harshest.Class, promise.Crashes); class++ {
 		// The class of a provocation depends on its effect, so it counts only as the harshest fault of a run.
-		struck := harshest.Struck & (class - 1).Above() &^ class.Above() &^ nemesis.TakesCause
-		if struck != 0 && (w == nil || w.Claim(class) == w.Claim(harshest.Class)) {
+		ofClass := (class - 1).Above() &^ class.Above() &^ nemesis.TakesCause
+		struck := harshest.Struck & ofClass
+		if struck != 0 && (run == nil || claimOfWorkload(run, class) == claimOfWorkload(run, harshest.Class)) {
 			checks = append(checks, promise.Check{Claim: harshest.Claim, Class: class, Struck: struck})
 		}
 	}
 	return checks
+}
+
+// claimOfWorkload returns the claim that the built-in workload of a run makes for a class of faults.
+func claimOfWorkload(run *harness.ReadyRun, class promise.Class) string {
+	return "the claim " + promise.Judging(run.Run).Claim(class)
 }
 
 // claimOfJudges returns the claim of a run that no built-in workload has judged.

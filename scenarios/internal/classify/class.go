@@ -29,21 +29,16 @@ var classes = [...]struct {
 	needs nemesis.Takes
 	// assumption is the one assumption that leaves out the class, if there is one.
 	assumption nemesis.Takes
-	// assumptionName is its constant in package nemesis.
-	assumptionName string
 }{
 	NoFaults: {name: "no faults", constant: "NoFaults"},
 	Network:  {name: "network", constant: "Network"},
 	Pauses:   {name: "pauses and clocks", constant: "Pauses"},
 	Crashes: {name: "crashes", constant: "Crashes",
-		needs: nemesis.TakesProcesses, assumption: nemesis.TakesProcesses,
-		assumptionName: "nemesis.TakesProcesses"},
+		needs: nemesis.TakesProcesses, assumption: nemesis.TakesProcesses},
 	PowerLosses: {name: "power losses", constant: "PowerLosses",
-		needs: nemesis.TakesProcesses | nemesis.TakesUnsynced, assumption: nemesis.TakesUnsynced,
-		assumptionName: "nemesis.TakesUnsynced"},
+		needs: nemesis.TakesProcesses | nemesis.TakesUnsynced, assumption: nemesis.TakesUnsynced},
 	DiskErrors: {name: "disk errors", constant: "DiskErrors",
-		needs: nemesis.TakesDiskSuccess, assumption: nemesis.TakesDiskSuccess,
-		assumptionName: "nemesis.TakesDiskSuccess"},
+		needs: nemesis.TakesDiskSuccess, assumption: nemesis.TakesDiskSuccess},
 }
 
 // Classes returns all classes, from the mildest to the harshest.
@@ -101,10 +96,27 @@ func (c Class) Above() (t nemesis.Takes) {
 func (c Class) Needs() nemesis.Takes { return classes[c].needs }
 
 // Assumption returns the constant for System.Assumes that leaves out the faults of c, or "" if that needs several.
-func (c Class) Assumption() string { return classes[c].assumptionName }
+func (c Class) Assumption() string { return TakesSource(classes[c].assumption) }
 
 // AssumptionOf returns the value of the constant that [Class.Assumption] names, or 0.
 func AssumptionOf(c Class) nemesis.Takes { return classes[c].assumption }
+
+// TakesSource returns t as an expression of Go: "nemesis.TakesProcesses | nemesis.TakesDiskSpeed". It returns
+// "" for 0.
+func TakesSource(t nemesis.Takes) string {
+	if t == 0 {
+		return ""
+	}
+	var constants []string
+	for name := range strings.FieldsSeq(t.String()) {
+		constant := "nemesis.Takes"
+		for word := range strings.SplitSeq(name, "-") {
+			constant += strings.ToUpper(word[:1]) + word[1:]
+		}
+		constants = append(constants, constant)
+	}
+	return strings.Join(constants, " | ")
+}
 
 // IsAssumedAway reports whether the default scenarios of a system with the given assumptions lack the faults of c.
 // Provocations do not count, since most systems have none.

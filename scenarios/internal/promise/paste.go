@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 )
 
 // This file writes every line of Go that schism suggests for a test, and with which a store that loses writes could
@@ -23,7 +24,7 @@ func commented(line string, comments ...string) string {
 
 // AssumeLine returns the statement that leaves out the faults which violate the assumptions t.
 func AssumeLine(t nemesis.Takes) string {
-	return commented("system.Assumes |= "+TakesSource(t), FaultCaveat(t))
+	return commented("system.Assumes |= "+classify.TakesSource(t), FaultCaveat(t))
 }
 
 // SafetyOnlyLine is the statement that turns off the checks of recovery.
@@ -76,17 +77,4 @@ func (w *Workload) PromisesLines(promises []Promise) []string {
 		first = p.UpTo + 1
 	}
 	return append(lines, "},")
-}
-
-// TakesSource returns t as an expression of Go: "nemesis.TakesProcesses | nemesis.TakesDiskSpeed".
-func TakesSource(t nemesis.Takes) string {
-	var constants []string
-	for name := range strings.FieldsSeq(t.String()) {
-		constant := "nemesis.Takes"
-		for word := range strings.SplitSeq(name, "-") {
-			constant += strings.ToUpper(word[:1]) + word[1:]
-		}
-		constants = append(constants, constant)
-	}
-	return strings.Join(constants, " | ")
 }

@@ -166,10 +166,13 @@ func (r *Run) Owed() (p Promise, isCovered bool) {
 	return r.Workload.For(r.Class())
 }
 
-// Enforced returns the promise that the judge of a hunt's run applies. It is the owed one, unless the user has taken
-// the judge from another workload.
+// Judging returns the workload whose promises the judge of a hunt's run applies. It is that of the run, unless the user
+// has taken the judge from another workload.
+func Judging(r *Run) *Workload { return cmp.Or(r.Lender, r.Workload) }
+
+// Enforced returns the promise of [Judging] for the faults of the run.
 func (r *Run) Enforced() Promise {
-	p, _ := cmp.Or(r.Lender, r.Workload).For(r.Class())
+	p, _ := Judging(r).For(r.Class())
 	return p
 }
 

@@ -27,12 +27,12 @@ func (r *Result) Summary() string {
 // text returns the result with the lines of body below the heading of each finding. gap stands around the findings.
 func (r *Result) text(body func(*Finding) string, gap string) string {
 	findings, rests := r.Findings()
-	work := *r
+	again := r.Again
 	if len(findings) > 0 {
-		work.Again = "" // each finding has its own command
+		again = "" // each finding has its own command
 	}
 	var b strings.Builder
-	b.WriteString(work.Work() + r.Notes() + r.Gaps())
+	b.WriteString(r.work(again) + r.Notes() + r.Gaps())
 	for _, f := range findings[:min(len(findings), maxListed)] {
 		b.WriteString(gap + f.Heading())
 		if facts := f.facts(); facts != "" {
@@ -74,10 +74,13 @@ func (l Located) report() brief.Report {
 const notDeterministic = "not-deterministic"
 
 // Work returns the lines with the figures, the command that repeats the hunt, and its page.
-func (r *Result) Work() string {
+func (r *Result) Work() string { return r.work(r.Again) }
+
+// work is Work with the given command, which may be "".
+func (r *Result) work(again string) string {
 	text := lines("", r.Figures)
-	if r.Again != "" {
-		text += "again   " + r.Again + "\n"
+	if again != "" {
+		text += "again   " + again + "\n"
 	}
 	if r.Index != "" {
 		text += "page    " + r.Index + "\n"
@@ -100,7 +103,7 @@ func (r *Result) Gaps() string {
 	var gaps, off []string
 	for _, gap := range r.notTested() {
 		check, isOff := strings.CutPrefix(gap, CheckOff)
-		colon := strings.LastIndex(check, ": ")
+		colon := strings.LastIndex(check, ": ") // the name of a system and a colon may precede that of the check
 		switch {
 		case !isOff:
 			gaps = append(gaps, gap)

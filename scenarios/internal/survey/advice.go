@@ -56,15 +56,15 @@ func (r *Result) comparison() []string {
 
 // advice returns the lines that say how to complete the table, and what the test could change.
 func (r *Result) advice() []string {
-	lines := slices.Concat(r.doubts(), r.weakerClaim(), r.waysPastFailures())
+	lines := slices.Concat(r.reservations(), r.weakerClaim(), r.waysPastFailures())
 	if len(lines) == 0 {
 		return nil
 	}
 	return append([]string{""}, lines...)
 }
 
-// doubts returns the lines on the reasons not to trust the table.
-func (r *Result) doubts() (lines []string) {
+// reservations returns the lines on the reasons not to trust the table.
+func (r *Result) reservations() (lines []string) {
 	if r.Interrupted {
 		lines = append(lines, "The survey has ended early, so the table rests on fewer runs than it should.")
 	}

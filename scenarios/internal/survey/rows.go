@@ -215,11 +215,12 @@ func (b *rowBuilder) build(strongest int) int {
 	b.Judged = len(filter(judged, func(s *sample) bool {
 		return s.isComplete && (level == len(b.levels) || s.levels[level].isProven)
 	}))
-	switch asks := slices.IndexFunc(judged, func(s *sample) bool { return s.question != "" }); {
-	case asks >= 0:
+	asking := filter(judged, func(s *sample) bool { return s.question != "" })
+	switch {
+	case len(asking) > 0:
 		b.Status = inDoubt
 		b.Level = ""
-		b.Reason = judged[asks].question
+		b.Reason = asking[0].question
 	case 2*b.Judged <= b.Runs:
 		b.Status = unjudged
 		b.Level = ""

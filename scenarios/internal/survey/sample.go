@@ -203,8 +203,8 @@ func (s *sample) measure(run *harness.ReadyRun, history []sim.Op, claim *promise
 	}
 	p, _ := claim.For(s.struck)
 	switch {
-	case slices.Contains(w.Levels, p.Level):
-	case s.levels[0] == measure{isProven: true}:
+	case slices.Contains(w.Levels, p.Level): // s.levels has the verdict
+	case s.levels[0] == measure{isProven: true}: // the strongest level has held without a loss, so all others have
 		s.claimed = checker.Valid
 	default:
 		s.claimed = verdict(p.Level, p.MayLose)

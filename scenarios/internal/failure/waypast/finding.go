@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -125,7 +125,7 @@ func literal(k harness.KnownFinding) string {
 		text += fmt.Sprintf(", Source: %q", k.Source)
 	}
 	if k.Takes != 0 {
-		text += ", Takes: " + promise.TakesSource(k.Takes)
+		text += ", Takes: " + classify.TakesSource(k.Takes)
 	}
 	if k.Settings != nil {
 		text += fmt.Sprintf(", Settings: %#v", k.Settings)

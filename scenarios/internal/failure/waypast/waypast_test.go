@@ -7,7 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -43,7 +43,7 @@ func TestEveryAssumptionIsRankedAndSpelledAsItsConstant(t *testing.T) {
 	var all nemesis.Takes
 	for _, takes := range byRarity {
 		all |= takes
-		name := strings.TrimPrefix(promise.TakesSource(takes), "nemesis.")
+		name := strings.TrimPrefix(classify.TakesSource(takes), "nemesis.")
 		if !strings.Contains(string(declarations), "// "+name+" ") {
 			t.Errorf("there is no constant %s", name)
 		}
