@@ -66,8 +66,8 @@ var Table = []Row{
 		"In most runs, clients also dequeue during the faults. Each unanswered dequeue excuses one missing " +
 			"element, unless `Workload.Redelivers` is set."},
 	{CheapPolling, 2, Settings,
-		"A loop around a `select` with an empty `default` is simulated pass by pass, and so is much of a loop with " +
-			"a timer below a millisecond.",
+		"An endless `for` around a `select` with an empty `default` takes much CPU time, and so does a loop that " +
+			"sleeps for less than a millisecond.",
 		"Such loops [take little CPU time](#expensive-runs)."},
 	{RunLimit, 2, Verdict,
 		"A run of whole programs may take any amount of CPU time.",
@@ -85,8 +85,8 @@ var Table = []Row{
 		"Faults, runs and deadlines suit a failover of up to 2 s, unless `System.TimeScale` is set.",
 		"They are stretched by a measured [time scale](../guides/hunts.md#the-time-scale)."},
 	{MinoritySplit, 2, Scenarios,
-		"In `split-2-3`, the leader has one other server at its side, which is a majority of three servers.",
-		"With three or four servers, the leader is alone."},
+		"In `split-2-3`, the leader stays connected to one other server. Of three servers, these two are a majority.",
+		"With three or four servers, the leader is cut off from all others."},
 	{LifeEvents, 2, Scenarios,
 		"No scenario has an outage of minutes, a graceful rolling restart or a hung disk.",
 		"The scenarios `long-outage`, `rolling-restart` and `hung-disk` have these faults."},
