@@ -45,6 +45,8 @@ type Failure struct {
 	noReplay bool
 	// replay is SaveOptions.Replay.
 	replay func(file string) string
+	// mayRun reports whether there is time for an optional run; see SaveOptions.OptionalTime. It is nil before Save.
+	mayRun func() bool
 	// isReused is set if an earlier test has shrunk the run, and saved File.
 	isReused bool
 	// trouble has the errors that occurred while the run was shrunk and saved.
@@ -184,7 +186,7 @@ func (f *Failure) Describe(in *ResultFailure) {
 	in.Command = cmp.Or(f.replayCase(), in.Command)
 	in.Story = result.Story{Account: account, Case: filepath.ToSlash(f.File), Page: filepath.ToSlash(f.Picture)}
 	if f.Shrunk != nil {
-		in.Shrunk = shrunkOf(f.Shrunk, told, causes)
+		in.Shrunk = shrunkOf(f.Shrunk, told, causes, f.mayRun)
 	}
 
 	// Only programs that were written for earlier releases read the other fields.

@@ -12,8 +12,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/page"
 	"schism/scenarios/recording"
 	"schism/scenarios/wholefile"
@@ -30,6 +32,11 @@ type SaveOptions struct {
 	// Replay, if not nil, returns the command that replays the case in a file. The report and the page show it. The
 	// default is a command for go test.
 	Replay func(file string) string
+	// OptionalTime bounds the real time in which optional runs begin after the case was written; 0 is no bound. These
+	// runs look for a similar run that passes, and for the facts by which failures are grouped. Written, if not nil, is
+	// called before them, and may describe the failure. Both are exported for schism's own packages only.
+	OptionalTime time.Duration
+	Written      func()
 }
 
 // Save shrinks the failing run, which was made from the case c, and writes its case, its page and its logs. Tests and
@@ -51,16 +58,26 @@ func (f *Failure) Save(ctx context.Context, c *Case, o SaveOptions) error {
 		f.note("no case was kept", err)
 		return err
 	}
-	f.keepBeside()
+	if o.Written != nil {
+		f.mayRun = func() bool { return false }
+		o.Written()
+	}
+	f.mayRun = expense.Allow(ctx, o.OptionalTime)
+	f.keepBeside(ctx)
 	return nil
 }
 
-// keepBeside writes the logs and the page of the case in File.
-func (f *Failure) keepBeside() {
+// keepBeside writes the logs and the page of the case in File, which is settled. The page takes a run, which for whole
+// programs is too long after an interrupt.
+func (f *Failure) keepBeside(ctx context.Context) {
 	var err error
-	f.logs, err = KeepAttachments(f.kept, f.File)
+	f.logs, err = writeAttachments(f.kept.Settled, f.File)
 	f.note("no logs were kept", err)
-	f.Picture, err = KeepReport(f.kept, f.File, f.replayCase())
+	if errors.Is(ctx.Err(), context.Canceled) && f.kept.Scenario.System.Build != "" {
+		f.note("no picture was kept", errors.New("there was an interrupt"))
+		return
+	}
+	f.Picture, err = keepReport(f.kept, f.File, f.replayCase(), f.mayRun)
 	f.note("no picture was kept", err)
 }
 
@@ -162,7 +179,7 @@ func (f *Failure) reuseSaved(c *Case, dir string) bool {
 		f.kept = saved
 		f.File = file
 		f.isReused = true
-		f.keepBeside()
+		f.keepBeside(context.Background())
 		return true
 	}
 	return false
@@ -175,8 +192,16 @@ func KeepAttachments(c *Case, file string) (string, error) {
 		return "", nil
 	}
 	r, err := c.Run(Options{Attachments: true, Budget: harness.QuickBudget})
-	if err != nil || len(r.Attachments) == 0 {
+	if err != nil {
 		return "", err
+	}
+	return writeAttachments(r, file)
+}
+
+// writeAttachments is [KeepAttachments] for a run that has been made.
+func writeAttachments(r *Report, file string) (_ string, err error) {
+	if len(r.Attachments) == 0 {
+		return "", nil
 	}
 	stem := strings.TrimSuffix(file, harness.CaseExtension)
 	dir := stem + ".logs"
@@ -206,6 +231,11 @@ const maxPictured = 200_000
 // tested system. A directory in testdata is meant to be committed, so the page of a case there becomes a temporary
 // file.
 func KeepReport(c *Case, file, command string) (string, error) {
+	return keepReport(c, file, command, nil)
+}
+
+// keepReport is [KeepReport], which looks for a passing run only if mayRun is nil or allows it.
+func keepReport(c *Case, file, command string, mayRun func() bool) (string, error) {
 	if c.Events > maxPictured {
 		return "", nil
 	}
@@ -214,7 +244,9 @@ func KeepReport(c *Case, file, command string) (string, error) {
 		return "", err
 	}
 	film.Again = command
-	film.Compare(c)
+	if mayRun == nil || mayRun() {
+		film.Compare(c)
+	}
 	var text bytes.Buffer
 	if err := (&page.Report{Recording: film}).Write(&text); err != nil {
 		return "", err

@@ -18,8 +18,12 @@ import (
 
 // This file collects the facts about a shrunk run by which a result groups failures into findings.
 
-// shrunkOf describes the result of shrinking, whose run with its story is r. causes may be nil.
-func shrunkOf(s *Shrunk, r *Report, causes *harness.Slice) *result.Shrunk {
+// shrunkOf describes the result of shrinking, whose run with its story is r. causes may be nil. Some facts take
+// further runs, which begin only while mayRun allows it. If mayRun is nil, there is no limit.
+func shrunkOf(s *Shrunk, r *Report, causes *harness.Slice, mayRun func() bool) *result.Shrunk {
+	if mayRun == nil {
+		mayRun = func() bool { return true }
+	}
 	isExit := func(m harness.TimelineEvent) bool { return m.Kind == harness.MomentExit }
 	shrunk := &result.Shrunk{Faults: s.To.Faults, Events: s.To.Events, IsAborted: s.Aborted,
 		HasExit: slices.ContainsFunc(r.Moments, isExit), HasRestart: r.Restarts > 0}
@@ -27,10 +31,13 @@ func shrunkOf(s *Shrunk, r *Report, causes *harness.Slice) *result.Shrunk {
 		shrunk.IsOverwritten = causes.Overwritten
 		shrunk.NeedsLoss = causes.NeedsLoss
 	}
-	whole := wholeRun(s.Case)
-	shrunk.IsTransient = !shrunk.IsOverwritten && isTransient(s.Case, r, whole)
+	var whole *Report
+	if mayRun() {
+		whole = wholeRun(s.Case)
+	}
+	shrunk.IsTransient = !shrunk.IsOverwritten && mayRun() && isTransient(s.Case, r, whole)
 	shrunk.Further = furtherViolations(r, whole)
-	shrunk.Avoidable = avoidableFaults(s.Case, r)
+	shrunk.Avoidable = avoidableFaults(s.Case, r, mayRun)
 	for _, e := range r.Schedule {
 		shrunk.Needs |= result.FaultsOf(e.Do.Takes()).MostSpecific()
 	}
@@ -146,7 +153,7 @@ func mayHaveLasted(history []sim.Op, op sim.Op) bool {
 // The shrinker removes faults, but does not replace a crash by another kind of fault. A stale read, for example, needs
 // a server that misses a write. A crash does that as well as a partition, although the bug has nothing to do with
 // restarts. And if the budget of the shrinker ends early, it leaves a power loss where a plain crash would do.
-func avoidableFaults(c *Case, r *Report) (avoidable result.Faults) {
+func avoidableFaults(c *Case, r *Report, mayRun func() bool) (avoidable result.Faults) {
 	if len(r.Violations) == 0 || r.Restarts == 0 {
 		return 0
 	}
@@ -158,14 +165,14 @@ func avoidableFaults(c *Case, r *Report) (avoidable result.Faults) {
 	}
 	isSilenceEnough := slices.ContainsFunc(c.Schedule, isLateStart)
 	if kinds&result.Crash != 0 {
-		isSilenceEnough = anyFailsAs(r, caseedit.Silenced(c)...)
+		isSilenceEnough = anyFailsAs(r, mayRun, caseedit.Silenced(c)...)
 	}
 	if isSilenceEnough {
 		return result.PowerLoss | result.Crash
 	}
 	powered := caseedit.Inputs(c)
 	powered.Schedule = result.PowerLoss.RemoveFrom(c.Schedule)
-	if kinds&result.PowerLoss != 0 && anyFailsAs(r, powered) {
+	if kinds&result.PowerLoss != 0 && anyFailsAs(r, mayRun, powered) {
 		return result.PowerLoss
 	}
 	return 0
@@ -181,7 +188,7 @@ func isLateStart(e nemesis.Entry) bool {
 //
 // Other faults change the timing, so small cases are also tried with other seeds. Large ones are not, since they would
 // then meet the other bugs of the system too.
-func anyFailsAs(r *Report, cases ...*Case) bool {
+func anyFailsAs(r *Report, mayRun func() bool, cases ...*Case) bool {
 	const smallCase, typicalSeeds = 20, 20
 	seeds := 1
 	if cases[0].Things() <= smallCase {
@@ -190,6 +197,9 @@ func anyFailsAs(r *Report, cases ...*Case) bool {
 	runner := cases[0].Runner()
 	for n := range uint64(seeds) {
 		for _, c := range cases {
+			if !mayRun() {
+				return false
+			}
 			c = caseedit.Inputs(c)
 			c.Seed += n
 			again, err := runner.RunCase(c, Options{NoDigest: true, Budget: harness.QuickBudget})

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/result"
 	"schism/sim/printable"
 )
@@ -108,6 +109,8 @@ type HuntReport struct {
 type sample struct {
 	Finding
 	Faults result.Faults
+	// Violations holds the lines of the run's report on its violations.
+	Violations []string
 }
 
 // Tally has the results of one scenario in a hunt.
@@ -132,10 +135,11 @@ type Tally struct {
 
 // Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline,
 // Unknown if a run had no verdict,
-// a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise.
+// a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. From edition 2 on, it is also Unknown if
+// the time limit has left a scenario without a run.
 func (r *HuntReport) Verdict() checker.Verdict {
 	verdict := checker.Valid
-	if r.Runs == 0 || slices.ContainsFunc(r.Tallies, func(t Tally) bool { return t.Vacuous() }) {
+	if r.Runs == 0 || r.owesRuns() || slices.ContainsFunc(r.Tallies, func(t Tally) bool { return t.Vacuous() }) {
 		verdict = checker.Unknown
 	}
 	if len(r.Missed) > 0 || len(r.Slow()) > 0 {
@@ -150,6 +154,13 @@ func (r *HuntReport) Verdict() checker.Verdict {
 		}
 	}
 	return verdict
+}
+
+// owesRuns reports whether the time limit has left a scenario without the run that its edition requires.
+func (r *HuntReport) owesRuns() bool {
+	return r.End == ending.TimeLimit && slices.ContainsFunc(r.Tallies, func(t Tally) bool {
+		return t.Runs == 0 && edition.EveryScenario.In(t.Scenario.System.Edition)
+	})
 }
 
 // First returns the first unexpected violation, nil if there is none.

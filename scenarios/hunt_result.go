@@ -30,7 +30,7 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 		o.Command = noCommand
 	}
 	res := &Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
-		Figures: r.figures(), NotTested: r.notTested(&o), Claims: r.claims()}
+		Figures: r.figures(), NotTested: r.notTested(&o), Claims: r.claims(), OwesRuns: r.owesRuns()}
 	res.Include(r.plantedLosses())
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
@@ -65,19 +65,22 @@ func (r *HuntReport) addFailingRuns(c *ResultCheck, s *Scenario, groups []Findin
 		}
 		f := g.Best.failure(s, o.Command)
 		f.Runs = g.Runs
-		if o.ForShrinking {
-			var runs []result.Run
-			for _, sample := range r.Samples {
-				if sample.Scenario == s.Name && sample.kind() == f.Kind {
-					run := sample.failure(s, o.Command).Run
-					run.Faults = sample.Faults
-					runs = append(runs, run)
-				}
+		var runs []result.Run
+		for _, sample := range r.Samples {
+			if sample.Scenario == s.Name && sample.kind() == f.Kind && (o.ForShrinking || sample.Seed == f.Seed) {
+				run := sample.failure(s, o.Command).Run
+				run.Faults = sample.Faults
+				run.Violations = sample.Violations
+				runs = append(runs, run)
 			}
-			if len(runs) > 0 {
-				f.Run = runs[0]
-				f.Others = runs[1:]
-			}
+		}
+		switch {
+		case len(runs) == 0:
+		case o.ForShrinking:
+			f.Run = runs[0]
+			f.Others = runs[1:]
+		default:
+			f.Violations = runs[0].Violations
 		}
 		c.Fail(f)
 	}

@@ -265,9 +265,9 @@ func TestEntriesDependOnWhetherTheTimeIsShared(t *testing.T) {
 func TestLaterSamplesNeedOtherFaults(t *testing.T) {
 	totals := huntTotals{sampled: make(map[Finding][]result.Faults)}
 	for range firstSamples + 5 {
-		totals.addSample(sample{newBug, 0})
+		totals.addSample(sample{Finding: newBug})
 	}
-	totals.addSample(sample{newBug, 1})
+	totals.addSample(sample{Finding: newBug, Faults: 1})
 	if len(totals.samples) != firstSamples+1 {
 		t.Errorf("%d samples, want %d", len(totals.samples), firstSamples+1)
 	}

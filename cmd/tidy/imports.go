@@ -112,7 +112,7 @@ var layers = []layer{
 	{"scenarios/internal/failure/interruptions", []string{"sim", "sim/printable"}},
 	{"scenarios/internal/failure/cost", forTools},
 	{"scenarios/internal/testconfig", forTools},
-	{"scenarios/internal/failure/shrink", forSearches},
+	{"scenarios/internal/failure/shrink", append([]string{"scenarios/internal/observe/expense"}, forSearches...)},
 	{"scenarios/internal/observe/programio", []string{"sim", "scenarios/internal/failure/interruptions"}},
 	{"scenarios/internal/observe/changes", []string{"sim", "checker"}},
 	{"scenarios/internal/failure/explain", slices.Concat(forReports, forSearches)},

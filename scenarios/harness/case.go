@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -114,14 +116,15 @@ func (c *Case) Settle() error {
 	}
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
-	r, err := c.Run(Options{Story: true})
+	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {
 		return err
 	}
 	if r.Verdict == checker.Unknown {
 		return c.Unknown(r)
 	}
-	if err := c.Repeats(r); err != nil {
+	causes, err := c.repeatAndExplain(r)
+	if err != nil {
 		return err
 	}
 	before := *c
@@ -134,17 +137,35 @@ func (c *Case) Settle() error {
 	c.Draws = r.Draws
 	c.Checkpoints = append([]sim.Digest(nil), r.Checkpoints...)
 	c.Settled = r
-	c.Needed = nil
-	c.Story = r.Story()
-	if c.Expect == Clean || !c.Scenario.Equipped() {
-		return nil
+	c.Needed = causes.slice
+	if causes.slice == nil {
+		c.Story = r.Story()
+	} else {
+		c.Story = causes.report.Explained(causes.slice)
 	}
-	r, slice, err := c.Explain()
-	if err == nil {
-		c.Needed = slice
-		c.Story = r.Explained(slice)
+	return nil
+}
+
+// explanation holds the results of [Case.Explain].
+type explanation struct {
+	report *Report
+	slice  *Slice
+}
+
+// repeatAndExplain checks that r, the run of c, repeats. If r has a violation that can be explained, the run that does
+// so is also the repetition, which saves a run. Otherwise the explanation is zero.
+func (c *Case) repeatAndExplain(r *Report) (explanation, error) {
+	if r.ID() == Clean || !c.Scenario.Equipped() {
+		return explanation{}, c.Repeats(r)
 	}
-	return err
+	again, slice, err := c.Explain()
+	if errors.Is(err, ErrClean) || err == nil && again.Digest != r.Digest {
+		return explanation{}, &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
+	}
+	if err != nil {
+		return explanation{}, cmp.Or(c.Repeats(r), err)
+	}
+	return explanation{again, slice}, nil
 }
 
 // Explain runs the case. It returns the report, and the events that caused the first violation. The error is ErrClean

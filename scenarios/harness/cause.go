@@ -40,6 +40,9 @@ func (r *Report) Causes() *Slice {
 		return nil
 	}
 	c := r.of
+	if c != nil && c.Settled == r && c.Needed != nil {
+		return c.Needed
+	}
 	if r.Seeded {
 		c = DrawCase(r.Scenario, r.Seed, sim.NewSeeded(r.Seed))
 	}

@@ -19,6 +19,9 @@ type Guard struct {
 	Original *Case
 	// Aborted is set if the time limit or an interruption has ended the shrinking. A case file does not store it.
 	Aborted bool
+	// MayRun, if not nil, reports whether there is time for another run that only adds to the explanation of the case.
+	// A case file does not store it. It is exported for schism's own packages only.
+	MayRun func() bool `json:"-"`
 	// Marks lists the marks that the runs of the case must reach, and Faults is the number of its faults that must have
 	// an effect. A regression case that falls short of either is weakened.
 	Marks  []string

@@ -37,7 +37,9 @@ func init() {
 		watch(dir, signals)
 		os.Exit(1) // the race detector would delay an exit with 0 for a second
 	}
-	record.dir, record.found, interrupted = dir, map[Run]bool{}, make(chan struct{})
+	record.dir = dir
+	record.tallies = newTallies(dir)
+	interrupted = make(chan struct{})
 	if only := readLines[Run](dir, onlyFile); len(only) > 0 {
 		record.only = &only[0]
 	}

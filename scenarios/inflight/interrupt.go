@@ -5,10 +5,16 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 )
 
+// EchoTime is the time after an interrupt in which further signals count as the same interrupt. The command timeout,
+// for example, sends its signal to its child, and then once more to the whole process group.
+const EchoTime = time.Second
+
 // Interruptible calls work with a context that ends if the process gets SIGINT or SIGTERM. It returns that signal, or
-// nil. The caller must save its results, and then pass the signal to [Raise]. A second signal has its usual effect.
+// nil. The caller must save its results, and then pass the signal to [Raise]. A second interrupt has its usual
+// effect.
 func Interruptible(work func(context.Context)) os.Signal {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
@@ -16,24 +22,28 @@ func Interruptible(work func(context.Context)) os.Signal {
 	if !signal.Ignored(os.Interrupt) {
 		signal.Notify(signals, os.Interrupt)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
+	working, endWork := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(working)
 	received := make(chan os.Signal, 1)
 	go func() {
 		var s os.Signal
 		select {
 		case s = <-signals:
-		case <-ctx.Done():
+		case <-working.Done():
+		}
+		cancel()
+		if s != nil {
+			time.Sleep(EchoTime) // also if the work ends sooner, since the caller has still to save its results
 		}
 		signal.Stop(signals)
 		// A signal can arrive just as the work ends. Stop has waited for its delivery, and it must not be lost.
 		if s == nil && len(signals) > 0 {
 			s = <-signals
 		}
-		cancel()
 		received <- s
 	}()
 	func() {
-		defer cancel()
+		defer endWork()
 		work(ctx)
 	}()
 	return <-received

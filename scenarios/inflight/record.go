@@ -23,6 +23,11 @@ type Run struct {
 	// Violation is the ID with which the run has failed. For a run in flight it is set while the failure is shrunk and
 	// explained, which takes many other runs.
 	Violation string `json:",omitempty"`
+	// Subkind and Place are those of the violation, and Detail describes it, or says why the run has no verdict. They
+	// are set only for [Found].
+	Subkind, Place, Detail string `json:",omitempty"`
+	// Runs is set in an [Ending]. It counts the runs of the scenario that have ended as this first one has.
+	Runs int `json:",omitempty"`
 	// Test is the pattern that selects the test of the run, and Command the command that runs this test.
 	Test, Command string `json:",omitempty"`
 }
@@ -52,8 +57,10 @@ type entry struct {
 const (
 	// slotPrefix and a number name a file whose first line is an entry, or is empty.
 	slotPrefix = "slot-"
-	// foundFile lists the runs of Found.
-	foundFile = "found"
+	// talliesFile has a tally for each way in which runs have ended.
+	talliesFile = "tallies"
+	// stateFile holds the value of the latest [Checkpoint].
+	stateFile = "state"
 	// onlyFile holds the run that the process repeats alone.
 	onlyFile = "only"
 	// exitFile holds the exit code of a process that has ended in order.
@@ -67,7 +74,8 @@ var record struct {
 	// dir is "" if nothing is recorded.
 	dir   string
 	slots []*slot
-	found map[Run]bool
+	// tallies is nil unless the process is a worker.
+	tallies *tallies
 	// only is the content of onlyFile, nil if there is none.
 	only *Run
 }
@@ -142,20 +150,6 @@ func freeSlot() *slot {
 	s := &slot{file: file}
 	record.slots = append(record.slots, s)
 	return s
-}
-
-// Found records that r has failed with r.Violation, so that the supervisor can report it if the process dies later. Of
-// the runs of a scenario with the same violation, only the first is recorded.
-func Found(r Run) {
-	kind := r
-	kind.Seed = 0
-	record.Lock()
-	defer record.Unlock()
-	if record.found == nil || record.found[kind] {
-		return
-	}
-	record.found[kind] = true
-	_ = appendLine(record.dir, foundFile, r)
 }
 
 // appendLine appends v to a file of the record in dir.

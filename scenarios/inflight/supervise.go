@@ -15,9 +15,12 @@ type Ending struct {
 	Code   int
 	// Status describes the end of the process, such as "exit status 2".
 	Status string
-	// Found lists the failures that the worker had found, and Lost the runs that it did not finish.
-	Found []Run
-	Lost  []Loss
+	// Found lists the failures that the worker had found, and Passed its other finished runs. Lost lists the runs that
+	// it did not finish.
+	Found, Passed []Run
+	Lost          []Loss
+	// State is the JSON of the latest [Checkpoint], or nil.
+	State []byte
 }
 
 // searchTime bounds the search for the run that has ended a worker.
@@ -26,8 +29,8 @@ const searchTime = time.Minute
 // Supervise runs this program with the given arguments as a worker, and waits for it. It returns nil if no worker can
 // be started; the caller then does the work itself.
 //
-// The end of ctx interrupts the worker. A second signal kills it, and so does the end of the duration grace, unless
-// that is 0.
+// The end of ctx interrupts the worker. A second interrupt kills it, and so does the end of the duration grace,
+// unless that is 0.
 func Supervise(ctx context.Context, args []string, grace time.Duration) *Ending {
 	c, err := newChild(worker, args)
 	if err != nil {
@@ -42,7 +45,8 @@ func Supervise(ctx context.Context, args []string, grace time.Duration) *Ending 
 		return &Ending{Exited: true, Code: code[0]}
 	}
 	entries, end := readEntries(c.dir), time.Now()
-	e := &Ending{Status: c.ProcessState.String(), Found: readLines[Run](c.dir, foundFile), Lost: hangsOf(entries)}
+	e := &Ending{Status: c.ProcessState.String(), Lost: hangsOf(entries)}
+	e.readResults(c.dir)
 	if e.Lost == nil && ctx.Err() != nil {
 		e.Lost = unfinished(entries, "the process was interrupted", end)
 	}
@@ -65,7 +69,8 @@ func (c *child) wait(ctx context.Context, grace time.Duration) {
 	ended := make(chan error)
 	go func() { ended <- c.Wait() }()
 	var overdue <-chan time.Time
-	for done, seen := ctx.Done(), 0; ; {
+	var first time.Time
+	for done := ctx.Done(); ; {
 		select {
 		case <-ended:
 			return
@@ -75,7 +80,10 @@ func (c *child) wait(ctx context.Context, grace time.Duration) {
 				overdue = time.After(grace)
 			}
 		case <-signals:
-			if seen++; seen > 1 {
+			if first.IsZero() {
+				first = time.Now()
+			}
+			if time.Since(first) > EchoTime {
 				_ = c.Process.Kill()
 			}
 		case <-overdue:

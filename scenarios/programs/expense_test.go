@@ -12,6 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/programs"
 	"schism/sim"
 )
@@ -138,3 +139,26 @@ func TestHuntEndsIfItsFirstRunIsAborted(t *testing.T) {
 		t.Errorf("got %d runs with the findings %v, want one without a verdict", r.Runs, r.Findings)
 	}
 }
+
+func TestViolationStandsIfAnInterruptAbortsItsRepetition(t *testing.T) {
+	s := usual(t, pair(probe("none")), "calm")
+	s.System.Trial = nil
+	runs := 0
+	s.System.Observers = func() []sim.Observer {
+		runs++
+		if runs == 1 {
+			return []sim.Observer{ending{sim.Violatef("bug", "planted")}}
+		}
+		return []sim.Observer{ending{expense.Abort("the run was interrupted")}}
+	}
+	r := scenarios.HuntAll(t.Context(), scenarios.Table{s},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
+	if runs != 2 || len(r.Findings) != 1 || r.Findings[0].ID != "bug" {
+		t.Errorf("got the findings %v in %d runs", r.Findings, runs)
+	}
+}
+
+// ending is an observer that ends a run at its first event.
+type ending struct{ with *sim.Violation }
+
+func (e ending) Observe(sim.View, *sim.StepInfo) error { return e.with }

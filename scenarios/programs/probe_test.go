@@ -215,6 +215,9 @@ func TestFailuresAreViolations(t *testing.T) {
 			if r.ID() != tt.id {
 				t.Errorf("got %s, want %s", r.ID(), tt.id)
 			}
+			if tt.id == "limit:log" { // the limit is reached inside fmt.Println
+				contains(t, r.Violation.Place, `^failing\.go:\d+$`)
+			}
 		})
 	}
 }

@@ -95,7 +95,9 @@ func (r *Recording) Compare(c *harness.Case) {
 	if len(r.Found) == 0 || isShrunk && r.Headline != "" {
 		return
 	}
-	if report, err := c.Run(harness.Options{Budget: harness.QuickBudget}); err == nil {
+	if c.Settled != nil && c.Settled.Digest.String() == r.Digest {
+		r.setPassing(explain.Passing(c, c.Settled))
+	} else if report, err := c.Run(harness.Options{Budget: harness.QuickBudget}); err == nil {
 		r.setPassing(explain.Passing(c, report))
 	}
 }

@@ -30,6 +30,7 @@ const (
 	NetworkPromise Change = "network-promise"
 	CheapPolling   Change = "cheap-polling"
 	RunLimit       Change = "run-limit"
+	EveryScenario  Change = "every-scenario"
 )
 
 // Area is the kind of thing that a change affects.
@@ -77,6 +78,9 @@ var Table = []Row{
 		"Such exits are a violation, unless `Program.MayExit` is set."},
 	{NetworkPromise, 2, Verdict,
 		"A cluster whose `Workload.Promises` ends before network faults can pass a hunt without any fault.",
+		"Such a hunt has no verdict."},
+	{EveryScenario, 2, Verdict,
+		"A hunt can pass although `--time` has ended it before every scenario had a run.",
 		"Such a hunt has no verdict."},
 	{FileStalls, 2, Scenarios,
 		"Random stalls miss the calls that create or truncate a file, allocate its space, or change its attributes.",

@@ -90,7 +90,10 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 		}
 		switch len(owners) {
 		case 0:
-			example := max(0, slices.IndexFunc(group, func(l Located) bool { return l.Case != "" }))
+			example := slices.IndexFunc(group, func(l Located) bool { return l.Case != "" })
+			if example < 0 {
+				example = max(0, slices.IndexFunc(group, func(l Located) bool { return l.Account.Steps != nil }))
+			}
 			owners = []*Finding{{Located: group[example], Members: group}}
 		case 1:
 			others := slices.DeleteFunc(owners[0].Members, func(l Located) bool { return l.Kind == kind })

@@ -37,6 +37,8 @@ type Result struct {
 	End ending.Reason
 	// IsCI is set for the subcommand ci. It owes each check all its runs, and has its own words for verdicts.
 	IsCI bool
+	// OwesRuns is set if a scenario has had no run, and the hunt may not pass without one.
+	OwesRuns bool
 	// HasFailedTest is set if the Go test that has made the hunt has failed, perhaps for a reason that no check shows.
 	HasFailedTest bool
 	// Claims holds the clauses of the sentence that say what was checked, and under which faults.
@@ -197,6 +199,9 @@ type Run struct {
 	Seed uint64
 	// Headline says on one line what has happened.
 	Headline string
+	// Violations holds the ID, the detail and the time of each violation, if the hunt has kept them. They describe the
+	// run until it is repeated for its [Story].
+	Violations []string `json:",omitempty"`
 	// Command repeats the run.
 	Command string
 	// Faults holds the kinds of fault that happened in the run, if they were recorded.

@@ -59,6 +59,9 @@ func (l Located) report() brief.Report {
 		r.Notes = stored // it begins with the headline
 	} else {
 		r.Headline = oneLine(l.Headline)
+		if r.Violations == nil {
+			r.Violations = l.Violations
+		}
 	}
 	r.Notes += l.Text
 	r.Command = l.Command

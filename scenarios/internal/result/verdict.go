@@ -22,11 +22,11 @@ const (
 // does one that has ended prematurely. A violation stands, however the hunt has ended.
 func (r *Result) status() Status {
 	worst := Passed
-	if r.Runs() == 0 || r.End.IsPremature() {
+	if r.Runs() == 0 || r.OwesRuns || r.End.IsPremature() {
 		worst = Unknown
 	}
 	for _, c := range r.Checks {
-		// A hunt with a time limit may not get to every scenario. It lists those under "not tested", and passes.
+		// A hunt with a time limit may not get to every scenario. It says so, and passes unless it OwesRuns.
 		if status := c.Status(); status != Unfinished || r.IsCI {
 			worst = max(worst, status)
 		}
@@ -131,7 +131,7 @@ func (r *Result) Sentence() string {
 	if cases[Unknown] > 0 { // one of these may be a whole directory, so they are not counted
 		clauses = append(clauses, "not every saved case has a verdict")
 	}
-	clauses = append(clauses, r.Claims...)
+	clauses = slices.Concat(clauses, r.withoutRuns(), r.Claims)
 	if r.End.IsPremature() {
 		clauses = append(clauses, r.End.Text())
 	}
@@ -139,6 +139,25 @@ func (r *Result) Sentence() string {
 		clauses = append(clauses, ownDidNotRun)
 	}
 	return strings.Join(clauses, "; ") + ": " + r.VerdictWord()
+}
+
+// withoutRuns returns a clause on the scenarios that the time limit has left without a run, or nil if there are none.
+// Beside a violation they do not matter.
+func (r *Result) withoutRuns() []string {
+	var all, without int
+	for _, c := range r.Checks {
+		if c.File != "" {
+			continue
+		}
+		all++
+		if c.Runs == 0 {
+			without++
+		}
+	}
+	if without == 0 || r.End != ending.TimeLimit || r.codeOfChecks() == exitViolation {
+		return nil
+	}
+	return []string{fmt.Sprintf("the time ended before %d of %s had a run", without, printable.Count(all, "scenario"))}
 }
 
 // ownDidNotRun is the clause for Result.ForOwn.

@@ -49,3 +49,6 @@ func TrailOf(runner *harness.Runner) *causalTrace {
 	return newCausalTrace(words{reign: cmp.Or(p.Reign, "reign"), Marks: p.Marks, replica: runner.Host.Replica,
 		entry: runner.Host.Entry, system: runner.Host.System()})
 }
+
+// mayRun reports whether there is time for a run that only adds to the explanation of c.
+func mayRun(c *harness.Case) bool { return c.Guard == nil || c.Guard.MayRun == nil || c.Guard.MayRun() }

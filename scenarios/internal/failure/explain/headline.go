@@ -60,7 +60,7 @@ func (q *inquiry) circumstancesOfViolation() string {
 		}
 	}
 	if q.needsLoss && !slices.Contains(kinds, aLossOfMessages) {
-		kinds = append(kinds, aLossOfMessages)
+		kinds = append(kinds, "a random loss of messages") // the schedule of the run may have no fault at all
 	}
 	if len(q.of.Interruptions) > 0 {
 		kinds = append(kinds, "an interruption of a goroutine")

@@ -69,14 +69,14 @@ func (q *inquiry) neededLosses() (steps []*event, isNeeded bool) {
 	}
 	runs := cost.Runs(q.of.Scenario, maxLossRuns, leastLossRuns)
 	var needed []sim.Pin
-	for len(candidates) > 0 && len(needed) < maxNeededLosses && runs > 0 {
+	for len(candidates) > 0 && len(needed) < maxNeededLosses && runs > 0 && mayRun(q.of) {
 		runs--
 		if q.failsWith(needed) {
 			break
 		}
 		isNeeded = true
 		passes, fails := 0, len(candidates)
-		for fails-passes > 1 && runs > 0 {
+		for fails-passes > 1 && runs > 0 && mayRun(q.of) {
 			runs--
 			middle := (passes + fails) / 2
 			if q.failsWith(slices.Concat(candidates[:middle], needed)) {

@@ -27,7 +27,7 @@ func Passing(c *harness.Case, r *harness.Report) *harness.PassingRun {
 	runs := cost.Runs(c.Scenario, maxPassingRuns, leastPassingRuns)
 	for _, i := range slices.Backward(faultsBefore(r)) {
 		for _, instead := range substitutes(c.Schedule[i].Do) {
-			if runs == 0 {
+			if runs == 0 || !mayRun(c) {
 				return nil
 			}
 			runs--

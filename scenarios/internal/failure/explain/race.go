@@ -224,7 +224,7 @@ func (q *inquiry) showRaces() (opening []*event) {
 			opening = append(opening, e)
 		}
 	}
-	if len(opening) > 0 && q.passesWithoutInterruptions() {
+	if len(opening) > 0 && mayRun(q.of) && q.passesWithoutInterruptions() {
 		last := opening[len(opening)-1]
 		these := "this interruption, the only one of the run"
 		if len(races) > 1 {

@@ -61,7 +61,7 @@ func TestTheWriteThatBringsAValueBackIsAStep(t *testing.T) {
 	} {
 		c := losing(caseOf(t, primaryWith(test.store, test.isHidden), repeatedWrite, ""), 1, 2, time.Millisecond)
 		steps := stepsOf(t, c)
-		wantInOrder(t, steps, "A replaced value came back, after a loss of messages\n",
+		wantInOrder(t, steps, "A replaced value came back, after a random loss of messages\n",
 			"its Done to n2 is lost by chance, and the failure needs that\n", "n1 answers c2: write x 2.1",
 			`n1 receives from n2 Forward "1.1"`,
 			`n1 already got "1.1" at 0.011000s, and n2 has sent it again on a timer`,
@@ -78,7 +78,7 @@ func TestOnlyTheLossThatTheFailureNeedsIsAStep(t *testing.T) {
 	const workload = "c1 10ms n1 write x 1.1\nc1 10ms n1 write x 1.2\nc1 10ms n1 write x 1.3\nc1 10ms n3 read x\n"
 	c := losing(caseOf(t, primaryWith("file", false), workload, ""), 1, 3, time.Millisecond, 30*time.Millisecond)
 	steps := stepsOf(t, c)
-	wantInOrder(t, steps, "A read missed an acknowledged write, after a loss of messages\n",
+	wantInOrder(t, steps, "A read missed an acknowledged write, after a random loss of messages\n",
 		`this sets current.Value to "1.2"`, "write x 1.3",
 		"its Copy to n3 is lost by chance, and the failure needs that")
 	wantNone(t, steps, "write x 1.1")

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/cost"
+	"schism/scenarios/internal/observe/expense"
 	"schism/sim"
 )
 
@@ -121,7 +122,9 @@ func (s *Shrinking) searchFrugally() {
 		s.do(usualSnapshots)
 		s.do(listInterruptions)
 		s.Result.Done = complete && !s.over()
-		if s.Confirmed() { // or else the next round is more careful
+		// Without a confirmation, the next round is more careful. An aborted search has no time for one, and finish
+		// makes the same check.
+		if s.Ctx.Err() != nil || s.Confirmed() {
 			return
 		}
 	}
@@ -314,6 +317,10 @@ func (s *Shrinking) run(worker int, c *harness.Case) *harness.Report {
 
 // runOptions returns the options of a try. Coverage shows the faults that have no effect.
 func (s *Shrinking) runOptions() harness.Options {
-	return harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true,
+	o := harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true,
 		Coverage: s.frugal, Hasty: s.hasty}
+	if s.Best.Scenario.System.Build != "" { // a try of whole programs may last far beyond the end of the search
+		o.Watch = expense.AbortAtEnd(s.Ctx)
+	}
+	return o
 }

@@ -13,12 +13,14 @@ import (
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/observe/expense"
 	"schism/sim/printable"
 )
 
 // ShrinkOptions configures [Shrink].
 type ShrinkOptions struct {
 	// Time aborts the search after this real time; 0 is no limit. It has no influence on a search that ends earlier.
+	// After an abort, the runs that only add to the explanation of the result get as much time again.
 	Time time.Duration
 	// Runs and Events are the budget: the number of runs, and of events in all runs; 0 is no limit. The search divides
 	// the budget between its phases, so that the result is simplified even if the budget is too small.
@@ -134,6 +136,7 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 	}
 	crew := pool.New(s.O.Workers)
 	s.O.Workers = crew.Workers()
+	s.caller = ctx
 	if s.O.Time > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, s.O.Time)
@@ -175,6 +178,10 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 	return nil, err
 }
 
+// leastExplainTime is the time that the optional runs of an explanation get even after a very short search. It is
+// enough for all of them if runs are cheap.
+const leastExplainTime = 2 * time.Second
+
 // finish runs the result with full checks, and records the story of the run. It fails if the run does not have the
 // violation wanted.
 func (s *Shrinking) finish(want string) error {
@@ -186,9 +193,13 @@ func (s *Shrinking) finish(want string) error {
 	if g := s.original.Guard; g != nil && g.Original != nil {
 		small.Guard.Original = g.Original
 	}
+	if s.Result.Aborted {
+		small.Guard.MayRun = expense.Allow(s.caller, max(s.O.Time, leastExplainTime))
+	}
 	if err := settle(small); err != nil {
 		return err
 	}
+	small.Guard.MayRun = nil // a later explanation has its own time
 	if small.Expect != want {
 		return fmt.Errorf("%s: with full checks, the result of the smaller case is %s", small.Name(), small.Expect)
 	}
@@ -304,9 +315,10 @@ type workers interface {
 
 // Shrinking is the state of a search for a smaller case.
 type Shrinking struct {
-	Ctx   context.Context
-	O     ShrinkOptions
-	start time.Time
+	// Ctx ends the search. caller is the same context without the time limit.
+	Ctx, caller context.Context
+	O           ShrinkOptions
+	start       time.Time
 	// frugal selects the search for expensive runs.
 	frugal bool
 	// current is the name of the step that is running, and counts holds the counts of all steps by their names. without

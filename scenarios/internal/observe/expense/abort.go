@@ -23,8 +23,14 @@ const grace = 2 * time.Second
 // has no such effect, since the time limit of a hunt only keeps further runs from starting.
 func AbortOnInterrupt(ctx context.Context) sim.Observer { return &interruption{ctx: ctx} }
 
+// AbortAtEnd returns an observer for one run, which aborts the run as soon as ctx is cancelled or reaches its deadline.
+// It is for runs that can simply be left out, such as the tries of a search.
+func AbortAtEnd(ctx context.Context) sim.Observer { return &interruption{ctx: ctx, isStrict: true} }
+
 type interruption struct {
 	ctx context.Context
+	// isStrict is set if there is no grace, and a deadline counts as an interruption.
+	isStrict bool
 	// noticed is the time of the first event after the interruption, or zero.
 	noticed time.Time
 }
@@ -41,6 +47,9 @@ func (i *interruption) Observe(sim.View, *sim.StepInfo) error {
 
 // isOver reports whether the grace after an interruption has passed.
 func (i *interruption) isOver() bool {
+	if i.isStrict {
+		return i.ctx.Err() != nil
+	}
 	if !errors.Is(i.ctx.Err(), context.Canceled) {
 		return false
 	}
@@ -48,4 +57,11 @@ func (i *interruption) isOver() bool {
 		i.noticed = time.Now()
 	}
 	return time.Since(i.noticed) >= grace
+}
+
+// Allow returns a function that reports whether an optional run may still begin. That is so for the real time d from
+// now on, or for ever if d is 0, but not once ctx is cancelled.
+func Allow(ctx context.Context, d time.Duration) (mayRun func() bool) {
+	start := time.Now()
+	return func() bool { return !errors.Is(ctx.Err(), context.Canceled) && (d == 0 || time.Since(start) < d) }
 }

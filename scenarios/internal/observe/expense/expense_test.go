@@ -175,3 +175,26 @@ func TestOnlyAnInterruptionAbortsARunAndOnlyAfterTheGrace(t *testing.T) {
 		}
 	}
 }
+
+func TestOptionalRunsEndWithTheirTime(t *testing.T) {
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	expired, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	for _, test := range []struct {
+		ctx               context.Context
+		time              time.Duration
+		mayRun, isAborted bool
+	}{
+		{t.Context(), 0, true, false},
+		{t.Context(), time.Hour, true, false},
+		{t.Context(), -1, false, false},
+		{expired, time.Hour, true, true},
+		{cancelled, 0, false, true},
+	} {
+		isAborted := AbortAtEnd(test.ctx).Observe(sim.View{}, nil) != nil
+		if mayRun := Allow(test.ctx, test.time)(); mayRun != test.mayRun || isAborted != test.isAborted {
+			t.Errorf("%v, %v: got %t and %t", test.ctx.Err(), test.time, mayRun, isAborted)
+		}
+	}
+}
