@@ -160,7 +160,8 @@ func (s *shell) change(name, diff string) {
 
 // progress matches the lines that commands print only on a slow machine, or with an empty module cache.
 var progress = regexp.MustCompile(
-	`(?m)^(\S+: .*: \d+ (of \d+ )?runs?, [\d.]+ runs/s|go: downloading |schism: (building|cost:) ).*\n`)
+	`(?m)^(\S+: .*: \d+ (of \d+ )?runs?, [\d.]+ runs/s|go: downloading |` +
+		`schism: (building|cost:|found:|describe:|save:) ).*\n`)
 
 // run runs commands in the current folder, which they can change.
 func (s *shell) run(script string, fails bool) {

@@ -8,7 +8,9 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -34,7 +36,7 @@ func (c *cell) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	if c.requests++; c.requests == 5 {
 		c.misbehave()
 	}
-	if r.Op.Put && c.flaw != "lose" {
+	if r.Op.Put && c.flaw != "lose" && c.flaw != "tire" {
 		c.value = r.Op.Value
 	}
 	out.Send(r.Client, r.Answer(c.value))
@@ -42,6 +44,9 @@ func (c *cell) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 
 // bystanding is closed once a run of cell/bystander is in flight.
 var bystanding = make(chan struct{})
+
+// tiredRuns counts the runs of cell/tire in this process.
+var tiredRuns atomic.Int64
 
 var beginBystanding = sync.OnceFunc(func() { close(bystanding) })
 
@@ -58,6 +63,14 @@ func (c *cell) misbehave() {
 	case "hang":
 		fmt.Println("hanging")
 		c.block()
+	case "tire": // loses writes, and hangs in the run that CELL_HANGS_IN names
+		if fmt.Sprint(tiredRuns.Add(1)) == os.Getenv("CELL_HANGS_IN") {
+			fmt.Println("hanging")
+			c.block()
+		}
+	case "nap":
+		fmt.Println("hanging")
+		time.Sleep(200 * time.Millisecond)
 	case "text":
 		panic("first line\n ::error::second line\nthird ##[error]line")
 	case "bystander": // is healthy, but slow enough to be in flight when the culprit ends the process
@@ -78,7 +91,7 @@ func (c *cell) block() { select {} }
 
 // cells has a scenario for each flaw.
 var cells = func() (table scenarios.Table) {
-	for flaw := range strings.FieldsSeq("sound lose text bystander culprit fatal exit overflow hang") {
+	for flaw := range strings.FieldsSeq("sound lose text bystander culprit fatal exit overflow hang tire nap") {
 		s := scenarios.Usual("cell", scenarios.System{
 			Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &cell{flaw: flaw} },
 			Service: scenarios.KV(1), Sizes: []int{1},

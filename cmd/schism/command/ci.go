@@ -48,9 +48,10 @@ func (p *program) newCI() *cobra.Command {
 			"first seed comes from the first 12 digits of the commit's hash, or is 1 if there is no commit.\n\n" +
 			"Ci shrinks up to 10 failures, and prints a report for each finding. It writes the\n" +
 			"cases, their pages and the page index.html into the directory that --artifacts names.\n\n" +
-			"--shrink-time bounds the search for each smaller case. It does not bound the runs that repeat,\n" +
-			"explain and save a failure, which are ten or more. Once all that work has taken 20 times\n" +
-			"--shrink-time, ci saves the other findings without shrinking them. With 0, it shrinks none.\n\n" +
+			"--shrink-time bounds the search for each smaller case, and once more the optional runs that explain\n" +
+			"and group it. About seven runs of each failure are not optional. A failure is not shrunk if its\n" +
+			"runs are too slow for that time, or once all shrinking has taken 20 times as long. With 0, ci\n" +
+			"shrinks none.\n\n" +
 			"A saved case fails if its bug is still open or has come back. A scenario with a planted bug fails\n" +
 			"if 200 runs do not find that bug. If ci notices case files outside the default directory, it ends\n" +
 			"without a verdict; name the right directory with --corpus.\n\n" +
@@ -93,7 +94,7 @@ func (o *ciOptions) addFlags(c *cobra.Command) {
 	f.StringVar(&o.shardText, "shard", "1/1", shardHelp)
 	f.StringVar(&o.memoryText, "memory", leastMemory,
 		"stop, without a verdict, if more memory is in use; by default at least 256MiB for each worker")
-	f.DurationVar(&o.shrink, "shrink-time", 10*time.Second, "end the search for a smaller case after this real time")
+	f.DurationVar(&o.shrink, "shrink-time", defaultShrinkTime, "end the search for a smaller case after this real time")
 	f.BoolVar(&o.strict, "strict", false, strictUsage)
 	f.BoolVar(&o.requireMarks, "require-marks", false, requireMarksUsage)
 	f.IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
@@ -210,7 +211,7 @@ func runCI(c *cobra.Command, g *guard) error {
 		return err
 	}
 	signal.Ignore(brokenPipe) // it would end the process before the reports are written
-	if e := g.supervise(c.Context(), cancelGrace); e == nil {
+	if e := g.supervise(c.Context()); e == nil {
 		if err := g.check(c); err != nil {
 			return err
 		}
@@ -240,7 +241,10 @@ func (g *guard) check(c *cobra.Command) error {
 	defer limitMemory(g.memory, stop)()
 	g.stderr = c.ErrOrStderr()
 	g.replayCorpus(ctx)
+	g.checkpoint()
 	g.runFresh(ctx)
+	g.hasFresh = true
+	g.checkpoint()
 	g.saveFailures(ctx)
 	if context.Cause(ctx) == errMemory || overMemory(g.memory) {
 		g.End = ending.Memory

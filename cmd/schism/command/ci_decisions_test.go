@@ -419,7 +419,7 @@ func TestFailuresOfADeadWorkerGoToTheirChecks(t *testing.T) {
 		{inflight.Run{Scenario: "a", Violation: "bug", File: "x.txtar"}, "1 1 0"},
 	} {
 		g := &guard{program: schism, chosen: scenarios.Table{{Name: "a"}, {Name: "b"}}}
-		g.Checks = []*checked{{File: "x.txtar"}}
+		g.Checks = []*checked{{File: "x.txtar", IsUnfinished: true}}
 		g.salvage(&inflight.Ending{Found: []inflight.Run{found}, Lost: []inflight.Loss{{Run: test.lost}}})
 		got := fmt.Sprint(len(g.Checks[0].Failures), len(g.Checks[1].Failures), len(g.Checks[2].Failures))
 		if got != test.want {
@@ -484,7 +484,7 @@ func TestInterruptedHuntSavesItsFindings(t *testing.T) {
 	root.SetErr(&stderr)
 	err := root.ExecuteContext(ctx)
 	files, _ := scenarios.CaseFiles(dir)
-	if err != exitInterrupted || len(files) != 1 || !strings.Contains(stderr.String(), "mine run a --seed 1\n") {
+	if err != exitInterrupted || len(files) != 1 || !strings.Contains(stdout.String(), "mine replay ") {
 		t.Errorf("%v, with the cases %v:\n%s%s", err, files, &stderr, &stdout)
 	}
 }

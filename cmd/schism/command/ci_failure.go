@@ -1,82 +1,164 @@
 package command
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
-	"schism/sim"
 	"schism/sim/printable"
 )
 
 const (
 	// maxShrunk is the number of failures that ci makes smaller.
 	maxShrunk = 10
-	// allShrinking is the multiple of --shrink-time after which no further failure is shrunk. The flag bounds only the
-	// search. Each failure takes ten or more runs besides: to repeat and explain it before and after the search,
-	// for its logs and its page, and to group it with others. With long runs, these take most of the time.
+	// defaultShrinkTime is the default of --shrink-time. The flag bounds the search for a smaller case, and once more
+	// each of the two groups of optional runs after it: for the explanation, and for the page and the grouping.
+	defaultShrinkTime = 10 * time.Second
+	// leastOptionalTime is the bound on those optional runs if --shrink-time is shorter.
+	leastOptionalTime = 2 * time.Second
+	// allShrinking is the multiple of --shrink-time after which no further failure is shrunk.
 	allShrinking = 2 * maxShrunk
 	// maxExamples is the number of findings whose examples become cases, if they were not shrunk. maxCases is the
 	// number of the first failures of each scenario that do so, too.
 	maxExamples, maxCases = 20, 3
-	// otherCasesTime bounds the real time for the latter. The report on a long run of a whole program takes many
-	// seconds, and these reports only repeat the findings.
+	// otherCasesTime bounds the real time for the latter, unless allShrinking does so sooner. The report on a long run
+	// of a whole program takes many seconds, and these reports only repeat the findings.
 	otherCasesTime = time.Minute
 )
 
-// saveFailures shrinks the failures that are most likely to be different bugs, and saves others as they are.
+// saveFailures shrinks the failures that are most likely to be different bugs, and saves others as they are. It does
+// the most useful work first, since a slow system's user may not wait for the rest.
 func (g *guard) saveFailures(ctx context.Context) {
 	start := time.Now()
 	done := make(map[*failure]bool)
+	g.examined = make(map[*failure]example)
+	if g.shrink > 0 {
+		g.examineFirsts(ctx)
+		g.shrinkFailures(ctx, done)
+	}
+	examples := slices.DeleteFunc(describable(&g.Result), func(e example) bool { return done[e.failure] })
+	progress, end := g.reportSaving(g.stderr, "save", "finding")
+	for i, e := range examples {
+		progress.set(i, len(examples)-i, "")
+		if _, isExamined := g.examined[e.failure]; !isExamined {
+			g.describe(e.check, e.failure)
+		}
+		g.keep(ctx, e.check, e.failure, false)
+		g.checkpoint()
+		done[e.failure] = true
+	}
+	end()
+	g.saveOthers(ctx, done)
+	g.saving = time.Since(start)
+}
+
+// examineFirsts describes the first failure of each kind that will be shrunk, so that every finding has a report before
+// the first search begins. If that is slow, the user gets these reports at once.
+func (g *guard) examineFirsts(ctx context.Context) {
+	firsts := describable(&g.Result)
+	order := g.NewOrder(func(*checked, *failure) bool { return false })
+	for i := range firsts {
+		next, found := order.Next() // it serves each kind once before any is served twice
+		if !found || ctx.Err() != nil {
+			return
+		}
+		progress, end := g.reportSaving(g.stderr, "describe", "finding")
+		progress.set(i, len(firsts)-i, "")
+		e := g.describe(next.Check, next.Failure)
+		end()
+		if g.logEvery > 0 && e.took > g.logEvery && e.err == nil {
+			report := e.failure.Account
+			report.Command = e.failure.Command
+			g.announce(g.stderr, report.String())
+		}
+		if e.failure.Status != failed { // the order may now serve the same kind again
+			return
+		}
+	}
+}
+
+// describe examines a failure that may stand for a finding, and records the result.
+func (g *guard) describe(c *checked, f *failure) example {
+	g.examined[f] = g.examine(c, f, g.regressedOf(c))
+	g.checkpoint()
+	return g.examined[f]
+}
+
+// regressedOf returns the run of a saved case that has an unexpected violation, or nil.
+func (g *guard) regressedOf(c *checked) *scenarios.Case {
+	if i := slices.Index(g.Checks[:g.cases], c); i >= 0 {
+		return g.regressed[i]
+	}
+	return nil
+}
+
+// shrinkFailures shrinks and saves failures while there is time, and adds them to done.
+func (g *guard) shrinkFailures(ctx context.Context, done map[*failure]bool) {
+	start := time.Now()
 	order := g.NewOrder(g.newStillFails(ctx))
-	for g.shrunk < maxShrunk && g.shrink > 0 && ctx.Err() == nil {
+	isSlow := false
+	for g.shrunk < maxShrunk && ctx.Err() == nil {
 		if g.shrunk > 0 && time.Since(start)/allShrinking > g.shrink {
 			g.Figures = append(g.Figures, fmt.Sprintf("shrinking ended after %s, having used over %d times "+
 				"--shrink-time", printable.Count(g.shrunk, "failure"), allShrinking))
-			break
+			return
 		}
 		next, found := order.Next()
 		if !found {
-			break
+			return
+		}
+		e, isFirst := g.examined[next.Failure]
+		switch {
+		case isFirst && g.isTooSlow(e):
+			isSlow = true
+			continue
+		case isFirst && next.Without.IsZero():
+		case isSlow: // further failures would only repeat a finding that was not shrunk
+			return
+		default:
+			progress, end := g.reportSaving(g.stderr, "describe", "further failure")
+			progress.set(0, 1, "")
+			g.describe(next.Check, next.Failure)
+			end()
 		}
 		g.shrunk++
 		g.keep(ctx, next.Check, next.Failure, true)
+		g.checkpoint()
 		done[next.Failure] = true
 	}
-	findings, _ := g.Findings()
-	for _, f := range findings[:min(len(findings), maxExamples)] {
-		if !done[f.Failure] && f.HasSeed {
-			g.keep(ctx, f.Check, f.Failure, false)
-			done[f.Failure] = true
-		}
-	}
-	deadline := time.Now().Add(otherCasesTime)
-	left := 0
+}
+
+// saveOthers saves the first failures of each check that are not done, while there is time.
+func (g *guard) saveOthers(ctx context.Context, done map[*failure]bool) {
+	var others []example
 	for _, c := range g.Checks {
 		for _, f := range c.Failures[:min(len(c.Failures), maxCases)] {
-			switch {
-			case done[f] || !f.HasSeed:
-			case time.Now().After(deadline):
-				left++
-			default:
-				g.keep(ctx, c, f, false)
+			if !done[f] && f.HasSeed && f.Status == failed {
+				others = append(others, example{check: c, failure: f})
 			}
 		}
 	}
-	if left > 0 {
-		g.Figures = append(g.Figures, fmt.Sprintf("saving cases was stopped after %s, with %s left",
-			plain(otherCasesTime), printable.Count(left, "failure")))
+	limit := otherCasesTime
+	if g.shrink > 0 && g.shrink < limit/allShrinking {
+		limit = allShrinking * g.shrink
 	}
-	g.saving = time.Since(start)
+	start := time.Now()
+	progress, end := g.reportSaving(g.stderr, "save", "further case")
+	defer end()
+	for i, e := range others {
+		if time.Since(start) > limit {
+			g.Figures = append(g.Figures, fmt.Sprintf("saving cases was stopped after %s, with %s left", plain(limit),
+				printable.Count(len(others)-i, "failure")))
+			return
+		}
+		progress.set(i, len(others)-i, "")
+		g.keep(ctx, e.check, e.failure, false)
+	}
 }
 
 // newStillFails returns a function that runs the example of a failure without some of its faults, and reports whether
@@ -102,109 +184,41 @@ func (g *guard) newStillFails(ctx context.Context) func(*checked, *failure) bool
 	}
 }
 
-// exampleOf returns the case of the example of a failure in s, which has not been run yet.
-func exampleOf(s *scenarios.Scenario, f *failure) *scenarios.Case {
-	c := scenarios.DrawCase(s, f.Seed, sim.NewSeeded(f.Seed))
-	if faults := f.Without.Faults; faults != 0 {
-		c.Schedule = faults.RemoveFrom(c.Schedule)
-	}
-	for i, setting := range c.Settings {
-		if slices.Contains(f.Without.Settings, setting.Name) {
-			c.Settings[i] = setting.Usual()
-		}
-	}
-	return c
+// isTooSlow reports whether a run of the example seems to take longer than --shrink-time. The search begins with such
+// a run, and would then have no time for any try.
+func (g *guard) isTooSlow(e example) bool {
+	return e.took/examineRuns > max(g.shrink, leastOptionalTime)
 }
 
 // keep writes the case of a failure into the directory of the artifacts, if it has a violation. A fresh run without a
 // case gets its report alone.
 func (g *guard) keep(ctx context.Context, c *checked, f *failure, shrinks bool) {
-	if f.Status == failed {
-		var regressed *scenarios.Case
-		if i := slices.Index(g.Checks[:g.cases], c); i >= 0 {
-			regressed = g.regressed[i]
-		}
-		o := scenarios.SaveOptions{Dir: g.artifacts}
-		if shrinks {
-			budget := scenarios.ShrinkBudget(g.table.Must(c.Scenario))
-			budget.Time = g.shrink
-			budget.Workers = g.workers
-			defer g.reportShrinking(g.stderr, &budget)()
-			o.Shrink = &budget
-		}
-		g.saveExample(ctx, c, f, regressed, o)
-	}
-	if f.Case == "" && c.File == "" {
-		g.describeSeed(c, f)
-	}
-}
-
-// describeSeed repeats the run of a failure's seed, and sets the report of the failure. If the run has another result
-// now, as with another build, the failure keeps its headline and gets no steps.
-func (p *program) describeSeed(c *checked, f *failure) {
-	s := p.table.Must(c.Scenario)
-	isRepeatable := f.ID != inflight.CrashID && f.ID != scenarios.NotDeterministic
-	if f.Status != failed || !f.HasSeed || !isRepeatable || !s.Equipped() {
+	if f.Status != failed {
 		return
 	}
-	inflight.Do(inflight.Run{Scenario: c.Scenario, Seed: f.Seed, Violation: f.ID}, func() {
-		if r := s.Run(f.Seed, scenarios.Options{}); r.ID() == f.ID {
-			(&scenarios.Failure{Report: r}).Describe(f)
-		}
-	})
-}
-
-// saveExample saves the example of a failure, and sets its story. The example is the case regressed, or else the run of
-// the failure's seed. If that run has another result now, the failure becomes stale.
-func (p *program) saveExample(ctx context.Context, c *checked, f *failure, regressed *scenarios.Case,
-	o scenarios.SaveOptions) {
-	o.Replay = func(file string) string { return cmp.Or(p.parent, p).again("replay", filepath.ToSlash(file)) }
-	save := func() error {
-		large, err := p.caseOfFailure(c, f, regressed)
-		if err != nil {
-			return err
-		}
-		o.Name = runName(c, large)
-		saved := scenarios.Failure{Report: large.Settled}
-		if err := saved.Save(ctx, large, o); err != nil {
-			return err
-		}
-		saved.Describe(f)
-		if !f.Without.IsZero() {
-			f.Text += fmt.Sprintf("shrinking began with this run, changed so that it lacks %v\n", f.Without)
-		}
-		return nil
+	o := scenarios.SaveOptions{Dir: g.artifacts, OptionalTime: max(g.shrink, leastOptionalTime)}
+	e, isRecorded := g.examined[f]
+	if isRecorded {
+		o.Written = g.checkpoint
+	} else { // the further cases are too many to record the whole result for each
+		e = g.examine(c, f, g.regressedOf(c))
 	}
-	inflight.Do(inflight.Run{Scenario: c.Scenario, File: c.File, Seed: f.Seed, Violation: f.ID}, func() {
-		if err := save(); err != nil {
-			f.Text += "no case was kept: " + strings.TrimSuffix(err.Error(), "\n") + "\n"
-		}
-	})
-}
-
-// caseOfFailure returns the case that fails. It repeats the run, and marks f as stale if the result is another one.
-func (p *program) caseOfFailure(c *checked, f *failure, regressed *scenarios.Case) (*scenarios.Case, error) {
-	if regressed != nil {
-		return regressed, regressed.Settle()
+	if g.isTooSlow(e) {
+		o.OptionalTime = time.Nanosecond
 	}
-	kept := exampleOf(p.table.Must(c.Scenario), f)
-	err := kept.Settle()
-	if _, differs := errors.AsType[*scenarios.Unrepeatable](err); differs {
-		f.Status = stale
-		return nil, err
+	if shrinks {
+		budget := scenarios.ShrinkBudget(g.table.Must(c.Scenario))
+		budget.Time = g.shrink
+		budget.Workers = g.workers
+		defer g.reportShrinking(ctx, g.stderr, &budget)()
+		o.Shrink = &budget
 	}
-	if err == nil && kept.Expect != f.ID {
-		f.Status = stale
-		err = fmt.Errorf("the run ended with %s, and its repetition with %s: %s", f.ID, kept.Expect, kept.Divergence())
+	g.saveExample(ctx, e, o)
+	if isRecorded && !shrinks && g.shrink > 0 && g.isTooSlow(e) && f.Case != "" {
+		f.Text += fmt.Sprintf("not shrunk: it took %v to repeat and explain the run, over %d times --shrink-time\n",
+			e.took.Round(time.Second), examineRuns)
 	}
-	return kept, err
-}
-
-// runName names the run that failed, in the names of files: the case of the corpus that was replayed, or the scenario
-// and its seed.
-func runName(c *checked, kept *scenarios.Case) string {
-	if c.File != "" {
-		return c.Name()
+	if f.Report == "" && c.File == "" {
+		g.describeSeed(c, f)
 	}
-	return strings.TrimSuffix(kept.FileName(), caseExtension)
 }

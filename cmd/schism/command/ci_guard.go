@@ -48,6 +48,10 @@ type guard struct {
 	// writing all cases.
 	shrunk int
 	saving time.Duration
+	// examined holds the examples of the failures that stand for findings, or may do so.
+	examined map[*failure]example
+	// hasFresh is set once the result has the checks of the scenarios.
+	hasFresh bool
 	// died describes the end of the process that made the runs, "" if it ended in order.
 	died string
 }
@@ -165,7 +169,10 @@ func (g *guard) replay(ctx context.Context, c *checked) (regressed *scenarios.Ca
 	inflight.Do(run, func() { regressed = g.compare(ctx, c, scenarios.CorpusCase{File: c.File, Case: kept}, again) })
 	if c.Status() > unfinished {
 		run.Violation = c.Failures[0].ID
+		run.Detail = strings.Join(c.Failures[0].Account.Violations, "\nVIOLATION ")
 		inflight.Found(run)
+	} else if !c.IsUnfinished {
+		inflight.Passed(run)
 	}
 	return regressed
 }

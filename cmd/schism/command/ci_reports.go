@@ -50,7 +50,9 @@ func reportFiles(g *guard) ([]reportFile, error) {
 // writeReports prints the result, writes all files, also if one of them fails, and annotates the change.
 func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 	if g.hasArtifacts() {
-		noteOlderCases(&g.Result, g.artifacts)
+		if g.died == "" { // a dead worker may have written cases that the result does not name
+			noteOlderCases(&g.Result, g.artifacts)
+		}
 		if err := scenarios.SaveIndex(&g.Result, g.artifacts); err != nil { // the exit code must remain the verdict
 			g.Remarks = append(g.Remarks, "no page was kept: "+err.Error())
 		}

@@ -13,6 +13,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/ending"
+	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
 
@@ -100,7 +101,7 @@ func (o *huntOutput) addFlags(c *cobra.Command) {
 
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
 func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput) error {
-	if e := p.supervise(c.Context(), 0); e != nil {
+	if e := p.supervise(c.Context()); e != nil {
 		return p.endHunt(c, chosen, e, out)
 	}
 	shard, err := p.describeShard(chosen, &o)
@@ -128,7 +129,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		}
 	}
 	result.Plan = "seeds " + o.Seeds.String()
-	if n := o.Seeds.First; out.countLike {
+	if n := o.Seeds.First; out.countLike && r.Runs > 0 {
 		result.Remarks = append(result.Remarks,
 			fmt.Sprintf("only the seed %d was run; --seeds 1-%[1]d runs %[1]d seeds", n))
 	}
@@ -139,21 +140,43 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 			shard.Aborted = shard.Indexes
 		}
 	}
+	state := huntState{Result: result}
+	if out.asJSON {
+		state.Object = huntObject(r, result)
+		state.Object.Shard = shard
+	}
+	inflight.Checkpoint(state)
 	ctx := c.Context()
-	if ctx.Err() != nil && out.artifacts != "" && !out.asJSON { // a script gets its object at once
-		p.announceSaving(c.ErrOrStderr(), result)
+	if ctx.Err() != nil && !out.asJSON { // a script gets its object at once
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), otherCasesTime)
 		defer cancel()
 	}
-	return cmp.Or(p.describeExamples(ctx, result, out.artifacts),
-		out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
+	progress, end := p.reportSaving(c.ErrOrStderr(), "describe", "finding")
+	err = p.describeExamples(ctx, result, out.artifacts, func(done, all int) {
+		progress.set(done, all-done, "")
+		if !out.asJSON { // the object can be large, and has no reports
+			inflight.Checkpoint(state)
+		}
+	})
+	end()
+	return cmp.Or(err, out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
 }
 
 // reportHunt sets o.Progress so that the hunt reports its progress on stderr, until the returned function is called.
+// A long hunt also announces the first run with each violation.
 func (p *program) reportHunt(stderr io.Writer, title string, o *scenarios.HuntOptions) (end func()) {
 	s, end := p.report(stderr, title, o.Time)
+	seen := 0
+	isAnnounced := make(map[string]bool)
 	o.Progress = func(done, all int, soFar *scenarios.HuntReport) {
+		for _, f := range soFar.Findings[seen:] {
+			if !f.Known && !f.Expected && !f.Unknown() && !isAnnounced[f.ID] && len(isAnnounced) < maxExamples {
+				isAnnounced[f.ID] = true
+				s.addNews(f.ID + "; replay: " + p.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
+			}
+		}
+		seen = len(soFar.Findings)
 		found := printable.Count(soFar.Violations, "violation")
 		if soFar.Unknown > 0 {
 			found += fmt.Sprintf(", %d without a verdict", soFar.Unknown)

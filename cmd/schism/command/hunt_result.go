@@ -65,39 +65,31 @@ func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenario
 	return printForPeople(w, result.Text())
 }
 
-// announceSaving prints the command that repeats each finding of an interrupted hunt, before their cases are saved.
-// That can take minutes, and the sender of the signal may kill the process before the result is printed.
-func (p *program) announceSaving(stderr io.Writer, result *scenarios.Result) {
-	commands := ""
-	findings, _ := result.Findings()
-	for _, f := range findings {
-		if f.Status == failed && f.HasSeed {
-			commands += "    " + f.Command + "\n"
-		}
-	}
-	if commands != "" {
-		fmt.Fprintf(stderr, "%s: saving the cases of these runs; interrupt again to skip that:\n%s", p.name, commands)
-	}
-}
-
 // describeExamples sets the report of the example of each finding. Unless dir is "", it also saves these runs as cases
-// in dir, without shrinking them, and writes the page of the result.
-func (p *program) describeExamples(ctx context.Context, result *scenarios.Result, dir string) error {
-	findings, _ := result.Findings()
-	for _, f := range findings[:min(len(findings), maxExamples)] {
-		if f.Status != failed || !f.HasSeed || ctx.Err() != nil {
-			continue
+// in dir, without shrinking them, and writes the page of the result. It calls changed after each change of the result,
+// with the numbers of the findings that are done and of all.
+func (p *program) describeExamples(ctx context.Context, result *scenarios.Result, dir string,
+	changed func(done, all int)) error {
+	findings := describable(result)
+	for i, finding := range findings {
+		c, f := finding.check, finding.failure
+		if ctx.Err() != nil {
+			break
 		}
+		changed(i, len(findings))
 		if dir != "" {
-			p.saveExample(ctx, f.Check, f.Failure, nil, scenarios.SaveOptions{Dir: dir})
+			e := p.examine(c, f, nil)
 			f.Status = failed // a run that does not repeat, as with another build, has still failed
+			changed(i, len(findings))
+			p.saveExample(ctx, e, scenarios.SaveOptions{Dir: dir, OptionalTime: defaultShrinkTime,
+				Written: func() { changed(i, len(findings)) }})
 			if f.Case == "" {
-				result.Remarks = append(result.Remarks, f.Check.Scenario+": "+strings.TrimSuffix(f.Text, "\n"))
+				result.Remarks = append(result.Remarks, c.Scenario+": "+strings.TrimSuffix(f.Text, "\n"))
 				f.Text = ""
 			}
 		}
-		if f.Case == "" {
-			p.describeSeed(f.Check, f.Failure)
+		if f.Report == "" {
+			p.describeSeed(c, f)
 		}
 	}
 	if dir == "" {

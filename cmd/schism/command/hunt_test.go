@@ -17,7 +17,8 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 		want string
 	}{
 		{[]int{0, 4, 0}, "\nnot tested:\n  2 of 3 scenarios had no run: " + scenarios.All[0].Name + ", " +
-			scenarios.All[2].Name + "\nstopped by the time limit\nno violation in 4 runs: valid\n"},
+			scenarios.All[2].Name + "\nstopped by the time limit\n" +
+			"no violation in 4 runs; the time ended before 2 of 3 scenarios had a run: valid\n"},
 		{[]int{1, 4, 1}, "\nstopped by the time limit\nno violation in 6 runs: valid\n"},
 	} {
 		r := &scenarios.HuntReport{Interrupted: true, End: ending.TimeLimit}
@@ -27,6 +28,28 @@ func TestStoppedHuntCountsTheScenariosWithoutARun(t *testing.T) {
 		}
 		if out := schism.resultOf(r, "hunt", huntOutput{}).Text(); !strings.HasSuffix(out, test.want) {
 			t.Errorf("after %v runs: got\n%swant %q", test.runs, out, test.want)
+		}
+	}
+}
+
+func TestScenarioWithoutARunLeavesNoVerdictFromEdition2On(t *testing.T) {
+	for _, test := range []struct {
+		edition, runs int
+		end           ending.Reason
+		want          checker.Verdict
+	}{
+		{1, 0, ending.TimeLimit, checker.Valid},
+		{2, 0, ending.TimeLimit, checker.Unknown},
+		{2, 1, ending.TimeLimit, checker.Valid},
+		{2, 0, ending.Pending, checker.Valid},
+	} {
+		s := *scenarios.All[1]
+		s.System.Edition = test.edition
+		r := &scenarios.HuntReport{End: test.end, Runs: 1 + test.runs,
+			Tallies: []scenarios.Tally{{Scenario: scenarios.All[0], Runs: 1}, {Scenario: &s, Runs: test.runs}}}
+		result := schism.resultOf(r, "hunt", huntOutput{})
+		if r.Verdict() != test.want || exitOf(result) != verdictCode(test.want) {
+			t.Errorf("%+v: got %v and\n%s", test, r.Verdict(), result.Text())
 		}
 	}
 }
@@ -104,7 +127,7 @@ func TestHuntSavesOnlyRunsWithAViolation(t *testing.T) {
 		f.HasSeed = test.hasSeed
 		result := &scenarios.Result{Checks: []*checked{{Scenario: "a", Runs: 1, Failures: []*failure{f}}}}
 		p := newProgram(scenarios.Table{dictated("a", &outcome)}, "mine")
-		err := p.describeExamples(test.ctx, result, t.TempDir())
+		err := p.describeExamples(test.ctx, result, t.TempDir(), func(int, int) {})
 		if err != nil || (f.Case != "") != test.want || len(result.Remarks) > 0 {
 			t.Errorf("%+v: %v:\n%s", test, err, result.Text())
 		}

@@ -269,21 +269,23 @@ func (p *program) saveNodeFailure(c *cobra.Command, call *maelstromCall, result 
 		if f.Status != failed || !f.HasSeed || c.Context().Err() != nil {
 			continue
 		}
-		o := scenarios.SaveOptions{Dir: call.artifacts}
+		e := p.examine(f.Check, f.Failure, nil)
+		o := scenarios.SaveOptions{Dir: call.artifacts, OptionalTime: call.shrinkTime}
 		end := func() {}
 		if call.shrinkTime > 0 {
 			budget := scenarios.ShrinkBudget(p.table[0])
 			budget.Time = call.shrinkTime
 			budget.Workers = call.hunt.Workers
-			end = p.reportShrinking(c.ErrOrStderr(), &budget)
+			end = p.reportShrinking(c.Context(), c.ErrOrStderr(), &budget)
 			o.Shrink = &budget
 		}
-		p.saveExample(c.Context(), f.Check, f.Failure, nil, o)
+		p.saveExample(c.Context(), e, o)
 		end()
 		f.Status = failed // a run that does not repeat has still failed
-		if f.Case == "" {
+		if f.Report == "" {
 			p.describeSeed(f.Check, f.Failure)
-		} else {
+		}
+		if f.Case != "" {
 			noteOlderCases(result, call.artifacts)
 		}
 	}

@@ -88,5 +88,6 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	if !out.asJSON {
 		fmt.Fprintln(w, result.Plan)
 	}
-	return cmp.Or(p.describeExamples(ctx, result, out.artifacts), out.write(w, r, result, shards), exitOf(result))
+	err := p.describeExamples(ctx, result, out.artifacts, func(int, int) {})
+	return cmp.Or(err, out.write(w, r, result, shards), exitOf(result))
 }

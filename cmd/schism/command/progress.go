@@ -1,8 +1,10 @@
 package command
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,6 +33,11 @@ type progress struct {
 	// runs were made, and left are still to be made: -1 if their number is open. found is the result so far.
 	runs, left int
 	found      string
+	// finish, if not "", describes the work that follows once the bound has passed, or once interrupt has ended.
+	finish    string
+	interrupt context.Context
+	// news holds the lines that are still to be printed.
+	news []string
 }
 
 // report starts to report a search. The function end stops that; nothing else may be printed before.
@@ -51,19 +58,61 @@ func (p *program) report(stderr io.Writer, title string, bound time.Duration) (s
 		return s, wipe
 	}
 	start, tick, ended := time.Now(), time.NewTicker(every), make(chan struct{})
+	tellNews := func() {
+		if time.Since(start) < p.logEvery { // a short search prints its results soon enough
+			return
+		}
+		for _, line := range s.takeNews() {
+			wipe()
+			p.announce(stderr, line)
+		}
+	}
 	var reporter sync.WaitGroup
 	reporter.Go(func() {
 		for {
 			select {
 			case <-tick.C:
+				tellNews()
 				print(s.line(time.Since(start)))
 			case <-ended:
+				tellNews()
 				wipe()
 				return
 			}
 		}
 	})
 	return s, func() { tick.Stop(); close(ended); reporter.Wait() }
+}
+
+// announce prints a result on stderr, long before the subcommand prints all its results.
+func (p *program) announce(stderr io.Writer, text string) {
+	for line := range strings.Lines(text) {
+		fmt.Fprintf(stderr, "%s: found: %s\n", p.name, strings.TrimSuffix(line, "\n"))
+	}
+}
+
+// addNews records a result, which is announced if the search lasts for long.
+func (s *progress) addNews(text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.news = append(s.news, text)
+}
+
+// takeNews returns the results that have not been announced yet.
+func (s *progress) takeNews() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	news := s.news
+	s.news = nil
+	return news
+}
+
+// afterwards sets the words for the work that follows if the bound or the context ends the search.
+func (s *progress) afterwards(ctx context.Context, text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.interrupt = ctx
+	s.finish = text
 }
 
 // counts makes s count something else than runs.
@@ -101,6 +150,9 @@ func (s *progress) line(spent time.Duration) string {
 		return fmt.Sprintf("%s: %s, %v", s.title, text, spent.Round(time.Second))
 	}
 	text = fmt.Sprintf("%s: %s, %s", s.title, text, rate.Text(float64(s.runs)/spent.Seconds()))
+	if s.finish != "" && (s.bound > 0 && spent > s.bound || s.interrupt.Err() != nil) {
+		return text + ", " + s.finish
+	}
 	if left > 0 && s.runs > 0 {
 		text += fmt.Sprintf(", %v left", time.Duration(min(left, 1e9))*time.Second)
 	}

@@ -38,11 +38,15 @@ func (p *program) newShrink() *cobra.Command {
 			if o.Workers < 0 || o.Time < 0 || o.Runs < 0 {
 				return errors.New("--workers, --time and --runs must not be negative")
 			}
-			large, err := p.caseOf(c, args[0], seed)
-			if err != nil {
+			var large *scenarios.Case
+			var original *scenarios.Report
+			err := p.interruptible(c.Context(), func() (err error) { // there is nothing to save yet
+				large, err = p.caseOf(c, args[0], seed)
+				if err == nil {
+					original, err = p.originalRun(c.ErrOrStderr(), args[0], large)
+				}
 				return err
-			}
-			original, err := p.originalRun(c.ErrOrStderr(), args[0], large)
+			})
 			if err != nil {
 				return err
 			}
@@ -104,13 +108,14 @@ func smallName(arg string, large *scenarios.Case) string {
 // makeSmaller makes a case smaller, and reports its progress on stderr.
 func (p *program) makeSmaller(ctx context.Context, stderr io.Writer, large *scenarios.Case,
 	o scenarios.ShrinkOptions) (*scenarios.Shrunk, error) {
-	defer p.reportShrinking(stderr, &o)()
+	defer p.reportShrinking(ctx, stderr, &o)()
 	return scenarios.Shrink(ctx, large, o)
 }
 
 // reportShrinking sets o.Tried and o.Progress so that shrinking reports its progress on stderr, until end is called.
-func (p *program) reportShrinking(stderr io.Writer, o *scenarios.ShrinkOptions) (end func()) {
+func (p *program) reportShrinking(ctx context.Context, stderr io.Writer, o *scenarios.ShrinkOptions) (end func()) {
 	s, end := p.report(stderr, "shrink", o.Time)
+	s.afterwards(ctx, "the search has ended; checking, explaining and saving its result")
 	s.set(0, -1, "repeating the failing run before the search")
 	size := ""
 	o.Tried = func(runs int) {

@@ -7,8 +7,10 @@ import (
 	"io"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // The tests of this file start processes that hang or overflow their stack, which takes seconds of CPU time.
@@ -43,21 +45,90 @@ func TestHangHasNoVerdict(t *testing.T) {
 	expect(t, dir, "SCHISM_HANG=100ms "+printedLine(t, out, "replay"), 3, "^schism: cell/hang: the run was aborted")
 }
 
-func TestCancelledCIReportsTheRunInFlight(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	c := shell(t, dir, "SCHISM_HANG=0 exec cell ci cell/hang --workers 1 --junit j.xml")
+// terminate starts a command line, and sends it SIGTERM twice, as the command timeout does, once it has printed
+// "hanging". It returns the rest of the output.
+func terminate(t *testing.T, dir, line string) string {
+	t.Helper()
+	c := shell(t, dir, "export SCHISM_HANG=0; "+line+" 2>&1")
 	out, err := c.StdoutPipe()
 	if err != nil || c.Start() != nil {
 		t.Fatal("cannot start", c, err)
 	}
-	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "hanging"; {
+	lines := bufio.NewReader(out)
+	for line := ""; !strings.HasSuffix(line, "hanging\n") && err == nil; {
+		line, err = lines.ReadString('\n')
 	}
 	c.Process.Signal(syscall.SIGTERM)
-	io.Copy(io.Discard, out)
+	time.Sleep(10 * time.Millisecond) // the system would merge two pending signals
+	c.Process.Signal(syscall.SIGTERM)
+	rest, _ := io.ReadAll(lines)
 	c.Wait()
 	if c.ProcessState.ExitCode() != int(exitInterrupted) {
-		t.Errorf("ci ends with %v", c.ProcessState)
+		t.Errorf("%s ends with %v:\n%s", line, c.ProcessState, rest)
 	}
+	return string(rest)
+}
+
+func TestCancelledCIReportsTheRunInFlight(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	terminate(t, dir, "exec cell ci cell/hang --workers 1 --junit j.xml")
 	mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `<error message="unfinished, seed 1000003"`, "interrupted")
+}
+
+// together runs a subtest for each key at the same time. These tests only wait, so the limit of t.Parallel is too low.
+func together[V any](t *testing.T, tests map[string]V, test func(t *testing.T, name string, v V)) {
+	var all sync.WaitGroup
+	for name, v := range tests {
+		all.Go(func() { t.Run(name, func(t *testing.T) { test(t, name, v) }) })
+	}
+	all.Wait()
+}
+
+func TestKilledWorkerLosesNoResult(t *testing.T) {
+	t.Parallel()
+	const (
+		ci     = " exec cell ci cell/sound cell/tire --seeds-per-scenario 3 --workers 1"
+		hunt   = " exec cell hunt cell/tire --seeds 1-3 --keep-going --workers 1 --artifacts a"
+		detail = `^    VIOLATION linearizability: .* step \d+ `
+		steps  = `^ +1\. at `
+		whole  = `^1 finding in 3 of 6 runs; .*stopped by an interrupt: interrupted$`
+	)
+	// The first seed is run twice, so the fourth run of cell/tire is the last of the hunt. The next three describe
+	// the failure.
+	together(t, map[string][]string{
+		"ci hunts":       {"4" + ci, detail, `^1 finding in 2 of 6 runs; 1 run has no verdict; `},
+		"ci describes":   {"5" + ci, detail, whole},
+		"ci shrinks":     {"8" + ci, detail, steps, whole, `^    replay   cell run cell/tire --seed 1000003$`},
+		"hunt hunts":     {"4" + hunt, detail, `^1 finding in 2 of 3 runs; 1 run has no verdict; `},
+		"hunt for JSON":  {"4" + hunt + " --json", `^{"runs":3,"violations":2,.*"unknown":1,.*"end":"interrupt"`},
+		"hunt has ended": {"5" + hunt + " --json", `^{"runs":3,"violations":3,.*"end":"interrupt"`},
+		"hunt draws":     {"8" + hunt, steps, `^    replay   cell replay a/`, `^1 finding in 3 of 3 runs; `, `^page `},
+	}, func(t *testing.T, _ string, test []string) {
+		mustMatch(t, terminate(t, t.TempDir(), "CELL_HANGS_IN="+test[0]), test[1:]...)
+	})
+}
+
+func TestEchoOfASignalIsNoSecondInterrupt(t *testing.T) {
+	t.Parallel()
+	for _, variable := range []string{"", "SCHISM_WATCH=0"} {
+		out := terminate(t, t.TempDir(), variable+" exec cell hunt cell/nap --workers 1")
+		mustMatch(t, out, `^no violation in \d+ runs?; .*stopped by an interrupt: unknown$`)
+		if strings.Contains(out, "ended early") {
+			t.Errorf("the worker was killed:\n%s", out)
+		}
+	}
+}
+
+func TestInterruptEndsTheRunOfEverySubcommand(t *testing.T) {
+	t.Parallel()
+	const ended = "^cell: interrupted; the run in progress has no verdict$"
+	together(t, map[string]string{
+		"run cell/hang": ended, "replay cell/hang --seed 1 --digest 0000000000000001": ended, "save cell/hang": ended,
+		"shrink cell/hang": ended, "explain cell/hang": ended, "show cell/hang": ended, "diverge cell/hang": ended,
+		"hunt cell/hang": "stopped by an interrupt: unknown$",
+		"run cell/nap":   "", // the run is valid, but the exit code must not be 0
+	}, func(t *testing.T, args, want string) {
+		mustMatch(t, terminate(t, t.TempDir(), "exec cell "+args), want)
+	})
 }

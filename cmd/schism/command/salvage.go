@@ -1,0 +1,222 @@
+package command
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/checker/reference"
+	"schism/scenarios"
+	"schism/scenarios/ending"
+	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
+)
+
+// This file makes the result of a worker that has died, or was killed after an interrupt. While a worker hunts, it
+// counts each run in its record. Afterwards it stores its whole result there, and again after each report that it adds.
+// So its death loses only the work in progress.
+
+// ciState is the checkpoint of ci.
+type ciState struct {
+	Result *scenarios.Result
+	// HasFresh and Most are those of the guard.
+	HasFresh bool
+	Most     int
+}
+
+// huntState is the checkpoint of hunt. Object is nil without --json.
+type huntState struct {
+	Result *scenarios.Result
+	Object *huntJSON
+}
+
+// checkpoint stores the result so far for the supervisor.
+func (g *guard) checkpoint() {
+	inflight.Checkpoint(ciState{Result: &g.Result, HasFresh: g.hasFresh, Most: g.most})
+}
+
+// salvage fills g with the results of a worker that has died.
+func (g *guard) salvage(e *inflight.Ending) {
+	var state ciState
+	hasCorpus := json.Unmarshal(e.State, &state) == nil
+	if hasCorpus {
+		g.Result = *state.Result
+		g.most = state.Most
+	}
+	if !state.HasFresh {
+		g.Checks = append(g.Checks, unfinishedChecks(withoutRepeats(g.chosen, g.patterns))...)
+		g.addFinished(&g.Result, e, func(r inflight.Run) bool { return r.File == "" || !hasCorpus })
+	}
+	g.addLost(&g.Result, e)
+	g.End = ending.Crash
+	g.died = exitSummary(e)
+}
+
+// endHunt prints the result of a hunt whose worker has ended, unless the worker has done so.
+func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput) error {
+	if e.Exited {
+		return exitCode(e.Code)
+	}
+	var state huntState
+	if json.Unmarshal(e.State, &state) != nil {
+		state.Result = &scenarios.Result{Title: "hunt", ForOwn: p.forOwn, Checks: unfinishedChecks(chosen)}
+		p.addFinished(state.Result, e, func(inflight.Run) bool { return true })
+	}
+	result := state.Result
+	p.addLost(result, e)
+	result.Remarks = append(result.Remarks, exitSummary(e))
+	result.End = ending.Crash
+	if c.Context().Err() != nil {
+		result.End = ending.Interrupt
+	}
+	if out.artifacts != "" {
+		if err := scenarios.SaveIndex(result, out.artifacts); err != nil {
+			result.Remarks = append(result.Remarks, "no page was kept: "+err.Error())
+		}
+	}
+	text := c.OutOrStdout()
+	if out.asJSON {
+		text = c.ErrOrStderr()
+	}
+	fmt.Fprint(text, "\n", result.Text()) // the worker may have left an incomplete line
+	if !out.asJSON {
+		return exitOf(result)
+	}
+	object := state.Object
+	if object == nil {
+		object = huntObject(reportOfChecks(chosen, result.Checks, e.Passed), result)
+	}
+	object.Verdict = result.VerdictWord()
+	object.End = result.End.String()
+	object.Result = result.JSON()
+	return cmp.Or(json.NewEncoder(c.OutOrStdout()).Encode(object), exitOf(result))
+}
+
+// exitSummary returns the remark on a dead worker.
+func exitSummary(e *inflight.Ending) string {
+	return "the process that made the runs ended early (" + e.Status + ")"
+}
+
+// unfinishedChecks returns a check without runs for each scenario. It stays unfinished even if all its runs were made,
+// since nothing has judged these runs as a whole.
+func unfinishedChecks(all []*scenarios.Scenario) (checks []*checked) {
+	for _, s := range all {
+		checks = append(checks, &checked{Scenario: s.Name, IsUnfinished: true})
+	}
+	return checks
+}
+
+// checkOf returns the check to which a run belongs, or nil.
+func checkOf(result *scenarios.Result, r inflight.Run) *checked {
+	for _, c := range result.Checks {
+		if c.File == r.File && (c.File != "" || c.Scenario == r.Scenario) {
+			return c
+		}
+	}
+	return nil
+}
+
+// addFinished adds the runs that a dead worker has counted to their checks, if isMissing accepts them.
+func (p *program) addFinished(result *scenarios.Result, e *inflight.Ending, isMissing func(inflight.Run) bool) {
+	for _, r := range e.Passed {
+		if c := checkOf(result, r); c != nil && isMissing(r) {
+			c.Runs += r.Runs
+			c.IsUnfinished = c.File == ""
+			if r.Violation != "" {
+				result.KnownRuns += r.Runs
+			}
+		}
+	}
+	for _, r := range e.Found {
+		if c := checkOf(result, r); c != nil && isMissing(r) {
+			f := p.failureOfRun(r, r.Violation, r.Detail)
+			c.Fail(f)
+			c.Runs += f.Runs
+		}
+	}
+}
+
+// addLost adds the runs that a dead worker did not finish. One that repeats a failure only adds a note to that.
+func (p *program) addLost(result *scenarios.Result, e *inflight.Ending) {
+	for _, l := range e.Lost {
+		c := checkOf(result, l.Run)
+		if c == nil {
+			continue
+		}
+		isRepeated := func(f *failure) bool { return f.ID == l.Violation && (c.File != "" || f.Seed == l.Seed) }
+		if i := slices.IndexFunc(c.Failures, isRepeated); i >= 0 {
+			c.Failures[i].Text += l.Text
+			continue
+		}
+		if l.Violation != "" && len(c.Failures) > 0 { // it is another run of a failure, and so is counted already
+			result.Remarks = append(result.Remarks, l.Run.String()+": "+strings.TrimSuffix(l.Text, "\n"))
+			continue
+		}
+		detail, rest, _ := strings.Cut(l.Text, "\n")
+		f := p.failureOfRun(l.Run, cmp.Or(l.Violation, lossIDs[l.Cause]), detail)
+		if f.Status == failed {
+			f.Violations = []string{f.ID + ": " + detail}
+		}
+		f.Text += rest
+		c.Fail(f)
+		c.Runs++
+	}
+}
+
+// The names of lost runs without a verdict in reports.
+const hangID, unfinishedID, ownPanicID = "hang", "unfinished", "schism-error"
+
+var lossIDs = [...]string{inflight.Unfinished: unfinishedID, inflight.Hung: hangID, inflight.Crashed: inflight.CrashID,
+	inflight.Panicked: ownPanicID}
+
+// failureOfRun returns the failure for a run in the record of a worker. detail describes its violation, or says why it
+// has no verdict.
+func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
+	f := newFailure(failed, id, "", p.again("replay", r.File))
+	f.Runs = max(1, r.Runs)
+	f.Subkind = r.Subkind
+	f.Place = r.Place
+	if r.File == "" {
+		f.Seed = r.Seed
+		f.HasSeed = true
+		f.Command = p.again(showing(scenarios.Finding{ID: id}), r.Scenario, "--seed", fmt.Sprint(r.Seed))
+	}
+	if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID, ownPanicID}, id) {
+		f.Status = unknown
+		f.Text = detail + "\n"
+		return f
+	}
+	f.Headline = reference.Headline(id, r.Subkind)
+	if r.Detail != "" {
+		f.Violations = []string{r.Detail}
+	}
+	return f
+}
+
+// reportOfChecks adds up the runs that a dead worker has left behind, like the parts of any other hunt. passed lists
+// those that are no failures.
+func reportOfChecks(chosen []*scenarios.Scenario, checks []*checked, passed []inflight.Run) *scenarios.HuntReport {
+	var parts []scenarios.HuntSummary
+	for _, c := range checks {
+		part := scenarios.HuntSummary{Scenario: c.Scenario, Runs: c.Runs}
+		for _, f := range c.Failures {
+			found := scenarios.Finding{Scenario: c.Scenario, Seed: f.Seed, ID: f.ID, Subkind: f.Subkind, Place: f.Place}
+			if f.Status != failed {
+				found.ID = harness.UnknownID
+			}
+			part.Groups = append(part.Groups, scenarios.FindingGroup{Best: found, Runs: f.Runs})
+		}
+		for _, r := range passed {
+			if r.Scenario == c.Scenario && r.Violation != "" {
+				known := scenarios.Finding{Scenario: c.Scenario, Seed: r.Seed, ID: r.Violation, Known: true}
+				part.Groups = append(part.Groups, scenarios.FindingGroup{Best: known, Runs: r.Runs})
+			}
+		}
+		parts = append(parts, part)
+	}
+	return scenarios.MergeHunts(chosen, parts, scenarios.MergeOptions{Interrupted: true})
+}
