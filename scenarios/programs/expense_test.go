@@ -162,3 +162,18 @@ func TestViolationStandsIfAnInterruptAbortsItsRepetition(t *testing.T) {
 type ending struct{ with *sim.Violation }
 
 func (e ending) Observe(sim.View, *sim.StepInfo) error { return e.with }
+
+// The end of an aborted run depends on the real time, so no other run may depend on it.
+func TestNothingIsLearnedFromAnAbortedRun(t *testing.T) {
+	t.Setenv("SCHISM_CPUTIME", "100ms")
+	c := pair(probe("hashing"))
+	c.Edition = 2
+	s := usual(t, c, "calm")
+	warnings, err := s.System.Trial(s)
+	contains(t, fmt.Sprint(warnings, err), `^\[There was no trial run: a run without faults was aborted: .*<nil>$`)
+	r := s.Run(1, scenarios.Options{})
+	contains(t, r.Reasons(), `^aborted: the clients could not learn .* was aborted: the run has used 100ms of CPU time`)
+	if r.Verdict != checker.Unknown || r.Events > 1 {
+		t.Errorf("got %v after %d events, want no verdict at the first one", r.Verdict, r.Events)
+	}
+}

@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,6 +23,8 @@ const (
 	repliesSetting, learnedReplies = "client.replies", "learned"
 	// shapesSetting holds the shapes, so that a case keeps its run if a later release learns other ones.
 	shapesSetting = "client.shapes"
+	// unlearned is the value of shapesSetting if the calm run was aborted. A run with that value is aborted too.
+	unlearned = "unlearned"
 )
 
 // learns reports whether the clients of the trial run learn their replies.
@@ -33,17 +36,21 @@ func (b *blueprint) learns() bool {
 // learnReplies sets b.shapes. A single run needs the same shapes as a hunt, but has no System.Trial, so the first run
 // of any kind that has learned replies makes the calm run. Its result depends only on the cluster.
 func (b *blueprint) learnReplies(y harness.System) {
-	b.shapes = sync.OnceValue(func() string {
+	b.shapes = sync.OnceValues(func() (string, error) {
 		plain := *b
 		plain.shapes = nil
 		plain.lockUse = nil
 		y.Setup = plain.setUp
-		return shapes.Learn(plain.calmRun(y)).String()
+		calm, err := plain.calmRun(y)
+		if errors.Is(err, errAborted) {
+			return unlearned, fmt.Errorf("the clients could not learn the meaning of replies, since %w", err)
+		}
+		return shapes.Learn(calm).String(), nil
 	})
 }
 
-// calmRun returns the evidence of a run of y without faults.
-func (b *blueprint) calmRun(y harness.System) shapes.Calm {
+// calmRun returns the evidence of a run of y without faults. With an error, the evidence has no attempts.
+func (b *blueprint) calmRun(y harness.System) (shapes.Calm, error) {
 	s := harness.Scenario(deployment.Calm(&y))
 	s.Clients = 3
 	s.Servers = b.sizes[max(0, slices.IndexFunc(b.sizes, func(n int) bool { return n > 1 }))] // it has followers
@@ -62,7 +69,7 @@ func (b *blueprint) calmRun(y harness.System) shapes.Calm {
 		t, err = b.survey(*c)
 	}
 	if err != nil {
-		return calm
+		return calm, err
 	}
 	calm.Attempts = t.Attempts
 	if run := harness.ReadyRunOf(t.report); run != nil && run.IsJudged() {
@@ -77,7 +84,7 @@ func (b *blueprint) calmRun(y harness.System) shapes.Calm {
 			return run.OwnJudge(history, checker.DefaultBudget)[0].Verdict == checker.Invalid
 		}
 	}
-	return calm
+	return calm, nil
 }
 
 // learnedModel returns the model of clients whose requests schism makes and whose operations it draws, or else "".
@@ -123,7 +130,13 @@ func (b *blueprint) replyReader(run *runSettings) node.Replies {
 		r.Successes = t.replies.successes
 	}
 	if b.shapes != nil {
-		set, err := shapes.Parse(harness.Revise(run.Run.Run, shapesSetting, b.shapes(), b.shapes()))
+		learned, err := b.shapes()
+		value := harness.Revise(run.Run.Run, shapesSetting, learned, learned) // a case has its own shapes
+		if err != nil && value == unlearned {
+			run.Obstacle = err
+			return r
+		}
+		set, err := shapes.Parse(value)
 		if err != nil {
 			harness.Refuse(fmt.Errorf("setting %s: %w", shapesSetting, err))
 		}

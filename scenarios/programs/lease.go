@@ -154,7 +154,10 @@ func (b *blueprint) watchLease(r *node.Run) {
 	}
 	rules := *b.lease
 	if b.lockUse != nil {
-		use := b.lockUse()
+		use, err := b.lockUse()
+		if err != nil {
+			r.Obstacle = err
+		}
 		use.listChecksOff(r.Run)
 		rules.Steady = use.steady
 	}

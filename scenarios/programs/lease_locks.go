@@ -1,6 +1,8 @@
 package programs
 
 import (
+	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,7 +26,7 @@ func (b *blueprint) surveyLocks(y harness.System) {
 	if b.lease == nil || b.lease.Takeover == 0 || b.lease.Acts != nil && !namesLocks(b.lease.Acts) {
 		return
 	}
-	b.lockUse = sync.OnceValue(func() (use lockUse) {
+	b.lockUse = sync.OnceValues(func() (use lockUse, _ error) {
 		plain := *b
 		plain.lockUse = nil
 		y.Setup = plain.setUp
@@ -38,11 +40,14 @@ func (b *blueprint) surveyLocks(y harness.System) {
 		c := trialCase(calm.WithSystem(y))
 		c.Scenario.Whole = true
 		c.Scenario.Settle = until + b.lease.Takeover
-		report, err := c.Run(harness.Options{Outside: true, NoChecks: true})
+		report, err := runWhole(c, harness.Options{Outside: true, NoChecks: true})
+		if errors.Is(err, errAborted) {
+			return use, fmt.Errorf("the locks that need progress are unknown, since %w", err)
+		}
 		if err == nil {
 			use.steady, use.others = harness.LeaseOf(report).LocksByUse(sim.Time(y.Startup + until))
 		}
-		return use
+		return use, nil
 	})
 }
 

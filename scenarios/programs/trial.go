@@ -14,6 +14,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/copies"
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 	"schism/scenarios/programs/internal/shapes"
@@ -61,12 +62,12 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	c := b.withEvidence(trialCase(s))
 	t, err := b.survey(*c)
-	if err != nil { // a service of the user's need not accept values with a marker
+	if err != nil && !errors.Is(err, errAborted) { // a service of the user's need not accept values with a marker
 		c = trialCase(s)
 		t, err = b.survey(*c)
-		if err != nil {
-			return []string{"There was no trial run: " + err.Error()}, nil
-		}
+	}
+	if err != nil {
+		return []string{"There was no trial run: " + err.Error()}, nil
 	}
 	defer func() { warnings, err = t.withRefusals(warnings, err) }()
 	if problem := t.leaseProblem(); problem != "" {
@@ -223,7 +224,7 @@ func (b *blueprint) templates() *requestTemplates {
 }
 
 // survey runs a case without the checks that would end it at the first of several mistakes, or wait for a recovery. It
-// returns an error if the system does not accept the case.
+// returns an error if the system does not accept the case, or if the run was aborted.
 func (b *blueprint) survey(c harness.Case) (*trial, error) {
 	s := *c.Scenario
 	s.System.SafetyOnly = true
@@ -236,7 +237,7 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) 
 	t := &trial{blueprint: b, Survey: node.NewSurvey()}
 	o.Watch = t.Survey
 	o.Attachments = true
-	report, err := c.Run(o)
+	report, err := runWhole(c, o)
 	if err != nil {
 		return nil, err
 	}
@@ -245,6 +246,23 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) 
 	}
 	t.report = report
 	return t, nil
+}
+
+// errAborted is the error of a run that was too expensive to complete.
+var errAborted = errors.New("a run without faults was aborted")
+
+// runWhole runs a case for its evidence. An aborted run has none, since the real time has decided where it ends.
+func runWhole(c *harness.Case, o harness.Options) (*harness.Report, error) {
+	report, err := c.Run(o)
+	if err != nil {
+		return nil, err
+	}
+	for _, j := range report.Judgements {
+		if j.Name == expense.AbortID {
+			return nil, fmt.Errorf("%w: %s", errAborted, j.Reason)
+		}
+	}
+	return report, nil
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }
