@@ -45,6 +45,9 @@ func (c *cell) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 // bystanding is closed once a run of cell/bystander is in flight.
 var bystanding = make(chan struct{})
 
+// napTime lets a signal reach all parts of the command before a run ends.
+const napTime = 200 * time.Millisecond
+
 // tiredRuns counts the runs of cell/tire in this process.
 var tiredRuns atomic.Int64
 
@@ -70,7 +73,13 @@ func (c *cell) misbehave() {
 		}
 	case "nap":
 		fmt.Println("hanging")
-		time.Sleep(200 * time.Millisecond)
+		time.Sleep(napTime)
+	case "await": // is healthy, and ends its run only after an interrupt
+		ctx, stop := notifyInterrupt()
+		defer stop()
+		fmt.Println("hanging")
+		<-ctx.Done()
+		time.Sleep(napTime)
 	case "text":
 		panic("first line\n ::error::second line\nthird ##[error]line")
 	case "bystander": // is healthy, but slow enough to be in flight when the culprit ends the process
@@ -91,7 +100,7 @@ func (c *cell) block() { select {} }
 
 // cells has a scenario for each flaw.
 var cells = func() (table scenarios.Table) {
-	for flaw := range strings.FieldsSeq("sound lose text bystander culprit fatal exit overflow hang tire nap") {
+	for flaw := range strings.FieldsSeq("sound lose text bystander culprit fatal exit overflow hang tire nap await") {
 		s := scenarios.Usual("cell", scenarios.System{
 			Server:  func(sim.NodeID, []sim.NodeID) sim.Machine { return &cell{flaw: flaw} },
 			Service: scenarios.KV(1), Sizes: []int{1},

@@ -127,7 +127,7 @@ func TestInterruptEndsTheRunOfEverySubcommand(t *testing.T) {
 		"run cell/hang": ended, "replay cell/hang --seed 1 --digest 0000000000000001": ended, "save cell/hang": ended,
 		"shrink cell/hang": ended, "explain cell/hang": ended, "show cell/hang": ended, "diverge cell/hang": ended,
 		"hunt cell/hang": "stopped by an interrupt: unknown$",
-		"run cell/nap":   "", // the run is valid, but the exit code must not be 0
+		"run cell/await": "", // the run is valid, but the exit code must not be 0
 	}, func(t *testing.T, args, want string) {
 		mustMatch(t, terminate(t, t.TempDir(), "exec cell "+args), want)
 	})
