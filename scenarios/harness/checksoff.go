@@ -64,6 +64,9 @@ func (h *host) listChecksOff() {
 
 // newServer returns a new machine for the server id. The methods of the machine can turn checks on.
 func (h *host) newServer(id sim.NodeID) sim.Machine {
+	if h.stage.reprobes && h.stage.view != (sim.View{}) {
+		h.stage.late.startedAt = h.stage.view.Now()
+	}
 	m := h.y.Server(id, h.Run.Servers)
 	switch m.(type) {
 	case checker.Replica:

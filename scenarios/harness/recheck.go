@@ -36,7 +36,7 @@ const epilogueTime = "clients.epilogue"
 
 // clientHabits holds the values of these settings, and the state for them.
 type clientHabits struct {
-	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists bool
+	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists, reprobes bool
 	// epilogue is the time that the setting epilogueTime adds.
 	epilogue time.Duration
 	// acknowledged lists the inputs of the writes that have succeeded, in that order.
@@ -69,6 +69,9 @@ func (h *host) drawHabits() {
 	}
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {
 		h.habits.insists = Revise(r, insistingClients, false, true)
+	}
+	if h.system.isWholeProgram() && h.y.Service != nil {
+		h.habits.reprobes = Revise(r, reprobingClients, false, true)
 	}
 	if !h.system.isWholeProgram() || len(r.Servers) == 1 || !h.isBusy() {
 		return

@@ -21,6 +21,8 @@ type stage struct {
 	// recovered is then that time.
 	recovered sim.Time
 	isProven  bool
+	// recovery is the time that the system may take to recover.
+	recovery time.Duration
 	// returns is Run.Returns.
 	returns func(sim.NodeID) bool
 	// window is the time for which final reads are repeated, or 0 if the run has none. They begin at recovered or
@@ -45,6 +47,9 @@ type stage struct {
 	// first time after that, and after the heal, at which an update has succeeded, or 0.
 	records     []serverRecord
 	servesSince sim.Time
+	// writes counts the results of nextProbeValue.
+	writes int
+	late   lateRestarts
 
 	clientHabits
 	turns turnRules
@@ -59,7 +64,8 @@ type stage struct {
 func (h *host) prepareStage() {
 	h.stage = stage{begin: sim.Time(h.system.Startup), healed: h.healed, recovered: h.healed.Add(h.bounds.Leader),
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
-		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts}
+		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
+		recovery: h.bounds.Leader}
 	if h.isBusy() {
 		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
 	}

@@ -88,6 +88,7 @@ func (h *host) beginTurns(v sim.View) bool {
 		return false
 	}
 	h.live.NeedsWrite(nil) // the system has shown one, and the turns judge their own
+	h.stage.late.needsWrite = false
 	h.stage.turns.before = len(v.History())
 	return true
 }
@@ -136,8 +137,7 @@ type turnTaker[I any] struct {
 	// tries counts the failed operations of the phase, and so selects the server. pause precedes the next one.
 	tries int
 	pause time.Duration
-	// writes counts the writes of all turns. The last one was called at wroteAt.
-	writes  int
+	// wroteAt is the time at which the last write of a turn was called.
 	wroteAt sim.Time
 	// succeeded is set once an operation of the phase has.
 	succeeded bool
@@ -203,6 +203,7 @@ func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
 		// the last turn decides instead.
 		t.turns.before = len(t.view.History())
 		t.turns.areSkipped = true
+		t.late.needsWrite = false
 		t.begun = t.turns.count + 1
 		t.enter(t.survey)
 	case t.final != nil && t.final.gaveUp:
@@ -254,11 +255,10 @@ func (t *turnTaker[I]) catchUp(*sim.Effects) (*Call[I], time.Duration) {
 // needsMajority reports whether the system promises to serve with a majority only.
 func (t *turnTaker[I]) needsMajority() bool { return 2*t.turns.mayBeDown < len(t.view.Servers()) }
 
-// nextWrite returns a write of a new value. The values continue those of the probes, as those of the client 0.
+// nextWrite returns a write of a new value.
 func (t *turnTaker[I]) nextWrite() *Call[I] {
-	t.writes++
 	t.wroteAt = t.view.Now()
-	op, _ := t.write(fmt.Sprint("0.", probes+t.writes))
+	op, _ := t.write(t.nextProbeValue())
 	return &Call[I]{First: t.server(), Op: op}
 }
 

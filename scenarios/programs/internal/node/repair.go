@@ -17,7 +17,16 @@ func (p *process) awaitRepair() {
 	if !p.run.Legacy && !p.id.IsClient() && !p.volume.Damaged && now < p.run.Healed.Add(repairGrace) {
 		d := max(0, p.run.Healed.Sub(now)) + time.Millisecond
 		p.out.SetTimer(timerOperator, d, d)
+		p.repairAt = now.Add(d)
 	}
+}
+
+// isRepairOverdue reports whether the restart must take the place of ev. The timer of awaitRepair is late if the node's
+// clock is slow or has stood still, and the clients would meanwhile blame a server that only waits for its operator.
+// The end of a sync is left to the volume, which must learn of it.
+func (p *process) isRepairOverdue(ev *sim.Event) bool {
+	isSync := ev.Kind == sim.Synced || ev.Kind == sim.SyncFailed
+	return p.run.RepairsOnTime && p.repairAt != 0 && p.host.View().Now() > p.repairAt && !isSync
 }
 
 // repair handles the timer of awaitRepair, which is early if the node's clock is fast.
