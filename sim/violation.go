@@ -12,7 +12,8 @@ type Violation struct {
 	// shrinker can tell whether it still holds the same failure. "election-safety", "panic:Step".
 	ID string
 	// Subkind distinguishes the ways in which one check can fail, such as "stuck"; "" is none. It is as stable as the
-	// ID, so programs match it, and never Detail.
+	// ID, so programs match it, and never Detail. For the exit of a whole program, it holds the constant words of the
+	// program's last message, such as "open: file missing".
 	Subkind string
 	// Detail is free text, a pure function of the choices of the run.
 	Detail string

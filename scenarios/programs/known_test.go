@@ -4,6 +4,7 @@ package programs_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -246,4 +247,41 @@ func TestKnownFindingDoesNotHideASecondLineOfItsFunction(t *testing.T) {
 		t.Errorf("%v: %v", h.Verdict(), h.Findings)
 	}
 	contains(t, h.Result(scenarios.ResultOptions{}).Notes(), "known: .* at "+v.Place, "notice: .* at "+second.Place)
+}
+
+func TestExitsAtOneLineAreGroupedByTheirMessages(t *testing.T) {
+	for bug, want := range map[string][]string{"either": {"open: bad block", "open: file missing"}, "silent": {""}} {
+		s := usual(t, exitingStore("-bug="+bug), "calm")
+		s.System.Trial = nil // it would end the hunt at the first exit
+		h := scenarios.HuntAll(t.Context(), scenarios.Table{s},
+			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 8}, Workers: 1, KeepGoing: true})
+		findings, _ := h.Result(scenarios.ResultOptions{}).Findings()
+		var got []string
+		for _, f := range findings {
+			if f.ID == "exit:main.main" {
+				got = append(got, f.Subkind)
+			}
+		}
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: the findings have the subkinds %q, want %q", bug, got, want)
+		}
+		contains(t, storyOf(t, s.Run(1, scenarios.Options{})), `KnownFinding\{ID: "exit:main.main", Detail: `)
+	}
+}
+
+func TestFrozenClockDoesNotDelayTheRestartAfterADiskError(t *testing.T) {
+	const faults = "2s disk n1 write-error 100%\n5s freeze n1\n200s recover"
+	s := scenarios.Hosting(scenarios.Scenario{Name: "s/disk", Servers: 1, Clients: 4, HealAt: 200 * time.Second,
+		Plan: scenarios.Scripted(faults)}, exitingStore("-bug=stuck").System(t))
+	if r := s.Run(1, scenarios.Options{}); r.Verdict != checker.Valid || r.Restarts != 1 {
+		t.Errorf("%s after %d restarts: %s", r.ID(), r.Restarts, r.Reasons())
+	}
+	old := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+	old.Settings = slices.DeleteFunc(old.Settings, func(s scenarios.Setting) bool {
+		return s.Name == "host.timely-repair"
+	})
+	if r := mustRun(t, old); r.ID() != "liveness-answer" {
+		t.Errorf("a case without the setting has %s, want that it keeps its run", r.ID())
+	}
 }

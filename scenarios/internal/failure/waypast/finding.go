@@ -29,6 +29,7 @@ func findingsOf(r, original *harness.Report, n needs) (all []harness.KnownFindin
 		})
 		switch {
 		case !isWide(k):
+			k.Subkind = "" // Detail has the message, in the program's own words
 			k.Detail = constantPart(message(v), r.Violations)
 			k.Source = v.Source
 		case isShrunk:

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log"
 	"maps"
+	"math/rand/v2"
 	"net/http"
 	"os"
 	"slices"
@@ -22,12 +23,15 @@ var (
 	peers  = flag.String("peers", "", "the other servers")
 	bug    = flag.String("bug", "", `"metrics" and "handler" panic at the second write; with "start" n2 exits at `+
 		`once, and with "late" it panics before it has copied the set; "unlock" has a fatal error at a failed write, `+
-		`and "unlock-at-start" has one at once; "twins" has equal panics at two lines`)
+		`and "unlock-at-start" has one at once; "twins" has equal panics at two lines; "stuck" refuses `+
+		`all writes after a failed one; "silent" exits long after a log line; "either" has two messages at one exit`)
 
 	mu     sync.Mutex
 	values = map[string]string{}
 	set    = map[string]bool{}
 	writes int
+	// isStuck is set once a write has failed under the bug "stuck".
+	isStuck bool
 )
 
 func check(err error) {
@@ -57,9 +61,14 @@ func get(w http.ResponseWriter, r *http.Request) {
 	io.WriteString(w, values[r.PathValue("key")])
 }
 
-func put(_ http.ResponseWriter, r *http.Request) {
+func put(w http.ResponseWriter, r *http.Request) {
 	mu.Lock()
 	defer mu.Unlock()
+	if *bug == "stuck" && (isStuck || os.WriteFile("test", []byte("test"), 0o644) != nil) {
+		isStuck = true
+		http.Error(w, "the disk has failed", http.StatusInternalServerError)
+		return
+	}
 	values[r.PathValue("key")] = r.FormValue("v")
 	data, _ := json.Marshal(values)
 	check(os.WriteFile("new", data, 0o644))
@@ -115,6 +124,13 @@ func main() {
 	switch isN2 := os.Getenv("HOSTNAME") == "n2"; {
 	case isN2 && *bug == "start":
 		log.Fatal("the license has expired")
+	case *bug == "silent":
+		log.Print("all is well")
+		time.Sleep(time.Second)
+		os.Exit(1)
+	case *bug == "either":
+		problem := []string{"file missing", "bad block"}[rand.IntN(2)]
+		log.Fatalf("open: %06d.log: %s", rand.IntN(1000), problem)
 	case *bug == "unlock-at-start":
 		mu.Unlock()
 	case isN2 && *bug == "late":
