@@ -97,7 +97,7 @@ func (h *host) beginTurns(v sim.View) bool {
 func (h *host) judgeTurns() []checker.Report {
 	if h.stage.turns.areSkipped {
 		return []checker.Report{checker.NotTold(livenessWrite,
-			"the servers refused all probes and final reads after the heal; if they need that long, raise Bounds")}
+			"the servers refused all probes after the heal; if they need that long, raise Bounds")}
 	}
 	if t := &h.stage.turns; t.count == 0 || t.isTaken || h.system.Availability.MayBeDown == 0 {
 		return nil
@@ -199,17 +199,14 @@ func (t *turnTaker[I]) server() sim.NodeID { return t.working[t.tries%len(t.work
 func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
 	switch {
 	case t.insists && t.refusesEverything():
-		// The probes have ended too early to prove anything, so the run would have no verdict. The write that follows
-		// the last turn decides instead.
-		t.turns.before = len(t.view.History())
-		t.turns.areSkipped = true
-		t.late.needsWrite = false
-		t.begun = t.turns.count + 1
-		t.enter(t.survey)
+		t.insist()
 	case t.final != nil && t.final.gaveUp:
 		t.phase = nil
 	case !t.turns.begin(t.view):
-		return nil, turnPoll
+		if !t.refusesWrites() {
+			return nil, turnPoll
+		}
+		t.insist()
 	case len(t.readable(t.view)) < len(t.view.Servers()):
 		t.phase = nil
 	default:
@@ -219,18 +216,38 @@ func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
 	return nil, 0
 }
 
+// insist skips the turns of a system that has refused the probes. These have ended too early to prove anything, so the
+// run would have no verdict. The write that follows the last turn decides instead.
+func (t *turnTaker[I]) insist() {
+	t.turns.before = len(t.view.History())
+	t.turns.areSkipped = true
+	t.late.needsWrite = false
+	t.begun = t.turns.count + 1
+	t.enter(t.survey)
+}
+
 // insistingClients is the name of the setting with which a cluster that refuses everything after the heal is asked for
 // a write until that is overdue.
 const insistingClients = "clients.insist"
 
 // refusesEverything reports whether all servers work and owe a write, but no operation has succeeded since the heal.
 func (t *turnTaker[I]) refusesEverything() bool {
-	if t.turns.mayBeDown == 0 || t.view.Now() < t.recovered || len(workingServers(t.view)) < len(t.view.Servers()) {
-		return false
-	}
-	return t.othersDone() && !slices.ContainsFunc(t.view.History(), func(op sim.Op) bool {
+	return t.owesWriteBy(t.recovered) && !slices.ContainsFunc(t.view.History(), func(op sim.Op) bool {
 		return op.Outcome == sim.OK && op.Call >= t.healed
 	})
+}
+
+// refusesWrites is like refusesEverything for a cluster that may still answer reads. Such a cluster first gets the time
+// to converge, since the turns begin as usual if the check of liveness has had a write of another client, or needs none.
+func (t *turnTaker[I]) refusesWrites() bool {
+	lacksWrite := t.late.needsWrite && t.late.wroteAt < max(t.healed, t.late.startedAt)
+	return t.reprobes && lacksWrite && t.owesWriteBy(t.recovered.Add(t.turns.catchUp))
+}
+
+// owesWriteBy reports whether the given time has come, the other clients are done, and all servers work and owe a write.
+func (t *turnTaker[I]) owesWriteBy(due sim.Time) bool {
+	return t.turns.mayBeDown > 0 && t.view.Now() >= due && len(workingServers(t.view)) == len(t.view.Servers()) &&
+		t.othersDone()
 }
 
 // catchUp writes until all servers have a new value, or until they have had the time to converge. A server that is

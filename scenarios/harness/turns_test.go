@@ -123,6 +123,38 @@ func TestClusterThatRefusesEverythingStillOwesAWrite(t *testing.T) {
 	}
 }
 
+func TestClusterThatOnlyAnswersReadsOwesAWrite(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*stage)
+		want   bool
+	}{
+		{"no probe has succeeded", func(*stage) {}, true},
+		{"a probe has succeeded", func(s *stage) { s.late.wroteAt = 6 * rigSecond }, false},
+		{"a restart has followed that probe", func(s *stage) {
+			s.late.wroteAt = 6 * rigSecond
+			s.late.startedAt = 7 * rigSecond
+		}, true},
+		{"the run has no probes", func(s *stage) { s.late.needsWrite = false }, false},
+		{"the servers may still converge", func(s *stage) { s.turns.catchUp = 3 * time.Second }, false},
+		{"the run has settled", func(s *stage) { s.turns.begin = func(sim.View) bool { return true } }, false},
+		{"nothing is promised", func(s *stage) { s.turns.mayBeDown = 0 }, false},
+		{"a case without the setting", func(s *stage) { s.reprobes = false }, false},
+	} {
+		taker := rigTaker(rigWorld{history: []sim.Op{rigOp(6, "get x", sim.OK)}}.view(t))
+		taker.healed = 5 * rigSecond
+		taker.recovered = 8 * rigSecond
+		taker.insists = true
+		taker.reprobes = true
+		taker.late.needsWrite = true
+		taker.turns.catchUp = time.Second
+		taker.turns.begin = func(sim.View) bool { return false }
+		tt.change(taker.stage)
+		taker.awaitRecovery(nil)
+		rigWant(t, tt.name, taker.turns.areSkipped, tt.want)
+	}
+}
+
 func TestTurnsNeedARunThatJudgesTheRecovery(t *testing.T) {
 	for _, tt := range []struct {
 		name             string
