@@ -34,8 +34,9 @@ import (
 // Whole programs with an operator's requests also get maintenance, whose faults aim at these. The other scenarios with
 // faults, apart from startup, send them at random times.
 //
-// From edition 2 on, there are also long-outage, hung-disk and, for whole programs, rolling-restart. The scenarios are
-// then stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is not valid.
+// From edition 2 on, there are also long-outage, hung-disk and, for whole programs, rolling-restart and full-disk. The
+// scenarios are then stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is
+// not valid.
 //
 // If y promises Availability.MayBeDown, the scenario failover takes each server down in turn, and the other scenarios
 // with faults end with two such turns; see [nemesis.MarkTurn].

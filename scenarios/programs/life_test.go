@@ -3,6 +3,7 @@
 package programs_test
 
 import (
+	"strings"
 	"testing"
 
 	"schism/checker"
@@ -18,7 +19,8 @@ func TestHealthyRaftSurvivesTheScenariosOfEdition2(t *testing.T) {
 	y.Availability.MayBeDown = 1
 	all := scenarios.Table(scenarios.Usual("raft", y))
 	var table scenarios.Table
-	for _, title := range []string{"split-2-3", "long-outage", "rolling-restart", "hung-disk", "every-line"} {
+	titles := []string{"split-2-3", "long-outage", "rolling-restart", "hung-disk", "full-disk", "every-line"}
+	for _, title := range titles {
 		table = append(table, all.Must("raft/"+title))
 	}
 	report := scenarios.HuntAll(t.Context(), table, scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2},
@@ -32,4 +34,23 @@ func TestHealthyRaftSurvivesTheScenariosOfEdition2(t *testing.T) {
 		t.Errorf("the rolling restart has restarted %d of 3 servers", r.Restarts)
 	}
 	t.Log(report.Covered())
+}
+
+func TestFullDiskCutsWritesShort(t *testing.T) {
+	for args, want := range map[string]string{
+		"-journal -bug=short-write": "exit:main.openJournal",
+		"-journal":                  "",
+		"-needs-space":              "",
+	} {
+		c := exitingStore(strings.Fields(args)...)
+		c.Edition = 2
+		h := huntSeeds(t, usual(t, c, "full-disk"), 4)
+		got := ""
+		if f := h.First(); f != nil {
+			got = f.ID
+		}
+		if got != want || want == "" && h.Verdict() != checker.Valid {
+			t.Errorf("%s: %v with %v, want %q", args, h.Verdict(), h.Findings, want)
+		}
+	}
 }

@@ -92,8 +92,8 @@ var Table = []Row{
 		"In `split-2-3`, the leader stays connected to one other server. Of three servers, these two are a majority.",
 		"With three or four servers, the leader is cut off from all others."},
 	{LifeEvents, 2, Scenarios,
-		"No scenario has an outage of minutes, a graceful rolling restart or a hung disk.",
-		"The scenarios `long-outage`, `rolling-restart` and `hung-disk` have these faults."},
+		"No scenario has an outage of minutes, a graceful rolling restart, or a hung or full disk.",
+		"The scenarios `long-outage`, `rolling-restart`, `hung-disk` and `full-disk` have these faults."},
 }
 
 // In reports whether the given edition has the change. It panics if [Table] lacks c.

@@ -24,6 +24,9 @@ var (
 	hungDisk = situation{name: "hung-disk", needs: nemesis.TakesDiskSpeed, servers: 1, isPlain: true,
 		draw: (*planBuilder).hungDisk,
 		doc:  "The syncs of some servers hang for seconds; then the disks work again, or the power fails"}
+	fullDisk = situation{name: "full-disk", needs: nemesis.TakesDiskSuccess | nemesis.TakesProcesses, servers: 1,
+		draw: (*planBuilder).fullDisk, isPlain: true,
+		doc: "Disks fill up, so that writes are cut short; the servers continue with room again, and then restart"}
 )
 
 // lifeEvents returns the situations of this file that the edition and the servers of y allow.
@@ -32,7 +35,7 @@ func lifeEvents(y *harness.System) []situation {
 	case !edition.LifeEvents.In(y.Edition):
 		return nil
 	case y.Protocol.Goroutines:
-		return []situation{longOutage, rollingRestart, hungDisk}
+		return []situation{longOutage, rollingRestart, hungDisk, fullDisk}
 	}
 	return []situation{longOutage, hungDisk}
 }
@@ -85,4 +88,20 @@ func (p *planBuilder) hungDisk() {
 		p.Add(at(end+restartDelay), nemesis.Restart{Target: nemesis.All})
 	}
 	p.Add(at(end), nemesis.ResetDisk{Target: nemesis.All})
+}
+
+// fullDisk draws rounds in which the disks of one server or of all fill up. No other fault stores a part of a write and
+// then reports an error. A server that continues may append to that part, which only its next start reveals, so each
+// round ends with a restart. That also cures a server which has seen the lack of space, and waits for its operator.
+func (p *planBuilder) fullDisk() {
+	for t := p.Within(500*ms, 2000*ms); t < p.End-5*time.Second; t += p.Within(1000*ms, 2500*ms) {
+		full := oneOf(p, nodes(oneOf(p, p.servers...)), nemesis.All)
+		// Space is used in pages, and a write of several pages may find room for some of them.
+		p.Add(at(t), nemesis.FillDisk{Target: full, Free: oneOf[int64](p, 1, 4096, 16384), In: p.Within(ms, 500*ms)})
+		t += p.Within(600*ms, 3000*ms)
+		p.Add(at(t), nemesis.ResetDisk{Target: nemesis.All})
+		t += p.Within(300*ms, 1500*ms)
+		p.Add(at(t), nemesis.Crash{Target: full})
+		p.Add(at(t+100*ms), nemesis.Restart{Target: nemesis.All})
+	}
 }

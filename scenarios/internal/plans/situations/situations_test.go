@@ -29,6 +29,9 @@ func TestSchedulesAreValidAndRespectAssumptions(t *testing.T) {
 			Provocations: []harness.Provocation{{Name: harness.TakeSnapshot}}}}
 		y.Availability.MayBeDown = 2
 		all := append(For(y), Small(y))
+		if fullDisk.needs&assumes == 0 {
+			all = append(all, fullDisk.template(y))
+		}
 		if assumes != nemesis.TakesProcesses {
 			all = append(all, Damage(y, []string{"wal-*"}))
 		}

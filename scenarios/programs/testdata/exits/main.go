@@ -18,18 +18,21 @@ import (
 )
 
 var (
-	noSync = flag.Bool("no-sync", false, "lose writes when the power fails")
-	giveUp = flag.Bool("give-up", false, "never ask a peer again once it has failed to answer")
-	peers  = flag.String("peers", "", "the other servers")
-	bug    = flag.String("bug", "", `"metrics" and "handler" panic at the second write; with "start" n2 exits at `+
+	noSync     = flag.Bool("no-sync", false, "lose writes when the power fails")
+	hasJournal = flag.Bool("journal", false, `append to a journal before each write; the bug "short-write" leaves torn records in it`)
+	needsSpace = flag.Bool("needs-space", false, "exit if the disk is nearly full")
+	giveUp     = flag.Bool("give-up", false, "never ask a peer again once it has failed to answer")
+	peers      = flag.String("peers", "", "the other servers")
+	bug        = flag.String("bug", "", `"metrics" and "handler" panic at the second write; with "start" n2 exits at `+
 		`once, and with "late" it panics before it has copied the set; "unlock" has a fatal error at a failed write, `+
 		`and "unlock-at-start" has one at once; "twins" has equal panics at two lines; "stuck" refuses `+
 		`all writes after a failed one; "silent" exits long after a log line; "either" has two messages at one exit`)
 
-	mu     sync.Mutex
-	values = map[string]string{}
-	set    = map[string]bool{}
-	writes int
+	mu      sync.Mutex
+	values  = map[string]string{}
+	set     = map[string]bool{}
+	writes  int
+	journal *os.File
 	// isStuck is set once a write has failed under the bug "stuck".
 	isStuck bool
 )
@@ -68,6 +71,12 @@ func put(w http.ResponseWriter, r *http.Request) {
 		isStuck = true
 		http.Error(w, "the disk has failed", http.StatusInternalServerError)
 		return
+	}
+	if journal != nil {
+		if err := appendRecord(journal); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
 	}
 	values[r.PathValue("key")] = r.FormValue("v")
 	data, _ := json.Marshal(values)
@@ -135,6 +144,12 @@ func main() {
 		mu.Unlock()
 	case isN2 && *bug == "late":
 		time.AfterFunc(2900*time.Millisecond, metrics)
+	}
+	if *hasJournal {
+		journal = openJournal()
+	}
+	if *needsSpace {
+		go watchSpace()
 	}
 	syncPath(".")
 	if data, err := os.ReadFile("values"); err == nil {
