@@ -166,6 +166,7 @@ func statementsOfPrograms(r sourceReader) []statement {
 	return []statement{
 		states(page, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
 		states(page, "avoid that server for {} s.", r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
+		states(page, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
 		states(page, "takes longer than {} s ", r.constant(internalDir+"maintenance/maintenance.go", "defaultWithin")),

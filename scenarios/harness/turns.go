@@ -238,13 +238,13 @@ func (t *turnTaker[I]) refusesEverything() bool {
 }
 
 // refusesWrites is like refusesEverything for a cluster that may still answer reads. Such a cluster first gets the time
-// to converge, since the turns begin as usual if the check of liveness has had a write of another client, or needs none.
+// to converge, since the turns begin as usual if another client has written, or if no write is needed.
 func (t *turnTaker[I]) refusesWrites() bool {
 	lacksWrite := t.late.needsWrite && t.late.wroteAt < max(t.healed, t.late.startedAt)
 	return t.reprobes && lacksWrite && t.owesWriteBy(t.recovered.Add(t.turns.catchUp))
 }
 
-// owesWriteBy reports whether the given time has come, the other clients are done, and all servers work and owe a write.
+// owesWriteBy reports whether the time due has come, the other clients are done, and all servers work and owe a write.
 func (t *turnTaker[I]) owesWriteBy(due sim.Time) bool {
 	return t.turns.mayBeDown > 0 && t.view.Now() >= due && len(workingServers(t.view)) == len(t.view.Servers()) &&
 		t.othersDone()

@@ -7,19 +7,19 @@ import (
 )
 
 // Many programs pass every error of their start to one call of log.Fatal. The place of such an exit does not identify
-// the bug, but its message does: "open: file missing" and "open: manifest corrupted" are two bugs. So the constant words
-// of the message become the subkind of the violation, by which hunts group runs, and which the shrinker keeps.
+// the bug, but its message does: "open: file missing" and "open: manifest corrupted" are two bugs. So the constant
+// words of the message become the subkind of the violation, by which hunts group runs, and which the shrinker keeps.
 
 // maxConstantWords bounds the length of a subkind.
 const maxConstantWords = 24
 
 var (
-	// quoted matches a text in quotes. The quote before a name in single quotes follows no letter, unlike that in "can't".
+	// quoted matches a text in quotes. An opening single quote follows no letter, unlike the apostrophe in "can't".
 	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\B'[^'\s]*'`)
 	// fileError matches the text of an fs.PathError or an os.LinkError, whose file may have a name such as CURRENT.
-	fileError = regexp.MustCompile(`\b(open|read|write|sync|close|stat|seek|truncate|remove|mkdir|rename)( [^\s:]+){1,2}: ` +
-		`(no such file|file exists|file already closed|is a directory|not a directory|directory not empty|` +
-		`permission denied|input/output error|no space left|invalid argument|bad file descriptor)`)
+	fileError = regexp.MustCompile(`\b(open|read|write|sync|close|stat|seek|truncate|remove|mkdir|rename)` +
+		`( [^\s:]+){1,2}: (no such file|file exists|file already closed|is a directory|not a directory|` +
+		`directory not empty|permission denied|input/output error|no space left|invalid argument|bad file descriptor)`)
 	// networkError matches the rest of a message from an error of the network on. One fault causes any of these errors,
 	// depending on the instant at which it strikes.
 	networkError = regexp.MustCompile(`\b((dial|read|write) (tcp|udp)|connection (refused|reset)|i/o timeout|` +
