@@ -32,7 +32,7 @@ type currentRun struct {
 
 // needsRun reports whether the verdict on the history of a run can differ from that of the plain judge.
 func needsRun(run *promise.Run) bool {
-	return run.Workload.IsStated || run.IsSurvey || run.BlamesDequeues
+	return run.Workload.IsStated || run.IsSurvey || run.BlamesDequeues || len(run.Late) > 0
 }
 
 // during calls f while c holds the run, if the verdict needs it.

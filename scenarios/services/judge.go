@@ -21,6 +21,7 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 	if run == nil {
 		r = s.judgeAt(level, history, budget)
 	} else {
+		history = s.withLateAnswers(run, history)
 		level, r = s.judgeOwed(run, history, budget)
 		run.Check = r.Check
 	}

@@ -47,6 +47,31 @@ func isUnansweredDequeue(op sim.Op) bool {
 	return op.Outcome == sim.Unknown && op.Input.(model.Request).Do == "dequeue"
 }
 
+// withLateAnswers returns the history of a queue that redelivers, in which each dequeue has the element that its client
+// program has returned after the dequeue was given up. The program may have confirmed that element, so the server need
+// not deliver it again.
+func (s *service) withLateAnswers(run *promise.Run, history []sim.Op) []sim.Op {
+	if !s.Redelivers || len(run.Late) == 0 {
+		return history
+	}
+	history = slices.Clone(history)
+	for _, late := range run.Late {
+		var op *sim.Op
+		for i := range history {
+			if history[i].Client == late.Client && history[i].CallSeq <= late.Begun {
+				op = &history[i]
+			}
+		}
+		if reply, _ := late.Output.(model.Reply); reply.Value != "" && op != nil && isUnansweredDequeue(*op) {
+			op.Outcome = sim.OK
+			op.Output = reply
+			op.Return = late.At
+			op.ReturnSeq = late.Seq
+		}
+	}
+	return history
+}
+
 // undelivered returns the acknowledged enqueues whose elements no dequeue has returned. The history must be typed.
 func undelivered(history []sim.Op) (enqueues []model.Request) {
 	isDelivered := map[[2]string]bool{}

@@ -21,6 +21,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
@@ -72,7 +73,8 @@ type Workload struct {
 	UniquePositions bool
 	// Redelivers declares that a dequeue without an answer takes nothing from a queue, as where the server delivers an
 	// element again until the client confirms it. Such a dequeue then excuses no loss, and the final reads wait for
-	// missing elements to return. It needs the level total-queue.
+	// missing elements to return. It needs the level total-queue. A client program that has confirmed an element must
+	// return it, even after its context is canceled. The element then counts as delivered.
 	Redelivers bool
 
 	// Each run draws one value from each of the following lists, and the shrinker prefers the first.
@@ -230,6 +232,9 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	}
 	perClient := pick("workload.per-client", s.PerClient)
 	s.setUpQueue(r, d)
+	if settled := y.Final.Settled; s.Redelivers && settled != nil {
+		y.Final.Settled = func(history []sim.Op) bool { return settled(s.withLateAnswers(run, history)) }
+	}
 	if promise.IsSameFunc(y.Op, s.given.Op) {
 		y.Op = d.draw
 	}

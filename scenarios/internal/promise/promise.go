@@ -135,6 +135,8 @@ type Run struct {
 	HasServerDown bool
 	// BlamesDequeues accepts a queue that lacks no more elements than its unanswered dequeues can have taken.
 	BlamesDequeues bool
+	// Late holds the answers that client programs have given after their operations were given up.
+	Late []LateAnswer
 	// IsTrying is set while only the verdict on a history is needed, and no reason.
 	IsTrying bool
 
@@ -146,6 +148,15 @@ type Run struct {
 	// Check is the checker.Report.Check of the latest verdict of the workload's own judge. Only runs with
 	// promises and those of a survey have it. It is "" if that judge was not called, as when the user has replaced it.
 	Check string
+}
+
+// LateAnswer is the output of an attempt that a client has begun in the event Begun. It has come in the event Seq, at
+// the time At, and the history lacks it.
+type LateAnswer struct {
+	Client     sim.NodeID
+	Begun, Seq uint64
+	At         sim.Time
+	Output     any
 }
 
 // Class returns the class of the run so far. A program that has exited and started again counts as crashed, if the

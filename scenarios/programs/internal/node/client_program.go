@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -35,11 +37,13 @@ type programTransport[O any] struct {
 	*process
 	// open is the number of the attempt in progress, or 0.
 	open sim.Token
+	// begun maps the number of each attempt without a response to the event in which it has begun.
+	begun map[sim.Token]uint64
 }
 
 // NewProgramTransport returns the transport of a client program whose outputs have the type O.
 func NewProgramTransport[O any](r *Run, id sim.NodeID, p *Program) Transport {
-	return &programTransport[O]{process: newProcess(r, id, p)}
+	return &programTransport[O]{process: newProcess(r, id, p), begun: map[sim.Token]uint64{}}
 }
 
 func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects, next *attempt) (r *result) {
@@ -52,6 +56,7 @@ func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects
 		line, _ := json.Marshal(request)
 		t.in.Add(wire.Record{Op: wire.Control, Data: append(line, '\n')})
 		t.open, t.postponed = next.number, false
+		t.begun[next.number] = t.host.View().Seq()
 	}
 	t.exchange()
 	for line := range bytes.Lines(t.control) {
@@ -68,7 +73,12 @@ func (t *programTransport[O]) step(now sim.Time, ev *sim.Event, out *sim.Effects
 		} else if response.Number == t.open {
 			server, _ := sim.ParseNodeID(response.Server)
 			t.open, r = 0, &result{outcome: response.Outcome, output: output, problem: response.Error, server: server}
+		} else if begun, ok := t.begun[response.Number]; ok && response.Outcome == sim.OK {
+			promises := harness.PromisesOf(t.run.Run)
+			promises.Late = append(promises.Late, promise.LateAnswer{Client: t.id, Begun: begun,
+				Seq: t.host.View().Seq(), At: t.host.View().Now(), Output: output})
 		}
+		delete(t.begun, response.Number)
 	}
 	t.control = t.control[:0]
 	return r
