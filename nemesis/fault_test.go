@@ -123,6 +123,8 @@ var forms = []struct {
 			Crash: true}}},
 	{"stall goroutine all at wal.go:9 across restarts for 1ms", nemesis.StallGoroutine{Target: nemesis.All,
 		Stall: sim.Stall{At: "wal.go:9", For: time.Millisecond, AcrossRestarts: true}}},
+	{"stall goroutine n2 new 7 after 500ms for 1s", nemesis.StallGoroutine{Target: nemesis.Nodes(n2),
+		Stall: sim.Stall{Draw: 7, NewAfter: 500 * time.Millisecond, For: time.Second}}},
 	{"stall goroutine leader draw 4711 for 1s", nemesis.StallGoroutine{Target: nemesis.Leader,
 		Stall: sim.Stall{Draw: 4711, For: time.Second}}},
 	{"break n1 sectors 2", nemesis.BreakSectors{Target: nemesis.Nodes(n1), Sectors: 2}},

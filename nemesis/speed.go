@@ -40,6 +40,10 @@ var speedFaults = family{"Slow servers", []form{
 			"stops a goroutine for 1 s at a random source line, then crashes and restarts n2; `draw 7` seeds the " +
 				"choice of the line, and `pass 3` waits for its third execution",
 			etcd13967},
+		{"stall goroutine n2 new 7 after 500ms for 1s",
+			"notes the source lines that n2 passes in the next 500 ms, and then stops a goroutine at the seventh " +
+				"other line, such as one of an operator's request",
+			etcd13967},
 	}},
 }}
 

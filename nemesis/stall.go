@@ -23,6 +23,8 @@ import (
 //   - "then crash" crashes the process before the goroutine continues.
 //   - "draw 7", instead of "at store.go:31", picks a random place with the seed 7. The shrinker writes the picked place
 //     into the case.
+//   - "new 7 after 500ms", instead of "at store.go:31", picks the seventh of the places that the process passes in the
+//     second 500 ms after the fault, but not in the first. The shrinker writes that place into the case too.
 //
 // The checks of availability treat a server as faulty while one of its goroutines is stalled.
 type StallGoroutine struct {
@@ -34,9 +36,13 @@ type StallGoroutine struct {
 func (p *parser) stallGoroutine() Fault {
 	g := StallGoroutine{Target: p.target()}
 	s := &g.Stall
-	if p.take("draw") {
+	switch {
+	case p.take("draw"):
 		s.Draw = p.number(math.MaxInt32)
-	} else {
+	case p.take("new"):
+		s.Draw = p.number(math.MaxInt32)
+		s.NewAfter = p.lengthAfter("after")
+	default:
 		p.expect("at")
 		if s.At = p.place(); p.take("from") {
 			s.From = p.place()
@@ -80,6 +86,8 @@ func (g StallGoroutine) String() string {
 	s := g.Stall
 	text := "stall goroutine " + g.Target.String()
 	switch {
+	case s.At == "" && s.NewAfter > 0:
+		text += " new " + strconv.Itoa(s.Draw) + " after " + s.NewAfter.String()
 	case s.At == "":
 		text += " draw " + strconv.Itoa(s.Draw)
 	case s.From == "":

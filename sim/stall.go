@@ -15,6 +15,11 @@ type Stall struct {
 	// Draw selects the place if At is "". Each number selects about one of the places that the process passes, and all
 	// places have the same chance, however often they are passed.
 	Draw int
+	// NewAfter, if positive, changes the meaning of Draw. For this time after the fault, the process only notes the
+	// places that it passes. For as long again, Draw then counts the other places from 1, in the order in which the
+	// process gets to them. So the stall hits code that has just begun to run, such as that of an operator's request.
+	// The count and its time are suspended during another stall, so that several can hit one request in turn.
+	NewAfter time.Duration
 	// Pass is the number of the pass of that place at which the goroutine stops, counted from the fault; 0 is 1.
 	Pass int
 	For  time.Duration

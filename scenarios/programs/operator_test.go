@@ -214,6 +214,36 @@ func journalQueue(bug string) programs.Cluster {
 	return c
 }
 
+func TestElementOfALateAnswerCountsAsDelivered(t *testing.T) {
+	w := services.Workload{Model: "queue", Level: "total-queue", Redelivers: true,
+		Operations: []string{"enqueue", "dequeue"}}
+	for end, want := range map[string]string{"return": scenarios.Clean, "drop": "level:total-queue"} {
+		c := journal("")
+		c.Operator = nil
+		c.Clients = programs.Client(programs.Program{Package: "./testdata/slowtaker", Args: []string{end}}, w.Service())
+		r := operate(c.System(t), "9s recover")
+		if _, _, unknown := r.Outcomes(); r.ID() != want || unknown == 0 {
+			t.Errorf("%s: got %s with %d unknown outcomes, want %s: %v", end, r.ID(), unknown, want, r.Judgements)
+		}
+	}
+}
+
+func TestStallAtANewPlaceHitsTheRequest(t *testing.T) {
+	c := journal("")
+	c.Clients = programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}/{value}",
+		Workload: services.Workload{Operations: []string{"write"}}} // so the clients reach no new place
+	y := c.System(t)
+	if r := operate(y, "1s stall goroutine n1 new 1 after 2s for 10ms; 9s recover"); len(r.Stalls) > 0 {
+		t.Errorf("without a request, there is the stall %+v", r.Stalls[0])
+	}
+	const stalls = "1s stall goroutine n1 new 1 after 2s for 3s; 1s stall goroutine n1 new 2 after 2s for 10ms; "
+	r := operate(y, stalls+"3s provoke n1 compact; 9s recover")
+	contains(t, r.Story(), `t=3.0\d+s +a goroutine of n1 stalls`, `t=6.\d+s +a goroutine of n1 stalls`)
+	if r := operate(y, stalls+"5.5s provoke n1 compact; 9s recover"); len(r.Stalls) > 0 {
+		t.Errorf("a later request has the stall %+v", r.Stalls[0])
+	}
+}
+
 func TestBugsOfMaintenanceAreFoundShrunkAndExplained(t *testing.T) {
 	for bug, tt := range map[string]struct {
 		cluster func(string) programs.Cluster

@@ -118,6 +118,7 @@ func (s stretcher) fault(f nemesis.Fault) nemesis.Fault {
 		return f
 	case nemesis.StallGoroutine:
 		f.Stall.For = s.length(f.Stall.For)
+		f.Stall.NewAfter = s.length(f.Stall.NewAfter)
 		return f
 	}
 	return f

@@ -31,6 +31,7 @@ func TestStretch(t *testing.T) {
 		{"3s split leader | rest", "12s split leader | rest"},
 		{"1s rule delay * by 1s from * to * for 2s", "4s rule delay * by 4s from * to * for 8s"},
 		{"1s stall goroutine n1 draw 7 for 1s", "4s stall goroutine n1 draw 7 for 4s"},
+		{"1s stall goroutine n1 new 7 after 1s for 1s", "4s stall goroutine n1 new 7 after 4s for 4s"},
 		{"5ms when wrote since 2s before 3s crash n1", "5ms when wrote since 8s before 12s crash n1"},
 		{"1.2s after leader-elected before 9s heal", "4.2s after leader-elected before 36s heal"},
 		{"0s when wrote before 9s rule drop * from * to * for 300ms",

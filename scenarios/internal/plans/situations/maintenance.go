@@ -102,7 +102,8 @@ func (p *planBuilder) reverse(earlier maintenance.Request, t time.Duration, n si
 }
 
 // maintenance draws rounds of one request and a fault that is aimed at it. One run in eight has no faults, since
-// requests can also do harm by themselves.
+// requests can also do harm by themselves. A third of the others have only stalls without a crash: a race between a
+// request and the clients needs a system that keeps working, and a crash could hide its damage.
 func (p *planBuilder) maintenance() {
 	requests := p.someRequests(true)
 	if len(requests) == 0 { // the only request removes a server, and this run has too few
@@ -110,7 +111,12 @@ func (p *planBuilder) maintenance() {
 		return
 	}
 	isCalm := p.OneIn(8)
-	if !isCalm {
+	strike := p.strikeRequest
+	switch {
+	case isCalm:
+	case p.OneIn(3):
+		strike = p.overtakeRequest
+	default:
 		p.conditions()
 	}
 	round := oneOf(p, 1500*ms, 700*ms, 3000*ms)
@@ -123,14 +129,14 @@ func (p *planBuilder) maintenance() {
 			p.request(at(t+p.Within(0, oneOf(p, 5*ms, 100*ms))), other, oneOf(p, n, n, oneOf(p, p.servers...)))
 		}
 		if !isCalm && (!r.NeedsReversal() || p.OneIn(2)) { // it must often succeed, or nothing would be reversed
-			p.strikeRequest(r, n, t)
+			strike(r, n, t)
 		}
 		if !r.NeedsReversal() {
 			continue
 		}
 		t += p.Within(800*ms, 2500*ms)
 		if reversal, ok := p.reverse(r, t, n); ok && !isCalm {
-			p.strikeRequest(reversal, n, t)
+			strike(reversal, n, t)
 		}
 	}
 }
@@ -177,12 +183,29 @@ func (c *chain) reboot(d time.Duration, target nemesis.Target) {
 	c.then(c.Within(5*ms, 300*ms), nemesis.Restart{Target: nemesis.All})
 }
 
-// stallRequest draws stalls in the server n just before the time t. Each selects about one of the places that the
-// process passes from then on, so several are needed for one to lie in the code of the request.
+// stallRequest draws a stall for a request that is sent for the server n at the time t. It may end in a crash.
 func (p *planBuilder) stallRequest(n sim.NodeID, t time.Duration) {
 	crashes := p.OneIn(2) && p.system.Assumes&nemesis.TakesProcesses == 0
-	for range oneOf(p, 2, 6) {
-		s := sim.Stall{Draw: p.Index(1e6), For: p.Within(50*ms, oneOf(p, 300*ms, 1200*ms)), Crash: crashes}
-		p.Add(at(t-ms), nemesis.StallGoroutine{Target: nodes(n), Stall: s})
+	p.stallInRequest(nodes(n), t, sim.Stall{Draw: 1 + p.Index(oneOf(p, 8, 32, 128)),
+		For: p.Within(50*ms, oneOf(p, 300*ms, 1200*ms)), Crash: crashes})
+}
+
+// overtakeRequest draws stalls that last for long enough that clients' operations, background work and timeouts
+// overtake the request. The plan does not know how many places the request has, so it spreads several stalls evenly
+// over a drawn number of them. In a cluster, any server may have a part in the work.
+func (p *planBuilder) overtakeRequest(_ maintenance.Request, n sim.NodeID, t time.Duration) {
+	const stalls = 5
+	target := oneOf(p, nodes(n), nemesis.All, nodes(oneOf(p, p.servers...)))
+	stride := oneOf(p, 4, 8, 16, 32)
+	first := 1 + p.Index(stride)
+	for i := range stalls {
+		p.stallInRequest(target, t, sim.Stall{Draw: first + i*stride, For: p.Within(300*ms, 2000*ms)})
 	}
+}
+
+// stallInRequest adds the stall s at one of the places that a process begins to pass at the time t of a request. A draw
+// among all places would seldom hit the request, whose code has a few dozen of a program's hundreds or thousands.
+func (p *planBuilder) stallInRequest(target nemesis.Target, t time.Duration, s sim.Stall) {
+	s.NewAfter = min(t-start, 300*ms)
+	p.Add(at(t-s.NewAfter), nemesis.StallGoroutine{Target: target, Stall: s})
 }

@@ -12,25 +12,37 @@ const crashDelay = 100 * time.Millisecond
 
 // stalls holds the state of the fault "stall goroutine".
 type stalls struct {
-	// orders holds the records for the next step. An order is no step itself, so that a stall which never happens
+	// orders holds the orders for the next step. An order is no step itself, so that a stall which never happens
 	// leaves the run as it is, and the shrinker can remove it.
-	orders []wire.Record
+	orders []stallOrder
+	// endsStalls is set if the next step first ends the earlier stalls.
+	endsStalls bool
 	// ordered is set while the kernel may have stalls, and stalled counts the goroutines that are stalled.
 	ordered bool
 	stalled int
 }
 
+// stallOrder is a stall that the world has ordered at the given time.
+type stallOrder struct {
+	wire.GoroutineStall
+	at sim.Time
+}
+
 // Stall is for [sim.Control.Stall].
 func (p *process) Stall(fault int, s sim.Stall) {
 	order := wire.GoroutineStall{ID: int64(fault), At: s.At, From: s.From, Draw: int64(s.Draw), Pass: int64(s.Pass),
-		For: int64(s.For), Crash: s.Crash}
-	p.orders, p.ordered = append(p.orders, order.Record(wire.Stall)), true
+		For: int64(s.For), Crash: s.Crash, IsNew: s.At == "" && s.NewAfter > 0, NewAfter: int64(s.NewAfter),
+		NewFor: int64(s.NewAfter)}
+	p.orders = append(p.orders, stallOrder{order, p.host.View().Now()})
+	p.ordered = true
 }
 
 // EndStalls is for [sim.Control.EndStalls].
 func (p *process) EndStalls() sim.Message {
 	if p.ordered {
-		p.orders, p.ordered = []wire.Record{{Op: wire.EndStalls}}, false
+		p.orders = nil
+		p.ordered = false
+		p.endsStalls = true
 	}
 	if p.stalled == 0 {
 		return nil
@@ -40,8 +52,13 @@ func (p *process) EndStalls() sim.Message {
 
 // sendOrders adds the orders to the frame of this step.
 func (p *process) sendOrders() {
-	for _, r := range p.orders {
-		p.in.Add(r)
+	if p.endsStalls {
+		p.in.Add(wire.Record{Op: wire.EndStalls})
+		p.endsStalls = false
+	}
+	for _, o := range p.orders {
+		o.NewAfter -= int64(p.host.View().Now().Sub(o.at)) // the process has been idle since the order
+		p.in.Add(o.Record(wire.Stall))
 	}
 	p.orders = nil
 }

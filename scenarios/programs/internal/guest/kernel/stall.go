@@ -45,6 +45,11 @@ type stall struct {
 	// since then, for one with a named place.
 	before map[*place]int64
 	passed int64
+	// With IsNew, known holds the places that were passed since the order. Those that are first passed from newFrom to
+	// newUntil are new, and passed counts them. selected is the one with the number Draw.
+	known             map[*place]bool
+	newFrom, newUntil int64
+	selected          *place
 }
 
 // arm handles a Stall record.
@@ -54,6 +59,11 @@ func (k *Kernel) arm(r wire.Record) {
 	armed := &stall{GoroutineStall: wire.StallOf(r), before: map[*place]int64{}}
 	for _, p := range s.named { // order: fills a map
 		armed.before[p] = p.passes
+	}
+	if armed.IsNew {
+		armed.known = map[*place]bool{}
+		armed.newFrom = k.now + armed.NewAfter
+		armed.newUntil = armed.newFrom + armed.NewFor
 	}
 	s.armed = append(s.armed, armed)
 }
@@ -186,6 +196,7 @@ func (k *Kernel) pass(p *place, lines []string) {
 			s.From = p.from
 		}
 		s.Draw = 0
+		s.IsNew = false
 		s.Pass = pass
 		k.stall(s)
 	}
@@ -201,6 +212,9 @@ func (k *Kernel) passesFor(s *stall, p *place, lines []string) int64 {
 		s.passed++
 		return s.passed
 	}
+	if s.IsNew {
+		return k.passesForNew(s, p)
+	}
 	oneIn := uint64(s.OneIn)
 	if oneIn == 0 && k.now >= k.stalls.surveyed {
 		oneIn = uint64(len(k.stalls.named))
@@ -212,12 +226,37 @@ func (k *Kernel) passesFor(s *stall, p *place, lines []string) int64 {
 	return p.passes - s.before[p]
 }
 
+// passesForNew is passesFor for a stall with IsNew.
+func (k *Kernel) passesForNew(s *stall, p *place) int64 {
+	if s.selected == nil && !s.known[p] {
+		s.known[p] = true
+		if s.newFrom <= k.now && k.now < s.newUntil {
+			s.passed++
+		}
+		if s.passed >= max(1, s.Draw) {
+			s.selected = p
+		}
+	}
+	if p != s.selected {
+		return 0
+	}
+	return p.passes - s.before[p]
+}
+
 // stall stops the calling goroutine.
 func (k *Kernel) stall(s wire.GoroutineStall) {
 	k.out.Add(s.Record(wire.Stalled))
 	d := max(s.For, 1)
 	if k.isSolo { // in a world, a stall is a fault of the schedule, and no interruption
 		d = k.beginDelay(atPoint, "at "+s.At, d)
+	}
+	// The code that has reached a new place cannot get to another while it is stalled. So the places of that time
+	// belong to other work, and the search for new ones goes on afterwards.
+	for _, other := range k.stalls.armed {
+		if other.IsNew && other.newFrom <= k.now && k.now < other.newUntil {
+			other.newFrom = k.now + d
+			other.newUntil += d
+		}
 	}
 	asleep := &sleeper{until: k.now + d}
 	k.sleepers = append(k.sleepers, asleep)

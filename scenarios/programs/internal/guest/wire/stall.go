@@ -13,11 +13,15 @@ type GoroutineStall struct {
 	// passed, so that a stall hits about one place in a program of any size; but then no place is drawn in the first
 	// half second from the first stall of the process.
 	OneIn int64
+	// If IsNew is set, Draw counts the places that the process passes for the first time after NewAfter nanoseconds,
+	// and within NewFor more.
+	IsNew            bool
+	NewAfter, NewFor int64
 	// ID comes back in the records about this stall.
 	ID int64
 }
 
-// Record returns s as a record of the kind Stall or Stalled. Its Data is one nested record with the other fields.
+// Record returns s as a record of the kind Stall or Stalled. Its Data has nested records with the other fields.
 func (s GoroutineStall) Record(op Op) Record {
 	var more Frame
 	nested := Record{A: s.Draw, B: s.OneIn}
@@ -25,6 +29,9 @@ func (s GoroutineStall) Record(op Op) Record {
 		nested.C = 1
 	}
 	more.Add(nested)
+	if s.IsNew {
+		more.Add(Record{Op: Stall, A: s.NewAfter, B: s.NewFor})
+	}
 	return Record{Op: op, A: s.ID, B: s.Pass, C: s.For, S: s.At + " " + s.From, Data: more}
 }
 
@@ -33,7 +40,11 @@ func StallOf(r Record) GoroutineStall {
 	s := GoroutineStall{ID: r.A, Pass: r.B, For: r.C}
 	s.At, s.From, _ = strings.Cut(r.S, " ")
 	for nested := range Frame(r.Data).Records() {
-		s.Draw, s.OneIn, s.Crash = nested.A, nested.B, nested.C != 0
+		if nested.Op == Stall {
+			s.IsNew, s.NewAfter, s.NewFor = true, nested.A, nested.B
+		} else {
+			s.Draw, s.OneIn, s.Crash = nested.A, nested.B, nested.C != 0
+		}
 	}
 	return s
 }
