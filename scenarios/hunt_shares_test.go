@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/plans/sweep"
 )
 
 func TestCompleteHuntIsTheSameWithSharedTime(t *testing.T) {
@@ -32,6 +33,16 @@ func TestWeightsBelongToScenarios(t *testing.T) {
 	for name, weight := range weights { // order: the checks are independent
 		if s, err := Find(name); err != nil || s.Weight < weight {
 			t.Errorf("%s does not have the weight %d: %v", name, weight, err)
+		}
+	}
+}
+
+func TestLongSweepHasMoreWeightUntilEachSiteHasHadARun(t *testing.T) {
+	for _, tt := range []struct{ sites, runs, want int }{
+		{0, 1, 1}, {11, 1, 1}, {30, 1, 5}, {30, 29, 5}, {30, 30, 1}, {1000, 1, maxSweepFactor},
+	} {
+		if got := sweepFactor(&sweep.List{Sites: tt.sites}, tt.runs); got != tt.want {
+			t.Errorf("%+v: got %d", tt, got)
 		}
 	}
 }

@@ -1,7 +1,9 @@
 package scenarios
 
 import (
+	"errors"
 	"sync"
+	"time"
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
@@ -32,23 +34,38 @@ func sweepScenario(y System) *Scenario {
 	return s
 }
 
-// listLines returns the list for the scenario every-line. It runs s without the crashes at lines, and without checks
-// that could end a run early. The list depends only on the build and the test, so all commands and shards agree on it.
+// listLines returns the list for the scenario every-line. It runs s without the crashes at lines. The list depends only
+// on the build and the test, so all commands and shards agree on it.
 func listLines(s Scenario) *sweep.List {
+	tools := harness.ToolsOf(&s)
+	tools.Lines = nil
+	s.Equip(tools, false)
 	s.Plan = situations.Sweep(&s.System, func() *sweep.List { return new(sweep.List) }).Plan
-	s.System.SafetyOnly = true
 	var runs [][]programio.ChangingCall
 	var phases []sim.Time
 	for seed := uint64(1); seed <= listingSeeds; seed++ {
 		c := DrawCase(&s, seed, sim.NewSeeded(seed))
 		phases = situations.Phases(c.Scenario)
 		seen := &programio.Observation{MaxChanges: maxListedCalls}
-		if _, err := caseedit.Observed(c, seen).Run(Options{Outside: true, NoDigest: true, Repeats: true}); err != nil {
+		o := Options{Outside: true, NoDigest: true, Repeats: true, Watch: endAt(c.Scenario.HealTime())}
+		if _, err := caseedit.Observed(c, seen).Run(o); err != nil {
 			panic("scenarios: listing the lines that change files: " + err.Error())
 		}
 		runs = append(runs, seen.Changes)
 	}
 	return sweep.New(runs, phases, s.System.Assumes&nemesis.TakesUnsynced == 0)
+}
+
+// endAt is the observer that ends a run at the given time. No stall outlasts the faults of a run, so the scenario could
+// not crash at a line that is passed only after them.
+type endAt time.Duration
+
+// Observe implements [sim.Observer].
+func (t endAt) Observe(_ sim.View, s *sim.StepInfo) error {
+	if s.At >= sim.Time(t) {
+		return errors.New("the list is complete")
+	}
+	return nil
 }
 
 // linesOf returns the lines at which the run r has crashed, if its scenario is every-line.

@@ -92,12 +92,23 @@ func CaseOf(s *Scenario, seed uint64) (*Case, error) {
 // decides everything else. The case was not run yet, so it has no expected result; Case.Settle adds it.
 func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	s = s.scaled()
+	plan := c
+	base := seed
+	if seeded, ok := c.(*sim.Seeded); ok && seeded.Seed() == seed {
+		base = s.baseSeedOf(seed)
+	}
+	if base != seed {
+		c = sim.NewSeeded(base)
+	}
 	r := NewRunner(s.withServers(s.size(c)))
 	drawn := &Case{Scenario: s, Seed: seed, Servers: len(r.servers), Network: s.Network, Disk: s.Disk, Probe: true,
-		Schedule: s.DrawSchedule(c, r.servers, r.clients)}
+		Schedule: s.DrawSchedule(plan, r.servers, r.clients)}
 	r.draw(c, drawn.Schedule)
 	drawn.Settings = r.Host.Run.drawn()
 	drawn.Workload = r.Host.clients.workload()
+	if base != seed {
+		drawn.Settings = append(drawn.Settings, shiftTo(base, seed))
+	}
 	if s.passesExits() {
 		drawn.Settings = append(drawn.Settings, Setting{Name: knownExits, Value: asListed})
 	}
@@ -221,7 +232,11 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	if err := r.Scenario.checkStartup(c.Schedule); err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
-	r.chooser.Reset(c.Seed)
+	base, err := c.baseSeed()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+	}
+	r.chooser.Reset(base)
 	pinned := sim.NewPinned(r.chooser, c.Pins)
 	f := r.forecast(c.Schedule)
 	f.probe = c.Probe

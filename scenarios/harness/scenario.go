@@ -170,9 +170,9 @@ func (s *Scenario) Length() time.Duration { return s.HealTime() + s.Settle }
 // Schedule returns the faults of the run with the given seed.
 func (s *Scenario) Schedule(seed uint64) nemesis.Schedule {
 	s = s.scaled()
-	c := sim.NewSeeded(seed)
+	c := sim.NewSeeded(s.baseSeedOf(seed))
 	r := NewRunner(s.withServers(s.size(c)))
-	return s.DrawSchedule(c, r.servers, r.clients)
+	return s.DrawSchedule(planChooser(c, seed), r.servers, r.clients)
 }
 
 // mostServers returns the greatest number of servers that a run can have.

@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/programs"
 	"schism/sim"
 )
@@ -150,6 +151,34 @@ func TestSweepIncludesTheLinesOfTheOperatorsRequests(t *testing.T) {
 	if crashed, all := lines(journal(""), 16); all <= without || crashed != all {
 		t.Errorf("crashed at %d of %d lines; without the operator, there are %d", crashed, all, without)
 	}
+}
+
+func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
+	s := usual(t, journalQueue(""), "every-line")
+	list := harness.ToolsOf(s).Lines()
+	for seed := uint64(5); seed <= 10; seed++ {
+		r := s.Run(seed, scenarios.Options{})
+		if len(r.Stalls) == 0 {
+			t.Errorf("seed %d has not reached %v", seed, list.Of(seed))
+		}
+		listed := scenarios.DrawCase(withoutOrigins(s), list.Origin(seed), sim.NewSeeded(list.Origin(seed)))
+		drawn := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		if fmt.Sprint(drawn.Workload, r.Settings) != fmt.Sprint(listed.Workload, listed.Settings) {
+			t.Errorf("seed %d departs from its origin, with the settings %v for %v", seed, r.Settings, listed.Settings)
+		}
+		if again, err := drawn.Run(scenarios.Options{}); err != nil || again.Digest != r.Digest {
+			t.Errorf("the case of seed %d has another run: %v", seed, err)
+		}
+	}
+}
+
+// withoutOrigins returns a copy of the scenario every-line in which each seed decides its whole run.
+func withoutOrigins(s *scenarios.Scenario) *scenarios.Scenario {
+	plain := *s
+	tools := harness.ToolsOf(s)
+	tools.Lines = nil
+	plain.Equip(tools, false)
+	return &plain
 }
 
 func TestStallBeforeTheFirstStartIsNoOutage(t *testing.T) {

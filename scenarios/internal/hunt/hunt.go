@@ -37,6 +37,9 @@ type Entry[R any] struct {
 	Subject[R]
 	// Weight is its share of the time if the hunt shares that; 0 is 1. MaxRuns bounds its runs, unless it is 0.
 	Weight, MaxRuns int
+	// WeightAfter, if not nil, is called after each run of the entry with the number of these, and returns the weight
+	// from then on.
+	WeightAfter func(runs int) int
 	// IsIndivisible gives all its seeds to one shard. It is for a subject whose first finding ends its runs.
 	IsIndivisible bool
 	// RepeatsFirst repeats its run with the first seed of the hunt, so that a short hunt has a check, too.

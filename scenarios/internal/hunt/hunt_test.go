@@ -267,6 +267,40 @@ func TestTimeIsSharedByWeightWhateverARunCosts(t *testing.T) {
 	}
 }
 
+func TestHigherWeightCatchesUpAndLowerOneOwesNothing(t *testing.T) {
+	s := newTimeShares([]int{1, 9}, 1)
+	runsOfFirst := func() (runs int) {
+		for range 100 {
+			i, _ := s.next(0, func(int) bool { return true })
+			s.charge(0, time.Second)
+			runs += 1 - i
+		}
+		return runs
+	}
+	for _, tt := range []struct{ weight, want int }{{1, 10}, {9, 90}, {9, 50}, {1, 10}} {
+		s.reweigh(0, tt.weight)
+		if got := runsOfFirst(); got < tt.want-1 || got > tt.want+1 {
+			t.Errorf("with the weight %d, the entry has got %d of 100 runs, want %d", tt.weight, got, tt.want)
+		}
+	}
+}
+
+func TestWeightFollowsTheRunsOfAnEntry(t *testing.T) {
+	var asked []int
+	weightAfter := func(runs int) int {
+		asked = append(asked, runs)
+		return 10 * runs
+	}
+	h, _ := huntOf(3, Entry[Decision]{Subject: &fake{}}, Entry[Decision]{Subject: &fake{}, WeightAfter: weightAfter})
+	h.SharesTime = true
+	h.Workers = 1
+	s := newState(h)
+	h.work(t.Context(), s, 0)
+	if got := fmt.Sprint(asked, s.shares.weights); got != "[1 2 3] [0 30]" {
+		t.Errorf("the runs and the last weights are %s", got)
+	}
+}
+
 func TestOneSeedInFiftyIsRepeatedWhateverTheStep(t *testing.T) {
 	const count, want = 50_000, 50_000 / repeatEvery
 	for _, step := range []uint64{1, 2, 3, 25, 50, 64, 100} {

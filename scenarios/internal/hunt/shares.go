@@ -77,3 +77,12 @@ func (s *timeShares) charge(worker int, spent time.Duration) {
 	s.runs++
 	s.total += spent
 }
+
+// reweigh changes the weight of an entry. A higher weight also holds for the past, so the entry catches up. With a
+// lower one it keeps its place in the queue, and need not pay back the time that it has had.
+func (s *timeShares) reweigh(entry, weight int) {
+	if old := s.weights[entry]; weight < old {
+		s.spent[entry] = s.spent[entry] / time.Duration(old) * time.Duration(max(1, weight))
+	}
+	s.weights[entry] = weight
+}

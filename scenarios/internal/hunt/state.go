@@ -116,6 +116,10 @@ func (s *state[R]) add(worker int, r *Result[R]) Decision {
 	s.done++
 	if s.shares != nil {
 		s.shares.charge(worker, r.Spent)
+		if weightAfter := s.Entries[r.Entry].WeightAfter; weightAfter != nil {
+			place, earlierRuns := s.order.split(r.job)
+			s.shares.reweigh(place, weightAfter(earlierRuns+1))
+		}
 	}
 	r.decision = s.Decide(r)
 	switch r.decision {

@@ -15,8 +15,8 @@ import (
 const EveryLine = "every-line"
 
 // Every run of that scenario takes the servers through the same life, so that a line which one run has passed in some
-// phase is likely to be passed in that phase by the others too. The first phase is calm. The others begin just before
-// these times.
+// phase is likely to be passed in that phase by the others too. The first phase has the start of the servers, and the
+// second is calm. The others begin just before these times.
 const (
 	fallsBehindAt = 4 * time.Second
 	losesPowerAt  = 8 * time.Second
@@ -25,7 +25,7 @@ const (
 )
 
 // phases holds the times at which the phases begin.
-var phases = [...]time.Duration{0, fallsBehindAt - ms, losesPowerAt - ms, stopsAt - ms}
+var phases = [...]time.Duration{0, start - ms, fallsBehindAt - ms, losesPowerAt - ms, stopsAt - ms}
 
 // Phases returns the times at which the phases begin in the runs of s, which has the plan of [Sweep].
 func Phases(s *harness.Scenario) (times []sim.Time) {
@@ -141,7 +141,10 @@ func (p *planBuilder) crashAtLines(entries []sweep.Entry) {
 			stall.Crash = false
 			p.losePowerInStall(i+1, window)
 		}
-		p.Add(at(phases[pass.Phase]), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
+		// A fault that shares its instant with another event takes a random number, which decides their order. The run
+		// would then no longer repeat the origin of its entries.
+		prepared := max(0, phases[pass.Phase]-time.Duration(i+1)*time.Microsecond)
+		p.Add(at(prepared), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
 	}
 }
 

@@ -16,7 +16,9 @@ import (
 
 // List holds the entries of a sweep.
 type List struct {
-	// Entries has every line among its first len(Lines) elements, so that a short hunt crashes at all of them.
+	// Entries has the entries, round by round. In a list without batches, each round has every line among its first
+	// len(Lines) elements, so that a short hunt crashes at all of them. In one with batches, each round begins with the
+	// rarest sites, which the batches are most likely to have missed.
 	Entries []Entry
 	// batches has the entries of a long list once more, in groups that share a run. A run of a large program takes
 	// seconds, and a crash only a small part of that. The batches come first. The single entries follow, since one
@@ -25,13 +27,17 @@ type List struct {
 	// Lines lists the lines of the entries in sorted order. Forming lists the other lines that change files, which the
 	// runs have passed only before the first phase.
 	Lines, Forming []string
+	// Sites is the number of the different uses of the lines, which is that of the entries in the first round.
+	Sites int
 }
 
 // Entry is one crash of a sweep.
 type Entry struct {
 	// At is the line. From is one of its callers, or "" if all its calls have had the same callers.
 	At, From string
-	// Passes holds the first pass of the line, or else the later passes among which a run draws.
+	// Origin is the seed of a run that has passed the line. Passes holds the first pass in that run, or else the later
+	// passes among which the plan draws.
+	Origin uint64
 	Passes []Pass
 	// LosesPower is set for a power loss, and unset for a kill.
 	LosesPower bool
@@ -41,11 +47,11 @@ type Entry struct {
 // if that is later.
 type Pass struct{ Phase, Number int }
 
-// maxNumber bounds Pass.Number. Other seeds give other runs, which are less likely to get to a high number.
+// maxNumber bounds Pass.Number. A run that departs from its origin is less likely to get to a high number.
 const maxNumber = 16
 
-// New returns the list for the calls of some runs. phases holds the times at which the phases of each run begin, in
-// ascending order. The list has power losses only if losesPower is set.
+// New returns the list for the calls of the runs with the seeds 1, 2 and so on. phases holds the times at which the
+// phases of each run begin, in ascending order. The list has power losses only if losesPower is set.
 func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *List {
 	byLine := map[string][]call{}
 	forming := map[string]bool{}
@@ -64,61 +70,119 @@ func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *L
 	var sites []site
 	for _, line := range l.Lines {
 		delete(forming, line)
-		sites = append(sites, sitesOf(byLine[line])...)
+		sites = append(sites, sitesOf(byLine[line], len(runs))...)
 	}
 	l.Forming = slices.Sorted(maps.Keys(forming))
 	slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.rank, b.rank) })
+	l.Sites = len(sites)
+	isBatched := len(sites) > maxUnbatched
+	if isBatched {
+		slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.calls, b.calls) })
+	}
 	for _, r := range rounds {
-		first := len(l.Entries)
-		for _, s := range sites {
-			passes := s.passes[:1]
-			if r.isLater {
-				passes = s.passes[1:]
-			}
-			if len(passes) > 0 && (losesPower || !r.losesPower) {
-				l.Entries = append(l.Entries, Entry{At: s.at, From: s.from, Passes: passes, LosesPower: r.losesPower})
-			}
+		if r.losesPower && !losesPower {
+			continue
 		}
-		if len(sites) > maxUnbatched {
-			l.batches = append(l.batches, batchesOf(l.Entries[first:])...)
+		entries := r.entries(sites, len(runs))
+		l.Entries = append(l.Entries, entries...)
+		if isBatched {
+			l.batches = append(l.batches, batchesOf(entries, len(runs))...)
 		}
 	}
 	return l
 }
 
-// A list with more than maxUnbatched sites has batches. Each of its rounds then takes batchesPerRound runs, or more if
-// a run would have more than maxBatch entries: the servers must have time to serve between their crashes.
+// A list with more than maxUnbatched sites has batches. Each of its rounds then takes about batchesPerRound runs, or
+// more if a run would have more than maxBatch entries: the servers must have time to serve between their crashes.
 const (
 	maxUnbatched    = 16
 	batchesPerRound = 8
 	maxBatch        = 16
 )
 
-// batchesOf deals the entries of a round to batches. Neighbours get into different batches, since they are often steps
-// of one procedure, which ends with the first crash.
-func batchesOf(round []Entry) [][]Entry {
-	n := max(min(len(round), batchesPerRound), (len(round)+maxBatch-1)/maxBatch)
-	batches := make([][]Entry, n)
-	for i, e := range round {
-		batches[i%n] = append(batches[i%n], e)
+// batchesOf deals the entries of a round to batches, each of which has one origin. Neighbours get into different
+// batches, since they are often steps of one procedure, which ends with the first crash.
+func batchesOf(round []Entry, origins int) (all [][]Entry) {
+	for origin := uint64(1); origin <= uint64(origins); origin++ {
+		own := slices.DeleteFunc(slices.Clone(round), func(e Entry) bool { return e.Origin != origin })
+		if len(own) == 0 {
+			continue
+		}
+		share := (batchesPerRound*len(own) + len(round)/2) / len(round)
+		n := max(min(len(own), share), (len(own)+maxBatch-1)/maxBatch)
+		batches := make([][]Entry, n)
+		for i, e := range own {
+			batches[i%n] = append(batches[i%n], e)
+		}
+		all = append(all, batches...)
 	}
-	return batches
+	return all
 }
 
-// rounds lists the crashes at each site, in the order in which a list has them. A kill at the first pass comes first:
-// runs reach that pass most surely, and a kill keeps the half-finished change, which a power loss may undo.
-var rounds = []struct{ isLater, losesPower bool }{{false, false}, {true, true}, {true, false}, {false, true}}
+// round is one kind of crash, which a list has at each site.
+type round struct{ isLater, losesPower bool }
+
+// rounds lists the rounds in their order. A kill at the first pass comes first: runs reach that pass most surely, and a
+// kill keeps the half-finished change, which a power loss may undo.
+var rounds = []round{{false, false}, {true, true}, {true, false}, {false, true}}
+
+// entries returns the entries of the round. If several runs have passed a site, its origin is the one with the fewest
+// entries so far, so that the round tries the settings of all.
+func (r round) entries(sites []site, runs int) (entries []Entry) {
+	used := make([]int, runs)
+	for _, s := range sites {
+		e := Entry{At: s.at, From: s.from, LosesPower: r.losesPower}
+		for run, passes := range s.passes {
+			if passes = r.among(passes); len(passes) > 0 && (e.Origin == 0 || used[run] < used[e.Origin-1]) {
+				e.Origin = uint64(run + 1)
+				e.Passes = passes
+			}
+		}
+		if e.Origin != 0 {
+			used[e.Origin-1]++
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+// among returns those of the passes of one run at which the round may crash.
+func (r round) among(passes []Pass) []Pass {
+	first := min(1, len(passes))
+	if r.isLater {
+		return passes[first:]
+	}
+	return passes[:first]
+}
 
 // Of returns the entries of a seed, which are a batch or a single one. Seed 1 has the first, and any n consecutive
 // seeds have n different results, up to the length of the list. The list must not be empty.
 func (l *List) Of(seed uint64) []Entry {
-	n := uint64(len(l.batches) + len(l.Entries))
+	n := l.length()
 	i := int((seed%n + n - 1) % n)
 	if i < len(l.batches) {
 		return l.batches[i]
 	}
 	return []Entry{l.Entries[i-len(l.batches)]}
 }
+
+// length returns the number of seeds after which the entries repeat.
+func (l *List) length() uint64 { return uint64(len(l.batches) + len(l.Entries)) }
+
+// Origin returns the seed that decides everything but the faults in the run of the given seed.
+//
+// The first time through the list, that is the origin of the seed's entries. The run then repeats the one that has
+// listed them until its first crash, and so gets to a line that needs certain settings or operations. Every second time
+// it is the seed itself, since a long hunt should not keep to the settings of a few runs.
+func (l *List) Origin(seed uint64) uint64 {
+	if len(l.Entries) == 0 || (seed-1)/l.length()%2 == 1 {
+		return seed
+	}
+	return l.Of(seed)[0].Origin
+}
+
+// FirstRuns returns the number of seeds from 1 on that crash at each site in a run of its own, with the batches before.
+func (l *List) FirstRuns() int { return len(l.batches) + l.Sites }
 
 // call is a call in one of the phases.
 type call struct {
@@ -137,13 +201,15 @@ type counter struct {
 // as os.WriteFile does with a creation and a write.
 type site struct {
 	at, from string
-	// passes is sorted, and not empty. rank is the number of the sites of the same line before this one.
-	passes []Pass
-	rank   int
+	// passes holds the sorted passes of each run, and calls counts the calls of all runs.
+	passes [][]Pass
+	calls  int
+	// rank is the number of the sites of the same line before this one.
+	rank int
 }
 
 // sitesOf returns the sites of the calls of one line.
-func sitesOf(calls []call) (sites []site) {
+func sitesOf(calls []call, runs int) (sites []site) {
 	type use struct{ from, kind string }
 	var uses []use
 	callers := callersOf(calls)
@@ -153,22 +219,28 @@ func sitesOf(calls []call) (sites []site) {
 		}
 	}
 	for _, u := range uses {
-		s := site{at: calls[0].Lines[0], from: u.from, rank: len(sites)}
+		s := site{at: calls[0].Lines[0], from: u.from, passes: make([][]Pass, runs), rank: len(sites)}
 		counts := map[counter]int{}
 		for _, c := range calls {
 			if u.from != "" && !slices.Contains(c.Lines[1:], u.from) {
 				continue
 			}
 			counts[c.counter]++ // a stall cannot name the kind of a call, so it counts all kinds
+			if c.Call != u.kind {
+				continue
+			}
+			s.calls++
 			pass := Pass{c.counter.phase, counts[c.counter]}
-			isEarly := pass.Number <= maxNumber || len(s.passes) == 0
-			if c.Call == u.kind && isEarly && !slices.Contains(s.passes, pass) {
-				s.passes = append(s.passes, pass)
+			passes := s.passes[c.counter.run]
+			if isEarly := pass.Number <= maxNumber || len(passes) == 0; isEarly && !slices.Contains(passes, pass) {
+				s.passes[c.counter.run] = append(passes, pass)
 			}
 		}
-		slices.SortFunc(s.passes, func(a, b Pass) int {
-			return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Number, b.Number))
-		})
+		for _, passes := range s.passes {
+			slices.SortFunc(passes, func(a, b Pass) int {
+				return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Number, b.Number))
+			})
+		}
 		sites = append(sites, s)
 	}
 	return sites

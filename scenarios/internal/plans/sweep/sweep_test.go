@@ -13,17 +13,21 @@ import (
 	"schism/sim"
 )
 
-// listOf returns the list for one run whose phases begin at the times 10 and 20. Each call is written as its time, the
-// incarnation of its process, its kind and its lines.
+// listOf returns the list for one run whose phases begin at the times 10 and 20.
 func listOf(losesPower bool, calls ...string) *List {
-	var run []programio.ChangingCall
+	return New([][]programio.ChangingCall{runOf(calls...)}, []sim.Time{10, 20}, losesPower)
+}
+
+// runOf returns the calls of a run. Each is written as its time, the incarnation of its process, its kind and its
+// lines.
+func runOf(calls ...string) (run []programio.ChangingCall) {
 	for _, text := range calls {
 		f := strings.Fields(text)
 		at, _ := strconv.Atoi(f[0])
 		incarnation, _ := strconv.Atoi(f[1])
 		run = append(run, programio.ChangingCall{At: sim.Time(at), Incarnation: incarnation, Call: f[2], Lines: f[3:]})
 	}
-	return New([][]programio.ChangingCall{run}, []sim.Time{10, 20}, losesPower)
+	return run
 }
 
 func TestEntries(t *testing.T) {
@@ -33,21 +37,21 @@ func TestEntries(t *testing.T) {
 		want  string
 	}{
 		{"no calls", nil, "[]"},
-		{"one pass has no later one", []string{"10 1 write a"}, "[{a  [{0 1}] false}]"},
+		{"one pass has no later one", []string{"10 1 write a"}, "[{a  1 [{0 1}] false}]"},
 		{"a phase counts anew", []string{"10 1 write a", "19 1 write a", "20 1 write a"},
-			"[{a  [{0 1}] false} {a  [{0 2} {1 1}] false}]"},
-		{"a process counts anew", []string{"10 1 write a", "11 2 write a"}, "[{a  [{0 1}] false}]"},
-		{"a line that only recovery reaches", []string{"25 2 remove a"}, "[{a  [{1 1}] false}]"},
+			"[{a  1 [{0 1}] false} {a  1 [{0 2} {1 1}] false}]"},
+		{"a process counts anew", []string{"10 1 write a", "11 2 write a"}, "[{a  1 [{0 1}] false}]"},
+		{"a line that only recovery reaches", []string{"25 2 remove a"}, "[{a  1 [{1 1}] false}]"},
 		{"each kind of call, with the passes of both", []string{"10 1 create a", "10 1 write a"},
-			"[{a  [{0 1}] false} {a  [{0 2}] false}]"},
+			"[{a  1 [{0 1}] false} {a  1 [{0 2}] false}]"},
 		{"the callers behind a wrapper", []string{"10 1 write a wrap x main", "11 1 write a wrap y other"},
-			"[{a x [{0 1}] false} {a y [{0 1}] false}]"},
+			"[{a x 1 [{0 1}] false} {a y 1 [{0 1}] false}]"},
 		{"the callers of one of two wrappers", []string{"10 1 write a plain x", "10 1 write a synced y 1",
 			"10 1 write a synced y 2", "10 1 write a synced z"},
-			"[{a plain [{0 1}] false} {a y [{0 1}] false} {a z [{0 1}] false} {a y [{0 2}] false}]"},
+			"[{a plain 1 [{0 1}] false} {a y 1 [{0 1}] false} {a z 1 [{0 1}] false} {a y 1 [{0 2}] false}]"},
 		{"all lines before a second caller", []string{"10 1 write a x", "10 1 write a y", "10 1 write b x"},
-			"[{a x [{0 1}] false} {b  [{0 1}] false} {a y [{0 1}] false}]"},
-		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write a"}, "[{a  [{0 1}] false}]"},
+			"[{a x 1 [{0 1}] false} {b  1 [{0 1}] false} {a y 1 [{0 1}] false}]"},
+		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write aXX{a  1 [{0 1}] false}]"},
 	} {
 		if got := fmt.Sprint(listOf(false, tt.calls...).Entries); got != tt.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", tt.name, got, tt.want)
@@ -67,7 +71,7 @@ func TestConsecutiveSeedsHaveDifferentEntries(t *testing.T) {
 			t.Errorf("the seeds from %d have %d of %d entries, want %d", first, len(seen), len(l.Entries), entries)
 		}
 	}
-	const kills = "[{a  [{0 1}] false}] [{b  [{0 1}] false}] [{c  [{0 1}] false}]"
+	const kills = "[{a  1 [{0 1}] false}] [{b  1 [{0 1}] false}] [{c  1 [{0 1}] false}]"
 	if got := fmt.Sprint(l.Of(1), l.Of(2), l.Of(3)); got != kills {
 		t.Errorf("the first seeds have the entries %s", got)
 	}
@@ -100,6 +104,42 @@ func TestLongListsBeginWithBatches(t *testing.T) {
 		if next := l.Of(uint64(1 + 2*tt.runs)); len(next) != 1 || next[0].At != "f:100" {
 			t.Errorf("%+v: after the two rounds come %v", tt, next)
 		}
+	}
+}
+
+func TestRunsRepeatAnOriginEverySecondTime(t *testing.T) {
+	l := New([][]programio.ChangingCall{
+		runOf("10 1 write a", "10 1 write b"),
+		runOf("20 1 write a", "20 1 write b", "21 1 write b", "21 1 write rare"),
+	}, []sim.Time{10, 20}, false)
+	const want = "[{a  1 [{0 1}] false} {b  2 [{1 1}] false} {rare  2 [{1 1}] false} {b  2 [{1 2}] false}]"
+	if got := fmt.Sprint(l.Entries); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+	var origins []uint64
+	for seed := uint64(1); seed <= 10; seed++ {
+		origins = append(origins, l.Origin(seed))
+	}
+	if !slices.Equal(origins, []uint64{1, 2, 2, 2, 5, 6, 7, 8, 1, 2}) || new(List).Origin(3) != 3 {
+		t.Errorf("the first seeds have the origins %v", origins)
+	}
+}
+
+func TestBatchesHaveOneOriginAndRareSitesComeFirst(t *testing.T) {
+	var common []string
+	for i := range 40 {
+		common = append(common, fmt.Sprint("10 1 write f:", 100+i))
+	}
+	l := New([][]programio.ChangingCall{runOf(common...), runOf(append(common, "10 1 write rare")...)},
+		[]sim.Time{10}, false)
+	for seed := uint64(1); seed <= batchesPerRound; seed++ {
+		batch := l.Of(seed)
+		if len(batch) < 5 || slices.ContainsFunc(batch, func(e Entry) bool { return e.Origin != l.Origin(seed) }) {
+			t.Errorf("seed %d has the origin %d and the entries %v", seed, l.Origin(seed), batch)
+		}
+	}
+	if next := l.Of(batchesPerRound + 1); next[0].At != "rare" || l.FirstRuns() != batchesPerRound+41 {
+		t.Errorf("after the batches come %v, and the first runs are %d", next, l.FirstRuns())
 	}
 }
 

@@ -1,0 +1,53 @@
+package harness
+
+import (
+	"fmt"
+	"strconv"
+
+	"schism/sim"
+)
+
+// This file lets a run of the scenario every-line repeat the run that has listed its lines. The seed of the run draws
+// the faults. The seed of that other run, the base seed, decides everything else: the number of servers, the settings,
+// the operations, and the choices of the world.
+
+// seedShift is the name of a setting that only cases have. It holds the base seed minus the seed. A case therefore
+// needs no list of lines, and it has another run if its seed is changed, as it is by the shrinker.
+const seedShift = "seed.shift"
+
+// baseSeedOf returns the base seed of the run with the given seed. In most scenarios that is the seed itself.
+func (s *Scenario) baseSeedOf(seed uint64) uint64 {
+	if s.tools.Lines == nil {
+		return seed
+	}
+	return s.tools.Lines().Origin(seed)
+}
+
+// planChooser returns the chooser for the faults of the run with the given seed. c is that of its base seed.
+func planChooser(c *sim.Seeded, seed uint64) *sim.Seeded {
+	if c.Seed() == seed {
+		return c
+	}
+	return sim.NewSeeded(seed)
+}
+
+// shiftTo returns the setting with which a case of the given seed has the base seed.
+func shiftTo(base, seed uint64) Setting {
+	value := strconv.FormatInt(int64(base-seed), 10)
+	return Setting{Name: seedShift, Value: value, usual: value}
+}
+
+// baseSeed returns the base seed of the run of c.
+func (c *Case) baseSeed() (uint64, error) {
+	for _, s := range c.Settings {
+		if s.Name != seedShift {
+			continue
+		}
+		shift, err := strconv.ParseInt(s.Value, 10, 64)
+		if err != nil {
+			return 0, fmt.Errorf("setting %s: want a whole number, not %q", s.Name, s.Value)
+		}
+		return c.Seed + uint64(shift), nil
+	}
+	return c.Seed, nil
+}
