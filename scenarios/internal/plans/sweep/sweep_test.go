@@ -51,7 +51,8 @@ func TestEntries(t *testing.T) {
 			"[{a plain 1 [{0 1}] false} {a y 1 [{0 1}] false} {a z 1 [{0 1}] false} {a y 1 [{0 2}] false}]"},
 		{"all lines before a second caller", []string{"10 1 write a x", "10 1 write a y", "10 1 write b x"},
 			"[{a x 1 [{0 1}] false} {b  1 [{0 1}] false} {a y 1 [{0 1}] false}]"},
-		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write aXX{a  1 [{0 1}] false}]"},
+		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write a"},
+			"[{a  1 [{0 1}] false}]"},
 	} {
 		if got := fmt.Sprint(listOf(false, tt.calls...).Entries); got != tt.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", tt.name, got, tt.want)
