@@ -126,7 +126,7 @@ func (r *HuntReport) claims() (clauses []string) {
 	var texts []string
 	names := map[string][]string{}
 	for _, s := range systems {
-		text := strings.Join(append(s.sum.Checked.Clauses(), s.caveats()...), "; ")
+		text := strings.Join(slices.Concat(s.sum.Checked.Clauses(), s.leaseCaveats(), s.caveats()), "; ")
 		if names[text] == nil && text != "" {
 			texts = append(texts, text)
 		}
@@ -139,6 +139,16 @@ func (r *HuntReport) claims() (clauses []string) {
 		clauses = append(clauses, text)
 	}
 	return clauses
+}
+
+// leaseCaveats qualifies the claim that one holder acts at a time, if no run could have refuted it. That is so, for
+// example, if each holder has acted for a shorter time than two may overlap.
+func (s *systemRuns) leaseCaveats() []string {
+	isOff := slices.Contains(s.sum.ChecksOff, lease.OverlapOff) || slices.Contains(s.sum.ChecksOff, lease.HandoverOff)
+	if !isOff || len(s.sum.Checked) == 0 || slices.ContainsFunc(s.tallies, (*Tally).hasFound) {
+		return nil
+	}
+	return []string{"no run could have shown two holders at once"}
 }
 
 // caveats returns the ways in which the system could lose acknowledged writes and still pass, apart from those that its

@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -86,6 +87,19 @@ func TestClaimOfWorkersNamesTheirRules(t *testing.T) {
 	} {
 		if got := claimOfLease(&rules); got != "the claim that "+want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestVerdictSaysIfNoRunCouldHaveShownTwoHolders(t *testing.T) {
+	checked := promise.Checked{{Claim: "the claim that one holder acts at a time", Class: promise.Network}}
+	for off, want := range map[string]bool{lease.OverlapOff: true, lease.HandoverOff: true, "each item once": false} {
+		r := HuntReport{
+			Tallies:   []Tally{{Scenario: &Scenario{Name: "workers/calm"}, Runs: 1}},
+			Summaries: []HuntSummary{{Runs: 1, Events: 1, Checked: checked, ChecksOff: []string{off}}},
+		}
+		if text := strings.Join(r.claims(), "; "); strings.Contains(text, "could have shown two holders") != want {
+			t.Errorf("with %q off, got %q", off, text)
 		}
 	}
 }

@@ -167,8 +167,8 @@ func (b *blueprint) watchLease(r *node.Run) {
 	if b.lease.Acts == nil {
 		r.CheckOff("one holder at a time: set Lease.Holds and Lease.Acts")
 	} else {
-		r.CheckOff(node.OverlapOff)
-		r.CheckOff(node.HandoverOff)
+		r.CheckOff(lease.OverlapOff)
+		r.CheckOff(lease.HandoverOff)
 	}
 	if b.lease.Accepted == nil {
 		r.CheckOff("fencing, which also holds during pauses: set Lease.Accepted")

@@ -151,6 +151,12 @@ func (m *Monitor) ActionAfter(since sim.Time) (first Line, ok bool) {
 	return first, ok
 }
 
+// The texts for the summary of a hunt in which the check for two holders could not have failed.
+const (
+	OverlapOff  = "one holder at a time: lower Lease.Overlap, since no holder has acted for that long"
+	HandoverOff = "one holder at a time: no run has had a second holder; check Sizes and Lease.Duration"
+)
+
 // CanOverlap reports whether any tenure has acted for longer than the tolerated overlap. If none does, the check for
 // two holders cannot fail.
 func (m *Monitor) CanOverlap() bool { return m.LongestWork > m.Overlap }

@@ -9,12 +9,6 @@ import (
 	"schism/sim"
 )
 
-// The texts for the summary of a hunt in which the check for two holders could not have failed.
-const (
-	OverlapOff  = "one holder at a time: lower Lease.Overlap, since no holder has acted for that long"
-	HandoverOff = "one holder at a time: no run has had a second holder; check Sizes and Lease.Duration"
-)
-
 // watchLease passes a line of the log to the checks of the lease.
 func (p *process) watchLease(line string) {
 	m := p.run.Lease
@@ -32,7 +26,7 @@ func (p *process) watchLease(line string) {
 	case m.Holds != nil && slices.Contains(marks, lease.MarkHolds):
 		p.narrate("takes the lease", readable(line))
 		if m.HasChangedHands() {
-			p.run.CheckOn(HandoverOff)
+			p.run.CheckOn(lease.HandoverOff)
 		}
 	case m.Acts != nil && slices.Contains(marks, lease.MarkActs):
 		p.out.Decide("acts", readable(line))
@@ -40,7 +34,7 @@ func (p *process) watchLease(line string) {
 		p.out.Decide("log", readable(line))
 	}
 	if len(marks) > 0 && m.CanOverlap() {
-		p.run.CheckOn(OverlapOff)
+		p.run.CheckOn(lease.OverlapOff)
 	}
 	if violation != nil {
 		p.host.Fail(violation)
