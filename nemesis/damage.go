@@ -14,8 +14,8 @@ var damageFaults = family{"Damaged disks", []form{
 	}},
 	{"replace", func(p *parser) Fault { return Replace{p.target()} }, []example{
 		{"replace n3",
-			"if n3 is down, replaces it by a new server with an empty disk; your test must first remove n3 from the " +
-				"cluster's membership", etcd8486},
+			"if n3 is down, replaces it by a new server with an empty disk, which `restart` starts; your test must " +
+				"first remove n3 from the cluster's membership", etcd8486},
 	}},
 	{"restore", func(p *parser) Fault {
 		t := p.target()
@@ -28,14 +28,14 @@ var damageFaults = family{"Damaged disks", []form{
 		{"restore n3 disk as of 10s", "if n3 is down, resets its files to what they were 10 s into the run", etcd13509},
 	}},
 	{"lose", (*parser).loseFile, []example{
-		{"lose n3 file raft-*", "if n3 is down, deletes its newest file that matches `raft-*`", etcd19601},
+		{"lose n3 file raft-*", "if n3 is down, deletes its last file that matches `raft-*`", etcd19601},
 		{"lose n3 file raft-* bytes 100",
-			"if n3 is down, removes the last 100 bytes of its newest file that matches `raft-*`", etcd11488},
+			"if n3 is down, removes the final 100 bytes of its last file that matches `raft-*`", etcd11488},
 	}},
 	{"rot", func(p *parser) Fault { t, n, file := p.damage("bits"); return Rot{t, n, file} }, []example{
 		{"rot n1 bits 3", "flips 3 bits anywhere in n1's files", corruption},
 		{"rot n1 file raft-* bits 3",
-			"flips 3 bits in n1's newest file that matches `raft-*`", corruption},
+			"flips 3 bits in n1's last file that matches `raft-*`", corruption},
 	}},
 	{"break", func(p *parser) Fault { t, n, file := p.damage("sectors"); return BreakSectors{t, n, file} }, []example{
 		{"break n1 sectors 2",

@@ -19,7 +19,7 @@ var linkFaults = family{"Links", []form{
 		{"links n1 -> all spacing 20ms",
 			"limits each link from n1 to one message every 20 ms, or 50 messages a second", ebs2011},
 		{"links n1 -> all queue 16",
-			"each link from n1 carries at most 16 messages at a time, and drops any further ones", ebs2011},
+			"each link from n1 carries at most 16 messages at a time, and drops a random one on overflow", ebs2011},
 	}},
 	{"reset links", func(p *parser) Fault { from, to := p.arrow(); return ResetLinks{from, to} }, []example{
 		{"reset links all", "ends the faults that begin with the word `links`; partitions remain", ""},

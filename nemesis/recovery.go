@@ -6,20 +6,19 @@ import "schism/sim"
 var recoveryFaults = family{"Recovery", []form{
 	{"heal", func(*parser) Fault { return Heal{} }, []example{
 		{"heal",
-			"ends all network partitions, and the faults [`clog`, `hold`](#held-messages) and " +
-				"[`blackhole`](#channels)",
+			"ends all network partitions, and the faults [`clog`, `hold`](#held-messages), " +
+				"[`blackhole` and `firewall`](#channels)",
 			""},
 	}},
 	{"recover", func(*parser) Fault { return Recover{} }, []example{
 		{"recover",
-			"ends all active faults, and restarts the nodes that are down; it does not undo disk damage, clock " +
-				"jumps or the fault `crash ... forever`",
+			"ends all active faults, and restarts the nodes that are down; it does not undo disk damage, `jump`, " +
+				"`slew` or `crash ... forever`",
 			""},
 	}},
 	{"core", func(p *parser) Fault { return Core{p.target()} }, []example{
 		{"core {n1 n3 n4}",
-			"ends all active faults, and restarts the nodes that are down; from then on, schism requires only n1, n3 " +
-				"and n4 to answer clients",
+			"acts like `recover`; from then on, schism requires only n1, n3 and n4 to answer clients",
 			""},
 	}},
 }}

@@ -15,7 +15,7 @@ var ruleFaults = family{"Messages", []form{
 		{"rule drop AppendEntries from n1 to * for 200ms",
 			"loses all AppendEntries messages from n1 for 200 ms", etcd3462},
 		{"rule drop * with entries from leader to * for 5s",
-			"loses all messages with log entries or snapshots; heartbeats and votes pass",
+			"for 5 s, loses the leader's messages with log entries or snapshots (machines only)",
 			smallMTU},
 		{"rule delay *Response by 1s from * to * share 50% count 9",
 			"adds a 1 s delay to 50% of the messages whose type ends in `Response`; stops after delaying 9 messages",

@@ -33,16 +33,16 @@ var speedFaults = family{"Slow servers", []form{
 	}},
 	{"stall goroutine", (*parser).stallGoroutine, []example{
 		{"stall goroutine n2 at store.go:31 for 1s",
-			"the next goroutine of n2 that reaches line 31 of `store.go` stops for 1 s " +
-				"([whole programs](programs.md) only)",
+			"the next goroutine of n2 that reaches line 31 of `store.go` stops for 1 s; the line must lock, use a " +
+				"Go channel or an atomic, or change a file ([whole programs](programs.md) only)",
 			etcd13967},
 		{"stall goroutine n2 draw 7 pass 3 for 1s then crash",
 			"stops a goroutine for 1 s at a random source line, then crashes and restarts n2; `draw 7` seeds the " +
 				"choice of the line, and `pass 3` waits for its third execution",
 			etcd13967},
 		{"stall goroutine n2 new 7 after 500ms for 1s",
-			"notes the source lines that n2 passes in the next 500 ms, and then stops a goroutine at the seventh " +
-				"other line, such as one of an operator's request",
+			"notes the source lines that n2 reaches in the next 500 ms; if n2 reaches a seventh new line in the " +
+				"following 500 ms, stops the goroutine there",
 			etcd13967},
 	}},
 }}

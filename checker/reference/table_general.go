@@ -127,7 +127,7 @@ var progress = Group{"Progress", []Entry{
 		"a server that is up but no longer replicates, or cannot become the leader; a system without failover",
 		"the output and stack traces of the running servers, especially those that the report names"},
 	{"liveness-down",
-		"After the last fault, every server must be running again.",
+		"After the last fault, every server must be running again, unless the schedule has stopped it forever.",
 		"a server that rejects its own files when it restarts; a fault schedule that never restarts a stopped server",
 		"the last start or exit of the server"},
 	{"liveness-takeover",
@@ -199,7 +199,7 @@ var histories = Group{"Histories of clients", []Entry{
 		"the successive answers to one client"},
 	{"level:",
 		"The history must satisfy the chosen consistency or isolation level, as in level:eventual. The levels are " +
-			"defined in docs/guides/judging.md.",
+			"defined in docs/guides/judging.md and docs/guides/workloads.md.",
 		"an acknowledged write that is lost; a retry that is applied twice; a transaction that is not atomic",
 		"the operations that the report lists, and the faults between them"},
 	{"read-your-writes",
@@ -248,7 +248,7 @@ var histories = Group{"Histories of clients", []Entry{
 			"that is not durable",
 		"the restarts, the changes of the leader and the operator's requests between the two updates"},
 	{"item-repeated",
-		"The workers must not repeat any item of work, such as a scheduled job.",
+		"The workers must not repeat any item of work, such as a scheduled job, unless you set Lease.MayRepeat.",
 		"a crash, a pause or a lost reply after a worker has done an item, but before the item is recorded as done",
 		"the faults that hit the worker just after it first did the item"},
 	{"believed-exclusion",
@@ -268,18 +268,19 @@ var histories = Group{"Histories of clients", []Entry{
 
 var runs = Group{"Machines, programs and tests", []Entry{
 	{"panic:",
-		"A node must not panic. The ID names the function that panicked.",
+		"A node must not panic. The ID names the function that panicked. A whole program may panic after a disk fault.",
 		"an assertion that fails because an earlier step corrupted the state; an old, repeated or reordered " +
 			"message; state that is restored wrongly after a restart",
 		"the message of the panic, and the last event handled"},
 	{"exit:",
-		"A program must not exit, except after SIGTERM or a disk fault. If programs compete for a lease, each is " +
-			"also allowed to exit once it has held the lease, or after any fault. To allow other exits, set " +
-			"Log.Exits or Program.MayExit.",
+		"A program must not exit, except after SIGTERM or a disk fault. A worker that competes for a lease may " +
+			"also exit after holding the lease, or after a fault has hit it. From edition 2 on, holders must not " +
+			"keep exiting with errors in a run without faults. To allow other exits, set Log.Exits or " +
+			"Program.MayExit.",
 		"calling log.Fatal on a network error; refusing to start because a crash left a file partly written",
 		"the last lines that the process logged"},
 	{"fatal:",
-		"A program must not cause a fatal error in the Go runtime.",
+		"A program must not cause a fatal error in the Go runtime, except after a disk fault.",
 		"a deadlock; concurrent access to a map; unbounded recursion",
 		"the report's stack trace"},
 	{"assertion:",
@@ -287,7 +288,8 @@ var runs = Group{"Machines, programs and tests", []Entry{
 		"an invariant that an earlier step has broken; an assertion that does not allow for crashes or disk errors",
 		"the file, the line and the details of the assertion"},
 	{"data-race:",
-		"A program must have no data race. The ID names the function that wrote the variable.",
+		"A program must have no data race; this check needs the race detector. The ID names the function that " +
+			"wrote the variable.",
 		"a field that is read without holding its lock; a slice or map that is still used after it was passed " +
 			"to another goroutine",
 		"the stacks of the two goroutines"},
