@@ -184,7 +184,8 @@ func (r *HuntReport) figures() (lines []string) {
 		lines = append(lines, "a deadline is waived if the servers have an excuse, such as a fault or a lost message")
 	}
 	if sum.Missed > 0 {
-		lines = append(lines, "a missed deadline fails a hunt only if the system is stuck, or misses it too often")
+		lines = append(lines,
+			"a missed deadline fails a hunt only if the system never recovers, or misses it too often")
 	}
 	return lines
 }
