@@ -267,6 +267,7 @@ func (s *systemRuns) untestedClasses() (lines []string) {
 	for _, class := range classify.Classes()[1:] {
 		switch {
 		case s.sum.Losses.Has(class):
+		case s.sum.Checked.Has(class): // its faults have struck beside harsher ones, and the verdict names them
 		case w != nil && class > w.Last().UpTo:
 			unpromised = append(unpromised, class.String())
 		case class.IsAssumedAway(y.Assumes):

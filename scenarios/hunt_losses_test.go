@@ -130,6 +130,14 @@ func TestClassesBeyondTheLastPromiseAreNotTested(t *testing.T) {
 	}
 }
 
+func TestClassThatTheVerdictNamesIsNotListedAsUntested(t *testing.T) {
+	s := systemRuns{tallies: []*Tally{{Scenario: new(Scenario)}}}
+	s.sum.Checked = promise.Checked{{Claim: "the claim linearizable", Class: promise.Network}}
+	if got := s.untestedClasses(); !strings.HasPrefix(got[0], "pauses and clocks, ") {
+		t.Errorf("got %q, want the classes after network", got)
+	}
+}
+
 func TestHiddenLossIsNamedBesideOtherReasons(t *testing.T) {
 	for _, test := range []struct {
 		tally promise.ClassTally

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -126,7 +127,7 @@ func schismSource(from string) (moduleSource, error) {
 			}
 		}
 	}
-	dir := cmp.Or(from, builtFrom())
+	dir := cmp.Or(localFolder(from), builtFrom())
 	if _, err := os.Stat(filepath.Join(dir, builtInProgram)); err == nil && dir != "" {
 		return moduleSource{dir: dir}, nil
 	}
@@ -137,7 +138,18 @@ func schismSource(from string) (moduleSource, error) {
 		return moduleSource{}, errors.New("the test imports schism, whose source this command cannot find; " +
 			"want --from with a clone of schism or its git URL")
 	}
-	return moduleSource{}, fmt.Errorf("want a clone of schism or a git URL for --from, not %q", from)
+	return moduleSource{}, fmt.Errorf("want a clone of schism or a git URL for --from, not %q; a clone must have its "+
+		"files checked out, and a URL must name a host, as in https://git.example.com/you/schism.git", from)
+}
+
+// localFolder returns the folder that a URL such as file:///src/schism/.git names, and any other text unchanged. The go
+// command cannot download a module from such a URL, but it can use the folder.
+func localFolder(from string) string {
+	address, err := url.Parse(from)
+	if err != nil || address.Scheme != "file" || address.Path == "" {
+		return from
+	}
+	return filepath.FromSlash(strings.TrimSuffix(address.Path, "/.git"))
 }
 
 // require writes the files of a module in dir that depends on schism and on the server.

@@ -40,6 +40,22 @@ func TestNestedModuleFindsTheServerAndItsReplacements(t *testing.T) {
 	}
 }
 
+func TestFileURLNamesAClone(t *testing.T) {
+	root, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	address := "file://" + filepath.ToSlash(root)
+	for _, from := range []string{address, address + "/.git"} {
+		if got, err := schismSource(from); err != nil || got.dir != root {
+			t.Errorf("%s: got %+v, %v, want the folder %s", from, got, err, root)
+		}
+	}
+	if _, err := schismSource("file://" + t.TempDir()); err == nil {
+		t.Error("an empty folder was taken for a clone")
+	}
+}
+
 func TestStarterTestHasTheVariablesThatReportsAssign(t *testing.T) {
 	for _, name := range []string{"system", "table"} {
 		if !strings.Contains(starterTest, "\t"+name+" := ") {

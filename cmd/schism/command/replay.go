@@ -110,7 +110,8 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	if err != nil {
 		return err
 	}
-	r, err := (&scenarios.CorpusCase{File: file, Case: kept}).Check(c.Context(), o.strict)
+	saved := &scenarios.CorpusCase{File: file, Case: kept}
+	r, err := saved.Check(c.Context(), o.strict)
 	if err != nil {
 		return err
 	}
@@ -143,6 +144,10 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	case !stale:
 		return verdictCode(r.Report.Verdict)
 	case o.brief || len(r.Mismatches) == 0:
+		return exitStale
+	case saved.Open() && r.Report.Verdict == checker.Valid && kept.ChangedArguments() == "":
+		fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if the bug is fixed, make this a regression case: %s\n",
+			p.name, file, r.Mismatches[0], p.again("save", file, "-o", file))
 		return exitStale
 	}
 	return p.stale(c, file, r.Mismatches[0])

@@ -36,6 +36,11 @@ func (c Checked) Add(other Checked) Checked {
 	return c
 }
 
+// Has reports whether a claim has been checked under a class of faults.
+func (c Checked) Has(class Class) bool {
+	return slices.ContainsFunc(c, func(check Check) bool { return check.Class == class })
+}
+
 // Struck returns the assumptions that the faults of all judged runs have violated.
 func (c Checked) Struck() (all nemesis.Takes) {
 	for _, check := range c {
