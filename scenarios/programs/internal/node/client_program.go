@@ -43,6 +43,10 @@ type programTransport[O any] struct {
 
 // NewProgramTransport returns the transport of a client program whose outputs have the type O.
 func NewProgramTransport[O any](r *Run, id sim.NodeID, p *Program) Transport {
+	return newProgramTransport[O](r, id, p)
+}
+
+func newProgramTransport[O any](r *Run, id sim.NodeID, p *Program) *programTransport[O] {
 	return &programTransport[O]{process: newProcess(r, id, p), begun: map[sim.Token]uint64{}}
 }
 

@@ -16,7 +16,7 @@ type tlsTransport struct {
 
 // NewTLSTransport returns the transport of a client whose program is tlsclient.
 func NewTLSTransport(r *Run, id sim.NodeID, p *Program, protocol Protocol) Transport {
-	return &tlsTransport{programTransport: &programTransport[[]byte]{process: newProcess(r, id, p)},
+	return &tlsTransport{programTransport: newProgramTransport[[]byte](r, id, p),
 		conversation: conversation{protocol: protocol, ports: r.LoopbackPorts}}
 }
 
