@@ -98,7 +98,7 @@ func assumptionTable(t *testing.T, faults []nemesis.Fault) string {
 	t.Helper()
 	var b strings.Builder
 	b.WriteString("\n### Assumptions\n\n")
-	b.WriteString("Each constant is named after the guarantee that its faults *take* away.\n\n")
+	b.WriteString("The constants in this table are named after the guarantee that their faults *take* away.\n\n")
 	b.WriteString("| if your system assumes that | add this to `System.Assumes` | schism then leaves out |\n")
 	b.WriteString("|---|---|---|\n")
 	var described nemesis.Takes
