@@ -115,7 +115,8 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 		{"counter", "short-read", "calm", `"add 25\\n" \(first \d of 7 bytes\): short read`},
 		// The gap of the bug begins after an Unlock and ends at a Lock, so a delay at either end shows it.
 		{"counter", "lost-update", "calm", `is (delayed for \S+|interrupted) ` +
-			`(at sync.Mutex.Lock|after sync.Mutex.Unlock) \(main.go:\d+\); meanwhile .*these operations overlap.*needed`},
+			`(at sync.Mutex.Lock|after sync.Mutex.Unlock) \(main.go:\d+\); ` +
+			`meanwhile .*these operations overlap.*needed`},
 		{"planted", "sync-map", "calm", `passes sync.Map.Load \(main.go:\d+\), and is interrupted at sync.Map.Store ` +
 			`\(main.go:\d+\);.* (meanwhile|waits,) goroutine \d+[^;]* sync.Map.Store.*needed`},
 		{"planted", "directory-order", "dense", `starts again; reads data/\d+, then data/\d+.*needed`},

@@ -146,7 +146,7 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	case o.brief || len(r.Mismatches) == 0:
 		return exitStale
 	case saved.Open() && r.Report.Verdict == checker.Valid && kept.ChangedArguments() == "":
-		fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if the bug is fixed, make this a regression case: %s\n",
+		fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if the bug is fixed, keep a regression case: run %s\n",
 			p.name, file, r.Mismatches[0], p.again("save", file, "-o", file))
 		return exitStale
 	}
