@@ -34,24 +34,6 @@ func (k *CorpusCase) Name() string {
 	return strings.TrimSuffix(filepath.Base(k.File), filepath.Ext(k.File))
 }
 
-// Replay runs the case. It returns the report, and the differences between this run and the result that the case
-// expects; nil if there are none. If there are some, and a repetition of the run differs as well, the system is not
-// deterministic, and Replay returns an [Unrepeatable] error. [CorpusCase.Check] also runs the variants of a regression
-// case.
-func (k *CorpusCase) Replay() (*Report, []string, error) {
-	r, err := k.Case.Run(harness.Options{Story: true})
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", k.File, err)
-	}
-	drift := k.Case.Drift(r)
-	if len(drift) > 0 {
-		if err := k.Case.Repeats(r); err != nil {
-			return nil, nil, err
-		}
-	}
-	return r, drift, nil
-}
-
 // KeepFailure writes the case c, which fails, to a new file in the directory dir and returns the file's name: run, then
 // the violation, "raft-kv-swarm-7-raft-commit-quorum.txtar". So it never has the name of a case that guards against
 // that violation. No file is replaced: if the name is taken by another text, a number is added.

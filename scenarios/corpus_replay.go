@@ -1,0 +1,25 @@
+package scenarios
+
+import (
+	"fmt"
+
+	"schism/scenarios/harness"
+)
+
+// Replay runs the case. It returns the report, and the differences between this run and the result that the case
+// expects; nil if there are none. If there are some, and a repetition of the run differs as well, the system is not
+// deterministic, and Replay returns an [Unrepeatable] error. [CorpusCase.Check] also runs the variants of a regression
+// case.
+func (k *CorpusCase) Replay() (*Report, []string, error) {
+	r, err := k.Case.Run(harness.Options{Story: true})
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", k.File, err)
+	}
+	drift := k.Case.Drift(r)
+	if len(drift) > 0 {
+		if err := k.Case.Repeats(r); err != nil {
+			return nil, nil, err
+		}
+	}
+	return r, drift, nil
+}
