@@ -11,7 +11,12 @@ import (
 // deterministic, and Replay returns an [Unrepeatable] error. [CorpusCase.Check] also runs the variants of a regression
 // case.
 func (k *CorpusCase) Replay() (*Report, []string, error) {
-	r, err := k.Case.Run(harness.Options{Story: true})
+	return k.replay(harness.Options{Story: true})
+}
+
+// replay is Replay with the given options.
+func (k *CorpusCase) replay(o harness.Options) (*Report, []string, error) {
+	r, err := k.Case.Run(o)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", k.File, err)
 	}

@@ -72,6 +72,8 @@ type Case struct {
 	workloadText string
 	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
 	arguments string
+	// source identifies the source of the programs with which the case was settled, or is ""; see [Hushed].
+	source string
 }
 
 // Clean is the value of Case.Expect for a run without a violation.
@@ -142,6 +144,7 @@ func (c *Case) Settle() error {
 	defer c.updateGuard(&before)
 	c.Build = c.Scenario.System.Build
 	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
+	c.recordSource()
 	c.Expect = r.ID()
 	c.Events = r.Events
 	c.Digest = r.Digest

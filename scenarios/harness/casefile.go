@@ -122,6 +122,9 @@ func (c *Case) expectation() string {
 	if build := strings.Join(strings.Fields(c.Build), " "); build != "" {
 		line("build", "%s", build)
 	}
+	if c.source != "" && !c.Regression() {
+		line("source", "%s", c.source)
+	}
 	if c.arguments != "" {
 		line("arguments", "%s", c.arguments)
 	}

@@ -74,6 +74,7 @@ var headWords = map[string]func(c *Case, value string) error{
 	"guards":   headGuards,
 	"needs":    headNeeds,
 	"build":    func(c *Case, value string) error { c.Build = value; return nil },
+	"source":   func(c *Case, value string) error { c.source = value; return nil },
 
 	"arguments":      func(c *Case, value string) error { c.arguments = value; return nil },
 	"snapshot-every": headSnapshotEvery,

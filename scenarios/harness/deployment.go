@@ -27,6 +27,8 @@ type Deployment struct {
 	Workload *promise.Workload
 	// Arguments describes the command lines of the servers, on one line. Cases record it.
 	Arguments string
+	// Sources connects cases with the source of the programs. It is nil without whole programs.
+	Sources sources
 	// Operator lists the operator's requests. Each run has extra clients that send them, after those of the scenario.
 	Operator maintenance.Requests
 	// FromFlags is set if the flags of a subcommand describe the whole test. Its user has no Go code in which to change
