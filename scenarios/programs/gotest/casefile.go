@@ -13,6 +13,7 @@ import (
 
 	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/sites"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim/printable"
 )
@@ -150,7 +151,7 @@ func (c *caseFile) adopt(other *caseFile) bool {
 
 // quoteIfNeeded quotes a value that would not survive as the rest of a line.
 func quoteIfNeeded(value string) string {
-	if strings.HasPrefix(value, `"`) || singleSpaced(value) != value {
+	if strings.HasPrefix(value, `"`) || sites.SingleSpaced(value) != value {
 		return strconv.Quote(value)
 	}
 	return value
@@ -247,12 +248,13 @@ func (c *caseFile) parseLine(keyword, value string) (err error) {
 		c.fixed = value == "fixed"
 		return want(value == c.state(), `"state known" or "state fixed"`)
 	case "symptom":
-		return want(c.symptom.parse(singleSpaced(value)), `a symptom such as "a panic in Cache.Get at close(c.done)"`)
+		return want(c.symptom.parse(sites.SingleSpaced(value)),
+			`a symptom such as "a panic in Cache.Get at close(c.done)"`)
 	case "after":
-		c.symptom.after = strings.TrimPrefix(c.symptom.after+"\n"+singleSpaced(value), "\n")
+		c.symptom.after = strings.TrimPrefix(c.symptom.after+"\n"+sites.SingleSpaced(value), "\n")
 		return want(value != "", "a statement")
 	case "message":
-		c.symptom.message = gist(singleSpaced(value))
+		c.symptom.message = gist(sites.SingleSpaced(value))
 	case "seed":
 		c.seed, err = strconv.ParseUint(value, 10, 64)
 		return want(err == nil, "a whole number")
@@ -270,14 +272,14 @@ func (c *caseFile) parseLine(keyword, value string) (err error) {
 		c.flags = append(c.flags, flag)
 		return want(err == nil && flag != "", "a flag such as -race")
 	case "passed":
-		rate, ok := parsePassRate(singleSpaced(value))
+		rate, ok := parsePassRate(sites.SingleSpaced(value))
 		c.rate = rate
 		return want(ok, `a count such as "9 of 10 seeds"`)
 	case "variants":
 		c.variants, err = strconv.Atoi(value)
 		return want(err == nil && 0 < c.variants && c.variants <= maxVariants, "a number from 1 to a million")
 	case "needs":
-		n, ok := parseNeed(singleSpaced(value))
+		n, ok := parseNeed(sites.SingleSpaced(value))
 		c.needs = append(c.needs, n)
 		return want(ok, `"switch", "timer" or "delay 5ms", and a place such as "pass 1 in Cache.Get at c.mu.Lock()"`)
 	default:
@@ -291,7 +293,7 @@ func (s *symptom) parse(text string) (ok bool) {
 	for _, k := range []kind{assertion, dataRace, crash, deadlock, hang, leak, unsimulated} {
 		if rest, found := strings.CutPrefix(text+" ", string(k)+" "); found {
 			s.kind = k
-			s.site, ok = parseSite(strings.TrimSpace(rest))
+			s.site, ok = sites.Parse(strings.TrimSpace(rest))
 		}
 	}
 	return ok
@@ -307,6 +309,6 @@ func parseNeed(text string) (n need, ok bool) {
 	isKnown := what == "switch" || n.timer || interruptions.Overtake <= n.delay && n.delay <= time.Hour
 	number, err := strconv.ParseInt(pass, 10, 32)
 	n.pass = number
-	n.site, ok = parseSite(place)
-	return n, ok && isKnown && err == nil && n.pass > 0 && n.function != ""
+	n.site, ok = sites.Parse(place)
+	return n, ok && isKnown && err == nil && n.pass > 0 && n.Function != ""
 }

@@ -61,8 +61,8 @@ func TestCaseKeepsItsText(t *testing.T) {
 		if diff := cmp.Diff(sampleCase, string(c.text())); diff != "" {
 			t.Error(diff)
 		}
-		want := need{delay: 3 * time.Millisecond, pass: 7, site: site{function: "example.org/q.v2.Queue.Put"}}
-		if c.needs[2] != want || c.symptom.repetition != 1 || !c.fixed || c.skip != "a  b" {
+		want := need{delay: 3 * time.Millisecond, pass: 7, site: site{Function: "example.org/q.v2.Queue.Put"}}
+		if c.needs[2] != want || c.symptom.Repetition != 1 || !c.fixed || c.skip != "a  b" {
 			t.Errorf("got %+v", c)
 		}
 	}
@@ -173,7 +173,7 @@ func FuzzCase(f *testing.F) {
 func TestSitesSurviveEdits(t *testing.T) {
 	sourcesOf := func(file, text string) *sources {
 		files := fstest.MapFS{file: {Data: []byte(text)}, "sub/" + file: {Data: []byte(text)}}
-		return &sources{folders: map[string]fs.FS{"/src/m.org/a.v2@v2.0.0": files}, home: "m.org/a.v2"}
+		return newSources(map[string]fs.FS{"/src/m.org/a.v2@v2.0.0": files}, "m.org/a.v2")
 	}
 	before := sourcesOf("a.go", "package a\nfunc (c *C[T]) Get() {\n\tlock()\n\tlock()\n}\nvar _ = run()\n")
 	after := sourcesOf("b.go", "package a\n\nfunc (*C[T]) Get() {\n\tlog()\n\tlock()\n\n\t\tlock() // again\n}\n")
@@ -184,7 +184,7 @@ func TestSitesSurviveEdits(t *testing.T) {
 		{"io/pipe.go", "pipe.go:86", "at pipe.go", ""},
 	} {
 		at := before.siteOf(location{c.place, c.file})
-		got := need{site: at}.aim(after.function(at.function)).At
+		got := need{site: at}.aim(after.Function(at.Function)).At
 		if at.String() != c.site || got != c.after {
 			t.Errorf("%s is %q and then %q, want %q and %q", c.place, at, got, c.site, c.after)
 		}

@@ -15,6 +15,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/hunt"
+	"schism/scenarios/internal/sites"
 )
 
 // savedCase is a case in the folder of a package, with its results in this call.
@@ -23,7 +24,7 @@ type savedCase struct {
 	// file is its path from the current directory.
 	file string
 	// lines holds for each need the lines of its function.
-	lines [][]sourceLine
+	lines [][]sites.Line
 	// twin is another known failure that covers this one and stands for it, or nil.
 	twin *savedCase
 
@@ -137,7 +138,7 @@ func (s *suite) isOfTest(c *savedCase, f *finding) bool {
 	}
 	top := topLevel(c.test)
 	subtest := strings.TrimPrefix(f.test.name, topLevel(f.test.name))
-	return !c.symptom.isCounted && c.test == top+subtest && top != togetherName && s.sources.function(top) == nil
+	return !c.symptom.isCounted && c.test == top+subtest && top != togetherName && s.sources.Function(top) == nil
 }
 
 // knownCases returns the known failures that f is. A regression case with its symptom overrules them.
@@ -185,9 +186,9 @@ func (s *suite) prepareCase(c *savedCase, names []string) *test {
 	}
 	for i, n := range c.needs {
 		c.needs[i].site = s.sources.follow(n.site)
-		lines := s.sources.function(c.needs[i].function)
+		lines := s.sources.Function(c.needs[i].Function)
 		if lines == nil && c.fixed { // the fix of a known failure may have removed it
-			c.gone = "the function " + n.function
+			c.gone = "the function " + n.Function
 			return nil
 		}
 		c.lines = append(c.lines, lines)
@@ -208,12 +209,12 @@ func (s *suite) prepareCase(c *savedCase, names []string) *test {
 
 // explainAbsence gives c the reason for which the binary lacks its top-level test.
 func (s *suite) explainAbsence(c *savedCase, top string) {
-	lines := s.sources.function(top)
+	lines := s.sources.Function(top)
 	if lines == nil {
 		c.gone = "the test " + top
 		return
 	}
-	switch file := path.Base(lines[0].file); {
+	switch file := path.Base(lines[0].File); {
 	case slices.Contains(s.cgoFiles(), file):
 		c.unchecked = file + " needs cgo"
 	case slices.Contains(testFiles(s.pkg), file) && !s.race: // the list does not heed the tag race

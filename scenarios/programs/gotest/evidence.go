@@ -140,7 +140,7 @@ func (s *suite) hasRunPast(c *savedCase, f *finding) bool {
 	default:
 		return t.end != nil
 	}
-	if y.kind != assertion || y.function == "" || s.sources.siteOf(stop).function != y.function {
+	if y.kind != assertion || y.Function == "" || s.sources.siteOf(stop).Function != y.Function {
 		return false
 	}
 	_, line := splitPlace(s.sources.placeOf(y, stop))

@@ -138,7 +138,7 @@ func (p *fakePackage) callWithContext(ctx context.Context, args string) (checker
 	s := &suite{session: &session{Command: c, options: o}, out: newPrinter(&out, "m", o), start: p.run,
 		pkg:     build.Package{ImportPath: "m", Dir: p.dir, TestGoFiles: []string{p.file}},
 		binary:  &build.Binary{Name: "m.test"},
-		sources: &sources{folders: map[string]fs.FS{"/src/m": fstest.MapFS{p.file: {Data: p.source()}}}, home: "m"},
+		sources: newSources(map[string]fs.FS{"/src/m": fstest.MapFS{p.file: {Data: p.source()}}}, "m"),
 		day:     node.EpochDate()}
 	if slices.ContainsFunc(p.tests, func(t *fakeTest) bool { return t.isTagged }) {
 		s.pkg.TestGoFiles = nil

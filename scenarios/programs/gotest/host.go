@@ -37,7 +37,7 @@ func (s *suite) prepare() (err error) {
 		folders[path.Join(wire.SourceRoot, name)] = os.DirFS(dir)
 	}
 	folders[path.Join(wire.SourceRoot, s.modulePath())] = os.DirFS(s.moduleDir())
-	s.sources = &sources{folders: maps.Clone(folders), home: s.pkg.ImportPath}
+	s.sources = newSources(maps.Clone(folders), s.pkg.ImportPath)
 	// Some distributions leave the archive out of their toolchain.
 	archive, _ := os.ReadFile(s.binary.ZoneFile())
 	if zones, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive))); err == nil {

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"schism/scenarios/internal/sites"
 )
 
 // mainPackage is a program that a module can build.
@@ -52,7 +54,7 @@ func findMains(module fs.FS, modulePath string) (all []mainPackage) {
 
 // mainFiles returns the files of a folder that declare the function main of a main package.
 func mainFiles(module fs.FS, dir string) (files []string) {
-	isMain := func(d ast.Decl) bool { return nameOf(d) == "main" }
+	isMain := func(d ast.Decl) bool { return sites.NameOf(d) == "main" }
 	entries, _ := fs.ReadDir(module, dir)
 	for _, e := range entries {
 		file := path.Join(dir, e.Name())

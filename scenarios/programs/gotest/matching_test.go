@@ -150,7 +150,7 @@ func TestFailureResemblesACase(t *testing.T) {
 
 func TestCaseRunsOrHasAReason(t *testing.T) {
 	ofTest := func(name string) *savedCase { return knownCase(failureAt("load").inTest(name)) }
-	inFunction := func(name string) need { return need{pass: 1, site: site{function: name, statement: "f()"}} }
+	inFunction := func(name string) need { return need{pass: 1, site: site{Function: name, Statement: "f()"}} }
 	twin := loadCase()
 	twin.twin = loadCase()
 	for _, c := range []struct {

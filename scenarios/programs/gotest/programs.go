@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"schism/scenarios/internal/sites"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
@@ -142,7 +143,7 @@ func (s *suite) buildProgram(ctx context.Context, source build.Source, refusal s
 	case hasCompilerFailed:
 		return refusal, brokenProgram{err}
 	default:
-		refusal.Advice = singleSpaced(err.Error())
+		refusal.Advice = sites.SingleSpaced(err.Error())
 	}
 	return refusal, nil
 }

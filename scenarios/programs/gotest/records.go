@@ -91,7 +91,7 @@ func (s *suite) isObsolete(r *record) bool {
 	if top == togetherName { // the tests of the package have started
 		return r.hasPassed || !s.together
 	}
-	return r.hasPassed || s.sources.function(top) == nil
+	return r.hasPassed || s.sources.Function(top) == nil
 }
 
 // concludeRecords warns of the obsolete records, or removes them under -save.

@@ -206,9 +206,9 @@ func (s *suite) promoteIfGone(_ context.Context, c *savedCase) error {
 	c.fixed = true
 	news := "is now a regression case"
 	c.needs = slices.DeleteFunc(c.needs, func(n need) bool {
-		isGone := s.sources.function(n.function) == nil
+		isGone := s.sources.Function(n.Function) == nil
 		if isGone {
-			news += "; it no longer aims at " + n.function + ", which is gone"
+			news += "; it no longer aims at " + n.Function + ", which is gone"
 		}
 		return isGone
 	})
@@ -249,7 +249,7 @@ func (s *suite) sample(ctx context.Context, c *caseFile, f *finding) (found []*f
 	}
 	saved := &savedCase{caseFile: c}
 	for _, n := range c.needs {
-		saved.lines = append(saved.lines, s.sources.function(n.function))
+		saved.lines = append(saved.lines, s.sources.Function(n.Function))
 	}
 	from := f.run.test
 	t := &test{name: from.name, run: from.run, saved: saved, options: from.options}
@@ -324,7 +324,7 @@ func (s *suite) locate(ctx context.Context, p plan) (needs []need) {
 		i := r.Interruptions[e.Interruptions]
 		n := need{delay: i.Delay, timer: i.Timer, pass: max(e.Pass, 1)}
 		n.site = s.sources.siteOf(location{e.Text, e.File})
-		if n.function != "" && !slices.Contains(needs, n) {
+		if n.Function != "" && !slices.Contains(needs, n) {
 			needs = append(needs, n)
 		}
 	}

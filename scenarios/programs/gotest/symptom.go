@@ -3,6 +3,8 @@ package gotest
 import (
 	"slices"
 	"strings"
+
+	"schism/scenarios/internal/sites"
 )
 
 // symptom identifies a failure of a test across edits of the code. It must not change if the user adds a check, and it
@@ -40,36 +42,36 @@ const maxAfter, afterReach = 4, 12
 // symptomOf returns the symptom of a failure.
 func (s *sources) symptomOf(f *finding) symptom {
 	y := symptom{kind: f.kind, site: s.siteOf(f.location), message: f.message}
-	equal := s.linesLike(y.function, f.location, y.isEqual)
-	i := slices.IndexFunc(equal, func(line sourceLine) bool { return line.place == f.location.place })
+	equal := s.linesLike(y.Function, f.location, y.isEqual)
+	i := slices.IndexFunc(equal, func(line sites.Line) bool { return line.Place == f.location.place })
 	if i < 0 {
 		return y
 	}
-	y.after = strings.Join(equal[i].leadingStatements(maxAfter), "\n")
-	y.repetition = max(0, slices.Index(y.closest(equal), equal[i]))
+	y.after = strings.Join(equal[i].LeadingStatements(maxAfter), "\n")
+	y.Repetition = max(0, slices.Index(y.closest(equal), equal[i]))
 	return y
 }
 
 // linesLike returns the lines of a function for which keep is true. Files for several systems may each declare the
 // function, so only those in the file of at count, if it has any.
-func (s *sources) linesLike(function string, at location, keep func(sourceLine) bool) []sourceLine {
+func (s *sources) linesLike(function string, at location, keep func(sites.Line) bool) []sites.Line {
 	if function == "" {
 		return nil
 	}
-	lines := s.function(function)
-	isElsewhere := func(line sourceLine) bool { return !line.isInFileOf(at) }
+	lines := s.Function(function)
+	isElsewhere := func(line sites.Line) bool { return !isInFileOf(line, at) }
 	if own := slices.DeleteFunc(slices.Clone(lines), isElsewhere); len(own) > 0 {
 		lines = own
 	}
-	return slices.DeleteFunc(lines, func(line sourceLine) bool { return !keep(line) })
+	return slices.DeleteFunc(lines, func(line sites.Line) bool { return !keep(line) })
 }
 
-func (y symptom) isEqual(line sourceLine) bool { return line.statement == y.statement }
+func (y symptom) isEqual(line sites.Line) bool { return line.Statement == y.Statement }
 
 // isSimilar reports whether line may be an edited form of the line of y.
-func (y symptom) isSimilar(line sourceLine) bool {
-	words := strings.FieldsFunc(y.statement, isSeparator)
-	return similarity(words, strings.FieldsFunc(line.statement, isSeparator)) >= 0.5
+func (y symptom) isSimilar(line sites.Line) bool {
+	words := strings.FieldsFunc(y.Statement, isSeparator)
+	return similarity(words, strings.FieldsFunc(line.Statement, isSeparator)) >= 0.5
 }
 
 // featuresOf returns the words of a statement, and the statement itself, which also has its operators.
@@ -78,19 +80,19 @@ func featuresOf(statement string) []string {
 }
 
 // closest returns those of the lines that fit y best, together with the statements that lead to them.
-func (y symptom) closest(lines []sourceLine) (closest []sourceLine) {
+func (y symptom) closest(lines []sites.Line) (closest []sites.Line) {
 	if len(lines) < 2 {
 		return lines
 	}
 	frequencies := map[string]int64{}
-	counted := map[*lineage]bool{}
+	counted := map[*sites.Lineage]bool{}
 	for _, line := range lines {
-		for _, feature := range featuresOf(line.statement) {
+		for _, feature := range featuresOf(line.Statement) {
 			frequencies[feature]++
 		}
-		for at := line.leading; at != nil && !counted[at]; at = at.before {
+		for at := line.Leading; at != nil && !counted[at]; at = at.Before {
 			counted[at] = true
-			for _, feature := range featuresOf(at.statement) {
+			for _, feature := range featuresOf(at.Statement) {
 				frequencies[feature]++
 			}
 		}
@@ -100,7 +102,7 @@ func (y symptom) closest(lines []sourceLine) (closest []sourceLine) {
 		switch fit := y.fit(line, frequencies); {
 		case fit > best:
 			best = fit
-			closest = []sourceLine{line}
+			closest = []sites.Line{line}
 		case fit == best:
 			closest = append(closest, line)
 		}
@@ -114,13 +116,13 @@ func (y symptom) closest(lines []sourceLine) (closest []sourceLine) {
 // All checks of a test look alike, so a rare word such as "Load" counts for more than "err". A word counts for less if
 // it has moved, as it does when a statement is added, and each further statement counts a quarter of the one before.
 // The arithmetic is in integers, so that each processor makes the same choice.
-func (y symptom) fit(line sourceLine, frequencies map[string]int64) (sum int64) {
+func (y symptom) fit(line sites.Line, frequencies map[string]int64) (sum int64) {
 	const unit = 1 << 20
 	var found [][]string
-	for _, statement := range append([]string{line.statement}, line.leadingStatements(afterReach)...) {
+	for _, statement := range append([]string{line.Statement}, line.LeadingStatements(afterReach)...) {
 		found = append(found, featuresOf(statement))
 	}
-	for i, wanted := range strings.Split(y.statement+"\n"+y.after, "\n") {
+	for i, wanted := range strings.Split(y.Statement+"\n"+y.after, "\n") {
 		var met, possible int64
 		for _, feature := range featuresOf(wanted) {
 			n := frequencies[feature]
@@ -143,30 +145,30 @@ func (y symptom) fit(line sourceLine, frequencies map[string]int64) (sum int64) 
 }
 
 // choose returns the place of the line that y names among the given ones, or "".
-func (y symptom) choose(lines []sourceLine) string {
+func (y symptom) choose(lines []sites.Line) string {
 	closest := y.closest(lines)
 	if len(closest) == 0 {
 		return ""
 	}
-	return closest[min(y.repetition, len(closest)-1)].place
+	return closest[min(y.Repetition, len(closest)-1)].Place
 }
 
 // placeOf returns the place of the line of y in the code of this build, or "" if its function has no such line. at is a
 // location in the binary, which selects among several files.
 func (s *sources) placeOf(y symptom, at location) string {
-	equal := s.linesLike(y.function, at, y.isEqual)
+	equal := s.linesLike(y.Function, at, y.isEqual)
 	if !y.isCounted {
 		return y.choose(equal)
 	}
-	if y.repetition < len(equal) {
-		return equal[y.repetition].place
+	if y.Repetition < len(equal) {
+		return equal[y.Repetition].Place
 	}
 	return ""
 }
 
 // hasLineOf reports whether the line of y still exists.
 func (s *sources) hasLineOf(y symptom) bool {
-	return y.function == "" || s.placeOf(y, location{}) != ""
+	return y.Function == "" || s.placeOf(y, location{}) != ""
 }
 
 // isAt reports whether a failure is of the kind of y, and at its line.
@@ -180,36 +182,36 @@ func (s *sources) isAt(y symptom, f *finding) bool {
 	if y.isCounted && f.isExit {
 		return y.site == site{}
 	}
-	if y.isCounted && y.function != "" && s.siteOf(f.inner) == y.site {
+	if y.isCounted && y.Function != "" && s.siteOf(f.inner) == y.site {
 		return true
 	}
 	at := s.siteOf(f.location)
-	if y.isCounted || y.function == "" || at.function == "" {
+	if y.isCounted || y.Function == "" || at.Function == "" {
 		return at == y.site
 	}
 	if place := s.placeOf(y, f.location); place != "" {
-		return at.function == y.function && place == f.location.place
+		return at.Function == y.Function && place == f.location.place
 	}
-	isRenamed := s.function(y.function) == nil
+	isRenamed := s.Function(y.Function) == nil
 	keep := y.isEqual
 	switch {
 	case isRenamed:
 		keep = y.isUnchanged
 	case !y.message.hasWords():
 		return false
-	case at.function == y.function:
+	case at.Function == y.Function:
 		keep = y.isSimilar
 	}
-	return y.choose(s.linesLike(at.function, f.location, keep)) == f.location.place
+	return y.choose(s.linesLike(at.Function, f.location, keep)) == f.location.place
 }
 
 // isUnchanged reports whether line, and the statements that lead to it, are those of y, apart from the function's name.
 // An equal line is not enough: the case of a deleted test would cover a deadlock at wg.Wait() in each other test.
-func (y symptom) isUnchanged(line sourceLine) bool {
+func (y symptom) isUnchanged(line sites.Line) bool {
 	isSame := func(a, b string) bool {
 		return a == b || strings.HasPrefix(a, "func ") && strings.HasPrefix(b, "func ")
 	}
-	return y.isEqual(line) && slices.EqualFunc(strings.Split(y.after, "\n"), line.leadingStatements(maxAfter), isSame)
+	return y.isEqual(line) && slices.EqualFunc(strings.Split(y.after, "\n"), line.LeadingStatements(maxAfter), isSame)
 }
 
 // matches reports whether f has the symptom y.
@@ -222,7 +224,7 @@ func (s *sources) covers(y, other symptom) bool {
 	if y == other {
 		return true
 	}
-	if y.kind != other.kind || y.function != other.function || y.statement != other.statement ||
+	if y.kind != other.kind || y.Function != other.Function || y.Statement != other.Statement ||
 		y.isCounted || other.isCounted {
 		return false
 	}

@@ -1,7 +1,9 @@
 package gotest
 
 import (
+	"io/fs"
 	"testing"
+	"testing/fstest"
 )
 
 func TestSymptomMatchesOnlyItsFailure(t *testing.T) {
@@ -59,8 +61,8 @@ func TestSymptomMatchesOnlyItsFailure(t *testing.T) {
 
 func TestEqualPlaceInAnotherPackageIsAnotherLine(t *testing.T) {
 	f := failureAt("load")
-	s := sourcesWith(tableSource)
-	s.folders["/src/lib"] = s.folders["/src/m"]
+	files := fstest.MapFS{"a_test.go": {Data: []byte(tableSource)}}
+	s := newSources(map[string]fs.FS{"/src/m": files, "/src/lib": files}, "m")
 	f.location.file = "/src/lib/a_test.go"
 	if s.isAt(loadCase().symptom, f) {
 		t.Error("a failure in lib has the symptom of one in m")
@@ -90,25 +92,17 @@ func TestSymptomCoversOnlyNarrowerOnesAtItsLine(t *testing.T) {
 }
 
 func TestNeedFollowsARenamedFunction(t *testing.T) {
+	at := func(function, statement string, repetition int) site {
+		return site{Function: function, Statement: statement, Repetition: repetition}
+	}
 	for _, c := range []struct{ from, want site }{
-		{site{"TestC", "s.Start()", 0}, site{"TestB", "s.Start()", 0}},
-		{site{"TestC", "t.Fatal(err)", 1}, site{"TestA", "t.Fatal(err)", 1}},
-		{site{"TestC", `t.Error("lost", key)`, 0}, site{"TestC", `t.Error("lost", key)`, 0}},
-		{site{"TestA", "s.Start()", 0}, site{"TestA", "s.Start()", 0}},
+		{at("TestC", "s.Start()", 0), at("TestB", "s.Start()", 0)},
+		{at("TestC", "t.Fatal(err)", 1), at("TestA", "t.Fatal(err)", 1)},
+		{at("TestC", `t.Error("lost", key)`, 0), at("TestC", `t.Error("lost", key)`, 0)},
+		{at("TestA", "s.Start()", 0), at("TestA", "s.Start()", 0)},
 	} {
 		if got := tableSources.follow(c.from); got != c.want {
 			t.Errorf("%v: got %v, want %v", c.from, got, c.want)
-		}
-	}
-}
-
-func TestDeclarationsWithoutAUniqueNameHaveThatOfTheirFile(t *testing.T) {
-	for source, want := range map[string]string{
-		"func f() {}": "f", "func init() {}": "a.go", "var v int": "a.go",
-		"func (t *T) init() {}": "T.init", "func () f() {}": "f",
-	} {
-		if got := parseLines("a.go", []byte("package m\n"+source), "")[0].function; got != want {
-			t.Errorf("%s: got %s, want %s", source, got, want)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func TestB(t *testing.T) {
 `
 
 func sourcesWith(text string) *sources {
-	return &sources{folders: map[string]fs.FS{"/src/m": fstest.MapFS{"a_test.go": {Data: []byte(text)}}}, home: "m"}
+	return newSources(map[string]fs.FS{"/src/m": fstest.MapFS{"a_test.go": {Data: []byte(text)}}}, "m")
 }
 
 var tableSources = sourcesWith(tableSource)
@@ -155,7 +155,7 @@ func (c *savedCase) inSchema1() *savedCase {
 
 // savedAt makes c a case that was saved when its line had another function or text.
 func (c *savedCase) savedAt(function, statement string) *savedCase {
-	c.symptom.site = site{function: function, statement: statement}
+	c.symptom.site = site{Function: function, Statement: statement}
 	return c
 }
 

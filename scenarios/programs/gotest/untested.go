@@ -19,7 +19,7 @@ func (s *suite) reportUntested(ctx context.Context) checker.Verdict {
 	if err := s.readCases(); err != nil {
 		return s.giveUp(failed, err.Error(), "setup failed")
 	}
-	s.sources = &sources{folders: map[string]fs.FS{s.dir(): os.DirFS(s.pkg.Dir)}, home: s.pkg.ImportPath}
+	s.sources = newSources(map[string]fs.FS{s.dir(): os.DirFS(s.pkg.Dir)}, s.pkg.ImportPath)
 	s.selectCases(nil)
 	s.concludeCases()
 	parts, least := s.countCases()

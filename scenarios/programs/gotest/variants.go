@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/sites"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/solo"
 )
@@ -58,22 +59,22 @@ func (c *savedCase) vary(config *solo.Config, number uint64) {
 }
 
 // aim returns the stall for n, given the lines of its function. It has no place if the statement is gone.
-func (n need) aim(lines []sourceLine) wire.GoroutineStall {
+func (n need) aim(lines []sites.Line) wire.GoroutineStall {
 	stall := wire.GoroutineStall{Pass: n.pass, For: int64(max(n.delay, interruptions.Overtake))}
 	if n.timer {
 		stall.For = int64(timerReach)
 	}
-	if i := slices.IndexFunc(lines, func(line sourceLine) bool { return line.site == n.site }); i >= 0 {
-		stall.At = lines[i].place
+	if i := slices.IndexFunc(lines, func(line sites.Line) bool { return line.Site == n.site }); i >= 0 {
+		stall.At = lines[i].Place
 	}
 	return stall
 }
 
 // varyStall draws the parts of a stall that an edit may have shifted. lines are those of its function.
-func varyStall(r *rand.Rand, stall *wire.GoroutineStall, lines []sourceLine) {
-	others := slices.DeleteFunc(slices.Clone(lines), func(line sourceLine) bool { return !line.mayYield })
+func varyStall(r *rand.Rand, stall *wire.GoroutineStall, lines []sites.Line) {
+	others := slices.DeleteFunc(slices.Clone(lines), func(line sites.Line) bool { return !line.MayYield })
 	if len(others) > 0 && (stall.At == "" || r.IntN(4) == 0) {
-		stall.At = pick(r, others...).place
+		stall.At = pick(r, others...).Place
 	}
 	stall.Pass = max(1, pick(r, stall.Pass, stall.Pass, stall.Pass-2+r.Int64N(5), 1+r.Int64N(2*stall.Pass)))
 	if stall.For == int64(interruptions.Overtake) { // the durations decide which of two stalls ends first

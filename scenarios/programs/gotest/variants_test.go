@@ -18,7 +18,7 @@ type variantCounts struct {
 // countVariants counts the variants from first to last of a case with at most one need, which is at the line "load".
 func countVariants(c *savedCase, first, last uint64) (n variantCounts) {
 	for _, need := range c.needs {
-		c.lines = append(c.lines, tableSources.function(need.function))
+		c.lines = append(c.lines, tableSources.Function(need.Function))
 	}
 	for number := first; number <= last; number++ {
 		config := solo.Config{Seed: 1, Settings: solo.Settings{Yield: 3}, Tests: new(wire.TestSettings)}
@@ -61,9 +61,9 @@ func TestLaterVariantsKeepTheirMixture(t *testing.T) {
 		"no need": {nil, variantCounts{reseeded: 100, switching: 46, delaying: 32}},
 		"a need": {[]need{{pass: 1, site: tableSources.siteOf(lineAt("load"))}},
 			variantCounts{reseeded: 78, switching: 16, atNeed: 84, elsewhere: 16}},
-		"its line is gone": {[]need{{pass: 1, site: site{function: "TestB", statement: "f()"}}},
+		"its line is gone": {[]need{{pass: 1, site: site{Function: "TestB", Statement: "f()"}}},
 			variantCounts{reseeded: 78, switching: 16, elsewhere: 100}},
-		"its function is gone": {[]need{{pass: 1, site: site{function: "gone", statement: "f()"}}},
+		"its function is gone": {[]need{{pass: 1, site: site{Function: "gone", Statement: "f()"}}},
 			variantCounts{reseeded: 78, switching: 16}},
 	} {
 		if got := countVariants(loadCase().needing(c.needs...), 3, 102); got != c.want {

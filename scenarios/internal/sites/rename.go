@@ -1,0 +1,43 @@
+package sites
+
+import (
+	"go/token"
+	"slices"
+	"strings"
+)
+
+var tokenPattern = lazyPattern{text: `"(?:[^"\\]|\\.)*"|[\pL\pN_]+|\S`}
+
+// tokensOf divides a statement into words, string literals and single other characters.
+func tokensOf(statement string) []string { return tokenPattern.get().FindAllString(statement, -1) }
+
+// mentions reports whether one of the lines has an identifier.
+func mentions(lines []Line, identifier string) bool {
+	return slices.ContainsFunc(lines, func(l Line) bool {
+		return strings.Contains(l.Statement, identifier) && slices.Contains(tokensOf(l.Statement), identifier)
+	})
+}
+
+// renamedIn returns a function that reports whether a line is the statement of a with renamed identifiers. An
+// identifier can only have been renamed if it no longer occurs in scope. For example, "compactLog()" may be the former
+// "compact()", but not while another line still calls compact.
+func (a Anchor) renamedIn(scope []Line) func(Line) bool {
+	recorded := tokensOf(a.Statement)
+	var gone, kept []string
+	for _, t := range recorded {
+		if token.IsIdentifier(t) && !mentions(scope, t) {
+			gone = append(gone, t)
+		} else {
+			kept = append(kept, t)
+		}
+	}
+
+	isRenamed := func(was, now string) bool {
+		return was == now || (slices.Contains(gone, was) && token.IsIdentifier(now))
+	}
+	return func(l Line) bool {
+		// Splitting a line takes far longer than this test, and a large program has many lines.
+		lacksToken := slices.ContainsFunc(kept, func(t string) bool { return !strings.Contains(l.Statement, t) })
+		return len(gone) > 0 && !lacksToken && slices.EqualFunc(recorded, tokensOf(l.Statement), isRenamed)
+	}
+}
