@@ -25,6 +25,7 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.rules = append(into.rules[:0], w.rules...)
 	into.triggers = append(into.triggers[:0], w.triggers...)
 	into.watches, into.ownMarks = append(into.watches[:0], w.watches...), w.ownMarks
+	into.mask = w.mask
 	into.serving = w.serving
 	into.backups = append([]backup(nil), w.backups...)
 	into.storage.reads = append(into.storage.reads[:0], w.storage.reads...)

@@ -259,7 +259,7 @@ func (w *World) exit(n *process) {
 func (w *World) tell(node NodeID, a Action) {
 	sum := Digest(0)
 	if a != nil && !w.cfg.NoDigest {
-		sum = sum.MixString(a.String())
+		sum = w.faultSum(a)
 	}
 	w.begin(node, w.event.Kind, sum)
 	w.info.Action = a

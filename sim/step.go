@@ -186,7 +186,7 @@ func (w *World) foldEffects() {
 			sum = w.messageSum(f.Msg)
 		}
 		w.sums = append(w.sums, sum)
-		d = foldEffect(d, f, sum)
+		d = w.foldEffect(d, f, sum)
 	}
 	if !w.cfg.NoDigest {
 		w.result.Digest = d
@@ -202,7 +202,7 @@ func (w *World) sumOfEffect(i int) Digest {
 }
 
 // foldEffect folds f, whose message has the given digest, into d.
-func foldEffect(d Digest, f *Effect, sum Digest) Digest {
+func (w *World) foldEffect(d Digest, f *Effect, sum Digest) Digest {
 	d = d.Mix(uint64(f.Kind) | uint64(f.Timer)<<8 | uint64(f.Task)<<16 | uint64(f.Outcome)<<24 |
 		uint64(f.To)<<32 ^ uint64(f.Chan)<<40)
 	switch f.Kind {
@@ -213,7 +213,7 @@ func foldEffect(d Digest, f *Effect, sum Digest) Digest {
 	case EffectAppend, EffectReplace:
 		d = d.MixString(f.Name).MixBytes(f.Data)
 	case EffectTruncate, EffectRemove, EffectMark, EffectExit:
-		d = d.Mix(uint64(f.Min)).MixString(f.Name)
+		d = d.Mix(uint64(f.Min)).MixString(w.maskedName(f))
 	case EffectSync, EffectDial:
 		d = d.Mix(uint64(f.Token))
 	case EffectRead:

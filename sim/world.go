@@ -53,6 +53,8 @@ type World struct {
 	sums []Digest
 	// kinds caches the digests of message kinds, indexed by the length of the kind's name.
 	kinds [32]kindSum
+	// mask is nil if the digest covers all texts in full.
+	mask digestMask
 
 	// stable is set by Stabilize.
 	stable bool
@@ -105,6 +107,7 @@ func (w *World) Reset(c Config) {
 	w.lasting = 0
 	w.info = StepInfo{Event: &w.event}
 	w.audience.reset(len(c.Observers))
+	w.mask = maskAmong(c.Observers)
 	w.out.Reset()
 	w.out.tracing = c.Trace != nil
 	w.lastMsg = nil

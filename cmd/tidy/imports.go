@@ -21,7 +21,7 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 // systems: the harness, and nothing that is closed to the systems of users.
 var (
 	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
-		"scenarios/internal/edition", "scenarios/internal/attempts"}
+		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout"}
 	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks"}, forTools...)
 )
 
@@ -59,12 +59,14 @@ var layers = []layer{
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
 		"scenarios/internal/observe/copies", "scenarios/internal/promise", "scenarios/internal/edition",
+		"scenarios/internal/layout",
 		"scenarios/internal/ownpanic", "scenarios/internal/brief", "scenarios/internal/attempts",
 		"scenarios/internal/observe/expense",
 		"scenarios/internal/plans/sweep", "scenarios/internal/timescale", "scenarios/internal/observe/isolation"}},
 	{"scenarios/internal/timescale", []string{"nemesis"}},
 	{"scenarios/internal/observe/isolation", []string{"sim"}},
 	{"scenarios/internal/edition", nil},
+	{"scenarios/internal/layout", []string{"sim"}},
 	{"scenarios/internal/attempts", []string{"sim", "checker/model"}},
 	{"scenarios/internal/plans/sweep", []string{"sim", "sim/printable", "scenarios/internal/observe/programio"}},
 	{"scenarios/internal/promise", []string{"sim", "nemesis", "checker", "checker/model",

@@ -107,6 +107,7 @@
 // pass. Until that bug is fixed, list it as a known finding. If the failure depends on a setting, you can instead
 // restrict that setting to its first value in Cluster.Settings.
 //
-// A case that was saved before a setting existed keeps the old behaviour. That is the setting's first value, with four
-// exceptions: disk.power-loss posix, client.replies lenient, go.draws shared and clock.offsets drawn.
+// A case that was saved before a setting existed keeps the old behaviour. That is the setting's first value, with five
+// exceptions: disk.power-loss posix, client.replies lenient, go.draws shared, go.layout visible and clock.offsets
+// drawn.
 package programs

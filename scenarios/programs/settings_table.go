@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/layout"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"
@@ -118,6 +119,9 @@ var hostSettings = []setting{
 	{name: "go.draws", draw: revised, values: []string{"keyed", "shared"},
 		meanings: []string{"all goroutines draw their switches from one sequence of random numbers"},
 		set:      func(r *runSettings, i int) { r.KeyedDraws = i == 0 }},
+	{name: layout.Setting, draw: revised, values: []string{layout.Hidden, layout.Visible},
+		meanings: []string{"line numbers, the addresses in the binary and idle initializers can change the run"},
+		set:      func(r *runSettings, i int) { r.HidesLayout = i == 0 }},
 	{name: "clock.offsets", draw: revised, values: []string{"distinct", "drawn", "spread", "seconds"},
 		meanings: []string{
 			"two processes that start together can read the same nanosecond",

@@ -40,6 +40,7 @@ func becomeTemplate(stage wire.Stage) {
 var AtMain = atMain
 
 func atMain() {
+	template.kernel.EnterMain()
 	if template.stage != wire.AfterInit {
 		return
 	}

@@ -88,7 +88,8 @@ func (k *Kernel) beforeCall(c *Call) {
 func (k *Kernel) passChange(call *changingCall) {
 	if k.changePlaces.areReported {
 		var lines callingLines
-		change := wire.FileChange{Call: call.noun, Lines: k.findCallers(lines[:])}
+		names, _ := k.findCallers(lines[:])
+		change := wire.FileChange{Call: call.noun, Lines: names}
 		k.out.Add(change.Record())
 	}
 	k.stallBeforeCall()

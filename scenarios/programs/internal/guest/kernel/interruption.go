@@ -28,6 +28,9 @@ func (k *Kernel) configureInterruptions(rules wire.SchedulingRules) {
 	k.controls.parksIdle = rules.CheapPolling
 	k.remembersNaps = rules.CheapPolling
 	k.maxPollers = rules.MaxPollers
+	if rules.HidesLayout {
+		k.controls.layoutSeed = k.controls.user | 1
+	}
 	if rules.Keyed {
 		k.controls.key = k.controls.sched | 1
 	}

@@ -11,16 +11,19 @@ type returnAddress uintptr
 // program passes the same frames again and again. The size of the binary bounds their number.
 //
 // No goroutine of the program may make or empty the map, since that would draw from the program's random numbers.
-type lineCache map[returnAddress]string
+type lineCache map[returnAddress]sourceLine
 
-// at returns "store.go:31" for a result of [runtime.Callers], or "" if that is in the standard library.
-func (c lineCache) at(caller uintptr) string {
+// sourceLine is a line of the program, such as "store.go:31", with the full name of its function.
+type sourceLine struct{ name, function string }
+
+// at returns the line for a result of [runtime.Callers], or the zero value if that is in the standard library.
+func (c lineCache) at(caller uintptr) sourceLine {
 	line, seen := c[returnAddress(caller)]
 	if seen {
 		return line
 	}
 	if f, _ := runtime.CallersFrames([]uintptr{caller}).Next(); isProgram(f) {
-		line = lineOf(f)
+		line = sourceLine{lineOf(f), f.Function}
 	}
 	c[returnAddress(caller)] = line
 	return line
@@ -30,7 +33,7 @@ func (c lineCache) at(caller uintptr) string {
 func (c lineCache) innermostPlace() string {
 	var callers [256]uintptr
 	for _, caller := range callers[:runtime.Callers(0, callers[:])] {
-		if line := c.at(caller); line != "" {
+		if line := c.at(caller).name; line != "" {
 			return "at " + line
 		}
 	}

@@ -33,9 +33,12 @@ type stalls struct {
 // place is a line at which a goroutine can stall.
 type place struct {
 	at, from string
-	// hash depends on the names alone, so a draw selects the same place in a run with fewer faults or operations.
-	hash   uint64
-	passes int64
+	// hash decides which draws select the place. It is mostly the same in a run with fewer faults or operations; see
+	// [Kernel.hashPlace].
+	hash uint64
+	// functions is a hash of the functions of the two lines, if the layout is hidden.
+	functions uint64
+	passes    int64
 }
 
 // stall is a stall that has not happened yet.
@@ -91,7 +94,7 @@ func (k *Kernel) stallAtPoint(callers [2]uintptr) {
 	p, seen := k.stalls.places[callers]
 	if !seen {
 		if placeOf(callers[0], callers[1]) != "" {
-			p = k.stalls.placeIn(callers[0], callers[1])
+			p = k.placeIn(callers[0], callers[1])
 		}
 		k.stalls.places[callers] = p
 	}
@@ -111,8 +114,8 @@ func (k *Kernel) stallBeforeCall() {
 	if k.changePlaces.areAll {
 		room = lines[:]
 	}
-	names := k.findCallers(room)
-	k.pass(k.stalls.placeNamed(names), names)
+	names, functions := k.findCallers(room)
+	k.pass(k.placeNamed(names, functions), names)
 }
 
 // callingLines has room for the line of a system call and for the lines of its callers. A stall can name any of the
@@ -120,47 +123,52 @@ func (k *Kernel) stallBeforeCall() {
 type callingLines [8]string
 
 // findCallers fills lines with the innermost lines of the program on the stack, and returns the part that it has used.
-func (k *Kernel) findCallers(lines []string) []string {
+// It also returns the functions of the first two lines.
+func (k *Kernel) findCallers(lines []string) (_ []string, functions [2]string) {
 	var callers [32]uintptr
 	found := 0
 	depth := runtime.Callers(0, callers[:])
 	for i := 0; i < depth && found < len(lines); i++ {
-		if line := k.lines.at(callers[i]); line != "" && fitsSchedule(line) {
-			lines[found] = line
+		if line := k.lines.at(callers[i]); line.name != "" && fitsSchedule(line.name) {
+			lines[found] = line.name
+			if found < len(functions) {
+				functions[found] = line.function
+			}
 			found++
 		}
 	}
-	return lines[:found]
+	return lines[:found], functions
 }
 
 // fitsSchedule reports whether the text of a schedule can name a line.
 func fitsSchedule(line string) bool { return !strings.ContainsAny(line, " {}|#") }
 
 // placeIn returns the place of the innermost two frames of the program, or nil if there are none.
-func (s *stalls) placeIn(callers ...uintptr) *place {
+func (k *Kernel) placeIn(callers ...uintptr) *place {
 	var names []string
+	var functions [2]string
 	for frames, more := runtime.CallersFrames(callers), true; more && len(names) < 2; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		if isProgram(f) && fitsSchedule(lineOf(f)) {
+			functions[len(names)] = f.Function
 			names = append(names, lineOf(f))
 		}
 	}
-	return s.placeNamed(names)
+	return k.placeNamed(names, functions)
 }
 
 // placeNamed returns the place of the first two lines, or nil if there are none.
-func (s *stalls) placeNamed(names []string) *place {
+func (k *Kernel) placeNamed(names []string, functions [2]string) *place {
 	if len(names) == 0 {
 		return nil
 	}
+	s := &k.stalls
 	var key [2]string
 	copy(key[:], names)
 	if s.named[key] == nil {
 		p := &place{at: key[0], from: key[1]}
-		for _, b := range []byte(p.at + p.from) {
-			p.hash = scramble(p.hash + uint64(b))
-		}
+		k.hashPlace(p, functions)
 		s.named[key] = p
 		s.lines = append(s.lines, p)
 	}

@@ -11,6 +11,8 @@ type SchedulingRules struct {
 	// CheapPolling suspends a goroutine in an idle loop until one of its channels may be ready. It also lets a
 	// process that has often slept for less than a millisecond always sleep that long.
 	CheapPolling bool
+	// HidesLayout keeps the addresses and line numbers of a binary, and its idle initializers, from changing the run.
+	HidesLayout bool
 	// MaxPollers, if not 0, ends the process once that many of its goroutines are in other loops that do not wait.
 	// These then share the speed of one processor, so that the process gets there quickly.
 	MaxPollers int64
@@ -18,14 +20,14 @@ type SchedulingRules struct {
 
 // Record returns s as a record.
 func (s SchedulingRules) Record() Record {
-	return Record{Op: Scheduling, A: int64(s.Mode), B: pack(s.Keyed, s.AllChanges, s.ReportsChanges, s.CheapPolling),
-		C: s.MaxPollers}
+	return Record{Op: Scheduling, A: int64(s.Mode), C: s.MaxPollers,
+		B: pack(s.Keyed, s.AllChanges, s.ReportsChanges, s.CheapPolling, s.HidesLayout)}
 }
 
 // SchedulingRulesOf returns the content of a Scheduling record.
 func SchedulingRulesOf(r Record) SchedulingRules {
 	s := SchedulingRules{Mode: Mode(r.A), MaxPollers: r.C}
-	unpack(r.B, &s.Keyed, &s.AllChanges, &s.ReportsChanges, &s.CheapPolling)
+	unpack(r.B, &s.Keyed, &s.AllChanges, &s.ReportsChanges, &s.CheapPolling, &s.HidesLayout)
 	return s
 }
 

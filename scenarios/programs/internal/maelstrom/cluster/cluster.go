@@ -19,6 +19,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/layout"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/service"
 	"schism/scenarios/programs/internal/maelstrom/workload"
@@ -149,6 +150,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 		Yield:    max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
 		Lag:      max(0, harness.Pick(h, "lag", 0, maxLag)),
 	}
+	r.host.HidesLayout = hidesLayout(h)
 	r.host.ListInterruptions()
 	harness.Pick(h, CommandSetting, t.Command, t.Command) // a setting without alternatives would not be saved
 	for _, id := range slices.Concat(h.Servers, h.Clients) {
@@ -167,6 +169,16 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 			Judge: r.judge, Model: t.Workload.Model,
 		},
 	}
+}
+
+// hidesLayout reports whether a run has the setting go.layout hidden, as all but those of older cases do.
+func hidesLayout(h *harness.Run) bool {
+	value := harness.Revise(h, layout.Setting, layout.Visible, layout.Hidden)
+	if value != layout.Hidden && value != layout.Visible {
+		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", layout.Setting, layout.Hidden, layout.Visible,
+			value))
+	}
+	return value == layout.Hidden
 }
 
 // untested returns a line for each fault and check that a flag would add.
