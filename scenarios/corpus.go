@@ -14,7 +14,6 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 )
@@ -142,50 +141,17 @@ type CaseResult struct {
 // They change the seed, drop the pins, or scale the gaps between events to between 75 and 300 %. A larger run has 50
 // variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
 //
+// A stall of a whole program aims at the statement that it hit in the failure. If that statement is gone, some variants
+// try the other lines of its function. If the stall hits none of them either, the case is weakened.
+//
 // A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
 // variants, the case has no verdict.
 //
 // Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
 func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
-	result, _, err := k.check(ctx, strict)
-	return result, err
-}
-
-// check is Check. It also returns the runs of a regression case, nil for other cases.
-func (k *CorpusCase) check(ctx context.Context, strict bool) (*CaseResult, *regression.Result, error) {
-	c := k.Case
-	report, mismatches, err := k.Replay()
-	if err != nil {
-		return nil, nil, err
-	}
-	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
-	var runs *regression.Result
-	if c.Regression() {
-		if runs, err = regression.Run(ctx, c, report); err == nil {
-			err = r.addVariants(runs)
-		}
-		if err != nil {
-			return nil, nil, fmt.Errorf("%s: %w", k.File, err)
-		}
-	}
-	r.Status = r.status(c, strict)
-	return r, runs, nil
-}
-
-// addVariants adds the runs of a regression case to the result of its own run.
-func (r *CaseResult) addVariants(runs *regression.Result) (err error) {
-	r.Runs, r.replaced = runs.Runs, runs.Replaced
-	switch runs.Failed {
-	case nil:
-		r.Weaknesses = runs.Weaknesses(r.Run)
-	case r.Run:
-	default:
-		r.Run = runs.Failed
-		if r.Report, err = r.Run.Run(Options{Story: true}); err == nil && r.Report.Verdict == checker.Valid {
-			err = &Unrepeatable{Run: r.Run.Name(), Text: r.Run.Divergence()}
-		}
-	}
-	return err
+	review := k.Review()
+	review.Strict = strict
+	return review.Check(ctx)
 }
 
 // status returns the status of the case c, whose result is r.
@@ -212,6 +178,14 @@ func (r *CaseResult) status(c *Case, strict bool) CaseStatus {
 // A violation "is back" only if c itself has it. The variants are so many that almost any bug of the system fails one
 // of them, often with the same ID. But after a change of the code, the bug of c may fail only a variant, too.
 func (r *CaseResult) Summary(c *Case) string {
+	if r.Report.Verdict == checker.Valid && (c.Regression() || r.Status == CaseStale) {
+		return r.outcome(c) + movedLinesSuffix(c)
+	}
+	return r.outcome(c)
+}
+
+// outcome is Summary without a remark.
+func (r *CaseResult) outcome(c *Case) string {
 	where := ""
 	if r.Run != c {
 		where = fmt.Sprintf(" in a variant of the case, with seed %d", r.Run.Seed)
@@ -230,10 +204,10 @@ func (r *CaseResult) Summary(c *Case) string {
 		return "no verdict" + where + ": " + r.Report.Reasons()
 	case r.Status == CaseReproduced:
 		return "fails as saved: " + id
-	case r.Status == CaseStale && len(r.Mismatches) > 0:
-		return "stale: " + r.Mismatches[0]
 	case len(r.Weaknesses) > 0:
 		return "weakened: " + r.Weaknesses[0]
+	case r.Status == CaseStale && len(r.Mismatches) > 0:
+		return "stale: " + r.Mismatches[0]
 	case r.replaced > 0:
 		return fmt.Sprintf("passed: %d runs are valid, and %d more had no verdict; the case guards against %s", r.Runs,
 			r.replaced, c.Guard.Violation)
@@ -245,37 +219,24 @@ func (r *CaseResult) Summary(c *Case) string {
 
 // Accept makes the case expect the result that its run has now, and then checks it. The case of a failure whose run is
 // clean becomes a regression case. Accept does not write the file; see [harness.Case.Rewrite].
-func (k *CorpusCase) Accept(ctx context.Context) (*CaseResult, error) {
-	c := k.Case
-	failed := c.Expect != Clean && c.Expect != ""
-	if failed {
-		addMissingRecovery(c)
-	}
-	if err := c.Settle(); err != nil {
-		return nil, err
-	}
-	r, runs, err := k.check(ctx, false)
-	if err == nil && failed && r.Status == CaseWeakened {
-		c.Guard = runs.Attainable(*c.Guard)
-		r.Weaknesses = runs.Weaknesses(c)
-		r.Status = r.status(c, false)
-	}
-	return r, err
-}
+func (k *CorpusCase) Accept(ctx context.Context) (*CaseResult, error) { return k.Review().Accept(ctx) }
 
-// addMissingRecovery adds a recovery to the case of a failure if only its absence keeps the run from passing. Shrunk
-// cases of schema 1 have none.
-func addMissingRecovery(c *Case) {
+// addMissingRecovery adds a recovery to the case of a failure if only its absence keeps the run from passing, and
+// reports whether it has done so. Shrunk cases of schema 1 have none.
+func addMissingRecovery(c *Case) bool {
 	if caseedit.Recovers(c) {
-		return
+		return false
 	}
 	if r, err := c.Run(Options{}); err != nil || r.ID() == c.Expect || r.ID() == Clean {
-		return
+		return false
 	}
+
 	recovered := caseedit.Inputs(c)
 	// The file does not record the time of the violation.
 	caseedit.RecoverLate(recovered, sim.Time(c.Scenario.System.Startup+c.Scenario.HealAt/4))
-	if r, err := recovered.Run(Options{}); err == nil && r.ID() == Clean {
-		c.Schedule = recovered.Schedule
+	if r, err := recovered.Run(Options{}); err != nil || r.ID() != Clean {
+		return false
 	}
+	c.Schedule = recovered.Schedule
+	return true
 }

@@ -140,19 +140,31 @@ func (k *CorpusCase) saveAgain() error {
 		return err
 	}
 	guarded := k.Case.Regression()
-	if _, err := k.Accept(context.Background()); err != nil {
+	review := k.Review()
+	if _, err := review.Accept(context.Background()); err != nil {
 		return err
 	}
 	if guarded && !k.Case.Regression() {
 		return fmt.Errorf("%s is not saved: the regression case fails with %s", k.File, k.Case.Expect)
 	}
+	for _, need := range review.Dropped {
+		k.warn("drops a need: " + need)
+	}
 	return wholefile.Replace(k.File, k.Case.Rewrite(old))
+}
+
+// warn prints a message about the case on standard error, since the log of a passing test is hidden without -v.
+func (k *CorpusCase) warn(message string) {
+	fmt.Fprint(os.Stderr, printable.Log("schism: "+k.File+" "+message+"\n"))
 }
 
 // testFailure checks the case, and returns the message with which its test fails, "" if it passes. The command replay
 // repeats that check.
 func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
-	r, err := k.Check(context.Background(), strict)
+	review := k.Review()
+	review.Strict = strict
+	review.Concludes = true
+	r, err := review.Check(context.Background())
 	if err != nil {
 		return "", err
 	}
@@ -161,15 +173,18 @@ func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 	mismatches := strings.Join(append(r.Mismatches, r.Weaknesses...), "\n  ")
 	switch {
 	case r.Status == CasePassed:
+		if c.Regression() && review.Remark() != "" {
+			k.warn("passes, but " + review.Remark())
+		}
 		return "", nil
-	case r.Status == CaseWeakened: // the log of a passing test is hidden without -v
-		fmt.Fprintf(os.Stderr, "schism: %s is weakened:\n  %s\n", k.File, strings.Join(r.Weaknesses, "\n  "))
+	case r.Status == CaseWeakened:
+		k.warn("is weakened:\n  " + strings.Join(r.Weaknesses, "\n  ") + movedLinesSuffix(c))
 		return "", nil
-	case r.Status == CaseStale && r.Report.ID() == Clean && c.Expect != Clean && c.Expect != "" &&
-		c.ChangedArguments() == "":
-		return fmt.Sprintf("%s is stale:\n  %s\nThe case does not fail any more. If the bug is fixed, keep the "+
-			"case as a regression test: save it again, so that it expects clean.\nsave     %s", k.File, mismatches,
-			save), nil
+	case review.IsFixed:
+		return fmt.Sprintf("%s is stale:\n  %s\n%s\nTo keep the case as a regression test, save it again.\n"+
+			"save     %s", k.File, mismatches, review.Conclusion, save), nil
+	case r.Status == CaseStale && review.Conclusion != "":
+		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s\n%s", k.File, mismatches, save, review.Conclusion), nil
 	case r.Status == CaseStale:
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
 	}

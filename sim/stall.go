@@ -38,6 +38,9 @@ type Stalled struct {
 	Fault int
 	// Crashed is set if the process has ended while the goroutine was stalled.
 	Crashed bool
+	// Files holds the paths of the files of At and From, such as "example.org/lib@v1.0.0/store.go". Files of several
+	// packages can have the same name.
+	Files [2]string
 }
 
 // place returns "store.go:31 from apply.go:7".

@@ -27,7 +27,7 @@ var (
 
 // forSearches lists the imports of packages that run many variants of a case.
 var forSearches = append([]string{"scenarios/internal/failure/interruptions", "scenarios/internal/observe/programio",
-	"scenarios/internal/failure/pool", "scenarios/internal/failure/caseedit",
+	"scenarios/internal/failure/pool", "scenarios/internal/failure/caseedit", "scenarios/internal/failure/places",
 	"scenarios/internal/failure/cost", "scenarios/internal/observe/copies", "scenarios/internal/classify"},
 	forTools...)
 
@@ -54,7 +54,7 @@ var layers = []layer{
 	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference",
-		"scenarios/internal/maintenance",
+		"scenarios/internal/maintenance", "scenarios/internal/failure/places",
 		"scenarios/internal/observe/missed", "scenarios/internal/casefiles", "scenarios/internal/classify",
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
@@ -84,6 +84,8 @@ var layers = []layer{
 	{"scenarios/internal/ownpanic", nil},
 	{"scenarios/internal/casefiles", nil},
 	{"scenarios/internal/sites", nil},
+	{"scenarios/internal/failure/places", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/classify",
+		"scenarios/internal/sites"}},
 	{"scenarios/internal/brief", nil},
 	{"scenarios/internal/maintenance", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/classify", []string{"sim", "nemesis"}},
@@ -138,7 +140,7 @@ var layers = []layer{
 	{"scenarios/recording", slices.Concat(forReports, forTools, []string{"scenarios/internal/failure/explain"})},
 	{"scenarios/programs", append([]string{"scenarios/programs/...", "scenarios/internal/observe/cover",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/plans/deployment",
-		"scenarios/internal/promise", "scenarios/internal/maintenance",
+		"scenarios/internal/promise", "scenarios/internal/maintenance", "scenarios/internal/sites",
 		"scenarios/internal/ownpanic", "scenarios/internal/observe/expense",
 		"scenarios/services", "scenarios/internal/padding", "scenarios/internal/observe/programio",
 		"scenarios/internal/observe/copies", "scenarios/internal/failure/interruptions"}, forTools...)},

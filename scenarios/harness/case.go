@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/failure/places"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -67,6 +68,8 @@ type Case struct {
 	// nil if there was none. Both are exported for schism's own packages only.
 	Settled *Report
 	Needed  *Slice
+	// Places holds the statements at which the stalls of Schedule aim. It is exported for schism's own packages only.
+	Places places.Set `json:"-"`
 
 	// workloadText is the source of Workload in a parsed case, for the line numbers of errors.
 	workloadText string
@@ -141,7 +144,6 @@ func (c *Case) Settle() error {
 		return err
 	}
 	before := *c
-	defer c.updateGuard(&before)
 	c.Build = c.Scenario.System.Build
 	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
 	c.recordSource()
@@ -157,6 +159,8 @@ func (c *Case) Settle() error {
 	} else {
 		c.Story = causes.report.Explained(causes.slice)
 	}
+	c.updateGuard(&before)
+	c.updatePlaces(&before)
 	return nil
 }
 

@@ -55,7 +55,10 @@ func (c *Case) inputFiles(dir, head string) []txtar.File {
 	files := []txtar.File{
 		{Name: dir + fileCase, Data: []byte(head)},
 		{Name: dir + fileWorkload, Data: []byte(c.Workload.String())},
-		{Name: dir + fileSchedule, Data: []byte(c.Schedule.String())},
+		{Name: dir + fileSchedule, Data: []byte(c.Places.Recorded(c.Schedule).String())},
+	}
+	if statements := c.Places.String(); statements != "" {
+		files = append(files, txtar.File{Name: dir + fileStatements, Data: []byte(statements)})
 	}
 	if len(c.Pins) > 0 {
 		files = append(files, txtar.File{Name: dir + filePins, Data: []byte(pinLines(c.Pins))})
@@ -203,6 +206,11 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	}
 	if c.Schedule, err = c.Names().ParseSchedule(files.take(dir + fileSchedule).inPlace()); err != nil {
 		return fmt.Errorf("case: %w", err)
+	}
+	if files.hasAny(dir + fileStatements) {
+		if err := c.parseStatements(files.take(dir + fileStatements).inPlace()); err != nil {
+			return err
+		}
 	}
 	if files.hasAny(dir + fileInterruptions) {
 		c.Interruptions = contentLines(files.take(dir + fileInterruptions).text)

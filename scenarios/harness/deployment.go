@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/failure/interruptions"
+	"schism/scenarios/internal/failure/places"
 	"schism/scenarios/internal/maintenance"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/promise"
@@ -29,6 +30,8 @@ type Deployment struct {
 	Arguments string
 	// Sources connects cases with the source of the programs. It is nil without whole programs.
 	Sources sources
+	// Statements finds the lines at which the stalls of cases aim. It is nil without whole programs.
+	Statements places.Program
 	// Operator lists the operator's requests. Each run has extra clients that send them, after those of the scenario.
 	Operator maintenance.Requests
 	// FromFlags is set if the flags of a subcommand describe the whole test. Its user has no Go code in which to change

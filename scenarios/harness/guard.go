@@ -10,8 +10,8 @@ import (
 // Guard describes the failure for which a case was saved. It stays in the case after the bug is fixed, and then makes
 // it a regression case. Copies of a case share their Guard, so replace it instead of changing it.
 //
-// Some needs of a case can be met only while the bug exists, so the first save after the fix removes them. Later saves
-// keep the needs, so a weakened case stays weakened.
+// Some needs of a case can be met only while the bug exists, so the first save after the fix removes them. It never
+// removes the need for a stall at a line. Later saves keep all needs, so a weakened case stays weakened.
 type Guard struct {
 	// Violation is the ID of the failure. Story is the story of the failing run, "" if it was not recorded.
 	Violation, Story string

@@ -114,6 +114,9 @@ func (g *guard) readCorpus() error {
 			}
 			c.Scenario = kept.Scenario.Name
 			c.Seeds = fmt.Sprint(kept.Seed)
+			if remark := (&scenarios.CorpusCase{File: file, Case: kept}).Review().Remark(); remark != "" {
+				g.Notices = append(g.Notices, c.File+": "+remark)
+			}
 		}
 		g.Checks = append(g.Checks, c)
 	}
@@ -235,8 +238,8 @@ func (g *guard) describeCase(f *failure, k scenarios.CorpusCase, r *scenarios.Ca
 		f.Headline = strings.Join(r.Weaknesses, "; ")
 		return
 	case k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
-		f.Title = "no longer fails"
-		f.Headline = "if the bug is fixed, make this a regression case: " + save
+		f.Title = "its saved run now passes"
+		f.Headline = "to see whether the bug is fixed, run " + g.again("replay", k.File)
 		return
 	case k.Case.Regression() && f.Status != stale:
 		f.Text = r.Summary(k.Case) + "\n"

@@ -3,8 +3,6 @@ package command
 import (
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +32,10 @@ func (p *program) newReplay() *cobra.Command {
 		Short: "Repeat saved runs, and check their results",
 		Long: "Replay repeats the run that a case file describes, and prints its timeline. It compares the\n" +
 			"digest, a hash of all events, with the saved one. If the digest has changed, the case is stale,\n" +
-			"and replay prints the differences.\n\n" +
+			"and --details lists the differences. The logs of whole programs go to a temporary folder.\n\n" +
+			"For one saved failure, the last line says whether your fix has worked: still fails, fails\n" +
+			"differently, no longer fails, missed its fault, or no verdict. If the saved run now passes, replay\n" +
+			"first runs it with other seeds and timings.\n\n" +
 			"A regression case is a failure that you saved again after fixing its bug. Replay also runs such a\n" +
 			"case with other seeds and timings, and fails if any of these runs has a violation. The digest of\n" +
 			"a regression case is compared only with --strict.\n\n" +
@@ -102,69 +103,6 @@ func (p *program) replayRun(c *cobra.Command, scenario string, seed uint64, dige
 		return exitStale
 	}
 	return verdictCode(report.Verdict)
-}
-
-// replayCase checks the case in a file, and prints the result.
-func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) error {
-	kept, err := p.readCase(c, file)
-	if err != nil {
-		return err
-	}
-	saved := &scenarios.CorpusCase{File: file, Case: kept}
-	r, err := saved.Check(c.Context(), o.strict)
-	if err != nil {
-		return err
-	}
-	out := c.OutOrStdout()
-	r.Report.Replay = p.again("replay", file)
-	if r.Status == scenarios.CaseRegressed && r.Run != kept {
-		r.Report.Replay = p.again("replay", p.keepVariant(c, file, r.Run))
-	}
-	if !o.brief || r.Status == scenarios.CaseRegressed {
-		if err := p.printStory(out, r.Report, o.details); err != nil {
-			return err
-		}
-	}
-	if r.Status == scenarios.CaseStale && !o.brief {
-		printForPeople(out, mismatchLines(r.Mismatches))
-	}
-	summary, stale := r.Summary(kept), r.Status == scenarios.CaseStale
-	if stale && o.aligned && r.Report.ID() == kept.Expect {
-		summary, stale = "another run with the same result: "+kept.Expect, false
-	}
-	if o.brief || kept.Regression() || r.Status == scenarios.CaseRegressed {
-		fmt.Fprintf(forPeople(out), "%s: %s\n", file, summary)
-	}
-	for _, weakness := range r.Weaknesses {
-		if !strings.HasSuffix(summary, weakness) {
-			fmt.Fprintf(forPeople(out), "%s: weakened: %s\n", file, weakness)
-		}
-	}
-	switch {
-	case !stale:
-		return verdictCode(r.Report.Verdict)
-	case o.brief || len(r.Mismatches) == 0:
-		return exitStale
-	case saved.Open() && r.Report.Verdict == checker.Valid && kept.ChangedArguments() == "":
-		fmt.Fprintf(c.ErrOrStderr(), "%s: %s is stale: %s; if the bug is fixed, keep a regression case: run %s\n",
-			p.name, file, r.Mismatches[0], p.again("save", file, "-o", file))
-		return exitStale
-	}
-	return p.stale(c, file, r.Mismatches[0])
-}
-
-// keepVariant writes the failing variant of the regression case in file to a temporary file, and returns its name, so
-// that the user can shrink and explain the variant. If that fails, it returns file.
-func (p *program) keepVariant(c *cobra.Command, file string, variant *scenarios.Case) string {
-	name, err := "", variant.Settle()
-	if err == nil {
-		name, err = scenarios.KeepFailure(variant, os.TempDir(), variant.RunName())
-	}
-	if err != nil {
-		p.warn(c, file, "the variant was not saved: "+err.Error())
-		return file
-	}
-	return name
 }
 
 // stale reports that the run of a case has changed, and returns the exit code.

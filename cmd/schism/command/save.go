@@ -31,11 +31,17 @@ func (p *program) newSave() *cobra.Command {
 			"If you give it a case file, save runs the case and records its current result. Your comments in\n" +
 			"the file are kept. If the case used to fail and now passes, it becomes a regression case. To make\n" +
 			"a regression case from a run that never failed, name a violation with --guards.\n\n" +
-			"Save replaces a file only if --output names that file or its directory.\n\n" +
+			"Save replaces a file only if --output names that file or its directory. It creates a directory\n" +
+			"whose name ends in a slash.\n\n" +
 			"Exit code: 0 the cases are written, even if a run fails, 2 a run has no verdict.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
+			if strings.HasSuffix(o.output, "/") {
+				if err := os.MkdirAll(o.output, 0o777); err != nil {
+					return fmt.Errorf("--output: %w", err)
+				}
+			}
 			if o.output != "" && o.output != "-" && !namesCase(o.output) && !isDir(o.output) {
 				return fmt.Errorf("--output %s is not a directory: want a name that ends in %s",
 					printable.Excerpt(o.output), caseExtension)
@@ -103,7 +109,11 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 		return err
 	}
 	guarded := kept.Regression()
-	result, err := (&scenarios.CorpusCase{File: arg, Case: kept}).Accept(c.Context())
+	review := (&scenarios.CorpusCase{File: arg, Case: kept}).Review()
+	progress, end := p.report(c.ErrOrStderr(), "save", 0)
+	review.Progress = func(runs int) { progress.set(runs, -1, "") }
+	result, err := review.Accept(c.Context())
+	end()
 	if err != nil {
 		return err
 	}
@@ -111,18 +121,28 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 	if err != nil {
 		return err
 	}
+
+	for _, need := range review.Dropped {
+		p.warn(c, file, "drops a need: "+need)
+	}
 	switch {
 	case guarded && !kept.Regression():
 		p.warn(c, file, "the regression case fails, and now expects "+kept.Expect)
 	case result.Status == scenarios.CaseRegressed:
 		p.warn(c, file, fmt.Sprintf("its own run is clean, but a variant fails with %s; the fix may be incomplete, "+
 			"or this may be another bug: see %s", result.Report.ID(), p.again("replay", file)))
-	case result.Status == scenarios.CaseWeakened || result.Status == scenarios.CaseUnknown:
+	case result.Status == scenarios.CaseUnknown || (result.Status == scenarios.CaseWeakened && file == "-"):
 		p.warn(c, file, result.Summary(kept))
+	case review.Remark() != "":
+		p.warn(c, file, review.Remark())
 	}
+
 	expected := kept.Expect
 	if kept.Regression() {
 		expected += "; as a regression case, it guards against " + kept.Guard.Violation
+	}
+	if result.Status == scenarios.CaseWeakened {
+		expected += ", but is weakened: " + result.Weaknesses[0]
 	}
 	if file != "-" {
 		_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", file, expected)

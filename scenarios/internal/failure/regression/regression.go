@@ -3,14 +3,13 @@
 package regression
 
 import (
+	"bytes"
 	"context"
 	"fmt"
-	"slices"
 
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/sim/printable"
 )
 
 // Result is the result of [Run].
@@ -27,23 +26,28 @@ type Result struct {
 	// run or one of its variants. The original run does not count: it reaches far more than the bug needs.
 	marks  map[string]bool
 	faults map[int]bool
+	// missed lists the stalls that have missed their statements in all these runs.
+	missed targets
+	// progress is the argument of Run.
+	progress func(runs int)
 }
 
 // Run runs the variants of the regression case c until one has a violation. own is the report of the saved run, made
-// with Options.Story. Run returns an error if ctx ends first, or if the original run cannot be made.
-func Run(ctx context.Context, c *harness.Case, own *harness.Report) (*Result, error) {
-	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool)}
+// with Options.Story. progress, if not nil, is called after each run. Run returns an error if ctx ends first, or if the
+// original run cannot be made.
+func Run(ctx context.Context, c *harness.Case, own *harness.Report, progress func(runs int)) (*Result, error) {
+	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool), progress: progress}
 	r.add(c, own)
-	r.runVariants(ctx, c, harness.Options{Coverage: true, NoDigest: true})
-	if c.Guard.Original != nil && !r.violated {
-		original := caseedit.Inputs(c.Guard.Original)
-		original.Scenario = c.Scenario
-		report, err := original.Run(harness.Options{NoDigest: true})
-		if err != nil {
+	stalls, err := r.runVariants(ctx, c, own, harness.Options{Coverage: true, NoDigest: true})
+	if err != nil {
+		return nil, err
+	}
+	r.missed = stalls.missed()
+
+	if c.Guard.Original != nil && !r.violated && ctx.Err() == nil {
+		if err := r.runOriginal(ctx, c); err != nil {
 			return nil, fmt.Errorf("the original run: %w", err)
 		}
-		r.judge(original, report)
-		r.runVariants(ctx, original, harness.Options{NoDigest: true})
 	}
 	if r.violated {
 		return r, nil
@@ -51,35 +55,110 @@ func Run(ctx context.Context, c *harness.Case, own *harness.Report) (*Result, er
 	return r, ctx.Err()
 }
 
+// runOriginal runs the original run of c and its variants. If the shrinker has removed nothing, these runs would repeat
+// those of c, and are left out.
+func (r *Result) runOriginal(ctx context.Context, c *harness.Case) error {
+	original := caseedit.Inputs(c.Guard.Original)
+	original.Scenario = c.Scenario
+	if bytes.Equal(original.Text(), caseedit.Inputs(c).Text()) {
+		return nil
+	}
+
+	original.Places = c.Guard.Original.Places
+	report, err := original.Run(harness.Options{NoDigest: true})
+	if err != nil {
+		return err
+	}
+	r.judge(original, report)
+
+	if !bytes.Equal(redrawn(original).Text(), redrawn(c).Text()) {
+		_, err = r.runVariants(ctx, original, report, harness.Options{NoDigest: true})
+	}
+	return err
+}
+
+// series makes the variants of one run, which is the saved or the original one.
+type series struct {
+	*Result
+	of      *harness.Case
+	runner  *harness.Runner
+	options harness.Options
+	targets targets
+	// spare is the number of variants without a verdict that may still be replaced.
+	spare int
+}
+
 // triesPerVariant bounds the search for seeds that fit a workload.
 const triesPerVariant = 100
 
-// runVariants runs the variants of c. With o.Coverage, it also records their marks and effective faults.
-func (r *Result) runVariants(ctx context.Context, c *harness.Case, o harness.Options) {
-	runner := c.Runner()
-	left, spare := variants(c), variants(c)/2
+// runVariants runs the variants of c, whose own run has the given report, and returns the targets of its stalls. With
+// o.Coverage, it also records the marks and the effective faults of the variants.
+func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.Report, o harness.Options) (
+	targets, error) {
+	if r.violated {
+		return nil, nil
+	}
+	stalls, err := targetsOf(c)
+	if err != nil {
+		return nil, err
+	}
+	stalls.record(c, own)
+	s := &series{Result: r, of: c, runner: c.Runner(), options: o, targets: stalls, spare: variants(c) / 2}
+
+	// The runs at other lines take the place of up to half of the variants.
+	left := max(variants(c)-s.runUntried(ctx), variants(c)/2)
 	for n := range uint64(left * triesPerVariant) {
 		if left == 0 || r.violated || ctx.Err() != nil {
-			return
+			break
 		}
-		v := variant(c, n+1)
-		report, err := runner.RunCase(v, o)
-		switch {
-		case err != nil:
-			continue // the seed decides which clients play recipes, and this one does not fit the workload
-		case report.Known != nil:
-			continue // a known finding is not the bug that the case guards against
-		case report.Verdict == checker.Unknown && spare > 0: // with other times, a judge may have nothing to examine
-			spare--
-			r.Replaced++
-			continue
-		case o.Coverage:
-			r.add(v, report)
-		default:
-			r.judge(v, report)
+		if s.run(variant(c, n+1), n) {
+			left--
 		}
-		left--
 	}
+
+	// Only the stalls of the saved run can weaken the case, so only they get further runs.
+	if o.Coverage {
+		for _, t := range stalls.missed() {
+			if !t.IsGone() {
+				t.tryLooser(t.Stall)
+			}
+		}
+		s.runUntried(ctx)
+	}
+	return stalls, nil
+}
+
+// runUntried runs the case with its own seed and times, and with the untried forms of its stalls. It returns the number
+// of runs.
+func (s *series) runUntried(ctx context.Context) (runs int) {
+	limit := max(variants(s.of), leastAimed)
+	for runs < limit && s.targets.hasUntried() && !s.violated && ctx.Err() == nil {
+		s.run(redrawn(s.of), 0)
+		runs++
+	}
+	return runs
+}
+
+// run aims and runs the variant v, which has the number n. It returns false if another variant should replace v.
+func (s *series) run(v *harness.Case, n uint64) bool {
+	s.targets.aim(v, n)
+	report, err := s.runner.RunCase(v, s.options)
+	switch {
+	case err != nil:
+		return false // the seed decides which clients play recipes, and this one does not fit the workload
+	case report.Known != nil:
+		return false // a known finding is not the bug that the case guards against
+	case report.Verdict == checker.Unknown && s.spare > 0: // with other times, a judge may have nothing to examine
+		s.spare--
+		s.Replaced++
+		return false
+	case s.options.Coverage:
+		s.add(v, report)
+	default:
+		s.judge(v, report)
+	}
+	s.targets.record(v, report)
+	return true
 }
 
 // add records the verdict, the marks and the effective faults of a run of c.
@@ -96,41 +175,13 @@ func (r *Result) add(c *harness.Case, report *harness.Report) {
 // judge records the verdict of a run of c.
 func (r *Result) judge(c *harness.Case, report *harness.Report) {
 	r.Runs++
+	if r.progress != nil {
+		r.progress(r.Runs)
+	}
 	switch {
 	case report.Verdict == checker.Invalid:
 		r.Failed, r.violated = c, true
 	case report.Verdict == checker.Unknown && r.Failed == nil:
 		r.Failed = c
 	}
-}
-
-// maxListed is the number of faults without an effect that Weaknesses lists.
-const maxListed = 5
-
-// Weaknesses returns the needs of c that none of its runs has met, one sentence for each.
-func (r *Result) Weaknesses(c *harness.Case) []string {
-	var lines []string
-	if len(r.faults) < c.Guard.Faults {
-		lines = append(lines, fmt.Sprintf("it needs %s with an effect, and has %d",
-			printable.Count(c.Guard.Faults, "fault"), len(r.faults)))
-		for i, e := range c.Schedule {
-			if e.Do.Takes() != 0 && !r.faults[i] && len(lines) <= maxListed {
-				lines = append(lines, fmt.Sprintf("the fault %q never hits its target", e.String()))
-			}
-		}
-	}
-	for _, mark := range c.Guard.Marks {
-		if !r.marks[mark] {
-			lines = append(lines, "it never reaches the mark "+mark)
-		}
-	}
-	return lines
-}
-
-// Attainable returns g without the needs that no run has met. Right after a fix, these are consequences of the bug,
-// such as a second leader.
-func (r *Result) Attainable(g harness.Guard) *harness.Guard {
-	g.Marks = slices.DeleteFunc(slices.Clone(g.Marks), func(mark string) bool { return !r.marks[mark] })
-	g.Faults = min(g.Faults, max(1, len(r.faults)))
-	return &g
 }

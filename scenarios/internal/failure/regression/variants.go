@@ -19,6 +19,9 @@ const (
 	leastVariants = 4
 )
 
+// leastAimed is the number of runs that even the most expensive system may spend on the other lines of a function.
+const leastAimed = 12
+
 // variants returns the number of variants of c that are run.
 func variants(c *harness.Case) int {
 	if c.Things() <= smallCase {
@@ -33,11 +36,8 @@ func variants(c *harness.Case) int {
 // which it triggers the bug, and a change of a timeout moves that window. So its variants also have other times. One in
 // three keeps the seed, and with it most often the leader; one in three drops the pins.
 func variant(c *harness.Case, n uint64) *harness.Case {
-	v := caseedit.Inputs(c)
+	v := redrawn(c)
 	v.Seed += n
-	v.Interruptions = nil // their points belong to one seed and one build, so each variant draws its own
-	// With other timings, the reads that the shrinker has kept may come too early, or ask for the wrong key.
-	caseedit.RestoreFinalReads(v)
 	if c.Things() > smallCase {
 		return v
 	}
@@ -49,6 +49,15 @@ func variant(c *harness.Case, n uint64) *harness.Case {
 	}
 	random := sim.NewSeeded(n)
 	retime(v, func(limit int) int { return random.Index(sim.Key{Decision: sim.DecidePlan}, limit) })
+	return v
+}
+
+// redrawn returns a copy of c with the same seed and times, but without the parts that suit only one exact run.
+func redrawn(c *harness.Case) *harness.Case {
+	v := caseedit.Inputs(c)
+	v.Interruptions = nil // their points belong to one seed and one build, so each variant draws its own
+	// With other timings, the reads that the shrinker has kept may come too early, or ask for the wrong key.
+	caseedit.RestoreFinalReads(v)
 	return v
 }
 

@@ -182,6 +182,17 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 // enough for all of them if runs are cheap.
 const leastExplainTime = 2 * time.Second
 
+// unshrunk returns the original run for the guard of the result. A case that was shrunk before keeps its own.
+func (s *Shrinking) unshrunk() *harness.Case {
+	if g := s.original.Guard; g != nil && g.Original != nil {
+		return g.Original
+	}
+	original := caseedit.Inputs(s.original)
+	program := original.Scenario.System.Protocol.Deployment.Statements
+	original.Places = s.original.Places.Record(program, original.Schedule, s.first.report.Result)
+	return original
+}
+
 // finish runs the result with full checks, and records the story of the run. It fails if the run does not have the
 // violation wanted.
 func (s *Shrinking) finish(want string) error {
@@ -189,10 +200,7 @@ func (s *Shrinking) finish(want string) error {
 	if small == nil {
 		return fmt.Errorf("%s: the smaller case fails only without a recovery", s.Best.Name())
 	}
-	small.Guard = &harness.Guard{Violation: want, Original: caseedit.Inputs(s.original), Aborted: s.Result.Aborted}
-	if g := s.original.Guard; g != nil && g.Original != nil {
-		small.Guard.Original = g.Original
-	}
+	small.Guard = &harness.Guard{Violation: want, Original: s.unshrunk(), Aborted: s.Result.Aborted}
 	if s.Result.Aborted {
 		small.Guard.MayRun = expense.Allow(s.caller, max(s.O.Time, leastExplainTime))
 	}

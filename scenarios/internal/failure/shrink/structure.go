@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/failure/places"
 	"schism/sim"
 )
 
@@ -89,18 +90,15 @@ func (s *Shrinking) pinStalls() bool {
 	var pinned nemesis.Schedule
 	changes := false
 	for _, e := range s.Best.Schedule {
-		do, _ := classify.Fault(e.Do)
-		g, stalls := do.(nemesis.StallGoroutine)
-		if !stalls || g.Stall.At != "" {
+		if stall, ok := places.StallOf(e); !ok || stall.At != "" {
 			pinned = append(pinned, e)
 			continue
 		}
 		changes = true
-		for _, stalled := range s.report.Stalls {
-			if f := s.report.Applied[stalled.Fault]; f.When == e.When && f.What.String() == e.Do.String() {
-				pinned = append(pinned, nemesis.Entry{When: sim.Trigger{After: time.Duration(f.At)},
-					Do: nemesis.StallGoroutine{Target: nemesis.Nodes(stalled.Node), Stall: stalled.Stall}})
-			}
+		for _, stalled := range places.StallsBy(e, s.report.Result) {
+			at := time.Duration(s.report.Applied[stalled.Fault].At)
+			pinned = append(pinned, nemesis.Entry{When: sim.Trigger{After: at},
+				Do: nemesis.StallGoroutine{Target: nemesis.Nodes(stalled.Node), Stall: stalled.Stall}})
 		}
 	}
 	return changes && s.try(func(c *harness.Case) { c.Schedule = pinned })

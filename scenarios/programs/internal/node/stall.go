@@ -73,7 +73,7 @@ func (p *process) stallChanged(r wire.Record) {
 	s := wire.StallOf(r)
 	p.stalled++
 	p.save("--- a goroutine stalls at " + s.At + " for " + time.Duration(s.For).String())
-	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID),
+	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID), Files: s.Files,
 		Stall: sim.Stall{At: s.At, From: s.From, Pass: int(s.Pass), For: time.Duration(s.For), Crash: s.Crash}})
 }
 

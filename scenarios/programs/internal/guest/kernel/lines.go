@@ -39,3 +39,17 @@ func (c lineCache) innermostPlace() string {
 	}
 	return ""
 }
+
+// fileOf returns the path of the file with a line such as "store.go:31" that is on the caller's stack, or "".
+func fileOf(line string) string {
+	var callers [256]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if isProgram(f) && lineOf(f) == line {
+			return f.File
+		}
+	}
+	return ""
+}

@@ -253,6 +253,9 @@ func (k *Kernel) passesForNew(s *stall, p *place) int64 {
 
 // stall stops the calling goroutine.
 func (k *Kernel) stall(s wire.GoroutineStall) {
+	if !k.isSolo {
+		s.Files = [2]string{fileOf(s.At), fileOf(s.From)}
+	}
 	k.out.Add(s.Record(wire.Stalled))
 	d := max(s.For, 1)
 	if k.isSolo { // in a world, a stall is a fault of the schedule, and no interruption

@@ -19,6 +19,8 @@ type GoroutineStall struct {
 	NewAfter, NewFor int64
 	// ID comes back in the records about this stall.
 	ID int64
+	// Files holds the paths of the files of At and From, in a Stalled record of a server.
+	Files [2]string
 }
 
 // Record returns s as a record of the kind Stall or Stalled. Its Data has nested records with the other fields.
@@ -32,6 +34,9 @@ func (s GoroutineStall) Record(op Op) Record {
 	if s.IsNew {
 		more.Add(Record{Op: Stall, A: s.NewAfter, B: s.NewFor})
 	}
+	if s.Files[0] != "" {
+		more.Add(Record{Op: Stalled, S: s.Files[0], Data: []byte(s.Files[1])})
+	}
 	return Record{Op: op, A: s.ID, B: s.Pass, C: s.For, S: s.At + " " + s.From, Data: more}
 }
 
@@ -40,9 +45,12 @@ func StallOf(r Record) GoroutineStall {
 	s := GoroutineStall{ID: r.A, Pass: r.B, For: r.C}
 	s.At, s.From, _ = strings.Cut(r.S, " ")
 	for nested := range Frame(r.Data).Records() {
-		if nested.Op == Stall {
+		switch nested.Op {
+		case Stall:
 			s.IsNew, s.NewAfter, s.NewFor = true, nested.A, nested.B
-		} else {
+		case Stalled:
+			s.Files = [2]string{nested.S, string(nested.Data)}
+		default:
 			s.Draw, s.OneIn, s.Crash = nested.A, nested.B, nested.C != 0
 		}
 	}

@@ -1,0 +1,209 @@
+package scenarios
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"schism/checker"
+	"schism/scenarios/internal/failure/regression"
+	"schism/sim/printable"
+)
+
+// caseReview is one check of a saved case, with the options and results that only schism's own callers need. The
+// caller sets the options, calls Check or Accept, and then reads the results.
+type caseReview struct {
+	// Strict is the argument of [CorpusCase.Check].
+	Strict bool
+	// Concludes makes Check decide whether a saved failure is fixed. That may take as many runs as a regression case.
+	Concludes bool
+	// KeepsLogs makes Check collect the logs for WriteLogs.
+	KeepsLogs bool
+	// Progress, if not nil, is called after each variant.
+	Progress func(runs int)
+
+	// Conclusion begins with "still fails", "fails differently", "no longer fails", "missed its fault" or "no verdict".
+	// It is "" without Concludes, and for a case that expects no violation.
+	Conclusion string
+	// IsFixed is set if the failure no longer shows in any run, and no fault has missed.
+	IsFixed bool
+	// Variant is the result of the variant on which the conclusion rests, or nil.
+	Variant *CaseResult
+	// Dropped has a sentence for each need that Accept has removed from the case.
+	Dropped []string
+
+	saved *CorpusCase
+}
+
+// Review returns a check of k that has further options and results. It is exported for schism's own packages only.
+func (k *CorpusCase) Review() *caseReview { return &caseReview{saved: k} }
+
+// Check is [CorpusCase.Check].
+func (v *caseReview) Check(ctx context.Context) (*CaseResult, error) {
+	r, _, err := v.check(ctx)
+	if err != nil || !v.Concludes || !expectsViolation(v.saved.Case) {
+		return r, err
+	}
+	if err := v.conclude(ctx, r); err != nil {
+		return nil, fmt.Errorf("%s: %w", v.saved.File, err)
+	}
+	return r, nil
+}
+
+func expectsViolation(c *Case) bool { return c.Expect != Clean && c.Expect != "" }
+
+// check runs the case. It also returns the runs of a regression case, and nil for other cases.
+func (v *caseReview) check(ctx context.Context) (*CaseResult, *regression.Result, error) {
+	c := v.saved.Case
+	report, mismatches, err := v.saved.replay(v.options())
+	if err != nil {
+		return nil, nil, err
+	}
+
+	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
+	var runs *regression.Result
+	if c.Regression() {
+		if runs, err = v.addVariants(ctx, r); err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", v.saved.File, err)
+		}
+	}
+	r.Status = r.status(c, v.Strict)
+	return r, runs, nil
+}
+
+// options returns the options of the runs that are shown.
+func (v *caseReview) options() Options {
+	return Options{Story: true, Attachments: v.KeepsLogs && v.saved.Case.Scenario.System.Build != ""}
+}
+
+// addVariants runs the variants of a case, and adds them to r, the result of its own run.
+func (v *caseReview) addVariants(ctx context.Context, r *CaseResult) (*regression.Result, error) {
+	runs, err := regression.Run(ctx, r.Run, r.Report, v.Progress)
+	if err != nil {
+		return nil, err
+	}
+
+	r.Runs = runs.Runs
+	r.replaced = runs.Replaced
+	switch runs.Failed {
+	case nil:
+		r.Weaknesses = runs.Weaknesses(r.Run)
+	case r.Run:
+	default:
+		r.Run = runs.Failed
+		if r.Report, err = r.Run.Run(v.options()); err == nil && r.Report.Verdict == checker.Valid {
+			err = &Unrepeatable{Run: r.Run.Name(), Text: r.Run.Divergence()}
+		}
+	}
+	return runs, err
+}
+
+// Accept is [CorpusCase.Accept].
+func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
+	c := v.saved.Case
+	failed := expectsViolation(c)
+	if failed {
+		addMissingRecovery(c)
+	}
+	if err := c.Settle(); err != nil {
+		return nil, err
+	}
+
+	r, runs, err := v.check(ctx)
+	if err == nil && failed && r.Status == CaseWeakened {
+		c.Guard, v.Dropped = runs.Attainable(c)
+		r.Weaknesses = runs.Weaknesses(c)
+		r.Status = r.status(c, false)
+	}
+	return r, err
+}
+
+// conclude sets the conclusion about a saved failure, whose own run has the result own. After an edit, that run often
+// passes by chance. So conclude makes the same runs as Accept, on a copy of the case.
+func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) {
+	if own.Status == CaseReproduced {
+		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
+		return nil
+	}
+
+	c := *v.saved.Case
+	r := &CaseResult{Run: &c, Report: own.Report}
+	if addMissingRecovery(&c) {
+		if r.Report, err = c.Run(v.options()); err != nil {
+			return err
+		}
+	}
+	if r.Report.Verdict != checker.Valid {
+		v.Conclusion = notFixed(&c, r.Report, "in a run that differs from the saved one")
+		return nil
+	}
+	if changed := c.ChangedArguments(); changed != "" {
+		v.Conclusion = "no verdict: the run is valid, but " + changed
+		return nil
+	}
+
+	if c.Guard == nil { // a case of schema 1
+		c.Guard = &Guard{Violation: c.Expect}
+	}
+	runs, err := v.addVariants(ctx, r)
+	if err != nil {
+		return err
+	}
+	if runs.Failed != nil {
+		v.Variant = r
+		v.Conclusion = notFixed(&c, r.Report, fmt.Sprintf("in a variant of the case, with seed %d", r.Run.Seed))
+		return nil
+	}
+
+	c.Guard, _ = runs.Attainable(&c)
+	valid := printable.Count(r.Runs, "run") + " are valid"
+	if weaknesses := runs.Weaknesses(&c); len(weaknesses) > 0 {
+		v.Conclusion = "missed its fault: " + valid + ", but " + weaknesses[0] + movedLinesSuffix(&c)
+		return nil
+	}
+	if r.replaced > 0 {
+		valid += fmt.Sprintf(", and %d more had no verdict", r.replaced)
+	}
+	v.IsFixed = true
+	v.Conclusion = "no longer fails: " + valid + movedLinesSuffix(&c)
+	return nil
+}
+
+// notFixed returns the conclusion about the failure c if one of its runs is not valid. where names that run.
+func notFixed(c *Case, r *Report, where string) string {
+	switch {
+	case r.Verdict == checker.Unknown:
+		return fmt.Sprintf("no verdict: %s: %s", where, r.Reasons())
+	case r.ID() == c.Expect:
+		return fmt.Sprintf("still fails: %s, %s", r.ID(), where)
+	}
+	return fmt.Sprintf("fails differently: %s instead of %s, %s", r.ID(), c.Expect, where)
+}
+
+// Remark returns a doubt about the result of the case, or "". Summaries and conclusions already contain it.
+func (v *caseReview) Remark() string { return movedLines(v.saved.Case) }
+
+// movedLines returns a remark if the stalls of c may no longer aim at the right statements, or else "". The build of a
+// regression case is that of its fix, so it has changed since the failure.
+func movedLines(c *Case) string {
+	hasChanged := c.Regression() || (c.Build != "" && c.Build != c.Scenario.System.Build)
+	if !hasChanged || len(c.Places.Bare(c.Schedule)) == 0 {
+		return ""
+	}
+	return "the case names its lines only by number, and they may have moved"
+}
+
+// movedLinesSuffix returns the result of movedLines as the last clause of a sentence.
+func movedLinesSuffix(c *Case) string {
+	if remark := movedLines(c); remark != "" {
+		return "; " + remark
+	}
+	return ""
+}
+
+// WriteLogs writes the logs of a run of this check into a new temporary directory, and returns its name. The logs
+// beside the case stay as they are, since they belong to the saved run. The name is "" if the run has no logs.
+func (v *caseReview) WriteLogs(r *Report) (string, error) {
+	return writeAttachments(r, filepath.Join(os.TempDir(), filepath.Base(v.saved.File)))
+}
