@@ -27,6 +27,5 @@ var layoutEdits = []edit{
 	{"runtime/proc.go", "doInit1", "firstFunc := add(unsafe.Pointer(t), 8)",
 		"$; simBeginPackage(*(*func())(unsafe.Pointer(&firstFunc)))"},
 	{"runtime/proc.go", "main", "simAtMain()", "simBeginMain(); $"},
-	// A new package-level map must not change the order of those that are declared after it.
-	{"runtime/rand.go", "maps_rand", "", "if simInitializes(getg()) { return sim.layoutSeed }"},
+	{"runtime/rand.go", "maps_rand", "", "if simFixesMapSeed(getg()) { return sim.layoutSeed }"},
 }
