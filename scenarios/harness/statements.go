@@ -24,8 +24,8 @@ func (c *Case) parseStatements(text string) error {
 	return nil
 }
 
-// updatePlaces records the statements of a case that was just settled, and whose guard is up to date. before is the case
-// as it was until then.
+// updatePlaces records the statements of a case that was just settled, and whose guard is up to date. before is the
+// case as it was until then.
 //
 // The case of a failure keeps the statements of its last failing run. Once the bug is fixed, a stall may be aimed at a
 // substitute, and the bare number in an older case may point to any line.

@@ -129,7 +129,7 @@ func TestStatusOfASavedCase(t *testing.T) {
 		{saved: "bug", now: "bug", finds: "bug", want: passed},
 		{saved: "bug", now: "bug", hasChanged: true, want: stale, text: "its run has changed"},
 		{saved: "bug", now: "other", want: failed},
-		{saved: "bug", now: "valid", want: stale, text: "no longer fails"},
+		{saved: "bug", now: "valid", want: stale, text: "its saved run now passes"},
 		{saved: "bug", now: "valid", finds: "bug", want: stale, text: "its run has changed"},
 		{saved: "bug valid", now: "valid", want: passed},
 		{saved: "bug valid", now: "bug", want: failed, text: "regression"},

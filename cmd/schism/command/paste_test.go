@@ -34,7 +34,7 @@ func TestPrintedCommandsWork(t *testing.T) {
 	out := expect(t, dir, "go test -tags sim -run TestSimulation", 1)
 	replay := printedLine(t, out, "replay")
 	expect(t, dir, replay, 1, "VIOLATION", "fails as saved")
-	fixed := expect(t, dir, "FLAW= "+replay, 1, "does not fail any more")
+	fixed := expect(t, dir, "FLAW= "+replay, 1, "no longer fails")
 	expect(t, dir, "FLAW= "+printedLine(t, fixed, "save  "), 0)
 	expect(t, dir, "cat notes-*.txtar", 0, "^expect clean$")
 

@@ -88,7 +88,8 @@ func (s *Set) parsePlace(text string) error {
 	place, rest, _ := strings.Cut(text, " ")
 	site, ok := sites.Parse(rest)
 	if !ok || site.Function == "" || site.Statement == "" {
-		return fmt.Errorf(`place: want a text such as "store.go:31 in put at f.Sync()", not %s`, printable.Excerpt(text))
+		return fmt.Errorf(`place: want a text such as "store.go:31 in put at f.Sync()", not %s`,
+			printable.Excerpt(text))
 	}
 	if s.at(place) != nil {
 		return fmt.Errorf("a second place %s", printable.Excerpt(place))

@@ -36,5 +36,6 @@ func (b *Binary) Statements() *sites.Source {
 			b.SourceLines(file)
 		}
 	}
-	return sites.OfFiles(b.compiled, func(file string) []byte { return []byte(strings.Join(b.SourceLines(file), "\n")) })
+	textOf := func(file string) []byte { return []byte(strings.Join(b.SourceLines(file), "\n")) }
+	return sites.OfFiles(b.compiled, textOf)
 }
