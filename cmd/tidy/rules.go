@@ -95,7 +95,7 @@ var laws = []law{
 		"the first paragraph says what a package does and does not do"},
 	{rulePackageName, "no package has a name that fits any content, such as util",
 		"a package is one idea, and its name is the idea"},
-	{ruleFunction, "a function has at most 70 lines",
+	{ruleFunction, "a function has at most 70 lines of code",
 		"it must fit on a screen to be understood at once"},
 	{ruleParameters, "a function has at most 5 parameters",
 		"a longer list should be a struct"},

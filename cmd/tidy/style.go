@@ -89,10 +89,21 @@ func firstDifference(a, b []byte) int {
 	return line
 }
 
+// codeLines counts the lines of text that are neither blank nor comments. Those make a function easier to read, so the
+// limit must not discourage them.
+func codeLines(text string) (n int) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "//") {
+			n++
+		}
+	}
+	return n
+}
+
 // checkFunction checks the length of a function, and that it is no init function.
 func (c *checker) checkFunction(f *file, d *ast.FuncDecl) {
-	first, last := c.module.fset.Position(d.Pos()).Line, c.module.fset.Position(d.End()).Line
-	if lines := last - first + 1; lines > maxFunctionLines {
+	first, last := c.module.fset.Position(d.Pos()).Offset, c.module.fset.Position(d.End()).Offset
+	if lines := codeLines(string(f.src[first:last])); lines > maxFunctionLines {
 		c.at(f, d.Pos(), ruleFunction, fmt.Sprintf("%s has %d lines", d.Name.Name, lines))
 	}
 	if d.Recv == nil && d.Name.Name == "init" && !within(f.dir, "cmd") {

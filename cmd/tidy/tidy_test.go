@@ -113,7 +113,8 @@ func text(r rule, name, bad, good string) bite {
 func written() []bite {
 	const head = "package docs\n\nfunc long() {"
 	return []bite{
-		text(ruleFunction, "a.go", head+" // want"+strings.Repeat("\n", 70)+"}\n", head+strings.Repeat("\n", 69)+"}\n"),
+		text(ruleFunction, "a.go", head+" // want"+strings.Repeat("\n\t_ = 0", 69)+"\n}\n",
+			head+strings.Repeat("\n\n\t// A comment.\n\t_ = 0", 68)+"\n}\n"),
 		text(ruleFileLength, "a.go", "package docs\n"+strings.Repeat("//\n", 599)+"// want\n",
 			"package docs\n"+strings.Repeat("//\n", 599)),
 		text(ruleLineWidth, "a.go", "package docs\n\n"+pad("\t\t// want ", 115)+"\n", "package docs\n\n"+
