@@ -58,7 +58,7 @@ func (s *Source) Find(a Anchor) Match {
 	}
 	if line.Place == "" && function == nil && len(a.After) > 0 {
 		program := s.elsewhere(a, func(Line) bool { return true })
-		line = s.findMoved(a, nil, a.renamedIn(program))
+		line = s.findMoved(a, nil, a.renamedWithLeadingIn(program))
 		function = s.Function(line.Function)
 	}
 	return Match{Line: line, Neighbours: a.neighbours(function, line), HasFunction: function != nil}

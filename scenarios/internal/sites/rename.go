@@ -41,3 +41,17 @@ func (a Anchor) renamedIn(scope []Line) func(Line) bool {
 		return len(gone) > 0 && !lacksToken && slices.EqualFunc(recorded, tokensOf(l.Statement), isRenamed)
 	}
 }
+
+// renamedWithLeadingIn is like renamedIn, but the statement before the line must agree too. If the function is gone as
+// well, the form of one line is too little evidence: any call without arguments would pass for "compact()".
+func (a Anchor) renamedWithLeadingIn(scope []Line) func(Line) bool {
+	isRenamed := a.renamedIn(scope)
+	isLeading := Anchor{Site: Site{Statement: a.After[0]}}.renamedIn(scope)
+	return func(l Line) bool {
+		if !isRenamed(l) {
+			return false
+		}
+		before := strings.Join(l.LeadingStatements(1), "")
+		return withoutName(before) == withoutName(a.After[0]) || isLeading(Line{Site: Site{Statement: before}})
+	}
+}
