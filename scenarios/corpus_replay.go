@@ -10,13 +10,16 @@ import (
 // expects; nil if there are none. If there are some, and a repetition of the run differs as well, the system is not
 // deterministic, and Replay returns an [Unrepeatable] error. [CorpusCase.Check] also runs the variants of a regression
 // case.
+//
+// If whole programs have got new log statements since the case was saved, Replay keeps these from changing the run, and
+// adds their output to its timeline. It does not do so for a regression case, or if the run would still differ.
 func (k *CorpusCase) Replay() (*Report, []string, error) {
 	return k.replay(harness.Options{Story: true})
 }
 
 // replay is Replay with the given options.
 func (k *CorpusCase) replay(o harness.Options) (*Report, []string, error) {
-	r, err := k.Case.Run(o)
+	r, err := harness.Hushed(k.Case).Run(o)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", k.File, err)
 	}

@@ -190,10 +190,10 @@ func (r *Report) timeline() string {
 			fmt.Fprintf(&b, "  t=%-11s %s\n", part[i].At, part[i].Text)
 		}
 	}
-	if len(m) <= maxMoments {
+	if limit := r.momentLimit(); len(m) <= limit {
 		tell(m)
 	} else {
-		half := maxMoments / 2
+		half := limit / 2
 		tell(m[:half])
 		fmt.Fprintf(&b, "  … %s left out …\n", printable.Count(len(m)-2*half, "moment"))
 		tell(m[len(m)-half:])

@@ -12,6 +12,7 @@ import (
 
 	"schism/checker/reference"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -60,7 +61,7 @@ func (p *program) newExplain() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return p.explain(c, kept, remark, o)
+			return p.explain(c, harness.Hushed(kept), remark, o)
 		},
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim"
 )
 
@@ -118,6 +119,7 @@ func (p *program) runCase(c *cobra.Command, file string, d display) error {
 	if err != nil {
 		return err
 	}
+	kept = harness.Hushed(kept)
 	var mismatches []string
 	report, err := p.show(c, d, func(o scenarios.Options) (*scenarios.Report, error) {
 		r, err := kept.Run(o)

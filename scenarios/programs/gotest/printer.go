@@ -19,6 +19,8 @@ type printer struct {
 	pkg           string
 	verbose, json bool
 	start         time.Time
+	// isReplay also shows the output of a test that passes.
+	isReplay bool
 }
 
 // event is a line of go test -json.
@@ -44,7 +46,7 @@ type buildEvent struct {
 }
 
 func newPrinter(w io.Writer, pkg string, o *options) *printer {
-	p := &printer{w: w, pkg: pkg, verbose: o.verbose, json: o.json, start: time.Now()}
+	p := &printer{w: w, pkg: pkg, verbose: o.verbose, json: o.json, isReplay: o.isReplay, start: time.Now()}
 	p.emit(event{Action: "start"})
 	return p
 }
@@ -121,9 +123,22 @@ func (p *printer) failBuild(messages string) {
 // test prints the result of a top-level test.
 func (p *printer) test(v *verdict) {
 	if !p.json && !p.verbose && !v.isNotable() {
+		if p.isReplay {
+			p.replayedPass(v)
+		}
 		return
 	}
 	p.entries(v, compose(v))
+}
+
+// replayedPass prints a test as -v does, if it has any output. The user may have added that to examine this one run.
+func (p *printer) replayedPass(v *verdict) {
+	entries := compose(v)
+	if slices.ContainsFunc(entries, func(e entry) bool { return e.action == output }) {
+		verbose := *p
+		verbose.verbose = true
+		verbose.entries(v, entries)
+	}
 }
 
 // entries prints the result of a top-level test with the given entries.

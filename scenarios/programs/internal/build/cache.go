@@ -10,13 +10,16 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
 const (
 	// maxUnused is the time after which an unused entry is removed from the cache, as in Go's build cache.
 	maxUnused = 5 * 24 * time.Hour
-	// maxCacheSize bounds the binaries and recordings in the cache before each build, in bytes.
+	// maxUnusedSource replaces maxUnused for an earlier source, which no build can restore.
+	maxUnusedSource = 30 * 24 * time.Hour
+	// maxCacheSize bounds the binaries, sources and recordings in the cache before each build, in bytes.
 	maxCacheSize = 4 << 30
 )
 
@@ -60,7 +63,11 @@ func trim(dir string, maxSize int64) {
 			size += info.Size()
 		}
 		name := filepath.Join(dir, info.Name())
-		switch isStale := time.Since(info.ModTime()) > maxUnused; {
+		limit := maxUnused
+		if strings.HasPrefix(info.Name(), sourcePrefix) {
+			limit = maxUnusedSource
+		}
+		switch isStale := time.Since(info.ModTime()) > limit; {
 		case info.IsDir() && isStale:
 			removeFolder(name)
 		case !info.IsDir() && (isStale || size > maxSize):
@@ -170,4 +177,20 @@ func (b *Binary) Close() { b.lock.Close() }
 func (b *Binary) Save(name string, content []byte) (string, error) {
 	file := filepath.Join(filepath.Dir(b.File), name+"-"+hash(content))
 	return file, os.WriteFile(file, content, 0o666)
+}
+
+// replaceEntry writes a file of the cache, of which a concurrent reader sees all or nothing. Only the user can read it.
+// The package wholefile would add an initializer to client programs, and so change the runs of their older cases.
+func replaceEntry(name string, content []byte) error {
+	draft, err := os.CreateTemp(filepath.Dir(name), "build-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(draft.Name())
+
+	_, err = draft.Write(content)
+	if err := errors.Join(err, draft.Close()); err != nil {
+		return err
+	}
+	return os.Rename(draft.Name(), name)
 }

@@ -64,7 +64,7 @@ func (p *process) raced(report string, answer wire.Frame) bool {
 	}
 	for r := range answer.Records() {
 		if r.Op == wire.Log {
-			p.output(r.Data)
+			p.logged(r)
 		}
 	}
 	p.save(strings.Replace(report, wire.DiskErrorLine, "", 1))

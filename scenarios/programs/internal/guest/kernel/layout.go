@@ -29,7 +29,7 @@ func (k *Kernel) EnterMain() {
 // and on the number of their places that the process has passed before.
 func (k *Kernel) hashPlace(p *place, functions [2]string) {
 	if !k.hidesLayout() {
-		for _, b := range []byte(p.at + p.from) {
+		for _, b := range []byte(earlierLine(p.at, functions[0]) + earlierLine(p.from, functions[1])) {
 			p.hash = scramble(p.hash + uint64(b))
 		}
 		return

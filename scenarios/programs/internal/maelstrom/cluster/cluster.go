@@ -20,6 +20,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/layout"
+	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/service"
 	"schism/scenarios/programs/internal/maelstrom/workload"
@@ -93,6 +94,7 @@ func (t *Test) Scenario() (harness.Scenario, harness.System) {
 		Build:    fmt.Sprintf("%s linux/%s %s@%s", binary.Release, binary.Arch, binary.Name, binary.Hash),
 		Protocol: harness.Protocol{Reign: "term", Goroutines: true, Marks: map[string]string{}, Notation: notation},
 	}
+	y.Protocol.Deployment.Sources = build.Sources{binary}
 	y.Protocol.Deployment.FromFlags = true
 	y.Protocol.Deployment.Timing.Goroutines = []string{"yield", "lag"}
 	for i := range service.Names {
@@ -152,6 +154,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	}
 	r.host.HidesLayout = hidesLayout(h)
 	r.host.ListInterruptions()
+	r.host.Hush = build.HushOf(h)
 	harness.Pick(h, CommandSetting, t.Command, t.Command) // a setting without alternatives would not be saved
 	for _, id := range slices.Concat(h.Servers, h.Clients) {
 		r.nodes[id.String()] = id
