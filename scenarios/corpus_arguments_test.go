@@ -20,9 +20,9 @@ func TestReplayNamesChangedArguments(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tt := range []struct{ text, arguments, want, unwanted string }{
-		{string(saved.Text()), before, "If the bug is fixed", "arguments"},
+		{string(saved.Text()), before, "no longer fails", "arguments"},
 		{string(saved.Text()), after, "the arguments " + before + ", and the test now has " + after, "bug is fixed"},
-		{strings.Replace(string(saved.Text()), "\narguments ", "\n# ", 1), after, "If the bug is fixed", "arguments"},
+		{strings.Replace(string(saved.Text()), "\narguments ", "\n# ", 1), after, "no longer fails", "arguments"},
 	} {
 		c, err := table(tt.arguments, new(drowsy)).ParseCase([]byte(tt.text))
 		if err != nil {
