@@ -15,6 +15,8 @@ type recording struct {
 	// rest holds the frames that are left: for each step the input, then the output.
 	rest  []byte
 	steps int
+	// isMarked is set after the first bookmark.
+	isMarked bool
 }
 
 func load(file string) *recording {
@@ -30,6 +32,7 @@ func load(file string) *recording {
 }
 
 func (r *recording) receive([]byte) (in wire.Frame) {
+	r.passBookmark()
 	if len(r.rest) == 0 && r.steps > 0 {
 		println("schism: replayed", r.steps, "steps")
 		syscall.Exit(0)
@@ -41,6 +44,32 @@ func (r *recording) receive([]byte) (in wire.Frame) {
 	r.steps++
 	return in
 }
+
+// passBookmark calls a function for a debugger if the next frame is a [wire.Bookmark].
+func (r *recording) passBookmark() {
+	rest, found := bytes.CutPrefix(r.rest, wire.Bookmark())
+	if !found {
+		return
+	}
+
+	r.rest = rest
+	if r.isMarked {
+		stepHasEnded()
+	} else {
+		stepBegins()
+	}
+	r.isMarked = true
+}
+
+// stepBegins only holds a breakpoint. The selected step is the next one.
+//
+//go:noinline
+func stepBegins() {}
+
+// stepHasEnded only holds a breakpoint. A debugger stops here if the step has begun no new line of the program.
+//
+//go:noinline
+func stepHasEnded() {}
 
 func (r *recording) send(got wire.Frame) {
 	for record := range got.Records() {

@@ -12,6 +12,8 @@ import (
 // draws no random number, reads no clock and creates no map.
 type observation struct {
 	on bool
+	// wantsStacks selects reportCallers in place of reportPoint.
+	wantsStacks bool
 	// points is the number of scheduling points that may still be reported.
 	points int64
 	// reported is the number of bytes in the records of this step that only report points and interruptions.
@@ -33,7 +35,7 @@ func (k *Kernel) addSilently(r wire.Record) {
 
 // reportPoint reports the place of the calling goroutine, if this step is observed.
 func (k *Kernel) reportPoint() {
-	if k.observation.points == 0 {
+	if k.observation.points == 0 || k.observation.wantsStacks {
 		return
 	}
 	point := wire.Point{Goroutine: int64(k.runtime.Current().Number)}
@@ -49,5 +51,34 @@ func (k *Kernel) reportPoint() {
 			return
 		}
 		point.Call = f.Function
+	}
+}
+
+// reportCallers reports the lines of the program on the stack, and the first lines of their functions. A debugger can
+// stop at those before the call happens.
+func (k *Kernel) reportCallers() {
+	if k.observation.points == 0 {
+		return
+	}
+
+	var stack wire.Frame
+	callers := make([]uintptr, 64)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if !isProgram(f) {
+			continue
+		}
+		stack.Add(wire.Record{S: f.File, A: int64(f.Line)})
+		if f.Func != nil { // it is not inlined
+			file, line := f.Func.FileLine(f.Entry)
+			stack.Add(wire.Record{S: file, A: int64(line)})
+		}
+	}
+
+	if stack != nil {
+		k.observation.points--
+		k.addSilently(wire.Record{Op: wire.Observed, Data: stack})
 	}
 }
