@@ -123,7 +123,7 @@ func (p *printer) failBuild(messages string) {
 // test prints the result of a top-level test.
 func (p *printer) test(v *verdict) {
 	if !p.json && !p.verbose && !v.isNotable() {
-		if p.isReplay {
+		if p.isReplay && v.status == passed {
 			p.replayedPass(v)
 		}
 		return
