@@ -142,6 +142,7 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant("scenarios/inflight/hang.go", "defaultHangLimit")),
 		states(commandPage, "after {} days, or when the cache exceeds {} GiB",
 			r.constant(cache, "maxUnused"), r.constant(cache, "maxCacheSize")),
+		states("reference/programs.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
