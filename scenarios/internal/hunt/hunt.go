@@ -44,6 +44,9 @@ type Entry[R any] struct {
 	IsIndivisible bool
 	// RepeatsFirst repeats its run with the first seed of the hunt, so that a short hunt has a check, too.
 	RepeatsFirst bool
+	// Reseed, if not nil, returns the seed that the entry runs in place of a seed of the hunt. No two seeds may get the
+	// same result. It is called by the worker of the run, and may take long.
+	Reseed func(seed uint64) uint64
 }
 
 // Result is a finished run.
@@ -113,6 +116,9 @@ type Hunt[R any] struct {
 	// Count is called for the runs that count, in their order. If the hunt shares its time, only the runs of each entry
 	// are in order.
 	Count func(r *Result[R])
+	// Pause, if not nil, follows each call of Progress, and returns work that cannot wait for the end of the hunt, or
+	// nil. No run begins during that work, and its time counts neither against Time nor for Outcome.Wall.
+	Pause func() (work func())
 }
 
 // Outcome describes how a hunt has ended.
@@ -136,23 +142,20 @@ func (h *Hunt[R]) Run(ctx context.Context) Outcome {
 			return Outcome{Seeds: s.seeds, Err: err, Failed: i}
 		}
 	}
-	if h.Time > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, h.Time)
-		defer cancel()
-	}
+	s.clock.start(ctx, h.Time)
+	defer s.clock.stop()
 	start := time.Now()
 	if len(s.running) == 1 {
-		h.work(ctx, s, 0) // so that a run can call the methods of a test, and its panic reaches the caller
+		h.work(s, 0) // so that a run can call the methods of a test, and its panic reaches the caller
 	} else {
 		var workers sync.WaitGroup
 		for worker := range s.running {
-			workers.Go(func() { h.work(ctx, s, worker) })
+			workers.Go(func() { h.work(s, worker) })
 		}
 		workers.Wait()
 	}
-	o := s.finish(ctx)
-	o.Wall = time.Since(start)
+	o := s.finish(s.clock.ctx)
+	o.Wall = time.Since(start) - s.clock.paused
 	return o
 }
 
@@ -166,17 +169,26 @@ func (h *Hunt[R]) workers(runs int) int {
 
 // work makes runs until none is left. A worker keeps only the runner of its current entry. Those of all built-in
 // scenarios take 100 MB, and the garbage collector lets the heap grow to a multiple of that.
-func (h *Hunt[R]) work(ctx context.Context, s *state[R], worker int) {
+func (h *Hunt[R]) work(s *state[R], worker int) {
 	var run Runner[R]
 	current := -1
-	for r := s.take(ctx, worker); r != nil; r = s.take(ctx, worker) {
+	for {
+		ctx, r := s.begin(worker)
+		if r == nil {
+			return
+		}
+
 		e := &h.Entries[r.Entry]
 		if r.Entry != current {
 			run = e.NewRunner()
 			current = r.Entry
 		}
 		start := time.Now()
-		job := Job{Seed: r.Seed, IsRepeated: e.RepeatsFirst && r.Seed == h.Seeds.First || Repeats(e.Name(), r.Seed)}
+		isFirst := r.Seed == h.Seeds.First
+		if e.Reseed != nil {
+			r.Seed = e.Reseed(r.Seed)
+		}
+		job := Job{Seed: r.Seed, IsRepeated: (e.RepeatsFirst && isFirst) || Repeats(e.Name(), r.Seed)}
 		r.Value, r.Differs = Try(ctx, run, job)
 		r.Spent = time.Since(start)
 		if s.add(worker, r) != Continue {

@@ -54,6 +54,30 @@ func (s *timeShares) next(worker int, hasSeeds func(entry int) bool) (entry int,
 	return best.entry, ok
 }
 
+// serveOverdue gives the next turn of a worker to the heaviest entry that has had no run, if the time is getting short.
+// left is the rest of the hunt's whole time.
+//
+// By the weights alone, a light entry waits for more than a hundred runs of the others, and a slow system would get no
+// verdict. Light entries often have long runs, so they get the last third of the time, or twice the time that runs of
+// the mean length would take.
+func (s *timeShares) serveOverdue(worker int, hasSeeds func(entry int) bool, left, whole time.Duration) {
+	heaviest, unrun := 0, 0
+	for i, weight := range s.weights {
+		if s.spent[i] > 0 || s.granted(i) > 0 || !hasSeeds(i) {
+			continue
+		}
+		if unrun == 0 || weight > s.weights[heaviest] {
+			heaviest = i
+		}
+		unrun++
+	}
+
+	rounds := time.Duration(unrun/len(s.turns) + 2)
+	if unrun > 0 && left < max(whole/3, 2*rounds*s.meanRun()) {
+		s.turns[worker] = turn{heaviest, 1} // the shortest turn, which ends with its first run
+	}
+}
+
 // meanRun returns the mean time of a run. No turn is shorter than one run. A run of whole programs takes longer than
 // maxTurn, and if that were ignored, a short hunt would spend much of its time on the first runs of light entries.
 func (s *timeShares) meanRun() time.Duration { return s.total / time.Duration(max(1, s.runs)) }

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 )
 
 // runsPerRunner is the number of runs that a worker makes of one entry before the next, once a hunt is well advanced.
@@ -29,6 +30,7 @@ type state[R any] struct {
 	jobs, end int
 
 	mu    sync.Mutex
+	clock clock
 	order jobOrder
 	// shares is nil unless the entries share the time.
 	shares *timeShares
@@ -76,10 +78,15 @@ func newState[R any](h *Hunt[R]) *state[R] {
 	return s
 }
 
-// take returns the next run of a worker, still without a value, or nil if there is none.
-func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
+// begin returns the next run of a worker, or nil, with the context for that run.
+func (s *state[R]) begin(worker int) (context.Context, *Result[R]) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.clock.ctx, s.take(s.clock.ctx, worker)
+}
+
+// take returns the next run of a worker, still without a value, or nil if there is none. The caller holds s.mu.
+func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
 	if err := ctx.Err(); err != nil && (s.assured <= 0 || !errors.Is(err, context.DeadlineExceeded)) {
 		return nil
 	}
@@ -98,6 +105,9 @@ func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
 func (s *state[R]) next(worker int) (job int, ok bool) {
 	if s.shares == nil {
 		return s.order.next()
+	}
+	if !s.clock.deadline.IsZero() {
+		s.shares.serveOverdue(worker, s.order.hasSeeds, time.Until(s.clock.deadline), s.Time)
 	}
 	place, ok := s.shares.next(worker, s.order.hasSeeds)
 	if !ok || s.isStopped() {
@@ -134,6 +144,11 @@ func (s *state[R]) add(worker int, r *Result[R]) Decision {
 	s.count(s.isSettled())
 	if s.Progress != nil {
 		s.Progress(s.done, s.jobs)
+	}
+	if s.Pause != nil {
+		if work := s.Pause(); work != nil {
+			s.clock.pause(work)
+		}
 	}
 	return r.decision
 }

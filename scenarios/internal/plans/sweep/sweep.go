@@ -29,6 +29,8 @@ type List struct {
 	Lines, Forming []string
 	// Sites is the number of the different uses of the lines, which is that of the entries in the first round.
 	Sites int
+	// firstBatches is the number of the batches of the first round.
+	firstBatches int
 }
 
 // Entry is one crash of a sweep.
@@ -87,6 +89,7 @@ func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *L
 		l.Entries = append(l.Entries, entries...)
 		if isBatched {
 			l.batches = append(l.batches, batchesOf(entries, len(runs))...)
+			l.firstBatches = cmp.Or(l.firstBatches, len(l.batches))
 		}
 	}
 	return l
@@ -183,6 +186,34 @@ func (l *List) Origin(seed uint64) uint64 {
 
 // FirstRuns returns the number of seeds from 1 on that crash at each site in a run of its own, with the batches before.
 func (l *List) FirstRuns() int { return len(l.batches) + l.Sites }
+
+// FirstRound returns the number of seeds from 1 on that crash once at each site.
+func (l *List) FirstRound() int { return cmp.Or(l.firstBatches, l.Sites) }
+
+// Seed returns the nth seed, counted from 0, of a hunt that would otherwise take the seeds from first on. That is an
+// arbitrary place in the list if first comes from a commit, and a short hunt would crash at only a few lines.
+//
+// So the hunt begins with the first round of a trip that repeats the listing runs, in an order that first chooses. It
+// continues at first, so that the commits together still cover the whole list. For example, take a list of 50 seeds
+// whose first round has 4. With first = 1230, the seeds are 1202, 1203, 1204, 1201, 1230, 1231 and so on.
+func (l *List) Seed(first, nth uint64) uint64 {
+	if len(l.Entries) == 0 {
+		return first + nth
+	}
+	offset := max(first, 1) - 1
+	trip := 1 + offset - offset%(2*l.length())
+	round := uint64(l.FirstRound())
+	// Without batches, the round begins with one site of each line, and these must stay in front.
+	rotated := uint64(cmp.Or(l.firstBatches, len(l.Lines)))
+
+	switch {
+	case nth < rotated:
+		return trip + (offset+nth)%rotated
+	case nth < round:
+		return trip + nth
+	}
+	return max(first, trip+round) + nth - round
+}
 
 // call is a call in one of the phases.
 type call struct {

@@ -1,0 +1,59 @@
+package hunt
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// sleeper is a subject whose runs take the given time.
+type sleeper time.Duration
+
+func (sleeper) Name() string                    { return "sleeper" }
+func (sleeper) Preflight(context.Context) error { return nil }
+
+func (s sleeper) NewRunner() Runner[int] {
+	return func(context.Context, Job) (int, uint64) {
+		time.Sleep(time.Duration(s))
+		return 0, 1
+	}
+}
+
+// timedHunt makes a hunt of a minute in virtual time, whose runs take 1.1 s. It returns the entries of its runs.
+func timedHunt(t *testing.T, pause time.Duration, weights ...int) (entries []int, o Outcome) {
+	h := Hunt[int]{Seeds: Seeds{First: 1, Step: 1, Count: 1000}, Workers: 1, Time: time.Minute, SharesTime: true}
+	for _, weight := range weights {
+		h.Entries = append(h.Entries, Entry[int]{Subject: sleeper(1100 * time.Millisecond), Weight: weight})
+	}
+	h.Decide = func(*Result[int]) Decision { return Continue }
+	h.Count = func(r *Result[int]) { entries = append(entries, r.Entry) }
+	h.Pause = func() func() {
+		if len(entries) != 2 {
+			return nil
+		}
+		return func() { time.Sleep(pause) }
+	}
+	synctest.Test(t, func(t *testing.T) { o = h.Run(t.Context()) })
+	return entries, o
+}
+
+func TestPauseDoesNotCountAgainstTheTime(t *testing.T) {
+	want, plain := timedHunt(t, 0, 1)
+	got, paused := timedHunt(t, time.Hour, 1)
+	if len(got) != len(want) || paused.Wall != plain.Wall || !paused.Interrupted {
+		t.Errorf("%d runs in %v, and %d in %v without the pause", len(got), paused.Wall, len(want), plain.Wall)
+	}
+}
+
+func TestLightEntriesRunLateButSurely(t *testing.T) {
+	for _, light := range []int{2, 40} {
+		entries, _ := timedHunt(t, 0, append(slices.Repeat([]int{1}, light), 500)...)
+		for i := range light {
+			if !slices.Contains(entries, i) || entries[0] != light {
+				t.Fatalf("with %d light entries, the runs are %v", light, entries)
+			}
+		}
+	}
+}
