@@ -110,6 +110,8 @@ var layers = []layer{
 	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile",
 		"scenarios/internal/brief",
 		"scenarios/internal/classify", "scenarios/ending"}},
+	{"scenarios/internal/triage", append([]string{"scenarios/inflight", "scenarios/internal/result",
+		"scenarios/internal/failure/shrink"}, forTools...)},
 	{"scenarios/internal/hunt", []string{"sim/digest"}},
 	{"scenarios/internal/failure/pool", []string{"sim", "nemesis", "scenarios/harness"}},
 	{"scenarios/internal/failure/caseedit", append([]string{"scenarios/internal/observe/programio",

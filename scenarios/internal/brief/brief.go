@@ -59,6 +59,15 @@ func (r Report) String() string {
 	return text + fmt.Sprintf("%-8s %s\n", cmp.Or(r.Label, "replay"), r.Command)
 }
 
+// WithoutSteps returns the headline, the violations and the command of r. where says which report has the steps.
+func (r Report) WithoutSteps(where string) Report {
+	r.Rule = ""
+	r.Steps = nil
+	r.Passing = ""
+	r.Notes = "steps    " + where + "\n"
+	return r
+}
+
 // writeCause writes the lines below the first violation.
 func (r Report) writeCause(b *strings.Builder) {
 	if r.Rule != "" {

@@ -113,6 +113,13 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 	return findings, rests
 }
 
+// AreOneFinding reports whether two violations of scenarios look alike.
+func AreOneFinding(a, b *Failure) bool {
+	both := Result{Checks: []*Check{{Failures: []*Failure{a, b}}}}
+	findings, _ := both.Findings()
+	return len(findings) == 1
+}
+
 // trueFirst compares two conditions.
 func trueFirst(a, b bool) int {
 	switch {
@@ -249,7 +256,7 @@ func (f *Finding) count() string {
 }
 
 // needs describes the faults that the example needs. It returns "" if the example was not shrunk.
-func (f *Finding) needs() string {
+func (f *Failure) needs() string {
 	switch s := f.Shrunk; {
 	case s == nil:
 		return ""
@@ -272,4 +279,27 @@ func (f *Finding) facts() string {
 		facts = append(facts, "other runs have "+listOf(others))
 	}
 	return oneLine(strings.Join(facts, "; "))
+}
+
+// otherRuns returns a line for each saved run of the finding but its example. Findings are coarse, so one of these may
+// show another bug, and its message or its needs are then the only sign of that.
+func (f *Finding) otherRuns() string {
+	var b strings.Builder
+	for _, l := range f.Members {
+		if l.Case == "" || l.Case == f.Case {
+			continue
+		}
+
+		message := l.Headline
+		if violations := l.report().Violations; len(violations) > 0 {
+			message, _, _ = strings.Cut(violations[0], "\n")
+			message, _, _ = strings.Cut(message, "   step ")
+			message = strings.TrimSuffix(message, ";")
+		}
+		if needs := l.needs(); needs != "" {
+			message += " (" + needs + ")"
+		}
+		fmt.Fprintf(&b, "also     %s: %s\n", oneLine(message), oneLine(cmp.Or(l.Command, l.Case)))
+	}
+	return b.String()
 }

@@ -139,7 +139,9 @@ func groupShrunk(failures []Located) []*Finding {
 			g.findings = append(g.findings, f)
 			g.triggers[f] = g.triggersOf(l)[0]
 		}
-		if l.Shrunk.isExact() && !f.Shrunk.isExact() {
+		// A run that the user has already read stays the example, unless another is much smaller.
+		order := cmp.Or(trueFirst(l.Shrunk.isExact(), f.Shrunk.isExact()), trueFirst(l.IsPrinted, f.IsPrinted))
+		if order < 0 {
 			f.Located = l
 		}
 		single := *l.Failure

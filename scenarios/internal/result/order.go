@@ -15,13 +15,21 @@ import (
 // has failed by another one. So Order also tries runs with the needed faults taken out, which costs one run each. If
 // the violation stays, it is shrunk from there, and cannot arrive at the known bug. A finding that
 // needs no fault has the settings of its case taken out instead, such as those that interrupt goroutines.
+//
+// The remaining runs only have another fault or scenario, and mostly show a known bug again. Order stops serving them
+// after two searches in a row without a new finding.
 type Order struct {
 	result     *Result
 	stillFails func(*Check, *Failure) bool
 	// served holds the failures that Next has returned, and tried the runs that stillFails was asked about.
 	served map[*Failure]bool
 	tried  map[triedRun]bool
+	// findings holds the number of findings among the shrunk runs at each call of Next.
+	findings []int
 }
+
+// maxFruitless is the number of searches in a row without a new finding after which only unexplained runs are served.
+const maxFruitless = 2
 
 type triedRun struct {
 	check   *Check
@@ -33,7 +41,11 @@ type triedRun struct {
 // faults and the settings in Without, and reports whether the violation keeps its kind. It may return false to save
 // time.
 func (r *Result) NewOrder(stillFails func(*Check, *Failure) bool) *Order {
-	return &Order{result: r, stillFails: stillFails, served: make(map[*Failure]bool), tried: make(map[triedRun]bool)}
+	o := &Order{result: r, stillFails: stillFails, served: make(map[*Failure]bool), tried: make(map[triedRun]bool)}
+	for _, l := range r.failures() {
+		o.served[l.Failure] = l.IsTriaged
+	}
+	return o
 }
 
 // candidate is a run that may be shrunk next.
@@ -61,6 +73,8 @@ func (c *candidate) isUnexplained() bool {
 // Story of the failure before it asks again. If the chosen run is not the example of its failure, it becomes a failure
 // of its own.
 func (o *Order) Next() (Located, bool) {
+	o.findings = append(o.findings, len(groupShrunk(o.result.failures())))
+
 	var all []candidate
 	for _, group := range byKind(o.result.failures()) {
 		all = append(all, o.candidates(group)...)
@@ -71,6 +85,10 @@ func (o *Order) Next() (Located, bool) {
 	}
 	if c, found := o.failsWithout(all); found {
 		return o.serve(c), true
+	}
+
+	if last := len(o.findings) - 1; last >= maxFruitless && o.findings[last] <= o.findings[last-maxFruitless] {
+		return Located{}, false
 	}
 	for _, c := range all {
 		if c.hasNewFault || c.isInNewScenario {

@@ -147,6 +147,9 @@ func (f *Finding) element(index int, dir string) markup {
 	if r.Violations != nil || r.Notes != "" {
 		details = htmlf("<details><summary>Report as text</summary>%v</details>\n", preElement(r.String()))
 	}
+	if others := f.otherRuns(); others != "" {
+		details += htmlf("<details><summary>Other saved runs</summary>%v</details>\n", preElement(others))
+	}
 	cause := causeElement(r)
 	if remark != "" {
 		cause += htmlf("<p class=\"violation\">%v</p>\n", remark)

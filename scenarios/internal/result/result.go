@@ -249,6 +249,10 @@ type Failure struct {
 	// Text holds whole lines that add to the headline.
 	Text string
 	Story
+	// IsTriaged is set once the work on the example is over, even if that has yielded no case.
+	IsTriaged bool `json:"-"`
+	// IsPrinted is set if the log has had the report of the example before the end of the hunt.
+	IsPrinted bool `json:",omitempty"`
 }
 
 // Story describes the example of a failure after its run was repeated. The zero value is none.

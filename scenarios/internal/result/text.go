@@ -16,7 +16,7 @@ const maxListed = 20
 // Text returns the result for a terminal or a log. People read those from the end, so the figures come first, then the
 // report of each finding, and the verdict is the last line.
 func (r *Result) Text() string {
-	return r.text(func(f *Finding) string { return indented(f.report().String()) }, "\n")
+	return r.text(func(f *Finding) string { return indented(f.reportAfterFirst().String() + f.otherRuns()) }, "\n")
 }
 
 // Summary is Text with only the headline of each report. It is for a test whose subtests have shown the reports.

@@ -1,6 +1,8 @@
 package shrink
 
 import (
+	"time"
+
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/cost"
 )
@@ -15,6 +17,15 @@ const (
 // Budget returns the default limits for a failure of s.
 func Budget(s *harness.Scenario) ShrinkOptions {
 	return ShrinkOptions{Runs: cost.Runs(s, defaultRuns, leastRuns), Events: defaultEvents}
+}
+
+// Extend returns options with which a search goes on beyond o.Time until it has made the given number of tries, but not
+// beyond the time longest.
+func Extend(o ShrinkOptions, tries int, longest time.Duration) ShrinkOptions {
+	o.leastTries = tries
+	o.enoughTime = o.Time
+	o.Time = longest
+	return o
 }
 
 // spent reports whether the current phase has used up its share of the budget. The answer depends neither on real time
@@ -48,5 +59,9 @@ func (s *Shrinking) countTry(name string, r *harness.Report) {
 	}
 	if s.O.Tried != nil {
 		s.O.Tried(s.Result.Runs)
+	}
+	hasEnoughTries := s.O.leastTries > 0 && s.Result.Runs >= s.O.leastTries
+	if hasEnoughTries && time.Since(s.start) > s.O.enoughTime {
+		s.abort()
 	}
 }

@@ -34,6 +34,10 @@ type ShrinkOptions struct {
 	// Tried, if not nil, is called after each try with the number of runs so far. Whole programs can take minutes from
 	// one smaller case to the next.
 	Tried func(runs int)
+
+	// If leastTries is not 0, the search is aborted once it has made that many runs, and has taken enoughTime.
+	leastTries int
+	enoughTime time.Duration
 }
 
 // Shrunk is the result of [Shrink].
@@ -138,9 +142,8 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 	s.O.Workers = crew.Workers()
 	s.caller = ctx
 	if s.O.Time > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, s.O.Time)
-		defer cancel()
+		ctx, s.abort = context.WithTimeout(ctx, s.O.Time)
+		defer s.abort()
 	}
 	s.Ctx = ctx
 	s.Crew = crew
@@ -202,7 +205,7 @@ func (s *Shrinking) finish(want string) error {
 	}
 	small.Guard = &harness.Guard{Violation: want, Original: s.unshrunk(), Aborted: s.Result.Aborted}
 	if s.Result.Aborted {
-		small.Guard.MayRun = expense.Allow(s.caller, max(s.O.Time, leastExplainTime))
+		small.Guard.MayRun = expense.Allow(s.caller, max(cmp.Or(s.O.enoughTime, s.O.Time), leastExplainTime))
 	}
 	if err := settle(small); err != nil {
 		return err
@@ -327,6 +330,8 @@ type Shrinking struct {
 	Ctx, caller context.Context
 	O           ShrinkOptions
 	start       time.Time
+	// abort ends Ctx. It is nil without a time limit.
+	abort context.CancelFunc
 	// frugal selects the search for expensive runs.
 	frugal bool
 	// current is the name of the step that is running, and counts holds the counts of all steps by their names. without
