@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/failure/waypast"
 	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/triage"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 	"schism/sim/printable"
@@ -49,6 +50,8 @@ type Failure struct {
 	mayRun func() bool
 	// isReused is set if an earlier test has shrunk the run, and saved File.
 	isReused bool
+	// isRepeated is set if Report is already the repetition of a failing run.
+	isRepeated bool
 	// trouble has the errors that occurred while the run was shrunk and saved.
 	trouble []string
 }
@@ -207,6 +210,7 @@ func SaveIndex(r *Result, dir string) (err error) {
 		// Other programs may have an index.html there.
 		dir = filepath.Join(os.TempDir(), "schism-"+wholefile.Stem(r.Title))
 	}
+	triage.MakeDir(dir)
 	r.Index, err = r.SavePage(dir)
 	return err
 }

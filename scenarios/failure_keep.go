@@ -16,6 +16,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/expense"
+	"schism/scenarios/internal/triage"
 	"schism/scenarios/page"
 	"schism/scenarios/recording"
 	"schism/scenarios/wholefile"
@@ -67,6 +68,28 @@ func (f *Failure) Save(ctx context.Context, c *Case, o SaveOptions) error {
 	return nil
 }
 
+// failureKeeper implements [triage.Keeper]. replay returns the command that replays a file.
+type failureKeeper struct{ replay func(file string) string }
+
+func (failureKeeper) Describe(in *ResultFailure, r *Report) { (&Failure{Report: r}).Describe(in) }
+
+func (k failureKeeper) Save(ctx context.Context, in *ResultFailure, c *Case, r *Report, o triage.SaveOptions) (
+	logs string, err error) {
+	f := &Failure{Report: r, isRepeated: true}
+	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: o.Name, File: o.File, OptionalTime: o.OptionalTime}
+	options.Replay = func(file string) string { return k.replay(filepath.ToSlash(file)) }
+	options.Written = func() {
+		f.Describe(in)
+		o.Written()
+	}
+
+	if err := f.Save(ctx, c, options); err != nil {
+		return "", err
+	}
+	f.Describe(in)
+	return f.logs, nil
+}
+
 // keepBeside writes the logs and the page of the case in File, which is settled. The page takes a run, which for whole
 // programs is too long after an interrupt.
 func (f *Failure) keepBeside(ctx context.Context) {
@@ -86,12 +109,10 @@ func (f *Failure) smallest(ctx context.Context, c *Case, budget *ShrinkOptions) 
 	settled := c.Settled == f.Report
 	if !settled {
 		c.Expect = f.Report.ID()
-		again, err := c.Run(harness.Options{Budget: harness.QuickBudget})
-		if err != nil {
+	}
+	if !settled && !f.isRepeated {
+		if _, err := triage.Repeat(c, c.Expect, f.Report.Digest); err != nil {
 			return nil, err
-		}
-		if again.Digest != f.Report.Digest {
-			return nil, &Unrepeatable{Run: c.Name(), Text: c.Divergence()}
 		}
 	}
 	if budget != nil {
@@ -104,7 +125,7 @@ func (f *Failure) smallest(ctx context.Context, c *Case, budget *ShrinkOptions) 
 	if settled {
 		return c, nil
 	}
-	return c, c.Settle()
+	return c, triage.Settle(c, f.Report.ID())
 }
 
 // write writes the file of a case, and returns its name.
@@ -144,6 +165,7 @@ func absolute(dir string) string {
 
 // keepUntil is KeepCase whose shrinking ends with ctx. The smallest case until then is saved.
 func (f *Failure) keepUntil(ctx context.Context, c *Case, runs int, dir string) {
+	triage.MakeDir(dir)
 	o := SaveOptions{Dir: absolute(dir)}
 	if runs > 0 {
 		budget := ShrinkBudget(c.Scenario)

@@ -133,27 +133,38 @@ type Tally struct {
 	Obligations []ObligationTally
 }
 
-// Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline,
-// Unknown if a run had no verdict,
-// a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. From edition 2 on, it is also Unknown if
-// the time limit has left a scenario without a run.
+// Verdict returns Invalid if there is an unexpected violation, a missed mutant or an exceeded baseline. It returns
+// Unknown if a run had no verdict, a scenario is [Tally.Vacuous] or there were no runs, and Valid otherwise. From
+// edition 2 on, it is also Unknown if the time limit has left a scenario without a run.
+//
+// This is the verdict that the subcommand hunt prints, with two differences. A caller may end [HuntAll] on purpose by
+// cancelling its context, so the runs until then count as a whole hunt. And a TrialError gives Unknown.
 func (r *HuntReport) Verdict() checker.Verdict {
-	verdict := checker.Valid
-	if r.Runs == 0 || r.owesRuns() || slices.ContainsFunc(r.Tallies, func(t Tally) bool { return t.Vacuous() }) {
-		verdict = checker.Unknown
-	}
-	if len(r.Missed) > 0 || len(r.Slow()) > 0 {
-		verdict = checker.Invalid
-	}
+	// The report in HuntOptions.Progress has findings but no tallies, so one check stands for all scenarios.
+	all := &ResultCheck{Runs: r.Runs}
 	for _, f := range r.Findings {
-		switch {
-		case f.Unknown():
-			verdict = verdict.And(checker.Unknown)
-		case !f.Expected && !f.Known:
-			verdict = checker.Invalid
-		}
+		all.Fail(ResultFailure{Status: f.status()})
 	}
-	return verdict
+	if len(r.Missed) > 0 {
+		all.Fail(ResultFailure{Status: result.Failed})
+	}
+	withoutTrial := *r
+	withoutTrial.TrialError = nil
+	for i := range r.Tallies {
+		withoutTrial.addProblems(all, &r.Tallies[i], &ResultOptions{Command: noCommand})
+	}
+	return verdictOf(&Result{Checks: []*ResultCheck{all}, OwesRuns: r.owesRuns()})
+}
+
+// verdictOf returns the verdict of a result without saved cases.
+func verdictOf(r *Result) checker.Verdict {
+	switch r.VerdictWord() {
+	case "valid":
+		return checker.Valid
+	case "unknown":
+		return checker.Unknown
+	}
+	return checker.Invalid
 }
 
 // owesRuns reports whether the time limit has left a scenario without the run that its edition requires.

@@ -68,10 +68,7 @@ func (r *HuntReport) addFailingRuns(c *ResultCheck, s *Scenario, groups []Findin
 		var runs []result.Run
 		for _, sample := range r.Samples {
 			if sample.Scenario == s.Name && sample.kind() == f.Kind && (o.ForShrinking || sample.Seed == f.Seed) {
-				run := sample.failure(s, o.Command).Run
-				run.Faults = sample.Faults
-				run.Violations = sample.Violations
-				runs = append(runs, run)
+				runs = append(runs, sample.failureWithRun(s, o.Command).Run)
 			}
 		}
 		switch {
@@ -91,30 +88,53 @@ func (f *Finding) kind() result.Kind {
 	return result.Kind{ID: f.ID, Subkind: f.Subkind, Place: f.Place}
 }
 
+// status returns the status that the run of f gives its scenario.
+func (f *Finding) status() result.Status {
+	switch {
+	case f.Unknown():
+		return result.Unknown
+	case f.Expected || f.Known:
+		return result.Passed
+	}
+	return result.Failed
+}
+
 // failure returns the run of f, which belongs to s, as a failure.
 func (f *Finding) failure(s *Scenario, command func(string, ...string) string) ResultFailure {
 	subcommand := "run"
 	if f.ID == NotDeterministic {
 		subcommand = "diverge"
 	}
-	failure := ResultFailure{Status: result.Unknown, Kind: f.kind(), Runs: 1, HasSeed: true,
+	failure := ResultFailure{Status: f.status(), Kind: f.kind(), Runs: 1, HasSeed: true,
 		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
 	if f.Unknown() {
 		failure.Headline = f.Reason
 	} else {
 		run := Report{Scenario: s, Violations: []*sim.Violation{{ID: f.ID, Subkind: f.Subkind, Place: f.Place}}}
-		failure.Status = result.Failed
 		failure.Headline = run.Headline(nil)
 	}
 	return failure
+}
+
+// failureWithRun is [Finding.failure] with the faults and the violations of the sample.
+func (run sample) failureWithRun(s *Scenario, command func(string, ...string) string) ResultFailure {
+	f := run.failure(s, command)
+	f.Faults = run.Faults
+	f.Violations = run.Violations
+	return f
+}
+
+// newProblem returns a failure that is not one of a seed. The command repeats it.
+func newProblem(status result.Status, id, headline, command string) ResultFailure {
+	run := result.Run{Headline: headline, Command: command}
+	return ResultFailure{Status: status, Kind: result.Kind{ID: id}, Run: run}
 }
 
 // addProblems adds the failures of a scenario that none of its runs shows alone.
 func (r *HuntReport) addProblems(c *ResultCheck, t *Tally, o *ResultOptions) {
 	s := t.Scenario
 	add := func(status result.Status, id, headline, command string) *ResultFailure {
-		c.Fail(ResultFailure{Status: status, Kind: result.Kind{ID: id},
-			Run: result.Run{Headline: headline, Command: command}})
+		c.Fail(newProblem(status, id, headline, command))
 		return c.Failures[len(c.Failures)-1]
 	}
 	run := func(seed uint64) string { return o.Command("run", s.Name, "--seed", fmt.Sprint(seed)) }

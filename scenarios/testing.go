@@ -155,7 +155,8 @@ func (h *testHunt) hunt(options []Option) {
 
 // HuntEach calls [Hunt] for each scenario of a table, in a subtest with the name of the scenario. It then logs the
 // result of all of them together, with one entry for each finding, and writes it as a page if there is a failure. In a
-// table of whole programs, it begins with the greatest Weight.
+// table of whole programs, it begins with the greatest Weight. Each failing subtest saves its case, but only the first
+// of a finding prints the steps.
 func HuntEach(t *testing.T, table []*Scenario, options ...Option) {
 	t.Helper()
 	config := testconfig.Config{Package: testconfig.CallingPackage()}

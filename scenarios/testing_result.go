@@ -26,6 +26,7 @@ func (h *testHunt) conclude() {
 	reason := r.Tallies[0].NoVerdict
 	if h.table != nil { // the result of the table covers what concerns the whole system
 		reason = noVerdict(&r.Tallies[0], &h.sum)
+		r.Tallies[0].NoVerdict = reason
 		r.ChecksOff = nil
 		r.Notices = nil
 		r.Summaries[0].Losses = nil
@@ -46,6 +47,7 @@ func (h *testHunt) conclude() {
 	if h.report == nil && reason == "" {
 		text = res.Work() + text
 	}
+	isValid := verdictOf(res) == checker.Valid || r.Runs == 0 // a fuzzer makes its runs in other processes
 	res.HasFailedTest = hasMissedMark
 	slow := r.Slow()
 	verdict := ""
@@ -61,10 +63,13 @@ func (h *testHunt) conclude() {
 	switch {
 	case h.report != nil:
 		h.t.Fatalf("\n%s", printable.Log(h.report()+verdict))
+	case isValid:
 	case reason != "":
 		h.t.Fatalf("%s has no verdict: %s", h.s.Name, reason)
 	case slow != nil:
 		h.t.Errorf("\n%s", printable.Log(h.slowFailure(slow)+verdict))
+	case !h.hasUncounted:
+		h.t.Errorf("%s", printable.Log(res.Sentence()))
 	}
 }
 
@@ -89,8 +94,7 @@ func (h *testHunt) failure(trial testconfig.Trial, r *Report) string {
 	}
 	h.keep(f, trial)
 	if h.table != nil && h.report != nil { // the example of a slow hunt is a valid run, and so no finding
-		h.table.saved[h.s.Name] = new(ResultFailure)
-		f.Describe(h.table.saved[h.s.Name])
+		return h.table.addFailure(h.s, f)
 	}
 	return f.String()
 }
@@ -101,6 +105,38 @@ type tableHunt struct {
 	runs  int
 	// saved maps the names of scenarios to their failures that were saved.
 	saved map[string]*ResultFailure
+	// printed lists the scenarios whose subtests have printed the steps of their failures.
+	printed []string
+	// repeatedPrograms counts the scenarios of whole programs that have repeated their first run.
+	repeatedPrograms int
+}
+
+// addFailure adds the saved failure of a scenario, and returns the message for its subtest. One bug often fails every
+// scenario, so only the first failure of each finding has its steps.
+func (t *tableHunt) addFailure(s *Scenario, f *Failure) string {
+	saved := &ResultFailure{Status: result.Failed, Kind: kindOf(f.Report.Violations[0]), Runs: 1, HasSeed: true}
+	f.Describe(saved)
+	t.saved[s.Name] = saved
+
+	for _, name := range t.printed {
+		if saved.Case != "" && result.AreOneFinding(t.saved[name], saved) {
+			short := saved.Account.WithoutSteps("see the similar failure of " + name)
+			return printable.Log(short.String())
+		}
+	}
+	if saved.Case != "" {
+		t.printed = append(t.printed, s.Name)
+	}
+	return f.String()
+}
+
+// repeatsFirst reports whether the subtest of s repeats its first run; see [HuntOptions.repeatsFirst]. t may be nil.
+func (t *tableHunt) repeatsFirst(s *Scenario) bool {
+	if t == nil || !s.System.Protocol.Goroutines {
+		return true
+	}
+	t.repeatedPrograms++
+	return t.repeatedPrograms <= repeatedPrograms
 }
 
 // add adds a hunt whose runs are over.

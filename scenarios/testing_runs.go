@@ -53,7 +53,7 @@ func (h *testHunt) NewRunner() hunt.Runner[*testRun] {
 // runSeeds runs the seeds of the test, until one fails.
 func (h *testHunt) runSeeds() {
 	h.t.Helper()
-	seeds := hunt.Hunt[*testRun]{Entries: []hunt.Entry[*testRun]{{Subject: h, RepeatsFirst: true}},
+	seeds := hunt.Hunt[*testRun]{Entries: []hunt.Entry[*testRun]{{Subject: h, RepeatsFirst: h.table.repeatsFirst(h.s)}},
 		Seeds: seriesOf(h.Seeds), Workers: 1, Time: h.Time}
 	if h.AllCores && h.CaseOf == nil {
 		seeds.Workers = 0

@@ -29,6 +29,8 @@ type ciOptions struct {
 	profile                                   coverProfile
 	// bounded is set if the flags name a time.
 	bounded bool
+	// poolsTime is set if the flags name no time for shrinking.
+	poolsTime bool
 	// strict insists on the digests of regression cases.
 	strict bool
 	// requireMarks leaves a scenario without a verdict if no run reaches one of its marks.
@@ -46,12 +48,16 @@ func (p *program) newCI() *cobra.Command {
 		Short: "Test a commit: replay the saved cases, then try new seeds",
 		Long: "Ci tests one commit. It replays your saved cases, and then runs each scenario with new seeds. The\n" +
 			"first seed comes from the first 12 digits of the commit's hash, or is 1 if there is no commit.\n\n" +
-			"Ci shrinks up to 10 failures, and prints a report for each finding. It writes the\n" +
-			"cases, their pages and the page index.html into the directory that --artifacts names.\n\n" +
+			"Scenarios that tend to find more bugs get more of --time, and each gets a run. With\n" +
+			"--seeds-per-scenario, all get the same number of runs instead.\n\n" +
+			"Ci shrinks, saves and prints the first failure at once, and then continues. At the end it shrinks\n" +
+			"further failures, up to 10 in all, and prints a report for each finding. It writes the cases, their\n" +
+			"pages and the page index.html into the directory that --artifacts names.\n\n" +
 			"--shrink-time bounds the search for each smaller case, and once more the optional runs that explain\n" +
 			"and group it. About seven runs of each failure are not optional. A failure is not shrunk if its\n" +
 			"runs are too slow for that time, or once all shrinking has taken 20 times as long. With 0, ci\n" +
-			"shrinks none.\n\n" +
+			"shrinks none. Without the flag, the first failure of each kind gets about 25 tries if they fit\n" +
+			"into that total.\n\n" +
 			"A saved case fails if its bug is still open or has come back. A scenario with a planted bug fails\n" +
 			"if 200 runs do not find that bug. If ci notices case files outside the default directory, it ends\n" +
 			"without a verdict; name the right directory with --corpus.\n\n" +
@@ -124,6 +130,7 @@ func (o *ciOptions) allowMissingCorpus() {
 // complete sets the options that depend on which flags c was given.
 func (o *ciOptions) complete(c *cobra.Command) {
 	o.bounded = c.Flags().Changed("time") || o.perScenario == 0
+	o.poolsTime = !c.Flags().Changed("shrink-time")
 	if !c.Flags().Changed("memory") {
 		o.memoryText = defaultMemory(o.processes())
 	}
@@ -239,13 +246,7 @@ func (g *guard) check(c *cobra.Command) error {
 	ctx, stop := context.WithCancelCause(c.Context())
 	defer stop(nil)
 	defer limitMemory(g.memory, stop)()
-	g.stderr = c.ErrOrStderr()
-	g.replayCorpus(ctx)
-	g.checkpoint()
-	g.runFresh(ctx)
-	g.hasFresh = true
-	g.checkpoint()
-	g.saveFailures(ctx)
+	g.drive(ctx, c.OutOrStdout(), c.ErrOrStderr())
 	if context.Cause(ctx) == errMemory || overMemory(g.memory) {
 		g.End = ending.Memory
 		g.Remarks = append(g.Remarks, fmt.Sprintf("more than %s of memory was in use", g.memoryText))

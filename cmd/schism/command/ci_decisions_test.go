@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -22,27 +23,6 @@ import (
 
 // These tests cover the decisions of ci with a scenario of two operations, whose result the test dictates.
 
-// dictated returns the scenario of that name. *outcome is the result of its runs: "valid", "unknown", or the ID of a
-// violation, which a subkind may follow.
-func dictated(name string, outcome *string) *scenarios.Scenario {
-	s := unjudged(name, constant{})
-	s.System.Judge = func([]sim.Op, checker.Budget) []checker.Report {
-		id, subkind, _ := strings.Cut(*outcome, " ")
-		r := checker.Passed(id, 1)
-		switch id {
-		case "valid":
-		case "unknown":
-			r.Verdict = checker.Unknown
-		default:
-			r.Verdict = checker.Invalid
-			r.Subkind = subkind
-		}
-		return []checker.Report{r}
-	}
-	s.System.Cost = 100 // so a regression case has few variants
-	return scenarios.Hosting(*s, s.System)
-}
-
 // guardFor returns a run of ci with three seeds and without a corpus, for a table of the given scenarios.
 func guardFor(t *testing.T, table ...*scenarios.Scenario) *guard {
 	t.Helper()
@@ -52,25 +32,6 @@ func guardFor(t *testing.T, table ...*scenarios.Scenario) *guard {
 		t.Fatal(err)
 	}
 	return g
-}
-
-// cancelled returns a context that has ended.
-func cancelled() context.Context {
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	return ctx
-}
-
-// savedAs returns a case of s that was saved with each of the outcomes in turn. So "bug valid" is a regression case.
-func savedAs(t *testing.T, s *scenarios.Scenario, outcome *string, outcomes string) *scenarios.Case {
-	t.Helper()
-	c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
-	for _, *outcome = range strings.Fields(outcomes) {
-		if err := c.Settle(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return c
 }
 
 func TestFlagsOfCIAndHuntAreChecked(t *testing.T) {
@@ -114,234 +75,11 @@ func TestTimeBoundsCIUnlessOnlyTheSeedsAreGiven(t *testing.T) {
 	}
 }
 
-func TestStatusOfASavedCase(t *testing.T) {
-	for _, test := range []struct {
-		saved, now, finds string
-		hasChanged        bool
-		want              scenarios.ResultStatus
-		text              string
-	}{
-		{saved: "valid", now: "valid", want: passed},
-		{saved: "valid", now: "valid", hasChanged: true, want: stale, text: "its run has changed"},
-		{saved: "valid", now: "bug", want: failed, text: "mismatch"},
-		{saved: "valid", now: "unknown", want: unknown},
-		{saved: "bug", now: "bug", want: open, text: "not fixed"},
-		{saved: "bug", now: "bug", finds: "bug", want: passed},
-		{saved: "bug", now: "bug", hasChanged: true, want: stale, text: "its run has changed"},
-		{saved: "bug", now: "other", want: failed},
-		{saved: "bug", now: "valid", want: stale, text: "its saved run now passes"},
-		{saved: "bug", now: "valid", finds: "bug", want: stale, text: "its run has changed"},
-		{saved: "bug valid", now: "valid", want: passed},
-		{saved: "bug valid", now: "bug", want: failed, text: "regression"},
-		{saved: "bug valid", now: "valid", hasChanged: true, want: stale, text: "mismatch"},
-	} {
-		var outcome string
-		s := dictated("a", &outcome)
-		s.Finds = strings.Fields(test.finds)
-		kept := savedAs(t, s, &outcome, test.saved)
-		if test.hasChanged {
-			kept.Digest++
-		}
-		outcome = test.now
-		g := guardFor(t, s)
-		g.strict = true
-		c := &checked{File: "a.txtar", Scenario: s.Name}
-		g.Checks = append(g.Checks, c)
-		g.compare(t.Context(), c, scenarios.CorpusCase{File: c.File, Case: kept}, "again")
-		if text := g.Text(); c.Status() != test.want || !strings.Contains(text, test.text) {
-			t.Errorf("%+v: got %v:\n%s", test, c.Status(), text)
-		}
-	}
-}
-
-func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
-	var outcome string
-	s := dictated("a", &outcome)
-	unplayable := savedAs(t, s, &outcome, "valid")
-	unplayable.Schedule = scenarios.Scripted("1s crash n9")(nil, nil, nil)
-	for _, test := range []struct {
-		ctx  context.Context
-		kept *scenarios.Case
-		want scenarios.ResultStatus
-	}{
-		{cancelled(), savedAs(t, s, &outcome, "bug valid"), unfinished},
-		{cancelled(), savedAs(t, s, &outcome, "valid"), passed},
-		{t.Context(), unplayable, stale},
-	} {
-		c := new(checked)
-		guardFor(t, s).compare(test.ctx, c, scenarios.CorpusCase{Case: test.kept}, "")
-		if c.Status() != test.want {
-			t.Errorf("got %v, want %v", c.Status(), test.want)
-		}
-	}
-	for ctx, want := range map[context.Context]scenarios.ResultStatus{t.Context(): stale, cancelled(): unfinished} {
-		g := guardFor(t, s)
-		g.corpus = t.TempDir()
-		writeFile(t, filepath.Join(g.corpus, "unreadable.txtar"), nil)
-		if err := g.readCorpus(); err != nil {
-			t.Fatal(err)
-		}
-		g.replayCorpus(ctx)
-		if g.Checks[0].Status() != want {
-			t.Errorf("an unreadable case is %v, want %v", g.Checks[0].Status(), want)
-		}
-	}
-}
-
 // writeFile writes a file, and creates its folder.
 func writeFile(t *testing.T, name string, data []byte) {
 	t.Helper()
 	if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o777), os.WriteFile(name, data, 0o666)); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func TestScenarioThatHasHadTooFewRuns(t *testing.T) {
-	plain := &scenarios.Scenario{}
-	mutant := &scenarios.Scenario{Finds: []string{"bug"}}
-	for _, test := range []struct {
-		s                                    *scenarios.Scenario
-		runs                                 int
-		isSeedless, isPending, isInterrupted bool
-		want                                 scenarios.ResultStatus
-	}{
-		{s: plain, runs: 3, want: passed},
-		{s: plain, runs: 3, isInterrupted: true, want: passed},
-		{s: plain, runs: 0, want: unfinished},
-		{s: plain, runs: 2, want: unknown},
-		{s: plain, runs: 2, isInterrupted: true, want: unfinished},
-		{s: plain, runs: 2, isSeedless: true, want: passed},
-		{s: mutant, runs: 2, want: passed},
-		{s: mutant, runs: 2, isPending: true, want: unknown},
-		{s: mutant, runs: 2, isPending: true, isInterrupted: true, want: unfinished},
-	} {
-		g := &guard{program: schism, seeds: scenarios.Seeds{First: 1, Last: 3}, seedless: test.isSeedless}
-		ctx := t.Context()
-		if test.isInterrupted {
-			ctx = cancelled()
-		}
-		c := &checked{Runs: test.runs}
-		g.finish(ctx, c, test.s, test.isPending)
-		if c.Status() != test.want {
-			t.Errorf("%+v: got %v", test, c.Status())
-		}
-	}
-}
-
-func TestOnlyPendingMutantsWithFewRunsAreHuntedFurther(t *testing.T) {
-	outcome := "valid"
-	a, b, c := dictated("a", &outcome), dictated("b", &outcome), dictated("c", &outcome)
-	report := &scenarios.HuntReport{Pending: []string{"b", "c"}, Tallies: []scenarios.Tally{{Scenario: a},
-		{Scenario: b, Runs: scenarios.MutantRuns}, {Scenario: c, Runs: scenarios.MutantRuns - 2}}}
-	if further := guardFor(t, a, b, c).huntMutants(t.Context(), report); len(further) != 1 || further[0].Runs != 2 {
-		t.Errorf("got %+v", further)
-	}
-}
-
-// failureOfSeed returns a failure of the run with the seed 1.
-func failureOfSeed(id, subkind, place string) *failure {
-	f := &failure{Status: failed, Runs: 1, HasSeed: true}
-	f.ID = id
-	f.Subkind = subkind
-	f.Place = place
-	f.Seed = 1
-	return f
-}
-
-func TestChangedRunMustFailAsBefore(t *testing.T) {
-	lost := failureOfSeed("bug", "lost", "")
-	for _, test := range []struct {
-		now  string
-		f    *failure
-		want bool
-	}{
-		{"bug lost", lost, true},
-		{"valid", failureOfSeed(scenarios.Clean, "", ""), false},
-		{"other lost", lost, false},
-		{"bug order", lost, false},
-		{"bug lost", failureOfSeed("bug", "lost", "main.go:7"), false},
-		{"known", failureOfSeed("known", "", ""), false},
-	} {
-		s := dictated("a", &test.now)
-		s.Known = []scenarios.KnownFinding{{ID: "known", Reason: "open"}}
-		g := guardFor(t, s)
-		g.shrink = time.Hour
-		if got := g.newStillFails(t.Context())(&checked{Scenario: "a"}, test.f); got != test.want {
-			t.Errorf("%s after %v: got %t", test.now, test.f.Kind, got)
-		}
-	}
-}
-
-func TestChangedRunsHaveABudget(t *testing.T) {
-	outcome := "bug"
-	s := dictated("a", &outcome)
-	c, f := &checked{Scenario: "a"}, failureOfSeed("bug", "", "")
-	g := guardFor(t, s)
-	if g.newStillFails(t.Context())(c, f) {
-		t.Error("a run was made without any time for shrinking")
-	}
-	g.shrink = time.Hour
-	if g.newStillFails(cancelled())(c, f) {
-		t.Error("a run was made after an interrupt")
-	}
-	stillFails := g.newStillFails(t.Context())
-	for range scenarios.ShrinkBudget(s).Runs / 5 {
-		stillFails(c, f)
-	}
-	if stillFails(c, f) {
-		t.Error("a run was made beyond the budget")
-	}
-}
-
-func TestWhichFailuresAreShrunkAndSaved(t *testing.T) {
-	for _, test := range []struct {
-		shrink       time.Duration
-		ctx          context.Context
-		before, want int
-	}{
-		{time.Hour, t.Context(), 0, 1},
-		{time.Hour, t.Context(), maxShrunk, maxShrunk},
-		{time.Hour, cancelled(), 0, 0},
-		{0, t.Context(), 0, 0},
-	} {
-		outcome := "bug"
-		g := guardFor(t, dictated("a", &outcome))
-		g.shrink = test.shrink
-		g.shrunk = test.before
-		ofRun, ofScenario := failureOfSeed("bug", "", ""), newFailure(failed, "slow", "", "")
-		g.Checks = []*checked{{Scenario: "a", Runs: 1, Failures: []*failure{ofRun, &ofScenario}}}
-		g.saveFailures(test.ctx)
-		if g.shrunk != test.want || ofScenario.Status != failed || ofScenario.Text+ofScenario.Report != "" {
-			t.Errorf("%+v: %d failures are shrunk:\n%s", test, g.shrunk, g.Text())
-		}
-		cases, _ := scenarios.CaseFiles(g.artifacts)
-		isShrunk := g.shrunk > test.before
-		if len(cases) != 1 || !g.hasArtifacts() || (ofRun.Shrunk != nil) != isShrunk ||
-			!strings.Contains(ofRun.Report, ".html\n") {
-			t.Errorf("%+v: the cases are %q:\n%s", test, cases, g.Text())
-		}
-	}
-}
-
-func TestFailureWithoutACaseGetsAReportOnlyOfARunThatRepeats(t *testing.T) {
-	for _, test := range []struct {
-		now, file    string
-		status, want scenarios.ResultStatus
-		hasReport    bool
-	}{
-		{"bug", "", failed, failed, true},
-		{"unknown", "", unknown, unknown, false}, // its headline has the reason
-		{"unknown", "a.txtar", unknown, unknown, false},
-		{"valid", "", failed, stale, false},
-	} {
-		g := guardFor(t, dictated("a", &test.now))
-		f := failureOfSeed("bug", "", "")
-		f.Status = test.status
-		g.artifacts = os.DevNull // no case can be written there
-		g.keep(t.Context(), &checked{Scenario: "a", File: test.file}, f, false)
-		if f.Status != test.want || (f.Report != "") != test.hasReport {
-			t.Errorf("%+v: got %+v", test, f)
-		}
 	}
 }
 
@@ -447,9 +185,7 @@ func TestShrinkingHasAnOverallBound(t *testing.T) {
 	for limit, want := range map[time.Duration]int{time.Nanosecond: 1, time.Hour: 2} {
 		g := guardFor(t, dictated("a", &first), dictated("b", &second))
 		g.shrink = limit
-		g.stderr = io.Discard
-		g.runFresh(t.Context())
-		g.saveFailures(t.Context())
+		g.drive(t.Context(), io.Discard, io.Discard)
 		findings, _ := g.Findings()
 		if len(findings) != 2 || findings[0].Case == "" || findings[1].Case == "" || min(g.shrunk, 2) != want {
 			t.Errorf("%v: %d failures were shrunk:\n%s", limit, g.shrunk, g.Text())
@@ -497,5 +233,64 @@ func TestSeedOfACommitIsNotTakenForACount(t *testing.T) {
 		if strings.Contains(stdout.String(), "only the seed") != want {
 			t.Errorf("--seeds %s:\n%s", seed, &stdout)
 		}
+	}
+}
+
+// cancelled returns a context that has ended.
+func cancelled() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}
+
+// savedAs returns a case of s that was saved with each of the outcomes in turn. So "bug valid" is a regression case.
+func savedAs(t *testing.T, s *scenarios.Scenario, outcome *string, outcomes string) *scenarios.Case {
+	t.Helper()
+	c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+	for _, *outcome = range strings.Fields(outcomes) {
+		if err := c.Settle(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return c
+}
+
+// dictated returns the scenario of that name. *outcome is the result of its runs: "valid", "unknown", or the ID of a
+// violation, which a subkind may follow.
+func dictated(name string, outcome *string) *scenarios.Scenario {
+	s := unjudged(name, constant{})
+	s.System.Judge = func([]sim.Op, checker.Budget) []checker.Report {
+		id, subkind, _ := strings.Cut(*outcome, " ")
+		r := checker.Passed(id, 1)
+		switch id {
+		case "valid":
+		case "unknown":
+			r.Verdict = checker.Unknown
+		default:
+			r.Verdict = checker.Invalid
+			r.Subkind = subkind
+		}
+		return []checker.Report{r}
+	}
+	s.System.Cost = 100 // so a regression case has few variants
+	return scenarios.Hosting(*s, s.System)
+}
+
+func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
+	s := dictated("a", new("bug"))
+	first := scenarios.Table{s}.NewPlan().First
+	first.Check = &checked{Scenario: "a"}
+	first.Failure = new(newFailure(failed, "bug", "A bug", "replay first.txtar"))
+	first.HasSeed = true
+	state, err := json.Marshal(ciState{Result: &scenarios.Result{IsCI: true}, First: &first})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	g := guardFor(t, s)
+	found := inflight.Run{Scenario: "a", Seed: 2, Violation: "bug", Runs: 5}
+	g.salvage(&inflight.Ending{State: state, Found: []inflight.Run{found}})
+	if text := g.Text(); !strings.Contains(text, "replay first.txtar") || !strings.Contains(text, " 5 of 5 runs") {
+		t.Errorf("got\n%s", text)
 	}
 }

@@ -70,10 +70,12 @@ func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 
 // hasArtifacts reports whether the run needs a page: it has saved a case, or the page of an earlier run would otherwise
 // show failures that are gone.
-func (g *guard) hasArtifacts() bool {
+func (g *guard) hasArtifacts() bool { return g.HasPage(g.artifacts) || hasCases(&g.Result) }
+
+// hasCases reports whether a case was saved for a failure of the result.
+func hasCases(result *scenarios.Result) bool {
 	isSaved := func(f *failure) bool { return f.Case != "" }
-	return g.HasPage(g.artifacts) ||
-		slices.ContainsFunc(g.Checks, func(c *checked) bool { return slices.ContainsFunc(c.Failures, isSaved) })
+	return slices.ContainsFunc(result.Checks, func(c *checked) bool { return slices.ContainsFunc(c.Failures, isSaved) })
 }
 
 // check fails if the report cannot be written.

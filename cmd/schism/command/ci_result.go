@@ -5,7 +5,9 @@ import (
 	"io"
 	"slices"
 
+	"schism/scenarios"
 	"schism/scenarios/ending"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -27,9 +29,12 @@ func (g *guard) plan() string {
 	text := fmt.Sprintf("seeds %s of each scenario", g.seeds)
 	if g.seedless {
 		text = fmt.Sprintf("seeds from %d on of each scenario", g.seeds.First)
-		if g.shard.Of > 1 {
-			text += fmt.Sprintf(", in steps of %d", g.shard.Of)
-		}
+	}
+	if g.reordersSweep() {
+		text += " (every-line chooses its own)"
+	}
+	if g.seedless && g.shard.Of > 1 {
+		text += fmt.Sprintf(", in steps of %d", g.shard.Of)
 	}
 	if g.shard.Of > 1 {
 		text += ", shard " + g.shard.String()
@@ -38,6 +43,34 @@ func (g *guard) plan() string {
 		text += fmt.Sprintf(", for %s", plain(g.time))
 	}
 	return text
+}
+
+// reordersSweep reports whether the scenario every-line runs, and may begin with other seeds than the rest.
+func (g *guard) reordersSweep() bool {
+	isSweep := func(s *scenarios.Scenario) bool { return harness.ToolsOf(s).Lines != nil }
+	return g.commit != noCommit && slices.ContainsFunc(g.chosen, isSweep)
+}
+
+// repeatCommand returns a command that makes all runs of the report again, or "" if there were none. If the scenarios
+// have shared the time, it also makes further runs of those that have had fewer.
+func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
+	most := 0
+	for _, t := range r.Tallies {
+		most = max(most, t.Runs)
+	}
+	if most == 0 {
+		return ""
+	}
+	if !g.reordersSweep() {
+		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
+		return g.again("hunt", slices.Concat(g.patterns, flags)...)
+	}
+
+	flags := []string{"--commit", g.commit, "--seeds-per-scenario", fmt.Sprint(most * g.shard.Of)}
+	if g.shard.Of > 1 {
+		flags = append(flags, "--shard", g.shard.String())
+	}
+	return g.again("ci", slices.Concat(g.patterns, flags)...)
 }
 
 // caseRuns returns the number of runs that checked the saved cases. A regression case takes many runs.
@@ -61,10 +94,6 @@ func (g *guard) conclude() {
 	g.Shard = g.shard.String()
 	g.Plan = g.plan()
 	g.Figures = slices.Insert(g.Figures, 0, "corpus  "+g.Counts(true), "fresh   "+g.Counts(false))
-	if g.most > 0 {
-		flags := []string{"--seeds", g.seeds.Begin(g.most).String(), "--keep-going"}
-		g.Again = g.again("hunt", slices.Concat(g.patterns, flags)...)
-	}
 	if g.died != "" {
 		g.Remarks = append(g.Remarks, g.died)
 		return

@@ -21,9 +21,6 @@ import (
 // testCommit is the hash of a commit.
 const testCommit = "710cbf4b16fe0000000000000000000000000000"
 
-// passed is the status of a check without a failure.
-const passed = scenarios.ResultPassed
-
 // guardOf returns a run of ci over scenarios that need not be in the table, without a corpus.
 func guardOf(t *testing.T, seeds int, all ...*scenarios.Scenario) *guard {
 	t.Helper()
@@ -45,10 +42,9 @@ func TestCIKeepsFreshFailures(t *testing.T) {
 	broken := *scenarios.Must("raft/kv/canary")
 	broken.Finds = nil
 	g := guardOf(t, 3, &broken)
-	g.runFresh(t.Context())
 	g.shrink = 1 << 40
+	g.drive(t.Context(), io.Discard, io.Discard)
 	c := g.Checks[0]
-	g.saveFailures(t.Context())
 	if c.Status() != failed || len(c.Failures) != 1 || g.exitCode() != exitViolation || c.Runs != 3 {
 		t.Fatalf("%d runs, %v with %d failures, exit code %d", c.Runs, c.Status(), len(c.Failures), g.exitCode())
 	}
@@ -68,40 +64,12 @@ func TestCIKeepsFreshFailures(t *testing.T) {
 	}
 }
 
-// TestCIKeepsCasesOfBugsOpen: a case that expects a violation passes only if its scenario is a mutant that must have
-// this violation. Otherwise ci reports the bug as open.
-func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
-	mutant := scenarios.Must("raft/kv/canary")
-	broken := *mutant
-	broken.Finds = nil
-	for _, test := range []struct {
-		scenario *scenarios.Scenario
-		result   scenarios.ResultStatus
-		exit     exitCode
-	}{{mutant, passed, exitValid}, {&broken, open, exitViolation}} {
-		kept, err := scenarios.CaseOf(test.scenario, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c := &checked{File: "canary.txtar", Scenario: test.scenario.Name}
-		g := &guard{program: schism, Result: scenarios.Result{IsCI: true, Checks: []*checked{c}}}
-		g.compare(t.Context(), c, scenarios.Kept{File: c.File, Case: kept}, "again")
-		g.saveFailures(t.Context())
-		if c.Status() != test.result || g.exitCode() != test.exit {
-			t.Errorf("%v with exit code %d, want %v with %d", c.Status(), g.exitCode(), test.result, test.exit)
-		}
-		if test.result == open && !strings.Contains(g.Text(), "\n    still fails as saved: not fixed\n") {
-			t.Errorf("got\n%s", g.Text())
-		}
-	}
-}
-
 // TestCIMustFindMutants: a mutant fails if no run finds its bug, but only after [scenarios.MutantRuns] runs.
 func TestCIMustFindMutants(t *testing.T) {
 	blind := *scenarios.Must("raft/kv/calm")
 	blind.Finds = []string{"no-such-violation"}
 	g := guardOf(t, 3, &blind)
-	g.runFresh(t.Context())
+	g.drive(t.Context(), io.Discard, io.Discard)
 	c := g.Checks[0]
 	if c.Runs != scenarios.MutantRuns || c.Failures[0].ID != "mutant missed" || g.exitCode() != exitViolation {
 		t.Errorf("%d runs, %v, exit code %d", c.Runs, c.Failures, g.exitCode())
@@ -109,21 +77,10 @@ func TestCIMustFindMutants(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	g = guardOf(t, 3, &blind)
-	g.runFresh(ctx)
-	if c := g.Checks[0]; c.Status() != unfinished || len(c.Failures) > 0 || g.exitCode() != exitUnknown {
+	g.drive(ctx, io.Discard, io.Discard)
+	if c := g.Checks[0]; c.Status() != scenarios.ResultUnfinished || c.Failures != nil ||
+		g.exitCode() != exitInterrupted {
 		t.Errorf("%v with %d failures if ci is interrupted, exit code %d", c.Status(), len(c.Failures), g.exitCode())
-	}
-}
-
-// TestCIFoundMutantsAreFinished: a mutant needs no further seeds once it is found, even if ci is interrupted then.
-func TestCIFoundMutantsAreFinished(t *testing.T) {
-	g := guardOf(t, 100, scenarios.Must("raft/kv/canary"))
-	report := g.hunt(t.Context(), "", g.chosen, scenarios.HuntOptions{Seeds: g.seeds, ExpectMutants: true})
-	interrupted, cancel := context.WithCancel(t.Context())
-	cancel()
-	g.addFresh(interrupted, report)
-	if c := g.Checks[0]; c.Status() != passed || c.Runs >= 100 {
-		t.Errorf("%v after %d runs, want %v after fewer than 100", c.Status(), c.Runs, passed)
 	}
 }
 
@@ -143,7 +100,7 @@ func TestJUnitIsGreenOnlyIfCIPasses(t *testing.T) {
 // TestCIWithoutARunIsNoSuccess: ci succeeds only if every scenario had a run.
 func TestCIWithoutARunIsNoSuccess(t *testing.T) {
 	g := guardOf(t, 1)
-	g.runFresh(t.Context())
+	g.drive(t.Context(), io.Discard, io.Discard)
 	if code := g.exitCode(); code != exitUnknown {
 		t.Errorf("exit code %d", code)
 	}

@@ -2,10 +2,8 @@ package command
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
@@ -14,7 +12,6 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/ending"
 	"schism/scenarios/inflight"
-	"schism/sim/printable"
 )
 
 func (p *program) newHunt() *cobra.Command {
@@ -118,70 +115,57 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		}
 	}
 	o.Warnings = c.ErrOrStderr()
-	end := p.reportHunt(c.ErrOrStderr(), "hunt", &o)
-	r := scenarios.HuntAll(c.Context(), chosen, o)
-	end()
-	result := p.resultOf(r, "hunt", out)
+
+	plan := p.table.NewPlan()
+	plan.Hunt = &o
+	plan.RequireMarks = out.requireMarks
+	plan.Command = p.again
+	plan.Replay = p.replayCommand
+	plan.Triage.Dir = out.artifacts
+	plan.Triage.OptionalTime = defaultShrinkTime
+	plan.Triage.SavesAfterInterrupt = !out.asJSON // a script gets its object at once
+
+	state := huntState{Result: plan.Result}
+	w := &watcher{program: p, stderr: c.ErrOrStderr()}
+	if !out.asJSON { // the object can be large, and has no reports
+		w.checkpoint = func() { inflight.Checkpoint(state) }
+	}
+	plan.Watcher = w
+	plan.OnReport = func() {
+		p.addFigures(plan.Result, plan.Report, "hunt")
+		out.describeSeeds(plan.Result, plan.Report, &o, shard)
+		if out.asJSON {
+			state.Object = huntObject(plan.Report, plan.Result)
+			state.Object.Shard = shard
+			inflight.Checkpoint(state)
+		}
+	}
+
+	result := scenarios.Table(chosen).Drive(c.Context(), plan)
+	r := plan.Report
 	if r.TrialError != nil {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, r.TrialError)
-		if !out.asJSON { // a script still gets its object
+		if !out.asJSON && r.Runs == 0 { // a script still gets its object
 			return exitOf(result)
 		}
 	}
-	result.Plan = "seeds " + o.Seeds.String()
-	if n := o.Seeds.First; out.countLike && r.Runs > 0 {
+	err = out.savePage(result)
+	return cmp.Or(err, out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
+}
+
+// describeSeeds adds the seeds and the shard of a hunt to its result, and its runs to the shard, which may be nil.
+func (o huntOutput) describeSeeds(result *scenarios.Result, r *scenarios.HuntReport, hunt *scenarios.HuntOptions,
+	shard *shardJSON) {
+	result.Plan = "seeds " + hunt.Seeds.String()
+	if n := hunt.Seeds.First; o.countLike && r.Runs > 0 {
 		result.Remarks = append(result.Remarks,
 			fmt.Sprintf("only the seed %d was run; --seeds 1-%[1]d runs %[1]d seeds", n))
 	}
 	if shard != nil {
-		result.Title += " " + o.Shard.String()
+		result.Title += " " + hunt.Shard.String()
 		shard.Summaries = r.Summaries
 		if r.End == ending.Interrupt {
 			shard.Aborted = shard.Indexes
 		}
 	}
-	state := huntState{Result: result}
-	if out.asJSON {
-		state.Object = huntObject(r, result)
-		state.Object.Shard = shard
-	}
-	inflight.Checkpoint(state)
-	ctx := c.Context()
-	if ctx.Err() != nil && !out.asJSON { // a script gets its object at once
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), otherCasesTime)
-		defer cancel()
-	}
-	progress, end := p.reportSaving(c.ErrOrStderr(), "describe", "finding")
-	err = p.describeExamples(ctx, result, out.artifacts, func(done, all int) {
-		progress.set(done, all-done, "")
-		if !out.asJSON { // the object can be large, and has no reports
-			inflight.Checkpoint(state)
-		}
-	})
-	end()
-	return cmp.Or(err, out.write(c.OutOrStdout(), r, result, shard), out.profile.save(r.Code), exitOf(result))
-}
-
-// reportHunt sets o.Progress so that the hunt reports its progress on stderr, until the returned function is called.
-// A long hunt also announces the first run with each violation.
-func (p *program) reportHunt(stderr io.Writer, title string, o *scenarios.HuntOptions) (end func()) {
-	s, end := p.report(stderr, title, o.Time)
-	seen := 0
-	isAnnounced := make(map[string]bool)
-	o.Progress = func(done, all int, soFar *scenarios.HuntReport) {
-		for _, f := range soFar.Findings[seen:] {
-			if !f.Known && !f.Expected && !f.Unknown() && !isAnnounced[f.ID] && len(isAnnounced) < maxExamples {
-				isAnnounced[f.ID] = true
-				s.addNews(f.ID + "; replay: " + p.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
-			}
-		}
-		seen = len(soFar.Findings)
-		found := printable.Count(soFar.Violations, "violation")
-		if soFar.Unknown > 0 {
-			found += fmt.Sprintf(", %d without a verdict", soFar.Unknown)
-		}
-		s.set(soFar.Runs, all-done, found)
-	}
-	return end
 }

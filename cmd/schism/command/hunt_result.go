@@ -1,7 +1,7 @@
 package command
 
 import (
-	"context"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -19,6 +19,12 @@ import (
 // resultOf returns the result of the report of a subcommand, with the speed of its runs.
 func (p *program) resultOf(r *scenarios.HuntReport, subcommand string, out huntOutput) *scenarios.Result {
 	result := r.Result(scenarios.ResultOptions{Command: p.again, RequireMarks: out.requireMarks})
+	p.addFigures(result, r, subcommand)
+	return result
+}
+
+// addFigures adds the name of the subcommand and the speed of its runs to the result of the report r.
+func (p *program) addFigures(result *scenarios.Result, r *scenarios.HuntReport, subcommand string) {
 	result.Title = subcommand
 	result.ForOwn = p.forOwn
 	seconds := max(r.Wall, 1).Seconds()
@@ -29,8 +35,10 @@ func (p *program) resultOf(r *scenarios.HuntReport, subcommand string, out huntO
 		result.Figures = append(result.Figures,
 			fmt.Sprintf("events in a run: least %.0f, median %.0f, most %.0f", q[0], q[1], q[2]))
 	}
-	return result
 }
+
+// replayCommand returns the command that replays a case which a hunt has saved.
+func (p *program) replayCommand(file string) string { return cmp.Or(p.parent, p).again("replay", file) }
 
 // exitOf returns the error, and so the exit code, of a subcommand that ends with a result.
 func exitOf(result *scenarios.Result) error {
@@ -65,38 +73,13 @@ func (o huntOutput) write(w io.Writer, r *scenarios.HuntReport, result *scenario
 	return printForPeople(w, result.Text())
 }
 
-// describeExamples sets the report of the example of each finding. Unless dir is "", it also saves these runs as cases
-// in dir, without shrinking them, and writes the page of the result. It calls changed after each change of the result,
-// with the numbers of the findings that are done and of all.
-func (p *program) describeExamples(ctx context.Context, result *scenarios.Result, dir string,
-	changed func(done, all int)) error {
-	findings := describable(result)
-	for i, finding := range findings {
-		c, f := finding.check, finding.failure
-		if ctx.Err() != nil {
-			break
-		}
-		changed(i, len(findings))
-		if dir != "" {
-			e := p.examine(c, f, nil)
-			f.Status = failed // a run that does not repeat, as with another build, has still failed
-			changed(i, len(findings))
-			p.saveExample(ctx, e, scenarios.SaveOptions{Dir: dir, OptionalTime: defaultShrinkTime,
-				Written: func() { changed(i, len(findings)) }})
-			if f.Case == "" {
-				result.Remarks = append(result.Remarks, c.Scenario+": "+strings.TrimSuffix(f.Text, "\n"))
-				f.Text = ""
-			}
-		}
-		if f.Report == "" {
-			p.describeSeed(c, f)
-		}
-	}
-	if dir == "" {
+// savePage writes the page of the result, if the flags name a directory for it.
+func (o huntOutput) savePage(result *scenarios.Result) error {
+	if o.artifacts == "" {
 		return nil
 	}
-	noteOlderCases(result, dir)
-	return scenarios.SaveIndex(result, dir)
+	noteOlderCases(result, o.artifacts)
+	return scenarios.SaveIndex(result, o.artifacts)
 }
 
 // noteOlderCases adds a figure that names the cases of the result, if the directory dir also holds others. The user may

@@ -108,28 +108,3 @@ func TestTablesFollowOnlyAResultThatWasWritten(t *testing.T) {
 		t.Errorf("without flags: %v:\n%s", err, &out)
 	}
 }
-
-func TestHuntSavesOnlyRunsWithAViolation(t *testing.T) {
-	for _, test := range []struct {
-		ctx     context.Context
-		status  scenarios.ResultStatus
-		hasSeed bool
-		want    bool
-	}{
-		{t.Context(), failed, true, true},
-		{t.Context(), failed, false, false},
-		{t.Context(), unknown, true, false},
-		{cancelled(), failed, true, false},
-	} {
-		outcome := "bug"
-		f := failureOfSeed("bug", "", "")
-		f.Status = test.status
-		f.HasSeed = test.hasSeed
-		result := &scenarios.Result{Checks: []*checked{{Scenario: "a", Runs: 1, Failures: []*failure{f}}}}
-		p := newProgram(scenarios.Table{dictated("a", &outcome)}, "mine")
-		err := p.describeExamples(test.ctx, result, t.TempDir(), func(int, int) {})
-		if err != nil || (f.Case != "") != test.want || len(result.Remarks) > 0 {
-			t.Errorf("%+v: %v:\n%s", test, err, result.Text())
-		}
-	}
-}

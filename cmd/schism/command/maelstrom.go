@@ -245,48 +245,31 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	if call.test.HasLogs() { // among parallel runs, any seed could be the first
 		s.Run(o.Seeds.First, scenarios.Options{})
 	}
-	end := p.reportHunt(c.ErrOrStderr(), "hunt", &o)
-	r := scenarios.HuntAll(c.Context(), p.table, o)
-	end()
-	out := huntOutput{asJSON: call.asJSON}
-	result := p.resultOf(r, c.Name(), out)
+
+	plan := p.table.NewPlan()
+	plan.Hunt = &o
+	plan.Command = p.again
+	plan.Replay = p.replayCommand
+	plan.Watcher = &watcher{program: p, stderr: c.ErrOrStderr()}
+	plan.Triage.Dir = cmp.Or(call.artifacts, ".")
+	plan.Triage.Shrinks = 1
+	plan.Triage.ShrinkTime = call.shrinkTime
+	plan.Triage.OptionalTime = call.shrinkTime
+	plan.Triage.Workers = o.Workers
+	result := p.table.Drive(c.Context(), plan)
+
+	r := plan.Report
+	result.Title = c.Name()
 	result.Plan = "seeds " + o.Seeds.String()
 	// The other figures count leaders, restarts and power losses, which these runs do not have.
 	result.Figures = slices.Concat([]string{r.Operations.String()}, call.test.Figures(),
 		[]string{speed(r.Runs, max(r.Wall, 1).Seconds())})
-	p.saveNodeFailure(c, call, result)
-	err = out.write(c.OutOrStdout(), r, result, nil)
+	if hasCases(result) {
+		noteOlderCases(result, call.artifacts)
+	}
+	err = huntOutput{asJSON: call.asJSON}.write(c.OutOrStdout(), r, result, nil)
 	if c.Context().Err() != nil { // it may have come during the shrinking
 		return cmp.Or[error](err, exitInterrupted)
 	}
 	return cmp.Or(err, exitOf(result))
-}
-
-// saveNodeFailure shrinks and saves the violation of a result, if it has one.
-func (p *program) saveNodeFailure(c *cobra.Command, call *maelstromCall, result *scenarios.Result) {
-	findings, _ := result.Findings()
-	for _, f := range findings {
-		if f.Status != failed || !f.HasSeed || c.Context().Err() != nil {
-			continue
-		}
-		e := p.examine(f.Check, f.Failure, nil)
-		o := scenarios.SaveOptions{Dir: call.artifacts, OptionalTime: call.shrinkTime}
-		end := func() {}
-		if call.shrinkTime > 0 {
-			budget := scenarios.ShrinkBudget(p.table[0])
-			budget.Time = call.shrinkTime
-			budget.Workers = call.hunt.Workers
-			end = p.reportShrinking(c.Context(), c.ErrOrStderr(), &budget)
-			o.Shrink = &budget
-		}
-		p.saveExample(c.Context(), e, o)
-		end()
-		f.Status = failed // a run that does not repeat has still failed
-		if f.Report == "" {
-			p.describeSeed(f.Check, f.Failure)
-		}
-		if f.Case != "" {
-			noteOlderCases(result, call.artifacts)
-		}
-	}
 }

@@ -88,6 +88,13 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	if !out.asJSON {
 		fmt.Fprintln(w, result.Plan)
 	}
-	err := p.describeExamples(ctx, result, out.artifacts, func(int, int) {})
+
+	plan := p.table.NewPlan()
+	plan.Result = result
+	plan.Command = p.again
+	plan.Replay = p.replayCommand
+	plan.Triage.Dir = out.artifacts
+	plan.Triage.OptionalTime = defaultShrinkTime
+	err := out.savePage(p.table.Drive(ctx, plan))
 	return cmp.Or(err, out.write(w, r, result, shards), exitOf(result))
 }

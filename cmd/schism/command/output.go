@@ -26,6 +26,8 @@ type output struct {
 	inCI bool
 	// commands holds the beginnings of the commands in the text, for [forPeople].
 	commands []string
+	// pace is that of the lines of progress on stderr.
+	pace pace
 	// err is the first error of a write. After it, nothing more is written.
 	err error
 }

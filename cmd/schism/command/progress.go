@@ -14,15 +14,50 @@ import (
 	"schism/sim/printable"
 )
 
-// logEvery is the time between two lines of progress in a log, drawEvery that between two drawings on a terminal.
+// drawEvery is the time between two drawings of the progress on a terminal. In a log, the time between two lines grows
+// from logEvery to maxLogGap times that.
 const (
-	logEvery  = 4 * time.Second
 	drawEvery = 100 * time.Millisecond
+	logEvery  = 4 * time.Second
+	maxLogGap = 7
 )
 
+// pace decides when a log gets its next line of progress. All phases of a call share one, so that many short phases are
+// not silent, and each new phase does not begin with frequent lines again.
+type pace struct {
+	// start is the beginning of the first phase, and last the time of the latest line.
+	start, last time.Time
+}
+
+// paceOf returns the pace of the call that writes to stderr.
+func paceOf(stderr io.Writer) *pace {
+	p := new(pace)
+	if o, ok := stderr.(*output); ok {
+		p = &o.pace
+	}
+	if p.start.IsZero() {
+		p.start = time.Now()
+		p.last = p.start
+	}
+	return p
+}
+
+// isDue reports whether a line is due, and then counts it as printed. Each gap is as long as all earlier ones together:
+// with least = 4 s, the lines come after 4, 8, 16, 32, 60 and 88 s.
+func (p *pace) isDue(now time.Time, least time.Duration) bool {
+	if now.Sub(p.last) < min(max(p.last.Sub(p.start), least), maxLogGap*least) {
+		return false
+	}
+	p.last = now
+	return true
+}
+
 // progress reports the progress of a search on stderr: on a terminal in one line that is drawn again and again,
-// elsewhere in a line every few seconds, so that a short search prints nothing.
+// elsewhere in a line from time to time, so that a short search prints nothing.
 type progress struct {
+	// pause stops the reports until resume is called. Other text may be printed meanwhile, and the time does not count.
+	pause func() (resume func())
+
 	title string
 	// bound ends the search in real time; 0 is no bound.
 	bound time.Duration
@@ -43,21 +78,25 @@ type progress struct {
 // report starts to report a search. The function end stops that; nothing else may be printed before.
 func (p *program) report(stderr io.Writer, title string, bound time.Duration) (s *progress, end func()) {
 	s = &progress{title: title, bound: bound, unit: "run", left: -1}
-	every, print, wipe := p.logEvery, func(text string) { fmt.Fprintf(stderr, "%s: %s\n", p.name, text) }, func() {}
-	if f, ok := terminal(stderr); ok {
-		every, wipe = drawEvery, func() { fmt.Fprint(f, "\r\x1b[K") }
-		print = func(text string) {
-			line := []rune(printable.Text(text))
-			if width, _, err := term.GetSize(int(f.Fd())); err == nil { // a line that is broken in two cannot be wiped
-				line = line[:min(len(line), max(0, width-1))]
-			}
-			fmt.Fprintf(f, "\r\x1b[K%s", string(line))
-		}
+	var spent time.Duration
+	stop := p.keepReporting(stderr, s, spent)
+	s.pause = func() func() {
+		spent = stop()
+		s.takeNews() // it would follow the report of the same failure
+		return func() { stop = p.keepReporting(stderr, s, spent) }
 	}
+	return s, func() { stop() }
+}
+
+// keepReporting prints the progress of a search that has already taken some time. The function stop ends that, and
+// returns the whole time.
+func (p *program) keepReporting(stderr io.Writer, s *progress, spent time.Duration) (stop func() time.Duration) {
+	start := time.Now().Add(-spent)
+	every, print, wipe := p.progressPrinter(stderr)
 	if every == 0 {
-		return s, wipe
+		return func() time.Duration { return time.Since(start) }
 	}
-	start, tick, ended := time.Now(), time.NewTicker(every), make(chan struct{})
+
 	tellNews := func() {
 		if time.Since(start) < p.logEvery { // a short search prints its results soon enough
 			return
@@ -67,6 +106,9 @@ func (p *program) report(stderr io.Writer, title string, bound time.Duration) (s
 			p.announce(stderr, line)
 		}
 	}
+
+	tick := time.NewTicker(every)
+	ended := make(chan struct{})
 	var reporter sync.WaitGroup
 	reporter.Go(func() {
 		for {
@@ -81,7 +123,35 @@ func (p *program) report(stderr io.Writer, title string, bound time.Duration) (s
 			}
 		}
 	})
-	return s, func() { tick.Stop(); close(ended); reporter.Wait() }
+	return func() time.Duration {
+		tick.Stop()
+		close(ended)
+		reporter.Wait()
+		return time.Since(start)
+	}
+}
+
+// progressPrinter returns the functions that print and remove a line of progress, and how often to call the first.
+func (p *program) progressPrinter(stderr io.Writer) (every time.Duration, print func(text string), wipe func()) {
+	f, isTerminal := terminal(stderr)
+	if !isTerminal {
+		pace := paceOf(stderr)
+		print = func(text string) {
+			if pace.isDue(time.Now(), p.logEvery) {
+				fmt.Fprintf(stderr, "%s: %s\n", p.name, text)
+			}
+		}
+		return min(p.logEvery, drawEvery), print, func() {}
+	}
+
+	print = func(text string) {
+		line := []rune(printable.Text(text))
+		if width, _, err := term.GetSize(int(f.Fd())); err == nil { // a line that is broken in two cannot be wiped
+			line = line[:min(len(line), max(0, width-1))]
+		}
+		fmt.Fprintf(f, "\r\x1b[K%s", string(line))
+	}
+	return drawEvery, print, func() { fmt.Fprint(f, "\r\x1b[K") }
 }
 
 // announce prints a result on stderr, long before the subcommand prints all its results.

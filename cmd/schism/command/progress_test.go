@@ -1,6 +1,8 @@
 package command
 
 import (
+	"io"
+	"slices"
 	"testing"
 	"time"
 )
@@ -27,5 +29,20 @@ func TestProgressLine(t *testing.T) {
 		if got := s.line(test.spent); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
+	}
+}
+
+func TestLinesOfProgressBecomeRarer(t *testing.T) {
+	stderr := newOutput(io.Discard)
+	start := paceOf(stderr).start
+	var due []int
+	for second := range 130 {
+		// Each second is a new phase here.
+		if paceOf(stderr).isDue(start.Add(time.Duration(second)*time.Second), logEvery) {
+			due = append(due, second)
+		}
+	}
+	if want := []int{4, 8, 16, 32, 60, 88, 116}; !slices.Equal(due, want) {
+		t.Errorf("the lines come after %v seconds, want %v", due, want)
 	}
 }

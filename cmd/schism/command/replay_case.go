@@ -142,3 +142,12 @@ func (p *program) keepVariant(c *cobra.Command, file string, variant *scenarios.
 	}
 	return name
 }
+
+// mismatchLines returns a line for each mismatch of a stale case.
+func mismatchLines(mismatches []string) string {
+	text := ""
+	for _, m := range mismatches {
+		text += "mismatch " + m + "\n"
+	}
+	return text
+}

@@ -23,9 +23,10 @@ import (
 // ciState is the checkpoint of ci.
 type ciState struct {
 	Result *scenarios.Result
-	// HasFresh and Most are those of the guard.
+	// HasFresh is set once the result has the checks of the scenarios.
 	HasFresh bool
-	Most     int
+	// First points to the failure that was reported during the hunt. The result lacks it until HasFresh is set.
+	First any
 }
 
 // huntState is the checkpoint of hunt. Object is nil without --json.
@@ -34,22 +35,20 @@ type huntState struct {
 	Object *huntJSON
 }
 
-// checkpoint stores the result so far for the supervisor.
-func (g *guard) checkpoint() {
-	inflight.Checkpoint(ciState{Result: &g.Result, HasFresh: g.hasFresh, Most: g.most})
-}
-
 // salvage fills g with the results of a worker that has died.
 func (g *guard) salvage(e *inflight.Ending) {
-	var state ciState
+	first := &g.table.NewPlan().First
+	state := ciState{First: first}
 	hasCorpus := json.Unmarshal(e.State, &state) == nil
 	if hasCorpus {
 		g.Result = *state.Result
-		g.most = state.Most
 	}
 	if !state.HasFresh {
 		g.Checks = append(g.Checks, unfinishedChecks(withoutRepeats(g.chosen, g.patterns))...)
 		g.addFinished(&g.Result, e, func(r inflight.Run) bool { return r.File == "" || !hasCorpus })
+		if first.Failure != nil {
+			first.Adopt(g.Checks)
+		}
 	}
 	g.addLost(&g.Result, e)
 	g.End = ending.Crash

@@ -25,35 +25,37 @@ const FailureFile = "failure.json"
 
 // document returns the archive for a shrink task. If the run yields no case, the report gives the reason.
 func document(host extension.Host, s *scenarios.Scenario, r request) ([]byte, error) {
-	c, err := scenarios.CaseOf(s, r.Task.Seeds.First)
-	if err == nil && c.Expect != r.Task.Shrink {
-		err = fmt.Errorf("the run ended with %s, and its repetition with %s", r.Task.Shrink, c.Expect)
-	}
-	if err != nil {
-		return archive(fmt.Sprintf("%s seed %v has no case: %v\n", s.Name, r.Task.Seeds, err), nil)
-	}
 	dir, err := os.MkdirTemp("", "schism-farm-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	replay, note := host.Command("replay", caseFile), "not shrunk: the process ended during the search\n"
-	o := scenarios.SaveOptions{Dir: dir, File: caseFile, Replay: func(string) string { return replay }}
-	if r.ShrinkTime > 0 {
-		budget := scenarios.ShrinkBudget(s)
-		budget.Time, budget.Workers = r.ShrinkTime, 1
-		o.Shrink, note = &budget, ""
-	}
-	f := scenarios.Failure{Report: c.Settled}
-	if err := f.Save(context.Background(), c, o); err != nil {
-		return nil, err
-	}
-	var failure scenarios.ResultFailure
+
+	failure := &scenarios.ResultFailure{Status: scenarios.ResultFailed, Runs: 1, HasSeed: true}
 	failure.ID = r.Task.Shrink
-	failure.Subkind = c.Settled.Violations[0].Subkind
-	failure.Place = c.Settled.Violations[0].Place
 	failure.Seed = r.Task.Seeds.First
-	f.Describe(&failure)
+	table := scenarios.Table{s}
+	plan := table.NewPlan()
+	plan.Result.Checks = []*scenarios.ResultCheck{{Scenario: s.Name, Failures: []*scenarios.ResultFailure{failure}}}
+	plan.Replay = func(string) string { return host.Command("replay", caseFile) }
+	plan.Triage.Dir = dir
+	plan.Triage.File = caseFile
+	plan.Triage.Shrinks = 1
+	plan.Triage.ShrinkTime = r.ShrinkTime
+	plan.Triage.Workers = 1
+	table.Drive(context.Background(), plan)
+	switch {
+	case failure.Case != "":
+	case failure.Report != "": // the run repeats, so another attempt may be able to write its case
+		return nil, errors.New(strings.TrimSpace(failure.Text))
+	default:
+		return archive(fmt.Sprintf("%s seed %v: %s", s.Name, r.Task.Seeds, failure.Text), nil)
+	}
+
+	note := failure.Text
+	if r.ShrinkTime == 0 {
+		note = "not shrunk: the process ended during the search\n"
+	}
 	inArchive := strings.NewReplacer(dir+string(filepath.Separator), "", filepath.ToSlash(dir)+"/", "")
 	texts := []*string{&failure.Report, &failure.Brief, &failure.Account.Notes, &failure.Case, &failure.Page}
 	for _, text := range texts {

@@ -1,0 +1,123 @@
+package scenarios
+
+import (
+	"context"
+	"time"
+
+	"schism/scenarios/internal/result"
+	"schism/scenarios/internal/triage"
+)
+
+// The files drive*.go hold the order of the work in a hunt:
+//
+//	saved cases ─► trial runs and seeds ─► triage ─► result
+//
+// The subcommands ci, hunt, merge and maelstrom, and the farm, only state their policy in a plan.
+
+// huntPlan is the policy of one hunt, and holds its results so far. A field that is not set leaves its work out.
+type huntPlan struct {
+	// Result receives the results. Each check in it that has a File and is unfinished is a saved case to replay.
+	Result *Result
+	// Strict is the argument of [CorpusCase.Check] for those cases.
+	Strict bool
+
+	// Hunt, if not nil, describes the runs with new seeds.
+	Hunt *HuntOptions
+	// OwesSeeds leaves a scenario without a verdict if the time ends before it has had all its seeds.
+	OwesSeeds bool
+	// ChoosesSeeds is set if the seeds come from a commit, and not from the user. Hunt.Seeds are then the part Shard of
+	// these, and a sweep begins with its first round instead.
+	ChoosesSeeds bool
+	Shard        Shard
+	// RequireMarks is that of the [ResultOptions].
+	RequireMarks bool
+
+	// Triage bounds the work on the failures.
+	Triage triage.Budget
+	// Command returns the command line for a subcommand, and Replay the one that replays a case which was just saved.
+	Command func(subcommand string, args ...string) string
+	Replay  func(file string) string
+
+	// Watcher follows the work.
+	Watcher huntWatcher
+	// OnFirst, if not nil, gets the report of the first unexpected failure. The hunt pauses at that failure, until it
+	// is shrunk and saved.
+	OnFirst func(report string)
+	// OnReport, if not nil, is called when Result has the runs of Report, and before their triage.
+	OnReport func()
+
+	// Report is the report of the new seeds, once they have run.
+	Report *HuntReport
+	// First is the failure of a new seed for OnFirst, or zero. It is no part of Result until Report is set.
+	First result.Located
+	// Searches is the number of the failures that were chosen for shrinking, and TriageTime the time of all triage.
+	Searches   int
+	TriageTime time.Duration
+
+	// table has the scenarios of all saved cases and failures.
+	table Table
+}
+
+// huntWatcher follows the work of [Table.Drive].
+type huntWatcher interface {
+	triage.Watcher
+	// Hunting begins runs with new seeds. It may set o.Progress.
+	Hunting(title string, o *HuntOptions) (end func())
+	// Pausing suspends those runs. Other phases begin and end meanwhile.
+	Pausing() (resume func())
+}
+
+// NewPlan returns an empty plan for [Table.Drive], in which names refer to the scenarios of t. It is exported for
+// schism's own packages only.
+func (t Table) NewPlan() *huntPlan {
+	noReplay := func(string) string { return "" }
+	return &huntPlan{Result: new(Result), Command: noCommand, Replay: noReplay, Watcher: unwatched{}, table: t}
+}
+
+// Drive carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
+// all work up to then. Drive is exported for schism's own packages only.
+func (t Table) Drive(ctx context.Context, plan *huntPlan) *Result {
+	d := newDriver(plan)
+	d.replayCases(ctx)
+	if plan.Hunt != nil {
+		d.runSeeds(ctx, t)
+	}
+	d.triage.Run(ctx)
+	plan.Searches, plan.TriageTime = d.triage.Work()
+	return plan.Result
+}
+
+// driver is one call of [Table.Drive].
+type driver struct {
+	*huntPlan
+	triage *triage.Triage
+	// awaitsFirst is set while OnFirst has yet to be called.
+	awaitsFirst bool
+}
+
+func newDriver(plan *huntPlan) *driver {
+	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: failureKeeper{plan.Replay},
+		Watcher: plan.Watcher, Scenario: plan.table.Must, Regressed: make(map[*ResultCheck]*Case)}
+	return &driver{huntPlan: plan, triage: t, awaitsFirst: plan.OnFirst != nil}
+}
+
+// reportFirst shrinks, saves and prints the first unexpected failure.
+func (d *driver) reportFirst(ctx context.Context, l result.Located) {
+	d.awaitsFirst = false
+	d.triage.First(ctx, l)
+	d.OnFirst(l.FirstReport())
+	l.IsPrinted = true
+	d.Watcher.Changed()
+}
+
+// unwatched is the [huntWatcher] that does nothing.
+type unwatched struct{}
+
+func (unwatched) Counting(string, string) (func(int, int), func()) {
+	return func(int, int) {}, func() {}
+}
+func (unwatched) Shrinking(context.Context, *ShrinkOptions) func() { return func() {} }
+func (unwatched) Hunting(string, *HuntOptions) func()              { return func() {} }
+func (unwatched) Pausing() func()                                  { return func() {} }
+func (unwatched) Described(string, time.Duration)                  {}
+func (unwatched) Changed()                                         {}

@@ -1,0 +1,150 @@
+package scenarios
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"schism/checker"
+	"schism/scenarios/inflight"
+	"schism/scenarios/internal/failure/pool"
+	"schism/scenarios/internal/result"
+)
+
+// replayCases replays the saved cases of the plan. A regression among them is the first failure of the hunt.
+func (d *driver) replayCases(ctx context.Context) {
+	cases := slices.DeleteFunc(slices.Clone(d.Result.Checks), func(c *ResultCheck) bool {
+		return c.File == "" || !c.IsUnfinished
+	})
+	if len(cases) == 0 {
+		return
+	}
+
+	set, end := d.Watcher.Counting("corpus", "case")
+	set(0, len(cases))
+	start := time.Now()
+	var mu sync.Mutex
+	pool.New(d.Triage.Workers).All(ctx, len(cases), func(_, i int) {
+		regressed := d.replay(ctx, cases[i])
+		mu.Lock()
+		defer mu.Unlock()
+		d.triage.Regressed[cases[i]] = regressed
+		set(len(d.triage.Regressed), len(cases)-len(d.triage.Regressed))
+	})
+	end()
+	d.Result.Wall += time.Since(start)
+	d.Watcher.Changed()
+
+	for _, c := range cases {
+		if d.awaitsFirst && d.triage.Regressed[c] != nil && ctx.Err() == nil {
+			d.reportFirst(ctx, result.Located{Check: c, Failure: c.Failures[0]})
+		}
+	}
+}
+
+// replay replays a case of the corpus. It returns the run that has an unexpected violation, or nil.
+func (d *driver) replay(ctx context.Context, c *ResultCheck) (regressed *Case) {
+	start := time.Now()
+	c.IsUnfinished = false
+	c.Runs = 1
+	defer func() { c.Spent = time.Since(start) }()
+	again := d.Command("replay", c.File)
+	if d.Strict {
+		again += " --strict"
+	}
+	kept, err := d.table.ReadCase(c.File)
+	if err != nil {
+		c.Fail(failureOfError("unreadable", err, again))
+		return nil
+	}
+	run := inflight.Run{Scenario: c.Scenario, File: c.File}
+	inflight.Do(run, func() { regressed = d.compare(ctx, c, CorpusCase{File: c.File, Case: kept}, again) })
+	if c.Status() > result.Unfinished {
+		run.Violation = c.Failures[0].ID
+		run.Detail = strings.Join(c.Failures[0].Account.Violations, "\nVIOLATION ")
+		inflight.Found(run)
+	} else if !c.IsUnfinished {
+		inflight.Passed(run)
+	}
+	return regressed
+}
+
+// failureOfError returns the failure of a case that is stale because of an error.
+func failureOfError(id string, err error, command string) ResultFailure {
+	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
+	f := newProblem(result.Stale, id, headline, command)
+	f.Text = rest
+	return f
+}
+
+// compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
+// that has an unexpected violation, or nil.
+func (d *driver) compare(ctx context.Context, c *ResultCheck, k CorpusCase, again string) *Case {
+	kept := k.Case
+	r, err := k.Check(ctx, d.Strict)
+	if err != nil && ctx.Err() != nil {
+		c.IsUnfinished = true
+		return nil
+	}
+	if err != nil {
+		c.Fail(failureOfError("unplayable", err, again))
+		return nil
+	}
+	c.Runs = r.Runs
+	f := newProblem(result.Stale, "stale", "", again)
+	f.Seed = r.Run.Seed
+	f.HasSeed = true
+	var regressed *Case
+	switch id := r.Report.ID(); {
+	case r.Status == CasePassed || r.Status == CaseReproduced && !k.Open():
+		return nil
+	case r.Status == CaseWeakened:
+		f.Status = result.Weakened
+		f.ID = "weakened"
+	case r.Status == CaseReproduced:
+		f.Status = result.Open
+		f.ID = id
+	case r.Report.Verdict == checker.Invalid && id != kept.Expect:
+		f.Status = result.Failed
+		f.ID = id
+		f.Subkind = r.Report.Violations[0].Subkind
+		f.IsOfVariant = r.Run != kept
+		regressed = r.Run
+	case r.Report.Verdict == checker.Unknown:
+		f.Status = result.Unknown
+		f.ID = id
+	}
+	d.describeCase(&f, k, r)
+	c.Fail(f)
+	return regressed
+}
+
+// describeCase sets the texts of the failure of a saved case, whose status is set.
+func (d *driver) describeCase(f *ResultFailure, k CorpusCase, r *CaseResult) {
+	save := d.Command("save", k.File, "-o", k.File)
+	switch {
+	case len(r.Weaknesses) > 0:
+		f.Headline = strings.Join(r.Weaknesses, "; ")
+		return
+	case k.Open() && r.Report.Verdict == checker.Valid && k.Case.ChangedArguments() == "":
+		f.Title = "its saved run now passes"
+		f.Headline = "to see whether the bug is fixed, run " + d.Command("replay", k.File)
+		return
+	case k.Case.Regression() && f.Status != result.Stale:
+		f.Text = r.Summary(k.Case) + "\n"
+	case f.Status == result.Open:
+		f.Text = "still fails as saved: not fixed\n"
+	default:
+		for _, mismatch := range r.Mismatches {
+			f.Text += "mismatch " + mismatch + "\n"
+		}
+	}
+	if f.Status == result.Stale {
+		f.Title = "its run has changed"
+		f.Headline = "if this change is intended, run " + save
+		return
+	}
+	(&Failure{Report: r.Report}).Describe(f)
+}

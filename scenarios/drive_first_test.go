@@ -1,0 +1,111 @@
+package scenarios
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// countingRuns returns a scenario whose runs all fail, and the number of its runs so far.
+func countingRuns() (*Scenario, *int) {
+	s := dictated("a", new("bug"))
+	judge := s.System.Judge
+	runs := new(int)
+	s.System.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+		*runs++
+		return judge(history, budget)
+	}
+	return Hosting(*s, s.System), runs
+}
+
+func TestSavingAFailureRepeatsNoWork(t *testing.T) {
+	s, runs := countingRuns()
+	plan := planFor(t, s)
+	plan.OnReport = func() {
+		*runs = 0
+		if text := plan.Result.Text(); !strings.Contains(text, "\n    VIOLATION bug: ") {
+			t.Errorf("before any further run, the failure lacks its violation:\n%s", text)
+		}
+	}
+	r := Table{s}.Drive(t.Context(), plan)
+
+	// One run is for the story, one for the causes and the check of determinism, and one for the page.
+	if f := r.Checks[0].Failures[0]; *runs != 3 || f.Case == "" || !strings.Contains(f.Report, ".html\n") {
+		t.Errorf("%d runs for\n%s", *runs, r.Text())
+	}
+}
+
+func TestFirstFailureIsReportedDuringTheHunt(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		interrupts bool
+		sentence   string
+	}{
+		{"the hunt goes on", false, "1 finding in 3 of 3 runs"},
+		{"an interrupt loses nothing", true, "1 finding in 1 of 1 run"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			s := dictated("a", new("bug"))
+			plan := planFor(t, s)
+			plan.Triage.Shrinks = 10
+			plan.Triage.ShrinkTime = time.Hour
+			log := ""
+			plan.OnFirst = func(report string) {
+				log += report
+				if tt.interrupts {
+					cancel()
+				}
+			}
+
+			result := Table{s}.Drive(ctx, plan).Text()
+			cases, _ := CaseFiles(plan.Triage.Dir)
+			if len(cases) != 1 || !strings.Contains(log, "shrunk   ") || strings.Contains(result, "shrunk   ") ||
+				!strings.Contains(result, filepath.ToSlash(cases[0])) || !strings.Contains(result, tt.sentence) {
+				t.Errorf("the cases are %q:\n%s%s", cases, log, result)
+			}
+		})
+	}
+}
+
+func TestRegressionIsReportedBeforeTheSeeds(t *testing.T) {
+	var outcome string
+	s := dictated("a", &outcome)
+	file := filepath.Join(t.TempDir(), "fixed.txtar")
+	if err := os.WriteFile(file, savedAs(t, s, &outcome, "bug valid").Text(), 0o666); err != nil {
+		t.Fatal(err)
+	}
+
+	outcome = "bug"
+	plan := planFor(t, s)
+	plan.Result.Checks = []*ResultCheck{{File: file, Scenario: "a", IsUnfinished: true}}
+	log := ""
+	plan.OnFirst = func(report string) { log += report }
+	Table{s}.Drive(t.Context(), plan)
+	if strings.Count(log, "first failure: ") != 1 || !strings.Contains(log, "regression: bug is back") {
+		t.Errorf("got\n%s", log)
+	}
+}
+
+func TestSubtestsPrintTheStepsOfOneBugOnce(t *testing.T) {
+	table := &tableHunt{saved: make(map[string]*ResultFailure)}
+	for _, tt := range []struct{ scenario, violation, want string }{
+		{"a", "bug", "\npicture  "},
+		{"b", "bug", "\nsteps    see the similar failure of a\nreplay "},
+		{"c", "other", "\npicture  "},
+	} {
+		s := dictated(tt.scenario, &tt.violation)
+		f := &Failure{Report: s.Run(1, Options{}), Package: "p", Test: "T"}
+		f.Keep(0, t.TempDir())
+		if text := table.addFailure(s, f); f.File == "" || !strings.Contains(text, tt.want) {
+			t.Errorf("%s: want %q in\n%s", tt.scenario, tt.want, text)
+		}
+	}
+}
