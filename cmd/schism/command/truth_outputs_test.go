@@ -74,6 +74,7 @@ func (e *examination) checkOutputs() {
 	if other.code == 0 && whole.code != 0 {
 		e.Fatalf("an interruption has turned the exit code %d into 0:\n%s", whole.code, other.text)
 	}
+	e.checkLibrary(whole)
 }
 
 // checkHunt compares the JSON object of a whole hunt with the runs. It returns false if the trial run has prevented

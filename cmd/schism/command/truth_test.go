@@ -36,7 +36,7 @@ func TestVerdictsOnMachinesAreTrue(t *testing.T) {
 		return s, machineSystem(s), machineExit
 	})
 	seen.require(t, "kept: valid", "allowed mistake: valid", "loss: invalid", "loss: known", "stale read: invalid",
-		"repeated position: invalid",
+		"repeated position: invalid", "Hunt", "HuntEach", "HuntAll",
 		"exit: invalid", "exit: known", "outage: invalid", "interrupted", "merged",
 		"claim named: without faults", "claim named: network faults", "claim named: power losses")
 }
@@ -68,11 +68,13 @@ func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenari
 	t.Setenv("GITHUB_ACTIONS", "")
 	seen := coverage{}
 	dir := t.TempDir()
+	test := t
+	t.Setenv("SCHISM_WATCH", "0")
 	rapid.Check(t, func(t *rapid.T) {
 		c := chance{t}
 		s, system, exitID := draw(c)
 		t.Logf("%+v", *s)
-		e := &examination{chance: c, subject: s, seen: seen, dir: dir}
+		e := &examination{chance: c, subject: s, seen: seen, dir: dir, test: test}
 		e.host(system, exitID)
 		e.checkRuns()
 		e.checkOutputs()
@@ -87,6 +89,7 @@ type examination struct {
 	*subject
 	seen     coverage
 	dir      string
+	test     *testing.T
 	scenario *scenarios.Scenario
 	// beforeRun, if not nil, is called before each run.
 	beforeRun func()

@@ -295,7 +295,8 @@ func TestWeightFollowsTheRunsOfAnEntry(t *testing.T) {
 	h.SharesTime = true
 	h.Workers = 1
 	s := newState(h)
-	h.work(t.Context(), s, 0)
+	s.clock.start(t.Context(), 0)
+	h.work(s, 0)
 	if got := fmt.Sprint(asked, s.shares.weights); got != "[1 2 3] [0 30]" {
 		t.Errorf("the runs and the last weights are %s", got)
 	}

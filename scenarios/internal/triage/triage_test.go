@@ -69,7 +69,7 @@ func (f *fake) scenario(name string) *harness.Scenario {
 		return []checker.Report{r}
 	}
 	known := []harness.KnownFinding{{ID: "known", Reason: "open"}}
-	return scenarios.Hosting(harness.Scenario{Name: name, Servers: 1, Known: known}, y)
+	return scenarios.Hosting(harness.Scenario{Name: name, Servers: 1, Settle: time.Second, Known: known}, y)
 }
 
 func (f *fake) Describe(in *result.Failure, r *harness.Report) { in.Report = r.ID() }
