@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/scenarios/internal/layout"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 )
@@ -239,4 +240,24 @@ func addMissingRecovery(c *Case) bool {
 	}
 	c.Schedule = recovered.Schedule
 	return true
+}
+
+// hideLayout gives a handwritten case of whole programs the setting with which its run survives moved lines. Without
+// it, the case would count as one of an older release. The setting changes the run, so the case gets it only if its
+// result stays the same.
+func hideLayout(c *Case) {
+	isSet := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == layout.Setting })
+	if isSet || c.Scenario.System.Protocol.Deployment.Statements == nil {
+		return
+	}
+
+	hidden := caseedit.Inputs(c)
+	hidden.Settings = append(hidden.Settings, Setting{Name: layout.Setting, Value: layout.Hidden})
+	before, err := c.Run(Options{})
+	if err != nil {
+		return
+	}
+	if after, err := hidden.Run(Options{}); err == nil && after.ID() == before.ID() {
+		c.Settings = hidden.Settings
+	}
 }

@@ -106,6 +106,9 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 	if failed {
 		addMissingRecovery(c)
 	}
+	if c.Expect == "" {
+		hideLayout(c)
+	}
 	if err := c.Settle(); err != nil {
 		return nil, err
 	}

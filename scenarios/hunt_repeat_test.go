@@ -80,11 +80,11 @@ func TestPartsOfAHuntRepeatTheSameRunsAsTheWhole(t *testing.T) {
 	}
 }
 
-func TestTimedHuntRepeatsFewFirstRunsOfPrograms(t *testing.T) {
+func TestHuntRepeatsFewFirstRunsOfPrograms(t *testing.T) {
 	machine, program := new(Scenario), &Scenario{System: System{Protocol: Protocol{Goroutines: true}}}
 	all := Table{program, machine, program, program, machine}
 	for o, want := range map[*HuntOptions]string{
-		{}:                                "[true true true true true]",
+		{}:                                "[false true true true true]",
 		{ShareTime: true}:                 "[false true true true true]",
 		{ShareTime: true, NoRepeat: true}: "[false false false false false]",
 	} {

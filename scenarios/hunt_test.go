@@ -242,7 +242,7 @@ func TestEntriesDependOnWhetherTheTimeIsShared(t *testing.T) {
 		o    HuntOptions
 		want string
 	}{
-		{program, HuntOptions{}, "[true true true]"},
+		{program, HuntOptions{}, "[false true true]"},
 		{program, HuntOptions{NoRepeat: true}, "[false false false]"},
 		{program, HuntOptions{ShareTime: true}, "[false true true]"},
 		{&Scenario{}, HuntOptions{ShareTime: true}, "[true true true]"},

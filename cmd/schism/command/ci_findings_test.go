@@ -63,6 +63,10 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 		`^VIOLATION: .*: panic:\S*receive`)
 	// Each finding has its whole report, and its command shows the same headline, violation and steps.
 	for _, entry := range strings.Split(out, "\nVIOLATION: ")[1:] {
+		if strings.Contains(entry, "see the first failure above") {
+			_, entry, _ = strings.Cut(out, "\nfirst failure: ")
+			entry, _, _ = strings.Cut(entry, "\n\n")
+		}
 		_, report, _ := strings.Cut(strings.ReplaceAll(entry, "\n    ", "\n"), "\n")
 		report = regexp.MustCompile(`(?s)\n(setting|shrunk|picture) .*`).ReplaceAllString(report, "")
 		mustMatch(t, report, `^VIOLATION `, `^  1\. at `)

@@ -4,6 +4,7 @@ package command
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -19,7 +20,8 @@ var (
 func reportIn(t *testing.T, out string) (report, command string) {
 	t.Helper()
 	reports := reportLines.FindAllString(out, -1)
-	if len(reports) != 1 || len(anyCommand.FindAllString(out, -1)) != 1 {
+	// The result of ci repeats the command of its first failure.
+	if len(reports) != 1 || len(slices.Compact(anyCommand.FindAllString(out, -1))) != 1 {
 		t.Fatalf("want one report and one command:\n%s", out)
 	}
 	return regexp.MustCompile(`(?m)^ +`).ReplaceAllString(reports[0], ""), printedLine(t, out, "replay")

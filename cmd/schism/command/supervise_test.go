@@ -108,7 +108,8 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 		expect(t, dir, "rm -f j.xml; "+command+" ci cell/lose cell/fatal cell/exit"+flags, 1,
 			"^VIOLATION: cell/fatal seed 1000003: process-crash")
 		mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `tests="4" failures="2" errors="1" skipped="1"`,
-			`<failure message="process-crash, seed 1000003"`, "an assertion fails", "run cell/lose --seed 1000003")
+			`<failure message="process-crash, seed 1000003"`, "an assertion fails",
+			"replay schism-artifacts/cell-lose-1000003")
 	}
 
 	fatal := scenarios.DrawCase(cells.Must("cell/fatal"), 1, sim.NewSeeded(1))

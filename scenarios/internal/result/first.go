@@ -35,8 +35,11 @@ func (l Located) Adopt(checks []*Check) {
 // reportAfterFirst returns the report of a finding for a log, which may already have its steps.
 func (f *Finding) reportAfterFirst() brief.Report {
 	r := f.report()
-	if f.IsPrinted && f.Case != "" {
-		return r.WithoutSteps("see the first failure above")
+	if !f.IsPrinted || f.Account.Headline == "" {
+		return r
 	}
+	r = r.WithoutSteps("see the first failure above")
+	r.Violations = nil
+	r.Notes += f.Text
 	return r
 }
