@@ -116,8 +116,12 @@ ifeq ($(shell uname),Linux)
 		-timeout 1h -schism.shrink -schism.without "$(WITHOUT)"
 endif
 
-survival: ## measure how many regression cases survive harmless changes of their system
+survival: ## measure how many cases survive harmless changes of machines, and edits of whole programs (SEED=1)
 	go test -tags expensive ./scenarios/outside -run SurviveHarmlessChanges -schism.survival -v -timeout 1h
+ifeq ($(shell uname),Linux)
+	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive -run SurviveEdits -v -timeout 1h \
+		-schism.survival -schism.edits $(SEED)
+endif
 
 weights: ## measure the weights in scenarios/weights.go, and how soon hunts find the hardest planted bugs (10 minutes)
 	GOMEMLIMIT=3GiB go test -tags expensive ./scenarios/internal/builtin/zoo -run TestWeights -schism.weights 200ms -v -timeout 2h

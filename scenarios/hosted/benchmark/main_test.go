@@ -10,15 +10,37 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"schism/cmd/schism/command"
 )
 
-// TestMain lets the test binary serve as a worker.
+// projectVariable holds the name of a target, a space, and a directory with a copy of its subject.
+const projectVariable = "SCHISM_BENCHMARK_PROJECT"
+
+// TestMain lets the test binary serve as a worker, or as the command schism for a project.
 func TestMain(m *testing.M) {
 	if os.Getenv(jobVariable) != "" {
 		main()
 		return
 	}
+	if name, dir, isSet := strings.Cut(os.Getenv(projectVariable), " "); isSet {
+		fmt.Fprintln(os.Stderr, serveProject(name, dir))
+		os.Exit(2)
+	}
 	m.Run()
+}
+
+// serveProject performs the subcommand in the arguments of the process. It returns only if the build fails.
+func serveProject(name, dir string) error {
+	planted, err := findTarget(name)
+	if err != nil {
+		return err
+	}
+	table, err := planted.tableIn(dir, initAlone)
+	if err == nil {
+		command.Main(table...)
+	}
+	return err
 }
 
 func caseFile(t target) string { return "testdata/cases/" + t.String() + ".txtar" }

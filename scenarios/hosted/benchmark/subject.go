@@ -71,11 +71,16 @@ func (t target) String() string { return t.subject.name + "/" + t.name }
 func (t target) isControl() bool { return t.name == healthy }
 
 // table builds the target, and returns its default scenarios in the given setups.
-func (t target) table(setups ...string) (table scenarios.Table, _ error) {
+func (t target) table(setups ...string) (scenarios.Table, error) {
 	dir, err := t.subject.plant()
 	if err != nil {
 		return nil, fmt.Errorf("planting the mistakes of %s: %w", t.subject.name, err)
 	}
+	return t.tableIn(dir, setups...)
+}
+
+// tableIn is table for a copy of the subject in the directory dir.
+func (t target) tableIn(dir string, setups ...string) (table scenarios.Table, _ error) {
 	for _, setup := range setups {
 		cluster := t.subject.cluster(t.name)
 		setNewFields(&cluster, `{"Edition": 2}`) // as init writes it
