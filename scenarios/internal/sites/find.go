@@ -25,6 +25,8 @@ type Match struct {
 	Line
 	// IsExact is set if that line has the recorded statement, in the recorded function, and no other line may be meant.
 	IsExact bool
+	// IsExtracted is set if the statement has moved to another function, and the recorded one still exists.
+	IsExtracted bool
 	// Neighbours lists the lines of the function that may have a scheduling point, those near the statement first. It
 	// is empty if the statement itself was found, and no equal line of its function may be meant.
 	Neighbours []Line
@@ -50,7 +52,7 @@ func (s *Source) Find(a Anchor) Match {
 
 	if line.Place == "" {
 		if moved := s.findMoved(a, function, a.isEqual); moved.Place != "" {
-			return Match{Line: moved, HasFunction: true}
+			return Match{Line: moved, IsExtracted: function != nil, HasFunction: true}
 		}
 	}
 	if line.Place == "" && function != nil {

@@ -19,7 +19,8 @@ type Need struct {
 	// Others lists the lines that may stand in for a statement that is gone, the nearest first.
 	Others []sites.Line
 
-	at statement
+	// at and from are the statements of the stall. from is nil if it names no caller.
+	at, from *statement
 }
 
 // Needs returns the needs among the entries of a resolved schedule.
@@ -36,9 +37,9 @@ func (s Set) Needs(schedule nemesis.Schedule) (needs []Need) {
 		if stall.At == "" {
 			stall = h.stall
 		}
-		n := Need{Index: i, Stall: s.aim(stall), Others: at.today.Neighbours, at: *at}
-		if from := s.at(stall.From); from != nil {
-			n.Others = slices.Concat(n.Others, from.today.Neighbours)
+		n := Need{Index: i, Stall: s.aim(stall), Others: at.today.Neighbours, at: at, from: s.at(stall.From)}
+		if n.from != nil {
+			n.Others = slices.Concat(n.Others, n.from.today.Neighbours)
 		}
 		needs = append(needs, n)
 	}
@@ -58,15 +59,22 @@ func (h hit) indexIn(schedule nemesis.Schedule) int {
 	})
 }
 
-// IsGone reports whether the statement of n has no line in today's build.
-func (n Need) IsGone() bool { return n.at.today.Place == "" }
+// IsGone reports whether the statement of n, or that of its caller, has no line in today's build.
+func (n Need) IsGone() bool { return n.at.isGone() || n.from.isGone() }
+
+func (t *statement) isGone() bool { return t != nil && t.today.Place == "" }
+
+// IsExtracted reports whether the statement of n has moved out of a function that still exists, so that it has another
+// caller now.
+func (n Need) IsExtracted() bool { return n.at.today.IsExtracted }
 
 // IsMetIn reports whether a run with the given schedule has met n. Its entry may have been aimed at one of n.Others.
 func (n Need) IsMetIn(schedule nemesis.Schedule, r *sim.Result) bool {
 	planned, _ := StallOf(schedule[n.Index])
 	return slices.ContainsFunc(StallsBy(schedule[n.Index], r), func(s sim.Stalled) bool {
-		if s.At != n.Stall.At {
-			return s.At == planned.At // a drawn stall may now select any line
+		isDrawn := planned.At == "" // such a stall may now select any place
+		if s.At != n.Stall.At || (isDrawn && s.From != n.Stall.From) {
+			return !isDrawn
 		}
 		// A file of another package may have the same name, and a scheduling point in the same line.
 		return s.Files[0] == "" || s.Files[0] == n.at.today.File
@@ -75,12 +83,25 @@ func (n Need) IsMetIn(schedule nemesis.Schedule, r *sim.Result) bool {
 
 // Missed returns the sentence for a need that no run has met.
 func (n Need) Missed() string {
-	reason := "no run has stalled at that statement, which is now at " + n.Stall.At
-	switch {
-	case !n.at.today.HasFunction:
-		reason = "that function is gone"
-	case n.IsGone():
-		reason = "that statement is gone, and no run has stalled at another line of its function"
+	subject := n.at.String()
+	if n.from != nil {
+		subject += ", called " + n.from.String() + ","
 	}
-	return fmt.Sprintf("the stall in %s at `%s` has missed: %s", n.at.anchor.Function, n.at.anchor.Statement, reason)
+
+	reason := "no run has stalled there; the statement is now at " + n.Stall.At
+	for _, t := range []*statement{n.from, n.at} {
+		switch {
+		case !t.isGone():
+		case t.today.HasFunction:
+			reason = "the statement in " + t.anchor.Function + " is gone, and no run has stalled at another line there"
+		default:
+			reason = "the function " + t.anchor.Function + " is gone"
+		}
+	}
+	return fmt.Sprintf("the stall %s has missed: %s", subject, reason)
+}
+
+// String returns "in put at `f.Sync()`".
+func (t *statement) String() string {
+	return fmt.Sprintf("in %s at `%s`", t.anchor.Function, t.anchor.Statement)
 }

@@ -62,13 +62,13 @@ func reread(t *testing.T, source string) (Set, nemesis.Schedule) {
 
 func TestStallsFollowTheirStatementsAndKeepTheRecordedOnes(t *testing.T) {
 	for _, tt := range []struct{ name, source, named, drawn, violation, missed string }{
-		{"unchanged", buggy, "at a.go:5 from a.go:8", "a.go:4", "put", "which is now at a.go:4"},
-		{"a comment", "// a;" + buggy, "at a.go:6 from a.go:9", "a.go:5", "put", "which is now at a.go:5"},
+		{"unchanged", buggy, "at a.go:5 from a.go:8", "a.go:4", "put", "is now at a.go:4"},
+		{"a comment", "// a;" + buggy, "at a.go:6 from a.go:9", "a.go:5", "put", "is now at a.go:5"},
 		{"renamed", ";" + strings.ReplaceAll(buggy, "put", "set"), "at a.go:6 from a.go:9", "a.go:5", "set", "now at"},
 		{"fixed", strings.Replace(buggy, "remove(1);", "", 1), "at a.go:4 from a.go:7", "removed-a.go:4", "put",
-			"that statement is gone"},
+			"the statement in put is gone"},
 		{"deleted", "func f() {;;;g(1);}", "at removed-a.go:5 from removed-a.go:8", "removed-a.go:4", "put",
-			"that function is gone"},
+			"the function put is gone"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			set, s := reread(t, tt.source)

@@ -96,9 +96,10 @@ func (t *target) try(stall sim.Stall) {
 }
 
 // tryLooser adds forms that are more likely to happen than one that has not. An edit may have given the line fewer
-// passes, or another caller.
+// passes. It keeps its caller unless it was extracted: a helper such as fsync has many callers, and a crash under
+// another one tests other code.
 func (t *target) tryLooser(stall sim.Stall) {
-	if stall.At == t.Stall.At && stall.From != "" {
+	if t.IsExtracted() && stall.From != "" {
 		fromAnywhere := stall
 		fromAnywhere.From = ""
 		t.try(fromAnywhere)
