@@ -96,7 +96,7 @@ func (f *Failure) keepBeside(ctx context.Context) {
 	var err error
 	f.logs, err = writeAttachments(f.kept.Settled, f.File)
 	f.note("no logs were kept", err)
-	if errors.Is(ctx.Err(), context.Canceled) && f.kept.Scenario.System.Build != "" {
+	if errors.Is(ctx.Err(), context.Canceled) && f.kept.Scenario.System.Protocol.Goroutines {
 		f.note("no picture was kept", errors.New("there was an interrupt"))
 		return
 	}

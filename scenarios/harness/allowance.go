@@ -57,7 +57,7 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 	a := r.Scenario.allowance(o.MaxEvents)
 	var watch *stall.Watch
 	between := uint64(stall.Events)
-	if r.Scenario.System.Build == "" { // whole programs have a check of their own, and may be compiled in a step
+	if !r.Scenario.System.isWholeProgram() { // programs have a check of their own, and may be compiled in a step
 		watch = stall.Start(r.Scenario.Name)
 		defer watch.Stop()
 	} else {

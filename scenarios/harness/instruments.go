@@ -40,7 +40,7 @@ var ErrNoPrograms = errors.New("only whole programs have counters; for machines,
 
 // PrepareCodeCoverage sets up each scenario once with a [Profile], so that it builds its programs with counters.
 func PrepareCodeCoverage(all ...*Scenario) error {
-	all = slices.DeleteFunc(slices.Clone(all), func(s *Scenario) bool { return s.System.Build == "" })
+	all = slices.DeleteFunc(slices.Clone(all), func(s *Scenario) bool { return !s.System.isWholeProgram() })
 	if len(all) == 0 {
 		return ErrNoPrograms
 	}

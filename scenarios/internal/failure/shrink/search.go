@@ -319,7 +319,7 @@ func (s *Shrinking) run(worker int, c *harness.Case) *harness.Report {
 func (s *Shrinking) runOptions() harness.Options {
 	o := harness.Options{MaxEvents: s.maxEvents(), Budget: s.budget, Patience: s.patience(), NoDigest: true,
 		Coverage: s.frugal, Hasty: s.hasty}
-	if s.Best.Scenario.System.Build != "" { // a try of whole programs may last far beyond the end of the search
+	if s.Best.Scenario.System.Protocol.Goroutines { // a try of programs may last far beyond the end of the search
 		o.Watch = expense.AbortAtEnd(s.Ctx)
 	}
 	return o
