@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/internal/plans/situations"
@@ -48,7 +49,11 @@ func listLines(s Scenario) *sweep.List {
 		phases = situations.Phases(c.Scenario)
 		seen := &programio.Observation{MaxChanges: maxListedCalls}
 		o := Options{Outside: true, NoDigest: true, Repeats: true, Watch: endAt(c.Scenario.HealTime())}
-		if _, err := caseedit.Observed(c, seen).Run(o); err != nil {
+		_, err := calibrate.Run(caseedit.Observed(c, seen), o)
+		if errors.Is(err, calibrate.ErrAborted) {
+			return &sweep.List{Err: err}
+		}
+		if err != nil {
 			panic("scenarios: listing the lines that change files: " + err.Error())
 		}
 		runs = append(runs, seen.Changes)

@@ -12,6 +12,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/timescale"
@@ -87,6 +88,9 @@ func measureScale(y System) (scale timescale.Scale) {
 	var failovers []time.Duration
 	for seed := uint64(1); seed <= 3; seed++ {
 		failover, err := measureFailover(s, seed)
+		if errors.Is(err, calibrate.ErrAborted) {
+			return timescale.Scale{Factor: 1, Err: err}
+		}
 		if err != nil && seed == 1 {
 			return timescale.Scale{Factor: 1, Reason: err.Error(), LacksFailover: errors.Is(err, errNoFailover)}
 		}
@@ -134,15 +138,18 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 	begin := s.System.Startup
 	var drawn Workload
 	var first time.Duration
-	var ok bool
+	var err error
 	for _, drawn = range measuredWorkloads(c.Workload) {
 		c.Workload = failoverWorkload(drawn, longestFailover)
-		first, ok = nextWrite(c, begin)
-		if ok {
+		first, err = nextWrite(c, begin)
+		if err != nil {
+			return 0, err
+		}
+		if first > 0 {
 			break
 		}
 	}
-	if !ok {
+	if first == 0 {
 		return 0, errors.New("no failover was measured, since no write succeeded in a run without faults")
 	}
 	loss := first.Truncate(time.Millisecond) + steadyTime
@@ -153,8 +160,11 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 			{When: sim.Trigger{After: loss}, Do: nemesis.Isolate{Target: lost}},
 			{When: sim.Trigger{After: loss + time.Millisecond}, Do: nemesis.Crash{Target: lost}},
 		}
-		served, ok := nextWrite(c, loss+oldAnswers)
-		if !ok {
+		served, err := nextWrite(c, loss+oldAnswers)
+		if err != nil {
+			return 0, err
+		}
+		if served == 0 {
 			return 0, fmt.Errorf("%w: no write succeeded within %v after the loss of %v", errNoFailover,
 				longestFailover, lost)
 		}
@@ -223,16 +233,17 @@ func failoverWorkload(drawn Workload, late time.Duration) Workload {
 }
 
 // nextWrite runs c until a write succeeds at or after the time since, and returns the time of that success. It gives up
-// after longestFailover.
-func nextWrite(c *Case, since time.Duration) (at time.Duration, ok bool) {
+// after longestFailover, or if the system refuses the workload, and then returns 0. Only an aborted run is an error.
+func nextWrite(c *Case, since time.Duration) (time.Duration, error) {
 	watch := &writeWatch{success: sim.Trigger{State: sim.StateAcknowledged, Since: since}}
 	watched := *c
 	// Only a trigger can wait for a write, and it needs some fault. This one has no effect.
 	watched.Schedule = append(slices.Clip(c.Schedule), nemesis.Entry{When: watch.success, Do: nemesis.ClearRules{}})
-	if _, err := watched.Run(Options{Outside: true, NoDigest: true, Repeats: true, Watch: watch}); err != nil {
-		return 0, false
+	_, err := calibrate.Run(&watched, Options{Outside: true, NoDigest: true, Repeats: true, Watch: watch})
+	if errors.Is(err, calibrate.ErrAborted) {
+		return 0, err
 	}
-	return watch.at, watch.at > 0
+	return watch.at, nil
 }
 
 // writeWatch is the observer that ends the run of nextWrite.

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/observe/copies"
@@ -34,10 +35,14 @@ func smallScenario(y System) *Scenario {
 	s := hostUsual(t, t.Clients, y)
 	var once sync.Once
 	var isSmall bool
+	var err error
 	tools := allTools
 	// The trial waits for the first run, so that a system which hangs does so in a run with a name.
 	tools.Servers = func(s *Scenario) int {
-		once.Do(func() { isSmall = worksWhenSmall(*s) })
+		once.Do(func() { isSmall, err = worksWhenSmall(*s) })
+		if err != nil {
+			return 0
+		}
 		if isSmall {
 			return min(s.Servers, smallServers)
 		}
@@ -55,8 +60,8 @@ func smallSize(sizes []int) int {
 }
 
 // worksWhenSmall reports whether the system of s serves with smallServers in a run that has no faults but its turns. A
-// system may have a fixed list of five servers, or a fixed quorum of three.
-func worksWhenSmall(s Scenario) (works bool) {
+// system may have a fixed list of five servers, or a fixed quorum of three, so a panic also means that it does not.
+func worksWhenSmall(s Scenario) (works bool, _ error) {
 	defer func() {
 		if recover() != nil {
 			works = false
@@ -66,9 +71,13 @@ func worksWhenSmall(s Scenario) (works bool) {
 	s.Plan = nemesis.Script(nil)
 	s.Equip(allTools, false)
 	s = harness.Scenario(situations.EndInTurns(faultplan.Template(s), &s.System))
-	r := s.Run(1, Options{})
+	r, err := calibrate.RunSeed(&s, 1)
+	if err != nil {
+		return false, err
+	}
+
 	succeeded, _, _ := r.Outcomes()
-	return r.Verdict == checker.Valid && (succeeded > 0 || len(r.History) == 0)
+	return r.Verdict == checker.Valid && (succeeded > 0 || len(r.History) == 0), nil
 }
 
 // A duplicate is a scenario of [Usual] that has the faults of another one unless the cluster is large enough.

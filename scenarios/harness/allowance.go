@@ -65,6 +65,12 @@ func (r *Runner) run(o Options) (result *sim.Result, cut []Judgement) {
 		defer func() { r.meter = nil }()
 		between = 1 // a single step of a program may take seconds
 	}
+
+	if err := r.obstacle(); err != nil {
+		r.world.Advance(1) // every report has an event
+		return aborted(r.world.Result(), err.Error())
+	}
+
 	for begin := sim.Time(0); ; begin = result.End {
 		for r.world.Advance(between) {
 			watch.Pulse()
@@ -102,6 +108,9 @@ func aborted(result *sim.Result, reason string) (*sim.Result, []Judgement) {
 	result.Stop = sim.StopEvents
 	return result, []Judgement{{expense.AbortID, checker.NotTold(expense.AbortID, reason)}}
 }
+
+// isAbort reports whether cut, a result of [Runner.run], is that of an aborted run.
+func isAbort(cut []Judgement) bool { return len(cut) > 0 && cut[0].Name == expense.AbortID }
 
 // answering reports whether an operation succeeded among the last events of a stretch.
 func (a *allowance) answering(r *sim.Result) bool {

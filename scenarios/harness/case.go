@@ -77,6 +77,8 @@ type Case struct {
 	arguments string
 	// source identifies the source of the programs with which the case was settled, or is ""; see [Hushed].
 	source string
+	// obstacle is that of the scenario from which the case was drawn; see [Scenario.obstacle].
+	obstacle error
 }
 
 // Clean is the value of Case.Expect for a run without a violation.
@@ -107,7 +109,7 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	}
 	r := NewRunner(s.withServers(s.size(c)))
 	drawn := &Case{Scenario: s, Seed: seed, Servers: len(r.servers), Network: s.Network, Disk: s.Disk, Probe: true,
-		Schedule: s.DrawSchedule(plan, r.servers, r.clients)}
+		Schedule: s.DrawSchedule(plan, r.servers, r.clients), obstacle: s.obstacle()}
 	r.draw(c, drawn.Schedule)
 	drawn.Settings = r.Host.Run.drawn()
 	drawn.Workload = r.Host.clients.workload()

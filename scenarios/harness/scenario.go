@@ -78,7 +78,8 @@ type Tools struct {
 	Explain func(c *Case) (*Report, *Slice, error)
 	Failure func(r *Report) string
 	WayPast func(r, original *Report, shrunk *Guard) string
-	// Servers, if not nil, returns the number of servers for the runs of s, at most s.Servers.
+	// Servers, if not nil, returns the number of servers for the runs of s, at most s.Servers. It returns 0 if the
+	// run that determines this number was aborted.
 	Servers func(s *Scenario) int
 	// Lines, if not nil, returns the lines at which the plan of the scenario crashes servers.
 	Lines func() *sweep.List

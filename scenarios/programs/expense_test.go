@@ -170,9 +170,9 @@ func TestNothingIsLearnedFromAnAbortedRun(t *testing.T) {
 	c.Edition = 2
 	s := usual(t, c, "calm")
 	warnings, err := s.System.Trial(s)
-	contains(t, fmt.Sprint(warnings, err), `^\[There was no trial run: a run without faults was aborted: .*<nil>$`)
+	contains(t, fmt.Sprint(warnings, err), `^\[There was no trial run: a preparatory run was aborted: .*<nil>$`)
 	r := s.Run(1, scenarios.Options{})
-	contains(t, r.Reasons(), `^aborted: the clients could not learn .* was aborted: the run has used 100ms of CPU time`)
+	contains(t, r.Reasons(), `^aborted: .*the clients could not learn .* was aborted: the run has used 100ms of CPU`)
 	if r.Verdict != checker.Unknown || r.Events > 1 {
 		t.Errorf("got %v after %d events, want no verdict at the first one", r.Verdict, r.Events)
 	}

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/shapes"
@@ -42,7 +43,7 @@ func (b *blueprint) learnReplies(y harness.System) {
 		plain.lockUse = nil
 		y.Setup = plain.setUp
 		calm, err := plain.calmRun(y)
-		if errors.Is(err, errAborted) {
+		if errors.Is(err, calibrate.ErrAborted) {
 			return unlearned, fmt.Errorf("the clients could not learn the meaning of replies, since %w", err)
 		}
 		return shapes.Learn(calm).String(), nil
@@ -54,7 +55,7 @@ func (b *blueprint) calmRun(y harness.System) (shapes.Calm, error) {
 	s := harness.Scenario(deployment.Calm(&y))
 	s.Clients = 3
 	s.Servers = b.sizes[max(0, slices.IndexFunc(b.sizes, func(n int) bool { return n > 1 }))] // it has followers
-	c := trialCase(s.WithSystem(y))
+	c := calibrate.CalmCase(s.WithSystem(y))
 	c.Scenario.System.SafetyOnly = false // the final reads show the updates that slow replicas still lack
 	for i := range c.Settings {
 		if c.Settings[i].Name == repliesSetting {

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/sim"
 	"schism/sim/printable"
@@ -37,11 +38,11 @@ func (b *blueprint) surveyLocks(y harness.System) {
 		if b.clients != nil {
 			calm.Clients = 1
 		}
-		c := trialCase(calm.WithSystem(y))
+		c := calibrate.CalmCase(calm.WithSystem(y))
 		c.Scenario.Whole = true
 		c.Scenario.Settle = until + b.lease.Takeover
-		report, err := runWhole(c, harness.Options{Outside: true, NoChecks: true})
-		if errors.Is(err, errAborted) {
+		report, err := calibrate.Run(c, harness.Options{Outside: true, NoChecks: true})
+		if errors.Is(err, calibrate.ErrAborted) {
 			return use, fmt.Errorf("the locks that need progress are unknown, since %w", err)
 		}
 		if err == nil {

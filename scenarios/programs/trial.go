@@ -7,14 +7,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"schism/checker"
 	"schism/checker/model"
-	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/observe/copies"
-	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/request"
 	"schism/scenarios/programs/internal/shapes"
@@ -60,10 +58,10 @@ func (b *blueprint) newTrial() func(*harness.Scenario) ([]string, error) {
 // try makes the trial run. It returns an error if the hunt would fail too, if the hunt could pass only because of a
 // mistake in the test, or if the cluster asks for one.
 func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
-	c := b.withEvidence(trialCase(s))
+	c := b.withEvidence(calibrate.CalmCase(s))
 	t, err := b.survey(*c)
-	if err != nil && !errors.Is(err, errAborted) { // a service of the user's need not accept values with a marker
-		c = trialCase(s)
+	if err != nil && !errors.Is(err, calibrate.ErrAborted) { // a user's service may refuse values with a marker
+		c = calibrate.CalmCase(s)
 		t, err = b.survey(*c)
 	}
 	if err != nil {
@@ -161,25 +159,6 @@ func trialError(problems []string) error {
 		strings.Join(problems, "\n\n"))
 }
 
-// trialCase returns a case of the system of s without faults, with the default settings.
-func trialCase(s *harness.Scenario) *harness.Case {
-	calm := *s
-	calm.Plan = nemesis.Script(nil)
-	calm.HealAt = 0
-	// Two minutes are enough for the operations, and for local reads that fail.
-	calm.Settle = max(2*time.Minute, s.System.Protocol.Deployment.Settle)
-	calm.Whole = false
-	calm.Pace = 0
-	calm.System.Sizes = nil
-	calm.DuringStartup = false
-	calm.Busy = false
-	c := harness.DrawCase(&calm, 1, sim.NewSeeded(1))
-	for i := range c.Settings {
-		c.Settings[i] = c.Settings[i].Usual()
-	}
-	return c
-}
-
 // withEvidence marks the values of a case, and adds the read of a key without a value if a hunt can have one.
 func (b *blueprint) withEvidence(c *harness.Case) *harness.Case {
 	for _, lines := range c.Workload {
@@ -237,7 +216,7 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) 
 	t := &trial{blueprint: b, Survey: node.NewSurvey()}
 	o.Watch = t.Survey
 	o.Attachments = true
-	report, err := runWhole(c, o)
+	report, err := calibrate.Run(c, o)
 	if err != nil {
 		return nil, err
 	}
@@ -246,23 +225,6 @@ func (b *blueprint) observe(c *harness.Case, o harness.Options) (*trial, error) 
 	}
 	t.report = report
 	return t, nil
-}
-
-// errAborted is the error of a run that was too expensive to complete.
-var errAborted = errors.New("a run without faults was aborted")
-
-// runWhole runs a case for its evidence. An aborted run has none, since the real time has decided where it ends.
-func runWhole(c *harness.Case, o harness.Options) (*harness.Report, error) {
-	report, err := c.Run(o)
-	if err != nil {
-		return nil, err
-	}
-	for _, j := range report.Judgements {
-		if j.Name == expense.AbortID {
-			return nil, fmt.Errorf("%w: %s", errAborted, j.Reason)
-		}
-	}
-	return report, nil
 }
 
 func nodeList(ids []sim.NodeID) string { return strings.Trim(fmt.Sprint(ids), "[]") }

@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/maintenance"
 	"schism/sim"
 )
@@ -17,7 +18,7 @@ func (b *blueprint) operatorWarnings(s *harness.Scenario) (warnings []string) {
 	if len(b.operator.described) == 0 {
 		return nil
 	}
-	c := trialCase(s)
+	c := calibrate.CalmCase(s)
 	c.Schedule = c.Scenario.Postpone(trialRequests(b.operator.described, c.Servers))
 	t, err := b.survey(*c)
 	if err != nil {

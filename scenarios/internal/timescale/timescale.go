@@ -30,6 +30,8 @@ type Scale struct {
 	Reason string
 	// LacksFailover is set if no write has succeeded after the loss of a server. Reason then has the details.
 	LacksFailover bool
+	// Err is set if the measurement was aborted. Factor is then 1, and no run of a seed has a verdict.
+	Err error
 }
 
 // String returns the line for the summary of a hunt, or "" if s has no reason.

@@ -16,6 +16,8 @@ import (
 
 // List holds the entries of a sweep.
 type List struct {
+	// Err is set if a run that lists the lines was aborted. The list is then empty, and no seed has a verdict.
+	Err error
 	// Entries has the entries, round by round. In a list without batches, each round has every line among its first
 	// len(Lines) elements, so that a short hunt crashes at all of them. In one with batches, each round begins with the
 	// rarest sites, which the batches are most likely to have missed.
