@@ -90,6 +90,10 @@ func findFlakyTest(s *shell) {
 	}
 	s.run("schism test -case testdata/schism/*.txtar", true)
 	s.find(`\d loads`)
+
+	s.run("schism test -debug", true)
+	s.run("echo run | "+s.find(`debug +(schism linux gdb .*)`), false)
+	s.find(`replayed \d+ steps`)
 }
 
 func findLostRename(s *shell) {
@@ -123,6 +127,27 @@ func findLostRename(s *shell) {
 	s.find(`^code 4\n$`)
 	s.run(logged+"schism save server/calm -o 'my case.txtar' && ls *.txtar && "+readLog, false)
 	s.find(`\nmy case.txtar\n$`)
+
+	debugFailure(s, see)
+}
+
+// debugFailure adds a log line to the server, and studies the failure that the command replay repeats.
+func debugFailure(s *shell, replay string) {
+	s.run(`sed -i '/^func put/a log.Print("a new line")' main.go`, false)
+	s.paste(replay)
+	s.find(`exactly as saved`)
+	log := filepath.Join(s.find(`(?m)^logs +'?(.*\.logs)`), "n1.log")
+	if !strings.Contains(read(s.t, log), "a new line") {
+		s.t.Errorf("%s on the host lacks the new line", log)
+	}
+
+	debug := strings.ReplaceAll(replay, "$PWD/", s.dir+"/") + " --debug " + s.find(`(\d+)\. at \S+ n1 `)
+	s.run("echo backtrace | "+debug+" --debugger gdb", false)
+	s.find(`#0 +main\.`)
+	if _, err := os.Stat("/usr/bin/dlv"); err != nil { // the image of the stand-in has this machine's /usr/bin
+		s.paste(debug + " --debugger dlv")
+		s.find(`dlv is not in the container; to add Delve, run: schism linux go install `)
+	}
 }
 
 func passStreams(s *shell) {
