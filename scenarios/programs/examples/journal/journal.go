@@ -46,7 +46,7 @@ func apply(r record) {
 		state.queue = append(state.queue, r)
 		state.sequence = r.Sequence
 	case "take":
-		state.queue = state.queue[1:]
+		state.queue = state.queue[min(1, len(state.queue)):] // an interrupted compaction may have removed the push
 	}
 }
 
