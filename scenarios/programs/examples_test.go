@@ -116,7 +116,7 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 		// The gap of the bug begins after an Unlock and ends at a Lock, so a delay at either end shows it.
 		{"counter", "lost-update", "calm", `is (delayed for \S+|interrupted) ` +
 			`(at sync.Mutex.Lock|after sync.Mutex.Unlock) \(main.go:\d+\); ` +
-			`meanwhile .*these operations overlap.*needed`},
+			`(meanwhile|while goroutine \d+ waits,) .*these operations overlap.*needed`},
 		{"planted", "sync-map", "calm", `passes sync.Map.Load \(main.go:\d+\), and is interrupted at sync.Map.Store ` +
 			`\(main.go:\d+\);.* (meanwhile|waits,) goroutine \d+[^;]* sync.Map.Store.*needed`},
 		{"planted", "directory-order", "dense", `starts again; reads data/\d+, then data/\d+.*needed`},
@@ -126,7 +126,9 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 		{"raft", "any-log-wins", "isolate-leader", `(` + vote + `; by now n\d has applied up to |` +
 			`AppendEntries [^:]*Entries=[^:]*: durably writes state.*` + vote + `).*leads term.*needed`},
 		{"raft", "local-reads", "isolate-leader", `answers c\d: get .* this involved only n\d, 1 of 3 servers.*needed`},
-		{"raft", "unsaved-entries", "crash-storm", `AppendEntries [^:]*Entries=.*starts again.*needed`},
+		// The story must show that the followers lack the entry: by their answer to it, or by the count of its copies.
+		{"raft", "unsaved-entries", "crash-storm", `(AppendEntries [^:]*Entries=|` +
+			`has been written to files of n\d, 1 of 3 servers).*starts again.*needed`},
 	} {
 		t.Run(tt.bug, func(t *testing.T) {
 			cluster := examples[tt.example]
