@@ -83,9 +83,8 @@ func statementsOfGuides(r sourceReader) []statement {
 
 		states("guides/cases.md", "up to {} times with other seeds",
 			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
-		states("guides/ci.md", "shrinks up to {} failing runs", r.constant(commandDir+"ci_failure.go", "maxShrunk")),
-		states("guides/ci.md", "once all shrinking has taken {} times",
-			r.constant(commandDir+"ci_failure.go", "allShrinking")),
+		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
+		states("guides/ci.md", "after {} searches in a row", r.constant(internalDir+"result/order.go", "maxFruitless")),
 		states("guides/ci.md", "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),

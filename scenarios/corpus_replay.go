@@ -14,12 +14,12 @@ import (
 // If whole programs have got new log statements since the case was saved, Replay keeps these from changing the run, and
 // adds their output to its timeline. It does not do so for a regression case, or if the run would still differ.
 func (k *CorpusCase) Replay() (*Report, []string, error) {
-	return k.replay(harness.Options{Story: true})
+	return k.replay(harness.Hushed(k.Case), harness.Options{Story: true})
 }
 
-// replay is Replay with the given options.
-func (k *CorpusCase) replay(o harness.Options) (*Report, []string, error) {
-	r, err := harness.Hushed(k.Case).Run(o)
+// replay is Replay with the given options. shown is the result of [harness.Hushed].
+func (k *CorpusCase) replay(shown *Case, o harness.Options) (*Report, []string, error) {
+	r, err := shown.Run(o)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", k.File, err)
 	}

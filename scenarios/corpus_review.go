@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/regression"
 	"schism/sim/printable"
 )
@@ -34,6 +35,8 @@ type caseReview struct {
 	Dropped []string
 
 	saved *CorpusCase
+	// isHushed is set if the run of the case has hushed new log statements.
+	isHushed bool
 }
 
 // Review returns a check of k that has further options and results. It is exported for schism's own packages only.
@@ -56,7 +59,9 @@ func expectsViolation(c *Case) bool { return c.Expect != Clean && c.Expect != ""
 // check runs the case. It also returns the runs of a regression case, and nil for other cases.
 func (v *caseReview) check(ctx context.Context) (*CaseResult, *regression.Result, error) {
 	c := v.saved.Case
-	report, mismatches, err := v.saved.replay(v.options())
+	shown := harness.Hushed(c)
+	v.isHushed = shown != c
+	report, mismatches, err := v.saved.replay(shown, v.options())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -127,6 +132,9 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) {
 	if own.Status == CaseReproduced {
 		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
+		if v.isHushed { // a program may use a logger for its data, and a new call of it may be the fix
+			v.Conclusion += "; the new log statements wrote to the timeline, and to no file of the program"
+		}
 		return nil
 	}
 
@@ -138,7 +146,11 @@ func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) 
 		}
 	}
 	if r.Report.Verdict != checker.Valid {
-		v.Conclusion = notFixed(&c, r.Report, "in a run that differs from the saved one")
+		where := "in a run that differs from the saved one"
+		if r.Report.Digest == c.Digest {
+			where = "in the saved run"
+		}
+		v.Conclusion = notFixed(&c, r.Report, where)
 		return nil
 	}
 	if changed := c.ChangedArguments(); changed != "" {

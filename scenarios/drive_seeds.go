@@ -68,6 +68,9 @@ func (d *driver) addReport(ctx context.Context, report *HuntReport) {
 		}
 	case isCI:
 		for i, c := range fresh.Checks {
+			if c.Runs > 0 && c.Runs < report.Tallies[i].Seeds.Count() { // the seeds of a sweep have a gap
+				c.Seeds = fmt.Sprintf("%d of %s", c.Runs, c.Seeds)
+			}
 			d.checkOwedRuns(ctx, c, report.Tallies[i].Scenario, slices.Contains(report.Pending, c.Scenario))
 		}
 	}

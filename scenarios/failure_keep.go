@@ -165,7 +165,6 @@ func absolute(dir string) string {
 
 // keepUntil is KeepCase whose shrinking ends with ctx. The smallest case until then is saved.
 func (f *Failure) keepUntil(ctx context.Context, c *Case, runs int, dir string) {
-	triage.MakeDir(dir)
 	o := SaveOptions{Dir: absolute(dir)}
 	if runs > 0 {
 		budget := ShrinkBudget(c.Scenario)

@@ -37,6 +37,11 @@ func reportFiles(g *guard) ([]reportFile, error) {
 		all = append(all, reportFile{name, true, markdown})
 	}
 	for _, f := range all {
+		if below, err := filepath.Rel(g.artifacts, f.name); err == nil && filepath.IsLocal(below) {
+			triage := g.table.NewPlan().Triage
+			triage.Dir = g.artifacts
+			triage.MakeDir()
+		}
 		if err := os.MkdirAll(filepath.Dir(f.name), 0o777); err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 		return g.again("hunt", slices.Concat(g.patterns, flags)...)
 	}
 
-	flags := []string{"--commit", g.commit, "--seeds-per-scenario", fmt.Sprint(most * g.shard.Of)}
+	flags := []string{"--commit", g.commit, "--seeds-per-scenario", fmt.Sprint(most * g.shard.Of), "--corpus="}
 	if g.shard.Of > 1 {
 		flags = append(flags, "--shard", g.shard.String())
 	}

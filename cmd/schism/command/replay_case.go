@@ -107,13 +107,18 @@ func (p *program) summarizeCase(c *cobra.Command, file string, kept *scenarios.C
 
 // placeInCorpus returns the value of --output with which save puts the case in file where ci replays it. It never names
 // another case, since save would replace that. A file in testdata stays where it is, and so does a case for which there
-// is no corpus.
+// is no corpus, unless Git ignores its folder.
 func (p *program) placeInCorpus(file string) string {
 	corpus := p.corpusDir()
 	absolute, _ := filepath.Abs(file)
 	isInTestdata := slices.Contains(strings.Split(filepath.ToSlash(absolute), "/"), "testdata")
 	hasNoCorpus := p.parent != nil || (p.table.BuiltIn() && !isDir(corpus))
-	if isInTestdata || hasNoCorpus {
+	ignored, _ := os.ReadFile(filepath.Join(filepath.Dir(file), ".gitignore"))
+	isArtifact := string(ignored) == "*\n"
+	switch {
+	case isArtifact && hasNoCorpus:
+		corpus = scenarios.CasesDir
+	case !isArtifact && (isInTestdata || hasNoCorpus):
 		return file
 	}
 

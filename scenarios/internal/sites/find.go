@@ -23,12 +23,12 @@ const MaxAfter = 2
 type Match struct {
 	// Line is the present line of the statement. It is zero if the statement is gone.
 	Line
-	// IsExact is set if that line has the recorded statement, in the recorded function, and no other line may be meant.
+	// IsExact is set if that line has the recorded statement, function and leading statements, and no other line has.
 	IsExact bool
 	// IsExtracted is set if the statement has moved to another function, and the recorded one still exists.
 	IsExtracted bool
-	// Neighbours lists the lines of the function that may have a scheduling point, those near the statement first. It
-	// is empty if the statement itself was found, and no equal line of its function may be meant.
+	// Neighbours lists the other lines that may be meant, unless the match is exact. These are the equal lines of the
+	// function, and then those that may have a scheduling point, the nearest first.
 	Neighbours []Line
 	// HasFunction is set if the recorded function exists, or the statement was found in another one.
 	HasFunction bool
@@ -52,7 +52,9 @@ func (s *Source) Find(a Anchor) Match {
 
 	if line.Place == "" {
 		if moved := s.findMoved(a, function, a.isEqual); moved.Place != "" {
-			return Match{Line: moved, IsExtracted: function != nil, HasFunction: true}
+			// The line may also have been reworded, while a new function happens to have its former text.
+			others := a.neighbours(function, Line{})
+			return Match{Line: moved, IsExtracted: function != nil, Neighbours: others, HasFunction: true}
 		}
 	}
 	if line.Place == "" && function != nil {
@@ -80,8 +82,7 @@ func (a Anchor) choose(candidates []Line) (_ Line, isCertain bool) {
 	if i := slices.IndexFunc(fittest, func(l Line) bool { return l.Repetition == a.Repetition }); i >= 0 {
 		line = fittest[i]
 	}
-	isOnly := len(candidates) == 1 && a.Repetition == 0 && a.fit(line) > 0
-	return line, isOnly || slices.Equal(a.After, line.LeadingStatements(len(a.After)))
+	return line, len(fittest) == 1 && slices.Equal(a.After, line.LeadingStatements(len(a.After)))
 }
 
 // fittest returns those of the lines that have the greatest fit. There must be some lines.
@@ -127,18 +128,16 @@ func (s *Source) elsewhere(a Anchor, keep func(Line) bool) []Line {
 func (s *Source) findMoved(a Anchor, former []Line, matches func(Line) bool) Line {
 	candidates := s.elsewhere(a, matches)
 	isNew := len(functionsOf(candidates)) > a.Elsewhere
-	wasUnique := a.Elsewhere == 0
 
 	candidates = filter(candidates, func(l Line) bool {
 		switch {
 		case len(a.After) == 0: // the cases of schism test record only the site
 			return l.Repetition == a.Repetition
-		case wasUnique && a.isEqual(l):
-			return true
-		case former != nil: // the lines may have been extracted
-			return isNew && mentions(former, l.ShortName())
+		case former != nil: // the lines may have been extracted, or moved into a caller
+			isRelated := mentions(former, l.ShortName()) || (a.Elsewhere == 0 && a.fit(l) > 0)
+			return isNew && isRelated
 		}
-		return isNew && a.fit(l) > 0
+		return isNew && (a.fit(l) > 0 || isAlike(l.ShortName(), a.ShortName()) || a.sharesWordsWith(l))
 	})
 	if len(candidates) == 0 {
 		return Line{}
@@ -186,10 +185,10 @@ func (a Anchor) neighbours(function []Line, found Line) []Line {
 		centre = 1 + slices.IndexFunc(function, func(l Line) bool { return l.Statement == a.After[0] })
 	}
 
-	var near []Line
+	near := filter(function, a.isEqual)
 	for distance := range len(function) + 1 {
 		for _, i := range []int{centre + distance, centre - distance - 1} {
-			if 0 <= i && i < len(function) && function[i].MayYield {
+			if 0 <= i && i < len(function) && function[i].MayYield && !a.isEqual(function[i]) {
 				near = append(near, function[i])
 			}
 		}

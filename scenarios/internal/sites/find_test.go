@@ -35,7 +35,7 @@ func TestFindFollowsEdits(t *testing.T) {
 	}{
 		{name: "unchanged", before: rename, after: rename, isExact: true},
 		{name: "comments", before: rename, after: "// a; /* b\r; c\r; */;" + rename, isExact: true},
-		{name: "a log line and a new statement", before: rename, isExact: true,
+		{name: "a log line and a new statement", before: rename,
 			after: "func put(k K) {; lock(); write(k); sync(); log.Print(k); must(rename(k, 1)) //!; }"},
 		{name: "an equal line above", before: second, isExact: true,
 			after: "func put() {; flush(); a(); flush(); b(); flush() //!; }"},
@@ -51,6 +51,14 @@ func TestFindFollowsEdits(t *testing.T) {
 			after: get + "func put(k K, v V) {; enter(k); write(k); }; func enter(K) {; lock() //!; }"},
 		{name: "moved to another package", before: lock, after: get,
 			other: "func Put(k K, v V) {; lock() //!; write(k); }"},
+		{name: "a deferred call below a new block", before: "func put() {; defer unlock(); } //!", isExact: true,
+			after: "func put() {; defer unlock(); if x {; return; }; } //!"},
+		{name: "a pasted block", before: "func put() {; a(); b(); c() //!; }",
+			after: "func put() {; a(); b(); c() //!; a(); b(); c(); }"},
+		{name: "reworded, and its text in an unrelated function", before: "func put(f F) {; w(f); f.Sync() //!; }",
+			after: "func put(f F) {; w(f); must(f.Sync()); }; func backup() {; f.Sync(); }"},
+		{name: "deleted, and its text in an unrelated function", before: "func put(f F) {; w(f); f.Sync() //!; }",
+			after: "func backup() {; f.Sync(); }"},
 		{name: "deleted statement", before: rename, after: "func put(k K) {; lock(); write(k); flush(); }"},
 		{name: "deleted common statement", before: lock, after: get + "func put(k K, v V) {; get(k); write(k); }"},
 		{name: "deleted function with a twin", before: get + "func put(k K) {; lock() //!; }", after: get},
@@ -71,7 +79,7 @@ func TestFindFollowsEdits(t *testing.T) {
 
 func TestNeighboursBeginWhereTheStatementWas(t *testing.T) {
 	before, place, file := programOf("func put() {; a(); b(); remove(1) //!; c(); n++; d(); }")
-	after, _, _ := programOf("func put() {; a(); b(); c(); n++; d(); }; func get() {; e(); }")
+	after, _, _ := programOf("func put() {; a(); b(); c(); n++; d(); }; func d() {; remove(1); }")
 	anchor, _ := Programs{before}.Anchor(place, file)
 	var got []string
 	for _, line := range after.Find(anchor).Neighbours {
@@ -118,7 +126,7 @@ func TestEveryLineIsFoundAfterCommentsAndLogLines(t *testing.T) {
 		after, want, _ := programOf("func f() {;" + strings.Join(lines, ";"))
 
 		anchor, _ := Programs{before}.Anchor(place, file)
-		if got := after.Find(anchor); got.Place != want || !got.IsExact {
+		if got := after.Find(anchor); got.Place != want || got.IsExact != before.Find(anchor).IsExact {
 			t.Fatalf("%+v is at %q (exact: %v), want %s", anchor, got.Place, got.IsExact, want)
 		}
 	})

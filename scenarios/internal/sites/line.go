@@ -93,6 +93,12 @@ func parseLines(file string, text []byte, prefix string) (lines []Line) {
 // leadingLines maps the lines of a declaration to the earlier ones that guard or precede them.
 func leadingLines(declaration ast.Decl, lineOf func(token.Pos) int) map[int]int {
 	leading := map[int]int{}
+	// Deferred calls run at the last line of a function. Only its first line tells that from the other closing braces.
+	first, last := lineOf(declaration.Pos()), lineOf(declaration.End())
+	if first < last {
+		leading[last] = first
+	}
+
 	for node := range ast.Preorder(declaration) {
 		var list []ast.Stmt
 		switch node := node.(type) {

@@ -15,6 +15,15 @@ type Programs []*Source
 // is not known. Many packages have a store.go, so Anchor then takes the first such line that may have a scheduling
 // point.
 func (p Programs) Anchor(place, file string) (_ Anchor, ok bool) {
+	return p.anchorWhere(place, file, func(Line) bool { return true })
+}
+
+// AnchorIn is like Anchor for a line whose function has one of the given short names.
+func (p Programs) AnchorIn(place string, functions []string) (_ Anchor, ok bool) {
+	return p.anchorWhere(place, "", func(l Line) bool { return slices.Contains(functions, l.ShortName()) })
+}
+
+func (p Programs) anchorWhere(place, file string, keep func(Line) bool) (_ Anchor, ok bool) {
 	base, _, _ := strings.Cut(place, ":")
 	var best Line
 	var source *Source
@@ -24,6 +33,9 @@ func (p Programs) Anchor(place, file string) (_ Anchor, ok bool) {
 				continue
 			}
 			line, _ := s.LineAt(place, candidate)
+			if !keep(line) {
+				continue
+			}
 			if line.MayYield {
 				return s.anchorOf(line), true
 			}

@@ -55,3 +55,16 @@ func (a Anchor) renamedWithLeadingIn(scope []Line) func(Line) bool {
 		return withoutName(before) == withoutName(a.After[0]) || isLeading(Line{Site: Site{Statement: before}})
 	}
 }
+
+// sharesWordsWith reports whether the statement before a line differs from the recorded one only in identifiers, and
+// keeps some of them. That is so if the functions or the variables in it were renamed together with its own function.
+func (a Anchor) sharesWordsWith(l Line) bool {
+	isShared := false
+	before := tokensOf(strings.Join(l.LeadingStatements(1), ""))
+	hasSameForm := slices.EqualFunc(tokensOf(a.After[0]), before, func(was, now string) bool {
+		isWord := token.IsIdentifier(was) || was[0] == '"'
+		isShared = isShared || (was == now && isWord)
+		return was == now || (token.IsIdentifier(was) && token.IsIdentifier(now))
+	})
+	return hasSameForm && isShared
+}

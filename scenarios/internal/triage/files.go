@@ -21,6 +21,9 @@ func MakeDir(dir string) {
 	}
 }
 
+// MakeDir creates b.Dir before the first case needs it, for a caller that writes other files there.
+func (b Budget) MakeDir() { MakeDir(b.Dir) }
+
 // addLogs records the directory with the logs of a case, if there is one.
 func (t *Triage) addLogs(file, dir string) {
 	if t.logs == nil {

@@ -16,7 +16,7 @@ type Need struct {
 	Index int
 	// Stall has the places of today's build, even if the entry draws its place.
 	Stall sim.Stall
-	// Others lists the lines that may stand in for a statement that is gone, the nearest first.
+	// Others lists the lines at which the bug may be now, if the code around the statement has changed.
 	Others []sites.Line
 
 	// at and from are the statements of the stall. from is nil if it names no caller.
@@ -46,6 +46,17 @@ func (s Set) Needs(schedule nemesis.Schedule) (needs []Need) {
 	return needs
 }
 
+// Orphans returns the needed stalls that a resolved schedule lacks, since the user has edited it.
+func (s Set) Orphans(schedule nemesis.Schedule) (entries []nemesis.Entry) {
+	recorded := s.Recorded(schedule)
+	for _, h := range s.hits {
+		if h.indexIn(recorded) < 0 {
+			entries = append(entries, h.entry)
+		}
+	}
+	return entries
+}
+
 // indexIn returns the position of the entry of h in a recorded schedule, or -1. The user may have edited its time or
 // its pass, so an entry with the same places will do.
 func (h hit) indexIn(schedule nemesis.Schedule) int {
@@ -68,13 +79,18 @@ func (t *statement) isGone() bool { return t != nil && t.today.Place == "" }
 // caller now.
 func (n Need) IsExtracted() bool { return n.at.today.IsExtracted }
 
+// isReworded reports whether no line has the text of the statement any more.
+func (t *statement) isReworded() bool { return t != nil && t.today.Statement != t.anchor.Statement }
+
 // IsMetIn reports whether a run with the given schedule has met n. Its entry may have been aimed at one of n.Others.
+// Such a run can find the bug, but it meets the need only if the statement itself is gone.
 func (n Need) IsMetIn(schedule nemesis.Schedule, r *sim.Result) bool {
 	planned, _ := StallOf(schedule[n.Index])
+	isDrawn := planned.At == "" // such a stall may now select any place
 	return slices.ContainsFunc(StallsBy(schedule[n.Index], r), func(s sim.Stalled) bool {
-		isDrawn := planned.At == "" // such a stall may now select any place
-		if s.At != n.Stall.At || (isDrawn && s.From != n.Stall.From) {
-			return !isDrawn
+		isFromCaller := s.From == n.Stall.From || n.Stall.From == "" || n.IsExtracted()
+		if s.At != n.Stall.At || !isFromCaller {
+			return !isDrawn && (n.at.isReworded() || n.from.isReworded())
 		}
 		// A file of another package may have the same name, and a scheduling point in the same line.
 		return s.Files[0] == "" || s.Files[0] == n.at.today.File

@@ -20,6 +20,7 @@ import (
 // Program is the source of today's build. [sites.Programs] implements it, and documents the methods.
 type Program interface {
 	Anchor(place, file string) (_ sites.Anchor, ok bool)
+	AnchorIn(place string, functions []string) (_ sites.Anchor, ok bool)
 	Find(a sites.Anchor, place string) sites.Match
 }
 

@@ -103,6 +103,15 @@ func TestNeedIsNotMetAtAnotherStatement(t *testing.T) {
 	}
 }
 
+func TestEditedScheduleLacksItsNeed(t *testing.T) {
+	set, _ := reread(t, buggy)
+	for edit, want := range map[string]int{"a.go:5 from a.go:8 pass 2": 0, "a.go:4": 1} {
+		if got := set.Orphans(schedule(t, strings.Replace(faults, "a.go:5 from a.go:8", edit, 1))); len(got) != want {
+			t.Errorf("with a stall at %s, it lacks %v", edit, got)
+		}
+	}
+}
+
 func TestLaterFailureKeepsAStatementThatIsGone(t *testing.T) {
 	edited := strings.Replace(buggy, "rename(1, 2);", "", 1)
 	set, s := reread(t, edited)

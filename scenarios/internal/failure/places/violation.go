@@ -13,12 +13,16 @@ func (s *Set) addViolation(p Program, v *sim.Violation) {
 	if v == nil || v.Place == "" {
 		return
 	}
-	anchor, ok := p.Anchor(v.Place, "")
-	if ok && slices.Contains(strings.Split(v.ID, ".")[1:], anchor.ShortName()) {
-		s.add(p, v.Place, "")
-		s.violation = v.ID
-		s.endsAt = v.Place
+	anchor, ok := p.AnchorIn(v.Place, strings.Split(v.ID, ".")[1:])
+	if !ok {
+		return
 	}
+
+	if s.at(v.Place) == nil {
+		s.statements = append(s.statements, statement{v.Place, anchor, p.Find(anchor, v.Place)})
+	}
+	s.violation = v.ID
+	s.endsAt = v.Place
 }
 
 // Violation returns the ID that the recorded violation has in today's build, in which its function may have another

@@ -23,8 +23,8 @@ type target struct {
 // targets holds a target for each need of a case.
 type targets []*target
 
-// targetsOf returns the targets of c. If a statement is gone, it makes one run to see which lines of its function the
-// case reaches.
+// targetsOf returns the targets of c. If the code around a statement has changed, it makes one run to see which lines
+// of its function the case reaches.
 func targetsOf(c *harness.Case) (all targets, err error) {
 	var reached *programio.Observation
 	for _, n := range c.Places.Needs(c.Schedule) {
@@ -99,7 +99,7 @@ func (t *target) try(stall sim.Stall) {
 // passes. It keeps its caller unless it was extracted: a helper such as fsync has many callers, and a crash under
 // another one tests other code.
 func (t *target) tryLooser(stall sim.Stall) {
-	if t.IsExtracted() && stall.From != "" {
+	if t.IsExtracted() && stall.At == t.Stall.At && stall.From != "" {
 		fromAnywhere := stall
 		fromAnywhere.From = ""
 		t.try(fromAnywhere)
@@ -145,7 +145,7 @@ func (ts targets) record(v *harness.Case, report *harness.Report) {
 		case t.IsMetIn(v.Schedule, report.Result):
 			t.hits = append(t.hits, stall)
 			t.untried = slices.DeleteFunc(t.untried, func(s sim.Stall) bool { return s == stall })
-		case stall != t.Stall:
+		case stall != t.Stall && places.StallsBy(v.Schedule[t.Index], report.Result) == nil:
 			t.tryLooser(stall)
 		}
 	}

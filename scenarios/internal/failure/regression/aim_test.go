@@ -34,7 +34,7 @@ func TestFormsOfAStallStayInItsFunctions(t *testing.T) {
 	for _, tt := range []struct{ name, source, want string }{
 		{"unchanged", fsync + compact, "a.go:3<a.go:6#1 "},
 		{"extracted", "func fsync() {; flush(); };" + compact + "func flush() {; f.Sync(); }",
-			"a.go:9<#2 a.go:9<a.go:6#1 "},
+			"a.go:3<#2 a.go:3<a.go:6#2 a.go:9<#2 a.go:9<a.go:6#1 "},
 		{"the call is replaced", fsync + "func compact() {; commit(); }", "a.go:3<a.go:6#2 "},
 		{"the caller is gone", fsync, ""},
 	} {

@@ -20,6 +20,9 @@ func (r *Result) Weaknesses(c *harness.Case) []string {
 			lines = append(lines, n.Missed())
 		}
 	}
+	for _, e := range c.Places.Orphans(c.Schedule) {
+		lines = append(lines, fmt.Sprintf("it needs the fault %q, which its schedule lacks", e.String()))
+	}
 
 	idle := r.idleFaults(c)
 	unexplained := slices.DeleteFunc(slices.Clone(idle), r.hasMissed)
