@@ -97,7 +97,7 @@ type HuntReport struct {
 	ChecksOff []string
 	// Summaries has one element for each of Tallies, for [MergeHunts].
 	Summaries []HuntSummary
-	// TrialError is the error of a trial run that has prevented the hunt; see System.Trial. It is also the NoVerdict
+	// TrialError is the error of a trial run that has ended the hunt; see System.Trial. It is also the NoVerdict
 	// of the scenario whose trial it was.
 	TrialError error
 	// Samples lists some failing runs of each scenario and violation, with their faults. Merged reports have none. It

@@ -8,6 +8,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/plans/sweep"
+	"schism/sim"
 )
 
 func TestCompleteHuntIsTheSameWithSharedTime(t *testing.T) {
@@ -29,6 +30,23 @@ func TestCompleteHuntIsTheSameWithSharedTime(t *testing.T) {
 	}
 }
 
+func TestScenariosOfAClusterShareAGroupOfTrials(t *testing.T) {
+	var all []*Scenario
+	var want []int
+	for group, name := range []string{"a", "b"} {
+		y := System{Service: KV(1), Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return nil }}
+		y.Protocol.Goroutines = true
+		y.Protocol.Provocations = []harness.Provocation{{Name: "sigterm"}}
+		for _, s := range Usual(name, y) {
+			all = append(all, s)
+			want = append(want, group)
+		}
+	}
+	if got := trialGroups(all); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
 func TestWeightsBelongToScenarios(t *testing.T) {
 	for name, weight := range weights { // order: the checks are independent
 		if s, err := Find(name); err != nil || s.Weight < weight {
@@ -38,10 +56,11 @@ func TestWeightsBelongToScenarios(t *testing.T) {
 }
 
 func TestLongSweepHasMoreWeightUntilEachSiteHasHadARun(t *testing.T) {
-	for _, tt := range []struct{ sites, runs, want int }{
-		{0, 1, 1}, {11, 1, 1}, {30, 1, 5}, {30, 29, 5}, {30, 30, 1}, {1000, 1, maxSweepFactor},
+	for _, tt := range []struct{ servers, sites, runs, want int }{
+		{1, 0, 1, 1}, {1, 11, 1, 1}, {1, 30, 1, 5}, {1, 30, 29, 5}, {1, 30, 30, 1}, {1, 1000, 1, maxSweepFactor},
+		{3, 11, 1, 1}, {3, 30, 29, 2}, {3, 30, 30, 1},
 	} {
-		if got := sweepFactor(&sweep.List{Sites: tt.sites}, tt.runs); got != tt.want {
+		if got := sweepFactor(&sweep.List{Sites: tt.sites}, tt.servers, tt.runs); got != tt.want {
 			t.Errorf("%+v: got %d", tt, got)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 type Subject[R any] interface {
 	// Name selects the seeds that are repeated.
 	Name() string
-	// Preflight runs once, before the first seed of any subject. An error ends the hunt.
+	// Preflight runs once, before the first seed of the subject; see Entry.Group. An error ends the hunt.
 	Preflight(ctx context.Context) error
 	// NewRunner returns a function that makes runs for one worker, one after the other.
 	NewRunner() Runner[R]
@@ -40,6 +40,11 @@ type Entry[R any] struct {
 	// WeightAfter, if not nil, is called after each run of the entry with the number of these, and returns the weight
 	// from then on.
 	WeightAfter func(runs int) int
+	// StartsSlowly is set if its first run begins with a long preparation, for which its other runs would wait.
+	StartsSlowly bool
+	// Group joins the entries whose preflights are made together, in the order of the entries. A hunt that shares its
+	// time makes them just before the first run in the group. Those of group 0, and of any other hunt, come first.
+	Group int
 	// IsIndivisible gives all its seeds to one shard. It is for a subject whose first finding ends its runs.
 	IsIndivisible bool
 	// RepeatsFirst repeats its run with the first seed of the hunt, so that a short hunt has a check, too.
@@ -129,7 +134,7 @@ type Outcome struct {
 	Interrupted, Stopped bool
 	// Wall is the real time of the runs, without the preflights.
 	Wall time.Duration
-	// Err is the error of a preflight, and Failed the index of its entry. There were no runs then.
+	// Err is the error of a preflight, and Failed the index of its entry. No run has begun after it.
 	Err    error
 	Failed int
 }
@@ -137,14 +142,14 @@ type Outcome struct {
 // Run performs the hunt.
 func (h *Hunt[R]) Run(ctx context.Context) Outcome {
 	s := newState(h)
-	for _, i := range s.own {
-		if err := h.Entries[i].Preflight(ctx); err != nil {
-			return Outcome{Seeds: s.seeds, Err: err, Failed: i}
-		}
-	}
+	start := time.Now()
 	s.clock.start(ctx, h.Time)
 	defer s.clock.stop()
-	start := time.Now()
+	s.preflightAtStart()
+	if s.err != nil {
+		return Outcome{Seeds: s.seeds, Err: s.err, Failed: s.failed}
+	}
+
 	if len(s.running) == 1 {
 		h.work(s, 0) // so that a run can call the methods of a test, and its panic reaches the caller
 	} else {
@@ -154,8 +159,11 @@ func (h *Hunt[R]) Run(ctx context.Context) Outcome {
 		}
 		workers.Wait()
 	}
+
 	o := s.finish(s.clock.ctx)
 	o.Wall = time.Since(start) - s.clock.paused
+	s.preflightAtEnd(ctx)
+	o.Err, o.Failed = s.err, s.failed
 	return o
 }
 

@@ -13,6 +13,8 @@ const (
 // entry that will have used the least time for its weight after that turn.
 type timeShares struct {
 	weights []int
+	// startsSlowly holds Entry.StartsSlowly of each entry, until its first run has finished.
+	startsSlowly []bool
 	// spent holds the time of the finished runs of each entry.
 	spent []time.Duration
 	// runs counts the finished runs of all entries, and total is their time.
@@ -29,7 +31,8 @@ type turn struct {
 }
 
 func newTimeShares(weights []int, workers int) *timeShares {
-	return &timeShares{weights: weights, spent: make([]time.Duration, len(weights)), turns: make([]turn, workers)}
+	return &timeShares{weights: weights, spent: make([]time.Duration, len(weights)), turns: make([]turn, workers),
+		startsSlowly: make([]bool, len(weights))}
 }
 
 // next returns the entry for the next run of a worker, among those that have seeds left. It returns false if there
@@ -39,19 +42,44 @@ func (s *timeShares) next(worker int, hasSeeds func(entry int) bool) (entry int,
 	if t.left > 0 && hasSeeds(t.entry) {
 		return t.entry, true
 	}
-	var best turn
+
+	*t, ok = s.fairest(func(i int) bool { return hasSeeds(i) && !s.isHeldBack(i, hasSeeds) })
+	if !ok {
+		*t, ok = s.fairest(hasSeeds)
+	}
+	return t.entry, ok
+}
+
+// fairest returns the next turn among the eligible entries, or false if there is none.
+func (s *timeShares) fairest(isEligible func(entry int) bool) (best turn, ok bool) {
 	var least time.Duration
 	for i := range s.weights {
 		length := min(max(s.spent[i], minTurn), maxTurn)
 		used := (s.granted(i) + max(length, s.meanRun())) / time.Duration(max(1, s.weights[i]))
-		if hasSeeds(i) && (!ok || used < least) {
+		if isEligible(i) && (!ok || used < least) {
 			best = turn{i, length}
 			least = used
 			ok = true
 		}
 	}
-	*t = best
-	return best.entry, ok
+	return best, ok
+}
+
+// isHeldBack reports whether an entry that starts slowly should leave the next turn to the others.
+//
+// Many bugs show in the first run of some heavy entry, so the preparation waits until each entry of at least half its
+// weight has had a turn. During the preparation, a second worker would only be idle.
+func (s *timeShares) isHeldBack(entry int, hasSeeds func(entry int) bool) bool {
+	if !s.startsSlowly[entry] {
+		return false
+	}
+	for i, weight := range s.weights {
+		isHeavy := 2*weight >= s.weights[entry] && !s.startsSlowly[i]
+		if isHeavy && hasSeeds(i) && s.granted(i) == 0 {
+			return true
+		}
+	}
+	return s.granted(entry) > 0
 }
 
 // serveOverdue gives the next turn of a worker to the heaviest entry that has had no run, if the time is getting short.
@@ -98,6 +126,7 @@ func (s *timeShares) charge(worker int, spent time.Duration) {
 	t := &s.turns[worker]
 	t.left -= spent
 	s.spent[t.entry] += spent
+	s.startsSlowly[t.entry] = false
 	s.runs++
 	s.total += spent
 }

@@ -42,10 +42,15 @@ type state[R any] struct {
 	waiting []*Result[R]
 	// ended records for each entry whether a counted result has ended it.
 	ended []bool
+	// hasPreflight records for each entry whether its preflight was made. err and failed are those of the [Outcome].
+	hasPreflight []bool
+	err          error
+	failed       int
 }
 
 func newState[R any](h *Hunt[R]) *state[R] {
 	s := &state[R]{Hunt: h, seeds: h.divide(), ended: make([]bool, len(h.Entries))}
+	s.hasPreflight = make([]bool, len(h.Entries))
 	var weights []int
 	for i, seeds := range s.seeds {
 		if seeds.Count > 0 {
@@ -74,6 +79,9 @@ func newState[R any](h *Hunt[R]) *state[R] {
 	}
 	if h.SharesTime && len(s.own) > 1 {
 		s.shares = newTimeShares(weights, workers)
+		for place, i := range s.own {
+			s.shares.startsSlowly[place] = h.Entries[i].StartsSlowly
+		}
 	}
 	return s
 }
@@ -82,7 +90,15 @@ func newState[R any](h *Hunt[R]) *state[R] {
 func (s *state[R]) begin(worker int) (context.Context, *Result[R]) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.clock.ctx, s.take(s.clock.ctx, worker)
+	r := s.take(s.clock.ctx, worker)
+	if r != nil {
+		s.preflightGroup(r.Entry)
+	}
+	if s.err != nil {
+		s.running[worker] = idle
+		r = nil
+	}
+	return s.clock.ctx, r
 }
 
 // take returns the next run of a worker, still without a value, or nil if there is none. The caller holds s.mu.
