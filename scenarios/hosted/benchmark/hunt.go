@@ -3,11 +3,11 @@
 package main
 
 import (
-	"context"
+	"crypto/sha1"
+	"errors"
 	"fmt"
 	"log"
 	"os"
-	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -15,8 +15,16 @@ import (
 	"schism/scenarios"
 )
 
-// rangeSize is the number of seeds in a range. No hunt comes near its end.
-const rangeSize = 1_000_000
+// firstHash is the hash of a commit of schism, which was chosen before any measurement.
+const firstHash = "09738f6501647705bf338e322a4039a7acaba5ba"
+
+// hashOf returns the commit's hash from which ci takes the range of seeds with the given number.
+func hashOf(number int) string {
+	if number == 1 {
+		return firstHash
+	}
+	return fmt.Sprintf("%x", sha1.Sum(fmt.Append(nil, firstHash, number)))
+}
 
 // job describes the hunts of one target in one setup. It is passed to a worker as JSON.
 type job struct {
@@ -27,6 +35,8 @@ type job struct {
 	Limit time.Duration
 	// Keep is the directory for the cases of failing runs, or "".
 	Keep string
+	// Record is set only for the process that runs ci. It is the directory in which ci records its runs.
+	Record string
 }
 
 // outcome is the result of one hunt.
@@ -40,23 +50,21 @@ type outcome struct {
 	Alarms []string
 }
 
-// run makes the hunts in this process, which must do nothing else in the meantime.
+// run makes the hunts.
 func (j job) run() (outcomes []outcome, _ error) {
 	t, err := findTarget(j.Target)
 	if err != nil {
 		return nil, err
 	}
-	debug.SetGCPercent(scenarios.HuntGCPercent)
+	control, err := t.subject.control().table(j.Setup)
+	if err != nil {
+		return nil, err
+	}
+
 	for n := j.First; n < j.First+j.Ranges; n++ {
-		h := hunt{job: j, target: t}
-		if h.table, err = t.table(j.Setup); err != nil { // a new table, so that each hunt pays for its trial run
-			return nil, err
-		}
-		if h.control, err = t.subject.control().table(j.Setup); err != nil {
-			return nil, err
-		}
-		seeds := scenarios.Seeds{First: uint64(n-1)*rangeSize + 1, Last: uint64(n) * rangeSize}
-		if err := h.search(seeds, cpuTime); err != nil {
+		h := hunt{job: j, target: t, control: control}
+		err := j.followCI(hashOf(n), h.proceed)
+		if err := errors.Join(err, h.err); err != nil {
 			return nil, err
 		}
 		outcomes = append(outcomes, h.outcome)
@@ -69,47 +77,35 @@ type hunt struct {
 	job
 	outcome
 	target target
-	// table has the scenarios with the mistake, and control the same ones without it.
-	table, control scenarios.Table
+	// control has the scenarios without the mistake.
+	control scenarios.Table
+	// judged counts the findings that were judged, and err is the error that has ended the hunt.
+	judged int
+	err    error
 }
 
-// search makes the hunt of "schism hunt all --time --workers 1", until it finds the mistake or clock has advanced by
-// the limit. A run that ends after the limit does not count.
-func (h *hunt) search(seeds scenarios.Seeds, clock func() time.Duration) (err error) {
-	ctx, stop := context.WithCancel(context.Background())
-	defer stop()
-	begin := clock()
-	judged := 0
-	progress := func(_, _ int, soFar *scenarios.HuntReport) {
-		spent := clock() - begin
-		if spent > h.Limit || ctx.Err() != nil {
-			stop()
-			return
-		}
-		h.Runs = soFar.Runs
-		h.CPU = spent
-		for _, f := range soFar.Findings[judged:] {
-			if err = h.judge(f); err != nil || h.Find != "" {
-				stop()
-				return
-			}
-		}
-		judged = len(soFar.Findings)
-		begin = clock() - spent // the runs of judge are no part of the hunt
+// proceed takes the progress of ci, and reports whether the hunt continues. A run that ends after the limit does not
+// count.
+func (h *hunt) proceed(p progress) bool {
+	if p.CPU > h.Limit {
+		return false
 	}
-	report := scenarios.HuntAll(ctx, h.table,
-		scenarios.HuntOptions{Seeds: seeds, Workers: 1, KeepGoing: true, ShareTime: true, Progress: progress})
-	if report.TrialError == nil {
-		return err
-	}
-	h.CPU = clock() - begin
-	if err := h.control.Try(os.Stderr); err != nil {
-		return fmt.Errorf("%v: %w", h.target.subject.control(), err)
-	}
-	if h.CPU <= h.Limit {
+	h.Runs = p.Runs
+	h.CPU = p.CPU
+
+	if p.HasEnded {
 		h.Find = "the trial run"
+		if err := h.control.Try(os.Stderr); err != nil {
+			h.err = fmt.Errorf("%v: %w", h.target.subject.control(), err)
+		}
+		return false
 	}
-	return nil
+	for ; h.judged < len(p.Findings); h.judged++ {
+		if h.err = h.judge(p.Findings[h.judged]); h.err != nil || h.Find != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // judge records a finding as the find if the same seed is valid without the mistake, and as an alarm if it fails there
@@ -126,20 +122,24 @@ func (h *hunt) judge(f scenarios.Finding) error {
 	switch {
 	case twin.Verdict == checker.Invalid:
 		h.Alarms = append(h.Alarms, name+": "+twin.ID())
-		return h.keep(h.target.subject.control(), h.control.Must(f.Scenario), f.Seed)
+		return h.keep(h.target.subject.control(), f)
 	case twin.Verdict == checker.Valid:
 		h.Find = name + ": " + f.ID
-		return h.keep(h.target, h.table.Must(f.Scenario), f.Seed)
+		return h.keep(h.target, f)
 	}
 	return nil
 }
 
 // keep saves the case of a failing run, if the job asks for that.
-func (j job) keep(t target, s *scenarios.Scenario, seed uint64) error {
+func (j job) keep(t target, f scenarios.Finding) error {
 	if j.Keep == "" {
 		return nil
 	}
-	c, err := scenarios.CaseOf(s, seed)
+	table, err := t.table(j.Setup)
+	if err != nil {
+		return err
+	}
+	c, err := scenarios.CaseOf(table.Must(f.Scenario), f.Seed)
 	if err != nil {
 		return err
 	}

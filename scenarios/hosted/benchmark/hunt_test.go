@@ -16,27 +16,29 @@ func TestFindNeedsAValidTwinAndEndsWithinTheLimit(t *testing.T) {
 		return scenarios.Table{&s}
 	}
 	failing, valid := builtIn("raft/kv/canary"), builtIn("raft/kv/split-2-3")
+	found := []scenarios.Finding{{Scenario: "init/test", Seed: 1, ID: "agreement"}}
 	for _, tt := range []struct {
-		name           string
-		table, control scenarios.Table
-		limit          time.Duration
-		isFound        bool
-		runs, alarms   int
+		name         string
+		findings     []scenarios.Finding
+		control      scenarios.Table
+		limit        time.Duration
+		isFound      bool
+		runs, alarms int
 	}{
-		{"find", failing, valid, 3 * time.Second, true, 1, 0},
-		{"late find", failing, valid, time.Second / 2, false, 0, 0},
-		{"miss", valid, valid, 3 * time.Second, false, 3, 0},
-		{"alarm", failing, failing, time.Second, false, 1, 1},
+		{"find", found, valid, 3 * time.Second, true, 1, 0},
+		{"late find", found, valid, time.Second / 2, false, 0, 0},
+		{"miss", nil, valid, 3 * time.Second, false, 3, 0},
+		{"alarm", found, failing, 2 * time.Second, false, 2, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			var now time.Duration
-			clock := func() time.Duration { // each run takes a second, and so does judging it
-				now += time.Second
-				return now
+			h := hunt{job: job{Limit: tt.limit}, target: exampleKV.control(), control: tt.control}
+			p := progress{CPU: time.Second, Runs: 1, Findings: tt.findings}
+			for h.proceed(p) {
+				p.CPU += time.Second
+				p.Runs++
 			}
-			h := hunt{job: job{Limit: tt.limit}, target: exampleKV.control(), table: tt.table, control: tt.control}
-			if err := h.search(scenarios.Seeds{First: 1, Last: 10}, clock); err != nil {
-				t.Fatal(err)
+			if h.err != nil {
+				t.Fatal(h.err)
 			}
 			if (h.Find != "") != tt.isFound || h.Runs != tt.runs || len(h.Alarms) != tt.alarms ||
 				h.CPU != time.Duration(tt.runs)*time.Second {

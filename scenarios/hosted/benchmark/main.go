@@ -1,6 +1,6 @@
 //go:build linux
 
-// Command benchmark plants mistakes in whole programs, and measures the CPU time that a default hunt needs to find
+// Command benchmark plants mistakes in whole programs, and measures the CPU time that "schism ci ." needs to find
 // each. Run it in its own directory, or with "make mistakes".
 //
 //	go run . -list
@@ -20,9 +20,9 @@
 // request there is a third, "learned", which declares no reply. It cannot find hashicorp/unknown-outcome-refused, which
 // is a mistake only if the status promises that a write has no effect.
 //
-// Each hunt is "hunt all" with a time limit and one worker. Its CPU time includes the servers' processes and the trial
-// run, but not the build. When two commits are compared, the servers and the mistakes come from the working tree, so
-// that both commits hunt the same bugs.
+// Each hunt is the subcommand ci with one worker and a fixed hash, up to the end of its first failing run. Its CPU time
+// includes the servers' processes and the trial run, but neither the build nor the shrinking. When two commits are
+// compared, the servers and the mistakes come from the working tree, so that both commits hunt the same bugs.
 //
 // hashicorp.go repairs the real bugs of hashicorp/raft in a copy of the library, so that a real bug cannot be mistaken
 // for a planted one. The library sends at most two log entries in a message, and takes a snapshot after ten entries.
@@ -93,7 +93,7 @@ func parseOptions(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("benchmark [flags] [SUBJECT | SUBJECT/MISTAKE | PATTERN]...", flag.ExitOnError)
 	flags.DurationVar(&o.job.Limit, "cpu", 45*time.Second, "the CPU time of one hunt")
 	flags.IntVar(&o.job.Ranges, "ranges", 3, "the number of ranges of seeds, each of which gets one hunt")
-	flags.IntVar(&o.job.First, "first", 1, "the number of the first range; range 2 begins with seed 1000001")
+	flags.IntVar(&o.job.First, "first", 1, "the number of the first range; each range has its own hash for ci --commit")
 	flags.StringVar(&o.job.Keep, "keep", "", "save the cases of the finds and alarms in this `directory`")
 	flags.BoolVar(&o.list, "list", false, "print the mistakes and their public reports")
 	setups := flags.String("setups", initAlone+","+withPatterns, "the setups, separated by commas")

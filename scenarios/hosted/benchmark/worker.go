@@ -88,6 +88,9 @@ func work(request string) error {
 	if err := json.Unmarshal([]byte(request), &j); err != nil {
 		return err
 	}
+	if j.Record != "" {
+		return j.serveCI()
+	}
 	outcomes, err := j.run()
 	if err != nil {
 		return err
