@@ -107,6 +107,11 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 
 	// The runs at other lines take the place of up to half of the variants.
 	left := max(variants(c)-s.runUntried(ctx), variants(c)/2)
+	for _, t := range stalls {
+		if !t.IsGone() { // a long function must not take all variants from the statement itself
+			t.untried = nil
+		}
+	}
 	for n := range uint64(left * triesPerVariant) {
 		if left == 0 || r.violated || ctx.Err() != nil {
 			break
