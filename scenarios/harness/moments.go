@@ -66,9 +66,21 @@ func (c *narrator) watchDisk(s *sim.StepInfo) {
 				c.syncs[i] = syncBegun{f.Token, s.At}
 			}
 		case sim.EffectExit:
-			c.note(s, MomentExit, "%s stops by itself: %s", s.Node, f.Name)
+			c.noteExit(s, f.Name)
 		}
 	}
+}
+
+// momentKill is the kind of the moment at which schism ends the process of a server, as a late consequence of a fault.
+const momentKill MomentKind = "kill"
+
+// noteExit notes the end of a server in the step s. To the world, a program that schism kills has exited as well.
+func (c *narrator) noteExit(s *sim.StepInfo, reason string) {
+	if p, ok := s.Machine.(interface{ IsKilled() bool }); ok && p.IsKilled() {
+		c.note(s, momentKill, "%s stops: %s", s.Node, reason)
+		return
+	}
+	c.note(s, MomentExit, "%s stops by itself: %s", s.Node, reason)
 }
 
 // sides returns how the network separates the servers, such as ": {n1 n2} | {n3}". If the links are cut so that there

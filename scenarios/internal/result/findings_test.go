@@ -81,9 +81,12 @@ func TestFindings(t *testing.T) {
 				"not shrunk: 27 more runs with linearizability"}},
 		"faults that only silence a server are alike": {
 			[]*Failure{with(shrunk(wrongAnswer, powerLoss), avoiding(powerLoss|crash)), shrunk(wrongAnswer, network),
-				acting(crash, false, false), acting(diskError, true, false), acting(diskError, false, false),
-				acting(provocation, false, false)},
-			[]string{"60 runs, 6 shrunk; needs a network fault"}},
+				acting(crash, false, false), acting(diskError, true, false), acting(provocation, false, false)},
+			[]string{"50 runs, 5 shrunk; needs a network fault"}},
+		"a disk error that the server survives differs from bad timing": {
+			[]*Failure{shrunk(wrongAnswer, clock), acting(diskError, false, false), acting(diskError, false, true)},
+			[]string{"1 shrunk run; needs a wrong clock", "2 shrunk runs; needs a disk error",
+				"not shrunk: 27 more runs with linearizability"}},
 		"a disk error is a crash only if it stops the server": {
 			[]*Failure{shrunk(wrongAnswer, crash), acting(diskError, true, true), acting(diskError, false, true)},
 			[]string{"2 shrunk runs; needs a crash", "1 shrunk run; needs a disk error",

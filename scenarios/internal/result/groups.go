@@ -46,7 +46,7 @@ func (s *Shrunk) triggers() (all []trigger) {
 	crashes &^= s.Avoidable
 	// A server that exits, as after a disk error or a signal, may have lost any part of its state, or none.
 	hasOtherRestart := s.HasExit && (s.Needs&(powerLoss|crash) == 0 || s.Needs&(diskError|provocation) != 0)
-	isCertain := false
+	isCertain := hasDiskFault
 	switch {
 	case !s.HasRestart: // to the others, a server that stays down is merely silent
 	case crashes&powerLoss != 0:

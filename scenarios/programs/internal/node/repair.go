@@ -37,6 +37,7 @@ func (p *process) repair(out *sim.Effects) {
 	}
 	const reason = "an operator restarts it, since it has had a disk error"
 	p.save("--- ends: " + reason)
+	p.isKilled = true
 	p.host.Respawn(reason, time.Millisecond)
 	p.kill()
 }

@@ -81,6 +81,7 @@ func (p *process) stallChanged(r wire.Record) {
 func (p *process) crashInStall(place string, s stack) {
 	reason := "it crashes while a goroutine is stalled at " + place
 	p.save("--- ends: " + reason + s.String())
+	p.isKilled = true
 	p.host.Respawn(reason, crashDelay)
 	p.kill()
 }
