@@ -83,6 +83,12 @@ func (h *host) prepareStage() {
 	h.stage.notice = h.Run.Notice
 }
 
+// shortenWindow applies Options.Hasty to the final reads.
+func (s *stage) shortenWindow() {
+	s.window = min(s.window, hastyWindow*s.timeouts)
+	s.mayExtend = false
+}
+
 // limit returns the time limit of a run of a scenario. It grows if the window does.
 func (s *stage) limit(of *Scenario) sim.Time {
 	limit := sim.Time(of.Length() + 2*s.window + s.turns.length() + s.epilogue)

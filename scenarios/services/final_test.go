@@ -85,6 +85,34 @@ func TestShrinkerDoesNotTakeSlowReplicasForDivergedOnes(t *testing.T) {
 	}
 }
 
+func TestShrinkerSearchesWithShortFinalReads(t *testing.T) {
+	y := system(services.Workload{Model: "set", Level: "eventual"}, variant{localReads: true, deaf: true})
+	y.Protocol.Goroutines = true
+	var short, long int
+	s := scenario(y, "calm").WithProperty("count", func(r *scenarios.Report) error {
+		const twoRounds = 10
+		switch {
+		case r.FinalReads <= twoRounds:
+		case r.End.Sub(r.History[len(r.History)-r.FinalReads].Call) < time.Minute:
+			short++
+		default:
+			long++
+		}
+		return nil
+	})
+
+	var shortTries, longTries int
+	o := scenarios.ShrinkOptions{Workers: 1, Runs: 60, Tried: func(int) { shortTries, longTries = short, long }}
+	small, err := scenarios.Shrink(t.Context(), scenarios.DrawCase(s, 1, sim.NewSeeded(1)), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if shortTries <= longTries || small.Case.Settled.Virtual < time.Minute {
+		t.Errorf("%d failing runs were short, and %d long; the result takes %v", shortTries, longTries,
+			small.Case.Settled.Virtual)
+	}
+}
+
 func TestOpOfTheCallerStays(t *testing.T) {
 	y := changed(variant{}, func(s *service) {
 		s.Op = func(func(int) int, string) model.Request { return model.Request{Do: "read", Key: "mine"} }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
@@ -18,6 +19,22 @@ const failedTurn = "liveness-write"
 
 // violatesLiveness reports whether the violation is that the system makes no progress.
 func (s *Shrinking) violatesLiveness() bool { return strings.HasPrefix(s.Best.Expect, "liveness-") }
+
+// longFinalReads is the duration of a try's final reads from which shorter ones are worth their confirmations.
+const longFinalReads = 30 * time.Second
+
+// hastenAfter makes the further tries hasty if r, a successful one, has long repeated its final reads. At a weak level,
+// a missing update is a violation only once the servers have had a minute to converge.
+func (s *Shrinking) hastenAfter(r *harness.Report) {
+	if !s.mayHasten || r.FinalReads == 0 {
+		return
+	}
+	reads := r.History[max(0, len(r.History)-r.FinalReads):]
+	if len(reads) > 0 && reads[len(reads)-1].Call.Sub(reads[0].Call) >= longFinalReads {
+		s.hasty = true
+		s.mayHasten = false
+	}
+}
 
 // lacksTurn reports whether c cannot have the violation, since that needs a turn.
 func lacksTurn(c *harness.Case) bool {
@@ -35,7 +52,12 @@ const maxUnconfirmed = 8
 func (s *Shrinking) confirmWait() {
 	earlier := s.beforeHaste
 	s.beforeHaste = nil
-	if len(earlier) == 0 || s.failsWithFullWait(s.Best) {
+	if len(earlier) == 0 {
+		return
+	}
+
+	defer s.reportProgress()
+	if s.failsWithFullWait(s.Best) {
 		return
 	}
 	s.hasty = false

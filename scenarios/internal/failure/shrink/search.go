@@ -104,6 +104,7 @@ func (s *Shrinking) searchFrugally() {
 		s.rejected = map[string]bool{}
 		s.do(drawInterruptions)
 		s.hasty = s.violatesLiveness() && !s.Careful
+		s.mayHasten = !s.hasty && !s.Careful
 		s.loop(frugalSteps)
 		complete := !s.over()
 		s.Part = frugalPolishPart
@@ -118,6 +119,7 @@ func (s *Shrinking) searchFrugally() {
 		complete = complete && !s.over()
 		s.confirmWait()
 		s.hasty = false
+		s.mayHasten = false
 		s.Part = WholePart
 		s.do(usualSnapshots)
 		s.do(listInterruptions)
@@ -272,6 +274,7 @@ func (s *Shrinking) succeed(name string, c *harness.Case, r *harness.Report) {
 	}
 	before := s.Result.To
 	s.accept(c, r)
+	s.hastenAfter(r)
 	after := s.Result.To
 	s.countOf(name).add(count{successes: 1, faults: before.Faults - after.Faults, ops: before.Ops - after.Ops})
 }
@@ -285,7 +288,12 @@ func (s *Shrinking) accept(c *harness.Case, r *harness.Report) {
 	s.Result.To = sizeOf(c, r)
 	s.Result.Wall = time.Since(s.start)
 	s.Result.toOps = operationsOf(c, r)
-	if s.O.Progress != nil {
+	s.reportProgress()
+}
+
+// reportProgress passes the best case to the caller, unless it awaits its confirmation. The caller may save it.
+func (s *Shrinking) reportProgress() {
+	if s.O.Progress != nil && len(s.beforeHaste) == 0 {
 		s.O.Progress(&s.Result)
 	}
 }

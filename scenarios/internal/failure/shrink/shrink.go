@@ -343,6 +343,8 @@ type Shrinking struct {
 	// successes since the last confirmation; see confirmWait.
 	hasty       bool
 	beforeHaste []searchState
+	// mayHasten is set while long final reads can still make the search hasty; see hastenAfter.
+	mayHasten bool
 	// first is the state before the first step.
 	first searchState
 	// original is the case with which the search began. again is set in a second search, after finish has failed.
