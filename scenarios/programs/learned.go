@@ -120,6 +120,14 @@ func (b *blueprint) addReads(c *harness.Case) {
 	}
 }
 
+// shapesFor returns the shapes of the present build. A case of that build has them, so its replay needs no calm run.
+func (b *blueprint) shapesFor(r *harness.Run) (string, error) {
+	if recorded := harness.Recorded(r, shapesSetting); recorded != "" && recorded != unlearned {
+		return recorded, nil
+	}
+	return b.shapes()
+}
+
 // replyReader returns the reader for the replies of a run, or nil if the run does not learn them.
 func (b *blueprint) replyReader(run *runSettings) node.Replies {
 	if !run.learns || b.clients == nil {
@@ -131,7 +139,7 @@ func (b *blueprint) replyReader(run *runSettings) node.Replies {
 		r.Successes = t.replies.successes
 	}
 	if b.shapes != nil {
-		learned, err := b.shapes()
+		learned, err := b.shapesFor(run.Run.Run)
 		value := harness.Revise(run.Run.Run, shapesSetting, learned, learned) // a case has its own shapes
 		if err != nil && value == unlearned {
 			run.Obstacle = err
