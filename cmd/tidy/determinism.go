@@ -16,7 +16,7 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 // are compiled into them. Tests that repeat runs check their determinism. The first three watch runs from outside,
 // and the fourth gives them workers and time. The fifth searches the source of a project.
 var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall",
-	"scenarios/internal/observe/expense", "scenarios/internal/hunt",
+	"scenarios/internal/observe/expense", "scenarios/internal/hunt", "scenarios/internal/handover",
 	"scenarios/entrypoint", "scenarios/internal/result", "scenarios/programs/examples",
 	"scenarios/internal/ownpanic", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",

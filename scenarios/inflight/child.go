@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+
+	"schism/scenarios/internal/handover"
 )
 
 // roleVariable tells a child its role and the directory of the record, as "role:directory".
@@ -37,6 +39,7 @@ func init() {
 		watch(dir, signals)
 		os.Exit(1) // the race detector would delay an exit with 0 for a second
 	}
+	handover.Receive(dir)
 	record.dir = dir
 	record.tallies = newTallies(dir)
 	interrupted = make(chan struct{})
@@ -76,6 +79,9 @@ func newChild(role string, args []string) (*child, error) {
 	c := &child{Cmd: exec.Command(file, args...)}
 	if c.dir, err = os.MkdirTemp("", "schism-runs-"); err != nil {
 		return nil, err
+	}
+	if role == worker {
+		handover.Write(c.dir)
 	}
 	c.Dir = packageDir // the child repeats the start of this process, which may have left its directory since
 	c.Args[0], c.Env = os.Args[0], append(os.Environ(), roleVariable+"="+role+":"+c.dir)

@@ -136,7 +136,7 @@ func (c *compiled) buildWith(i instruments) (*build.Binary, error) {
 	}
 	once, _ := builds.LoadOrStore(s, sync.OnceValues(func() (*build.Binary,
 		error) {
-		return build.Build(s, os.Stderr)
+		return build.Shared(s, os.Stderr)
 	}))
 	return once.(func() (*build.Binary, error))()
 }

@@ -59,7 +59,7 @@ func (p *listed) folderName() string {
 }
 
 func (t *toolchain) readRevision(packages []listed) *revision {
-	r := &revision{files: newlogs.Files{}, dirs: map[string]string{}}
+	r := newRevision(newlogs.Files{}, map[string]string{})
 	for _, p := range packages {
 		isDownloaded := t.GOMODCACHE != "" && strings.HasPrefix(p.Dir, t.GOMODCACHE+string(filepath.Separator))
 		if p.Standard || isDownloaded {
@@ -72,7 +72,11 @@ func (t *toolchain) readRevision(packages []listed) *revision {
 			}
 		}
 	}
+	return r
+}
 
+func newRevision(files newlogs.Files, dirs map[string]string) *revision {
+	r := &revision{files: files, dirs: dirs}
 	r.hash = sync.OnceValue(func() string { return hashFiles(r.files) })
 	r.commits = sync.OnceValue(r.findCommits)
 	return r
