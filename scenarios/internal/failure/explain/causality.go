@@ -125,6 +125,8 @@ type causalTrace struct {
 	// writes lists all writes to files, and unsynced those of each machine that may not be durable.
 	writes   []*fileWrite
 	unsynced map[sim.NodeID][]machineWrite
+	// undoing caches the result of undoingStarts.
+	undoing []*event
 	// timers lists the running timers of each machine.
 	timers map[sim.NodeID][]sim.TimerID
 	// view is the world of the run, nil unless the trace also observes it.

@@ -122,7 +122,7 @@ func (q *inquiry) describeAnswer(answer, returned *event) string {
 	since := op.call
 	if p := answer.program; p != nil && p.answers != 0 { // a client may have tried other servers before
 		since = p.answers - 1
-		if file := q.Events[p.answers].program.unsynced; file != "" {
+		if file := q.undoneFile(q.Events[p.answers].program.unsynced); file != "" {
 			text += ", before its write to " + file + " is synced"
 		}
 	}

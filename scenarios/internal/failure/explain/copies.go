@@ -29,7 +29,7 @@ func (t *trail) remarkOnCopies(value *value, facts []*event) {
 		switch {
 		case len(t.states) == 1:
 			// The line of a program's answer already has this remark.
-			if w := writes[0]; e.program == nil && t.mentions(e, value) && w.seq <= e.seq && !w.isSyncedAt(e.seq) {
+			if w := writes[0]; e.program == nil && t.mentions(e, value) && w.seq <= e.seq && t.isUndone(w) {
 				e.remark("its write of %s to %s is not synced", value, w.Name)
 			}
 		case len(t.damage.steps) > 0 && fact.seq == t.end: // the damage says more about the wrong answer
@@ -55,12 +55,16 @@ func (t *causalTrace) writesOf(v *value) (writes []*fileWrite) {
 // isSyncedAt reports whether a sync has covered w by the event seq.
 func (w *fileWrite) isSyncedAt(seq uint64) bool { return w.synced != 0 && w.synced <= seq }
 
-// describeCopies names the servers that have made one of the writes by the event seq, and those that have synced none.
+// describeCopies names the servers that have made one of the writes by the event seq, and those that have synced none
+// and will lose one.
 func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) string {
-	var holders, durable []sim.NodeID
+	var holders, durable, losers []sim.NodeID
 	for _, w := range writes {
 		if w.seq <= seq {
 			holders = union(holders, []sim.NodeID{w.node})
+		}
+		if w.seq <= seq && t.isUndone(w) {
+			losers = union(losers, []sim.NodeID{w.node})
 		}
 		if w.isSyncedAt(seq) {
 			durable = append(durable, w.node)
@@ -70,7 +74,7 @@ func (t *trail) describeCopies(value *value, writes []*fileWrite, seq uint64) st
 		return fmt.Sprintf("no server has written %s to a file yet", value)
 	}
 	text := fmt.Sprintf("by now %s has been written to files of %s", value, t.count(holders))
-	unsynced := slices.DeleteFunc(holders, func(n sim.NodeID) bool { return slices.Contains(durable, n) })
+	unsynced := slices.DeleteFunc(losers, func(n sim.NodeID) bool { return slices.Contains(durable, n) })
 	if len(unsynced) > 0 {
 		text += ", but not synced on " + harness.Names(unsynced)
 	}

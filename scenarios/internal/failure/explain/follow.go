@@ -31,6 +31,9 @@ func (q *inquiry) follow() {
 	outages, losses := t.outages(q.values())
 	races := t.interruptions(facts)
 	turningPoints := t.erasures(q.values())
+	if len(turningPoints) == 0 {
+		turningPoints = t.tornRecord(q.values())
+	}
 	if e := q.lastProgress(); e != nil {
 		turningPoints = append(turningPoints, e)
 	}

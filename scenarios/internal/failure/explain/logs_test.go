@@ -61,12 +61,15 @@ func TestFrequentShortReadsAreNotShown(t *testing.T) {
 	}
 }
 
-func TestUnsyncedCopiesAreNamed(t *testing.T) {
+func TestUnsyncedCopiesAreNamedIfTheyAreLost(t *testing.T) {
 	trace := newCausalTrace(words{})
 	for n := range 3 {
 		trace.states[sim.Server(n+1)] = new(serverState)
 	}
-	writes := []*fileWrite{{node: sim.Server(1), seq: 2, synced: 6}, {node: sim.Server(2), seq: 3, synced: 4}}
+	writes := []*fileWrite{{node: sim.Server(1), seq: 2}, {node: sim.Server(2), seq: 3},
+		{node: sim.Server(1), seq: 4, synced: 6}}
+	writes[0].Name = "log"
+	trace.Events = append(trace.Events, event{seq: 7, Node: sim.Server(1), undone: []string{"undid a write to log"}})
 	for seq, want := range map[uint64]string{
 		1: `no server has written "1.1" to a file yet`,
 		5: `by now "1.1" has been written to files of n1 n2, 2 of 3 servers, but not synced on n1`,

@@ -143,6 +143,44 @@ func (t *causalTrace) undoneAt(w *fileWrite, v *value) *event {
 	return nil
 }
 
+// isUndone reports whether a power failure has undone a change of the file of w before any sync covered w. A report
+// mentions a missing sync only then. Otherwise the reader would add that sync, and the run would still fail.
+func (t *causalTrace) isUndone(w *fileWrite) bool {
+	return slices.ContainsFunc(t.undoingStarts(), func(start *event) bool {
+		return start.seq > w.seq && !w.isSyncedAt(start.seq-1) && start.findsUndone(w)
+	})
+}
+
+// undoingStarts returns the starts after a power failure that has undone something. The run must be over.
+func (t *causalTrace) undoingStarts() []*event {
+	if t.undoing == nil {
+		t.undoing = []*event{}
+		for i := range t.Events {
+			if e := &t.Events[i]; len(e.undone)+len(e.lost) > 0 {
+				t.undoing = append(t.undoing, e)
+			}
+		}
+	}
+	return t.undoing
+}
+
+// findsUndone reports whether the power failure before the start e has undone w, or another change of its file.
+func (e *event) findsUndone(w *fileWrite) bool {
+	hasData := func(lost []byte) bool { return len(lost) > 0 && bytes.HasSuffix(w.Data, lost) }
+	namesFile := func(effect string) bool { return strings.Contains(effect+" ", " "+w.Name+" ") }
+	return e.Node == w.node && (slices.ContainsFunc(e.lost, hasData) || slices.ContainsFunc(e.undone, namesFile))
+}
+
+// undoneFile returns the file of the last of the writes that is undone, or "".
+func (t *causalTrace) undoneFile(writes []*fileWrite) string {
+	for _, w := range slices.Backward(writes) {
+		if t.isUndone(w) {
+			return shortPath(w.Name)
+		}
+	}
+	return ""
+}
+
 // outages returns the latest starts after a loss of power that has undone something. The first losses of them have lost
 // a write with one of the values, which their steps then name, or are on the server that has ended with the violation:
 // that server may have failed on a torn file, whatever the others have lost.

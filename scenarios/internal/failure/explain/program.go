@@ -28,11 +28,11 @@ type programStep struct {
 	answers uint64
 	// segment is the input, or nil.
 	segment programio.Segment
-	// ops and replies are those of the whole task, if this step is its head. unsynced is a file that the task had
-	// written, and not yet synced, when it replied.
+	// ops and replies are those of the whole task, if this step is its head. unsynced holds the writes that the
+	// task had not yet synced when it replied.
 	ops      []fileOp
 	replies  []string
-	unsynced string
+	unsynced []*fileWrite
 	// replied is the step that sent the first reply, and opsBefore the number of ops before it.
 	replied   uint64
 	opsBefore int
@@ -288,7 +288,7 @@ func (t *causalTrace) recordReply(e *event, m *programio.Message) {
 	}
 	for _, w := range t.programs.dirty[e.Node] {
 		if w.head == asked {
-			p.unsynced = shortPath(w.Name)
+			p.unsynced = append(p.unsynced, w)
 		}
 	}
 }
@@ -322,7 +322,7 @@ func (t *causalTrace) describePrograms() {
 			}
 			e.Said = withoutEchoes(e.Said, exit)
 			t.describeRecovery(e)
-			describeTask(e)
+			t.describeTask(e)
 			e.Said = append(e.Said, exit...)
 		}
 	}
@@ -380,7 +380,7 @@ func (t *causalTrace) describeRecovery(e *event) {
 
 // describeTask adds the file operations and the replies of the task that begins at e, in their order. If there are only
 // replies, they follow the request after an arrow.
-func describeTask(e *event) {
+func (t *causalTrace) describeTask(e *event) {
 	p := e.program
 	replies := strings.Join(p.replies[:min(len(p.replies), maxReplies)], " + ")
 	switch {
@@ -395,8 +395,8 @@ func describeTask(e *event) {
 		e.Said = append(e.Said, achievements(p.ops)...)
 	default:
 		e.addOutcome(didAppend)
-		if p.unsynced != "" {
-			replies += " before its write to " + p.unsynced + " is synced"
+		if file := t.undoneFile(p.unsynced); file != "" {
+			replies += " before its write to " + file + " is synced"
 		}
 		replies = "replies " + replies
 		if p.late {

@@ -68,6 +68,7 @@ func TestWritesOfAWaitingRequestMakeNoReplyEarly(t *testing.T) {
 	step(sim.Event{Kind: sim.Receive, Msg: fakeSegment{message: second}})
 	step(sim.Event{Kind: sim.Synced}, end, write, reply(first), start)
 	step(sim.Event{Kind: sim.Synced}, end, reply(second))
+	trace.Events = append(trace.Events, event{seq: 5, Node: sim.Server(1), undone: []string{"undid a write to db"}})
 	trace.describePrograms()
 	for _, e := range trace.Events[1:3] {
 		if diff := cmp.Diff([]string{"writes and syncs db", "replies OK"}, e.Said); diff != "" {

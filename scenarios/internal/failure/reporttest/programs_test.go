@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/edition"
 	"schism/scenarios/programs"
 )
 
@@ -22,6 +23,9 @@ func stepsOfProgram(t *testing.T, mode, workload, schedule string) string {
 	}
 	c := parseCase(t, scenarios.Usual("register", system), workload, schedule)
 	c.Probe = true
+	if mode == "records" {
+		c.Settings = append(c.Settings, scenarios.Setting{Name: edition.FileStalls.Setting(), Value: "on"})
+	}
 	return stepsOf(t, asShrunk(c))
 }
 
@@ -52,4 +56,20 @@ func TestAProgramThatDoesNotServeSaysWhy(t *testing.T) {
 		wantInOrder(t, steps, want...)
 		wantNone(t, steps, "ping", "waiting", "err=<nil>")
 	}
+}
+
+func TestAMissingSyncIsMentionedOnlyIfAPowerLossUndoesTheWrite(t *testing.T) {
+	const workload = "c1 1s n1 put x 1.1\nc1 3s n1 get x\n"
+	wantNone(t, stepsOfProgram(t, "log", workload, "2s crash n1\n3s recover\n"), "synced")
+	wantInOrder(t, stepsOfProgram(t, "log", workload, "2s crash n1 losing 100%\n3s recover\n"),
+		"before its write to log is synced")
+}
+
+func TestTheCrashThatHasTornARecordIsAStep(t *testing.T) {
+	const (
+		workload = "c1 1s n1 put y 1.1\nc2 4s n1 put x 2.1\nc2 4s n1 get x\n"
+		schedule = "500ms stall goroutine n1 at records.go:15 pass 1 for 1ms then crash\n6s crash n1\n7s recover\n"
+	)
+	wantInOrder(t, stepsOfProgram(t, "records", workload, schedule),
+		"n1 crashes before this write to records is synced", "n1 answers c2: put x 2.1", "n1 answers c2: get x")
 }
