@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/result"
 	"schism/scenarios/internal/triage"
 )
@@ -77,6 +78,10 @@ func (t Table) NewPlan() *huntPlan {
 // Drive carries out a plan, with new seeds for the scenarios of t, and returns plan.Result. If ctx ends, the result has
 // all work up to then. Drive is exported for schism's own packages only.
 func (t Table) Drive(ctx context.Context, plan *huntPlan) *Result {
+	if plan.Result.IsCI {
+		defer expense.FitNotices(result.LogWidth)()
+	}
+
 	d := newDriver(plan)
 	d.replayCases(ctx)
 	if plan.Hunt != nil {

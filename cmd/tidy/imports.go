@@ -92,7 +92,7 @@ var layers = []layer{
 	{"scenarios/internal/classify", []string{"sim", "nemesis"}},
 	{"scenarios/internal/checkout", []string{"sim/printable"}},
 	{"scenarios/internal/observe/stall", nil},
-	{"scenarios/internal/observe/expense", []string{"sim", "sim/printable"}},
+	{"scenarios/internal/observe/expense", []string{"sim", "sim/printable", "scenarios/internal/brief"}},
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding",
 		"scenarios/internal/edition", "scenarios/internal/promise"}},
 	{"scenarios/internal/padding", []string{"sim", "checker/model"}},

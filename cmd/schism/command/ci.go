@@ -217,6 +217,7 @@ func runCI(c *cobra.Command, g *guard) error {
 	if err := g.profile.prepare(g.chosen); err != nil {
 		return err
 	}
+	defer fitLog(c.OutOrStdout(), c.ErrOrStderr())()
 	signal.Ignore(brokenPipe) // it would end the process before the reports are written
 	if e := g.supervise(c.Context()); e == nil {
 		if err := g.check(c); err != nil {

@@ -56,7 +56,8 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 	if len(lines) > 150 {
 		t.Errorf("%d lines, want at most 150:\n%s", len(lines), out)
 	}
-	mustMatch(t, out, `^[3-6] findings in \d+ of \d+ runs; checked the claim linearizable under .*: failed\n\z`,
+	out = strings.ReplaceAll(out, "\n  (", " (") // a long heading has two lines
+	mustMatch(t, out, `^[3-6] findings in \d+ of \d+ runs.*: failed\n\z`, `checked the claim linearizable under `,
 		`^VIOLATION: .*: linearizability \(.*needs a power loss\)\n`+
 			`    An acknowledged write was lost in a power failure$`,
 		`^VIOLATION: .*: linearizability \(.*needs (no fault|a network fault|a delay)\)$`,
@@ -70,7 +71,8 @@ func TestCIShowsEachOfThreeBugs(t *testing.T) {
 		_, report, _ := strings.Cut(strings.ReplaceAll(entry, "\n    ", "\n"), "\n")
 		report = regexp.MustCompile(`(?s)\n(setting|shrunk|picture) .*`).ReplaceAllString(report, "")
 		mustMatch(t, report, `^VIOLATION `, `^  1\. at `)
-		expect(t, dir, printedLine(t, entry, "replay"), 1, regexp.QuoteMeta(report))
+		words := strings.Fields(regexp.QuoteMeta(report)) // only ci breaks long lines
+		expect(t, dir, printedLine(t, entry, "replay"), 1, strings.Join(words, `\s+`))
 	}
 	mustMatch(t, read(t, filepath.Join(dir, "schism-artifacts", "index.html")), `<a href="register-[^"]+\.html">`)
 }

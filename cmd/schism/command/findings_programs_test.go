@@ -21,6 +21,5 @@ func TestSurvivedDiskErrorHasItsOwnFinding(t *testing.T) {
 
 	var out strings.Builder
 	Run(scenarios.Usual("s", cluster.System(t)), append(args, t.TempDir()), &out, &out)
-	mustMatch(t, out.String(), `^2 findings in `, `^VIOLATION: .*needs a wrong clock`,
-		`^VIOLATION: .*needs a disk error`)
+	mustMatch(t, out.String(), `^2 findings in `, `; needs a wrong clock`, `; needs a disk error`)
 }

@@ -26,6 +26,8 @@ type output struct {
 	inCI bool
 	// commands holds the beginnings of the commands in the text, for [forPeople].
 	commands []string
+	// isFitted is set if long lines are broken; see [fitLog]. Then, too, rest holds an incomplete line.
+	isFitted bool
 	// pace is that of the lines of progress on stderr.
 	pace pace
 	// err is the first error of a write. After it, nothing more is written.
@@ -55,7 +57,7 @@ func (o *output) Write(p []byte) (int, error) {
 			break
 		}
 	}
-	if o.inCI {
+	if o.inCI || o.isFitted {
 		whole = bytes.LastIndexByte(text, '\n') + 1
 	}
 	o.print(text[:whole])
@@ -71,6 +73,9 @@ func (o *output) print(text []byte) {
 	escape := printable.Text
 	if o.inCI {
 		escape = printable.Log
+	}
+	if o.isFitted { // this comes first, since a broken line may begin with a command for the runner
+		text = []byte(o.fitted(string(text)))
 	}
 	if o.err == nil && len(text) > 0 {
 		_, o.err = io.WriteString(o.to, escape(string(text)))

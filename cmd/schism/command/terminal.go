@@ -105,11 +105,13 @@ var lastColumn = regexp.MustCompile(`   (\S.{0,30})$`)
 
 // wrap breaks a line at spaces so that it fits the screen, unless a word or a command does not. The further lines begin
 // below its main text, or with a small indentation if that would take more than half of the width.
-func (s screen) wrap(line string) string {
+func (s screen) wrap(line string) string { return s.wrapAfter(firstColumn.FindString(line), line) }
+
+// wrapAfter is wrap for a line whose main text follows the prefix head.
+func (s screen) wrapAfter(head, line string) string {
 	if s.width < leastWidth || utf8.RuneCountInString(line) <= s.width || commandLine.MatchString(line) {
 		return line
 	}
-	head := firstColumn.FindString(line)
 	indent := utf8.RuneCountInString(head)
 	if indent < 4 || indent > s.width/2 {
 		indent = 4

@@ -35,6 +35,8 @@ type huntObject struct {
 var (
 	sentence = regexp.MustCompile(`(?mi)(?:(?:violation in|findings? in \d+ of) \d+ runs?|` +
 		`(?-i:the trial run has failed))\b[^<\n"]*: (\w+)`)
+	// claimsAbove matches the claims that ci has moved out of its last line.
+	claimsAbove = regexp.MustCompile(`\n(checked the [^:]*)\n.*: \w+\n`)
 	redInJUnit  = regexp.MustCompile(`<(failure|error)\b`)
 	exitVerdict = map[int][]string{0: {"valid"}, 1: {"invalid", "failed"}, 3: {"unknown"},
 		130: {"interrupted", "unknown", "invalid"}}
@@ -182,6 +184,9 @@ func (e *examination) execute(interrupts bool, args ...string) outcome {
 	}
 	read("text", stdout)
 	o.claims = claimsInSentence.FindString(sentence.FindString(stdout))
+	if above := claimsAbove.FindStringSubmatch(stdout); above != nil {
+		o.claims = strings.NewReplacer("\n    ", " ", "\n", "; ").Replace(above[1])
+	}
 	var object huntObject
 	if json.Unmarshal([]byte(stdout), &object) == nil {
 		o.verdicts["JSON"] = object.Verdict

@@ -296,6 +296,10 @@ func (f *Finding) otherRuns() string {
 			message, _, _ = strings.Cut(message, "   step ")
 			message = strings.TrimSuffix(message, ";")
 		}
+		const maxMessage = 80
+		if runes := []rune(message); len(runes) > maxMessage {
+			message = string(runes[:maxMessage-1]) + "…"
+		}
 		if needs := l.needs(); needs != "" {
 			message += " (" + needs + ")"
 		}

@@ -12,7 +12,8 @@ import (
 // FirstReport returns the text with which a failure is printed at once. Its heading differs from that of a finding,
 // since the result will list the finding again.
 func (l Located) FirstReport() string {
-	return fmt.Sprintf("\nfirst failure: %s\n%s\n", oneLine(l.subject()+": "+l.ID), indented(l.report().String()))
+	report := indented(forLog(l.report()).String())
+	return fmt.Sprintf("\nfirst failure: %s\n%s\n", oneLine(l.subject()+": "+l.ID), report)
 }
 
 // Adopt makes a failure that was handled during the hunt the example of its kind in its scenario. The checks have

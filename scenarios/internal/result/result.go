@@ -324,7 +324,10 @@ var lineEnds = strings.NewReplacer("\r", `\r`, "\n", `\n`)
 func indented(text string) string {
 	var b strings.Builder
 	for line := range strings.Lines(text) {
-		b.WriteString("    " + line)
+		b.WriteString(indentation + line)
 	}
 	return b.String()
 }
+
+// indentation begins each line of a report below its heading.
+const indentation = "    "

@@ -16,7 +16,13 @@ const maxListed = 20
 // Text returns the result for a terminal or a log. People read those from the end, so the figures come first, then the
 // report of each finding, and the verdict is the last line.
 func (r *Result) Text() string {
-	return r.text(func(f *Finding) string { return indented(f.reportAfterFirst().String() + f.otherRuns()) }, "\n")
+	return r.text(func(f *Finding) string {
+		report := f.reportAfterFirst()
+		if r.IsCI {
+			report = forLog(report)
+		}
+		return indented(report.String() + f.otherRuns())
+	}, "\n")
 }
 
 // Summary is Text with only the headline of each report. It is for a test whose subtests have shown the reports.
@@ -34,11 +40,7 @@ func (r *Result) text(body func(*Finding) string, gap string) string {
 	var b strings.Builder
 	b.WriteString(r.work(again) + r.Notes() + r.Gaps())
 	for _, f := range findings[:min(len(findings), maxListed)] {
-		b.WriteString(gap + f.Heading())
-		if facts := f.facts(); facts != "" {
-			b.WriteString(" (" + facts + ")")
-		}
-		b.WriteString("\n" + body(f))
+		b.WriteString(gap + r.heading(f) + body(f))
 	}
 	if len(findings) > 0 {
 		b.WriteString(gap)
@@ -49,7 +51,7 @@ func (r *Result) text(body func(*Finding) string, gap string) string {
 	for _, rest := range rests {
 		b.WriteString(oneLine(rest.String()) + "\n")
 	}
-	return b.String() + lines("", r.remarks()) + r.Sentence() + "\n"
+	return b.String() + lines("", r.remarks()) + r.lastLines()
 }
 
 // report returns the report of a failure. That of a failure without a story has no violation and no steps.

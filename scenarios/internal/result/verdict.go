@@ -84,7 +84,14 @@ func (r *Result) VerdictWord() string {
 }
 
 // Sentence returns the verdict in one sentence: "3 findings in 110 of 380 runs; 1 saved case has regressed: failed".
-func (r *Result) Sentence() string {
+func (r *Result) Sentence() string { return r.sentenceOf(r.clauses(r.Claims)) }
+
+func (r *Result) sentenceOf(clauses []string) string {
+	return strings.Join(clauses, "; ") + ": " + r.VerdictWord()
+}
+
+// clauses returns the clauses of the verdict, with the given claims.
+func (r *Result) clauses(claims []string) []string {
 	findings, _ := r.Findings()
 	clauses := []string{r.violations(findings)}
 	add := func(n int, noun, singular, plural string) {
@@ -131,14 +138,14 @@ func (r *Result) Sentence() string {
 	if cases[Unknown] > 0 { // one of these may be a whole directory, so they are not counted
 		clauses = append(clauses, "not every saved case has a verdict")
 	}
-	clauses = slices.Concat(clauses, r.withoutRuns(), r.Claims)
+	clauses = slices.Concat(clauses, r.withoutRuns(), claims)
 	if r.End.IsPremature() {
 		clauses = append(clauses, r.End.Text())
 	}
 	if r.ForOwn != "" {
 		clauses = append(clauses, ownDidNotRun)
 	}
-	return strings.Join(clauses, "; ") + ": " + r.VerdictWord()
+	return clauses
 }
 
 // withoutRuns returns a clause on the scenarios that the time limit has left without a run, or nil if there are none.

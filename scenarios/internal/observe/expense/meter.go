@@ -21,6 +21,7 @@ import (
 	"sync"
 	"time"
 
+	"schism/scenarios/internal/brief"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -187,6 +188,8 @@ type output struct {
 	// w is nil for standard error.
 	w       io.Writer
 	printed map[topic]bool
+	// width is the number of columns of a line without its prefix; 0 is no limit.
+	width int
 }
 
 type topic struct {
@@ -195,6 +198,18 @@ type topic struct {
 }
 
 var stderr = output{printed: map[topic]bool{}}
+
+// FitNotices breaks the lines of all notices at the given width, until end is called.
+func FitNotices(width int) (end func()) {
+	stderr.setWidth(width - len(prefix))
+	return func() { stderr.setWidth(0) }
+}
+
+func (o *output) setWidth(width int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.width = width
+}
 
 func (o *output) print(n *notice, isLong bool) {
 	o.mu.Lock()
@@ -209,8 +224,8 @@ func (o *output) print(n *notice, isLong bool) {
 		return
 	}
 	text := ""
-	for _, line := range lines {
-		text += prefix + line + "\n"
+	for line := range strings.Lines(brief.Wrap(strings.Join(lines, "\n")+"\n", o.width, len("    "))) {
+		text += prefix + line
 	}
 	fmt.Fprint(cmp.Or[io.Writer](o.w, os.Stderr), printable.Log(text)) // a single write, since other workers print too
 }

@@ -74,7 +74,8 @@ func TestProgressDoesNotRepeatItself(t *testing.T) {
 	}()
 	var log strings.Builder
 	err = runWithProgress(cmd, "p", 9, &log, ticks)
-	if got := log.String(); err != nil || strings.Count(got, "\n") != 2 || strings.Count(got, "first build") != 1 {
+	got := log.String()
+	if err != nil || strings.Count(got, "so far\n") != 2 || strings.Count(got, "first build") != 1 {
 		t.Errorf("got %q, %v; want two lines with one hint", got, err)
 	}
 	if line := progress(3, 9, time.Second); line == progress(3, 9, time.Minute) {
