@@ -36,9 +36,10 @@ var (
 	sentence = regexp.MustCompile(`(?mi)(?:(?:violation in|findings? in \d+ of) \d+ runs?|` +
 		`(?-i:the trial run has failed))\b[^<\n"]*: (\w+)`)
 	// claimsAbove matches the claims that ci has moved out of its last line.
-	claimsAbove = regexp.MustCompile(`\n(checked the [^:]*)\n.*: \w+\n`)
-	redInJUnit  = regexp.MustCompile(`<(failure|error)\b`)
-	exitVerdict = map[int][]string{0: {"valid"}, 1: {"invalid", "failed"}, 3: {"unknown"},
+	claimsAbove   = regexp.MustCompile(`\n(checked the [^:]*)\n.*: \w+\n`)
+	verdictOfPage = regexp.MustCompile(`<h1>(\w+): `)
+	redInJUnit    = regexp.MustCompile(`<(failure|error)\b`)
+	exitVerdict   = map[int][]string{0: {"valid"}, 1: {"invalid", "failed"}, 3: {"unknown"},
 		130: {"interrupted", "unknown", "invalid"}}
 )
 
@@ -198,6 +199,9 @@ func (e *examination) execute(interrupts bool, args ...string) outcome {
 		}
 		o.verdicts[name] = "missing"
 		read(name, string(data))
+		if m := verdictOfPage.FindSubmatch(data); m != nil {
+			o.verdicts[name] = strings.ToLower(string(m[1]))
+		}
 		if name == "junit.xml" && redInJUnit.Match(data) != (code != 0) {
 			e.Fatalf("the JUnit report does not agree with the exit code %d:\n%s", code, data)
 		}

@@ -41,8 +41,9 @@ func htmlf(format string, args ...any) markup {
 func (r *Result) Page(dir string) string {
 	findings, rests := r.Findings()
 	verdict := r.VerdictWord()
+	headline := verdict + ": " + strings.Join(r.clauses(nil), "; ")
 	body := htmlf("<header class=\"%v\">\n<p>schism · %v</p>\n<h1>%v</h1>\n%v</header>\n<main>\n", verdict, r.Title,
-		capitalized(r.Sentence()), listElement(r.remarks()))
+		capitalized(headline), listElement(slices.Concat(r.Claims, r.remarks())))
 	body += section("Findings", findingsElement(findings, rests, dir))
 	if t := r.Guarantees; t != nil {
 		body += section(capitalized(t.Title), t.element())

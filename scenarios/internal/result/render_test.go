@@ -118,7 +118,11 @@ func TestRenderers(t *testing.T) {
 func TestEveryFormatShowsTheLists(t *testing.T) {
 	r := failing()
 	for extension, got := range renderings(r) {
-		for _, want := range []string{r.Sentence()[1:], r.NotTested[1], r.Notices[0], r.Guarantees.Rows[1][2],
+		verdict := r.Sentence()[1:]
+		if extension == ".html" {
+			verdict = "<h1>Failed: " + strings.TrimSuffix(r.Sentence(), ": failed")
+		}
+		for _, want := range []string{verdict, r.NotTested[1], r.Notices[0], r.Guarantees.Rows[1][2],
 			r.Guarantees.Below[1]} {
 			if !strings.Contains(got, want) && extension != ".log" {
 				t.Errorf("%s lacks %q", extension, want)

@@ -132,7 +132,11 @@ func TestJUnitHasATestForAVerdictThatNoCheckExplains(t *testing.T) {
 func TestEveryFormatSaysThatTheOwnScenariosDidNotRun(t *testing.T) {
 	r := &Result{IsCI: true, Checks: []*Check{checkWith(Passed)}, ForOwn: "schism ci ./simulation"}
 	for extension, text := range humanFormats(r) {
-		if !strings.Contains(text, "your own did not run: valid") || !strings.Contains(text, r.ForOwn) {
+		want := "your own did not run: valid"
+		if extension == ".html" {
+			want = "<h1>valid: no violation in 1 run; " + ownDidNotRun
+		}
+		if !strings.Contains(text, want) || !strings.Contains(text, r.ForOwn) {
 			t.Errorf("%s:\n%s", extension, text)
 		}
 	}

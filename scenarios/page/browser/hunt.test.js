@@ -91,7 +91,7 @@ test('a finding links to its report after the artifacts have moved', async () =>
   assert.equal(hunt.status, 1, `${hunt.stderr}`);
   renameSync(join(folder, 'on the runner'), join(folder, 'downloaded'));
   const page = await open({ url: pathToFileURL(join(folder, 'downloaded', 'index.html')).href });
-  assert.equal(await page.locator('h1').textContent(), '1 finding in 3 of 3 runs: invalid');
+  assert.equal(await page.locator('h1').textContent(), 'Invalid: 1 finding in 3 of 3 runs');
   const steps = await page.locator('article ol li:visible').allTextContents();
   assert.ok(steps.length > 1, 'the card has no steps');
   const printed = `${hunt.stdout}`.replace(/\s+/g, ' ');
