@@ -3,30 +3,12 @@ package command
 import (
 	"fmt"
 	"io/fs"
-	"os"
 	"regexp"
-	"runtime"
-	"runtime/debug"
 	"strconv"
-
-	"schism/scenarios"
 )
 
 // checkMemory returns the default of --memory for check.
 func checkMemory(root fs.FS) string { return fmt.Sprintf("%dMiB", grantedMemory(root, 3<<10)) }
-
-// tuneCollector lets the heap grow far between collections, but within a soft limit. A hard search for a linearization
-// would otherwise make a heap of over 10 GB. If GOGC is set, nothing changes; GOMEMLIMIT replaces the limit.
-func tuneCollector() {
-	if os.Getenv("GOGC") != "" {
-		return
-	}
-	debug.SetGCPercent(scenarios.HuntGCPercent)
-	if os.Getenv("GOMEMLIMIT") == "" {
-		wanted := max(3<<10, workerMebibytes*int64(runtime.GOMAXPROCS(0)))
-		debug.SetMemoryLimit(grantedMemory(os.DirFS("/"), wanted) << 20)
-	}
-}
 
 // grantedMemory returns mebibytes, or less if the Linux system at root would end the process before it has that much.
 func grantedMemory(root fs.FS, mebibytes int64) int64 {

@@ -17,10 +17,22 @@ func TestALazyCollectorHasAMemoryLimit(t *testing.T) {
 	}{{"", "", true, true}, {"", "8GiB", true, false}, {"100", "", false, false}} {
 		t.Setenv("GOGC", tt.gogc)
 		t.Setenv("GOMEMLIMIT", tt.limit)
-		tuneCollector()
+		end := tuneCollector()
 		percent, limit := debug.SetGCPercent(100), debug.SetMemoryLimit(math.MaxInt64)
+		end()
 		if percent > 100 != tt.lazy || limit <= 3<<30 != tt.limited {
 			t.Errorf("%+v: got %d %% and %d bytes", tt, percent, limit)
+		}
+	}
+}
+
+func TestHeapGrowsByBoundedBytes(t *testing.T) {
+	for _, tt := range []struct {
+		live uint64
+		want int
+	}{{0, 800}, {16, 800}, {32, 400}, {100, 128}, {5000, 100}} {
+		if got := percentFor(tt.live<<20, 128<<20); got != tt.want {
+			t.Errorf("%d MiB: got %d %%, want %d %%", tt.live, got, tt.want)
 		}
 	}
 }

@@ -3,7 +3,10 @@
 package command
 
 import (
+	"errors"
+	"flag"
 	"os"
+	"runtime/metrics"
 	"testing"
 
 	"schism/scenarios"
@@ -30,4 +33,29 @@ func TestMachineWithABuildIsCheckedForHangs(t *testing.T) {
 	// The limit of CPU time ends a hang that is not noticed.
 	const env = "ulimit -c 0; ulimit -t 10; WAY_IN=main SCHISM_HANG=200ms SCHISM_WATCH=0 "
 	expect(t, t.TempDir(), env+`"$TEST" -test.run `+t.Name(), 3, "seed 7")
+}
+
+func TestEachWayInTunesTheCollector(t *testing.T) {
+	s := dictated("a", new("valid")).WithProperty("collector", func(*scenarios.Report) error {
+		percent := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+		metrics.Read(percent)
+		if percent[0].Value.Uint64() == 100 {
+			return errors.New("the garbage collector has its default setting")
+		}
+		return nil
+	})
+	switch os.Getenv("WAY_IN") {
+	case "main":
+		os.Args = append(os.Args[:1], flag.Args()...)
+		Main(s)
+	case "test": // the installed command forwards its calls to such a test
+		Test(t, scenarios.Table{s})
+		return
+	}
+
+	hunt := ` "$TEST" -test.run ` + t.Name() + " hunt all --seeds 1"
+	for _, way := range []string{"main SCHISM_WATCH=0", "test SCHISM_WATCH=0", "test"} {
+		expect(t, t.TempDir(), "GOGC= WAY_IN="+way+hunt, 0, "^no violation in 1 run")
+	}
+	expect(t, t.TempDir(), "GOGC=100 WAY_IN=test"+hunt, 1, "has its default setting")
 }
