@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,18 +17,31 @@ import (
 // writePlan prints the number of runs that a hunt of several scenarios makes at most, and the time that it takes.
 func writePlan(ctx context.Context, w io.Writer, chosen []*scenarios.Scenario, o *scenarios.HuntOptions) error {
 	seeds := o.Seeds.Count()
-	_, err := fmt.Fprintf(w, "plan: %s with %s each, up to %s, ", printable.Count(len(chosen), "scenario"),
+	_, err := fmt.Fprintf(w, "plan: %s with %s each, up to %s", printable.Count(len(chosen), "scenario"),
 		printable.Count(seeds, "seed"), printable.Count(seeds*len(chosen), "run"))
 	if err != nil {
 		return err
 	}
-	expected := expectedTime(ctx, chosen, o)
-	text := "about " + roughly(expected)
-	if o.Time > 0 && o.Time < expected {
-		text = "stopped after " + plain(o.Time)
-	}
-	_, err = io.WriteString(w, text+"\n")
+	_, err = io.WriteString(w, timeClause(ctx, chosen, o)+"\n")
 	return err
+}
+
+// timeClause returns the end of the plan. Whole programs leave the estimate to the lines of progress: a sample would
+// take seconds, most of them for measurements that are made only once.
+func timeClause(ctx context.Context, chosen []*scenarios.Scenario, o *scenarios.HuntOptions) string {
+	hasPrograms := slices.ContainsFunc(chosen, func(s *scenarios.Scenario) bool { return s.System.Protocol.Goroutines })
+	switch {
+	case hasPrograms && o.Time > 0:
+		return ", for up to " + plain(o.Time)
+	case hasPrograms:
+		return ""
+	}
+
+	expected := expectedTime(ctx, chosen, o)
+	if o.Time > 0 && o.Time < expected {
+		return ", stopped after " + plain(o.Time)
+	}
+	return ", about " + roughly(expected)
 }
 
 // The number of runs from which the time of a hunt is estimated, and the time after which no further one begins.

@@ -1,8 +1,11 @@
 package command
 
 import (
+	"strings"
 	"testing"
 	"time"
+
+	"schism/scenarios"
 )
 
 func TestTimesForPeople(t *testing.T) {
@@ -17,5 +20,21 @@ func TestTimesForPeople(t *testing.T) {
 		if got := [2]string{roughly(d), plain(d)}; got != want {
 			t.Errorf("%v: got %q, want %q", d, got, want)
 		}
+	}
+}
+
+func TestPlanForProgramsMakesNoRun(t *testing.T) {
+	s := dictated("a", new("valid"))
+	s.System.Protocol.Goroutines = true
+	s.System.Setup = func(*scenarios.Run) scenarios.System {
+		t.Error("the plan has made a run")
+		return scenarios.System{}
+	}
+
+	var out strings.Builder
+	o := &scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}, Time: time.Hour}
+	err := writePlan(t.Context(), &out, scenarios.Table{s}, o)
+	if err != nil || !strings.HasSuffix(out.String(), "up to 2 runs, for up to 1h\n") {
+		t.Errorf("got %q, %v", &out, err)
 	}
 }
