@@ -38,8 +38,8 @@ type Test struct {
 }
 
 // Build builds the test in the folder dir, whose path is absolute. If that takes a while, it reports so to w. The
-// caller must close the result.
-func Build(ctx context.Context, dir string, w io.Writer) (*Test, error) {
+// caller must close the result. Only a test for a debugger gets debug information, which slows the linker.
+func Build(ctx context.Context, dir string, forDebugger bool, w io.Writer) (*Test, error) {
 	cache, err := openCache()
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func Build(ctx context.Context, dir string, w io.Writer) (*Test, error) {
 	if isWhole(latest) {
 		_ = os.Link(latest, t.file)
 	}
-	if err := t.compile(ctx, w); err != nil {
+	if err := t.compile(ctx, forDebugger, w); err != nil {
 		t.Close()
 		return nil, err
 	}
@@ -90,8 +90,13 @@ func sizeOf(file string) string {
 func (t *Test) Close() { os.RemoveAll(t.work) }
 
 // compile brings the file of t up to date, and sets Older.
-func (t *Test) compile(ctx context.Context, w io.Writer) error {
-	cmd := goCommand(ctx, t.Dir, build.Default.GOOS, "test", "-c", "-vet=off", "-o", t.file)
+func (t *Test) compile(ctx context.Context, forDebugger bool, w io.Writer) error {
+	args := []string{"test", "-c", "-vet=off", "-o", t.file}
+	if !forDebugger {
+		args = append(args, quickLinking(goFlags(ctx))...)
+	}
+
+	cmd := goCommand(ctx, t.Dir, build.Default.GOOS, args...)
 	var out bytes.Buffer
 	cmd.Stdout = &out
 	cmd.Stderr = &out
@@ -116,6 +121,20 @@ func (t *Test) compile(ctx context.Context, w io.Writer) error {
 		t.Older, err = isOlder(binary)
 	}
 	return err
+}
+
+// quickLinking returns the flag that omits debug information, unless that would replace the -ldflags in GOFLAGS.
+func quickLinking(goFlags string) []string {
+	if strings.Contains(goFlags, "-ldflags") {
+		return nil
+	}
+	return []string{"-ldflags=-w"}
+}
+
+// goFlags returns the value of GOFLAGS. If go env fails, so does the command that needs the flags.
+func goFlags(ctx context.Context) string {
+	flags, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
+	return string(flags)
 }
 
 // commandSymbol begins the names of the functions of package command in a binary, in every release. A binary keeps
@@ -152,9 +171,8 @@ func BuildsPrograms(ctx context.Context, dir string) (bool, error) {
 func goCommand(ctx context.Context, dir, goos string, args ...string) *exec.Cmd {
 	source, _ := os.ReadFile(entrypoint.File(dir))
 	if expr := constraintOf(string(source)); expr != nil {
-		// The flag replaces the tags of GOFLAGS, so it repeats them. If go env fails, so does the command itself.
-		flags, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
-		args = append(args, "-tags="+strings.Join(neededTags(expr, goos, tagsIn(string(flags))), ","))
+		// The flag replaces the tags of GOFLAGS, so it repeats them.
+		args = append(args, "-tags="+strings.Join(neededTags(expr, goos, tagsIn(goFlags(ctx))), ","))
 	}
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = dir

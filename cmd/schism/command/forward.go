@@ -279,7 +279,8 @@ func (p *program) runTest(root *cobra.Command, original []string, d destination)
 			return inLinux.Run(ctx)
 		}
 	}
-	test, err := forward.Build(ctx, d.dir, root.ErrOrStderr())
+	step, _ := cutFlag("debug", d.args)
+	test, err := forward.Build(ctx, d.dir, step != "", root.ErrOrStderr())
 	if err != nil {
 		return 0, err
 	}
