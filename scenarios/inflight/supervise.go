@@ -6,6 +6,8 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"schism/scenarios/internal/waiting"
 )
 
 // Ending is the result of [Supervise].
@@ -53,6 +55,7 @@ func Supervise(ctx context.Context, args []string, grace time.Duration) *Ending 
 	if e.Lost == nil {
 		ctx, cancel := context.WithTimeout(ctx, searchTime)
 		defer cancel()
+		defer waiting.Report(os.Stderr, "looking for the run that has ended its process")()
 		e.Lost = findCrash(ctx, entries, func(Run) (_, env []string) { return args, nil })
 	}
 	if e.Lost == nil {

@@ -21,6 +21,8 @@ import (
 const (
 	// quietTime is the time for which a build may run without a message.
 	quietTime = 3 * time.Second
+	// reminderTime is the time between the further messages.
+	reminderTime = 25 * time.Second
 	// maxUnused is the time after which an unused binary is removed from the cache, as in Go's build cache.
 	maxUnused = 5 * 24 * time.Hour
 )
@@ -102,13 +104,8 @@ func (t *Test) compile(ctx context.Context, forDebugger bool, w io.Writer) error
 	cmd.Stderr = &out
 	done := make(chan error)
 	go func() { done <- cmd.Run() }()
-	var err error
-	select {
-	case err = <-done:
-	case <-time.After(quietTime):
-		fmt.Fprintf(w, "schism: building %s, which takes up to a minute the first time\n", entrypoint.Test)
-		err = <-done
-	}
+	err := awaitBuild(done, w)
+
 	// If build constraints exclude all tests, the go command succeeds, and leaves the previous binary in place.
 	if err == nil && strings.Contains(out.String(), "[no test files]") {
 		err = fmt.Errorf("build constraints exclude %s", filepath.Base(entrypoint.File(t.Dir)))
@@ -121,6 +118,26 @@ func (t *Test) compile(ctx context.Context, forDebugger bool, w io.Writer) error
 		t.Older, err = isOlder(binary)
 	}
 	return err
+}
+
+// awaitBuild returns the result of a build, and tells w from time to time that it is still running.
+func awaitBuild(done <-chan error, w io.Writer) error {
+	start := time.Now()
+	select {
+	case err := <-done:
+		return err
+	case <-time.After(quietTime):
+		fmt.Fprintf(w, "schism: building %s, which takes up to a minute the first time\n", entrypoint.Test)
+	}
+
+	for {
+		select {
+		case err := <-done:
+			return err
+		case <-time.After(reminderTime):
+			fmt.Fprintf(w, "schism: building %s: %v so far\n", entrypoint.Test, time.Since(start).Round(time.Second))
+		}
+	}
 }
 
 // quickLinking returns the flag that omits debug information, unless that would replace the -ldflags in GOFLAGS.

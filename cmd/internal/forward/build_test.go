@@ -3,6 +3,8 @@ package forward
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestLinkerFlagsOfTheUserStay(t *testing.T) {
@@ -14,4 +16,16 @@ func TestLinkerFlagsOfTheUserStay(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", tt.goFlags, got, tt.want)
 		}
 	}
+}
+
+func TestLongBuildIsNotSilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		done := make(chan error)
+		time.AfterFunc(time.Minute, func() { close(done) })
+		var out strings.Builder
+		err := awaitBuild(done, &out)
+		if err != nil || !strings.HasSuffix(out.String(), ": 28s so far\nschism: building TestSchism: 53s so far\n") {
+			t.Errorf("got %q, %v", &out, err)
+		}
+	})
 }
