@@ -34,7 +34,7 @@ var (
 
 // fitted returns text with its long lines broken.
 func (o *output) fitted(text string) string {
-	log := screen{width: logWidth, commands: o.commands}
+	log := screen{width: logWidth, commands: o.commands, keepsCode: true}
 	var b strings.Builder
 	for line := range strings.Lines(printable.Text(text)) {
 		content := strings.TrimSuffix(line, "\n")

@@ -41,3 +41,17 @@ func TestOnlyTheLogOfCIIsFitted(t *testing.T) {
 		t.Errorf("hunt has broken the notice:\n%s", text)
 	}
 }
+
+func TestLogKeepsAdviceInOnePiece(t *testing.T) {
+	comment := " //" + strings.Repeat(" a caveat", 15) + "\n"
+	for _, tt := range []struct{ before, code string }{
+		{"or leave these faults untested: ", "system.Assumes |= nemesis.TakesProcesses"},
+		{"for example: ", "Promises: []services.Promise{{UpTo: services.Pauses}},"},
+		{"  ", `Level: "eventual",`},
+		{"    ", "{UpTo: services.Pauses},"},
+	} {
+		if got := new(output).fitted(tt.before + tt.code + comment); !strings.HasSuffix(got, tt.code+comment) {
+			t.Errorf("the code is broken:\n%s", got)
+		}
+	}
+}

@@ -50,6 +50,8 @@ type screen struct {
 	colour bool
 	// commands holds the beginnings of commands. A command extends to the end of its line, and is never broken.
 	commands []string
+	// keepsCode treats Go code like a command, since a user may paste it.
+	keepsCode bool
 }
 
 // Write implements io.Writer.
@@ -81,6 +83,10 @@ func (s screen) render(text string) string {
 // commandLine matches the label of a command, which must stay in one piece to be pasted.
 var commandLine = regexp.MustCompile(
 	`^ *(again|replay|inspect|test|as a diagram|all events|to change it) +\S`)
+
+// goCode matches the beginning of a statement, a field or an element of a list in advice.
+var goCode = regexp.MustCompile(`\b(system|table|cluster)(\.\w+)* \|?= |^(\w+\.\w+)?\{|` +
+	`\b[A-Z]\w+: (&?programs\.|services\.|map\[|\[\]|["\x60].*,( //|$))`)
 
 // highlights lists the parts of lines that get a style. The second group of a pattern is the part.
 var highlights = []struct {
@@ -125,6 +131,9 @@ func (s screen) wrapAfter(head, line string) string {
 		if i := strings.Index(" "+text, " "+command+" "); i >= 0 {
 			whole = min(whole, i)
 		}
+	}
+	if at := goCode.FindStringIndex(text); at != nil && s.keepsCode {
+		whole = min(whole, at[0])
 	}
 	words := strings.Split(text[:whole], " ")
 	words[len(words)-1] += text[whole:]

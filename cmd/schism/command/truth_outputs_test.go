@@ -36,7 +36,7 @@ var (
 	sentence = regexp.MustCompile(`(?mi)(?:(?:violation in|findings? in \d+ of) \d+ runs?|` +
 		`(?-i:the trial run has failed))\b[^<\n"]*: (\w+)`)
 	// claimsAbove matches the claims that ci has moved out of its last line.
-	claimsAbove   = regexp.MustCompile(`\n(checked the [^:]*)\n.*: \w+\n`)
+	claimsAbove   = regexp.MustCompile(`\n(?:no run has )?(checked the [^:]*)\n.*: \w+\n`)
 	verdictOfPage = regexp.MustCompile(`<h1>(\w+): `)
 	redInJUnit    = regexp.MustCompile(`<(failure|error)\b`)
 	exitVerdict   = map[int][]string{0: {"valid"}, 1: {"invalid", "failed"}, 3: {"unknown"},
