@@ -32,7 +32,7 @@ func TestMachineWithABuildIsCheckedForHangs(t *testing.T) {
 
 	// The limit of CPU time ends a hang that is not noticed.
 	const env = "ulimit -c 0; ulimit -t 10; WAY_IN=main SCHISM_HANG=200ms SCHISM_WATCH=0 "
-	expect(t, t.TempDir(), env+`"$TEST" -test.run `+t.Name(), 3, "seed 7")
+	expect(t, t.TempDir(), env+`"$TEST" -test.run `+t.Name(), 3, "made no progress", `spinner\.Step`)
 }
 
 func TestEachWayInTunesTheCollector(t *testing.T) {
