@@ -191,6 +191,7 @@ var exceptions = []exception{
 	{"scenarios/*", ruleImport, "sync", "the workers of a hunt share its counters; runs share nothing"},
 	{"scenarios/*", ruleImport, "testing", "functions for tests take a *testing.T"},
 	{"scenarios/*", ruleClock, "time.Now", "a hunt measures its own speed"},
+	{"scenarios/drive_cases.go", ruleClock, "time.Since", "the result has the real time of each saved case"},
 	{"scenarios/*", ruleClock, "time.Until", "a test may end at some time"},
 	{"scenarios/oracle/*", ruleImport, "context", "a comparison with a real server can be interrupted"},
 	{"scenarios/oracle/*", ruleImport, "sync", "real servers play many lists at once"},

@@ -46,8 +46,8 @@ type Keeper interface {
 	Save(ctx context.Context, f *result.Failure, c *harness.Case, r *harness.Report, o SaveOptions) (string, error)
 }
 
-// SaveOptions holds the fields of scenarios.SaveOptions that the triage decides. The failure has its case and its report
-// when Written is called.
+// SaveOptions holds the fields of scenarios.SaveOptions that the triage decides. The failure has its case and its
+// report when Written is called.
 type SaveOptions struct {
 	Shrink          *shrink.ShrinkOptions
 	Dir, Name, File string

@@ -14,7 +14,8 @@ func TestEveryCommitBeginsWithTheFirstRound(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var calls []programio.ChangingCall
 		for i := range rapid.IntRange(1, 60).Draw(t, "sites") {
-			calls = append(calls, programio.ChangingCall{Call: fmt.Sprint(i), Lines: []string{fmt.Sprint("a.go:", i/2)}})
+			line := fmt.Sprint("a.go:", i/2)
+			calls = append(calls, programio.ChangingCall{Call: fmt.Sprint(i), Lines: []string{line}})
 		}
 		l := New([][]programio.ChangingCall{calls}, []sim.Time{0}, true)
 		first := rapid.Uint64Range(0, 1<<48).Draw(t, "first")
