@@ -91,7 +91,7 @@ func findFlakyTest(s *shell) {
 	s.run("schism test -case testdata/schism/*.txtar", true)
 	s.find(`\d loads`)
 
-	s.run("schism test -debug", true)
+	s.run("schism test -debug -case testdata/schism/*.txtar", true)
 	s.run("echo run | "+s.find(`debug +(schism linux gdb .*)`), false)
 	s.find(`replayed \d+ steps`)
 }
