@@ -208,6 +208,8 @@ func statementsOfOtherPages(r sourceReader) []statement {
 	const testingPage = "contributing/testing.md"
 	const oracle, benchmark = "scenarios/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
 	return []statement{
+		states("contributing/program-internals.md", "a multiple of {} readings",
+			r.literal(programsDir+"internal/guest/kernel/layout.go", "initTime = … * clockTick")),
 		states(testingPage, "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),
 		states(testingPage, "gets {} hunts with different seeds, of at most {} CPU seconds",
 			r.literal(benchmark, `"ranges", …, "the`), r.literal(benchmark, `"cpu", …, "the`)),
@@ -228,6 +230,9 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "about one in 40 of the bugs"),
 	states("contributing/testing.md", "at least 80 % as often"),
 	states("contributing/testing.md", "each of 14 small disk, network and scheduling bugs within 160 runs"),
+	states("contributing/testing.md", "before one in five statements"),
+	states("contributing/testing.md", "At least 90 % of these replays"),
+	states("contributing/testing.md", "at least 11 of the 12 cases"),
 	states("guides/availability.md", "end with two turns"),
 	states("guides/hunts.md", "a snapshot every 10,000 entries"),
 	states("reference/hosting.md", "If two logs share"),
