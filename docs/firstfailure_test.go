@@ -21,6 +21,13 @@ var otherWays = map[string]string{
 // failureToVerdict matches the output of a hunt from the headline of its first report to its verdict.
 var failureToVerdict = regexp.MustCompile(`(?m)^.*\n +VIOLATION \S+: (?s:.*)^ *\d+ findings? in .*\n`)
 
+// ci prints its first report while it still hunts, and its findings minutes later. The figures between them do not
+// count, just as those before the only report of a test do not.
+var (
+	firstReport       = regexp.MustCompile(`(?m)^first failure: .*\n(.+\n)+`)
+	findingsToVerdict = regexp.MustCompile(`(?m)^VIOLATION: (?s:.*)^\d+ findings? in .*\n`)
+)
+
 // checkFirstFailure is called before a page fixes its first bug. It checks the length of the failure that the page has
 // shown, and then meets the same bug in the other way.
 func (s *shell) checkFirstFailure() {
@@ -31,7 +38,11 @@ func (s *shell) checkFirstFailure() {
 	}
 	s.run(command, true)
 	for _, out := range []string{s.firstFailure, s.printed} {
-		lines := strings.Count(failureToVerdict.FindString(out), "\n")
+		shown := failureToVerdict.FindString(out)
+		if first := firstReport.FindString(out); first != "" && shown != "" {
+			shown = first + findingsToVerdict.FindString(out)
+		}
+		lines := strings.Count(shown, "\n")
 		s.t.Logf("%d lines from the headline to the verdict", lines)
 		if lines == 0 || lines > maxFailureLines {
 			s.t.Errorf("want at most %d of them:\n%s", maxFailureLines, out)
