@@ -108,8 +108,8 @@ func TestReplayLeadsFromAFailureToARegressionCase(t *testing.T) {
 	s.edit(fix, helper, sourceEdit{rename, "replace(name)"})
 	s.expect(replay, 4, lastLine("crash.txtar: still fails: linearizability, in a variant"))
 
-	// Here the statement is no longer reached, so no run tests the new code at a crash.
-	s.edit(fix, helper, sourceEdit{rename, "if name != `` {\nreplace(name)\nflush(`.`)\nreturn\n}\n" + rename})
+	// Here the statement still exists, but no run reaches it.
+	s.edit(fix, sourceEdit{rename, "if name != `` {\nos.Rename(`draft`, name)\nflush(`.`)\nreturn\n}\n" + rename})
 	s.expect(replay, 4, lastLine("crash.txtar: missed its fault: .*the stall in put at `must.os.Rename"))
 	s.expect("installed save crash.txtar -o missed.txtar", 0, lastLine("missed.txtar: clean; .*weakened: the stall"))
 	s.expect("installed replay --strict missed.txtar", 4, lastLine("missed.txtar: weakened: the stall in put"))
