@@ -88,18 +88,21 @@ func together[V any](t *testing.T, tests map[string]V, test func(t *testing.T, n
 func TestKilledWorkerLosesNoResult(t *testing.T) {
 	t.Parallel()
 	const (
-		ci     = " exec cell ci cell/sound cell/tire --seeds-per-scenario 3 --workers 1"
-		hunt   = " exec cell hunt cell/tire --seeds 1-3 --keep-going --workers 1 --artifacts a"
-		detail = `^    VIOLATION linearizability: .* step \d+ `
-		steps  = `^ +1\. at `
-		whole  = `^1 finding in 3 of 6 runs; .*stopped by an interrupt: interrupted$`
+		ci       = " exec cell ci cell/sound cell/tire --seeds-per-scenario 3 --workers 1"
+		hunt     = " exec cell hunt cell/tire --seeds 1-3 --keep-going --workers 1 --artifacts a"
+		detail   = `^    VIOLATION linearizability: .* step \d+ `
+		steps    = `^ +1\. at `
+		unshrunk = ci + " --shrink-time 0"
+		first    = `^1 finding in 1 of 2 runs; .*stopped by an interrupt: interrupted$`
 	)
 	// The first seed is run twice, so the fourth run of cell/tire is the last of the hunt. The next three describe
-	// the failure.
+	// the failure. ci does that at once, after the second run.
 	together(t, map[string][]string{
-		"ci hunts":       {"4" + ci, detail, `^1 finding in 2 of 6 runs; 1 run has no verdict; `},
-		"ci describes":   {"5" + ci, detail, whole},
-		"ci shrinks":     {"8" + ci, detail, steps, whole, `^    replay   cell run cell/tire --seed 1000003$`},
+		"ci hunts": {"7" + unshrunk + " --artifacts /dev/null", detail, steps,
+			`^1 finding in 2 of 6 runs; 1 run has no verdict; `},
+		"ci describes":   {"3" + ci, detail, first},
+		"ci shrinks":     {"5" + ci, detail, first, `^    replay   cell run cell/tire --seed 1000003$`},
+		"ci draws":       {"6" + unshrunk, detail, steps, first, `^    replay   cell replay schism-artifacts/`},
 		"hunt hunts":     {"4" + hunt, detail, `^1 finding in 2 of 3 runs; 1 run has no verdict; `},
 		"hunt for JSON":  {"4" + hunt + " --json", `^{"runs":3,"violations":2,.*"unknown":1,.*"end":"interrupt"`},
 		"hunt has ended": {"5" + hunt + " --json", `^{"runs":3,"violations":3,.*"end":"interrupt"`},
