@@ -98,7 +98,7 @@ func TestKilledWorkerLosesNoResult(t *testing.T) {
 	// The first seed is run twice, so the fourth run of cell/tire is the last of the hunt. The next three describe
 	// the failure. ci does that at once, after the second run.
 	together(t, map[string][]string{
-		"ci hunts": {"7" + unshrunk + " --artifacts /dev/null", detail, steps,
+		"ci hunts": {"7" + unshrunk + " --artifacts /dev/null", `^    steps    see the first failure above$`,
 			`^1 finding in 2 of 6 runs; 1 run has no verdict; `},
 		"ci describes":   {"3" + ci, detail, first},
 		"ci shrinks":     {"5" + ci, detail, first, `^    replay   cell run cell/tire --seed 1000003$`},
