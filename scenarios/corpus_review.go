@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/debugger"
 	"schism/scenarios/internal/failure/regression"
 	"schism/sim/printable"
 )
@@ -222,3 +223,7 @@ func movedLinesSuffix(c *Case) string {
 func (v *caseReview) WriteLogs(r *Report) (string, error) {
 	return writeAttachments(r, filepath.Join(os.TempDir(), filepath.Base(v.saved.File)))
 }
+
+// NewFinder returns a tracer for the run of the case, with which a debugger can stop at the events with the given
+// numbers. It is exported for schism's own packages only.
+func (*CorpusCase) NewFinder(events ...uint64) *debugger.Finder { return debugger.NewFinder(events) }

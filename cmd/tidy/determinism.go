@@ -22,7 +22,7 @@ var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",
 	"scenarios/programs/internal/kubernetes", "scenarios/programs/internal/solo", "scenarios/programs/gotest",
-	"scenarios/programs/maelstrom", "scenarios/debugger", "scenarios/internal/triage"}
+	"scenarios/programs/maelstrom", "scenarios/internal/debugger", "scenarios/internal/triage"}
 
 // exact lists the directories whose code may not use floating point, since it makes decisions or judges runs.
 // Scenarios may print such numbers.

@@ -16,12 +16,13 @@ import (
 	"schism/cmd/internal/container"
 	"schism/cmd/internal/forward"
 	"schism/scenarios"
-	"schism/scenarios/debugger"
 	"schism/scenarios/harness"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
-// debuggedVariable is set in a process that runs machines under a debugger. It holds [debugger.Event.Records].
+// debuggedVariable is set in a process that runs machines under a debugger. It holds the number of trace records
+// before the step.
 const debuggedVariable = "SCHISM_INTERNAL_DEBUGGED"
 
 // startDir is the folder in which this process has started. A forwarded test leaves it for that of its caller.
@@ -45,19 +46,20 @@ func (p *program) withDebugger(replay *cobra.Command) *cobra.Command {
 		case slices.ContainsFunc([]string{"seed", "digest", "aligned", "strict", "details"}, flags.Changed):
 			return errors.New("--debug takes no other flag than --debugger")
 		}
-		return p.debugCase(c, args[0], *step, debugger.Debugger(*name))
+		return p.debugCase(c, args[0], *step, *name)
 	}
 	return replay
 }
 
 // debugCase opens a debugger at a numbered step of the failure in a file. wanted may be "".
-func (p *program) debugCase(c *cobra.Command, file string, step int, wanted debugger.Debugger) error {
+func (p *program) debugCase(c *cobra.Command, file string, step int, wanted string) error {
 	kept, err := p.readCase(c, file) // this comes first, since it may forward the call into a container
 	if err != nil {
 		return err
 	}
+	saved := &scenarios.CorpusCase{File: file, Case: kept}
 	if records, err := strconv.Atoi(os.Getenv(debuggedVariable)); err == nil {
-		_, err := kept.Run(scenarios.Options{Trace: debugger.Countdown(records), Repeats: true})
+		_, err := kept.Run(scenarios.Options{Trace: saved.NewFinder().Countdown(records), Repeats: true})
 		return err
 	}
 	d, err := findDebugger(wanted)
@@ -66,41 +68,58 @@ func (p *program) debugCase(c *cobra.Command, file string, step int, wanted debu
 	}
 
 	// The debugger needs the same build as the report, which is a special one after new log statements.
-	steps, err := p.numberedSteps(c, &scenarios.CorpusCase{File: file, Case: harness.Hushed(kept)})
+	saved.Case = harness.Hushed(kept)
+	return p.debugStep(c, saved, step, d)
+}
+
+// debugStep opens the debugger d at a numbered step of a saved failure.
+func (p *program) debugStep(c *cobra.Command, saved *scenarios.CorpusCase, step int, d string) error {
+	steps, err := p.numberedSteps(c, saved)
 	if err != nil {
 		return err
 	}
-	if err := checkStep(steps, step); err != nil {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	s := steps[step-1]
-
-	target, err := p.debugTarget(s.Event)
+	finder := saved.NewFinder(steps.events...)
+	again, err := saved.Case.Run(scenarios.Options{Trace: finder, Attachments: true, Repeats: true})
 	if err != nil {
-		return fmt.Errorf("%s: step %d: %w", file, step, err)
+		return err
+	}
+	if again.Digest != steps.digest {
+		p.warn(c, saved.File, "two runs of the case differ, so a debugger would not show the run of the report")
+		return exitStale
+	}
+
+	if err := steps.check(step, finder.RunsCode); err != nil {
+		return fmt.Errorf("%s: %w", saved.File, err)
+	}
+	seq := steps.events[step-1]
+	target, err := finder.Target(seq, p.debuggedCommand)
+	if err != nil {
+		return fmt.Errorf("%s: step %d: %w", saved.File, step, err)
 	}
 
 	out := forPeople(c.OutOrStdout())
-	fmt.Fprintf(out, "%3d. %s\n%s runs incarnation %d of %s up to this step\n", step, s.text, d, s.Incarnation, s.Node)
+	e := finder.Events[seq]
+	fmt.Fprintf(out, "%3d. %s\n", step, steps.texts[step-1])
+	fmt.Fprintf(out, "%s runs incarnation %d of %s up to this step\n", d, e.Incarnation, e.Node)
 	if len(target.Lines) == 0 {
 		fmt.Fprintln(out, "no line of your code was seen in it, so the debugger stops just before it")
 	}
-	return runDebugger(c, d, target)
+	return runDebugger(c, d, target.Command)
 }
 
 // findDebugger returns the wanted debugger if that is installed. For "", it returns the first one that is.
-func findDebugger(wanted debugger.Debugger) (debugger.Debugger, error) {
-	candidates := []debugger.Debugger{debugger.Delve, debugger.GDB}
+func findDebugger(wanted string) (string, error) {
+	candidates := []string{"dlv", "gdb"}
 	missing := "neither dlv nor gdb is"
 	if wanted != "" {
 		if !slices.Contains(candidates, wanted) {
-			return "", fmt.Errorf("--debugger: want dlv or gdb, not %s", printable.Excerpt(string(wanted)))
+			return "", fmt.Errorf("--debugger: want dlv or gdb, not %s", printable.Excerpt(wanted))
 		}
-		candidates = []debugger.Debugger{wanted}
-		missing = string(wanted) + " is not"
+		candidates = []string{wanted}
+		missing = wanted + " is not"
 	}
 	for _, d := range candidates {
-		if _, err := exec.LookPath(string(d)); err == nil {
+		if _, err := exec.LookPath(d); err == nil {
 			return d, nil
 		}
 	}
@@ -111,20 +130,21 @@ func findDebugger(wanted debugger.Debugger) (debugger.Debugger, error) {
 		where = "in the container"
 		remedy = "set SCHISM_IMAGE to an image that has both Go and gdb"
 	}
-	if wanted != debugger.GDB { // in the container, this installs into the volume, which later calls keep
+	if wanted != "gdb" { // in the container, this installs into the volume, which later calls keep
 		remedy = "to add Delve, run: " + fromHost("go install github.com/go-delve/delve/cmd/dlv@latest")
 	}
 	return "", fmt.Errorf("%s %s; %s", missing, where, remedy)
 }
 
-// numberedStep is a step of a report. Its Machine is nil unless the step runs code of the system under test.
-type numberedStep struct {
-	debugger.Event
-	text string
+// stepList holds the event and the text of each numbered step of a report, and the digest of its run.
+type stepList struct {
+	events []uint64
+	texts  []string
+	digest sim.Digest
 }
 
 // numberedSteps replays a case, and returns the steps of its report.
-func (p *program) numberedSteps(c *cobra.Command, saved *scenarios.CorpusCase) ([]numberedStep, error) {
+func (p *program) numberedSteps(c *cobra.Command, saved *scenarios.CorpusCase) (*stepList, error) {
 	report, mismatches, err := saved.Replay()
 	if err != nil {
 		return nil, err
@@ -143,43 +163,26 @@ func (p *program) numberedSteps(c *cobra.Command, saved *scenarios.CorpusCase) (
 		p.warn(c, saved.File, "the run has changed since it was saved; for today's steps, run: "+replay)
 	}
 
-	var events []uint64
+	steps := &stepList{digest: report.Digest}
 	for _, cause := range causes.Cause {
-		events = append(events, cause.Seq)
-	}
-	finder := debugger.NewFinder(events)
-	again, err := saved.Case.Run(scenarios.Options{Trace: finder, Attachments: true, Repeats: true})
-	if err != nil {
-		return nil, err
-	}
-	if again.Digest != report.Digest {
-		p.warn(c, saved.File, "two runs of the case differ, so a debugger would not show the run of the report")
-		return nil, exitStale
-	}
-
-	var steps []numberedStep
-	for _, cause := range causes.Cause {
-		s := numberedStep{finder.Events[cause.Seq], fmt.Sprintf("at %s %s", cause.At, cause.Text)}
-		if _, isProcess := s.Machine.(debugger.Process); finder.HasProcesses && !isProcess {
-			s.Machine = nil // it is a built-in client
-		}
-		steps = append(steps, s)
+		steps.events = append(steps.events, cause.Seq)
+		steps.texts = append(steps.texts, fmt.Sprintf("at %s %s", cause.At, cause.Text))
 	}
 	return steps, nil
 }
 
-// checkStep returns an error unless a debugger can stop at the step with the given number.
-func checkStep(steps []numberedStep, number int) error {
-	if number < 1 || number > len(steps) {
-		return fmt.Errorf("there is no step %d; the report has %s", number, printable.Count(len(steps), "step"))
+// check returns an error unless a debugger can stop at the step with the given number.
+func (l *stepList) check(number int, runsCode func(event uint64) bool) error {
+	if number < 1 || number > len(l.events) {
+		return fmt.Errorf("there is no step %d; the report has %s", number, printable.Count(len(l.events), "step"))
 	}
-	if steps[number-1].Machine != nil {
+	if runsCode(l.events[number-1]) {
 		return nil
 	}
 
 	var others []string
-	for i, s := range steps {
-		if s.Machine != nil {
+	for i, event := range l.events {
+		if runsCode(event) {
 			others = append(others, strconv.Itoa(i+1))
 		}
 	}
@@ -187,48 +190,40 @@ func checkStep(steps []numberedStep, number int) error {
 	if others != nil {
 		advice = "these steps do: " + strings.Join(others, ", ")
 	}
-	return fmt.Errorf("step %d (%s) runs none of your code; %s", number, steps[number-1].text, advice)
+	return fmt.Errorf("step %d (%s) runs none of your code; %s", number, l.texts[number-1], advice)
 }
 
-// debugTarget returns the process that repeats e. Machines have no process of their own, so for them the debugger
-// starts this command again.
-func (p *program) debugTarget(e debugger.Event) (debugger.Target, error) {
-	if process, isProcess := e.Machine.(debugger.Process); isProcess {
-		return process.DebugTarget(e.Offset)
-	}
+// debuggedCommand returns this command again, for a debugger of machines that stops after a number of trace records.
+// Its Env holds only the further variables.
+func (p *program) debuggedCommand(records int) (*exec.Cmd, error) {
 	if p.worker == nil {
-		return debugger.Target{}, errors.New("to debug machines, the program must call command.Main or command.Test")
+		return nil, errors.New("to debug machines, the program must call command.Main or command.Test")
 	}
 
 	self, err := os.Executable()
 	if err != nil {
-		return debugger.Target{}, err
+		return nil, err
 	}
 	if forward.Received != nil { // the test accepts the request only under this name, which may have symbolic links
 		self = forward.Received.Binary
 	}
-	if debugger.IsStripped(self) {
-		return debugger.Target{}, errors.New("this binary has no debug information, as under go run and go test; " +
-			"use a command from go build or go install")
-	}
 
-	t := debugger.MachineTarget(e.Machine)
-	t.Args = append([]string{self}, p.worker...)
-	t.Dir = startDir
+	cmd := exec.Command(self, p.worker...)
+	cmd.Dir = startDir
 	// A run that waits at a breakpoint must not count as hung.
-	t.Env = []string{fmt.Sprint(debuggedVariable, "=", e.Records), "SCHISM_HANG=0"}
-	return t, nil
+	cmd.Env = []string{fmt.Sprint(debuggedVariable, "=", records), "SCHISM_HANG=0"}
+	return cmd, nil
 }
 
-// runDebugger hands the terminal to d until that exits.
-func runDebugger(c *cobra.Command, d debugger.Debugger, t debugger.Target) error {
+// runDebugger hands the terminal to the debugger d until that exits. command returns its command line.
+func runDebugger(c *cobra.Command, d string, command func(debugger, dir string) (*exec.Cmd, error)) error {
 	dir, err := os.MkdirTemp("", "schism-debug-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
 
-	cmd, err := d.Command(t, dir)
+	cmd, err := command(d, dir)
 	if err != nil {
 		return err
 	}

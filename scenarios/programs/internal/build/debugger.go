@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"schism/scenarios/debugger"
+	"schism/scenarios/internal/debugger"
 )
 
 // GDBScript returns the commands with which gdb finds the sources of b.

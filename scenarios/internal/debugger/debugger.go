@@ -1,4 +1,4 @@
-// Package debugger starts Delve or gdb so that it stops at one event of a run. It is for schism's own packages only.
+// Package debugger starts Delve or gdb so that it stops at one event of a run.
 //
 // A conditional breakpoint would stop the process at each earlier event, which takes minutes in a long run. Instead,
 // the process itself calls an empty function just before the event. The debugger runs to that function at full speed,
@@ -63,8 +63,10 @@ func (s Sources) names() []string {
 	return names
 }
 
-// Command returns the command that opens t in d. It writes its files into the folder dir.
-func (d Debugger) Command(t Target, dir string) (*exec.Cmd, error) {
+// Command returns the command that opens t in the [Debugger] with the given name. It writes its files into the folder
+// dir.
+func (t Target) Command(name, dir string) (*exec.Cmd, error) {
+	d := Debugger(name)
 	script := filepath.Join(dir, "commands."+string(d))
 	if err := os.WriteFile(script, []byte(d.script(t)), 0o666); err != nil {
 		return nil, err

@@ -1,6 +1,8 @@
 package debugger
 
 import (
+	"errors"
+	"os/exec"
 	"reflect"
 	"runtime"
 
@@ -25,17 +27,16 @@ type Event struct {
 	Incarnation int
 	// Offset is the argument for [Process.DebugTarget], if Machine is a Process.
 	Offset int
-	// Records is the number of trace records before the event; see [Countdown].
+	// Records is the number of trace records before the event; see [Finder.Countdown].
 	Records int
 }
 
-// Finder is a tracer that looks up some events of a run.
+// Finder is a tracer that looks up some events of a run, and leads a debugger to one of them.
 type Finder struct {
 	// Events maps the numbers of the wanted events to their descriptions.
 	Events map[uint64]Event
-	// HasProcesses is set if the run has whole programs.
-	HasProcesses bool
 
+	hasProcesses bool
 	// next holds the description that the next step of each node will have, apart from Records.
 	next    map[sim.NodeID]Event
 	records int
@@ -48,6 +49,39 @@ func NewFinder(wanted []uint64) *Finder {
 		f.Events[seq] = Event{}
 	}
 	return f
+}
+
+// RunsCode reports whether a wanted event runs code of the system under test. Among whole programs, a machine that is
+// no process is a built-in client.
+func (f *Finder) RunsCode(seq uint64) bool {
+	m := f.Events[seq].Machine
+	_, isProcess := m.(Process)
+	return isProcess || (m != nil && !f.hasProcesses)
+}
+
+// Target returns the process that repeats a wanted event. Machines have no process of their own. For them, again must
+// return a command with the binary of this process, which traces the run with [Finder.Countdown].
+func (f *Finder) Target(seq uint64, again func(records int) (*exec.Cmd, error)) (Target, error) {
+	e := f.Events[seq]
+	if process, isProcess := e.Machine.(Process); isProcess {
+		return process.DebugTarget(e.Offset)
+	}
+
+	cmd, err := again(e.Records)
+	if err != nil {
+		return Target{}, err
+	}
+	if isStripped(cmd.Path) {
+		return Target{}, errors.New("this binary has no debug information, as under go run and go test; " +
+			"use a command from go build or go install")
+	}
+	return Target{
+		Args:  cmd.Args,
+		Env:   cmd.Env,
+		Dir:   cmd.Dir,
+		Begin: runtime.FuncForPC(reflect.ValueOf(stepBegins).Pointer()).Name(),
+		Lines: stepMethods(reflect.ValueOf(e.Machine)),
+	}, nil
 }
 
 // Trace implements [sim.Tracer].
@@ -73,18 +107,9 @@ func (f *Finder) Trace(r *sim.Record) {
 
 	if p, isProcess := e.Machine.(Process); isProcess {
 		e.Offset = p.Recorded()
-		f.HasProcesses = true
+		f.hasProcesses = true
 	}
 	f.next[r.Node] = e
-}
-
-// MachineTarget returns a target that stops in the method Step of m. The caller adds the arguments of a process that
-// has the same binary as this one, and that traces the run with a [Countdown].
-func MachineTarget(m sim.Machine) Target {
-	return Target{
-		Begin: runtime.FuncForPC(reflect.ValueOf(stepBegins).Pointer()).Name(),
-		Lines: stepMethods(reflect.ValueOf(m)),
-	}
 }
 
 // stepMethods returns the first line of the method Step of v. If the compiler has generated that method, it returns
@@ -119,8 +144,8 @@ func stepMethods(v reflect.Value) (lines []Location) {
 	return lines
 }
 
-// Countdown returns a tracer that calls the function Begin of a [MachineTarget] after the given number of records.
-func Countdown(records int) sim.Tracer {
+// Countdown returns a tracer that calls the function Begin of a machine's target after the given number of records.
+func (*Finder) Countdown(records int) sim.Tracer {
 	if records == 0 {
 		stepBegins()
 	}

@@ -5,8 +5,8 @@ import (
 	"debug/macho"
 )
 
-// IsStripped reports whether a binary for Linux or macOS is known to lack debug information.
-func IsStripped(binary string) bool {
+// isStripped reports whether a binary for Linux or macOS is known to lack debug information.
+func isStripped(binary string) bool {
 	if f, err := elf.Open(binary); err == nil {
 		defer f.Close()
 		return f.Section(".debug_info") == nil && f.Section(".zdebug_info") == nil
