@@ -71,7 +71,8 @@ func TestBugsAreFoundShrunkAndRepeated(t *testing.T) {
 				place(t, "send") + `\n +delay `, `\t1 failed after a delay;`},
 		"TestDeadlock": {`(goroutine \d \[sync.Mutex.Lock\]:\n +` + place(t, "second") +
 			`.*\n.*\n +the lock is held by goroutine .*\n +){2}`,
-			`needs .* is preempted at .*\n +replay`},
+			// Which kind of switch the first shrunk seed has depends on the seeds, but it must lie between the locks.
+			`needs .* (is preempted|lets all others run first) at ` + place(t, "second") + `\n +replay`},
 		"TestImpatient":           {`is delayed by 2\d(\.\d+)?ms .*\n +timeout `, `\t1 failed by a timeout;`},
 		"TestPropertyInBubble":    minimal,
 		"TestPropertyWithRestart": minimal,
