@@ -18,7 +18,8 @@ import (
 //
 // After a known panic or exit of a whole program, the server starts again with a backoff, and the run continues and is
 // judged; the conditions apply to the run up to the exit. Progress is not required while such a finding keeps a server
-// down. Every other known violation ends its run, and so does an exit if the system assumes nemesis.TakesProcesses.
+// down, and a run whose clients have finished does not wait for a server that has exited five times since the heal.
+// Every other known violation ends its run, and so does an exit if the system assumes nemesis.TakesProcesses.
 type KnownFinding struct {
 	// ID is the ID of the violation. It is required.
 	ID string

@@ -27,6 +27,13 @@ const knownExits, asListed = "known-exits", "as-listed"
 // recentExit is the time after its restart for which a server still counts as kept down, since it may exit again.
 const recentExit = 2 * time.Second
 
+// endingEarly is the name of the setting with which a run does not wait for a server that a known finding keeps down.
+// Its recovery would not be judged, and minutes of waiting can cost as much as ten other runs.
+const endingEarly = "known-exits.end-early"
+
+// hopelessExits is the number of known exits after the last fault from which a server is not expected to recover.
+const hopelessExits = 5
+
 // passedExit is a known panic or exit that has not ended its run.
 type passedExit struct {
 	violation *sim.Violation
@@ -45,6 +52,8 @@ type exitLog struct {
 	listed  bool
 	allowed []string
 	passed  []passedExit
+	// endsEarly is the value of the setting endingEarly.
+	endsEarly bool
 }
 
 // newExitLog returns the log for a run of s. given holds the settings of its case, and is nil if it has no case.
@@ -124,6 +133,32 @@ func countExits(passed []passedExit, id string) (n int) {
 // downAfter reports whether a passed exit has kept a server down at any time after t.
 func (l *exitLog) downAfter(t sim.Time) bool {
 	return slices.ContainsFunc(l.passed, func(e passedExit) bool { return e.restart > max(t, 0) })
+}
+
+// isHopeless reports whether a server is down at the time now, after at least hopelessExits exits since healed.
+func (l *exitLog) isHopeless(healed, now sim.Time) bool {
+	return slices.ContainsFunc(l.passed, func(last passedExit) bool {
+		if last.restart <= now {
+			return false
+		}
+		exits := 0
+		for _, e := range l.passed {
+			if e.violation.Node == last.violation.Node && e.violation.At >= healed && e.restart > 0 {
+				exits++
+			}
+		}
+		return exits >= hopelessExits
+	})
+}
+
+// waitsInVain reports whether the run only waits for a server that a known finding keeps down. The clients must have
+// finished, so that the final reads of the other servers are still judged.
+func (h *host) waitsInVain(v sim.View) bool {
+	log := &h.Run.exits
+	if !log.endsEarly || !log.isHopeless(h.healed, v.Now()) {
+		return false
+	}
+	return allDone(v) || (h.stage.turns.areWaiting && h.stage.othersDone())
 }
 
 // needsAllServers reports whether the check with the given ID can fail merely because a server is down.

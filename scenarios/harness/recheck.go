@@ -73,6 +73,9 @@ func (h *host) drawHabits() {
 	if h.system.isWholeProgram() && h.y.Service != nil {
 		h.habits.reprobes = Revise(r, reprobingClients, false, true)
 	}
+	if h.system.isWholeProgram() && (r.exits.listed || r.replays) && !h.scenario.Whole {
+		r.exits.endsEarly = Revise(r, endingEarly, false, true)
+	}
 	if !h.system.isWholeProgram() || len(r.Servers) == 1 || !h.isBusy() {
 		return
 	}

@@ -46,6 +46,8 @@ type turnRules struct {
 	isTaken bool
 	// areSkipped is set if the system has not recovered in time for them.
 	areSkipped bool
+	// areWaiting is set while the first client has nothing left to do but to wait for the first turn.
+	areWaiting bool
 	// before is the length of the history at the start of the turns.
 	before int
 	// failure is the report on a turn in which no write has succeeded. It ends the run.
@@ -197,6 +199,7 @@ func (t *turnTaker[I]) server() sim.NodeID { return t.working[t.tries%len(t.work
 
 // awaitRecovery waits until the run could end. A cluster that has lost a server for good takes no turns.
 func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
+	t.turns.areWaiting = false
 	switch {
 	case t.insists && t.refusesEverything():
 		t.insist()
@@ -204,6 +207,7 @@ func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
 		t.phase = nil
 	case !t.turns.begin(t.view):
 		if !t.refusesWrites() {
+			t.turns.areWaiting = true
 			return nil, turnPoll
 		}
 		t.insist()

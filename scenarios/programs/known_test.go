@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
@@ -138,13 +140,27 @@ func TestSystemThatAssumesLastingProcessesIsNotRestarted(t *testing.T) {
 func TestServerThatAKnownFindingKeepsDownCausesNoViolation(t *testing.T) {
 	for bug, known := range map[string]scenarios.KnownFinding{"start": knownExit, "late": knownPanic} {
 		s := withKnown(usual(t, exitingSet("GET /list", "-bug="+bug), "split-2-3"), known)
-		r := s.Run(1, scenarios.Options{})
-		// The run lasts until its time limit. Without a backoff, "start" would restart twice in each second.
+		old := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
+		old.Settings = slices.DeleteFunc(old.Settings, func(s scenarios.Setting) bool {
+			return s.Name == "known-exits.end-early"
+		})
+		r := mustRun(t, old)
+		// Without that setting, the run lasts until its time limit.
+		// Without a backoff, "start" would restart twice in each second.
 		most := int(r.Virtual / (2 * time.Second))
 		if r.Known == nil || r.ID() != known.ID || r.Restarts < 10 || r.Restarts > most {
 			t.Errorf("%s: %v after %d restarts, %s", bug, r.Violations, r.Restarts, r.Reasons())
 		}
 		contains(t, r.Notices, "recovery after the faults is not judged")
+
+		early := s.Run(1, scenarios.Options{})
+		if early.Known == nil || early.ID() != known.ID || early.Virtual >= r.Virtual {
+			t.Errorf("%s: %v after %v, want that finding before %v", bug, early.Violations, early.Virtual, r.Virtual)
+		}
+		if diff := cmp.Diff(fmt.Sprint(r.History), fmt.Sprint(early.History)); diff != "" {
+			t.Errorf("%s: the early end has changed the history: %s", bug, diff)
+		}
+		contains(t, early.Notices, "recovery after the faults is not judged")
 	}
 }
 
