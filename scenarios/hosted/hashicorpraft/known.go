@@ -31,6 +31,9 @@ var known = []scenarios.KnownFinding{
 	{ID: "liveness-answer", Subkind: checker.Stuck, If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: "liveness-write", If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: checker.ConvergenceCheck, If: loopsOnSnapshot, Reason: snapshotLoop},
+	{ID: "liveness-answer", Subkind: checker.Stuck, If: rejectsCompactedEntries, Reason: unreported},
+	{ID: "liveness-write", If: rejectsCompactedEntries, Reason: unreported},
+	{ID: checker.ConvergenceCheck, If: rejectsCompactedEntries, Reason: unreported},
 	{ID: "liveness-answer", Subkind: checker.Stuck, Marks: []string{markDiscards}, Reason: unreported},
 	{ID: "liveness-write", Marks: []string{markDiscards}, Reason: unreported},
 	{ID: checker.ConvergenceCheck, Marks: []string{markDiscards}, Reason: unreported},
@@ -80,6 +83,30 @@ func loopsOnSnapshot(r *scenarios.Report, _ *sim.Violation) bool {
 		}
 	}
 	return false
+}
+
+// rejectsCompactedEntries reports whether a follower keeps rejecting entries that its snapshot covers, and gets no
+// snapshot. If its log differs from the leader's just after that snapshot, the leader steps back to the first entry.
+// The follower looks for each entry only in its log, and a leader that has never compacted its own sends no snapshot.
+func rejectsCompactedEntries(r *scenarios.Report, _ *sim.Violation) bool {
+	since := sinceElection(r)
+	if len(since) == len(r.Reached) {
+		return false
+	}
+	leader := r.Reached[len(r.Reached)-len(since)-1].Node
+
+	rejections := map[sim.NodeID]int{}
+	most := 0
+	for _, m := range since {
+		switch {
+		case m.Mark == markInstalled, m.Mark == markCompacted && m.Node == leader:
+			return false
+		case m.Mark == markCompacted:
+			rejections[m.Node]++
+			most = max(most, rejections[m.Node])
+		}
+	}
+	return most >= 2*repetitions
 }
 
 // discardWatcher records markDiscards if a follower keeps losing the snapshot that it has just received, and still does

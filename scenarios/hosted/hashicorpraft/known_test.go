@@ -34,6 +34,11 @@ func TestKnownFindingsNeedTheirCauses(t *testing.T) {
 		{loopsOnSnapshot, "n1 leads" + often("n1 misses, n2 installs"), false}, // a loop with another cause
 		{loopsOnSnapshot, "n1 leads, n2 installs" + often("n2 mismatches"), false},
 		{loopsOnSnapshot, "n1 leads" + often("n2 installs, n2 mismatches") + ", n3 leads", false},
+		{rejectsCompactedEntries, "n1 leads" + often("n2 misses, n2 misses"), true},
+		{rejectsCompactedEntries, "n1 leads" + often("n2 misses, n3 misses"), false},
+		{rejectsCompactedEntries, "n1 leads, n1 misses" + often("n2 misses, n2 misses"), false}, // n1 has a snapshot
+		{rejectsCompactedEntries, "n1 leads, n2 installs" + often("n2 misses, n2 misses"), false},
+		{rejectsCompactedEntries, "n1 leads" + often("n2 misses, n2 misses") + ", n3 leads", false},
 		{keepsFailedPipeline, "n1 leads, n2 fails", true},
 		{keepsFailedPipeline, "n1 leads, n2 fails, n3 fails, n1 aborts", true},
 		{keepsFailedPipeline, "n1 leads, n2 fails, n2 fails, n1 aborts", false},
