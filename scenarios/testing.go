@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/testconfig"
+	"schism/scenarios/internal/triage"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -226,6 +227,7 @@ func (h *testHunt) keep(f *Failure, trial testconfig.Trial) {
 	}
 	isReplay := h.SeedsGiven && h.Seeds.First == h.Seeds.Last
 	mayReuse := isReplay && h.ShrinkRuns == nil && cost.High(c.Scenario)
+	triage.MakeDir(h.artifacts())
 	run := h.flight(trial)
 	run.Violation = f.Report.ID()
 	interrupt := inflight.Interruptible(func(ctx context.Context) {

@@ -37,7 +37,7 @@ func reportFiles(g *guard) ([]reportFile, error) {
 		all = append(all, reportFile{name, true, markdown})
 	}
 	for _, f := range all {
-		if below, err := filepath.Rel(g.artifacts, f.name); err == nil && filepath.IsLocal(below) {
+		if isBelow(f.name, g.artifacts) {
 			triage := g.table.NewPlan().Triage
 			triage.Dir = g.artifacts
 			triage.MakeDir()
@@ -50,6 +50,14 @@ func reportFiles(g *guard) ([]reportFile, error) {
 		}
 	}
 	return all, nil
+}
+
+// isBelow reports whether a file lies in or below dir. Either path may be relative.
+func isBelow(file, dir string) bool {
+	file, fileErr := filepath.Abs(file)
+	dir, dirErr := filepath.Abs(dir)
+	below, err := filepath.Rel(dir, file)
+	return fileErr == nil && dirErr == nil && err == nil && filepath.IsLocal(below)
 }
 
 // writeReports prints the result, writes all files, also if one of them fails, and annotates the change.

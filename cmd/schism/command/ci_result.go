@@ -51,8 +51,10 @@ func (g *guard) reordersSweep() bool {
 	return g.commit != noCommit && slices.ContainsFunc(g.chosen, isSweep)
 }
 
-// repeatCommand returns a command that makes all runs of the report again, or "" if there were none. If the scenarios
-// have shared the time, it also makes further runs of those that have had fewer.
+// repeatCommand returns a command that makes the runs of the report again, or "" if there were none.
+//
+// If the scenarios have shared the time, the same number of seeds for all could take a hundred times as long. The
+// command then has the same time limit instead, so each scenario begins with the same seeds.
 func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 	most := 0
 	for _, t := range r.Tallies {
@@ -61,12 +63,20 @@ func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 	if most == 0 {
 		return ""
 	}
-	if !g.reordersSweep() {
+
+	isUneven := g.seedless && most*len(r.Tallies) > 2*r.Runs
+	if !isUneven && !g.reordersSweep() {
 		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
 		return g.again("hunt", slices.Concat(g.patterns, flags)...)
 	}
 
-	flags := []string{"--commit", g.commit, "--seeds-per-scenario", fmt.Sprint(most * g.shard.Of), "--corpus="}
+	flags := []string{"--seeds-per-scenario", fmt.Sprint(most * g.shard.Of), "--corpus="}
+	if isUneven {
+		flags = []string{"--time", plain(g.time), "--corpus="}
+	}
+	if g.commit != noCommit {
+		flags = append([]string{"--commit", g.commit}, flags...)
+	}
 	if g.shard.Of > 1 {
 		flags = append(flags, "--shard", g.shard.String())
 	}

@@ -49,11 +49,18 @@ func (g *guard) salvage(e *inflight.Ending) {
 		if first.Failure != nil {
 			first.Adopt(g.Checks)
 		}
+		if g.shrink > 0 && slices.ContainsFunc(e.Lost, isFatalTry) {
+			g.Remarks = append(g.Remarks, "the work on the first failure has ended the hunt; "+
+				"to hunt without shrinking, add --shrink-time 0")
+		}
 	}
 	g.addLost(&g.Result, e)
 	g.End = ending.Crash
 	g.died = exitSummary(e)
 }
+
+// isFatalTry reports whether a run that examines a failure has hung, or has ended the process.
+func isFatalTry(l inflight.Loss) bool { return l.Violation != "" && l.Cause != inflight.Unfinished }
 
 // endHunt prints the result of a hunt whose worker has ended, unless the worker has done so.
 func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput) error {

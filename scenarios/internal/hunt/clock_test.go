@@ -57,3 +57,33 @@ func TestLightEntriesRunLateButSurely(t *testing.T) {
 		}
 	}
 }
+
+// The quick runs of the heavy entry make the reserve for the others too small.
+func TestTimeForOneRoundIsEnoughWithOvertime(t *testing.T) {
+	for _, tt := range []struct {
+		name        string
+		hasOvertime bool
+		limit       time.Duration
+		runsAll     bool
+	}{
+		{"overtime", true, time.Minute, true},
+		{"no overtime", false, time.Minute, false},
+		{"too little time for one round", true, 30 * time.Second, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			h := Hunt[int]{Seeds: Seeds{First: 1, Step: 1, Count: 10000}, Workers: 1, Time: tt.limit,
+				SharesTime: true, HasOvertime: tt.hasOvertime}
+			h.Entries = append(slices.Repeat([]Entry[int]{{Subject: sleeper(5 * time.Second)}}, 10),
+				Entry[int]{Subject: sleeper(100 * time.Millisecond), Weight: 5000})
+			ran := map[int]bool{}
+			h.Decide = func(*Result[int]) Decision { return Continue }
+			h.Count = func(r *Result[int]) { ran[r.Entry] = true }
+
+			var o Outcome
+			synctest.Test(t, func(t *testing.T) { o = h.Run(t.Context()) })
+			if (len(ran) == len(h.Entries)) != tt.runsAll || o.Wall > 2*tt.limit {
+				t.Errorf("%d entries have run in %v", len(ran), o.Wall)
+			}
+		})
+	}
+}

@@ -112,6 +112,9 @@ type Hunt[R any] struct {
 	RunsEachEntry bool
 	// SharesTime gives each entry a share of the workers' time, by its weight, instead of the same seeds.
 	SharesTime bool
+	// HasOvertime lets entries have their first run after Time, for as long as the others have spent on further runs.
+	// So a limit that has room for one run of each entry is still enough when they share the time.
+	HasOvertime bool
 
 	// Decide is called as soon as a run has finished, so in an order that depends on the workers. It may change
 	// r.Value. After any decision but Continue, the runner of that run makes no other.

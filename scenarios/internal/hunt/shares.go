@@ -20,6 +20,8 @@ type timeShares struct {
 	// runs counts the finished runs of all entries, and total is their time.
 	runs  int
 	total time.Duration
+	// further is the part of total that went to runs other than the first of each entry.
+	further time.Duration
 	// turns holds the current turn of each worker.
 	turns []turn
 }
@@ -89,9 +91,17 @@ func (s *timeShares) isHeldBack(entry int, hasSeeds func(entry int) bool) bool {
 // verdict. Light entries often have long runs, so they get the last third of the time, or twice the time that runs of
 // the mean length would take.
 func (s *timeShares) serveOverdue(worker int, hasSeeds func(entry int) bool, left, whole time.Duration) {
-	heaviest, unrun := 0, 0
+	heaviest, unrun := s.heaviestUnrun(hasSeeds)
+	rounds := time.Duration(unrun/len(s.turns) + 2)
+	if unrun > 0 && left < max(whole/3, 2*rounds*s.meanRun()) {
+		s.turns[worker] = turn{heaviest, 1} // the shortest turn, which ends with its first run
+	}
+}
+
+// heaviestUnrun returns the heaviest entry that has seeds and has had no turn, and the number of such entries.
+func (s *timeShares) heaviestUnrun(hasSeeds func(entry int) bool) (heaviest, unrun int) {
 	for i, weight := range s.weights {
-		if s.spent[i] > 0 || s.granted(i) > 0 || !hasSeeds(i) {
+		if s.granted(i) > 0 || !hasSeeds(i) {
 			continue
 		}
 		if unrun == 0 || weight > s.weights[heaviest] {
@@ -99,11 +109,7 @@ func (s *timeShares) serveOverdue(worker int, hasSeeds func(entry int) bool, lef
 		}
 		unrun++
 	}
-
-	rounds := time.Duration(unrun/len(s.turns) + 2)
-	if unrun > 0 && left < max(whole/3, 2*rounds*s.meanRun()) {
-		s.turns[worker] = turn{heaviest, 1} // the shortest turn, which ends with its first run
-	}
+	return heaviest, unrun
 }
 
 // meanRun returns the mean time of a run. No turn is shorter than one run. A run of whole programs takes longer than
@@ -125,6 +131,9 @@ func (s *timeShares) granted(entry int) time.Duration {
 func (s *timeShares) charge(worker int, spent time.Duration) {
 	t := &s.turns[worker]
 	t.left -= spent
+	if s.spent[t.entry] > 0 {
+		s.further += spent
+	}
 	s.spent[t.entry] += spent
 	s.startsSlowly[t.entry] = false
 	s.runs++

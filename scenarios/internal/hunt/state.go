@@ -103,8 +103,11 @@ func (s *state[R]) begin(worker int) (context.Context, *Result[R]) {
 
 // take returns the next run of a worker, still without a value, or nil if there is none. The caller holds s.mu.
 func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
-	if err := ctx.Err(); err != nil && (s.assured <= 0 || !errors.Is(err, context.DeadlineExceeded)) {
-		return nil
+	if err := ctx.Err(); err != nil {
+		mayExceed := s.assured > 0 || s.isInOvertime()
+		if !mayExceed || !errors.Is(err, context.DeadlineExceeded) {
+			return nil
+		}
 	}
 	s.assured--
 	job, ok := s.next(worker)
@@ -115,6 +118,15 @@ func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
 	place, seed := s.order.split(job)
 	entry := s.own[place]
 	return &Result[R]{Entry: entry, Seed: s.seeds[entry].At(seed), job: job}
+}
+
+// isInOvertime reports whether some entry may still have its first run after the time limit; see Hunt.HasOvertime.
+func (s *state[R]) isInOvertime() bool {
+	if !s.HasOvertime || s.shares == nil || s.clock.parent.Err() != nil {
+		return false
+	}
+	_, unrun := s.shares.heaviestUnrun(s.order.hasSeeds)
+	return unrun > 0 && time.Since(s.clock.deadline) < s.shares.further/time.Duration(len(s.running))
 }
 
 // next chooses the next job of a worker.

@@ -31,6 +31,9 @@ type Order struct {
 // maxFruitless is the number of searches in a row without a new finding after which only unexplained runs are served.
 const maxFruitless = 2
 
+// maxUnrepeatable is the number of runs of one kind that may fail to repeat before the kind loses its priority.
+const maxUnrepeatable = 3
+
 type triedRun struct {
 	check   *Check
 	seed    uint64
@@ -138,6 +141,10 @@ func (o *Order) candidates(group []Located) (all []candidate) {
 	needed := needsOf(groupShrunk(group))
 	var seen Faults
 	served := slices.DeleteFunc(slices.Clone(group), func(l Located) bool { return !o.served[l.Failure] })
+	repeats := func(l Located) bool { return !l.IsUnrepeatable }
+	if len(served) < maxUnrepeatable && !slices.ContainsFunc(served, repeats) {
+		served = nil // the kind still lacks a case, which another of its runs may give
+	}
 	for _, l := range served {
 		seen |= l.Faults &^ l.Without.Faults
 	}

@@ -251,6 +251,8 @@ type Failure struct {
 	Story
 	// IsTriaged is set once the work on the example is over, even if that has yielded no case.
 	IsTriaged bool `json:"-"`
+	// IsUnrepeatable is set if the example could not be shrunk, since its run did not repeat.
+	IsUnrepeatable bool `json:"-"`
 	// IsPrinted is set if the log has had the report of the example before the end of the hunt.
 	IsPrinted bool `json:",omitempty"`
 }

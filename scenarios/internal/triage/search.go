@@ -32,9 +32,12 @@ func (t *Triage) search(ctx context.Context, l result.Located, kinds int) bool {
 	set, end := t.Watcher.Counting("repeat", "failure")
 	set(0, 1)
 	e := t.repeat(l)
+	if e.err != nil {
+		l.IsUnrepeatable = true
+		t.finish(l)
+	}
 	end()
 	if e.err != nil {
-		t.finish(l)
 		return true
 	}
 

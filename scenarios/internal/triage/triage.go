@@ -101,10 +101,19 @@ func (t *Triage) Work() (searches int, spent time.Duration) { return t.searches,
 // First shrinks and saves one failure before the hunt is over. It need not be a part of the result yet.
 func (t *Triage) First(ctx context.Context, l result.Located) {
 	start := time.Now()
+	// A try of the search may hang or end the process, so the result gets the steps of the whole run before that.
+	set, end := t.Watcher.Counting("describe", "finding")
+	set(0, 1)
+	t.settle(l)
+	end()
+
 	// The other kinds of failure are not known yet, so half of the time stays for them.
 	const kinds = 2
 	if !t.shrinks() || !t.search(ctx, l, kinds) {
+		set, end := t.Watcher.Counting("save", "finding")
+		set(0, 1)
 		t.keep(ctx, l)
+		end()
 	}
 	t.spent += time.Since(start)
 }

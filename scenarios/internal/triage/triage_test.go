@@ -262,3 +262,17 @@ func TestChangedRunsHaveABudget(t *testing.T) {
 		t.Error("a run was made without any time for shrinking")
 	}
 }
+
+func TestRunThatDoesNotRepeatLeavesTheSearchToAnother(t *testing.T) {
+	f := newFake(t, 1)
+	f.first().Failure.Runs = 2
+	f.first().Others = []result.Run{{Seed: 2}}
+	f.outcome = "valid"
+	f.First(t.Context(), f.first())
+
+	f.outcome = "bug"
+	f.Run(t.Context())
+	if findings, _ := f.Result.Findings(); len(f.bounds) != 1 || findings[0].Case == "" {
+		t.Errorf("%d searches:\n%s", len(f.bounds), f.Result.Text())
+	}
+}
