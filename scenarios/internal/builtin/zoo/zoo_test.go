@@ -50,7 +50,7 @@ func TestZoo(t *testing.T) {
 	for i, s := range slips {
 		measure(s.bug, func(t *testing.T) hunt {
 			if binary == "" {
-				binary = buildPlanted(t, dir)
+				binary = buildWith(t, dir, planted(t))
 			}
 			return slipHunter(t, binary, i)
 		})
