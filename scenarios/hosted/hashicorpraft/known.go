@@ -32,8 +32,6 @@ var known = []scenarios.KnownFinding{
 	{ID: "liveness-write", If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: checker.ConvergenceCheck, If: loopsOnSnapshot, Reason: snapshotLoop},
 	{ID: "liveness-answer", Subkind: checker.Stuck, If: rejectsCompactedEntries, Reason: unreported},
-	{ID: "liveness-write", If: rejectsCompactedEntries, Reason: unreported},
-	{ID: checker.ConvergenceCheck, If: rejectsCompactedEntries, Reason: unreported},
 	{ID: "liveness-answer", Subkind: checker.Stuck, Marks: []string{markDiscards}, Reason: unreported},
 	{ID: "liveness-write", Marks: []string{markDiscards}, Reason: unreported},
 	{ID: checker.ConvergenceCheck, Marks: []string{markDiscards}, Reason: unreported},
