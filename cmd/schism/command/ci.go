@@ -226,7 +226,7 @@ func runCI(c *cobra.Command, g *guard) error {
 	} else if e.Exited {
 		return exitCode(e.Code)
 	} else {
-		g.salvage(e)
+		g.salvage(e, c.Context().Err() != nil)
 	}
 	if c.Context().Err() != nil {
 		g.End = ending.Interrupt

@@ -158,7 +158,7 @@ func TestFailuresOfADeadWorkerGoToTheirChecks(t *testing.T) {
 	} {
 		g := &guard{program: schism, chosen: scenarios.Table{{Name: "a"}, {Name: "b"}}}
 		g.Checks = []*checked{{File: "x.txtar", IsUnfinished: true}}
-		g.salvage(&inflight.Ending{Found: []inflight.Run{found}, Lost: []inflight.Loss{{Run: test.lost}}})
+		g.salvage(&inflight.Ending{Found: []inflight.Run{found}, Lost: []inflight.Loss{{Run: test.lost}}}, false)
 		got := fmt.Sprint(len(g.Checks[0].Failures), len(g.Checks[1].Failures), len(g.Checks[2].Failures))
 		if got != test.want {
 			t.Errorf("%+v: got %s", test, got)
@@ -197,7 +197,7 @@ func TestSalvageCountsOnlyTheScenariosThatRun(t *testing.T) {
 	y := dictated("a", new("valid")).System
 	y.Sizes = []int{3}
 	g := guardFor(t, scenarios.Usual("s", y)...)
-	g.salvage(&inflight.Ending{})
+	g.salvage(&inflight.Ending{}, false)
 	if want := len(scenarios.Table(g.chosen).Distinct()); len(g.Checks) != want || want == len(g.chosen) {
 		t.Errorf("%d checks for %d of %d scenarios", len(g.Checks), want, len(g.chosen))
 	}
@@ -289,7 +289,7 @@ func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
 
 	g := guardFor(t, s)
 	found := inflight.Run{Scenario: "a", Seed: 2, Violation: "bug", Runs: 5}
-	g.salvage(&inflight.Ending{State: state, Found: []inflight.Run{found}})
+	g.salvage(&inflight.Ending{State: state, Found: []inflight.Run{found}}, false)
 	if text := g.Text(); !strings.Contains(text, "replay first.txtar") || !strings.Contains(text, " 5 of 5 runs") {
 		t.Errorf("got\n%s", text)
 	}

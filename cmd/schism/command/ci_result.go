@@ -57,14 +57,16 @@ func (g *guard) reordersSweep() bool {
 // command then has the same time limit instead, so each scenario begins with the same seeds.
 func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 	most := 0
+	least := r.Runs
 	for _, t := range r.Tallies {
 		most = max(most, t.Runs)
+		least = min(least, t.Runs)
 	}
 	if most == 0 {
 		return ""
 	}
 
-	isUneven := g.seedless && most*len(r.Tallies) > 2*r.Runs
+	isUneven := g.seedless && most > 2*max(1, least)
 	if !isUneven && !g.reordersSweep() {
 		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
 		return g.again("hunt", slices.Concat(g.patterns, flags)...)

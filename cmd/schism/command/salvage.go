@@ -36,7 +36,7 @@ type huntState struct {
 }
 
 // salvage fills g with the results of a worker that has died.
-func (g *guard) salvage(e *inflight.Ending) {
+func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
 	first := &g.table.NewPlan().First
 	state := ciState{First: first}
 	hasCorpus := json.Unmarshal(e.State, &state) == nil
@@ -49,8 +49,8 @@ func (g *guard) salvage(e *inflight.Ending) {
 		if first.Failure != nil {
 			first.Adopt(g.Checks)
 		}
-		if g.shrink > 0 && slices.ContainsFunc(e.Lost, isFatalTry) {
-			g.Remarks = append(g.Remarks, "the work on the first failure has ended the hunt; "+
+		if !isInterrupted && g.shrink > 0 && slices.ContainsFunc(e.Lost, examinesFailure) {
+			g.Remarks = append(g.Remarks, "the hunt ended during the work on its first failure; "+
 				"to hunt without shrinking, add --shrink-time 0")
 		}
 	}
@@ -59,8 +59,8 @@ func (g *guard) salvage(e *inflight.Ending) {
 	g.died = exitSummary(e)
 }
 
-// isFatalTry reports whether a run that examines a failure has hung, or has ended the process.
-func isFatalTry(l inflight.Loss) bool { return l.Violation != "" && l.Cause != inflight.Unfinished }
+// examinesFailure reports whether a lost run has repeated or shrunk a failure.
+func examinesFailure(l inflight.Loss) bool { return l.Violation != "" }
 
 // endHunt prints the result of a hunt whose worker has ended, unless the worker has done so.
 func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput) error {
