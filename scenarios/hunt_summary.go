@@ -48,6 +48,8 @@ type HuntSummary struct {
 	EndedEarly int `json:"ended_early,omitempty"`
 	// Losses is opaque. It counts, by class of faults, the runs in which a lost update would have shown.
 	Losses promise.Tally `json:"planted_losses,omitempty"`
+	// Excuses is opaque. It counts the duties that the valid and known runs have waived.
+	Excuses promise.Excuses `json:"excuses,omitzero"`
 	// Checked is opaque. It records the claims by which the runs were judged, and under which faults.
 	Checked promise.Checked `json:"checked,omitempty"`
 	// TimeScale is the line on the time scale of the system, or "" if it has none; see System.TimeScale.
@@ -80,6 +82,7 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s.Checked = checkedBy(r)
 	if finding == nil || finding.Known {
 		s.Losses = plantLoss(r)
+		s.Excuses.Add(r.Excuses)
 	}
 	for _, gap := range r.Gaps {
 		s.Elections.add(gap)
@@ -126,6 +129,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Obligations = addObligations(s.Obligations, other.Obligations)
 	s.Groups = addGroups(s.Groups, other.Groups, compareSubkinds)
 	s.Losses = s.Losses.Add(other.Losses)
+	s.Excuses.Add(other.Excuses)
 	s.Checked = s.Checked.Add(other.Checked)
 	s.Faults.add(other.Faults)
 	s.Lines.Add(other.Lines)

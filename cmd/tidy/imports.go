@@ -69,7 +69,7 @@ var layers = []layer{
 	{"scenarios/internal/layout", []string{"sim"}},
 	{"scenarios/internal/attempts", []string{"sim", "checker/model"}},
 	{"scenarios/internal/plans/sweep", []string{"sim", "sim/printable", "scenarios/internal/observe/programio"}},
-	{"scenarios/internal/promise", []string{"sim", "nemesis", "checker", "checker/model",
+	{"scenarios/internal/promise", []string{"sim", "sim/printable", "nemesis", "checker", "checker/model",
 		"scenarios/internal/classify"}},
 	{"scenarios/internal/survey", append([]string{"scenarios/inflight", "scenarios/internal/hunt",
 		"scenarios/internal/promise", "scenarios/internal/result", "scenarios/internal/plans/situations",

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/attempts"
 	"schism/sim/printable"
 )
 
@@ -45,6 +46,9 @@ func auditsOf(judgements []Judgement) Audits {
 	isConfirmed := true
 	for i := range judgements {
 		j := &judgements[i]
+		if j.Check == attempts.QuestionCheck { // the answer may make the history invalid
+			return Audits{}
+		}
 		if !j.isOfLinearizability() {
 			continue
 		}

@@ -146,6 +146,7 @@ func (c *Case) Settle() error {
 		return err
 	}
 	before := *c
+	c.renewSettings(r)
 	c.Build = c.Scenario.System.Build
 	c.arguments = c.Scenario.System.Protocol.Deployment.Arguments
 	c.recordSource()
@@ -323,6 +324,9 @@ func (c *Case) Drift(r *Report) []string {
 	}
 	if changed := c.ChangedArguments(); changed != "" && (len(drift) > 0 || r.Digest != c.Digest) {
 		drift = slices.Insert(drift, 0, changed) // it is the likely cause of the rest
+	}
+	if len(drift) > 0 || r.Digest != c.Digest {
+		drift = append(drift, r.renewalReasons()...)
 	}
 	if r.Digest == c.Digest {
 		return drift

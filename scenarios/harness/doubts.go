@@ -12,6 +12,7 @@ import (
 // judgeAnswers returns the reports of the service on the history of a run. If the meaning of some replies is in doubt,
 // it judges the history both ways; see [attempts.Doubt].
 func (h *host) judgeAnswers(recorded []sim.Op, budget checker.Budget) []checker.Report {
+	h.withdrawGuesses(recorded, budget)
 	history := outputs(recorded)
 	doubts := attempts.DoubtsOf(recorded)
 	if doubts == nil || !h.clients.hasJudge() {
@@ -41,6 +42,41 @@ func (h *host) judgeAnswers(recorded []sim.Op, budget checker.Budget) []checker.
 		return reports
 	}
 	return append(reports, checker.NotTold(attempts.QuestionCheck, question))
+}
+
+// withdrawGuesses changes the history of a run if it is invalid. Each reply with a guessed meaning then becomes a
+// doubt, so that the violation stands only if it needs none of them; see promise.Run.Guesses.
+func (h *host) withdrawGuesses(recorded []sim.Op, budget checker.Budget) {
+	if !h.Run.isReady() || len(h.Run.promises.Guesses) == 0 {
+		return
+	}
+	history := outputs(recorded)
+	if !h.mayBeRefuted(history, budget) {
+		return
+	}
+
+	for i := range recorded {
+		op := &recorded[i]
+		question := h.Run.promises.Guesses[op.ReturnSeq]
+		if question == "" || op.Outcome != sim.OK {
+			continue
+		}
+		doubt := &attempts.Doubt{Outcome: sim.OK, Output: history[i].Output, Seq: op.ReturnSeq, Question: question}
+		op.Output = &attempts.Unknown{Reply: "no value, or an error", Doubt: doubt}
+		op.Outcome = sim.Unknown
+		op.ReturnSeq = sim.StillOpen
+	}
+}
+
+// mayBeRefuted reports whether a history breaks the promise of its run. A survey tries all promises, so the strongest
+// one decides for it.
+func (h *host) mayBeRefuted(history []sim.Op, budget checker.Budget) bool {
+	if run := h.Run.promises; run.IsSurvey && run.Imposed == nil {
+		run.Imposed = &promise.Promise{UpTo: promise.DiskErrors, Level: run.Workload.Levels[0]}
+		defer func() { run.Imposed = nil }()
+	}
+	own, _ := h.ownJudge(history)
+	return hasVerdict(own(history, budget), checker.Invalid)
 }
 
 // ownJudge returns a judge for histories that have not happened, which a judge of the user's must not get. It also

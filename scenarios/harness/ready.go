@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
@@ -179,7 +180,7 @@ func (r *ReadyRun) WithLoss() *Report {
 	}
 	report := r.rejudge(planted)
 	if report.Known == nil {
-		return report
+		return cmp.Or(r.withExcusedLoss(history), report)
 	}
 	// The judge names one key. A finding about that key would not hide the loss of another one.
 	for planted := range r.PlantLossByKey(r.Workload.Model, history) {
@@ -188,6 +189,27 @@ func (r *ReadyRun) WithLoss() *Report {
 		}
 	}
 	return report
+}
+
+// withExcusedLoss returns the report that the run of a queue would have after the loss of a single element, if it would
+// pass. Otherwise it returns nil. A loss that only doubts hide leads to a question, so these get their probable
+// meanings.
+func (r *ReadyRun) withExcusedLoss(history []sim.Op) *Report {
+	if !r.BlamesDequeues || r.Enforced().Level == checker.Linearizable.String() {
+		return nil
+	}
+	if doubts := attempts.DoubtsOf(r.report.History); doubts != nil {
+		history = doubts.Resolve(history)
+	}
+
+	planted := r.PlantLossOfElement(history)
+	if planted == nil {
+		return nil
+	}
+	if report := r.rejudge(planted); report.Verdict == checker.Valid {
+		return report
+	}
+	return nil
 }
 
 // rejudge returns the report that the run would have if the judge of its workload had got another history.

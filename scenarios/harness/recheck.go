@@ -39,6 +39,8 @@ type clientHabits struct {
 	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists, reprobes bool
 	// epilogue is the time that the setting epilogueTime adds.
 	epilogue time.Duration
+	// comparesPatiently is the value of the setting patientComparison.
+	comparesPatiently bool
 	// acknowledged lists the inputs of the writes that have succeeded, in that order.
 	acknowledged []any
 	// rechecked lists the operations that have replaced those of the workload.
@@ -67,6 +69,7 @@ func (h *host) drawHabits() {
 	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Revise(r, epilogueTime, false, true) {
 		h.habits.epilogue = epilogue
 	}
+	h.habits.comparesPatiently = epilogue > 0 && Revise(r, patientComparison, false, true)
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {
 		h.habits.insists = Revise(r, insistingClients, false, true)
 	}

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
 
@@ -77,6 +78,8 @@ type Report struct {
 	Judgements []Judgement
 	// Audits counts the history of the run if it is linearizable, and Options.Audit is set.
 	Audits Audits
+	// Excuses counts the duties that the run has waived. It is exported for schism's own packages only.
+	Excuses promise.Excuses
 	// NotJudged is set if the run finished with successful operations, and the system has no judge for their answers.
 	NotJudged bool
 	// Leaderless is set if no server that was running at the end implements [sim.Leader].
@@ -103,6 +106,8 @@ type Report struct {
 	passed []passedExit
 	// rechecked lists the reads that have replaced those of the workload.
 	rechecked []replacedOp
+	// renewals lists the settings of the case that the run has replaced.
+	renewals []renewal
 	// halt is the result of HaltOf.
 	halt *Halt
 	// of is the case of the run, nil if it was not made from one.

@@ -31,6 +31,7 @@ type stage struct {
 	// mayExtend is set if the window may grow to maxFinalWindow. usualWindow is its length before that.
 	mayExtend   bool
 	usualWindow time.Duration
+	comparison  comparisonWindow
 	// notice is Run.Notice.
 	notice func(text string)
 	// readable returns the servers that must have the final state.
@@ -69,24 +70,39 @@ func (h *host) prepareStage() {
 	if h.isBusy() {
 		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
 	}
+	window := min(max(finalWindow, h.bounds.Converge), maxFinalWindow)
+	isPromised := h.bounds.Converge > 0 && h.bounds.Baseline == 0
+	if isPromised {
+		window = h.bounds.Converge
+	}
+	h.prepareComparison(window, isPromised)
 	if !h.Run.hasFinalReads || !h.habits.readsFinally || !h.revives || h.scenario.Whole {
 		return
 	}
-	h.stage.window = min(max(finalWindow, h.bounds.Converge), maxFinalWindow)
-	isPromised := h.bounds.Converge > 0 && h.bounds.Baseline == 0
-	if isPromised {
-		h.stage.window = h.bounds.Converge
-	}
-	h.stage.usualWindow = h.stage.window
+
+	h.stage.window = window
+	h.stage.usualWindow = window
 	// At a level with ordinary reads, answers that differ are wrong already.
 	h.stage.mayExtend = h.habits.isPersistent && !isPromised && !h.Run.hasOrdinaryReads
 	h.stage.notice = h.Run.Notice
 }
 
-// shortenWindow applies Options.Hasty to the final reads.
+// shortenWindow applies Options.Hasty to the final reads and to the comparison.
 func (s *stage) shortenWindow() {
 	s.window = min(s.window, hastyWindow*s.timeouts)
 	s.mayExtend = false
+	s.comparison.longest = s.comparison.usual
+}
+
+// mayGrow reports whether the time limit can grow during the run.
+func (s *stage) mayGrow() bool { return s.mayExtend || s.comparison.longest > 0 }
+
+// greatestGrowth returns the most that the time limit can grow.
+func (s *stage) greatestGrowth() time.Duration {
+	if !s.mayExtend {
+		return s.comparison.longest
+	}
+	return s.comparison.longest + 2*(maxFinalWindow-s.window)
 }
 
 // limit returns the time limit of a run of a scenario. It grows if the window does.
@@ -100,7 +116,7 @@ func (s *stage) limit(of *Scenario) sim.Time {
 
 // isOverdue reports whether a run whose window may grow has passed its time limit. The limit of a world cannot change,
 // so it allows for the longest window, and this condition ends the runs that have not needed that one.
-func (s *stage) isOverdue(of *Scenario, now sim.Time) bool { return s.mayExtend && now > s.limit(of) }
+func (s *stage) isOverdue(of *Scenario, now sim.Time) bool { return s.mayGrow() && now > s.limit(of) }
 
 // othersDone reports whether all clients but the first have finished their operations.
 func (s *stage) othersDone() bool {

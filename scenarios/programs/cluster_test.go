@@ -39,7 +39,6 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"HTTP.Put":                func(c *Cluster) { c.Clients = HTTP{Port: 1, Get: "GET /{key}", Put: "PUT /"} },
 		"with Replies.RefusedByF": func(c *Cluster) { c.Clients = Redis{Port: 1, Replies: byFollower} },
 		"Formation.Join: error":   func(c *Cluster) { c.Formation = &Formation{Join: "GET :1/join -> /(/"} },
-		"LocalRead: want a req":   func(c *Cluster) { c.LocalRead = "DIGEST" },
 		"LocalRead: want a port":  func(c *Cluster) { c.LocalRead = "GET /hash" },
 		"LocalRead: {key} needs":  func(c *Cluster) { c.LocalRead = "GET :80/{key}" },
 		"LocalRead: error pars":   func(c *Cluster) { c.LocalRead = "GET :80/hash -> /(/" },
@@ -58,6 +57,16 @@ func TestBadClustersAreRefusedBeforeTheBuild(t *testing.T) {
 		"at least three servers": func(c *Cluster) {
 			c.Sizes = []int{2}
 			operating("a", OperatorRequest{Send: "x", Removes: true})(c)
+		},
+		"LocalRead: want a req": func(c *Cluster) {
+			c.Clients = HTTP{Port: 80, Get: "GET /{key}", Put: "PUT /{key} {value}"}
+			c.LocalRead = "DIGEST"
+		},
+		"want learned replies with Replies.Errors": func(c *Cluster) {
+			c.Clients = Redis{Port: 80, Replies: Replies{Errors: "+busy"}}
+		},
+		"and Replies.Errors, not both": func(c *Cluster) {
+			c.Clients = Redis{Port: 80, Replies: Replies{Successes: "+OK | +busy", Errors: "+busy"}}
 		},
 		"has the mark a-succeeded": func(c *Cluster) {
 			c.Server.Log.Marks = map[string]string{"a-succeeded": "x"}

@@ -22,8 +22,10 @@ import (
 const (
 	// repliesSetting selects the rules for replies, and learnedReplies is its value for the learned ones.
 	repliesSetting, learnedReplies = "client.replies", "learned"
-	// shapesSetting holds the shapes, so that a case keeps its run if a later release learns other ones.
+	// shapesSetting holds the shapes; see renewReplies.
 	shapesSetting = "client.shapes"
+	// framesSetting is [shapes.Reader].KnowsFrames.
+	framesSetting = "client.frames"
 	// unlearned is the value of shapesSetting if the calm run was aborted. A run with that value is aborted too.
 	unlearned = "unlearned"
 )
@@ -120,16 +122,9 @@ func (b *blueprint) addReads(c *harness.Case) {
 	}
 }
 
-// shapesFor returns the shapes of the present build. A case of that build has them, so its replay needs no calm run.
-func (b *blueprint) shapesFor(r *harness.Run) (string, error) {
-	if recorded := harness.Recorded(r, shapesSetting); recorded != "" && recorded != unlearned {
-		return recorded, nil
-	}
-	return b.shapes()
-}
-
-// replyReader returns the reader for the replies of a run, or nil if the run does not learn them.
-func (b *blueprint) replyReader(run *runSettings) node.Replies {
+// replyReader returns the reader for the replies of a run, or nil if the run does not learn them. recorded is the
+// result of renewReplies.
+func (b *blueprint) replyReader(run *runSettings, recorded string) node.Replies {
 	if !run.learns || b.clients == nil {
 		return nil
 	}
@@ -137,20 +132,31 @@ func (b *blueprint) replyReader(run *runSettings) node.Replies {
 	if t := b.templates(); t != nil {
 		r.IsDeclared = t.declares
 		r.Successes = t.replies.successes
+		r.Errors = t.replies.errors
 	}
-	if b.shapes != nil {
-		learned, err := b.shapesFor(run.Run.Run)
-		value := harness.Revise(run.Run.Run, shapesSetting, learned, learned) // a case has its own shapes
-		if err != nil && value == unlearned {
-			run.Obstacle = err
-			return r
-		}
-		set, err := shapes.Parse(value)
-		if err != nil {
-			harness.Refuse(fmt.Errorf("setting %s: %w", shapesSetting, err))
-		}
-		r.Set = set
+	if b.shapes == nil {
+		return r
 	}
+
+	r.KnowsFrames = harness.Revise(run.Run.Run, framesSetting, false, true)
+	if b.isReady {
+		r.Promises = harness.PromisesOf(run.Run.Run)
+	}
+
+	value := recorded
+	if value == "" || value == unlearned {
+		value, run.Obstacle = b.shapes()
+	}
+	harness.Revise(run.Run.Run, shapesSetting, value, value)
+	if value == unlearned {
+		return r
+	}
+
+	set, err := shapes.Parse(value)
+	if err != nil {
+		harness.Refuse(fmt.Errorf("setting %s: %w", shapesSetting, err))
+	}
+	r.Set = set
 	return r
 }
 

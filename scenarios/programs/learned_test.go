@@ -7,7 +7,6 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -159,6 +158,17 @@ func TestClientProgramsMoveOn(t *testing.T) {
 	}
 }
 
+func TestLocalReadsGoThroughClientPrograms(t *testing.T) {
+	for flag, want := range map[string]string{"-local-reads": "^valid", "-untidy": "n2 shows no state for read x"} {
+		c := undeclared("kv", flag)
+		c.Clients = programs.Client(programs.Program{Package: "./testdata/objects/client"},
+			services.Workload{Model: "kv", Level: "local-reads", Keys: []int{1}, PerClient: []int{5},
+				Operations: []string{"read", "write"}}.Service())
+		c.LocalRead = "read {key}"
+		contains(t, outcomeOf(settling(t, c, "").Run(1, scenarios.Options{Hasty: true})), want)
+	}
+}
+
 func TestOperatorMovesOnAfterAnErrorWithTheStatusOfSuccess(t *testing.T) {
 	c := undeclared("log", "-follower=200 ask the leader")
 	c = withHTTP(c, func(h *programs.HTTP) { h.Replies.Successes = "200 done" })
@@ -178,7 +188,7 @@ func TestSurveyAsksWhatAReplyMeans(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	contains(t, r.Text(), `network .*a reply is in doubt`, `"200 stored here" mean\?.* makes every unproven reply one`)
+	contains(t, r.Text(), `network .*a reply is in doubt`, `"200 stored here" mean\?.*Errors: "200 stored here"`)
 }
 
 func TestEachAnswerToTheQuestionGivesAVerdict(t *testing.T) {
@@ -188,19 +198,32 @@ func TestEachAnswerToTheQuestionGivesAVerdict(t *testing.T) {
 			h.Workload.Level = "local-reads"
 		})
 		question := settling(t, c, leaderAlone).Run(1, scenarios.Options{}).Reasons()
-		answers := regexp.MustCompile("Successes: (`[^`]*`)").FindAllStringSubmatch(question, -1)
-		if len(answers) != 2 {
+		answers := regexp.MustCompile("Successes: `([^`]*)`.*Errors: \"([^\"]*)\"").FindStringSubmatch(question)
+		if answers == nil {
 			t.Fatalf("%s: want two answers in %q", args, question)
 		}
-		for i, want := range []string{"^violation level:local-reads", `^valid.*"200 \w+[^"]*" counts as an error`} {
-			c = withHTTP(c, func(h *programs.HTTP) { h.Replies.Successes, _ = strconv.Unquote(answers[i][1]) })
-			r := settling(t, c, leaderAlone).Run(1, scenarios.Options{})
-			contains(t, fmt.Sprint(outcomeOf(r), r.Notices), want)
+		const passes = `^valid.*"200 \w+[^"]*" counts as an error`
+		for _, tt := range []struct {
+			programs.Replies
+			want, caveat string
+		}{
+			{programs.Replies{Successes: answers[1]}, "^violation level:local-reads", ""},
+			{programs.Replies{Errors: "200 another reply"}, "^replies: what does", ""},
+			{programs.Replies{Errors: answers[2]}, passes, promise.ErrorsCaveat},
+			{programs.Replies{Successes: "200 another reply"}, passes, promise.SuccessesCaveat},
+		} {
+			s := settling(t, withHTTP(c, func(h *programs.HTTP) { h.Replies = tt.Replies }), leaderAlone)
+			r := s.Run(1, scenarios.Options{})
+			contains(t, fmt.Sprint(outcomeOf(r), r.Notices), tt.want)
+			if tt.caveat == "" {
+				continue
+			}
+
+			// A store that loses writes has passed. The line and the verdict must both say so.
+			contains(t, question, regexp.QuoteMeta("} /* "+tt.caveat+" */"))
+			hunt := huntTable(t, scenarios.Table{s}, 1)
+			contains(t, hunt.Result(scenarios.ResultOptions{}).Sentence(), tt.caveat+": valid$")
 		}
-		// With the second answer, a store that loses writes has passed. The line and the verdict must both say so.
-		contains(t, question, regexp.QuoteMeta(answers[1][0]+"} /* "+promise.SuccessesCaveat+" */"))
-		hunt := huntTable(t, scenarios.Table{settling(t, c, leaderAlone)}, 1)
-		contains(t, hunt.Result(scenarios.ResultOptions{}).Sentence(), promise.SuccessesCaveat+": valid$")
 	}
 }
 

@@ -31,15 +31,14 @@ func (b *blueprint) checkLocalRead(text string) (*localRead, error) {
 	m := httpRequest.FindStringSubmatch(l.sent)
 	l.isHTTP = m != nil
 	_, speaksHTTP := b.clients.(*httpClients)
-	_, speaksRedis := b.clients.(*redisClients)
 	switch {
-	case !l.isHTTP && !speaksRedis:
+	case !l.isHTTP && speaksHTTP:
 		return nil, fmt.Errorf(`LocalRead: want a request such as "GET /hash", not %q`, text)
 	case l.isHTTP && m[1] == "" && !speaksHTTP:
 		return nil, fmt.Errorf(`LocalRead: want a port, as in "GET :8080/hash", in %q: the clients do not speak HTTP`,
 			text)
-	case l.hasKey() && b.templates() == nil:
-		return nil, fmt.Errorf("LocalRead: {key} needs HTTP or Redis clients, in %q", text)
+	case l.hasKey() && b.templates() == nil && !b.isReady:
+		return nil, fmt.Errorf("LocalRead: {key} needs HTTP or Redis clients, or a services.Workload, in %q", text)
 	}
 	if _, err := request.Pattern(request.Single, l.path); err != nil {
 		return nil, fmt.Errorf("LocalRead: %w", err)

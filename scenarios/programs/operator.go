@@ -36,7 +36,8 @@ import (
 type OperatorRequest struct {
 	// Send is the request, in the notation of [Formation]. Its placeholders, such as {name}, are those of the server
 	// for which it is sent. It goes to that server first, and after an error to each of the others in turn. A request
-	// that removes or adds a server goes to the others first.
+	// that removes or adds a server goes to the others first. With learned replies, such a request and one that another
+	// undoes begin with the likely leader, since the error of a follower would leave it in doubt.
 	Send string
 	// Accept is a regular expression for errors that count as success, such as "nothing to compact".
 	Accept string
@@ -164,12 +165,12 @@ func (o operatorRequests) describe(p *harness.Protocol) {
 func noMessage(sim.NodeID, sim.Machine) (sim.NodeID, sim.Message) { return 0, nil }
 
 // maintenanceOf returns the operator's requests for the run with the scope s, or nil if the cluster has none.
-func (b *blueprint) maintenanceOf(s scope) *node.Maintenance {
+func (b *blueprint) maintenanceOf(run *runSettings, s scope) *node.Maintenance {
 	if len(b.operator.described) == 0 {
 		return nil
 	}
 	s.files = map[string]string{}
-	return &node.Maintenance{HTTP: b.commandHTTP(), Prepare: func(o maintenance.Order) node.Prepared {
+	m := &node.Maintenance{HTTP: b.commandHTTP(), Prepare: func(o maintenance.Order) node.Prepared {
 		s.id = o.Server
 		text, err := s.expand(b.operator.templates[o.Name])
 		if err != nil {
@@ -178,4 +179,8 @@ func (b *blueprint) maintenanceOf(s scope) *node.Maintenance {
 		return node.Prepared{Command: node.Command(text), IsHTTP: httpRequest.MatchString(text),
 			Accept: b.operator.accepts[o.Name], Replaces: len(cmp.Or(b.nodes[o.Server], b.server).JoinArgs) > 0}
 	}}
+	if run.learns && slices.ContainsFunc(b.operator.described, maintenance.Request.NeedsReversal) {
+		m.FollowsReplies = harness.Revise(run.Run.Run, "operator.follows-replies", false, true)
+	}
+	return m
 }

@@ -88,6 +88,7 @@ func (s *service) judgeFor(run *promise.Run) promise.Judge {
 		own.Workload = s.ready
 		reports := s.judgeRun(&own, history, budget)
 		run.Check = own.Check
+		run.Blamed = own.Blamed
 		return reports
 	}
 }

@@ -24,6 +24,7 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 		history = s.withLateAnswers(run, history)
 		level, r = s.judgeOwed(run, history, budget)
 		run.Check = r.Check
+		run.Blamed = 0
 	}
 	// Beyond the promises a run has no verdict, and no further check may give it one.
 	isCovered := true
@@ -31,7 +32,7 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 		_, isCovered = run.Owed()
 	}
 	if isCovered && blamesDequeues(run, level, r) {
-		r = s.blameDequeues(history, budget, r)
+		r = s.blameDequeues(run, history, budget, r)
 	}
 	if r.Title == "" && r.Check != checker.Linearizability {
 		r.Title = level
@@ -39,11 +40,12 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 	if !isCovered || !s.UniquePositions || run != nil && run.IsSurvey {
 		return []checker.Report{r}
 	}
+	counted := history
 	if run != nil { // a position may be given again once its update was lost, if the promise allows that loss
 		p, _ := run.Owed()
-		history = run.Excuse(s.Model, history, p.MayLose)
+		counted = run.Excuse(s.Model, history, p.MayLose)
 	}
-	return []checker.Report{r, judgePositions(typed(history))}
+	return []checker.Report{r, judgePositions(typed(history), typed(counted))}
 }
 
 // judgeOwed returns the level that a run is owed, and the report on its history.

@@ -94,7 +94,8 @@ func undelivered(history []sim.Op) (enqueues []model.Request) {
 // element together with an unanswered dequeue of its queue. If there are enough of these, a correct queue can have
 // produced the history, and no other level asks more of operations with unknown outcomes. Otherwise the result is the
 // given inconclusive report.
-func (s *service) blameDequeues(history []sim.Op, budget checker.Budget, inconclusive checker.Report) checker.Report {
+func (s *service) blameDequeues(run *promise.Run, history []sim.Op, budget checker.Budget,
+	inconclusive checker.Report) checker.Report {
 	if checker.EachTyped(history, func(*sim.Op, *model.Request, *model.Reply) {}) != nil {
 		return inconclusive
 	}
@@ -116,6 +117,7 @@ func (s *service) blameDequeues(history []sim.Op, budget checker.Budget, inconcl
 	if r.Verdict != checker.Valid {
 		return inconclusive
 	}
+	run.Blamed = len(missing)
 	r.Reason += fmt.Sprintf(", if dequeues without an answer have taken %s; Workload.Redelivers rules that out",
 		printable.Count(len(missing), "missing element"))
 	return r

@@ -23,6 +23,8 @@ type broker struct {
 	returns  time.Duration
 	// copies is the number of further deliveries of each element.
 	copies int
+	// ignores leaves the first dequeue of an element without an answer, and without an effect.
+	ignores bool
 
 	elements []string
 	position int
@@ -51,6 +53,8 @@ func (b *broker) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		out.Send(r.Client, r.Answer(model.Reply{Value: strconv.Itoa(b.position)}))
 	case len(b.elements) == 0:
 		out.Send(r.Client, r.Answer(model.Reply{}))
+	case b.ignores:
+		b.ignores = false
 	case b.swallows:
 		b.swallows = false
 		b.hidden = b.elements[0]
@@ -104,6 +108,25 @@ func TestQueuesAreJudgedByTheirDeclarations(t *testing.T) {
 	} {
 		if r := brokerScenario(tt.edition, tt.workload, tt.broker).Run(1, scenarios.Options{}); r.ID() != tt.want {
 			t.Errorf("%s: got %s, want %s: %v", name, r.ID(), tt.want, r.Judgements)
+		}
+	}
+}
+
+func TestHuntsCountTheElementsThatDequeuesExcuse(t *testing.T) {
+	for _, tt := range []struct {
+		broker        broker
+		want, missing string
+	}{
+		{broker{}, "would have shown: 2 of 2", "missing element"},
+		{broker{swallows: true}, "2 missing elements in 2 runs, which dequeues", "the level accepts it"},
+		{broker{ignores: true}, "would have shown: 0 of 2", "missing element"},
+	} {
+		s := brokerScenario(2, services.Workload{Operations: []string{"enqueue", "enqueue", "dequeue"}}, tt.broker)
+		r := scenarios.HuntAll(t.Context(), []*scenarios.Scenario{s},
+			scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 2}})
+		text := r.Result(scenarios.ResultOptions{}).Text()
+		if !strings.Contains(text, tt.want) || strings.Contains(text, tt.missing) {
+			t.Errorf("%+v:\n%s", tt.broker, text)
 		}
 	}
 }

@@ -63,6 +63,7 @@ var pastes = map[string]func(test *storeTest, lines string){
 var pastedElsewhere = map[string]string{
 	"Level":     "TestStarterClaimsWork",
 	"Settings":  "TestStarterClaimsWork",
+	"Errors":    "TestEachAnswerToTheQuestionGivesAVerdict in package programs",
 	"Successes": "TestEachAnswerToTheQuestionGivesAVerdict in package programs",
 }
 

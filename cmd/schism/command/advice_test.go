@@ -30,6 +30,7 @@ var adviceKinds = map[string]string{
 	"Level":             "",
 	"Promises":          "",
 	"Successes":         "",
+	"Errors":            "",
 	"Settings":          "",
 
 	"system.Availability.MayBeDown": "the other scenarios still have partitions and crashes; it is pasted all the same",
@@ -56,7 +57,7 @@ func TestAllAdviceIsListed(t *testing.T) {
 	visit := func(name string, text string) {
 		for _, m := range goLine.FindAllStringSubmatch(text, -1) {
 			kind := m[1] + m[2]
-			for _, part := range []string{"clock.offsets", "Successes"} { // these differ from the rest of their field
+			for _, part := range []string{"clock.offsets", "Successes", "Errors"} { // unlike the rest of their field
 				if strings.Contains(text, part) {
 					kind = part
 				}

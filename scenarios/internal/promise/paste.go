@@ -45,6 +45,11 @@ func SuccessesField(replies string) string {
 	return "Replies: programs.Replies{Successes: " + replies + "} /* " + SuccessesCaveat + " */"
 }
 
+// ErrorsField is SuccessesField for the replies that are errors.
+func ErrorsField(replies string) string {
+	return "Replies: programs.Replies{Errors: " + replies + "} /* " + ErrorsCaveat + " */"
+}
+
 // KnownLines returns the statement that lists known findings, which are given as literals of Go.
 func KnownLines(findings []string) []string {
 	lines := []string{commented("table = scenarios.Table(table).WithKnown(", KnownCaveat)}

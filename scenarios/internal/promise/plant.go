@@ -49,6 +49,23 @@ func (o *Outages) PlantLossByKey(modelName string, history []sim.Op) iter.Seq[[]
 	}
 }
 
+// PlantLossOfElement returns a copy of the history of a queue in which one of the elements that [Outages.PlantLoss]
+// removes is never delivered, or nil if there is none. Dequeues without an answer can hide such a loss, even if they
+// are too few to hide that of all elements.
+func (o *Outages) PlantLossOfElement(history []sim.Op) []sim.Op {
+	l := o.lossIn("queue", history)
+	for i := range history {
+		if _, isChanged := l.answer(&history[i]); !isChanged {
+			continue
+		}
+		element := replyOf(&history[i]).Value
+		return slices.DeleteFunc(slices.Clone(history), func(op sim.Op) bool {
+			return requestOf(&op).Do == "dequeue" && replyOf(&op).Value == element
+		})
+	}
+	return nil
+}
+
 // plantIn returns a copy of the history with the loss, or nil if no answer changes.
 func (l *loss) plantIn(history []sim.Op) []sim.Op {
 	var planted []sim.Op

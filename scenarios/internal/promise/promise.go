@@ -134,7 +134,12 @@ type Run struct {
 	// HasServerDown is set after the run if such exits may have kept a server from the final reads.
 	HasServerDown bool
 	// BlamesDequeues accepts a queue that lacks no more elements than its unanswered dequeues can have taken.
+	// Blamed is the number of such elements in the history that was judged last.
 	BlamesDequeues bool
+	Blamed         int
+	// Guesses maps the event of each reply that counts as "no value", although it may be an error, to the question
+	// that the run asks if its violation rests on that reply.
+	Guesses map[uint64]string
 	// Late holds the answers that client programs have given after their operations were given up.
 	Late []LateAnswer
 	// IsTrying is set while only the verdict on a history is needed, and no reason.

@@ -18,6 +18,8 @@ const (
 	SafetyCaveat = "lost writes go unnoticed unless a client happens to read them"
 	// SuccessesCaveat belongs to Replies.Successes, with which every other reply counts as an error.
 	SuccessesCaveat = "lost writes go unnoticed if they were acknowledged in other words"
+	// ErrorsCaveat belongs to Replies.Errors.
+	ErrorsCaveat = "lost writes go unnoticed if a listed error reports success"
 )
 
 // AllowsEveryLoss reports whether a level accepts the loss of any update. A bank keeps its total without a transfer.

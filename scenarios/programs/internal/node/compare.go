@@ -2,11 +2,15 @@ package node
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/checker"
+	"schism/checker/model"
+	"schism/scenarios/internal/attempts"
 	"schism/sim"
 )
 
@@ -38,7 +42,7 @@ func (c *Comparison) Reports() []checker.Report {
 }
 
 const (
-	// ComparisonWindow is the time that the servers have to become equal, as for the final reads.
+	// ComparisonWindow is the default time that the servers have to become equal.
 	ComparisonWindow = time.Minute
 	// firstLocalRead is the number of the first attempt. Those of the formation stay far below it.
 	firstLocalRead = 2 * firstCommand
@@ -52,6 +56,10 @@ type comparer struct {
 	isActive, done bool
 	// since is the start of the first round, or 0.
 	since sim.Time
+	// begin returns window and limit. The servers are slow if they differ after the first, and wrong after the second.
+	begin         func() (window, limit time.Duration)
+	window, limit time.Duration
+	isSlow        bool
 	// reads holds the attempts of the round that have no result yet. The first is in flight if current has a number.
 	reads   []attempt
 	current attempt
@@ -67,13 +75,17 @@ type localState struct {
 	state  string
 }
 
-// newComparer returns the comparer of a client, or nil if it has none.
-func newComparer(t Transport) *comparer {
+// newComparer returns the comparer of a client, or nil if it has none. inner is its default client.
+func newComparer(t Transport, inner sim.Machine) *comparer {
 	b := t.node()
 	if b.run.Comparison == nil || b.id != sim.Client(1) {
 		return nil
 	}
-	return &comparer{Comparison: b.run.Comparison, commander: newCommander(t, b.run.Comparison.HTTP)}
+	timer := inner.(interface {
+		BeginComparison() (window, limit time.Duration)
+	})
+	return &comparer{Comparison: b.run.Comparison, commander: newCommander(t, b.run.Comparison.HTTP),
+		begin: timer.BeginComparison}
 }
 
 // activate makes the comparer take over the events of its client.
@@ -110,20 +122,30 @@ func othersDone(v sim.View) bool {
 	})
 }
 
-// beginRound plans the requests for all servers that must have the final state.
+// beginRound plans the requests for all servers that must have the final state. Those that only probably must come
+// last, so that their difference cannot hide a violation.
 func (c *comparer) beginRound(v sim.View, out *sim.Effects) {
 	if c.since == 0 {
 		c.since = v.Now()
+		c.window, c.limit = c.begin()
 	}
 	c.first = map[Command]localState{}
 	c.answers = 0
+	var probable []attempt
 	for _, request := range c.Requests(v.History()) {
 		for _, n := range v.Servers() {
-			if p := processOf(v.Machine(n)); p != nil && !p.IsRemoved() && p.run.Returns(n) && c.Includes(n) {
-				c.reads = append(c.reads, attempt{server: n, op: request, caller: Caller{Client: operatorName}})
+			read := attempt{server: n, op: request, caller: Caller{Client: operatorName}}
+			switch p := processOf(v.Machine(n)); {
+			case p == nil || !p.run.Returns(n) || !c.Includes(n):
+			case !p.IsRemoved():
+				c.reads = append(c.reads, read)
+			case p.isProbableMember():
+				probable = append(probable, read)
 			}
 		}
 	}
+	c.reads = append(c.reads, probable...)
+
 	c.done = len(c.reads) == 0
 	if !c.done {
 		out.SetTimer(timerOperator, 0, 0)
@@ -137,9 +159,9 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 	}
 	asked := c.current.server
 	request := c.current.op.(Command)
-	c.current = attempt{}
+	c.current = attempt{server: asked}
 	c.reads = c.reads[1:]
-	state, ok := c.State(r.reply, r.outcome)
+	state, ok := c.State(cmp.Or(r.reply, outputText(r.output)), r.outcome)
 	if replies := c.clients.node().run.Replies; !ok && replies != nil && r.reply != "" {
 		ok = replies.IsAbsence(r.reply)
 	}
@@ -149,7 +171,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 		c.failRound(v, out, "liveness-answer", fmt.Sprintf("%s redirects %s to %s", asked, request, r.server))
 	case !ok:
 		c.failRound(v, out, "liveness-answer", fmt.Sprintf("%s shows no state for %s: %s", asked, request,
-			readable(cmp.Or(r.reply, r.problem))))
+			oneLine(cmp.Or(r.reply, r.problem))))
 	case isKnown && first.state != state:
 		c.failRound(v, out, checker.ConvergenceCheck, fmt.Sprintf("%s still answers %s with %q, and %s with %q",
 			first.server, request, shorten(first.state, maxLine), asked, shorten(state, maxLine)))
@@ -162,6 +184,11 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 		report.Title = ComparisonTitle
 		report.Reason = "all servers show the same state"
 		c.report = &report
+		if c.isSlow {
+			c.clients.node().run.Notice(fmt.Sprintf("the servers converge slowly: in some runs they still differed "+
+				"after %v of local reads, and agreed within %v; System.Bounds.Converge sets this time", c.window,
+				c.limit))
+		}
 		c.done = true
 		out.StopTimer(timerOperator)
 	}
@@ -171,13 +198,35 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string) {
 	c.reads = nil
 	waited := v.Now().Sub(c.since)
-	if waited < ComparisonWindow {
-		pause := min(retryInterval+waited, ComparisonWindow-waited)
+	c.isSlow = waited >= c.window
+	if waited < c.limit {
+		pause := min(retryInterval+waited, c.window-waited)
+		if c.isSlow {
+			pause = min(c.window/2, c.limit-waited)
+		}
 		out.SetTimer(timerOperator, pause, pause)
 		return
 	}
+
 	c.report = &checker.Report{Check: check, Title: ComparisonTitle, Verdict: checker.Invalid, Blocked: -1,
-		Reason: fmt.Sprintf("after %v of local reads, %s", ComparisonWindow, reason), Seen: v.Seq(), SeenAt: v.Now()}
+		Reason: fmt.Sprintf("after %v of local reads, %s", c.limit, reason), Seen: v.Seq(), SeenAt: v.Now()}
+	if p := processOf(v.Machine(c.current.server)); p != nil && p.isProbableMember() {
+		*c.report = checker.NotTold(attempts.QuestionCheck, p.run.Maintenance.question)
+	}
 	c.done = true
 	out.StopTimer(timerOperator)
+}
+
+// outputText returns the output of a client program as a reply.
+func outputText(output any) string {
+	switch output := output.(type) {
+	case nil:
+		return ""
+	case string:
+		return output
+	case model.Reply:
+		return output.Value + strings.Join(output.Values, " ")
+	}
+	text, _ := json.Marshal(output) // it has come from JSON
+	return string(text)
 }

@@ -10,6 +10,8 @@ type reduction struct {
 	isActive bool
 	// isLate is set for good by an attempt with an unknown outcome, which can take effect after any undoing.
 	isLate bool
+	// isOpen is isLate without the errors that are probably refusals.
+	isOpen bool
 }
 
 // beginReduction records the start of a request, if it is one that another undoes, or the one that undoes it. The two
@@ -30,9 +32,12 @@ func (m *Maintenance) endReduction(f *flight, succeeded bool) {
 	switch {
 	case f.IsUndone:
 		r := m.reductions[f.Name]
-		m.reductions[f.Name] = reduction{isActive: r.isActive || succeeded, isLate: r.isLate || f.isInDoubt}
+		m.reductions[f.Name] = reduction{isActive: r.isActive || succeeded, isLate: r.isLate || f.isInDoubt,
+			isOpen: r.isOpen || f.isOpen}
 	case f.Undoes != "" && succeeded && !f.isOvertaken:
-		m.reductions[f.Undoes] = reduction{isLate: m.reductions[f.Undoes].isLate}
+		r := m.reductions[f.Undoes]
+		r.isActive = false
+		m.reductions[f.Undoes] = r
 	}
 }
 
@@ -48,6 +53,16 @@ func (m *Maintenance) isReduced() bool {
 	}
 	for _, r := range m.reductions { // order: any match will do
 		if r.isActive || r.isLate {
+			return true
+		}
+	}
+	return false
+}
+
+// isProbablyReduced is isReduced once all requests have ended, if the probable refusals are such.
+func (m *Maintenance) isProbablyReduced() bool {
+	for _, r := range m.reductions { // order: any match will do
+		if r.isActive || r.isOpen {
 			return true
 		}
 	}

@@ -41,6 +41,9 @@ type seat struct {
 	// removal would undo an addition. A late addition would undo a removal, after which the operator would erase the
 	// disk of a member.
 	removalIsLate, additionIsLate bool
+	// removalIsOpen is removalIsLate without the errors that are probably refusals. isProbableMember is set if the
+	// standing would be isMember without these.
+	removalIsOpen, isProbableMember bool
 }
 
 // standingOf returns the standing of a node.
@@ -57,6 +60,15 @@ func (m *Maintenance) isRemoved(id sim.NodeID) bool { return m.standingOf(id) ==
 func (p *process) IsInDoubt() bool {
 	m := p.run.Maintenance
 	return m.standingOf(p.id) == isInDoubt || m.standingOf(p.id) == isMember && m.isReduced()
+}
+
+// isProbableMember reports whether the server runs, and is in doubt only because of errors that are probably refusals.
+func (p *process) isProbableMember() bool {
+	m := p.run.Maintenance
+	if !p.IsInDoubt() || !m.FollowsReplies || p.isStopped || m.isProbablyReduced() {
+		return false
+	}
+	return m.standingOf(p.id) == isMember || m.seats[p.id].isProbableMember
 }
 
 // outsiders returns the number of servers that are not known to be members.
@@ -90,6 +102,7 @@ func (m *Maintenance) beginChange(run *Run, f *flight) (obstacle string) {
 	}
 	s.standing = isInDoubt
 	s.isChanging = true
+	s.isProbableMember = false
 	return ""
 }
 
@@ -102,6 +115,8 @@ func (m *Maintenance) endChange(f *flight, succeeded bool) {
 	s.isChanging = false
 	s.removalIsLate = s.removalIsLate || f.Removes && f.isInDoubt
 	s.additionIsLate = s.additionIsLate || f.Adds && f.isInDoubt
+	s.removalIsOpen = s.removalIsOpen || f.Removes && f.isOpen
+	s.isProbableMember = f.Adds == succeeded && !s.removalIsOpen
 	switch {
 	case f.Removes && succeeded:
 		s.standing = isOutside

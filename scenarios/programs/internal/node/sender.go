@@ -18,6 +18,8 @@ type Maintenance struct {
 	Prepare func(o maintenance.Order) Prepared
 	// HTTP, if not nil, carries the requests in HTTP, which the clients do not speak.
 	HTTP Protocol
+	// FollowsReplies is set if the learned replies show which server to ask first, and which errors probably refuse.
+	FollowsReplies bool
 
 	// open maps each sender that is busy to its request.
 	open map[sim.NodeID]*flight
@@ -27,6 +29,8 @@ type Maintenance struct {
 	reductions map[string]reduction
 	// problems maps the name of each request that has failed to its last problems.
 	problems map[string][]string
+	// question asks about the last error that has probably refused a removal, or a request that another undoes.
+	question string
 }
 
 // Prepared is a request with its placeholders filled in. Command is "" if the template is empty for the server.
@@ -49,6 +53,8 @@ type flight struct {
 	// problems describes the attempts that have failed. isInDoubt is set if one of them may still take effect.
 	problems  []string
 	isInDoubt bool
+	// isOpen is isInDoubt without the errors that are probably refusals.
+	isOpen bool
 	// isOvertaken is set if this request undoes another one, which was in flight at the same time.
 	isOvertaken bool
 }
@@ -132,8 +138,21 @@ func (s *sender) Take(o maintenance.Order) (obstacle string) {
 	}
 	s.beginReduction(f)
 	f.untried = s.addressees(run.Servers, o)
+	if s.FollowsReplies && (o.NeedsReversal() || o.Adds) {
+		run.sortLeaderFirst(f.untried)
+	}
 	s.open[s.node().id] = f
 	return ""
+}
+
+// sortLeaderFirst moves the likely leader to the front, by its log or else by its replies to the clients. The error of
+// a follower is not known to be a refusal, so it would leave a change of the cluster in doubt for the rest of the run.
+func (r *Run) sortLeaderFirst(servers []sim.NodeID) {
+	slices.SortStableFunc(servers, func(a, b sim.NodeID) int {
+		return cmp.Or(
+			cmp.Compare(flag(r.ledUntil[b] == sim.Never), flag(r.ledUntil[a] == sim.Never)),
+			cmp.Compare(flag(r.Replies.Serves(b)), flag(r.Replies.Serves(a))))
+	})
 }
 
 // addressees returns the servers that get an order, in turn. A server that is outside the cluster could answer for a
@@ -194,7 +213,7 @@ func (s *sender) conclude(now sim.Time, wall sim.Time, r *result, out *sim.Effec
 	}
 	f := s.flight()
 	server := cmp.Or(r.server, s.current.server)
-	problem := readable(cmp.Or(r.reply, r.problem))
+	problem := oneLine(cmp.Or(r.reply, r.problem))
 	replies := s.node().run.Replies
 	if replies != nil && r.outcome == sim.OK && r.reply != "" && replies.IsError(r.reply) {
 		r.outcome = sim.Unknown
@@ -205,7 +224,9 @@ func (s *sender) conclude(now sim.Time, wall sim.Time, r *result, out *sim.Effec
 		return
 	}
 	f.problems = append(f.problems, server.String()+": "+problem)
-	f.isInDoubt = f.isInDoubt || r.outcome == sim.Unknown || r.unlessLeader
+	if r.outcome == sim.Unknown || r.unlessLeader {
+		s.noteDoubt(f, server, cmp.Or(r.reply, r.problem))
+	}
 	if len(f.untried) > 0 {
 		s.ask(now, wall, out)
 		return
@@ -213,10 +234,23 @@ func (s *sender) conclude(now sim.Time, wall sim.Time, r *result, out *sim.Effec
 	s.end(f, false, "fails ("+joinProblems(f.problems)+")")
 }
 
+// noteDoubt records an error after which the request f may still take effect.
+func (s *sender) noteDoubt(f *flight, server sim.NodeID, reply string) {
+	f.isInDoubt = true
+	replies := s.node().run.Replies
+	switch {
+	case !s.FollowsReplies || !replies.IsRefusal(server, reply):
+		f.isOpen = true
+	case f.NeedsReversal():
+		s.question = replies.AskAboutRefusal("the operator's request "+f.Name, reply)
+	}
+}
+
 // giveUp ends a request whose last attempt has no result.
 func (s *sender) giveUp(f *flight, problem string) {
 	f.problems = append(f.problems, problem)
 	f.isInDoubt = true
+	f.isOpen = true
 	s.end(f, false, "is given up ("+joinProblems(f.problems)+")")
 }
 

@@ -56,12 +56,17 @@ func Learn(calm Calm) *Set {
 	l.markSteady()
 	if l.set.HasValues {
 		l.learnReads()
+		l.learnFrames()
+		l.learnGarbled()
 	}
 	l.learnErrors()
-	for _, list := range []*[]string{&l.set.Dropped, &l.set.Absent, &l.set.Ambiguous, &l.set.Errors, &l.set.Refusals} {
-		slices.Sort(*list)
+	l.learnRefused()
+
+	s := l.set
+	for _, list := range [][]string{s.Dropped, s.Absent, s.Ambiguous, s.Errors, s.Refusals, s.Garbled} {
+		slices.Sort(list)
 	}
-	return l.set
+	return s
 }
 
 // add adds a shape to a list that lacks it.
@@ -69,6 +74,17 @@ func add(list *[]string, shape string) {
 	if !slices.Contains(*list, shape) {
 		*list = append(*list, shape)
 	}
+}
+
+// addFor adds a shape to the sorted list of an operation.
+func addFor(lists *map[string][]string, operation, shape string) {
+	if *lists == nil {
+		*lists = map[string][]string{}
+	}
+	list := (*lists)[operation]
+	add(&list, shape)
+	slices.Sort(list)
+	(*lists)[operation] = list
 }
 
 // collect fills in exchanges, read and serves.
@@ -146,13 +162,7 @@ func (l *learner) learnUpdates() {
 			continue
 		}
 		l.isDone[i] = true
-		if l.set.Done == nil {
-			l.set.Done = map[string][]string{}
-		}
-		done := l.set.Done[x.request.Do]
-		add(&done, x.shape)
-		slices.Sort(done)
-		l.set.Done[x.request.Do] = done
+		addFor(&l.set.Done, x.request.Do, x.shape)
 	}
 }
 

@@ -23,36 +23,37 @@ type Reader struct {
 	Model string
 	// IsDeclared reports whether the test states the meaning of the reply to an attempt. It may be nil.
 	IsDeclared func(a *node.Attempt) bool
-	// Successes holds the shapes of programs.Replies.Successes.
-	Successes []string
-	// Healed and Notice are those of the run.
-	Healed sim.Time
-	Notice func(text string)
+	// Successes and Errors hold the shapes of these fields of programs.Replies.
+	Successes, Errors []string
+	// KnowsFrames is set unless the run is that of a case which was saved when a damaged value was a doubt. Such a run
+	// also lacks the guesses, and the refusals of single operations.
+	KnowsFrames bool
+	// Healed and Notice are those of the run. Promises is nil unless the run has a ready workload.
+	Healed   sim.Time
+	Notice   func(text string)
+	Promises *promise.Run
 
+	// history holds the operations of the run up to the current attempt.
+	history []sim.Op
 	keys    map[string]keyState
 	servers map[sim.NodeID]serverState
-}
-
-// keyState holds the facts about a key that decide whether the reply "no value" can be wrong.
-type keyState struct {
-	// hadValue is set once an update or a read has shown a value, and mayBeRemoved once a delete or a dequeue may have
-	// removed one.
-	hadValue, mayBeRemoved bool
-}
-
-// serverState holds the last change between successes and errors in the replies of a server to updates.
-type serverState struct {
-	acknowledges bool
-	since        sim.Time
+	duties  map[duty]serverState
+	// isRefused is set for a duty whose last reply was an error of a healthy cluster.
+	isRefused map[duty]bool
 }
 
 // Interpret implements [node.Replies].
-func (r *Reader) Interpret(a *node.Attempt) *attempts.Unknown {
+func (r *Reader) Interpret(a *node.Attempt, history []sim.Op) *attempts.Unknown {
 	if r.keys == nil {
 		r.keys = map[string]keyState{}
 		r.servers = map[sim.NodeID]serverState{}
+		r.duties = map[duty]serverState{}
+		r.isRefused = map[duty]bool{}
 	}
+	r.history = history
+
 	in := requestOf(a.Op)
+	r.isRefused[duty{a.Server, in.Do}] = false
 	if a.Outcome == sim.Failed {
 		return nil
 	}
@@ -83,6 +84,7 @@ func (r *Reader) Interpret(a *node.Attempt) *attempts.Unknown {
 	if a.Outcome == sim.OK {
 		return nil
 	}
+	r.isRefused[duty{a.Server, in.Do}] = r.Set != nil && r.isUsual(shape)
 	return &attempts.Unknown{Doubt: doubt, IsUsual: r.Set == nil || a.Noncommittal || r.isUsual(shape)}
 }
 
@@ -114,8 +116,10 @@ func (r *Reader) note(a *node.Attempt, in model.Request, looksDone bool) {
 		k.hadValue = k.hadValue || looksDone
 	}
 	r.keys[in.Key] = k
-	if isUpdate(in) && r.servers[a.Server].acknowledges != looksDone {
-		r.servers[a.Server] = serverState{acknowledges: looksDone, since: a.Ended}
+	if isUpdate(in) {
+		d := duty{a.Server, in.Do}
+		r.servers[a.Server] = r.servers[a.Server].after(looksDone, a.Ended)
+		r.duties[d] = r.duties[d].after(looksDone, a.Ended)
 	}
 }
 
@@ -125,10 +129,15 @@ func (r *Reader) interpretRead(a *node.Attempt, in model.Request, shape string) 
 	isEmpty := a.Outcome == sim.OK && r.contentOf(a) == empty
 	isAmbiguous := has(s.Ambiguous, shape)
 	isError := has(s.Errors, shape) || has(s.Dropped, shape)
+	mayBeAnswer := r.KnowsFrames && a.Outcome == sim.OK && !has(r.Errors, shape)
 	switch {
 	case !s.HasValues, isEmpty && len(s.Absent)+len(s.Ambiguous) == 0, isEmpty && has(s.Absent, shape):
-	case has(s.Absent, shape), (isEmpty || isAmbiguous) && r.mayHaveNoValue(a, in, isError):
+	case has(s.Absent, shape):
 		r.findNothing(a, isEmpty)
+	case mayBeAnswer && s.isAnswer(a.Reply, replyOf(a), func() []string { return r.written(in.Key) }):
+	case (isEmpty && !has(r.Errors, shape) || isAmbiguous) && r.mayHaveNoValue(a, in, isError):
+		r.findNothing(a, isEmpty)
+		r.noteGuess(a, in, shape)
 	case isError:
 		r.reject(a, "a server that serves no reads answers in this way")
 	case isAmbiguous:
@@ -140,27 +149,14 @@ func (r *Reader) interpretRead(a *node.Attempt, in model.Request, shape string) 
 	return nil
 }
 
-// findNothing makes an attempt a success without a value. isEmpty is set if the default rules have done so already.
-func (r *Reader) findNothing(a *node.Attempt, isEmpty bool) {
-	if isEmpty {
-		return
+// written returns the values that clients have sent for a key.
+func (r *Reader) written(key string) (values []string) {
+	for i := range r.history {
+		if in := requestOf(r.history[i].Input); in.Key == key && in.Value != "" {
+			values = append(values, in.Value)
+		}
 	}
-	a.Outcome = sim.OK
-	a.Output = noValue(a.Op)
-	if r.Model == "counter" {
-		a.Output = model.Reply{Value: "0"}
-	}
-}
-
-// mayHaveNoValue reports whether a reply that may be an error can count as "no value" without blaming a correct server.
-// That is so while the key has had no value. The final reads also need an answer for a key whose value was removed, and
-// get it once the faults are over. isError is set if followers give the same reply.
-func (r *Reader) mayHaveNoValue(a *node.Attempt, in model.Request, isError bool) bool {
-	k := r.keys[in.Key]
-	if !k.hadValue {
-		return r.Model != "bank" // accounts have a balance from the start
-	}
-	return k.mayBeRemoved && a.Began >= r.Healed && (!isError || r.servers[a.Server].acknowledges)
+	return values
 }
 
 func (r *Reader) reject(a *node.Attempt, problem string) {
@@ -175,19 +171,21 @@ func (r *Reader) reject(a *node.Attempt, problem string) {
 // nil if the test has answered its question.
 func (r *Reader) doubt(a *node.Attempt, in model.Request, shape string) *attempts.Doubt {
 	d := &attempts.Doubt{Outcome: sim.OK, Output: a.Output, Seq: a.Seq, IsRefuted: has(r.Set.Dropped, shape)}
+	answer := r.answerFor(a, in, shape)
 	r.reject(a, "no run without faults has proven this reply")
-	if len(r.Successes) > 0 {
-		r.Notice(fmt.Sprintf("the reply %q counts as an error, since Replies.Successes lacks it; if it reports "+
-			"success, lost updates can go unnoticed", shape))
+	if answer != "" {
+		r.Notice(fmt.Sprintf("the reply %q counts as an error, since %s; if it reports success, lost updates can go "+
+			"unnoticed", shape, answer))
 		return nil
 	}
+
 	evidence := "No run without faults has proven it. If it reports the success of " + withArticle(in.Do)
 	if d.IsRefuted {
 		d.Outcome = sim.Failed // so the client moves on, and the run can still find other bugs
 		d.Output = nil
 		evidence = "Updates that get it are lost even without faults. If it reports success"
 	}
-	var proven []string
+	proven := slices.Clone(r.Successes)
 	for _, name := range slices.Sorted(maps.Keys(r.Set.Done)) {
 		for _, done := range r.Set.Done[name] {
 			add(&proven, done)
@@ -196,43 +194,40 @@ func (r *Reader) doubt(a *node.Attempt, in model.Request, shape string) *attempt
 	if proven == nil { // the default rules decide for all updates, as they do for transactions
 		proven = slices.Concat(r.Set.Absent, r.Set.Ambiguous)
 	}
+	add(&proven, shape)
+	errors := literalOf(append(slices.Clip(r.Errors), shape))
 	d.Question = fmt.Sprintf("what does the reply %q mean? %s, the server has a bug; to see it, give the "+
-		"clients %s. If it is an error, give them %s, which makes every unproven reply one.",
-		shape, evidence, SuccessesField(append(slices.Clip(proven), shape)...), SuccessesField(proven...))
+		"clients %s. If it is an error, give them %s.", shape, evidence, SuccessesField(proven...),
+		promise.ErrorsField(errors))
 	return d
+}
+
+// answerFor returns the reason why the test makes an unproven reply an error, or "" if it does not.
+//
+// Successes is mostly an answer about updates. So it does not settle a new way in which a read finds nothing, or a
+// reply without words: these are the signs of a lost or damaged value.
+func (r *Reader) answerFor(a *node.Attempt, in model.Request, shape string) string {
+	mayShowLoss := r.KnowsFrames && asksForValue(in) && !has(r.Set.Ambiguous, shape) &&
+		(r.contentOf(a) == empty || !hasWords(shape))
+	switch {
+	case has(r.Errors, shape):
+		return "Replies.Errors lists it"
+	case len(r.Successes) > 0 && !mayShowLoss:
+		return "Replies.Successes lacks it"
+	}
+	return ""
 }
 
 // SuccessesField returns the field of the clients that lists the given replies, ready to paste.
-func SuccessesField(shapes ...string) string {
-	list := strings.Join(shapes, " "+separator+" ")
-	literal := strconv.Quote(list)
-	if strings.Contains(list, `"`) && strconv.CanBackquote(list) {
-		literal = "`" + list + "`"
-	}
-	return promise.SuccessesField(literal)
-}
+func SuccessesField(shapes ...string) string { return promise.SuccessesField(literalOf(shapes)) }
 
-// refusal returns the doubt of an update that has probably been refused, or nil. A leader may give the reply of a
-// follower when it loses its role, so the server must have stopped acknowledging updates before the attempt began.
-func (r *Reader) refusal(a *node.Attempt, in model.Request, shape string) *attempts.Doubt {
-	s := r.servers[a.Server]
-	if r.Set == nil || in.Do == "" || !isUpdate(in) || s.acknowledges || s.since > a.Began {
-		return nil
+// literalOf returns a list of shapes as a string of Go.
+func literalOf(shapes []string) string {
+	list := strings.Join(shapes, " "+separator+" ")
+	if strings.Contains(list, `"`) && strconv.CanBackquote(list) {
+		return "`" + list + "`"
 	}
-	if !has(r.Set.Refusals, shape) && !has(r.Set.Dropped, shape) {
-		return nil
-	}
-	d := &attempts.Doubt{Outcome: sim.Failed, Seq: a.Seq}
-	if _, isRepeatable := attempts.Fresh(in, 1); isRepeatable || in.Do == "cas" { // reads show whether it was done
-		return d
-	}
-	remedy := "match the reply with Replies.Refused, or else with Replies.Unknown"
-	if r.Model == "" {
-		remedy = "let the client program return programs.ErrRefused for it"
-	}
-	d.Question = fmt.Sprintf("can %s take effect after the reply %q? If it cannot, the server has a bug: %s",
-		withArticle(in.Do), shape, remedy)
-	return d
+	return strconv.Quote(list)
 }
 
 // withArticle returns the name of an operation after its indefinite article: "a write", "an append".

@@ -13,8 +13,8 @@ import (
 	"schism/scenarios/programs/internal/node"
 )
 
-// Set holds the shapes whose meaning a calm run has shown. A case stores it as JSON, so its fields never change. Each
-// list is sorted.
+// Set holds the shapes whose meaning a calm run has shown. A case stores it as JSON, so a field never changes its
+// meaning. Each list is sorted.
 type Set struct {
 	// Done maps the name of an update to the replies that answer it. The default rules decide for other updates.
 	Done map[string][]string `json:"done,omitempty"`
@@ -30,6 +30,46 @@ type Set struct {
 	// acknowledged no update, and that probably mean that an update has no effect.
 	Errors   []string `json:"errors,omitempty"`
 	Refusals []string `json:"refusals,omitempty"`
+	// Refused maps the name of an update to its probable refusals by servers that acknowledge other updates, as
+	// followers do that forward enqueues, but no dequeues.
+	Refused map[string][]string `json:"refused,omitempty"`
+	// Frames lists the replies that have had a written value, the shortest first. Garbled lists those that have had
+	// none, but have varied with it.
+	Frames  []string `json:"frames,omitempty"`
+	Garbled []string `json:"garbled,omitempty"`
+}
+
+// Covers reports whether each shape of other has the same meaning in s. The sets of older releases have no Frames, and
+// their runs ignore the fields from Refused on.
+func (s *Set) Covers(other *Set) bool {
+	pairs := [][2][]string{{s.Dropped, other.Dropped}, {s.Absent, other.Absent}, {s.Ambiguous, other.Ambiguous},
+		{s.Errors, other.Errors}, {s.Refusals, other.Refusals}}
+	for name, shapes := range other.Done { // order: all pairs must match
+		pairs = append(pairs, [2][]string{s.Done[name], shapes})
+	}
+	if s.Frames != nil {
+		pairs = append(pairs, [2][]string{s.Frames, other.Frames}, [2][]string{s.Garbled, other.Garbled})
+		for name, shapes := range other.Refused { // order: all pairs must match
+			pairs = append(pairs, [2][]string{s.Refused[name], shapes})
+		}
+	}
+
+	for _, pair := range pairs {
+		if slices.ContainsFunc(pair[1], func(shape string) bool { return !has(pair[0], shape) }) {
+			return false
+		}
+	}
+	return s.HasValues == other.HasValues
+}
+
+// HasRefusals reports whether healthy servers probably refuse updates with a reply that the test does not declare.
+func (s *Set) HasRefusals() bool { return len(s.Refusals)+len(s.Refused)+len(s.Dropped) > 0 }
+
+// HasErrorForAbsence reports whether a reply means "no value" although its status is that of another error.
+func (s *Set) HasErrorForAbsence() bool {
+	return slices.ContainsFunc(slices.Concat(s.Absent, s.Ambiguous), func(shape string) bool {
+		return statusOf(shape) >= "300" && statusOf(shape) != "404" || strings.HasPrefix(shape, "-")
+	})
 }
 
 // String returns the set as a case has it, on one line.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"schism/checker/model"
+	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -100,8 +101,19 @@ func TestLearn(t *testing.T) {
 		{write + read + "; n2 read x -> 200 ask n1", known + `"errors":["200 ask #"]}`},
 		{write + read + "; n1 write y 2V -> 503 ", known + `"errors":["503"]}`},
 		{write + read + "; n2 write y 2V -> 503 ", known + `"errors":["503"],"refusals":["503"]}`},
+		{"n2 write x V -> 200 ok; " + read + "; n2 delete x -> 503 ",
+			known + `"errors":["503"],"refused":{"delete":["503"]}}`},
+		{write + read + "; n2 read x -> 200 hashV0", known + `"errors":["200 #"],"garbled":["200 #"]}`},
+		{write + read + "; n2 read x -> 200 it is V", known + `"errors":["200 it is #"],"garbled":["200 it is #"]}`},
+		{write + read + "; n2 read x -> 200 no leader at 7V", known + `"errors":["200 no leader at #"]}`},
+		{write + read + "; n2 read x -> 200 n1", known + `"errors":["200 #"]}`},
 	} {
-		if got := Learn(calmOf("kv", strings.Split(tt.lines, "; ")...)).String(); got != tt.want {
+		set := Learn(calmOf("kv", strings.Split(tt.lines, "; ")...))
+		if set.HasValues && !slices.Equal(set.Frames, []string{"200 #"}) {
+			t.Errorf("%s: got the frames %q", tt.lines, set.Frames)
+		}
+		set.Frames = nil
+		if got := set.String(); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.lines, got, tt.want)
 		}
 	}
@@ -124,7 +136,7 @@ func TestJudgeFindsTheDroppedUpdateWithoutAValue(t *testing.T) {
 func TestInterpret(t *testing.T) {
 	set := &Set{Done: map[string][]string{"write": {"200 ok"}}, Dropped: []string{"200 sent"}, HasValues: true,
 		Absent: []string{"404 none", "500 not found"}, Ambiguous: []string{"500"}, Errors: []string{"503", "200 ask #"},
-		Refusals: []string{"503"}}
+		Refusals: []string{"503"}, Refused: map[string][]string{"delete": {"405"}}, Frames: []string{"200 #"}}
 	const written = "n1 write x 1.1 -> 200 ok; "
 	for _, tt := range []struct{ lines, successes, want string }{
 		{written + "n1 read x -> 200 1.1", "", "ok"},
@@ -146,14 +158,33 @@ func TestInterpret(t *testing.T) {
 		{written + "n2 read x -> 200 ask n1", "", "unknown, usual"},
 		{written + "n1 read y -> 500 ", "", "ok"},
 		{written + "n1 read x -> 500 ", "", "unknown, probably ok, asks"},
-		{written + "n1 delete x -> 200 ok; n1 read x -> 500 ", "", "ok"},
+		{written + "n1 delete x -> 200 ok; n1 read x -> 500 ", "", "ok, guessed"},
+		{"n1 delete x -> 200 ok; " + written + "n1 read x -> 500 ", "", "unknown, probably ok, asks"},
+		{"n1 delete x -> 504 late; " + written + "n1 read x -> 500 ", "", "ok, guessed"},
+		{written + "n1 delete x -> 405 ", "", "unknown, probably failed, asks"},
+		{"n1 delete x -> 200 ok; n1 delete x -> 405 ", "", "unknown"},
+		{written + "n1 read x -> 200 ", "200 ok", "ok"},
+		{written + "n1 read x -> 200 \x00", "200 ok", "ok"},
+		{written + "n1 read x -> 200 no leader", "200 ok", "unknown"},
+		{written + "n1 read x -> 404 gone", "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 read x -> 200 ???", "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 read x -> 404 listed", "", "unknown"},
+		{"n1 write x 1.1 -> 200 listed", "", "unknown"},
 	} {
-		r := &Reader{Set: set, Model: "kv", Successes: OfList(tt.successes), Notice: func(string) {}}
+		r := &Reader{Set: set, Model: "kv", Successes: OfList(tt.successes), Notice: func(string) {},
+			Errors: OfList("200 listed | 404 listed"), KnowsFrames: true,
+			Promises: &promise.Run{Workload: &promise.Workload{Promises: []promise.Promise{{Level: "linearizable"}}}}}
+		var history []sim.Op
 		var got string
 		for i, line := range strings.Split(tt.lines, "; ") {
 			a := attemptOf(line, i)
-			u := r.Interpret(&a)
+			u := r.Interpret(&a, history)
+			history = append(history, sim.Op{Input: a.Op, Outcome: a.Outcome, Return: a.Ended,
+				CallSeq: uint64(a.Began), ReturnSeq: uint64(a.Ended)})
 			got = a.Outcome.String()
+			if r.Promises.Guesses[a.Seq] != "" {
+				got += ", guessed"
+			}
 			if u != nil && u.IsUsual {
 				got += ", usual"
 			}
@@ -166,6 +197,41 @@ func TestInterpret(t *testing.T) {
 		}
 		if got != tt.want {
 			t.Errorf("%s with %q: got %s, want %s", tt.lines, tt.successes, got, tt.want)
+		}
+	}
+}
+
+func TestDamagedValuesAreAnswers(t *testing.T) {
+	const bare, object = "200 #", `200 {"ok":true,"value":"#"}`
+	written := func() []string { return []string{"1.5", "2.3~16B"} }
+	for _, tt := range []struct {
+		frame, reply, value string
+		want                bool
+	}{
+		{bare, "200 ", "", true},
+		{bare, "204 ", "", false},
+		{bare, "200 \xff\xfe", "\xff\xfe", true},
+		{bare, `200 "1.5"`, `"1.5"`, true},
+		{bare, "200 MS41", "MS41", true},
+		{bare, "200 312e35", "312e35", true},
+		{bare, "200 2.", "2.", true},
+		{bare, "200 .3~16B", ".3~16B", true},
+		{bare, "200 retry in 1.5 s", "retry in 1.5 s", false},
+		{bare, "200 \x1b[31mbusy", "\x1b[31mbusy", false},
+		{bare, "200 n1", "n1", false},
+		{"#", "", "", true},
+		{`200 ["#"]`, "200 []", "", true},
+		{`200 {"#"}`, `200 {"x":""}`, "", true},
+		{`200 {"#"}`, `200 {"message":"busy"}`, "", false},
+		{object, `200 {"ok":true,"value":""}`, "", true},
+		{object, `200 {"ok":true,"value":"any words"}`, "any words", true},
+		{object, `200 {"ok":true,"value":"\u0000"}`, "\x00", true},
+		{object, `200 {"ok":false,"value":""}`, "", false},
+		{object, `200 {"ok":false,"value":"no leader"}`, "no leader", false},
+	} {
+		set := &Set{Frames: []string{tt.frame}}
+		if got := set.isAnswer(tt.reply, model.Reply{Value: tt.value}, written); got != tt.want {
+			t.Errorf("%q in the frame %q: got %v", tt.reply, tt.frame, got)
 		}
 	}
 }

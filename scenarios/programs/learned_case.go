@@ -1,0 +1,97 @@
+package programs
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/programs/internal/shapes"
+	"schism/sim"
+)
+
+// This file keeps the replies in a case up to date. They belong to the build and to the test, and not to the run: with
+// the old words for "no value", a regression case would take the sign of its returned bug for an error.
+
+// descriptionSetting holds a hash of the parts of a test that can change the replies, or their meanings.
+const descriptionSetting = "client.described"
+
+// description returns the value of descriptionSetting.
+func (b *blueprint) description() string {
+	var parts []any
+	for _, p := range b.all {
+		parts = append(parts, p.Args, p.JoinArgs, p.Env, p.Files)
+	}
+	if t := b.templates(); t != nil {
+		parts = append(parts, t.templates, t.replies.source)
+	}
+	if h, isHTTP := b.clients.(*httpClients); isHTTP {
+		parts = append(parts, h.Refused, h.Header)
+	}
+	return sim.Digest(0).MixString(fmt.Sprint(parts, b.settings.own)).String() // maps are printed in sorted order
+}
+
+// renewReplies updates the settings for replies in the case of a run, and returns its shapes. It returns "" if the run
+// has no case with shapes. A case of the same build and test needs no calm run.
+func (b *blueprint) renewReplies(r *harness.Run) string {
+	if b.shapes == nil || b.clients == nil {
+		return ""
+	}
+
+	description := b.description()
+	isSameTest := false
+	harness.Renew(r, descriptionSetting, "", func(recorded string, _ bool) string {
+		isSameTest = recorded == description
+		return description
+	})
+	harness.Revise(r, descriptionSetting, description, description)
+
+	harness.Renew(r, repliesSetting, "it was saved with declared replies, and the test now learns them",
+		func(recorded string, _ bool) string {
+			if !isSameTest && !slices.Contains(b.settings.host[repliesSetting], recorded) && b.mustLearn() {
+				return learnedReplies
+			}
+			return recorded
+		})
+
+	return harness.Renew(r, shapesSetting, "the replies of the servers have changed since it was saved",
+		func(recorded string, isOfOtherBuild bool) string {
+			if isSameTest && !isOfOtherBuild && recorded != unlearned {
+				return recorded
+			}
+			return b.shapesInPlaceOf(recorded)
+		})
+}
+
+// mustLearn reports whether the test relies on learning for replies that healthy servers give. Clients that know only
+// the declared replies would then blame these servers.
+func (b *blueprint) mustLearn() bool {
+	t := b.templates()
+	if !b.learns() || t == nil {
+		return false
+	}
+	text, _ := b.shapes()
+	today, err := shapes.Parse(text)
+	if err != nil {
+		return false
+	}
+	return today.HasRefusals() && t.replies.unknown == nil || today.HasErrorForAbsence() && t.replies.absent == nil
+}
+
+// shapesInPlaceOf returns the shapes for a case that has recorded the given ones. It keeps those if today's cannot be
+// learned, or add nothing to them.
+func (b *blueprint) shapesInPlaceOf(recorded string) string {
+	text, err := b.shapes()
+	if recorded == unlearned {
+		return text
+	}
+	own, parseErr := shapes.Parse(recorded)
+	if err != nil || parseErr != nil { // the caller reports the latter
+		return recorded
+	}
+
+	today, _ := shapes.Parse(text)
+	if own.HasValues && !today.HasValues || own.Covers(today) {
+		return recorded
+	}
+	return text
+}

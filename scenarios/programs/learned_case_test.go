@@ -1,0 +1,75 @@
+package programs
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+type idleServer struct{}
+
+func (idleServer) Step(sim.Time, sim.Event, *sim.Effects) {}
+
+func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
+	const (
+		saved    = `{"values":true,"absent":["404 none","500 not found"]}`
+		fewer    = `{"values":true,"absent":["404 none"]}`
+		reworded = `{"values":true,"absent":["500 no such key"]}`
+		refusing = `{"values":true,"refusals":["503"]}`
+	)
+	for _, tt := range []struct {
+		name, build, setting, recorded, today, want string
+		isOtherTest                                 bool
+	}{
+		{"the same build is not measured", "new", shapesSetting, saved, reworded, saved, false},
+		{"another build", "old", shapesSetting, saved, reworded, reworded, false},
+		{"another test", "new", shapesSetting, saved, reworded, reworded, true},
+		{"nothing new", "old", shapesSetting, saved, fewer, saved, false},
+		{"no value is read", "old", shapesSetting, saved, `{"errors":["500"]}`, saved, false},
+		{"the calm run is aborted", "old", shapesSetting, saved, unlearned, saved, false},
+		{"it was aborted then", "new", shapesSetting, unlearned, fewer, fewer, false},
+		{"a refusal is no longer declared", "new", repliesSetting, "strict", refusing, learnedReplies, true},
+		{"an absence is no longer declared", "new", repliesSetting, "strict", reworded, learnedReplies, true},
+		{"nothing needs to be learned", "old", repliesSetting, "strict", fewer, "strict", true},
+		{"the declarations are the same", "old", repliesSetting, "strict", refusing, "strict", false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			b := &blueprint{clients: &httpClients{}, shapes: func() (string, error) {
+				if tt.today == unlearned {
+					return unlearned, errors.New("aborted")
+				}
+				return tt.today, nil
+			}}
+			b.settings, _ = parseSettings(nil, 2)
+			var got string
+			setUp := func(r *harness.Run) harness.System {
+				b.renewReplies(r)
+				got = harness.Revise(r, tt.setting, "", "")
+				return harness.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return idleServer{} }}
+			}
+			y := harness.System{Build: "new", Setup: setUp}
+			s := harness.Scenario{Name: "s", Servers: 1, Settle: time.Second}.WithSystem(y)
+			c := &harness.Case{Scenario: s, Servers: 1, Build: tt.build, Expect: harness.Clean,
+				Settings: []harness.Setting{{Name: tt.setting, Value: tt.recorded}}}
+			if !tt.isOtherTest {
+				c.Settings = append(c.Settings, harness.Setting{Name: descriptionSetting, Value: b.description()})
+			}
+
+			r, err := c.Run(harness.Options{})
+			if err != nil || got != tt.want {
+				t.Fatalf("got %q, %v", got, err)
+			}
+			if drift := fmt.Sprint(c.Drift(r)); strings.Contains(drift, "replies") != (tt.want != tt.recorded) {
+				t.Errorf("the case is stale since %s", drift)
+			}
+			if err := c.Settle(); err != nil || c.Settings[0].Value != tt.want {
+				t.Errorf("it is saved with %v: %v", c.Settings, err)
+			}
+		})
+	}
+}
