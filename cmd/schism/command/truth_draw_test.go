@@ -37,6 +37,12 @@ type subject struct {
 	// them. Rewords is the flag of that program, and HasAnswered is set if the test has Replies.Successes.
 	ErrorStatus          int
 	Rewords, HasAnswered bool
+	// Absent is the reply of a whole program for a key without a value, or "" for an empty body.
+	Absent string
+	// Copies, ReadsCopy, Forwards and CopyMistake are the flags of its other servers. With copies, the test has
+	// Cluster.LocalRead.
+	Copies, ReadsCopy, Forwards bool
+	CopyMistake                 truth.Mistake
 	// Script is a schedule of faults. If it is "", Pick selects one of the default scenarios.
 	Script string
 	Pick   int
@@ -76,7 +82,11 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s := new(subject)
 	s.Model = oneOf(c, "model", "kv", "kv", "log", "set", "counter", "queue")
 	s.Mistake = oneOf(c, "mistake", truth.Correct, truth.FlushesLate, truth.FlushesLate, truth.ReadsStale,
-		truth.ReadsStale, truth.Forgets, truth.Forgets, truth.Exits, truth.RecoversSlowly)
+		truth.ReadsStale, truth.Forgets, truth.Forgets, truth.Exits, truth.RecoversSlowly, truth.DropsOne,
+		truth.Damages)
+	if s.Mistake == truth.Damages {
+		s.Model = "kv"
+	}
 	if c.below(25, "never recovers") == 24 { // seldom, since its clients retry for minutes
 		s.Mistake = truth.NeverRecovers
 	}
@@ -117,7 +127,28 @@ func drawSubject(c chance, isProgram bool) *subject {
 		s.drawWording(c)
 	}
 	s.drawDeclarations(c, isProgram)
+	if isProgram && slices.Max(s.Sizes) > 1 {
+		s.drawFollowers(c)
+	}
 	return s
+}
+
+// rejoining is the script in which the operator removes a server, and adds it again.
+const rejoining = "1s provoke n2 remove\n3s provoke n2 add\n"
+
+// drawFollowers draws the behaviour of the servers of a whole program other than the first.
+func (s *subject) drawFollowers(c chance) {
+	s.Forwards = oneOf(c, "forwards", false, true)
+	s.Copies = oneOf(c, "copies", false, true)
+	s.ReadsCopy = s.Copies && s.Model == "kv" && s.Workload.Level != "linearizable" && s.Judge != "borrowed"
+
+	switch {
+	case s.ReadsCopy:
+		s.CopyMistake = oneOf(c, "copy mistake", "", truth.Quotes)
+	case s.Copies && s.ChangesMembers && s.Sizes[0] == 3 && oneOf(c, "rejoins", true, false):
+		s.CopyMistake = oneOf(c, "copy mistake", "", truth.NeverRejoins)
+		s.Script = rejoining
+	}
 }
 
 // drawDeclarations draws the positions and the redelivery that a workload may declare, and the membership changes.
@@ -139,6 +170,9 @@ func (s *subject) drawDeclarations(c chance, isProgram bool) {
 // drawWording draws the replies of a whole program whose clients learn them.
 func (s *subject) drawWording(c chance) {
 	s.ErrorStatus = oneOf(c, "error status", 0, 500, 500, 200, 200)
+	if s.Model == "kv" {
+		s.Absent = oneOf(c, "absent", "", "404 not found", "500 not found", "500")
+	}
 	s.Rewords = oneOf(c, "rewords", false, true)
 	s.HasAnswered = oneOf(c, "has answered", false, false, true)
 	if s.ErrorStatus == 200 && !s.HasAnswered { // without the answer, no run of several servers has a verdict

@@ -22,7 +22,8 @@ import (
 type facts struct {
 	*subject
 	report *scenarios.Report
-	log    string
+	// log is that of the first server, and followerLog that of the second.
+	log, followerLog string
 	// history is that of the report, with the outcomes that the replies really mean.
 	history []sim.Op
 	// harshest is an upper bound on the class of the run, and firstFault a lower bound on the time of its faults.
@@ -68,6 +69,9 @@ func factsOf(s *subject, r *scenarios.Report) *facts {
 	if log := r.Attachments["n1.log"]; log != nil {
 		f.log = log.String()
 	}
+	if log := r.Attachments["n2.log"]; log != nil {
+		f.followerLog = log.String()
+	}
 	f.history = trueHistory(r.History)
 	for _, e := range r.Schedule {
 		f.harshest = max(f.harshest, classOf(e.Do))
@@ -99,7 +103,7 @@ func trueHistory(history []sim.Op) []sim.Op {
 // keepsClaim reports whether the test allows all that the store has done in the run.
 func (f *facts) keepsClaim() bool {
 	if f.Workload.Redelivers && slices.ContainsFunc(f.report.History, isUnansweredDequeue) || f.repeatsPosition() ||
-		f.mayHaveLostData() {
+		f.mayHaveLostData() || f.CopyMistake != "" {
 		return false
 	}
 	if !strings.Contains(f.log, truth.LogMistake) {
@@ -123,7 +127,7 @@ func (f *facts) keepsClaim() bool {
 	case truth.ReadsStale:
 		// A queue that calls itself empty at the very end has lost its elements, as far as any client can know.
 		return p.Level != "linearizable" && (f.Model != "queue" || f.breach() != loss)
-	case truth.Forgets:
+	case truth.Forgets, truth.DropsOne:
 		return allowsLoss
 	case truth.NeverRecovers:
 		return f.SafetyOnly && !f.isProgram() // a refusal of a whole program leaves the outcome open
@@ -167,6 +171,8 @@ const (
 	staleRead = "stale read"
 	loss      = "loss"
 	position  = "repeated position"
+	damage    = "damaged value"
+	oldCopy   = "outdated copy"
 )
 
 // breach returns the blatant breach of the run, or "".
@@ -181,8 +187,13 @@ func (f *facts) breach() string {
 		return outage
 	case isClaimed && p.MayLose == 0 && f.Judge != "borrowed" && f.repeatsPosition():
 		return position
+	case f.CopyMistake == truth.NeverRejoins && f.Mistake == truth.Correct && !f.SafetyOnly &&
+		f.Model != "queue" && strings.Contains(f.log, truth.LogAdded):
+		return oldCopy
 	case !isClaimed || p.Level == "convergent":
 		return ""
+	case f.hasReadDamage() && p.MayLose == 0:
+		return damage
 	}
 	history := f.history
 	isLast := map[string]bool{}
@@ -203,6 +214,44 @@ func (f *facts) breach() string {
 		}
 	}
 	return found
+}
+
+// hasReadDamage reports whether a damaged value has reached a client. Without faults, every reply does.
+func (f *facts) hasReadDamage() bool {
+	if f.harshest == services.NoFaults && strings.Contains(f.followerLog, truth.LogQuoted) {
+		return true
+	}
+	return slices.ContainsFunc(f.history, func(op sim.Op) bool {
+		return replyOf(&op).Value == truth.Damaged || strings.Contains(fmt.Sprint(op.Output), truth.Damaged)
+	})
+}
+
+// excuseForUnknown returns the reason why the subject may leave the run without a verdict, or "".
+func (f *facts) excuseForUnknown() string {
+	p, isClaimed := f.claim(f.harshest)
+	promises := f.Workload.Promises
+	reasons := f.report.Reasons()
+	asks := func(reply string) bool { return strings.Contains(reasons, reply+`"`) }
+
+	switch {
+	case !isClaimed, len(promises) > 0 && promises[len(promises)-1].UpTo < f.harshest:
+		return "the faults exceed the promises"
+	case f.SafetyOnly && p.Level != "linearizable":
+		return "a weak level needs final reads"
+	case p.Level == "total-queue" && f.Edition < 2 && slices.ContainsFunc(f.history, isUnansweredDequeue):
+		return "edition 1 does not blame dequeues"
+	case f.ErrorStatus == 200 && !f.HasAnswered && (asks(truth.NotLeader) || asks(truth.TryLater)):
+		return "errors look like success"
+	case f.Absent == "500" && asks("500") && strings.Contains(f.log, truth.LogMistake):
+		return "a missing value looks like an error"
+	case f.keepsClaim():
+		return ""
+	case f.Rewords && !f.HasAnswered && asks(truth.Noted):
+		return "the lost update was acknowledged in new words"
+	case f.ErrorStatus != 0 && asks(truth.NotLeader):
+		return "the refusal is not declared"
+	}
+	return ""
 }
 
 // mayExit reports whether the run may have had a fault after which the exit of a whole program is no failure.

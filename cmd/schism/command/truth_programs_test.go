@@ -5,19 +5,124 @@ package command_test
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 
+	"schism/checker"
 	"schism/cmd/schism/command/testdata/truth"
 	"schism/scenarios"
 	"schism/scenarios/programs"
+	"schism/scenarios/services"
+	"schism/sim"
 )
+
+const programExit = "exit:main.(*server).use"
 
 func TestVerdictsOnProgramsAreTrue(t *testing.T) {
 	seen := checkVerdicts(t, 25, func(c chance) (*subject, scenarios.System, string) {
 		s := drawSubject(c, true)
-		return s, clusterOf(s).System(c), "exit:main.(*server).use"
-	})
+		return s, clusterOf(s).System(c), programExit
+	}, (*examination).checkOtherReplies)
 	seen.require(t, "kept: valid", "allowed mistake: valid")
+}
+
+// TestVerdictsOnRareSubjectsAreTrue checks the property for subjects that a few draws would seldom reach.
+func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
+	const restart = "3s crash n1\n3100ms restart n1\n"
+	afterCrash := func(m truth.Mistake) truth.Switches { return truth.Switches{Mistake: m, After: truth.Crash} }
+	one := []int{1}
+	for _, tt := range []struct {
+		name string
+		subject
+		want string
+	}{
+		{"a damaged value", subject{Switches: afterCrash(truth.Damages), Sizes: one, Script: restart},
+			"damaged value: invalid"},
+		{"a damaged value after an answer", subject{Switches: afterCrash(truth.Damages), Sizes: one, Script: restart,
+			HasAnswered: true}, "damaged value: invalid"},
+		{"a server that never rejoins", subject{Copies: true, CopyMistake: truth.NeverRejoins, ChangesMembers: true,
+			Script: rejoining}, "outdated copy: invalid"},
+		{"a reworded absence", subject{Switches: afterCrash(truth.Forgets), Sizes: one, Script: restart,
+			Absent: "500 not found"}, "reworded: invalid"},
+		{"quoted copies", subject{Copies: true, ReadsCopy: true, CopyMistake: truth.Quotes,
+			Workload: services.Workload{Level: "local-reads"}}, "damaged value: invalid"},
+		{"one dropped element", subject{Switches: truth.Switches{Model: "queue", Mistake: truth.DropsOne},
+			Forwards: true, Workload: services.Workload{Level: "total-queue"}}, "loss: unknown"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := tt.withDefaults()
+			checkVerdicts(t, 1, func(c chance) (*subject, scenarios.System, string) {
+				return s, clusterOf(s).System(c), programExit
+			}, (*examination).checkOtherReplies).require(t, tt.want)
+		})
+	}
+}
+
+// withDefaults completes a subject with learned replies.
+func (s subject) withDefaults() *subject {
+	s.Model = cmp.Or(s.Model, "kv")
+	s.Mistake = cmp.Or(s.Mistake, truth.Correct)
+	s.After = cmp.Or(s.After, truth.Always)
+	s.Workload.Model = s.Model
+	s.Workload.Level = cmp.Or(s.Workload.Level, "linearizable")
+	if s.Sizes == nil {
+		s.Sizes = []int{3}
+	}
+
+	s.Judge = "own"
+	s.Known = "none"
+	s.Edition = 2
+	s.TimeScale = 1
+	s.ErrorStatus = 500
+	s.Seeds = scenarios.Seeds{First: 1, Last: 2}
+	return &s
+}
+
+// checkOtherReplies repeats the first run of a subject with learned replies twice: with declared replies, and as a case
+// for a server that has been reworded. Neither may turn a violation into a pass.
+func (e *examination) checkOtherReplies() {
+	if e.Edition < 2 {
+		return
+	}
+	learned := e.runs[0].report
+
+	declared := *e.subject
+	declared.ErrorStatus = 0
+	declared.HasAnswered = false
+	declared.Absent = ""
+	declared.Seeds.Last = declared.Seeds.First
+	cluster := clusterOf(&declared)
+	cluster.Settings = map[string][]string{"client.replies": {"strict"}}
+	twin := e.twin(&declared, cluster)
+	twin.checkRuns()
+	// With other replies the timing differs, so the two runs are compared only if both have met the damage.
+	if twin.runs[0].breach() == damage && learned.Verdict == checker.Valid && e.Script != "" &&
+		strings.Contains(e.runs[0].log, truth.LogDamaged) {
+		e.Fatalf("learned replies pass what declared ones refute: %v", twin.runs[0].report.Violations)
+	}
+
+	if !strings.HasSuffix(e.Absent, "not found") {
+		return
+	}
+	reworded := *e.subject
+	reworded.Absent = strings.Replace(e.Absent, "not found", "is absent", 1) // the same length keeps the timing
+	c := scenarios.DrawCase(e.scenario, e.Seeds.First, sim.NewSeeded(e.Seeds.First))
+	c.Scenario = e.twin(&reworded, clusterOf(&reworded)).scenario
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		e.Fatal(err)
+	}
+	if r.ID() != learned.ID() {
+		e.Fatalf("the result %s becomes %s once the server is reworded", learned.ID(), r.ID())
+	}
+	e.seen["reworded: "+statusOf(r)]++
+}
+
+// twin returns the examination of a changed subject.
+func (e *examination) twin(s *subject, c programs.Cluster) *examination {
+	twin := &examination{chance: e.chance, subject: s, seen: coverage{}}
+	twin.host(c.System(e.chance), programExit)
+	return twin
 }
 
 // operations holds the update and the read of each model.
@@ -39,12 +144,18 @@ func clusterOf(s *subject) programs.Cluster {
 		Edition: s.Edition,
 		Server: programs.Program{Package: "./testdata/truth/server", Args: []string{"-name={name}", "-model=" + s.Model,
 			"-mistake=" + string(s.Mistake), "-after=" + string(s.After), fmt.Sprint("-redis=", s.UsesRedis),
-			fmt.Sprint("-error-status=", cmp.Or(s.ErrorStatus, 503)), fmt.Sprint("-rewords=", s.Rewords)}},
+			fmt.Sprint("-error-status=", cmp.Or(s.ErrorStatus, 503)), fmt.Sprint("-rewords=", s.Rewords),
+			"-absent=" + cmp.Or(s.Absent, "200"), fmt.Sprint("-copies=", s.Copies),
+			fmt.Sprint("-forwards=", s.Forwards), fmt.Sprint("-reads-copy=", s.ReadsCopy),
+			"-copy-mistake=" + string(s.CopyMistake)}},
 		Clients: clients,
 		Sizes:   s.Sizes,
 	}
 	if s.Workload.Operations != nil {
 		clients.Requests["delete"] = "POST /delete/{key}"
+	}
+	if s.Copies {
+		c.LocalRead = "GET /hash"
 	}
 	c.Operator = map[string]programs.OperatorRequest{}
 	if s.Provokes {

@@ -19,12 +19,13 @@ import (
 )
 
 // The files truth_*_test.go test the whole verdict against a store whose true behaviour is known; see testdata/truth.
-// Rapid draws the store together with a test of it, and three things must hold:
+// Rapid draws the store together with a test of it, and four things must hold:
 //
 //  1. A run in which the store keeps the test's claim is never invalid, and schism never panics.
 //  2. A run with a blatant breach is never valid. It is known only if a known finding describes that very bug, or if
 //     the result says that the finding hides such losses.
 //  3. All forms of the result agree with each other and with the runs, also after an interruption or a merge.
+//  4. A run has a verdict unless the subject gives a reason why it cannot.
 //
 // -rapid.checks=20000 makes more draws, and -rapid.seed other ones.
 
@@ -36,7 +37,7 @@ func TestVerdictsOnMachinesAreTrue(t *testing.T) {
 		return s, machineSystem(s), machineExit
 	})
 	seen.require(t, "kept: valid", "allowed mistake: valid", "loss: invalid", "loss: known", "stale read: invalid",
-		"repeated position: invalid", "Hunt", "HuntEach", "HuntAll",
+		"repeated position: invalid", "damaged value: invalid", "Hunt", "HuntEach", "HuntAll",
 		"exit: invalid", "exit: known", "outage: invalid", "interrupted", "merged",
 		"claim named: without faults", "claim named: network faults", "claim named: power losses")
 }
@@ -56,8 +57,10 @@ func (seen coverage) require(t *testing.T, situations ...string) {
 	}
 }
 
-// checkVerdicts checks the given number of draws. draw returns a subject, its system, and the ID of its exit.
-func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenarios.System, string)) coverage {
+// checkVerdicts checks the given number of draws. draw returns a subject, its system, and the ID of its exit. The
+// functions in more make further checks.
+func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenarios.System, string),
+	more ...func(*examination)) coverage {
 	for name, value := range map[string]string{"rapid.checks": strconv.Itoa(draws), "rapid.seed": "1",
 		"rapid.nofailfile": "true"} {
 		if f := flag.Lookup(name); f.Value.String() == f.DefValue {
@@ -77,6 +80,9 @@ func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenari
 		e := &examination{chance: c, subject: s, seen: seen, dir: dir, test: test}
 		e.host(system, exitID)
 		e.checkRuns()
+		for _, check := range more {
+			check(e)
+		}
 		e.checkOutputs()
 		*e = examination{} // the command's library keeps every table, whose functions would keep the reports alive
 	})
@@ -176,6 +182,8 @@ func (e *examination) checkRuns() {
 			problem = fmt.Sprintf("the known finding %q does not describe the breach %s", e.Known, breach)
 		case strings.Contains(r.Reasons(), "panic") && r.Verdict == checker.Unknown:
 			problem = "schism has panicked"
+		case r.Verdict == checker.Unknown && f.excuseForUnknown() == "":
+			problem = "no verdict, and the subject gives no reason for that"
 		}
 		if problem != "" {
 			story := e.scenario.Run(seed, scenarios.Options{Story: true}).Story()

@@ -2,7 +2,8 @@
 // machine and as a whole program, and compare schism's verdict with the store's own log. The package imports nothing of
 // schism, so it cannot share a mistake with the judges.
 //
-// Only the first server holds data. The others refuse all requests, and send heartbeats to the first.
+// Only the first server changes data. The others send it heartbeats, and refuse all requests. Those of the whole
+// program can also hold copies, and forward updates.
 package truth
 
 import (
@@ -24,11 +25,26 @@ const (
 	ReadsStale Mistake = "reads-stale"
 	// Forgets drops all data, also on the disk.
 	Forgets Mistake = "forgets"
+	// DropsOne acknowledges the next update without doing it.
+	DropsOne Mistake = "drops-one"
+	// Damages replaces each value by Damaged, also on the disk.
+	Damages Mistake = "damages"
 	// Exits ends the process.
 	Exits Mistake = "exits"
 	// RecoversSlowly refuses all requests for a second, and NeverRecovers does so for ever.
 	RecoversSlowly Mistake = "recovers-slowly"
 	NeverRecovers  Mistake = "never-recovers"
+)
+
+// Damaged is the value that the mistake Damages leaves.
+const Damaged = "\x00\x00\x00"
+
+// The mistakes of the other servers, which need no trigger.
+const (
+	// Quotes puts each value that a server reads from its copy in quotes.
+	Quotes Mistake = "quotes"
+	// NeverRejoins stops the copying for good when the server is removed.
+	NeverRejoins Mistake = "never-rejoins"
 )
 
 // Trigger is an observation after which the store makes its mistake. The store finds out about faults only by their
@@ -57,6 +73,11 @@ const (
 	LogMistake = "the store makes its mistake"
 	// LogExit is the message of the mistake Exits.
 	LogExit = "the store gives up"
+	// LogDamaged follows each read of a damaged value.
+	LogDamaged = "the store serves a damaged value"
+	// LogQuoted follows each read with the mistake Quotes, and LogAdded each addition of a server.
+	LogQuoted = "the copy quotes a value"
+	LogAdded  = "the store adds a server"
 )
 
 const (
@@ -94,6 +115,7 @@ type Store struct {
 	// isTriggered is set from the time triggeredAt on.
 	isTriggered bool
 	triggeredAt time.Duration
+	hasDropped  bool
 	requests    int
 	lastTick    time.Duration
 	// lastHeard holds the time of the last heartbeat of each other server.
@@ -125,6 +147,12 @@ func (s *Store) Notice(t Trigger, now time.Duration) {
 	s.log(LogMistake)
 	if s.Mistake == Forgets {
 		clear(s.data)
+		s.isDirty = true
+	}
+	if s.Mistake == Damages {
+		for key := range s.data {
+			s.data[key] = []string{Damaged}
+		}
 		s.isDirty = true
 	}
 }
@@ -188,6 +216,8 @@ func (s *Store) Do(do, key, value string, now time.Duration) Answer {
 		s.data[key] = values[1:]
 		s.isDirty = true
 		return Answer{Value: values[0]}
+	case s.Makes(DropsOne) && !s.hasDropped:
+		s.hasDropped = true
 	case do == "write":
 		s.data[key] = []string{value}
 	case do == "delete":
@@ -218,6 +248,8 @@ func (s *Store) read(values []string) Answer {
 		return Answer{Values: slices.Clone(values)}
 	case len(values) == 0:
 		return Answer{}
+	case values[0] == Damaged:
+		s.log(LogDamaged)
 	}
 	return Answer{Value: values[0]}
 }

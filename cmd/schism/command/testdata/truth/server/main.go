@@ -8,7 +8,10 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"strconv"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"schism/cmd/schism/command/testdata/truth"
@@ -28,11 +31,15 @@ type server struct {
 	// saving is held from a snapshot until it is durable. It is taken before mu.
 	saving, mu sync.Mutex
 	store      *truth.Store
+	// durable holds the last snapshot that was saved, and removed the servers that have ever been removed.
+	durable atomic.Value
+	removed sync.Map
 }
 
 var (
 	errorStatus = flag.Int("error-status", http.StatusServiceUnavailable, "the status of an error")
 	rewords     = flag.Bool("rewords", false, "acknowledge updates in other words once the mistake has begun")
+	absent      = flag.String("absent", "200", "the status and the body of the reply that there is no value")
 )
 
 func main() {
@@ -45,9 +52,7 @@ func main() {
 	if *name != "n1" {
 		go sendHeartbeats(*name)
 		log.Print("serves")
-		log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			refuse(w, truth.NotLeader)
-		})))
+		log.Fatal(http.ListenAndServe(":8080", newFollower(*name, *model)))
 	}
 	s := &server{medium: file{}, began: time.Now()}
 	if *usesRedis {
@@ -65,10 +70,22 @@ func main() {
 	go s.receiveHeartbeats()
 	http.HandleFunc("/{do}/{key}", s.serve)
 	http.HandleFunc("/members", func(w http.ResponseWriter, r *http.Request) {
-		if r.FormValue("name") == "n1" {
+		switch name := r.FormValue("name"); {
+		case name == "n1":
 			refuse(w, truth.TryLater)
+		case r.Method == http.MethodDelete:
+			s.removed.Store(name, true)
+		default:
+			log.Print(truth.LogAdded)
 		}
 	})
+	http.HandleFunc("/copy", func(w http.ResponseWriter, r *http.Request) {
+		if _, wasRemoved := s.removed.Load(r.FormValue("name")); wasRemoved {
+			w.Header().Set("Was-Removed", "yes")
+		}
+		w.Write(s.durable.Load().([]byte))
+	})
+	http.HandleFunc("/hash", func(w http.ResponseWriter, _ *http.Request) { writeHash(w, s.durable.Load().([]byte)) })
 	http.HandleFunc("/snapshot", func(http.ResponseWriter, *http.Request) { s.notice(truth.Provoked) })
 	log.Print("serves")
 	log.Fatal(http.ListenAndServe(":8080", nil))
@@ -134,6 +151,9 @@ func (s *server) flush() {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
+	if snapshot != nil {
+		s.durable.Store(snapshot)
+	}
 }
 
 func (s *server) isLate() (isLate bool) {
@@ -157,8 +177,21 @@ func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 		refuse(w, truth.TryLater)
 	case *rewords && hasBegun && do != "read" && do != "dequeue":
 		io.WriteString(w, truth.Noted)
-	case do == "read" && (s.store.Model == "log" || s.store.Model == "set"):
+	case do == "read" || do == "dequeue":
+		writeValue(w, s.store.Model, a)
+	}
+}
+
+// writeValue writes the answer to a read or a dequeue.
+func writeValue(w http.ResponseWriter, model string, a truth.Answer) {
+	switch {
+	case model == "log" || model == "set":
 		json.NewEncoder(w).Encode(append([]string{}, a.Values...))
+	case a.Value == "":
+		word, body, _ := strings.Cut(*absent, " ")
+		status, _ := strconv.Atoi(word)
+		w.WriteHeader(status)
+		io.WriteString(w, body)
 	default:
 		io.WriteString(w, a.Value)
 	}
