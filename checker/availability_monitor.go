@@ -167,7 +167,7 @@ func (s *Service) fault(v liveView, st *sim.StepInfo) {
 func (s *Service) update(v liveView) {
 	revisitAll(v)
 	isQuorum := s.split.Suffices
-	if isDisrupted(v) { // without a core, nothing is owed
+	if isDisrupted(v) || hasStoppingServer(v) { // without a core, nothing is owed
 		isQuorum = func(ServerSet) bool { return false }
 		s.disturbed = v.Now()
 	}

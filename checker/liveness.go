@@ -55,6 +55,8 @@ type Liveness struct {
 	// whole says that the system is whole, since the time healed.
 	whole  bool
 	healed sim.Time
+	// awaitsStop is set if a server was shutting down when whole was last computed.
+	awaitsStop bool
 	// begun says that healed has come. led says that a leader of the highest reign has been seen since, first at
 	// ledAt; reign is the highest reign at healed, highest the highest now.
 	begun, led     bool
@@ -177,6 +179,9 @@ func (l *Liveness) observe(v liveView, st *sim.StepInfo) *sim.Violation {
 	if l.bounds.Growth > 0 && (st.Event.Kind == sim.Synced || st.Event.Kind == sim.Start) && !st.Node.IsClient() {
 		l.recordCompaction(v, st)
 	}
+	if l.awaitsStop && !hasStoppingServer(v) { // the program of a removed server ends without any event
+		l.heal(v)
+	}
 	switch {
 	case st.Event.Kind >= sim.Crashed || st.Event.Kind == sim.Start:
 		l.heal(v)
@@ -209,6 +214,7 @@ func (l *Liveness) heal(v liveView) {
 	l.excludeDead(v)
 	was := l.whole
 	l.whole = l.unhealthy(v) == ""
+	l.awaitsStop = !l.whole && hasStoppingServer(v)
 	if was && !l.whole {
 		for i := range l.waiting {
 			l.ledger.waive(&l.waiting[i].obligation, waivedFault)

@@ -21,6 +21,8 @@ func unhealthy(v liveView, core ServerSet) string {
 				return n.String() + " is down"
 			case v.Paused(n):
 				return n.String() + " is paused"
+			case isStopping(v, n):
+				return n.String() + " is shutting down"
 			}
 		}
 	}
@@ -41,6 +43,17 @@ func unhealthy(v liveView, core ServerSet) string {
 		}
 	}
 	return v.Impaired()
+}
+
+// isStopping reports whether n is a whole program that has been told to stop, and has not exited yet.
+func isStopping(v liveView, n sim.NodeID) bool {
+	m, ok := v.Machine(n).(interface{ IsStopping() bool })
+	return ok && m.IsStopping()
+}
+
+// hasStoppingServer reports whether isStopping holds for any server.
+func hasStoppingServer(v liveView) bool {
+	return slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool { return isStopping(v, n) })
 }
 
 // highestReign returns the highest reign that any of the members is in, and whether one that is in it leads. The

@@ -164,6 +164,8 @@ func statementsOfPrograms(r sourceReader) []statement {
 	const page, settings = "reference/programs.md", programsDir + "settings_table.go"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
+		states(page, "still running {} s later", r.constant(internalDir+"classify/stops.go", "GracePeriod")),
+		states(page, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
 		states(page, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
 		states(page, "avoid that server for {} s.", r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
 		states(page, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
@@ -239,6 +241,7 @@ var otherNumbers = []statement{
 	states("reference/programs.md", "two parts: 0 means never, and 4 means one write in four"),
 	states("reference/programs.md", "at least three workers, because some bugs involve three"),
 	states("reference/violations.md", "If two logs have"),
+	states("reference/violations.md", "Two healthy servers must not"),
 	states("reference/violations.md", "Two workers must not"),
 	states("reference/violations.md", "over two responses"),
 	states("start/go-tests.md", "`-delay 5ms` delays goroutines by up to 5 ms"),

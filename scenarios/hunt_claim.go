@@ -35,6 +35,12 @@ func checkedBy(r *Report) promise.Checked {
 	}
 	check := promise.Check{Claim: claimOfJudges(r), Struck: struckIn(r)}
 	check.Class = classify.ClassOf(check.Struck, r.Scenario.System.Protocol.Goroutines)
+	if run != nil {
+		check.HasGracefulStop = run.HasGracefulStop()
+		if run.HasAbruptStop {
+			check.Struck |= nemesis.TakesProcesses
+		}
+	}
 	if run != nil && run.RestsOnOwnJudge() {
 		check.Class = run.Class()
 		check.Claim = claimOfWorkload(run, check.Class)

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/observe/cover"
+	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/observe/readback"
 	"schism/scenarios/wholefile"
 	"schism/sim"
@@ -37,13 +38,16 @@ type Activity struct {
 	// Excused is the part of the virtual time Watched in which a fault allowed some server to overlap with the holder.
 	Watched time.Duration `json:"watched_ns,omitempty"`
 	Excused time.Duration `json:"excused_ns,omitempty"`
+	// LeaderOverlap has the Length, the Scenario and the Seed of the greatest Report.LeaderOverlap.
+	LeaderOverlap overlap.Record `json:"leader_overlap,omitzero"`
 }
 
-// activityOf counts the events of one run.
-func activityOf(r *Report) Activity {
+// activityOf counts the events of one run, which the given seed repeats.
+func activityOf(r *Report, seed uint64) Activity {
 	a := Activity{Runs: 1, RunsWithLeader: min(r.Leaders, 1), LeaderChanges: max(r.Leaders-1, 0),
 		Restarts: r.Restarts, LossyOutages: r.LossyOutages,
 		Isolations: r.Isolations, IsolationsWithElection: r.IsolationsWithElection}
+	a.LeaderOverlap.Add(overlap.Record{Length: r.LeaderOverlap, Scenario: r.Scenario.Name, Seed: seed})
 	if m := harness.LeaseOf(r); m != nil && m.Acts != nil {
 		a.Tenures = len(m.Tenures)
 		a.Actions = m.Actions()
@@ -66,6 +70,7 @@ func (a *Activity) add(other Activity) {
 	a.Actions += other.Actions
 	a.Watched += other.Watched
 	a.Excused += other.Excused
+	a.LeaderOverlap.Add(other.LeaderOverlap)
 }
 
 // String returns the counts on one line: "9 leader changes, 30 restarts, 2 power losses that undid changes". It omits
@@ -114,7 +119,8 @@ func (r *HuntReport) work() (lines []string) {
 		lines = append(lines, r.Audits.String())
 	}
 	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string {
-		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Lines.Figure()}
+		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Activity.LeaderOverlap.Figure(),
+			sum.Lines.Figure()}
 	})...)
 	if r.Code != nil {
 		lines = append(lines, r.Code.summary())

@@ -74,8 +74,8 @@ type FindingGroup struct {
 // The runner of r must not have made another run since.
 func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	s := &HuntSummary{Scenario: r.Scenario.Name, Runs: 1, FirstSeed: seed, Events: r.Events, Virtual: r.Virtual,
-		Operations: operationsOf(r), Activity: activityOf(r), Audits: r.Audits, Faults: firingOf(r), Lines: linesOf(r),
-		Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff, TimeScale: scaleTextOf(r)}
+		Operations: operationsOf(r), Activity: activityOf(r, seed), Audits: r.Audits, Faults: firingOf(r),
+		Lines: linesOf(r), Notices: addNotices(nil, r.Notices), ChecksOff: r.ChecksOff, TimeScale: scaleTextOf(r)}
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
 	}

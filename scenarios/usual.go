@@ -8,6 +8,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/internal/plans/faultplan"
@@ -36,7 +37,7 @@ import (
 //
 // From edition 2 on, there are also long-outage, hung-disk and, for whole programs, rolling-restart and full-disk. The
 // scenarios are then stretched for a system with a slow failover; see System.TimeScale. Usual panics if that field is
-// not valid.
+// not valid. Programs with StopsWithin or a promise of GracefulRestarts get rolling-restart in any edition.
 //
 // If y promises Availability.MayBeDown, the scenario failover takes each server down in turn, and the other scenarios
 // with faults end with two such turns; see [nemesis.MarkTurn].
@@ -47,7 +48,11 @@ import (
 func Usual(name string, y System) []*Scenario {
 	y.Assumes |= harness.WorkloadOf(&y).Assumes()
 	if y.Protocol.Goroutines && y.Assumes&nemesis.TakesProcesses != 0 {
-		y.Assumes |= nemesis.TakesCause | nemesis.TakesDiskSuccess // a program restarts after a signal or a disk error
+		// A program also restarts after a disk error or a signal.
+		y.Assumes |= nemesis.TakesDiskSuccess
+		if harness.WorkloadOf(&y).GracefulClass() == 0 {
+			y.Assumes |= nemesis.TakesCause
+		}
 	}
 	var all []*Scenario
 	if !y.Protocol.Deployment.NoClients {
@@ -189,6 +194,9 @@ func hostUsual(t faultplan.Template, clients int, y System) *Scenario {
 	if t.Name == situations.ShortTerms && y.Setup != nil {
 		y.Setup = seeingElections(y.Setup)
 	}
+	if t.Name == situations.RollingRestart && y.Setup != nil {
+		y.Setup = sometimesIdle(y.Setup)
+	}
 	return Hosting(harness.Scenario(situations.EndInTurns(t, &y)), y)
 }
 
@@ -209,6 +217,16 @@ func seeingElections(setUp func(*Run) System) func(*Run) System {
 	return func(r *Run) System {
 		y := setUp(r)
 		harness.Pick(r, copies.ElectionsSetting, true)
+		return y
+	}
+}
+
+// sometimesIdle adds a setting to a System.Setup, with which one run in three stops servers that are idle. A fault that
+// silenced the clients would not do, since Program.StopsWithin counts only the time without faults.
+func sometimesIdle(setUp func(*Run) System) func(*Run) System {
+	return func(r *Run) System {
+		y := setUp(r)
+		harness.Revise(r, classify.IdleSetting, false, false, false, true)
 		return y
 	}
 }

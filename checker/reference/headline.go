@@ -13,11 +13,11 @@ func Headline(id, subkind string) string {
 	if text, found := subkindHeadlines[subkind]; found && isAboutHistory(id) {
 		return text
 	}
-	if format, found := familyHeadlines[family]; found && hasName {
-		return fmt.Sprintf(format, name)
-	}
 	if text, found := headlines[id]; found {
 		return text
+	}
+	if format, found := familyHeadlines[family]; found && hasName {
+		return fmt.Sprintf(format, name)
 	}
 	return fmt.Sprintf("The check %q failed", id)
 }
@@ -87,6 +87,7 @@ var headlines = map[string]string{
 	"lock-belief":        "A former holder was told that it still held the lock",
 
 	"one-leader-per-reign":   twoLeaders,
+	"leader-overlap":         "Two servers claimed to lead at the same time for too long",
 	"dual-commit":            twoCommits,
 	"dual-serve":             staleAnswer,
 	"commit-without-quorum":  "An entry was committed before it was durable on a quorum",
@@ -128,6 +129,7 @@ var headlines = map[string]string{
 	"few-reigns":        "The leader changed too often",
 	"steady-writes":     "Writes were interrupted for too long",
 
+	"hang:shutdown":     "A server did not exit in time after SIGTERM",
 	"process-lost":      "The process of a program ended outside the simulation",
 	"process-crash":     "A run ended the process in which it was simulated",
 	"client-output":     "The output of a client program had the wrong type",

@@ -5,6 +5,11 @@ var logs = Group{"Replicated logs", []Entry{
 		"Each reign must have at most one leader.",
 		"a quorum that is too small; a vote that is counted twice, or forgotten in a restart",
 		"the servers that voted for each leader"},
+	{"leader-overlap",
+		"Two healthy servers must not both claim to lead for longer than Cluster.LeaderOverlap.",
+		"a leader that does not step down when it loses its quorum; a way of stepping down that Log.Follows does " +
+			"not match",
+		"the log of the earlier leader after it was cut off"},
 	{"dual-commit",
 		"All servers must commit the same entry at each log position.",
 		"quorums that do not intersect; a follower that commits entries it has not matched with the leader's",
@@ -293,6 +298,12 @@ var runs = Group{"Machines, programs and tests", []Entry{
 		"a field that is read without holding its lock; a slice or map that is still used after it was passed " +
 			"to another goroutine",
 		"the stacks of the two goroutines"},
+	{"hang:shutdown",
+		"A server must exit within Program.StopsWithin after SIGTERM. Time counts only while all nodes are up and " +
+			"no fault is active.",
+		"waiting for a goroutine that reads from an idle connection; a lock that the shutdown holds while it waits " +
+			"for a worker; a send to a goroutine that has already returned",
+		"the goroutines in the report, and the server's .stacks file"},
 	{"hang:",
 		"A program must not loop forever without waiting. The full ID is hang:busy or hang:cpu.",
 		"a retry without a pause; a loop that ignores io.EOF",

@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/internal/failure/places"
 	"schism/scenarios/internal/maintenance"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
@@ -43,6 +44,10 @@ type Deployment struct {
 	Caveats []string
 	// Epilogue is the time that the clients may need after their last operation, to compare the servers.
 	Epilogue time.Duration
+	// StopsWithin is the greatest Program.StopsWithin of the servers.
+	StopsWithin time.Duration
+	// LeaderOverlap is that of the Cluster.
+	LeaderOverlap time.Duration
 }
 
 // Dependency is a program that the servers use. Faults lists the assumptions that plans may take from its nodes.
@@ -63,6 +68,16 @@ func (d *Deployment) Nodes() (nodes []sim.NodeID) {
 // requests returns the operator's requests for the runs of s.
 func (s *Scenario) requests() maintenance.Requests {
 	return s.System.Protocol.Deployment.Operator.AtScale(s.factor())
+}
+
+// watchLeaders adds the observers that count isolations of the leader, and measure how long two programs lead at once.
+func (h *host) watchLeaders(o *Options) {
+	h.watchIsolations()
+	h.overlap = overlap.Monitor{}
+	if h.system.isWholeProgram() && !o.Outside {
+		h.overlap.Bound = h.system.Protocol.Deployment.LeaderOverlap
+		h.watch = append(h.watch, &h.overlap)
+	}
 }
 
 // WatchLease adds the checks of m to a run. Faults at the leader then hit the holder, unless a server claims to lead.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
@@ -56,6 +57,12 @@ func PromisesOf(r *Run) *promise.Run {
 		r.promises.Least = class
 	}
 	return r.promises
+}
+
+// plannedClass returns the class of a schedule whose faults violate the given assumptions.
+func (h *host) plannedClass(takes nemesis.Takes) promise.Class {
+	stopsAreCrashes := h.system.isWholeProgram() && WorkloadOf(&h.system).GracefulClass() != promise.Pauses
+	return classify.ClassOf(takes, stopsAreCrashes)
 }
 
 // promisedFault implements promise.Outages.Unwrap. An operator's request belongs to no class of faults.

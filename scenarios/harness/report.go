@@ -92,6 +92,9 @@ type Report struct {
 	// scenario has a time scale; see System.TimeScale. An isolation does not count if an election in it
 	// would have gone unnoticed.
 	Isolations, IsolationsWithElection int
+	// LeaderOverlap is the longest time for which two whole programs have both claimed to lead; see the field of that
+	// name in programs.Cluster.
+	LeaderOverlap time.Duration
 	// FinalReads is the number of operations in History that are [FinalReads].
 	FinalReads int
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number

@@ -54,6 +54,7 @@ type stage struct {
 
 	clientHabits
 	turns turnRules
+	stops stopRules
 	// copies is nil unless faults aim by it, or the run has turns.
 	copies *copies.Tracker
 	// marksFewCopies is set if a fault waits for nemesis.MarkFewCopies. nextSuspicion is the earliest time for it.
@@ -66,7 +67,7 @@ func (h *host) prepareStage() {
 	h.stage = stage{begin: sim.Time(h.system.Startup), healed: h.healed, recovered: h.healed.Add(h.bounds.Leader),
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
-		recovery: h.bounds.Leader}
+		recovery: h.bounds.Leader, stops: h.stopRules()}
 	if h.isBusy() {
 		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
 	}
@@ -107,8 +108,9 @@ func (s *stage) greatestGrowth() time.Duration {
 
 // limit returns the time limit of a run of a scenario. It grows if the window does.
 func (s *stage) limit(of *Scenario) sim.Time {
-	limit := sim.Time(of.Length() + 2*s.window + s.turns.length() + s.epilogue)
-	if of.factor() > 1 { // the test has not asked for so much time, so the limit of the world is no mistake of it
+	limit := sim.Time(of.Length() + 2*s.window + s.turns.length() + s.epilogue + s.stops.length)
+	// The test has not asked for so much time, so the limit of the world is no mistake of it.
+	if of.factor() > 1 || s.stops.length > 0 {
 		return min(limit, sim.MaxTime)
 	}
 	return limit

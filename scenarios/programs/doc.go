@@ -79,9 +79,10 @@
 // So that runs repeat, memory statistics and runtime/metrics are constant, and fmt prints made-up addresses for
 // pointers. An object is never garbage-collected once its pointer has been printed or used as a map key.
 //
-// The fault "provoke n2 sigterm" sends SIGTERM, and kills the process if it is still running 10 s later. A server that
-// keeps running after a disk error is restarted when the faults end, as an operator would do. A server that exits
-// because a fault has damaged its files stays down until the schedule restarts it.
+// The fault "provoke n2 sigterm" sends SIGTERM. Unless Program.StopsWithin is set, it kills the process if that is
+// still running 10 s later. A server that keeps running after a disk error is restarted when the faults end, as an
+// operator would do. A server that exits because a fault has damaged its files stays down until the schedule restarts
+// it.
 //
 // The violation exit:FUNCTION names the caller of a logger such as log.Fatal. If a logger calls os.Exit from a hook,
 // the violation names the hook instead. A run that hangs gets only a few attempts at shrinking, since each takes

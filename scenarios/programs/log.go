@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios/harness"
@@ -21,7 +22,8 @@ type Log struct {
 	// Leads matches when the server becomes the leader. Its first group is the term: `became leader at term (\d+)`.
 	// Follows matches when it does not lead any more. Set both or none. With them, faults can aim at the leader, and
 	// two leaders of one term are a violation. If Leads has no group, the leaders of a run are numbered in the order of
-	// their lines, and that check is off.
+	// their lines, and that check is off. Hunts also measure how long two servers lead at once; see
+	// Cluster.LeaderOverlap.
 	Leads, Follows string
 	// Applied matches when the server applies an entry. Its groups are the index and the entry: `applied (\d+): (.*)`.
 	// Different entries at one index are a violation.
@@ -90,6 +92,19 @@ func (l Log) compile() (node.Patterns, error) {
 		patterns.Marks = append(patterns.Marks, node.Mark{Name: name, Pattern: pattern("Marks", text, 0)})
 	}
 	return patterns, errors.Join(errs...)
+}
+
+// checkLeaderOverlap returns an error if Cluster.LeaderOverlap cannot be checked.
+func (b *blueprint) checkLeaderOverlap(bound time.Duration) error {
+	showsLeaders := func(p *compiled) bool { return p != nil && p.Log.Leads != "" }
+	switch {
+	case bound == 0:
+	case bound < time.Millisecond:
+		return fmt.Errorf("want LeaderOverlap of at least 1ms, such as 5 * time.Second, not %v", bound)
+	case !slices.ContainsFunc(b.all, showsLeaders):
+		return errors.New("want Log.Leads and Log.Follows with LeaderOverlap")
+	}
+	return nil
 }
 
 // readLogs adds to y the views that the log patterns of the programs allow.

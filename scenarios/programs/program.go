@@ -66,6 +66,11 @@ type Program struct {
 	// 2 s, the delay doubles from the ninth exit on, up to 16 s. By default, an exit is a violation unless
 	// it follows SIGTERM, a disk fault, or a line of Log.Exits.
 	MayExit bool
+	// StopsWithin is the time that a server may take to exit after SIGTERM, at most ten minutes. A server that takes
+	// longer has the violation hang:shutdown. Time counts only while all nodes are up and no fault is active, and the
+	// count begins anew when another server begins or ends its own shutdown. With 0, a server is killed 10 s after
+	// SIGTERM, and the hunt only gives notice of that. The field has no effect for a client or a dependency.
+	StopsWithin time.Duration
 	// AllowUnsupported makes a system call that is not simulated fail with ENOSYS. By default it is a violation.
 	AllowUnsupported bool
 	// AllowHandlerPanics accepts the panics that net/http recovers in a handler. By default they are violations, unless
@@ -105,6 +110,9 @@ func compile(p Program, sample scope) (*compiled, error) {
 		return nil, errors.New(`want a main package in Package, such as "./cmd/server"`)
 	case l.Log < 0 || l.Step < 0 || l.Memory != 0 && l.Memory < minMemory:
 		return nil, errors.New("want Limits that are not negative, and at least 64 MiB of Memory")
+	case p.StopsWithin != 0 && (p.StopsWithin < time.Millisecond || p.StopsWithin > maxStopsWithin):
+		return nil, fmt.Errorf("want StopsWithin from 1ms to %v, such as 30 * time.Second, not %v", maxStopsWithin,
+			p.StopsWithin)
 	}
 	patterns, logErr := p.Log.compile()
 	p.JoinArgs = slices.Clone(p.JoinArgs)
@@ -148,7 +156,7 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		Binary: c.binary, Args: []string{c.binary.Name}, Files: s.files, Patterns: c.patterns,
 		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
 		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
-		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema,
+		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema, StopsWithin: c.StopsWithin,
 	}
 	var errs []error
 	expand := func(field, template string) string {

@@ -52,9 +52,13 @@ func (s *service) judgeRun(run *promise.Run, history []sim.Op, budget checker.Bu
 func (s *service) judgeOwed(run *promise.Run, history []sim.Op, budget checker.Budget) (string, checker.Report) {
 	p, isCovered := run.Owed()
 	if !isCovered {
-		return p.Level, checker.NotTold(checker.LevelCheck(p.Level), fmt.Sprintf(
-			"the run has %s, and Workload.Promises ends with %s; add a promise, or leave these faults out",
-			run.Class(), p.UpTo))
+		reason := fmt.Sprintf("the run has %s, and Workload.Promises ends with %s; add a promise, or leave these "+
+			"faults out", run.Class(), p.UpTo)
+		if p.GracefulRestarts && run.HasAbruptStop && run.Class() == Crashes {
+			reason = "a server was killed or has panicked after SIGTERM, and Workload.Promises covers no crashes; if " +
+				"the server needs more time, set Program.StopsWithin"
+		}
+		return p.Level, checker.NotTold(checker.LevelCheck(p.Level), reason)
 	}
 	judge := func(window time.Duration) checker.Report {
 		return s.judgeAt(p.Level, run.Excuse(s.Model, history, window), budget)

@@ -39,6 +39,13 @@ type Promise struct {
 	// As with MayLose, faulty time does not count towards that second. A server whose disk hangs or fails may still be
 	// trying to save the update, and its answers do not show whether it has given up.
 	DirtyReads bool
+	// GracefulRestarts claims that a whole program loses nothing if it exits after SIGTERM and starts again, even if
+	// all servers do so at once. That includes upgrades. With UpTo: Pauses, the promise covers these restarts although
+	// it covers no crash. With a harsher class, MayLose and DirtyReads do not apply to them.
+	//
+	// A stop that ends in SIGKILL is a crash; see programs.Program.StopsWithin. The field has no effect for machines,
+	// which get no signals.
+	GracefulRestarts bool
 }
 
 // Class is a class of faults. The classes form a ladder, on which each also has the faults of those before it. A run
@@ -55,6 +62,7 @@ const (
 	// leave the process running, such as a snapshot.
 	Pauses Class = promise.Pauses
 	// Crashes adds processes that are killed or told to stop, and start again. Their files keep all writes.
+	// See also Promise.GracefulRestarts.
 	Crashes Class = promise.Crashes
 	// PowerLosses adds crashes after which files may lack the writes that were not synced.
 	PowerLosses Class = promise.PowerLosses
@@ -72,7 +80,8 @@ func (s *service) completePromises() error {
 	s.ready.HasFewKeys = s.Model == "kv" && len(s.Keys) > 0 && slices.Max(s.Keys) < enoughKeys
 	s.ready.Surveyed = s.surveyed()
 	for i, stated := range orDefault(s.Promises, Promise{UpTo: DiskErrors}) {
-		p := promise.Promise{UpTo: stated.UpTo, Level: cmp.Or(stated.Level, s.Level), MayLose: stated.MayLose}
+		p := promise.Promise{UpTo: stated.UpTo, Level: cmp.Or(stated.Level, s.Level), MayLose: stated.MayLose,
+			GracefulRestarts: stated.GracefulRestarts}
 		field := fmt.Sprintf("Promises[%d]", i)
 		if !slices.Contains(s.levels(), p.Level) {
 			return unknown(field+".Level", p.Level, s.levels())
@@ -80,6 +89,9 @@ func (s *service) completePromises() error {
 		err := s.checkPromise(p, stated.DirtyReads)
 		if stated.DirtyReads {
 			p.MayLose = max(p.MayLose, promise.Unacknowledged)
+		}
+		if err == nil && p.GracefulRestarts {
+			err = s.checkGracefulRestarts(p)
 		}
 		if err == nil && i > 0 {
 			err = s.checkOrder(s.ready.Last(), p)
@@ -114,6 +126,20 @@ func (s *service) checkPromise(p promise.Promise, hasDirtyReads bool) error {
 		return fmt.Errorf("%s excuses only the losses of crashes, and UpTo ends with %s", field, p.UpTo)
 	case p.Level == promise.Convergent:
 		return errors.New(`the level convergent allows every loss; want the level "eventual" with ` + field)
+	}
+	return nil
+}
+
+// checkGracefulRestarts returns an error if p, which follows the promises in s.ready, cannot have GracefulRestarts.
+func (s *service) checkGracefulRestarts(p promise.Promise) error {
+	coversCrashes := func(before promise.Promise) bool { return before.UpTo >= Crashes }
+	switch {
+	case p.UpTo < Pauses:
+		return errors.New("want UpTo: services.Pauses or a harsher class with GracefulRestarts")
+	case p.Level == promise.Convergent:
+		return errors.New(`the level convergent allows every loss; want the level "eventual" with GracefulRestarts`)
+	case s.ready.GracefulClass() == 0 && slices.ContainsFunc(s.ready.Promises, coversCrashes):
+		return errors.New("want GracefulRestarts in an earlier promise, since one of those already covers restarts")
 	}
 	return nil
 }

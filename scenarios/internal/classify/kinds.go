@@ -47,11 +47,11 @@ func KindsOf(t nemesis.Takes) (all Kinds) {
 	return all
 }
 
-// ClassOf returns the highest class of the faults that violate the assumptions t. isProgram is set if the servers are
-// whole programs. Their provocations (sigterm, upgrade and rollback) all end the process, and so count as crashes. The
-// caller leaves an operator's requests out of t.
-func ClassOf(t nemesis.Takes, isProgram bool) Class {
-	if isProgram && t&nemesis.TakesCause != 0 {
+// ClassOf returns the highest class of the faults that violate the assumptions t. The provocations of whole programs
+// (sigterm, upgrade and rollback) all end the process. So stopsAreCrashes is set for programs, unless the promise for
+// pauses has GracefulRestarts. The caller leaves an operator's requests out of t.
+func ClassOf(t nemesis.Takes, stopsAreCrashes bool) Class {
+	if stopsAreCrashes && t&nemesis.TakesCause != 0 {
 		t |= nemesis.TakesProcesses
 	}
 	class := NoFaults

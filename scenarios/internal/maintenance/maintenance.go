@@ -40,6 +40,9 @@ func (r Request) IsReversal() bool { return r.Adds || r.Undoes != "" }
 // NeedsReversal reports whether the cluster lacks a server or some redundancy after the request.
 func (r Request) NeedsReversal() bool { return r.Removes || r.IsUndone }
 
+// StandsAlone reports whether the request needs no other one before or after it.
+func (r Request) StandsAlone() bool { return !r.IsReversal() && !r.NeedsReversal() }
+
 // Requests lists the requests of a system, sorted by name.
 type Requests []Request
 

@@ -19,6 +19,8 @@ type Check struct {
 	Class Class `json:"class,omitempty"`
 	// Struck holds the assumptions that the faults of these runs have violated.
 	Struck nemesis.Takes `json:"struck,omitempty"`
+	// HasGracefulStop is set if a program has restarted gracefully in one of these runs.
+	HasGracefulStop bool `json:"graceful_stop,omitempty"`
 }
 
 // Add returns the union of both lists. It may change c, and keeps no reference to other.
@@ -29,6 +31,7 @@ func (c Checked) Add(other Checked) Checked {
 		})
 		if found {
 			c[i].Struck |= check.Struck
+			c[i].HasGracefulStop = c[i].HasGracefulStop || check.HasGracefulStop
 		} else {
 			c = slices.Insert(c, i, check)
 		}
@@ -52,26 +55,48 @@ func (c Checked) Struck() (all nemesis.Takes) {
 // Clauses returns a clause for each claim: "checked the claim linearizable under network faults and crashes".
 func (c Checked) Clauses() (clauses []string) {
 	var claims []string
-	classes := map[string][]Class{}
+	faults := map[string][]string{}
 	for _, check := range c {
 		if check.Class == 0 {
 			continue
 		}
-		if classes[check.Claim] == nil {
+		if !slices.Contains(claims, check.Claim) {
 			claims = append(claims, check.Claim)
 		}
-		classes[check.Claim] = append(classes[check.Claim], check.Class)
+		for _, name := range check.faults() {
+			if !slices.Contains(faults[check.Claim], name) {
+				faults[check.Claim] = append(faults[check.Claim], name)
+			}
+		}
 	}
 	if len(claims) == 0 && len(c) > 0 {
 		return []string{"no run has checked " + c[0].Claim}
 	}
 	for _, claim := range claims {
-		faults := slices.DeleteFunc(classes[claim], func(class Class) bool { return class == NoFaults })
-		if len(faults) == 0 {
+		if len(faults[claim]) == 0 {
 			clauses = append(clauses, "checked "+claim+" without faults")
 		} else {
-			clauses = append(clauses, "checked "+claim+" under "+Faults(faults))
+			clauses = append(clauses, "checked "+claim+" under "+listFaults(faults[claim]))
 		}
 	}
 	return clauses
+}
+
+// faults names the faults of the check. That is mostly the name of its class. But a run also belongs to a class if a
+// server has merely restarted, and then must not pass for one with crashes or pauses.
+func (c Check) faults() []string {
+	const graceful = "graceful restarts"
+	hasPause := c.Struck&Network.Above()&^Pauses.Above()&^nemesis.TakesCause != 0
+	lacksCrash := c.Class == Crashes && c.Struck&nemesis.TakesProcesses == 0
+	switch {
+	case c.Class == NoFaults:
+		return nil
+	case c.HasGracefulStop && c.Class == Pauses && hasPause:
+		return []string{faultsOf(Pauses), graceful}
+	case c.HasGracefulStop && (c.Class == Pauses || lacksCrash):
+		return []string{graceful}
+	case lacksCrash:
+		return []string{"restarts"}
+	}
+	return []string{faultsOf(c.Class)}
 }

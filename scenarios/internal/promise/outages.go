@@ -32,11 +32,19 @@ type Outages struct {
 	IsTimed bool
 	// IsProgram must be set before the run if the servers are whole programs.
 	IsProgram bool
+	// GracefulClass must be set before the run to [Workload.GracefulClass], if that applies.
+	GracefulClass Class
+	// HasAbruptStop is set once a program has got SIGTERM, and has then ended in another way than gracefully.
+	HasAbruptStop bool
 	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action
 	// has left the fault out.
 	Unwrap func(sim.Action) sim.Action
 
-	crashes []moment
+	// crashes lists all ends of processes, and graceful the events of those that were graceful stops.
+	crashes  []moment
+	graceful []uint64
+	// stopEnd is that of the machine of the last event. The crash of a machine that exits follows its step at once.
+	stopEnd classify.StopEnd
 	// troubles is in order. Its last element ends at sim.MaxTime for as long as the trouble lasts.
 	troubles []span
 	// hasFaultyLink is the latest result of classify.HasFaultyLink.
@@ -63,11 +71,11 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 		o.addFault(o.Unwrap(s.Action), s.At)
 	}
 	if s.Event.Kind == sim.Crashed && (!s.Node.IsClient() || s.Node.IsDependency()) {
-		o.crashes = append(o.crashes, moment{s.Seq, s.At})
+		o.addCrash(moment{s.Seq, s.At})
 		o.isAlone = len(v.Servers()) == 1 && len(v.Dependencies()) == 0
-		if o.isProvoked { // only the run shows whether the provocation of a machine ends its process
-			o.Struck = max(o.Struck, Crashes)
-		}
+	}
+	if o.IsProgram {
+		o.stopEnd = classify.StopEndOf(s.Machine)
 	}
 	if !o.IsTimed {
 		return nil
@@ -77,6 +85,28 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	}
 	o.setTroubled(s.At, o.hasFaultyLink || classify.HasFaultyNode(v, nil))
 	return nil
+}
+
+// addCrash records the end of a process.
+func (o *Outages) addCrash(crash moment) {
+	o.crashes = append(o.crashes, crash)
+	switch {
+	case o.stopEnd == classify.Graceful:
+		o.graceful = append(o.graceful, crash.seq)
+	case o.stopEnd == classify.Abrupt:
+		o.HasAbruptStop = true
+		o.Struck = max(o.Struck, Crashes)
+	case o.isProvoked && !o.IsProgram: // only the run shows whether the provocation of a machine ends its process
+		o.Struck = max(o.Struck, Crashes)
+	}
+}
+
+// HasGracefulStop reports whether a program has ended gracefully after SIGTERM.
+func (o *Outages) HasGracefulStop() bool { return len(o.graceful) > 0 }
+
+// mayLoseUpdates reports whether the promises take the end of a process for a crash.
+func (o *Outages) mayLoseUpdates(end moment) bool {
+	return o.GracefulClass == 0 || !slices.Contains(o.graceful, end.seq)
 }
 
 // SeesDependencies asks for the events of dependencies. The crash of a database may lose the updates of its servers.
@@ -89,7 +119,7 @@ func (o *Outages) addFault(a sim.Action, at sim.Time) {
 	if fault, expiry := classify.Fault(a); fault != nil && at < expiry {
 		takes = fault.Takes()
 	}
-	o.Struck = max(o.Struck, classify.ClassOf(takes, o.IsProgram))
+	o.Struck = max(o.Struck, classify.ClassOf(takes, o.IsProgram && o.GracefulClass != Pauses))
 	o.isProvoked = o.isProvoked || takes&nemesis.TakesCause != 0
 }
 
@@ -113,7 +143,8 @@ func (o *Outages) isTroubledAt(t sim.Time) bool {
 // age returns the time without trouble between the return of op and the first crash after its call, or [Forever]. It is
 // more than [Unacknowledged] for every successful operation, even if its answer was in flight at the crash.
 func (o *Outages) age(op *sim.Op) time.Duration {
-	i := slices.IndexFunc(o.crashes, func(crash moment) bool { return crash.seq > op.CallSeq })
+	endangers := func(crash moment) bool { return crash.seq > op.CallSeq && o.mayLoseUpdates(crash) }
+	i := slices.IndexFunc(o.crashes, endangers)
 	switch {
 	case i < 0:
 		return Forever

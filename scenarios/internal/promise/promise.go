@@ -23,9 +23,10 @@ import (
 
 // Promise is services.Promise with its defaults. If that allows only dirty reads, MayLose is [Unacknowledged].
 type Promise struct {
-	UpTo    Class
-	Level   string
-	MayLose time.Duration
+	UpTo             Class
+	Level            string
+	MayLose          time.Duration
+	GracefulRestarts bool
 }
 
 // MaxMayLose is the greatest window that a user can state. It keeps the scenario late-crash, which waits for twice that
@@ -57,6 +58,9 @@ func (p Promise) Source() string {
 		text += fmt.Sprintf(", MayLose: %d * time.Second", p.MayLose/time.Second)
 	default:
 		text += fmt.Sprintf(", MayLose: %d * time.Millisecond", p.MayLose.Milliseconds())
+	}
+	if p.GracefulRestarts {
+		text += ", GracefulRestarts: true"
 	}
 	return text + "}"
 }
@@ -99,6 +103,18 @@ func (w *Workload) Assumes() nemesis.Takes {
 		return 0
 	}
 	return w.Last().UpTo.Above()
+}
+
+// GracefulClass returns the class to which a graceful restart belongs if a promise has GracefulRestarts: Pauses if that
+// promise covers pauses, and otherwise Crashes. It returns 0 if there is no such promise, or if w is nil.
+func (w *Workload) GracefulClass() Class {
+	if w == nil || !slices.ContainsFunc(w.Promises, func(p Promise) bool { return p.GracefulRestarts }) {
+		return 0
+	}
+	if p, _ := w.For(Pauses); p.GracefulRestarts {
+		return Pauses
+	}
+	return Crashes
 }
 
 // For returns the first promise that covers the class c. If there is none, it returns the last one and false.
@@ -165,10 +181,10 @@ type LateAnswer struct {
 }
 
 // Class returns the class of the run so far. A program that has exited and started again counts as crashed, if the
-// promises cover crashes at all.
+// promises cover crashes at all. A graceful restart that has a promise of its own does not.
 func (r *Run) Class() Class {
 	class := max(NoFaults, r.Struck, r.Least)
-	if len(r.crashes) > 0 && (r.IsSurvey || r.Workload.Last().UpTo >= Crashes) {
+	if slices.ContainsFunc(r.crashes, r.mayLoseUpdates) && (r.IsSurvey || r.Workload.Last().UpTo >= Crashes) {
 		class = max(class, Crashes)
 	}
 	return class

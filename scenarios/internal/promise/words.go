@@ -137,13 +137,22 @@ func list(words []string, conjunction string) string {
 func Faults(classes []Class) string {
 	var words []string
 	for _, class := range classes {
-		if class == Network {
-			words = append(words, "network faults")
-		} else {
-			words = append(words, class.String())
-		}
+		words = append(words, faultsOf(class))
 	}
-	if slices.Contains(classes[max(0, len(classes)-2):], Pauses) { // its name has an "and" of its own
+	return listFaults(words)
+}
+
+// faultsOf returns the name of a class in a sentence.
+func faultsOf(class Class) string {
+	if class == Network {
+		return "network faults"
+	}
+	return class.String()
+}
+
+// listFaults is [Faults] for the names of faults.
+func listFaults(words []string) string {
+	if slices.Contains(words[max(0, len(words)-2):], faultsOf(Pauses)) { // its name has an "and" of its own
 		return strings.Join(words, ", ")
 	}
 	return list(words, "and")

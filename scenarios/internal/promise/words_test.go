@@ -52,6 +52,7 @@ func TestEveryAssumptionHasACaveat(t *testing.T) {
 }
 
 func TestClausesNameTheClassesOfEachClaim(t *testing.T) {
+	crashes := Check{Claim: "a", Class: Crashes, Struck: nemesis.TakesProcesses}
 	for _, tt := range []struct {
 		runs Checked
 		want string
@@ -59,9 +60,9 @@ func TestClausesNameTheClassesOfEachClaim(t *testing.T) {
 		{nil, ""},
 		{Checked{{Claim: "a"}}, "no run has checked a"},
 		{Checked{{Claim: "a"}, {Claim: "a", Class: NoFaults}}, "checked a without faults"},
-		{Checked{{Claim: "a", Class: Crashes}, {Claim: "a", Class: NoFaults}, {Claim: "a", Class: Network}},
+		{Checked{crashes, {Claim: "a", Class: NoFaults}, {Claim: "a", Class: Network}},
 			"checked a under network faults and crashes"},
-		{Checked{{Claim: "a", Class: Crashes}, {Claim: "b", Class: Pauses}, {Claim: "b", Class: Network}},
+		{Checked{crashes, {Claim: "b", Class: Pauses}, {Claim: "b", Class: Network}},
 			"checked b under network faults, pauses and clocks; checked a under crashes"},
 	} {
 		if got := strings.Join(Checked(nil).Add(tt.runs).Add(tt.runs).Clauses(), "; "); got != tt.want {

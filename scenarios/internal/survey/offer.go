@@ -39,7 +39,18 @@ func offer(claim *promise.Workload, rows []*Row) (all []promise.Promise) {
 		all = append(all, p)
 		previous = p
 	}
+	keepGracefulRestarts(claim, all)
 	return all
+}
+
+// keepGracefulRestarts gives GracefulRestarts to the one of the offered promises that covers them, if the claim has
+// that field. A survey counts such restarts as crashes, so it has no evidence against that part of the claim.
+func keepGracefulRestarts(claim *promise.Workload, offered []promise.Promise) {
+	class := claim.GracefulClass()
+	covering := slices.IndexFunc(offered, func(p promise.Promise) bool { return p.UpTo >= class })
+	for i := range offered {
+		offered[i].GracefulRestarts = class != 0 && i == covering && offered[i].Level != promise.Convergent
+	}
 }
 
 // rank returns the index of a level among those of a survey, or -1. A greater one is weaker.

@@ -101,3 +101,12 @@ func TestLossOfAnyAgeDoesNotWidenAWindow(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestOfferKeepsGracefulRestarts(t *testing.T) {
+	graceful := promise.Promise{UpTo: promise.Pauses, Level: "strong", GracefulRestarts: true}
+	got := offerFor(claimOf(graceful), Row{Class: promise.Pauses, Level: "weak"})
+	if len(got) != 2 || got[0].GracefulRestarts ||
+		got[1].Source() != `{UpTo: services.Pauses, Level: "weak", GracefulRestarts: true}` {
+		t.Errorf("got %v", got)
+	}
+}

@@ -158,7 +158,7 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 		}
 		s.first = s.state()
 		want := s.Best.Expect
-		if strings.HasPrefix(want, "hang:") {
+		if strings.HasPrefix(want, "hang:") && want != "hang:shutdown" { // that one costs only virtual time
 			s.O.Runs = min(cmp.Or(s.O.Runs, hangRuns), hangRuns)
 		}
 		s.Spin = SpinEvents

@@ -181,6 +181,7 @@ func (m match) group(name string) string {
 func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	m.updateExcuses(v)
 	m.noteExit(s)
+	m.awaitStops(v)
 	if violation := m.checkEarlyWork(v); violation != nil {
 		return violation
 	}

@@ -23,6 +23,8 @@ type progress struct {
 	// failures holds the times at which holders have exited with an error, if the run has no faults.
 	failures []sim.Time
 	isTrial  bool
+	// wasStopping is set if a worker was stopping after the last event.
+	wasStopping bool
 }
 
 func newProgress(healed sim.Time) progress {
@@ -117,6 +119,19 @@ func (m *Monitor) noteExit(s *sim.StepInfo) {
 	if s.Machine != nil {
 		m.exited[s.Node] = slices.ContainsFunc(s.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectExit })
 	}
+}
+
+// awaitStops lets the last fault last for as long as a worker is stopping. A holder may keep its lease until it exits.
+func (m *Monitor) awaitStops(v sim.View) {
+	if now := v.Now(); m.wasStopping && now > m.healed {
+		m.healed = now
+		m.lastOwed = now
+		m.anyLock.end = now
+		for _, s := range m.locks { // order: each gets the same value
+			s.end = now
+		}
+	}
+	m.wasStopping = classify.HasStoppingServer(v)
 }
 
 func (m *Monitor) watchEnd() sim.Time { return m.healed.Add(m.Watch()) }

@@ -6,7 +6,6 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/edition"
-	"schism/sim"
 )
 
 // This file has the ordinary events in the life of a cluster that the other plans are too short or too abrupt for.
@@ -18,9 +17,6 @@ var (
 	longOutage = situation{name: LongOutage, needs: nemesis.TakesProcesses, servers: 3, isPlain: true,
 		draw: (*planBuilder).longOutage, length: 140 * time.Second,
 		doc: "A server is down or cut off for more than two minutes, so that its peers give up on it"}
-	rollingRestart = situation{name: "rolling-restart", needs: nemesis.TakesProcesses | nemesis.TakesCause, servers: 1,
-		draw: (*planBuilder).rollingRestart, length: 14 * time.Second, isPlain: true,
-		doc: "One server after the other gets SIGTERM and restarts, with or without time to catch up"}
 	hungDisk = situation{name: "hung-disk", needs: nemesis.TakesDiskSpeed, servers: 1, isPlain: true,
 		draw: (*planBuilder).hungDisk,
 		doc:  "The syncs of some servers hang for seconds; then the disks work again, or the power fails"}
@@ -29,9 +25,11 @@ var (
 		doc: "Disks fill up, so that writes are cut short; the servers continue with room again, and then restart"}
 )
 
-// lifeEvents returns the situations of this file that the edition and the servers of y allow.
+// lifeEvents returns the ordinary events that the edition and the servers of y allow.
 func lifeEvents(y *harness.System) []situation {
 	switch {
+	case !edition.LifeEvents.In(y.Edition) && makesClaimAboutStops(y):
+		return []situation{rollingRestart}
 	case !edition.LifeEvents.In(y.Edition):
 		return nil
 	case y.Protocol.Goroutines:
@@ -49,24 +47,6 @@ func (p *planBuilder) longOutage() {
 		p.Add(at(begin), nemesis.Isolate{Target: away})
 	} else {
 		p.Add(at(begin), p.crash(away))
-	}
-}
-
-// rollingRestart stops each server gracefully. A careful operator waits until the previous server has started again,
-// and then a little longer. A careless one stops the next server while the previous one is still shutting down.
-func (p *planBuilder) rollingRestart() {
-	begin := p.Within(1000*ms, 4000*ms)
-	last := p.End - 2*time.Second
-	isCareful := !p.OneIn(3)
-	wait := oneOf(p, 2000*ms, 1000*ms, 100*ms)
-	when := at(begin)
-	for _, n := range p.shuffled() {
-		p.addBefore(when, last, nemesis.Provoke{Target: nodes(n), What: sigterm})
-		if isCareful {
-			when = sim.Trigger{State: sim.StateStarted, On: n, Since: begin, After: p.Within(wait/2, wait)}
-		} else {
-			when.After += p.Within(20*ms, 400*ms)
-		}
 	}
 }
 

@@ -62,8 +62,24 @@ func (p *planBuilder) scatterRequests(losesServers bool) {
 		t := p.Within(start, p.End)
 		p.request(at(t), r, n)
 		if r.NeedsReversal() {
-			p.reverse(r, t+p.Within(500*ms, 4000*ms), n)
+			absence := p.Within(500*ms, 4000*ms)
+			p.reverse(r, t+absence, n)
+			if r.Removes && p.OneIn(2) {
+				p.requestForRemoved(n, t, absence)
+			}
 		}
+	}
+}
+
+// requestForRemoved draws requests for the server n, which is removed at the time t, within the length of its absence.
+// The other servers keep some state about a former member, which independent draws would seldom touch.
+func (p *planBuilder) requestForRemoved(n sim.NodeID, t, absence time.Duration) {
+	requests := p.system.Protocol.Deployment.Operator.Where(maintenance.Request.StandsAlone)
+	if len(requests) == 0 {
+		return
+	}
+	for range oneOf(p, 1, 2, 3) {
+		p.request(at(t+p.Within(absence/4, absence)), oneOf(p, requests...), n)
 	}
 }
 

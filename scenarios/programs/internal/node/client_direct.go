@@ -17,6 +17,8 @@ type directTransport struct {
 	received []byte
 	// dialed holds all channels so far.
 	dialed map[sim.ChanID]bool
+	// idle maps each server to the connection that keepIdle has left open.
+	idle map[sim.NodeID]sim.ChanID
 }
 
 // NewDirectTransport returns the transport of a client that needs no process.
@@ -26,7 +28,7 @@ func NewDirectTransport(r *Run, id sim.NodeID, p Protocol) Transport {
 
 func newDirectTransport(r *Run, id sim.NodeID, p Protocol) *directTransport {
 	return &directTransport{base: base{id: id, run: r}, dialed: map[sim.ChanID]bool{},
-		conversation: conversation{protocol: p, ports: r.LoopbackPorts}}
+		idle: map[sim.NodeID]sim.ChanID{}, conversation: conversation{protocol: p, ports: r.LoopbackPorts}}
 }
 
 func (*directTransport) Detach()             {}
@@ -44,6 +46,8 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 		}
 	case s != nil && s.refusable:
 		out.Send(ev.From, s.PortUnreachable())
+	case ev.Chan != 0 && ev.Chan == t.idle[ev.From]: // the server ends the connection
+		t.closeIdle(ev.From)
 	case t.channel == 0 || ev.Chan != t.channel:
 	case ev.Kind == sim.Opened:
 		t.sent = true
@@ -57,11 +61,28 @@ func (t *directTransport) step(_ sim.Time, ev *sim.Event, out *sim.Effects, next
 	case s.op == wire.Bytes:
 		t.received = append(t.received, s.data...)
 		r = t.parse(false)
+		if r != nil && t.run.BoundsStops && t.run.idlesAtStops() {
+			t.keepIdle(ev.From)
+		}
 	}
 	if r != nil {
 		t.hangUp()
 	}
 	return r
+}
+
+// keepIdle leaves the connection of an answered request open, as a pool does. A shutdown must not wait for it.
+func (t *directTransport) keepIdle(server sim.NodeID) {
+	t.closeIdle(server)
+	t.idle[server] = t.channel
+	t.channel = 0
+}
+
+func (t *directTransport) closeIdle(server sim.NodeID) {
+	if channel := t.idle[server]; channel != 0 {
+		t.out.Close(channel)
+		delete(t.idle, server)
+	}
 }
 
 func (t *directTransport) hangUp() {

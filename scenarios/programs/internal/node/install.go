@@ -46,7 +46,7 @@ func Upgrade(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {
 	if processOf(m).installed.upgrade || id.IsDependency() {
 		return 0, nil
 	}
-	return id, Terminate{Upgrade: true}
+	return id, orderStop(m, Terminate{Upgrade: true})
 }
 
 // Rollback is the provocation that restarts an upgraded server with its first release.
@@ -54,7 +54,7 @@ func Rollback(id sim.NodeID, m sim.Machine) (sim.NodeID, sim.Message) {
 	if !processOf(m).installed.upgrade {
 		return 0, nil
 	}
-	return id, Terminate{Rollback: true}
+	return id, orderStop(m, Terminate{Rollback: true})
 }
 
 // install carries out the requests for this start, and returns the arguments of the program.

@@ -70,13 +70,18 @@ func (s stack) place() string {
 
 // ownPlace is place for the innermost frame in the user's own modules, if there is one. linesOf is as for source.
 func (s stack) ownPlace(linesOf func(file string) []string) string {
-	for _, f := range s {
-		file := f.place[:strings.LastIndex(f.place, ":")]
-		if !strings.Contains(file, "@") && linesOf(file) != nil {
-			return path.Base(f.place)
-		}
+	if i := s.ownFrame(linesOf); i >= 0 {
+		return path.Base(s[i].place)
 	}
 	return cmp.Or(s.place(), "an unknown line")
+}
+
+// ownFrame returns the index of the innermost frame in the user's own modules, or -1.
+func (s stack) ownFrame(linesOf func(file string) []string) int {
+	return slices.IndexFunc(s, func(f frame) bool {
+		file := f.place[:strings.LastIndex(f.place, ":")]
+		return !strings.Contains(file, "@") && linesOf(file) != nil
+	})
 }
 
 // source returns sim.Violation.Source for the result of place. linesOf returns the lines of a file, or nil.

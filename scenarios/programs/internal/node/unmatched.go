@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/observe/overlap"
 )
 
 // logField is a field of programs.Log whose pattern does harm if it does not fit the program's output.
@@ -25,6 +26,7 @@ var (
 
 var logFields = []logField{
 	{"Leads", func(p *Patterns) *regexp.Regexp { return p.Leads }, "one leader for each term", leaderViolations},
+	{"Follows", func(p *Patterns) *regexp.Regexp { return p.Follows }, "", []string{overlap.ID}},
 	{"Applied", func(p *Patterns) *regexp.Regexp { return p.Applied }, "equal entries on all servers",
 		decisionViolations},
 	{"NoOp", func(p *Patterns) *regexp.Regexp { return p.NoOp }, "", decisionViolations},

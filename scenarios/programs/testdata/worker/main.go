@@ -47,8 +47,9 @@ func main() {
 	go http.ListenAndServe(":8080", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "db:8080"}))
 	l := acquire()
 	log.Print("leads")
+	handleSignal()
 	for renew(l) || *bug == "ignore-loss" {
-		log.Print("works")
+		work()
 		time.Sleep(duration / 4)
 	}
 	log.Fatal("has lost the lease")

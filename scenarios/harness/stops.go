@@ -1,0 +1,74 @@
+package harness
+
+import (
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/internal/classify"
+	"schism/sim"
+)
+
+// A whole program may take long to exit after SIGTERM, and so be stopping long after the heal. The run then waits for
+// it, and so do the probes and the final reads. The restart that follows is a late one; see lateRestarts.
+
+// stopPoll is the time between two looks of a waiting client at the servers.
+const stopPoll = 250 * time.Millisecond
+
+// stillStopping is the reason why a run cannot end during a stop.
+const stillStopping = "a server has not exited since SIGTERM"
+
+// stopRules holds the facts about the stops of a run. It is zero if the run waits for none.
+type stopRules struct {
+	areAwaited bool
+	// areIdle is the value of classify.IdleSetting.
+	areIdle bool
+	// length is the time that stops may add to the run.
+	length time.Duration
+}
+
+// stopRules returns the rules for the stops of a run.
+func (h *host) stopRules() stopRules {
+	if h.takes&nemesis.TakesCause == 0 {
+		return stopRules{}
+	}
+	mode := h.Run.Setting(classify.StopSetting)
+	if mode == "" || mode == classify.StopsIgnored {
+		return stopRules{}
+	}
+
+	rules := stopRules{areAwaited: true, areIdle: h.Run.Setting(classify.IdleSetting) == "true"}
+	switch {
+	case h.scenario.Whole:
+	case mode == classify.StopsBounded:
+		// The servers may stop one after the other, and a fault that does not end is waited for as long as one of them.
+		each := h.system.Protocol.Deployment.StopsWithin + classify.GracePeriod
+		rules.length = time.Duration(len(h.Run.Servers)+1) * each
+	default:
+		rules.length = classify.GracePeriod
+	}
+	return rules
+}
+
+// isPending reports whether the run has to wait for a stop.
+func (r *stopRules) isPending(v sim.View) bool { return r.areAwaited && classify.HasStoppingServer(v) }
+
+// judgeStops returns a report without a verdict if the run has ended before Program.StopsWithin was decided.
+func (h *host) judgeStops(v sim.View) []checker.Report {
+	if h.stage.stops.isPending(v) && h.Run.Setting(classify.StopSetting) == classify.StopsBounded {
+		return []checker.Report{checker.NotTold("shutdown", stillStopping+", but the run ended before that was due")}
+	}
+	return nil
+}
+
+// awaitsStop reports whether the client must put off its next operation until no server is stopping.
+func (c *readyClient[I, O]) awaitsStop() bool {
+	s := c.script.stage
+	if s == nil || !s.stops.isPending(s.view) {
+		return false
+	}
+	isProbe := !c.player.Plays() && c.next >= len(c.script.Ops)-len(c.script.NotBefore)
+	// The faults of a turn are meant to meet its operations.
+	isInTurn := c.takesTurns() && c.turns.begun > 0
+	return !isInTurn && (s.stops.areIdle || isProbe || c.scriptDone())
+}
