@@ -90,6 +90,7 @@ func TestStarterClaimsWork(t *testing.T) {
 		{1, "-mode flush -every 1s", "crash-storm"},
 		{1, "-mode nosync", "crash-storm"},
 		{1, "-mode memory", "calm|crash-storm"},
+		{1, "-mode exit", "rolling-restart|crash-storm"},
 	}
 	claims := commentedClaim.FindAllStringSubmatch(m.text(starter{Servers: 3}, ""), -1)
 	if len(claims) != len(servers) {

@@ -12,14 +12,16 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"os/signal"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 )
 
 var (
-	mode   = flag.String("mode", "sync", "sync, nosync, flush or lazy (writes or syncs periodically), late or memory")
+	mode   = flag.String("mode", "sync", "sync, nosync, flush or lazy (periodic writes or syncs), late, exit or memory")
 	every  = flag.Duration("every", 2*time.Second, "the period of the modes flush and lazy")
 	wipe   = flag.Bool("wipe", false, "ignore all data at the start")
 	fail   = flag.Int("fail", 0, "the percentage of requests that get the status 500, until the first probe")
@@ -146,11 +148,25 @@ func fails(w http.ResponseWriter, r *http.Request) (is bool) {
 
 func poisoned() { panic("poisoned value") }
 
+func flushAtExit() {
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, syscall.SIGTERM)
+	go func() {
+		<-stop
+		mu.Lock()
+		flush()
+		os.Exit(0)
+	}()
+}
+
 func main() {
 	flag.Parse()
 	time.Sleep(*boot)
 	if *mode != "memory" {
 		open()
+	}
+	if *mode == "exit" {
+		flushAtExit()
 	}
 	if *mode == "flush" || *mode == "lazy" {
 		go func() {
