@@ -98,13 +98,18 @@ func (o *huntOutput) addFlags(c *cobra.Command) {
 
 // hunt hunts in the chosen scenarios, reports its progress, and prints the result, even after an interrupt.
 func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenarios.HuntOptions, out huntOutput) error {
-	if e := p.supervise(c.Context()); e != nil {
-		return p.endHunt(c, chosen, e, out)
+	e := p.supervise(c.Context())
+	if e != nil && e.Exited {
+		return exitCode(e.Code)
 	}
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err
 	}
+	if e != nil {
+		return p.endHunt(c, chosen, e, out, shard)
+	}
+
 	if err := out.profile.prepare(chosen); err != nil {
 		return err
 	}

@@ -68,13 +68,19 @@ type shardJSON struct {
 	KeepGoing     bool     `json:"keep_going"`
 	Of            int      `json:"of"`
 
-	// Indexes lists the shards in this result, and Aborted those of them that a signal ended.
+	// Indexes lists the shards in this result, and Aborted those of them that ended early. Crashed lists the
+	// aborted ones whose process died or hung. A signal has ended the others.
 	Indexes []int `json:"indexes"`
 	Aborted []int `json:"aborted,omitempty"`
+	Crashed []int `json:"crashed,omitempty"`
 	// Missing lists the shards that a merged result lacks.
 	Missing   []int                   `json:"missing,omitempty"`
 	Summaries []scenarios.HuntSummary `json:"summaries"`
 }
+
+// mayBeSalvaged reports whether the result may stem from the record of a dead worker. That record has one finding for
+// each group of failing runs, and no coverage.
+func (s *shardJSON) mayBeSalvaged() bool { return len(s.Aborted) > 0 }
 
 // describeShard returns the description of the shard in o, without results. It returns nil if o has no shard.
 func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntOptions) (*shardJSON, error) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,7 +23,7 @@ func (p *program) newMerge() *cobra.Command {
 			"whole hunt with a short run of each finding. It refuses a shard that is given twice, and\n" +
 			"shards of different hunts or builds. An empty file counts as a missing shard.\n" +
 			"Exit code: 0 no violation, 1 violation or too many slow runs,\n" +
-			"3 no verdict, as when a shard is missing or was interrupted.",
+			"3 no verdict, as when a shard is missing or has ended early.",
 		Example: p.example("hunt raft/... --seeds 1-10000 --keep-going --shard 1/4 --json > shard-1.json",
 			"merge shard-*.json"),
 		Args: takesSome,
@@ -68,7 +69,8 @@ func readShard(name string) ([]byte, error) {
 // merge prints the sum of the shards in m.
 func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOutput) error {
 	r, shards := m.result()
-	if err := out.profile.save(r.Code); err != nil && shards.Of > 0 {
+	hasLostProfile := r.Code == nil && len(shards.Aborted) == len(shards.Indexes)
+	if err := out.profile.save(r.Code); err != nil && !hasLostProfile {
 		return err
 	}
 	if shards.Of == 0 && !out.asJSON {
@@ -84,11 +86,14 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 		}
 	}
 	remark("missing", shards.Missing)
-	remark("interrupted", shards.Aborted)
+	hasCrashed := func(index int) bool { return slices.Contains(shards.Crashed, index) }
+	remark("interrupted", slices.DeleteFunc(slices.Clone(shards.Aborted), hasCrashed))
+	remark("crashed", shards.Crashed)
 	if !out.asJSON {
 		fmt.Fprintln(w, result.Plan)
 	}
 
+	m.skipFatalRuns(result)
 	plan := p.table.NewPlan()
 	plan.Result = result
 	plan.Command = p.again

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/ending"
 	"schism/scenarios/harness"
+	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
 
@@ -42,8 +44,11 @@ func (m *merger) add(file string, data []byte) error {
 			}
 			m.chosen = append(m.chosen, s)
 		}
-	} else if difference := compareShards(r, m.results[0]); difference != "" {
-		return fmt.Errorf("differs from %s in %s", m.files[m.results[0].Shard.Indexes[0]], difference)
+	}
+	for _, other := range m.results {
+		if difference := compareShards(r, other); difference != "" {
+			return fmt.Errorf("differs from %s in %s", m.files[other.Shard.Indexes[0]], difference)
+		}
 	}
 	for _, i := range r.Shard.Indexes {
 		if other, duplicate := m.files[i]; duplicate {
@@ -81,7 +86,8 @@ func parseShardResult(data []byte) (*huntJSON, error) {
 			findings += g.Runs
 		}
 	}
-	if runs != r.Runs || findings != len(r.Findings) {
+	lacksFindings := len(r.Findings) < findings && !r.Shard.mayBeSalvaged()
+	if runs != r.Runs || len(r.Findings) > findings || lacksFindings {
 		return nil, errors.New("the summaries do not add up to the runs and findings")
 	}
 	return &r, nil
@@ -100,6 +106,8 @@ func compareShards(x, y *huntJSON) string {
 		return "the scenarios"
 	case a.KeepGoing != b.KeepGoing:
 		return "--keep-going"
+	case a.mayBeSalvaged() || b.mayBeSalvaged():
+		return ""
 	case (x.Coverage == nil) != (y.Coverage == nil):
 		return "--coverage"
 	case (x.Code == nil) != (y.Code == nil):
@@ -116,7 +124,10 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	}
 	slices.SortFunc(m.results, func(a, b *huntJSON) int { return a.Shard.Indexes[0] - b.Shard.Indexes[0] })
 	sum := *m.results[0].Shard
-	sum.Indexes, sum.Aborted, sum.Missing = nil, nil, nil
+	sum.Indexes = nil
+	sum.Aborted = nil
+	sum.Crashed = nil
+	sum.Missing = nil
 	for i := 1; i <= sum.Of; i++ {
 		if _, ok := m.files[i]; ok {
 			sum.Indexes = append(sum.Indexes, i)
@@ -130,6 +141,7 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	for _, r := range m.results {
 		parts = append(parts, r.Shard.Summaries...)
 		sum.Aborted = append(sum.Aborted, r.Shard.Aborted...)
+		sum.Crashed = append(sum.Crashed, r.Shard.Crashed...)
 		o.Findings = append(o.Findings, r.Findings...)
 		o.Interrupted = o.Interrupted || r.Interrupted
 		o.Stopped = o.Stopped || r.Violations > 0 && !sum.KeepGoing
@@ -140,14 +152,16 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	switch {
 	case len(sum.Missing) > 0:
 		r.End = ending.MissingShard
+	case len(sum.Crashed) > 0:
+		r.End = ending.Crash
 	case len(sum.Aborted) > 0:
 		r.End = ending.InterruptedShard
 	}
 	r.Wall = time.Duration(seconds * float64(time.Second))
 	r.Coverage = m.coverage()
-	if m.results[0].Code != nil {
-		r.Code = new(scenarios.CodeCoverage)
-		for _, part := range m.results {
+	for _, part := range m.results {
+		if part.Code != nil {
+			r.Code = cmp.Or(r.Code, new(scenarios.CodeCoverage))
 			r.Code.Add(part.Code)
 		}
 	}
@@ -155,14 +169,31 @@ func (m *merger) result() (*scenarios.HuntReport, *shardJSON) {
 	return r, &sum
 }
 
+// skipFatalRuns keeps merge from repeating a run that could end its own process, perhaps with the exit code 0. That is
+// any failure of a crashed shard, since its worker may have died while it explained that failure.
+func (m *merger) skipFatalRuns(result *scenarios.Result) {
+	for _, c := range result.Checks {
+		for _, f := range c.Failures {
+			isExample := func(found scenarios.Finding) bool {
+				return found.Scenario == c.Scenario && found.Seed == f.Seed
+			}
+			isOfCrashedShard := slices.ContainsFunc(m.results, func(r *huntJSON) bool {
+				return len(r.Shard.Crashed) > 0 && slices.ContainsFunc(r.Findings, isExample)
+			})
+			f.IsTriaged = isOfCrashedShard || f.ID == inflight.CrashID
+		}
+	}
+}
+
 // coverage returns the sum of the coverage tables, or nil if the hunt has none. Each shard has only the rows and
 // columns that it reached.
 func (m *merger) coverage() *scenarios.Coverage {
-	if m.results[0].Coverage == nil {
+	counted := slices.DeleteFunc(slices.Clone(m.results), func(r *huntJSON) bool { return r.Coverage == nil })
+	if len(counted) == 0 {
 		return nil
 	}
 	sum := harness.NewCoverage(m.chosen)
-	for _, r := range m.results {
+	for _, r := range counted {
 		for _, row := range r.Coverage.Rows {
 			i := slices.IndexFunc(sum.Rows, func(other harness.CoverageRow) bool { return other.Fault == row.Fault })
 			if i < 0 {

@@ -67,6 +67,22 @@ func TestMergeRefusesDamagedAndForeignShards(t *testing.T) {
 // TestEndOfAMergedHunt: the scenario has a mark that no run reaches, which counts only if no runs were left out.
 func TestEndOfAMergedHunt(t *testing.T) {
 	outOfTime := func(r *huntJSON) { r.Interrupted = true }
+	crashed := func(r *huntJSON) {
+		outOfTime(r)
+		r.Shard.Aborted = r.Shard.Indexes
+		r.Shard.Crashed = r.Shard.Indexes
+	}
+	failedTwice := func(r *huntJSON) { // a dead worker leaves only one finding for both runs
+		crashed(r)
+		withViolation(r)
+		r.Runs = 2
+		r.Shard.Summaries[0].Runs = 2
+		r.Shard.Summaries[0].Groups[0].Runs = 2
+	}
+	covered := func(r *huntJSON) {
+		r.Coverage = new(scenarios.Coverage)
+		r.Code = new(scenarios.CodeCoverage)
+	}
 	keepsGoing := func(r *huntJSON) { r.Shard.KeepGoing = true }
 	for i, test := range []struct {
 		changes   []func(*huntJSON)
@@ -81,6 +97,8 @@ func TestEndOfAMergedHunt(t *testing.T) {
 			exitViolation, 1},
 		{[]func(*huntJSON){func(r *huntJSON) { outOfTime(r); r.Shard.Aborted = []int{1} }, nil}, "interrupted-shard",
 			exitUnknown, 0},
+		{[]func(*huntJSON){crashed, covered}, "crash", exitUnknown, 0},
+		{[]func(*huntJSON){covered, failedTwice}, "crash", exitViolation, 0},
 		{[]func(*huntJSON){nil}, "missing-shard", exitUnknown, 0},
 		{nil, "missing-shard", exitUnknown, 0},
 	} {

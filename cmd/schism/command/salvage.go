@@ -62,11 +62,9 @@ func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
 // examinesFailure reports whether a lost run has repeated or shrunk a failure.
 func examinesFailure(l inflight.Loss) bool { return l.Violation != "" }
 
-// endHunt prints the result of a hunt whose worker has ended, unless the worker has done so.
-func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput) error {
-	if e.Exited {
-		return exitCode(e.Code)
-	}
+// endHunt prints the result of a hunt whose worker has died. shard is nil unless the hunt is one.
+func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inflight.Ending, out huntOutput,
+	shard *shardJSON) error {
 	var state huntState
 	if json.Unmarshal(e.State, &state) != nil {
 		state.Result = &scenarios.Result{Title: "hunt", ForOwn: p.forOwn, Checks: unfinishedChecks(chosen)}
@@ -94,7 +92,18 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	}
 	object := state.Object
 	if object == nil {
-		object = huntObject(reportOfChecks(chosen, result.Checks, e.Passed), result)
+		report := reportOfChecks(chosen, result.Checks, e.Passed)
+		object = huntObject(report, result)
+		if shard != nil {
+			shard.Summaries = report.Summaries
+			object.Shard = shard
+		}
+	}
+	if s := object.Shard; s != nil {
+		s.Aborted = s.Indexes
+		if result.End == ending.Crash {
+			s.Crashed = s.Indexes
+		}
 	}
 	object.Verdict = result.VerdictWord()
 	object.End = result.End.String()
@@ -213,6 +222,7 @@ func reportOfChecks(chosen []*scenarios.Scenario, checks []*checked, passed []in
 			found := scenarios.Finding{Scenario: c.Scenario, Seed: f.Seed, ID: f.ID, Subkind: f.Subkind, Place: f.Place}
 			if f.Status != failed {
 				found.ID = harness.UnknownID
+				found.Reason, _, _ = strings.Cut(f.Text, "\n")
 			}
 			part.Groups = append(part.Groups, scenarios.FindingGroup{Best: found, Runs: f.Runs})
 		}

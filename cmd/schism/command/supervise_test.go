@@ -89,6 +89,19 @@ func TestHuntReportsTheRunThatEndsItsProcess(t *testing.T) {
 	expect(t, dir, "SCHISM_HANG=x cell hunt cell/sound", 2, "SCHISM_HANG.*want a duration")
 }
 
+func TestMergeAcceptsAShardWhoseWorkerHasDied(t *testing.T) {
+	dir := t.TempDir()
+	const flags = " --seeds 7-8 --workers 1 --keep-going --json --shard "
+	for _, i := range []string{"1", "2"} {
+		expect(t, dir, "cell hunt cell/lose cell/exit"+flags+i+"/2 >"+i+".json", 1)
+	}
+	expect(t, dir, "cell merge 1.json 2.json --artifacts found", 1, "^VIOLATION: cell/exit seed 7: process-crash",
+		"^VIOLATION: cell/lose", "^crashed shards: 1 2$")
+
+	expect(t, dir, "cell hunt cell/misplanned"+flags+"1/1 >3.json 2>/dev/null; cell merge 3.json", 3,
+		"^crashed shards: 1$")
+}
+
 func TestPanicOfSchismIsNoViolation(t *testing.T) {
 	dir := t.TempDir()
 	for _, line := range []string{"cell hunt cell/misplanned --seeds 7",
