@@ -294,3 +294,57 @@ func TestDeadWorkerKeepsItsFirstFailure(t *testing.T) {
 		t.Errorf("got\n%s", text)
 	}
 }
+
+func TestCIRepeatsUnevenRunsByTheirTime(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		runs       []int
+		sharesTime bool
+		want       string
+	}{
+		{"two uneven scenarios", []int{100, 3}, true, "mine ci all --commit " + testCommit + " --time 1m "},
+		{"twice the runs", []int{6, 3}, true, "mine hunt all --seeds "},
+		{"a scenario without a run", []int{2, 0}, true, "mine hunt all --seeds "},
+		{"a given number of seeds", []int{3, 1}, false, "mine hunt all --seeds "},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			g := guardFor(t, dictated("a", new("valid")))
+			g.seedless = tt.sharesTime
+			g.time = time.Minute
+			var r scenarios.HuntReport
+			for _, runs := range tt.runs {
+				r.Runs += runs
+				r.Tallies = append(r.Tallies, scenarios.Tally{Runs: runs})
+			}
+
+			if got := g.repeatCommand(&r); !strings.HasPrefix(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestFatalSearchAdvisesAHuntWithoutShrinking(t *testing.T) {
+	try := inflight.Run{Scenario: "a", Seed: 2, Violation: "bug"}
+	for _, tt := range []struct {
+		name                string
+		lost                inflight.Loss
+		shrink              time.Duration
+		isInterrupted, want bool
+	}{
+		{"a try hangs", inflight.Loss{Run: try, Cause: inflight.Hung}, time.Second, false, true},
+		{"a try ends the process", inflight.Loss{Run: try, Cause: inflight.Unfinished}, time.Second, false, true},
+		{"an interrupt", inflight.Loss{Run: try, Cause: inflight.Unfinished}, time.Second, true, false},
+		{"no shrinking", inflight.Loss{Run: try, Cause: inflight.Hung}, 0, false, false},
+		{"a seed", inflight.Loss{Run: inflight.Run{Scenario: "a"}, Cause: inflight.Hung}, time.Second, false, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			g := guardFor(t, dictated("a", new("valid")))
+			g.shrink = tt.shrink
+			g.salvage(&inflight.Ending{Lost: []inflight.Loss{tt.lost}}, tt.isInterrupted)
+			if text := g.Text(); strings.Contains(text, "--shrink-time 0") != tt.want {
+				t.Errorf("got\n%s", text)
+			}
+		})
+	}
+}

@@ -87,3 +87,26 @@ func TestTimeForOneRoundIsEnoughWithOvertime(t *testing.T) {
 		})
 	}
 }
+
+// After the time limit, the context of the runs has ended already, and so no longer shows an interrupt.
+func TestInterruptEndsTheOvertime(t *testing.T) {
+	const run = 5 * time.Second
+	h := Hunt[int]{Seeds: Seeds{First: 1, Step: 1, Count: 10000}, Workers: 1, Time: time.Minute, SharesTime: true,
+		HasOvertime: true}
+	h.Entries = append(slices.Repeat([]Entry[int]{{Subject: sleeper(run)}}, 10),
+		Entry[int]{Subject: sleeper(100 * time.Millisecond), Weight: 5000})
+	h.Decide = func(*Result[int]) Decision { return Continue }
+	h.Count = func(*Result[int]) {}
+
+	synctest.Test(t, func(t *testing.T) {
+		whole := h.Run(t.Context())
+
+		ctx, interrupt := context.WithCancel(t.Context())
+		defer interrupt()
+		at := h.Time + time.Second
+		time.AfterFunc(at, interrupt)
+		if o := h.Run(ctx); o.Wall > at+run || o.Wall >= whole.Wall || !o.Interrupted {
+			t.Errorf("the hunt takes %v, and %v without the interrupt", o.Wall, whole.Wall)
+		}
+	})
+}
