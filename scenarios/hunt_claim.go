@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/timescale"
 )
 
 // This file finds the claims that a hunt has checked, for the sentence of its verdict. The word "valid" alone would
@@ -132,7 +133,8 @@ func (r *HuntReport) claims() (clauses []string) {
 	var texts []string
 	names := map[string][]string{}
 	for _, s := range systems {
-		text := strings.Join(slices.Concat(s.sum.Checked.Clauses(), s.leaseCaveats(), s.caveats()), "; ")
+		scale := timescale.Clauses(s.sum.TimeScale)
+		text := strings.Join(slices.Concat(s.sum.Checked.Clauses(), scale, s.leaseCaveats(), s.caveats()), "; ")
 		if names[text] == nil && text != "" {
 			texts = append(texts, text)
 		}

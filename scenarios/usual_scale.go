@@ -126,7 +126,8 @@ func failoverScenario(y System) *Scenario {
 }
 
 // measureFailover returns the longest time from the loss of a server to the next successful write. Many servers do not
-// show who leads, so it loses each in turn, in runs that are equal until then, and stops at the first that matters.
+// show who leads, so it loses each in turn, in runs that are equal until then. With the first seed it tries all
+// servers, since the loss of one may have no failover at all. With later seeds it stops at the first slow failover.
 //
 // The server is cut off before it crashes. Its peers then hear nothing, as in a partition, and it cannot answer writes.
 func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) {
@@ -154,7 +155,7 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 	}
 	loss := first.Truncate(time.Millisecond) + steadyTime
 	c.Workload = failoverWorkload(drawn, loss-begin+oldAnswers)
-	for i := 1; i <= c.Servers && timescale.FactorFor(longest) == 1; i++ {
+	for i := 1; i <= c.Servers && (seed == 1 || timescale.FactorFor(longest) == 1); i++ {
 		lost := nemesis.Nodes(sim.Server(i))
 		c.Schedule = nemesis.Schedule{
 			{When: sim.Trigger{After: loss}, Do: nemesis.Isolate{Target: lost}},

@@ -108,9 +108,50 @@ func TestTimeScaleLetsIsolationsOutlastTheTimeout(t *testing.T) {
 			tt.elections != "" && !strings.Contains(text, tt.elections+" long isolations of the leader led to") {
 			t.Errorf("%+v:\n%s", tt, text)
 		}
+		name, _, _ := strings.Cut(tt.scale, ":")
+		isStretched := name != "" && name != "time scale 1"
+		result := report.Result(scenarios.ResultOptions{}).Text()
+		if strings.Contains(result, "; at "+name+", default deadlines") != isStretched {
+			t.Errorf("%+v: the verdict must name exactly the scales above 1:\n%s", tt, result)
+		}
 		if tt.override != 1 && tt.scale != "" && report.Verdict() != checker.Valid {
 			t.Errorf("%+v: %v", tt, report.Findings)
 		}
+	}
+}
+
+// dependent is a standby that refuses all requests unless it has just heard from n3.
+type dependent struct {
+	*standby
+	heard sim.Time
+}
+
+func (d *dependent) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	request, isRequest := ev.Msg.(*scenarios.Request[string])
+	_, isBeat := ev.Msg.(beat)
+	switch needed := sim.Server(3); {
+	case d.id == needed && isBeat:
+		out.Send(ev.From, beat{})
+	case ev.From == needed:
+		d.heard = now
+	case isRequest && (d.id == needed || now.Sub(d.heard) > 100*time.Millisecond):
+		out.Send(request.Client, request.Refuse())
+	case d.id != needed:
+		d.standby.Step(now, ev, out)
+	}
+}
+
+func TestSlowFailoverDoesNotHideAMissingOne(t *testing.T) {
+	const timeout = 7 * time.Second
+	y := standbys(2, timeout, nil)
+	y.Server = func(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+		return &dependent{standby: &standby{id: id, servers: servers, timeout: timeout}}
+	}
+
+	report := scenarios.HuntAll(t.Context(), scenarios.Table{standbyScenario(y, "calm")},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}, Workers: 1})
+	if text := strings.Join(report.Covered(), "\n"); !strings.Contains(text, "within 40s after the loss of n3") {
+		t.Error(text)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"schism/nemesis"
@@ -44,6 +45,17 @@ func (s Scale) String() string {
 	}
 	return fmt.Sprintf("time scale %d: %s, so faults, runs and default deadlines are %[1]d times as long", s.Factor,
 		s.Reason)
+}
+
+// Clauses returns the clause for the sentence of a verdict, given a result of [Scale.String]. It returns none at the
+// scale 1. A bug can slow down a failover, and so stretch the very deadlines that would have shown it.
+func Clauses(line string) []string {
+	number, _, _ := strings.Cut(strings.TrimPrefix(line, "time scale "), ":")
+	factor, err := Parse(number)
+	if err != nil || factor == 1 {
+		return nil
+	}
+	return []string{fmt.Sprintf("at time scale %d, default deadlines were %[1]d times as long", factor)}
 }
 
 // FactorFor returns the factor for a cluster that needs the given time to serve again after it has lost its leader.
