@@ -98,6 +98,27 @@ func addRequests(s *Scenario) {
 	}
 }
 
+// aimedAt returns the template of the scenario aimed. A whole program never enters sim.StateSentUnsynced, so the faults
+// for that window wait for a write instead, which begins the time in which a power loss can undo something.
+func aimedAt(y *System, faults nemesis.SwarmConfig) faultplan.Template {
+	t := faultplan.Aimed(faults)
+	if !y.Protocol.Goroutines {
+		return t
+	}
+
+	plan := t.Plan
+	t.Plan = func(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
+		schedule := plan(c, servers, clients)
+		for i := range schedule {
+			if when := &schedule[i].When; when.State == sim.StateSentUnsynced {
+				when.State = sim.StateWrote
+			}
+		}
+		return schedule
+	}
+	return t
+}
+
 // consensusScenarios returns the scenarios of [Usual] whose faults hit the servers and the links between them.
 func consensusScenarios(name string, y System) []*Scenario {
 	var all []*harness.Scenario
@@ -116,7 +137,7 @@ func consensusScenarios(name string, y System) []*Scenario {
 		Doc:  "Random faults (partitions, crashes, wrong clocks and more), many at once, a new mix in each run",
 		Plan: nemesis.Swarm(swarm), Swarm: &swarm, Budget: faultplan.CommonFaults,
 		HealAt: 30 * time.Second, Settle: time.Minute, Network: faultplan.LAN, Disk: faultplan.SSD,
-	}, faultplan.Dense(swarm), faultplan.Aimed(swarm)} {
+	}, faultplan.Dense(swarm), aimedAt(&y, swarm)} {
 		all = append(all, hostUsual(t, usualClients, y))
 	}
 	startup := withPlainCrashes(faultplan.Startup(y.Startup), y.Assumes)
