@@ -109,8 +109,8 @@ func (r *HuntReport) work() (lines []string) {
 		lines = append(lines, r.Operations.String())
 	}
 	if updates := r.updatesOfProgramRun(); updates > 0 {
-		lines = append(lines, fmt.Sprintf("an average run completed %s: keep limits for snapshots and log segments "+
-			"well below that", printable.Count(updates, "update")))
+		lines = append(lines, fmt.Sprintf("an average run completed %s: in Settings, draw both the usual "+
+			"snapshot limit and one well below that", printable.Count(updates, "update")))
 	}
 	if r.Runs > 0 && r.Activity.Runs == r.Runs {
 		lines = append(lines, r.Activity.String())

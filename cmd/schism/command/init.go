@@ -138,27 +138,47 @@ func checkMainPackage(dir string) error {
 	default:
 		return err
 	}
-	if found := mainPackagesBelow(linux, dir); len(found) > 0 {
+
+	found, areExamples := mainPackagesBelow(linux, dir)
+	if len(found) > 0 {
 		err = fmt.Errorf("%w, such as %s", err, strings.Join(found, " or "))
+	}
+
+	// The main packages of a library are mostly tools, and no servers.
+	if !isEmpty || areExamples {
+		err = fmt.Errorf("%w\nTo test a library, write a small server around it. Copy this file of schism's source, "+
+			"and adapt its calls:\n  %s", err, libraryExample)
 	}
 	return err
 }
 
+// libraryExample is the path of a server around a library, in the source of schism.
+const libraryExample = "scenarios/programs/examples/library/main.go"
+
+// isExample reports whether some part of a relative path is a usual name for examples, such as _examples.
+func isExample(folder string) bool {
+	return slices.ContainsFunc(strings.Split(folder, "/"), func(name string) bool {
+		return slices.Contains([]string{"example", "demo", "sample"}, strings.TrimSuffix(strings.Trim(name, "_"), "s"))
+	})
+}
+
 // mainPackagesBelow returns a few folders with main packages, at most two levels below dir, and those in cmd first.
-func mainPackagesBelow(c build.Context, dir string) (found []string) {
+// It also reports whether dir has no main packages but examples.
+func mainPackagesBelow(c build.Context, dir string) (found []string, areExamples bool) {
 	const most = 3
+	areExamples = true
 	for _, pattern := range []string{"cmd/*", "*", "*/*"} {
 		names, _ := fs.Glob(os.DirFS(dir), pattern)
 		for _, name := range names {
-			name = filepath.Join(dir, name)
-			if p, err := c.ImportDir(name, 0); err == nil && p.IsCommand() && !slices.Contains(found, shellWord(name)) {
-				if found = append(found, shellWord(name)); len(found) == most {
-					return found
-				}
+			folder := filepath.Join(dir, name)
+			p, err := c.ImportDir(folder, 0)
+			if err == nil && p.IsCommand() && !slices.Contains(found, shellWord(folder)) {
+				found = append(found, shellWord(folder))
+				areExamples = areExamples && isExample(name)
 			}
 		}
 	}
-	return found
+	return found[:min(most, len(found))], areExamples
 }
 
 // write creates the test in dir.
