@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,8 +18,11 @@ import (
 
 // The list of the lines that change files comes from the runs of the first listingSeeds seeds. Each draws its own
 // settings and operations, on which the lines depend. maxListedCalls bounds the calls that are kept of each run.
+//
+// If these runs lack a value of the test's own settings, further ones are chosen among the first candidateSeeds.
 const (
 	listingSeeds   = 4
+	candidateSeeds = 200
 	maxListedCalls = 100_000
 )
 
@@ -42,9 +46,9 @@ func listLines(s Scenario) *sweep.List {
 	tools.Lines = nil
 	s.Equip(tools, false)
 	s.Plan = situations.Sweep(&s.System, func() *sweep.List { return new(sweep.List) }).Plan
-	var runs [][]programio.ChangingCall
+	var runs []sweep.Origin
 	var phases []sim.Time
-	for seed := uint64(1); seed <= listingSeeds; seed++ {
+	for _, seed := range originSeeds(&s) {
 		c := DrawCase(&s, seed, sim.NewSeeded(seed))
 		phases = situations.Phases(c.Scenario)
 		seen := &programio.Observation{MaxChanges: maxListedCalls}
@@ -56,9 +60,40 @@ func listLines(s Scenario) *sweep.List {
 		if err != nil {
 			panic("scenarios: listing the lines that change files: " + err.Error())
 		}
-		runs = append(runs, seen.Changes)
+		runs = append(runs, sweep.Origin{Seed: seed, Values: ownValues(&s, c.Settings), Calls: seen.Changes})
 	}
 	return sweep.New(runs, phases, s.System.Assumes&nemesis.TakesUnsynced == 0)
+}
+
+// originSeeds returns the seeds of the runs that list the lines. It makes no runs.
+func originSeeds(s *Scenario) (seeds []uint64) {
+	missing := 0
+	for _, values := range s.System.Protocol.Deployment.Settings { // order: a sum
+		if len(values) > 1 {
+			missing += len(slices.Compact(slices.Sorted(slices.Values(values))))
+		}
+	}
+
+	var known []string
+	for seed := uint64(1); seed <= listingSeeds || (missing > 0 && seed <= candidateSeeds); seed++ {
+		values := ownValues(s, DrawCase(s, seed, sim.NewSeeded(seed)).Settings)
+		if gain := sweep.CountNew(values, known); gain > 0 || seed <= listingSeeds {
+			seeds = append(seeds, seed)
+			known = append(known, values...)
+			missing -= gain
+		}
+	}
+	return seeds
+}
+
+// ownValues returns sweep.Origin.Values for a run of s with the drawn settings.
+func ownValues(s *Scenario, drawn []Setting) (values []string) {
+	for _, setting := range drawn {
+		if len(s.System.Protocol.Deployment.Settings[setting.Name]) > 1 {
+			values = append(values, setting.String())
+		}
+	}
+	return values
 }
 
 // endAt is the observer that ends a run at the given time. No stall outlasts the faults of a run, so the scenario could
@@ -79,5 +114,5 @@ func linesOf(r *Report) sweep.Tally {
 	if list == nil {
 		return sweep.Tally{}
 	}
-	return list().Tally(r.Stalls)
+	return list().Tally(r.Stalls, ownValues(r.Scenario, r.Settings))
 }

@@ -38,6 +38,9 @@ type Stalled struct {
 	Fault int
 	// Crashed is set if the process has ended while the goroutine was stalled.
 	Crashed bool
+	// Call names the call that the goroutine was about to make, such as "a write". It is "" unless that call changes a
+	// file, and the run is one of the scenario every-line. It is exported for schism's own packages only.
+	Call string
 	// Files holds the paths of the files of At and From, such as "example.org/lib@v1.0.0/store.go". Files of several
 	// packages can have the same name.
 	Files [2]string

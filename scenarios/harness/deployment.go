@@ -40,6 +40,8 @@ type Deployment struct {
 	FromFlags bool
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
+	// Settings holds the entries of Cluster.Settings that the test has defined itself.
+	Settings map[string][]string
 	// Caveats lists the ways in which the Cluster lets lost writes pass, for the sentence of the verdict.
 	Caveats []string
 	// Epilogue is the time that the clients may need after their last operation, to compare the servers.

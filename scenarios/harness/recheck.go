@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/scenarios/internal/plans/sweep"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
@@ -36,7 +37,7 @@ const epilogueTime = "clients.epilogue"
 
 // clientHabits holds the values of these settings, and the state for them.
 type clientHabits struct {
-	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists, reprobes bool
+	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists, reprobes, readsBack, yields bool
 	// epilogue is the time that the setting epilogueTime adds.
 	epilogue time.Duration
 	// comparesPatiently is the value of the setting patientComparison.
@@ -79,6 +80,8 @@ func (h *host) drawHabits() {
 	if h.system.isWholeProgram() && (r.exits.listed || r.replays) && !h.scenario.Whole {
 		r.exits.endsEarly = Revise(r, endingEarly, false, true)
 	}
+	h.habits.readsBack = h.isOnInSweep(sweep.Setting)
+	h.habits.yields = h.isOnInSweep(yieldingClients)
 	if !h.system.isWholeProgram() || len(r.Servers) == 1 || !h.isBusy() {
 		return
 	}
@@ -136,7 +139,9 @@ func (c *Case) Literal() (*Case, error) {
 	isRechecking := func(s Setting) bool { return s.Name == recheckingClients && s.Value == "true" }
 	recheck := slices.IndexFunc(c.Settings, isRechecking)
 	class := slices.IndexFunc(c.Settings, isClassAsStruck)
-	if recheck < 0 && class < 0 && !c.passesListedExits() {
+	isReadingBack := func(s Setting) bool { return s.Name == sweep.Setting }
+	replacesOps := recheck >= 0 || slices.ContainsFunc(c.Settings, isReadingBack)
+	if !replacesOps && class < 0 && !c.passesListedExits() {
 		return c, nil
 	}
 	r, err := c.Run(Options{NoDigest: true, Repeats: true})
@@ -147,6 +152,8 @@ func (c *Case) Literal() (*Case, error) {
 	literal.Settings = slices.Clone(c.Settings)
 	if recheck >= 0 {
 		literal.Settings[recheck].Value = fmt.Sprint(false)
+	}
+	if replacesOps {
 		literal.Workload = c.Workload.Clone()
 		for _, op := range r.rechecked {
 			literal.Workload[op.client.Number()-1][op.n] = op.line
@@ -155,6 +162,7 @@ func (c *Case) Literal() (*Case, error) {
 	if class >= 0 && r.ready != nil {
 		literal.Settings[class].Value = max(promise.NoFaults, r.ready.Struck).Word()
 	}
+	literal.Settings = slices.DeleteFunc(literal.Settings, isReadingBack)
 	if c.passesListedExits() {
 		literal.listOwnExits(r)
 	}

@@ -134,7 +134,7 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 	config.KeepBeyondLimit = true
 	config.MaxEvents += seq
 	twin.world.Reset(config)
-	twin.Host.stage.view = twin.world.View()
+	twin.Host.stage.attach(twin.world)
 	defer twin.world.Close()
 	for v := twin.world.View(); v.Seq() < seq; {
 		if o.Turn != nil {

@@ -11,8 +11,9 @@ import (
 
 // stage holds the facts about a run that the default client needs beside its script.
 type stage struct {
-	// view is that of the run's world.
-	view sim.View
+	// world is that of the run, and view its view.
+	world *sim.World
+	view  sim.View
 	// begin is the time at which clients begin, and healed that of the last fault.
 	begin, healed sim.Time
 	// busyUntil is the time of the heal if Scenario.Busy is set.
@@ -51,6 +52,7 @@ type stage struct {
 	// writes counts the results of nextProbeValue.
 	writes int
 	late   lateRestarts
+	back   readBacks
 
 	clientHabits
 	turns turnRules
@@ -62,7 +64,7 @@ type stage struct {
 	nextSuspicion  sim.Time
 }
 
-// prepareStage sets the stage for a run, all but its view.
+// prepareStage sets the stage for a run, all but its world.
 func (h *host) prepareStage() {
 	h.stage = stage{begin: sim.Time(h.system.Startup), healed: h.healed, recovered: h.healed.Add(h.bounds.Leader),
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
@@ -86,6 +88,12 @@ func (h *host) prepareStage() {
 	// At a level with ordinary reads, answers that differ are wrong already.
 	h.stage.mayExtend = h.habits.isPersistent && !isPromised && !h.Run.hasOrdinaryReads
 	h.stage.notice = h.Run.Notice
+}
+
+// attach connects the stage with the world of its run.
+func (s *stage) attach(w *sim.World) {
+	s.view = w.View()
+	s.world = w
 }
 
 // shortenWindow applies Options.Hasty to the final reads and to the comparison.

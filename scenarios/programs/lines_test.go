@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs"
+	"schism/scenarios/services"
 	"schism/sim"
 )
 
@@ -117,6 +119,58 @@ func TestShardsCrashAtEveryLine(t *testing.T) {
 	}
 }
 
+// The server has one line with two calls. It never syncs, so the test leaves out power losses.
+func TestSweepCrashesInsideWriteFile(t *testing.T) {
+	y := generations("in-place").System(t)
+	y.Assumes = nemesis.TakesUnsynced
+	s := scenarios.Table(scenarios.Usual("s", y)).Must("s/every-line")
+	list := harness.ToolsOf(s).Lines()
+
+	text := huntTable(t, scenarios.Table{s}, len(list.Lines)).Result(scenarios.ResultOptions{}).Text()
+	contains(t, text, `crashed at 1 of 2 lines`, `some calls of .*: `+lineOfGenerations(t, "OVERWRITE"))
+
+	// Each crash between the two calls must show, unless the key has had no value yet.
+	hidden := 0
+	for trip := range 4 {
+		seed := uint64(list.Sites + trip*len(list.Entries))
+		drawn := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
+		r := mustRun(t, drawn)
+		literal, err := drawn.Literal()
+		if err != nil || r.ID() != checker.Linearizability || mustRun(t, literal).Digest != r.Digest {
+			t.Errorf("seed %d is %s, or its literal case has another run: %v", seed, r.ID(), err)
+		}
+
+		drawn.Settings = slices.DeleteFunc(drawn.Settings, isOfSweep) // as in a case of an earlier release
+		if mustRun(t, drawn).Verdict == checker.Valid {
+			hidden++
+		}
+	}
+	if hidden == 0 {
+		t.Error("no run has needed the read-back")
+	}
+}
+
+// The cluster is the one that the comment of the example describes.
+func TestLibraryExampleIsSweptUnderEachSetting(t *testing.T) {
+	c := programs.Cluster{Edition: 2, Sizes: []int{1},
+		Server:   programs.Program{Package: "./examples/library", Args: []string{"-snapshot={snapshot}"}},
+		Settings: map[string][]string{"snapshot": {"1000", "10"}},
+		Operator: map[string]programs.OperatorRequest{"compact": {Send: "POST /compact"}},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}",
+			Requests: map[string]string{"delete": "DELETE /{key}"}, Workload: services.Workload{ValueSize: []int{16}}},
+	}
+	s := usual(t, c, "every-line")
+	list := harness.ToolsOf(s).Lines()
+
+	report := huntTable(t, scenarios.Table{s}, 2*list.FirstRound())
+	text := report.Result(scenarios.ResultOptions{}).Text()
+	contains(t, text, `crashed at 5 of 5 lines`)
+	if report.Verdict() != checker.Valid || strings.Contains(text, "no crash") {
+		t.Error(text)
+	}
+	contains(t, report.Summaries[0].Lines.Under, `snapshot 10:true`, `snapshot 1000:true`)
+}
+
 // Only a crash in the middle of a recovery shows the mistake, and only a recovery passes the line.
 func TestSweepFindsAMistakeInRecovery(t *testing.T) {
 	s := usual(t, generations("early-cleanup"), "every-line")
@@ -163,14 +217,17 @@ func TestSweepRepeatsTheRunThatListedItsLine(t *testing.T) {
 		}
 		listed := scenarios.DrawCase(withoutOrigins(s), list.Origin(seed), sim.NewSeeded(list.Origin(seed)))
 		drawn := scenarios.DrawCase(s, seed, sim.NewSeeded(seed))
-		if fmt.Sprint(drawn.Workload, r.Settings) != fmt.Sprint(listed.Workload, listed.Settings) {
-			t.Errorf("seed %d departs from its origin, with the settings %v for %v", seed, r.Settings, listed.Settings)
+		settings := slices.DeleteFunc(r.Settings, isOfSweep)
+		if fmt.Sprint(drawn.Workload, settings) != fmt.Sprint(listed.Workload, listed.Settings) {
+			t.Errorf("seed %d departs from its origin, with the settings %v for %v", seed, settings, listed.Settings)
 		}
 		if again, err := drawn.Run(scenarios.Options{}); err != nil || again.Digest != r.Digest {
 			t.Errorf("the case of seed %d has another run: %v", seed, err)
 		}
 	}
 }
+
+func isOfSweep(s scenarios.Setting) bool { return strings.HasPrefix(s.Name, "sweep.") }
 
 // withoutOrigins returns a copy of the scenario every-line in which each seed decides its whole run.
 func withoutOrigins(s *scenarios.Scenario) *scenarios.Scenario {

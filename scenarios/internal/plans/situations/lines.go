@@ -128,24 +128,33 @@ func (p *planBuilder) entriesOf(l *sweep.List) []sweep.Entry {
 	return []sweep.Entry{oneOf(p, l.Entries...)}
 }
 
-// crashAtLines crashes each server once for each entry, when it gets to that line. The replicas often do so at the same
+// crashAtLines crashes each server for each entry, when it gets to that line. The replicas often do so at the same
 // moment, and then none of them can repair the others. The entries must agree in LosesPower.
 func (p *planBuilder) crashAtLines(entries []sweep.Entry) {
 	for i, e := range entries {
 		pass := oneOf(p, e.Passes...)
 		// In the longer window, other goroutines have time to rely on the change that has not happened.
 		window := oneOf(p, ms, ms, 50*ms)
-		stall := sim.Stall{At: e.At, From: e.From, Pass: pass.Number, AcrossRestarts: true, For: window, Crash: true}
+		stall := sim.Stall{At: e.At, From: e.From, AcrossRestarts: true, For: window, Crash: true}
 		if e.LosesPower {
 			stall.For = time.Second
 			stall.Crash = false
 			p.losePowerInStall(i+1, window)
 		}
-		// A fault that shares its instant with another event takes a random number, which decides their order. The run
-		// would then no longer repeat the origin of its entries.
-		prepared := max(0, phases[pass.Phase]-time.Duration(i+1)*time.Microsecond)
-		p.Add(at(prepared), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
+		p.prepareStall(i+1, stall, pass)
+		if e.Again.Number > 0 {
+			p.prepareStall(i+1, stall, e.Again)
+		}
 	}
+}
+
+// prepareStall orders a stall for the nth entry of a run, at the given pass.
+func (p *planBuilder) prepareStall(nth int, stall sim.Stall, pass sweep.Pass) {
+	// A fault that shares its instant with another event takes a random number, which decides their order. The run
+	// would then no longer repeat the origin of its entries.
+	prepared := max(0, phases[pass.Phase]-time.Duration(nth)*time.Microsecond)
+	stall.Pass = pass.Number
+	p.Add(at(prepared), nemesis.StallGoroutine{Target: nemesis.All, Stall: stall})
 }
 
 // losePowerInStall cuts the power of each server the duration d after the beginning of its nth stall.

@@ -17,7 +17,7 @@ func TestEveryCommitBeginsWithTheFirstRound(t *testing.T) {
 			line := fmt.Sprint("a.go:", i/2)
 			calls = append(calls, programio.ChangingCall{Call: fmt.Sprint(i), Lines: []string{line}})
 		}
-		l := New([][]programio.ChangingCall{calls}, []sim.Time{0}, true)
+		l := New(originsOf(calls), []sim.Time{0}, true)
 		first := rapid.Uint64Range(0, 1<<48).Draw(t, "first")
 
 		seeds := map[uint64]bool{}

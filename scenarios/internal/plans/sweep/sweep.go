@@ -14,6 +14,18 @@ import (
 	"schism/sim"
 )
 
+// Setting is the name of the setting that the runs of a sweep have. With it, servers report the call before which they
+// stall, and clients read the keys of the updates that a crash in a stall has interrupted.
+const Setting = "sweep.read-back"
+
+// Origin is a run that has listed lines.
+type Origin struct {
+	Seed uint64
+	// Values holds the run's values of the test's own settings, such as "snapshot 10".
+	Values []string
+	Calls  []programio.ChangingCall
+}
+
 // List holds the entries of a sweep.
 type List struct {
 	// Err is set if a run that lists the lines was aborted. The list is then empty, and no seed has a verdict.
@@ -33,6 +45,12 @@ type List struct {
 	Sites int
 	// firstBatches is the number of the batches of the first round.
 	firstBatches int
+	// repeats is the number of the seeds after the first round that repeat it under other values of the settings.
+	repeats int
+	// uses lists the sites.
+	uses []use
+	// linesUnder maps each of Origin.Values to the lines that runs with this value have passed.
+	linesUnder map[string][]string
 }
 
 // Entry is one crash of a sweep.
@@ -45,6 +63,8 @@ type Entry struct {
 	Passes []Pass
 	// LosesPower is set for a power loss, and unset for a kill.
 	LosesPower bool
+	// Again is the pass of a second kill in the same run. Its Number is 0 if there is none.
+	Again Pass
 }
 
 // Pass is the pass of a line with the given Number. A process counts from the start of the Phase, or from its own start
@@ -54,13 +74,13 @@ type Pass struct{ Phase, Number int }
 // maxNumber bounds Pass.Number. A run that departs from its origin is less likely to get to a high number.
 const maxNumber = 16
 
-// New returns the list for the calls of the runs with the seeds 1, 2 and so on. phases holds the times at which the
-// phases of each run begin, in ascending order. The list has power losses only if losesPower is set.
-func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *List {
+// New returns the list for the calls of the runs. phases holds the times at which the phases of each run begin, in
+// ascending order. The list has power losses only if losesPower is set.
+func New(runs []Origin, phases []sim.Time, losesPower bool) *List {
 	byLine := map[string][]call{}
 	forming := map[string]bool{}
-	for run, calls := range runs {
-		for _, c := range calls {
+	for run, origin := range runs {
+		for _, c := range origin.Calls {
 			line := c.Lines[0]
 			begun, _ := slices.BinarySearch(phases, c.At+1)
 			if begun == 0 {
@@ -79,23 +99,16 @@ func New(runs [][]programio.ChangingCall, phases []sim.Time, losesPower bool) *L
 	l.Forming = slices.Sorted(maps.Keys(forming))
 	slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.rank, b.rank) })
 	l.Sites = len(sites)
-	isBatched := len(sites) > maxUnbatched
-	if isBatched {
+	if l.isBatched() {
 		slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.calls, b.calls) })
 	}
-	for _, r := range rounds {
-		if r.losesPower && !losesPower {
-			continue
-		}
-		entries := r.entries(sites, len(runs))
-		l.Entries = append(l.Entries, entries...)
-		if isBatched {
-			l.batches = append(l.batches, batchesOf(entries, len(runs))...)
-			l.firstBatches = cmp.Or(l.firstBatches, len(l.batches))
-		}
-	}
+
+	l.addRounds(sites, runs, losesPower)
+	l.addGoals(sites, runs)
 	return l
 }
+
+func (l *List) isBatched() bool { return l.Sites > maxUnbatched }
 
 // A list with more than maxUnbatched sites has batches. Each of its rounds then takes about batchesPerRound runs, or
 // more if a run would have more than maxBatch entries: the servers must have time to serve between their crashes.
@@ -107,9 +120,9 @@ const (
 
 // batchesOf deals the entries of a round to batches, each of which has one origin. Neighbours get into different
 // batches, since they are often steps of one procedure, which ends with the first crash.
-func batchesOf(round []Entry, origins int) (all [][]Entry) {
-	for origin := uint64(1); origin <= uint64(origins); origin++ {
-		own := slices.DeleteFunc(slices.Clone(round), func(e Entry) bool { return e.Origin != origin })
+func batchesOf(round []Entry, origins []Origin) (all [][]Entry) {
+	for _, origin := range origins {
+		own := slices.DeleteFunc(slices.Clone(round), func(e Entry) bool { return e.Origin != origin.Seed })
 		if len(own) == 0 {
 			continue
 		}
@@ -117,47 +130,12 @@ func batchesOf(round []Entry, origins int) (all [][]Entry) {
 		n := max(min(len(own), share), (len(own)+maxBatch-1)/maxBatch)
 		batches := make([][]Entry, n)
 		for i, e := range own {
+			e.Again = Pass{} // another entry of the batch may need the second pass of the procedure
 			batches[i%n] = append(batches[i%n], e)
 		}
 		all = append(all, batches...)
 	}
 	return all
-}
-
-// round is one kind of crash, which a list has at each site.
-type round struct{ isLater, losesPower bool }
-
-// rounds lists the rounds in their order. A kill at the first pass comes first: runs reach that pass most surely, and a
-// kill keeps the half-finished change, which a power loss may undo.
-var rounds = []round{{false, false}, {true, true}, {true, false}, {false, true}}
-
-// entries returns the entries of the round. If several runs have passed a site, its origin is the one with the fewest
-// entries so far, so that the round tries the settings of all.
-func (r round) entries(sites []site, runs int) (entries []Entry) {
-	used := make([]int, runs)
-	for _, s := range sites {
-		e := Entry{At: s.at, From: s.from, LosesPower: r.losesPower}
-		for run, passes := range s.passes {
-			if passes = r.among(passes); len(passes) > 0 && (e.Origin == 0 || used[run] < used[e.Origin-1]) {
-				e.Origin = uint64(run + 1)
-				e.Passes = passes
-			}
-		}
-		if e.Origin != 0 {
-			used[e.Origin-1]++
-			entries = append(entries, e)
-		}
-	}
-	return entries
-}
-
-// among returns those of the passes of one run at which the round may crash.
-func (r round) among(passes []Pass) []Pass {
-	first := min(1, len(passes))
-	if r.isLater {
-		return passes[first:]
-	}
-	return passes[:first]
 }
 
 // Of returns the entries of a seed, which are a batch or a single one. Seed 1 has the first, and any n consecutive
@@ -187,7 +165,8 @@ func (l *List) Origin(seed uint64) uint64 {
 }
 
 // FirstRuns returns the number of seeds from 1 on that crash at each site in a run of its own, with the batches before.
-func (l *List) FirstRuns() int { return len(l.batches) + l.Sites }
+// They include the repetition of the first round under other settings.
+func (l *List) FirstRuns() int { return max(len(l.batches), l.repeats) + l.Sites }
 
 // FirstRound returns the number of seeds from 1 on that crash once at each site.
 func (l *List) FirstRound() int { return cmp.Or(l.firstBatches, l.Sites) }
@@ -197,14 +176,15 @@ func (l *List) FirstRound() int { return cmp.Or(l.firstBatches, l.Sites) }
 //
 // So the hunt begins with the first round of a trip that repeats the listing runs, in an order that first chooses. It
 // continues at first, so that the commits together still cover the whole list. For example, take a list of 50 seeds
-// whose first round has 4. With first = 1230, the seeds are 1202, 1203, 1204, 1201, 1230, 1231 and so on.
+// whose first round has 4. With first = 1230, the seeds are 1202, 1203, 1204, 1201, 1230, 1231 and so on. If the round
+// is repeated under other settings, those seeds come before 1230.
 func (l *List) Seed(first, nth uint64) uint64 {
 	if len(l.Entries) == 0 {
 		return first + nth
 	}
 	offset := max(first, 1) - 1
 	trip := 1 + offset - offset%(2*l.length())
-	round := uint64(l.FirstRound())
+	round := uint64(l.FirstRound() + l.repeats)
 	// Without batches, the round begins with one site of each line, and these must stay in front.
 	rotated := uint64(cmp.Or(l.firstBatches, len(l.Lines)))
 
@@ -230,10 +210,15 @@ type counter struct {
 	incarnation, phase int
 }
 
+// use identifies a site by its line, its caller or "", and the kind of its call.
+type use struct{ at, from, kind string }
+
 // site is one use of a line. A line has several sites if it has several callers, or if it makes several kinds of calls,
 // as os.WriteFile does with a creation and a write.
 type site struct {
-	at, from string
+	use
+	// isInner is set if the line makes a call of another kind before this one.
+	isInner bool
 	// passes holds the sorted passes of each run, and calls counts the calls of all runs.
 	passes [][]Pass
 	calls  int
@@ -243,16 +228,16 @@ type site struct {
 
 // sitesOf returns the sites of the calls of one line.
 func sitesOf(calls []call, runs int) (sites []site) {
-	type use struct{ from, kind string }
 	var uses []use
 	callers := callersOf(calls)
 	for i, c := range calls {
-		if u := (use{callers[i], c.Call}); !slices.Contains(uses, u) {
+		if u := (use{c.Lines[0], callers[i], c.Call}); !slices.Contains(uses, u) {
 			uses = append(uses, u)
 		}
 	}
 	for _, u := range uses {
-		s := site{at: calls[0].Lines[0], from: u.from, passes: make([][]Pass, runs), rank: len(sites)}
+		s := site{use: u, passes: make([][]Pass, runs), rank: len(sites)}
+		s.isInner = slices.ContainsFunc(sites, func(earlier site) bool { return earlier.from == u.from })
 		counts := map[counter]int{}
 		for _, c := range calls {
 			if u.from != "" && !slices.Contains(c.Lines[1:], u.from) {

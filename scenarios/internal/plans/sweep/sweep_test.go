@@ -15,8 +15,19 @@ import (
 
 // listOf returns the list for one run whose phases begin at the times 10 and 20.
 func listOf(losesPower bool, calls ...string) *List {
-	return New([][]programio.ChangingCall{runOf(calls...)}, []sim.Time{10, 20}, losesPower)
+	return New(originsOf(runOf(calls...)), []sim.Time{10, 20}, losesPower)
 }
+
+// originsOf returns the runs with the seeds 1, 2 and so on.
+func originsOf(runs ...[]programio.ChangingCall) (all []Origin) {
+	for i, calls := range runs {
+		all = append(all, Origin{Seed: uint64(i + 1), Calls: calls})
+	}
+	return all
+}
+
+// textOf prints entries, but Entry.Again only if it is set.
+func textOf(entries ...any) string { return strings.ReplaceAll(fmt.Sprint(entries...), " {0 0}", "") }
 
 // runOf returns the calls of a run. Each is written as its time, the incarnation of its process, its kind and its
 // lines.
@@ -44,6 +55,8 @@ func TestEntries(t *testing.T) {
 		{"a line that only recovery reaches", []string{"25 2 remove a"}, "[{a  1 [{1 1}] false}]"},
 		{"each kind of call, with the passes of both", []string{"10 1 create a", "10 1 write a"},
 			"[{a  1 [{0 1}] false} {a  1 [{0 2}] false}]"},
+		{"a second kill inside a line", []string{"10 1 create a", "10 1 write a", "20 1 create a", "20 1 write a"},
+			"[{a  1 [{0 1}] false} {a  1 [{0 2}] false {1 2}} {a  1 [{1 1}] false} {a  1 [{1 2}] false}]"},
 		{"the callers behind a wrapper", []string{"10 1 write a wrap x main", "11 1 write a wrap y other"},
 			"[{a x 1 [{0 1}] false} {a y 1 [{0 1}] false}]"},
 		{"the callers of one of two wrappers", []string{"10 1 write a plain x", "10 1 write a synced y 1",
@@ -54,7 +67,7 @@ func TestEntries(t *testing.T) {
 		{"calls before the first phase do not count", []string{"9 1 write a", "10 1 write a"},
 			"[{a  1 [{0 1}] false}]"},
 	} {
-		if got := fmt.Sprint(listOf(false, tt.calls...).Entries); got != tt.want {
+		if got := textOf(listOf(false, tt.calls...).Entries); got != tt.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", tt.name, got, tt.want)
 		}
 	}
@@ -73,7 +86,7 @@ func TestConsecutiveSeedsHaveDifferentEntries(t *testing.T) {
 		}
 	}
 	const kills = "[{a  1 [{0 1}] false}] [{b  1 [{0 1}] false}] [{c  1 [{0 1}] false}]"
-	if got := fmt.Sprint(l.Of(1), l.Of(2), l.Of(3)); got != kills {
+	if got := textOf(l.Of(1), l.Of(2), l.Of(3)); got != kills {
 		t.Errorf("the first seeds have the entries %s", got)
 	}
 }
@@ -109,12 +122,12 @@ func TestLongListsBeginWithBatches(t *testing.T) {
 }
 
 func TestRunsRepeatAnOriginEverySecondTime(t *testing.T) {
-	l := New([][]programio.ChangingCall{
+	l := New(originsOf(
 		runOf("10 1 write a", "10 1 write b"),
 		runOf("20 1 write a", "20 1 write b", "21 1 write b", "21 1 write rare"),
-	}, []sim.Time{10, 20}, false)
+	), []sim.Time{10, 20}, false)
 	const want = "[{a  1 [{0 1}] false} {b  2 [{1 1}] false} {rare  2 [{1 1}] false} {b  2 [{1 2}] false}]"
-	if got := fmt.Sprint(l.Entries); got != want {
+	if got := textOf(l.Entries); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	var origins []uint64
@@ -131,7 +144,7 @@ func TestBatchesHaveOneOriginAndRareSitesComeFirst(t *testing.T) {
 	for i := range 40 {
 		common = append(common, fmt.Sprint("10 1 write f:", 100+i))
 	}
-	l := New([][]programio.ChangingCall{runOf(common...), runOf(append(common, "10 1 write rare")...)},
+	l := New(originsOf(runOf(common...), runOf(append(common, "10 1 write rare")...)),
 		[]sim.Time{10}, false)
 	for seed := uint64(1); seed <= batchesPerRound; seed++ {
 		batch := l.Of(seed)
@@ -153,8 +166,9 @@ func TestTalliesJoinTheLinesWithACrash(t *testing.T) {
 		{Stall: sim.Stall{At: "c"}, Crashed: true},
 		{Stall: sim.Stall{At: "lock"}, Crashed: true},
 	} {
+		s.Call = "write"
 		var stored Tally
-		text, _ := json.Marshal(l.Tally([]sim.Stalled{s}))
+		text, _ := json.Marshal(l.Tally([]sim.Stalled{s}, nil))
 		if err := json.Unmarshal(text, &stored); err != nil {
 			t.Fatal(err)
 		}
@@ -165,7 +179,57 @@ func TestTalliesJoinTheLinesWithACrash(t *testing.T) {
 	if got := append([]string{sum.Figure()}, sum.Gaps()...); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
-	if none := listOf(true).Tally(nil); none.Figure() != "" || none.Gaps() != nil {
+	if none := listOf(true).Tally(nil, nil); none.Figure() != "" || none.Gaps() != nil {
 		t.Errorf("a program without files has %q and %q", none.Figure(), none.Gaps())
+	}
+}
+
+func crashAt(at, from, call string) []sim.Stalled {
+	return []sim.Stalled{{Stall: sim.Stall{At: at, From: from}, Call: call, Crashed: true}}
+}
+
+func TestLineCountsAfterACrashAtEachOfItsCalls(t *testing.T) {
+	l := listOf(true, "10 1 create a x", "10 1 write a x", "10 1 create a y")
+	sites := [][]sim.Stalled{crashAt("a", "x", "create"), crashAt("a", "x", "write"), crashAt("a", "y", "create")}
+	for last, want := range []struct{ figure, gap string }{
+		{"1 of 1", "some of their callers: a"}, {"0 of 1", "some calls of"}, {"1 of 1", "some of their callers: a"},
+	} {
+		sum := l.Tally(slices.Delete(slices.Concat(sites...), last, last+1), nil)
+		if !strings.Contains(sum.Figure(), want.figure) || !strings.Contains(fmt.Sprint(sum.Gaps()), want.gap) {
+			t.Errorf("without site %d: %s, %q", last, sum.Figure(), sum.Gaps())
+		}
+
+		sum.Add(l.Tally(sites[last], nil))
+		if !strings.Contains(sum.Figure(), "1 of 1") || sum.Gaps() != nil {
+			t.Errorf("with all sites: %s, %q", sum.Figure(), sum.Gaps())
+		}
+	}
+}
+
+func TestTallyOfAnEarlierReleaseKeepsItsFigure(t *testing.T) {
+	var stored Tally
+	err := json.Unmarshal([]byte(`{"crashed":{"a.go:1":true,"a.go:2":false}}`), &stored)
+	if err != nil || !strings.Contains(stored.Figure(), "1 of 2") {
+		t.Error(stored.Figure(), err)
+	}
+}
+
+func TestSitesCrashUnderEachValueThatReachesThem(t *testing.T) {
+	low := []string{"limit 10"}
+	both := runOf("10 1 write log", "10 1 write snapshot")
+	l := New([]Origin{{1, low, both}, {2, low, both}, {9, []string{"limit 1000"}, both[:1]}}, []sim.Time{10}, true)
+
+	var got []string
+	for _, e := range l.Entries {
+		got = append(got, fmt.Sprintf("%s %d %v", e.At, e.Origin, e.LosesPower))
+	}
+	want := []string{"log 1 false", "snapshot 2 false", "log 9 false", "log 1 true", "snapshot 2 true", "log 9 true"}
+	if !slices.Equal(got, want) || l.Origin(l.Seed(1230, 2)) != 9 || l.Seed(1230, 3) != 1230 {
+		t.Errorf("the entries are %q, and the third seed of a commit is %d", got, l.Seed(1230, 2))
+	}
+
+	sum := l.Tally(append(crashAt("log", "", "write"), crashAt("snapshot", "", "write")...), low)
+	if gaps := sum.Gaps(); len(gaps) != 1 || !strings.HasSuffix(gaps[0], "settings: limit 1000") {
+		t.Errorf("got %q", gaps)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/plans/sweep"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
@@ -59,6 +60,7 @@ func (r *Run) ListInterruptions() {
 func (p *process) selectInterruptions() {
 	rules := wire.SchedulingRules{Keyed: p.run.KeyedDraws, AllChanges: p.run.StallsAtAllChanges,
 		CheapPolling: p.run.CheapPolling, MaxPollers: int64(p.run.MaxPollers), HidesLayout: p.run.HidesLayout}
+	rules.ReportsChanges = p.run.Setting(sweep.Setting) == "true" && !p.id.IsClient()
 	if p.observation != nil && p.observation.MaxChanges > 0 && !p.id.IsClient() {
 		rules.AllChanges = true
 		rules.ReportsChanges = true
@@ -99,7 +101,8 @@ func (p *process) observed(point wire.Point) {
 
 // changing handles a Changing record.
 func (p *process) changing(c wire.FileChange) {
-	if o := p.observation; len(o.Changes) < o.MaxChanges && len(c.Lines) > 0 {
+	p.nextCall = c.Call
+	if o := p.observation; o != nil && len(o.Changes) < o.MaxChanges && len(c.Lines) > 0 {
 		o.Changes = append(o.Changes, programio.ChangingCall{At: p.host.View().Now(), Node: p.id,
 			Incarnation: p.incarnation(), Call: c.Call, Lines: c.Lines})
 	}

@@ -20,6 +20,8 @@ type stalls struct {
 	// ordered is set while the kernel may have stalls, and stalled counts the goroutines that are stalled.
 	ordered bool
 	stalled int
+	// nextCall is the call that the previous record has announced, or "". A stall before that call is the next record.
+	nextCall string
 }
 
 // stallOrder is a stall that the world has ordered at the given time.
@@ -73,7 +75,7 @@ func (p *process) stallChanged(r wire.Record) {
 	s := wire.StallOf(r)
 	p.stalled++
 	p.save("--- a goroutine stalls at " + s.At + " for " + time.Duration(s.For).String())
-	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID), Files: s.Files,
+	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID), Files: s.Files, Call: p.nextCall,
 		Stall: sim.Stall{At: s.At, From: s.From, Pass: int(s.Pass), For: time.Duration(s.For), Crash: s.Crash}})
 }
 

@@ -83,6 +83,10 @@ func main() {
 	http.HandleFunc("/{key}", func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
+		if mistake == "in-place" {
+			serveInPlace(w, r)
+			return
+		}
 		if r.Method == http.MethodGet {
 			fmt.Fprint(w, values[r.PathValue("key")])
 			return
@@ -91,4 +95,15 @@ func main() {
 		save()
 	})
 	log.Fatal(http.ListenAndServe(":8080", nil))
+}
+
+// serveInPlace keeps each value in a file of its own, which it overwrites.
+func serveInPlace(w http.ResponseWriter, r *http.Request) {
+	name := "key-" + r.PathValue("key")
+	if r.Method != http.MethodGet {
+		check(os.WriteFile(name, []byte(r.FormValue("v")), 0o644)) // OVERWRITE
+		return
+	}
+	value, _ := os.ReadFile(name)
+	w.Write(value)
 }
