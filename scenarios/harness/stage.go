@@ -39,6 +39,8 @@ type stage struct {
 	readable func(sim.View) []sim.NodeID
 	// final is the result of the last round, nil before the first has ended.
 	final *checker.Report
+	// silent lists the servers without an answer in that round, if the reader has given up and reads may be stale.
+	silent []string
 	// timeouts is that of the Run.
 	timeouts time.Duration
 	// isImpatient is set under Options.Patience.

@@ -108,28 +108,14 @@ func (h *host) judgeTurns() []checker.Report {
 		"Availability.MayBeDown needs the default client of a ServiceOf whose Op draws writes")}
 }
 
-// judgeFailedTurn returns the judgements on a run that has ended in a turn. The answers in the turns are left out,
-// since their final reads are incomplete.
+// judgeFailedTurn returns the judgements on a run that has ended in a turn. The answers before the turns come first,
+// since a wrong one is the better clue. The later ones are left out: their final reads are incomplete.
 func (h *host) judgeFailedTurn(history []sim.Op) (list []Judgement) {
 	t := &h.stage.turns
-	for _, report := range t.withFailure(h.judgeAnswers(history[:t.before], h.budget), !h.Run.hasOrdinaryReads) {
+	for _, report := range append(h.judgeAnswers(history[:t.before], h.budget), *t.failure) {
 		list = append(list, Judgement{cmp.Or(report.Title, report.Check), report})
 	}
 	return list
-}
-
-// withFailure adds the report on the failed turn to those on the answers before the turns.
-//
-// A wrong answer comes first, since it is the better clue. But if reads may be stale, an outage that has lasted since
-// the heal explains an incomplete final state. For example, a primary that refuses everything has all writes on its
-// disk, and the final reads reach only the replicas that it no longer updates.
-func (r *turnRules) withFailure(answers []checker.Report, mayBeStale bool) []checker.Report {
-	first := slices.IndexFunc(answers, func(a checker.Report) bool { return a.Verdict == checker.Invalid })
-	isIncomplete := first >= 0 && slices.Contains([]string{"lost", "diverged"}, answers[first].Subkind)
-	if isIncomplete && mayBeStale && r.areSkipped {
-		return slices.Insert(answers, first, *r.failure)
-	}
-	return append(answers, *r.failure)
 }
 
 // turnTaker chooses the operations of the first client in the turns.

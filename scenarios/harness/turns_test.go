@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
@@ -396,27 +395,4 @@ func TestFailedTurnNamesTheServersThatLackTheLastValue(t *testing.T) {
 	rigWant(t, "n2 and n3 are behind", taker.failure().Reason, failure+
 		"; n2 lacks the last acknowledged value, and last stored one at "+rigSecond.String()+
 		"; no written value was ever seen in the files of n3")
-}
-
-func TestOutagePrecedesTheLossThatItExplains(t *testing.T) {
-	for _, tt := range []struct {
-		name, subkind           string
-		mayBeStale, isSinceHeal bool
-		want                    string
-	}{
-		{"a replica lacks a write", "lost", true, true, livenessWrite},
-		{"replicas differ", "diverged", true, true, livenessWrite},
-		{"no outage explains a damaged value", "unwritten", true, true, "level"},
-		{"reads must be fresh", "lost", false, true, "level"},
-		{"the outage began after the final reads", "lost", true, false, "level"},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			rules := turnRules{areSkipped: tt.isSinceHeal, failure: &checker.Report{Check: livenessWrite}}
-			answer := checker.Report{Check: "level", Subkind: tt.subkind, Verdict: checker.Invalid}
-			got := rules.withFailure([]checker.Report{answer}, tt.mayBeStale)
-			if len(got) != 2 || got[0].Check != tt.want {
-				t.Errorf("got %v, want %s first", got, tt.want)
-			}
-		})
-	}
 }
