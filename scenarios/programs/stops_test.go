@@ -65,6 +65,29 @@ func TestRollingRestartJudgesShutdowns(t *testing.T) {
 	}
 }
 
+// The restart comes after the clients' last write, since a write repairs the key.
+func TestKeyThatARestartMakesUnreadableIsFound(t *testing.T) {
+	s := usual(t, stopper("unreadable", 0, services.Workload{}), "late-crash")
+	s.Plan = scenarios.Scripted("40s provoke n1 sigterm")
+	contains(t, s.Run(1, scenarios.Options{}).Violations, `liveness-answer.*no server answers`)
+}
+
+func TestMaintenanceCompactsAnEmptyStore(t *testing.T) {
+	c := stopper("skips-empty", 0, services.Workload{})
+	c.Clients = programs.Redis{Port: 6379, Commands: map[string]string{"delete": "DEL {key}"},
+		Workload: services.Workload{Promises: onlyGraceful}}
+	c.Operator = map[string]programs.OperatorRequest{"compact": {Send: "COMPACT all"}}
+	found := huntSeeds(t, usual(t, c, "maintenance"), 20).First()
+	if found == nil || found.ID != checker.Linearizability {
+		t.Fatalf("got %v", found)
+	}
+
+	c.Server.Args = []string{"correct"}
+	if r := usual(t, c, "maintenance").Run(found.Seed, scenarios.Options{}); r.Verdict != checker.Valid {
+		t.Errorf("the correct server: %v %v", r.Verdict, r.Violations)
+	}
+}
+
 func TestStopsWithinCountsOnlyUndisturbedTime(t *testing.T) {
 	for _, tt := range []struct{ name, takes, faults, want string }{
 		{"in time", "19s", "", `\n21\.\S+ +--- ends: exit status 0`},

@@ -1,5 +1,5 @@
 // Stopper is a store and a queue with the Redis protocol. It saves its data only when it gets SIGTERM. Its argument
-// selects a mistake in that shutdown, or is "correct" or "slow".
+// selects a mistake, or is "correct" or "slow".
 package main
 
 import (
@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"maps"
 	"net"
 	"os"
 	"os/signal"
@@ -26,6 +27,10 @@ var (
 	latest    atomic.Value
 
 	handlers sync.WaitGroup
+
+	// compacted holds the lists as of the last compaction, and unreadable is a key whose reads fail.
+	compacted  = map[string][]string{}
+	unreadable string
 )
 
 func must(err error) {
@@ -43,6 +48,20 @@ func execute(words []string) (reply string) {
 	case words[0] == "SET":
 		lists[key] = words[2:]
 		reply = "+OK"
+		if key == unreadable {
+			unreadable = ""
+		}
+	case words[0] == "DEL":
+		delete(lists, key)
+		reply = fmt.Sprint(":", len(list))
+	case words[0] == "COMPACT":
+		if len(lists) > 0 || mode != "skips-empty" {
+			compacted = lists
+		}
+		lists = maps.Clone(compacted)
+		reply = "+OK"
+	case key == unreadable:
+		reply = "-ERR cannot read the record"
 	case words[0] == "RPUSH":
 		lists[key] = append(list, words[2])
 		reply = fmt.Sprint(":", len(list)+1)
@@ -97,6 +116,11 @@ func main() {
 	if data, err := os.ReadFile("state"); err == nil {
 		must(json.Unmarshal(data, &lists))
 	}
+	if mode == "unreadable" {
+		for key := range lists {
+			unreadable = max(unreadable, key)
+		}
+	}
 
 	var keeper sync.WaitGroup
 	keeper.Go(func() {
@@ -109,10 +133,13 @@ func main() {
 	go accept(listener)
 
 	<-stop
+	if mode == "slow" { // requests are accepted meanwhile, but get no answer
+		mu.Lock()
+		time.Sleep(25 * time.Second)
+		mu.Unlock()
+	}
 	listener.Close()
 	switch mode {
-	case "slow":
-		time.Sleep(25 * time.Second)
 	case "awaits-connections":
 		handlers.Wait()
 	case "deadlock":
