@@ -140,6 +140,27 @@ func drainRedelivered(history []sim.Op, server sim.NodeID) []model.Request {
 	return dequeues
 }
 
+// refilledDrain is the name of the setting that replaces drainFully by drainRefilled.
+const refilledDrain = "clients.refilled-drain"
+
+// drainRefilled is drainFully for a queue that may call itself empty too early, for example while it loads. Once it has
+// delivered an element after that, a round asks for all that are missing. With one element in each round, the time
+// would end before the queue is empty, and the run would have no verdict.
+func drainRefilled(history []sim.Op, server sim.NodeID) []model.Request {
+	wasEmpty := map[string]bool{}
+	for _, op := range typed(history) {
+		key := op.Input.(model.Request).Key
+		switch out, _ := op.Output.(model.Reply); {
+		case !isFinalRead(op) || op.Outcome != sim.OK:
+		case out.Value == "":
+			wasEmpty[key] = true
+		case wasEmpty[key]:
+			return drainRedelivered(history, server)
+		}
+	}
+	return drainFully(history, server)
+}
+
 // isRedelivered implements FinalReads.Settled for a queue that redelivers.
 func isRedelivered(history []sim.Op) bool {
 	return isDrained(history) && len(undelivered(typed(history))) == 0

@@ -25,6 +25,8 @@ type broker struct {
 	copies int
 	// ignores leaves the first dequeue of an element without an answer, and without an effect.
 	ignores bool
+	// hiccups is the number of dequeues that wrongly find nothing, once five elements are delivered.
+	hiccups int
 
 	elements []string
 	position int
@@ -52,6 +54,9 @@ func (b *broker) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		b.position++
 		out.Send(r.Client, r.Answer(model.Reply{Value: strconv.Itoa(b.position)}))
 	case len(b.elements) == 0:
+		out.Send(r.Client, r.Answer(model.Reply{}))
+	case b.hiccups > 0 && b.position-len(b.elements) >= 5:
+		b.hiccups--
 		out.Send(r.Client, r.Answer(model.Reply{}))
 	case b.ignores:
 		b.ignores = false
@@ -100,6 +105,7 @@ func TestQueuesAreJudgedByTheirDeclarations(t *testing.T) {
 		"the same in edition 1":              {1, redelivers, broker{swallows: true}, lost},
 		"an element that returns late":       {2, redelivers, late, "clean"},
 		"three deliveries of everything":     {1, services.Workload{}, broker{copies: 2}, "clean"},
+		"a queue that is empty too early":    {1, services.Workload{}, broker{hiccups: 20}, "clean"},
 		"positions that grow":                {2, positions, broker{}, "clean"},
 		"positions that begin anew":          {2, positions, broker{resets: true}, "position-repeated"},
 		"such positions, but no declaration": {2, plain, broker{resets: true}, "clean"},

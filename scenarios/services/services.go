@@ -223,6 +223,9 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	s.bind(run, y)
 	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Revise(r, fullDrain, false, true) {
 		y.Final.Reads = drainFully
+		if harness.Revise(r, refilledDrain, false, true) {
+			y.Final.Reads = drainRefilled
+		}
 	}
 	d := s.newDrawer(pick("workload.keys", s.keysOf(run)), pick("workload.value-size", s.ValueSize))
 	if run.IsSurvey {
