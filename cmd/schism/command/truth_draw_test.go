@@ -43,6 +43,10 @@ type subject struct {
 	// Cluster.LocalRead.
 	Copies, ReadsCopy, Forwards bool
 	CopyMistake                 truth.Mistake
+	// Stop and HasRival are flags of a whole program. StopsWithin and LeaderOverlap are those of its test.
+	Stop                       truth.Stop
+	HasRival                   bool
+	StopsWithin, LeaderOverlap time.Duration
 	// Script is a schedule of faults. If it is "", Pick selects one of the default scenarios.
 	Script string
 	Pick   int
@@ -129,6 +133,10 @@ func drawSubject(c chance, isProgram bool) *subject {
 	s.drawDeclarations(c, isProgram)
 	if isProgram && slices.Max(s.Sizes) > 1 {
 		s.drawFollowers(c)
+	}
+	if isProgram {
+		s.drawStops(c)
+		s.drawLeaders(c)
 	}
 	return s
 }

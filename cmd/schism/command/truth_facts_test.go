@@ -77,6 +77,9 @@ func factsOf(s *subject, r *scenarios.Report) *facts {
 		f.harshest = max(f.harshest, classOf(e.Do))
 		f.firstFault = min(f.firstFault, sim.Time(e.When.After))
 	}
+	if f.onlyRestarts() && f.promisesRestarts() && f.Mistake != truth.Exits {
+		f.harshest = services.Pauses
+	}
 	return f
 }
 
@@ -103,7 +106,7 @@ func trueHistory(history []sim.Op) []sim.Op {
 // keepsClaim reports whether the test allows all that the store has done in the run.
 func (f *facts) keepsClaim() bool {
 	if f.Workload.Redelivers && slices.ContainsFunc(f.report.History, isUnansweredDequeue) || f.repeatsPosition() ||
-		f.mayHaveLostData() || f.CopyMistake != "" {
+		f.mayHaveLostData() || f.CopyMistake != "" || f.mayHang() || f.exceedsOverlap() {
 		return false
 	}
 	if !strings.Contains(f.log, truth.LogMistake) {
@@ -114,16 +117,19 @@ func (f *facts) keepsClaim() bool {
 		class = services.NoFaults // an operator's request is no fault
 	}
 	if f.Mistake == truth.FlushesLate {
-		if strings.Count(f.log, truth.LogStart) == 1 {
+		if strings.Count(f.log, truth.LogStart) == 1 || f.onlyRestarts() && f.Stop != truth.Dies {
 			return true
 		}
 		class = max(class, services.Crashes)
+	}
+	if class == services.Crashes && f.mayOweRestart() {
+		class = services.Pauses
 	}
 	p, isClaimed := f.claim(class)
 	allowsLoss := !isClaimed || p.Level == "convergent"
 	switch f.Mistake {
 	case truth.FlushesLate:
-		return allowsLoss || p.MayLose >= lateFlush
+		return allowsLoss || p.MayLose >= lateFlush && !f.mayOweRestart()
 	case truth.ReadsStale:
 		// A queue that calls itself empty at the very end has lost its elements, as far as any client can know.
 		return p.Level != "linearizable" && (f.Model != "queue" || f.breach() != loss)
@@ -172,13 +178,22 @@ const (
 	loss      = "loss"
 	position  = "repeated position"
 	damage    = "damaged value"
+	hang      = "hang"
+	rival     = "two leaders"
 	oldCopy   = "outdated copy"
 )
 
 // breach returns the blatant breach of the run, or "".
 func (f *facts) breach() string {
 	p, isClaimed := f.claim(f.harshest)
+	if f.harshest < services.Crashes {
+		p.MayLose = 0
+	}
 	switch {
+	case f.exceedsOverlap() && f.Mistake != truth.Exits:
+		return rival
+	case f.mayHang() && f.Script == restarting && f.Mistake != truth.Exits:
+		return hang
 	case strings.Contains(f.report.Schedule.String(), "provoke n1 remove"): // from then on, it may owe nothing
 		return ""
 	case strings.Contains(f.log, truth.LogExit) && !f.mayExit():

@@ -31,6 +31,8 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 	const restart = "3s crash n1\n3100ms restart n1\n"
 	afterCrash := func(m truth.Mistake) truth.Switches { return truth.Switches{Mistake: m, After: truth.Crash} }
 	one := []int{1}
+	graceful := services.Workload{Keys: []int{20},
+		Promises: []services.Promise{{UpTo: services.Pauses, GracefulRestarts: true}}}
 	for _, tt := range []struct {
 		name string
 		subject
@@ -48,6 +50,20 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 			Workload: services.Workload{Level: "local-reads"}}, "damaged value: invalid"},
 		{"one dropped element", subject{Switches: truth.Switches{Model: "queue", Mistake: truth.DropsOne},
 			Forwards: true, Workload: services.Workload{Level: "total-queue"}}, "loss: unknown"},
+		{"a loss in a graceful restart", subject{Switches: afterCrash(truth.Forgets), Sizes: one, Script: restarting,
+			Workload: graceful}, "loss: invalid"},
+		{"a slow stop that saves", subject{Switches: truth.Switches{Mistake: truth.FlushesLate}, Sizes: one,
+			Script: restarting, Workload: graceful, Stop: truth.SavesSlowly, StopsWithin: 2 * truth.SlowStop},
+			"allowed mistake: valid"},
+		{"a hang", subject{Sizes: one, Script: restarting, Stop: truth.Hangs, StopsWithin: truth.SlowStop},
+			"hang: invalid"},
+		{"two leaders", subject{Script: restarting, HasRival: true, LeaderOverlap: truth.Rivalry / 2},
+			"two leaders: invalid"},
+		{"declared refusals for ever", subject{Switches: truth.Switches{Mistake: truth.NeverRecovers}, Edition: 1,
+			Forwards: true, Script: "20s recover", Workload: services.Workload{PerClient: []int{5}}},
+			"outage: invalid"},
+		{"clients that outlast the faults", subject{SafetyOnly: true, Sizes: one, Script: "1s pause n1\n24s recover"},
+			"kept: valid"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := tt.withDefaults()
@@ -58,7 +74,7 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 	}
 }
 
-// withDefaults completes a subject with learned replies.
+// withDefaults completes a subject, which has learned replies unless it names its edition.
 func (s subject) withDefaults() *subject {
 	s.Model = cmp.Or(s.Model, "kv")
 	s.Mistake = cmp.Or(s.Mistake, truth.Correct)
@@ -71,9 +87,11 @@ func (s subject) withDefaults() *subject {
 
 	s.Judge = "own"
 	s.Known = "none"
-	s.Edition = 2
 	s.TimeScale = 1
-	s.ErrorStatus = 500
+	if s.Edition == 0 {
+		s.Edition = 2
+		s.ErrorStatus = 500
+	}
 	s.Seeds = scenarios.Seeds{First: 1, Last: 2}
 	return &s
 }
@@ -147,12 +165,17 @@ func clusterOf(s *subject) programs.Cluster {
 			fmt.Sprint("-error-status=", cmp.Or(s.ErrorStatus, 503)), fmt.Sprint("-rewords=", s.Rewords),
 			"-absent=" + cmp.Or(s.Absent, "200"), fmt.Sprint("-copies=", s.Copies),
 			fmt.Sprint("-forwards=", s.Forwards), fmt.Sprint("-reads-copy=", s.ReadsCopy),
-			"-copy-mistake=" + string(s.CopyMistake)}},
+			"-copy-mistake=" + string(s.CopyMistake), "-stop=" + string(s.Stop), fmt.Sprint("-rival=", s.HasRival)},
+			StopsWithin: s.StopsWithin},
 		Clients: clients,
 		Sizes:   s.Sizes,
 	}
 	if s.Workload.Operations != nil {
 		clients.Requests["delete"] = "POST /delete/{key}"
+	}
+	if s.HasRival {
+		c.Server.Log = programs.Log{Leads: `leads in term (\d+)`, Follows: "follows"}
+		c.LeaderOverlap = s.LeaderOverlap
 	}
 	if s.Copies {
 		c.LocalRead = "GET /hash"

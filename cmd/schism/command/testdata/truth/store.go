@@ -47,6 +47,24 @@ const (
 	NeverRejoins Mistake = "never-rejoins"
 )
 
+// Stop is the behaviour of the first server of the whole program after SIGTERM.
+type Stop string
+
+// The stops. Dies has no handler. Saves exits once its data is durable, and SavesSlowly first serves for SlowStop.
+const (
+	Dies        Stop = ""
+	Saves       Stop = "saves"
+	SavesSlowly Stop = "saves-slowly"
+	Hangs       Stop = "hangs"
+)
+
+const (
+	// SlowStop is longer than the time that a server gets by default.
+	SlowStop = 15 * time.Second
+	// Rivalry is the time for which the second server can claim to lead.
+	Rivalry = 2 * time.Second
+)
+
 // Trigger is an observation after which the store makes its mistake. The store finds out about faults only by their
 // effects, so a trigger proves a fault of at least its class, and a fault need not cause a trigger.
 type Trigger string
@@ -70,6 +88,7 @@ const (
 // The lines of the log.
 const (
 	LogStart   = "the store starts"
+	LogStop    = "the store stops"
 	LogMistake = "the store makes its mistake"
 	// LogExit is the message of the mistake Exits.
 	LogExit = "the store gives up"

@@ -31,6 +31,8 @@ type server struct {
 	// saving is held from a snapshot until it is durable. It is taken before mu.
 	saving, mu sync.Mutex
 	store      *truth.Store
+	// isClosed is set once the server refuses all requests, before its last flush.
+	isClosed bool
 	// durable holds the last snapshot that was saved, and removed the servers that have ever been removed.
 	durable atomic.Value
 	removed sync.Map
@@ -49,6 +51,7 @@ func main() {
 	after := flag.String("after", "always", "the trigger of the mistake")
 	usesRedis := flag.Bool("redis", false, "save the data in Redis")
 	flag.Parse()
+	announceRole(*name)
 	if *name != "n1" {
 		go sendHeartbeats(*name)
 		log.Print("serves")
@@ -65,6 +68,7 @@ func main() {
 		s.notice(truth.PowerLoss)
 	}
 	s.flush()
+	s.handleSignal()
 	go every(truth.Tick, func() { s.use(s.store.Tick) })
 	go every(truth.Tick, s.flush)
 	go s.receiveHeartbeats()
@@ -166,6 +170,10 @@ func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 	var hasBegun bool
 	do := r.PathValue("do")
 	s.use(func(now time.Duration) {
+		if s.isClosed {
+			a.IsRefused = true
+			return
+		}
 		a = s.store.Do(do, r.PathValue("key"), r.FormValue("v"), now)
 		hasBegun = s.store.Makes(s.store.Mistake)
 	})
