@@ -35,10 +35,14 @@ const (
 // run whose servers differ reaches its limit while the client still waits for them, and has no verdict.
 const epilogueTime = "clients.epilogue"
 
+// defaultSettle is the name of the setting that gives whole programs the default of Scenario.Settle. Their service is
+// known only once a run is set up. Runs with final reads have enough time without it.
+const defaultSettle = "clients.settle"
+
 // clientHabits holds the values of these settings, and the state for them.
 type clientHabits struct {
 	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists, reprobes, readsBack, yields bool
-	// epilogue is the time that the setting epilogueTime adds.
+	// epilogue is the time that the settings epilogueTime and defaultSettle add.
 	epilogue time.Duration
 	// comparesPatiently is the value of the setting patientComparison.
 	comparesPatiently bool
@@ -69,6 +73,10 @@ func (h *host) drawHabits() {
 	epilogue := h.system.Protocol.Deployment.Epilogue
 	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Revise(r, epilogueTime, false, true) {
 		h.habits.epilogue = epilogue
+	}
+	lacksSettle := h.system.isWholeProgram() && h.y.Service != nil && h.scenario.Settle == 0 && !h.scenario.Whole
+	if lacksSettle && h.system.SafetyOnly && Revise(r, defaultSettle, false, true) {
+		h.habits.epilogue += time.Minute * r.timeouts
 	}
 	h.habits.comparesPatiently = epilogue > 0 && Revise(r, patientComparison, false, true)
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {

@@ -41,6 +41,8 @@ type stage struct {
 	final *checker.Report
 	// silent lists the servers without an answer in that round, if the reader has given up and reads may be stale.
 	silent []string
+	// isFinalOver is set if that round has ended after the window.
+	isFinalOver bool
 	// timeouts is that of the Run.
 	timeouts time.Duration
 	// isImpatient is set under Options.Patience.
