@@ -75,7 +75,7 @@ func (s *Scenario) requests() maintenance.Requests {
 // watchLeaders adds the observers that count isolations of the leader, and measure how long two programs lead at once.
 func (h *host) watchLeaders(o *Options) {
 	h.watchIsolations()
-	h.overlap = overlap.Monitor{}
+	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup)}
 	if h.system.isWholeProgram() && !o.Outside {
 		h.overlap.Bound = h.system.Protocol.Deployment.LeaderOverlap
 		h.watch = append(h.watch, &h.overlap)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/cmd/schism/command/testdata/truth"
@@ -59,6 +60,8 @@ func TestVerdictsOnRareSubjectsAreTrue(t *testing.T) {
 			"hang: invalid"},
 		{"two leaders", subject{Script: restarting, HasRival: true, LeaderOverlap: truth.Rivalry / 2},
 			"two leaders: invalid"},
+		{"two leaders while the clocks stand still", subject{Script: restarting, HasRival: true,
+			LeaderOverlap: 2 * truth.Rivalry, Startup: time.Minute}, "kept: valid"},
 		{"declared refusals for ever", subject{Switches: truth.Switches{Mistake: truth.NeverRecovers}, Edition: 1,
 			Forwards: true, Script: "20s recover", Workload: services.Workload{PerClient: []int{5}}},
 			"outage: invalid"},

@@ -20,6 +20,8 @@ const ID = "leader-overlap"
 type Monitor struct {
 	// Bound is the longest overlap that is no violation, or 0 if any is allowed.
 	Bound time.Duration
+	// From is the end of the startup. Earlier time does not count, since the clocks of a formed cluster stand still.
+	From sim.Time
 	// Longest is the longest overlap so far.
 	Longest time.Duration
 
@@ -50,7 +52,7 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	m.claims = slices.DeleteFunc(m.claims, func(c claim) bool { return !leads(v, c.server) })
 	for _, n := range v.Servers() {
 		if leads(v, n) && !slices.ContainsFunc(m.claims, func(c claim) bool { return c.server == n }) {
-			m.claims = append(m.claims, claim{n, s.At})
+			m.claims = append(m.claims, claim{n, max(s.At, m.From)})
 		}
 	}
 	return nil
