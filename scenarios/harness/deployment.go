@@ -78,8 +78,18 @@ func (h *host) watchLeaders(o *Options) {
 	h.overlap = overlap.Monitor{From: sim.Time(h.system.Startup)}
 	if h.system.isWholeProgram() && !o.Outside {
 		h.overlap.Bound = h.system.Protocol.Deployment.LeaderOverlap
+		h.stage.epilogue += h.overlap.Bound // the run waits for the end of an overlap
 		h.watch = append(h.watch, &h.overlap)
 	}
+}
+
+// judgeOverlap returns the report on an overlap of leaders that lasts for ever, since the run has no further event.
+func (h *host) judgeOverlap(stop sim.Stop) []checker.Report {
+	if stop != sim.StopQuiet || !h.overlap.IsUndecided() {
+		return nil
+	}
+	return []checker.Report{{Check: overlap.ID, Verdict: checker.Invalid, Blocked: -1,
+		Reason: "two servers claim to lead, and nothing will ever happen that could change that"}}
 }
 
 // WatchLease adds the checks of m to a run. Faults at the leader then hit the holder, unless a server claims to lead.

@@ -55,6 +55,8 @@ func (h *host) withdrawGuesses(recorded []sim.Op, budget checker.Budget) {
 		return
 	}
 
+	// An unknown outcome retires its process, so each such operation gets one of its own.
+	process := slices.MaxFunc(recorded, func(a, b sim.Op) int { return a.Process - b.Process }).Process
 	for i := range recorded {
 		op := &recorded[i]
 		question := h.Run.promises.Guesses[op.ReturnSeq]
@@ -65,6 +67,8 @@ func (h *host) withdrawGuesses(recorded []sim.Op, budget checker.Budget) {
 		op.Output = &attempts.Unknown{Reply: "no value, or an error", Doubt: doubt}
 		op.Outcome = sim.Unknown
 		op.ReturnSeq = sim.StillOpen
+		process++
+		op.Process = process
 	}
 }
 

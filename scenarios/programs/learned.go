@@ -24,8 +24,6 @@ const (
 	repliesSetting, learnedReplies = "client.replies", "learned"
 	// shapesSetting holds the shapes; see renewReplies.
 	shapesSetting = "client.shapes"
-	// framesSetting is [shapes.Reader].KnowsFrames.
-	framesSetting = "client.frames"
 	// unlearned is the value of shapesSetting if the calm run was aborted. A run with that value is aborted too.
 	unlearned = "unlearned"
 )
@@ -138,7 +136,6 @@ func (b *blueprint) replyReader(run *runSettings, recorded string) node.Replies 
 		return r
 	}
 
-	r.KnowsFrames = harness.Revise(run.Run.Run, framesSetting, false, true)
 	if b.isReady {
 		r.Promises = harness.PromisesOf(run.Run.Run)
 	}

@@ -17,12 +17,12 @@ const descriptionSetting = "client.described"
 
 // description returns the value of descriptionSetting.
 func (b *blueprint) description() string {
-	var parts []any
+	parts := []any{b.sizes}
 	for _, p := range b.all {
 		parts = append(parts, p.Args, p.JoinArgs, p.Env, p.Files)
 	}
 	if t := b.templates(); t != nil {
-		parts = append(parts, t.templates, t.replies.source)
+		parts = append(parts, t.templates, t.replies.source, t.workload.Model, t.workload.Operations)
 	}
 	if h, isHTTP := b.clients.(*httpClients); isHTTP {
 		parts = append(parts, h.Refused, h.Header)
@@ -39,14 +39,14 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 
 	description := b.description()
 	isSameTest := false
-	harness.Renew(r, descriptionSetting, "", func(recorded string, _ bool) string {
+	harness.Renew(r, descriptionSetting, "", func(recorded string, _, _ bool) string {
 		isSameTest = recorded == description
 		return description
 	})
 	harness.Revise(r, descriptionSetting, description, description)
 
 	harness.Renew(r, repliesSetting, "it was saved with declared replies, and the test now learns them",
-		func(recorded string, _ bool) string {
+		func(recorded string, _, _ bool) string {
 			if !isSameTest && !slices.Contains(b.settings.host[repliesSetting], recorded) && b.mustLearn() {
 				return learnedReplies
 			}
@@ -54,11 +54,11 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 		})
 
 	return harness.Renew(r, shapesSetting, "the replies of the servers have changed since it was saved",
-		func(recorded string, isOfOtherBuild bool) string {
+		func(recorded string, isOfOtherBuild, isExact bool) string {
 			if isSameTest && !isOfOtherBuild && recorded != unlearned {
 				return recorded
 			}
-			return b.shapesInPlaceOf(recorded)
+			return b.shapesInPlaceOf(recorded, isExact)
 		})
 }
 
@@ -78,8 +78,9 @@ func (b *blueprint) mustLearn() bool {
 }
 
 // shapesInPlaceOf returns the shapes for a case that has recorded the given ones. It keeps those if today's cannot be
-// learned, or add nothing to them.
-func (b *blueprint) shapesInPlaceOf(recorded string) string {
+// learned, or add nothing to them. Only an exact case keeps shapes without frames, since a damaged value can pass with
+// them.
+func (b *blueprint) shapesInPlaceOf(recorded string, isExact bool) string {
 	text, err := b.shapes()
 	if recorded == unlearned {
 		return text
@@ -90,7 +91,7 @@ func (b *blueprint) shapesInPlaceOf(recorded string) string {
 	}
 
 	today, _ := shapes.Parse(text)
-	if own.HasValues && !today.HasValues || own.Covers(today) {
+	if own.HasValues && !today.HasValues || own.Covers(today) && (own.KnowsFrames || isExact) {
 		return recorded
 	}
 	return text

@@ -73,3 +73,13 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyExactCasesKeepShapesWithoutFrames(t *testing.T) {
+	const old, today = `{"values":true}`, `{"values":true,"framed":true,"frames":["200 #"]}`
+	b := &blueprint{shapes: func() (string, error) { return today, nil }}
+	for isExact, want := range map[bool]string{true: old, false: today} {
+		if got := b.shapesInPlaceOf(old, isExact); got != want {
+			t.Errorf("exact %v: got %s", isExact, got)
+		}
+	}
+}

@@ -93,6 +93,8 @@ func (p *program) newInit() *cobra.Command {
 			}
 			if module == "" && builtFrom() == "" {
 				p.warn(c, dir, "the test imports schism; unless your module has that, use --module and --from")
+			} else if module == "" {
+				p.warn(c, dir, "the test imports schism; unless your module has that, use --module")
 			}
 			_, err = fmt.Fprintf(c.OutOrStdout(), "wrote %s\nCheck its %s, then run: %s\n",
 				filepath.Join(dir, starterFile), s.toCheck(), p.again("ci", folderForCI(dir)))

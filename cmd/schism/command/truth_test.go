@@ -182,6 +182,8 @@ func (e *examination) checkRuns() {
 			problem = fmt.Sprintf("the known finding %q does not describe the breach %s", e.Known, breach)
 		case strings.Contains(r.Reasons(), "panic") && r.Verdict == checker.Unknown:
 			problem = "schism has panicked"
+		case strings.Contains(r.Reasons(), "malformed"):
+			problem = "schism has spoiled the history"
 		case r.Verdict == checker.Unknown && f.excuseForUnknown() == "":
 			problem = "no verdict, and the subject gives no reason for that"
 		}

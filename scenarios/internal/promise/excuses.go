@@ -16,7 +16,7 @@ type Excuses struct {
 	// membership or their data, and Removed those that had left the cluster.
 	InDoubt map[string]int `json:"in_doubt,omitempty"`
 	Removed map[string]int `json:"removed,omitempty"`
-	// Unread has the servers that have replied to reads, but only with errors.
+	// Unread has the servers that have answered reads with errors, and never with a value.
 	Unread map[string]int `json:"unread,omitempty"`
 	// Elements counts the missing elements that were put down to dequeues without an answer, in ElementRuns runs.
 	Elements    int `json:"elements,omitempty"`
@@ -55,7 +55,7 @@ func (e *Excuses) Lines() (lines []string) {
 	}
 	list("the recovery of servers that an operator's request has left in doubt", e.InDoubt)
 	list("the recovery of servers that were removed", e.Removed)
-	list("reads at servers whose replies to them all counted as errors", e.Unread)
+	list("reads at servers that returned errors and never a value", e.Unread)
 
 	if e.Elements > 0 {
 		lines = append(lines, fmt.Sprintf("%s in %s, which dequeues without an answer may have taken",

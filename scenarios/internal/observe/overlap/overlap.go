@@ -58,6 +58,9 @@ func (m *Monitor) Observe(v sim.View, s *sim.StepInfo) error {
 	return nil
 }
 
+// IsUndecided reports whether an overlap is under way that may still exceed m.Bound.
+func (m *Monitor) IsUndecided() bool { return m.Bound > 0 && len(m.claims) > 1 }
+
 // leads reports whether the server n has a claim that counts.
 func leads(v sim.View, n sim.NodeID) bool {
 	leader, ok := v.Machine(n).(sim.Leader)

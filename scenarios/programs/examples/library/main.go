@@ -1,6 +1,6 @@
 // Command library is the small server that a storage library needs for a test. Copy this file, and replace the calls of
-// the package store by those of your library. Then run "schism init" on its folder, with --servers 1. In the test,
-// uncomment the request "delete", and add these fields:
+// the package store by those of your library. Then run "schism init FOLDER --servers 1 --module simulation". In the
+// test, uncomment the request "delete", and add these fields:
 //
 //	Args:     []string{"-snapshot={snapshot}"},
 //	Settings: map[string][]string{"snapshot": {"1000", "10"}},

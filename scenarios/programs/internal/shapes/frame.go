@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"schism/checker/model"
+	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/padding"
+	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
 
@@ -78,31 +82,55 @@ func (l *learner) learnGarbled() {
 	}
 }
 
-// isAnswer reports whether a reply to a read is in the frame of a value, although its output out is no written value.
-// written returns the values that clients have sent for its key.
-func (s *Set) isAnswer(reply string, out model.Reply, written func() []string) bool {
-	shape := Of(reply)
-	value := textOf(out)
+// mayBeValue reports whether a shape has the status of a frame, and no other known meaning.
+func (s *Set) mayBeValue(shape string) bool {
 	hasStatus := slices.ContainsFunc(s.Frames, func(frame string) bool { return statusOf(frame) == statusOf(shape) })
+	return hasStatus && !has(s.Absent, shape) && !has(s.Ambiguous, shape) && !has(s.Dropped, shape)
+}
+
+// isDamaged reports whether the output of a read, given as a text, has come from a value. written holds the values that
+// clients have sent for its key.
+func (s *Set) isDamaged(shape, value string, written []string) bool {
 	switch {
-	case !hasStatus, has(s.Absent, shape), has(s.Ambiguous, shape), has(s.Dropped, shape):
-		return false
 	case value == "":
-		return s.lacksOnlyValue(shape)
-	case has(s.Garbled, shape), isUnreadable(value):
+		return false
+	case has(s.Garbled, shape), isUnreadable(value), enclosesValue(value, written):
 		return true
 	}
+	// The reply "1" begins a value, but may be the number of the leader.
+	return !has(s.Errors, shape) && (isPartOfValue(value, written) || s.isCutOff(shape))
+}
 
-	// In a frame with words, such as {"value":"#"}, the server itself has called the text a value.
-	at := strings.LastIndex(reply, value)
-	if at >= 0 {
-		frame := Of(reply[:at] + sampleValue + reply[at+len(value):])
-		isResetCounter := value == "0"
-		if has(s.Frames, frame) && (hasWords(frame) || isResetCounter) {
-			return true
-		}
+// isFramed reports whether a reply has a frame around a text that is no written value. The text must be empty, unless
+// the frame has words, as {"value":"#"} does. Then the server itself has called the text a value.
+func (s *Set) isFramed(reply, value string) bool {
+	shape := Of(reply)
+	if has(s.Errors, shape) {
+		return false
 	}
-	return !strings.ContainsFunc(value, unicode.IsSpace) && derivesFrom(value, written())
+	if value == "" {
+		const emptyInRedis = `""`
+		return s.lacksOnlyValue(shape) || shape == emptyInRedis
+	}
+
+	quoted, _ := json.Marshal(value) // it is a string
+	return slices.ContainsFunc([]string{value, string(quoted[1 : len(quoted)-1])}, func(text string) bool {
+		at := strings.LastIndex(reply, text)
+		if at < 0 {
+			return false
+		}
+		frame := Of(reply[:at] + sampleValue + reply[at+len(text):])
+		isResetCounter := value == "0"
+		return has(s.Frames, frame) && (hasWords(frame) || isResetCounter)
+	})
+}
+
+// isCutOff reports whether a shape is the beginning of a frame that is an object or a list.
+func (s *Set) isCutOff(shape string) bool {
+	shape = strings.TrimRight(shape, `.~,"`)
+	return strings.ContainsAny(shape, "{[") && slices.ContainsFunc(s.Frames, func(frame string) bool {
+		return frame != shape && strings.HasPrefix(frame, shape)
+	})
 }
 
 // lacksOnlyValue reports whether a shape becomes a frame if a value is inserted somewhere.
@@ -153,19 +181,62 @@ func namesValue(text string, written []string) bool {
 	})
 }
 
-// derivesFrom reports whether a text encloses one of the written values, encodes it, or is a part of it.
-func derivesFrom(text string, written []string) bool {
+// enclosesValue reports whether a text has one of the written values, or encodes it. In a sentence, only a value with
+// its size counts, since "retry in 1.5 s" has the value 1.5 by chance.
+func enclosesValue(text string, written []string) bool {
+	if strings.ContainsFunc(text, unicode.IsSpace) {
+		return slices.ContainsFunc(written, func(value string) bool {
+			return padding.Remove(value) != value && strings.Contains(text, value)
+		})
+	}
+
 	// On an error, both decoders return the bytes before it, which are enough.
 	fromBase64, _ := base64.RawStdEncoding.DecodeString(strings.Trim(text, `"=`))
 	fromHex, _ := hex.DecodeString(text)
-	if namesValue(text+" "+string(fromBase64)+" "+string(fromHex), written) {
-		return true
-	}
+	return namesValue(text+" "+string(fromBase64)+" "+string(fromHex), written)
+}
 
-	return slices.ContainsFunc(written, func(value string) bool {
+// isPartOfValue reports whether a text begins one of the written values, or is a longer part of it.
+func isPartOfValue(text string, written []string) bool {
+	return !strings.Contains(text, " ") && slices.ContainsFunc(written, func(value string) bool {
 		if len(text) < minFragment {
 			return strings.HasPrefix(value, text)
 		}
 		return strings.Contains(padding.Expand(model.Request{Value: value}).Value, text)
 	})
+}
+
+// isAnswer reports whether the output that the default rules have found in the reply to a read stands, although it is
+// no written value.
+func (r *Reader) isAnswer(a *node.Attempt, key, shape string) bool {
+	value := textOf(replyOf(a))
+	if r.Set.isDamaged(shape, value, r.written(key)) {
+		return true
+	}
+	if !r.Set.isFramed(a.Reply, value) {
+		return false
+	}
+	r.Notice(fmt.Sprintf("the reply %q counts as the answer to a read, since it looks like those with a value; if it "+
+		"is an error, list it in Replies.Errors", shape))
+	return true
+}
+
+// interpretUnparsed handles a read with the status of a frame, in whose body the default rules have found no output. It
+// returns its doubt, or nil. Unreadable bytes are a wrong answer. A body that is cut off may be a damaged file, or the
+// work of a handler that has given up.
+func (r *Reader) interpretUnparsed(a *node.Attempt, in model.Request, shape string) *attempts.Doubt {
+	_, body, _ := strings.Cut(a.Reply, " ")
+	isBinaryProtocol := slices.ContainsFunc(r.Set.Frames, isUnreadable)
+	isWrong := isUnreadable(body) && !isBinaryProtocol
+	if !isWrong && !r.Set.isCutOff(shape) {
+		return nil
+	}
+
+	const maxOutput = 40
+	a.Outcome = sim.OK
+	a.Output = withValue(a.Op, r.Model, body[:min(len(body), maxOutput)])
+	if isWrong {
+		return nil
+	}
+	return r.doubt(a, in, shape)
 }

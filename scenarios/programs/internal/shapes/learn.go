@@ -46,8 +46,8 @@ type learner struct {
 
 // Learn returns the shapes whose meaning a calm run has shown.
 func Learn(calm Calm) *Set {
-	l := &learner{Calm: calm, set: new(Set), read: map[string]bool{}, serves: map[sim.NodeID]bool{},
-		isDone: map[int]bool{}}
+	l := &learner{Calm: calm, set: &Set{KnowsFrames: true}, read: map[string]bool{},
+		serves: map[sim.NodeID]bool{}, isDone: map[int]bool{}}
 	l.collect()
 	l.set.HasValues = len(l.serves) > 0
 	if l.set.HasValues || l.Model == "mutex" { // otherwise a request is wrong, which the trial run explains
@@ -216,6 +216,7 @@ func (l *learner) learnReads() {
 	values := map[string]int{}
 	isUpdated := map[string]bool{}
 	hasServed := map[sim.NodeID]bool{}
+	looksUp := l.serversThatLookUp()
 	var ofOthers []string
 	for i, x := range l.exchanges {
 		key := x.request.Key
@@ -237,8 +238,10 @@ func (l *learner) learnReads() {
 			add(&l.set.Absent, x.shape)
 		case hasNoValue:
 			add(&l.set.Ambiguous, x.shape)
-		case x.Outcome == sim.OK && !isEmpty && (!x.isSteady || !l.serves[x.Server]):
+		case x.Outcome == sim.OK && !isEmpty && (!x.isSteady || !l.serves[x.Server] && !looksUp[x.Server]):
 			add(&l.set.Errors, x.shape)
+		case isEmpty && key == Unwritten && slices.Contains(ofOthers, x.shape) && !has(l.set.Absent, x.shape):
+			add(&l.set.Ambiguous, x.shape) // the server says so whether or not there is a value
 		}
 		if asksForValue(x.request) && !l.serves[x.Server] && values[key] > 0 {
 			add(&ofOthers, x.shape)
@@ -255,6 +258,18 @@ func (l *learner) learnReads() {
 		isAbsence := slices.Contains(l.set.Absent, shape) || slices.Contains(l.set.Ambiguous, shape)
 		return isAbsence && !slices.Contains(ofOthers, shape)
 	})
+}
+
+// serversThatLookUp returns those that have found no value for the key Unwritten. If such a server has other words for
+// keys with a value, these are more likely a wrong value than a refusal.
+func (l *learner) serversThatLookUp() map[sim.NodeID]bool {
+	servers := map[sim.NodeID]bool{}
+	for _, x := range l.exchanges {
+		if x.request.Key == Unwritten && x.Outcome == sim.OK && contentOf(l.Model, replyOf(x.Attempt)) == empty {
+			servers[x.Server] = true
+		}
+	}
+	return servers
 }
 
 // learnErrors adds to Errors, and sets Refusals.

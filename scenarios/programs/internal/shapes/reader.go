@@ -25,9 +25,6 @@ type Reader struct {
 	IsDeclared func(a *node.Attempt) bool
 	// Successes and Errors hold the shapes of these fields of programs.Replies.
 	Successes, Errors []string
-	// KnowsFrames is set unless the run is that of a case which was saved when a damaged value was a doubt. Such a run
-	// also lacks the guesses, and the refusals of single operations.
-	KnowsFrames bool
 	// Healed and Notice are those of the run. Promises is nil unless the run has a ready workload.
 	Healed   sim.Time
 	Notice   func(text string)
@@ -40,6 +37,10 @@ type Reader struct {
 	duties  map[duty]serverState
 	// isRefused is set for a duty whose last reply was an error of a healthy cluster.
 	isRefused map[duty]bool
+	// errorsOfUpdates lists the replies that have not acknowledged an update.
+	errorsOfUpdates []string
+	// recovered lists the servers that have returned a value or acknowledged an update since the heal.
+	recovered []sim.NodeID
 }
 
 // Interpret implements [node.Replies].
@@ -85,6 +86,9 @@ func (r *Reader) Interpret(a *node.Attempt, history []sim.Op) *attempts.Unknown 
 		return nil
 	}
 	r.isRefused[duty{a.Server, in.Do}] = r.Set != nil && r.isUsual(shape)
+	if !asksForValue(in) {
+		add(&r.errorsOfUpdates, shape)
+	}
 	return &attempts.Unknown{Doubt: doubt, IsUsual: r.Set == nil || a.Noncommittal || r.isUsual(shape)}
 }
 
@@ -116,6 +120,11 @@ func (r *Reader) note(a *node.Attempt, in model.Request, looksDone bool) {
 		k.hadValue = k.hadValue || looksDone
 	}
 	r.keys[in.Key] = k
+
+	works := a.Outcome == sim.OK && (!asksForValue(in) || r.contentOf(a) == data)
+	if works && a.Began >= r.Healed && !slices.Contains(r.recovered, a.Server) {
+		r.recovered = append(r.recovered, a.Server)
+	}
 	if isUpdate(in) {
 		d := duty{a.Server, in.Do}
 		r.servers[a.Server] = r.servers[a.Server].after(looksDone, a.Ended)
@@ -129,12 +138,12 @@ func (r *Reader) interpretRead(a *node.Attempt, in model.Request, shape string) 
 	isEmpty := a.Outcome == sim.OK && r.contentOf(a) == empty
 	isAmbiguous := has(s.Ambiguous, shape)
 	isError := has(s.Errors, shape) || has(s.Dropped, shape)
-	mayBeAnswer := r.KnowsFrames && a.Outcome == sim.OK && !has(r.Errors, shape)
+	mayBeAnswer := s.KnowsFrames && s.mayBeValue(shape) && !has(r.Errors, shape)
 	switch {
 	case !s.HasValues, isEmpty && len(s.Absent)+len(s.Ambiguous) == 0, isEmpty && has(s.Absent, shape):
 	case has(s.Absent, shape):
 		r.findNothing(a, isEmpty)
-	case mayBeAnswer && s.isAnswer(a.Reply, replyOf(a), func() []string { return r.written(in.Key) }):
+	case mayBeAnswer && a.Outcome == sim.OK && r.isAnswer(a, in.Key, shape):
 	case (isEmpty && !has(r.Errors, shape) || isAmbiguous) && r.mayHaveNoValue(a, in, isError):
 		r.findNothing(a, isEmpty)
 		r.noteGuess(a, in, shape)
@@ -145,6 +154,8 @@ func (r *Reader) interpretRead(a *node.Attempt, in model.Request, shape string) 
 		return r.doubt(a, in, shape)
 	case a.Outcome == sim.OK:
 		return r.doubt(a, in, shape)
+	case mayBeAnswer && statusOf(shape) != "":
+		return r.interpretUnparsed(a, in, shape)
 	}
 	return nil
 }
@@ -203,19 +214,28 @@ func (r *Reader) doubt(a *node.Attempt, in model.Request, shape string) *attempt
 }
 
 // answerFor returns the reason why the test makes an unproven reply an error, or "" if it does not.
-//
-// Successes is mostly an answer about updates. So it does not settle a new way in which a read finds nothing, or a
-// reply without words: these are the signs of a lost or damaged value.
 func (r *Reader) answerFor(a *node.Attempt, in model.Request, shape string) string {
-	mayShowLoss := r.KnowsFrames && asksForValue(in) && !has(r.Set.Ambiguous, shape) &&
-		(r.contentOf(a) == empty || !hasWords(shape))
 	switch {
 	case has(r.Errors, shape):
 		return "Replies.Errors lists it"
-	case len(r.Successes) > 0 && !mayShowLoss:
+	case len(r.Successes) > 0 && (!r.Set.KnowsFrames || !asksForValue(in) || r.looksLikeError(a, in.Key, shape)):
 		return "Replies.Successes lacks it"
 	}
 	return ""
+}
+
+// looksLikeError reports whether Successes settles the reply to a read. That field is mostly an answer about updates,
+// so it must not hide a lost or damaged value, such as "200 null". It settles a reply that has the status of an error,
+// or that an update has got too, and a message of several words. But a server that works again after the heal
+// more likely means "no value" by the reply that it has for that.
+func (r *Reader) looksLikeError(a *node.Attempt, key, shape string) bool {
+	if has(r.Set.Ambiguous, shape) && slices.Contains(r.recovered, a.Server) {
+		return false
+	}
+	value := textOf(replyOf(a))
+	isMessage := hasWords(shape) && strings.Contains(value, " ") && !r.Set.isCutOff(shape) &&
+		!namesValue(value, r.written(key))
+	return hasErrorStatus(shape) || slices.Contains(r.errorsOfUpdates, shape) || isMessage
 }
 
 // SuccessesField returns the field of the clients that lists the given replies, ready to paste.

@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/request"
 )
 
 // Set holds the shapes whose meaning a calm run has shown. A case stores it as JSON, so a field never changes its
@@ -30,6 +31,9 @@ type Set struct {
 	// acknowledged no update, and that probably mean that an update has no effect.
 	Errors   []string `json:"errors,omitempty"`
 	Refusals []string `json:"refusals,omitempty"`
+	// KnowsFrames is set unless a release has learned the set in which a damaged value was a doubt. Such a set lacks
+	// the following fields, and its runs keep the rules of that release.
+	KnowsFrames bool `json:"framed,omitempty"`
 	// Refused maps the name of an update to its probable refusals by servers that acknowledge other updates, as
 	// followers do that forward enqueues, but no dequeues.
 	Refused map[string][]string `json:"refused,omitempty"`
@@ -39,15 +43,14 @@ type Set struct {
 	Garbled []string `json:"garbled,omitempty"`
 }
 
-// Covers reports whether each shape of other has the same meaning in s. The sets of older releases have no Frames, and
-// their runs ignore the fields from Refused on.
+// Covers reports whether each shape of other has the same meaning in s. It ignores the fields that s predates.
 func (s *Set) Covers(other *Set) bool {
 	pairs := [][2][]string{{s.Dropped, other.Dropped}, {s.Absent, other.Absent}, {s.Ambiguous, other.Ambiguous},
 		{s.Errors, other.Errors}, {s.Refusals, other.Refusals}}
 	for name, shapes := range other.Done { // order: all pairs must match
 		pairs = append(pairs, [2][]string{s.Done[name], shapes})
 	}
-	if s.Frames != nil {
+	if s.KnowsFrames {
 		pairs = append(pairs, [2][]string{s.Frames, other.Frames}, [2][]string{s.Garbled, other.Garbled})
 		for name, shapes := range other.Refused { // order: all pairs must match
 			pairs = append(pairs, [2][]string{s.Refused[name], shapes})
@@ -67,9 +70,12 @@ func (s *Set) HasRefusals() bool { return len(s.Refusals)+len(s.Refused)+len(s.D
 
 // HasErrorForAbsence reports whether a reply means "no value" although its status is that of another error.
 func (s *Set) HasErrorForAbsence() bool {
-	return slices.ContainsFunc(slices.Concat(s.Absent, s.Ambiguous), func(shape string) bool {
-		return statusOf(shape) >= "300" && statusOf(shape) != "404" || strings.HasPrefix(shape, "-")
-	})
+	return slices.ContainsFunc(slices.Concat(s.Absent, s.Ambiguous), hasErrorStatus)
+}
+
+// hasErrorStatus reports whether the default rules take the reply to a read for an error, in HTTP or Redis.
+func hasErrorStatus(shape string) bool {
+	return statusOf(shape) >= "300" && statusOf(shape) != "404" || strings.HasPrefix(shape, "-")
 }
 
 // String returns the set as a case has it, on one line.
@@ -114,6 +120,17 @@ func noValue(op any) any {
 		return ""
 	}
 	return model.Reply{}
+}
+
+// withValue returns the output with which the operation op finds one value in the named model.
+func withValue(op any, modelName, value string) any {
+	if _, ok := op.(harness.KVOp); ok {
+		return value
+	}
+	if request.ShapeOf(modelName, requestOf(op)) == request.Single {
+		return model.Reply{Value: value}
+	}
+	return model.Reply{Values: []string{value}}
 }
 
 // asksForValue reports whether r is a read or a dequeue.

@@ -51,7 +51,8 @@ func FuzzShapesSurviveTheirStorage(f *testing.F) {
 	})
 }
 
-// attemptOf parses "n1 write x 1.1 -> 200 ok". The status 2xx is a success, and the body of a read is its value.
+// attemptOf parses "n1 write x 1.1 -> 200 ok". The status 2xx is a success, and the body of a read is its value,
+// unless the word "unparsed" precedes the status.
 func attemptOf(line string, at int) node.Attempt {
 	server, rest, _ := strings.Cut(line, " ")
 	op, reply, _ := strings.Cut(rest, " -> ")
@@ -59,8 +60,8 @@ func attemptOf(line string, at int) node.Attempt {
 	if err != nil {
 		panic(err)
 	}
-	a := node.Attempt{Op: in, Reply: reply, IsAnswered: true, Began: sim.Time(2 * at), Ended: sim.Time(2*at + 1),
-		Seq: uint64(at)}
+	a := node.Attempt{Op: in, Reply: strings.TrimPrefix(reply, "unparsed "), IsAnswered: true,
+		Began: sim.Time(2 * at), Ended: sim.Time(2*at + 1), Seq: uint64(at)}
 	a.Server, _ = sim.ParseNodeID(server)
 	switch {
 	case reply[0] == '2' && asksForValue(in):
@@ -106,6 +107,8 @@ func TestLearn(t *testing.T) {
 		{write + read + "; n2 read x -> 200 hashV0", known + `"errors":["200 #"],"garbled":["200 #"]}`},
 		{write + read + "; n2 read x -> 200 it is V", known + `"errors":["200 it is #"],"garbled":["200 it is #"]}`},
 		{write + read + "; n2 read x -> 200 no leader at 7V", known + `"errors":["200 no leader at #"]}`},
+		{write + read + "; n2 read x -> 200 null; n2 read unwritten -> 404 ", strings.TrimSuffix(known, ",") + "}"},
+		{write + read + "; n2 read x -> 200 ; n2 read unwritten -> 200 ", known + `"ambiguous":["200"]}`},
 		{write + read + "; n2 read x -> 200 n1", known + `"errors":["200 #"]}`},
 	} {
 		set := Learn(calmOf("kv", strings.Split(tt.lines, "; ")...))
@@ -113,6 +116,7 @@ func TestLearn(t *testing.T) {
 			t.Errorf("%s: got the frames %q", tt.lines, set.Frames)
 		}
 		set.Frames = nil
+		set.KnowsFrames = false
 		if got := set.String(); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.lines, got, tt.want)
 		}
@@ -136,7 +140,8 @@ func TestJudgeFindsTheDroppedUpdateWithoutAValue(t *testing.T) {
 func TestInterpret(t *testing.T) {
 	set := &Set{Done: map[string][]string{"write": {"200 ok"}}, Dropped: []string{"200 sent"}, HasValues: true,
 		Absent: []string{"404 none", "500 not found"}, Ambiguous: []string{"500"}, Errors: []string{"503", "200 ask #"},
-		Refusals: []string{"503"}, Refused: map[string][]string{"delete": {"405"}}, Frames: []string{"200 #"}}
+		Refusals: []string{"503"}, Refused: map[string][]string{"delete": {"405"}}, KnowsFrames: true,
+		Frames: []string{"200 #", `200 {"value":"#"}`}}
 	const written = "n1 write x 1.1 -> 200 ok; "
 	for _, tt := range []struct{ lines, successes, want string }{
 		{written + "n1 read x -> 200 1.1", "", "ok"},
@@ -168,11 +173,18 @@ func TestInterpret(t *testing.T) {
 		{written + "n1 read x -> 200 no leader", "200 ok", "unknown"},
 		{written + "n1 read x -> 404 gone", "200 ok", "unknown, probably ok, asks"},
 		{written + "n1 read x -> 200 ???", "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 read x -> 500 ", "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 read x -> 200 null", "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 write x 1.2 -> 200 busy; n1 read x -> 200 busy", "200 ok", "unknown"},
+		{written + "n1 read x -> unparsed 200 \x00", "200 ok", "ok"},
+		{written + `n1 read x -> unparsed 200 {"value":"1.`, "200 ok", "unknown, probably ok, asks"},
+		{written + "n1 read x -> unparsed 200 try later", "", "unknown"},
+		{written + "n1 delete x -> 200 ok; n2 read x -> 500 ", "200 ok", "unknown"},
 		{written + "n1 read x -> 404 listed", "", "unknown"},
 		{"n1 write x 1.1 -> 200 listed", "", "unknown"},
 	} {
 		r := &Reader{Set: set, Model: "kv", Successes: OfList(tt.successes), Notice: func(string) {},
-			Errors: OfList("200 listed | 404 listed"), KnowsFrames: true,
+			Errors:   OfList("200 listed | 404 listed"),
 			Promises: &promise.Run{Workload: &promise.Workload{Promises: []promise.Promise{{Level: "linearizable"}}}}}
 		var history []sim.Op
 		var got string
@@ -203,7 +215,7 @@ func TestInterpret(t *testing.T) {
 
 func TestDamagedValuesAreAnswers(t *testing.T) {
 	const bare, object = "200 #", `200 {"ok":true,"value":"#"}`
-	written := func() []string { return []string{"1.5", "2.3~16B"} }
+	written := []string{"1.5", "2.3~16B"}
 	for _, tt := range []struct {
 		frame, reply, value string
 		want                bool
@@ -219,7 +231,11 @@ func TestDamagedValuesAreAnswers(t *testing.T) {
 		{bare, "200 retry in 1.5 s", "retry in 1.5 s", false},
 		{bare, "200 \x1b[31mbusy", "\x1b[31mbusy", false},
 		{bare, "200 n1", "n1", false},
-		{"#", "", "", true},
+		{bare, "200 &{2.3~16B false}", "&{2.3~16B false}", true},
+		{"#", `""`, "", true},
+		{`200 ["#"]`, `200 ["1.`, `["1.`, true},
+		{object, `200 {"ok":true,"value":"\u003cnil\u003e"}`, "<nil>", true},
+		{object, `200 {"ok":true,"value":"ask n1"}`, "ask n1", false},
 		{`200 ["#"]`, "200 []", "", true},
 		{`200 {"#"}`, `200 {"x":""}`, "", true},
 		{`200 {"#"}`, `200 {"message":"busy"}`, "", false},
@@ -229,8 +245,10 @@ func TestDamagedValuesAreAnswers(t *testing.T) {
 		{object, `200 {"ok":false,"value":""}`, "", false},
 		{object, `200 {"ok":false,"value":"no leader"}`, "no leader", false},
 	} {
-		set := &Set{Frames: []string{tt.frame}}
-		if got := set.isAnswer(tt.reply, model.Reply{Value: tt.value}, written); got != tt.want {
+		set := &Set{Frames: []string{tt.frame}, Errors: []string{`200 {"ok":true,"value":"ask #"}`}}
+		shape := Of(tt.reply)
+		got := set.mayBeValue(shape) && (set.isDamaged(shape, tt.value, written) || set.isFramed(tt.reply, tt.value))
+		if got != tt.want {
 			t.Errorf("%q in the frame %q: got %v", tt.reply, tt.frame, got)
 		}
 	}

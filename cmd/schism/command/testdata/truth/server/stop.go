@@ -14,6 +14,7 @@ import (
 var (
 	stop     = flag.String("stop", string(truth.Dies), "the behaviour of the first server after SIGTERM")
 	hasRival = flag.Bool("rival", false, "let the second server claim to lead at first")
+	rivalry  = flag.Duration("rivalry", truth.Rivalry, "the length of that claim")
 )
 
 // handleSignal makes the server react to SIGTERM as the flag -stop says.
@@ -46,6 +47,6 @@ func announceRole(name string) {
 		log.Print("leads in term 2")
 	case name == "n2" && *hasRival:
 		log.Print("leads in term 1")
-		time.AfterFunc(truth.Rivalry, func() { log.Print("follows") })
+		time.AfterFunc(*rivalry, func() { log.Print("follows") })
 	}
 }
