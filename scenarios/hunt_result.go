@@ -229,7 +229,7 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 		lines = append(lines, result.CheckOff+text)
 	}
 	lines = append(lines, r.unexercised()...)
-	lines = append(lines, r.excused()...)
+	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return sum.Excuses.Lines() })...)
 	list := func(label string, items []string) {
 		for i, item := range items {
 			if left := len(items) - i; i == maxMarks && left > 1 && r.Coverage == nil {
@@ -244,20 +244,6 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 	}
 	list("never fired", r.NeverFired)
 	return slices.Concat(lines, r.linesLeft(), r.Code.neverRan())
-}
-
-// excused returns the lines that count the duties which the runs of each system have waived.
-func (r *HuntReport) excused() (lines []string) {
-	systems := r.systems()
-	for _, s := range systems {
-		for _, line := range s.sum.Excuses.Lines() {
-			if len(systems) > 1 {
-				line = s.name + ": " + line
-			}
-			lines = append(lines, line)
-		}
-	}
-	return lines
 }
 
 // withoutRuns returns a line with the scenarios that have had no run, or nil if there are none.
