@@ -101,7 +101,8 @@ var (
 // replay runs the command that the last failure has printed, which must find the same bug.
 func (s *shell) replay() {
 	s.t.Helper()
-	bug, command := finding.FindString(s.printed), replayLine.FindStringSubmatch(s.printed)
+	withoutGaps := strings.ReplaceAll(s.printed, ": not tested:", ":") // a hunt logs them before its finding
+	bug, command := finding.FindString(withoutGaps), replayLine.FindStringSubmatch(s.printed)
 	if m := huntFinding.FindStringSubmatch(s.printed); m != nil {
 		bug = "VIOLATION " + m[1]
 	}
