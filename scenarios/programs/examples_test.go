@@ -106,8 +106,8 @@ func mixed(t *testing.T, c programs.Cluster) func(seed uint64) *scenarios.Report
 }
 
 func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
-	const vote = `at \S+ n\d receives from n\d RequestVote Term=\d+ Index=\d+ LogTerm=\d+ Commit=0: ` +
-		`(no longer leads term \d+; )?durably writes state; replies [^:]*OK=true`
+	const vote = `at \S+ n\d receives from n\d RequestVote Term=\d+ Index=\d+ LogTerm=\d+ Commit=0` +
+		`( \(last \d+ of \d+ bytes\))?: (no longer leads term \d+; )?durably writes state; replies [^:]*OK=true`
 	for _, tt := range []struct{ example, bug, scenario, story string }{
 		{"kv", "no-directory-sync", "crash-storm", `PUT /.*renames data/new to data/values.*` +
 			`undid the rename of data/new to data/values.*answers c\d: get`},
