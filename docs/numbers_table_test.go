@@ -225,8 +225,6 @@ func statementsOfOtherPages(r sourceReader) []statement {
 // otherNumbers lists the phrases whose numbers are examples or counts, although their sentences seem to state a limit.
 var otherNumbers = []statement{
 	states("../README.md", "16 of 20 planted bugs, each within 45 CPU seconds"),
-	states("../README.md", "4 of 10 bugs that were really reported in hashicorp/raft and three storage libraries"),
-	states("../README.md", "storage libraries, within 120 CPU seconds each"),
 	states("../scenarios/hosted/etcd/README.md", "on one, three or five servers"),
 	states("../scenarios/hosted/hashicorpraft/README.md", "run on three or five servers"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
