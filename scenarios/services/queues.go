@@ -161,6 +161,15 @@ func drainRefilled(history []sim.Op, server sim.NodeID) []model.Request {
 	return drainFully(history, server)
 }
 
+// onceDrained adds isDrained to a FinalReads.Settled, which may be nil. That of a run with promises accepts any history
+// without a violation, and so also one that has no verdict because the queue still delivers.
+func onceDrained(isSettled func([]sim.Op) bool) func([]sim.Op) bool {
+	if isSettled == nil {
+		return nil
+	}
+	return func(history []sim.Op) bool { return isDrained(history) && isSettled(history) }
+}
+
 // isRedelivered implements FinalReads.Settled for a queue that redelivers.
 func isRedelivered(history []sim.Op) bool {
 	return isDrained(history) && len(undelivered(typed(history))) == 0

@@ -225,6 +225,7 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 		y.Final.Reads = drainFully
 		if harness.Revise(r, refilledDrain, false, true) {
 			y.Final.Reads = drainRefilled
+			y.Final.Settled = onceDrained(y.Final.Settled)
 		}
 	}
 	d := s.newDrawer(pick("workload.keys", s.keysOf(run)), pick("workload.value-size", s.ValueSize))

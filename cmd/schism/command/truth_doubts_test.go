@@ -71,6 +71,16 @@ func TestDoubtsAreJudgedBothWaysOrCounted(t *testing.T) {
 	}
 }
 
+func TestQueueThatIsEmptyTooEarlyHasAVerdict(t *testing.T) {
+	s := subject{Switches: truth.Switches{Model: "queue", Mistake: truth.ReadsStale}, Edition: 1,
+		Workload: services.Workload{PerClient: []int{12}, Promises: []services.Promise{{UpTo: services.NoFaults},
+			{UpTo: services.DiskErrors, Level: "total-queue"}}}}.withDefaults()
+	scenario := scenarios.Table(scenarios.Usual("store", machineSystem(s))).Must("store/late-crash")
+	if r := scenario.Run(112, scenarios.Options{}); r.ID() != scenarios.Clean {
+		t.Errorf("got %s: %s", r.ID(), r.Reasons())
+	}
+}
+
 func TestPositionsHaveAVerdictWithMayLose(t *testing.T) {
 	s := subject{Switches: truth.Switches{Model: "log", GivesPositions: true}, Script: "3s crash n1\n4s restart n1",
 		Workload: services.Workload{UniquePositions: true,
