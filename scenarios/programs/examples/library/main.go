@@ -20,7 +20,7 @@ import (
 	"syscall"
 	"time"
 
-	"schism/scenarios/programs/examples/library/store"
+	"schism/scenarios/programs/examples/library/internal/store"
 )
 
 var db *store.DB
