@@ -136,7 +136,14 @@ func statementsOfReference(r sourceReader) []statement {
 	const hosting, violations = "reference/hosting.md", "reference/violations.md"
 	const cache, maelstromServer = programsDir + "internal/build/cache.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
+	const faults, script = "reference/faults.md", internalDir + "experiment/script.go"
 	return []statement{
+		states(faults, "by default is up to {} %", r.constant(harnessDir+"leftovers.go", "usualDriftPPM")),
+		states(faults, "recover {} s after the last fault, which must end within {} minutes",
+			r.constant(script, "RecoverAfter"), r.constant(script, "MaxLength")),
+		states(faults, "does so for at least {} s,", r.constant(script, "triggerWait")),
+		states(faults, "can have up to {} servers", r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
+
 		states(commandPage, "one event. The default is {} s,",
 			r.constant("scenarios/inflight/hang.go", "defaultHangLimit")),
 		states(commandPage, "after {} days, or when the cache exceeds {} GiB",

@@ -10,6 +10,7 @@ import (
 // scenarios/outside runs the first block.
 func TestPropertiesPageQuotesTheTest(t *testing.T) {
 	source := read(t, "../scenarios/rapidtest/quorum_test.go")
+	source = strings.Replace(source, "package rapidtest_test", "package demo", 1) // the package of the README
 	page := read(t, "guides/properties.md")
 	for _, block := range regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(page, -1)[1:] {
 		if !strings.Contains(source, block[1]) {

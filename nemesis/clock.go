@@ -34,7 +34,8 @@ var clockFaults = family{"Clocks", []form{
 	}},
 	{"drift", func(p *parser) Fault { return Drift{p.target(), p.ppm()} }, []example{
 		{"drift n1 -500ppm",
-			"n1's wall clock and monotonic clock lose 0.5 ms every second (500 parts per million)", cockroach7326},
+			"n1's wall clock and monotonic clock lose 0.5 ms every second (500 parts per million); " +
+				"`drift n1 10%` makes them gain 100 ms", cockroach7326},
 	}},
 	{"undrift", func(p *parser) Fault { return Undrift{p.target()} }, []example{
 		{"undrift n1", "ends the fault `drift` on n1", ""},

@@ -68,10 +68,13 @@ func parseSchedule(text string, names *Names) (Schedule, error) {
 		if err == nil {
 			e, err = p.entry(s)
 		}
-		if at := (*placed)(nil); errors.As(err, &at) {
-			return nil, &SyntaxError{number, at.column, at.error}
-		} else if err != nil {
-			return nil, &SyntaxError{Line: number, Err: err}
+		if err != nil {
+			column := 0
+			if at, isPlaced := errors.AsType[*placed](err); isPlaced {
+				column = at.column
+				err = at.error
+			}
+			return nil, &SyntaxError{number, column, fmt.Errorf("%w (a valid line: %s)", err, exampleFor(line, names))}
 		}
 		s = append(s, e)
 	}

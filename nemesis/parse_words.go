@@ -193,12 +193,22 @@ func (p *parser) positive(w string) int {
 	return n
 }
 
-// ppm reads "-500ppm".
+// ppm reads "-500ppm", or a percentage with up to four decimals, such as "-0.05%". The unit can be a word of its own.
 func (p *parser) ppm() int32 {
 	w := p.word("a drift")
-	n, err := strconv.ParseInt(strings.TrimSuffix(w, "ppm"), 10, 32)
-	if err != nil || !strings.HasSuffix(w, "ppm") || n < sim.MinDriftPPM {
-		p.want("a drift", w)
+	if p.take("%") || p.take("ppm") {
+		w += p.last.text
+	}
+
+	digits, hasUnit := strings.CutSuffix(strings.ToLower(w), "ppm")
+	if percent, isPercent := strings.CutSuffix(w, "%"); isPercent {
+		whole, decimals, _ := strings.Cut(percent, ".")
+		digits = whole + (decimals + "0000")[:4]
+		hasUnit = beginsWithDigit(strings.TrimLeft(whole, "+-")) && len(decimals) <= 4
+	}
+	n, err := strconv.ParseInt(digits, 10, 32)
+	if err != nil || !hasUnit || n < sim.MinDriftPPM {
+		p.want("a drift from -90% on, such as 10% or -500ppm", w)
 		return 0
 	}
 	return int32(n)

@@ -32,19 +32,27 @@ func listed(lists ...[]*harness.Scenario) []*harness.Scenario {
 	for _, s := range all {
 		s.Weight = weightOf(s)
 		s.Equip(allTools, true)
+		s.System.Protocol.Deployment.IsBuiltIn = true
 		s.System.HarmOnly = s.Mutant() // also for a copy without Finds
 	}
 	return all
 }
+
+// isBuiltIn reports whether s is a scenario of [All], or a copy of one.
+func isBuiltIn(s *Scenario) bool { return s.System.Protocol.Deployment.IsBuiltIn }
 
 // ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.
 // The operations of the workload are read when the case is run, since only the system can parse them.
 func ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, Find) }
 
 // Find returns the scenario in [All] with the given name. The error suggests similar names.
+//
+// All callers share the result, so a change of one of its fields affects every later test. The methods WithServers,
+// WithFaults and WithProperty return copies, which you may change.
 func Find(name string) (*Scenario, error) { return Table(All).Find(name) }
 
-// Must is Find for names that certainly exist. It panics if there is no such scenario.
+// Must is Find for names that certainly exist. It panics if there is no such scenario. As with [Find], the result is
+// shared: change only the copies that WithServers, WithFaults and WithProperty return.
 func Must(name string) *Scenario { return Table(All).Must(name) }
 
 // damaged returns a template of scenarios in which the disks of up to two servers lose or falsify data, while servers

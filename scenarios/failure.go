@@ -154,7 +154,8 @@ func (f *Failure) replaySeed() string {
 	case !r.Seeded:
 		return r.Replay
 	case f.Test == "" && r.Command != "":
-		return fmt.Sprintf("%s run %s --seed %d", r.Command, r.Scenario.Name, r.Seed)
+		return fmt.Sprintf("%s run %s --seed %d%s", r.Command, r.Scenario.Name, r.Seed,
+			harness.ChangesOf(r.Scenario).CommandSuffix())
 	case f.Test != "" || f.listed():
 		return fmt.Sprintf("SCHISM_SEED=%d %s", r.Seed, f.goTest())
 	}

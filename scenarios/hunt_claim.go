@@ -21,7 +21,7 @@ import (
 // checkedBy returns the claim that has judged the run r. It returns nil for a built-in system, whose claim no user has
 // stated, and for one whose answers nothing judges. The runner of r must not have made another run since.
 func checkedBy(r *Report) promise.Checked {
-	if r.Scenario.InTable() || r.NotJudged && harness.LeaseOf(r) == nil {
+	if isBuiltIn(r.Scenario) || (r.NotJudged && harness.LeaseOf(r) == nil) {
 		return nil
 	}
 	isUnknown := func(j harness.Judgement) bool { return j.Verdict == checker.Unknown }
@@ -129,7 +129,7 @@ func struckIn(r *Report) (all nemesis.Takes) {
 
 // claims returns Result.Claims. Systems with equal clauses share them.
 func (r *HuntReport) claims() (clauses []string) {
-	systems := slices.DeleteFunc(r.systems(), func(s *systemRuns) bool { return s.scenarios[0].InTable() })
+	systems := slices.DeleteFunc(r.systems(), func(s *systemRuns) bool { return isBuiltIn(s.scenarios[0]) })
 	var texts []string
 	names := map[string][]string{}
 	for _, s := range systems {

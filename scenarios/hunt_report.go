@@ -361,6 +361,7 @@ func (r *HuntReport) conclude(s *Scenario, sum *HuntSummary, o MergeOptions) {
 	r.Tallies = append(r.Tallies, t)
 	switch {
 	case !o.ExpectMutants || !s.Mutant() || t.Mutants > 0:
+	case !harness.ChangesOf(s).IsZero(): // the bug may need the scenario's own servers and faults
 	case t.Runs >= MutantRuns && !o.Interrupted:
 		r.Missed = append(r.Missed, s.Name)
 	default:

@@ -167,7 +167,7 @@ func (s *systemRuns) hidesAllAnswers(id string) bool {
 // checksOff returns HuntReport.ChecksOff.
 func checksOff(systems []*systemRuns) (texts []string) {
 	for _, s := range systems {
-		if s.tallies[0].Scenario.InTable() { // a user cannot change a built-in system
+		if isBuiltIn(s.tallies[0].Scenario) { // a user cannot change a built-in system
 			continue
 		}
 		for _, text := range s.sum.ChecksOff {

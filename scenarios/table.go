@@ -62,7 +62,8 @@ func (t Table) BuiltIn() bool { return slices.Equal(t, All) }
 // maxNamed is the greatest number of names that an error of Table.Find lists.
 const maxNamed = 8
 
-// Find returns the scenario with that name. The error suggests names that are near, or else names of the table.
+// Find returns the scenario with that name. The error suggests names that are near, or else names of the table. The
+// result is the table's own scenario, and no copy; see the function [Find].
 func (t Table) Find(name string) (*Scenario, error) {
 	var names []string
 	for _, s := range t {
@@ -138,7 +139,7 @@ func missingProperty(err error) string {
 	return ""
 }
 
-// Must is Find for names that are known to exist. It panics if there is no such scenario.
+// Must is Find for names that are known to exist. It panics if there is no such scenario. The result is no copy.
 func (t Table) Must(name string) *Scenario {
 	s, err := t.Find(name)
 	if err != nil {

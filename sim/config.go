@@ -34,6 +34,9 @@ type Config struct {
 	// Healed, if not 0, is the time at which all faults have ended and all nodes were restarted. The error of a faulty
 	// disk can reach a process later, for example after a pause. If the process exits then, the world restarts it.
 	Healed Time
+	// ToleratedDriftPPM, if not 0, is the greatest drift of a clock, in either direction, that [View.Impaired] does not
+	// report. Checks of liveness then also apply while clocks drift that much.
+	ToleratedDriftPPM int32
 	// Provoke, if not nil, returns a message that makes the server n do something that a fault names, and who is to
 	// have sent it; false if there is none. It must be a function of the world and its arguments.
 	Provoke func(v View, n NodeID, what string) (from NodeID, m Message, ok bool)

@@ -149,7 +149,8 @@ func (v View) Frozen(n NodeID) bool {
 //	a clock that stands still, goes in steps, or drifts otherwise than at the start
 //	a dependency that is paused, or down and not about to start
 //
-// with links, and then nodes, in order. A clog or a rule that has run out is none.
+// with links, and then nodes, in order. A clog or a rule that has run out is none, and neither is a drift within
+// Config.ToleratedDriftPPM.
 func (v View) Impaired() string {
 	for i := range v.w.links {
 		if why := v.w.impairedLink(i); why != "" {
@@ -190,11 +191,17 @@ func (w *World) impairedLink(i int) string {
 
 // impairedNode says what is wrong with n, "" if nothing is.
 func (w *World) impairedNode(n *process) string {
-	if format := w.impairment(n); format != "" {
-		return fmt.Sprintf(format, n.id)
+	format := w.impairment(n)
+	limit := int64(w.cfg.ToleratedDriftPPM)
+	isTolerated := format == driftingClocks && limit > 0 && int64(max(n.clock.ppm, -n.clock.ppm)) <= limit
+	if format == "" || isTolerated {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf(format, n.id)
 }
+
+// driftingClocks is the result of impairment for a node that has no other fault than a drift.
+const driftingClocks = "the clocks of %s drift otherwise than at the start"
 
 // impairment is impairedNode with %s in the place of the name of the node.
 func (w *World) impairment(n *process) string {
@@ -216,7 +223,7 @@ func (w *World) impairment(n *process) string {
 	case n.clock.frozen:
 		return "the clocks of %s stand still"
 	case n.clock.ppm != clampDrift(n.clockAtStart.DriftPPM):
-		return "the clocks of %s drift otherwise than at the start"
+		return driftingClocks
 	}
 	return ""
 }

@@ -22,7 +22,8 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 var (
 	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
 		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout"}
-	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks"}, forTools...)
+	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks",
+		"scenarios/internal/experiment"}, forTools...)
 )
 
 // forSearches lists the imports of packages that run many variants of a case.
@@ -59,10 +60,13 @@ var layers = []layer{
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
 		"scenarios/internal/observe/copies", "scenarios/internal/promise", "scenarios/internal/edition",
-		"scenarios/internal/layout",
+		"scenarios/internal/layout", "scenarios/internal/experiment", "scenarios/internal/observe/leftover",
 		"scenarios/internal/ownpanic", "scenarios/internal/brief", "scenarios/internal/attempts",
 		"scenarios/internal/observe/expense", "scenarios/internal/observe/overlap",
 		"scenarios/internal/plans/sweep", "scenarios/internal/timescale", "scenarios/internal/observe/isolation"}},
+	{"scenarios/internal/experiment", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/casefiles",
+		"scenarios/internal/classify"}},
+	{"scenarios/internal/observe/leftover", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/timescale", []string{"nemesis"}},
 	{"scenarios/internal/observe/overlap", []string{"sim", "scenarios/internal/classify"}},
 	{"scenarios/internal/observe/isolation", []string{"sim"}},
@@ -172,7 +176,7 @@ var layers = []layer{
 	{"cmd/schism", []string{"cmd/schism/command", "scenarios"}},
 	{"cmd/schism/engine", []string{"nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"}},
 	{"cmd/schism/command", []string{"sim/...", "checker/...", "scenarios/...", "cmd/schism/mutation",
-		"cmd/internal/..."}},
+		"nemesis", "cmd/internal/..."}},
 	{"cmd/internal/dist", []string{"cmd/internal/container"}},
 	{"cmd/internal/container", []string{"cmd/internal/child"}},
 	{"cmd/internal/forward", []string{"cmd/internal/child", "scenarios/entrypoint"}},

@@ -73,6 +73,8 @@ type Case struct {
 
 	// workloadText is the source of Workload in a parsed case, for the line numbers of errors.
 	workloadText string
+	// isOfFile is set if the case was parsed.
+	isOfFile bool
 	// arguments is the Deployment.Arguments with which the case was settled, or "" if it does not record them.
 	arguments string
 	// source identifies the source of the programs with which the case was settled, or is ""; see [Hushed].
@@ -134,6 +136,7 @@ func (c *Case) Settle() error {
 	}
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
+	c.recordLastingDrift(driftTolerated)
 	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {
 		return err

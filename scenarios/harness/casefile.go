@@ -89,7 +89,8 @@ func (c *Case) TestSnippet(file string) string {
 // head returns the parameters and the expected result of the case. Each line is a keyword and its value, such as
 // "seed 7".
 func (c *Case) head() string {
-	text := fmt.Sprintf("schema %d\nscenario %s\n%s", CaseSchema, c.Scenario.Name, c.parameters())
+	text := fmt.Sprintf("schema %d\nscenario %s\n", CaseSchema, c.Scenario.Name)
+	text += changeLines(c.Scenario.changes) + c.parameters()
 	if c.Guard != nil {
 		text += c.Guard.head()
 	}
@@ -167,12 +168,15 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 	if err != nil {
 		return nil, err
 	}
-	c := &Case{Probe: true}
+	c := &Case{Probe: true, isOfFile: true}
 	if err := files.checkNames(); err != nil {
 		return nil, err
 	}
 	if err := c.parseInputs(files, "", find); err != nil {
 		return nil, err
+	}
+	if c.Expect != "" && c.Expect != Clean { // without the setting, a run with a lasting drift could not be clean
+		c.recordLastingDrift(driftImpairs)
 	}
 	c.Story = files.take(fileStory).text
 	if c.Guard != nil {
@@ -186,6 +190,10 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 
 // parseInputs reads the files that inputFiles writes. find is nil for the original run, whose scenario is already set.
 func (c *Case) parseInputs(files archive, dir string, find func(name string) (*Scenario, error)) (err error) {
+	if dir == "" && !files.hasAny(fileWorkload) && files.hasAny(fileCase) && files.hasAny(fileSchedule) {
+		return fmt.Errorf("case: no file %q; to write a case with the usual workload, use the subcommand save with "+
+			"a scenario and --faults", fileWorkload)
+	}
 	for _, name := range []string{fileCase, fileWorkload, fileSchedule} {
 		if !files.hasAny(dir + name) {
 			return fmt.Errorf("case: no file %q: want an archive with %q, %q and %q", dir+name, dir+fileCase,

@@ -42,7 +42,7 @@ func (c *Case) parseHead(text string, find func(name string) (*Scenario, error))
 		}
 		err := read(c, value)
 		if word == "scenario" {
-			err = headScenario(c, value, find)
+			err = headScenario(c, value, text, find)
 		}
 		if err != nil {
 			return fmt.Errorf("case: line %d: %w", number, err)
@@ -76,6 +76,8 @@ var headWords = map[string]func(c *Case, value string) error{
 	"build":    func(c *Case, value string) error { c.Build = value; return nil },
 	"source":   func(c *Case, value string) error { c.source = value; return nil },
 
+	wordWithServers:  func(*Case, string) error { return nil }, // see headScenario
+	wordWithFaults:   func(*Case, string) error { return nil },
 	"arguments":      func(c *Case, value string) error { c.arguments = value; return nil },
 	"snapshot-every": headSnapshotEvery,
 	"setting":        headSetting,
@@ -111,8 +113,11 @@ func headProbe(c *Case, value string) error {
 	return nil
 }
 
-func headScenario(c *Case, value string, find func(name string) (*Scenario, error)) error {
+func headScenario(c *Case, value, head string, find func(name string) (*Scenario, error)) error {
 	s, err := find(value)
+	if err == nil {
+		s, err = s.asRecorded(head)
+	}
 	if err != nil {
 		return err
 	}
@@ -126,10 +131,16 @@ func (c *Case) setScenario(s *Scenario) {
 }
 
 func headServers(c *Case, value string) error {
-	most := c.Scenario.mostServers()
 	n, err := strconv.Atoi(value)
-	if err != nil || n < 1 || n > most {
-		return fmt.Errorf("servers: want 1 to %d, not %s", most, printable.Excerpt(value))
+	if err != nil || n < 1 {
+		return fmt.Errorf("servers: want a number from 1, not %s", printable.Excerpt(value))
+	}
+	if n > c.Scenario.mostServers() {
+		larger, err := c.Scenario.withSizes([]int{n})
+		if err != nil {
+			return fmt.Errorf("servers: %w", err)
+		}
+		c.Scenario = larger
 	}
 	c.Servers = n
 	return nil

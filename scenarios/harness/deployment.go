@@ -38,6 +38,8 @@ type Deployment struct {
 	// FromFlags is set if the flags of a subcommand describe the whole test. Its user has no Go code in which to change
 	// a System, so reports leave out such advice.
 	FromFlags bool
+	// IsBuiltIn is set for schism's own Raft and ZAB, also in a copy of their scenario. Reports give no advice on them.
+	IsBuiltIn bool
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
 	// Settings holds the entries of Cluster.Settings that the test has defined itself.

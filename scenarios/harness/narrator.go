@@ -117,8 +117,9 @@ type narrator struct {
 	marked   uint64
 	campaign campaign
 	// syncs has the oldest open sync of each server.
-	syncs []syncBegun
-	ops   opTale
+	syncs    []syncBegun
+	ops      opTale
+	sideTale sideTale
 }
 
 // begin resets c for a run of the protocol p with the given number of servers.
@@ -164,6 +165,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 			c.watchCopies(s)
 		}
 	}
+	c.watchSides(v, s)
 	return nil
 }
 
@@ -347,14 +349,17 @@ func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
 		c.gaveUp++
 		if c.ops.every || c.gaveUp <= toldPerCut {
 			what := "an operation"
+			outcome := ": it may or may not take effect"
 			if o := c.openOf(s.Node); o != nil {
 				what = quoted(o.text)
+				if !o.writes {
+					outcome = ", and has no result"
+				}
 			}
 			if u != nil {
 				what += " after " + quoted(printable.Text(u.Reply))
 			}
-			c.noteOp(s, c.tell(s.Node), MomentGiveUp,
-				fmt.Sprintf("%s gives up %s: it may or may not take effect", s.Node, what))
+			c.noteOp(s, c.tell(s.Node), MomentGiveUp, fmt.Sprintf("%s gives up %s%s", s.Node, what, outcome))
 		}
 	}
 	c.watchReturns(s)

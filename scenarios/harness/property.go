@@ -1,8 +1,6 @@
 package harness
 
 import (
-	"slices"
-
 	"schism/checker"
 	"schism/sim/printable"
 )
@@ -25,10 +23,10 @@ func (s *Scenario) WithProperty(id string, check func(*Report) error) *Scenario 
 	if !isID(id) || id == Clean || id == UnknownID {
 		panic("the ID of a property: want one word such as no-stale-read, not " + printable.Excerpt(id))
 	}
-	c := *s
+	c := s.clone()
 	c.Name += "+" + id
-	c.properties = append(slices.Clip(c.properties), property{id, check})
-	return &c
+	c.properties = append(c.properties, property{id, check})
+	return c
 }
 
 // judgeProperties returns a judgement for each property of the scenario.

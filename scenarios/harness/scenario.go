@@ -7,6 +7,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/sweep"
 	"schism/scenarios/internal/timescale"
 	"schism/sim"
@@ -70,6 +71,9 @@ type Scenario struct {
 	scale int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
+	// changes holds the arguments of WithServers and WithFaults, and unchanged the scenario before them, or nil.
+	changes   experiment.Changes
+	unchanged *Scenario
 }
 
 // Tools are functions of other packages of schism, which methods of [Case] and [Report] call. It is exported for these
@@ -178,6 +182,9 @@ func (s *Scenario) Schedule(seed uint64) nemesis.Schedule {
 
 // mostServers returns the greatest number of servers that a run can have.
 func (s *Scenario) mostServers() int {
+	if !s.changes.IsZero() {
+		return slices.Max(s.chosenSizes())
+	}
 	most := s.Servers
 	for _, size := range s.System.Sizes {
 		most = max(most, size)

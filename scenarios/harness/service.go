@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 	"schism/sim/printable"
@@ -177,10 +178,13 @@ func (y *ServiceOf[I, O]) setTimeouts(scale time.Duration) {
 func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
 	ops, longest := cmp.Or(y.PerClient, defaultPerClient), cmp.Or(y.Pause, defaultPause)
 	pause = longest / time.Duration(max(1, r.pace))
-	if r.busyFor == 0 {
-		return ops, pause
+	if r.busyFor > 0 {
+		ops, pause = y.busyLoad(r.busyFor, ops, pause, longest)
 	}
-	return y.busyLoad(r.busyFor, ops, pause, longest)
+	if y.PerClient == 0 {
+		ops = experiment.Ops(r.Setting(experiment.SpanSetting), ops, pause/2)
+	}
+	return ops, pause
 }
 
 // writeEvery draws the distance between two operations of a client that may be writes. Busy clients overwrite a value

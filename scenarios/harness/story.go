@@ -18,6 +18,9 @@ import (
 // maxMoments is the greatest number of events in the timeline of a story. If there are more, the middle is left out.
 const maxMoments = 60
 
+// eventsWidth is the number of columns for the events of a story, unless a terminal has another width.
+const eventsWidth = 120
+
 // minLabel is the least width of the column of labels.
 const minLabel = 15
 
@@ -30,7 +33,10 @@ func (r *Report) WriteStory(w io.Writer) error {
 	if len(r.Violations) > 0 {
 		failure.Command = r.replayCommand()
 	}
-	parts := storyParts{happened: r.timeline(), after: failure.String(), causes: causes}
+	parts := storyParts{title: r.title(), happened: r.timeline(), after: failure.String(), causes: causes}
+	if failure.Headline != "" { // the report stands near the end, where a terminal shows it
+		parts.title += "\nfailure " + failure.Headline + "; the report follows the timeline"
+	}
 	if r.needsWayPast() {
 		parts.wayPast = r.WayPast(r.repeatOriginal())
 	}
@@ -50,11 +56,15 @@ func (r *Report) replayCommand() string {
 	if r.Replay != "" || !r.Seeded {
 		return r.Replay
 	}
-	return fmt.Sprintf("%s run %s --seed %d", cmp.Or(r.Command, "go run ./cmd/schism"), r.Scenario.Name, r.Seed)
+	return fmt.Sprintf("%s run %s --seed %d%s", cmp.Or(r.Command, "go run ./cmd/schism"), r.Scenario.Name, r.Seed,
+		r.Scenario.changes.CommandSuffix())
 }
 
 // events returns the causes of the violation under a heading. Only a shrunk run is known to need its faults.
 func (r *Report) events(causes *Slice) string {
+	fitted := *causes
+	fitted.Width = cmp.Or(causes.Width, eventsWidth)
+	causes = fitted.Within(r.Columns)
 	if r.shrunkGuard() != nil {
 		return "needed\n" + causes.String()
 	}
@@ -81,8 +91,8 @@ func (r *Report) Explained(causes *Slice) string {
 type storyParts struct {
 	// happened is the timeline, or its substitute. The violations stand either before or after it.
 	before, happened, after string
-	// origin replaces the seed in the first line.
-	origin string
+	// origin replaces the seed in the first line, and title the Doc of the scenario in the second.
+	origin, title string
 	// wayPast is the result of [Report.WayPast].
 	wayPast string
 	// causes gives the width of the text.
@@ -95,7 +105,7 @@ func (r *Report) tell(parts storyParts) string {
 	s := r.Scenario
 	origin := cmp.Or(parts.origin, fmt.Sprintf("seed %d", r.Seed))
 	fmt.Fprintf(&b, "%s, %s: %s, %s, %.0f s\n%s\n", s.Name, origin, printable.Count(s.Servers, "server"),
-		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), s.Doc)
+		printable.Count(s.Clients, "client"), r.Virtual.Seconds(), cmp.Or(parts.title, s.Doc))
 	b.WriteString(parts.before)
 	opening := parts.before + parts.after
 	happened := parts.happened
@@ -152,6 +162,8 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	if !short {
 		r.writeOutcomes(b, width)
 		r.writeObligations(b, width)
+	} else if len(r.History) == 0 {
+		fmt.Fprintf(b, "  %-*s none, so no answer was judged\n", width, "operations")
 	}
 	r.writeMissed(b, width)
 	r.writeLeaderless(b, width)

@@ -64,8 +64,7 @@ func partitions(s *scenarios.Scenario) *rapid.Generator[*scenarios.Case] {
 
 func TestMinorityIsFrozen(t *testing.T) {
 	for _, name := range []string{"raft/kv/split-2-3", "zab/zk/split-2-3"} {
-		s := scenarios.Must(name).WithProperty("minority-frozen", minorityIsFrozen)
-		s.System.Sizes = []int{3, 4, 5, 6, 7}
+		s := scenarios.Must(name).WithServers(3, 4, 5, 6, 7).WithProperty("minority-frozen", minorityIsFrozen)
 		t.Run(name, func(t *testing.T) { rapidtest.CheckCases(t, s, partitions(s)) })
 	}
 }

@@ -2,6 +2,7 @@ package printable
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -55,10 +56,16 @@ func cost(given, name string) (c int, near bool) {
 		}
 		given, name = restA, restB
 	}
+	if slices.Equal(sortedWords(given), sortedWords(name)) { // as in split-3-2 for split-2-3
+		return 1, true
+	}
 	whole, beginning := distance([]rune(given), []rune(name))
 	c = min(2*whole, 2*beginning+1)
 	return c, c <= 2*((len(given)+1)/3)+1
 }
+
+// sortedWords returns the parts of a name between its hyphens, in alphabetical order.
+func sortedWords(name string) []string { return slices.Sorted(strings.SplitSeq(name, "-")) }
 
 // distance returns the least number of typing errors that make a of b: a letter too many or too few, a wrong one, or
 // two that changed places. beginning is that for the beginning of b which comes nearest to a.

@@ -7,6 +7,7 @@ package words
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -143,7 +144,13 @@ func (p *Parser) OneOf(names []string, what string) int {
 			return i
 		}
 	}
-	p.Fail("want %s, not %s", what, printable.Excerpt(w))
+
+	choices := ""
+	if len(w) <= printable.MaxExcerpt { // a longer word is no attempt at a name
+		listed := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
+		choices = " (there are " + strings.Join(listed, ", ") + ")"
+	}
+	p.Fail("want %s, not %s%s", what, printable.Excerpt(w), choices)
 	return 0
 }
 

@@ -38,9 +38,18 @@ func (p *program) caseOf(c *cobra.Command, arg string, seed uint64) (*scenarios.
 	return scenarios.CaseOf(s, seed)
 }
 
-// find returns the scenario with the given name. If that is a file, or a pattern, the error explains where these are
-// allowed.
+// find returns the scenario with the given name, with the servers and faults of the flags.
 func (p *program) find(name string) (*scenarios.Scenario, error) {
+	s, err := p.lookUp(name)
+	if err != nil {
+		return nil, err
+	}
+	return p.experiment.apply(s)
+}
+
+// lookUp returns the scenario of the table with the given name. If that is a file, or a pattern, the error explains
+// where these are allowed.
+func (p *program) lookUp(name string) (*scenarios.Scenario, error) {
 	s, err := p.table.Find(name)
 	if err == nil {
 		return s, nil
@@ -48,7 +57,8 @@ func (p *program) find(name string) (*scenarios.Scenario, error) {
 	file, missing := os.Stat(name)
 	switch {
 	case namesCase(name):
-		return nil, fmt.Errorf("%s is a case file: run, replay, save, shrink and explain take it", name)
+		return nil, fmt.Errorf("%s is a case file: run, replay, save, shrink and explain take it; to try its "+
+			"faults with many seeds, use hunt SCENARIO --faults TEXT", name)
 	case missing == nil && file.Mode().IsRegular():
 		return nil, fmt.Errorf("%s: want a name that ends in %s", name, caseExtension)
 	case name != "" && strings.Trim(name, "0123456789") == "":

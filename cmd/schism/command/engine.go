@@ -40,9 +40,9 @@ func (e *builtEngine) forLesson() *page.Engine {
 	return &page.Engine{Program: e.Lesson, Support: e.Engine.Support}
 }
 
-// newEngine returns the engine of reports.
-func (p *program) newEngine(ctx context.Context, stderr io.Writer) (*page.Engine, error) {
-	e, err := p.engines(ctx, stderr)
+// newEngine returns the engine of reports; see [program.engines].
+func (p *program) newEngine(ctx context.Context, stderr io.Writer, meanwhile string) (*page.Engine, error) {
+	e, err := p.engines(ctx, stderr, meanwhile)
 	if err != nil {
 		return nil, err
 	}
@@ -50,8 +50,8 @@ func (p *program) newEngine(ctx context.Context, stderr io.Writer) (*page.Engine
 }
 
 // engines returns both engines. Binaries from "make build" have them. Others build them with the Go toolchain of this
-// machine, once for each state of the source.
-func (p *program) engines(ctx context.Context, stderr io.Writer) (*builtEngine, error) {
+// machine, once for each state of the source. If meanwhile is not "", it is printed before such a build.
+func (p *program) engines(ctx context.Context, stderr io.Writer, meanwhile string) (*builtEngine, error) {
 	if len(embeddedEngine) > 0 {
 		return decodeEngine(embeddedEngine)
 	}
@@ -71,7 +71,10 @@ func (p *program) engines(ctx context.Context, stderr io.Writer) (*builtEngine, 
 	if e.Engine.Support, err = source.support(ctx); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(stderr, "%s: building the page, which takes up to a minute the first time\n", p.name)
+	fmt.Fprintf(stderr, "%s: building the page, which takes a minute or two the first time\n", p.name)
+	if meanwhile != "" {
+		fmt.Fprintf(stderr, "%s: %s\n", p.name, meanwhile)
+	}
 	if e.Engine.Program, err = p.buildEngine(ctx, stderr, source, ""); err != nil {
 		return nil, err
 	}

@@ -46,11 +46,34 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	for _, path := range []string{os.Getenv("PATH"), t.TempDir()} {
 		t.Setenv("PATH", path)
 		var stderr bytes.Buffer
-		e, err := schism.newEngine(t.Context(), &stderr)
+		e, err := schism.newEngine(t.Context(), &stderr, "")
 		if err != nil || string(e.Program) != "program" || stderr.Len() > 0 {
 			t.Errorf("PATH=%s: got %v, %v and on stderr %q", path, e, err, &stderr)
 		}
 	}
+
+	t.Chdir(t.TempDir())
+	var named firstPage
+	code := schism.execute(t.Context(), []string{"show", "raft/kv/calm"}, &named, os.Stderr)
+	files, _ := filepath.Glob("*")
+	final, _ := os.ReadFile(named.name)
+	if code != 0 || len(files) != 1 || named.size == 0 || named.size >= len(final) {
+		t.Errorf("show: exit code %d and the files %q; the page had %d bytes when it was named, and has %d", code,
+			files, named.size, len(final))
+	}
+}
+
+// firstPage is a standard output that reads a file as soon as its name is printed.
+type firstPage struct {
+	name string
+	size int
+}
+
+func (p *firstPage) Write(line []byte) (int, error) {
+	p.name = string(bytes.TrimSpace(line))
+	data, err := os.ReadFile(p.name)
+	p.size = len(data)
+	return len(line), err
 }
 
 // TestPageWithoutGo: if a binary has no page and cannot build one, its error explains on one line how to get one.

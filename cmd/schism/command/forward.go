@@ -179,7 +179,8 @@ func testIn(folder string) (string, error) {
 	if near := entrypoint.Near(folder); len(near) > 0 {
 		return "", fmt.Errorf("%s; did you mean %s?", missing, listFolders(near))
 	}
-	return "", fmt.Errorf("%s; see %s help", missing, builtInName)
+	return "", fmt.Errorf("%s; %s init writes one for a server, and %[2]s ci raft/... zab/... tests the built-in "+
+		"protocols", missing, builtInName)
 }
 
 // onlyTest returns the only element of dirs, or an error that asks the user to choose.

@@ -65,6 +65,10 @@ func (p *program) withAbsolutePaths(args []string) []string {
 		if f.isPath && f.value != "" && f.value != "-" {
 			c.flags[i].value, _ = filepath.Abs(f.value)
 		}
+		if file, isFile := strings.CutPrefix(f.value, "@"); isFile && f.name == faultsFlag {
+			file, _ = filepath.Abs(file)
+			c.flags[i].value = "@" + file
+		}
 	}
 	for i, operand := range c.operands {
 		if !c.takesPatterns && (namesCase(operand) || exists(operand)) {

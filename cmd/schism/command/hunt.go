@@ -102,6 +102,10 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	if e != nil && e.Exited {
 		return exitCode(e.Code)
 	}
+	chosen, err := p.experiment.applyToAll(chosen, c.Flags().Args(), c.ErrOrStderr())
+	if err != nil {
+		return err
+	}
 	shard, err := p.describeShard(chosen, &o)
 	if err != nil {
 		return err
@@ -121,7 +125,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	}
 	o.Warnings = c.ErrOrStderr()
 
-	plan := p.table.NewPlan()
+	plan := p.changedTable().NewPlan()
 	plan.Hunt = &o
 	plan.RequireMarks = out.requireMarks
 	plan.Command = p.again

@@ -67,6 +67,8 @@ type shardJSON struct {
 	ExpectMutants bool     `json:"expect_mutants"`
 	KeepGoing     bool     `json:"keep_going"`
 	Of            int      `json:"of"`
+	Servers       string   `json:"servers,omitempty"`
+	Faults        string   `json:"faults,omitempty"`
 
 	// Indexes lists the shards in this result, and Aborted those of them that ended early. Crashed lists the
 	// aborted ones whose process died or hung. A signal has ended the others.
@@ -93,6 +95,7 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 	build, err := p.build()
 	s := &shardJSON{Build: build, Seeds: o.Seeds.String(), ExpectMutants: o.ExpectMutants, KeepGoing: o.KeepGoing,
 		Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
+	s.Servers, s.Faults = p.experiment.describe()
 	for _, c := range chosen {
 		s.Scenarios = append(s.Scenarios, c.Name)
 	}

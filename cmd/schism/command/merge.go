@@ -77,6 +77,7 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 		fmt.Fprintln(w, "no verdict: all files are empty")
 		return exitUnknown
 	}
+	p.experiment = m.experiment
 	result := p.resultOf(r, "merge", out)
 	result.Plan = fmt.Sprintf("%d of %s, seeds %s", len(shards.Indexes), printable.Count(shards.Of, "shard"),
 		shards.Seeds)
@@ -94,7 +95,7 @@ func (p *program) merge(ctx context.Context, w io.Writer, m *merger, out huntOut
 	}
 
 	m.skipFatalRuns(result)
-	plan := p.table.NewPlan()
+	plan := p.changedTable().NewPlan()
 	plan.Result = result
 	plan.Command = p.again
 	plan.Replay = p.replayCommand

@@ -19,6 +19,8 @@ import (
 // merger collects the results of the shards of one hunt.
 type merger struct {
 	table scenarios.Table
+	// experiment gets the flags --servers and --faults of the hunt.
+	experiment experiment
 	// chosen lists the scenarios of the hunt.
 	chosen  []*scenarios.Scenario
 	results []*huntJSON
@@ -37,8 +39,12 @@ func (m *merger) add(file string, data []byte) error {
 	}
 	if len(m.results) == 0 {
 		m.files = make(map[int]string)
+		m.experiment.restore(r.Shard.Servers, r.Shard.Faults)
 		for _, name := range r.Shard.Scenarios {
 			s, err := m.table.Find(name)
+			if err == nil {
+				s, err = m.experiment.apply(s)
+			}
 			if err != nil {
 				return fmt.Errorf("merge with the program that ran the hunt: %w", err)
 			}
@@ -104,6 +110,8 @@ func compareShards(x, y *huntJSON) string {
 		return fmt.Sprintf("the number of shards: %d, not %d", a.Of, b.Of)
 	case !slices.Equal(a.Scenarios, b.Scenarios) || a.ExpectMutants != b.ExpectMutants:
 		return "the scenarios"
+	case a.Servers != b.Servers || a.Faults != b.Faults:
+		return "--servers or --faults"
 	case a.KeepGoing != b.KeepGoing:
 		return "--keep-going"
 	case a.mayBeSalvaged() || b.mayBeSalvaged():

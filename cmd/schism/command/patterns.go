@@ -73,7 +73,7 @@ func (p *program) match(pattern string) (matches []*scenarios.Scenario, err erro
 		if group := strings.TrimSuffix(pattern, "/") + "/..."; slices.Contains(p.groups(), group) {
 			return nil, fmt.Errorf("unknown scenario %s; did you mean %s?", printable.Excerpt(pattern), group)
 		}
-		s, err := p.find(pattern)
+		s, err := p.lookUp(pattern)
 		return []*scenarios.Scenario{s}, err
 	}
 	if len(matches) == 0 {

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,8 @@ import (
 type program struct {
 	table scenarios.Table
 	flag  tableFlag
+	// experiment holds the flags --servers and --faults.
+	experiment experiment
 	// name begins its messages: "schism". start begins the commands that it prints, which a shell can run: "./schism".
 	name, start string
 	// logEvery is the time between two lines of progress in a log; 0 is none.
@@ -116,6 +119,9 @@ var temporary = regexp.MustCompile(`/go-build[0-9]+/b[0-9]+/|/[0-9a-f]{64}-d/[^/
 // spelled here, since only p knows how the user reaches its table.
 func (p *program) again(verb string, args ...string) string {
 	text := p.start + " " + verb
+	if len(args) > 0 {
+		args = slices.Concat(args, p.experiment.flagsFor(args[0]))
+	}
 	for _, arg := range args {
 		if arg == "all" && p.all != "" {
 			arg = p.all

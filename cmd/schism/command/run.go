@@ -33,18 +33,23 @@ func (p *program) newRun() *cobra.Command {
 		Short: "Run a scenario once, and print its timeline and verdict",
 		Long: "Run runs a scenario with one seed, or a case file, and prints a timeline of faults, leaders and\n" +
 			"operations, and then the verdict. The same seed always gives the same run.\n\n" +
+			experimentHelp +
 			"If you name several scenarios, run prints only the timeline and the verdict of each. In that\n" +
 			"form, finding a scenario's planted bug does not count as a failure.\n" +
 			side +
 			seedText + "\n" +
 			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 the result differs from the one in the case.",
-		Example: p.example("run raft/kv/split-2-3 --seed 7", "run raft-kv-canary-1.txtar --trace"),
-		Args:    takesSome,
+		Example: p.example("run raft/kv/split-2-3 --seed 7", "run raft-kv-canary-1.txtar --trace",
+			"run raft/kv/split-2-3 --servers 4 --faults '2s split {n1 n2} | {n3 n4}; 9s heal'"),
+		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return p.runSeveral(c, args, seed, show)
 			}
 			if both, ok := p.comparison(args[0]); ok {
+				if p.experiment.isSet() { // the notes of a comparison describe its own faults
+					return p.runSeveral(c, []string{both.Raft.Name, both.ZAB.Name}, seed, show)
+				}
 				return compare(c, both, seed, show != display{details: show.details})
 			}
 			if namesCase(args[0]) {

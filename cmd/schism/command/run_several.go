@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/sim/printable"
 )
 
@@ -20,7 +21,7 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 		return errors.New("run takes only one case file; replay takes several")
 	}
 	if d != (display{}) {
-		return errors.New("with several scenarios, run takes no flag but --seed")
+		return errors.New("with several scenarios, run takes no flag but --seed, --servers and --faults")
 	}
 	var chosen []*scenarios.Scenario
 	for _, name := range names {
@@ -37,7 +38,11 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 		if !s.Found(report) {
 			verdict = verdict.And(report.Verdict)
 		}
-		outlines = append(outlines, outline(report))
+		text := outline(report)
+		if p.experiment.isSet() {
+			text += p.experimentNotes(report)
+		}
+		outlines = append(outlines, text)
 	}
 	if err := printForPeople(c.OutOrStdout(), strings.Join(outlines, "\n")); err != nil {
 		return err
@@ -63,4 +68,17 @@ func outline(r *scenarios.Report) string {
 		b.WriteString(", as expected of this scenario")
 	}
 	return printable.Text(b.String()) + "\n"
+}
+
+// experimentNotes returns the lines that follow the outline of a user's own experiment: its notices, and for a failure
+// the command that prints the whole report.
+func (p *program) experimentNotes(r *scenarios.Report) string {
+	text := harness.BriefOf(r, nil).Notes
+	for _, notice := range r.Notices {
+		text += "notice   " + notice + "\n"
+	}
+	if len(r.Violations) > 0 {
+		text += "replay   " + p.again("run", r.Scenario.Name, "--seed", fmt.Sprint(r.Seed)) + "\n"
+	}
+	return printable.Text(text)
 }

@@ -56,8 +56,8 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 		found, first := summary(r.Findings)
 		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", b.release, r.Runs, found, first)
 		if r.First != nil {
-			again = append(again, fmt.Sprintf("    %s %s %s --seed %d", b.start, showing(*r.First), r.First.Scenario,
-				r.First.Seed))
+			again = append(again, fmt.Sprintf("    %s %s %s --seed %d%s", b.start, showing(*r.First), r.First.Scenario,
+				r.First.Seed, experimentFlagsIn(args)))
 		}
 	}
 	if err := table.Flush(); err != nil {

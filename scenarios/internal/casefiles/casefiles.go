@@ -52,8 +52,7 @@ func (e *LineError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e
 //
 // If respell is not nil, it gets each line, and returns the line that takes its place.
 func Parse(data []byte, respell func(line string) string) (*txtar.Archive, error) {
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded(data)))
-	lines := strings.Split(text, "\n")
+	lines := strings.Split(Text(data), "\n")
 	conflict := 0
 	for i, line := range lines {
 		switch trimmed := strings.TrimRight(line, " \t"); {
@@ -71,6 +70,11 @@ func Parse(data []byte, respell func(line string) string) (*txtar.Archive, error
 		}
 	}
 	return txtar.Parse([]byte(strings.Join(lines, "\n"))), nil
+}
+
+// Text returns the content of a text file in UTF-8, without a byte-order mark, and with \n at the ends of lines.
+func Text(data []byte) string {
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded(data)))
 }
 
 // decoded returns data in UTF-8. Without a byte-order mark, it takes data for UTF-16 if every second byte at the

@@ -117,6 +117,9 @@ func judgeReigns(history []sim.Op) checker.Report {
 // maxStandstill is the longest time in which no write of etcd/entries-lost may be answered: two elections fit in.
 const maxStandstill = 3 * time.Second
 
+// steadyWrites is the ID of the violations of judgeStandstills.
+const steadyWrites = "steady-writes"
+
 // judgeStandstills checks that, while clients write, one of the writes is answered at least every maxStandstill.
 func judgeStandstills(history []sim.Op) checker.Report {
 	var writes []sim.Op
@@ -125,7 +128,7 @@ func judgeStandstills(history []sim.Op) checker.Report {
 			writes = append(writes, history[i])
 		}
 	}
-	r := checker.Passed("steady-writes", len(writes))
+	r := checker.Passed(steadyWrites, len(writes))
 	r.Examined(len(writes), "writes")
 	for _, s := range harness.Standstills(writes, maxStandstill) {
 		r.Verdict = checker.Invalid

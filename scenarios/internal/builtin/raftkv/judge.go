@@ -9,6 +9,7 @@ import (
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/scenarios/internal/builtin/locks"
+	"schism/scenarios/internal/experiment"
 	"schism/sim"
 )
 
@@ -39,6 +40,9 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	reports = append(reports, locks.Judge(k.Setup.Checks, all)...)
 	if k.Setup.judgeEvents != nil {
 		reports = append(reports, k.Setup.judgeEvents(history, k.journal.watchResponses))
+	}
+	if k.run.Setting(experiment.SpanSetting) != "" {
+		reports = slices.DeleteFunc(reports, needsOwnFaults)
 	}
 	if w := &k.Setup.members; w.Ops > 0 {
 		first := kvspec.FirstMembers(k.run.Servers[:w.Voters]...)
@@ -91,4 +95,10 @@ func (k *RaftKV) revocationDelay(history []sim.Op) (delay time.Duration) {
 		}
 	}
 	return delay
+}
+
+// needsOwnFaults reports whether a check only holds under the servers and faults of its scenario. For example, writes
+// need not continue if a user's script crashes all servers.
+func needsOwnFaults(r checker.Report) bool {
+	return r.Check == FewReigns || r.Check == steadyWrites || r.Check == watchPrompt
 }

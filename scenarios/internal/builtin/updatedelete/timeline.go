@@ -38,6 +38,11 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 		if m.Kind == harness.MomentFault && strings.HasPrefix(m.Text, splitFault+":") {
 			m.Text = splitFault // the rest repeats the groups without the clients
 		}
+		// After a split-brain, the assertions of the protocol fail. A reader would take the word for a crash of schism.
+		_, reason, isPanic := strings.Cut(m.Text, "panic: ")
+		if isPanic && m.Kind == harness.MomentExit {
+			m.Text = fmt.Sprintf("%s stops, since a check of its own fails (%s)", m.Node, reason)
+		}
 		if slices.Contains(kept, m.Kind) {
 			events = append(events, m)
 		}

@@ -9,6 +9,7 @@ import (
 	"schism/checker/zkspec"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/zkcheck"
+	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/sim"
 	"schism/sim/recipe"
@@ -159,6 +160,11 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 		k.drawVariants()
 	}
 	k.drawCorners()
+	// These clients abandon requests on purpose, so their scenarios let them finish before the faults end.
+	if span := r.Setting(experiment.SpanSetting); span != "" && span != "0s" && (setup.corners || setup.impolite) {
+		k.parts.SafetyOnly = true
+		r.Notice("the recovery is not judged where clients abandon requests on purpose, as in zab/zk/corners")
+	}
 	k.reference = nil
 	if setup.shortSessions {
 		k.sessionTimeout = harness.Pick(r, "session-timeout", 4*time.Second, 1500*time.Millisecond, time.Second,
@@ -304,7 +310,9 @@ func (k *ZabZK) draw(ops []zkserver.Operation, c sim.Chooser, id sim.NodeID) []z
 	case id == k.Setup.resource:
 		return ops
 	case id.Number() > len(k.run.Clients)-k.Setup.readers:
-		return k.Setup.readerWorkload.Draw(c, id)
+		w := k.Setup.readerWorkload
+		w.Ops = experiment.Ops(k.run.Setting(experiment.SpanSetting), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
+		return w.Draw(c, id)
 	case id == k.run.Clients[0]:
 		if k.mix = k.Setup.Workload.Mix; k.Setup.varied {
 			k.mix = k.mix.Varied(c)
@@ -312,6 +320,7 @@ func (k *ZabZK) draw(ops []zkserver.Operation, c sim.Chooser, id sim.NodeID) []z
 	}
 	w := k.Setup.Workload
 	w.Mix = k.mix
+	w.Ops = experiment.Ops(k.run.Setting(experiment.SpanSetting), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
 	if ops = w.Draw(c, id); k.Setup.corners {
 		k.addCorners(ops, c, id)
 	}

@@ -16,7 +16,7 @@ func (s *Shrinking) fewerServers() bool { return s.tryServers(s.Best.Servers, 1)
 // built-in systems, whose Sizes only weight the draws.
 func (s *Shrinking) allows(n int) bool {
 	sizes := s.Best.Scenario.System.Sizes
-	return len(sizes) == 0 || s.Best.Scenario.InTable() || slices.Contains(sizes, n)
+	return len(sizes) == 0 || s.Best.Scenario.System.Protocol.Deployment.IsBuiltIn || slices.Contains(sizes, n)
 }
 
 // smallerSizes returns the allowed numbers of servers below that of the best case, in ascending order.

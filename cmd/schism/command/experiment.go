@@ -1,0 +1,272 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// The flags with which a user changes a scenario.
+const (
+	serversFlag = "servers"
+	faultsFlag  = "faults"
+)
+
+// experimentHelp is the paragraph on these flags in the help of run.
+const experimentHelp = "" +
+	"With --servers and --faults, the scenario runs your own experiment. Its usual workload continues\n" +
+	"through the faults, and all nodes recover 5 s after the last one. A newline or a semicolon ends\n" +
+	"each fault. docs/reference/faults.md lists them all.\n\n"
+
+// experiment holds the values of these flags.
+type experiment struct {
+	// servers and faults are nil if their flag is not given.
+	servers, faults *string
+	// text holds the faults once their file has been read. A pipe can be read only once.
+	text *string
+	// changed lists the scenarios to which the flags have been applied.
+	changed scenarios.Table
+}
+
+// takeExperiments lists the subcommands with the flags. These include all that a printed command can name with a seed.
+var takeExperiments = []string{"run", "hunt", "save", "show", "replay", "shrink", "explain", "diverge"}
+
+// addExperimentFlags adds the flags to a subcommand.
+func (p *program) addExperimentFlags(c *cobra.Command) {
+	add := func(name, usage string, to **string) {
+		if name == p.flag.name { // the user's program has its own flag with this name
+			return
+		}
+		c.Flags().Func(name, usage, func(value string) error {
+			if *to != nil {
+				return errors.New("the flag is given twice")
+			}
+			*to = &value
+			return nil
+		})
+	}
+	add(serversFlag, "run the scenario with `N` servers", &p.experiment.servers)
+	add(faultsFlag, "replace the scenario's faults by this `text`, or by those in @FILE", &p.experiment.faults)
+
+	checkCount := c.Args
+	c.Args = func(c *cobra.Command, args []string) error {
+		namesCases := func(arg string) bool { return namesCase(arg) || (isDir(arg) && strings.Contains(c.Use, "DIR")) }
+		if p.experiment.isSet() && slices.ContainsFunc(args, namesCases) && !p.namesScenario(args) {
+			return errors.New("a case file has its own servers and faults: edit it, or name a scenario")
+		}
+		return checkCount(c, args)
+	}
+}
+
+// isSet reports whether one of the flags is given.
+func (e *experiment) isSet() bool { return e.servers != nil || e.faults != nil }
+
+// apply returns s with the servers and faults of the flags.
+func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, err error) {
+	if !e.isSet() {
+		return s, nil
+	}
+
+	changed = s
+	if e.servers != nil {
+		if changed, err = withServers(changed, *e.servers); err != nil {
+			return nil, fmt.Errorf("--%s for %s: %w", serversFlag, s.Name, err)
+		}
+	}
+	if e.faults != nil {
+		if changed, err = e.withFaults(changed); err != nil {
+			return nil, fmt.Errorf("--%s for %s: %w", faultsFlag, s.Name, err)
+		}
+	} else if err := checkPlan(changed); err != nil {
+		return nil, fmt.Errorf("--%s for %s: its faults need another number of servers, so give your own with --%s: %w",
+			serversFlag, s.Name, faultsFlag, err)
+	}
+	e.changed = append(e.changed, changed)
+	return changed, nil
+}
+
+// applyToAll is apply for the scenarios that patterns have selected. It skips those that cannot run the experiment,
+// with a warning, unless the user has named them or none is left.
+func (e *experiment) applyToAll(chosen scenarios.Table, patterns []string, warn io.Writer) (scenarios.Table, error) {
+	var all scenarios.Table
+	var refusals []error
+	for _, s := range chosen {
+		changed, err := e.apply(s)
+		switch {
+		case err == nil:
+			all = append(all, changed)
+		case slices.Contains(patterns, s.Name):
+			return nil, err
+		default:
+			refusals = append(refusals, err)
+		}
+	}
+
+	if len(all) == 0 && len(refusals) > 0 {
+		return nil, refusals[0]
+	}
+	for _, err := range refusals {
+		fmt.Fprintf(warn, "skipped: %v\n", err)
+	}
+	return all, nil
+}
+
+// withServers calls WithServers with the value of the flag, such as "4" or "3,5".
+func withServers(s *scenarios.Scenario, value string) (_ *scenarios.Scenario, err error) {
+	var sizes []int
+	for word := range strings.SplitSeq(value, ",") {
+		n, err := strconv.Atoi(word)
+		if err != nil {
+			return nil, fmt.Errorf("want a number such as 4, not %s", printable.Excerpt(value))
+		}
+		sizes = append(sizes, n)
+	}
+
+	defer recoverAsError(&err)
+	return s.WithServers(sizes[0], sizes[1:]...), nil
+}
+
+// withFaults calls WithFaults with the value of the flag, or with the file that it names.
+func (e *experiment) withFaults(s *scenarios.Scenario) (_ *scenarios.Scenario, err error) {
+	if e.text == nil {
+		text, err := readFaults(*e.faults)
+		if err != nil {
+			return nil, err
+		}
+		e.text = &text
+	}
+
+	defer recoverAsError(&err)
+	s = s.WithFaults(*e.text)
+	return s, harness.ChangesOf(s).Err
+}
+
+// readFaults returns the text for a value of --faults.
+func readFaults(value string) (string, error) {
+	name, isFile := strings.CutPrefix(value, "@")
+	switch {
+	case !isFile && exists(value):
+		return "", fmt.Errorf("to read the faults from a file, write %s", shellWord("@"+value))
+	case !isFile:
+		return value, nil
+	}
+
+	f, err := os.Open(name)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, nemesis.MaxScheduleBytes+1))
+	return string(text), err
+}
+
+// planSamples is the number of schedules that checkPlan draws for each number of servers.
+const planSamples = 50
+
+// checkPlan returns an error if the plan of s names a server that its runs lack, or panics for their number.
+func checkPlan(s *scenarios.Scenario) (err error) {
+	if harness.ToolsOf(s).Lines != nil { // this plan suits every size, and would need a measurement
+		return nil
+	}
+
+	defer func() {
+		if recover() != nil {
+			err = errors.New("the plan cannot draw its faults")
+		}
+	}()
+	for _, n := range harness.ChangesOf(s).Sizes {
+		names := (&scenarios.Case{Scenario: s.WithServers(n), Servers: n}).Names()
+		for seed := range uint64(planSamples) {
+			schedule := s.Plan(sim.NewSeeded(seed), nodesUpTo(n, sim.Server), nodesUpTo(s.Clients, sim.Client))
+			if err := names.Check(schedule); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// nodesUpTo returns the nodes with the numbers 1 to n.
+func nodesUpTo(n int, node func(number int) sim.NodeID) (nodes []sim.NodeID) {
+	for i := range n {
+		nodes = append(nodes, node(i+1))
+	}
+	return slices.Clip(nodes)
+}
+
+// recoverAsError sets err to the reason why WithServers or WithFaults has panicked. It must be deferred.
+func recoverAsError(err *error) {
+	switch value := recover().(type) {
+	case nil:
+	case interface{ Unwrap() error }:
+		*err = value.Unwrap()
+	default:
+		*err = fmt.Errorf("%v", value)
+	}
+}
+
+// maxPrintedFaults is the length of the longest file of faults that a printed command spells out, in bytes.
+const maxPrintedFaults = 300
+
+// flagsFor returns the flags that a printed command needs if its first operand is name. They spell out the faults of a
+// short file, so that the command outlasts an edit of that file.
+func (e *experiment) flagsFor(name string) []string {
+	i := slices.IndexFunc(e.changed, func(s *scenarios.Scenario) bool { return s.Name == name })
+	if i < 0 {
+		return nil
+	}
+
+	flags := harness.ChangesOf(e.changed[i]).Flags()
+	if last := len(flags) - 1; e.faults != nil && strings.HasPrefix(*e.faults, "@") &&
+		len(flags[last]) > maxPrintedFaults {
+		flags[last] = *e.faults
+	}
+	return flags
+}
+
+// describe returns the values of the flags in a normal form. The value of a flag that is not given is "".
+func (e *experiment) describe() (servers, faults string) {
+	if e.servers != nil {
+		servers = harness.ChangesOf(e.changed[0]).Sizes.String()
+	}
+	if e.faults != nil {
+		faults = harness.ChangesOf(e.changed[0]).Script.String()
+	}
+	return servers, faults
+}
+
+// restore sets the flags to the results of describe. It never reads a file.
+func (e *experiment) restore(servers, faults string) {
+	if servers != "" {
+		e.servers = &servers
+	}
+	if faults != "" {
+		e.faults = &faults
+		e.text = &faults
+	}
+}
+
+// changedTable returns the table in which the name of a changed scenario means that copy.
+func (p *program) changedTable() scenarios.Table { return slices.Concat(p.experiment.changed, p.table) }
+
+// experimentFlagsIn returns the flags of a command line as the end of another command, with a space before each.
+func experimentFlagsIn(args []string) (text string) {
+	for _, name := range []string{serversFlag, faultsFlag} {
+		if value, _ := cutFlag(name, args); value != "" {
+			text += " --" + name + " " + shellWord(value)
+		}
+	}
+	return text
+}

@@ -1,0 +1,69 @@
+package nemesis
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// exampleFor returns a valid line that resembles a wrong one, for its error. If names is not nil, the example is valid
+// in that run.
+func exampleFor(line string, names *Names) string {
+	var typed []string
+	words, _ := wordsOf(line[:min(len(line), MaxFaultBytes)]) // the error is that of the line
+	for _, w := range words {
+		typed = append(typed, strings.ToLower(w.text))
+	}
+
+	triggers := []string{"2s"}
+	if len(typed) > 1 && typed[1] == "after" {
+		triggers = slices.Insert(triggers, 0, "30ms after leader-elected#2")
+	} else if len(typed) > 1 && typed[1] == "when" {
+		triggers = slices.Insert(triggers, 0, "0s when synced on n1")
+	}
+
+	for _, fault := range similarFaults(typed) {
+		for _, trigger := range triggers {
+			if example := trigger + " " + fault; isValid(example, names) {
+				return example
+			}
+		}
+	}
+	return "0s heal"
+}
+
+// anyServer matches the name of a server.
+var anyServer = regexp.MustCompile(`\bn[0-9]\b`)
+
+// similarFaults returns the documented examples of the first fault among the typed words, the most similar first. Each
+// is followed by variants for smaller clusters. The last fault is valid in any cluster.
+func similarFaults(typed []string) (faults []string) {
+	known := verbs()
+	at := slices.IndexFunc(typed, func(w string) bool { return w != wordBefore && slices.Contains(known, w) })
+	for _, e := range Examples() {
+		if verb, _, _ := strings.Cut(e.Text, " "); at >= 0 && verb == typed[at] {
+			faults = append(faults, e.Text)
+		}
+	}
+
+	shared := func(fault string) int {
+		isForeign := func(w string) bool { return !slices.Contains(typed, w) || anyServer.MatchString(w) }
+		return len(slices.DeleteFunc(strings.Fields(fault), isForeign))
+	}
+	slices.SortStableFunc(faults, func(a, b string) int { return shared(b) - shared(a) })
+
+	var all []string
+	for _, fault := range faults {
+		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), anyServer.ReplaceAllString(fault, "n1"))
+	}
+	return append(all, "crash n1")
+}
+
+// isValid reports whether a line of a schedule has no error.
+func isValid(line string, names *Names) bool {
+	p, err := newParser(line, names)
+	if err == nil {
+		_, err = p.entry(nil)
+	}
+	return err == nil
+}

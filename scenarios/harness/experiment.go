@@ -1,0 +1,186 @@
+package harness
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/internal/experiment"
+)
+
+// This file makes the copies of a scenario that have the user's own servers or faults. A copy keeps the name of its
+// scenario. Its cases record the changes, so every table with that name can replay them.
+
+// WithFaults returns a copy of s that has the faults in text in place of its plan. A newline or a semicolon ends each
+// fault, and docs/reference/faults.md has the notation:
+//
+//	scenarios.Must("raft/kv/calm").WithServers(4).WithFaults("2s split {n1 n2} | {n3 n4}; 9s heal")
+//
+// All nodes recover 5 s after the last fault, and the workload is extended to last beyond that. The times count from
+// the end of System.Startup, and System.TimeScale does not stretch them. Without [Scenario.WithServers], each run has
+// s.Servers servers.
+//
+// The copy has no Want and no Swarm, and a hunt need not find its planted bug. It has the name of s; change that to put
+// both into one table.
+//
+// WithFaults panics with an error if text is not valid, or if its faults last longer than 30 minutes. A server that
+// does not exist fails the first run, since WithServers may still add it.
+func (s *Scenario) WithFaults(text string) *Scenario {
+	names := (&Case{Scenario: s, Servers: s.Servers}).Names()
+	names.End = 0
+	names.Servers = slices.Min(s.chosenSizes())
+	script, err := experiment.Parse(text, names)
+	if err != nil {
+		names.Servers = checker.MaxServers
+		script, _ = experiment.Parse(text, names)
+	}
+	if script == nil {
+		panic(fmt.Errorf("WithFaults of the scenario %s: %w", s.Name, err))
+	}
+
+	c := s.withScript(script)
+	c.changes.Err = err
+	return c
+}
+
+// WithServers returns a copy of s whose runs have n servers. With others, each run draws one of the given numbers. As
+// with [Scenario.WithFaults], the copy has the name of s, no Want and no Swarm, and a hunt need not find its planted
+// bug.
+//
+// WithServers panics with an error if the system cannot have such a number. The built-in systems can have 1 to 15
+// servers, unless the scenario sets their membership. Other systems can have the numbers in System.Sizes, if it lists
+// any.
+func (s *Scenario) WithServers(n int, others ...int) *Scenario {
+	c, err := s.withSizes(append([]int{n}, others...))
+	if err != nil {
+		panic(fmt.Errorf("WithServers of the scenario %s: %w", s.Name, err))
+	}
+	return c
+}
+
+// ChangesOf returns the arguments of WithServers and WithFaults that have made s. It is exported for schism's own
+// packages only.
+func ChangesOf(s *Scenario) experiment.Changes { return s.changes }
+
+// withScript is WithFaults for a script that has been parsed.
+func (s *Scenario) withScript(script experiment.Script) *Scenario {
+	c := s.changeable()
+	c.changes.Script = script
+	c.Doc = c.changes.Title(c.chosenSizes())
+	c.Plan = nemesis.Script(script.Schedule())
+	c.HealAt = script.Recovery()
+	c.tools.Lines = nil
+	c.tools.HasFixedTimes = true
+
+	// A client that gets no answers during the faults has nearly all its operations left at the recovery.
+	c.Settle = c.unchanged.Settle + 2*script.Span()
+	return c
+}
+
+// withSizes is WithServers with an error in place of the panic.
+func (s *Scenario) withSizes(sizes experiment.Sizes) (*Scenario, error) {
+	for _, n := range sizes {
+		if err := s.checkSize(n); err != nil {
+			return nil, err
+		}
+	}
+
+	c := s.changeable()
+	c.changes.Sizes = sizes
+	c.changes.Err = nil
+	c.Servers = sizes[0]
+	c.Doc = c.changes.Title(sizes)
+	return c, nil
+}
+
+// maxBuiltInServers bounds the clusters of the built-in systems. The cost of a run grows with the square of their size.
+const maxBuiltInServers = 15
+
+// checkSize returns an error if the system of s cannot have n servers.
+func (s *Scenario) checkSize(n int) error {
+	y := &s.System
+	most := checker.MaxServers
+	listed := slices.Compact(slices.Sorted(slices.Values(y.Sizes)))
+	if y.Protocol.Deployment.IsBuiltIn { // their Sizes only weight the draws
+		most = maxBuiltInServers
+		listed = nil
+	}
+
+	switch {
+	case n == s.Servers || slices.Contains(y.Sizes, n):
+		return nil
+	case n < 1 || n > most:
+		return fmt.Errorf("want 1 to %d servers, not %d", most, n)
+	case len(listed) > 0:
+		return fmt.Errorf("want %s, not %d; to allow another number, add it to Sizes in the test",
+			experiment.Sizes(listed).InWords(), n)
+	case y.Members != nil:
+		return fmt.Errorf("want %s, not %d, since the scenario sets their membership",
+			experiment.Sizes{s.Servers}.InWords(), n)
+	}
+	return nil
+}
+
+// chosenSizes returns the numbers of servers of s if it is, or were to be, a changed copy.
+func (s *Scenario) chosenSizes() experiment.Sizes {
+	if s.changes.Sizes != nil {
+		return s.changes.Sizes
+	}
+	return experiment.Sizes{s.Servers}
+}
+
+// changeable returns a copy of s without the expectations that rest on its servers and its plan.
+func (s *Scenario) changeable() *Scenario {
+	c := s.atScale(1).clone()
+	c.scale = 0
+	if c.unchanged == nil {
+		c.unchanged = c.clone()
+	}
+	c.Want = nil
+	c.Swarm = nil
+	c.tools.Servers = nil
+	return c
+}
+
+// withoutChanges undoes WithServers and WithFaults. It keeps what else has been set since, such as a property.
+func (s *Scenario) withoutChanges() *Scenario {
+	was := s.unchanged
+	if was == nil {
+		return s
+	}
+
+	c := s.clone()
+	c.changes = experiment.Changes{}
+	c.unchanged = nil
+	c.Doc = was.Doc
+	c.Servers = was.Servers
+	c.Plan = was.Plan
+	c.HealAt = was.HealAt
+	c.Settle = was.Settle
+	c.scale = was.scale
+	c.tools = was.tools
+	return c
+}
+
+// clone returns a copy of s whose slices and maps can be changed without an effect on s.
+func (s *Scenario) clone() *Scenario {
+	c := *s
+	c.Want = slices.Clone(s.Want)
+	c.Finds = slices.Clone(s.Finds)
+	c.Known = slices.Clone(s.Known)
+	c.properties = slices.Clone(s.properties)
+	c.System.Sizes = slices.Clone(s.System.Sizes)
+
+	p := &c.System.Protocol
+	p.Marks = maps.Clone(p.Marks)
+	p.MarkNames = slices.Clone(p.MarkNames)
+	p.Messages = slices.Clone(p.Messages)
+	p.MessageKinds = slices.Clone(p.MessageKinds)
+	p.Replication = slices.Clone(p.Replication)
+	p.States = slices.Clone(p.States)
+	p.Provocations = slices.Clone(p.Provocations)
+	p.Notation = slices.Clone(p.Notation)
+	return &c
+}

@@ -1,0 +1,96 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/experiment"
+	"schism/sim/printable"
+)
+
+// These keywords in the head of a case hold the arguments of WithServers and WithFaults. The run itself has the servers
+// and the schedule of the case, which may have been shrunk since. The arguments give it the same time limit, and let
+// the shrinker draw other runs of the same experiment.
+const (
+	wordWithServers = "with-servers"
+	wordWithFaults  = "with-faults"
+)
+
+// changeLines returns the lines of a head that record the changes.
+func changeLines(c experiment.Changes) string {
+	text := ""
+	if c.Sizes != nil {
+		text += fmt.Sprintln(wordWithServers, c.Sizes)
+	}
+	if c.Script != nil {
+		text += fmt.Sprintln(wordWithFaults, c.Script)
+	}
+	return text
+}
+
+// parseChanges reads the lines of changeLines, wherever they stand in a head.
+func parseChanges(head string) (c experiment.Changes, err error) {
+	for line := range strings.Lines(head) {
+		_, value := cutWord(line)
+		word := headWord(line)
+		switch word {
+		case wordWithServers:
+			c.Sizes, err = experiment.ParseSizes(value)
+		case wordWithFaults:
+			c.Script, err = experiment.Parse(value, nil)
+		}
+		if err != nil {
+			return c, fmt.Errorf("its line %s: %w", word, err)
+		}
+	}
+	return c, nil
+}
+
+// asRecorded returns s with exactly the changes that the head of a case records. So a case keeps its run if the test
+// now gives other arguments to WithFaults.
+func (s *Scenario) asRecorded(head string) (*Scenario, error) {
+	recorded, err := parseChanges(head)
+	if err != nil {
+		return nil, err
+	}
+	if changeLines(recorded) == changeLines(s.changes) {
+		return s, nil
+	}
+
+	s = s.withoutChanges()
+	if recorded.Script != nil {
+		s = s.withScript(recorded.Script)
+	}
+	if recorded.Sizes != nil {
+		return s.withSizes(recorded.Sizes)
+	}
+	return s, nil
+}
+
+// title returns the line that describes the run in its story. The Doc of a scenario, such as "Partition 2|3", would be
+// wrong for a file in which a user has changed the servers or the faults. A shrunk case names the run that it is from.
+func (r *Report) title() string {
+	if c := r.of; c != nil && c.isOfFile && r.shrunkGuard() == nil && c.isEdited() {
+		return "The faults and operations of the case file, with " + printable.Count(c.Servers, "server")
+	}
+	return r.Scenario.Doc
+}
+
+// isEdited reports whether the servers or the faults of c are known to differ from those of its scenario. The plans of
+// other systems than the built-in ones may need measurements, so their faults are not drawn for the comparison.
+func (c *Case) isEdited() bool {
+	s := c.Scenario
+	if s.System.Protocol.Deployment.IsBuiltIn {
+		return c.Schedule.String() != s.Schedule(c.Seed).String() || !s.hasSize(c.Servers)
+	}
+	return c.Expect == "" || (s.tools.Servers == nil && !s.hasSize(c.Servers))
+}
+
+// hasSize reports whether s lists n as a number of servers.
+func (s *Scenario) hasSize(n int) bool {
+	if !s.changes.IsZero() {
+		return slices.Contains(s.chosenSizes(), n)
+	}
+	return n == s.Servers || slices.Contains(s.System.Sizes, n)
+}

@@ -1,0 +1,102 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/experiment"
+	"schism/sim"
+)
+
+// This file has the parts of a run that follow the script of [Scenario.WithFaults].
+
+// recordSpan sets the time that the workload must cover. It follows from the script, so no case stores it.
+func (h *host) recordSpan() {
+	if changes := h.scenario.changes; !changes.IsZero() {
+		value := changes.Script.Span().String()
+		h.Run.settings = append(h.Run.settings,
+			Setting{Name: experiment.SpanSetting, Value: value, usual: value, single: true})
+		h.Run.revised++
+	}
+}
+
+// stretchWorkload makes the operations that were just drawn last until after the script.
+func (h *host) stretchWorkload() {
+	script := h.scenario.changes.Script
+	if script == nil {
+		return
+	}
+
+	if work := h.clients.workload(); script.Stretch(work) {
+		if err := h.clients.play(work); err != nil {
+			panic(fmt.Sprintf("harness: the clients of %s cannot read their own operations: %v", h.scenario.Name, err))
+		}
+	}
+}
+
+// addScriptNotices adds the notices that keep the result of a script from being misread.
+func (h *host) addScriptNotices(r *Report) {
+	if h.scenario.changes.Script == nil {
+		return
+	}
+
+	if text := r.unclaimedFaults(); text != "" && len(r.Violations) == 0 { // a failure has it in its report
+		r.Notices = append(r.Notices, text)
+	}
+	if r.Violation == nil && len(r.History) > 0 && r.endsIdle(h.healed) {
+		r.Notices = append(r.Notices, "the clients finished before the last fault, so no operation met it")
+	}
+}
+
+// endsIdle reports whether no operation was in flight between the last fault and the recovery. That happens to recipes
+// and to operations without pauses, which cannot be stretched.
+func (r *Report) endsIdle(recovery sim.Time) bool {
+	var last sim.Time
+	for _, e := range r.Schedule {
+		if !e.When.Waits() && e.Do.Takes() != 0 {
+			last = max(last, sim.Time(e.When.After))
+		}
+	}
+	return last > 0 && last < recovery && !slices.ContainsFunc(r.History, func(op sim.Op) bool {
+		return op.Call < recovery && (op.Return >= last || op.ReturnSeq == sim.StillOpen)
+	})
+}
+
+// maxUnclaimed is the number of faults that unclaimedFaults names.
+const maxUnclaimed = 5
+
+// unclaimedFaults returns a sentence with the faults of a script that the system does not claim to tolerate, or "".
+func (r *Report) unclaimedFaults() string {
+	if r.Scenario.changes.Script == nil {
+		return ""
+	}
+
+	var faults []string
+	for _, e := range r.Schedule {
+		fault, _ := classify.Fault(e.Do)
+		if text := quoted(fault.String()); !r.Scenario.tolerates(fault) && !slices.Contains(faults, text) {
+			faults = append(faults, text)
+		}
+	}
+	if len(faults) == 0 {
+		return ""
+	}
+	if more := len(faults) - maxUnclaimed; more > 0 {
+		faults = append(faults[:maxUnclaimed], fmt.Sprintf("%d more", more))
+	}
+	return "the system does not claim to tolerate " + inWords(faults) + ", so a violation need not be a bug"
+}
+
+// tolerates reports whether the system of s claims to keep its guarantees under a fault. No system does so for every
+// loss of synced data: a server that survives unreadable sectors still forgets its votes if its disk is wiped.
+func (s *Scenario) tolerates(fault nemesis.Fault) bool {
+	switch f := fault.(type) {
+	case nemesis.Drift:
+		return max(f.PPM, -f.PPM) <= s.toleratedDrift()
+	case nemesis.BreakSectors:
+		return s.System.Protocol.Deployment.IsBuiltIn || s.Budget.Takes&nemesis.TakesDurable != 0
+	}
+	return fault.Takes()&(s.System.Assumes|nemesis.TakesDurable) == 0
+}

@@ -1,0 +1,100 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// sideTale counts the servers on each side of a partition, for the timeline of a user's own experiment.
+type sideTale struct {
+	isOn bool
+	// needsMajority is set if the checks of the run forbid a commit without a majority.
+	needsMajority bool
+	// lines holds the latest description. Its moments begin at the index first, and have the time at.
+	lines []string
+	first int
+	at    sim.Time
+}
+
+// watchSides adds a line for each side to the timeline if a fault, a crash or a restart has changed the sides.
+func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
+	t := &c.sideTale
+	mayChange := s.Event.Kind == sim.Faulted || s.Event.Kind == sim.Crashed || s.Event.Kind == sim.Start
+	if !t.isOn || !mayChange {
+		return
+	}
+	lines := c.describeSides(v)
+	// The event of a crash comes before that of its fault, but the sides belong below the fault.
+	mustMove := s.At == t.at && s.Event.Kind == sim.Faulted
+	if slices.Equal(lines, t.lines) && !mustMove {
+		return
+	}
+
+	if s.At == t.at { // servers that start together do so in several events, and only the result is of interest
+		for i := range t.lines {
+			c.moments[t.first+i].Text = ""
+		}
+	}
+	t.lines = lines
+	t.first = len(c.moments)
+	t.at = s.At
+	for _, line := range lines {
+		c.noteOp(s, 0, MomentMark, line)
+	}
+}
+
+// describeSides returns a sentence for each group of running servers that reach the same servers. It returns none if
+// every server reaches all.
+func (c *narrator) describeSides(v sim.View) (lines []string) {
+	var reached, groups []checker.ServerSet
+	for i, n := range v.Servers() {
+		if !v.Up(n) {
+			continue
+		}
+		_, set := c.reach(v, n)
+		if !slices.Contains(reached, set) {
+			reached = append(reached, set)
+			groups = append(groups, 0)
+		}
+		groups[slices.Index(reached, set)] |= 1 << i
+	}
+	if len(groups) == 1 && groups[0].Len() == c.servers {
+		return nil
+	}
+
+	majority := c.servers/2 + 1
+	for i, group := range groups {
+		count := reached[i].Len()
+		line := fmt.Sprintf("%s %s %d of %d servers, and a majority is %d",
+			inWords(strings.Fields(inSet(v.Servers(), group))), printable.Plural(group.Len(), "reaches", "reach"),
+			count, c.servers, majority)
+		switch {
+		case !c.sideTale.needsMajority || !isClosed(v, group):
+		case count >= majority:
+			line += ": this side may commit new writes"
+		default:
+			line += ": this side must not commit new writes"
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// isClosed reports whether no message passes between a group and the other running servers. The servers at one end of a
+// bridge are no side of their own, for example, since a leader in its middle can commit their writes.
+func isClosed(v sim.View, group checker.ServerSet) bool {
+	for i, inside := range v.Servers() {
+		for j, outside := range v.Servers() {
+			crosses := group>>i&1 != 0 && group>>j&1 == 0 && v.Up(outside)
+			if crosses && (!v.IsCut(inside, outside) || !v.IsCut(outside, inside)) {
+				return false
+			}
+		}
+	}
+	return true
+}
