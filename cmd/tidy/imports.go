@@ -21,7 +21,8 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 // systems: the harness, and nothing that is closed to the systems of users.
 var (
 	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
-		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout"}
+		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout",
+		"scenarios/internal/pacing"}
 	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks",
 		"scenarios/internal/experiment"}, forTools...)
 )
@@ -71,6 +72,7 @@ var layers = []layer{
 	{"scenarios/internal/observe/overlap", []string{"sim", "scenarios/internal/classify"}},
 	{"scenarios/internal/observe/isolation", []string{"sim"}},
 	{"scenarios/internal/edition", nil},
+	{"scenarios/internal/pacing", nil},
 	{"scenarios/internal/layout", []string{"sim"}},
 	{"scenarios/internal/attempts", []string{"sim", "checker/model"}},
 	{"scenarios/internal/plans/sweep", []string{"sim", "sim/printable", "scenarios/internal/observe/programio"}},

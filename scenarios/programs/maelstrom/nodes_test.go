@@ -16,6 +16,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
+	"schism/scenarios/internal/pacing"
 	"schism/scenarios/programs/internal/node"
 )
 
@@ -53,6 +54,7 @@ const (
 	proxyFlags     = " --workload lin-kv --node-count 2 --time-limit 10 --rate 20"
 	raftFlags      = " --workload lin-kv --node-count 3 --time-limit 20 --rate 20 --nemesis partition"
 	smallFlags     = " --node-count 3 --time-limit 5 --rate 10"
+	singleFlags    = " --node-count 1 --time-limit 5 --rate 10"
 	allFaults      = " --nemesis partition,delay,reorder,duplicate,loss,pause"
 )
 
@@ -67,6 +69,8 @@ func TestCorrectNodesPass(t *testing.T) {
 		"counter-right" + counterFlags,
 		"crdt-right --workload g-set --recovery" + smallFlags + allFaults,
 		"crdt-right --workload pn-counter --availability total" + smallFlags + allFaults,
+		"kv:right --recovery --availability total" + singleFlags,
+		"set:right --workload broadcast" + singleFlags,
 		"proxy-lin" + proxyFlags,
 		"primary --recovery --nemesis partition,delay,reorder,loss,pause" + smallFlags,
 		"raft-right" + raftFlags,
@@ -110,6 +114,27 @@ func TestWrongNodesFail(t *testing.T) {
 		{"echo-wrong" + echoFlags, "maelstrom-echo", `n0 replied: {"echo":"hello"`},
 		{"echo-forgets" + echoFlags, "maelstrom-availability", `"msg_id":3,.* no reply`},
 		{"echo-panics --workload echo --nodes n1", "panic:main.replyByPanic", `^n1 .* no echo here`},
+		{"echo-text-id" + echoFlags, "maelstrom-answer", `no integer in the field "msg_id"`},
+		{"set:no-topology --workload broadcast" + singleFlags, "maelstrom-setup", `"type":"topology"`},
+		{"set:drops-zero --workload broadcast" + singleFlags, "level:eventual", `\b0\b`},
+		{"set:invents-zero --workload broadcast" + singleFlags, "level:eventual", `"messages":\[0`},
+		{"set:denies --workload broadcast" + singleFlags, "level:eventual", `"messages"`},
+		{"set:tires --workload broadcast" + singleFlags, "maelstrom-answer", "no node has answered its final read"},
+		{"set:drops-zero --workload g-set" + singleFlags, "level:eventual", `\b0\b`},
+		{"set:invents-zero --workload g-set" + singleFlags, "level:eventual", `"value":\[0`},
+		{"counter:twice --workload g-counter" + singleFlags, "level:eventual", "read counter at n0"},
+		{"counter:only-grows --workload pn-counter" + singleFlags, "level:eventual", "read counter at n0"},
+		{"kv:mute-cas" + singleFlags, "maelstrom-answer", "of the type cas has succeeded.* no reply"},
+		{"kv:refuses-read" + singleFlags, "maelstrom-answer", `of the type read has succeeded.*"code":11`},
+		{"kv:refuses-write" + singleFlags, "maelstrom-answer", "of the type write has succeeded"},
+		{"kv:drops-zero" + singleFlags, "linearizability", "replied"},
+		{"kv:invents-zero" + singleFlags, "linearizability", `"value":0`},
+		{"kv:wrong-code" + singleFlags, "linearizability", `counts as a read of nothing.*"type":"cas".*"code":20`},
+		{"kv:never-matches" + singleFlags, "linearizability", `"code":22`},
+		{"kv:never-compares" + singleFlags, "linearizability", "cas_ok"},
+		{"txn-no-rollback --workload txn-rw-register --consistency-models read-committed" + singleFlags,
+			"level:read-committed", "G1a"},
+		{"txn-no-rollback --workload txn-list-append" + singleFlags, "level:strict-serializable", "G1a"},
 		{"ids-no-name" + idFlags, "maelstrom-unique-ids", `got the ID \d+, which c\d got too`},
 		{"broadcast-once" + broadcastFlags, "level:eventual", `n[0-4] replied: {.*"messages"`},
 		{"counter-blind" + counterFlags, "level:eventual", `replied: {.*"value"`},
@@ -134,6 +159,53 @@ func TestWrongNodesFail(t *testing.T) {
 			t.Log("seed", r.Seed)
 			if r.ID() != c.id || !regexp.MustCompile("(?s)"+c.detail).MatchString(r.Violations[0].Detail) {
 				t.Errorf("want %s with %#q, got\n%s", c.id, c.detail, r.Failure())
+			}
+		})
+	}
+}
+
+// The shrinker leaves such workloads, in which no read or compare-and-set can succeed.
+func TestCorrectNodesPassWithOneOperation(t *testing.T) {
+	for _, tt := range []struct{ line, op string }{
+		{"kv:right" + singleFlags, "read 1"},
+		{"kv:right" + singleFlags, "cas 0 1001 1002"},
+		{"raft-right" + smallFlags, "cas 2 0 1001"},
+	} {
+		t.Run(tt.line+" "+tt.op, func(t *testing.T) {
+			_, s := scenarioOf(t, tt.line, nil)
+			c, err := scenarios.CaseOf(s, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			clear(c.Workload)
+			c.Workload[0] = []string{"0s " + tt.op}
+			r, err := c.Run(scenarios.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r.Verdict != checker.Valid {
+				t.Error(r.Failure())
+			}
+		})
+	}
+}
+
+func TestRateIsKeptWhileAClientIsFree(t *testing.T) {
+	for _, tt := range []struct {
+		line        string
+		least, most int
+	}{
+		{"slow:none --node-count 5", 185, 215},
+		{"slow:all --node-count 5", 185, 215},
+		{"slow:n0 --node-count 2", 185, 215},
+		{"slow:n0 --node-count 1", 10, 10},
+	} {
+		t.Run(tt.line, func(t *testing.T) {
+			_, s := scenarioOf(t, tt.line+" --workload echo --time-limit 10 --rate 20", nil)
+			r := s.Run(1, scenarios.Options{})
+			if n := len(r.History); r.Verdict != checker.Valid || n < tt.least || n > tt.most {
+				t.Errorf("the run is %v with %d requests, want %d to %d", r.Verdict, n, tt.least, tt.most)
 			}
 		})
 	}
@@ -169,6 +241,9 @@ func TestRaftFailureShrinksToACaseThatReplays(t *testing.T) {
 	small := shrinkFirstFailure(t, "raft-own-commits"+raftFlags).Case
 	if n := len(small.Settled.History); n > mostOperations {
 		t.Errorf("the shrunk run has %d operations, want at most %d", n, mostOperations)
+	}
+	if slices.ContainsFunc(small.Settings, func(s scenarios.Setting) bool { return s.Value == pacing.Timetable }) {
+		t.Error("the shrunk case does not fix the client of each operation")
 	}
 	saved, err := scenarios.Table{small.Scenario}.ParseCase(small.Text())
 	if err != nil {

@@ -102,6 +102,7 @@ func (s *Shrinking) searchFrugally() {
 	for first := s.state(); ; s.resume(first) {
 		s.Part = frugalPart
 		s.rejected = map[string]bool{}
+		s.do(pinClients)
 		s.do(drawInterruptions)
 		s.hasty = s.violatesLiveness() && !s.Careful
 		s.mayHasten = !s.hasty && !s.Careful

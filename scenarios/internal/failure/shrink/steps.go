@@ -75,7 +75,8 @@ var (
 		{"fewerByOtherSeeds", (*Shrinking).fewerByOtherSeeds},
 	}
 	// singleSteps are those that a search runs once, outside of its loops.
-	singleSteps = []step{drawInterruptions, listEnding, listInterruptions, restartOnFewerServers, usualSnapshots}
+	singleSteps = []step{drawInterruptions, listEnding, listInterruptions, pinClients, restartOnFewerServers,
+		usualSnapshots}
 )
 
 // These steps are used in several places.
@@ -90,6 +91,7 @@ var (
 	fewerUndos            = step{"fewerUndos", (*Shrinking).fewerUndos}
 	listEnding            = step{"listEnding", (*Shrinking).listEnding}
 	listInterruptions     = step{"listInterruptions", (*Shrinking).listInterruptions}
+	pinClients            = step{"pinClients", (*Shrinking).pinClients}
 	recoverSooner         = step{"recoverSooner", (*Shrinking).recoverSooner}
 	restartOnFewerServers = step{"restartOnFewerServers", (*Shrinking).restartOnFewerServers}
 	usualSnapshots        = step{"usualSnapshots", (*Shrinking).usualSnapshots}

@@ -160,13 +160,7 @@ func firstInstant(c *harness.Case) time.Duration {
 	for _, e := range c.Schedule {
 		first = min(first, e.When.After)
 	}
-	for _, lines := range c.Workload {
-		if len(lines) > 0 {
-			pause, _ := harness.CutPause(lines[0])
-			first = min(first, pause)
-		}
-	}
-	return first
+	return firstPause(c.Workload, first)
 }
 
 // bringForward subtracts d from the times of all faults, and from the pause with which each client begins.

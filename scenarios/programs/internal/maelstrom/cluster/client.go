@@ -5,6 +5,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/pacing"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
@@ -46,7 +47,7 @@ func (s *schedule) draw(c sim.Chooser) {
 	previous := make([]time.Duration, len(s.calls))
 	for at := time.Duration(0); at < r.Limit; {
 		client := pick(len(s.calls))
-		node := client % len(servers)
+		node := pacing.ServerOf(client, len(servers))
 		s.calls[client] = append(s.calls[client],
 			call{Pause: at - previous[client], First: servers[node], Op: generate(node)})
 		previous[client] = at
@@ -72,6 +73,9 @@ type exchange struct {
 	stray   *protocol.Message
 	outcome sim.Outcome
 	answer  model.Reply
+	// isDeclined is set if the answer is an error that describes the state of a key. The judge of the workload checks
+	// such an answer, but it does not show that the request can ever succeed.
+	isDeclined bool
 	// start and end are the times of the call and the return.
 	start, end sim.Time
 }
@@ -90,11 +94,13 @@ type client struct {
 	// calls lists the operations of the workload that have not begun. ending is nil except in the first client.
 	calls  []call
 	ending *ending
+	// onlyReads is set if the workload keeps writes away from this client. It then takes over no writes either.
+	onlyReads bool
 
 	// deadline is the time from which no operation of the workload begins. It is 0 until the nodes are ready.
 	deadline sim.Time
-	// idleSince is the time from which the next pause counts.
-	idleSince sim.Time
+	// pauseStart is the time from which the next pause counts.
+	pauseStart sim.Time
 	// open is the exchange in progress, or nil. msgID is the msg_id of the last request.
 	open  *exchange
 	msgID int
@@ -104,7 +110,8 @@ type client struct {
 
 // newClient implements ServiceOf.Client.
 func (r *run) newClient(id sim.NodeID, _ []sim.NodeID, s harness.Script[call, model.Request, model.Reply]) sim.Machine {
-	c := &client{run: r, id: id, calls: s.Ops}
+	c := &client{run: r, id: id, calls: s.Ops, onlyReads: areReads(s.Ops)}
+	r.clients[id.Number()-1] = c
 	if id.Number() == 1 {
 		c.ending = &ending{run: r}
 	}
@@ -165,23 +172,22 @@ func (c *client) proceed(now sim.Time, out *sim.Effects) {
 // next returns the exchange that is due now. If there is none, it returns the time at which there may be one, which is
 // sim.Never after the last.
 func (c *client) next(now sim.Time) (_ *exchange, due sim.Time) {
-	servers := c.run.host.Servers
 	if c.deadline == 0 {
-		if len(c.run.ready) < len(servers) {
+		if len(c.run.ready) < len(c.run.host.Servers) {
 			return nil, now.Add(pollInterval)
 		}
 		c.deadline = now.Add(c.run.Limit)
-		c.idleSince = now
+		c.pauseStart = now
 	}
-	if len(c.calls) > 0 && c.idleSince.Add(c.calls[0].Pause) < c.deadline {
-		first := c.calls[0]
-		if due := c.idleSince.Add(first.Pause); now < due {
-			return nil, due
-		}
-		c.calls = c.calls[1:]
-		// A case may name no node, or one that the shrinker has removed.
-		return &exchange{op: first.Op, node: servers[max(0, first.First.Number()-1)%len(servers)]}, now
+
+	nextOfWorkload := c.nextAfterPause
+	if c.run.hasTimetable {
+		nextOfWorkload = c.nextInTimetable
 	}
+	if next, due := nextOfWorkload(now); due != sim.Never {
+		return next, due
+	}
+
 	if !c.hasFinished {
 		c.hasFinished = true
 		c.run.busy--
@@ -212,11 +218,13 @@ func (c *client) begin(now sim.Time, e *exchange, out *sim.Effects) {
 func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects) {
 	e := c.open
 	c.open = nil
-	c.idleSince = now
+	if !c.run.hasTimetable {
+		c.pauseStart = now
+	}
 	e.end = now
 	e.reply = reply
 	if reply != nil {
-		e.answer, e.outcome, e.mistake = c.run.Workload.Decode(e.op, reply)
+		c.run.decode(e)
 	}
 	if e.mistake != nil {
 		c.run.host.Notice("a request of the type " + e.request.Type + " got a reply that " + e.mistake.Error() +
@@ -227,4 +235,18 @@ func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects)
 		output = harness.Answered(e.answer, e.node, workload.IsRead(e.op))
 	}
 	out.Return(output, e.outcome)
+}
+
+// decode sets the fields of e that follow from its reply.
+func (r *run) decode(e *exchange) {
+	e.answer, e.outcome, e.mistake = r.Workload.Decode(e.op, e.reply)
+	if r.isLegacy || e.outcome != sim.OK {
+		return
+	}
+
+	_, e.isDeclined = e.reply.Code()
+	if err := workload.CheckID(e.reply); err != nil && !e.isDeclined {
+		e.outcome = sim.Unknown
+		e.mistake = err
+	}
 }

@@ -4,7 +4,7 @@
 // A run has these phases:
 //
 //  1. Each node gets init, and then the topology if the workload has one; see server.go.
-//  2. The clients send their requests, and the faults happen, for Test.Limit; see client.go and plan.go.
+//  2. The clients send their requests, and the faults happen, for Test.Limit; see timetable.go and plan.go.
 //  3. All faults end, and the first client makes the last requests; see ending.go.
 //  4. The history is judged; see judge.go.
 //
@@ -20,6 +20,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/layout"
+	"schism/scenarios/internal/pacing"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/service"
@@ -65,6 +66,10 @@ type Test struct {
 // CommandSetting is the name of a setting that has no effect on a run. It keeps the flags of the test in its cases, so
 // that a case can be replayed without them.
 const CommandSetting = "maelstrom"
+
+// rulesSetting is the name of the setting that older cases lack. They accept any msg_id, take the errors 20 and 22 of
+// lin-kv for the same successful answer, and have an ending that only repeats requests, with very large values.
+const rulesSetting = "maelstrom.rules"
 
 // Logs holds the writers for the nodes' logs, and for the messages that they send and receive. Each may be nil.
 type Logs struct{ Nodes, Sent, Received io.Writer }
@@ -126,6 +131,8 @@ type run struct {
 	host *node.Run
 	// id is the same for equal runs; see Figures.Run.
 	id uint64
+	// isLegacy is set in a case without rulesSetting, and hasTimetable under pacing.Timetable.
+	isLegacy, hasTimetable bool
 	// nodes maps the names in messages to the nodes of the world.
 	nodes map[string]sim.NodeID
 	// logs is nil until the first node starts.
@@ -135,6 +142,8 @@ type run struct {
 
 	// ready lists the servers whose setup is complete.
 	ready []sim.NodeID
+	// clients holds the machines of the clients.
+	clients []*client
 	// busy counts the clients that have not finished their workload.
 	busy int
 	// exchanges holds one element for each operation of the history, in the same order.
@@ -152,10 +161,14 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 		Yield:    max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
 		Lag:      max(0, harness.Pick(h, "lag", 0, maxLag)),
 	}
-	r.host.HidesLayout = hidesLayout(h)
+	r.host.HidesLayout = isRevised(h, layout.Setting, layout.Visible, layout.Hidden)
 	r.host.ListInterruptions()
 	r.host.Hush = build.HushOf(h)
 	harness.Pick(h, CommandSetting, t.Command, t.Command) // a setting without alternatives would not be saved
+	r.isLegacy = !isRevised(h, rulesSetting, "lenient", "strict")
+	r.hasTimetable = isRevised(h, pacing.Setting, pacing.Pauses, pacing.Timetable)
+
+	r.clients = make([]*client, len(h.Clients))
 	for _, id := range slices.Concat(h.Servers, h.Clients) {
 		r.nodes[id.String()] = id
 	}
@@ -174,14 +187,13 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	}
 }
 
-// hidesLayout reports whether a run has the setting go.layout hidden, as all but those of older cases do.
-func hidesLayout(h *harness.Run) bool {
-	value := harness.Revise(h, layout.Setting, layout.Visible, layout.Hidden)
-	if value != layout.Hidden && value != layout.Visible {
-		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", layout.Setting, layout.Hidden, layout.Visible,
-			value))
+// isRevised reports whether a setting has its current value. A case that lacks the setting has the former one.
+func isRevised(h *harness.Run, name, former, current string) bool {
+	value := harness.Revise(h, name, former, current)
+	if value != current && value != former {
+		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", name, current, former, value))
 	}
-	return value == layout.Hidden
+	return value == current
 }
 
 // untested returns a line for each fault and check that a flag would add.

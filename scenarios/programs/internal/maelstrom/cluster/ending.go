@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
 )
 
@@ -14,14 +15,15 @@ const recoveryTime = 10 * time.Second
 // retries holds the times of the rounds of extra requests, from the start of the ending.
 var retries = []time.Duration{0, time.Second, 3 * time.Second, recoveryTime}
 
-// firstExtraValue is the first value that extra requests write. No workload gets that far.
-const firstExtraValue = 9_000_001
+// legacyLastValue precedes the values that extra requests write in older cases.
+const legacyLastValue = 9_000_000
 
 // ending chooses the requests that follow the workload and the faults.
 //
 // Maelstrom fails a test in which some type of request has never succeeded. Among many seeds, that would happen to a
 // correct node too, when a partition lasts for a whole run. So the ending sends each such type of request to each node,
-// in several rounds, until one succeeds. With Test.Recovery it does so for all types.
+// in several rounds, until one succeeds. With Test.Recovery it does so for all types. Where one request can only
+// succeed after another, each node gets the Workload.Chain instead.
 //
 // Then it reads each node once. Repeating these reads would hide a bug: seq-kv may give a stale answer however late a
 // read comes, but it rarely does so several times in a row.
@@ -29,13 +31,15 @@ type ending struct {
 	run *run
 	// start is the time at which the last fault and the last operation of the workload were over, or 0 before that.
 	start sim.Time
-	// owed holds an example of each type of request that has yet to succeed.
-	owed []*exchange
 	// round is the index in retries of the next round, and queue holds the rest of the current one.
 	round int
 	queue []*exchange
-	// values counts the values of extra requests, and finals the final reads so far.
-	values, finals int
+	// lastValue is the highest value that has been written. Extra requests continue from there, since a node need not
+	// handle values far above Maelstrom's: Go prints a float64 of a million or more with an exponent.
+	lastValue int
+	// isPastExtras is set after the last extra request, and finals counts the final reads so far.
+	isPastExtras bool
+	finals       int
 }
 
 // next is [client.next] for the ending.
@@ -53,51 +57,87 @@ func (e *ending) next(v sim.View) (_ *exchange, due sim.Time) {
 			r.cutShort = "a fault is still active at the end of the schedule"
 			return nil, sim.Never
 		}
-		e.start = v.Now()
-		e.owed = r.owedTypes()
-		if len(e.owed) > 0 && r.hasWrongAnswer(v.History()) { // extra requests would only lengthen its report
-			r.cutShort = "the run has ended early, after a wrong answer"
-		}
+		e.begin(v)
 	}
 	if r.cutShort != "" {
 		return nil, sim.Never
 	}
-	if next, due := e.nextExtra(v); due != sim.Never {
-		return next, due
+
+	if !e.isPastExtras {
+		if next, due := e.nextExtra(v); due != sim.Never {
+			return next, due
+		}
+		e.isPastExtras = true
 	}
 	return e.nextFinal(v)
 }
 
+// begin starts the ending, unless its requests would only lengthen the report of a wrong answer.
+func (e *ending) begin(v sim.View) {
+	r := e.run
+	e.start = v.Now()
+	e.lastValue = workload.HighestValue(v.History())
+	if r.isLegacy {
+		e.lastValue = legacyLastValue
+	}
+
+	if len(r.owedTypes()) > 0 && r.hasWrongAnswer(v.History()) {
+		r.cutShort = "the run has ended early, after a wrong answer"
+	}
+}
+
 // nextExtra is next for the extra requests.
 func (e *ending) nextExtra(v sim.View) (_ *exchange, due sim.Time) {
-	if last := e.run.exchanges[len(e.run.exchanges)-1]; last.isExtra && last.outcome == sim.OK {
-		isAnswered := func(x *exchange) bool { return x.op.Do == last.op.Do }
-		e.owed = slices.DeleteFunc(e.owed, isAnswered)
-		e.queue = slices.DeleteFunc(e.queue, isAnswered)
+	owed := e.run.owedTypes()
+	if !e.hasChain() {
+		e.queue = filter(e.queue, func(x *exchange) bool {
+			return slices.ContainsFunc(owed, func(example *exchange) bool { return example.op.Do == x.op.Do })
+		})
 	}
+	if len(owed) == 0 || (len(e.queue) == 0 && e.round == len(retries)) {
+		return nil, sim.Never
+	}
+
 	if len(e.queue) == 0 {
-		if len(e.owed) == 0 || e.round == len(retries) {
-			return nil, sim.Never
-		}
 		if due := e.start.Add(retries[e.round]); v.Now() < due {
 			return nil, due
 		}
 		e.round++
-		for _, example := range e.owed {
-			for _, node := range v.Servers() {
-				op := e.run.Workload.Renew(example.op, e.freshValue)
-				e.queue = append(e.queue, &exchange{op: op, node: node, isExtra: true})
-			}
-		}
+		e.fillQueue(owed, v.Servers())
 	}
+
 	next := e.queue[0]
 	e.queue = e.queue[1:]
+	if last := e.run.exchanges[len(e.run.exchanges)-1]; e.hasChain() && last.hasSucceeded() {
+		next.op = workload.Follow(next.op, last.answer)
+	}
 	return next, v.Now()
 }
 
+func (e *ending) hasChain() bool { return e.run.Workload.Chain != nil && !e.run.isLegacy }
+
+// fillQueue plans one round of extra requests.
+func (e *ending) fillQueue(owed []*exchange, nodes []sim.NodeID) {
+	w := e.run.Workload
+	if e.hasChain() {
+		for _, node := range nodes {
+			for _, op := range w.Chain(e.freshValue) {
+				e.queue = append(e.queue, &exchange{op: op, node: node, isExtra: true})
+			}
+		}
+		return
+	}
+
+	for _, example := range owed {
+		for _, node := range nodes {
+			e.queue = append(e.queue, &exchange{op: w.Renew(example.op, e.freshValue), node: node, isExtra: true})
+		}
+	}
+}
+
 func (e *ending) freshValue() string {
-	e.values++
-	return strconv.Itoa(firstExtraValue + e.values - 1)
+	e.lastValue++
+	return strconv.Itoa(e.lastValue)
 }
 
 // nextFinal is next for the final reads.
@@ -121,10 +161,11 @@ func (r *run) hasJustReturned(v sim.View) bool {
 	return slices.ContainsFunc(r.exchanges, func(e *exchange) bool { return e.end == v.Now() })
 }
 
-// owedTypes returns an example of each type of request that the ending must see succeed.
+// owedTypes returns an example of each type of request that the ending has yet to see succeed.
 func (r *run) owedTypes() (owed []*exchange) {
+	counts := func(e *exchange) bool { return e.hasSucceeded() && (e.isExtra || !r.Recovery) }
 	for _, all := range r.byType() {
-		if r.Recovery || !slices.ContainsFunc(all, (*exchange).hasSucceeded) {
+		if !slices.ContainsFunc(all, counts) {
 			owed = append(owed, all[0])
 		}
 	}
@@ -144,7 +185,9 @@ func (r *run) byType() (groups [][]*exchange) {
 	return groups
 }
 
-func (e *exchange) hasSucceeded() bool { return e.outcome == sim.OK }
+func (e *exchange) isAnswered() bool { return e.outcome == sim.OK }
+
+func (e *exchange) hasSucceeded() bool { return e.isAnswered() && !e.isDeclined }
 
 func (e *exchange) isFinal() bool { return e.op.Server != "" }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -33,7 +34,7 @@ func (r *run) judge(history []sim.Op, budget checker.Budget) []checker.Report {
 	if r.Record != nil {
 		r.Record(Figures{r.id, len(history), r.messages, r.peerMessages, r.Workload.StableLatencies(history)})
 	}
-	reports := r.Workload.Judge(history, budget)
+	reports := r.judgeWorkload(history, budget)
 	// The shrinker cannot remove extra requests, and does not count them. If it could replace the operations of a
 	// workload by them, its result would be longer than it seems.
 	hasExtras := slices.ContainsFunc(r.exchanges, func(e *exchange) bool { return e.isExtra })
@@ -54,8 +55,25 @@ func (r *run) hasWrongAnswer(history []sim.Op) bool {
 	for i, e := range r.exchanges {
 		history[i].Output = e.answer
 	}
-	isInvalid := func(report checker.Report) bool { return report.Verdict == checker.Invalid }
-	return slices.ContainsFunc(r.Workload.Judge(history, checker.DefaultBudget), isInvalid)
+	return slices.ContainsFunc(r.judgeWorkload(history, checker.DefaultBudget), isInvalid)
+}
+
+func isInvalid(report checker.Report) bool { return report.Verdict == checker.Invalid }
+
+// judgeWorkload applies the rules of the workload.
+func (r *run) judgeWorkload(history []sim.Op, budget checker.Budget) []checker.Report {
+	var missing []int
+	for i, e := range r.exchanges {
+		if e.isDeclined && workload.FindsNoKey(e.op, e.reply) {
+			missing = append(missing, i)
+		}
+	}
+
+	reports := r.Workload.Judge(history, budget)
+	if len(missing) == 0 || slices.ContainsFunc(reports, isInvalid) {
+		return reports
+	}
+	return r.Workload.JudgeMissingKeys(history, missing, budget)
 }
 
 // quoteReply adds the wrong reply to the reason of a violation.
@@ -107,11 +125,9 @@ type answerJudge struct {
 
 // judgeAnswers requires one success of each type of request, and among the final reads.
 func (j answerJudge) judgeAnswers() checker.Report {
-	for _, all := range j.byType() {
-		if !slices.ContainsFunc(all, (*exchange).hasSucceeded) {
-			return j.violation(answerCheck, mostTelling(all), "none of %s of the type %s has succeeded",
-				printable.Count(len(all), "request"), all[0].request.Type)
-		}
+	if all := neverSuccessful(j.byType()); all != nil {
+		return j.violation(answerCheck, mostTelling(all), "none of %s of the type %s has succeeded",
+			printable.Count(len(all), "request"), all[0].request.Type)
 	}
 	finals := filter(j.exchanges, (*exchange).isFinal)
 	if len(finals) > 0 && !slices.ContainsFunc(finals, (*exchange).hasSucceeded) {
@@ -131,12 +147,14 @@ func (j answerJudge) judgeRecovery() checker.Report {
 		}
 		return checker.Passed(recoveryCheck, 0)
 	}
+
+	var extras [][]*exchange
 	for _, all := range j.byType() {
-		extra := filter(all, func(e *exchange) bool { return e.isExtra })
-		if len(extra) > 0 && !slices.ContainsFunc(extra, (*exchange).hasSucceeded) {
-			return j.violation(recoveryCheck, extra[len(extra)-1],
-				"%v after the last fault, still no request of the type %s succeeds", recoveryTime, all[0].request.Type)
-		}
+		extras = append(extras, filter(all, func(e *exchange) bool { return e.isExtra }))
+	}
+	if all := neverSuccessful(extras); all != nil {
+		return j.violation(recoveryCheck, all[len(all)-1],
+			"%v after the last fault, still no request of the type %s succeeds", recoveryTime, all[0].request.Type)
 	}
 	if len(unread) > 0 {
 		return j.violation(recoveryCheck, unread[0], "%s has not answered its final read", unread[0].node)
@@ -144,7 +162,8 @@ func (j answerJudge) judgeRecovery() checker.Report {
 	return checker.Passed(recoveryCheck, len(j.exchanges))
 }
 
-// judgeAvailability requires the given share of successes. Extra requests do not count, since Maelstrom has none.
+// judgeAvailability requires the given share of successes. Extra requests do not count, since Maelstrom has none. A
+// declined request counts as a success, since no node can avoid it.
 func (j answerJudge) judgeAvailability() checker.Report {
 	share := j.Availability
 	if j.Workload.NeedsAllAnswers {
@@ -154,7 +173,7 @@ func (j answerJudge) judgeAvailability() checker.Report {
 		return checker.Passed(availabilityCheck, 0)
 	}
 	all := filter(j.exchanges, func(e *exchange) bool { return !e.isExtra })
-	failed := filter(all, func(e *exchange) bool { return !e.hasSucceeded() })
+	failed := filter(all, func(e *exchange) bool { return !e.isAnswered() })
 	succeeded := len(all) - len(failed)
 	if int64(succeeded)*int64(sim.Always) < int64(share)*int64(len(all)) {
 		return j.violation(availabilityCheck, failed[0], "%d of %s succeeded, but %v must; the first that failed:",
@@ -169,6 +188,19 @@ func (j answerJudge) violation(check string, e *exchange, format string, args ..
 		Reason: fmt.Sprintf(format, args...) + e.String()}
 	r.Core = []sim.Op{j.history[slices.Index(j.exchanges, e)]}
 	return r
+}
+
+// neverSuccessful returns a group of exchanges of which none has succeeded, or nil. It prefers a group without any
+// answer: if no write succeeds, then all reads are rightly declined.
+func neverSuccessful(groups [][]*exchange) []*exchange {
+	for _, isGood := range []func(*exchange) bool{(*exchange).isAnswered, (*exchange).hasSucceeded} {
+		for _, all := range groups {
+			if len(all) > 0 && !slices.ContainsFunc(all, isGood) {
+				return all
+			}
+		}
+	}
+	return nil
 }
 
 // mostTelling returns the exchange that best shows why none of them has succeeded. That is one with a malformed reply,

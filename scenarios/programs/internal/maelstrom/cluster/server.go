@@ -162,8 +162,12 @@ func (s *server) answerSetup(m *protocol.Message, out *sim.Effects) {
 		s.stray = m
 		return
 	}
+	err := workload.CheckForm(m, request.Type, "")
+	if err == nil && !s.run.isLegacy {
+		err = workload.CheckID(m)
+	}
 	// Maelstrom checks only the type of the reply to init.
-	if err := workload.CheckForm(m, request.Type, ""); err != nil && (request.Type != "init" || m.Type != "init_ok") {
+	if err != nil && (request.Type != "init" || m.Type != "init_ok") {
 		s.Host().Fail(sim.Violatef("maelstrom-setup", "%s answers %s with a reply that %v: %s", s.id, request.Type,
 			err, m.JSON()))
 		return

@@ -3,15 +3,21 @@ package workload
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"time"
 
+	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
+	"schism/sim"
 )
 
 // kvKeys is the number of keys in the workload lin-kv.
 const kvKeys = 3
+
+// maelstromValues is the number of different values that Maelstrom writes. One of them is 0.
+const maelstromValues = 5
 
 var kvOperations = []string{"read", "write", "cas"}
 
@@ -22,6 +28,7 @@ func newLinearizableKV(o Options) *Workload {
 		Model:          "cas-register linearizable",
 		NewGenerator:   newKVGenerator,
 		Request:        kvRequest,
+		Chain:          kvChain,
 		Judge:          judgeBy("cas-register", "linearizable"),
 		check:          checkKV,
 		result:         resultOfReads("value"),
@@ -32,8 +39,8 @@ func newLinearizableKV(o Options) *Workload {
 	}
 }
 
-// newKVGenerator returns operations whose written values are unique. Maelstrom writes only five different values,
-// among which most stale reads look right.
+// newKVGenerator returns operations whose written values are unique for each key. Maelstrom writes only five different
+// values, among which most stale reads look right.
 //
 // In most runs, the clients of one node only read. A leader that is cut off often stops answering reads once it has
 // a write that it cannot commit, and so would hide that it answers from its own state.
@@ -43,7 +50,8 @@ func newKVGenerator(pick func(int) int, nodes int) Generator {
 		reader = pick(nodes+1) - 1
 	}
 	next := values()
-	var last [kvKeys]string
+	var last, replaced [kvKeys]string
+	owesZero := slices.Repeat([]bool{writesZero(pick)}, kvKeys)
 	return func(node int) model.Request {
 		key := pick(kvKeys)
 		op := model.Request{Do: kvOperations[pick(len(kvOperations))], Key: strconv.Itoa(key)}
@@ -51,13 +59,44 @@ func newKVGenerator(pick func(int) int, nodes int) Generator {
 			op.Do = "read"
 			return op
 		}
-		if op.Do == "cas" {
-			op.Old = cmp.Or(last[key], "0") // the best guess, since operations are drawn before the run
-		}
+
 		op.Value = next()
+		if op.Do == "cas" {
+			// Some comparisons must fail even on a healthy node, or a node that never compares would pass.
+			if last[key] == "" || pick(4) == 3 {
+				op.Old = cmp.Or(replaced[key], "0")
+				return op
+			}
+			op.Old = last[key] // the best guess, since operations are drawn before the run
+		}
+
+		if owesZero[key] && pick(maelstromValues) == 0 {
+			owesZero[key] = false
+			op.Value = "0"
+		}
+		replaced[key] = last[key]
 		last[key] = op.Value
 		return op
 	}
+}
+
+// kvChain implements Workload.Chain. A read needs a key that exists, and a compare-and-set needs its current value.
+func kvChain(fresh func() string) []model.Request {
+	written := fresh()
+	return []model.Request{
+		{Do: "write", Key: "0", Value: written},
+		{Do: "read", Key: "0"},
+		{Do: "cas", Key: "0", Old: written, Value: fresh()},
+	}
+}
+
+// Follow adapts an operation of a Workload.Chain to the answer to the previous one. A compare-and-set expects the value
+// that was just read, since the write before it may have failed, or a delayed write may have followed it.
+func Follow(op model.Request, previous model.Reply) model.Request {
+	if op.Do == "cas" && protocol.IsInteger([]byte(previous.Value)) {
+		op.Old = previous.Value
+	}
+	return op
 }
 
 func kvRequest(op model.Request) protocol.Body {
@@ -92,4 +131,35 @@ func kvRefusal(op model.Request, code protocol.Code) (_ model.Reply, isAnswer bo
 		return model.Reply{No: true}, code == protocol.KeyDoesNotExist || code == protocol.PreconditionFailed
 	}
 	return model.Reply{}, false
+}
+
+// FindsNoKey reports whether op is a compare-and-set whose reply states that its key does not exist.
+func FindsNoKey(op model.Request, reply *protocol.Message) bool {
+	code, isError := reply.Code()
+	return op.Do == "cas" && isError && code == protocol.KeyDoesNotExist
+}
+
+// JudgeMissingKeys is Judge for a history in which [FindsNoKey] holds for the operations with the given indexes. A
+// model.Reply can only express that their comparison has failed, so they are judged as reads that return nothing.
+func (w *Workload) JudgeMissingKeys(history []sim.Op, missing []int, budget checker.Budget) []checker.Report {
+	history = slices.Clone(history)
+	original := map[uint64]sim.Op{}
+	for _, i := range missing {
+		op := &history[i]
+		original[op.CallSeq] = *op
+		op.Input = model.Request{Do: "read", Key: op.Input.(model.Request).Key}
+		op.Output = model.Reply{}
+	}
+
+	reports := w.Judge(history, budget)
+	r := &reports[0]
+	if r.Verdict == checker.Invalid {
+		r.Reason += "\n    a cas with the error 20 counts as a read of nothing; the error for another value is 22"
+	}
+	for i, op := range r.Core {
+		if cas, isReplaced := original[op.CallSeq]; isReplaced {
+			r.Core[i] = cas
+		}
+	}
+	return reports
 }

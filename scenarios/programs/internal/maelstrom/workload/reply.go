@@ -67,6 +67,14 @@ func CheckForm(m *protocol.Message, request, result string) error {
 	return nil
 }
 
+// CheckID is CheckForm for the member msg_id, which a successful reply need not have.
+func CheckID(m *protocol.Message) error {
+	if id := m.Fields["msg_id"]; id != nil && !protocol.IsInteger(id) {
+		return errors.New(`has no integer in the field "msg_id"`)
+	}
+	return nil
+}
+
 // resultOfReads returns a Workload.result for which only reads have a result, in the member with the given name.
 func resultOfReads(name string) func(model.Request) string {
 	return func(op model.Request) string {

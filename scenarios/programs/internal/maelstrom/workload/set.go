@@ -34,9 +34,14 @@ func newSet(key, add, element, result string) *Workload {
 		Model:     setModel,
 		NewGenerator: func(pick func(int) int, _ int) Generator {
 			next := values()
+			owesZero := writesZero(pick)
 			return func(int) model.Request {
 				if pick(2) == 1 {
 					return read
+				}
+				if owesZero {
+					owesZero = false
+					return model.Request{Do: "add", Key: key, Value: "0"}
 				}
 				return model.Request{Do: "add", Key: key, Value: next()}
 			}

@@ -52,6 +52,9 @@ type Workload struct {
 	NewGenerator func(pick func(n int) int, nodes int) Generator
 	// Request returns the body of the message for an operation, without its msg_id.
 	Request func(op model.Request) protocol.Body
+	// Chain returns operations of all types, in an order in which a healthy node lets each succeed. Their written
+	// values come from fresh. Chain is nil if every operation can succeed by itself.
+	Chain func(fresh func() string) []model.Request
 	// Judge returns the reports on a history whose outputs have the type model.Reply.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
 
@@ -153,8 +156,8 @@ func IsRead(op model.Request) bool {
 	return op.Do == "read" || op.Do == "txn" && !writes
 }
 
-// The written values of a run count up from firstValue. They have four digits or more, so that a report which follows
-// a value through the messages does not mistake a term or an index for it.
+// Apart from 0, the written values of a run count up from firstValue. They have four digits or more, so that a report
+// which follows a value through the messages does not mistake a term or an index for it.
 const firstValue = 1001
 
 // values returns a source of values that no other operation of the run writes.
@@ -164,6 +167,29 @@ func values() func() string {
 		next++
 		return strconv.Itoa(next - 1)
 	}
+}
+
+// writesZero draws whether a run writes the value 0, which a node may mistake for the absence of a value. Some runs
+// must not, because a node may also invent a 0 for a value that is absent.
+func writesZero(pick func(int) int) bool { return pick(3) > 0 }
+
+// HighestValue returns a number above which a history has no written value.
+func HighestValue(history []sim.Op) int {
+	highest := firstValue - 1
+	note := func(value string) {
+		if n, err := strconv.Atoi(value); err == nil {
+			highest = max(highest, n)
+		}
+	}
+
+	for _, op := range history {
+		in := op.Input.(model.Request)
+		note(in.Value)
+		for _, a := range in.Txn {
+			note(a.Value)
+		}
+	}
+	return highest
 }
 
 // Renew returns an operation of the same kind as op that may follow it in the same run, because its written values

@@ -129,6 +129,9 @@ func TestGeneratedOperationsReadBackAndWriteUniqueValues(t *testing.T) {
 				t.Fatalf("%s: %v is read as %v", name, op, back)
 			}
 			again := w.Renew(op, func() string { fresh++; return fmt.Sprint(fresh) })
+			if op.Value == "0" { // each key may have it once
+				op.Value += " to " + op.Key
+			}
 			written[op.Value]++
 			written[again.Value]++
 			for i, a := range op.Txn {

@@ -33,6 +33,10 @@ func replyWithoutReference(m wire.Msg) {
 	wire.Send(m.Src, wire.Body{"type": "echo_ok", "echo": m.Body["echo"]})
 }
 
+func replyWithTextID(m wire.Msg) {
+	wire.Send(m.Src, wire.Body{"type": "echo_ok", "echo": m.Body["echo"], "in_reply_to": m.Body["msg_id"], "msg_id": "m"})
+}
+
 func replyMostly(m wire.Msg) {
 	if m.Int("msg_id") != 3 {
 		replyRight(m)

@@ -4,6 +4,7 @@ package main
 
 import (
 	"os"
+	"strings"
 
 	"nodes/counter"
 	"nodes/gossip"
@@ -18,6 +19,7 @@ var nodes = map[string]func(){
 	"echo-extra-field":   func() { echo(replyWithExtraField) },
 	"echo-no-reference":  func() { echo(replyWithoutReference) },
 	"echo-no-receiver":   func() { echo(replyToNobody) },
+	"echo-text-id":       func() { echo(replyWithTextID) },
 	"echo-panics":        func() { echo(replyByPanic) },
 	"echo-forgets":       func() { echo(replyMostly) },
 	"echo-retries":       func() { echo(replyAndRetry) },
@@ -43,7 +45,22 @@ var nodes = map[string]func(){
 	"raft-any-vote":      func() { raftkv.Main(raftkv.AnyVote) },
 	"raft-own-commits":   func() { raftkv.Main(raftkv.OwnCommits) },
 	"txn-right":          func() { transactions(inLinKV) },
+	"txn-no-rollback":    func() { transactions(withoutRollback) },
 	"txn-alone":          func() { transactions(inMemory) },
 }
 
-func main() { nodes[os.Args[1]]() }
+// families holds the nodes whose names have the form FAMILY:MODE.
+var families = map[string]func(mode string){
+	"kv":      singleKV,
+	"set":     singleSet,
+	"counter": singleCounter,
+	"slow":    slowEcho,
+}
+
+func main() {
+	if family, mode, ok := strings.Cut(os.Args[1], ":"); ok {
+		families[family](mode)
+		return
+	}
+	nodes[os.Args[1]]()
+}

@@ -143,3 +143,8 @@ func inMemory(change func(map[string]any)) bool {
 	change(memory)
 	return true
 }
+
+// withoutRollback aborts every third transaction, but keeps its writes.
+func withoutRollback(change func(map[string]any)) bool {
+	return inMemory(change) && generated.Add(1)%3 != 0
+}
