@@ -129,6 +129,10 @@ func (r *Report) Opening(causes *Slice) string { return BriefOf(r, causes).Strin
 // only.
 func (p *Protocol) Reference(id string) (reference.Entry, bool) {
 	e, found := reference.Find(id)
+	if p.Deployment.FromFlags && e.ID == "exit:" { // such a test has none of the rule's exceptions
+		e.Rule = "A node must not exit."
+		e.Causes = "calling log.Fatal on an error or a timeout; a message for which the node has no handler"
+	}
 	e.Rule, e.Causes, e.Look = p.inOwnTerms(e.Rule), p.inOwnTerms(e.Causes), p.inOwnTerms(e.Look)
 	return e, found
 }

@@ -3,6 +3,7 @@ package recording
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -169,6 +170,9 @@ func (d *detailer) addTenures(m *lease.Monitor) {
 	}
 }
 
+// colorCode matches an escape sequence that sets a terminal's colors.
+var colorCode = regexp.MustCompile(`\x1b\[[\d;]*m`)
+
 // logLines returns the lines of the attachments named *.log. A line without a time has that of the previous one.
 func logLines(report *harness.Report) (all []LogLine) {
 	for _, name := range slices.Sorted(maps.Keys(report.Attachments)) {
@@ -183,6 +187,7 @@ func logLines(report *harness.Report) (all []LogLine) {
 				at = sim.Time(d)
 				line = rest
 			}
+			line = colorCode.ReplaceAllString(line, "")
 			all = append(all, LogLine{at, printable.Text(source), printable.Text(strings.TrimSpace(line))})
 		}
 	}

@@ -2,13 +2,17 @@ package command
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -62,6 +66,9 @@ type maelstromCall struct {
 	bin string
 	// subcommand begins with the name of another subcommand, or is nil.
 	subcommand []string
+	// warnings lists the likely mistakes in the arguments.
+	warnings []string
+	clock    virtualClock
 
 	// These flags are for the hunt that takes place without another subcommand.
 	seeds, artifacts string
@@ -104,6 +111,10 @@ var afterMaelstrom = []string{"list", "run", "hunt", "ci", "merge", "replay", "s
 // parse reads the arguments. As in Maelstrom, they may begin with "test", and the words that are neither flags nor the
 // folder are the node's own arguments.
 func (m *maelstromCall) parse(args []string) error {
+	if len(args) > 0 && args[0] == "serve" && !exists(args[0]) {
+		return errors.New("there is nothing to serve: a test prints its results, and names a page for each failure, " +
+			"which a browser opens as a file")
+	}
 	if len(args) > 0 && args[0] == "test" {
 		args = args[1:]
 	}
@@ -126,17 +137,42 @@ func (m *maelstromCall) parse(args []string) error {
 			args = args[1:]
 		}
 	}
+
 	if m.bin == "" && len(operands) > 0 {
+		if mistake := wrongDash(operands[0]); mistake != "" && !exists(operands[0]) {
+			return errors.New(mistake)
+		}
 		if !exists(operands[0]) {
 			return fmt.Errorf("there is no folder %s", shellWord(operands[0]))
 		}
 		m.bin = operands[0]
 		operands = operands[1:]
 	}
+
+	for _, arg := range operands {
+		if mistake := wrongDash(arg); mistake != "" {
+			m.warnings = append(m.warnings, mistake+"; as in Maelstrom, it is passed to the node")
+		}
+	}
 	for _, arg := range slices.Concat(operands, afterDashes) {
 		_ = m.flags.Set("arg", arg) // any text is a valid argument
 	}
 	return m.check()
+}
+
+// wrongDash describes the mistake in an operand that begins with a typographic dash, as flags that are copied from a
+// web page may. It returns "" for any other operand.
+func wrongDash(operand string) string {
+	name := strings.TrimLeftFunc(operand, func(r rune) bool { return unicode.Is(unicode.Dash, r) })
+	if name == operand || name == "" {
+		return ""
+	}
+
+	hyphens := "--"
+	if len(name) == 1 {
+		hyphens = "-"
+	}
+	return fmt.Sprintf("%q begins with a typographic dash, so it is not the flag %s", operand, shellWord(hyphens+name))
 }
 
 // check returns an error if flags contradict each other.
@@ -191,10 +227,15 @@ func (m *maelstromCall) words(source string) (words []string) {
 
 // runMaelstrom builds the node, and performs the subcommand of the call on its scenario, or else hunts.
 func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
+	for _, text := range call.warnings {
+		fmt.Fprintf(c.ErrOrStderr(), "%s: warning: %s\n", p.name, text)
+	}
+
 	source, err := maelstrom.Source(cmp.Or(call.bin, "."))
 	if err != nil {
 		return err
 	}
+	call.adoptBuildFlags()
 	words := call.words(source)
 	s, y, err := call.test.Build(c.Context(), source, words, c.ErrOrStderr())
 	if c.Context().Err() != nil {
@@ -204,6 +245,8 @@ func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
 		return err
 	}
 	defer call.test.Close()
+	call.clock.watch(&y)
+
 	// This program has no worker, since the nodes are processes of their own already.
 	own := &program{table: scenarios.Table{scenarios.Hosting(s, y)}, name: p.name, start: p.again(c.Name(), words...),
 		logEvery: p.logEvery, parent: p}
@@ -233,7 +276,10 @@ func (p *program) replayMaelstrom(root *cobra.Command, args []string) error {
 
 // huntNode hunts in the only scenario of p, shrinks and saves the first failure, and prints the result.
 func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string) (err error) {
+	// A large test has few seeds by default. Repeating one to check determinism would add much to its time.
+	const fewSeeds = 10
 	o := call.hunt
+	o.NoRepeat = call.test.Seeds() < fewSeeds
 	o.Seeds, err = scenarios.ParseSeeds(cmp.Or(call.seeds, "1-"+strconv.Itoa(cmp.Or(call.count, call.test.Seeds()))))
 	if err != nil {
 		return err
@@ -250,7 +296,7 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	plan.Hunt = &o
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
-	plan.Watcher = &watcher{program: p, stderr: c.ErrOrStderr()}
+	plan.Watcher = clockWatcher{&watcher{program: p, stderr: c.ErrOrStderr()}, &call.clock}
 	plan.Triage.Dir = cmp.Or(call.artifacts, ".")
 	plan.Triage.Shrinks = 1
 	plan.Triage.ShrinkTime = call.shrinkTime
@@ -267,9 +313,25 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	if hasCases(result) {
 		noteOlderCases(result, call.artifacts)
 	}
-	err = huntOutput{asJSON: call.asJSON}.write(c.OutOrStdout(), r, result, nil)
+	err = call.writeResult(c.OutOrStdout(), r, result)
 	if c.Context().Err() != nil { // it may have come during the shrinking
 		return cmp.Or[error](err, exitInterrupted)
 	}
 	return cmp.Or(err, exitOf(result))
+}
+
+// writeResult prints the result of the hunt. Its JSON form is that of the subcommand hunt, with the graded figures.
+func (m *maelstromCall) writeResult(w io.Writer, r *scenarios.HuntReport, result *scenarios.Result) error {
+	if !m.asJSON {
+		return huntOutput{}.write(w, r, result, nil)
+	}
+
+	figures, err := m.test.FiguresJSON()
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(w).Encode(struct {
+		*huntJSON
+		Figures json.RawMessage `json:"maelstrom"`
+	}{huntObject(r, result), figures})
 }

@@ -28,19 +28,34 @@ func TestMaelstromDividesItsArguments(t *testing.T) {
 
 func TestMaelstromRefusesWhatItCannotDo(t *testing.T) {
 	for args, want := range map[string]string{
-		"test --nodes-file hosts":      "the flag --nodes-file of Maelstrom is not supported",
-		"--node-cuont 3":               "did you mean --node-count",
-		"serve":                        "there is no folder serve",
-		"--json replay case.txtar":     "--json has no effect before replay",
-		"--test-count 2 --seeds 1-3":   "want either --test-count",
-		"--time -1s":                   "must not be negative",
-		"test -w kafka --bin testdata": "the workload kafka is not supported",
-		"test -w echo --bin echo.rb":   "echo.rb is not a Go program",
+		"test --nodes-file hosts":        "the flag --nodes-file of Maelstrom is not supported",
+		"--node-cuont 3":                 "did you mean --node-count",
+		"serve":                          "there is nothing to serve",
+		"nowhere":                        "there is no folder nowhere",
+		"—nemesis partition":             "so it is not the flag --nemesis",
+		"--bin a.rb –-nemesis partition": `warning: "–-nemesis" begins with a typographic dash`,
+		"--json replay case.txtar":       "--json has no effect before replay",
+		"--test-count 2 --seeds 1-3":     "want either --test-count",
+		"--time -1s":                     "must not be negative",
+		"test -w kafka --bin testdata":   "the workload kafka is not supported",
+		"test -w echo --bin echo.rb":     "echo.rb is not a Go program",
 	} {
 		var stdout, stderr bytes.Buffer
 		code := Run(scenarios.All, append([]string{"maelstrom"}, strings.Fields(args)...), &stdout, &stderr)
 		if code != int(exitUsage) || !strings.Contains(stderr.String(), want) {
 			t.Errorf("%s: got the exit code %d and %q, want %q", args, code, &stderr, want)
+		}
+	}
+}
+
+func TestMaelstromKeepsOnlyTheLinkersDefinitions(t *testing.T) {
+	for flags, want := range map[string]string{
+		"-s -w": "",
+		"-s -X main.a=1 -w -X=main.b=2 -linkmode external":   "-X main.a=1 -X=main.b=2",
+		`-extldflags "-X y" -X 'main.a=b c' "-X=main.d=e f"`: `-X 'main.a=b c' "-X=main.d=e f"`,
+	} {
+		if got := definitionsIn(flags); got != want {
+			t.Errorf("%s: got %q, want %q", flags, got, want)
 		}
 	}
 }

@@ -71,6 +71,8 @@ type progress struct {
 	// finish, if not "", describes the work that follows once the bound has passed, or once interrupt has ended.
 	finish    string
 	interrupt context.Context
+	// detail, if not nil, returns a text that replaces the rate, for runs that take seconds each.
+	detail func() string
 	// news holds the lines that are still to be printed.
 	news []string
 }
@@ -219,7 +221,11 @@ func (s *progress) line(spent time.Duration) string {
 	if s.unit != "run" {
 		return fmt.Sprintf("%s: %s, %v", s.title, text, spent.Round(time.Second))
 	}
-	text = fmt.Sprintf("%s: %s, %s", s.title, text, rate.Text(float64(s.runs)/spent.Seconds()))
+	detail := rate.Text(float64(s.runs) / spent.Seconds())
+	if s.detail != nil {
+		detail = s.detail()
+	}
+	text = fmt.Sprintf("%s: %s, %s", s.title, text, detail)
 	if s.finish != "" && (s.bound > 0 && spent > s.bound || s.interrupt.Err() != nil) {
 		return text + ", " + s.finish
 	}

@@ -32,8 +32,28 @@ func (f *figures) add(run cluster.Figures) {
 	}
 }
 
-// end ends the recording, and returns the lines for the result.
-func (f *figures) end() (lines []string) {
+// summary holds the figures of all recorded runs. Scripts rely on its JSON form.
+type summary struct {
+	Runs       int `json:"runs"`
+	Operations int `json:"operations"`
+	Messages   struct {
+		Servers float64 `json:"servers"`
+		Worst   float64 `json:"servers_worst_run"`
+		All     float64 `json:"all"`
+	} `json:"messages_per_operation"`
+	Latencies *latencies `json:"stable_latencies_ms,omitempty"`
+}
+
+// latencies holds percentiles in milliseconds.
+type latencies struct {
+	Median int64 `json:"median"`
+	P95    int64 `json:"p95"`
+	P99    int64 `json:"p99"`
+	Max    int64 `json:"max"`
+}
+
+// end ends the recording, and returns its summary, or nil if it has no runs.
+func (f *figures) end() *summary {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.hasEnded = true
@@ -49,13 +69,29 @@ func (f *figures) end() (lines []string) {
 		sum.StableLatencies = append(sum.StableLatencies, run.StableLatencies...)
 		worst = max(worst, perOperation(run.PeerMessages, run))
 	}
-	lines = append(lines, fmt.Sprintf(
-		"messages per operation: %.2f between servers (%.2f in the worst run), %.2f in all",
-		perOperation(sum.PeerMessages, sum), worst, perOperation(sum.Messages, sum)))
+
+	s := &summary{Runs: len(f.runs), Operations: sum.Operations}
+	s.Messages.Servers = perOperation(sum.PeerMessages, sum)
+	s.Messages.Worst = worst
+	s.Messages.All = perOperation(sum.Messages, sum)
 	if all := sum.StableLatencies; len(all) > 0 {
 		slices.Sort(all)
+		s.Latencies = &latencies{percentile(all, 50), percentile(all, 95), percentile(all, 99), percentile(all, 100)}
+	}
+	return s
+}
+
+// lines returns the text of s, which may be nil.
+func (s *summary) lines() []string {
+	if s == nil {
+		return nil
+	}
+
+	lines := []string{fmt.Sprintf("messages per operation: %.2f between servers (%.2f in the worst run), %.2f in all",
+		s.Messages.Servers, s.Messages.Worst, s.Messages.All)}
+	if l := s.Latencies; l != nil {
 		lines = append(lines, fmt.Sprintf("stable latencies: median %d ms, 95 %% %d ms, 99 %% %d ms, maximum %d ms",
-			percentile(all, 50), percentile(all, 95), percentile(all, 99), percentile(all, 100)))
+			l.Median, l.P95, l.P99, l.Max))
 	}
 	return lines
 }

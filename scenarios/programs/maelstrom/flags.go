@@ -19,7 +19,7 @@ import (
 )
 
 // flags holds the flags that determine the runs of a test. They have Maelstrom's names and defaults, except for args,
-// race and recovery, which Maelstrom lacks.
+// tags, ldflags, race and recovery, which Maelstrom lacks.
 type flags struct {
 	workload, topology, levels          string
 	keys, maxTxnLength, maxWritesPerKey int
@@ -28,6 +28,7 @@ type flags struct {
 	nodes, singleNode list
 	concurrency       string
 	args              list
+	tags, ldflags     string
 
 	timeLimit, latency int
 	rate, interval     float64
@@ -76,6 +77,9 @@ func (f *flags) define(set *flag.FlagSet) {
 	set.StringVar(&f.concurrency, "concurrency", "",
 		"the `number` of clients; 3n is three for each node; by default 1n, and 2n for lin-kv")
 	set.Var(&f.args, "arg", "pass this `argument` to the node; repeat the flag for each argument")
+	set.StringVar(&f.tags, "tags", "", "build the node with these `tags`; by default those of the binary in --bin")
+	set.StringVar(&f.ldflags, "ldflags", "",
+		"link the node with these `flags`; by default the -X flags of the binary in --bin")
 
 	set.IntVar(&f.timeLimit, "time-limit", 60, "the virtual `seconds` for which the clients send requests")
 	set.Float64Var(&f.rate, "rate", 5, "the approximate `number` of requests per second")

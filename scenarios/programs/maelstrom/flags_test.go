@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"slices"
@@ -120,11 +121,18 @@ func TestFiguresCountEachRunOnce(t *testing.T) {
 	}
 	want := []string{"messages per operation: 1.00 between servers (3.00 in the worst run), 3.00 in all",
 		"stable latencies: median 1 ms, 95 % 1000 ms, 99 % 1000 ms, maximum 1000 ms"}
-	if got := f.end(); !slices.Equal(got, want) {
+	if got := f.end().lines(); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+
+	const object = `{"runs":2,"operations":40,"messages_per_operation":{"servers":1,"servers_worst_run":3,"all":3},` +
+		`"stable_latencies_ms":{"median":1,"p95":1000,"p99":1000,"max":1000}}`
+	if got, err := json.Marshal(f.end()); string(got) != object {
+		t.Errorf("got %s and %v, want %s", got, err, object)
+	}
+
 	f.add(cluster.Figures{Run: 3, Operations: 1})
-	if got := f.end(); !slices.Equal(got, want) {
+	if got := f.end().lines(); !slices.Equal(got, want) {
 		t.Errorf("after the end, got %q", got)
 	}
 }

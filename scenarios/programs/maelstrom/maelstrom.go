@@ -6,6 +6,7 @@ package maelstrom
 
 import (
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
@@ -70,6 +71,7 @@ func (t *Test) begin(c *cluster.Test, firstNode int, logs io.Writer) (harness.Sc
 	c.Record = t.figures.add
 	c.Logs = t.logsOfFirstRun(logs)
 	t.cluster = c
+	c.ExpectedCPU = t.expectedCPU()
 	c.CPULimit = t.cpuLimit()
 	t.restoreNames = sim.Rename(firstNode, service.Names)
 	return c.Scenario()
@@ -101,6 +103,8 @@ func (t *Test) buildProgram(ctx context.Context, source string, progress io.Writ
 		return node.Program{}, err
 	}
 	s.Race = t.race
+	s.Tags = t.tags
+	s.LDFlags = t.ldflags
 	binary, err := build.WithContext(ctx, s, progress)
 	if err != nil && strings.Contains(err.Error(), "go.work") { // the workspace above the node does not list it
 		s.IgnoresWorkspace = true
@@ -162,17 +166,29 @@ func (t *Test) work() float64 {
 	return float64(t.cluster.Nodes) * (t.rate + idleRate) * t.cluster.Limit.Seconds()
 }
 
-// cpuLimit returns the CPU time after which a run is aborted. A node that floods the others with each request needs
-// about a quarter of a millisecond for each unit of work.
-func (t *Test) cpuLimit() time.Duration {
-	const leastSeconds, secondsPerUnit, mostSeconds = 30, 0.001, 1e6
-	limit := time.Duration(min(leastSeconds+secondsPerUnit*t.work(), mostSeconds)) * time.Second
+// expectedCPU returns the CPU time that the requested work explains. A node that floods the others with each request
+// needs about a quarter of a millisecond for each unit of work.
+func (t *Test) expectedCPU() time.Duration {
+	expected := time.Duration(t.work()) * time.Millisecond / 4
 	if t.race {
-		limit *= raceSlowdown
+		expected *= raceSlowdown
 	}
-	return limit
+	return expected
+}
+
+// cpuLimit returns the CPU time after which a run is aborted.
+func (t *Test) cpuLimit() time.Duration {
+	const leastSeconds, margin = 30, 4
+	least := leastSeconds * time.Second
+	if t.race {
+		least *= raceSlowdown
+	}
+	return least + (margin * t.expectedCPU()).Truncate(time.Second)
 }
 
 // Figures returns lines with the messages per operation and the stable latencies of all runs so far. It ends their
 // recording, since the runs of the shrinker would distort them.
-func (t *Test) Figures() []string { return t.figures.end() }
+func (t *Test) Figures() []string { return t.figures.end().lines() }
+
+// FiguresJSON is like [Test.Figures], but returns a JSON object, or null if no run was judged.
+func (t *Test) FiguresJSON() ([]byte, error) { return json.Marshal(t.figures.end()) }

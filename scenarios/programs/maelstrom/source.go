@@ -18,8 +18,8 @@ import (
 // findSource implements [Source].
 //
 // Maelstrom runs a binary, but schism must compile the node itself. So a binary only says which main package is meant.
-// If it exists, its build information has the import path. Otherwise there is only its name, which "go build" and
-// "go install" take from the package.
+// If it exists, its line table has the folder, and its build information has the import path. Otherwise there is only
+// its name, which "go build" and "go install" take from the package.
 func findSource(bin string) (string, error) {
 	info, err := os.Stat(bin)
 	switch {
@@ -30,15 +30,20 @@ func findSource(bin string) (string, error) {
 	case err != nil && slices.Contains(otherLanguages, filepath.Ext(bin)):
 		return "", notGo(bin)
 	case err != nil:
-		return findByName(bin)
+		return guessSource(bin)
 	}
+
 	built, err := buildinfo.ReadFile(bin)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", notGo(bin)
-	case built.Path == "command-line-arguments": // it was built from a list of files
-		return findByName(bin)
 	}
+	if source := recordedSource(bin, built.Path); source != "" {
+		return source, nil
+	}
+	if built.Path == fromFiles {
+		return guessSource(bin)
+	}
+
 	found := mainPackages(filepath.Dir(bin), func(p mainPackage) bool { return p.importPath == built.Path })
 	if len(found) == 0 {
 		return "", fmt.Errorf("%s was built from the package %s, which is not in or below this folder; %s", bin,
@@ -55,6 +60,18 @@ const nameTheFolder = "give --bin the node's folder or Go file"
 func notGo(bin string) error {
 	return fmt.Errorf("%s is not a Go program, and schism can simulate only nodes that are written in Go; "+
 		"if it starts such a node, %s", bin, nameTheFolder)
+}
+
+// guessSource is findByName, but does not stray into Maelstrom's own demos. Courses run their commands in Maelstrom's
+// folder, where a correct demo has the name of the first exercise.
+func guessSource(bin string) (string, error) {
+	isDemo := func(dir string) bool { return strings.HasPrefix(importPathOf(dir), "github.com/jepsen-io/maelstrom/") }
+	source, err := findByName(bin)
+	if err == nil && isDemo(source) && !isDemo(".") && !isDemo(filepath.Dir(bin)) {
+		return "", fmt.Errorf("only Maelstrom's own demo %s has the name of %s; build your node first, or %s", source,
+			bin, nameTheFolder)
+	}
+	return source, err
 }
 
 // findByName returns the main package whose binary has the name of bin. If there is none, the binary may have got its

@@ -74,6 +74,8 @@ func TestNoticeNamesTheLargestCost(t *testing.T) {
 		{Profile{Goroutines: slices.Concat(samples(4000, loop), samples(9))}, Message, 99, 0,
 			`goroutines n2 has 4009, of which 4000 were started at main.go:20`},
 		{Profile{}, Message, 99, 3 * time.Second / 2, `\nif the test has observers`},
+		{Profile{FromFlags: true}, Message, 99, 3 * time.Second / 2, `\nlower --rate`},
+		{Profile{FromFlags: true}, Message, 50_000, 0, `\nlower --rate`},
 	} {
 		if got := textOf(tt.profile, tt.kind, tt.events, tt.own); !regexp.MustCompile(tt.want).MatchString(got) {
 			t.Errorf("got\n%s\nwant %#q", got, tt.want)
@@ -89,6 +91,23 @@ type fakeAccount struct {
 
 func (a fakeAccount) StartProfile()     { a.log.WriteString("start\n") }
 func (fakeAccount) EndProfile() Profile { return Profile{} }
+
+// largeAccount belongs to a test whose size explains 20 s.
+type largeAccount struct{ Account }
+
+func (largeAccount) Limit() time.Duration    { return 0 }
+func (largeAccount) Expected() time.Duration { return 20 * time.Second }
+
+func TestExpectedCostDelaysOnlyTheDefaultNotice(t *testing.T) {
+	for value, want := range map[string]time.Duration{"": 23 * time.Second, "1s": time.Second, "0": 0} {
+		t.Setenv(noticeVariable, value)
+		m := NewMeter("a run")
+		m.open(largeAccount{})
+		if m.due != want {
+			t.Errorf("with %q, the notice is due after %v, want %v", value, m.due, want)
+		}
+	}
+}
 
 func TestEachExplanationIsPrintedOnceAndLongRunsAreNeverSilent(t *testing.T) {
 	var log strings.Builder

@@ -36,6 +36,8 @@ type Program interface {
 type Account interface {
 	// Limit returns the CPU time after which the run is aborted by default, or 0.
 	Limit() time.Duration
+	// Expected returns the CPU time that the size of the test explains, or 0. It delays the first notice.
+	Expected() time.Duration
 	// Usage returns the totals since the start of the run.
 	Usage() Usage
 	// StartProfile makes all processes take samples, including those that start later. EndProfile stops that, and
@@ -143,10 +145,19 @@ func (m *Meter) Reason() string {
 func (m *Meter) findAccount(v sim.View) {
 	for _, id := range slices.Concat(v.Servers(), v.Dependencies(), v.Clients()) {
 		if p, isProgram := v.Machine(id).(Program); isProgram {
-			m.account = p.Account()
-			m.limit, _ = durationIn(limitVariable, m.account.Limit())
+			m.open(p.Account())
 			return
 		}
+	}
+}
+
+// open sets the account, and the times that depend on it.
+func (m *Meter) open(a Account) {
+	m.account = a
+	m.limit, _ = durationIn(limitVariable, a.Limit())
+	if m.due > 0 {
+		m.first, _ = durationIn(noticeVariable, defaultNotice+a.Expected())
+		m.due = m.first
 	}
 }
 

@@ -209,6 +209,9 @@ func (n *notice) diagnose() (cause string, advice []string) {
 		return "timers", advice
 	case len(lines) > 0 && share(lines[0], n.CPU) >= 50:
 		return "computing", []string{fmt.Sprintf("make the work at %s cheaper for this test, or turn it off", lines[0])}
+	case n.FromFlags && (kinds[0] != Timer || !hasManyEvents):
+		return "size", []string{"lower --rate or --time-limit; if the node logs much, or sends many or large " +
+			"messages for one request, reduce those"}
 	case 2*(n.to.Own-n.from.Own) > n.cpu() && !hasManyEvents:
 		return "simulator", []string{"if the test has observers or patterns for log lines, make them cheaper; " +
 			"otherwise log and write less"}

@@ -62,6 +62,8 @@ type Profile struct {
 	// PollsCheaply is set if the run has the cheap polling of edition 2. HasIdleLoops is set if it has not, and
 	// the change would suspend one of the loops.
 	PollsCheaply, HasIdleLoops bool
+	// FromFlags is set if the flags of "schism maelstrom" describe the test, which then has no code to change.
+	FromFlags bool
 }
 
 // Sample is a stack that was seen Count times.

@@ -70,6 +70,9 @@ func kindOf(ev *sim.Event) expense.EventKind {
 // Limit implements [expense.Account].
 func (a *account) Limit() time.Duration { return a.run.CPULimit }
 
+// Expected implements [expense.Account].
+func (a *account) Expected() time.Duration { return a.run.ExpectedCPU }
+
 // Usage implements [expense.Account].
 func (a *account) Usage() expense.Usage {
 	u := a.usage
@@ -93,6 +96,7 @@ func (a *account) StartProfile() {
 // EndProfile implements [expense.Account].
 func (a *account) EndProfile() (profile expense.Profile) {
 	a.isProfiling = false
+	profile.FromFlags = a.run.FromFlags
 	profile.PollsCheaply = a.run.CheapPolling
 	lists := map[wire.SampleKind]*[]expense.Sample{wire.OfCPU: &profile.CPU, wire.OfTimer: &profile.Timers,
 		wire.OfGoroutines: &profile.Goroutines, wire.OfPolling: &profile.Pollers}

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/checker/model"
@@ -53,6 +54,8 @@ type Test struct {
 	// Recovery requires each type of request to succeed again after the last fault.
 	Recovery bool
 
+	// ExpectedCPU is that of node.Run.
+	ExpectedCPU time.Duration
 	// CPULimit is the CPU time after which a run is aborted, or 0.
 	CPULimit time.Duration
 	// Observers is that of the system. It may be nil.
@@ -157,9 +160,9 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	r := &run{Test: t, id: h.Rand(sim.Client(1)).Uint64(), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
 	yields := node.Yields()
 	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
-		CPULimit: t.CPULimit,
-		Yield:    max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
-		Lag:      max(0, harness.Pick(h, "lag", 0, maxLag)),
+		CPULimit: t.CPULimit, ExpectedCPU: t.ExpectedCPU, FromFlags: true,
+		Yield: max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
+		Lag:   max(0, harness.Pick(h, "lag", 0, maxLag)),
 	}
 	r.host.HidesLayout = isRevised(h, layout.Setting, layout.Visible, layout.Hidden)
 	r.host.ListInterruptions()
@@ -196,15 +199,20 @@ func isRevised(h *harness.Run, name, former, current string) bool {
 	return value == current
 }
 
-// untested returns a line for each fault and check that a flag would add.
+// untested returns a line for each flag that would add faults or checks.
 func (t *Test) untested() (lines []string) {
+	var unused []string
 	for _, n := range nemeses {
 		if !slices.Contains(t.Nemeses, n.name) && t.Nodes >= n.leastNodes {
-			lines = append(lines, n.effect+": add --nemesis "+n.name)
+			unused = append(unused, n.name)
 		}
 	}
+
+	if len(unused) > 0 {
+		lines = append(lines, "more faults: add --nemesis "+strings.Join(unused, ","))
+	}
 	if !t.Recovery && len(t.Nemeses) > 0 {
-		lines = append(lines, "service after the last fault: add --recovery")
+		lines = append(lines, "recovery: add --recovery")
 	}
 	if !t.Program.Binary.Race {
 		lines = append(lines, "data races: add --race")

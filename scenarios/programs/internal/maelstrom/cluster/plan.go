@@ -10,15 +10,15 @@ import (
 
 // nemeses lists the kinds of faults. Maelstrom has only the first. None of them touches a client or a service.
 var nemeses = []struct {
-	name, effect string
-	leastNodes   int
+	name       string
+	leastNodes int
 }{
-	{"partition", "partitions", 2},
-	{"delay", "delayed messages", 2},
-	{"reorder", "reordered messages", 2},
-	{"duplicate", "duplicated messages", 2},
-	{"loss", "single lost messages", 2},
-	{"pause", "paused nodes", 1},
+	{"partition", 2},
+	{"delay", 2},
+	{"reorder", 2},
+	{"duplicate", 2},
+	{"loss", 2},
+	{"pause", 1},
 }
 
 // Nemeses returns the names that Test.Nemeses may have.

@@ -22,6 +22,7 @@ func replyWithExtraField(m wire.Msg) {
 	wire.Reply(m, wire.Body{"echo": m.Body["echo"], "mood": "good"})
 }
 func replyToNobody(wire.Msg) { wire.Send("n7", wire.Body{"type": "echo_ok"}) }
+func replyByExit(wire.Msg)   { os.Exit(1) }
 func replyByPanic(wire.Msg)  { panic("no echo here") }
 
 func replyAfterPrinting(m wire.Msg) {

@@ -20,6 +20,7 @@ var nodes = map[string]func(){
 	"echo-no-reference":  func() { echo(replyWithoutReference) },
 	"echo-no-receiver":   func() { echo(replyToNobody) },
 	"echo-text-id":       func() { echo(replyWithTextID) },
+	"echo-exits":         func() { echo(replyByExit) },
 	"echo-panics":        func() { echo(replyByPanic) },
 	"echo-forgets":       func() { echo(replyMostly) },
 	"echo-retries":       func() { echo(replyAndRetry) },
