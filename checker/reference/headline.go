@@ -149,6 +149,14 @@ var headlines = map[string]string{
 	"maelstrom-echo":         "A node echoed another value than it was sent",
 	"maelstrom-unique-ids":   "Two requests got the same ID",
 
+	"maelstrom-kafka-offset":     "A log had different messages at one offset",
+	"maelstrom-kafka-duplicate":  "A message appeared at different offsets",
+	"maelstrom-kafka-unsent":     "A poll returned a message that was refused or never sent",
+	"maelstrom-kafka-send-order": "A client's later message got an earlier offset",
+	"maelstrom-kafka-poll-order": "A poll repeated an offset or went backwards",
+	"maelstrom-kafka-skip":       "A poll skipped a message",
+	"maelstrom-kafka-lost":       "No poll returned an acknowledged message",
+
 	"raft-election-safety":      twoLeaders,
 	"raft-leader-append-only":   "A leader removed or overwrote an entry of its log",
 	"raft-log-matching":         logsDiffer,

@@ -37,4 +37,38 @@ var maelstrom = Group{"Nodes for Maelstrom", []Entry{
 		"a counter or a time stamp without the name of the node; a counter that two goroutines increment without " +
 			"a lock; a 64-bit integer that is rounded because it passes through a float64",
 		"the nodes that gave the two answers"},
+	{"maelstrom-kafka-offset",
+		"Within a key, all sends and polls must agree on the message at each offset.",
+		"nodes that count offsets by themselves; reading and then writing a counter without a lock or a " +
+			"compare-and-set; a poll that numbers its messages from 0",
+		"the nodes that gave the answers"},
+	{"maelstrom-kafka-duplicate",
+		"Within a key, a message must have only one offset.",
+		"retrying a send that has already taken effect; a send and a poll that number the messages differently",
+		"the messages between the nodes that carry the value"},
+	{"maelstrom-kafka-unsent",
+		"A poll must return only messages that were sent to that key, and whose send has not definitely failed.",
+		"answering a timeout with a definite error; returning 0 for an offset that is reserved, but not yet " +
+			"written",
+		"the reply that the report quotes, and the reply to the send"},
+	{"maelstrom-kafka-send-order",
+		"The messages that a client sends to a key must get rising offsets.",
+		"filling gaps in a log; taking offsets from a stale counter",
+		"the code that chooses an offset"},
+	{"maelstrom-kafka-poll-order",
+		"The offsets of a key must rise within a poll, and from a client's poll to its next one, unless the " +
+			"client starts again at 0.",
+		"iterating over a map; ignoring the offset in the request",
+		"the request and the reply that the report quotes"},
+	{"maelstrom-kafka-skip",
+		"A client must get every message between the offsets that it gets, within a poll and from one poll to " +
+			"the next.",
+		"passing over an offset that is reserved, but not yet written or replicated; starting after the " +
+			"requested offset instead of at it",
+		"the send of the skipped message, which may overlap the poll"},
+	{"maelstrom-kafka-lost",
+		"Some poll must return each acknowledged message. At the end of a run, every key is polled from the " +
+			"offset 0.",
+		"overwriting a log with a stale copy; leaving out the first or the last message of a log",
+		"the send of the message, and the final polls of its key"},
 }}

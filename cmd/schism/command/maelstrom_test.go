@@ -37,7 +37,7 @@ func TestMaelstromRefusesWhatItCannotDo(t *testing.T) {
 		"--json replay case.txtar":       "--json has no effect before replay",
 		"--test-count 2 --seeds 1-3":     "want either --test-count",
 		"--time -1s":                     "must not be negative",
-		"test -w kafka --bin testdata":   "the workload kafka is not supported",
+		"test -w kafak --bin testdata":   "unknown workload",
 		"test -w echo --bin echo.rb":     "echo.rb is not a Go program",
 	} {
 		var stdout, stderr bytes.Buffer
@@ -56,6 +56,35 @@ func TestMaelstromKeepsOnlyTheLinkersDefinitions(t *testing.T) {
 	} {
 		if got := definitionsIn(flags); got != want {
 			t.Errorf("%s: got %q, want %q", flags, got, want)
+		}
+	}
+}
+
+func TestMaelstromAcceptsEveryChallengeOfGossipGlomers(t *testing.T) {
+	const (
+		load = " --concurrency 2n --time-limit 20 --rate 1000"
+		txn  = "txn-rw-register" + load + " --consistency-models "
+	)
+	for _, flags := range []string{
+		"echo --node-count 1 --time-limit 10",
+		"unique-ids --time-limit 30 --rate 1000 --node-count 3 --availability total --nemesis partition",
+		"broadcast --node-count 1 --time-limit 20 --rate 10",
+		"broadcast --node-count 5 --time-limit 20 --rate 10",
+		"broadcast --node-count 5 --time-limit 20 --rate 10 --nemesis partition",
+		"broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100",
+		"g-counter --node-count 3 --rate 100 --time-limit 20 --nemesis partition",
+		"kafka --node-count 1" + load,
+		"kafka --node-count 2" + load,
+		txn + "read-uncommitted --node-count 1 --availability total",
+		txn + "read-uncommitted --node-count 2",
+		txn + "read-uncommitted --node-count 2 --availability total --nemesis partition",
+		txn + "read-committed --node-count 2 --availability total –-nemesis partition",
+	} {
+		// The node is built only after all flags have been checked.
+		var stdout, stderr bytes.Buffer
+		Run(scenarios.All, append(strings.Fields("maelstrom test -w "+flags), "--bin", t.TempDir()), &stdout, &stderr)
+		if !strings.Contains(stderr.String(), "has no main package") {
+			t.Errorf("%s: got %q, want only the node to be missing", flags, &stderr)
 		}
 	}
 }

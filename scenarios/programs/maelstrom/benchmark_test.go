@@ -7,18 +7,26 @@ import (
 	"testing"
 	"time"
 
+	"schism/checker"
 	"schism/scenarios"
 )
 
-// BenchmarkRaftSeed measures one seed of a test of 20 s with a Raft on three nodes. Most of the work is done in the
-// processes of the nodes, so it also reports the CPU time of all processes together.
-func BenchmarkRaftSeed(b *testing.B) {
-	_, s := scenarioOf(b, "raft-right"+raftFlags, nil)
+// BenchmarkRaftSeed measures one seed of a test of 20 s with a Raft on three nodes.
+func BenchmarkRaftSeed(b *testing.B) { benchmarkSeed(b, "raft-right"+raftFlags) }
+
+// BenchmarkKafkaSeed measures one seed of the challenge for a single node, which has 20,000 operations.
+func BenchmarkKafkaSeed(b *testing.B) { benchmarkSeed(b, "kafka:right --node-count 1"+kafkaChallenge) }
+
+// benchmarkSeed also reports the CPU time of all processes together, since the nodes do most of the work.
+func benchmarkSeed(b *testing.B, line string) {
+	_, s := scenarioOf(b, line, nil)
 	before := cpuTime(b)
 	seed := uint64(0)
 	for b.Loop() {
 		seed++
-		s.Run(seed, scenarios.Options{NoDigest: true})
+		if r := s.Run(seed, scenarios.Options{NoDigest: true}); r.Verdict != checker.Valid {
+			b.Fatal(r.Failure())
+		}
 	}
 	b.ReportMetric((cpuTime(b)-before).Seconds()/float64(seed), "CPU-s/op")
 }

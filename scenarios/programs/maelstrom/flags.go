@@ -67,9 +67,9 @@ func (f *flags) define(set *flag.FlagSet) {
 		"the `name` of the topology for broadcast: "+strings.Join(workload.TopologyNames, ", "))
 	set.StringVar(&f.levels, "consistency-models", "strict-serializable",
 		"the `models` that transactions must satisfy, separated by commas")
-	set.IntVar(&f.keys, "key-count", 10, "the `number` of keys that transactions use at one time")
+	set.IntVar(&f.keys, "key-count", 10, "the `number` of keys that transactions or kafka use at one time")
 	set.IntVar(&f.maxTxnLength, "max-txn-length", 4, "the greatest `number` of reads and writes in a transaction")
-	set.IntVar(&f.maxWritesPerKey, "max-writes-per-key", 16, "the `number` of times that transactions write to a key")
+	set.IntVar(&f.maxWritesPerKey, "max-writes-per-key", 16, "the `number` of writes to a key in transactions or kafka")
 
 	set.IntVar(&f.nodeCount, "node-count", 0, "the `number` of nodes, from n0 on; without it, they are n1 to n5")
 	set.Var(&f.nodes, "nodes", "the `names` of the nodes, separated by commas; they must count up from n0 or n1")

@@ -56,7 +56,6 @@ func TestFlagsHaveMaelstromsMeanings(t *testing.T) {
 
 func TestWrongFlagsAreRefused(t *testing.T) {
 	for flags, want := range map[string]string{
-		"--workload kafka":            "kafka is not supported",
 		"--workload lin-vk":           "did you mean",
 		"--topology star":             "unknown topology",
 		"--nemesis kill":              "unknown fault",

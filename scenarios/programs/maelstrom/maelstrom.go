@@ -163,7 +163,11 @@ func (t *Test) Seeds() int { return max(minSeeds, min(maxSeeds, int(workBudget/t
 // work estimates the cost of one run, as the number of requests times the number of nodes.
 func (t *Test) work() float64 {
 	const idleRate = 10 // timers and heartbeats of a node, in requests per second
-	return float64(t.cluster.Nodes) * (t.rate + idleRate) * t.cluster.Limit.Seconds()
+	rate := t.rate
+	if t.cluster.Workload.IsKafka {
+		rate *= 2 // for the commits and the final polls
+	}
+	return float64(t.cluster.Nodes) * (rate + idleRate) * t.cluster.Limit.Seconds()
 }
 
 // expectedCPU returns the CPU time that the requested work explains. A node that floods the others with each request

@@ -55,6 +55,9 @@ const (
 	raftFlags      = " --workload lin-kv --node-count 3 --time-limit 20 --rate 20 --nemesis partition"
 	smallFlags     = " --node-count 3 --time-limit 5 --rate 10"
 	singleFlags    = " --node-count 1 --time-limit 5 --rate 10"
+	kafkaFlags     = " --workload kafka --node-count 1 --concurrency 2n --time-limit 1 --rate 300"
+	// kafkaChallenge is the command of Gossip Glomers, without its number of nodes.
+	kafkaChallenge = " --workload kafka --concurrency 2n --time-limit 20 --rate 1000"
 	allFaults      = " --nemesis partition,delay,reorder,duplicate,loss,pause"
 )
 
@@ -80,15 +83,20 @@ func TestCorrectNodesPass(t *testing.T) {
 		"txn-right --workload txn-rw-register --latency 20" + smallFlags,
 		"txn-alone --workload txn-rw-register --consistency-models read-uncommitted,read-committed" + smallFlags,
 	} {
-		t.Run(line, func(t *testing.T) {
-			_, s := scenarioOf(t, line, nil)
-			for seed := range uint64(*correctRuns) {
-				if r := s.Run(seed+1, scenarios.Options{}); r.Verdict != checker.Valid || len(r.History) == 0 {
-					t.Fatalf("seed %d, with %d operations:\n%s", seed+1, len(r.History), r.Failure())
-				}
-			}
-		})
+		expectValid(t, line, *correctRuns)
 	}
+}
+
+// expectValid runs the first seeds of a line for scenarioOf in a subtest.
+func expectValid(t *testing.T, line string, seeds int) {
+	t.Run(line, func(t *testing.T) {
+		_, s := scenarioOf(t, line, nil)
+		for seed := range uint64(seeds) {
+			if r := s.Run(seed+1, scenarios.Options{}); r.Verdict != checker.Valid || len(r.History) == 0 {
+				t.Fatalf("seed %d, with %d operations:\n%s", seed+1, len(r.History), r.Failure())
+			}
+		}
+	})
 }
 
 // firstFailure returns the first run of the default seeds that is not valid.
@@ -152,6 +160,21 @@ func TestWrongNodesFail(t *testing.T) {
 		{"txn-alone --workload txn-rw-register" + smallFlags, "level:strict-serializable", `replied: {.*"txn"`},
 		{"txn-alone --workload txn-list-append --consistency-models read-committed" + smallFlags,
 			"level:read-committed", "incompatible-order"},
+		{"kafka:right" + kafkaFlags + " --node-count 2", "maelstrom-kafka-offset", "both have the offset 0"},
+		{"kafka:appends-twice" + kafkaFlags, "maelstrom-kafka-duplicate", `has the offsets \d+ and \d+`},
+		{"kafka:denies" + kafkaFlags, "maelstrom-kafka-unsent", `definitely failed`},
+		{"kafka:invents" + kafkaFlags, "maelstrom-kafka-unsent", `the message 0, which no client`},
+		{"kafka:hides-first" + kafkaFlags, "maelstrom-kafka-lost", `offset 0, .* although one returns`},
+		{"kafka:hides-last" + kafkaFlags, "maelstrom-kafka-lost", `even after 10s`},
+		{"kafka:hides-second" + kafkaFlags, "maelstrom-kafka-skip", `at the offset 1`},
+		{"kafka:starts-after" + kafkaFlags, "maelstrom-kafka-skip", `in its next poll`},
+		{"kafka:reverses" + kafkaFlags, "maelstrom-kafka-poll-order", `in the same poll`},
+		{"kafka:starts-at-zero" + kafkaFlags, "maelstrom-kafka-poll-order", `then 0 in its next poll`},
+		{"kafka:counts-down" + kafkaFlags, "maelstrom-kafka-send-order", `but they get the offsets`},
+		{"kafka:refuses-send" + kafkaFlags, "maelstrom-answer", "type send has"},
+		{"kafka:refuses-poll" + kafkaFlags, "maelstrom-answer", "type poll has"},
+		{"kafka:refuses-commit_offsets" + kafkaFlags, "maelstrom-answer", "type commit_offsets has"},
+		{"kafka:refuses-list_committed_offsets" + kafkaFlags, "maelstrom-answer", "type list_committed_offsets has"},
 	} {
 		t.Run(c.line, func(t *testing.T) {
 			test, s := scenarioOf(t, c.line, nil)
@@ -164,11 +187,14 @@ func TestWrongNodesFail(t *testing.T) {
 	}
 }
 
-// The shrinker leaves such workloads, in which no read or compare-and-set can succeed.
+// The shrinker leaves such workloads, in which an operation lacks those that it builds on.
 func TestCorrectNodesPassWithOneOperation(t *testing.T) {
 	for _, tt := range []struct{ line, op string }{
 		{"kv:right" + singleFlags, "read 1"},
 		{"kv:right" + singleFlags, "cas 0 1001 1002"},
+		{"kafka:late" + kafkaFlags, "append 3 1001"},
+		{"kafka:right --recovery" + kafkaFlags, "poll"},
+		{"kafka:right" + kafkaFlags, "assign unread"},
 		{"raft-right" + smallFlags, "cas 2 0 1001"},
 	} {
 		t.Run(tt.line+" "+tt.op, func(t *testing.T) {

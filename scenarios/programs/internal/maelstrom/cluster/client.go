@@ -6,6 +6,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/pacing"
+	"schism/scenarios/programs/internal/maelstrom/kafka"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
@@ -61,7 +62,8 @@ type exchange struct {
 	op      model.Request
 	node    sim.NodeID
 	request *protocol.Message
-	// callSeq is the CallSeq of the operation in the history.
+	// index is the place of the operation in the history, and callSeq is its CallSeq.
+	index   int
 	callSeq uint64
 	// isExtra is set if the ending has added the request to see whether the nodes answer.
 	isExtra bool
@@ -78,6 +80,12 @@ type exchange struct {
 	isDeclined bool
 	// start and end are the times of the call and the return.
 	start, end sim.Time
+
+	// These fields are for the workload kafka. offsets is that member of the request, or nil. commit is the second
+	// exchange of a poll, or nil.
+	consumer *kafka.Consumer
+	offsets  map[string]int64
+	commit   *exchange
 }
 
 // pollInterval is the time after which a client looks again whether the nodes are ready, or other clients are done.
@@ -106,6 +114,10 @@ type client struct {
 	msgID int
 	// hasFinished is set after the last operation of the workload, and isDone after that of the ending.
 	hasFinished, isDone bool
+
+	// consumer is the state in the workload kafka, or nil. It is valid during session.
+	consumer *kafka.Consumer
+	session  session
 }
 
 // newClient implements ServiceOf.Client.
@@ -142,7 +154,9 @@ func (c *client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		c.ignore(m)
 		return
 	}
-	c.proceed(now, out)
+	if c.open == nil {
+		c.proceed(now, out)
+	}
 }
 
 // ignore handles a message that does not answer the open request. A late reply to an earlier request is normal.
@@ -198,18 +212,33 @@ func (c *client) next(now sim.Time) (_ *exchange, due sim.Time) {
 	return c.ending.next(c.host.View())
 }
 
-// begin sends the request of e.
+// begin calls the operation of e.
 func (c *client) begin(now sim.Time, e *exchange, out *sim.Effects) {
+	if c.run.Workload.IsKafka {
+		c.prepareKafka(now, e)
+	}
+
+	e.callSeq = c.host.View().Seq()
+	e.index = len(c.run.exchanges)
+	c.run.exchanges = append(c.run.exchanges, e)
+	out.Invoke(e.op)
+	c.ask(now, e, out)
+}
+
+// ask sends the request of e.
+func (c *client) ask(now sim.Time, e *exchange, out *sim.Effects) {
 	w := c.run.Workload
 	c.msgID++
 	body := w.Request(e.op)
 	body["msg_id"] = c.msgID
+	if e.offsets != nil {
+		body["offsets"] = e.offsets
+	}
+
 	e.request = protocol.New(c.id.String(), e.node.String(), body)
-	e.callSeq = c.host.View().Seq()
 	e.start = now
 	c.open = e
-	c.run.exchanges = append(c.run.exchanges, e)
-	out.Invoke(e.op)
+	c.run.requests = append(c.run.requests, e)
 	c.run.send(now, e.node, e.request, out)
 	out.SetTimer(clientTimer, w.Timeout, w.Timeout)
 }
@@ -218,9 +247,6 @@ func (c *client) begin(now sim.Time, e *exchange, out *sim.Effects) {
 func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects) {
 	e := c.open
 	c.open = nil
-	if !c.run.hasTimetable {
-		c.pauseStart = now
-	}
 	e.end = now
 	e.reply = reply
 	if reply != nil {
@@ -230,11 +256,25 @@ func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects)
 		c.run.host.Notice("a request of the type " + e.request.Type + " got a reply that " + e.mistake.Error() +
 			"; as in Maelstrom, its outcome counts as unknown")
 	}
-	var output any
-	if e.outcome == sim.OK {
-		output = harness.Answered(e.answer, e.node, workload.IsRead(e.op))
+
+	if c.run.Workload.IsKafka {
+		c.recordKafka(e)
 	}
-	out.Return(output, e.outcome)
+	if e.commit != nil {
+		c.ask(now, e.commit, out)
+		return
+	}
+
+	// A poll has returned its messages even if its commit has failed.
+	first := c.run.exchanges[e.index]
+	var output any
+	if first.isAnswered() {
+		output = harness.Answered(first.answer, first.node, workload.IsRead(first.op))
+	}
+	out.Return(output, first.outcome)
+	if !c.run.hasTimetable {
+		c.pauseStart = now
+	}
 }
 
 // decode sets the fields of e that follow from its reply.

@@ -23,6 +23,7 @@ import (
 	"schism/scenarios/internal/layout"
 	"schism/scenarios/internal/pacing"
 	"schism/scenarios/programs/internal/build"
+	"schism/scenarios/programs/internal/maelstrom/kafka"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
 	"schism/scenarios/programs/internal/maelstrom/service"
 	"schism/scenarios/programs/internal/maelstrom/workload"
@@ -117,6 +118,11 @@ var notation = []harness.Notation{
 		Meaning: "at one in $1 locks, channel operations and system calls, another goroutine runs first"},
 	{Pattern: `(?m)\blag (\S+s)$`, Meaning: "at some places, goroutines are delayed for up to $1"},
 	{Pattern: `\badd messages (\d+)`, Meaning: "a request of the type broadcast with the message $1"},
+	{Pattern: `\bappend (\d+) (\d+) -> @(\d+)`,
+		Meaning: "a request of the type send gives the message $2 the offset $3 in the key $1"},
+	{Pattern: `\b(\d+)@(\d+)`, Meaning: "the message $1 at the offset $2"},
+	{Pattern: `\bassign ([\d,]+)`, Meaning: "the client lists the committed offsets of the keys $1, to poll them"},
+	{Pattern: `\bpoll (\d+) at (n\d+)`, Meaning: "a final poll of the key $1 at $2, after the last fault and request"},
 	{Pattern: `\bread \w+ at (n\d+)`, Meaning: "the final read of $1, 10 s after the last fault and request"},
 }
 
@@ -149,8 +155,11 @@ type run struct {
 	clients []*client
 	// busy counts the clients that have not finished their workload.
 	busy int
-	// exchanges holds one element for each operation of the history, in the same order.
-	exchanges []*exchange
+	// exchanges holds one element for each operation of the history, in the same order. requests also holds the
+	// commits that follow polls.
+	exchanges, requests []*exchange
+	// kafka is empty in the other workloads.
+	kafka kafka.Logs
 	// cutShort is the reason why the run has no ending, or "".
 	cutShort string
 }
@@ -185,7 +194,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 		Server: r.newServer, Observers: t.Observers,
 		Service: harness.ServiceOf[model.Request, model.Reply]{
 			Draw: r.newSchedule().callsOf, Parse: t.Workload.Parse, ReadOnly: workload.IsRead, Client: r.newClient,
-			Judge: r.judge, Model: t.Workload.Model,
+			Judge: r.judge, Model: t.Workload.Model, Plainer: t.Workload.Simpler,
 		},
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"schism/scenarios/programs/internal/maelstrom/kafka"
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/sim"
 )
@@ -40,6 +41,9 @@ type ending struct {
 	// isPastExtras is set after the last extra request, and finals counts the final reads so far.
 	isPastExtras bool
 	finals       int
+	// polls is nil until the final polls of the workload kafka begin. They must end by pollsEnd.
+	polls    *kafka.Finals
+	pollsEnd sim.Time
 }
 
 // next is [client.next] for the ending.
@@ -69,6 +73,9 @@ func (e *ending) next(v sim.View) (_ *exchange, due sim.Time) {
 		}
 		e.isPastExtras = true
 	}
+	if r.Workload.IsKafka {
+		return e.nextFinalPoll(v)
+	}
 	return e.nextFinal(v)
 }
 
@@ -81,7 +88,8 @@ func (e *ending) begin(v sim.View) {
 		e.lastValue = legacyLastValue
 	}
 
-	if len(r.owedTypes()) > 0 && r.hasWrongAnswer(v.History()) {
+	isLong := r.Workload.IsKafka || len(r.owedTypes()) > 0
+	if isLong && r.hasWrongAnswer(v.History()) {
 		r.cutShort = "the run has ended early, after a wrong answer"
 	}
 }
@@ -146,8 +154,7 @@ func (e *ending) nextFinal(v sim.View) (_ *exchange, due sim.Time) {
 	if r.Workload.FinalRead == nil || e.finals == len(v.Servers()) {
 		return nil, sim.Never
 	}
-	last := r.exchanges[len(r.exchanges)-1]
-	if due := max(e.start, last.end).Add(recoveryTime); e.finals == 0 && v.Now() < due {
+	if due := e.finalsDue(); e.finals == 0 && v.Now() < due {
 		return nil, due
 	}
 	read := &exchange{op: *r.Workload.FinalRead, node: v.Servers()[e.finals]}
@@ -156,9 +163,15 @@ func (e *ending) nextFinal(v sim.View) (_ *exchange, due sim.Time) {
 	return read, v.Now()
 }
 
+// finalsDue returns the time of the first final read, while there has been none.
+func (e *ending) finalsDue() sim.Time {
+	last := e.run.requests[len(e.run.requests)-1]
+	return max(e.start, last.end).Add(recoveryTime)
+}
+
 // hasJustReturned reports whether an operation has ended at this instant. The history may not have its outcome yet.
 func (r *run) hasJustReturned(v sim.View) bool {
-	return slices.ContainsFunc(r.exchanges, func(e *exchange) bool { return e.end == v.Now() })
+	return slices.ContainsFunc(r.requests, func(e *exchange) bool { return e.end == v.Now() })
 }
 
 // owedTypes returns an example of each type of request that the ending has yet to see succeed.
@@ -174,7 +187,7 @@ func (r *run) owedTypes() (owed []*exchange) {
 
 // byType groups the exchanges by the types of their requests, in the order of their first calls.
 func (r *run) byType() (groups [][]*exchange) {
-	for _, e := range r.exchanges {
+	for _, e := range r.requests {
 		i := slices.IndexFunc(groups, func(group []*exchange) bool { return group[0].op.Do == e.op.Do })
 		if i < 0 {
 			i = len(groups)
@@ -204,7 +217,13 @@ func hasActiveFault(v sim.View) bool {
 
 // longestEnding returns a bound on the time from the end of Test.Limit to the end of a run.
 func (t *Test) longestEnding() time.Duration {
-	const mostTypes = 3
+	mostTypes := 3
+	rest := time.Second + 2*recoveryTime
+	if t.Workload.IsKafka {
+		mostTypes = 4
+		rest += t.finalPollTime() + t.Workload.Timeout // the last poll of the workload may have a commit
+	}
+
 	requests := 1 + (mostTypes*len(retries)+1)*t.Nodes
-	return time.Second + 2*recoveryTime + time.Duration(requests)*t.Workload.Timeout
+	return rest + time.Duration(requests)*t.Workload.Timeout
 }

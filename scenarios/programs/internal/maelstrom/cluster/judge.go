@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -22,8 +23,8 @@ const (
 type Figures struct {
 	// Run identifies the run, so that one which a hunt repeats can be counted once.
 	Run uint64
-	// Operations counts the requests of clients. Messages counts all messages, and PeerMessages those with no client at
-	// either end.
+	// Operations counts the operations of clients. Messages counts all messages, and PeerMessages those with no client
+	// at either end.
 	Operations, Messages, PeerMessages int
 	// StableLatencies is the result of the workload's method of that name.
 	StableLatencies []time.Duration
@@ -32,7 +33,8 @@ type Figures struct {
 // judge implements ServiceOf.Judge.
 func (r *run) judge(history []sim.Op, budget checker.Budget) []checker.Report {
 	if r.Record != nil {
-		r.Record(Figures{r.id, len(history), r.messages, r.peerMessages, r.Workload.StableLatencies(history)})
+		operations := len(history) - len(filter(r.exchanges, (*exchange).isFinalPoll))
+		r.Record(Figures{r.id, operations, r.messages, r.peerMessages, r.Workload.StableLatencies(history)})
 	}
 	reports := r.judgeWorkload(history, budget)
 	// The shrinker cannot remove extra requests, and does not count them. If it could replace the operations of a
@@ -62,6 +64,10 @@ func isInvalid(report checker.Report) bool { return report.Verdict == checker.In
 
 // judgeWorkload applies the rules of the workload.
 func (r *run) judgeWorkload(history []sim.Op, budget checker.Budget) []checker.Report {
+	if r.Workload.IsKafka {
+		return r.judgeKafka(history)
+	}
+
 	var missing []int
 	for i, e := range r.exchanges {
 		if e.isDeclined && workload.FindsNoKey(e.op, e.reply) {
@@ -172,8 +178,14 @@ func (j answerJudge) judgeAvailability() checker.Report {
 	if share == 0 {
 		return checker.Passed(availabilityCheck, 0)
 	}
-	all := filter(j.exchanges, func(e *exchange) bool { return !e.isExtra })
-	failed := filter(all, func(e *exchange) bool { return !e.isAnswered() })
+	all := filter(j.exchanges, func(e *exchange) bool { return !e.isExtra && !e.isFinalPoll() })
+	var failed []*exchange
+	for _, e := range all {
+		if last := cmp.Or(e.commit, e); !last.isAnswered() {
+			failed = append(failed, last)
+		}
+	}
+
 	succeeded := len(all) - len(failed)
 	if int64(succeeded)*int64(sim.Always) < int64(share)*int64(len(all)) {
 		return j.violation(availabilityCheck, failed[0], "%d of %s succeeded, but %v must; the first that failed:",
@@ -186,7 +198,7 @@ func (j answerJudge) judgeAvailability() checker.Report {
 func (j answerJudge) violation(check string, e *exchange, format string, args ...any) checker.Report {
 	r := checker.Report{Check: check, Subkind: e.failure(), Verdict: checker.Invalid, Nodes: []sim.NodeID{e.node},
 		Reason: fmt.Sprintf(format, args...) + e.String()}
-	r.Core = []sim.Op{j.history[slices.Index(j.exchanges, e)]}
+	r.Core = []sim.Op{j.history[e.index]}
 	return r
 }
 

@@ -42,6 +42,8 @@ type Workload struct {
 	HasTopology bool
 	// NeedsAllAnswers is set if every request must succeed, whatever the flag --availability says.
 	NeedsAllAnswers bool
+	// IsKafka is set if package kafka takes the place of FinalRead and Judge.
+	IsKafka bool
 	// FinalRead is the operation that reads the whole state of a node at the end of a run, or nil if there is none.
 	FinalRead *model.Request
 	// Model is harness.ServiceOf.Model.
@@ -55,6 +57,8 @@ type Workload struct {
 	// Chain returns operations of all types, in an order in which a healthy node lets each succeed. Their written
 	// values come from fresh. Chain is nil if every operation can succeed by itself.
 	Chain func(fresh func() string) []model.Request
+	// Simpler is harness.ServiceOf.Plainer. It may be nil.
+	Simpler func(op model.Request) []model.Request
 	// Judge returns the reports on a history whose outputs have the type model.Reply.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
 
@@ -78,7 +82,7 @@ const defaultTimeout = 5 * time.Second
 
 // Names lists the supported workloads.
 var Names = []string{"echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "lin-kv",
-	"txn-rw-register", "txn-list-append"}
+	"txn-rw-register", "txn-list-append", "kafka"}
 
 // New returns the workload with the given name.
 func New(name string, o Options) (w *Workload, err error) {
@@ -102,7 +106,7 @@ func New(name string, o Options) (w *Workload, err error) {
 	case "txn-list-append":
 		w, err = newTransactions(txn.Lists, o)
 	case "kafka":
-		err = errors.New("the workload kafka is not supported; want one of " + strings.Join(Names, ", "))
+		w = newKafka(o)
 	default:
 		err = fmt.Errorf("unknown workload %s%s; want one of %s", printable.Excerpt(name),
 			printable.Suggest(name, Names), strings.Join(Names, ", "))
@@ -119,10 +123,13 @@ func New(name string, o Options) (w *Workload, err error) {
 // Type returns the type of the message for an operation.
 func (w *Workload) Type(op model.Request) string { return w.Request(op)["type"].(string) }
 
+// ownOperations lists the operations that package model lacks.
+var ownOperations = []string{"echo", "generate", Poll, Assign}
+
 // Parse reads an operation of a case.
 func (w *Workload) Parse(text string) (model.Request, error) {
 	op, err := model.ParseRequest(text)
-	if do, key, _ := strings.Cut(text, " "); do == "echo" || do == "generate" { // package model has neither
+	if do, key, _ := strings.Cut(text, " "); slices.Contains(ownOperations, do) {
 		op, err = model.Request{Do: do, Key: key}, nil
 	}
 	if err == nil {
@@ -150,10 +157,10 @@ func oneOf(op model.Request, names []string, integers ...string) error {
 	return nil
 }
 
-// IsRead reports whether an operation changes nothing.
+// IsRead reports whether an operation changes nothing that is judged.
 func IsRead(op model.Request) bool {
 	writes := slices.ContainsFunc(op.Txn, func(a model.Access) bool { return a.Write })
-	return op.Do == "read" || op.Do == "txn" && !writes
+	return op.Do == "read" || op.Do == Poll || op.Do == Assign || (op.Do == "txn" && !writes)
 }
 
 // Apart from 0, the written values of a run count up from firstValue. They have four digits or more, so that a report

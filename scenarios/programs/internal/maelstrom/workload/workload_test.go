@@ -1,7 +1,9 @@
 package workload
 
 import (
+	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -43,6 +45,8 @@ func TestRequestsHaveMaelstromsFields(t *testing.T) {
 		{"lin-kv", "write 0 7", `{"key":0,"type":"write","value":7}`},
 		{"lin-kv", "cas 0 7 8", `{"from":7,"key":0,"to":8,"type":"cas"}`},
 		{"txn-rw-register", "txn read 1 write 2 7", `{"txn":[["r",1,null],["w",2,7]],"type":"txn"}`},
+		{"kafka", "append 2 7", `{"key":"2","msg":7,"type":"send"}`},
+		{"kafka", "assign 2,3", `{"keys":["2","3"],"type":"list_committed_offsets"}`},
 		{"txn-list-append", "txn append 2 7", `{"txn":[["append",2,7]],"type":"txn"}`},
 	} {
 		w := named(t, c[0])
@@ -58,6 +62,7 @@ func TestCasesCannotHaveOtherOperations(t *testing.T) {
 		{"broadcast", "add set 1"}, {"broadcast", "read messages at n1"}, {"g-counter", "write counter 1"},
 		{"lin-kv", "write x 1"}, {"lin-kv", "cas 0 +1 2"}, {"lin-kv", "delete 0"}, {"lin-kv", ""},
 		{"txn-rw-register", "txn append 1 2"}, {"txn-list-append", "txn write 1 2"}, {"txn-list-append", "txn read x"},
+		{"kafka", "commit"}, {"kafka", "poll unread"}, {"kafka", "poll 1 at n0"}, {"kafka", "append 1,2 3"},
 	} {
 		if op, err := named(t, c[0]).Parse(c[1]); err == nil {
 			t.Errorf("%s accepts %v", c[0], op)
@@ -95,6 +100,14 @@ func TestRepliesMeanWhatTheyDoInMaelstrom(t *testing.T) {
 		{"txn-list-append", "txn read 1", `{"type":"txn_ok","txn":[["r",1,[4,3]]]}`, "-> [4 3]"},
 		{"txn-list-append", "txn read 1", `{"type":"txn_ok","txn":[["r",1,4]]}`, "unknown: has another value"},
 		{"txn-list-append", "txn read 1", `{"type":"error","code":30}`, "failed"},
+		{"kafka", "append 1 7", `{"type":"send_ok","offset":0}`, "-> @0"},
+		{"kafka", "append 1 7", `{"type":"send_ok","offset":"0"}`, "unknown: has an offset"},
+		{"kafka", "poll 1,2", `{"type":"poll_ok","msgs":{"2":[[ 0, 7],[5,8]],"1":null}}`, "-> [2: 7@0 8@5]"},
+		{"kafka", "poll", `{"type":"poll_ok","msgs":null}`, "unknown: has no object"},
+		{"kafka", "poll 1", `{"type":"poll_ok","msgs":{"1":[7]}}`, "unknown: has no object"},
+		{"kafka", "poll 1", `{"type":"poll_ok","msgs":{"1":[null]}}`, "unknown: has another value"},
+		{"kafka", "assign 1", `{"type":"list_committed_offsets_ok","offsets":{"1":4}}`, "-> [1: @4]"},
+		{"kafka", "assign 1", `{"type":"list_committed_offsets_ok","offsets":{"1":null}}`, "unknown: has an offset"},
 	} {
 		w := named(t, c[0])
 		op := parse(t, w, c[1])
@@ -215,4 +228,28 @@ func TestTopologiesAreThoseOfMaelstrom(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
 	}
+}
+
+func FuzzBatchesReadBack(f *testing.F) {
+	for _, msgs := range []string{`{}`, `{"1":[[0,7],[2,{"a":null}]],"":null}`, `{"1":[[1e3,7]]}`, `{"1":[[]]}`} {
+		f.Add([]byte(msgs))
+	}
+	f.Fuzz(func(t *testing.T, msgs []byte) {
+		batches, err := BatchesOf(msgs)
+		if err != nil {
+			return
+		}
+
+		pairs := map[string][][2]any{}
+		for _, b := range batches {
+			pairs[b.Key] = nil
+			for _, e := range b.Entries {
+				pairs[b.Key] = append(pairs[b.Key], [2]any{e.Offset, json.RawMessage(e.Message)})
+			}
+		}
+		text, _ := json.Marshal(pairs)
+		if again, err := BatchesOf(text); err != nil || !reflect.DeepEqual(again, batches) {
+			t.Errorf("%s gives %v, and then %v and %v", msgs, batches, again, err)
+		}
+	})
 }

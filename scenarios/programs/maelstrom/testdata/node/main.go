@@ -8,6 +8,7 @@ import (
 
 	"nodes/counter"
 	"nodes/gossip"
+	"nodes/kafka"
 	"nodes/raftkv"
 )
 
@@ -52,10 +53,12 @@ var nodes = map[string]func(){
 
 // families holds the nodes whose names have the form FAMILY:MODE.
 var families = map[string]func(mode string){
-	"kv":      singleKV,
-	"set":     singleSet,
-	"counter": singleCounter,
-	"slow":    slowEcho,
+	"kv":           singleKV,
+	"set":          singleSet,
+	"counter":      singleCounter,
+	"kafka":        kafka.Single,
+	"kafka-shared": kafka.Shared,
+	"slow":         slowEcho,
 }
 
 func main() {
