@@ -20,3 +20,11 @@ func TestLogsOfProgramsAreMergedByTime(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestLogsHaveNoColorCodes(t *testing.T) {
+	log := bytes.NewBufferString("1s \x1b[1;32mINFO\x1b[0m ready\n")
+	got := logLines(&harness.Report{Attachments: map[string]*bytes.Buffer{"n1.log": log}})
+	if want := []LogLine{{1e9, "n1", "INFO ready"}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
