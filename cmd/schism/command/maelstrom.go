@@ -296,7 +296,7 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	plan.Hunt = &o
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
-	plan.Watcher = clockWatcher{&watcher{program: p, stderr: c.ErrOrStderr()}, &call.clock}
+	plan.Watcher = maelstromWatcher{&watcher{program: p, stderr: c.ErrOrStderr()}, call}
 	plan.Triage.Dir = cmp.Or(call.artifacts, ".")
 	plan.Triage.Shrinks = 1
 	plan.Triage.ShrinkTime = call.shrinkTime

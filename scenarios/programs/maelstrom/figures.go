@@ -27,7 +27,10 @@ func (f *figures) add(run cluster.Figures) {
 	if f.runs == nil {
 		f.runs = map[uint64]cluster.Figures{}
 	}
-	if !f.hasEnded && run.Operations > 0 && len(f.runs) < maxRecorded {
+
+	// The explanation of a failure repeats its seed with changes, so the first run counts.
+	_, isRepeated := f.runs[run.Run]
+	if !f.hasEnded && !isRepeated && run.Operations > 0 && len(f.runs) < maxRecorded {
 		f.runs[run.Run] = run
 	}
 }

@@ -114,8 +114,8 @@ func TestFiguresCountEachRunOnce(t *testing.T) {
 	var f figures
 	f.add(cluster.Figures{Run: 1, Operations: 10, Messages: 50, PeerMessages: 30,
 		StableLatencies: []time.Duration{time.Second}})
-	for range 2 {
-		f.add(cluster.Figures{Run: 2, Operations: 30, Messages: 70, PeerMessages: 10,
+	for i := range 2 {
+		f.add(cluster.Figures{Run: 2, Operations: 30 - i, Messages: 70, PeerMessages: 10,
 			StableLatencies: []time.Duration{0, 1999 * time.Microsecond}})
 	}
 	want := []string{"messages per operation: 1.00 between servers (3.00 in the worst run), 3.00 in all",
