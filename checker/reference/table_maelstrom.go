@@ -56,8 +56,8 @@ var maelstrom = Group{"Nodes for Maelstrom", []Entry{
 		"filling gaps in a log; taking offsets from a stale counter",
 		"the code that chooses an offset"},
 	{"maelstrom-kafka-poll-order",
-		"The offsets of a key must rise within a poll, and from a client's poll to its next one, unless the " +
-			"client starts again at 0.",
+		"The offsets of a key must rise within a poll, and from a client's poll to its next poll, unless the " +
+			"client returns to the start of the log.",
 		"iterating over a map; ignoring the offset in the request",
 		"the request and the reply that the report quotes"},
 	{"maelstrom-kafka-skip",

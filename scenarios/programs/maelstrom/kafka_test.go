@@ -61,6 +61,7 @@ func TestPollAndCommitAreOneOperation(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	clear(test.figures.runs) // CaseOf has made a run
 	clear(c.Workload)
 	c.Workload[0] = []string{"0s append 3 1001", "1ms assign unread", "1ms poll", "1ms poll"}
 	if _, err := c.Run(scenarios.Options{}); err != nil {

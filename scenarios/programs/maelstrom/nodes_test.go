@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -234,6 +235,29 @@ func TestRateIsKeptWhileAClientIsFree(t *testing.T) {
 				t.Errorf("the run is %v with %d requests, want %d to %d", r.Verdict, n, tt.least, tt.most)
 			}
 		})
+	}
+}
+
+func TestOlderCasesKeepTheirPacingAndEnding(t *testing.T) {
+	_, s := scenarioOf(t, "proxy-lin --latency 100 --recovery"+singleFlags, nil)
+	c, err := scenarios.CaseOf(s, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
+		return s.Name == pacing.Setting || s.Name == "maelstrom.rules"
+	})
+	clear(c.Workload)
+	c.Workload[0] = []string{"0s cas 1 0 1001", "10ms cas 1 0 1002"}
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	h := r.History
+	if len(h) != 3 || h[1].Call.Sub(h[0].Return) != 10*time.Millisecond || fmt.Sprint(h[2].Input) != "cas 1 0 9000001" {
+		t.Errorf("got %v, want a pause after the first reply, and one extra request", h)
 	}
 }
 

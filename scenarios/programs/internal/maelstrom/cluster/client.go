@@ -260,20 +260,23 @@ func (c *client) finish(now sim.Time, reply *protocol.Message, out *sim.Effects)
 	if c.run.Workload.IsKafka {
 		c.recordKafka(e)
 	}
-	if e.commit != nil {
-		c.ask(now, e.commit, out)
+
+	// A commit is no operation of the history. Its poll has returned already, so that a report points to the reply
+	// with the messages.
+	if e.op.Do == workload.Commit {
 		return
 	}
-
-	// A poll has returned its messages even if its commit has failed.
-	first := c.run.exchanges[e.index]
 	var output any
-	if first.isAnswered() {
-		output = harness.Answered(first.answer, first.node, workload.IsRead(first.op))
+	if e.isAnswered() {
+		output = harness.Answered(e.answer, e.node, workload.IsRead(e.op))
 	}
-	out.Return(output, first.outcome)
+	out.Return(output, e.outcome)
 	if !c.run.hasTimetable {
 		c.pauseStart = now
+	}
+
+	if e.commit != nil {
+		c.ask(now, e.commit, out)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 // nextAfterPause is [client.next] for the workload under pacing.Pauses.
 func (c *client) nextAfterPause(now sim.Time) (_ *exchange, due sim.Time) {
 	switch due := c.dueOf(0); {
-	case due >= c.deadline:
+	case max(due, now) >= c.deadline: // a commit may have outlasted the pause
 		return nil, sim.Never
 	case now < due:
 		return nil, due

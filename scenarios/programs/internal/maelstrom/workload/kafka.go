@@ -23,7 +23,7 @@ const (
 	Poll = "poll"
 	// Assign gives the client new keys, and lists their committed offsets, as in "assign 3,unread".
 	Assign = "assign"
-	// Commit follows a poll that has returned messages, as a part of the same operation.
+	// Commit follows a poll that has returned messages. It is neither in workloads nor in histories.
 	Commit = "commit"
 )
 
