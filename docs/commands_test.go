@@ -71,7 +71,7 @@ func try(t *testing.T, line string) {
 	if args, is := strings.CutPrefix(line, "go run ./cmd/schism "); is {
 		line = "schism " + args
 	}
-	words := strings.Fields(strings.ReplaceAll(line, "'", ""))
+	words := shellWords(line)
 	switch {
 	case slices.Contains(words, "..."): // the rest of the command is in an output
 	case words[0] == "schism":
@@ -127,6 +127,8 @@ func trySchism(t *testing.T, args []string) {
 		args = append(args, "--seeds", "1")
 	case args[0] == "ci" && len(args) == 1:
 		args = append(args, "raft/kv/calm", "--time", "100ms", "--corpus", ".")
+	case args[0] == "ci" && slices.Contains(args, "--time"):
+		args = append(args, "--time", "100ms")
 	case args[0] == "check" && len(args) == 1: // its name in a sentence
 		args = append(args, "--help")
 	}

@@ -28,6 +28,13 @@ const (
 	maelstromDir = programsDir + "internal/maelstrom/"
 )
 
+// The pages that several lists refer to.
+const (
+	defaultsPage  = "reference/default-scenarios.md"
+	hostPage      = "reference/host.md"
+	upgradingPage = "guides/upgrading.md"
+)
+
 func statementsOfTutorials(r sourceReader) []statement {
 	const goTests, yourRaft = "start/go-tests.md", "start/your-raft.md"
 	var releases []any
@@ -106,17 +113,18 @@ func statementsOfHunts(r sourceReader) []statement {
 	outageBegins := r.list(life, "longOutage() {\n\tbegin := p.Within(…)")
 	shortestOutage := time.Duration(outageEnds - outageBegins[1].(int64))
 	return []statement{
-		states(hunts, "most scenarios have {} servers, or {} if",
+		states(defaultsPage, "most scenarios have {} servers, or {} if",
 			r.constant(internalDir+"plans/situations/situations.go", "defaultServers"),
 			r.literal(programsDir+"cluster.go", "b.sizes = []int{…}")),
-		states(hunts, "about {} s by default", r.constant(internalDir+"plans/situations/quiet.go", "leastQuiet")),
-		states(hunts, "cut off for more than {} minutes", shortestOutage.Truncate(time.Minute)),
-		states(hunts, "replaces its leader within {} s.", failover),
-		states(hunts, "| up to {} s, or none within {} s | up to {} s | up to {} s |", failover,
+		states(defaultsPage, "about {} s by default",
+			r.constant(internalDir+"plans/situations/quiet.go", "leastQuiet")),
+		states(defaultsPage, "cut off for more than {} minutes", shortestOutage.Truncate(time.Minute)),
+		states(defaultsPage, "replaces its leader within {} s.", failover),
+		states(defaultsPage, "| up to {} s, or none within {} s | up to {} s | up to {} s |", failover,
 			r.constant("scenarios/usual_scale.go", "longestFailover"),
 			failover*scales[1].(int64), failover*scales[2].(int64)),
-		states(hunts, "| time scale | {} | {} | {} | {} |", scales...),
-		states(hunts, "at least {} s times the scale", r.constant(harnessDir+"scale.go", "longIsolation")),
+		states(defaultsPage, "| time scale | {} | {} | {} | {} |", scales...),
+		states(defaultsPage, "at least {} s times the scale", r.constant(harnessDir+"scale.go", "longIsolation")),
 		states(hunts, "names the {} largest functions", r.constant("scenarios/hunt_figures.go", "maxUnreached")),
 		states(hunts, "one valid history in {}.", checker.AuditEvery),
 		states(hunts, "planned in at least {} runs", r.constant("scenarios/hunt_notices.go", "enoughPlanned")),
@@ -128,7 +136,7 @@ func statementsOfHunts(r sourceReader) []statement {
 			r.constant("scenarios/hunt_losses.go", "leastHiddenInClass")),
 
 		states("reference/hosting.md", "deadlines by {}, {}, {} or {},", scales...),
-		states("reference/programs.md", "a failover of up to {} s,", failover),
+		states(upgradingPage, "a failover of up to {} s,", failover),
 	}
 }
 
@@ -148,7 +156,7 @@ func statementsOfReference(r sourceReader) []statement {
 			r.constant("scenarios/inflight/hang.go", "defaultHangLimit")),
 		states(commandPage, "after {} days, or when the cache exceeds {} GiB",
 			r.constant(cache, "maxUnused"), r.constant(cache, "maxCacheSize")),
-		states("reference/programs.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
+		states("guides/debugging.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
@@ -168,44 +176,43 @@ func statementsOfReference(r sourceReader) []statement {
 }
 
 func statementsOfPrograms(r sourceReader) []statement {
-	const page, settings = "reference/programs.md", programsDir + "settings_table.go"
+	const page = "reference/programs.md"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"classify/stops.go", "GracePeriod")),
 		states(page, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
-		states(page, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
+		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
 		states(page, "avoid that server for {} s.", r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
 		states(page, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
 		states(page, "takes longer than {} s ", r.constant(internalDir+"maintenance/maintenance.go", "defaultWithin")),
-		states(page, "`yield` | `{}`, `{}`, `{}` |", r.list(nodeDir+"process.go", "return []int{…}")...),
-		states(page, "`lag` | `{}s`, `{}ms`, `{}ms` |", lags...),
-		states(page, "`split` | `{}`, `{}` |", r.list(settings, `"split", timing: ofNetwork, values: []string{…}`)...),
-		states(page, "clocks are {} ms apart", r.constant(nodeDir+"offset.go", "spreadStep")),
-		states(page, "instead of on {}.", r.literal(settings, `"clock.date", draw: requested, values: []string{…}`)),
-		states(page, "delays goroutines by up to {} ms", lags[len(lags)-1]),
-		states(page, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),
-		states(page, "crashes at up to {} lines", r.constant(internalDir+"plans/sweep/sweep.go", "maxBatch")),
+		states(hostPage, "each server is {} ms ahead", r.constant(nodeDir+"offset.go", "spreadStep")),
+		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
+		states(defaultsPage, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),
+		states(hostPage, "suspended for up to {} ms",
+			r.constant(programsDir+"internal/guest/kernel/spin.go", "maxSkip")),
+		states(hostPage, "after {} s of retransmissions",
+			time.Duration(r.constant(nodeDir+"timeout.go", "retryLimit").(int64)).Round(time.Second)),
 		states(page, "use more than {} GiB of memory", r.constant(programsDir+"program.go", "defaultMemory")),
 		states(page, "log more than {} MiB", r.constant(programsDir+"program.go", "defaultLog")),
 		states(page, "more than {} CPU seconds", r.constant(programsDir+"program.go", "defaultStep")),
-		states(page, "has at most {} servers", r.constant(programsDir+"cluster.go", "maxServers")),
+		states(hostPage, "has at most {} servers", r.constant(programsDir+"cluster.go", "maxServers")),
 	}
 }
 
 func statementsOfCosts(r sourceReader) []statement {
-	const page, expense = "reference/programs.md", internalDir + "observe/expense/"
+	const expense = internalDir + "observe/expense/"
 	notice := r.constant(expense+"meter.go", "defaultNotice").(int64)
 	runLimit := r.constant(programsDir+"cluster.go", "runLimit")
 	return []statement{
 		states(commandPage, "CPU time. The default is {} s,", notice),
-		states(commandPage, "The default is {} minutes under", runLimit),
-		states(page, "After {} minutes of CPU time", runLimit),
-		states(page, "Once a run has used {} CPU seconds", notice),
-		states(page, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
-		states(page, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
-		states(page, "less than a millisecond {} times in a row",
+		states(commandPage, "The default is {} minutes, but", runLimit),
+		states(upgradingPage, "After {} minutes of CPU time", runLimit),
+		states(hostPage, "Once a run has used {} CPU seconds", notice),
+		states(hostPage, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
+		states(hostPage, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
+		states(hostPage, "less than a millisecond {} times in a row",
 			r.constant(programsDir+"internal/guest/kernel/schedule.go", "maxNaps")),
 		states("start/your-raft.md", "has {} such goroutines, or after {} CPU seconds",
 			r.constant(maelstromDir+"cluster/cluster.go", "maxPollers"),
@@ -231,7 +238,6 @@ func statementsOfOtherPages(r sourceReader) []statement {
 
 // otherNumbers lists the phrases whose numbers are examples or counts, although their sentences seem to state a limit.
 var otherNumbers = []statement{
-	states("../README.md", "16 of 20 planted bugs, each within 45 CPU seconds"),
 	states("../scenarios/hosted/etcd/README.md", "on one, three or five servers"),
 	states("../scenarios/hosted/hashicorpraft/README.md", "run on three or five servers"),
 	states("contributing/testing.md", "about one in 40 of the bugs"),
@@ -242,8 +248,9 @@ var otherNumbers = []statement{
 	states("contributing/testing.md", "at least 11 of the 12 cases"),
 	states("guides/availability.md", "end with two turns"),
 	states("guides/hunts.md", "a snapshot every 10,000 entries"),
+	states(hostPage, "network writes arrives in two parts"),
+	states(hostPage, "after 150 s with Go's defaults"),
 	states("reference/hosting.md", "If two logs share"),
-	states("reference/programs.md", "two parts: 0 means never, and 4 means one write in four"),
 	states("reference/programs.md", "at least three workers, because some bugs involve three"),
 	states("reference/violations.md", "If two logs have"),
 	states("reference/violations.md", "Two healthy servers must not"),

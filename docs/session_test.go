@@ -3,6 +3,7 @@ package docs
 import (
 	"bytes"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,6 +21,9 @@ func (s *session) perform(word, args, shown string, fails bool) string {
 	switch word {
 	case "output":
 		return s.output(args, fails)
+	case "findings":
+		text := s.output(args, true)
+		return text[strings.Index(text, "\nVIOLATION: ")+1:]
 	case "failure":
 		return s.failure(args)
 	case "case":
@@ -62,11 +66,20 @@ func (s *session) requireLines(origin, shown string) {
 // installed spells printed commands as the installed command does.
 var installed = strings.NewReplacer("go run schism/cmd/schism ", "schism ", os.Args[0]+" ", "schism ")
 
+// shellWords divides a command at the spaces outside single quotes, and removes the quotes.
+func shellWords(line string) []string {
+	words := regexp.MustCompile(`('[^']*'|\S)+`).FindAllString(line, -1)
+	for i := range words {
+		words[i] = strings.ReplaceAll(words[i], "'", "")
+	}
+	return words
+}
+
 // output returns the output of the command schism.
 func (s *session) output(args string, fails bool) string {
 	s.t.Helper()
 	var stdout, stderr bytes.Buffer
-	code := command.Run(scenarios.All, strings.Fields(args), &stdout, &stderr)
+	code := command.Run(scenarios.All, shellWords(args), &stdout, &stderr)
 	if (code != 0) != fails {
 		s.t.Errorf("schism %s: exit code %d\n%s", args, code, stderr.String())
 	}

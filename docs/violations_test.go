@@ -12,13 +12,13 @@ import (
 
 // builtInOnly has the titles of the groups whose checks apply only to schism's own systems. The page lists just their
 // IDs, in builtInSection.
-var builtInOnly = []string{"Raft", "ZAB", "Stores like ZooKeeper's", "The Multi-Paxos example"}
+var builtInOnly = []string{"Raft", "ZAB", "Stores like etcd's", "Stores like ZooKeeper's", "The Multi-Paxos example"}
 
 const builtInSection = `
 ## The built-in systems
 
-The following checks are written for schism's own protocols and models. To read the rule and the usual causes of one of
-these violations, run a command such as ` + "`schism explain raft-one-vote`" + `.
+The following checks are written for schism's own protocols and models, and for its tests of etcd. To read the rule and
+the usual causes of one of these violations, run a command such as ` + "`schism explain raft-one-vote`" + `.
 
 | system | IDs |
 |---|---|

@@ -84,9 +84,9 @@ type CoverageRow = harness.CoverageRow
 // if the key has none. The answer to a put is ignored.
 type KVOp = harness.KVOp
 
-// KV returns a ready service: clients put and get the values of keys, and the answers must be linearizable. keys is the
-// number of keys, from 1 to 26; KV panics if it is out of this range. All written values differ, so the judge needs no
-// search and always reaches a verdict.
+// KV returns a built-in service: clients put and get the values of keys, and the answers must be linearizable. keys is
+// the number of keys, from 1 to 26; KV panics if it is out of this range. All written values differ, so the judge needs
+// no search and always reaches a verdict.
 func KV(keys int) ServiceOf[KVOp, string] { return harness.KV(keys) }
 
 // Report is the result of a run, with its verdict. It embeds the result of the simulation: the history, the marks, the
@@ -246,6 +246,7 @@ type SliceLine = harness.SliceLine
 //
 // [harness.System] documents its fields:
 //
+//	defaults             Edition, TimeScale
 //	servers              Server, Sizes, Startup, Setup
 //	clients              Service, or Workload and Client
 //	promises             Assumes, Bounds, Availability, SafetyOnly, Eventual
@@ -285,7 +286,7 @@ type ServiceOf[I, O any] = harness.ServiceOf[I, O]
 // Call is one operation of a client of a [ServiceOf], with the pause before it. It prints as "120ms n3 put x 1.2".
 type Call[I any] = harness.Call[I]
 
-// Request is the message that the ready client sends to a server. Its methods Answer and Refuse return the reply.
+// Request is the message that the default client sends to a server. Its methods Answer and Refuse return the reply.
 type Request[I any] = harness.Request[I]
 
 // Clients describes clients that are machines of your own; see [harness.Clients] for its fields.
@@ -313,7 +314,7 @@ const (
 // it must not change afterwards, and an add with nil.
 type SetOp = harness.SetOp
 
-// Set returns a ready service: clients add unique elements to a grow-only set and read all of it. Its judge requires
+// Set returns a built-in service: clients add unique elements to a grow-only set and read all of it. Its judge requires
 // only that a read returns elements that were added, each once. System.Eventual adds the guarantees of the system.
 func Set() ServiceOf[SetOp, []string] { return harness.Set() }
 

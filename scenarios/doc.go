@@ -23,7 +23,7 @@
 //	// Five stores are split into two groups, and both groups acknowledge writes. The judge finds a client that read
 //	// nothing after another one had put a value.
 //	func Example() {
-//		system := scenarios.System{Server: newStore, Service: scenarios.KV(3)}
+//		system := scenarios.System{Edition: 2, Server: newStore, Service: scenarios.KV(3)}
 //		table := scenarios.Table(scenarios.Usual("store", system))
 //		report := table.Must("store/split-2-3").Run(1, scenarios.Options{Story: true})
 //		for _, event := range report.Moments {
@@ -50,7 +50,7 @@
 // Most tests need only these ten names:
 //
 //   - [System] describes the servers and their clients.
-//   - [KV] is a ready key-value service. Its servers get a [Request] with a [KVOp].
+//   - [KV] is a built-in key-value service. Its servers get a [Request] with a [KVOp].
 //   - [Usual] returns the default scenarios of a system, which form a [Table]. [Hosting] makes one from a [Scenario].
 //   - [HuntEach] and [Hunt] run them in a test.
 //
@@ -68,7 +68,8 @@
 // This is a whole test:
 //
 //	func TestStore(t *testing.T) {
-//		scenarios.HuntEach(t, scenarios.Usual("store", scenarios.System{Server: newStore, Service: scenarios.KV(3)}))
+//		system := scenarios.System{Edition: 2, Server: newStore, Service: scenarios.KV(3)}
+//		scenarios.HuntEach(t, scenarios.Usual("store", system))
 //	}
 //
 // [HuntEach] calls [Hunt], which runs each scenario with 100 seeds. It shrinks a failing run, saves it as a [Case], and
@@ -82,7 +83,8 @@
 // # Property tests
 //
 // Package [schism/scenarios/rapidtest] runs a scenario under rapid or the fuzzer, and generates faults and workloads.
-// [harness.Scenario.WithProperty] adds a property of your own.
+// [harness.Scenario.WithProperty] adds a property of your own. [harness.Scenario.WithServers] and
+// [harness.Scenario.WithFaults] give a scenario another size and your own faults.
 //
 // # Build tools
 //

@@ -176,8 +176,8 @@ type Operations struct {
 	UpdatesSucceeded int `json:"updates_succeeded,omitempty"`
 	Reads            int `json:"reads,omitempty"`
 	ReadsSucceeded   int `json:"reads_succeeded,omitempty"`
-	// ReadyReads counts the reads of ready workloads, whose answers schism understands. ReadsWithData counts those that
-	// returned something other than the initial state.
+	// ReadyReads counts the reads of built-in workloads, whose answers schism understands. ReadsWithData counts those
+	// that returned something other than the initial state.
 	ReadyReads    int `json:"ready_reads,omitempty"`
 	ReadsWithData int `json:"reads_with_data,omitempty"`
 }

@@ -25,8 +25,8 @@ import (
 // late-votes, bare-quorum, few-copies and small. Whole programs also get short-terms, stalls and every-line, which
 // crashes the servers at each line that changes a file. No scenario damages a file; see [DamagedFiles].
 //
-// A system with a ready workload of package services also gets one-crash and late-crash, which crash all servers after
-// a quiet time. If the workload has promises, the classes of faults beyond the last one are added to y.Assumes.
+// A system with a built-in workload of package services also gets one-crash and late-crash, which crash all servers
+// after a quiet time. If the workload has promises, the classes of faults beyond the last one are added to y.Assumes.
 //
 // Whole programs with dependencies also get cut-off, late-replies, outage and mixed; with a lease, paused-holder,
 // early-heal, crashed-holder, stalled-holder, candidates, handover, wrong-clocks and late-request; and with a next

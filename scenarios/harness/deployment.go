@@ -25,7 +25,7 @@ type Deployment struct {
 	NoClients bool
 	// Settle is the least Scenario.Settle with which the lease can be judged.
 	Settle time.Duration
-	// Workload describes the service of the clients if that is a ready one.
+	// Workload describes the service of the clients if that is a built-in one.
 	Workload *promise.Workload
 	// Arguments describes the command lines of the servers, on one line. Cases record it.
 	Arguments string

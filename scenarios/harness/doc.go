@@ -4,45 +4,11 @@
 // A [System] has the machines of the servers; all other parts are optional and add checks, faults or explanations.
 // Tests use it through package scenarios, which has the same names and the functions that hunt:
 //
-//	scenarios.HuntEach(t, scenarios.Usual("store", scenarios.System{Server: newServer, Service: scenarios.KV(3)}))
+//	system := scenarios.System{Edition: 2, Server: newServer, Service: scenarios.KV(3)}
+//	scenarios.HuntEach(t, scenarios.Usual("store", system))
 //
 // A [Scenario] is a system with a plan of faults. A [Case] is one run of a scenario as text, and a [Report] is the
 // result of a run. Some names are exported for schism's own packages only; their comments say so.
-//
-// # Map of the package
-//
-// Five types carry a run. A [Runner] makes the runs of one scenario, and reuses its world. Its host calls the parts of
-// the System, and adds the checks that all systems share. A [Run] is the part of the host that System.Setup sees, and
-// the stage is the part that the default client sees. The Report collects the result. These types share private
-// state, which is why they are one package.
-//
-// Start reading at [Runner.Run], and follow a seed through these steps:
-//
-//	draw the faults, settings and operations   DrawSchedule, Runner.draw
-//	build the world, and run it                Runner.config, Runner.play
-//	judge the history and the recovery         Runner.judge, Report.conclude
-//	match the known findings                   host.concludeKnown
-//
-// The files fall into these groups. A name with * stands for all files that begin so.
-//   - The contract with a system: system.go, scenario.go, settings.go, states.go, views*.go and property.go.
-//     promises.go rejects bounds that no run can check.
-//   - Running: run.go, host.go, seeds.go and startup.go. allowance.go bounds the events of a run. rerun.go and fork.go
-//     repeat a run up to an event, and divergence.go reports a repetition that differs.
-//   - Services and their operations: clients.go, service.go, textclients.go and workload*.go. kv.go and set.go are two
-//     services, and eventual*.go judges eventual consistency. ready.go selects guarantees by the class of faults.
-//   - The default client: readyclient.go, request.go and stage.go. While there are faults, busy.go keeps the client at
-//     work, and recheck.go aims its reads at recent writes. After the recovery, finalreads*.go reads every server.
-//     Then turns.go takes servers down in turn, to see whether the others can serve.
-//   - Verdicts: report.go, checksoff.go and standstill.go. known.go matches known findings, and known_exits.go lets a
-//     run continue after a known panic or exit.
-//   - Cases as files: case*.go, guard*.go and archive.go. rewrite.go keeps a user's comments, and edit.go changes a
-//     case for the shrinker.
-//   - Describing a run: narrator*.go, moments.go, reasons.go and writes.go record the story, and story*.go and
-//     notation.go print it. cause.go and slice.go hold explanations. history.go and attachments.go export files.
-//   - Aiming and counting faults: aim.go, coverage.go, situation.go and memberchanges.go.
-//   - Whole programs: deployment.go, instruments.go and sometimes.go.
-//
-// Hunts, plans of faults, shrinking and the search for causes are not here, but below scenarios/internal.
 //
 // # Evidence in reports
 //
@@ -80,12 +46,6 @@
 // seed decides where goroutines are switched or delayed. The subcommand save keeps comments, and sections of your own
 // such as "notes.txt".
 //
-// # Cases of schema 1
-//
-// Such files can still be replayed, and the subcommand save rewrites them as schema 2. An old failure that now passes
-// becomes a regression case, and gets a final recover if it needs one. An old file that expects "clean" does not
-// record why it was saved, so name the violation: "save FILE -o FILE --guards linearizability".
-//
 // # Suspicions
 //
 // A run follows written values through messages and files, and aims faults by three observations:
@@ -96,3 +56,39 @@
 //   - In a program without Log.Leads, faults at "the leader" hit the server that is the first to store or broadcast
 //     new values.
 package harness
+
+// This is a map of the package, for those who change it.
+//
+// Five types carry a run. A [Runner] makes the runs of one scenario, and reuses its world. Its host calls the parts of
+// the System, and adds the checks that all systems share. A [Run] is the part of the host that System.Setup sees, and
+// the stage is the part that the default client sees. The Report collects the result. These types share private
+// state, which is why they are one package.
+//
+// Start reading at [Runner.Run], and follow a seed through these steps:
+//
+//	draw the faults, settings and operations   DrawSchedule, Runner.draw
+//	build the world, and run it                Runner.config, Runner.play
+//	judge the history and the recovery         Runner.judge, Report.conclude
+//	match the known findings                   host.concludeKnown
+//
+// The files fall into these groups. A name with * stands for all files that begin so.
+//   - The contract with a system: system.go, scenario.go, settings.go, states.go, views*.go and property.go.
+//     promises.go rejects bounds that no run can check.
+//   - Running: run.go, host.go, seeds.go and startup.go. allowance.go bounds the events of a run. rerun.go and fork.go
+//     repeat a run up to an event, and divergence.go reports a repetition that differs.
+//   - Services and their operations: clients.go, service.go, textclients.go and workload*.go. kv.go and set.go are two
+//     services, and eventual*.go judges eventual consistency. ready.go selects guarantees by the class of faults.
+//   - The default client: readyclient.go, request.go and stage.go. While there are faults, busy.go keeps the client at
+//     work, and recheck.go aims its reads at recent writes. After the recovery, finalreads*.go reads every server.
+//     Then turns.go takes servers down in turn, to see whether the others can serve.
+//   - Verdicts: report.go, checksoff.go and standstill.go. known.go matches known findings, and known_exits.go lets a
+//     run continue after a known panic or exit.
+//   - Cases as files: case*.go, guard*.go and archive.go. rewrite.go keeps a user's comments, and edit.go changes a
+//     case for the shrinker.
+//   - Describing a run: narrator*.go, moments.go, reasons.go and writes.go record the story, and story*.go and
+//     notation.go print it. cause.go and slice.go hold explanations. history.go and attachments.go export files.
+//   - Aiming and counting faults: aim.go, coverage.go, situation.go and memberchanges.go.
+//   - A user's own servers and faults: experiment*.go. leftovers.go handles the faults that a schedule never undoes.
+//   - Whole programs: deployment.go, instruments.go and sometimes.go.
+//
+// Hunts, plans of faults, shrinking and the search for causes are not here, but below scenarios/internal.

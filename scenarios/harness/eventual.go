@@ -17,8 +17,9 @@ import (
 //	read-your-writes  a read misses an update that was acknowledged earlier in its session
 //	monotonic-reads   a read misses an update that an earlier read of its session has seen
 //
-// Holds and Sees have defaults for the operations of [Set] and [KV]. Sees also has one for the ready workloads of sets,
-// and of keys that are only read and written. Updates are the operations that the Service does not declare read-only.
+// Holds and Sees have defaults for the operations of [Set] and [KV]. Sees also has one for the built-in workloads of
+// sets, and of keys that are only read and written. Updates are the operations that the Service does not declare
+// read-only.
 //
 // With the defaults for KV, a put must win over the puts that its server had already acknowledged. If ReadYourWrites is
 // AnyServer, a put must also win over the earlier puts of its session. Of any other two puts, either may win. A sum,

@@ -49,7 +49,7 @@ func (s *Scenario) WithFaults(text string) *Scenario {
 // with [Scenario.WithFaults], the copy has the name of s, no Want and no Swarm, and a hunt need not find its planted
 // bug.
 //
-// WithServers panics with an error if the system cannot have such a number. The built-in systems can have 1 to 15
+// WithServers panics with an error if the system cannot have such a number. The built-in systems can have 1 to 32
 // servers, unless the scenario sets their membership. Other systems can have the numbers in System.Sizes, if it lists
 // any.
 func (s *Scenario) WithServers(n int, others ...int) *Scenario {
@@ -95,8 +95,8 @@ func (s *Scenario) withSizes(sizes experiment.Sizes) (*Scenario, error) {
 	return c, nil
 }
 
-// maxBuiltInServers bounds the clusters of the built-in systems. The cost of a run grows with the square of their size.
-const maxBuiltInServers = 15
+// maxBuiltInServers is the size of the largest cluster that the built-in Raft and ZAB support.
+const maxBuiltInServers = 32
 
 // checkSize returns an error if the system of s cannot have n servers.
 func (s *Scenario) checkSize(n int) error {

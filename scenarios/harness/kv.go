@@ -27,9 +27,9 @@ func (o KVOp) String() string {
 // maxKVKeys bounds the keys of [KV], each of which is named by one letter.
 const maxKVKeys = 26
 
-// KV returns a ready service: clients put and get the values of keys, and the answers must be linearizable. keys is the
-// number of keys, from 1 to 26; KV panics if it is out of this range. All written values differ, so the judge needs no
-// search and always reaches a verdict.
+// KV returns a built-in service: clients put and get the values of keys, and the answers must be linearizable. keys is
+// the number of keys, from 1 to 26; KV panics if it is out of this range. All written values differ, so the judge needs
+// no search and always reaches a verdict.
 func KV(keys int) ServiceOf[KVOp, string] {
 	if keys < 1 || keys > maxKVKeys {
 		panic(fmt.Sprintf("harness: KV of %d keys: want 1 to %d", keys, maxKVKeys))

@@ -14,7 +14,7 @@ import (
 	"schism/sim"
 )
 
-// This file connects runs with package promise, which has the guarantees of a ready workload by class of faults.
+// This file connects runs with package promise, which has the guarantees of a built-in workload by class of faults.
 
 // promisedClass is the name of a setting that only cases have. It holds promise.Run.Least:
 //
@@ -27,8 +27,8 @@ const promisedClass, asStruck = "promise.class", "as-struck"
 
 func isClassAsStruck(s Setting) bool { return s.Name == promisedClass && s.Value == asStruck }
 
-// WorkloadOf returns the description of the ready workload of y. It returns nil if y has another service, or one that
-// only its Setup returns. It is exported for schism's own packages only.
+// WorkloadOf returns the description of the built-in workload of y. It returns nil if y has another service, or one
+// that only its Setup returns. It is exported for schism's own packages only.
 func WorkloadOf(y *System) *promise.Workload {
 	service, isServiceOf := y.Service.(interface{ workload() *promise.Workload })
 	if w := y.Protocol.Deployment.Workload; w != nil || !isServiceOf {
@@ -89,11 +89,11 @@ func unwrapFault(a sim.Action) sim.Action {
 	return a
 }
 
-// isReady reports whether the service of the run is a ready workload.
+// isReady reports whether the service of the run is a built-in workload.
 func (r *Run) isReady() bool { return r.promises != nil && r.promises.Workload != nil }
 
-// checkReady records whether the judge, which the setup of the run has left, is that of the ready workload. It panics
-// if the service w has promises that would have no effect in the run.
+// checkReady records whether the judge, which the setup of the run has left, is that of the built-in workload. It
+// panics if the service w has promises that would have no effect in the run.
 func (r *Run) checkReady(w *promise.Workload, judge promise.Judge) {
 	if r.isReady() {
 		r.promises.IsWrapped = !promise.IsSameFunc(judge, r.promises.OwnJudge)
@@ -105,7 +105,7 @@ func (r *Run) checkReady(w *promise.Workload, judge promise.Judge) {
 // mayLose reports whether the promise that the run expects lets a crash lose recent updates.
 func (r *Run) mayLose() bool { return r.isReady() && r.promises.Expected().AllowsLoss() }
 
-// ReadyRun is a finished run of a ready workload. It is exported for schism's own packages only.
+// ReadyRun is a finished run of a built-in workload. It is exported for schism's own packages only.
 type ReadyRun struct {
 	*promise.Run
 	// owed is the promise by which the run was judged.
@@ -114,11 +114,11 @@ type ReadyRun struct {
 	report *Report
 }
 
-// ReadyRunOf returns the run of the report, or nil if its service is not a ready workload. It is exported for schism's
-// own packages only.
+// ReadyRunOf returns the run of the report, or nil if its service is not a built-in workload. It is exported for
+// schism's own packages only.
 func ReadyRunOf(r *Report) *ReadyRun { return r.ready }
 
-// addPromises completes the report of a run with a ready workload.
+// addPromises completes the report of a run with a built-in workload.
 func (h *host) addPromises(r *Report) {
 	if !h.Run.isReady() {
 		return

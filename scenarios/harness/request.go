@@ -11,8 +11,8 @@ import (
 	"schism/sim"
 )
 
-// Request is the message that the ready client sends to a server. It comes over a channel, as over TCP: it may be late,
-// but does not arrive twice. A server can ignore the events Opened and Closed. It replies by Effects.Send, or by
+// Request is the message that the default client sends to a server. It comes over a channel, as over TCP: it may be
+// late, but does not arrive twice. A server can ignore the events Opened and Closed. It replies by Effects.Send, or by
 // Effects.SendSafe if a write must be on the disk first.
 type Request[I any] struct {
 	Client sim.NodeID
@@ -129,7 +129,7 @@ func withoutZeroFields(value any) string {
 	return strings.Join(set, " ")
 }
 
-// replyText returns the reply of a ready service: "1.2", "[1.2 2.1]" or "no".
+// replyText returns the reply of a built-in service: "1.2", "[1.2 2.1]" or "no".
 func replyText(r model.Reply) string {
 	switch {
 	case len(r.Values) > 0:
@@ -151,8 +151,8 @@ func (r *Reply) outcome() sim.Outcome {
 	return sim.OK
 }
 
-// answered is the output of an operation of the ready client as the history has it: with the server that answered, and
-// the position in its log.
+// answered is the output of an operation of the default client as the history has it: with the server that answered,
+// and the position in its log.
 type answered struct {
 	output any
 	at     checker.Position
@@ -176,8 +176,8 @@ func (a *answered) ServiceOutput() any { return a.output }
 // Fold mixes the output into d.
 func (a *answered) Fold(d sim.Digest) sim.Digest { return d.MixString(fmt.Sprint(a.output)) }
 
-// outputs returns the history with the outputs of the service in the place of the ready client's. It copies the history
-// if it has to change it.
+// outputs returns the history with the outputs of the service in the place of the default client's. It copies the
+// history if it has to change it.
 func outputs(history []sim.Op) []sim.Op {
 	var plain []sim.Op
 	for i := range history {
@@ -201,7 +201,7 @@ func outputs(history []sim.Op) []sim.Op {
 	return plain
 }
 
-// positions is the [checker.Replies] of the ready client.
+// positions is the [checker.Replies] of the default client.
 func positions(_, output any) (checker.Reply, bool) {
 	a, ok := output.(*answered)
 	if !ok || a.at == 0 {

@@ -55,7 +55,7 @@ type ServiceOf[I, O any] struct {
 	Parse func(text string) (I, error)
 	// Plainer returns simpler operations that the shrinker tries in the place of op, the simplest first. It may be nil.
 	Plainer func(op I) []I
-	// ReadOnly reports whether op changes nothing; nil means that every operation may change something. The ready
+	// ReadOnly reports whether op changes nothing; nil means that every operation may change something. The default
 	// client may send read-only operations twice.
 	ReadOnly func(op I) bool
 	// Probes are operations that the first client calls after the heal, to show that the system answers again. The
@@ -66,16 +66,16 @@ type ServiceOf[I, O any] struct {
 	// Judge is nil, the harness checks only that operations are answered. It only gets histories that have happened.
 	Judge func(history []sim.Op, budget checker.Budget) []checker.Report
 
-	// These fields are for the ready client. It sends a [Request] to the server that the call names. If there is no
+	// These fields are for the default client. It sends a [Request] to the server that the call names. If there is no
 	// answer within Patience (0 is 500 ms), it asks the next server. After GiveUp (0 is 2 s) the operation ends with
 	// the outcome Unknown. The client sends a write to another server only after a refusal, or if Repeats is set: then
 	// servers must recognise a request that they have already done.
 	Patience, GiveUp time.Duration
 	Repeats          bool
-	// Client, if not nil, returns a client machine of your own in the place of the ready client; see Clients.Machine.
+	// Client, if not nil, returns a client machine of your own in the place of the default client; see Clients.Machine.
 	Client func(id sim.NodeID, servers []sim.NodeID, s Script[Call[I], I, O]) sim.Machine
 
-	// Final, if it has Reads, makes the ready client read everything from every server at the end of a run.
+	// Final, if it has Reads, makes the default client read everything from every server at the end of a run.
 	Final FinalReads[I]
 	// Disrupts reports whether op is a fault of its own, such as an operator's request to remove the leader. The time
 	// that the system has to recover begins anew when such an operation ends. It may be nil.
@@ -189,7 +189,8 @@ func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
 
 // writeEvery draws the distance between two operations of a client that may be writes. Busy clients overwrite a value
 // within milliseconds, long before the server that holds a wrong one gets to lead and to answer a read. So most of
-// their runs have few writes. A service with final reads is left as it is, since the ready ones mostly keep all values.
+// their runs have few writes. A service with final reads is left as it is, since the built-in ones mostly keep all
+// values.
 func (y *ServiceOf[I, O]) writeEvery(r *Run) int {
 	if r.busyFor == 0 || y.ReadOnly == nil || y.Final.Reads != nil {
 		return 1

@@ -25,7 +25,7 @@ func (o SetOp) String() string {
 	return "read"
 }
 
-// Set returns a ready service: clients add unique elements to a grow-only set and read all of it. Its judge requires
+// Set returns a built-in service: clients add unique elements to a grow-only set and read all of it. Its judge requires
 // only that a read returns elements that were added, each once. System.Eventual adds the guarantees of the system.
 func Set() ServiceOf[SetOp, []string] {
 	return ServiceOf[SetOp, []string]{

@@ -23,7 +23,7 @@ type System struct {
 	// [sim.Leader], faults can aim at the leader, and the story shows when it changes.
 	Server func(id sim.NodeID, servers []sim.NodeID) sim.Machine
 	// Service describes the clients: their operations, simpler operations for the shrinker, and a judge of the answers.
-	// [KV] is a ready one; make others with [ServiceOf] or [Clients]. If it is nil, Workload and Client are used.
+	// [KV] is a built-in one; make others with [ServiceOf] or [Clients]. If it is nil, Workload and Client are used.
 	Service Service
 	// Sizes lists the numbers of servers that a run can have, the usual one first. Nil means the number of the
 	// scenario.
@@ -37,8 +37,8 @@ type System struct {
 	// Build identifies the compiled code, if runs depend on it. Cases record it, and a replay that differs names both
 	// builds. Set it here, not in Setup.
 	Build string
-	// Startup is the time that the servers have to form a cluster. The ready client begins after it, and the times of a
-	// scenario's Plan and HealAt count from its end. Cases have the times of the run. Set it here, not in Setup.
+	// Startup is the time that the servers have to form a cluster. The default client begins after it, and the times of
+	// a scenario's Plan and HealAt count from its end. Cases have the times of the run. Set it here, not in Setup.
 	Startup time.Duration
 	// TimeScale stretches the default scenarios for a system with long timeouts. It multiplies the times of their
 	// faults, the pauses and default timeouts of the clients of a [ServiceOf], and the default Bounds. It is 1, 2, 4 or
@@ -77,7 +77,7 @@ type System struct {
 	// Eventual lists the guarantees of an eventually consistent system.
 	Eventual Eventual
 	// Replies returns the position in the log that belongs to the answer of an operation. The checks that no
-	// acknowledged entry is lost or missed need it. Nil means [Reply].At of the ready client.
+	// acknowledged entry is lost or missed need it. Nil means [Reply].At of the default client.
 	Replies checker.Replies
 	// Members is the membership at the start, if entries of the log can change it; see [checker.Reconfigurable]. Nil
 	// means that a majority of all servers is a quorum.

@@ -20,7 +20,7 @@ import (
 )
 
 // Dependency is a program that the servers use, such as their database. Host and Program are required.
-// [EtcdDependency], [RedisDependency] and [KubernetesDependency] return ready ones.
+// [EtcdDependency], [RedisDependency] and [KubernetesDependency] return built-in ones.
 //
 // The servers start once all dependencies are ready. A dependency is no server: it does not count in Sizes or {peers},
 // gets no requests of the clients, and is neither upgraded nor hit by "crash all". Schedules and reports call the

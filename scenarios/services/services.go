@@ -1,5 +1,12 @@
-// Package services has ready services for machines and whole programs: clients that draw operations on a common kind of
-// object, with the judges and levels of the command schism check.
+// Package services has the built-in workloads for machines and whole programs: clients that draw operations on a common
+// kind of object, with the judges and levels of the command schism check. Most tests need only these names:
+//
+//   - [Workload] selects the kind of object, and the level of consistency that the system claims.
+//   - [Promise] weakens that claim from some class of faults on, such as [Crashes].
+//   - [Workload.Service] returns the clients for a system of machines, or for a client program. The HTTP and Redis
+//     clients of package programs take the Workload itself.
+//
+// For example:
 //
 //	system.Service = services.Workload{Model: "log", Level: "local-reads"}.Service()
 //
@@ -25,7 +32,7 @@ import (
 	"schism/sim/printable"
 )
 
-// Workload selects a ready service. The zero value reads and writes registers, which must be linearizable.
+// Workload selects a built-in service. The zero value reads and writes registers, which must be linearizable.
 type Workload struct {
 	// Model is the kind of object. These are the models, with the operations that are drawn by default, and the others:
 	//

@@ -1,7 +1,7 @@
 // Package edition lists the defaults that a test selects with its field Edition.
 //
 // A better default can fail a test that passes today, so it cannot simply replace the old one. It becomes a [Change] of
-// the latest edition instead. A change that only finds more real bugs needs no edition.
+// a new edition instead, since a released edition never changes. A change that only finds more real bugs needs none.
 package edition
 
 import (
@@ -59,8 +59,8 @@ var Table = []Row{
 	{LearnedReplies, 2, Operations,
 		"A reply with the status of success counts as success, and a client stays at a server that answers an " +
 			"update with an error. The test declares other meanings in `Replies`.",
-		"A run without faults [shows what the replies mean](#replies). After any other reply, the outcome is " +
-			"unknown, and the client moves on to the next server."},
+		"A run without faults [shows what the replies mean](../reference/programs.md#replies). After any " +
+			"other reply, the outcome is unknown, and the client moves on to the next server."},
 	{QueueReads, 2, Operations,
 		"At the level `total-queue`, clients dequeue only after the faults. A run has no verdict if an unanswered " +
 			"dequeue may have taken a missing element.",
@@ -69,10 +69,10 @@ var Table = []Row{
 	{CheapPolling, 2, Settings,
 		"An endless `for` around a `select` with an empty `default` takes much CPU time, and so does a loop that " +
 			"sleeps for less than a millisecond.",
-		"Such loops [take little CPU time](#expensive-runs)."},
+		"Such loops [take little CPU time](../reference/host.md#expensive-runs)."},
 	{RunLimit, 2, Verdict,
 		"A run of whole programs may take any amount of CPU time.",
-		"After 3 minutes of CPU time, it [ends without a verdict](#expensive-runs)."},
+		"After 3 minutes of CPU time, it [ends without a verdict](../reference/host.md#expensive-runs)."},
 	{WorkerExits, 2, Verdict,
 		"A worker that keeps exiting with an error without any fault gets a notice, unless its exits stop all work.",
 		"Such exits are a violation, unless `Program.MayExit` is set."},
@@ -87,7 +87,7 @@ var Table = []Row{
 		"They hit every call that changes a file, as a stall at a named line does in both editions."},
 	{TimeScale, 2, Scenarios,
 		"Faults, runs and deadlines suit a failover of up to 2 s, unless `System.TimeScale` is set.",
-		"They are stretched by a measured [time scale](../guides/hunts.md#the-time-scale)."},
+		"They are stretched by a measured [time scale](../reference/default-scenarios.md#the-time-scale)."},
 	{MinoritySplit, 2, Scenarios,
 		"In `split-2-3`, the leader stays connected to one other server. Of three servers, these two are a majority.",
 		"With three or four servers, the leader is cut off from all others."},

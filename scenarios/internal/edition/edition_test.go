@@ -32,7 +32,7 @@ func TestUnknownEditionsAreRefused(t *testing.T) {
 }
 
 func TestManualListsTheChanges(t *testing.T) {
-	const page = "../../../docs/reference/programs.md"
+	const page = "../../../docs/guides/upgrading.md"
 	table := "| what changes | edition 1 | edition 2 |\n|---|---|---|\n"
 	for _, row := range Table {
 		table += fmt.Sprintf("| %s | %s | %s |\n", row.Area, row.Before, row.After)

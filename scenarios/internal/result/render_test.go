@@ -135,21 +135,6 @@ func TestEveryFormatShowsTheLists(t *testing.T) {
 	}
 }
 
-// TestGuideShowsARealResult checks that the example in the guide is the text of a result.
-func TestGuideShowsARealResult(t *testing.T) {
-	guide, err := os.ReadFile("../../../docs/guides/hunts.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := failing()
-	r.Checks = []*Check{r.Checks[1], r.Checks[3], r.Checks[4]}
-	r.Checks[1].Failures = r.Checks[1].Failures[1:]
-	r = &Result{IsCI: true, Checks: r.Checks, NotTested: r.NotTested[1:]}
-	if want := "```\n" + r.Text() + "```\n"; !strings.Contains(string(guide), want) {
-		t.Errorf("the guide lacks\n%s", want)
-	}
-}
-
 // TestStoredFailureKeepsItsMeaning reads a failure as the farm has stored it.
 func TestStoredFailureKeepsItsMeaning(t *testing.T) {
 	const stored = `{"id":"linearizability","subkind":"lost","Seed":3,"Headline":"A write was lost","Report":"whole",

@@ -162,7 +162,7 @@ func (all *warnings) lines() []string {
 	lines := append(describeLockedOut(all.lockedOut), describeCrashes(all.crashes)...)
 	if w := all.differences; len(w.tests) > 0 {
 		lines = append(lines, "warning: two runs of one seed differ in "+w.subject(true)+
-			", so a failure may not replay; see the limits in docs/reference/programs.md")
+			", so a failure may not replay; see the limits in docs/reference/host.md")
 		lines = append(lines, indented(w.details)...)
 	}
 	return lines

@@ -9,6 +9,25 @@
 //   - stuck.go finds the last complaint of a server that does not work.
 //   - losses.go finds the lost messages that a shrunk run needs.
 //
+// The steps about a missed update depend on its fate. The last three cases apply only if the servers show no log:
+//
+//   - An older value replaced it: the write that brought that value back, and the second message if a server got the
+//     value twice.
+//   - A restart lost it: the step that stored the update or should have stored it, and the restart. If a program had
+//     synced the value, also an earlier write to that file which a crash seems to have torn.
+//   - A server received it, and kept the older value: the arrivals of both, whose versions the reader can compare.
+//   - It did not arrive in time: the lost or late message, and the step at which the server got the older value.
+//   - Too few servers had it, or were asked for it: the replies that a server took as sufficient, including repeated
+//     and outdated ones.
+//
+// If an answer has a value twice, the steps show where it was stored for the second time. For an eventually consistent
+// counter, they list the updates, their messages and the changed fields, and say which message was lost or overtook
+// another, and which write a power loss undid.
+//
+// For a program that does not start or answer, the steps show its last error line and error reply. Without such a
+// reply, they show the last step that the request caused. A machine without a running timer will retry nothing, so the
+// end of its last timer is shown too.
+//
 // For a long run, Explain first leaves out the operations that are unrelated to the violation, and then routine
 // elections and old faults. If the system is stuck, it keeps the faults around the last progress, because the cause is
 // usually among them. The last progress of a single stuck server is the last value that it stored. If all writes have

@@ -3,6 +3,18 @@
 // A program has hundreds of places at which a goroutine can stall, but only a few dozen of them change files. Random
 // draws take long to hit each of these, so a [List] enumerates them from the calls that some runs have made. The
 // package makes no runs and draws no faults.
+//
+// Each seed takes the next entry of the list, and the first entries cover each line once. If the list is long, each of
+// the first runs has several crashes, which saves time. Later seeds try the same crashes again, one in each run. The
+// list has each crash under each value of the user's settings with which a run has reached its line.
+//
+// Until its first crash, a run repeats the run that listed its lines, with the same settings and operations. It
+// therefore also gets to a line that only some runs reach. A long hunt goes through the list several times, and on
+// every second trip the runs draw their own settings and operations instead.
+//
+// In a timed hunt, the other scenarios with a large share get a run before the lines are listed. A long list of a
+// single server then gets up to about half of the time, until each line has had a run of its own. That of a cluster
+// gets twice its normal weight, until one crash has been aimed at each line.
 package sweep
 
 import (

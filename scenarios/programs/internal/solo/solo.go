@@ -32,7 +32,7 @@ const (
 	never = 1 << 62
 )
 
-// Settings holds the settings of the host that apply to a single process. docs/reference/programs.md describes them.
+// Settings holds the settings of the host that apply to a single process. docs/reference/host.md describes them.
 type Settings struct {
 	Policy wire.Policy
 	Yield  int

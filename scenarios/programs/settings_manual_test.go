@@ -1,0 +1,59 @@
+package programs
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// settingTexts describes the settings whose values have no meanings in hostSettings.
+var settingTexts = map[string]string{
+	"yield": "With the value n, one in n [scheduling points](#scheduling) switches goroutines. 0 means none.",
+	"split": "With the value n, one in n network writes arrives in two parts. 0 means none.",
+	"lag":   "schism may delay a goroutine for this long, to imitate a busy machine.",
+	strictSync: "With `true`, a power loss can remove a new file until its directory is synced. Otherwise, syncing " +
+		"the file is enough.",
+	raceSetting:  "With `on`, the servers run under [the race detector](programs.md#data-races).",
+	"clock.date": "This is the date at the start. `commit` means the day after your last Git commit.",
+	"clock.time": "This is the time at the start. With `any`, it is often just before the end of a minute or a day.",
+}
+
+func TestManualListsTheSettings(t *testing.T) {
+	table := "| setting | values that runs draw | meaning |\n|---|---|---|\n"
+	for _, s := range hostSettings {
+		drawn := s.values
+		if s.draw != varied {
+			drawn = []string{cmp.Or(s.newDefault, s.values[0])}
+		}
+		text := settingTexts[s.name]
+		for i, meaning := range s.meanings {
+			text += fmt.Sprintf(" `%s`: %s.", s.values[i+1], meaning)
+		}
+		if text == "" {
+			t.Errorf("the setting %s has no description", s.name)
+		}
+		table += fmt.Sprintf("| `%s` | `%s` | %s |\n", s.name, strings.Join(drawn, "`, `"), strings.TrimSpace(text))
+	}
+
+	const page = "../../docs/reference/host.md"
+	data, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts := regexp.MustCompile(`(?s)(.*<!-- settings of the host -->\n)(.*)(<!-- end of the settings -->.*)`).
+		FindStringSubmatch(string(data))
+	switch {
+	case parts == nil:
+		t.Fatal("the page has no comments between which the table stands")
+	case parts[2] == table:
+	case os.Getenv("UPDATE_DOCS") != "":
+		if err := os.WriteFile(page, []byte(parts[1]+table+parts[3]), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	default:
+		t.Errorf("%s is out of date; UPDATE_DOCS=1 corrects it. Want:\n%s", page, table)
+	}
+}
