@@ -145,15 +145,15 @@ func (p *parser) checkNode(n sim.NodeID) {
 		return
 	}
 	count := p.names.Servers
-	letter := "n"
+	node := sim.Server
 	kind := "server"
 	if n.IsDependency() {
 		count = p.names.Dependencies
-		letter = "d"
+		node = sim.Dependency
 		kind = "dependency node"
 	} else if n.IsClient() {
 		count = p.names.Clients
-		letter = "c"
+		node = sim.Client
 		kind = "client"
 	}
 	switch {
@@ -161,9 +161,9 @@ func (p *parser) checkNode(n sim.NodeID) {
 	case count == 0:
 		p.fail("there is no %s: the run has no %ss", n, kind)
 	case count == 1:
-		p.fail("there is no %s: the run has one %s, %s1", n, kind, letter)
+		p.fail("there is no %s: the run has one %s, %s", n, kind, node(1))
 	default:
-		p.fail("there is no %s: the run has %s, %s1 to %[3]s%d", n, printable.Count(count, kind), letter, count)
+		p.fail("there is no %s: the run has %s, %s to %s", n, printable.Count(count, kind), node(1), node(count))
 	}
 }
 

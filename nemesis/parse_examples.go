@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"schism/sim"
 )
 
 // exampleFor returns a valid line that resembles a wrong one, for its error. If names is not nil, the example is valid
@@ -53,10 +55,11 @@ func similarFaults(typed []string) (faults []string) {
 	slices.SortStableFunc(faults, func(a, b string) int { return shared(b) - shared(a) })
 
 	var all []string
+	first := sim.Server(1).String()
 	for _, fault := range faults {
-		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), anyServer.ReplaceAllString(fault, "n1"))
+		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), anyServer.ReplaceAllString(fault, first))
 	}
-	return append(all, "crash n1")
+	return append(all, "crash "+first)
 }
 
 // isValid reports whether a line of a schedule has no error.

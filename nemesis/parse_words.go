@@ -108,6 +108,9 @@ func (p *parser) nodeOr(others []string) sim.NodeID {
 		w += " " + digits
 	}
 	n, ok := sim.ParseNodeID(letter + digits)
+	if letter == "" && !ok { // sim.Rename gives dependencies names such as lin-kv
+		n, ok = sim.ParseNodeID(name)
+	}
 	switch {
 	case ok:
 		p.checkNode(n)
