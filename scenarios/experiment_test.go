@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
+	"schism/scenarios/recording"
 	"schism/sim"
 )
 
@@ -192,5 +194,75 @@ func TestFaultsThatACaseNeverUndoes(t *testing.T) {
 				t.Errorf("want the reason %q and a true title:\n%s", test.reason, &story)
 			}
 		})
+	}
+}
+
+func TestTitleOfACaseDropsAnExperimentThatItNoLongerHas(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithServers(3).WithFaults("1s isolate n1; 2s heal")
+	for name, edit := range map[string]func(*scenarios.Case){
+		"nothing": func(*scenarios.Case) {},
+		"servers": func(c *scenarios.Case) { c.Servers = 1 },
+		"faults":  func(c *scenarios.Case) { c.Schedule = nil },
+	} {
+		c, err := scenarios.CaseOf(s, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		edit(c)
+		if err := c.Settle(); err != nil {
+			t.Fatal(err)
+		}
+		film, err := recording.Of(c, scenarios.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, text := range []string{c.Story, film.Doc} {
+			if strings.Contains(text, s.Doc) != (name == "nothing") {
+				t.Errorf("after an edit of %s, the title is wrong:\n%s", name, text)
+			}
+		}
+	}
+}
+
+func TestStoryNamesTheFaultsOfAScriptThatDidNothing(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithFaults("2s wipe n1; 0s after leader-elected#9 crash leader")
+	notices := fmt.Sprint(s.Run(1, scenarios.Options{Story: true}).Notices)
+	for _, want := range []string{`"2s wipe n1" had no effect`, `waited in vain for "0s after leader-elected#9`} {
+		if !strings.Contains(notices, want) || strings.Contains(notices, "recover") {
+			t.Errorf("want %q, and nothing on the recovery, in %s", want, notices)
+		}
+	}
+}
+
+func TestScriptKeepsTheSettleOfACopy(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithFaults("1s heal")
+	s.Settle = time.Hour
+	if got := s.WithFaults("9m heal").WithFaults("1s heal").Settle; got != s.Settle {
+		t.Errorf("got the Settle %v, want %v", got, s.Settle)
+	}
+}
+
+func TestTimeScaleDoesNotClaimToStretchAScript(t *testing.T) {
+	y := standbys(2, time.Second, nil)
+	y.TimeScale = 4
+	s := standbyScenario(y, "calm").WithFaults("1s isolate n3")
+	report := scenarios.HuntAll(t.Context(), scenarios.Table{s},
+		scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 1}})
+
+	text := fmt.Sprint(report.Covered())
+	if s.Schedule(1)[0].When.After != time.Second || !strings.Contains(text, "so default deadlines are 4 times") {
+		t.Errorf("got the faults %v, and the summary %s", s.Schedule(1), text)
+	}
+}
+
+func TestFailureAfterTheCrashOfAClientHasANotice(t *testing.T) {
+	s := standbyScenario(standbys(1, time.Second, nil), "calm").
+		WithProperty("fails", func(*scenarios.Report) error { return errors.New("always") })
+	for target, want := range map[string]bool{"all": false, "{n1 c2}": true, "clients": true} {
+		r := s.WithFaults("1s crash "+target).Run(1, scenarios.Options{})
+		if strings.Contains(fmt.Sprint(r.Notices), "crashes a client") != want {
+			t.Errorf("%s: got the notices %q", target, r.Notices)
+		}
 	}
 }

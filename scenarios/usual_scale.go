@@ -36,10 +36,14 @@ func scaleOf(y System) func() timescale.Scale {
 
 // scaleTextOf returns the line on the time scale of a run, or "".
 func scaleTextOf(r *Report) string {
-	if scale := harness.ToolsOf(r.Scenario).Scale; scale != nil {
-		return scale().String()
+	measure := harness.ToolsOf(r.Scenario).Scale
+	if measure == nil {
+		return ""
 	}
-	return ""
+
+	scale := measure()
+	scale.SparesFaults = harness.ChangesOf(r.Scenario).Script != nil
+	return scale.String()
 }
 
 // errNoFailover is the result of a measurement in which the cluster has not recovered from the loss of a server.

@@ -276,6 +276,9 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	report.Draws = pinned.Asked
 	report.Idle = pinned.Idle()
 	report.of = c
+	if o.Story {
+		report.Scenario = report.Scenario.describing(c)
+	}
 	return report, nil
 }
 

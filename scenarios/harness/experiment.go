@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -36,6 +37,11 @@ func (s *Scenario) WithFaults(text string) *Scenario {
 		names.Servers = checker.MaxServers
 		script, _ = experiment.Parse(text, names)
 	}
+	if crash := script.ClientCrash(); crash != nil && s.System.Protocol.Deployment.FromFlags {
+		script = nil
+		err = fmt.Errorf("%q crashes a client, which these clients do not survive; to crash only the servers, write "+
+			"for example: 2s crash all", crash)
+	}
 	if script == nil {
 		panic(fmt.Errorf("WithFaults of the scenario %s: %w", s.Name, err))
 	}
@@ -67,16 +73,29 @@ func ChangesOf(s *Scenario) experiment.Changes { return s.changes }
 // withScript is WithFaults for a script that has been parsed.
 func (s *Scenario) withScript(script experiment.Script) *Scenario {
 	c := s.changeable()
+	c.Settle -= c.addedSettle()
 	c.changes.Script = script
+	c.changes.FormerHealAt = c.unchanged.HealAt
+	c.Settle += c.addedSettle()
+
 	c.Doc = c.changes.Title(c.chosenSizes())
 	c.Plan = nemesis.Script(script.Schedule())
 	c.HealAt = script.Recovery()
 	c.tools.Lines = nil
 	c.tools.HasFixedTimes = true
-
-	// A client that gets no answers during the faults has nearly all its operations left at the recovery.
-	c.Settle = c.unchanged.Settle + 2*script.Span()
 	return c
+}
+
+// addedSettle returns the time by which the script of s has lengthened its Settle, at the time scale 1.
+//
+// A client that gets no answers during the faults has nearly all its operations left at the recovery. And if the script
+// is shorter than the former plan, the usual workload still needs the time of that plan.
+func (s *Scenario) addedSettle() time.Duration {
+	script := s.changes.Script
+	if script == nil {
+		return 0
+	}
+	return max(2*script.Span(), s.changes.FormerHealAt-script.Recovery())
 }
 
 // withSizes is WithServers with an error in place of the panic.
@@ -111,6 +130,9 @@ func (s *Scenario) checkSize(n int) error {
 	switch {
 	case n == s.Servers || slices.Contains(y.Sizes, n):
 		return nil
+	case y.Protocol.Deployment.FromFlags: // the clients and the time limits follow from that flag
+		return fmt.Errorf("want %s, not %d; for another number, use --node-count",
+			experiment.Sizes{s.Servers}.InWords(), n)
 	case n < 1 || n > most:
 		return fmt.Errorf("want 1 to %d servers, not %d", most, n)
 	case len(listed) > 0:
@@ -151,14 +173,14 @@ func (s *Scenario) withoutChanges() *Scenario {
 		return s
 	}
 
-	c := s.clone()
+	c := s.atScale(1).clone()
+	c.Settle -= c.addedSettle()
 	c.changes = experiment.Changes{}
 	c.unchanged = nil
 	c.Doc = was.Doc
 	c.Servers = was.Servers
 	c.Plan = was.Plan
 	c.HealAt = was.HealAt
-	c.Settle = was.Settle
 	c.scale = was.scale
 	c.tools = was.tools
 	return c

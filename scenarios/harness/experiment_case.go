@@ -72,9 +72,28 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 // wrong for a file in which a user has changed the servers or the faults. A shrunk case names the run that it is from.
 func (r *Report) title() string {
 	if c := r.of; c != nil && c.isOfFile && r.shrunkGuard() == nil && c.isEdited() {
-		return "The faults and operations of the case file, with " + printable.Count(c.Servers, "server")
+		return c.neutralTitle()
 	}
 	return r.Scenario.Doc
+}
+
+// neutralTitle returns a title that is true of any case.
+func (c *Case) neutralTitle() string {
+	return "The faults and operations of the case file, with " + printable.Count(c.Servers, "server")
+}
+
+// describing returns the scenario for the story of c. The Doc of an experiment spells out its servers and faults, so it
+// is replaced if the shrinker or a user has changed them in the case.
+func (s *Scenario) describing(c *Case) *Scenario {
+	script := s.changes.Script
+	keepsFaults := script == nil || c.Schedule.String() == s.Postpone(script.Schedule()).String()
+	if s.changes.IsZero() || (keepsFaults && c.Scenario.hasSize(c.Servers)) {
+		return s
+	}
+
+	described := *s
+	described.Doc = c.neutralTitle()
+	return &described
 }
 
 // isEdited reports whether the servers or the faults of c are known to differ from those of its scenario. The plans of

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/experiment"
@@ -48,6 +49,29 @@ func (h *host) addScriptNotices(r *Report) {
 	if r.Violation == nil && len(r.History) > 0 && r.endsIdle(h.healed) {
 		r.Notices = append(r.Notices, "the clients finished before the last fault, so no operation met it")
 	}
+	if r.Violation == nil && !h.Run.replays { // the story of a case lists them among its results
+		r.Notices = append(r.Notices, r.idleFaults()...)
+	}
+
+	crash := h.scenario.changes.Script.ClientCrash()
+	if crash != nil && r.Verdict != checker.Valid && !h.system.Protocol.Deployment.IsBuiltIn {
+		r.Notices = append(r.Notices, quoted(crash.String())+" crashes a client; a default client that restarts "+
+			"repeats its operations, which can mislead the checks, so pause it instead")
+	}
+}
+
+// idleFaults returns a sentence for each fault that has not happened, or has had no effect, up to maxMissed of them.
+// The title lists these faults too, so a reader would believe that the system has survived them.
+func (r *Report) idleFaults() (sentences []string) {
+	for _, line := range r.inVain() {
+		sentences = append(sentences, fmt.Sprintf("a run waited in vain for %q", line))
+	}
+	for _, h := range r.Hits {
+		if h.Missed != "" && h.index < len(r.Schedule) && r.Schedule[h.index].Do.Takes() != 0 {
+			sentences = append(sentences, fmt.Sprintf("%q had no effect in a run: %s", h.entry, h.Missed))
+		}
+	}
+	return sentences[:min(len(sentences), maxMissed)]
 }
 
 // endsIdle reports whether no operation was in flight between the last fault and the recovery. That happens to recipes
@@ -97,6 +121,11 @@ func (s *Scenario) tolerates(fault nemesis.Fault) bool {
 		return max(f.PPM, -f.PPM) <= s.toleratedDrift()
 	case nemesis.BreakSectors:
 		return s.System.Protocol.Deployment.IsBuiltIn || s.Budget.Takes&nemesis.TakesDurable != 0
+	}
+
+	if s.System.Protocol.Deployment.FromFlags { // Maelstrom never restarts a node, and never duplicates a message
+		const claimed = nemesis.TakesDelivery | nemesis.TakesLatency | nemesis.TakesOrder | nemesis.TakesSpeed
+		return fault.Takes()&^claimed == 0
 	}
 	return fault.Takes()&(s.System.Assumes|nemesis.TakesDurable) == 0
 }

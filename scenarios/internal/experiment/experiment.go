@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"schism/sim/printable"
 )
@@ -17,6 +18,8 @@ type Changes struct {
 	Sizes Sizes
 	// Script is nil if the scenario keeps its plan.
 	Script Script
+	// FormerHealAt is the end of the plan that Script has replaced. The usual workload may last until then.
+	FormerHealAt time.Duration
 	// Err, if not nil, means that the script names a server that the runs lack. Other Sizes can still correct that.
 	Err error
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -54,7 +55,47 @@ func Parse(text string, names *nemesis.Names) (Script, error) {
 		return nil, fmt.Errorf("the faults last until %v, and must end within %v; for example: %s", script.End(),
 			MaxLength, example)
 	}
+
+	// The checks would ignore the servers outside a core, although the recovery lets one of them lead.
+	if core := script.find(isCore); core != nil {
+		return nil, fmt.Errorf("these faults cannot have %q, since all nodes recover after them; to keep a server "+
+			"down, write for example: 2s crash n1 forever", core)
+	}
 	return script, nil
+}
+
+func isCore(f nemesis.Fault) bool {
+	_, is := f.(nemesis.Core)
+	return is
+}
+
+// find returns the first fault that matches, or nil.
+func (s Script) find(matches func(nemesis.Fault) bool) nemesis.Fault {
+	for _, e := range s {
+		if fault, _ := classify.Fault(e.Do); matches(fault) {
+			return fault
+		}
+	}
+	return nil
+}
+
+// ClientCrash returns the first fault that crashes a client, or nil.
+func (s Script) ClientCrash() nemesis.Fault {
+	return s.find(func(f nemesis.Fault) bool {
+		var target nemesis.Target
+		switch f := f.(type) {
+		case nemesis.Crash:
+			target = f.Target
+		case nemesis.CrashMidway:
+			target = f.Target
+		case nemesis.CrashForever:
+			target = f.Target
+		}
+
+		isClient := func(n sim.NodeID) bool { return n.IsClient() && !n.IsDependency() }
+		meansAllClients := target.Role == nemesis.RoleClients || target.Role == nemesis.RoleEveryone
+		return meansAllClients || slices.ContainsFunc(target.Nodes, isClient)
+	})
 }
 
 // origin is the place of a line of a schedule in the user's text: the number of the line there, and the number of

@@ -31,6 +31,8 @@ type Scale struct {
 	Reason string
 	// LacksFailover is set if no write has succeeded after the loss of a server. Reason then has the details.
 	LacksFailover bool
+	// SparesFaults is set if a user's script fixes the times of the faults.
+	SparesFaults bool
 	// Err is set if the measurement was aborted. Factor is then 1, and no run of a seed has a verdict.
 	Err error
 }
@@ -42,6 +44,8 @@ func (s Scale) String() string {
 		return ""
 	case s.Factor == 1:
 		return "time scale 1: " + s.Reason
+	case s.SparesFaults:
+		return fmt.Sprintf("time scale %d: %s, so default deadlines are %[1]d times as long", s.Factor, s.Reason)
 	}
 	return fmt.Sprintf("time scale %d: %s, so faults, runs and default deadlines are %[1]d times as long", s.Factor,
 		s.Reason)
