@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"schism/nemesis"
 	"schism/scenarios"
@@ -46,16 +47,9 @@ var takeExperiments = []string{"run", "hunt", "save", "show", "replay", "shrink"
 // addExperimentFlags adds the flags to a subcommand.
 func (p *program) addExperimentFlags(c *cobra.Command) {
 	add := func(name, usage string, to **string) {
-		if name == p.flag.name { // the user's program has its own flag with this name
-			return
+		if name != p.flag.name { // the user's program may have its own flag with this name
+			addOnceFlag(c.Flags(), name, usage, to)
 		}
-		c.Flags().Func(name, usage, func(value string) error {
-			if *to != nil {
-				return errors.New("the flag is given twice")
-			}
-			*to = &value
-			return nil
-		})
 	}
 	add(serversFlag, "run the scenario with `N` servers", &p.experiment.servers)
 	add(faultsFlag, "replace the scenario's faults by this `text`, or by those in @FILE", &p.experiment.faults)
@@ -68,6 +62,17 @@ func (p *program) addExperimentFlags(c *cobra.Command) {
 		}
 		return checkCount(c, args)
 	}
+}
+
+// addOnceFlag adds a flag that may be given only once. Until then, *to is nil.
+func addOnceFlag(f *pflag.FlagSet, name, usage string, to **string) {
+	f.Func(name, usage, func(value string) error {
+		if *to != nil {
+			return errors.New("the flag is given twice")
+		}
+		*to = &value
+		return nil
+	})
 }
 
 // isSet reports whether one of the flags is given.

@@ -72,6 +72,7 @@ type maelstromCall struct {
 
 	// These flags are for the hunt that takes place without another subcommand.
 	seeds, artifacts string
+	experiment       experiment
 	count            int
 	shrinkTime       time.Duration
 	hunt             scenarios.HuntOptions
@@ -97,12 +98,14 @@ func newMaelstromCall(f *pflag.FlagSet) *maelstromCall {
 	f.DurationVar(&m.shrinkTime, "shrink-time", 2*time.Minute, "end the search for a smaller case after this real time")
 	f.StringVar(&m.artifacts, "artifacts", "schism-artifacts", "the `directory` for the case of a failure")
 	f.BoolVar(&m.asJSON, "json", false, "print the result as a JSON object")
+	addOnceFlag(f, faultsFlag, "replace the faults of --nemesis by this `text`, or by those in @FILE",
+		&m.experiment.faults)
 	f.SetInterspersed(false)
 	return m
 }
 
 // huntFlags lists the flags that only the default hunt reads.
-var huntFlags = []string{"test-count", "seeds", "time", "workers", "shrink-time", "artifacts", "json"}
+var huntFlags = []string{"test-count", "seeds", "time", "workers", "shrink-time", "artifacts", "json", faultsFlag}
 
 // afterMaelstrom lists the subcommands that may follow the flags.
 var afterMaelstrom = []string{"list", "run", "hunt", "ci", "merge", "replay", "save", "shrink", "explain", "show",
@@ -200,6 +203,9 @@ func maelstromFlagError(c *cobra.Command, err error) error {
 	if isUnknown && slices.Contains(jepsenFlags, unknown.GetSpecifiedName()) {
 		return fmt.Errorf("the flag --%s of Maelstrom is not supported", unknown.GetSpecifiedName())
 	}
+	if isUnknown && unknown.GetSpecifiedName() == serversFlag {
+		return fmt.Errorf("%w; did you mean --node-count?", err)
+	}
 	return flagError(c, err)
 }
 
@@ -284,7 +290,13 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	if err != nil {
 		return err
 	}
-	s := p.table[0]
+
+	p.experiment = call.experiment
+	s, err := p.experiment.apply(p.table[0])
+	if err != nil {
+		return err
+	}
+	p.table = scenarios.Table{s}
 	if !call.asJSON {
 		fmt.Fprintf(c.OutOrStdout(), "%s with the node in %s, seeds %s\n", s.Name, shellWord(source), o.Seeds)
 	}

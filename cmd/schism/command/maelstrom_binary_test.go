@@ -33,6 +33,7 @@ func TestMaelstromTestsTheProgramThatABinaryWasBuiltFrom(t *testing.T) {
 	}
 	test := append(strings.Fields("maelstrom -w echo --node-count 1 --time-limit 1 --test-count 1 --bin"), bin)
 	expect(0, `"messages_per_operation":{"servers":0,`, append(test, "--json")...)
+	expect(0, "under pauses and clocks", append(test, "--faults", "1s pause n0; 2s resume n0")...)
 	expect(1, "rule: A node must not exit.\n", append(test, "--arg", "echo-exits")...)
 
 	cases, _ := filepath.Glob("schism-artifacts/*.txtar")

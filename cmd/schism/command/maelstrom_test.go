@@ -30,6 +30,7 @@ func TestMaelstromRefusesWhatItCannotDo(t *testing.T) {
 	for args, want := range map[string]string{
 		"test --nodes-file hosts":        "the flag --nodes-file of Maelstrom is not supported",
 		"--node-cuont 3":                 "did you mean --node-count",
+		"--servers 3":                    "did you mean --node-count",
 		"serve":                          "there is nothing to serve",
 		"nowhere":                        "there is no folder nowhere",
 		"—nemesis partition":             "so it is not the flag --nemesis",

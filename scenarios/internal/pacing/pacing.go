@@ -10,7 +10,8 @@ const (
 	Pauses = "pauses"
 	// Timetable means that the pauses of a client add up to the times of its operations, however long the replies take.
 	// If the client is busy at such a time, a free one sends the operation to its own server; see [ServerOf]. The
-	// timetable lasts for Scenario.HealAt, and no other operation is called during that time.
+	// timetable lasts for Scenario.HealAt, and no other operation is called during that time. With a user's
+	// script of faults, it lasts as long as without it, or for the span of the script if that is longer.
 	Timetable = "timetable"
 )
 

@@ -104,7 +104,7 @@ const (
 	maxNodes      = 64
 	maxTimeLimit  = 3600
 	maxLatency    = 1000
-	maxOperations = 90_000
+	maxOperations = cluster.MaxOperations
 	maxTxnSize    = 1000
 )
 

@@ -29,8 +29,10 @@ func (s *Shrinking) pinClients() bool {
 
 // calledWorkload returns the operations of a history that come from the timetable of c.
 func calledWorkload(c *harness.Case, history []sim.Op) harness.Workload {
+	changes := harness.ChangesOf(c.Scenario)
+	length := max(c.Scenario.HealAt, changes.FormerHealAt, changes.Script.Span())
+
 	// The timetable starts once the servers are ready. Its first operation is always on time.
-	length := c.Scenario.HealAt
 	start := history[0].Call.Add(-firstPause(c.Workload, length))
 
 	called := make(harness.Workload, len(c.Workload))

@@ -135,6 +135,11 @@ func (c *client) Done() bool { return c.isDone }
 
 // Step implements [sim.Machine].
 func (c *client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	// The clients share the timetable and the ending, so they need one clock, even if a script makes theirs drift.
+	if !c.run.isLegacy {
+		now = c.host.View().Now()
+	}
+
 	m, isMessage := ev.Msg.(*protocol.Message)
 	if isMessage {
 		c.run.receive(now, m)

@@ -65,6 +65,9 @@ type Test struct {
 	Logs func() Logs
 	// Record, if not nil, gets the figures of each run that is judged. Several runs may call it at once.
 	Record func(Figures)
+
+	// hasScript is set if a user's script has replaced the faults of Nemeses.
+	hasScript bool
 }
 
 // CommandSetting is the name of a setting that has no effect on a run. It keeps the flags of the test in its cases, so
@@ -166,6 +169,7 @@ type run struct {
 
 // setUp implements System.Setup.
 func (t *Test) setUp(h *harness.Run) harness.System {
+	t = t.followingScript(h)
 	r := &run{Test: t, id: h.Rand(sim.Client(1)).Uint64(), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
 	yields := node.Yields()
 	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
@@ -217,10 +221,10 @@ func (t *Test) untested() (lines []string) {
 		}
 	}
 
-	if len(unused) > 0 {
+	if len(unused) > 0 && !t.hasScript {
 		lines = append(lines, "more faults: add --nemesis "+strings.Join(unused, ","))
 	}
-	if !t.Recovery && len(t.Nemeses) > 0 {
+	if !t.Recovery && (len(t.Nemeses) > 0 || t.hasScript) {
 		lines = append(lines, "recovery: add --recovery")
 	}
 	if !t.Program.Binary.Race {
