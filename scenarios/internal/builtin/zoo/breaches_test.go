@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"schism/cmd/schism/mutation"
 )
 
 // breach is a bug in the source that breaks one rule, with the scenario and the check of conformance that find it.
@@ -27,7 +25,7 @@ type edit struct{ file, right, wrong, before, after string }
 
 // expression replaces an expression. Both forms are evaluated.
 func expression(file, right, wrong string) edit {
-	return edit{file, right, wrong, "either(%d, %s, ", ")"}
+	return edit{file, right, wrong, "ifMutated(%d, %s, ", ")"}
 }
 
 // statement replaces a statement.
@@ -35,17 +33,19 @@ func statement(file, right, wrong string) edit {
 	return edit{file, right, wrong, "if mutated(%d) { %s } else { ", " }"}
 }
 
-// eitherSource declares the function that replaced expressions call.
-const eitherSource = `
-func either[T any](number int, wrong, right T) T {
+// ifMutatedSource declares the function that replaced expressions call.
+const ifMutatedSource = `
+func ifMutated[T any](number int, wrong, right T) T {
 	if mutated(number) {
 		return wrong
 	}
 	return right
 }`
 
-// breaches lists all breaches. The environment variable [mutation.Switch] switches one on, by its place from 1.
+// breaches lists all breaches.
 var breaches = slices.Concat(raftBreaches, zabBreaches)
+
+func breachNumber(i int) int { return len(slips) + 1 + i }
 
 // readSource returns a file of the module.
 func readSource(t *testing.T, name string) string {
@@ -68,7 +68,6 @@ func breachedSources(t *testing.T) map[string]string {
 	sources := map[string]string{}
 	for i, b := range breaches {
 		e := b.edit
-		pkg := path.Dir(b.edit.file)
 		if !strings.Contains(e.right, "«") {
 			e.right = "«" + e.right + "»"
 		}
@@ -79,10 +78,9 @@ func breachedSources(t *testing.T) map[string]string {
 			t.Fatalf("%s has %q %d times, want once", e.file, e.right, n)
 		}
 		start := strings.Index(text, head+part+tail) + len(head)
-		insertions = append(insertions, insertion{e.file, fmt.Sprintf(e.before, i+1, e.wrong), start},
+		insertions = append(insertions, insertion{e.file, fmt.Sprintf(e.before, breachNumber(i), e.wrong), start},
 			insertion{e.file, e.after, start + len(part)})
 		sources[e.file] = text
-		sources[pkg+"/mutated.go"] = string(mutation.Declaration(path.Base(pkg))) + eitherSource
 	}
 	slices.SortStableFunc(insertions, func(a, b insertion) int { return cmp.Compare(b.offset, a.offset) })
 	for _, x := range insertions {
@@ -95,13 +93,14 @@ func breachedSources(t *testing.T) map[string]string {
 // without the breach.
 func TestBreachesAreFound(t *testing.T) {
 	const seeds = 500
-	binary := buildWith(t, t.TempDir(), breachedSources(t))
+	binary := buildPlanted(t, t.TempDir())
 	for i, b := range breaches {
 		t.Run(b.bug, func(t *testing.T) {
 			id := ""
 			seed := uint64(0)
 			for id != b.finds {
-				if id, seed = firstFinding(t, binary, b.scenario, i+1, fmt.Sprintf("%d-%d", seed+1, seeds)); seed == 0 {
+				id, seed = firstFinding(t, binary, b.scenario, breachNumber(i), fmt.Sprintf("%d-%d", seed+1, seeds))
+				if seed == 0 {
 					t.Fatalf("%d seeds of %s have no %s", seeds, b.scenario, b.finds)
 				}
 			}

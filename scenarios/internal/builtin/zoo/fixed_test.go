@@ -16,6 +16,7 @@ func TestShrunkCasesPassOnceFixed(t *testing.T) {
 			continue
 		}
 		t.Run(m.name(), func(t *testing.T) {
+			m.skipIfSlowToStudy(t)
 			c, err := scenarios.CaseOf(m.scenario, m.seed)
 			if err != nil {
 				t.Fatal(err)

@@ -121,6 +121,17 @@ var slowBugs = []string{
 	"in an election, a higher server ID can wrongly outrank a newer epoch",
 }
 
+// slowToStudy lists the bugs whose runs are so long that shrinking or auditing them takes about a minute. The build tag
+// nightly empties the list.
+var slowToStudy = []string{"nobody ever holds the lock"}
+
+// skipIfSlowToStudy skips a test that would shrink or audit the runs of such a bug.
+func (m *failingMutant) skipIfSlowToStudy(t *testing.T) {
+	if slices.Contains(slowToStudy, m.bug) && !*flagShrink {
+		t.Skip("this bug needs the build tag nightly")
+	}
+}
+
 func TestBugsAreFound(t *testing.T) { testBugs(t, true) }
 
 // testBugs tests either a sample of the bugs, or all the rest.

@@ -4,6 +4,8 @@ package zoo
 
 import "testing"
 
+func init() { slowToStudy = nil }
+
 func TestRatesOfFindingsStayBeyondTheSample(t *testing.T) {
 	testRates(t, false, func(i int) bool { return !isRatedSample(i) })
 }

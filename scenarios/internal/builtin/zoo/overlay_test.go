@@ -3,10 +3,13 @@
 package zoo
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -19,32 +22,35 @@ import (
 // harmOnly leaves out the checks of conformance, as for all other mutants.
 var harmOnly = change{"scenarios/harness/host.go", "func (h *host) watchConformance(o *Options)", "return"}
 
-// planted returns the sources with the slips, by the names of their files. The environment variable [mutation.Switch]
-// switches a slip on, by its place in the table, from 1.
-func planted(t *testing.T) map[string]string {
+// buildPlanted builds the command with all slips, breaches and reverted fixes in dir, and returns its path. The
+// environment variable [mutation.Switch] switches one of them on, by its place in these three tables, from 1. All tests
+// build the same sources, so Go compiles them only once.
+func buildPlanted(t *testing.T, dir string) string {
 	t.Helper()
-	texts := map[string]string{}
+	sources := breachedSources(t)
+	addReverts(t, sources)
+	addSlips(t, sources)
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		pkg := path.Dir(name)
+		sources[pkg+"/mutated.go"] = string(mutation.Declaration(path.Base(pkg))) + ifMutatedSource
+	}
+	return buildWith(t, dir, sources)
+}
+
+// addSlips adds the slips to the sources, which it takes by the names of their files.
+func addSlips(t *testing.T, texts map[string]string) {
+	t.Helper()
 	for i := range slips {
 		for _, c := range append(slips[i].changes, harmOnly) {
-			text := texts[c.file]
-			if text == "" {
-				source, err := os.ReadFile(filepath.Join("../../../..", c.file))
-				if err != nil {
-					t.Fatal(err)
-				}
-				text = string(source)
-			}
+			text := cmp.Or(texts[c.file], readSource(t, c.file))
 			before, after, ok := strings.Cut(text, c.function+" {")
 			if !ok {
 				t.Fatalf("%s has no %s", c.file, c.function)
 			}
 			texts[c.file] = fmt.Sprintf("%s%s {\nif mutated(%d) { %s }\n%s", before, c.function, i+1, c.code,
 				after)
-			pkg := filepath.Dir(c.file)
-			texts[filepath.Join(pkg, "mutated.go")] = string(mutation.Declaration(filepath.Base(pkg)))
 		}
 	}
-	return texts
 }
 
 // buildWith builds the command in dir, with the sources in place of the files with their names, and returns its path.
@@ -69,7 +75,8 @@ func buildWith(t *testing.T, dir string, sources map[string]string) string {
 		t.Fatal(err)
 	}
 	binary := filepath.Join(dir, "schism")
-	build := exec.Command("go", "build", "-overlay", write("overlay.json", text), "-o", binary, "./cmd/schism")
+	build := exec.Command("go", "build", "-ldflags=-w", "-overlay", write("overlay.json", text), "-o", binary,
+		"./cmd/schism")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -84,7 +91,7 @@ func TestBugsInTheSourceAreFound(t *testing.T) {
 		s := &slips[i]
 		t.Run(s.bug, func(t *testing.T) {
 			if binary == "" { // not before, since -run may select no slip
-				binary = buildWith(t, dir, planted(t))
+				binary = buildPlanted(t, dir)
 			}
 			last := s.seed
 			if last == 0 {

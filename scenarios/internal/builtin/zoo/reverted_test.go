@@ -3,9 +3,9 @@
 package zoo
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -31,29 +31,28 @@ var reverts = []struct {
 		[][2]string{{"a.Answer.Usual += raftHeartbeat", "if !REVERTED { a.Answer.Usual += raftHeartbeat }"}}},
 }
 
-// TestCasesFailWithoutTheirFixes checks that cases of false alarms still reach the situation for which they were saved.
-func TestCasesFailWithoutTheirFixes(t *testing.T) {
-	sources := map[string]string{}
+func revertNumber(i int) string { return strconv.Itoa(len(slips) + len(breaches) + 1 + i) }
+
+// addReverts adds the reverted fixes to the sources.
+func addReverts(t *testing.T, sources map[string]string) {
 	for i, r := range reverts {
-		source, err := os.ReadFile(filepath.Join("../../../..", r.file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		text := string(source)
+		text := cmp.Or(sources[r.file], readSource(t, r.file))
 		for _, edit := range r.edits {
 			if !strings.Contains(text, edit[0]) {
 				t.Fatalf("%s has no %q", r.file, edit[0])
 			}
 			text = strings.Replace(text, edit[0], edit[1], 1)
 		}
-		sources[r.file] = strings.ReplaceAll(text, "REVERTED", "mutated("+strconv.Itoa(i+1)+")")
-		pkg := filepath.Dir(r.file)
-		sources[filepath.Join(pkg, "mutated.go")] = string(mutation.Declaration(filepath.Base(pkg)))
+		sources[r.file] = strings.ReplaceAll(text, "REVERTED", "mutated("+revertNumber(i)+")")
 	}
-	binary := buildWith(t, t.TempDir(), sources)
+}
+
+// TestCasesFailWithoutTheirFixes checks that cases of false alarms still reach the situation for which they were saved.
+func TestCasesFailWithoutTheirFixes(t *testing.T) {
+	binary := buildPlanted(t, t.TempDir())
 	for i, r := range reverts {
 		replay := exec.Command(binary, "replay", "../../../testdata/cases/"+r.name+".txtar")
-		replay.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(i+1), "TMPDIR="+t.TempDir())
+		replay.Env = append(os.Environ(), mutation.Switch+"="+revertNumber(i), "TMPDIR="+t.TempDir())
 		if out, err := replay.CombinedOutput(); err == nil || !strings.Contains(string(out), ": regression: ") {
 			t.Errorf("%s does not fail without its fix: %v\n%s", r.name, err, out)
 		}

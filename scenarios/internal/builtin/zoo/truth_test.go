@@ -290,6 +290,7 @@ func auditMutants(t *testing.T, n int) map[string]int {
 	for _, i := range random.Perm(len(all))[:min(n, len(all))] {
 		for _, seed := range []uint64{all[i].seed, random.Uint64N(1e6)} {
 			t.Run(all[i].name()+"/"+strconv.FormatUint(seed, 10), func(t *testing.T) {
+				all[i].skipIfSlowToStudy(t)
 				audit(t, all[i].scenario, seed, checked)
 			})
 		}

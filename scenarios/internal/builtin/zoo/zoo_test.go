@@ -50,7 +50,7 @@ func TestZoo(t *testing.T) {
 	for i, s := range slips {
 		measure(s.bug, func(t *testing.T) hunt {
 			if binary == "" {
-				binary = buildWith(t, dir, planted(t))
+				binary = buildPlanted(t, dir)
 			}
 			return slipHunter(t, binary, i)
 		})
