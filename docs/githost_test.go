@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -20,16 +21,18 @@ const gitHost = "git.example.com"
 const tagged = "v0.1.0"
 
 // hostModule commits this module to a local repository, which Git takes for the one at gitHost. Go takes other modules
-// from its cache, so that commands need no network.
-func (s *shell) hostModule() {
-	s.t.Helper()
+// from its cache, so that commands need no network. It returns the environment for such commands.
+//
+// All pages share one repository and one module cache, so Go compiles the downloaded module only once.
+func hostModule(t *testing.T) []string {
+	t.Helper()
 	cache, err := exec.Command("go", "env", "GOMODCACHE").Output()
 	if err != nil {
-		s.t.Fatal(err)
+		t.Fatal(err)
 	}
 	// install.md depends on this nested module, whose requirements the cache may lack.
-	run(s.t, []string{"go", "mod", "download", "-C", "scenarios/hosted/etcdraft"})
-	source, host, bin := copyModule(s.t), s.t.TempDir(), s.t.TempDir()
+	run(t, []string{"go", "mod", "download", "-C", "scenarios/hosted/etcdraft"})
+	source, host := copyModule(t), t.TempDir()
 	author := []string{"-c", "user.name=schism", "-c", "user.email=schism@" + gitHost, "-c", "commit.gpgsign=false"}
 	for _, args := range [][]string{
 		{"init", "-q", "-b", "main"},
@@ -41,26 +44,41 @@ func (s *shell) hostModule() {
 		cmd := exec.Command("git", args...)
 		cmd.Dir = source
 		if out, err := cmd.CombinedOutput(); err != nil {
-			s.t.Fatalf("git %v: %v\n%s", args, err, out)
+			t.Fatalf("git %v: %v\n%s", args, err, out)
 		}
 	}
 	// The rewrite covers the whole host, because Go asks for the address without ".git", too.
-	s.env = []string{
+	return []string{
 		"GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + host + "/.insteadOf",
 		"GIT_CONFIG_VALUE_0=https://" + gitHost + "/",
 		"GOPROXY=file://" + strings.TrimSpace(string(cache)) + "/cache/download",
 		"GOSUMDB=off",
-		"GOMODCACHE=" + newModuleCache(s.t, source),
-		"GOFLAGS=-modcacherw -trimpath -buildvcs=false",
-		"GOBIN=" + bin,
-		"PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH"),
+		"GOMODCACHE=" + newModuleCache(t, source),
 	}
 }
 
+// quickCompiling is a flag for GOFLAGS that turns off optimization in this module. It suits a copy of the module, which
+// Go must compile anew, and which makes only a few runs.
+const quickCompiling = "'-gcflags=schism/...=-N -l -dwarf=false'"
+
+// useHost lets the commands of the page reach gitHost. script holds the first commands that do so.
+func (s *shell) useHost(script string) {
+	flags := "-modcacherw -buildvcs=false -vet=off"
+	if strings.Contains(script, "git clone") {
+		flags += " " + quickCompiling
+	}
+
+	bin := s.t.TempDir()
+	s.env = append(slices.Clone(s.hostEnv),
+		"GOFLAGS="+flags,
+		"GOBIN="+bin,
+		"PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
+}
+
 // newModuleCache makes a folder for downloaded modules, which the test removes at its end. Its path is the same as long
-// as the source is, because go tool ignores -trimpath: with another path, it would compile all packages again. For
-// another source the path must differ, because Go remembers which files a downloaded module has.
+// as the source is: with another path, Go would compile all packages again. For another source the path must differ,
+// because Go remembers which files a downloaded module has.
 func newModuleCache(t *testing.T, source string) string {
 	t.Helper()
 	sum := crc32.NewIEEE()

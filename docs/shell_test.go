@@ -19,12 +19,13 @@ func TestShellCommandsOfPages(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	t.Setenv("PATH", bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
+	hostEnv := hostModule(t)
 	checkPages(t, func(t *testing.T) performer {
 		top, err := filepath.EvalSymlinks(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
-		return &shell{t: t, top: top, dir: top}
+		return &shell{t: t, top: top, dir: top, hostEnv: hostEnv}
 	})
 }
 
@@ -35,6 +36,8 @@ type shell struct {
 	top, dir string
 	// env is the environment of commands, beside that of the test.
 	env []string
+	// hostEnv is the result of hostModule.
+	hostEnv []string
 	// printed is the output of the last commands.
 	printed string
 	// firstFailure is the output of the first commands that have failed. isChanged is set once the page has changed a
@@ -168,7 +171,7 @@ var progress = regexp.MustCompile(
 func (s *shell) run(script string, fails bool) {
 	s.t.Helper()
 	if strings.Contains(script, gitHost) && s.env == nil {
-		s.hostModule()
+		s.useHost(script)
 	}
 	if _, err := os.Stat(filepath.Join(s.top, "schism")); err != nil { // there is no clone
 		root, err := filepath.Abs("..")

@@ -98,7 +98,7 @@ func fails(t *testing.T, dir, kept, script string) string {
 	cmd := exec.Command("sh", "-ec", script)
 	cmd.Dir = dir
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "SCHISM_") })
-	cmd.Env = append(cmd.Env, "TMPDIR="+kept, "GOFLAGS=-trimpath") // so that other copies have the same build cache
+	cmd.Env = append(cmd.Env, "TMPDIR="+kept, "GOFLAGS=-vet=off "+quickCompiling)
 	out, err := cmd.CombinedOutput()
 	if err == nil {
 		t.Errorf("this does not fail:\n%s\n%s", script, out)
@@ -119,7 +119,7 @@ func copyModule(t *testing.T) string {
 		switch {
 		case err != nil:
 			return err
-		case e.IsDir() && e.Name() == ".git":
+		case e.IsDir() && (e.Name() == ".git" || e.Name() == "node_modules" || to == "bin"):
 			return fs.SkipDir
 		case e.Name() == ".git": // in a linked worktree; with it, Git commands in the copy would change the original
 			return nil
