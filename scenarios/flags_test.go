@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,7 @@ func TestMain(m *testing.M) {
 		usage(err)
 	}
 	seedsNamed = *flagSeed != "" || *flagSeeds != ""
+	debug.SetGCPercent(scenarios.HuntGCPercent)
 	os.Exit(m.Run())
 }
 

@@ -177,8 +177,9 @@ func TestHuntTellsHowARegisterLosesWrites(t *testing.T) {
 		`(?m)^VIOLATION linearizability: `,
 		`(?m)^shrunk   \d+ -> [1-3] faults?, 60 -> [12] operations?, `,
 		`(?m)^ +\d\. at \S+ fault: crash \S+ losing 100%`,
-		`(?m)^replay   SCHISM_CASE=\S+/mine-register-\d+-linearizability\.txtar go test schism/scenarios -count=1 ` +
-			`-run '\^TestHuntTellsHowARegisterLosesWrites\$'\n1 finding in 1 of \d+ runs?.*: invalid$`,
+		`(?m)^replay   SCHISM_CASE=\S+/mine-register-\d+-linearizability\.txtar go test schism/scenarios ` +
+			`(-tags expensive\S* )?-count=1 -run '\^TestHuntTellsHowARegisterLosesWrites\$'\n` +
+			`1 finding in 1 of \d+ runs?.*: invalid$`,
 	} {
 		if !regexp.MustCompile(want).MatchString(said) {
 			t.Errorf("it does not say %s", want)

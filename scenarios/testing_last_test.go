@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -35,11 +36,13 @@ func TestTheLastFailingCaseIsToldAtTheEnd(t *testing.T) {
 		tell(c, r)
 	}
 	f.end()
+
+	said := regexp.MustCompile(` -tags expensive\S*`).ReplaceAllString(f.said, "") // the tags of this binary
 	for _, want := range []string{"VIOLATION raft-leader-completeness: ", "\nshrunk   ",
 		dir + "/raft-kv-canary-1-raft-leader-completeness.txtar go test schism/scenarios -count=1 " +
 			"-run '^TestScenarios$/^raft$/^kv$/^canary$'\n",
 		"\nreplay   SCHISM_CASE="} {
-		if !strings.Contains(f.said, want) {
+		if !strings.Contains(said, want) {
 			t.Errorf("it does not say %q:\n%s", want, f.said)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +24,7 @@ func TestMain(m *testing.M) {
 	if flag.Lookup("rapid.seed").Value.String() == "0" {
 		flag.Set("rapid.seed", "1")
 	}
+	debug.SetGCPercent(scenarios.HuntGCPercent)
 	os.Exit(m.Run())
 }
 
@@ -92,6 +94,7 @@ func TestFailuresAreShrunkAndReplay(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		out, passed := child(t, dir, args[0], args[1:]...)
+		out = regexp.MustCompile(` -tags expensive\S*`).ReplaceAllString(out, "") // the tags of this binary
 		for _, want := range []string{"VIOLATION no-fault: ", " -> 1 fault", "SCHISM_CASE=" + dir,
 			"go test schism/scenarios/rapidtest -count=1 -run '^" + args[0] + "$'"} {
 			if passed || !strings.Contains(out, want) || strings.Contains(out, "] draw") {
