@@ -4,6 +4,7 @@ package scenarios_test
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,15 +15,40 @@ import (
 	"schism/scenarios"
 )
 
-// TestEveryScenarioReachesItsMarks runs the correct systems with enough seeds that Hunt requires all their marks.
+// markSeeds is the number of seeds within which a scenario must reach all its marks.
+const markSeeds = 30
+
+// TestEveryScenarioReachesItsMarks runs the correct systems with a few seeds, and with more while marks are missing.
 func TestEveryScenarioReachesItsMarks(t *testing.T) {
+	const fewSeeds = 6
+	forCorrectScenarios(t, func(t *testing.T, s *scenarios.Scenario) {
+		runner := scenarios.NewRunner(s)
+		missing := slices.Clone(s.Want)
+		for seed := uint64(1); seed <= fewSeeds || len(missing) > 0; seed++ {
+			if seed > markSeeds {
+				t.Fatalf("%d seeds do not reach %v", markSeeds, missing)
+			}
+
+			r := runner.Run(seed, scenarios.Options{NoDigest: true})
+			if r.Verdict != checker.Valid {
+				t.Fatalf("seed %d: %s %v", seed, r.Verdict, r.Violations)
+			}
+			for _, reached := range r.Reached {
+				missing = slices.DeleteFunc(missing, func(mark string) bool { return mark == reached.Mark })
+			}
+		}
+	})
+}
+
+// forCorrectScenarios runs a subtest for each scenario without a planted bug.
+func forCorrectScenarios(t *testing.T, test func(*testing.T, *scenarios.Scenario)) {
 	for _, s := range scenarios.All {
 		if s.Mutant() {
 			continue
 		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			scenarios.Hunt(t, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 30}))
+			test(t, s)
 		})
 	}
 }

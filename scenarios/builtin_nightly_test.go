@@ -2,6 +2,17 @@
 
 package scenarios_test
 
-import "testing"
+import (
+	"testing"
+
+	"schism/scenarios"
+)
 
 func TestObservingDoesNotChangeTheOtherRuns(t *testing.T) { testObserving(t, false) }
+
+// TestHuntOfEveryScenarioPasses runs the correct systems with enough seeds that Hunt requires all their marks.
+func TestHuntOfEveryScenarioPasses(t *testing.T) {
+	forCorrectScenarios(t, func(t *testing.T, s *scenarios.Scenario) {
+		scenarios.Hunt(t, s, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: markSeeds}))
+	})
+}

@@ -29,7 +29,7 @@ func TestScenarios(t *testing.T) {
 func testScenario(t *testing.T, s *scenarios.Scenario) {
 	seeds := seedsFlag
 	if !seedsNamed && *flagRuns == 0 && !strings.HasSuffix(s.Name, "/swarm") {
-		seeds.Last = seeds.First // TestEveryScenarioReachesItsMarks runs 30
+		seeds.Last = seeds.First // TestEveryScenarioReachesItsMarks runs more
 	}
 	scenarios.Hunt(t, s, scenarios.WithSeeds(seeds), scenarios.WithTime(*flagTime))
 }

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -17,20 +18,23 @@ import (
 	"schism/scenarios"
 )
 
-// printDigests is the environment variable that makes TestPrintDigests print the digests of a few runs of every
-// scenario. The other tests set it in the processes that they start.
+// printDigests is the environment variable that makes TestPrintDigests print the digests of every scenario. Its value
+// is the number of seeds. The other tests set it in the processes that they start.
 const printDigests = "SCHISM_PRINT_DIGESTS"
 
-// digestSeeds is the number of seeds of each scenario that are compared.
+// digestSeeds is the number of seeds of each scenario that are compared within this process.
 const digestSeeds = 3
+
+// printedSeeds is the number of them that other processes run. The build tag nightly raises it.
+var printedSeeds uint64 = 1
 
 // digestTable returns one line with the digest for each scenario and seed. If again is true, all runs of a scenario
 // use the same runner and its memory; else each has a new one.
-func digestTable(again bool) string {
+func digestTable(seeds uint64, again bool) string {
 	var b strings.Builder
 	for _, s := range scenarios.All {
 		runner := scenarios.NewRunner(s)
-		for seed := uint64(1); seed <= digestSeeds; seed++ {
+		for seed := uint64(1); seed <= seeds; seed++ {
 			if !again {
 				runner = scenarios.NewRunner(s)
 			}
@@ -41,19 +45,24 @@ func digestTable(again bool) string {
 	return b.String()
 }
 
-// batchTable returns the table with which all others are compared.
-var batchTable = sync.OnceValue(func() string { return digestTable(true) })
+// batchTable returns the table with which those of other processes are compared.
+var batchTable = sync.OnceValue(func() string { return digestTable(printedSeeds, true) })
 
 func TestPrintDigests(t *testing.T) {
 	if os.Getenv(printDigests) == "" {
 		t.Skip("for other processes: " + printDigests + " is not set")
 	}
-	fmt.Print(batchTable())
+
+	seeds, err := strconv.ParseUint(os.Getenv(printDigests), 10, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fmt.Print(digestTable(seeds, true))
 }
 
 func TestEqualDigestsAloneAndInABatch(t *testing.T) {
 	t.Parallel()
-	compareTables(t, digestTable(false), batchTable())
+	compareTables(t, digestTable(digestSeeds, false), digestTable(digestSeeds, true))
 }
 
 func TestEqualDigestsInOtherProcesses(t *testing.T) {
@@ -72,7 +81,7 @@ func TestEqualDigestsInOtherProcesses(t *testing.T) {
 func TestEqualDigestsWithTheRaceDetector(t *testing.T) {
 	t.Parallel()
 	binary := filepath.Join(t.TempDir(), "race.test")
-	if out, err := goTool("test", "-tags", "expensive", "-race", "-c", "-o", binary, "."); err != nil {
+	if out, err := goTool("test", "-tags", "expensive", "-vet=off", "-race", "-c", "-o", binary, "."); err != nil {
 		t.Fatalf("building with the race detector: %v\n%s", err, out)
 	}
 	compareTables(t, batchTable(), digestsOf(t, exec.Command(binary)))
@@ -88,7 +97,9 @@ func TestEqualDigestsInWebAssembly(t *testing.T) {
 		t.Fatal(err)
 	}
 	binary := filepath.Join(t.TempDir(), "wasm.test")
-	build := exec.Command("go", "test", "-tags", "expensive", "-c", "-o", binary, ".")
+	// With the flags of the teaching page's engine, the two builds share their compiled packages.
+	build := exec.Command("go", "test", "-tags", "expensive", "-vet=off", "-trimpath", "-gcflags=all=-l",
+		"-c", "-o", binary, ".")
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("building for js/wasm: %v\n%s", err, out)
@@ -104,7 +115,7 @@ func goTool(args ...string) ([]byte, error) { return exec.Command("go", args...)
 func digestsOf(t *testing.T, cmd *exec.Cmd, env ...string) string {
 	t.Helper()
 	cmd.Args = append(cmd.Args, "-test.run=^TestPrintDigests$")
-	cmd.Env = append(append(os.Environ(), printDigests+"=1"), env...)
+	cmd.Env = append(append(os.Environ(), fmt.Sprint(printDigests, "=", printedSeeds)), env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %v\n%s", cmd.Args, err, out)

@@ -25,7 +25,7 @@ import (
 
 var (
 	first = flag.Uint64("schism.first", 1, "the first seed of the healthy examples")
-	seeds = flag.Uint64("schism.runs", 12, "the number of runs of each healthy example")
+	seeds = flag.Uint64("schism.runs", 6, "the number of runs of each healthy example")
 )
 
 // examples returns the cluster of each example with a planted bug, or healthy for "".
@@ -324,7 +324,7 @@ func TestNothingLeaks(t *testing.T) {
 		return len(open), m.HeapAlloc + m.StackInuse
 	}
 	descriptors, bytes := measure(10)
-	laterDescriptors, laterBytes := measure(*seeds)
+	laterDescriptors, laterBytes := measure(2 * *seeds)
 	t.Logf("descriptors %d, then %d; bytes %d, then %d", descriptors, laterDescriptors, bytes, laterBytes)
 	if laterDescriptors > descriptors || laterBytes > bytes+2<<20 {
 		t.Error("want no more descriptors, and at most 2 MiB more")

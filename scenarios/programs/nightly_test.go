@@ -4,6 +4,8 @@ package programs_test
 
 import "testing"
 
+func init() { surveyRuns = manySurveyRuns }
+
 // TestCorrectProgramsInManyRuns repeats the tests that take the flag -schism.runs with more seeds.
 func TestCorrectProgramsInManyRuns(t *testing.T) {
 	const manySeeds = 24
@@ -12,6 +14,7 @@ func TestCorrectProgramsInManyRuns(t *testing.T) {
 	*seeds = max(sample, manySeeds)
 	t.Run("healthy", TestHealthyExamples)
 	t.Run("repeat", TestRunsRepeat)
+	t.Run("requests", TestHealthyServersPassWithRequests)
 	t.Run("leaks", TestNothingLeaks)
 	t.Run("planted", TestProgramsThatAreCorrectOnLinuxPass)
 }

@@ -33,6 +33,11 @@ func flusher(t testing.TB, w services.Workload, flags string) scenarios.System {
 // loss is the range in which the oldest lost write of a row must lie.
 type loss struct{ least, most time.Duration }
 
+// surveyRuns is the number of runs for each class of faults. The build tag nightly raises it to manySurveyRuns.
+var surveyRuns = 8
+
+const manySurveyRuns = 16
+
 func TestSurveyFindsGuaranteesOfSmallServers(t *testing.T) {
 	const ms = time.Millisecond
 	var none loss
@@ -54,7 +59,11 @@ func TestSurveyFindsGuaranteesOfSmallServers(t *testing.T) {
 			if trialError != nil || err != nil {
 				t.Fatal(trialError, err)
 			}
-			r, err := subject.Survey(t.Context(), survey.Options{Runs: 16, Workers: 1,
+			runs := surveyRuns
+			if strings.Contains(flags, "-peers") { // only a few runs show the weakest level of the cluster
+				runs = manySurveyRuns
+			}
+			r, err := subject.Survey(t.Context(), survey.Options{Runs: runs, Workers: 1,
 				Command: func(reference string) string { return reference }})
 			if err != nil {
 				t.Fatal(err)

@@ -27,6 +27,9 @@ var (
 	runs  = flag.Int("schism.runs", 14, "its number of seeds, which take the scenarios in turn")
 )
 
+// repeatEvery is the distance between the seeds that are run a second time. The build tag nightly lowers it.
+var repeatEvery = 4
+
 func TestRunsAreValidAndRepeat(t *testing.T) {
 	all := table(t, "")
 	for seed := *first; seed < *first+*runs; seed++ {
@@ -38,6 +41,10 @@ func TestRunsAreValidAndRepeat(t *testing.T) {
 			} else if r.Verdict != checker.Valid {
 				t.Error(r.Story())
 			}
+			if (seed-*first)%repeatEvery != 0 {
+				return
+			}
+
 			t.Setenv("GOGC", "30")
 			if again := s.Run(uint64(seed), scenarios.Options{}); again.Digest != r.Digest {
 				t.Errorf("digest %s, then %s", r.Digest, again.Digest)

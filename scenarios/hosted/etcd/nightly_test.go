@@ -1,0 +1,5 @@
+//go:build expensive && nightly && linux
+
+package etcd
+
+func init() { repeatEvery = 1 }

@@ -1,0 +1,5 @@
+//go:build expensive && nightly && linux
+
+package hashicorpraft
+
+func init() { repeatEvery = 1 }

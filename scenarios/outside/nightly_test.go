@@ -1,0 +1,5 @@
+//go:build expensive && nightly
+
+package outside
+
+func init() { printedSeeds = digestSeeds }
