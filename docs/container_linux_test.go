@@ -3,21 +3,60 @@
 package docs
 
 import (
-	"bufio"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 )
 
-// TestTutorialsInAContainer follows the way for macOS and Windows through the stand-in engine, in folders whose names
-// have a space.
+// TestTutorialsInAContainer follows the way for macOS and Windows, in folders whose names have a space. It uses the
+// engine in SCHISM_CONTAINER and the image in SCHISM_IMAGE, which needs gdb. Without an engine, it uses the stand-in.
 func TestTutorialsInAContainer(t *testing.T) {
 	bin := filepath.Join(t.TempDir(), "my bin")
 	run(t, []string{"go", "build", "-o", bin + "/", "./cmd/schism"})
+	buildCache, err := exec.Command("go", "env", "GOCACHE").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	env := append(chooseEngine(t, bin),
+		"XDG_CACHE_HOME="+filepath.Join(t.TempDir(), "my cache"),
+		"GOCACHE="+strings.TrimSpace(string(buildCache)),
+		"SCHISM_CACHE="+os.DevNull, // so that nothing can be simulated outside the container
+	)
+
+	for _, c := range []struct {
+		name  string
+		steps func(*shell)
+	}{
+		{"tests", findFlakyTest},
+		{"server", findLostRename},
+		{"process", passStreams},
+		{"interrupt", passInterrupt},
+		{"summary", writeSummary},
+		{"faults", readFaults},
+		{"killed", endAfterKill},
+		{"closed", endAfterClosedOutput},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			top := filepath.Join(t.TempDir(), "my projects")
+			c.steps(&shell{t: t, top: top, dir: top, env: env})
+		})
+	}
+}
+
+// chooseEngine returns the variables that select the engine and the image. It puts the stand-in into the folder bin.
+func chooseEngine(t *testing.T, bin string) []string {
+	if engine := os.Getenv("SCHISM_CONTAINER"); engine != "" {
+		return []string{"SCHISM_CONTAINER=" + engine, "SCHISM_IMAGE=" + os.Getenv("SCHISM_IMAGE")}
+	}
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -26,23 +65,7 @@ func TestTutorialsInAContainer(t *testing.T) {
 	if err := os.Symlink(self, engine); err != nil {
 		t.Fatal(err)
 	}
-	buildCache, err := exec.Command("go", "env", "GOCACHE").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-	env := []string{"SCHISM_CONTAINER=" + engine, "XDG_CACHE_HOME=" + filepath.Join(t.TempDir(), "my cache"),
-		"GOCACHE=" + strings.TrimSpace(string(buildCache)),
-		"SCHISM_CACHE=" + os.DevNull, // so that nothing can be simulated outside the container
-	}
-	for name, steps := range map[string]func(*shell){
-		"tests": findFlakyTest, "server": findLostRename, "process": passStreams, "interrupt": passInterrupt,
-	} {
-		t.Run(name, func(t *testing.T) {
-			top := filepath.Join(t.TempDir(), "my projects")
-			steps(&shell{t: t, top: top, dir: top, env: env})
-		})
-	}
+	return []string{"SCHISM_CONTAINER=" + engine, "SCHISM_IMAGE="}
 }
 
 // find returns the last group of a pattern in the last output, which must match it.
@@ -72,6 +95,9 @@ const (
 func (s *shell) installToolLog() {
 	s.write("log.sh", `case "$*" in *' -o '*) echo "${1##*/} $TOOLEXEC_IMPORTPATH" >>"$TMPDIR/tools";; esac; exec "$@"`)
 	s.run("schism linux cp log.sh /go", false)
+
+	// The volume of a real engine still has the builds of the previous test, so the source must differ from theirs.
+	s.run(`for file in *.go; do echo "// $PWD" >>"$file"; done`, false)
 }
 
 func findFlakyTest(s *shell) {
@@ -144,7 +170,8 @@ func debugFailure(s *shell, replay string) {
 	debug := strings.ReplaceAll(replay, "$PWD/", s.dir+"/") + " --debug " + s.find(`(\d+)\. at \S+ n1 `)
 	s.run("echo backtrace | "+debug+" --debugger gdb", false)
 	s.find(`#0 +main\.`)
-	if _, err := os.Stat("/usr/bin/dlv"); err != nil { // the image of the stand-in has this machine's /usr/bin
+	s.run("schism linux sh -c 'command -v dlv || true'", false)
+	if s.printed == "" {
 		s.paste(debug + " --debugger dlv")
 		s.find(`dlv is not in the container; to add Delve, run: schism linux go install `)
 	}
@@ -164,24 +191,99 @@ func passStreams(s *shell) {
 // passInterrupt checks that an interrupt reaches a child of the command. Like go test, the outer shell only waits.
 func passInterrupt(s *shell) {
 	s.write("child.sh", "trap 'echo interrupted; exit 9' INT\necho ready\nfor i in $(seq 600); do sleep 0.1; done\n")
-	cmd := exec.Command("schism", "linux", "sh", "-c", "trap : INT; sh child.sh; exit $?")
+	cmd, out := s.startInContainer("trap : INT; sh child.sh; exit $?")
+	_ = cmd.Process.Signal(os.Interrupt)
+
+	rest, _ := io.ReadAll(out)
+	err := cmd.Wait()
+	if string(rest) != "interrupted\n" || cmd.ProcessState.ExitCode() != 9 {
+		s.t.Errorf("got %q and %v, want one interrupt and the exit code 9", rest, err)
+	}
+}
+
+// startInContainer starts schism in a new process group, and waits until the script has printed the line "ready". It
+// returns schism and the rest of the output.
+func (s *shell) startInContainer(script string) (*exec.Cmd, io.ReadCloser) {
+	cmd := exec.Command("schism", "linux", "sh", "-c", script)
 	cmd.Dir = s.dir
 	cmd.Env = append(cmd.Environ(), s.env...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Stderr = s.t.Output()
-	pipe, err := cmd.StdoutPipe()
+	out, err := cmd.StdoutPipe()
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	if err := cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
-	out := bufio.NewReader(pipe)
-	if _, err := out.ReadString('\n'); err == nil {
-		_ = cmd.Process.Signal(os.Interrupt)
+
+	if _, err := fmt.Fscanf(out, "ready\n"); err != nil {
+		s.t.Fatalf("the script has not started: %v, %v", err, cmd.Wait())
 	}
-	rest, _ := io.ReadAll(out)
-	err = cmd.Wait()
-	if string(rest) != "interrupted\n" || cmd.ProcessState.ExitCode() != 9 {
-		s.t.Errorf("got %q and %v, want one interrupt and the exit code 9", rest, err)
+	return cmd, out
+}
+
+// endless is a script that holds the lock of a file for as long as it runs. If a test fails, the removal of that file
+// ends the script.
+const endless = `trap '' PIPE; exec 9<lock; flock 9; while [ -e lock ]; do echo ready; sleep 0.1; done`
+
+// endAfterKill kills the whole process group of schism, as a shell does with a job.
+func endAfterKill(s *shell) {
+	s.write("lock", "")
+	cmd, _ := s.startInContainer(endless)
+	s.expectEnd(cmd, func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) })
+}
+
+func endAfterClosedOutput(s *shell) {
+	s.write("lock", "")
+	cmd, out := s.startInContainer(endless)
+	s.expectEnd(cmd, out.Close)
+}
+
+// expectEnd checks that an action ends the script endless, and that the command cmd does not report a success.
+func (s *shell) expectEnd(cmd *exec.Cmd, action func() error) {
+	lock, err := os.Open(filepath.Join(s.dir, "lock"))
+	if err != nil {
+		s.t.Fatal(err)
 	}
+	defer lock.Close()
+	hasEnded := func() bool { return syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil }
+	if hasEnded() {
+		s.t.Error("the script does not hold its lock")
+	}
+
+	if err := action(); err != nil {
+		s.t.Error(err)
+	}
+	if !eventually(time.Minute, hasEnded) {
+		s.t.Error("the container is still running")
+	}
+
+	os.Remove(lock.Name())
+	if cmd.Wait() == nil {
+		s.t.Error("the exit code is 0")
+	}
+}
+
+// writeSummary checks that ci adds to GitHub's summary, and that the files beside the summary stay hidden.
+func writeSummary(s *shell) {
+	s.write("app/inside", "")
+	s.write("runner/summary", "earlier\n")
+	s.write("runner/other", "")
+	s.run(`export GITHUB_STEP_SUMMARY="$PWD/runner/summary"
+		cd app
+		schism linux sh -c 'schism ci raft/kv/split-2-3 --seeds-per-scenario 1 >log 2>&1; ls ../runner'
+		cat ../runner/summary`, false)
+	s.find(`^summary\nearlier\n\s*#`)
+}
+
+func readFaults(s *shell) {
+	const command = "schism linux schism run raft/kv/split-2-3 --faults '@../data/my faults'"
+	s.write("app/inside", "")
+	s.write("data/my faults", "1234ms crash n1\n2s restart n1\n")
+	s.run("cd app && "+command, true)
+	s.find(`does not share .*/data/my faults with this machine; SCHISM_MOUNT`)
+
+	s.run("SCHISM_MOUNT=../data "+command, false)
+	s.find(`1\.234.* crash`)
 }

@@ -5,37 +5,91 @@ package docs
 import (
 	"encoding/csv"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // standInName is the name under which this test binary stands in for Docker. The stand-in runs a command with
 // bubblewrap. The command has no network, and sees only its mounts, its variables and an image, which consists of this
 // machine's programs and its Go. Volumes are folders beside the stand-in.
+//
+// As with Docker, the subcommand run is only a client. If it is killed, or its output is closed, the container goes on.
 const standInName = "stand-in-engine"
 
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) != standInName {
 		os.Exit(m.Run())
 	}
-	if os.Args[1] == "info" {
+
+	var code int
+	var err error
+	switch args := os.Args[2:]; os.Args[1] {
+	case "info":
 		fmt.Printf(`{"OSType": "linux", "Architecture": %q}`, runtime.GOARCH)
-		return
+	case "run":
+		code, err = runContainer(args)
+	case "stop":
+		err = stopContainer(args)
+	case "rm":
+		err = os.Remove(pidFile(args[len(args)-1]))
+	default:
+		err = errors.New("unknown subcommand")
 	}
-	code, err := runContainer(os.Args[2:])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, standInName+":", err)
 		code = 125
 	}
 	os.Exit(code)
+}
+
+// pidFile returns the file that holds the ID of the first process of a container.
+func pidFile(name string) string { return filepath.Join(filepath.Dir(os.Args[0]), name+".pid") }
+
+// stopContainer performs the subcommand stop.
+func stopContainer(args []string) error {
+	flags := flag.NewFlagSet("stop", flag.ContinueOnError)
+	seconds := flags.Int("t", 10, "")
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	text, _ := os.ReadFile(pidFile(flags.Arg(0)))
+	pid, err := strconv.Atoi(string(text))
+	if err != nil {
+		return errors.New("no such container")
+	}
+	first, err := os.FindProcess(pid)
+	if err != nil {
+		return err
+	}
+
+	_ = first.Signal(syscall.SIGTERM)
+	hasEnded := func() bool { return first.Signal(syscall.Signal(0)) != nil }
+	if eventually(time.Duration(*seconds)*time.Second, hasEnded) {
+		return nil
+	}
+	return first.Kill()
+}
+
+// eventually reports whether a condition comes to hold within the limit.
+func eventually(limit time.Duration, holds func() bool) bool {
+	for start := time.Now(); !holds(); time.Sleep(20 * time.Millisecond) {
+		if time.Since(start) > limit {
+			return false
+		}
+	}
+	return true
 }
 
 // sandbox holds the arguments of bubblewrap.
@@ -50,7 +104,7 @@ func runContainer(args []string) (int, error) {
 		return 0, err
 	}
 	goEnv := strings.Split(string(out), "\n")
-	s := &sandbox{"--unshare-pid", "--as-pid-1", "--unshare-net", "--die-with-parent", "--clearenv", "--info-fd", "3",
+	s := &sandbox{"--unshare-pid", "--as-pid-1", "--unshare-net", "--clearenv", "--info-fd", "3",
 		"--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp"}
 	for _, dir := range []string{"/usr", "/bin", "/lib", "/lib64", "/etc/alternatives"} {
 		s.add("--ro-bind-try", dir, dir)
@@ -65,6 +119,7 @@ func runContainer(args []string) (int, error) {
 	flags.String("security-opt", "", "")
 	interactive := flags.Bool("interactive", false, "")
 	terminal := flags.Bool("tty", false, "")
+	name := flags.String("name", "unnamed", "")
 	user := flags.String("user", "root", "")
 	dir := flags.String("workdir", "/", "")
 	flags.Func("env", "", s.setVariable)
@@ -86,7 +141,7 @@ func runContainer(args []string) (int, error) {
 	if *interactive {
 		cmd.Stdin = os.Stdin
 	}
-	return runWithSignals(cmd)
+	return attach(cmd, *name, *terminal)
 }
 
 func (s *sandbox) setVariable(variable string) error {
@@ -118,31 +173,60 @@ func (s *sandbox) mount(value, buildCache string) error {
 	return os.MkdirAll(volume, 0o777)
 }
 
-// runWithSignals runs bubblewrap. Like an engine, it passes signals only to the first process of the container.
-func runWithSignals(cmd *exec.Cmd) (int, error) {
+// attach runs bubblewrap, and copies its output unless that is a terminal. Like an engine, it passes signals only to
+// the first process of the container.
+func attach(cmd *exec.Cmd, name string, terminal bool) (int, error) {
+	output, input, err := os.Pipe()
+	if err != nil {
+		return 0, err
+	}
+	if !terminal {
+		cmd.Stdout = input
+		if outputsAreJoined() {
+			cmd.Stderr = input
+		}
+	}
+
 	r, w, err := os.Pipe()
 	if err != nil {
 		return 0, err
 	}
 	defer r.Close()
-	cmd.ExtraFiles = []*os.File{w}
+	// The container keeps the reading end of its own output open, so the end of the client causes no SIGPIPE there.
+	cmd.ExtraFiles = []*os.File{w, output}
+
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	if err := cmd.Start(); err != nil {
 		return 0, err
 	}
 	w.Close()
+	input.Close()
 	var first struct {
 		PID int `json:"child-pid"`
 	}
 	if err := json.NewDecoder(r).Decode(&first); err != nil || first.PID <= 0 {
 		return 0, fmt.Errorf("bubblewrap has started no process: %v", err)
 	}
+	if err := os.WriteFile(pidFile(name), []byte(strconv.Itoa(first.PID)), 0o666); err != nil {
+		return 0, err
+	}
+
 	go func() {
 		for s := range signals {
 			_ = syscall.Kill(first.PID, s.(syscall.Signal))
 		}
 	}()
+	if _, err := io.Copy(os.Stdout, output); err != nil {
+		return 0, err
+	}
 	_ = cmd.Wait()
-	return cmd.ProcessState.ExitCode(), nil
+	return cmd.ProcessState.ExitCode(), os.Remove(pidFile(name))
+}
+
+// outputsAreJoined reports whether both outputs of this process are one file, as after 2>&1.
+func outputsAreJoined() bool {
+	stdout, _ := os.Stdout.Stat()
+	stderr, _ := os.Stderr.Stat()
+	return os.SameFile(stdout, stderr)
 }

@@ -16,7 +16,10 @@ import (
 //
 // Each interrupt must arrive once, since a second one ends a hunt without its report. So cmd gets a process group of
 // its own, which Ctrl-C does not reach. Only a process that uses the terminal must stay in the terminal's group.
-func Run(cmd *exec.Cmd) (int, error) {
+func Run(cmd *exec.Cmd) (int, error) { return RunAndNotify(cmd, func() {}) }
+
+// RunAndNotify is like [Run], and calls started as soon as cmd has a process.
+func RunAndNotify(cmd *exec.Cmd, started func()) (int, error) {
 	terminal := OnTerminal(cmd.Stdout, cmd.Stderr)
 	if terminal || !isTerminal(os.Stdin) {
 		cmd.Stdin = os.Stdin
@@ -30,6 +33,8 @@ func Run(cmd *exec.Cmd) (int, error) {
 	if err := cmd.Start(); err != nil {
 		return 0, err
 	}
+	started()
+
 	done := make(chan error)
 	go func() { done <- cmd.Wait() }()
 	for {

@@ -11,12 +11,15 @@ package container
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 
 	"schism/cmd/internal/child"
 )
@@ -57,26 +60,46 @@ type Command struct {
 // receives the signals of this process, and decides itself when to end.
 func (c Command) Run(ctx context.Context) (int, error) {
 	if HostStart() != "" {
-		return c.attach(exec.Command("env", c.Args...))
+		c.announceEmptyCache()
+		return child.Run(c.command("env", c.Args))
 	}
+
 	p, err := c.prepare(ctx)
 	if err != nil {
 		return 0, err
+	}
+	// Only ci writes the summary, so a wrong name must not stop the other commands.
+	if err := p.shareSummary(os.Getenv(summaryVariable)); err != nil {
+		fmt.Fprintf(c.Stderr, "schism: the container cannot write to %s: %v\n", summaryVariable, err)
 	}
 	for _, path := range p.unseenPaths() {
 		fmt.Fprintf(c.Stderr, "schism: the container does not share %s with this machine; %s adds a folder\n",
 			path, mountVariable)
 	}
-	cmd := exec.Command(p.engine.program, p.arguments()...)
-	cmd.Env = append(os.Environ(), p.passedVariables()...)
-	return c.attach(cmd)
+
+	client := c.command(p.engine.program, p.arguments())
+	client.Env = append(os.Environ(), p.passedVariables()...)
+	return instance{Engine: p.engine.program, Name: p.name}.run(client)
+}
+
+// announceEmptyCache explains the long first build in a container, to a user whose host builds the same code at once.
+func (c Command) announceEmptyCache() {
+	cache, err := os.UserCacheDir()
+	if err != nil || isDir(cmp.Or(os.Getenv("GOCACHE"), filepath.Join(cache, "go-build"))) {
+		return
+	}
+
+	if slices.Contains(c.Args, "schism") || slices.Contains(c.Args, "go") {
+		fmt.Fprintln(c.Stderr, "schism: the first build in the container can take a few minutes, "+
+			"since its own cache is still empty")
+	}
 }
 
 // prepare examines the host, and creates the files and folders that the container needs.
 func (c Command) prepare(ctx context.Context) (*plan, error) {
 	// An engine's terminal merges both outputs, and changes the ends of lines, so there is none if any is redirected.
 	p := &plan{goos: runtime.GOOS, uid: os.Getuid(), gid: os.Getgid(), terminal: child.OnTerminal(c.Stdout, c.Stderr),
-		start: c.Start, args: c.Args, environ: os.Environ()}
+		start: c.Start, args: c.Args, environ: os.Environ(), name: "schism-" + strings.ToLower(rand.Text())}
 	var err error
 	if p.engine, err = findEngine(ctx); err != nil {
 		return nil, err
@@ -114,9 +137,10 @@ func (c Command) prepare(ctx context.Context) (*plan, error) {
 	return p, c.supplyBinary(ctx, p, resolve(executable))
 }
 
-// attach runs cmd with the streams of c, and returns its exit code.
-func (c Command) attach(cmd *exec.Cmd) (int, error) {
+// command returns a command with the outputs of c.
+func (c Command) command(program string, args []string) *exec.Cmd {
+	cmd := exec.Command(program, args...)
 	cmd.Stdout = c.Stdout
 	cmd.Stderr = c.Stderr
-	return child.Run(cmd)
+	return cmd
 }

@@ -138,15 +138,36 @@ func outermost(folders []string) (kept []string) {
 // unseenPaths returns the arguments and the values of variables that look like paths outside the shared folders. A
 // file that the command writes to such a path disappears with the container.
 func (p *plan) unseenPaths() (paths []string) {
-	for _, word := range slices.Concat(p.args, p.passedVariables()) {
-		path := absolute(p.dir, assignment.ReplaceAllString(word, ""))
-		parent := filepath.Dir(path)
-		// A word such as /small, directly below the root, is more likely a pattern for subtests.
-		if !within(p.folders, path) && isDir(parent) && parent != filepath.Dir(parent) && path != os.DevNull {
+	words := slices.Clone(p.args)
+	for _, variable := range p.environ {
+		// No command opens the workspace, which may be a folder above the repository.
+		if isPassed(variable) && !strings.HasPrefix(variable, workspaceVariable+"=") {
+			words = append(words, variable)
+		}
+	}
+
+	shared := slices.Concat(p.folders, p.files, []string{os.DevNull, "/dev/stdin", "/dev/stdout", "/dev/stderr"})
+	for _, word := range words {
+		_, value := cutPath(word)
+		path := absolute(p.dir, value)
+		// A word such as /small is more likely a pattern for subtests.
+		isPath := drive.MatchString(value) || isBelowFolder(path)
+		if isPath && !within(shared, path) {
 			paths = append(paths, path)
 		}
 	}
 	return paths
+}
+
+// isBelowFolder reports whether path lies below an existing folder other than the root. The folders in between need
+// not exist, since a command creates those of its reports.
+func isBelowFolder(path string) bool {
+	for dir := filepath.Dir(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if isDir(dir) {
+			return true
+		}
+	}
+	return false
 }
 
 // within reports whether path is one of the folders, or lies below one.

@@ -99,6 +99,81 @@ func TestFoldersOfAProjectAreShared(t *testing.T) {
 	}
 }
 
+func TestPathsThatAreNotSharedAreNamed(t *testing.T) {
+	top := writeTree(t, map[string]string{"app/x": ""})
+	p := plan{dir: top + "/app", folders: []string{top + "/app"}, files: []string{top + "/summary"},
+		args: []string{"--faults", "@../a", "--faults=@" + top + "/b", "--junit=../new/c",
+			"@x", "@/dev/stdin", "-run=/small/fast"},
+		environ: []string{"SCHISM_CASE=../d", "OTHER=../e", "GITHUB_WORKSPACE=" + top,
+			"GITHUB_STEP_SUMMARY=../summary"}}
+
+	want := []string{top + "/a", top + "/b", top + "/new/c", top + "/d"}
+	if got := p.unseenPaths(); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestSummaryIsMountedIfItLiesOutside(t *testing.T) {
+	top := writeTree(t, map[string]string{"app/x": "", "old": "text"})
+	p := plan{dir: top + "/app", folders: []string{top + "/app"}}
+	for _, name := range []string{"", "inside", "/dev/stdout", "../old", top + "/new/summary"} {
+		if err := p.shareSummary(name); err != nil {
+			t.Errorf("%q: %v", name, err)
+		}
+	}
+	if p.shareSummary(top) == nil {
+		t.Error("a folder is accepted as the summary")
+	}
+
+	if want := []string{top + "/old", top + "/new/summary"}; !slices.Equal(p.files, want) {
+		t.Errorf("got %q, want %q", p.files, want)
+	}
+}
+
+func TestOnlyAContainerThatMayRemainIsAnError(t *testing.T) {
+	for _, c := range []struct{ name, engine, want string }{
+		{"gone", "echo No such container >&2; exit 1", "<nil>"},
+		{"being removed", "test $1 = stop", "<nil>"},
+		{"removed by force", "test $1 = rm", "<nil>"},
+		{"unreachable", "echo no server >&2; exit 1", "docker rm: exit status 1: no server"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Setenv("PATH", writeTree(t, map[string]string{"docker": "#!/bin/sh\n" + c.engine}))
+			if got := fmt.Sprint(instance{Engine: "docker", Name: "x"}.remove()); got != c.want {
+				t.Errorf("got %s, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestReaperEndsAClientThatHasNoContainerYet(t *testing.T) {
+	client := exec.CommandContext(t.Context(), "sleep", "60")
+	if err := client.Start(); err != nil {
+		t.Fatal(err)
+	}
+
+	reap(strings.NewReader(fmt.Sprintf(`{"Engine": "true", "Client": %d}`, client.Process.Pid)))
+	if client.Wait() == nil {
+		t.Error("the client has run to its end")
+	}
+}
+
+func TestOnlyAnEmptyCacheIsAnnounced(t *testing.T) {
+	top := writeTree(t, map[string]string{"go": "#!/bin/sh\nmkdir -p \"$GOCACHE\""})
+	t.Setenv(startVariable, "schism")
+	t.Setenv("GOCACHE", top+"/cache")
+	t.Setenv("PATH", top+":"+os.Getenv("PATH"))
+
+	for i, program := range []string{"true", "go", "go"} {
+		var out strings.Builder
+		_, err := Command{Args: []string{program}, Stderr: &out}.Run(t.Context())
+		isFirstBuild := i == 1
+		if err != nil || strings.Contains(out.String(), "still empty") != isFirstBuild {
+			t.Errorf("call %d, of %s: got %q, %v", i, program, &out, err)
+		}
+	}
+}
+
 func TestLinuxBuildComesFromTheNearestPlace(t *testing.T) {
 	top := writeTree(t, map[string]string{
 		"alone/schism":                          "itself",

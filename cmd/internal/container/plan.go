@@ -15,9 +15,12 @@ type plan struct {
 	terminal bool
 	engine   engine
 	image    string
-	// dir is the working directory, and folders lists all that the container shares with the host.
-	dir     string
-	folders []string
+	// name is the name of the container, which is new for each call.
+	name string
+	// dir is the working directory.
+	dir string
+	// folders and files list all that the container shares with the host.
+	folders, files []string
 	// temp is the container's TMPDIR. It is shared, since a failing test leaves its case and its page there.
 	temp string
 	// binary is the Linux build of schism.
@@ -36,7 +39,7 @@ const home = "/go"
 
 // arguments returns the arguments of the engine. Docker and Podman take the same ones.
 func (p *plan) arguments() []string {
-	args := []string{"run", "--rm", "--init", "--interactive",
+	args := []string{"run", "--rm", "--init", "--interactive", "--name=" + p.name,
 		"--platform=linux/" + p.engine.arch, // an emulator would lack seccomp
 		"--security-opt=label=disable",      // SELinux would otherwise deny access to the folders
 	}
@@ -50,8 +53,8 @@ func (p *plan) arguments() []string {
 		volume += fmt.Sprint("-", p.uid)
 	}
 	args = append(args, mount("volume", volume, home), mount("bind", p.binary, "/usr/local/bin/schism"))
-	for _, dir := range p.folders {
-		args = append(args, mount("bind", dir, p.translate(dir)))
+	for _, path := range slices.Concat(p.folders, p.files) {
+		args = append(args, mount("bind", path, p.translate(path)))
 	}
 	args = append(args,
 		"--workdir="+p.translate(p.dir),
@@ -86,58 +89,41 @@ func mount(kind, source, target string) string {
 }
 
 var (
-	// goSettings lists the settings of the go command that also apply in the container.
-	goSettings = []string{"GOFLAGS", "GOEXPERIMENT", "GOPROXY", "GOPRIVATE", "GONOPROXY", "GOSUMDB", "GONOSUMDB",
-		"GOINSECURE"}
-	// commonVariables lists the variables that are passed on beside those of schism.
-	commonVariables = []string{"GOWORK", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "COLUMNS", "NO_COLOR",
-		"GITHUB_ACTIONS", "GITHUB_SHA", "TF_BUILD"}
-	// hostVariables lists the variables of schism that apply only to the host.
-	hostVariables = []string{engineVariable, imageVariable, mountVariable, startVariable, "SCHISM_CACHE",
-		"SCHISM_EMULATOR"}
-)
-
-// passedVariables returns the user's variables for the container, as NAME=VALUE. The engine takes their values from
-// its environment, since other users can read its arguments, and GOPROXY may hold a password.
-func (p *plan) passedVariables() (variables []string) {
-	for _, name := range goSettings {
-		if value := p.goEnv[name]; value != "" {
-			variables = append(variables, name+"="+value)
-		}
-	}
-	for _, variable := range p.environ {
-		name, _, _ := strings.Cut(variable, "=")
-		own := strings.HasPrefix(name, "SCHISM_") && !slices.Contains(hostVariables, name)
-		if own || slices.Contains(commonVariables, name) {
-			variables = append(variables, p.translate(variable))
-		}
-	}
-	return variables
-}
-
-var (
 	// assignment matches the part of a flag or a variable that precedes its value.
 	assignment = regexp.MustCompile(`^[\w.-]+=`)
 	// drive matches the beginning of an absolute path on Windows.
 	drive = regexp.MustCompile(`^[A-Za-z]:[\\/]`)
 )
 
-// translate returns a word for the container. It changes only a Windows path, which may follow "name=". A word with
-// backslashes may also be a pattern, such as Test\d, so it counts as a relative path only if it begins with .\ or ..\,
-// or with the name of a folder.
+// cutPath splits a word before the part that may be a path. That part may follow "name=", and the @ of --faults @FILE.
+func cutPath(word string) (prefix, path string) {
+	prefix = assignment.FindString(word)
+	path = word[len(prefix):]
+
+	// The name of a folder may begin with @, too.
+	first, _, _ := strings.Cut(strings.ReplaceAll(path, `\`, "/"), "/")
+	if strings.HasPrefix(path, "@") && !isDir(first) {
+		return prefix + "@", path[1:]
+	}
+	return prefix, path
+}
+
+// translate returns a word for the container. It changes only a Windows path. A word with backslashes may also be a
+// pattern, such as Test\d, so it counts as a relative path only if it begins with .\ or ..\, or with the name of a
+// folder.
 func (p *plan) translate(word string) string {
 	if p.goos != "windows" {
 		return word
 	}
-	name := assignment.FindString(word)
-	value := word[len(name):]
+
+	prefix, value := cutPath(word)
 	slashed := strings.ReplaceAll(value, `\`, "/")
 	first, _, _ := strings.Cut(value, `\`)
 	switch {
 	case drive.MatchString(value):
-		return name + "/" + strings.ToLower(value[:1]) + slashed[2:]
+		return prefix + "/" + strings.ToLower(value[:1]) + slashed[2:]
 	case isDir(first):
-		return name + slashed
+		return prefix + slashed
 	}
 	return word
 }

@@ -14,7 +14,7 @@ func TestArgumentsOnEachSystem(t *testing.T) {
 	// Every call has these flags, and the table lists the other arguments.
 	common := []string{"--rm", "--init", "--interactive", "--security-opt=label=disable", "--env=HOME=/go",
 		"--env=GOTMPDIR=/tmp", "--env=SCHISM_INTERNAL_START=./schism", "--env=GIT_CONFIG_COUNT=1",
-		"--env=GIT_CONFIG_KEY_0=safe.directory", "--env=GIT_CONFIG_VALUE_0=*"}
+		"--env=GIT_CONFIG_KEY_0=safe.directory", "--env=GIT_CONFIG_VALUE_0=*", "--name=schism-1"}
 	unix := func(goos string, e engine, terminal bool) plan {
 		return plan{goos: goos, uid: 501, gid: 20, engine: e, terminal: terminal, dir: "/ann/my app/x",
 			folders: []string{"/ann/my app"}, temp: "/ann/t", binary: "/ann/schism",
@@ -44,6 +44,7 @@ func TestArgumentsOnEachSystem(t *testing.T) {
 				"--env=GOMODCACHE=/c/mod", "--env=SCHISM_SEED", "image", "schism", "linux", "go", "test", "./a"}},
 	} {
 		c.plan.image = "image"
+		c.plan.name = "schism-1"
 		c.plan.start = "./schism"
 		got := c.plan.arguments()
 		for _, flag := range common {
@@ -61,13 +62,17 @@ func TestArgumentsOnEachSystem(t *testing.T) {
 
 func TestOnlyWindowsPathsAreTranslated(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.Mkdir("found", 0o777); err != nil {
-		t.Fatal(err)
+	for _, dir := range []string{"found", "@scope"} {
+		if err := os.Mkdir(dir, 0o777); err != nil {
+			t.Fatal(err)
+		}
 	}
 	p := plan{goos: "windows"}
 	for word, want := range map[string]string{
 		`C:\a=b\c`: "/c/a=b/c", "-o=d:/x": "-o=/d/x", `..\...`: "../...", `found\new.txtar`: "found/new.txtar",
 		`-run=Test\d`: `-run=Test\d`, `\d+`: `\d+`, "a:80": "a:80", "": "",
+		`@C:\my faults`: "@/c/my faults", `--faults=@d:\f`: "--faults=@/d/f", `@found\f`: "@found/f",
+		`--faults=@..\f`: "--faults=@../f", `@scope\f`: "@scope/f", `@@scope\f`: "@@scope/f", `@\d`: `@\d`, "@": "@",
 	} {
 		if got := p.translate(word); got != want {
 			t.Errorf("%s becomes %s, want %s", word, got, want)

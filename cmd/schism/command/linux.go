@@ -18,8 +18,10 @@ func (p *program) newLinux() *cobra.Command {
 			"container automatically.\n\n" +
 			"The container can see the current folder, any folder that you name with -C, and the Git\n" +
 			"repository around them. It also sees your modules and workspaces, their local dependencies, and\n" +
-			"Go's module cache. The SCHISM_ variables, GOFLAGS and Go's download settings are passed on. To\n" +
-			"set another variable, write NAME=VALUE before the command.\n\n" +
+			"Go's module cache. The SCHISM_ variables, GOFLAGS and Go's download settings are passed on, as\n" +
+			"are the variables of CI systems that schism reads, and the file of GitHub's summary. To set\n" +
+			"another variable, write NAME=VALUE before the command.\n\n" +
+			"The container's name begins with schism-. It ends with this command, even if that is killed.\n\n" +
 			"Builds are kept in a volume whose name begins with schism-cache. Temporary files, such as the\n" +
 			"case of a failure, are kept in schism/linux/tmp in your cache folder. You may remove both between\n" +
 			"calls.\n\n" +
