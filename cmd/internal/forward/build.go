@@ -127,7 +127,7 @@ func awaitBuild(done <-chan error, w io.Writer) error {
 	case err := <-done:
 		return err
 	case <-time.After(quietTime):
-		fmt.Fprintf(w, "schism: building %s, which takes up to a minute the first time\n", entrypoint.Test)
+		fmt.Fprintf(w, "schism: building %s, which can take a few minutes the first time\n", entrypoint.Test)
 	}
 
 	for {
