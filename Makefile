@@ -10,7 +10,7 @@ PROFILE    = auto
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms unreached margins shrink survival weights mistakes zoo ci browser-test screenshots oracle
+.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms unreached margins shrink survival weights mistakes zoo ci container-test browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -138,6 +138,13 @@ zoo: ## measure how soon hunts find each planted bug, for the README of the zoo,
 
 ci: ## replay the saved cases, then run new seeds for this commit (TIME=2m)
 	go run ./cmd/schism ci --commit $$(git rev-parse HEAD) --time $(TIME)
+
+container-test: ## build a local image, and run the tests of the container with Podman (Debian, as root)
+	go mod download
+	export CONTAINERS_CONF="$${CONTAINERS_CONF:-$$PWD/.ci/containers.conf}" SCHISM_CONTAINER=podman \
+		SCHISM_IMAGE="localhost/schism-test:$$(go env GOVERSION | cut -d ' ' -f 1)" && \
+		.ci/image "$$SCHISM_IMAGE" && \
+		go test -vet=off -count=1 -tags expensive -timeout 1h -v -run TestTutorialsInAContainer ./docs
 
 browser-test: ## test the teaching page in Chromium or Chrome (CHROMIUM=/usr/bin/chromium)
 	@scenarios/page/browser/run.sh test
