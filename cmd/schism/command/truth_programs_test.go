@@ -19,8 +19,11 @@ import (
 
 const programExit = "exit:main.(*server).use"
 
+// programDraws is the number of drawn programs. The build tag nightly raises it.
+var programDraws = 10
+
 func TestVerdictsOnProgramsAreTrue(t *testing.T) {
-	seen := checkVerdicts(t, 25, func(c chance) (*subject, scenarios.System, string) {
+	seen := checkVerdicts(t, programDraws, func(c chance) (*subject, scenarios.System, string) {
 		s := drawSubject(c, true)
 		return s, clusterOf(s).System(c), programExit
 	}, (*examination).checkOtherReplies)

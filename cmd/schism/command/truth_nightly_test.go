@@ -1,0 +1,5 @@
+//go:build expensive && nightly && linux
+
+package command_test
+
+func init() { programDraws = 25 }
