@@ -176,7 +176,7 @@ func statementsOfReference(r sourceReader) []statement {
 }
 
 func statementsOfPrograms(r sourceReader) []statement {
-	const page = "reference/programs.md"
+	const page, spin = "reference/programs.md", programsDir + "internal/guest/kernel/spin.go"
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"classify/stops.go", "GracePeriod")),
@@ -191,7 +191,7 @@ func statementsOfPrograms(r sourceReader) []statement {
 		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
 		states(defaultsPage, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),
 		states(hostPage, "suspended for up to {} ms",
-			r.constant(programsDir+"internal/guest/kernel/spin.go", "maxSkip")),
+			r.literal(spin, "maxSkip = millisecond, … * millisecond").(int64)*int64(time.Millisecond)),
 		states(hostPage, "after {} s of retransmissions",
 			time.Duration(r.constant(nodeDir+"timeout.go", "retryLimit").(int64)).Round(time.Second)),
 		states(page, "use more than {} GiB of memory", r.constant(programsDir+"program.go", "defaultMemory")),
@@ -255,7 +255,6 @@ var otherNumbers = []statement{
 	states("reference/violations.md", "If two logs have"),
 	states("reference/violations.md", "Two healthy servers must not"),
 	states("reference/violations.md", "Two workers must not"),
-	states("reference/violations.md", "over two responses"),
 	states("start/go-tests.md", "`-delay 5ms` delays goroutines by up to 5 ms"),
 	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
 	states("start/your-raft.md", "may compute for five minutes"),

@@ -9,16 +9,22 @@ import (
 	"testing"
 )
 
-// settingTexts describes the settings whose values have no meanings in hostSettings.
+// settingTexts describes the values that have no meanings in hostSettings.
 var settingTexts = map[string]string{
 	"yield": "With the value n, one in n [scheduling points](#scheduling) switches goroutines. 0 means none.",
 	"split": "With the value n, one in n network writes arrives in two parts. 0 means none.",
 	"lag":   "schism may delay a goroutine for this long, to imitate a busy machine.",
 	strictSync: "With `true`, a power loss can remove a new file until its directory is synced. Otherwise, syncing " +
 		"the file is enough.",
-	raceSetting:  "With `on`, the servers run under [the race detector](programs.md#data-races).",
-	"clock.date": "This is the date at the start. `commit` means the day after your last Git commit.",
-	"clock.time": "This is the time at the start. With `any`, it is often just before the end of a minute or a day.",
+	raceSetting:        "With `on`, the servers run under [the race detector](programs.md#data-races).",
+	"go.scheduler":     "`uniform`: the next goroutine is picked at random.",
+	"disk.names":       "`any-sync`: every sync makes new file names durable.",
+	"disk.failed-sync": "`dropped`: a restarted process cannot read the data of a failed fsync.",
+	"disk.lost-append": "`short`: a power loss cuts off an unsynced append.",
+	repliesSetting:     "`strict`: a reply with the status of success counts as success.",
+	"clock.offsets":    "`distinct`: the wall clocks of the servers differ by nanoseconds.",
+	"clock.date":       "This is the date at the start. `commit` means the day after your last Git commit.",
+	"clock.time":       "This is the time at the start. With `any`, it is often just before the end of a minute or a day.",
 }
 
 func TestManualListsTheSettings(t *testing.T) {
