@@ -37,7 +37,7 @@ test: ## run the quick tests
 	go test ./...
 
 test-all: ## run the quick tests, the expensive ones, and those of the nested modules
-	.ci/run expensive modules
+	.ci/run test expensive modules
 
 differential: ## compare the judges of histories with each other and with every order (DIFFERENTIAL=100000)
 	DIFFERENTIAL=$(or $(DIFFERENTIAL),100000) go test -count=1 -timeout 3h $$(go list ./checker/...)
