@@ -8,7 +8,8 @@ import (
 )
 
 func TestStore(t *testing.T) {
-	scenarios.HuntEach(t, scenarios.Usual("store", scenarios.System{Server: newStore, Service: scenarios.KV(3)}))
+	system := scenarios.System{Edition: 2, Server: newStore, Service: scenarios.KV(3)}
+	scenarios.HuntEach(t, scenarios.Usual("store", system))
 }
 
 // store is a server that does not replicate its data.
