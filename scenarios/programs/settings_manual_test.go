@@ -24,7 +24,7 @@ var settingTexts = map[string]string{
 	repliesSetting:     "`strict`: a reply with the status of success counts as success.",
 	"clock.offsets":    "`distinct`: the wall clocks of the servers differ by nanoseconds.",
 	"clock.date":       "This is the date at the start. `commit` means the day after your last Git commit.",
-	"clock.time":       "This is the time at the start. With `any`, it is often just before the end of a minute or a day.",
+	"clock.time":       "This is the time at the start. With `any`, a minute or a day is often about to end.",
 }
 
 func TestManualListsTheSettings(t *testing.T) {
