@@ -4,10 +4,20 @@ package child
 
 import (
 	"os"
+	"os/signal"
 	"syscall"
 )
 
-var passedSignals = []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
+var passedSignals = signalsToPass()
+
+func signalsToPass() []os.Signal {
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGQUIT}
+	// Under nohup, a handler would undo the protection of both this process and its child.
+	if !signal.Ignored(syscall.SIGHUP) {
+		signals = append(signals, syscall.SIGHUP)
+	}
+	return signals
+}
 
 func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
