@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/scenarios"
 	"schism/scenarios/examples/internal/planted"
+	"schism/scenarios/internal/edition"
 	"schism/sim"
 )
 
@@ -156,5 +157,11 @@ func TestReportsShowTheContradictingSteps(t *testing.T) {
 		if text := planted.Find(t, y, c.scenario, c.violation).Failure(); !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("the report lacks %s:\n%s", want, text)
 		}
+	}
+}
+
+func TestSystemHasTheLatestEdition(t *testing.T) {
+	if got := system().Edition; got != edition.Latest {
+		t.Errorf("got the edition %d, want %d, since users copy this example", got, edition.Latest)
 	}
 }
