@@ -27,7 +27,7 @@ const DefaultSteps = 5 * int(checker.DefaultBudget)
 // --steps and --fields.
 type Options struct {
 	// Model is the name of one of the [Models]. It may be "" for a history that schism wrote: its first line names the
-	// model and the level of a ready workload, or else the first model that has all its operations applies.
+	// model and the level of a built-in workload, or else the first model that has all its operations applies.
 	Model string
 	// Level is one of the levels of the model; "" is the first.
 	Level string

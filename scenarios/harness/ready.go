@@ -98,7 +98,7 @@ func (r *Run) checkReady(w *promise.Workload, judge promise.Judge) {
 	if r.isReady() {
 		r.promises.IsWrapped = !promise.IsSameFunc(judge, r.promises.OwnJudge)
 	} else if w != nil && w.IsStated {
-		panic("harness: Workload.Promises needs the Setup of the ready service; call it from your own Setup")
+		panic("harness: Workload.Promises needs the Setup of the built-in service; call it from your own Setup")
 	}
 }
 

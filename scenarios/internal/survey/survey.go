@@ -56,7 +56,7 @@ func New(name string, s *harness.Scenario, usual func(string, harness.System) []
 	}
 	subject.system.Assumes &^= added
 	subject.system.SafetyOnly = false // which would turn off the final reads
-	refusal := fmt.Errorf("%s cannot be surveyed, since its service has no levels; give it a ready workload of "+
+	refusal := fmt.Errorf("%s cannot be surveyed, since its service has no levels; give it a built-in workload of "+
 		"package services, such as services.Workload{Model: \"kv\"}", name)
 	if s.Clients == 0 || s.System.Service == nil && s.System.Setup == nil {
 		return nil, refusal
@@ -66,7 +66,8 @@ func New(name string, s *harness.Scenario, usual func(string, harness.System) []
 	case run == nil:
 		return nil, refusal
 	case run.IsJudged() && run.Check == "":
-		return nil, fmt.Errorf("%s cannot be surveyed, since its Judge never calls that of the ready workload", name)
+		return nil, fmt.Errorf("%s cannot be surveyed, since its Judge never calls that of the built-in workload",
+			name)
 	}
 	subject.workload = run.Workload
 	subject.claim = cmp.Or(harness.WorkloadOf(&s.System), run.Workload)

@@ -1,5 +1,5 @@
-// Command grpc is a client program for a ready service over gRPC. The service is etcd's, through its generated stubs;
-// replace do to use your own.
+// Command grpc is a client program for a built-in service over gRPC. The service is etcd's, through its generated
+// stubs; replace do to use your own.
 package main
 
 import (
