@@ -1,7 +1,6 @@
 package nemesis
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -34,8 +33,9 @@ func exampleFor(line string, names *Names) string {
 	return "0s heal"
 }
 
-// anyServer matches the name of a server.
-var anyServer = regexp.MustCompile(`\bn[0-9]\b`)
+// toFirstServer replaces each server of a documented example by the first one. A regular expression would add its
+// package, and all tables of Unicode, to the engine of the teaching page.
+var toFirstServer = strings.NewReplacer("n2", "n1", "n3", "n1", "n4", "n1", "n5", "n1")
 
 // similarFaults returns the documented examples of the first fault among the typed words, the most similar first. Each
 // is followed by variants for smaller clusters. The last fault is valid in any cluster.
@@ -48,16 +48,18 @@ func similarFaults(typed []string) (faults []string) {
 		}
 	}
 
+	first := sim.Server(1).String()
 	shared := func(fault string) int {
-		isForeign := func(w string) bool { return !slices.Contains(typed, w) || anyServer.MatchString(w) }
+		isForeign := func(w string) bool {
+			return !slices.Contains(typed, w) || strings.Contains(toFirstServer.Replace(w), first)
+		}
 		return len(slices.DeleteFunc(strings.Fields(fault), isForeign))
 	}
 	slices.SortStableFunc(faults, func(a, b string) int { return shared(b) - shared(a) })
 
 	var all []string
-	first := sim.Server(1).String()
 	for _, fault := range faults {
-		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), anyServer.ReplaceAllString(fault, first))
+		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), toFirstServer.Replace(fault))
 	}
 	return append(all, "crash "+first)
 }
