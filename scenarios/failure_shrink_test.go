@@ -28,6 +28,7 @@ func failing(t *testing.T, name string) *scenarios.Case {
 }
 
 func TestCanariesShrinkToOneFault(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"raft/kv/canary", "zab/zk/canary"} {
 		c := failing(t, name)
 		small, err := scenarios.Shrink(context.Background(), c, scenarios.ShrinkOptions{})
@@ -44,6 +45,7 @@ func TestCanariesShrinkToOneFault(t *testing.T) {
 }
 
 func TestShrinkingDoesNotDependOnWorkers(t *testing.T) {
+	t.Parallel()
 	c := failing(t, "raft/kv/canary")
 	for _, o := range []scenarios.ShrinkOptions{{}, {Runs: 20}, {Runs: 100}, {Events: 5000}, {Events: 20_000}} {
 		var texts []string

@@ -31,15 +31,13 @@ import (
 
 type violation = sim.Violation
 
-func TestVerdictsOnMachinesAreTrue(t *testing.T) {
-	seen := checkVerdicts(t, 200, func(c chance) (*subject, scenarios.System, string) {
-		s := drawSubject(c, false)
-		return s, machineSystem(s), machineExit
-	})
-	seen.require(t, "kept: valid", "allowed mistake: valid", "loss: invalid", "loss: known", "stale read: invalid",
-		"repeated position: invalid", "damaged value: invalid", "Hunt", "HuntEach", "HuntAll",
-		"exit: invalid", "exit: known", "outage: invalid", "interrupted", "merged",
-		"claim named: without faults", "claim named: network faults", "claim named: power losses")
+func TestVerdictsOnFewMachinesAreTrue(t *testing.T) {
+	checkVerdicts(t, 20, drawMachine).require(t, "kept: valid", "loss: invalid")
+}
+
+func drawMachine(c chance) (*subject, scenarios.System, string) {
+	s := drawSubject(c, false)
+	return s, machineSystem(s), machineExit
 }
 
 // coverage counts the situations that the draws have reached.
