@@ -33,9 +33,11 @@ func exampleFor(line string, names *Names) string {
 	return "0s heal"
 }
 
-// toFirstServer replaces each server of a documented example by the first one. A regular expression would add its
+// replaceServers replaces each server in the text of a documented example by name. A regular expression would add its
 // package, and all tables of Unicode, to the engine of the teaching page.
-var toFirstServer = strings.NewReplacer("n2", "n1", "n3", "n1", "n4", "n1", "n5", "n1")
+func replaceServers(text, name string) string {
+	return strings.NewReplacer("n1", name, "n2", name, "n3", name, "n4", name, "n5", name).Replace(text)
+}
 
 // similarFaults returns the documented examples of the first fault among the typed words, the most similar first. Each
 // is followed by variants for smaller clusters. The last fault is valid in any cluster.
@@ -48,18 +50,19 @@ func similarFaults(typed []string) (faults []string) {
 		}
 	}
 
-	first := sim.Server(1).String()
 	shared := func(fault string) int {
 		isForeign := func(w string) bool {
-			return !slices.Contains(typed, w) || strings.Contains(toFirstServer.Replace(w), first)
+			namesServer := replaceServers(w, "") != w
+			return namesServer || !slices.Contains(typed, w)
 		}
 		return len(slices.DeleteFunc(strings.Fields(fault), isForeign))
 	}
 	slices.SortStableFunc(faults, func(a, b string) int { return shared(b) - shared(a) })
 
 	var all []string
+	first := sim.Server(1).String() // n0 under Maelstrom
 	for _, fault := range faults {
-		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), toFirstServer.Replace(fault))
+		all = append(all, fault, strings.ReplaceAll(fault, "n3", "n2"), replaceServers(fault, first))
 	}
 	return append(all, "crash "+first)
 }

@@ -3,6 +3,8 @@ package nemesis
 import (
 	"strings"
 	"testing"
+
+	"schism/sim"
 )
 
 func TestErrorsGiveAnExampleThatWorks(t *testing.T) {
@@ -20,6 +22,17 @@ func TestErrorsGiveAnExampleThatWorks(t *testing.T) {
 					t.Errorf("%q with %d servers: %v; the example: %v", line, servers, err, wrong)
 				}
 			}
+		}
+	}
+}
+
+func TestExamplesKeepTheirFaultIfServersCountFromZero(t *testing.T) {
+	defer sim.Rename(0, nil)()
+	names := &Names{Servers: 1, Clients: 2}
+	for _, verb := range []string{"jump", "drift", "pause", "isolate", "crash"} {
+		_, err := names.ParseSchedule("1s " + verb + " n1")
+		if want := "(a valid line: 2s " + verb + " "; err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
 		}
 	}
 }
