@@ -26,6 +26,9 @@ import (
 
 const page = "../../../docs/evidence/track-record.md"
 
+// tableHead begins the table of the bugs. The page has other tables before and after it.
+const tableHead = "| system | public issue |"
+
 var (
 	cpu        = flag.Duration("cpu", 10*time.Minute, "the CPU time of the hunt in one release")
 	fixedSeeds = flag.Int("fixed", 50, "the least seeds for the release with the fix; 0 leaves it out")
@@ -74,7 +77,11 @@ func measure(bugs []bug) error {
 		if err != nil {
 			return err
 		}
-		if err := os.WriteFile(page, []byte(withRow(string(text), bugs[i].link(), row)), 0o666); err != nil {
+		renewed, err := withRow(string(text), bugs[i].link(), row)
+		if err != nil {
+			return fmt.Errorf("%s: %w", page, err)
+		}
+		if err := os.WriteFile(page, []byte(renewed), 0o666); err != nil {
 			return err
 		}
 	}
@@ -179,16 +186,19 @@ func (b *bug) tryFixed(scenario string, seeds uint64) (string, error) {
 	return text, nil
 }
 
-// withRow returns text with row in its first table: in the place of the row that contains key, or else at the end.
-func withRow(text, key, row string) string {
+// withRow returns text with row in its table of bugs: in the place of the row that contains key, or else at the end.
+func withRow(text, key, row string) (string, error) {
 	lines := strings.Split(text, "\n")
-	isRow := func(line string) bool { return strings.HasPrefix(line, "|") }
-	i := max(0, slices.IndexFunc(lines, isRow))
-	for ; i < len(lines) && isRow(lines[i]); i++ {
+	i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, tableHead) })
+	if i < 0 {
+		return "", fmt.Errorf("no table begins with %q", tableHead)
+	}
+
+	for ; i < len(lines) && strings.HasPrefix(lines[i], "|"); i++ {
 		if strings.Contains(lines[i], key) {
 			lines = slices.Delete(lines, i, i+1)
 			break
 		}
 	}
-	return strings.Join(slices.Insert(lines, i, row), "\n")
+	return strings.Join(slices.Insert(lines, i, row), "\n"), nil
 }

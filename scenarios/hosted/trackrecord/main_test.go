@@ -14,14 +14,39 @@ import (
 )
 
 func TestRowsAreReplacedOrAppended(t *testing.T) {
-	const text = "title\n| a |\n| b |\n\n| c |"
+	const head = "title\n| a |\n\n" + tableHead
+	const text = head + "\n| a |\n| b |\n\n| c |"
 	for key, want := range map[string]string{
-		"a": "title\n| new |\n| b |\n\n| c |", "c": "title\n| a |\n| b |\n| new |\n\n| c |",
+		"| a": head + "\n| new |\n| b |\n\n| c |",
+		"| c": head + "\n| a |\n| b |\n| new |\n\n| c |",
 	} {
-		if got := withRow(text, key, "| new |"); got != want {
-			t.Errorf("got %q, want %q", got, want)
+		if got, err := withRow(text, key, "| new |"); got != want || err != nil {
+			t.Errorf("got %q and %v, want %q", got, err, want)
 		}
 	}
+
+	if _, err := withRow("title\n| a |", "| a", "| new |"); err == nil {
+		t.Error("a page without the table gives no error")
+	}
+}
+
+func TestEachRowOfThePageCanBeRenewed(t *testing.T) {
+	text := read(t, page)
+	for _, b := range bugs {
+		renewed, err := withRow(text, b.link(), "| new |")
+		if err != nil || strings.Contains(renewed, b.release+" | "+b.link()) {
+			t.Errorf("the old row of %d remains; the error is %v", b.issue, err)
+		}
+	}
+}
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 func TestOnlyAnEarlyRestartPointsToTheDefragmentation(t *testing.T) {
@@ -48,14 +73,7 @@ func TestOnlyAnEarlyRestartPointsToTheDefragmentation(t *testing.T) {
 }
 
 func TestPageAndHeadlineCoverAllBugs(t *testing.T) {
-	read := func(file string) string {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-	table, _, _ := strings.Cut(read(page), "## Real bugs in other projects") // which has rows for the same systems
+	table, _, _ := strings.Cut(read(t, page), "## Real bugs in other projects") // which has rows for the same systems
 	for _, b := range bugs {
 		if want := b.release + " | " + b.link(); !strings.Contains(table, want) {
 			t.Errorf("the page lacks %s", want)
@@ -71,7 +89,7 @@ func TestPageAndHeadlineCoverAllBugs(t *testing.T) {
 		return fmt.Sprintf("%d of %d in %s", found, all, system)
 	}
 	headline := share("etcd") + ", " + share("hashicorp/raft")
-	if !strings.Contains(read("../../../README.md"), headline) {
+	if !strings.Contains(read(t, "../../../README.md"), headline) {
 		t.Errorf("README.md lacks %q", headline)
 	}
 }
