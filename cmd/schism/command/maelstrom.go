@@ -308,7 +308,7 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	plan.Hunt = &o
 	plan.Command = p.again
 	plan.Replay = p.replayCommand
-	plan.Watcher = maelstromWatcher{&watcher{program: p, stderr: c.ErrOrStderr()}, call}
+	plan.Watcher = clockWatcher{&watcher{program: p, stderr: c.ErrOrStderr()}, &call.clock}
 	plan.Triage.Dir = cmp.Or(call.artifacts, ".")
 	plan.Triage.Shrinks = 1
 	plan.Triage.ShrinkTime = call.shrinkTime
@@ -319,13 +319,18 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 	r := plan.Report
 	result.Title = c.Name()
 	result.Plan = "seeds " + o.Seeds.String()
+	graded, gradedJSON, err := call.test.FiguresOf(s, o.Seeds, r.Runs)
+	if err != nil {
+		return err
+	}
+
 	// The other figures count leaders, restarts and power losses, which these runs do not have.
-	result.Figures = slices.Concat([]string{r.Operations.String()}, call.test.Figures(),
+	result.Figures = slices.Concat([]string{r.Operations.String()}, graded,
 		[]string{speed(r.Runs, max(r.Wall, 1).Seconds())})
 	if hasCases(result) {
 		noteOlderCases(result, call.artifacts)
 	}
-	err = call.writeResult(c.OutOrStdout(), r, result)
+	err = call.writeResult(c.OutOrStdout(), r, result, gradedJSON)
 	if c.Context().Err() != nil { // it may have come during the shrinking
 		return cmp.Or[error](err, exitInterrupted)
 	}
@@ -333,17 +338,14 @@ func (p *program) huntNode(c *cobra.Command, call *maelstromCall, source string)
 }
 
 // writeResult prints the result of the hunt. Its JSON form is that of the subcommand hunt, with the graded figures.
-func (m *maelstromCall) writeResult(w io.Writer, r *scenarios.HuntReport, result *scenarios.Result) error {
+func (m *maelstromCall) writeResult(w io.Writer, r *scenarios.HuntReport, result *scenarios.Result,
+	graded json.RawMessage) error {
 	if !m.asJSON {
 		return huntOutput{}.write(w, r, result, nil)
 	}
 
-	figures, err := m.test.FiguresJSON()
-	if err != nil {
-		return err
-	}
 	return json.NewEncoder(w).Encode(struct {
 		*huntJSON
 		Figures json.RawMessage `json:"maelstrom"`
-	}{huntObject(r, result), figures})
+	}{huntObject(r, result), graded})
 }

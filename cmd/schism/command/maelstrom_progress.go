@@ -44,23 +44,19 @@ func (c *virtualClock) text() string {
 	return fmt.Sprintf("the latest at %.1f s of virtual time", now.Seconds())
 }
 
-// maelstromWatcher is the watcher for the hunt of a call.
-type maelstromWatcher struct {
+// clockWatcher is a watcher that shows a clock instead of the runs per second.
+type clockWatcher struct {
 	*watcher
-	call *maelstromCall
+	clock *virtualClock
 }
 
-// Hunting shows the virtual time instead of the runs per second, and keeps later runs out of the figures.
-func (w maelstromWatcher) Hunting(title string, o *scenarios.HuntOptions) (end func()) {
-	endProgress := w.watcher.Hunting(title, o)
+// Hunting adds the clock to the progress of the hunt.
+func (w clockWatcher) Hunting(title string, o *scenarios.HuntOptions) (end func()) {
+	end = w.watcher.Hunting(title, o)
 
 	w.hunting.mu.Lock()
 	defer w.hunting.mu.Unlock()
 	w.hunting.left = int(o.Seeds.Count())
-	w.hunting.detail = w.call.clock.text
-
-	return func() {
-		endProgress()
-		w.call.test.Figures() // this ends their recording
-	}
+	w.hunting.detail = w.clock.text
+	return end
 }

@@ -35,6 +35,13 @@ func (f *figures) add(run cluster.Figures) {
 	}
 }
 
+// keep drops the figures of all runs but those with the given IDs.
+func (f *figures) keep(ids map[uint64]bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	maps.DeleteFunc(f.runs, func(id uint64, _ cluster.Figures) bool { return !ids[id] })
+}
+
 // summary holds the figures of all recorded runs. Scripts rely on its JSON form.
 type summary struct {
 	Runs       int `json:"runs"`

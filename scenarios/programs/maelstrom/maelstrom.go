@@ -194,5 +194,17 @@ func (t *Test) cpuLimit() time.Duration {
 // recording, since the runs of the shrinker would distort them.
 func (t *Test) Figures() []string { return t.figures.end().lines() }
 
-// FiguresJSON is like [Test.Figures], but returns a JSON object, or null if no run was judged.
-func (t *Test) FiguresJSON() ([]byte, error) { return json.Marshal(t.figures.end()) }
+// FiguresOf is like [Test.Figures], but covers only the runs that a hunt of s has counted, which have the first of its
+// seeds. For example, if seed 1 fails while another worker finishes seed 2, the report has one run, and so must the
+// figures. FiguresOf also returns them as a JSON object, or null if no run was judged.
+func (t *Test) FiguresOf(s *harness.Scenario, seeds harness.Seeds, runs int) ([]string, json.RawMessage, error) {
+	counted := make(map[uint64]bool)
+	for i := range min(runs, maxRecorded) {
+		counted[cluster.RunID(harness.NewRun(s, seeds.At(i)))] = true
+	}
+	t.figures.keep(counted)
+
+	sum := t.figures.end()
+	object, err := json.Marshal(sum)
+	return sum.lines(), object, err
+}

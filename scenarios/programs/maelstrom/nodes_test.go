@@ -338,6 +338,20 @@ func TestFiguresFollowFromTheTopologyAndTheLatency(t *testing.T) {
 	}
 }
 
+func TestFiguresLeaveOutRunsThatTheHuntHasNotCounted(t *testing.T) {
+	test, s := scenarioOf(t, "broadcast-once --workload broadcast --node-count 3 --time-limit 2 --rate 20", nil)
+	operations := map[uint64]int{}
+	for _, seed := range []uint64{7, 5, 6} {
+		operations[seed] = len(s.Run(seed, scenarios.Options{}).History)
+	}
+
+	_, object, err := test.FiguresOf(s, scenarios.Seeds{First: 5, Last: 9}, 2)
+	want := fmt.Sprintf(`{"runs":2,"operations":%d,`, operations[5]+operations[6])
+	if err != nil || !strings.HasPrefix(string(object), want) {
+		t.Errorf("got %s and %v, want %s", object, err, want)
+	}
+}
+
 func TestOnlyTheFirstRunPrintsItsLogs(t *testing.T) {
 	var logs strings.Builder
 	_, s := scenarioOf(t, "echo-right --log-stderr --log-net-send --log-net-recv"+echoFlags, &logs)

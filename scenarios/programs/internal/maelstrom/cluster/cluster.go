@@ -167,10 +167,13 @@ type run struct {
 	cutShort string
 }
 
+// RunID returns the Figures.Run of a run that has just begun. It depends only on the seed.
+func RunID(h *harness.Run) uint64 { return h.Rand(sim.Client(1)).Uint64() }
+
 // setUp implements System.Setup.
 func (t *Test) setUp(h *harness.Run) harness.System {
 	t = t.followingScript(h)
-	r := &run{Test: t, id: h.Rand(sim.Client(1)).Uint64(), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
+	r := &run{Test: t, id: RunID(h), nodes: map[string]sim.NodeID{}, busy: len(h.Clients)}
 	yields := node.Yields()
 	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
 		CPULimit: t.CPULimit, ExpectedCPU: t.ExpectedCPU, FromFlags: true,
