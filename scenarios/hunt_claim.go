@@ -112,19 +112,41 @@ func claimOfLease(rules *lease.Rules) string {
 
 // struckIn returns the assumptions that the faults of the run have violated. An operator's request is no fault.
 func struckIn(r *Report) (all nemesis.Takes) {
-	for _, applied := range r.Applied {
+	for i, applied := range r.Applied {
 		fault, expiry := classify.Fault(applied.What)
 		_, isRequest := r.Scenario.System.Protocol.Deployment.Operator.Of(applied.What)
 		if fault == nil || applied.At >= expiry || isRequest {
 			continue
 		}
-		takes := fault.Takes()
+		takes := takenBy(r, i, fault)
 		if takes&nemesis.TakesDiskSuccess != 0 { // a failed sync also drops unsynced data, but is no power failure
 			takes &^= nemesis.TakesUnsynced
 		}
 		all |= takes
 	}
 	return all
+}
+
+// takenBy returns the assumptions that a fault has really violated. index is its place in r.Applied. A stall waits for
+// its line, and a midway crash for a write, so these may never happen.
+func takenBy(r *Report, index int, fault nemesis.Fault) (takes nemesis.Takes) {
+	switch fault.(type) {
+	case nemesis.StallGoroutine:
+		for _, stall := range r.Stalls {
+			if stall.Fault == index {
+				takes |= nemesis.TakesSpeed
+			}
+			if stall.Fault == index && stall.Crashed {
+				takes |= fault.Takes()
+			}
+		}
+		return takes
+	case nemesis.CrashMidway:
+		if r.Restarts == 0 {
+			return 0
+		}
+	}
+	return fault.Takes()
 }
 
 // claims returns Result.Claims. Systems with equal clauses share them.

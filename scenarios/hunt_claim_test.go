@@ -76,6 +76,27 @@ func TestVerdictNamesTheMilderFaultsOfARunIfTheyHaveTheSameClaim(t *testing.T) {
 	}
 }
 
+func TestFaultThatNeverHappensSelectsNoPromise(t *testing.T) {
+	// The servers write nothing and have no goroutines, so these faults wait in vain.
+	weaker := []services.Promise{{UpTo: services.Network}, {UpTo: services.DiskErrors, Level: "convergent"}}
+	for _, fault := range []string{"crash n2 midway", "stall goroutine n2 at none.go:1 for 1s then crash"} {
+		for _, promises := range [][]services.Promise{nil, weaker} {
+			y := System{Service: services.Workload{Promises: promises}.Service(), Setup: func(*Run) System {
+				m := sharedMemory{}
+				return System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return m }}
+			}}
+			s := Hosting(Scenario{Name: "s/idle", Servers: 3, Clients: 2, HealAt: 3 * time.Second,
+				Plan: Scripted("1s isolate n1\n2s " + fault + "\n3s recover")}, y)
+			r := HuntAll(t.Context(), []*Scenario{s}, HuntOptions{Seeds: Seeds{First: 1, Last: 1}})
+
+			const want = "linearizable under network faults; writes lost in a crash"
+			if text := r.Result(ResultOptions{}).Sentence(); !strings.Contains(text, want) {
+				t.Errorf("%s: got %q, want %q", fault, text, want)
+			}
+		}
+	}
+}
+
 func TestClaimOfWorkersNamesTheirRules(t *testing.T) {
 	set := regexp.MustCompile("x")
 	for want, rules := range map[string]lease.Rules{

@@ -51,6 +51,12 @@ type Outages struct {
 	hasFaultyLink bool
 	// isProvoked is set once a provocation has struck.
 	isProvoked bool
+	// prepared holds the assumptions that the stalls and the midway crashes so far would violate. Such a fault waits for
+	// a line or a write, and must not raise the class before it happens: a crash at a line that no goroutine reaches
+	// would otherwise excuse a split-brain, by the weaker promise for crashes.
+	prepared nemesis.Takes
+	// stepped is the node whose machine saw the last event, or 0.
+	stepped sim.NodeID
 	// isAlone is set at a crash if the system is one server without dependencies.
 	isAlone bool
 }
@@ -70,6 +76,14 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	if isFault {
 		o.addFault(o.Unwrap(s.Action), s.At)
 	}
+	if s.Event.Kind == sim.Crashed && s.Node == o.stepped { // a prepared crash ends a step, unlike a plain one
+		o.raise(o.prepared)
+	}
+	o.stepped = 0
+	if s.Machine != nil {
+		o.stepped = s.Node
+	}
+
 	if s.Event.Kind == sim.Crashed && (!s.Node.IsClient() || s.Node.IsDependency()) {
 		o.addCrash(moment{s.Seq, s.At})
 		o.isAlone = len(v.Servers()) == 1 && len(v.Dependencies()) == 0
@@ -116,9 +130,29 @@ func (o *Outages) SeesDependencies() {}
 // limit had passed, although they have done nothing.
 func (o *Outages) addFault(a sim.Action, at sim.Time) {
 	var takes nemesis.Takes
-	if fault, expiry := classify.Fault(a); fault != nil && at < expiry {
+	switch fault, expiry := classify.Fault(a); {
+	case a == nil || at >= expiry:
+	case fault == nil: // the world announces that a goroutine has stalled
+		takes = o.prepared & nemesis.TakesSpeed
+	case isDeferred(fault):
+		o.prepared |= fault.Takes()
+	default:
 		takes = fault.Takes()
 	}
+	o.raise(takes)
+}
+
+// isDeferred reports whether a fault only prepares its effect, which may then never come.
+func isDeferred(fault nemesis.Fault) bool {
+	switch fault.(type) {
+	case nemesis.StallGoroutine, nemesis.CrashMidway:
+		return true
+	}
+	return false
+}
+
+// raise records that a fault has violated the given assumptions.
+func (o *Outages) raise(takes nemesis.Takes) {
 	o.Struck = max(o.Struck, classify.ClassOf(takes, o.IsProgram && o.GracefulClass != Pauses))
 	o.isProvoked = o.isProvoked || takes&nemesis.TakesCause != 0
 }

@@ -11,12 +11,14 @@ import (
 	"schism/sim"
 )
 
-// ticker takes a step each second. It exits when it gets the message "stop".
+// ticker takes a step each second. It exits when it gets the message "stop", and writes at "write".
 type ticker struct{}
 
 func (ticker) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 	if ev.Msg == provocation("stop") {
 		out.Exit("as ordered")
+	} else if ev.Msg == provocation("write") {
+		out.Append("log", []byte("entry"))
 	} else if ev.Msg == nil {
 		out.SetTimer(1, time.Second, time.Second)
 	}
@@ -99,6 +101,10 @@ func TestRunBelongsToTheHarshestClassThatStruck(t *testing.T) {
 		{"1s crash c1", false, Crashes, 0},
 		{"2s before 1s crash n1", false, NoFaults, 0},
 		{"1s before 2s crash n1 losing 50%", false, PowerLosses, 1},
+		{"1s crash n1 midway losing 50%; 2s cut n1 -> n2", false, Network, 0},
+		{"1s crash n1 midway losing 50%; 2s provoke n1 write", false, PowerLosses, 1},
+		{"1s crash n1 midway losing 50%; 2500ms crash n2", false, Crashes, 1},
+		{"1s stall goroutine n1 at none.go:1 for 1s then crash", true, NoFaults, 0},
 		{"1s provoke n1 snapshot", false, Pauses, 0},
 		{"1s provoke n1 sigterm", true, Crashes, 0},
 		{"1s pause n1; 2s provoke n1 stop; 3s resume n1", false, Crashes, 1},
