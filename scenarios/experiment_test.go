@@ -225,12 +225,14 @@ func TestTitleOfACaseDropsAnExperimentThatItNoLongerHas(t *testing.T) {
 	}
 }
 
-func TestStoryNamesTheFaultsOfAScriptThatDidNothing(t *testing.T) {
+func TestNoticesNameTheFaultsOfAScriptThatDidNothing(t *testing.T) {
 	s := scenarios.Must("raft/kv/calm").WithFaults("2s wipe n1; 0s after leader-elected#9 crash leader")
-	notices := fmt.Sprint(s.Run(1, scenarios.Options{Story: true}).Notices)
-	for _, want := range []string{`"2s wipe n1" had no effect`, `waited in vain for "0s after leader-elected#9`} {
-		if !strings.Contains(notices, want) || strings.Contains(notices, "recover") {
-			t.Errorf("want %q, and nothing on the recovery, in %s", want, notices)
+	for _, hasStory := range []bool{true, false} { // the runs of a hunt have none
+		notices := fmt.Sprint(s.Run(1, scenarios.Options{Story: hasStory}).Notices)
+		for _, want := range []string{`"2s wipe n1" had no effect`, `waited in vain for "0s after leader-elected#9`} {
+			if !strings.Contains(notices, want) || strings.Contains(notices, "recover") {
+				t.Errorf("want %q, and nothing on the recovery, in %s", want, notices)
+			}
 		}
 	}
 }

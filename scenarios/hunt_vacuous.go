@@ -15,11 +15,11 @@ import (
 //
 //   - None of its operations succeeded. A system that never answers passes every check of safety.
 //   - A known finding ended each run of its system, so that no history was judged.
-//   - Its system has a ready workload, and in some class of faults the hunt could not have seen a lost update: a known
-//     finding hides every loss, or known findings kept each of ten or more runs from being judged.
+//   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
+//     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
 //   - From edition 2 on: its system is a cluster, and Workload.Promises ends before network faults.
-//   - Its system has a ready workload with reads, and no read in any of the system's scenarios returned written data.
-//     Empty replicas always agree.
+//   - Its system has a built-in workload with reads, and no read in any of the system's scenarios returned written
+//     data. Empty replicas always agree.
 //   - Its system has a service of its own, in which a hunt cannot plant a loss, and a known finding either ended each
 //     run of the scenario, or hides all wrong answers and has matched each run of the system.
 //

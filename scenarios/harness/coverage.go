@@ -38,6 +38,13 @@ func (h Hit) States() []string {
 	return names
 }
 
+// watchesFaults reports whether the run records the effect of each fault. A fresh run of a script always does, since
+// its notices name the faults without an effect.
+func (r *Runner) watchesFaults(o *Options) bool {
+	followsScript := r.Scenario.changes.Script != nil && !r.Host.Run.replays && !o.NoChecks
+	return o.Coverage || o.Story || followsScript
+}
+
 // watchFaults makes every fault record its effect in r.missed when it is applied, and a [Hit] in r.hits.
 func (r *Runner) watchFaults(faults []sim.Planned) {
 	r.hits = r.hits[:0]
