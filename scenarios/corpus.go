@@ -145,6 +145,9 @@ type CaseResult struct {
 // A stall of a whole program aims at the statement that it hit in the failure. If that statement is gone, some variants
 // try the other lines of its function. If the stall hits none of them either, the case is weakened.
 //
+// A fault that waits for the mark few-copies cannot happen once the bug is fixed. If no run reaches that mark, half of
+// the variants inject the fault after one of the first acknowledged writes instead.
+//
 // A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
 // variants, the case has no verdict.
 //

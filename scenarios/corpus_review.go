@@ -169,6 +169,9 @@ func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) 
 	if runs.Failed != nil {
 		v.Variant = r
 		v.Conclusion = notFixed(&c, r.Report, fmt.Sprintf("in a variant of the case, with seed %d", r.Run.Seed))
+		if r.Report.Verdict == checker.Invalid {
+			v.Conclusion += "; the case itself passes, so this may also be another bug"
+		}
 		return nil
 	}
 

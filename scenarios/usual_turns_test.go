@@ -284,6 +284,36 @@ func TestFewCopiesAimThePowerLoss(t *testing.T) {
 	}
 }
 
+func TestCaseThatWaitsForFewCopiesTestsTheFix(t *testing.T) {
+	const text = "-- case --\nschema 2\nscenario store/few-copies\nseed %d\n" +
+		"-- workload --\nc1 10ms n1 write x 1.1\nc1 10ms n1 write x 1.2\nc1 10ms n1 write x 1.3\n" +
+		"-- schedule --\n0s disk all sync 5ms..40ms\n0s after few-copies crash all losing 100%%\n" +
+		"1ms after few-copies isolate minority\n2ms after few-copies restart all\n3s recover\n"
+	with := func(mistake string, text []byte) *scenarios.CorpusCase {
+		c, err := harness.ParseCase(text, scenarios.Table{quorumScenario(quorumSystem(mistake), "few-copies")}.Find)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &scenarios.CorpusCase{Case: c}
+	}
+
+	var failure *scenarios.Case
+	for seed := 1; failure == nil || failure.Expect != "linearizability"; seed++ {
+		failure = with("own-copy-late", fmt.Appendf(nil, text, seed)).Case
+		if err := failure.Settle(); err != nil || seed > 50 {
+			t.Fatalf("seed %d: no lost write; the error is %v", seed, err)
+		}
+	}
+
+	review := with("", failure.Text()).Review()
+	if _, err := review.Accept(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := fmt.Sprint(review.Dropped); got != "[it never reaches the mark few-copies]" {
+		t.Errorf("the fix drops the needs %s, want only that of the mark", got)
+	}
+}
+
 func TestHiddenValuesAreReported(t *testing.T) {
 	for mistake, want := range map[string]bool{"": false, "encrypted": true} { // order: the cases are independent
 		r := quorumScenario(quorumSystem(mistake), "few-copies").Run(1, scenarios.Options{})

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"schism/checker"
+	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/caseedit"
 )
@@ -91,6 +92,10 @@ type series struct {
 // triesPerVariant bounds the search for seeds that fit a workload.
 const triesPerVariant = 100
 
+// firstWrites is the number of acknowledged writes that take the place of a suspicion in turn; see
+// awaitAcknowledgement.
+const firstWrites = 4
+
 // runVariants runs the variants of c, whose own run has the given report, and returns the targets of its stalls. With
 // o.Coverage, it also records the marks and the effective faults of the variants.
 func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.Report, o harness.Options) (
@@ -116,7 +121,11 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 		if left == 0 || r.violated || ctx.Err() != nil {
 			break
 		}
-		if s.run(variant(c, n+1), n) {
+		v := variant(c, n+1)
+		if o.Coverage && n%2 == 1 && !r.marks[nemesis.MarkFewCopies] {
+			awaitAcknowledgement(v, int(n/2%firstWrites))
+		}
+		if s.run(v, n) {
 			left--
 		}
 	}

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/cost"
 	"schism/sim"
@@ -59,6 +61,28 @@ func redrawn(c *harness.Case) *harness.Case {
 	// With other timings, the reads that the shrinker has kept may come too early, or ask for the wrong key.
 	caseedit.RestoreFinalReads(v)
 	return v
+}
+
+// awaitAcknowledgement makes the faults of the variant v that wait for a suspicion of too few copies follow an
+// acknowledged write instead, after skipping the given number of them.
+//
+// Only a faulty system raises that suspicion. For example, once a server syncs before it answers, the fault
+// "0s after few-copies crash all losing 100%" never happens, and the case would not test the fix at all.
+func awaitAcknowledgement(v *harness.Case, skipped int) {
+	// A write may also be acknowledged after the recovery, and a crash would then last until the end of the run.
+	recovery := harness.LastInstant(v.Schedule)
+	for i := range v.Schedule {
+		e := &v.Schedule[i]
+		if e.When.Mark != nemesis.MarkFewCopies {
+			continue
+		}
+
+		e.When.Mark = ""
+		e.When.State = sim.StateAcknowledged
+		e.When.Nth = max(1, e.When.Nth) + skipped
+		fault, expiry := classify.Fault(e.Do)
+		e.Do = nemesis.Before{At: time.Duration(min(expiry, recovery)), Do: fault}
+	}
 }
 
 // retime stretches or compresses the times of c. below draws a number from 0 to limit-1. The case stays as it is if its

@@ -247,7 +247,7 @@ func (n needs) withoutSettings(isProgram, needsNoFault bool) (ways []way) {
 	if !isProgram || settings == nil {
 		return ways
 	}
-	return []way{{"leave out the settings that it needs, in the programs.Cluster:",
+	return []way{{"leave out the settings that it may need, in the programs.Cluster:",
 		"  " + promise.SettingsLine(names, values)}}
 }
 
