@@ -96,6 +96,10 @@ func (p *program) newInit() *cobra.Command {
 			} else if module == "" {
 				p.warn(c, dir, "the test imports schism; unless your module has that, use --module")
 			}
+			if folder := localFolder(from); folder != from {
+				p.warn(c, dir, "Go cannot download from a file URL, so the module uses the folder "+folder+
+					", which other computers may lack")
+			}
 			_, err = fmt.Fprintf(c.OutOrStdout(), "wrote %s\nCheck its %s, then run: %s\n",
 				filepath.Join(dir, starterFile), s.toCheck(), p.again("ci", folderForCI(dir)))
 			return err
