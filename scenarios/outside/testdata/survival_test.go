@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -81,6 +82,10 @@ func schism(s *scenarios.Scenario, args ...string) (int, string) {
 	return code, out.String()
 }
 
+// remarksOfSave matches the lines that a successful save may print before its result: its progress on a slow computer,
+// and the needs that only the bug could meet.
+var remarksOfSave = regexp.MustCompile(`(?m)^\w+: (save: \d+ runs, .*|\S+: drops a need: .*)\n`)
+
 // TestSurvival shrinks the first two failures of each bug, fixes the bug, and saves the cases again. After each
 // harmless change, no case may fail without its bug, and 85 % must fail with it. SCHISM_SEED is the first seed of the
 // hunts.
@@ -115,6 +120,7 @@ func (s subject) survive(t *testing.T, seed uint64, count *tally) {
 		t.Fatalf("%s: %s", s.bug, out)
 	}
 	_, saved := schism(s.build(false, ""), "save", file, "-o", file)
+	saved = remarksOfSave.ReplaceAllString(saved, "")
 	if !strings.HasPrefix(saved, file+": clean; ") || strings.Count(saved, "\n") != 1 {
 		text, _ := os.ReadFile(file)
 		t.Errorf("%s, seed %d, after the fix: %s%.3000s", s.bug, seed, saved, text)
