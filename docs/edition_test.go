@@ -13,7 +13,8 @@ func TestExamplesHaveTheLatestEdition(t *testing.T) {
 	literal := regexp.MustCompile(`(return )?(?:scenarios\.System|programs\.Cluster)\{[\s/]*(?:Edition: +(\d+))?.*`)
 	sources := []string{"../scenarios/doc.go", "../scenarios/harness/doc.go", "../scenarios/programs/doc.go",
 		"../scenarios/programs/example_test.go", "../scenarios/services/example_test.go",
-		"../scenarios/example_test.go", "../scenarios/examples/gossip/gossip.go", "../scenarios/examples/paxos/system.go",
+		"../scenarios/example_test.go", "../scenarios/examples/gossip/gossip.go",
+		"../scenarios/examples/paxos/system.go",
 		"../scenarios/hosted/etcd/examples/worker/main_test.go", "../scenarios/hosted/workers/relay_test.go",
 		"../scenarios/hosted/workers/controller_test.go"}
 	for _, file := range slices.Concat(pages(t), modulePages, sources) {

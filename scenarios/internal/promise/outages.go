@@ -51,9 +51,9 @@ type Outages struct {
 	hasFaultyLink bool
 	// isProvoked is set once a provocation has struck.
 	isProvoked bool
-	// prepared holds the assumptions that the stalls and the midway crashes so far would violate. Such a fault waits for
-	// a line or a write, and must not raise the class before it happens: a crash at a line that no goroutine reaches
-	// would otherwise excuse a split-brain, by the weaker promise for crashes.
+	// prepared holds the assumptions that the stalls and the midway crashes so far would violate. Such a fault waits
+	// for a line or a write, and must not raise the class before it happens: a crash at a line that no goroutine
+	// reaches would otherwise excuse a split-brain, by the weaker promise for crashes.
 	prepared nemesis.Takes
 	// stepped is the node whose machine saw the last event, or 0.
 	stepped sim.NodeID
