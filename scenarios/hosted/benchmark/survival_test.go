@@ -166,11 +166,23 @@ func (l *bugLife) find() {
 	l.shrunk = filepath.Join(l.temp, "shrunk.txtar")
 	l.schism("save", f.Scenario, "--seed", fmt.Sprint(f.Seed), "-o", l.found)
 	l.schism("shrink", l.found, "--time", "0", "--runs", "150", "-o", l.shrunk)
-	l.aims = l.hits(l.withLogs("run", l.shrunk))
+	l.aims = l.hits(l.withLogs("run", l.withoutOriginal()))
 	l.t.Logf("run %d, %s seed %d, has %s; the shrunk case hits %v", report.Runs, f.Scenario, f.Seed, f.ID, l.aims)
 	if needsLine && len(l.aims) == 0 {
 		l.t.Error("the shrunk case has no fault at a line")
 	}
+}
+
+// withoutOriginal returns a copy of the shrunk case that lacks the run from which it was shrunk. The report of a case
+// also repeats that run, whose logs show the stalls that shrinking has removed as needless.
+func (l *bugLife) withoutOriginal() string {
+	text, err := os.ReadFile(l.shrunk)
+	l.must(err)
+	own, _, _ := strings.Cut(string(text), "-- original/")
+
+	file := filepath.Join(l.temp, "own.txtar")
+	l.must(os.WriteFile(file, []byte(own), 0o666))
+	return file
 }
 
 var savedDigest = regexp.MustCompile(`(?m)^digest \w+$`)
