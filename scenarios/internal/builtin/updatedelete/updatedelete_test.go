@@ -1,4 +1,4 @@
-package updatedelete
+package updatedelete_test
 
 import (
 	"regexp"
@@ -8,13 +8,14 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/splitbrain"
+	"schism/scenarios/internal/builtin/updatedelete"
 )
 
 func TestStories(t *testing.T) {
 	frozen := regexp.MustCompile(`(?s)2 of 5.*green -> no result.*heal.*color -> not found`)
 	deleted := regexp.MustCompile(`(?s)3 of 5.*delete /?color -> ok.*heal`)
 	split := regexp.MustCompile(`(?s)green": 2 of 5.*green -> ok.*delete /?color -> ok.*heal.*VIOLATION`)
-	for _, s := range Scenarios {
+	for _, s := range updatedelete.Scenarios {
 		var b strings.Builder
 		r := s.Run(1, harness.Options{Story: true})
 		if err := r.WriteStory(&b); err != nil {
@@ -41,7 +42,7 @@ func TestStories(t *testing.T) {
 }
 
 func TestCorrectServersPassTheCheckOfTheTwins(t *testing.T) {
-	for _, s := range []*harness.Scenario{Raft, ZAB} {
+	for _, s := range []*harness.Scenario{updatedelete.Raft, updatedelete.ZAB} {
 		for seed := range uint64(20) {
 			r := s.Run(seed, harness.Options{})
 			if j := splitbrain.Judge(r.History, checker.DefaultBudget); j.Verdict.And(r.Verdict) != checker.Valid {
