@@ -142,7 +142,7 @@ func statementsOfHunts(r sourceReader) []statement {
 
 func statementsOfReference(r sourceReader) []statement {
 	const hosting, violations = "reference/hosting.md", "reference/violations.md"
-	const cache, maelstromServer = programsDir + "internal/build/cache.go", maelstromDir + "cluster/server.go"
+	const cache, maelstromServer = "scenarios/cachedir/cachedir.go", maelstromDir + "cluster/server.go"
 	const incidents = internalDir + "builtin/raftkv/incidents.go"
 	const faults, script = "reference/faults.md", internalDir + "experiment/script.go"
 	return []statement{

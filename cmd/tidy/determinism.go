@@ -18,6 +18,7 @@ var deterministic = []string{"sim", "raft", "zab", "nemesis", "checker", "scenar
 var operating = []string{"scenarios/inflight", "scenarios/internal/observe/stall",
 	"scenarios/internal/observe/expense", "scenarios/internal/hunt", "scenarios/internal/handover",
 	"scenarios/entrypoint", "scenarios/internal/result", "scenarios/programs/examples",
+	"scenarios/cachedir", "scenarios/gotool",
 	"scenarios/internal/ownpanic", "scenarios/internal/waiting", "scenarios/programs/internal/build",
 	"scenarios/programs/internal/child", "scenarios/programs/internal/guest/boot",
 	"scenarios/programs/internal/guest/kernel", "scenarios/programs/internal/tlsclient",

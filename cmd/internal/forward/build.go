@@ -3,18 +3,17 @@ package forward
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"go/build"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"schism/scenarios/cachedir"
 	"schism/scenarios/entrypoint"
 )
 
@@ -23,8 +22,6 @@ const (
 	quietTime = 3 * time.Second
 	// reminderTime is the time between the further messages.
 	reminderTime = 25 * time.Second
-	// maxUnused is the time after which an unused binary is removed from the cache, as in Go's build cache.
-	maxUnused = 5 * 24 * time.Hour
 )
 
 // Test is a test binary. It has a file of its own, since a hunt starts its binary again, and another call may have
@@ -42,18 +39,18 @@ type Test struct {
 // Build builds the test in the folder dir, whose path is absolute. If that takes a while, it reports so to w. The
 // caller must close the result. Only a test for a debugger gets debug information, which slows the linker.
 func Build(ctx context.Context, dir string, forDebugger bool, w io.Writer) (*Test, error) {
-	cache, err := openCache()
+	cache, err := cachedir.Open(cachedir.Commands)
 	if err != nil {
 		return nil, err
 	}
-	work, err := os.MkdirTemp(cache, "call-")
+	work, err := os.MkdirTemp(cache, cachedir.Draft)
 	if err != nil {
 		return nil, err
 	}
 	t := &Test{Dir: dir, work: work, file: filepath.Join(work, "schism.test.exe")} // Windows needs the extension
 	// The go command does not link again if its output is up to date, and replaces the file if it is not. So each build
 	// starts from a hard link to the latest one, and concurrent builds need no lock.
-	latest := filepath.Join(cache, fmt.Sprintf("latest-%.6x", sha256.Sum256([]byte(dir))))
+	latest := filepath.Join(cache, "latest-"+cachedir.Hash([]byte(dir)))
 	if isWhole(latest) {
 		_ = os.Link(latest, t.file)
 	}
@@ -198,30 +195,3 @@ func goCommand(ctx context.Context, dir, goos string, args ...string) *exec.Cmd 
 	cmd.WaitDelay = 2 * time.Second
 	return cmd
 }
-
-// openCache returns the folder for the binaries, and removes those that were not used for maxUnused.
-func openCache() (string, error) {
-	dir := os.Getenv("SCHISM_CACHE")
-	if dir == "" {
-		base, err := os.UserCacheDir()
-		if err != nil {
-			return "", fmt.Errorf("%w; set SCHISM_CACHE to a directory for binaries", err)
-		}
-		dir = filepath.Join(base, "schism")
-	}
-	dir, err := filepath.Abs(filepath.Join(dir, "commands"))
-	if err != nil {
-		return "", err
-	}
-	entries, _ := os.ReadDir(dir)
-	for _, e := range entries {
-		info, err := e.Info()
-		if err == nil && cacheEntry.MatchString(e.Name()) && time.Since(info.ModTime()) > maxUnused {
-			os.RemoveAll(filepath.Join(dir, e.Name()))
-		}
-	}
-	return dir, os.MkdirAll(dir, 0o777)
-}
-
-// cacheEntry matches the names that this package creates in the cache.
-var cacheEntry = regexp.MustCompile(`^call-\d+$|^latest-[0-9a-f]{12}(\.size)?$`)

@@ -2,11 +2,8 @@ package forward
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 func TestOnlyAFinishedSubcommandSucceeds(t *testing.T) {
@@ -77,30 +74,5 @@ func TestOnlyATestThatHasSchismIsOlder(t *testing.T) {
 		if got := fmt.Sprint(isOlder([]byte(binary))); got != want {
 			t.Errorf("%s: got %s, want %s", binary, got, want)
 		}
-	}
-}
-
-func TestCacheLosesOnlyItsOwnUnusedFiles(t *testing.T) {
-	t.Setenv("SCHISM_CACHE", t.TempDir())
-	dir, err := openCache()
-	if err != nil {
-		t.Fatal(err)
-	}
-	const old = maxUnused + time.Hour
-	for name, age := range map[string]time.Duration{
-		"call-1": old, "call-2": 0, "latest-0123456789ab": old, "notes": old,
-	} {
-		file := filepath.Join(dir, name)
-		if err := os.WriteFile(file, nil, 0o666); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Chtimes(file, time.Time{}, time.Now().Add(-age)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	_, err = openCache()
-	left, _ := os.ReadDir(dir)
-	if got := fmt.Sprint(left, err); got != "[- call-2 - notes] <nil>" {
-		t.Errorf("got %s", got)
 	}
 }

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"schism/scenarios/cachedir"
 )
 
 // WriteModule returns a directory in the cache that holds the given files, by their names.
 func WriteModule(files map[string]string) (string, error) {
-	cache, err := openCache()
+	cache, err := cachedir.Open(cachedir.Programs)
 	if err != nil {
 		return "", err
 	}
@@ -23,7 +25,7 @@ func (b *Binary) SaveFolder(name string, files map[string]string) (string, error
 
 // writeFolder names the directory after its content. It gets there by one rename, so others see all files or none.
 func writeFolder(cache, name string, files map[string]string) (string, error) {
-	work, err := os.MkdirTemp(cache, "build-")
+	work, err := os.MkdirTemp(cache, cachedir.Draft)
 	if err != nil {
 		return "", err
 	}
@@ -40,10 +42,10 @@ func writeFolder(cache, name string, files map[string]string) (string, error) {
 			return "", err
 		}
 	}
-	dir := filepath.Join(cache, name+"-"+hash(fmt.Append(nil, files)))
+	dir := filepath.Join(cache, name+"-"+cachedir.Hash(fmt.Append(nil, files)))
 	if err := os.Rename(work, dir); err != nil && !os.IsExist(err) {
 		return "", err
 	}
-	markUsed(dir)
+	cachedir.MarkUsed(dir)
 	return dir, nil
 }

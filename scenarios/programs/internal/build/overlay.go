@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/cachedir"
 	"schism/scenarios/programs/internal/overlay"
 )
 
@@ -22,7 +23,8 @@ const overlayList, rootLink, sumFile = "overlay.json", "goroot", "checksum"
 func (t *toolchain) cachedOverlay(cache, work string, mode overlay.Mode) (string, error) {
 	root := t.GOROOT
 	src := os.DirFS(filepath.Join(root, "src"))
-	dir := filepath.Join(cache, "overlay-"+hash(fmt.Appendln(overlay.Identity(src, mode), root, t.GOMODCACHE, cache)))
+	key := fmt.Appendln(overlay.Identity(src, mode), root, t.GOMODCACHE, cache)
+	dir := filepath.Join(cache, "overlay-"+cachedir.Hash(key))
 	// The go command refuses to overlay files in the module cache, where downloaded toolchains are.
 	needsLink := t.GOMODCACHE != "" && strings.HasPrefix(root, t.GOMODCACHE)
 	if needsLink {
@@ -31,10 +33,10 @@ func (t *toolchain) cachedOverlay(cache, work string, mode overlay.Mode) (string
 	list := filepath.Join(dir, overlayList)
 	if _, err := os.Stat(dir); err == nil {
 		if sum, _ := os.ReadFile(filepath.Join(dir, sumFile)); string(sum) == checksum(dir) {
-			markUsed(dir)
+			cachedir.MarkUsed(dir)
 			return list, nil
 		}
-		removeFolder(dir) // a cleaner or a partial restore of the cache has damaged it
+		cachedir.RemoveFolder(dir) // a cleaner or a partial restore of the cache has damaged it
 	}
 	files, err := overlay.Files(src, mode)
 	if err != nil {

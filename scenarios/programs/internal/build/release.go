@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+
+	"schism/scenarios/cachedir"
 )
 
 // exactVersion excludes queries such as "latest" and "v3.5", whose meaning changes over time.
@@ -16,13 +18,13 @@ func (t *toolchain) selectRelease(cache, pkg, version string) error {
 	if !exactVersion.MatchString(version) {
 		return fmt.Errorf("want an exact version such as v1.2.3 after the @, not %q", version)
 	}
-	module := filepath.Join(cache, "module-"+hash(fmt.Append(nil, pkg, version, t.GOVERSION)))
+	module := filepath.Join(cache, "module-"+cachedir.Hash(fmt.Append(nil, pkg, version, t.GOVERSION)))
 	t.env = []string{"GOWORK=off"}
 	defer func() { t.dir = module }()
 	if _, err := os.Stat(module); err == nil {
 		return nil
 	}
-	work, err := os.MkdirTemp(cache, "build-")
+	work, err := os.MkdirTemp(cache, cachedir.Draft)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"schism/scenarios/cachedir"
 	"schism/scenarios/programs/internal/newlogs"
 )
 
@@ -26,9 +27,6 @@ type revision struct {
 	hash    func() string
 	commits func() []string
 }
-
-// sourcePrefix begins the names of the cache's entries about earlier sources.
-const sourcePrefix = "source-"
 
 // texts maps the path of each file that was read to its latest text. The binaries of a process share equal texts.
 var texts sync.Map
@@ -88,7 +86,7 @@ func hashFiles(files newlogs.Files) string {
 		fmt.Fprintln(h, name, len(files[name]))
 		_, _ = io.WriteString(h, files[name])
 	}
-	return hash(h.Sum(nil))
+	return cachedir.Hash(h.Sum(nil))
 }
 
 // RecordSource keeps a copy of the source of b in the cache, and returns one word that identifies it: a hash of the
@@ -99,7 +97,7 @@ func (b *Binary) RecordSource() string {
 }
 
 func (b *Binary) sourceEntry(sum string) string {
-	return filepath.Join(filepath.Dir(b.File), sourcePrefix+sum)
+	return filepath.Join(filepath.Dir(b.File), cachedir.SourcePrefix+sum)
 }
 
 // keepSource ignores errors. Without the copy, a replay still has Git and the plain build.
@@ -107,7 +105,7 @@ func (b *Binary) keepSource() {
 	files := b.revision.files
 	entry := b.sourceEntry(b.revision.hash())
 	if _, err := os.Stat(entry); err == nil || len(files) == 0 {
-		markUsed(entry)
+		cachedir.MarkUsed(entry)
 		return
 	}
 
@@ -124,7 +122,7 @@ func (b *Binary) keptSource(sum string) newlogs.Files {
 		_ = os.Remove(entry)
 		return nil
 	}
-	markUsed(entry)
+	cachedir.MarkUsed(entry)
 	return files
 }
 
@@ -158,7 +156,7 @@ const maxFailures = 2000
 // failureList returns the entry of the cache that lists the failed runs of the package of b, the latest first. Each
 // line has the identity of a source, and the name of a run.
 func (b *Binary) failureList() (entry string, lines []string) {
-	entry = b.sourceEntry("failures-" + hash([]byte(b.Dir)))
+	entry = b.sourceEntry("failures-" + cachedir.Hash([]byte(b.Dir)))
 	text, _ := os.ReadFile(entry)
 	return entry, slices.Collect(strings.Lines(string(text)))
 }

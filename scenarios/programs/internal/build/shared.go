@@ -5,6 +5,7 @@ import (
 	"io"
 	"sync"
 
+	"schism/scenarios/cachedir"
 	"schism/scenarios/internal/handover"
 	"schism/scenarios/programs/internal/newlogs"
 )
@@ -30,7 +31,7 @@ func Shared(s Source, w io.Writer) (*Binary, error) {
 	return b, err
 }
 
-func (s Source) key() string { return hash(fmt.Appendf(nil, "%#v", s)) }
+func (s Source) key() string { return cachedir.Hash(fmt.Appendf(nil, "%#v", s)) }
 
 // offer makes b available to the workers of this process.
 func (b *Binary) offer() {
@@ -45,7 +46,7 @@ func inherited(s Source) *Binary {
 	if !handover.Take(s.key(), &shared) {
 		return nil
 	}
-	lock, err := hold(b.File)
+	lock, err := cachedir.Hold(b.File)
 	if err != nil {
 		return nil
 	}

@@ -1,10 +1,10 @@
 //go:build !linux
 
-package build
+package cachedir
 
 import "os"
 
-// Nothing is built on this platform, so no file needs a lock.
+// Only the binaries of whole programs need a lock, and none is built on this platform.
 
 func lockShared(*os.File) {}
 
