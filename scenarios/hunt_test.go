@@ -256,7 +256,7 @@ func TestEntriesDependOnWhetherTheTimeIsShared(t *testing.T) {
 	all := Table{single.Must("single/calm"), single.Must("single/one-way")}
 	for sharesTime, want := range map[bool]int{false: 0, true: 1} {
 		o := HuntOptions{ShareTime: sharesTime}
-		if e := o.entries(all); e[0].MaxRuns != 0 || e[1].MaxRuns != want {
+		if e := o.entries(t.Context(), all); e[0].MaxRuns != 0 || e[1].MaxRuns != want {
 			t.Errorf("ShareTime %t: the bounds on the runs are %d and %d", sharesTime, e[0].MaxRuns, e[1].MaxRuns)
 		}
 	}

@@ -21,9 +21,11 @@ const (
 	Memory
 	// Crash means that the process that made the runs has died, or was ended because it hung.
 	Crash
-	// MissingShard means that a merge lacks a shard, and InterruptedShard that a signal has ended one.
+	// MissingShard means that a merge lacks a shard, and InterruptedShard that an interrupt has ended one.
 	MissingShard
 	InterruptedShard
+	// Timeout means that the bound on the whole call has ended the hunt, as an interrupt does.
+	Timeout
 )
 
 // words holds the name of each reason, which scripts read and which never changes, and its text for people.
@@ -37,6 +39,7 @@ var words = [...]struct{ name, text string }{
 	Crash:            {"crash", "stopped by the end of its process"},
 	MissingShard:     {"missing-shard", "not every shard has a result"},
 	InterruptedShard: {"interrupted-shard", "an interrupt has stopped a shard"},
+	Timeout:          {"timeout", "stopped by --timeout"},
 }
 
 // String returns the name of r in JSON and JUnit, such as "time-limit".

@@ -38,16 +38,31 @@ func RunAndNotify(cmd *exec.Cmd, started func()) (int, error) {
 	done := make(chan error)
 	go func() { done <- cmd.Wait() }()
 	for {
+		var s os.Signal
 		select {
-		case s := <-signals:
-			if !terminal {
-				signalGroup(cmd.Process, s)
-			} else if s != os.Interrupt {
-				_ = cmd.Process.Signal(s) // the process may have ended
-			}
+		case s = <-signals:
+		case s = <-termination:
 		case err := <-done:
 			return exitCode(err)
 		}
+
+		if !terminal {
+			signalGroup(cmd.Process, s)
+		} else if s != os.Interrupt {
+			_ = cmd.Process.Signal(s) // the process may have ended
+		}
+	}
+}
+
+// termination holds the signal of Terminate until a command gets it.
+var termination = make(chan os.Signal, 1)
+
+// Terminate sends SIGTERM to the command that runs in place of this process, or else to the next such command. It has
+// no effect on Windows.
+func Terminate() {
+	select {
+	case termination <- syscall.SIGTERM:
+	default:
 	}
 }
 

@@ -106,6 +106,12 @@ var cells = func() (table scenarios.Table) {
 			Service: scenarios.KV(1), Sizes: []int{1},
 		})[0]
 		s.Name = "cell/" + flaw
+		if os.Getenv("CELL_HANGS_IN") == "trial" {
+			s.System.Trial = func(*scenarios.Scenario) ([]string, error) {
+				fmt.Println("hanging")
+				select {}
+			}
+		}
 		table = append(table, s)
 	}
 	// The harness panics at this plan, without any function of the cell on its stack.

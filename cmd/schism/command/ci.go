@@ -7,10 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"os/signal"
-	"runtime/debug"
-	"strings"
 	"syscall"
 	"time"
 
@@ -58,6 +55,7 @@ func (p *program) newCI() *cobra.Command {
 			"runs are too slow for that time, or once all shrinking has taken 20 times as long. With 0, ci\n" +
 			"shrinks none. Without the flag, the first failure of each kind gets about 25 tries if they fit\n" +
 			"into that total.\n\n" +
+			timeoutHelp +
 			"A saved case fails if its bug is still open or has come back. A scenario with a planted bug fails\n" +
 			"if 200 runs do not find that bug. If ci notices case files outside the default directory, it ends\n" +
 			"without a verdict; name the right directory with --corpus.\n\n" +
@@ -83,6 +81,7 @@ func (p *program) newCI() *cobra.Command {
 		},
 	}
 	o.addFlags(c)
+	p.addTimeoutFlag(c)
 	return c
 }
 
@@ -165,7 +164,7 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 		count = endless
 	}
 	seeds := scenarios.Seeds{First: 1, Last: count}
-	if g.commit = commitOf(o.commit); g.commit == "" {
+	if g.commit = g.commitOf(o.commit, commitOfBinary()); g.commit == "" {
 		g.commit = noCommit
 	} else if seeds, err = scenarios.CommitSeeds(g.commit, count); err != nil {
 		return nil, err
@@ -184,26 +183,6 @@ const noCommit = "none"
 
 // endless is the number of seeds if only the time limit ends the run.
 const endless = 1 << 32
-
-// commitOf returns the hash of the commit: that of the flag, of the environment, of the command itself, or of the git
-// repository around the current directory. It returns "" if there is none.
-func commitOf(flag string) string {
-	if hash := cmp.Or(flag, os.Getenv("GITHUB_SHA")); hash != "" {
-		return hash
-	}
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, s := range info.Settings {
-			if s.Key == "vcs.revision" {
-				return s.Value
-			}
-		}
-	}
-	hash, err := exec.Command("git", "rev-parse", "--verify", "HEAD").Output()
-	if err != nil {
-		return ""
-	}
-	return strings.TrimSpace(string(hash))
-}
 
 // brokenPipe is SIGPIPE, for which package syscall has no name on js.
 const brokenPipe = syscall.Signal(13)
@@ -232,6 +211,7 @@ func runCI(c *cobra.Command, g *guard) error {
 		g.End = ending.Interrupt
 	}
 	g.conclude()
+	addTimeout(c.Context(), &g.Result)
 	err = writeReports(files, g, c.OutOrStdout())
 	if g.died == "" {
 		err = cmp.Or(err, g.profile.save(g.code))
@@ -241,7 +221,7 @@ func runCI(c *cobra.Command, g *guard) error {
 
 // check replays the corpus, runs the new seeds, and saves the failures.
 func (g *guard) check(c *cobra.Command) error {
-	if err := g.begin(forPeople(c.OutOrStdout())); err != nil {
+	if err := g.begin(forPeople(c.OutOrStdout()), timeoutOf(c.Context())); err != nil {
 		return err
 	}
 	ctx, stop := context.WithCancelCause(c.Context())

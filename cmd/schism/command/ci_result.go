@@ -12,8 +12,8 @@ import (
 )
 
 // begin prints the commit and its seeds, and whether there is neither a commit nor a corpus.
-func (g *guard) begin(w io.Writer) error {
-	text := fmt.Sprintf("commit  %s: %s\n", g.commit, g.plan())
+func (g *guard) begin(w io.Writer, t timeout) error {
+	text := fmt.Sprintf("commit  %s: %s%s\n", g.commit, g.plan(), t.clause())
 	if g.commit == noCommit {
 		text += "        no Git commit was found: these seeds are the same in each run; --commit HASH names one\n"
 	}

@@ -258,7 +258,7 @@ func (p *program) remindOfOwnScenarios(c *cobra.Command, operands []string) {
 func (p *program) forward(root *cobra.Command, original []string, d destination) error {
 	code, err := p.runTest(root, original, d)
 	switch {
-	case root.Context().Err() != nil && (err != nil || code == int(exitViolation)):
+	case root.Context().Err() != nil && err != nil, isInterrupted(root.Context()) && code == int(exitViolation):
 		return exitInterrupted
 	case err != nil:
 		return fmt.Errorf("%s: %w", relativePath(".", d.dir), err)

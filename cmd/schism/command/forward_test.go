@@ -118,6 +118,7 @@ func TestForwarding(t *testing.T) {
 			}
 		}
 	})
+	t.Run("timeout", func(t *testing.T) { testForwardedTimeout(t, top) })
 	t.Run("a failing test is no violation", func(t *testing.T) {
 		expect(t, top, "SETUP=fail installed hunt . 2>&1 >/dev/null", 2, "no server", "failed before the subcommand")
 		expect(t, top, "SETUP=skip installed hunt .", 2, "was skipped")

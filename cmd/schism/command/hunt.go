@@ -28,6 +28,7 @@ func (p *program) newHunt() *cobra.Command {
 			"below raft.\n\n" +
 			"Some scenarios contain a planted bug, to show that hunts find it. When you hunt in several\n" +
 			"scenarios, such a bug is expected, and the hunt fails if 200 runs do not find it.\n\n" +
+			timeoutHelp +
 			"With --time, each scenario gets a share of the time, so fast scenarios run more seeds. With\n" +
 			"--shard 1/4 --json, hunt does a quarter of the work, and prints a result for the subcommand\n" +
 			"merge.\n" +
@@ -63,12 +64,13 @@ func (p *program) newHunt() *cobra.Command {
 	}
 	c.Flags().StringVar(&seeds, "seeds", "1-100", "the seeds from A to B, `A-B`; A-B/4 is every fourth of them")
 	c.Flags().StringVar(&shard, "shard", "", shardHelp)
-	c.Flags().DurationVar(&o.Time, "time", 0, "stop after this time, such as 10m")
+	c.Flags().DurationVar(&o.Time, "time", 0, "start no further seed after this time, such as 10m")
 	c.Flags().IntVar(&o.Workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	c.Flags().BoolVar(&o.KeepGoing, "keep-going", false, "do not stop at a violation")
 	c.Flags().BoolVar(&o.Coverage, "coverage", false, "print how often each fault hit each state of the cluster")
 	c.Flags().BoolVar(&out.margins, "margins", false, "print how near each scenario came to its bounds of availability")
 	out.addFlags(c)
+	p.addTimeoutFlag(c)
 	return c
 }
 
@@ -118,10 +120,8 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 		return err
 	}
 	o.CodeCoverage = out.profile != ""
-	if o.ExpectMutants && !out.asJSON && shard == nil {
-		if err := writePlan(c.Context(), c.OutOrStdout(), chosen, &o); err != nil {
-			return err
-		}
+	if err := announceHunt(c, chosen, &o, out.asJSON); err != nil {
+		return err
 	}
 	o.Warnings = c.ErrOrStderr()
 
@@ -151,6 +151,7 @@ func (p *program) hunt(c *cobra.Command, chosen []*scenarios.Scenario, o scenari
 	}
 
 	result := scenarios.Table(chosen).Drive(c.Context(), plan)
+	addTimeout(c.Context(), result)
 	r := plan.Report
 	if r.TrialError != nil {
 		fmt.Fprintf(c.ErrOrStderr(), "%s: %v\n", p.name, r.TrialError)

@@ -9,10 +9,29 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"schism/scenarios"
 	"schism/scenarios/inflight"
 	"schism/sim/printable"
 )
+
+// announceHunt prints the first line of a hunt, if it has several scenarios or a timeout.
+func announceHunt(c *cobra.Command, chosen []*scenarios.Scenario, o *scenarios.HuntOptions, asJSON bool) error {
+	w := c.OutOrStdout()
+	if asJSON {
+		w = c.ErrOrStderr()
+	}
+
+	switch t := timeoutOf(c.Context()); {
+	case o.ExpectMutants && !asJSON && o.Shard == scenarios.Shard{}:
+		return writePlan(c.Context(), w, chosen, o)
+	case t.limit > 0:
+		_, err := fmt.Fprintf(w, "plan: seeds %s%s\n", o.Seeds, t.clause())
+		return err
+	}
+	return nil
+}
 
 // writePlan prints the number of runs that a hunt of several scenarios makes at most, and the time that it takes.
 func writePlan(ctx context.Context, w io.Writer, chosen []*scenarios.Scenario, o *scenarios.HuntOptions) error {
@@ -22,18 +41,17 @@ func writePlan(ctx context.Context, w io.Writer, chosen []*scenarios.Scenario, o
 	if err != nil {
 		return err
 	}
-	_, err = io.WriteString(w, timeClause(ctx, chosen, o)+"\n")
+	_, err = io.WriteString(w, timeClause(ctx, chosen, o)+timeoutOf(ctx).clause()+"\n")
 	return err
 }
 
 // timeClause returns the end of the plan. Whole programs leave the estimate to the lines of progress: a sample would
 // take seconds, most of them for measurements that are made only once.
 func timeClause(ctx context.Context, chosen []*scenarios.Scenario, o *scenarios.HuntOptions) string {
-	hasPrograms := slices.ContainsFunc(chosen, func(s *scenarios.Scenario) bool { return s.System.Protocol.Goroutines })
 	switch {
-	case hasPrograms && o.Time > 0:
+	case hasPrograms(chosen) && o.Time > 0:
 		return ", for up to " + plain(o.Time)
-	case hasPrograms:
+	case hasPrograms(chosen):
 		return ""
 	}
 
@@ -42,6 +60,11 @@ func timeClause(ctx context.Context, chosen []*scenarios.Scenario, o *scenarios.
 		return ", stopped after " + plain(o.Time)
 	}
 	return ", about " + roughly(expected)
+}
+
+// hasPrograms reports whether one of the scenarios runs whole programs.
+func hasPrograms(all []*scenarios.Scenario) bool {
+	return slices.ContainsFunc(all, func(s *scenarios.Scenario) bool { return s.System.Protocol.Goroutines })
 }
 
 // The number of runs from which the time of a hunt is estimated, and the time after which no further one begins.

@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -48,10 +49,14 @@ func (p *program) newMaelstrom() *cobra.Command {
 			return c.Help()
 		case err != nil:
 			return maelstromFlagError(c, err)
-		case container.Needed():
-			return p.runInContainer(c, append([]string{builtInName, c.Name()}, args...))
 		}
-		return p.runMaelstrom(c, call)
+		return p.withTimeout(c.Context(), call.subcommand, c.ErrOrStderr(), func(ctx context.Context) error {
+			c.SetContext(ctx)
+			if container.Needed() {
+				return p.runInContainer(c, append([]string{builtInName, c.Name()}, args...))
+			}
+			return p.runMaelstrom(c, call)
+		})
 	}
 	return c
 }
@@ -206,6 +211,9 @@ func maelstromFlagError(c *cobra.Command, err error) error {
 	if isUnknown && unknown.GetSpecifiedName() == serversFlag {
 		return fmt.Errorf("%w; did you mean --node-count?", err)
 	}
+	if isUnknown && unknown.GetSpecifiedName() == timeoutFlag {
+		return fmt.Errorf("%w; it must follow the subcommand ci or hunt", err)
+	}
 	return flagError(c, err)
 }
 
@@ -234,7 +242,9 @@ func (m *maelstromCall) words(source string) (words []string) {
 // runMaelstrom builds the node, and performs the subcommand of the call on its scenario, or else hunts.
 func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
 	for _, text := range call.warnings {
-		fmt.Fprintf(c.ErrOrStderr(), "%s: warning: %s\n", p.name, text)
+		if !isWorker() { // its supervisor has printed the warning
+			fmt.Fprintf(c.ErrOrStderr(), "%s: warning: %s\n", p.name, text)
+		}
 	}
 
 	source, err := maelstrom.Source(cmp.Or(call.bin, "."))
@@ -253,9 +263,12 @@ func (p *program) runMaelstrom(c *cobra.Command, call *maelstromCall) error {
 	defer call.test.Close()
 	call.clock.watch(&y)
 
-	// This program has no worker, since the nodes are processes of their own already.
 	own := &program{table: scenarios.Table{scenarios.Hosting(s, y)}, name: p.name, start: p.again(c.Name(), words...),
 		logEvery: p.logEvery, parent: p}
+	// The nodes are processes of their own already. So only a timeout needs a worker, which it can kill in any run.
+	if timeoutOf(c.Context()).limit > 0 {
+		own.worker = p.worker
+	}
 	if call.subcommand != nil {
 		stdout, stderr := unescaped(c.OutOrStdout()), unescaped(c.ErrOrStderr())
 		return exitCode(own.execute(c.Context(), call.subcommand, stdout, stderr))

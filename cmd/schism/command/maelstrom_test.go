@@ -31,6 +31,7 @@ func TestMaelstromRefusesWhatItCannotDo(t *testing.T) {
 		"test --nodes-file hosts":        "the flag --nodes-file of Maelstrom is not supported",
 		"--node-cuont 3":                 "did you mean --node-count",
 		"--servers 3":                    "did you mean --node-count",
+		"--timeout 1m":                   "it must follow the subcommand ci or hunt",
 		"serve":                          "there is nothing to serve",
 		"nowhere":                        "there is no folder nowhere",
 		"—nemesis partition":             "so it is not the flag --nemesis",

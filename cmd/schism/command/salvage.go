@@ -77,6 +77,7 @@ func (p *program) endHunt(c *cobra.Command, chosen []*scenarios.Scenario, e *inf
 	if c.Context().Err() != nil {
 		result.End = ending.Interrupt
 	}
+	addTimeout(c.Context(), result)
 	if out.artifacts != "" {
 		if err := scenarios.SaveIndex(result, out.artifacts); err != nil {
 			result.Remarks = append(result.Remarks, "no page was kept: "+err.Error())

@@ -15,6 +15,10 @@ const cancelGrace = 4 * time.Second
 // supervise does the work of this process in a second one, the worker; see [inflight.Supervise]. It returns nil if the
 // caller must do the work itself.
 func (p *program) supervise(ctx context.Context) *inflight.Ending {
+	// Only now does p have the scenario of that run, since the subcommand maelstrom makes its own table.
+	if only := inflight.Only(); only != nil && p.worker != nil {
+		p.repeatAlone(ctx, *only)
+	}
 	if isWorker() || p.worker == nil {
 		return nil
 	}
@@ -31,9 +35,6 @@ func isWorker() bool {
 func (p *program) work(interrupted <-chan struct{}, args []string, stdout, stderr io.Writer) {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() { <-interrupted; cancel() }()
-	if only := inflight.Only(); only != nil {
-		p.repeatAlone(ctx, *only)
-	}
 	inflight.Exit(p.execute(ctx, args, stdout, stderr))
 }
 

@@ -61,6 +61,9 @@ func (p *program) runWith(ctx context.Context, with string, args []string, stdou
 	}
 	defer os.RemoveAll(dir)
 	other, err := p.buildWith(ctx, module, version, dir)
+	if isTimedOut(ctx) {
+		return exitInterrupted
+	}
 	if err != nil {
 		return fmt.Errorf("--with %s: %w", with, err)
 	}
@@ -186,7 +189,7 @@ func goCommand(ctx context.Context, work string, args ...string) (string, error)
 
 // runProgram runs a program and returns its exit code.
 func runProgram(ctx context.Context, file string, args []string, stdout, stderr io.Writer) (exitCode, error) {
-	c := exec.CommandContext(ctx, file, args...)
+	c := exec.CommandContext(withoutTimeout(ctx), file, args...)
 	c.Stdout, c.Stderr = stdout, stderr
 	err := c.Run()
 	var failed *exec.ExitError

@@ -15,6 +15,7 @@ import (
 	"text/tabwriter"
 
 	"schism/scenarios"
+	"schism/scenarios/ending"
 )
 
 // built is a program that is built with a release of a module. file is "" for this program. start begins the commands
@@ -65,6 +66,10 @@ func (p *program) huntBoth(ctx context.Context, all []built, args []string, stdo
 	}
 	for _, line := range again {
 		fmt.Fprintln(stdout, line)
+	}
+	if isTimedOut(ctx) {
+		fmt.Fprintln(stdout, ending.Timeout.Text())
+		return cmp.Or(code, exitUnknown)
 	}
 	return code
 }

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -109,4 +110,36 @@ func TestInterruptEndsTheOvertime(t *testing.T) {
 			t.Errorf("the hunt takes %v, and %v without the interrupt", o.Wall, whole.Wall)
 		}
 	})
+}
+
+func TestFinishDoesNotWaitForAPause(t *testing.T) {
+	h, _ := huntOf(2, Entry[Decision]{Subject: &fake{}})
+	h.Workers = 2
+	began := make(chan struct{})
+	paused := make(chan struct{})
+	finished := make(chan struct{})
+	// The second run is in flight when the first one begins the pause.
+	h.Entries[0].Reseed = func(seed uint64) uint64 {
+		if seed == 2 {
+			close(began)
+			<-paused
+		}
+		<-began
+		return seed
+	}
+	h.Finish = func(r *Result[Decision]) {
+		if r.Seed == 2 {
+			close(finished)
+		}
+	}
+	work := sync.OnceFunc(func() {
+		close(paused)
+		select {
+		case <-finished:
+		case <-time.After(time.Minute):
+			t.Error("the second run has not finished during the pause")
+		}
+	})
+	h.Pause = func() func() { return work }
+	h.Run(t.Context())
 }

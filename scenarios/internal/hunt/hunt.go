@@ -95,7 +95,7 @@ const (
 	ByEntry
 )
 
-// Hunt describes a hunt. Its functions are called one at a time.
+// Hunt describes a hunt. Its functions are called one at a time, except for Finish.
 type Hunt[R any] struct {
 	Entries []Entry[R]
 	Seeds   Seeds
@@ -116,8 +116,11 @@ type Hunt[R any] struct {
 	// So a limit that has room for one run of each entry is still enough when they share the time.
 	HasOvertime bool
 
-	// Decide is called as soon as a run has finished, so in an order that depends on the workers. It may change
-	// r.Value. After any decision but Continue, the runner of that run makes no other.
+	// Finish, if not nil, is called by the worker of a run as soon as that run has finished. It does not wait for a
+	// pause or a preflight, and its calls may overlap. It may change r.Value.
+	Finish func(r *Result[R])
+	// Decide is called for each finished run, in an order that depends on the workers. It may change r.Value.
+	// After any decision but Continue, the runner of that run makes no other.
 	Decide func(r *Result[R]) Decision
 	// Progress, if not nil, follows each call of Decide. done counts the runs that are finished or not needed any more.
 	Progress func(done, all int)
@@ -202,6 +205,9 @@ func (h *Hunt[R]) work(s *state[R], worker int) {
 		job := Job{Seed: r.Seed, IsRepeated: (e.RepeatsFirst && isFirst) || Repeats(e.Name(), r.Seed)}
 		r.Value, r.Differs = Try(ctx, run, job)
 		r.Spent = time.Since(start)
+		if h.Finish != nil {
+			h.Finish(r)
+		}
 		if s.add(worker, r) != Continue {
 			current = -1 // the result may refer to the memory of the runner
 		}

@@ -56,6 +56,9 @@ func (r *Result) codeOfChecks() int {
 	case Failed, Open:
 		return exitViolation
 	case Stale:
+		if r.End == ending.Timeout { // the missing runs may have a violation, so saving the case is not enough
+			return exitUnknown
+		}
 		return exitStale
 	case Unknown, Unfinished:
 		return exitUnknown

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"time"
 
 	"schism/cmd/schism/command"
 	"schism/scenarios"
@@ -53,6 +54,8 @@ func TestSchism(t *testing.T) {
 		t.Fatal("no server")
 	case "skip":
 		t.Skip("no server")
+	case "hang":
+		time.Sleep(time.Hour)
 	case "print":
 		fmt.Println("setting up")
 	}
