@@ -14,7 +14,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/failure/caseedit"
-	"schism/scenarios/internal/layout"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/wholefile"
 	"schism/sim"
 )
@@ -249,13 +249,13 @@ func addMissingRecovery(c *Case) bool {
 // it, the case would count as one of an older release. The setting changes the run, so the case gets it only if its
 // result stays the same.
 func hideLayout(c *Case) {
-	isSet := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == layout.Setting })
+	isSet := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.Layout })
 	if isSet || c.Scenario.System.Protocol.Deployment.Statements == nil {
 		return
 	}
 
 	hidden := caseedit.Inputs(c)
-	hidden.Settings = append(hidden.Settings, Setting{Name: layout.Setting, Value: layout.Hidden})
+	hidden.Settings = append(hidden.Settings, Setting{Name: recorded.Layout, Value: recorded.LayoutHidden})
 	before, err := c.Run(Options{})
 	if err != nil {
 		return

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/internal/result"
 	"schism/scenarios/internal/testconfig"
 	"schism/sim/printable"
@@ -249,7 +250,7 @@ func (h *testHunt) slowExample(slow ObligationTally) string {
 		trial.Case = h.CaseOf(slow.Seed)
 	}
 	c := *h.caseOf(trial)
-	c.Settings = append(slices.Clip(c.Settings), harness.Setting{Name: "hard-deadlines", Value: "true"})
+	c.Settings = append(slices.Clip(c.Settings), harness.Setting{Name: recorded.HardDeadlines, Value: "true"})
 	trial.Case = &c
 	r, err := h.run(h.runner, trial)
 	if err != nil || r.ID() != slow.ID {

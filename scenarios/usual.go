@@ -8,11 +8,10 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/plans/deployment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/plans/situations"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -227,7 +226,7 @@ func hostUsual(t faultplan.Template, clients int, y System) *Scenario {
 func mostlyBusy(setUp func(*Run) System) func(*Run) System {
 	return func(r *Run) System {
 		y := setUp(r)
-		harness.Vary(r, "clients.busy", false, true, true, true)
+		harness.Vary(r, recorded.BusyClients, false, true, true, true)
 		return y
 	}
 }
@@ -237,7 +236,7 @@ func mostlyBusy(setUp func(*Run) System) func(*Run) System {
 func seeingElections(setUp func(*Run) System) func(*Run) System {
 	return func(r *Run) System {
 		y := setUp(r)
-		harness.Pick(r, copies.ElectionsSetting, true)
+		harness.Pick(r, recorded.LeaderByElection, true)
 		return y
 	}
 }
@@ -247,7 +246,7 @@ func seeingElections(setUp func(*Run) System) func(*Run) System {
 func sometimesIdle(setUp func(*Run) System) func(*Run) System {
 	return func(r *Run) System {
 		y := setUp(r)
-		harness.Revise(r, classify.IdleSetting, false, false, false, true)
+		harness.Revise(r, recorded.IdleAtStops, false, false, false, true)
 		return y
 	}
 }

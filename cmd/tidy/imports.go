@@ -22,7 +22,7 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 var (
 	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
 		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout",
-		"scenarios/internal/pacing"}
+		"scenarios/internal/pacing", "scenarios/internal/recorded"}
 	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks",
 		"scenarios/internal/experiment"}, forTools...)
 )
@@ -63,7 +63,7 @@ var layers = []layer{
 		"scenarios/internal/observe/copies", "scenarios/internal/promise", "scenarios/internal/edition",
 		"scenarios/internal/layout", "scenarios/internal/experiment", "scenarios/internal/observe/leftover",
 		"scenarios/internal/ownpanic", "scenarios/internal/brief", "scenarios/internal/attempts",
-		"scenarios/internal/observe/expense", "scenarios/internal/observe/overlap",
+		"scenarios/internal/observe/expense", "scenarios/internal/observe/overlap", "scenarios/internal/recorded",
 		"scenarios/internal/plans/sweep", "scenarios/internal/timescale", "scenarios/internal/observe/isolation"}},
 	{"scenarios/internal/experiment", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/casefiles",
 		"scenarios/internal/classify"}},
@@ -73,6 +73,7 @@ var layers = []layer{
 	{"scenarios/internal/observe/isolation", []string{"sim"}},
 	{"scenarios/internal/edition", nil},
 	{"scenarios/internal/pacing", nil},
+	{"scenarios/internal/recorded", nil},
 	{"scenarios/internal/layout", []string{"sim"}},
 	{"scenarios/internal/attempts", []string{"sim", "checker/model"}},
 	{"scenarios/internal/plans/sweep", []string{"sim", "sim/printable", "scenarios/internal/observe/programio"}},
@@ -102,7 +103,7 @@ var layers = []layer{
 	{"scenarios/internal/observe/stall", nil},
 	{"scenarios/internal/observe/expense", []string{"sim", "sim/printable", "scenarios/internal/brief"}},
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding",
-		"scenarios/internal/edition", "scenarios/internal/promise"}},
+		"scenarios/internal/edition", "scenarios/internal/promise", "scenarios/internal/recorded"}},
 	{"scenarios/internal/padding", []string{"sim", "checker/model"}},
 	{"scenarios/internal/observe/readback", []string{"sim", "checker/model", "scenarios/harness"}},
 	{"scenarios/internal/failure/waypast",

@@ -8,6 +8,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/copies"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -41,18 +42,14 @@ func (a *aims) add(when sim.Trigger, do nemesis.Fault) {
 	}
 }
 
-// inferredLeader is the name of the setting with which "the leader" is the server that has new values first. Runs that
-// would otherwise draw their leaders have it.
-const inferredLeader = "leader.inferred"
-
-// drawInference draws the setting inferredLeader. A few runs keep drawn leaders, which also hit followers.
+// drawInference draws recorded.InferredLeader. A few runs keep drawn leaders, which also hit followers.
 func (h *host) drawInference() {
 	h.infersLeader = h.Run.drawsLeaders != "" &&
-		(h.seesElections() || Vary(&h.Run, inferredLeader, false, slices.Repeat([]bool{true}, 7)...))
+		(h.seesElections() || Vary(&h.Run, recorded.InferredLeader, false, slices.Repeat([]bool{true}, 7)...))
 }
 
 // seesElections reports whether the scenario needs its leaders from the moment of their election.
-func (h *host) seesElections() bool { return h.Run.Setting(copies.ElectionsSetting) == "true" }
+func (h *host) seesElections() bool { return h.Run.Setting(recorded.LeaderByElection) == "true" }
 
 // newTracker returns the tracker of a run, or nil if the run needs none.
 func (h *host) newTracker() *copies.Tracker {

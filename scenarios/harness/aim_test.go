@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"schism/nemesis"
-	"schism/scenarios/internal/observe/copies"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -39,8 +39,8 @@ func TestLeaderIsInferredOnlyIfItWouldBeDrawn(t *testing.T) {
 		if tt.isDrawn {
 			h.Run.DrawLeaders("leaders are drawn")
 		}
-		h.Run.given = []Setting{{Name: inferredLeader, Value: tt.inferred}}
-		Pick(&h.Run, copies.ElectionsSetting, tt.byElection)
+		h.Run.given = []Setting{{Name: recorded.InferredLeader, Value: tt.inferred}}
+		Pick(&h.Run, recorded.LeaderByElection, tt.byElection)
 		h.drawInference()
 		rigWant(t, tt.name, h.infersLeader, tt.want)
 		rigWant(t, tt.name+": values are followed", h.newTracker() != nil, tt.want)

@@ -4,16 +4,13 @@ import (
 	"fmt"
 	"strconv"
 
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
 // This file lets a run of the scenario every-line repeat the run that has listed its lines. The seed of the run draws
 // the faults. The seed of that other run, the base seed, decides everything else: the number of servers, the settings,
 // the operations, and the choices of the world.
-
-// seedShift is the name of a setting that only cases have. It holds the base seed minus the seed. A case therefore
-// needs no list of lines, and it has another run if its seed is changed, as it is by the shrinker.
-const seedShift = "seed.shift"
 
 // baseSeedOf returns the base seed of the run with the given seed. In most scenarios that is the seed itself.
 func (s *Scenario) baseSeedOf(seed uint64) uint64 {
@@ -34,13 +31,13 @@ func planChooser(c *sim.Seeded, seed uint64) *sim.Seeded {
 // shiftTo returns the setting with which a case of the given seed has the base seed.
 func shiftTo(base, seed uint64) Setting {
 	value := strconv.FormatInt(int64(base-seed), 10)
-	return Setting{Name: seedShift, Value: value, usual: value}
+	return Setting{Name: recorded.SeedShift, Value: value, usual: value}
 }
 
 // baseSeed returns the base seed of the run of c.
 func (c *Case) baseSeed() (uint64, error) {
 	for _, s := range c.Settings {
-		if s.Name != seedShift {
+		if s.Name != recorded.SeedShift {
 			continue
 		}
 		shift, err := strconv.ParseInt(s.Value, 10, 64)

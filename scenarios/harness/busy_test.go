@@ -3,6 +3,7 @@ package harness
 import (
 	"testing"
 
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/recipe"
 )
@@ -10,7 +11,7 @@ import (
 func TestClientsAreBusyByTheScenarioOrByASetting(t *testing.T) {
 	h := &host{scenario: new(Scenario)}
 	rigWant(t, "neither", h.isBusy(), false)
-	h.Run.settings = []Setting{{Name: busyClients, Value: "true"}}
+	h.Run.settings = []Setting{{Name: recorded.BusyClients, Value: "true"}}
 	rigWant(t, "the setting", h.isBusy(), true)
 	rigWant(t, "the scenario", (&host{scenario: &Scenario{Busy: true}}).isBusy(), true)
 }

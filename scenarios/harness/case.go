@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/failure/places"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -119,10 +120,10 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 		drawn.Settings = append(drawn.Settings, shiftTo(base, seed))
 	}
 	if s.passesExits() {
-		drawn.Settings = append(drawn.Settings, Setting{Name: knownExits, Value: asListed})
+		drawn.Settings = append(drawn.Settings, Setting{Name: recorded.KnownExits, Value: asListed})
 	}
 	if p := r.Host.Run.promises; p != nil && p.Workload != nil && len(p.Workload.Promises) > 1 {
-		drawn.Settings = append(drawn.Settings, Setting{Name: promisedClass, Value: asStruck, usual: asStruck})
+		drawn.Settings = append(drawn.Settings, Setting{Name: recorded.PromisedClass, Value: asStruck, usual: asStruck})
 	}
 	return drawn
 }
@@ -136,7 +137,7 @@ func (c *Case) Settle() error {
 	}
 	c.Settings = literal.Settings
 	c.Workload = literal.Workload
-	c.recordLastingDrift(driftTolerated)
+	c.recordLastingDrift(recorded.DriftTolerated)
 	r, err := c.Run(Options{Story: true, Attachments: c.Scenario.System.Build != ""})
 	if err != nil {
 		return err

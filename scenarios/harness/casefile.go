@@ -8,6 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -176,7 +177,7 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 		return nil, err
 	}
 	if c.Expect != "" && c.Expect != Clean { // without the setting, a run with a lasting drift could not be clean
-		c.recordLastingDrift(driftImpairs)
+		c.recordLastingDrift(recorded.DriftImpairs)
 	}
 	c.Story = files.take(fileStory).text
 	if c.Guard != nil {

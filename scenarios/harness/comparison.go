@@ -4,9 +4,6 @@ import "time"
 
 // This file gives the comparison of programs.Cluster.LocalRead the deadline of the final reads.
 
-// patientComparison is the name of the setting with which it has that deadline. Older cases wait for finalWindow.
-const patientComparison = "clients.compare-patiently"
-
 // comparisonWindow holds the time within which the servers should show equal states, and the time after which a
 // difference is a violation. Both are 0 in a run without the setting.
 type comparisonWindow struct {

@@ -7,7 +7,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -18,7 +18,7 @@ func (h *host) recordSpan() {
 	if changes := h.scenario.changes; !changes.IsZero() {
 		value := changes.Script.Span().String()
 		h.Run.settings = append(h.Run.settings,
-			Setting{Name: experiment.SpanSetting, Value: value, usual: value, single: true})
+			Setting{Name: recorded.Span, Value: value, usual: value, single: true})
 		h.Run.revised++
 	}
 }

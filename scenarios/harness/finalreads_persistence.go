@@ -11,10 +11,6 @@ import (
 
 // This file has the behaviour of the final reader when reads fail or servers differ.
 
-// persistentClients is the name of the setting with which the final reader retries a failed read, and waits longer for
-// servers that still differ. Only whole programs have it.
-const persistentClients = "clients.persist"
-
 // A round counts a server only if it answers all reads, so without retries a server that fails one request in four
 // would never complete a round of 50 keys. With finalTries, it completes almost every round. A server that has
 // answered no read of the round is more likely a follower that reports its role as an error, and gets firstTries.

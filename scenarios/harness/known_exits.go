@@ -10,26 +10,23 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/nemesis"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
 // A run passes a panic or an exit of a whole program that is a known finding: the server starts again, and the run is
 // judged. Otherwise a frequent known bug would hide all others.
 //
-// A case must not depend on Scenario.Known, which changes. So its setting knownExits lists the IDs that it passes, and
+// A case must not depend on Scenario.Known, which changes. So recorded.KnownExits lists the IDs that it passes, and
 // it passes no others. A number after an ID limits how often, for a run that later fails with that same ID:
 //
 //	setting known-exits panic:main.metrics exit:main.load 2
-//
-// A case that was drawn, and has not been run yet, has the value asListed instead.
-const knownExits, asListed = "known-exits", "as-listed"
+
+// asListed is the value of that setting in a case that was drawn, and has not been run yet.
+const asListed = "as-listed"
 
 // recentExit is the time after its restart for which a server still counts as kept down, since it may exit again.
 const recentExit = 2 * time.Second
-
-// endingEarly is the name of the setting with which a run does not wait for a server that a known finding keeps down.
-// Its recovery would not be judged, and minutes of waiting can cost as much as ten other runs.
-const endingEarly = "known-exits.end-early"
 
 // hopelessExits is the number of known exits after the last fault from which a server is not expected to recover.
 const hopelessExits = 5
@@ -52,7 +49,7 @@ type exitLog struct {
 	listed  bool
 	allowed []string
 	passed  []passedExit
-	// endsEarly is the value of the setting endingEarly.
+	// endsEarly is the value of recorded.EndingEarly.
 	endsEarly bool
 }
 
@@ -68,7 +65,7 @@ func newExitLog(s *Scenario, given []Setting) exitLog {
 	return exitLog{scenario: s}
 }
 
-func isKnownExits(s Setting) bool { return s.Name == knownExits }
+func isKnownExits(s Setting) bool { return s.Name == recorded.KnownExits }
 
 // passesExits reports whether a known finding of s can restart a server. A system that assumes lasting processes may
 // lose its guarantees by a restart, so its runs end at the finding.
@@ -272,6 +269,6 @@ func (c *Case) listOwnExits(r *Report) {
 		}
 	}
 	if len(words) > 0 {
-		c.Settings = append(c.Settings, Setting{Name: knownExits, Value: strings.Join(words, " ")})
+		c.Settings = append(c.Settings, Setting{Name: recorded.KnownExits, Value: strings.Join(words, " ")})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"schism/checker/model"
 	"schism/nemesis"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -34,9 +35,11 @@ func TestKnownFindingsRestartOnlyProgramsThatMayCrash(t *testing.T) {
 		{name: "a wrong answer", known: "linearizability"},
 		{name: "a machine", known: "panic:a", isMachine: true},
 		{name: "lasting processes", known: "panic:a", assumes: nemesis.TakesProcesses},
-		{name: "a drawn case", known: "panic:a", settings: []Setting{{Name: knownExits, Value: asListed}}, want: true},
+		{name: "a drawn case", known: "panic:a",
+			settings: []Setting{{Name: recorded.KnownExits, Value: asListed}}, want: true},
 		{name: "a saved case", known: "panic:a", settings: []Setting{}},
-		{name: "a case with exits", known: "panic:a", settings: []Setting{{Name: knownExits, Value: "exit:a"}}},
+		{name: "a case with exits", known: "panic:a",
+			settings: []Setting{{Name: recorded.KnownExits, Value: "exit:a"}}},
 	} {
 		s := &Scenario{Known: []KnownFinding{{ID: tt.known}}}
 		s.System.Protocol.Goroutines = !tt.isMachine
@@ -60,7 +63,7 @@ func TestCasePassesOnlyTheExitsThatItLists(t *testing.T) {
 		{"exit:a 2", "exit:a exit:a", false},
 		{"exit:a 2 exit:b", "exit:a exit:b", true},
 	} {
-		log := newExitLog(&Scenario{}, []Setting{{Name: knownExits, Value: tt.setting}})
+		log := newExitLog(&Scenario{}, []Setting{{Name: recorded.KnownExits, Value: tt.setting}})
 		log.passed = exitsOf(tt.passed)
 		if got := log.allows("exit:a"); got != tt.want {
 			t.Errorf("%q after %q allows exit:a: %t, want %t", tt.setting, tt.passed, got, tt.want)
@@ -78,7 +81,7 @@ func TestCaseLimitsTheExitWithWhichItFails(t *testing.T) {
 		{&sim.Violation{ID: "exit:a"}, "exit:a 2 exit:b"},
 		{passed[0].violation, ""}, // the known exit is the result, so the case must end there
 	} {
-		c := &Case{Settings: []Setting{{Name: knownExits, Value: asListed}}}
+		c := &Case{Settings: []Setting{{Name: recorded.KnownExits, Value: asListed}}}
 		c.listOwnExits(&Report{Verdict: checker.Invalid, Violations: []*sim.Violation{tt.failure}, passed: passed})
 		got := ""
 		for _, s := range c.Settings {
@@ -253,9 +256,9 @@ func TestRunWithoutAPassedExitKeepsItsVerdict(t *testing.T) {
 
 func TestOnlyADrawnCasePassesTheListedExits(t *testing.T) {
 	for setting, want := range map[Setting]bool{
-		{Name: knownExits, Value: asListed}: true,
-		{Name: knownExits, Value: "exit:a"}: false,
-		{Name: "other", Value: asListed}:    false,
+		{Name: recorded.KnownExits, Value: asListed}: true,
+		{Name: recorded.KnownExits, Value: "exit:a"}: false,
+		{Name: "other", Value: asListed}:             false,
 	} {
 		if got := (&Case{Settings: []Setting{setting}}).passesListedExits(); got != want {
 			t.Errorf("%v: got %t", setting, got)

@@ -13,10 +13,6 @@ import (
 // and the run would have no verdict. So the default client treats such a restart as another heal: it calls new probes,
 // and then repeats the final reads.
 
-// reprobingClients is the name of the setting that turns this on, and turnTaker.refusesWrites too. Cases that were
-// saved without it keep their runs.
-const reprobingClients = "clients.reprobe"
-
 // maxReprobes bounds the new rounds of probes in a run, since a server may keep exiting for ever.
 const maxReprobes = 3
 

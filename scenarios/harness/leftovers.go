@@ -5,6 +5,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/leftover"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -25,19 +26,11 @@ func (s *Scenario) toleratedDrift() int32 {
 	return max(s.Budget.DriftPPM, usualDriftPPM)
 }
 
-// lastingDrift is a setting that only cases have, and only those whose schedule leaves a drift. With driftImpairs, the
-// run waits in vain until its time limit, as it did before the setting existed.
-const (
-	lastingDrift   = "clocks.lasting-drift"
-	driftTolerated = "tolerated"
-	driftImpairs   = "impairs"
-)
-
-// recordLastingDrift gives c that setting with the given value, if it needs the setting and does not have it.
+// recordLastingDrift gives c recorded.LastingDrift with the given value, if it needs the setting and lacks it.
 func (c *Case) recordLastingDrift(value string) {
-	isRecorded := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == lastingDrift })
+	isRecorded := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.LastingDrift })
 	if !isRecorded && leftover.HasDrift(c.Schedule) {
-		c.Settings = append(slices.Clip(c.Settings), Setting{Name: lastingDrift, Value: value, usual: value})
+		c.Settings = append(slices.Clip(c.Settings), Setting{Name: recorded.LastingDrift, Value: value, usual: value})
 	}
 }
 
@@ -48,7 +41,7 @@ func (h *host) watchLeftovers(config *sim.Config, schedule nemesis.Schedule) {
 		return
 	}
 
-	impairs := func(s Setting) bool { return s.Name == lastingDrift && s.Value == driftImpairs }
+	impairs := func(s Setting) bool { return s.Name == recorded.LastingDrift && s.Value == recorded.DriftImpairs }
 	if leftover.HasDrift(schedule) && !slices.ContainsFunc(h.Run.given, impairs) {
 		config.ToleratedDriftPPM = h.scenario.toleratedDrift()
 	}

@@ -39,7 +39,3 @@ func (s *Scenario) checkLogPromises(y *System) {
 			" needs Replica, or else Availability.Lag, Bounds.Log and Bounds.Growth cannot be checked and must be 0")
 	}
 }
-
-// hardDeadlines is the name of a setting that every case can have. It removes the baselines, so that each missed
-// obligation is a violation.
-const hardDeadlines = "hard-deadlines"

@@ -8,15 +8,11 @@ import (
 	"schism/sim"
 )
 
-// This file has the behaviour of the default client under sweep.Setting. A crash in the middle of an update can damage
-// the value of its key, and the next update of that key would repair it unseen. So a client reads such a key in place
-// of updating it, until some read has had an answer. The final reads see a key that no client updates again.
+// This file has the behaviour of the default client under recorded.ReadBack. A crash in the middle of an update can
+// damage the value of its key, and the next update of that key would repair it unseen. So a client reads such a key in
+// place of updating it, until some read has had an answer. The final reads see a key that no client updates again.
 //
 // As with rechecks, [Case.Literal] writes the replaced operations into the workload.
-
-// yieldingClients is the name of the setting with which a client gives up an update from before such a crash, instead
-// of sending it again while the read of its key is owed. A workload cannot express that, so literal cases keep it.
-const yieldingClients = "sweep.yield"
 
 // isOnInSweep returns the value of a setting that only the runs of a sweep and their cases have.
 func (h *host) isOnInSweep(name string) bool {
@@ -129,8 +125,8 @@ func (c *readyClient[I, O]) readBack(call Call[I]) (_ I, isReplaced bool) {
 	return read, true
 }
 
-// yields reports whether the client gives up the open update; see yieldingClients. After the heal it never does, since
-// each operation then has a deadline.
+// yields reports whether the client gives up the open update; see recorded.YieldingClients. After the heal it never
+// does, since each operation then has a deadline.
 func (c *readyClient[I, O]) yields() bool {
 	s := c.script.stage
 	_, isOwed := c.owedRead(c.open.Op)

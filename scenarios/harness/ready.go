@@ -11,21 +11,17 @@ import (
 	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
 // This file connects runs with package promise, which has the guarantees of a built-in workload by class of faults.
 
-// promisedClass is the name of a setting that only cases have. It holds promise.Run.Least:
-//
-//	setting promise.class power-losses
-//
-// A case that was drawn, and has not been run yet, has the value asStruck instead.
-//
-// The setting keeps a case under the promise of its original run, even if shrinking has removed the harshest fault.
-const promisedClass, asStruck = "promise.class", "as-struck"
+// asStruck is the value of recorded.PromisedClass in a case that was drawn, and has not been run yet. In other cases,
+// the setting holds promise.Run.Least.
+const asStruck = "as-struck"
 
-func isClassAsStruck(s Setting) bool { return s.Name == promisedClass && s.Value == asStruck }
+func isClassAsStruck(s Setting) bool { return s.Name == recorded.PromisedClass && s.Value == asStruck }
 
 // WorkloadOf returns the description of the built-in workload of y. It returns nil if y has another service, or one
 // that only its Setup returns. It is exported for schism's own packages only.
@@ -47,7 +43,7 @@ func PromisesOf(r *Run) *promise.Run {
 	}
 	r.promises = &promise.Run{Planned: r.planned}
 	for _, s := range r.given {
-		if s.Name != promisedClass || s.Value == asStruck {
+		if s.Name != recorded.PromisedClass || s.Value == asStruck {
 			continue
 		}
 		class, err := classify.ParseClass(s.Value)

@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -22,8 +23,8 @@ func TestOnlyTheSettingOfACaseGivesTheLeastClass(t *testing.T) {
 		least    promise.Class
 		isStruck bool
 	}{
-		{Setting{Name: promisedClass, Value: "crashes"}, promise.Crashes, false},
-		{Setting{Name: promisedClass, Value: asStruck}, 0, true},
+		{Setting{Name: recorded.PromisedClass, Value: "crashes"}, promise.Crashes, false},
+		{Setting{Name: recorded.PromisedClass, Value: asStruck}, 0, true},
 		{Setting{Name: "other", Value: "crashes"}, 0, false},
 		{Setting{Name: "other", Value: asStruck}, 0, false},
 	} {

@@ -5,46 +5,20 @@ import (
 	"slices"
 	"time"
 
-	"schism/scenarios/internal/plans/sweep"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
 // This file has the behaviour of the default client in a cluster of whole programs. Their runs are slow, so each
 // request should have a chance to reveal something.
 
-// recheckingClients is the name of the setting with which reads ask for the latest acknowledged writes.
-//
-// A wrong state is often brief. For example, a leader that lacks a write serves for a moment, and the next leader
-// restores the write by a snapshot. A read of a random key would miss that. The operations of such a run depend on its
-// answers, so [Case.Literal] writes them into the workload.
-const recheckingClients = "clients.recheck"
-
-// backingOffClients is the name of the setting with which refused clients pause for longer and longer. Without it,
-// requests that are refused during elections make up almost half of a run's events.
-const backingOffClients = "clients.backoff"
-
-// A shrunk case sets these two settings to false once its workload lists the final reads that it needs. The first one
-// turns off the others. The second one lets a busy client call its operations even if they come after the heal.
-const (
-	finallyReadingClients = "clients.final-reads"
-	skippingClients       = "clients.skip-late"
-)
-
-// epilogueTime is the name of the setting that adds Deployment.Epilogue to the time limit of a run. Without it, a calm
-// run whose servers differ reaches its limit while the client still waits for them, and has no verdict.
-const epilogueTime = "clients.epilogue"
-
-// defaultSettle is the name of the setting that gives whole programs the default of Scenario.Settle. Their service is
-// known only once a run is set up. Runs with final reads have enough time without it.
-const defaultSettle = "clients.settle"
-
 // clientHabits holds the values of these settings, and the state for them.
 type clientHabits struct {
 	rechecks, backsOff, readsFinally, skipsLate, isPersistent, insists, reprobes, readsBack, yields bool
-	// epilogue is the time that the settings epilogueTime and defaultSettle add.
+	// epilogue is the time that recorded.EpilogueTime and recorded.DefaultSettle add.
 	epilogue time.Duration
-	// comparesPatiently is the value of the setting patientComparison.
+	// comparesPatiently is the value of recorded.PatientComparison.
 	comparesPatiently bool
 	// acknowledged lists the inputs of the writes that have succeeded, in that order.
 	acknowledged []any
@@ -63,39 +37,39 @@ type replacedOp struct {
 func (h *host) drawHabits() {
 	r := &h.Run
 	h.habits = clientHabits{
-		readsFinally: r.optional(finallyReadingClients, true),
-		skipsLate:    r.optional(skippingClients, true),
+		readsFinally: r.optional(recorded.FinalReads, true),
+		skipsLate:    r.optional(recorded.SkipLate, true),
 	}
 	if h.system.isWholeProgram() && r.hasFinalReads {
-		h.habits.isPersistent = Revise(r, persistentClients, false, true)
+		h.habits.isPersistent = Revise(r, recorded.PersistentClients, false, true)
 	}
 	// The time limit of a run with final reads has room for the epilogue already.
 	epilogue := h.system.Protocol.Deployment.Epilogue
-	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Revise(r, epilogueTime, false, true) {
+	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Revise(r, recorded.EpilogueTime, false, true) {
 		h.habits.epilogue = epilogue
 	}
 	lacksSettle := h.system.isWholeProgram() && h.y.Service != nil && h.scenario.Settle == 0 && !h.scenario.Whole
-	if lacksSettle && h.system.SafetyOnly && Revise(r, defaultSettle, false, true) {
+	if lacksSettle && h.system.SafetyOnly && Revise(r, recorded.DefaultSettle, false, true) {
 		h.habits.epilogue += time.Minute * r.timeouts
 	}
-	h.habits.comparesPatiently = epilogue > 0 && Revise(r, patientComparison, false, true)
+	h.habits.comparesPatiently = epilogue > 0 && Revise(r, recorded.PatientComparison, false, true)
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {
-		h.habits.insists = Revise(r, insistingClients, false, true)
+		h.habits.insists = Revise(r, recorded.InsistingClients, false, true)
 	}
 	if h.system.isWholeProgram() && h.y.Service != nil {
-		h.habits.reprobes = Revise(r, reprobingClients, false, true)
+		h.habits.reprobes = Revise(r, recorded.ReprobingClients, false, true)
 	}
 	if h.system.isWholeProgram() && (r.exits.listed || r.replays) && !h.scenario.Whole {
-		r.exits.endsEarly = Revise(r, endingEarly, false, true)
+		r.exits.endsEarly = Revise(r, recorded.EndingEarly, false, true)
 	}
-	h.habits.readsBack = h.isOnInSweep(sweep.Setting)
-	h.habits.yields = h.isOnInSweep(yieldingClients)
+	h.habits.readsBack = h.isOnInSweep(recorded.ReadBack)
+	h.habits.yields = h.isOnInSweep(recorded.YieldingClients)
 	if !h.system.isWholeProgram() || len(r.Servers) == 1 || !h.isBusy() {
 		return
 	}
-	h.habits.backsOff = Revise(r, backingOffClients, false, true)
+	h.habits.backsOff = Revise(r, recorded.BackingOffClients, false, true)
 	if r.hasOrdinaryReads {
-		h.habits.rechecks = Vary(r, recheckingClients, false, slices.Repeat([]bool{true}, 7)...)
+		h.habits.rechecks = Vary(r, recorded.RecheckingClients, false, slices.Repeat([]bool{true}, 7)...)
 	}
 }
 
@@ -144,10 +118,10 @@ func (c *readyClient[I, O]) awaitRetry(out *sim.Effects) {
 // result is a known exit, its run ends there. If the system has several promises, the case names the class of faults
 // that selects its promise. Settle, Explain and shrinking begin with this step.
 func (c *Case) Literal() (*Case, error) {
-	isRechecking := func(s Setting) bool { return s.Name == recheckingClients && s.Value == "true" }
+	isRechecking := func(s Setting) bool { return s.Name == recorded.RecheckingClients && s.Value == "true" }
 	recheck := slices.IndexFunc(c.Settings, isRechecking)
 	class := slices.IndexFunc(c.Settings, isClassAsStruck)
-	isReadingBack := func(s Setting) bool { return s.Name == sweep.Setting }
+	isReadingBack := func(s Setting) bool { return s.Name == recorded.ReadBack }
 	replacesOps := recheck >= 0 || slices.ContainsFunc(c.Settings, isReadingBack)
 	if !replacesOps && class < 0 && !c.passesListedExits() {
 		return c, nil

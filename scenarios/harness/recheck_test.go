@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -128,11 +129,11 @@ func TestLiteralCopiesOnlyACaseThatLeavesSomethingToItsRun(t *testing.T) {
 		setting Setting
 		want    bool
 	}{
-		{Setting{Name: recheckingClients, Value: "true"}, true},
-		{Setting{Name: promisedClass, Value: asStruck}, true},
-		{Setting{Name: knownExits, Value: asListed}, true},
-		{Setting{Name: recheckingClients, Value: "false"}, false},
-		{Setting{Name: backingOffClients, Value: "true"}, false},
+		{Setting{Name: recorded.RecheckingClients, Value: "true"}, true},
+		{Setting{Name: recorded.PromisedClass, Value: asStruck}, true},
+		{Setting{Name: recorded.KnownExits, Value: asListed}, true},
+		{Setting{Name: recorded.RecheckingClients, Value: "false"}, false},
+		{Setting{Name: recorded.BackingOffClients, Value: "true"}, false},
 	} {
 		c := &Case{Scenario: rigScenario(), Servers: 3, Settings: []Setting{tt.setting}}
 		literal, err := c.Literal()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/observe/isolation"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/internal/timescale"
 	"schism/sim"
 )
@@ -49,7 +50,7 @@ func (s *Scenario) planFactor() int {
 // timeScale returns the time scale that c records. It is 1 if there is an error.
 func (c *Case) timeScale() (int, error) {
 	for _, s := range c.Settings {
-		if s.Name != timescale.Setting {
+		if s.Name != recorded.TimeScale {
 			continue
 		}
 		factor, err := timescale.Parse(s.Value)
@@ -66,7 +67,7 @@ func (c *Case) timeScale() (int, error) {
 func (h *host) recordScale() {
 	if factor := h.scenario.factor(); factor > 1 {
 		value := strconv.Itoa(factor)
-		h.Run.settings = append(h.Run.settings, Setting{Name: timescale.Setting, Value: value, usual: value})
+		h.Run.settings = append(h.Run.settings, Setting{Name: recorded.TimeScale, Value: value, usual: value})
 		h.Run.revised++
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 	"schism/sim/recipe"
@@ -182,7 +183,7 @@ func (y *ServiceOf[I, O]) load(r *Run) (ops int, pause time.Duration) {
 		ops, pause = y.busyLoad(r.busyFor, ops, pause, longest)
 	}
 	if y.PerClient == 0 {
-		ops = experiment.Ops(r.Setting(experiment.SpanSetting), ops, pause/2)
+		ops = experiment.Ops(r.Setting(recorded.Span), ops, pause/2)
 	}
 	return ops, pause
 }

@@ -6,6 +6,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -21,7 +22,7 @@ const stillStopping = "a server has not exited since SIGTERM"
 // stopRules holds the facts about the stops of a run. It is zero if the run waits for none.
 type stopRules struct {
 	areAwaited bool
-	// areIdle is the value of classify.IdleSetting.
+	// areIdle is the value of recorded.IdleAtStops.
 	areIdle bool
 	// length is the time that stops may add to the run.
 	length time.Duration
@@ -32,15 +33,15 @@ func (h *host) stopRules() stopRules {
 	if h.takes&nemesis.TakesCause == 0 {
 		return stopRules{}
 	}
-	mode := h.Run.Setting(classify.StopSetting)
-	if mode == "" || mode == classify.StopsIgnored {
+	mode := h.Run.Setting(recorded.Stops)
+	if mode == "" || mode == recorded.StopsIgnored {
 		return stopRules{}
 	}
 
-	rules := stopRules{areAwaited: true, areIdle: h.Run.Setting(classify.IdleSetting) == "true"}
+	rules := stopRules{areAwaited: true, areIdle: h.Run.Setting(recorded.IdleAtStops) == "true"}
 	switch {
 	case h.scenario.Whole:
-	case mode == classify.StopsBounded:
+	case mode == recorded.StopsBounded:
 		// The servers may stop one after the other, and a fault that does not end is waited for as long as one of them.
 		each := h.system.Protocol.Deployment.StopsWithin + classify.GracePeriod
 		rules.length = time.Duration(len(h.Run.Servers)+1) * each
@@ -55,7 +56,7 @@ func (r *stopRules) isPending(v sim.View) bool { return r.areAwaited && classify
 
 // judgeStops returns a report without a verdict if the run has ended before Program.StopsWithin was decided.
 func (h *host) judgeStops(v sim.View) []checker.Report {
-	if h.stage.stops.isPending(v) && h.Run.Setting(classify.StopSetting) == classify.StopsBounded {
+	if h.stage.stops.isPending(v) && h.Run.Setting(recorded.Stops) == recorded.StopsBounded {
 		return []checker.Report{checker.NotTold("shutdown", stillStopping+", but the run ended before that was due")}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/classify"
-	"schism/scenarios/internal/timescale"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -110,8 +110,8 @@ func (r *Report) tell(parts storyParts) string {
 	opening := parts.before + parts.after
 	happened := parts.happened
 	for _, setting := range r.Settings {
-		isUnusual := setting != setting.Usual() || setting.Name == timescale.Setting
-		if isUnusual && setting.Name != skippingClients { // the story shows the late operations
+		isUnusual := setting != setting.Usual() || setting.Name == recorded.TimeScale
+		if isUnusual && setting.Name != recorded.SkipLate { // the story shows the late operations
 			fmt.Fprintf(&b, "setting %s\n", setting)
 			if opening != "" { // the notation explains the settings of a failure
 				opening += "setting " + setting.String() + "\n"

@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/timescale"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -44,10 +44,10 @@ func TestStoryHasTheStepsAndUnlessShortAndBriefTheEvents(t *testing.T) {
 
 func TestStoryListsUnusualSettingsAndTheTimeScale(t *testing.T) {
 	for setting, want := range map[Setting]bool{
-		{Name: "batch", Value: "2", usual: "1"}:                true,
-		{Name: "batch", Value: "1", usual: "1"}:                false,
-		{Name: timescale.Setting, Value: "2", usual: "2"}:      true,
-		{Name: skippingClients, Value: "true", usual: "false"}: false,
+		{Name: "batch", Value: "2", usual: "1"}:                  true,
+		{Name: "batch", Value: "1", usual: "1"}:                  false,
+		{Name: recorded.TimeScale, Value: "2", usual: "2"}:       true,
+		{Name: recorded.SkipLate, Value: "true", usual: "false"}: false,
 	} {
 		r := storyReport()
 		r.Settings = []Setting{setting}

@@ -230,10 +230,6 @@ func (t *turnTaker[I]) insist() {
 	t.enter(t.survey)
 }
 
-// insistingClients is the name of the setting with which a cluster that refuses everything after the heal is asked for
-// a write until that is overdue.
-const insistingClients = "clients.insist"
-
 // refusesEverything reports whether all servers work and owe a write, but no operation has succeeded since the heal.
 func (t *turnTaker[I]) refusesEverything() bool {
 	return t.owesWriteBy(t.recovered) && !slices.ContainsFunc(t.view.History(), func(op sim.Op) bool {

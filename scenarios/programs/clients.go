@@ -5,6 +5,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -67,17 +68,13 @@ func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *nod
 	return over(r, y, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
 }
 
-// setUpClients is the name of the setting with which the clients follow the changes of ServiceOf.Setup. Cases without
-// it were saved when the clients ignored these changes.
-const setUpClients = "clients.set-up"
-
 // over returns the service of the run r with clients that use a transport.
 func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
 	ofClients := y
 	if setUp := y.Setup; setUp != nil {
 		y.Setup = func(run *harness.Run, changed *harness.ServiceOf[I, O]) {
 			setUp(run, changed)
-			if harness.Revise(run, setUpClients, false, true) {
+			if harness.Revise(run, recorded.SetUpClients, false, true) {
 				ofClients = *changed
 			}
 		}

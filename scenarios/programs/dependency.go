@@ -14,6 +14,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
@@ -166,7 +167,7 @@ func (all dependencies) programsOf(r *harness.Run) map[*dependency]*compiled {
 			continue
 		}
 		if version == 0 {
-			version = harness.Revise(r, "redis.version", 1, 2)
+			version = harness.Revise(r, recorded.RedisVersion, 1, 2)
 		}
 		if version == 1 {
 			former, err := d.former()

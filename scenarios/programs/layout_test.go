@@ -10,7 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/internal/layout"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs"
 	"schism/sim"
 )
@@ -68,7 +68,7 @@ func runLayout(t *testing.T, y scenarios.System, value, faults string) *scenario
 		HealAt: 2 * time.Second, Plan: scenarios.Scripted(faults)}, y)
 	c := scenarios.DrawCase(s, 1, sim.NewSeeded(1))
 	for i := range c.Settings {
-		if c.Settings[i].Name == layout.Setting {
+		if c.Settings[i].Name == recorded.Layout {
 			c.Settings[i].Value = value
 		}
 	}
@@ -100,10 +100,10 @@ func TestHarmlessEditsKeepTheRun(t *testing.T) {
 			edited := layoutSystem(t, tt.files)
 
 			// The value visible is the control, which shows that the edit can change a run.
-			for _, value := range []string{layout.Hidden, layout.Visible} {
+			for _, value := range []string{recorded.LayoutHidden, recorded.LayoutVisible} {
 				before := runLayout(t, original, value, tt.faults).Digest
 				after := runLayout(t, edited, value, tt.faults).Digest
-				if isKept := before == after; isKept != (value == layout.Hidden) {
+				if isKept := before == after; isKept != (value == recorded.LayoutHidden) {
 					t.Errorf("go.layout %s: the digest is %s before the edit, and %s after it", value, before, after)
 				}
 			}
@@ -113,7 +113,7 @@ func TestHarmlessEditsKeepTheRun(t *testing.T) {
 
 func TestNamedStallsKeepTheDigestOfDrawnOnes(t *testing.T) {
 	y := layoutSystem(t, map[string]string{"main.go": readFile(t, "testdata/layout/main.go")})
-	drawn := runLayout(t, y, layout.Hidden, drawnStalls)
+	drawn := runLayout(t, y, recorded.LayoutHidden, drawnStalls)
 
 	faults := drawnStalls
 	hasCrashed := false
@@ -127,7 +127,7 @@ func TestNamedStallsKeepTheDigestOfDrawnOnes(t *testing.T) {
 		t.Fatalf("want several stalls that have happened, and a crash:\n%s", faults)
 	}
 
-	if named := runLayout(t, y, layout.Hidden, faults); named.Digest != drawn.Digest {
+	if named := runLayout(t, y, recorded.LayoutHidden, faults); named.Digest != drawn.Digest {
 		t.Errorf("got the digest %s, want %s, with\n%s", named.Digest, drawn.Digest, faults)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/calibrate"
 	"schism/scenarios/internal/plans/deployment"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"
@@ -22,9 +23,7 @@ import (
 const (
 	// repliesSetting selects the rules for replies, and learnedReplies is its value for the learned ones.
 	repliesSetting, learnedReplies = "client.replies", "learned"
-	// shapesSetting holds the shapes; see renewReplies.
-	shapesSetting = "client.shapes"
-	// unlearned is the value of shapesSetting if the calm run was aborted. A run with that value is aborted too.
+	// unlearned is the value of recorded.Shapes if the calm run was aborted. A run with that value is aborted too.
 	unlearned = "unlearned"
 )
 
@@ -122,7 +121,7 @@ func (b *blueprint) addReads(c *harness.Case) {
 
 // replyReader returns the reader for the replies of a run, or nil if the run does not learn them. recorded is the
 // result of renewReplies.
-func (b *blueprint) replyReader(run *runSettings, recorded string) node.Replies {
+func (b *blueprint) replyReader(run *runSettings, saved string) node.Replies {
 	if !run.learns || b.clients == nil {
 		return nil
 	}
@@ -140,18 +139,18 @@ func (b *blueprint) replyReader(run *runSettings, recorded string) node.Replies 
 		r.Promises = harness.PromisesOf(run.Run.Run)
 	}
 
-	value := recorded
+	value := saved
 	if value == "" || value == unlearned {
 		value, run.Obstacle = b.shapes()
 	}
-	harness.Revise(run.Run.Run, shapesSetting, value, value)
+	harness.Revise(run.Run.Run, recorded.Shapes, value, value)
 	if value == unlearned {
 		return r
 	}
 
 	set, err := shapes.Parse(value)
 	if err != nil {
-		harness.Refuse(fmt.Errorf("setting %s: %w", shapesSetting, err))
+		harness.Refuse(fmt.Errorf("setting %s: %w", recorded.Shapes, err))
 	}
 	r.Set = set
 	return r

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/shapes"
 	"schism/sim"
 )
@@ -12,10 +13,7 @@ import (
 // This file keeps the replies in a case up to date. They belong to the build and to the test, and not to the run: with
 // the old words for "no value", a regression case would take the sign of its returned bug for an error.
 
-// descriptionSetting holds a hash of the parts of a test that can change the replies, or their meanings.
-const descriptionSetting = "client.described"
-
-// description returns the value of descriptionSetting.
+// description returns the value of recorded.Description.
 func (b *blueprint) description() string {
 	parts := []any{b.sizes}
 	for _, p := range b.all {
@@ -39,26 +37,26 @@ func (b *blueprint) renewReplies(r *harness.Run) string {
 
 	description := b.description()
 	isSameTest := false
-	harness.Renew(r, descriptionSetting, "", func(recorded string, _, _ bool) string {
-		isSameTest = recorded == description
+	harness.Renew(r, recorded.Description, "", func(saved string, _, _ bool) string {
+		isSameTest = saved == description
 		return description
 	})
-	harness.Revise(r, descriptionSetting, description, description)
+	harness.Revise(r, recorded.Description, description, description)
 
 	harness.Renew(r, repliesSetting, "it was saved with declared replies, and the test now learns them",
-		func(recorded string, _, _ bool) string {
-			if !isSameTest && !slices.Contains(b.settings.host[repliesSetting], recorded) && b.mustLearn() {
+		func(saved string, _, _ bool) string {
+			if !isSameTest && !slices.Contains(b.settings.host[repliesSetting], saved) && b.mustLearn() {
 				return learnedReplies
 			}
-			return recorded
+			return saved
 		})
 
-	return harness.Renew(r, shapesSetting, "the replies of the servers have changed since it was saved",
-		func(recorded string, isOfOtherBuild, isExact bool) string {
-			if isSameTest && !isOfOtherBuild && recorded != unlearned {
-				return recorded
+	return harness.Renew(r, recorded.Shapes, "the replies of the servers have changed since it was saved",
+		func(saved string, isOfOtherBuild, isExact bool) string {
+			if isSameTest && !isOfOtherBuild && saved != unlearned {
+				return saved
 			}
-			return b.shapesInPlaceOf(recorded, isExact)
+			return b.shapesInPlaceOf(saved, isExact)
 		})
 }
 
@@ -80,19 +78,19 @@ func (b *blueprint) mustLearn() bool {
 // shapesInPlaceOf returns the shapes for a case that has recorded the given ones. It keeps those if today's cannot be
 // learned, or add nothing to them. Only an exact case keeps shapes without frames, since a damaged value can pass with
 // them.
-func (b *blueprint) shapesInPlaceOf(recorded string, isExact bool) string {
+func (b *blueprint) shapesInPlaceOf(saved string, isExact bool) string {
 	text, err := b.shapes()
-	if recorded == unlearned {
+	if saved == unlearned {
 		return text
 	}
-	own, parseErr := shapes.Parse(recorded)
+	own, parseErr := shapes.Parse(saved)
 	if err != nil || parseErr != nil { // the caller reports the latter
-		return recorded
+		return saved
 	}
 
 	today, _ := shapes.Parse(text)
 	if own.HasValues && !today.HasValues || own.Covers(today) && (own.KnowsFrames || isExact) {
-		return recorded
+		return saved
 	}
 	return text
 }

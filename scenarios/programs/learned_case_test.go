@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -26,13 +27,13 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 		name, build, setting, recorded, today, want string
 		isOtherTest                                 bool
 	}{
-		{"the same build is not measured", "new", shapesSetting, saved, reworded, saved, false},
-		{"another build", "old", shapesSetting, saved, reworded, reworded, false},
-		{"another test", "new", shapesSetting, saved, reworded, reworded, true},
-		{"nothing new", "old", shapesSetting, saved, fewer, saved, false},
-		{"no value is read", "old", shapesSetting, saved, `{"errors":["500"]}`, saved, false},
-		{"the calm run is aborted", "old", shapesSetting, saved, unlearned, saved, false},
-		{"it was aborted then", "new", shapesSetting, unlearned, fewer, fewer, false},
+		{"the same build is not measured", "new", recorded.Shapes, saved, reworded, saved, false},
+		{"another build", "old", recorded.Shapes, saved, reworded, reworded, false},
+		{"another test", "new", recorded.Shapes, saved, reworded, reworded, true},
+		{"nothing new", "old", recorded.Shapes, saved, fewer, saved, false},
+		{"no value is read", "old", recorded.Shapes, saved, `{"errors":["500"]}`, saved, false},
+		{"the calm run is aborted", "old", recorded.Shapes, saved, unlearned, saved, false},
+		{"it was aborted then", "new", recorded.Shapes, unlearned, fewer, fewer, false},
 		{"a refusal is no longer declared", "new", repliesSetting, "strict", refusing, learnedReplies, true},
 		{"an absence is no longer declared", "new", repliesSetting, "strict", reworded, learnedReplies, true},
 		{"nothing needs to be learned", "old", repliesSetting, "strict", fewer, "strict", true},
@@ -57,7 +58,7 @@ func TestCasesFollowTheRepliesOfTheBuild(t *testing.T) {
 			c := &harness.Case{Scenario: s, Servers: 1, Build: tt.build, Expect: harness.Clean,
 				Settings: []harness.Setting{{Name: tt.setting, Value: tt.recorded}}}
 			if !tt.isOtherTest {
-				c.Settings = append(c.Settings, harness.Setting{Name: descriptionSetting, Value: b.description()})
+				c.Settings = append(c.Settings, harness.Setting{Name: recorded.Description, Value: b.description()})
 			}
 
 			r, err := c.Run(harness.Options{})

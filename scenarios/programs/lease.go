@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 )
 
@@ -143,10 +144,6 @@ func (b *blueprint) describeLease(y *harness.System) {
 	}
 }
 
-// holdersMayFail is the name of the setting that records edition.WorkerExits. It is no ordinary change of an edition,
-// since the cases that lack it were saved under the strict rule.
-const holdersMayFail = "lease.holders-may-fail"
-
 // watchLease adds the checks of the lease to a run, and lists those that are off.
 func (b *blueprint) watchLease(r *node.Run) {
 	if b.lease == nil {
@@ -161,7 +158,7 @@ func (b *blueprint) watchLease(r *node.Run) {
 		use.listChecksOff(r.Run)
 		rules.Steady = use.steady
 	}
-	rules.HoldersMayFail = harness.Revise(r.Run, holdersMayFail, false, !edition.WorkerExits.In(b.edition))
+	rules.HoldersMayFail = harness.Revise(r.Run, recorded.HoldersMayFail, false, !edition.WorkerExits.In(b.edition))
 	r.Lease = lease.New(&rules, r.Healed)
 	harness.WatchLease(r.Run, r.Lease)
 	if b.lease.Acts == nil {

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/maintenance"
 	"schism/scenarios/internal/plans/deployment"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 	"schism/sim"
 )
@@ -180,7 +181,7 @@ func (b *blueprint) maintenanceOf(run *runSettings, s scope) *node.Maintenance {
 			Accept: b.operator.accepts[o.Name], Replaces: len(cmp.Or(b.nodes[o.Server], b.server).JoinArgs) > 0}
 	}}
 	if run.learns && slices.ContainsFunc(b.operator.described, maintenance.Request.NeedsReversal) {
-		m.FollowsReplies = harness.Revise(run.Run.Run, "operator.follows-replies", false, true)
+		m.FollowsReplies = harness.Revise(run.Run.Run, recorded.FollowingOperator, false, true)
 	}
 	return m
 }

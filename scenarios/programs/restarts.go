@@ -6,16 +6,12 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 )
 
-// restartSetting selects the delay after an expected exit. Cases without it were saved when that was always 500 ms.
-const restartSetting, restartSteadily, restartWithBackoff = "host.restarts", "steady", "backoff"
-
-// timelyRepair is the name of the setting for node.Run.RepairsOnTime. In cases without it, a server whose clock has
-// stood still gets its restart that much later.
-const timelyRepair = "host.timely-repair"
+// These are the values of recorded.RestartBackoff.
+const restartSteadily, restartWithBackoff = "steady", "backoff"
 
 // backsOff returns node.Run.BacksOff. Only a cluster whose servers may exit by themselves has the setting.
 func (b *blueprint) backsOff(r *harness.Run) bool {
@@ -23,9 +19,9 @@ func (b *blueprint) backsOff(r *harness.Run) bool {
 	if b.lease == nil && !slices.ContainsFunc(b.all, mayExit) {
 		return false
 	}
-	value := harness.Revise(r, restartSetting, restartSteadily, restartWithBackoff)
+	value := harness.Revise(r, recorded.RestartBackoff, restartSteadily, restartWithBackoff)
 	if value != restartSteadily && value != restartWithBackoff {
-		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", restartSetting, restartWithBackoff,
+		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", recorded.RestartBackoff, restartWithBackoff,
 			restartSteadily, value))
 	}
 	return value == restartWithBackoff
@@ -44,18 +40,18 @@ func (b *blueprint) longestStop() (longest time.Duration) {
 	return longest
 }
 
-// setUpStops applies classify.StopSetting to a run.
+// setUpStops applies recorded.Stops to a run.
 func (b *blueprint) setUpStops(run *node.Run) {
-	current := classify.StopsAwaited
+	current := recorded.StopsAwaited
 	if b.longestStop() > 0 {
-		current = classify.StopsBounded
+		current = recorded.StopsBounded
 	}
 
-	value := harness.Revise(run.Run, classify.StopSetting, classify.StopsIgnored, current)
-	run.BoundsStops = value == classify.StopsBounded
-	run.AwaitsStops = run.BoundsStops || value == classify.StopsAwaited
-	if !run.AwaitsStops && value != classify.StopsIgnored {
-		harness.Refuse(fmt.Errorf("setting %s: want %s, %s or %s, not %q", classify.StopSetting,
-			classify.StopsBounded, classify.StopsAwaited, classify.StopsIgnored, value))
+	value := harness.Revise(run.Run, recorded.Stops, recorded.StopsIgnored, current)
+	run.BoundsStops = value == recorded.StopsBounded
+	run.AwaitsStops = run.BoundsStops || value == recorded.StopsAwaited
+	if !run.AwaitsStops && value != recorded.StopsIgnored {
+		harness.Refuse(fmt.Errorf("setting %s: want %s, %s or %s, not %q", recorded.Stops,
+			recorded.StopsBounded, recorded.StopsAwaited, recorded.StopsIgnored, value))
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/edition"
-	"schism/scenarios/internal/layout"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/scenarios/programs/internal/node"
@@ -62,11 +62,11 @@ const (
 // host come before the first name with a dot. A new varied or requested setting belongs at the end, since the place
 // of a setting selects its random numbers; see [harness.Pick]. A revised setting may stand anywhere.
 var hostSettings = []setting{
-	{name: "yield", timing: ofGoroutines, values: texts(node.Yields()), expand: canonical(strconv.Atoi),
+	{name: node.YieldSetting, timing: ofGoroutines, values: texts(node.Yields()), expand: canonical(strconv.Atoi),
 		parse: func(r *runSettings, value string) error { return parseInto(&r.Yield, value, strconv.Atoi) }},
 	{name: "split", timing: ofNetwork, values: []string{"0", "4"}, expand: canonical(strconv.Atoi),
 		parse: func(r *runSettings, value string) error { return parseInto(&r.Split, value, strconv.Atoi) }},
-	{name: "lag", timing: ofGoroutines, values: texts(node.Lags()), expand: canonical(time.ParseDuration),
+	{name: node.LagSetting, timing: ofGoroutines, values: texts(node.Lags()), expand: canonical(time.ParseDuration),
 		parse: func(r *runSettings, value string) error { return parseInto(&r.Lag, value, time.ParseDuration) }},
 	{name: strictSync, values: []string{"false"}, expand: canonical(strconv.ParseBool),
 		parse: func(r *runSettings, value string) error { return parseInto(&r.Disk.Strict, value, strconv.ParseBool) }},
@@ -119,10 +119,10 @@ var hostSettings = []setting{
 	{name: "go.draws", draw: revised, values: []string{"keyed", "shared"},
 		meanings: []string{"all goroutines draw their switches from one sequence of random numbers"},
 		set:      func(r *runSettings, i int) { r.KeyedDraws = i == 0 }},
-	{name: layout.Setting, draw: revised, values: []string{layout.Hidden, layout.Visible},
+	{name: recorded.Layout, draw: revised, values: []string{recorded.LayoutHidden, recorded.LayoutVisible},
 		meanings: []string{"line numbers, the addresses in the binary and idle initializers can change the run"},
 		set:      func(r *runSettings, i int) { r.HidesLayout = i == 0 }},
-	{name: "clock.offsets", draw: revised, values: []string{"distinct", "drawn", "spread", "seconds"},
+	{name: offsetsSetting, draw: revised, values: []string{"distinct", "drawn", "spread", "seconds"},
 		meanings: []string{
 			"two processes that start together can read the same nanosecond",
 			"the wall clock of each server is 1.1 ms ahead of the previous one's",
@@ -147,6 +147,9 @@ var hostSettings = []setting{
 
 // strictSync is the setting with which only a sync of its own directory makes a name durable.
 const strictSync = "strict-sync"
+
+// offsetsSetting selects the differences between the wall clocks of the servers.
+const offsetsSetting = "clock.offsets"
 
 // apply checks a value of the setting, and gives it to a run.
 func (s *setting) apply(r *runSettings, value string) error {

@@ -9,7 +9,7 @@ import (
 // offsetAdvice repeats the case c of a failed trial with wall clocks that are further apart, and returns advice if that
 // helps. Candidates that seed their timeouts from one millisecond split the vote in every term, for example.
 func (t *trial) offsetAdvice(c harness.Case) []string {
-	i := slices.IndexFunc(c.Settings, func(s harness.Setting) bool { return s.Name == "clock.offsets" })
+	i := slices.IndexFunc(c.Settings, func(s harness.Setting) bool { return s.Name == offsetsSetting })
 	if i < 0 || len(t.servers) < 2 || t.lease != nil {
 		return nil
 	}

@@ -247,9 +247,6 @@ func drain(history []sim.Op, server sim.NodeID) (dequeues []model.Request) {
 	return dequeues
 }
 
-// fullDrain is the name of the setting that replaces drain by drainFully.
-const fullDrain = "clients.full-drain"
-
 // drainFully is drain for a queue that may deliver an element twice, and so holds more than drain expects. If the last
 // final dequeue has still delivered an element, the next round has one more dequeue for each enqueue.
 func drainFully(history []sim.Op, server sim.NodeID) []model.Request {

@@ -9,6 +9,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -35,7 +36,7 @@ func (s *service) setUpQueue(r *harness.Run, d *drawer) {
 	run.BlamesDequeues = true
 	if s.hasDefaultOperations {
 		mixed := *s
-		mixed.Operations = dequeueMixes[harness.Vary(r, "workload.dequeues", "none", "some", "many")]
+		mixed.Operations = dequeueMixes[harness.Vary(r, recorded.Dequeues, "none", "some", "many")]
 		if mixed.Operations != nil {
 			d.service = &mixed
 		}
@@ -139,9 +140,6 @@ func drainRedelivered(history []sim.Op, server sim.NodeID) []model.Request {
 	}
 	return dequeues
 }
-
-// refilledDrain is the name of the setting that replaces drainFully by drainRefilled.
-const refilledDrain = "clients.refilled-drain"
 
 // drainRefilled is drainFully for a queue that may call itself empty too early, for example while it loads. Once it has
 // delivered an element after that, a round asks for all that are missing. With one element in each round, the time

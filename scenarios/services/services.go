@@ -28,6 +28,7 @@ import (
 	"schism/checker/model"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -228,20 +229,20 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	pick := func(name string, values []int) int { return harness.Vary(r, name, values[0], values[1:]...) }
 	run := harness.PromisesOf(r)
 	s.bind(run, y)
-	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Revise(r, fullDrain, false, true) {
+	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Revise(r, recorded.FullDrain, false, true) {
 		y.Final.Reads = drainFully
-		if harness.Revise(r, refilledDrain, false, true) {
+		if harness.Revise(r, recorded.RefilledDrain, false, true) {
 			y.Final.Reads = drainRefilled
 			y.Final.Settled = onceDrained(y.Final.Settled)
 		}
 	}
-	d := s.newDrawer(pick("workload.keys", s.keysOf(run)), pick("workload.value-size", s.ValueSize))
+	d := s.newDrawer(pick(recorded.Keys, s.keysOf(run)), pick(recorded.ValueSize, s.ValueSize))
 	if run.IsSurvey {
 		surveyed := *s
 		surveyed.Operations = s.surveyedOperations
 		d.service = &surveyed
 	}
-	perClient := pick("workload.per-client", s.PerClient)
+	perClient := pick(recorded.PerClient, s.PerClient)
 	s.setUpQueue(r, d)
 	if settled := y.Final.Settled; s.Redelivers && settled != nil {
 		y.Final.Settled = func(history []sim.Op) bool { return settled(s.withLateAnswers(run, history)) }

@@ -10,26 +10,8 @@ import (
 // This file defines the stop of a whole program: the time from the fault that sends SIGTERM to the end of the process.
 // A server that is stopping owes no progress, but unlike a faulty one it has no excuse for a wrong action.
 
-// StopSetting is the name of the setting that selects how a run treats a stop.
-const StopSetting = "host.stops"
-
-// The values of StopSetting.
-const (
-	// StopsIgnored serves the cases that lack the setting. The checks take a stopping server for a healthy one.
-	StopsIgnored = "ignored"
-	// StopsAwaited lets the checks wait for each stop, which SIGKILL ends after GracePeriod.
-	StopsAwaited = "awaited"
-	// StopsBounded also applies Program.StopsWithin. A case does not record that time, since a test that has corrected
-	// it must pass.
-	StopsBounded = "bounded"
-)
-
 // GracePeriod is the default time from SIGTERM to SIGKILL, as in Docker.
 const GracePeriod = 10 * time.Second
-
-// IdleSetting is the name of the setting with which the clients begin no operation during a stop. SIGTERM then comes a
-// moment after its fault, so that it finds the server idle.
-const IdleSetting = "clients.idle-at-stops"
 
 // IsStopping reports whether the server n is stopping.
 func IsStopping(v sim.View, n sim.NodeID) bool {

@@ -8,10 +8,6 @@ import (
 // This file makes a workload last until after the faults of a script. A generator that can draw any number of
 // operations draws more of them. All other workloads keep their operations, and get longer pauses.
 
-// SpanSetting is the setting of a run that holds [Script.Span]. Only the runs of a changed scenario have it, and it
-// is "0s" if only the servers are changed.
-const SpanSetting = "workload.span"
-
 const (
 	// aftermath is the time for which clients continue after a fault.
 	aftermath = 2 * time.Second
@@ -28,7 +24,7 @@ func (s Script) Span() time.Duration {
 	return s.Recovery() + aftermath
 }
 
-// Ops returns the number of operations that a client draws in place of usual. span is the value of [SpanSetting], or
+// Ops returns the number of operations that a client draws in place of usual. span is the value of [recorded.Span], or
 // "", and pause is the mean pause before an operation.
 func Ops(span string, usual int, pause time.Duration) int {
 	if span == "" {

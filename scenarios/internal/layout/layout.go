@@ -1,4 +1,4 @@
-// Package layout defines the setting go.layout, and keeps the line numbers and file names of a whole program out of the
+// Package layout serves the setting go.layout. It keeps the line numbers and file names of a whole program out of the
 // digests of its runs. The simulated kernel keeps them out of the runs themselves.
 package layout
 
@@ -7,13 +7,6 @@ import (
 	"strings"
 
 	"schism/sim"
-)
-
-// The name and the values of the setting. A case that lacks it has the value Visible.
-const (
-	Setting = "go.layout"
-	Hidden  = "hidden"
-	Visible = "visible"
 )
 
 // Mask selects the parts of a run's texts that its digest covers. The world finds it among its observers, since a fault

@@ -15,9 +15,6 @@ import (
 	"schism/nemesis"
 )
 
-// Setting is the name under which a case records a factor above 1.
-const Setting = "time.scale"
-
 // factors lists the possible scales. They are far apart, so that a small change of a system seldom changes its scale.
 var factors = []int{1, 2, 4, 8}
 

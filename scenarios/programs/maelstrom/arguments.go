@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"schism/scenarios/programs/internal/maelstrom/cluster"
+	"schism/scenarios/internal/recorded"
 )
 
 var (
@@ -13,7 +13,7 @@ var (
 	plainWord = regexp.MustCompile(`^[\w,./=-]+$`)
 	savedWord = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\S+`)
 	// commandLine matches the line of a case that holds the arguments.
-	commandLine = regexp.MustCompile(`(?m)^setting ` + cluster.CommandSetting + ` (.*)$`)
+	commandLine = regexp.MustCompile(`(?m)^setting ` + recorded.MaelstromCommand + ` (.*)$`)
 )
 
 // joinArguments returns arguments on one line, in the form that ArgumentsOf reads.

@@ -10,7 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios"
-	"schism/scenarios/internal/pacing"
+	"schism/scenarios/internal/recorded"
 )
 
 func TestRequestsFollowAScriptBeyondTheTimeLimit(t *testing.T) {
@@ -27,7 +27,7 @@ func TestRequestsFollowAScriptBeyondTheTimeLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	isTimetable := func(s scenarios.Setting) bool { return s.Value == pacing.Timetable }
+	isTimetable := func(s scenarios.Setting) bool { return s.Value == recorded.Timetable }
 	if len(slices.Concat(small.Case.Workload...)) != 1 || slices.ContainsFunc(small.Case.Settings, isTimetable) {
 		t.Errorf("want one operation of a fixed client:\n%s", small.Case.Text())
 	}

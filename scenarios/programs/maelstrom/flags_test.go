@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/maelstrom/cluster"
 )
 
@@ -101,7 +102,7 @@ func TestLargeTestsGetFewerSeeds(t *testing.T) {
 
 func TestCaseKeepsAnyArguments(t *testing.T) {
 	args := []string{"--bin", "./my node", "--arg", "", "--arg", "a\"b\\\nc", "--arg", "'x'", "--rate", "0.5"}
-	text := "schema 2\nsetting " + cluster.CommandSetting + " " + joinArguments(args) + "\nseed 1\n"
+	text := "schema 2\nsetting " + recorded.MaelstromCommand + " " + joinArguments(args) + "\nseed 1\n"
 	if got := ArgumentsOf([]byte(text)); !slices.Equal(got, args) {
 		t.Errorf("got %q from\n%s", got, text)
 	}

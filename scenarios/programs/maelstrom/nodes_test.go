@@ -17,7 +17,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios"
-	"schism/scenarios/internal/pacing"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
 )
 
@@ -246,7 +246,7 @@ func TestOlderCasesKeepTheirPacingAndEnding(t *testing.T) {
 	}
 
 	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool {
-		return s.Name == pacing.Setting || s.Name == "maelstrom.rules"
+		return s.Name == recorded.Pacing || s.Name == "maelstrom.rules"
 	})
 	clear(c.Workload)
 	c.Workload[0] = []string{"0s cas 1 0 1001", "10ms cas 1 0 1002"}
@@ -292,7 +292,7 @@ func TestRaftFailureShrinksToACaseThatReplays(t *testing.T) {
 	if n := len(small.Settled.History); n > mostOperations {
 		t.Errorf("the shrunk run has %d operations, want at most %d", n, mostOperations)
 	}
-	if slices.ContainsFunc(small.Settings, func(s scenarios.Setting) bool { return s.Value == pacing.Timetable }) {
+	if slices.ContainsFunc(small.Settings, func(s scenarios.Setting) bool { return s.Value == recorded.Timetable }) {
 		t.Error("the shrunk case does not fix the client of each operation")
 	}
 	saved, err := scenarios.Table{small.Scenario}.ParseCase(small.Text())

@@ -9,7 +9,7 @@ import (
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/scenarios/internal/builtin/locks"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -41,7 +41,7 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	if k.Setup.judgeEvents != nil {
 		reports = append(reports, k.Setup.judgeEvents(history, k.journal.watchResponses))
 	}
-	if k.run.Setting(experiment.SpanSetting) != "" {
+	if k.run.Setting(recorded.Span) != "" {
 		reports = slices.DeleteFunc(reports, needsOwnFaults)
 	}
 	if w := &k.Setup.members; w.Ops > 0 {

@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/builtin/kvcheck"
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/recipe"
 )
@@ -382,7 +383,7 @@ func (k *RaftKV) draw(ops []kvserver.Operation, c sim.Chooser, id sim.NodeID) []
 		}
 		w := k.Setup.Workload
 		w.Mix, w.Prefix = k.mix, k.prefix
-		w.Ops = experiment.Ops(k.run.Setting(experiment.SpanSetting), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
+		w.Ops = experiment.Ops(k.run.Setting(recorded.Span), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
 		ops = w.DrawInto(ops, c, id)
 	}
 	if w := k.Setup.members; w.Ops > 0 && id.Number() > len(k.run.Clients)-max(1, k.Setup.administrators) {

@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/builtin/zkcheck"
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/faultplan"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/recipe"
 	"schism/zab"
@@ -161,7 +162,7 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	}
 	k.drawCorners()
 	// These clients abandon requests on purpose, so their scenarios let them finish before the faults end.
-	if span := r.Setting(experiment.SpanSetting); span != "" && span != "0s" && (setup.corners || setup.impolite) {
+	if span := r.Setting(recorded.Span); span != "" && span != "0s" && (setup.corners || setup.impolite) {
 		k.parts.SafetyOnly = true
 		r.Notice("the recovery is not judged where clients abandon requests on purpose, as in zab/zk/corners")
 	}
@@ -311,7 +312,7 @@ func (k *ZabZK) draw(ops []zkserver.Operation, c sim.Chooser, id sim.NodeID) []z
 		return ops
 	case id.Number() > len(k.run.Clients)-k.Setup.readers:
 		w := k.Setup.readerWorkload
-		w.Ops = experiment.Ops(k.run.Setting(experiment.SpanSetting), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
+		w.Ops = experiment.Ops(k.run.Setting(recorded.Span), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
 		return w.Draw(c, id)
 	case id == k.run.Clients[0]:
 		if k.mix = k.Setup.Workload.Mix; k.Setup.varied {
@@ -320,7 +321,7 @@ func (k *ZabZK) draw(ops []zkserver.Operation, c sim.Chooser, id sim.NodeID) []z
 	}
 	w := k.Setup.Workload
 	w.Mix = k.mix
-	w.Ops = experiment.Ops(k.run.Setting(experiment.SpanSetting), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
+	w.Ops = experiment.Ops(k.run.Setting(recorded.Span), w.Ops, (w.ThinkMin+w.ThinkMax)/2)
 	if ops = w.Draw(c, id); k.Setup.corners {
 		k.addCorners(ops, c, id)
 	}

@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
 )
 
 // These settings make the clients of a case call its workload, no more and no less. Package harness reads them.
 var (
-	noFinalReads = harness.Setting{Name: "clients.final-reads", Value: "false"}
-	noSkipping   = harness.Setting{Name: "clients.skip-late", Value: "false"}
+	noFinalReads = harness.Setting{Name: recorded.FinalReads, Value: "false"}
+	noSkipping   = harness.Setting{Name: recorded.SkipLate, Value: "false"}
 )
 
 // RemoveEnding turns off the probes and the final reads of c. Its workload may then go on after the heal.

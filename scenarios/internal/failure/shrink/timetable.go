@@ -7,6 +7,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/pacing"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -16,7 +17,7 @@ import (
 // where a free client takes over from a busy one, and where removing one operation can move all later ones to other
 // servers.
 func (s *Shrinking) pinClients() bool {
-	isTimetable := func(x harness.Setting) bool { return x.Name == pacing.Setting && x.Value == pacing.Timetable }
+	isTimetable := func(x harness.Setting) bool { return x.Name == recorded.Pacing && x.Value == recorded.Timetable }
 	if !slices.ContainsFunc(s.Best.Settings, isTimetable) || len(s.report.History) == 0 {
 		return false
 	}

@@ -16,6 +16,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 )
 
 // Text returns the lines for the failing run r. If r is the result of shrinking, shrunk is the guard of its case, and
@@ -40,7 +41,7 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	}
 	// With this setting, the final reads have already waited for as long as any bound could make them.
 	hasWaited := slices.ContainsFunc(r.Settings, func(s harness.Setting) bool {
-		return s.String() == "clients.persist true"
+		return s.Name == recorded.PersistentClients && s.Value == "true"
 	})
 	if r.Scenario.System.Bounds == (checker.Bounds{}) && !hasWaited && slices.ContainsFunc(findings, isDivergence) {
 		ways = slices.Insert(ways, 0, way{"if the servers may need more than a minute to converge:",

@@ -145,6 +145,3 @@ func (e *elections) shown(v sim.View) {
 func (e *elections) isInherited(x *value) bool {
 	return e.leader != 0 && x.written&only(e.leader) != 0 && x.originatedAt < e.electedAt
 }
-
-// ElectionsSetting is the name of the setting of a run that holds Config.SeesElections.
-const ElectionsSetting = "leader.by-election"

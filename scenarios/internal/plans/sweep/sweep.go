@@ -26,10 +26,6 @@ import (
 	"schism/sim"
 )
 
-// Setting is the name of the setting that the runs of a sweep have. With it, servers report the call before which they
-// stall, and clients read the keys of the updates that a crash in a stall has interrupted.
-const Setting = "sweep.read-back"
-
 // Origin is a run that has listed lines.
 type Origin struct {
 	Seed uint64

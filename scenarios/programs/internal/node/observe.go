@@ -8,7 +8,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/internal/observe/programio"
-	"schism/scenarios/internal/plans/sweep"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/guest/wire"
 )
 
@@ -60,7 +60,7 @@ func (r *Run) ListInterruptions() {
 func (p *process) selectInterruptions() {
 	rules := wire.SchedulingRules{Keyed: p.run.KeyedDraws, AllChanges: p.run.StallsAtAllChanges,
 		CheapPolling: p.run.CheapPolling, MaxPollers: int64(p.run.MaxPollers), HidesLayout: p.run.HidesLayout}
-	rules.ReportsChanges = p.run.Setting(sweep.Setting) == "true" && !p.id.IsClient()
+	rules.ReportsChanges = p.run.Setting(recorded.ReadBack) == "true" && !p.id.IsClient()
 	if p.observation != nil && p.observation.MaxChanges > 0 && !p.id.IsClient() {
 		rules.AllChanges = true
 		rules.ReportsChanges = true

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -14,7 +15,7 @@ import (
 
 const (
 	sigkill, sigterm = 9, 15
-	// drainTime is the time that open operations get to end before SIGTERM, under classify.IdleSetting.
+	// drainTime is the time that open operations get to end before SIGTERM, under recorded.IdleAtStops.
 	drainTime = 500 * time.Millisecond
 	// reviewInterval is the longest time between two looks at a stop that Program.StopsWithin bounds.
 	reviewInterval = time.Second
@@ -78,8 +79,8 @@ func (p *process) StopEnd() classify.StopEnd {
 	return classify.Abrupt
 }
 
-// idlesAtStops reports whether the run has classify.IdleSetting.
-func (r *Run) idlesAtStops() bool { return r.Setting(classify.IdleSetting) == "true" }
+// idlesAtStops reports whether the run has recorded.IdleAtStops.
+func (r *Run) idlesAtStops() bool { return r.Setting(recorded.IdleAtStops) == "true" }
 
 // stopsWithin returns the bound on the stop of the process, or 0 if it has none.
 func (p *process) stopsWithin() time.Duration {

@@ -20,8 +20,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/layout"
-	"schism/scenarios/internal/pacing"
+	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/maelstrom/kafka"
 	"schism/scenarios/programs/internal/maelstrom/protocol"
@@ -33,7 +32,7 @@ import (
 
 // Test describes all runs of one test.
 type Test struct {
-	// Command is the value of CommandSetting.
+	// Command is the value of recorded.MaelstromCommand.
 	Command  string
 	Program  node.Program
 	Workload *workload.Workload
@@ -70,14 +69,6 @@ type Test struct {
 	hasScript bool
 }
 
-// CommandSetting is the name of a setting that has no effect on a run. It keeps the flags of the test in its cases, so
-// that a case can be replayed without them.
-const CommandSetting = "maelstrom"
-
-// rulesSetting is the name of the setting that older cases lack. They accept any msg_id, take the errors 20 and 22 of
-// lin-kv for the same successful answer, and have an ending that only repeats requests, with very large values.
-const rulesSetting = "maelstrom.rules"
-
 // Logs holds the writers for the nodes' logs, and for the messages that they send and receive. Each may be nil.
 type Logs struct{ Nodes, Sent, Received io.Writer }
 
@@ -108,7 +99,7 @@ func (t *Test) Scenario() (harness.Scenario, harness.System) {
 	}
 	y.Protocol.Deployment.Sources = build.Sources{binary}
 	y.Protocol.Deployment.FromFlags = true
-	y.Protocol.Deployment.Timing.Goroutines = []string{"yield", "lag"}
+	y.Protocol.Deployment.Timing.Goroutines = []string{node.YieldSetting, node.LagSetting}
 	for i := range service.Names {
 		d := harness.Dependency{Nodes: []sim.NodeID{sim.Dependency(i + 1)}}
 		y.Protocol.Deployment.Dependencies = append(y.Protocol.Deployment.Dependencies, d)
@@ -143,7 +134,7 @@ type run struct {
 	host *node.Run
 	// id is the same for equal runs; see Figures.Run.
 	id uint64
-	// isLegacy is set in a case without rulesSetting, and hasTimetable under pacing.Timetable.
+	// isLegacy is set in a case without recorded.MaelstromRules, and hasTimetable under recorded.Timetable.
 	isLegacy, hasTimetable bool
 	// nodes maps the names in messages to the nodes of the world.
 	nodes map[string]sim.NodeID
@@ -177,15 +168,16 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	yields := node.Yields()
 	r.host = &node.Run{Run: h, KeyedDraws: true, CheapPolling: true, MaxPollers: maxPollers,
 		CPULimit: t.CPULimit, ExpectedCPU: t.ExpectedCPU, FromFlags: true,
-		Yield: max(0, harness.Pick(h, "yield", yields[0], yields[1:]...)),
-		Lag:   max(0, harness.Pick(h, "lag", 0, maxLag)),
+		Yield: max(0, harness.Pick(h, node.YieldSetting, yields[0], yields[1:]...)),
+		Lag:   max(0, harness.Pick(h, node.LagSetting, 0, maxLag)),
 	}
-	r.host.HidesLayout = isRevised(h, layout.Setting, layout.Visible, layout.Hidden)
+	r.host.HidesLayout = isRevised(h, recorded.Layout, recorded.LayoutVisible, recorded.LayoutHidden)
 	r.host.ListInterruptions()
 	r.host.Hush = build.HushOf(h)
-	harness.Pick(h, CommandSetting, t.Command, t.Command) // a setting without alternatives would not be saved
-	r.isLegacy = !isRevised(h, rulesSetting, "lenient", "strict")
-	r.hasTimetable = isRevised(h, pacing.Setting, pacing.Pauses, pacing.Timetable)
+	// A setting without alternatives would not be saved.
+	harness.Pick(h, recorded.MaelstromCommand, t.Command, t.Command)
+	r.isLegacy = !isRevised(h, recorded.MaelstromRules, "lenient", "strict")
+	r.hasTimetable = isRevised(h, recorded.Pacing, "pauses", recorded.Timetable)
 
 	r.clients = make([]*client, len(h.Clients))
 	for _, id := range slices.Concat(h.Servers, h.Clients) {

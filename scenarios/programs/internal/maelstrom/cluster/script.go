@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"schism/scenarios/harness"
-	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/recorded"
 )
 
 // MaxOperations bounds the mean number of requests in the workload of a run.
@@ -14,7 +14,7 @@ const MaxOperations = 90_000
 // followingScript returns the test for a run. If the run has the faults of Scenario.WithFaults, its requests continue
 // until after them, even beyond Limit.
 func (t *Test) followingScript(h *harness.Run) *Test {
-	span, _ := time.ParseDuration(h.Setting(experiment.SpanSetting)) // other runs lack the setting
+	span, _ := time.ParseDuration(h.Setting(recorded.Span)) // other runs lack the setting
 	if span == 0 {
 		return t
 	}

@@ -10,7 +10,7 @@ import (
 
 // This file decides when a client calls which operation of the workload; see package pacing.
 
-// nextAfterPause is [client.next] for the workload under pacing.Pauses.
+// nextAfterPause is [client.next] for the workload without a timetable.
 func (c *client) nextAfterPause(now sim.Time) (_ *exchange, due sim.Time) {
 	switch due := c.dueOf(0); {
 	case max(due, now) >= c.deadline: // a commit may have outlasted the pause
@@ -21,7 +21,7 @@ func (c *client) nextAfterPause(now sim.Time) (_ *exchange, due sim.Time) {
 	return c.pop(), now
 }
 
-// nextInTimetable is [client.next] for the workload under pacing.Timetable. As in Jepsen, the rate is kept as long as
+// nextInTimetable is [client.next] for the workload under recorded.Timetable. As in Jepsen, the rate is kept as long as
 // a client is free, and the clients do not catch up on the time in which all were busy.
 func (c *client) nextInTimetable(now sim.Time) (_ *exchange, due sim.Time) {
 	if now >= c.deadline {

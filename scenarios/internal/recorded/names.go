@@ -1,0 +1,111 @@
+package recorded
+
+// The names of corrections. [Table] describes each setting; the comments here give the reasons.
+const (
+	// BackingOffClients exists because requests that are refused during elections would make up almost half of a run's
+	// events.
+	BackingOffClients = "clients.backoff"
+	// DefaultSettle exists because the service of whole programs is known only once a run is set up. Runs with final
+	// reads have enough time without it.
+	DefaultSettle = "clients.settle"
+	// EndingEarly exists because the server's recovery would not be judged, and minutes of waiting can cost as much as
+	// ten other runs.
+	EndingEarly = "known-exits.end-early"
+	// EpilogueTime exists because a calm run whose servers differ would reach its limit while the client still waits
+	// for them, and have no verdict.
+	EpilogueTime = "clients.epilogue"
+	// HoldersMayFail records edition.WorkerExits. It is no ordinary change of an edition, since the cases that lack it
+	// were saved under the strict rule.
+	HoldersMayFail = "lease.holders-may-fail"
+	// HostHeader is named after the old behaviour, so its corrected value is false.
+	HostHeader = "client.keeps-host"
+	// LastingDrift is only in cases, and only in those whose schedule leaves a drift.
+	LastingDrift = "clocks.lasting-drift"
+	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.
+	Layout = "go.layout"
+	// YieldingClients stays in literal cases, since a workload cannot express it.
+	YieldingClients = "sweep.yield"
+
+	FollowingOperator = "operator.follows-replies"
+	FullDrain         = "clients.full-drain"
+	HostVersion       = "host.version"
+	InsistingClients  = "clients.insist"
+	MaelstromRules    = "maelstrom.rules"
+	Pacing            = "clients.pacing"
+	PatientComparison = "clients.compare-patiently"
+	PersistentClients = "clients.persist"
+	ReadBack          = "sweep.read-back"
+	RedisVersion      = "redis.version"
+	RefilledDrain     = "clients.refilled-drain"
+	ReprobingClients  = "clients.reprobe"
+	RestartBackoff    = "host.restarts"
+	SetUpClients      = "clients.set-up"
+	Stops             = "host.stops"
+	TimelyRepair      = "host.timely-repair"
+)
+
+// The names of the settings that new runs draw.
+const (
+	// BusyClients lets a scenario get busy clients although its saved cases have none.
+	BusyClients = "clients.busy"
+	// RecheckingClients exists because a wrong state is often brief. For example, a leader that lacks a write serves
+	// for a moment, and the next leader restores the write by a snapshot. A read of a random key would miss that. The
+	// operations of such a run depend on its answers, so Case.Literal writes them into the workload.
+	RecheckingClients = "clients.recheck"
+
+	Dequeues       = "workload.dequeues"
+	IdleAtStops    = "clients.idle-at-stops"
+	InferredLeader = "leader.inferred"
+	Keys           = "workload.keys"
+	PerClient      = "workload.per-client"
+	ValueSize      = "workload.value-size"
+)
+
+// The names of the settings that hold facts about a run or its test.
+const (
+	// FinalReads and SkipLate are false in a shrunk case whose workload lists the final reads that it needs.
+	FinalReads = "clients.final-reads"
+	SkipLate   = "clients.skip-late"
+	// PromisedClass keeps a case under the promise of its original run, even if shrinking has removed the harshest
+	// fault.
+	PromisedClass = "promise.class"
+	// SeedShift spares a case the list of lines. It is a difference, so the case has another run if its seed is
+	// changed, as it is by the shrinker.
+	SeedShift = "seed.shift"
+	// Span is only in the runs of a changed scenario, and is "0s" if only the servers are changed.
+	Span = "workload.span"
+
+	Description      = "client.described"
+	HardDeadlines    = "hard-deadlines"
+	KnownExits       = "known-exits"
+	LeaderByElection = "leader.by-election"
+	MaelstromCommand = "maelstrom"
+	Shapes           = "client.shapes"
+	TimeScale        = "time.scale"
+)
+
+// The values of Stops. A case does not record the time of StopsBounded, since a test that has corrected it must pass.
+const (
+	StopsIgnored = "ignored"
+	StopsAwaited = "awaited"
+	StopsBounded = "bounded"
+)
+
+// The values of LastingDrift.
+const (
+	DriftImpairs   = "impairs"
+	DriftTolerated = "tolerated"
+)
+
+// The values of Layout.
+const (
+	LayoutVisible = "visible"
+	LayoutHidden  = "hidden"
+)
+
+// Timetable is the corrected value of Pacing; package pacing describes it.
+const Timetable = "timetable"
+
+// LatestHost is the corrected value of HostVersion. Version 1 differs from Linux in ways that a correct program can
+// notice, and serves only the cases that were saved with it.
+const LatestHost = 2

@@ -1,0 +1,97 @@
+package recorded
+
+import "strconv"
+
+// Table lists all settings. Its order has no effect on a run.
+var Table = []Row{
+	correction(BackingOffClients, "false", "true",
+		"During the faults, a client that all servers refuse pauses for longer and longer."),
+	correction(DefaultSettle, "false", "true",
+		"Under `SafetyOnly`, whole programs get the default of `Scenario.Settle`."),
+	correction(EndingEarly, "false", "true",
+		"A run does not wait for a server that a known finding keeps down."),
+	correction(EpilogueTime, "false", "true",
+		"The time limit of a run includes the time for the comparison of `Cluster.LocalRead`."),
+	correction(FollowingOperator, "false", "true",
+		"The learned replies show the operator which server to ask first, and which errors are probably refusals."),
+	correction(FullDrain, "false", "true",
+		"The final dequeues continue while a queue delivers elements, since it may deliver some twice."),
+	correction(HoldersMayFail, "false", "true",
+		"A worker that keeps exiting without any fault is no violation. From edition 2 on, new runs have `false`."),
+	correction(HostHeader, "true", "false",
+		"With `true`, HTTP clients keep the test's header `Host` after a redirect to another server."),
+	correction(HostVersion, "1", strconv.Itoa(LatestHost),
+		"This is the version of the simulated host."),
+	correction(InsistingClients, "false", "true",
+		"A cluster that refuses everything after the heal is asked for a write until that is overdue."),
+	correction(LastingDrift, DriftImpairs, DriftTolerated,
+		"A small drift that the schedule never undoes does not keep the run from being judged. Without the "+
+			"setting, only a saved failure has `impairs`."),
+	correction(Layout, LayoutVisible, LayoutHidden,
+		"Line numbers and the addresses in the binary cannot change the run."),
+	correction(MaelstromRules, "lenient", "strict",
+		"With `lenient`, any `msg_id` is accepted, the errors 20 and 22 of `lin-kv` count as the same answer, and "+
+			"the end of a run only repeats requests."),
+	correction(Pacing, "pauses", Timetable,
+		"Maelstrom's clients follow a common timetable. With `pauses`, each counts its pauses from its last reply."),
+	correction(PatientComparison, "false", "true",
+		"The comparison of `Cluster.LocalRead` has the deadline of the final reads."),
+	correction(PersistentClients, "false", "true",
+		"The final reader retries a failed read, and waits longer for servers that still differ."),
+	correction(ReadBack, "false", "true",
+		"In `every-line`, clients read the keys of the updates that a crash has interrupted."),
+	correction(RedisVersion, "1", "2",
+		"This is the version of the stand-in for Redis."),
+	correction(RefilledDrain, "false", "true",
+		"If a queue delivers an element after it has called itself empty, the final dequeues ask for all that "+
+			"are missing."),
+	correction(ReprobingClients, "false", "true",
+		"If a server restarts after the heal, the client repeats its probes and its final reads."),
+	correction(RestartBackoff, "steady", "backoff",
+		"The delay of a restart grows while a server keeps exiting. With `steady`, it is always 500 ms."),
+	correction(SetUpClients, "false", "true",
+		"The clients of whole programs follow the changes that `ServiceOf.Setup` makes."),
+	{Name: Stops, Values: []string{StopsBounded, StopsAwaited, StopsIgnored},
+		Absent: StopsIgnored, Corrected: StopsAwaited,
+		Meaning: "The checks wait for a server that is stopping after SIGTERM. If the test sets " +
+			"`Program.StopsWithin`, new runs have `bounded`, which also applies that bound."},
+	correction(TimelyRepair, "false", "true",
+		"The restart after a disk error comes on time, even if the server's clock has been frozen."),
+	correction(YieldingClients, "false", "true",
+		"In `every-line`, a client gives up an update that a crash has interrupted, so that its key is read first."),
+
+	boolean(BusyClients, "false", "The clients stay at work during the faults, as with `Scenario.Busy`."),
+	boolean(IdleAtStops, "false", "The clients are idle from shortly before each SIGTERM until the server has exited."),
+	boolean(InferredLeader, "false", "Faults at the leader hit the server that has new values first, not a drawn one."),
+	boolean(RecheckingClients, "false", "Reads ask for the keys of the latest acknowledged writes."),
+	{Name: Dequeues, Values: []string{"none", "some", "many"}, Absent: "none",
+		Meaning: "At the level `total-queue`, the workload was drawn with this share of dequeues."},
+	{Name: Keys, Meaning: "The workload was drawn with this value of `Workload.Keys`."},
+	{Name: PerClient, Meaning: "The workload was drawn with this value of `Workload.PerClient`."},
+	{Name: ValueSize, Meaning: "The workload was drawn with this value of `Workload.ValueSize`."},
+
+	boolean(FinalReads, "true", "The run ends with final reads."),
+	boolean(HardDeadlines, "false", "Each missed deadline is a violation."),
+	boolean(LeaderByElection, "true",
+		"In the scenarios that infer elections, a server leads from its election, and not from its first value."),
+	boolean(SkipLate, "true", "A busy client skips the operations that would come after the heal."),
+	{Name: Description, Meaning: "This is a hash of the parts of the test that can change the servers' replies."},
+	{Name: KnownExits, Meaning: "The run continues after the panics and exits with these IDs."},
+	{Name: MaelstromCommand, Meaning: "These are the flags of a Maelstrom test, so that `replay` needs none."},
+	{Name: PromisedClass, Meaning: "The run is judged as if a fault of this class had struck."},
+	{Name: SeedShift, Absent: "0",
+		Meaning: "In `every-line`, this number is added to the seed, to repeat the run that has listed the lines."},
+	{Name: Shapes, Meaning: "These are the forms of the replies that the clients have learned."},
+	{Name: Span, Meaning: "This is the length of a script of faults. A run always takes it from the script."},
+	{Name: TimeScale, Absent: "1", Meaning: "The timeouts and deadlines of the run are stretched by this factor."},
+}
+
+// correction returns the row of a correction that has only its two values.
+func correction(name, absent, corrected, meaning string) Row {
+	return Row{Name: name, Values: []string{corrected, absent}, Absent: absent, Corrected: corrected, Meaning: meaning}
+}
+
+// boolean returns the row of a setting that is true or false, and is no correction.
+func boolean(name, absent, meaning string) Row {
+	return Row{Name: name, Values: []string{"true", "false"}, Absent: absent, Meaning: meaning}
+}
