@@ -28,8 +28,7 @@ func Under(r *Run, c edition.Change) bool {
 		}
 	}
 	if has {
-		r.settings = append(r.settings, Setting{Name: name, Value: on, usual: on})
-		r.revised++
+		r.record(Setting{Name: name, Value: on, usual: on})
 	}
 	return has
 }

@@ -17,9 +17,7 @@ import (
 func (h *host) recordSpan() {
 	if changes := h.scenario.changes; !changes.IsZero() {
 		value := changes.Script.Span().String()
-		h.Run.settings = append(h.Run.settings,
-			Setting{Name: recorded.Span, Value: value, usual: value, single: true})
-		h.Run.revised++
+		h.Run.record(Setting{Name: recorded.Span, Value: value, usual: value, single: true})
 	}
 }
 

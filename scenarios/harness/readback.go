@@ -18,7 +18,7 @@ import (
 func (h *host) isOnInSweep(name string) bool {
 	r := &h.Run
 	isRecorded := r.replays && !r.predates(name)
-	return (h.scenario.tools.Lines != nil || isRecorded) && Revise(r, name, false, true)
+	return (h.scenario.tools.Lines != nil || isRecorded) && Has(r, name)
 }
 
 // readBacks holds the state that the clients of a run share for this.

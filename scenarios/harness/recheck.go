@@ -41,33 +41,33 @@ func (h *host) drawHabits() {
 		skipsLate:    r.optional(recorded.SkipLate, true),
 	}
 	if h.system.isWholeProgram() && r.hasFinalReads {
-		h.habits.isPersistent = Revise(r, recorded.PersistentClients, false, true)
+		h.habits.isPersistent = Has(r, recorded.PersistentClients)
 	}
 	// The time limit of a run with final reads has room for the epilogue already.
 	epilogue := h.system.Protocol.Deployment.Epilogue
-	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Revise(r, recorded.EpilogueTime, false, true) {
+	if epilogue > 0 && (!r.hasFinalReads || h.system.SafetyOnly) && Has(r, recorded.EpilogueTime) {
 		h.habits.epilogue = epilogue
 	}
 	lacksSettle := h.system.isWholeProgram() && h.y.Service != nil && h.scenario.Settle == 0 && !h.scenario.Whole
-	if lacksSettle && h.system.SafetyOnly && Revise(r, recorded.DefaultSettle, false, true) {
+	if lacksSettle && h.system.SafetyOnly && Has(r, recorded.DefaultSettle) {
 		h.habits.epilogue += time.Minute * r.timeouts
 	}
-	h.habits.comparesPatiently = epilogue > 0 && Revise(r, recorded.PatientComparison, false, true)
+	h.habits.comparesPatiently = epilogue > 0 && Has(r, recorded.PatientComparison)
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {
-		h.habits.insists = Revise(r, recorded.InsistingClients, false, true)
+		h.habits.insists = Has(r, recorded.InsistingClients)
 	}
 	if h.system.isWholeProgram() && h.y.Service != nil {
-		h.habits.reprobes = Revise(r, recorded.ReprobingClients, false, true)
+		h.habits.reprobes = Has(r, recorded.ReprobingClients)
 	}
 	if h.system.isWholeProgram() && (r.exits.listed || r.replays) && !h.scenario.Whole {
-		r.exits.endsEarly = Revise(r, recorded.EndingEarly, false, true)
+		r.exits.endsEarly = Has(r, recorded.EndingEarly)
 	}
 	h.habits.readsBack = h.isOnInSweep(recorded.ReadBack)
 	h.habits.yields = h.isOnInSweep(recorded.YieldingClients)
 	if !h.system.isWholeProgram() || len(r.Servers) == 1 || !h.isBusy() {
 		return
 	}
-	h.habits.backsOff = Revise(r, recorded.BackingOffClients, false, true)
+	h.habits.backsOff = Has(r, recorded.BackingOffClients)
 	if r.hasOrdinaryReads {
 		h.habits.rechecks = Vary(r, recorded.RecheckingClients, false, slices.Repeat([]bool{true}, 7)...)
 	}

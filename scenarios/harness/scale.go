@@ -67,8 +67,7 @@ func (c *Case) timeScale() (int, error) {
 func (h *host) recordScale() {
 	if factor := h.scenario.factor(); factor > 1 {
 		value := strconv.Itoa(factor)
-		h.Run.settings = append(h.Run.settings, Setting{Name: recorded.TimeScale, Value: value, usual: value})
-		h.Run.revised++
+		h.Run.record(Setting{Name: recorded.TimeScale, Value: value, usual: value})
 	}
 }
 

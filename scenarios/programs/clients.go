@@ -74,7 +74,7 @@ func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.N
 	if setUp := y.Setup; setUp != nil {
 		y.Setup = func(run *harness.Run, changed *harness.ServiceOf[I, O]) {
 			setUp(run, changed)
-			if harness.Revise(run, recorded.SetUpClients, false, true) {
+			if harness.Has(run, recorded.SetUpClients) {
 				ofClients = *changed
 			}
 		}

@@ -160,16 +160,11 @@ func (d Dependency) buildFormer(sample scope) (_ *compiled, err error) {
 // gets the first version, since the others have other runs.
 func (all dependencies) programsOf(r *harness.Run) map[*dependency]*compiled {
 	programs := map[*dependency]*compiled{}
-	version := 0
+	hasFormer := func(d *dependency) bool { return d.formerModule != "" }
+	isFormer := slices.ContainsFunc(all, hasFormer) && !harness.Has(r, recorded.RedisVersion)
 	for _, d := range all {
 		programs[d] = d.program
-		if d.formerModule == "" {
-			continue
-		}
-		if version == 0 {
-			version = harness.Revise(r, recorded.RedisVersion, 1, 2)
-		}
-		if version == 1 {
+		if isFormer && hasFormer(d) {
 			former, err := d.former()
 			if err != nil {
 				harness.Refuse(fmt.Errorf("programs: building the first version of the %s: %w", d.standsInFor, err))

@@ -181,7 +181,7 @@ func (b *blueprint) maintenanceOf(run *runSettings, s scope) *node.Maintenance {
 			Accept: b.operator.accepts[o.Name], Replaces: len(cmp.Or(b.nodes[o.Server], b.server).JoinArgs) > 0}
 	}}
 	if run.learns && slices.ContainsFunc(b.operator.described, maintenance.Request.NeedsReversal) {
-		m.FollowsReplies = harness.Revise(run.Run.Run, recorded.FollowingOperator, false, true)
+		m.FollowsReplies = harness.Has(run.Run.Run, recorded.FollowingOperator)
 	}
 	return m
 }

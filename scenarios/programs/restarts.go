@@ -1,7 +1,6 @@
 package programs
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,21 +9,13 @@ import (
 	"schism/scenarios/programs/internal/node"
 )
 
-// These are the values of recorded.RestartBackoff.
-const restartSteadily, restartWithBackoff = "steady", "backoff"
-
 // backsOff returns node.Run.BacksOff. Only a cluster whose servers may exit by themselves has the setting.
 func (b *blueprint) backsOff(r *harness.Run) bool {
 	mayExit := func(p *compiled) bool { return p.MayExit || p.patterns.Exits != nil }
 	if b.lease == nil && !slices.ContainsFunc(b.all, mayExit) {
 		return false
 	}
-	value := harness.Revise(r, recorded.RestartBackoff, restartSteadily, restartWithBackoff)
-	if value != restartSteadily && value != restartWithBackoff {
-		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", recorded.RestartBackoff, restartWithBackoff,
-			restartSteadily, value))
-	}
-	return value == restartWithBackoff
+	return harness.Has(r, recorded.RestartBackoff)
 }
 
 // maxStopsWithin keeps a run in which the servers stop one after the other within the longest time of a world.
@@ -50,8 +41,4 @@ func (b *blueprint) setUpStops(run *node.Run) {
 	value := harness.Revise(run.Run, recorded.Stops, recorded.StopsIgnored, current)
 	run.BoundsStops = value == recorded.StopsBounded
 	run.AwaitsStops = run.BoundsStops || value == recorded.StopsAwaited
-	if !run.AwaitsStops && value != recorded.StopsIgnored {
-		harness.Refuse(fmt.Errorf("setting %s: want %s, %s or %s, not %q", recorded.Stops,
-			recorded.StopsBounded, recorded.StopsAwaited, recorded.StopsIgnored, value))
-	}
 }

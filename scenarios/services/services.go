@@ -229,9 +229,9 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	pick := func(name string, values []int) int { return harness.Vary(r, name, values[0], values[1:]...) }
 	run := harness.PromisesOf(r)
 	s.bind(run, y)
-	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Revise(r, recorded.FullDrain, false, true) {
+	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Has(r, recorded.FullDrain) {
 		y.Final.Reads = drainFully
-		if harness.Revise(r, recorded.RefilledDrain, false, true) {
+		if harness.Has(r, recorded.RefilledDrain) {
 			y.Final.Reads = drainRefilled
 			y.Final.Settled = onceDrained(y.Final.Settled)
 		}

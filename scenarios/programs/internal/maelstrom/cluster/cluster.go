@@ -171,13 +171,13 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 		Yield: max(0, harness.Pick(h, node.YieldSetting, yields[0], yields[1:]...)),
 		Lag:   max(0, harness.Pick(h, node.LagSetting, 0, maxLag)),
 	}
-	r.host.HidesLayout = isRevised(h, recorded.Layout, recorded.LayoutVisible, recorded.LayoutHidden)
+	r.host.HidesLayout = harness.Has(h, recorded.Layout)
 	r.host.ListInterruptions()
 	r.host.Hush = build.HushOf(h)
 	// A setting without alternatives would not be saved.
 	harness.Pick(h, recorded.MaelstromCommand, t.Command, t.Command)
-	r.isLegacy = !isRevised(h, recorded.MaelstromRules, "lenient", "strict")
-	r.hasTimetable = isRevised(h, recorded.Pacing, "pauses", recorded.Timetable)
+	r.isLegacy = !harness.Has(h, recorded.MaelstromRules)
+	r.hasTimetable = harness.Has(h, recorded.Pacing)
 
 	r.clients = make([]*client, len(h.Clients))
 	for _, id := range slices.Concat(h.Servers, h.Clients) {
@@ -196,15 +196,6 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 			Judge: r.judge, Model: t.Workload.Model, Plainer: t.Workload.Simpler,
 		},
 	}
-}
-
-// isRevised reports whether a setting has its current value. A case that lacks the setting has the former one.
-func isRevised(h *harness.Run, name, former, current string) bool {
-	value := harness.Revise(h, name, former, current)
-	if value != current && value != former {
-		harness.Refuse(fmt.Errorf("setting %s: want %s or %s, not %q", name, current, former, value))
-	}
-	return value == current
 }
 
 // untested returns a line for each flag that would add faults or checks.
