@@ -214,7 +214,8 @@ func (c *Case) Unknown(r *Report) error {
 // Name returns the scenario and the seed, such as "raft/kv/canary seed 7".
 func (c *Case) Name() string { return fmt.Sprintf("%s seed %d", c.Scenario.Name, c.Seed) }
 
-// Run runs the case. It returns an error if the case has operations, settings or states that the system does not have.
+// Run runs the case. It returns an error if the case has operations or states that the system does not have, or an
+// invalid value of a setting. A setting that the system does not have is no error; Report.Unread lists it.
 func (c *Case) Run(o Options) (*Report, error) { return c.Runner().RunCase(c, o) }
 
 // Runner returns a runner for c, and for all cases with the same scenario, number of servers, network, disk and time
@@ -230,8 +231,7 @@ func (c *Case) Runner() *Runner {
 }
 
 // RunCase runs a case. The case must have the scenario, the number of servers, the network, the disk and the time
-// scale of the runner, see [Case.Runner]. RunCase returns an error if the case has operations, settings or states that
-// the system does not have.
+// scale of the runner, see [Case.Runner]. Its errors are those of [Case.Run].
 func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	switch factor, err := c.timeScale(); {
 	case err != nil:
@@ -276,6 +276,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	report.Seed = c.Seed
 	report.Draws = pinned.Asked
 	report.Idle = pinned.Idle()
+	report.Unread = r.unread(c)
 	report.of = c
 	if o.Story {
 		report.Scenario = report.Scenario.describing(c)

@@ -59,6 +59,11 @@ type Report struct {
 	// choice.
 	Draws Draws
 	Idle  []sim.Pin
+	// Unread lists the settings of the case that the test no longer has, so that the run may not be the one that was
+	// meant. Either nothing asks for the setting's name, or its value names a mode that Cluster.Settings or [Pick] no
+	// longer offers. Such a value is still passed on, and so is in Settings too. Numbers, times and booleans need not
+	// be among the offered values.
+	Unread []Setting
 
 	// Attachments holds the files of [Run.Attachment] by their names. It is nil unless Options.Attachments is set.
 	Attachments map[string]*bytes.Buffer

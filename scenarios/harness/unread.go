@@ -1,0 +1,98 @@
+package harness
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/edition"
+	"schism/scenarios/internal/recorded"
+	"schism/sim"
+)
+
+// This file finds the settings of a case that its test has lost; see Report.Unread.
+//
+// One run cannot show that. A test may ask for a setting only for its fifth server, or only in one mode, or only while
+// it draws operations, and a case keeps that setting after it has been shrunk. So a setting is lost only if new runs do
+// not read it either.
+
+// offerSamples is the number of new runs that are set up before a setting counts as lost.
+const offerSamples = 64
+
+// unread returns Report.Unread for c, which the runner has just run.
+func (r *Runner) unread(c *Case) (lost []Setting) {
+	for _, s := range r.Host.Run.given {
+		isRead := r.Scenario.System.reads(r.Host.Run.offers, s)
+		if !isRead && !isListed(s.Name) && !r.newRunsRead(c, s) {
+			lost = append(lost, Setting{Name: s.Name, Value: s.Value})
+		}
+	}
+	return lost
+}
+
+// isListed reports whether a table of schism has a setting. That of the host is not needed here, since every run of a
+// cluster reads all of its settings.
+func isListed(name string) bool {
+	_, isRecorded := recorded.Find(name)
+	isChange := func(r edition.Row) bool { return r.Change.Setting() == name }
+	return isRecorded || slices.ContainsFunc(edition.Table, isChange)
+}
+
+var (
+	// plainValue matches numbers, sizes, times and booleans. They mean the same whether or not a test lists them.
+	plainValue = regexp.MustCompile(`^([-+.]?\d|(true|false)$)`)
+	// modeName matches the values that a test is likely to compare with constants, unlike paths or other free text.
+	modeName = regexp.MustCompile(`^\pL[\pL\d_-]*$`)
+)
+
+// reads reports whether a run of y with the given offers has asked for the setting s, and still knows its value.
+func (y *System) reads(offers map[string]offer, s Setting) bool {
+	o, isAsked := offers[s.Name]
+	switch {
+	case !isAsked:
+		return false
+	case slices.Contains(o.values, s.Value), plainValue.MatchString(s.Value):
+		return true
+	case y.Protocol.Deployment.Settings[s.Name] != nil:
+		return false // the program gets the value, but may take an unknown one for its default
+	case y.isWholeProgram() && strings.Contains(s.Name, "."):
+		return true // the host refuses the values that it does not know
+	}
+
+	// A Pick without alternatives exists only so that a case can have another value.
+	isFreeText := func(value string) bool { return !modeName.MatchString(value) }
+	return !o.hasAlternatives || slices.ContainsFunc(o.values, isFreeText)
+}
+
+// newRunsRead reports whether some new run of the scenario of c reads the setting s.
+func (r *Runner) newRunsRead(c *Case, s Setting) bool {
+	y := &r.Scenario.System
+	for i := range offerSamples {
+		if i == len(r.sampledOffers) {
+			r.sampledOffers = append(r.sampledOffers, r.offersOf(c, uint64(i)))
+		}
+		if y.reads(r.sampledOffers[i], s) {
+			return true
+		}
+	}
+	return y.reads(r.offersOf(c, c.Seed), s) // the case may stem from a rare run
+}
+
+// offersOf sets up the run of a seed in the scenario of c, and returns its offers. It simulates no event of that run.
+func (r *Runner) offersOf(c *Case, seed uint64) map[string]offer {
+	s := *c.Scenario.atScale(r.Scenario.factor())
+	s.scale = r.Scenario.factor()
+	s.tools.Servers = nil // it would measure the system
+	chooser := sim.NewSeeded(seed)
+	sample := NewRunner(s.withServers(s.size(chooser)))
+	sample.Host.Run.isSample = true
+
+	schedule := c.Schedule
+	if s.Plan != nil && !s.System.isWholeProgram() { // the plans of programs may measure them too
+		schedule = s.DrawSchedule(chooser, sample.servers, sample.clients)
+	}
+
+	// This computer may refuse some runs, such as those with the race detector. They still have their offers.
+	_ = refusalOf(func() { sample.draw(chooser, schedule) })
+	return sample.Host.Run.offers
+}
