@@ -4,6 +4,7 @@ package maelstrom
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"schism/checker"
@@ -71,5 +72,25 @@ func TestPollAndCommitAreOneOperation(t *testing.T) {
 	// There are three further requests: init, the commit of the first poll, and a final poll.
 	if got := test.figures.end(); got.Operations != 4 || got.Messages.All != 2*7.0/4 {
 		t.Errorf("got %+v, want 4 operations with 7 requests", got)
+	}
+}
+
+func TestWrongCommittedOffsetsPassWithANotice(t *testing.T) {
+	for _, tt := range []struct{ mode, want string }{
+		{"right", ""},
+		{"forgets-commits", "has shown none of the offsets"},
+		{"lists-ahead", "beyond all that were committed"},
+	} {
+		t.Run(tt.mode, func(t *testing.T) {
+			_, s := scenarioOf(t, "kafka:"+tt.mode+kafkaFlags+" --time-limit 3", nil)
+			r := s.Run(1, scenarios.Options{})
+			notices := strings.Join(r.Notices, "\n")
+			if r.Verdict != checker.Valid || !strings.Contains(notices, tt.want) || (notices == "") != (tt.want == "") {
+				t.Errorf("the run is %v with the notices %q, want %q", r.Verdict, notices, tt.want)
+			}
+			if off := strings.Join(r.ChecksOff, "\n"); !strings.Contains(off, "committed offsets") {
+				t.Errorf("the checks that are off are only %q", off)
+			}
+		})
 	}
 }

@@ -198,7 +198,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	}
 }
 
-// untested returns a line for each flag that would add faults or checks.
+// untested returns a line for each flag that would add faults or checks, and for the replies that no check reads.
 func (t *Test) untested() (lines []string) {
 	var unused []string
 	for _, n := range nemeses {
@@ -215,6 +215,9 @@ func (t *Test) untested() (lines []string) {
 	}
 	if !t.Program.Binary.Race {
 		lines = append(lines, "data races: add --race")
+	}
+	if t.Workload.IsKafka {
+		lines = append(lines, "committed offsets: Maelstrom does not judge them either")
 	}
 	if t.Pause == 0 {
 		lines = append(lines, "answers to requests: raise --rate above 0")

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -70,6 +71,11 @@ func (c *client) recordKafka(e *exchange) {
 	case !e.isAnswered():
 	case e.op.Do == workload.Assign:
 		e.consumer.Assign(workload.KeysOf(e.op))
+		var offsets map[string]int64
+		_ = json.Unmarshal(e.reply.Fields["offsets"], &offsets)
+		logs.AddList(e.start, workload.KeysOf(e.op), offsets)
+	case e.op.Do == workload.Commit:
+		logs.AddCommit(e.end, e.offsets)
 	case e.op.Do == workload.Poll:
 		batches, _ := workload.BatchesOf(e.reply.Fields["msgs"])
 		offsets := logs.AddPoll(e.index, e.consumer, batches)
@@ -108,6 +114,9 @@ func (e *ending) nextFinalPoll(v sim.View) (_ *exchange, due sim.Time) {
 		}
 		if due := e.finalsDue(); v.Now() < due {
 			return nil, due
+		}
+		if notice := r.kafka.Notice(); notice != "" {
+			r.host.Notice(notice)
 		}
 		e.polls = r.kafka.NewFinals(len(v.Servers()))
 		e.pollsEnd = v.Now().Add(r.finalPollTime())

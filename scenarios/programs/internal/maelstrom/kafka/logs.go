@@ -68,8 +68,9 @@ type log struct {
 // Logs holds the facts about all keys of a run. The zero value is ready for use.
 type Logs struct {
 	// all is in the order of the keys' first use.
-	all   []*log
-	byKey map[string]*log
+	all     []*log
+	byKey   map[string]*log
+	commits commits
 }
 
 // of returns the log of a key, which it creates if necessary.

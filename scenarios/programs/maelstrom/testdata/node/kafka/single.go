@@ -105,8 +105,11 @@ func (s *single) commit(m wire.Msg) wire.Body {
 func (s *single) list(m wire.Msg) wire.Body {
 	offsets := map[string]float64{}
 	for _, key := range m.Body["keys"].([]any) {
-		if offset, exists := s.committed[key.(string)]; exists {
+		if offset, exists := s.committed[key.(string)]; exists && s.mode != "forgets-commits" {
 			offsets[key.(string)] = offset
+		}
+		if s.mode == "lists-ahead" {
+			offsets[key.(string)] += 1000
 		}
 	}
 	return wire.Body{"offsets": offsets}
