@@ -144,6 +144,7 @@ func (b *blueprint) replyReader(run *runSettings, saved string) node.Replies {
 		value, run.Obstacle = b.shapes()
 	}
 	harness.Revise(run.Run.Run, recorded.Shapes, value, value)
+	r.SeesDamage = harness.Has(run.Run.Run, recorded.DamagedReplies)
 	if value == unlearned {
 		return r
 	}

@@ -5,6 +5,8 @@ const (
 	// BackingOffClients exists because requests that are refused during elections would make up almost half of a run's
 	// events.
 	BackingOffClients = "clients.backoff"
+	// DamagedReplies exists because a client asks again after a doubtful reply to a read, but not after an answer.
+	DamagedReplies = "client.sees-damage"
 	// DefaultSettle exists because the service of whole programs is known only once a run is set up. Runs with final
 	// reads have enough time without it.
 	DefaultSettle = "clients.settle"

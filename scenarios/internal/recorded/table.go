@@ -6,6 +6,9 @@ import "strconv"
 var Table = []Row{
 	correction(BackingOffClients, "false", "true",
 		"During the faults, a client that all servers refuse pauses for longer and longer."),
+	correction(DamagedReplies, "false", "true",
+		"An empty or cut-off body answers a read even if its request has a path. `Replies.Successes` settles each "+
+			"reply that shows no damage."),
 	correction(DefaultSettle, "false", "true",
 		"Under `SafetyOnly`, whole programs get the default of `Scenario.Settle`."),
 	correction(EndingEarly, "false", "true",

@@ -165,6 +165,12 @@ func statusOf(shape string) string {
 // hasWords reports whether a shape has more than a status, varying parts and punctuation.
 func hasWords(shape string) bool { return strings.ContainsFunc(shape, unicode.IsLetter) }
 
+// isNull reports whether a text is empty, or is a usual spelling of a missing value, such as null, <nil> or {}.
+func isNull(text string) bool {
+	word := strings.ToLower(strings.Trim(text, ` "'()[]{}<>`))
+	return slices.Contains([]string{"", "0", "null", "nil", "none", "undefined", "map"}, word)
+}
+
 // isUnreadable reports whether a text has bytes that no message for people has. A message may have colors.
 func isUnreadable(text string) bool {
 	const escape = 0x1b
@@ -213,17 +219,30 @@ func (r *Reader) isAnswer(a *node.Attempt, key, shape string) bool {
 	if r.Set.isDamaged(shape, value, r.written(key)) {
 		return true
 	}
-	if !r.Set.isFramed(a.Reply, value) {
+	if !r.Set.isFramed(a.Reply, value) && !r.isTruncated(shape) {
 		return false
 	}
-	r.Notice(fmt.Sprintf("the reply %q counts as the answer to a read, since it looks like those with a value; if it "+
-		"is an error, list it in Replies.Errors", shape))
+	r.noteAnswer(shape)
 	return true
 }
 
+// isTruncated reports whether a reply with the status of a frame has only the beginning of that frame, or no body. A
+// server that returns a stored document as it is answers so after a crash in the middle of a write. If an update or a
+// healthy server has given the same reply, it more likely comes from a handler that has given up.
+func (r *Reader) isTruncated(shape string) bool {
+	hasNoBody := shape != "" && shape == statusOf(shape)
+	isError := has(r.Set.Errors, shape) || slices.Contains(r.errorsOfUpdates, shape)
+	return r.SeesDamage && !isError && (hasNoBody || r.Set.isCutOff(shape))
+}
+
+// noteAnswer records the guess that a reply is no error.
+func (r *Reader) noteAnswer(shape string) {
+	r.Notice(fmt.Sprintf("the reply %q counts as the answer to a read, since it looks like those with a value; if it "+
+		"is an error, list it in Replies.Errors", shape))
+}
+
 // interpretUnparsed handles a read with the status of a frame, in whose body the default rules have found no output. It
-// returns its doubt, or nil. Unreadable bytes are a wrong answer. A body that is cut off may be a damaged file, or the
-// work of a handler that has given up.
+// returns its doubt, or nil. Unreadable bytes are a wrong answer. So is a truncated body, as it is without a path.
 func (r *Reader) interpretUnparsed(a *node.Attempt, in model.Request, shape string) *attempts.Doubt {
 	_, body, _ := strings.Cut(a.Reply, " ")
 	isBinaryProtocol := slices.ContainsFunc(r.Set.Frames, isUnreadable)
@@ -236,6 +255,10 @@ func (r *Reader) interpretUnparsed(a *node.Attempt, in model.Request, shape stri
 	a.Outcome = sim.OK
 	a.Output = withValue(a.Op, r.Model, body[:min(len(body), maxOutput)])
 	if isWrong {
+		return nil
+	}
+	if r.isTruncated(shape) {
+		r.noteAnswer(shape)
 		return nil
 	}
 	return r.doubt(a, in, shape)

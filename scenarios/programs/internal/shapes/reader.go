@@ -25,6 +25,8 @@ type Reader struct {
 	IsDeclared func(a *node.Attempt) bool
 	// Successes and Errors hold the shapes of these fields of programs.Replies.
 	Successes, Errors []string
+	// SeesDamage is the value of recorded.DamagedReplies.
+	SeesDamage bool
 	// Healed and Notice are those of the run. Promises is nil unless the run has a ready workload.
 	Healed   sim.Time
 	Notice   func(text string)
@@ -226,15 +228,17 @@ func (r *Reader) answerFor(a *node.Attempt, in model.Request, shape string) stri
 
 // looksLikeError reports whether Successes settles the reply to a read. That field is mostly an answer about updates,
 // so it must not hide a lost or damaged value, such as "200 null". It settles a reply that has the status of an error,
-// or that an update has got too, and a message of several words. But a server that works again after the heal
+// or that an update has got too, and any other that shows no damage. But a server that works again after the heal
 // more likely means "no value" by the reply that it has for that.
 func (r *Reader) looksLikeError(a *node.Attempt, key, shape string) bool {
 	if has(r.Set.Ambiguous, shape) && slices.Contains(r.recovered, a.Server) {
 		return false
 	}
 	value := textOf(replyOf(a))
-	isMessage := hasWords(shape) && strings.Contains(value, " ") && !r.Set.isCutOff(shape) &&
-		!namesValue(value, r.written(key))
+	written := r.written(key)
+	isSentence := hasWords(shape) && strings.Contains(value, " ")
+	isWord := r.SeesDamage && !isNull(value) && !r.Set.isDamaged(shape, value, written)
+	isMessage := (isSentence || isWord) && !r.Set.isCutOff(shape) && !namesValue(value, written)
 	return hasErrorStatus(shape) || slices.Contains(r.errorsOfUpdates, shape) || isMessage
 }
 

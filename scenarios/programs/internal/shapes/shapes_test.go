@@ -253,3 +253,50 @@ func TestDamagedValuesAreAnswers(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyDamageKeepsAReadFromBeingAnError(t *testing.T) {
+	const bare, object = "200 #", `200 {"value":"#"}`
+	for _, tt := range []struct{ frame, earlier, reply, before, want string }{
+		{bare, "", "200 LOADING", "asks", "error"},
+		{bare, "", `200 {"state":"loading"}`, "asks", "error"},
+		{bare, "", "200 -1", "asks", "error"},
+		{bare, "", "200 still loading", "error", "error"},
+		{bare, "", "200 null", "asks", "asks"},
+		{bare, "", "200 <nil>", "asks", "asks"},
+		{bare, "", "200 {}", "asks", "asks"},
+		{bare, "", "404 gone", "asks", "asks"},
+		{bare, "", "203 MS4x", "asks", "asks"},
+		{bare, "", "200 ", "answer", "answer"},
+		{object, "", "200 ", "asks", "answer"},
+		{object, "", "204 ", "asks", "asks"},
+		{object, "", `unparsed 200 {"val`, "asks", "answer"},
+		{object, "", `unparsed 200 {"value":"1.`, "asks", "answer"},
+		{object, "200 ", "200 ", "error", "error"},
+	} {
+		t.Run(tt.frame+" "+tt.reply, func(t *testing.T) {
+			set := &Set{Done: map[string][]string{"write": {"200 ok"}}, HasValues: true, Absent: []string{"404 none"},
+				KnowsFrames: true, Frames: []string{tt.frame}}
+			for seesDamage, want := range map[bool]string{false: tt.before, true: tt.want} {
+				var notice string
+				r := &Reader{Set: set, Model: "kv", Successes: OfList("200 ok"), SeesDamage: seesDamage,
+					Notice: func(text string) { notice = text }}
+				write := attemptOf("n1 write x 1.1 -> 200 ok", 0)
+				r.Interpret(&write, nil)
+				if tt.earlier != "" {
+					r.Interpret(new(attemptOf("n1 write x 1.2 -> "+tt.earlier, 1)), nil)
+				}
+
+				u := r.Interpret(new(attemptOf("n1 read x -> "+tt.reply, 2)), []sim.Op{{Input: write.Op}})
+				got := "asks"
+				if u == nil {
+					got = "answer"
+				} else if u.Doubt == nil {
+					got = "error"
+				}
+				if got != want || (notice == "") != (got == "asks") {
+					t.Errorf("with the correction %v: got %q and the notice %q, want %q", seesDamage, got, notice, want)
+				}
+			}
+		})
+	}
+}
