@@ -206,10 +206,13 @@ func (f *Failure) Describe(in *ResultFailure) {
 
 // SaveIndex writes the page of a result beside the reports of the cases in dir, and sets r.Index. It is exported for
 // schism's own packages only.
-func SaveIndex(r *Result, dir string) (err error) {
-	if filepath.Clean(pageDir(dir)) == filepath.Clean(os.TempDir()) {
-		// Other programs may have an index.html there.
-		dir = filepath.Join(os.TempDir(), "schism-"+wholefile.Stem(r.Title))
+func SaveIndex(r *Result, dir string) error {
+	reports, err := reportDir(dir)
+	if err != nil {
+		return err
+	}
+	if reports != dir { // all tests share that directory
+		dir = filepath.Join(reports, wholefile.Stem(r.Title))
 	}
 	triage.MakeDir(dir)
 	r.Index, err = r.SavePage(dir)

@@ -5,15 +5,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"schism/scenarios/cachedir"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/triage"
@@ -206,51 +204,13 @@ func (f *Failure) reuseSaved(c *Case, dir string) bool {
 	return false
 }
 
-// KeepAttachments runs the case c, and writes the files that its system attaches to the run, such as logs, into a new
-// directory beside the file of the case. It returns that directory, or "" if the system has no Build or no such files.
-func KeepAttachments(c *Case, file string) (string, error) {
-	if c.Scenario.System.Build == "" {
-		return "", nil
-	}
-	r, err := c.Run(Options{Attachments: true, Budget: harness.QuickBudget})
-	if err != nil {
-		return "", err
-	}
-	return writeAttachments(r, file)
-}
-
-// writeAttachments is [KeepAttachments] for a run that has been made.
-func writeAttachments(r *Report, file string) (_ string, err error) {
-	if len(r.Attachments) == 0 {
-		return "", nil
-	}
-	stem := strings.TrimSuffix(file, harness.CaseExtension)
-	dir := stem + ".logs"
-	for n := 2; ; n++ {
-		if err = os.Mkdir(dir, 0o777); !errors.Is(err, fs.ErrExist) {
-			break
-		}
-		dir = fmt.Sprintf("%s.%d.logs", stem, n)
-	}
-	if err != nil {
-		return "", err
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.Attachments)) {
-		err := os.WriteFile(filepath.Join(dir, filepath.Base(name)), r.Attachments[name].Bytes(), 0o666)
-		if err != nil {
-			return "", err
-		}
-	}
-	return dir, nil
-}
-
 // maxPictured is the greatest number of events of a run that is written as a page. Browsers are slow with more.
 const maxPictured = 200_000
 
 // KeepReport writes a page that shows the run of the case c, beside the file of the case, and returns its name. The
 // name is "" for a run that is too long. No file is replaced. The page holds the run, and needs neither schism nor the
-// tested system. A directory in testdata is meant to be committed, so the page of a case there becomes a temporary
-// file.
+// tested system. A directory in testdata is meant to be committed, and the temporary folder is shared. So the page of a
+// case in either goes into a private temporary folder.
 func KeepReport(c *Case, file, command string) (string, error) {
 	return keepReport(c, file, command, nil)
 }
@@ -272,14 +232,12 @@ func keepReport(c *Case, file, command string, mayRun func() bool) (string, erro
 	if err := (&page.Report{Recording: film}).Write(&text); err != nil {
 		return "", err
 	}
-	dir, name := filepath.Split(file)
-	return wholefile.Create(pageDir(dir), strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
-}
 
-// pageDir returns the directory for the pages of the cases in dir.
-func pageDir(dir string) string {
-	if slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), "testdata") {
-		return os.TempDir()
+	dir, name := filepath.Split(file)
+	if dir, err = reportDir(dir); err != nil {
+		return "", err
 	}
-	return dir
+	file, err = wholefile.Create(dir, strings.TrimSuffix(name, harness.CaseExtension), ".html", text.Bytes())
+	cachedir.MarkUsed(file) // an equal page may be old
+	return file, err
 }

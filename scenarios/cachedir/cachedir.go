@@ -24,7 +24,7 @@ const (
 	Programs Part = "programs"
 	// Commands holds the binaries to which the installed command passes its calls.
 	Commands Part = "commands"
-	// Replays holds the logs and pages of replayed runs.
+	// Replays holds the logs and files of the failing runs of existing tests.
 	Replays Part = "replays"
 )
 
@@ -79,14 +79,14 @@ func Path(part Part) (string, error) {
 	return filepath.Abs(filepath.Join(root, string(part)))
 }
 
-// entry is a file or a folder in a part of the cache.
+// entry is a file or a folder in a part of the cache. In the folder of [OpenTemp], it has no part.
 type entry struct {
 	fs.FileInfo
 	part Part
 	path string
 }
 
-// entries returns the entries of the cache in root, the most recently used first.
+// entries returns the entries of the cache in root.
 func entries(root string) (all []entry) {
 	for _, part := range []Part{Programs, Commands, Replays} {
 		dir := filepath.Join(root, string(part))
@@ -97,7 +97,6 @@ func entries(root string) (all []entry) {
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b entry) int { return b.ModTime().Compare(a.ModTime()) })
 	return all
 }
 
@@ -111,7 +110,7 @@ func isEntry(name string) bool {
 // isBounded reports whether e counts against the limit on the size. A draft or a folder of sources does not: it is
 // short-lived or small, and a running build or hunt may need it.
 func (e entry) isBounded() bool {
-	return !e.IsDir() || e.part == Replays && !strings.HasPrefix(e.Name(), Draft)
+	return !e.IsDir() || e.part == "" || e.part == Replays && !strings.HasPrefix(e.Name(), Draft)
 }
 
 func (e entry) isStale() bool {
@@ -137,8 +136,11 @@ func (e entry) totalSize() (size int64) {
 
 // trim removes the stale entries, and the least recently used ones beyond maxSize bytes. It spares the binaries that
 // any process holds, since a hunt starts its binary again and again.
-func trim(root string, maxSize int64) {
-	all := entries(root)
+func trim(root string, maxSize int64) { trimEntries(entries(root), maxSize) }
+
+// trimEntries is trim for the given entries.
+func trimEntries(all []entry, maxSize int64) {
+	slices.SortFunc(all, func(a, b entry) int { return b.ModTime().Compare(a.ModTime()) })
 	var size int64
 	for i, e := range all {
 		isCounted := i > 0 && os.SameFile(e.FileInfo, all[i-1].FileInfo) // a package's latest binary has two names

@@ -50,14 +50,17 @@ type Program struct {
 	// -coverpkg: "github.com/hashicorp/raft/...". The default is the module in Dir, and that of Package.
 	CoverPackages []string
 
-	// Args lists the arguments after the name of the command.
+	// Args lists the arguments after the name of the command. Saved cases and their pages contain Args and JoinArgs,
+	// and so do the files *.steps among the logs of a failure. Do not use real secrets.
 	Args []string
 	// JoinArgs follow Args once the server was replaced, by [Replace] or by the fault "replace".
 	JoinArgs []string
-	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ.
+	// Env lists variables as "NAME=value". The program inherits none, but gets HOME, HOSTNAME, USER and TZ. The
+	// files *.steps contain them, and CI may upload those. A case has only a hash of them.
 	Env []string
 	// Files maps the paths of the node's initial files to their content. A path that ends with a slash is a directory.
-	// The working directory is the root. Content that is not UTF-8 is no template.
+	// The working directory is the root. Content that is not UTF-8 is no template. As with Env, the files *.steps
+	// contain the content, and a case has only a hash of it.
 	Files map[string]string
 
 	Log    Log

@@ -48,14 +48,14 @@ func (w writer) gone() bool {
 
 // writeBeside writes data to a temporary file in the directory of the file name, and returns its name. It removes what
 // killed processes have left there.
-func writeBeside(name string, data []byte) (string, error) {
+func writeBeside(name string, data []byte, mode os.FileMode) (string, error) {
 	dir, base := filepath.Split(name)
 	removeLeftovers(dir)
 	if len(base) > maxTempStem {
 		base = base[:maxTempStem]
 	}
 	temp := fmt.Sprintf("%s%s%s%s%s-%d%s", dir, tempPrefix, base, tempMark, self, written.Add(1), tempSuffix)
-	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return "", err
 	}

@@ -47,7 +47,7 @@ const attempts = 3
 
 // replace writes a regular file.
 func (f *found) replace(data []byte) error {
-	temp, err := writeBeside(f.path, data)
+	temp, err := writeBeside(f.path, data, 0o666)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func Check(name string) error {
 // CheckBeside returns the error with which Create would refuse to write into the directory of the file name, which must
 // exist. It changes nothing.
 func CheckBeside(name string) error {
-	temp, err := writeBeside(name, nil)
+	temp, err := writeBeside(name, nil, 0o666)
 	if err != nil {
 		return refused(name, err)
 	}
@@ -84,13 +84,17 @@ func CheckBeside(name string) error {
 
 // Create writes data to a new file in the directory dir, which it makes if need be, and returns the file's name: stem
 // and extension, or with a number in between if that is taken, "case-2.txtar". No file is replaced. If one of these
-// names has the same data already, that is the file.
+// names has the same data already, that is the file. In a shared directory, only the user can read a new file.
 func Create(dir, stem, extension string, data []byte) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", err
 	}
 	name := filepath.Join(dir, stem+extension)
-	temp, err := writeBeside(name, data)
+	mode := os.FileMode(0o666)
+	if IsShared(dir) {
+		mode = 0o600
+	}
+	temp, err := writeBeside(name, data, mode)
 	if err != nil {
 		return "", refused(name, err)
 	}
@@ -105,6 +109,13 @@ func Create(dir, stem, extension string, data []byte) (string, error) {
 		}
 		name = filepath.Join(dir, fmt.Sprintf("%s-%d%s", stem, n, extension))
 	}
+}
+
+// IsShared reports whether dir is the temporary folder, in which all users have files.
+func IsShared(dir string) bool {
+	dir, dirErr := filepath.Abs(dir)
+	temp, tempErr := filepath.Abs(os.TempDir())
+	return dirErr == nil && tempErr == nil && dir == temp
 }
 
 // takeName gives the file temp the name, unless that is taken: then the error is an fs.ErrExist.

@@ -44,7 +44,7 @@ func (s *suite) prepare() (err error) {
 		folders[zoneDir] = zones
 	}
 	s.start = s.startProcess
-	s.saveFolder = s.binary.SaveFolder
+	s.saveFolder = build.SaveFolder
 	s.mounts = solo.NewMounts(folders)
 	files := solo.System()
 	files[s.executable()] = "" // a test may look for its own binary before it starts that

@@ -17,10 +17,14 @@ func WriteModule(files map[string]string) (string, error) {
 	return writeFolder(cache, "module", files)
 }
 
-// SaveFolder writes files into a directory in the cache beside b, where they stay for up to five days, and returns its
+// SaveFolder writes files into a directory in the cache, where they stay for up to five days, and returns its
 // path. The names of the files are relative paths with slashes.
-func (b *Binary) SaveFolder(name string, files map[string]string) (string, error) {
-	return writeFolder(filepath.Dir(b.File), name, files)
+func SaveFolder(name string, files map[string]string) (string, error) {
+	cache, err := cachedir.Open(cachedir.Replays)
+	if err != nil {
+		return "", err
+	}
+	return writeFolder(cache, name, files)
 }
 
 // writeFolder names the directory after its content. It gets there by one rename, so others see all files or none.
