@@ -36,8 +36,8 @@ type caseReview struct {
 	Dropped []string
 
 	saved *CorpusCase
-	// isHushed is set if the run of the case has hushed new log statements.
-	isHushed bool
+	// isPlain keeps the run of the case from hushing new log statements.
+	isPlain bool
 }
 
 // Review returns a check of k that has further options and results. It is exported for schism's own packages only.
@@ -48,6 +48,9 @@ func (v *caseReview) Check(ctx context.Context) (*CaseResult, error) {
 	r, _, err := v.check(ctx)
 	if err != nil || !v.Concludes || !expectsViolation(v.saved.Case) {
 		return r, err
+	}
+	if lacksWrites(r.Report) {
+		return v.concludePlainly(ctx, r)
 	}
 	if err := v.conclude(ctx, r); err != nil {
 		return nil, fmt.Errorf("%s: %w", v.saved.File, err)
@@ -60,8 +63,10 @@ func expectsViolation(c *Case) bool { return c.Expect != Clean && c.Expect != ""
 // check runs the case. It also returns the runs of a regression case, and nil for other cases.
 func (v *caseReview) check(ctx context.Context) (*CaseResult, *regression.Result, error) {
 	c := v.saved.Case
-	shown := harness.Hushed(c)
-	v.isHushed = shown != c
+	shown := c
+	if !v.isPlain {
+		shown = harness.Hushed(c)
+	}
 	report, mismatches, err := v.saved.replay(shown, v.options())
 	if err != nil {
 		return nil, nil, err
@@ -133,9 +138,6 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) {
 	if own.Status == CaseReproduced {
 		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
-		if v.isHushed { // a program may use a logger for its data, and a new call of it may be the fix
-			v.Conclusion += "; the new log statements wrote to the timeline, and to no file of the program"
-		}
 		return nil
 	}
 

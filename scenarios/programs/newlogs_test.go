@@ -60,6 +60,8 @@ func TestReplayHushesNewLogStatements(t *testing.T) {
 		contains(t, r.Story(), `t=\S+ +n1: new log: `+line)
 	}
 
+	contains(t, r.Story(), `a new log statement writes to a file`)
+
 	if plain, err := c.Run(scenarios.Options{}); err != nil || plain.Digest == saved.Digest {
 		t.Errorf("a later run has the error %v, or is still hushed", err)
 	}

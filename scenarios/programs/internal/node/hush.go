@@ -3,6 +3,8 @@ package node
 import (
 	"bytes"
 	"strings"
+
+	"schism/scenarios/internal/observe/programio"
 )
 
 // hush returns p with the binary for this run.
@@ -20,7 +22,10 @@ func (r *Run) hush(p *Program) *Program {
 const newLog = "new log"
 
 // outputHushed handles bytes from a hushed statement.
-func (p *process) outputHushed(b []byte) {
+func (p *process) outputHushed(b []byte, isForFile bool) {
+	if isForFile {
+		p.run.Notice(programio.HushedWrite)
+	}
 	for part := range bytes.Lines(b) {
 		p.partialHushed = append(p.partialHushed, part...)
 		if bytes.HasSuffix(part, []byte("\n")) {

@@ -40,9 +40,14 @@ func (k *Kernel) writeHushed(c *Call) uintptr {
 		return 0
 	}
 
+	record := wire.Record{Op: wire.Log, A: 1}
+	if !isStream {
+		record.B = 1
+	}
 	for _, text := range [...][]byte{k.runtime.Printed(), c.bytes(1)} {
 		if len(text) > 0 {
-			k.out.Add(wire.Record{Op: wire.Log, A: 1, Data: text})
+			record.Data = text
+			k.out.Add(record)
 		}
 	}
 	return 1

@@ -1,0 +1,26 @@
+package scenarios
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/observe/programio"
+)
+
+// lacksWrites reports whether a run has hushed a write to a file, which may be the fix of its failure.
+func lacksWrites(r *Report) bool { return slices.Contains(r.Notices, programio.HushedWrite) }
+
+// concludePlainly concludes from the plain build, since the run of the result hushed lacks writes. If the failure is
+// still there, it returns hushed, whose new log lines the user has come to read.
+func (v *caseReview) concludePlainly(ctx context.Context, hushed *CaseResult) (*CaseResult, error) {
+	plain := *v
+	plain.isPlain = true
+	r, err := plain.Check(ctx)
+	if err == nil && strings.HasPrefix(plain.Conclusion, "still fails") {
+		return hushed, v.conclude(ctx, hushed)
+	}
+
+	*v = plain
+	return r, err
+}
