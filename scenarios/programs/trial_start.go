@@ -81,17 +81,7 @@ func (t *trial) logs(servers ...sim.NodeID) (text string) {
 	for _, id := range servers {
 		var lines []string
 		if log := t.report.Attachments[id.String()+".log"]; log != nil {
-			for line := range strings.Lines(log.String()) {
-				if strings.HasPrefix(line, "goroutine ") { // the runtime's stacks follow a fatal error
-					break
-				}
-				_, line, _ = strings.Cut(line, " ")
-				if line = strings.TrimSpace(line); strings.HasPrefix(line, "--- ends") {
-					break
-				} else if line != "" && !strings.HasPrefix(line, "--- ") {
-					lines = append(lines, line)
-				}
-			}
+			lines = outputLines(log.String())
 		}
 		if len(lines) > shown+1 {
 			lines = slices.Concat(lines[:shown/2], []string{"..."}, lines[len(lines)-shown/2:])
@@ -103,6 +93,29 @@ func (t *trial) logs(servers ...sim.NodeID) (text string) {
 		}
 	}
 	return text
+}
+
+// outputLines returns the lines that a program has written to a log before its first end, without their times.
+//
+// The runtime's last words are one entry of many lines, of which only the first has a time. They are cut at their
+// first stack, since the violation shows the relevant one.
+func outputLines(log string) (lines []string) {
+	stamp := regexp.MustCompile(`^\d+\.\d{6}s +`)
+	stack := regexp.MustCompile(`(?m)^(\S+ +)?(goroutine \d+ .*|runtime stack):\n\D`)
+	if at := stack.FindStringIndex(log); at != nil {
+		log = log[:at[0]]
+	}
+
+	for line := range strings.Lines(log) {
+		line = strings.TrimSpace(stamp.ReplaceAllString(line, ""))
+		if strings.HasPrefix(line, "--- ends") {
+			break
+		}
+		if line != "" && !strings.HasPrefix(line, "--- ") {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 // output returns the logs and the replies of all servers.
