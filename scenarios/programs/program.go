@@ -44,7 +44,7 @@ type Program struct {
 	Package string
 	// Dir is the directory in which Package is built, and so selects the module. The default is the current one.
 	Dir string
-	// Tags lists build tags.
+	// Tags lists build tags. The program also gets those of GOFLAGS, and the variables that its -ldflags set with -X.
 	Tags []string
 	// CoverPackages lists patterns of the packages whose statements a hunt with code coverage counts, as for the flag
 	// -coverpkg: "github.com/hashicorp/raft/...". The default is the module in Dir, and that of Package.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/harness"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/node"
@@ -239,9 +240,8 @@ func ignoredVariables(getenv func(string) string) (warnings []string) {
 
 // inherited returns those flags in a value of GOFLAGS that select code or tests. The build overrides them, and would
 // otherwise leave out tests that go test runs.
-func inherited(goFlags string) (args []string) {
-	for _, m := range goFlagPattern.FindAllStringSubmatch(goFlags, -1) {
-		arg := m[1] + m[2] + m[3]
+func inherited(goFlags gotool.Flags) (args []string) {
+	for _, arg := range goFlags {
 		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimLeft(arg, "-"), "test."), "=")
 		if slices.Contains(strings.Fields("tags race short run skip ldflags gcflags"), name) {
 			args = append(args, arg)
@@ -249,9 +249,6 @@ func inherited(goFlags string) (args []string) {
 	}
 	return args
 }
-
-// goFlagPattern matches a flag in GOFLAGS. One with spaces is quoted as a whole.
-var goFlagPattern = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
 
 func isBool(f *flag.Flag) bool {
 	_, ok := f.Value.(interface{ IsBoolFlag() bool })

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/harness"
 )
 
@@ -84,7 +85,8 @@ func TestPackageAfterUnknownFlagGetsAWarning(t *testing.T) {
 }
 
 func TestGoFlagsThatSelectTestsAreInherited(t *testing.T) {
-	got := fmt.Sprintf("%q", inherited("-mod=vendor -tags=a,b --race -count=5 '-ldflags=-X a=b' -skip=A"))
+	goFlags := gotool.ParseFlags("-mod=vendor -tags=a,b --race -count=5 '-ldflags=-X a=b' -skip=A")
+	got := fmt.Sprintf("%q", inherited(goFlags))
 	if got != `["-tags=a,b" "--race" "-ldflags=-X a=b" "-skip=A"]` {
 		t.Error(got)
 	}

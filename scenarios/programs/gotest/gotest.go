@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/gotool"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/programs/internal/build"
@@ -33,8 +34,7 @@ type Command struct {
 // Run runs the tests that the arguments select. The error is flag.ErrHelp if they ask for help.
 func (c Command) Run(ctx context.Context, args []string) (checker.Verdict, error) {
 	c.Stderr = &lockedWriter{w: c.Stderr}
-	goFlags, _ := build.GoFlags() // help needs no go command, and its next call reports the error
-	o, err := c.parseFlags(append(inherited(goFlags), args...))
+	o, err := c.parseFlags(append(inherited(gotool.ReadFlags(ctx)), args...))
 	if err != nil {
 		return checker.Unknown, err
 	}

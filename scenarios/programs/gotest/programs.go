@@ -107,7 +107,8 @@ func (s *suite) modulePath() string {
 
 // childSource returns the source of a main package with the flags of the call. Its coverage adds to that of the tests.
 func (s *suite) childSource(pkg string) build.Source {
-	source := build.Source{Package: pkg, Tags: s.tags, Race: s.race, Assertions: true, Flags: s.buildFlags}
+	source := build.Source{Package: pkg, Tags: s.tags, Race: s.race, Assertions: true, Flags: s.buildFlags,
+		OverridesTags: true}
 	if s.cover {
 		source.Cover = true
 		source.CoverPackages = cmp.Or(s.coverPackages, s.pkg.ImportPath)

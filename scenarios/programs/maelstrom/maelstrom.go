@@ -12,7 +12,6 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -104,12 +103,9 @@ func (t *Test) buildProgram(ctx context.Context, source string, progress io.Writ
 	}
 	s.Race = t.race
 	s.Tags = t.tags
+	s.OverridesTags = t.tags != ""
 	s.LDFlags = t.ldflags
 	binary, err := build.WithContext(ctx, s, progress)
-	if err != nil && strings.Contains(err.Error(), "go.work") { // the workspace above the node does not list it
-		s.IgnoresWorkspace = true
-		binary, err = build.WithContext(ctx, s, progress)
-	}
 	if err != nil {
 		return node.Program{}, fmt.Errorf("building %s: %w", source, err)
 	}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"schism/scenarios/gotool"
 )
 
 // The Antithesis Go SDK is on unless the tag sdkOff is set. Its releases with the suffix -default-no-op are off unless
@@ -15,7 +17,7 @@ const (
 )
 
 func (s Source) withTag(tag string) Source {
-	s.Tags = strings.TrimPrefix(s.Tags+","+tag, ",")
+	s.Tags = strings.Join(append(gotool.SplitTags(s.Tags), tag), ",")
 	return s
 }
 

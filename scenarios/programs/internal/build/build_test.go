@@ -3,10 +3,15 @@ package build
 import (
 	"errors"
 	"go/build"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
+
+	"schism/scenarios/gotool"
 )
 
 func TestUnsupportedSetupsGetARemedy(t *testing.T) {
@@ -80,5 +85,33 @@ func TestProgressDoesNotRepeatItself(t *testing.T) {
 	}
 	if line := progress(3, 9, time.Second); line == progress(3, 9, time.Minute) {
 		t.Errorf("a slow package repeats the line %q", line)
+	}
+}
+
+func TestTagsOfGOFLAGSCountUnlessOverridden(t *testing.T) {
+	goFlags := gotool.ParseFlags("-tags=prod,sim")
+	if got := (Source{Tags: "sim,own"}).inherit(goFlags).Tags; got != "sim,own,prod" {
+		t.Errorf("a program has the tags %q", got)
+	}
+	if got := (Source{Tags: "own", OverridesTags: true}).inherit(goFlags).Tags; got != "own" {
+		t.Errorf("a test with -tags has the tags %q", got)
+	}
+}
+
+func TestProgramIsFoundOutsideItsWorkspace(t *testing.T) {
+	t.Setenv("GOWORK", "")
+	root := t.TempDir()
+	err := os.CopyFS(root, fstest.MapFS{
+		"go.work":     {Data: []byte("use .")},
+		"go.mod":      {Data: []byte("module store")},
+		"sim/go.mod":  {Data: []byte("module client")},
+		"sim/main.go": {Data: []byte(`package main; import _ "os"`)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	tools := &toolchain{GOROOT: build.Default.GOROOT, ctx: t.Context(), dir: filepath.Join(root, "sim")}
+	if _, err := tools.listInModule(Source{Package: "."}); err != nil {
+		t.Error(err)
 	}
 }

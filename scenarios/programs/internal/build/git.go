@@ -1,21 +1,19 @@
 package build
 
 import (
+	"context"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"schism/scenarios/gotool"
 	"schism/scenarios/programs/internal/newlogs"
 )
 
-// git runs a command that neither writes to the repository nor fetches objects.
 func git(root string, args ...string) (string, error) {
-	cmd := exec.Command("git", append([]string{"-C", root}, args...)...)
-	cmd.Env = append(cmd.Environ(), "GIT_OPTIONAL_LOCKS=0", "GIT_NO_LAZY_FETCH=1")
-	return output(cmd)
+	return gotool.Git(context.Background(), root, args...)
 }
 
 // repositories returns the roots of the Git repositories that hold the packages of r.
@@ -74,12 +72,9 @@ func (r *revision) committed(commits []string) newlogs.Files {
 // changedSince returns the first of the commits that a repository has, and the Go files that differ from it.
 func changedSince(root string, commits []string) (commit string, files []string) {
 	for _, commit := range commits {
-		edited, err := git(root, "diff", "--name-only", "-z", "--no-renames", commit+"^{commit}", "--", "*.go")
-		if err != nil {
-			continue
+		if files, err := gotool.ChangedFiles(context.Background(), root, commit, "*.go"); err == nil {
+			return commit, files
 		}
-		untracked, _ := git(root, "ls-files", "-z", "--others", "--exclude-standard", "--", "*.go")
-		return commit, strings.FieldsFunc(edited+untracked, func(c rune) bool { return c == 0 })
 	}
 	return "", nil
 }

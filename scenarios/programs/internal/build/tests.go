@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"runtime"
@@ -59,12 +58,6 @@ func CgoUsers(s Source) []string {
 		return nil
 	}
 	return t.cgoUsers(s)
-}
-
-// GoFlags returns the value of GOFLAGS, which may come from "go env -w".
-func GoFlags() (string, error) {
-	out, err := output(exec.Command("go", "env", "GOFLAGS"))
-	return strings.TrimSpace(out), err
 }
 
 // ZoneFile returns the path of the toolchain's archive of time zones.

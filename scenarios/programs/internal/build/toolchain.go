@@ -18,7 +18,7 @@ import (
 
 // toolchain is the Go toolchain that a directory selects.
 type toolchain struct {
-	GOROOT, GOVERSION, GOARCH, GOMODCACHE string
+	GOROOT, GOVERSION, GOARCH, GOMODCACHE, GOFLAGS string
 
 	// ctx interrupts its commands.
 	ctx context.Context
@@ -35,7 +35,7 @@ func checkRelease(release string) error {
 }
 
 func findToolchain(dir string) (*toolchain, error) {
-	cmd := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOARCH", "GOMODCACHE")
+	cmd := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOARCH", "GOMODCACHE", "GOFLAGS")
 	cmd.Dir = dir
 	out, err := output(cmd)
 	if err != nil {

@@ -1,0 +1,52 @@
+// Package gotool reads the inputs of a build from the go command and from Git: GOFLAGS, the workspace and the changed
+// files. All builds of schism use it, and so treat these alike. It is for schism's own packages only.
+//
+// The package has no initializer, which would change the runs of older cases in the client programs that link it.
+package gotool
+
+import (
+	"context"
+	"os/exec"
+	"regexp"
+	"strings"
+)
+
+// Flags lists the flags in GOFLAGS, without their quotes.
+type Flags []string
+
+// ReadFlags returns the value of GOFLAGS, which may come from "go env -w". It returns nil if the go command fails,
+// since the command that needs the flags then reports the error.
+func ReadFlags(ctx context.Context) Flags {
+	text, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
+	return ParseFlags(string(text))
+}
+
+// ParseFlags splits a value of GOFLAGS. A flag with spaces is quoted as a whole.
+func ParseFlags(text string) (flags Flags) {
+	for _, m := range regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`).FindAllStringSubmatch(text, -1) {
+		flags = append(flags, m[1]+m[2]+m[3])
+	}
+	return flags
+}
+
+// Value returns the value of the last flag with a name, or "" if there is none.
+func (f Flags) Value(name string) (value string) {
+	for _, flag := range f {
+		if rest, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), name+"="); ok {
+			value = rest
+		}
+	}
+	return value
+}
+
+// Tags returns the build tags.
+func (f Flags) Tags() []string { return SplitTags(f.Value("tags")) }
+
+// SplitTags splits a value of -tags, in which commas or spaces separate the tags.
+func SplitTags(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+
+// Definitions returns the part of -ldflags that sets variables of the program, such as "-X main.mode=fast".
+func (f Flags) Definitions() string {
+	definition := regexp.MustCompile(`--?X\s+('[^']*'|"[^"]*"|\S+)|'--?X=[^']*'|"--?X=[^"]*"|--?X=\S+`)
+	return strings.Join(definition.FindAllString(f.Value("ldflags"), -1), " ")
+}

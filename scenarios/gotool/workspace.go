@@ -1,0 +1,80 @@
+package gotool
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+)
+
+// WorkspaceEnv returns the variable GOWORK=off if the module around dir must be built without its workspace, and
+// otherwise nil. There are two such cases:
+//
+//  1. The workspace does not list the module, so the go command would refuse its packages.
+//  2. The workspace adds nothing to the module, but would make the go command ignore the result of go mod vendor.
+func WorkspaceEnv(ctx context.Context, dir string) []string {
+	var env struct{ GOWORK string }
+	if !readJSON(ctx, dir, &env, "env", "-json", "GOWORK") || !filepath.IsAbs(env.GOWORK) {
+		return nil
+	}
+	var w workspace
+	if !readJSON(ctx, dir, &w, "work", "edit", "-json") {
+		return nil // the build reports the error
+	}
+
+	module := FolderWith("go.mod", dir)
+	addsNothing := len(w.Use) == 1 && len(w.Replace) == 0
+	if module != "" && (!w.lists(filepath.Dir(env.GOWORK), module) || addsNothing && isVendored(module)) {
+		return []string{"GOWORK=off"}
+	}
+	return nil
+}
+
+// workspace holds a part of a go.work, as go work edit -json prints it.
+type workspace struct {
+	Use     []struct{ DiskPath string }
+	Replace []struct{}
+}
+
+// lists reports whether w, whose file is in the folder root, uses the module in a folder.
+func (w workspace) lists(root, module string) bool {
+	wanted, _ := os.Stat(module)
+	for _, use := range w.Use {
+		dir := use.DiskPath
+		if !filepath.IsAbs(dir) {
+			dir = filepath.Join(root, dir)
+		}
+		if used, err := os.Stat(dir); err == nil && os.SameFile(used, wanted) {
+			return true
+		}
+	}
+	return false
+}
+
+// FolderWith returns the absolute path of the nearest folder that has an entry with a name, from dir upwards. It
+// returns "" if there is none.
+func FolderWith(name, dir string) string {
+	dir, _ = filepath.Abs(dir)
+	for previous := ""; dir != previous; previous, dir = dir, filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			return dir
+		}
+	}
+	return ""
+}
+
+// isVendored reports whether go mod vendor, and not go work vendor, has written a folder into a module.
+func isVendored(module string) bool {
+	list, err := os.ReadFile(filepath.Join(module, "vendor", "modules.txt"))
+	return err == nil && !bytes.HasPrefix(list, []byte("## workspace"))
+}
+
+// readJSON decodes the output of the go command into result, and reports whether that has worked.
+func readJSON(ctx context.Context, dir string, result any, args ...string) bool {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir = dir
+	out, err := cmd.Output()
+	return err == nil && json.Unmarshal(out, result) == nil
+}
