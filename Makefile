@@ -101,7 +101,7 @@ oracle: ## compare both services with a real etcd and a real ZooKeeper, which ne
 unreached: ## find what hunts never reach in the protocols, and has no reason in scenarios/testdata/unreached.txt
 	@set -e; dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; mkdir "$$dir/data"; \
 		go build -cover -coverpkg=schism/cmd/schism,schism/raft/...,schism/zab/...,schism/sim/wal -o "$$dir/schism" ./cmd/schism; \
-		GOCOVERDIR="$$dir/data" "$$dir/schism" hunt all --seeds $(if $(filter file,$(origin SEEDS)),1-40,$(SEEDS)); \
+		SCHISM_REBUILD=0 GOCOVERDIR="$$dir/data" "$$dir/schism" hunt all --seeds $(if $(filter file,$(origin SEEDS)),1-40,$(SEEDS)); \
 		go tool covdata textfmt -i="$$dir/data" -o "$$dir/profile"; \
 		go test ./scenarios -run TestHuntsReachTheProtocols -schism.unreached "$$dir/profile" -v
 

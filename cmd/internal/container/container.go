@@ -108,7 +108,7 @@ func (c Command) prepare(ctx context.Context) (*plan, error) {
 		return nil, err
 	}
 	p.dir = resolve(p.dir)
-	project := cmp.Or(c.Project, projectDir(p.dir, c.Args))
+	project := resolve(cmp.Or(c.Project, projectDir(p.dir, c.Args)))
 	if p.goEnv, err = readGoEnv(ctx, project); err != nil {
 		return nil, err
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"schism/scenarios/gotool"
 )
 
 func TestLinkerFlagsOfTheUserStay(t *testing.T) {
@@ -12,7 +14,7 @@ func TestLinkerFlagsOfTheUserStay(t *testing.T) {
 		{"-mod=mod", "-ldflags=-w"},
 		{"-mod=mod '--ldflags=-X main.version=1'", ""},
 	} {
-		if got := strings.Join(quickLinking(tt.goFlags), " "); got != tt.want {
+		if got := strings.Join(quickLinking(gotool.ParseFlags(tt.goFlags)), " "); got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.goFlags, got, tt.want)
 		}
 	}
@@ -23,7 +25,7 @@ func TestLongBuildIsNotSilent(t *testing.T) {
 		done := make(chan error)
 		time.AfterFunc(time.Minute, func() { close(done) })
 		var out strings.Builder
-		err := awaitBuild(done, &out)
+		err := awaitBuild(done, "TestSchism", &out)
 		if err != nil || !strings.HasSuffix(out.String(), ": 28s so far\nschism: building TestSchism: 53s so far\n") {
 			t.Errorf("got %q, %v", &out, err)
 		}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"schism/scenarios/gotool"
 )
 
 func TestOnlyAFinishedSubcommandSucceeds(t *testing.T) {
@@ -58,7 +60,7 @@ func TestNeededTags(t *testing.T) {
 		{"//go:build sim", "-tags=old -trimpath '--tags=netgo osusergo'", "netgo,osusergo,sim"},
 		{"//go:build sim || integration", "-mod=mod -tags=netgo,integration", "netgo,integration"},
 	} {
-		got := neededTags(constraintOf(test.source), "linux", tagsIn(test.goFlags))
+		got := neededTags(constraintOf(test.source), "linux", gotool.ParseFlags(test.goFlags).Tags())
 		if strings.Join(got, ",") != test.want {
 			t.Errorf("%+v: got %q", test, got)
 		}

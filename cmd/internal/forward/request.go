@@ -7,6 +7,8 @@
 //
 // The two sides may be of different releases. The variable and the fields of the request therefore keep their meaning
 // for ever, and a new field must be optional.
+//
+// In a [Clone] of schism itself, the package passes the subcommand to a new build of the command instead.
 package forward
 
 import (

@@ -24,17 +24,6 @@ func constraintOf(source string) constraint.Expr {
 	return nil
 }
 
-// tagsFlag matches the flag -tags in GOFLAGS. A flag with spaces is quoted as a whole.
-var tagsFlag = regexp.MustCompile(`(?:^|\s)(?:--?tags=(\S*)|["']--?tags=([^"']*))`)
-
-// tagsIn returns the build tags in a value of GOFLAGS. The last flag counts.
-func tagsIn(goFlags string) (tags []string) {
-	for _, match := range tagsFlag.FindAllStringSubmatch(goFlags, -1) {
-		tags = strings.Fields(strings.ReplaceAll(match[1]+match[2], ",", " "))
-	}
-	return tags
-}
-
 // toolchainTag matches the build tags that the go command sets by itself: those of systems, processors, the compiler
 // and its modes, and, with a dot, those of releases and experiments. Setting one by hand breaks the standard library.
 var toolchainTag = regexp.MustCompile(`^(aix|android|darwin|dragonfly|\w+bsd|illumos|ios|js|linux|plan9|solaris|unix|` +

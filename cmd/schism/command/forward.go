@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"schism/cmd/internal/container"
 	"schism/cmd/internal/forward"
@@ -63,8 +64,16 @@ func (p *program) executeOrForward(root *cobra.Command, args []string) error {
 		}
 		return p.forward(root, args, destination{dir: dir, args: others})
 	}
+	if clone := p.cloneToBuild(root, c, args); clone != nil {
+		return runRebuilt(root, clone, args)
+	}
 	root.PersistentPreRun = p.remindOfOwnScenarios
 	err := root.Execute()
+	if _, lacksFlag := errors.AsType[*pflag.NotExistError](err); lacksFlag {
+		if near := entrypoint.Near("."); len(near) == 1 { // its library may have the flag
+			return withReleases(root.Context(), err, near[0])
+		}
+	}
 	unknown, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err)
 	if !isUnknown {
 		return err
@@ -261,7 +270,11 @@ func (p *program) forward(root *cobra.Command, original []string, d destination)
 	case root.Context().Err() != nil && err != nil, isInterrupted(root.Context()) && code == int(exitViolation):
 		return exitInterrupted
 	case err != nil:
-		return fmt.Errorf("%s: %w", relativePath(".", d.dir), err)
+		return withReleases(root.Context(), fmt.Errorf("%s: %w", relativePath(".", d.dir), err), d.dir)
+	case code == int(exitUsage) && !container.Needed(): // the command in a container prints the note itself
+		if note := releaseNote(root.Context(), d.dir); note != "" {
+			fmt.Fprintln(root.ErrOrStderr(), note)
+		}
 	}
 	return exitCode(code)
 }

@@ -58,7 +58,7 @@ func processOf(binary string) batchRunner {
 func (b batch) runProcess(ctx context.Context, binary string, bug int) (r batchResult, err error) {
 	run := exec.CommandContext(ctx, binary, "hunt", b.scenario, "--seeds", fmt.Sprintf("%d-%d", b.first, b.last),
 		"--workers", "1", "--json")
-	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(bug), "GOMAXPROCS=1",
+	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(bug), "GOMAXPROCS=1", rebuildVariable+"=0",
 		"SCHISM_WATCH=0", "SCHISM_HANG=0") // the caller handles crashes and hangs, by the CPU time of this one process
 	var stdout, stderr bytes.Buffer
 	run.Stdout, run.Stderr = &stdout, &stderr

@@ -112,7 +112,7 @@ func TestBugsInTheSourceAreFound(t *testing.T) {
 func firstFinding(t *testing.T, binary, scenario string, slip int, seeds string) (id string, seed uint64) {
 	t.Helper()
 	run := exec.Command(binary, "hunt", scenario, "--seeds", seeds, "--workers", "1", "--json")
-	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip))
+	run.Env = append(os.Environ(), mutation.Switch+"="+strconv.Itoa(slip), "SCHISM_REBUILD=0")
 	out, _ := run.Output() // a hunt that finds something fails
 	var result struct {
 		Runs     int
