@@ -14,8 +14,8 @@ import (
 	"testing"
 )
 
-// gitHost is the host in the addresses of repositories that the pages show. It does not exist.
-const gitHost = "git.example.com"
+// gitHost begins the addresses of repositories that the pages show. Go has special rules for GitHub's addresses.
+const gitHost = "github.com/your_team"
 
 // tagged is the version of the commit there.
 const tagged = "v0.1.0"
@@ -33,13 +33,13 @@ func hostModule(t *testing.T) []string {
 	// install.md depends on this nested module, whose requirements the cache may lack.
 	run(t, []string{"go", "mod", "download", "-C", "scenarios/hosted/etcdraft"})
 	source, host := copyModule(t), t.TempDir()
-	author := []string{"-c", "user.name=schism", "-c", "user.email=schism@" + gitHost, "-c", "commit.gpgsign=false"}
+	author := []string{"-c", "user.name=schism", "-c", "user.email=schism@example.com", "-c", "commit.gpgsign=false"}
 	for _, args := range [][]string{
 		{"init", "-q", "-b", "main"},
 		{"add", "."},
 		append(author, "commit", "-qm", "all"),
 		{"tag", tagged},
-		{"clone", "-q", "--bare", ".", filepath.Join(host, "you", "schism.git")},
+		{"clone", "-q", "--bare", ".", filepath.Join(host, "schism.git")},
 	} {
 		cmd := exec.Command("git", args...)
 		cmd.Dir = source
@@ -47,7 +47,7 @@ func hostModule(t *testing.T) []string {
 			t.Fatalf("git %v: %v\n%s", args, err, out)
 		}
 	}
-	// The rewrite covers the whole host, because Go asks for the address without ".git", too.
+	// The rewrite covers the whole account, because Go asks for the address without ".git".
 	return []string{
 		"GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + host + "/.insteadOf",

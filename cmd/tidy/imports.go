@@ -179,7 +179,7 @@ var layers = []layer{
 	{"scenarios/ending", nil},
 	{"scenarios/internal/debugger", []string{"sim"}},
 	{"cmd", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
-	{"cmd/schism", []string{"cmd/schism/command", "scenarios"}},
+	{"cmd/schism", []string{"cmd/schism/command", "cmd/schism/engine", "scenarios"}},
 	{"cmd/schism/engine", []string{"nemesis", "scenarios", "scenarios/lesson", "scenarios/recording"}},
 	{"cmd/schism/command", []string{"sim/...", "checker/...", "scenarios/...", "cmd/schism/mutation",
 		"nemesis", "cmd/internal/..."}},

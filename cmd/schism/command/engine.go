@@ -52,8 +52,8 @@ func (p *program) newEngine(ctx context.Context, stderr io.Writer, meanwhile str
 // engines returns both engines. Binaries from "make build" have them. Others build them with the Go toolchain of this
 // machine, once for each state of the source. If meanwhile is not "", it is printed before such a build.
 func (p *program) engines(ctx context.Context, stderr io.Writer, meanwhile string) (*builtEngine, error) {
-	if len(embeddedEngine) > 0 {
-		return decodeEngine(embeddedEngine)
+	if data := embeddedEngine(); len(data) > 0 {
+		return decodeEngine(data)
 	}
 	source, err := findSource(ctx)
 	if err != nil {

@@ -2,5 +2,5 @@
 
 package command
 
-// embeddedEngine is empty: this binary builds the engine of the page when it is needed.
-var embeddedEngine []byte
+// embeddedEngine returns nil: this binary builds the engine of the page when it is needed.
+func embeddedEngine() []byte { return nil }

@@ -14,7 +14,7 @@ import (
 // TestEngineIsBuiltOnce: as long as its source stays the same, the engine comes from the cache folder of the user.
 // Once a binary has used it, that binary needs neither Go nor the source.
 func TestEngineIsBuiltOnce(t *testing.T) {
-	if len(embeddedEngine) > 0 {
+	if len(embeddedEngine()) > 0 {
 		t.Skip("the engine is in this binary")
 	}
 	for _, name := range []string{"GOMODCACHE", "GOCACHE"} { // by default, these move with the home directory
@@ -78,7 +78,7 @@ func (p *firstPage) Write(line []byte) (int, error) {
 
 // TestPageWithoutGo: if a binary has no page and cannot build one, its error explains on one line how to get one.
 func TestPageWithoutGo(t *testing.T) {
-	if len(embeddedEngine) > 0 {
+	if len(embeddedEngine()) > 0 {
 		t.Skip("the engine is in this binary")
 	}
 	t.Setenv("PATH", t.TempDir())

@@ -17,6 +17,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"schism/cmd/internal/forward"
 )
 
 // writeModule creates the directory dir with a module that tests the main package in server. from is the value of the
@@ -49,12 +51,22 @@ func (s starter) writeModule(c *cobra.Command, dir, server, from string) (err er
 	if err := s.write(dir); err != nil {
 		return err
 	}
+	if err := os.WriteFile(filepath.Join(dir, ".gitignore"), []byte(keepVendored), 0o666); err != nil {
+		return err
+	}
 	module, err := readModule(ctx, root)
 	if err != nil {
 		return err
 	}
 	return source.require(ctx, dir, module)
 }
+
+// keepVendored is the .gitignore of a new module.
+const keepVendored = `# If you vendor this module, commit every file. A rule such as build/ or coverage.* in another
+# .gitignore would leave out parts of schism.
+!/vendor/
+!/vendor/**
+`
 
 // serverModule holds the parts of the server's go.mod that a nested module needs, as go mod edit -json prints them.
 type serverModule struct {
@@ -86,17 +98,6 @@ func (m serverModule) nestedPath() string {
 	return m.Module.Path + "/simulation"
 }
 
-// majorSuffix matches the end of a module path that names its major version.
-var majorSuffix = regexp.MustCompile(`(?:/|^gopkg\.in/.*\.)(v\d+)$`)
-
-// firstVersion returns the lowest version that the path of m allows.
-func (m serverModule) firstVersion() string {
-	if match := majorSuffix.FindStringSubmatch(m.Module.Path); match != nil {
-		return match[1] + ".0.0"
-	}
-	return "v0.0.0"
-}
-
 // replacements returns the flags of go mod edit with which a module in dir finds m. They repeat the replace lines of m,
 // since those count only in the main module.
 func (m serverModule) replacements(dir string) []string {
@@ -118,6 +119,20 @@ type moduleSource struct{ dir, path, version string }
 var gitURL = regexp.MustCompile(`^(?:[a-z+]+://)?(?:[\w.-]+@)?` +
 	`([\w-]+(?:\.[\w-]+)+)[:/]([\w./~-]+?)(?:\.git)?/?(?:@(\S+))?$`)
 
+// urlWithPort matches an address with a port. In git@host:22/schism, the number is a folder.
+var urlWithPort = regexp.MustCompile(`^(?:[a-z+]+://(?:[^/]*@)?)?[\w.-]+:\d+/`)
+
+// modulePath returns the path under which the go command downloads a Git repository. The suffix .git spares it a
+// question to the host's web server, but is forbidden for these hosts, which the go command knows.
+func modulePath(host, repository string) string {
+	host = strings.ToLower(host)
+	path := host + "/" + strings.TrimPrefix(repository, "/")
+	if slices.Contains([]string{"github.com", "bitbucket.org", "hub.jazz.net"}, host) {
+		return path
+	}
+	return path + ".git"
+}
+
 // schismSource returns the source that a value of --from names, or for "" that of this command.
 func schismSource(from string) (moduleSource, error) {
 	if info, ok := debug.ReadBuildInfo(); ok && from == "" {
@@ -128,11 +143,16 @@ func schismSource(from string) (moduleSource, error) {
 		}
 	}
 	dir := cmp.Or(localFolder(from), builtFrom())
-	if _, err := os.Stat(filepath.Join(dir, builtInProgram)); err == nil && dir != "" {
+	isModule := exists(filepath.Join(dir, "go.mod")) // a vendored copy is not
+	if dir != "" && isModule && exists(filepath.Join(dir, builtInProgram)) {
 		return moduleSource{dir: dir}, nil
 	}
+	if urlWithPort.MatchString(from) {
+		return moduleSource{}, errors.New("the address in --from has a port, which a Go module path cannot have; " +
+			"omit the port and let Git's setting url.<base>.insteadOf add it, or name a clone")
+	}
 	if m := gitURL.FindStringSubmatch(from); m != nil {
-		return moduleSource{path: m[1] + "/" + m[2] + ".git", version: cmp.Or(m[3], "main")}, nil
+		return moduleSource{path: modulePath(m[1], m[2]), version: cmp.Or(m[3], "main")}, nil
 	}
 	if from == "" {
 		return moduleSource{}, errors.New("the test imports schism, whose source this command cannot find; " +
@@ -152,7 +172,8 @@ func localFolder(from string) string {
 	return filepath.FromSlash(strings.TrimSuffix(address.Path, "/.git"))
 }
 
-// require writes the files of a module in dir that depends on schism and on the server.
+// require writes the files of a module in dir that depends on schism. Once a file imports a package of the server,
+// go mod tidy finds that too.
 func (s moduleSource) require(ctx context.Context, dir string, server serverModule) error {
 	env := []string{"GOWORK=off", "GOFLAGS=-mod=mod"}
 	replacement := s.path + "@" + s.version
@@ -167,11 +188,9 @@ func (s moduleSource) require(ctx context.Context, dir string, server serverModu
 	}
 	for _, args := range [][]string{
 		{"mod", "init", server.nestedPath()},
+		{"mod", "edit", "-tool", forward.CommandPackage}, // so that go mod vendor copies the command, too
 		slices.Concat([]string{"mod", "edit"}, server.replacements(dir), []string{"-replace", "schism=" + replacement}),
 		{"mod", "tidy"},
-		// No file imports the server yet, so tidy would remove this line. list completes go.mod and go.sum for it.
-		{"mod", "edit", "-require", server.Module.Path + "@" + server.firstVersion()},
-		{"list", "-test", "-deps"},
 	} {
 		if _, err := goOutput(ctx, dir, env, args...); err != nil {
 			return err
@@ -180,8 +199,7 @@ func (s moduleSource) require(ctx context.Context, dir string, server serverModu
 	// A workspace around dir does not list the new module, and the go command would refuse to test it.
 	workspace, err := goOutput(ctx, dir, nil, "env", "GOWORK")
 	if err == nil && workspace != "" && workspace != "off" {
-		absolute, _ := filepath.Abs(dir)
-		_, err = goOutput(ctx, dir, []string{"GOWORK=" + filepath.Join(absolute, "go.work")}, "work", "init", ".")
+		_, err = goOutput(ctx, dir, []string{"GOWORK=" + filepath.Join(realPath(dir), "go.work")}, "work", "init", ".")
 	}
 	return err
 }
@@ -190,7 +208,7 @@ func (s moduleSource) require(ctx context.Context, dir string, server serverModu
 func goOutput(ctx context.Context, dir string, env []string, args ...string) (string, error) {
 	c := exec.CommandContext(ctx, "go", args...)
 	var stderr strings.Builder
-	c.Dir = dir
+	c.Dir = realPath(dir) // the go command takes ".." in a go.mod by its text
 	c.Stderr = &stderr
 	c.Env = append(c.Environ(), env...)
 	out, err := c.Output()
@@ -202,18 +220,25 @@ func goOutput(ctx context.Context, dir string, env []string, args ...string) (st
 
 // relativePath returns the path from one directory to another, as the go command wants it: ".", "./cmd/x" or "../x".
 func relativePath(from, to string) string {
-	resolve := func(dir string) string {
-		dir, _ = filepath.Abs(dir)
-		resolved, _ := filepath.EvalSymlinks(dir)
-		return cmp.Or(resolved, dir)
-	}
-	path, err := filepath.Rel(resolve(from), resolve(to))
+	path, err := filepath.Rel(realPath(from), realPath(to))
 	path = filepath.ToSlash(path)
 	switch {
 	case err != nil:
-		return resolve(to)
+		return realPath(to)
 	case path == "." || path == ".." || strings.HasPrefix(path, "../"):
 		return path
 	}
 	return "./" + path
+}
+
+// realPath returns the absolute path of a folder, without symbolic links if it exists.
+func realPath(dir string) string {
+	if strings.HasPrefix(filepath.Clean(dir), "..") { // the parent of the real folder, and not that of a link
+		current, _ := os.Getwd()
+		resolved, _ := filepath.EvalSymlinks(current)
+		dir = filepath.Join(cmp.Or(resolved, current), dir)
+	}
+	dir, _ = filepath.Abs(dir)
+	resolved, _ := filepath.EvalSymlinks(dir)
+	return cmp.Or(resolved, dir)
 }

@@ -17,9 +17,9 @@ func TestNestedModuleFindsTheServerAndItsReplacements(t *testing.T) {
 	}
 	const replacements = "replace example.com/api => ./api\nreplace example.com/log v1.0.0 => example.com/fork v1.2.0\n"
 	for path, want := range map[string]string{
-		"shapes":            "shapes/simulation v0.0.0",
-		"example.com/kv/v3": "example.com/kv/v3/simulation v3.0.0",
-		"gopkg.in/kv.v2":    "simulation v2.0.0",
+		"shapes":            "shapes/simulation",
+		"example.com/kv/v3": "example.com/kv/v3/simulation",
+		"gopkg.in/kv.v2":    "simulation",
 	} {
 		text := "module " + path + "\n" + replacements
 		if err := os.WriteFile(filepath.Join(root, "go.mod"), []byte(text), 0o666); err != nil {
@@ -29,7 +29,7 @@ func TestNestedModuleFindsTheServerAndItsReplacements(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := m.nestedPath() + " " + m.firstVersion(); got != want {
+		if got := m.nestedPath(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 		want = "-replace " + path + "=.. -replace example.com/api=../api " +
@@ -61,5 +61,25 @@ func TestStarterTestHasTheVariablesThatReportsAssign(t *testing.T) {
 		if !strings.Contains(starterTest, "\t"+name+" := ") {
 			t.Errorf("the code after \"past it\" needs the variable %s", name)
 		}
+	}
+}
+
+func TestGitAddressBecomesAModulePath(t *testing.T) {
+	for _, tt := range []struct{ from, want string }{
+		{"https://github.com/team/schism.git", "github.com/team/schism@main"},
+		{"git@github.com:team/schism.git@v1.2.0", "github.com/team/schism@v1.2.0"},
+		{"GitHub.com/Team/schism/", "github.com/Team/schism@main"},
+		{"https://me@bitbucket.org/team/schism.git", "bitbucket.org/team/schism@main"},
+		{"https://git.example.com/a/b/schism", "git.example.com/a/b/schism.git@main"},
+		{"git@git.example.com:22/schism", "git.example.com/22/schism.git@main"},
+		{"ssh://git@git.example.com:2222/team/schism.git", "has a port"},
+		{"git.example.com:8443/team/schism.git", "has a port"},
+	} {
+		t.Run(tt.from, func(t *testing.T) {
+			s, err := schismSource(tt.from)
+			if s.path+"@"+s.version != tt.want && (err == nil || !strings.Contains(err.Error(), tt.want)) {
+				t.Errorf("got %+v, %v, want %s", s, err, tt.want)
+			}
+		})
 	}
 }
