@@ -38,7 +38,8 @@ type HuntSummary struct {
 	Reached []string `json:"reached,omitempty"`
 	// Sometimes is opaque. It records which assertions of that kind the runs have evaluated, and which have held.
 	Sometimes sometimesTally `json:"sometimes,omitempty"`
-	// Exercised is opaque. It records which operations have met a fault, and which operator's requests have succeeded.
+	// Exercised is opaque. It records which checks have applied, which operations have met a fault, and which
+	// operator's requests have succeeded.
 	Exercised sometimesTally `json:"exercised,omitempty"`
 	// Notices lists the first texts of Run.Notice in sorted order.
 	Notices []string `json:"notices,omitempty"`

@@ -11,11 +11,14 @@ import (
 	"schism/sim"
 )
 
-// This file finds the operations and the operator's requests that a test describes, but that a hunt has not exercised.
+// This file finds the checks, the operations and the operator's requests that a test describes, but that a hunt has not
+// exercised.
 
 // exercisedBy maps the line that reports each of them as not tested to whether the run has exercised it.
 func exercisedBy(r *Report) sometimesTally {
 	t := sometimesTally{}
+	r.Checklist.Tally(func(line string, isExercised bool) { t[line] = isExercised })
+
 	y := &r.Scenario.System
 	for _, request := range y.Protocol.Deployment.Operator {
 		line := fmt.Sprintf("the operator's request %q: it has not succeeded in any run", request.Name)
@@ -58,7 +61,7 @@ func isOperation(input any, name string) bool {
 	return in.Do == name && in.Server == ""
 }
 
-// unexercised returns the lines for the operations and requests that no run of their system has exercised.
+// unexercised returns the lines for the checks, operations and requests that no run of their system has exercised.
 func (r *HuntReport) unexercised() []string {
 	return r.bySystem(func(sum *HuntSummary) []string {
 		lines := slices.Sorted(maps.Keys(sum.Exercised))

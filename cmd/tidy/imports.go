@@ -22,7 +22,7 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 var (
 	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
 		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout",
-		"scenarios/internal/pacing", "scenarios/internal/recorded"}
+		"scenarios/internal/pacing", "scenarios/internal/checklist", "scenarios/internal/recorded"}
 	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks",
 		"scenarios/internal/experiment"}, forTools...)
 )
@@ -56,7 +56,7 @@ var layers = []layer{
 	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference",
-		"scenarios/internal/maintenance", "scenarios/internal/failure/places",
+		"scenarios/internal/maintenance", "scenarios/internal/failure/places", "scenarios/internal/checklist",
 		"scenarios/internal/observe/missed", "scenarios/internal/casefiles", "scenarios/internal/classify",
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
 		"checker/model", "scenarios/internal/observe/lease", "scenarios/internal/failure/interruptions",
@@ -97,12 +97,15 @@ var layers = []layer{
 	{"scenarios/internal/failure/places", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/classify",
 		"scenarios/internal/sites"}},
 	{"scenarios/internal/brief", nil},
+	{"scenarios/internal/checklist", []string{"nemesis", "checker", "scenarios/internal/promise",
+		"scenarios/internal/observe/lease", "scenarios/internal/observe/overlap"}},
 	{"scenarios/internal/maintenance", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/classify", []string{"sim", "nemesis"}},
 	{"scenarios/internal/checkout", []string{"sim/printable"}},
 	{"scenarios/internal/observe/stall", nil},
 	{"scenarios/internal/observe/expense", []string{"sim", "sim/printable", "scenarios/internal/brief"}},
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding",
+		"scenarios/internal/checklist",
 		"scenarios/internal/edition", "scenarios/internal/promise", "scenarios/internal/recorded"}},
 	{"scenarios/internal/padding", []string{"sim", "checker/model"}},
 	{"scenarios/internal/observe/readback", []string{"sim", "checker/model", "scenarios/harness"}},

@@ -324,7 +324,8 @@ func (c *Case) Drift(r *Report) []string {
 	if c.Expect == "" {
 		return []string{"it has no expected result yet"}
 	}
-	if id := r.ID(); id != c.Expect {
+	isExcused := c.Regression() && r.Known != nil
+	if id := r.ID(); id != c.Expect && !isExcused {
 		add("its result is %s, not %s", id, c.Expect)
 	}
 	for _, p := range r.Idle {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/checklist"
 	"schism/sim"
 )
 
@@ -72,8 +73,11 @@ func (h *host) newServer(id sim.NodeID) sim.Machine {
 	case checker.Replica:
 		h.Run.CheckOn(leadersOff)
 		h.Run.CheckOn(viewsOff)
+		h.Run.checklist.Declare(checklist.Replica, 0)
+		h.Run.checklist.Declare(checklist.Leaders, 0)
 	case sim.Leader:
 		h.Run.CheckOn(leadersOff)
+		h.Run.checklist.Declare(checklist.Leaders, 0)
 	}
 	return m
 }

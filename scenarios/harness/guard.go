@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/checklist"
 	"schism/sim/printable"
 )
 
@@ -11,7 +12,8 @@ import (
 // it a regression case. Copies of a case share their Guard, so replace it instead of changing it.
 //
 // Some needs of a case can be met only while the bug exists, so the first save after the fix removes them. It never
-// removes the need for a stall at a line. Later saves keep all needs, so a weakened case stays weakened.
+// removes the need for a check, or for a stall at a line. Later saves keep all needs, so a weakened case stays
+// weakened.
 type Guard struct {
 	// Violation is the ID of the failure. Story is the story of the failing run, "" if it was not recorded.
 	Violation, Story string
@@ -26,6 +28,9 @@ type Guard struct {
 	// an effect. A regression case that falls short of either is weakened.
 	Marks  []string
 	Faults int
+	// Checks lists the optional checks that have found the failure, and that the runs of the case must therefore
+	// exercise. It is exported for schism's own packages only.
+	Checks []checklist.Check `json:"-"`
 }
 
 // Regression reports whether c is a regression case: it was saved for a failure, and now expects a clean run.
@@ -48,6 +53,7 @@ func (c *Case) updateGuard(before *Case) {
 	fails := c.Expect == g.Violation
 	if fails {
 		g.Story = c.Story
+		g.Checks = c.Settled.Checklist.Needs(c.Expect, c.Settled.Violation == nil)
 	}
 	if fails || g.Marks == nil && g.Faults == 0 {
 		g.Marks = c.Settled.marksBeforeViolation()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"schism/scenarios/internal/checklist"
 	"schism/sim/printable"
 )
 
@@ -23,6 +24,9 @@ const (
 func (g *Guard) head() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "guards %s\n", g.Violation)
+	for _, check := range g.Checks {
+		fmt.Fprintf(&b, "needs check %s\n", check)
+	}
 	if g.Faults > 0 {
 		fmt.Fprintf(&b, "needs faults %d\n", g.Faults)
 	}
@@ -80,13 +84,17 @@ func headGuards(c *Case, value string) error {
 func headNeeds(c *Case, value string) error {
 	g := c.guard()
 	kind, rest := cutWord(value)
+	check, isCheck := checklist.Parse(rest)
 	switch n, err := strconv.Atoi(rest); {
 	case strings.EqualFold(kind, "faults") && err == nil && n >= 0:
 		g.Faults = n
 	case strings.EqualFold(kind, "mark") && isOneLine(rest):
 		g.Marks = append(g.Marks, rest)
+	case strings.EqualFold(kind, "check") && isCheck && isOneLine(check.Name):
+		g.Checks = append(g.Checks, check)
 	default:
-		return fmt.Errorf(`needs: want "faults 2" or "mark leader-elected", not %s`, printable.Excerpt(value))
+		return fmt.Errorf(`needs: want "faults 2", "mark leader-elected" or "check System.Judge", not %s`,
+			printable.Excerpt(value))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/checklist"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/promise"
@@ -85,6 +86,8 @@ type Report struct {
 	Audits Audits
 	// Excuses counts the duties that the run has waived. It is exported for schism's own packages only.
 	Excuses promise.Excuses
+	// Checklist lists the optional checks of the run. It is exported for schism's own packages only.
+	Checklist checklist.Log `json:"-"`
 	// NotJudged is set if the run finished with successful operations, and the system has no judge for their answers.
 	NotJudged bool
 	// Leaderless is set if no server that was running at the end implements [sim.Leader].

@@ -4,8 +4,15 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/checklist"
 	"schism/scenarios/programs/internal/node"
 )
+
+// listChecks records which of the optional checks are on in a run, and which are off.
+func (b *blueprint) listChecks(r *harness.Run) {
+	b.declareChecks(r)
+	b.listChecksOff(r)
+}
 
 // listChecksOff records the checks that the cluster leaves out, for the summary of a hunt. A check of logs counts as on
 // if any server has its pattern, since a cluster may have programs to which it does not apply.
@@ -32,4 +39,21 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 			r.CheckOff(check.text)
 		}
 	}
+}
+
+// declareChecks records the optional checks that the cluster has turned on.
+func (b *blueprint) declareChecks(r *harness.Run) {
+	log := harness.ChecklistOf(r)
+	if bound := b.longestStop(); bound > 0 {
+		log.Declare(checklist.StopsWithin, bound)
+	}
+	log.DeclareIf(b.localRead != nil, checklist.LocalRead)
+	log.DeclareIf(b.leaders == node.LeadersWithTerms, checklist.LogLeads)
+	for _, p := range b.all {
+		log.DeclareIf(p != b.client && !p.MayExit, checklist.Exits)
+		log.DeclareIf(p.patterns.Applied != nil, checklist.LogApplied)
+		log.DeclareIf(p.patterns.State != nil, checklist.LogState)
+		log.DeclareIf(p.patterns.Members != nil, checklist.LogMembers)
+	}
+	log.DeclareIf(r.Setting(raceSetting) == raceOn, checklist.Races)
 }

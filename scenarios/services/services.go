@@ -27,6 +27,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/checklist"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/recorded"
 	"schism/sim"
@@ -229,6 +230,7 @@ func (s *service) setUp(r *harness.Run, y *harness.ServiceOf[model.Request, mode
 	pick := func(name string, values []int) int { return harness.Vary(r, name, values[0], values[1:]...) }
 	run := harness.PromisesOf(r)
 	s.bind(run, y)
+	harness.ChecklistOf(r).DeclareIf(s.UniquePositions && !run.IsSurvey, checklist.UniquePositions)
 	if promise.IsSameFunc(y.Final.Reads, drain) && harness.Has(r, recorded.FullDrain) {
 		y.Final.Reads = drainFully
 		if harness.Has(r, recorded.RefilledDrain) {

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/checklist"
 	"schism/sim"
 )
 
@@ -31,7 +32,7 @@ type Comparison struct {
 }
 
 // ComparisonTitle is the title of the report of a [Comparison].
-const ComparisonTitle = "local reads"
+const ComparisonTitle = checklist.LocalReads
 
 // Reports returns the result of the comparison, if the run has had one.
 func (c *Comparison) Reports() []checker.Report {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/harness"
 	"schism/scenarios/internal/observe/overlap"
 )
 
@@ -62,6 +63,7 @@ func (r *Run) noteMatches(p *Patterns, line string) {
 		matches := match(f.pattern(p), line) != nil
 		if matches {
 			r.CheckOn(f.off())
+			harness.ChecklistOf(r.Run).Witness("Log." + f.name)
 		}
 		return matches
 	})

@@ -1,0 +1,106 @@
+// Package checklist records which of a test's optional checks a run has exercised. A run passes a check that is off, or
+// that has had nothing to examine, so such a pass proves nothing. For example, a server that hangs after SIGTERM passes
+// every run without Program.StopsWithin, and every run in which it gets no SIGTERM.
+//
+// A hunt therefore names the declared checks that no run has exercised, and a saved case needs the checks that have
+// found its violation. The package judges nothing, and changes no run.
+package checklist
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Check is a check with its tolerance.
+type Check struct {
+	// Name is one of the constants of this package, a result of [Level], or the ID in a judge's report.
+	Name string
+	// Allows is the delay or the loss that the check tolerates, such as the value of Program.StopsWithin. A check with
+	// a greater tolerance may miss the same bug.
+	Allows time.Duration
+}
+
+// String returns the form that cases have: "Program.StopsWithin 3s".
+func (c Check) String() string {
+	if c.Allows == 0 {
+		return c.Name
+	}
+	return c.Name + " " + c.Allows.String()
+}
+
+// Parse reads the result of [Check.String].
+func Parse(text string) (_ Check, ok bool) {
+	switch words := strings.Fields(text); len(words) {
+	case 1:
+		return Check{Name: words[0]}, true
+	case 2:
+		allows, err := time.ParseDuration(words[1])
+		return Check{words[0], allows}, err == nil && allows >= 0
+	}
+	return Check{}, false
+}
+
+// Log lists the checks of one run, or of several. It has each [Check] once. The zero value is empty.
+type Log struct{ uses []use }
+
+type use struct {
+	Check
+	isExercised bool
+}
+
+// Declare records that the test has a check. A check that applies to every run is exercised at once.
+func (l *Log) Declare(name string, allows time.Duration) {
+	l.add(use{Check{name, allows}, rowOf(name).witness == ""})
+}
+
+// DeclareIf declares a check without a tolerance if isOn is set.
+func (l *Log) DeclareIf(isOn bool, name string) {
+	if isOn {
+		l.Declare(name, 0)
+	}
+}
+
+func (l *Log) add(u use) {
+	if i := slices.IndexFunc(l.uses, func(other use) bool { return other.Check == u.Check }); i >= 0 {
+		l.uses[i].isExercised = l.uses[i].isExercised || u.isExercised
+		return
+	}
+	l.uses = append(l.uses, u)
+}
+
+// Witness records an event of the run, such as a mark or the report of a judge. It exercises the declared checks that
+// wait for that event.
+func (l *Log) Witness(event string) {
+	for i := range l.uses {
+		if u := &l.uses[i]; !u.isExercised && rowOf(u.Name).witness == event {
+			u.isExercised = true
+		}
+	}
+}
+
+// EndedBy records the violation that has ended the run. It exercises the declared checks that can report it.
+func (l *Log) EndedBy(id string) {
+	for i := range l.uses {
+		if u := &l.uses[i]; rowOf(u.Name).canReport(id) {
+			u.isExercised = true
+		}
+	}
+}
+
+// Add adds the checks of further runs.
+func (l *Log) Add(other Log) {
+	for _, u := range other.uses {
+		l.add(u)
+	}
+}
+
+// Tally calls note for each declared check that a hunt must name unless some run exercises it. line is the text for
+// that gap.
+func (l Log) Tally(note func(line string, isExercised bool)) {
+	for _, u := range l.uses {
+		if idle := rowOf(u.Name).idle; idle != "" {
+			note(u.Name+": "+idle, u.isExercised)
+		}
+	}
+}
