@@ -17,6 +17,7 @@ import (
 	"schism/scenarios/internal/recorded"
 	"schism/scenarios/wholefile"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // CasesDir is the directory of the built-in corpus, relative to the directory of this package. Its cases are replayed
@@ -130,6 +131,8 @@ type CaseResult struct {
 	Mismatches, Weaknesses []string
 	// replaced is the number of variants without a verdict, which Runs does not count.
 	replaced int
+	// caveats lists the parts that the runs have not tested, although they do not weaken the case.
+	caveats []string
 }
 
 // Check replays the case as tests and the subcommands replay and ci do.
@@ -143,13 +146,18 @@ type CaseResult struct {
 // variants, which have other seeds. Both numbers are divided by System.Cost, but are at least 4.
 //
 // A stall of a whole program aims at the statement that it hit in the failure. If that statement is gone, some variants
-// try the other lines of its function. If the stall hits none of them either, the case is weakened.
+// try the other lines of its function. If the stall hits none of them either, the case is weakened. A stall at a change
+// of a file is also tried at the changes around it.
 //
 // A fault that waits for the mark few-copies cannot happen once the bug is fixed. If no run reaches that mark, half of
 // the variants inject the fault after one of the first acknowledged writes instead.
 //
 // A variant without a verdict is replaced by another one. If a run needs more replacements than half its number of
 // variants, the case has no verdict.
+//
+// A run with a known finding neither fails a regression case nor counts for it, and is replaced too. The case is
+// weakened if less than half of the shrunk run's variants are left, or if the known finding has the violation that the
+// case guards against. It is also weakened if the test has lost one of its settings, or the check that found its bug.
 //
 // Check returns an error if the case cannot be run, if the system is not deterministic, or if ctx ends first.
 func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error) {
@@ -160,7 +168,7 @@ func (k *CorpusCase) Check(ctx context.Context, strict bool) (*CaseResult, error
 
 // status returns the status of the case c, whose result is r.
 func (r *CaseResult) status(c *Case, strict bool) CaseStatus {
-	switch verdict := r.Report.Verdict; {
+	switch verdict := r.verdict(c); {
 	case verdict == checker.Invalid && (c.Expect == Clean || c.Expect == ""):
 		return CaseRegressed
 	case verdict == checker.Unknown && c.Regression():
@@ -177,12 +185,30 @@ func (r *CaseResult) status(c *Case, strict bool) CaseStatus {
 	return CasePassed
 }
 
+// verdict returns the verdict of r.Report as far as it concerns the case c. A known finding does not count against a
+// regression case.
+func (r *CaseResult) verdict(c *Case) checker.Verdict {
+	if c.Regression() && r.Report.Known != nil {
+		return checker.Valid
+	}
+	return r.Report.Verdict
+}
+
+// validRuns returns the clauses on the runs of a case that has passed: "42 runs are valid".
+func (r *CaseResult) validRuns() string {
+	text := printable.Count(r.Runs, "run") + printable.Plural(r.Runs, " is valid", " are valid")
+	if r.replaced > 0 {
+		text += fmt.Sprintf(", and %d more had no verdict", r.replaced)
+	}
+	return strings.Join(append([]string{text}, r.caveats...), "; ")
+}
+
 // Summary returns one line about the result of the case c, such as "regression: linearizability is back".
 //
 // A violation "is back" only if c itself has it. The variants are so many that almost any bug of the system fails one
 // of them, often with the same ID. But after a change of the code, the bug of c may fail only a variant, too.
 func (r *CaseResult) Summary(c *Case) string {
-	if r.Report.Verdict == checker.Valid && (c.Regression() || r.Status == CaseStale) {
+	if r.verdict(c) == checker.Valid && (c.Regression() || r.Status == CaseStale) {
 		return r.outcome(c) + movedLinesSuffix(c)
 	}
 	return r.outcome(c)
@@ -212,11 +238,8 @@ func (r *CaseResult) outcome(c *Case) string {
 		return "weakened: " + r.Weaknesses[0]
 	case r.Status == CaseStale && len(r.Mismatches) > 0:
 		return "stale: " + r.Mismatches[0]
-	case r.replaced > 0:
-		return fmt.Sprintf("passed: %d runs are valid, and %d more had no verdict; the case guards against %s", r.Runs,
-			r.replaced, c.Guard.Violation)
 	case c.Regression():
-		return fmt.Sprintf("passed: %d runs are valid; the case guards against %s", r.Runs, c.Guard.Violation)
+		return "passed: " + r.validRuns() + "; the case guards against " + c.Guard.Violation
 	}
 	return "passed"
 }

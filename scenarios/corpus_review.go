@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/debugger"
 	"schism/scenarios/internal/failure/regression"
-	"schism/sim/printable"
+	"schism/sim"
 )
 
 // caseReview is one check of a saved case, with the options and results that only schism's own callers need. The
@@ -97,6 +98,7 @@ func (v *caseReview) addVariants(ctx context.Context, r *CaseResult) (*regressio
 
 	r.Runs = runs.Runs
 	r.replaced = runs.Replaced
+	r.caveats = runs.Caveats(r.Run)
 	switch runs.Failed {
 	case nil:
 		r.Weaknesses = runs.Weaknesses(r.Run)
@@ -120,17 +122,30 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 	if c.Expect == "" {
 		hideLayout(c)
 	}
+	before := *c
 	if err := c.Settle(); err != nil {
 		return nil, err
 	}
+	if before.Guard != nil && isOtherKnownBug(&before, c.Settled) {
+		c.Expect = Clean
+		c.Guard = before.Guard
+		c.Places = before.Places
+	}
 
 	r, runs, err := v.check(ctx)
-	if err == nil && failed && r.Status == CaseWeakened {
-		c.Guard, v.Dropped = runs.Attainable(c)
-		r.Weaknesses = runs.Weaknesses(c)
-		r.Status = r.status(c, false)
+	if err != nil || !failed || runs == nil || runs.Failed != nil {
+		return r, err
 	}
-	return r, err
+	c.Guard, v.Dropped = runs.Attainable(c)
+	v.Dropped = append(v.Dropped, runs.DropLostSettings(c, r.Report)...)
+	r.Weaknesses = runs.Weaknesses(c)
+	r.Status = r.status(c, false)
+	return r, nil
+}
+
+// isOtherKnownBug reports whether r, a run of c, has only known findings, and not the violation that c expects.
+func isOtherKnownBug(c *Case, r *Report) bool {
+	return r.Known != nil && !slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == c.Expect })
 }
 
 // conclude sets the conclusion about a saved failure, whose own run has the result own. After an edit, that run often
@@ -138,6 +153,9 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) {
 	if own.Status == CaseReproduced {
 		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
+		for _, s := range own.Report.Unread {
+			v.Conclusion += "; " + regression.LostSetting(s)
+		}
 		return nil
 	}
 
@@ -148,7 +166,7 @@ func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) 
 			return err
 		}
 	}
-	if r.Report.Verdict != checker.Valid {
+	if r.Report.Verdict != checker.Valid && !isOtherKnownBug(&c, r.Report) {
 		where := "in a run that differs from the saved one"
 		if r.Report.Digest == c.Digest {
 			where = "in the saved run"
@@ -157,38 +175,60 @@ func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) 
 		return nil
 	}
 	if changed := c.ChangedArguments(); changed != "" {
-		v.Conclusion = "no verdict: the run is valid, but " + changed
+		v.Conclusion = "no verdict: the run " + passingPhrase(r.Report) + ", but " + changed
 		return nil
 	}
 
-	if c.Guard == nil { // a case of schema 1
-		c.Guard = &Guard{Violation: c.Expect}
+	return v.concludeFromVariants(ctx, r)
+}
+
+// concludeFromVariants is conclude for a failure whose own run, with the result r, no longer has its violation. It may
+// change r.Run, which must be a copy of the saved case.
+func (v *caseReview) concludeFromVariants(ctx context.Context, r *CaseResult) error {
+	c := r.Run
+	var guard Guard // a case of schema 1 has none
+	if c.Guard != nil {
+		guard = *c.Guard
 	}
+	if guard.Violation != c.Expect { // the recorded checks are those of another failure
+		guard.Violation = c.Expect
+		guard.Checks = nil
+	}
+	c.Guard = &guard
+
 	runs, err := v.addVariants(ctx, r)
 	if err != nil {
 		return err
 	}
 	if runs.Failed != nil {
 		v.Variant = r
-		v.Conclusion = notFixed(&c, r.Report, fmt.Sprintf("in a variant of the case, with seed %d", r.Run.Seed))
+		v.Conclusion = notFixed(c, r.Report, fmt.Sprintf("in a variant of the case, with seed %d", r.Run.Seed))
 		if r.Report.Verdict == checker.Invalid {
 			v.Conclusion += "; the case itself passes, so this may also be another bug"
 		}
 		return nil
 	}
 
-	c.Guard, _ = runs.Attainable(&c)
-	valid := printable.Count(r.Runs, "run") + " are valid"
-	if weaknesses := runs.Weaknesses(&c); len(weaknesses) > 0 {
-		v.Conclusion = "missed its fault: " + valid + ", but " + weaknesses[0] + movedLinesSuffix(&c)
+	if reasons := runs.Blindness(c); len(reasons) > 0 {
+		v.Conclusion = "no verdict: no run has a new violation, but " + reasons[0]
 		return nil
 	}
-	if r.replaced > 0 {
-		valid += fmt.Sprintf(", and %d more had no verdict", r.replaced)
+	c.Guard, _ = runs.Attainable(c)
+	if weaknesses := runs.Weaknesses(c); len(weaknesses) > 0 {
+		v.Conclusion = "missed its fault: " + r.validRuns() + ", but " + weaknesses[0] + movedLinesSuffix(c)
+		return nil
 	}
 	v.IsFixed = true
-	v.Conclusion = "no longer fails: " + valid + movedLinesSuffix(&c)
+	v.Conclusion = "no longer fails: " + r.validRuns() + movedLinesSuffix(c)
 	return nil
+}
+
+// passingPhrase describes a run without a new violation.
+func passingPhrase(r *Report) string {
+	if r.Known != nil {
+		return "has only a known finding"
+	}
+	return "is valid"
 }
 
 // notFixed returns the conclusion about the failure c if one of its runs is not valid. where names that run.

@@ -89,6 +89,16 @@ var survivors = []survivor{
 	{mistake: "raft/unsaved-entries", fix: edit{"raft.go", "\tcase *bug == \"unsaved-entries\":\n", ""}},
 }
 
+// newCallers gives the helpers that change files another caller, which runs before the old ones. Its keys are the
+// programs that have such helpers.
+var newCallers = map[string][]edit{
+	"kv":      {{"main.go", `values[r.PathValue("key")] = r.FormValue("v")`, "fsync(\".\")\nANCHOR"}},
+	"journal": {newManifest},
+	"queue":   {newManifest},
+}
+
+var newManifest = edit{"journal.go", "defer compacting.Unlock()", "ANCHOR\nreplace(\"manifest\", nil)"}
+
 // survival counts the results of all survivors.
 type survival struct {
 	replays, exact int
@@ -216,7 +226,7 @@ func (l *bugLife) repair() {
 	}
 }
 
-// regress replays the regression case after three refactorings, without the bug and with it.
+// regress replays the regression case after a new caller and three refactorings, without the bug and with it.
 func (l *bugLife) regress() {
 	var drawn []refactoring
 	var names []string
@@ -231,7 +241,8 @@ func (l *bugLife) regress() {
 		run = l.withLogs
 	}
 	replay := func(version string, edits ...edit) int {
-		l.commit(refactor(l.t, l.patched(slices.Concat(edits, l.extraction)...), l.seed, drawn...))
+		edits = slices.Concat(edits, l.extraction, newCallers[filepath.Dir(l.mistake)])
+		l.commit(refactor(l.t, l.patched(edits...), l.seed, drawn...))
 		r := run("replay", l.shrunk)
 		l.t.Logf("%s: exit code %d, %s", version, r.code, r.lastLine)
 		if r.code == 0 && l.misses(r, l.aims) {

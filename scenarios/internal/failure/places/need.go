@@ -14,8 +14,11 @@ import (
 type Need struct {
 	// Index is the position of its entry in the schedule.
 	Index int
-	// Stall has the places of today's build, even if the entry draws its place.
+	// Stall has the places of today's build, even if the entry draws its place or names no caller.
 	Stall sim.Stall
+	// IsTentative is set if the stall was drawn, and the shrinker has not tried the run without it. A run may have
+	// dozens of such stalls, and its failure may need none of them.
+	IsTentative bool
 	// Others lists the lines at which the bug may be now, if the code around the statement has changed.
 	Others []sites.Line
 
@@ -37,7 +40,9 @@ func (s Set) Needs(schedule nemesis.Schedule) (needs []Need) {
 		if stall.At == "" {
 			stall = h.stall
 		}
-		n := Need{Index: i, Stall: s.aim(stall), Others: at.today.Neighbours, at: at, from: s.at(stall.From)}
+		stall.From = h.stall.From
+		n := Need{Index: i, Stall: s.aim(stall), IsTentative: h.isTentative, Others: at.today.Neighbours, at: at,
+			from: s.at(stall.From)}
 		if n.from != nil {
 			n.Others = slices.Concat(n.Others, n.from.today.Neighbours)
 		}
@@ -50,7 +55,7 @@ func (s Set) Needs(schedule nemesis.Schedule) (needs []Need) {
 func (s Set) Orphans(schedule nemesis.Schedule) (entries []nemesis.Entry) {
 	recorded := s.Recorded(schedule)
 	for _, h := range s.hits {
-		if h.indexIn(recorded) < 0 {
+		if h.indexIn(recorded) < 0 && !h.isTentative {
 			entries = append(entries, h.entry)
 		}
 	}
@@ -64,9 +69,10 @@ func (h hit) indexIn(schedule nemesis.Schedule) int {
 	if i := slices.IndexFunc(schedule, isSame); i >= 0 {
 		return i
 	}
+	planned, _ := StallOf(h.entry)
 	return slices.IndexFunc(schedule, func(e nemesis.Entry) bool {
 		stall, _ := StallOf(e)
-		return stall.At == h.stall.At && stall.From == h.stall.From
+		return stall.At == h.stall.At && (stall.From == h.stall.From || stall.From == planned.From)
 	})
 }
 
@@ -82,6 +88,12 @@ func (n Need) IsExtracted() bool { return n.at.today.IsExtracted }
 // isReworded reports whether no line has the text of the statement any more.
 func (t *statement) isReworded() bool { return t != nil && t.today.Statement != t.anchor.Statement }
 
+// isReplacedBy reports whether the statement is reworded, and the given place is another line of its function.
+func (t *statement) isReplacedBy(place string) bool {
+	isAtPlace := func(l sites.Line) bool { return l.Place == place }
+	return t.isReworded() && slices.ContainsFunc(t.today.Neighbours, isAtPlace)
+}
+
 // IsMetIn reports whether a run with the given schedule has met n. Its entry may have been aimed at one of n.Others.
 // Such a run can find the bug, but it meets the need only if the statement itself is gone.
 func (n Need) IsMetIn(schedule nemesis.Schedule, r *sim.Result) bool {
@@ -89,6 +101,9 @@ func (n Need) IsMetIn(schedule nemesis.Schedule, r *sim.Result) bool {
 	isDrawn := planned.At == "" // such a stall may now select any place
 	return slices.ContainsFunc(StallsBy(schedule[n.Index], r), func(s sim.Stalled) bool {
 		isFromCaller := s.From == n.Stall.From || n.Stall.From == "" || n.IsExtracted()
+		if s.At == n.Stall.At && !isFromCaller && planned.From == "" { // any caller may have taken this stall
+			return !isDrawn && n.from.isReplacedBy(s.From)
+		}
 		if s.At != n.Stall.At || !isFromCaller {
 			return !isDrawn && (n.at.isReworded() || n.from.isReworded())
 		}

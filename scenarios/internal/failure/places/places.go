@@ -44,10 +44,13 @@ type statement struct {
 	today  sites.Match
 }
 
-// hit is an entry of the schedule whose stall has happened. The stall has a place even if the entry draws one.
+// hit is an entry of the schedule whose stall has happened. The stall has a place even if the entry draws one, and the
+// caller of that place even if the entry names none.
 type hit struct {
 	entry nemesis.Entry
 	stall sim.Stall
+	// isTentative is Need.IsTentative.
+	isTentative bool
 }
 
 // StallOf returns the stall of an entry, if it has one.
@@ -73,11 +76,16 @@ func WithStall(e nemesis.Entry, stall sim.Stall) nemesis.Entry {
 // StallsBy returns the stalls that the entry e has caused in a run.
 func StallsBy(e nemesis.Entry, r *sim.Result) (stalls []sim.Stalled) {
 	for _, stalled := range r.Stalls {
-		if f := r.Applied[stalled.Fault]; f.When == e.When && f.What.String() == e.Do.String() {
+		if IsFaultOf(e, r.Applied[stalled.Fault]) {
 			stalls = append(stalls, stalled)
 		}
 	}
 	return stalls
+}
+
+// IsFaultOf reports whether the entry e has injected the fault f.
+func IsFaultOf(e nemesis.Entry, f sim.AppliedFault) bool {
+	return f.When == e.When && f.What.String() == e.Do.String()
 }
 
 // Record returns the statements of a run of p with the given schedule, to replace those of s. p may be nil.
@@ -87,18 +95,17 @@ func (s Set) Record(p Program, schedule nemesis.Schedule, r *sim.Result) (next S
 	}
 
 	// The stalls that have happened come first, since only their files are known.
-	for _, e := range schedule {
+	former := s.Needs(schedule)
+	for i, e := range schedule {
 		stalls := StallsBy(e, r)
 		if len(stalls) == 0 {
 			continue
 		}
-		stall, _ := StallOf(e)
-		if stall.At == "" {
-			stall = stalls[0].Stall
+		h := next.addPlacesOf(p, e, stalls[0])
+		if j := slices.IndexFunc(former, func(n Need) bool { return n.Index == i }); j >= 0 {
+			h.isTentative = former[j].IsTentative
 		}
-		next.add(p, stall.At, stalls[0].Files[0])
-		next.add(p, stall.From, stalls[0].Files[1])
-		next.hits = append(next.hits, hit{e, stall})
+		next.hits = append(next.hits, h)
 	}
 
 	for _, e := range schedule {
@@ -110,6 +117,41 @@ func (s Set) Record(p Program, schedule nemesis.Schedule, r *sim.Result) (next S
 	}
 	next.addViolation(p, r.Violation)
 	return next
+}
+
+// addPlacesOf records the statements of a stall that the entry e has caused, and returns its hit.
+//
+// An entry need not name the caller while its line has only one. The caller is recorded nevertheless. Otherwise a new
+// caller could take the stall, and the case would pass without having tested the old one.
+func (s *Set) addPlacesOf(p Program, e nemesis.Entry, stalled sim.Stalled) hit {
+	s.add(p, stalled.At, stalled.Files[0])
+	s.add(p, stalled.From, stalled.Files[1])
+
+	stall, _ := StallOf(e)
+	if stall.At == "" {
+		return hit{entry: e, stall: stalled.Stall, isTentative: true}
+	}
+	if s.at(stalled.From) != nil {
+		stall.From = stalled.From
+	}
+	return hit{entry: e, stall: stall}
+}
+
+// Confirmed returns s for a run from which no single fault can be removed, so that it needs all its stalls.
+func (s Set) Confirmed() Set { return s.withTentative(false) }
+
+// Doubted returns s for a run that was only partly shrunk from the run of original. Shrinking gives each drawn stall
+// its line before it tries to remove any, so a named line is no sign of a need here.
+func (s Set) Doubted(original Set) Set {
+	return s.withTentative(slices.ContainsFunc(original.hits, func(h hit) bool { return h.isTentative }))
+}
+
+func (s Set) withTentative(isTentative bool) Set {
+	s.hits = slices.Clone(s.hits)
+	for i := range s.hits {
+		s.hits[i].isTentative = isTentative
+	}
+	return s
 }
 
 // add records the statement at a place, unless it is known or has no source.

@@ -19,8 +19,8 @@ const maxItems = 5000
 //	place store.go:31 in Store.put at f.Sync()
 //	  after f.Write(value)
 //	  elsewhere 2
-//	needs 1s stall goroutine n1 at store.go:31 for 1ms then crash
-//	needs 2s stall goroutine n1 draw 7 for 1s; it became stall goroutine n1 at store.go:31 pass 3 for 1s
+//	needs 1s stall goroutine n1 at store.go:31 for 1ms then crash; called from main.go:7
+//	hits 2s stall goroutine n1 draw 7 for 1s; it became stall goroutine n1 at store.go:31 pass 3 for 1s
 //	violation exit:main.(*Store).put at store.go:31
 func (s Set) String() string {
 	var b strings.Builder
@@ -34,11 +34,7 @@ func (s Set) String() string {
 		}
 	}
 	for _, h := range s.hits {
-		line := "needs " + h.entry.String()
-		if stall, _ := StallOf(h.entry); stall.At == "" {
-			line += became + WithStall(h.entry, h.stall).Do.String()
-		}
-		fmt.Fprintln(&b, line)
+		fmt.Fprintln(&b, h)
 	}
 	if s.violation != "" {
 		fmt.Fprintln(&b, "violation", s.violation, "at", s.endsAt)
@@ -46,8 +42,24 @@ func (s Set) String() string {
 	return b.String()
 }
 
-// became separates a stall that draws its place from the stall that has happened.
-const became = "; it became "
+// became separates a stall that draws its place from the stall that has happened. calledFrom separates a stall that
+// names no caller from the place of the caller.
+const became, calledFrom = "; it became ", "; called from "
+
+// String returns the line of h in a case file.
+func (h hit) String() string {
+	line := "needs " + h.entry.String()
+	if h.isTentative {
+		line = "hits " + h.entry.String()
+	}
+	switch planned, _ := StallOf(h.entry); {
+	case planned.At == "":
+		line += became + WithStall(h.entry, h.stall).Do.String()
+	case planned.From != h.stall.From:
+		line += calledFrom + h.stall.From
+	}
+	return line
+}
 
 // Parse reads the result of [Set.String]. The set has yet to be resolved.
 func Parse(text string) (s Set, err error) {
@@ -64,15 +76,15 @@ func Parse(text string) (s Set, err error) {
 			err = s.parsePlace(rest)
 		case "after", "elsewhere":
 			err = s.parseDetail(word, rest)
-		case "needs":
-			err = s.parseHit(rest)
+		case "needs", "hits":
+			err = s.parseHit(word, rest)
 		case "violation":
 			s.violation, s.endsAt, _ = strings.Cut(rest, " at ")
 			if s.at(s.endsAt) == nil {
 				err = errors.New(`violation: want an ID, "at", and a place from an earlier line`)
 			}
 		default:
-			err = fmt.Errorf("want place, after, elsewhere, needs or violation, not %s", printable.Excerpt(word))
+			err = fmt.Errorf("want place, after, elsewhere, needs, hits or violation, not %s", printable.Excerpt(word))
 		}
 		if len(s.statements)+len(s.hits) > maxItems {
 			err = fmt.Errorf("more than %d places and needs", maxItems)
@@ -120,9 +132,10 @@ func (s *Set) parseDetail(word, text string) (err error) {
 	return nil
 }
 
-func (s *Set) parseHit(text string) error {
-	invalid := fmt.Errorf(`needs: want a stall such as "1s stall goroutine n1 at store.go:31 for 1s", not %s`,
-		printable.Excerpt(text))
+func (s *Set) parseHit(word, text string) error {
+	invalid := fmt.Errorf(`%s: want a stall such as "1s stall goroutine n1 at store.go:31 for 1s", not %s`,
+		word, printable.Excerpt(text))
+	text, caller, hasCaller := strings.Cut(text, calledFrom)
 	planned, actual, isDrawn := strings.Cut(text, became)
 	schedule, err := nemesis.ParseSchedule(planned)
 	if err != nil || len(schedule) != 1 {
@@ -142,6 +155,12 @@ func (s *Set) parseHit(text string) error {
 			return invalid
 		}
 	}
-	s.hits = append(s.hits, hit{schedule[0], stall})
+	if hasCaller {
+		if isDrawn || stall.From != "" || s.at(caller) == nil {
+			return fmt.Errorf(`%s: want "called from" after a stall without a caller, and with a listed place`, word)
+		}
+		stall.From = caller
+	}
+	s.hits = append(s.hits, hit{entry: schedule[0], stall: stall, isTentative: word == "hits"})
 	return nil
 }

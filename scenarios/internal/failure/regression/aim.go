@@ -18,20 +18,26 @@ type target struct {
 	untried, hits []sim.Stall
 	// tried lists all forms that have been in untried.
 	tried []sim.Stall
+	// server is the one on which the stall has happened in the case's own run, or 0.
+	server sim.NodeID
 }
 
 // targets holds a target for each need of a case.
 type targets []*target
 
-// targetsOf returns the targets of c. If the code around a statement has changed, it makes one run to see which lines
-// of its function the case reaches.
-func targetsOf(c *harness.Case) (all targets, err error) {
+// targetsOf returns the targets of c, whose run has the report own. If the code around a statement has changed, it
+// makes one run to see which lines of its function the case reaches.
+func targetsOf(c *harness.Case, own *harness.Report) (all targets, err error) {
 	var reached *programio.Observation
 	for _, n := range c.Places.Needs(c.Schedule) {
 		t := &target{Need: n}
 		all = append(all, t)
-		if planned, _ := places.StallOf(c.Schedule[n.Index]); planned.At == "" && !n.IsGone() {
-			t.try(n.Stall) // after an edit, the same draw may select another place
+		if stalls := places.StallsBy(c.Schedule[n.Index], own.Result); len(stalls) == 1 {
+			t.server = stalls[0].Node
+		}
+		// After an edit, the same draw may select another place, and another caller may reach the line first.
+		if planned, _ := places.StallOf(c.Schedule[n.Index]); planned != n.Stall && !n.IsGone() {
+			t.try(n.Stall)
 		}
 		if len(n.Others) == 0 {
 			continue
@@ -133,6 +139,9 @@ func (ts targets) aim(v *harness.Case, n uint64) {
 
 // record notes which stalls have happened in a run of v.
 func (ts targets) record(v *harness.Case, report *harness.Report) {
+	if report.Known != nil { // the run may have ended before the stall could do harm
+		return
+	}
 	for _, t := range ts {
 		stall, _ := places.StallOf(v.Schedule[t.Index])
 		isDrawn := stall.At == ""

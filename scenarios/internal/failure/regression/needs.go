@@ -5,17 +5,72 @@ import (
 	"slices"
 
 	"schism/scenarios/harness"
+	"schism/sim"
 	"schism/sim/printable"
 )
 
 // maxListed is the number of faults without an effect that Weaknesses lists.
 const maxListed = 5
 
-// Weaknesses returns the needs of c that none of its runs has met, one sentence for each. Stalls that have missed their
-// statements come first.
+// Blindness returns the reasons why the runs of c could pass even with its bug, whatever its faults have hit: the test
+// has lost a setting or a check, or known findings hide the runs.
+func (r *Result) Blindness(c *harness.Case) (lines []string) {
+	for _, s := range r.unread {
+		lines = append(lines, LostSetting(s))
+	}
+
+	id := c.Guard.Violation
+	switch {
+	case slices.ContainsFunc(r.hidden, func(v *sim.Violation) bool { return v.ID == id }):
+		lines = append(lines, fmt.Sprintf("a known finding hides %s in its runs, and that may be its own bug", id))
+	case r.hasTooFewRuns(c):
+		lines = append(lines, fmt.Sprintf("the known finding %s leaves only %d of its %s judged", r.hidden[0].ID,
+			r.judged, printable.Count(r.judged+r.unjudged, "run")))
+	}
+	if r.hasTooFewRuns(c) {
+		return lines
+	}
+	return append(lines, r.checks.Lacks(id, c.Guard.Checks)...)
+}
+
+// LostSetting returns the sentence for an element of Report.Unread.
+func LostSetting(s harness.Setting) string {
+	return "the test no longer has its setting " + printable.Excerpt(s.String())
+}
+
+// hasTooFewRuns reports whether known findings have left less than half of the variants of c judged. The other needs
+// of c may then be unmet for that reason alone.
+func (r *Result) hasTooFewRuns(c *harness.Case) bool {
+	return r.unjudged > 0 && r.judged < variants(c)/2
+}
+
+// Caveats returns the parts that the runs of c have not tested, although they do not weaken it, as clauses.
+func (r *Result) Caveats(c *harness.Case) (clauses []string) {
+	if r.Known > 0 {
+		clauses = append(clauses, printable.Count(r.Known, "further run")+" had a known finding")
+	}
+	if n := len(r.missed) - len(r.neededMisses(c)); n > 0 {
+		clauses = append(clauses, printable.Count(n, "stall")+" that the failure may not need no longer happened")
+	}
+	return clauses
+}
+
+// neededMisses returns the stalls that have missed, without the tentative ones. These count too if no fault of c has
+// had an effect.
+func (r *Result) neededMisses(c *harness.Case) targets {
+	hasOtherFaults := c.Guard.Faults > 1 && len(r.faults) > 0
+	return slices.DeleteFunc(slices.Clone(r.missed), func(t *target) bool { return t.IsTentative && hasOtherFaults })
+}
+
+// Weaknesses returns the needs of c that none of its runs has met, one sentence for each. Those of Blindness come
+// first, and then the stalls that have missed their statements.
 func (r *Result) Weaknesses(c *harness.Case) []string {
-	var lines []string
-	for _, n := range r.missed {
+	lines := r.Blindness(c)
+	if r.hasTooFewRuns(c) {
+		return lines
+	}
+
+	for _, n := range r.neededMisses(c) {
 		if !slices.Contains(lines, n.Missed()) {
 			lines = append(lines, n.Missed())
 		}
@@ -65,16 +120,23 @@ func (r *Result) hasMissed(fault int) bool {
 // dropped. Right after a fix, these are consequences of the bug, such as a second leader.
 //
 // A stall at a line is different. If it no longer happens, the runs have not tested the fix at that line, so its need
-// stays. The same holds for the last effective fault of a case.
+// stays. The same holds for a check, and for the last effective fault of a case.
 func (r *Result) Attainable(c *harness.Case) (_ *harness.Guard, dropped []string) {
 	g := *c.Guard
+	g.Checks = r.checks.Refine(g.Violation, g.Checks)
 	g.Marks = nil
 	for _, mark := range c.Guard.Marks {
-		if r.marks[mark] {
-			g.Marks = append(g.Marks, mark)
-		} else {
+		switch {
+		case !r.marks[mark] && !r.hiddenMarks[mark]:
 			dropped = append(dropped, "it never reaches the mark "+mark)
+		case isMarkOfKnownBug(c, mark):
+			dropped = append(dropped, "the mark "+mark+" belongs to a known finding")
+		default:
+			g.Marks = append(g.Marks, mark)
 		}
+	}
+	if r.hasTooFewRuns(c) { // its faults may come after the known finding
+		return &g, dropped
 	}
 
 	idle := r.idleFaults(c)
@@ -91,4 +153,32 @@ func (r *Result) Attainable(c *harness.Case) (_ *harness.Guard, dropped []string
 		}
 	}
 	return &g, dropped
+}
+
+// isMarkOfKnownBug reports whether a known finding recognizes its bug by the mark. A case that needed such a mark would
+// be weakened by the fix of that other bug.
+func isMarkOfKnownBug(c *harness.Case, mark string) bool {
+	return slices.ContainsFunc(c.Scenario.Known, func(k harness.KnownFinding) bool {
+		return slices.Contains(k.Marks, mark) || slices.Contains(k.NodeMarks, mark)
+	})
+}
+
+// DropLostSettings removes the settings from c that the test no longer reads at all, since a fix can remove an option.
+// It returns a sentence for each. own is the report of the run of c, which stays the same without them.
+func (r *Result) DropLostSettings(c *harness.Case, own *harness.Report) (dropped []string) {
+	r.unread = nil
+	for _, lost := range own.Unread {
+		isLost := func(s harness.Setting) bool { return s.Name == lost.Name }
+		if slices.ContainsFunc(own.Settings, isLost) { // only its value is unknown, and the system still gets that
+			r.unread = append(r.unread, lost)
+			continue
+		}
+
+		c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), isLost)
+		if lost.Name == harness.SnapshotEvery {
+			c.SnapshotEvery = 0
+		}
+		dropped = append(dropped, LostSetting(lost))
+	}
+	return dropped
 }

@@ -10,16 +10,20 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/checklist"
 	"schism/scenarios/internal/failure/caseedit"
+	"schism/sim"
 )
 
 // Result is the result of [Run].
 type Result struct {
-	// Runs is the number of runs, the saved one included.
+	// Runs is the number of runs, the saved one included. It leaves out those that Known and Replaced count.
 	Runs int
+	// Known is the number of runs whose violations are known findings. They neither fail the case nor vouch for it.
+	Known int
 	// Replaced is the number of variants that had no verdict, and were replaced by further ones.
 	Replaced int
-	// Failed is the first run with a violation, or else the first one without a verdict; nil if all are valid.
+	// Failed is the first run with a new violation, or else the first one without a verdict, or nil.
 	Failed *harness.Case
 
 	violated bool
@@ -27,6 +31,14 @@ type Result struct {
 	// run or one of its variants. The original run does not count: it reaches far more than the bug needs.
 	marks  map[string]bool
 	faults map[int]bool
+	// checks holds the checks of these runs, and unread the settings of the case that the test no longer has.
+	checks checklist.Log
+	unread []harness.Setting
+	// unjudged counts those of these runs that have a known finding, and judged the others. hidden lists the violations
+	// that the known findings have matched, and hiddenMarks the marks of their runs.
+	judged, unjudged int
+	hidden           []*sim.Violation
+	hiddenMarks      map[string]bool
 	// missed lists the stalls that have missed their statements in all these runs.
 	missed targets
 	// progress is the argument of Run.
@@ -37,7 +49,8 @@ type Result struct {
 // with Options.Story. progress, if not nil, is called after each run. Run returns an error if ctx ends first, or if the
 // original run cannot be made.
 func Run(ctx context.Context, c *harness.Case, own *harness.Report, progress func(runs int)) (*Result, error) {
-	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool), progress: progress}
+	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool), hiddenMarks: make(map[string]bool),
+		unread: own.Unread, progress: progress}
 	r.add(c, own)
 	stalls, err := r.runVariants(ctx, c, own, harness.Options{Coverage: true, NoDigest: true})
 	if err != nil {
@@ -85,8 +98,9 @@ type series struct {
 	runner  *harness.Runner
 	options harness.Options
 	targets targets
-	// spare is the number of variants without a verdict that may still be replaced.
-	spare int
+	// spare is the number of variants without a verdict that may still be replaced, and spareKnown that of variants
+	// with a known finding.
+	spare, spareKnown int
 }
 
 // triesPerVariant bounds the search for seeds that fit a workload.
@@ -103,15 +117,24 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 	if r.violated {
 		return nil, nil
 	}
-	stalls, err := targetsOf(c)
+	stalls, err := targetsOf(c, own)
 	if err != nil {
 		return nil, err
 	}
 	stalls.record(c, own)
-	s := &series{Result: r, of: c, runner: c.Runner(), options: o, targets: stalls, spare: variants(c) / 2}
+	s := &series{Result: r, of: c, runner: c.Runner(), options: o, targets: stalls, spare: variants(c) / 2,
+		spareKnown: variants(c)}
 
 	// The runs at other lines take the place of up to half of the variants.
-	left := max(variants(c)-s.runUntried(ctx), variants(c)/2)
+	aimed := s.runUntried(ctx)
+	if o.Coverage {
+		swept, err := s.sweep(ctx)
+		if err != nil {
+			return nil, err
+		}
+		aimed += swept
+	}
+	left := max(variants(c)-aimed, variants(c)/2)
 	for _, t := range stalls {
 		if !t.IsGone() { // a long function must not take all variants from the statement itself
 			t.untried = nil
@@ -160,11 +183,7 @@ func (s *series) run(v *harness.Case, n uint64) bool {
 	switch {
 	case err != nil:
 		return false // the seed decides which clients play recipes, and this one does not fit the workload
-	case report.Known != nil:
-		return false // a known finding is not the bug that the case guards against
-	case report.Verdict == checker.Unknown && s.spare > 0: // with other times, a judge may have nothing to examine
-		s.spare--
-		s.Replaced++
+	case s.isReplaced(report):
 		return false
 	case s.options.Coverage:
 		s.add(v, report)
@@ -172,12 +191,39 @@ func (s *series) run(v *harness.Case, n uint64) bool {
 		s.judge(v, report)
 	}
 	s.targets.record(v, report)
+
+	if report.Known != nil && s.spareKnown > 0 {
+		s.spareKnown--
+		return false
+	}
 	return true
 }
 
-// add records the verdict, the marks and the effective faults of a run of c.
+// isReplaced reports whether a variant does not count, because it has no verdict. With other times, a judge may have
+// nothing to examine.
+func (s *series) isReplaced(report *harness.Report) bool {
+	if report.Verdict != checker.Unknown || s.spare == 0 {
+		return false
+	}
+	s.spare--
+	s.Replaced++
+	return true
+}
+
+// add records the verdict, the checks, the marks and the effective faults of a run of c.
 func (r *Result) add(c *harness.Case, report *harness.Report) {
 	r.judge(c, report)
+	if report.Known != nil {
+		r.hidden = append(r.hidden, report.Violations...)
+		r.unjudged++
+		for _, m := range report.Reached {
+			r.hiddenMarks[m.Mark] = true
+		}
+		return
+	}
+
+	r.judged++
+	r.checks.Add(report.Checklist)
 	for _, m := range report.Reached {
 		r.marks[m.Mark] = true
 	}
@@ -186,8 +232,13 @@ func (r *Result) add(c *harness.Case, report *harness.Report) {
 	}
 }
 
-// judge records the verdict of a run of c.
+// judge records the verdict of a run of c, which is the saved run, the original one, or a variant of either.
 func (r *Result) judge(c *harness.Case, report *harness.Report) {
+	if report.Known != nil {
+		r.Known++
+		return
+	}
+
 	r.Runs++
 	if r.progress != nil {
 		r.progress(r.Runs)

@@ -153,6 +153,7 @@ func (s *Shrinking) shrink(ctx context.Context, c *harness.Case) (*Shrunk, error
 		s.Careful = s.again
 		s.Result.Runs = 0
 		s.events = 0
+		s.hasTriedFaults = false
 		if err := s.Begin(c); err != nil {
 			return nil, err
 		}
@@ -211,6 +212,11 @@ func (s *Shrinking) finish(want string) error {
 		return err
 	}
 	small.Guard.MayRun = nil // a later explanation has its own time
+	if s.hasTriedFaults {
+		small.Places = small.Places.Confirmed()
+	} else {
+		small.Places = small.Places.Doubted(small.Guard.Original.Places)
+	}
 	if small.Expect != want {
 		return fmt.Errorf("%s: with full checks, the result of the smaller case is %s", small.Name(), small.Expect)
 	}
@@ -332,6 +338,8 @@ type Shrinking struct {
 	start       time.Time
 	// abort ends Ctx. It is nil without a time limit.
 	abort context.CancelFunc
+	// hasTriedFaults is set once the search has tried to remove each single fault.
+	hasTriedFaults bool
 	// frugal selects the search for expensive runs.
 	frugal bool
 	// current is the name of the step that is running, and counts holds the counts of all steps by their names. without

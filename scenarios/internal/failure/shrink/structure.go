@@ -110,6 +110,9 @@ func (s *Shrinking) fewerFaults() bool {
 	s.leaveOut(func(c *harness.Case) int { return len(c.Schedule) }, func(c *harness.Case, i, j int) {
 		c.Schedule = slices.Delete(c.Schedule, i, j)
 	})
+	if !s.over() && len(s.Best.Schedule) <= maxParts {
+		s.hasTriedFaults = true
+	}
 	return len(s.Best.Schedule) < before
 }
 
