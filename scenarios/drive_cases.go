@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -56,7 +57,7 @@ func (d *driver) replay(ctx context.Context, c *ResultCheck) (regressed *Case) {
 	}
 	kept, err := d.table.ReadCase(c.File)
 	if err != nil {
-		c.Fail(failureOfError("unreadable", err, again))
+		c.Fail(d.failureOfError("unreadable", err, again))
 		return nil
 	}
 	run := inflight.Run{Scenario: c.Scenario, File: c.File}
@@ -71,11 +72,14 @@ func (d *driver) replay(ctx context.Context, c *ResultCheck) (regressed *Case) {
 	return regressed
 }
 
-// failureOfError returns the failure of a case that is stale because of an error.
-func failureOfError(id string, err error, command string) ResultFailure {
+// failureOfError returns the failure of a case that cannot be replayed because of an error.
+func (d *driver) failureOfError(id string, err error, command string) ResultFailure {
 	headline, rest, _ := strings.Cut(strings.TrimSuffix(err.Error(), "\n")+"\n", "\n")
 	f := newProblem(result.Stale, id, headline, command)
 	f.Text = rest
+	if _, differs := errors.AsType[*Unrepeatable](err); d.Result.RequiresCases && !differs {
+		f.Status = result.Unknown
+	}
 	return f
 }
 
@@ -89,10 +93,13 @@ func (d *driver) compare(ctx context.Context, c *ResultCheck, k CorpusCase, agai
 		return nil
 	}
 	if err != nil {
-		c.Fail(failureOfError("unplayable", err, again))
+		c.Fail(d.failureOfError("unplayable", err, again))
 		return nil
 	}
 	c.Runs = r.Runs
+	if r.Status == CasePassed {
+		c.Caveat = strings.Join(r.caveats, "; ")
+	}
 	f := newProblem(result.Stale, "stale", "", again)
 	f.Seed = r.Run.Seed
 	f.HasSeed = true
@@ -106,7 +113,7 @@ func (d *driver) compare(ctx context.Context, c *ResultCheck, k CorpusCase, agai
 	case r.Status == CaseReproduced:
 		f.Status = result.Open
 		f.ID = id
-	case r.Report.Verdict == checker.Invalid && id != kept.Expect:
+	case r.Report.Verdict == checker.Invalid && id != kept.Expect && (r.Report.Known == nil || kept.Guard == nil):
 		f.Status = result.Failed
 		f.ID = id
 		f.Subkind = r.Report.Violations[0].Subkind

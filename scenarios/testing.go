@@ -295,8 +295,8 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 		}
 	})
 	return func(c *Case, r *Report) {
-		last = &Failure{Report: r, Package: h.Package, Test: t.Name(), first: c,
-			noReplay: !slices.Contains(h.Table, c.Scenario)}
+		_, missing := Table(h.Table).Find(c.Scenario.Name) // an experiment has a copy of its scenario
+		last = &Failure{Report: r, Package: h.Package, Test: t.Name(), first: c, noReplay: missing != nil}
 	}
 }
 

@@ -21,7 +21,8 @@ import (
 // regression case is reported, and fails only with SCHISM_STRICT=1, which also insists on its digest.
 //
 // In a directory, Replay leaves out the cases of properties that the table lacks, with a warning; with SCHISM_STRICT=1
-// they fail the test. The [Hunt] with such a property replays its own regression cases.
+// they fail the test. The [Hunt] with such a property replays its own regression cases. Replay also warns of the cases
+// in subdirectories, which it does not enter.
 func Replay(t TB, file string) {
 	t.Helper()
 	replayPath(t, file, Table(All).findWithProperty)
@@ -42,11 +43,15 @@ func replayPath(t TB, path string, find func(name string) (*Scenario, error)) {
 		t.Fatalf("there is no case in %s", path)
 	}
 	strict, _ := testconfig.Switch("SCHISM_STRICT") // replayFile reports a wrong value
+	skip := func(file, reason string) {
+		fmt.Fprint(os.Stderr, printable.Log(fmt.Sprintf("schism: %s skips %s: %s\n", t.Name(), file, reason)))
+	}
+	for _, file := range CaseFilesBelow(path) {
+		skip(file, "it is in a subdirectory")
+	}
 	for _, file := range files {
 		if _, err := readCase(file, find); missingProperty(err) != "" && !strict {
-			fmt.Fprint(os.Stderr, printable.Log(fmt.Sprintf(
-				"schism: %s skips %s: only the test with the property %s can replay it\n", t.Name(), file,
-				missingProperty(err))))
+			skip(file, "only the test with the property "+missingProperty(err)+" can replay it")
 			continue
 		}
 		if parent, ok := t.(*testing.T); ok {
@@ -175,6 +180,9 @@ func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 	case r.Status == CasePassed:
 		if c.Regression() && review.Remark() != "" {
 			k.warn("passes, but " + review.Remark())
+		}
+		for _, caveat := range r.caveats {
+			k.warn("passes, but " + caveat)
 		}
 		return "", nil
 	case r.Status == CaseWeakened:

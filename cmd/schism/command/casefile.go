@@ -93,8 +93,8 @@ func staleCase(file string, kept *scenarios.Case) (*scenarios.Report, string, er
 type caseTarget struct {
 	// name is the file, "-" for stdout.
 	name string
-	// named is set if the user has named the file. Then it may be replaced. Otherwise a number is added to the name if
-	// it is taken.
+	// named is set if the user has named the file, or if it holds the same case. Then it may be replaced. Otherwise a
+	// number is added to the name if it is taken.
 	named  bool
 	stdout io.Writer
 }
@@ -128,8 +128,9 @@ func (t caseTarget) write(text []byte) (string, error) {
 	if t.named {
 		err = wholefile.Replace(t.name, text)
 	} else {
-		stem := strings.TrimSuffix(filepath.Base(t.name), caseExtension)
-		name, err = wholefile.Create(filepath.Dir(t.name), stem, caseExtension, text)
+		extension := filepath.Ext(t.name)
+		stem := strings.TrimSuffix(filepath.Base(t.name), extension)
+		name, err = wholefile.Create(filepath.Dir(t.name), stem, extension, text)
 	}
 	if err != nil {
 		t.stdout.Write(text)

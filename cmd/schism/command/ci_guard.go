@@ -61,7 +61,8 @@ func newFailure(status scenarios.ResultStatus, id, headline, command string) fai
 	return f
 }
 
-// readCorpus lists the cases of this shard that are about the chosen scenarios. It includes those that cannot be read.
+// readCorpus lists the cases of this shard that are about the chosen scenarios. It includes those that cannot be read,
+// and records every other file as skipped.
 func (g *guard) readCorpus() error {
 	if g.corpus == "" {
 		return nil
@@ -78,29 +79,58 @@ func (g *guard) readCorpus() error {
 		if printable.Text(file) != file || strings.ContainsAny(file, "\r\n") {
 			return fmt.Errorf("the name of a case file has unprintable characters: %s", printable.Excerpt(file))
 		}
-		if !g.shard.Has(i) {
-			continue
+		if g.shard.Has(i) {
+			g.addCase(file)
+		} else {
+			g.LeaveOut(filepath.ToSlash(file), "of other shards")
 		}
-		c := &checked{File: filepath.ToSlash(file), IsUnfinished: true}
-		kept, err := g.table.ReadCase(file)
-		if other, ok := errors.AsType[*entrypoint.UnknownScenario](err); ok && other.Property != "" && !g.strict {
-			g.NotTested = append(g.NotTested,
-				fmt.Sprintf("the case %s: only the Go test with the property %s can replay it", c.File, other.Property))
-			continue
-		}
-		if err == nil {
-			if !slices.Contains(g.chosen, kept.Scenario) {
-				continue
-			}
-			c.Scenario = kept.Scenario.Name
-			c.Seeds = fmt.Sprint(kept.Seed)
-			if remark := (&scenarios.CorpusCase{File: file, Case: kept}).Review().Remark(); remark != "" {
-				g.Notices = append(g.Notices, c.File+": "+remark)
-			}
-		}
-		g.Checks = append(g.Checks, c)
 	}
+	g.skipSubdirectories()
 	return nil
+}
+
+// addCase adds the check of a file of the corpus, or skips the file.
+func (g *guard) addCase(file string) {
+	const notChosen = "of scenarios that were not chosen"
+	c := &checked{File: filepath.ToSlash(file), IsUnfinished: true}
+	kept, err := g.table.ReadCase(file)
+
+	if other, ok := errors.AsType[*entrypoint.UnknownScenario](err); ok && other.Property != "" && !g.strict {
+		base := strings.TrimSuffix(other.Name, "+"+other.Property)
+		if _, err := g.table.Find(base); err == nil && !g.isChosen(base) {
+			g.LeaveOut(c.File, notChosen)
+		} else {
+			g.Skip(c.File, "only the Go test with the property "+other.Property+" can replay it")
+		}
+		return
+	}
+	if err == nil {
+		if !g.isChosen(kept.Scenario.Name) {
+			g.LeaveOut(c.File, notChosen)
+			return
+		}
+		c.Scenario = kept.Scenario.Name
+		c.Seeds = fmt.Sprint(kept.Seed)
+		if remark := (&scenarios.CorpusCase{File: file, Case: kept}).Review().Remark(); remark != "" {
+			g.Notices = append(g.Notices, c.File+": "+remark)
+		}
+	}
+	g.Checks = append(g.Checks, c)
+}
+
+// skipSubdirectories records the cases below the corpus as skipped. It ignores the failures that ci has saved itself.
+func (g *guard) skipSubdirectories() {
+	for _, file := range scenarios.CaseFilesBelow(g.corpus) {
+		if resolved(filepath.Dir(file)) != resolved(g.artifacts) {
+			g.Skip(filepath.ToSlash(file), inSubdirectory)
+		}
+	}
+}
+
+// isChosen reports whether the arguments select the scenario with the given name. Pointers cannot be compared, since a
+// case with its own faults, servers or time scale has a copy of its scenario.
+func (g *guard) isChosen(name string) bool {
+	return slices.ContainsFunc(g.chosen, func(s *scenarios.Scenario) bool { return s.Name == name })
 }
 
 // processes returns how many runs are made at once.

@@ -53,7 +53,7 @@ func (p *program) newReplay() *cobra.Command {
 				if c.Flags().Changed("seed") || c.Flags().Changed("digest") {
 					return errors.New("a case file has its own seed and digest: leave out --seed and --digest")
 				}
-				files, err := caseFiles(args)
+				files, err := p.namedCases(c, args)
 				if err != nil {
 					return err
 				}

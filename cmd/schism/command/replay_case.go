@@ -97,6 +97,8 @@ func (p *program) summarizeCase(c *cobra.Command, file string, kept *scenarios.C
 	}
 
 	switch {
+	case r.Status == scenarios.CasePassed || r.Status == scenarios.CaseWeakened: // its run may have a known finding
+		return nil
 	case !o.isStale(kept, r):
 		return verdictCode(r.Report.Verdict)
 	case o.brief || len(r.Weaknesses) > 0: // saving a weakened case again would not repair it
@@ -105,9 +107,8 @@ func (p *program) summarizeCase(c *cobra.Command, file string, kept *scenarios.C
 	return p.stale(c, file, strings.TrimPrefix(summary, "stale: "))
 }
 
-// placeInCorpus returns the value of --output with which save puts the case in file where ci replays it. It never names
-// another case, since save would replace that. A file in testdata stays where it is, and so does a case for which there
-// is no corpus, unless Git ignores its folder.
+// placeInCorpus returns the value of --output with which save puts the case in file where ci replays it. A file in
+// testdata stays where it is, and so does a case for which there is no corpus, unless Git ignores its folder.
 func (p *program) placeInCorpus(file string) string {
 	corpus := p.corpusDir()
 	absolute, _ := filepath.Abs(file)
@@ -121,17 +122,7 @@ func (p *program) placeInCorpus(file string) string {
 	case !isArtifact && (isInTestdata || hasNoCorpus):
 		return file
 	}
-
-	output := corpus + "/"
-	name := filepath.Join(corpus, filepath.Base(file))
-	stem := strings.TrimSuffix(name, filepath.Ext(name))
-	for n := 2; ; n++ {
-		if _, err := os.Lstat(name); err != nil {
-			return output
-		}
-		name = fmt.Sprintf("%s-%d%s", stem, n, caseExtension)
-		output = name
-	}
+	return corpus + "/"
 }
 
 // keepVariant writes a failing variant of the case in file to a temporary file, and returns its name, so that the user

@@ -31,8 +31,9 @@ func (p *program) newSave() *cobra.Command {
 			"If you give it a case file, save runs the case and records its current result. Your comments in\n" +
 			"the file are kept. If the case used to fail and now passes, it becomes a regression case. To make\n" +
 			"a regression case from a run that never failed, name a violation with --guards.\n\n" +
-			"Save replaces a file only if --output names that file or its directory. It creates a directory\n" +
-			"whose name ends in a slash.\n\n" +
+			"Save replaces a file if --output names that file. In a directory, it replaces only an earlier\n" +
+			"copy of the same case, and otherwise adds a number to the name. It creates a directory whose name\n" +
+			"ends in a slash.\n\n" +
 			"Exit code: 0 the cases are written, even if a run fails, 2 a run has no verdict.",
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
@@ -49,7 +50,7 @@ func (p *program) newSave() *cobra.Command {
 			if p.namesScenario(args) {
 				return p.save(c, args[0], o)
 			}
-			files, err := caseFiles(args)
+			files, err := p.namedCases(c, args)
 			if err == nil {
 				err = o.checkOutput(files)
 			}
@@ -84,16 +85,15 @@ func (o *saveOptions) checkOutput(files []string) error {
 	return nil
 }
 
-// target returns the destination of the case that the argument arg names.
-func (o *saveOptions) target(c *cobra.Command, arg string, kept *scenarios.Case) caseTarget {
-	switch {
-	case o.output == "-" || !isDir(o.output):
-		return targetOf(o.output, kept.FileName(), c.OutOrStdout())
-	case namesCase(arg):
-		return targetOf(filepath.Join(o.output, filepath.Base(arg)), "", c.OutOrStdout())
+// target returns the destination of a case, unless a case file is saved into a directory.
+func (o *saveOptions) target(c *cobra.Command, kept *scenarios.Case) caseTarget {
+	if o.namesDirectory() {
+		return targetOf("", filepath.Join(o.output, kept.FileName()), c.OutOrStdout())
 	}
-	return targetOf("", filepath.Join(o.output, kept.FileName()), c.OutOrStdout())
+	return targetOf(o.output, kept.FileName(), c.OutOrStdout())
 }
+
+func (o *saveOptions) namesDirectory() bool { return o.output != "-" && isDir(o.output) }
 
 // save saves the case in the file arg, or a run of the scenario arg.
 func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
@@ -117,7 +117,12 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 	if err != nil {
 		return err
 	}
-	file, err := o.target(c, arg, kept).write(kept.Rewrite(old))
+
+	target := o.target(c, kept)
+	if namesCase(arg) && o.namesDirectory() {
+		target.name, target.named = review.FileIn(o.output, p.table)
+	}
+	file, err := target.write(kept.Rewrite(old))
 	if err != nil {
 		return err
 	}
@@ -154,6 +159,9 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 func (p *program) setGuard(kept *scenarios.Case, id string) error {
 	if kept.Guard == nil {
 		kept.Guard = new(scenarios.Guard)
+	}
+	if kept.Guard.Violation != id {
+		kept.Guard.Checks = nil // they have found the other violation
 	}
 	kept.Guard.Violation = id
 	if back, err := p.table.ParseCase(kept.Text()); err != nil || back.Guard.Violation != id {

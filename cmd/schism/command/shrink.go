@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -151,7 +150,8 @@ func (p *program) writeShrunk(w io.Writer, original *scenarios.Report, s *scenar
 		text += fmt.Sprintf("seed    %d -> %d: shrinking found a smaller run with another seed\n",
 			original.Seed, s.Case.Seed)
 	}
-	if slices.Contains(scenarios.All, s.Case.Scenario) {
+	isBuiltIn := s.Case.Scenario.System.Protocol.Deployment.IsBuiltIn
+	if _, err := scenarios.Find(s.Case.Scenario.Name); err == nil && isBuiltIn {
 		text += "test    " + s.Case.TestSnippet(file) + "\n"
 	}
 	story := s.Case.Story

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,6 +30,23 @@ func List(dir string) ([]string, error) {
 		}
 	}
 	return files, err
+}
+
+// ListBelow returns the case files in the subdirectories of dir, which List leaves out. It skips hidden directories,
+// and those that it cannot read.
+func ListBelow(dir string) (files []string) {
+	_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == "." || e.Type().IsRegular():
+			return nil
+		case e.IsDir() && IsHidden(e.Name()):
+			return fs.SkipDir
+		}
+		below, _ := List(filepath.Join(dir, name)) // it may also be a link to a directory
+		files = append(files, below...)
+		return nil
+	})
+	return files
 }
 
 // IsHidden reports whether a file with the given name belongs to an editor or to the system, as do ".#a.txtar" and

@@ -90,6 +90,14 @@ func (r *Result) JUnit() string {
 		}
 		s.add(c)
 	}
+	for _, skipped := range r.Skipped {
+		if skipped.IsChosen { // another job reports the others, and readers would merge the two tests
+			c := junitCaseOf(&Check{File: skipped.File})
+			c.Facts += "skipped " + oneLine(skipped.Reason) + "\n"
+			c.Skipped = &junitProblem{Message: oneLine(skipped.Reason)}
+			s.add(c)
+		}
+	}
 	whole := func(name string) junitCase {
 		return junitCase{Class: "hunt", Name: name + shard, Time: junitSeconds(0)}
 	}

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"slices"
 	"unicode/utf8"
 
 	"schism/scenarios/internal/brief"
@@ -28,18 +29,22 @@ func (r *Result) heading(f *Finding) string {
 }
 
 // lastLines returns the verdict. Scripts read the beginning and the end of the last line, so that line is never broken.
-// If it is too long, the claims move to lines above it, and then as many of its last clauses as must.
+// If it is too long, the claims move to lines above it, and then as many of its last clauses as must. The counts of
+// weakened and skipped cases stay, since they qualify the verdict.
 func (r *Result) lastLines() string {
 	if sentence := r.Sentence(); r.fits(sentence) {
 		return sentence + "\n"
 	}
 
 	clauses := r.clauses(nil)
-	kept := len(clauses)
-	for kept > 1 && !r.fits(r.sentenceOf(clauses[:kept])) {
-		kept--
+	var moved []string
+	for i := len(clauses) - 1; i > 0 && !r.fits(r.sentenceOf(clauses)); i-- {
+		if !slices.Contains(r.untestedCases(), clauses[i]) {
+			moved = slices.Insert(moved, 0, clauses[i])
+			clauses = slices.Delete(clauses, i, i+1)
+		}
 	}
-	return lines("", r.Claims) + lines("", clauses[kept:]) + r.sentenceOf(clauses[:kept]) + "\n"
+	return lines("", r.Claims) + lines("", moved) + r.sentenceOf(clauses) + "\n"
 }
 
 // forLog returns a report that leaves room for its indentation, if it breaks its own lines.

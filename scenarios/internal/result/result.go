@@ -16,6 +16,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,6 +34,10 @@ type Result struct {
 	Verdict string
 	// Checks lists the saved cases that were replayed, and then the scenarios.
 	Checks []*Check
+	// Skipped lists the files of the corpus that were not replayed.
+	Skipped []SkippedCase `json:",omitempty"`
+	// RequiresCases leaves the hunt without a verdict if a chosen case is weakened or skipped.
+	RequiresCases bool `json:",omitempty"`
 	// End is the reason for which the hunt has ended.
 	End ending.Reason
 	// IsCI is set for the subcommand ci. It owes each check all its runs, and has its own words for verdicts.
@@ -89,12 +94,12 @@ func (r *Result) remarks() []string {
 	return r.Remarks
 }
 
-// notTested returns r.NotTested, after the project's own scenarios if they did not run.
-func (r *Result) notTested() []string {
-	if r.ForOwn == "" {
-		return r.NotTested
+// notTested returns r.NotTested, after the project's own scenarios if they did not run, and the gaps of the corpus.
+func (r *Result) notTested() (lines []string) {
+	if r.ForOwn != "" {
+		lines = append(lines, "your own scenarios, which this command runs: "+r.ForOwn)
 	}
-	return append([]string{"your own scenarios, which this command runs: " + r.ForOwn}, r.NotTested...)
+	return slices.Concat(lines, r.gapsOfCases(), r.NotTested)
 }
 
 // Table is a small table of text. Each of its rows has as many cells as the header.
@@ -112,7 +117,8 @@ type Status uint8
 // The statuses, from the least to the most severe.
 const (
 	Passed Status = iota
-	// Weakened is a regression case that passes, but may no longer reach its bug. It is a warning.
+	// Weakened is a regression case that passes, but may no longer reach its bug. It is a warning, unless the hunt
+	// RequiresCases.
 	Weakened
 	Unfinished
 	Unknown
@@ -137,6 +143,8 @@ type Check struct {
 	// IsUnfinished is set if the hunt ended before the check had all its runs.
 	IsUnfinished bool
 	Failures     []*Failure
+	// Caveat names the parts that a passing case has not tested, or is "".
+	Caveat string `json:",omitempty"`
 	// Spread holds the outcomes of a scenario by ranges of seeds. Results of earlier releases lack it.
 	Spread Spread
 }

@@ -22,7 +22,7 @@ const (
 // does one that has ended prematurely. A violation stands, however the hunt has ended.
 func (r *Result) status() Status {
 	worst := Passed
-	if r.Runs() == 0 || r.OwesRuns || r.End.IsPremature() {
+	if r.Runs() == 0 || r.OwesRuns || r.End.IsPremature() || r.lacksRequiredCase() {
 		worst = Unknown
 	}
 	for _, c := range r.Checks {
@@ -134,7 +134,8 @@ func (r *Result) clauses(claims []string) []string {
 	add(failedVariants, "saved case", "fails only in a variant", "fail only in variants")
 	add(cases[Open], "saved case", "still fails", "still fail")
 	add(cases[Stale], "saved case", "is stale", "are stale")
-	add(cases[Weakened], "saved case", "is weakened", "are weakened")
+	clauses = append(clauses, r.untestedCases()...)
+	add(cases[Unfinished], "saved case", "is not finished", "are not finished")
 	add(failedScenarios, "scenario", "fails as a whole", "fail as a whole")
 	add(unknownRuns, "run", "has no verdict", "have no verdict")
 	add(unknownScenarios, "scenario", "has no verdict", "have no verdict")
