@@ -55,10 +55,8 @@ func (seen coverage) require(t *testing.T, situations ...string) {
 	}
 }
 
-// checkVerdicts checks the given number of draws. draw returns a subject, its system, and the ID of its exit. The
-// functions in more make further checks.
-func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenarios.System, string),
-	more ...func(*examination)) coverage {
+// setDraws makes rapid draw a fixed sample of the given size, unless its flags ask for another.
+func setDraws(t *testing.T, draws int) {
 	for name, value := range map[string]string{"rapid.checks": strconv.Itoa(draws), "rapid.seed": "1",
 		"rapid.nofailfile": "true"} {
 		if f := flag.Lookup(name); f.Value.String() == f.DefValue {
@@ -66,6 +64,13 @@ func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenari
 			t.Cleanup(func() { f.Value.Set(f.DefValue) })
 		}
 	}
+}
+
+// checkVerdicts checks the given number of draws. draw returns a subject, its system, and the ID of its exit. The
+// functions in more make further checks.
+func checkVerdicts(t *testing.T, draws int, draw func(chance) (*subject, scenarios.System, string),
+	more ...func(*examination)) coverage {
+	setDraws(t, draws)
 	t.Setenv("GITHUB_ACTIONS", "")
 	seen := coverage{}
 	dir := t.TempDir()

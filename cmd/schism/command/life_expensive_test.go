@@ -1,0 +1,13 @@
+//go:build expensive
+
+package command_test
+
+import "testing"
+
+// These are the numbers of drawn lives. The build tag nightly raises them.
+var machineLives, programLives = 50, 2
+
+func TestLivesOfCasesOfMachines(t *testing.T) {
+	checkLives(t, machineLives, machineStore).require(t, "present: fails", "present: untested", "fixed: passes",
+		"beside a known bug: passes", "beside a known bug: untested", "fixed: skipped", "a name was taken")
+}

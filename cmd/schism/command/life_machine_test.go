@@ -1,0 +1,132 @@
+package command_test
+
+import (
+	"encoding/json"
+	"time"
+
+	"schism/checker/model"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// lifeLength is the time by which the faults of all bugs have ended.
+const lifeLength = 3 * time.Second
+
+// machineStore has two bugs with the same violation, one that ends the run, and one that only the test's own observer
+// can see.
+var machineStore = bugStore{
+	bugs: []lifeBug{
+		{"unsynced", "linearizability", "1s crash n1 losing 100%; 1100ms restart n1", "renamed may-lose"},
+		{"forgets", "linearizability", "1500ms provoke n1 forgets", "convergent"},
+		{"panics", "panic:command_test.(*cabinet).Step", "2s provoke n1 panics", "known-panics"},
+		{"miscounts", "wrong-count", "500ms provoke n1 miscounts", "unobserved"},
+	},
+	edits:   []string{"renamed", "unobserved", "may-lose", "convergent"},
+	servers: "2",
+	system:  cabinetSystem,
+}
+
+// lifeWorkload returns the workload of the test in a revision.
+func lifeWorkload(r revision) services.Workload {
+	promise := services.Promise{UpTo: services.PowerLosses}
+	switch {
+	case r["convergent"]:
+		promise.Level = "convergent"
+	case r["may-lose"]:
+		promise.MayLose = time.Minute
+	}
+	// With many keys, a lost write is not overwritten before the final reads.
+	return services.Workload{Model: "kv", Keys: []int{100}, Promises: []services.Promise{promise}}
+}
+
+func cabinetSystem(r revision) scenarios.System {
+	y := scenarios.System{Edition: 2, Cost: 20, Service: lifeWorkload(r).Service()}
+	y.Setup = func(run *scenarios.Run) scenarios.System {
+		isFast := harness.Vary(run, r.setting(), "safe", "fast") == "fast"
+		return scenarios.System{Server: func(id sim.NodeID, _ []sim.NodeID) sim.Machine {
+			if id != sim.Server(1) {
+				return bystander{}
+			}
+			return &cabinet{revision: r, skipsSync: isFast && r["unsynced"], values: map[string]string{}}
+		}}
+	}
+	if !r["unobserved"] {
+		y.Observers = func() []sim.Observer { return []sim.Observer{countObserver{}} }
+	}
+	for _, name := range []string{"forgets", "panics", "miscounts"} {
+		y.Protocol.Provocations = append(y.Protocol.Provocations, scenarios.Provocation{Name: name,
+			Message: func(id sim.NodeID, _ sim.Machine) (sim.NodeID, sim.Message) { return id, signal(name) }})
+	}
+	return y
+}
+
+// cabinet is a key-value store on one server.
+type cabinet struct {
+	revision      revision
+	skipsSync     bool
+	hasWrongCount bool
+	striking      string
+	values        map[string]string
+}
+
+func (c *cabinet) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	switch ev.Kind {
+	case sim.Start:
+		data, _ := ev.Disk.ReadFile("data")
+		json.Unmarshal(data, &c.values)
+	case sim.Timeout:
+		if c.striking == "panics" {
+			panic("planted")
+		}
+		c.hasWrongCount = true
+	}
+
+	switch m := ev.Msg.(type) {
+	case signal:
+		if c.revision[string(m)] {
+			c.strike(string(m), out)
+		}
+	case *scenarios.Request[model.Request]:
+		c.answer(m, out)
+	}
+}
+
+func (c *cabinet) strike(bug string, out *sim.Effects) {
+	out.Mark(bug)
+	if bug == "forgets" {
+		clear(c.values)
+		return
+	}
+	c.striking = bug
+	out.SetTimer(0, 0, 0) // a violation in this step would lose the mark
+}
+
+func (c *cabinet) answer(r *scenarios.Request[model.Request], out *sim.Effects) {
+	var reply model.Reply
+	if r.Op.Do == "read" {
+		reply.Value = c.values[r.Op.Key]
+	} else {
+		c.values[r.Op.Key] = r.Op.Value
+		data, _ := json.Marshal(c.values)
+		out.Replace("data", data)
+	}
+
+	if c.skipsSync {
+		out.Mark("unsynced")
+		out.Send(r.Client, r.Answer(reply))
+		return
+	}
+	out.Sync(0)
+	out.SendSafe(r.Client, r.Answer(reply))
+}
+
+type countObserver struct{}
+
+func (countObserver) Observe(v sim.View, _ *sim.StepInfo) error {
+	if c, ok := v.Machine(sim.Server(1)).(*cabinet); ok && c.hasWrongCount {
+		return sim.Violatef("wrong-count", "n1 has miscounted its keys")
+	}
+	return nil
+}

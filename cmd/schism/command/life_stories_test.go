@@ -1,0 +1,139 @@
+package command_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"schism/cmd/schism/command"
+	"schism/scenarios"
+)
+
+// story is a fixed life of a case, for the wording and the exit codes that the property leaves open.
+type story struct {
+	*testing.T
+	store bugStore
+	dir   string
+}
+
+// newStory saves a failure of the store's bug with the given index as bug.txtar, and its regression case in cases.
+func newStory(t *testing.T, store bugStore, bug int, moreFaults string) *story {
+	setUpLives(t)
+	s := &story{T: t, store: store, dir: t.TempDir()}
+	b := store.bugs[bug]
+	args := []string{"hunt", "store/calm", "--faults", b.faults + moreFaults + "; 3s recover", "--seeds", "1-20",
+		"--workers", "1", "--artifacts", s.dir}
+	_, out, _ := command.Execute(t.Context(), store.table(revision{b.name: true}), args...)
+	files, _ := scenarios.CaseFiles(s.dir)
+	if len(files) == 0 {
+		t.Fatal("the hunt has saved no failure:\n", out)
+	}
+
+	s.expect(b.name, "shrink DIR/"+filepath.Base(files[0])+" --runs 40 --time 0 --workers 1 -o DIR/bug.txtar", 3, "")
+	s.expect("", "save DIR/bug.txtar -o DIR/cases/", 0, "guards against "+regexp.QuoteMeta(b.id)+"$")
+	return s
+}
+
+// expect runs a command in the revision with the given words. DIR stands for the folder of the story.
+func (s *story) expect(words, line string, code int, patterns ...string) {
+	s.Helper()
+	r := revision{}
+	for word := range strings.FieldsSeq(words) {
+		r[word] = true
+	}
+	args := strings.Fields(line)
+	for i := range args {
+		args[i] = strings.ReplaceAll(args[i], "DIR", s.dir)
+	}
+
+	got, stdout, stderr := command.Execute(s.Context(), s.store.table(r), args...)
+	for _, pattern := range patterns {
+		if got != code || !regexp.MustCompile("(?m)"+pattern).MatchString(stderr+stdout) {
+			s.Errorf("%s with %q: want exit code %d and %q, got %d and\n%s%s", line, words, code, pattern, got, stderr,
+				lastLines(stdout, 30))
+		}
+	}
+}
+
+// edit replaces the matches of a pattern in a file.
+func (s *story) edit(name, pattern, replacement string) {
+	file := filepath.Join(s.dir, name)
+	text, err := os.ReadFile(file)
+	edited := regexp.MustCompile("(?m)"+pattern).ReplaceAllString(string(text), replacement)
+	if err != nil || edited == string(text) {
+		s.Fatalf("%s has no %q: %v", name, pattern, err)
+	}
+	if err := os.WriteFile(file, []byte(edited), 0o666); err != nil {
+		s.Fatal(err)
+	}
+}
+
+const storyFlags = " --corpus DIR/cases --artifacts DIR/out --seeds-per-scenario 2 --workers 1 --shrink-time 0"
+
+func TestCIAccountsForEveryCase(t *testing.T) {
+	s := newStory(t, machineStore, 0, "")
+	const ci = "ci store/calm" + storyFlags
+	s.expect("", ci+" --require-cases", 0, "^corpus  1 case, 1 passed")
+	s.expect("unsynced", ci, 1, "1 saved case has regressed")
+	s.expect("renamed", ci, 0, `1 saved case is weakened.*: valid\n\z`)
+	s.expect("renamed", ci+" --require-cases", 3, `1 saved case is weakened.*: unknown\n\z`)
+	s.expect("", ci+" --require-cases --shard 2/2", 0, "1 saved case of other shards", "1 saved case is skipped")
+	s.expect("", "ci store/faulty --require-cases"+storyFlags, 0, "1 saved case of scenarios that were not chosen")
+
+	s.edit("cases/bug.txtar", "^digest .*", "digest 0123456789abcdef")
+	s.expect("", ci+" --require-cases", 0, "1 passed")
+
+	s.edit("cases/bug.txtar", "^scenario .*", "scenario store/calm+mine")
+	s.expect("", ci, 0, "with the property mine", `1 saved case is skipped.*: valid\n\z`)
+	s.expect("", ci+" --require-cases", 3, "1 saved case is skipped")
+
+	s.edit("cases/bug.txtar", "^scenario .*", "scenario store/gone")
+	s.expect("", ci, 4, "unreadable")
+	s.expect("", ci+" --require-cases", 3, "unreadable")
+}
+
+func TestCaseNeedsItsSettingsAndItsPromise(t *testing.T) {
+	s := newStory(t, machineStore, 0, "")
+	const lost = `the test no longer has its setting "mode fast"`
+	s.expect("unsynced renamed", "replay DIR/bug.txtar", 4, "no verdict: .*"+lost)
+	s.expect("unsynced renamed", "replay DIR/cases --strict", 4, "weakened: "+lost)
+	s.expect("unsynced renamed", "save DIR/cases -o DIR/cases", 0, "weakened: "+lost)
+	s.expect("unsynced may-lose", "replay DIR/cases", 0, "weakened: it needs the level linearizable, under which")
+
+	// A fix may remove an option, so only the first save drops its setting.
+	s.expect("renamed", "save DIR/bug.txtar -o DIR/first.txtar", 0, "drops a need: "+lost)
+	s.expect("renamed", "replay DIR/first.txtar --strict", 0, "passed")
+
+	s.edit("bug.txtar", "^guards", "setting go.rcae on\nguards")
+	s.expect("unsynced", "replay DIR/bug.txtar", 1, `exactly as saved; .*"go.rcae on"`)
+}
+
+func TestSaveIntoADirectoryReplacesOnlyTheSameCase(t *testing.T) {
+	s := newStory(t, machineStore, 1, "")
+	const save = "save DIR/bug.txtar -o DIR/cases"
+	s.expect("", save, 0, `cases.bug\.txtar: clean`)
+
+	s.edit("bug.txtar", "^seed .*", "seed 77")
+	s.expect("", save, 0, `cases.bug-2\.txtar: clean`)
+	s.expect("", save, 0, `cases.bug-2\.txtar: clean`)
+	s.expect("", save+" --guards other", 0, `cases.bug-2\.txtar: clean`)
+	s.expect("", save, 0, `cases.bug-3\.txtar: clean`)
+	s.expect("", save+"/bug.txtar", 0, `cases.bug\.txtar: clean`)
+}
+
+func TestKnownFindingFailsNoOtherCase(t *testing.T) {
+	s := newStory(t, machineStore, 1, "; "+machineStore.bugs[2].faults)
+	s.expect("panics", "replay DIR/cases", 1, "this may be another bug")
+
+	const known = "panics known-panics"
+	const counted = `\d+ further runs had a known finding`
+	s.expect(known, "replay DIR/bug.txtar", 4, "no longer fails: .*"+counted)
+	s.expect(known, "ci store/calm --require-cases"+storyFlags, 0, "1 passed", `had\s+a\s+known\s+finding`)
+	s.expect(known+" forgets", "replay DIR/cases", 1, "is back")
+	s.expect("forgets known-forgets", "replay DIR/cases", 0, "weakened: a known finding hides linearizability")
+
+	s.edit("cases/bug.txtar", "^-- schedule --$", "$0\n1ms provoke n1 panics")
+	s.expect(known, "replay DIR/cases", 0, `weakened: the known finding panic:\S+ leaves only 0 of its \d+ runs judged`)
+}
