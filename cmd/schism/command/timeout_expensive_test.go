@@ -89,8 +89,12 @@ func TestRunThatOutlastsItsTimeCanBeInterrupted(t *testing.T) {
 	t.Parallel()
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
+	naps := 25 // they outlast the grace of an interrupted run
 	server := sluggard(func() {
-		time.Sleep(napTime)
+		if naps > 0 {
+			naps--
+			time.Sleep(napTime)
+		}
 		interrupt()
 	})
 	table := scenarios.Usual("slow", scenarios.System{
