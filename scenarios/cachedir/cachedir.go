@@ -164,17 +164,6 @@ func RemoveFolder(name string) {
 	_ = os.RemoveAll(doomed)
 }
 
-func removeUnlessHeld(name string) {
-	f, err := os.Open(name)
-	if err != nil {
-		return
-	}
-	defer f.Close()
-	if tryLockExclusive(f) && hasName(f, name) {
-		_ = os.Remove(name)
-	}
-}
-
 // Hold marks a file as used, and keeps it in the cache until the result is closed.
 func Hold(name string) (*os.File, error) {
 	f, err := os.Open(name)

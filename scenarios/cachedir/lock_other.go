@@ -8,4 +8,5 @@ import "os"
 
 func lockShared(*os.File) {}
 
-func tryLockExclusive(*os.File) bool { return true }
+// removeUnlessHeld does not open the file, since Windows could not remove it then.
+func removeUnlessHeld(name string) { _ = os.Remove(name) }
