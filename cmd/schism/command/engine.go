@@ -94,8 +94,29 @@ func (e *builtEngine) keep(cache string) {
 	if ok {
 		e.Users = append(e.Users[max(0, len(e.Users)+1-maxEngineUsers):], self)
 	}
-	if os.MkdirAll(filepath.Dir(cache), 0o777) == nil {
+	if os.MkdirAll(filepath.Dir(cache), 0o700) == nil {
 		wholefile.Replace(cache, encodeEngine(e))
+		_ = os.Chmod(cache, 0o600)
+		trimEngines(filepath.Dir(cache))
+	}
+}
+
+// maxEngines bounds the cached engines, of which each folder with schism's source gets one. Unlike the entries of
+// package cachedir, they do not expire, since a binary whose source is gone cannot build its engine again.
+const maxEngines = 8
+
+// trimEngines removes all but the newest engines in dir.
+func trimEngines(dir string) {
+	var engines []fs.FileInfo
+	names, _ := fs.Glob(os.DirFS(dir), "page-*.gob") // the pattern is well-formed
+	for _, name := range names {
+		if info, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			engines = append(engines, info)
+		}
+	}
+	slices.SortFunc(engines, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
+	for _, info := range engines[min(maxEngines, len(engines)):] {
+		_ = os.Remove(filepath.Join(dir, info.Name()))
 	}
 }
 

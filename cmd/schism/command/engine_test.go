@@ -2,10 +2,13 @@ package command
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"schism/scenarios/page"
 	"schism/scenarios/wholefile"
@@ -60,6 +63,21 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 	if code != 0 || len(files) != 1 || named.size == 0 || named.size >= len(final) {
 		t.Errorf("show: exit code %d and the files %q; the page had %d bytes when it was named, and has %d", code,
 			files, named.size, len(final))
+	}
+}
+
+func TestNewEngineDisplacesTheOldest(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for i := range int64(maxEngines) {
+		name := fmt.Sprintf("page-%d.gob", i)
+		err := errors.Join(os.WriteFile(name, nil, 0o666), os.Chtimes(name, time.Time{}, time.Unix(1e9+i, 0)))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	new(builtEngine).keep("page-new.gob")
+	if left, _ := filepath.Glob("*"); len(left) != maxEngines || exists("page-0.gob") {
+		t.Errorf("the cache has %q", left)
 	}
 }
 
