@@ -1,0 +1,140 @@
+package programs_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
+	"schism/scenarios/programs"
+	"schism/scenarios/services"
+	"schism/sim"
+)
+
+// pin is a small case whose run depends on one correction. Its inputs are written out, so that a new setting or a new
+// generator cannot change it. Its name is spelled out too, since saved cases would not follow a renamed constant.
+type pin struct {
+	name string
+	// quirk is the argument of testdata/pinned. If maelstrom is not "", it holds the flags of a test of Maelstrom.
+	quirk, maelstrom string
+	// servers and seed are 1 if they are 0.
+	servers, seed int
+	// settings, ops and faults are lines of a case, separated by "; ". The default of ops is one write and one read.
+	settings, ops, faults string
+	// cluster and scenario, if not nil, change the defaults.
+	cluster  func(*programs.Cluster, *programs.HTTP)
+	scenario func(*scenarios.Scenario, *scenarios.System)
+}
+
+const (
+	pinnedCrash    = "1s stall goroutine n1 at main.go:105 for 1ms then crash; 2500ms restart n1; 5s recover"
+	pinnedTurn     = "5s recover; 0s after closing-turn#1 crash n2"
+	pinnedEnqueues = "c1 1s n1 enqueue x 1; c1 0s n1 enqueue x 2; c1 0s n1 enqueue x 3; c1 0s n1 enqueue x 4"
+	pinnedWrites   = "c1 0s write 1 1; c1 100ms write 1 2"
+	pinnedFlags    = "--workload lin-kv --node-count 1 --concurrency 2 --time-limit 1 --recovery"
+)
+
+var pins = []pin{
+	{name: "client.keeps-host", servers: 2, ops: "c1 1s n2 write x 1",
+		cluster: func(_ *programs.Cluster, h *programs.HTTP) { h.Header = map[string]string{"Host": "store"} }},
+	{name: "client.replies", quirk: "accepts"},
+	{name: "clients.backoff", servers: 2, ops: "c2 1s n1 write x refused",
+		scenario: func(s *scenarios.Scenario, _ *scenarios.System) { s.Busy = true }},
+	{name: "clients.compare-patiently", servers: 2, cluster: comparingNames},
+	{name: "clients.epilogue", servers: 2, cluster: comparingNames,
+		scenario: func(_ *scenarios.Scenario, y *scenarios.System) { y.SafetyOnly = true }},
+	{name: "clients.full-drain", ops: pinnedEnqueues, cluster: servingQueue},
+	{name: "clients.insist", quirk: "refuses", servers: 3, faults: pinnedTurn, scenario: owingFailover},
+	{name: "clients.pacing", maelstrom: pinnedFlags, ops: pinnedWrites},
+	{name: "clients.persist", quirk: "flaky"},
+	{name: "clients.refilled-drain", quirk: "loads", settings: "clients.full-drain true", ops: pinnedEnqueues,
+		cluster: servingQueue},
+	{name: "clients.reprobe", quirk: "refuses-writes", servers: 3, faults: pinnedTurn, scenario: owingFailover},
+	{name: "clients.set-up", ops: "c1 1s n1 put x 1",
+		cluster: func(_ *programs.Cluster, h *programs.HTTP) {
+			kv := scenarios.KV(1)
+			kv.Setup = func(_ *scenarios.Run, y *harness.ServiceOf[harness.KVOp, string]) {
+				y.GiveUp = time.Microsecond
+			}
+			h.Service = &kv
+			h.Workload = services.Workload{}
+		}},
+	{name: "clients.settle", ops: "c1 30s n1 write x 1",
+		scenario: func(s *scenarios.Scenario, y *scenarios.System) {
+			s.Settle = 0
+			y.SafetyOnly = true
+		}},
+	{name: "clock.offsets", servers: 9, seed: 2}, // with this seed, two servers draw the same offset
+	{name: "clocks.lasting-drift", faults: "1s drift n1 +500ppm"},
+	{name: "disk.power-loss", ops: "c1 1s n1 write x 1; c1 0s n1 write y 2; c1 0s n1 write z 3",
+		faults: "3s crash n1 losing 20% tearing 100% garbage 100%; 5s recover"},
+	{name: "go.draws", settings: "yield 3; lag 5ms"},
+	{name: "go.layout", faults: pinnedCrash},
+	{name: "host.restarts", quirk: "exits",
+		cluster: func(c *programs.Cluster, _ *programs.HTTP) { c.Server.MayExit = true }, scenario: endingAtLimit},
+	{name: "host.stops", quirk: "ignores-sigterm", faults: "4s provoke n1 sigterm; 5s recover"},
+	{name: "host.timely-repair", faults: "1s disk n1 write-error 100%; 2100ms freeze n1; 30s recover",
+		scenario: func(s *scenarios.Scenario, _ *scenarios.System) { s.HealAt = 30 * time.Second }},
+	{name: "host.version"},
+	{name: "known-exits.end-early", quirk: "exits", servers: 2,
+		settings: "known-exits exit:main.main; clients.final-reads false",
+		scenario: func(s *scenarios.Scenario, y *scenarios.System) {
+			s.Settle = 2 * time.Minute
+			y.Pending = func(sim.View) string { return "the servers never recover" }
+		}},
+	{name: "lease.holders-may-fail", quirk: "exits", faults: "# none", scenario: endingAtLimit,
+		cluster: func(c *programs.Cluster, _ *programs.HTTP) {
+			idle := programs.Program{Package: c.Server.Package, Args: []string{""}}
+			c.Dependencies = []programs.Dependency{{Host: "locks", Program: idle}}
+			c.Lease = &programs.Lease{Duration: time.Second, Holds: "leads", Acts: "works"}
+		}},
+	{name: "maelstrom.rules", maelstrom: pinnedFlags, ops: pinnedWrites},
+	{name: "operator.follows-replies", quirk: "only-n1", servers: 3, settings: "client.replies learned",
+		faults: "3s provoke n2 remove; 4s provoke n2 add; 5s recover",
+		cluster: func(c *programs.Cluster, h *programs.HTTP) {
+			c.Edition = 2
+			c.Operator = map[string]programs.OperatorRequest{
+				"remove": {Send: "POST /remove", Removes: true},
+				"add":    {Send: "POST /add", Adds: true},
+			}
+			h.Refused = nil
+		}},
+	{name: "redis.version", quirk: "asks-redis",
+		cluster: func(c *programs.Cluster, _ *programs.HTTP) {
+			c.Dependencies = []programs.Dependency{programs.RedisDependency()}
+		}},
+	{name: "sweep.read-back", ops: "c1 2s n1 write x 1; c1 1s n1 write x 2", faults: pinnedCrash},
+	{name: "sweep.yield", ops: "c1 2s n1 write x 1; c2 1900ms n1 write x refused", faults: pinnedCrash},
+}
+
+func comparingNames(c *programs.Cluster, _ *programs.HTTP) { c.LocalRead = "GET /name" }
+
+func servingQueue(_ *programs.Cluster, h *programs.HTTP) {
+	*h = programs.HTTP{Port: 8080,
+		Requests: map[string]string{"enqueue": "POST /push?v={value}", "dequeue": "POST /take"},
+		Workload: services.Workload{Model: "queue", Level: "total-queue"}}
+}
+
+func owingFailover(_ *scenarios.Scenario, y *scenarios.System) { y.Availability.MayBeDown = 1 }
+
+// endingAtLimit keeps the run of a server that never works short.
+func endingAtLimit(s *scenarios.Scenario, _ *scenarios.System) {
+	s.Whole = true
+	s.Settle = 10 * time.Second
+}
+
+func TestEveryCorrectionHasAPin(t *testing.T) {
+	corrections := programs.Corrections()
+	for _, row := range corrections {
+		if !slices.ContainsFunc(pins, func(p pin) bool { return p.name == row.Name }) {
+			t.Errorf("%s needs a row in pins, with a case whose run it changes", row.Name)
+		}
+	}
+	for _, p := range pins {
+		if !slices.ContainsFunc(corrections, func(r recorded.Row) bool { return r.Name == p.name }) {
+			t.Errorf("%s is no correction any more, but saved cases rely on it", p.name)
+		}
+	}
+}
