@@ -71,24 +71,15 @@ package harness
 //	judge the history and the recovery         Runner.judge, Report.conclude
 //	match the known findings                   host.concludeKnown
 //
-// The files fall into these groups. A name with * stands for all files that begin so.
-//   - The contract with a system: system.go, scenario.go, settings.go, states.go, views*.go and property.go.
-//     promises.go rejects bounds that no run can check.
-//   - Running: run.go, host.go, seeds.go and startup.go. allowance.go bounds the events of a run. rerun.go and fork.go
-//     repeat a run up to an event, and divergence.go reports a repetition that differs.
-//   - Services and their operations: clients.go, service.go, textclients.go and workload*.go. kv.go and set.go are two
-//     services, and eventual*.go judges eventual consistency. ready.go selects guarantees by the class of faults.
-//   - The default client: readyclient.go, request.go and stage.go. While there are faults, busy.go keeps the client at
-//     work, and recheck.go aims its reads at recent writes. After the recovery, finalreads*.go reads every server.
-//     Then turns.go takes servers down in turn, to see whether the others can serve.
-//   - Verdicts: report.go, checksoff.go and standstill.go. known.go matches known findings, and known_exits.go lets a
-//     run continue after a known panic or exit.
-//   - Cases as files: case*.go, guard*.go and archive.go. rewrite.go keeps a user's comments, and edit.go changes a
-//     case for the shrinker.
-//   - Describing a run: narrator*.go, moments.go, reasons.go and writes.go record the story, and story*.go and
-//     notation.go print it. cause.go and slice.go hold explanations. history.go and attachments.go export files.
-//   - Aiming and counting faults: aim.go, coverage.go, situation.go and memberchanges.go.
-//   - A user's own servers and faults: experiment*.go. leftovers.go handles the faults that a schedule never undoes.
-//   - Whole programs: deployment.go, instruments.go and sometimes.go.
+// The other subjects have these entry points:
+//
+//	the contract with a system                 System, Scenario, ServiceOf
+//	settings                                   Pick, Has, Runner.unread
+//	the default client and its final reads     readyClient.Step
+//	the checks of a run                        host.prepare, host.judge
+//	doubts, excuses and promises in a report   host.complete
+//	cases                                      ParseCase, Runner.RunCase, Case.Settle
+//	stories                                    narrator, Report.WriteStory
+//	a user's own faults                        Scenario.WithFaults
 //
 // Hunts, plans of faults, shrinking and the search for causes are not here, but below scenarios/internal.
