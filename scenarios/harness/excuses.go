@@ -3,6 +3,7 @@ package harness
 import (
 	"slices"
 
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
@@ -17,10 +18,7 @@ func (h *host) addExcuses(r *Report, v sim.View) {
 	}
 
 	for _, n := range v.Servers() {
-		server, isProgram := v.Machine(n).(interface {
-			IsRemoved() bool
-			IsUnread() bool
-		})
+		server, isProgram := v.Machine(n).(classify.Excusable)
 		if !isProgram {
 			continue
 		}

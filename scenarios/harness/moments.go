@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -76,7 +77,7 @@ const momentKill MomentKind = "kill"
 
 // noteExit notes the end of a server in the step s. To the world, a program that schism kills has exited as well.
 func (c *narrator) noteExit(s *sim.StepInfo, reason string) {
-	if p, ok := s.Machine.(interface{ IsKilled() bool }); ok && p.IsKilled() {
+	if p, ok := s.Machine.(classify.Killable); ok && p.IsKilled() {
 		c.note(s, momentKill, "%s stops: %s", s.Node, reason)
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -66,7 +67,7 @@ func (h *host) overdue(v sim.View) bool { return v.Now() > h.idleSince(v).Add(h.
 func (h *host) remaining(v sim.View) []sim.NodeID {
 	return slices.DeleteFunc(slices.Clone(v.Servers()), func(n sim.NodeID) bool {
 		removed := h.y.Members != nil && h.membership().Members()>>(n.Number()-1)&1 == 0
-		if m, ok := v.Machine(n).(interface{ IsRemoved() bool }); ok { // a whole program
+		if m, ok := v.Machine(n).(classify.Removable); ok { // a whole program
 			removed = removed || m.IsRemoved()
 		}
 		return !v.Up(n) || h.without(n) || removed

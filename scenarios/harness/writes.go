@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -68,7 +69,7 @@ func askedIn(v sim.View, s *sim.StepInfo, i int) sim.NodeID {
 		}
 	}
 	// The client of a whole program connects through its host or its process, which is no effect of the step.
-	if client, ok := s.Machine.(interface{ Asked() sim.NodeID }); ok {
+	if client, ok := s.Machine.(classify.Asker); ok {
 		return client.Asked()
 	}
 	return 0

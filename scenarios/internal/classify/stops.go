@@ -15,7 +15,7 @@ const GracePeriod = 10 * time.Second
 
 // IsStopping reports whether the server n is stopping.
 func IsStopping(v sim.View, n sim.NodeID) bool {
-	m, ok := v.Machine(n).(interface{ IsStopping() bool })
+	m, ok := v.Machine(n).(Stoppable)
 	return ok && m.IsStopping()
 }
 
@@ -37,7 +37,7 @@ const (
 
 // StopEndOf returns the end of the stop of the machine m, which may be nil.
 func StopEndOf(m sim.Machine) StopEnd {
-	if p, ok := m.(interface{ StopEnd() StopEnd }); ok {
+	if p, ok := m.(StopReporter); ok {
 		return p.StopEnd()
 	}
 	return 0
