@@ -127,11 +127,10 @@ func struckIn(r *Report) (all nemesis.Takes) {
 	return all
 }
 
-// takenBy returns the assumptions that a fault has really violated. index is its place in r.Applied. A stall waits for
-// its line, and a midway crash for a write, so these may never happen.
+// takenBy returns the assumptions that a fault has really violated. index is its place in r.Applied.
 func takenBy(r *Report, index int, fault nemesis.Fault) (takes nemesis.Takes) {
-	switch fault.(type) {
-	case nemesis.StallGoroutine:
+	switch classify.CueOf(fault) {
+	case classify.AtLine:
 		for _, stall := range r.Stalls {
 			if stall.Fault == index {
 				takes |= nemesis.TakesSpeed
@@ -141,7 +140,7 @@ func takenBy(r *Report, index int, fault nemesis.Fault) (takes nemesis.Takes) {
 			}
 		}
 		return takes
-	case nemesis.CrashMidway:
+	case classify.AtWrite:
 		if r.Restarts == 0 {
 			return 0
 		}

@@ -68,7 +68,7 @@ var layers = []layer{
 	{"scenarios/internal/experiment", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/casefiles",
 		"scenarios/internal/classify"}},
 	{"scenarios/internal/observe/leftover", []string{"sim", "nemesis", "scenarios/internal/classify"}},
-	{"scenarios/internal/timescale", []string{"nemesis"}},
+	{"scenarios/internal/timescale", []string{"nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/observe/overlap", []string{"sim", "scenarios/internal/classify"}},
 	{"scenarios/internal/observe/isolation", []string{"sim"}},
 	{"scenarios/internal/edition", nil},

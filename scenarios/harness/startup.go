@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/timescale"
 	"schism/sim"
 )
@@ -37,15 +38,7 @@ func (s *Scenario) Postpone(schedule nemesis.Schedule) nemesis.Schedule {
 
 // postponed adds d to the instants in an action.
 func postponed(a nemesis.Fault, d time.Duration) nemesis.Fault {
-	switch a := a.(type) {
-	case nemesis.Before:
-		a.At, a.Do = a.At+d, postponed(a.Do, d)
-		return a
-	case nemesis.RestoreDisk:
-		a.AsOf += d
-		return a
-	}
-	return a
+	return classify.WithInstants(a, func(at time.Duration) time.Duration { return at + d })
 }
 
 // checkStartup returns an error for a fault before the time at which the faults of s begin. Otherwise the shrinker

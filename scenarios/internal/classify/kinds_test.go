@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
 )
@@ -13,27 +14,34 @@ func TestEveryFaultHasItsClassAndKinds(t *testing.T) {
 	for _, tt := range []struct {
 		class  Class
 		kinds  Kinds
+		cue    Cue
+		length time.Duration
 		faults string
 	}{
-		{NoFaults, 0, "heal; recover; core {n1 n2}; mend n1 -> n3; reset links all; release n1 -> all; clear rules; " +
-			"restart n3; resume all; unslow n2; undrag n2; reset disk n1; repair n1; undrift n1; thaw n1"},
-		{Network, NetworkFault, "split {n1} | {n2}; split {n1} | rest; split leader+1 | rest; isolate leaders; " +
-			"deafen leader; mute leader; bridge all; ring all; cut n1 -> n3; links all loss 20%; " +
+		{NoFaults, 0, AtOnce, 0, "heal; recover; core {n1 n2}; mend n1 -> n3; reset links all; release n1 -> all; " +
+			"clear rules; restart n3; resume all; unslow n2; undrag n2; reset disk n1; repair n1; undrift n1; thaw n1"},
+		{Network, NetworkFault, AtOnce, 0, "split {n1} | {n2}; split {n1} | rest; split leader+1 | rest; " +
+			"isolate leaders; deafen leader; mute leader; bridge all; ring all; cut n1 -> n3; links all loss 20%; " +
 			"reset channels n1 -> n2; blackhole n1 -> n2; half-open n1 -> n2; firewall n1 -> n2; " +
 			"rule drop * from n1 to *; rule truncate * from n1 to n2"},
-		{Network, Delay, "links all latency 1ms..2s; links all reorder 10% within 20ms; clog n1 -> all for 2s; " +
-			"hold n1 -> all; rule delay * by 1s from * to *"},
-		{Network, Duplicates | Delay, "rule duplicate * by 1s from * to *"},
-		{Pauses, Delay, "pause leader; slow n2 5ms..50ms; drag n2 1ms..5ms; disk n1 sync 10ms..1s; stall disk n1; " +
-			"stall goroutine n2 at store.go:31 for 1s"},
-		{Pauses, WrongClock, "jump n1 by -5s; slew n1 by 300ms over 5s; coarsen n1 16ms; drift n1 -500ppm; freeze n1"},
-		{Pauses, Provocation, "provoke n2 snapshot"},
-		{Crashes, Crash, "crash n3; crash leader forever; crash n3 midway; before 2s crash n1"},
-		{Crashes, Crash | Delay, "stall goroutine n2 at store.go:31 for 1s then crash"},
-		{PowerLosses, PowerLoss | Crash, "crash n3 losing 50%"},
-		{DiskErrors, DiskError | PowerLoss, "disk n1 sync-error 5%"}, // it may drop the unsynced writes
-		{DiskErrors, DiskError, "disk n1 write-error 1%; fill disk n1 4000 in 20s"},
-		{DiskErrors, Damage, "disk n1 lying; wipe n3; replace n3; restore n3 disk as of 10s; lose n3 file raft-*; " +
+		{Network, Delay, AtOnce, 0, "links all latency 1ms..2s; links all reorder 10% within 20ms; hold n1 -> all"},
+		{Network, Delay, AtOnce, 2 * time.Second, "clog n1 -> all for 2s; rule delay * by 1s from * to * for 2s"},
+		{Network, Duplicates | Delay, AtOnce, 0, "rule duplicate * by 1s from * to *"},
+		{Pauses, Delay, AtOnce, 0, "pause leader; slow n2 5ms..50ms; drag n2 1ms..5ms; disk n1 sync 10ms..1s; " +
+			"stall disk n1"},
+		{Pauses, Delay, AtLine, time.Second, "stall goroutine n2 at store.go:31 for 1s"},
+		{Pauses, WrongClock, AtOnce, 0, "jump n1 by -5s; coarsen n1 16ms; drift n1 -500ppm; freeze n1"},
+		{Pauses, WrongClock, AtOnce, 5 * time.Second, "slew n1 by 300ms over 5s"},
+		{Pauses, Provocation, AtOnce, 0, "provoke n2 snapshot"},
+		{Crashes, Crash, AtOnce, 0, "crash n3; crash leader forever; before 2s crash n1"},
+		{Crashes, Crash, AtWrite, 0, "crash n3 midway"},
+		{Crashes, Crash | Delay, AtLine, time.Second, "stall goroutine n2 at store.go:31 for 1s then crash"},
+		{PowerLosses, PowerLoss | Crash, AtOnce, 0, "crash n3 losing 50%"},
+		{DiskErrors, DiskError | PowerLoss, AtOnce, 0, "disk n1 sync-error 5%"}, // it may drop the unsynced writes
+		{DiskErrors, DiskError, AtOnce, 0, "disk n1 write-error 1%; disk n1 capacity 4000"},
+		{DiskErrors, DiskError, AtOnce, 20 * time.Second, "fill disk n1 4000 in 20s"},
+		{DiskErrors, Damage, AtOnce, 0, "disk n1 lying"},
+		{DiskErrors, Damage, AtOnce, 0, "wipe n3; replace n3; restore n3 disk as of 10s; lose n3 file raft-*; " +
 			"rot n1 bits 3; break n1 sectors 2; misdirect n1 sectors 2"},
 	} {
 		for text := range strings.SplitSeq(tt.faults, "; ") {
@@ -45,6 +53,9 @@ func TestEveryFaultHasItsClassAndKinds(t *testing.T) {
 			takes := fault.Takes()
 			if class, kinds := ClassOf(takes, false), KindsOf(takes); class != tt.class || kinds != tt.kinds {
 				t.Errorf("%s has the class %v and the kinds %b, want %v and %b", text, class, kinds, tt.class, tt.kinds)
+			}
+			if cue, length := CueOf(fault), LengthOf(fault); cue != tt.cue || length != tt.length {
+				t.Errorf("%s has the cue %d and the length %v, want %d and %v", text, cue, length, tt.cue, tt.length)
 			}
 			want := tt.class
 			if tt.kinds == Provocation {

@@ -147,28 +147,11 @@ func endOf(e nemesis.Entry) time.Duration {
 	fault, expiry := classify.Fault(e.Do)
 	switch {
 	case !e.When.Waits():
-		return e.When.After + lengthOf(fault)
+		return e.When.After + classify.LengthOf(fault)
 	case expiry != sim.Never:
-		return time.Duration(expiry) + lengthOf(fault)
+		return time.Duration(expiry) + classify.LengthOf(fault)
 	}
-	return e.When.Since + triggerWait + e.When.After + lengthOf(fault)
-}
-
-// lengthOf returns the time for which a fault such as "clog n1 for 20s" lasts, or 0 if it names none.
-func lengthOf(f nemesis.Fault) time.Duration {
-	switch f := f.(type) {
-	case nemesis.Clog:
-		return f.For
-	case nemesis.AddRule:
-		return f.For
-	case nemesis.StallGoroutine:
-		return f.Stall.NewAfter + f.Stall.For
-	case nemesis.SlewWall:
-		return f.Over
-	case nemesis.FillDisk:
-		return f.In
-	}
-	return 0
+	return e.When.Since + triggerWait + e.When.After + classify.LengthOf(fault)
 }
 
 // Recovery returns the time at which all nodes recover.

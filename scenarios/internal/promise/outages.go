@@ -134,21 +134,12 @@ func (o *Outages) addFault(a sim.Action, at sim.Time) {
 	case a == nil || at >= expiry:
 	case fault == nil: // the world announces that a goroutine has stalled
 		takes = o.prepared & nemesis.TakesSpeed
-	case isDeferred(fault):
+	case classify.CueOf(fault) != classify.AtOnce:
 		o.prepared |= fault.Takes()
 	default:
 		takes = fault.Takes()
 	}
 	o.raise(takes)
-}
-
-// isDeferred reports whether a fault only prepares its effect, which may then never come.
-func isDeferred(fault nemesis.Fault) bool {
-	switch fault.(type) {
-	case nemesis.StallGoroutine, nemesis.CrashMidway:
-		return true
-	}
-	return false
 }
 
 // raise records that a fault has violated the given assumptions.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 )
 
 // factors lists the possible scales. They are far apart, so that a small change of a system seldom changes its scale.
@@ -97,7 +98,7 @@ func Stretch(schedule nemesis.Schedule, factor int) nemesis.Schedule {
 		}
 		e.When.After = s.length(e.When.After)
 		e.When.Since *= s.factor
-		e.Do = s.fault(e.Do)
+		e.Do = classify.WithInstants(classify.WithLengths(e.Do, s.length), s.instant)
 	}
 	return schedule
 }
@@ -109,32 +110,4 @@ func (s stretcher) length(d time.Duration) time.Duration {
 	return d + (s.factor-1)*max(0, d-s.kept)
 }
 
-// fault stretches the instants in f, and the lengths after which f ends by itself. The speeds of links, disks and
-// processors stay as they are, and so do the errors of clocks.
-func (s stretcher) fault(f nemesis.Fault) nemesis.Fault {
-	switch f := f.(type) {
-	case nemesis.Before:
-		return nemesis.Before{At: f.At * s.factor, Do: s.fault(f.Do)}
-	case nemesis.RestoreDisk:
-		f.AsOf *= s.factor
-		return f
-	case nemesis.AddRule:
-		f.Delay = s.length(f.Delay)
-		f.For = s.length(f.For)
-		return f
-	case nemesis.Clog:
-		f.For = s.length(f.For)
-		return f
-	case nemesis.FillDisk:
-		f.In = s.length(f.In)
-		return f
-	case nemesis.SlewWall:
-		f.Over = s.length(f.Over)
-		return f
-	case nemesis.StallGoroutine:
-		f.Stall.For = s.length(f.Stall.For)
-		f.Stall.NewAfter = s.length(f.Stall.NewAfter)
-		return f
-	}
-	return f
-}
+func (s stretcher) instant(at time.Duration) time.Duration { return at * s.factor }
