@@ -140,6 +140,10 @@ func takenBy(r *Report, index int, fault nemesis.Fault) (takes nemesis.Takes) {
 			}
 		}
 		return takes
+	case classify.AtDiskError:
+		if !r.HasDiskError {
+			return fault.Takes() & nemesis.TakesDiskSpeed
+		}
 	case classify.AtWrite:
 		if r.Restarts == 0 {
 			return 0

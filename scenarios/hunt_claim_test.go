@@ -79,7 +79,8 @@ func TestVerdictNamesTheMilderFaultsOfARunIfTheyHaveTheSameClaim(t *testing.T) {
 func TestFaultThatNeverHappensSelectsNoPromise(t *testing.T) {
 	// The servers write nothing and have no goroutines, so these faults wait in vain.
 	weaker := []services.Promise{{UpTo: services.Network}, {UpTo: services.DiskErrors, Level: "convergent"}}
-	for _, fault := range []string{"crash n2 midway", "stall goroutine n2 at none.go:1 for 1s then crash"} {
+	for _, fault := range []string{"crash n2 midway", "stall goroutine n2 at none.go:1 for 1s then crash",
+		"disk n2 sync-error 100% write-error 100%", "disk n2 capacity 1", "fill disk n2 1 in 1ms", "disk n2 lying"} {
 		for _, promises := range [][]services.Promise{nil, weaker} {
 			y := System{Service: services.Workload{Promises: promises}.Service(), Setup: func(*Run) System {
 				m := sharedMemory{}

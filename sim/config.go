@@ -194,6 +194,8 @@ type Result struct {
 	End                               Time
 	// LossyOutages counts the times that a server lost power, and with it an un-synced change.
 	LossyOutages int
+	// HasDiskError is set if a disk has failed a write or a sync, or has lied about a sync.
+	HasDiskError bool
 }
 
 // AppliedFault is one fault that was applied.

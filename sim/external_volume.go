@@ -49,6 +49,9 @@ func (h Host) Disk() DiskProfile {
 	return p
 }
 
+// NoteDiskError sets Result.HasDiskError, for a machine that applies the profile of its disk by itself.
+func (h Host) NoteDiskError() { h.w.result.HasDiskError = true }
+
 // files returns the target of the disk faults of n.
 func (w *World) files(n *process) Volume {
 	if n.volume != nil {

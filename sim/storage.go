@@ -74,6 +74,9 @@ func (w *World) write(n *process, f *Effect) {
 	if err == nil {
 		return
 	}
+	if err.Why != ErrNotExist { // that is a mistake of the machine
+		w.result.HasDiskError = true
+	}
 	n.storage.untold++
 	n.storage.failing++
 	w.storage.failures = append(w.storage.failures, writeFailure{f.Name, err})
@@ -158,6 +161,9 @@ func (w *World) syncDone(n *process, ev *Event) bool {
 	s.failed = w.chance(DecideSync, n.id, 1, n.profile.SyncError) ||
 		s.doomed > 0 && s.covers >= s.doomed
 	w.result.Syncs++
+	if s.failed || n.profile.SyncLies || n.profile.NamesLie {
+		w.result.HasDiskError = true
+	}
 	if s.failed {
 		s.doomed = n.disk.failSync(s.covers)
 		s.untold++

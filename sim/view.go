@@ -234,6 +234,9 @@ func (v View) Reached() []Reached { return v.w.result.Reached }
 // History is the history so far. An operation that is open has ReturnSeq StillOpen and Outcome Unknown.
 func (v View) History() []Op { return v.w.result.History }
 
+// HasDiskError returns Result.HasDiskError of the run so far.
+func (v View) HasDiskError() bool { return v.w.result.HasDiskError }
+
 // Leader returns the running server that claims to lead the highest reign.
 func (v View) Leader() (leader NodeID, ok bool) {
 	var highest Reign

@@ -61,6 +61,14 @@ func (h *host) plannedClass(takes nemesis.Takes) promise.Class {
 	return classify.ClassOf(takes, stopsAreCrashes)
 }
 
+// chooseDiskRule applies recorded.StruckDiskFaults. Only the runs whose promise it can change have that setting.
+func (h *host) chooseDiskRule() {
+	r := &h.Run
+	if r.isReady() && r.promises.Workload.IsStated && r.planned == promise.DiskErrors {
+		r.promises.CountsIdleDiskFaults = !Has(r, recorded.StruckDiskFaults)
+	}
+}
+
 // promisedFault implements promise.Outages.Unwrap. An operator's request belongs to no class of faults.
 func (h *host) promisedFault(a sim.Action) sim.Action {
 	a = unwrapFault(a)

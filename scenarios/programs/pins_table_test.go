@@ -101,6 +101,8 @@ var pins = []pin{
 			}
 			h.Refused = nil
 		}},
+	{name: "promise.disk-faults", faults: "1s disk n1 sync-error 1%; 4s crash n1 losing 100%; 5s recover",
+		ops: "c1 2s n1 write only 1", cluster: losingAtDiskErrors},
 	{name: "redis.version", quirk: "asks-redis",
 		cluster: func(c *programs.Cluster, _ *programs.HTTP) {
 			c.Dependencies = []programs.Dependency{programs.RedisDependency()}
@@ -115,6 +117,11 @@ func servingQueue(_ *programs.Cluster, h *programs.HTTP) {
 	*h = programs.HTTP{Port: 8080,
 		Requests: map[string]string{"enqueue": "POST /push?v={value}", "dequeue": "POST /take"},
 		Workload: services.Workload{Model: "queue", Level: "total-queue"}}
+}
+
+func losingAtDiskErrors(_ *programs.Cluster, h *programs.HTTP) {
+	h.Workload.Promises = []services.Promise{
+		{UpTo: services.PowerLosses}, {UpTo: services.DiskErrors, MayLose: time.Minute}}
 }
 
 func owingFailover(_ *scenarios.Scenario, y *scenarios.System) { y.Availability.MayBeDown = 1 }

@@ -211,3 +211,20 @@ func BenchmarkPlantedLoss(b *testing.B) {
 	}
 	b.ReportMetric(100*float64(planting)/float64(running), "%planting")
 }
+
+func TestDiskFaultSelectsItsPromiseOnceACallHasFailed(t *testing.T) {
+	// The server never syncs, so it loses its first write.
+	p := pin{name: "promise.disk-faults", ops: "c1 500ms n1 write only 1; c1 2s n1 write other 2",
+		cluster: losingAtDiskErrors}
+	s := p.build(t)
+	for _, tt := range []struct{ fault, want string }{
+		{"disk n1 sync-error 100%", "linearizability"},
+		{"disk n1 capacity 1000000", "linearizability"},
+		{"disk n1 write-error 100%", scenarios.Clean},
+	} {
+		t.Run(tt.fault, func(t *testing.T) {
+			p.faults = "1s " + tt.fault + "; 4s crash n1 losing 100%; 5s recover"
+			contains(t, p.run(t, s, "struck"), "^"+tt.want+" ")
+		})
+	}
+}

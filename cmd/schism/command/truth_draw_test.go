@@ -264,6 +264,9 @@ var episodes = map[truth.Trigger][][2]string{
 var dependencyEpisodes = [][2]string{{"cut n1 -> d1", "heal"}, {"cut d1", "heal"}, {"pause d1", "resume d1"},
 	{"blackhole n1 -> d1", "blackhole n1 -> d1 off"}, {"rule drop * from n1 to d1 for 5s"}}
 
+// idleFault never fails a call, and so must excuse nothing. The scripts that begin late have it.
+const idleFault = "disk n1 capacity 1000000000"
+
 // scriptLength is the time at which every script has ended.
 const scriptLength = 24 * time.Second
 
@@ -286,6 +289,9 @@ func (s *subject) drawScript(c chance) string {
 	}
 	var script strings.Builder
 	at := oneOf(c, "begin", 5*time.Second, time.Second, 8*time.Second)
+	if at > 5*time.Second {
+		fmt.Fprintln(&script, at, idleFault)
+	}
 	for i, trigger := range chosen {
 		episode := oneOf(c, "episode", episodes[trigger]...)
 		if s.UsesRedis && i == 0 && s.After == truth.Always && oneOf(c, "hits the dependency", false, true) {

@@ -37,6 +37,7 @@ var faultClasses = []struct {
 	pattern *regexp.Regexp
 	class   services.Class
 }{
+	{regexp.MustCompile(idleFault), services.NoFaults},
 	{regexp.MustCompile(`losing|tearing|garbage`), services.PowerLosses},
 	{regexp.MustCompile(`crash|sigterm|^core`), services.Crashes},
 	{regexp.MustCompile(`^(heal|recover|mend|release|restart|resume|clear|reset (links|disk)|un\w+|thaw)`),

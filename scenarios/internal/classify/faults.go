@@ -71,6 +71,9 @@ const (
 	AtLine
 	// AtWrite is the step in the middle of which a node crashes.
 	AtWrite
+	// AtDiskError is the first call that fails, or the first sync that lies; see sim.Result.HasDiskError. If the fault
+	// also slows the disk, that part strikes at once.
+	AtDiskError
 )
 
 // CueOf returns the cue of a result of [Fault].
@@ -80,6 +83,10 @@ func CueOf(f nemesis.Fault) Cue {
 		return AtLine
 	case nemesis.CrashMidway:
 		return AtWrite
+	case nemesis.SetDisk, nemesis.FillDisk:
+		if f.Takes()&^nemesis.TakesDiskSpeed != 0 {
+			return AtDiskError
+		}
 	}
 	return AtOnce
 }

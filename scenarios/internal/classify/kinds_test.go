@@ -37,10 +37,10 @@ func TestEveryFaultHasItsClassAndKinds(t *testing.T) {
 		{Crashes, Crash, AtWrite, 0, "crash n3 midway"},
 		{Crashes, Crash | Delay, AtLine, time.Second, "stall goroutine n2 at store.go:31 for 1s then crash"},
 		{PowerLosses, PowerLoss | Crash, AtOnce, 0, "crash n3 losing 50%"},
-		{DiskErrors, DiskError | PowerLoss, AtOnce, 0, "disk n1 sync-error 5%"}, // it may drop the unsynced writes
-		{DiskErrors, DiskError, AtOnce, 0, "disk n1 write-error 1%; disk n1 capacity 4000"},
-		{DiskErrors, DiskError, AtOnce, 20 * time.Second, "fill disk n1 4000 in 20s"},
-		{DiskErrors, Damage, AtOnce, 0, "disk n1 lying"},
+		{DiskErrors, DiskError | PowerLoss, AtDiskError, 0, "disk n1 sync-error 5%"}, // it may drop unsynced writes
+		{DiskErrors, DiskError, AtDiskError, 0, "disk n1 write-error 1%; disk n1 capacity 4000"},
+		{DiskErrors, DiskError, AtDiskError, 20 * time.Second, "fill disk n1 4000 in 20s"},
+		{DiskErrors, Damage, AtDiskError, 0, "disk n1 lying"},
 		{DiskErrors, Damage, AtOnce, 0, "wipe n3; replace n3; restore n3 disk as of 10s; lose n3 file raft-*; " +
 			"rot n1 bits 3; break n1 sectors 2; misdirect n1 sectors 2"},
 	} {

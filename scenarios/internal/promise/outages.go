@@ -34,6 +34,8 @@ type Outages struct {
 	IsProgram bool
 	// GracefulClass must be set before the run to [Workload.GracefulClass], if that applies.
 	GracefulClass Class
+	// CountsIdleDiskFaults must be set before the run of a case without recorded.StruckDiskFaults.
+	CountsIdleDiskFaults bool
 	// HasAbruptStop is set once a program has got SIGTERM, and has then ended in another way than gracefully.
 	HasAbruptStop bool
 	// Unwrap must be set before the run. It returns the fault inside an action of the harness, or nil if that action
@@ -55,6 +57,8 @@ type Outages struct {
 	// for a line or a write, and must not raise the class before it happens: a crash at a line that no goroutine
 	// reaches would otherwise excuse a split-brain, by the weaker promise for crashes.
 	prepared nemesis.Takes
+	// awaitsDiskError holds the same for the faults of disks. Failing syncs must not excuse a server that never syncs.
+	awaitsDiskError nemesis.Takes
 	// stepped is the node whose machine saw the last event, or 0.
 	stepped sim.NodeID
 	// isAlone is set at a crash if the system is one server without dependencies.
@@ -78,6 +82,10 @@ func (o *Outages) Observe(v sim.View, s *sim.StepInfo) error {
 	}
 	if s.Event.Kind == sim.Crashed && s.Node == o.stepped { // a prepared crash ends a step, unlike a plain one
 		o.raise(o.prepared)
+	}
+	if o.awaitsDiskError != 0 && (o.CountsIdleDiskFaults || v.HasDiskError()) {
+		o.raise(o.awaitsDiskError)
+		o.awaitsDiskError = 0
 	}
 	o.stepped = 0
 	if s.Machine != nil {
@@ -134,6 +142,9 @@ func (o *Outages) addFault(a sim.Action, at sim.Time) {
 	case a == nil || at >= expiry:
 	case fault == nil: // the world announces that a goroutine has stalled
 		takes = o.prepared & nemesis.TakesSpeed
+	case classify.CueOf(fault) == classify.AtDiskError:
+		o.awaitsDiskError |= fault.Takes()
+		takes = fault.Takes() & nemesis.TakesDiskSpeed
 	case classify.CueOf(fault) != classify.AtOnce:
 		o.prepared |= fault.Takes()
 	default:

@@ -11,7 +11,7 @@ import (
 	"schism/sim"
 )
 
-// ticker takes a step each second. It exits when it gets the message "stop", and writes at "write".
+// ticker takes a step each second. It exits when it gets the message "stop", writes at "write" and syncs at "sync".
 type ticker struct{}
 
 func (ticker) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
@@ -19,6 +19,8 @@ func (ticker) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
 		out.Exit("as ordered")
 	} else if ev.Msg == provocation("write") {
 		out.Append("log", []byte("entry"))
+	} else if ev.Msg == provocation("sync") {
+		out.Sync(1)
 	} else if ev.Msg == nil {
 		out.SetTimer(1, time.Second, time.Second)
 	}
@@ -105,6 +107,19 @@ func TestRunBelongsToTheHarshestClassThatStruck(t *testing.T) {
 		{"1s crash n1 midway losing 50%; 2s provoke n1 write", false, PowerLosses, 1},
 		{"1s crash n1 midway losing 50%; 2500ms crash n2", false, Crashes, 1},
 		{"1s stall goroutine n1 at none.go:1 for 1s then crash", true, NoFaults, 0},
+		{"1s disk n1 sync-error 100%; 2s provoke n1 write; 3s crash n1 losing 50%", false, PowerLosses, 1},
+		{"1s disk n1 sync-error 100%; 2s provoke n1 sync", false, DiskErrors, 0},
+		{"1s disk n1 sync 1s..2s sync-error 100%", false, Pauses, 0},
+		{"1s disk n1 write-error 100%; 2s provoke n2 write", false, Pauses, 0},
+		{"1s disk d1 write-error 100%", false, NoFaults, 0},
+		{"1s disk n1 write-error 100%; 2s provoke n1 write", false, DiskErrors, 0},
+		{"1s disk n1 write-error 100%; 1s crash n1 midway; 2s provoke n1 write", false, DiskErrors, 1},
+		{"1s disk n1 capacity 100; 2s provoke n1 write", false, Pauses, 0},
+		{"1s disk n1 capacity 1; 2s provoke n1 write", false, DiskErrors, 0},
+		{"1s fill disk n1 4000 in 1s", false, NoFaults, 0},
+		{"1s fill disk n1 4000 in 1s; 3s provoke n1 write", false, DiskErrors, 0},
+		{"1s disk n1 lying; 2s provoke n1 write", false, Pauses, 0},
+		{"1s disk n1 lying; 2s provoke n1 sync", false, DiskErrors, 0},
 		{"1s provoke n1 snapshot", false, Pauses, 0},
 		{"1s provoke n1 sigterm", true, Crashes, 0},
 		{"1s pause n1; 2s provoke n1 stop; 3s resume n1", false, Crashes, 1},

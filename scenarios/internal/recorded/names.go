@@ -25,6 +25,8 @@ const (
 	LastingDrift = "clocks.lasting-drift"
 	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.
 	Layout = "go.layout"
+	// StruckDiskFaults alters runs, since the promise decides when the final reads end.
+	StruckDiskFaults = "promise.disk-faults"
 	// YieldingClients stays in literal cases, since a workload cannot express it.
 	YieldingClients = "sweep.yield"
 

@@ -58,6 +58,8 @@ var Table = []Row{
 		Absent: StopsIgnored, Corrected: StopsAwaited,
 		Meaning: "The checks wait for a server that is stopping after SIGTERM. If the test sets " +
 			"`Program.StopsWithin`, new runs have `bounded`, which also applies that bound."},
+	correction(StruckDiskFaults, "injected", "struck",
+		"A faulty or full disk selects the promise for disk errors only once a call has failed, or a sync has lied."),
 	correction(TimelyRepair, "false", "true",
 		"The restart after a disk error comes on time, even if the server's clock has been frozen."),
 	correction(YieldingClients, "false", "true",
