@@ -34,7 +34,8 @@ func checkedBy(r *Report) promise.Checked {
 		}
 		return promise.Checked{{Claim: claimOfWorkload(run, promise.NoFaults)}}
 	}
-	check := promise.Check{Claim: claimOfJudges(r), Struck: struckIn(r)}
+	struck, faults := struckIn(r)
+	check := promise.Check{Claim: claimOfJudges(r), Struck: struck}
 	check.Class = classify.ClassOf(check.Struck, r.Scenario.System.Protocol.Goroutines)
 	if run != nil {
 		check.HasGracefulStop = run.HasGracefulStop()
@@ -46,7 +47,7 @@ func checkedBy(r *Report) promise.Checked {
 		check.Class = run.Class()
 		check.Claim = claimOfWorkload(run, check.Class)
 	}
-	checked := promise.Checked{check}.Add(milderChecks(run, check))
+	checked := promise.Checked{check}.Add(milderChecks(run, check, faults))
 	if m := harness.LeaseOf(r); m != nil {
 		check.Claim = claimOfLease(m.Rules)
 		if r.Scenario.System.Protocol.Deployment.NoClients {
@@ -57,16 +58,22 @@ func checkedBy(r *Report) promise.Checked {
 	return checked
 }
 
-// milderChecks returns a check for network faults and for pauses, if they have struck in a run beside its harshest
-// faults, and have the same claim. A run with a partition and a pause has checked the claim under both. run is nil
-// without a built-in workload.
-func milderChecks(run *harness.ReadyRun, harshest promise.Check) (checks promise.Checked) {
-	for class := promise.Network; class < min(harshest.Class, promise.Crashes); class++ {
+// milderChecks returns a check for each fault that has struck in a run beside its harshest ones, and has the same
+// claim. A run with a power loss and a disk error has checked the claim under both. run is nil without a built-in
+// workload.
+func milderChecks(run *harness.ReadyRun, harshest promise.Check, faults []nemesis.Takes) (checks promise.Checked) {
+	for _, takes := range faults {
 		// The class of a provocation depends on its effect, so it counts only as the harshest fault of a run.
-		ofClass := (class - 1).Above() &^ class.Above() &^ nemesis.TakesCause
-		struck := harshest.Struck & ofClass
-		if struck != 0 && (run == nil || claimOfWorkload(run, class) == claimOfWorkload(run, harshest.Class)) {
-			checks = append(checks, promise.Check{Claim: harshest.Claim, Class: class, Struck: struck})
+		takes &^= nemesis.TakesCause
+		if takes&nemesis.TakesUnsynced != 0 { // a power loss does not stand for a plain crash
+			takes &^= promise.Pauses.Above() &^ promise.Crashes.Above()
+		}
+
+		for class := promise.Network; class < harshest.Class; class++ {
+			struck := takes & (class - 1).Above() &^ class.Above()
+			if struck != 0 && (run == nil || claimOfWorkload(run, class) == claimOfWorkload(run, harshest.Class)) {
+				checks = append(checks, promise.Check{Claim: harshest.Claim, Class: class, Struck: struck})
+			}
 		}
 	}
 	return checks
@@ -110,8 +117,10 @@ func claimOfLease(rules *lease.Rules) string {
 	return "the claim that " + strings.Join(parts, " and that ")
 }
 
-// struckIn returns the assumptions that the faults of the run have violated. An operator's request is no fault.
-func struckIn(r *Report) (all nemesis.Takes) {
+// struckIn returns the assumptions that the faults of the run have violated, together and for each fault. The list
+// lacks the midway crashes, since a report does not show which of them have happened. An operator's request is no
+// fault.
+func struckIn(r *Report) (all nemesis.Takes, each []nemesis.Takes) {
 	for i, applied := range r.Applied {
 		fault, expiry := classify.Fault(applied.What)
 		_, isRequest := r.Scenario.System.Protocol.Deployment.Operator.Of(applied.What)
@@ -123,8 +132,11 @@ func struckIn(r *Report) (all nemesis.Takes) {
 			takes &^= nemesis.TakesUnsynced
 		}
 		all |= takes
+		if classify.CueOf(fault) != classify.AtWrite {
+			each = append(each, takes)
+		}
 	}
-	return all
+	return all, each
 }
 
 // takenBy returns the assumptions that a fault has really violated. index is its place in r.Applied.

@@ -76,6 +76,34 @@ func TestVerdictNamesTheMilderFaultsOfARunIfTheyHaveTheSameClaim(t *testing.T) {
 	}
 }
 
+func TestVerdictNamesCrashesAndPowerLossesBesideHarsherFaults(t *testing.T) {
+	const damage = "1s crash n1 losing 100%\n2s wipe n1"
+	weaker := []services.Promise{{UpTo: services.PowerLosses}, {UpTo: services.DiskErrors, Level: "local-reads"}}
+	for _, tt := range []struct {
+		faults   string
+		promises []services.Promise
+		want     string
+	}{
+		{"1s crash n1 losing 100%", nil, "under power losses;"},
+		{"1s crash n1 losing 100%\n2s crash n2", nil, "under crashes and power losses;"},
+		{damage, nil, "under power losses and disk errors;"},
+		{damage, weaker, "under disk errors;"},
+	} {
+		t.Run(tt.want, func(t *testing.T) {
+			y := System{Service: services.Workload{Promises: tt.promises}.Service(), Setup: func(*Run) System {
+				m := sharedMemory{}
+				return System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return m }}
+			}}
+			s := Hosting(Scenario{Name: "s/mixed", Servers: 3, Clients: 2, HealAt: 3 * time.Second,
+				Plan: Scripted(tt.faults + "\n3s recover")}, y)
+			r := HuntAll(t.Context(), []*Scenario{s}, HuntOptions{Seeds: Seeds{First: 1, Last: 1}})
+			if text := r.Result(ResultOptions{}).Sentence(); !strings.Contains(text, tt.want) {
+				t.Errorf("got %q", text)
+			}
+		})
+	}
+}
+
 func TestFaultThatNeverHappensSelectsNoPromise(t *testing.T) {
 	// The servers write nothing and have no goroutines, so these faults wait in vain.
 	weaker := []services.Promise{{UpTo: services.Network}, {UpTo: services.DiskErrors, Level: "convergent"}}
