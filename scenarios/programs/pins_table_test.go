@@ -40,6 +40,14 @@ var pins = []pin{
 	{name: "client.keeps-host", servers: 2, ops: "c1 1s n2 write x 1",
 		cluster: func(_ *programs.Cluster, h *programs.HTTP) { h.Header = map[string]string{"Host": "store"} }},
 	{name: "client.replies", quirk: "accepts"},
+	// After its restart, the server has only the first line of the stored document.
+	{name: "client.sees-damage", settings: "client.replies learned", faults: "3s crash n1; 3500ms recover",
+		ops: `c1 2s n1 write only "\n1.1"; c1 2s n1 read only`,
+		cluster: func(c *programs.Cluster, h *programs.HTTP) {
+			c.Edition = 2
+			h.Get += " -> value"
+			h.Put = "PUT /put?k={key}&v=%7B%22value%22:%22{value}%22%7D"
+		}},
 	{name: "clients.backoff", servers: 2, ops: "c2 1s n1 write x refused",
 		scenario: func(s *scenarios.Scenario, _ *scenarios.System) { s.Busy = true }},
 	{name: "clients.compare-patiently", servers: 2, cluster: comparingNames},
