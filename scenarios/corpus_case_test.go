@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -57,6 +58,7 @@ func FuzzParseCase(f *testing.F) {
 	original := *c
 	c.Expect, c.Guard.Original = scenarios.Clean, &original
 	f.Add(c.Text())
+	f.Add([]byte(strings.Replace(string(c.Text()), "\nguards ", "\nneeds check Program.StopsWithin 3s\nguards ", 1)))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		c, err := scenarios.ParseCase(text)
 		if err != nil {

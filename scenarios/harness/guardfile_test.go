@@ -38,6 +38,12 @@ func TestLinesOfAGuardAreChecked(t *testing.T) {
 		"guards lost\nneeds faults -1":   "needs:",
 		"guards lost\nneeds crashes 2":   "needs:",
 		"guards lost\nneeds mark":        "needs:",
+
+		"guards lost\nneeds check mine\nneeds Check Program.StopsWithin 3s": "",
+
+		"guards lost\nneeds check":          "needs:",
+		"guards lost\nneeds check mine 3":   "needs:",
+		"guards lost\nneeds check mine -3s": "needs:",
 	} {
 		_, err := parseRigCase(rigHead+lines, "")
 		rigFails(t, lines, err, want)

@@ -127,6 +127,10 @@ func TestParseNamesTheWrongLine(t *testing.T) {
 		"\nline", "\nplace a.go:1", "\nafter f()", place + place, place + "elsewhere -1", "\nneeds 1s crash n1",
 		"\nneeds 1s stall goroutine n1 draw 1 for 1s", place + "violation exit:f at a.go:2",
 		"\nneeds 1s stall goroutine n1 draw 1 for 1s; it became crash n1",
+		"\nhits", "\nhits 1s crash n1", "\nneeds ; called from a.go:1",
+		place + "needs 1s stall goroutine n1 at a.go:1 for 1s; called from",
+		place + "needs 1s stall goroutine n1 at a.go:1 for 1s; called from a.go:2",
+		place + "hits 1s stall goroutine n1 at a.go:1 from a.go:1 for 1s; called from a.go:1",
 	} {
 		if _, err := Parse(text); err == nil || !strings.HasPrefix(err.Error(), "line 2: ") {
 			t.Errorf("%q: %v", text, err)
@@ -146,8 +150,14 @@ func checkStable(t rapid.TB, text string, s nemesis.Schedule) {
 	}
 }
 
+// withCaller is a further line for recordedText.
+const withCaller = "needs 3s stall goroutine n2 at a.go:3 for 1s; called from a.go:8\n"
+
 func TestEditedTextsAreStable(t *testing.T) {
-	text := recordedText(t)
+	text := recordedText(t) + withCaller
+	if set, err := Parse(text); err != nil || !strings.Contains(set.String(), withCaller) {
+		t.Fatalf("%q becomes %q: %v", text, set, err)
+	}
 	rapid.Check(t, func(r *rapid.T) {
 		at := rapid.IntRange(0, len(text)).Draw(r, "at")
 		end := min(len(text), at+rapid.IntRange(0, 30).Draw(r, "cut"))
@@ -156,6 +166,6 @@ func TestEditedTextsAreStable(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add(recordedText(f))
+	f.Add(recordedText(f) + withCaller)
 	f.Fuzz(func(t *testing.T, text string) { checkStable(t, text, schedule(t, faults)) })
 }
