@@ -76,6 +76,7 @@ func TestCaseFollowsItsCaller(t *testing.T) {
 		s.expect(words, "replay DIR/cases", 1, "linearizability")
 	}
 	s.expect("new-caller new-outer-caller", "replay DIR/cases", 0, "passed")
+	s.expect("tears known-tears new-outer-caller", "replay DIR/cases", 0, "weakened: a known finding hides")
 	s.expect("other-caller", "replay DIR/cases", 0, "weakened: the stall in write .* called in store")
 	s.expect("other-caller", "replay DIR/bug.txtar", 4, "missed its fault")
 

@@ -42,11 +42,22 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 			v.Schedule[t.Index] = places.WithStall(v.Schedule[t.Index], stall)
 			if report, err := s.runner.RunCase(v, s.options); err == nil && !s.isReplaced(report) {
 				s.judge(v, report)
+				s.noteHiddenBug(report)
 				runs++
 			}
 		}
 	}
 	return runs, nil
+}
+
+// noteHiddenBug records a known finding that has the violation of the case. After an edit, a run of the sweep may be
+// the only one that still reaches the bug.
+func (s *series) noteHiddenBug(report *harness.Report) {
+	for _, v := range report.Violations {
+		if report.Known != nil && v.ID == s.of.Guard.Violation {
+			s.hidden = append(s.hidden, v)
+		}
+	}
 }
 
 // maxSwept is the number of stalls of a case that sweep moves.
