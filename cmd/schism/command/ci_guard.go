@@ -61,6 +61,12 @@ func newFailure(status scenarios.ResultStatus, id, headline, command string) fai
 	return f
 }
 
+// The reasons for which ci leaves out a case on purpose.
+const (
+	notChosen     = "of scenarios that were not chosen"
+	ofOtherShards = "of other shards"
+)
+
 // readCorpus lists the cases of this shard that are about the chosen scenarios. It includes those that cannot be read,
 // and records every other file as skipped.
 func (g *guard) readCorpus() error {
@@ -82,16 +88,15 @@ func (g *guard) readCorpus() error {
 		if g.shard.Has(i) {
 			g.addCase(file)
 		} else {
-			g.LeaveOut(filepath.ToSlash(file), "of other shards")
+			g.LeaveOut(filepath.ToSlash(file), ofOtherShards)
 		}
 	}
-	g.skipSubdirectories()
+	g.skipSubdirectories(len(files))
 	return nil
 }
 
 // addCase adds the check of a file of the corpus, or skips the file.
 func (g *guard) addCase(file string) {
-	const notChosen = "of scenarios that were not chosen"
 	c := &checked{File: filepath.ToSlash(file), IsUnfinished: true}
 	kept, err := g.table.ReadCase(file)
 
@@ -119,10 +124,17 @@ func (g *guard) addCase(file string) {
 }
 
 // skipSubdirectories records the cases below the corpus as skipped. It ignores the failures that ci has saved itself.
-func (g *guard) skipSubdirectories() {
-	for _, file := range scenarios.CaseFilesBelow(g.corpus) {
-		if resolved(filepath.Dir(file)) != resolved(g.artifacts) {
-			g.Skip(filepath.ToSlash(file), inSubdirectory)
+// The shards divide these cases too, and first is the index of the first one.
+func (g *guard) skipSubdirectories(first int) {
+	isArtifact := func(file string) bool { return resolved(filepath.Dir(file)) == resolved(g.artifacts) }
+	for i, file := range slices.DeleteFunc(scenarios.CaseFilesBelow(g.corpus), isArtifact) {
+		name := filepath.ToSlash(file)
+		if !g.shard.Has(first + i) {
+			g.LeaveOut(name, ofOtherShards)
+		} else if kept, err := g.table.ReadCase(file); err == nil && !g.isChosen(kept.Scenario.Name) {
+			g.LeaveOut(name, notChosen)
+		} else {
+			g.Skip(name, inSubdirectory)
 		}
 	}
 }
