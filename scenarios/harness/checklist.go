@@ -57,6 +57,7 @@ func (h *host) declareSafety(log *checklist.Log) {
 	log.DeclareIf(y.Conformance != nil && !y.HarmOnly, checklist.Conformance)
 	log.DeclareIf(y.Judge != nil, checklist.Judge)
 	log.DeclareIf(h.clients.hasJudge(), checklist.ServiceJudge)
+	log.DeclareIf(h.clients.hasJudge() && h.Run.isReady() && h.Run.promises.IsWrapped, checklist.WrappedJudge)
 
 	log.DeclareIf(y.Replica != nil, checklist.Replica)
 	log.DeclareIf(y.Replica != nil, checklist.Leaders)
@@ -94,16 +95,18 @@ func (h *host) declareProgress(log *checklist.Log, r *Report) {
 	log.DeclareIf(hasTurn || h.system.Availability.MayBeDown > 0, checklist.MayBeDown)
 }
 
-// declareLevel declares the level by which a built-in workload has judged the run, which may be nil. The strongest
-// level implies all others, so a case keeps its evidence if the test later promises more.
+// declareLevel declares the level by which a built-in workload has judged the run, which may be nil. It also declares
+// the levels that this one implies, so a case keeps its evidence if the test later promises more.
 func declareLevel(log *checklist.Log, run *ReadyRun) {
 	if run == nil || run.Check == "" {
 		return
 	}
 	promised := run.Enforced()
 	log.Declare(checklist.Level(promised.Level), promised.MayLose)
-	if levels := run.Workload.Levels; slices.Index(levels, promised.Level) == 0 {
-		for _, level := range levels {
+
+	// Each level implies the later ones, except that gaps allows positions which those may reject.
+	if i := slices.Index(run.Workload.Levels, promised.Level); i >= 0 && promised.Level != "gaps" {
+		for _, level := range run.Workload.Levels[i+1:] {
 			log.Declare(checklist.Level(level), promised.MayLose)
 		}
 	}

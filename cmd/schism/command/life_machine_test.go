@@ -34,6 +34,10 @@ func lifeWorkload(r revision) services.Workload {
 	switch {
 	case r["convergent"]:
 		promise.Level = "convergent"
+	case r["eventual"]:
+		promise.Level = "eventual"
+	case r["local-reads"]:
+		promise.Level = "local-reads"
 	case r["may-lose"]:
 		promise.MayLose = time.Minute
 	}

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"schism/checker"
 	"schism/cmd/schism/command"
 	"schism/scenarios"
+	"schism/sim"
 )
 
 // story is a fixed life of a case, for the wording and the exit codes that the property leaves open.
@@ -31,7 +33,8 @@ func newStory(t *testing.T, store bugStore, bug int, moreFaults string) *story {
 		t.Fatal("the hunt has saved no failure:\n", out)
 	}
 
-	s.expect(b.name, "shrink DIR/"+filepath.Base(files[0])+" --runs 40 --time 0 --workers 1 -o DIR/bug.txtar", 3, "")
+	// The exit code depends on whether the search has finished. The next command fails without its result.
+	s.expect(b.name, "shrink DIR/"+filepath.Base(files[0])+" --runs 40 --time 0 --workers 1 -o DIR/bug.txtar", 0)
 	s.expect("", "save DIR/bug.txtar -o DIR/cases/", 0, "guards against "+regexp.QuoteMeta(b.id)+"$")
 	return s
 }
@@ -136,4 +139,56 @@ func TestKnownFindingFailsNoOtherCase(t *testing.T) {
 
 	s.edit("cases/bug.txtar", "^-- schedule --$", "$0\n1ms provoke n1 panics")
 	s.expect(known, "replay DIR/cases", 0, `weakened: the known finding panic:\S+ leaves only 0 of its \d+ runs judged`)
+}
+
+func TestOnlyAChosenCaseInASubdirectoryIsRequired(t *testing.T) {
+	s := newStory(t, machineStore, 0, "")
+	s.expect("", "save DIR/bug.txtar -o DIR/cases/below/", 0, "clean")
+
+	const flags = " --require-cases" + storyFlags
+	s.expect("", "ci store/calm"+flags, 3, `in\s+a\s+subdirectory`)
+	s.expect("", "ci store/faulty"+flags, 0, "2 saved cases of scenarios that were not chosen")
+	s.expect("", "ci store/calm --shard 1/2"+flags, 0, "1 saved case of other shards")
+	s.expect("", "ci store/calm --shard 2/2"+flags, 3, `in\s+a\s+subdirectory`)
+}
+
+func TestStrongerLevelKeepsTheEvidenceOfACase(t *testing.T) {
+	store := machineStore
+	store.bugs = []lifeBug{{name: "forgets", id: "level:eventual", faults: machineStore.bugs[1].faults}}
+	store.system = func(r revision) scenarios.System {
+		r["eventual"] = !r["local-reads"]
+		return cabinetSystem(r)
+	}
+
+	s := newStory(t, store, 0, "")
+	s.expect("local-reads", "replay DIR/cases", 0, "passed")
+	s.expect("local-reads forgets", "replay DIR/cases", 1, "level:local-reads")
+	s.expect("convergent forgets", "replay DIR/cases", 0, "weakened: it needs the level eventual")
+}
+
+func TestCaseNeedsTheJudgeThatWrapsABuiltInOne(t *testing.T) {
+	store := machineStore
+	store.bugs = []lifeBug{{name: "rude", id: "manners", faults: "1s pause n1"}}
+	store.system = func(r revision) scenarios.System {
+		y := cabinetSystem(r)
+		if r["unjudged"] {
+			return y
+		}
+
+		service := lifeWorkload(r).Service()
+		builtIn := service.Judge
+		service.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+			if r["rude"] {
+				return []checker.Report{{Check: "manners", Verdict: checker.Invalid, Reason: "planted", Blocked: -1}}
+			}
+			return builtIn(history, budget)
+		}
+		y.Service = service
+		return y
+	}
+
+	s := newStory(t, store, 0, "")
+	s.expect("", "replay DIR/cases", 0, "passed")
+	s.expect("rude unjudged", "replay DIR/cases", 0, "weakened: it needs the test's own ServiceOf.Judge")
+	s.expect("rude unjudged", "replay DIR/bug.txtar", 4, "no verdict")
 }

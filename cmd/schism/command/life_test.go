@@ -38,6 +38,8 @@ type bugStore struct {
 	edits []string
 	// servers is a value of --servers with which the store works.
 	servers string
+	// size is the number of servers of its scenarios; 0 is 1.
+	size int
 	// system returns the store in a revision.
 	system func(revision) scenarios.System
 }
@@ -54,7 +56,7 @@ func (s bugStore) script() string {
 // table returns the scenarios of the test in a revision.
 func (s bugStore) table(r revision) scenarios.Table {
 	y := s.system(maps.Clone(r))
-	calm := scenarios.Scenario{Name: "store/calm", Servers: 1, Clients: 2, Network: scenarios.LAN(),
+	calm := scenarios.Scenario{Name: "store/calm", Servers: max(1, s.size), Clients: 2, Network: scenarios.LAN(),
 		Disk: scenarios.SSD(), HealAt: lifeLength}
 	faulty := calm
 	faulty.Name = "store/faulty"

@@ -42,7 +42,13 @@ func Parse(text string) (_ Check, ok bool) {
 }
 
 // Log lists the checks of one run, or of several. It has each [Check] once. The zero value is empty.
-type Log struct{ uses []use }
+type Log struct {
+	uses    []use
+	waivers []waiver
+}
+
+// waiver holds the arguments of [Log.Waive].
+type waiver struct{ field, id string }
 
 type use struct {
 	Check
@@ -88,10 +94,21 @@ func (l *Log) EndedBy(id string) {
 	}
 }
 
+// Waive records that a field of the test, such as Program.MayExit, has excused a violation. The declared checks cannot
+// show that, since the field may be set for only one of several programs.
+func (l *Log) Waive(field, id string) {
+	if w := (waiver{field, id}); !slices.Contains(l.waivers, w) {
+		l.waivers = append(l.waivers, w)
+	}
+}
+
 // Add adds the checks of further runs.
 func (l *Log) Add(other Log) {
 	for _, u := range other.uses {
 		l.add(u)
+	}
+	for _, w := range other.waivers {
+		l.Waive(w.field, w.id)
 	}
 }
 

@@ -40,7 +40,7 @@ func TestEveryCheckIsNeededByItsViolations(t *testing.T) {
 			if logOf(Judge).Lacks(id, needs) == nil {
 				t.Errorf("a case of %s passes without %s", id, r.name)
 			}
-			if isIdle := logOf(r.name).Lacks(id, needs) != nil; isIdle != (r.witness != "") {
+			if isIdle := logOf(r.name).Lacks(id, needs) != nil; isIdle != (r.witness != "" && !r.isWitnessOptional) {
 				t.Errorf("%s without its witness %q is idle: %v", r.name, r.witness, isIdle)
 			}
 		}

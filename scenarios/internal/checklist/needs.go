@@ -22,7 +22,7 @@ func (l Log) Needs(id string, isJudged bool) []Check {
 	case levels != nil && promise.IsWrongAnswer(id):
 		return levels[:1] // the first is that of the test, and implies the others
 	case isJudged:
-		return l.exercised(func(name string) bool { return name == Judge || name == ServiceJudge })
+		return l.exercised(isJudge)
 	case isAlwaysChecked(id):
 		return nil
 	}
@@ -44,8 +44,8 @@ func (l Log) exercised(keep func(name string) bool) (checks []Check) {
 // returns the reports of several checks. If the passing runs have a report with the violation's ID, the case needs that
 // report from now on. That cannot be known earlier, since a judge may also return its report only if it fails.
 func (l Log) Refine(id string, needs []Check) []Check {
-	isJudge := func(c Check) bool { return c.Name == Judge || c.Name == ServiceJudge }
-	if report := (Check{Name: id}); slices.ContainsFunc(needs, isJudge) && l.meets(report) {
+	needsJudge := slices.ContainsFunc(needs, func(c Check) bool { return isJudge(c.Name) })
+	if report := (Check{Name: id}); needsJudge && l.meets(report) {
 		return []Check{report}
 	}
 	return needs
@@ -53,6 +53,12 @@ func (l Log) Refine(id string, needs []Check) []Check {
 
 // Lacks returns a sentence for each of the needs that the runs of l have not met. id is the violation of the case.
 func (l Log) Lacks(id string, needs []Check) (lines []string) {
+	for _, w := range l.waivers {
+		if w.id == id {
+			return []string{fmt.Sprintf("%s excuses %s in its runs", w.field, id)}
+		}
+	}
+
 	if len(needs) == 0 {
 		needs = l.impliedBy(id)
 	}
@@ -82,7 +88,7 @@ func (l Log) impliedBy(id string) (needs []Check) {
 
 func (l Log) meets(need Check) bool {
 	return slices.ContainsFunc(l.uses, func(u use) bool {
-		return u.isExercised && u.Name == need.Name && u.Allows <= need.Allows
+		return u.Name == need.Name && u.Allows <= need.Allows && (u.isExercised || rowOf(u.Name).isWitnessOptional)
 	})
 }
 

@@ -51,6 +51,8 @@ const (
 	Conformance  = "System.Conformance"
 	Judge        = "System.Judge"
 	ServiceJudge = "ServiceOf.Judge"
+	// WrappedJudge is a ServiceOf.Judge that takes the place of the judge of a built-in workload.
+	WrappedJudge = "wrapped-judge"
 )
 
 // LocalReads is the title of the report of Cluster.LocalRead, which is its witness.
@@ -62,6 +64,8 @@ const levelPrefix = "Workload.Level="
 func Level(level string) string { return levelPrefix + level }
 
 func isLevel(name string) bool { return strings.HasPrefix(name, levelPrefix) }
+
+func isJudge(name string) bool { return name == Judge || name == ServiceJudge || name == WrappedJudge }
 
 // row describes an optional check of schism.
 type row struct {
@@ -76,6 +80,8 @@ type row struct {
 	witness string
 	// idle describes runs that lack the witness. It is "" for the patterns of logs, which hunts list as off instead.
 	idle string
+	// isWitnessOptional is set if the witness can be a consequence of the bug, so that a case must do without it.
+	isWitnessOptional bool
 }
 
 var table = []row{
@@ -83,7 +89,7 @@ var table = []row{
 		idle: "no server with this bound has stopped after SIGTERM"},
 	{name: Exits, reports: "exit:", noun: "the check for exits (no Program.MayExit)"},
 	{name: Races, reports: "data-race:", isSole: true, noun: "the race detector"},
-	{name: LeaderOverlap, reports: overlap.ID, isSole: true, witness: LeaderOverlap,
+	{name: LeaderOverlap, reports: overlap.ID, isSole: true, witness: LeaderOverlap, isWitnessOptional: true,
 		idle: "no run has had a second leader"},
 	{name: LocalRead, reports: "convergence", witness: LocalReads, idle: "no run has compared the servers"},
 	{name: LogLeads, reports: "one-leader-per-reign", witness: LogLeads},
@@ -121,6 +127,8 @@ var table = []row{
 	{name: EventualState, reports: "convergence update-lost"},
 	{name: ReadYourWrites, reports: "read-your-writes", witness: "read-your-writes", idle: "no read has been judged"},
 	{name: MonotonicReads, reports: "monotonic-reads", witness: "monotonic-reads", idle: "no read has been judged"},
+
+	{name: WrappedJudge, noun: "the test's own ServiceOf.Judge"},
 }
 
 // rowOf returns the row of a check, or an empty one if the table has none.

@@ -20,6 +20,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/checklist"
 	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/build"
 	"schism/scenarios/programs/internal/maelstrom/kafka"
@@ -189,6 +190,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	for _, text := range t.untested() {
 		h.CheckOff(text)
 	}
+	harness.ChecklistOf(h).DeclareIf(t.Program.Binary.Race, checklist.Races)
 	return harness.System{
 		Server: r.newServer, Observers: t.Observers,
 		Service: harness.ServiceOf[model.Request, model.Reply]{
