@@ -119,7 +119,7 @@ func (s *swarm) strike(when sim.Trigger, do Fault, duration time.Duration, undo 
 	default:
 		end.After = min(end.After, s.end())
 	}
-	s.schedule = append(s.schedule, Entry{when, do}, Entry{end, undo})
+	s.schedule = append(s.schedule, Entry{When: when, Do: do}, Entry{When: end, Do: undo})
 }
 
 // moment draws a time that is shorter than most round trips and syncs.
@@ -222,7 +222,7 @@ func (s *swarm) rivalCandidates(d draw, _ int) {
 // deposeNewLeader leaves a new leader with a minority, so that logs diverge in reign after reign (Raft, figure 8).
 func (s *swarm) deposeNewLeader(d draw, nth int) {
 	when := sim.Trigger{Mark: s.Mark, Nth: nth, After: oneOf(d, 0, d.moment(), d.span(0, soonAfter))}
-	s.schedule = append(s.schedule, Entry{when, Mend{All, All}}) // the previous leader may take part again
+	s.schedule = append(s.schedule, Entry{When: when, Do: Mend{All, All}}) // the previous leader may take part again
 	s.strike(later(when, time.Millisecond), SplitLeader{d.index(len(s.servers) / 2)}, s.outage(d), Mend{All, All})
 }
 
@@ -253,6 +253,6 @@ func (s *swarm) failInState(d draw, _ int) {
 func (s *swarm) moveClients(d draw, _ int) {
 	when := later(s.inWindow(d, replied), time.Millisecond)
 	n := Nodes(when.On)
-	s.schedule = append(s.schedule, Entry{when, Before{s.end(), ResetChannels{Clients, n}}})
+	s.schedule = append(s.schedule, Entry{When: when, Do: Before{s.end(), ResetChannels{Clients, n}}})
 	s.strike(later(when, time.Millisecond), Cut{Clients, n}, d.span(s.MinFor, s.MaxFor), Mend{Clients, n})
 }

@@ -53,6 +53,9 @@ type Blackhole struct {
 
 // Apply implements [Fault].
 func (b Blackhole) Apply(f sim.Faults) {
+	if b.Off {
+		f = undoing(f, "a blackhole")
+	}
 	eachLink(f, b.From, b.To, func(from, to sim.NodeID) {
 		f.Blackhole(from, to, !b.Off)
 		if b.Off {

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"strconv"
+	"strings"
 	"time"
 
 	"schism/sim"
@@ -107,6 +108,9 @@ type CoarsenWall struct {
 
 // Apply implements [Fault].
 func (c CoarsenWall) Apply(f sim.Faults) {
+	if c.Step == 0 {
+		f = undoing(f, "using a coarse clock")
+	}
 	each(f, c.Target, func(n sim.NodeID) { f.CoarsenWall(n, c.Step) })
 }
 
@@ -136,12 +140,35 @@ type Drift struct {
 
 // Apply implements [Fault].
 func (d Drift) Apply(f sim.Faults) {
+	if d.PPM == 0 {
+		f = undoing(f, "drifting")
+	}
 	each(f, d.Target, func(n sim.NodeID) { f.Drift(n, d.PPM) })
 }
 
 // String returns "drift n1 -500ppm".
 func (d Drift) String() string {
 	return "drift " + d.Target.String() + " " + strconv.Itoa(int(d.PPM)) + "ppm"
+}
+
+// driftInPercent turns "drift n1 100000ppm" into "drift n1 10%", and leaves other faults as they are. It works on text,
+// since a run may wrap its faults in other actions.
+func driftInPercent(text string) string {
+	words := strings.Fields(text)
+	if len(words) > 2 && words[0] == wordBefore {
+		words = words[2:]
+	}
+	if len(words) == 0 || words[0] != "drift" {
+		return text
+	}
+
+	amount := strings.TrimPrefix(words[len(words)-1], "-")
+	digits, hasUnit := strings.CutSuffix(amount, "ppm")
+	ppm, err := strconv.ParseUint(digits, 10, 32)
+	if !hasUnit || err != nil {
+		return text
+	}
+	return strings.TrimSuffix(text, amount) + sim.Ratio(ppm).String()
 }
 
 // Takes implements [Fault].
@@ -163,6 +190,7 @@ type Undrift struct{ Target Target }
 
 // Apply implements [Fault].
 func (u Undrift) Apply(f sim.Faults) {
+	f = undoing(f, "drifting")
 	each(f, u.Target, func(n sim.NodeID) { f.Drift(n, f.DefaultClock(n).DriftPPM) })
 }
 
@@ -201,6 +229,7 @@ type Thaw struct{ Target Target }
 
 // Apply implements [Fault].
 func (t Thaw) Apply(f sim.Faults) {
+	f = undoing(f, "frozen")
 	each(f, t.Target, func(n sim.NodeID) { f.Freeze(n, false) })
 }
 

@@ -89,7 +89,10 @@ func inFile(f sim.Faults, file string) sim.Faults {
 type Wipe struct{ Target Target }
 
 // Apply implements [Fault].
-func (w Wipe) Apply(f sim.Faults) { each(f, w.Target, f.Wipe) }
+func (w Wipe) Apply(f sim.Faults) {
+	f = undoing(f, "down")
+	each(f, w.Target, f.Wipe)
+}
 
 // String returns "wipe n3".
 func (w Wipe) String() string { return "wipe " + w.Target.String() }
@@ -113,6 +116,7 @@ type Replace struct{ Target Target }
 
 // Apply implements [Fault].
 func (r Replace) Apply(f sim.Faults) {
+	f = undoing(f, "down")
 	if a, ok := f.(sim.Accidents); ok {
 		each(f, r.Target, a.Replace)
 	}
@@ -142,6 +146,7 @@ type RestoreDisk struct {
 
 // Apply implements [Fault].
 func (r RestoreDisk) Apply(f sim.Faults) {
+	f = undoing(f, "down")
 	if a, ok := f.(sim.Accidents); ok {
 		each(f, r.Target, func(n sim.NodeID) { a.RestoreDisk(n, sim.Time(r.AsOf)) })
 	}
@@ -190,6 +195,7 @@ func (p *parser) loseFile() Fault {
 
 // Apply implements [Fault].
 func (l LoseFile) Apply(f sim.Faults) {
+	f = undoing(f, "down")
 	a, ok := f.(sim.Accidents)
 	if !ok {
 		return
@@ -313,7 +319,10 @@ func (m Misdirect) Plainer() []Fault {
 type Repair struct{ Target Target }
 
 // Apply implements [Fault].
-func (r Repair) Apply(f sim.Faults) { each(f, r.Target, f.Repair) }
+func (r Repair) Apply(f sim.Faults) {
+	f = undoing(f, "damaged")
+	each(f, r.Target, f.Repair)
+}
 
 // String returns "repair n1".
 func (r Repair) String() string { return "repair " + r.Target.String() }

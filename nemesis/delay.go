@@ -73,7 +73,10 @@ func (h Hold) Plainer() []Fault {
 type Release struct{ From, To Target }
 
 // Apply implements [Fault].
-func (r Release) Apply(f sim.Faults) { eachLink(f, r.From, r.To, f.Release) }
+func (r Release) Apply(f sim.Faults) {
+	f = undoing(f, "held")
+	eachLink(f, r.From, r.To, f.Release)
+}
 
 // String returns "release n1 -> all".
 func (r Release) String() string { return "release " + arrow(r.From, r.To) }

@@ -211,6 +211,7 @@ type ResetDisk struct{ Target Target }
 
 // Apply implements [Fault].
 func (r ResetDisk) Apply(f sim.Faults) {
+	f = undoing(f, "using a faulty disk")
 	p := f.DefaultDisk()
 	each(f, r.Target, func(n sim.NodeID) { f.SetDisk(n, p) })
 }

@@ -199,6 +199,7 @@ type ResetLinks struct{ From, To Target }
 
 // Apply implements [Fault].
 func (r ResetLinks) Apply(f sim.Faults) {
+	f = undoing(f, "impaired")
 	eachLink(f, r.From, r.To, func(from, to sim.NodeID) { f.SetLink(from, to, f.DefaultLink(from, to)) })
 }
 

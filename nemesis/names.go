@@ -172,9 +172,9 @@ func (p *parser) checkMember(n sim.NodeID, group []sim.NodeID, others [][]sim.No
 	switch {
 	case p.names == nil:
 	case slices.Contains(group, n):
-		p.fail("%s is in the group twice", n)
+		p.fail("%s is in the group twice", targetOf(n))
 	case slices.ContainsFunc(others, func(other []sim.NodeID) bool { return slices.Contains(other, n) }):
-		p.fail("%s is in two groups", n)
+		p.fail("%s is in two groups", targetOf(n))
 	}
 }
 
@@ -201,7 +201,7 @@ func (p *parser) checkLink(from, to Target) {
 
 // single reports whether t means at most one node.
 func (t Target) single() bool {
-	return t.Role == RoleLeader || t.Role == RoleNamed && len(t.Nodes) == 1
+	return t.Role == RoleLeader || t.Role == RoleFollower || t.Role == RoleNamed && len(t.Nodes) == 1
 }
 
 // checkBefore fails if the fault of e cannot happen: at the end of the run, or after its own limit.

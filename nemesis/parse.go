@@ -92,7 +92,7 @@ func (p *parser) entry(earlier Schedule) (Entry, error) {
 	case p.take("when"):
 		e.When.State, e.When.Nth = p.mark("state")
 		if p.take("on") {
-			e.When.On = p.node()
+			e.When.On = p.watched()
 		}
 	case relative && len(earlier) > 0:
 		e.When = p.delayed(earlier[len(earlier)-1].When, e.When.After)
@@ -117,6 +117,8 @@ type parser struct {
 	names *Names
 	// drawn allows faults without an effect, which nobody has typed.
 	drawn bool
+	// endsWithName is set if the last word is a name from the system, even if it looks like a node or a role.
+	endsWithName bool
 	// unlisted has the names that are not in an incomplete list; see Names.Unlisted.
 	unlisted []string
 	err      error
@@ -210,6 +212,10 @@ func (p *parser) fault() Fault {
 
 // faultOf reads the rest of a fault that begins with verb.
 func (p *parser) faultOf(verb string) Fault {
+	if strings.EqualFold(verb, "partition") {
+		verb = "split"
+	}
+
 	var seconds []string
 	for _, family := range families {
 		for _, f := range family.forms {

@@ -14,7 +14,7 @@ var synonyms = []struct{ faults, names string }{
 	{"restart", "start reboot boot revive up"},
 	{"pause", "stop sigstop suspend hang sleep"},
 	{"resume", "continue sigcont unpause wake"},
-	{"split", "partition netsplit divide separate"},
+	{"split", "netsplit divide separate"},
 	{"isolate, cut", "disconnect unplug block sever"},
 	{"heal, mend", "connect reconnect rejoin unpartition unsplit uncut unblock"},
 	{"links all loss 10%", "drop loss flaky"},

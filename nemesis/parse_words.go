@@ -16,66 +16,6 @@ const (
 	maxDamage = 1 << 16
 )
 
-// target reads a target.
-func (p *parser) target() Target {
-	w := p.peek()
-	if w == "{" {
-		return Target{Nodes: p.group()}
-	}
-	var words []string
-	for r := RoleLeader; r <= RoleMinority; r++ {
-		if r == RoleBothWays {
-			continue // it has no word
-		}
-		if p.take(r.String()) {
-			return Target{Role: r}
-		}
-		words = append(words, r.String())
-	}
-	return Target{Nodes: []sim.NodeID{p.nodeOr(words)}}
-}
-
-// arrow reads the two ends of links: "n1 -> all". A single target stands for all its links, in both directions, and
-// "all" and "*" for the links between these nodes.
-func (p *parser) arrow() (from, to Target) {
-	from = p.target()
-	switch {
-	case p.take("->"):
-		to = p.target()
-		p.checkLink(from, to)
-		return from, to
-	case from.Role == RoleAll || from.Role == RoleEveryone:
-		return from, from
-	}
-	return from, BothWays
-}
-
-// oneWay reads the two ends of links like arrow, for faults whose direction has a meaning. A single target stands for
-// its links to all other nodes.
-func (p *parser) oneWay() (from, to Target) {
-	if from, to = p.arrow(); to.Role == RoleBothWays {
-		to = Everyone
-	}
-	return from, to
-}
-
-// group reads "{n1 n2}". Commas may stand between the nodes. others are the groups before it, with which it must share
-// no node.
-func (p *parser) group(others ...[]sim.NodeID) []sim.NodeID {
-	p.expect("{")
-	var nodes []sim.NodeID
-	for p.err == nil && !p.take("}") {
-		p.splitAtComma()
-		n := p.node()
-		p.checkMember(n, nodes, others)
-		nodes = append(nodes, n)
-	}
-	if p.names != nil && !p.drawn && len(nodes) == 0 {
-		p.fail("a group without nodes")
-	}
-	return nodes
-}
-
 // splitAtComma divides the next word after its first comma, if another node follows.
 func (p *parser) splitAtComma() {
 	first, rest, comma := strings.Cut(p.peek(), ",")
@@ -112,7 +52,7 @@ func (p *parser) nodeOr(others []string) sim.NodeID {
 		n, ok = sim.ParseNodeID(name)
 	}
 	switch {
-	case ok:
+	case ok && (n < firstRoleID || n.IsClient()):
 		p.checkNode(n)
 	case digits == name && beginsWithDigit(name):
 		p.fail("want a node, not %s; did you mean n%s?", printable.Excerpt(w), digits)

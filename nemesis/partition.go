@@ -14,6 +14,7 @@ var partitionFaults = family{"Partitions", []form{
 		{"split {n1 n2} | {n3 n4 n5}", "drops all messages between the two groups", github2018},
 		{"split {n1 n2} | rest", "cuts n1 and n2 off from all other servers", github2018},
 		{"split leader+1 | rest", "cuts the leader and one other server off from the rest", relateIQ},
+		{"split {leader c1} | rest", "cuts the leader and the client c1 off from all other servers", relateIQ},
 	}},
 	{"isolate", func(p *parser) Fault { return Isolate{p.target()} }, []example{
 		{"isolate leaders", "disconnects every server that claims to be the leader from all other servers", github2012},
@@ -24,16 +25,17 @@ var partitionFaults = family{"Partitions", []form{
 	{"mute", func(p *parser) Fault { return Mute{p.target()} }, []example{
 		{"mute leader", "the leader can receive, but its messages to other servers are lost", oneWay},
 	}},
-	{"bridge", func(p *parser) Fault { return Bridge{p.target()} }, []example{
+	{"bridge", func(p *parser) Fault { return Bridge{p.targetOrAll()} }, []example{
 		{"bridge all",
 			"one server still reaches everyone; the others form two groups that cannot reach each other",
 			cloudflare2020},
 	}},
-	{"ring", func(p *parser) Fault { return Ring{p.target()} }, []example{
+	{"ring", func(p *parser) Fault { return Ring{p.targetOrAll()} }, []example{
 		{"ring all", "each server reaches a different majority of the servers", cloudflare2020},
 	}},
 	{"cut", func(p *parser) Fault { from, to := p.arrow(); return Cut{from, to} }, []example{
 		{"cut n1 -> n3", "nothing that n1 sends reaches n3", mnesiaEC2},
+		{"cut leader <-> follower", "cuts both links between the leader and one follower", cloudflare2020},
 		{"cut n2", "cuts all links to and from n2", mnesiaEC2},
 	}},
 	{"mend", func(p *parser) Fault { from, to := p.arrow(); return Mend{from, to} }, []example{
@@ -49,11 +51,7 @@ type Split struct {
 
 // Apply implements [Fault].
 func (s Split) Apply(f sim.Faults) {
-	var groups [][]sim.NodeID
-	for _, g := range s.Groups {
-		groups = append(groups, existing(f, g))
-	}
-	GroupsGrudge(groups...).apply(f)
+	GroupsGrudge(resolveGroups(f, Target.resolve, true, s.Groups...)...).apply(f)
 }
 
 // String returns "split {n1 n2} | {n3 n4 n5}".
@@ -105,8 +103,7 @@ type SplitRest struct {
 
 // Apply implements [Fault].
 func (s SplitRest) Apply(f sim.Faults) {
-	rest := without(backends(f), slices.Concat(s.Groups...))
-	Split{append(slices.Clip(s.Groups), rest)}.Apply(f)
+	Split{append(slices.Clip(s.Groups), []sim.NodeID{roleRest.id()})}.Apply(f)
 }
 
 // String returns "split {n1 n2} | rest".
@@ -128,16 +125,16 @@ func (s SplitRest) Plainer() []Fault {
 
 // split reads the groups of a Split, a SplitRest or a SplitLeader.
 func (p *parser) split() Fault {
-	if with, ok := strings.CutPrefix(strings.ToLower(p.peek()), "leader"); ok {
+	with, isLeader := strings.CutPrefix(strings.ToLower(p.peek()), "leader")
+	isAlone := with == "" && len(p.words) == 3 && p.words[1].text == "|" && strings.EqualFold(p.words[2].text, "rest")
+	if isLeader && (isAlone || strings.HasPrefix(with, "+")) {
 		return p.splitLeader(with)
 	}
-	if w := p.peek(); w != "" && w != "{" {
-		p.word("a group")
-		p.want("leader, or groups such as {n1 n2} | {n3}", w)
-	}
+
 	groups := [][]sim.NodeID{p.group()}
 	for p.take("|") {
-		if p.take("rest") {
+		if len(p.words) == 1 && p.take("rest") {
+			p.checkMember(roleRest.id(), nil, groups)
 			return SplitRest{groups}
 		}
 		groups = append(groups, p.group(groups...))
@@ -154,8 +151,6 @@ func (p *parser) splitLeader(with string) Fault {
 	s := SplitLeader{}
 	if digits, plus := strings.CutPrefix(with, "+"); plus {
 		s.With = p.positive(digits)
-	} else if with != "" {
-		p.want("leader, or leader+1 with a number of others", p.last.text)
 	}
 	p.expect("|")
 	p.expect("rest")
@@ -171,11 +166,10 @@ var IsolateLeader = SplitLeader{}
 
 // Apply implements [Fault].
 func (s SplitLeader) Apply(f sim.Faults) {
-	l, ok := leader(f)
-	if !ok {
+	side := slices.Clip(Leader.resolve(f))
+	if len(side) == 0 {
 		return
 	}
-	side := []sim.NodeID{l}
 	others := without(f.Servers(), side)
 	k := min(max(0, s.With), len(others))
 	GroupsGrudge(append(side, others[:k]...), append(others[k:], dependencies(f)...)).apply(f)
@@ -318,7 +312,10 @@ func (c Cut) Plainer() []Fault {
 type Mend struct{ From, To Target }
 
 // Apply implements [Fault].
-func (m Mend) Apply(f sim.Faults) { eachLink(f, m.From, m.To, f.Mend) }
+func (m Mend) Apply(f sim.Faults) {
+	f = undoing(f, "cut")
+	eachLink(f, m.From, m.To, f.Mend)
+}
 
 // String returns "mend n1 -> n3", "mend *".
 func (m Mend) String() string { return "mend " + arrow(m.From, m.To) }

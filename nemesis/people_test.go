@@ -35,6 +35,11 @@ func TestSchedulesAreReadAsPeopleWriteThem(t *testing.T) {
 		"1s split {n1, n2}|{N3,n4} # the minority":   "1s split {n1 n2} | {n3 n4}",
 		"1s Split {n1 n2} | REST":                    "1s split {n1 n2} | rest",
 		"1s split Leader+1 | rest":                   "1s split leader+1 | rest",
+		"1s partition n1 n2 | n3,n4":                 "1s split {n1 n2} | {n3 n4}",
+		"1s crash n1 n2":                             "1s crash {n1 n2}",
+		"1s bridge":                                  "1s bridge all",
+		"1s ring":                                    "1s ring all",
+		"1s cut n1<->n2":                             "1s cut n1 <-> n2",
 		"1s cut n1->n2":                              "1s cut n1 -> n2",
 		"1s cut n1 → n2":                             "1s cut n1 -> n2",
 		"1s cut n2":                                  "1s cut n2",
@@ -54,9 +59,9 @@ func TestSchedulesAreReadAsPeopleWriteThem(t *testing.T) {
 		"1s crash n1 losing 2,5%":  `want a percentage, not "2,5%"; did you mean 2.5%?`,
 		"1s slow n1 5..50ms":       `want a duration, not "5"; a unit is missing`,
 		"1s crash 2":               `want a node, not "2"; did you mean n2?`,
-		"1s crash n1 n2":           `column 13: unexpected "n2"`,
+		"1s crash n1 x2":           `column 13: unexpected "x2"`,
 		"1s KILL n1":               `unknown fault "KILL"; did you mean crash?`,
-		"1s partition {n1}":        `did you mean split?`,
+		"1s netsplit {n1}":         `did you mean split?`,
 		"1s before +2s heal":       `want a time from the start of the run, not "+2s"`,
 		"1s crash n02":             `want a node, not "n02"`,
 		"1s after leader-elected:": `a fault is missing`,
@@ -134,6 +139,9 @@ func testTypingErrors(t *testing.T, beginnings ...string) {
 // FuzzCheckedSchedule: a schedule prints as text that is read as the same schedule, and that has no other errors.
 func FuzzCheckedSchedule(f *testing.F) {
 	f.Add(leaderDies)
+	for script := range roleScripts {
+		f.Add(strings.ReplaceAll(script, ";", "\n"))
+	}
 	for _, form := range forms {
 		f.Add("1s " + form.text)
 	}

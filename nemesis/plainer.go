@@ -91,7 +91,7 @@ func fewer(t Target, with func(Target) Fault) []Fault {
 	}
 	var list []Fault
 	for i := range t.Nodes {
-		list = append(list, with(Nodes(slices.Delete(slices.Clone(t.Nodes), i, i+1)...)))
+		list = append(list, with(targetOf(slices.Delete(slices.Clone(t.Nodes), i, i+1)...)))
 	}
 	return list
 }

@@ -75,11 +75,11 @@ const (
 
 // uponMark lets f happen after the nth passing of mark.
 func uponMark(mark string, nth int, after time.Duration, f Fault) Entry {
-	return Entry{sim.Trigger{Mark: mark, Nth: nth, After: after}, f}
+	return Entry{When: sim.Trigger{Mark: mark, Nth: nth, After: after}, Do: f}
 }
 
 // upon lets f happen at the instant at.
-func upon(at time.Duration, f Fault) Entry { return Entry{sim.Trigger{After: at}, f} }
+func upon(at time.Duration, f Fault) Entry { return Entry{When: sim.Trigger{After: at}, Do: f} }
 
 // turn is the time of one fault.
 type turn struct {

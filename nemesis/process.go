@@ -26,6 +26,7 @@ var processFaults = family{"Processes", []form{
 		{"resume all", "lets all paused servers continue", ""},
 	}},
 	{"provoke", func(p *parser) Fault {
+		p.endsWithName = true
 		return Provoke{p.target(), p.known("provocation", p.plain("what to provoke"))}
 	}, []example{
 		{"provoke n2 snapshot",
@@ -167,7 +168,10 @@ func (c CrashForever) Plainer() []Fault {
 type Restart struct{ Target Target }
 
 // Apply implements [Fault].
-func (r Restart) Apply(f sim.Faults) { each(f, r.Target, f.Restart) }
+func (r Restart) Apply(f sim.Faults) {
+	f = undoing(f, "down")
+	each(f, r.Target, f.Restart)
+}
 
 // String returns "restart n3".
 func (r Restart) String() string { return "restart " + r.Target.String() }
@@ -201,7 +205,10 @@ func (p Pause) Plainer() []Fault {
 type Resume struct{ Target Target }
 
 // Apply implements [Fault].
-func (r Resume) Apply(f sim.Faults) { each(f, r.Target, f.Resume) }
+func (r Resume) Apply(f sim.Faults) {
+	f = undoing(f, "paused")
+	each(f, r.Target, f.Resume)
+}
 
 // String returns "resume all".
 func (r Resume) String() string { return "resume " + r.Target.String() }

@@ -1,6 +1,10 @@
 package nemesis
 
-import "schism/sim"
+import (
+	"slices"
+
+	"schism/sim"
+)
 
 // recoveryFaults undo the faults of several families at once.
 var recoveryFaults = family{"Recovery", []form{
@@ -16,7 +20,7 @@ var recoveryFaults = family{"Recovery", []form{
 				"`slew` or `crash ... forever`",
 			""},
 	}},
-	{"core", func(p *parser) Fault { return Core{p.target()} }, []example{
+	{"core", (*parser).core, []example{
 		{"core {n1 n3 n4}",
 			"acts like `recover`; from then on, schism requires only n1, n3 and n4 to answer clients",
 			""},
@@ -88,6 +92,15 @@ func (Recover) Plainer() []Fault { return nil }
 // Core recovers all nodes, as [Recover] does. From then on only the servers of the target, which are a quorum, must
 // answer: faults of the other servers that come later are not undone.
 type Core struct{ Target Target }
+
+// core reads a Core.
+func (p *parser) core() Fault {
+	t := p.target()
+	if t.Role == RoleFollower || slices.ContainsFunc(t.Nodes, isRole) {
+		p.fail("a core must name its servers, since the checks need them before the run")
+	}
+	return Core{t}
+}
 
 // Apply implements [Fault].
 func (Core) Apply(f sim.Faults) { Recover{}.Apply(f) }

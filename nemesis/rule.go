@@ -66,8 +66,8 @@ func (a AddRule) Apply(f sim.Faults) {
 	if a.For > 0 {
 		r.Until = f.Now().Add(a.For)
 	}
-	to := ends(f, a.To)
-	for _, r.From = range ends(f, a.From) {
+	from, to := resolveEnds(f, ends, a.From, a.To)
+	for _, r.From = range from {
 		for _, r.To = range to {
 			f.AddRule(r)
 		}
@@ -75,7 +75,7 @@ func (a AddRule) Apply(f sim.Faults) {
 }
 
 // ends returns the nodes that t means. The node 0 stands for all nodes.
-func ends(f sim.Faults, t Target) []sim.NodeID {
+func ends(t Target, f sim.Faults) []sim.NodeID {
 	if t.Role == RoleEveryone {
 		return []sim.NodeID{0}
 	}
@@ -188,10 +188,9 @@ func (p *parser) rule() Fault {
 		r.Delay = p.length()
 	}
 	p.expect("from")
-	r.From = p.target()
+	r.From = p.linkEnd()
 	p.expect("to")
-	r.To = p.target()
-	p.checkLink(r.From, r.To)
+	r.To = p.otherEnd(r.From)
 	p.fields([]string{"share", "for", "count"}, func(w string) bool {
 		switch w {
 		case "share":

@@ -17,6 +17,8 @@ type Entry struct {
 	// word, without braces and bars, that do not end in # and a number.
 	When sim.Trigger
 	Do   Fault
+	// IsWritten marks the lines of scenarios.Scripted. It is exported for schism's own packages only.
+	IsWritten bool `json:"-"`
 }
 
 // The marks that the default client of a scenario records if a fault waits for them.
@@ -51,7 +53,7 @@ func condition(w sim.Trigger) string {
 		s += "#" + strconv.Itoa(w.Nth)
 	}
 	if w.State != "" && w.On != 0 {
-		s += " on " + w.On.String()
+		s += " on " + watchedName(w.On)
 	}
 	if w.Since > 0 {
 		s += " since " + w.Since.String()
@@ -61,8 +63,9 @@ func condition(w sim.Trigger) string {
 
 // Happened returns the text of a fault that was applied, with the mark or the state that it waited for: "when
 // write-pending#7 on n3: crash n3". A time limit as in "before 20s crash n3" is left out: it has served its purpose.
+// A drift is shown as a percentage.
 func Happened(when sim.Trigger, do sim.Action) string {
-	text := do.String()
+	text := driftInPercent(do.String())
 	if !when.Waits() {
 		return text
 	}
@@ -86,13 +89,13 @@ func (e Entry) Plainer() []Entry {
 		}
 	}
 	for _, f := range e.Do.Plainer() {
-		list = append(list, Entry{e.When, f})
+		list = append(list, Entry{When: e.When, Do: f})
 	}
 	return list
 }
 
-// Schedule is what happens to a run. Its order has no meaning: entries happen when they say, and what happens at
-// one instant is ordered by the run's chooser. Let faults whose order matters be a millisecond apart.
+// Schedule is what happens to a run. Entries happen when they say. Those of one instant keep their order only in a
+// written schedule; see [sim.Config].AsWritten. In a plan, let faults whose order matters be a millisecond apart.
 type Schedule []Entry
 
 // String returns the entries, each on a line of its own that ends in a newline.

@@ -86,7 +86,7 @@ func drawSchedule(t *rapid.T) nemesis.Schedule {
 			e.When.Nth = rapid.IntRange(0, 9).Draw(t, "nth")
 			if rapid.Bool().Draw(t, "for a state") {
 				e.When.Mark, e.When.State = "", e.When.Mark
-				e.When.On = rapid.SampledFrom([]sim.NodeID{0, n1, n3}).Draw(t, "on")
+				e.When.On = rapid.SampledFrom([]sim.NodeID{0, n1, n3, sim.OnLeader, sim.OnFollower}).Draw(t, "on")
 			}
 		}
 		if rapid.Bool().Draw(t, "bounded") {
@@ -111,9 +111,10 @@ func nodes(t *rapid.T) []sim.NodeID {
 
 func target(t *rapid.T) nemesis.Target {
 	return rapid.OneOf(rapid.SampledFrom([]nemesis.Target{nemesis.Leader, nemesis.Followers, nemesis.All,
-		nemesis.Clients, nemesis.Leaders, nemesis.Everyone}), rapid.Custom(func(t *rapid.T) nemesis.Target {
-		return nemesis.Nodes(nodes(t)...)
-	})).Draw(t, "target")
+		nemesis.Clients, nemesis.Leaders, nemesis.Everyone, nemesis.Follower}),
+		rapid.Custom(func(t *rapid.T) nemesis.Target {
+			return nemesis.Nodes(nodes(t)...)
+		})).Draw(t, "target")
 }
 
 // drawFault draws a fault by drawing the fields of one of the forms.
@@ -235,6 +236,9 @@ func TestAnyScheduleRoundTrips(t *testing.T) {
 
 func FuzzParseSchedule(f *testing.F) {
 	f.Add(leaderDies)
+	for script := range roleScripts {
+		f.Add(strings.ReplaceAll(script, ";", "\n"))
+	}
 	for i, form := range forms {
 		f.Add(fmt.Sprintf("%dms %s\n%ds after m#%d %s\n%dns when s#%d on n1 %s\n0s when s %s", i, form.text, i, i+1,
 			form.text, i, i+1, form.text, form.text))
@@ -256,6 +260,7 @@ func FuzzParseSchedule(f *testing.F) {
 
 func TestAppliedFaultsHaveTheirCondition(t *testing.T) {
 	for line, want := range map[string]string{
+		"1s before 2s drift n1 -100000ppm":         "before 2s drift n1 -10%",
 		"1s crash n3":                              "crash n3",
 		"1s before 20s crash n3":                   "before 20s crash n3",
 		"1s when syncing#7 on n3 crash n3":         "when syncing#7 on n3: crash n3",

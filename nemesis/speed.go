@@ -75,6 +75,7 @@ type Unslow struct{ Target Target }
 
 // Apply implements [Fault].
 func (u Unslow) Apply(f sim.Faults) {
+	f = undoing(f, "slowed")
 	lo, hi := f.DefaultTaskDelay()
 	each(f, u.Target, func(n sim.NodeID) { f.SetTaskDelay(n, lo, hi) })
 }
@@ -119,6 +120,7 @@ type Undrag struct{ Target Target }
 
 // Apply implements [Fault].
 func (u Undrag) Apply(f sim.Faults) {
+	f = undoing(f, "dragged")
 	each(f, u.Target, func(n sim.NodeID) { f.SetStepDelay(n, 0, 0) })
 }
 

@@ -41,7 +41,7 @@ func (s *swarm) hitInState(d draw, kind Kind, state string) {
 		when.After = d.span(0, 50*time.Millisecond)
 	}
 	s.drawn[kind]++
-	s.schedule = append(s.schedule, Entry{when, Before{s.end(), do}})
+	s.schedule = append(s.schedule, Entry{When: when, Do: Before{s.end(), do}})
 	when.After += d.span(s.MinFor, s.MaxFor)
-	s.schedule = append(s.schedule, Entry{when, undo})
+	s.schedule = append(s.schedule, Entry{When: when, Do: undo})
 }

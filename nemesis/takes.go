@@ -131,7 +131,7 @@ func (b Budget) Exceeded(s Schedule) error {
 // server, so it is never allowed.
 func (b *Budget) allows(f Fault, damaged *[]sim.NodeID) bool {
 	d, ok := f.(damager)
-	if !ok || d.damages().Role != RoleNamed {
+	if !ok || slices.ContainsFunc(d.damages().members(), isRole) {
 		return false
 	}
 	for _, n := range d.damages().Nodes {

@@ -11,8 +11,8 @@ import (
 type Target struct {
 	// Role is what the nodes are; the zero value means those in Nodes.
 	Role Role
-	// Nodes lists nodes, for the zero Role only. Their order matters to [Ring] and [Bridge]; naming one twice
-	// does not.
+	// Nodes lists nodes, for the zero Role and RoleBothWays only. Their order matters to [Ring] and [Bridge]; naming
+	// one twice does not. In a parsed list such as "{leader c1}", a role has an ID that no node has.
 	Nodes []sim.NodeID
 }
 
@@ -36,14 +36,21 @@ const (
 	RoleLeaders
 	// RoleEveryone are the servers, then the clients and the dependencies.
 	RoleEveryone
-	// RoleBothWays, as the second end of links, means all links of the first end, in both directions.
+	// RoleBothWays, as the second end of links, means all links of the first end, in both directions. If the
+	// target has Nodes, it means only the links to and from these.
 	RoleBothWays
 	// RoleMinority are as many servers as the system can do without, chosen so that the others are the most likely to
 	// fail: those that hold the latest acknowledged value, or the leader.
 	RoleMinority
+	// RoleFollower is the lowest-numbered running server that neither is RoleLeader nor claims to lead, and that the
+	// fault does not name otherwise.
+	RoleFollower
+	// roleRest means the servers and dependencies that the fault does not name otherwise.
+	roleRest
 )
 
-var roleNames = [...]string{"named", "leader", "followers", "all", "clients", "leaders", "*", "both ways", "minority"}
+var roleNames = [...]string{"named", "leader", "followers", "all", "clients", "leaders", "*", "both ways", "minority",
+	"follower", "rest"}
 
 // String returns the word that stands for the role.
 func (r Role) String() string {
@@ -56,6 +63,7 @@ func (r Role) String() string {
 // The targets that are not lists.
 var (
 	Leader    = Target{Role: RoleLeader}
+	Follower  = Target{Role: RoleFollower}
 	Followers = Target{Role: RoleFollowers}
 	All       = Target{Role: RoleAll}
 	Clients   = Target{Role: RoleClients}
@@ -68,7 +76,7 @@ var (
 // Nodes returns the target that means exactly those nodes. It keeps the slice.
 func Nodes(nodes ...sim.NodeID) Target { return Target{Nodes: nodes} }
 
-// String returns "n3", "{n1 n2}", or the word for a role: "leader", "followers", "all",
+// String returns "n3", "{n1 n2}", or the word for a role: "leader", "follower", "followers", "all",
 // "clients", "leaders", "*", "minority".
 func (t Target) String() string {
 	switch {
@@ -88,7 +96,7 @@ func group(nodes []sim.NodeID) string {
 		if i > 0 {
 			b.WriteByte(' ')
 		}
-		b.WriteString(n.String())
+		b.WriteString(targetOf(n).String())
 	}
 	b.WriteByte('}')
 	return b.String()
@@ -97,26 +105,17 @@ func group(nodes []sim.NodeID) string {
 // resolve returns the nodes that t means in the world of f. The slice must not be changed.
 func (t Target) resolve(f sim.Faults) []sim.NodeID {
 	switch t.Role {
-	case RoleLeader:
-		if l, ok := leader(f); ok {
-			return []sim.NodeID{l}
-		}
-		return nil
-	case RoleFollowers:
-		l, _ := leader(f)
-		return without(f.Servers(), []sim.NodeID{l})
+	case RoleLeader, RoleFollower, RoleFollowers, RoleLeaders, RoleMinority:
+		return t.Role.aim(f, nil)
 	case RoleAll:
 		return f.Servers()
 	case RoleClients:
 		return f.Clients()
-	case RoleLeaders:
-		return f.Leaders()
 	case RoleEveryone:
 		return slices.Concat(f.Servers(), f.Clients(), dependencies(f))
-	case RoleMinority:
-		if c, ok := f.(sim.Control); ok {
-			return c.Minority()
-		}
+	}
+	if slices.ContainsFunc(t.Nodes, isRole) {
+		return resolveGroups(f, Target.resolve, true, t.Nodes)[0]
 	}
 	return existing(f, t.Nodes)
 }
@@ -187,13 +186,20 @@ func (t Target) endpoints(f sim.Faults) []sim.NodeID {
 // eachLink calls do for every directed link between two different nodes that leads from a node in from to one
 // in to. With [BothWays] it also does so for the links back to the nodes in from.
 func eachLink(f sim.Faults, from, to Target, do func(from, to sim.NodeID)) {
-	begins := from.endpoints(f)
-	ends := to.endpoints(f)
-	if to.Role == RoleBothWays {
-		ends = Everyone.resolve(f)
-		for _, a := range without(ends, begins) {
+	isTwoWay := to.Role == RoleBothWays
+	if isTwoWay && to.Nodes != nil {
+		to = targetOf(to.Nodes...)
+	} else if isTwoWay {
+		to = Everyone
+	}
+
+	begins, ends := resolveEnds(f, Target.endpoints, from, to)
+	if isTwoWay {
+		for _, a := range ends {
 			for _, b := range begins {
-				do(a, b)
+				if isForward := slices.Contains(begins, a) && slices.Contains(ends, b); !isForward {
+					do(a, b)
+				}
 			}
 		}
 	}
@@ -206,8 +212,11 @@ func eachLink(f sim.Faults, from, to Target, do func(from, to sim.NodeID)) {
 	}
 }
 
-// arrow returns "n1 -> all", just "all" for the links among all, and "n1" for all links of n1.
+// arrow returns "n1 -> all", "n1 <-> n2", just "all" for the links among all, and "n1" for all links of n1.
 func arrow(from, to Target) string {
+	if to.Role == RoleBothWays && to.Nodes != nil {
+		return from.String() + " <-> " + targetOf(to.Nodes...).String()
+	}
 	if to.Role == RoleBothWays || from.Role == to.Role && (from.Role == RoleAll || from.Role == RoleEveryone) {
 		return from.String()
 	}

@@ -16,11 +16,11 @@ type word struct {
 }
 
 // apart lists the signs that are words of their own, also without spaces around them.
-var apart = []string{"{", "}", "|", "->", ".."}
+var apart = []string{"{", "}", "|", "->", "<->", ".."}
 
 // respelled has the characters that editors and old code pages put in the place of others.
 var respelled = map[rune]string{
-	'→': "->", '…': "..", '\u2010': "-", '\u2011': "-", '−': "-", // typographic forms
+	'→': "->", '↔': "<->", '…': "..", '\u2010': "-", '\u2011': "-", '−': "-", // typographic forms
 	'\ufeff': " ", // a byte-order mark, at the seam of two files
 }
 

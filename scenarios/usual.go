@@ -344,7 +344,16 @@ func Episodes(faults ...nemesis.Fault) nemesis.Plan { return faultplan.Episodes(
 
 // Scripted returns a plan with the faults in text, one on each line, such as "8s split {n1 n2} | rest". It panics if
 // text is not a valid schedule; [nemesis.ParseSchedule] returns an error instead.
-func Scripted(text string) nemesis.Plan { return faultplan.Script(text) }
+//
+// The lines of one instant happen in the written order, and "restart leader" restarts the server that "crash leader"
+// has hit. Neither holds in a run that also has faults from another kind of plan.
+func Scripted(text string) nemesis.Plan {
+	schedule := faultplan.Script(text)(nil, nil, nil)
+	for i := range schedule {
+		schedule[i].IsWritten = true
+	}
+	return nemesis.Script(schedule)
+}
 
 // CommonFaults returns the budget of the scenario swarm in [Usual]: the faults under which a system must keep its
 // guarantees.

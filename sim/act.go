@@ -14,7 +14,7 @@ type Act struct {
 	// Rule selects the messages that the act treats, and has the time at which it ends by itself. The zero value is all
 	// messages, without an end.
 	Rule Rule
-	// Missed is the state in which the node was, if the act has no effect in it: "was down".
+	// Missed is the state in which the node or link was, if the act has no effect in it: "was down".
 	Missed string
 	// Fault is the index of the fault in Result.Applied.
 	Fault int
@@ -44,17 +44,25 @@ func (c Control) Record(a Action) []Act {
 	return c.w.acts[first:]
 }
 
-// apply lets a happen. Its acts are recorded only for a trace, since a heal of 10 nodes has 360 of them.
+// apply lets a happen. Its acts are recorded only if they are needed, since a heal of 10 nodes has 360 of them.
 func (w *World) apply(a Action) {
 	w.acts = w.acts[:0]
-	a.Apply(Control{w: w, records: w.cfg.Trace != nil})
+	w.aims = w.aims[:0]
+	a.Apply(Control{w: w, records: w.cfg.Trace != nil || w.cfg.AsWritten})
+	if w.cfg.AsWritten {
+		w.keepAims()
+	}
 }
 
 func (c Control) record(a Act) {
-	if c.records {
-		a.Fault = len(c.w.result.Applied)
-		c.w.acts = append(c.w.acts, a)
+	if !c.records {
+		return
 	}
+	if c.undoes != "" && a.Missed == "" && a.From != 0 && !c.canUndo(a.Touch) {
+		a.Missed = "was not " + c.undoes
+	}
+	a.Fault = len(c.w.result.Applied)
+	c.w.acts = append(c.w.acts, a)
 }
 
 // The methods of Control get their node or link from the functions below, which record the act. Each returns nil if
@@ -87,11 +95,10 @@ func (c Control) link(from, to NodeID, a Act) *link {
 // touched returns the nodes and links of the acts of the last fault.
 func (w *World) touched() (all []Touch) {
 	for _, a := range w.acts {
-		switch a.Kind {
-		case ActNoLeader:
-		case ActRule:
+		switch {
+		case a.Kind == ActRule:
 			all = append(all, w.linksOf(a.Touch)...)
-		default:
+		case a.From != 0:
 			all = append(all, a.Touch)
 		}
 	}

@@ -25,6 +25,9 @@ type Config struct {
 	TaskMin, TaskMax time.Duration
 	// Faults are applied as their triggers say.
 	Faults []Planned
+	// AsWritten makes the faults of one instant happen in the order of Faults, and not in one that the chooser picks.
+	// In a fault that undoes another, it also makes a role mean the server that was hit.
+	AsWritten bool
 	// WaitsFrom is the time from which marks and states count for the triggers that wait for them.
 	WaitsFrom Time
 	// StandIn, if not nil, returns the server that a fault takes for the leader while there is none, or 0.
@@ -106,6 +109,7 @@ type Action interface {
 type Trigger struct {
 	Mark string
 	// State is one that the world or Config.States knows. On is the server, 0 for any: then those of all count.
+	// It may also be [OnLeader] or [OnFollower].
 	State string
 	On    NodeID
 	Nth   int

@@ -10,6 +10,8 @@ type Control struct {
 	records bool
 	// file restricts damage to one file; see InFile.
 	file string
+	// undoes is the argument of Undoing, or "".
+	undoes string
 }
 
 var (

@@ -36,7 +36,8 @@ func (c Control) Restart(id NodeID) {
 	if c.Dead(id) {
 		state = downForever
 	}
-	if n := c.nodeUnless(id, c.Dead(id) || c.Up(id), state); n != nil {
+	runs := c.Up(id) && !c.canUndo(Touch{From: id}) // calling off a crash is an effect too
+	if n := c.nodeUnless(id, c.Dead(id) || runs, state); n != nil {
 		n.doomed = false
 		c.w.restart(n)
 	}
@@ -134,6 +135,7 @@ func (c Control) InFile(file string) Control {
 
 // damaged returns the files of n that Rot, BreakSectors and Misdirect hit.
 func (c Control) damaged(n *process) Volume {
+	n.isDamaged = true
 	files := c.w.files(n)
 	if v, ok := files.(interface{ InFile(string) Volume }); ok && c.file != "" {
 		return v.InFile(c.file)
@@ -165,6 +167,7 @@ func (c Control) Misdirect(id NodeID, count int) {
 // Repair implements [Faults].
 func (c Control) Repair(id NodeID) {
 	if n := c.node(id); n != nil {
+		n.isDamaged = false
 		c.w.files(n).Repair()
 	}
 }

@@ -25,6 +25,8 @@ func (w *World) Fork(into *World, chooser Chooser, observers []Observer) *World 
 	into.rules = append(into.rules[:0], w.rules...)
 	into.triggers = append(into.triggers[:0], w.triggers...)
 	into.watches, into.ownMarks = append(into.watches[:0], w.watches...), w.ownMarks
+	into.pastAims = slices.Clone(w.pastAims)
+	into.postponed = slices.Clone(w.postponed)
 	into.mask = w.mask
 	into.serving = w.serving
 	into.backups = append([]backup(nil), w.backups...)

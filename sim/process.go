@@ -45,6 +45,8 @@ type process struct {
 	lastingStalls []Stalled
 	// dead says that the node never starts again.
 	dead bool
+	// isDamaged is set from a fault that damages its files until their repair.
+	isDamaged bool
 	// replaced counts the machines that had the name of the node before.
 	replaced int
 	// backlog is what became due during a pause, or while the node was busy.
@@ -115,6 +117,7 @@ func (n *process) reset(id NodeID, c *Config) {
 	n.stepMin = 0
 	n.stepMax = 0
 	n.dead = false
+	n.isDamaged = false
 	n.replaced = 0
 	n.losses = 0
 	n.lostAt = 0

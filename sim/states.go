@@ -55,7 +55,7 @@ func (c *Config) state(name string) State {
 func (w *World) watchFor(i int, t Trigger) {
 	in := w.cfg.state(t.State)
 	for place := range w.cfg.Servers {
-		if t.On == 0 || t.On == w.ids[place] {
+		if t.On == 0 || t.On == OnLeader || t.On == OnFollower || t.On == w.ids[place] {
 			w.watches = append(w.watches, watch{trigger: i, place: place, in: in, window: windowNamed(t.State)})
 		}
 	}
@@ -74,7 +74,7 @@ func (w *World) lookAt(n *process, entered func(*watch) bool) {
 		if s.place != place {
 			continue
 		}
-		if entered(s) {
+		if entered(s) && w.hasRole(n.id, w.triggers[s.trigger].When.On) {
 			w.passed(s.trigger)
 			fired = fired || w.triggers[s.trigger].fired()
 		}

@@ -14,6 +14,8 @@ func (t *trigger) fired() bool { return t.seen >= max(1, t.When.Nth) }
 func (w *World) planFaults() {
 	w.triggers, w.watches, w.backups = w.triggers[:0], w.watches[:0], nil
 	w.ownMarks, w.serving = ownMarks{}, incarnation{}
+	w.pastAims = nil
+	w.postponed = nil
 	for i, p := range w.cfg.Faults {
 		w.planBackup(p.Do)
 		w.triggers = append(w.triggers, trigger{Planned: p})

@@ -49,6 +49,10 @@ type World struct {
 	lastSum Digest
 	// acts records the current fault, if a trace or Control.Record needs it.
 	acts []Act
+	// aims holds the roles of the current fault, and pastAims those of the earlier ones.
+	aims, pastAims []aim
+	// postponed lists the faults that are due now but wait for their turn, in order; see firstWritten.
+	postponed []uint32
 	// sums are the digests of the messages of the step's effects, by their places.
 	sums []Digest
 	// kinds caches the digests of message kinds, indexed by the length of the kind's name.
@@ -235,6 +239,9 @@ func (w *World) schedule(at Time, p *pending) {
 // chooser, so that a recorded run and its replay ask the same questions.
 func (w *World) next() (slot uint32, ok bool) {
 	for {
+		if len(w.postponed) > 0 && len(w.instant) == 0 {
+			return w.queue.store(&pending{kind: pendFault, aux: w.takePostponed()}), true
+		}
 		if len(w.instant) == 0 {
 			first := w.queue.first()
 			if first == Never {
@@ -320,7 +327,7 @@ func (w *World) handle(p *pending) {
 	w.cause = 0
 	switch p.kind {
 	case pendFault:
-		w.applyFault(int(p.aux))
+		w.applyFault(int(w.firstWritten(p.aux)))
 		return
 	case pendStall:
 		w.tellStall(p)

@@ -119,6 +119,9 @@ func DrawCase(s *Scenario, seed uint64, c sim.Chooser) *Case {
 	if base != seed {
 		drawn.Settings = append(drawn.Settings, shiftTo(base, seed))
 	}
+	if s.isWritten(drawn.Schedule) {
+		drawn.recordAsWritten("true")
+	}
 	if s.passesExits() {
 		drawn.Settings = append(drawn.Settings, Setting{Name: recorded.KnownExits, Value: asListed})
 	}

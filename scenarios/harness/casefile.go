@@ -41,7 +41,7 @@ const (
 // workload, the schedule, the pins, the story and the guard. ParseCase reads it back.
 func (c *Case) Text() []byte {
 	a := &txtar.Archive{Comment: []byte(c.Name() + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
-	a.Files = c.inputFiles("", c.head())
+	a.Files = c.inputFiles("", c.forFile().head())
 	if c.Story != "" {
 		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: []byte(c.Story)})
 	}
@@ -178,6 +178,9 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 	}
 	if c.Expect != "" && c.Expect != Clean { // without the setting, a run with a lasting drift could not be clean
 		c.recordLastingDrift(recorded.DriftImpairs)
+	}
+	if c.looksHandwritten() {
+		c.recordAsWritten("true")
 	}
 	c.Story = files.take(fileStory).text
 	if c.Guard != nil {

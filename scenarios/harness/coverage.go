@@ -19,6 +19,8 @@ type Hit struct {
 	// entry is the fault with the time at which it happened, "3s crash n4".
 	entry string
 	in    stateSet
+	// ends is the earlier fault that this one has ended as a side effect, or "".
+	ends string
 	// index is the position of the fault in the schedule. leaderless is set if it aimed at the leader between two
 	// leaders, and hit the first running server instead.
 	index      int
@@ -97,6 +99,10 @@ func (r *Runner) watchedHits(result *sim.Result) []Hit {
 	hits := slices.Clone(r.hits)
 	r.missed.End(result)
 	for i, f := range r.missed.Faults {
+		if f.Ends != nil {
+			hits[i].entry = f.String()
+			hits[i].ends = f.Ends.String()
+		}
 		if hits[i].Missed = f.Reason(); hits[i].Missed != "" || hits[i].leaderless {
 			hits[i].entry = f.String()
 		}

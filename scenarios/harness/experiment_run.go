@@ -37,6 +37,9 @@ func (h *host) stretchWorkload() {
 
 // addScriptNotices adds the notices that keep the result of a script from being misread.
 func (h *host) addScriptNotices(r *Report) {
+	if h.runsAsWritten(r.Schedule) {
+		r.Notices = append(r.Notices, r.replacedFaults()...)
+	}
 	if h.scenario.changes.Script == nil {
 		return
 	}
@@ -65,11 +68,22 @@ func (r *Report) idleFaults() (sentences []string) {
 		sentences = append(sentences, fmt.Sprintf("a run waited in vain for %q", line))
 	}
 	for _, h := range r.Hits {
-		if h.Missed != "" && h.index < len(r.Schedule) && r.Schedule[h.index].Do.Takes() != 0 {
+		if h.Missed != "" && h.index < len(r.Schedule) {
 			sentences = append(sentences, fmt.Sprintf("%q had no effect in a run: %s", h.entry, h.Missed))
 		}
 	}
 	return sentences[:min(len(sentences), maxMissed)]
+}
+
+// replacedFaults returns a sentence for each fault that has ended an earlier one as a side effect, up to maxMissed.
+func (r *Report) replacedFaults() (sentences []string) {
+	for _, h := range r.Hits {
+		if h.ends != "" && len(sentences) < maxMissed {
+			sentences = append(sentences, fmt.Sprintf("%q replaces %q where both apply, since a link or disk keeps "+
+				"only the properties in its latest line", h.entry, h.ends))
+		}
+	}
+	return sentences
 }
 
 // endsIdle reports whether no operation was in flight between the last fault and the recovery. That happens to recipes
@@ -98,7 +112,8 @@ func (r *Report) unclaimedFaults() string {
 	var faults []string
 	for _, e := range r.Schedule {
 		fault, _ := classify.Fault(e.Do)
-		if text := quoted(fault.String()); !r.Scenario.tolerates(fault) && !slices.Contains(faults, text) {
+		text := quoted(nemesis.Happened(sim.Trigger{}, fault))
+		if !r.Scenario.tolerates(fault) && !slices.Contains(faults, text) {
 			faults = append(faults, text)
 		}
 	}

@@ -36,7 +36,7 @@ var commonNotation = []Notation{
 	{`\bdisk (\w+) capacity (\d+)`, "the disk of $1 is full at $2 bytes"},
 	{`\bjump (\w+) by (\S+s)`, "moves its wall clock by $2"},
 	{`\bfreeze (\w+)`, "stops its clocks"},
-	{`(?m)  heal$`, "restores all links"},
+	{`(?m)  heal$`, "ends all partitions, but not the loss or latency of links"},
 	{`(?m)  recover$`, "ends all faults, and restarts crashed nodes"},
 }
 

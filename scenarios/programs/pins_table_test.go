@@ -78,6 +78,7 @@ var pins = []pin{
 	{name: "clocks.lasting-drift", faults: "1s drift n1 +500ppm"},
 	{name: "disk.power-loss", ops: "c1 1s n1 write x 1; c1 0s n1 write y 2; c1 0s n1 write z 3",
 		faults: "3s crash n1 losing 20% tearing 100% garbage 100%; 5s recover"},
+	{name: "faults.as-written", faults: "1s crash leader; 1500ms restart leader; 5s recover"},
 	{name: "go.draws", settings: "yield 3; lag 5ms"},
 	{name: "go.layout", faults: pinnedCrash},
 	{name: "host.restarts", quirk: "exits",

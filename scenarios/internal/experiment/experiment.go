@@ -56,7 +56,7 @@ func (c Changes) Title(sizes Sizes) string {
 		return "The scenario's usual plan of faults, with " + sizes.InWords()
 	}
 
-	faults := c.Script[:min(len(c.Script), maxTitled)].String()
+	faults := c.Script[:min(len(c.Script), maxTitled)].title()
 	if more := len(c.Script) - maxTitled; more > 0 {
 		faults += fmt.Sprintf("; %d more", more)
 	}

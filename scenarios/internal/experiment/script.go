@@ -93,7 +93,7 @@ func (s Script) ClientCrash() nemesis.Fault {
 		}
 
 		isClient := func(n sim.NodeID) bool { return n.IsClient() && !n.IsDependency() }
-		meansAllClients := target.Role == nemesis.RoleClients || target.Role == nemesis.RoleEveryone
+		meansAllClients := strings.Contains(target.String(), "clients") || target.Role == nemesis.RoleEveryone
 		return meansAllClients || slices.ContainsFunc(target.Nodes, isClient)
 	})
 }

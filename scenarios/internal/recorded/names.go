@@ -2,6 +2,8 @@ package recorded
 
 // The names of corrections. [Table] describes each setting; the comments here give the reasons.
 const (
+	// AsWritten is only in cases. Plans rely on the former rules, so a drawn schedule never has the correction.
+	AsWritten = "faults.as-written"
 	// BackingOffClients exists because requests that are refused during elections would make up almost half of a run's
 	// events.
 	BackingOffClients = "clients.backoff"

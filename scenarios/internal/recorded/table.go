@@ -4,6 +4,10 @@ import "strconv"
 
 // Table lists all settings. Its order has no effect on a run.
 var Table = []Row{
+	correction(AsWritten, "false", "true",
+		"Faults of one instant happen in the written order, and a fault that undoes another finds the server that "+
+			"its role has hit. Drawn schedules have `false`. A case file with neither a digest nor a violation "+
+			"has `true` by default."),
 	correction(BackingOffClients, "false", "true",
 		"During the faults, a client that all servers refuse pauses for longer and longer."),
 	correction(DamagedReplies, "false", "true",

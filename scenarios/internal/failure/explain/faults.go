@@ -232,7 +232,9 @@ func (t *causalTrace) describeFaults(r *harness.Report) {
 		} else if e.violation == "" {
 			e.rank = rankNone // its trigger came after its time limit
 		}
-		e.Said[0] += e.target
+		if e.target != "" { // the timeline may have named the server already
+			e.Said[0] = strings.TrimSuffix(e.Said[0], " ("+e.hit[0].String()+")") + e.target
+		}
 		if lost := t.faults.losses(f.Seq); lost != "" {
 			e.Said = append(e.Said, lost)
 		}

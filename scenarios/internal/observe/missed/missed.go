@@ -23,6 +23,8 @@ type Tracker struct {
 	// sent has the time of the last message on each link, and inFlight the longest time that one usually travels.
 	sent     map[sim.Touch]sim.Time
 	inFlight time.Duration
+	// setBy holds the fault that has given each link and each disk its present properties.
+	setBy map[sim.Touch]*Fault
 }
 
 // Fault is one fault that happened, with its effect.
@@ -31,6 +33,10 @@ type Fault struct {
 	what sim.Action
 	// Leaderless is set if the fault asked for the leader while there was none.
 	Leaderless bool
+	// Ends is an earlier fault that this one has ended as a side effect, or nil.
+	Ends *Fault
+	// undoes is set if the fault has undone a change of a link.
+	undoes bool
 	// met is set once the fault had an effect. missed has the reason for each node on which it had none.
 	met    bool
 	missed []string
@@ -50,23 +56,28 @@ type changedLink struct {
 // Reset begins a run in which messages usually travel for the times of link.
 func (m *Tracker) Reset(link sim.Link) {
 	*m = Tracker{sent: make(map[sim.Touch]sim.Time), inFlight: max(link.Max, link.TailMax) + link.ReorderMax}
+	m.setBy = make(map[sim.Touch]*Fault)
 }
 
 // Apply lets a fault happen, and returns its record.
 func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
 	f := &Fault{at: c.Now(), what: do}
 	for _, a := range c.Record(do) {
+		if a.From != 0 {
+			m.replace(f, a.Touch)
+		}
 		switch {
 		case a.Kind == sim.ActNoLeader:
 			f.Leaderless = true
 		case a.Missed != "":
-			f.missed = append(f.missed, a.From.String()+" "+a.Missed)
+			f.miss(a)
 		case a.Kind == sim.ActAtOnce:
 			f.met = true
 		case a.Kind == sim.ActStall:
 			f.stalls = true
 			f.applied = a.Fault
 		case a.Undoes:
+			f.undoes = true
 			m.undo(a)
 		default:
 			m.change(f, a)
@@ -77,6 +88,19 @@ func (m *Tracker) Apply(do sim.Action, c sim.Control) *Fault {
 		m.open = append(m.open, f)
 	}
 	return f
+}
+
+// miss records the reason why an act of f had no effect. All links share one reason.
+func (f *Fault) miss(a sim.Act) {
+	reason := a.Missed
+	if a.To != 0 {
+		reason = "none of its links was " + strings.TrimPrefix(reason, "was not ")
+	} else if a.From != 0 {
+		reason = a.From.String() + " " + reason
+	}
+	if !slices.Contains(f.missed, reason) {
+		f.missed = append(f.missed, reason)
+	}
 }
 
 // change adds a link to f. Except for a rule, the change also meets the messages that are in flight.
@@ -162,12 +186,13 @@ func (m *Tracker) undo(a sim.Act) {
 func (f *Fault) String() string { return time.Duration(f.at).String() + " " + f.what.String() }
 
 // Reason returns the reason why the fault met nothing, "" if it met something. A fault that only undoes others need not
-// meet anything, unless it is a restart.
+// meet anything, unless it is a restart, or the world has reported that it found nothing to undo.
 func (f *Fault) Reason() string {
 	do, _ := classify.Fault(f.what)
 	_, restarts := do.(nemesis.Restart)
+	isInVain := len(f.missed) > 0 && !f.undoes && len(f.links) == 0
 	switch {
-	case do == nil || f.met || do.Takes() == 0 && !restarts:
+	case do == nil || f.met || do.Takes() == 0 && !restarts && !isInVain:
 		return ""
 	case f.stalls:
 		return "no goroutine reached the place and the pass"

@@ -1,0 +1,49 @@
+package command
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"schism/nemesis"
+)
+
+const faultsHelp = `The flag --faults takes lines such as '2s crash leader; 4s restart leader'.
+Lines of one instant happen in the written order.
+
+A line begins with its time:
+  1.5s                         from the start of the run
+  +1.5s                        from the previous line
+  30ms after leader-elected#3  from the third election
+  0s when synced on leader     from the moment a server enters a state
+
+A target is a node such as n3 or c1, a role, or a group such as {leader c1}.
+The roles are leader, follower, followers, leaders, minority, all and clients.
+In a split or a link, rest means the other servers. In a fault that undoes
+another, a role means the server that was hit. Links are n1 -> n2 or n1 <-> n2.`
+
+// markup matches the parts of Markdown's links and code spans that are not their text.
+var markup = regexp.MustCompile("[`[]|\\]\\([^)]*\\)")
+
+// newFaultsTopic returns the topic of "help faults", which lists the examples of the reference.
+func newFaultsTopic() *cobra.Command {
+	const (
+		indent = "      "
+		width  = 80
+	)
+
+	var text strings.Builder
+	text.WriteString(faultsHelp)
+	family := ""
+	for _, e := range nemesis.Examples() {
+		if e.Family != family {
+			family = e.Family
+			fmt.Fprintf(&text, "\n\n%s:", family)
+		}
+		effect := strings.Fields(markup.ReplaceAllString(e.Effect, ""))
+		fmt.Fprintf(&text, "\n  %s\n%s", e.Text, fill(indent, effect, len(indent), width))
+	}
+	return &cobra.Command{Use: "faults", Short: "The notation of --faults", Long: text.String()}
+}

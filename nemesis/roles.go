@@ -1,0 +1,146 @@
+package nemesis
+
+import (
+	"slices"
+
+	"schism/sim"
+)
+
+// This file finds the servers that roles mean.
+
+// firstRoleID is the first of the IDs that stand for roles in a list of nodes, as in "{leader c1}". No world is large
+// enough to have such a server, and the parser refuses their numbers.
+const firstRoleID = sim.OnFollower - sim.NodeID(len(roleNames))
+
+// id returns the ID that stands for r in a list of nodes.
+func (r Role) id() sim.NodeID { return firstRoleID + sim.NodeID(r) }
+
+// roleOf returns the role for which n stands, or RoleNamed for a node.
+func roleOf(n sim.NodeID) Role {
+	if n < firstRoleID || n >= sim.OnFollower {
+		return RoleNamed
+	}
+	return Role(n - firstRoleID)
+}
+
+func isRole(n sim.NodeID) bool { return roleOf(n) != RoleNamed }
+
+// targetOf returns the target for a list of nodes and roles.
+func targetOf(members ...sim.NodeID) Target {
+	if len(members) == 1 && isRole(members[0]) {
+		return Target{Role: roleOf(members[0])}
+	}
+	return Nodes(members...)
+}
+
+// members is the inverse of targetOf.
+func (t Target) members() []sim.NodeID {
+	if t.Role == RoleNamed {
+		return t.Nodes
+	}
+	return []sim.NodeID{t.Role.id()}
+}
+
+// undoing returns f for a fault that acts only on nodes or links in a state; see [sim.Control.Undoing].
+func undoing(f sim.Faults, state string) sim.Faults {
+	if c, ok := f.(sim.Control); ok {
+		return c.Undoing(state)
+	}
+	return f
+}
+
+// aim returns the servers that have a role which changes during a run, and records them. The follower is none of taken.
+func (r Role) aim(f sim.Faults, taken []sim.NodeID) []sim.NodeID {
+	nodes := r.holders(f, taken)
+	if c, ok := f.(sim.Control); ok {
+		c.Aim(r.String(), nodes)
+	}
+	return nodes
+}
+
+// holders is aim without the record.
+func (r Role) holders(f sim.Faults, taken []sim.NodeID) []sim.NodeID {
+	c, isControl := f.(sim.Control)
+	if isControl {
+		if struck := c.Struck(r.String()); struck != nil {
+			return struck
+		}
+	}
+
+	switch r {
+	case RoleLeader:
+		if l, ok := leader(f); ok {
+			return []sim.NodeID{l}
+		}
+	case RoleFollowers:
+		return without(f.Servers(), RoleLeader.holders(f, nil))
+	case RoleFollower:
+		others := without(f.Servers(), slices.Concat(RoleLeader.holders(f, nil), f.Leaders(), taken))
+		if i := slices.IndexFunc(others, f.Up); i >= 0 {
+			return others[i : i+1]
+		}
+	case RoleLeaders:
+		return f.Leaders()
+	case RoleMinority:
+		if isControl {
+			return c.Minority()
+		}
+	}
+	return nil
+}
+
+// precedence is the order in which the members of groups get their nodes, from the most to the least specific.
+var precedence = []Role{RoleLeader, RoleNamed, RoleFollower, RoleLeaders, RoleMinority, RoleFollowers, RoleClients,
+	RoleAll, RoleEveryone, roleRest}
+
+// A resolver returns the nodes of a target, as [Target.resolve] does.
+type resolver func(Target, sim.Faults) []sim.NodeID
+
+// resolveGroups returns the nodes in each group of one fault. The groups are resolved together, since "follower" and
+// "rest" depend on the other members. If areDisjoint is set, a node belongs only to its most specific member.
+func resolveGroups(f sim.Faults, resolve resolver, areDisjoint bool, groups ...[]sim.NodeID) [][]sim.NodeID {
+	members := slices.Concat(groups...)
+	meanings := map[sim.NodeID][]sim.NodeID{}
+	var taken []sim.NodeID
+	for _, role := range precedence {
+		for _, m := range members {
+			if _, isKnown := meanings[m]; isKnown || roleOf(m) != role {
+				continue
+			}
+			switch role {
+			case RoleFollower:
+				meanings[m] = role.aim(f, taken)
+			case roleRest:
+				meanings[m] = without(backends(f), taken)
+			default:
+				meanings[m] = resolve(targetOf(m), f)
+			}
+			if areDisjoint {
+				meanings[m] = without(meanings[m], taken)
+			}
+			taken = append(taken, meanings[m]...)
+		}
+	}
+
+	resolved := make([][]sim.NodeID, len(groups))
+	for i, g := range groups {
+		for _, m := range g {
+			resolved[i] = append(resolved[i], without(meanings[m], resolved[i])...)
+		}
+	}
+	return resolved
+}
+
+// resolveEnds returns the nodes at the two ends of links.
+func resolveEnds(f sim.Faults, resolve resolver, from, to Target) (begins, ends []sim.NodeID) {
+	if !from.isRelative() && !to.isRelative() {
+		return resolve(from, f), resolve(to, f)
+	}
+	both := resolveGroups(f, resolve, false, from.members(), to.members())
+	return both[0], both[1]
+}
+
+// isRelative reports whether the meaning of t can depend on the other end of its links.
+func (t Target) isRelative() bool {
+	return t.Role == RoleFollower || t.Role == roleRest || slices.ContainsFunc(t.Nodes, isRole)
+}

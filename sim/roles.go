@@ -1,0 +1,146 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+)
+
+// This file records which servers the roles in faults have meant. A timeline names them, and under Config.AsWritten
+// "restart leader" finds the server that "crash leader" has hit. Only the past counts, so it makes no difference
+// whether a fault was planned before the run or added during it.
+
+// These values of Trigger.On stand for a role, which the server must have when it enters the state.
+const (
+	// OnLeader is the server that [View.Leader] returns.
+	OnLeader = clientBit - 1
+	// OnFollower is any other server.
+	OnFollower = clientBit - 2
+)
+
+// hasRole reports whether the server n has the role that a Trigger.On asks for, if it asks for one.
+func (w *World) hasRole(n, on NodeID) bool {
+	if on != OnLeader && on != OnFollower {
+		return true
+	}
+	leader, _ := w.View().Leader()
+	return (n == leader) == (on == OnLeader)
+}
+
+// aim is the meaning of a role in one fault. Forks share its slices.
+type aim struct {
+	role  string
+	nodes []NodeID
+	// touched lists those of the nodes, and of their links, on which the fault has acted.
+	touched []Touch
+}
+
+// Undoing returns the Control for a fault that acts only on nodes or links in the given state, such as "paused". It
+// changes nothing without Config.AsWritten. It is exported for schism's own packages only.
+func (c Control) Undoing(state string) Control {
+	if c.w.cfg.AsWritten {
+		c.undoes = state
+	}
+	return c
+}
+
+// Struck returns the meaning of a role in the latest fault that has a node or link which is still in the state of
+// [Control.Undoing]. It returns nil if there is no such fault. It is exported for schism's own packages only.
+func (c Control) Struck(role string) []NodeID {
+	if c.undoes == "" {
+		return nil
+	}
+	for _, a := range slices.Backward(c.w.pastAims) {
+		if a.role == role && slices.ContainsFunc(a.touched, c.canUndo) {
+			return a.nodes
+		}
+	}
+	return nil
+}
+
+// Aim records the meaning of a role in the current fault. It is exported for schism's own packages only.
+func (c Control) Aim(role string, nodes []NodeID) {
+	isRecorded := slices.ContainsFunc(c.w.aims, func(a aim) bool { return a.role == role })
+	switch {
+	case len(nodes) == 0 && c.undoes != "":
+		c.record(Act{Kind: ActAtOnce, Missed: "no server had the role " + role})
+	case len(nodes) > 0 && !isRecorded:
+		c.w.aims = append(c.w.aims, aim{role: role, nodes: slices.Clone(nodes)})
+	}
+}
+
+// keepAims adds the roles of the fault that was just applied to those that Struck searches.
+func (w *World) keepAims() {
+	for _, a := range w.aims {
+		a.touched = slices.DeleteFunc(w.touched(), func(t Touch) bool {
+			return !slices.Contains(a.nodes, t.From) && !slices.Contains(a.nodes, t.To)
+		})
+		w.pastAims = append(w.pastAims, a)
+	}
+}
+
+// Aimed returns the servers that the roles in the latest fault have meant: "n1", "leader n1, follower n2", or "" if it
+// has no role. It is exported for schism's own packages only.
+func (v View) Aimed() string {
+	var parts []string
+	for _, a := range v.w.aims {
+		var words []string
+		if len(v.w.aims) > 1 {
+			words = append(words, a.role)
+		}
+		for _, n := range a.nodes {
+			words = append(words, n.String())
+		}
+		parts = append(parts, strings.Join(words, " "))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// canUndo reports whether a node or a link is in the state of [Control.Undoing].
+func (c Control) canUndo(t Touch) bool {
+	if t.To != 0 {
+		l := c.w.link(t.From, t.To)
+		return l != nil && l.isIn(c.undoes)
+	}
+	n := c.w.node(t.From)
+	return n != nil && n.isIn(c.undoes, &c.w.cfg)
+}
+
+// isIn reports whether l is in a state of [Control.Undoing].
+func (l *link) isIn(state string) bool {
+	switch state {
+	case "cut":
+		return l.cut || l.undialable
+	case "held":
+		return l.held
+	case "a blackhole":
+		return l.blackhole
+	case "impaired":
+		return l.altered
+	}
+	return false
+}
+
+// isIn reports whether n is in a state of [Control.Undoing].
+func (n *process) isIn(state string, cfg *Config) bool {
+	switch state {
+	case "down":
+		return n.machine == nil || n.doomed
+	case "paused":
+		return n.paused
+	case "slowed":
+		return n.taskMin != cfg.TaskMin || n.taskMax != cfg.TaskMax
+	case "dragged":
+		return n.stepMax > 0
+	case "using a faulty disk":
+		return n.profile != cfg.Disk
+	case "damaged":
+		return n.isDamaged
+	case "drifting":
+		return n.clock.ppm != clampDrift(n.clockAtStart.DriftPPM)
+	case "frozen":
+		return n.clock.frozen
+	case "using a coarse clock":
+		return n.clock.step > 0
+	}
+	return false
+}
