@@ -24,6 +24,8 @@ type Need struct {
 
 	// at and from are the statements of the stall. from is nil if it names no caller.
 	at, from *statement
+	// namesCaller is set if the fault itself has selected the caller, and the case has not merely observed it.
+	namesCaller bool
 }
 
 // Needs returns the needs among the entries of a resolved schedule.
@@ -40,9 +42,10 @@ func (s Set) Needs(schedule nemesis.Schedule) (needs []Need) {
 		if stall.At == "" {
 			stall = h.stall
 		}
+		namesCaller := stall.From != ""
 		stall.From = h.stall.From
 		n := Need{Index: i, Stall: s.aim(stall), IsTentative: h.isTentative, Others: at.today.Neighbours, at: at,
-			from: s.at(stall.From)}
+			from: s.at(stall.From), namesCaller: namesCaller}
 		if n.from != nil {
 			n.Others = slices.Concat(n.Others, n.from.today.Neighbours)
 		}
@@ -103,6 +106,11 @@ func (n Need) IsMetIn(schedule nemesis.Schedule, r *sim.Result) bool {
 		isFromCaller := s.From == n.Stall.From || n.Stall.From == "" || n.IsExtracted()
 		if s.At == n.Stall.At && !isFromCaller && planned.From == "" { // any caller may have taken this stall
 			return !isDrawn && n.from.isReplacedBy(s.From)
+		}
+		// A fault that names no caller aims at the statement itself. If its only call has been removed, the other lines
+		// of the former caller do not test that statement.
+		if s.At != n.Stall.At && !n.namesCaller && !n.at.isReworded() {
+			return false
 		}
 		if s.At != n.Stall.At || !isFromCaller {
 			return !isDrawn && (n.at.isReworded() || n.from.isReworded())
