@@ -40,6 +40,12 @@ func wordsOf(line string) ([]word, error) {
 		}
 	}
 	for i := 0; i < len(line); {
+		if quoted := quotedOperand(words, line[i:]); quoted != "" && b.Len() == 0 {
+			words = append(words, word{quoted, column + 1})
+			i += len(quoted)
+			column += utf8.RuneCountInString(quoted)
+			continue
+		}
 		r, size := utf8.DecodeRuneInString(line[i:])
 		raw := line[i : i+size]
 		if size == 1 && r == utf8.RuneError {

@@ -289,6 +289,7 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 	}
 	var last *Failure
 	t.Cleanup(func() {
+		t.Helper()
 		if t.Failed() && last != nil {
 			h.keep(last, testconfig.Trial{Case: last.first, Drawn: true})
 			t.Logf("\n%s", last)

@@ -166,6 +166,9 @@ type Order struct {
 	Message Message
 	// Missed, if not "", is the reason why nothing is delivered, as in [Act].
 	Missed string
+	// IsCall is set for an ordinary operation. Its line of the schedule is then no fault, and no event of its own: the
+	// checks would take it for a disturbance, and waive their deadlines. Message may be nil.
+	IsCall bool
 }
 
 // order delivers the order for a provocation, and reports whether it is one that a client carries out. The server need
@@ -177,6 +180,13 @@ func (c Control) order(id NodeID, what string) bool {
 	o, ok := c.w.cfg.Operate(c.w.View(), id, what)
 	if !ok {
 		return false
+	}
+	if o.IsCall {
+		c.w.hasCalled = true
+		if o.Message != nil {
+			c.w.deliver(o.Client, o.Client, o.Message)
+		}
+		return true
 	}
 	c.nodeUnless(id, o.Missed != "", o.Missed)
 	if o.Missed == "" {

@@ -63,6 +63,10 @@ func (w *World) applyFault(i int) {
 	w.recordFaulty()
 	when, a := w.triggers[i].When, w.triggers[i].Do
 	w.apply(a)
+	if w.hasCalled {
+		w.hasCalled = false
+		return
+	}
 	w.result.Applied = append(w.result.Applied,
 		AppliedFault{At: w.now, Seq: w.result.Events + 1, When: when, What: a})
 	w.event = Event{Kind: Faulted}

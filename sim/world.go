@@ -65,8 +65,10 @@ type World struct {
 	// deferred lists the events after the limit; see Config.KeepBeyondLimit.
 	deferred []deferredEvent
 	// beyond says that something was due only after the limit.
-	beyond    bool
-	askUntil  bool
+	beyond   bool
+	askUntil bool
+	// hasCalled is set while the action that was just applied is a call; see Order.IsCall.
+	hasCalled bool
 	processes int // process numbers given to clients
 	result    Result
 }
@@ -192,12 +194,17 @@ func (w *World) Advance(events uint64) (running bool) {
 }
 
 // advance handles events until the run has ended or has had so many.
-func (w *World) advance(until uint64) {
+func (w *World) advance(until uint64) { w.advanceBefore(until, Never) }
+
+// advanceBefore is advance for the events that are due before the time end.
+func (w *World) advanceBefore(until uint64, end Time) {
 	defer w.recoverMachine()
 	for w.result.Events < until && w.result.Stop == 0 {
-		slot, ok := w.next()
+		slot, ok := w.next(end)
 		if !ok {
-			w.finish()
+			if end == Never {
+				w.finish()
+			}
 			return
 		}
 		p := w.queue.slab[slot]
@@ -236,15 +243,15 @@ func (w *World) schedule(at Time, p *pending) {
 
 // next takes what is due next out of the schedule and moves now there. Among several things due at one
 // instant the chooser chooses; choice 0 is the one that was scheduled first. This one rule holds for every
-// chooser, so that a recorded run and its replay ask the same questions.
-func (w *World) next() (slot uint32, ok bool) {
+// chooser, so that a recorded run and its replay ask the same questions. It does not move now to end or beyond.
+func (w *World) next(end Time) (slot uint32, ok bool) {
 	for {
 		if len(w.postponed) > 0 && len(w.instant) == 0 {
 			return w.queue.store(&pending{kind: pendFault, aux: w.takePostponed()}), true
 		}
 		if len(w.instant) == 0 {
 			first := w.queue.first()
-			if first == Never {
+			if first >= end {
 				return 0, false
 			}
 			w.now = first

@@ -21,6 +21,7 @@ var forMachines = []string{"sim", "sim/printable", "sim/recipe", "sim/rules", "s
 // systems: the harness, and nothing that is closed to the systems of users.
 var (
 	forTools = []string{"sim/...", "nemesis", "checker", "checker/reference", "scenarios/harness",
+		"scenarios/internal/calls",
 		"scenarios/internal/edition", "scenarios/internal/attempts", "scenarios/internal/layout",
 		"scenarios/internal/pacing", "scenarios/internal/checklist", "scenarios/internal/recorded"}
 	forSystems = append([]string{"scenarios/internal/plans/faultplan", "scenarios/internal/builtin/locks",
@@ -56,6 +57,7 @@ var layers = []layer{
 	{"checker", []string{"sim", "sim/printable", "checker/...", "raft/kvapi", "zab/zkapi"}},
 	{"scenarios", []string{"sim/...", "raft/...", "zab/...", "nemesis/...", "checker/...", "scenarios/..."}},
 	{"scenarios/harness", []string{"sim/...", "nemesis", "checker", "checker/reference",
+		"scenarios/internal/calls",
 		"scenarios/internal/maintenance", "scenarios/internal/failure/places", "scenarios/internal/checklist",
 		"scenarios/internal/observe/missed", "scenarios/internal/casefiles", "scenarios/internal/classify",
 		"scenarios/internal/observe/changes", "scenarios/internal/observe/cover", "scenarios/internal/observe/stall",
@@ -97,6 +99,7 @@ var layers = []layer{
 	{"scenarios/internal/failure/places", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/classify",
 		"scenarios/internal/sites"}},
 	{"scenarios/internal/brief", nil},
+	{"scenarios/internal/calls", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/checklist", []string{"nemesis", "checker", "scenarios/internal/promise",
 		"scenarios/internal/observe/lease", "scenarios/internal/observe/overlap"}},
 	{"scenarios/internal/maintenance", []string{"sim", "nemesis", "scenarios/internal/classify"}},
@@ -270,7 +273,7 @@ func mayImport(from, to string) bool {
 }
 
 // testSupport lists the packages that are for tests, though not in test files.
-var testSupport = []string{"sim/simtest", "scenarios/rapidtest"}
+var testSupport = []string{"sim/simtest", "scenarios/rapidtest", "scenarios/steps"}
 
 // libraryOf returns the library that the package with the path p belongs to, or nil.
 func libraryOf(p string) *library {

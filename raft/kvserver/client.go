@@ -120,6 +120,8 @@ type Client struct {
 	resting bool
 	// doubtful says that the open operation has been sent.
 	doubtful bool
+	// isPinned is set if the open operation may ask no other server.
+	isPinned bool
 	link     link
 
 	requests *raft.Slab[kvapi.Request]
@@ -172,6 +174,9 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		}
 		if m, ok := ev.Msg.(*recipe.Wrote); ok {
 			c.wrote(m, out)
+		}
+		if o, ok := ev.Msg.(order); ok {
+			c.handleOrder(o, out)
 		}
 	}
 }
@@ -296,7 +301,11 @@ func (c *Client) ask(out *sim.Effects) {
 }
 
 // turn passes on to the next server.
-func (c *Client) turn() { c.server = (c.server + 1) % len(c.cfg.Servers) }
+func (c *Client) turn() {
+	if !c.isPinned {
+		c.server = (c.server + 1) % len(c.cfg.Servers)
+	}
+}
 
 // handleResponse handles an answer. Every answer to the open request is as good as another, refusals count only if they
 // are about the last attempt.
@@ -313,7 +322,7 @@ func (c *Client) handleResponse(r *kvapi.Response, out *sim.Effects) {
 	case code == kvapi.ErrRequestTooLarge:
 		c.end(nil, sim.Failed, out)
 	case r.Attempt != c.attempt || c.resting:
-	case code.Untaken() || c.repeats():
+	case !c.isPinned && (code.Untaken() || c.repeats()):
 		c.handleRefusal(r, out)
 	default:
 		out.Decide(code.String(), "the outcome is unknown")
@@ -367,5 +376,6 @@ func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	out.StopTimer(timerPatience)
 	out.StopTimer(timerTimeout)
 	c.next++
+	c.isPinned = false
 	c.think(output, out)
 }

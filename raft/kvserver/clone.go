@@ -146,7 +146,7 @@ func (c *Client) AppendHash(b []byte) []byte {
 	for _, v := range [...]uint64{uint64(c.next), uint64(c.phase), uint64(c.session), uint64(c.seq),
 		uint64(c.attempt), uint64(c.server), uint64(c.redirects), sim.Bit(c.resting), sim.Bit(c.doubtful),
 		uint64(c.link.state), uint64(c.link.server), uint64(c.link.dials), uint64(c.link.channel),
-		sim.Bit(c.link.awaited), uint64(len(c.link.subscriptions))} {
+		sim.Bit(c.isPinned), sim.Bit(c.link.awaited), uint64(len(c.link.subscriptions))} {
 		b = binary.AppendUvarint(b, v)
 	}
 	for _, s := range c.link.subscriptions {

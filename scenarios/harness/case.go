@@ -236,32 +236,51 @@ func (c *Case) Runner() *Runner {
 // RunCase runs a case. The case must have the scenario, the number of servers, the network, the disk and the time
 // scale of the runner, see [Case.Runner]. Its errors are those of [Case.Run].
 func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
+	chooser, pinned, err := r.beginCase(c, o)
+	if err != nil {
+		return nil, err
+	}
+
+	report := r.play(chooser, c.Schedule, o)
+	report.Seed = c.Seed
+	report.Draws = pinned.Asked
+	report.Idle = pinned.Idle()
+	report.Unread = r.unread(c)
+	report.of = c
+	if o.Story {
+		report.Scenario = report.Scenario.describing(c)
+	}
+	return report, nil
+}
+
+// beginCase sets the host up for a case. It returns the chooser of the run, and the pins within that.
+func (r *Runner) beginCase(c *Case, o Options) (sim.Chooser, *sim.Pinned, error) {
 	switch factor, err := c.timeScale(); {
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	case factor != r.Scenario.factor():
-		return nil, fmt.Errorf("%s: the case has the time scale %d, and its runner %d", c.Name(), factor,
+		return nil, nil, fmt.Errorf("%s: the case has the time scale %d, and its runner %d", c.Name(), factor,
 			r.Scenario.factor())
 	}
 	if err := r.names(c).Check(c.Schedule); err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
 	if err := r.Scenario.checkStartup(c.Schedule); err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
 	base, err := c.baseSeed()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
 	r.chooser.Reset(base)
 	pinned := sim.NewPinned(r.chooser, c.Pins)
 	f := r.forecast(c.Schedule)
 	f.probe = c.Probe
 	if err := r.Host.setUpCase(r.origin.begin(pinned, c), f, c); err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Name(), err)
+		return nil, nil, fmt.Errorf("%s: %w", c.Name(), err)
 	}
 	if err := r.Host.clients.play(c.Workload); err != nil {
-		return nil, fmt.Errorf("%s: %w", c.Name(), c.Workload.locate(err, c.workloadText))
+		return nil, nil, fmt.Errorf("%s: %w", c.Name(), c.Workload.locate(err, c.workloadText))
 	}
 	pinned.Losses = o.Losses
 	pinned.Now = func() sim.Time {
@@ -275,16 +294,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 		o.Turn.chooser = chooser
 	}
 	r.origin.seed = c.Seed
-	report := r.play(r.origin.record(chooser), c.Schedule, o)
-	report.Seed = c.Seed
-	report.Draws = pinned.Asked
-	report.Idle = pinned.Idle()
-	report.Unread = r.unread(c)
-	report.of = c
-	if o.Story {
-		report.Scenario = report.Scenario.describing(c)
-	}
-	return report, nil
+	return r.origin.record(chooser), pinned, nil
 }
 
 // ID returns the ID of the first violation, [Clean] if there is none, and "unknown" if the run has no verdict.

@@ -8,6 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
@@ -218,6 +219,12 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	}
 	if c.Schedule, err = c.Names().ParseSchedule(files.take(dir + fileSchedule).inPlace()); err != nil {
 		return fmt.Errorf("case: %w", err)
+	}
+	if err := c.Scenario.checkCalls(c.Schedule); err != nil {
+		return fmt.Errorf("case: %w", err)
+	}
+	for len(c.Workload) < c.Scenario.Clients && classify.HasCalls(c.Schedule) { // these clients are not idle
+		c.Workload = append(c.Workload, nil)
 	}
 	if files.hasAny(dir + fileStatements) {
 		if err := c.parseStatements(files.take(dir + fileStatements).inPlace()); err != nil {

@@ -52,7 +52,9 @@ func (r *Runner) watchFaults(faults []sim.Planned) {
 	r.hits = r.hits[:0]
 	r.missed.Reset(r.Scenario.Network)
 	for i := range faults {
-		faults[i].Do = watchedFault{faults[i].Do, r, i}
+		if classify.CallOf(faults[i].Do) == nil {
+			faults[i].Do = watchedFault{faults[i].Do, r, i}
+		}
 	}
 }
 

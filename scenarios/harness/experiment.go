@@ -42,6 +42,10 @@ func (s *Scenario) WithFaults(text string) *Scenario {
 		err = fmt.Errorf("%q crashes a client, which these clients do not survive; to crash only the servers, write "+
 			"for example: 2s crash all", crash)
 	}
+	if refusal := s.checkCalls(nemesis.Schedule(script)); refusal != nil {
+		script = nil
+		err = refusal
+	}
 	if script == nil {
 		panic(fmt.Errorf("WithFaults of the scenario %s: %w", s.Name, err))
 	}

@@ -28,7 +28,7 @@ func (o KVOp) String() string {
 const maxKVKeys = 26
 
 // KV returns a built-in service: clients put and get the values of keys, and the answers must be linearizable. keys is
-// the number of keys, from 1 to 26; KV panics if it is out of this range. All written values differ, so the judge needs
+// the number of keys, from 1 to 26; KV panics if it is out of this range. All drawn values differ, so the judge needs
 // no search and always reaches a verdict.
 func KV(keys int) ServiceOf[KVOp, string] {
 	if keys < 1 || keys > maxKVKeys {
@@ -45,14 +45,59 @@ func KV(keys int) ServiceOf[KVOp, string] {
 		Parse:    parseKV,
 		Plainer:  plainerKV,
 		ReadOnly: func(op KVOp) bool { return !op.Put },
-		Judge: func(history []sim.Op, budget checker.Budget) []checker.Report {
-			r := checker.JudgeRegisters(history, accessOfKV)
-			if budget.Audits(history) {
-				checker.AuditRegisters(&r, history, accessOfKV)
-			}
-			return []checker.Report{r}
-		},
+		Judge:    judgeKV,
 	}
+}
+
+// judgeKV is the judge of [KV]. It searches only if a handwritten test has written a value twice.
+func judgeKV(history []sim.Op, budget checker.Budget) []checker.Report {
+	r := checker.JudgeRegisters(history, accessOfKV)
+	if r.Verdict == checker.Unknown && repeatsValue(history) {
+		return []checker.Report{checker.Judge(specOfKV, withAnswersOfKV(history), budget)}
+	}
+	if budget.Audits(history) {
+		checker.AuditRegisters(&r, history, accessOfKV)
+	}
+	return []checker.Report{r}
+}
+
+// repeatsValue reports whether two puts have the same key and value.
+func repeatsValue(history []sim.Op) bool {
+	written := map[KVOp]bool{}
+	for _, op := range history {
+		in, _ := op.Input.(KVOp)
+		if written[in] {
+			return true
+		}
+		written[in] = in.Put
+	}
+	return false
+}
+
+// withAnswersOfKV returns a history in which every answer is a string. As in accessOfKV, a put may have any answer, and
+// a get without a string says nothing.
+func withAnswersOfKV(history []sim.Op) (typed []sim.Op) {
+	for _, op := range history {
+		if a, ok := accessOfKV(&op); ok {
+			if a.Write && op.Outcome == sim.OK {
+				op.Output = "ok"
+			}
+			typed = append(typed, op)
+		}
+	}
+	return typed
+}
+
+var specOfKV = &checker.Spec[string, KVOp, string]{
+	Init: func() string { return "" },
+	Step: func(value string, in *KVOp, out *string) (string, bool) {
+		if in.Put {
+			return in.Value, true
+		}
+		return value, out == nil || *out == value
+	},
+	Key:      func(in *KVOp) string { return in.Key },
+	ReadOnly: func(in *KVOp) bool { return !in.Put },
 }
 
 // parseKV parses an operation that KVOp.String has printed.

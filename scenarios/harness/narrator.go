@@ -338,18 +338,20 @@ func (c *narrator) result(m sim.Message) string {
 
 // watchClient records the operations of a client, and those that it gives up during a partition.
 func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
+	open := c.openOf(s.Node)
+	isShown := c.ops.every || (open != nil && open.isShown)
 	for i := range s.Effects {
 		f := &s.Effects[i]
-		if f.Kind != sim.EffectReturn || f.Outcome != sim.Unknown || !c.cuts && !c.ops.every {
+		if f.Kind != sim.EffectReturn || f.Outcome != sim.Unknown || !c.cuts && !isShown {
 			continue
 		}
 		// A follower answers most updates with an error, which is no event of the partition.
 		u, _ := f.Value.(*attempts.Unknown)
-		if u != nil && u.IsSuperseded && u.IsUsual && !c.ops.every {
+		if u != nil && u.IsSuperseded && u.IsUsual && !isShown {
 			continue
 		}
 		c.gaveUp++
-		if c.ops.every || c.gaveUp <= toldPerCut {
+		if isShown || c.gaveUp <= toldPerCut {
 			what := "an operation"
 			outcome := ": it may or may not take effect"
 			if o := c.openOf(s.Node); o != nil {

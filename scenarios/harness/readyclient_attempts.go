@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/observe/copies"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
@@ -23,6 +24,8 @@ type callState[I any] struct {
 	repeats  int
 	// unknown is the last reply of the current attempt that has left its outcome open, or nil.
 	unknown *attempts.Unknown
+	// order is nil unless the call is a line of the schedule.
+	order *calls.Order
 }
 
 // serverRecord holds the recent replies of a server to updates. All clients of a run share it.
@@ -179,6 +182,14 @@ func (c *readyClient[I, O]) isProbe() bool {
 // repeatLimit returns the number of attempts that may follow the first one of the open update. A probe must find a
 // server that serves even if it has no unique value, or the run could not show the recovery.
 func (c *readyClient[I, O]) repeatLimit() int {
+	// The test has chosen the value of its call, and would not expect it to be written twice. So only the usual error
+	// of a follower leads to another attempt, which has the same value.
+	if c.order != nil {
+		if c.order.IsPinned || !c.unknown.IsUsual {
+			return 0
+		}
+		return attempts.MaxRepeats
+	}
 	if _, isRepeatable := fresh(c.original, 1); isRepeatable {
 		return attempts.MaxRepeats
 	}
@@ -220,6 +231,9 @@ func (c *readyClient[I, O]) supersede(out *sim.Effects) bool {
 // nextAttempt returns the operation of the attempt with the number c.repeats. If a probe has a unique value that only
 // its service can replace, that service draws another probe, since a judge may rely on unique values.
 func (c *readyClient[I, O]) nextAttempt() I {
+	if c.order != nil {
+		return c.original
+	}
 	op, isFresh := fresh(c.original, c.repeats)
 	if isFresh || copies.Parse(op).Unique == nil {
 		return op

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/checklist"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
@@ -119,6 +120,8 @@ type Report struct {
 	rechecked []replacedOp
 	// renewals lists the settings of the case that the run has replaced.
 	renewals []renewal
+	// board is nil unless the schedule lists the operations.
+	board *calls.Board
 	// halt is the result of HaltOf.
 	halt *Halt
 	// of is the case of the run, nil if it was not made from one.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/observe/copies"
 	"schism/sim"
 )
@@ -14,6 +15,9 @@ type stage struct {
 	// world is that of the run, and view its view.
 	world *sim.World
 	view  sim.View
+	// board is that of the host. described lists the operations of a built-in workload that calls may use.
+	board     *calls.Board
+	described []string
 	// begin is the time at which clients begin, and healed that of the last fault.
 	begin, healed sim.Time
 	// busyUntil is the time of the heal if Scenario.Busy is set.
@@ -74,6 +78,7 @@ func (h *host) prepareStage() {
 		returns: h.Run.Returns, readable: h.remaining, turns: h.turnRules(), copies: h.newTracker(),
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
 		recovery: h.bounds.Leader, stops: h.stopRules()}
+	h.stageCalls()
 	if h.isBusy() {
 		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
 	}

@@ -367,6 +367,9 @@ func (r *Report) inVain() []string {
 			applied[f]--
 			continue
 		}
+		if do, _ := classify.Fault(e.Do); r.board != nil && r.board.HasCalled(do.String()) {
+			continue
+		}
 		missed = append(missed, e.String())
 	}
 	return missed

@@ -24,6 +24,8 @@ type openOp struct {
 	holders checker.ServerSet
 	reign   sim.Reign
 	copies  int
+	// isShown is set if the timeline shows the operation whatever its outcome is.
+	isShown bool
 }
 
 // opTale follows operations from the call to the answer, for the story: the server that a client asks, the servers that
@@ -36,6 +38,8 @@ type opTale struct {
 	// others are left out, unless every operation is told.
 	told  map[int]bool
 	every bool
+	// isCalled, if not nil, reports whether the operation that begins in the current step is a line of the schedule.
+	isCalled func() bool
 }
 
 // watchCalls records the operations that a client calls in a step, and the server that it asks.
@@ -49,6 +53,10 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 		number++
 		o := openOp{number: number, client: s.Node, input: f.Value, text: fmt.Sprint(f.Value), copies: -1,
 			writes: c.ops.isWrite(f.Value)}
+		if c.ops.isCalled != nil && c.ops.isCalled() {
+			o.isShown = true
+			c.ops.told[number] = true
+		}
 		c.ops.open = append(c.ops.open, o)
 		text := fmt.Sprintf("%s has no connection yet: %s", s.Node, o.text)
 		if asked := askedIn(v, s, i); asked != 0 {
@@ -186,7 +194,11 @@ func (c *narrator) watchReturns(s *sim.StepInfo) {
 			c.ops.open = slices.DeleteFunc(c.ops.open, func(o openOp) bool { return o.client == s.Node })
 			continue
 		}
-		if c.ops.every && f.Outcome == sim.OK {
+		if o.isShown && f.Outcome == sim.Failed {
+			c.noteOp(s, o.number, MomentGiveUp, fmt.Sprintf("%s gives up %s: no server has accepted it", s.Node,
+				quoted(o.text)))
+		}
+		if (c.ops.every || o.isShown) && f.Outcome == sim.OK {
 			c.noteOp(s, o.number, MomentAnswer, fmt.Sprintf("%s gets the answer to %s: %v", s.Node, quoted(o.text),
 				printable.Answer(o.input, f.Value)))
 		}

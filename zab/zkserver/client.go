@@ -102,6 +102,8 @@ type Client struct {
 	// been sent on some. One operation at a time: sent would be a list if there were more.
 	sent     zkapi.Xid
 	doubtful bool
+	// isPinned is set if the open operation may ask no other server.
+	isPinned bool
 	link     link
 	watches  zkapi.WatchList
 	mail     *Mail
@@ -139,6 +141,9 @@ func (c *Client) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		}
 		if m, ok := ev.Msg.(*recipe.Wrote); ok {
 			c.wrote(m, out)
+		}
+		if o, ok := ev.Msg.(order); ok {
+			c.handleOrder(o, out)
 		}
 	}
 }
@@ -180,11 +185,7 @@ func (c *Client) handleTimeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 	case t == timerThink && c.phase == thinking && c.early(now) > 0:
 		out.SetTimer(timerThink, c.early(now), c.early(now))
 	case t == timerThink && c.phase == thinking:
-		out.Invoke(c.input()) // shared with the history: nobody changes it
-		out.SetTimer(timerCall, c.cfg.Timeout, c.cfg.Timeout)
-		c.phase, c.sent, c.doubtful = asking, 0, false
-		c.ask(out)
-		c.write(out)
+		c.call(out)
 	case t == timerCall && c.phase == asking && c.pipelines():
 		c.end(nil, sim.Unknown, out)
 		if c.whim(8) == 0 {
@@ -198,6 +199,15 @@ func (c *Client) handleTimeout(now sim.Time, t sim.TimerID, out *sim.Effects) {
 		out.SendOn(c.link.channel, &zkapi.PingRequest{})
 		c.pingLater(out)
 	}
+}
+
+// call begins the next operation.
+func (c *Client) call(out *sim.Effects) {
+	out.Invoke(c.input()) // shared with the history: nobody changes it
+	out.SetTimer(timerCall, c.cfg.Timeout, c.cfg.Timeout)
+	c.phase, c.sent, c.doubtful = asking, 0, false
+	c.ask(out)
+	c.write(out)
 }
 
 // pipelines reports whether the open operation is a write that was sent, and whose reply the client does not await.
@@ -261,6 +271,7 @@ func (c *Client) end(output any, o sim.Outcome, out *sim.Effects) {
 	out.StopTimer(timerCall)
 	c.sent = 0
 	c.next++
+	c.isPinned = false
 	c.think(output, out)
 }
 

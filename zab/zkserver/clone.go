@@ -196,7 +196,7 @@ func (c *Client) CloneInto(old sim.Machine) sim.Cloner {
 func (c *Client) AppendHash(b []byte) []byte {
 	l, w := &c.link, &c.watches
 	b = binary.AppendUvarint(b, uint64(c.next))
-	b = append(b, byte(c.phase), byte(l.state), byte(flag(c.doubtful)))
+	b = append(b, byte(c.phase), byte(l.state), byte(flag(c.doubtful)), byte(flag(c.isPinned)))
 	for _, x := range [...]uint64{
 		uint64(c.sent), uint64(l.server), uint64(l.failures), uint64(l.dials), uint64(l.channel), uint64(l.xid),
 		uint64(l.session), uint64(l.password), uint64(l.timeout), uint64(l.seen),

@@ -142,7 +142,9 @@ func (c *Client) lost(out *sim.Effects) {
 	}
 	pause := min(c.cfg.Backoff<<min(l.failures, 16), c.cfg.BackoffMax)
 	l.failures++
-	l.server = (l.server + 1) % len(c.cfg.Servers)
+	if !c.isPinned {
+		l.server = (l.server + 1) % len(c.cfg.Servers)
+	}
 	out.SetTimer(timerLink, pause, pause)
 	if c.phase == asking && c.sent != 0 {
 		c.sent = 0

@@ -108,12 +108,15 @@ var comment = regexp.MustCompile(`(^|[;\s\pZ\x{feff}\x{fffd}])#(\D|$)`)
 // splitLines divides text at newlines and semicolons. A comment stays whole, at the end of its line.
 func splitLines(text string) (lines []string, origins []origin) {
 	for i, line := range strings.Split(text, "\n") {
-		end := len(line)
-		if at := comment.FindStringSubmatchIndex(line); at != nil {
-			end = at[3]
+		masked := maskOperands(line)
+		if at := comment.FindStringSubmatchIndex(masked); at != nil {
+			masked = masked[:at[3]]
 		}
-		parts := strings.Split(line[:end], ";")
-		parts[len(parts)-1] += line[end:]
+		parts := strings.Split(masked, ";")
+		for j := range parts[:len(parts)-1] {
+			parts[j], line = line[:len(parts[j])], line[len(parts[j])+1:]
+		}
+		parts[len(parts)-1] = line
 
 		skipped := 0
 		for _, part := range parts {

@@ -80,6 +80,8 @@ const (
 	SeedShift = "seed.shift"
 	// Span is only in the runs of a changed scenario, and is "0s" if only the servers are changed.
 	Span = "workload.span"
+	// Calls is only in the runs whose schedule lists the operations.
+	Calls = "workload.calls"
 
 	Description      = "client.described"
 	HardDeadlines    = "hard-deadlines"

@@ -91,6 +91,7 @@ var Table = []Row{
 	{Name: SeedShift, Absent: "0",
 		Meaning: "In `every-line`, this number is added to the seed, to repeat the run that has listed the lines."},
 	{Name: Shapes, Meaning: "These are the forms of the replies that the clients have learned."},
+	{Name: Calls, Meaning: "The schedule calls the operations. A run always takes this from the schedule."},
 	{Name: Span, Meaning: "This is the length of a script of faults. A run always takes it from the script."},
 	{Name: TimeScale, Absent: "1", Meaning: "The timeouts and deadlines of the run are stretched by this factor."},
 }

@@ -7,7 +7,6 @@ import (
 	"schism/checker/kvspec"
 	"schism/raft"
 	"schism/raft/kvapi"
-	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/kvcheck"
 	"schism/sim"
 )
@@ -50,7 +49,7 @@ func maxSessions(clients int) int { return max(64, 16*clients) }
 func (j *raftJournal) owesEvents(v sim.View) bool {
 	owed := false
 	for _, id := range v.Clients() {
-		c, ok := v.Machine(id).(*kvserver.Client)
+		c, ok := clientOf(v.Machine(id))
 		if !ok {
 			continue // a resource has no watches
 		}

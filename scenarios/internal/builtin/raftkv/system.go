@@ -12,6 +12,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/kvcheck"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/recorded"
@@ -406,7 +407,11 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	c.Timeout, c.Patience, c.Requests = cmp.Or(k.Setup.GiveUp, raftTimeout), raftPatience, &k.requests
 	c.Sessions, c.RoundRobin = k.Setup.Sessions, k.variants[forwarding]
 	c.WatchWithoutLeader = k.Setup.watchWithoutLeader
-	return kvserver.NewClient(c)
+	if k.run.Setting(recorded.Calls) == "" {
+		return kvserver.NewClient(c)
+	}
+	client := kvserver.NewClient(c)
+	return &calls.Desk{Client: client, Dialect: dialect{client}}
 }
 
 // pending returns the reason why a run must go on although all clients are done, or "".

@@ -9,6 +9,7 @@ import (
 	"schism/checker/zkspec"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/zkcheck"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/faultplan"
 	"schism/scenarios/internal/recorded"
@@ -344,7 +345,12 @@ func (k *ZabZK) client(id sim.NodeID, servers []sim.NodeID,
 	if k.Setup.MutateClient != nil {
 		k.Setup.MutateClient(&c)
 	}
-	return zkserver.NewClient(c)
+	if k.run.Setting(recorded.Calls) == "" {
+		return zkserver.NewClient(c)
+	}
+	c.Pipelines = false // a call waits for its answer
+	client := zkserver.NewClient(c)
+	return &calls.Desk{Client: client, Dialect: dialect{client}}
 }
 
 // zabProtocol describes ZAB to the harness: terms for stories, and messages, states and actions for faults.

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
 	"schism/scenarios/internal/observe/expense"
@@ -68,7 +69,7 @@ type operations struct{ all, final int }
 // operationsOf returns the operations of a case whose run is r.
 func operationsOf(c *harness.Case, r *harness.Report) operations {
 	all := c.Workload.Ops() + max(len(probeOps(c, r)), r.FinalReads)
-	if slices.ContainsFunc(c.Schedule, caseedit.IsTurn) { // turns have writes of their own
+	if slices.ContainsFunc(c.Schedule, caseedit.IsTurn) || classify.HasCalls(c.Schedule) { // the workload lacks these
 		all = max(all, len(attempts.Calls(r.History)))
 	}
 	return operations{all, r.FinalReads}
@@ -104,13 +105,16 @@ type Size struct {
 
 // sizeOf returns the size of a case whose run is r.
 func sizeOf(c *harness.Case, r *harness.Report) Size {
-	faults := 0
+	size := Size{Ops: c.Workload.Ops() + len(probeOps(c, r)), Servers: c.Servers, Events: c.Events}
 	for _, e := range c.Schedule {
-		if isFault(e) {
-			faults++
+		switch {
+		case classify.IsCall(e) && e.Do.String() != "end":
+			size.Ops++
+		case isFault(e):
+			size.Faults++
 		}
 	}
-	return Size{Faults: faults, Ops: c.Workload.Ops() + len(probeOps(c, r)), Servers: c.Servers, Events: c.Events}
+	return size
 }
 
 // String returns "214 -> 4 faults, 61 -> 3 operations, 5 -> 3 servers, 2944 -> 120 events (1180 runs, 0.9s)".

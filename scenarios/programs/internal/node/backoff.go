@@ -45,7 +45,12 @@ func (b *backoff) next(now, healed sim.Time, prompt int) time.Duration {
 
 // backOff counts an exit of the process, and returns the delay until the next start.
 func (p *process) backOff(prompt int) time.Duration {
-	return p.installed.backoff.next(p.host.View().Now(), p.run.Healed, prompt)
+	now := p.host.View().Now()
+	delay := p.installed.backoff.next(now, p.run.Healed, prompt)
+	if p.run.mustPoll(now) {
+		return restartDelay
+	}
+	return delay
 }
 
 // expectedDelay returns the delay after an exit that is no violation. SIGTERM and disk errors come from faults, so they

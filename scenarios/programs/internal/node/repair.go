@@ -3,6 +3,7 @@ package node
 import (
 	"time"
 
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -16,10 +17,16 @@ func (p *process) awaitRepair() {
 	now := p.host.View().Now()
 	if !p.run.Legacy && !p.id.IsClient() && !p.volume.Damaged && now < p.run.Healed.Add(repairGrace) {
 		d := max(0, p.run.Healed.Sub(now)) + time.Millisecond
-		p.out.SetTimer(timerOperator, d, d)
 		p.repairAt = now.Add(d)
+		if p.run.mustPoll(now) {
+			d = pollInterval
+		}
+		p.out.SetTimer(timerOperator, d, d)
 	}
 }
+
+// mustPoll reports whether the heal is still to come, and no timer may be set by its time; see package calls.
+func (r *Run) mustPoll(now sim.Time) bool { return now < r.Healed && r.Setting(recorded.Calls) != "" }
 
 // isRepairOverdue reports whether the restart must take the place of ev. The timer of awaitRepair is late if the node's
 // clock is slow or has stood still, and the clients would meanwhile blame a server that only waits for its operator.

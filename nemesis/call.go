@@ -1,0 +1,135 @@
+package nemesis
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"schism/sim"
+)
+
+// wordCall begins a [call].
+const wordCall = "call"
+
+// callLines are the lines with which a schedule replaces the workload. They break nothing.
+var callLines = family{"Operations", []form{
+	{wordCall, (*parser).call, []example{
+		{"call put x 1", "lets an idle client [call an operation](#calling-operations)", ""},
+		{"call get x at n3 by c2", "lets c2 send the operation to n3, and to no other server", ""},
+	}},
+	{"end", func(*parser) Fault { return call{} }, []example{
+		{"end", "does nothing, but turns off the workload as `call` does, and makes the script last until then", ""},
+	}},
+}}
+
+// call makes a client begin an operation. The zero value is the line "end".
+type call struct {
+	// operation is text that only the system under test can parse.
+	operation string
+	// at is the only server that is asked, or zero if the client chooses. by is the client, or 0 for any.
+	at Target
+	by sim.NodeID
+}
+
+// call reads the rest of a [call].
+func (p *parser) call() Fault {
+	length := len(p.words)
+	for _, suffix := range []string{"by", "at"} {
+		if length > 2 && strings.EqualFold(p.words[length-2].text, suffix) {
+			length -= 2
+		}
+	}
+
+	p.checkBraces(p.words[:length])
+	c := call{operation: p.word("an operation")}
+	for i := 1; i < length && p.err == nil; i++ {
+		// Signs such as ".." are words of their own in a schedule, but may be a part of a value here.
+		if p.words[0].column > p.last.column+utf8.RuneCountInString(p.last.text) {
+			c.operation += " "
+		}
+		c.operation += p.word("an operation")
+	}
+
+	if p.take("at") {
+		c.at = p.target()
+		if !c.at.single() || (c.at.Role == RoleNamed && c.at.Nodes[0].IsClient()) {
+			p.want("one server", p.last.text)
+		}
+	}
+	if p.take("by") {
+		c.by = p.node()
+		if !c.by.IsClient() || c.by.IsDependency() {
+			p.want("a client", p.last.text)
+		}
+	}
+	return c
+}
+
+// checkBraces refuses an operation whose braces do not match. In a script on one line, it would swallow the next lines.
+func (p *parser) checkBraces(operation []word) {
+	depth := 0
+	for i, w := range operation {
+		switch w.text {
+		case "{":
+			depth++
+		case "}":
+			depth--
+		}
+		if depth < 0 || (depth > 0 && i == len(operation)-1) {
+			p.failAt(w.column, "the braces of the operation do not match")
+		}
+	}
+}
+
+// quotedOperand returns the quoted text at the beginning of rest, if the words before it have begun a call, and else
+// "". Such a text is one word, whatever it contains.
+func quotedOperand(before []word, rest string) string {
+	isCall := func(w word) bool { return strings.EqualFold(w.text, wordCall) }
+	if rest[0] != '"' || !slices.ContainsFunc(before, isCall) {
+		return ""
+	}
+	quoted, _ := strconv.QuotedPrefix(rest)
+	return quoted
+}
+
+// Call returns the parts of c, for the package that carries it out. isPinned is set if c names its server.
+func (c call) Call() (operation string, by sim.NodeID, isPinned bool) {
+	return c.operation, c.by, c.at.single()
+}
+
+// Apply implements [Fault]. A call reaches its client as an operator's request does; see sim.Config.Operate.
+func (c call) Apply(f sim.Faults) {
+	var server sim.NodeID
+	each(f, c.at, func(n sim.NodeID) { server = n })
+	f.Provoke(server, c.String())
+}
+
+// String returns "call put x 1 at n3 by c2", or "end".
+func (c call) String() string {
+	if c.operation == "" {
+		return "end"
+	}
+	text := wordCall + " " + c.operation
+	if c.at.single() {
+		text += " at " + c.at.String()
+	}
+	if c.by != 0 {
+		text += " by " + c.by.String()
+	}
+	return text
+}
+
+// Takes implements [Fault].
+func (call) Takes() Takes { return 0 }
+
+// Plainer implements [Fault].
+func (c call) Plainer() (simpler []Fault) {
+	if c.by != 0 {
+		simpler = append(simpler, call{operation: c.operation, at: c.at})
+	}
+	if c.at.single() {
+		simpler = append(simpler, call{operation: c.operation, by: c.by})
+	}
+	return simpler
+}

@@ -1,0 +1,96 @@
+package harness
+
+import (
+	"fmt"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/recorded"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// This file connects a run whose schedule lists its operations with package calls.
+
+// setUpCalls gives the run its board, if it needs one. The setting follows from the schedule, so no case stores it.
+func (h *host) setUpCalls() {
+	h.board = nil
+	if !h.hasCalls {
+		return
+	}
+	h.board = &calls.Board{IsHealed: func() bool { return h.stage.view.Now() > h.healed }, Notice: h.Run.Notice}
+	h.Run.record(Setting{Name: recorded.Calls, Value: "true", usual: "true", single: true})
+}
+
+// stageCalls gives the default client the facts that it needs for calls.
+func (h *host) stageCalls() {
+	h.stage.board = h.board
+	if w := WorkloadOf(&h.y); w != nil {
+		h.stage.described = w.Operations
+	}
+}
+
+// newClient returns a new machine for the client id.
+func (h *host) newClient(id sim.NodeID) sim.Machine {
+	m := h.clients.machine(id, h.Run.Servers)
+	if d, ok := m.(*calls.Desk); ok {
+		h.board.Add(id, d)
+	}
+	return m
+}
+
+// takeCalls lets the world pass the calls of the schedule to the clients.
+func (h *host) takeCalls(config *sim.Config) {
+	if h.board == nil {
+		return
+	}
+	operate := config.Operate
+	config.Operate = func(v sim.View, n sim.NodeID, what string) (sim.Order, bool) {
+		order, isCall := h.board.Assign(v, n, what)
+		if !isCall && operate != nil {
+			return operate(v, n, what)
+		}
+		return order, isCall
+	}
+}
+
+// availability returns the Availability of the run. The cluster owes no answer to a call that insists on one server,
+// since that server may be a follower, or cut off.
+func (h *host) availability() checker.Availability {
+	a := h.y.Availability
+	if h.board != nil {
+		except := a.Except
+		a.Except = func(input any) bool { return h.board.IsPinning() || (except != nil && except(input)) }
+	}
+	return a
+}
+
+// checkCalls returns an error if the clients of s cannot perform a call of the schedule.
+func (s *Scenario) checkCalls(schedule nemesis.Schedule) error {
+	if !classify.HasCalls(schedule) {
+		return nil
+	}
+	board := s.sampleBoard()
+	for _, e := range schedule {
+		if call := classify.CallOf(e.Do); call != nil {
+			if err := board.Check(call); err != nil {
+				return fmt.Errorf("%s: %w", printable.Excerpt(e.Do.String()), err)
+			}
+		}
+	}
+	return nil
+}
+
+// sampleBoard returns a board with the clients of s, which have not started.
+func (s *Scenario) sampleBoard() *calls.Board {
+	r := NewRunner(s)
+	h := r.Host
+	h.setUp(r.chooser, runConditions{hasCalls: true}, nil)
+	h.stageCalls()
+	for _, id := range r.clients {
+		h.newClient(id)
+	}
+	return h.board
+}

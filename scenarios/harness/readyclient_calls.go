@@ -1,0 +1,111 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/checker/model"
+	"schism/scenarios/internal/calls"
+	"schism/sim"
+)
+
+// calledClient is the default client of a run whose schedule lists the operations. It is its own [calls.Dialect].
+type calledClient[I, O any] struct {
+	*readyClient[I, O]
+	desk *calls.Desk
+}
+
+// machine returns c, behind a desk if the run has calls.
+func (c *readyClient[I, O]) machine() sim.Machine {
+	s := c.script.stage
+	if s == nil || s.board == nil {
+		return c
+	}
+	called := &calledClient[I, O]{readyClient: c}
+	called.desk = &calls.Desk{Client: c, Dialect: called}
+	s.board.Add(c.id, called.desk)
+	return called
+}
+
+// isPinned reports whether the open operation may ask no other server.
+func (c *readyClient[I, O]) isPinned() bool { return c.order != nil && c.order.IsPinned }
+
+// Step implements [sim.Machine].
+func (c *calledClient[I, O]) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	c.desk.Step(now, ev, out)
+}
+
+// Done reports whether all operations have ended.
+func (c *calledClient[I, O]) Done() bool { return c.desk.Done() }
+
+// Persist is that of the default client, which needs its own timer for the repetitions.
+func (c *calledClient[I, O]) Persist(succeeded func()) {
+	c.desk.Close()
+	c.readyClient.Persist(succeeded)
+}
+
+// modelVerbs maps the common vocabulary to that of package model.
+var modelVerbs = map[string]string{calls.Put: "write", calls.Get: "read", calls.Delete: "delete"}
+
+// Translate implements [calls.Dialect].
+func (c *calledClient[I, O]) Translate(op calls.Operation) (any, error) {
+	text := op.Text
+	switch any(*new(I)).(type) {
+	case KVOp:
+		if op.Verb == calls.Put || op.Verb == calls.Get {
+			return KVOp{Put: op.Verb == calls.Put, Key: op.Key, Value: op.Value}, nil
+		}
+	case model.Request:
+		if op.Verb != "" {
+			text = model.Request{Do: modelVerbs[op.Verb], Key: op.Key, Value: op.Value}.String()
+		}
+	}
+	if c.service.Parse == nil {
+		return text, nil
+	}
+
+	request, err := c.service.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	// A server need not understand an operation of its model that the test never sends.
+	described := c.script.stage.described
+	if r, ok := any(request).(model.Request); ok && described != nil && !isDescribed(r, described) {
+		return nil, fmt.Errorf("the test describes no operation %s, but only %s", r.Do,
+			strings.Join(slices.Compact(slices.Sorted(slices.Values(described))), ", "))
+	}
+	return request, nil
+}
+
+// isDescribed reports whether a request is one of the named operations of a built-in workload.
+func isDescribed(r model.Request, names []string) bool {
+	isIncrement := r.Do == "add" && r.Value == "1" && slices.Contains(names, "increment")
+	return isIncrement || slices.Contains(names, r.Do)
+}
+
+// Begin implements [calls.Dialect].
+func (c *calledClient[I, O]) Begin(o *calls.Order, request any, out *sim.Effects) {
+	op := request.(I)
+	c.script.Ops = slices.Concat([]Call[I]{{Op: op}}, c.script.Ops[c.next:])
+	c.born += uint64(c.next) // the numbers of the requests must keep growing
+	c.next = 0
+
+	if o.Server != 0 {
+		c.server = o.Server.Number() - 1
+	}
+	c.invoke(op, out)
+	c.order = o
+}
+
+// Conclude implements [calls.Dialect].
+func (c *calledClient[I, O]) Conclude(o *calls.Order, _, output any) any {
+	switch answer := output.(*answered).output.(type) {
+	case nil:
+	case model.Reply:
+		o.Result = replyText(answer)
+	default:
+		o.Result = fmt.Sprint(answer)
+	}
+	return nil
+}

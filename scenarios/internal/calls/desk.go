@@ -1,0 +1,145 @@
+package calls
+
+import (
+	"time"
+
+	"schism/sim"
+)
+
+// Client is the machine of a client that begins each operation of its own script when timerPause ends.
+type Client interface {
+	sim.Machine
+	Done() bool
+}
+
+// Dialect connects calls with one client. A request is an operation of the system, such as ZooKeeper's create. One call
+// may take several of them.
+type Dialect interface {
+	// Translate returns the first request for an operation, or an error if the system does not have the operation.
+	Translate(op Operation) (request any, err error)
+	// Begin makes the idle client begin a request of o.
+	Begin(o *Order, request any, out *sim.Effects)
+	// Conclude sets o.Result and o.Err from the answer to a request. It returns the next request, or nil.
+	Conclude(o *Order, request, output any) (next any)
+}
+
+const (
+	// timerPause is the timer with which each kind of client begins its next operation. The client would set it by the
+	// time of the heal, so an open desk takes it over.
+	timerPause sim.TimerID = 0
+	// poll is the time between two looks of an idle desk at whether the heal has come.
+	poll = 500 * time.Millisecond
+)
+
+// Desk is a machine that passes orders to a client, one at a time. After the heal and its last order, it closes: from
+// then on, it passes every event through, and the client follows its own script.
+type Desk struct {
+	Client  Client
+	Dialect Dialect
+
+	board *Board
+	id    sim.NodeID
+	// orders lists those that have not ended. isAsking is set while a request of the first is open.
+	orders   []*Order
+	isAsking bool
+	isClosed bool
+}
+
+// Done reports whether all operations of the client have ended.
+func (d *Desk) Done() bool { return d.isClosed && d.Client.Done() }
+
+// Close leaves the client to itself at once.
+func (d *Desk) Close() { d.isClosed = true }
+
+func (d *Desk) newOrder(text string) (*Order, error) {
+	op, err := Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	request, err := d.Dialect.Translate(op)
+	return &Order{Operation: op, Client: d.id, request: request}, err
+}
+
+// Step implements [sim.Machine].
+func (d *Desk) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
+	d.board.stepping = d
+	_, isOrder := ev.Msg.(*Order)
+	isPause := ev.Kind == sim.Timeout && ev.Timer == timerPause
+	if isPause && len(d.orders) == 0 && d.board.IsHealed() {
+		d.Close()
+	}
+
+	switch {
+	case d.isClosed:
+		d.Client.Step(now, ev, out)
+	case !isOrder && !isPause:
+		d.relay(now, ev, out)
+	case d.isAsking:
+	case isPause && len(d.orders) > 0:
+		d.isAsking = true
+		d.Dialect.Begin(d.orders[0], d.orders[0].request, out)
+	default:
+		d.rest(out)
+	}
+}
+
+// rest sets the timer for the next request, or for the next poll.
+func (d *Desk) rest(out *sim.Effects) {
+	if len(d.orders) > 0 {
+		out.SetTimer(timerPause, 0, 0)
+	} else {
+		out.SetTimer(timerPause, poll, poll)
+	}
+}
+
+// relay steps the client, and notices the end of its request.
+func (d *Desk) relay(now sim.Time, ev sim.Event, out *sim.Effects) {
+	from := len(out.List())
+	d.Client.Step(now, ev, out)
+
+	var end sim.Effect
+	hasEnded := false
+	out.Rewrite(from, func(f sim.Effect) (_ sim.Effect, keep bool) {
+		switch f.Kind {
+		case sim.EffectReturn:
+			end = f
+			hasEnded = true
+		case sim.EffectInvoke: // the client tries the same request at another server
+			hasEnded = false
+		}
+		return f, f.Kind != sim.EffectSetTimer || f.Timer != timerPause
+	})
+
+	if hasEnded {
+		d.conclude(end.Outcome, end.Value)
+	}
+	if hasEnded || ev.Kind == sim.Start {
+		d.rest(out)
+	}
+}
+
+// conclude handles the end of the open request.
+func (d *Desk) conclude(outcome sim.Outcome, output any) {
+	o := d.orders[0]
+	d.isAsking = false
+	o.Outcome = outcome
+	if outcome == sim.OK {
+		o.request = d.Dialect.Conclude(o, o.request, output)
+	}
+	if outcome != sim.OK || o.request == nil {
+		o.HasEnded = true
+		d.orders = d.orders[1:]
+	}
+}
+
+// Handover is the message with which a [Dialect] hands a request to a client of the built-in systems. Those cannot
+// import this package, and recognize the message by its method Call.
+type Handover[Op any] struct {
+	*Order
+	Request Op
+}
+
+// Call returns the request, and Order.Server and Order.IsPinned.
+func (h Handover[Op]) Call() (request Op, server sim.NodeID, isPinned bool) {
+	return h.Request, h.Server, h.IsPinned
+}

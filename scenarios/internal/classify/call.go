@@ -1,0 +1,28 @@
+package classify
+
+import (
+	"slices"
+
+	"schism/nemesis"
+	"schism/sim"
+)
+
+// Call is a line "call" or "end" of a schedule. Such a line is no fault: it replaces the workload.
+type Call interface {
+	// Call returns the operation, which is "" for "end", and the client, which is 0 for any. isPinned is set if the
+	// line names a server.
+	Call() (operation string, by sim.NodeID, isPinned bool)
+}
+
+// CallOf returns the call in an action, or nil if it is none.
+func CallOf(a sim.Action) Call {
+	fault, _ := Fault(a)
+	call, _ := fault.(Call)
+	return call
+}
+
+// IsCall reports whether an entry is a [Call].
+func IsCall(e nemesis.Entry) bool { return CallOf(e.Do) != nil }
+
+// HasCalls reports whether a schedule lists its own operations.
+func HasCalls(s nemesis.Schedule) bool { return slices.ContainsFunc(s, IsCall) }

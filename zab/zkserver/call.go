@@ -1,0 +1,34 @@
+package zkserver
+
+import (
+	"slices"
+
+	"schism/sim"
+	"schism/zab/zkapi"
+)
+
+// order is a message with which a test makes an idle client begin an operation, before the rest of its list.
+type order interface {
+	// Call returns the operation, and the server to which the session moves first, which is 0 for any. If isPinned is
+	// set, the client asks no other server.
+	Call() (op zkapi.Op, server sim.NodeID, isPinned bool)
+}
+
+// handleOrder begins the operation of o.
+func (c *Client) handleOrder(o order, out *sim.Effects) {
+	op, server, isPinned := o.Call()
+	cfg := *c.cfg // clones share the configuration, and the history points into its list
+	cfg.Ops = slices.Concat([]Operation{{In: op}}, cfg.Ops[c.next:])
+	c.cfg = &cfg
+	c.next = 0
+	c.phase = thinking
+
+	c.isPinned = isPinned
+	if server != 0 && server != c.Server() {
+		c.hangUp(out)
+		c.link.server = slices.Index(cfg.Servers, server)
+		c.link.failures = 0
+		c.dial(out)
+	}
+	c.call(out)
+}
