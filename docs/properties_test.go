@@ -18,3 +18,13 @@ func TestPropertiesPageQuotesTheTest(t *testing.T) {
 		}
 	}
 }
+
+func TestStepsPageQuotesTheTest(t *testing.T) {
+	source := read(t, "../scenarios/steps/story_test.go")
+	blocks := regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(read(t, "guides/steps.md"), -1)
+	for _, block := range blocks[:2] {
+		if !strings.Contains(source, block[1]) || strings.Count(block[1], "\n") > 25 {
+			t.Errorf("want at most 25 lines of story_test.go, got\n%s", block[1])
+		}
+	}
+}

@@ -1,0 +1,302 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/observe/expense"
+	"schism/scenarios/internal/observe/stall"
+	"schism/sim"
+)
+
+// liveRun is a run whose script is written while it runs, by package steps.
+//
+// It checks the invariants, but gives no verdict. Many checks must know the time of the heal beforehand, so the verdict
+// comes from a second, ordinary run of the finished script; see Judge. That run must repeat all events of this one.
+type liveRun struct {
+	// base is the scenario of the test, and open the case of the run, whose heal is as late as a script allows.
+	base *Scenario
+	seed uint64
+	open *Case
+	// hasProbes is Case.Probe. Clients without a desk would plan their probes by the time of the heal.
+	hasProbes bool
+
+	runner *Runner
+	script experiment.Script
+	// latest has the last event that the observers have seen.
+	latest digestProbe
+	// violation is the one that has ended the run, or nil.
+	violation error
+	// now is the time that the run has reached. No event before it is left.
+	now sim.Time
+	// stretchBegin is the time at which the world was last allowed further events.
+	stretchBegin sim.Time
+}
+
+// StartLive starts a run of s without faults and operations. The caller must close it. It is a method of the host so
+// that only schism's own packages see it.
+func (*host) StartLive(s *Scenario, seed uint64) (*liveRun, error) {
+	l := &liveRun{base: s, seed: seed, hasProbes: s.sampleBoard().TakesCalls()}
+	if err := l.boot(); err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+// caseEndingAt returns the script as a case with the line "end" at the given time. Its scenario has only that line,
+// since the head of even a shrunk case would otherwise repeat all steps of the test.
+func (l *liveRun) caseEndingAt(at time.Duration) *Case {
+	end, _ := nemesis.ParseFault("end")
+	last := nemesis.Entry{When: sim.Trigger{After: at}, Do: end}
+	s := l.base.withScript(experiment.Script{last})
+	planned := s.Plan
+
+	s.Plan = nemesis.Script(append(slices.Clip(l.script), last).Schedule())
+	c := DrawCase(s, l.seed, sim.NewSeeded(l.seed))
+	c.Scenario.Plan = planned
+	c.Probe = l.hasProbes
+	return c
+}
+
+// boot makes a new world for the script so far.
+func (l *liveRun) boot() error {
+	l.open = l.caseEndingAt(experiment.MaxLength)
+	r := l.open.Runner()
+	chooser, _, err := r.beginCase(l.open, Options{})
+	if err != nil {
+		return err
+	}
+
+	l.latest = digestProbe{until: math.MaxUint64}
+	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest})
+	r.origin.options.Watch = nil // a rerun must not move it
+	if r.Scenario.System.isWholeProgram() {
+		r.meter = r.newMeter()
+	}
+	l.runner = r
+	l.now = 0
+	l.stretchBegin = 0
+	return r.obstacle()
+}
+
+// Close ends the processes of the run.
+func (l *liveRun) Close() { l.runner.world.Close() }
+
+// Now returns the time that the run has reached.
+func (l *liveRun) Now() sim.Time { return l.now }
+
+// View returns the present state of the world.
+func (l *liveRun) View() sim.View { return l.runner.world.View() }
+
+// Board returns the clients and their orders. Add may replace it by an equal one.
+func (l *liveRun) Board() *calls.Board { return l.runner.Host.board }
+
+// Leader returns a server that claims to lead, and reaches a quorum that has not seen a later reign; or else 0.
+func (l *liveRun) Leader() sim.NodeID {
+	v := l.View()
+	leader, ok := v.Leader()
+	if !ok || v.Paused(leader) {
+		return 0
+	}
+
+	reign, _ := v.Machine(leader).(sim.Leader).Reign()
+	var backers checker.ServerSet
+	for i, n := range v.Servers() {
+		var seen sim.Reign
+		if m, ok := v.Machine(n).(sim.Leader); ok {
+			seen, _ = m.Reign()
+		}
+		isLinked := n == leader || v.LinkCondition(leader, n) != sim.Broken && v.LinkCondition(n, leader) != sim.Broken
+		if v.Up(n) && !v.Paused(n) && isLinked && seen <= reign {
+			backers |= 1 << i
+		}
+	}
+	if l.runner.Host.tale.sideOf(backers.Len(), backers) != Majority {
+		return 0
+	}
+	return leader
+}
+
+// Advance runs the world until the time end, or until isDone holds, which may be nil. If an invariant breaks, the error
+// is a [*sim.Violation].
+func (l *liveRun) Advance(end sim.Time, isDone func() bool) error {
+	r := l.runner
+	var watch *stall.Watch
+	if r.meter == nil {
+		watch = stall.Start(r.Scenario.Name)
+		defer watch.Stop()
+	}
+
+	limit := sim.Time(experiment.MaxLength - time.Second)
+	for isDone == nil || !isDone() {
+		hasStepped := r.world.StepBefore(min(end, limit))
+		l.now = max(l.now, l.View().Now())
+		watch.Pulse()
+		if err := l.check(); err != nil {
+			return err
+		}
+		if hasStepped {
+			continue
+		}
+
+		l.now = max(l.now, min(end, limit))
+		if end > limit {
+			return errTooLong
+		}
+		return nil
+	}
+	return nil
+}
+
+var errTooLong = fmt.Errorf("the steps must end within %v of virtual time", experiment.MaxLength)
+
+// check returns an error if the run cannot continue. It applies the bounds of [Runner.run].
+func (l *liveRun) check() error {
+	r := l.runner
+	if r.meter.Check(l.View()) {
+		return errors.New(r.meter.Reason())
+	}
+	if r.world.Advance(0) {
+		return nil
+	}
+
+	result := r.world.Result()
+	a := r.Scenario.allowance(0)
+	switch {
+	case result.Violation != nil && result.Violation.ID == expense.AbortID:
+		return errors.New(result.Violation.Detail)
+	case result.Violation != nil:
+		l.violation = result.Violation
+		return l.violation
+	case result.Stop != sim.StopEvents:
+		return errors.New("the run has ended")
+	case result.End.Sub(l.stretchBegin) <= usualLength && !a.answering(result):
+		l.violation = sim.Violatef(Livelock, "%d events without progress", a.stretch)
+		return l.violation
+	}
+	l.stretchBegin = result.End
+	r.world.Extend(result.Events + a.stretch)
+	return nil
+}
+
+// Parse reads one line of a schedule without its time, and checks that it can happen.
+func (l *liveRun) Parse(text string) (nemesis.Entry, error) {
+	line, err := experiment.ParseLine(text, l.runner.names(l.open))
+	if err != nil {
+		return nemesis.Entry{}, err
+	}
+	if call := classify.CallOf(line.Do); call != nil {
+		return line, l.Board().Check(call)
+	}
+	return line, nil
+}
+
+// Add appends a line to the script, and lets it happen at about the next whole millisecond. Each line has an instant of
+// its own.
+func (l *liveRun) Add(e nemesis.Entry) error {
+	begin := l.base.faultsBegin()
+	if l.now.Sub(0)+(experiment.Script{e}).End()+time.Second > experiment.MaxLength {
+		return errTooLong
+	}
+	needsForesight := l.needsForesight(e)
+	for at := sim.Time((l.now.Sub(0) + time.Millisecond).Truncate(time.Millisecond)); ; at = at.Add(time.Microsecond) {
+		if err := l.Advance(at, nil); err != nil {
+			return err
+		}
+		if needsForesight || l.runner.world.Plan(at, postponed(e.Do, begin)) {
+			break
+		}
+	}
+
+	l.script = append(l.script, experiment.StartingAt(e, l.now.Sub(0)-begin))
+	if needsForesight {
+		return l.repeatPast()
+	}
+	r := l.runner // its reruns need the schedule
+	r.origin.schedule = append(r.origin.schedule, l.base.Postpone(nemesis.Schedule(l.script[len(l.script)-1:]))...)
+	r.Host.Run.exits.schedule = r.origin.schedule
+	return l.Advance(l.now+1, nil)
+}
+
+// needsForesight reports whether a world must have a line from its start. For example, it can restore a disk only if it
+// has made a backup, and it follows the written values only if some fault aims by them.
+func (l *liveRun) needsForesight(e nemesis.Entry) bool {
+	fault, _ := classify.Fault(e.Do)
+	if _, rewinds := fault.(sim.Rewinder); rewinds || e.When.Waits() {
+		return true
+	}
+	line := l.runner.forecast(nemesis.Schedule{e})
+	run := &l.runner.Host.runConditions
+	isFirstProvocation := line.takes&^run.takes&nemesis.TakesCause != 0
+	return (line.aims.minority && !run.aims.minority) || (line.namesLine && !run.namesLine) || isFirstProvocation
+}
+
+// repeatPast replaces the world by one that has had the last line from its start.
+func (l *liveRun) repeatPast() error {
+	now := l.now
+	past := l.View().Digest()
+	l.Close()
+	if err := l.boot(); err != nil {
+		return err
+	}
+	if err := l.Advance(now, nil); err != nil {
+		return err
+	}
+	if l.View().Digest() != past {
+		return errors.New("a run must be prepared for this fault from its start, and the earlier steps then go " +
+			"differently; put it into a script with Scenario.WithFaults")
+	}
+	return l.Advance(now+1, nil)
+}
+
+// Judge runs the script as an ordinary case: with the recovery, the probes, the final reads and all judges. It returns
+// an error if that run lacks the events of the live one.
+func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
+	end := max(l.now.Sub(0)-l.base.faultsBegin(), l.script.End())
+	c := l.caseEndingAt((end + time.Millisecond).Truncate(time.Millisecond))
+
+	probe := &digestProbe{until: l.latest.event}
+	o.Watch = probe
+	report, err := c.Run(o)
+	if err != nil {
+		return nil, nil, err
+	}
+	if probe.digest != l.latest.digest {
+		if err := c.Repeats(report); err != nil {
+			return nil, nil, err
+		}
+		return nil, nil, fmt.Errorf("%s: the steps do not repeat as a script; the system must not depend on "+
+			"Run.Healed or Run.Drift, or keep state between runs", c.Name())
+	}
+	if l.violation != nil && report.Verdict != checker.Invalid {
+		return nil, nil, fmt.Errorf("%s: the steps have a violation that their script lacks: %w", c.Name(), l.violation)
+	}
+	return c, report, nil
+}
+
+// digestProbe records the digest of a run at its last event, up to the event with the number until. The final digest
+// of a live run would not do, since it also covers the messages that were lost after that event.
+type digestProbe struct {
+	until, event uint64
+	digest       sim.Digest
+}
+
+// Observe implements [sim.Observer].
+func (p *digestProbe) Observe(v sim.View, s *sim.StepInfo) error {
+	if p.event < s.Seq && s.Seq <= p.until {
+		p.event = s.Seq
+		p.digest = v.Digest()
+	}
+	return nil
+}
+
+// SeesDependencies makes the world show the events of dependencies too.
+func (*digestProbe) SeesDependencies() {}

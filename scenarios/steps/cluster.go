@@ -1,0 +1,179 @@
+package steps
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/classify"
+	"schism/sim"
+)
+
+// ErrUnknown is in the error of an operation whose outcome is unknown, as after a timeout. Such a write may still take
+// effect, even much later.
+var ErrUnknown = errors.New("the outcome is unknown")
+
+// patience bounds the wait for a leader, a free client or an answer. Clients give up long before, unless a fault has
+// stopped them.
+const patience = 30 * time.Second
+
+// Cluster is a running system. Use it from the test's goroutine only, and see [Cluster.Go] for overlapping operations.
+//
+// A step that the system cannot take, such as Delete in a store without deletes, ends the test with the reason.
+type Cluster struct {
+	run *run
+	// server and client are the arguments of At and By, or 0.
+	server, client sim.NodeID
+}
+
+// Put sets a key to a value. Both may be any text except "".
+func (c *Cluster) Put(key, value string) error {
+	c.run.t.Helper()
+	_, err := c.call(calls.Spell(calls.Put, key, value))
+	return err
+}
+
+// Get returns the value of a key, or "" if it has none.
+func (c *Cluster) Get(key string) (string, error) {
+	c.run.t.Helper()
+	return c.call(calls.Spell(calls.Get, key))
+}
+
+// Delete removes a key, which need not exist.
+func (c *Cluster) Delete(key string) error {
+	c.run.t.Helper()
+	_, err := c.call(calls.Spell(calls.Delete, key))
+	return err
+}
+
+// Do calls one of the system's own operations, as the workload of a case spells it, and returns the text of the answer:
+//
+//	c.Do("create /lock me ephemeral")
+func (c *Cluster) Do(operation string) (string, error) {
+	c.run.t.Helper()
+	return c.call(operation)
+}
+
+// At returns the same cluster, but its operations go to the given server and to no other. By default, a client asks the
+// leader first, and moves on to other servers as it does in a hunt.
+func (c *Cluster) At(server sim.NodeID) *Cluster {
+	c.run.t.Helper()
+	if server == 0 {
+		c.run.t.Fatal("At has got no server; Leader returns 0 if no server leads a quorum")
+	}
+	return &Cluster{c.run, server, c.client}
+}
+
+// By returns the same cluster, but the given client calls its operations, such as sim.Client(2). By default, the first
+// idle client does.
+func (c *Cluster) By(client sim.NodeID) *Cluster { return &Cluster{c.run, c.server, client} }
+
+// Go runs f beside the test's further steps, so that their operations overlap. It returns a function that waits for the
+// end of f. The order is deterministic: f and the test take turns whenever one of them waits for the cluster.
+//
+// Each open operation needs one of the scenario's clients. If all are busy, the next operation waits.
+func (c *Cluster) Go(f func()) (wait func()) {
+	c.run.t.Helper()
+	task := c.run.spawn(f)
+	return func() {
+		c.run.t.Helper()
+		c.run.await(sim.Never, func() bool { return task.hasEnded })
+	}
+}
+
+// Must ends the test if err is not nil.
+func (c *Cluster) Must(err error) {
+	c.run.t.Helper()
+	if err != nil {
+		c.run.t.Fatal(err)
+	}
+}
+
+// Want ends the test unless a key has the given value, which is "" for none. It repeats a Get that fails, for up to
+// 30 s, but never one that has returned another value.
+func (c *Cluster) Want(key, value string) {
+	c.run.t.Helper()
+	deadline := c.Now() + patience
+	got, err := c.Get(key)
+	for err != nil && c.Now() < deadline {
+		c.Sleep(500 * time.Millisecond)
+		got, err = c.Get(key)
+	}
+
+	c.Must(err)
+	if got != value {
+		c.run.t.Fatalf("%q is %q, want %q", key, got, value)
+	}
+}
+
+// Fault injects a fault, or undoes one. Its text is a line of docs/reference/faults.md without the time, and is
+// formatted as by fmt.Sprintf:
+//
+//	c.Fault("crash %v", c.Leader())
+//
+// A fault that waits, such as "after leader-elected crash leader", waits for the next 10 s.
+func (c *Cluster) Fault(format string, args ...any) {
+	c.run.t.Helper()
+	text := fmt.Sprintf(format, args...)
+	line := c.run.parse(text)
+	if classify.IsCall(line) {
+		c.run.t.Fatalf("%q is no fault; for an operation, use Put, Get, Delete or Do", text)
+	}
+	c.run.add(line)
+}
+
+// MoveClock moves the wall clock of one node, backwards if d is negative. As on a real computer, that does not affect
+// its timers. The faults "drift" and "freeze" do.
+func (c *Cluster) MoveClock(node sim.NodeID, d time.Duration) {
+	c.run.t.Helper()
+	if d != 0 {
+		c.Fault("jump %v by %v", node, d)
+	}
+}
+
+// Sleep lets virtual time pass. All steps together may take up to 30 minutes.
+func (c *Cluster) Sleep(d time.Duration) {
+	c.run.t.Helper()
+	c.run.await(c.run.after(d), never)
+}
+
+// Now returns the virtual time since the start of the run.
+func (c *Cluster) Now() time.Duration { return c.run.live.Now().Sub(0) }
+
+// Leader waits until a server leads and can reach a quorum, and returns it. So after a partition, it returns the leader
+// of the majority, and not one that is cut off. It returns 0 if there is none within 30 s.
+func (c *Cluster) Leader() sim.NodeID {
+	c.run.t.Helper()
+	if !c.run.showsLeaders {
+		c.run.t.Fatal("the servers do not show their leader: a machine must implement sim.Leader, and a program " +
+			"needs Log.Leads and Log.Follows")
+	}
+	return c.run.awaitLeader()
+}
+
+// Servers returns all servers, whether or not they are running.
+func (c *Cluster) Servers() []sim.NodeID { return slices.Clone(c.run.live.View().Servers()) }
+
+// call performs an operation.
+func (c *Cluster) call(text string) (string, error) {
+	c.run.t.Helper()
+	if c.server != 0 {
+		text += " at " + c.server.String()
+	}
+	if c.client != 0 {
+		text += " by " + c.client.String()
+	}
+
+	switch o := c.run.call(text, c.client); {
+	case !o.HasEnded || o.Outcome == sim.Unknown:
+		return "", fmt.Errorf("%s: %w", text, ErrUnknown)
+	case o.Err != nil:
+		return "", fmt.Errorf("%s: %w", text, o.Err)
+	case o.Outcome == sim.Failed:
+		return "", fmt.Errorf("%s: no server has accepted it", text)
+	default:
+		return o.Result, nil
+	}
+}

@@ -1,0 +1,31 @@
+// Package steps lets a test drive a cluster step by step:
+//
+//	func TestSplit(t *testing.T) {
+//		c := steps.Start(t, scenarios.Must("raft/kv/calm"))
+//		c.Must(c.Put("color", "blue"))
+//
+//		old := c.Leader()
+//		c.Fault("split leader+1 | rest")
+//		if err := c.At(old).Put("color", "green"); err == nil {
+//			t.Error("two of five servers have accepted a write")
+//		}
+//		c.Must(c.At(c.Leader()).Delete("color"))
+//
+//		c.Fault("heal")
+//		c.Want("color", "")
+//	}
+//
+// The scenario supplies the servers, the clients, the network and the disks. The steps replace its faults and its
+// workload. Virtual time passes only within a step.
+//
+// [Start] runs one seed, [Run] runs many, and [Check] lets rapid draw the steps.
+//
+// # The checks
+//
+// A broken invariant fails the test at its step. After the last step, all nodes recover, and the run gets all further
+// checks of a hunt, such as porcupine's. For that, schism repeats the steps as a script, and verifies that their events
+// are the same.
+//
+// A violation is shrunk, and saved as an ordinary case. A case does not hold the test's own assertions. If one of these
+// fails, the test prints the timeline, and a command that repeats it.
+package steps

@@ -1,0 +1,232 @@
+package steps_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/steps"
+	"schism/sim"
+)
+
+// recorder is a test whose failure does not fail the real one.
+type recorder struct {
+	testing.TB
+	log                  string
+	hasFailed, isSkipped bool
+	cleanups             []func()
+}
+
+func (r *recorder) Log(args ...any)                   { r.log += fmt.Sprintln(args...) }
+func (r *recorder) Logf(format string, args ...any)   { r.Log(fmt.Sprintf(format, args...)) }
+func (r *recorder) Error(args ...any)                 { r.Log(args...); r.hasFailed = true }
+func (r *recorder) Fatal(args ...any)                 { r.Error(args...); runtime.Goexit() }
+func (r *recorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
+func (r *recorder) Skip(args ...any)                  { r.Log(args...); r.SkipNow() }
+func (r *recorder) SkipNow()                          { r.isSkipped = true; runtime.Goexit() }
+func (r *recorder) Failed() bool                      { return r.hasFailed }
+func (r *recorder) Skipped() bool                     { return r.isSkipped }
+func (r *recorder) Cleanup(f func())                  { r.cleanups = append(r.cleanups, f) }
+
+// record runs a test that calls Start.
+func record(t testing.TB, s *scenarios.Scenario, test func(testing.TB, *steps.Cluster),
+	options ...scenarios.Option) *recorder {
+	r := &recorder{TB: t}
+	var running sync.WaitGroup
+	running.Go(func() { test(r, steps.Start(r, s, options...)) })
+	running.Wait()
+	for _, cleanup := range slices.Backward(r.cleanups) {
+		running.Go(cleanup)
+		running.Wait()
+	}
+	return r
+}
+
+func expect(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			t.Errorf("want %q in\n%s", pattern, text)
+		}
+	}
+}
+
+// memory is a store without a disk or a leader. Its timer ends at the given time.
+type memory struct {
+	values map[string]string
+	alarm  time.Duration
+}
+
+func (m memory) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Start {
+		out.SetTimer(0, m.alarm, m.alarm)
+	}
+	if r, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp]); ok {
+		if r.Op.Put {
+			m.values[r.Op.Key] = r.Op.Value
+		}
+		out.Send(r.Client, r.Answer(m.values[r.Op.Key]))
+	}
+}
+
+func memoryStore(service scenarios.Service, foresees bool) *scenarios.Scenario {
+	setUp := func(r *scenarios.Run) scenarios.System {
+		return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine {
+			if foresees {
+				return memory{map[string]string{}, r.Healed.Sub(0)}
+			}
+			return memory{values: map[string]string{}}
+		}}
+	}
+	s := scenarios.Scenario{Name: "memory/calm", Servers: 1, Clients: 2, Network: scenarios.LAN()}
+	if service == nil {
+		s.Clients = 0
+	}
+	return scenarios.Hosting(s, scenarios.System{Setup: setUp, Service: service})
+}
+
+func TestFailuresGiveTheirReasons(t *testing.T) {
+	store := memoryStore(scenarios.KV(1), false)
+	for _, tt := range []struct {
+		s    *scenarios.Scenario
+		step func(c *steps.Cluster)
+		want string
+	}{
+		{raft, func(c *steps.Cluster) { c.Fault("crash n9") }, `"crash n9": .*n9.*a valid step: crash`},
+		{raft, func(c *steps.Cluster) { c.Fault("heal; 1s heal") }, "one line"},
+		{raft, func(c *steps.Cluster) { c.Fault("core {n1 n2 n3}") }, "cannot have"},
+		{raft, func(c *steps.Cluster) { c.Fault("call get x") }, "is no fault"},
+		{raft, func(c *steps.Cluster) { c.Do("fetch x") }, `"fetch x": `},
+		{raft, func(c *steps.Cluster) { c.Put("x", "") }, "not empty"},
+		{raft, func(c *steps.Cluster) { c.At(0) }, "no server"},
+		{raft, func(c *steps.Cluster) { c.At(sim.Client(1)).Get("x") }, "want one server"},
+		{raft, func(c *steps.Cluster) { c.Fault("crash {n1 n2 n3} forever") }, "has no verdict"},
+		{raft, func(c *steps.Cluster) { c.Go(func() { c.Sleep(time.Minute) }); c.Go(func() { c.Want("x", "1") }) },
+			`(?s)"x" is "", want "1".*c1 asks n\d: get x.*repeat   SCHISM_SEED=1 go test schism/scenarios/steps`},
+		{store, func(c *steps.Cluster) { c.Delete("x") }, `"delete x": want an operation such as`},
+		{store, func(c *steps.Cluster) { c.Leader() }, "sim.Leader"},
+		{store, func(c *steps.Cluster) { c.Sleep(time.Hour) }, "within 30m"},
+		{memoryStore(nil, false), func(c *steps.Cluster) { c.Get("x") }, "takes no calls"},
+		{memoryStore(scenarios.KV(1), true), func(c *steps.Cluster) { c.Get("x") }, "do not repeat as a script"},
+	} {
+		r := record(t, tt.s, func(_ testing.TB, c *steps.Cluster) { tt.step(c) })
+		expect(t, fmt.Sprint(r.hasFailed, " ", r.log), "^true", tt.want)
+	}
+}
+
+// loseWrite asserts nothing, so only the judges can fail it. They must search, since it writes a value twice.
+func loseWrite(_ testing.TB, c *steps.Cluster) {
+	c.Put("other", "red")
+	c.Put("the color", "dark; blue")
+	c.Put("the color", "dark; blue")
+	c.Fault("crash n1")
+	c.Fault("restart n1")
+	c.Get("the color")
+}
+
+func TestViolationLeavesAnOrdinaryCase(t *testing.T) {
+	dir := t.TempDir()
+	table := scenarios.Table{memoryStore(scenarios.KV(1), false)}
+	r := record(t, table[0], loseWrite, scenarios.WithArtifacts(dir), scenarios.WithShrinking(300))
+	expect(t, r.log, "VIOLATION linearizability", "-> 2 operations", "SCHISM_CASE=")
+	checkCase(t, table, dir)
+
+	known := table.WithKnown(scenarios.KnownFinding{ID: "linearizability", Reason: "no disk"})
+	if r := record(t, known[0], loseWrite); r.hasFailed || !r.isSkipped {
+		t.Errorf("a known finding does not skip the test:\n%s", r.log)
+	}
+}
+
+// checkCase checks that a directory has one case, which fails exactly as saved.
+func checkCase(t *testing.T, table scenarios.Table, dir string) {
+	t.Helper()
+	files, _ := scenarios.CaseFiles(dir)
+	if len(files) != 1 {
+		t.Fatalf("want one case, got %v", files)
+	}
+	c, err := table.ReadCase(files[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := (&scenarios.CorpusCase{File: files[0], Case: c}).Check(t.Context(), true)
+	if err != nil || r.Status != scenarios.CaseReproduced {
+		t.Errorf("the case has the result %+v, %v", r, err)
+	}
+}
+
+func TestInvariantFailsAtItsStep(t *testing.T) {
+	r := record(t, scenarios.Must("raft/kv/canary"), func(t testing.TB, c *steps.Cluster) {
+		mixedSteps(c, 10)
+		c.Fault("split leader+1 | rest")
+		c.Put("x", "lost")
+		c.Sleep(5 * time.Second)
+		t.Log("the last step")
+	}, scenarios.WithArtifacts(t.TempDir()), scenarios.WithShrinking(0))
+	expect(t, fmt.Sprint(r.hasFailed, " ", r.log), "^true a violation has ended the run", "VIOLATION")
+}
+
+// failing runs a test that must fail in a process of its own, and returns its output and its directory.
+func failing(t *testing.T, test func(), flags ...string) (output, dir string) {
+	if os.Getenv("STEPS_CHILD") != "" {
+		test()
+		t.SkipNow()
+	}
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	dir = t.TempDir()
+	child := exec.Command(self, append(flags, "-test.run", "^"+t.Name()+"$", "-rapid.seed", "1")...)
+	child.Dir = dir
+	source, _ := filepath.Abs(".")
+	child.Env = append(os.Environ(), "STEPS_CHILD="+source, "SCHISM_ARTIFACTS="+dir)
+	text, err := child.CombinedOutput()
+	if err == nil {
+		t.Fatalf("the test passes:\n%s", text)
+	}
+	t.Logf("%s", text)
+	return string(text), dir
+}
+
+func TestStoryFailsWithoutTheQuorumRule(t *testing.T) {
+	output, _ := failing(t, func() {
+		steps.Run(t, scenarios.Must("raft/kv/split-brain"), updateAndDelete)
+		steps.Run(t, scenarios.Must("zab/zk/split-brain"), updateAndDelete)
+	})
+	expect(t, output, `(?s)(have accepted a write.*green -> ok.*SCHISM_SEED=1 .*){2}`)
+}
+
+func TestWalkFindsTheCanary(t *testing.T) {
+	output, dir := failing(t, func() {
+		steps.Check(t, scenarios.Must("raft/kv/canary"), walk, scenarios.WithShrinking(300))
+	})
+	expect(t, output, "VIOLATION", "-> 1 fault")
+	checkCase(t, scenarios.All, dir)
+	if regexp.MustCompile(`\[rapid\]`).MatchString(output) {
+		t.Error("rapid has reported too")
+	}
+}
+
+func TestRapidShrinksAFailedAssertion(t *testing.T) {
+	output, _ := failing(t, func() {
+		steps.Check(t, memoryStore(scenarios.KV(1), false), func(t *rapid.T, c *steps.Cluster) {
+			t.Repeat(map[string]func(*rapid.T){
+				"idle": func(*rapid.T) { c.Sleep(time.Second) },
+				"put":  func(*rapid.T) { c.Put("x", "1") },
+				"want": func(*rapid.T) { c.Go(func() { c.Want("x", "") }) },
+			})
+		})
+	})
+	expect(t, output, `seed 1:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *repeat   go test .* -rapid.failfile=`)
+}

@@ -1,0 +1,87 @@
+//go:build expensive && linux
+
+package steps_test
+
+import (
+	"bytes"
+	"os"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/programs"
+	"schism/scenarios/steps"
+)
+
+func raftProgram() programs.Cluster {
+	return programs.Cluster{Edition: 2, Sizes: []int{5},
+		Server: programs.Program{Package: "schism/scenarios/programs/examples/raft",
+			Args: []string{"-name={name}", "-peers={peers}"},
+			Log:  programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`}},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"}}
+}
+
+var journalProgram = programs.Cluster{Edition: 2, Sizes: []int{1},
+	Server: programs.Program{Package: "schism/scenarios/programs/examples/journal"},
+	Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}/{value}",
+		Requests: map[string]string{"delete": "DELETE /kv/{key}"}}}
+
+func calmOf(t *testing.T, name string, c programs.Cluster) *scenarios.Scenario {
+	y := c.System(t)
+	y.TimeScale = 1
+	return scenarios.Table(scenarios.Usual(name, y)).Must(name + "/calm")
+}
+
+func TestSameStepsOnAProgram(t *testing.T) {
+	s := calmOf(t, "raft", raftProgram())
+	for _, test := range portableTests {
+		steps.Run(t, s, test, fewSeeds)
+	}
+	r := record(t, s, func(_ testing.TB, c *steps.Cluster) { c.Delete("x") })
+	expect(t, r.log, `"delete x": .*delete`)
+}
+
+func TestClientFindsALeaderThatNoLogShows(t *testing.T) {
+	cluster := raftProgram()
+	cluster.Server.Log = programs.Log{}
+	steps.Run(t, calmOf(t, "raft", cluster), overlapping, fewSeeds)
+}
+
+func TestWalksOnProgramsRaiseNoAlarm(t *testing.T) {
+	checkWalks(t, calmOf(t, "raft", raftProgram()), programWalks, walk)
+	checkWalks(t, calmOf(t, "journal", journalProgram), programWalks, func(t *rapid.T, c *steps.Cluster) {
+		word := rapid.SampledFrom([]string{"red", "green", "blue"})
+		fault := rapid.SampledFrom([]string{"crash n1", "crash n1 losing 100%", "provoke n1 sigterm",
+			"disk n1 sync-error 50%"})
+		t.Repeat(map[string]func(*rapid.T){
+			"put":     func(t *rapid.T) { c.Put(word.Draw(t, "key"), word.Draw(t, "value")) },
+			"get":     func(t *rapid.T) { c.Get(word.Draw(t, "key")) },
+			"delete":  func(t *rapid.T) { c.Go(func() { c.Delete("red") }) },
+			"fault":   func(t *rapid.T) { c.Fault("%s", fault.Draw(t, "fault")) },
+			"recover": func(t *rapid.T) { c.Fault("recover") },
+			"sleep":   func(t *rapid.T) { c.Sleep(time.Second) },
+		})
+	})
+}
+
+func TestWalkFindsTheBugOfTheClusterTutorial(t *testing.T) {
+	output, _ := failing(t, func() {
+		if err := os.CopyFS("server", os.DirFS(os.Getenv("STEPS_CHILD")+"/../programs/examples/raft")); err != nil {
+			t.Fatal(err)
+		}
+		source, _ := os.ReadFile("server/raft.go")
+		source = bytes.Replace(source, []byte("matches[(len(matches)-1)/2]"), []byte("matches[len(matches)-2]"), 1)
+		os.WriteFile("server/raft.go", source, 0o666)
+		os.WriteFile("server/go.mod", []byte("module cluster\n\ngo 1.26\n"), 0o666)
+
+		cluster := raftProgram()
+		cluster.Server.Dir = "server"
+		cluster.Server.Package = "."
+		s := calmOf(t, "raft", cluster)
+		t.Run("walk", func(t *testing.T) { steps.Check(t, s, walk, scenarios.WithShrinking(10)) })
+		t.Run("replay", func(t *testing.T) { scenarios.Table{s}.Replay(t, ".") })
+	})
+	expect(t, output, "VIOLATION linearizability", "fails as saved")
+}
