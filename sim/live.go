@@ -14,7 +14,7 @@ func (w *World) StepBefore(end Time) bool {
 // Config.Faults had listed the fault. That holds only if nothing else is due by then, since the chooser would otherwise
 // be offered a tie in another order. Plan is exported for schism's own packages only.
 func (w *World) Plan(at Time, do Action) bool {
-	if at <= w.now || len(w.instant) > 0 || w.queue.first() <= at {
+	if at <= w.now || len(w.instant)+len(w.postponed) > 0 || w.queue.first() <= at {
 		return false
 	}
 	w.triggers = append(w.triggers, trigger{Planned: Planned{When: Trigger{After: at.Sub(0)}, Do: do}})

@@ -107,6 +107,15 @@ func checkEveryFault(t *testing.T, s *scenarios.Scenario, more ...string) {
 	}
 }
 
+func TestRestartOfTheLeaderUndoesItsCrash(t *testing.T) {
+	c := steps.Start(t, zab)
+	old := c.Leader()
+	c.Fault("crash leader")
+	c.Must(c.At(c.Leader()).Put("x", "1"))
+	c.Fault("restart leader")
+	c.At(old).Want("x", "1")
+}
+
 func TestRestoredDiskHasAnEarlierState(t *testing.T) {
 	c := steps.Start(t, raft)
 	c.Must(c.Put("x", "old"))

@@ -24,7 +24,7 @@ var Table = []Row{
 	correction(FullDrain, "false", "true",
 		"The final dequeues continue while a queue delivers elements, since it may deliver some twice."),
 	correction(HoldersMayFail, "false", "true",
-		"A worker that keeps exiting without any fault is no violation. From edition 2 on, new runs have `false`."),
+		"A worker that keeps exiting without any fault is no violation. The edition decides this for new runs."),
 	correction(HostHeader, "true", "false",
 		"With `true`, HTTP clients keep the test's header `Host` after a redirect to another server."),
 	correction(HostVersion, "1", strconv.Itoa(LatestHost),
