@@ -95,7 +95,7 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/ci.md", "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
 		states("guides/properties.md", "fuzz test runs the seeds 1 to {},",
 			r.constant("scenarios/rapidtest/fuzz.go", "corpusSeeds")),
-		states("guides/steps.md", "if there is none within {} s", r.constant("scenarios/steps/cluster.go", "patience")),
+		states("guides/steps.md", "gives up after {} s", r.constant("scenarios/steps/cluster.go", "patience")),
 		states("guides/steps.md", "may take {} minutes", r.constant(internalDir+"experiment/script.go", "MaxLength")),
 		states("guides/reports.md", "up to {} steps", r.constant(internalDir+"failure/explain/choice.go", "maxSteps")),
 		states("guides/teaching.md", "at most {} servers, and lasts at most {} simulated",

@@ -39,6 +39,12 @@ func TestSameStepsOnAProgram(t *testing.T) {
 	for _, test := range portableTests {
 		steps.Run(t, s, test, fewSeeds)
 	}
+	steps.Run(t, s, func(_ *testing.T, c *steps.Cluster) { // the second world is made while a task waits
+		c.Go(func() { c.Put("x", "1") })
+		c.Go(func() { c.Fault("provoke follower sigterm") })
+		c.Sleep(time.Second)
+	}, fewSeeds)
+
 	r := record(t, s, func(_ testing.TB, c *steps.Cluster) { c.Delete("x") })
 	expect(t, r.log, `"delete x": .*delete`)
 }

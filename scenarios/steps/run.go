@@ -2,6 +2,7 @@ package steps
 
 import (
 	"errors"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -113,6 +114,11 @@ func (r *run) call(text string, client sim.NodeID) *calls.Order {
 // simulate calls a function that advances the world, and ends the steps if the run cannot continue.
 func (r *run) simulate(advance func() error) {
 	r.t.Helper()
+	if r.current != nil {
+		r.handOff(handoff{advance: advance})
+		return
+	}
+
 	var err error
 	inflight.Do(r.flight, func() { err = advance() })
 	if _, isViolation := errors.AsType[*sim.Violation](err); isViolation {
@@ -123,12 +129,13 @@ func (r *run) simulate(advance func() error) {
 	}
 }
 
+// checkOpen ends the caller if the run is closed.
 func (r *run) checkOpen() {
 	r.t.Helper()
 	switch {
 	case !r.isClosed:
-	case r.current != nil: // a deferred step of a task that is being stopped
-		panic(stopped{})
+	case r.current != nil:
+		runtime.Goexit()
 	default:
 		r.t.Fatal("the run of this cluster has ended")
 	}

@@ -1,24 +1,34 @@
 package steps
 
 import (
-	"iter"
+	"runtime"
+	"runtime/debug"
 	"slices"
 
 	"schism/sim"
 )
 
-// task is a function of [Cluster.Go]. It is a coroutine, so exactly one of the test and its tasks runs at any time, and
-// a panic or a t.Fatal in a task ends the test too.
+// task is a function of [Cluster.Go]. It has a goroutine, but exactly one of the test and its tasks runs at any time.
 //
 // A task that must wait hands its condition to the test. While the test waits itself, it advances the world, and
-// resumes the tasks whose conditions hold, the oldest first.
+// resumes the tasks whose conditions hold, the oldest first. Only the test's goroutine ever advances the world, since a
+// run of whole programs locks it to its thread. That also rules out the coroutines of package iter.
 type task struct {
-	resume func() (condition, bool)
-	stop   func()
-	yield  func(condition) bool
+	// wake lets the task continue, and handoffs returns the control.
+	wake     chan struct{}
+	handoffs chan handoff
 
 	waitsFor condition
 	hasEnded bool
+}
+
+// handoff is the reason why a task returns the control. Exactly one field is set.
+type handoff struct {
+	waitsFor condition
+	// advance is an argument for run.simulate, after which the task continues at once.
+	advance func() error
+	// exit is set if the task has ended. It repeats a panic or a t.Fatal of the task in the caller.
+	exit func()
 }
 
 // condition is the end of a wait: it holds once isMet returns true, or at the deadline.
@@ -27,39 +37,66 @@ type condition struct {
 	isMet    func() bool
 }
 
-// stopped is the value of the panic that unwinds a waiting task after the end of its test.
-type stopped struct{}
-
 // spawn runs f until it waits or ends.
 func (r *run) spawn(f func()) *task {
-	k := new(task)
-	k.resume, k.stop = iter.Pull(func(yield func(condition) bool) {
+	r.t.Helper()
+	r.checkOpen()
+	k := &task{wake: make(chan struct{}), handoffs: make(chan handoff)}
+	go func() {
+		exit := runtime.Goexit
 		defer func() {
-			if r.isClosed { // any other panic must keep its stack
-				_ = recover()
+			if value := recover(); value != nil {
+				if _, isCrash := value.(runtime.Error); isCrash { // the caller's stack will not show the line
+					r.t.Logf("%s", debug.Stack())
+				}
+				exit = func() { panic(value) }
 			}
+			k.handoffs <- handoff{exit: exit}
 		}()
-		k.yield = yield
+
+		<-k.wake
 		f()
-	})
+		exit = func() {}
+	}()
+
 	r.tasks = append(r.tasks, k)
 	r.resume(k)
 	return k
 }
 
-// resume runs a task until it waits again, or ends.
-func (r *run) resume(k *task) {
+// switchTo runs a task until its next handoff.
+func (r *run) switchTo(k *task) handoff {
 	caller := r.current
 	r.current = k
-	isWaiting := false
-	defer func() {
-		r.current = caller
-		if !isWaiting {
-			k.hasEnded = true
-			r.tasks = slices.DeleteFunc(r.tasks, func(other *task) bool { return other == k })
-		}
-	}()
-	k.waitsFor, isWaiting = k.resume()
+	k.wake <- struct{}{}
+	h := <-k.handoffs
+	r.current = caller
+	return h
+}
+
+// handOff returns the control from the current task, until that is resumed.
+func (r *run) handOff(h handoff) {
+	k := r.current
+	k.handoffs <- h
+	<-k.wake
+	r.checkOpen()
+}
+
+// resume runs a task until it waits again, or ends.
+func (r *run) resume(k *task) {
+	r.t.Helper()
+	h := r.switchTo(k)
+	for h.advance != nil {
+		r.simulate(h.advance)
+		h = r.switchTo(k)
+	}
+
+	k.waitsFor = h.waitsFor
+	if h.exit != nil {
+		k.hasEnded = true
+		r.tasks = slices.DeleteFunc(r.tasks, func(other *task) bool { return other == k })
+		h.exit()
+	}
 }
 
 // await returns once isMet returns true, or at the deadline.
@@ -67,9 +104,9 @@ func (r *run) await(deadline sim.Time, isMet func() bool) {
 	r.t.Helper()
 	r.checkOpen()
 	own := condition{deadline, isMet}
-	if k := r.current; k != nil {
-		if !r.holds(own) && !k.yield(own) {
-			panic(stopped{})
+	if r.current != nil {
+		if !r.holds(own) {
+			r.handOff(handoff{waitsFor: own})
 		}
 		return
 	}
@@ -110,12 +147,10 @@ func (r *run) awaitTasks() {
 	r.await(sim.Never, func() bool { return len(r.tasks) == 0 })
 }
 
-// stopTasks unwinds the tasks that still wait.
+// stopTasks ends the tasks of a closed run. Each leaves its goroutine as soon as it wakes.
 func (r *run) stopTasks() {
 	for _, k := range r.tasks {
-		r.current = k
-		k.stop()
+		r.switchTo(k)
 	}
-	r.current = nil
 	r.tasks = nil
 }
