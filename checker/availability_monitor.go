@@ -443,6 +443,9 @@ func (s *Service) Report() Report {
 	default:
 		r.Reason = fmt.Sprintf("%d elections, the longest %s", n, slices.Max(s.gaps).Round(time.Millisecond))
 	}
+	if len(s.gaps) > 0 {
+		r.Reason += " (counting only time with a working quorum)"
+	}
 	if p := &s.promises.answer; p.count.Met > 0 {
 		r.Reason += fmt.Sprintf("; %d of %s met the deadline, all within %s", p.count.Met,
 			printable.Count(p.opened, "operation"),

@@ -380,7 +380,7 @@ func (l *Liveness) beginning() string {
 	if l.healed == 0 {
 		return "the start"
 	}
-	return fmt.Sprint("the heal at ", l.healed)
+	return fmt.Sprint("the recovery at ", l.healed)
 }
 
 // Settled reports whether the system is whole, has had a leader since the heal, owes no client an answer, and
@@ -431,7 +431,7 @@ func (l *Liveness) report(v liveView, stop sim.Stop) Report {
 		r.Reason = "inconclusive: " + cmp.Or(l.unhealthy(v), "nothing happened after what ended by itself")
 		return r
 	case v.Now() < l.healed:
-		r.Reason = fmt.Sprintf("inconclusive: the run ended before the heal at %s", l.healed)
+		r.Reason = fmt.Sprintf("inconclusive: the run ended before the recovery at %s", l.healed)
 		return r
 	case !l.begun:
 		l.begin(v)

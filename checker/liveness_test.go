@@ -334,7 +334,7 @@ func TestLivenessReport(t *testing.T) {
 			v.at(1).leads = false
 			v.wait(2)
 		}},
-		{"before the time", sim.StopLimit, Unknown, "before the heal at 9.0", func(v *living) {
+		{"before the time", sim.StopLimit, Unknown, "before the recovery at 9.0", func(v *living) {
 			v.l.Reset(9e9)
 			v.fault()
 			v.wait(2)

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -77,7 +78,12 @@ func (c Comparison) Write(w io.Writer, seed uint64) (checker.Verdict, error) {
 	b.row("operations", outcomes(left), outcomes(right))
 	b.row("with quorum", cutReplies(left, harness.Majority), cutReplies(right, harness.Majority))
 	b.row("without", cutReplies(left, harness.Minority), cutReplies(right, harness.Minority))
+	b.row("writes", writeGap(left), writeGap(right))
 	b.row("messages", fmt.Sprint(left.Delivered), fmt.Sprint(right.Delivered))
+	b.row("split-brain", cmp.Or(left.SplitBrain, "no result"), cmp.Or(right.SplitBrain, "no result"))
+	if ofRaft, ofZAB := remarksOn(left), remarksOn(right); ofRaft+ofZAB != "" {
+		b.row("remarks", ofRaft, ofZAB)
+	}
 	b.row("verdict", left.Verdict.String(), right.Verdict.String())
 	b.row("digest", left.Digest.String(), right.Digest.String())
 	_, err := io.WriteString(w, b.String())
@@ -148,4 +154,28 @@ func outcomes(r *harness.Report) string {
 func cutReplies(r *harness.Report, s harness.Side) string {
 	return fmt.Sprintf("%s acknowledged, %d refused during cuts", printable.Count(r.CutAcked[s], "write"),
 		r.CutRefused[s])
+}
+
+// writeGap returns the longest time of a run without a successful write, as text.
+func writeGap(r *harness.Report) string {
+	if r.Updates == 0 {
+		return "none"
+	}
+	return "longest time without a success: " + r.WriteGap.String()
+}
+
+// remarksOn returns the violations and the notices of a run on one line, with the reason if it has no verdict.
+func remarksOn(r *harness.Report) string {
+	var all []string
+	for _, v := range r.Violations {
+		all = append(all, fmt.Sprint("VIOLATION ", v))
+	}
+	if r.Verdict == checker.Unknown {
+		all = append(all, r.Reasons())
+	}
+	if notes := harness.BriefOf(r, nil).Notes; notes != "" {
+		all = append(all, strings.TrimSpace(strings.TrimPrefix(notes, "notice")))
+	}
+	text := strings.Join(append(all, r.Notices...), "; ")
+	return printable.Text(strings.Join(strings.Fields(text), " "))
 }

@@ -186,8 +186,15 @@ func (r *HuntReport) figures() (lines []string) {
 		lines = append(lines, printable.Count(r.Mutants, "mutant")+" found, as expected")
 	}
 	lines = append(lines, r.work()...)
+	for i := range r.Summaries {
+		if s := &r.Summaries[i]; s.WriteGaps.Runs > 0 {
+			lines = append(lines, fmt.Sprintf("%s: longest time without a successful write: %v", s.Scenario,
+				s.WriteGaps))
+		}
+	}
 	if e := r.Elections; e.Count() > 1 {
-		lines = append(lines, fmt.Sprintf("a new leader: half of %s within %v, 99 %% within %v, all within %v",
+		lines = append(lines, fmt.Sprintf("a new leader: half of %s within %v, 99 %% within %v, all within %v "+
+			"(counting only time with a working quorum)",
 			printable.Count(e.Count(), "election"), e.Within(0.5), e.Within(0.99), e.Within(1)))
 	}
 	var sum checker.Obligations

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/internal/plans/sweep"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/result"
@@ -61,6 +62,8 @@ type HuntSummary struct {
 	Faults firingTally `json:"faults"`
 	// Spread is opaque. It counts the outcomes by ranges of seeds, for the page of the hunt.
 	Spread result.Spread `json:"spread,omitzero"`
+	// WriteGaps is opaque. It holds the range of Report.WriteGap if the scenario is a user's own experiment.
+	WriteGaps writegap.Tally `json:"write_gaps,omitzero"`
 }
 
 // FindingGroup counts the runs that have the same violation, or no verdict.
@@ -81,6 +84,9 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 		s.EndedEarly = 1
 	}
 	s.Checked = checkedBy(r)
+	if !harness.ChangesOf(r.Scenario).IsZero() {
+		s.WriteGaps = writegap.TallyOf(r.WriteGap, seed)
+	}
 	if finding == nil || finding.Known {
 		s.Losses = plantLoss(r)
 		s.Excuses.Add(r.Excuses)
@@ -134,6 +140,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Checked = s.Checked.Add(other.Checked)
 	s.Faults.add(other.Faults)
 	s.Lines.Add(other.Lines)
+	s.WriteGaps.Add(other.WriteGaps)
 	s.TimeScale = max(s.TimeScale, other.TimeScale) // they are equal, unless one has no runs
 	s.Notices = addNotices(s.Notices, other.Notices)
 	s.Sometimes = s.Sometimes.add(other.Sometimes)

@@ -120,6 +120,7 @@ type narrator struct {
 	syncs    []syncBegun
 	ops      opTale
 	sideTale sideTale
+	sight    leaderSight
 }
 
 // begin resets c for a run of the protocol p with the given number of servers.
@@ -244,6 +245,9 @@ func (c *narrator) watchLeader(s *sim.StepInfo) {
 	if ceased {
 		c.noteStepDown(s, c.roles[i].Led, reign)
 		return
+	}
+	if c.telling {
+		c.noteSight(s.Machine)
 	}
 	if s.Node != c.leader {
 		c.leader, c.leaders = s.Node, c.leaders+1

@@ -12,6 +12,7 @@ import (
 	"schism/scenarios/internal/checklist"
 	"schism/scenarios/internal/observe/cover"
 	"schism/scenarios/internal/observe/lease"
+	"schism/scenarios/internal/observe/writegap"
 	"schism/scenarios/internal/promise"
 	"schism/sim"
 )
@@ -109,6 +110,12 @@ type Report struct {
 	// Updates is the number of operations in History that the service counts as writes, and UpdatesSucceeded the number
 	// of those with the outcome OK.
 	Updates, UpdatesSucceeded int
+	// WriteGap is the longest time without a successful write while clients were trying. It has the durations Length,
+	// From and To, and prints as text. It is zero if no client has tried to write.
+	WriteGap writegap.Gap
+	// SplitBrain is the story's text on the checks for split-brain. It is "" if they were not made, if another
+	// violation has cut them short, or without Options.Story. It is exported for schism's own packages only.
+	SplitBrain string
 
 	profile *cover.Profile
 	lease   *lease.Monitor
@@ -149,8 +156,9 @@ func (r *Report) addNarration(c *narrator) {
 	r.latest = c.latest
 }
 
-// countUpdates sets r.Updates and r.UpdatesSucceeded.
+// countUpdates sets r.Updates, r.UpdatesSucceeded and r.WriteGap.
 func (r *Report) countUpdates(isWrite func(input any) bool) {
+	r.WriteGap = writegap.Longest(r.History, isWrite, r.End, writegap.Pause*time.Duration(r.Scenario.factor()))
 	for _, op := range attempts.Calls(r.History) {
 		if !isWrite(op.Input) {
 			continue
@@ -250,6 +258,8 @@ type ReportJSON struct {
 	Obligations []checker.Obligations `json:"obligations,omitempty"`
 	// Audits is Report.Audits.
 	Audits Audits `json:"porcupine,omitzero"`
+	// WriteGap is Report.WriteGap.
+	WriteGap writegap.Gap `json:"write_gap,omitzero"`
 }
 
 // OutcomesJSON has the number of operations with each outcome.
@@ -278,7 +288,7 @@ func (r *Report) JSON() *ReportJSON {
 		Violations: []ViolationJSON{}, Digest: r.Digest.String(), Events: r.Events,
 		Delivered: r.Delivered, Dropped: r.Dropped, VirtualS: r.Virtual.Seconds(),
 		Marks: map[string]int{}, Schedule: r.Schedule.String(), SeedText: strconv.FormatUint(r.Seed, 10),
-		Obligations: r.Obligations, Audits: r.Audits,
+		Obligations: r.Obligations, Audits: r.Audits, WriteGap: r.WriteGap,
 	}
 	j.NotJudged = r.NotJudged
 	j.Operations.OK, j.Operations.Failed, j.Operations.Unknown = r.Outcomes()

@@ -155,7 +155,7 @@ func (r *Report) guide(text string, parts storyParts) string {
 func (r *Report) writeResults(b *strings.Builder, short bool) {
 	width := minLabel
 	for _, j := range r.Judgements {
-		if !r.Brief || j.Verdict != checker.Valid {
+		if !r.Brief || j.Verdict != checker.Valid || j.isOfLinearizability() {
 			width = max(width, len(j.Name))
 		}
 	}
@@ -165,8 +165,14 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	} else if len(r.History) == 0 {
 		fmt.Fprintf(b, "  %-*s none, so no answer was judged\n", width, "operations")
 	}
+	if r.Updates > 0 {
+		fmt.Fprintf(b, "  %-*s longest time without a success: %v\n", width, "writes", r.WriteGap)
+	}
 	r.writeMissed(b, width)
 	r.writeLeaderless(b, width)
+	if r.SplitBrain != "" {
+		fmt.Fprintf(b, "  %-*s %s\n", width, "split-brain", r.SplitBrain)
+	}
 	passed := 0
 	for _, j := range r.Judgements {
 		switch valid := j.Verdict == checker.Valid; {
@@ -186,7 +192,7 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	}
 	label := "checks"
 	if passed > 0 {
-		if passed < len(r.Judgements) {
+		if passed < len(r.Judgements) || r.SplitBrain != "" {
 			label = "other checks"
 		}
 		fmt.Fprintf(b, "  %-*s %d passed; --details lists them\n", width, label, passed)

@@ -41,6 +41,8 @@ type huntJSON struct {
 	Best []scenarios.FindingGroup `json:"best"`
 	// Audits counts the histories that porcupine has confirmed.
 	Audits harness.Audits `json:"porcupine,omitzero"`
+	// WriteGaps holds HuntSummary.WriteGaps for each scenario of an experiment.
+	WriteGaps map[string]any `json:"write_gaps,omitempty"`
 	// End is the reason for which the hunt has ended.
 	End string `json:"end"`
 	// Result is the JSON form of the result. New lists belong there, and need no field of their own.
@@ -54,6 +56,12 @@ func huntObject(r *scenarios.HuntReport, result *scenarios.Result) *huntJSON {
 	for _, t := range r.Tallies {
 		if t.Vacuous() {
 			vacuous = append(vacuous, t.Scenario.Name)
+		}
+	}
+	gaps := map[string]any{}
+	for i := range r.Summaries {
+		if s := &r.Summaries[i]; s.WriteGaps.Runs > 0 {
+			gaps[s.Scenario] = s.WriteGaps
 		}
 	}
 	return &huntJSON{
@@ -73,6 +81,7 @@ func huntObject(r *scenarios.HuntReport, result *scenarios.Result) *huntJSON {
 		Obligations: sumObligations(r),
 		Slow:        append([]scenarios.ObligationTally{}, r.Slow()...),
 		Best:        append([]scenarios.FindingGroup{}, r.Groups()...),
+		WriteGaps:   gaps,
 		Result:      result.JSON(),
 	}
 }

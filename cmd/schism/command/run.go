@@ -47,10 +47,7 @@ func (p *program) newRun() *cobra.Command {
 				return p.runSeveral(c, args, seed, show)
 			}
 			if both, ok := p.comparison(args[0]); ok {
-				if p.experiment.isSet() { // the notes of a comparison describe its own faults
-					return p.runSeveral(c, []string{both.Raft.Name, both.ZAB.Name}, seed, show)
-				}
-				return compare(c, both, seed, show != display{details: show.details})
+				return p.compare(c, both, seed, show != display{details: show.details})
 			}
 			if namesCase(args[0]) {
 				if c.Flags().Changed("seed") {
@@ -166,15 +163,26 @@ func (p *program) comparison(name string) (scenarios.Comparison, bool) {
 }
 
 // compare prints the stories of both protocols side by side.
-func compare(c *cobra.Command, both scenarios.Comparison, seed uint64, more bool) error {
+func (p *program) compare(c *cobra.Command, both scenarios.Comparison, seed uint64, more bool) (err error) {
 	if more {
 		return fmt.Errorf("%s has no trace, JSON or history: run %s or %s instead", both.Name, both.Raft.Name,
 			both.ZAB.Name)
+	}
+	if both.Raft, err = p.find(both.Raft.Name); err != nil {
+		return err
+	}
+	if both.ZAB, err = p.find(both.ZAB.Name); err != nil {
+		return err
 	}
 	both.Columns = columns(c.OutOrStdout())
 	verdict, err := both.Write(forPeople(c.OutOrStdout()), seed)
 	if err != nil {
 		return err
+	}
+	if verdict != checker.Valid {
+		for _, s := range []*scenarios.Scenario{both.Raft, both.ZAB} {
+			fmt.Fprintln(c.OutOrStdout(), "replay   "+p.again("run", s.Name, "--seed", fmt.Sprint(seed)))
+		}
 	}
 	return verdictCode(verdict)
 }

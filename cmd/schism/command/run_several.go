@@ -50,12 +50,18 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 	return verdictCode(verdict)
 }
 
-// outline returns the title, the timeline, the violations and the verdict of a run.
+// outline returns the title, the timeline, the main results and the verdict of a run.
 func outline(r *scenarios.Report) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n", r.Scenario.Name, r.Scenario.Doc)
 	for _, event := range r.Moments {
 		fmt.Fprintf(&b, "  t=%-11s %s\n", event.At, event.Text)
+	}
+	if r.Updates > 0 {
+		fmt.Fprintf(&b, "  %-13s longest time without a success: %v\n", "writes", r.WriteGap)
+	}
+	if r.SplitBrain != "" {
+		fmt.Fprintf(&b, "  %-13s %s\n", "split-brain", r.SplitBrain)
 	}
 	for _, v := range r.Violations {
 		fmt.Fprintf(&b, "VIOLATION %v\n", v)

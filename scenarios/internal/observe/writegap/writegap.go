@@ -1,0 +1,172 @@
+// Package writegap finds the longest time in a history in which clients tried to write, and no write succeeded.
+package writegap
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/sim"
+)
+
+// Gap is a time without a successful write. Its zero value means that no client has tried to write.
+type Gap struct {
+	// Length is the time between From and To, without the parts in which the clients were idle.
+	Length time.Duration `json:"length_ns"`
+	From   time.Duration `json:"from_ns"`
+	To     time.Duration `json:"to_ns"`
+	// IsFinal is set if no write has succeeded afterwards.
+	IsFinal bool `json:"final,omitempty"`
+}
+
+// String returns the length and the times of g.
+func (g Gap) String() string {
+	text := fmt.Sprintf("%v, from %v to %v", rounded(g.Length), rounded(g.From), rounded(g.To))
+	if idle := g.To - g.From - g.Length; idle > 0 {
+		text += fmt.Sprintf(" except for %v in which no client tried", rounded(idle))
+	}
+	if g.IsFinal {
+		text += "; none succeeded later"
+	}
+	return text
+}
+
+func rounded(d time.Duration) time.Duration {
+	if d < time.Millisecond {
+		return d.Round(time.Microsecond)
+	}
+	return d.Round(time.Millisecond)
+}
+
+// Pause is the longest time before another unsuccessful attempt in which clients still count as trying, at the time
+// scale 1. Without it, a cluster that refuses each write at once would seem to have no outage.
+const Pause = time.Second
+
+// Longest returns the longest gap in the history of a run that lasted until end. pause is [Pause] at its time scale.
+func Longest(history []sim.Op, isWrite func(input any) bool, end sim.Time, pause time.Duration) Gap {
+	var s sweep
+	returns := make([]time.Duration, 0, 16) // of the successful writes in flight, in order
+	for i := range history {
+		op := &history[i]
+		call := time.Duration(op.Call)
+		until := time.Duration(min(op.Return, end))
+		for len(returns) > 0 && returns[0] <= call {
+			s.succeed(returns[0])
+			returns = slices.Delete(returns, 0, 1)
+		}
+
+		switch {
+		case !isWrite(op.Input):
+			// A client that is stuck in a read is not idle: the outage keeps it from its next write.
+			if op.Outcome != sim.OK || until-call > pause {
+				s.wait(call, until, pause)
+			}
+		case op.Outcome == sim.OK:
+			s.write(call, until, 0)
+			at, _ := slices.BinarySearch(returns, until)
+			returns = slices.Insert(returns, at, until)
+		default:
+			s.write(call, until, pause)
+		}
+	}
+
+	for _, at := range returns {
+		s.succeed(at)
+	}
+	s.gap.IsFinal = true
+	s.record(s.gap.To)
+	return s.longest
+}
+
+// sweep follows the operations of a history in the order of their calls.
+type sweep struct {
+	gap, longest Gap
+	// isOpen is set if a write has been in flight since the last success. gap.To is then the end of the last one.
+	isOpen bool
+	// busy is the time until which some client waits.
+	busy time.Duration
+	// idle is the idle time since gap.From, and idleInGap the part of it that precedes the latest write.
+	idle, idleInGap time.Duration
+}
+
+// wait records that a client waits for an answer. The time before the call is idle if it exceeds the tolerance.
+func (s *sweep) wait(call, until, tolerance time.Duration) {
+	if call-s.busy > tolerance {
+		s.idle += call - s.busy
+	}
+	s.busy = max(s.busy, until)
+}
+
+// write is wait for a write, which opens or extends the gap.
+func (s *sweep) write(call, until, tolerance time.Duration) {
+	s.wait(call, until, tolerance)
+	if !s.isOpen {
+		s.isOpen = true
+		s.gap.From = call
+		s.idle = 0
+	}
+	s.gap.To = max(s.gap.To, until)
+	s.idleInGap = s.idle
+}
+
+// succeed ends the gap. The next one begins at once if another write is in flight.
+func (s *sweep) succeed(at time.Duration) {
+	s.record(at)
+	s.isOpen = s.gap.To > at
+	s.gap.From = at
+	s.idle = 0
+	s.idleInGap = 0
+}
+
+// record keeps the open gap, up to the given time, if it is the longest so far.
+func (s *sweep) record(to time.Duration) {
+	g := s.gap
+	g.To = to
+	g.Length = to - g.From - s.idleInGap
+	if s.isOpen && g.Length >= s.longest.Length {
+		s.longest = g
+	}
+}
+
+// Tally holds the range of the longest gaps of several runs.
+type Tally struct {
+	// Runs counts the runs in which a client has tried to write.
+	Runs int `json:"runs"`
+	// Least is the length of the longest gap in the best run.
+	Least time.Duration `json:"least_ns"`
+	// Worst is the longest gap of all, and Seed the lowest seed with its length.
+	Worst Gap    `json:"worst"`
+	Seed  uint64 `json:"seed,string"`
+}
+
+// TallyOf returns the tally of one run.
+func TallyOf(g Gap, seed uint64) Tally {
+	if g == (Gap{}) {
+		return Tally{}
+	}
+	return Tally{Runs: 1, Least: g.Length, Worst: g, Seed: seed}
+}
+
+// Add adds other runs to t. Their order has no effect on the result.
+func (t *Tally) Add(other Tally) {
+	if t.Runs == 0 || other.Runs == 0 {
+		*t = cmp.Or(*t, other)
+		return
+	}
+	t.Runs += other.Runs
+	t.Least = min(t.Least, other.Least)
+	if cmp.Or(cmp.Compare(other.Worst.Length, t.Worst.Length), cmp.Compare(t.Seed, other.Seed)) > 0 {
+		t.Worst = other.Worst
+		t.Seed = other.Seed
+	}
+}
+
+// String describes the worst run and the best one.
+func (t Tally) String() string {
+	text := fmt.Sprintf("%v (seed %d)", t.Worst, t.Seed)
+	if t.Runs > 1 {
+		text += fmt.Sprintf("; %v in the best of %d runs", rounded(t.Least), t.Runs)
+	}
+	return text
+}

@@ -1,0 +1,59 @@
+package writegap
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/sim"
+)
+
+// historyOf parses operations such as "put 1 2.5 ok", whose times are seconds.
+func historyOf(t *testing.T, text string) (history []sim.Op) {
+	outcomes := map[string]sim.Outcome{"ok": sim.OK, "failed": sim.Failed, "unknown": sim.Unknown}
+	for line := range strings.SplitSeq(text, ";") {
+		var input, outcome string
+		var call, end float64
+		if _, err := fmt.Sscan(line, &input, &call, &end, &outcome); err != nil {
+			t.Fatal(err)
+		}
+		history = append(history, sim.Op{Input: input, Call: sim.Time(call * 1e9), Return: sim.Time(end * 1e9),
+			Outcome: outcomes[outcome]})
+	}
+	return history
+}
+
+func TestLongest(t *testing.T) {
+	for _, tt := range []struct{ name, history, want string }{
+		{"no write", "get 1 9 unknown", Gap{}.String()},
+		{"idle between successes", "put 1 1.5 ok; put 30 30.25 ok", "500ms, from 1s to 1.5s"},
+		{"idle after a failure", "put 1 4 unknown; get 9 9.5 ok; put 30 31 ok",
+			"4s, from 1s to 31s except for 26s in which no client tried"},
+		{"quick refusals", "put 1 1 failed; put 2 2 failed; put 3 3 failed", "2s, from 1s to 3s; none succeeded later"},
+		{"others succeed", "put 1 9 unknown; put 2 7 ok; put 2 3 ok", "4s, from 3s to 7s"},
+		{"stuck in a read", "put 1 4 unknown; get 4 7 unknown; put 7 8 ok", "7s, from 1s to 8s"},
+		{"only reads around", "get 0 3 unknown; put 3 4 failed; get 9 20 unknown",
+			"1s, from 3s to 4s; none succeeded later"},
+		{"open at the end", "put 1 2 ok; put 50 999 unknown", "10s, from 50s to 1m0s; none succeeded later"},
+	} {
+		isWrite := func(input any) bool { return input == "put" }
+		if got := Longest(historyOf(t, tt.history), isWrite, sim.Time(time.Minute), Pause); got.String() != tt.want {
+			t.Errorf("%s: got %v, want %s", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestTallyIgnoresTheOrderOfRuns(t *testing.T) {
+	lengths := []time.Duration{0, 3 * time.Second, time.Second, 3 * time.Second}
+	for first := range lengths {
+		var sum Tally
+		for i := range lengths {
+			seed := (first + i) % len(lengths)
+			sum.Add(TallyOf(Gap{Length: lengths[seed], To: lengths[seed]}, uint64(seed)))
+		}
+		if want := "3s, from 0s to 3s (seed 1); 1s in the best of 3 runs"; sum.String() != want {
+			t.Errorf("from seed %d on: got %v, want %s", first, sum, want)
+		}
+	}
+}
