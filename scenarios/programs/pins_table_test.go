@@ -39,6 +39,9 @@ const (
 var pins = []pin{
 	{name: "client.keeps-host", servers: 2, ops: "c1 1s n2 write x 1",
 		cluster: func(_ *programs.Cluster, h *programs.HTTP) { h.Header = map[string]string{"Host": "store"} }},
+	{name: "client.masks-words", settings: "client.replies learned",
+		ops:     `c1 2s n1 write x "sky blue"; c1 1s n1 read x`,
+		cluster: func(c *programs.Cluster, _ *programs.HTTP) { c.Edition = 2 }},
 	{name: "client.replies", quirk: "accepts"},
 	// After its restart, the server has only the first line of the stored document.
 	{name: "client.sees-damage", settings: "client.replies learned", faults: "3s crash n1; 3500ms recover",

@@ -9,6 +9,8 @@ const (
 	BackingOffClients = "clients.backoff"
 	// DamagedReplies exists because a client asks again after a doubtful reply to a read, but not after an answer.
 	DamagedReplies = "client.sees-damage"
+	// MaskedWords exists because a client acts differently after an unknown outcome.
+	MaskedWords = "client.masks-words"
 	// DefaultSettle exists because the service of whole programs is known only once a run is set up. Runs with final
 	// reads have enough time without it.
 	DefaultSettle = "clients.settle"

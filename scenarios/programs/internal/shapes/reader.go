@@ -1,7 +1,6 @@
 package shapes
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -27,6 +26,8 @@ type Reader struct {
 	Successes, Errors []string
 	// SeesDamage is the value of recorded.DamagedReplies.
 	SeesDamage bool
+	// MasksWords is the value of recorded.MaskedWords.
+	MasksWords bool
 	// Healed and Notice are those of the run. Promises is nil unless the run has a ready workload.
 	Healed   sim.Time
 	Notice   func(text string)
@@ -64,7 +65,7 @@ func (r *Reader) Interpret(a *node.Attempt, history []sim.Op) *attempts.Unknown 
 		r.note(a, in, true)
 		return nil
 	}
-	shape := Of(cmp.Or(a.Reply, a.Problem))
+	shape := r.shapeOf(a, in)
 	isDeclared := r.IsDeclared != nil && r.IsDeclared(a)
 	var doubt *attempts.Doubt
 	switch {
@@ -101,13 +102,21 @@ func (r *Reader) IsError(reply string) bool {
 }
 
 // IsAbsence implements [node.Replies].
-func (r *Reader) IsAbsence(reply string) bool { return r.Set != nil && has(r.Set.Absent, Of(reply)) }
+func (r *Reader) IsAbsence(reply string) bool {
+	return r.Set != nil && has(r.Set.Absent, r.shapeWith(reply, r.usedKeys))
+}
 
 func (r *Reader) isUsual(shape string) bool {
 	return has(r.Set.Errors, shape) || has(r.Set.Dropped, shape)
 }
 
-func (r *Reader) contentOf(a *node.Attempt) content { return contentOf(r.Model, replyOf(a)) }
+func (r *Reader) contentOf(a *node.Attempt) content {
+	kind := contentOf(r.Model, replyOf(a))
+	if kind == text && r.hasWrittenWord(a) {
+		return data
+	}
+	return kind
+}
 
 // note records an attempt, which has probably succeeded if looksDone is set.
 func (r *Reader) note(a *node.Attempt, in model.Request, looksDone bool) {
