@@ -143,3 +143,13 @@ onPage('on a tall phone, the stage has 40 % of the height, and no text is below 
   assert.ok(title > challenges, 'the title of the chapter is the largest heading');
   await page.setViewportSize(SIZES.projector);
 });
+
+onPage('the logs of both protocols are in sight together', async (page) => {
+  await page.locator('#both').check();
+  await page.locator('#logs').check();
+  await shows(page, '#panel caption', /Raft.*ZAB/);
+  const panel = await page.locator('#panel').boundingBox();
+  const last = await page.locator('#panel table').last().boundingBox();
+  assert.ok(last.y + last.height <= Math.min(panel.y + panel.height, page.viewportSize().height));
+  assert.ok(last.x + last.width <= panel.x + panel.width);
+});
