@@ -108,6 +108,7 @@ type narrator struct {
 	acked, refused    [2]int
 	told              [2][3]int
 	gaveUp, undecided int
+	placeholders      [2]placeholder
 	// latest is Report.latest.
 	latest []sim.Reached
 	// leaders is Report.Leaders, and leader the latest of them.
@@ -146,6 +147,7 @@ func (c *narrator) Observe(v sim.View, s *sim.StepInfo) error {
 			c.noteFault(v, s)
 		}
 		c.told, c.gaveUp, c.undecided = [2][3]int{}, 0, 0
+		c.placeholders = [2]placeholder{}
 	case s.Node == 0:
 	case s.Node.IsClient():
 		if c.telling {
@@ -293,18 +295,24 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 		case said == replyRefused && on == Minority:
 			c.mark(s, MarkMinorityRefused)
 		}
-		if c.told[on][said]++; c.telling && (c.ops.every || c.told[on][said] <= toldPerCut) {
-			who := fmt.Sprintf("%s, which reaches %d of %s,", s.Node, reach, printable.Count(c.servers, "server"))
-			if said == replyRefused {
-				c.turn, c.turnAt = s.Seq, len(c.moments)
-				if on == Majority { // the partition is not the reason
-					who = s.Node.String()
-				}
-			}
-			client := receiver(v, s, f)
-			c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s %s a write of %s: %s", who, verb, client,
-				c.result(f.Msg)))
+		if !c.telling {
+			continue
 		}
+
+		client := receiver(v, s, f)
+		result := c.result(f.Msg)
+		if !c.admits(on, said, client, result) {
+			continue
+		}
+		share := cmp.Or(c.shareOfVoters(side), fmt.Sprintf("%d of %s", reach, printable.Count(c.servers, "server")))
+		who := fmt.Sprintf("%s, which reaches %s,", s.Node, share)
+		if said == replyRefused {
+			c.turn, c.turnAt = s.Seq, len(c.moments)
+			if on == Majority { // the partition is not the reason
+				who = s.Node.String()
+			}
+		}
+		c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s %s a write of %s: %s", who, verb, client, result))
 	}
 }
 

@@ -208,7 +208,7 @@ func (r *Report) timeline() string {
 			fmt.Fprintf(&b, "  t=%-11s %s\n", part[i].At, part[i].Text)
 		}
 	}
-	if limit := r.momentLimit(); len(m) <= limit {
+	if limit := r.momentLimit(); len(m) <= limit || r.of.isShortAndHandwritten() && len(m) <= maxShownMoments {
 		tell(m)
 	} else {
 		half := limit / 2

@@ -164,7 +164,8 @@ type Protocol struct {
 	// side of a partition. It is not needed for the messages of type [Reply].
 	WriteOutcome func(m sim.Message) sim.Outcome
 	// WriteResult returns the result of a write, or the reason for its refusal, in plain words for the story: "it is
-	// not the leader". It returns "" for other messages. Nil means the text of the message.
+	// not the leader". It returns "" for other messages. Nil means the text of the message. Begin the text of an error
+	// with "the result is ", so that stories prefer other writes.
 	WriteResult func(m sim.Message) string
 	// Notation explains the abbreviations in the texts of messages. Reports list those that they contain.
 	Notation []Notation

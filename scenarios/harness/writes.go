@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,6 +41,10 @@ type opTale struct {
 	every bool
 	// isCalled, if not nil, reports whether the operation that begins in the current step is a line of the schedule.
 	isCalled func() bool
+	// showsAll is set if all operations are shown as such lines are. Unlike every, it adds no replies of servers.
+	showsAll bool
+	// prober is the client that has begun its probes, or 0.
+	prober sim.NodeID
 }
 
 // watchCalls records the operations that a client calls in a step, and the server that it asks.
@@ -53,7 +58,7 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 		number++
 		o := openOp{number: number, client: s.Node, input: f.Value, text: fmt.Sprint(f.Value), copies: -1,
 			writes: c.ops.isWrite(f.Value)}
-		if c.ops.isCalled != nil && c.ops.isCalled() {
+		if c.ops.showsOwn(&o) || (c.ops.isCalled != nil && c.ops.isCalled()) {
 			o.isShown = true
 			c.ops.told[number] = true
 		}
@@ -150,7 +155,8 @@ func (c *narrator) countCopies(o *openOp) string {
 	if len(names) > 1 {
 		has = "have"
 	}
-	text := fmt.Sprintf("%s %s %s: %d of %d", inWords(names), has, quoted(o.text), len(names), c.servers)
+	share := cmp.Or(c.shareOfVoters(o.holders), fmt.Sprintf("%d of %d", len(names), c.servers))
+	text := fmt.Sprintf("%s %s %s: %s", inWords(names), has, quoted(o.text), share)
 	if missing := c.servers/2 + 1 - len(names); c.membership == nil && missing > 0 {
 		text += fmt.Sprintf(", %d short of a majority", missing)
 	}

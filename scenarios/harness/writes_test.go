@@ -77,7 +77,7 @@ func TestAdapterGetsNoStepWithoutAMachine(t *testing.T) {
 
 func TestMajorityIsNotNamedIfTheMembershipCanChange(t *testing.T) {
 	c := rigNarrator("put x 1.1", true)
-	c.membership = func() checker.Membership { return nil }
+	c.membership = func() checker.Membership { return checker.MajorityOf(0b111) }
 	rigWant(t, "the count", c.countCopies(&openOp{text: "put x", holders: 1}), `n1 has "put x": 1 of 3`)
 }
 

@@ -70,6 +70,9 @@ func (p *program) match(pattern string) (matches []*scenarios.Scenario, err erro
 		}
 		matches = p.glob(pattern)
 	default:
+		if both, ok := p.comparison(pattern); ok {
+			return []*scenarios.Scenario{both.Raft, both.ZAB}, nil
+		}
 		if group := strings.TrimSuffix(pattern, "/") + "/..."; slices.Contains(p.groups(), group) {
 			return nil, fmt.Errorf("unknown scenario %s; did you mean %s?", printable.Excerpt(pattern), group)
 		}

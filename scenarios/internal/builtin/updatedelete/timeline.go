@@ -34,9 +34,10 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 			Text: fmt.Sprintf("%s: %s%v -> %s", op.Client, prefix[op.Client], op.Input, result(&op))})
 		delete(prefix, op.Client)
 	}
+	split := splitFault(r.Scenario.Servers)
 	for _, m := range r.Moments {
-		if m.Kind == harness.MomentFault && strings.HasPrefix(m.Text, splitFault+":") {
-			m.Text = splitFault // the rest repeats the groups without the clients
+		if m.Kind == harness.MomentFault && strings.HasPrefix(m.Text, split+":") {
+			m.Text = split // the rest repeats the groups without the clients
 		}
 		// After a split-brain, the assertions of the protocol fail. A reader would take the word for a crash of schism.
 		_, reason, isPanic := strings.Cut(m.Text, "panic: ")

@@ -48,15 +48,29 @@ const (
 	healAt = 14 * time.Second
 )
 
-const (
-	splitFault = "split {n1 n5 c1} | {n2 n3 n4 c2}"
-	faults     = "2s " + splitFault + "\n14s heal"
-)
+// splitFault returns the split for a number of servers. Further servers join the small side while it stays a minority.
+func splitFault(servers int) string {
+	const usual, usualMinority = 5, 2
+	small := "n1 n5"
+	large := "n2 n3 n4"
+	for n := usual + 1; n <= servers; n++ {
+		if usualMinority+n-usual <= (servers-1)/2 {
+			small += fmt.Sprint(" ", sim.Server(n))
+		} else {
+			large += fmt.Sprint(" ", sim.Server(n))
+		}
+	}
+	return fmt.Sprintf("split {%s c1} | {%s c2}", small, large)
+}
+
+func plan(_ sim.Chooser, servers, _ []sim.NodeID) nemesis.Schedule {
+	return must(nemesis.ParseSchedule(fmt.Sprintf("2s %s\n%v heal", splitFault(len(servers)), healAt)))
+}
 
 var example = faultplan.Template{
 	Name: "update-delete", Servers: 5, Clients: 2,
 	Doc:    "Partition 2|3: c1 updates a record on the small side, c2 deletes it on the large side",
-	Plan:   nemesis.Script(must(nemesis.ParseSchedule(faults))),
+	Plan:   plan,
 	Budget: faultplan.Partitions,
 	HealAt: healAt, Settle: 16 * time.Second, Whole: true,
 	Network: sim.Link{Min: faultplan.LAN.Min, Max: faultplan.LAN.Max}, Disk: faultplan.SSD,

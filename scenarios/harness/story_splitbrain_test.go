@@ -1,0 +1,42 @@
+package harness
+
+import (
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// ordinalLeader is a server whose log names no terms.
+type ordinalLeader struct{ rigMachine }
+
+func (ordinalLeader) ReignIsOrdinal() bool { return true }
+
+func TestSplitBrainResultClaimsOnlyTheChecksThatWereMade(t *testing.T) {
+	const limit = "; this check sees only the roles, not the commits"
+	finished := &Report{Judgements: make([]Judgement, 1), Leaders: 1}
+	endedBy := func(id string) *Report { return &Report{Violations: []*sim.Violation{{ID: id}}} }
+	for _, tt := range []struct {
+		name    string
+		leader  sim.Machine
+		overlap time.Duration
+		report  *Report
+		want    string
+	}{
+		{"no leader", nil, 0, finished, ""},
+		{"terms", &rigServer{}, 0, finished, "valid: no term had two leaders" + limit},
+		{"no terms", ordinalLeader{}, 0, finished, ""},
+		{"a bound", ordinalLeader{}, time.Second, finished, "valid: leaders kept to the allowed overlap of 1s" + limit},
+		{"cut short", &rigServer{}, 0, endedBy("panic"), ""},
+		{"found", &rigServer{}, 0, endedBy("dual-commit"), "invalid: see the violation dual-commit"},
+	} {
+		h := &host{split: new(checker.SplitBrain), tale: narrator{reign: "term"}}
+		h.watch = []sim.Observer{h.split}
+		h.overlap.Bound = tt.overlap
+		if tt.leader != nil {
+			h.tale.noteSight(tt.leader)
+		}
+		rigWant(t, tt.name, h.splitBrainResult(tt.report), tt.want)
+	}
+}

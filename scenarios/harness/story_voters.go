@@ -1,0 +1,40 @@
+package harness
+
+import (
+	"fmt"
+
+	"schism/checker"
+	"schism/sim/printable"
+)
+
+// shareOfVoters returns a text such as "3 of 5 voters" for a set of servers. It returns "" if every server has a vote.
+func (c *narrator) shareOfVoters(set checker.ServerSet) string {
+	if c.membership == nil {
+		return ""
+	}
+	voters := votersOf(c.membership(), c.servers)
+	if voters.Len() == c.servers {
+		return ""
+	}
+	return fmt.Sprintf("%d of %s", (set & voters).Len(), printable.Count(voters.Len(), "voter"))
+}
+
+// votersOf returns the members that some quorum needs, which leaves out observers and learners. A membership does not
+// list them, so each server in turn is kept while the others leave, in several orders, for as long as a quorum remains.
+func votersOf(m checker.Membership, servers int) (voters checker.ServerSet) {
+	for i := range servers {
+		own := checker.ServerSet(1) << i
+		for first := 0; first < servers && voters&own == 0; first++ {
+			quorum := m.Members()
+			for j := range servers {
+				if other := checker.ServerSet(1) << ((first + j) % servers); other != own && m.Quorum(quorum&^other) {
+					quorum &^= other
+				}
+			}
+			if !m.Quorum(quorum &^ own) {
+				voters |= own
+			}
+		}
+	}
+	return voters
+}
