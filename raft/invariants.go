@@ -118,7 +118,9 @@ func (g *Ghost) entryWritten(s *shadow, e *Entry, l *link) bool {
 // created checks an entry that nobody wrote before.
 func (g *Ghost) created(s *shadow, p Position, h sim.Digest) {
 	g.origins.add(p, h)
-	if n := s.node; n == nil || n.role != Leader || n.term != p.Term {
+	// A leader that is being removed can append a forwarded proposal, and resign in the same step.
+	hasLed := s.role == Leader && s.term == p.Term
+	if n := s.node; n == nil || n.term != p.Term || n.role != Leader && !hasLed {
 		g.fail(LeaderSublog, "%s writes %v, which no leader has written", s.id, p)
 	}
 	g.lastOf = grow(g.lastOf, p.Term)

@@ -246,6 +246,7 @@ func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
 	report.Draws = pinned.Asked
 	report.Idle = pinned.Idle()
 	report.Unread = r.unread(c)
+	report.Notices = append(report.Notices, r.Host.Run.unreadNotices(report.Unread)...)
 	report.of = c
 	if o.Story {
 		report.Scenario = report.Scenario.describing(c)

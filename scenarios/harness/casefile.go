@@ -189,6 +189,7 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 			return nil, err
 		}
 	}
+	c.grantRequests()
 	c.Unread = files.names()
 	return c, nil
 }

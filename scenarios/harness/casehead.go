@@ -13,7 +13,7 @@ import (
 
 // repeatedWords are the keywords that may have several lines. parameterWords are those of Case.parameters.
 var (
-	repeatedWords  = []string{"world", "setting", "checkpoint", "draws", "needs"}
+	repeatedWords  = []string{"world", "setting", "checkpoint", "draws", "needs", wordWithSetting}
 	parameterWords = []string{"seed", "servers", "world", "probe", "snapshot-every", "setting"}
 )
 
@@ -78,6 +78,7 @@ var headWords = map[string]func(c *Case, value string) error{
 
 	wordWithServers:  func(*Case, string) error { return nil }, // see headScenario
 	wordWithFaults:   func(*Case, string) error { return nil },
+	wordWithSetting:  func(*Case, string) error { return nil },
 	"arguments":      func(c *Case, value string) error { c.arguments = value; return nil },
 	"snapshot-every": headSnapshotEvery,
 	"setting":        headSetting,

@@ -70,8 +70,8 @@ func (s *Scenario) WithServers(n int, others ...int) *Scenario {
 	return c
 }
 
-// ChangesOf returns the arguments of WithServers and WithFaults that have made s. It is exported for schism's own
-// packages only.
+// ChangesOf returns the arguments of WithServers, WithFaults and WithSetting that have made s. It is exported for
+// schism's own packages only.
 func ChangesOf(s *Scenario) experiment.Changes { return s.changes }
 
 // withScript is WithFaults for a script that has been parsed.
@@ -179,7 +179,7 @@ func (s *Scenario) withoutChanges() *Scenario {
 
 	c := s.atScale(1).clone()
 	c.Settle -= c.addedSettle()
-	c.changes = experiment.Changes{}
+	c.changes = experiment.Changes{Settings: s.changes.Settings}
 	c.unchanged = nil
 	c.Doc = was.Doc
 	c.Servers = was.Servers

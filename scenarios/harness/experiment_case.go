@@ -9,12 +9,13 @@ import (
 	"schism/sim/printable"
 )
 
-// These keywords in the head of a case hold the arguments of WithServers and WithFaults. The run itself has the servers
-// and the schedule of the case, which may have been shrunk since. The arguments give it the same time limit, and let
-// the shrinker draw other runs of the same experiment.
+// These keywords in the head of a case hold the arguments of WithServers, WithFaults and WithSetting. The run itself
+// has the servers, the schedule and the settings of the case, which may have been shrunk or edited since. The arguments
+// give it the same time limit, and let the shrinker draw other runs of the same experiment.
 const (
 	wordWithServers = "with-servers"
 	wordWithFaults  = "with-faults"
+	wordWithSetting = "with-setting"
 )
 
 // changeLines returns the lines of a head that record the changes.
@@ -25,6 +26,9 @@ func changeLines(c experiment.Changes) string {
 	}
 	if c.Script != nil {
 		text += fmt.Sprintln(wordWithFaults, c.Script)
+	}
+	for _, s := range c.Settings {
+		text += fmt.Sprintln(wordWithSetting, s.Name, s.Value)
 	}
 	return text
 }
@@ -37,6 +41,10 @@ func parseChanges(head string) (c experiment.Changes, err error) {
 		switch word {
 		case wordWithServers:
 			c.Sizes, err = experiment.ParseSizes(value)
+		case wordWithSetting:
+			var s Setting
+			s, err = parseSetting(value)
+			c.Settings = c.Settings.With(s.Name, s.Value)
 		case wordWithFaults:
 			c.Script, err = experiment.Parse(value, nil)
 		}
@@ -58,7 +66,7 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 		return s, nil
 	}
 
-	s = s.withoutChanges()
+	s = s.withoutChanges().withSettings(recorded.Settings)
 	if recorded.Script != nil {
 		s = s.withScript(recorded.Script)
 	}
@@ -87,7 +95,7 @@ func (c *Case) neutralTitle() string {
 func (s *Scenario) describing(c *Case) *Scenario {
 	script := s.changes.Script
 	keepsFaults := script == nil || c.Schedule.String() == s.Postpone(script.Schedule()).String()
-	if s.changes.IsZero() || (keepsFaults && c.Scenario.hasSize(c.Servers)) {
+	if !s.changes.FixesSizes() || (keepsFaults && c.Scenario.hasSize(c.Servers)) {
 		return s
 	}
 
@@ -108,7 +116,7 @@ func (c *Case) isEdited() bool {
 
 // hasSize reports whether s lists n as a number of servers.
 func (s *Scenario) hasSize(n int) bool {
-	if !s.changes.IsZero() {
+	if s.changes.FixesSizes() {
 		return slices.Contains(s.chosenSizes(), n)
 	}
 	return n == s.Servers || slices.Contains(s.System.Sizes, n)

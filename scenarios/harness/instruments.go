@@ -15,7 +15,11 @@ import (
 // the shrinker tries usual even if values lacks it.
 func Opt(r *Run, name, usual string, values []string) string {
 	switch {
+	case !r.replays && len(values) == 0 && r.isGiven(name):
+		values = []string{usual}
+		r.revised++ // the later settings keep the random numbers that they have without WithSetting
 	case r.predates(name), !r.replays && len(values) == 0:
+		addOffer(r, name, usual, nil)
 		return usual
 	case r.replays:
 		values = []string{usual}

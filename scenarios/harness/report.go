@@ -129,6 +129,8 @@ type Report struct {
 	renewals []renewal
 	// board is nil unless the schedule lists the operations.
 	board *calls.Board
+	// warnings lists the Notices about unsafe settings, which the report of a failure repeats.
+	warnings []string
 	// halt is the result of HaltOf.
 	halt *Halt
 	// of is the case of the run, nil if it was not made from one.

@@ -71,7 +71,8 @@ type Scenario struct {
 	scale int
 	// listed points to the scenario itself if it is in the built-in table. In a copy it points elsewhere.
 	listed *Scenario
-	// changes holds the arguments of WithServers and WithFaults, and unchanged the scenario before them, or nil.
+	// changes holds the arguments of WithServers, WithFaults and WithSetting. unchanged is the scenario before the
+	// first two, or nil.
 	changes   experiment.Changes
 	unchanged *Scenario
 }
@@ -182,7 +183,7 @@ func (s *Scenario) Schedule(seed uint64) nemesis.Schedule {
 
 // mostServers returns the greatest number of servers that a run can have.
 func (s *Scenario) mostServers() int {
-	if !s.changes.IsZero() {
+	if s.changes.FixesSizes() {
 		return slices.Max(s.chosenSizes())
 	}
 	most := s.Servers

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"schism/nemesis"
 	"schism/scenarios/internal/edition"
 	"schism/scenarios/internal/recorded"
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // This file finds the settings of a case that its test has lost; see Report.Unread.
@@ -23,11 +25,28 @@ const offerSamples = 64
 func (r *Runner) unread(c *Case) (lost []Setting) {
 	for _, s := range r.Host.Run.given {
 		isRead := r.Scenario.System.reads(r.Host.Run.offers, s)
-		if !isRead && !isListed(s.Name) && !r.newRunsRead(c, s) {
+		if r.Host.Run.ignoresRequest(s.Name) || !isRead && !isListed(s.Name) && !r.newRunsRead(c, s) {
 			lost = append(lost, Setting{Name: s.Name, Value: s.Value})
 		}
 	}
 	return lost
+}
+
+// unreadNotices returns a sentence for each setting of Report.Unread.
+func (r *Run) unreadNotices(unread []Setting) (notices []string) {
+	for _, s := range unread {
+		text := "the run ignores the setting " + printable.Excerpt(s.String())
+		switch {
+		case r.ignoresRequest(s.Name):
+			text += `, so that the case keeps its run; to apply it, add "setting ` + allSettingsOn.String() + `"`
+		case r.Setting(s.Name) == "":
+			text += ", which the scenario does not have"
+		default:
+			text = "the scenario does not list the value of the setting " + printable.Excerpt(s.String())
+		}
+		notices = append(notices, text)
+	}
+	return notices
 }
 
 // isListed reports whether a table of schism has a setting. That of the host is not needed here, since every run of a
@@ -78,21 +97,26 @@ func (r *Runner) newRunsRead(c *Case, s Setting) bool {
 	return y.reads(r.offersOf(c, c.Seed), s) // the case may stem from a rare run
 }
 
-// offersOf sets up the run of a seed in the scenario of c, and returns its offers. It simulates no event of that run.
+// offersOf returns the offers of the run of a seed in the scenario of c.
 func (r *Runner) offersOf(c *Case, seed uint64) map[string]offer {
-	s := *c.Scenario.atScale(r.Scenario.factor())
-	s.scale = r.Scenario.factor()
+	// This computer may refuse some runs, such as those with the race detector. They still have their offers.
+	offers, _ := c.Scenario.atScale(r.Scenario.factor()).sampleOffers(seed, c.Schedule)
+	return offers
+}
+
+// sampleOffers sets up the run of a seed, and returns its offers, even if the system refuses the run with an error. It
+// simulates no event. The run has the given schedule if s cannot draw one.
+func (s *Scenario) sampleOffers(seed uint64, schedule nemesis.Schedule) (map[string]offer, error) {
+	s = new(*s)
+	s.scale = s.factor()
 	s.tools.Servers = nil // it would measure the system
 	chooser := sim.NewSeeded(seed)
 	sample := NewRunner(s.withServers(s.size(chooser)))
 	sample.Host.Run.isSample = true
 
-	schedule := c.Schedule
 	if s.Plan != nil && !s.System.isWholeProgram() { // the plans of programs may measure them too
 		schedule = s.DrawSchedule(chooser, sample.servers, sample.clients)
 	}
-
-	// This computer may refuse some runs, such as those with the race detector. They still have their offers.
-	_ = refusalOf(func() { sample.draw(chooser, schedule) })
-	return sample.Host.Run.offers
+	err := refusalOf(func() { sample.draw(chooser, schedule) })
+	return sample.Host.Run.offers, err
 }

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"schism/raft"
-	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/scenarios/internal/builtin/splitbrain"
+	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/sim/printable"
 	"schism/zab"
@@ -25,50 +25,31 @@ type Switch struct {
 	// Raft and ZAB say which protocols have the switch.
 	Raft bool `json:"raft"`
 	ZAB  bool `json:"zab"`
-
-	tuneRaft func(c *kvserver.Config, r *raft.Rules)
-	tuneZAB  func(c *zkserver.Config, r *zab.Rules)
 }
 
 // Switches lists all switches.
-func Switches() []Switch {
-	for i := range switches {
-		s := &switches[i]
-		s.Raft, s.ZAB = s.tuneRaft != nil, s.tuneZAB != nil
+func Switches() []Switch { return switches }
+
+var switches = listSwitches()
+
+// listSwitches returns the settings of the servers that have a text for the page.
+func listSwitches() (list []Switch) {
+	for _, row := range tuning.Raft {
+		if row.Text != "" {
+			list = append(list, Switch{Name: row.Name, Text: row.Text, Breaks: row.Breaks, Raft: true,
+				ZAB: tuning.ZAB.Find(row.Name) != nil})
+		}
 	}
-	return switches
+	return list
 }
 
-var switches = []Switch{
-	{Name: "no-pre-vote", Text: "No pre-vote: servers start an election without asking whether they could win",
-		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) { c.Raft.PreVote = false }},
-	{Name: "no-check-quorum", Text: "No check-quorum: a leader that hears from no quorum does not step down",
-		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) { c.Raft.CheckQuorum = false }},
-	{Name: "lease-reads", Text: "Lease reads: a leader answers alone while a quorum has promised to follow it",
-		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) {
-			c.LeaseReads, c.Raft.Lease = true, c.Raft.ElectionMin
-		}},
-	{Name: "unchecked-reads", Text: "A leader answers reads without asking whether it still leads", Breaks: true,
-		tuneRaft: func(c *kvserver.Config, _ *raft.Rules) {
-			c.Rules = &kvserver.Rules{Confirms: func(*kvapi.Op) bool { return false }}
-		}},
-	{Name: "commit-old-terms", Text: "A leader counts the copies of entries from earlier terms, too", Breaks: true,
-		tuneRaft: func(c *kvserver.Config, r *raft.Rules) {
-			c.Raft.MaxBatchEntries = 1 // so that there is a moment between an old entry and a new one
-			r.CommitAllowed = func(_, _ raft.Term) bool { return true }
-		}},
-	{Name: halfIsEnough, Text: "No quorum rule: half of the servers, rounded down, are enough", Breaks: true,
-		tuneRaft: func(_ *kvserver.Config, r *raft.Rules) { splitbrain.WeakenRaft(r) },
-		tuneZAB:  func(_ *zkserver.Config, r *zab.Rules) { splitbrain.WeakenZAB(r) }},
-}
-
-const halfIsEnough = "half-is-enough"
+const halfIsEnough = tuning.HalfIsEnough
 
 // turnOn configures the servers of c with the named switches.
 func turnOn(c *cluster.Cluster, names []string) error {
 	if c.Quorum = c.Servers/2 + 1; slices.Contains(names, halfIsEnough) {
 		if c.Quorum = splitbrain.Half(c.Servers); c.Classroom {
-			names = append(slices.Clip(names), "no-check-quorum") // that check counts a majority
+			names = append(slices.Clip(names), tuning.NoCheckQuorum) // that check counts a majority
 		}
 	}
 	var on []Switch
@@ -82,14 +63,14 @@ func turnOn(c *cluster.Cluster, names []string) error {
 	c.TuneRaft = func(config *kvserver.Config) {
 		config.Raft.Rules = &raft.Rules{}
 		for _, s := range on {
-			s.tuneRaft(config, config.Raft.Rules)
+			tuning.Raft.Find(s.Name).TurnOn(config)
 		}
 	}
 	c.TuneZAB = func(config *zkserver.Config) {
 		config.Zab.Rules = &zab.Rules{}
 		for _, s := range on {
-			if s.tuneZAB != nil {
-				s.tuneZAB(config, config.Zab.Rules)
+			if s.ZAB {
+				tuning.ZAB.Find(s.Name).TurnOn(config)
 			}
 		}
 	}

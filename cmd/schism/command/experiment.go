@@ -23,18 +23,22 @@ import (
 const (
 	serversFlag = "servers"
 	faultsFlag  = "faults"
+	setFlag     = "set"
 )
 
 // experimentHelp is the paragraph on these flags in the help of run.
 const experimentHelp = "" +
 	"With --servers and --faults, the scenario runs your own experiment. Its usual workload continues\n" +
 	"through the faults, and all nodes recover 5 s after the last one. A newline or a semicolon ends\n" +
-	"each fault. docs/reference/faults.md lists them all.\n\n"
+	"each fault. docs/reference/faults.md lists them all.\n" +
+	"--set chooses a setting of the system, such as no-pre-vote=true. A wrong name prints the list.\n\n"
 
 // experiment holds the values of these flags.
 type experiment struct {
 	// servers and faults are nil if their flag is not given.
 	servers, faults *string
+	// settings holds the values of --set, each as NAME=VALUE.
+	settings []string
 	// text holds the faults once their file has been read. A pipe can be read only once.
 	text *string
 	// changed lists the scenarios to which the flags have been applied.
@@ -53,12 +57,16 @@ func (p *program) addExperimentFlags(c *cobra.Command) {
 	}
 	add(serversFlag, "run the scenario with `N` servers", &p.experiment.servers)
 	add(faultsFlag, "replace the scenario's faults by this `text`, or by those in @FILE", &p.experiment.faults)
+	if p.flag.name != setFlag {
+		c.Flags().Func(setFlag, "choose a setting of the system, as `NAME=VALUE`; may be repeated",
+			p.experiment.addSetting)
+	}
 
 	checkCount := c.Args
 	c.Args = func(c *cobra.Command, args []string) error {
 		namesCases := func(arg string) bool { return namesCase(arg) || (isDir(arg) && strings.Contains(c.Use, "DIR")) }
 		if p.experiment.isSet() && slices.ContainsFunc(args, namesCases) && !p.namesScenario(args) {
-			return errors.New("a case file has its own servers and faults: edit it, or name a scenario")
+			return errors.New("a case file has its own servers, faults and settings: edit it, or name a scenario")
 		}
 		return checkCount(c, args)
 	}
@@ -76,9 +84,9 @@ func addOnceFlag(f *pflag.FlagSet, name, usage string, to **string) {
 }
 
 // isSet reports whether one of the flags is given.
-func (e *experiment) isSet() bool { return e.servers != nil || e.faults != nil }
+func (e *experiment) isSet() bool { return e.servers != nil || e.faults != nil || e.settings != nil }
 
-// apply returns s with the servers and faults of the flags.
+// apply returns s with the servers, faults and settings of the flags.
 func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, err error) {
 	if !e.isSet() {
 		return s, nil
@@ -97,6 +105,9 @@ func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, 
 	} else if err := checkPlan(changed); err != nil {
 		return nil, fmt.Errorf("--%s for %s: its faults need another number of servers, so give your own with --%s: %w",
 			serversFlag, s.Name, faultsFlag, err)
+	}
+	if changed, err = withSettings(changed, e.settings); err != nil {
+		return nil, fmt.Errorf("--%s for %s: %w", setFlag, s.Name, err)
 	}
 	e.changed = append(e.changed, changed)
 	return changed, nil
@@ -211,7 +222,7 @@ func nodesUpTo(n int, node func(number int) sim.NodeID) (nodes []sim.NodeID) {
 	return slices.Clip(nodes)
 }
 
-// recoverAsError sets err to the reason why WithServers or WithFaults has panicked. It must be deferred.
+// recoverAsError sets err to the reason why a method such as WithFaults has panicked. It must be deferred.
 func recoverAsError(err *error) {
 	switch value := recover().(type) {
 	case nil:
@@ -272,6 +283,9 @@ func experimentFlagsIn(args []string) (text string) {
 		if value, _ := cutFlag(name, args); value != "" {
 			text += " --" + name + " " + shellWord(value)
 		}
+	}
+	for value, rest := cutFlag(setFlag, args); value != ""; value, rest = cutFlag(setFlag, rest) {
+		text += " --" + setFlag + " " + shellWord(value)
 	}
 	return text
 }

@@ -69,6 +69,7 @@ type shardJSON struct {
 	Of            int      `json:"of"`
 	Servers       string   `json:"servers,omitempty"`
 	Faults        string   `json:"faults,omitempty"`
+	Settings      []string `json:"settings,omitempty"`
 
 	// Indexes lists the shards in this result, and Aborted those of them that ended early. Crashed lists the
 	// aborted ones whose process died or hung. A signal has ended the others.
@@ -96,6 +97,7 @@ func (p *program) describeShard(chosen []*scenarios.Scenario, o *scenarios.HuntO
 	s := &shardJSON{Build: build, Seeds: o.Seeds.String(), ExpectMutants: o.ExpectMutants, KeepGoing: o.KeepGoing,
 		Of: o.Shard.Of, Indexes: []int{o.Shard.Index}}
 	s.Servers, s.Faults = p.experiment.describe()
+	s.Settings = p.experiment.settings
 	for _, c := range chosen {
 		s.Scenarios = append(s.Scenarios, c.Name)
 	}

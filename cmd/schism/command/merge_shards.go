@@ -19,7 +19,7 @@ import (
 // merger collects the results of the shards of one hunt.
 type merger struct {
 	table scenarios.Table
-	// experiment gets the flags --servers and --faults of the hunt.
+	// experiment gets the flags --servers, --faults and --set of the hunt.
 	experiment experiment
 	// chosen lists the scenarios of the hunt.
 	chosen  []*scenarios.Scenario
@@ -40,6 +40,7 @@ func (m *merger) add(file string, data []byte) error {
 	if len(m.results) == 0 {
 		m.files = make(map[int]string)
 		m.experiment.restore(r.Shard.Servers, r.Shard.Faults)
+		m.experiment.settings = r.Shard.Settings
 		for _, name := range r.Shard.Scenarios {
 			s, err := m.table.Find(name)
 			if err == nil {
@@ -112,6 +113,8 @@ func compareShards(x, y *huntJSON) string {
 		return "the scenarios"
 	case a.Servers != b.Servers || a.Faults != b.Faults:
 		return "--servers or --faults"
+	case !slices.Equal(a.Settings, b.Settings):
+		return "--set"
 	case a.KeepGoing != b.KeepGoing:
 		return "--keep-going"
 	case a.mayBeSalvaged() || b.mayBeSalvaged():

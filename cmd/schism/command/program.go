@@ -23,7 +23,7 @@ import (
 type program struct {
 	table scenarios.Table
 	flag  tableFlag
-	// experiment holds the flags --servers and --faults.
+	// experiment holds the flags --servers, --faults and --set.
 	experiment experiment
 	// name begins its messages: "schism". start begins the commands that it prints, which a shell can run: "./schism".
 	name, start string

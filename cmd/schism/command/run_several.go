@@ -21,7 +21,7 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 		return errors.New("run takes only one case file; replay takes several")
 	}
 	if d != (display{}) {
-		return errors.New("with several scenarios, run takes no flag but --seed, --servers and --faults")
+		return errors.New("with several scenarios, run takes no flag but --seed, --servers, --faults and --set")
 	}
 	var chosen []*scenarios.Scenario
 	for _, name := range names {
@@ -81,7 +81,9 @@ func outline(r *scenarios.Report) string {
 func (p *program) experimentNotes(r *scenarios.Report) string {
 	text := harness.BriefOf(r, nil).Notes
 	for _, notice := range r.Notices {
-		text += "notice   " + notice + "\n"
+		if !strings.Contains(text, notice) {
+			text += "notice   " + notice + "\n"
+		}
 	}
 	if len(r.Violations) > 0 {
 		text += "replay   " + p.again("run", r.Scenario.Name, "--seed", fmt.Sprint(r.Seed)) + "\n"

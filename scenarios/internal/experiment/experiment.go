@@ -1,6 +1,6 @@
-// Package experiment describes the servers and the faults that a user gives a scenario in place of its own, by the
-// flags --servers and --faults or by the methods WithServers and WithFaults. It reads their notation, and fits a
-// workload to the faults. Package harness applies the changes to a scenario.
+// Package experiment describes the servers, faults and settings that a user gives a scenario in place of its own, by
+// the flags --servers, --faults and --set or by the methods WithServers, WithFaults and WithSetting. It reads their
+// notation, and fits a workload to the faults. Package harness applies the changes to a scenario.
 package experiment
 
 import (
@@ -16,6 +16,8 @@ import (
 type Changes struct {
 	// Sizes lists the numbers of servers from which each run draws one, or is nil.
 	Sizes Sizes
+	// Settings lists the settings that no run draws, or is nil.
+	Settings Settings
 	// Script is nil if the scenario keeps its plan.
 	Script Script
 	// FormerHealAt is the end of the plan that Script has replaced. The usual workload may last until then.
@@ -25,12 +27,18 @@ type Changes struct {
 }
 
 // IsZero reports whether nothing is replaced.
-func (c Changes) IsZero() bool { return c.Sizes == nil && c.Script == nil }
+func (c Changes) IsZero() bool { return !c.FixesSizes() && c.Settings == nil }
+
+// FixesSizes reports whether the runs no longer draw the scenario's own numbers of servers.
+func (c Changes) FixesSizes() bool { return c.Sizes != nil || c.Script != nil }
 
 // Flags returns the arguments of a subcommand that make the changes.
 func (c Changes) Flags() (args []string) {
 	if c.Sizes != nil {
 		args = append(args, "--servers", c.Sizes.String())
+	}
+	for _, s := range c.Settings {
+		args = append(args, "--set", s.String())
 	}
 	if c.Script != nil {
 		args = append(args, "--faults", c.Script.String())

@@ -71,6 +71,8 @@ const (
 
 // The names of the settings that hold facts about a run or its test.
 const (
+	// AllSettings is true in a case of a built-in scenario with a setting that earlier releases have ignored.
+	AllSettings = "all-settings"
 	// FinalReads and SkipLate are false in a shrunk case whose workload lists the final reads that it needs.
 	FinalReads = "clients.final-reads"
 	SkipLate   = "clients.skip-late"

@@ -81,6 +81,8 @@ var Table = []Row{
 	{Name: PerClient, Meaning: "The workload was drawn with this value of `Workload.PerClient`."},
 	{Name: ValueSize, Meaning: "The workload was drawn with this value of `Workload.ValueSize`."},
 
+	boolean(AllSettings, "false", "The built-in Raft and ZAB also apply the settings that their scenario never draws. "+
+		"A case file without a digest has `true`."),
 	boolean(FinalReads, "true", "The run ends with final reads."),
 	boolean(HardDeadlines, "false", "Each missed deadline is a violation."),
 	boolean(LeaderByElection, "true",

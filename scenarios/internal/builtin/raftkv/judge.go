@@ -9,6 +9,7 @@ import (
 	"schism/raft"
 	"schism/raft/kvapi"
 	"schism/scenarios/internal/builtin/locks"
+	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
@@ -87,11 +88,14 @@ func (k *RaftKV) calmPeriod(v sim.View, live checker.Verdict) kvspec.Calm {
 }
 
 // revocationDelay returns how long an expired lease can wait for its turn: a leader with small queues ends
-// smallUncommitted leases each time that it looks for them, and all leases of the history may have expired at once.
+// only a few leases each time that it looks for them, and all leases of the history may have expired at once.
 func (k *RaftKV) revocationDelay(history []sim.Op) (delay time.Duration) {
+	if !k.settings.Has(tuning.SmallQueues) {
+		return 0
+	}
 	for i := range history {
-		if op, ok := history[i].Input.(*kvapi.Op); ok && op.Kind == kvapi.LeaseGrant && k.isSmall[smallQueues] {
-			delay += raftLeaseEvery / smallUncommitted
+		if op, ok := history[i].Input.(*kvapi.Op); ok && op.Kind == kvapi.LeaseGrant {
+			delay += raftLeaseEvery / tuning.SmallUncommitted
 		}
 	}
 	return delay

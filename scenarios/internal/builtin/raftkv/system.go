@@ -12,6 +12,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/kvcheck"
+	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/plans/faultplan"
@@ -25,13 +26,13 @@ import (
 type RaftKV struct {
 	run   *harness.Run
 	Setup *RaftSetup
-	// parts are the functions and checks of the system, the same in each run.
-	parts harness.System
-	// variants marks the variants that this run has, see variants.
-	variants [variantCount]bool
-	// isSmall marks the limits that are small in this run, see smallLimits. applyConfigAt is the time at which changes
-	// of the membership take effect, and snapshotEvery the number of entries between two snapshots.
-	isSmall       [limitCount]bool
+	// parts are the functions and checks of the system. Only their deadlines and scope follow the settings.
+	parts    harness.System
+	settings tuning.Choice[kvserver.Config]
+	// The deadlines of this run allow for this election timeout, and this time between heartbeats.
+	election, heartbeat time.Duration
+	// applyConfigAt is the time at which changes of the membership take effect, and snapshotEvery the number of entries
+	// between two snapshots.
 	applyConfigAt raft.ConfigTime
 	snapshotEvery int
 	// mix and prefix are those of the workload in this run.
@@ -99,7 +100,7 @@ type RaftSetup struct {
 	Sessions bool
 	// GiveUp is the time after which a client gives an operation up; 0 is raftTimeout.
 	GiveUp time.Duration
-	// drawLimits makes each run draw the limits of the servers that are very small, see smallLimits.
+	// drawLimits makes each run draw the limits of the servers that are very small, see [tuning.Raft].
 	drawLimits bool
 	// journal records the committed entries even without watches, to check when leases end. The run then lasts until
 	// all leases have ended.
@@ -174,9 +175,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	}
 	k.drawSettings()
 	k.drawCorners()
-	if setup.Tune == nil { // else it may keep longer logs
-		k.parts.Bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
-	}
+	k.followSettings()
 	k.mail.Reset()
 	k.requests.Reset()
 	k.memory.Reset()
@@ -184,7 +183,6 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.Ledger.Reset()
 	k.sessionGhost.Reset()
 	k.memberChanges.Reset()
-	k.parts.Availability = k.availability()
 	k.Witness.reset()
 	if k.journal != nil {
 		k.journal.reset()
@@ -192,33 +190,19 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	return k.parts
 }
 
-// drawSettings draws the settings of the run.
-func (k *RaftKV) drawSettings() {
-	others := func(drawn bool) []bool {
-		if drawn {
-			return []bool{true}
-		}
-		return nil
-	}
-	for i := range k.isSmall {
-		k.isSmall[i] = harness.Pick(k.run, smallLimits[i].name, false, others(k.Setup.drawLimits)...)
-	}
-	k.applyConfigAt = raft.AtAppend
-	if harness.Pick(k.run, "config-at-apply", false, others(k.Setup.members.Ops > 0)...) {
-		k.applyConfigAt = raft.AtApply
-	}
-	k.snapshotEvery = harness.Pick(k.run, harness.SnapshotEvery, k.Setup.SnapshotEvery)
-	k.drawVariants()
-	if p := k.Setup.prefixes; len(p) > 0 {
-		k.prefix = harness.Pick(k.run, "key-prefix", p[0], p[1:]...)
-	}
-}
-
-// system returns the parts of the system.
-func (k *RaftKV) system() harness.System {
+// bounds returns the limits for the recovery after the last fault.
+func (k *RaftKV) bounds() checker.Bounds {
 	bounds := k.timing().Bounds()
 	bounds.Baseline = k.Setup.baseline()
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
+	if k.Setup.Tune == nil { // else it may keep longer logs
+		bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
+	}
+	return bounds
+}
+
+// system returns the parts of the system that are the same in each run.
+func (k *RaftKV) system() harness.System {
 	watch := []sim.Observer{k.ghost, k.sessionGhost, &k.Witness, &kvserver.Duties{Server: raftServerOf}}
 	if k.journal != nil {
 		watch = append(watch, k.journal)
@@ -227,8 +211,7 @@ func (k *RaftKV) system() harness.System {
 		watch = append(watch, &k.memberChanges)
 	}
 	return harness.System{
-		Server: k.server, Service: k.clients(), Replies: k.replies, Bounds: bounds,
-		SafetyOnly:  k.Setup.badElections,
+		Server: k.server, Service: k.clients(), Replies: k.replies,
 		Observers:   func() []sim.Observer { return watch },
 		Topics:      new(changes).topics,
 		Conformance: k.conformance,
@@ -251,27 +234,26 @@ func (k *RaftKV) conformance() []sim.Observer {
 
 // timing returns the worst delays without faults, from which the bounds are computed.
 func (k *RaftKV) timing() checker.Timing {
-	return checker.Timing{Election: k.Setup.longestElection(), RoundTrip: k.run.RoundTrip, Retry: raftPatience,
-		Heartbeat: raftHeartbeat}
+	return checker.Timing{Election: k.election, RoundTrip: k.run.RoundTrip, Retry: raftPatience, Heartbeat: k.heartbeat}
 }
 
 // availability returns how fast the store serves while a quorum works.
 func (k *RaftKV) availability() checker.Availability {
-	if k.Setup.MayStop || k.Setup.badElections {
+	if k.Setup.MayStop || k.parts.SafetyOnly {
 		return checker.Availability{}
 	}
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
-	a.Lingers = k.variants[noCheckQuorum]
-	a.Moves = k.Setup.leaderMoves > 0 || k.Setup.members.Ops > 0 || k.variants[noPreVote] || k.variants[noCheckQuorum]
-	if k.variants[forwarding] {
-		a.Answer.Usual += raftHeartbeat // a follower learns with the next heartbeat that its write is committed
+	a.Lingers = k.settings.Has(tuning.NoCheckQuorum)
+	a.Moves = k.Setup.leaderMoves > 0 || k.Setup.members.Ops > 0 || k.settings.Has(tuning.NoPreVote) || a.Lingers
+	if k.settings.Has(tuning.Forwarding) {
+		a.Answer.Usual += k.heartbeat // a follower learns with the next heartbeat that its write is committed
 	}
 	return a
 }
 
-// server returns the machine of a server.
-func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+// config returns the intended configuration of a server.
+func (k *RaftKV) config(id sim.NodeID, servers []sim.NodeID) kvserver.Config {
 	c := kvserver.DefaultConfig(id, servers)
 	c.Raft.Servers, c.Raft.ApplyConfigAt = servers, k.applyConfigAt
 	if k.Setup.members.Ops > 0 {
@@ -282,19 +264,10 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	c.SnapshotEvery = k.Setup.SnapshotEvery
 	c.ConfirmLeases, c.MaxLearners = true, cmp.Or(k.Setup.maxLearners, len(servers))
 	c.MaxSessions, c.LeaseEvery = maxSessions(len(k.run.Clients)), raftLeaseEvery
-	for i, limit := range smallLimits {
-		if k.isSmall[i] {
-			limit.set(&c)
-		}
-	}
+	k.settings.ApplyDrawn(&c)
 	if k.snapshotEvery != k.Setup.SnapshotEvery {
 		c.SnapshotEvery = k.snapshotEvery
 		c.Raft.SnapshotTrailing = min(c.Raft.SnapshotTrailing, k.snapshotEvery/2)
-	}
-	for i := range variants {
-		if k.variants[i] {
-			variants[i].set(&c)
-		}
 	}
 	if k.Setup.Tune != nil {
 		k.Setup.Tune(&c)
@@ -302,6 +275,13 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 	for _, set := range k.corners {
 		set(&c)
 	}
+	k.settings.ApplyRequested(&c)
+	return c
+}
+
+// server returns the machine of a server.
+func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+	c := k.config(id, servers)
 	if k.Ledger.Config = c; k.Setup.Mutate != nil {
 		k.Setup.Mutate(&c)
 	}
@@ -314,32 +294,6 @@ func (k *RaftKV) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
 		return k.Setup.Decorate(s)
 	}
 	return s
-}
-
-// limitCount is the number of smallLimits, smallQueues the place of one of them.
-const (
-	limitCount  = 8
-	smallQueues = 6
-)
-
-// smallUncommitted is the number of entries that a leader with small queues may have uncommitted.
-const smallUncommitted = 4
-
-// smallLimits are settings that each make one limit of a server so small that ordinary runs reach it all the time.
-var smallLimits = [limitCount]struct {
-	name string
-	set  func(*kvserver.Config)
-}{
-	{"small-apply-batch", func(c *kvserver.Config) { c.ApplyBatch = 1 }},
-	{"small-messages", func(c *kvserver.Config) { c.Raft.MaxBatchEntries, c.Raft.MaxBatchBytes = 2, 64 }},
-	{"small-inflight", func(c *kvserver.Config) { c.Raft.MaxInflight, c.Raft.MaxInflightBytes = 3, 100 }},
-	{"small-snapshot-chunks", func(c *kvserver.Config) { c.Raft.SnapshotChunk = 64 }},
-	{"no-trailing-log", func(c *kvserver.Config) { c.Raft.SnapshotTrailing = 0 }},
-	{"frequent-snapshots", func(c *kvserver.Config) { c.SnapshotEvery = 5 }},
-	smallQueues: {"small-queues", func(c *kvserver.Config) {
-		c.Raft.MaxUncommitted, c.Raft.MaxUncommittedBytes, c.Raft.MaxReads = smallUncommitted, 100, 2
-	}},
-	{"small-committed-bytes", func(c *kvserver.Config) { c.Raft.MaxCommittedBytes = 50 }},
 }
 
 // clients returns the clients of the store.
@@ -405,7 +359,7 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	c := kvserver.DefaultClientConfig(id, servers, s.Ops)
 	c.Recipe, c.NotBefore = s.Recipe, s.NotBefore
 	c.Timeout, c.Patience, c.Requests = cmp.Or(k.Setup.GiveUp, raftTimeout), raftPatience, &k.requests
-	c.Sessions, c.RoundRobin = k.Setup.Sessions, k.variants[forwarding]
+	c.Sessions, c.RoundRobin = k.Setup.Sessions, k.settings.Has(tuning.Forwarding)
 	c.WatchWithoutLeader = k.Setup.watchWithoutLeader
 	if k.run.Setting(recorded.Calls) == "" {
 		return kvserver.NewClient(c)

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/checker/zkspec"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/tuning"
 	"schism/scenarios/internal/builtin/zkcheck"
 	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/experiment"
@@ -25,7 +26,7 @@ import (
 type ZabZK struct {
 	run   *harness.Run
 	Setup *ZabSetup
-	// parts are the functions and checks of the system, the same in each run.
+	// parts are the functions and checks of the system. Only their deadlines and scope follow the settings.
 	parts harness.System
 	// snapshotEvery is the number of transactions between two snapshots.
 	snapshotEvery int
@@ -34,10 +35,12 @@ type ZabZK struct {
 	// containerEvery is how often leaders look for nodes that they delete of their own accord.
 	containerEvery time.Duration
 	// mix is that of the workload in this run, ensemble its membership at the start; the zero value means that all
-	// servers vote. variants marks the variants that the run has, see variants.
+	// servers vote.
 	mix      zkserver.Mix
 	ensemble zab.Ensemble
-	variants [variantCount]bool
+	settings tuning.Choice[zkserver.Config]
+	// tick is the tick for which the deadlines of this run allow.
+	tick time.Duration
 
 	mail  zkserver.Mail
 	ghost *zab.Ghost
@@ -155,23 +158,16 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 		r.Reuse = k
 	}
 	k.snapshotEvery = harness.Pick(r, harness.SnapshotEvery, setup.SnapshotEvery)
-	if setup.Tune == nil { // else it may keep longer logs
-		k.parts.Bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
-	}
-	if k.ensemble = setup.ensemble; setup.varied {
-		k.drawVariants()
-	}
+	k.drawSettings()
 	k.drawCorners()
+	k.followSettings()
 	// These clients abandon requests on purpose, so their scenarios let them finish before the faults end.
 	if span := r.Setting(recorded.Span); span != "" && span != "0s" && (setup.corners || setup.impolite) {
 		k.parts.SafetyOnly = true
 		r.Notice("the recovery is not judged where clients abandon requests on purpose, as in zab/zk/corners")
 	}
 	k.reference = nil
-	if setup.shortSessions {
-		k.sessionTimeout = harness.Pick(r, "session-timeout", 4*time.Second, 1500*time.Millisecond, time.Second,
-			600*time.Millisecond)
-	}
+	k.drawSessionTimeout()
 	k.mail.Reset()
 	k.ghost.Reset()
 	k.watchEvents.Reset()
@@ -191,11 +187,8 @@ func (k *ZabZK) system() harness.System {
 	if e := k.Setup.ensemble; e.Voters != 0 {
 		watch = append(watch, &observerSyncs{observers: e.Observers, run: k.run}, &k.memberChanges)
 	}
-	bounds := k.timing().Bounds()
-	bounds.All, bounds.Baseline = true, k.Setup.baseline()
-	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
 	return harness.System{
-		Server: k.server, Service: k.clients(), Bounds: bounds, Availability: k.availability(),
+		Server: k.server, Service: k.clients(),
 		SafetyOnly:  k.Setup.anyLeader,
 		Replies:     func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
 		Observers:   func() []sim.Observer { return watch },
@@ -204,6 +197,17 @@ func (k *ZabZK) system() harness.System {
 		Judge:       k.judge,
 		Pending:     k.pending,
 	}
+}
+
+// bounds returns the limits for the recovery after the last fault.
+func (k *ZabZK) bounds() checker.Bounds {
+	bounds := k.timing().Bounds()
+	bounds.All, bounds.Baseline = true, k.Setup.baseline()
+	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
+	if k.Setup.Tune == nil { // else it may keep longer logs
+		bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
+	}
+	return bounds
 }
 
 // baseline returns the share of runs that may miss a deadline.
@@ -227,7 +231,7 @@ func (k *ZabZK) conformance() []sim.Observer {
 // leader.
 func (k *ZabZK) timing() checker.Timing {
 	return checker.Timing{
-		Election: zabNotifyMax + 10*k.Setup.tick, RoundTrip: k.run.RoundTrip, Retry: zabConnect,
+		Election: zabNotifyMax + 10*k.tick, RoundTrip: k.run.RoundTrip, Retry: zabConnect,
 	}
 }
 
@@ -239,32 +243,35 @@ func (k *ZabZK) availability() checker.Availability {
 	}
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
-	a.Leader = checker.Allowance{Usual: 8 * k.Setup.tick, Reserve: 2*zabNotifyMax + 10*k.Setup.tick}
+	a.Leader = checker.Allowance{Usual: 8 * k.tick, Reserve: 2*zabNotifyMax + 10*k.tick}
 	a.Misled = true                        // a server may vote for one that it does not reach
-	a.Lag = k.Setup.tick + k.run.RoundTrip // commits are sent at once
+	a.Lag = k.tick + k.run.RoundTrip       // commits are sent at once
 	a.Moves = k.Setup.ensemble.Voters != 0 // leaders are removed
 	return a
 }
 
-// server returns the machine of a server.
-func (k *ZabZK) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+// config returns the intended configuration of a server.
+func (k *ZabZK) config(id sim.NodeID, servers []sim.NodeID) zkserver.Config {
 	c := zkserver.DefaultConfig(id, servers)
 	c.SnapshotEvery, c.Mail, c.ExtendedTypes = k.snapshotEvery, &k.mail, true
 	c.Zab.Tick, c.Zab.NotifyMax, c.Zab.SnapshotTrailing = k.Setup.tick, zabNotifyMax, c.SnapshotEvery/2
 	if k.ensemble.Voters != 0 {
 		c.Zab.Ensemble = k.ensemble
 	}
-	for i := range variants {
-		if k.variants[i] {
-			variants[i].set(&c)
-		}
-	}
+	k.settings.ApplyDrawn(&c)
 	if k.Setup.Tune != nil {
 		k.Setup.Tune(&c)
 	}
 	for _, set := range k.corners {
 		set(&c)
 	}
+	k.settings.ApplyRequested(&c)
+	return c
+}
+
+// server returns the machine of a server.
+func (k *ZabZK) server(id sim.NodeID, servers []sim.NodeID) sim.Machine {
+	c := k.config(id, servers)
 	k.Config, k.containerEvery = c, c.ContainerEvery
 	if k.Setup.Mutate != nil {
 		k.Setup.Mutate(&c)

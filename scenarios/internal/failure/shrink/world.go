@@ -56,8 +56,11 @@ func (s *Shrinking) usualSettings() bool {
 	return !slices.EqualFunc(was, s.Best.Settings, sameSetting)
 }
 
-// usual returns a setting of the best case with its default value, unless listEnding has set it.
+// usual returns a setting of the best case with its default value, unless listEnding or the user has set it.
 func (s *Shrinking) usual(of harness.Setting) harness.Setting {
+	if harness.ChangesOf(s.Best.Scenario).Settings.Has(of.Name) {
+		return of
+	}
 	for _, setting := range s.report.Settings {
 		if setting.Name == of.Name && !caseedit.IsOfEnding(of) {
 			return setting.Usual()

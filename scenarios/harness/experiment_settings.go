@@ -1,0 +1,124 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/recorded"
+	"schism/sim/printable"
+)
+
+// WithSetting returns a copy of s in whose runs a setting of the system has the given value:
+//
+//	scenarios.Must("raft/kv/calm").WithSetting("no-check-quorum", "true").WithFaults("2s deafen leader; 12s heal")
+//
+// The name is one that the system passes to [Pick], one of Cluster.Settings, or one that docs/reference/faults.md lists
+// for the built-in Raft and ZAB. A seed draws the same servers and faults as before. Cases record the setting, and the
+// shrinker keeps it. The copy has the name of s and no Want, and a hunt need not find its planted bug.
+//
+// WithSetting calls System.Setup, and panics with an error if the system has no such setting or refuses the value. If
+// one setting depends on another, give the other one first.
+func (s *Scenario) WithSetting(name, value string) *Scenario {
+	value, err := s.checkSetting(name, value)
+	if err != nil {
+		panic(fmt.Errorf("WithSetting of the scenario %s: %w", s.Name, err))
+	}
+	return s.withSettings(s.changes.Settings.With(name, value))
+}
+
+// withSettings returns a copy of s that has exactly the given settings, which it does not check.
+func (s *Scenario) withSettings(settings experiment.Settings) *Scenario {
+	c := s.clone()
+	c.changes.Settings = settings
+	c.Want = nil
+	return c
+}
+
+// chosenSettings returns the arguments of WithSetting.
+func (s *Scenario) chosenSettings() (settings []Setting) {
+	for _, chosen := range s.changes.Settings {
+		settings = append(settings, Setting{Name: chosen.Name, Value: chosen.Value})
+	}
+	return settings
+}
+
+// checkSetting returns value in the form that cases have, or an error if s cannot have the setting. A system may ask
+// for a setting, or list a value, only in some runs, so it takes many samples before it refuses one.
+func (s *Scenario) checkSetting(name, value string) (string, error) {
+	names := map[string]bool{}
+	var refusal error
+	for seed := range uint64(offerSamples) {
+		offers, setupErr := s.sampleOffers(seed, nil)
+		for other, o := range offers { // order: it fills a set
+			if s.System.letsChoose(other, o) {
+				names[other] = true
+			}
+		}
+
+		o, isAsked := offers[name]
+		if !isAsked || !names[name] {
+			continue
+		}
+		if d, err := time.ParseDuration(value); err == nil && o.isDuration {
+			value = d.String()
+		}
+		if refusal = s.System.checkValue(offers, Setting{Name: name, Value: value}); refusal != nil {
+			continue
+		}
+		_, err := s.withSettings(s.changes.Settings.With(name, value)).sampleOffers(seed, nil)
+		if err != nil && (setupErr == nil || err.Error() != setupErr.Error()) {
+			return "", err
+		}
+		return value, nil
+	}
+
+	switch {
+	case refusal != nil:
+		return "", refusal
+	case len(names) == 0:
+		return "", errors.New("the system has no settings; scenarios.Pick defines one")
+	}
+	return "", fmt.Errorf("there is no setting %s; the settings are %s", printable.Excerpt(name),
+		inWords(slices.Sorted(maps.Keys(names))))
+}
+
+// letsChoose reports whether a user may choose a setting for which a run of y has asked. Most of those that schism
+// records only keep the runs of old cases. A test may use such a name for a setting of its own, with other values.
+func (y *System) letsChoose(name string, o offer) bool {
+	row, _ := recorded.Find(name)
+	isOwn := y.Protocol.Deployment.Settings[name] != nil || row.Values != nil && !slices.Contains(row.Values, o.values[0])
+	isOfWorkload := name == recorded.Keys || name == recorded.PerClient || name == recorded.ValueSize
+	return isOwn || isOfWorkload || !isListed(name)
+}
+
+// checkValue returns an error if the offers of a run of y show that the value of s is wrong.
+func (y *System) checkValue(offers map[string]offer, s Setting) error {
+	o := offers[s.Name]
+	listed := slices.Compact(slices.Sorted(slices.Values(o.values)))
+	isPlain := slices.ContainsFunc(listed, plainValue.MatchString)
+	isCount := s.Name == SnapshotEvery || isListed(s.Name) && o.isNumber
+	n, _ := strconv.Atoi(s.Value)
+
+	want := ""
+	switch {
+	case slices.Contains(listed, s.Value):
+	case o.isBool && s.Value != "true" && s.Value != "false":
+		want = "true or false"
+	case s.Value == "" || s.Value != strings.TrimSpace(s.Value) || strings.ContainsAny(s.Value, "\r\n"):
+		want = "a value such as " + o.values[0]
+	case isCount && n < 1:
+		want = "a number from 1"
+	case !y.reads(offers, s) && !o.isBool, o.hasAlternatives && !isPlain && plainValue.MatchString(s.Value):
+		want = "one of " + strings.Join(listed, ", ")
+	}
+	if want == "" {
+		return nil
+	}
+	return fmt.Errorf("setting %s: want %s, not %s", s.Name, want, printable.Excerpt(s.Value))
+}

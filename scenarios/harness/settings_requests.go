@@ -1,0 +1,92 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/recorded"
+)
+
+// This file has the settings that a built-in scenario never draws, and reads only at a user's request. Earlier releases
+// ignored them in a case, so the run of a case reads them only under recorded.AllSettings.
+
+// allSettingsOn is the setting of a run that reads requests.
+var allSettingsOn = Setting{Name: recorded.AllSettings, Value: "true", usual: "true"}
+
+// requests holds the settings that a user has given a run.
+type requests struct{ run *Run }
+
+// RequestsOf returns the settings that a user has given the run r. Reading them leaves the random numbers of all other
+// settings in place. It is exported for schism's own packages only.
+func RequestsOf(r *Run) requests { return requests{r} }
+
+// Any reports whether a user has chosen some setting of the run.
+func (q requests) Any() bool { return q.run.hasChosen || q.run.readsRequests() && q.run.replays }
+
+// Schedule returns the faults of the run.
+func (q requests) Schedule() nemesis.Schedule { return q.run.schedule }
+
+// Warn is [Run.Notice] for a text that the report of a failure must also have.
+func (q requests) Warn(text string) {
+	q.run.Notice(text)
+	q.run.warnings = append(q.run.warnings, text)
+}
+
+// Switch returns the value of a setting that is false by default.
+func (q requests) Switch(name string) (isOn, isGiven bool) { return requested(q.run, name, false) }
+
+// Timeout returns the value of a setting that must lie between least and most.
+func (q requests) Timeout(name string, usual, least, most time.Duration) (value time.Duration, isGiven bool) {
+	value, isGiven = requested(q.run, name, usual)
+	if value < least || value > most {
+		Refuse(fmt.Errorf("setting %s: want %v to %v, not %v", name, least, most, value))
+	}
+	return value, isGiven
+}
+
+// requested returns the value that a user has given a setting, or else usual.
+func requested[T Settable](r *Run, name string, usual T) (value T, isGiven bool) {
+	addOffer(r, name, usual, nil)
+	if !r.isGiven(name) {
+		return usual, false
+	}
+	r.onRequest = append(r.onRequest, name)
+	if !r.readsRequests() {
+		return usual, false
+	}
+
+	if r.Setting(recorded.AllSettings) == "" {
+		r.record(allSettingsOn)
+	}
+	value = Pick(r, name, usual)
+	r.settings[len(r.settings)-1].single = false // even the usual value may override that of the scenario
+	r.revised++
+	return value, true
+}
+
+// readsRequests reports whether r is a new run, or that of a case with recorded.AllSettings.
+func (r *Run) readsRequests() bool {
+	isOn := func(s Setting) bool { return s.Name == allSettingsOn.Name && s.Value == allSettingsOn.Value }
+	return !r.replays || slices.ContainsFunc(r.given, isOn)
+}
+
+// ignoresRequest reports whether r lacks the named setting of its case only for want of recorded.AllSettings.
+func (r *Run) ignoresRequest(name string) bool {
+	return slices.Contains(r.onRequest, name) && !r.readsRequests()
+}
+
+// grantRequests gives a parsed case recorded.AllSettings, if it needs that setting and has no digest to keep.
+func (c *Case) grantRequests() {
+	isRecorded := slices.ContainsFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.AllSettings })
+	if c.Digest != 0 || isRecorded || len(c.Settings) == 0 || !c.Scenario.System.Protocol.Deployment.IsBuiltIn {
+		return
+	}
+
+	r := NewRunner(c.Scenario)
+	_ = r.Host.setUpCase(r.chooser, runConditions{}, c) // the run of the case reports the error
+	if len(r.Host.Run.onRequest) > 0 {
+		c.Settings = append(c.Settings, allSettingsOn)
+	}
+}

@@ -1,0 +1,116 @@
+package zabzk
+
+import (
+	"fmt"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/tuning"
+	"schism/zab"
+)
+
+// drawSettings draws the switches and the ensemble of a varied scenario, and offers all other settings to the user.
+func (k *ZabZK) drawSettings() {
+	// A planted bug replaces the rules, and half-is-enough counts all servers as voters.
+	s := k.Setup
+	mayBreak := s.Mutate == nil && !s.anyLeader && !s.varied && s.ensemble.Voters == 0
+
+	k.settings.Reset()
+	for i := range tuning.ZAB {
+		switch row := &tuning.ZAB[i]; {
+		case s.varied && row.OneIn > 0:
+			if harness.Vary(k.run, row.Name, false, row.Draws()...) {
+				k.settings.Drawn = append(k.settings.Drawn, row)
+			}
+		case mayBreak || !row.Breaks:
+			k.settings.Offer(row, harness.RequestsOf(k.run))
+		}
+	}
+
+	k.ensemble = s.ensemble
+	if s.varied {
+		k.drawEnsemble()
+	}
+}
+
+// drawSessionTimeout sets the timeout that the clients ask for, if the scenario has short sessions.
+func (k *ZabZK) drawSessionTimeout() {
+	const name, usual, least = "session-timeout", 4 * time.Second, 600 * time.Millisecond
+	if !k.Setup.shortSessions {
+		return
+	}
+	k.sessionTimeout = harness.Pick(k.run, name, usual, 1500*time.Millisecond, time.Second, least)
+	if (k.sessionTimeout < least || k.sessionTimeout > usual) && harness.RequestsOf(k.run).Any() {
+		harness.Refuse(fmt.Errorf("setting %s: want %v to %v, not %v", name, least, usual, k.sessionTimeout))
+	}
+}
+
+// followSettings fits the deadlines and the checks of the run to its settings.
+func (k *ZabZK) followSettings() {
+	k.tick = k.Setup.tick
+	if k.settings.HasRequests() {
+		c := k.config(k.run.Servers[0], k.run.Servers)
+		if err := k.settings.CheckOff(c); err != nil {
+			harness.Refuse(err)
+		}
+		k.tick = max(k.tick, c.Zab.Tick) // a shorter tick does not shorten the waits of an election
+	}
+
+	k.parts.HarmOnly = k.settings.Breaks()
+	k.parts.Bounds = k.bounds()
+	k.parts.Availability = k.availability()
+}
+
+// The names of the ensembles that a run can have.
+const (
+	majority  = "majority"
+	observers = "observers"
+	weights   = "weights"
+	hierarchy = "hierarchy"
+)
+
+// drawEnsemble draws the ensemble of the run.
+func (k *ZabZK) drawEnsemble() {
+	var others []string
+	if !k.Setup.majority {
+		others = []string{majority, observers, weights, hierarchy}
+	}
+	name := harness.Vary(k.run, "ensemble", majority, others...)
+	if k.Setup.majority && name != majority && harness.RequestsOf(k.run).Any() {
+		harness.Refuse(fmt.Errorf("setting ensemble: want %s, since only a majority recovers in this scenario", majority))
+	}
+	k.ensemble = ensembleOf(name, len(k.run.Servers))
+	k.parts.Members = nil
+	if k.ensemble.Voters != 0 {
+		k.parts.Members = zabMembership{&k.ensemble}
+	}
+}
+
+// ensembleOf returns the ensemble with the given name among n servers:
+//
+//	observers   up to three servers vote, the others observe
+//	weights     the vote of n1 counts twice, and that of the last server not at all
+//	hierarchy   three groups, n1 n4 n7, n2 n5 and n3 n6: a quorum has the majority of two groups
+func ensembleOf(name string, n int) zab.Ensemble {
+	all := zab.Servers(1<<n - 1)
+	switch name {
+	case observers:
+		voters := all & 0b111
+		return zab.Ensemble{Voters: voters, Observers: all &^ voters}
+	case weights:
+		g := zab.Group{Members: all}
+		for i := range n - 1 {
+			g.Weights[i] = 1
+		}
+		g.Weights[0] = 2
+		return zab.Ensemble{Voters: all, Groups: []zab.Group{g}}
+	case hierarchy:
+		groups := make([]zab.Group, min(3, n))
+		for i := range n {
+			g := &groups[i%len(groups)]
+			g.Members, g.Weights[i] = g.Members.With(zab.Slot(i)), 1
+		}
+		return zab.Ensemble{Voters: all, Groups: groups}
+	}
+	return zab.Ensemble{}
+}
