@@ -123,7 +123,8 @@ func runCaseText(t *testing.T, text string) *scenarios.Report {
 func TestCaseAppliesASettingOrNamesIt(t *testing.T) {
 	t.Parallel()
 	const text = "-- case --\nschema 2\nscenario raft/kv/calm\nseed 1\nservers 3\n%s\n" +
-		"-- workload --\nc1 1s put x 1.1\nc1 4s put x 1.2\nc2 8s put x 2.1\n-- schedule --\n2s deafen leader\n12s heal\n"
+		"-- workload --\nc1 1s put x 1.1\nc1 4s put x 1.2\nc2 8s put x 2.1\n" +
+		"-- schedule --\n2s deafen leader\n12s heal\n"
 	const setting = "setting no-check-quorum true\n"
 	const digest = "fdcdb5a390019728" // from a release that ignored the setting
 	for _, tt := range []struct{ head, notice string }{

@@ -92,7 +92,8 @@ func (s *Scenario) checkSetting(name, value string) (string, error) {
 // records only keep the runs of old cases. A test may use such a name for a setting of its own, with other values.
 func (y *System) letsChoose(name string, o offer) bool {
 	row, _ := recorded.Find(name)
-	isOwn := y.Protocol.Deployment.Settings[name] != nil || row.Values != nil && !slices.Contains(row.Values, o.values[0])
+	isOwn := y.Protocol.Deployment.Settings[name] != nil ||
+		row.Values != nil && !slices.Contains(row.Values, o.values[0])
 	isOfWorkload := name == recorded.Keys || name == recorded.PerClient || name == recorded.ValueSize
 	return isOwn || isOfWorkload || !isListed(name)
 }

@@ -67,5 +67,6 @@ func TestValueThatIsNoLongerOfferedStillReachesTheSystem(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rigWant(t, "value", fmt.Sprint(r.Notices), "[turbo]")
+	rigWant(t, "value", fmt.Sprint(r.Notices),
+		`[turbo the scenario does not list the value of the setting "mode turbo"]`)
 }

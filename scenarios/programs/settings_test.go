@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/edition"
 	"schism/sim"
@@ -68,5 +69,28 @@ func TestEditionChangesTheDefaultOfASetting(t *testing.T) {
 func TestTimingSettingsComeFromTheTable(t *testing.T) {
 	if got, want := fmt.Sprint(timingSettings()), "{[yield lag go.scheduler] [split net.reads]}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestWithSettingChoosesTheSettingsOfAClusterAndItsHost(t *testing.T) {
+	cluster, err := parseSettings(map[string][]string{"mode": {"safe", "fast"}}, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var run *runSettings
+	s := &harness.Scenario{Name: "s/calm", Servers: 1, System: harness.System{
+		Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return nil },
+		Setup: func(r *harness.Run) harness.System {
+			run = cluster.draw(r)
+			return harness.System{}
+		}}}
+
+	s.Plan = nemesis.Script(nil)
+	s = s.WithSetting("mode", "fast").WithSetting("yield", "7").WithSetting(raceSetting, raceOn)
+	for seed := range uint64(10) {
+		harness.DrawCase(s, seed, sim.NewSeeded(seed))
+		if run.own["mode"] != "fast" || run.Yield != 7 || !run.race {
+			t.Errorf("seed %d: the mode is %s, yield %d, and race %v", seed, run.own["mode"], run.Yield, run.race)
+		}
 	}
 }

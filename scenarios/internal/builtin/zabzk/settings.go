@@ -77,7 +77,7 @@ func (k *ZabZK) drawEnsemble() {
 	}
 	name := harness.Vary(k.run, "ensemble", majority, others...)
 	if k.Setup.majority && name != majority && harness.RequestsOf(k.run).Any() {
-		harness.Refuse(fmt.Errorf("setting ensemble: want %s, since only a majority recovers in this scenario", majority))
+		harness.Refuse(fmt.Errorf("setting ensemble: want %s, since only a majority recovers here", majority))
 	}
 	k.ensemble = ensembleOf(name, len(k.run.Servers))
 	k.parts.Members = nil
