@@ -180,6 +180,7 @@ var layers = []layer{
 		"scenarios/internal/experiment"}, forTools...)},
 	{"scenarios/programs/internal/guest", []string{"scenarios/programs/internal/guest/..."}},
 	{"scenarios/lesson", append([]string{"scenarios/recording", "scenarios/internal/builtin/raftkv",
+		"scenarios/internal/classify",
 		"scenarios/internal/builtin/zabzk", "scenarios/internal/builtin/splitbrain", "scenarios/lesson/...",
 		"scenarios/internal/builtin/tuning", "raft/...", "zab/..."}, forSystems...)},
 	{"scenarios/page", []string{"scenarios/lesson", "scenarios/recording"}},

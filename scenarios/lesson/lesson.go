@@ -8,11 +8,13 @@ package lesson
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/scenarios/lesson/internal/film"
 	"schism/sim/printable"
@@ -125,6 +127,9 @@ func (x *Experiment) cluster() (*cluster.Cluster, error) {
 	var err error
 	if c.Schedule, err = nemesis.ParseSchedule(x.Schedule); err != nil {
 		return nil, err
+	}
+	if classify.HasCalls(c.Schedule) {
+		return nil, errors.New(`the page's faults cannot have "call" or "end", since each client lists its operations`)
 	}
 	return c, turnOn(c, x.Switches)
 }

@@ -43,3 +43,14 @@ func find(t *testing.T, r *recording.Recording, value string) recording.Op {
 	}
 	return r.Ops[i]
 }
+
+// TestCallsAreRefused checks the lines that the page would otherwise show as faults, but never carry out.
+func TestCallsAreRefused(t *testing.T) {
+	for _, line := range []string{"1s call put x 1", "1s call get x at n2", "1s end"} {
+		x := first("raft")
+		x.Schedule = line
+		if _, err := x.Run(); err == nil || !strings.Contains(err.Error(), "cannot have") {
+			t.Errorf("%q has the error %v", line, err)
+		}
+	}
+}

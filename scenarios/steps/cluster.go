@@ -113,7 +113,7 @@ func (c *Cluster) Want(key, value string) {
 //
 //	c.Fault("crash %v", c.Leader())
 //
-// A fault that waits, such as "after leader-elected crash leader", waits for the next 10 s.
+// A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s.
 func (c *Cluster) Fault(format string, args ...any) {
 	c.run.t.Helper()
 	text := fmt.Sprintf(format, args...)
@@ -166,7 +166,11 @@ func (c *Cluster) call(text string) (string, error) {
 		text += " by " + c.client.String()
 	}
 
-	switch o := c.run.call(text, c.client); {
+	o := c.run.call(text, c.client)
+	if o.Refusal != "" {
+		text += fmt.Sprintf(": the server has replied %q", o.Refusal)
+	}
+	switch {
 	case !o.HasEnded || o.Outcome == sim.Unknown:
 		return "", fmt.Errorf("%s: %w", text, ErrUnknown)
 	case o.Err != nil:

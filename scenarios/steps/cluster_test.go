@@ -150,6 +150,33 @@ func TestOwnOperationsAndChosenClients(t *testing.T) {
 	}
 }
 
+func TestOperationAvoidsAPausedClient(t *testing.T) {
+	c := steps.Start(t, raft)
+	c.Fault("pause c1")
+	c.Must(c.Put("x", "1"))
+}
+
+func TestErrorHasTheRefusalOfAFollower(t *testing.T) {
+	c := steps.Start(t, raft)
+	follower := sim.Server(c.Leader().Number()%5 + 1)
+	c.Sleep(time.Second)
+	expect(t, fmt.Sprint(c.At(follower).Put("x", "1")), `(?i)has replied ".*leader`)
+}
+
+func TestWaitingFaultKeepsItsDelay(t *testing.T) {
+	c := steps.Start(t, raft)
+	c.Fault("2s after leader-elected crash leader")
+	c.Fault("crash leader")
+	second := c.Leader()
+
+	c.Sleep(time.Second)
+	c.Must(c.At(second).Put("x", "1"))
+	c.Sleep(time.Second)
+	if c.Leader() == second {
+		t.Error("the second leader has not crashed")
+	}
+}
+
 func BenchmarkSteps(b *testing.B) {
 	b.Run("standard", func(b *testing.B) {
 		runner := scenarios.NewRunner(scenarios.Must("raft/kv/standard"))

@@ -207,6 +207,28 @@ func TestStoryFailsWithoutTheQuorumRule(t *testing.T) {
 	expect(t, output, `(?s)(have accepted a write.*green -> ok.*SCHISM_SEED=1 .*){2}`)
 }
 
+func TestSkipHidesNoViolation(t *testing.T) {
+	output, _ := failing(t, func() {
+		steps.Run(t, memoryStore(scenarios.KV(1), false), func(t *testing.T, c *steps.Cluster) {
+			loseWrite(t, c)
+			t.SkipNow()
+		}, scenarios.WithShrinking(0))
+	})
+	expect(t, output, "VIOLATION linearizability")
+}
+
+func TestPanicNamesItsSeed(t *testing.T) {
+	output, _ := failing(t, func() {
+		runs := 0
+		steps.Run(t, raft, func(*testing.T, *steps.Cluster) {
+			if runs++; runs == 2 {
+				panic("of the test")
+			}
+		})
+	})
+	expect(t, output, "repeat   SCHISM_SEED=2 ", "panic: of the test")
+}
+
 func TestWalkFindsTheCanary(t *testing.T) {
 	output, dir := failing(t, func() {
 		steps.Check(t, scenarios.Must("raft/kv/canary"), walk, scenarios.WithShrinking(300))

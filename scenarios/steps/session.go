@@ -106,8 +106,11 @@ func (e *session) try(t rapid.TB, seed uint64, test func(*Cluster)) {
 		switch {
 		case e.failed != nil && t.Failed(): // rapid is shrinking, and needs only the assertions
 			e.failed = r
-		case (e.failed == nil || e.lacksVerdict) && (isComplete || isAbandoned || t.Failed()):
+		case (e.failed == nil || e.lacksVerdict) && (isComplete || isAbandoned || t.Failed() || e.t.Skipped()):
 			e.judge(r)
+		case t == e.t: // the test of Run has panicked; under Check, rapid reports that
+			t.Fail()
+			e.failed = r
 		}
 	}()
 

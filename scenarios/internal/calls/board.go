@@ -14,6 +14,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"schism/nemesis"
@@ -35,6 +36,8 @@ type Order struct {
 	// Result is the answer. Err is set if that answer is an error of the store, such as a bad version.
 	Result string
 	Err    error
+	// Refusal describes the reply with which a server has made the client give up, or is "".
+	Refusal string
 
 	// request is the input of the open operation in the history, or of the next one.
 	request any
@@ -93,8 +96,8 @@ func (b *Board) Check(call classify.Call) error {
 	case text == "":
 		return nil
 	case !b.TakesCalls():
-		return errors.New("this system takes no calls: they need the default client of a ServiceOf, or that of a " +
-			"whole program")
+		return errors.New("this system takes no calls: they need the default client of a ServiceOf, or the Clients " +
+			"of a programs.Cluster")
 	case by != 0 && !slices.ContainsFunc(b.desks, func(d *Desk) bool { return d.id == by }):
 		return fmt.Errorf("%s takes no calls", by)
 	}
@@ -102,11 +105,18 @@ func (b *Board) Check(call classify.Call) error {
 	return err
 }
 
-// choose returns the running client with the fewest orders, or nil. If by is not 0, only that client counts.
+// choose returns the running client with the fewest orders, or nil. If by is not 0, only that client counts. A paused
+// client is the last resort, since it cannot begin the call.
 func (b *Board) choose(v sim.View, by sim.NodeID) (best *Desk) {
+	load := func(d *Desk) int {
+		if v.Paused(d.id) {
+			return math.MaxInt
+		}
+		return len(d.orders)
+	}
 	for _, d := range b.desks {
 		isEligible := v.Up(d.id) && !d.isClosed && (by == 0 || by == d.id)
-		if isEligible && (best == nil || len(d.orders) < len(best.orders)) {
+		if isEligible && (best == nil || load(d) < load(best)) {
 			best = d
 		}
 	}

@@ -23,6 +23,12 @@ type Dialect interface {
 	Conclude(o *Order, request, output any) (next any)
 }
 
+// refusalReader is a [Dialect] that can tell why a server has refused a request.
+type refusalReader interface {
+	// Refusal returns the error in a reply, or "" if the message is no reply.
+	Refusal(sim.Message) string
+}
+
 const (
 	// timerPause is the timer with which each kind of client begins its next operation. The client would set it by the
 	// time of the heal, so an open desk takes it over.
@@ -110,6 +116,9 @@ func (d *Desk) relay(now sim.Time, ev sim.Event, out *sim.Effects) {
 		return f, f.Kind != sim.EffectSetTimer || f.Timer != timerPause
 	})
 
+	if r, ok := d.Dialect.(refusalReader); ok && hasEnded && end.Outcome != sim.OK {
+		d.orders[0].Refusal = r.Refusal(ev.Msg)
+	}
 	if hasEnded {
 		d.conclude(end.Outcome, end.Value)
 	}

@@ -11,9 +11,13 @@ import (
 
 // This file has the single lines of a script that a test writes step by step.
 
-// ParseLine reads a line of a script without its time, such as "crash n2".
+// ParseLine reads a line of a script without its time, such as "crash n2". A line that waits for a mark or a state
+// may keep its delay, as in "30ms after leader-elected crash leader".
 func ParseLine(text string, names *nemesis.Names) (nemesis.Entry, error) {
-	script, err := Parse("0s "+text, names)
+	if !delayedTrigger.MatchString(text) {
+		text = "0s " + text
+	}
+	script, err := Parse(text, names)
 	if syntax, ok := errors.AsType[*nemesis.SyntaxError](err); ok {
 		return nemesis.Entry{}, errors.New(timeInExample.ReplaceAllString(syntax.Err.Error(), "(a valid step: "))
 	}
@@ -26,7 +30,10 @@ func ParseLine(text string, names *nemesis.Names) (nemesis.Entry, error) {
 	return script[0], nil
 }
 
-var timeInExample = regexp.MustCompile(`\(a valid line: \S+ `)
+var (
+	delayedTrigger = regexp.MustCompile(`(?i)^\s*\d\S*\s+(after|when)\s`)
+	timeInExample  = regexp.MustCompile(`\(a valid line: \S+ `)
+)
 
 // StartingAt returns the entry e at the given time. If e waits for a mark or a state, it waits from then on, and for
 // triggerWait unless it has a limit of its own.

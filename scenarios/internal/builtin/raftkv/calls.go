@@ -45,6 +45,14 @@ func (dialect) Conclude(o *calls.Order, request, output any) any {
 	return nil
 }
 
+// Refusal returns the error in a reply, such as that of a follower.
+func (dialect) Refusal(m sim.Message) string {
+	if r, ok := m.(*kvapi.Response); ok {
+		return r.Out.Code.String()
+	}
+	return ""
+}
+
 // clientOf returns the client in a machine, which may sit behind a desk.
 func clientOf(m sim.Machine) (_ *kvserver.Client, ok bool) {
 	if d, isDesk := m.(*calls.Desk); isDesk {

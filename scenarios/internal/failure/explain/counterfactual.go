@@ -10,6 +10,7 @@ import (
 
 	"schism/nemesis"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/caseedit"
 	"schism/scenarios/internal/failure/pool"
 	"schism/sim"
@@ -199,8 +200,12 @@ func (s *neighbourSearch) scheduleChanges() [][]Change {
 		if e.Do == nemesis.Fault(nemesis.Recover{}) {
 			continue // the recovery at the end is there for the checkers
 		}
+		noun := "fault"
+		if classify.IsCall(e) {
+			noun = "line"
+		}
 		change := func(what, predicate string, f func(c *harness.Case)) Change {
-			condition := fmt.Sprintf("the fault %q %s", e, predicate)
+			condition := fmt.Sprintf("the %s %q %s", noun, e, predicate)
 			return Change{What: e.String() + ": " + what, condition: condition, apply: f}
 		}
 		at := func(d time.Duration) Change {
