@@ -49,7 +49,10 @@ func (h *host) drawHabits() {
 		h.habits.epilogue = epilogue
 	}
 	lacksSettle := h.system.isWholeProgram() && h.y.Service != nil && h.scenario.Settle == 0 && !h.scenario.Whole
-	if lacksSettle && h.system.SafetyOnly && Has(r, recorded.DefaultSettle) {
+	// The time for the final reads stands in for Settle. A run that has them still records the setting, since the
+	// shrinker may remove them. Its case would then end at HealAt, and have no verdict once its bug is fixed.
+	hasFinalReads := r.hasFinalReads && h.habits.readsFinally && !h.system.SafetyOnly
+	if lacksSettle && Has(r, recorded.DefaultSettle) && !hasFinalReads {
 		h.habits.epilogue += time.Minute * r.timeouts
 	}
 	h.habits.comparesPatiently = epilogue > 0 && Has(r, recorded.PatientComparison)

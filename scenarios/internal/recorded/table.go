@@ -14,7 +14,7 @@ var Table = []Row{
 		"An empty or cut-off body answers a read even if its request has a path. `Replies.Successes` settles each "+
 			"reply that shows no damage."),
 	correction(DefaultSettle, "false", "true",
-		"Under `SafetyOnly`, whole programs get the default of `Scenario.Settle`."),
+		"Without final reads, whole programs get the default of `Scenario.Settle`."),
 	correction(EndingEarly, "false", "true",
 		"A run does not wait for a server that a known finding keeps down."),
 	correction(EpilogueTime, "false", "true",
