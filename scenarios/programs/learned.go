@@ -145,7 +145,7 @@ func (b *blueprint) replyReader(run *runSettings, saved string) node.Replies {
 	}
 	harness.Revise(run.Run.Run, recorded.Shapes, value, value)
 	r.SeesDamage = harness.Has(run.Run.Run, recorded.DamagedReplies)
-	r.MasksWords = harness.Has(run.Run.Run, recorded.MaskedWords)
+	r.MasksWords = run.MasksWords()
 	if value == unlearned {
 		return r
 	}

@@ -19,6 +19,7 @@ import (
 	"schism/scenarios/internal/survey"
 	"schism/scenarios/programs"
 	"schism/scenarios/services"
+	"schism/scenarios/steps"
 	"schism/sim"
 )
 
@@ -132,6 +133,16 @@ func TestRedisClientsLearnReplies(t *testing.T) {
 		c := undeclared("kv", args)
 		c.Clients = programs.Redis{Port: 6379, Workload: services.Workload{PerClient: []int{14}}}
 		contains(t, outcomeOf(settling(t, c, leaderCrashes).Run(1, scenarios.Options{})), want)
+	}
+}
+
+func TestRedisClientsReadAValueThatLooksLikeAnError(t *testing.T) {
+	for _, edition := range []int{0, 2} {
+		c := objects("kv", programs.Redis{Port: 6379})
+		c.Edition = edition
+		s := steps.Start(t, settling(t, c, ""))
+		s.Must(s.Put("status", "error: disk full"))
+		s.Want("status", "error: disk full")
 	}
 }
 

@@ -40,7 +40,8 @@ var Table = []Row{
 		"With `lenient`, any `msg_id` is accepted, the errors 20 and 22 of `lin-kv` count as the same answer, and "+
 			"the end of a run only repeats requests."),
 	correction(MaskedWords, "false", "true",
-		"A reply keeps its learned meaning if it repeats a key or a value that has no digit."),
+		"A reply keeps its learned meaning if it repeats a key or a value that has no digit. Over Redis, a read may "+
+			"return a written value that begins with `err` or `error`."),
 	correction(Pacing, "pauses", Timetable,
 		"Maelstrom's clients follow a common timetable. With `pauses`, each counts its pauses from its last reply."),
 	correction(PatientComparison, "false", "true",
