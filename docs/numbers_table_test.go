@@ -152,6 +152,8 @@ func statementsOfReference(r sourceReader) []statement {
 		states(faults, "recover {} s after the last fault, which must end within {} minutes",
 			r.constant(script, "RecoverAfter"), r.constant(script, "MaxLength")),
 		states(faults, "does so for at least {} s,", r.constant(script, "triggerWait")),
+		states(faults, "pauses of up to {} s,", r.constant(internalDir+"observe/writegap/writegap.go", "Pause")),
+		states(faults, "with at most {} operations", r.constant(harnessDir+"story_examples.go", "maxShownOps")),
 		states(faults, "can have up to {} servers", r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
 
 		states(commandPage, "one event. The default is {} s,",

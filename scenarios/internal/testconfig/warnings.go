@@ -12,7 +12,7 @@ import (
 
 // variables lists the variables for users, without the prefix SCHISM_.
 var variables = strings.Fields(`ARTIFACTS CACHE CASE CONTAINER COVERPROFILE CPUTIME EMULATOR EXPENSIVE HANG IMAGE LOG
-	MOUNT REUSE RUNS SAVE SEED SEEDS SHARD SHARDS STRICT TIME WATCH`)
+	MOUNT REBUILD REUSE RUNS SAVE SEED SEEDS SHARD SHARDS STRICT TIME WATCH`)
 
 // suggested matches the names in a suggestion.
 var suggested = regexp.MustCompile(`[A-Z]+`)

@@ -39,6 +39,24 @@ type step struct {
 	deaf, reached, holders []sim.NodeID
 	// lost counts the messages that were lost in the outages that this fault began.
 	lost int
+	// members is the last committed membership.
+	members checker.Membership
+}
+
+// voters counts the servers that turn some set into a quorum, and those of them that the node reaches.
+func (s *step) voters() (reached, all int) {
+	var voters checker.ServerSet
+	for set := range s.members.Members() + 1 {
+		for own := checker.ServerSet(1); own <= set; own <<= 1 {
+			if s.members.Quorum(set) && !s.members.Quorum(set&^own) {
+				voters |= own
+			}
+		}
+	}
+	for _, n := range s.reached {
+		reached += int(voters >> (n.Number() - 1) & 1)
+	}
+	return reached, voters.Len()
 }
 
 // auditor checks sentences against the trace of a run. It shares no code with the narrator and the slice.
@@ -53,9 +71,16 @@ type auditor struct {
 	crashes []sim.NodeID
 	// checked counts the claims by pattern.
 	checked map[string]int
+	// membership returns the last committed membership, and membersAt holds it for each step.
+	membership func() checker.Membership
+	membersAt  map[uint64]checker.Membership
 }
 
-func (a *auditor) Observe(v sim.View, _ *sim.StepInfo) error { a.view = v; return nil }
+func (a *auditor) Observe(v sim.View, s *sim.StepInfo) error {
+	a.view = v
+	a.membersAt[s.Seq] = a.membership()
+	return nil
+}
 
 func (a *auditor) Trace(r *sim.Record) {
 	if r.Lost != "" {
@@ -162,7 +187,13 @@ var claims = []claim{
 	{regexp.MustCompile(`in the log of ([n\d ]+), (\d+) of`),
 		func(s *step, m []string) bool { return !s.leads || is(s.holders, m[1]) && is(len(s.holders), m[2]) }},
 	{regexp.MustCompile(`is cut off from ([n\d ]+)`), func(s *step, m []string) bool { return is(s.deaf, m[1]) }},
-	{regexp.MustCompile(`which reaches (\d+) of`), func(s *step, m []string) bool { return is(len(s.reached), m[1]) }},
+	{regexp.MustCompile(`which reaches (\d+) of (\d+) (\w+)`), func(s *step, m []string) bool {
+		if !strings.HasPrefix(m[3], "voter") {
+			return is(len(s.reached), m[1])
+		}
+		reached, all := s.voters()
+		return is(reached, m[1]) && is(all, m[2])
+	}},
 	{regexp.MustCompile(`(\d+) messages? \w+ lost`), func(s *step, m []string) bool { return is(s.lost, m[1]) }},
 	{regexp.MustCompile(`receives from (\w+) (\w+)`),
 		func(s *step, m []string) bool { return is(s.from, m[1]) && strings.HasPrefix(s.message, m[2]) }},
@@ -206,7 +237,11 @@ func (a *auditor) event(seq uint64, at sim.Time, text string) {
 	if s.node == 0 {
 		want = regexp.MustCompile(`Faulted (?:before \S+ )?(.*)`).FindStringSubmatch(s.text)[1]
 	}
-	if s.at != at || !strings.Contains(text, want) {
+	inPercent := regexp.MustCompile(`\d+ppm`).ReplaceAllStringFunc(want, func(amount string) string {
+		ppm, _ := strconv.ParseFloat(strings.TrimSuffix(amount, "ppm"), 64)
+		return strconv.FormatFloat(ppm/1e4, 'f', -1, 64) + "%"
+	})
+	if s.at != at || !strings.Contains(text, inPercent) {
 		a.t.Errorf("%q at %s is not about %s", text, at, s.text)
 	}
 	a.sentence(text, s)
@@ -251,10 +286,19 @@ func audit(t *testing.T, s *harness.Scenario, seed uint64, checked map[string]in
 	c := harness.DrawCase(s, seed, sim.NewSeeded(seed))
 	runner := c.Runner()
 	a := &auditor{t: t, replica: runner.Host.Replica, steps: []*step{{}}, began: map[sim.Touch]*step{},
-		checked: checked}
+		checked: checked, membersAt: map[uint64]checker.Membership{}}
+	a.membership = func() checker.Membership {
+		if m := runner.Host.Run.Members(); m != nil {
+			return m
+		}
+		return runner.Host.System().Members
+	}
 	r, err := runner.RunCase(c, harness.Options{Story: true, Trace: a, Watch: a})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, s := range a.steps {
+		s.members = a.membersAt[s.seq]
 	}
 	for _, m := range r.Moments {
 		a.event(m.Seq, m.At, m.Text)
