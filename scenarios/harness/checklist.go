@@ -15,8 +15,8 @@ import (
 // own packages only.
 func ChecklistOf(r *Run) *checklist.Log { return &r.checklist }
 
-// addChecklist sets r.Checklist for a run that has its verdict. No user can remove a check of the built-in systems, so
-// their runs do without.
+// addChecklist sets r.Checklist for a run that has its verdict. The checks of the built-in systems belong to schism and
+// not to a user's test, so their runs do without.
 func (h *host) addChecklist(r *Report) {
 	if h.system.Protocol.Deployment.IsBuiltIn {
 		return

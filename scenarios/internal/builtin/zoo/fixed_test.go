@@ -17,6 +17,8 @@ func TestShrunkCasesPassOnceFixed(t *testing.T) {
 		}
 		t.Run(m.name(), func(t *testing.T) {
 			m.skipIfSlowToStudy(t)
+			// A mutant has a new System. Like the fixed one, it must count as built in, whose cases record no checks.
+			m.scenario.System.Protocol.Deployment.IsBuiltIn = true
 			c, err := scenarios.CaseOf(m.scenario, m.seed)
 			if err != nil {
 				t.Fatal(err)

@@ -28,7 +28,7 @@ var reverts = []struct {
 		{"healthyLeader() bool {", "healthyLeader() bool { if REVERTED { return s.leader != 0 };"},
 		{"serving() ServerSet {", "serving() ServerSet { if REVERTED { return s.core.servers };"}}},
 	{"raft-kv-swarm-106255", "scenarios/internal/builtin/raftkv/system.go",
-		[][2]string{{"a.Answer.Usual += raftHeartbeat", "if !REVERTED { a.Answer.Usual += raftHeartbeat }"}}},
+		[][2]string{{"a.Answer.Usual += k.heartbeat", "if !REVERTED { a.Answer.Usual += k.heartbeat }"}}},
 }
 
 func revertNumber(i int) string { return strconv.Itoa(len(slips) + len(breaches) + 1 + i) }
