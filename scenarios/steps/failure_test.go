@@ -221,7 +221,8 @@ func TestPanicNamesItsSeed(t *testing.T) {
 	output, _ := failing(t, func() {
 		runs := 0
 		steps.Run(t, raft, func(*testing.T, *steps.Cluster) {
-			if runs++; runs == 2 {
+			runs++
+			if runs == 2 {
 				panic("of the test")
 			}
 		})

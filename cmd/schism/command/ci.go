@@ -170,7 +170,8 @@ func (p *program) newGuard(patterns []string, o ciOptions) (*guard, error) {
 		count = endless
 	}
 	seeds := scenarios.Seeds{First: 1, Last: count}
-	if g.commit = g.commitOf(o.commit, commitOfBinary()); g.commit == "" {
+	g.commit = g.commitOf(o.commit, commitOfBinary())
+	if g.commit == "" {
 		g.commit = noCommit
 	} else if seeds, err = scenarios.CommitSeeds(g.commit, count); err != nil {
 		return nil, err
