@@ -108,6 +108,7 @@ var layers = []layer{
 	{"scenarios/internal/checkout", []string{"sim/printable"}},
 	{"scenarios/internal/observe/stall", nil},
 	{"scenarios/internal/observe/writegap", []string{"sim"}},
+	{"scenarios/internal/observe/raftrules", []string{"sim"}},
 	{"scenarios/internal/observe/expense", []string{"sim", "sim/printable", "scenarios/internal/brief"}},
 	{"scenarios/services", []string{"sim/...", "checker/...", "scenarios/harness", "scenarios/internal/padding",
 		"scenarios/internal/checklist",
