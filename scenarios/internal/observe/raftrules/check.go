@@ -126,6 +126,8 @@ func (c *checker) send(m *Message) {
 	case m.Kind == Vote:
 		c.checkCampaign(m)
 		c.checkKeepsEntries(m)
+	case m.Kind == PreVote && m.Log.isEntry(): // a pre-vote need not name its log
+		c.checkKeepsEntries(m)
 	case m.isFromLeader():
 		c.checkLeader(m)
 		if !c.isOutdated(m) {

@@ -32,6 +32,8 @@ var breaches = []struct{ rule, script, text string }{
 		"n1 had entry 2 of term 1, but voted in term 2 for n3, whose log ended with entry 1 of term 1"},
 	{KeepsEntries, ahead + "1 wins 2 2^1; 1>2 append 2 2^1; 2 restarts; 2>3 vote 3 0^0",
 		"n2 acknowledged entry 2 of term 1, but its log as a candidate of term 3 was empty"},
+	{KeepsEntries, ahead + "2 restarts; 2>3 prevote 2 1^1",
+		"n2 acknowledged entry 2 of term 1, but its log as a candidate of term 2 ended with entry 1 of term 1"},
 	{PreviousEntry, ahead + "1>3 append 1 2^1 +1 yes", "n3 accepted entries after entry 2 of term 1, which never reached it"},
 	{LogMatching, ahead + "2 wins 2 2^1; 2>3 append 2 1^1 +1b",
 		"n2 sent entry 2 of term 1 with other content than n1 had sent"},
@@ -91,6 +93,7 @@ func TestLegalHabitsRaiseNoAlarm(t *testing.T) {
 		{"a later leader truncates without a reply", ahead + "1 restarts; 3>1 vote 2 1^1 yes; 3>2 append 2 1^1;" +
 			"2>1 vote 3 1^1"},
 		{"a campaign is sent late", founded + "1 wins 3 1^1; 1>2 append 3 1^1 +3 yes; 2>3 vote 2 1^1"},
+		{"a pre-vote is sent late, or names no log", ahead + "2>3 prevote 2 1^1; 2 restarts; 2>3 prevote 2 0^0"},
 		{"a deposed leader reads its successor's log", founded + "1>3 append 1 1^1 +1 lost; 2>3 vote 2 1^1 yes;" +
 			"2>1 append 2 1^1 +2 yes; 1>3 append 1 1^1 +2 c2 no"},
 		{"an old leader still offers its entry", founded + "2>3 vote 2 1^1 yes; 2>3 append 2 1^1 +2 yes;" +

@@ -67,16 +67,16 @@ func (c *checker) checkUpToDate(reply *Message) {
 	}
 }
 
-// checkKeepsEntries checks [KeepsEntries] for a request for votes. A candidate accepts no entries of earlier terms, so
-// it has stored those that it has acknowledged before its campaign began. Once it has met a leader of this term or of a
-// later one, the request may be older than its log.
+// checkKeepsEntries checks [KeepsEntries] for a request for votes or pre-votes. It must know that the request was
+// composed after the acknowledged entries were stored. That is so if the server has restarted in between. It is also so
+// if a candidate has met only leaders of earlier terms, since it rejects those once its campaign has begun.
 func (c *checker) checkKeepsEntries(m *Message) {
 	horizon := c.horizons[m.number]
-	if horizon >= m.Term {
+	held := c.trim(c.server(m.From).durable.log, horizon)
+	if !held.last.isEntry() || !m.Log.isBehind(held.last) {
 		return
 	}
-	held := c.trim(c.server(m.From).durable.log, horizon)
-	if held.last.isEntry() && m.Log.isBehind(held.last) {
+	if held.shown.incarnation < m.incarnation || m.Kind == Vote && horizon < m.Term {
 		c.raise(KeepsEntries, m, []*Message{held.shown}, "%s acknowledged %s, but its log as a candidate of term %d %s",
 			m.From, held.last, m.Term, describeEnd(m.Log))
 	}
