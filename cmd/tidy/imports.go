@@ -169,7 +169,7 @@ var layers = []layer{
 		"scenarios/internal/ownpanic", "scenarios/internal/observe/expense", "scenarios/internal/debugger",
 		"scenarios/services", "scenarios/internal/padding", "scenarios/internal/observe/programio",
 		"scenarios/internal/calibrate", "scenarios/internal/handover", "scenarios/internal/waiting",
-		"scenarios/cachedir", "scenarios/gotool",
+		"scenarios/cachedir", "scenarios/gotool", "scenarios/internal/observe/raftrules",
 		"scenarios/internal/classify", "scenarios/internal/observe/overlap", "scenarios/internal/plans/sweep",
 		"scenarios/internal/observe/copies", "scenarios/internal/failure/interruptions"}, forTools...)},
 	{"scenarios/programs/gotest", append([]string{"scenarios/programs/internal/...", "scenarios/internal/hunt",

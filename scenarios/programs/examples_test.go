@@ -29,7 +29,7 @@ var (
 )
 
 // examples returns the cluster of each example with a planted bug, or healthy for "".
-var examples = map[string]func(bug string) programs.Cluster{"kv": kv, "counter": counter, "raft": raft}
+var examples = map[string]func(bug string) programs.Cluster{"kv": kv, "counter": counter, "raft": ruledRaft}
 
 func kv(bug string) programs.Cluster {
 	return programs.Cluster{
@@ -70,6 +70,14 @@ func raft(bug string) programs.Cluster {
 		},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Refused: []int{503}},
 	}
+}
+
+// ruledRaft is raft with the rules of Raft. They report most of its bugs before any other check does.
+func ruledRaft(bug string) programs.Cluster {
+	c := raft(bug)
+	c.Raft = &programs.Raft{Names: map[string]string{
+		"lastLogIndex": "Index", "lastLogTerm": "LogTerm", "prevLogIndex": "Index", "prevLogTerm": "LogTerm"}}
+	return c
 }
 
 // appendingRaft is raft with a workload in which no later write hides a lost one.
@@ -135,7 +143,9 @@ func TestBugsAreFoundShrunkAndExplained(t *testing.T) {
 			if cluster == nil {
 				cluster = plantedCluster
 			}
-			s := usual(t, cluster(tt.bug), tt.scenario)
+			unruled := cluster(tt.bug)
+			unruled.Raft = nil // these stories explain the harm that a bug does
+			s := usual(t, unruled, tt.scenario)
 			r := shortestFailure(t, s)
 			c := scenarios.DrawCase(s, r.Seed, sim.NewSeeded(r.Seed))
 			c.Expect = r.ID()

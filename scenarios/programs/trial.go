@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -91,9 +92,10 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 			return nil, trialError(whole.afterViolation(problems...))
 		}
 	}
-	if problem := t.localReadProblem(); problem != "" {
+	if problem := cmp.Or(t.localReadProblem(), t.raftProblem()); problem != "" {
 		return nil, trialError([]string{problem})
 	}
+	problems = append(problems, t.raftWarnings()...)
 	if problem := t.takeoverProblem(*c); problem != "" {
 		if b.clients == nil { // otherwise the takeover may need a request
 			return nil, errors.New(problem)

@@ -20,6 +20,12 @@ type Message struct {
 	Request *Message
 	// Texts holds the strings in the message, also those for which Fields has no room.
 	Texts []string
+
+	// A decoder for checks sets Body in place of Fields and Texts. Target is the path of a request, or its method with
+	// the name of the service. IsError is set for a reply that the transport marks as an error.
+	Body    any
+	Target  string
+	IsError bool
 }
 
 // String returns the method and the fields. A reply has the method of its request: "AppendEntries reply Term=3".

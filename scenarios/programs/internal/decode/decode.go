@@ -1,6 +1,6 @@
-// Package decode turns the bytes that programs send into messages with values, for reports. It recognizes HTTP/1,
-// HTTP/2 with gRPC, the Redis protocol, and sequences of gob, msgpack, JSON or protobuf values, with the framing of
-// net/rpc, JSON-RPC or hashicorp/raft, or after a length.
+// Package decode turns the bytes that programs send into messages with values, for reports and checks. It recognizes
+// HTTP/1, HTTP/2 with gRPC, the Redis protocol, and sequences of gob, msgpack, JSON or protobuf values, with the
+// framing of net/rpc, JSON-RPC or hashicorp/raft, or after a length.
 //
 // It never fails, and bounds its work and memory: bytes that it cannot decode yield no message. Only protobuf needs a
 // schema for the names of its fields; see [FindSchema].
@@ -77,6 +77,8 @@ type Conn struct {
 	// were outstanding.
 	skipped        int
 	forgotRequests bool
+	// isExact is set by [NewExactConn].
+	isExact bool
 }
 
 // side holds the incomplete message of one direction.
@@ -181,7 +183,7 @@ func (c *Conn) guess(from Side, start int) []*Message {
 		}
 	}
 	s.starts = open
-	if open == nil || len(s.pending) > maxGuess {
+	if open == nil || len(s.pending) > maxGuess && !c.isExact {
 		c.discard(from)
 	}
 	return nil

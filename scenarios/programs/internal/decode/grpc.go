@@ -26,7 +26,8 @@ func (h *http2) grpc(from Side, s *stream) (messages []*Message) {
 	}
 	if status := s.headers[from]["grpc-status"]; status != "" && status != "0" {
 		delete(s.headers[from], "grpc-status")
-		messages = append(messages, h.grpcMessage(from, s, grpcError(status, s.headers[from]["grpc-message"])))
+		problem := grpcError(status, s.headers[from]["grpc-message"])
+		messages = append(messages, asError(h.grpcMessage(from, s, problem)))
 	}
 	return messages
 }
@@ -41,9 +42,12 @@ func (h *http2) grpcValue(from Side, s *stream, data []byte) value {
 	_, codec, _ := strings.Cut(s.headers[Dialer]["content-type"], "+")
 	if m := h.grpcMethod(from, s); m != nil && (codec == "" || codec == "proto") {
 		schema := h.conn.schemas[from].get()
-		if fields, ok := schema.decode(new(reader), schema.messages[m.types[from]], data, 0); ok {
+		if fields, ok := schema.decode(&reader{isExact: h.conn.isExact}, schema.messages[m.types[from]], data, 0); ok {
 			return fields
 		}
+	}
+	if h.conn.isExact {
+		return h.conn.bodyValue(from, data)
 	}
 	if fields, ok := numbered(new(reader), data, 0); ok {
 		return fields
@@ -61,6 +65,9 @@ func (h *http2) grpcMessage(from Side, s *stream, v value) *Message {
 	m := h.grpcMethod(from, s)
 	if s.request != nil && (m != nil && !m.streamsReplies || s.ended[Dialer] && s.requests == 1) {
 		return s.pair(from, h.conn.message(from, "", v))
+	}
+	if h.conn.isExact {
+		name = "" // it must not pass for a request
 	}
 	return h.conn.message(from, name, v)
 }

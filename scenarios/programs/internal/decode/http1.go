@@ -15,6 +15,8 @@ type http1 struct {
 	// streams decodes the body of each side while it is such a stream, and is nil otherwise.
 	streams [2]*Conn
 	chunked [2]bool
+	// held takes the place of streams in an exact decoder.
+	held [2]heldBody
 }
 
 var (
@@ -74,7 +76,12 @@ func (h *http1) Next(from Side, data []byte) (int, []*Message, error) {
 	if inChunks || status != nil && !bodiless && length == nil {
 		h.streams[from] = h.conn.body()
 	}
-	return len(data) - len(r.data), []*Message{m}, nil
+	size := len(data) - len(r.data)
+	if h.conn.isExact && (h.streams[from] != nil || status != nil && isInterim(string(status[1]))) {
+		h.held[from] = heldBody{message: m}
+		return size, nil, nil
+	}
+	return size, []*Message{m}, nil
 }
 
 // answer pairs a response with its request.
@@ -117,6 +124,9 @@ func (h *http1) chunk(from Side, data []byte) (int, []*Message, error) {
 		}
 		h.chunked[from] = false
 		h.streams[from] = nil
+		if h.conn.isExact {
+			return len(data) - len(rest), h.collect(from, nil, true), nil
+		}
 		return len(data) - len(rest), h.conn.trailers(from, trailers), nil
 	}
 	r := reader{data: rest}
@@ -150,7 +160,7 @@ func parseTrailers(data []byte) (fields record, rest []byte, err error) {
 // trailers returns the message for the fields that follow a body, if there are any. A server that has already sent its
 // status can report an error only there.
 func (c *Conn) trailers(from Side, fields record) []*Message {
-	if len(fields) == 0 {
+	if len(fields) == 0 || c.isExact {
 		return nil
 	}
 	return []*Message{c.message(from, "trailers", fields)}
@@ -158,6 +168,9 @@ func (c *Conn) trailers(from Side, fields record) []*Message {
 
 // streamed returns the values in a part of a streamed body, or else its text.
 func (h *http1) streamed(from Side, data []byte) []*Message {
+	if h.conn.isExact {
+		return h.collect(from, data, false)
+	}
 	messages := h.streams[from].Write(from, data)
 	if text := strings.TrimSpace(string(data)); h.streams[from].format == nil && text != "" && isLines(text) {
 		return []*Message{h.conn.message(from, "", text)}
@@ -167,20 +180,33 @@ func (h *http1) streamed(from Side, data []byte) []*Message {
 
 // withBody returns an HTTP message. head is its target or its status.
 func (c *Conn) withBody(from Side, method, head string, body []byte) *Message {
-	var v value
-	if decoded, ok := whole(body, c.schemas[from]); ok {
-		v = decoded
-	} else if text := strings.TrimSpace(string(body)); text != "" {
-		v = text
-		if unquoted, err := strconv.Unquote(text); err == nil && text[0] == '"' { // a string in JSON
-			v = unquoted
-		}
+	m := c.message(from, method, c.bodyValue(from, body))
+	if method != "" {
+		m.Target = head
 	}
-	m := c.message(from, method, v)
+	m.IsError = method == "" && head >= "300"
+	if c.isExact {
+		return m
+	}
 	if !isText(head) {
 		head = quote(head)
 	}
 	m.Fields = strings.TrimSpace(shorten(head, maxTarget) + " " + m.Fields)
 	m.Texts = append(m.Texts, head)
 	return m
+}
+
+// bodyValue returns the record in a body, or else its text, or nil.
+func (c *Conn) bodyValue(from Side, body []byte) value {
+	if decoded, ok := whole(body, c.schemas[from]); ok {
+		return decoded
+	}
+	text := strings.TrimSpace(string(body))
+	if text == "" {
+		return nil
+	}
+	if unquoted, err := strconv.Unquote(text); err == nil && text[0] == '"' { // a string in JSON
+		return unquoted
+	}
+	return text
 }

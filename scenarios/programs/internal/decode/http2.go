@@ -102,6 +102,8 @@ func (h *http2) frame(from Side, kind, flags, id uint64, payload []byte) ([]*Mes
 		s = &stream{headers: [2]map[string]string{{}, {}}}
 		if len(h.streams) < maxOpen {
 			h.streams[id] = s
+		} else if h.conn.isExact {
+			return nil, errFormat
 		}
 	}
 	s.ended[from] = s.ended[from] || flags&flagEndStream != 0
@@ -118,6 +120,11 @@ func (h *http2) frame(from Side, kind, flags, id uint64, payload []byte) ([]*Mes
 	if len(s.body[from])+len(h.block[from]) > maxWork {
 		return nil, errFormat
 	} else if h.block[from] != nil {
+		return nil, nil
+	}
+	if h.conn.isExact && len(s.headers[Dialer]) == 0 {
+		// The stream has been reset or has ended, as after a timeout, so the receiver discards this frame.
+		delete(h.streams, id)
 		return nil, nil
 	}
 	if s.ended[Listener] {

@@ -69,7 +69,9 @@ func msgpackMap(r *reader, n uint64, depth int) (fields record) {
 
 // keyName returns the key of a map as the name of a field.
 func keyName(key value) string {
-	switch key.(type) {
+	switch key := key.(type) {
+	case string:
+		return key
 	case list, record, dictionary:
 		return "…"
 	}
@@ -106,10 +108,12 @@ func (h *hashicorp) Next(from Side, data []byte) (int, []*Message, error) {
 	}
 	var m *Message
 	if from == Listener {
-		if problem, _ := head.(string); problem != "" {
+		problem, _ := head.(string)
+		if problem != "" {
 			body = record{{"error", problem}}
 		}
 		m = h.conn.message(from, "", body)
+		m.IsError = problem != ""
 		m.Request = h.pop(from)
 	} else if body.get("ProtocolVersion") != nil {
 		m = h.conn.message(from, hashicorpMethods[data[0]], body)

@@ -119,6 +119,8 @@ func (s *Schema) decode(r *reader, t *messageType, data []byte, depth int) (deco
 		switch {
 		case !ok:
 			return nil, false
+		case len(elements) == 0 && r.isExact:
+			decoded = append(decoded, field{ft.name, nil})
 		case len(elements) == 0:
 		case ft.repeated:
 			decoded = append(decoded, field{ft.name, elements})
@@ -175,6 +177,9 @@ func (s *Schema) value(r *reader, t *fieldType, f wireField, depth int) value {
 			return number(shorten(enum.names[int32(f.integer)], maxString))
 		}
 		return numberOf(int64(int32(f.integer)))
+	}
+	if t.kind == kindBytes && r.isExact {
+		return string(f.data)
 	}
 	nestedType := s.messages[t.typeName]
 	if t.kind == kindBytes && !isText(string(f.data)) {

@@ -28,7 +28,15 @@ type (
 	}
 )
 
-func numberOf[T int64 | uint64 | float64](n T) number { return number(fmt.Sprint(n)) }
+func numberOf[T int64 | uint64 | float64](n T) number {
+	switch n := any(n).(type) {
+	case int64:
+		return number(strconv.FormatInt(n, 10))
+	case uint64:
+		return number(strconv.FormatUint(n, 10))
+	}
+	return number(fmt.Sprint(n))
+}
 
 // get returns the value of a field, or nil.
 func (r record) get(name string) value {
@@ -45,6 +53,8 @@ type reader struct {
 	values int
 	// schema is that of the sender.
 	schema SchemaFunc
+	// isExact is that of the [Conn], for a protocol buffer of a declared type.
+	isExact bool
 }
 
 func (r *reader) fail(err error) {
@@ -96,6 +106,9 @@ var (
 
 // message returns the message with the value v, which the given side has sent.
 func (c *Conn) message(from Side, method string, v value) *Message {
+	if c.isExact {
+		return &Message{Method: method, Body: v}
+	}
 	m := &Message{Method: shorten(method, maxString), Texts: texts(nil, v)}
 	if !isText(method) {
 		m.Method = ""
@@ -107,6 +120,12 @@ func (c *Conn) message(from Side, method string, v value) *Message {
 		p.value(v, 0)
 	}
 	m.Fields = shorten(p.String(), maxFields)
+	return m
+}
+
+// asError marks a reply as an error, and returns it.
+func asError(m *Message) *Message {
+	m.IsError = true
 	return m
 }
 

@@ -79,7 +79,7 @@ func (s *sequence) rpc(from Side, header record, body value) *Message {
 		method, _ := header.get("ServiceMethod").(string)
 		return s.call(from, header.get("Seq"), method, body)
 	case problem != "":
-		body = record{{"error", problem}}
+		return asError(s.reply(from, header.get("Seq"), record{{"error", problem}}))
 	}
 	return s.reply(from, header.get("Seq"), body)
 }
@@ -97,7 +97,7 @@ func (s *sequence) jsonRPC(from Side, r record) *Message {
 	case !isID(r.get("id")) || s.calls[callID{from.other(), r.get("id")}].count == 0:
 		return nil
 	case r.get("error") != nil:
-		return s.reply(from, r.get("id"), record{{"error", r.get("error")}})
+		return asError(s.reply(from, r.get("id"), record{{"error", r.get("error")}}))
 	}
 	return s.reply(from, r.get("id"), r.get("result"))
 }
@@ -113,6 +113,7 @@ func isID(v value) bool {
 // call returns a request, and remembers it for its reply. The method loses the name of its service.
 func (s *sequence) call(from Side, id value, method string, body value) *Message {
 	m := s.conn.message(from, method[strings.LastIndexByte(method, '.')+1:], body)
+	m.Target = method
 	if s.calls == nil || len(s.calls) == maxOpen {
 		s.calls = map[callID]openCall{}
 	}
@@ -174,18 +175,24 @@ var lengths = []func(*reader) uint64{
 	(*reader).varint,
 }
 
+// only decodes data that holds exactly one value.
+func only(decode codec, data []byte) (v value, ok bool) {
+	r := &reader{data: data}
+	found := 0
+	for len(r.data) > 0 && found < 2 {
+		if next, _, ok := decode(r); ok {
+			v = next
+			found++
+		}
+	}
+	return v, r.err == nil && found == 1
+}
+
 // whole decodes data that holds exactly one record in JSON, gob, msgpack or protobuf.
 func whole(data []byte, schema SchemaFunc) (v value, ok bool) {
 	for _, decode := range []codec{nextJSON, new(gobStream).next, nextMsgpack} {
-		r := &reader{data: data}
-		found := 0
-		for len(r.data) > 0 && found < 2 {
-			if next, _, ok := decode(r); ok {
-				v = next
-				found++
-			}
-		}
-		if fields, _ := v.(record); r.err == nil && found == 1 && len(fields) > 0 {
+		v, ok := only(decode, data)
+		if fields, _ := v.(record); ok && len(fields) > 0 {
 			return v, true
 		}
 	}

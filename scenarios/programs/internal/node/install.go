@@ -71,6 +71,7 @@ func (p *process) install(start *sim.Event) []string {
 		i.replace = false
 		i.joins = true
 		p.host.Mount(nil)
+		p.run.noteWipe()
 		p.out.Mark(MarkReplaced)
 	}
 	if i.joins = i.joins || start.Joins; i.joins {

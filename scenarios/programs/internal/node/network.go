@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/programs/internal/decode"
 	"schism/scenarios/programs/internal/guest/wire"
+	"schism/scenarios/programs/internal/raftwire"
 	"schism/sim"
 )
 
@@ -66,6 +68,8 @@ type channel struct {
 	ends [2]channelEnd
 	// decoder is nil until a traced run writes to the connection.
 	decoder *decode.Conn
+	// raft is nil unless the rules of Raft apply to the connection.
+	raft *raftwire.Conn
 }
 
 // channelEnd holds the reasons for which the end of a process resets a connection, and does not close it in order.
@@ -90,7 +94,7 @@ func (b *base) dial(route wire.Route) sim.ChanID {
 	if b.run.channels == nil {
 		b.run.channels = map[sim.ChanID]*channel{}
 	}
-	b.run.channels[id] = &channel{route: route}
+	b.run.channels[id] = &channel{route: route, raft: b.run.newRaftConn(route)}
 	return id
 }
 
@@ -163,6 +167,7 @@ func (p *process) arrive(ev *sim.Event) {
 	}
 	if s != nil && len(s.data) > 0 {
 		p.run.Maintenance.noteArrival(ev.From, p.id)
+		p.receiveRaft(s)
 	}
 	switch {
 	case ev.Kind == sim.Timeout && ev.Timer == timerNetwork:
@@ -263,26 +268,29 @@ func (b *base) write(channel sim.ChanID, data []byte) {
 	c := b.host.Chooser()
 	key := b.key(decideSplit)
 	messages := b.decode(channel, data)
+	raft := b.sendRaft(b.run.channels[channel].raft, data)
 	if n := b.run.Split; n == 0 || len(data) < 2 || !c.Chance(key, sim.Always/sim.Ratio(n)) {
-		b.sendPiece(channel, data, piece{data, "", len(data), messages})
+		b.sendPiece(channel, data, piece{data, "", len(data), messages}, raft)
 		return
 	}
 	cut := len(data) - 1 - c.Index(key, len(data)-1)
-	b.sendPiece(channel, data[:cut], piece{data, "first", cut, messages})
-	b.sendPiece(channel, data[cut:], piece{data, "last", len(data) - cut, messages})
+	b.sendPiece(channel, data[:cut], piece{data, "first", cut, messages}, raft)
+	b.sendPiece(channel, data[cut:], piece{data, "last", len(data) - cut, messages}, raft)
 }
 
 // sendPiece sends data in a new segment. If reads are merged, it extends the segment of the previous write instead, but
 // only if no other effect lies between them: a crash in the middle of the step must not see the data overtake that.
-func (b *base) sendPiece(channel sim.ChanID, data []byte, p piece) {
+func (b *base) sendPiece(channel sim.ChanID, data []byte, p piece, raft []*raftrules.Message) {
 	if effects := b.out.List(); b.run.MergedReads && len(effects) > 0 {
 		last := effects[len(effects)-1]
 		if s, ok := last.Msg.(*segment); ok && last.Chan == channel && s.op == wire.Bytes && !s.isIncomplete() {
 			s.data = append(s.data, data...)
 			s.pieces = append(s.pieces, p)
+			s.raft = append(s.raft, raft...)
 			return
 		}
 	}
 	now := b.host.View().Now()
-	b.out.SendOn(channel, &segment{op: wire.Bytes, data: slices.Clip(data), pieces: []piece{p}, sent: now})
+	b.out.SendOn(channel, &segment{op: wire.Bytes, data: slices.Clip(data), pieces: []piece{p}, sent: now,
+		raft: slices.Clip(raft)})
 }

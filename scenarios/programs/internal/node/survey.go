@@ -65,6 +65,7 @@ func (s *Survey) Observe(_ sim.View, st *sim.StepInfo) error {
 	}
 	if s.run == nil { // a rerun has another Run, and no survey
 		s.run, p.run.survey = p.run, s
+		p.run.lookForRaft()
 		if p.run.Lease != nil {
 			p.run.Lease.MakeTrial()
 		}

@@ -1,0 +1,79 @@
+package programs
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"schism/scenarios/internal/observe/raftrules"
+)
+
+// raftProblem describes the names of Cluster.Raft that do not fit the messages of the trial run, or returns "".
+func (t *trial) raftProblem() string {
+	reader := t.Raft()
+	if t.raft == nil || reader == nil || len(t.servers) < 2 {
+		return ""
+	}
+	misfits := reader.Misfits()
+	if len(misfits) == 0 {
+		return ""
+	}
+
+	text := "Cluster.Raft does not fit the messages between the servers:" + indented(misfits)
+	if !reader.SeesRaft() {
+		for _, gap := range reader.Transcript().Check().Gaps {
+			if gap.Premise == raftrules.AllMessages {
+				text += indented([]string{gap.Reason})
+			}
+		}
+	}
+	if len(reader.Seen()) == 0 {
+		return text + "\nThe rules need net/rpc, HTTP with JSON, gRPC or the transport of hashicorp/raft, without TLS."
+	}
+	text += t.raftFields()
+	guesses := reader.Guesses()
+	if len(guesses) == 0 {
+		return text + "\nGive the program's names in Raft.Names."
+	}
+	return text + "\nIf these names have the paper's meaning, set:" + raftLine(guesses)
+}
+
+// raftWarnings suggests Cluster.Raft to a test that lacks it, or describes a rule that is broken without any fault.
+func (t *trial) raftWarnings() []string {
+	reader := t.Raft()
+	if reader == nil || !reader.SeesRaft() {
+		return nil
+	}
+	if t.raft == nil {
+		return []string{"The servers send the messages of Raft. To check Raft's rules on them, add this field to the " +
+			"Cluster:" + raftLine(reader.Guesses())}
+	}
+
+	alarms := reader.Transcript().Check().Alarms
+	if len(alarms) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Check Raft.Names first: the trial run has no faults, but breaks the rule %s."+
+		"\n    %s\nA field with another meaning than in the paper can cause that. Otherwise the server has a bug.%s",
+		alarms[0].Rule.ID, alarms[0].Text, t.raftFields())}
+}
+
+// raftFields lists the calls between the servers, from a new line on.
+func (t *trial) raftFields() string {
+	return "\nThe trial run has seen these requests and replies:" + indented(t.Raft().Seen())
+}
+
+// raftLine returns the field Raft with the given names, on a new line.
+func raftLine(names map[string]string) string {
+	if len(names) == 0 {
+		return "\n    Raft: &programs.Raft{},"
+	}
+	var pairs []string
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		pairs = append(pairs, fmt.Sprintf("%q: %q", name, names[name]))
+	}
+	return "\n    Raft: &programs.Raft{Names: map[string]string{" + strings.Join(pairs, ", ") + "}},"
+}
+
+func indented(lines []string) string { return "\n    " + strings.Join(lines, "\n    ") }
