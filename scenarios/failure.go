@@ -69,6 +69,9 @@ func (f *Failure) account(told *Report, causes *Slice) brief.Report {
 	case checker.Unknown:
 		b.Headline = "The run has no verdict: " + told.Reasons()
 	}
+	if harness.BrokenRuleOf(told) != nil && !isRefuted(told) && f.Report != nil && isRefuted(f.Report) {
+		b.Notes += "notice   before the run was shrunk, a client got a wrong answer in it\n"
+	}
 	b.Notes += causes.Wrap(f.shrinking(told))
 	for _, trouble := range f.trouble {
 		b.Notes += trouble + "\n"

@@ -120,7 +120,7 @@ func (r *HuntReport) work() (lines []string) {
 	}
 	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string {
 		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Activity.LeaderOverlap.Figure(),
-			sum.Lines.Figure()}
+			sum.Lines.Figure(), sum.Raft.figure()}
 	})...)
 	if r.Code != nil {
 		lines = append(lines, r.Code.summary())

@@ -37,6 +37,7 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 		c := &ResultCheck{Scenario: t.Scenario.Name, Runs: t.Runs, Spent: t.Spent, IsUnfinished: t.Runs == 0}
 		if i < len(r.Summaries) {
 			c.Spread = r.Summaries[i].spread()
+			c.Sequels = slices.Clone(r.Summaries[i].Raft.Sequels)
 			r.addFailingRuns(c, t.Scenario, r.Summaries[i].Groups, &o)
 		}
 		if t.Runs > 0 {
@@ -237,6 +238,7 @@ func (r *HuntReport) notTested(o *ResultOptions) []string {
 	}
 	lines = append(lines, r.unexercised()...)
 	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return sum.Excuses.Lines() })...)
+	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string { return sum.Raft.gapLines() })...)
 	list := func(label string, items []string) {
 		for i, item := range items {
 			if left := len(items) - i; i == maxMarks && left > 1 && r.Coverage == nil {

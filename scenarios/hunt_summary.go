@@ -52,6 +52,8 @@ type HuntSummary struct {
 	Losses promise.Tally `json:"planted_losses,omitempty"`
 	// Excuses is opaque. It counts the duties that the valid and known runs have waived.
 	Excuses promise.Excuses `json:"excuses,omitzero"`
+	// Raft is opaque. It counts the messages that Raft's rules have judged, and the runs in which rules were off.
+	Raft raftTally `json:"raft_rules,omitzero"`
 	// Checked is opaque. It records the claims by which the runs were judged, and under which faults.
 	Checked promise.Checked `json:"checked,omitempty"`
 	// TimeScale is the line on the time scale of the system, or "" if it has none; see System.TimeScale.
@@ -83,6 +85,7 @@ func summaryOf(r *Report, seed uint64, finding *Finding) *HuntSummary {
 	if finding != nil && finding.Known && len(r.Judgements) == 0 {
 		s.EndedEarly = 1
 	}
+	s.Raft = raftTallyOf(r)
 	s.Checked = checkedBy(r)
 	if !harness.ChangesOf(r.Scenario).IsZero() {
 		s.WriteGaps = writegap.TallyOf(r.WriteGap, seed)
@@ -138,6 +141,7 @@ func (s *HuntSummary) Add(other *HuntSummary) {
 	s.Losses = s.Losses.Add(other.Losses)
 	s.Excuses.Add(other.Excuses)
 	s.Checked = s.Checked.Add(other.Checked)
+	s.Raft.add(other.Raft)
 	s.Faults.add(other.Faults)
 	s.Lines.Add(other.Lines)
 	s.WriteGaps.Add(other.WriteGaps)

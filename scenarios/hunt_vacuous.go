@@ -17,6 +17,7 @@ import (
 //   - A known finding ended each run of its system, so that no history was judged.
 //   - Its system has a built-in workload, and in some class of faults the hunt could not have seen a lost update: a
 //     known finding hides every loss, or known findings kept each of ten or more runs from being judged.
+//   - Its system has Raft's rules turned on, and they have judged no message in any of its scenarios.
 //   - From edition 2 on: its system is a cluster, and Workload.Promises ends before network faults.
 //   - Its system has a built-in workload with reads, and no read in any of the system's scenarios returned written
 //     data. Empty replicas always agree.
@@ -120,7 +121,7 @@ const fewReads = 30
 
 // noVerdict returns the reason why the answers of the system prove nothing, or "".
 func (s *systemRuns) noVerdict() string {
-	if reason := cmp.Or(s.faultlessClaim(), s.blindness()); reason != "" {
+	if reason := cmp.Or(s.faultlessClaim(), s.blindness(), s.withoutRaftMessages()); reason != "" {
 		return reason
 	}
 	hasPlanted := len(s.sum.Losses) > 0

@@ -77,7 +77,7 @@ func worksWhenSmall(s Scenario) (works bool, _ error) {
 	}
 
 	succeeded, _, _ := r.Outcomes()
-	return r.Verdict == checker.Valid && (succeeded > 0 || len(r.History) == 0), nil
+	return harness.VerdictWithoutRules(r) == checker.Valid && (succeeded > 0 || len(r.History) == 0), nil
 }
 
 // A duplicate is a scenario of [Usual] that has the faults of another one unless the cluster is large enough.

@@ -21,7 +21,7 @@ func TestHeadlineDependsOnTheIDAndTheSubkind(t *testing.T) {
 }
 
 func TestEveryGeneralCheckHasAHeadline(t *testing.T) {
-	for _, g := range []Group{histories, logs, progress, runs, maelstrom} {
+	for _, g := range []Group{histories, logs, raftRules, progress, runs, maelstrom} {
 		for _, e := range g.Entries {
 			if strings.HasPrefix(Headline(e.ID, ""), "The check ") {
 				t.Errorf("%q has no headline", e.ID)

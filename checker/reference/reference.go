@@ -28,7 +28,7 @@ type Group struct {
 }
 
 // Table holds all entries.
-var Table = []Group{histories, logs, progress, runs, maelstrom, raft, etcd, zab, zookeeper, paxos}
+var Table = []Group{histories, logs, raftRules, progress, runs, maelstrom, raft, etcd, zab, zookeeper, paxos}
 
 // Find returns the entry of a violation ID, or of its family. It returns false for the ID of a user's own check.
 func Find(id string) (Entry, bool) {

@@ -36,7 +36,8 @@ var forSearches = append([]string{"scenarios/internal/failure/interruptions", "s
 
 // forReports lists the further imports of packages that describe the steps of a run.
 var forReports = []string{"scenarios/internal/observe/changes", "scenarios/internal/observe/programio",
-	"scenarios/internal/observe/lease", "scenarios/internal/classify", "scenarios/internal/maintenance"}
+	"scenarios/internal/observe/lease", "scenarios/internal/classify", "scenarios/internal/maintenance",
+	"scenarios/internal/observe/raftrules"}
 
 // layers is the dependency law. It does not apply to tests, whose imports do not become imports of the package.
 var layers = []layer{
@@ -66,7 +67,7 @@ var layers = []layer{
 		"scenarios/internal/layout", "scenarios/internal/experiment", "scenarios/internal/observe/leftover",
 		"scenarios/internal/ownpanic", "scenarios/internal/brief", "scenarios/internal/attempts",
 		"scenarios/internal/observe/expense", "scenarios/internal/observe/overlap", "scenarios/internal/recorded",
-		"scenarios/internal/observe/writegap",
+		"scenarios/internal/observe/writegap", "scenarios/internal/observe/raftrules",
 		"scenarios/internal/plans/sweep", "scenarios/internal/timescale", "scenarios/internal/observe/isolation"}},
 	{"scenarios/internal/experiment", []string{"sim", "sim/printable", "nemesis", "scenarios/internal/casefiles",
 		"scenarios/internal/classify"}},
@@ -102,7 +103,7 @@ var layers = []layer{
 	{"scenarios/internal/brief", nil},
 	{"scenarios/internal/calls", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/checklist", []string{"nemesis", "checker", "scenarios/internal/promise",
-		"scenarios/internal/observe/lease", "scenarios/internal/observe/overlap"}},
+		"scenarios/internal/observe/lease", "scenarios/internal/observe/overlap", "scenarios/internal/observe/raftrules"}},
 	{"scenarios/internal/maintenance", []string{"sim", "nemesis", "scenarios/internal/classify"}},
 	{"scenarios/internal/classify", []string{"sim", "nemesis"}},
 	{"scenarios/internal/checkout", []string{"sim/printable"}},
@@ -127,7 +128,7 @@ var layers = []layer{
 		"scenarios/internal/observe/copies"}},
 	{"scenarios/internal/builtin/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
 	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile",
-		"scenarios/internal/brief",
+		"scenarios/internal/brief", "scenarios/internal/observe/raftrules",
 		"scenarios/internal/classify", "scenarios/ending"}},
 	{"scenarios/internal/triage", append([]string{"scenarios/inflight", "scenarios/internal/result",
 		"scenarios/internal/failure/shrink"}, forTools...)},

@@ -97,14 +97,13 @@ func BriefOf(r *Report, causes *Slice) (b brief.Report) {
 		return b
 	}
 	b.Headline = r.Headline(causes)
-	for _, v := range r.Violations {
-		b.Violations = append(b.Violations, fmt.Sprintf("%s: %s   step %d  t=%s", v.ID, v.Detail, v.Seq, v.At))
-	}
+	b.Violations = r.violationLines(causes != nil)
+	b.Notes = r.ruleNotes()
 	if entry, found := r.Scenario.System.Protocol.Reference(r.Violations[0].ID); found {
 		b.Rule = entry.Rule
 	}
 	if r.Known != nil {
-		b.Notes = "known    " + r.Known.Reason + "\n"
+		b.Notes += "known    " + r.Known.Reason + "\n"
 	}
 	for _, text := range r.warnings {
 		b.Notes += "notice   " + text + "\n"

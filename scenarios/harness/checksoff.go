@@ -87,12 +87,12 @@ func (h *host) newServer(id sim.NodeID) sim.Machine {
 // Doubt is exported for schism's own packages only.
 func (r *Run) Doubt(reason func(id string) string) { r.doubt = reason }
 
-// addDoubts adds the reasons of [Run.Doubt] to the violations of the report.
-func (r *Run) addDoubts(report *Report) {
+// addDoubts adds the reasons of [Run.Doubt] to violations.
+func (r *Run) addDoubts(violations []*sim.Violation) {
 	if r.doubt == nil {
 		return
 	}
-	for _, v := range report.Violations {
+	for _, v := range violations {
 		if reason := r.doubt(v.ID); reason != "" {
 			v.Detail += "\n    " + reason
 		}

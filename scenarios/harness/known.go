@@ -19,7 +19,8 @@ import (
 // After a known panic or exit of a whole program, the server starts again with a backoff, and the run continues and is
 // judged; the conditions apply to the run up to the exit. Progress is not required while such a finding keeps a server
 // down, and a run whose clients have finished does not wait for a server that has exited five times since the heal.
-// Every other known violation ends its run, and so does an exit if the system assumes nemesis.TakesProcesses.
+// A run also continues after a broken rule of Raft. Every other known violation ends its run, and so does an exit if
+// the system assumes nemesis.TakesProcesses.
 type KnownFinding struct {
 	// ID is the ID of the violation. It is required.
 	ID string
@@ -40,6 +41,7 @@ type KnownFinding struct {
 	Servers int
 	// Marks are marks that the run must have reached. If Within is not 0, each must have been reached at most this long
 	// before the end of the run, which is the time of the violation unless a judge of the history found it.
+	// For a broken rule of Raft, the run counts only up to the violation.
 	// NodeMarks are like Marks, but a node that the violation involves must have reached them.
 	Marks, NodeMarks []string
 	Within           time.Duration
@@ -86,10 +88,14 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		name, value := cutWord(text)
 		return !slices.ContainsFunc(settings, func(s Setting) bool { return s.Name == name && s.Value == value })
 	}
+	end := r.End
+	if r.alarmOf(v) != nil {
+		end = v.At
+	}
 	lacks := func(marks []string, by func(sim.NodeID) bool) bool {
 		return slices.ContainsFunc(marks, func(name string) bool {
 			counts := func(m sim.Reached) bool {
-				return m.Mark == name && by(m.Node) && (k.Within == 0 || r.End.Sub(m.At) <= k.Within)
+				return m.Mark == name && by(m.Node) && m.At <= end && (k.Within == 0 || end.Sub(m.At) <= k.Within)
 			}
 			return !slices.ContainsFunc(r.Reached, counts) && !slices.ContainsFunc(r.latest, counts)
 		})
@@ -102,18 +108,26 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		!lacks(k.NodeMarks, v.Involves) && (k.If == nil || k.If(r, v))
 }
 
+// findingFor returns the first element of Scenario.Known that matches a violation of the run, or nil.
+func (r *Report) findingFor(v *sim.Violation, settings []Setting) *KnownFinding {
+	known := r.Scenario.Known
+	if at := slices.IndexFunc(known, func(k KnownFinding) bool { return k.matches(v, r, settings) }); at >= 0 {
+		return &known[at]
+	}
+	return nil
+}
+
 // matchKnown sets r.Known if all violations of the run are known. Otherwise it moves the first new violation to the
 // front, so that reports name that one. settings are all settings of the run.
 func (r *Report) matchKnown(settings []Setting) {
-	known := r.Scenario.Known
 	for i, v := range r.Violations {
-		at := slices.IndexFunc(known, func(k KnownFinding) bool { return k.matches(v, r, settings) })
-		if at < 0 {
+		finding := r.findingFor(v, settings)
+		if finding == nil {
 			r.Known, r.Violations[0], r.Violations[i] = nil, v, r.Violations[0]
 			return
 		}
 		if i == 0 {
-			r.Known = &known[at]
+			r.Known = finding
 		}
 	}
 }

@@ -232,14 +232,21 @@ func (h *host) concludeKnown(r *Report) {
 		}
 	}
 	for _, e := range log.passed {
-		text := "a run has continued after the known finding " + e.violation.ID
-		if e.violation.Place != "" {
-			text += " at " + e.violation.Place
-		}
 		isCounted := r.Known != nil && r.ID() == e.violation.ID && r.Violations[0].Place == e.violation.Place
-		if !isCounted && !slices.Contains(r.Notices, text) {
-			r.Notices = append(r.Notices, text)
+		if !isCounted {
+			r.noteContinued(e.violation)
 		}
+	}
+}
+
+// noteContinued adds a notice about a known violation that is not the result of the run.
+func (r *Report) noteContinued(v *sim.Violation) {
+	text := "a run has continued after the known finding " + v.ID
+	if v.Place != "" {
+		text += " at " + v.Place
+	}
+	if !slices.Contains(r.Notices, text) {
+		r.Notices = append(r.Notices, text)
 	}
 }
 

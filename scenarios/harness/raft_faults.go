@@ -5,6 +5,7 @@ import (
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/observe/raftrules"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -12,9 +13,12 @@ import (
 
 // RaftRules turns Raft's rules on for the run r, and returns the transcript in which the system must record its
 // messages. It must be called during the setup of the run. It is exported for schism's own packages only.
+//
+// The transcript is not checked in a case that was saved without the rules, so that the case keeps its result.
 func RaftRules(r *Run) *raftrules.Transcript {
 	if r.raft == nil {
 		r.raft = raftrules.NewTranscript(len(r.Servers))
+		r.checksRaft = Has(r, recorded.RaftRules)
 	}
 	return r.raft
 }
@@ -25,6 +29,7 @@ const (
 	gapClaim      = "a fault has exceeded the claim of the test"
 	gapMayLose    = "the promise of the test lets a crash lose updates"
 	gapMembership = "an operator's request may have changed the voters"
+	gapReset      = "an operator's request may have reset the data of a server"
 )
 
 // raftFaults is the observer that records crashes, restarts and lost premises. It must come before the observer that
@@ -34,13 +39,17 @@ type raftFaults struct {
 	transcript *raftrules.Transcript
 }
 
-// watchRaftFaults puts a raftFaults before the other observers of a run that checks Raft's rules.
-func (h *host) watchRaftFaults(config *sim.Config) {
-	if h.Run.raft == nil {
+// watchRaftFaults puts a raftFaults before the other observers of a run that checks Raft's rules. A survey does not
+// check them, since it makes no claim that could bound the faults.
+func (h *host) watchRaftFaults(config *sim.Config, o *Options) {
+	if p := h.Run.promises; o.NoChecks || p != nil && p.IsSurvey {
+		h.Run.checksRaft = false
+	}
+	if !h.Run.checksRaft {
 		return
 	}
 	f := &raftFaults{host: h, transcript: h.Run.raft}
-	f.addTakes(nemesis.SetDisk{Disk: config.Disk}.Takes()&^nemesis.TakesDiskSpeed, h.Run.Servers)
+	f.addTakes(nemesis.SetDisk{Disk: config.Disk}.Takes() &^ nemesis.TakesDiskSpeed)
 	config.Observers = append([]sim.Observer{f}, config.Observers...)
 }
 
@@ -67,23 +76,27 @@ func (f *raftFaults) addFault(a sim.Action, at sim.Time) {
 		return
 	}
 	if request, isRequest := f.host.system.Protocol.Deployment.Operator.Of(a); isRequest {
-		if !request.StandsAlone() {
+		switch {
+		case request.Removes:
 			f.transcript.Lose(raftrules.AllVote, gapMembership)
+		case !request.StandsAlone(): // a server that is added again may begin with an empty disk
+			f.transcript.Lose(raftrules.FaultModel, gapReset)
 		}
 		return
 	}
-	f.addTakes(fault.Takes(), f.host.Run.Servers)
+	f.addTakes(fault.Takes())
 }
 
-// addTakes records a fault that violates the given assumptions, and may affect the disks of the given servers.
-func (f *raftFaults) addTakes(takes nemesis.Takes, servers []sim.NodeID) {
+// addTakes records a fault that violates the given assumptions. An error of one disk counts for all servers, since
+// the target of a fault may be a role.
+func (f *raftFaults) addTakes(takes nemesis.Takes) {
 	switch {
 	case takes&nemesis.TakesDurable != 0:
 		f.transcript.Lose(raftrules.FaultModel, gapDamage)
 	case takes&f.assumed() != 0:
 		f.transcript.Lose(raftrules.FaultModel, gapClaim)
 	case takes&nemesis.TakesDiskSuccess != 0:
-		for _, n := range servers {
+		for _, n := range f.host.Run.Servers {
 			f.transcript.FailDisk(n)
 		}
 	}
@@ -92,6 +105,9 @@ func (f *raftFaults) addTakes(takes nemesis.Takes, servers []sim.NodeID) {
 // assumed returns the assumptions on which the claim of the test rests.
 func (f *raftFaults) assumed() nemesis.Takes {
 	assumed := f.host.y.Assumes
+	if f.host.y.Protocol.Deployment.FromFlags { // a node for Maelstrom need not save anything
+		assumed |= nemesis.TakesProcesses
+	}
 	if r := &f.host.Run; r.isReady() {
 		assumed |= r.promises.Workload.Assumes()
 	}

@@ -1,21 +1,156 @@
 package harness
 
 import (
+	"fmt"
+	"slices"
+
 	"schism/checker"
+	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
 )
 
-// addRaftRules checks the transcript of the run, and puts the broken rules before its other violations.
+// This file adds Raft's rules to the verdict of a run. They come after all other checks and their excuses, so that
+// neither side can change the result of the other.
+
+// raftReport is the part of a [Report] about Raft's rules.
+type raftReport struct {
+	raftrules.Result
+	// violations has an element for each alarm, in the same order.
+	violations []*sim.Violation
+	// otherVerdict is the verdict of the other checks, and harm describes their result.
+	otherVerdict checker.Verdict
+	harm         string
+}
+
+// RaftResultOf returns the result of Raft's rules, or nil if the run has not checked them. It is exported for schism's
+// own packages only.
+func RaftResultOf(r *Report) *raftrules.Result {
+	if r.raft == nil {
+		return nil
+	}
+	return &r.raft.Result
+}
+
+// BrokenRuleOf returns the alarm that is the first violation of r, or nil if that is no rule of Raft. It is exported
+// for schism's own packages only.
+func BrokenRuleOf(r *Report) *raftrules.Alarm {
+	if len(r.Violations) == 0 {
+		return nil
+	}
+	return r.alarmOf(r.Violations[0])
+}
+
+// VerdictWithoutRules returns the verdict that r would have without Raft's rules. Any measurement that shapes later
+// runs must use it, since the rules must not change their events. It is exported for schism's own packages only.
+func VerdictWithoutRules(r *Report) checker.Verdict {
+	if r.raft == nil {
+		return r.Verdict
+	}
+	return r.raft.otherVerdict
+}
+
+// alarmOf returns the alarm behind a violation of r, or nil.
+func (r *Report) alarmOf(v *sim.Violation) *raftrules.Alarm {
+	if r.raft == nil {
+		return nil
+	}
+	if i := slices.Index(r.raft.violations, v); i >= 0 {
+		return &r.raft.Alarms[i]
+	}
+	return nil
+}
+
+// addRaftRules checks the transcript of a run that has the verdict of its other checks.
 func (h *host) addRaftRules(r *Report) {
-	if h.Run.raft == nil {
+	if !h.Run.checksRaft {
 		return
 	}
-	var broken []*sim.Violation
-	for _, a := range h.Run.raft.Check().Alarms {
-		last := a.Messages[len(a.Messages)-1].Sent
-		broken = append(broken, &sim.Violation{ID: a.Rule.ID, Subkind: a.Subkind, Detail: a.Text, Node: a.Server,
-			At: last.At, Seq: last.Seq})
-		r.Verdict = checker.Invalid
+	r.raft = &raftReport{Result: h.Run.raft.Check(), otherVerdict: r.Verdict, harm: r.describeHarm()}
+	h.declareRules(&r.raft.Result)
+	for i := range r.raft.Alarms {
+		r.raft.violations = append(r.raft.violations, violationOf(&r.raft.Alarms[i]))
 	}
-	r.Violations = append(broken, r.Violations...)
+	h.Run.addDoubts(r.raft.violations)
+	r.addBrokenRules(h.Run.settings)
+
+	if r.Verdict == checker.Valid && h.lacksRaftMessages(r) {
+		const reason = "writes have succeeded, but no message between the servers was recognized as one of Raft"
+		r.Verdict = checker.Unknown
+		r.Judgements = append(r.Judgements, Judgement{rulesLabel, checker.NotTold(rulesLabel, reason)})
+	}
+}
+
+// lacksRaftMessages reports whether the rules have judged nothing in a run that must have had messages. In any other
+// run that may be chance, so only a whole hunt without messages has no verdict.
+func (h *host) lacksRaftMessages(r *Report) bool {
+	isOff := lostPremises(&r.raft.Result)&raftrules.FaultModel != 0
+	return r.raft.Judged == 0 && len(h.Run.Servers) > 1 && r.UpdatesSucceeded > 0 && !isOff && !h.roles
+}
+
+// lostPremises returns the premises that have not held for the whole run.
+func lostPremises(result *raftrules.Result) (lost raftrules.Premise) {
+	for _, gap := range result.Gaps {
+		lost |= gap.Premise
+	}
+	return lost
+}
+
+// declareRules adds the rules to the checklist that were broken, or were on for the whole run.
+func (h *host) declareRules(result *raftrules.Result) {
+	lost := lostPremises(result)
+	for _, rule := range raftrules.Rules {
+		h.Run.checklist.DeclareIf(result.Judged > 0 && rule.Needs&lost == 0, rule.ID)
+	}
+	for _, a := range result.Alarms {
+		h.Run.checklist.Declare(a.Rule.ID, 0)
+	}
+}
+
+// violationOf returns the violation for an alarm.
+func violationOf(a *raftrules.Alarm) *sim.Violation {
+	last := a.Messages[len(a.Messages)-1].Sent
+	v := &sim.Violation{ID: a.Rule.ID, Subkind: a.Subkind, Node: a.Server, At: last.At, Seq: last.Seq,
+		Detail: fmt.Sprintf("%s (Raft %s)%s", a.Text, a.Rule.Section, evidenceLines(a))}
+	v.Involve(a.Server)
+	for _, m := range a.Messages {
+		v.Involve(m.From, m.To)
+	}
+	return v
+}
+
+// addBrokenRules adds the violations of the rules to the verdict. New ones come first, since they are the likely cause
+// of any other violation. Known ones come last, so that they hide neither a violation nor the lack of a verdict.
+func (r *Report) addBrokenRules(settings []Setting) {
+	var fresh, known []*sim.Violation
+	var first *KnownFinding
+	for _, v := range r.raft.violations {
+		finding := r.findingFor(v, settings)
+		if finding == nil {
+			fresh = append(fresh, v)
+			continue
+		}
+		if known == nil {
+			first = finding
+		}
+		known = append(known, v)
+	}
+
+	switch {
+	case fresh != nil:
+		if r.isPassedExit() { // it is the violation only of a run that has no other
+			r.noteContinued(r.Violations[0])
+			r.Violations = nil
+		}
+		r.Known = nil
+		r.halt = nil
+	case known == nil:
+		return
+	case r.Verdict == checker.Unknown:
+		r.noteContinued(known[0])
+		return
+	case r.Verdict == checker.Valid:
+		r.Known = first
+	}
+	r.Verdict = checker.Invalid
+	r.Violations = slices.Concat(fresh, r.Violations, known)
 }

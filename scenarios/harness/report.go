@@ -34,7 +34,8 @@ type Report struct {
 	// ChecksOff are the texts of [Run.CheckOff].
 	ChecksOff []string
 	Verdict   checker.Verdict
-	// Violations has all violations that were found. If one ended the run, it is the only one.
+	// Violations has all violations that were found. If one ended the run, it is the only one, apart from broken
+	// rules of Raft. Those never end a run, and come first unless they are known.
 	Violations []*sim.Violation
 	// Known is the element of Scenario.Known that matches the first violation. It is nil unless all violations of the
 	// run are known. The verdict is Invalid nevertheless. A run of whole programs continues after a known panic or
@@ -119,6 +120,8 @@ type Report struct {
 
 	profile *cover.Profile
 	lease   *lease.Monitor
+	// raft is nil unless the run has checked Raft's rules.
+	raft *raftReport
 	// latest holds the last time that each node has reached a mark of an observer. Reached has only the first of all.
 	latest []sim.Reached
 	// passed lists the known exits after which the run has continued.

@@ -173,6 +173,7 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 	if r.SplitBrain != "" {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "split-brain", r.SplitBrain)
 	}
+	r.writeRules(b, width)
 	passed := 0
 	for _, j := range r.Judgements {
 		switch valid := j.Verdict == checker.Valid; {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/scenarios/internal/observe/overlap"
+	"schism/scenarios/internal/observe/raftrules"
 	"schism/sim"
 )
 
@@ -13,7 +14,7 @@ import (
 
 // splitBrainIDs lists the violations in which two leaders, or a side without a quorum, have acted.
 var splitBrainIDs = []string{"one-leader-per-reign", "dual-commit", "dual-serve", "commit-without-quorum",
-	"ack-without-quorum", "minority-ack", overlap.ID}
+	"ack-without-quorum", "minority-ack", overlap.ID, raftrules.OneLeader, raftrules.Elected, raftrules.CommitMajority}
 
 // leaderSight records how much the leaders of a run have shown to the checks.
 type leaderSight struct {

@@ -7,6 +7,7 @@ import (
 	"schism/nemesis"
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/observe/overlap"
+	"schism/scenarios/internal/observe/raftrules"
 )
 
 // The names of the optional checks. Cases record them, so they never change. Most are named after their field.
@@ -84,7 +85,7 @@ type row struct {
 	isWitnessOptional bool
 }
 
-var table = []row{
+var table = append([]row{
 	{name: StopsWithin, reports: "hang:shutdown", isSole: true, witness: StopsWithin,
 		idle: "no server with this bound has stopped after SIGTERM"},
 	{name: Exits, reports: "exit:", noun: "the check for exits (no Program.MayExit)"},
@@ -129,6 +130,14 @@ var table = []row{
 	{name: MonotonicReads, reports: "monotonic-reads", witness: "monotonic-reads", idle: "no read has been judged"},
 
 	{name: WrappedJudge, noun: "the test's own ServiceOf.Judge"},
+}, ruleRows()...)
+
+// ruleRows returns a row for each of Raft's rules. The name of such a check is the ID of its rule.
+func ruleRows() (rows []row) {
+	for _, rule := range raftrules.Rules {
+		rows = append(rows, row{name: rule.ID, reports: rule.ID, isSole: true, noun: "the rule " + rule.ID})
+	}
+	return rows
 }
 
 // rowOf returns the row of a check, or an empty one if the table has none.

@@ -42,6 +42,7 @@ const (
 	Pacing            = "clients.pacing"
 	PatientComparison = "clients.compare-patiently"
 	PersistentClients = "clients.persist"
+	RaftRules         = "raft.rules"
 	ReadBack          = "sweep.read-back"
 	RedisVersion      = "redis.version"
 	RefilledDrain     = "clients.refilled-drain"

@@ -48,6 +48,8 @@ var Table = []Row{
 		"The comparison of `Cluster.LocalRead` has the deadline of the final reads."),
 	correction(PersistentClients, "false", "true",
 		"The final reader retries a failed read, and waits longer for servers that still differ."),
+	correction(RaftRules, "false", "true",
+		"If the test turns on Raft's rules, they apply to this case too. The setting changes no event."),
 	correction(ReadBack, "false", "true",
 		"In `every-line`, clients read the keys of the updates that a crash has interrupted."),
 	correction(RedisVersion, "1", "2",

@@ -109,6 +109,7 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 			}
 		}
 	}
+	findings = r.joinSequels(findings)
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return findings, rests
 }

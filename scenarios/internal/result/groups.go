@@ -139,8 +139,10 @@ func groupShrunk(failures []Located) []*Finding {
 			g.findings = append(g.findings, f)
 			g.triggers[f] = g.triggersOf(l)[0]
 		}
-		// A run that the user has already read stays the example, unless another is much smaller.
-		order := cmp.Or(trueFirst(l.Shrunk.isExact(), f.Shrunk.isExact()), trueFirst(l.IsPrinted, f.IsPrinted))
+		// A run that the user has already read stays the example, unless another is much smaller. Otherwise a
+		// broken rule is the better example, since it names the cause.
+		order := cmp.Or(trueFirst(l.Shrunk.isExact(), f.Shrunk.isExact()), trueFirst(l.IsPrinted, f.IsPrinted),
+			trueFirst(l.isRule(), f.isRule()))
 		if order < 0 {
 			f.Located = l
 		}

@@ -147,6 +147,8 @@ type Check struct {
 	Caveat string `json:",omitempty"`
 	// Spread holds the outcomes of a scenario by ranges of seeds. Results of earlier releases lack it.
 	Spread Spread
+	// Sequels counts the violations that have come with a broken rule of Raft.
+	Sequels Sequels `json:",omitempty"`
 }
 
 // Name returns the file of a case without its directory and its extension, or else the scenario.
@@ -178,6 +180,7 @@ func (c *Check) Add(other *Check) {
 	c.Runs += other.Runs
 	c.Spent += other.Spent
 	c.Spread.Add(other.Spread)
+	c.Sequels = slices.Clone(c.Sequels).Add(other.Sequels...)
 	c.Failures = append(c.Failures, other.Failures...)
 }
 

@@ -309,6 +309,10 @@ func (t *causalTrace) withCauses(roots map[uint64]rank) []bool {
 //   - the last event of each node, if the checker names no operations, or if something was still missing at the end.
 func (t *causalTrace) Roots(r *harness.Report) map[uint64]rank {
 	roots := make(map[uint64]rank)
+	if harness.BrokenRuleOf(r) != nil { // the run has continued, so its last events are no causes
+		roots[r.Violations[0].Seq] = RankPlot
+		return roots
+	}
 	if v := r.Violation; v != nil {
 		for _, n := range namedNodes(v.Detail) {
 			roots[t.last[n]] = rankNone

@@ -28,6 +28,9 @@ const firstClues, firstFaults = 2, 2
 //  4. in a stall, the steps that repeat, and the messages that have ceased unless a server says what is wrong;
 //  5. the other clues, and the other faults of a shrunk run.
 func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.CauseStep {
+	if alarm := harness.BrokenRuleOf(q.report); alarm != nil {
+		return q.causeOfRule(alarm)
+	}
 	var faults, requests []*event
 	if q.isShrunk() {
 		requests = q.workOnRequests()
@@ -71,7 +74,7 @@ type choice struct {
 // add adds a step, unless its event has one already, or there is no room for it.
 func (c *choice) add(step harness.CauseStep) {
 	lines := (utf8.RuneCountInString(step.Text) + stepWidth - 1) / stepWidth
-	if len(c.steps) == maxSteps || c.lines+lines > maxStepLines ||
+	if len(c.steps) >= maxSteps || c.lines+lines > maxStepLines ||
 		slices.ContainsFunc(c.steps, func(other harness.CauseStep) bool { return other.Seq == step.Seq }) {
 		return
 	}

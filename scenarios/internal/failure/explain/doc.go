@@ -7,6 +7,7 @@
 //     update was overwritten (overwrite.go), lost in a restart, or has not been used (missed.go).
 //   - updates.go follows all updates of a shrunk run if no value identifies one, as with a counter.
 //   - stuck.go finds the last complaint of a server that does not work.
+//   - rules.go shows the messages that break one of Raft's rules.
 //   - losses.go finds the lost messages that a shrunk run needs.
 //
 // The steps about a missed update depend on its fate. The last three cases apply only if the servers show no log:

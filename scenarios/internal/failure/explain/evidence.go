@@ -60,6 +60,10 @@ func (t *causalTrace) investigate(c *harness.Case, r *harness.Report) *inquiry {
 	v := r.Violations[0]
 	q := &inquiry{causalTrace: t, of: c, report: r, violation: v, opening: maxCause,
 		subjects: namedNodes(v.Detail), halt: harness.HaltOf(r)}
+	if alarm := harness.BrokenRuleOf(r); alarm != nil {
+		q.followRule(alarm)
+		return q
+	}
 	switch {
 	case q.halt != nil && slices.Contains(q.subjects, q.halt.Server):
 		q.subjects = []sim.NodeID{q.halt.Server}

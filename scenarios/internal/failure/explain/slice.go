@@ -90,6 +90,9 @@ func (q *inquiry) slice() *harness.Slice {
 // isAbsence reports whether the first violation of r is that something did not happen, such as the election of a
 // leader.
 func isAbsence(r *harness.Report) bool {
+	if harness.BrokenRuleOf(r) != nil {
+		return false
+	}
 	if v := r.Violation; v != nil {
 		return isStall(v.ID)
 	}

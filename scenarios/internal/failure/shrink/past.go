@@ -205,7 +205,7 @@ func (p *past) keepFaults(c *harness.Case, faults []pastFault) {
 			continue
 		default:
 			undone[text] = count
-			if p.report.Violation == nil && waiting == 0 {
+			if !p.endsAtViolation() && waiting == 0 {
 				e.When.After = min(e.When.After, time.Duration(p.end).Truncate(margin)+2*margin)
 			}
 		}

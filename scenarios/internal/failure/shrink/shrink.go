@@ -312,7 +312,7 @@ func (s *Shrinking) maxSpin() int { return max(harness.MaxEvents, int(s.Result.F
 // can be short in two cases. If operations contradict each other, they do so whatever comes after them. And if a
 // violation has ended the run, it came within a known time after the last fault and operation; twice that is enough.
 func (s *Shrinking) patience() time.Duration {
-	v := s.report.Violation
+	v := s.violationInStep()
 	switch {
 	case s.Careful || v == nil && !s.isConflict():
 		return 0

@@ -112,7 +112,7 @@ func (s *Shrinking) changed(f func(c *harness.Case)) *harness.Case {
 	c.Schedule.Sort()
 	// A turn ends with a recovery of its own.
 	hasFaults := slices.ContainsFunc(c.Schedule, func(e nemesis.Entry) bool { return !caseedit.IsTurn(e) })
-	if hasFaults && (s.report.Violation == nil || s.again && caseedit.Recovers(s.original)) {
+	if hasFaults && (!s.endsAtViolation() || s.again && caseedit.Recovers(s.original)) {
 		c.Recover()
 	}
 	if len(c.Schedule) > len(s.Best.Schedule) || lacksTurn(&c) || !s.viable(&c) {

@@ -43,9 +43,23 @@ func (s *Shrinking) cutTail() bool {
 	return s.firstFailing([]*harness.Case{small}) >= 0
 }
 
+// violationInStep returns the violation of the best case if one step has it: that step has broken a rule of Raft, or
+// has ended the run. Otherwise it returns nil.
+func (s *Shrinking) violationInStep() *sim.Violation {
+	if harness.BrokenRuleOf(s.report) != nil {
+		return s.report.Violations[0]
+	}
+	return s.report.Violation
+}
+
+// endsAtViolation reports whether the violation of the best case has ended its run, which then needs no recovery.
+func (s *Shrinking) endsAtViolation() bool {
+	return s.report.Violation != nil && harness.BrokenRuleOf(s.report) == nil
+}
+
 // failedAt returns the time by which everything that the violation needs had happened, 0 if that time is unknown.
 func (s *Shrinking) failedAt() sim.Time {
-	if v := s.report.Violation; v != nil {
+	if v := s.violationInStep(); v != nil {
 		return v.At
 	}
 	at := sim.Time(0)

@@ -56,7 +56,7 @@ func (s *Shrinking) endEarlier() bool {
 // be most of the cost of each later try.
 func (s *Shrinking) recoverSooner() bool {
 	const margin = 2 * time.Second
-	if s.report.Violation != nil && !s.violatesLiveness() || caseedit.Waits(s.Best) {
+	if s.endsAtViolation() && !s.violatesLiveness() || caseedit.Waits(s.Best) {
 		return false
 	}
 	p := s.past()

@@ -32,6 +32,8 @@ func Text(r, original *harness.Report, shrunk *harness.Guard) string {
 	switch {
 	case findings == nil, r.Scenario.System.Protocol.Deployment.FromFlags:
 		return ""
+	case harness.BrokenRuleOf(r) != nil:
+		ways = append([]way{listingOfRules(findings, shrunk)}, avoiding(r, needs)...)
 	case slices.ContainsFunc(findings, isWrongAnswer):
 		ways = pastWrongAnswer(r, original, needs)
 	case slices.ContainsFunc(findings, isWide):
@@ -101,6 +103,12 @@ func listing(findings []harness.KnownFinding, shrunk *harness.Guard) way {
 		lines = append(lines, warning(findings[i], shrunk))
 	}
 	return lines
+}
+
+// listingOfRules is like listing for a run that breaks rules of Raft. It leaves out the wrong answers of the run.
+func listingOfRules(findings []harness.KnownFinding, shrunk *harness.Guard) way {
+	lines := listing(slices.DeleteFunc(slices.Clone(findings), isWrongAnswer), shrunk)
+	return append(lines, "a run still fails if the bug breaks another rule in it, or gives a client a wrong answer")
 }
 
 // avoiding returns the ways that leave out the faults or the settings that the violation of r needs.
