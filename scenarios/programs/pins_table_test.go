@@ -121,6 +121,16 @@ var pins = []pin{
 		}},
 	{name: "sweep.read-back", ops: "c1 2s n1 write x 1; c1 1s n1 write x 2", faults: pinnedCrash},
 	{name: "sweep.yield", ops: "c1 2s n1 write x 1; c2 1900ms n1 write x refused", faults: pinnedCrash},
+	{name: "raft.rules", servers: 3, cluster: misreadingRaft},
+}
+
+// misreadingRaft runs the example Raft with a wrong name, so that it breaks a rule without any fault.
+func misreadingRaft(c *programs.Cluster, h *programs.HTTP) {
+	c.Server = programs.Program{Package: "./examples/raft", Args: []string{"-name", "{name}", "-peers", "{peers}"}}
+	c.Raft = &programs.Raft{Names: map[string]string{
+		"lastLogIndex": "Index", "lastLogTerm": "LogTerm", "prevLogIndex": "Term", "prevLogTerm": "LogTerm"}}
+	h.Get = "GET /{key}"
+	h.Put = "PUT /{key}?v={value}"
 }
 
 func comparingNames(c *programs.Cluster, _ *programs.HTTP) { c.LocalRead = "GET /name" }

@@ -84,7 +84,7 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 		whole := t.withAllChecks(c)
 		if whole.fails() {
 			problems = slices.Concat(t.withViolation(t.isolationProblems(), problems), t.offsetAdvice(*c))
-			return nil, trialError(problems)
+			return nil, trialError(append(whole.raftAlarm(), problems...))
 		}
 		// The final reads may have shown values that the few other reads have missed, as where gossip is slow.
 		problems = whole.problems()
@@ -95,7 +95,7 @@ func (b *blueprint) try(s *harness.Scenario) (warnings []string, err error) {
 	if problem := cmp.Or(t.localReadProblem(), t.raftProblem()); problem != "" {
 		return nil, trialError([]string{problem})
 	}
-	problems = append(problems, t.raftWarnings()...)
+	problems = slices.Concat(t.raftAlarm(), problems, t.raftSuggestion())
 	if problem := t.takeoverProblem(*c); problem != "" {
 		if b.clients == nil { // otherwise the takeover may need a request
 			return nil, errors.New(problem)
@@ -140,7 +140,7 @@ func (t *trial) problems() []string {
 
 // withAllChecks returns the trial of the same case as a hunt would run it, or t if that run could only fail as well.
 func (t *trial) withAllChecks(c *harness.Case) *trial {
-	if ok, _, _ := t.report.Outcomes(); ok == 0 || t.report.Verdict == checker.Invalid {
+	if ok, _, _ := t.report.Outcomes(); ok == 0 || harness.VerdictWithoutRules(t.report) == checker.Invalid {
 		return t
 	}
 	whole, err := t.observe(c, harness.Options{})
@@ -150,10 +150,10 @@ func (t *trial) withAllChecks(c *harness.Case) *trial {
 	return whole
 }
 
-// fails reports whether a hunt would fail with the run of the trial.
+// fails reports whether a hunt would fail with the run of the trial, even without the rules of Raft.
 func (t *trial) fails() bool {
 	ok, _, _ := t.report.Outcomes()
-	return t.report.Known == nil && (t.report.Verdict != checker.Valid || ok == 0)
+	return t.report.Known == nil && (harness.VerdictWithoutRules(t.report) != checker.Valid || ok == 0)
 }
 
 func trialError(problems []string) error {

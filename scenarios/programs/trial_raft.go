@@ -39,18 +39,22 @@ func (t *trial) raftProblem() string {
 	return text + "\nIf these names have the paper's meaning, set:" + raftLine(guesses)
 }
 
-// raftWarnings suggests Cluster.Raft to a test that lacks it, or describes a rule that is broken without any fault.
-func (t *trial) raftWarnings() []string {
+// raftSuggestion suggests Cluster.Raft to a test that lacks it, if the servers send the messages of Raft.
+func (t *trial) raftSuggestion() []string {
 	reader := t.Raft()
-	if reader == nil || !reader.SeesRaft() {
+	if t.raft != nil || reader == nil || !reader.SeesRaft() {
 		return nil
 	}
-	if t.raft == nil {
-		return []string{"The servers send the messages of Raft. To check Raft's rules on them, add this field to the " +
-			"Cluster:" + raftLine(reader.Guesses())}
-	}
+	return []string{"The servers send the messages of Raft. To check Raft's rules on them, add this field to the " +
+		"Cluster:" + raftLine(reader.Guesses())}
+}
 
-	alarms := reader.Transcript().Check().Alarms
+// raftAlarm describes the first rule that the trial run has broken, unless that is a known finding.
+func (t *trial) raftAlarm() []string {
+	if t.raft == nil || t.Raft() == nil || t.report.Known != nil {
+		return nil
+	}
+	alarms := t.Raft().Transcript().Check().Alarms
 	if len(alarms) == 0 {
 		return nil
 	}

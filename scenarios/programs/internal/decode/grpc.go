@@ -60,7 +60,9 @@ func (h *http2) grpcValue(from Side, s *stream, data []byte) value {
 func (h *http2) grpcMessage(from Side, s *stream, v value) *Message {
 	name := path.Base(s.headers[Dialer][":path"])
 	if from == Dialer {
-		return s.pair(from, h.conn.message(from, name, v))
+		request := h.conn.message(from, name, v)
+		request.Target = s.headers[Dialer][":path"]
+		return s.pair(from, request)
 	}
 	m := h.grpcMethod(from, s)
 	if s.request != nil && (m != nil && !m.streamsReplies || s.ended[Dialer] && s.requests == 1) {

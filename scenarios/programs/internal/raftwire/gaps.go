@@ -17,6 +17,7 @@ const (
 	unpaired      = "a message between the servers was neither a request nor the reply to one"
 	unread        = "an unknown kind of message may have carried votes, entries or a snapshot"
 	badEntries    = "the entries of an append could not be read"
+	badSnapshot   = "a snapshot did not name its last entry"
 	misplaced     = "the index of an entry did not follow from prevLogIndex"
 	severalGroups = "the servers seem to run several groups of Raft"
 	unknownFlag   = "a request for a vote had an unknown flag, which may mark a pre-vote"

@@ -116,6 +116,9 @@ func (r *Reader) readRequest(q Request, method *method, fs fields) *raftrules.Me
 		m.Kind = raftrules.Snapshot
 		m.Log = r.position(fs, lastIncludedTerm, lastIncludedIndex)
 		r.require(lastIncludedIndex, lastIncludedTerm)
+		if m.Log.Term <= 0 || m.Log.Index <= 0 {
+			r.miss(badSnapshot)
+		}
 	case p == beating && !fs.hasAny(entries):
 		m.Kind = raftrules.Append
 		m.Commit = raftrules.Index(r.integer(fs, leaderCommit))
@@ -149,12 +152,13 @@ func (r *Reader) readVote(m *raftrules.Message, p purpose, fs fields) {
 		r.founding = max(r.founding, m.Log.Index)
 	}
 
-	// JSON may omit the zeros of an empty log, and many runs have no second election that would show the names.
+	// JSON may omit the zeros of an empty log, and many runs have no second election that would show the names. Gob
+	// and protobuf declare their fields, so there an unknown name shows even while its value is 0.
 	mayHideLog := slices.ContainsFunc(fs, func(f field) bool {
 		_, isNumber := f.value.Int()
-		return isNumber && f.isSpare()
+		return isNumber && !f.isRead && !f.has(isRoutine|namesGroup)
 	})
-	if r.hasEntries || mayHideLog || r.guess(lastLogIndex) != "" {
+	if r.hasEntries || mayHideLog {
 		r.require(lastLogIndex, lastLogTerm)
 	}
 }
