@@ -36,6 +36,8 @@ var exampleRaft = &subject{
 		Leads: `leads term (\d+)`, Follows: `steps down`,
 		Applied: `applied (\d+): (.*),`, NoOp: `applied (\d+): {\d+  }`, State: `applied (\d+).* state (\w+)`,
 	},
+	raft: `{"Names": {"prevLogIndex": "Index", "prevLogTerm": "LogTerm",
+		"lastLogIndex": "Index", "lastLogTerm": "LogTerm"}}`,
 	mistakes: raftMistakes,
 }
 
@@ -51,6 +53,7 @@ var slowRaft = &subject{
 	},
 	cluster:  exampleRaft.cluster,
 	patterns: exampleRaft.patterns,
+	raft:     exampleRaft.raft,
 	mistakes: slowRaftMistakes,
 }
 

@@ -39,6 +39,7 @@ var hashicorp = &subject{
 		Applied: `applied (\d+): (.*), state`, NoOp: `passed (\d+)$`, Restored: `restored (\d+), state`,
 		State: `(?:applied|restored) (\d+).*, state (\w+)$`,
 	},
+	raft:     `{}`,
 	mistakes: hashicorpMistakes,
 }
 

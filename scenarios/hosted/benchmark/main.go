@@ -18,7 +18,7 @@
 // Each cluster is tested in two setups. The setup "init" is the test that schism init writes, with the server's
 // arguments and requests filled in, and the status of a refusal declared. The setup "patterns" adds log patterns. On
 // request there is a third, "learned", which declares no reply. It cannot find hashicorp/unknown-outcome-refused, which
-// is a mistake only if the status promises that a write has no effect.
+// is a mistake only if the status promises that a write has no effect. A fourth, "rules", adds Cluster.Raft to "init".
 //
 // Each hunt is the subcommand ci with one worker and a fixed hash, up to the end of its first failing run. Its CPU time
 // includes the servers' processes and the trial run, but neither the build nor the shrinking. When two commits are
@@ -105,8 +105,8 @@ func parseOptions(args []string) (o options, err error) {
 	o.commits = strings.Split(*commits, ",")
 	o.setups = strings.Split(*setups, ",")
 	for _, setup := range o.setups {
-		if setup != initAlone && setup != withPatterns && setup != learned {
-			return o, fmt.Errorf("-setups: want %s, %s or %s, not %q", initAlone, withPatterns, learned, setup)
+		if !slices.Contains(allSetups, setup) {
+			return o, fmt.Errorf("-setups: want one of %s, not %q", strings.Join(allSetups, ", "), setup)
 		}
 	}
 	o.targets, err = selectTargets(flags.Args())

@@ -63,7 +63,7 @@ func TestArgumentsSelectTargetsOrAreRefused(t *testing.T) {
 		"kv figure-9":            `no mistake matches "figure-9"; -list prints all`,
 		"[":                      `no mistake matches "["; -list prints all`,
 		"-ranges 0":              "-cpu, -ranges and -first must be positive",
-		"-setups init,patterns,": `-setups: want init, patterns or learned, not ""`,
+		"-setups init,patterns,": `-setups: want one of init, patterns, learned, rules, not ""`,
 	} {
 		o, err := parseOptions(strings.Fields(args))
 		got := fmt.Sprint(o.targets)

@@ -23,6 +23,8 @@ type subject struct {
 	cluster func(mistake string) programs.Cluster
 	// patterns is nil for a single server, which has neither leaders nor replicas to compare.
 	patterns *programs.Log
+	// raft is Cluster.Raft as JSON, if the subject has patterns.
+	raft     string
 	mistakes []mistake
 }
 
@@ -46,7 +48,11 @@ const (
 	withPatterns = "patterns"
 	// learned is initAlone without the declared status of a refusal, so the clients must learn the replies.
 	learned = "learned"
+	// withRules is initAlone with the rules of Raft.
+	withRules = "rules"
 )
+
+var allSetups = []string{initAlone, withPatterns, learned, withRules}
 
 // initWorkload is the workload in the test that init writes.
 var initWorkload = services.Workload{Level: "linearizable", ValueSize: []int{16}}
@@ -55,7 +61,7 @@ func (s *subject) setups() []string {
 	if s.patterns == nil {
 		return []string{initAlone}
 	}
-	return []string{initAlone, withPatterns, learned}
+	return allSetups
 }
 
 func (s *subject) control() target { return target{s, mistake{name: healthy, doc: "no mistake"}} }
@@ -88,6 +94,9 @@ func (t target) tableIn(dir string, setups ...string) (table scenarios.Table, _ 
 		cluster.AllReplicate = cluster.Sizes[0] > 1
 		if setup == withPatterns {
 			cluster.Server.Log = *t.subject.patterns
+		}
+		if setup == withRules {
+			setNewFields(&cluster, `{"Raft": `+t.subject.raft+`}`)
 		}
 		if clients, isHTTP := cluster.Clients.(programs.HTTP); isHTTP && setup == learned {
 			clients.Refused = nil
