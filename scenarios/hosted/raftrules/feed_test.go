@@ -99,7 +99,8 @@ func (f *feed) requestOf(reply *rules.Message, kind rules.Kind) *rules.Message {
 	if !reply.OK {
 		return nil
 	}
-	if request := f.earliest[topic{kind, reply.To, reply.From, reply.Term, reply.Match}]; reply.HasMatch && request != nil {
+	request := f.earliest[topic{kind, reply.To, reply.From, reply.Term, reply.Match}]
+	if reply.HasMatch && request != nil {
 		return request
 	}
 	return f.earliest[topic{kind, reply.To, reply.From, reply.Term, anyIndex}]

@@ -32,11 +32,12 @@ func testHealthy(t *testing.T, table scenarios.Table) {
 		runners = append(runners, f.watch(s))
 	}
 
+	options := harness.Options{Watch: &f, Outside: true, NoDigest: true}
 	judged := 0
 	complete := 0
 	gaps := map[string]int{}
 	for seed := *first; seed < *first+*runs; seed++ {
-		report := runners[seed%len(runners)].Run(uint64(seed), harness.Options{Watch: &f, Outside: true, NoDigest: true})
+		report := runners[seed%len(runners)].Run(uint64(seed), options)
 		result := f.transcript.Check()
 		for _, a := range result.Alarms {
 			t.Errorf("%s, seed %d: %s: %s: %q", report.Scenario.Name, seed, a.Rule.ID, a.Text, a.Messages)
@@ -50,7 +51,8 @@ func testHealthy(t *testing.T, table scenarios.Table) {
 		}
 	}
 
-	t.Logf("%d scenarios, %d messages, %d of %d runs with all rules; gaps: %v", len(table), judged, complete, *runs, gaps)
+	t.Logf("%d scenarios, %d messages, %d of %d runs with all rules; gaps: %v",
+		len(table), judged, complete, *runs, gaps)
 	if complete < *runs/2 {
 		t.Error("most runs were not judged by all rules")
 	}

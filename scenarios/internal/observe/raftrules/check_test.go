@@ -34,7 +34,8 @@ var breaches = []struct{ rule, script, text string }{
 		"n2 acknowledged entry 2 of term 1, but its log as a candidate of term 3 was empty"},
 	{KeepsEntries, ahead + "2 restarts; 2>3 prevote 2 1^1",
 		"n2 acknowledged entry 2 of term 1, but its log as a candidate of term 2 ended with entry 1 of term 1"},
-	{PreviousEntry, ahead + "1>3 append 1 2^1 +1 yes", "n3 accepted entries after entry 2 of term 1, which never reached it"},
+	{PreviousEntry, ahead + "1>3 append 1 2^1 +1 yes",
+		"n3 accepted entries after entry 2 of term 1, which never reached it"},
 	{LogMatching, ahead + "2 wins 2 2^1; 2>3 append 2 1^1 +1b",
 		"n2 sent entry 2 of term 1 with other content than n1 had sent"},
 	{LogMatching, founded + "2 wins 2 1^1; 2>1 append 2 1^1 +2 +2; 1 wins 3 3^2; 1>3 append 3 2^1 +2",
@@ -156,7 +157,8 @@ func TestAnyMessagesAreJudged(t *testing.T) {
 	const n = `(-1|0|1|1|2|2|3|9223372036854775807)`
 	line := rapid.StringMatching(`[123] (crashes|restarts|fails)|[123] wins ` + n + ` 1\^1|` +
 		`[123]>[123] (vote|prevote|snapshot) ` + n + ` ` + n + `\^` + n + `( yes| no)?( lost)?|` +
-		`[123]>[123] append ` + n + ` ` + n + `\^` + n + `( \+[0-3]b?){0,3} c` + n + `( yes| no| yes=` + n + `)?( lost)?`)
+		`[123]>[123] append ` + n + ` ` + n + `\^` + n + `( \+[0-3]b?){0,3} c` + n +
+		`( yes| no| yes=` + n + `)?( lost)?`)
 	rapid.Check(t, func(t *rapid.T) {
 		transcript := play(founded + strings.Join(rapid.SliceOfN(line, 20, 60).Draw(t, "lines"), ";"))
 		if diff := cmp.Diff(fmt.Sprint(transcript.Check()), fmt.Sprint(transcript.Check())); diff != "" {

@@ -84,8 +84,9 @@ func (c *checker) checkCommitIndex(m *Message) {
 		}
 	}
 	if holders <= c.size()/2 {
-		c.raise(CommitMajority, m, replies, "%s declared entry %d committed in term %d, when the replies showed it on %d "+
-			"of %d servers", m.From, index, m.Term, holders, c.size())
+		c.raise(CommitMajority, m, replies,
+			"%s declared entry %d committed in term %d, when the replies showed it on %d of %d servers",
+			m.From, index, m.Term, holders, c.size())
 		return
 	}
 	c.raise(CommitOwnTerm, m, replies, "%s declared entry %d committed before a majority had acknowledged an entry of "+

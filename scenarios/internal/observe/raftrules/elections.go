@@ -10,7 +10,8 @@ import (
 func (c *checker) checkTerm(reply *Message) {
 	q := reply.Request
 	if d := c.dutiesFor(reply); d.term > 0 && q.Term < d.term {
-		c.raise(OlderTerm, reply, []*Message{d.termShown}, "%s accepted %s's %s of term %d after it had been in term %d",
+		c.raise(OlderTerm, reply, []*Message{d.termShown},
+			"%s accepted %s's %s of term %d after it had been in term %d",
 			reply.From, q.From, q.Kind, q.Term, d.term)
 	}
 }
@@ -36,7 +37,8 @@ func (c *checker) checkVote(reply *Message) {
 		c.raise(OneVote, reply, []*Message{p.vote}, "%s voted for both %s and %s in term %d",
 			reply.From, p.vote.To, q.From, q.Term)
 	case c.isBoundBy(p.campaign, reply):
-		c.raise(OneVote, reply, []*Message{p.campaign}, "%s voted for %s in term %d, in which it was a candidate itself",
+		c.raise(OneVote, reply, []*Message{p.campaign},
+			"%s voted for %s in term %d, in which it was a candidate itself",
 			reply.From, q.From, q.Term)
 	}
 	if !hasVoted {

@@ -72,8 +72,9 @@ func (c *checker) checkLogMatching(m *Message) {
 			c.raise(LogMatching, m, []*Message{first}, "%s sent %s with other content than %s had sent",
 				m.From, p, first.From)
 		case parent != firstParent && c.isFromElection(parent) && c.isFromElection(firstParent):
-			c.raise(LogMatching, m, []*Message{first}, "%s sent %s after an entry of term %d, but %s had sent it after "+
-				"one of term %d", m.From, p, parent.Term, first.From, firstParent.Term)
+			c.raise(LogMatching, m, []*Message{first},
+				"%s sent %s after an entry of term %d, but %s had sent it after one of term %d",
+				m.From, p, parent.Term, first.From, firstParent.Term)
 		}
 	}
 }
@@ -93,8 +94,9 @@ func (c *checker) checkAppendsOnly(m *Message) {
 			continue
 		}
 		if before := first.position(int(p.Index - first.Log.Index)); before != p {
-			c.raise(LeaderAppendsOnly, m, []*Message{first}, "as the leader of term %d, %s gave entry %d first the term "+
-				"%d, and then the term %d", m.Term, m.From, p.Index, before.Term, p.Term)
+			c.raise(LeaderAppendsOnly, m, []*Message{first},
+				"as the leader of term %d, %s gave entry %d first the term %d, and then the term %d",
+				m.Term, m.From, p.Index, before.Term, p.Term)
 		}
 	}
 }

@@ -95,7 +95,8 @@ func (p *player) request(words []string) {
 
 func (p *player) reply(q *Message, words []string) {
 	answer, match, hasMatch := strings.Cut(words[0], "=")
-	m := &Message{Kind: Reply, From: q.To, To: q.From, Term: q.Term, Request: q, OK: answer == "yes", HasMatch: hasMatch}
+	m := &Message{Kind: Reply, From: q.To, To: q.From, Term: q.Term, Request: q,
+		OK: answer == "yes", HasMatch: hasMatch}
 	if hasMatch {
 		m.Match = Index(number(match))
 	}
