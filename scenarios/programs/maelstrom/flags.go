@@ -14,12 +14,13 @@ import (
 	"schism/scenarios/programs/internal/maelstrom/cluster"
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/raftwire"
 	"schism/sim"
 	"schism/sim/printable"
 )
 
 // flags holds the flags that determine the runs of a test. They have Maelstrom's names and defaults, except for args,
-// tags, ldflags, race and recovery, which Maelstrom lacks.
+// tags, ldflags, race, recovery, raft and raftNames, which Maelstrom lacks.
 type flags struct {
 	workload, topology, levels          string
 	keys, maxTxnLength, maxWritesPerKey int
@@ -38,6 +39,9 @@ type flags struct {
 	availability                   string
 	recovery, race                 bool
 	logStderr, logSend, logReceive bool
+
+	raft      bool
+	raftNames list
 }
 
 // list is the value of a flag that may be repeated. Its method Get returns a []string.
@@ -93,6 +97,9 @@ func (f *flags) define(set *flag.FlagSet) {
 	set.StringVar(&f.availability, "availability", "",
 		"the `share` of requests that must succeed: a number from 0 to 1, or total")
 	set.BoolVar(&f.recovery, "recovery", false, "require that requests succeed again within 10 s after the last fault")
+	set.BoolVar(&f.raft, "raft", false, "check Raft's rules on the messages between the nodes")
+	set.Var(&f.raftNames, "raft-names",
+		"like --raft, with the `names` that differ from the paper's, as in success=yes,entries=log")
 	set.BoolVar(&f.race, "race", false, "run the nodes under Go's race detector")
 	set.BoolVar(&f.logStderr, "log-stderr", false, "print the logs of the nodes in the first run")
 	set.BoolVar(&f.logSend, "log-net-send", false, "print each message of the first run when it is sent")
@@ -126,12 +133,13 @@ func (f *flags) check() (t *cluster.Test, firstNode int, err error) {
 	if t.Nodes, firstNode, err = f.checkNodes(); err != nil {
 		return nil, 0, err
 	}
-	var errs [5]error
+	var errs [6]error
 	t.Clients, errs[0] = f.clients(t.Nodes, t.Workload.ClientsPerNode)
 	t.Topology, errs[1] = workload.FindTopology(f.topology)
 	t.Network, errs[2] = f.network()
 	t.Nemeses, errs[3] = f.checkNemeses()
 	t.Availability, errs[4] = f.share()
+	t.RaftNames, errs[5] = f.checkRaft()
 	if t.Interval == 0 && t.Availability > 0 && t.Availability < sim.Always {
 		t.Interval = cluster.DefaultInterval // the share that a node can reach depends on the interval
 	}
@@ -255,4 +263,28 @@ func (f *flags) share() (sim.Ratio, error) {
 			printable.Excerpt(f.availability))
 	}
 	return sim.Ratio(math.Round(share * float64(sim.Always))), nil
+}
+
+// checkRaft returns the names for Raft's rules, or nil if the rules are off.
+func (f *flags) checkRaft() (*raftwire.Names, error) {
+	if !f.raft && f.raftNames == nil {
+		return nil, nil
+	}
+	own := map[string]string{}
+	for _, pair := range words(f.raftNames.String()) {
+		name, spelling, isPair := strings.Cut(pair, "=")
+		if !isPair {
+			return nil, fmt.Errorf("--raft-names: want a pair such as success=yes, not %s", printable.Excerpt(pair))
+		}
+		if _, isRepeated := own[name]; isRepeated {
+			return nil, fmt.Errorf("--raft-names: the name %s is given twice", printable.Excerpt(name))
+		}
+		own[name] = spelling
+	}
+
+	names, err := raftwire.ParseNames(own)
+	if err != nil {
+		return nil, fmt.Errorf("--raft-names: %w", err)
+	}
+	return names, nil
 }

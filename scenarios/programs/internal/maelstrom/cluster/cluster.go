@@ -28,6 +28,7 @@ import (
 	"schism/scenarios/programs/internal/maelstrom/service"
 	"schism/scenarios/programs/internal/maelstrom/workload"
 	"schism/scenarios/programs/internal/node"
+	"schism/scenarios/programs/internal/raftwire"
 	"schism/sim"
 )
 
@@ -54,6 +55,8 @@ type Test struct {
 	Availability sim.Ratio
 	// Recovery requires each type of request to succeed again after the last fault.
 	Recovery bool
+	// RaftNames, if not nil, turns on Raft's rules.
+	RaftNames *raftwire.Names
 
 	// ExpectedCPU is that of node.Run.
 	ExpectedCPU time.Duration
@@ -155,6 +158,8 @@ type run struct {
 	exchanges, requests []*exchange
 	// kafka is empty in the other workloads.
 	kafka kafka.Logs
+	// raft is nil without RaftNames.
+	raft *raftFeed
 	// cutShort is the reason why the run has no ending, or "".
 	cutShort string
 }
@@ -192,7 +197,7 @@ func (t *Test) setUp(h *harness.Run) harness.System {
 	}
 	harness.ChecklistOf(h).DeclareIf(t.Program.Binary.Race, checklist.Races)
 	return harness.System{
-		Server: r.newServer, Observers: t.Observers,
+		Server: r.newServer, Observers: r.watchRaft(h),
 		Service: harness.ServiceOf[model.Request, model.Reply]{
 			Draw: r.newSchedule().callsOf, Parse: t.Workload.Parse, ReadOnly: workload.IsRead, Client: r.newClient,
 			Judge: r.judge, Model: t.Workload.Model, Plainer: t.Workload.Simpler,

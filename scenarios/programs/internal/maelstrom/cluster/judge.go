@@ -44,6 +44,7 @@ func (r *run) judge(history []sim.Op, budget checker.Budget) []checker.Report {
 		reports[i].Indirect = hasExtras
 		r.quoteReply(&reports[i])
 	}
+	reports = append(reports, r.judgeNames(history)...)
 	if r.cutShort != "" {
 		return append(reports, checker.NotTold(answerCheck, r.cutShort))
 	}
