@@ -115,6 +115,9 @@ func (r *Report) writeRules(b *strings.Builder, width int) {
 
 // DescribeGap names the rules that a gap turns off, and its reason. It is exported for schism's own packages only.
 func DescribeGap(gap raftrules.Gap) string {
+	if gap.Premise == raftrules.Contents {
+		return "the comparison of contents in log-matching, because " + gap.Reason
+	}
 	ids := gap.Premise.Rules()
 	if len(ids) == len(raftrules.Rules) {
 		return "all rules, because " + gap.Reason

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -71,12 +72,37 @@ func (h *host) addRaftRules(r *Report) {
 		r.raft.violations = append(r.raft.violations, violationOf(&r.raft.Alarms[i]))
 	}
 	h.Run.addDoubts(r.raft.violations)
+	h.addHiddenAlarms(r)
 	r.addBrokenRules(h.Run.settings)
 
 	if r.Verdict == checker.Valid && h.lacksRaftMessages(r) {
 		const reason = "writes have succeeded, but no message between the servers was recognized as one of Raft"
 		r.Verdict = checker.Unknown
 		r.Judgements = append(r.Judgements, Judgement{rulesLabel, checker.NotTold(rulesLabel, reason)})
+	}
+}
+
+// addHiddenAlarms adds, for each known alarm, the first of its later alarms that is not known. A narrow known finding
+// would hide that one otherwise.
+func (h *host) addHiddenAlarms(r *Report) {
+	raft := r.raft
+	isKnown := func(i int) bool { return r.findingFor(raft.violations[i], h.Run.settings) != nil }
+	for i, first := range raft.Alarms {
+		if len(first.Later) == 0 || !isKnown(i) {
+			continue
+		}
+		n := len(raft.Alarms)
+		for _, later := range first.Later {
+			// A known finding looks the alarm up in the report, so the alarm must be added first.
+			raft.Alarms = append(raft.Alarms, later)
+			raft.violations = append(raft.violations, violationOf(&later))
+			h.Run.addDoubts(raft.violations[n:])
+			if !isKnown(n) {
+				break
+			}
+			raft.Alarms = raft.Alarms[:n]
+			raft.violations = raft.violations[:n]
+		}
 	}
 }
 
@@ -134,6 +160,7 @@ func (r *Report) addBrokenRules(settings []Setting) {
 		}
 		known = append(known, v)
 	}
+	slices.SortStableFunc(fresh, func(a, b *sim.Violation) int { return cmp.Compare(a.Seq, b.Seq) })
 
 	switch {
 	case fresh != nil:

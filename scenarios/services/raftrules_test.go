@@ -19,7 +19,7 @@ import (
 // These tests are about the effect of Raft's rules on verdicts, reports and cases. The servers are no Raft, so an
 // observer invents the messages.
 
-// voting describes a system whose server n1 grants a vote in term 4 at each start.
+// voting describes a system whose server n1 grants a vote at each start: twice in term 4, and then in term 5.
 type voting struct {
 	variant
 	workload services.Workload
@@ -43,7 +43,10 @@ func (o voter) Observe(v sim.View, s *sim.StepInfo) error {
 		return nil
 	}
 	request := &raftrules.Message{Kind: raftrules.Vote, From: sim.Server(2), To: s.Node, Term: 4}
-	if o.isFickle && v.Incarnation(s.Node) > 1 {
+	if v.Incarnation(s.Node) > 2 {
+		request.Term++
+	}
+	if o.isFickle && v.Incarnation(s.Node)%2 == 0 {
 		request.From = sim.Server(3)
 	}
 	reply := &raftrules.Message{Kind: raftrules.Reply, From: s.Node, To: request.From, Request: request, OK: true}
@@ -119,6 +122,20 @@ func TestRulesAndOtherChecksDoNotHideEachOther(t *testing.T) {
 			t.Errorf("%+v: got %s", c, got)
 		}
 		wantText(t, r.Story(), c.text)
+	}
+}
+
+func TestNarrowKnownFindingHidesNoLaterBreachOfItsRule(t *testing.T) {
+	const faults = "1s crash n1; 2s restart n1; 3s crash n1; 4s restart n1; 5s crash n1; 6s restart n1; 7s recover"
+	for detail, want := range map[string]string{
+		"in term 4": "2 false n1 voted for both n2 and n3 in term 5",
+		"in term 5": "1 false n1 voted for both n2 and n3 in term 4",
+		"in term":   "1 true n1 voted for both n2 and n3 in term 4",
+	} {
+		s := fickle.scenario(faults, raftrules.OneVote)
+		s.Known[0].Detail = detail
+		r := s.Run(1, scenarios.Options{})
+		wantText(t, fmt.Sprintln(len(r.Violations), r.Known != nil, harness.BrokenRuleOf(r).Text), want)
 	}
 }
 

@@ -28,6 +28,8 @@ type Alarm struct {
 	Messages []*Message
 	// Restarts lists the restarts of Server after the first of its messages among the evidence, and before the last.
 	Restarts []Moment
+	// Later lists the further alarms for the same rule, subkind and server that have other texts.
+	Later []Alarm
 }
 
 // Result is the result of [Transcript.Check].
@@ -56,11 +58,23 @@ func (c *checker) raise(id string, m *Message, evidence []*Message, format strin
 		alarm.Restarts = c.transcript.restarts[m.From.Number()][first.incarnation:m.incarnation]
 	}
 
-	isRepeated := slices.ContainsFunc(c.result.Alarms, func(a Alarm) bool {
-		return a.Rule == rule && a.Subkind == alarm.Subkind && a.Server == alarm.Server
-	})
-	if !isRepeated {
-		alarm.Text = fmt.Sprintf(format, args...)
-		c.result.Alarms = append(c.result.Alarms, alarm)
+	alarm.Text = fmt.Sprintf(format, args...)
+	if f := (fact{alarm.Subkind, alarm.Text}); !c.raised[f] {
+		c.raised[f] = true
+		c.result.add(alarm)
 	}
+}
+
+// fact identifies an alarm. Many messages can show the same fact, such as each heartbeat of a deposed leader.
+type fact struct{ subkind, text string }
+
+func (r *Result) add(alarm Alarm) {
+	i := slices.IndexFunc(r.Alarms, func(a Alarm) bool {
+		return a.Rule == alarm.Rule && a.Subkind == alarm.Subkind && a.Server == alarm.Server
+	})
+	if i < 0 {
+		r.Alarms = append(r.Alarms, alarm)
+		return
+	}
+	r.Alarms[i].Later = append(r.Alarms[i].Later, alarm)
 }

@@ -17,6 +17,7 @@ func (t *Transcript) Check() Result {
 		leaders:    map[Term]*Message{},
 		entries:    map[Position]*entryRecord{},
 		committed:  map[Index]commitment{},
+		raised:     map[fact]bool{},
 		result:     Result{Gaps: slices.Clone(t.gaps)},
 	}
 	// A program that counts its entries from 0 may still begin with the commit index 0.
@@ -48,6 +49,8 @@ type checker struct {
 	outline
 	lost   Premise
 	result Result
+	// raised holds the facts that already have an alarm.
+	raised map[fact]bool
 
 	// servers is indexed by the number of a server, and notes by that of a message.
 	servers []server
@@ -70,6 +73,8 @@ type server struct {
 	// heard is the highest term in any message that has arrived, and snapshot the highest index of such a snapshot.
 	heard    Term
 	snapshot Index
+	// adoptable is like heard, but leaves out the terms that pre-votes only propose.
+	adoptable Term
 }
 
 // note holds the state that belongs to one message.
@@ -90,6 +95,8 @@ type serverTerm struct {
 type part struct {
 	// campaign is its latest request for a vote, and vote its first vote for another server.
 	campaign, vote *Message
+	// candidacy is its latest request for a vote that proves a vote for itself.
+	candidacy *Message
 	// grants lists the first granted vote that has arrived from each server.
 	grants []*Message
 
@@ -153,6 +160,9 @@ func (c *checker) send(m *Message) {
 func (c *checker) arrive(m *Message) {
 	s := c.server(m.To)
 	s.heard = max(s.heard, m.Term)
+	if isGrantedPreVote := m.OK && m.Request.Kind == PreVote; m.Kind != PreVote && !isGrantedPreVote {
+		s.adoptable = max(s.adoptable, m.Term)
+	}
 
 	switch {
 	case m.Kind == Vote:

@@ -21,6 +21,8 @@ var breaches = []struct{ rule, script, text string }{
 	{OneVote, "2>1 vote 4 0^0; 3>2 vote 4 0^0 yes", "n2 voted for n3 in term 4, in which it was a candidate itself"},
 	{OneVote, "1>2 vote 4 0^0 yes; 2 restarts; 2>3 vote 4 0^0",
 		"n2 voted for n1 in term 4, and then became a candidate in that term"},
+	{OneVote, "3>2 prevote 5 0^0 yes; 2>1 prevote 5 0^0 yes; 2>1 vote 5 0^0; 3>2 vote 5 0^0 yes",
+		"n2 voted for n3 in term 5, in which it was a candidate itself"},
 	{OneLeader, founded + "2>3 append 1 1^1", "both n1 and n2 acted as the leader of term 1"},
 	{Elected, founded + "2>3 vote 2 1^1 yes lost; 2>1 prevote 2 1^1 yes; 2>3 append 2 1^1",
 		"n2 acted as the leader of term 2 with the votes of 1 of 3 servers"},
@@ -93,6 +95,8 @@ func TestLegalHabitsRaiseNoAlarm(t *testing.T) {
 		{"a part of a batch is acknowledged", founded + "1>2 append 1 1^1 +1 +1 yes=2; 2>3 vote 2 2^1"},
 		{"a later leader truncates without a reply", ahead + "1 restarts; 3>1 vote 2 1^1 yes; 3>2 append 2 1^1;" +
 			"2>1 vote 3 1^1"},
+		{"an old campaign reads a term that it has adopted", ahead + "3>2 vote 3 1^1 no; 2>3 vote 3 2^1 no;" +
+			"1>2 vote 3 2^1 yes"},
 		{"a campaign is sent late", founded + "1 wins 3 1^1; 1>2 append 3 1^1 +3 yes; 2>3 vote 2 1^1"},
 		{"a pre-vote is sent late, or names no log", ahead + "2>3 prevote 2 1^1; 2 restarts; 2>3 prevote 2 0^0"},
 		{"a deposed leader reads its successor's log", founded + "1>3 append 1 1^1 +1 lost; 2>3 vote 2 1^1 yes;" +
@@ -114,6 +118,13 @@ func TestLegalHabitsRaiseNoAlarm(t *testing.T) {
 				t.Errorf("%+v", result)
 			}
 		})
+	}
+}
+
+func TestContentsAreComparedOnlyUnderTheirPremise(t *testing.T) {
+	result := play(ahead + "mixed; 2 wins 2 2^1; 2>3 append 2 1^1 +1b").Check()
+	if len(result.Alarms) > 0 || len(result.Gaps) != 1 {
+		t.Errorf("%+v", result)
 	}
 }
 

@@ -36,8 +36,8 @@ func (c *checker) checkVote(reply *Message) {
 	case hasVoted:
 		c.raise(OneVote, reply, []*Message{p.vote}, "%s voted for both %s and %s in term %d",
 			reply.From, p.vote.To, q.From, q.Term)
-	case c.isBoundBy(p.campaign, reply):
-		c.raise(OneVote, reply, []*Message{p.campaign},
+	case c.isBoundBy(p.candidacy, reply):
+		c.raise(OneVote, reply, []*Message{p.candidacy},
 			"%s voted for %s in term %d, in which it was a candidate itself",
 			reply.From, q.From, q.Term)
 	}
@@ -48,10 +48,14 @@ func (c *checker) checkVote(reply *Message) {
 }
 
 // checkCampaign checks [OneVote] for a request for votes. A candidate votes for itself, in a term above the one on its
-// disk. Within one process, the request proves nothing: a late goroutine of an older campaign may read the new term.
+// disk. But if the process may have adopted the term from another server, the request proves nothing: a late goroutine
+// of an older campaign may read the new term. No campaign is older than term 1.
 func (c *checker) checkCampaign(m *Message) {
 	p := c.part(m.From, m.Term)
 	p.campaign = m
+	if m.Term == 1 || c.server(m.From).adoptable < m.Term {
+		p.candidacy = m
+	}
 	if c.isBoundBy(p.vote, m) && p.vote.incarnation < m.incarnation {
 		c.raise(OneVote, m, []*Message{p.vote}, "%s voted for %s in term %d, and then became a candidate in that term",
 			m.From, p.vote.To, m.Term)

@@ -68,7 +68,7 @@ func (c *checker) checkLogMatching(m *Message) {
 		parent := m.position(i)
 		firstParent := first.position(at)
 		switch {
-		case e.Content != first.Entries[at].Content:
+		case e.Content != first.Entries[at].Content && c.lost&Contents == 0:
 			c.raise(LogMatching, m, []*Message{first}, "%s sent %s with other content than %s had sent",
 				m.From, p, first.From)
 		case parent != firstParent && c.isFromElection(parent) && c.isFromElection(firstParent):

@@ -37,6 +37,9 @@ const (
 	AllMessages
 	// AllVote holds while the voters are exactly the servers of the run.
 	AllVote
+	// Contents holds while the contents of entries can be compared. Without it, [LogMatching] still compares their
+	// parents, so no rule is off as a whole.
+	Contents
 )
 
 // Rule describes a rule. The function that checks it explains why a correct Raft cannot break it.

@@ -15,7 +15,7 @@ import (
 //	... yes=8                    the reply states a match index
 //	... held; answer yes         the request arrives, and is answered by a later line
 //	1 wins 4 7^3                 both other servers grant their votes
-//	1 crashes; 1 restarts; 1 fails; gap; joins; wipe
+//	1 crashes; 1 restarts; 1 fails; gap; joins; wipe; mixed
 func play(script string) *Transcript {
 	p := &player{Transcript: NewTranscript(3)}
 	for line := range strings.FieldsFuncSeq(script, func(r rune) bool { return r == ';' || r == '\n' }) {
@@ -41,7 +41,7 @@ func number(text string) int {
 }
 
 func (p *player) line(words []string) {
-	premise := map[string]Premise{"gap": AllMessages, "joins": AllVote, "wipe": FaultModel}[words[0]]
+	premise := map[string]Premise{"gap": AllMessages, "joins": AllVote, "wipe": FaultModel, "mixed": Contents}[words[0]]
 	switch {
 	case premise != 0:
 		p.Lose(premise, words[0])
