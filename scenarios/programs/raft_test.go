@@ -44,11 +44,9 @@ func TestTrialChecksTheNamesOfRaft(t *testing.T) {
 	line := regexp.QuoteMeta(`Raft: &programs.Raft{Names: map[string]string{"lastLogIndex": "Index", ` +
 		`"lastLogTerm": "LogTerm", "prevLogIndex": "Index", "prevLogTerm": "LogTerm"}},`)
 	const seen = `Raft.AppendEntries {From Term Index LogTerm Commit Entries} -> {Term Commit OK}`
-	with := func(name, spelling string) *programs.Raft {
-		r := ruledRaft("").Raft
-		r.Names[name] = spelling
-		return r
-	}
+	swapped := ruledRaft("").Raft
+	swapped.Names["prevLogIndex"] = "LogTerm"
+	swapped.Names["prevLogTerm"] = "Index"
 	for _, tt := range []struct {
 		name string
 		raft *programs.Raft
@@ -57,7 +55,7 @@ func TestTrialChecksTheNamesOfRaft(t *testing.T) {
 		{"right", ruledRaft("").Raft, `^\[\] <nil>$`},
 		{"off", nil, `add this field.*` + line + `\] <nil>$`},
 		{"missing", &programs.Raft{}, `^\[\] .*no message has a field for lastLogIndex.*` + seen + `.*` + line},
-		{"wrong", with("prevLogIndex", "Term"), `^\[Check Raft.Names first.*` + seen + `.* <nil>$`},
+		{"wrong", swapped, `^\[Check Raft.Names first.*` + seen + `.* <nil>$`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := raft("")

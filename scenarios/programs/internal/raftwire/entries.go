@@ -1,8 +1,10 @@
 package raftwire
 
 import (
+	"cmp"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"schism/scenarios/internal/observe/raftrules"
@@ -18,7 +20,7 @@ func (r *Reader) readEntries(m *raftrules.Message, list decode.Value) {
 	index := m.Log.Index
 	for v := range list.Elements {
 		index++
-		r.hasEntries = true
+		r.entriesSince = cmp.Or(r.entriesSince, m.Term)
 		if !v.IsRecord() {
 			v, _ = v.Unpack()
 		}
@@ -43,10 +45,22 @@ func (r *Reader) readEntries(m *raftrules.Message, list decode.Value) {
 		if c.hasVoters && index > r.founding {
 			r.transcript.Lose(raftrules.AllVote, newVoters)
 		}
-		if !r.IgnoresContent {
-			e.Content = c.digest
-		}
+		e.Content = c.digest
+		r.checkComparable(c, fs)
 		m.Entries = append(m.Entries, e)
+	}
+}
+
+// checkComparable records a gap if the content c of an entry with the given fields cannot be compared.
+func (r *Reader) checkComparable(c content, fs fields) {
+	mayBeCommand := func(f field) bool { return f.isSpare() && !f.has(isLocal|isOwnIndex) }
+	switch u := &r.command; {
+	case r.IgnoresContent:
+		r.transcript.Lose(raftrules.Contents, mixedPrograms)
+	case c.digest != 0:
+		u.occur()
+	case !u.hasOccurred && u.withdraw == nil && slices.ContainsFunc(fs, mayBeCommand):
+		u.withdraw = r.transcript.Doubt(raftrules.Contents, noCommand)
 	}
 }
 

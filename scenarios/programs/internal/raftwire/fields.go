@@ -16,7 +16,9 @@ const (
 	namesSnapshot
 	namesVoters
 	namesKind
-	// isRoutine marks a field of a request that cannot be a part of a log's position, or the flag of a pre-vote.
+	// namesTransfer marks the flag of an election that the leader has asked for.
+	namesTransfer
+	// isRoutine marks a field of a request that cannot be a part of a log's position.
 	isRoutine
 	// isPayload marks a field of an entry that holds its command. isLocal marks one that a server may set in its copy.
 	isPayload
@@ -38,6 +40,7 @@ var traits = []struct {
 	{namesVoters, regexp.MustCompile(`^(is|new|old)?(conf|config|servers|peers|members|voters|learners|nodes)$|` +
 		changesVoters)},
 	{namesKind, regexp.MustCompile(`type$|kind$|^(op|operation|action|command|cmd|commandname|phase)$`)},
+	{namesTransfer, regexp.MustCompile(`transfer|force|disrupt|timeoutnow`)},
 	{isRoutine, regexp.MustCompile(`^(id|from|to|src|dest|dst)$|version$|time|transfer|force|disrupt|` +
 		`(candidate|leader|node|server|peer|sender|source|target|msg|request|from|to)(id)?$`)},
 	{isPayload, regexp.MustCompile(`command|cmd|data|key|val|^op|type|kind|payload|content|body|msg|message|request|` +
@@ -133,12 +136,8 @@ func (r *Reader) take(fs fields, n name) decode.Value {
 	f.isRead = true
 
 	u := &r.usages[n]
-	u.hasOccurred = true
+	u.occur()
 	u.hasFirstSpelling = u.hasFirstSpelling || f.ranks[n] == 1
-	if u.withdraw != nil {
-		u.withdraw()
-		u.withdraw = nil
-	}
 	return f.value
 }
 

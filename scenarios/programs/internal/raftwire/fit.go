@@ -21,12 +21,22 @@ type usage struct {
 	suspect string
 }
 
+// occur records that the name has occurred.
+func (u *usage) occur() {
+	u.hasOccurred = true
+	if u.withdraw != nil {
+		u.withdraw()
+		u.withdraw = nil
+	}
+}
+
 // method describes the calls with one name.
 type method struct {
 	spelling       string
 	purpose        purpose
 	isOfPaper      bool
 	request, reply labelSet
+	verdicts       verdicts
 }
 
 func (r *Reader) method(spelling string) *method {

@@ -22,6 +22,8 @@ const (
 	severalGroups = "the servers seem to run several groups of Raft"
 	unknownFlag   = "a request for a vote had an unknown flag, which may mark a pre-vote"
 	newVoters     = "a message between the servers may have changed the voters"
+	mixedPrograms = "the servers may run different programs"
+	noCommand     = "no entry had a field that is named like a command"
 )
 
 // Undecoded records that a server has sent bytes to another one that are in no message.
@@ -43,20 +45,6 @@ func (r *Reader) require(names ...name) {
 func (r *Reader) refuseType(n name) {
 	r.usages[n].hasWrongType = true
 	r.miss(fmt.Sprintf("the field for %s had an unexpected value", n))
-}
-
-// checkFlags turns all rules off if a request for a vote has an unknown flag. A pre-vote that is read as a vote would
-// break even the rules that need no other message.
-func (r *Reader) checkFlags(fs fields) {
-	if given, isGiven := r.names.given[preVote]; isGiven && given == "" || fs.hasAny(preVote) {
-		return
-	}
-	for _, f := range fs {
-		if isSet, _ := f.value.Bool(); isSet && f.isSpare() {
-			r.usages[preVote].suspect = f.spelling
-			r.transcript.Lose(raftrules.FaultModel, unknownFlag)
-		}
-	}
 }
 
 // door is the address at which a server takes one kind of request.

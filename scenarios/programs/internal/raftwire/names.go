@@ -1,6 +1,7 @@
 package raftwire
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -37,7 +38,7 @@ var spellings = [nameCount]string{
 	requestVote:     "RequestVote",
 	appendEntries:   "AppendEntries",
 	installSnapshot: "InstallSnapshot",
-	preVote:         "preVote isPreVote pre isPre",
+	preVote:         "preVote isPreVote pre isPre preCandidate isPreCandidate preElection isPreElection",
 	term:            "term currentTerm leaderTerm candidateTerm curTerm currTerm header.term",
 	lastLogIndex:    "lastLogIndex lastLogIdx lastIndex lastEntryIndex candidateLastLogIndex",
 	lastLogTerm:     "lastLogTerm lastTerm lastEntryTerm candidateLastLogTerm",
@@ -96,7 +97,36 @@ func ParseNames(own map[string]string) (*Names, error) {
 			return nil, fmt.Errorf("want the program's name for %s, not %q", n, own[key])
 		}
 	}
+	if err := names.checkDistinct(); err != nil {
+		return nil, err
+	}
 	return names, nil
+}
+
+// distinct lists the methods, and then the fields of each kind of message.
+var distinct = [][]name{
+	{requestVote, appendEntries, installSnapshot, preVote},
+	{term, lastLogIndex, lastLogTerm, preVote},
+	{term, prevLogIndex, prevLogTerm, entries, leaderCommit},
+	{term, lastIncludedIndex, lastIncludedTerm},
+	{term, voteGranted},
+	{term, success},
+}
+
+// checkDistinct refuses a spelling that would have two meanings in one message. A trial run need not notice that, since
+// its only election is between empty logs.
+func (ns *Names) checkDistinct() error {
+	for _, group := range distinct {
+		for i, a := range group {
+			for _, b := range group[i+1:] {
+				if ns.keys[a][0] == ns.keys[b][0] {
+					spelling := cmp.Or(ns.given[a], ns.given[b])
+					return fmt.Errorf("%s and %s are both named %q; want a different name for each", a, b, spelling)
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // normalize returns the letters and digits of s, in lower case.

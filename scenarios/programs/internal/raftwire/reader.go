@@ -5,7 +5,6 @@
 package raftwire
 
 import (
-	"slices"
 	"strings"
 
 	"schism/scenarios/internal/observe/raftrules"
@@ -35,8 +34,15 @@ type Reader struct {
 	campaigns map[campaign]bool
 	// founding is the length of the longest log that a candidate has shown before the first append.
 	founding raftrules.Index
-	// hasEntries is set once entries were sent, and fillsMatch once a success has had a matchIndex other than 0.
-	hasEntries, fillsMatch bool
+	// entriesSince is the term of the first append with entries, or 0.
+	entriesSince raftrules.Term
+	// voteKind describes the latest request for a vote. hasUnknownNumber is set once any has had an unknown number.
+	voteKind         voteKind
+	hasUnknownNumber bool
+	// fillsMatch is set once a success has had a matchIndex other than 0.
+	fillsMatch bool
+	// command records whether any entry has had a content to compare.
+	command usage
 	// groups and doors hold the first group and the first address of each kind of request; see checkGroup.
 	groups map[purpose]string
 	doors  map[doorKey]door
@@ -108,7 +114,7 @@ func (r *Reader) readRequest(q Request, method *method, fs fields) *raftrules.Me
 	case m.Term <= 0:
 		return nil
 	case p == voting || p == preVoting:
-		r.readVote(m, p, fs)
+		r.readVote(m, p == preVoting || r.hasPreVoteParameter(q.Method), fs)
 	case !r.campaigns[campaign{m.From, m.Term}] && !fs.hasAny(prevLogIndex, prevLogTerm, lastIncludedTerm):
 		// Only its name suggests that a leader has sent it. Followers may forward appends, and send heartbeats too.
 		return nil
@@ -128,39 +134,13 @@ func (r *Reader) readRequest(q Request, method *method, fs fields) *raftrules.Me
 		m.Commit = raftrules.Index(r.integer(fs, leaderCommit))
 		r.readEntries(m, r.take(fs, entries))
 		r.require(prevLogIndex, prevLogTerm, entries, leaderCommit)
+		r.checkEmptyElection(m)
 	}
 	return m
 }
 
 func (r *Reader) position(fs fields, term, index name) raftrules.Position {
 	return raftrules.Position{Term: raftrules.Term(r.integer(fs, term)), Index: raftrules.Index(r.integer(fs, index))}
-}
-
-// readVote completes a request for a vote or a pre-vote.
-func (r *Reader) readVote(m *raftrules.Message, p purpose, fs fields) {
-	m.Log = r.position(fs, lastLogTerm, lastLogIndex)
-	hasPreKind := slices.ContainsFunc(fs, func(f field) bool {
-		return f.has(namesKind) && builtInPurpose(normalize(f.value.Text())) == preVoting
-	})
-	m.Kind = raftrules.PreVote
-	if r.take(fs, preVote).IsZero() && p == voting && !hasPreKind {
-		m.Kind = raftrules.Vote
-		r.campaigns[campaign{m.From, m.Term}] = true
-		r.checkFlags(fs)
-	}
-	if r.counts[raftrules.Append] == 0 {
-		r.founding = max(r.founding, m.Log.Index)
-	}
-
-	// JSON may omit the zeros of an empty log, and many runs have no second election that would show the names. Gob
-	// and protobuf declare their fields, so there an unknown name shows even while its value is 0.
-	mayHideLog := slices.ContainsFunc(fs, func(f field) bool {
-		_, isNumber := f.value.Int()
-		return isNumber && !f.isRead && !f.has(isRoutine|namesGroup)
-	})
-	if r.hasEntries || mayHideLog {
-		r.require(lastLogIndex, lastLogTerm)
-	}
 }
 
 // Reply records that the reply to a call is sent. call is nil if the request is unknown, and isError is set if the
@@ -185,7 +165,7 @@ func (r *Reader) Reply(call *Call, body decode.Value, isError bool, at raftrules
 
 	m := &raftrules.Message{Kind: raftrules.Reply, From: q.To, To: q.From, Request: q,
 		Term: raftrules.Term(r.integer(fs, term))}
-	r.readVerdict(m, call.method.purpose, fs)
+	r.readVerdict(m, call.method, fs)
 	if q.Kind == raftrules.Snapshot && isError {
 		m.OK = false
 	}
@@ -198,26 +178,56 @@ func (r *Reader) Reply(call *Call, body decode.Value, isError bool, at raftrules
 }
 
 // readVerdict completes a reply.
-func (r *Reader) readVerdict(m *raftrules.Message, p purpose, fs fields) {
+func (r *Reader) readVerdict(m *raftrules.Message, method *method, fs fields) {
 	q := m.Request
+	p := method.purpose
 	switch {
 	case q.Kind == raftrules.Vote || q.Kind == raftrules.PreVote:
 		m.OK = r.boolean(fs, voteGranted)
 		r.require(voteGranted)
+		method.verdicts.add(m, fs, voteGranted)
 	case p == installing || p == beating && len(q.Entries) == 0:
 		// These replies need no verdict, and must not vouch for the name in the replies to appends.
 		if f := fs.find(success); f != nil {
 			m.OK, _ = f.value.Bool()
+			method.verdicts.add(m, fs, success)
 		} else {
 			m.OK = p == installing && 0 < m.Term && m.Term <= q.Term
 		}
 	default:
 		m.OK = r.boolean(fs, success)
 		r.require(success)
+		method.verdicts.add(m, fs, success)
 		if match, ok := fs.number(isMatch); ok && m.OK {
 			r.fillsMatch = r.fillsMatch || match > 0
 			m.HasMatch = r.fillsMatch
 			m.Match = raftrules.Index(match)
 		}
+	}
+}
+
+// verdicts ensures that the same field decides all replies of a method. If a reply may be {"ok":true,"granted":true},
+// then {"ok":true} is a rejection whose false has been omitted.
+type verdicts struct {
+	// rank is that of the best spelling so far, and replies lists the replies that a better spelling would overrule.
+	rank    uint8
+	replies []*raftrules.Message
+}
+
+// add corrects the verdict of m, which was read from the field for n, or else those of earlier replies.
+func (v *verdicts) add(m *raftrules.Message, fs fields, n name) {
+	if !m.OK { // an error may have other fields than a success
+		return
+	}
+	rank := fs.find(n).ranks[n]
+	if v.rank == 0 || rank < v.rank {
+		for _, earlier := range v.replies {
+			earlier.OK = false
+		}
+		*v = verdicts{rank: rank}
+	}
+	m.OK = rank == v.rank
+	if m.OK && rank > 1 {
+		v.replies = append(v.replies, m)
 	}
 }
