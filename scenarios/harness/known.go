@@ -97,7 +97,7 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 			counts := func(m sim.Reached) bool {
 				return m.Mark == name && by(m.Node) && m.At <= end && (k.Within == 0 || end.Sub(m.At) <= k.Within)
 			}
-			return !slices.ContainsFunc(r.Reached, counts) && !slices.ContainsFunc(r.latest, counts)
+			return !slices.ContainsFunc(r.Reached, counts) && !slices.ContainsFunc(r.observed, counts)
 		})
 	}
 	detail := r.Scenario.System.Protocol.inOwnTerms(k.Detail)

@@ -96,7 +96,7 @@ func PassExit(r *Run, v *sim.Violation, down time.Duration) bool {
 			Reached: slices.Concat(view.Reached(), r.tale.reached)}
 		soFar := &Report{Result: result, Scenario: log.scenario, Schedule: log.schedule, Settings: r.drawn(),
 			Verdict: checker.Invalid, Violations: []*sim.Violation{v}, Virtual: time.Duration(v.At),
-			Seed: log.seed, latest: r.tale.latest}
+			Seed: log.seed, observed: r.tale.observed}
 		soFar.matchKnown(r.settings)
 		exit.finding = soFar.Known
 	}

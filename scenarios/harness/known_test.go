@@ -15,7 +15,7 @@ func TestViolationMustMeetEachConditionOfAFinding(t *testing.T) {
 	r := &Report{Scenario: &Scenario{Servers: 3}, Schedule: nemesis.Schedule{{Do: nemesis.Crash{}}},
 		Result: &sim.Result{End: 10 * second, Reached: []sim.Reached{
 			{Mark: "early", Node: n1, At: second}, {Mark: "late", Node: n2, At: 9 * second}}},
-		latest: []sim.Reached{{Mark: "again", Node: n1, At: 9 * second}}}
+		observed: []sim.Reached{{Mark: "again", Node: n1, At: 9 * second}}}
 	r.Scenario.System.Protocol.Reign = "term"
 	settings := []Setting{{Name: "sync", Value: "off"}}
 	constant := func(b bool) func(*Report, *sim.Violation) bool {

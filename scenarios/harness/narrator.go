@@ -109,8 +109,8 @@ type narrator struct {
 	told              [2][3]int
 	gaveUp, undecided int
 	placeholders      [2]placeholder
-	// latest is Report.latest.
-	latest []sim.Reached
+	// observed is Report.observed.
+	observed []sim.Reached
 	// leaders is Report.Leaders, and leader the latest of them.
 	leaders int
 	leader  sim.NodeID
@@ -206,11 +206,11 @@ func (c *narrator) noteOp(s *sim.StepInfo, op int, kind MomentKind, text string)
 	c.moments = append(c.moments, TimelineEvent{At: s.At, Seq: s.Seq, Node: s.Node, Text: text, Kind: kind, Op: op})
 }
 
-// markAgain is mark, and also records the latest time for the node, which known findings can require.
+// markAgain is mark, and also records each time and node, which known findings can require. The latest time would not
+// do, since a run continues after a broken rule of Raft.
 func (c *narrator) markAgain(s *sim.StepInfo, name string) {
 	c.mark(s, name)
-	c.latest = slices.DeleteFunc(c.latest, func(m sim.Reached) bool { return m.Mark == name && m.Node == s.Node })
-	c.latest = append(c.latest, sim.Reached{Mark: name, Node: s.Node, At: s.At, Seq: s.Seq})
+	c.observed = append(c.observed, sim.Reached{Mark: name, Node: s.Node, At: s.At, Seq: s.Seq})
 }
 
 // mark records that the run has reached a mark, if it is the first time.

@@ -63,17 +63,17 @@ func TestFaultShowsTheSidesIfItChangesThemAndDoesNotNameThem(t *testing.T) {
 	}
 }
 
-func TestLatestTimeIsKeptForEachMarkAndNode(t *testing.T) {
+func TestEveryTimeIsKeptForEachMarkAndNode(t *testing.T) {
 	c := newNarrator(false)
 	c.markAgain(&sim.StepInfo{Node: sim.Server(1), Seq: 1}, "a")
 	c.markAgain(&sim.StepInfo{Node: sim.Server(2), Seq: 2}, "a")
 	c.markAgain(&sim.StepInfo{Node: sim.Server(1), Seq: 3}, "b")
 	c.markAgain(&sim.StepInfo{Node: sim.Server(1), Seq: 4}, "a")
 	var steps []uint64
-	for _, m := range c.latest {
+	for _, m := range c.observed {
 		steps = append(steps, m.Seq)
 	}
-	rigWant(t, "steps", fmt.Sprint(steps), "[2 3 4]")
+	rigWant(t, "steps", fmt.Sprint(steps), "[1 2 3 4]")
 }
 
 func TestLeaderIsMissedIfItIsNeitherTheLatestNorKnownToLead(t *testing.T) {

@@ -122,8 +122,8 @@ type Report struct {
 	lease   *lease.Monitor
 	// raft is nil unless the run has checked Raft's rules.
 	raft *raftReport
-	// latest holds the last time that each node has reached a mark of an observer. Reached has only the first of all.
-	latest []sim.Reached
+	// observed holds every time that a node has reached a mark of an observer. Reached has only the first of all.
+	observed []sim.Reached
 	// passed lists the known exits after which the run has continued.
 	passed []passedExit
 	// rechecked lists the reads that have replaced those of the workload.
@@ -158,7 +158,7 @@ func (r *Report) addNarration(c *narrator) {
 	r.CutAcked = c.acked
 	r.CutRefused = c.refused
 	r.Leaders = c.leaders
-	r.latest = c.latest
+	r.observed = c.observed
 }
 
 // countUpdates sets r.Updates, r.UpdatesSucceeded and r.WriteGap.

@@ -3,6 +3,7 @@ package hashicorpraft
 import (
 	"regexp"
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios"
@@ -13,6 +14,7 @@ const (
 	unreported   = "a bug of the libraries with no public report that we know of"
 	snapshotLoop = "https://github.com/hashicorp/raft/issues/697"
 	deadPipeline = "https://github.com/hashicorp/raft/issues/612"
+	racingTerms  = "https://github.com/hashicorp/raft/issues/695"
 )
 
 // known lists the violations that the libraries in go.mod cause with any state machine.
@@ -37,6 +39,9 @@ var known = []scenarios.KnownFinding{
 	{ID: checker.ConvergenceCheck, Marks: []string{markDiscards}, Reason: unreported},
 	{ID: "liveness-answer", Subkind: checker.Stuck, If: keepsFailedPipeline, Reason: deadPipeline},
 	{ID: checker.ConvergenceCheck, If: keepsFailedPipeline, Reason: deadPipeline},
+	// The next heartbeat of the newer leader restores the term, so a race explains no later violation.
+	{ID: "raft:older-term", Subkind: "no-restart", NodeMarks: []string{markTermsRace}, Within: time.Second,
+		Reason: racingTerms},
 }
 
 // repetitions is the number of equal steps since the last election that counts as a loop.

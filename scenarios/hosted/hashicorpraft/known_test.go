@@ -87,3 +87,30 @@ func TestOnlyALastingLossOfSnapshotsIsKnown(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyARaceWithAHeartbeatIsMarked(t *testing.T) {
+	const (
+		heartbeat = "Entries\xc0 PrevLogEntry\x00 PrevLogTerm\x00\xa4Term"
+		vote      = "LastLogTerm\x06\xa4Term"
+	)
+	for _, tt := range []struct {
+		first, second    string
+		isAnswered, want bool
+	}{
+		{heartbeat + "\x07", vote + "\x08", false, true},
+		{vote + "\x07", heartbeat + "\x08", false, true},
+		{heartbeat + "\x07", vote + "\x08", true, false},
+		{heartbeat + "\x08", vote + "\x08", false, false},
+		{vote + "\x07", vote + "\x08", false, false},
+	} {
+		var w raceWatcher
+		first := &sim.StepInfo{Event: &sim.Event{Chan: 1, Msg: reply{text: tt.first}}}
+		if tt.isAnswered {
+			first.Effects = []sim.Effect{{Chan: 1}}
+		}
+		w.races(first)
+		if got := w.races(&sim.StepInfo{Event: &sim.Event{Chan: 2, Msg: reply{text: tt.second}}}); got != tt.want {
+			t.Errorf("%#v: got %t", tt, got)
+		}
+	}
+}

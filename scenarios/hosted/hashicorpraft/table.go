@@ -34,8 +34,11 @@ const (
 	markCompacted    = "entry-is-compacted"
 )
 
-// markDiscards is the mark of discardWatcher.
-const markDiscards = "snapshot-discarded"
+// The marks of discardWatcher and raceWatcher.
+const (
+	markDiscards  = "snapshot-discarded"
+	markTermsRace = "terms-race"
+)
 
 var server = programs.Program{
 	Package: module + "/server",
@@ -145,6 +148,7 @@ func system(reads []string, requests map[string]programs.OperatorRequest) (scena
 				return serviceFor(r, len(requests) > 0)
 			}),
 		Operator: requests,
+		Raft:     &programs.Raft{},
 		// The first values are the library's defaults, and the others make rare paths frequent.
 		Settings: map[string][]string{
 			"reads":              reads,
@@ -161,11 +165,12 @@ func system(reads []string, requests map[string]programs.OperatorRequest) (scena
 	y.Protocol.Marks[markInstalled] = "has installed a snapshot of the leader"
 	y.Protocol.Marks[markTruncated] = "removes entries that its leader does not have"
 	y.Protocol.Marks[markDiscards] = "keeps deleting the snapshot of the leader before it restores it"
+	y.Protocol.Marks[markTermsRace] = "handles a heartbeat and a request of another term at the same time"
 	setUp := y.Setup
 	y.Setup = func(r *scenarios.Run) scenarios.System {
 		parts := setUp(r)
 		parts.Observers = func() []sim.Observer {
-			return []sim.Observer{&discardWatcher{r, map[sim.NodeID]int{}}}
+			return []sim.Observer{&discardWatcher{r, map[sim.NodeID]int{}}, &raceWatcher{run: r}}
 		}
 		return parts
 	}
