@@ -27,6 +27,7 @@ func RaftRules(r *Run) *raftrules.Transcript {
 const (
 	gapDamage     = "a disk was wiped, replaced or damaged, or has lied"
 	gapClaim      = "a fault has exceeded the claim of the test"
+	gapUnsaved    = "a node has stopped, and a node for Maelstrom need not save its state"
 	gapMayLose    = "the promise of the test lets a crash lose updates"
 	gapMembership = "an operator's request may have changed the voters"
 	gapReset      = "an operator's request may have reset the data of a server"
@@ -93,6 +94,8 @@ func (f *raftFaults) addTakes(takes nemesis.Takes) {
 	switch {
 	case takes&nemesis.TakesDurable != 0:
 		f.transcript.Lose(raftrules.FaultModel, gapDamage)
+	case takes&nemesis.TakesProcesses != 0 && f.host.y.Protocol.Deployment.FromFlags:
+		f.transcript.Lose(raftrules.FaultModel, gapUnsaved)
 	case takes&f.assumed() != 0:
 		f.transcript.Lose(raftrules.FaultModel, gapClaim)
 	case takes&nemesis.TakesDiskSuccess != 0:
@@ -105,9 +108,6 @@ func (f *raftFaults) addTakes(takes nemesis.Takes) {
 // assumed returns the assumptions on which the claim of the test rests.
 func (f *raftFaults) assumed() nemesis.Takes {
 	assumed := f.host.y.Assumes
-	if f.host.y.Protocol.Deployment.FromFlags { // a node for Maelstrom need not save anything
-		assumed |= nemesis.TakesProcesses
-	}
 	if r := &f.host.Run; r.isReady() {
 		assumed |= r.promises.Workload.Assumes()
 	}
@@ -118,9 +118,7 @@ func (f *raftFaults) assumed() nemesis.Takes {
 // can also restart without a fault, after it has exited.
 func (f *raftFaults) checkDurability() {
 	r := &f.host.Run
-	if f.assumed()&nemesis.TakesProcesses != 0 {
-		f.transcript.Lose(raftrules.FaultModel, gapClaim)
-	}
+	f.addTakes(nemesis.TakesProcesses)
 	if !r.isReady() {
 		return
 	}

@@ -37,6 +37,15 @@ func TestFaultsTurnOffTheRulesThatTheyUndermine(t *testing.T) {
 	}
 }
 
+func TestRestartOfAMaelstromNodeHasItsOwnReason(t *testing.T) {
+	f := raftFaults{&host{}, raftrules.NewTranscript(3)}
+	f.host.y.Protocol.Deployment.FromFlags = true
+	f.checkDurability()
+	if got := f.transcript.Check().Gaps; len(got) != 1 || got[0].Reason != gapUnsaved {
+		t.Errorf("got the gaps %v", got)
+	}
+}
+
 // reportWithRule returns the report of a valid run of a minute, before its rule from the first second is added.
 func reportWithRule() (*Report, *sim.Violation) {
 	rule := &sim.Violation{ID: raftrules.OneVote, At: sim.Time(time.Second)}

@@ -44,6 +44,8 @@ func TestTrialChecksTheNamesOfRaft(t *testing.T) {
 	line := regexp.QuoteMeta(`Raft: &programs.Raft{Names: map[string]string{"lastLogIndex": "Index", ` +
 		`"lastLogTerm": "LogTerm", "prevLogIndex": "Index", "prevLogTerm": "LogTerm"}},`)
 	const seen = `Raft.AppendEntries {From Term Index LogTerm Commit Entries} -> {Term Commit OK}`
+	unread := ruledRaft("").Raft
+	unread.Names["AppendEntries"] = "Push"
 	swapped := ruledRaft("").Raft
 	swapped.Names["prevLogIndex"] = "LogTerm"
 	swapped.Names["prevLogTerm"] = "Index"
@@ -55,6 +57,7 @@ func TestTrialChecksTheNamesOfRaft(t *testing.T) {
 		{"right", ruledRaft("").Raft, `^\[\] <nil>$`},
 		{"off", nil, `add this field.*` + line + `\] <nil>$`},
 		{"missing", &programs.Raft{}, `^\[\] .*no message has a field for lastLogIndex.*` + seen + `.*` + line},
+		{"no method", unread, `^\[\] .*a separate method for each kind.*remove Cluster.Raft`},
 		{"wrong", swapped, `^\[Check Raft.Names first.*` + seen + `.* <nil>$`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

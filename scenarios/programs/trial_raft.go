@@ -33,6 +33,10 @@ func (t *trial) raftProblem() string {
 	}
 	text += t.raftFields()
 	guesses := reader.Guesses()
+	if len(guesses) == 0 && !reader.SeesRaft() {
+		return text + "\nThe rules need a separate method for each kind of request, whose reply has the result. " +
+			"If the program has such methods, give their names in Raft.Names. Otherwise remove Cluster.Raft."
+	}
 	if len(guesses) == 0 {
 		return text + "\nGive the program's names in Raft.Names."
 	}
