@@ -3,6 +3,7 @@ package hashicorpraft
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"schism/scenarios"
 	"schism/sim"
@@ -91,7 +92,7 @@ func TestOnlyALastingLossOfSnapshotsIsKnown(t *testing.T) {
 func TestOnlyARaceWithAHeartbeatIsMarked(t *testing.T) {
 	const (
 		heartbeat = "Entries\xc0 PrevLogEntry\x00 PrevLogTerm\x00\xa4Term"
-		vote      = "LastLogTerm\x06\xa4Term"
+		vote      = "LastLogTerm\x06 LeadershipTransfer\xc2\xa4Term"
 	)
 	for _, tt := range []struct {
 		first, second    string
@@ -103,7 +104,7 @@ func TestOnlyARaceWithAHeartbeatIsMarked(t *testing.T) {
 		{heartbeat + "\x08", vote + "\x08", false, false},
 		{vote + "\x07", vote + "\x08", false, false},
 	} {
-		var w raceWatcher
+		w := newRaceWatcher(nil)
 		first := &sim.StepInfo{Event: &sim.Event{Chan: 1, Msg: reply{text: tt.first}}}
 		if tt.isAnswered {
 			first.Effects = []sim.Effect{{Chan: 1}}
@@ -112,5 +113,16 @@ func TestOnlyARaceWithAHeartbeatIsMarked(t *testing.T) {
 		if got := w.races(&sim.StepInfo{Event: &sim.Event{Chan: 2, Msg: reply{text: tt.second}}}); got != tt.want {
 			t.Errorf("%#v: got %t", tt, got)
 		}
+	}
+
+	w := newRaceWatcher(nil)
+	campaign := &sim.StepInfo{Event: &sim.Event{}, Effects: []sim.Effect{{Chan: 2, Msg: reply{text: vote + "\x07"}}}}
+	alone := w.races(campaign)
+	w.races(&sim.StepInfo{Event: &sim.Event{Chan: 1, Msg: reply{text: heartbeat + "\x06"}}})
+	w.races(&sim.StepInfo{Event: &sim.Event{}, Effects: []sim.Effect{{Chan: 1}}})
+	soon := w.races(campaign)
+	campaign.At = sim.Time(2 * time.Second)
+	if late := w.races(campaign); alone || !soon || late {
+		t.Errorf("a campaign races without a heartbeat: %t; soon after one: %t; later: %t", alone, soon, late)
 	}
 }

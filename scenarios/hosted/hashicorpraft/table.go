@@ -170,7 +170,7 @@ func system(reads []string, requests map[string]programs.OperatorRequest) (scena
 	y.Setup = func(r *scenarios.Run) scenarios.System {
 		parts := setUp(r)
 		parts.Observers = func() []sim.Observer {
-			return []sim.Observer{&discardWatcher{r, map[sim.NodeID]int{}}, &raceWatcher{run: r}}
+			return []sim.Observer{&discardWatcher{r, map[sim.NodeID]int{}}, newRaceWatcher(r)}
 		}
 		return parts
 	}
