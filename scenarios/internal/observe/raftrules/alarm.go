@@ -10,7 +10,7 @@ import (
 
 // The subkinds of alarms. They are stable, like the IDs.
 const (
-	// AcrossRestart means that the server has restarted after the first of its own messages among the evidence.
+	// AcrossRestart means that the server has restarted between the first and the last message of the evidence.
 	AcrossRestart = "across-restart"
 	// NoRestart is the subkind of all other alarms.
 	NoRestart = "no-restart"
@@ -26,7 +26,7 @@ type Alarm struct {
 	Text string
 	// Messages lists the evidence in the order in which it was sent. The last message breaks the rule.
 	Messages []*Message
-	// Restarts lists the restarts of Server after the first of its messages among the evidence, and before the last.
+	// Restarts lists the restarts of Server between the first and the last of these messages.
 	Restarts []Moment
 	// Later lists the further alarms for the same rule, subkind and server that have other texts.
 	Later []Alarm
@@ -51,11 +51,11 @@ func (c *checker) raise(id string, m *Message, evidence []*Message, format strin
 
 	all := slices.DeleteFunc(append(slices.Clone(evidence), m), func(e *Message) bool { return e == nil })
 	slices.SortFunc(all, func(a, b *Message) int { return cmp.Compare(a.number, b.number) })
-	first := all[slices.IndexFunc(all, func(e *Message) bool { return e.From == m.From })]
 	alarm := Alarm{Rule: rule, Subkind: NoRestart, Server: m.From, Messages: slices.Compact(all)}
-	if first.incarnation < m.incarnation {
+	restarts := c.transcript.restarts[m.From.Number()][:m.incarnation]
+	if i := slices.IndexFunc(restarts, func(r Moment) bool { return r.Seq > all[0].Sent.Seq }); i >= 0 {
 		alarm.Subkind = AcrossRestart
-		alarm.Restarts = c.transcript.restarts[m.From.Number()][first.incarnation:m.incarnation]
+		alarm.Restarts = restarts[i:]
 	}
 
 	alarm.Text = fmt.Sprintf(format, args...)

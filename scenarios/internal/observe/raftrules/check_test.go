@@ -39,7 +39,7 @@ var breaches = []struct{ rule, script, text string }{
 	{PreviousEntry, ahead + "1>3 append 1 2^1 +1 yes",
 		"n3 accepted entries after entry 2 of term 1, which never reached it"},
 	{LogMatching, ahead + "2 wins 2 2^1; 2>3 append 2 1^1 +1b",
-		"n2 sent entry 2 of term 1 with other content than n1 had sent"},
+		"n2 sent entry 2 of term 1 with other content than n1 had sent before"},
 	{LogMatching, founded + "2 wins 2 1^1; 2>1 append 2 1^1 +2 +2; 1 wins 3 3^2; 1>3 append 3 2^1 +2",
 		"n1 sent entry 3 of term 2 after an entry of term 1, but n2 had sent it after one of term 2"},
 	{LeaderAppendsOnly, ahead + "2 wins 2 2^1; 2>3 append 2 2^1 no; 2>3 append 2 1^1 +2",
@@ -160,6 +160,13 @@ func TestAlarmHasItsMessagesAndTheRestartsBetweenThem(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestRestartCountsAfterTheMessageOfAnotherServer(t *testing.T) {
+	alarms := play(ahead + "2 restarts; 2 wins 2 2^1; 2>3 append 2 1^1 +1b").Check().Alarms
+	if len(alarms) != 1 || alarms[0].Subkind != AcrossRestart {
+		t.Errorf("%+v", alarms)
 	}
 }
 

@@ -69,7 +69,7 @@ func (c *checker) checkLogMatching(m *Message) {
 		firstParent := first.position(at)
 		switch {
 		case e.Content != first.Entries[at].Content && c.lost&Contents == 0:
-			c.raise(LogMatching, m, []*Message{first}, "%s sent %s with other content than %s had sent",
+			c.raise(LogMatching, m, []*Message{first}, "%s sent %s with other content than %s had sent before",
 				m.From, p, first.From)
 		case parent != firstParent && c.isFromElection(parent) && c.isFromElection(firstParent):
 			c.raise(LogMatching, m, []*Message{first},

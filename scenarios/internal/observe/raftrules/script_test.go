@@ -50,6 +50,7 @@ func (p *player) line(words []string) {
 	case words[1] == "crashes":
 		p.Crash(sim.Server(number(words[0])), p.now)
 	case words[1] == "restarts":
+		p.now.Seq++
 		p.Restart(sim.Server(number(words[0])), p.now)
 	case words[1] == "fails":
 		p.FailDisk(sim.Server(number(words[0])))

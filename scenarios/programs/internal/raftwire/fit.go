@@ -137,6 +137,7 @@ var hints = [nameCount]struct {
 	purpose purpose
 	word    string
 }{
+	term:         {appending, "term"},
 	lastLogIndex: {voting, "index"}, lastLogTerm: {voting, "term"},
 	prevLogIndex: {appending, "index"}, prevLogTerm: {appending, "term"},
 	entries: {appending, "entr"}, leaderCommit: {appending, "commit"},
@@ -150,7 +151,12 @@ func (r *Reader) guess(n name) (spelling string) {
 	}
 	for _, m := range r.methods { // order: the result is the only match, or ""
 		for _, l := range m.request {
-			isTaken := l.ranks[term] > 0 || l.ranks[leaderCommit] > 0
+			// A name may fit, and yet not have occurred, because its request was not read.
+			if m.purpose == hint.purpose && l.ranks[n] > 0 {
+				return ""
+			}
+			// Unlike the terms of entries, that of the request is in the reply too.
+			isTaken := l.ranks[term] > 0 || l.ranks[leaderCommit] > 0 || n == term && !slices.Contains(m.reply, l)
 			if m.purpose != hint.purpose || isTaken || !strings.Contains(l.key, hint.word) {
 				continue
 			}

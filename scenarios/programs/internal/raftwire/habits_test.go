@@ -102,3 +102,12 @@ func TestErrorWithOtherFieldsOverrulesNoSuccess(t *testing.T) {
 		t.Error(granted)
 	}
 }
+
+func TestTermInAHeaderIsTheOnlyGuess(t *testing.T) {
+	r := newReader(nil)
+	exchange(r, 2, `append {"Base":{"Term":2},"PrevLogIndex":1,"PrevLogTerm":1,"Entries":[],"LeaderCommit":1} -> `+
+		`200 {"Base":{"Term":2},"Success":true}`)
+	if got := fmt.Sprint(r.Guesses()); got != "map[term:Base.Term]" {
+		t.Errorf("got %s", got)
+	}
+}
