@@ -46,9 +46,41 @@ func (l *List) addRound(entries []Entry, runs []Origin) (seeds int) {
 		return len(entries)
 	}
 
-	batches := batchesOf(entries, runs)
+	// A server that does not survive a crash in its first start gets to no other line, so those crashes stay apart.
+	var early, later []Entry
+	for _, e := range entries {
+		if e.Passes[0].Phase == 0 && l.starting[siteInRun{e.At, e.From, e.Origin}] {
+			early = append(early, e)
+		} else {
+			later = append(later, e)
+		}
+	}
+	ofStart := batchesOf(early, len(entries), runs)
+	if len(l.batches) == 0 {
+		l.startBatches = len(ofStart)
+	}
+	batches := append(batchesOf(later, len(entries), runs), ofStart...)
 	l.batches = append(l.batches, batches...)
 	return len(batches)
+}
+
+// siteInRun identifies a line and its caller in the run with the seed origin.
+type siteInRun struct {
+	at, from string
+	origin   uint64
+}
+
+// findStarting sets l.starting. The first phase also has the first operations, but their lines recur in the second.
+func (l *List) findStarting(sites []site, runs []Origin) {
+	l.starting = map[siteInRun]bool{}
+	for _, s := range sites {
+		for run, passes := range s.passes {
+			recurs := slices.ContainsFunc(passes, func(p Pass) bool { return p.Phase == 1 })
+			if len(passes) > 0 && passes[0].Phase == 0 && !recurs {
+				l.starting[siteInRun{s.at, s.from, runs[run].Seed}] = true
+			}
+		}
+	}
 }
 
 // repetitions returns the entries of the round, and then those of each repetition under other values of the settings.

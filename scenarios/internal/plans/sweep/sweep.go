@@ -51,8 +51,11 @@ type List struct {
 	Lines, Forming []string
 	// Sites is the number of the different uses of the lines, which is that of the entries in the first round.
 	Sites int
-	// firstBatches is the number of the batches of the first round.
-	firstBatches int
+	// firstBatches is the number of the batches of the first round. The last startBatches of them crash in the first
+	// start.
+	firstBatches, startBatches int
+	// starting holds the sites that a run has passed in its first phase, and not in the calm one after it.
+	starting map[siteInRun]bool
 	// repeats is the number of the seeds after the first round that repeat it under other values of the settings.
 	repeats int
 	// uses lists the sites.
@@ -111,6 +114,7 @@ func New(runs []Origin, phases []sim.Time, losesPower bool) *List {
 		slices.SortStableFunc(sites, func(a, b site) int { return cmp.Compare(a.calls, b.calls) })
 	}
 
+	l.findStarting(sites, runs)
 	l.addRounds(sites, runs, losesPower)
 	l.addGoals(sites, runs)
 	return l
@@ -126,15 +130,16 @@ const (
 	maxBatch        = 16
 )
 
-// batchesOf deals the entries of a round to batches, each of which has one origin. Neighbours get into different
-// batches, since they are often steps of one procedure, which ends with the first crash.
-func batchesOf(round []Entry, origins []Origin) (all [][]Entry) {
+// batchesOf deals some of the entries of a round of the given length to batches, each of which has one origin.
+// Neighbours get into different batches, since they are often steps of one procedure, which ends with the first
+// crash.
+func batchesOf(entries []Entry, length int, origins []Origin) (all [][]Entry) {
 	for _, origin := range origins {
-		own := slices.DeleteFunc(slices.Clone(round), func(e Entry) bool { return e.Origin != origin.Seed })
+		own := slices.DeleteFunc(slices.Clone(entries), func(e Entry) bool { return e.Origin != origin.Seed })
 		if len(own) == 0 {
 			continue
 		}
-		share := (batchesPerRound*len(own) + len(round)/2) / len(round)
+		share := (batchesPerRound*len(own) + length/2) / length
 		n := max(min(len(own), share), (len(own)+maxBatch-1)/maxBatch)
 		batches := make([][]Entry, n)
 		for i, e := range own {
@@ -194,11 +199,14 @@ func (l *List) Seed(first, nth uint64) uint64 {
 	trip := 1 + offset - offset%(2*l.length())
 	round := uint64(l.FirstRound() + l.repeats)
 	// Without batches, the round begins with one site of each line, and these must stay in front.
-	rotated := uint64(cmp.Or(l.firstBatches, len(l.Lines)))
+	rotated := uint64(cmp.Or(l.firstBatches, len(l.Lines)) - l.startBatches)
+	starts := uint64(l.startBatches)
 
 	switch {
 	case nth < rotated:
 		return trip + (offset+nth)%rotated
+	case nth < rotated+starts:
+		return trip + rotated + (offset+nth-rotated)%starts
 	case nth < round:
 		return trip + nth
 	}

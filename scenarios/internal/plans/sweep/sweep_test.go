@@ -233,3 +233,19 @@ func TestSitesCrashUnderEachValueThatReachesThem(t *testing.T) {
 		t.Errorf("got %q", gaps)
 	}
 }
+
+func TestCrashesOfTheFirstStartHaveTheirOwnBatches(t *testing.T) {
+	var calls []string
+	for i := range 20 {
+		calls = append(calls, fmt.Sprint("10 1 write start:", i), fmt.Sprint("11 1 write put:", i),
+			fmt.Sprint("21 1 write put:", i))
+	}
+	l := listOf(false, calls...)
+	for nth := range l.FirstRound() {
+		for _, e := range l.Of(l.Seed(1234, uint64(nth))) {
+			if strings.HasPrefix(e.At, "start") != (nth >= batchesPerRound/2) {
+				t.Errorf("run %d crashes at %s", nth, e.At)
+			}
+		}
+	}
+}
