@@ -100,3 +100,25 @@ func TestUndoingFollowsItsRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestMaintenanceOftenSendsARequestForAServerThatIsAway(t *testing.T) {
+	s := withRequests(0, maintenance.Request{Name: "transfer", Disrupts: true}).Must("s/maintenance")
+	hits := 0
+	for seed := range uint64(100) {
+		var last nemesis.Entry
+		for _, e := range s.Schedule(seed) {
+			request, isRequest := e.Do.(nemesis.Provoke)
+			absences := []string{"crash " + request.Target.String(), "isolate " + request.Target.String()}
+			if isRequest && last.Do != nil && slices.Contains(absences, last.Do.String()) {
+				hits++
+				break
+			}
+			if !e.When.Waits() {
+				last = e
+			}
+		}
+	}
+	if hits < 25 {
+		t.Errorf("only %d of 100 runs have such a request", hits)
+	}
+}

@@ -119,7 +119,8 @@ func (p *planBuilder) reverse(earlier maintenance.Request, t time.Duration, n si
 
 // maintenance draws rounds of one request and a fault that is aimed at it. One run in eight has no faults, since
 // requests can also do harm by themselves. A third of the others have only stalls without a crash: a race between a
-// request and the clients needs a system that keeps working, and a crash could hide its damage.
+// request and the clients needs a system that keeps working, and a crash could hide its damage. In a cluster,
+// a third of the rest only take away the server for which a request is sent.
 func (p *planBuilder) maintenance() {
 	requests := p.someRequests(true)
 	if len(requests) == 0 { // the only request removes a server, and this run has too few
@@ -128,14 +129,18 @@ func (p *planBuilder) maintenance() {
 	}
 	isCalm := p.OneIn(8)
 	strike := p.strikeRequest
+	leastRound := time.Duration(0)
 	switch {
 	case isCalm:
 	case p.OneIn(3):
 		strike = p.overtakeRequest
+	case p.minority() > 0 && p.OneIn(3):
+		strike = p.missRequest
+		leastRound = 3000 * ms // two absences at once could cost the quorum
 	default:
 		p.conditions()
 	}
-	round := oneOf(p, 1500*ms, 700*ms, 3000*ms)
+	round := max(leastRound, oneOf(p, 1500*ms, 700*ms, 3000*ms))
 	for t := start + p.Within(500*ms, 1500*ms); t < p.End-time.Second; t += p.Within(round/2, round*3/2) {
 		r := oneOf(p, requests...)
 		n := oneOf(p, p.servers...)
@@ -160,6 +165,11 @@ func (p *planBuilder) maintenance() {
 // strikeRequest draws a fault for the request r, which is sent for the server n at the time t. The server that does
 // the work is n, or often the leader.
 func (p *planBuilder) strikeRequest(r maintenance.Request, n sim.NodeID, t time.Duration) {
+	if p.minority() > 0 && p.OneIn(5) {
+		p.missRequest(r, n, t)
+		return
+	}
+
 	const patience = 1000 * ms
 	worker := oneOf(p, nodes(n), nodes(n), nemesis.Leader)
 	soon := oneOf(p, 0, p.Within(0, 10*ms), p.Within(0, 60*ms), p.Within(0, 400*ms))
@@ -191,6 +201,20 @@ func (p *planBuilder) strikeRequest(r maintenance.Request, n sim.NodeID, t time.
 		inFlight.then(soon, oneOf[nemesis.Fault](p, nemesis.Isolate{Target: worker}, nemesis.Deafen{Target: worker}))
 		inFlight.then(p.Within(500*ms, 2000*ms), mendAll)
 	}
+}
+
+// missRequest makes the server n unreachable from before the time t of its request until the others have likely given
+// up on it. The request then takes its error path under a healthy leader, as a transfer to a dead server does.
+func (p *planBuilder) missRequest(_ maintenance.Request, n sim.NodeID, t time.Duration) {
+	away := at(max(start, t-p.Within(50*ms, 1000*ms)))
+	back := at(t + p.Within(1000*ms, 2500*ms))
+	if p.system.Assumes&nemesis.TakesProcesses == 0 && p.OneIn(2) {
+		p.Add(away, nemesis.Crash{Target: nodes(n)})
+		p.Add(back, nemesis.Restart{Target: nodes(n)})
+		return
+	}
+	p.Add(away, nemesis.Isolate{Target: nodes(n)})
+	p.Add(back, mendAll)
 }
 
 // reboot adds a crash of the target after the duration d, and a restart soon after it.
