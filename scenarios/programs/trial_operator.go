@@ -36,9 +36,18 @@ func (b *blueprint) operatorWarnings(s *harness.Scenario) (warnings []string) {
 
 // trialRequests returns a schedule that sends each request twice, since the first may come before there is a leader or
 // anything to compact. The last server is removed after all other requests, and then added again.
+//
+// A leader may refuse a request that disrupts it, such as a transfer to itself. So such a request is also sent for the
+// first server.
 func trialRequests(all maintenance.Requests, servers int) (schedule nemesis.Schedule) {
 	const pause = 2 * time.Second
 	t := pause
+	send := func(r maintenance.Request, server int) {
+		t += pause
+		do := nemesis.Provoke{Target: nemesis.Nodes(sim.Server(server)), What: r.Name}
+		schedule = append(schedule, nemesis.Entry{When: sim.Trigger{After: t}, Do: do})
+	}
+
 	for _, requests := range []maintenance.Requests{
 		all.Where(func(r maintenance.Request) bool { return !r.NeedsReversal() && !r.IsReversal() }),
 		all.Where(func(r maintenance.Request) bool { return r.IsUndone }),
@@ -47,9 +56,12 @@ func trialRequests(all maintenance.Requests, servers int) (schedule nemesis.Sche
 		all.Where(func(r maintenance.Request) bool { return r.Adds }),
 	} {
 		for _, r := range slices.Concat(requests, requests) {
-			t += pause
-			do := nemesis.Provoke{Target: nemesis.Nodes(sim.Server(servers)), What: r.Name}
-			schedule = append(schedule, nemesis.Entry{When: sim.Trigger{After: t}, Do: do})
+			send(r, servers)
+		}
+		for _, r := range requests {
+			if servers > 1 && r.Disrupts && !r.NeedsReversal() && !r.IsReversal() {
+				send(r, 1)
+			}
 		}
 	}
 	return schedule
