@@ -16,12 +16,17 @@ func (d *driver) runSeeds(ctx context.Context, chosen Table) {
 	if d.ChoosesSeeds {
 		o.ofCommit = d.Shard
 	}
+	if d.Result.IsCI && o.ShareTime && !d.OwesSeeds {
+		o.steering = newSteering(chosen)
+		d.Command = o.steering.commands(d.Command)
+	}
 	if d.awaitsFirst {
 		o.onFailure = func(s *Scenario, found sample) {
 			defer d.Watcher.Pausing()()
 			f := found.failureWithRun(s, d.Command)
 			d.First = result.Located{Check: &ResultCheck{Scenario: s.Name}, Failure: &f}
 			d.reportFirst(ctx, d.First)
+			o.steering.addShrunk(&found.Finding, f.Shrunk)
 		}
 	}
 
@@ -30,6 +35,7 @@ func (d *driver) runSeeds(ctx context.Context, chosen Table) {
 		title = "fresh seeds"
 	}
 	d.addReport(ctx, d.hunt(ctx, title, chosen, o))
+	o.steering.describe(d.Result)
 	if d.OnReport != nil {
 		d.OnReport()
 	}

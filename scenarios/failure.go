@@ -196,7 +196,7 @@ func (f *Failure) Describe(in *ResultFailure) {
 		in.Shrunk = shrunkOf(f.Shrunk, told, causes, f.mayRun)
 	}
 
-	// Only programs that were written for earlier releases read the other fields.
+	// Only programs that were written for earlier releases read the other fields, apart from WayPast.
 	in.Report = printable.Log(account.String())
 	in.Brief = in.Report
 	protocol := &told.Scenario.System.Protocol

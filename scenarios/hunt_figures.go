@@ -3,7 +3,9 @@ package scenarios
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
+	"strconv"
 	"time"
 
 	"schism/checker"
@@ -47,7 +49,11 @@ func activityOf(r *Report, seed uint64) Activity {
 	a := Activity{Runs: 1, RunsWithLeader: min(r.Leaders, 1), LeaderChanges: max(r.Leaders-1, 0),
 		Restarts: r.Restarts, LossyOutages: r.LossyOutages,
 		Isolations: r.Isolations, IsolationsWithElection: r.IsolationsWithElection}
-	a.LeaderOverlap.Add(overlap.Record{Length: r.LeaderOverlap, Scenario: r.Scenario.Name, Seed: seed})
+	name := r.Scenario.Name
+	if kinds := harness.ChangesOf(r.Scenario).Without; kinds != 0 { // the seed alone would give another run
+		name += " --without " + kinds.Words()
+	}
+	a.LeaderOverlap.Add(overlap.Record{Length: r.LeaderOverlap, Scenario: name, Seed: seed})
 	if m := harness.LeaseOf(r); m != nil && m.Acts != nil {
 		a.Tenures = len(m.Tenures)
 		a.Actions = m.Actions()
@@ -109,8 +115,11 @@ func (r *HuntReport) work() (lines []string) {
 		lines = append(lines, r.Operations.String())
 	}
 	if updates := r.updatesOfProgramRun(); updates > 0 {
-		lines = append(lines, fmt.Sprintf("an average run completed %s: in Settings, draw both the usual "+
-			"snapshot limit and one well below that", printable.Count(updates, "update")))
+		line := "an average run completed " + printable.Count(updates, "update")
+		if !slices.ContainsFunc(r.Tallies, func(t Tally) bool { return drawsLimits(t.Scenario, updates) }) {
+			line += ": in Settings, draw both the usual snapshot limit and one well below that"
+		}
+		lines = append(lines, line)
 	}
 	if r.Runs > 0 && r.Activity.Runs == r.Runs {
 		lines = append(lines, r.Activity.String())
@@ -162,6 +171,27 @@ func (r *HuntReport) updatesOfProgramRun() int {
 		}
 	}
 	return updates / max(1, runs)
+}
+
+// limitName matches the usual names of a setting that bounds the log of a server.
+var limitName = regexp.MustCompile(`(?i)snap|compact|checkpoint`)
+
+// drawsLimits reports whether the test seems to draw several limits for snapshots. The name of a setting may show that,
+// or else numbers on both sides of the updates in a run.
+func drawsLimits(s *Scenario, updates int) bool {
+	for name, values := range s.System.Protocol.Deployment.Settings { // order: any match decides
+		var hasLow, hasHigh bool
+		for _, value := range values {
+			if n, err := strconv.Atoi(value); err == nil {
+				hasLow = hasLow || n < updates
+				hasHigh = hasHigh || n >= updates
+			}
+		}
+		if hasLow && hasHigh || len(values) > 1 && limitName.MatchString(name) {
+			return true
+		}
+	}
+	return false
 }
 
 // Operations counts the operations that clients called in several runs.

@@ -148,3 +148,20 @@ func TestHuntHasNoVerdictIfPorcupineRefutesAValidHistory(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestAdviceOnSnapshotsEndsOnceItIsFollowed(t *testing.T) {
+	for setting, isAdvised := range map[string]bool{
+		"snapshot 1000 10": false, "snap-size 1MB 1kB": false, "limit 1000 10": false,
+		"snapshot 1000": true, "batch 1 2": true,
+	} {
+		words := strings.Fields(setting)
+		s := new(scenarios.Scenario)
+		s.System.Protocol.Goroutines = true
+		s.System.Protocol.Deployment.Settings = map[string][]string{words[0]: words[1:]}
+		r := scenarios.HuntReport{Tallies: []scenarios.Tally{{Scenario: s, Runs: 1}}}
+		r.Tallies[0].Operations.UpdatesSucceeded = 50
+		if line := r.Covered()[0]; strings.Contains(line, "draw both") != isAdvised {
+			t.Errorf("%s: %s", setting, line)
+		}
+	}
+}

@@ -93,3 +93,16 @@ func TestHuntRepeatsFewFirstRunsOfPrograms(t *testing.T) {
 		}
 	}
 }
+
+func TestHuntSparesTheHeaviestScenarioItsRepetition(t *testing.T) {
+	all := withRequests(0, someRequests...)
+	var repeated []string
+	for i, repeats := range new(HuntOptions).repeatsFirst(all) {
+		if repeats {
+			repeated = append(repeated, all[i].Name)
+		}
+	}
+	if !slices.Equal(repeated, []string{"s/stalls", "s/small"}) {
+		t.Errorf("got %v", repeated)
+	}
+}

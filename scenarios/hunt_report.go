@@ -20,6 +20,8 @@ import (
 type Finding struct {
 	Scenario string `json:"scenario"`
 	Seed     uint64 `json:"seed"`
+	// Without lists the kinds of fault that ci has left out of the run, as the flag --without takes them.
+	Without string `json:"without,omitempty"`
 	// ID is the ID of the violation, or "unknown".
 	ID string `json:"id"`
 	// Subkind and Place are those of a new violation; see [sim.Violation]. Known violations have only the Place.
@@ -189,18 +191,23 @@ func (f *Finding) Unknown() bool { return f.ID == harness.UnknownID }
 
 // String returns the finding on one line, such as "VIOLATION: raft/kv/swarm seed 7: linearizability".
 func (f Finding) String() string {
+	run := fmt.Sprintf("%s seed %d", f.Scenario, f.Seed)
+	if f.Without != "" {
+		run += " --without " + f.Without
+	}
+
 	label := "VIOLATION"
 	switch {
 	case f.Expected:
 		label = "mutant found"
 	case f.Known && f.Place != "":
-		return fmt.Sprintf("known: %s seed %d: %s: %s, at %s", f.Scenario, f.Seed, f.ID, f.Reason, f.Place)
+		return fmt.Sprintf("known: %s: %s: %s, at %s", run, f.ID, f.Reason, f.Place)
 	case f.Known:
-		return fmt.Sprintf("known: %s seed %d: %s: %s", f.Scenario, f.Seed, f.ID, f.Reason)
+		return fmt.Sprintf("known: %s: %s: %s", run, f.ID, f.Reason)
 	case f.Unknown():
-		return fmt.Sprintf("no verdict: %s seed %d", f.Scenario, f.Seed)
+		return "no verdict: " + run
 	}
-	return fmt.Sprintf("%s: %s seed %d: %s", label, f.Scenario, f.Seed, f.ID)
+	return fmt.Sprintf("%s: %s: %s", label, run, f.ID)
 }
 
 // KnownSummary returns a line for each known finding that runs of the hunt have matched, and for each place in the code

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/result"
 	"schism/sim"
 	"schism/sim/printable"
@@ -108,6 +109,9 @@ func (f *Finding) failure(s *Scenario, command func(string, ...string) string) R
 	}
 	failure := ResultFailure{Status: f.status(), Kind: f.kind(), Runs: 1, HasSeed: true,
 		Run: result.Run{Seed: f.Seed, Command: command(subcommand, f.Scenario, "--seed", fmt.Sprint(f.Seed))}}
+	if kinds, err := classify.ParseKinds(f.Without); err == nil {
+		failure.Omitted = result.Faults(kinds)
+	}
 	if f.Unknown() {
 		failure.Headline = f.Reason
 	} else {

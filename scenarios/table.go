@@ -195,6 +195,7 @@ func Hosting(s Scenario, y System) *Scenario {
 	tools.Scale = own.Scale
 	tools.HasFixedTimes = own.HasFixedTimes
 	tools.Lines = own.Lines
+	tools.IsDefault = own.IsDefault
 	hosting.Equip(tools, false)
 	return hosting
 }

@@ -72,6 +72,7 @@ func Usual(name string, y System) []*Scenario {
 		addRequests(s)
 		tools := harness.ToolsOf(s)
 		tools.Scale = scale
+		tools.IsDefault = true
 		s.Equip(tools, false)
 	}
 	return all

@@ -78,8 +78,10 @@ var headWords = map[string]func(c *Case, value string) error{
 
 	wordWithServers:  func(*Case, string) error { return nil }, // see headScenario
 	wordWithFaults:   func(*Case, string) error { return nil },
+	wordWithout:      func(*Case, string) error { return nil },
 	wordWithSetting:  func(*Case, string) error { return nil },
 	"arguments":      func(c *Case, value string) error { c.arguments = value; return nil },
+	"shrinking":      headShrinking,
 	"snapshot-every": headSnapshotEvery,
 	"setting":        headSetting,
 	"events":         headNumber(func(c *Case) *uint64 { return &c.Events }),

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/experiment"
 	"schism/sim/printable"
 )
@@ -16,6 +17,8 @@ const (
 	wordWithServers = "with-servers"
 	wordWithFaults  = "with-faults"
 	wordWithSetting = "with-setting"
+	// wordWithout holds the argument of [Without].
+	wordWithout = "without"
 )
 
 // changeLines returns the lines of a head that record the changes.
@@ -26,6 +29,9 @@ func changeLines(c experiment.Changes) string {
 	}
 	if c.Script != nil {
 		text += fmt.Sprintln(wordWithFaults, c.Script)
+	}
+	if c.Without != 0 {
+		text += fmt.Sprintln(wordWithout, c.Without.Words())
 	}
 	for _, s := range c.Settings {
 		text += fmt.Sprintln(wordWithSetting, s.Name, s.Value)
@@ -45,6 +51,8 @@ func parseChanges(head string) (c experiment.Changes, err error) {
 			var s Setting
 			s, err = parseSetting(value)
 			c.Settings = c.Settings.With(s.Name, s.Value)
+		case wordWithout:
+			c.Without, err = classify.ParseKinds(value)
 		case wordWithFaults:
 			c.Script, err = experiment.Parse(value, nil)
 		}
@@ -67,6 +75,7 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 	}
 
 	s = s.withoutChanges().withSettings(recorded.Settings)
+	s = Without(s, recorded.Without)
 	if recorded.Script != nil {
 		s = s.withScript(recorded.Script)
 	}
@@ -81,6 +90,9 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 func (r *Report) title() string {
 	if c := r.of; c != nil && c.isOfFile && r.shrunkGuard() == nil && c.isEdited() {
 		return c.neutralTitle()
+	}
+	if kinds := r.Scenario.changes.Without; kinds != 0 {
+		return r.Scenario.Doc + " (this run leaves out " + kinds.InWords() + ")"
 	}
 	return r.Scenario.Doc
 }

@@ -19,7 +19,7 @@ type Guard struct {
 	Violation, Story string
 	// Original is the failing run before it was shrunk, without its result; nil if the case was not shrunk.
 	Original *Case
-	// Aborted is set if the time limit or an interruption has ended the shrinking. A case file does not store it.
+	// Aborted is set if the time limit or an interruption has ended the shrinking.
 	Aborted bool
 	// MayRun, if not nil, reports whether there is time for another run that only adds to the explanation of the case.
 	// A case file does not store it. It is exported for schism's own packages only.

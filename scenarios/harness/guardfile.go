@@ -24,6 +24,9 @@ const (
 func (g *Guard) head() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "guards %s\n", g.Violation)
+	if g.Aborted {
+		b.WriteString("shrinking aborted\n")
+	}
 	for _, check := range g.Checks {
 		fmt.Fprintf(&b, "needs check %s\n", check)
 	}
@@ -78,6 +81,14 @@ func headGuards(c *Case, value string) error {
 		return fmt.Errorf("guards: want the ID of a violation, not %s", printable.Excerpt(value))
 	}
 	c.guard().Violation = value
+	return nil
+}
+
+func headShrinking(c *Case, value string) error {
+	if !strings.EqualFold(value, "aborted") {
+		return fmt.Errorf(`shrinking: want "aborted", not %s`, printable.Excerpt(value))
+	}
+	c.guard().Aborted = true
 	return nil
 }
 

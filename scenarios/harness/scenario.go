@@ -92,6 +92,8 @@ type Tools struct {
 	// and the pauses of the clients as they are, because they do not depend on the timeouts of elections.
 	Scale         func() timescale.Scale
 	HasFixedTimes bool
+	// IsDefault is set for the scenarios of scenarios.Usual.
+	IsDefault bool
 }
 
 // ToolsOf returns the tools of s. It is exported for schism's own packages only.

@@ -14,7 +14,11 @@ import (
 // DrawSchedule calls s.Plan, stretches its faults by the time scale, and postpones them by System.Startup. It is
 // exported for schism's own packages only.
 func (s *Scenario) DrawSchedule(c sim.Chooser, servers, clients []sim.NodeID) nemesis.Schedule {
-	return s.Postpone(timescale.Stretch(s.Plan(c, servers, clients), s.planFactor()))
+	schedule := s.Plan(c, servers, clients)
+	if kinds := s.changes.Without; kinds != 0 {
+		schedule = kinds.RemoveFrom(schedule)
+	}
+	return s.Postpone(timescale.Stretch(schedule, s.planFactor()))
 }
 
 // Postpone turns a schedule whose times count from the end of System.Startup into one for a run. It is exported for

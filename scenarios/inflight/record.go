@@ -16,6 +16,8 @@ import (
 type Run struct {
 	Scenario string
 	Seed     uint64
+	// Without is the value of the flag --without that the seed needs, or "".
+	Without string `json:",omitempty"`
 	// File names a saved case.
 	File string `json:",omitempty"`
 	// Case is the text of a case that a generator has drawn. A lost one is saved in the directory Artifacts.

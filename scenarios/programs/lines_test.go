@@ -251,3 +251,35 @@ func TestStallBeforeTheFirstStartIsNoOutage(t *testing.T) {
 		t.Error(steps)
 	}
 }
+
+func TestSweepFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
+	const lost, exit = `VIOLATION.*linearizability`, "exit:main.setUp"
+	for _, tt := range []struct {
+		name, bugs string
+		runs       uint64
+		known      []scenarios.KnownFinding
+		want       []string
+	}{
+		{"alone", "rewrite", 8, nil, []string{lost}},
+		{"behind a new bug", "setup,rewrite", 12, nil,
+			[]string{lost, `VIOLATION.*` + exit, `past it .*\n.*KnownFinding\{`}},
+		{"behind a known bug", "setup,rewrite", 12, []scenarios.KnownFinding{{ID: exit, Reason: "listed"}},
+			[]string{lost}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			claim := services.Workload{ValueSize: []int{16}, Promises: []services.Promise{{UpTo: services.Crashes}}}
+			c := programs.Cluster{Edition: 2, Sizes: []int{1},
+				Server:  programs.Program{Package: "./testdata/halfmade", Args: []string{"-bugs=" + tt.bugs}},
+				Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key} {value}", Workload: claim}}
+			table := scenarios.Table{usual(t, c, "every-line")}.WithKnown(tt.known...)
+			seeds, _ := scenarios.CommitSeeds("a41d09c6e5b8", tt.runs)
+
+			plan := table.NewPlan()
+			plan.Result.IsCI = true
+			plan.ChoosesSeeds = true
+			plan.Shard = scenarios.Shard{Index: 1, Of: 1}
+			plan.Hunt = &scenarios.HuntOptions{Seeds: seeds, KeepGoing: true}
+			contains(t, table.Drive(t.Context(), plan).Text(), tt.want...)
+		})
+	}
+}

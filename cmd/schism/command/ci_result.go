@@ -54,7 +54,8 @@ func (g *guard) reordersSweep() bool {
 // repeatCommand returns a command that makes the runs of the report again, or "" if there were none.
 //
 // If the scenarios have shared the time, the same number of seeds for all could take a hundred times as long. The
-// command then has the same time limit instead, so each scenario begins with the same seeds.
+// command then has the same time limit instead, so each scenario begins with the same seeds. That also holds for a hunt
+// that has left out faults, which one with a number of seeds never does.
 func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 	most := 0
 	least := r.Runs
@@ -66,7 +67,7 @@ func (g *guard) repeatCommand(r *scenarios.HuntReport) string {
 		return ""
 	}
 
-	isUneven := g.seedless && most > 2*max(1, least)
+	isUneven := g.seedless && (most > 2*max(1, least) || g.Frequent != nil)
 	if !isUneven && !g.reordersSweep() {
 		flags := []string{"--seeds", g.seeds.Begin(most).String(), "--keep-going"}
 		return g.again("hunt", slices.Concat(g.patterns, flags)...)
@@ -110,7 +111,8 @@ func (g *guard) conclude() {
 		g.Remarks = append(g.Remarks, g.died)
 		return
 	}
-	if g.End == ending.Failure { // the trial run has failed, and its time is not measured
+	isTrial := func(c *checked) bool { return c.Seeds == "trial run" }
+	if g.End == ending.Failure && slices.ContainsFunc(g.Checks, isTrial) { // its time is not measured
 		return
 	}
 	times := speed(g.Runs(), max(g.Wall, 1).Seconds())

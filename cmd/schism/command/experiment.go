@@ -24,6 +24,7 @@ const (
 	serversFlag = "servers"
 	faultsFlag  = "faults"
 	setFlag     = "set"
+	withoutFlag = "without"
 )
 
 // experimentHelp is the paragraph on these flags in the help of run.
@@ -35,8 +36,8 @@ const experimentHelp = "" +
 
 // experiment holds the values of these flags.
 type experiment struct {
-	// servers and faults are nil if their flag is not given.
-	servers, faults *string
+	// servers, faults and without are nil if their flag is not given.
+	servers, faults, without *string
 	// settings holds the values of --set, each as NAME=VALUE.
 	settings []string
 	// text holds the faults once their file has been read. A pipe can be read only once.
@@ -57,6 +58,9 @@ func (p *program) addExperimentFlags(c *cobra.Command) {
 	}
 	add(serversFlag, "run the scenario with `N` servers", &p.experiment.servers)
 	add(faultsFlag, "replace the scenario's faults by this `text`, or by those in @FILE", &p.experiment.faults)
+	if c.Name() != "hunt" { // the flag repeats one run of ci; a test that claims less states that in System.Assumes
+		add(withoutFlag, "leave these `kinds` of fault out of the run, such as power-losses", &p.experiment.without)
+	}
 	if p.flag.name != setFlag {
 		c.Flags().Func(setFlag, "choose a setting of the system, as `NAME=VALUE`; may be repeated",
 			p.experiment.addSetting)
@@ -84,7 +88,9 @@ func addOnceFlag(f *pflag.FlagSet, name, usage string, to **string) {
 }
 
 // isSet reports whether one of the flags is given.
-func (e *experiment) isSet() bool { return e.servers != nil || e.faults != nil || e.settings != nil }
+func (e *experiment) isSet() bool {
+	return e.servers != nil || e.faults != nil || e.settings != nil || e.without != nil
+}
 
 // apply returns s with the servers, faults and settings of the flags.
 func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, err error) {
@@ -108,6 +114,11 @@ func (e *experiment) apply(s *scenarios.Scenario) (changed *scenarios.Scenario, 
 	}
 	if changed, err = withSettings(changed, e.settings); err != nil {
 		return nil, fmt.Errorf("--%s for %s: %w", setFlag, s.Name, err)
+	}
+	if e.without != nil {
+		if changed, err = harness.ParseWithout(changed, *e.without); err != nil {
+			return nil, fmt.Errorf("--%s: %w", withoutFlag, err)
+		}
 	}
 	e.changed = append(e.changed, changed)
 	return changed, nil
@@ -252,6 +263,15 @@ func (e *experiment) flagsFor(name string) []string {
 	return flags
 }
 
+// commandOf returns the command that shows the run of a finding.
+func (p *program) commandOf(f scenarios.Finding) string {
+	args := []string{f.Scenario, "--seed", fmt.Sprint(f.Seed)}
+	if f.Without != "" {
+		args = append(args, "--"+withoutFlag, f.Without)
+	}
+	return p.again(showing(f), args...)
+}
+
 // describe returns the values of the flags in a normal form. The value of a flag that is not given is "".
 func (e *experiment) describe() (servers, faults string) {
 	if e.servers != nil {
@@ -279,7 +299,7 @@ func (p *program) changedTable() scenarios.Table { return slices.Concat(p.experi
 
 // experimentFlagsIn returns the flags of a command line as the end of another command, with a space before each.
 func experimentFlagsIn(args []string) (text string) {
-	for _, name := range []string{serversFlag, faultsFlag} {
+	for _, name := range []string{serversFlag, faultsFlag, withoutFlag} {
 		if value, _ := cutFlag(name, args); value != "" {
 			text += " --" + name + " " + shellWord(value)
 		}

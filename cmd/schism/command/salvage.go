@@ -199,7 +199,7 @@ func (p *program) failureOfRun(r inflight.Run, id, detail string) failure {
 	if r.File == "" {
 		f.Seed = r.Seed
 		f.HasSeed = true
-		f.Command = p.again(showing(scenarios.Finding{ID: id}), r.Scenario, "--seed", fmt.Sprint(r.Seed))
+		f.Command = p.commandOf(scenarios.Finding{ID: id, Scenario: r.Scenario, Seed: r.Seed, Without: r.Without})
 	}
 	if slices.Contains([]string{harness.UnknownID, hangID, unfinishedID, ownPanicID}, id) {
 		f.Status = unknown

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/scenarios"
+	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
 )
 
@@ -42,7 +43,11 @@ func (p *program) work(interrupted <-chan struct{}, args []string, stdout, stder
 func (p *program) repeatAlone(ctx context.Context, r inflight.Run) {
 	inflight.Do(r, func() {
 		if r.File == "" {
-			p.table.Must(r.Scenario).Run(r.Seed, scenarios.Options{Audit: true})
+			s := p.table.Must(r.Scenario)
+			if restricted, err := harness.ParseWithout(s, r.Without); err == nil {
+				s = restricted
+			}
+			s.Run(r.Seed, scenarios.Options{Audit: true})
 		} else if c, err := p.table.ReadCase(r.File); err == nil {
 			_, _ = (&scenarios.CorpusCase{File: r.File, Case: c}).Check(ctx, false)
 		}

@@ -33,7 +33,7 @@ func (w *watcher) Hunting(title string, o *scenarios.HuntOptions) (end func()) {
 		for _, f := range soFar.Findings[seen:] {
 			if !f.Known && !f.Expected && !f.Unknown() && !isAnnounced[f.ID] && len(isAnnounced) < maxAnnounced {
 				isAnnounced[f.ID] = true
-				s.addNews(f.ID + "; replay: " + w.again(showing(f), f.Scenario, "--seed", fmt.Sprint(f.Seed)))
+				s.addNews(f.ID + "; replay: " + w.commandOf(f))
 			}
 		}
 		seen = len(soFar.Findings)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/scenarios/internal/classify"
 	"schism/sim/printable"
 )
 
@@ -20,6 +21,9 @@ type Changes struct {
 	Settings Settings
 	// Script is nil if the scenario keeps its plan.
 	Script Script
+	// Without holds the kinds of fault that are taken out of each drawn schedule. That replaces nothing, so the run is
+	// set up and judged like any other of its scenario.
+	Without classify.Kinds
 	// FormerHealAt is the end of the plan that Script has replaced. The usual workload may last until then.
 	FormerHealAt time.Duration
 	// Err, if not nil, means that the script names a server that the runs lack. Other Sizes can still correct that.
@@ -39,6 +43,9 @@ func (c Changes) Flags() (args []string) {
 	}
 	for _, s := range c.Settings {
 		args = append(args, "--set", s.String())
+	}
+	if c.Without != 0 {
+		args = append(args, "--without", c.Without.Words())
 	}
 	if c.Script != nil {
 		args = append(args, "--faults", c.Script.String())

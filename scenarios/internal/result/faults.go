@@ -58,33 +58,9 @@ var faultNames = []struct {
 // FaultsOf returns all kinds to which faults that take t belong. A power loss, for example, is also a crash.
 func FaultsOf(t nemesis.Takes) Faults { return Faults(classify.KindsOf(t)) }
 
-// RemoveFrom returns a schedule without the faults of the kinds in f. A power loss becomes a plain crash, unless f has
-// crashes too, so that the run stays as near to the original as possible.
-func (f Faults) RemoveFrom(s nemesis.Schedule) (rest nemesis.Schedule) {
-	for _, e := range s {
-		if f&powerLoss != 0 {
-			e.Do = withPower(e.Do)
-		}
-		if FaultsOf(e.Do.Takes())&f == 0 {
-			rest = append(rest, e)
-		}
-	}
-	return rest
-}
-
-// withPower returns a crash that loses no writes in place of one that does. It returns other faults as they are.
-func withPower(fault nemesis.Fault) nemesis.Fault {
-	switch f := fault.(type) {
-	case nemesis.Before:
-		return nemesis.Before{At: f.At, Do: withPower(f.Do)}
-	case nemesis.Crash:
-		return nemesis.Crash{Target: f.Target}
-	case nemesis.CrashMidway:
-		return nemesis.CrashMidway{Target: f.Target}
-	case nemesis.CrashForever:
-		return nemesis.CrashForever{Target: f.Target}
-	}
-	return fault
+// RemoveFrom returns a schedule without the faults of the kinds in f; see [classify.Kinds.RemoveFrom].
+func (f Faults) RemoveFrom(s nemesis.Schedule) nemesis.Schedule {
+	return classify.Kinds(f).RemoveFrom(s)
 }
 
 // MostSpecific returns the first kind in f, or 0 if there is none.

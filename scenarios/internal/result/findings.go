@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/scenarios/internal/classify"
 	"schism/sim/printable"
 )
 
@@ -25,6 +26,8 @@ type Finding struct {
 	Located
 	// Members lists all failures of the finding.
 	Members []Located
+	// isFrequent is set if ci has lost so many runs to the finding that the user should know a way past it.
+	isFrequent bool
 }
 
 // Rest counts the runs that were not shrunk, of a kind that has several findings.
@@ -110,6 +113,7 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 		}
 	}
 	findings = r.joinSequels(findings)
+	r.markFrequent(findings)
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return findings, rests
 }
@@ -272,6 +276,9 @@ func (f *Failure) needs() string {
 // facts returns the subkind, the count, the needs and the other violations of the finding, as far as it has them.
 func (f *Finding) facts() string {
 	facts := slices.DeleteFunc([]string{f.Subkind, f.count(), f.needs()}, func(fact string) bool { return fact == "" })
+	if f.Omitted != 0 {
+		facts = append(facts, "found without "+classify.Kinds(f.Omitted).InWords())
+	}
 	var others []string
 	for _, kind := range f.otherKinds() {
 		others = append(others, kind.String())

@@ -37,6 +37,8 @@ func TestFindings(t *testing.T) {
 	avoiding := func(kinds Faults) func(*Shrunk) { return func(s *Shrunk) { s.Avoidable = kinds } }
 	alsoLost := func(s *Shrunk) { s.Further = []Kind{lost} }
 	stuck, leaderless := Kind{ID: "liveness-answer"}, Kind{ID: "liveness-leader"}
+	behind := shrunk(wrongAnswer, network)
+	behind.Omitted = powerLoss
 	anExit := Kind{ID: "exit:main.load", Place: "log.go:7"}
 	for name, test := range map[string]struct {
 		failures []*Failure
@@ -102,6 +104,18 @@ func TestFindings(t *testing.T) {
 				shrunk(Kind{ID: "monotonic-reads"}, crash), shrunk(lost, powerLoss|delay)},
 			[]string{"30 runs, 3 shrunk; needs a power loss; other runs have update-lost and linearizability (lost)",
 				"10 runs, 1 shrunk; needs a crash"}},
+		"a restart that an aborted search has left joins no violations": {
+			[]*Failure{shrunk(Kind{ID: "two-leaders"}, powerLoss), aborted(powerLoss, 9)},
+			[]string{"10 runs, 1 shrunk; needs a power loss",
+				"10 runs, 1 shrunk; shrinking ended early, and left a power loss"}},
+		"rules that no run has broken together differ": {
+			[]*Failure{shrunk(Kind{ID: "raft:one-vote"}, crash), shrunk(Kind{ID: "raft:one-leader"}, crash)},
+			slices.Repeat([]string{"10 runs, 1 shrunk; needs a crash"}, 2)},
+		"a failure behind a frequent one differs from it": {
+			[]*Failure{aborted(powerLoss|network, 9), behind},
+			[]string{"1 shrunk run; needs a network fault; found without power losses",
+				"1 shrunk run; shrinking ended early, and left a power loss and a network fault",
+				"not shrunk: 18 more runs with linearizability"}},
 		"a panic and a stuck system differ from a wrong answer": {
 			[]*Failure{shrunk(wrongAnswer, crash), shrunk(aPanic, crash), shrunk(stuck, crash)},
 			slices.Repeat([]string{"10 runs, 1 shrunk; needs a crash"}, 3)},
@@ -203,6 +217,21 @@ func TestOrder(t *testing.T) {
 		if len(got) != 5 || !slices.Equal(got[:len(test.want)], test.want) || runsOf(r.failures()) != before {
 			t.Errorf("%s: got %q with %d runs, want %q with %d", name, got, runsOf(r.failures()), test.want, before)
 		}
+	}
+}
+
+func TestOrderServesWrongAnswersBeforeASecondExitOfOneLine(t *testing.T) {
+	exit := func(message string) Kind { return Kind{ID: "exit:main.main", Subkind: message, Place: "main.go:7"} }
+	r := &Result{Checks: []*Check{{Scenario: "s", Failures: []*Failure{violation(exit("EOF"), 50, 1, crash),
+		violation(exit("bad record"), 30, 2, crash), violation(wrongAnswer, 1, 3, crash)}}}}
+	order := r.NewOrder(func(*Check, *Failure) bool { return false })
+	var seeds []uint64
+	for next, found := order.Next(); found; next, found = order.Next() {
+		seeds = append(seeds, next.Seed)
+		shrunkTo(next.Failure, "", "", crash)
+	}
+	if !slices.Equal(seeds, []uint64{1, 3, 2}) {
+		t.Errorf("got the seeds %v", seeds)
 	}
 }
 

@@ -162,11 +162,11 @@ func (g *grouping) findingFor(l Located) *Finding {
 	if i := slices.IndexFunc(g.findings, hasKind); i >= 0 && l.hasPlace() {
 		return g.findings[i]
 	}
-	isRelated := func(f *Finding) bool { return g.areRelated(l.Kind, f.Kind, g.triggers[f]) }
+	isRelated := func(f *Finding) bool { return g.areRelated(l, f.Located, g.triggers[f]) }
 	for _, fits := range []func(*Finding) bool{hasKind, isRelated} {
 		for _, t := range g.triggersOf(l) {
 			for _, f := range g.findings {
-				if g.triggers[f] == t && fits(f) {
+				if g.triggers[f] == t && fits(f) && !l.isBehind(f.Located) && !f.isBehind(l) {
 					return f
 				}
 			}
@@ -181,14 +181,19 @@ func (g *grouping) findingFor(l Located) *Finding {
 // system that is stuck misses whichever deadline comes first. And state that a restart has lost is noticed by whichever
 // check looks first: an invariant, the next read, or the final reads. Without a restart, however, a stale read and a
 // lost update usually have different causes.
-func (g *grouping) areRelated(a, b Kind, t trigger) bool {
+//
+// A search that has ended early may have left a needless restart, which is no evidence. And a run continues after a
+// broken rule of Raft, so the hunt has seen which violations come with that rule; sequels.go joins those.
+func (g *grouping) areRelated(a, b Located, t trigger) bool {
 	switch {
-	case g.together[[2]Kind{a, b}]:
+	case g.together[[2]Kind{a.Kind, b.Kind}]:
 		return true
 	case a.hasPlace() || b.hasPlace():
 		return false
 	case a.isAboutProgress() || b.isAboutProgress():
 		return a.isAboutProgress() && b.isAboutProgress()
+	case a.Shrunk.IsAborted || b.Shrunk.IsAborted, a.ID != b.ID && (a.isRule() || b.isRule()):
+		return false
 	}
 	return t.needsRestart()
 }

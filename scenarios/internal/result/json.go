@@ -1,5 +1,7 @@
 package result
 
+import "schism/scenarios/internal/classify"
+
 import "encoding/json"
 
 // resultJSON is the JSON form of a result. It leaves out the figures, which the object of hunt --json has as numbers.
@@ -25,6 +27,8 @@ type findingJSON struct {
 	Scenario   string   `json:"scenario"`
 	// Seed is text, since many readers of JSON round numbers beyond 2^53.
 	Seed *uint64 `json:"seed_text,string,omitempty"`
+	// Without is the value of the flag --without that the seed needs.
+	Without string `json:"without,omitempty"`
 	// IsOfVariant is set if only a variant of a regression case fails.
 	IsOfVariant bool `json:"only_variant,omitempty"`
 	// Needs is absent if the example was not shrunk to the end, and empty if it needs no fault.
@@ -46,6 +50,7 @@ func (r *Result) JSON() json.RawMessage {
 		j.IsOfVariant = f.IsOfVariant
 		if f.HasSeed {
 			j.Seed = &f.Seed
+			j.Without = classify.Kinds(f.Omitted).Words()
 		}
 		if f.Shrunk != nil && !f.Shrunk.IsAborted {
 			j.Needs = f.Shrunk.Needs.names()

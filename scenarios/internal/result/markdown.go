@@ -67,7 +67,7 @@ func (f *Finding) markdown(number int) string {
 	if facts := f.facts(); facts != "" {
 		text += " (" + prose(facts) + ")"
 	}
-	return text + "\n" + codeBlock(f.report().String()+f.otherRuns())
+	return text + "\n" + codeBlock(f.report().String()+f.otherRuns()+f.firstWayPast())
 }
 
 // rows returns a row of a table for each check, the most severe first.

@@ -16,6 +16,8 @@ import (
 // the violation stays, it is shrunk from there, and cannot arrive at the known bug. A finding that
 // needs no fault has the settings of its case taken out instead, such as those that interrupt goroutines.
 //
+// A further message of an exit that was served waits until then, since one damaged file can cause many messages.
+//
 // The remaining runs only have another fault or scenario, and mostly show a known bug again. Order stops serving them
 // after two searches in a row without a new finding.
 type Order struct {
@@ -65,7 +67,12 @@ type candidate struct {
 	// hasNewFault is set if the run has a specific fault that no served run of its kind had, and isInNewScenario if
 	// none of these is from its scenario.
 	hasNewFault, isInNewScenario bool
+	// isAtServedPlace is set if a failure of another kind with the same place in the source was served.
+	isAtServedPlace bool
 }
+
+// isFirst reports whether no failure like the run was served.
+func (c *candidate) isFirst() bool { return c.served == 0 && !c.isAtServedPlace }
 
 // isUnexplained reports whether the run lacks the needs of each finding of its kind.
 func (c *candidate) isUnexplained() bool {
@@ -83,11 +90,14 @@ func (o *Order) Next() (Located, bool) {
 		all = append(all, o.candidates(group)...)
 	}
 	slices.SortStableFunc(all, compareCandidates)
-	if len(all) > 0 && (all[0].served == 0 || all[0].isUnexplained()) {
+	if len(all) > 0 && (all[0].isFirst() || all[0].isUnexplained()) {
 		return o.serve(all[0]), true
 	}
 	if c, found := o.failsWithout(all); found {
 		return o.serve(c), true
+	}
+	if len(all) > 0 && all[0].served == 0 {
+		return o.serve(all[0]), true
 	}
 
 	if last := len(o.findings) - 1; last >= maxFruitless && o.findings[last] <= o.findings[last-maxFruitless] {
@@ -139,6 +149,10 @@ func (o *Order) candidates(group []Located) (all []candidate) {
 		return nil
 	}
 	needed := needsOf(groupShrunk(group))
+	isAtServedPlace := group[0].isViolation() && group[0].Place != "" &&
+		slices.ContainsFunc(o.result.failures(), func(l Located) bool {
+			return o.served[l.Failure] && l.Place == group[0].Place && l.Kind != group[0].Kind
+		})
 	var seen Faults
 	served := slices.DeleteFunc(slices.Clone(group), func(l Located) bool { return !o.served[l.Failure] })
 	repeats := func(l Located) bool { return !l.IsUnrepeatable }
@@ -156,7 +170,8 @@ func (o *Order) candidates(group []Located) (all []candidate) {
 		for i, run := range slices.Concat([]Run{l.Run}, l.Others) {
 			if i > 0 || !o.served[l.Failure] {
 				all = append(all, candidate{Located: l, other: i - 1, run: run, served: len(served), needed: needed,
-					hasNewFault: len(served) > 0 && run.Faults&^seen&^timing != 0, isInNewScenario: isNew})
+					hasNewFault: len(served) > 0 && run.Faults&^seen&^timing != 0, isInNewScenario: isNew,
+					isAtServedPlace: isAtServedPlace})
 			}
 		}
 	}
@@ -216,9 +231,11 @@ func (s *Shrunk) decisiveFaults() Faults {
 func compareCandidates(a, b candidate) int {
 	return cmp.Or(
 		trueFirst(a.isRegression(), b.isRegression()),
-		trueFirst(a.served == 0, b.served == 0),
+		trueFirst(a.isFirst(), b.isFirst()),
 		trueFirst(a.isUnexplained(), b.isUnexplained()),
 		cmp.Compare(a.served, b.served),
+		// A run without the faults of a frequent bug cannot shrink to that bug.
+		trueFirst(a.run.Omitted != 0, b.run.Omitted != 0),
 		trueFirst(a.hasNewFault, b.hasNewFault),
 		trueFirst(a.isInNewScenario, b.isInNewScenario),
 		trueFirst(a.other < 0, b.other < 0),

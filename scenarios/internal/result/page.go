@@ -151,6 +151,9 @@ func (f *Finding) element(index int, dir string) markup {
 	if others := f.otherRuns(); others != "" {
 		details += htmlf("<details><summary>Other saved runs</summary>%v</details>\n", preElement(others))
 	}
+	if way := f.firstWayPast(); way != "" {
+		details += htmlf("<details><summary>How to hunt past it</summary>%v</details>\n", preElement(way))
+	}
 	cause := causeElement(r)
 	if remark != "" {
 		cause += htmlf("<p class=\"violation\">%v</p>\n", remark)

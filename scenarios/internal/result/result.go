@@ -58,6 +58,8 @@ type Result struct {
 	// Known has a line for each known finding that runs have matched, and KnownRuns counts these runs.
 	Known     []string
 	KnownRuns int
+	// Frequent lists the violations, without subkinds, for which the hunt has left faults out of some runs.
+	Frequent []Kind `json:",omitempty"`
 	// Notices lists facts about the system that are no violations.
 	Notices []string
 	// NotTested lists the gaps of the hunt, each as its kind and a text: "never fired: store/aimed: crash n1".
@@ -217,6 +219,8 @@ type Run struct {
 	Command string
 	// Faults holds the kinds of fault that happened in the run, if they were recorded.
 	Faults Faults
+	// Omitted holds the kinds that the hunt has left out of the run, to look behind a frequent bug.
+	Omitted Faults `json:",omitempty"`
 	// Without is taken out of the run before it is shrunk; see [Order].
 	Without Removal
 }
@@ -276,7 +280,7 @@ type Story struct {
 	// lack Account. They have a long text in Report, and its beginning in Brief.
 	Report, Brief string
 	// Notation explains the abbreviations in Report. Advice names the usual causes, and WayPast the ways to continue
-	// the hunt. They remain for programs of earlier releases, and no renderer reads them.
+	// the hunt. The first two remain for programs of earlier releases, and no renderer reads them.
 	Notation        []string
 	Advice, WayPast string
 	// Case and Page are the files of the case and of its report, with slashes. Each may be "".

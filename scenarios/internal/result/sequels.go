@@ -72,8 +72,8 @@ func (r *Result) joinSequels(findings []*Finding) []*Finding {
 // explains reports whether the bug of one finding is the likely cause of another.
 //
 // The violation of the effect must come after a rule of the cause at least as often as it comes first. An independent
-// bug meets that condition only if the cause fails half of all runs. For two rules whose shrunk runs have the same
-// trigger, one common run is enough. The rules see neither reads nor liveness, and a panic has a place of its own.
+// bug meets that condition only if the cause fails half of all runs. For two rules whose fully shrunk runs have the
+// same trigger, one common run is enough. The rules see neither reads nor liveness, and a panic has a place of its own.
 func (s Sequels) explains(cause, effect *Finding) bool {
 	switch {
 	case !cause.isViolation() || !effect.isViolation() || cause.hasKind(effect.Kind):
@@ -93,6 +93,10 @@ func (s Sequels) explains(cause, effect *Finding) bool {
 		return isUsual
 	}
 
+	if effect.isBehind(cause.Located) {
+		return false
+	}
+	isOneEnough := effect.isRule() && !cause.Shrunk.IsAborted && !effect.Shrunk.IsAborted
 	isShared := func(t trigger) bool { return slices.Contains(cause.Shrunk.triggers(), t) }
-	return slices.ContainsFunc(effect.Shrunk.triggers(), isShared) && (isUsual || effect.isRule() && together > 0)
+	return slices.ContainsFunc(effect.Shrunk.triggers(), isShared) && (isUsual || isOneEnough && together > 0)
 }

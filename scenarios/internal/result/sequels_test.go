@@ -17,6 +17,7 @@ func TestViolationsThatUsuallyFollowARuleJoinItsFinding(t *testing.T) {
 		"panic":                  {Kind{ID: "panic:f"}, nil, 9, 2},
 		"rule of a same trigger": {otherRule, &Shrunk{}, 1, 1},
 		"rule of other triggers": {otherRule, byRestart, 9, 2},
+		"rule, not fully shrunk": {otherRule, &Shrunk{IsAborted: true}, 1, 2},
 		"rule of other runs":     {otherRule, &Shrunk{}, 0, 2},
 	} {
 		check := &Check{Scenario: "s", Sequels: Sequels{{rule, c.other, c.together}}, Failures: []*Failure{

@@ -21,7 +21,7 @@ func (r *Result) Text() string {
 		if r.IsCI {
 			report = forLog(report)
 		}
-		return indented(report.String() + f.otherRuns())
+		return indented(report.String() + f.otherRuns() + f.firstWayPast())
 	}, "\n")
 }
 

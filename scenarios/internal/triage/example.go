@@ -9,6 +9,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/failure/shrink"
 	"schism/scenarios/internal/result"
 	"schism/sim"
@@ -61,13 +62,18 @@ func compare(c *harness.Case, first, again string) error {
 	return &harness.Unrepeatable{Run: c.Name(), Text: text}
 }
 
+// scenarioOf returns the scenario in which the seed of a failure gives its run.
+func (t *Triage) scenarioOf(l result.Located) *harness.Scenario {
+	return harness.Without(t.Scenario(l.Check.Scenario), classify.Kinds(l.Omitted))
+}
+
 // caseOf returns the case of the example of a failure.
 func (t *Triage) caseOf(l result.Located) *harness.Case {
 	if regressed := t.Regressed[l.Check]; regressed != nil {
 		return regressed
 	}
 
-	c := harness.DrawCase(t.Scenario(l.Check.Scenario), l.Seed, sim.NewSeeded(l.Seed))
+	c := harness.DrawCase(t.scenarioOf(l), l.Seed, sim.NewSeeded(l.Seed))
 	if faults := l.Without.Faults; faults != 0 {
 		c.Schedule = faults.RemoveFrom(c.Schedule)
 	}
@@ -81,7 +87,8 @@ func (t *Triage) caseOf(l result.Located) *harness.Case {
 
 // flightOf returns the run that is in flight during the work on a failure.
 func flightOf(l result.Located) inflight.Run {
-	return inflight.Run{Scenario: l.Check.Scenario, File: l.Check.File, Seed: l.Seed, Violation: l.ID}
+	return inflight.Run{Scenario: l.Check.Scenario, File: l.Check.File, Seed: l.Seed, Violation: l.ID,
+		Without: classify.Kinds(l.Omitted).Words()}
 }
 
 // repeat returns the example of a failure. It makes one run unless the example is known. That is all that a search
@@ -186,7 +193,7 @@ func (t *Triage) finish(l result.Located) {
 	isRepeatable := l.ID != inflight.CrashID && l.ID != harness.NotDeterministic
 	if l.Report == "" && l.Check.File == "" && isRepeatable && t.Scenario(l.Check.Scenario).Equipped() {
 		inflight.Do(flightOf(l), func() {
-			if r := t.Scenario(l.Check.Scenario).Run(l.Seed, harness.Options{}); r.ID() == l.ID {
+			if r := t.scenarioOf(l).Run(l.Seed, harness.Options{}); r.ID() == l.ID {
 				t.Keeper.Describe(l.Failure, r)
 			}
 		})
