@@ -235,6 +235,18 @@ func TestOrderServesWrongAnswersBeforeASecondExitOfOneLine(t *testing.T) {
 	}
 }
 
+func TestOrderPrefersARunWithoutAnyRestart(t *testing.T) {
+	f := violation(wrongAnswer, 3, 1, powerLoss|crash)
+	f.Others = []Run{{Seed: 2, Faults: diskError}, {Seed: 3, Faults: network}}
+	r := &Result{Checks: []*Check{{Scenario: "s", Failures: []*Failure{f}}}}
+	order := r.NewOrder(func(*Check, *Failure) bool { return false })
+	first, _ := order.Next()
+	shrunkTo(first.Failure, "", "", powerLoss)
+	if next, _ := order.Next(); next.Seed != 3 {
+		t.Errorf("got the seed %d", next.Seed)
+	}
+}
+
 // TestOrderResetsTheSettingsOfARace hides a bug that needs no fault behind a race, which needs none either.
 func TestOrderResetsTheSettingsOfARace(t *testing.T) {
 	f := violation(wrongAnswer, 3, 1, 0)

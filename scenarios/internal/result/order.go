@@ -79,6 +79,11 @@ func (c *candidate) isUnexplained() bool {
 	return c.needed.Faults != 0 && c.needed.Settings == nil && c.run.Faults&c.needed.Faults == 0
 }
 
+// lacksNeededRestart reports whether a finding of its kind needs a restart, and no fault of the run can cause one.
+func (c *candidate) lacksNeededRestart() bool {
+	return c.needed.Faults&(powerLoss|crash) != 0 && c.run.Faults&(powerLoss|crash|diskError|provocation) == 0
+}
+
 // Next returns the failure whose example should be shrunk next, or false if no run is worth that. The caller sets the
 // Story of the failure before it asks again. If the chosen run is not the example of its failure, it becomes a failure
 // of its own.
@@ -183,7 +188,7 @@ func needsOf(findings []*Finding) (needed Removal) {
 	for _, f := range findings {
 		for i, l := range f.Members {
 			switch s := l.Shrunk; {
-			case i > 0 && !s.isExact():
+			case i > 0 && !s.isExact() && s.Faults != 1:
 			case !s.needsNoFault():
 				needed.Faults |= s.decisiveFaults()
 			case len(s.Settings) == 0:
@@ -221,7 +226,7 @@ func (s *Shrunk) decisiveFaults() Faults {
 	if decisive&timing != 0 {
 		decisive = timing
 	}
-	if s.isExact() {
+	if s.isExact() || s.Faults == 1 { // a search that has ended early may still have got down to one fault
 		decisive |= s.Needs.MostSpecific()
 	}
 	return decisive
@@ -234,7 +239,8 @@ func compareCandidates(a, b candidate) int {
 		trueFirst(a.isFirst(), b.isFirst()),
 		trueFirst(a.isUnexplained(), b.isUnexplained()),
 		cmp.Compare(a.served, b.served),
-		// A run without the faults of a frequent bug cannot shrink to that bug.
+		// A run without the faults of a frequent bug is unlikely to shrink to that bug.
+		trueFirst(a.lacksNeededRestart(), b.lacksNeededRestart()),
 		trueFirst(a.run.Omitted != 0, b.run.Omitted != 0),
 		trueFirst(a.hasNewFault, b.hasNewFault),
 		trueFirst(a.isInNewScenario, b.isInNewScenario),
