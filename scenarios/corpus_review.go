@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/debugger"
 	"schism/scenarios/internal/failure/regression"
-	"schism/sim"
+	"schism/scenarios/internal/triage"
 )
 
 // caseReview is one check of a saved case, with the options and results that only schism's own callers need. The
@@ -25,14 +25,26 @@ type caseReview struct {
 	KeepsLogs bool
 	// Progress, if not nil, is called after each variant.
 	Progress func(runs int)
+	// Workers, if not nil, returns the number of variants that may now run at once. The default is 1.
+	Workers func() int
+	// Triage bounds the work on each further failure, and Watcher follows it. Replay returns the command that replays
+	// its case.
+	Triage  triage.Budget
+	Watcher triage.Watcher
+	Replay  func(file string) string
 
-	// Conclusion begins with "still fails", "fails differently", "no longer fails", "missed its fault" or "no verdict".
-	// It is "" without Concludes, and for a case that expects no violation.
+	// Conclusion begins with "still fails", "fails differently", "no longer fails", "the saved failure is gone",
+	// "missed its fault" or "no verdict". It is "" without Concludes, and for a case that expects no violation.
 	Conclusion string
-	// IsFixed is set if the failure no longer shows in any run, and no fault has missed.
-	IsFixed bool
-	// Variant is the result of the variant on which the conclusion rests, or nil.
+	// IsGone is set if the failure no longer shows in any run, and no fault has missed. IsFixed is set if nothing else
+	// fails either.
+	IsGone, IsFixed bool
+	// Further lists the failures that the runs for the conclusion have met, each with its own case.
+	Further []*furtherFailure
+	// Variant is the result of the run without a verdict on which the conclusion rests, or nil.
 	Variant *CaseResult
+	// Other is set if Accept has recorded another failure than the saved one. It describes the difference.
+	Other string
 	// Dropped has a sentence for each need that Accept has removed from the case.
 	Dropped []string
 
@@ -42,7 +54,12 @@ type caseReview struct {
 }
 
 // Review returns a check of k that has further options and results. It is exported for schism's own packages only.
-func (k *CorpusCase) Review() *caseReview { return &caseReview{saved: k} }
+func (k *CorpusCase) Review() *caseReview {
+	const shrinkTime = 10 * time.Second
+	budget := triage.Budget{Dir: os.TempDir(), Shrinks: maxFurther, ShrinkTime: shrinkTime, PoolsTime: true,
+		OptionalTime: shrinkTime, Workers: 1}
+	return &caseReview{saved: k, Triage: budget, Watcher: unwatched{}, Replay: func(string) string { return "" }}
+}
 
 // Check is [CorpusCase.Check].
 func (v *caseReview) Check(ctx context.Context) (*CaseResult, error) {
@@ -50,6 +67,11 @@ func (v *caseReview) Check(ctx context.Context) (*CaseResult, error) {
 	if err != nil || !v.Concludes || !expectsViolation(v.saved.Case) {
 		return r, err
 	}
+	return v.concludeFrom(ctx, r)
+}
+
+// concludeFrom is the rest of Check for a saved failure whose own run has the result r.
+func (v *caseReview) concludeFrom(ctx context.Context, r *CaseResult) (*CaseResult, error) {
 	if lacksWrites(r.Report) {
 		return v.concludePlainly(ctx, r)
 	}
@@ -76,7 +98,7 @@ func (v *caseReview) check(ctx context.Context) (*CaseResult, *regression.Result
 	r := &CaseResult{Run: c, Report: report, Runs: 1, Mismatches: mismatches}
 	var runs *regression.Result
 	if c.Regression() {
-		if runs, err = v.addVariants(ctx, r); err != nil {
+		if runs, err = v.addVariants(ctx, r, regression.Options{}); err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", v.saved.File, err)
 		}
 	}
@@ -90,8 +112,10 @@ func (v *caseReview) options() Options {
 }
 
 // addVariants runs the variants of a case, and adds them to r, the result of its own run.
-func (v *caseReview) addVariants(ctx context.Context, r *CaseResult) (*regression.Result, error) {
-	runs, err := regression.Run(ctx, r.Run, r.Report, v.Progress)
+func (v *caseReview) addVariants(ctx context.Context, r *CaseResult, o regression.Options) (*regression.Result, error) {
+	o.Progress = v.Progress
+	o.Workers = v.Workers
+	runs, err := regression.Run(ctx, r.Run, r.Report, o)
 	if err != nil {
 		return nil, err
 	}
@@ -131,6 +155,9 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 		c.Guard = before.Guard
 		c.Places = before.Places
 	}
+	if failed && expectsViolation(c) {
+		v.Other = difference(&before, c.Settled)
+	}
 
 	r, runs, err := v.check(ctx)
 	if err != nil || !failed || runs == nil || runs.Failed != nil {
@@ -145,101 +172,7 @@ func (v *caseReview) Accept(ctx context.Context) (*CaseResult, error) {
 
 // isOtherKnownBug reports whether r, a run of c, has only known findings, and not the violation that c expects.
 func isOtherKnownBug(c *Case, r *Report) bool {
-	return r.Known != nil && !slices.ContainsFunc(r.Violations, func(v *sim.Violation) bool { return v.ID == c.Expect })
-}
-
-// conclude sets the conclusion about a saved failure, whose own run has the result own. After an edit, that run often
-// passes by chance. So conclude makes the same runs as Accept, on a copy of the case.
-func (v *caseReview) conclude(ctx context.Context, own *CaseResult) (err error) {
-	if own.Status == CaseReproduced {
-		v.Conclusion = "still fails: " + own.Report.ID() + ", exactly as saved"
-		for _, s := range own.Report.Unread {
-			v.Conclusion += "; " + regression.LostSetting(s)
-		}
-		return nil
-	}
-
-	c := *v.saved.Case
-	r := &CaseResult{Run: &c, Report: own.Report}
-	if addMissingRecovery(&c) {
-		if r.Report, err = c.Run(v.options()); err != nil {
-			return err
-		}
-	}
-	if r.Report.Verdict != checker.Valid && !isOtherKnownBug(&c, r.Report) {
-		where := "in a run that differs from the saved one"
-		if r.Report.Digest == c.Digest {
-			where = "in the saved run"
-		}
-		v.Conclusion = notFixed(&c, r.Report, where)
-		return nil
-	}
-	if changed := c.ChangedArguments(); changed != "" {
-		v.Conclusion = "no verdict: the run " + passingPhrase(r.Report) + ", but " + changed
-		return nil
-	}
-
-	return v.concludeFromVariants(ctx, r)
-}
-
-// concludeFromVariants is conclude for a failure whose own run, with the result r, no longer has its violation. It may
-// change r.Run, which must be a copy of the saved case.
-func (v *caseReview) concludeFromVariants(ctx context.Context, r *CaseResult) error {
-	c := r.Run
-	var guard Guard // a case of schema 1 has none
-	if c.Guard != nil {
-		guard = *c.Guard
-	}
-	if guard.Violation != c.Expect { // the recorded checks are those of another failure
-		guard.Violation = c.Expect
-		guard.Checks = nil
-	}
-	c.Guard = &guard
-
-	runs, err := v.addVariants(ctx, r)
-	if err != nil {
-		return err
-	}
-	if runs.Failed != nil {
-		v.Variant = r
-		v.Conclusion = notFixed(c, r.Report, fmt.Sprintf("in a variant of the case, with seed %d", r.Run.Seed))
-		if r.Report.Verdict == checker.Invalid {
-			v.Conclusion += "; the case itself passes, so this may also be another bug"
-		}
-		return nil
-	}
-
-	if reasons := runs.Blindness(c); len(reasons) > 0 {
-		v.Conclusion = "no verdict: no run has a new violation, but " + reasons[0]
-		return nil
-	}
-	c.Guard, _ = runs.Attainable(c)
-	if weaknesses := runs.Weaknesses(c); len(weaknesses) > 0 {
-		v.Conclusion = "missed its fault: " + r.validRuns() + ", but " + weaknesses[0] + movedLinesSuffix(c)
-		return nil
-	}
-	v.IsFixed = true
-	v.Conclusion = "no longer fails: " + r.validRuns() + movedLinesSuffix(c)
-	return nil
-}
-
-// passingPhrase describes a run without a new violation.
-func passingPhrase(r *Report) string {
-	if r.Known != nil {
-		return "has only a known finding"
-	}
-	return "is valid"
-}
-
-// notFixed returns the conclusion about the failure c if one of its runs is not valid. where names that run.
-func notFixed(c *Case, r *Report, where string) string {
-	switch {
-	case r.Verdict == checker.Unknown:
-		return fmt.Sprintf("no verdict: %s: %s", where, r.Reasons())
-	case r.ID() == c.Expect:
-		return fmt.Sprintf("still fails: %s, %s", r.ID(), where)
-	}
-	return fmt.Sprintf("fails differently: %s instead of %s, %s", r.ID(), c.Expect, where)
+	return r.Known != nil && !hasViolation(r, c.Expect)
 }
 
 // Remark returns a doubt about the result of the case, or "". Summaries and conclusions already contain it.

@@ -23,7 +23,10 @@ func TestReviewSaysWhetherAFixHasWorked(t *testing.T) {
 		{name: "another bug", code: broken, old: "expect panic", new: "expect other", want: "fails differently: panic"},
 		{name: "a fault without an effect", code: broken, old: " crash n1", new: " after gone crash n1",
 			want: "missed its fault: "},
-		{name: "other arguments", code: fixed, old: "\nevents", new: "\narguments -sync\nevents", want: "no verdict: "},
+		{name: "other arguments", code: fixed, old: "\nevents", new: "\narguments -sync\nevents",
+			want: "no verdict: 302 runs are valid, but"},
+		{name: "other arguments and a moved window", code: release{true, 1120 * time.Millisecond, "opened"},
+			old: "\nevents", new: "\narguments -sync\nevents", want: "still fails: panic"},
 		{name: "the fix", code: fixed, want: "no longer fails: 302 runs are valid"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -31,6 +34,7 @@ func TestReviewSaysWhetherAFixHasWorked(t *testing.T) {
 			before := c.Text()
 			review := (&scenarios.CorpusCase{Case: c}).Review()
 			review.Concludes = true
+			review.Triage.Dir = t.TempDir()
 			must(review.Check(t.Context()))
 			if !strings.HasPrefix(review.Conclusion, tt.want) || review.IsFixed != (tt.name == "the fix") {
 				t.Errorf("got %q (fixed: %v), want %q", review.Conclusion, review.IsFixed, tt.want)

@@ -11,7 +11,7 @@ import (
 
 // The files drive*.go hold the order of the work in a hunt:
 //
-//	saved cases ─► trial runs and seeds ─► triage ─► result
+//	saved cases ─► earlier failures ─► trial runs and seeds ─► triage ─► result
 //
 // The subcommands ci, hunt, merge and maelstrom, and the farm, only state their policy in a plan.
 
@@ -21,6 +21,10 @@ type huntPlan struct {
 	Result *Result
 	// Strict is the argument of [CorpusCase.Check] for those cases.
 	Strict bool
+
+	// Earlier, if its Time is set, makes the hunt conclude on the failures that earlier hunts have reported in
+	// Triage.Dir.
+	Earlier earlierPlan
 
 	// Hunt, if not nil, describes the runs with new seeds.
 	Hunt *HuntOptions
@@ -84,10 +88,12 @@ func (t Table) Drive(ctx context.Context, plan *huntPlan) *Result {
 
 	d := newDriver(plan)
 	d.replayCases(ctx)
+	d.concludeEarlier(ctx, t)
 	if plan.Hunt != nil {
 		d.runSeeds(ctx, t)
 	}
 	d.triage.Run(ctx)
+	d.recordFindings()
 	plan.Searches, plan.TriageTime = d.triage.Work()
 	return plan.Result
 }
@@ -98,10 +104,14 @@ type driver struct {
 	triage *triage.Triage
 	// awaitsFirst is set while OnFirst has yet to be called.
 	awaitsFirst bool
+	// earlier lists the records of the earlier failures that this hunt has chosen.
+	earlier []*reported
+	// provisional is the record of the first failure until the findings are known, or nil.
+	provisional *reported
 }
 
 func newDriver(plan *huntPlan) *driver {
-	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: failureKeeper{plan.Replay},
+	t := &triage.Triage{Budget: plan.Triage, Result: plan.Result, Keeper: failureKeeper{replay: plan.Replay},
 		Watcher: plan.Watcher, Scenario: plan.table.Must, Regressed: make(map[*ResultCheck]*Case)}
 	return &driver{huntPlan: plan, triage: t, awaitsFirst: plan.OnFirst != nil}
 }
@@ -110,6 +120,7 @@ func newDriver(plan *huntPlan) *driver {
 func (d *driver) reportFirst(ctx context.Context, l result.Located) {
 	d.awaitsFirst = false
 	d.triage.First(ctx, l)
+	d.recordFirst(l)
 	d.OnFirst(l.FirstReport())
 	l.IsPrinted = true
 	d.Watcher.Changed()

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -19,34 +20,60 @@ func (d *driver) replayCases(ctx context.Context) {
 	cases := slices.DeleteFunc(slices.Clone(d.Result.Checks), func(c *ResultCheck) bool {
 		return c.File == "" || !c.IsUnfinished
 	})
-	if len(cases) == 0 {
-		return
-	}
-
-	set, end := d.Watcher.Counting("corpus", "case")
-	set(0, len(cases))
-	start := time.Now()
-	var mu sync.Mutex
-	pool.New(d.Triage.Workers).All(ctx, len(cases), func(_, i int) {
-		regressed := d.replay(ctx, cases[i])
-		mu.Lock()
-		defer mu.Unlock()
-		d.triage.Regressed[cases[i]] = regressed
-		set(len(d.triage.Regressed), len(cases)-len(d.triage.Regressed))
-	})
-	end()
-	d.Result.Wall += time.Since(start)
-	d.Watcher.Changed()
-
-	for _, c := range cases {
-		if d.awaitsFirst && d.triage.Regressed[c] != nil && ctx.Err() == nil {
-			d.reportFirst(ctx, result.Located{Check: c, Failure: c.Failures[0]})
+	for len(cases) > 0 && ctx.Err() == nil {
+		d.replayUntilFirst(ctx, cases)
+		for _, c := range cases {
+			if d.awaitsFirst && d.triage.Regressed[c] != nil && ctx.Err() == nil {
+				d.reportFirst(ctx, result.Located{Check: c, Failure: c.Failures[0]})
+			}
 		}
+		cases = slices.DeleteFunc(cases, func(c *ResultCheck) bool { return !c.IsUnfinished })
 	}
 }
 
+// replayUntilFirst replays cases. While the first failure is awaited, it begins none after one that has regressed. All
+// cases before that one still run, so the first failure does not depend on the workers.
+func (d *driver) replayUntilFirst(ctx context.Context, cases []*ResultCheck) {
+	set, end := d.Watcher.Counting("corpus", "case")
+	set(len(d.triage.Regressed), len(cases))
+	start := time.Now()
+	crew := pool.New(d.Triage.Workers)
+
+	var mu sync.Mutex
+	left := len(cases)
+	last := len(cases)
+	// The variants of the last cases get the workers that have no case of their own.
+	share := func() int {
+		mu.Lock()
+		defer mu.Unlock()
+		return (crew.Workers() + left - 1) / left
+	}
+	crew.All(ctx, len(cases), func(_, i int) {
+		mu.Lock()
+		isPostponed := i > last
+		mu.Unlock()
+		if isPostponed {
+			return
+		}
+
+		regressed := d.replay(ctx, cases[i], share)
+		mu.Lock()
+		defer mu.Unlock()
+		if regressed != nil && d.awaitsFirst {
+			last = min(last, i)
+		}
+		d.triage.Regressed[cases[i]] = regressed
+		left--
+		set(len(d.triage.Regressed), left)
+	})
+
+	end()
+	d.Result.Wall += time.Since(start)
+	d.Watcher.Changed()
+}
+
 // replay replays a case of the corpus. It returns the run that has an unexpected violation, or nil.
-func (d *driver) replay(ctx context.Context, c *ResultCheck) (regressed *Case) {
+func (d *driver) replay(ctx context.Context, c *ResultCheck, workers func() int) (regressed *Case) {
 	start := time.Now()
 	c.IsUnfinished = false
 	c.Runs = 1
@@ -60,8 +87,10 @@ func (d *driver) replay(ctx context.Context, c *ResultCheck) (regressed *Case) {
 		c.Fail(d.failureOfError("unreadable", err, again))
 		return nil
 	}
+	review := (&CorpusCase{File: c.File, Case: kept}).Review()
+	review.Workers = workers
 	run := inflight.Run{Scenario: c.Scenario, File: c.File}
-	inflight.Do(run, func() { regressed = d.compare(ctx, c, CorpusCase{File: c.File, Case: kept}, again) })
+	inflight.Do(run, func() { regressed = d.compare(ctx, c, review, again) })
 	if c.Status() > result.Unfinished {
 		run.Violation = c.Failures[0].ID
 		run.Detail = strings.Join(c.Failures[0].Account.Violations, "\nVIOLATION ")
@@ -85,9 +114,11 @@ func (d *driver) failureOfError(id string, err error, command string) ResultFail
 
 // compare checks a saved case, and records the result in c. The command again repeats the check. It returns the run
 // that has an unexpected violation, or nil.
-func (d *driver) compare(ctx context.Context, c *ResultCheck, k CorpusCase, again string) *Case {
+func (d *driver) compare(ctx context.Context, c *ResultCheck, review *caseReview, again string) *Case {
+	k := *review.saved
 	kept := k.Case
-	r, err := k.Check(ctx, d.Strict)
+	review.Strict = d.Strict
+	r, err := review.Check(ctx)
 	if err != nil && ctx.Err() != nil {
 		c.IsUnfinished = true
 		return nil
@@ -115,8 +146,7 @@ func (d *driver) compare(ctx context.Context, c *ResultCheck, k CorpusCase, agai
 		f.ID = id
 	case r.Report.Verdict == checker.Invalid && id != kept.Expect && (r.Report.Known == nil || kept.Guard == nil):
 		f.Status = result.Failed
-		f.ID = id
-		f.Subkind = r.Report.Violations[0].Subkind
+		f.Kind = kindOf(r.Report.Violations[0])
 		f.IsOfVariant = r.Run != kept
 		regressed = r.Run
 	case r.Report.Verdict == checker.Unknown:
@@ -143,6 +173,8 @@ func (d *driver) describeCase(f *ResultFailure, k CorpusCase, r *CaseResult) {
 		f.Text = r.Summary(k.Case) + "\n"
 	case f.Status == result.Open:
 		f.Text = "still fails as saved: not fixed\n"
+	case f.Status == result.Failed: // beside a violation, the other differences do not matter
+		f.Text = "the case expects " + cmp.Or(k.Case.Expect, "no result yet") + "\n"
 	default:
 		for _, mismatch := range r.Mismatches {
 			f.Text += "mismatch " + mismatch + "\n"

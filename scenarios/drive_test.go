@@ -87,7 +87,7 @@ func TestStatusOfASavedCase(t *testing.T) {
 	}{
 		{saved: "valid", now: "valid", want: ResultPassed},
 		{saved: "valid", now: "valid", hasChanged: true, want: ResultStale, text: "its run has changed"},
-		{saved: "valid", now: "bug", want: ResultFailed, text: "mismatch"},
+		{saved: "valid", now: "bug", want: ResultFailed, text: "the case expects"},
 		{saved: "valid", now: "unknown", want: ResultUnknown},
 		{saved: "bug", now: "bug", want: ResultOpen, text: "not fixed"},
 		{saved: "bug", now: "bug", finds: "bug", want: ResultPassed},
@@ -111,7 +111,7 @@ func TestStatusOfASavedCase(t *testing.T) {
 		d.Strict = true
 		c := &ResultCheck{File: "a.txtar", Scenario: s.Name}
 		d.Result.Checks = append(d.Result.Checks, c)
-		d.compare(t.Context(), c, CorpusCase{File: c.File, Case: kept}, "again")
+		d.compare(t.Context(), c, (&CorpusCase{File: c.File, Case: kept}).Review(), "again")
 		if text := d.Result.Text(); c.Status() != test.want || !strings.Contains(text, test.text) {
 			t.Errorf("%+v: got %v:\n%s", test, c.Status(), text)
 		}
@@ -133,7 +133,7 @@ func TestInterruptLeavesOnlyUncheckedCasesUnfinished(t *testing.T) {
 		{t.Context(), unplayable, ResultStale},
 	} {
 		c := new(ResultCheck)
-		driverFor(t, s).compare(test.ctx, c, CorpusCase{Case: test.kept}, "")
+		driverFor(t, s).compare(test.ctx, c, (&CorpusCase{Case: test.kept}).Review(), "")
 		if c.Status() != test.want {
 			t.Errorf("got %v, want %v", c.Status(), test.want)
 		}
@@ -222,7 +222,7 @@ func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
 		c := &ResultCheck{File: "canary.txtar", Scenario: test.scenario.Name}
 		d := driverFor(t, test.scenario)
 		d.Result.Checks = []*ResultCheck{c}
-		d.compare(t.Context(), c, Kept{File: c.File, Case: kept}, "again")
+		d.compare(t.Context(), c, (&Kept{File: c.File, Case: kept}).Review(), "again")
 		d.triage.Run(t.Context())
 		if c.Status() != test.result || d.Result.ExitCode() != test.exit {
 			t.Errorf("%v with exit code %d, want %v with %d", c.Status(), d.Result.ExitCode(), test.result, test.exit)

@@ -66,15 +66,21 @@ func (f *Failure) Save(ctx context.Context, c *Case, o SaveOptions) error {
 	return nil
 }
 
-// failureKeeper implements [triage.Keeper]. replay returns the command that replays a file.
-type failureKeeper struct{ replay func(file string) string }
+// failureKeeper implements [triage.Keeper].
+type failureKeeper struct {
+	// replay returns the command that replays a file.
+	replay func(file string) string
+	// name, if not "", replaces the SaveOptions.Name of the triage.
+	name string
+}
 
 func (failureKeeper) Describe(in *ResultFailure, r *Report) { (&Failure{Report: r}).Describe(in) }
 
 func (k failureKeeper) Save(ctx context.Context, in *ResultFailure, c *Case, r *Report, o triage.SaveOptions) (
 	logs string, err error) {
 	f := &Failure{Report: r, isRepeated: true}
-	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: o.Name, File: o.File, OptionalTime: o.OptionalTime}
+	options := SaveOptions{Shrink: o.Shrink, Dir: o.Dir, Name: cmp.Or(k.name, o.Name), File: o.File,
+		OptionalTime: o.OptionalTime}
 	options.Replay = func(file string) string { return k.replay(filepath.ToSlash(file)) }
 	options.Written = func() {
 		f.Describe(in)

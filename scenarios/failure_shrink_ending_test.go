@@ -72,7 +72,8 @@ func TestVariantsOfAShrunkCaseHaveFinalReads(t *testing.T) {
 		t.Fatalf("%s, %v", c.Expect, err)
 	}
 	c.Guard.Original = nil
-	if result, err := regression.Run(t.Context(), c, c.Settled, nil); err != nil || result.Failed == nil {
+	result, err := regression.Run(t.Context(), c, c.Settled, regression.Options{})
+	if err != nil || result.Failed == nil {
 		t.Errorf("no variant shows the lost write: %v", err)
 	}
 }

@@ -129,6 +129,7 @@ var layers = []layer{
 		"scenarios/internal/observe/copies"}},
 	{"scenarios/internal/builtin/locks", []string{"sim", "sim/recipe", "checker", "scenarios/harness"}},
 	{"scenarios/internal/result", []string{"sim/printable", "nemesis", "scenarios/wholefile",
+		"scenarios/internal/promise",
 		"scenarios/internal/brief", "scenarios/internal/observe/raftrules",
 		"scenarios/internal/classify", "scenarios/ending"}},
 	{"scenarios/internal/triage", append([]string{"scenarios/inflight", "scenarios/internal/result",

@@ -226,3 +226,23 @@ func TestBrokenRuleIsShrunkExplainedAndGuarded(t *testing.T) {
 		wantText(t, must(saved.Check(t.Context(), false)).Summary(saved.Case), want)
 	}
 }
+
+func TestRuleThatEveryRunBreaksHidesNoFix(t *testing.T) {
+	lost := must(scenarios.CaseOf(voting{variant: harmful.variant}.scenario(withRestart), 1))
+	for _, c := range []struct {
+		system      voting
+		known, want string
+	}{
+		{fickle, "", "the saved failure is gone: "},
+		{fickle, raftrules.OneVote, "no longer fails: "},
+		{harmful, "", "still fails: linearizability"},
+	} {
+		s := c.system.scenario(withRestart, strings.Fields(c.known)...)
+		s.System.Cost = 10
+		review := (&scenarios.CorpusCase{Case: must(scenarios.Table{s}.ParseCase(lost.Text()))}).Review()
+		review.Concludes = true
+		review.Triage.Dir = t.TempDir()
+		must(review.Check(t.Context()))
+		wantText(t, review.Conclusion, c.want)
+	}
+}

@@ -146,9 +146,12 @@ func (g *guard) isChosen(name string) bool {
 }
 
 // processes returns how many runs are made at once.
-func (o *ciOptions) processes() int {
-	if o.workers > 0 {
-		return o.workers
+func (o *ciOptions) processes() int { return workersOf(o.workers) }
+
+// workersOf returns the number of runs at once for a value of --workers.
+func workersOf(flag int) int {
+	if flag > 0 {
+		return flag
 	}
 	return runtime.GOMAXPROCS(0)
 }

@@ -18,6 +18,8 @@ const (
 	defaultShrinkTime = 10 * time.Second
 	// leastOptionalTime is the bound on those optional runs if --shrink-time is shorter.
 	leastOptionalTime = 2 * time.Second
+	// earlierTime bounds the work on the failures of earlier calls.
+	earlierTime = 30 * time.Second
 )
 
 // drive states the policy of ci, and has the driver carry it out.
@@ -46,7 +48,14 @@ func (g *guard) drive(ctx context.Context, stdout, stderr io.Writer) {
 	plan.Triage.Workers = g.workers
 	plan.Triage.SavesAfterInterrupt = true
 
+	plan.Earlier.Records = true
+	plan.Earlier.Corpus = cmp.Or(g.corpus, g.missing)
+	if plan.Earlier.Corpus != "" {
+		plan.Earlier.Time = earlierTime
+	}
+
 	// If stdout is broken, the final result reports that.
+	plan.Earlier.OnConclusion = func(line string) { _ = printForPeople(stdout, line+"\n") }
 	plan.OnFirst = func(report string) { _ = printForPeople(stdout, report) }
 	plan.OnReport = func() {
 		g.code = plan.Report.Code

@@ -39,8 +39,9 @@ func newStory(t *testing.T, store bugStore, bug int, moreFaults string) *story {
 	return s
 }
 
-// expect runs a command in the revision with the given words. DIR stands for the folder of the story.
-func (s *story) expect(words, line string, code int, patterns ...string) {
+// expect runs a command in the revision with the given words. DIR stands for the folder of the story. It returns
+// the standard output.
+func (s *story) expect(words, line string, code int, patterns ...string) string {
 	s.Helper()
 	r := revision{}
 	for word := range strings.FieldsSeq(words) {
@@ -58,6 +59,7 @@ func (s *story) expect(words, line string, code int, patterns ...string) {
 				lastLines(stdout, 30))
 		}
 	}
+	return stdout
 }
 
 // edit replaces the matches of a pattern in a file.

@@ -90,6 +90,10 @@ func outcomeOfLine(text, file string) caseOutcome {
 
 func (l *life) conclusion(c *savedCase) caseOutcome {
 	_, text := l.schism("replay", c.file)
+	isPresent := slices.ContainsFunc(c.bugs, func(name string) bool { return l.now[name] })
+	if isPresent && strings.Contains(text, "the saved failure is gone") {
+		l.Fatalf("an unfixed bug is said to be gone")
+	}
 	return outcomeOfLine(text, c.file)
 }
 

@@ -27,7 +27,8 @@ func fitLog(writers ...io.Writer) (end func()) {
 
 var (
 	// wholeInLog matches the lines that scripts search for, or that end with a command or a path.
-	wholeInLog = regexp.MustCompile(`^(\S+: found: )? *(VIOLATION|(also|page|logs|replay|inspect)  |\S+; replay: )`)
+	wholeInLog = regexp.MustCompile(
+		`^(\S+: found: )? *(VIOLATION|(also|earlier|page|logs|replay|inspect)  |\S+; replay: )`)
 	// headInLog is firstColumn, or the number of a step.
 	headInLog = regexp.MustCompile(`^ +\d+\. |` + firstColumn.String())
 )

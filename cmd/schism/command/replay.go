@@ -18,7 +18,8 @@ type replayOptions struct {
 	details         bool
 	aligned, strict bool
 	// brief prints one line for a case in place of its story, unless it has a violation that it does not expect.
-	brief bool
+	brief   bool
+	workers int
 }
 
 // strictUsage describes the flag --strict.
@@ -34,9 +35,11 @@ func (p *program) newReplay() *cobra.Command {
 		Long: "Replay repeats the run that a case file describes, and prints its timeline. It compares the\n" +
 			"digest, a hash of all events, with the saved one. If the digest has changed, the case is stale,\n" +
 			"and --details lists the differences. The logs of whole programs go to a temporary folder.\n\n" +
-			"For one saved failure, the last line says whether your fix has worked: still fails, fails\n" +
-			"differently, no longer fails, missed its fault, or no verdict. If the saved run now passes, replay\n" +
-			"first runs it with other seeds and timings.\n\n" +
+			"For one saved failure, the last line says whether your fix has worked. If the saved run now passes,\n" +
+			"replay first runs it with other seeds and timings. It says \"no longer fails\" if nothing fails, and\n" +
+			"\"the saved failure is gone\" if only something else does. Each further failure gets a shrunk case.\n" +
+			"The other conclusions are: still fails, fails differently, missed its fault, and no verdict. A\n" +
+			"changed run that fails has its timeline only with --details.\n\n" +
 			"A regression case is a failure that you saved again after fixing its bug. Replay also runs such a\n" +
 			"case with other seeds and timings, and fails if any of these runs has a violation. The digest of\n" +
 			"a regression case is compared only with --strict.\n\n" +
@@ -46,6 +49,9 @@ func (p *program) newReplay() *cobra.Command {
 			"Exit code: 0 valid, 1 violation, 3 no verdict, 4 stale or not deterministic.",
 		Args: takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
+			if o.workers < 0 {
+				return errors.New("--workers must not be negative")
+			}
 			if o.aligned && o.strict {
 				return errors.New("--aligned accepts another digest, and --strict does not: leave out one")
 			}
@@ -75,6 +81,7 @@ func (p *program) newReplay() *cobra.Command {
 	c.Flags().BoolVar(&o.aligned, "aligned", false, "accept another digest if the result is the same")
 	c.Flags().BoolVar(&o.details, "details", false, detailsUsage)
 	c.Flags().BoolVar(&o.strict, "strict", false, strictUsage)
+	c.Flags().IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	return c
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -24,51 +25,80 @@ func (p *program) replayCase(c *cobra.Command, file string, o replayOptions) err
 	review.Strict = o.strict
 	review.Concludes = !o.brief
 	review.KeepsLogs = !o.brief
+	review.Workers = func() int { return workersOf(o.workers) }
+	review.Replay = func(file string) string { return p.again("replay", file) }
+	review.Triage.Workers = o.workers
+	if isArtifact(file) {
+		review.Triage.Dir = filepath.Dir(file)
+	}
+	if o.brief { // one bug may fail a variant of every case
+		review.Triage.Shrinks = 0
+	}
 	progress, end := p.report(c.ErrOrStderr(), "replay", 0)
 	review.Progress = func(runs int) { progress.set(runs, -1, "") }
 	r, err := review.Check(c.Context())
+	var further []*failure
+	if err == nil && r.Run != kept && len(r.Report.Violations) > 0 {
+		further = append(further, review.Keep(c.Context(), r.Run, r.Report))
+	}
 	end()
 	if err != nil {
 		return err
 	}
-
-	// If only a variant fails, its story is of more use than that of the case's own run.
-	shown := r
-	if review.Variant != nil {
-		shown = review.Variant
+	for _, f := range review.Further {
+		further = append(further, f.ResultFailure)
 	}
+
+	shown := cmp.Or(review.Variant, r)
 	out := forPeople(c.OutOrStdout())
 	if !o.brief || r.Status == scenarios.CaseRegressed {
-		shown.Report.Replay = p.again("replay", file)
-		if shown.Run != kept && len(shown.Report.Violations) > 0 {
-			shown.Report.Replay = p.again("replay", p.keepVariant(c, file, shown.Run))
-		}
-		if err := p.printStory(c.OutOrStdout(), shown.Report, o.details); err != nil {
+		if err := p.printReplayed(c.OutOrStdout(), file, shown, further, o); err != nil {
 			return err
 		}
 	}
-	if logs, err := review.WriteLogs(shown.Report); err != nil {
-		p.warn(c, file, "the logs were not written: "+err.Error())
-	} else if logs != "" {
-		fmt.Fprintf(out, "logs     %s\n", logs)
+	if len(further) == 0 || o.details { // the report of a further failure names its own logs
+		if logs, err := review.WriteLogs(shown.Report); err != nil {
+			p.warn(c, file, "the logs were not written: "+err.Error())
+		} else if logs != "" {
+			fmt.Fprintf(out, "logs     %s\n", logs)
+		}
 	}
 	if r.Status == scenarios.CaseStale && o.details && !o.brief {
 		io.WriteString(out, mismatchLines(r.Mismatches))
 	}
 
-	switch {
-	case review.Conclusion == "":
+	if review.Conclusion == "" {
 		return p.summarizeCase(c, file, kept, r, o)
-	case review.IsFixed:
-		fmt.Fprintf(out, "%s: %s; to keep it as a regression case, run %s\n", file, review.Conclusion,
-			p.again("save", file, "-o", p.placeInCorpus(file)))
-	default:
-		fmt.Fprintf(out, "%s: %s\n", file, review.Conclusion)
 	}
+	fmt.Fprintf(out, "%s: %s\n", file, review.WithAdvice(p.again("save", file, "-o", p.placeInCorpus(file))))
 	if o.isStale(kept, r) {
 		return exitStale
 	}
 	return verdictCode(r.Report.Verdict)
+}
+
+// printReplayed prints the run r of the case in file, and the further failures. After an edit, a user needs the steps
+// of each failure, and the timeline would bury them.
+func (p *program) printReplayed(w io.Writer, file string, r *scenarios.CaseResult, further []*failure,
+	o replayOptions) error {
+	r.Report.Replay = p.again("replay", file)
+	hasChanged := len(r.Report.Violations) > 0 && o.isStale(r.Run, r) && r.Run.Expect != ""
+
+	text := ""
+	switch {
+	case o.details || len(further) == 0 && !hasChanged:
+		if err := p.printStory(w, r.Report, o.details); err != nil {
+			return err
+		}
+	case len(further) == 0:
+		text = r.Report.Opening(r.Report.Causes().Within(columns(w))) + "timeline " + p.again("run", file) + "\n"
+	}
+	for _, f := range further {
+		report := f.Account
+		report.Notes += f.Text
+		text += report.String() + "\n"
+	}
+	return printForPeople(w, text)
 }
 
 // isStale reports whether the run of a case has changed in a way that the options do not accept.
@@ -114,29 +144,19 @@ func (p *program) placeInCorpus(file string) string {
 	absolute, _ := filepath.Abs(file)
 	isInTestdata := slices.Contains(strings.Split(filepath.ToSlash(absolute), "/"), "testdata")
 	hasNoCorpus := p.parent != nil || (p.table.BuiltIn() && !isDir(corpus))
-	ignored, _ := os.ReadFile(filepath.Join(filepath.Dir(file), ".gitignore"))
-	isArtifact := string(ignored) == "*\n"
 	switch {
-	case isArtifact && hasNoCorpus:
+	case isArtifact(file) && hasNoCorpus:
 		corpus = scenarios.CasesDir
-	case !isArtifact && (isInTestdata || hasNoCorpus):
+	case !isArtifact(file) && (isInTestdata || hasNoCorpus):
 		return file
 	}
 	return corpus + "/"
 }
 
-// keepVariant writes a failing variant of the case in file to a temporary file, and returns its name, so that the user
-// can shrink and explain the variant. If that fails, it returns file.
-func (p *program) keepVariant(c *cobra.Command, file string, variant *scenarios.Case) string {
-	name, err := "", variant.Settle()
-	if err == nil {
-		name, err = scenarios.KeepFailure(variant, os.TempDir(), variant.RunName())
-	}
-	if err != nil {
-		p.warn(c, file, "the variant was not saved: "+err.Error())
-		return file
-	}
-	return name
+// isArtifact reports whether a file lies in a folder of artifacts, which Git ignores.
+func isArtifact(file string) bool {
+	ignored, _ := os.ReadFile(filepath.Join(filepath.Dir(file), ".gitignore"))
+	return string(ignored) == "*\n"
 }
 
 // mismatchLines returns a line for each mismatch of a stale case.

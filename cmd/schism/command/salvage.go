@@ -39,13 +39,14 @@ type huntState struct {
 func (g *guard) salvage(e *inflight.Ending, isInterrupted bool) {
 	first := &g.table.NewPlan().First
 	state := ciState{First: first}
-	hasCorpus := json.Unmarshal(e.State, &state) == nil
-	if hasCorpus {
+	if json.Unmarshal(e.State, &state) == nil {
 		g.Result = *state.Result
 	}
 	if !state.HasFresh {
 		g.Checks = append(g.Checks, unfinishedChecks(withoutRepeats(g.chosen, g.patterns))...)
-		g.addFinished(&g.Result, e, func(r inflight.Run) bool { return r.File == "" || !hasCorpus })
+		g.addFinished(&g.Result, e, func(r inflight.Run) bool {
+			return r.File == "" || checkOf(&g.Result, r).IsUnfinished
+		})
 		if first.Failure != nil {
 			first.Adopt(g.Checks)
 		}

@@ -19,6 +19,7 @@ import (
 type saveOptions struct {
 	seed           uint64
 	output, guards string
+	workers        int
 }
 
 func (p *program) newSave() *cobra.Command {
@@ -38,6 +39,9 @@ func (p *program) newSave() *cobra.Command {
 		Example: p.example("save raft/kv/canary --seed 1", "save my.txtar -o my.txtar", "save cases -o cases"),
 		Args:    takesSome,
 		RunE: func(c *cobra.Command, args []string) error {
+			if o.workers < 0 {
+				return errors.New("--workers must not be negative")
+			}
 			if strings.HasSuffix(o.output, "/") {
 				if err := os.MkdirAll(o.output, 0o777); err != nil {
 					return fmt.Errorf("--output: %w", err)
@@ -64,6 +68,7 @@ func (p *program) newSave() *cobra.Command {
 	c.Flags().StringVarP(&o.output, "output", "o", "",
 		"the `file`, a directory, or - for standard output; by default a new file named after scenario and seed")
 	c.Flags().StringVar(&o.guards, "guards", "", "make a regression case against the violation with this `ID`")
+	c.Flags().IntVar(&o.workers, "workers", 0, "the number of runs at once; 0 is one for each processor")
 	c.RegisterFlagCompletionFunc("guards", cobra.FixedCompletions(reference.IDs(), cobra.ShellCompDirectiveNoFileComp))
 	return c
 }
@@ -110,6 +115,7 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 	}
 	guarded := kept.Regression()
 	review := (&scenarios.CorpusCase{File: arg, Case: kept}).Review()
+	review.Workers = func() int { return workersOf(o.workers) }
 	progress, end := p.report(c.ErrOrStderr(), "save", 0)
 	review.Progress = func(runs int) { progress.set(runs, -1, "") }
 	result, err := review.Accept(c.Context())
@@ -131,6 +137,8 @@ func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
 		p.warn(c, file, "drops a need: "+need)
 	}
 	switch {
+	case review.Other != "":
+		p.warn(c, file, "records another failure, and is no regression case: "+review.Other)
 	case guarded && !kept.Regression():
 		p.warn(c, file, "the regression case fails, and now expects "+kept.Expect)
 	case result.Status == scenarios.CaseRegressed:

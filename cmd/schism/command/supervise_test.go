@@ -118,7 +118,7 @@ func TestCIWritesReportsAfterACrash(t *testing.T) {
 	dir := t.TempDir()
 	const flags = " --seeds-per-scenario 1 --workers 1 --junit j.xml"
 	for _, command := range []string{"cell", `"$TEST" -test.run TestSchism`} {
-		expect(t, dir, "rm -f j.xml; "+command+" ci cell/lose cell/fatal cell/exit"+flags, 1,
+		expect(t, dir, "rm -rf j.xml schism-artifacts; "+command+" ci cell/lose cell/fatal cell/exit"+flags, 1,
 			"^VIOLATION: cell/fatal seed 1000003: process-crash")
 		mustMatch(t, read(t, filepath.Join(dir, "j.xml")), `tests="4" failures="2" errors="1" skipped="1"`,
 			`<failure message="process-crash, seed 1000003"`, "an assertion fails",

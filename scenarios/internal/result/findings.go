@@ -17,7 +17,7 @@ type Located struct {
 }
 
 // Finding is a group of failures that look alike; groups.go has the rules. It may hold several bugs, and one bug may be
-// in several findings. Each failure of a saved case is a finding of its own.
+// in several findings. The failures of saved cases form findings of their own.
 //
 // A run that was not shrunk is not known to need any fault. It counts for the finding of its kind if there is only one.
 // If there are several, it counts for none of them, and is part of a [Rest].
@@ -112,7 +112,7 @@ func (r *Result) Findings() (findings []*Finding, rests []Rest) {
 			}
 		}
 	}
-	findings = r.joinSequels(findings)
+	findings = joinRegressions(r.joinSequels(findings))
 	r.markFrequent(findings)
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return findings, rests
@@ -313,5 +313,5 @@ func (f *Finding) otherRuns() string {
 		}
 		fmt.Fprintf(&b, "also     %s: %s\n", oneLine(message), oneLine(cmp.Or(l.Command, l.Case)))
 	}
-	return b.String()
+	return b.String() + f.otherCases()
 }

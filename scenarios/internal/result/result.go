@@ -145,6 +145,8 @@ type Check struct {
 	// IsUnfinished is set if the hunt ended before the check had all its runs.
 	IsUnfinished bool
 	Failures     []*Failure
+	// IsEarlier is set if File is no case of the corpus, but a failure that an earlier call of ci has reported.
+	IsEarlier bool `json:",omitempty"`
 	// Caveat names the parts that a passing case has not tested, or is "".
 	Caveat string `json:",omitempty"`
 	// Spread holds the outcomes of a scenario by ranges of seeds. Results of earlier releases lack it.

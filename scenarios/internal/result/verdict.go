@@ -103,8 +103,14 @@ func (r *Result) clauses(claims []string) []string {
 		}
 	}
 	var cases [len(statusNames)]int
-	var failedVariants, unknownRuns, failedScenarios, unknownScenarios int
+	var earlier, failedVariants, unknownRuns, failedScenarios, unknownScenarios int
 	for _, c := range r.Checks {
+		if c.IsEarlier {
+			if c.Status() >= Open {
+				earlier++
+			}
+			continue
+		}
 		if slices.ContainsFunc(c.Failures, func(f *Failure) bool { return f.IsOfVariant }) {
 			failedVariants++
 			continue
@@ -133,6 +139,7 @@ func (r *Result) clauses(claims []string) []string {
 	add(cases[Failed], "saved case", "has regressed", "have regressed")
 	add(failedVariants, "saved case", "fails only in a variant", "fail only in variants")
 	add(cases[Open], "saved case", "still fails", "still fail")
+	add(earlier, "earlier case", "has a violation", "have violations")
 	add(cases[Stale], "saved case", "is stale", "are stale")
 	clauses = append(clauses, r.untestedCases()...)
 	add(cases[Unfinished], "saved case", "is not finished", "are not finished")
@@ -222,7 +229,7 @@ func (r *Result) Counts(ofCases bool) string {
 	var n [len(statusNames)]int
 	checks, runs := 0, 0
 	for _, c := range r.Checks {
-		if (c.File != "") == ofCases {
+		if (c.File != "") == ofCases && !c.IsEarlier {
 			n[c.Status()]++
 			checks++
 			runs += c.Runs

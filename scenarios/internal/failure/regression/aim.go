@@ -121,6 +121,15 @@ func (ts targets) hasUntried() bool {
 	return slices.ContainsFunc(ts, func(t *target) bool { return len(t.untried) > 0 })
 }
 
+// clone returns targets that can aim variants without using up the untried forms of ts.
+func (ts targets) clone() (copies targets) {
+	for _, t := range ts {
+		copied := *t
+		copies = append(copies, &copied)
+	}
+	return copies
+}
+
 // aim sets the needed stalls of v, the n-th variant of its case. Each gets its next untried form, or else one of the
 // forms that have hit, in turn.
 func (ts targets) aim(v *harness.Case, n uint64) {
@@ -139,9 +148,6 @@ func (ts targets) aim(v *harness.Case, n uint64) {
 
 // record notes which stalls have happened in a run of v.
 func (ts targets) record(v *harness.Case, report *harness.Report) {
-	if report.Known != nil { // the run may have ended before the stall could do harm
-		return
-	}
 	for _, t := range ts {
 		stall, _ := places.StallOf(v.Schedule[t.Index])
 		isDrawn := stall.At == ""

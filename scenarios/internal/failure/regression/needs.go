@@ -23,6 +23,9 @@ func (r *Result) Blindness(c *harness.Case) (lines []string) {
 	switch {
 	case slices.ContainsFunc(r.hidden, func(v *sim.Violation) bool { return v.ID == id }):
 		lines = append(lines, fmt.Sprintf("a known finding hides %s in its runs, and that may be its own bug", id))
+	case r.hasTooFewRuns(c) && r.Others > 0:
+		lines = append(lines, fmt.Sprintf("other failures leave only %d of its %s judged", r.judged,
+			printable.Count(r.judged+r.unjudged, "run")))
 	case r.hasTooFewRuns(c):
 		lines = append(lines, fmt.Sprintf("the known finding %s leaves only %d of its %s judged", r.hidden[0].ID,
 			r.judged, printable.Count(r.judged+r.unjudged, "run")))
@@ -38,7 +41,7 @@ func LostSetting(s harness.Setting) string {
 	return "the test no longer has its setting " + printable.Excerpt(s.String())
 }
 
-// hasTooFewRuns reports whether known findings have left less than half of the variants of c judged. The other needs
+// hasTooFewRuns reports whether other failures have left less than half of the variants of c judged. The other needs
 // of c may then be unmet for that reason alone.
 func (r *Result) hasTooFewRuns(c *harness.Case) bool {
 	return r.unjudged > 0 && r.judged < variants(c)/2
@@ -142,7 +145,7 @@ func (r *Result) Attainable(c *harness.Case) (_ *harness.Guard, dropped []string
 	idle := r.idleFaults(c)
 	bare := c.Places.Bare(c.Schedule)
 	others := slices.DeleteFunc(slices.Clone(idle), func(i int) bool {
-		return r.hasMissed(i) || slices.Contains(bare, i)
+		return r.hasMissed(i) || r.hiddenFaults[i] || slices.Contains(bare, i)
 	})
 	g.Faults = min(g.Faults, max(1, len(r.faults)+len(idle)-len(others)))
 	if g.Faults < c.Guard.Faults {

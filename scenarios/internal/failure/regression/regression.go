@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -15,10 +16,26 @@ import (
 	"schism/sim"
 )
 
+// Options configures [Run]. Each field may be nil. Run calls the functions in its own goroutine, in the order of the
+// runs.
+type Options struct {
+	// Progress is called after each run.
+	Progress func(runs int)
+	// Workers returns the number of runs that may now be made at once; the default is 1. No result depends on it.
+	Workers func() int
+	// IsOtherBug gets each run with a new violation. If it returns true, that run does not fail the case, and is
+	// treated like one with a known finding. isOriginal is set for the original run and its variants.
+	IsOtherBug func(c *harness.Case, report *harness.Report, isOriginal bool) bool
+}
+
 // Result is the result of [Run].
 type Result struct {
-	// Runs is the number of runs, the saved one included. It leaves out those that Known and Replaced count.
+	// Runs is the number of runs, the saved one included. It leaves out those that Known, Others and Replaced count.
 	Runs int
+	// Others is the number of runs that Options.IsOtherBug has accepted.
+	Others int
+	// Cleared counts those among the saved run and its variants that were judged, and lack the guarded violation.
+	Cleared int
 	// Known is the number of runs whose violations are known findings. They neither fail the case nor vouch for it.
 	Known int
 	// Replaced is the number of variants that had no verdict, and were replaced by further ones.
@@ -41,18 +58,23 @@ type Result struct {
 	hiddenMarks      map[string]bool
 	// missed lists the stalls that have missed their statements in all these runs.
 	missed targets
-	// progress is the argument of Run.
-	progress func(runs int)
+	// hiddenFaults holds the faults that had an effect in those of these runs that another bug has failed.
+	hiddenFaults map[int]bool
+
+	options Options
+	// guarded is the violation that the case guards against.
+	guarded string
+	// isAtOriginal is set once the variants of the saved run are over.
+	isAtOriginal bool
 }
 
 // Run runs the variants of the regression case c until one has a violation. own is the report of the saved run, made
-// with Options.Story. progress, if not nil, is called after each run. Run returns an error if ctx ends first, or if the
-// original run cannot be made.
-func Run(ctx context.Context, c *harness.Case, own *harness.Report, progress func(runs int)) (*Result, error) {
+// with Options.Story. Run returns an error if ctx ends first, or if the original run cannot be made.
+func Run(ctx context.Context, c *harness.Case, own *harness.Report, o Options) (*Result, error) {
 	r := &Result{marks: make(map[string]bool), faults: make(map[int]bool), hiddenMarks: make(map[string]bool),
-		unread: own.Unread, progress: progress}
-	r.add(c, own)
-	stalls, err := r.runVariants(ctx, c, own, harness.Options{Coverage: true, NoDigest: true})
+		hiddenFaults: make(map[int]bool), unread: own.Unread, options: o, guarded: c.Guard.Violation}
+	isOwnJudged := r.add(c, own)
+	stalls, err := r.runVariants(ctx, c, own, isOwnJudged)
 	if err != nil {
 		return nil, err
 	}
@@ -83,10 +105,11 @@ func (r *Result) runOriginal(ctx context.Context, c *harness.Case) error {
 	if err != nil {
 		return err
 	}
-	r.judge(original, report)
+	r.isAtOriginal = true
+	isJudged := r.judge(original, report)
 
 	if !bytes.Equal(redrawn(original).Text(), redrawn(c).Text()) {
-		_, err = r.runVariants(ctx, original, report, harness.Options{NoDigest: true})
+		_, err = r.runVariants(ctx, original, report, isJudged)
 	}
 	return err
 }
@@ -95,11 +118,10 @@ func (r *Result) runOriginal(ctx context.Context, c *harness.Case) error {
 type series struct {
 	*Result
 	of      *harness.Case
-	runner  *harness.Runner
-	options harness.Options
+	runs    *lookahead
 	targets targets
 	// spare is the number of variants without a verdict that may still be replaced, and spareKnown that of variants
-	// with a known finding.
+	// with a known finding or another bug.
 	spare, spareKnown int
 }
 
@@ -110,9 +132,9 @@ const triesPerVariant = 100
 // awaitAcknowledgement.
 const firstWrites = 4
 
-// runVariants runs the variants of c, whose own run has the given report, and returns the targets of its stalls. With
-// o.Coverage, it also records the marks and the effective faults of the variants.
-func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.Report, o harness.Options) (
+// runVariants runs the variants of c, whose own run has the given report, and returns the targets of its stalls. For
+// the saved run, it also records the marks and the effective faults of the variants.
+func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.Report, isOwnJudged bool) (
 	targets, error) {
 	if r.violated {
 		return nil, nil
@@ -121,8 +143,11 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 	if err != nil {
 		return nil, err
 	}
-	stalls.record(c, own)
-	s := &series{Result: r, of: c, runner: c.Runner(), options: o, targets: stalls, spare: variants(c) / 2,
+	if isOwnJudged {
+		stalls.record(c, own)
+	}
+	o := harness.Options{Coverage: !r.isAtOriginal, NoDigest: true}
+	s := &series{Result: r, of: c, runs: newLookahead(o, r.options.Workers), targets: stalls, spare: variants(c) / 2,
 		spareKnown: variants(c)}
 
 	// The runs at other lines take the place of up to half of the variants.
@@ -144,11 +169,7 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 		if left == 0 || r.violated || ctx.Err() != nil {
 			break
 		}
-		v := variant(c, n+1)
-		if o.Coverage && n%2 == 1 && !r.marks[nemesis.MarkFewCopies] {
-			awaitAcknowledgement(v, int(n/2%firstWrites))
-		}
-		if s.run(v, n) {
+		if s.run(s.variant, n, left) {
 			left--
 		}
 	}
@@ -165,38 +186,64 @@ func (r *Result) runVariants(ctx context.Context, c *harness.Case, own *harness.
 	return stalls, nil
 }
 
+// variant returns the variant with the number n, counted from 0, and aims it with the given targets.
+func (s *series) variant(n uint64, ts targets) *harness.Case {
+	v := variant(s.of, n+1)
+	if !s.isAtOriginal && n%2 == 1 && !s.marks[nemesis.MarkFewCopies] {
+		awaitAcknowledgement(v, int(n/2%firstWrites))
+	}
+	ts.aim(v, n)
+	return v
+}
+
 // runUntried runs the case with its own seed and times, and with the untried forms of its stalls. It returns the number
 // of runs.
 func (s *series) runUntried(ctx context.Context) (runs int) {
 	limit := max(variants(s.of), leastAimed)
+	aimed := func(_ uint64, ts targets) *harness.Case {
+		if !ts.hasUntried() {
+			return nil
+		}
+		v := redrawn(s.of)
+		ts.aim(v, 0)
+		return v
+	}
 	for runs < limit && s.targets.hasUntried() && !s.violated && ctx.Err() == nil {
-		s.run(redrawn(s.of), 0)
+		s.run(aimed, 0, limit-runs)
 		runs++
 	}
 	return runs
 }
 
-// run aims and runs the variant v, which has the number n. It returns false if another variant should replace v.
-func (s *series) run(v *harness.Case, n uint64) bool {
-	s.targets.aim(v, n)
-	report, err := s.runner.RunCase(v, s.options)
+// run runs the variant that next returns for the number n. left is the number of the variants that are still wanted.
+// It returns false if another variant should replace this one.
+func (s *series) run(next func(n uint64, ts targets) *harness.Case, n uint64, left int) bool {
+	v := next(n, s.targets)
+	guessed := s.targets.clone()
+	report, err := s.runs.run(v, left, func(i int) *harness.Case { return next(n+uint64(i), guessed) })
+
+	var isJudged bool
 	switch {
 	case err != nil:
 		return false // the seed decides which clients play recipes, and this one does not fit the workload
 	case s.isReplaced(report):
 		return false
-	case s.options.Coverage:
-		s.add(v, report)
+	case s.isAtOriginal:
+		isJudged = s.judge(v, report)
 	default:
-		s.judge(v, report)
+		isJudged = s.add(v, report)
 	}
-	s.targets.record(v, report)
+	if isJudged { // any other run may have ended before its stalls could do harm
+		s.targets.record(v, report)
+		return true
+	}
 
-	if report.Known != nil && s.spareKnown > 0 {
-		s.spareKnown--
-		return false
+	// The original run is expensive, and meets no need. So its variants are not replaced for a bug that is reported.
+	if s.spareKnown == 0 || s.isAtOriginal && report.Known == nil {
+		return true
 	}
-	return true
+	s.spareKnown--
+	return false
 }
 
 // isReplaced reports whether a variant does not count, because it has no verdict. With other times, a judge may have
@@ -210,16 +257,21 @@ func (s *series) isReplaced(report *harness.Report) bool {
 	return true
 }
 
-// add records the verdict, the checks, the marks and the effective faults of a run of c.
-func (r *Result) add(c *harness.Case, report *harness.Report) {
-	r.judge(c, report)
-	if report.Known != nil {
-		r.hidden = append(r.hidden, report.Violations...)
+// add is like judge, and also records the checks, the marks and the effective faults of the run.
+func (r *Result) add(c *harness.Case, report *harness.Report) (isJudged bool) {
+	if !r.judge(c, report) {
 		r.unjudged++
 		for _, m := range report.Reached {
 			r.hiddenMarks[m.Mark] = true
 		}
-		return
+		if report.Known != nil {
+			r.hidden = append(r.hidden, report.Violations...)
+			return false
+		}
+		for _, i := range report.EffectiveFaults() {
+			r.hiddenFaults[i] = true
+		}
+		return false
 	}
 
 	r.judged++
@@ -230,23 +282,46 @@ func (r *Result) add(c *harness.Case, report *harness.Report) {
 	for _, i := range report.EffectiveFaults() {
 		r.faults[i] = true
 	}
+	return true
 }
 
-// judge records the verdict of a run of c, which is the saved run, the original one, or a variant of either.
-func (r *Result) judge(c *harness.Case, report *harness.Report) {
-	if report.Known != nil {
+// judge records the verdict of a run of c, which is the saved run, the original one, or a variant of either. It returns
+// false if a known finding or another bug may have kept the run from showing the guarded violation.
+func (r *Result) judge(c *harness.Case, report *harness.Report) (isJudged bool) {
+	isInvalid := report.Verdict == checker.Invalid
+	switch isOtherBug := r.options.IsOtherBug; {
+	case report.Known != nil:
 		r.Known++
-		return
+	case isInvalid && isOtherBug != nil && isOtherBug(c, report, r.isAtOriginal):
+		r.Others++
+	default:
+		r.count(c, report)
+		return true
 	}
 
+	// A broken rule of Raft neither ends a run nor keeps any other check from judging it.
+	isGuarded := func(v *sim.Violation) bool { return v.ID == r.guarded }
+	isJudged = harness.VerdictWithoutRules(report) == checker.Valid &&
+		!slices.ContainsFunc(report.Violations, isGuarded)
+	if isJudged && !r.isAtOriginal {
+		r.Cleared++
+	}
+	return isJudged
+}
+
+// count records a run whose verdict counts for the case.
+func (r *Result) count(c *harness.Case, report *harness.Report) {
 	r.Runs++
-	if r.progress != nil {
-		r.progress(r.Runs)
+	if r.options.Progress != nil {
+		r.options.Progress(r.Runs)
 	}
 	switch {
 	case report.Verdict == checker.Invalid:
-		r.Failed, r.violated = c, true
+		r.Failed = c
+		r.violated = true
 	case report.Verdict == checker.Unknown && r.Failed == nil:
 		r.Failed = c
+	case report.Verdict == checker.Valid && !r.isAtOriginal:
+		r.Cleared++
 	}
 }

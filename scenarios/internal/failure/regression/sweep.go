@@ -34,13 +34,18 @@ func (s *series) sweep(ctx context.Context) (runs int, err error) {
 		}
 
 		forms := t.formsAt(changes)
-		for _, stall := range forms[:min(len(forms), limit/min(len(needed), maxSwept))] {
+		forms = forms[:min(len(forms), limit/min(len(needed), maxSwept))]
+		for n := range forms {
 			if s.violated || ctx.Err() != nil {
 				break
 			}
-			v := redrawn(s.of)
-			v.Schedule[t.Index] = places.WithStall(v.Schedule[t.Index], stall)
-			if report, err := s.runner.RunCase(v, s.options); err == nil && !s.isReplaced(report) {
+			moved := func(i int) *harness.Case {
+				v := redrawn(s.of)
+				v.Schedule[t.Index] = places.WithStall(v.Schedule[t.Index], forms[n+i])
+				return v
+			}
+			v := moved(0)
+			if report, err := s.runs.run(v, len(forms)-n, moved); err == nil && !s.isReplaced(report) {
 				s.judge(v, report)
 				s.noteHiddenBug(report)
 				runs++
