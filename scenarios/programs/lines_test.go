@@ -262,7 +262,7 @@ func TestSweepFindsALostWriteBehindAFailedFirstStart(t *testing.T) {
 	}{
 		{"alone", "rewrite", 8, nil, []string{lost}},
 		{"behind a new bug", "setup,rewrite", 12, nil,
-			[]string{lost, `VIOLATION.*` + exit, `past it .*\n.*KnownFinding\{`}},
+			[]string{lost, `VIOLATION.*` + exit, `past it .*\n.*\n.*KnownFinding\{`}},
 		{"behind a known bug", "setup,rewrite", 12, []scenarios.KnownFinding{{ID: exit, Reason: "listed"}},
 			[]string{lost}},
 	} {
