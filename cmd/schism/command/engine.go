@@ -22,7 +22,8 @@ import (
 var errNoEngine = errors.New("this binary has no page, and building one takes Go and the source of schism: " +
 	"run \"make build\" in a clone of schism, and use its bin/schism")
 
-// builtEngine is the engine of the page together with a digest of the source that it was built from.
+// builtEngine holds the engines of the page, with a digest of the source that they were built from. A program that has
+// not been needed yet is nil.
 type builtEngine struct {
 	Source [sha256.Size]byte
 	Engine page.Engine
@@ -30,6 +31,9 @@ type builtEngine struct {
 	Lesson []byte
 	// Users holds the digests of the last binaries that used this engine. They can use it without the source.
 	Users [][sha256.Size]byte
+
+	// hasGrown is set if the cache file lacks one of the programs.
+	hasGrown bool
 }
 
 // maxEngineUsers bounds builtEngine.Users.
@@ -42,32 +46,60 @@ func (e *builtEngine) forLesson() *page.Engine {
 
 // newEngine returns the engine of reports; see [program.engines].
 func (p *program) newEngine(ctx context.Context, stderr io.Writer, meanwhile string) (*page.Engine, error) {
-	e, err := p.engines(ctx, stderr, meanwhile)
+	e, err := p.engines(ctx, stderr, meanwhile, reportEngine)
 	if err != nil {
 		return nil, err
 	}
 	return &e.Engine, nil
 }
 
-// engines returns both engines. Binaries from "make build" have them. Others build them with the Go toolchain of this
-// machine, once for each state of the source. If meanwhile is not "", it is printed before such a build.
-func (p *program) engines(ctx context.Context, stderr io.Writer, meanwhile string) (*builtEngine, error) {
+// engineKind is the build tag of an engine.
+type engineKind string
+
+const (
+	reportEngine engineKind = ""
+	lessonEngine engineKind = "lessononly"
+)
+
+// program returns the field with the program of an engine.
+func (e *builtEngine) program(kind engineKind) *[]byte {
+	if kind == lessonEngine {
+		return &e.Lesson
+	}
+	return &e.Engine.Program
+}
+
+// missing returns those of the wanted engines that e lacks.
+func (e *builtEngine) missing(wanted []engineKind) []engineKind {
+	return slices.DeleteFunc(slices.Clone(wanted), func(kind engineKind) bool { return *e.program(kind) != nil })
+}
+
+// engines returns at least the wanted engines. Binaries from "make build" have both. Others build each with the Go
+// toolchain of this machine, once for each state of the source. If meanwhile is not "", it is printed before a build.
+func (p *program) engines(ctx context.Context, stderr io.Writer, meanwhile string, wanted ...engineKind) (
+	*builtEngine, error) {
 	if data := embeddedEngine(); len(data) > 0 {
 		return decodeEngine(data)
 	}
 	source, err := findSource(ctx)
 	if err != nil {
-		if e := lastEngine(); e != nil {
+		if e := lastEngine(); e != nil && len(e.missing(wanted)) == 0 {
 			return e, nil
 		}
 		return nil, err
 	}
+
 	cache := engineCache(source.dir)
-	if e, err := readEngine(cache); err == nil && e.Source == source.digest {
+	e, err := readEngine(cache)
+	if err != nil || e.Source != source.digest {
+		e = &builtEngine{Source: source.digest}
+	}
+	missing := e.missing(wanted)
+	if len(missing) == 0 {
 		e.keep(cache)
 		return e, nil
 	}
-	e := &builtEngine{Source: source.digest}
+
 	if e.Engine.Support, err = source.support(ctx); err != nil {
 		return nil, err
 	}
@@ -75,12 +107,12 @@ func (p *program) engines(ctx context.Context, stderr io.Writer, meanwhile strin
 	if meanwhile != "" {
 		fmt.Fprintf(stderr, "%s: %s\n", p.name, meanwhile)
 	}
-	if e.Engine.Program, err = p.buildEngine(ctx, stderr, source, ""); err != nil {
-		return nil, err
+	for _, kind := range missing {
+		if *e.program(kind), err = p.buildEngine(ctx, stderr, source, string(kind)); err != nil {
+			return nil, err
+		}
 	}
-	if e.Lesson, err = p.buildEngine(ctx, stderr, source, "lessononly"); err != nil {
-		return nil, err
-	}
+	e.hasGrown = true
 	e.keep(cache)
 	return e, nil
 }
@@ -88,10 +120,11 @@ func (p *program) engines(ctx context.Context, stderr io.Writer, meanwhile strin
 // keep records in the cache file that this binary uses e. If that fails, a later call builds the engine again.
 func (e *builtEngine) keep(cache string) {
 	self, ok := binaryDigest()
-	if cache == "" || slices.Contains(e.Users, self) {
+	isUser := slices.Contains(e.Users, self)
+	if cache == "" || isUser && !e.hasGrown {
 		return
 	}
-	if ok {
+	if ok && !isUser {
 		e.Users = append(e.Users[max(0, len(e.Users)+1-maxEngineUsers):], self)
 	}
 	if os.MkdirAll(filepath.Dir(cache), 0o700) == nil {
@@ -166,14 +199,15 @@ func engineCacheDir() string {
 	return filepath.Join(dir, "schism")
 }
 
-// engineCache returns the cache file of the engine that is built from the source in a directory, or "".
+// engineCache returns the cache file of the engine that is built from the source in a directory, or "". Earlier
+// releases expect both programs in their file, so its name has a version.
 func engineCache(source string) string {
 	dir := engineCacheDir()
 	if dir == "" {
 		return ""
 	}
 	hash := sha256.Sum256([]byte(source))
-	return filepath.Join(dir, fmt.Sprintf("page-%x.gob", hash[:8]))
+	return filepath.Join(dir, fmt.Sprintf("page-2-%x.gob", hash[:8]))
 }
 
 // compress compresses data with gzip.

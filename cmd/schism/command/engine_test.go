@@ -55,6 +55,10 @@ func TestEngineIsBuiltOnce(t *testing.T) {
 		}
 	}
 
+	if _, err := schism.engines(t.Context(), os.Stderr, "", lessonEngine); !errors.Is(err, errNoEngine) {
+		t.Errorf("the lesson's engine was never built, but the error is %v", err)
+	}
+
 	t.Chdir(t.TempDir())
 	var named firstPage
 	code := schism.execute(t.Context(), []string{"show", "raft/kv/calm"}, &named, os.Stderr)
