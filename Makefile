@@ -10,7 +10,7 @@ PROFILE    = auto
 # All packages but the commands, for the benchmarks and for fuzzing.
 CORE = $$(go list ./... | grep -v /cmd/)
 
-.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms unreached margins shrink survival weights mistakes zoo ci container-test browser-test screenshots oracle
+.PHONY: help build pgo dist run test test-all differential race lint bench bench-nats fuzz hunt etcd hosted workers platforms unreached margins shrink survival weights mistakes pairs zoo ci container-test browser-test screenshots oracle
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\): ## /\1	/p' Makefile | while IFS='	' read -r name what; do \
@@ -129,6 +129,9 @@ weights: ## measure the weights in scenarios/weights.go, and how soon hunts find
 
 mistakes: ## measure how soon hunts find mistakes in whole programs (Linux; MISTAKES="-commits main,. raft")
 	set -f; GOWORK=off go run -C scenarios/hosted/benchmark . $(MISTAKES)
+
+pairs: ## measure how well ci and replay tell two mistakes in one program apart (Linux; SEED=1; half an hour)
+	GOWORK=off go test -C scenarios/hosted/benchmark -tags expensive -run PairsOfMistakes -v -timeout 2h -schism.pairs $(SEED)
 
 zoo: ## measure how soon hunts find each planted bug, for the README of the zoo, and how many small bugs survive (half an hour)
 	GOMEMLIMIT=3GiB go test -tags expensive ./scenarios/internal/builtin/zoo -run TestZoo -schism.zoo -v -timeout 2h
