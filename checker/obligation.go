@@ -122,6 +122,9 @@ type Ledger struct {
 	// Rerun repeats the current run in a new world with KeepBeyondLimit, up to the event seq. It then calls resume with
 	// that world and its ledger. If Rerun is nil, no obligation is ever found to be stuck.
 	Rerun func(seq uint64, resume func(*sim.World, *Ledger))
+	// Once, if not nil, returns the result of decide, which makes reruns. If an equal run has asked the same question,
+	// it may return the earlier result instead. It is for schism's own packages only.
+	Once func(question string, decide func() any) any
 
 	promises []*promise
 	adapt    Adapter
@@ -138,7 +141,7 @@ type Ledger struct {
 
 // Keep makes l the ledger of the given observers, and empties it. Call it before each run, after their Reset.
 func (l *Ledger) Keep(s *Service, live *Liveness) {
-	*l = Ledger{Rerun: l.Rerun, promises: l.promises[:0], nodes: l.nodes}
+	*l = Ledger{Rerun: l.Rerun, Once: l.Once, promises: l.promises[:0], nodes: l.nodes}
 	s.join(l)
 	live.join(l)
 }

@@ -55,16 +55,13 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 		return nil
 	}
 	o.reruns++
-	t := &trial{suspect: o, seq: seq}
-	l.Rerun(seq, t.run)
+	t := l.try(o, seq)
 	if t.evidence == "" {
 		return nil
 	}
-	if t.recovering != nil {
-		if at, recovers := l.awaitRecovery(t); recovers {
-			o.explainMiss(at)
-			return nil
-		}
+	if t.recovers {
+		o.explainMiss(t.recoveredAt)
+		return nil
 	}
 	if o.waiver != "" {
 		o.count.waive(o.waiver, -1)
@@ -79,6 +76,33 @@ func (l *Ledger) confirm(v liveView, o *obligation, seq uint64, describe func() 
 		describe(), t.at, t.evidence))
 	found.Subkind = Stuck
 	return found
+}
+
+// trialResult is the result of all reruns for one obligation. at and evidence are those of the [trial].
+type trialResult struct {
+	at       sim.Time
+	evidence string
+	// recovers is set if a client that does not give up is answered after all, at the time recoveredAt.
+	recovers    bool
+	recoveredAt sim.Time
+}
+
+// try returns the result of the reruns for o, which are stabilized after the event seq.
+func (l *Ledger) try(o *obligation, seq uint64) trialResult {
+	decide := func() any {
+		t := &trial{suspect: o, seq: seq}
+		l.Rerun(seq, t.run)
+		result := trialResult{at: t.at, evidence: t.evidence}
+		if t.evidence != "" && t.recovering != nil {
+			result.recoveredAt, result.recovers = l.awaitRecovery(t)
+		}
+		return result
+	}
+	if l.Once == nil {
+		return decide().(trialResult)
+	}
+	question := fmt.Sprintln(seq, o.id, o.node, o.seq, o.servers, o.patience, o.horizon, l.misled, l.lingers)
+	return l.Once(question, decide).(trialResult)
 }
 
 // run stabilizes w, whose ledger is l, and runs it until the trial is decided. A rerun that ends with another violation

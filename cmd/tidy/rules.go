@@ -197,6 +197,7 @@ var exceptions = []exception{
 	{"scenarios/oracle/*", ruleImport, "sync", "real servers play many lists at once"},
 	{"scenarios/oracle/*", ruleImport, "sync/atomic", "real servers play many lists at once"},
 	{"scenarios/oracle/*", ruleImport, "math/rand/v2", "a list is drawn from its seed"},
+	{"scenarios/internal/proofs/", ruleImport, "sync", "workers share results that follow from their keys alone"},
 	{"scenarios/internal/sites/", ruleImport, "sync", "each package of a program is parsed once for all workers"},
 	{"scenarios/programs/*", ruleImport, "os", "builds and logs are printed; Serve runs inside a simulated program"},
 	{"scenarios/programs/*", ruleImport, "sync", "binaries and certificates are made once for all workers"},

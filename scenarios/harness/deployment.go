@@ -11,6 +11,7 @@ import (
 	"schism/scenarios/internal/observe/lease"
 	"schism/scenarios/internal/observe/overlap"
 	"schism/scenarios/internal/promise"
+	"schism/scenarios/internal/proofs"
 	"schism/sim"
 )
 
@@ -52,6 +53,8 @@ type Deployment struct {
 	StopsWithin time.Duration
 	// LeaderOverlap is that of the Cluster.
 	LeaderOverlap time.Duration
+	// Proofs, if not nil, remembers the results of reruns. It is exported for schism's own packages only.
+	Proofs *proofs.Memory
 }
 
 // Dependency is a program that the servers use. Faults lists the assumptions that plans may take from its nodes.

@@ -66,7 +66,7 @@ func (f *finalReader[I]) lastFailure() string {
 // exchanges its state once a minute is slow, but has not diverged. Servers that agree on a wrong state get no more
 // time.
 func (f *finalReader[I]) extend() {
-	if !f.mayExtend || f.window >= maxFinalWindow || !f.answersDiffer() {
+	if !f.mayExtend || f.window >= maxFinalWindow || !f.answersDiffer() || f.isLasting(f.answers()) {
 		return
 	}
 	f.deadline = f.deadline.Add(maxFinalWindow - f.window)
@@ -80,7 +80,7 @@ func (f *finalReader[I]) answersDiffer() bool {
 	first := map[string][]string{}
 	for _, s := range f.counted() {
 		for _, a := range s.answered {
-			words := slices.Sorted(strings.FieldsSeq(strings.Trim(a.output, "[]")))
+			words := a.words()
 			if other, isKnown := first[a.name]; isKnown && !slices.Equal(other, words) {
 				return true
 			}
@@ -88,6 +88,25 @@ func (f *finalReader[I]) answersDiffer() bool {
 		}
 	}
 	return false
+}
+
+// words returns the sorted words of the answer.
+func (a finalAnswer[I]) words() []string {
+	return slices.Sorted(strings.FieldsSeq(strings.Trim(a.output, "[]")))
+}
+
+// answers returns a text with the answers of the round, or "" if the servers agree.
+func (f *finalReader[I]) answers() string {
+	if !f.answersDiffer() {
+		return ""
+	}
+	var b strings.Builder
+	for _, s := range f.counted() {
+		for _, a := range s.answered {
+			fmt.Fprintln(&b, s.server, a.name, a.words())
+		}
+	}
+	return b.String()
 }
 
 // noticeSlowness records that the servers have needed more than the usual window, if they have.

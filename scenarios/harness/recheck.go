@@ -20,6 +20,8 @@ type clientHabits struct {
 	epilogue time.Duration
 	// comparesPatiently is the value of recorded.PatientComparison.
 	comparesPatiently bool
+	// waitsInRerun is the value of recorded.WaitInRerun.
+	waitsInRerun bool
 	// acknowledged lists the inputs of the writes that have succeeded, in that order.
 	acknowledged []any
 	// rechecked lists the operations that have replaced those of the workload.
@@ -56,6 +58,9 @@ func (h *host) drawHabits() {
 		h.habits.epilogue += time.Minute * r.timeouts
 	}
 	h.habits.comparesPatiently = epilogue > 0 && Has(r, recorded.PatientComparison)
+	if h.habits.comparesPatiently || h.habits.isPersistent && !r.hasOrdinaryReads && len(r.Servers) > 1 {
+		h.habits.waitsInRerun = Has(r, recorded.WaitInRerun)
+	}
 	if h.system.isWholeProgram() && h.mayBeDown() > 0 {
 		h.habits.insists = Has(r, recorded.InsistingClients)
 	}

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -96,6 +97,41 @@ func (p *playback) Chance(sim.Key, sim.Ratio) bool { return p.next(0, 1) == 1 }
 
 func (p *playback) Span(_ sim.Key, lo, hi time.Duration) time.Duration {
 	return time.Duration(p.next(int64(lo), int64(hi)))
+}
+
+// once implements [checker.Ledger].Once.
+func (r *Runner) once(question string, decide func() any) any {
+	memory := r.Scenario.System.Protocol.Deployment.Proofs
+	from := &r.origin
+	// With calls, a test in steps may add to its case while the run is in progress.
+	hasFixedInputs := (from.hasSeed || from.of != nil) && from.options.Turn == nil && !r.Host.hasCalls
+	if memory == nil || r.meter == nil || !hasFixedInputs {
+		return decide()
+	}
+	return memory.Recall(append(r.describeInputs(), question...), func() (any, bool) {
+		result := decide()
+		// An interrupt ends a rerun as a violation does.
+		return result, r.meter.Reason() == "" && r.twin.world.Result().Stop != sim.StopViolation
+	})
+}
+
+// describeInputs returns a text that identifies the current run and its current event, among the runs of its system.
+// A seed and its case have the same text.
+func (r *Runner) describeInputs() []byte {
+	s := r.Scenario
+	o := &r.origin.options
+	c := r.origin.of
+	if c == nil {
+		c = DrawCase(s, r.origin.seed, sim.NewSeeded(r.origin.seed))
+	}
+
+	v := r.world.View()
+	text := fmt.Appendln(nil, v.Seq(), v.Now(), o.Outside, o.Hasty, o.Patience, s.Name, s.Length(), r.Host.bounds)
+	for _, k := range s.Known { // a known exit does not end a rerun
+		text = fmt.Appendln(text, k.ID, k.Reason)
+	}
+	return fmt.Appendln(text, c.Seed, c.Servers, c.Network, c.Disk, c.Probe, c.SnapshotEvery, c.Settings, c.Workload,
+		c.Schedule, c.Pins, c.Interruptions == nil, c.Interruptions)
 }
 
 // rerun implements [checker.Ledger].Rerun. The current run is suspended in an observer meanwhile, so the rerun has a

@@ -37,6 +37,9 @@ type stage struct {
 	mayExtend   bool
 	usualWindow time.Duration
 	comparison  comparisonWindow
+	// proveLasting is nil in a rerun, and unless the run has recorded.WaitInRerun; see lasting.go.
+	proveLasting func(answers string) bool
+	lastRound    roundResult
 	// notice is Run.Notice.
 	notice func(text string)
 	// readable returns the servers that must have the final state.

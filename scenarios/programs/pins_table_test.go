@@ -54,6 +54,7 @@ var pins = []pin{
 	{name: "clients.backoff", servers: 2, ops: "c2 1s n1 write x refused",
 		scenario: func(s *scenarios.Scenario, _ *scenarios.System) { s.Busy = true }},
 	{name: "clients.compare-patiently", servers: 2, cluster: comparingNames},
+	{name: "clients.wait-in-rerun", servers: 2, settings: "clients.compare-patiently true", cluster: comparingNames},
 	{name: "clients.epilogue", servers: 2, cluster: comparingNames,
 		scenario: func(_ *scenarios.Scenario, y *scenarios.System) { y.SafetyOnly = true }},
 	{name: "clients.full-drain", ops: pinnedEnqueues, cluster: servingQueue},

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/checker/model"
 	"schism/scenarios"
+	"schism/scenarios/internal/proofs"
 	"schism/scenarios/services"
 	"schism/sim"
 )
@@ -74,6 +75,50 @@ func TestServerThatConvergesLateIsSlow(t *testing.T) {
 	}
 	if r := runSavedBefore(t, behindFor(5*time.Minute)); r.ID() != "level:eventual" {
 		t.Errorf("a case without the setting: %s", r.ID())
+	}
+}
+
+func TestLastingFailureIsProvedOnce(t *testing.T) {
+	for _, tt := range []struct {
+		level, want string
+		isLost      func(id sim.NodeID, m sim.Message) bool
+	}{
+		{"eventual", "level:eventual", func(id sim.NodeID, m sim.Message) bool {
+			return id == sim.Server(3) && m.Kind() == "Log"
+		}},
+		{"linearizable", "liveness-answer", func(sim.NodeID, sim.Message) bool { return true }},
+	} {
+		t.Run(tt.want, func(t *testing.T) {
+			starts := 0
+			y := hinderedProgram(services.Workload{Model: "set", Level: tt.level, PerClient: []int{4}},
+				func(id sim.NodeID, _ sim.Time, m sim.Message) bool { return tt.isLost(id, m) })
+			y.Protocol.Deployment.Proofs = new(proofs.Memory)
+			y.Bounds = checker.Bounds{Leader: time.Second, Answer: time.Second, Converge: time.Second,
+				Baseline: checker.DefaultBaseline}
+			server := y.Server
+			y.Server = func(id sim.NodeID, all []sim.NodeID) sim.Machine {
+				starts++
+				return server(id, all)
+			}
+			s := scenario(y, "calm")
+			run := func(seed uint64) (_ *scenarios.Report, reruns int) {
+				starts = 0
+				r := s.Run(seed, scenarios.Options{})
+				return r, starts/r.Scenario.Servers - 1
+			}
+
+			first, reruns := run(1)
+			if first.ID() != tt.want || reruns == 0 || first.Virtual > 5*time.Minute {
+				t.Fatalf("%v after %v and %d reruns", first.Violations, first.Virtual, reruns)
+			}
+			again, reruns := run(1)
+			if reruns > 0 || again.Digest != first.Digest || *again.Violations[0] != *first.Violations[0] {
+				t.Errorf("the repetition has %d reruns, and the violations %v", reruns, again.Violations)
+			}
+			if _, reruns := run(2); reruns == 0 {
+				t.Error("another seed has used the proof")
+			}
+		})
 	}
 }
 

@@ -70,7 +70,8 @@ func drawPairs(t *testing.T, seed uint64) (pairs [][2]target) {
 			continue
 		}
 		symptoms[m.String()] = s
-		i := slices.IndexFunc(single, func(o target) bool { return o.subject == m.subject && symptoms[o.String()] != s })
+		fits := func(other target) bool { return other.subject == m.subject && symptoms[other.String()] != s }
+		i := slices.IndexFunc(single, fits)
 		if i < 0 {
 			single = append(single, m)
 			continue

@@ -32,6 +32,7 @@ const (
 	// StruckDiskFaults alters runs, since the promise decides when the final reads end.
 	StruckDiskFaults = "promise.disk-faults"
 	// YieldingClients stays in literal cases, since a workload cannot express it.
+	WaitInRerun     = "clients.wait-in-rerun"
 	YieldingClients = "sweep.yield"
 
 	FollowingOperator = "operator.follows-replies"

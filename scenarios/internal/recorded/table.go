@@ -71,6 +71,8 @@ var Table = []Row{
 		"A faulty or full disk selects the promise for disk errors only once a call has failed, or a sync has lied."),
 	correction(TimelyRepair, "false", "true",
 		"The restart after a disk error comes on time, even if the server's clock has been frozen."),
+	correction(WaitInRerun, "false", "true",
+		"A run does not wait ten minutes for servers that differ, if a rerun shows that their answers stay the same."),
 	correction(YieldingClients, "false", "true",
 		"In `every-line`, a client gives up an update that a crash has interrupted, so that its key is read first."),
 

@@ -57,8 +57,8 @@ type comparer struct {
 	isActive, done bool
 	// since is the start of the first round, or 0.
 	since sim.Time
-	// begin returns window and limit. The servers are slow if they differ after the first, and wrong after the second.
-	begin         func() (window, limit time.Duration)
+	timer comparisonTimer
+	// The servers are slow if they differ after the window, and wrong if they differ after the limit.
 	window, limit time.Duration
 	isSlow        bool
 	// reads holds the attempts of the round that have no result yet. The first is in flight if current has a number.
@@ -68,6 +68,13 @@ type comparer struct {
 	// first maps each request to its first answer in the round, and answers counts all of them.
 	first   map[Command]localState
 	answers int
+}
+
+// comparisonTimer has the methods with which the default client sets the times of a comparison.
+type comparisonTimer interface {
+	BeginComparison() (window, limit time.Duration)
+	NoteComparison(difference string, isLast bool)
+	IsLasting(difference string) bool
 }
 
 // localState is the answer of one server.
@@ -82,11 +89,8 @@ func newComparer(t Transport, inner sim.Machine) *comparer {
 	if b.run.Comparison == nil || b.id != sim.Client(1) {
 		return nil
 	}
-	timer := inner.(interface {
-		BeginComparison() (window, limit time.Duration)
-	})
 	return &comparer{Comparison: b.run.Comparison, commander: newCommander(t, b.run.Comparison.HTTP),
-		begin: timer.BeginComparison}
+		timer: inner.(comparisonTimer)}
 }
 
 // activate makes the comparer take over the events of its client.
@@ -128,7 +132,7 @@ func othersDone(v sim.View) bool {
 func (c *comparer) beginRound(v sim.View, out *sim.Effects) {
 	if c.since == 0 {
 		c.since = v.Now()
-		c.window, c.limit = c.begin()
+		c.window, c.limit = c.timer.BeginComparison()
 	}
 	c.first = map[Command]localState{}
 	c.answers = 0
@@ -185,6 +189,7 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 		report.Title = ComparisonTitle
 		report.Reason = "all servers show the same state"
 		c.report = &report
+		c.timer.NoteComparison("", false)
 		if c.isSlow {
 			c.clients.node().run.Notice(fmt.Sprintf("the servers converge slowly: in some runs they still differed "+
 				"after %v of local reads, and agreed within %v; System.Bounds.Converge sets this time", c.window,
@@ -199,6 +204,10 @@ func (c *comparer) conclude(v sim.View, r *result, out *sim.Effects) {
 func (c *comparer) failRound(v sim.View, out *sim.Effects, check, reason string) {
 	c.reads = nil
 	waited := v.Now().Sub(c.since)
+	c.timer.NoteComparison(reason, waited >= c.limit)
+	if !c.isSlow && c.window <= waited && waited < c.limit && c.timer.IsLasting(reason) {
+		c.limit = c.window
+	}
 	c.isSlow = waited >= c.window
 	if waited < c.limit {
 		pause := min(retryInterval+waited, c.window-waited)
