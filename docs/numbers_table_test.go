@@ -163,6 +163,8 @@ func statementsOfReference(r sourceReader) []statement {
 		states("guides/debugging.md", "older than {} days, and the oldest ones beyond {} MiB",
 			r.constant(cache, "maxUnused"), r.constant("scenarios/cachedir/temp.go", "maxTempSize")),
 		states("guides/hunts.md", "gets up to {} s more", r.constant("cmd/schism/command/supervise.go", "cancelGrace")),
+		states("guides/hunts.md", "After at least {} such runs",
+			r.constant(internalDir+"masking/masking.go", "leastHopelessRuns")),
 		states("guides/debugging.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
