@@ -189,6 +189,7 @@ func statementsOfPrograms(r sourceReader) []statement {
 	lags := r.list(nodeDir+"process.go", "return []time.Duration{…}")
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"classify/stops.go", "GracePeriod")),
+		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
 		states(page, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
 		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
 		states(page, "avoid that server for {} s.", r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),

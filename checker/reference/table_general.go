@@ -308,6 +308,10 @@ var runs = Group{"Machines, programs and tests", []Entry{
 		"A program must not loop forever without waiting. The full ID is hang:busy or hang:cpu.",
 		"a retry without a pause; a loop that ignores io.EOF",
 		"the report's stack trace"},
+	{"limit:goroutines",
+		"A program must not have more goroutines than Limits.Goroutines.",
+		"forwarding a request in a circle; goroutines that never end; a limit that is too low",
+		"the report's stack trace, which is the most common one"},
 	{"limit:",
 		"A program must stay within Program.Limits. The full ID is limit:memory for too much memory, or limit:log " +
 			"for too much output.",

@@ -51,6 +51,7 @@ func (b *blueprint) declareChecks(r *harness.Run) {
 	log.DeclareIf(b.leaders == node.LeadersWithTerms, checklist.LogLeads)
 	for _, p := range b.all {
 		log.DeclareIf(p != b.client && !p.MayExit, checklist.Exits)
+		log.DeclareIf(p.Limits.Goroutines > 0, checklist.Goroutines)
 		log.DeclareIf(p.patterns.Applied != nil, checklist.LogApplied)
 		log.DeclareIf(p.patterns.State != nil, checklist.LogState)
 		log.DeclareIf(p.patterns.Members != nil, checklist.LogMembers)

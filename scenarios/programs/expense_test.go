@@ -177,3 +177,13 @@ func TestNothingIsLearnedFromAnAbortedRun(t *testing.T) {
 		t.Errorf("got %v after %d events, want no verdict at the first one", r.Verdict, r.Events)
 	}
 }
+
+func TestLimitOnGoroutinesChangesNoRunBelowIt(t *testing.T) {
+	c := pair(probe("goroutines"))
+	free := play(t, c, "")
+	c.Server.Limits.Goroutines = 10_000
+	if limited := play(t, c, ""); limited.Digest != free.Digest || limited.Verdict != free.Verdict {
+		t.Errorf("got %s with the digest %v, want %s with %v",
+			limited.Verdict, limited.Digest, free.Verdict, free.Digest)
+	}
+}

@@ -89,6 +89,10 @@ type Limits struct {
 	Log int64
 	// Step bounds the real CPU time for which the program computes without waiting. The default is 5 s.
 	Step time.Duration
+	// Goroutines bounds the number of goroutines that exist at once. The default, 0, is no limit. A limit turns a
+	// runaway, such as a request that a server forwards to itself, into a violation that shows the most common stack.
+	// Leave room, since a healthy server can have over a thousand goroutines while its peers are unreachable.
+	Goroutines int
 }
 
 const (
@@ -111,7 +115,7 @@ func compile(p Program, sample scope) (*compiled, error) {
 	switch l := p.Limits; {
 	case p.Package == "":
 		return nil, errors.New(`want a main package in Package, such as "./cmd/server"`)
-	case l.Log < 0 || l.Step < 0 || l.Memory != 0 && l.Memory < minMemory:
+	case l.Log < 0 || l.Step < 0 || l.Goroutines < 0 || l.Memory != 0 && l.Memory < minMemory:
 		return nil, errors.New("want Limits that are not negative, and at least 64 MiB of Memory")
 	case p.StopsWithin != 0 && (p.StopsWithin < time.Millisecond || p.StopsWithin > maxStopsWithin):
 		return nil, fmt.Errorf("want StopsWithin from 1ms to %v, such as 30 * time.Second, not %v", maxStopsWithin,
@@ -160,6 +164,7 @@ func (c *compiled) configure(s scope) (*node.Program, error) {
 		Memory: cmp.Or(c.Limits.Memory, defaultMemory), LogSize: cmp.Or(c.Limits.Log, defaultLog),
 		StepTime: cmp.Or(c.Limits.Step, defaultStep), MayExit: c.MayExit, AllowUnsupported: c.AllowUnsupported,
 		AllowHandlerPanics: c.AllowHandlerPanics, Schema: c.schema, StopsWithin: c.StopsWithin,
+		MaxGoroutines: c.Limits.Goroutines,
 	}
 	var errs []error
 	expand := func(field, template string) string {

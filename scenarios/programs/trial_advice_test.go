@@ -202,3 +202,23 @@ func TestAdviceNamesTheLoopback(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplyThatMeansBothNoValueAndAnErrorIsQuoted(t *testing.T) {
+	const reply = "404 404 page not found"
+	tr := recordedTrial(t, "kv", "", func(values []string) string { return values[len(values)-1] })
+	tr.Attempts = append(tr.Attempts, node.Attempt{Op: model.Request{Do: "read", Key: "x"}, Server: sim.Server(1),
+		Outcome: sim.OK, Reply: reply, Seq: 7})
+	wrong := []sim.Op{{ReturnSeq: 7}}
+	if got := tr.twoMeanings(wrong); got != "" {
+		t.Errorf("for a reply with one meaning, got %q", got)
+	}
+
+	tr.Attempts = append(tr.Attempts, node.Attempt{Op: model.Request{Do: "write", Key: "x", Value: "1.9"},
+		Outcome: sim.Unknown, Reply: reply})
+	if got := tr.twoMeanings(wrong); !strings.Contains(got, "read x at n1 -> "+reply) {
+		t.Errorf("got %q", got)
+	}
+	if got := tr.twoMeanings(nil); got != "" {
+		t.Errorf("for a read that is right, got %q", got)
+	}
+}

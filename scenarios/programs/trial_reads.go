@@ -273,6 +273,9 @@ func (t *trial) staleReads() []string {
 				"\nIf that is a refusal, name it in Replies.Refused, and not in Replies.Absent."}
 		}
 	}
+	if hint := t.twoMeanings(t.report.Judged().Core); hint != "" {
+		return []string{hint}
+	}
 	history := slices.Clone(t.report.History)
 	for i := range history {
 		op := &history[i]
@@ -298,6 +301,33 @@ func (t *trial) staleReads() []string {
 	}
 	return []string{"Reads are stale even without faults. That is a bug, unless the documentation of the system " +
 		"allows it.\nIf it does, " + t.levelAdvice("local-reads")}
+}
+
+// twoMeanings describes a read of a counterexample whose reply has counted as "no value", although the same reply is an
+// error elsewhere. The read may then have failed, and a weaker level would hide that.
+func (t *trial) twoMeanings(counterexample []sim.Op) string {
+	var failures []string
+	if t.learns() && t.shapes != nil {
+		text, _ := t.shapes() // an aborted run has no shapes
+		if learned, err := shapes.Parse(text); err == nil {
+			failures = learned.Errors
+		}
+	}
+	for _, a := range t.Attempts {
+		if a.Outcome != sim.OK && a.Reply != "" {
+			failures = append(failures, shapes.Of(a.Reply))
+		}
+	}
+
+	for _, a := range t.attempts(findsNothing) {
+		isWrong := slices.ContainsFunc(counterexample, func(op sim.Op) bool { return op.ReturnSeq == a.Seq })
+		if isWrong && !isUpdate(a) && slices.Contains(failures, shapes.Of(a.Reply)) {
+			return "A read has missed a value even without faults. Its reply counts as \"no value\" here, and as an " +
+				"error elsewhere:\n    " + describeAttempt(a) + "\nIf it is an error, such as that of a redirect to " +
+				"a wrong path, fix the server, or match it with Replies.Unknown.\nOtherwise the read is stale."
+		}
+	}
+	return ""
 }
 
 // levelAdvice returns the end of a sentence, and the line that gives the workload of the clients another level.

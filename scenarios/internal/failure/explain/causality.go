@@ -38,6 +38,10 @@ type event struct {
 	decision string
 	// remarks follow the step in the opening of a report, such as how far a value had come.
 	remarks []string
+	// details are further remarks, which do not count when the steps compete for room; see complete.go.
+	details []string
+	// exit is the reason with which the step has ended its process, and diskError the error that its disk has returned.
+	exit, diskError string
 	// finally lists the outcomes that are shown only for the violating step and its context.
 	finally []string
 	// pinned is set for evidence, which is always shown. breaks is set for a fault that does not only undo others.

@@ -151,6 +151,7 @@ func (q *inquiry) standing(answer *event, call, since uint64) (text string) {
 	}
 	if heard := q.influences(answer, since); quorums && 2*len(heard) <= len(q.states) {
 		text += "; this involved only " + q.count(heard)
+		q.addLastReplies(answer, since)
 	}
 	return text
 }

@@ -61,7 +61,7 @@ func (q *inquiry) cause(lines []sliceLine, loop []harness.SliceLine) []harness.C
 	}
 	c.addEvents(faults)
 	slices.SortFunc(c.steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
-	return q.withCircumstances(c.steps)
+	return q.complete(q.withCircumstances(c.steps))
 }
 
 // choice holds the steps that have been chosen so far, and the number of their lines.

@@ -35,6 +35,7 @@ func (t *trail) remarkOnCopies(value *value, facts []*event) {
 		case len(t.damage.steps) > 0 && fact.seq == t.end: // the damage says more about the wrong answer
 		case t.mentions(e, value) && (fact.seq != t.end || t.report.Violation != nil):
 			e.remark("%s", t.describeCopies(value, writes, e.seq))
+			t.addRepliesWithoutCopy(e, value, writes)
 		case e != fact && t.isServerStep(e) && writes[0].seq < e.seq && fact.seq == t.end && len(t.hops) == 0 &&
 			!t.mentions(e, value):
 			e.remark("%s", t.describeOwnCopy(value, writes, e))

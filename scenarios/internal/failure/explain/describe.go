@@ -281,6 +281,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 		}
 	case sim.SyncFailed, sim.WriteFailed:
 		add(didTurn, "gets a disk error")
+		e.diskError = cmp.Or(e.diskError, r.Event.String())
 	}
 	for i := range r.Effects {
 		switch f := &r.Effects[i]; f.Kind {
@@ -288,6 +289,7 @@ func (t *causalTrace) describeServer(e *event, r *sim.Record, add addFunc) {
 			t.describeMark(f.Name, add)
 		case sim.EffectExit:
 			add(didTurn, "%s%s", stops, f.Name)
+			e.exit = cmp.Or(f.Name, "an exit")
 		}
 	}
 	vote := s.vote

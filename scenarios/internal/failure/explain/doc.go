@@ -10,6 +10,8 @@
 //   - rules.go shows the messages that break one of Raft's rules.
 //   - losses.go finds the lost messages that a shrunk run needs.
 //
+// complete.go then adds the facts that belong to each chosen step, such as the end of the process before a restart.
+//
 // The steps about a missed update depend on its fate. The last three cases apply only if the servers show no log:
 //
 //   - An older value replaced it: the write that brought that value back, and the second message if a server got the

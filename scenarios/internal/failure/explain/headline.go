@@ -52,6 +52,15 @@ func (q *inquiry) circumstancesOfViolation() string {
 	var kinds []string
 	for _, e := range q.faultsUpTo(q.violation.Seq) {
 		kind := kindOfFault(q.scheduled(e))
+		// A stall in which the process has crashed only selects the line of that crash.
+		stall, _ := q.scheduled(e).(nemesis.StallGoroutine)
+		switch last := q.endInStall(e); {
+		case last == nil:
+		case last.exit == "":
+			continue // another fault has ended the process, and is named itself
+		case stall.Stall.Crash:
+			kind = aCrash
+		}
 		if r, ok := q.report.Scenario.System.Protocol.Deployment.Operator.Of(q.scheduled(e)); ok {
 			kind = fmt.Sprintf("the operator's request %q", r.Name)
 		}
@@ -86,6 +95,19 @@ func (q *inquiry) circumstancesOfViolation() string {
 	return ", " + strings.Join(clauses, ", ")
 }
 
+// endInStall returns the last step of a process that has ended before the violation, while the given fault was stalling
+// one of its goroutines. It returns nil if there is none.
+func (q *inquiry) endInStall(fault *event) *event {
+	steps := q.stalledBy(fault)
+	for i := range q.Events {
+		e := &q.Events[i]
+		if e.kind == sim.Crashed && e.seq <= q.violation.Seq && slices.Contains(steps, q.Happening(e.Before)) {
+			return q.Happening(e.Before)
+		}
+	}
+	return nil
+}
+
 // enumerate returns "a", "a and b" or "a, b and c".
 func enumerate(items []string) string {
 	last := len(items) - 1
@@ -108,7 +130,7 @@ func (q *inquiry) scheduled(e *event) sim.Action {
 	return e.action
 }
 
-const aPartition, aLossOfMessages = "a partition", "a loss of messages"
+const aCrash, aPartition, aLossOfMessages = "a crash", "a partition", "a loss of messages"
 
 // kindOfFault returns a plain noun for a fault: "a power failure".
 func kindOfFault(fault sim.Action) string {
@@ -141,7 +163,7 @@ var faultKinds = []struct {
 	{nemesis.TakesDurable, "a loss of durable data"},
 	{nemesis.TakesDiskSuccess, "a disk fault"},
 	{nemesis.TakesProcesses | nemesis.TakesUnsynced, "a power failure"},
-	{nemesis.TakesProcesses, "a crash"},
+	{nemesis.TakesProcesses, aCrash},
 	{nemesis.TakesDelivery, aPartition},
 	{nemesis.TakesOnce, "a duplication of messages"},
 	{nemesis.TakesLatency, "a delay of messages"},

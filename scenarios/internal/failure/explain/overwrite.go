@@ -143,15 +143,39 @@ func (c *conflict) overwriteInFiles(last *event) *overwrite {
 	}
 	o := &overwrite{step: c.Happening(w.head)}
 	o.isCertain = o.step.receives(c.older)
-	o.remark = fmt.Sprintf("this writes the older %s to %s", c.older, shortPath(cmp.Or(w.renamedTo, w.Name)))
-	if w != ofOlder[0] {
-		o.remark += " again"
-	}
+	o.remark = c.describeWrite(w, ofOlder, ofNewer)
 	if c.newer != nil {
-		o.remark += ", after " + c.newer.String()
 		o.stored = c.Happening(ofNewer[0].head)
 	}
 	return o
+}
+
+// describeWrite describes w, the result of returningWrite. A server that rewrites its whole log writes the older value
+// each time. That value has then never been gone, and the news is that the newer one is missing.
+func (c *conflict) describeWrite(w *fileWrite, ofOlder, ofNewer []*fileWrite) string {
+	file := shortPath(cmp.Or(w.renamedTo, w.Name))
+	isWithUpdate := func(other *fileWrite) bool {
+		if c.newer == nil {
+			return other != ofOlder[0] && other.seq >= c.update.CallSeq && other.seq < c.update.ReturnSeq
+		}
+		return other.head == ofNewer[len(ofNewer)-1].head && other.head != w.head
+	}
+	if slices.ContainsFunc(ofOlder, isWithUpdate) && !slices.Contains(ofNewer, w) {
+		text := fmt.Sprintf("this write to %s still has the older %s", file, c.older)
+		if c.newer != nil {
+			text += ", but no longer " + c.newer.String()
+		}
+		return text
+	}
+
+	text := fmt.Sprintf("this writes the older %s to %s", c.older, file)
+	if w != ofOlder[0] {
+		text += " again"
+	}
+	if c.newer != nil {
+		text += ", after " + c.newer.String()
+	}
+	return text
 }
 
 // returningWrite returns the write of the older value that has undone the update, or nil. Its arguments are the writes

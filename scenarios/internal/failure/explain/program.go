@@ -46,6 +46,8 @@ type programStep struct {
 	printed, uneven []string
 	// lags holds the delays of goroutines that began in this step.
 	lags []string
+	// condition is that of the process after the step.
+	condition programio.Condition
 }
 
 // programLog holds the state that connects the steps of whole programs.
@@ -146,6 +148,8 @@ func (t *causalTrace) recordProgram(e *event, r *sim.Record) {
 	e.program = &programStep{head: e.seq}
 	if p, ok := r.Machine.(programio.Program); ok {
 		e.program.printed = p.TakeLog()
+		e.program.condition = p.TakeCondition()
+		e.diskError = e.program.condition.DiskError
 	}
 	switch e.kind {
 	case sim.Start:

@@ -17,6 +17,9 @@ func (q *inquiry) followRule(a *raftrules.Alarm) {
 		q.add(step.Seq, "")
 	}
 	q.addFaults()
+	for _, step := range q.mishaps(a) {
+		q.add(step.Seq, "")
+	}
 	if q.programs.any {
 		q.describePrograms()
 	}
@@ -26,8 +29,8 @@ func (q *inquiry) followRule(a *raftrules.Alarm) {
 	q.required = withoutNil(losses)
 }
 
-// causeOfRule returns the numbered steps for a broken rule: all its evidence, and as many of the earlier faults and
-// lost messages as there is room for.
+// causeOfRule returns the numbered steps for a broken rule: all its evidence, and as many of the server's mishaps, the
+// earlier faults and the lost messages as there is room for.
 func (q *inquiry) causeOfRule(a *raftrules.Alarm) []harness.CauseStep {
 	others := slices.Clone(q.required)
 	for _, c := range q.clues {
@@ -39,7 +42,29 @@ func (q *inquiry) causeOfRule(a *raftrules.Alarm) []harness.CauseStep {
 
 	c := &choice{inquiry: q, steps: harness.EvidenceOf(a)}
 	c.lines = len(c.steps)
+	for _, step := range q.mishaps(a) {
+		c.add(step)
+	}
 	c.addEvents(slices.DeleteFunc(others, func(e *event) bool { return e.seq > q.violation.Seq }))
 	slices.SortFunc(c.steps, func(a, b harness.CauseStep) int { return cmp.Compare(a.Seq, b.Seq) })
-	return q.withCircumstances(c.steps)
+	return q.complete(q.withCircumstances(c.steps))
+}
+
+// mishaps returns the events through which the server that has broken a rule may have lost its state, the last first:
+// the last disk error of its current process, and its restarts between the messages, or else the one before them.
+func (q *inquiry) mishaps(a *raftrules.Alarm) (steps []harness.CauseStep) {
+	const maxRestarts = 3
+	last := q.Happening(a.Messages[len(a.Messages)-1].Sent.Seq)
+	if e := q.lastDiskError(last); e != nil {
+		steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: describeDiskError(e)})
+	}
+
+	restarts := min(max(1, len(a.Restarts)), maxRestarts)
+	for e := last; e != nil && restarts > 0; e = q.Happening(e.Before) {
+		if e.isRestart() {
+			steps = append(steps, harness.CauseStep{Seq: e.seq, At: e.at, Text: e.Node.String() + " restarts"})
+			restarts--
+		}
+	}
+	return steps
 }

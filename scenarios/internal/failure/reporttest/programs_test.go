@@ -13,8 +13,14 @@ import (
 // stepsOfProgram returns the opening of the report on a run of testdata/primary.
 func stepsOfProgram(t *testing.T, mode, workload, schedule string) string {
 	t.Helper()
+	return stepsOf(t, asShrunk(caseOfProgram(t, mode, workload, schedule)))
+}
+
+func caseOfProgram(t *testing.T, mode, workload, schedule string) *scenarios.Case {
+	t.Helper()
 	system, err := programs.Cluster{
-		Server:  programs.Program{Package: "./testdata/primary", Args: []string{"{name}", mode}},
+		Server: programs.Program{Package: "./testdata/primary", Args: []string{"{name}", mode},
+			Limits: programs.Limits{Goroutines: 200}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /kv/{key}", Put: "PUT /kv/{key}?v={value}", Refused: []int{503}},
 		Sizes:   []int{3},
 	}.Build()
@@ -23,10 +29,10 @@ func stepsOfProgram(t *testing.T, mode, workload, schedule string) string {
 	}
 	c := parseCase(t, scenarios.Usual("register", system), workload, schedule)
 	c.Probe = true
-	if mode == "records" {
+	if mode == "records" || mode == "fold" {
 		c.Settings = append(c.Settings, scenarios.Setting{Name: edition.FileStalls.Setting(), Value: "on"})
 	}
-	return stepsOf(t, asShrunk(c))
+	return c
 }
 
 // The cut holds up the reply of n1, so n2 sends its write again after that of c2.
@@ -72,4 +78,76 @@ func TestTheCrashThatHasTornARecordIsAStep(t *testing.T) {
 	)
 	wantInOrder(t, stepsOfProgram(t, "records", workload, schedule),
 		"n1 crashes before this write to records is synced", "n1 answers c2: put x 2.1", "n1 answers c2: get x")
+}
+
+// Of three crashes at lines, only the last one does damage.
+func TestARestartSaysWhereTheProcessCrashed(t *testing.T) {
+	const (
+		crash    = " pass 1 across restarts for 1ms then crash\n"
+		workload = "c1 1s n1 put z 1.1\nc1 1s n1 put z 1.2\nc1 1s n1 put x 1.3\nc1 1s n1 put z 1.4\nc1 1s n1 get x\n"
+		schedule = "1ms stall goroutine n1 at journal.go:28 from journal.go:23" + crash +
+			"2ms stall goroutine n1 at journal.go:28 from journal.go:13" + crash +
+			"3ms stall goroutine n1 at journal.go:29 from journal.go:13" + crash
+	)
+	c := caseOfProgram(t, "fold", workload, schedule)
+	wantInOrder(t, stepsOf(t, c), "starts again", "in main.save (journal.go:28) from main.fold (journal.go:23)")
+	wantInOrder(t, stepsOf(t, asShrunk(c)), ", after a crash\n", "this strikes at ", "from main.fold")
+}
+
+func TestAPowerLossAtALineIsNoStall(t *testing.T) {
+	steps := stepsOfProgram(t, "fold", "c1 1s n1 put x 1.1\nc1 1s n1 put z 1.2\nc1 3s n1 get x\n",
+		"1ms stall goroutine n1 at journal.go:28 from journal.go:23 pass 1 for 1s\n"+
+			"2.1s crash n1 losing 1%\n3s recover\n")
+	wantInOrder(t, steps, "a power failure\n", "lost power at 2.1", "while a goroutine was stalled at journal.go:28")
+	wantNone(t, steps, "a stall of a goroutine")
+}
+
+func TestARestartSaysHowTheProcessEnded(t *testing.T) {
+	const workload = "c1 1s n1 put x 1.1\nc1 1.5s n1 put y 1.2\nc1 3s n1 get x\n"
+	for _, tt := range []struct {
+		fault string
+		want  []string
+	}{
+		{"crash n1", []string{"the last process of n1 was killed at 2.0"}},
+		{"crash n1 losing 100%", []string{"the last process of n1 lost power at 2.0"}},
+		{"disk n1 write-error 100%", []string{"the last process of n1 ended at 2.5", "(exit status 1)",
+			"from main.apply (main.go:", "after a disk error at 2.5", "input/output error"}},
+	} {
+		t.Run(tt.fault, func(t *testing.T) {
+			wantInOrder(t, stepsOfProgram(t, "log", workload, "2s "+tt.fault+"\n2.9s recover\n"), tt.want...)
+		})
+	}
+}
+
+func TestTheWrongAnswerShowsItsRedirectAndReply(t *testing.T) {
+	c := caseOfProgram(t, "redirect", "c1 1s n1 put x 1.1\nc1 3s n1 get x\n", "2s crash n1\n3s recover\n")
+	wantInOrder(t, stepsOf(t, c), "n1 answers c1: get x", "on the wire: GET /kv/x to n1 -> 307",
+		`, then GET /warming to n1 -> 404 Not Found "404 page not found"`)
+}
+
+func TestACountOfCopiesShowsTheReplyWithoutOne(t *testing.T) {
+	c := caseOfProgram(t, "careless", "c1 1s n1 put x 1.1\nc1 1s n1 get x\n",
+		"500ms disk n2 write-error 100%\n3s recover\n")
+	wantInOrder(t, stepsOf(t, c), "files of n1, 1 of 3 servers", `n2 got "1.1" and replied 200 OK at 1.0`,
+		"without having written it, after a disk error", "input/output error")
+}
+
+func TestARunawayIsAViolationWithItsMostCommonStack(t *testing.T) {
+	c := caseOfProgram(t, "circle", "c1 1s n1 put y 1.1\nc1 1s n1 put x 1.2\n", "")
+	report := stepsOf(t, c)
+	wantInOrder(t, report, "limit:goroutines", "more than the 200 of Limits.Goroutines", "at main.post", "main.forward")
+	wantNone(t, report, "slices/", "readLoop")
+	if again := stepsOf(t, c); again != report {
+		t.Errorf("the report has changed from\n%s\nto\n%s", report, again)
+	}
+
+	c.Expect = "limit:goroutines"
+	small, err := scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 12})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantInOrder(t, string(small.Case.Text()), "needs check Limits.Goroutines")
+	if ops := small.Case.Workload.Ops(); ops > 1 {
+		t.Errorf("the shrunk case has %d operations", ops)
+	}
 }

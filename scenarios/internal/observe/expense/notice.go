@@ -24,6 +24,12 @@ const (
 	maxSpots, maxNodes = 3, 5
 	// A process with fewer goroutines than manyGoroutines is not worth a mention.
 	manyGoroutines = 1000
+	// One with runawayGoroutines has probably run away. Healthy servers have been seen with a quarter as many.
+	runawayGoroutines = 5000
+	// maxCalls bounds the calls of a stack that a notice lists, apart from the user's innermost one.
+	maxCalls = 6
+	// If the CPU time for each event exceeds maxEventCost, their number does not explain it, unless they are starts.
+	maxEventCost = 2 * time.Millisecond
 	// minSamples is the number of samples below which percentages would mislead.
 	minSamples = 20
 	// Timers are worth a mention if they cause timerShare percent of the events.
@@ -175,10 +181,19 @@ func (n *notice) goroutines() []string {
 		return nil
 	}
 	text := fmt.Sprintf("%s has %d", crowd[0].Node, countOf(crowd))
-	if spots := topSpots(crowd); len(spots) > 0 {
-		text += fmt.Sprintf(", of which %d were started at %s", countOf(spots[0].samples), spots[0])
+	i := slices.IndexFunc(crowd, func(s Sample) bool { return len(s.Stack) > 0 })
+	if i < 0 {
+		return []string{text}
 	}
-	return []string{text}
+
+	lines := []string{fmt.Sprintf("%s, of which %d have this stack:", text, crowd[i].Count)}
+	own := slices.IndexFunc(crowd[i].Stack, func(c Call) bool { return !c.isInLibrary() })
+	for depth, c := range crowd[i].Stack {
+		if depth < maxCalls || depth == own {
+			lines = append(lines, "  "+c.String())
+		}
+	}
+	return lines
 }
 
 // diagnose returns the advice, and a text that is equal for notices with the same cause.
@@ -200,6 +215,13 @@ func (n *notice) diagnose() (cause string, advice []string) {
 				"default is cheap")
 		}
 		return "polling", advice
+	case countOf(n.crowd()) >= runawayGoroutines:
+		advice = []string{fmt.Sprintf("%s may have run away: look for a request that is forwarded in a circle, or for "+
+			"goroutines that never end", n.crowd()[0].Node)}
+		if !n.FromFlags {
+			advice = append(advice, "Program.Limits.Goroutines makes that a violation, which schism can shrink")
+		}
+		return "runaway", advice
 	case hasManyEvents && kinds[0] == Timer && len(timers) > 0:
 		advice = []string{fmt.Sprintf("lengthen the interval of the timer at %s, if the program has a setting for it",
 			timers[0])}
@@ -215,6 +237,8 @@ func (n *notice) diagnose() (cause string, advice []string) {
 	case 2*(n.to.Own-n.from.Own) > n.cpu() && !hasManyEvents:
 		return "simulator", []string{"if the test has observers or patterns for log lines, make them cheaper; " +
 			"otherwise log and write less"}
+	case kinds[0] != Start && time.Duration(all)*maxEventCost < n.cpu():
+		return "unknown", nil
 	}
 	return eventNames[kinds[0]], []string{adviceOn[kinds[0]]}
 }

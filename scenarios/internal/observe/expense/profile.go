@@ -54,7 +54,8 @@ type Profile struct {
 	// Program is the name of the first server's program.
 	Program string
 	// CPU has a sample for each 4 ms of CPU time or so. Timers has one for a random part of the timers that have woken
-	// or started a goroutine. Goroutines has one for each go statement of each process.
+	// or started a goroutine. Goroutines has two for each process: its most common stack, which may be in the standard
+	// library, and one without a stack for its other goroutines.
 	CPU, Timers, Goroutines []Sample
 	// Pollers has one for each loop in which goroutines have not waited for so long that the kernel has suspended them.
 	// It counts their scheduling points.

@@ -138,8 +138,26 @@ type Program interface {
 	// TakeLog returns the lines that the program has printed in traced steps since the last call, without their time
 	// stamps.
 	TakeLog() []string
+	// TakeCondition returns the condition of the process after its latest step.
+	TakeCondition() Condition
 	// Observe makes the program report to o. It must be called before the first step.
 	Observe(o *Observation)
+}
+
+// Condition holds the facts about a process that neither its events nor its effects show.
+type Condition struct {
+	// DiskError is the last one since the previous call of TakeCondition, or "": "fsync wal: input/output error".
+	DiskError string
+	// Stalls lists the goroutines that are stalled.
+	Stalls []Stall
+	// EndedIn names the innermost calls of the goroutine that has ended the process, if one has.
+	EndedIn string
+}
+
+// Stall is a goroutine that is stalled at a line. Fault is an index of sim.Result.Applied.
+type Stall struct {
+	Fault int
+	At    string
 }
 
 // Observation collects the interruptions of one run, which are the switches of the setting yield and the delays of the

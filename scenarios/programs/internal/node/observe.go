@@ -18,6 +18,19 @@ type evidence struct {
 	observation *programio.Observation
 	// printed holds the lines for TakeLog.
 	printed []string
+	// diskError and lastStack are for TakeCondition. lastStack is that of the goroutine that has ended the process.
+	diskError string
+	lastStack stack
+}
+
+// TakeCondition implements [programio.Program].
+func (p *process) TakeCondition() programio.Condition {
+	c := programio.Condition{DiskError: p.diskError, Stalls: slices.Clone(p.stalled)}
+	p.diskError = ""
+	if p.lastStack != nil {
+		c.EndedIn = p.lastStack.brief(p.program.Binary.SourceLines)
+	}
+	return c
 }
 
 // LostWrites implements [programio.Program].

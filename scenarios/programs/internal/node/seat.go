@@ -137,7 +137,7 @@ func (p *process) staysStopped(ev *sim.Event, out *sim.Effects) bool {
 	switch {
 	case ev.Kind == sim.Start:
 		p.isStopped = true
-	case !p.isStopped && (!isHealed || p.stalled > 0):
+	case !p.isStopped && (!isHealed || len(p.stalled) > 0):
 		return false
 	case !p.isStopped:
 		p.stop("the operator has removed it")
@@ -157,7 +157,7 @@ func (p *process) exitsAsOutsider(reason string) bool {
 	switch {
 	case p.run.Maintenance.standingOf(p.id) == isMember:
 		return false
-	case p.host.View().Now() >= p.run.Healed && p.stalled == 0:
+	case p.host.View().Now() >= p.run.Healed && len(p.stalled) == 0:
 		p.stop(reason)
 	default:
 		p.host.Respawn(reason, restartDelay)

@@ -84,6 +84,22 @@ func (s stack) ownFrame(linesOf func(file string) []string) int {
 	})
 }
 
+// brief returns the innermost calls outside the standard library on one line: "main.save (main.go:44) from main.fold
+// (main.go:66)". If they are all in libraries, the user's own innermost call follows. linesOf is as for source.
+func (s stack) brief(linesOf func(file string) []string) string {
+	const maxCalls = 3
+	s = s.outsideLogger()
+	own := s.ownFrame(linesOf)
+	var calls []string
+	for i, f := range s {
+		isStandard := !strings.Contains(f.place, "@") && s[i:i+1].ownFrame(linesOf) < 0
+		if i == own || !isStandard && len(calls) < maxCalls {
+			calls = append(calls, path.Base(f.function)+" ("+path.Base(f.place)+")")
+		}
+	}
+	return strings.Join(calls, " from ")
+}
+
 // source returns sim.Violation.Source for the result of place. linesOf returns the lines of a file, or nil.
 func (s stack) source(linesOf func(file string) []string) string {
 	f, _ := s.outsideLogger().deciding()

@@ -1,8 +1,10 @@
 package node
 
 import (
+	"slices"
 	"time"
 
+	"schism/scenarios/internal/observe/programio"
 	"schism/scenarios/programs/internal/guest/wire"
 	"schism/sim"
 )
@@ -17,9 +19,9 @@ type stalls struct {
 	orders []stallOrder
 	// endsStalls is set if the next step first ends the earlier stalls.
 	endsStalls bool
-	// ordered is set while the kernel may have stalls, and stalled counts the goroutines that are stalled.
+	// ordered is set while the kernel may have stalls, and stalled lists the goroutines that are stalled.
 	ordered bool
-	stalled int
+	stalled []programio.Stall
 	// nextCall is the call that the previous record has announced, or "". A stall before that call is the next record.
 	nextCall string
 }
@@ -46,7 +48,7 @@ func (p *process) EndStalls() sim.Message {
 		p.ordered = false
 		p.endsStalls = true
 	}
-	if p.stalled == 0 {
+	if len(p.stalled) == 0 {
 		return nil
 	}
 	return wakeUp{}
@@ -68,12 +70,14 @@ func (p *process) sendOrders() {
 // stallChanged handles a Stalled or an Unstalled record.
 func (p *process) stallChanged(r wire.Record) {
 	if r.Op == wire.Unstalled {
-		p.stalled--
+		if i := slices.IndexFunc(p.stalled, func(s programio.Stall) bool { return s.Fault == int(r.A) }); i >= 0 {
+			p.stalled = slices.Delete(p.stalled, i, i+1)
+		}
 		p.host.Unstalled(int(r.A))
 		return
 	}
 	s := wire.StallOf(r)
-	p.stalled++
+	p.stalled = append(p.stalled, programio.Stall{Fault: int(s.ID), At: s.At})
 	p.save("--- a goroutine stalls at " + s.At + " for " + time.Duration(s.For).String())
 	p.host.Stalled(sim.Stalled{Node: p.id, Fault: int(s.ID), Files: s.Files, Call: p.nextCall,
 		Stall: sim.Stall{At: s.At, From: s.From, Pass: int(s.Pass), For: time.Duration(s.For), Crash: s.Crash}})

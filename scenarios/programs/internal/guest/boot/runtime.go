@@ -31,6 +31,8 @@ func (goRuntime) EndProfile(visit func(kind int, waited int64, stack []uintptr))
 	simEndProfile(visit)
 }
 
+func (goRuntime) VisitStacks(visit func(creator uintptr, stack []uintptr)) { simVisitStacks(visit) }
+
 func (goRuntime) Waiters() (all []wire.Waiter) {
 	simVisitBlocked(func(number uint64, test int, since int64, forLock, leaked bool) {
 		all = append(all, wire.Waiter{Goroutine: int64(number), Test: test, Since: since, ForLock: forLock,
@@ -104,6 +106,9 @@ func simStartProfile()
 
 //go:linkname simEndProfile runtime.simEndProfile
 func simEndProfile(func(kind int, waited int64, stack []uintptr))
+
+//go:linkname simVisitStacks runtime.simVisitStacks
+func simVisitStacks(func(creator uintptr, stack []uintptr))
 
 //go:linkname simPrinted runtime.simPrinted
 func simPrinted() []byte

@@ -34,9 +34,11 @@ type process struct {
 	signalReaders queue
 
 	logged, logLimit int64
-	control          []byte
-	hasPipes         bool // the standard input and output are the control device
-	controlReaders   queue
+	// maxGoroutines is 0 for no limit.
+	maxGoroutines  int64
+	control        []byte
+	hasPipes       bool // the standard input and output are the control device
+	controlReaders queue
 }
 
 // stop ends the process with an Exit record. No goroutine gets the turn again.

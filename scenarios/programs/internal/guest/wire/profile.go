@@ -3,11 +3,11 @@ package wire
 // SampleKind is the subject of a [Sample].
 type SampleKind int64
 
-// The kinds of samples. The overlay has the same numbers for the first three.
+// The kinds of samples. The overlay has the same numbers for the first two.
 const (
 	OfCPU        SampleKind = iota // the stack that was running after a fixed amount of CPU time
 	OfTimer                        // the stack of a goroutine that a timer has woken, for a random part of all timers
-	OfGoroutines                   // a go statement, with the number of its goroutines that have not ended
+	OfGoroutines                   // the most common stack with the number of its goroutines, or that of the others
 	OfPolling                      // a stack in a loop that does not wait, with the number of its scheduling points
 )
 

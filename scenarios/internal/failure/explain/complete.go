@@ -1,0 +1,269 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
+	"schism/sim"
+)
+
+// No ranking finds the deciding event in every run. But that event often belongs to a step that is chosen anyway: the
+// crash to its restart, or a redirect to the wrong answer. This file adds such facts after the choice, so that they
+// displace no step.
+
+// complete adds to each step the facts that belong to it.
+func (q *inquiry) complete(steps []harness.CauseStep) []harness.CauseStep {
+	wrong := q.wrongReturn()
+	for i := range steps {
+		step := &steps[i]
+		add := func(text string) {
+			if !strings.Contains(step.Text, text) {
+				step.Text += "; " + text
+			}
+		}
+
+		e := q.Happening(step.Seq)
+		if e.isRestart() && !q.isEndShown(e, steps) {
+			add(q.describeEnd(e))
+		}
+		if len(e.undone) > 0 && !strings.Contains(step.Text, programio.PowerLoss) {
+			add(programio.PowerLoss + " " + joinUndone(e.undone))
+		}
+		if e.diskError != "" && harness.BrokenRuleOf(q.report) != nil { // its evidence shows only messages
+			add(describeDiskError(e))
+		}
+		if stalled := q.stalledBy(e); stalled != nil && stalled[0].at > e.at {
+			add(fmt.Sprintf("this strikes at %s", stalled[0].at))
+		}
+		for _, text := range e.details {
+			add(text)
+		}
+		if wrong != nil && (e == wrong || e == q.answerOf(wrong)) {
+			add(q.describeExchanges(wrong))
+		}
+	}
+	return steps
+}
+
+// isEndShown reports whether start is the restart of a machine whose crash is one of the steps. A machine crashes
+// between two events, so there is nothing to add, unless its disk had failed.
+func (q *inquiry) isEndShown(start *event, steps []harness.CauseStep) bool {
+	crash := q.faults.crashBefore(start.Node, start.seq)
+	return start.program == nil && crash > start.Before && q.lastDiskError(q.Happening(start.Before)) == nil &&
+		slices.ContainsFunc(steps, func(s harness.CauseStep) bool { return s.Seq == crash })
+}
+
+// describeEnd describes how and where the process before a restart has ended, or returns "".
+func (t *causalTrace) describeEnd(start *event) string {
+	end := t.Happening(start.Before)
+	last := t.Happening(end.Before)
+	if end.kind != sim.Crashed || last == nil {
+		return ""
+	}
+	var condition programio.Condition
+	if last.program != nil {
+		condition = last.program.condition
+	}
+
+	outage := t.outageBefore(start)
+	text := "the last process of " + start.Node.String()
+	switch {
+	case last.exit != "":
+		reason, _, _ := strings.Cut(last.exit, "\n")
+		text += fmt.Sprintf(" ended at %s (%s)", end.at, Shortened(reason, maxSliceText))
+	case outage != nil && outage.at == end.at:
+		text += fmt.Sprintf(" lost power at %s", end.at)
+		outage = nil
+	default:
+		text += fmt.Sprintf(" was killed at %s", end.at)
+	}
+
+	if condition.EndedIn != "" {
+		text += ", in " + condition.EndedIn
+	} else if len(condition.Stalls) > 0 {
+		text += ", while a goroutine was stalled at " + condition.Stalls[0].At
+	}
+	text += afterDiskError(t.lastDiskError(last))
+	if outage != nil {
+		text += fmt.Sprintf(", and the power failed at %s", outage.at)
+	}
+	return text
+}
+
+// outageBefore returns the first fault that has cut the power of a node between its last process and start, or nil.
+func (t *causalTrace) outageBefore(start *event) *event {
+	const powerLoss = nemesis.TakesProcesses | nemesis.TakesUnsynced
+	for _, seq := range start.Faults {
+		fault := &t.Events[seq]
+		broken := brokenBy(fault.action)
+		isDeclared := broken != ^nemesis.Takes(0)
+		if isDeclared && broken&powerLoss == powerLoss && slices.Contains(fault.hit, start.Node) {
+			return fault
+		}
+	}
+	return nil
+}
+
+// lastDiskError returns the last step up to e at which the same process has got a disk error, or nil.
+func (t *causalTrace) lastDiskError(e *event) *event {
+	for ; e != nil && e.diskError == ""; e = t.Happening(e.Before) {
+		if e.kind == sim.Start {
+			return nil
+		}
+	}
+	return e
+}
+
+func describeDiskError(e *event) string {
+	return fmt.Sprintf("%s gets a disk error (%s)", e.Node, e.diskError)
+}
+
+// afterDiskError returns a clause about the disk error of the step e, or "" if e is nil.
+func afterDiskError(e *event) string {
+	if e == nil {
+		return ""
+	}
+	return fmt.Sprintf(", after a disk error at %s (%s)", e.at, e.diskError)
+}
+
+// stalledBy returns the steps after which a goroutine is stalled by the given event, if that is a fault.
+func (q *inquiry) stalledBy(fault *event) (steps []*event) {
+	if fault.action == nil {
+		return nil
+	}
+	isOfFault := func(s programio.Stall) bool {
+		return s.Fault < len(q.report.Applied) && q.report.Applied[s.Fault].Seq == fault.seq
+	}
+	for i := range q.Events {
+		if e := &q.Events[i]; e.program != nil && slices.ContainsFunc(e.program.condition.Stalls, isOfFault) {
+			steps = append(steps, e)
+		}
+	}
+	return steps
+}
+
+// wrongReturn returns the event at which a client has got the answer that the check rejects, or nil.
+func (q *inquiry) wrongReturn() *event {
+	judged := q.report.Judged()
+	candidates := []uint64{judged.Seen, q.violation.Seq}
+	if judged.Blocked >= 0 && judged.Blocked < len(judged.Core) {
+		candidates = append(candidates, judged.Core[judged.Blocked].ReturnSeq)
+	}
+	for _, op := range slices.Backward(judged.Core) {
+		candidates = append(candidates, op.ReturnSeq)
+	}
+	for _, seq := range candidates {
+		if q.returns[seq].call != 0 {
+			return q.Happening(seq)
+		}
+	}
+	return nil
+}
+
+// maxExchanges is the number of replies that are shown for one operation: the last ones.
+const maxExchanges = 3
+
+// describeExchanges lists the requests and replies of the operation that ends at the event returned, including its
+// redirects. The result of the operation is only the client's interpretation of them. It returns "" for machines, and
+// for binary data that no decoder has recognized.
+func (t *causalTrace) describeExchanges(returned *event) string {
+	var texts []string
+	unanswered := ""
+	for seq := t.returns[returned.seq].call + 1; seq <= returned.seq; seq++ {
+		e := &t.Events[seq]
+		if e.program == nil || e.program.segment == nil {
+			continue
+		}
+		s := e.program.segment
+		isReadable := len(s.Messages()) > 0 || len(s.Bytes()) > 0 && !programio.IsBinary(s.Bytes())
+		switch {
+		case !isReadable:
+		case e.from == returned.Node:
+			unanswered = s.String()
+		case e.Node != returned.Node:
+		case len(s.Messages()) > 0:
+			for _, m := range s.Messages() {
+				texts = appendReply(texts, e.from, unanswered, m)
+				unanswered = ""
+			}
+		case len(t.programs.received) == 0: // otherwise the bytes are a part of a message that is decoded later
+			texts = appendReply(texts, e.from, unanswered, &programio.Message{Fields: s.String()})
+			unanswered = ""
+		}
+	}
+	if texts == nil {
+		return ""
+	}
+	if len(texts) > maxExchanges {
+		texts = slices.Replace(texts, 0, len(texts)-maxExchanges, "…")
+	}
+	return "on the wire: " + strings.Join(texts, ", then ")
+}
+
+// appendReply adds a message of a server to a list of exchanges. request is the last one without a reply, or "". A
+// message without any request, such as a chunk of a body, continues the previous reply.
+func appendReply(texts []string, server sim.NodeID, request string, m *programio.Message) []string {
+	reply := m.String()
+	if m.Request != nil {
+		request = m.Request.String()
+		reply = cmp.Or(m.Fields, "an empty reply")
+	}
+	if request != "" {
+		return append(texts, fmt.Sprintf("%s to %s -> %s", request, server, reply))
+	}
+	if last := len(texts) - 1; last >= 0 {
+		texts[last] = Shortened(texts[last]+" + "+reply, 2*maxSliceText)
+	}
+	return texts
+}
+
+// addRepliesWithoutCopy completes the step e, which counts the copies of a value. It adds the programs that have
+// received the value from a peer and have made none of the writes, with their replies. These may have counted as
+// copies.
+func (t *causalTrace) addRepliesWithoutCopy(e *event, v *value, writes []*fileWrite) {
+	for _, n := range slices.Sorted(maps.Keys(t.states)) {
+		isCopy := func(w *fileWrite) bool { return w.node == n && w.seq <= e.seq }
+		if n == e.Node || slices.ContainsFunc(writes, isCopy) {
+			continue
+		}
+		last := t.Happening(t.last[n])
+		for last != nil && last.seq > e.seq {
+			last = t.Happening(last.Before)
+		}
+
+		text := ""
+		for _, arrival := range t.arrivals(v, last) {
+			switch p := arrival.program; {
+			case p == nil || arrival.from.IsClient() || arrival.isReply():
+			case len(p.replies) > 0 && p.replied <= e.seq:
+				replied := t.Happening(p.replied)
+				text = fmt.Sprintf("%s got %s and replied %s at %s without having written it%s", n, v, p.replies[0],
+					replied.at, afterDiskError(t.lastDiskError(replied)))
+			case text == "" && t.lastDiskError(last) != nil:
+				text = fmt.Sprintf("%s got %s and has not written it%s", n, v, afterDiskError(t.lastDiskError(last)))
+			}
+		}
+		if text != "" {
+			e.details = append(e.details, text)
+		}
+	}
+}
+
+// addLastReplies completes the step e of a program, which counts the servers that were involved after the event since.
+// It adds the last reply of each peer in that time.
+func (t *causalTrace) addLastReplies(e *event, since uint64) {
+	var peers []sim.NodeID
+	for step := e; step != nil && step.program != nil && step.seq > since; step = t.Happening(step.Before) {
+		isNew := !step.from.IsClient() && !slices.Contains(peers, step.from)
+		if isNew && step.program.segment != nil && step.isReply() && t.receivesMessage(step) {
+			peers = append(peers, step.from)
+			e.details = append(e.details, fmt.Sprintf("the last reply of %s was %s", step.from, step.program.segment))
+		}
+	}
+}

@@ -1,0 +1,55 @@
+package explain
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/observe/programio"
+	"schism/scenarios/internal/observe/raftrules"
+	"schism/sim"
+)
+
+// inquiryOf returns an inquiry into a violation at the last of the given steps of n1, which are a second apart.
+func inquiryOf(steps ...event) *inquiry {
+	trace := newCausalTrace(words{})
+	for i, e := range steps {
+		e.Node = sim.Server(1)
+		e.Before = uint64(i)
+		e.seq = uint64(i + 1)
+		e.at = sim.Time(i) * sim.Time(time.Second)
+		trace.Events = append(trace.Events, e)
+	}
+	return &inquiry{causalTrace: trace, report: &harness.Report{Result: new(sim.Result)},
+		violation: &sim.Violation{Seq: uint64(len(steps))}}
+}
+
+func TestABrokenRuleShowsTheMishapsBeforeItsMessages(t *testing.T) {
+	q := inquiryOf(event{kind: sim.Start},
+		event{kind: sim.SyncFailed, diskError: "fsync wal: EIO", exit: "panic: no disk",
+			program: &programStep{condition: programio.Condition{EndedIn: "main.save (main.go:7)"}}},
+		event{kind: sim.Crashed},
+		event{kind: sim.Start, undone: []string{"undid a write to wal"}},
+		event{kind: sim.Receive, diskError: "write vote: ENOSPC"},
+		event{kind: sim.Receive})
+	steps := q.causeOfRule(&raftrules.Alarm{Server: sim.Server(1),
+		Messages: []*raftrules.Message{{Sent: raftrules.Moment{Seq: 6}}}})
+	const restart = "n1 restarts; the last process of n1 ended at 2.000000s (panic: no disk), in main.save " +
+		"(main.go:7), after a disk error at 1.000000s (fsync wal: EIO); the power loss undid a write to wal"
+	if len(steps) != 3 || steps[0].Text != restart || steps[1].Text != "n1 gets a disk error (write vote: ENOSPC)" {
+		t.Errorf("got %v", steps)
+	}
+}
+
+func TestARewrittenLogDoesNotBringTheOlderValueBack(t *testing.T) {
+	var writes []*fileWrite
+	for head := range uint64(3) {
+		writes = append(writes, &fileWrite{FileChange: programio.FileChange{Name: "log"}, head: head})
+	}
+	c := &conflict{older: &value{text: "1.1"}, newer: &value{text: "2.1"}}
+	got := c.describeWrite(writes[2], writes, writes[1:2])
+	if !strings.HasSuffix(got, `log still has the older "1.1", but no longer "2.1"`) {
+		t.Errorf("got %q", got)
+	}
+}
