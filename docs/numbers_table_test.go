@@ -90,6 +90,8 @@ func statementsOfGuides(r sourceReader) []statement {
 
 		states("guides/cases.md", "up to {} times with other seeds",
 			r.constant(internalDir+"failure/regression/variants.go", "smallVariants")),
+		states("guides/cases.md", "up to {} further failures", r.constant("scenarios/corpus_further.go", "maxFurther")),
+		states("guides/ci.md", "ends after about {} s", r.constant(commandDir+"ci_plan.go", "earlierTime")),
 		states("guides/ci.md", "picks up to {} runs", r.constant(commandDir+"ci_plan.go", "maxShrunk")),
 		states("guides/ci.md", "after {} searches in a row", r.constant(internalDir+"result/order.go", "maxFruitless")),
 		states("guides/ci.md", "so far within about {} s.", r.constant(commandDir+"supervise.go", "cancelGrace")),
@@ -234,6 +236,8 @@ func statementsOfOtherPages(r sourceReader) []statement {
 	const testingPage = "contributing/testing.md"
 	const oracle, benchmark = "scenarios/oracle/real/main.go", "scenarios/hosted/benchmark/main.go"
 	return []statement{
+		states(testingPage, "alone within {} CPU seconds",
+			r.constant("scenarios/hosted/benchmark/pairs_test.go", "aloneWithin")),
 		states("contributing/program-internals.md", "a multiple of {} readings",
 			r.literal(programsDir+"internal/guest/kernel/layout.go", "initTime = … * clockTick")),
 		states(testingPage, "random sequences of {} operations", r.literal(oracle, `"steps", …, "the`)),

@@ -129,12 +129,17 @@ func (v *caseReview) concludeFromVariants(ctx context.Context, r *CaseResult) er
 // met the needs of the case r.Run.
 func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	c := r.Run
+	v.isUnseen = true
 	blindness := runs.Blindness(c)
 	c.Guard, _ = runs.Attainable(c)
 	doubts := slices.Concat(blindness, runs.Weaknesses(c))
 	changed := c.ChangedArguments()
 	if changed != "" {
 		doubts = slices.Insert(doubts, 0, changed)
+	}
+	// A bug that needs exact timing may show in no run but the saved one.
+	if len(v.Further) > 0 && v.Further[0].isOfOwnRun && harness.VerdictWithoutRules(r.Report) != checker.Valid {
+		doubts = append(doubts, "another failure hides the result of its own run")
 	}
 
 	switch {
@@ -144,8 +149,8 @@ func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	case len(v.Further) > 0:
 		v.IsGone = true
 		v.Conclusion = "the saved failure is gone: " + clearedRuns(c, runs) + ", and " +
-			printable.Count(runs.Others, "run") + " in all had other failures" + movedLinesSuffix(c) +
-			v.furtherClauses()
+			printable.Count(runs.Others, "run") + " in all had other failures, which could hide it" +
+			movedLinesSuffix(c) + v.furtherClauses()
 	case changed != "":
 		v.Conclusion = "no verdict: " + r.validRuns() + ", but " + changed +
 			"; if the new arguments cannot hide the bug, save the case again"

@@ -167,7 +167,7 @@ func (s *failureSorter) placeOf(c *Case, r *Report, isOriginal bool) string {
 	return fmt.Sprintf("in a variant of the case, with seed %d", c.Seed)
 }
 
-// savedNeeds returns the needs of a saved failure, as far as its file shows them. The file does not record whether
+// savedNeeds returns the needs of a saved failure, as far as its file shows them. Older files do not record whether
 // shrinking was complete, so only a case that has become small counts as needing all its faults.
 func savedNeeds(c *Case) *result.Shrunk {
 	const smallCase = 20
@@ -181,6 +181,9 @@ func savedNeeds(c *Case) *result.Shrunk {
 			needs.Faults++
 			needs.HasRestart = needs.HasRestart || kinds&result.Crash != 0
 		}
+	}
+	if c.Guard.Aborted && needs.Faults > 1 {
+		needs.IsAborted = true
 	}
 	if needs.Needs == 0 && len(c.Interruptions) > 0 {
 		needs.Needs = result.Interruption

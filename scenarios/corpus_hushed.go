@@ -18,7 +18,10 @@ func (v *caseReview) concludePlainly(ctx context.Context, hushed *CaseResult) (*
 	plain.isPlain = true
 	r, err := plain.Check(ctx)
 	if err == nil && strings.HasPrefix(plain.Conclusion, "still fails") {
-		return hushed, v.conclude(ctx, hushed)
+		// The hushed run may pass by chance, and must not overrule the plain one.
+		if err := v.conclude(ctx, hushed); err != nil || strings.HasPrefix(v.Conclusion, "still fails") {
+			return hushed, err
+		}
 	}
 
 	*v = plain

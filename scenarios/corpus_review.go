@@ -51,6 +51,8 @@ type caseReview struct {
 	saved *CorpusCase
 	// isPlain keeps the run of the case from hushing new log statements.
 	isPlain bool
+	// isUnseen is set if no run for the conclusion has shown the saved failure, whether or not they have met its needs.
+	isUnseen bool
 }
 
 // Review returns a check of k that has further options and results. It is exported for schism's own packages only.

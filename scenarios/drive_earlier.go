@@ -163,8 +163,6 @@ func (d *driver) runEarlier(ctx context.Context, e *earlierCase) (isDone bool) {
 		d.remark(e.reported, "is a known finding now: "+r.Known.Reason)
 	case withdrawn >= 0:
 		d.remark(e.reported, "no verdict: "+regression.LostSetting(r.Unread[withdrawn]))
-	case e.lacksFaults && !stillFails:
-		d.remark(e.reported, "needs a fault that the test no longer claims")
 	case e.own.Status == CaseReproduced && !lacksWrites(r):
 		d.finishEarlier(ctx, e)
 	default:
@@ -181,9 +179,14 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		e.own = cmp.Or(own, e.own)
 		return err
 	})
-	if err != nil {
+	switch {
+	case err != nil:
 		d.remark(e.reported, d.unfinished(ctx, e, err))
-	} else {
+	case e.lacksFaults && v.isUnseen: // without its faults, the runs say nothing about a fix
+		d.remark(e.reported, "needs a fault that the test no longer claims"+v.furtherClauses())
+		e.IsGone = true
+		d.store(e.reported)
+	default:
 		d.remark(e.reported, v.WithAdvice(d.Command("save", e.file, "-o", path.Clean(d.Earlier.Corpus)+"/")))
 		e.IsGone = v.IsGone
 		d.store(e.reported)
@@ -205,7 +208,7 @@ func (d *driver) finishEarlier(ctx context.Context, e *earlierCase) {
 		d.addFurther(check, further)
 	}
 	if len(check.Failures) > 0 {
-		e.isOpen = err == nil && !v.IsGone
+		e.isOpen = err == nil && !e.IsGone
 		d.Result.Checks = append(d.Result.Checks, check)
 	}
 }

@@ -31,7 +31,7 @@ type reported struct {
 	Shrunk   *result.Shrunk
 	// Assumes holds the faults that the test did not claim when the failure was found.
 	Assumes nemesis.Takes
-	// IsGone is set if the last conclusion was that the failure is gone.
+	// IsGone is set if the last conclusion was that the failure is gone, or needs a fault that is no longer claimed.
 	IsGone bool
 
 	// file is the case, with slashes.
@@ -42,6 +42,15 @@ type reported struct {
 
 func (r *reported) path() string {
 	return filepath.Join(path.Dir(r.file), reportedDir, path.Base(r.file)+".json")
+}
+
+// parse reads a stored record. It rejects an impossible shard, since no call would conclude on such a record.
+func (r *reported) parse(data []byte) error {
+	if err := json.Unmarshal(data, r); err != nil {
+		return err
+	}
+	_, err := ParseShard(r.Shard.String())
+	return err
 }
 
 // isOf reports whether a shard concludes on r. With any number of shards, exactly one does.
@@ -74,7 +83,7 @@ func (d *driver) readRecords() (all []*reported) {
 		r := &reported{file: filepath.ToSlash(file)}
 		data, err := os.ReadFile(r.path())
 		if err == nil {
-			err = json.Unmarshal(data, r)
+			err = r.parse(data)
 		}
 		if err == nil {
 			all = append(all, r)

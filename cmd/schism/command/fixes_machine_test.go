@@ -48,6 +48,9 @@ func (d *drawer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 		if json.Unmarshal(data, &d.values) != nil && now > 0 && d.is["panics-instead"] {
 			panic("the data is lost")
 		}
+		if d.is["panics-at-restart"] && data != nil {
+			panic("the file exists")
+		}
 		if d.is["panics-instead"] && data == nil {
 			out.Replace("data", []byte("{}"))
 		}
@@ -62,7 +65,7 @@ func (d *drawer) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	r, isRequest := ev.Msg.(*scenarios.Request[model.Request])
 	switch {
 	case !isRequest:
-	case d.isUnlucky && d.is["often-panics"] || d.is["always-panics"]:
+	case d.isUnlucky && d.is["often-panics"], d.isHasty && d.is["hasty-panics"], d.is["always-panics"]:
 		panic("planted")
 	case r.Op.Do != "read":
 		d.write(r, out)
@@ -92,6 +95,7 @@ func (d *drawer) write(r *scenarios.Request[model.Request], out *sim.Effects) {
 	case d.is["syncs-before"], d.is["panics-instead"]:
 	case d.is["syncs-at-first"] && d.writes > 2:
 	case d.is["syncs-mostly"] && d.isHasty:
+	case d.is["syncs-if-lucky"] && d.isUnlucky:
 	default:
 		out.Sync(0)
 		out.SendSafe(r.Client, r.Answer(model.Reply{}))

@@ -38,6 +38,8 @@ func TestReplayTellsHalfFixesFromOtherBugs(t *testing.T) {
 		{"often-blind", gone + "linearizability, in a variant"},
 		{"often-panics", gone + "panic"},
 		{"always-panics", "fails differently: .* only 0 of its .* another bug: panic"},
+		{"hasty-panics", "fails differently: .* another failure hides the result of its own run; another bug: panic"},
+		{"syncs-if-lucky often-panics", `the saved failure is gone: .* other failures, which could hide it;`},
 		{"garbles", "fails differently: linearizability at read .* instead of read "},
 		{"syncs-mostly often-blind", "still fails: "},
 		{"syncs-at-first often-blind", "still fails: "},
@@ -130,6 +132,15 @@ func TestCIFollowsTheBugBehindAFixedOne(t *testing.T) {
 	s.expectEarlier(2, "", nextCI, 0, `panic\S+: no longer fails`)
 }
 
+func TestCIFailsForAViolationWithTheFaultsThatAreStillClaimed(t *testing.T) {
+	s := newLoop(t)
+	s.withoutFreshFaults()
+	s.expectEarlier(1, "unsynced assumes-power panics-at-restart", nextCI, 1, "fails differently: panic")
+
+	s = newLoop(t)
+	s.expectEarlier(1, "unsynced assumes-power often-panics", nextCI, 1, "no longer claims; another bug.*: panic")
+}
+
 func TestCINamesEarlierFailuresWithoutAConclusion(t *testing.T) {
 	s := newLoop(t)
 	table := s.store.table(revision{"unsynced": true})
@@ -145,8 +156,10 @@ func TestCINamesEarlierFailuresWithoutAConclusion(t *testing.T) {
 
 	s.edit(lostCase, "^seed .*", "seed none")
 	s.expectEarlier(1, "", nextCI+" --require-cases", 0, lostCase+": unreadable: .*none")
-	s.edit("out/.reported/"+filepath.Base(lostCase)+".json", "}$", "")
-	s.expectEarlier(1, "", nextCI, 0, lostCase+": unreadable: its record")
+	for _, damaged := range []string{"{", "null", `{"Scenario":"store/faulty","Shard":{"Index":5,"Of":1}}`} {
+		s.edit("out/.reported/"+filepath.Base(lostCase)+".json", ".+", damaged)
+		s.expectEarlier(1, "", nextCI, 0, lostCase+": unreadable: its record")
+	}
 }
 
 func TestCITellsTheRegressionsOfOneBugOnce(t *testing.T) {

@@ -51,10 +51,12 @@ func ContrastOf(id string, saved *Shrunk, found *Failure) Contrast {
 	// State that a restart has lost is noticed by whichever check looks first.
 	isOfState := func(k Kind) bool { return !k.hasPlace() && !k.isAboutProgress() }
 	mayLoseState := isOfState(Kind{ID: id}) && isOfState(found.Kind) && saved.triggers()[0].needsRestart()
+	// The ID of a panic names its function, so an edit can give the same bug another ID.
+	mayHaveMoved := Kind{ID: id}.hasPlace() && found.hasPlace()
 	switch s := found.Shrunk; {
 	case s != nil && slices.ContainsFunc(s.Further, func(k Kind) bool { return k.ID == id }):
 		c.Likeness = Related
-	case c.Likeness == Alike && mayLoseState:
+	case c.Likeness == Alike && (mayLoseState || mayHaveMoved):
 		c.Likeness = Related
 	case s == nil || !saved.isExact() || s.Needs&saved.Needs != 0,
 		s.HasRestart && saved.HasRestart, s.needsNoFault() && saved.needsNoFault():

@@ -35,3 +35,11 @@ func TestOnlyCertainNeedsTellAFailureFromASavedOne(t *testing.T) {
 		})
 	}
 }
+
+func TestAPanicInAnotherFunctionMayBeTheSavedOne(t *testing.T) {
+	needs := &Shrunk{Needs: network, Faults: 1}
+	found := &Failure{Kind: Kind{ID: "panic:renamed"}, Story: Story{Shrunk: needs}}
+	if got := ContrastOf("panic:f", needs, found).Likeness; got != Related {
+		t.Errorf("the likeness is %d, want %d", got, Related)
+	}
+}

@@ -1,0 +1,37 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/nemesis"
+)
+
+func TestHushedRunDoesNotOverruleAPlainFailure(t *testing.T) {
+	var outcome string
+	s := dictated("a", &outcome)
+	hushed := &CaseResult{Status: CaseStale, Report: savedAs(t, s, &outcome, "other").Settled}
+	review := (&CorpusCase{Case: savedAs(t, s, &outcome, "bug")}).Review()
+	review.Concludes = true
+	review.Triage.Dir = t.TempDir()
+
+	r, err := review.concludePlainly(t.Context(), hushed)
+	if err != nil || r == hushed || !strings.HasPrefix(review.Conclusion, "still fails: bug") {
+		t.Errorf("the conclusion is %q, with the error %v", review.Conclusion, err)
+	}
+}
+
+func TestAbortedShrinkingLeavesTheNeedsOfACaseOpen(t *testing.T) {
+	faults, err := nemesis.ParseSchedule("1s crash n1\n2s isolate n2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	original := &Case{Schedule: slices.Repeat(faults, 10)}
+	for _, isAborted := range []bool{false, true} {
+		c := &Case{Schedule: faults, Guard: &Guard{Original: original, Aborted: isAborted}}
+		if got := savedNeeds(c).IsAborted; got != isAborted {
+			t.Errorf("IsAborted is %v, want %v", got, isAborted)
+		}
+	}
+}
