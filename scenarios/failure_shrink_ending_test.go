@@ -77,3 +77,13 @@ func TestVariantsOfAShrunkCaseHaveFinalReads(t *testing.T) {
 		t.Errorf("no variant shows the lost write: %v", err)
 	}
 }
+
+// A case with such a setting would count as weakened, so no fix of its bug could be confirmed.
+func TestShortSearchLeavesNoSettingThatTheSystemLacks(t *testing.T) {
+	c := scenarios.DrawCase(expensiveStore(t, "forgets", blackout), 1, sim.NewSeeded(1))
+	c.SnapshotEvery = 2 // as after a random step of the search
+	shrunk := must(scenarios.Shrink(t.Context(), c, scenarios.ShrinkOptions{Runs: 2, Workers: 1}))
+	if lost := shrunk.Case.Settled.Unread; len(lost) > 0 {
+		t.Errorf("the shrunk case has %v", lost)
+	}
+}

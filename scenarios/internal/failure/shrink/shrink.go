@@ -235,12 +235,20 @@ func (s *Shrinking) finish(want string) error {
 }
 
 // settle settles c without the pins that have no effect, which would make it stale. The search leaves such pins if its
-// budget ends between pinLosses and fewerLosses.
+// budget ends between pinLosses and fewerLosses. It may also leave an interval of snapshots that the system does not
+// read, which would weaken the case.
 func settle(c *harness.Case) error {
+	isInterval := func(s harness.Setting) bool { return s.Name == harness.SnapshotEvery }
 	for {
-		if err := c.Settle(); err != nil || len(c.Settled.Idle) == 0 {
+		if err := c.Settle(); err != nil {
 			return err
 		}
+		if c.SnapshotEvery != 0 && slices.ContainsFunc(c.Settled.Unread, isInterval) {
+			c.SnapshotEvery = 0
+		} else if len(c.Settled.Idle) == 0 {
+			return nil
+		}
+
 		for _, idle := range c.Settled.Idle {
 			// Of equal pins the first one answers, so the last one is idle.
 			for i, p := range slices.Backward(c.Pins) {
