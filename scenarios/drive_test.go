@@ -2,11 +2,14 @@ package scenarios
 
 import (
 	"context"
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
 
 	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -230,5 +233,15 @@ func TestCIKeepsCasesOfBugsOpen(t *testing.T) {
 		if test.result == ResultOpen && !strings.Contains(d.Result.Text(), "\n    still fails as saved: not fixed\n") {
 			t.Errorf("got\n%s", d.Result.Text())
 		}
+	}
+}
+
+// The progress lines and the summaries name a run by this copy of its finding.
+func TestSummaryOfARestrictedRunNamesItsRestriction(t *testing.T) {
+	outcome := "bug"
+	r := harness.Without(dictated("a", &outcome), classify.Crash).Run(1, Options{})
+	summary, err := json.Marshal(newScenarioRun(r, findingOf(r, false)).sum)
+	if err != nil || !strings.Contains(string(summary), `"without":"crashes"`) {
+		t.Errorf("the summary is %s, with the error %v", summary, err)
 	}
 }
