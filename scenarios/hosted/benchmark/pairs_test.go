@@ -165,11 +165,11 @@ func tellsApart(t *testing.T, pair [2]target) bool {
 			continue
 		}
 		p.activate(m)
-		if r := p.schism("replay", cases[at]); saysGone(r) {
+		if r := p.schism("replay", cases[at], "--workers=1"); saysGone(r) {
 			t.Errorf("%s is not fixed, but: %s", m.name, r.lastLine)
 		}
 		p.activate(pair[1-i])
-		r := p.schism("replay", cases[at])
+		r := p.schism("replay", cases[at], "--workers=1")
 		t.Logf("%s is fixed: %s", m.name, r.lastLine)
 		if saysGone(r) {
 			confirmed++
