@@ -25,13 +25,17 @@ func (s *stage) noteRound(answers string, isLast bool) {
 	s.lastRound = roundResult{s.lastRound.number + 1, answers, isLast}
 }
 
-// isLasting reports whether a rerun shows that the answers of the round that is ending stay as they are.
+// isLasting reports whether the servers are known to differ for good, given the answers of the round that is ending.
+// One proof serves the whole run: if the final reads have shown a lasting difference, the comparison does not wait.
 func (s *stage) isLasting(answers string) bool {
-	return s.proveLasting != nil && s.proveLasting(answers)
+	if s.lastingFrom == 0 && s.proveLasting != nil && s.proveLasting(answers) {
+		s.lastingFrom = s.view.Seq()
+	}
+	return s.lastingFrom != 0 && s.lastingFrom <= s.view.Seq()
 }
 
-// proveLasting implements [stage.isLasting]. It is called in the middle of a client's step, so the rerun departs from
-// the run just before that step.
+// proveLasting reports whether the answers stay as they are in a rerun. It is called in the middle of a client's step,
+// so the rerun departs from the run just before that step.
 func (r *Runner) proveLasting(answers string) bool {
 	seq := r.world.View().Seq() - 1
 	isLasting := r.once("lasting "+answers, func() any {
@@ -64,7 +68,7 @@ func (c *readyClient[I, O]) NoteComparison(difference string, isLast bool) {
 	c.script.stage.noteRound(difference, isLast)
 }
 
-// IsLasting reports whether a difference in the comparison is known to last until the longer time is over.
+// IsLasting reports whether the comparison need not wait any longer; see [stage.isLasting].
 func (c *readyClient[I, O]) IsLasting(difference string) bool {
 	return c.script.stage.isLasting(difference)
 }

@@ -157,6 +157,9 @@ func (r *Runner) rerun(seq uint64, resume func(*sim.World, *checker.Ledger)) {
 		o.Turn = &ForkPoint{After: t.After, Calm: t.Calm}
 	}
 	twin.Host.prepare(&o)
+	if proved := r.Host.stage.lastingFrom; proved <= seq {
+		twin.Host.stage.lastingFrom = proved
+	}
 	config := twin.config(chooser, from.schedule, o)
 	config.Until = nil
 	if from.options.Hasty {

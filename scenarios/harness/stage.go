@@ -40,6 +40,8 @@ type stage struct {
 	// proveLasting is nil in a rerun, and unless the run has recorded.WaitInRerun; see lasting.go.
 	proveLasting func(answers string) bool
 	lastRound    roundResult
+	// lastingFrom is the event in which that proof has succeeded, or 0. A rerun takes it from its run.
+	lastingFrom uint64
 	// notice is Run.Notice.
 	notice func(text string)
 	// readable returns the servers that must have the final state.

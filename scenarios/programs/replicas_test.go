@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/scenarios"
 	"schism/scenarios/programs"
@@ -101,5 +102,16 @@ func TestTrialChecksLocalReadsAndThePromise(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestDivergentRunWaitsNeitherForFinalReadsNorForLocalReads(t *testing.T) {
+	c := replicas("drops-writes")
+	c.Clients = programs.HTTP{Port: 8080, Get: "GET /local/{key} -> Value", Put: "PUT /{key} {value}",
+		Workload: services.Workload{Level: "eventual"}}
+	c.LocalRead = "GET /local/{key} -> Value"
+	r := usual(t, c, "calm").Run(1, scenarios.Options{})
+	if len(r.Violations) != 2 || r.Violations[1].ID != "convergence" || r.Violations[1].At > sim.Time(5*time.Minute) {
+		t.Errorf("want both differences within five minutes, not %v", r.Violations)
 	}
 }
