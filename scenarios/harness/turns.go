@@ -44,7 +44,7 @@ type turnRules struct {
 	begin func(sim.View) bool
 	// isTaken is set by a client that takes the turns.
 	isTaken bool
-	// areSkipped is set if the system has not recovered in time for them.
+	// areSkipped is set if operations after the heal show that the system has not recovered in time for them.
 	areSkipped bool
 	// areWaiting is set while the first client has nothing left to do but to wait for the first turn.
 	areWaiting bool
@@ -224,7 +224,8 @@ func (t *turnTaker[I]) awaitRecovery(*sim.Effects) (*Call[I], time.Duration) {
 // run would have no verdict. The write that follows the last turn decides instead.
 func (t *turnTaker[I]) insist() {
 	t.turns.before = len(t.view.History())
-	t.turns.areSkipped = true
+	// A shrunk case may have no probes, and then nothing was refused.
+	t.turns.areSkipped = slices.ContainsFunc(t.view.History(), func(op sim.Op) bool { return op.Call >= t.healed })
 	t.late.needsWrite = false
 	t.begun = t.turns.count + 1
 	t.enter(t.survey)

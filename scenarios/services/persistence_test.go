@@ -122,6 +122,26 @@ func TestLastingFailureIsProvedOnce(t *testing.T) {
 	}
 }
 
+func TestCaseWithATurnAndWithoutProbesHasAVerdict(t *testing.T) {
+	y := hinderedProgram(services.Workload{Level: "eventual"}, func(sim.NodeID, sim.Time, sim.Message) bool {
+		return false
+	})
+	y.Availability.MayBeDown = 1
+	c, err := scenarios.Table{scenario(y, "calm")}.ParseCase([]byte("-- case --\nschema 2\nscenario " +
+		scenario(y, "calm").Name + "\nseed 1\nprobe false\nsetting clients.insist true\n-- workload --\n" +
+		"-- schedule --\n0s after closing-turn#2 isolate minority\n5s recover\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := c.Run(scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.ID() != "clean" {
+		t.Errorf("%s: %s", r.ID(), r.Reasons())
+	}
+}
+
 func TestRunThatNeverSettlesEndsAtItsUsualLimit(t *testing.T) {
 	y := hinderedProgram(services.Workload{Model: "set", Level: "eventual", PerClient: []int{4}},
 		func(sim.NodeID, sim.Time, sim.Message) bool { return false })
