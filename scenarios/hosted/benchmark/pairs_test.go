@@ -136,6 +136,15 @@ func saysGone(r reply) bool {
 	return strings.Contains(r.lastLine, "no longer fails") || strings.Contains(r.lastLine, "the saved failure is gone")
 }
 
+// logBothFixes replays a case whose one run passes after either fix. Its failure may need both mistakes, or a fix may
+// only have changed the timing. So a person must judge an answer "gone".
+func (p *project) logBothFixes(pair [2]target, file string) {
+	for i, fixed := range pair {
+		p.activate(pair[1-i])
+		p.t.Logf("%s is fixed: %s", fixed.name, p.schism("replay", file, "--workers=1").lastLine)
+	}
+}
+
 // tellsApart reports whether ci prints both mistakes, and replay confirms the fix of each while the other remains. A
 // case belongs to a mistake if its one run has the saved violation with that mistake alone, and not with the other.
 func tellsApart(t *testing.T, pair [2]target) bool {
@@ -155,6 +164,9 @@ func tellsApart(t *testing.T, pair [2]target) bool {
 	}
 	for _, file := range cases {
 		t.Logf("%s fails with %v", filepath.Base(file), owners[file])
+		if owners[file] == nil {
+			p.logBothFixes(pair, file)
+		}
 	}
 
 	confirmed := 0
