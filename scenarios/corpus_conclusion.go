@@ -141,6 +141,9 @@ func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 	if len(v.Further) > 0 && v.Further[0].isOfOwnRun && harness.VerdictWithoutRules(r.Report) != checker.Valid {
 		doubts = append(doubts, "another failure hides the result of its own run")
 	}
+	if mayShowOnlyFurther(c, v.Further) {
+		doubts = append(doubts, "it was not shrunk to the end, and another failure may have the same cause")
+	}
 
 	switch {
 	case len(v.Further) > 0 && len(doubts) > 0:
@@ -167,6 +170,14 @@ func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 		}
 		v.Conclusion = "no longer fails: " + evidence + movedLinesSuffix(c)
 	}
+}
+
+// mayShowOnlyFurther reports whether the bug of c may now show only in one of the further failures. If a search has
+// left many faults, the case often depends on exact timing. After any edit, its variants may then pass with the bug
+// present, while the same bug gives the original run another violation.
+func mayShowOnlyFurther(c *Case, further []*furtherFailure) bool {
+	mayBeSame := func(f *furtherFailure) bool { return f.contrast.Likeness != result.Distinct }
+	return c.Guard.Aborted && savedNeeds(c).HasManyFaults() && slices.ContainsFunc(further, mayBeSame)
 }
 
 // WithAdvice returns the conclusion. If the case can become a regression case, the command save follows.

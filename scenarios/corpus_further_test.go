@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/result"
 )
 
 func TestHushedRunDoesNotOverruleAPlainFailure(t *testing.T) {
@@ -32,6 +33,29 @@ func TestAbortedShrinkingLeavesTheNeedsOfACaseOpen(t *testing.T) {
 		c := &Case{Schedule: faults, Guard: &Guard{Original: original, Aborted: isAborted}}
 		if got := savedNeeds(c).IsAborted; got != isAborted {
 			t.Errorf("IsAborted is %v, want %v", got, isAborted)
+		}
+	}
+}
+
+func TestLargeCaseIsNotGoneBesideAFailureWithTheSameFaults(t *testing.T) {
+	fault, err := nemesis.ParseSchedule("2s isolate n2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct {
+		faults          int
+		likeness        result.Likeness
+		isAborted, want bool
+	}{
+		{15, result.SameFaults, true, true},
+		{15, result.SameFaults, false, false},
+		{15, result.Distinct, true, false},
+		{2, result.SameFaults, true, false},
+	} {
+		c := &Case{Schedule: slices.Repeat(fault, tt.faults), Guard: &Guard{Aborted: tt.isAborted}}
+		further := []*furtherFailure{{contrast: result.Contrast{Likeness: tt.likeness}}}
+		if got := mayShowOnlyFurther(c, further); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
 		}
 	}
 }

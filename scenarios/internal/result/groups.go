@@ -80,7 +80,10 @@ func (s *Shrunk) triggers() (all []trigger) {
 // some for their effect on its timing.
 const fewFaults = 3
 
-func (s *Shrunk) isExact() bool { return !s.IsAborted && s.Faults <= fewFaults }
+// HasManyFaults reports whether the run has too many faults for each of them to count as needed.
+func (s *Shrunk) HasManyFaults() bool { return s.Faults > fewFaults }
+
+func (s *Shrunk) isExact() bool { return !s.IsAborted && !s.HasManyFaults() }
 
 func (s *Shrunk) needsNoFault() bool { return s.Needs&^Interruption == 0 }
 
