@@ -125,11 +125,11 @@ var pins = []pin{
 	{name: "raft.rules", servers: 3, cluster: misreadingRaft},
 }
 
-// misreadingRaft runs the example Raft with a wrong name, so that it breaks a rule without any fault.
+// misreadingRaft runs the example Raft with two names swapped, so that it breaks a rule without any fault.
 func misreadingRaft(c *programs.Cluster, h *programs.HTTP) {
 	c.Server = programs.Program{Package: "./examples/raft", Args: []string{"-name", "{name}", "-peers", "{peers}"}}
 	c.Raft = &programs.Raft{Names: map[string]string{
-		"lastLogIndex": "Index", "lastLogTerm": "LogTerm", "prevLogIndex": "Term", "prevLogTerm": "LogTerm"}}
+		"lastLogIndex": "Index", "lastLogTerm": "LogTerm", "prevLogIndex": "LogTerm", "prevLogTerm": "Index"}}
 	h.Get = "GET /{key}"
 	h.Put = "PUT /{key}?v={value}"
 }
