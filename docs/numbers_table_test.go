@@ -32,11 +32,14 @@ const (
 const (
 	defaultsPage  = "reference/default-scenarios.md"
 	hostPage      = "reference/host.md"
+	labsPage      = "guides/labs.md"
+	maelstromPage = "reference/maelstrom.md"
+	testPage      = "reference/test.md"
 	upgradingPage = "guides/upgrading.md"
 )
 
 func statementsOfTutorials(r sourceReader) []statement {
-	const goTests, yourRaft = "start/go-tests.md", "start/your-raft.md"
+	const goTests = "start/go-tests.md"
 	var releases []any
 	for _, release := range r.list(programsDir+"internal/overlay/overlay.go", "Releases = []string{…}") {
 		releases = append(releases, strings.TrimPrefix(release.(string), "go"))
@@ -49,23 +52,23 @@ func statementsOfTutorials(r sourceReader) []statement {
 		states(goTests, "each test runs with {} seeds",
 			r.literal(gotestDir+"flags.go", "default:\n\t\to.seeds = harness.Seeds{First: 1, Last: …}")),
 		states(goTests, "makes {} extra runs", r.constant(gotestDir+"variants.go", "defaultVariants")),
-		states(goTests, "each of at least {} seeds", r.constant(gotestDir+"tally.go", "enoughSeeds")),
-		states(goTests, "progress every {} seconds", r.constant(gotestDir+"progress.go", "progressInterval")),
-		states(goTests, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
-		states(goTests, "a delay of {} ms or more", countedPause+int64(time.Millisecond)),
+		states(testPage, "each of at least {} seeds", r.constant(gotestDir+"tally.go", "enoughSeeds")),
+		states(testPage, "progress every {} seconds", r.constant(gotestDir+"progress.go", "progressInterval")),
+		states(testPage, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
+		states(testPage, "a delay of {} ms or more", countedPause+int64(time.Millisecond)),
 
 		states("start/your-server.md", "runs them all for {} minutes",
 			r.literal(commandDir+"ci.go", `"time", …, "the`)),
 		states("start/your-workers.md", "for up to {} s.", r.constant(programsDir+"lease.go", "defaultOverlap")),
 		states("start/your-protocol.md", "loses {} % of the messages", scenarios.LAN().Loss),
 
-		states(yourRaft, "| {} seconds after the last fault",
+		states(maelstromPage, "| {} seconds after the last fault",
 			r.constant(maelstromDir+"cluster/ending.go", "recoveryTime")),
-		states(yourRaft, "makes up to {} runs", r.constant(programsDir+"maelstrom/maelstrom.go", "maxSeeds")),
-		states(yourRaft, "may have up to {} MiB", r.constant(maelstromDir+"protocol/reader.go", "MaxLine")),
-		states(yourRaft, "instead of the default of {} minutes",
+		states(maelstromPage, "makes up to {} runs", r.constant(programsDir+"maelstrom/maelstrom.go", "maxSeeds")),
+		states(maelstromPage, "may have up to {} MiB", r.constant(maelstromDir+"protocol/reader.go", "MaxLine")),
+		states(labsPage, "instead of the default of {} minutes",
 			r.literal(gotestDir+"flags.go", `"timeout", …, "fail`)),
-		states(yourRaft, "instead of the default of {} minute,", r.literal(gotestDir+"flags.go", `"cputime", …, "end`)),
+		states(labsPage, "instead of the default of {} minute,", r.literal(gotestDir+"flags.go", `"cputime", …, "end`)),
 	}
 }
 
@@ -103,7 +106,7 @@ func statementsOfGuides(r sourceReader) []statement {
 		states("guides/teaching.md", "at most {} servers, and lasts at most {} simulated",
 			r.constant("scenarios/lesson/lesson.go", "maxServers"),
 			r.constant("scenarios/lesson/lesson.go", "maxSeconds")),
-		states("guides/workloads.md", "crashes within {} second after",
+		states("guides/promises.md", "crashes within {} second after",
 			r.constant(internalDir+"promise/excuse.go", "dirtyTime")),
 	}
 }
@@ -226,7 +229,7 @@ func statementsOfCosts(r sourceReader) []statement {
 		states(hostPage, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
 		states(hostPage, "less than a millisecond {} times in a row",
 			r.constant(programsDir+"internal/guest/kernel/schedule.go", "maxNaps")),
-		states("start/your-raft.md", "has {} such goroutines, or after {} CPU seconds",
+		states(maelstromPage, "has {} such goroutines, or after {} CPU seconds",
 			r.constant(maelstromDir+"cluster/cluster.go", "maxPollers"),
 			r.constant(programsDir+"maelstrom/maelstrom.go", "leastSeconds").(int64)*int64(time.Second)),
 	}
@@ -269,9 +272,9 @@ var otherNumbers = []statement{
 	states("reference/violations.md", "If two logs have"),
 	states("reference/violations.md", "Two healthy servers must not"),
 	states("reference/violations.md", "Two workers must not"),
-	states("start/go-tests.md", "`-delay 5ms` delays goroutines by up to 5 ms"),
+	states(testPage, "`-delay 5ms` delays goroutines by up to 5 ms"),
 	states("start/your-protocol.md", "five servers, a dozen faults and more than a hundred operations"),
-	states("start/your-raft.md", "may compute for five minutes"),
-	states("start/your-raft.md", "hangs after two minutes"),
+	states(labsPage, "may compute for five minutes"),
+	states(labsPage, "hangs after two minutes"),
 	states("start/your-workers.md", "allows two workers"),
 }

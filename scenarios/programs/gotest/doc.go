@@ -1,5 +1,5 @@
 // Package gotest is the command "schism test". It runs the unmodified tests of Go packages in a simulated process, each
-// with many seeds and in virtual time, and shrinks the runs that fail. docs/start/go-tests.md describes it.
+// with many seeds and in virtual time, and shrinks the runs that fail. docs/reference/test.md describes it.
 //
 // # The host
 //
