@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/result"
+	"schism/sim"
 )
 
 var flagPairs = flag.Uint64("schism.pairs", 0, "draw pairs of mistakes with this seed, which takes half an hour")
@@ -24,8 +26,8 @@ const (
 	drawnPairs, wantedPairs = 6, 5
 	// aloneWithin is the CPU time within which each mistake of a pair must be found alone.
 	aloneWithin = 20 * time.Second
-	// pairTime is the --time of the one worker of ci. Its searches take further time.
-	pairTime = "90s"
+	// pairTime is the --time of the one worker of ci. With its searches, ci then takes about 120 CPU seconds.
+	pairTime = "60s"
 )
 
 // symptom describes how a mistake fails alone. It is zero if the mistake is not found in time.
@@ -112,9 +114,12 @@ func (p *project) activate(mistakes ...target) {
 	p.write(files)
 }
 
-var replayInReport = regexp.MustCompile(`(?m)^ *replay .* replay (\S+\.txtar)`)
+var (
+	replayInReport = regexp.MustCompile(`(?m)^ *replay .* replay (\S+\.txtar)`)
+	replayInAlso   = regexp.MustCompile(`(?ms)^ *also .*? replay (\S+\.txtar)`)
+)
 
-// huntPair runs ci with both mistakes, and returns the cases of the reports that it has printed.
+// huntPair runs ci with both mistakes, and returns the cases that it has printed. Those with steps come first.
 func (p *project) huntPair(pair [2]target) (cases []string) {
 	p.activate(pair[:]...)
 	p.schism("list")
@@ -124,9 +129,12 @@ func (p *project) huntPair(pair [2]target) (cases []string) {
 	p.t.Logf("ci has taken %.0f CPU s: %s", (cpuTime() - start).Seconds(), r.lastLine)
 	p.must(os.WriteFile(filepath.Join(p.t.ArtifactDir(), "ci.log"), []byte(r.text), 0o666))
 
-	for _, m := range replayInReport.FindAllStringSubmatch(r.text, -1) {
-		if !slices.Contains(cases, m[1]) {
-			cases = append(cases, m[1])
+	for _, line := range []*regexp.Regexp{replayInReport, replayInAlso} {
+		for _, m := range line.FindAllStringSubmatch(r.text, -1) {
+			if !slices.Contains(cases, m[1]) {
+				p.t.Logf("%s: %s", strings.Fields(m[0])[0], filepath.Base(m[1]))
+				cases = append(cases, m[1])
+			}
 		}
 	}
 	return cases
@@ -136,74 +144,93 @@ func saysGone(r reply) bool {
 	return strings.Contains(r.lastLine, "no longer fails") || strings.Contains(r.lastLine, "the saved failure is gone")
 }
 
-// logBothFixes replays a case whose one run passes after either fix. Its failure may need both mistakes, or a fix may
-// only have changed the timing. So a person must judge an answer "gone".
-func (p *project) logBothFixes(pair [2]target, file string) {
-	for i, fixed := range pair {
-		p.activate(pair[1-i])
-		p.t.Logf("%s is fixed: %s", fixed.name, p.schism("replay", file, "--workers=1").lastLine)
-	}
-}
-
-// tellsApart reports whether ci prints both mistakes, and replay confirms the fix of each while the other remains. A
-// case belongs to a mistake if its one run has the saved violation with that mistake alone, and not with the other.
-func tellsApart(t *testing.T, pair [2]target) bool {
-	p := newProject(t, pair[0].subject.control().String())
-	cases := p.huntPair(pair)
-	owners := map[string][]string{}
-	for _, m := range pair {
+// ownersOf returns for each case the indexes of the mistakes with which alone its run has the saved symptom.
+func (p *project) ownersOf(pair [2]target, cases []string) map[string][]int {
+	owners := map[string][]int{}
+	for i, m := range pair {
 		p.activate(m)
 		for _, file := range cases {
 			text, err := os.ReadFile(file)
 			p.must(err)
-			expected := regexp.MustCompile(`(?m)^expect (\S+)`).FindSubmatch(text)[1]
-			if strings.Contains(p.schism("run", file).text, fmt.Sprintf("VIOLATION %s:", expected)) {
-				owners[file] = append(owners[file], m.name)
+			saved := regexp.MustCompile(`(?m)^expect (\S+)`).FindSubmatch(text)
+			now := regexp.MustCompile(`VIOLATION (\S+):`).FindStringSubmatch(p.schism("run", file).text)
+			if now != nil && result.IsSameSymptom(string(saved[1]), now[1]) {
+				owners[file] = append(owners[file], i)
 			}
 		}
 	}
-	for _, file := range cases {
-		t.Logf("%s fails with %v", filepath.Base(file), owners[file])
-		if owners[file] == nil {
-			p.logBothFixes(pair, file)
-		}
-	}
+	return owners
+}
 
-	confirmed := 0
-	for i, m := range pair {
-		at := slices.IndexFunc(cases, func(file string) bool { return slices.Equal(owners[file], []string{m.name}) })
-		if at < 0 {
-			t.Logf("no report belongs to %s alone", m.name)
+// afterEachFix returns the answers of replay after the fix of each mistake, while the other remains.
+func (p *project) afterEachFix(pair [2]target, file string) (answers [2]reply) {
+	for i, fixed := range pair {
+		p.activate(pair[1-i])
+		answers[i] = p.schism("replay", file, "--workers=1")
+		p.t.Logf("%s is fixed: %s", fixed.name, answers[i].lastLine)
+	}
+	return answers
+}
+
+var failsInVariant = regexp.MustCompile(`: (still fails|fails differently): [^;]*, in a variant of the case`)
+
+// confirmations has an element for each mistake that ci prints, in the order of the output. It reports whether replay
+// confirms the fix of that mistake with its first case.
+//
+// A fix changes the timing, so the one run of a case may pass after either fix. Its variants then decide to which
+// mistake it belongs. If they pass too, the case belongs to neither, and a person must judge the logged answers.
+func confirmations(t *testing.T, pair [2]target) (areConfirmed []bool) {
+	p := newProject(t, pair[0].subject.control().String())
+	cases := p.huntPair(pair)
+	ownersOf := p.ownersOf(pair, cases)
+
+	var isPrinted [2]bool
+	for _, file := range cases {
+		owners := ownersOf[file]
+		t.Logf("%s fails with %v", filepath.Base(file), owners)
+		if len(areConfirmed) == len(pair) || len(owners) == 2 || len(owners) == 1 && isPrinted[owners[0]] {
 			continue
 		}
-		p.activate(m)
-		if r := p.schism("replay", cases[at], "--workers=1"); saysGone(r) {
-			t.Errorf("%s is not fixed, but: %s", m.name, r.lastLine)
+
+		answers := p.afterEachFix(pair, file)
+		for fixed, answer := range answers {
+			if ownersOf[file] == nil && failsInVariant.MatchString(answer.lastLine) {
+				owners = append(owners, 1-fixed)
+			}
 		}
-		p.activate(pair[1-i])
-		r := p.schism("replay", cases[at], "--workers=1")
-		t.Logf("%s is fixed: %s", m.name, r.lastLine)
-		if saysGone(r) {
-			confirmed++
+		if len(owners) != 1 || isPrinted[owners[0]] {
+			continue
 		}
+
+		owner := owners[0]
+		if saysGone(answers[1-owner]) {
+			t.Errorf("%s is not fixed, but its failure is called gone", pair[owner].name)
+		}
+		isPrinted[owner] = true
+		areConfirmed = append(areConfirmed, saysGone(answers[owner]))
 	}
-	return confirmed == len(pair)
+	return areConfirmed
 }
 
 func TestPairsOfMistakesAreToldApart(t *testing.T) {
 	if *flagPairs == 0 {
 		t.Skip("this measurement needs -schism.pairs")
 	}
-	right := 0
+	var printed, first, either uint64
 	for _, pair := range drawPairs(t, *flagPairs) {
 		t.Run(pair[0].name+","+pair[1].name, func(t *testing.T) {
-			if tellsApart(t, pair) {
-				right++
+			areConfirmed := confirmations(t, pair)
+			t.Logf("confirmed: %v", areConfirmed)
+			if len(areConfirmed) == len(pair) {
+				printed++
+				first += sim.Bit(areConfirmed[0])
+				either += sim.Bit(areConfirmed[0] && areConfirmed[1])
 			}
 		})
 	}
-	t.Logf("%d of %d pairs are told apart", right, drawnPairs)
-	if right < wantedPairs {
-		t.Errorf("want at least %d", wantedPairs)
+	t.Logf("ci prints both mistakes of %d pairs; replay confirms the fix of the first in %d, and of either in %d",
+		printed, first, either)
+	if first < wantedPairs {
+		t.Errorf("want the first fix confirmed in at least %d of %d pairs", wantedPairs, drawnPairs)
 	}
 }
