@@ -1,9 +1,11 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 
 	"schism/checker"
+	"schism/scenarios/internal/proofs"
 	"schism/sim"
 )
 
@@ -37,6 +39,14 @@ func (s *stage) isLasting(answers string) bool {
 // proveLasting reports whether the answers stay as they are in a rerun. It is called in the middle of a client's step,
 // so the rerun departs from the run just before that step.
 func (r *Runner) proveLasting(answers string) bool {
+	wait := cmp.Or(r.origin.options.Wait, new(proofs.Wait))
+	wait.IsNeeded = true
+	if wait.IsSkipped {
+		r.Host.Run.Notice("once a scenario had shown a lasting difference, its later runs with the same violation " +
+			"were counted without the long wait; the servers of some may only have been slow")
+		return true
+	}
+
 	seq := r.world.View().Seq() - 1
 	isLasting := r.once("lasting "+answers, func() any {
 		var last roundResult
@@ -45,7 +55,8 @@ func (r *Runner) proveLasting(answers string) bool {
 	}).(bool)
 
 	if isLasting {
-		r.Host.Run.Notice(fmt.Sprintf("servers that still differed at the end of a run were not just slow: "+
+		wait.IsInVain = true
+		r.Host.Run.Notice(fmt.Sprintf("in some runs, servers that still differed at the end were not just slow: "+
 			"in a rerun, the difference lasted for %v", maxFinalWindow))
 	}
 	return isLasting

@@ -105,7 +105,8 @@ func (r *Runner) once(question string, decide func() any) any {
 	from := &r.origin
 	// With calls, a test in steps may add to its case while the run is in progress.
 	hasFixedInputs := (from.hasSeed || from.of != nil) && from.options.Turn == nil && !r.Host.hasCalls
-	if memory == nil || r.meter == nil || !hasFixedInputs {
+	isPresumed := from.options.Wait != nil && from.options.Wait.IsSkipped && from.options.Wait.IsNeeded
+	if memory == nil || r.meter == nil || !hasFixedInputs || isPresumed {
 		return decide()
 	}
 	return memory.Recall(append(r.describeInputs(), question...), func() (any, bool) {

@@ -28,6 +28,8 @@ type Runner[R any] func(ctx context.Context, job Job) (result R, digest uint64)
 // Job describes a run.
 type Job struct {
 	Seed uint64
+	// Number counts the earlier runs of the entry. Workers have taken all of them, but may still be making some.
+	Number int
 	// IsRepeated is set in both runs of a seed that is run twice.
 	IsRepeated bool
 }
@@ -65,8 +67,8 @@ type Result[R any] struct {
 	// Spent is the real time of the run, or of both.
 	Spent time.Duration
 
-	job      int
-	decision Decision
+	job, number int
+	decision    Decision
 }
 
 // Decision is the effect of a result on the rest of a hunt.
@@ -203,6 +205,7 @@ func (h *Hunt[R]) work(s *state[R], worker int) {
 			r.Seed = e.Reseed(r.Seed)
 		}
 		job := Job{Seed: r.Seed, IsRepeated: (e.RepeatsFirst && isFirst) || Repeats(e.Name(), r.Seed)}
+		job.Number = r.number
 		r.Value, r.Differs = Try(ctx, run, job)
 		r.Spent = time.Since(start)
 		if h.Finish != nil {

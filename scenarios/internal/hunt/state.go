@@ -117,7 +117,7 @@ func (s *state[R]) take(ctx context.Context, worker int) *Result[R] {
 	s.running[worker] = job
 	place, seed := s.order.split(job)
 	entry := s.own[place]
-	return &Result[R]{Entry: entry, Seed: s.seeds[entry].At(seed), job: job}
+	return &Result[R]{Entry: entry, Seed: s.seeds[entry].At(seed), job: job, number: seed}
 }
 
 // isInOvertime reports whether some entry may still have its first run after the time limit; see Hunt.HasOvertime.

@@ -49,3 +49,12 @@ func (m *Memory) find(key [sha256.Size]byte) (result any, isKnown bool) {
 	}
 	return m.entries[i].result, true
 }
+
+// Wait controls and describes the long wait of one run for servers that differ.
+type Wait struct {
+	// IsSkipped makes the run end as if the wait had been in vain, so its violation may be a false alarm.
+	IsSkipped bool
+	// The run sets IsNeeded if its servers differ at the end of the usual window, and IsInVain if it has waited, and
+	// their answers have stayed the same.
+	IsNeeded, IsInVain bool
+}
