@@ -3,6 +3,7 @@ package steps
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -113,16 +114,21 @@ func (c *Cluster) Want(key, value string) {
 //
 //	c.Fault("crash %v", c.Leader())
 //
+// The percent sign after a number need not be doubled, so "links all loss 20%" works as it does in a schedule.
+//
 // A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s.
 func (c *Cluster) Fault(format string, args ...any) {
 	c.run.t.Helper()
-	text := fmt.Sprintf(format, args...)
+	text := fmt.Sprintf(percentage.ReplaceAllString(format, "$1%%$2"), args...)
 	line := c.run.parse(text)
 	if classify.IsCall(line) {
 		c.run.t.Fatalf("%q is no fault; for an operation, use Put, Get, Delete or Do", text)
 	}
 	c.run.add(line)
 }
+
+// percentage matches the end of a number with a single percent sign, which fmt would take for the start of a verb.
+var percentage = regexp.MustCompile(`(\d)%(\s|$)`)
 
 // MoveClock moves the wall clock of one node, backwards if d is negative. As on a real computer, that does not affect
 // its timers. The faults "drift" and "freeze" do.

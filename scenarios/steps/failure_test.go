@@ -106,7 +106,8 @@ func TestFailuresGiveTheirReasons(t *testing.T) {
 		{raft, func(c *steps.Cluster) { c.Fault("heal; 1s heal") }, "one line"},
 		{raft, func(c *steps.Cluster) { c.Fault("core {n1 n2 n3}") }, "cannot have"},
 		{raft, func(c *steps.Cluster) { c.Fault("call get x") }, "is no fault"},
-		{raft, func(c *steps.Cluster) { c.Do("fetch x") }, `"fetch x": `},
+		{raft, func(c *steps.Cluster) { c.Do("fetch x") }, `"fetch x": .*valid operations: .*get x serializable`},
+		{scenarios.Must("zab/zk/calm"), func(c *steps.Cluster) { c.Do("get x stale") }, `valid operations: .*get /x`},
 		{raft, func(c *steps.Cluster) { c.Put("x", "") }, "not empty"},
 		{raft, func(c *steps.Cluster) { c.At(0) }, "no server"},
 		{raft, func(c *steps.Cluster) { c.At(sim.Client(1)).Get("x") }, "want one server"},
@@ -252,4 +253,15 @@ func TestRapidShrinksAFailedAssertion(t *testing.T) {
 		})
 	})
 	expect(t, output, `seed 1:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *repeat   go test .* -rapid.failfile=`)
+}
+
+func TestPercentSignNeedsNoEscape(t *testing.T) {
+	r := record(t, raft, func(t testing.TB, c *steps.Cluster) {
+		c.Fault("links all loss 2% duplicate 3% within 1s")
+		c.Fault("drift %v 4%", sim.Server(1))
+		c.Fault("drift n2 5%%")
+		c.Fault("drift n3 %d%%", 6)
+		t.Error("this prints the timeline")
+	})
+	expect(t, r.log, "loss 2% duplicate 3% ", "drift n1 4%", "drift n2 5%", "drift n3 6%", "prints the timeline")
 }

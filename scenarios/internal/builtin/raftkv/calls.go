@@ -2,6 +2,7 @@ package raftkv
 
 import (
 	"errors"
+	"fmt"
 
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
@@ -18,7 +19,11 @@ type dialect struct{ client *kvserver.Client }
 func (dialect) Translate(op calls.Operation) (any, error) {
 	switch op.Verb {
 	case "":
-		return kvapi.ParseOp(op.Text)
+		own, err := kvapi.ParseOp(op.Text)
+		if err != nil {
+			return nil, fmt.Errorf("%w (valid operations: put x 1, get x, get x serializable, delete x)", err)
+		}
+		return own, nil
 	case calls.Put:
 		return kvapi.Op{Kind: kvapi.Put, Span: kvapi.Span{Key: op.Key}, Value: op.Value}, nil
 	}

@@ -30,7 +30,12 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 	case calls.Delete:
 		return requestFor("delete", op)
 	}
-	return zkapi.ParseOp(op.Text)
+
+	own, err := zkapi.ParseOp(op.Text)
+	if err != nil {
+		return nil, fmt.Errorf("%w (valid operations: put x 1, get x, get /x, delete x, create /x 1)", err)
+	}
+	return own, nil
 }
 
 // requestFor returns the request with the given verb for the key and the value of op.
