@@ -4,27 +4,43 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/steps"
 )
 
-// TestPropertiesPageQuotesTheTest compares the code in properties.md with the test that runs it. A test in
-// scenarios/outside runs the first block.
-func TestPropertiesPageQuotesTheTest(t *testing.T) {
-	source := read(t, "../scenarios/rapidtest/quorum_test.go")
-	source = strings.Replace(source, "package rapidtest_test", "package demo", 1) // the package of the README
-	page := read(t, "guides/properties.md")
-	for _, block := range regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(page, -1)[1:] {
-		if !strings.Contains(source, block[1]) {
-			t.Errorf("quorum_test.go does not have\n%s", block[1])
+// TestPagesQuoteTheStepsThatFindBugs compares two functions of the pages with those that the tests of the package steps
+// run on broken servers.
+func TestPagesQuoteTheStepsThatFindBugs(t *testing.T) {
+	source := read(t, "../scenarios/steps/story_test.go")
+	for page, name := range map[string]string{"../README.md": "updateAndDelete", "guides/properties.md": "walk"} {
+		function := regexp.MustCompile(`(?s)func ` + name + `\(.*?\n}\n`).FindString(source)
+		if function == "" || !strings.Contains(read(t, page), function) {
+			t.Errorf("%s lacks the function %s of story_test.go:\n%s", page, name, function)
 		}
 	}
 }
 
-func TestStepsPageQuotesTheTest(t *testing.T) {
-	source := read(t, "../scenarios/steps/story_test.go")
-	blocks := regexp.MustCompile("```go\n((?s:.*?))```\n").FindAllStringSubmatch(read(t, "guides/steps.md"), -1)
-	for _, block := range blocks[:2] {
-		if !strings.Contains(source, block[1]) || strings.Count(block[1], "\n") > 25 {
-			t.Errorf("want at most 25 lines of story_test.go, got\n%s", block[1])
-		}
+// TestExperimentsOfTheREADMEWork tries each fault of the first table as a step, and each flag of the second.
+func TestExperimentsOfTheREADMEWork(t *testing.T) {
+	page := strings.ReplaceAll(read(t, "../README.md"), `\|`, "|")
+	table := regexp.MustCompile(`undo it with \|\n(\|.*\n)+`).FindString(page)
+	faults := regexp.MustCompile("`(.+?)`").FindAllStringSubmatch(table, -1)
+	flags := regexp.MustCompile("\\| `(--.+)` \\|\n").FindAllStringSubmatch(page, -1)
+	if len(faults) == 0 || len(flags) == 0 {
+		t.Fatal("README.md lacks a table of experiments")
+	}
+
+	for _, name := range []string{"raft/kv/calm", "zab/zk/calm"} {
+		t.Run(name, func(t *testing.T) {
+			c := steps.Start(t, scenarios.Must(name))
+			for _, fault := range faults {
+				c.Fault(fault[1])
+			}
+		})
+	}
+	for _, flag := range flags {
+		breaksQuorum := strings.Contains(flag[1], "half-is-enough")
+		(&session{t}).output("run raft/kv/calm "+flag[1], breaksQuorum)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// TestPropertyTestsFindTheTutorialsBug puts the register of the tutorial and the first tests of properties.md into an
+// TestPropertyTestsFindTheTutorialsBug puts the register of the tutorial and its tests in properties.md into an
 // empty module. Both tests must find the bug, and print commands that repeat it.
 func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
 	dir := t.TempDir()
@@ -25,7 +25,7 @@ func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(filepath.Join(dir, file), firstGoBlock.FindSubmatch(text)[1], 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, file), registerBlock.FindSubmatch(text)[1], 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -45,4 +45,5 @@ func TestPropertyTestsFindTheTutorialsBug(t *testing.T) {
 	}
 }
 
-var firstGoBlock = regexp.MustCompile("```go\n((?s:.*?))```\n")
+// registerBlock matches a file of the package register.
+var registerBlock = regexp.MustCompile("```go\n((?://.*\n)*package register\n(?s:.*?))```\n")

@@ -23,7 +23,7 @@ func updateAndDelete(t *testing.T, c *steps.Cluster) {
 	if err := c.At(old).Put("color", "green"); err == nil {
 		t.Error("two of five servers have accepted a write")
 	}
-	c.Must(c.At(c.Leader()).Delete("color"))
+	c.Must(c.At(c.Leader()).Delete("color")) // the other three elect a leader
 
 	c.Fault("heal")
 	c.Want("color", "")
