@@ -122,6 +122,33 @@ func TestLastingFailureIsProvedOnce(t *testing.T) {
 	}
 }
 
+func TestCIProvesTheDivergenceOfAScenarioOnce(t *testing.T) {
+	ci := func(behind time.Duration, workers int) *scenarios.HuntReport {
+		w := services.Workload{Model: "set", Level: "eventual", PerClient: []int{4}}
+		table := scenarios.Table{scenario(hinderedProgram(w, func(id sim.NodeID, now sim.Time, m sim.Message) bool {
+			return id == sim.Server(3) && m.Kind() == "Log" && now < sim.Time(behind)
+		}), "calm")}
+		plan := table.NewPlan()
+		plan.Hunt = &scenarios.HuntOptions{Seeds: scenarios.Seeds{First: 1, Last: 3}, Workers: workers, KeepGoing: true}
+		plan.ChoosesSeeds = true
+		plan.Shard = scenarios.Shard{Index: 1, Of: 1}
+		table.Drive(t.Context(), plan)
+		return plan.Report
+	}
+
+	for _, workers := range []int{1, 3} {
+		r := ci(time.Hour, workers)
+		g := r.Groups()[0]
+		if g.Runs != 3 || g.Best.Seed != 1 || len(r.Samples) != 1 ||
+			!strings.Contains(fmt.Sprint(r.Notices), "without the long wait") {
+			t.Errorf("%d workers: %+v, %d samples, %q", workers, g, len(r.Samples), r.Notices)
+		}
+	}
+	if r := ci(2*time.Minute, 3); len(r.Findings) > 0 {
+		t.Errorf("slow servers have the findings %v", r.Findings)
+	}
+}
+
 func TestCaseWithATurnAndWithoutProbesHasAVerdict(t *testing.T) {
 	y := hinderedProgram(services.Workload{Level: "eventual"}, func(sim.NodeID, sim.Time, sim.Message) bool {
 		return false
