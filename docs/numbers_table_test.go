@@ -30,12 +30,14 @@ const (
 
 // The pages that several lists refer to.
 const (
-	defaultsPage  = "reference/default-scenarios.md"
-	hostPage      = "reference/host.md"
-	labsPage      = "guides/labs.md"
-	maelstromPage = "reference/maelstrom.md"
-	testPage      = "reference/test.md"
-	upgradingPage = "guides/upgrading.md"
+	defaultsPage   = "reference/default-scenarios.md"
+	heuristicsPage = "contributing/heuristics.md"
+	hostPage       = "reference/host.md"
+	internalsPage  = "contributing/program-internals.md"
+	labsPage       = "guides/labs.md"
+	maelstromPage  = "reference/maelstrom.md"
+	testPage       = "reference/test.md"
+	upgradingPage  = "guides/upgrading.md"
 )
 
 func statementsOfTutorials(r sourceReader) []statement {
@@ -54,7 +56,7 @@ func statementsOfTutorials(r sourceReader) []statement {
 		states(goTests, "makes {} extra runs", r.constant(gotestDir+"variants.go", "defaultVariants")),
 		states(testPage, "each of at least {} seeds", r.constant(gotestDir+"tally.go", "enoughSeeds")),
 		states(testPage, "progress every {} seconds", r.constant(gotestDir+"progress.go", "progressInterval")),
-		states(testPage, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
+		states(resultsPage, "or {} GiB of memory", r.constant(programsDir+"internal/solo/solo.go", "memory")),
 		states(testPage, "a delay of {} ms or more", countedPause+int64(time.Millisecond)),
 
 		states("start/your-server.md", "runs them all for {} minutes",
@@ -157,7 +159,8 @@ func statementsOfReference(r sourceReader) []statement {
 		states(faults, "recover {} s after the last fault, which must end within {} minutes",
 			r.constant(script, "RecoverAfter"), r.constant(script, "MaxLength")),
 		states(faults, "does so for at least {} s,", r.constant(script, "triggerWait")),
-		states(faults, "pauses of up to {} s,", r.constant(internalDir+"observe/writegap/writegap.go", "Pause")),
+		states(heuristicsPage, "pauses of up to {} s,",
+			r.constant(internalDir+"observe/writegap/writegap.go", "Pause")),
 		states(faults, "with at most {} operations", r.constant(harnessDir+"story_examples.go", "maxShownOps")),
 		states(faults, "can have up to {} servers", r.constant(harnessDir+"experiment.go", "maxBuiltInServers")),
 
@@ -170,7 +173,7 @@ func statementsOfReference(r sourceReader) []statement {
 		states("guides/hunts.md", "gets up to {} s more", r.constant("cmd/schism/command/supervise.go", "cancelGrace")),
 		states("guides/hunts.md", "After at least {} such runs",
 			r.constant(internalDir+"masking/masking.go", "leastHopelessRuns")),
-		states("guides/debugging.md", "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
+		states(internalsPage, "stays for up to {} days", r.constant(cache, "maxUnusedSource")),
 		states(commandPage, "terminal. The default is {}.",
 			r.constant(internalDir+"failure/explain/program.go", "programWidth")),
 
@@ -195,17 +198,18 @@ func statementsOfPrograms(r sourceReader) []statement {
 	return []statement{
 		states(page, "still running {} s later", r.constant(internalDir+"classify/stops.go", "GracePeriod")),
 		states(page, "`Limits.Goroutines` to {}.", r.literal(commandDir+"init_test.go.txt", "Goroutines: …}},")),
-		states(page, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
+		states(heuristicsPage, "from {} ms before SIGTERM", r.constant(nodeDir+"shutdown.go", "drainTime")),
 		states(upgradingPage, "the latest edition, {}.", r.constant(internalDir+"edition/edition.go", "Latest")),
-		states(page, "avoid that server for {} s.", r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
-		states(page, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
+		states(heuristicsPage, "avoid that server for {} s.",
+			r.constant(harnessDir+"readyclient_attempts.go", "avoidFor")),
+		states(heuristicsPage, "read again, up to {} times", r.constant(harnessDir+"lateprobes.go", "maxReprobes")),
 		states(page, "counts as ready after {} s ", r.constant(programsDir+"formation.go", "defaultPause")),
 		states(page, "reserves the first {} s ", r.constant(programsDir+"formation.go", "defaultWithin")),
 		states(page, "takes longer than {} s ", r.constant(internalDir+"maintenance/maintenance.go", "defaultWithin")),
 		states(hostPage, "each server is {} ms ahead", r.constant(nodeDir+"offset.go", "spreadStep")),
 		states(hostPage, "delays goroutines by up to {} ms", lags[len(lags)-1]),
-		states(defaultsPage, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),
-		states(hostPage, "suspended for up to {} ms",
+		states(heuristicsPage, "finds the lines in {} runs", r.constant("scenarios/usual_lines.go", "listingSeeds")),
+		states(internalsPage, "suspended for up to {} ms",
 			r.literal(spin, "maxSkip = millisecond, … * millisecond").(int64)*int64(time.Millisecond)),
 		states(hostPage, "after {} s of retransmissions",
 			time.Duration(r.constant(nodeDir+"timeout.go", "retryLimit").(int64)).Round(time.Second)),
@@ -225,9 +229,9 @@ func statementsOfCosts(r sourceReader) []statement {
 		states(commandPage, "The default is {} minutes, but", runLimit),
 		states(upgradingPage, "After {} minutes of CPU time", runLimit),
 		states(hostPage, "Once a run has used {} CPU seconds", notice),
-		states(hostPage, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
+		states(internalsPage, "reports again after {} s,", notice*r.constant(expense+"meter.go", "longFactor").(int64)),
 		states(hostPage, "has at least {} goroutines", r.constant(expense+"notice.go", "manyGoroutines")),
-		states(hostPage, "less than a millisecond {} times in a row",
+		states(internalsPage, "less than a millisecond {} times in a row",
 			r.constant(programsDir+"internal/guest/kernel/schedule.go", "maxNaps")),
 		states(maelstromPage, "has {} such goroutines, or after {} CPU seconds",
 			r.constant(maelstromDir+"cluster/cluster.go", "maxPollers"),

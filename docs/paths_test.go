@@ -50,3 +50,28 @@ func TestSourcesNameExistingPages(t *testing.T) {
 		}
 	}
 }
+
+// TestContributorsPagesNameExistingCode looks for each Go file and each test that the recipes name.
+func TestContributorsPagesNameExistingCode(t *testing.T) {
+	files := sources(t)
+	tests := map[string]bool{}
+	for _, file := range files {
+		if strings.HasSuffix(file, "_test.go") {
+			for _, name := range captures(`func (Test\w+)`, read(t, file)) {
+				tests[name] = true
+			}
+		}
+	}
+	paths := filepath.ToSlash(strings.Join(files, "\n")) + "\n"
+
+	for _, page := range pages(t) {
+		if filepath.Dir(page) != "contributing" {
+			continue
+		}
+		for _, name := range captures("`(Test[A-Z]\\w+|[\\w/]+\\.go)`", read(t, page)) {
+			if !tests[name] && !strings.Contains(paths, "/"+name+"\n") {
+				t.Errorf("%s names %s, which does not exist", page, name)
+			}
+		}
+	}
+}

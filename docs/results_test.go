@@ -1,0 +1,112 @@
+package docs
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"schism/cmd/schism/command"
+	"schism/scenarios"
+	"schism/scenarios/ending"
+)
+
+const resultsPage = "reference/results.md"
+
+// resultRow is a row of the table in resultsPage. Its code is the exit code without any flag.
+type resultRow struct {
+	subcommands []string
+	code        string
+}
+
+// resultRows maps each word of the table to its first row.
+func resultRows(t *testing.T) map[string]resultRow {
+	t.Helper()
+	rows := map[string]resultRow{}
+	for _, line := range slices.Backward(captures("(?m)^\\| (`.*)$", read(t, resultsPage))) {
+		cells := strings.Split(line, " | ")
+		code, _, _ := strings.Cut(cells[2], ";")
+		for _, word := range captures("`(.+?)`", cells[0]) {
+			rows[word] = resultRow{strings.Split(cells[1], ", "), code}
+		}
+	}
+	return rows
+}
+
+// wordSources lists the places in which the source spells the words of a result. The group of each pattern has string
+// literals, which begin with these words.
+var wordSources = []struct{ file, pattern string }{
+	{"checker/verdict.go", `(?s)Verdict\) String\(\) string \{(.*?)\n\}`},
+	{internalDir + "result/verdict.go", `(?s)VerdictWord\(\) string \{(.*?)\n\}`},
+	{internalDir + "result/result.go", `statusNames = (.*)`},
+	{internalDir + "result/findings.go", `(?s) label\(\) string \{(.*?)\n\}`},
+	{"scenarios/hunt_result.go", `\.Label = (.*)`},
+	{"scenarios/hunt_report.go", `label :?= (.*)`},
+	{"scenarios/corpus.go", `return ("[a-z ]+: ")`},
+	{"scenarios/corpus_conclusion.go", `\.Conclusion = (?:fmt.Sprintf\()?(".*?")`},
+	{harnessDir + "divergence.go", `("[A-Z ]+:.*?")`},
+	{commandDir + "replay_case.go", `summary = (".*?")`},
+	{gotestDir + "outcome.go", `(?s)status\) String\(\) string \{(.*?)\n\}`},
+	{gotestDir + "evidence.go", `("[a-z ]+: %s.*?")`},
+	{gotestDir + "evidence.go", `add\(\w+, ".*case", (".*")`},
+}
+
+func TestResultsListEachWord(t *testing.T) {
+	printed := map[string]bool{}
+	for _, s := range wordSources {
+		code := strings.Join(captures(s.pattern, read(t, "../"+s.file)), "\n")
+		if code == "" {
+			t.Errorf("%s has no match of %s; correct wordSources", s.file, s.pattern)
+		}
+		for _, literal := range captures(`"(.*?)"`, code) {
+			if word, _, _ := strings.Cut(literal, ":"); word != "" {
+				printed[strings.ToLower(strings.TrimSpace(word))] = true
+			}
+		}
+	}
+
+	if diff := cmp.Diff(slices.Sorted(maps.Keys(printed)), slices.Sorted(maps.Keys(resultRows(t)))); diff != "" {
+		t.Errorf("%s lists other words than the source prints (-source +page):\n%s", resultsPage, diff)
+	}
+}
+
+func TestResultsNameExistingSubcommands(t *testing.T) {
+	var help strings.Builder
+	command.Run(scenarios.All, []string{"help"}, &help, io.Discard)
+	for word, row := range resultRows(t) {
+		for _, name := range row.subcommands {
+			if !strings.Contains(help.String(), "\n  "+name+" ") {
+				t.Errorf("%s: %s: there is no subcommand %q", resultsPage, word, name)
+			}
+		}
+	}
+}
+
+func TestResultsHaveTheExitCodesOfHunts(t *testing.T) {
+	rows := resultRows(t)
+	expect := func(word, subcommand string, r *scenarios.Result) {
+		if row := rows[word]; row.code != fmt.Sprint(r.ExitCode()) || !slices.Contains(row.subcommands, subcommand) {
+			t.Errorf("%s: %s: got %v, want %s with the exit code %d", resultsPage, word, row, subcommand, r.ExitCode())
+		}
+	}
+
+	for status := scenarios.ResultPassed; status <= scenarios.ResultFailed; status++ {
+		check := &scenarios.ResultCheck{Runs: 1}
+		check.Fail(scenarios.ResultFailure{Status: status})
+		r := &scenarios.Result{Checks: []*scenarios.ResultCheck{check}, End: ending.Complete}
+		if status != scenarios.ResultStale { // hunt replays no cases
+			expect(r.VerdictWord(), "hunt", r)
+		}
+
+		r.IsCI = true
+		expect(status.String(), "ci", r)
+		expect(r.VerdictWord(), "ci", r)
+
+		r.End = ending.Interrupt
+		expect(r.VerdictWord(), "ci", r)
+	}
+}
