@@ -40,3 +40,12 @@ func TestFlagsMoveWithAllTheirLines(t *testing.T) {
 		t.Errorf("the page differs (-want +got):\n%s", diff)
 	}
 }
+
+func TestCommandAloneNamesPartitionsAndQuorums(t *testing.T) {
+	var out strings.Builder
+	schism.run([]string{}, &out, &out)
+	opening, _, _ := strings.Cut(out.String(), "Usage:")
+	if !strings.Contains(opening, "partitions") || !strings.Contains(opening, "quorum") {
+		t.Errorf("got\n%s", opening)
+	}
+}
