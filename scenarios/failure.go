@@ -89,15 +89,20 @@ func (f *Failure) account(told *Report, causes *Slice) brief.Report {
 	return b
 }
 
-// columns returns the width that the variable COLUMNS leaves for the message, or 0. The output of a test or of CI is
-// no terminal that could be asked.
+// columns returns the width that the variable COLUMNS leaves for the message, or else that of a test or of the
+// report. The output of a test or of CI is no terminal that could be asked.
 func (f *Failure) columns() int {
 	const testIndent = 8
 	columns, err := strconv.Atoi(os.Getenv("COLUMNS"))
-	if err != nil || columns <= testIndent {
-		return 0
+	switch {
+	case err == nil && columns > testIndent:
+		return columns - testIndent*int(sim.Bit(f.Test != ""))
+	case f.Test != "":
+		return brief.IndentedWidth
+	case f.Report != nil:
+		return f.Report.Columns
 	}
-	return columns - testIndent*int(sim.Bit(f.Test != ""))
+	return 0
 }
 
 // shrinking returns the lines on the result of shrinking, whose run is small, or "" if there was none. The settings of

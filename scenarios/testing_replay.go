@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/brief"
 	"schism/scenarios/internal/checkout"
 	"schism/scenarios/internal/testconfig"
 	"schism/scenarios/wholefile"
@@ -197,6 +198,7 @@ func (k *CorpusCase) testFailure(strict bool, replay string) (string, error) {
 		return fmt.Sprintf("%s is stale:\n  %s\nsave     %s", k.File, mismatches, save), nil
 	}
 	r.Report.Replay = replay
+	r.Report.Columns = brief.IndentedWidth
 	var text strings.Builder
 	if k.isRequested() {
 		err = r.Report.WriteStory(&text)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"schism/scenarios/internal/brief"
 	"schism/sim/printable"
 )
 
@@ -53,15 +54,17 @@ func (r *Recording) WriteText(w io.Writer) error {
 
 // writeCause writes the rule of the first violation, the steps that broke it, and the passing run.
 func (r *Recording) writeCause(w io.Writer) {
+	var report brief.Report
 	if r.Rule != nil {
-		fmt.Fprintf(w, "  rule: %s\n", r.Rule.Rule)
+		report.Rule = r.Rule.Rule
 	}
-	for n, step := range r.Cause {
-		fmt.Fprintf(w, "%3d. at %s %s\n", n+1, step.At, step.Text)
+	for _, step := range r.Cause {
+		report.Steps = append(report.Steps, fmt.Sprintf("at %s %s", step.At, step.Text))
 	}
 	if r.Passing != nil {
-		fmt.Fprintf(w, "  %s\n", r.Passing.Text)
+		report.Passing = r.Passing.Text
 	}
+	io.WriteString(w, report.Cause())
 }
 
 // host returns the name of a node, "faults" for the world.

@@ -25,13 +25,9 @@ func fitLog(writers ...io.Writer) (end func()) {
 	return func() { set(false) }
 }
 
-var (
-	// wholeInLog matches the lines that scripts search for, or that end with a command or a path.
-	wholeInLog = regexp.MustCompile(
-		`^(\S+: found: )? *(VIOLATION|(also|earlier|page|logs|replay|inspect)  |\S+; replay: )`)
-	// headInLog is firstColumn, or the number of a step.
-	headInLog = regexp.MustCompile(`^ +\d+\. |` + firstColumn.String())
-)
+// wholeInLog matches the lines that scripts search for, or that end with a command or a path.
+var wholeInLog = regexp.MustCompile(
+	`^(\S+: found: )? *(VIOLATION|(also|earlier|page|logs|replay|inspect)  |\S+; replay: )`)
 
 // fitted returns text with its long lines broken.
 func (o *output) fitted(text string) string {
@@ -43,7 +39,7 @@ func (o *output) fitted(text string) string {
 			b.WriteString(line)
 			continue
 		}
-		b.WriteString(log.wrapAfter(headInLog.FindString(content), content) + line[len(content):])
+		b.WriteString(log.wrap(content) + line[len(content):])
 	}
 	return b.String()
 }

@@ -12,7 +12,7 @@ import (
 // reportLines matches a report from its headline to its last numbered step. anyCommand matches each way to repeat a
 // run.
 var (
-	reportLines = regexp.MustCompile(`(?m)^.*\n *VIOLATION \S+: .*\n +rule: .*\n( +\d+\. at .*\n)+`)
+	reportLines = regexp.MustCompile(`(?m)^.*\n *VIOLATION \S+: .*\n +rule: .*\n((.*\n)? +\d+\. at .*\n)+`)
 	anyCommand  = regexp.MustCompile(`(?m)\b(cell (run|replay|hunt|explain|shrink|diverge)|go test) .*$`)
 )
 

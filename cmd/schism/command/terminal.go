@@ -65,7 +65,7 @@ func (s screen) Write(p []byte) (int, error) {
 // render returns text as it is shown. It escapes control characters first, so that only its own reach the terminal.
 func (s screen) render(text string) string {
 	var b strings.Builder
-	for line := range strings.Lines(printable.Text(text)) {
+	for line := range strings.Lines(s.rejoined(printable.Text(text))) {
 		content, ended := strings.CutSuffix(line, "\n")
 		content = s.wrap(content)
 		if s.colour {
@@ -78,6 +78,35 @@ func (s screen) render(text string) string {
 		}
 	}
 	return b.String()
+}
+
+// causeLine matches the first line of a rule, a step or the passing run in a report, and captures its indentation.
+var causeLine = regexp.MustCompile(`^( *)  (rule: |\d\. at |the run passes )`)
+
+// rejoined undoes the breaks in the steps of a report that was laid out for a wider screen. Otherwise, long and short
+// lines would alternate.
+func (s screen) rejoined(text string) string {
+	var lines []string
+	for line := range strings.Lines(text) {
+		last := len(lines) - 1
+		if last < 0 || !s.continuesWideStep(lines[last], line) {
+			lines = append(lines, line)
+			continue
+		}
+		lines[last] = strings.TrimSuffix(lines[last], "\n") + " " + strings.TrimLeft(line, " ")
+	}
+	return strings.Join(lines, "")
+}
+
+// continuesWideStep reports whether the line next continues a step that is too wide for the screen.
+func (s screen) continuesWideStep(step, next string) bool {
+	const longWord = 50 // a report may break such a word in the middle
+	m := causeLine.FindStringSubmatch(step)
+	if m == nil || s.width == 0 || utf8.RuneCountInString(step) <= s.width+len("\n") {
+		return false
+	}
+	indent := len(next) - len(strings.TrimLeft(next, " "))
+	return indent == len(m[1]+"  1. ") && len(step)-strings.LastIndex(step, " ") < longWord
 }
 
 // commandLine matches the label of a command, which must stay in one piece to be pasted.
@@ -100,8 +129,9 @@ var highlights = []struct {
 	{regexp.MustCompile(`^(  )(t=[0-9.]+s)`), "2"},
 }
 
-// firstColumn matches the start of a line up to its main text: the indentation, and a label that two spaces follow.
-var firstColumn = regexp.MustCompile(`^ *(?:notation |\S+(?: \S+){0,2}  +)?`)
+// firstColumn matches the start of a line up to its main text: the indentation, and the number of a step or a label
+// that two spaces follow.
+var firstColumn = regexp.MustCompile(`^ +\d+\. |^ *(?:notation |\S+(?: \S+){0,2}  +)?`)
 
 // leastWidth is the width below which lines are left to the terminal.
 const leastWidth = 40
@@ -111,13 +141,11 @@ var lastColumn = regexp.MustCompile(`   (\S.{0,30})$`)
 
 // wrap breaks a line at spaces so that it fits the screen, unless a word or a command does not. The further lines begin
 // below its main text, or with a small indentation if that would take more than half of the width.
-func (s screen) wrap(line string) string { return s.wrapAfter(firstColumn.FindString(line), line) }
-
-// wrapAfter is wrap for a line whose main text follows the prefix head.
-func (s screen) wrapAfter(head, line string) string {
+func (s screen) wrap(line string) string {
 	if s.width < leastWidth || utf8.RuneCountInString(line) <= s.width || commandLine.MatchString(line) {
 		return line
 	}
+	head := firstColumn.FindString(line)
 	indent := utf8.RuneCountInString(head)
 	if indent < 4 || indent > s.width/2 {
 		indent = 4

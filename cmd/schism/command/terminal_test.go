@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,5 +38,32 @@ func TestColourIsTheOnlyControlOnATerminal(t *testing.T) {
 	if strings.Contains(plain, "\x1b") || !strings.Contains(coloured, "verdict \x1b[1;31mINVALID\x1b[0m") ||
 		regexp.MustCompile("\x1b\\[[0-9;]*m").ReplaceAllString(coloured, "") != plain {
 		t.Errorf("got %q and %q", plain, coloured)
+	}
+}
+
+func TestStepsFitALogInEverySubcommand(t *testing.T) {
+	t.Chdir(t.TempDir())
+	step := regexp.MustCompile(`(?m)^ +(rule:|\d\. at) .*`)
+	Run(scenarios.All, strings.Fields("save raft/kv/canary --seed 2 -o a.txtar"), io.Discard, io.Discard)
+	for _, args := range []string{"run raft/kv/canary --seed 2", "hunt raft/kv/canary --seeds 2", "replay a.txtar",
+		"show a.txtar --format text -o -"} {
+		var out strings.Builder
+		Run(scenarios.All, strings.Fields(args), &out, &out)
+		if !regexp.MustCompile(`commits entry 6 .*\n {5,9}\w.* cut off from n3 n4\n`).MatchString(out.String()) {
+			t.Errorf("%s lacks the end of the long step:\n%s", args, &out)
+		}
+		for _, line := range step.FindAllString(out.String(), -1) {
+			if utf8.RuneCountInString(line) > logWidth {
+				t.Errorf("%s: this step is too long: %s", args, line)
+			}
+		}
+	}
+}
+
+func TestNarrowTerminalBreaksStepsAfresh(t *testing.T) {
+	const text = "  1. at 1s n1 writes the value to a file of its own;\n     it is not synced\n  2. at 2s n1 stops\n"
+	const want = "  1. at 1s n1 writes the value to a file\n     of its own; it is not synced\n  2. at 2s n1 stops\n"
+	if got := (screen{width: 40}).render(text); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }

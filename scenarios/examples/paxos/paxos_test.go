@@ -154,7 +154,8 @@ func TestReportsShowTheContradictingSteps(t *testing.T) {
 	} {
 		y := c.bug.system()
 		y.HarmOnly = true
-		if text := planted.Find(t, y, c.scenario, c.violation).Failure(); !regexp.MustCompile(want).MatchString(text) {
+		text := strings.ReplaceAll(planted.Find(t, y, c.scenario, c.violation).Failure(), "\n     ", " ")
+		if !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("the report lacks %s:\n%s", want, text)
 		}
 	}

@@ -36,9 +36,16 @@ type Report struct {
 	Notes string
 	// Command repeats the failure. If it does something else, such as comparing two runs, Label is the word before it.
 	Command, Label string
-	// Width, if not 0, is the number of columns beyond which the lines before Notes continue on the next.
+	// Width, if not 0, is the number of columns beyond which the lines before Notes continue on the next. If it is
+	// 0, only Rule, Steps and Passing are broken, at IndentedWidth.
 	Width int
 }
+
+// IndentedWidth is the width of a report that fits 120 columns with the deepest usual indentation, that of a subtest.
+const IndentedWidth = 120 - 12
+
+// stepIndent is the indentation of the further lines of a step.
+const stepIndent = len("  1. ")
 
 // String returns the text of the report.
 func (r Report) String() string {
@@ -49,10 +56,10 @@ func (r Report) String() string {
 	for i, violation := range r.Violations {
 		b.WriteString("VIOLATION " + violation + "\n")
 		if i == 0 {
-			r.writeCause(&b)
+			b.WriteString(r.Cause())
 		}
 	}
-	text := Wrap(b.String(), r.Width, len("  1. ")) + r.Notes
+	text := Wrap(b.String(), r.Width, stepIndent) + r.Notes
 	if r.Command == "" {
 		return text
 	}
@@ -68,8 +75,9 @@ func (r Report) WithoutSteps(where string) Report {
 	return r
 }
 
-// writeCause writes the lines below the first violation.
-func (r Report) writeCause(b *strings.Builder) {
+// Cause returns the lines below the first violation.
+func (r Report) Cause() string {
+	b := new(strings.Builder)
 	if r.Rule != "" {
 		fmt.Fprintf(b, "  rule: %s\n", r.Rule)
 	}
@@ -79,6 +87,7 @@ func (r Report) writeCause(b *strings.Builder) {
 	if r.Passing != "" {
 		fmt.Fprintf(b, "  %s\n", r.Passing)
 	}
+	return Wrap(b.String(), cmp.Or(r.Width, IndentedWidth), stepIndent)
 }
 
 // Wrap breaks the lines of text that are wider than width, and indents their continuations. A width of 0 is no limit.

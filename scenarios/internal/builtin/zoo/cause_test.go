@@ -58,7 +58,8 @@ func TestReportsOpenWithTheirCause(t *testing.T) {
 			`c2 takes the lock.*lease 20002 has reached its deadline.*c2 is paused.*c4 takes the lock`},
 	} {
 		r := scenarios.Must(test.scenario).Run(test.seed, harness.Options{})
-		opening := strings.Join(strings.Split(r.Failure(), "\n")[:6], "\n")
+		unbroken := strings.ReplaceAll(r.Failure(), "\n     ", " ")
+		opening := strings.Join(strings.Split(unbroken, "\n")[:6], "\n")
 		if !regexp.MustCompile("(?s)" + test.want).MatchString(opening) {
 			t.Errorf("%s does not open with %s:\n%s", test.scenario, test.want, opening)
 		}

@@ -1,6 +1,7 @@
 package reporttest
 
 import (
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +17,7 @@ func stepsOf(t *testing.T, c *scenarios.Case) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	slice.Width = 0
+	slice.Width = math.MaxInt
 	if len(slice.Cause) > 8 {
 		t.Errorf("there are %d steps:\n%s", len(slice.Cause), r.Opening(slice))
 	}
@@ -70,6 +71,7 @@ func TestTheWriteThatBringsAValueBackIsAStep(t *testing.T) {
 		if !slice.Overwritten || !slice.NeedsLoss {
 			t.Errorf("%+v: Overwritten is %v, and NeedsLoss %v", test, slice.Overwritten, slice.NeedsLoss)
 		}
+		slice.Width = math.MaxInt
 		wantNone(t, r.Explained(slice), "stale", "this involved only")
 	}
 }

@@ -5,6 +5,7 @@
 package reporttest
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -59,6 +60,7 @@ func reportOn(t *testing.T, c *scenarios.Case) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	slice.Width = math.MaxInt
 	var text string
 	for line := range strings.Lines(r.Opening(slice) + slice.String()) {
 		text += strings.Join(strings.Fields(line), " ") + "\n"
