@@ -3,9 +3,7 @@ package scenarios
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"schism/checker"
@@ -106,35 +104,9 @@ func (a Activity) isolations() string {
 // Covered returns a few lines on the work of the hunt: its Operations, its Activity, its Code if that was counted,
 // and its ChecksOff.
 func (r *HuntReport) Covered() []string {
-	return slices.Concat(r.work(), r.linesLeft(), r.Code.neverRan(), r.checksOffLines())
-}
-
-// work returns the lines of Covered that count the work which the hunt has done.
-func (r *HuntReport) work() (lines []string) {
-	if r.Operations.Called > 0 {
-		lines = append(lines, r.Operations.String())
-	}
-	if updates := r.updatesOfProgramRun(); updates > 0 {
-		line := "an average run completed " + printable.Count(updates, "update")
-		if !slices.ContainsFunc(r.Tallies, func(t Tally) bool { return drawsLimits(t.Scenario, updates) }) {
-			line += ": in Settings, draw both the usual snapshot limit and one well below that"
-		}
-		lines = append(lines, line)
-	}
-	if r.Runs > 0 && r.Activity.Runs == r.Runs {
-		lines = append(lines, r.Activity.String())
-	}
-	if r.Audits.Histories > 0 {
-		lines = append(lines, r.Audits.String())
-	}
-	lines = append(lines, r.bySystem(func(sum *HuntSummary) []string {
-		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Activity.LeaderOverlap.Figure(),
-			sum.Lines.Figure(), sum.Raft.figure()}
-	})...)
-	if r.Code != nil {
-		lines = append(lines, r.Code.summary())
-	}
-	return lines
+	var work figureList
+	r.addWork(&work)
+	return slices.Concat(work.all, r.linesLeft(), r.Code.neverRan(), r.checksOffLines())
 }
 
 // linesLeft returns the texts that name the lines at which the scenario every-line has not crashed.
@@ -158,40 +130,6 @@ func (r *HuntReport) bySystem(textsOf func(sum *HuntSummary) []string) (lines []
 		}
 	}
 	return lines
-}
-
-// updatesOfProgramRun returns the mean number of successful updates in a run of a whole program, or 0 if the hunt has
-// none. The default limits of real servers are thousands of entries, so that no run would reach a snapshot.
-func (r *HuntReport) updatesOfProgramRun() int {
-	var updates, runs int
-	for _, t := range r.Tallies {
-		if p := &t.Scenario.System.Protocol; p.Goroutines && !p.Deployment.FromFlags {
-			updates += t.Operations.UpdatesSucceeded
-			runs += t.Runs
-		}
-	}
-	return updates / max(1, runs)
-}
-
-// limitName matches the usual names of a setting that bounds the log of a server.
-var limitName = regexp.MustCompile(`(?i)snap|compact|checkpoint`)
-
-// drawsLimits reports whether the test seems to draw several limits for snapshots. The name of a setting may show that,
-// or else numbers on both sides of the updates in a run.
-func drawsLimits(s *Scenario, updates int) bool {
-	for name, values := range s.System.Protocol.Deployment.Settings { // order: any match decides
-		var hasLow, hasHigh bool
-		for _, value := range values {
-			if n, err := strconv.Atoi(value); err == nil {
-				hasLow = hasLow || n < updates
-				hasHigh = hasHigh || n >= updates
-			}
-		}
-		if hasLow && hasHigh || len(values) > 1 && limitName.MatchString(name) {
-			return true
-		}
-	}
-	return false
 }
 
 // Operations counts the operations that clients called in several runs.

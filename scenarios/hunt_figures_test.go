@@ -157,6 +157,7 @@ func TestAdviceOnSnapshotsEndsOnceItIsFollowed(t *testing.T) {
 		words := strings.Fields(setting)
 		s := new(scenarios.Scenario)
 		s.System.Protocol.Goroutines = true
+		s.System.Protocol.Deployment.HasSnapshots = true
 		s.System.Protocol.Deployment.Settings = map[string][]string{words[0]: words[1:]}
 		r := scenarios.HuntReport{Tallies: []scenarios.Tally{{Scenario: s, Runs: 1}}}
 		r.Tallies[0].Operations.UpdatesSucceeded = 50

@@ -171,6 +171,7 @@ func (r *HuntReport) plantedLosses() *Result {
 		}
 		if figure := s.lossFigure(); figure != "" {
 			res.Figures = append(res.Figures, prefix+figure)
+			res.Statistics = append(res.Statistics, prefix+figure) // low counts have their notices
 		}
 		if s.hasUserJudge() {
 			res.NotTested = append(res.NotTested,

@@ -380,7 +380,7 @@ func (r *HuntReport) conclude(s *Scenario, sum *HuntSummary, o MergeOptions) {
 			r.Unreached = append(r.Unreached, s.Name+": "+m)
 		}
 	}
-	r.Notices = addNotices(r.Notices, sum.Notices)
+	r.Notices = addNotices(r.Notices, applicableNotices(s, sum.Notices))
 	for _, faults := range sum.Faults.neverFired() {
 		r.NeverFired = append(r.NeverFired, s.Name+": "+faults)
 	}

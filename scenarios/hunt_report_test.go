@@ -303,7 +303,7 @@ func TestFiguresClaimOnlyWhatWasCounted(t *testing.T) {
 		"activity":         {HuntSummary{Runs: 2, Activity: Activity{Runs: 2}}, 1},
 		"too many mutants": {summaryWith(30, manyMutants...), 21},
 	} {
-		if got := reportOn(Scenario{}, test.sum, MergeOptions{}).figures(); len(got) != test.want {
+		if got := reportOn(Scenario{}, test.sum, MergeOptions{}).figures().all; len(got) != test.want {
 			t.Errorf("%s: got %q, want %d lines", name, got, test.want)
 		}
 	}

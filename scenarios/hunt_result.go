@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"schism/checker"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/result"
 	"schism/sim"
@@ -30,8 +29,10 @@ func (r *HuntReport) Result(o ResultOptions) *Result {
 	if o.Command == nil {
 		o.Command = noCommand
 	}
+	figures := r.figures()
 	res := &Result{End: r.End, Wall: r.Wall, KnownRuns: r.Known, Notices: slices.Clone(r.Notices),
-		Figures: r.figures(), NotTested: r.notTested(&o), Claims: r.claims(), OwesRuns: r.owesRuns()}
+		Figures: figures.all, Statistics: figures.statistics, NotTested: r.notTested(&o), Claims: r.claims(),
+		OwesRuns: r.owesRuns()}
 	res.Include(r.plantedLosses())
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
@@ -175,51 +176,6 @@ func (r *HuntReport) addProblems(c *ResultCheck, t *Tally, o *ResultOptions) {
 				o.Command("hunt", s.Name, "--seeds", c.Seeds, "--require-marks"))
 		}
 	}
-}
-
-// This file words the lists of a [Result]. Every format shows their lines as they are.
-
-// figures returns the lines on the work of the hunt.
-func (r *HuntReport) figures() (lines []string) {
-	const mostMutants = 20
-	for _, g := range r.Groups() {
-		if g.Best.Expected && len(lines) < mostMutants {
-			lines = append(lines, g.Best.String())
-		}
-	}
-	if r.Mutants > 0 {
-		lines = append(lines, printable.Count(r.Mutants, "mutant")+" found, as expected")
-	}
-	lines = append(lines, r.work()...)
-	for i := range r.Summaries {
-		if s := &r.Summaries[i]; s.WriteGaps.Runs > 0 {
-			lines = append(lines, fmt.Sprintf("%s: longest time without a successful write: %v", s.Scenario,
-				s.WriteGaps))
-		}
-	}
-	if e := r.Elections; e.Count() > 1 {
-		lines = append(lines, fmt.Sprintf("a new leader: half of %s within %v, 99 %% within %v, all within %v "+
-			"(counting only time with a working quorum)",
-			printable.Count(e.Count(), "election"), e.Within(0.5), e.Within(0.99), e.Within(1)))
-	}
-	var sum checker.Obligations
-	for _, t := range r.Tallies {
-		for _, o := range t.Obligations {
-			sum.Add(o.Obligations)
-		}
-	}
-	sum.Waivers = nil
-	if sum.Met+sum.Waived+sum.Missed > 0 {
-		lines = append(lines, fmt.Sprintf("obligations (deadlines for progress) in valid runs: %v", sum))
-	}
-	if sum.Waived > 0 {
-		lines = append(lines, "a deadline is waived if the servers have an excuse, such as a fault or a lost message")
-	}
-	if sum.Missed > 0 {
-		lines = append(lines,
-			"a missed deadline fails a hunt only if the system never recovers, or misses it too often")
-	}
-	return lines
 }
 
 // runsForMarks is the mean number of runs of a scenario from which a mark that none has reached is worth a line.

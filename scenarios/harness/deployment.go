@@ -45,6 +45,9 @@ type Deployment struct {
 	Timing interruptions.Settings
 	// Settings holds the entries of Cluster.Settings that the test has defined itself.
 	Settings map[string][]string
+	// HasSnapshots is set if the source of a server shows signs of snapshots. It only decides about advice, and is
+	// exported for schism's own packages only.
+	HasSnapshots bool
 	// Caveats lists the ways in which the Cluster lets lost writes pass, for the sentence of the verdict.
 	Caveats []string
 	// Epilogue is the time that the clients may need after their last operation, to compare the servers.

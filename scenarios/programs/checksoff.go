@@ -21,14 +21,15 @@ func (b *blueprint) listChecksOff(r *harness.Run) {
 		return slices.ContainsFunc(b.all, func(p *compiled) bool { return isSet(&p.patterns) })
 	}
 	isCluster := slices.Max(b.sizes) > 1 && (len(b.dependencies) == 0 || b.allReplicate)
+	mayHaveLeader := isCluster && (!b.isEventual || b.raft != nil || b.leaders != node.NoLeaders)
 	applied := has(func(p *node.Patterns) bool { return p.Applied != nil })
 	for _, check := range []struct {
 		isOff bool
 		text  string
 	}{
-		{isCluster && b.leaders == node.NoLeaders, "one leader for each term: set Log.Leads and Log.Follows"},
+		{mayHaveLeader && b.leaders == node.NoLeaders, "one leader for each term: set Log.Leads and Log.Follows"},
 		{isCluster && b.leaders == node.LeadersWithoutTerms, "one leader for each term: give Log.Leads a group"},
-		{isCluster && !applied, "equal entries on all servers: set Log.Applied"},
+		{mayHaveLeader && !applied, "equal entries on all servers: set Log.Applied"},
 		{isCluster && b.localRead == nil && !has(func(p *node.Patterns) bool { return p.State != nil }),
 			"equal states on all servers: set Cluster.LocalRead or Log.State"},
 		{applied && !has(func(p *node.Patterns) bool { return p.NoOp != nil || p.Restored != nil }),

@@ -194,7 +194,10 @@ func TestReadsThatReadNothingDoNotPass(t *testing.T) {
 			t.Errorf("%s passes", read)
 		}
 		contains(t, fmt.Sprint(h.Findings, h.Tallies[0].NoVerdict), want)
-		contains(t, h.ChecksOff, "set Log.Leads and Log.Follows.*set Log.Applied.*or Log.State")
+		contains(t, h.ChecksOff, "or Log.State")
+		if off := fmt.Sprint(h.ChecksOff); strings.Contains(off, "Log.Leads") || strings.Contains(off, "Log.Applied") {
+			t.Errorf("a convergent set needs neither a leader nor a log: %s", off)
+		}
 	}
 }
 

@@ -316,6 +316,7 @@ func TestFaultsAtAnUnknownLeaderInferOrDrawAServer(t *testing.T) {
 					crashed[id] = true
 				}
 			}
+			contains(t, r.ChecksOff, "set Log.Leads and Log.Follows")
 			if !strings.Contains(r.Story(), "an inferred or drawn server") || len(r.Notices) != 1 {
 				t.Fatal(r.Notices, r.Story())
 			}

@@ -70,7 +70,11 @@ func writeReports(files []reportFile, g *guard, stdout io.Writer) error {
 			g.Remarks = append(g.Remarks, "no page was kept: "+err.Error())
 		}
 	}
-	errs := []error{printForPeople(stdout, g.Text())}
+	text := g.ShortText
+	if g.details {
+		text = g.Text
+	}
+	errs := []error{printForPeople(stdout, text())}
 	if os.Getenv("GITHUB_ACTIONS") != "" {
 		_, err := io.WriteString(toRunner(stdout), g.Annotations(inWorkspace))
 		errs = append(errs, err)

@@ -9,7 +9,7 @@ import (
 // commonFlags lists the flags that most users need, for each subcommand that has many flags.
 var commonFlags = map[string][]string{
 	"check":     {"model", "level", "html"},
-	"ci":        {"time", "timeout", "corpus", "junit", "shard"},
+	"ci":        {"time", "timeout", "corpus", "junit", "shard", "details"},
 	"explain":   {"seed", "shrink"},
 	"hunt":      {"seeds", "time", "keep-going", "artifacts"},
 	"init":      {"module", "servers", "port"},

@@ -97,6 +97,12 @@ type Workload struct {
 // Last returns the promise for the harshest faults.
 func (w *Workload) Last() Promise { return w.Promises[len(w.Promises)-1] }
 
+// IsEventual reports whether even the strongest promise only makes the replicas agree in the end, which needs neither a
+// leader nor a common log. w may be nil.
+func (w *Workload) IsEventual() bool {
+	return w != nil && (w.Promises[0].Level == "eventual" || w.Promises[0].Level == Convergent)
+}
+
 // Assumes returns the assumptions that keep the faults within the classes that have a promise. w may be nil.
 func (w *Workload) Assumes() nemesis.Takes {
 	if w == nil {

@@ -9,7 +9,8 @@
 // each of these. People want one entry for each bug, so the other renderers show [Result.Findings].
 //
 // Tests, the subcommands and the farm fill in a Result, and have no wording of their own for it. A new fact about a
-// hunt is one more element of Figures, Notices or NotTested, which every renderer shows.
+// hunt is one more element of Figures, Notices or NotTested, which every renderer shows. Only the log of ci leaves
+// out the figures that are also in Statistics.
 package result
 
 import (
@@ -66,6 +67,8 @@ type Result struct {
 	NotTested []string
 	// Figures describes the work of the hunt: "52 restarts, 27 power losses that undid changes".
 	Figures []string
+	// Statistics repeats those Figures that ShortText leaves out. None of them may limit the meaning of a pass.
+	Statistics []string `json:",omitempty"`
 
 	// Commit is the hash of the tested commit, and Shard a part of the work such as "2/4". Plan describes the seeds,
 	// and Again is the command that repeats the hunt. Each may be "".
@@ -86,6 +89,7 @@ func (r *Result) Include(part *Result) {
 	r.Notices = append(r.Notices, part.Notices...)
 	r.NotTested = append(r.NotTested, part.NotTested...)
 	r.Figures = append(r.Figures, part.Figures...)
+	r.Statistics = append(r.Statistics, part.Statistics...)
 }
 
 // remarks returns r.Remarks, after the reason of the end unless that is a part of the sentence.

@@ -18,11 +18,20 @@ const maxListed = 20
 func (r *Result) Text() string {
 	return r.text(func(f *Finding) string {
 		report := f.reportAfterFirst()
-		if r.IsCI {
+		if r.IsCI || report.Width <= LogWidth { // only the variable COLUMNS makes a report wider
 			report = forLog(report)
 		}
 		return indented(report.String() + f.otherRuns() + f.firstWayPast())
 	}, "\n")
+}
+
+// ShortText is Text without the Statistics.
+func (r *Result) ShortText() string {
+	short := *r
+	short.Figures = slices.DeleteFunc(slices.Clone(r.Figures), func(line string) bool {
+		return slices.Contains(r.Statistics, line)
+	})
+	return short.Text()
 }
 
 // Summary is Text with only the headline of each report. It is for a test whose subtests have shown the reports.

@@ -218,7 +218,7 @@ func (n *notice) diagnose() (cause string, advice []string) {
 	case countOf(n.crowd()) >= runawayGoroutines:
 		advice = []string{fmt.Sprintf("%s may have run away: look for a request that is forwarded in a circle, or for "+
 			"goroutines that never end", n.crowd()[0].Node)}
-		if !n.FromFlags {
+		if !n.FromFlags && !n.LimitsGoroutines {
 			advice = append(advice, "Program.Limits.Goroutines makes that a violation, which schism can shrink")
 		}
 		return "runaway", advice
@@ -239,6 +239,8 @@ func (n *notice) diagnose() (cause string, advice []string) {
 			"otherwise log and write less"}
 	case kinds[0] != Start && time.Duration(all)*maxEventCost < n.cpu():
 		return "unknown", nil
+	case n.HasOneServer && (kinds[0] == Message || kinds[0] == Other):
+		return eventNames[kinds[0]], []string{"use fewer requests, and pause before a retry"}
 	}
 	return eventNames[kinds[0]], []string{adviceOn[kinds[0]]}
 }
@@ -260,7 +262,7 @@ var adviceOn = [eventKinds]string{
 	Message: "send fewer messages: lengthen the intervals of heartbeats and gossip, pause before a retry, or use " +
 		"fewer servers and requests",
 	Connection: "keep connections open, and pause before dialling again",
-	Sync:       "sync less often, for example with longer intervals for flushes and snapshots",
+	Sync:       "sync less often, for example with longer intervals between flushes",
 	Start:      "make the program's start cheaper, or find out in its log why it starts so often",
 	Other:      "use fewer servers and requests",
 }

@@ -65,6 +65,8 @@ type Profile struct {
 	PollsCheaply, HasIdleLoops bool
 	// FromFlags is set if the flags of "schism maelstrom" describe the test, which then has no code to change.
 	FromFlags bool
+	// HasOneServer is set if the server has no peers, and LimitsGoroutines if the test bounds its goroutines.
+	HasOneServer, LimitsGoroutines bool
 }
 
 // Sample is a stack that was seen Count times.

@@ -97,12 +97,14 @@ func (a *account) StartProfile() {
 func (a *account) EndProfile() (profile expense.Profile) {
 	a.isProfiling = false
 	profile.FromFlags = a.run.FromFlags
+	profile.HasOneServer = len(a.run.Servers) == 1
 	profile.PollsCheaply = a.run.CheapPolling
 	lists := map[wire.SampleKind]*[]expense.Sample{wire.OfCPU: &profile.CPU, wire.OfTimer: &profile.Timers,
 		wire.OfGoroutines: &profile.Goroutines, wire.OfPolling: &profile.Pollers}
 	for _, p := range a.running {
 		if !p.id.IsClient() {
 			profile.Program = cmp.Or(profile.Program, p.program.Binary.Name)
+			profile.LimitsGoroutines = profile.LimitsGoroutines || p.program.MaxGoroutines > 0
 		}
 		for r := range p.askProfile(false).Records() {
 			if r.Op != wire.Sampled {
