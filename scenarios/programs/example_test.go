@@ -14,7 +14,7 @@ func Example() {
 	cluster := programs.Cluster{
 		Edition: 2,
 		Server: programs.Program{
-			Package: "./examples/raft",
+			Package: "./examples/plainraft",
 			Args:    []string{"-name={name}", "-peers={peers}"},
 			Log:     programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`},
 		},

@@ -17,7 +17,7 @@ import (
 
 func raftProgram() programs.Cluster {
 	return programs.Cluster{Edition: 2, Sizes: []int{5},
-		Server: programs.Program{Package: "schism/scenarios/programs/examples/raft",
+		Server: programs.Program{Package: "schism/scenarios/programs/examples/plainraft",
 			Args: []string{"-name={name}", "-peers={peers}"},
 			Log:  programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`}},
 		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}"}}
@@ -74,12 +74,13 @@ func TestWalksOnProgramsRaiseNoAlarm(t *testing.T) {
 
 func TestWalkFindsTheBugOfTheClusterTutorial(t *testing.T) {
 	output, _ := failing(t, func() {
-		if err := os.CopyFS("server", os.DirFS(os.Getenv("STEPS_CHILD")+"/../programs/examples/raft")); err != nil {
+		example := os.DirFS(os.Getenv("STEPS_CHILD") + "/../programs/examples/plainraft")
+		if err := os.CopyFS("server", example); err != nil {
 			t.Fatal(err)
 		}
-		source, _ := os.ReadFile("server/raft.go")
-		source = bytes.Replace(source, []byte("matches[(len(matches)-1)/2]"), []byte("matches[len(matches)-2]"), 1)
-		os.WriteFile("server/raft.go", source, 0o666)
+		source, _ := os.ReadFile("server/replication.go")
+		source = bytes.Replace(source, []byte(">= r.majority()"), []byte(">= 2"), 1)
+		os.WriteFile("server/replication.go", source, 0o666)
 		os.WriteFile("server/go.mod", []byte("module cluster\n\ngo 1.26\n"), 0o666)
 
 		cluster := raftProgram()

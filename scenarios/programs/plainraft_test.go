@@ -1,0 +1,94 @@
+//go:build expensive && nightly && linux
+
+package programs_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenarios"
+	"schism/scenarios/programs"
+)
+
+// plainRaft returns the cluster of the tutorial's server, with all checks that it supports.
+func plainRaft() programs.Cluster {
+	return programs.Cluster{
+		Edition: 2,
+		Server: programs.Program{
+			Package: "./examples/plainraft", Args: []string{"-name={name}", "-peers={peers}"},
+			Log: programs.Log{Leads: `leads term (\d+)`, Follows: `steps down`,
+				Applied: `applied (\d+): (.*)`, NoOp: `applied (\d+): no-op`},
+		},
+		Clients: programs.HTTP{Port: 8080, Get: "GET /{key}", Put: "PUT /{key}?v={value}", Refused: []int{503}},
+		Raft:    &programs.Raft{},
+	}
+}
+
+// editedPlainRaft is plainRaft with a copy of the server in which one text is replaced.
+func editedPlainRaft(t *testing.T, file, right, wrong string) programs.Cluster {
+	c := plainRaft()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(c.Server.Package)); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, filepath.Join(dir, "go.mod"), "module cluster\n\ngo 1.26\n")
+
+	source := readFile(t, filepath.Join(dir, file))
+	if n := strings.Count(source, right); n != 1 {
+		t.Fatalf("%s has %q %d times, want once", file, right, n)
+	}
+	writeFile(t, filepath.Join(dir, file), strings.Replace(source, right, wrong, 1))
+
+	c.Server.Dir = dir
+	c.Server.Package = "."
+	return c
+}
+
+func TestPlainRaftIsCorrect(t *testing.T) {
+	run := mixed(t, plainRaft())
+	for seed := range uint64(60) {
+		run(seed + 1)
+	}
+}
+
+func TestBugsPlantedInPlainRaftAreFound(t *testing.T) {
+	const (
+		castVote     = "r.VotedFor = args.CandidateID\n"
+		storeEntries = "r.Log = append(r.Log[:index], entries...)\n"
+		save         = "\tr.save()\n"
+	)
+	for _, tt := range []struct{ bug, scenario, want, file, right, wrong string }{
+		{"any-log-wins", "isolate-leader", "raft:vote-up-to-date",
+			"election.go", " || !r.isUpToDate(args)", ""},
+		{"longest-log-wins", "new-leaders", "raft:(vote-up-to-date|committed-stays)",
+			"election.go", "!r.isUpToDate(args)", "!r.isUpToDate(args) && args.LastLogIndex <= r.lastIndex()"},
+		{"unsaved-vote", "late-votes", "raft:one-vote",
+			"election.go", castVote + save, castVote},
+		{"no-backtracking", "isolate-leader", "convergence",
+			"replication.go", "p.nextIndex = min(p.nextIndex, reply.RetryFrom)", ""},
+		{"unsaved-entries", "crash-storm", "raft:keeps-entries",
+			"replication.go", storeEntries + save, storeEntries},
+		{"early-answer", "blackout", "raft:(keeps-entries|vote-up-to-date)",
+			"replication.go", storeEntries + save,
+			storeEntries + "go func() { r.mu.Lock(); defer r.mu.Unlock(); r.save() }()\n"},
+		{"short-batch", "far-behind", "agreement",
+			"replication.go", storeEntries, storeEntries + `if len(entries) > 16 { r.Log[index+16].Value = "" };`},
+	} {
+		t.Run(tt.bug, func(t *testing.T) {
+			const seeds = 100
+			s := usual(t, editedPlainRaft(t, tt.file, tt.right, tt.wrong), tt.scenario)
+			for seed := uint64(1); seed <= seeds; seed++ {
+				r := s.Run(seed, scenarios.Options{})
+				if r.Verdict == checker.Invalid {
+					t.Logf("seed %d: %v", seed, r.Violations[0])
+					contains(t, r.ID(), tt.want)
+					return
+				}
+			}
+			t.Errorf("%d seeds have not found the bug", seeds)
+		})
+	}
+}
