@@ -153,7 +153,7 @@ func (p *project) ownersOf(pair [2]target, cases []string) map[string][]int {
 			text, err := os.ReadFile(file)
 			p.must(err)
 			saved := regexp.MustCompile(`(?m)^expect (\S+)`).FindSubmatch(text)
-			now := regexp.MustCompile(`VIOLATION (\S+):`).FindStringSubmatch(p.schism("run", file).text)
+			now := regexp.MustCompile(`VIOLATION (\S+): `).FindStringSubmatch(p.schism("run", file).text)
 			if now != nil && result.IsSameSymptom(string(saved[1]), now[1]) {
 				owners[file] = append(owners[file], i)
 			}
