@@ -42,6 +42,13 @@ func replaceServers(text, name string) string {
 // similarFaults returns the documented examples of the first fault among the typed words, the most similar first. Each
 // is followed by variants for smaller clusters. The last fault is valid in any cluster.
 func similarFaults(typed []string) (faults []string) {
+	typed = slices.Clone(typed)
+	for _, w := range typed { // these words come last, so they choose the fault only if the line has none
+		if meant := faultsMeantBy(w); meant != nil {
+			typed = append(typed, strings.Fields(meant[0])...)
+		}
+	}
+
 	known := verbs()
 	at := slices.IndexFunc(typed, func(w string) bool { return w != wordBefore && slices.Contains(known, w) })
 	for _, e := range Examples() {

@@ -51,3 +51,15 @@ func TestDriftInPercent(t *testing.T) {
 		}
 	}
 }
+
+func TestExampleForASynonymHasTheSuggestedFault(t *testing.T) {
+	for _, s := range synonyms {
+		for name := range strings.FieldsSeq(s.names) {
+			verb := strings.Fields(faultsMeantBy(name)[0])[0]
+			_, err := ParseSchedule("1s " + name + " n1")
+			if want := "(a valid line: 2s " + verb; err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%s: got %v, want %s", name, err, want)
+			}
+		}
+	}
+}

@@ -32,14 +32,19 @@ var synonyms = []struct{ faults, names string }{
 // suggestFault returns the end of the error for an unknown fault: faults with its meaning, or else with a similar
 // spelling.
 func suggestFault(verb string) string {
-	var meant []string
-	for _, s := range synonyms {
-		if slices.Contains(strings.Fields(s.names), strings.ToLower(verb)) {
-			meant = append(meant, s.faults)
-		}
-	}
+	meant := faultsMeantBy(verb)
 	if len(meant) == 0 {
 		return printable.Suggest(verb, verbs())
 	}
 	return "; did you mean " + strings.Join(meant, ", ") + "?"
+}
+
+// faultsMeantBy returns the faults of the synonyms that have the given name.
+func faultsMeantBy(name string) (meant []string) {
+	for _, s := range synonyms {
+		if slices.Contains(strings.Fields(s.names), strings.ToLower(name)) {
+			meant = append(meant, strings.Split(s.faults, ", ")...)
+		}
+	}
+	return meant
 }

@@ -64,8 +64,15 @@ func flagError(c *cobra.Command, err error) error {
 		given = unknown.GetSpecifiedName()
 	}
 	var flags []string
-	c.Flags().VisitAll(func(f *pflag.Flag) { flags = append(flags, "--"+f.Name) })
-	return fmt.Errorf("%w%s", err, printable.Suggest("--"+given, flags))
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, "--"+f.Name)
+		}
+	})
+	if near := printable.Suggest("--"+given, flags); near != "" {
+		return fmt.Errorf("%w%s", err, near)
+	}
+	return fmt.Errorf("%w; the flags of %s are %s", err, c.Name(), strings.Join(flags, ", "))
 }
 
 // groups returns the patterns for all scenarios whose names begin alike: "raft/...", "raft/kv/...".
