@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/brief"
 	"schism/scenarios/internal/failure/regression"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/result"
@@ -73,11 +74,14 @@ func difference(c *Case, r *Report) string {
 
 	saved := wrongAnswerIn(c.Story)
 	now := wrongAnswerIn(harness.BriefOf(r, nil).String())
-	if saved == "" || now == "" || saved == now {
+	if saved == "" || now == "" || withoutSpaces(saved) == withoutSpaces(now) {
 		return ""
 	}
 	return fmt.Sprintf("%s at %s instead of %s", c.Expect, now, saved)
 }
+
+// withoutSpaces makes an answer independent of its line breaks, which may lie within a long word.
+func withoutSpaces(answer string) string { return strings.ReplaceAll(answer, " ", "") }
 
 // wrongAnswer matches the operation at the start of the detail of a violation: `read x -> "1.1" by c1`.
 var wrongAnswer = regexp.MustCompile(`^\S+ (?:key ".*?": )?(.*? by c\d+)`)
@@ -85,7 +89,7 @@ var wrongAnswer = regexp.MustCompile(`^\S+ (?:key ".*?": )?(.*? by c\d+)`)
 // wrongAnswerIn returns the operation that the first violation of a story names, or "". The story is the only part of
 // a case that has it.
 func wrongAnswerIn(story string) string {
-	_, violation, _ := strings.Cut(story, "\nVIOLATION ")
+	_, violation, _ := strings.Cut(brief.Unwrap(story), "\nVIOLATION ")
 	if match := wrongAnswer.FindStringSubmatch(violation); match != nil {
 		return printable.Text(match[1])
 	}
