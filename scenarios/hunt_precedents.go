@@ -30,6 +30,7 @@ type precedent struct {
 	group      FindingGroup
 	faults     result.Faults
 	violations []string
+	further    []result.Kind
 }
 
 func newPrecedents() *precedents {
@@ -68,7 +69,7 @@ func (p *precedents) run(number int, play func(*proofs.Wait) *scenarioRun) *scen
 		run = play(&wait)
 	}
 	if wait.IsInVain && run.violations != nil {
-		p.add(number, precedent{run.sum.Groups[0], run.faults, run.violations})
+		p.add(number, precedent{run.sum.Groups[0], run.faults, run.violations, run.further})
 	}
 	return run
 }
@@ -113,9 +114,14 @@ func (p *precedents) end(number int) {
 	p.changed.Broadcast()
 }
 
-// follows reports whether the run has the violation of p, and all its kinds of fault. A run that lacks one of these may
-// have another bug, so the triage must be able to choose it.
+// follows reports whether the run has the violation of p, and all its kinds of fault. A run that lacks one of these, or
+// has a violation that p lacks, may have another bug. So the triage must be able to choose it.
 func (run *scenarioRun) follows(p precedent) bool {
+	for _, kind := range run.further {
+		if !slices.Contains(p.further, kind) {
+			return false
+		}
+	}
 	return run.violations != nil && run.finding.kind() == p.group.Best.kind() && p.faults&^run.faults == 0
 }
 

@@ -82,3 +82,18 @@ func TestDivergenceIsProvedOnceWithAnyWorkers(t *testing.T) {
 		t.Errorf("all runs at once (-want +got):\n%s", diff)
 	}
 }
+
+func TestPrecedentHidesNoFurtherViolation(t *testing.T) {
+	p := newPrecedents()
+	var shown []int
+	for i, further := range [][]result.Kind{nil, {{ID: "b"}}, {{ID: "b"}}, nil} {
+		shown = append(shown, shownSeed(p.run(i, func(w *proofs.Wait) *scenarioRun {
+			run := differing{id: "a"}.play(i, w)
+			run.further = further
+			return run
+		})))
+	}
+	if diff := cmp.Diff([]int{0, 1, 1, 0}, shown); diff != "" {
+		t.Errorf("the seeds differ (-want +got):\n%s", diff)
+	}
+}
