@@ -43,3 +43,13 @@ func TestAdviceAppearsOnlyIfItApplies(t *testing.T) {
 		})
 	}
 }
+
+func TestEventualSystemWithALeaderHearsOfMissingElections(t *testing.T) {
+	var s Scenario
+	s.System.Protocol.Deployment.Workload = &promise.Workload{Promises: []promise.Promise{{Level: "eventual"}}}
+	sum := HuntSummary{Runs: 1, Activity: Activity{RunsWithLeader: 1, Isolations: 4}}
+	text := reportOn(s, sum, MergeOptions{}).Result(ResultOptions{}).ShortText()
+	if !strings.Contains(text, "0 of 4 long isolations") {
+		t.Errorf("got\n%s", text)
+	}
+}

@@ -171,7 +171,9 @@ func (r *HuntReport) plantedLosses() *Result {
 		}
 		if figure := s.lossFigure(); figure != "" {
 			res.Figures = append(res.Figures, prefix+figure)
-			res.Statistics = append(res.Statistics, prefix+figure) // low counts have their notices
+			if !slices.ContainsFunc(s.sum.Losses, isAlwaysExcused) { // other low counts have their notices
+				res.Statistics = append(res.Statistics, prefix+figure)
+			}
 		}
 		if s.hasUserJudge() {
 			res.NotTested = append(res.NotTested,
@@ -186,6 +188,9 @@ func (r *HuntReport) plantedLosses() *Result {
 	}
 	return res
 }
+
+// isAlwaysExcused reports whether a promise has excused losses in the runs of c, and none would have shown.
+func isAlwaysExcused(c promise.ClassTally) bool { return c.Excused > 0 && c.Shown == 0 }
 
 // hasUserJudge reports whether the user has wrapped or replaced the judge of the workload.
 func (s *systemRuns) hasUserJudge() bool {

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/sim/printable"
@@ -77,9 +78,15 @@ func (r *HuntReport) addWork(l *figureList) {
 	}
 
 	// The verdict names a time scale above 1, and the gaps of the lines and of Raft's rules are listed as not tested.
+	needsLeader := slices.ContainsFunc(r.Tallies, func(t Tally) bool { return !isEventual(t.Scenario) })
 	weak := r.bySystem(func(sum *HuntSummary) []string {
-		if a := sum.Activity; 2*a.IsolationsWithElection < a.Isolations { // the faults may be too short
+		a := sum.Activity
+		mayElect := needsLeader || a.RunsWithLeader > 0
+		if mayElect && 2*a.IsolationsWithElection < a.Isolations { // the faults may be too short
 			return []string{sum.TimeScale, a.isolations()}
+		}
+		if strings.Contains(sum.TimeScale, noFailover) { // isolations are counted only if the leader is known
+			return []string{sum.TimeScale}
 		}
 		return nil
 	})
@@ -87,9 +94,8 @@ func (r *HuntReport) addWork(l *figureList) {
 		return []string{sum.TimeScale, sum.Activity.isolations(), sum.Activity.LeaderOverlap.Figure(),
 			sum.Lines.Figure(), sum.Raft.figure()}
 	})
-	mayElect := slices.ContainsFunc(r.Tallies, func(t Tally) bool { return !isEventual(t.Scenario) })
 	for _, line := range ofSystems {
-		l.addShownIf(mayElect && slices.Contains(weak, line), line)
+		l.addShownIf(slices.Contains(weak, line), line)
 	}
 	if r.Code != nil {
 		l.add(r.Code.summary())

@@ -7,11 +7,16 @@ import (
 
 	"schism/checker"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/promise"
 )
 
 func TestShortResultKeepsTheFiguresThatLimitAPass(t *testing.T) {
 	deadlines := func(o checker.Obligations) HuntSummary {
 		return HuntSummary{Obligations: []ObligationTally{{Obligations: o}}}
+	}
+	losses := func(shown, excused int) HuntSummary {
+		crashes := promise.ClassTally{Class: promise.Crashes, Runs: shown + excused, Shown: shown, Excused: excused}
+		return HuntSummary{Losses: promise.Tally{crashes}}
 	}
 	for _, tt := range []struct {
 		text    string
@@ -26,6 +31,10 @@ func TestShortResultKeepsTheFiguresThatLimitAPass(t *testing.T) {
 		{"1 of 4 long isolations", HuntSummary{Activity: Activity{Isolations: 4, IsolationsWithElection: 1}}, true},
 		{"time scale 1", HuntSummary{TimeScale: "time scale 1: measured"}, false},
 		{"time scale 4", HuntSummary{TimeScale: "time scale 4: measured"}, true},
+		{"no failover", HuntSummary{TimeScale: "time scale 1: " + errNoFailover.Error()}, true},
+		{"no failover was measured", HuntSummary{TimeScale: "time scale 1: no failover was measured"}, true},
+		{"1 of 5 with crashes", losses(1, 4), false},
+		{"0 of 5 with crashes", losses(0, 5), true},
 		{"9 messages", HuntSummary{Raft: raftTally{Runs: 1, Messages: 9}}, false},
 		{"a new leader", HuntSummary{Elections: Elections{2}}, false},
 		{"waived", deadlines(checker.Obligations{Met: 5, Waivers: []checker.Waiver{{Count: 5}}}), false},

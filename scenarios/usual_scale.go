@@ -46,8 +46,11 @@ func scaleTextOf(r *Report) string {
 	return scale.String()
 }
 
+// noFailover is a part of each line on a time scale that could not be fitted to the system.
+const noFailover = "no failover"
+
 // errNoFailover is the result of a measurement in which the cluster has not recovered from the loss of a server.
-var errNoFailover = errors.New("there is no failover")
+var errNoFailover = errors.New("there is " + noFailover)
 
 // failoverWarning returns a warning if the system of s promises to work without a server, and the measurement of its
 // time scale has shown that it does not. Otherwise it returns "". Most runs of such a system wait out a deadline.
@@ -155,7 +158,7 @@ func measureFailover(s *Scenario, seed uint64) (longest time.Duration, _ error) 
 		}
 	}
 	if first == 0 {
-		return 0, errors.New("no failover was measured, since no write succeeded in a run without faults")
+		return 0, errors.New(noFailover + " was measured, since no write succeeded in a run without faults")
 	}
 	loss := first.Truncate(time.Millisecond) + steadyTime
 	c.Workload = failoverWorkload(drawn, loss-begin+oldAnswers)

@@ -1,7 +1,6 @@
 package build
 
 import (
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,8 +18,9 @@ var (
 // the files of released libraries, of which there may be thousands.
 func (b *Binary) HasSnapshots() bool {
 	return slices.ContainsFunc(b.compiled, func(file string) bool {
-		isMain := path.Dir(file) == path.Dir(b.compiled[0])
-		if strings.Contains(file, "@") && !isMain {
+		module, _, isReleased := strings.Cut(file, "@")
+		isOfServer := strings.HasPrefix(b.compiled[0], module+"@")
+		if isReleased && !isOfServer {
 			return snapshotFile.MatchString(file)
 		}
 		return slices.ContainsFunc(b.SourceLines(file), snapshotFunction.MatchString)

@@ -25,3 +25,12 @@ func TestNamesInTheSourceShowSnapshots(t *testing.T) {
 		}
 	}
 }
+
+func TestAllPackagesOfARequiredServerAreRead(t *testing.T) {
+	const store = "kv@v1.0.0/store/store.go"
+	b := &Binary{compiled: []string{"kv@v1.0.0/cmd/kv/main.go", store}, sources: new(sync.Map)}
+	b.sources.Store(store, []string{"func (s *Store) Compact() {"})
+	if !b.HasSnapshots() {
+		t.Error("the function Compact was not found")
+	}
+}
