@@ -21,7 +21,7 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 	case "":
 		own, err := kvapi.ParseOp(op.Text)
 		if err != nil {
-			return nil, fmt.Errorf("%w (valid operations: put x 1, get x, get x serializable, delete x)", err)
+			return nil, fmt.Errorf("%w (examples: put x 1, get x, get x serializable, delete x)", err)
 		}
 		return own, nil
 	case calls.Put:

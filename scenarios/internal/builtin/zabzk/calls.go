@@ -33,7 +33,7 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 
 	own, err := zkapi.ParseOp(op.Text)
 	if err != nil {
-		return nil, fmt.Errorf("%w (valid operations: put x 1, get x, get /x, delete x, create /x 1)", err)
+		return nil, fmt.Errorf("%w (examples: put x 1, get x, get /x, delete x, create /x 1)", err)
 	}
 	return own, nil
 }
