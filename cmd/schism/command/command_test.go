@@ -34,9 +34,11 @@ func TestMain(m *testing.M) {
 }
 
 // TestCommand runs the scripts of testdata/script, which check the output and the exit codes of the command.
-func TestCommand(t *testing.T) {
+func TestCommand(t *testing.T) { runScripts(t, "testdata/script") }
+
+func runScripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
-		Dir:           "testdata/script",
+		Dir:           dir,
 		UpdateScripts: os.Getenv("UPDATE_SCRIPTS") != "",
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
 			"exits":   exits,

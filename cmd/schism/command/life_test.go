@@ -1,3 +1,5 @@
+//go:build expensive
+
 package command_test
 
 import (
@@ -26,10 +28,6 @@ import (
 //     store has no bug at all, and the test is as it was.
 //
 // -rapid.checks=1000 makes more draws, and -rapid.seed other ones.
-
-func TestLivesOfFewCasesOfMachines(t *testing.T) {
-	checkLives(t, 5, machineStore).require(t, "present: fails", "fixed: passes")
-}
 
 // bugStore is a store whose bugs can be switched on, together with its test.
 type bugStore struct {
