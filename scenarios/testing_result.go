@@ -45,6 +45,9 @@ func (h *testHunt) conclude() {
 	}
 	res := r.Result(ResultOptions{})
 	text := res.Notes() + res.Gaps()
+	if h.table != nil && h.report != nil && r.Runs > 0 {
+		h.table.loggedGaps = append(h.table.loggedGaps, res.NotTested...)
+	}
 	if h.report == nil && reason == "" {
 		text = res.Work() + text
 	}
@@ -108,6 +111,8 @@ type tableHunt struct {
 	saved map[string]*ResultFailure
 	// printed lists the scenarios whose subtests have printed the steps of their failures.
 	printed []string
+	// loggedGaps holds the lines on untested things that failed subtests have logged. The summary does not repeat them.
+	loggedGaps []string
 	// repeatedPrograms counts the scenarios of whole programs that have repeated their first run.
 	repeatedPrograms int
 }
@@ -206,6 +211,8 @@ func (t *tableHunt) conclude(test *testing.T) {
 			test.Logf("no page was kept: %v", err)
 		}
 		res.Figures = nil // they would separate the reports from the verdict, and the page has them
+		isLogged := func(gap string) bool { return slices.Contains(t.loggedGaps, gap) }
+		res.NotTested = slices.DeleteFunc(res.NotTested, isLogged)
 	}
 	test.Log("\n" + printable.Log(strings.TrimSuffix(res.Summary(), "\n")))
 	if testing.Verbose() || test.Failed() { // otherwise the log is hidden
