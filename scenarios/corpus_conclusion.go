@@ -157,7 +157,7 @@ func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 		v.IsGone = true
 		v.Conclusion = "the saved failure is gone: " + clearedRuns(c, runs) + ", and " +
 			printable.Count(runs.Others, "run") + " in all had other failures, which could hide it" +
-			movedLinesSuffix(c) + v.furtherClauses()
+			movedLinesSuffix(c) + chanceSuffix(c) + v.furtherClauses()
 	case changed != "":
 		v.Conclusion = "no verdict: " + r.validRuns() + ", but " + changed +
 			"; if the new arguments cannot hide the bug, save the case again"
@@ -172,16 +172,27 @@ func (v *caseReview) concludeFromNeeds(r *CaseResult, runs *regression.Result) {
 		if r.Runs == 0 { // each run breaks a known rule of Raft
 			evidence = clearedRuns(c, runs) + ", and have only known findings"
 		}
-		v.Conclusion = "no longer fails: " + evidence + movedLinesSuffix(c)
+		v.Conclusion = "no longer fails: " + evidence + movedLinesSuffix(c) + chanceSuffix(c)
 	}
 }
 
-// mayShowOnlyFurther reports whether the bug of c may now show only in one of the further failures. If a search has
-// left many faults, the case often depends on exact timing. After any edit, its variants may then pass with the bug
-// present, while the same bug gives the original run another violation.
+// mayPassByChance reports whether a search has ended early, and has left many faults in c. Such a case often depends on
+// exact timing, so that after any edit even its variants may pass with the bug present.
+func mayPassByChance(c *Case) bool { return c.Guard.Aborted && savedNeeds(c).HasManyFaults() }
+
+// chanceSuffix returns the clause that limits a pass of such a case, or "".
+func chanceSuffix(c *Case) string {
+	if !mayPassByChance(c) {
+		return ""
+	}
+	return "; this may be chance, since the case was not shrunk to the end, so hunt again"
+}
+
+// mayShowOnlyFurther reports whether the bug of c may now show only in one of the further failures. The bug of a case
+// that passes by chance can still give the original run another violation.
 func mayShowOnlyFurther(c *Case, further []*furtherFailure) bool {
 	mayBeSame := func(f *furtherFailure) bool { return f.contrast.Likeness != result.Distinct }
-	return c.Guard.Aborted && savedNeeds(c).HasManyFaults() && slices.ContainsFunc(further, mayBeSame)
+	return mayPassByChance(c) && slices.ContainsFunc(further, mayBeSame)
 }
 
 // WithAdvice returns the conclusion. If the case can become a regression case, the command save follows.

@@ -53,6 +53,9 @@ func TestLargeCaseIsNotGoneBesideAFailureWithTheSameFaults(t *testing.T) {
 		{2, result.SameFaults, true, false},
 	} {
 		c := &Case{Schedule: slices.Repeat(fault, tt.faults), Guard: &Guard{Aborted: tt.isAborted}}
+		if got := chanceSuffix(c); (got != "") != (tt.isAborted && tt.faults == 15) {
+			t.Errorf("%+v: the caveat is %q", tt, got)
+		}
 		further := []*furtherFailure{{contrast: result.Contrast{Likeness: tt.likeness}}}
 		if got := mayShowOnlyFurther(c, further); got != tt.want {
 			t.Errorf("%+v: got %t", tt, got)
