@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"schism/sim"
@@ -33,10 +34,13 @@ func exampleFor(line string, names *Names) string {
 	return "0s heal"
 }
 
-// replaceServers replaces each server in the text of a documented example by name. A regular expression would add its
-// package, and all tables of Unicode, to the engine of the teaching page.
+// replaceServers replaces each server in the text of a documented example by name. A regular expression or a
+// [strings.Replacer] would add much code to the engine of the teaching page.
 func replaceServers(text, name string) string {
-	return strings.NewReplacer("n1", name, "n2", name, "n3", name, "n4", name, "n5", name).Replace(text)
+	for _, server := range []string{"n1", "n2", "n3", "n4", "n5"} {
+		text = strings.ReplaceAll(text, server, name)
+	}
+	return text
 }
 
 // similarFaults returns the documented examples of the first fault among the typed words, the most similar first. Each
@@ -64,7 +68,8 @@ func similarFaults(typed []string) (faults []string) {
 		}
 		return len(slices.DeleteFunc(strings.Fields(fault), isForeign))
 	}
-	slices.SortStableFunc(faults, func(a, b string) int { return shared(b) - shared(a) })
+	// The engine already has this function, whereas each generic sort adds its own copy.
+	sort.SliceStable(faults, func(i, j int) bool { return shared(faults[i]) > shared(faults[j]) })
 
 	var all []string
 	first := sim.Server(1).String() // n0 under Maelstrom
