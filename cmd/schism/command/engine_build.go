@@ -131,5 +131,8 @@ func (p *program) buildEngine(ctx context.Context, stderr io.Writer, s *source, 
 	if err != nil {
 		return nil, err
 	}
+	if program, err = mergeSegments(program); err != nil {
+		return nil, fmt.Errorf("the page cannot be built: the output of go build is not a valid module: %w", err)
+	}
 	return compress(program)
 }
