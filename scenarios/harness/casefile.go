@@ -8,6 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/recorded"
 	"schism/sim"
@@ -44,7 +45,7 @@ func (c *Case) Text() []byte {
 	a := &txtar.Archive{Comment: []byte(c.Name() + ": " + cmp.Or(c.Expect, "unsettled") + "\n")}
 	a.Files = c.inputFiles("", c.forFile().head())
 	if c.Story != "" {
-		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: []byte(c.Story)})
+		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(c.Story)})
 	}
 	if c.Guard != nil {
 		a.Files = append(a.Files, c.guardFiles()...)
@@ -196,12 +197,10 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 
 // parseInputs reads the files that inputFiles writes. find is nil for the original run, whose scenario is already set.
 func (c *Case) parseInputs(files archive, dir string, find func(name string) (*Scenario, error)) (err error) {
-	if dir == "" && !files.hasAny(fileWorkload) && files.hasAny(fileCase) && files.hasAny(fileSchedule) {
-		return fmt.Errorf("case: no file %q; to write a case with the usual workload, use the subcommand save with "+
-			"a scenario and --faults", fileWorkload)
-	}
+	// A schedule with calls replaces the workload, so only the schedule can tell whether that file is needed.
+	lacksWorkload := dir == "" && !files.hasAny(fileWorkload)
 	for _, name := range []string{fileCase, fileWorkload, fileSchedule} {
-		if !files.hasAny(dir + name) {
+		if !files.hasAny(dir+name) && !(name == fileWorkload && lacksWorkload) {
 			return fmt.Errorf("case: no file %q: want an archive with %q, %q and %q", dir+name, dir+fileCase,
 				dir+fileWorkload, dir+fileSchedule)
 		}
@@ -220,6 +219,10 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 	}
 	if c.Schedule, err = c.Names().ParseSchedule(files.take(dir + fileSchedule).inPlace()); err != nil {
 		return fmt.Errorf("case: %w", err)
+	}
+	if lacksWorkload && !classify.HasCalls(c.Schedule) {
+		return fmt.Errorf("case: no file %q; to write a case with the usual workload, use the subcommand save with "+
+			"a scenario and --faults", fileWorkload)
 	}
 	if err := c.Scenario.checkCalls(c.Schedule); err != nil {
 		return fmt.Errorf("case: %w", err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"schism/scenarios/internal/casefiles"
 	"schism/scenarios/internal/checklist"
 	"schism/sim/printable"
 )
@@ -43,7 +44,7 @@ func (g *Guard) head() string {
 func (c *Case) guardFiles() []txtar.File {
 	var files []txtar.File
 	if g := c.Guard; g.Story != "" && c.Expect != g.Violation {
-		files = append(files, txtar.File{Name: fileFailure, Data: []byte(g.Story)})
+		files = append(files, txtar.File{Name: fileFailure, Data: casefiles.Prose(g.Story)})
 	}
 	if o := c.Guard.Original; o != nil {
 		files = append(files, o.inputFiles(originalDir, o.parameters())...)

@@ -90,9 +90,29 @@ func Parse(data []byte, respell func(line string) string) (*txtar.Archive, error
 	return txtar.Parse([]byte(strings.Join(lines, "\n"))), nil
 }
 
+// Prose returns free text, such as a story, as the content of a file in an archive. Such text quotes values, logs and
+// panics. If [Parse] could take one of its lines for the start of a file or for a conflict, that line gets a backslash
+// before it. Prose leaves its own results unchanged, so a case that is read and saved again stays the same.
+func Prose(text string) []byte {
+	var b bytes.Buffer
+	for line := range strings.Lines(withNewlines(text)) {
+		// A caller of Parse may accept any white space in and around the line that starts a file.
+		words := strings.Fields(line)
+		startsFile := len(words) >= 2 && words[0] == "--" && words[len(words)-1] == "--"
+		if startsFile || strings.HasPrefix(line, "<<<<<<<") || strings.HasPrefix(line, ">>>>>>>") {
+			b.WriteByte('\\')
+		}
+		b.WriteString(line)
+	}
+	return b.Bytes()
+}
+
 // Text returns the content of a text file in UTF-8, without a byte-order mark, and with \n at the ends of lines.
-func Text(data []byte) string {
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded(data)))
+func Text(data []byte) string { return withNewlines(string(decoded(data))) }
+
+// withNewlines returns text with \n at the ends of all lines.
+func withNewlines(text string) string {
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
 }
 
 // decoded returns data in UTF-8. Without a byte-order mark, it takes data for UTF-16 if every second byte at the

@@ -125,7 +125,7 @@ func (c *caseFile) text() []byte {
 	a := &txtar.Archive{Comment: []byte("A case of schism test.\n")}
 	a.Files = append(a.Files, txtar.File{Name: fileCase, Data: []byte(strings.Join(lines, "\n"))})
 	if c.story != "" {
-		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: []byte(c.story)})
+		a.Files = append(a.Files, txtar.File{Name: fileStory, Data: casefiles.Prose(c.story)})
 	}
 	a.Files = append(a.Files, c.others...)
 	return txtar.Format(a)

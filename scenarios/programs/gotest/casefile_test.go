@@ -164,6 +164,18 @@ func TestEditedCaseIsRefusedOrStable(t *testing.T) {
 	})
 }
 
+func TestStoryCannotBecomeSyntaxOfItsCase(t *testing.T) {
+	c, err := parseCase([]byte(sampleCase))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.story = "the test has printed:\n-- case --\n-- other --\n-- --\n"
+	again, err := parseCase(c.text())
+	if err != nil || string(again.text()) != string(c.text()) || len(again.others) != len(c.others) {
+		t.Errorf("%v:\n%s", err, c.text())
+	}
+}
+
 func FuzzCase(f *testing.F) {
 	f.Add([]byte(sampleCase))
 	f.Add([]byte(sampleOfSchema2))
