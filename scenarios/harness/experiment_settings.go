@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/recorded"
@@ -65,9 +64,7 @@ func (s *Scenario) checkSetting(name, value string) (string, error) {
 		if !isAsked || !names[name] {
 			continue
 		}
-		if d, err := time.ParseDuration(value); err == nil && o.isDuration {
-			value = d.String()
-		}
+		value = o.spell(value)
 		if refusal = s.System.checkValue(offers, Setting{Name: name, Value: value}); refusal != nil {
 			continue
 		}

@@ -67,6 +67,7 @@ var (
 // reads reports whether a run of y with the given offers has asked for the setting s, and still knows its value.
 func (y *System) reads(offers map[string]offer, s Setting) bool {
 	o, isAsked := offers[s.Name]
+	s.Value = o.spell(s.Value)
 	switch {
 	case !isAsked:
 		return false
