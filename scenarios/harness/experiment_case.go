@@ -85,13 +85,10 @@ func (s *Scenario) asRecorded(head string) (*Scenario, error) {
 	return s, nil
 }
 
-// title returns the line that describes the run in its story. The Doc of a scenario, such as "Partition 2|3", would be
-// wrong for a file in which a user has changed the servers or the faults. A shrunk case names the run that it is from.
+// title returns the line that describes the run in its story. See also [Scenario.describing].
 func (r *Report) title() string {
-	if c := r.of; c != nil && c.isOfFile && r.shrunkGuard() == nil && c.isEdited() {
-		return c.neutralTitle()
-	}
-	if kinds := r.Scenario.changes.Without; kinds != 0 {
+	isNeutral := r.of != nil && r.Scenario.Doc == r.of.neutralTitle()
+	if kinds := r.Scenario.changes.Without; kinds != 0 && !isNeutral {
 		return r.Scenario.Doc + " (this run leaves out " + kinds.InWords() + ")"
 	}
 	return r.Scenario.Doc
@@ -102,12 +99,17 @@ func (c *Case) neutralTitle() string {
 	return "The faults and operations of the case file, with " + printable.Count(c.Servers, "server")
 }
 
-// describing returns the scenario for the story of c. The Doc of an experiment spells out its servers and faults, so it
-// is replaced if the shrinker or a user has changed them in the case.
+// describing returns the scenario for the story of c, whose Doc every form of that story has as its title.
+//
+// The Doc of an experiment spells out its servers and faults, so it is replaced if the shrinker or a user has changed
+// them in the case. Any other Doc, such as "Partition 2|3", is replaced only for a user's changes: a shrunk case names
+// the run that it is from.
 func (s *Scenario) describing(c *Case) *Scenario {
 	script := s.changes.Script
 	keepsFaults := script == nil || c.Schedule.String() == s.Postpone(script.Schedule()).String()
-	if !s.changes.FixesSizes() || (keepsFaults && c.Scenario.hasSize(c.Servers)) {
+	leavesExperiment := s.changes.FixesSizes() && !(keepsFaults && c.Scenario.hasSize(c.Servers))
+	isShrunk := c.Guard != nil && c.Guard.Original != nil
+	if !leavesExperiment && (!c.isOfFile || isShrunk || !c.isEdited()) {
 		return s
 	}
 
@@ -117,13 +119,19 @@ func (s *Scenario) describing(c *Case) *Scenario {
 }
 
 // isEdited reports whether the servers or the faults of c are known to differ from those of its scenario. The plans of
-// other systems than the built-in ones may need measurements, so their faults are not drawn for the comparison.
+// other systems than the built-in ones may need measurements, so their faults are drawn for the comparison only if
+// those of c are handwritten.
 func (c *Case) isEdited() bool {
 	s := c.Scenario
 	if s.System.Protocol.Deployment.IsBuiltIn {
 		return c.Schedule.String() != s.Schedule(c.Seed).String() || !s.hasSize(c.Servers)
 	}
-	return c.Expect == "" || (s.tools.Servers == nil && !s.hasSize(c.Servers))
+	if c.Expect == "" || (s.tools.Servers == nil && !s.hasSize(c.Servers)) {
+		return true
+	}
+	written := slices.IndexFunc(c.Settings, isAsWritten)
+	isHandwritten := written >= 0 && c.Settings[written].Value == "true"
+	return isHandwritten && s.changes.Script == nil && c.Schedule.String() != s.Schedule(c.Seed).String()
 }
 
 // hasSize reports whether s lists n as a number of servers.
