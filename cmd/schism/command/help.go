@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -29,19 +28,32 @@ func fitHelp(help func(*cobra.Command, []string)) func(*cobra.Command, []string)
 	}
 }
 
-// brokenSentence matches the end of a line of prose within a sentence. Lists are indented, or have dashes.
-var brokenSentence = regexp.MustCompile(`([^.:\n])\n([^ \n-]|--)`)
-
-// refill breaks the prose in a description anew, for another width.
+// refill breaks the prose in a description anew, for another width. Indented lines, such as code, stay as they are.
 func refill(text string, width int) string {
 	if width < leastWidth {
 		return text
 	}
-	lines := strings.Split(brokenSentence.ReplaceAllString(text, "$1 $2"), "\n")
+	var lines []string
+	for line := range strings.SplitSeq(text, "\n") {
+		if last := len(lines) - 1; last >= 0 && continuesSentence(lines[last], line) {
+			lines[last] += " " + line
+		} else {
+			lines = append(lines, line)
+		}
+	}
 	for i, line := range lines {
 		if !strings.HasPrefix(line, " ") {
 			lines[i] = fill("", strings.Split(line, " "), 0, width)
 		}
 	}
 	return strings.Join(lines, "\n")
+}
+
+// continuesSentence reports whether line continues the prose of the previous line. Code and lists are indented, or have
+// dashes; two dashes begin a flag.
+func continuesSentence(previous, line string) bool {
+	isProse := func(s string) bool { return s != "" && s[0] != ' ' }
+	isItem := strings.HasPrefix(line, "-") && !strings.HasPrefix(line, "--")
+	hasEnded := strings.HasSuffix(previous, ".") || strings.HasSuffix(previous, ":")
+	return isProse(previous) && isProse(line) && !isItem && !hasEnded
 }
