@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // request is the last operation of a client, and the obligation to answer it.
@@ -88,7 +89,8 @@ func (s *Service) returned(v liveView, r *request, outcome sim.Outcome) (found *
 		f := failure{disturbed: max(s.disturbed, s.since), grace: s.grace()}
 		f.conclusive = r.open && r.start >= f.disturbed.Add(f.grace) && !s.busy(r)
 		return s.ledger.abandon(v, o, f, func() string {
-			return s.describe("%s gave up %v, called at %s", r.node, r.input, r.start) + lastError(v, r.node)
+			return s.describe("%s gave up %s, called at %s", r.node, printable.Line(r.input), r.start) +
+				lastError(v, r.node)
 		})
 	case v.Now() > r.deadline:
 		found = s.ledger.miss(v, o, func() string { return s.waits(r) })
@@ -126,7 +128,7 @@ func (s *Service) reviewCalls(v liveView) *sim.Violation {
 
 // waits describes an operation that is overdue.
 func (s *Service) waits(r *request) string {
-	return s.describe("%s waits for %v since %s", r.node, r.input, r.start)
+	return s.describe("%s waits for %s since %s", r.node, printable.Line(r.input), r.start)
 }
 
 // reaches reports whether the client c is healthy and has healthy links with the whole core.

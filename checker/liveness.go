@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // LivenessCheck is the name of the reports of [Liveness].
@@ -246,7 +247,7 @@ func (l *Liveness) excludeDead(v liveView) {
 func (l *Liveness) unhealthy(v liveView) string {
 	for i := range l.waiting {
 		if w := &l.waiting[i]; w.pending && w.disrupts {
-			return fmt.Sprintf("%s waits for %v, which disrupts the system", sim.Client(i+1), w.input)
+			return fmt.Sprintf("%s waits for %s, which disrupts the system", sim.Client(i+1), printable.Line(w.input))
 		}
 	}
 	if l.dead != 0 {
@@ -398,7 +399,7 @@ func (l *Liveness) unsettled(v liveView) string {
 	}
 	for i := range l.waiting {
 		if w := &l.waiting[i]; w.pending {
-			return fmt.Sprintf("%s waits for %s since %s", sim.Client(i+1), fmt.Sprint(w.input), w.since)
+			return fmt.Sprintf("%s waits for %s since %s", sim.Client(i+1), printable.Line(w.input), w.since)
 		}
 	}
 	if l.writes != nil && !l.wrote && !l.postponed {

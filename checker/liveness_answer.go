@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // waiting is the last operation of a client. Its obligation is open only after the heal.
@@ -139,7 +140,8 @@ func (l *Liveness) gaveUp(v liveView, w *waiting) *sim.Violation {
 		l.ledger.waive(&w.obligation, waivedUnknown)
 	}
 	return l.ledger.abandon(v, &w.obligation, f, func() string {
-		return l.describe(v, "%s gave up %v (called at %s)", w.node, w.input, w.since) + lastError(v, w.node)
+		return l.describe(v, "%s gave up %s (called at %s)", w.node, printable.Line(w.input), w.since) +
+			lastError(v, w.node)
 	})
 }
 
@@ -174,7 +176,7 @@ func (l *Liveness) reviewCalls(v liveView, now sim.Time) (idle bool, found *sim.
 			l.awaitAnswer(v, c, w.since)
 		}
 		if found := l.ledger.review(v, now, &w.obligation, func() string {
-			return l.describe(v, "%s waits for %v since %s", c, w.input, w.since)
+			return l.describe(v, "%s waits for %s since %s", c, printable.Line(w.input), w.since)
 		}); found != nil {
 			return false, found
 		}

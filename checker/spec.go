@@ -7,6 +7,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"schism/sim"
+	"schism/sim/printable"
 )
 
 // Spec says what a correct system does when it is asked one thing after another: a state of type S, and
@@ -173,20 +174,20 @@ func (s *Spec[S, I, O]) readOnly(o *operation[I, O]) bool {
 func (s *Spec[S, I, O]) describe(o *operation[I, O]) string {
 	switch {
 	case s.Describe != nil:
-		return s.Describe(o.in, o.out)
+		return printable.Line(s.Describe(o.in, o.out))
 	case o.known():
-		return fmt.Sprintf("%v -> %s", *o.in, visible(*o.out))
+		return printable.Line(*o.in) + " -> " + visible(*o.out)
 	}
-	return fmt.Sprintf("%v -> ?", *o.in)
+	return printable.Line(*o.in) + " -> ?"
 }
 
 // describeState returns state in a few words.
 func (s *Spec[S, I, O]) describeState(state S) string {
 	if s.DescribeState != nil {
-		return s.DescribeState(state)
+		return printable.Line(s.DescribeState(state))
 	}
 	return visible(state)
 }
 
-// visible returns v as text, or two quotes if that is empty.
-func visible(v any) string { return cmp.Or(fmt.Sprint(v), `""`) }
+// visible returns v on one line, or two quotes if that is empty.
+func visible(v any) string { return cmp.Or(printable.Line(v), `""`) }

@@ -13,6 +13,7 @@ import (
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/updatedelete"
 	"schism/scenarios/internal/builtin/zabzk"
+	"schism/scenarios/internal/classify"
 	"schism/sim/printable"
 )
 
@@ -28,7 +29,8 @@ type Comparison struct {
 	Columns int
 }
 
-// Comparisons returns a comparison for each scenario that both protocols have. Mutants are left out.
+// Comparisons returns a comparison for each scenario that both protocols have. Of the mutants, it has only
+// split-brain, in which both lack the same rule.
 func Comparisons() []Comparison {
 	var all []Comparison
 	for _, s := range raftkv.RaftKVScenarios {
@@ -38,8 +40,17 @@ func Comparisons() []Comparison {
 			all = append(all, Comparison{Name: comparePrefix + what, Raft: s, ZAB: zabzk.ZabZKScenarios[i]})
 		}
 	}
-	return append(all,
-		Comparison{Name: comparePrefix + "update-delete", Raft: updatedelete.Raft, ZAB: updatedelete.ZAB})
+	for _, what := range []string{"update-delete", "split-brain"} {
+		all = append(all, Comparison{Name: comparePrefix + what, Raft: introductory("raft/kv/" + what),
+			ZAB: introductory("zab/zk/" + what)})
+	}
+	return all
+}
+
+// introductory returns the scenario of package updatedelete that has the given name.
+func introductory(name string) *harness.Scenario {
+	i := slices.IndexFunc(updatedelete.Scenarios, func(s *harness.Scenario) bool { return s.Name == name })
+	return updatedelete.Scenarios[i]
 }
 
 // FindComparison returns the comparison with the given name; false if there is none.
@@ -75,10 +86,17 @@ func (c Comparison) Write(w io.Writer, seed uint64) (checker.Verdict, error) {
 		}
 	}
 	b.WriteByte('\n')
+	if ofRaft, ofZAB := notationOf(left), notationOf(right); ofRaft+ofZAB != "" {
+		b.row("notation", ofRaft, ofZAB)
+	}
 	b.row("operations", outcomes(left), outcomes(right))
 	b.row("with quorum", cutReplies(left, harness.Majority), cutReplies(right, harness.Majority))
 	b.row("without", cutReplies(left, harness.Minority), cutReplies(right, harness.Minority))
-	b.row("writes", writeGap(left), writeGap(right))
+	// With a few scripted operations, the gap would show when the clients try and give up, and not when the servers are
+	// ready again.
+	if isScripted := c.Raft.System.Timeline != nil || classify.HasCalls(left.Schedule); !isScripted {
+		b.row("writes", writeGap(left), writeGap(right))
+	}
 	b.row("messages", fmt.Sprint(left.Delivered), fmt.Sprint(right.Delivered))
 	b.row("split-brain", cmp.Or(left.SplitBrain, "no result"), cmp.Or(right.SplitBrain, "no result"))
 	if ofRaft, ofZAB := remarksOn(left), remarksOn(right); ofRaft+ofZAB != "" {
@@ -142,6 +160,17 @@ func fold(s string, width int) []string {
 		s = strings.TrimLeft(s[cut:], " ")
 	}
 	return append(lines, s)
+}
+
+// notationOf explains the abbreviations in the answers of a run's timeline, such as "(r3 n5)", on one line.
+func notationOf(r *harness.Report) string {
+	var answers []string
+	for _, m := range r.Moments {
+		if m.Kind == harness.MomentAnswer {
+			answers = append(answers, m.Text)
+		}
+	}
+	return strings.Join(r.Scenario.System.Protocol.Legend(strings.Join(answers, "\n")), "; ")
 }
 
 // outcomes returns the number of operations of a run by outcome, as text.

@@ -148,9 +148,13 @@ func outageTimeline(r *harness.Report) []harness.TimelineEvent {
 	}
 	for i := range r.History {
 		o := &r.History[i]
-		if in := fmt.Sprint(o.Input); strings.HasPrefix(in, "member-add") {
+		if in := fmt.Sprint(o.Input); strings.HasPrefix(in, "member-add") && o.Outcome == sim.OK {
+			answer := resultOf(o)
+			if !strings.HasPrefix(answer, "Err") {
+				answer = "the members are " + answer
+			}
 			all = append(all, harness.TimelineEvent{At: o.Return, Node: o.Client,
-				Text: fmt.Sprintf("%s gets the answer to %q: the members are %s", o.Client, in, resultOf(o))})
+				Text: fmt.Sprintf("%s gets the answer to %q: %s", o.Client, in, answer)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b harness.TimelineEvent) int { return int(a.At - b.At) })

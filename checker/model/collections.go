@@ -1,7 +1,6 @@
 package model
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -50,7 +49,7 @@ func lists(step func([]string, *Request, *Reply) ([]string, bool)) *checker.Spec
 		},
 		Key:           keyOf,
 		Describe:      Describe,
-		DescribeState: func(list []string) string { return "[" + strings.Join(list, " ") + "]" },
+		DescribeState: listText,
 	}
 }
 
@@ -71,7 +70,7 @@ func Set() *checker.Spec[map[string]string, Request, Reply] {
 			return in.Do == "read" && out != nil && slices.Contains(out.Values, w.Value) == (w.Do == "add")
 		},
 		Describe:      Describe,
-		DescribeState: func(set map[string]string) string { return fmt.Sprint(slices.Sorted(maps.Keys(set))) },
+		DescribeState: func(set map[string]string) string { return listText(slices.Sorted(maps.Keys(set))) },
 	}, setModel, setCheck)
 }
 

@@ -121,12 +121,15 @@ func (r Request) String() string {
 }
 
 // word returns a value as it stands in a text: in quotes if it would not be read as one word.
-func word(value string) string {
-	quoted := strconv.Quote(value)
-	if value == "" || strings.ContainsAny(value, " \"") || quoted != `"`+value+`"` {
-		return quoted
+func word(value string) string { return printable.Word(value) }
+
+// listText returns values in brackets, such as [1.2 "a b"].
+func listText(values []string) string {
+	words := make([]string, len(values))
+	for i, value := range values {
+		words[i] = word(value)
 	}
-	return value
+	return "[" + strings.Join(words, " ") + "]"
 }
 
 // ParseRequest reads a request such as "read", "write x 5", "cas x 5 6" or "txn read x write y 1". A value with spaces
@@ -234,14 +237,18 @@ func Describe(in *Request, out *Reply) string {
 		return text + " -> ?"
 	case out.Etcd != nil:
 		return text + " -> " + out.Etcd.String()
+	case len(out.Values) > 0 && in.Do != "read": // the values of a transaction, for example, may be lists, or empty
+		return text + " -> [" + printable.Line(strings.Join(out.Values, " ")) + "]"
 	case len(out.Values) > 0:
-		return text + " -> [" + strings.Join(out.Values, " ") + "]"
+		return text + " -> " + listText(out.Values)
 	case out.No && out.Value != "":
 		return text + " -> no, " + word(out.Value)
 	case out.No:
 		return text + " -> no"
 	case strings.IndexAny(out.Value, "[{#") == 0: // a collection from a file
-		return text + " -> " + printable.Text(out.Value)
+		return text + " -> " + printable.Line(printable.Text(out.Value))
+	case out.Value == "nothing": // the bare word stands for no value
+		return text + " -> " + strconv.Quote(out.Value)
 	case out.Value != "":
 		return text + " -> " + word(out.Value)
 	case slices.Contains([]string{"read", "dequeue"}, in.Do):

@@ -12,3 +12,29 @@ func TestOnlyAnEmptyReadIsNotFound(t *testing.T) {
 		}
 	}
 }
+
+func TestAnswerShowsWhatWasNotThere(t *testing.T) {
+	const txn = "txn {version x = 0} then {delete x; get x} else {put x 1; delete y}"
+	tests := []struct {
+		op     string
+		result Result
+		want   string
+	}{
+		{"delete x", Result{}, "0 deleted"},
+		{"delete x", Result{Deleted: 1}, "1 deleted"},
+		{"delete x", Result{Code: ErrNotLeader}, "ErrNotLeader"},
+		{txn, Result{Succeeded: true, Responses: []Result{{}, {}}}, "then {0 deleted, not found}"},
+		{txn, Result{Responses: []Result{{}, {}, {}}}, "else {ok, 0 deleted, ok}"},
+	}
+	for _, test := range tests {
+		t.Run(test.want, func(t *testing.T) {
+			op, err := ParseOp(test.op)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := op.Answer(&Output{Result: test.result}); !strings.HasPrefix(got, test.want+" (r0 ") {
+				t.Errorf("got %s", got)
+			}
+		})
+	}
+}

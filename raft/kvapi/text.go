@@ -127,22 +127,29 @@ func (c *Compare) String() string {
 // Explain returns the operation with its result on one line, for stories: "put x 17 -> ok (r12 n3)".
 func (op *Op) Explain(out *Output) string { return op.String() + " -> " + op.Answer(out) }
 
-// Answer returns the output of op as text. The output alone cannot show that a read has found nothing.
+// Answer returns the output of op as text, as every report words it. The output alone cannot show that a read or a
+// delete has found nothing: those answers are "not found (r12 n3)" and "0 deleted (r12 n3)".
 func (op *Op) Answer(output any) string {
-	text := fmt.Sprint(output)
-	if rest, empty := strings.CutPrefix(text, "ok ("); empty && op.Kind == Range {
-		return "not found (" + rest
+	out, ok := output.(*Output)
+	if !ok || out == nil {
+		return fmt.Sprint(output)
 	}
-	return text
+	return out.withOrigin(out.Result.answerTo(op))
 }
 
 // String returns the result, the revision and who answered: "x=17 (r12 n3)", "ErrCompacted (r12 n3)".
-func (out *Output) String() string {
-	return fmt.Sprintf("%s (r%d %v)", out.Result.String(), out.Header.Revision, out.Server)
+func (out *Output) String() string { return out.withOrigin(out.Result.String()) }
+
+// withOrigin returns the text of a result, followed by the revision and the server of out.
+func (out *Output) withOrigin(result string) string {
+	return fmt.Sprintf("%s (r%d %v)", result, out.Header.Revision, out.Server)
 }
 
 // String returns what the result says in a few words: "ok", "[x=17 y=18] of 5", "2 deleted", "then {ok, [x=17]}".
-func (r *Result) String() string {
+func (r *Result) String() string { return r.answerTo(nil) }
+
+// answerTo returns the text of r as the result of op, which is nil if it is not known.
+func (r *Result) answerTo(op *Op) string {
 	var b strings.Builder
 	switch {
 	case r.Code != OK:
@@ -153,7 +160,7 @@ func (r *Result) String() string {
 			if i > 0 {
 				b.WriteString(", ")
 			}
-			b.WriteString(r.Responses[i].String())
+			b.WriteString(r.Responses[i].answerTo(op.inBranch(r.Succeeded, i)))
 		}
 		b.WriteByte('}')
 	case r.KVs != nil || r.Count != 0:
@@ -173,6 +180,10 @@ func (r *Result) String() string {
 		fmt.Fprintf(&b, "leases %v", r.Leases)
 	case r.Hash != 0:
 		fmt.Fprintf(&b, "hash %016x", r.Hash)
+	case op != nil && op.Kind == Range:
+		b.WriteString("not found")
+	case op != nil && op.Kind == DeleteRange:
+		b.WriteString("0 deleted")
 	default:
 		b.WriteString("ok")
 	}
@@ -181,6 +192,19 @@ func (r *Result) String() string {
 		writeKVs(&b, r.Prev)
 	}
 	return b.String()
+}
+
+// inBranch returns the operation with the index i in the branch that a transaction has taken. It returns nil if op is
+// nil or has no such operation, as after a wrong answer.
+func (op *Op) inBranch(succeeded bool, i int) *Op {
+	switch {
+	case op == nil:
+	case succeeded && i < len(op.Then):
+		return &op.Then[i]
+	case !succeeded && i < len(op.Else):
+		return &op.Else[i]
+	}
+	return nil
 }
 
 // writeKVs writes "[x=17 y=18]".

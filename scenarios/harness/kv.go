@@ -98,6 +98,9 @@ var specOfKV = &checker.Spec[string, KVOp, string]{
 	},
 	Key:      func(in *KVOp) string { return in.Key },
 	ReadOnly: func(in *KVOp) bool { return !in.Put },
+
+	Describe:      describeKV,
+	DescribeState: printable.Word,
 }
 
 // parseKV parses an operation that KVOp.String has printed.

@@ -8,7 +8,6 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/scenarios/internal/attempts"
 	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/observe/changes"
 	"schism/sim"
@@ -301,18 +300,19 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 
 		client := receiver(v, s, f)
 		result := c.result(f.Msg)
-		if !c.admits(on, said, client, result) {
-			continue
-		}
 		share := cmp.Or(c.shareOfVoters(side), fmt.Sprintf("%d of %s", reach, printable.Count(c.servers, "server")))
 		who := fmt.Sprintf("%s, which reaches %s,", s.Node, share)
+		if said == replyRefused && on == Majority { // the partition is not the reason
+			who = s.Node.String()
+		}
+		text := fmt.Sprintf("%s %s a write of %s: %s", who, verb, client, result)
+		if said == replyAcked && c.isRepetition(s, client, text) || !c.admits(on, said, client, result) {
+			continue
+		}
 		if said == replyRefused {
 			c.turn, c.turnAt = s.Seq, len(c.moments)
-			if on == Majority { // the partition is not the reason
-				who = s.Node.String()
-			}
 		}
-		c.noteOp(s, c.tell(client), kind, fmt.Sprintf("%s %s a write of %s: %s", who, verb, client, result))
+		c.noteOp(s, c.tell(client), kind, text)
 	}
 }
 
@@ -321,11 +321,33 @@ func (c *narrator) watchUndecided(v sim.View, s *sim.StepInfo, f *sim.Effect) {
 	if !c.telling || c.resultOf == nil || c.resultOf(f.Msg) == "" {
 		return
 	}
-	if c.undecided++; c.ops.every || c.undecided <= toldPerCut {
-		client := receiver(v, s, f)
-		c.noteOp(s, c.tell(client), MomentAnswer,
-			fmt.Sprintf("%s cannot finish a write of %s: %s", s.Node, client, c.resultOf(f.Msg)))
+	client := receiver(v, s, f)
+	text := fmt.Sprintf("%s cannot finish a write of %s: %s", s.Node, client, c.result(f.Msg))
+	if c.isRepetition(s, client, text) {
+		return
 	}
+	c.undecided++
+	if c.ops.every || c.undecided <= toldPerCut {
+		c.noteOp(s, c.tell(client), MomentAnswer, text)
+	}
+}
+
+// isRepetition reports whether the timeline already has text about the open write of a client, or about any write in
+// the step s. A client that gets no answer sends its write again, and a server answers each of the copies.
+func (c *narrator) isRepetition(s *sim.StepInfo, client sim.NodeID, text string) bool {
+	since := s.Seq
+	if o := c.openOf(client); o != nil {
+		since = o.called
+	}
+	for _, m := range slices.Backward(c.moments) {
+		if m.Seq < since {
+			break
+		}
+		if m.Text == text {
+			return true
+		}
+	}
+	return false
 }
 
 // receiver returns the node to which the effect f of a step sends its message.
@@ -339,45 +361,17 @@ func receiver(v sim.View, s *sim.StepInfo, f *sim.Effect) sim.NodeID {
 // result returns the text of the answer to a write.
 func (c *narrator) result(m sim.Message) string {
 	if r, ready := m.(*Reply); ready {
-		_, text, _ := strings.Cut(r.String(), " ") // without the number of the request
-		return strings.TrimSuffix(text, " refused")
+		return r.describe()
 	}
 	if c.resultOf != nil {
-		return c.resultOf(m)
+		return printable.Line(c.resultOf(m))
 	}
-	return m.String()
+	return printable.Line(m)
 }
 
-// watchClient records the operations of a client, and those that it gives up during a partition.
+// watchClient records the operations of a client.
 func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
-	open := c.openOf(s.Node)
-	isShown := c.ops.every || (open != nil && open.isShown)
-	for i := range s.Effects {
-		f := &s.Effects[i]
-		if f.Kind != sim.EffectReturn || f.Outcome != sim.Unknown || !c.cuts && !isShown {
-			continue
-		}
-		// A follower answers most updates with an error, which is no event of the partition.
-		u, _ := f.Value.(*attempts.Unknown)
-		if u != nil && u.IsSuperseded && u.IsUsual && !isShown {
-			continue
-		}
-		c.gaveUp++
-		if isShown || c.gaveUp <= toldPerCut {
-			what := "an operation"
-			outcome := ": it may or may not take effect"
-			if o := c.openOf(s.Node); o != nil {
-				what = quoted(o.text)
-				if !o.writes {
-					outcome = ", and has no result"
-				}
-			}
-			if u != nil {
-				what += " after " + quoted(printable.Text(u.Reply))
-			}
-			c.noteOp(s, c.tell(s.Node), MomentGiveUp, fmt.Sprintf("%s gives up %s%s", s.Node, what, outcome))
-		}
-	}
+	c.watchGiveUps(s)
 	c.watchReturns(s)
 	c.watchCalls(v, s)
 }

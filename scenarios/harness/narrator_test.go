@@ -179,8 +179,10 @@ func TestStoryTellsOnlyTheFirstAnswersOfAKindUnlessItTellsAll(t *testing.T) {
 		c := newNarrator(tt.isTelling)
 		c.resultOf = tt.resultOf
 		c.ops.every = tt.tellsAll
-		for range answers {
-			c.watchReplies(v, answeringStep(1, tt.reply))
+		for seq := range uint64(answers) {
+			step := answeringStep(1, tt.reply)
+			step.Seq = seq
+			c.watchReplies(v, step)
 		}
 		rigWant(t, tt.name, len(c.moments), tt.want)
 	}
@@ -206,7 +208,7 @@ func TestStoryTellsTheFirstOperationsThatAreGivenUpDuringAPartition(t *testing.T
 		c.cuts = tt.cuts
 		c.ops.every = tt.tellsAll
 		effects := slices.Repeat([]sim.Effect{tt.effect}, operations)
-		c.watchClient(v, &sim.StepInfo{Node: sim.Client(1), Effects: effects})
+		c.watchClient(v, &sim.StepInfo{Node: sim.Client(1), Event: &sim.Event{Kind: sim.Timeout}, Effects: effects})
 		rigWant(t, tt.name, len(c.moments), tt.want)
 	}
 }

@@ -30,7 +30,7 @@ func (r *Runner) recoverView(report **Report, schedule nemesis.Schedule) {
 		result.Stop, result.Violation = sim.StopViolation, &sim.Violation{ID: checker.InvalidView,
 			Detail: fmt.Sprintf("%s panics for %s: %v", call, n, cause), Node: n, At: result.End, Seq: result.Events}
 		*report = &Report{Scenario: r.Scenario, Schedule: schedule, Result: result,
-			Virtual: time.Duration(result.End), Moments: r.Host.tale.story(), Settings: r.Host.Run.drawn()}
+			Virtual: time.Duration(result.End), Moments: r.Host.tale.story(result), Settings: r.Host.Run.drawn()}
 		(*report).conclude(nil)
 		(*report).matchKnown(r.Host.Run.settings)
 		return

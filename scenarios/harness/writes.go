@@ -18,8 +18,10 @@ type openOp struct {
 	number int
 	client sim.NodeID
 	input  any
-	text   string
-	writes bool
+	// called is the event of the call. text is the input for people, and plain as the entry of a log would print it.
+	called      uint64
+	text, plain string
+	writes      bool
 	// holders are the servers whose logs have the entry of the write, which the leader of the given reign has made.
 	// copies is the index of the moment that counts them, -1 if there is none since the last refusal.
 	holders checker.ServerSet
@@ -43,6 +45,8 @@ type opTale struct {
 	isCalled func() bool
 	// showsAll is set if all operations are shown as such lines are. Unlike every, it adds no replies of servers.
 	showsAll bool
+	// showsUnanswered is set if every operation without an answer is shown.
+	showsUnanswered bool
 	// prober is the client that has begun its probes, or 0.
 	prober sim.NodeID
 }
@@ -56,8 +60,8 @@ func (c *narrator) watchCalls(v sim.View, s *sim.StepInfo) {
 			continue
 		}
 		number++
-		o := openOp{number: number, client: s.Node, input: f.Value, text: fmt.Sprint(f.Value), copies: -1,
-			writes: c.ops.isWrite(f.Value)}
+		o := openOp{number: number, client: s.Node, input: f.Value, called: s.Seq, text: operationText(f.Value),
+			plain: fmt.Sprint(f.Value), copies: -1, writes: c.ops.isWrite(f.Value)}
 		if c.ops.showsOwn(&o) || (c.ops.isCalled != nil && c.ops.isCalled()) {
 			o.isShown = true
 			c.ops.told[number] = true
@@ -105,8 +109,8 @@ func (c *narrator) watchCopies(s *sim.StepInfo) {
 	}
 	for i := range c.ops.open {
 		o := &c.ops.open[i]
-		reign, has := reignOf(log, o.text)
-		if !o.writes || o.text == "" || has && reign < o.reign {
+		reign, has := reignOf(log, o.plain)
+		if !o.writes || o.plain == "" || has && reign < o.reign {
 			continue
 		}
 		bit := checker.ServerSet(1) << (s.Node.Number() - 1)
@@ -200,10 +204,6 @@ func (c *narrator) watchReturns(s *sim.StepInfo) {
 			c.ops.open = slices.DeleteFunc(c.ops.open, func(o openOp) bool { return o.client == s.Node })
 			continue
 		}
-		if o.isShown && f.Outcome == sim.Failed {
-			c.noteOp(s, o.number, MomentGiveUp, fmt.Sprintf("%s gives up %s: no server has accepted it", s.Node,
-				quoted(o.text)))
-		}
 		if (c.ops.every || o.isShown) && f.Outcome == sim.OK {
 			c.noteOp(s, o.number, MomentAnswer, fmt.Sprintf("%s gets the answer to %s: %v", s.Node, quoted(o.text),
 				printable.Answer(o.input, f.Value)))
@@ -224,8 +224,10 @@ func (c *narrator) tell(client sim.NodeID) int {
 	return o.number
 }
 
-// story returns the moments of the run. It leaves out all moments of operations whose outcome is not part of the story.
-func (c *narrator) story() []TimelineEvent {
+// story returns the moments of a run that has ended with the given result. It leaves out all moments of operations
+// whose outcome is not part of the story.
+func (c *narrator) story(result *sim.Result) []TimelineEvent {
+	c.noteOpen(result)
 	var all []TimelineEvent
 	for _, m := range c.moments {
 		if m.Text != "" && (m.Op == 0 || c.ops.every || c.ops.told[m.Op]) {

@@ -13,7 +13,7 @@ import (
 // rigNarrator returns the narrator of three servers, while c1 waits for the answer to an operation.
 func rigNarrator(text string, writes bool) *narrator {
 	return &narrator{servers: 3, ops: opTale{replica: rigReplica, told: map[int]bool{},
-		open: []openOp{{number: 1, client: sim.Client(1), text: text, writes: writes, copies: -1}}}}
+		open: []openOp{{number: 1, client: sim.Client(1), text: text, plain: text, writes: writes, copies: -1}}}}
 }
 
 // rigWrite returns a step in which a server changes a file, and then has the given log.
@@ -25,7 +25,7 @@ func rigWrite(server int, kind sim.EffectKind, reign sim.Reign, entries ...strin
 // rigStory returns the lines of the story so far.
 func rigStory(c *narrator) string {
 	var lines []string
-	for _, m := range c.story() {
+	for _, m := range c.story(&sim.Result{}) {
 		lines = append(lines, m.Text)
 	}
 	return strings.Join(lines, "\n")

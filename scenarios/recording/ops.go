@@ -1,9 +1,9 @@
 package recording
 
 import (
-	"fmt"
 	"strings"
 
+	"schism/scenarios/internal/failure/explain"
 	"schism/sim"
 	"schism/sim/printable"
 )
@@ -26,7 +26,7 @@ func (r *recorder) ops(history []sim.Op) {
 
 // op returns an operation as a recording has it, without its entry.
 func (r *recorder) op(o *sim.Op) Op {
-	op := Op{Client: r.number(o.Client), Text: printable.Text(fmt.Sprint(o.Input)), Call: o.Call, Return: -1,
+	op := Op{Client: r.number(o.Client), Text: printable.Text(explain.OperationText(o.Input)), Call: o.Call, Return: -1,
 		Outcome: o.Outcome.String(), Called: o.CallSeq}
 	if o.Output != nil {
 		op.Answer = printable.Text(printable.Answer(o.Input, o.Output))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/scenarios/internal/calls"
@@ -29,7 +30,7 @@ type Cluster struct {
 	server, client sim.NodeID
 }
 
-// Put sets a key to a value. Both may be any text except "".
+// Put sets a key to a value. Both may be any text except "", as far as the clients of a program can carry it exactly.
 func (c *Cluster) Put(key, value string) error {
 	c.run.t.Helper()
 	_, err := c.call(calls.Spell(calls.Put, key, value))
@@ -176,8 +177,13 @@ func (c *Cluster) call(text string) (string, error) {
 	if o.Refusal != "" {
 		text += fmt.Sprintf(": the server has replied %q", o.Refusal)
 	}
+	isRead := strings.HasPrefix(o.WithLowerVerb(), calls.Get+" ")
 	switch {
-	case !o.HasEnded || o.Outcome == sim.Unknown:
+	case !o.HasEnded:
+		return "", fmt.Errorf("%s: it is still open, so %w", text, ErrUnknown)
+	case o.Outcome == sim.Unknown && o.Refusal != "" && isRead:
+		return "", refusedRead(text)
+	case o.Outcome == sim.Unknown:
 		return "", fmt.Errorf("%s: %w", text, ErrUnknown)
 	case o.Err != nil:
 		return "", fmt.Errorf("%s: %w", text, o.Err)
@@ -187,3 +193,11 @@ func (c *Cluster) call(text string) (string, error) {
 		return o.Result, nil
 	}
 }
+
+// refusedRead is the error of a read that a server has refused. The history records an unknown outcome, but the text
+// leaves that out, since a read has no effect that could be in doubt.
+type refusedRead string
+
+func (e refusedRead) Error() string { return string(e) }
+
+func (refusedRead) Unwrap() error { return ErrUnknown }

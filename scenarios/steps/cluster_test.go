@@ -161,6 +161,19 @@ func TestErrorHasTheRefusalOfAFollower(t *testing.T) {
 	follower := sim.Server(c.Leader().Number()%5 + 1)
 	c.Sleep(time.Second)
 	expect(t, fmt.Sprint(c.At(follower).Put("x", "1")), `(?i)has replied ".*leader`)
+
+	_, err := c.At(follower).Get("x")
+	if want := `the server has replied "ErrNotLeader"`; err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("a refused read has the error %v, want one that ends with %s", err, want)
+	}
+}
+
+func TestTimelineExplainsItsNotation(t *testing.T) {
+	r := record(t, raft, func(_ testing.TB, c *steps.Cluster) {
+		c.Must(c.Put("x", "1"))
+		c.Want("x", "2")
+	})
+	expect(t, r.log, `(?s): \[x=1\] \(r2 n\d\).*"\(r2 n\d\)": n\d answered, at revision 2 of its store`)
 }
 
 func TestWaitingFaultKeepsItsDelay(t *testing.T) {

@@ -226,8 +226,13 @@ func (e *session) timeline(r *run) string {
 		lines = append(lines, "  … "+printable.Count(omitted, "earlier moment")+" left out …")
 		moments = moments[omitted:]
 	}
+	answers := ""
 	for _, m := range moments {
 		lines = append(lines, fmt.Sprintf("  t=%-11s %s", m.At, m.Text))
+		if m.Kind == harness.MomentAnswer {
+			answers += m.Text + "\n"
+		}
 	}
-	return strings.Join(lines, "\n")
+	notation := report.Scenario.System.Protocol.Guide(answers, "")
+	return strings.TrimSuffix(strings.Join(lines, "\n")+"\n"+notation, "\n")
 }

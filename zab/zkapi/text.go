@@ -1,6 +1,7 @@
 package zkapi
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -112,8 +113,16 @@ func (w *WatchList) appendText(b []byte) []byte {
 }
 
 // Explain returns the operation with its result on one line, for stories: "set /a 18 -> ok version 3 (1:9 n2)".
-func (op *Op) Explain(out *Output) string {
-	return op.String() + " -> " + out.Result.explain(op.Kind) + " (" + out.at() + ")"
+func (op *Op) Explain(out *Output) string { return op.String() + " -> " + op.Answer(out) }
+
+// Answer returns the output of op as text, as every report words it: "ok version 3 (1:9 n2)". The output alone would
+// show a read of empty data, or of no children, as "ok".
+func (op *Op) Answer(output any) string {
+	out, ok := output.(*Output)
+	if !ok || out == nil {
+		return fmt.Sprint(output)
+	}
+	return out.Result.explain(op.Kind) + " (" + out.at() + ")"
 }
 
 // String returns what can be said without knowing the operation: "ok (1:9 n2)", "17 (1:9 n2)", "NoNode (1:9 n2)".

@@ -156,6 +156,9 @@ func compared(all []scenarios.Comparison) group {
 	return g
 }
 
+// mustBeFound ends the description of a scenario that is expected to fail.
+const mustBeFound = "(must be found)"
+
 // writeGroups prints the groups, with their titles if there are several.
 func writeGroups(out io.Writer, groups []group) error {
 	var b strings.Builder
@@ -177,6 +180,9 @@ func writeGroups(out io.Writer, groups []group) error {
 		for _, line := range g.lines {
 			fmt.Fprintf(&b, "%-*s  %s\n", width, line[0], line[1])
 		}
+	}
+	if strings.Contains(b.String(), mustBeFound) {
+		b.WriteString("\n" + mustBeFound + ": the scenario is broken on purpose, and a hunt must find its violation\n")
 	}
 	return printForPeople(out, b.String())
 }

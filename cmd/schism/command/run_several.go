@@ -54,10 +54,17 @@ func (p *program) runSeveral(c *cobra.Command, names []string, seed uint64, d di
 func outline(r *scenarios.Report) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n", r.Scenario.Name, r.Scenario.Doc)
+	answers := ""
 	for _, event := range r.Moments {
 		fmt.Fprintf(&b, "  t=%-11s %s\n", event.At, event.Text)
+		if event.Kind == harness.MomentAnswer {
+			answers += event.Text + "\n"
+		}
 	}
-	if r.Updates > 0 {
+	b.WriteString(r.Scenario.System.Protocol.Guide(answers, ""))
+	// A short timeline has too few operations for a figure about the protocol.
+	isShort := r.Scenario.System.Timeline != nil
+	if r.Updates > 0 && !isShort {
 		fmt.Fprintf(&b, "  %-13s longest time without a success: %v\n", "writes", r.WriteGap)
 	}
 	if r.SplitBrain != "" {

@@ -15,9 +15,13 @@ import (
 )
 
 // knownVerb refuses arguments of the root command: they are verbs that do not exist.
-func knownVerb(root *cobra.Command, args []string) error {
+func (p *program) knownVerb(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
+	}
+	if both := p.table.Comparisons(); args[0] == "compare" && len(both) > 0 {
+		return fmt.Errorf("unknown command %q for %q; to see two protocols side by side, use: %s run %s", args[0],
+			root.Name(), root.CommandPath(), both[len(both)-1].Name)
 	}
 	var verbs []string
 	for _, c := range root.Commands() {

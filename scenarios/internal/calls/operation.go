@@ -22,6 +22,12 @@ type Operation struct {
 	Verb, Key, Value string
 }
 
+// WithLowerVerb returns Text with its first word in lower case, for a system whose verbs are all spelled so.
+func (op Operation) WithLowerVerb() string {
+	verb, _, _ := strings.Cut(op.Text, " ")
+	return strings.ToLower(verb) + op.Text[len(verb):]
+}
+
 // Spell returns the text of a common operation. It quotes each argument that could be taken for notation.
 func Spell(verb string, arguments ...string) string {
 	for _, argument := range arguments {
@@ -37,15 +43,20 @@ const argument = `("(?:[^"\\]|\\.)*"|[^" ]+)`
 
 var (
 	plainWord = regexp.MustCompile(`^\w[\w./-]*$`)
-	common    = regexp.MustCompile(`^(put|get|delete) ` + argument + `(?: ` + argument + `)?$`)
+	common    = regexp.MustCompile(`^((?i:put|get|delete)) ` + argument + `(?: ` + argument + `)?$`)
 )
 
 // Parse reads the operation of a call. A key that begins with a slash is a path, as in ZooKeeper's "get /x", unless it
-// is quoted. Such an operation is in the system's own words, and so is one with further arguments.
+// is quoted. Such an operation is in the system's own words, and so is one with further arguments. As with faults, the
+// case of the verb does not matter.
 func Parse(text string) (Operation, error) {
 	op := Operation{Text: text}
 	m := common.FindStringSubmatch(text)
-	if m == nil || (m[1] == Put) != (m[3] != "") || strings.HasPrefix(m[2], "/") {
+	if m == nil {
+		return op, nil
+	}
+	verb := strings.ToLower(m[1])
+	if (verb == Put) != (m[3] != "") || strings.HasPrefix(m[2], "/") {
 		return op, nil
 	}
 
@@ -56,10 +67,10 @@ func Parse(text string) (Operation, error) {
 		return op, errors.New("want a quoted text in the syntax of Go")
 	case key == "":
 		return op, errors.New("want a key that is not empty")
-	case m[1] == Put && value == "":
+	case verb == Put && value == "":
 		return op, errors.New("want a value that is not empty, since a get could not tell it from no value")
 	}
-	return Operation{Text: text, Verb: m[1], Key: key, Value: value}, nil
+	return Operation{Text: text, Verb: verb, Key: key, Value: value}, nil
 }
 
 func unquote(word string) (string, error) {

@@ -30,9 +30,17 @@ type StopReporter interface{ StopEnd() StopEnd }
 // Asker is a client that reports the server of its current attempt, or 0.
 type Asker interface{ Asked() sim.NodeID }
 
+// FailureReporter is a client that reports the reply or the error that has ended an attempt in its latest step, or "".
+type FailureReporter interface{ Failure() string }
+
 // ServerChooser is a default client, which reports whether each operation must now stay with the server that it names.
 // Package harness asserts this interface and the next one, and package node calls them.
 type ServerChooser interface{ ChoosesServers() bool }
 
 // FailureExplainer is a default client, which records why its current attempt has no answer.
 type FailureExplainer interface{ ExplainFailure(reason string) }
+
+// CallLimiter is a default client that takes calls. It refuses each call for whose input check returns an error.
+type CallLimiter interface {
+	LimitCalls(check func(input any) error)
+}

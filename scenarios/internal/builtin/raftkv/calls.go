@@ -19,7 +19,7 @@ type dialect struct{ client *kvserver.Client }
 func (dialect) Translate(op calls.Operation) (any, error) {
 	switch op.Verb {
 	case "":
-		own, err := kvapi.ParseOp(op.Text)
+		own, err := kvapi.ParseOp(op.WithLowerVerb())
 		if err != nil {
 			return nil, fmt.Errorf("%w (examples: put x 1, get x, get x serializable, delete x)", err)
 		}

@@ -2,6 +2,8 @@ package splitbrain
 
 import (
 	"cmp"
+	"strconv"
+	"strings"
 
 	"schism/checker"
 	"schism/raft/kvapi"
@@ -21,25 +23,60 @@ type access struct {
 // String returns the operation in the words of its store.
 func (a *access) String() string { return a.text }
 
-// reply is the value that a read returned, or else applied or rejected.
-type reply string
+// result is the value that a read returned, or else applied or rejected.
+type result string
 
 const (
-	applied  reply = "ok"
-	rejected reply = "no effect"
+	applied  result = "applied"
+	rejected result = "rejected"
 )
 
-// String returns the value, or "not found".
-func (r *reply) String() string { return cmp.Or(string(*r), "not found") }
+// reply is the answer to an access.
+type reply struct {
+	result result
+	text   string
+}
+
+// String returns the answer in the words of its store.
+func (r *reply) String() string { return r.text }
+
+// Answer returns the answer to a successful operation of either store as all reports word it, and the server that gave
+// it. It leaves out the revision or the zxid, which the introductory scenarios do not need.
+func Answer(op *sim.Op) (text string, server sim.NodeID) {
+	switch out := op.Output.(type) {
+	case *kvapi.Output:
+		text = op.Input.(*kvapi.Op).Answer(out)
+		server = out.Server
+	case *zkapi.Output:
+		text = op.Input.(*zkapi.Op).Answer(out)
+		server = out.Server
+	}
+	if origin := strings.LastIndex(text, " ("); origin >= 0 {
+		text = text[:origin]
+	}
+	return text, server
+}
 
 func exists(value string) bool { return value != "" }
+
+// describeRecord returns the state of a record as text.
+func describeRecord(value string) string {
+	needsQuotes := func(c rune) bool { return c <= ' ' || c > '~' || c == '"' || c == '\\' }
+	switch {
+	case value == "":
+		return "no record"
+	case value != noData && strings.ContainsFunc(value, needsQuotes):
+		return strconv.QuoteToASCII(value)
+	}
+	return value
+}
 
 // records is the sequential specification of independent records.
 var records = checker.Spec[string, access, reply]{
 	Init:          func() string { return "" },
 	Key:           func(a *access) string { return a.key },
 	ReadOnly:      func(a *access) bool { return a.reads },
-	DescribeState: func(value string) string { return cmp.Or(value, "no record") },
+	DescribeState: describeRecord,
 	Describe: func(a *access, r *reply) string {
 		if r == nil {
 			return a.text
@@ -49,11 +86,11 @@ var records = checker.Spec[string, access, reply]{
 	Step: func(old string, a *access, r *reply) (string, bool) {
 		switch {
 		case a.reads:
-			return old, r == nil || string(*r) == old
+			return old, r == nil || string(r.result) == old
 		case a.requires != nil && !a.requires(old):
-			return old, r == nil || *r == rejected
+			return old, r == nil || r.result == rejected
 		}
-		return a.value, r == nil || *r == applied
+		return a.value, r == nil || r.result == applied
 	},
 }
 
@@ -67,7 +104,7 @@ func Judge(history []sim.Op, budget checker.Budget) checker.Report {
 		before := previous[op.Client]
 		previous[op.Client] = op
 		var a *access
-		var r reply
+		var r result
 		switch in := op.Input.(type) {
 		case *kvapi.Op:
 			out, _ := op.Output.(*kvapi.Output)
@@ -85,16 +122,20 @@ func Judge(history []sim.Op, budget checker.Budget) checker.Report {
 		if a == nil {
 			continue
 		}
-		if op.Input, op.Output = a, nil; op.Outcome == sim.OK {
-			op.Output = &r
+		var output any
+		if op.Outcome == sim.OK {
+			text, _ := Answer(&op)
+			output = &reply{result: r, text: text}
 		}
+		op.Input = a
+		op.Output = output
 		judged = append(judged, op)
 	}
 	return checker.Judge(&records, judged, budget)
 }
 
 // etcdAccess translates an operation of etcd. It returns nil for one that is not judged.
-func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, reply) {
+func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, result) {
 	a := &access{text: in.String(), key: in.Span.Key, value: in.Value}
 	switch {
 	case out.Code != kvapi.OK:
@@ -102,7 +143,7 @@ func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, reply) {
 		if a.reads = true; len(out.KVs) == 0 {
 			return a, ""
 		}
-		return a, reply(out.KVs[0].Value)
+		return a, result(out.KVs[0].Value)
 	case in.Kind == kvapi.Put && in.Lease == 0:
 		return a, applied
 	case in.Kind == kvapi.DeleteRange:
@@ -120,7 +161,7 @@ func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, reply) {
 const noData = `""`
 
 // zooKeeperAccess translates an operation of ZooKeeper. It returns nil for one that is not judged.
-func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, reply) {
+func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, result) {
 	a := &access{text: in.String(), key: in.Path, value: cmp.Or(in.Data, noData), requires: exists}
 	found := out.Code == zkapi.OK
 	switch {
@@ -133,7 +174,7 @@ func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, reply) {
 		if !found {
 			return a, ""
 		}
-		return a, reply(cmp.Or(out.Data, noData))
+		return a, result(cmp.Or(out.Data, noData))
 	case in.Kind == zkapi.Delete:
 		a.value = ""
 		return a, appliedIf(found)
@@ -143,7 +184,7 @@ func zooKeeperAccess(in *zkapi.Op, out *zkapi.Output) (*access, reply) {
 	return nil, ""
 }
 
-func appliedIf(ok bool) reply {
+func appliedIf(ok bool) result {
 	if ok {
 		return applied
 	}

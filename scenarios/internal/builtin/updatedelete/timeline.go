@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"schism/raft/kvapi"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/builtin/splitbrain"
 	"schism/sim"
 	"schism/zab/zkapi"
 )
 
 // timeline keeps the faults, the leaders and the copies of writes, and adds one line for each operation. The line
-// stands below its causes, at the time when the client gets the answer or gives up.
+// stands below its causes, at the time when the client gets the answer or gives up, or at the end of the run.
 func timeline(r *harness.Report) []harness.TimelineEvent {
 	kept := []harness.MomentKind{harness.MomentFault, harness.MomentLead, harness.MomentCopies, harness.MomentExit}
 	var events []harness.TimelineEvent
@@ -25,13 +25,9 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 			}
 			continue
 		}
-		at := max(op.Call, op.Return) // an operation that is still in flight at the end has no return
-		kind := harness.MomentAnswer
-		if op.Output == nil {
-			kind = harness.MomentGiveUp
-		}
-		events = append(events, harness.TimelineEvent{At: at, Node: op.Client, Kind: kind, Op: i + 1,
-			Text: fmt.Sprintf("%s: %s%v -> %s", op.Client, prefix[op.Client], op.Input, result(&op))})
+		event := endOf(r, i+1)
+		event.Text = fmt.Sprintf("%s: %s%v -> %s", op.Client, prefix[op.Client], op.Input, event.Text)
+		events = append(events, event)
 		delete(prefix, op.Client)
 	}
 	split := splitFault(r.Scenario.Servers)
@@ -48,34 +44,43 @@ func timeline(r *harness.Report) []harness.TimelineEvent {
 			events = append(events, m)
 		}
 	}
-	slices.SortStableFunc(events, func(a, b harness.TimelineEvent) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(events, func(a, b harness.TimelineEvent) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq))
+	})
 	return events
 }
 
-// result returns the answer to an operation, and the server that gave it.
-func result(op *sim.Op) string {
-	text, server := "ok", sim.NodeID(0)
-	switch out := op.Output.(type) {
-	case *kvapi.Output:
-		switch server = out.Server; {
-		case out.Code != kvapi.OK:
-			text = out.Code.String()
-		case len(out.KVs) > 0:
-			text = out.KVs[0].Value
-		case op.Input.(*kvapi.Op).Kind == kvapi.Range:
-			text = "not found"
-		}
-	case *zkapi.Output:
-		switch server = out.Server; out.Code {
-		case zkapi.OK:
-			text = cmp.Or(out.Data, text)
-		case zkapi.NoNode:
-			text = "not found"
-		default:
-			text = out.Code.String()
-		}
+// endOf returns the event with which an operation ends. number is its position in the history, from 1. The text of the
+// event is only the part that follows the operation.
+func endOf(r *harness.Report, number int) harness.TimelineEvent {
+	op := &r.History[number-1]
+	event := harness.TimelineEvent{At: op.Return, Seq: op.ReturnSeq, Node: op.Client, Op: number}
+	switch {
+	case op.Return == sim.Never:
+		event.At = r.End
+		event.Kind = harness.MomentAsk
+		event.Text = "still open when the run ends"
+	case op.Outcome == sim.OK:
+		answer, server := splitbrain.Answer(op)
+		event.Kind = harness.MomentAnswer
+		event.Text = fmt.Sprintf("%s (from %s)", answer, server)
 	default:
-		return "no result: the client gives up"
+		event.Kind = harness.MomentGiveUp
+		event.Text = "no result"
+		addCause(&event, r)
 	}
-	return fmt.Sprintf("%s (from %s)", text, server)
+	return event
+}
+
+// addCause completes the event about an operation that its client has given up. The history cannot tell a refusal from
+// a timeout, so it takes the end of the harness's own sentence: " after a timeout: it may or may not take effect".
+func addCause(event *harness.TimelineEvent, r *harness.Report) {
+	op := &r.History[event.Op-1]
+	opening := fmt.Sprintf(`%s gives up "%v"`, op.Client, op.Input)
+	for _, m := range r.Moments {
+		if cause, isGiveUp := strings.CutPrefix(m.Text, opening); isGiveUp && m.Op == event.Op {
+			event.Text += cause
+			event.Seq = m.Seq
+		}
+	}
 }

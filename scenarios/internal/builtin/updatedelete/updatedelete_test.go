@@ -12,9 +12,9 @@ import (
 )
 
 func TestStories(t *testing.T) {
-	frozen := regexp.MustCompile(`(?s)2 of 5.*green -> no result.*heal.*color -> not found`)
-	deleted := regexp.MustCompile(`(?s)3 of 5.*delete /?color -> ok.*heal`)
-	split := regexp.MustCompile(`(?s)green": 2 of 5.*green -> ok.*delete /?color -> ok.*heal.*VIOLATION`)
+	frozen := regexp.MustCompile(`(?s)2 of 5.*green -> no result.*heal.*color -> (not found|NoNode)`)
+	deleted := regexp.MustCompile(`(?s)3 of 5.*delete /?color -> (1 deleted|ok).*heal`)
+	split := regexp.MustCompile(`(?s)green": 2 of 5.*green -> ok.*delete /?color -> (1 deleted|ok).*heal.*VIOLATION`)
 	for _, s := range updatedelete.Scenarios {
 		var b strings.Builder
 		r := s.Run(1, harness.Options{Story: true})

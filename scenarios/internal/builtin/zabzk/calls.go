@@ -7,7 +7,6 @@ import (
 
 	"schism/scenarios/internal/calls"
 	"schism/sim"
-	"schism/sim/printable"
 	"schism/sim/words"
 	"schism/zab/zkapi"
 	"schism/zab/zkserver"
@@ -31,7 +30,7 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 		return requestFor("delete", op)
 	}
 
-	own, err := zkapi.ParseOp(op.Text)
+	own, err := zkapi.ParseOp(op.WithLowerVerb())
 	if err != nil {
 		return nil, fmt.Errorf("%w (examples: put x 1, get x, get /x, delete x, create /x 1)", err)
 	}
@@ -89,7 +88,7 @@ func (dialect) Conclude(o *calls.Order, request, output any) any {
 	case out.Code != zkapi.OK:
 		o.Err = errors.New(out.Code.String())
 	case o.Verb == "":
-		o.Result = printable.Answer(&op, out)
+		o.Result = out.String() // tests compare this text, so it lacks the versions that reports show
 	case op.Kind == zkapi.Sync:
 		return then("get")
 	case o.Verb == calls.Get:

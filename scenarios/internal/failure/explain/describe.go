@@ -114,7 +114,7 @@ type serverState struct {
 func (t *causalTrace) describe(e *event, r *sim.Record) {
 	add := func(m outcomeSet, format string, args ...any) {
 		e.addOutcome(m)
-		if text := Shortened(fmt.Sprintf(format, args...), maxSliceText); !slices.Contains(e.Said, text) {
+		if text := outcomeText(fmt.Sprintf(format, args...)); !slices.Contains(e.Said, text) {
 			e.Said = append(e.Said, text)
 		}
 	}
@@ -216,7 +216,7 @@ func describeInput(r *sim.Record) string {
 		if slices.ContainsFunc(r.Effects, func(f sim.Effect) bool { return f.Kind == sim.EffectReturn }) {
 			return "" // the operation returns the content of the message
 		}
-		return strings.TrimSpace(programio.Text(r.Event.Msg))
+		return messageText(r.Event.Msg)
 	case sim.Opened, sim.Closed:
 		return r.Event.Kind.String() + " channel"
 	case sim.SyncFailed, sim.WriteFailed:
@@ -229,6 +229,18 @@ func describeInput(r *sim.Record) string {
 	return ""
 }
 
+// outcomeText returns an outcome of an event in short, and on one line unless it is the reason of an exit, which may
+// quote several lines of a log.
+func outcomeText(text string) string {
+	if !strings.HasPrefix(text, stops) {
+		text = printable.Line(text)
+	}
+	return Shortened(text, maxSliceText)
+}
+
+// messageText returns a message on one line. That of a machine may hold a user's value as it is.
+func messageText(m sim.Message) string { return printable.Line(strings.TrimSpace(programio.Text(m))) }
+
 // addFunc adds an outcome of the given kind to an event.
 type addFunc func(m outcomeSet, format string, args ...any)
 
@@ -237,8 +249,9 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 	for i := range r.Effects {
 		switch f := &r.Effects[i]; f.Kind {
 		case sim.EffectInvoke:
-			t.openCalls[r.Node] = operation{fmt.Sprint(f.Value), r.Seq, f.Value, isRead(copies.Parse(f.Value))}
-			add(didCall, "calls %v", f.Value)
+			text := OperationText(f.Value)
+			t.openCalls[r.Node] = operation{text, r.Seq, f.Value, isRead(copies.Parse(f.Value))}
+			add(didCall, "calls %s", text)
 		case sim.EffectReturn:
 			var got any = f.Outcome
 			if f.Outcome == sim.OK {
@@ -251,6 +264,15 @@ func (t *causalTrace) describeClient(r *sim.Record, add addFunc) {
 			delete(t.openCalls, r.Node)
 		}
 	}
+}
+
+// OperationText returns the input of an operation on one line, as a timeline words it. Of schism's own inputs, only a
+// harness.KVOp prints its key and its value without the quotes that they may need.
+func OperationText(input any) string {
+	if op, isKV := input.(harness.KVOp); isKV {
+		input = harness.KVOp{Put: op.Put, Key: printable.Word(op.Key), Value: printable.Word(op.Value)}
+	}
+	return printable.Line(input)
 }
 
 // startsAgain is the outcome of a later start of a server, and stops begins that of an exit.

@@ -240,7 +240,7 @@ func (q *inquiry) remarkOnOverlap(e *event, resumed uint64) {
 	var open []string
 	for _, op := range q.report.History {
 		if op.CallSeq <= max(resumed, e.seq) && op.ReturnSeq > e.seq {
-			open = append(open, fmt.Sprint(op.Client, " ", Shortened(fmt.Sprint(op.Input), MaxSliceCall)))
+			open = append(open, fmt.Sprint(op.Client, " ", Shortened(OperationText(op.Input), MaxSliceCall)))
 		}
 	}
 	if len(open) > 1 && len(open) <= maxContext {

@@ -4,12 +4,13 @@ import "schism/scenarios/internal/classify"
 
 // Other packages find these methods by type assertions, and would silently do without one that was renamed.
 var (
-	_ classify.Doubtful     = (*process)(nil)
-	_ classify.Excusable    = (*process)(nil)
-	_ classify.Killable     = (*process)(nil)
-	_ classify.Stoppable    = (*process)(nil) // also for checker/liveness_health.go
-	_ classify.StopReporter = (*process)(nil)
-	_ classify.Asker        = (*client[any])(nil)
+	_ classify.Doubtful        = (*process)(nil)
+	_ classify.Excusable       = (*process)(nil)
+	_ classify.Killable        = (*process)(nil)
+	_ classify.Stoppable       = (*process)(nil) // also for checker/liveness_health.go
+	_ classify.StopReporter    = (*process)(nil)
+	_ classify.FailureReporter = (*client[any])(nil)
+	_ classify.Asker           = (*client[any])(nil)
 )
 
 // The packages checker and sim cannot import classify. The comments name the callers.

@@ -1,0 +1,120 @@
+package harness
+
+import (
+	"fmt"
+
+	"schism/scenarios/internal/attempts"
+	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/classify"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// This file words the operations that get no answer. A refusal, a timeout and an open operation must read differently:
+//
+//	c1 gives up "put x 1" after "ErrNotLeader": it may or may not take effect
+//	c1 gives up "put x 1" after a timeout: it may or may not take effect
+//	"put x 1" of c1 is still open when the run ends
+
+// momentOpen is the kind of the moment about an operation that is still open at the end of the run.
+const momentOpen MomentKind = "open"
+
+// watchGiveUps records the operations that a client gives up in the step s. Unless the timeline shows an operation
+// anyway, it has only the first ones with an unknown outcome during a partition.
+func (c *narrator) watchGiveUps(s *sim.StepInfo) {
+	open := c.openOf(s.Node)
+	isShown := open != nil && (open.isShown || c.ops.showsUnanswered)
+	for i := range s.Effects {
+		f := &s.Effects[i]
+		if f.Kind != sim.EffectReturn || f.Outcome == sim.OK {
+			continue
+		}
+		if f.Outcome == sim.Failed && isShown || f.Outcome == sim.Unknown && c.admitsUnknown(f, isShown) {
+			c.noteOp(s, c.tell(s.Node), MomentGiveUp, giveUpText(s, f, open))
+		}
+	}
+}
+
+// admitsUnknown counts the return f, whose outcome is unknown, and reports whether the timeline shows it.
+func (c *narrator) admitsUnknown(f *sim.Effect, isShown bool) bool {
+	isShown = isShown || c.ops.every
+	// A follower answers most updates with an error, which is no event of the partition.
+	u, _ := f.Value.(*attempts.Unknown)
+	isRoutine := u != nil && u.IsSuperseded && u.IsUsual
+	if !isShown && (!c.cuts || isRoutine) {
+		return false
+	}
+	c.gaveUp++
+	return isShown || c.gaveUp <= toldPerCut
+}
+
+// giveUpText returns the sentence about the return f, which has no answer. o is nil if its operation is not known.
+func giveUpText(s *sim.StepInfo, f *sim.Effect, o *openOp) string {
+	what := "an operation"
+	if o != nil {
+		what = quoted(o.text)
+	}
+	text := fmt.Sprintf("%s gives up %s", s.Node, what)
+	if cause := giveUpCause(s, f); cause != "" {
+		text += " after " + cause
+	}
+
+	switch {
+	case f.Outcome == sim.Failed && (o == nil || o.writes):
+		return text + ": no server has accepted it"
+	case o == nil || o.writes:
+		return text + ": it may or may not take effect"
+	}
+	return text // a read has no effect in either case
+}
+
+// giveUpCause returns the event that has made a client end an operation with the return f, or "" if it is not known.
+func giveUpCause(s *sim.StepInfo, f *sim.Effect) string {
+	if u, ok := f.Value.(*attempts.Unknown); ok && u != nil {
+		return printable.Excerpt(u.Reply)
+	}
+	// The events of a program's client are packets and the timers of its host, which do not show the reply.
+	if client, ok := s.Machine.(classify.FailureReporter); ok && client.Failure() != "" {
+		return printable.Excerpt(client.Failure())
+	}
+
+	switch s.Event.Kind {
+	case sim.Timeout:
+		return "a timeout"
+	case sim.Closed:
+		return "the loss of its connection"
+	case sim.Receive:
+		return replyCause(s)
+	}
+	return ""
+}
+
+// replyCause returns the message that has made a client give up in the step s.
+func replyCause(s *sim.StepInfo) string {
+	if r, ok := s.Event.Msg.(*Reply); ok && r.Refused {
+		return "a refusal"
+	}
+	// The error of a step has the same words.
+	if desk, ok := s.Machine.(*calls.Desk); ok {
+		if refusal := desk.RefusalIn(s.Event.Msg); refusal != "" {
+			return printable.Excerpt(refusal)
+		}
+	}
+	return "the reply " + printable.Excerpt(s.Event.Msg.String())
+}
+
+// noteOpen ends the timeline with those of its operations that are still open. A recording shows them by itself.
+func (c *narrator) noteOpen(result *sim.Result) {
+	if c.ops.every {
+		return
+	}
+	for _, o := range c.ops.open {
+		if o.isShown || c.ops.showsUnanswered {
+			c.ops.told[o.number] = true
+			c.moments = append(c.moments, TimelineEvent{At: result.End, Seq: result.Events, Node: o.client,
+				Kind: momentOpen, Op: o.number,
+				Text: fmt.Sprintf("%s of %s is still open when the run ends", quoted(o.text), o.client)})
+		}
+	}
+	c.ops.open = c.ops.open[:0]
+}
