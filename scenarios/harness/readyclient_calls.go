@@ -7,6 +7,7 @@ import (
 
 	"schism/checker/model"
 	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
 
@@ -14,7 +15,12 @@ import (
 type calledClient[I, O any] struct {
 	*readyClient[I, O]
 	desk *calls.Desk
+	// limit is the argument of LimitCalls, or nil.
+	limit func(input any) error
 }
+
+// The clients of whole programs find this method by a type assertion.
+var _ classify.CallLimiter = (*calledClient[any, any])(nil)
 
 // machine returns c, behind a desk if the run has calls.
 func (c *readyClient[I, O]) machine() sim.Machine {
@@ -48,8 +54,20 @@ func (c *calledClient[I, O]) Persist(succeeded func()) {
 // modelVerbs maps the common vocabulary to that of package model.
 var modelVerbs = map[string]string{calls.Put: "write", calls.Get: "read", calls.Delete: "delete"}
 
+// LimitCalls implements [classify.CallLimiter].
+func (c *calledClient[I, O]) LimitCalls(check func(input any) error) { c.limit = check }
+
 // Translate implements [calls.Dialect].
 func (c *calledClient[I, O]) Translate(op calls.Operation) (any, error) {
+	input, err := c.inputOf(op)
+	if err == nil && c.limit != nil {
+		err = c.limit(input)
+	}
+	return input, err
+}
+
+// inputOf returns the input of the service for the operation of a call.
+func (c *calledClient[I, O]) inputOf(op calls.Operation) (any, error) {
 	text := op.Text
 	switch any(*new(I)).(type) {
 	case KVOp:

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/classify"
 	"schism/scenarios/internal/promise"
 	"schism/scenarios/internal/recorded"
 	"schism/scenarios/programs/internal/node"
@@ -65,11 +66,15 @@ func (c programClients[I, O]) service(r *node.Run, program func(sim.NodeID) *nod
 	if err := checkService(y); err != nil {
 		panic("programs: " + err.Error())
 	}
-	return over(r, y, func(id sim.NodeID) node.Transport { return node.NewProgramTransport[O](r, id, program(id)) })
+	return over(r, y, checkJSONCall, func(id sim.NodeID) node.Transport {
+		return node.NewProgramTransport[O](r, id, program(id))
+	})
 }
 
-// over returns the service of the run r with clients that use a transport.
-func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.NodeID) node.Transport) harness.Service {
+// over returns the service of the run r with clients that use a transport, and refuse the calls that fail check.
+func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], check callCheck,
+	transport func(sim.NodeID) node.Transport) harness.Service {
+
 	ofClients := y
 	if setUp := y.Setup; setUp != nil {
 		y.Setup = func(run *harness.Run, changed *harness.ServiceOf[I, O]) {
@@ -86,7 +91,11 @@ func over[I, O any](r *node.Run, y harness.ServiceOf[I, O], transport func(sim.N
 		if id.Number() > len(r.Clients) {
 			return node.NewSender(transport(id))
 		}
-		return node.NewClient(ofClients.DefaultClient(id, servers, s), ofClients.ReadOnly, transport(id))
+		inner := ofClients.DefaultClient(id, servers, s)
+		if called, takesCalls := inner.(classify.CallLimiter); takesCalls {
+			called.LimitCalls(check)
+		}
+		return node.NewClient(inner, ofClients.ReadOnly, transport(id))
 	}
 	return y
 }

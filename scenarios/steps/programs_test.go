@@ -13,6 +13,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/programs"
 	"schism/scenarios/steps"
+	"schism/sim"
 )
 
 func raftProgram() programs.Cluster {
@@ -47,6 +48,12 @@ func TestSameStepsOnAProgram(t *testing.T) {
 
 	r := record(t, s, func(_ testing.TB, c *steps.Cluster) { c.Delete("x") })
 	expect(t, r.log, `"delete x": .*delete`)
+	r = record(t, s, func(_ testing.TB, c *steps.Cluster) { c.Put("x", " pad ") })
+	expect(t, r.log, `a read could not recognize the value " pad "`)
+	r = record(t, s, func(_ testing.TB, c *steps.Cluster) {
+		c.Must(c.At(sim.Server(c.Leader().Number()%5+1)).Put("x", "1"))
+	})
+	expect(t, r.log, `gives up "put x 1" after "503`)
 }
 
 func TestClientFindsALeaderThatNoLogShows(t *testing.T) {
