@@ -76,7 +76,13 @@ func (r Role) holders(f sim.Faults, taken []sim.NodeID) []sim.NodeID {
 		return without(f.Servers(), RoleLeader.holders(f, nil))
 	case RoleFollower:
 		others := without(f.Servers(), slices.Concat(RoleLeader.holders(f, nil), f.Leaders(), taken))
-		if i := slices.IndexFunc(others, f.Up); i >= 0 {
+		i := slices.IndexFunc(others, func(n sim.NodeID) bool {
+			return isControl && f.Up(n) && c.Unaffected(r.String(), n)
+		})
+		if i < 0 {
+			i = slices.IndexFunc(others, f.Up)
+		}
+		if i >= 0 {
 			return others[i : i+1]
 		}
 	case RoleLeaders:

@@ -43,7 +43,8 @@ const (
 	// fail: those that hold the latest acknowledged value, or the leader.
 	RoleMinority
 	// RoleFollower is the lowest-numbered running server that neither is RoleLeader nor claims to lead, and that the
-	// fault does not name otherwise.
+	// fault does not name otherwise. In a written schedule, it prefers a server that is neither paused nor isolated,
+	// and that the same fault does not affect already.
 	RoleFollower
 	// roleRest means the servers and dependencies that the fault does not name otherwise.
 	roleRest

@@ -105,3 +105,63 @@ func TestStoriesOfScriptsNameServersAndIdleLines(t *testing.T) {
 		}
 	}
 }
+
+// followers records the servers that the role follower has meant, in order.
+type followers []string
+
+func (f *followers) Observe(v sim.View, s *sim.StepInfo) error {
+	if s.Action != nil && slices.Contains(strings.Fields(s.Action.String()), "follower") {
+		_, rest, hasSeveralRoles := strings.Cut(v.Aimed(), "follower ")
+		if !hasSeveralRoles {
+			rest = v.Aimed()
+		}
+		*f = append(*f, rest[:len("n1")])
+	}
+	return nil
+}
+
+func TestFollowerPrefersAServerThatIsNotAffected(t *testing.T) {
+	for _, tt := range []struct{ script, want string }{
+		{"2s isolate follower; 3s isolate follower", "n2 n3"},
+		{"2s pause follower; 3s pause follower; 4s resume follower", "n2 n3 n3"},
+		{"2s pause follower; 3s isolate follower; 4s crash follower", "n2 n3 n4"},
+		{"2s links follower loss 100%; 3s links follower loss 100%", "n2 n3"},
+		{"2s drift follower 1%; 3s drift follower 1%", "n2 n3"},
+		{"2s pause follower; 3s resume all; 4s pause follower", "n2 n2"},
+		{"2s disk follower read 1ms; 3s crash follower", "n2 n2"},
+		{"2s cut leader -> follower; 2s cut follower -> leader", "n2 n2"},
+		{"2s pause followers; 2s crash follower", "n2"},
+	} {
+		t.Run(tt.script, func(t *testing.T) {
+			s := scenarios.Must("raft/kv/calm").WithFaults("1s provoke n1 timeout-now; " + tt.script)
+			var hit followers
+			s.Run(1, scenarios.Options{Watch: &hit})
+			if got := strings.Join(hit, " "); got != tt.want {
+				t.Errorf("the faults hit %s, want %s", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestOlderCaseKeepsItsFollower(t *testing.T) {
+	s := scenarios.Must("raft/kv/calm").WithFaults("2s pause follower; 3s pause follower")
+	const setting = "setting faults.next-follower true\n"
+	saved := string(must(scenarios.CaseOf(s, 1)).Text())
+	unsettled := string(scenarios.DrawCase(s, 1, sim.NewSeeded(1)).Text())
+	for _, tt := range []struct {
+		name, text string
+		servers    int
+	}{
+		{"saved", saved, 2},
+		{"older", strings.Replace(saved, setting, "", 1), 1},
+		{"handwritten", strings.Replace(unsettled, setting, "", 1), 2},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var hit followers
+			must(must(scenarios.ParseCase([]byte(tt.text))).Run(scenarios.Options{Watch: &hit}))
+			if got := slices.Compact(hit); len(got) != tt.servers {
+				t.Errorf("the faults hit %v, want %d servers", got, tt.servers)
+			}
+		})
+	}
+}

@@ -48,7 +48,7 @@ func (c Control) Record(a Action) []Act {
 func (w *World) apply(a Action) {
 	w.acts = w.acts[:0]
 	w.aims = w.aims[:0]
-	a.Apply(Control{w: w, records: w.cfg.Trace != nil || w.cfg.AsWritten})
+	a.Apply(Control{w: w, records: w.cfg.Trace != nil || w.cfg.AsWritten, action: a})
 	if w.cfg.AsWritten {
 		w.keepAims()
 	}

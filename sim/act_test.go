@@ -9,7 +9,8 @@ import (
 // TestEverythingThatAFaultMayDoIsNoted calls each method of Control: whatever changes a world has touched something.
 func TestEverythingThatAFaultMayDoIsNoted(t *testing.T) {
 	asks := []string{"Now", "Servers", "Clients", "Leader", "Leaders", "Up", "Dead", "DefaultLink", "DefaultTaskDelay",
-		"DefaultDisk", "DefaultClock", "InFile", "Minority", "Dependencies", "Aim", "Struck", "Undoing"}
+		"DefaultDisk", "DefaultClock", "InFile", "Minority", "Dependencies", "Aim", "Struck", "Undoing",
+		"Unaffected"}
 	w := NewWorld(Config{Servers: 2, Chooser: NewSeeded(1), Limit: 1,
 		NewServer: func(NodeID) Machine { return idle{} }})
 	control := reflect.ValueOf(Control{w: w, records: true})

@@ -28,6 +28,9 @@ type Config struct {
 	// AsWritten makes the faults of one instant happen in the order of Faults, and not in one that the chooser picks.
 	// In a fault that undoes another, it also makes a role mean the server that was hit.
 	AsWritten bool
+	// SpreadsFaults makes [Control.Unaffected] pass over servers that earlier faults affect. It needs AsWritten, and is
+	// exported for schism's own packages only.
+	SpreadsFaults bool
 	// WaitsFrom is the time from which marks and states count for the triggers that wait for them.
 	WaitsFrom Time
 	// StandIn, if not nil, returns the server that a fault takes for the leader while there is none, or 0.

@@ -12,6 +12,8 @@ type Control struct {
 	file string
 	// undoes is the argument of Undoing, or "".
 	undoes string
+	// action is the fault that is being applied, or nil.
+	action Action
 }
 
 var (

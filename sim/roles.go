@@ -30,6 +30,8 @@ func (w *World) hasRole(n, on NodeID) bool {
 type aim struct {
 	role  string
 	nodes []NodeID
+	// line is the text of the fault. It is "" without Config.SpreadsFaults.
+	line string
 	// touched lists those of the nodes, and of their links, on which the fault has acted.
 	touched []Touch
 }
@@ -64,8 +66,42 @@ func (c Control) Aim(role string, nodes []NodeID) {
 	case len(nodes) == 0 && c.undoes != "":
 		c.record(Act{Kind: ActAtOnce, Missed: "no server had the role " + role})
 	case len(nodes) > 0 && !isRecorded:
-		c.w.aims = append(c.w.aims, aim{role: role, nodes: slices.Clone(nodes)})
+		c.w.aims = append(c.w.aims, aim{role: role, nodes: slices.Clone(nodes), line: c.line()})
 	}
+}
+
+// line returns the value of aim.line for the current fault.
+func (c Control) line() string {
+	if !c.w.cfg.SpreadsFaults || c.action == nil {
+		return ""
+	}
+	return c.action.String()
+}
+
+// Unaffected reports whether a role that has a choice of servers should prefer n. Under Config.SpreadsFaults, it should
+// not if n is paused or isolated, or still suffers from an earlier fault with the same text and role. Other faults do
+// not count, so "disk follower lying" and "crash follower" combine on one server. Unaffected is exported for schism's
+// own packages only.
+func (c Control) Unaffected(role string, n NodeID) bool {
+	line := c.line()
+	if line == "" || c.undoes != "" {
+		return true
+	}
+
+	v := c.w.View()
+	isLinked := func(peer NodeID) bool {
+		return peer != n && (v.LinkCondition(n, peer) != Broken || v.LinkCondition(peer, n) != Broken)
+	}
+	lasts := func(t Touch) bool {
+		if t.To != 0 {
+			return v.LinkCondition(t.From, t.To) != Sound
+		}
+		return v.Condition(t.From) != Sound
+	}
+	isStruck := func(a aim) bool {
+		return a.line == line && a.role == role && slices.Contains(a.nodes, n) && slices.ContainsFunc(a.touched, lasts)
+	}
+	return !v.Paused(n) && slices.ContainsFunc(v.Servers(), isLinked) && !slices.ContainsFunc(c.w.pastAims, isStruck)
 }
 
 // keepAims adds the roles of the fault that was just applied to those that Struck searches.

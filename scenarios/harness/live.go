@@ -14,6 +14,7 @@ import (
 	"schism/scenarios/internal/experiment"
 	"schism/scenarios/internal/observe/expense"
 	"schism/scenarios/internal/observe/stall"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
 
@@ -69,6 +70,7 @@ func (l *liveRun) caseEndingAt(at time.Duration) *Case {
 // boot makes a new world for the script so far.
 func (l *liveRun) boot() error {
 	l.open = l.caseEndingAt(experiment.MaxLength)
+	l.open.recordOnce(recorded.NextFollower, "true") // a later step may name that role
 	r := l.open.Runner()
 	chooser, _, err := r.beginCase(l.open, Options{})
 	if err != nil {

@@ -29,6 +29,8 @@ const (
 	LastingDrift = "clocks.lasting-drift"
 	// Layout also has a row in the table of the host, which the tests of Maelstrom do not use.
 	Layout = "go.layout"
+	// NextFollower is only in the cases that have AsWritten and the role follower.
+	NextFollower = "faults.next-follower"
 	// StruckDiskFaults alters runs, since the promise decides when the final reads end.
 	StruckDiskFaults = "promise.disk-faults"
 	// YieldingClients stays in literal cases, since a workload cannot express it.

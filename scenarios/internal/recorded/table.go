@@ -42,6 +42,9 @@ var Table = []Row{
 	correction(MaskedWords, "false", "true",
 		"A reply keeps its learned meaning if it repeats a key or a value that has no digit. Over Redis, a read may "+
 			"return a written value that begins with `err` or `error`."),
+	correction(NextFollower, "false", "true",
+		"With `faults.as-written`, the role `follower` prefers a server that is not yet affected. A case file with "+
+			"neither a digest nor a violation has `true` by default."),
 	correction(Pacing, "pauses", Timetable,
 		"Maelstrom's clients follow a common timetable. With `pauses`, each counts its pauses from its last reply."),
 	correction(PatientComparison, "false", "true",
