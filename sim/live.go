@@ -1,6 +1,8 @@
 package sim
 
-// This file lets a test add faults to a world that is running.
+import "slices"
+
+// This file lets a test add faults to a world that is running, and inspect it between them.
 
 // StepBefore handles the next event if that is due before the time end, and reports whether it has done so. Unlike
 // [World.Step], it does not end a run that has nothing left to do. It is exported for schism's own packages only.
@@ -24,3 +26,22 @@ func (w *World) Plan(at Time, do Action) bool {
 
 // Digest returns the digest of the run so far.
 func (v View) Digest() Digest { return v.w.result.Digest }
+
+// LosesAll reports whether no message between two servers passes their directed link at present. Unlike
+// [View.LinkCondition], it includes faults that leave the link up. It is exported for schism's own packages only.
+func (v View) LosesAll(from, to NodeID) bool {
+	if v.LinkCondition(from, to) == Broken {
+		return true
+	}
+
+	l := v.w.link(from, to)
+	joinsServers := func(c channel) bool { return !c.ends[0].IsClient() && !c.ends[1].IsClient() }
+	isSwallowed := l.blackhole && slices.ContainsFunc(v.w.channels, joinsServers) // datagrams pass a blackhole
+	if l.Loss == Always || isSwallowed {
+		return true
+	}
+	return slices.ContainsFunc(v.w.rules, func(r rule) bool {
+		isAboutAll := (r.MessageKind == "" || r.MessageKind == "*") && !r.WithEntries
+		return r.Action == RuleDrop && r.Share == Always && isAboutAll && r.covers(from, to) && r.inForce(v.w.now)
+	})
+}

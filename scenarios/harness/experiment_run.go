@@ -75,6 +75,23 @@ func (r *Report) idleFaults() (sentences []string) {
 	return sentences[:min(len(sentences), maxMissed)]
 }
 
+// missedLines returns, for each entry of the schedule, the reason why it had no effect, or "". All are "" if the run
+// has not watched its faults.
+func (r *Report) missedLines() []string {
+	missed := make([]string, len(r.Schedule))
+	for i, e := range r.Schedule {
+		if e.When.Waits() && len(r.Hits) > 0 && !classify.IsCall(e) { // a fault that has happened has a hit
+			missed[i] = "it waited in vain"
+		}
+	}
+	for _, h := range r.Hits {
+		if h.index < len(missed) {
+			missed[h.index] = h.Missed
+		}
+	}
+	return missed
+}
+
 // replacedFaults returns a sentence for each fault that has ended an earlier one as a side effect, up to maxMissed.
 func (r *Report) replacedFaults() (sentences []string) {
 	for _, h := range r.Hits {
@@ -110,7 +127,11 @@ func (r *Report) unclaimedFaults() string {
 	}
 
 	var faults []string
-	for _, e := range r.Schedule {
+	missed := r.missedLines()
+	for i, e := range r.Schedule {
+		if missed[i] != "" && len(r.Violations) == 0 { // the sentence would suggest that the system has survived it
+			continue
+		}
 		fault, _ := classify.Fault(e.Do)
 		text := quoted(nemesis.Happened(sim.Trigger{}, fault))
 		if !r.Scenario.tolerates(fault) && !slices.Contains(faults, text) {

@@ -116,7 +116,7 @@ func (l *liveRun) Leader() sim.NodeID {
 		if m, ok := v.Machine(n).(sim.Leader); ok {
 			seen, _ = m.Reign()
 		}
-		isLinked := n == leader || v.LinkCondition(leader, n) != sim.Broken && v.LinkCondition(n, leader) != sim.Broken
+		isLinked := n == leader || !v.LosesAll(leader, n) && !v.LosesAll(n, leader)
 		if v.Up(n) && !v.Paused(n) && isLinked && seen <= reign {
 			backers |= 1 << i
 		}
@@ -151,14 +151,12 @@ func (l *liveRun) Advance(end sim.Time, isDone func() bool) error {
 
 		l.now = max(l.now, min(end, limit))
 		if end > limit {
-			return errTooLong
+			return experiment.ErrTooLong
 		}
 		return nil
 	}
 	return nil
 }
-
-var errTooLong = fmt.Errorf("the steps must end within %v of virtual time", experiment.MaxLength)
 
 // check returns an error if the run cannot continue. It applies the bounds of [Runner.run].
 func (l *liveRun) check() error {
@@ -206,7 +204,7 @@ func (l *liveRun) Parse(text string) (nemesis.Entry, error) {
 func (l *liveRun) Add(e nemesis.Entry) error {
 	begin := l.base.faultsBegin()
 	if l.now.Sub(0)+(experiment.Script{e}).End()+time.Second > experiment.MaxLength {
-		return errTooLong
+		return experiment.ErrTooLong
 	}
 	needsForesight := l.needsForesight(e)
 	for at := sim.Time((l.now.Sub(0) + time.Millisecond).Truncate(time.Millisecond)); ; at = at.Add(time.Microsecond) {
@@ -242,21 +240,46 @@ func (l *liveRun) needsForesight(e nemesis.Entry) bool {
 }
 
 // repeatPast replaces the world by one that has had the last line from its start.
+//
+// The backup for a restored disk is no event, but it has a place in the order of its instant. If events are due at that
+// instant too, as the polls of all desks are at each half second, the chooser is offered a larger tie, and the past
+// goes differently. The backup then moves to the next nanosecond.
 func (l *liveRun) repeatPast() error {
+	const maxShifts = 3
 	now := l.now
 	past := l.View().Digest()
-	l.Close()
-	if err := l.boot(); err != nil {
-		return err
+	line := &l.script[len(l.script)-1]
+	_, needsBackup := diskTime(line.Do)
+
+	for shifts := 0; ; shifts++ {
+		l.Close()
+		if err := l.boot(); err != nil {
+			return err
+		}
+		if err := l.Advance(now, nil); err != nil {
+			return err
+		}
+
+		if l.View().Digest() == past {
+			return l.Advance(now+1, nil)
+		}
+		if !needsBackup || shifts == maxShifts {
+			return errors.New("a run must be prepared for this fault from its start, and the earlier steps then go " +
+				"differently; test it without steps, with scenarios.Hunt and Scenario.WithFaults")
+		}
+		line.Do = postponed(line.Do, time.Nanosecond)
 	}
-	if err := l.Advance(now, nil); err != nil {
-		return err
+}
+
+// Effects returns the effect of each fault in a run of Judge with Options.Coverage or Options.Story.
+func (*liveRun) Effects(r *Report) []experiment.Effect {
+	var effects []experiment.Effect
+	for i, missed := range r.missedLines() {
+		if e := r.Schedule[i]; !classify.IsCall(e) {
+			effects = append(effects, experiment.Effect{Line: experiment.StepText(e), Missed: missed})
+		}
 	}
-	if l.View().Digest() != past {
-		return errors.New("a run must be prepared for this fault from its start, and the earlier steps then go " +
-			"differently; put it into a script with Scenario.WithFaults")
-	}
-	return l.Advance(now+1, nil)
+	return effects
 }
 
 // Judge runs the script as an ordinary case: with the recovery, the probes, the final reads and all judges. It returns

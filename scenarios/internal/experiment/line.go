@@ -2,14 +2,35 @@ package experiment
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 	"time"
 
 	"schism/nemesis"
+	"schism/scenarios/internal/classify"
 )
 
 // This file has the single lines of a script that a test writes step by step.
+
+// ErrTooLong is the error of a step that would end after MaxLength.
+var ErrTooLong = fmt.Errorf("the steps must end within %v of virtual time", MaxLength)
+
+// Effect is the outcome of one fault in one run.
+type Effect struct {
+	// Line is the result of [StepText]. Missed is the reason why the fault had no effect, or "" if it had one.
+	Line, Missed string
+}
+
+// StepText returns a line without the times that [StartingAt] adds, so it is the same in all runs of a step.
+func StepText(e nemesis.Entry) string {
+	e.Do, _ = classify.Fault(e.Do)
+	if !e.When.Waits() {
+		return e.Do.String()
+	}
+	e.When.Since = 0
+	return strings.TrimPrefix(e.String(), "0s ")
+}
 
 // ParseLine reads a line of a script without its time, such as "crash n2". A line that waits for a mark or a state
 // may keep its delay, as in "30ms after leader-elected crash leader".
