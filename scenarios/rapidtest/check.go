@@ -16,7 +16,8 @@ import (
 // Check runs s with seeds that rapid draws, and fails the test at the first run that is not valid.
 //
 // It obeys rapid's flags, such as -rapid.checks and -rapid.seed, and the options and variables of [scenarios.Hunt]. If
-// these name the seeds or their number, they replace rapid's draws.
+// these name the seeds or their number, they replace rapid's draws. As with rapid.Check, the draws end shortly before
+// the timeout of go test.
 func Check(t *testing.T, s *scenarios.Scenario, options ...scenarios.Option) {
 	t.Helper()
 	check(t, s, nil, inPackage(testconfig.CallingPackage(), options))
@@ -56,10 +57,13 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 			if c.SeedsGiven {
 				return false
 			}
-			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time}
+			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time, countdown: testconfig.NewCountdown(t)}
 			rapid.Check(continuing{t, &p}, p.run)
 			if p.skipped > 0 {
 				t.Logf("the time limit has ended the search: %d of these tests were not run", p.skipped)
+			}
+			if p.runs == 0 && !t.Failed() {
+				t.Skip("rapid has made no run: -short divides -rapid.checks by 5")
 			}
 			return true
 		}
@@ -110,6 +114,8 @@ type property struct {
 	limit   time.Duration
 	runs    int
 	skipped int
+	// countdown is the limit that go test -timeout sets.
+	countdown *testconfig.Countdown
 	// failure is the error of the first failing run. confirmed is set once rapid has repeated its draws.
 	failure   error
 	confirmed bool
@@ -124,7 +130,7 @@ func (p *property) run(t *rapid.T) {
 	case p.failure != nil:
 		p.draw(t)
 		p.confirmed = true
-	case p.limit > 0 && p.runs > 0 && time.Since(p.start) > p.limit:
+	case p.limit > 0 && p.runs > 0 && time.Since(p.start) > p.limit, p.countdown.IsOver():
 		p.skipped++
 	default:
 		p.failure = p.try(p.draw(t))

@@ -11,10 +11,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
 	"schism/scenarios"
+	"schism/scenarios/internal/testconfig"
 	"schism/scenarios/rapidtest"
 )
 
@@ -66,6 +68,17 @@ func TestChildCases(t *testing.T) {
 
 func TestChildOtherScenario(t *testing.T) {
 	rapidtest.CheckCases(t, failing(t), rapid.Just(rapidtest.Case(scenarios.Must("raft/kv/calm")).Example(1)))
+}
+
+// TestChildNearItsTimeout has a clock by which each run takes 20 minutes.
+func TestChildNearItsTimeout(t *testing.T) {
+	failing(t)
+	now := time.Now().Add(-20 * time.Minute)
+	testconfig.Clock = func() time.Time {
+		now = now.Add(20 * time.Minute)
+		return now
+	}
+	rapidtest.Check(t, scenarios.Must("raft/kv/calm"))
 }
 
 // child runs a test of this binary in dir. Arguments with "SCHISM_" before them are variables.
@@ -153,6 +166,8 @@ func TestFlagsAndVariablesAreObeyed(t *testing.T) {
 	}{
 		{"TestSwarmsAreSurvived", "-rapid.checks=3", "passed 3 tests", true},
 		{"TestSwarmsAreSurvived", "SCHISM_TIME=1ns", "14 of these tests were not run", true},
+		{"TestSwarmsAreSurvived", "-rapid.checks=0", "SKIP: TestSwarmsAreSurvived/raft", true},
+		{"TestChildNearItsTimeout", "-test.timeout=1h", "99 of these tests were not run", true},
 		{"TestSwarmsAreSurvived", "SCHISM_RUNS=many", "want a number from 1", false},
 		{"TestSwarmsAreSurvived", "SCHISM_CASE=../testdata/cases/zab-zk-swarm-7.txtar",
 			"SKIP: TestSwarmsAreSurvived/raft", true},

@@ -1,0 +1,69 @@
+package testconfig
+
+import (
+	"flag"
+	"strconv"
+	"time"
+)
+
+// Countdown ends a search with rapid so early that its result is printed before go test ends the process. Rapid does
+// that itself only for a *testing.T, and not for the wrappers with which schism edits its messages.
+type Countdown struct {
+	now func() time.Time
+	// end is the time by which the last run must have ended. It is zero if the test has no timeout.
+	end time.Time
+	// asked is the time of the latest call of IsOver, and longest the longest time between two calls.
+	asked   time.Time
+	longest time.Duration
+	isOver  bool
+}
+
+// Clock is the clock of new countdowns. Only tests replace it.
+var Clock = time.Now
+
+// NewCountdown returns the countdown of a search that begins now in the test t.
+func NewCountdown(t any) *Countdown {
+	deadline, isBounded := Deadline(t)
+	if !isBounded {
+		return &Countdown{}
+	}
+
+	checks := 0
+	if f := flag.Lookup("rapid.checks"); f != nil {
+		checks, _ = strconv.Atoi(f.Value.String()) // it is a flag of integers
+	}
+	return countdownTo(deadline, checks, Clock)
+}
+
+// countdownTo returns the countdown of a search with the given number of checks. It keeps a reserve for the report, and
+// for the checks that are left: rapid cannot be stopped, so it calls the property for each of them.
+func countdownTo(deadline time.Time, checks int, now func() time.Time) *Countdown {
+	const maxReport, emptyCheck = 10 * time.Second, time.Microsecond
+	left := deadline.Sub(now())
+	reserve := min(left/10, maxReport) + time.Duration(min(checks, int(left/emptyCheck)))*emptyCheck
+	return &Countdown{now: now, end: deadline.Add(-min(reserve, left/2))}
+}
+
+// IsOver reports whether a further run may no longer fit. It must be called before each run, since it measures them.
+// It allows the first run, and none after it has returned true.
+func (c *Countdown) IsOver() bool {
+	if c.end.IsZero() || c.isOver {
+		return c.isOver
+	}
+
+	const safety = 3
+	now := c.now()
+	if !c.asked.IsZero() {
+		c.longest = max(c.longest, now.Sub(c.asked))
+		c.isOver = now.Add(safety * c.longest).After(c.end)
+	}
+	c.asked = now
+	return c.isOver
+}
+
+// Halve gives up half of the time that is left. The report of a failure needs several runs after its shrinking.
+func (c *Countdown) Halve() {
+	if !c.end.IsZero() {
+		c.end = c.end.Add(-max(0, c.end.Sub(c.now())/2))
+	}
+}

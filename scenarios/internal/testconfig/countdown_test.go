@@ -1,0 +1,39 @@
+package testconfig
+
+import (
+	"testing"
+	"time"
+)
+
+func TestCountdownLeavesTimeForTheReport(t *testing.T) {
+	for _, tt := range []struct {
+		name         string
+		timeout, run time.Duration
+		checks       int
+		isHalved     bool
+		runs         int
+	}{
+		{"short timeout", 10 * time.Second, time.Second, 0, false, 7},
+		{"long timeout", 600 * time.Second, time.Second, 0, false, 588},
+		{"many checks", 600 * time.Second, time.Second, 100_000_000, false, 488},
+		{"endless checks", 600 * time.Second, time.Second, 1<<31 - 1, false, 298},
+		{"after a failure", 610 * time.Second, time.Second, 0, true, 298},
+		{"only the first run", time.Second, time.Minute, 0, false, 1},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			now := time.Unix(0, 0)
+			c := countdownTo(now.Add(tt.timeout), tt.checks, func() time.Time { return now })
+			if tt.isHalved {
+				c.Halve()
+			}
+
+			runs := 0
+			for ; !c.IsOver(); runs++ {
+				now = now.Add(tt.run)
+			}
+			if runs != tt.runs {
+				t.Errorf("it allows %d runs, want %d", runs, tt.runs)
+			}
+		})
+	}
+}
