@@ -287,6 +287,10 @@ func TellLast(t CleanupTB, options ...Option) func(*Case, *Report) {
 			t.Skipf("%s has passed; with SCHISM_CASE no other cases are drawn", h.CaseFile)
 		}
 	}
+	if h.ReplaysCases {
+		h.guardRegressions()
+	}
+
 	var last *Failure
 	t.Cleanup(func() {
 		t.Helper()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/nemesis"
 	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/classify"
 	"schism/sim"
@@ -21,7 +22,8 @@ var ErrUnknown = errors.New("the outcome is unknown")
 // stopped them.
 const patience = 30 * time.Second
 
-// Cluster is a running system. Use it from the test's goroutine only, and see [Cluster.Go] for overlapping operations.
+// Cluster is a running system. Use it from the test, its cleanups and its sequential subtests, and see [Cluster.Go] for
+// overlapping operations. A step from any other goroutine panics.
 //
 // A step that the system cannot take, such as Delete in a store without deletes, ends the test with the reason.
 type Cluster struct {
@@ -53,6 +55,9 @@ func (c *Cluster) Delete(key string) error {
 // Do calls one of the system's own operations, as the workload of a case spells it, and returns the text of the answer:
 //
 //	c.Do("create /lock me ephemeral")
+//
+// The plain forms "put x 1", "get x" and "delete x" are Put, Get and Delete, so only the second returns a text. A watch
+// returns the server's confirmation, and not its events.
 func (c *Cluster) Do(operation string) (string, error) {
 	c.run.t.Helper()
 	return c.call(operation)
@@ -76,12 +81,16 @@ func (c *Cluster) By(client sim.NodeID) *Cluster { return &Cluster{c.run, c.serv
 // end of f. The order is deterministic: f and the test take turns whenever one of them waits for the cluster.
 //
 // Each open operation needs one of the scenario's clients. If all are busy, the next operation waits.
+//
+// Only one of f and the test runs at any time, so they must not wait for each other with a channel or a lock.
 func (c *Cluster) Go(f func()) (wait func()) {
 	c.run.t.Helper()
+	defer c.run.enter()()
 	task := c.run.spawn(f)
 	return func() {
 		c.run.t.Helper()
-		c.run.await(sim.Never, func() bool { return task.hasEnded })
+		defer c.run.enter()()
+		c.run.await(condition{deadline: sim.Never, joins: task})
 	}
 }
 
@@ -115,11 +124,21 @@ func (c *Cluster) Want(key, value string) {
 //
 //	c.Fault("crash %v", c.Leader())
 //
-// The percent sign after a number need not be doubled, so "links all loss 20%" works as it does in a schedule.
+// A []sim.NodeID prints as a group, such as "{n1 n2}". The percent sign after a number or a verb need not be doubled,
+// so "links all loss 20%" and "links all loss %d%" work.
 //
-// A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s.
+// A fault that waits, such as "30ms after leader-elected crash leader", waits for the next 10 s. A fault without an
+// effect gets a notice at the end of the test.
 func (c *Cluster) Fault(format string, args ...any) {
 	c.run.t.Helper()
+	defer c.run.enter()()
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if nodes, ok := arg.([]sim.NodeID); ok {
+			args[i] = nemesis.Nodes(nodes...)
+		}
+	}
+
 	text := fmt.Sprintf(percentage.ReplaceAllString(format, "$1%%$2"), args...)
 	line := c.run.parse(text)
 	if classify.IsCall(line) {
@@ -128,8 +147,8 @@ func (c *Cluster) Fault(format string, args ...any) {
 	c.run.add(line)
 }
 
-// percentage matches the end of a number with a single percent sign, which fmt would take for the start of a verb.
-var percentage = regexp.MustCompile(`(\d)%(\s|$)`)
+// percentage matches the end of a word with a single percent sign, which fmt would take for the start of a verb.
+var percentage = regexp.MustCompile(`(\w)%(\s|$)`)
 
 // MoveClock moves the wall clock of one node, backwards if d is negative. As on a real computer, that does not affect
 // its timers. The faults "drift" and "freeze" do.
@@ -143,21 +162,34 @@ func (c *Cluster) MoveClock(node sim.NodeID, d time.Duration) {
 // Sleep lets virtual time pass. All steps together may take up to 30 minutes.
 func (c *Cluster) Sleep(d time.Duration) {
 	c.run.t.Helper()
-	c.run.await(c.run.after(d), never)
+	defer c.run.enter()()
+	if d <= 0 {
+		c.run.poll()
+	}
+	c.run.sleep(d)
 }
 
 // Now returns the virtual time since the start of the run.
-func (c *Cluster) Now() time.Duration { return c.run.live.Now().Sub(0) }
+func (c *Cluster) Now() time.Duration {
+	c.run.t.Helper()
+	c.run.pollClock()
+	return c.run.live.Now().Sub(0)
+}
 
 // Leader waits until a server leads and can reach a quorum, and returns it. So after a partition, it returns the leader
 // of the majority, and not one that is cut off. It returns 0 if there is none within 30 s.
+//
+// Leader counts the quorum itself, so it cannot show that a minority has elected a leader; test that with a write. If
+// there is a leader, it takes no time, except in a loop that has called it 10,000 times at one instant.
 func (c *Cluster) Leader() sim.NodeID {
 	c.run.t.Helper()
+	defer c.run.enter()()
 	if !c.run.showsLeaders {
 		c.run.t.Fatal("the servers do not show their leader: a machine must implement sim.Leader, and a program " +
 			"needs Log.Leads and Log.Follows")
 	}
-	return c.run.awaitLeader()
+	c.run.poll()
+	return c.run.awaitLeader(patience)
 }
 
 // Servers returns all servers, whether or not they are running.
@@ -166,6 +198,7 @@ func (c *Cluster) Servers() []sim.NodeID { return slices.Clone(c.run.live.View()
 // call performs an operation.
 func (c *Cluster) call(text string) (string, error) {
 	c.run.t.Helper()
+	defer c.run.enter()()
 	if c.server != 0 {
 		text += " at " + c.server.String()
 	}

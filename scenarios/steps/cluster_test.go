@@ -130,6 +130,56 @@ func TestRestoredDiskHasAnEarlierState(t *testing.T) {
 	c.Want("x", "new")
 }
 
+// The idle clients have an event at each half second, and a backup at such an instant must not reorder these.
+func TestDiskIsRestoredAsOfAnyInstant(t *testing.T) {
+	for _, at := range []time.Duration{time.Second, 1500 * time.Millisecond, 2 * time.Second} {
+		t.Run(at.String(), func(t *testing.T) {
+			c := steps.Start(t, raft)
+			c.Must(c.Put("x", "1"))
+			c.Sleep(3 * time.Second)
+			c.Fault("crash follower")
+			c.Fault("restore follower disk as of %v", at)
+			c.Fault("restart follower")
+			c.Want("x", "1")
+		})
+	}
+}
+
+func TestLeaderIsNoneThatLosesAllMessages(t *testing.T) {
+	for _, tt := range []struct {
+		s      *scenarios.Scenario
+		fault  string
+		isLost bool
+	}{
+		{raft, "links leader loss 100%", true},
+		{raft, "rule drop * from leader to *", true},
+		{raft, "rule drop * from * to leader", true},
+		{zab, "blackhole leader", true},
+		{raft, "blackhole leader", false}, // it has no channels
+		{raft, "links leader loss 10%", false},
+		{raft, "rule drop InstallSnapshot from leader to *", false},
+	} {
+		t.Run(tt.s.Name+" "+tt.fault, func(t *testing.T) {
+			c := steps.Start(t, tt.s)
+			old := c.Leader()
+			c.Fault("%s", tt.fault)
+			if leader := c.Leader(); (leader != old) != tt.isLost {
+				t.Errorf("the leader was %v, and is %v", old, leader)
+			}
+		})
+	}
+}
+
+func TestThreeFollowersAreThreeServers(t *testing.T) {
+	c := steps.Start(t, raft)
+	for range 3 {
+		c.Fault("isolate follower")
+	}
+	if err := c.Put("x", "1"); err == nil {
+		t.Error("the leader still has a quorum")
+	}
+}
+
 func TestOwnOperationsAndChosenClients(t *testing.T) {
 	c := steps.Start(t, zab)
 	_, err := c.Do("create /lock me ephemeral")
@@ -205,6 +255,31 @@ func BenchmarkSteps(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func BenchmarkWaitingTasks(b *testing.B) {
+	for _, tt := range []struct {
+		name string
+		step func(c *steps.Cluster, i int)
+	}{
+		{"put", func(c *steps.Cluster, i int) { c.Put(fmt.Sprint("k", i), "1") }},
+		{"sleep", func(c *steps.Cluster, i int) { c.Sleep(time.Duration(i+1) * time.Millisecond) }},
+	} {
+		for _, n := range []int{500, 5000} {
+			b.Run(fmt.Sprint(tt.name, n), func(b *testing.B) {
+				for b.Loop() {
+					r := record(b, raft, func(_ testing.TB, c *steps.Cluster) {
+						for i := range n {
+							c.Go(func() { tt.step(c, i) })
+						}
+					})
+					if r.hasFailed {
+						b.Fatal(r.log)
+					}
+				}
+			})
+		}
 	}
 }
 

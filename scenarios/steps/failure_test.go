@@ -3,11 +3,10 @@ package steps_test
 import (
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -42,6 +41,7 @@ func (r *recorder) Cleanup(f func())                  { r.cleanups = append(r.cl
 func record(t testing.TB, s *scenarios.Scenario, test func(testing.TB, *steps.Cluster),
 	options ...scenarios.Option) *recorder {
 	r := &recorder{TB: t}
+	options = append([]scenarios.Option{scenarios.WithArtifacts(t.TempDir())}, options...)
 	var running sync.WaitGroup
 	running.Go(func() { test(r, steps.Start(r, s, options...)) })
 	running.Wait()
@@ -115,6 +115,7 @@ func TestFailuresGiveTheirReasons(t *testing.T) {
 		{raft, func(c *steps.Cluster) { c.Go(func() { c.Sleep(time.Minute) }); c.Go(func() { c.Want("x", "1") }) },
 			`(?s)"x" is "", want "1".*c1 asks n\d: get x.*repeat   SCHISM_SEED=1 go test schism/scenarios/steps`},
 		{store, func(c *steps.Cluster) { c.Delete("x") }, `"delete x": want an operation such as`},
+		{store, func(c *steps.Cluster) { c.Put("x", strings.Repeat("v", 64<<10)) }, "65536|64 KiB"},
 		{store, func(c *steps.Cluster) { c.Leader() }, "sim.Leader"},
 		{store, func(c *steps.Cluster) { c.Sleep(time.Hour) }, "within 30m"},
 		{memoryStore(nil, false), func(c *steps.Cluster) { c.Get("x") }, "takes no calls"},
@@ -176,30 +177,6 @@ func TestInvariantFailsAtItsStep(t *testing.T) {
 	expect(t, fmt.Sprint(r.hasFailed, " ", r.log), "^true a violation has ended the run", "VIOLATION")
 }
 
-// failing runs a test that must fail in a process of its own, and returns its output and its directory.
-func failing(t *testing.T, test func(), flags ...string) (output, dir string) {
-	if os.Getenv("STEPS_CHILD") != "" {
-		test()
-		t.SkipNow()
-	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	dir = t.TempDir()
-	child := exec.Command(self, append(flags, "-test.run", "^"+t.Name()+"$", "-rapid.seed", "1")...)
-	child.Dir = dir
-	source, _ := filepath.Abs(".")
-	child.Env = append(os.Environ(), "STEPS_CHILD="+source, "SCHISM_ARTIFACTS="+dir)
-	text, err := child.CombinedOutput()
-	if err == nil {
-		t.Fatalf("the test passes:\n%s", text)
-	}
-	t.Logf("%s", text)
-	return string(text), dir
-}
-
 func TestStoryFailsWithoutTheQuorumRule(t *testing.T) {
 	output, _ := failing(t, func() {
 		steps.Run(t, scenarios.Must("raft/kv/split-brain"), updateAndDelete)
@@ -252,7 +229,8 @@ func TestRapidShrinksAFailedAssertion(t *testing.T) {
 			})
 		})
 	})
-	expect(t, output, `seed 1:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *repeat   go test .* -rapid.failfile=`)
+	expect(t, output, `seed 1:\n.*asks n1: put x 1\n.*\n.*asks n1: get x\n.*\n *picture  .*html\n`+
+		` *repeat   go test .* -rapid.failfile=`)
 }
 
 func TestPercentSignNeedsNoEscape(t *testing.T) {
@@ -261,7 +239,35 @@ func TestPercentSignNeedsNoEscape(t *testing.T) {
 		c.Fault("drift %v 4%", sim.Server(1))
 		c.Fault("drift n2 5%%")
 		c.Fault("drift n3 %d%%", 6)
+		c.Fault("drift n4 %d%", 7)
 		t.Error("this prints the timeline")
 	})
-	expect(t, r.log, "loss 2% duplicate 3% ", "drift n1 4%", "drift n2 5%", "drift n3 6%", "prints the timeline")
+	expect(t, r.log, "loss 2% duplicate 3% ", "drift n1 4%", "drift n2 5%", "drift n3 6%", "drift n4 7%",
+		"prints the timeline")
+}
+
+func TestSliceOfServersIsAGroup(t *testing.T) {
+	c := steps.Start(t, raft)
+	c.Fault("split %v | rest", c.Servers()[3:])
+	if leader := c.Leader(); !slices.Contains(c.Servers()[:3], leader) {
+		t.Errorf("%v leads", leader)
+	}
+	c.Fault("crash %v", c.Servers()[:1])
+	if leader := c.Leader(); leader != 0 {
+		t.Errorf("%v leads", leader)
+	}
+}
+
+func TestFailedAssertionHasAPicture(t *testing.T) {
+	r := record(t, raft, func(t testing.TB, c *steps.Cluster) {
+		c.Must(c.Put("the-key", "1"))
+		t.Error("an assertion")
+	})
+	match := regexp.MustCompile(`picture  (.*)`).FindStringSubmatch(r.log)
+	if match == nil {
+		t.Fatalf("there is no picture:\n%s", r.log)
+	}
+	if page, err := os.ReadFile(match[1]); err != nil || !strings.Contains(string(page), "<html") {
+		t.Errorf("the picture has %d bytes, and the error %v", len(page), err)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"pgregory.net/rapid"
@@ -29,6 +30,7 @@ type live interface {
 	Advance(end sim.Time, isDone func() bool) error
 	Close()
 	Judge(harness.Options) (*harness.Case, *harness.Report, error)
+	Effects(*harness.Report) []experiment.Effect
 }
 
 // run is the state of one cluster, which all its views by At and By share.
@@ -39,39 +41,56 @@ type run struct {
 	flight inflight.Run
 	// showsLeaders is set if the servers implement sim.Leader.
 	showsLeaders bool
-	// abandon ends the steps after a violation, and does not return.
-	abandon  func()
-	isClosed bool
+	// abandon ends the steps after a violation, and does not return. If endsAtLimit is set, it also ends them at the
+	// limit of virtual time, and isCut records that.
+	abandon            func()
+	endsAtLimit, isCut bool
+	// isClosed is set after the last step. hasFailed and isSkipped then hold the result of the test's own code.
+	isClosed, hasFailed, isSkipped bool
 
-	// tasks lists the functions of Go that have not ended. current is the running one, or nil for the test itself.
+	// tasks lists the functions of Go that have not ended, the oldest first, and spawned counts all. current is the
+	// running one, or nil for the test itself.
 	tasks   []*task
+	spawned int
 	current *task
+	agenda  agenda
+
+	// The remaining fields detect the mistakes in caller.go.
+	origin            string
+	isStepping        atomic.Bool
+	polls, clockReads polls
+	blocked           *time.Timer
 }
 
 // startUp lets the servers form a cluster, and elect a leader if they show one.
 func (r *run) startUp(s *harness.Scenario) {
 	r.t.Helper()
-	r.await(r.after(s.System.Startup+time.Millisecond), never)
+	r.sleep(s.System.Startup + time.Millisecond)
 
 	v := r.live.View()
 	r.showsLeaders = slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool {
 		_, ok := v.Machine(n).(sim.Leader)
 		return ok
 	})
-	r.await(r.after(firstElection), func() bool { return r.live.Leader() != 0 })
+	r.awaitLeader(firstElection)
 }
 
 // firstElection bounds the wait for the first leader. Some systems have none, or elect one only for a request.
 const firstElection = 5 * time.Second
 
-func never() bool { return false }
-
 // after returns the time that is d from now.
 func (r *run) after(d time.Duration) sim.Time { return r.live.Now().Add(min(d, experiment.MaxLength)) }
 
-func (r *run) awaitLeader() sim.NodeID {
+func (r *run) sleep(d time.Duration) {
 	r.t.Helper()
-	r.await(r.after(patience), func() bool { return r.live.Leader() != 0 })
+	r.await(condition{deadline: r.after(d)})
+}
+
+// awaitLeader returns the leader, or 0 if there is none within the duration d.
+func (r *run) awaitLeader(d time.Duration) sim.NodeID {
+	r.t.Helper()
+	isMet := func() bool { return r.live.Leader() != 0 }
+	r.await(condition{deadline: r.after(d), isMet: isMet, topic: topic{name: "leader"}})
 	return r.live.Leader()
 }
 
@@ -100,14 +119,17 @@ func (r *run) judge(o harness.Options) (c *harness.Case, report *harness.Report,
 func (r *run) call(text string, client sim.NodeID) *calls.Order {
 	r.t.Helper()
 	line := r.parse("call " + text)
-	r.await(r.after(patience), func() bool { return !r.live.Board().IsBusy(r.live.View(), client) })
+	isIdle := func() bool { return !r.live.Board().IsBusy(r.live.View(), client) }
+	r.await(condition{deadline: r.after(patience), isMet: isIdle, topic: topic{"idle client", client}})
 	r.add(line)
 
 	i := len(r.live.Board().Orders) - 1
-	r.await(r.after(patience), func() bool {
+	hasEnded := func() bool {
 		o := r.live.Board().Orders[i]
 		return o.HasEnded || !r.live.View().Up(o.Client)
-	})
+	}
+	answers := topic{"answer", r.live.Board().Orders[i].Client}
+	r.await(condition{deadline: r.after(patience), isMet: hasEnded, topic: answers, rank: i})
 	return r.live.Board().Orders[i]
 }
 
@@ -120,8 +142,12 @@ func (r *run) simulate(advance func() error) {
 	}
 
 	var err error
+	r.unwatchTasks()
 	inflight.Do(r.flight, func() { err = advance() })
-	if _, isViolation := errors.AsType[*sim.Violation](err); isViolation {
+	r.watchTasks()
+
+	r.isCut = r.isCut || r.endsAtLimit && errors.Is(err, experiment.ErrTooLong)
+	if _, isViolation := errors.AsType[*sim.Violation](err); isViolation || r.isCut {
 		r.abandon()
 	}
 	if err != nil {
@@ -145,5 +171,6 @@ func (r *run) checkOpen() {
 func (r *run) close() {
 	r.isClosed = true
 	r.stopTasks()
+	r.unwatchTasks()
 	r.live.Close()
 }

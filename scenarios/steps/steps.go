@@ -2,50 +2,33 @@ package steps
 
 import (
 	"fmt"
-	"regexp"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"schism/scenarios"
 	"schism/scenarios/internal/failure/cost"
 	"schism/scenarios/internal/testconfig"
+	"schism/sim/printable"
 )
 
 // Start starts the servers of s, and gives them up to 5 s to elect a leader. The final checks follow the end of the
-// test.
+// test and its cleanups.
 //
 // The options and variables are those of [scenarios.Hunt]. Start runs only the first of their seeds, by default 1.
 func Start(t testing.TB, s *scenarios.Scenario, options ...scenarios.Option) *Cluster {
 	t.Helper()
 	e := newSession(t, s, testconfig.CallingPackage(), options)
-	r := e.newRun(t, e.Seeds.First)
-
-	isAbandoned := false
-	r.abandon = func() {
-		t.Helper()
-		isAbandoned = true
-		t.Log("a violation has ended the run at this step")
-		t.SkipNow() // the cleanup fails the test, unless the violation is a known finding
-	}
 	t.Cleanup(func() {
 		t.Helper()
-		defer func() {
-			t.Helper()
-			r.close()
-			e.judge(r)
-			e.conclude(e.commandFor(r))
-		}()
-		if !t.Failed() && !t.Skipped() && !isAbandoned {
-			r.awaitTasks()
-		}
+		e.conclude(e.commandOfSeed())
 	})
-
-	r.startUp(s)
-	return &Cluster{run: r}
+	return &Cluster{run: e.start(t, e.Seeds.First)}
 }
 
-// Run calls test with a new cluster for each seed, in a subtest with the name of s. It ends at the first failure.
+// Run calls test with a new cluster for each seed. It ends at the first failure. A subtest with the name of s has a
+// subtest such as "seed=7" for each seed, so t.Skip, t.Cleanup and t.Parallel act on one run. A skipped run gets the
+// final checks too.
+//
+// Run first replays the regression cases of s in testdata/cases, unless an earlier test of the process has done so.
 //
 // The options and variables are those of [scenarios.Hunt]. So the default seeds are 1 to 100, or fewer for whole
 // programs.
@@ -53,17 +36,24 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 	t.Helper()
 	pkg := testconfig.CallingPackage()
 	seeds := scenarios.Seeds{First: 1, Last: uint64(cost.Runs(s, defaultSeeds, leastSeeds))}
-	options = append([]scenarios.Option{scenarios.WithSeeds(seeds)}, options...)
+	options = append([]scenarios.Option{scenarios.WithSeeds(seeds), replayCases}, options...)
 
 	t.Run(s.Name, func(t *testing.T) {
 		t.Helper()
 		e := newSession(t, s, pkg, options)
-		t.Cleanup(func() {
+		t.Cleanup(func() { // it also follows the seeds that run in parallel
 			t.Helper()
-			e.conclude(e.commandFor(e.failed))
+			e.conclude(e.commandOfSeed())
 		})
-		for i := 0; i < e.Seeds.Count() && !t.Failed() && !e.isOver(); i++ {
-			e.try(t, e.Seeds.At(i), func(c *Cluster) { test(t, c) })
+		for i := 0; i < e.Seeds.Count() && !e.isOver(); i++ {
+			seed := e.Seeds.At(i)
+			hasPassed := t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+				t.Helper()
+				e.runSeed(t, seed, test)
+			})
+			if !hasPassed {
+				return
+			}
 		}
 	})
 }
@@ -71,60 +61,68 @@ func Run(t *testing.T, s *scenarios.Scenario, test func(*testing.T, *Cluster), o
 // These are the default numbers of seeds of Run.
 const defaultSeeds, leastSeeds = 100, 5
 
-// Check is rapid.Check for a test that gets a new cluster with a drawn seed each time. With t.Repeat, the test is a
-// state machine. Rapid shrinks the steps of a failed assertion, and schism those of a violation.
-//
-// Rapid's flags, such as -rapid.checks, decide the number of runs. The options and variables are those of
-// [scenarios.Hunt]; if they name seeds, each run draws one of these.
-func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), options ...scenarios.Option) {
-	t.Helper()
-	options = append([]scenarios.Option{scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 1 << 30})}, options...)
-	e := newSession(t, s, testconfig.CallingPackage(), options)
+// replayCases is the option with which Run and Check replay the regression cases.
+func replayCases(c *testconfig.Config) { c.ReplaysCases = true }
 
-	outer := &rapidTest{TB: t, session: e}
-	rapid.Check(outer, func(t *rapid.T) {
-		// Rapid does not learn of a violation, since it would need thousands of runs to shrink it.
-		if !e.isOver() {
-			seed := e.Seeds.At(rapid.IntRange(0, e.Seeds.Count()-1).Draw(t, "index of the seed"))
-			e.try(t, seed, func(c *Cluster) { test(t, c) })
+// runSeed is the subtest of Run for one seed.
+func (e *session) runSeed(t *testing.T, seed uint64, test func(*testing.T, *Cluster)) {
+	t.Helper()
+	hasReturned := false
+	defer func() {
+		if !hasReturned && !t.Skipped() { // package testing records a panic only after the cleanups
+			t.Fail()
+		}
+	}()
+
+	r := e.start(t, seed)
+	test(t, &Cluster{run: r})
+	r.awaitTasks()
+	hasReturned = true
+}
+
+// start starts a run that ends with the test t. Its cleanup is registered before the test's own, so these can still
+// take steps.
+func (e *session) start(t testing.TB, seed uint64) *run {
+	t.Helper()
+	r := e.newRun(t, seed)
+	isAbandoned := false
+	r.abandon = func() {
+		t.Helper()
+		if !isAbandoned {
+			t.Log("a violation has ended the run at this step")
+		}
+		isAbandoned = true
+		t.SkipNow() // the cleanup fails the test, unless the violation is a known finding
+	}
+
+	t.Cleanup(func() {
+		t.Helper()
+		defer func() {
+			t.Helper()
+			r.close()
+			r.hasFailed = t.Failed()
+			r.isSkipped = t.Skipped() && !isAbandoned
+			hasViolation, err := e.judge(r)
+			if err != nil {
+				t.Error(printable.Log(err.Error()))
+			}
+			if hasViolation && t != e.t { // the report follows in the test of the session
+				t.Fail()
+			}
+		}()
+		if !t.Failed() && !t.Skipped() {
+			r.awaitTasks()
 		}
 	})
-	e.conclude(e.flight.Command + outer.flag)
-	if t.Failed() {
-		t.FailNow()
-	}
+
+	r.startUp(e.scenario)
+	return r
 }
 
-// rapidTest is the test as rapid sees it.
-type rapidTest struct {
-	rapid.TB
-	session *session
-	// flag makes rapid repeat its failure. It begins with a space, or is "".
-	flag string
-}
-
-// FailNow leaves the end of the test to Check.
-func (r *rapidTest) FailNow() { r.Fail() }
-
-// Logf holds back rapid's count of passed tests, if some of them were not run.
-func (r *rapidTest) Logf(format string, args ...any) {
-	r.Helper()
-	if !r.session.isOver() {
-		r.TB.Logf(format, args...)
+// commandOfSeed returns the command that repeats the failed run of Start or Run, or "" if there is none.
+func (e *session) commandOfSeed() string {
+	if e.failed == nil {
+		return ""
 	}
+	return fmt.Sprintf("SCHISM_SEED=%d %s", e.failed.flight.Seed, e.flight.Command)
 }
-
-// Errorf prints rapid's report, unless the run also has a violation, which says more.
-func (r *rapidTest) Errorf(format string, args ...any) {
-	r.Helper()
-	if r.session.isOver() {
-		return
-	}
-	message := fmt.Sprintf(format, args...)
-	if flag := rapidFlag.FindString(message); flag != "" {
-		r.flag = " " + flag
-	}
-	r.TB.Errorf("%s", message)
-}
-
-var rapidFlag = regexp.MustCompile(`-rapid\.(failfile="[^"]+"|seed=\d+)`)

@@ -3,7 +3,6 @@ package steps
 import (
 	"runtime"
 	"runtime/debug"
-	"slices"
 
 	"schism/sim"
 )
@@ -18,8 +17,13 @@ type task struct {
 	wake     chan struct{}
 	handoffs chan handoff
 
+	// age numbers the tasks of a run in the order of their start.
+	age      int
 	waitsFor condition
 	hasEnded bool
+	// joiners lists the tasks that wait for the end of this one.
+	joiners []*task
+	polls   polls
 }
 
 // handoff is the reason why a task returns the control. Exactly one field is set.
@@ -31,17 +35,12 @@ type handoff struct {
 	exit func()
 }
 
-// condition is the end of a wait: it holds once isMet returns true, or at the deadline.
-type condition struct {
-	deadline sim.Time
-	isMet    func() bool
-}
-
 // spawn runs f until it waits or ends.
 func (r *run) spawn(f func()) *task {
 	r.t.Helper()
 	r.checkOpen()
-	k := &task{wake: make(chan struct{}), handoffs: make(chan handoff)}
+	k := &task{wake: make(chan struct{}), handoffs: make(chan handoff), age: r.spawned}
+	r.spawned++
 	go func() {
 		exit := runtime.Goexit
 		defer func() {
@@ -60,6 +59,7 @@ func (r *run) spawn(f func()) *task {
 	}()
 
 	r.tasks = append(r.tasks, k)
+	r.watchTasks()
 	r.resume(k)
 	return k
 }
@@ -91,60 +91,48 @@ func (r *run) resume(k *task) {
 		h = r.switchTo(k)
 	}
 
-	k.waitsFor = h.waitsFor
-	if h.exit != nil {
-		k.hasEnded = true
-		r.tasks = slices.DeleteFunc(r.tasks, func(other *task) bool { return other == k })
-		h.exit()
+	if h.exit == nil {
+		r.agenda.add(k, h.waitsFor)
+		return
 	}
+	k.hasEnded = true
+	r.tasks = remove(r.tasks, k, byAge)
+	r.agenda.release(k.joiners)
+	r.watchTasks()
+	h.exit()
 }
 
-// await returns once isMet returns true, or at the deadline.
-func (r *run) await(deadline sim.Time, isMet func() bool) {
+// await returns once the condition holds.
+func (r *run) await(own condition) {
 	r.t.Helper()
 	r.checkOpen()
-	own := condition{deadline, isMet}
 	if r.current != nil {
-		if !r.holds(own) {
+		if !own.holds(r.live.Now()) {
 			r.handOff(handoff{waitsFor: own})
 		}
 		return
 	}
 
+	hasWork := func() bool { return own.holds(r.live.Now()) || r.agenda.next(r.live.Now()) != nil }
 	for {
-		if k := r.readyTask(); k != nil {
+		if k := r.agenda.next(r.live.Now()); k != nil {
+			r.agenda.remove(k)
 			r.resume(k)
 			continue
 		}
-		if r.holds(own) {
+		if own.holds(r.live.Now()) {
 			return
 		}
 
-		end := deadline
-		for _, k := range r.tasks {
-			end = min(end, k.waitsFor.deadline)
-		}
-		hasWork := func() bool { return isMet() || r.readyTask() != nil }
+		end := min(own.deadline, r.agenda.firstDeadline())
 		r.simulate(func() error { return r.live.Advance(end, hasWork) })
 	}
-}
-
-func (r *run) holds(c condition) bool { return r.live.Now() >= c.deadline || c.isMet() }
-
-// readyTask returns the oldest task whose wait is over, or nil.
-func (r *run) readyTask() *task {
-	for _, k := range r.tasks {
-		if r.holds(k.waitsFor) {
-			return k
-		}
-	}
-	return nil
 }
 
 // awaitTasks returns once all tasks have ended.
 func (r *run) awaitTasks() {
 	r.t.Helper()
-	r.await(sim.Never, func() bool { return len(r.tasks) == 0 })
+	r.await(condition{deadline: sim.Never, isMet: func() bool { return len(r.tasks) == 0 }})
 }
 
 // stopTasks ends the tasks of a closed run. Each leaves its goroutine as soon as it wakes.

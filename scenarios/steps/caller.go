@@ -1,0 +1,124 @@
+package steps
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"time"
+
+	"schism/scenarios/internal/experiment"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// This file handles the tests that treat a cluster like a real one, which runs by itself: they poll it, wait for it
+// outside a step, or call it from goroutines of their own. Virtual time passes only within a step, and one at a time.
+
+// enter begins a step, and returns the function that ends it.
+//
+// It panics in a goroutine that the test has started itself, or beside another step. Failing the test would not do:
+// rapid cannot end another goroutine, and the test may be waiting for this one.
+func (r *run) enter() (leave func()) {
+	origin := goroutineOrigin()
+	isSubtest := strings.HasPrefix(origin, "testing.")
+	isTask := strings.Contains(origin, "/steps.(*run).spawn")
+	switch {
+	case origin != r.origin && !isSubtest && !isTask:
+	case r.current != nil: // the test is in a step of its own, and has passed the control to a task
+		return func() {}
+	case r.isStepping.CompareAndSwap(false, true):
+		return func() { r.isStepping.Store(false) }
+	}
+	panic(fmt.Sprintf("%v: a step comes from another goroutine than that of the test; to let steps overlap, use "+
+		"Cluster.Go", r.flight))
+}
+
+// goroutineOrigin returns the name of the function with which the calling goroutine has begun.
+func goroutineOrigin() string {
+	callers := make([]uintptr, 32)
+	n := runtime.Callers(0, callers)
+	for n == len(callers) {
+		callers = make([]uintptr, 2*n)
+		n = runtime.Callers(0, callers)
+	}
+	frame, _ := runtime.CallersFrames(callers[n-2 : n-1]).Next() // the last one is runtime.goexit
+	return frame.Function
+}
+
+// polls counts the calls of the test, or of one task, since it last let time pass.
+type polls struct {
+	at    sim.Time
+	count int
+}
+
+const (
+	// maxPolls is the number of calls at one instant after which the caller is taken to be in a loop.
+	maxPolls = 10_000
+	// pollInterval is the time that each further call of that loop takes.
+	pollInterval = 10 * time.Millisecond
+)
+
+// add counts a call at the time now, and returns the number of calls at that instant.
+func (p *polls) add(now sim.Time) int {
+	if p.at != now {
+		*p = polls{at: now}
+	}
+	p.count++
+	return p.count
+}
+
+// poll precedes a step that may take no time. It lets time pass in a loop such as "for c.Leader() == old {}".
+func (r *run) poll() {
+	r.t.Helper()
+	p := &r.polls
+	if r.current != nil {
+		p = &r.current.polls
+	}
+	if p.add(r.live.Now()) <= maxPolls {
+		return
+	}
+
+	// Under Check, the limit itself would end the run without a failure.
+	if r.live.Now().Sub(0) > experiment.MaxLength-patience {
+		r.t.Fatalf("this loop is still waiting, and %v", experiment.ErrTooLong)
+	}
+	r.sleep(pollInterval)
+	p.at = r.live.Now()
+}
+
+// pollClock ends the test in a loop such as "for c.Now() < end {}". Reading the clock must not move it.
+func (r *run) pollClock() {
+	const maxReads = 100 * maxPolls
+	if r.clockReads.add(r.live.Now()) > maxReads {
+		r.t.Helper()
+		r.t.Fatal("this loop would never end, since virtual time passes only within a step; use Sleep")
+	}
+}
+
+// blockedAfter is the real time without a step after which a test with tasks is probably blocked.
+var blockedAfter = 5 * time.Second
+
+// watchTasks prints a hint if the test or a task blocks on a channel or a lock that another one would release. Only one
+// of them runs at a time, so go test would end that only by its timeout, and without a reason. The test may just be
+// slow, so nothing else happens.
+func (r *run) watchTasks() {
+	switch {
+	case len(r.tasks) == 0:
+		r.unwatchTasks()
+	case r.blocked != nil:
+		r.blocked.Reset(blockedAfter)
+	default:
+		hint := printable.Log(fmt.Sprintf("schism: %s: %v has had no step for %v of real time, and a function of "+
+			"Cluster.Go has not ended. It takes turns with the test only within steps, so they cannot wait for each "+
+			"other with a channel or a lock; call the function that Go returns.\n", r.t.Name(), r.flight, blockedAfter))
+		r.blocked = time.AfterFunc(blockedAfter, func() { fmt.Fprint(os.Stderr, hint) })
+	}
+}
+
+// unwatchTasks undoes watchTasks.
+func (r *run) unwatchTasks() {
+	if r.blocked != nil {
+		r.blocked.Stop()
+	}
+}

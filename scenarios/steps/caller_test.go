@@ -1,0 +1,100 @@
+package steps_test
+
+import (
+	"bufio"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios/steps"
+)
+
+func TestLoopAroundLeaderEnds(t *testing.T) {
+	awaitNext := func(t *testing.T, c *steps.Cluster) {
+		old := c.Leader()
+		c.Fault("rule drop AppendEntries from %v to * for 10s", old)
+		for i := 0; c.Leader() == old; i++ {
+			if i == 100_000 {
+				t.Fatal("the loop would never end")
+			}
+		}
+	}
+	steps.Run(t, raft, awaitNext, fewSeeds)
+	steps.Run(t, raft, func(t *testing.T, c *steps.Cluster) { c.Go(func() { awaitNext(t, c) }) }, fewSeeds)
+}
+
+func TestLeaderTakesNoTimeOutsideALoop(t *testing.T) {
+	c := steps.Start(t, raft)
+	before := c.Now()
+	for range 100 {
+		c.Leader()
+	}
+	if c.Now() != before {
+		t.Errorf("%v have passed", c.Now()-before)
+	}
+}
+
+func TestEndlessLoopFails(t *testing.T) {
+	r := record(t, store, func(_ testing.TB, c *steps.Cluster) {
+		for i := 0; c.Now() < time.Minute && i < 2_000_000; i++ {
+		}
+	})
+	expect(t, r.log, "this loop would never end")
+
+	c := newChild(t, func() {
+		runs := 0
+		steps.Check(t, store, func(_ *rapid.T, c *steps.Cluster) {
+			runs++
+			if runs > 1 {
+				c.Sleep(29 * time.Minute)
+				for range 100_000 {
+					c.Sleep(0)
+				}
+			}
+		})
+	})
+	expect(t, c.fails("-rapid.checks=2", "-rapid.shrinktime=0"), "this loop is still waiting")
+}
+
+func TestStepOfAnotherGoroutinePanics(t *testing.T) {
+	c := steps.Start(t, raft)
+	t.Run("subtest", func(*testing.T) { c.Must(c.Put("x", "1")) })
+	c.Go(func() { t.Run("subtest of a task", func(*testing.T) { c.Want("x", "1") }) })()
+
+	var value any
+	var running sync.WaitGroup
+	running.Go(func() {
+		defer func() { value = recover() }()
+		c.Put("x", "2")
+	})
+	running.Wait()
+	text, _ := value.(string)
+	expect(t, text, "raft/kv/calm seed 1: .* use Cluster.Go")
+	c.Want("x", "1")
+}
+
+func TestBlockedTestGetsAHint(t *testing.T) {
+	c := newChild(t, func() {
+		*steps.BlockedAfter = time.Millisecond
+		c := steps.Start(t, store)
+		done := make(chan error)
+		c.Go(func() { done <- c.Put("x", "1") })
+		<-done
+	})
+
+	cmd := c.command("-test.timeout=1m")
+	output, err := cmd.StderrPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	line, _ := bufio.NewReader(output).ReadString('\n')
+	cmd.Process.Kill()
+	cmd.Wait()
+	expect(t, strings.TrimSpace(line), "memory/calm seed 1 has had no step .* call the function that Go returns")
+}

@@ -1,0 +1,230 @@
+package steps
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/internal/experiment"
+	"schism/scenarios/internal/testconfig"
+	"schism/sim/printable"
+)
+
+// Check is rapid.Check for a test that gets a new cluster with a drawn seed each time. With t.Repeat, the test is a
+// state machine. Rapid shrinks the steps of a failed assertion, and schism those of a violation.
+//
+// A run that the test skips, or that rapid discards, gets the final checks too. So does one that reaches the limit of
+// 30 minutes, which ends its steps. As [Run] does, Check first replays the regression cases of s.
+//
+// Rapid's flags, such as -rapid.checks, decide the number of runs, and the search ends shortly before the timeout of go
+// test. The options and variables are those of [scenarios.Hunt]; if they name seeds, each run draws one of these.
+// Otherwise the seeds differ from run to run.
+func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), options ...scenarios.Option) {
+	t.Helper()
+	options = append([]scenarios.Option{scenarios.WithSeeds(drawnSeeds), replayCases}, options...)
+	pkg := testconfig.CallingPackage()
+	if os.Getenv("SCHISM_CASE") != "" {
+		// The session replays the case, and skips its test. That must not be t, if the case is of a later Check.
+		hasPassed := t.Run(s.Name, func(t *testing.T) {
+			t.Helper()
+			newSession(t, s, pkg, options)
+		})
+		if !hasPassed {
+			t.FailNow()
+		}
+		return
+	}
+
+	p := &property{session: newSession(t, s, pkg, options), test: test}
+	p.idle.areDrawn = true
+	p.countdown = testconfig.NewCountdown(t)
+
+	defer func() { // the function of the test may end the goroutine, by a method of the outer t
+		t.Helper()
+		p.conclude()
+		if t.Failed() {
+			t.FailNow()
+		}
+	}()
+	rapid.Check(&rapidTest{TB: t, property: p}, p.run)
+}
+
+// drawnSeeds are the default seeds of Check.
+var drawnSeeds = scenarios.Seeds{First: 1, Last: 1 << 30}
+
+// property is one call of Check. Rapid calls its method run in up to three phases:
+//
+//  1. The search, until a run fails.
+//  2. The shrinking of that run, once session.failed is set. A run that fails here is at once repeated, and rapid
+//     gives up if the result differs.
+//  3. A last run with the log turned on, once rapid has reported the failure.
+//
+// Rapid does not learn of a violation, since it would need thousands of runs to shrink it.
+type property struct {
+	*session
+	test      func(*rapid.T, *Cluster)
+	countdown *testconfig.Countdown
+	seeds     seedDraws
+
+	// hasJustFailed is set if the latest call has failed, and lacksVerdict if session.failed has no verdict.
+	hasJustFailed, lacksVerdict bool
+	// hasEndedEarly is set if some calls have made no run, although rapid counts them as passed.
+	hasEndedEarly bool
+	// cut counts the valid runs that have reached the limit of virtual time.
+	cut int
+	// rapidFlags are the flags with which rapid repeats its failure. They are nil before phase 3.
+	rapidFlags []string
+}
+
+// run is the function that rapid checks.
+func (p *property) run(t *rapid.T) {
+	t.Helper()
+	isRepetition := p.hasJustFailed || p.rapidFlags != nil
+	p.hasJustFailed = false
+	if p.isOver() || p.countdown.IsOver() && !isRepetition {
+		p.hasEndedEarly = true
+		return
+	}
+
+	w := &walk{run: p.newRun(t, p.seeds.draw(t, p.Seeds)), t: t}
+	w.endsAtLimit = true
+	t.Cleanup(func() { // it is the first, so the test's own cleanups can still take steps
+		t.Helper()
+		defer p.finish(w)
+		w.isCleaningUp = true
+		if !w.hasEnded() {
+			w.take(w.awaitTasks)
+		}
+	})
+
+	w.take(func() {
+		t.Helper()
+		w.startUp(p.scenario)
+		p.test(t, &Cluster{run: w.run})
+		w.awaitTasks()
+	})
+}
+
+// walk is a run of Check.
+type walk struct {
+	*run
+	t *rapid.T
+	// isAbandoned is set if a violation or the time limit has ended the steps.
+	isAbandoned bool
+	// isCleaningUp is set after the cleanups of the test.
+	isCleaningUp bool
+	// panicked is the value with which the steps have panicked, as t.Fatal does, or nil.
+	panicked any
+	// rapidSeesFailure is set if rapid will count the run as failed. It misses a t.Error that comes in a cleanup or
+	// before a skip, and a skip in a cleanup replaces an earlier panic.
+	rapidSeesFailure bool
+}
+
+// abandoned is the value of the panic that ends the steps of a walk.
+type abandoned struct{}
+
+func (w *walk) hasEnded() bool {
+	return w.isAbandoned || w.isSkipped || w.panicked != nil || w.t.Failed()
+}
+
+// take calls a function that takes steps, and records how it has ended.
+func (w *walk) take(steps func()) {
+	w.t.Helper()
+	w.abandon = func() { panic(abandoned{}) }
+	defer func() {
+		w.t.Helper()
+		w.abandon = w.abandonCleanup
+		switch value := recover(); {
+		case value == nil || value == abandoned{}:
+			w.isAbandoned = value != nil
+			w.rapidSeesFailure = w.t.Failed() && !w.isCleaningUp
+		case isDiscard(value):
+			w.isSkipped = true
+			panic(value)
+		default:
+			w.panicked = value
+			w.rapidSeesFailure = true
+			panic(value) // the stack, by which rapid tells failures apart, is still that of the first panic
+		}
+	}()
+	steps()
+}
+
+// abandonCleanup ends a cleanup of the test. No function of schism is below it to recover a panic, so it uses the one
+// that rapid takes for no failure.
+func (w *walk) abandonCleanup() {
+	w.isAbandoned = true
+	w.rapidSeesFailure = false
+	w.t.SkipNow()
+}
+
+// isDiscard reports whether rapid discards a run that panics with the given value: after t.Skip, or if a generator
+// finds no value. Rapid does not export the type.
+func isDiscard(value any) bool { return fmt.Sprintf("%T", value) == "rapid.invalidData" }
+
+// finish closes and judges a walk after its cleanups, and makes sure that rapid sees its failure.
+func (p *property) finish(w *walk) {
+	w.t.Helper()
+	w.close()
+	failsUnseen := p.rapidFlags != nil && p.failed == nil // as by a panic in a cleanup
+	w.hasFailed = w.t.Failed() || w.panicked != nil || failsUnseen
+	w.isSkipped = w.isSkipped || p.t.Skipped()
+	if !w.hasFailed && !w.isSkipped {
+		p.seeds.use(w.flight.Seed)
+	}
+
+	// While rapid shrinks a failed assertion, only the assertions matter.
+	isSearching := p.failed == nil
+	var err error
+	if isSearching || p.lacksVerdict && !w.hasFailed {
+		valid := p.valid
+		_, err = p.judge(w.run)
+		if w.isCut && p.valid > valid {
+			p.cut++
+		}
+	}
+	if p.violation != nil || !w.hasFailed && err == nil {
+		return
+	}
+
+	if isSearching {
+		p.lacksVerdict = !w.hasFailed
+		p.countdown.Halve()
+	}
+	p.failed = w.run
+	p.hasJustFailed = true
+	switch {
+	case err != nil && !w.hasFailed:
+		w.t.Fatal(printable.Log(err.Error()))
+	case w.rapidSeesFailure:
+	case w.panicked != nil:
+		w.t.Fatal(w.panicked)
+	case w.t.Failed():
+		w.t.Fatal("the test has failed in a cleanup, or before a skip")
+	}
+}
+
+// conclude adds the limits of the search to its result, and prints that.
+func (p *property) conclude() {
+	p.t.Helper()
+	if p.violation != nil { // it says more than a failed assertion
+		p.failed = nil
+	}
+	if p.hasEndedEarly && !p.isOver() {
+		p.warnings = append(p.warnings, "the timeout of go test has ended the search after "+
+			printable.Count(p.valid, "valid run"))
+	}
+
+	switch {
+	case p.cut == 0 || p.failed != nil || p.violation != nil:
+	case p.cut == p.valid: // the assertions after the last step may never have run
+		p.t.Errorf("no run has reached the end of the test: %v", experiment.ErrTooLong)
+	default:
+		p.warnings = append(p.warnings, fmt.Sprintf("the limit of %v of virtual time has ended the steps of %d of %s",
+			experiment.MaxLength, p.cut, printable.Count(p.valid, "valid run")))
+	}
+	p.session.conclude(p.command())
+}

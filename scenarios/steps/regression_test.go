@@ -1,0 +1,136 @@
+package steps_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"schism/scenarios"
+	"schism/scenarios/steps"
+	"schism/sim"
+)
+
+// register has one value, which it saves unless it has the bug.
+type register struct {
+	value  string
+	hasBug bool
+}
+
+func (r *register) Step(_ sim.Time, ev sim.Event, out *sim.Effects) {
+	if ev.Kind == sim.Start {
+		data, _ := ev.Disk.ReadFile("value")
+		r.value = string(data)
+	}
+	if request, ok := ev.Msg.(*scenarios.Request[scenarios.KVOp]); ok {
+		if request.Op.Put {
+			r.value = request.Op.Value
+		}
+		if request.Op.Put && !r.hasBug {
+			out.Replace("value", []byte(r.value))
+		}
+		out.Send(request.Client, request.Answer(r.value))
+	}
+}
+
+// registerOf returns the scenario of a register, which counts its runs.
+func registerOf(hasBug bool, runs *int) *scenarios.Scenario {
+	setUp := func(*scenarios.Run) scenarios.System {
+		*runs++
+		return scenarios.System{Server: func(sim.NodeID, []sim.NodeID) sim.Machine { return &register{hasBug: hasBug} }}
+	}
+	s := scenarios.Scenario{Name: "register/calm", Servers: 1, Clients: 1, Network: scenarios.LAN()}
+	return scenarios.Hosting(s, scenarios.System{Setup: setUp, Service: scenarios.KV(1)})
+}
+
+// casesOfTheRegister returns the case of the register's bug, before and after the fix.
+func casesOfTheRegister(t *testing.T) (open, regression string) {
+	t.Helper()
+	c, err := scenarios.CaseOf(registerOf(true, new(int)).WithFaults(
+		"1s call put k0 1; 2s crash all; 3s restart all; 4s call get k0"), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "open.txtar")
+	if err := os.WriteFile(file, c.Text(), 0o666); err != nil {
+		t.Fatal(err)
+	}
+
+	fixed, err := scenarios.Table{registerOf(false, new(int))}.ReadCase(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := fixed.Settle(); err != nil || !fixed.Regression() {
+		t.Fatalf("the fix gives the result %s, %v", fixed.Expect, err)
+	}
+	return string(c.Text()), string(fixed.Text())
+}
+
+// keepCase writes the only case of a child.
+func (c child) keepCase(text string) {
+	c.t.Helper()
+	dir := filepath.Join(c.dir, scenarios.CasesDir)
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		c.t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "kept.txtar"), []byte(text), 0o666); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func TestOnlyABugThatIsBackFails(t *testing.T) {
+	c := newChild(t, func() {
+		for range 2 {
+			s := registerOf(os.Getenv("BUG") != "", new(int))
+			if os.Getenv("CHECK") != "" {
+				steps.Check(t, s, func(*rapid.T, *steps.Cluster) {})
+			} else {
+				steps.Run(t, s, func(*testing.T, *steps.Cluster) {}, fewSeeds)
+			}
+		}
+	})
+	open, regression := casesOfTheRegister(t)
+
+	c.keepCase(regression)
+	reject(t, c.passes(), "schism:")
+	for _, entrance := range []string{"CHECK=", "CHECK=1"} {
+		output := c.fails("BUG=1", entrance, "-rapid.checks=2")
+		expect(t, output, "VIOLATION linearizability", "SCHISM_CASE=", "kept.txtar: regression: .* is back")
+		reject(t, output, "(?s)is back.*is back", "panic")
+	}
+
+	edit := func(old, new string) string { return strings.Replace(regression, old, new, 1) }
+	for _, tt := range []struct{ name, text, want string }{
+		{"open", open, "is open: it expects linearizability"},
+		{"unreadable", "no case", "is not replayed"},
+		{"stale", edit("guards linearizability", "# none"), "does not pass|is not replayed"},
+		{"another bug", edit("guards linearizability", "guards panic"), "does not pass: .*guards against panic"},
+		{"another system", edit("\nseed ", "\nsetting cache on\nseed "), "another system .* lacks the setting"},
+		{"another scenario", edit("scenario register/calm", "scenario register/swarm"), "^PASS"},
+	} {
+		c.keepCase(tt.text)
+		output := c.passes("BUG=1")
+		expect(t, output, tt.want)
+		if strings.Count(output, "warning") > 1 {
+			t.Errorf("%s: want each warning once in\n%s", tt.name, output)
+		}
+	}
+}
+
+func TestCaseIsReplayedOnceInAProcess(t *testing.T) {
+	c := newChild(t, func() {
+		var runs [3]int
+		for i, hasBug := range []bool{false, false, true} {
+			steps.Run(t, registerOf(hasBug, &runs[i]), func(*testing.T, *steps.Cluster) {}, fewSeeds)
+		}
+		const variants = 100
+		if runs[0] < variants || runs[1] >= variants {
+			t.Errorf("the tests have set up %v runs", runs)
+		}
+	})
+	_, regression := casesOfTheRegister(t)
+	c.keepCase(regression)
+	expect(t, c.passes(), "may be of another system with the name register/calm, since an earlier test")
+}

@@ -1,0 +1,135 @@
+package steps
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/triage"
+	"schism/sim/printable"
+)
+
+// This file prints the result of a session.
+
+// conclude logs the result after the last run, and fails the test if a run has not passed. The command repeats
+// e.failed. A session without a valid run skips its test, since it has shown nothing.
+func (e *session) conclude(command string) {
+	e.t.Helper()
+	if e.violation != nil {
+		e.t.Error(printable.Log(e.violation.Name() + " has the violation " + e.report.ID()))
+		e.keep(e.violation, e.report)
+	}
+	if e.failed != nil {
+		e.t.Logf("%s\nrepeat   %s", printable.Log(e.account(e.failed, command)), command)
+	}
+	if e.t.Failed() {
+		return
+	}
+
+	for _, text := range append(e.idle.sentences(), e.warnings...) {
+		e.t.Log("notice:", printable.Log(text))
+		if !testing.Verbose() { // the log of a passing test is hidden
+			fmt.Fprintf(os.Stderr, "schism: %s: %s\n", e.t.Name(), printable.Log(text))
+		}
+	}
+	for _, text := range e.notices {
+		e.t.Log("notice:", printable.Log(text))
+	}
+
+	switch {
+	case e.valid > 0:
+		e.t.Log(e.summary())
+	case e.skipped > 0 && e.known > 0:
+		e.t.Skip("every run was skipped, or has had a known finding")
+	case e.skipped > 0:
+		e.t.Skip("every run was skipped, and none has had a violation")
+	case e.known > 0:
+		e.t.Skip("every run has had a known finding")
+	default:
+		e.t.Skip("the flags of the test have left no run; see -run, -short and -rapid.checks")
+	}
+}
+
+// summary returns the line about a session that has passed.
+func (e *session) summary() string {
+	text := printable.Count(e.valid, "valid run") + " of " + e.scenario.Name
+	if e.known > 0 {
+		text += fmt.Sprintf(", and %d with a known finding", e.known)
+	}
+	if e.skipped > 0 {
+		text += fmt.Sprintf(", and %d that the test has skipped", e.skipped)
+	}
+	if e.audits.Histories > 0 {
+		text += "; " + e.audits.String()
+	}
+	if e.audits.Confirmed < e.audits.Histories {
+		text += "; it could not finish the rest, or was not asked, so only schism's own judges have passed those"
+	}
+	return text
+}
+
+// account describes a closed run that has failed: its timeline, its faults without an effect, and its picture.
+func (e *session) account(r *run, command string) string {
+	c, report, err := r.judge(harness.Options{Story: true})
+	if err != nil {
+		return "there is no timeline, since the run could not be repeated"
+	}
+	lines := append([]string{"the timeline of " + c.Name() + ":"}, timeline(r, report)...)
+
+	if report.Violation == nil { // otherwise the run has ended early, and later faults had no chance
+		var idle idleFaults
+		idle.add(r.live.Effects(report))
+		for _, text := range idle.sentences() {
+			lines = append(lines, "notice   "+text)
+		}
+	}
+
+	c.Events = report.Events // a long run gets no picture
+	switch file, err := e.keepPicture(c, command); {
+	case err != nil:
+		lines = append(lines, "no picture was kept: "+err.Error())
+	case file != "":
+		lines = append(lines, "picture  "+file)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// maxMoments is the number of lines of a timeline. The last ones matter most.
+const maxMoments = 200
+
+// timeline returns the events of a closed run, up to its last step.
+func timeline(r *run, report *scenarios.Report) (lines []string) {
+	moments := slices.DeleteFunc(report.Moments, func(m harness.TimelineEvent) bool { return m.At > r.live.Now() })
+	if omitted := len(moments) - maxMoments; omitted > 0 {
+		lines = append(lines, "  … "+printable.Count(omitted, "earlier moment")+" left out …")
+		moments = moments[omitted:]
+	}
+	answers := ""
+	for _, m := range moments {
+		lines = append(lines, fmt.Sprintf("  t=%-11s %s", m.At, m.Text))
+		if m.Kind == harness.MomentAnswer {
+			answers += m.Text + "\n"
+		}
+	}
+
+	if notation := report.Scenario.System.Protocol.Guide(answers, ""); notation != "" {
+		lines = append(lines, strings.TrimSuffix(notation, "\n"))
+	}
+	return lines
+}
+
+// keepPicture writes the page of a run among the artifacts, and returns its name; see [scenarios.KeepReport].
+func (e *session) keepPicture(c *scenarios.Case, command string) (string, error) {
+	dir, err := filepath.Abs(cmp.Or(e.Artifacts, os.TempDir()))
+	if err != nil {
+		return "", err
+	}
+	triage.MakeDir(dir)
+	return scenarios.KeepReport(c, filepath.Join(dir, c.RunName()+"-steps"), command)
+}
