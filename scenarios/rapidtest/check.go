@@ -11,6 +11,7 @@ import (
 
 	"schism/scenarios"
 	"schism/scenarios/internal/testconfig"
+	"schism/sim/printable"
 )
 
 // Check runs s with seeds that rapid draws, and fails the test at the first run that is not valid.
@@ -58,9 +59,9 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 				return false
 			}
 			p := property{draw: draw, try: try, start: time.Now(), limit: c.Time, countdown: testconfig.NewCountdown(t)}
-			rapid.Check(continuing{t, &p}, p.run)
-			if p.skipped > 0 {
-				t.Logf("the time limit has ended the search: %d of these tests were not run", p.skipped)
+			p.search(t)
+			if p.brake.IsPulled() {
+				t.Logf("the time limit has ended the search after %s", printable.Count(p.runs, "run"))
 			}
 			if p.runs == 0 && !t.Failed() {
 				t.Skip("rapid has made no run: -short divides -rapid.checks by 5")
@@ -75,6 +76,12 @@ func check(t *testing.T, s *scenarios.Scenario, cases *rapid.Generator[*scenario
 type continuing struct {
 	rapid.TB
 	property *property
+}
+
+// Name is the point at which the brake takes hold.
+func (c continuing) Name() string {
+	c.property.brake.Hold()
+	return c.TB.Name()
 }
 
 // FailNow ends the test only if there is no failing run to report.
@@ -109,16 +116,22 @@ var (
 type property struct {
 	draw func(*rapid.T) testconfig.Trial
 	try  func(testconfig.Trial) error
-	// limit bounds the real time since start, 0 is no bound. skipped counts the calls after it.
-	start   time.Time
-	limit   time.Duration
-	runs    int
-	skipped int
-	// countdown is the limit that go test -timeout sets.
+	// limit bounds the real time since start, 0 is no bound. countdown is the limit that go test -timeout sets.
+	start     time.Time
+	limit     time.Duration
 	countdown *testconfig.Countdown
+	brake     testconfig.Brake
+	runs      int
 	// failure is the error of the first failing run. confirmed is set once rapid has repeated its draws.
 	failure   error
 	confirmed bool
+}
+
+// search lets rapid check the property.
+func (p *property) search(t *testing.T) {
+	t.Helper()
+	defer p.brake.Release()
+	rapid.Check(continuing{t, p}, p.run)
 }
 
 // run is one call of the property. After a failure, rapid repeats the same draws once, and then tries to shrink them,
@@ -131,7 +144,7 @@ func (p *property) run(t *rapid.T) {
 		p.draw(t)
 		p.confirmed = true
 	case p.limit > 0 && p.runs > 0 && time.Since(p.start) > p.limit, p.countdown.IsOver():
-		p.skipped++
+		p.brake.Pull()
 	default:
 		p.failure = p.try(p.draw(t))
 		p.runs++

@@ -165,9 +165,9 @@ func TestFlagsAndVariablesAreObeyed(t *testing.T) {
 		passes          bool
 	}{
 		{"TestSwarmsAreSurvived", "-rapid.checks=3", "passed 3 tests", true},
-		{"TestSwarmsAreSurvived", "SCHISM_TIME=1ns", "14 of these tests were not run", true},
+		{"TestSwarmsAreSurvived", "SCHISM_TIME=1ns", "has ended the search after 1 run", true},
 		{"TestSwarmsAreSurvived", "-rapid.checks=0", "SKIP: TestSwarmsAreSurvived/raft", true},
-		{"TestChildNearItsTimeout", "-test.timeout=1h", "99 of these tests were not run", true},
+		{"TestChildNearItsTimeout", "-test.timeout=1h", "has ended the search after 1 run", true},
 		{"TestSwarmsAreSurvived", "SCHISM_RUNS=many", "want a number from 1", false},
 		{"TestSwarmsAreSurvived", "SCHISM_CASE=../testdata/cases/zab-zk-swarm-7.txtar",
 			"SKIP: TestSwarmsAreSurvived/raft", true},

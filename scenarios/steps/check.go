@@ -49,6 +49,7 @@ func Check(t *testing.T, s *scenarios.Scenario, test func(*rapid.T, *Cluster), o
 			t.FailNow()
 		}
 	}()
+	defer p.brake.Release()
 	rapid.Check(&rapidTest{TB: t, property: p}, p.run)
 }
 
@@ -67,11 +68,14 @@ type property struct {
 	*session
 	test      func(*rapid.T, *Cluster)
 	countdown *testconfig.Countdown
+	brake     testconfig.Brake
 	seeds     seedDraws
 
+	// latest is the test of the latest call. Rapid uses one for its whole search, and a new one for each other call.
+	latest *rapid.T
 	// hasJustFailed is set if the latest call has failed, and lacksVerdict if session.failed has no verdict.
 	hasJustFailed, lacksVerdict bool
-	// hasEndedEarly is set if some calls have made no run, although rapid counts them as passed.
+	// hasEndedEarly is set once a call has made no run.
 	hasEndedEarly bool
 	// cut counts the valid runs that have reached the limit of virtual time.
 	cut int
@@ -83,10 +87,18 @@ type property struct {
 func (p *property) run(t *rapid.T) {
 	t.Helper()
 	isRepetition := p.hasJustFailed || p.rapidFlags != nil
+	continuesSearch := t == p.latest
 	p.hasJustFailed = false
+	p.latest = t
 	if p.isOver() || p.countdown.IsOver() && !isRepetition {
 		p.hasEndedEarly = true
+		if continuesSearch || p.violation != nil { // otherwise rapid may have a failure to report
+			p.brake.Pull()
+		}
 		return
+	}
+	if !continuesSearch { // a run that rapid repeats or shrinks must keep its seed
+		p.seeds = seedDraws{used: map[uint64]bool{}}
 	}
 
 	w := &walk{run: p.newRun(t, p.seeds.draw(t, p.Seeds)), t: t}

@@ -21,10 +21,7 @@ import (
 // would shift the test's own draws in the fail files that users have. So the draw stays, and a repeated one is
 // discarded.
 type seedDraws struct {
-	// t is the test of the latest draw. Rapid uses one for its whole search, and a new one for each run that it repeats
-	// or shrinks. Such a run thus keeps its seed.
-	t *rapid.T
-	// used has the seeds of the runs that have passed with t, and draws counts all draws with it.
+	// used has the seeds of the runs that have passed, and draws counts all draws.
 	used  map[uint64]bool
 	draws int
 }
@@ -32,9 +29,6 @@ type seedDraws struct {
 // draw returns one of the given seeds, or discards the run.
 func (d *seedDraws) draw(t *rapid.T, seeds scenarios.Seeds) uint64 {
 	t.Helper()
-	if t != d.t {
-		*d = seedDraws{t: t, used: map[uint64]bool{}}
-	}
 	d.draws++
 	seed := seeds.At(rapid.IntRange(0, seeds.Count()-1).Draw(t, "index of the seed"))
 
@@ -77,6 +71,12 @@ func (p *property) command() string {
 type rapidTest struct {
 	rapid.TB
 	property *property
+}
+
+// Name is the point at which the brake takes hold.
+func (r *rapidTest) Name() string {
+	r.property.brake.Hold()
+	return r.TB.Name()
 }
 
 // Failed hides the failure of a regression case, after which rapid would refuse to begin. It also keeps rapid from

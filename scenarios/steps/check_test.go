@@ -201,9 +201,12 @@ func TestCheckEndsBeforeTheTimeout(t *testing.T) {
 			}
 		})
 	})
-	output := c.passes("-test.timeout=1h", "-rapid.checks=1000", "-test.v")
+	output := c.passes("-test.timeout=1h", "-rapid.checks=200000000", "-test.v")
 	expect(t, output, "the timeout of go test has ended the search after 57 valid runs")
-	reject(t, output, "passed 1000 tests")
+	reject(t, output, `\[rapid\]`)
+	if files, _ := filepath.Glob(filepath.Join(c.dir, "*")); files != nil {
+		t.Errorf("the search has left the files %q", files)
+	}
 
 	output = c.fails("-test.timeout=1h", "FAILS=1") // the shrinking would take hundreds of runs
 	expect(t, output, `failed after \d+ tests: the numbers differ`, "draw numbers", "repeat   ", `were [23]\d runs`)

@@ -1,10 +1,6 @@
 package testconfig
 
-import (
-	"flag"
-	"strconv"
-	"time"
-)
+import "time"
 
 // Countdown ends a search with rapid so early that its result is printed before go test ends the process. Rapid does
 // that itself only for a *testing.T, and not for the wrappers with which schism edits its messages.
@@ -27,21 +23,13 @@ func NewCountdown(t any) *Countdown {
 	if !isBounded {
 		return &Countdown{}
 	}
-
-	checks := 0
-	if f := flag.Lookup("rapid.checks"); f != nil {
-		checks, _ = strconv.Atoi(f.Value.String()) // it is a flag of integers
-	}
-	return countdownTo(deadline, checks, Clock)
+	return countdownTo(deadline, Clock)
 }
 
-// countdownTo returns the countdown of a search with the given number of checks. It keeps a reserve for the report, and
-// for the checks that are left: rapid cannot be stopped, so it calls the property for each of them.
-func countdownTo(deadline time.Time, checks int, now func() time.Time) *Countdown {
-	const maxReport, emptyCheck = 10 * time.Second, time.Microsecond
-	left := deadline.Sub(now())
-	reserve := min(left/10, maxReport) + time.Duration(min(checks, int(left/emptyCheck)))*emptyCheck
-	return &Countdown{now: now, end: deadline.Add(-min(reserve, left/2))}
+// countdownTo returns a countdown that keeps a reserve for the report, and for the tests that follow.
+func countdownTo(deadline time.Time, now func() time.Time) *Countdown {
+	const maxReserve = 10 * time.Second
+	return &Countdown{now: now, end: deadline.Add(-min(deadline.Sub(now())/10, maxReserve))}
 }
 
 // IsOver reports whether a further run may no longer fit. It must be called before each run, since it measures them.

@@ -9,20 +9,17 @@ func TestCountdownLeavesTimeForTheReport(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
 		timeout, run time.Duration
-		checks       int
 		isHalved     bool
 		runs         int
 	}{
-		{"short timeout", 10 * time.Second, time.Second, 0, false, 7},
-		{"long timeout", 600 * time.Second, time.Second, 0, false, 588},
-		{"many checks", 600 * time.Second, time.Second, 100_000_000, false, 488},
-		{"endless checks", 600 * time.Second, time.Second, 1<<31 - 1, false, 298},
-		{"after a failure", 610 * time.Second, time.Second, 0, true, 298},
-		{"only the first run", time.Second, time.Minute, 0, false, 1},
+		{"short timeout", 10 * time.Second, time.Second, false, 7},
+		{"long timeout", 600 * time.Second, time.Second, false, 588},
+		{"after a failure", 610 * time.Second, time.Second, true, 298},
+		{"only the first run", time.Second, time.Minute, false, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			now := time.Unix(0, 0)
-			c := countdownTo(now.Add(tt.timeout), tt.checks, func() time.Time { return now })
+			c := countdownTo(now.Add(tt.timeout), func() time.Time { return now })
 			if tt.isHalved {
 				c.Halve()
 			}
