@@ -36,7 +36,7 @@ type call struct {
 func (p *parser) call() Fault {
 	length := len(p.words)
 	for _, suffix := range []string{"by", "at"} {
-		if length > 2 && strings.EqualFold(p.words[length-2].text, suffix) {
+		if length > 2 && strings.EqualFold(p.words[length-2].text, suffix) && !replacesServer(p.words[:length]) {
 			length -= 2
 		}
 	}
@@ -64,6 +64,17 @@ func (p *parser) call() Fault {
 		}
 	}
 	return c
+}
+
+// replacesServer reports whether an operation ends like "member-replace node n4 by n5". That word "by" names no client.
+func replacesServer(operation []word) bool {
+	isServer := func(w word) bool {
+		n, ok := sim.ParseNodeID(w.text)
+		return ok && !n.IsClient()
+	}
+	last := operation[max(0, len(operation)-4):]
+	return len(last) == 4 && !strings.EqualFold(last[0].text, "at") && isServer(last[1]) && last[2].text == "by" &&
+		isServer(last[3])
 }
 
 // checkBraces refuses an operation whose braces do not match. In a script on one line, it would swallow the next lines.
