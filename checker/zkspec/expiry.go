@@ -175,12 +175,22 @@ func (e *Expiry) Observe(v sim.View, s *sim.StepInfo) error {
 		e.queues = q.Queues()
 	}
 	if _, leads := p.Reign(); leads && found == nil && s.Node == e.leader && s.At >= e.look {
-		found = e.late(v.Timeliness(s.Node).Healthy, s.At)
+		found = e.late(e.readySince(v), s.At)
 	}
 	if found != nil { // a nil *Violation must not become a non-nil error
 		return found
 	}
 	return nil
+}
+
+// readySince returns the time since which nothing has kept the leader from closing a session. If its requests wait, so
+// does the closing, and the queue is only as fast as the links to the followers.
+func (e *Expiry) readySince(v sim.View) sim.Time {
+	since := v.Timeliness(e.leader).Healthy
+	if e.queues {
+		return max(since, v.Timeliness(v.Servers()...).Timely)
+	}
+	return since
 }
 
 // own notes that the client has the session, and no other one.
