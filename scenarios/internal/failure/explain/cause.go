@@ -49,6 +49,9 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	default:
 		text = plainly(lineOf(q.withInput(*e)))
 	}
+	if committed.seq == e.seq && q.isUnsyncedCommit(e) {
+		text += "; a copy in a log counts only once it is synced"
+	}
 	for _, lost := range e.losses {
 		if !strings.Contains(text, lost) {
 			text += "; " + lost
@@ -64,6 +67,14 @@ func (q *inquiry) sentence(c clue) harness.CauseStep {
 	}
 	text = strings.Join(append([]string{text}, e.remarks...), "; ") + e.describeForgotten()
 	return harness.CauseStep{Seq: e.seq, At: e.at, Text: text, Fault: e.breaks}
+}
+
+// isUnsyncedCommit reports whether the step e breaks an invariant by a commit that the logs of a majority have, but not
+// their disks. Without a remark, the two counts would seem to contradict each other.
+func (q *inquiry) isUnsyncedCommit(e *event) bool {
+	v := q.violation
+	isAboutDisks := strings.HasSuffix(v.ID, "-commit-quorum") && strings.Contains(v.Detail, " disk")
+	return e.seq == v.Seq && isAboutDisks && 2*(len(e.holders)+1) > len(q.states)
 }
 
 // withInput returns e with an input that names its kind, if it is the step of a machine without a message. The kind
