@@ -168,7 +168,8 @@ func (s *systemRuns) hidesAllAnswers(id string) bool {
 // checksOff returns HuntReport.ChecksOff.
 func checksOff(systems []*systemRuns) (texts []string) {
 	for _, s := range systems {
-		if isBuiltIn(s.tallies[0].Scenario) { // a user cannot change a built-in system
+		// A user cannot change a built-in system, but can turn off its invariants.
+		if first := s.tallies[0].Scenario; isBuiltIn(first) && !first.System.Outside {
 			continue
 		}
 		for _, text := range s.sum.ChecksOff {

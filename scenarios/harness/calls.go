@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/nemesis"
@@ -20,7 +21,12 @@ func (h *host) setUpCalls() {
 	if !h.hasCalls {
 		return
 	}
-	h.board = &calls.Board{IsHealed: func() bool { return h.stage.view.Now() > h.healed }, Notice: h.Run.Notice}
+	h.board = &calls.Board{
+		IsHealed: func() bool { return h.stage.view.Now() > h.healed },
+		View:     func() sim.View { return h.stage.view },
+		Notice:   h.Run.Notice,
+		IsExact:  h.system.isWholeProgram() && Has(&h.Run, recorded.ExactCalls),
+	}
 	h.Run.record(Setting{Name: recorded.Calls, Value: "true", usual: "true", single: true})
 }
 
@@ -72,7 +78,23 @@ func (s *Scenario) checkCalls(schedule nemesis.Schedule) error {
 	if !classify.HasCalls(schedule) {
 		return nil
 	}
-	board := s.sampleBoard()
+	return checkCallsAt(s.sampleBoard(), schedule)
+}
+
+// checkCalls is that of the scenario, but accepts the calls with which an earlier release has saved c.
+func (c *Case) checkCalls() error {
+	if !classify.HasCalls(c.Schedule) {
+		return nil
+	}
+	board := c.Scenario.sampleBoard()
+	board.IsExact = c.recordsNoRun()
+	if i := slices.IndexFunc(c.Settings, func(s Setting) bool { return s.Name == recorded.ExactCalls }); i >= 0 {
+		board.IsExact = c.Settings[i].Value == "true"
+	}
+	return checkCallsAt(board, c.Schedule)
+}
+
+func checkCallsAt(board *calls.Board, schedule nemesis.Schedule) error {
 	for _, e := range schedule {
 		if call := classify.CallOf(e.Do); call != nil {
 			if err := board.Check(call); err != nil {

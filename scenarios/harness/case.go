@@ -206,6 +206,9 @@ func (c *Case) Explain() (*Report, *Slice, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	if c.Scenario.continues(&Options{}) {
+		return literal.explainPast()
+	}
 	return c.Scenario.tools.Explain(literal)
 }
 
@@ -235,7 +238,15 @@ func (c *Case) Runner() *Runner {
 
 // RunCase runs a case. The case must have the scenario, the number of servers, the network, the disk and the time
 // scale of the runner, see [Case.Runner]. Its errors are those of [Case.Run].
-func (r *Runner) RunCase(c *Case, o Options) (*Report, error) {
+func (r *Runner) RunCase(c *Case, o Options) (report *Report, err error) {
+	report = r.continuing(o, func(o Options) (one *Report) {
+		one, err = r.runCase(c, o)
+		return one
+	})
+	return report, err
+}
+
+func (r *Runner) runCase(c *Case, o Options) (*Report, error) {
 	chooser, pinned, err := r.beginCase(c, o)
 	if err != nil {
 		return nil, err

@@ -184,6 +184,7 @@ func ParseCase(data []byte, find func(name string) (*Scenario, error)) (*Case, e
 	if c.looksHandwritten() {
 		c.recordAsWritten("true")
 	}
+	c.recordScriptSettings("true")
 	c.Story = files.take(fileStory).text
 	if c.Guard != nil {
 		if err := c.parseGuardFiles(files); err != nil {
@@ -224,7 +225,7 @@ func (c *Case) parseInputs(files archive, dir string, find func(name string) (*S
 		return fmt.Errorf("case: no file %q; to write a case with the usual workload, use the subcommand save with "+
 			"a scenario and --faults", fileWorkload)
 	}
-	if err := c.Scenario.checkCalls(c.Schedule); err != nil {
+	if err := c.checkCalls(); err != nil {
 		return fmt.Errorf("case: %w", err)
 	}
 	for len(c.Workload) < c.Scenario.Clients && classify.HasCalls(c.Schedule) { // these clients are not idle

@@ -47,7 +47,8 @@ func (r *Report) Causes() *Slice {
 		c = DrawCase(r.Scenario, r.Seed, sim.NewSeeded(r.Seed))
 	}
 	again, causes, err := c.Explain()
-	if err != nil || again.Digest != r.Digest && !r.isPassedExit() || again.ID() != r.ID() {
+	endsEarlier := r.isPassedExit() || r.isKept()
+	if err != nil || again.Digest != r.Digest && !endsEarlier || again.ID() != r.ID() {
 		return nil
 	}
 	return causes

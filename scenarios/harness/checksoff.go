@@ -26,6 +26,7 @@ func (r *Run) CheckOn(text string) {
 // The texts of the checks that depend on optional parts of a [System].
 const (
 	recoveryOff     = "recovery after the last fault: unset System.SafetyOnly"
+	insideOff       = "the invariants of the servers, such as one leader and a quorum for each commit: unset Outside"
 	leadersOff      = "one leader at a time, and faults aimed at it: implement sim.Leader"
 	viewsOff        = "equal replicas: set System.Replica, Decisions or Eventual"
 	availabilityOff = "service during faults: set System.Availability"
@@ -36,7 +37,7 @@ const (
 // checks of a cluster, so package programs lists those.
 func (h *host) listChecksOff() {
 	y := &h.y
-	if y.Protocol.Deployment.FromFlags {
+	if y.Protocol.Deployment.FromFlags || y.Protocol.Deployment.IsBuiltIn { // their users cannot set these parts
 		return
 	}
 	if y.SafetyOnly {

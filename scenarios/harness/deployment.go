@@ -5,6 +5,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/failure/interruptions"
 	"schism/scenarios/internal/failure/places"
 	"schism/scenarios/internal/maintenance"
@@ -41,6 +42,10 @@ type Deployment struct {
 	FromFlags bool
 	// IsBuiltIn is set for schism's own Raft and ZAB, also in a copy of their scenario. Reports give no advice on them.
 	IsBuiltIn bool
+	// PastViolations makes System.Outside mean Options.PastViolations.
+	PastViolations bool
+	// Needs, if not nil, returns the checks that an operation needs besides those of the scenario; see [NeedsOf].
+	Needs func(operation string) calls.Needs
 	// Timing names the settings that only decide the order of events.
 	Timing interruptions.Settings
 	// Settings holds the entries of Cluster.Settings that the test has defined itself.

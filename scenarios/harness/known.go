@@ -41,7 +41,7 @@ type KnownFinding struct {
 	Servers int
 	// Marks are marks that the run must have reached. If Within is not 0, each must have been reached at most this long
 	// before the end of the run, which is the time of the violation unless a judge of the history found it.
-	// For a broken rule of Raft, the run counts only up to the violation.
+	// If the run has continued after the violation, it counts only up to there.
 	// NodeMarks are like Marks, but a node that the violation involves must have reached them.
 	Marks, NodeMarks []string
 	Within           time.Duration
@@ -89,7 +89,7 @@ func (k *KnownFinding) matches(v *sim.Violation, r *Report, settings []Setting) 
 		return !slices.ContainsFunc(settings, func(s Setting) bool { return s.Name == name && s.Value == value })
 	}
 	end := r.End
-	if r.alarmOf(v) != nil {
+	if r.alarmOf(v) != nil || v == r.kept {
 		end = v.At
 	}
 	lacks := func(marks []string, by func(sim.NodeID) bool) bool {

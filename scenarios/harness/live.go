@@ -236,7 +236,9 @@ func (l *liveRun) needsForesight(e nemesis.Entry) bool {
 	line := l.runner.forecast(nemesis.Schedule{e})
 	run := &l.runner.Host.runConditions
 	isFirstProvocation := line.takes&^run.takes&nemesis.TakesCause != 0
-	return (line.aims.minority && !run.aims.minority) || (line.namesLine && !run.namesLine) || isFirstProvocation
+	addsChecks := line.needs&^run.needs != 0
+	return (line.aims.minority && !run.aims.minority) || (line.namesLine && !run.namesLine) || isFirstProvocation ||
+		addsChecks
 }
 
 // repeatPast replaces the world by one that has had the last line from its start.

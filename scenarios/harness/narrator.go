@@ -121,6 +121,7 @@ type narrator struct {
 	ops      opTale
 	sideTale sideTale
 	sight    leaderSight
+	unbacked unbackedWrites
 }
 
 // begin resets c for a run of the protocol p with the given number of servers.
@@ -300,8 +301,10 @@ func (c *narrator) watchReplies(v sim.View, s *sim.StepInfo) {
 
 		client := receiver(v, s, f)
 		result := c.result(f.Msg)
-		share := cmp.Or(c.shareOfVoters(side), fmt.Sprintf("%d of %s", reach, printable.Count(c.servers, "server")))
-		who := fmt.Sprintf("%s, which reaches %s,", s.Node, share)
+		if said == replyAcked && on == Minority && !strings.HasPrefix(result, errorResult) {
+			c.noteMinorityAck(v, s, c.openOf(client), side)
+		}
+		who := fmt.Sprintf("%s, which reaches %s,", s.Node, c.shareOf(side))
 		if said == replyRefused && on == Majority { // the partition is not the reason
 			who = s.Node.String()
 		}
@@ -372,7 +375,7 @@ func (c *narrator) result(m sim.Message) string {
 // watchClient records the operations of a client.
 func (c *narrator) watchClient(v sim.View, s *sim.StepInfo) {
 	c.watchGiveUps(s)
-	c.watchReturns(s)
+	c.watchReturns(v, s)
 	c.watchCalls(v, s)
 }
 

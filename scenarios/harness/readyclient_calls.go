@@ -60,7 +60,7 @@ func (c *calledClient[I, O]) LimitCalls(check func(input any) error) { c.limit =
 // Translate implements [calls.Dialect].
 func (c *calledClient[I, O]) Translate(op calls.Operation) (any, error) {
 	input, err := c.inputOf(op)
-	if err == nil && c.limit != nil {
+	if err == nil && c.limit != nil && c.script.stage.board.IsExact {
 		err = c.limit(input)
 	}
 	return input, err

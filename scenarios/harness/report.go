@@ -31,11 +31,11 @@ type Report struct {
 	Settings []Setting
 	// Notices are the texts of [Run.Notice].
 	Notices []string
-	// ChecksOff are the texts of [Run.CheckOff].
+	// ChecksOff are the texts of [Run.CheckOff], and those of the checks that the system or the options leave out.
 	ChecksOff []string
 	Verdict   checker.Verdict
 	// Violations has all violations that were found. If one ended the run, it is the only one, apart from broken
-	// rules of Raft. Those never end a run, and come first unless they are known.
+	// rules of Raft. Those never end a run, and come first unless they are known. See also Options.PastViolations.
 	Violations []*sim.Violation
 	// Known is the element of Scenario.Known that matches the first violation. It is nil unless all violations of the
 	// run are known. The verdict is Invalid nevertheless. A run of whole programs continues after a known panic or
@@ -124,6 +124,8 @@ type Report struct {
 	raft *raftReport
 	// observed holds every time that a node has reached a mark of an observer. Reached has only the first of all.
 	observed []sim.Reached
+	// kept is the element of Violations past which the run has continued, or nil.
+	kept *sim.Violation
 	// passed lists the known exits after which the run has continued.
 	passed []passedExit
 	// rechecked lists the reads that have replaced those of the workload.
@@ -265,6 +267,9 @@ type ReportJSON struct {
 	Audits Audits `json:"porcupine,omitzero"`
 	// WriteGap is Report.WriteGap.
 	WriteGap writegap.Gap `json:"write_gap,omitzero"`
+	// Notices and ChecksOff are those of the Report.
+	Notices   []string `json:"notices,omitempty"`
+	ChecksOff []string `json:"checks_off,omitempty"`
 }
 
 // OutcomesJSON has the number of operations with each outcome.
@@ -294,6 +299,7 @@ func (r *Report) JSON() *ReportJSON {
 		Delivered: r.Delivered, Dropped: r.Dropped, VirtualS: r.Virtual.Seconds(),
 		Marks: map[string]int{}, Schedule: r.Schedule.String(), SeedText: strconv.FormatUint(r.Seed, 10),
 		Obligations: r.Obligations, Audits: r.Audits, WriteGap: r.WriteGap,
+		Notices: r.Notices, ChecksOff: r.ChecksOff,
 	}
 	j.NotJudged = r.NotJudged
 	j.Operations.OK, j.Operations.Failed, j.Operations.Unknown = r.Outcomes()

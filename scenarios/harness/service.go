@@ -212,13 +212,20 @@ func (y ServiceOf[I, O]) check() {
 	}
 }
 
+// sampleOp returns an operation that Op draws without random numbers. Successive tries give Op different choices.
+func (y *ServiceOf[I, O]) sampleOp(try int, unique string) I {
+	pick := func(n int) int {
+		try++
+		return try % n
+	}
+	return y.Op(pick, unique)
+}
+
 // writesByOp returns six writes that Op draws. There are fewer if Op returns hardly any writes.
 func (y *ServiceOf[I, O]) writesByOp() []I {
 	ops := []I{}
 	for try := 0; try < 8*probes && len(ops) < probes; try++ {
-		picked := try
-		pick := func(n int) int { picked++; return picked % n }
-		if op := y.Op(pick, fmt.Sprintf("probe.%d", len(ops)+1)); !y.reads(op) {
+		if op := y.sampleOp(try, fmt.Sprintf("probe.%d", len(ops)+1)); !y.reads(op) {
 			ops = append(ops, op)
 		}
 	}
@@ -228,11 +235,7 @@ func (y *ServiceOf[I, O]) writesByOp() []I {
 // writeOf returns a write that Op draws for a unique value, if possible one that contains the value.
 func (y *ServiceOf[I, O]) writeOf(unique string) (write I, ok bool) {
 	for try := 0; try < 8*probes && y.Op != nil; try++ {
-		picked := try
-		op := y.Op(func(n int) int {
-			picked++
-			return picked % n
-		}, unique)
+		op := y.sampleOp(try, unique)
 		switch {
 		case y.reads(op) || y.Disrupts != nil && y.Disrupts(op):
 		case strings.Contains(fmt.Sprint(op), unique):

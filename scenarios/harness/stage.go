@@ -84,6 +84,7 @@ func (h *host) prepareStage() {
 		marksFewCopies: h.aims.fewCopies, clientHabits: h.habits, timeouts: h.Run.timeouts,
 		recovery: h.bounds.Leader, stops: h.stopRules()}
 	h.stageCalls()
+	h.stageReads()
 	if h.isBusy() {
 		h.stage.busyUntil = sim.Time(h.scenario.HealTime())
 	}

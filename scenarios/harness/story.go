@@ -174,6 +174,9 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "split-brain", r.SplitBrain)
 	}
 	r.writeRules(b, width)
+	if slices.Contains(r.ChecksOff, insideOff) {
+		fmt.Fprintf(b, "  %-*s %s\n", width, "not checked", insideOff)
+	}
 	passed := 0
 	for _, j := range r.Judgements {
 		switch valid := j.Verdict == checker.Valid; {

@@ -25,6 +25,9 @@ type sideTale struct {
 func (c *narrator) watchSides(v sim.View, s *sim.StepInfo) {
 	t := &c.sideTale
 	mayChange := s.Event.Kind == sim.Faulted || s.Event.Kind == sim.Crashed || s.Event.Kind == sim.Start
+	if mayChange {
+		c.unbacked.steadySince = s.Seq
+	}
 	if !t.isOn || !mayChange {
 		return
 	}
@@ -70,9 +73,14 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 	majority := c.servers/2 + 1
 	for i, group := range groups {
 		count := reached[i].Len()
-		line := fmt.Sprintf("%s %s %d of %d servers, and a majority is %d",
-			inWords(strings.Fields(inSet(v.Servers(), group))), printable.Plural(group.Len(), "reaches", "reach"),
-			count, c.servers, majority)
+		subject := inWords(strings.Fields(inSet(v.Servers(), group))) + " " +
+			printable.Plural(group.Len(), "reaches", "reach")
+		if c.membership != nil {
+			lines = append(lines, subject+" "+c.describeMembers(reached[i]))
+			continue
+		}
+
+		line := fmt.Sprintf("%s %d of %d servers, and a majority is %d", subject, count, c.servers, majority)
 		switch {
 		case !c.sideTale.needsMajority || !isClosed(v, group):
 		case count >= majority:
@@ -83,6 +91,16 @@ func (c *narrator) describeSides(v sim.View) (lines []string) {
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// describeMembers describes a set of servers by the committed membership. It does not conclude that they must not
+// commit, since a change that is under way may make them a quorum.
+func (c *narrator) describeMembers(set checker.ServerSet) string {
+	share := c.shareOf(set)
+	if c.sideOf(set.Len(), set) == Majority {
+		return share + ", which is a quorum of the present membership"
+	}
+	return share + ", which is no quorum of the present membership"
 }
 
 // isClosed reports whether no message passes between a group and the other running servers. The servers at one end of a

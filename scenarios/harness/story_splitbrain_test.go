@@ -16,7 +16,7 @@ func (ordinalLeader) ReignIsOrdinal() bool { return true }
 func TestSplitBrainResultClaimsOnlyTheChecksThatWereMade(t *testing.T) {
 	const limit = "; this check sees only the roles, not the commits"
 	finished := &Report{Judgements: make([]Judgement, 1), Leaders: 1}
-	endedBy := func(id string) *Report { return &Report{Violations: []*sim.Violation{{ID: id}}} }
+	endedBy := func(id string) *Report { return &Report{Violations: []*sim.Violation{{ID: id, Node: 2}}} }
 	for _, tt := range []struct {
 		name    string
 		leader  sim.Machine
@@ -29,7 +29,9 @@ func TestSplitBrainResultClaimsOnlyTheChecksThatWereMade(t *testing.T) {
 		{"no terms", ordinalLeader{}, 0, finished, ""},
 		{"a bound", ordinalLeader{}, time.Second, finished, "valid: leaders kept to the allowed overlap of 1s" + limit},
 		{"cut short", &rigServer{}, 0, endedBy("panic"), ""},
-		{"found", &rigServer{}, 0, endedBy("dual-commit"), "invalid: see the violation dual-commit"},
+		{"found", &rigServer{}, 0, endedBy("dual-serve"), "invalid: see the violation dual-serve"},
+		{"a commit", &rigServer{}, 0, endedBy("dual-commit"),
+			"invalid: the first broken commit is that of n2 at 0.000000s; see the violation dual-commit"},
 	} {
 		h := &host{split: new(checker.SplitBrain), tale: narrator{reign: "term"}}
 		h.watch = []sim.Observer{h.split}

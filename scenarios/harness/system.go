@@ -108,7 +108,8 @@ type System struct {
 	// HarmOnly leaves out all checks of conformance, so that a run shows the consequences of a known bug. A scenario
 	// with Finds implies it.
 	HarmOnly bool
-	// Outside sets [Options].Outside for every run. Setup cannot set it.
+	// Outside sets [Options].Outside for every run. Setup cannot set it. The two built-in scenarios split-brain have
+	// it, but run as under Options.PastViolations.
 	Outside bool
 	// Timeline, if not nil, shortens the story of a run. Its result replaces Report.Moments, and the story omits the
 	// statistics and all passed checks except linearizability. Setup cannot set it.

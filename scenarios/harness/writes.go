@@ -193,7 +193,7 @@ func (c *narrator) openOf(client sim.NodeID) *openOp {
 }
 
 // watchReturns closes the operations that returned to a client in a step.
-func (c *narrator) watchReturns(s *sim.StepInfo) {
+func (c *narrator) watchReturns(v sim.View, s *sim.StepInfo) {
 	for i := range s.Effects {
 		f := &s.Effects[i]
 		if f.Kind != sim.EffectReturn {
@@ -203,6 +203,9 @@ func (c *narrator) watchReturns(s *sim.StepInfo) {
 		if o == nil {
 			c.ops.open = slices.DeleteFunc(c.ops.open, func(o openOp) bool { return o.client == s.Node })
 			continue
+		}
+		if f.Outcome == sim.OK {
+			c.noteAcknowledged(v, s, o)
 		}
 		if (c.ops.every || o.isShown) && f.Outcome == sim.OK {
 			c.noteOp(s, o.number, MomentAnswer, fmt.Sprintf("%s gets the answer to %s: %v", s.Node, quoted(o.text),

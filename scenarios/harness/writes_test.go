@@ -108,7 +108,7 @@ func TestAnswerIsShownIfEveryOperationIs(t *testing.T) {
 	}{{true, sim.OK, 1}, {true, sim.Unknown, 0}, {false, sim.OK, 0}} {
 		c := rigNarrator("get x", false)
 		c.ops.every = tt.every
-		c.watchReturns(&sim.StepInfo{Node: sim.Client(1),
+		c.watchReturns(sim.View{}, &sim.StepInfo{Node: sim.Client(1),
 			Effects: []sim.Effect{{Kind: sim.EffectReturn, Outcome: tt.outcome, Value: "1.1"}}})
 		rigWant(t, fmt.Sprintf("every %v, outcome %v", tt.every, tt.outcome), len(c.moments), tt.want)
 	}

@@ -57,8 +57,11 @@ func (c *Case) recordOnce(name, value string) {
 
 // looksHandwritten reports whether a file with c has faults, and records neither a run nor a failure that another order
 // of them could lose.
-func (c *Case) looksHandwritten() bool {
-	return len(c.Schedule) > 0 && c.Digest == 0 && c.Guard == nil && (c.Expect == "" || c.Expect == Clean)
+func (c *Case) looksHandwritten() bool { return len(c.Schedule) > 0 && c.recordsNoRun() }
+
+// recordsNoRun reports whether c has neither a digest nor a failure to repeat.
+func (c *Case) recordsNoRun() bool {
+	return c.Digest == 0 && c.Guard == nil && (c.Expect == "" || c.Expect == Clean)
 }
 
 // forFile returns the case to print in the place of c. If it only looks handwritten, its file must state that.
@@ -67,5 +70,6 @@ func (c *Case) forFile() *Case {
 	if c.looksHandwritten() {
 		printed.recordAsWritten("false")
 	}
+	printed.recordScriptSettings("false")
 	return &printed
 }

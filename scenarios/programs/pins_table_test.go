@@ -19,6 +19,8 @@ type pin struct {
 	name string
 	// quirk is the argument of testdata/pinned. If maelstrom is not "", it holds the flags of a test of Maelstrom.
 	quirk, maelstrom string
+	// builtIn, if not "", names a built-in scenario that replaces the program.
+	builtIn string
 	// servers and seed are 1 if they are 0.
 	servers, seed int
 	// settings, ops and faults are lines of a case, separated by "; ". The default of ops is one write and one read.
@@ -37,6 +39,10 @@ const (
 )
 
 var pins = []pin{
+	{name: "calls.exact", faults: `2s call put x " padded "; 5s recover`},
+	{name: "calls.read-back", faults: "2s call put y 1; 5s recover"},
+	{name: "checks.follow-operations", builtIn: "raft/kv/calm", ops: "c1 1s put x 1",
+		faults: "1s call member-remove node n1; 5s recover"},
 	{name: "client.keeps-host", servers: 2, ops: "c1 1s n2 write x 1",
 		cluster: func(_ *programs.Cluster, h *programs.HTTP) { h.Header = map[string]string{"Host": "store"} }},
 	{name: "client.masks-words", settings: "client.replies learned",

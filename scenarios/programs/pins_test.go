@@ -43,7 +43,7 @@ func TestPinnedCasesKeepTheirRuns(t *testing.T) {
 			}
 
 			line := fmt.Sprintln(p.name, row.Absent, old)
-			if !strings.HasPrefix(s.System.Build, toolchain+" ") {
+			if p.builtIn == "" && !strings.HasPrefix(s.System.Build, toolchain+" ") {
 				line = fmt.Sprint(p.name, " ", row.Absent, " ")
 			}
 			if !strings.Contains("\n"+results, "\n"+line) {
@@ -56,6 +56,9 @@ func TestPinnedCasesKeepTheirRuns(t *testing.T) {
 // build returns the scenario of the pin.
 func (p *pin) build(t *testing.T) *scenarios.Scenario {
 	const source = "./testdata/pinned"
+	if p.builtIn != "" {
+		return scenarios.Must(p.builtIn)
+	}
 	if p.maelstrom != "" {
 		flags := flag.NewFlagSet(p.name, flag.PanicOnError)
 		test := maelstrom.NewTest(flags)
@@ -114,7 +117,8 @@ func (p *pin) run(t *testing.T, s *scenarios.Scenario, value string) string {
 	t.Helper()
 	c, err := harness.ParseCase([]byte(p.text(s, value)), func(string) (*scenarios.Scenario, error) { return s, nil })
 	if err != nil {
-		t.Fatal(err)
+		t.Logf("with %q: %v", value, err)
+		return "refused" // a correction may refuse the case; results.txt shows that an old one still runs
 	}
 	r := mustRun(t, c)
 	t.Logf("with %q: %s after %v and %d operations %s", value, r.ID(), r.Virtual, len(r.History), r.Reasons())

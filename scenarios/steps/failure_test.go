@@ -185,6 +185,40 @@ func TestStoryFailsWithoutTheQuorumRule(t *testing.T) {
 	expect(t, output, `(?s)(have accepted a write.*green -> ok.*SCHISM_SEED=1 .*){2}`)
 }
 
+func TestLostWriteNeedsNoRead(t *testing.T) {
+	putAndRestart := func(_ testing.TB, c *steps.Cluster) {
+		c.Must(c.Put("color", "blue"))
+		c.Fault("crash all")
+		c.Fault("restart all")
+	}
+	s := memoryStore(scenarios.KV(1), false)
+	expect(t, record(t, s, putAndRestart, scenarios.WithShrinking(1)).log, "has the violation linearizability")
+
+	s.System.SafetyOnly = true
+	expect(t, record(t, s, putAndRestart).log, "keys were not read.*SafetyOnly", "not checked: recovery", "1 valid run")
+}
+
+func TestLeaderFollowsTheMembership(t *testing.T) {
+	removals := map[string]string{"raft/kv/calm": "member-remove node %v", "zab/zk/calm": "reconfig leaving %v"}
+	for name, removal := range removals {
+		steps.Run(t, scenarios.Must(name), func(t *testing.T, c *steps.Cluster) {
+			c.Sleep(time.Second)
+			leader := c.Leader()
+			others := slices.DeleteFunc(c.Servers(), func(n sim.NodeID) bool { return n == leader })
+			for _, n := range others[:2] {
+				_, err := c.Do(fmt.Sprintf(removal, n))
+				c.Must(err)
+			}
+
+			c.Fault("crash %v", others[:3])
+			c.Must(c.Put("x", "1"))
+			if got := c.Leader(); got != leader {
+				t.Errorf("the leader of the two remaining voters is %v, want %v", got, leader)
+			}
+		}, scenarios.WithSeeds(scenarios.Seeds{First: 1, Last: 3}))
+	}
+}
+
 func TestSkipHidesNoViolation(t *testing.T) {
 	output, _ := failing(t, func() {
 		steps.Run(t, memoryStore(scenarios.KV(1), false), func(t *testing.T, c *steps.Cluster) {

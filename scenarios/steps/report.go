@@ -41,6 +41,9 @@ func (e *session) conclude(command string) {
 	for _, text := range e.notices {
 		e.t.Log("notice:", printable.Log(text))
 	}
+	for _, text := range e.checksOff {
+		e.t.Log("not checked:", printable.Log(text))
+	}
 
 	switch {
 	case e.valid > 0:

@@ -37,6 +37,8 @@ type session struct {
 	idle                  idleFaults
 	// notices are only for the log. warnings show that the test may not do what it says, so they need no -v.
 	notices, warnings []string
+	// checksOff lists the checks that were off in all valid runs.
+	checksOff []string
 	// violation is the case of the violation that has ended the session, or nil. report is its report.
 	violation *scenarios.Case
 	report    *scenarios.Report
@@ -110,14 +112,16 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 			e.violation = c
 			e.report = report
 		}
+		// The first commit in a scenario split-brain is a violation already, and its shrunk case has none of the steps.
+		if r.hasFailed && e.scenario.System.Protocol.Deployment.PastViolations {
+			e.keepFailed(r)
+		}
 		return true, nil
 	}
 
 	switch {
 	case err != nil || r.hasFailed:
-		if e.failed == nil || r.flight.Seed < e.failed.flight.Seed {
-			e.failed = r
-		}
+		e.keepFailed(r)
 	case report.Known != nil:
 		e.known++
 		e.notice("a run has had the known finding " + report.ID() + ": " + report.Known.Reason)
@@ -129,8 +133,20 @@ func (e *session) judge(r *run) (hasViolation bool, err error) {
 	return false, err
 }
 
+// keepFailed records a run whose timeline the test should print.
+func (e *session) keepFailed(r *run) {
+	if e.failed == nil || r.flight.Seed < e.failed.flight.Seed {
+		e.failed = r
+	}
+}
+
 // addValid adds a run that has passed.
 func (e *session) addValid(r *run, report *scenarios.Report) {
+	if e.valid == 0 {
+		e.checksOff = slices.Clone(report.ChecksOff)
+	}
+	e.checksOff = slices.DeleteFunc(e.checksOff, func(off string) bool { return !slices.Contains(report.ChecksOff, off) })
+
 	e.valid++
 	e.audits.Add(report.Audits)
 	e.idle.add(r.live.Effects(report))

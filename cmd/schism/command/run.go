@@ -72,7 +72,7 @@ func (p *program) newRun() *cobra.Command {
 	}
 	c.Flags().Uint64Var(&seed, "seed", 1, "the seed of the run")
 	c.Flags().BoolVar(&show.past, "past-violations", false,
-		"continue after a broken invariant of a server, and judge what clients see")
+		"continue after a broken invariant, and also report the harm that clients see")
 	c.Flags().BoolVar(&show.json, "json", false,
 		"print the result as a JSON object; with --trace, print each event as one, too")
 	c.Flags().BoolVar(&show.details, "details", false, detailsUsage)
@@ -108,7 +108,7 @@ func (d display) withFlags(args ...string) []string {
 func (p *program) show(c *cobra.Command, d display, run func(scenarios.Options) (*scenarios.Report, error)) (
 	*scenarios.Report, error) {
 
-	o := scenarios.Options{Story: true, Audit: true, Outside: d.past}
+	o := scenarios.Options{Story: true, Audit: true, PastViolations: d.past}
 	finish, err := openTrace(&o, c.OutOrStdout(), d)
 	if err != nil {
 		return nil, err

@@ -65,10 +65,13 @@ func outline(r *scenarios.Report) string {
 	// A short timeline has too few operations for a figure about the protocol.
 	isShort := r.Scenario.System.Timeline != nil
 	if r.Updates > 0 && !isShort {
-		fmt.Fprintf(&b, "  %-13s longest time without a success: %v\n", "writes", r.WriteGap)
+		fmt.Fprintf(&b, "  %-15s longest time without a success: %v\n", "writes", r.WriteGap)
+	}
+	if text := linearizabilityOf(r); text != "" {
+		fmt.Fprintf(&b, "  %-15s %s\n", "linearizability", text)
 	}
 	if r.SplitBrain != "" {
-		fmt.Fprintf(&b, "  %-13s %s\n", "split-brain", r.SplitBrain)
+		fmt.Fprintf(&b, "  %-15s %s\n", "split-brain", r.SplitBrain)
 	}
 	for _, v := range r.Violations {
 		fmt.Fprintf(&b, "VIOLATION %v\n", v)
@@ -81,6 +84,32 @@ func outline(r *scenarios.Report) string {
 		b.WriteString(", as expected of this scenario")
 	}
 	return printable.Text(b.String()) + "\n"
+}
+
+// linearizabilityOf returns the verdict on the linearizability of a run, with porcupine's answer. It returns "" if the
+// run has no such verdict. If several checks have judged it, the worst result counts.
+func linearizabilityOf(r *scenarios.Report) string {
+	var worst *harness.Judgement
+	for i, j := range r.Judgements {
+		isWorse := worst == nil || worst.Verdict.And(j.Verdict) != worst.Verdict
+		if strings.HasPrefix(j.Check, "lineariz") && isWorse {
+			worst = &r.Judgements[i]
+		}
+	}
+
+	switch {
+	case worst == nil:
+		return ""
+	case worst.Verdict == checker.Unknown:
+		return "unknown: " + worst.Reason
+	case worst.Verdict == checker.Invalid && worst.Agreed&checker.ByPorcupine != 0:
+		return "invalid: no order of the operations fits their answers; confirmed by porcupine"
+	case worst.Verdict == checker.Invalid:
+		return "invalid: no order of the operations fits their answers; not confirmed by porcupine"
+	case r.Audits.Confirmed > 0:
+		return "valid: " + worst.Reason + "; confirmed by porcupine"
+	}
+	return "valid: " + worst.Reason + "; not confirmed by porcupine"
 }
 
 // experimentNotes returns the lines that follow the outline of a user's own experiment: its notices, and for a failure

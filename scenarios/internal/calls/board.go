@@ -4,7 +4,7 @@
 //
 // The [Board] of a run chooses a client. That client sits behind a [Desk], which holds back its probes and final reads
 // until the heal. Its [Dialect] turns the common vocabulary into the system's own operations, so the usual judges see
-// an ordinary history.
+// an ordinary history. After the heal, the desks read the keys that the calls have written.
 //
 // Until the heal, no event may depend on the later lines of the schedule, or on the time of the heal. Package steps
 // writes the schedule while the run is in progress, and the finished schedule must repeat that run.
@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"schism/nemesis"
 	"schism/scenarios/internal/classify"
@@ -39,8 +40,12 @@ type Order struct {
 	// Refusal describes the reply with which a server has made the client give up, or is "".
 	Refusal string
 
-	// request is the input of the open operation in the history, or of the next one.
-	request any
+	// request is the input of the open operation in the history, or of the next one. first is the first of these, and
+	// isUnderWay is set once that has its answer.
+	first, request any
+	isUnderWay     bool
+	// isReadBack is set if the order is no call, but reads a key that a call has written.
+	isReadBack bool
 }
 
 // Kind implements [sim.Message].
@@ -57,6 +62,13 @@ type Board struct {
 	// IsHealed reports whether the schedule is over. Notice records a line that no client could take.
 	IsHealed func() bool
 	Notice   func(text string)
+	// View returns the world of the run.
+	View func() sim.View
+	// ReadFor is the time for which the keys that calls have written are read after the heal, until each read has an
+	// answer. If it is 0, they are not read.
+	ReadFor time.Duration
+	// IsExact makes the clients of whole programs refuse a text that they cannot send or compare exactly.
+	IsExact bool
 	// Orders has an element for each call so far.
 	Orders []*Order
 
@@ -66,6 +78,7 @@ type Board struct {
 	desks []*Desk
 	// stepping is the desk of the client that has had the latest step.
 	stepping *Desk
+	reading  reading
 }
 
 // Add adds the desk of a client that starts. The orders of its previous incarnation are lost.

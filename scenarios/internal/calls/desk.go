@@ -21,6 +21,9 @@ type Dialect interface {
 	Begin(o *Order, request any, out *sim.Effects)
 	// Conclude sets o.Result and o.Err from the answer to a request. It returns the next request, or nil.
 	Conclude(o *Order, request, output any) (next any)
+	// ReadsOf returns the reads of the keys that an operation with the given first request may write. isComplete is
+	// false if it may write something for which the system has no read.
+	ReadsOf(op Operation, request any) (reads []Read, isComplete bool)
 }
 
 // refusalReader is a [Dialect] that can tell why a server has refused a request.
@@ -37,7 +40,7 @@ const (
 	poll = 500 * time.Millisecond
 )
 
-// Desk is a machine that passes orders to a client, one at a time. After the heal and its last order, it closes: from
+// Desk is a machine that passes orders to a client, one at a time. After the heal and the last order, it closes: from
 // then on, it passes every event through, and the client follows its own script.
 type Desk struct {
 	Client  Client
@@ -63,7 +66,7 @@ func (d *Desk) newOrder(text string) (*Order, error) {
 		return nil, err
 	}
 	request, err := d.Dialect.Translate(op)
-	return &Order{Operation: op, Client: d.id, request: request}, err
+	return &Order{Operation: op, Client: d.id, first: request, request: request}, err
 }
 
 // Step implements [sim.Machine].
@@ -71,7 +74,7 @@ func (d *Desk) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	d.board.stepping = d
 	_, isOrder := ev.Msg.(*Order)
 	isPause := ev.Kind == sim.Timeout && ev.Timer == timerPause
-	if isPause && len(d.orders) == 0 && d.board.IsHealed() {
+	if isPause && len(d.orders) == 0 && !d.isClosed && d.board.IsHealed() && d.board.isOver() {
 		d.Close()
 	}
 
@@ -83,6 +86,7 @@ func (d *Desk) Step(now sim.Time, ev sim.Event, out *sim.Effects) {
 	case d.isAsking:
 	case isPause && len(d.orders) > 0:
 		d.isAsking = true
+		d.aimRead()
 		d.Dialect.Begin(d.orders[0], d.orders[0].request, out)
 	default:
 		d.rest(out)
@@ -119,10 +123,15 @@ func (d *Desk) relay(now sim.Time, ev sim.Event, out *sim.Effects) {
 	if r, ok := d.Dialect.(refusalReader); ok && hasEnded && end.Outcome != sim.OK {
 		d.orders[0].Refusal = r.Refusal(ev.Msg)
 	}
-	if hasEnded {
+	switch {
+	case hasEnded && end.Outcome != sim.OK && d.orders[0].isReadBack:
+		d.isAsking = false
+		pause := d.failRead()
+		out.SetTimer(timerPause, pause, pause)
+	case hasEnded:
 		d.conclude(end.Outcome, end.Value)
-	}
-	if hasEnded || ev.Kind == sim.Start {
+		d.rest(out)
+	case ev.Kind == sim.Start:
 		d.rest(out)
 	}
 }
@@ -131,6 +140,7 @@ func (d *Desk) relay(now sim.Time, ev sim.Event, out *sim.Effects) {
 func (d *Desk) conclude(outcome sim.Outcome, output any) {
 	o := d.orders[0]
 	d.isAsking = false
+	o.isUnderWay = true
 	o.Outcome = outcome
 	if outcome == sim.OK {
 		o.request = d.Dialect.Conclude(o, o.request, output)

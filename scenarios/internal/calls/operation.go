@@ -39,6 +39,9 @@ func Spell(verb string, arguments ...string) string {
 	return verb
 }
 
+// GetOf returns the operation that reads a key.
+func GetOf(key string) Operation { return Operation{Text: Spell(Get, key), Verb: Get, Key: key} }
+
 const argument = `("(?:[^"\\]|\\.)*"|[^" ]+)`
 
 var (

@@ -20,6 +20,10 @@ const (
 	// EpilogueTime exists because a calm run whose servers differ would reach its limit while the client still waits
 	// for them, and have no verdict.
 	EpilogueTime = "clients.epilogue"
+	// ExactCalls exists because a saved case must open, also if its clients would now refuse one of its calls.
+	ExactCalls = "calls.exact"
+	// FollowingChecks alters runs, since a run ends once its members have converged and its watches have their events.
+	FollowingChecks = "checks.follow-operations"
 	// HoldersMayFail records edition.WorkerExits. It is no ordinary change of an edition, since the cases that lack it
 	// were saved under the strict rule.
 	HoldersMayFail = "lease.holders-may-fail"
@@ -31,6 +35,8 @@ const (
 	Layout = "go.layout"
 	// NextFollower is only in the cases that have AsWritten and the role follower.
 	NextFollower = "faults.next-follower"
+	// ReadsAfterCalls exists because calls replace the workload that would have read their keys.
+	ReadsAfterCalls = "calls.read-back"
 	// StruckDiskFaults alters runs, since the promise decides when the final reads end.
 	StruckDiskFaults = "promise.disk-faults"
 	// YieldingClients stays in literal cases, since a workload cannot express it.

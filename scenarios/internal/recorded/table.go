@@ -19,6 +19,12 @@ var Table = []Row{
 		"A run does not wait for a server that a known finding keeps down."),
 	correction(EpilogueTime, "false", "true",
 		"The time limit of a run includes the time for the comparison of `Cluster.LocalRead`."),
+	correction(ExactCalls, "false", "true",
+		"The clients of whole programs refuse a call whose key or value they cannot send or compare exactly. A case "+
+			"file with neither a digest nor a violation has `true` by default."),
+	correction(FollowingChecks, "false", "true",
+		"The built-in Raft and ZAB get the checks for the membership changes, watches and leases of a script, also "+
+			"if their scenario has none. A case file with neither a digest nor a violation has `true` by default."),
 	correction(FollowingOperator, "false", "true",
 		"The learned replies show the operator which server to ask first, and which errors are probably refusals."),
 	correction(FullDrain, "false", "true",
@@ -55,6 +61,9 @@ var Table = []Row{
 		"If the test turns on Raft's rules, they apply to this case too. The setting changes no event."),
 	correction(ReadBack, "false", "true",
 		"In `every-line`, clients read the keys of the updates that a crash has interrupted."),
+	correction(ReadsAfterCalls, "false", "true",
+		"After the recovery, clients read the keys that calls have written. A case file with neither a digest nor a "+
+			"violation has `true` by default."),
 	correction(RedisVersion, "1", "2",
 		"This is the version of the stand-in for Redis."),
 	correction(RefilledDrain, "false", "true",

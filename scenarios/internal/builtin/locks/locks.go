@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/scenarios/harness"
+	"schism/scenarios/internal/recorded"
 	"schism/sim"
 	"schism/sim/recipe"
 )
@@ -31,10 +33,15 @@ const LockGiven = "lock-given"
 // asks for it needs two.
 const manyOps = 50
 
-// Judge returns the results of the checks.
-func Judge(checks []Histories, history []sim.Op) (reports []checker.Report) {
+// Judge returns the results of the checks of a scenario's own workload. If calls have replaced that workload, a check
+// may lack the operations that it is about. For example, no client asks for the lock. Then it has no result.
+func Judge(run *harness.Run, checks []Histories, history []sim.Op) (reports []checker.Report) {
+	hasCalls := run.Setting(recorded.Calls) != ""
 	for _, check := range checks {
 		r := check(history)
+		if hasCalls && (r.Verdict == checker.Unknown || r.Verdict == checker.Valid && r.Effort.Operations == 0) {
+			continue
+		}
 		if r.Check == checker.MutualExclusion && r.Effort.Operations == 0 && successes(history) >= manyOps {
 			r.Verdict, r.Check, r.Reason = checker.Invalid, LockGiven, "clients ask for it, and nobody ever gets it"
 		}

@@ -3,6 +3,7 @@ package raftkv
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"schism/raft/kvapi"
 	"schism/raft/kvserver"
@@ -48,6 +49,36 @@ func (dialect) Conclude(o *calls.Order, request, output any) any {
 		o.Result = out.KVs[0].Value
 	}
 	return nil
+}
+
+// ReadsOf implements [calls.Dialect].
+func (d dialect) ReadsOf(op calls.Operation, request any) (reads []calls.Read, isComplete bool) {
+	write := request.(kvapi.Op)
+	if write.Kind == kvapi.Put || write.Kind == kvapi.DeleteRange {
+		get := kvapi.Op{Kind: kvapi.Range, Span: write.Span}
+		reads = append(reads, calls.Read{Operation: calls.Operation{Text: get.String()}, Request: get})
+	}
+	for _, part := range slices.Concat(write.Then, write.Else) {
+		more, _ := d.ReadsOf(op, part)
+		reads = append(reads, more...)
+	}
+	return reads, true
+}
+
+// needs returns the checks that an operation needs, and that the workload of the scenario does not bring along.
+func (s *RaftSetup) needs(operation string) calls.Needs {
+	op, _ := kvapi.ParseOp(operation) // the lines of recipes and some common operations do not parse, and need nothing
+	switch {
+	case op.Kind >= kvapi.MemberAdd && op.Kind <= kvapi.MemberDemote && s.members.Ops == 0:
+		return calls.Members
+	case op.Kind == kvapi.MoveLeader && s.leaderMoves == 0 && s.members.Ops == 0:
+		return calls.Moves
+	case op.Kind == kvapi.Watch && s.Workload.Mix.Watch == 0 && s.judgeEvents == nil:
+		return calls.Watches
+	case op.Kind == kvapi.LeaseGrant:
+		return calls.Leases
+	}
+	return 0
 }
 
 // Refusal returns the error in a reply, such as that of a follower.

@@ -10,6 +10,7 @@ import (
 	"schism/raft/kvapi"
 	"schism/scenarios/internal/builtin/locks"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/recorded"
 	"schism/sim"
 )
@@ -30,23 +31,23 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	if !k.confirmsLeases {
 		binding = kvspec.WithoutDeposed(history)
 	}
-	if k.journal != nil {
-		watched := k.Setup.Workload.Mix.Watch > 0 || k.Setup.judgeEvents != nil
+	if k.journal != nil && k.isObserved {
+		watched := k.Setup.Workload.Mix.Watch > 0 || k.Setup.judgeEvents != nil || k.needs.Has(calls.Watches)
 		reports = append(reports, k.journal.judge(binding, k.run.Drift, watched)...)
 		reports = append(reports, kvspec.JudgeLeaseEnds(history, k.journal.log, k.calmPeriod(v, live)))
 	} else {
 		reports = append(reports, kvspec.JudgeLeases(binding, nil, k.run.Drift)...)
 	}
 	reports = append(reports, kvspec.JudgeHashes(history))
-	reports = append(reports, locks.Judge(k.Setup.Checks, all)...)
-	if k.Setup.judgeEvents != nil {
+	reports = append(reports, locks.Judge(k.run, k.Setup.Checks, all)...)
+	if k.Setup.judgeEvents != nil && k.isObserved {
 		reports = append(reports, k.Setup.judgeEvents(history, k.journal.watchResponses))
 	}
 	if k.run.Setting(recorded.Span) != "" {
 		reports = slices.DeleteFunc(reports, needsOwnFaults)
 	}
-	if w := &k.Setup.members; w.Ops > 0 {
-		first := kvspec.FirstMembers(k.run.Servers[:w.Voters]...)
+	if k.changesMembers() {
+		first := kvspec.FirstMembers(k.firstVoters()...)
 		reports = append(reports, kvspec.JudgeMembers(slices.DeleteFunc(slices.Clone(all), k.refusesStranger), first,
 			budget))
 	}

@@ -9,6 +9,7 @@ import (
 	"schism/raft/kvserver"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/classify"
 	"schism/sim"
 )
@@ -83,7 +84,7 @@ func (k *RaftKV) hindrance(name string) string {
 	case name == tuning.NoCheckQuorum && !allReturn:
 		return "a server that stays broken can lead for ever"
 	case name == tuning.NoPreVote && k.settings.Has(tuning.NoCheckQuorum) && k.Setup.members.Ops > 0:
-		return "and without check-quorum, a removed server can depose leaders again and again"
+		return disruptionByRemoved
 	case name != tuning.Forwarding:
 	case !k.Setup.Sessions:
 		return "clients without sessions cannot repeat a write that gets lost"
@@ -94,6 +95,8 @@ func (k *RaftKV) hindrance(name string) string {
 	}
 	return ""
 }
+
+const disruptionByRemoved = "and without check-quorum, a removed server can depose leaders again and again"
 
 // followSettings fits the deadlines and the checks of the run to its settings.
 func (k *RaftKV) followSettings() {
@@ -110,6 +113,11 @@ func (k *RaftKV) followSettings() {
 			k.parts.SafetyOnly = true
 			k.run.Notice("progress is not judged: with the setting " + name + ", " + reason)
 		}
+	}
+
+	if k.needs.Has(calls.Members) && k.settings.Has(tuning.NoPreVote) && k.settings.Has(tuning.NoCheckQuorum) {
+		k.parts.SafetyOnly = true
+		k.run.Notice("progress is not judged: with the setting " + tuning.NoPreVote + ", " + disruptionByRemoved)
 	}
 
 	k.parts.Bounds = k.bounds()

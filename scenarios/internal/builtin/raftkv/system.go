@@ -26,6 +26,8 @@ import (
 type RaftKV struct {
 	run   *harness.Run
 	Setup *RaftSetup
+	// needs holds the checks that a user's operations add to those of Setup.
+	needs calls.Needs
 	// parts are the functions and checks of the system. Only their deadlines and scope follow the settings.
 	parts    harness.System
 	settings tuning.Choice[kvserver.Config]
@@ -53,6 +55,8 @@ type RaftKV struct {
 	Ledger kvcheck.Ledger
 	// corners holds the corner settings of this run.
 	corners []func(*kvserver.Config)
+	// isObserved is set unless Options.Outside leaves out the observers, and with them the journal.
+	isObserved bool
 	// journal is nil unless a check needs it.
 	journal *raftJournal
 	// memberChanges is used only if the membership changes.
@@ -151,6 +155,7 @@ func NewRaftKV(setup RaftSetup) harness.System {
 		Protocol: raftProtocol,
 		Setup:    func(r *harness.Run) harness.System { return setUpRaft(r, &setup) },
 	}
+	y.Protocol.Deployment.Needs = setup.needs
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
@@ -163,9 +168,9 @@ func NewRaftKV(setup RaftSetup) harness.System {
 // setUpRaft prepares the system for the run r.
 func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k, _ := r.Reuse.(*RaftKV)
-	if k == nil {
-		k = &RaftKV{run: r, Setup: setup, ghost: raft.NewGhost(), sessionGhost: kvserver.NewGhost()}
-		if setup.journal || setup.Workload.Mix.Watch > 0 {
+	if needs := harness.NeedsOf(r); k == nil || k.needs != needs {
+		k = &RaftKV{run: r, Setup: setup, needs: needs, ghost: raft.NewGhost(), sessionGhost: kvserver.NewGhost()}
+		if setup.journal || setup.Workload.Mix.Watch > 0 || needs.Has(calls.Watches|calls.Leases) {
 			k.journal = &raftJournal{ledger: &k.Ledger}
 		}
 		k.memberChanges = harness.Changes{Run: r, Proposed: "config-proposed", Done: "config-applied",
@@ -176,6 +181,7 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	k.drawSettings()
 	k.drawCorners()
 	k.followSettings()
+	k.isObserved = false
 	k.mail.Reset()
 	k.requests.Reset()
 	k.memory.Reset()
@@ -190,12 +196,23 @@ func setUpRaft(r *harness.Run, setup *RaftSetup) harness.System {
 	return k.parts
 }
 
+// changesMembers reports whether the membership may change in this run.
+func (k *RaftKV) changesMembers() bool { return k.Setup.members.Ops > 0 || k.needs.Has(calls.Members) }
+
+// firstVoters returns the servers that vote at the start.
+func (k *RaftKV) firstVoters() []sim.NodeID {
+	if k.Setup.members.Ops > 0 {
+		return k.run.Servers[:k.Setup.members.Voters]
+	}
+	return k.run.Servers
+}
+
 // bounds returns the limits for the recovery after the last fault.
 func (k *RaftKV) bounds() checker.Bounds {
 	bounds := k.timing().Bounds()
 	bounds.Baseline = k.Setup.baseline()
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
-	if k.Setup.Tune == nil { // else it may keep longer logs
+	if k.Setup.Tune == nil && k.snapshotEvery > 0 { // else it may keep longer logs
 		bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
 	return bounds
@@ -207,16 +224,24 @@ func (k *RaftKV) system() harness.System {
 	if k.journal != nil {
 		watch = append(watch, k.journal)
 	}
-	if k.Setup.members.Ops > 0 {
+	if k.changesMembers() {
 		watch = append(watch, &k.memberChanges)
 	}
-	return harness.System{
+	y := harness.System{
 		Server: k.server, Service: k.clients(), Replies: k.replies,
-		Observers:   func() []sim.Observer { return watch },
+		Observers: func() []sim.Observer {
+			k.isObserved = true
+			return watch
+		},
 		Topics:      new(changes).topics,
 		Conformance: k.conformance,
 		Judge:       k.judge, Pending: k.pending,
 	}
+	if k.needs.Has(calls.Members) {
+		y.Replica = raftMemberOf
+		y.Members = raftMembership{incoming: 1<<len(k.run.Servers) - 1}
+	}
+	return y
 }
 
 // baseline returns the share of runs that may miss a deadline.
@@ -245,7 +270,8 @@ func (k *RaftKV) availability() checker.Availability {
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
 	a.Lingers = k.settings.Has(tuning.NoCheckQuorum)
-	a.Moves = k.Setup.leaderMoves > 0 || k.Setup.members.Ops > 0 || k.settings.Has(tuning.NoPreVote) || a.Lingers
+	isMoved := k.Setup.leaderMoves > 0 || k.needs.Has(calls.Moves) || k.changesMembers()
+	a.Moves = isMoved || k.settings.Has(tuning.NoPreVote) || a.Lingers
 	if k.settings.Has(tuning.Forwarding) {
 		a.Answer.Usual += k.heartbeat // a follower learns with the next heartbeat that its write is committed
 	}
@@ -368,12 +394,16 @@ func (k *RaftKV) client(id sim.NodeID, servers []sim.NodeID,
 	return &calls.Desk{Client: client, Dialect: dialect{client}}
 }
 
+// leaseWait is the time for which a run with a leader waits for the leases of a script to end. They may last for hours.
+const leaseWait = 10 * time.Second
+
 // pending returns the reason why a run must go on although all clients are done, or "".
 func (k *RaftKV) pending(v sim.View) string {
 	switch {
 	case k.journal == nil:
 	case k.journal.owesEvents(v):
 		return "a client has not received all events of its watches"
+	case k.needs.Has(calls.Leases) && v.Now() > k.run.Healed.Add(k.parts.Bounds.Leader+leaseWait):
 	case len(k.journal.log.Leases()) > 0:
 		return "a lease has not ended"
 	}

@@ -134,6 +134,28 @@ func Judge(history []sim.Op, budget checker.Budget) checker.Report {
 	return checker.Judge(&records, judged, budget)
 }
 
+// CanJudge reports whether a history has only plain operations on single records. A script may have others, such as a
+// range or a transaction, whose effects [Judge] would miss or misread.
+func CanJudge(history []sim.Op) bool {
+	for _, op := range history {
+		switch in := op.Input.(type) {
+		case *kvapi.Op:
+			isPlain := in.Kind == kvapi.Range || in.Kind == kvapi.Put || in.Kind == kvapi.DeleteRange
+			hasOptions := in.Flags&^kvapi.FlagSerializable != 0 || in.Bounds != kvapi.Bounds{}
+			if !isPlain || hasOptions || in.Span.End != "" || in.Lease != 0 {
+				return false
+			}
+		case *zkapi.Op:
+			isUnconditional := (in.Kind == zkapi.SetData || in.Kind == zkapi.Delete) && in.Version == zkapi.AnyVersion
+			isPlain := in.Kind == zkapi.Create && in.Mode == zkapi.Persistent || isUnconditional || !in.Kind.Writes()
+			if !isPlain || strings.Count(in.Path, "/") > 1 { // a znode below another one depends on its parent
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // etcdAccess translates an operation of etcd. It returns nil for one that is not judged.
 func etcdAccess(in *kvapi.Op, out *kvapi.Output) (*access, result) {
 	a := &access{text: in.String(), key: in.Span.Key, value: in.Value}

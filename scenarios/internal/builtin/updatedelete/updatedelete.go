@@ -34,12 +34,12 @@ var Scenarios = []*harness.Scenario{
 	twin("raft/kv", etcd(func(c *kvserver.Config) {
 		c.Raft.Rules, c.Raft.CheckQuorum = &raft.Rules{}, false
 		splitbrain.WeakenRaft(c.Raft.Rules)
-	})),
+	}), raft.CommitQuorum, raft.ElectionSafety),
 	ZAB,
 	twin("zab/zk", zooKeeper(func(c *zkserver.Config) {
 		c.Zab.Rules = &zab.Rules{}
 		splitbrain.WeakenZAB(c.Zab.Rules)
-	})),
+	}), zab.CommitQuorum, zab.OneLeaderPerEpoch),
 }
 
 // giveUp is long enough for a client to try every server. By healAt, c1 has given up on all its operations.
@@ -109,20 +109,28 @@ func scripted[O fmt.Stringer, In, Out any](y harness.System, work ...[]string) h
 	return y
 }
 
-// twin returns the example with a system that lacks the quorum rule. Only the answers to the clients are judged.
-func twin(prefix string, y harness.System) *harness.Scenario {
+// twin returns the example with a system that lacks the quorum rule. Its first commit usually breaks an invariant,
+// long before the split, so the run continues until the clients have seen the harm. Their answers are judged by the
+// values alone, which is easier to follow than the revisions of two logs.
+func twin(prefix string, y harness.System, invariants ...string) *harness.Scenario {
 	setup := y.Setup
 	y.Outside = true
+	y.Protocol.Deployment.PastViolations = true
 	y.Setup = func(r *harness.Run) harness.System {
 		parts := setup(r)
 		parts.SafetyOnly, parts.Availability = true, checker.Availability{}
+		judgeOfStore := parts.Judge
 		parts.Judge = func(history []sim.Op, budget checker.Budget) []checker.Report {
+			if !splitbrain.CanJudge(history) {
+				return judgeOfStore(history, budget)
+			}
 			return []checker.Report{splitbrain.Judge(history, budget)}
 		}
 		return parts
 	}
 	s := example.On(prefix, y)
-	s.Name, s.Finds = prefix+"/split-brain", []string{checker.Linearizability}
+	s.Name = prefix + "/split-brain"
+	s.Finds = append([]string{checker.Linearizability}, invariants...)
 	s.Doc = "Partition 2|3 without the quorum rule: two of five servers may commit (must be found)"
 	return s
 }

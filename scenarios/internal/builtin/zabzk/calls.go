@@ -3,6 +3,7 @@ package zabzk
 import (
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 
 	"schism/scenarios/internal/calls"
@@ -23,11 +24,11 @@ type dialect struct{ client *zkserver.Client }
 func (dialect) Translate(op calls.Operation) (any, error) {
 	switch op.Verb {
 	case calls.Put:
-		return requestFor("set", op)
+		return requestFor("set", pathOf(op.Key), op.Value)
 	case calls.Get:
-		return requestFor("sync", op)
+		return requestFor("sync", pathOf(op.Key), "")
 	case calls.Delete:
-		return requestFor("delete", op)
+		return requestFor("delete", pathOf(op.Key), "")
 	}
 
 	own, err := zkapi.ParseOp(op.WithLowerVerb())
@@ -37,11 +38,11 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 	return own, nil
 }
 
-// requestFor returns the request with the given verb for the key and the value of op.
-func requestFor(verb string, op calls.Operation) (zkapi.Op, error) {
-	text := verb + " " + words.Quote(pathOf(op.Key))
-	if op.Value != "" {
-		text += " " + words.Quote(op.Value)
+// requestFor returns the request with the given verb for a znode. value may be "".
+func requestFor(verb, znode, value string) (zkapi.Op, error) {
+	text := verb + " " + words.Quote(znode)
+	if value != "" {
+		text += " " + words.Quote(value)
 	}
 	return zkapi.ParseOp(text)
 }
@@ -75,7 +76,7 @@ func (dialect) Conclude(o *calls.Order, request, output any) any {
 		if !o.IsPinned {
 			o.Server = 0 // it stays with the server that has just answered
 		}
-		next, _ := requestFor(verb, o.Operation) // Translate has accepted the same arguments
+		next, _ := requestFor(verb, op.Path, o.Value) // Translate has accepted the same arguments
 		return next
 	}
 
@@ -95,4 +96,36 @@ func (dialect) Conclude(o *calls.Order, request, output any) any {
 		o.Result = out.Data
 	}
 	return nil
+}
+
+// ReadsOf implements [calls.Dialect]. The name of a sequential znode is not in its request, so its parent is listed.
+func (d dialect) ReadsOf(op calls.Operation, request any) (reads []calls.Read, isComplete bool) {
+	write := request.(zkapi.Op)
+	switch {
+	case write.Kind == zkapi.Create && write.Mode.IsSequential():
+		parent, _ := path.Split(write.Path)
+		list, _ := zkapi.ParseOp("children " + words.Quote(path.Clean(parent)))
+		reads = append(reads, calls.Read{Operation: calls.Operation{Text: list.String()}, Request: list})
+	case write.Kind == zkapi.Create || write.Kind == zkapi.SetData || write.Kind == zkapi.Delete:
+		get := calls.Operation{Text: "get " + words.Quote(write.Path), Verb: calls.Get}
+		sync, _ := requestFor("sync", write.Path, "")
+		reads = append(reads, calls.Read{Operation: get, Request: sync})
+	}
+	for _, part := range write.Ops {
+		more, _ := d.ReadsOf(op, part)
+		reads = append(reads, more...)
+	}
+	return reads, true
+}
+
+// needs returns the checks that an operation needs, and that the workload of the scenario does not bring along.
+func (s *ZabSetup) needs(operation string) calls.Needs {
+	op, _ := zkapi.ParseOp(operation) // the lines of recipes and the common operations do not parse, and need nothing
+	switch {
+	case op.Kind == zkapi.Reconfig && s.ensemble.Voters == 0:
+		return calls.Members
+	case (op.Watch || op.Kind == zkapi.AddWatch) && !s.Workload.Watches:
+		return calls.Watches
+	}
+	return 0
 }

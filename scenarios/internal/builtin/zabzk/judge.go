@@ -21,7 +21,7 @@ const searchFactor = 4
 func (k *ZabZK) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	v, live := k.run.End()
 	reports := []checker.Report{judgeOrphans(v)}
-	if k.Setup.Workload.Watches {
+	if k.hasWatches() {
 		reports = append(reports, k.watchEvents.Report())
 	}
 	history := locks.OfService(all)
@@ -30,9 +30,12 @@ func (k *ZabZK) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	} else {
 		reports = append(reports, zkspec.JudgeKnowing(history, k.Commits, searchFactor*budget)...)
 	}
-	reports = append(reports, zkspec.JudgeSameTree(history), zkspec.JudgeAccess(history, k.Commits),
-		zkspec.JudgeLifetimes(k.Commits, k.containerEvery, k.calmFrom(), v.Now()))
-	if k.Setup.ensemble.Voters != 0 {
+	reports = append(reports, zkspec.JudgeSameTree(history))
+	if k.isObserved {
+		reports = append(reports, zkspec.JudgeAccess(history, k.Commits),
+			zkspec.JudgeLifetimes(k.Commits, k.containerEvery, k.calmFrom(), v.Now()))
+	}
+	if k.changesMembers() {
 		reports = append(reports, zkspec.JudgeReconfigs(history, k.run.Servers))
 	}
 	if len(history) <= smallHistory && !k.Setup.corners {
@@ -43,7 +46,7 @@ func (k *ZabZK) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 	if log := k.commonLog(v); live == checker.Valid && log != nil {
 		reports = append(reports, zkspec.JudgeDurable(history, log))
 	}
-	reports = append(reports, locks.Judge(k.Setup.Checks, all)...)
+	reports = append(reports, locks.Judge(k.run, k.Setup.Checks, all)...)
 	return reports
 }
 

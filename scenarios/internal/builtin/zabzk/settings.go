@@ -6,6 +6,7 @@ import (
 
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/tuning"
+	"schism/scenarios/internal/calls"
 	"schism/zab"
 )
 
@@ -30,6 +31,9 @@ func (k *ZabZK) drawSettings() {
 	k.ensemble = s.ensemble
 	if s.varied {
 		k.drawEnsemble()
+	}
+	if k.needs.Has(calls.Members) && k.ensemble.Voters == 0 {
+		k.parts.Members = zabMembership{&zab.Ensemble{Voters: 1<<len(k.run.Servers) - 1}}
 	}
 }
 

@@ -26,6 +26,8 @@ import (
 type ZabZK struct {
 	run   *harness.Run
 	Setup *ZabSetup
+	// needs holds the checks that a user's operations add to those of Setup.
+	needs calls.Needs
 	// parts are the functions and checks of the system. Only their deadlines and scope follow the settings.
 	parts harness.System
 	// snapshotEvery is the number of transactions between two snapshots.
@@ -53,6 +55,8 @@ type ZabZK struct {
 	corners []func(*zkserver.Config)
 	// contended is set if the clients of this run compete for a few nodes.
 	contended bool
+	// isObserved is set unless Options.Outside leaves out the observers. Commits is empty then.
+	isObserved bool
 	// reference is nil unless the run checks conformance.
 	reference *zkcheck.Checker
 	// Commits helps the checkers to find the updates without a reply that were done, and when.
@@ -135,6 +139,7 @@ func NewZabZK(setup ZabSetup) harness.System {
 		Protocol: zabProtocol,
 		Setup:    func(r *harness.Run) harness.System { return setUpZab(r, &setup) },
 	}
+	y.Protocol.Deployment.Needs = setup.needs
 	if y.Sizes = setup.sizes; setup.varied && y.Sizes == nil {
 		y.Sizes = []int{5, 3, 4, 6, 7}
 	}
@@ -147,10 +152,10 @@ func NewZabZK(setup ZabSetup) harness.System {
 // setUpZab prepares the system for the run r.
 func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	k, _ := r.Reuse.(*ZabZK)
-	if k == nil {
-		k = &ZabZK{run: r, Setup: setup, ghost: zab.NewGhost(), watchEvents: zkspec.NewEvents(),
+	if needs := harness.NeedsOf(r); k == nil || k.needs != needs {
+		k = &ZabZK{run: r, Setup: setup, needs: needs, ghost: zab.NewGhost(), watchEvents: zkspec.NewEvents(),
 			expiry: zkspec.NewExpiry(zabProposerOf), Commits: zkspec.NewCommits(zabLogOf)}
-		if setup.Workload.Watches {
+		if k.hasWatches() {
 			k.watchEvents.Follow(zabLogOf)
 		}
 		k.memberChanges = harness.Changes{Run: r, Proposed: "reconfig-proposed", Done: "reconfig-activated"}
@@ -167,6 +172,7 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 		r.Notice("the recovery is not judged where clients abandon requests on purpose, as in zab/zk/corners")
 	}
 	k.reference = nil
+	k.isObserved = false
 	k.drawSessionTimeout()
 	k.mail.Reset()
 	k.ghost.Reset()
@@ -178,20 +184,31 @@ func setUpZab(r *harness.Run, setup *ZabSetup) harness.System {
 	return k.parts
 }
 
+// hasWatches reports whether the clients of this run may set watches.
+func (k *ZabZK) hasWatches() bool { return k.Setup.Workload.Watches || k.needs.Has(calls.Watches) }
+
+// changesMembers reports whether the membership may change in this run.
+func (k *ZabZK) changesMembers() bool {
+	return k.Setup.ensemble.Voters != 0 || k.needs.Has(calls.Members)
+}
+
 // system returns the parts of the system.
 func (k *ZabZK) system() harness.System {
 	watch := []sim.Observer{k.ghost, k.watchEvents, k.Commits, &k.conversations, &zkserver.Ghost{Server: zabServerOf}}
 	if !k.run.ToLimit {
 		watch = append(watch, k.expiry)
 	}
-	if e := k.Setup.ensemble; e.Voters != 0 {
-		watch = append(watch, &observerSyncs{observers: e.Observers, run: k.run}, &k.memberChanges)
+	if k.changesMembers() {
+		watch = append(watch, &observerSyncs{observers: k.Setup.ensemble.Observers, run: k.run}, &k.memberChanges)
 	}
 	return harness.System{
 		Server: k.server, Service: k.clients(),
-		SafetyOnly:  k.Setup.anyLeader,
-		Replies:     func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
-		Observers:   func() []sim.Observer { return watch },
+		SafetyOnly: k.Setup.anyLeader,
+		Replies:    func(_, _ any) (checker.Reply, bool) { return checker.Reply{}, false },
+		Observers: func() []sim.Observer {
+			k.isObserved = true
+			return watch
+		},
 		Topics:      new(changes).topics,
 		Conformance: k.conformance,
 		Judge:       k.judge,
@@ -204,7 +221,7 @@ func (k *ZabZK) bounds() checker.Bounds {
 	bounds := k.timing().Bounds()
 	bounds.All, bounds.Baseline = true, k.Setup.baseline()
 	bounds.Reigns += sim.Reign(k.Setup.leaderMoves)
-	if k.Setup.Tune == nil { // else it may keep longer logs
+	if k.Setup.Tune == nil && k.snapshotEvery > 0 { // else it may keep longer logs
 		bounds.Growth = checker.Position(faultplan.LogGrowth(k.snapshotEvery))
 	}
 	return bounds
@@ -244,9 +261,9 @@ func (k *ZabZK) availability() checker.Availability {
 	a := k.timing().Availability()
 	a.Baseline = k.Setup.baseline()
 	a.Leader = checker.Allowance{Usual: 8 * k.tick, Reserve: 2*zabNotifyMax + 10*k.tick}
-	a.Misled = true                        // a server may vote for one that it does not reach
-	a.Lag = k.tick + k.run.RoundTrip       // commits are sent at once
-	a.Moves = k.Setup.ensemble.Voters != 0 // leaders are removed
+	a.Misled = true                  // a server may vote for one that it does not reach
+	a.Lag = k.tick + k.run.RoundTrip // commits are sent at once
+	a.Moves = k.changesMembers()     // leaders are removed
 	return a
 }
 

@@ -16,6 +16,8 @@ import (
 	"schism/sim"
 )
 
+func TestManyBugsFailPastViolations(t *testing.T) { testBugsPastViolations(t, 30) }
+
 func TestBugsAreFoundBeyondTheSample(t *testing.T) { testBugs(t, false) }
 
 func TestShrinkingKeepsAnOldValue(t *testing.T) {

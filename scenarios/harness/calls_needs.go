@@ -1,0 +1,80 @@
+package harness
+
+import (
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/classify"
+	"schism/scenarios/internal/recorded"
+)
+
+// This file lets the checks of the built-in systems follow the operations that a user has written.
+
+// NeedsOf returns the checks that the run r needs besides those of its scenario. It is exported for schism's own
+// packages only.
+func NeedsOf(r *Run) calls.Needs { return r.needs }
+
+// needsOfCalls returns the further checks that the calls of a schedule need.
+func (d *Deployment) needsOfCalls(schedule nemesis.Schedule) (needs calls.Needs) {
+	if d.Needs == nil {
+		return 0
+	}
+	for _, e := range schedule {
+		if call := classify.CallOf(e.Do); call != nil {
+			operation, _, _ := call.Call()
+			needs |= d.Needs(operation)
+		}
+	}
+	return needs
+}
+
+// needsOfWorkload is needsOfCalls for the workload of a case. Most drawn workloads have leases, and do without the
+// checks of their ends.
+func (d *Deployment) needsOfWorkload(w Workload) (needs calls.Needs) {
+	if d.Needs == nil {
+		return 0
+	}
+	for _, lines := range w {
+		for _, line := range lines {
+			_, operation, _ := strings.Cut(line, " ") // the line begins with a pause
+			needs |= d.Needs(operation)
+		}
+	}
+	return needs &^ calls.Leases
+}
+
+// chooseNeeds applies recorded.FollowingChecks. of is the case of the run, or nil.
+func (h *host) chooseNeeds(of *Case) {
+	needs := h.needs
+	if of != nil && h.Run.isGiven(recorded.FollowingChecks) {
+		needs |= h.system.Protocol.Deployment.needsOfWorkload(of.Workload)
+	}
+	if needs != 0 && Has(&h.Run, recorded.FollowingChecks) {
+		h.Run.needs = needs
+	}
+}
+
+// scriptSettings returns the names of the corrections that the operations of c call for.
+func (c *Case) scriptSettings() (names []string) {
+	if classify.HasCalls(c.Schedule) {
+		names = append(names, recorded.ReadsAfterCalls)
+		if c.Scenario.System.isWholeProgram() {
+			names = append(names, recorded.ExactCalls)
+		}
+	}
+	if d := &c.Scenario.System.Protocol.Deployment; d.needsOfCalls(c.Schedule)|d.needsOfWorkload(c.Workload) != 0 {
+		names = append(names, recorded.FollowingChecks)
+	}
+	return names
+}
+
+// recordScriptSettings gives each of the scriptSettings that c lacks the given value, if c has no run to keep.
+func (c *Case) recordScriptSettings(value string) {
+	if !c.recordsNoRun() {
+		return
+	}
+	for _, name := range c.scriptSettings() {
+		c.recordOnce(name, value)
+	}
+}

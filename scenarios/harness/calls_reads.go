@@ -1,0 +1,137 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/checker/model"
+	"schism/scenarios/internal/calls"
+	"schism/scenarios/internal/recorded"
+	"schism/sim"
+	"schism/sim/printable"
+)
+
+// This file decides whether a run reads back the keys that its calls have written, and reports if it has not.
+
+// readsLabel names these reads among the results of a run.
+const readsLabel = "final reads"
+
+// chooseReads applies recorded.ReadsAfterCalls.
+func (h *host) chooseReads() {
+	h.wantsReads = h.hasCalls && Has(&h.Run, recorded.ReadsAfterCalls)
+}
+
+// obstacleToReads returns the field with which the user has ruled the reads out, or "". A system under SafetyOnly owes
+// no answer after the heal, and a run under Whole may end at any point. The built-in systems use these fields only for
+// their own plans, and always get their reads.
+func (h *host) obstacleToReads() string {
+	switch {
+	case h.system.Protocol.Deployment.IsBuiltIn:
+		return ""
+	case h.y.SafetyOnly:
+		return "System.SafetyOnly"
+	case h.scenario.Whole:
+		return "Scenario.Whole"
+	}
+	return ""
+}
+
+// stageReads gives the reads their time: that for an election, and then that for an answer after all other servers
+// have been asked in vain.
+func (h *host) stageReads() {
+	if !h.wantsReads || h.obstacleToReads() != "" {
+		return
+	}
+	h.board.ReadFor = h.bounds.Leader + h.bounds.Answer + time.Duration(len(h.Run.Servers))*h.clients.retry()
+	if !h.scenario.Whole {
+		h.stage.epilogue += h.board.ReadFor
+	}
+}
+
+// judgeReads returns a report without a verdict if a system that has recovered in time has not answered the reads. It
+// may have lost the keys. In all other runs, the checks of liveness decide whether an answer was owed.
+func (h *host) judgeReads(v sim.View) []checker.Report {
+	if !h.wantsReads || !h.revives || h.Run.live != checker.Valid || h.stage.window > 0 {
+		return nil
+	}
+	unread, _ := h.board.Unread()
+	isDown := func(n sim.NodeID) bool { return !v.Up(n) }
+	wasLate := func(o checker.Obligations) bool { return o.Missed > 0 }
+	if unread.Unanswered == nil || slices.ContainsFunc(v.Servers(), isDown) ||
+		slices.ContainsFunc(h.ledger.Obligations(), wasLate) {
+		return nil
+	}
+
+	reason := fmt.Sprintf("for %v after the recovery, no server has answered %s", h.board.ReadFor,
+		printable.Excerpt(unread.Unanswered[0]))
+	return []checker.Report{checker.NotTold(readsLabel, reason)}
+}
+
+// noticeUnread adds a notice to a passing run that has not read back all keys that its calls have written.
+func (h *host) noticeUnread(r *Report) {
+	// The final reads of a service cover all its keys.
+	if !h.wantsReads || r.Verdict != checker.Valid || r.FinalReads > 0 || !h.board.HasWritten() {
+		return
+	}
+
+	var reason string
+	unread, hasBegun := h.board.Unread()
+	switch {
+	case h.obstacleToReads() != "":
+		reason = h.obstacleToReads() + " rules that out"
+	case unread.IsPartial:
+		reason = `the service has neither the operation "get KEY" nor Final.Ordinary`
+	case !hasBegun || unread.Unanswered != nil:
+		reason = "no server has answered in time"
+	default:
+		return
+	}
+	r.Notices = append(r.Notices, "written keys were not read after the recovery, so a lost write can pass: "+reason)
+}
+
+// ReadsOf implements [calls.Dialect].
+func (c *calledClient[I, O]) ReadsOf(op calls.Operation, request any) (reads []calls.Read, isComplete bool) {
+	write := request.(I)
+	if op.Verb == calls.Get || c.service.reads(write) {
+		return nil, true
+	}
+
+	if ordinary := c.service.Final.Ordinary; ordinary != nil {
+		for _, read := range ordinary([]sim.Op{{Input: write}}) {
+			reads = append(reads, calls.Read{Operation: calls.Operation{Text: fmt.Sprint(read)}, Request: read})
+		}
+		return reads, len(reads) > 0
+	}
+	if op.Verb == "" || !c.hasGet() {
+		return nil, false
+	}
+
+	get := calls.GetOf(op.Key)
+	read, err := c.Translate(get)
+	if err != nil {
+		return nil, false
+	}
+	return []calls.Read{{Operation: get, Request: read}}, true
+}
+
+// hasGet reports whether the servers are known to understand "get KEY". A service whose operations are any text passes
+// every call on, and its server might panic at one that neither the script nor the workload has.
+func (c *calledClient[I, O]) hasGet() bool {
+	switch any(*new(I)).(type) {
+	case KVOp, model.Request: // Translate knows their operations
+		return true
+	}
+	if slices.ContainsFunc(c.script.stage.board.Orders, func(o *calls.Order) bool { return o.Verb == calls.Get }) {
+		return true
+	}
+
+	for try := 0; try < 8*probes && c.service.Op != nil; try++ {
+		if op := c.service.sampleOp(try, "0.0"); strings.HasPrefix(fmt.Sprint(op), calls.Get+" ") {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,148 @@
+package harness
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/sim"
+)
+
+// This file lets a run continue after a broken invariant, and still report it.
+//
+// An observer that has found a violation holds a state for which it was not written, and the judges rely on the states
+// of observers. So no observer continues. Instead, an ordinary run comes first. If a violation ends it, the run is made
+// again without the observers, and keeps that violation. Observing never changes a run, so both have the same events
+// up to there. If no violation ends the first run, there is nothing to get past, and the second one has its observers.
+//
+// In both cases the second run ends as under Options.Outside, without waiting for equal logs, and so has the digest of
+// such a run. The first run has done that wait.
+
+// isOutside reports whether the user has turned off the checks that look into the servers.
+func (s *Scenario) isOutside(o *Options) bool {
+	return o.Outside || s.System.Outside && !s.System.Protocol.Deployment.PastViolations
+}
+
+// continues reports whether a run of s with the options o continues after a broken invariant, and reports it.
+func (s *Scenario) continues(o *Options) bool {
+	return (o.PastViolations || s.System.Outside) && !s.isOutside(o) && !o.NoChecks
+}
+
+// continuing returns the report of a run that may continue after a broken invariant. makeRun makes the run with the
+// options that it gets, and must make the same choices each time. It returns nil if the run cannot be made.
+func (r *Runner) continuing(o Options, makeRun func(Options) *Report) *Report {
+	if !r.Scenario.continues(&o) {
+		return makeRun(o)
+	}
+
+	first := Options{NoDigest: true, Budget: o.Budget, MaxEvents: o.MaxEvents, Patience: o.Patience, Hasty: o.Hasty,
+		Repeats: true, looksInside: true}
+	var afterTurn rewinder
+	if o.Turn != nil {
+		afterTurn.rest = o.Turn.Next
+		first.Turn = &ForkPoint{After: o.Turn.After, Next: afterTurn.rewound(), Calm: o.Turn.Calm}
+	}
+	stopped := makeRun(first)
+	if stopped == nil {
+		return nil
+	}
+
+	if o.Turn != nil {
+		o.Turn = &ForkPoint{After: o.Turn.After, Next: afterTurn.rewound(), Calm: o.Turn.Calm}
+	}
+	if len(stopped.Violations) > 0 {
+		o.kept = stopped.Violations[0]
+	}
+	o.Outside = stopped.Violation != nil
+	o.looksInside = !o.Outside
+	o.skipsConvergence = stopped.Verdict != checker.Unknown // that run may have waited in vain
+	return makeRun(o)
+}
+
+// watchMuted adds those observers to a run under Options.Outside whose knowledge others need: progress is owed only by
+// the members of the cluster, and a fault at the leader may hit the holder of a lease.
+func (h *host) watchMuted(o *Options) {
+	if o.Outside && h.y.Members != nil {
+		h.watch = append(h.watch, &muted{Observer: h.split})
+	}
+	if o.Outside && o.kept != nil && h.Run.lease != nil {
+		h.watch = append(h.watch, &muted{Observer: h.Run.lease})
+	}
+}
+
+// muted is an observer that stops at its first violation, and lets the run continue.
+type muted struct {
+	sim.Observer
+	hasFailed bool
+}
+
+// Observe implements [sim.Observer].
+func (m *muted) Observe(v sim.View, s *sim.StepInfo) error {
+	_, seesDependencies := m.Observer.(interface{ SeesDependencies() })
+	if !m.hasFailed && (seesDependencies || !s.Node.IsDependency()) {
+		m.hasFailed = m.Observer.Observe(v, s) != nil
+	}
+	return nil
+}
+
+// SeesDependencies makes the world show the events of dependencies too.
+func (*muted) SeesDependencies() {}
+
+// rewinder lets several runs have the same choices, whatever their chooser is.
+type rewinder struct {
+	// rest makes the choices that no run has made yet. made lists the others.
+	rest sim.Chooser
+	made origin
+}
+
+// rewound returns a chooser that repeats the choices so far, and then continues with new ones.
+func (w *rewinder) rewound() sim.Chooser {
+	return &playback{answers: w.made.answers, rest: &recorder{w.rest, &w.made}}
+}
+
+// addKeptViolation adds the violation that the run has continued past. It comes after the violations of the clients,
+// whose consequences the run is there to show.
+func (h *host) addKeptViolation(r *Report) {
+	v := h.kept
+	// A wrong answer, or a server that is stuck for ever, is found in both runs.
+	isRepeated := func(other *sim.Violation) bool { return other.ID == v.ID }
+	if v == nil || slices.ContainsFunc(r.Violations, isRepeated) {
+		return
+	}
+
+	r.kept = v
+	finding := r.findingFor(v, h.Run.settings)
+	switch {
+	case r.Verdict != checker.Invalid:
+		r.Known = finding
+		r.Violations = append(r.Violations, v)
+	case finding == nil && r.Known != nil: // a report begins with a violation that is not known
+		r.Known = nil
+		r.Violations = slices.Insert(r.Violations, 0, v)
+	default:
+		r.Violations = append(r.Violations, v)
+	}
+	r.Verdict = checker.Invalid
+}
+
+// isKept reports whether the first violation of r is one that the run has continued past.
+func (r *Report) isKept() bool { return r.kept != nil && r.Violations[0] == r.kept }
+
+// stopping returns a copy of c whose run ends at the first broken invariant.
+func (c *Case) stopping() *Case {
+	s := *c.Scenario
+	s.System.Outside = false
+	stopped := *c
+	stopped.Scenario = &s
+	return &stopped
+}
+
+// explainPast is [Case.Explain] for a scenario that continues after a broken invariant. An explanation describes the
+// servers as they are at the end of its run, so that of an invariant needs the run that ends there.
+func (c *Case) explainPast() (*Report, *Slice, error) {
+	r, err := c.Run(Options{Story: true, Repeats: true})
+	if err != nil || !r.isKept() {
+		return c.Scenario.tools.Explain(c)
+	}
+	_, causes, err := c.Scenario.tools.Explain(c.stopping())
+	return r, causes, err
+}

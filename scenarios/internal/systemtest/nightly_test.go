@@ -1,0 +1,10 @@
+//go:build expensive && nightly
+
+package systemtest
+
+import "schism/scenarios"
+
+func init() {
+	*scriptRuns = 5000
+	observedScenarios = scenarios.All
+}

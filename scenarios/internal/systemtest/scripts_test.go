@@ -1,0 +1,152 @@
+// Package systemtest has tests of the whole system, which use it as a program of a user would.
+package systemtest
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenarios"
+	"schism/scenarios/harness"
+	"schism/sim"
+)
+
+var (
+	firstScript = flag.Int("schism.first", 1, "the number of the first experiment of TestScripts")
+	scriptRuns  = flag.Int("schism.runs", 60, "the number of experiments of TestScripts")
+)
+
+// TestScripts checks a fixed sample of experiments.
+func TestScripts(t *testing.T) {
+	var seen coverage
+	for n := *firstScript; n < *firstScript+*scriptRuns; n++ {
+		x := experiments.Example(n)
+		if err := x.check(&seen); err != nil {
+			t.Errorf("experiment %d: %#v\n%v", n, x, err)
+		}
+	}
+
+	t.Logf("%+v", seen)
+	if *scriptRuns >= 60 && (seen.Harmful == 0 || seen.Correct == 0 || seen.Changed == 0) {
+		t.Error("the sample lacks a kind of experiment")
+	}
+}
+
+// FuzzScripts checks further experiments, and shrinks one that fails.
+func FuzzScripts(f *testing.F) {
+	f.Fuzz(rapid.MakeFuzz(func(t *rapid.T) {
+		if err := experiments.Draw(t, "experiment").check(new(coverage)); err != nil {
+			t.Fatal(err)
+		}
+	}))
+}
+
+// coverage counts the experiments to which each part of the property has applied.
+type coverage struct {
+	// Harmful ones have acknowledged a write without a quorum, or lost one. Correct ones have correct servers and
+	// tolerated faults, and Changed ones also a change of the membership.
+	Harmful, Correct, Changed int
+}
+
+// check returns an error if a verdict of the experiment is wrong.
+func (x experiment) check(seen *coverage) error {
+	w := newWitness(x)
+	o := x.options()
+	o.Watch = w
+	r := x.scenario.WithFaults(x.script()).Run(x.seed, o)
+
+	if harm := w.harm(x, r); harm != "" {
+		seen.Harmful++
+		if r.Verdict == checker.Valid && !admitsUnreadKeys(r) {
+			return fmt.Errorf("false pass: %s", harm)
+		}
+	}
+	if !x.isBroken && x.isTolerated(r) {
+		seen.Correct++
+		seen.Changed += min(1, x.count("member-", "reconfig"))
+		if r.Verdict != checker.Valid {
+			return fmt.Errorf("false alarm: %v %s", r.Violations, r.Reasons())
+		}
+	}
+	return x.checkAsSteps()
+}
+
+// admitsUnreadKeys reports whether a run says that it has not read the written keys.
+func admitsUnreadKeys(r *scenarios.Report) bool {
+	return slices.ContainsFunc(r.Notices, func(text string) bool { return strings.Contains(text, "not read") })
+}
+
+// isTolerated reports whether the system claims to survive the script. Nothing survives the loss of its disks, and
+// leases need clocks that run.
+func (x experiment) isTolerated(r *scenarios.Report) bool {
+	isWarning := func(text string) bool { return strings.Contains(text, "a violation need not be a bug") }
+	return x.count("wipe") == 0 && !slices.ContainsFunc(r.Notices, isWarning)
+}
+
+// checkAsSteps takes the lines as steps. The script that they leave must have the same run, and so must its case.
+func (x experiment) checkAsSteps() error {
+	c, stepped, err := x.takeSteps()
+	if err != nil {
+		return fmt.Errorf("in steps: %w", err)
+	}
+
+	var lines []string
+	for _, e := range c.Schedule {
+		if _, isRecovery := e.Do.(nemesis.Recover); !isRecovery {
+			lines = append(lines, e.String())
+		}
+	}
+	scripted := x.scenario.WithFaults(strings.Join(lines, "; ")).Run(x.seed, harness.Options{})
+
+	parsed, err := scenarios.Table{x.scenario}.ParseCase(c.Text())
+	if err != nil {
+		return err
+	}
+	replayed, err := parsed.Run(harness.Options{})
+	if err != nil {
+		return err
+	}
+
+	describe := func(r *scenarios.Report) string { return r.ID() + " " + r.Digest.String() }
+	if want := describe(stepped); describe(scripted) != want || describe(replayed) != want {
+		return fmt.Errorf("the steps give %s, their script %s, and their case %s", want, describe(scripted),
+			describe(replayed))
+	}
+	return nil
+}
+
+// takeSteps does what package steps does for a test that injects the lines.
+func (x experiment) takeSteps() (*scenarios.Case, *scenarios.Report, error) {
+	live, err := harness.NewRunner(x.scenario).Host.StartLive(x.scenario, x.seed)
+	if err != nil {
+		return nil, nil, err
+	}
+	take := func(l line) error {
+		if err := live.Advance(live.Now().Add(l.pause), nil); err != nil {
+			return err
+		}
+		entry, err := live.Parse(l.text)
+		if err != nil {
+			return err
+		}
+		return live.Add(entry)
+	}
+
+	for _, l := range x.lines {
+		if err = take(l); err != nil {
+			break
+		}
+	}
+	live.Close()
+	if _, isViolation := errors.AsType[*sim.Violation](err); err != nil && !isViolation {
+		return nil, nil, err
+	}
+	return live.Judge(harness.Options{})
+}
