@@ -68,7 +68,8 @@ type Report struct {
 	// calls. An operation that was still open when the blocked one returned has Outcome Unknown here.
 	Core []sim.Op
 	// Blocked is the index in Core of the operation that could not be placed: everything that had
-	// returned before it has an explanation, and with it there is none. It is -1 if Core is empty.
+	// returned before it has an explanation, and with it there is none. It is -1 if Core is empty, or if
+	// no single operation is to blame, as under sequential consistency.
 	Blocked int
 	// Order holds indexes into Core: a linearization that would be legal without the reply of the blocked operation. It
 	// is empty if there is none, or if the check does not search for one.

@@ -46,7 +46,21 @@ func fitsBetter(a, b *checker.Report) bool {
 	case b.Verdict != checker.Invalid || len(a.Core) == 0 || len(b.Core) == 0:
 		return false
 	}
-	return a.Core[a.Blocked].ReturnSeq > b.Core[b.Blocked].ReturnSeq
+	return failsAt(a) > failsAt(b)
+}
+
+// failsAt returns the event of the reply at which a counterexample fails. If it has no blocked operation, as under
+// sequential consistency, that is its last reply.
+func failsAt(r *checker.Report) (seq uint64) {
+	if r.Blocked >= 0 {
+		return r.Core[r.Blocked].ReturnSeq
+	}
+	for _, op := range r.Core {
+		if op.ReturnSeq != sim.StillOpen {
+			seq = max(seq, op.ReturnSeq)
+		}
+	}
+	return seq
 }
 
 // reentrantLock is the state of a lock that its holder can acquire again.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -72,5 +73,22 @@ func TestAnyConventionAcceptsOneForAWholeHistory(t *testing.T) {
 		if blocked != tt.blocked {
 			t.Errorf("%s: blocked is %q, want %q; %s", tt.history, blocked, tt.blocked, r.Reason)
 		}
+	}
+}
+
+// A counterexample of sequential consistency has no operation at which it fails.
+func TestAnyConventionJudgesSequentialHistories(t *testing.T) {
+	m, _ := Find("log")
+	history := inTurn(t, "a append p -> 1; a append q -> 2; a read -> [p]")
+	for i := range history {
+		history[i].Process = 0
+	}
+
+	r, err := m.AnyConvention().JudgeLevel(history, "", "sequential", checker.Options{Budget: checker.DefaultBudget})
+	if err != nil || r.Verdict != checker.Invalid {
+		t.Fatalf("the verdict is %v, and the error %v", r.Verdict, err)
+	}
+	if !slices.ContainsFunc(r.Core, func(op sim.Op) bool { return requestOf(&op).Do == "read" }) {
+		t.Errorf("the counterexample lacks the wrong read: %v", r.Core)
 	}
 }
