@@ -23,7 +23,7 @@ func (d *Deployment) needsOfCalls(schedule nemesis.Schedule) (needs calls.Needs)
 	for _, e := range schedule {
 		if call := classify.CallOf(e.Do); call != nil {
 			operation, _, _ := call.Call()
-			needs |= d.Needs(operation)
+			needs |= d.Needs(calls.Operation{Text: operation}.WithLowerVerb())
 		}
 	}
 	return needs

@@ -26,6 +26,8 @@ func TestChecksFollowTheScript(t *testing.T) {
 			"1s call member-remove node n1; 2s call member-remove node n2; 3s crash n3; 4s call put x 1", "members"},
 		{"a reconfig", "zab/zk/calm", "1s call reconfig members n3,n4,n5; 2s crash {n1 n2 n3}; 4s call put x 1",
 			"reconfig-arguments"},
+		{"a removal in upper case", "raft/kv/calm", "1s call MEMBER-REMOVE node n1", "members"},
+		{"a reconfig in upper case", "zab/zk/calm", "1s call Reconfig members n3,n4,n5", "reconfig-arguments"},
 		{"a replacement", "raft/kv/calm", "1s call member-remove node n5; 2s call member-replace node n4 by n5",
 			"members"},
 		{"a replacement by c2", "raft/kv/calm", "1s call member-replace node n4 by n5 at leader by c2", "members"},
