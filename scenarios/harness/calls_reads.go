@@ -72,24 +72,49 @@ func (h *host) judgeReads(v sim.View) []checker.Report {
 
 // noticeUnread adds a notice to a passing run that has not read back all keys that its calls have written.
 func (h *host) noticeUnread(r *Report) {
-	// The final reads of a service cover all its keys.
-	if !h.wantsReads || r.Verdict != checker.Valid || r.FinalReads > 0 || !h.board.HasWritten() {
+	if !h.wantsReads || r.Verdict != checker.Valid || !h.board.HasWritten() {
+		return
+	}
+	// The final reads of a built-in workload cover all its keys, and its probes overwrite none of them.
+	if r.FinalReads > 0 && WorkloadOf(&h.y) != nil {
 		return
 	}
 
+	when := "after the recovery"
+	if r.FinalReads > 0 {
+		when = "before the probes, which may overwrite them"
+	}
 	var reason string
 	unread, hasBegun := h.board.Unread()
 	switch {
 	case h.obstacleToReads() != "":
 		reason = h.obstacleToReads() + " rules that out"
 	case unread.IsPartial:
-		reason = `the service has neither the operation "get KEY" nor Final.Ordinary`
+		reason = `these reads need Final.Ordinary, or else the operations "put KEY VALUE" and "get KEY"`
 	case !hasBegun || unread.Unanswered != nil:
 		reason = "no server has answered in time"
 	default:
 		return
 	}
-	r.Notices = append(r.Notices, "written keys were not read after the recovery, so a lost write can pass: "+reason)
+	r.Notices = append(r.Notices, "written keys were not read "+when+", so a lost write can pass: "+reason)
+}
+
+// noticeOverwritten adds a notice to a passing run under System.Eventual if a probe has overwritten the key of a call.
+// The read of that key may be stale, so only the final states could have shown its loss.
+func (h *host) noticeOverwritten(r *Report) {
+	if !h.wantsReads || r.Verdict != checker.Valid || h.y.Eventual.State == nil {
+		return
+	}
+	for _, op := range r.History {
+		write, _ := op.Input.(KVOp)
+		isOfKey := func(o *calls.Order) bool { return o.Verb == calls.Put && o.Key == write.Key }
+		isProbe := op.Call >= h.healed && strings.HasPrefix(write.Value, "probe.")
+		if isProbe && slices.ContainsFunc(h.board.Orders, isOfKey) {
+			r.Notices = append(r.Notices, fmt.Sprintf("the probes have overwritten the key %q, so the loss of its "+
+				"earlier value can pass; let the calls write another key", write.Key))
+			return
+		}
+	}
 }
 
 // ReadsOf implements [calls.Dialect].
@@ -103,13 +128,20 @@ func (c *calledClient[I, O]) ReadsOf(op calls.Operation, request any) (reads []c
 		for _, read := range ordinary([]sim.Op{{Input: write}}) {
 			reads = append(reads, calls.Read{Operation: calls.Operation{Text: fmt.Sprint(read)}, Request: read})
 		}
-		return reads, len(reads) > 0
 	}
-	if op.Verb == "" || !c.hasGet() {
+	if len(reads) > 0 { // Ordinary may ignore a write without an outcome
+		return reads, true
+	}
+
+	key := op.Key
+	if r, ok := request.(model.Request); ok && slices.Contains([]string{"write", "cas", "delete"}, r.Do) {
+		key = r.Key
+	}
+	if key == "" || !c.hasGet() {
 		return nil, false
 	}
 
-	get := calls.GetOf(op.Key)
+	get := calls.GetOf(key)
 	read, err := c.Translate(get)
 	if err != nil {
 		return nil, false

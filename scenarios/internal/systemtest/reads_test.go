@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"schism/checker"
+	"schism/checker/model"
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/recorded"
@@ -35,6 +36,76 @@ func TestLostWriteIsFoundWithoutARead(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestWritesInTheWordsOfAModelAreRead(t *testing.T) {
+	y := storeSystem("KV", "color")
+	y.Service = scenarios.ServiceOf[model.Request, model.Reply]{
+		Op: func(pick func(int) int, unique string) model.Request {
+			return [...]model.Request{{Do: "read", Key: "x"}, {Do: "write", Key: "x", Value: unique}}[pick(2)]
+		},
+		Parse:    model.ParseRequest,
+		ReadOnly: func(r model.Request) bool { return r.Do == "read" },
+		Judge:    scenarios.Linearizable(model.CASRegister()),
+	}
+	r := calmOf(y).WithFaults("1s call write color blue; 2s crash all").Run(1, harness.Options{})
+	if r.ID() != checker.Linearizability {
+		t.Errorf("a store that forgets the key has the result %s, and the notices %q", r.ID(), r.Notices)
+	}
+}
+
+// The probes overwrite x before the final reads of the service begin.
+func TestOwnFinalReadsHideNoLoss(t *testing.T) {
+	acknowledgedKeys := func(history []sim.Op) (reads []string) {
+		for _, op := range history {
+			if op.Outcome == sim.OK {
+				reads = append(reads, "get "+parseText(op.Input.(string)).Key)
+			}
+		}
+		return reads
+	}
+	run := func(service scenarios.Service) *scenarios.Report {
+		y := storeSystem("text", "x")
+		y.Service = service
+		return calmOf(y).WithFaults(putAndRestart("x")).Run(1, harness.Options{})
+	}
+
+	service := textService
+	service.Final.Reads = func(history []sim.Op, _ sim.NodeID) []string { return acknowledgedKeys(history) }
+	service.Final.Ordinary = acknowledgedKeys
+	if r := run(service); r.ID() != checker.Linearizability {
+		t.Errorf("with ordinary reads, the result is %s, with the notices %q", r.ID(), r.Notices)
+	}
+
+	service.Final.Ordinary = nil
+	service.Op = func(_ func(int) int, unique string) string { return "put x " + unique }
+	if r := run(service); !admitsUnreadKeys(r) {
+		t.Errorf("without ordinary reads, the result is %s, with the notices %q", r.ID(), r.Notices)
+	}
+}
+
+// A read of such a system may be stale, and the probes replace the value of x before the states are compared.
+func TestEventualSystemAdmitsOverwrittenKeys(t *testing.T) {
+	service := scenarios.KV(3)
+	service.Judge = nil
+	run := func(key string) *scenarios.Report {
+		y := storeSystem("KV", key)
+		y.Service = service
+		y.Eventual.State = func(m sim.Machine) (items []string) {
+			for key, value := range m.(*store).values {
+				items = append(items, key+"="+value)
+			}
+			return items
+		}
+		return calmOf(y).WithFaults(putAndRestart(key)).Run(1, harness.Options{})
+	}
+
+	if r := run("color"); r.ID() != "update-lost" {
+		t.Errorf("the loss of another key has the result %s", r.ID())
+	}
+	if r := run("x"); !strings.Contains(fmt.Sprint(r.Notices), `the probes have overwritten the key "x"`) {
+		t.Errorf("the loss of x has the result %s, with the notices %q", r.ID(), r.Notices)
 	}
 }
 
