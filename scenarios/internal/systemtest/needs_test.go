@@ -22,6 +22,8 @@ func TestChecksFollowTheScript(t *testing.T) {
 		check string
 	}{
 		{"a removal", "raft/kv/calm", "1s call member-remove node n1", "members"},
+		{"a removal in etcd's words", "zab/zk/calm",
+			"1s call member-remove node n1; 2s call member-remove node n2; 3s crash {n1 n2 n3}; 4s call put x 1", ""},
 		{"two of three voters", "raft/kv/calm",
 			"1s call member-remove node n1; 2s call member-remove node n2; 3s crash n3; 4s call put x 1", "members"},
 		{"a reconfig", "zab/zk/calm", "1s call reconfig members n3,n4,n5; 2s crash {n1 n2 n3}; 4s call put x 1",
@@ -31,6 +33,11 @@ func TestChecksFollowTheScript(t *testing.T) {
 		{"a replacement", "raft/kv/calm", "1s call member-remove node n5; 2s call member-replace node n4 by n5",
 			"members"},
 		{"a replacement by c2", "raft/kv/calm", "1s call member-replace node n4 by n5 at leader by c2", "members"},
+		{"servers that do not exist", "raft/kv/calm",
+			"1s call member-add node n6; 2s call member-replace node n4 by n6; 3s call member-remove node n7",
+			"members"},
+		{"a server that does not exist joins", "zab/zk/calm", "1s call reconfig joining n6; 2s call put x 1", ""},
+		{"a server that does not exist shall lead", "raft/kv/calm", "1s call move-leader node n6", ""},
 		{"transfers", "raft/kv/calm", "3s call move-leader node n1; 6s call move-leader node n2", ""},
 		{"a watch", "raft/kv/calm", "1s call watch a id 1 by c2; 2s call put a 1", "watches"},
 		{"a lease that outlasts the run", "etcd/watch", "1s call lease-grant lease 4d2 ttl 3600", ""},
@@ -76,9 +83,11 @@ func TestChecksFollowTheWorkloadOfAHandwrittenCase(t *testing.T) {
 }
 
 func TestTimelineCountsTheVoters(t *testing.T) {
-	s := scenarios.Must("zab/zk/calm").WithFaults("1s call reconfig leaving n1,n2; 2s crash {n1 n2 n3}; 4s call put x 1")
+	s := scenarios.Must("zab/zk/calm").
+		WithFaults("1s call reconfig leaving n1,n2; 2s crash {n1 n2 n3}; 4s call put x 1")
 	story := s.Run(1, harness.Options{Story: true}).Story()
-	if !strings.Contains(story, "n4 and n5 reach 2 of 3 voters, which is a quorum") || strings.Contains(story, "majority") {
+	if !strings.Contains(story, "n4 and n5 reach 2 of 3 voters, which is a quorum") ||
+		strings.Contains(story, "majority") {
 		t.Errorf("the story counts other servers:\n%s", story)
 	}
 }

@@ -71,8 +71,9 @@ func TestRunPastViolationsKeepsTheInvariant(t *testing.T) {
 // One server has a quorum also without the rule, so these runs are correct.
 func TestSplitBrainScenariosJudgeAnyOperation(t *testing.T) {
 	scripts := map[string]string{
-		"raft/kv/split-brain": "1s call txn {} then {put a 1; put b 2} else {}; 2s call get a to c; 3s call delete a to c",
-		"zab/zk/split-brain":  "1s call multi {create /a 1; create /a/b 2}; 2s call get a",
+		"raft/kv/split-brain": "1s call txn {} then {put a 1; put b 2} else {}; 2s call get a to c; " +
+			"3s call delete a to c",
+		"zab/zk/split-brain": "1s call multi {create /a 1; create /a/b 2}; 2s call get a",
 	}
 	for name, script := range scripts {
 		r := scenarios.Must(name).WithServers(1).WithFaults(script).Run(1, harness.Options{})

@@ -26,7 +26,8 @@ func TestLostWriteIsFoundWithoutARead(t *testing.T) {
 		for _, key := range []string{"color", "x"} { // the probes overwrite x
 			t.Run(service+" "+key, func(t *testing.T) {
 				run := func(forgets string) *scenarios.Report {
-					return calmOf(storeSystem(service, forgets)).WithFaults(putAndRestart(key)).Run(1, harness.Options{})
+					s := calmOf(storeSystem(service, forgets)).WithFaults(putAndRestart(key))
+					return s.Run(1, harness.Options{})
 				}
 				if r := run(key); r.ID() != checker.Linearizability {
 					t.Errorf("a store that forgets the key has the result %s", r.ID())
@@ -177,8 +178,10 @@ func TestBuiltInStoresReadEachWrittenKey(t *testing.T) {
 		scenario, script string
 		want             []string
 	}{
-		{"raft/kv/calm", "1s call put a 1; 2s call put a 2; 3s call get b; 4s call delete c", []string{"get a", "get c"}},
-		{"raft/kv/calm", `1s call txn {mod a = 1} then {put b 1} else {delete c to e}`, []string{"get b", "get c to e"}},
+		{"raft/kv/calm", "1s call put a 1; 2s call put a 2; 3s call get b; 4s call delete c",
+			[]string{"get a", "get c"}},
+		{"raft/kv/calm", `1s call txn {mod a = 1} then {put b 1} else {delete c to e}`,
+			[]string{"get b", "get c to e"}},
 		{"raft/kv/calm", "1s call put a 1 by c2; 2s crash c2 forever", []string{"get a"}},
 		{"raft/kv/update-delete", "1s call put a 1", []string{"get a"}},
 		{"zab/zk/calm", `1s call put "a/b" 1`, []string{"sync /a%2Fb", "get /a%2Fb"}},
@@ -218,7 +221,8 @@ func TestOnlyCasesWithARunLackTheReads(t *testing.T) {
 	}
 
 	// An earlier release has saved the case without the setting.
-	c.Settings = slices.DeleteFunc(c.Settings, func(s scenarios.Setting) bool { return s.Name == recorded.ReadsAfterCalls })
+	readsBack := func(s scenarios.Setting) bool { return s.Name == recorded.ReadsAfterCalls }
+	c.Settings = slices.DeleteFunc(c.Settings, readsBack)
 	if _, id := result(string(c.Text())); id != scenarios.Clean {
 		t.Errorf("a printed case without the setting has the result %s", id)
 	}

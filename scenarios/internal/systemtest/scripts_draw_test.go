@@ -115,7 +115,8 @@ func drawSubject(t *rapid.T) subject {
 	}
 	for range choose(t, 0, 0, 1, 2) {
 		name, breaks := drawSetting(t, b.protocol)
-		if b.change(" --set "+name+"=true", func() *scenarios.Scenario { return b.scenario.WithSetting(name, "true") }) {
+		turnOn := func() *scenarios.Scenario { return b.scenario.WithSetting(name, "true") }
+		if b.change(" --set "+name+"=true", turnOn) {
 			b.isBroken = b.isBroken || breaks
 		}
 	}

@@ -59,8 +59,13 @@ func (k *RaftKV) judge(all []sim.Op, budget checker.Budget) []checker.Report {
 func (k *RaftKV) refusesStranger(op sim.Op) bool {
 	in, _ := op.Input.(*kvapi.Op)
 	out, _ := op.Output.(*kvapi.Output)
-	return in != nil && out != nil && in.Kind == kvapi.MemberAdd && out.Code == kvapi.ErrMemberNotFound &&
-		!slices.Contains(k.run.Servers, in.Node)
+	switch {
+	case in == nil || out == nil:
+		return false
+	case in.Kind == kvapi.MemberReplace:
+		return out.Code == kvapi.ErrMemberExist && !slices.Contains(k.run.Servers, in.Other)
+	}
+	return in.Kind == kvapi.MemberAdd && out.Code == kvapi.ErrMemberNotFound && !slices.Contains(k.run.Servers, in.Node)
 }
 
 // calmPeriod returns the last part of the run, in which leases must end on time. It begins once the current leader has

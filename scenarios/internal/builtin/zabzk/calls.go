@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 
 	"schism/scenarios/internal/calls"
@@ -31,11 +32,28 @@ func (dialect) Translate(op calls.Operation) (any, error) {
 		return requestFor("delete", pathOf(op.Key), "")
 	}
 
-	own, err := zkapi.ParseOp(op.WithLowerVerb())
+	own, err := parseOwn(op.WithLowerVerb())
 	if err != nil {
 		return nil, fmt.Errorf("%w (examples: put x 1, get x, get /x, delete x, create /x 1)", err)
 	}
 	return own, nil
+}
+
+// memberChange matches etcd's words for adding and removing a member.
+var memberChange = regexp.MustCompile(`^member-(?:add node (\w+)( learner)?|remove node (\w+))$`)
+
+// parseOwn reads an operation in ZooKeeper's words. It also takes a memberChange, so that one test runs on both stores.
+func parseOwn(text string) (zkapi.Op, error) {
+	switch m := memberChange.FindStringSubmatch(text); {
+	case m == nil:
+	case m[3] != "":
+		text = "reconfig leaving " + m[3]
+	case m[2] != "":
+		text = "reconfig joining " + m[1] + ":observer"
+	default:
+		text = "reconfig joining " + m[1]
+	}
+	return zkapi.ParseOp(text)
 }
 
 // requestFor returns the request with the given verb for a znode. value may be "".
@@ -120,7 +138,7 @@ func (d dialect) ReadsOf(op calls.Operation, request any) (reads []calls.Read, i
 
 // needs returns the checks that an operation needs, and that the workload of the scenario does not bring along.
 func (s *ZabSetup) needs(operation string) calls.Needs {
-	op, _ := zkapi.ParseOp(operation) // the lines of recipes and the common operations do not parse, and need nothing
+	op, _ := parseOwn(operation) // the lines of recipes and the common operations do not parse, and need nothing
 	switch {
 	case op.Kind == zkapi.Reconfig && s.ensemble.Voters == 0:
 		return calls.Members
