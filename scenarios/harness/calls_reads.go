@@ -76,7 +76,8 @@ func (h *host) noticeUnread(r *Report) {
 		return
 	}
 	// The final reads of a built-in workload cover all its keys, and its probes overwrite none of them.
-	if r.FinalReads > 0 && WorkloadOf(&h.y) != nil {
+	// A lock has no value to read.
+	if w := WorkloadOf(&h.y); w != nil && (r.FinalReads > 0 || w.Model == "mutex") {
 		return
 	}
 
@@ -96,7 +97,7 @@ func (h *host) noticeUnread(r *Report) {
 	default:
 		return
 	}
-	r.Notices = append(r.Notices, "written keys were not read "+when+", so a lost write can pass: "+reason)
+	r.Notices = append(r.Notices, "written keys were not read "+when+", "+calls.MayHideLoss+": "+reason)
 }
 
 // noticeOverwritten adds a notice to a passing run under System.Eventual if a probe has overwritten the key of a call.
@@ -110,8 +111,8 @@ func (h *host) noticeOverwritten(r *Report) {
 		isOfKey := func(o *calls.Order) bool { return o.Verb == calls.Put && o.Key == write.Key }
 		isProbe := op.Call >= h.healed && strings.HasPrefix(write.Value, "probe.")
 		if isProbe && slices.ContainsFunc(h.board.Orders, isOfKey) {
-			r.Notices = append(r.Notices, fmt.Sprintf("the probes have overwritten the key %q, so the loss of its "+
-				"earlier value can pass; let the calls write another key", write.Key))
+			r.Notices = append(r.Notices, fmt.Sprintf("the probes have overwritten the key %q, %s; let the calls "+
+				"write another key", write.Key, calls.MayHideLoss))
 			return
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // again without the observers, and keeps that violation. Observing never changes a run, so both have the same events
 // up to there. If no violation ends the first run, there is nothing to get past, and the second one has its observers.
 //
-// In both cases the second run ends as under Options.Outside, without waiting for equal logs, and so has the digest of
-// such a run. The first run has done that wait.
+// In both cases the second run ends as under Options.Outside, without waiting for equal logs. The first run has done
+// that wait. So the digest is that of a run under Outside, unless System.Pending depends on an observer.
 
 // isOutside reports whether the user has turned off the checks that look into the servers.
 func (s *Scenario) isOutside(o *Options) bool {

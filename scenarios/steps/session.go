@@ -3,6 +3,7 @@ package steps
 import (
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"schism/scenarios"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
+	"schism/scenarios/internal/calls"
 	"schism/scenarios/internal/testconfig"
 )
 
@@ -145,7 +147,8 @@ func (e *session) addValid(r *run, report *scenarios.Report) {
 	if e.valid == 0 {
 		e.checksOff = slices.Clone(report.ChecksOff)
 	}
-	e.checksOff = slices.DeleteFunc(e.checksOff, func(off string) bool { return !slices.Contains(report.ChecksOff, off) })
+	isOn := func(check string) bool { return !slices.Contains(report.ChecksOff, check) }
+	e.checksOff = slices.DeleteFunc(e.checksOff, isOn)
 
 	e.valid++
 	e.audits.Add(report.Audits)
@@ -154,7 +157,12 @@ func (e *session) addValid(r *run, report *scenarios.Report) {
 		e.notice("the system has no judge, so only the test has checked the answers")
 	}
 	for _, text := range report.Notices {
-		e.notice(text)
+		switch {
+		case !strings.Contains(text, calls.MayHideLoss):
+			e.notice(text)
+		case len(e.warnings) < maxNotices && !slices.Contains(e.warnings, text):
+			e.warnings = append(e.warnings, text)
+		}
 	}
 }
 

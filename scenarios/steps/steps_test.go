@@ -144,6 +144,15 @@ func TestNoticesOfIdleFaultsNeedNoFlag(t *testing.T) {
 	reject(t, output, "crash all")
 }
 
+func TestNoticeOfUnreadKeysNeedsNoFlag(t *testing.T) {
+	c := newChild(t, func() {
+		s := memoryStore(scenarios.KV(1), false)
+		s.System.SafetyOnly = true
+		steps.Run(t, s, func(_ *testing.T, c *steps.Cluster) { c.Must(c.Put("x", "1")) }, fewSeeds)
+	})
+	expect(t, c.passes(), "a lost write can pass: System.SafetyOnly")
+}
+
 func TestFailedAssertionNamesItsIdleFaults(t *testing.T) {
 	r := record(t, store, func(_ testing.TB, c *steps.Cluster) {
 		c.Put("x", "1")
