@@ -33,13 +33,16 @@ type liveRun struct {
 	runner *Runner
 	script experiment.Script
 	// latest has the last event that the observers have seen.
-	latest digestProbe
+	latest   digestProbe
+	lookouts lookouts
 	// violation is the one that has ended the run, or nil.
 	violation error
 	// now is the time that the run has reached. No event before it is left.
 	now sim.Time
 	// stretchBegin is the time at which the world was last allowed further events.
 	stretchBegin sim.Time
+	// hurriesUntil is the end of the time in which lines do not wait for a whole millisecond; see Hurry.
+	hurriesUntil sim.Time
 }
 
 // StartLive starts a run of s without faults and operations. The caller must close it. It is a method of the host so
@@ -77,7 +80,10 @@ func (l *liveRun) boot() error {
 		return err
 	}
 
-	l.latest = digestProbe{until: math.MaxUint64}
+	if l.lookouts.versions == nil {
+		l.lookouts.versions = make([]uint64, len(r.servers))
+	}
+	l.latest = digestProbe{until: math.MaxUint64, next: &l.lookouts}
 	r.start(chooser, l.open.Schedule, &Options{Watch: &l.latest})
 	r.origin.options.Watch = nil // a rerun must not move it
 	if r.Scenario.System.isWholeProgram() {
@@ -199,15 +205,15 @@ func (l *liveRun) Parse(text string) (nemesis.Entry, error) {
 	return line, nil
 }
 
-// Add appends a line to the script, and lets it happen at about the next whole millisecond. Each line has an instant of
-// its own.
+// Add appends a line to the script, and lets it happen at about the next whole millisecond, or at once after Hurry.
+// Each line has an instant of its own.
 func (l *liveRun) Add(e nemesis.Entry) error {
 	begin := l.base.faultsBegin()
 	if l.now.Sub(0)+(experiment.Script{e}).End()+time.Second > experiment.MaxLength {
 		return experiment.ErrTooLong
 	}
 	needsForesight := l.needsForesight(e)
-	for at := sim.Time((l.now.Sub(0) + time.Millisecond).Truncate(time.Millisecond)); ; at = at.Add(time.Microsecond) {
+	for at, retry := l.nextInstant(); ; at = at.Add(retry) {
 		if err := l.Advance(at, nil); err != nil {
 			return err
 		}
@@ -255,10 +261,7 @@ func (l *liveRun) repeatPast() error {
 
 	for shifts := 0; ; shifts++ {
 		l.Close()
-		if err := l.boot(); err != nil {
-			return err
-		}
-		if err := l.Advance(now, nil); err != nil {
+		if err := l.bootAndReach(now); err != nil {
 			return err
 		}
 
@@ -271,6 +274,16 @@ func (l *liveRun) repeatPast() error {
 		}
 		line.Do = postponed(line.Do, time.Nanosecond)
 	}
+}
+
+// bootAndReach makes a new world, and runs it until the given time without showing it to the test.
+func (l *liveRun) bootAndReach(now sim.Time) error {
+	l.lookouts.isMuted = true
+	defer func() { l.lookouts.isMuted = false }()
+	if err := l.boot(); err != nil {
+		return err
+	}
+	return l.Advance(now, nil)
 }
 
 // Effects returns the effect of each fault in a run of Judge with Options.Coverage or Options.Story.
@@ -314,6 +327,8 @@ func (l *liveRun) Judge(o Options) (*Case, *Report, error) {
 type digestProbe struct {
 	until, event uint64
 	digest       sim.Digest
+	// next, if not nil, sees each step after the probe. A run has room for only one observer in Options.Watch.
+	next sim.Observer
 }
 
 // Observe implements [sim.Observer].
@@ -322,7 +337,10 @@ func (p *digestProbe) Observe(v sim.View, s *sim.StepInfo) error {
 		p.event = s.Seq
 		p.digest = v.Digest()
 	}
-	return nil
+	if p.next == nil {
+		return nil
+	}
+	return p.next.Observe(v, s)
 }
 
 // SeesDependencies makes the world show the events of dependencies too.

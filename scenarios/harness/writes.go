@@ -97,10 +97,7 @@ const logWindow = 32
 
 // watchCopies counts the servers that have the entry of an open write, after a step in which a server has written.
 func (c *narrator) watchCopies(s *sim.StepInfo) {
-	wrote := slices.ContainsFunc(s.Effects, func(f sim.Effect) bool {
-		return f.Kind == sim.EffectAppend || f.Kind == sim.EffectReplace || f.Kind == sim.EffectTruncate
-	})
-	if !wrote || len(c.ops.open) == 0 || s.Machine == nil {
+	if !slices.ContainsFunc(s.Effects, isDiskWrite) || len(c.ops.open) == 0 || s.Machine == nil {
 		return
 	}
 	log, ok := c.ops.replica(s.Machine).(checker.Described)

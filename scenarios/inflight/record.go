@@ -99,10 +99,14 @@ func (s *slot) set(e *entry) {
 
 // Do calls run, and records meanwhile that r is in flight. Any number of runs can be in flight at once. Nothing is
 // recorded unless the process is watched or supervised.
-func Do(r Run, run func()) {
+func Do(r Run, run func()) { DoForTest(r, run, func() bool { return false }) }
+
+// DoForTest is [Do] for a run that calls functions of a test. Such a function may end the run with t.Fatal, and the
+// test then reports that itself. If run does not return, hasTestEndedIt says whether that is the reason.
+func DoForTest(r Run, run func(), hasTestEndedIt func() bool) {
 	s, returned := begin(r), false
 	if s != nil {
-		defer func() { s.end(returned) }()
+		defer func() { s.end(returned || hasTestEndedIt()) }()
 	}
 	run()
 	returned = true

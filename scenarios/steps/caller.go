@@ -20,6 +20,11 @@ import (
 // It panics in a goroutine that the test has started itself, or beside another step. Failing the test would not do:
 // rapid cannot end another goroutine, and the test may be waiting for this one.
 func (r *run) enter() (leave func()) {
+	if r.looking != notLooking {
+		r.t.Helper()
+		r.t.Fatalf("%s must take no step; to wait for an answer, use Want, or a loop with Sleep", r.looking)
+	}
+
 	origin := goroutineOrigin()
 	isSubtest := strings.HasPrefix(origin, "testing.")
 	isTask := strings.Contains(origin, "/steps.(*run).spawn")
@@ -87,14 +92,14 @@ func (r *run) poll() {
 	p.at = r.live.Now()
 }
 
-// pollClock ends the test in a loop such as "for c.Now() < end {}". Reading the clock must not move it.
-func (r *run) pollClock() {
-	const maxReads = 100 * maxPolls
-	if r.clockReads.add(r.live.Now()) > maxReads {
-		r.t.Helper()
-		r.t.Fatal("this loop would never end, since virtual time passes only within a step; use Sleep")
-	}
+// isInEndlessLoop counts a look at the cluster, and detects a loop such as "for c.Now() < end {}". Looking must not
+// move the clock.
+func (r *run) isInEndlessLoop() bool {
+	const maxLooks = 100 * maxPolls
+	return r.looks.add(r.live.Now()) > maxLooks
 }
+
+const endlessLoop = "this loop would never end, since virtual time passes only within a step; use Sleep or Until"
 
 // blockedAfter is the real time without a step after which a test with tasks is probably blocked.
 var blockedAfter = 5 * time.Second

@@ -171,23 +171,28 @@ func (c *Cluster) Sleep(d time.Duration) {
 
 // Now returns the virtual time since the start of the run.
 func (c *Cluster) Now() time.Duration {
-	c.run.t.Helper()
-	c.run.pollClock()
+	if c.run.isInEndlessLoop() {
+		c.run.t.Helper()
+		c.run.t.Fatal(endlessLoop)
+	}
 	return c.run.live.Now().Sub(0)
 }
 
 // Leader waits until a server leads and can reach a quorum, and returns it. So after a partition, it returns the leader
 // of the majority, and not one that is cut off. It returns 0 if there is none within 30 s.
 //
-// Leader counts the quorum itself, so it cannot show that a minority has elected a leader; test that with a write. If
+// Leader counts the quorum itself, so it cannot show that a minority has elected a leader; [Cluster.Leads] can. If
 // there is a leader, it takes no time, except in a loop that has called it 10,000 times at one instant.
 func (c *Cluster) Leader() sim.NodeID {
-	c.run.t.Helper()
-	defer c.run.enter()()
-	if !c.run.showsLeaders {
-		c.run.t.Fatal("the servers do not show their leader: a machine must implement sim.Leader, and a program " +
-			"needs Log.Leads and Log.Follows")
+	if c.run.looking == inCondition && c.run.showsLeaders {
+		return c.run.leaderInCondition()
 	}
+
+	c.run.t.Helper()
+	if !c.run.showsLeaders {
+		c.run.t.Fatal(noLeaders)
+	}
+	defer c.run.enter()()
 	c.run.poll()
 	return c.run.awaitLeader(patience)
 }

@@ -20,6 +20,17 @@
 //
 // [Start] runs one seed, [Run] runs many, and [Check] lets rapid draw the steps.
 //
+// # Looking at the servers
+//
+// [Cluster.State] returns the term, the log and the commit position of a server, [Cluster.Leads] its claim to lead, and
+// [Cluster.OnMessage] shows the messages. [Cluster.Until] waits for a condition on these:
+//
+//	old := c.Leader()
+//	c.Fault("isolate leader")
+//	c.Until(func() bool { return !c.State(old).Leads })
+//
+// The folder scenarios/examples/classics has the classic tests of consensus in this form.
+//
 // # The checks
 //
 // A broken invariant fails the test at its step. After the last step, all nodes recover, and the run gets all further

@@ -56,6 +56,31 @@ func TestSameStepsOnAProgram(t *testing.T) {
 	expect(t, r.log, `gives up "put x 1" after "503`)
 }
 
+func TestProgramShowsOnlyItsClaimToLead(t *testing.T) {
+	s := calmOf(t, "raft", raftProgram())
+	steps.Run(t, s, func(t *testing.T, c *steps.Cluster) {
+		old := c.Leader()
+		pieces := 0
+		c.OnMessage(func(from, _ sim.NodeID, _ sim.Message) {
+			if from == old {
+				pieces++
+			}
+		})
+		c.Until(func() bool { return pieces >= 10 })
+
+		c.Fault("isolate leader")
+		c.Until(func() bool { return c.Leader() != old })
+		if !c.Leads(old) || !c.Leads(c.Leader()) {
+			t.Error("the old and the new leader should both claim to lead")
+		}
+		c.Fault("heal")
+		c.Until(func() bool { return !c.Leads(old) })
+	}, fewSeeds)
+
+	r := record(t, s, func(_ testing.TB, c *steps.Cluster) { c.State(c.Leader()) })
+	expect(t, r.log, "shows no log.*use Leads")
+}
+
 func TestClientFindsALeaderThatNoLogShows(t *testing.T) {
 	cluster := raftProgram()
 	cluster.Server.Log = programs.Log{}

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"schism/checker"
 	"schism/nemesis"
 	"schism/scenarios/harness"
 	"schism/scenarios/inflight"
@@ -25,6 +26,10 @@ type live interface {
 	View() sim.View
 	Board() *calls.Board
 	Leader() sim.NodeID
+	Replica(sim.NodeID) checker.Replica
+	LogVersion(sim.NodeID) uint64
+	OnMessage(func(from, to sim.NodeID, m sim.Message))
+	Hurry()
 	Parse(text string) (nemesis.Entry, error)
 	Add(nemesis.Entry) error
 	Advance(end sim.Time, isDone func() bool) error
@@ -39,8 +44,14 @@ type run struct {
 	live live
 	// flight has the seed, and describes the run to the watcher, which reports a machine that ends the process.
 	flight inflight.Run
-	// showsLeaders is set if the servers implement sim.Leader.
-	showsLeaders bool
+	// showsLeaders is set if the servers implement sim.Leader, and showsLogs if they have a checker.Replica.
+	showsLeaders, showsLogs bool
+	// logs has an element for each server.
+	logs []logCopy
+	// looking is set while a function of the test runs within a step. lacksLeader is set while Leader ends a
+	// condition. isAsking and isTorn stay set if a condition, or a function of OnMessage, has not returned.
+	looking                       lookout
+	lacksLeader, isAsking, isTorn bool
 	// abandon ends the steps after a violation, and does not return. If endsAtLimit is set, it also ends them at the
 	// limit of virtual time, and isCut records that.
 	abandon            func()
@@ -56,10 +67,10 @@ type run struct {
 	agenda  agenda
 
 	// The remaining fields detect the mistakes in caller.go.
-	origin            string
-	isStepping        atomic.Bool
-	polls, clockReads polls
-	blocked           *time.Timer
+	origin       string
+	isStepping   atomic.Bool
+	polls, looks polls
+	blocked      *time.Timer
 }
 
 // startUp lets the servers form a cluster, and elect a leader if they show one.
@@ -72,6 +83,8 @@ func (r *run) startUp(s *harness.Scenario) {
 		_, ok := v.Machine(n).(sim.Leader)
 		return ok
 	})
+	r.showsLogs = slices.ContainsFunc(v.Servers(), func(n sim.NodeID) bool { return r.live.Replica(n) != nil })
+	r.logs = make([]logCopy, len(v.Servers()))
 	r.awaitLeader(firstElection)
 }
 
@@ -143,7 +156,7 @@ func (r *run) simulate(advance func() error) {
 
 	var err error
 	r.unwatchTasks()
-	inflight.Do(r.flight, func() { err = advance() })
+	inflight.DoForTest(r.flight, func() { err = advance() }, func() bool { return r.isTorn || r.isAsking })
 	r.watchTasks()
 
 	r.isCut = r.isCut || r.endsAtLimit && errors.Is(err, experiment.ErrTooLong)
@@ -159,6 +172,8 @@ func (r *run) simulate(advance func() error) {
 func (r *run) checkOpen() {
 	r.t.Helper()
 	switch {
+	case !r.isClosed && r.isTorn:
+		r.t.Fatal("no step can follow a function of OnMessage that has ended the test")
 	case !r.isClosed:
 	case r.current != nil:
 		runtime.Goexit()

@@ -1,0 +1,184 @@
+package steps
+
+import (
+	"slices"
+
+	"schism/sim"
+)
+
+// This file lets a test look at the servers and their messages. Looking takes no time, and changes no run.
+//
+// A condition calls these methods after each event, so they call t.Helper, which is slow, only when they fail.
+
+// State returns a copy of a server's state: its claim to lead, its term, its log and its positions in the log.
+//
+// The server must implement [checker.Replica], or the system must set Replica, as the built-in Raft and ZAB do.
+// Otherwise State ends the test.
+func (c *Cluster) State(server sim.NodeID) State {
+	r := c.run
+	if !r.mayLookAt(server) {
+		r.t.Helper()
+		r.refuseLook(server)
+	}
+
+	replica := r.live.Replica(server)
+	if replica == nil && (!r.showsLogs || r.live.View().Up(server)) {
+		r.t.Helper()
+		r.t.Fatalf("%v shows no log: a machine must implement checker.Replica, or its system must set Replica; for "+
+			"a whole program, use Leads", server)
+	}
+	if replica == nil {
+		return State{}
+	}
+	return r.logs[server.Number()-1].stateOf(replica, r.live.LogVersion(server))
+}
+
+// Leads reports whether a server is running and claims to lead. Unlike [Cluster.Leader], it neither waits nor asks for
+// a quorum, so several servers may lead at once. It also works for whole programs, by their log lines.
+func (c *Cluster) Leads(server sim.NodeID) bool {
+	r := c.run
+	if !r.mayLookAt(server) {
+		r.t.Helper()
+		r.refuseLook(server)
+	}
+	if !r.showsLeaders {
+		r.t.Helper()
+		r.t.Fatal(noLeaders)
+	}
+
+	m, isUp := r.live.View().Machine(server).(sim.Leader)
+	if !isUp {
+		return false
+	}
+	_, leads := m.Reign()
+	return leads
+}
+
+const noLeaders = "the servers do not show their leader: a machine must implement sim.Leader, and a program needs " +
+	"Log.Leads and Log.Follows"
+
+// Until lets time pass until a condition holds. It ends the test if that takes more than 30 s.
+//
+//	c.Until(func() bool { return !c.Leads(old) })
+//
+// Until asks the condition after each event. The other events of that instant still happen, but the faults that follow
+// strike before any later message arrives.
+//
+// The condition may call State, Leads, Now and Servers, and takes no step. It may also call Leader, and then does not
+// hold while there is no leader.
+func (c *Cluster) Until(holds func() bool) {
+	r := c.run
+	r.t.Helper()
+	defer r.enter()()
+
+	hasHeld := false
+	isMet := func() bool {
+		if !hasHeld && r.ask(holds) {
+			hasHeld = true
+			r.live.Hurry()
+		}
+		return hasHeld
+	}
+	r.await(condition{deadline: r.after(patience), isMet: isMet})
+	if !isMet() {
+		r.t.Fatalf("the condition has not held within %v%s", patience, r.describeServers())
+	}
+	r.sleep(1) // the rest of the instant
+}
+
+// OnMessage calls f for each further message that a server or a client receives, just after the receiver has handled
+// it. Kind names a message, such as "AppendEntries". Its type has the details, such as the events of a watch:
+//
+//	c.OnMessage(func(from, to sim.NodeID, m sim.Message) {
+//		if w, ok := m.(*kvapi.WatchResponse); ok {
+//			events = append(events, w.Events...)
+//		}
+//	})
+//
+// f may look at the cluster as the condition of [Cluster.Until] may, but must not call Leader. It must not change m, or
+// keep it: the simulation uses its memory again. The messages of whole programs are pieces of their byte streams.
+func (c *Cluster) OnMessage(f func(from, to sim.NodeID, m sim.Message)) {
+	r := c.run
+	r.t.Helper()
+	defer r.enter()()
+	r.checkOpen()
+
+	r.live.OnMessage(func(from, to sim.NodeID, m sim.Message) {
+		// If f does not return, as after t.Fatal, the world is left in the middle of an event.
+		r.looking = inCallback
+		r.isTorn = true
+		defer func() { r.looking = notLooking }()
+		f(from, to, m)
+		r.isTorn = false
+	})
+}
+
+// lookout names the function of the test that is running within a step.
+type lookout string
+
+const (
+	notLooking  lookout = ""
+	inCondition lookout = "the condition of Until"
+	inCallback  lookout = "the function of OnMessage"
+)
+
+// noLeaderYet is the value of the panic with which Leader ends a condition.
+type noLeaderYet struct{}
+
+// ask returns the value of a condition.
+func (r *run) ask(holds func() bool) bool {
+	r.looking = inCondition
+	r.isAsking = true
+	defer func() {
+		r.looking = notLooking
+		if r.lacksLeader { // any other panic must pass untouched, since rapid tells failures apart by their stacks
+			r.lacksLeader = false
+			r.isAsking = false
+			_ = recover()
+		}
+	}()
+	isMet := holds()
+	r.isAsking = false
+	return isMet
+}
+
+// leaderInCondition is Leader in a condition, which cannot wait.
+func (r *run) leaderInCondition() sim.NodeID {
+	leader := r.live.Leader()
+	if leader == 0 {
+		r.lacksLeader = true
+		panic(noLeaderYet{})
+	}
+	return leader
+}
+
+// mayLookAt reports whether the test can look at a server now. If not, refuseLook ends the test with the reason.
+func (r *run) mayLookAt(server sim.NodeID) bool {
+	return !r.isClosed && slices.Contains(r.live.View().Servers(), server) && !r.isInEndlessLoop()
+}
+
+func (r *run) refuseLook(server sim.NodeID) {
+	r.t.Helper()
+	switch servers := r.live.View().Servers(); {
+	case r.isClosed:
+		r.checkOpen()
+	case server == 0:
+		r.t.Fatal("there is no server to look at; Leader returns 0 if no server leads a quorum")
+	case !slices.Contains(servers, server):
+		r.t.Fatalf("%v is none of the servers %v", server, servers)
+	}
+	r.t.Fatal(endlessLoop)
+}
+
+// describeServers returns a line for the state of each server, each after a newline, or "" if they show no logs.
+func (r *run) describeServers() (text string) {
+	for _, n := range r.live.View().Servers() {
+		switch replica := r.live.Replica(n); {
+		case replica != nil:
+			text += "\n" + n.String() + ": " + r.logs[n.Number()-1].stateOf(replica, r.live.LogVersion(n)).String()
+		case r.showsLogs && !r.live.View().Up(n):
+			text += "\n" + n.String() + ": " + State{}.String()
+		}
+	}
+	return text
+}
