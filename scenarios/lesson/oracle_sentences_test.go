@@ -166,7 +166,7 @@ func (o *oracle) aboutClients(c claim) bool {
 	case c.has("color is not blue"):
 		return o.returned(numbers(c.beat)[1], func(p op) bool { return !strings.HasPrefix(p.Answer, "then") })
 	case c.has("no key to delete"):
-		return o.returned(numbers(c.beat)[1], func(p op) bool { return strings.HasPrefix(p.Answer, "ok") })
+		return o.returned(numbers(c.beat)[1], func(p op) bool { return strings.HasPrefix(p.Answer, "0 deleted") })
 	case c.has(" refuses c"):
 		return o.returned(n[1], func(p op) bool { return refusal.MatchString(p.Answer) })
 	case c.has("no result"), c.has("without a result"):
