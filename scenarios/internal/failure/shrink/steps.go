@@ -115,7 +115,14 @@ func (s *Shrinking) changed(f func(c *harness.Case)) *harness.Case {
 	if hasFaults && (!s.endsAtViolation() || s.again && caseedit.Recovers(s.original)) {
 		c.Recover()
 	}
-	if len(c.Schedule) > len(s.Best.Schedule) || lacksTurn(&c) || !s.viable(&c) {
+
+	most := len(s.Best.Schedule)
+	// A run that ends at HealAt, as on the teaching page, needs no recovery. Without room for the one that was just
+	// added, no try could keep all its faults.
+	if c.Scenario.Whole && c.Scenario.Settle == 0 && !caseedit.Recovers(s.Best) {
+		most++
+	}
+	if len(c.Schedule) > most || lacksTurn(&c) || !s.viable(&c) {
 		return nil
 	}
 	return &c
