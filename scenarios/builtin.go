@@ -43,7 +43,7 @@ func isBuiltIn(s *Scenario) bool { return s.System.Protocol.Deployment.IsBuiltIn
 
 // ParseCase reads a case of a scenario in [All] from the text that Case.Text writes. The text may be edited by hand.
 // The operations of the workload are read when the case is run, since only the system can parse them.
-func ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, Find) }
+func ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, Table(All).findSaved) }
 
 // Find returns the scenario in [All] with the given name. The error suggests similar names.
 //

@@ -50,7 +50,7 @@ func (k *CorpusCase) Open() bool {
 
 // ReadCorpus reads all cases in a directory, in the order of their names. If there is no such directory, it returns
 // no cases and no error.
-func ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, Find) }
+func ReadCorpus(dir string) ([]CorpusCase, error) { return readCorpus(dir, Table(All).findSaved) }
 
 // readCorpus is ReadCorpus with a function that returns the scenario of a name.
 func readCorpus(dir string, find func(name string) (*Scenario, error)) ([]CorpusCase, error) {
@@ -74,7 +74,7 @@ func readCorpus(dir string, find func(name string) (*Scenario, error)) ([]Corpus
 func CaseFiles(dir string) ([]string, error) { return casefiles.List(dir) }
 
 // ReadCase reads the case in the file with the given name.
-func ReadCase(name string) (*Case, error) { return readCase(name, Find) }
+func ReadCase(name string) (*Case, error) { return readCase(name, Table(All).findSaved) }
 
 // readCase is ReadCase with a function that returns the scenario of a name.
 func readCase(name string, find func(name string) (*Scenario, error)) (*Case, error) {

@@ -102,12 +102,12 @@ func unknownScenario(name, advice string) error {
 // file is of another table, and similar names would mislead.
 func (t Table) findOfCase(name string) (*Scenario, error) {
 	s, err := t.findWithProperty(name)
-	if missingProperty(err) != "" {
-		return nil, err
+	if _, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err); !isUnknown || missingProperty(err) != "" {
+		return s, err
 	}
 	system, _, _ := strings.Cut(name, "/")
 	ofSystem := func(s *Scenario) bool { return strings.HasPrefix(s.Name, system+"/") }
-	if err != nil && t.BuiltIn() && !slices.ContainsFunc(t, ofSystem) {
+	if t.BuiltIn() && !slices.ContainsFunc(t, ofSystem) {
 		err = unknownScenario(name, ": it is not built in; use schism in the project whose test TestSchism has it, "+
 			"or SCHISM_CASE=FILE go test")
 	}
@@ -117,7 +117,7 @@ func (t Table) findOfCase(name string) (*Scenario, error) {
 // findWithProperty is Find with a better error for the case of a property. A test usually adds its property to a
 // scenario by itself, so that no table has the scenario of its cases.
 func (t Table) findWithProperty(name string) (*Scenario, error) {
-	s, err := t.Find(name)
+	s, err := t.findSaved(name)
 	if err == nil {
 		return s, nil
 	}
@@ -158,7 +158,7 @@ func (t Table) Comparisons() []Comparison {
 // ParseCase reads the text of a case of a scenario of t.
 func (t Table) ParseCase(data []byte) (*Case, error) { return harness.ParseCase(data, t.findOfCase) }
 
-// ReadCase reads the case in a file. Its scenario must be one of t.
+// ReadCase reads the case in a file. Its scenario must be one of t, or of the teaching page.
 func (t Table) ReadCase(name string) (*Case, error) { return readCase(name, t.findOfCase) }
 
 // ReadCorpus reads all cases in a directory, in the order of their names. A missing directory has no cases.

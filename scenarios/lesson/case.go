@@ -10,6 +10,7 @@ import (
 	"schism/scenarios/harness"
 	"schism/scenarios/internal/builtin/raftkv"
 	"schism/scenarios/internal/builtin/zabzk"
+	"schism/scenarios/internal/pagename"
 	"schism/scenarios/lesson/internal/cluster"
 	"schism/scenarios/recording"
 	"schism/sim"
@@ -31,13 +32,18 @@ func (x *Experiment) breaks() bool {
 	return slices.ContainsFunc(switches, func(s Switch) bool { return s.Breaks && slices.Contains(x.Switches, s.Name) })
 }
 
-// Case returns the experiment as a case.
+// Case returns the experiment as a case. Its run continues after a broken invariant, as on the page, and reports it.
+// The text of the case records the whole experiment, and scenarios.ParseCase reads it.
 func (x *Experiment) Case() (*harness.Case, error) {
 	c, err := x.cluster()
 	if err != nil {
 		return nil, err
 	}
-	s := harness.Scenario{Name: "page/" + x.Protocol, Doc: "The cluster of the teaching page", Servers: c.Servers,
+
+	// Switches commute, so the name lists each once, in a fixed order.
+	name := pagename.Name{Protocol: x.Protocol, Classroom: x.Classroom, Clients: len(x.Work), Seconds: x.Seconds,
+		Switches: slices.Compact(slices.Sorted(slices.Values(x.Switches)))}
+	s := harness.Scenario{Name: name.String(), Doc: "The cluster of the teaching page", Servers: c.Servers,
 		Clients: c.Clients(), HealAt: c.Length, Whole: true, Network: c.Network(), Disk: cluster.Disk}
 	return &harness.Case{Scenario: s.WithSystem(systemOf(c)), Seed: c.Seed, Servers: c.Servers, Network: s.Network,
 		Disk: s.Disk, Schedule: c.Schedule, Workload: slices.Clone(x.Work)}, nil
@@ -45,17 +51,25 @@ func (x *Experiment) Case() (*harness.Case, error) {
 
 // systemOf returns the built-in system of a cluster's protocol, with the clients of the page.
 func systemOf(c *cluster.Cluster) harness.System {
-	y := raftkv.NewRaftKV(raftkv.RaftSetup{MayStop: true, Tune: c.TuneRaft,
-		Decorate: func(s *kvserver.Server) raftkv.RaftDecorator { return c.Decorate(s) }})
-	if c.ZAB {
-		y = zabzk.NewZabZK(zabzk.ZabSetup{MayStop: true, Tune: c.TuneZAB})
-	}
+	y := storeOf(c)
 	y.HarmOnly = true // a switch breaks a rule on purpose
+	y.Outside = true  // with PastViolations, the run continues after a broken invariant, and reports it
+	y.Protocol.Deployment.PastViolations = true
+	y.Protocol.Deployment.IsBuiltIn = true
+	y.Sizes = nil // a case may have any number of servers that the page offers
+	for n := range maxServers {
+		y.Sizes = append(y.Sizes, n+1)
+	}
 	y.Protocol.Provocations = append(slices.Clip(y.Protocol.Provocations),
 		harness.Provocation{Name: cluster.Timeout, Message: cluster.Expire})
-	setup := y.Setup
 	y.Setup = func(r *harness.Run) harness.System {
-		parts := setup(r)
+		// The number of servers is that of the case, which may have been read from a file or shrunk.
+		sized := *c
+		sized.Servers = len(r.Servers)
+		parts := storeOf(&sized).Setup(r)
+
+		// An experiment ends at a fixed time, often with a cut in place or a server down, so no recovery is owed.
+		parts.SafetyOnly = true
 		parts.Service = harness.Clients[cluster.Line, any, any]{
 			Draw:  func(none []cluster.Line, _ sim.Chooser, _ sim.NodeID) []cluster.Line { return none },
 			Parse: cluster.ParseLine, Retry: 500 * time.Millisecond,
@@ -67,6 +81,15 @@ func systemOf(c *cluster.Cluster) harness.System {
 		return parts
 	}
 	return y
+}
+
+// storeOf returns the built-in system of a cluster's protocol.
+func storeOf(c *cluster.Cluster) harness.System {
+	if c.ZAB {
+		return zabzk.NewZabZK(zabzk.ZabSetup{MayStop: true, Tune: c.TuneZAB})
+	}
+	return raftkv.NewRaftKV(raftkv.RaftSetup{MayStop: true, Tune: c.TuneRaft,
+		Decorate: func(s *kvserver.Server) raftkv.RaftDecorator { return c.Decorate(s) }})
 }
 
 // Grade decides whether the run of x solves the challenge. It repeats the run, and does not need the recording.

@@ -56,17 +56,25 @@ type step struct {
 // films runs the experiment of a step with each of its protocols.
 func (s *step) films() ([]*film.Film, error) {
 	var films []*film.Film
-	for _, protocol := range []string{"raft", "zab"} {
-		if x := s.Run; x.Protocol == protocol || x.Protocol == "both" {
-			x.Protocol = protocol
-			f, err := x.film()
-			if err != nil {
-				return nil, err
-			}
-			films = append(films, f)
+	for _, x := range s.Run.byProtocol() {
+		f, err := x.film()
+		if err != nil {
+			return nil, err
 		}
+		films = append(films, f)
 	}
 	return films, nil
+}
+
+// byProtocol returns x, or a copy for each protocol if that of x is "both".
+func (x Experiment) byProtocol() []Experiment {
+	if x.Protocol != "both" {
+		return []Experiment{x}
+	}
+	all := []Experiment{x, x}
+	all[0].Protocol = "raft"
+	all[1].Protocol = "zab"
+	return all
 }
 
 // chapters returns the chapters, with the run and the time of each step.

@@ -57,8 +57,7 @@ func checkPlay(t *testing.T, name string, x Experiment) (*film.Film, int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A fast clock breaks lease reads, and the harness ends the run there.
-	if r.Digest != f.Digest && (len(r.Found) == 0 || !slices.Contains(x.Switches, "lease-reads")) {
+	if r.Digest != f.Digest {
 		t.Errorf("play %s: the harness has another run: %v", name, r.Found)
 		return f, 0
 	}

@@ -1,0 +1,75 @@
+package lesson_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"schism/scenarios"
+	"schism/scenarios/lesson"
+)
+
+// TestSavedCaseHasTheWholeExperiment reads each case with a table that has no scenarios. The plays leave servers down
+// and links cut, which is no violation.
+func TestSavedCaseHasTheWholeExperiment(t *testing.T) {
+	for seed := range uint64(24) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			x, digest, isCorrect := lesson.RandomPlay(t, seed)
+			c, err := x.Case()
+			if err != nil {
+				t.Fatal(err)
+			}
+			saved, err := scenarios.Table{}.ParseCase(c.Text())
+			if err == nil {
+				err = saved.Settle()
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if saved.Digest.String() != digest {
+				t.Errorf("got the digest %s, and the page has %s:\n%s", saved.Digest, digest, c.Text())
+			}
+			if isCorrect && saved.Expect != scenarios.Clean {
+				t.Errorf("a correct protocol has the violation %s:\n%s", saved.Expect, c.Text())
+			}
+		})
+	}
+}
+
+// TestNameOfASavedScenarioKeepsItsMeaning has a case as a file records it, with the digest of a released link.
+func TestNameOfASavedScenarioKeepsItsMeaning(t *testing.T) {
+	const text = `-- case --
+schema 2
+scenario page/raft/v1/3-clients/7s/half-is-enough
+seed 1
+servers 4
+probe false
+setting faults.as-written false
+-- workload --
+c1 1s put z 1.1
+c1 1283ms put z 1.2
+c2 1s put y 2.1
+c2 1378ms put x 2.2
+-- schedule --
+2.000001s split {n4 c1 c3} | {n1 n2 n3 c2}
+2.000002s split {n1 n4 c1 c3} | {n2 n3 c2}
+2.000002s mend {n4 c1 c3} -> {n1}
+2.000002s mend {n1} -> {n4 c1 c3}
+`
+	file := filepath.Join(t.TempDir(), "split.txtar")
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	c, err := scenarios.ReadCase(file)
+	if err == nil {
+		err = c.Settle()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := c.Digest.String(), "58980c99b8a5554e"; got != want {
+		t.Errorf("got the digest %s, want %s", got, want)
+	}
+}
