@@ -20,11 +20,40 @@ import (
 // caseExtension ends the names of the files of cases.
 const caseExtension = ".txtar"
 
-// namesCase reports whether an argument names the file of a case, and not a scenario.
-func namesCase(arg string) bool { return strings.EqualFold(filepath.Ext(arg), caseExtension) }
+// namesCase reports whether an argument names the file of a case, and not a scenario or a link.
+func namesCase(arg string) bool { return hasCaseExtension(arg) && !namesLink(arg) }
 
-// caseOf returns the case in the file arg, or the run of the scenario arg with the given seed as a case.
+func hasCaseExtension(name string) bool { return strings.EqualFold(filepath.Ext(name), caseExtension) }
+
+// casesOf is caseOf for a subcommand that also takes a link with two runs.
+func (p *program) casesOf(c *cobra.Command, arg string, seed uint64) ([]*scenarios.Case, error) {
+	if !namesLink(arg) {
+		kept, err := p.caseOf(c, arg, seed)
+		return []*scenarios.Case{kept}, err
+	}
+
+	all, err := p.linkedCases(c, arg)
+	for _, linked := range all {
+		if err := linked.Settle(); err != nil {
+			return nil, err
+		}
+	}
+	return all, err
+}
+
+// caseOf returns the case in the file arg, or else the run of the link arg, or that of the scenario arg with the given
+// seed, as a case.
 func (p *program) caseOf(c *cobra.Command, arg string, seed uint64) (*scenarios.Case, error) {
+	if namesLink(arg) {
+		all, err := p.casesOf(c, arg, seed)
+		switch {
+		case err != nil:
+			return nil, err
+		case len(all) > 1:
+			return nil, errTwoRuns("save them as case files, and name one")
+		}
+		return all[0], nil
+	}
 	if namesCase(arg) {
 		if c.Flags().Changed("seed") {
 			return nil, errors.New("a case file has its own seed: leave out --seed")
@@ -56,6 +85,8 @@ func (p *program) lookUp(name string) (*scenarios.Scenario, error) {
 	}
 	file, missing := os.Stat(name)
 	switch {
+	case namesLink(name):
+		return nil, errLinkNotTaken
 	case namesCase(name):
 		return nil, fmt.Errorf("%s is a case file: run, replay, save, shrink and explain take it; to try its "+
 			"faults with many seeds, use hunt SCENARIO --faults TEXT", name)

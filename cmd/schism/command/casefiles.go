@@ -58,6 +58,9 @@ const inSubdirectory = "it is in a subdirectory"
 func caseFiles(args []string) ([]string, error) {
 	var all []string
 	for _, arg := range args {
+		if namesLink(arg) {
+			return nil, errLinkNotTaken
+		}
 		if !isDir(arg) {
 			if !namesCase(arg) {
 				return nil, fmt.Errorf("%s: want a directory, or a name that ends in %s", arg, caseExtension)

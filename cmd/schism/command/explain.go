@@ -21,7 +21,7 @@ func (p *program) newExplain() *cobra.Command {
 	var shrink bool
 	var o scenarios.ExplainOptions
 	c := &cobra.Command{
-		Use:   "explain SCENARIO --seed N | FILE | VIOLATION",
+		Use:   "explain SCENARIO --seed N | FILE | LINK | VIOLATION",
 		Short: "Show the causes of a violation, and when it became inevitable",
 		Long: "Explain prints three things about a failing run:\n" +
 			"- the events that led to the violation, with the reason of each decision\n" +
@@ -40,7 +40,7 @@ func (p *program) newExplain() *cobra.Command {
 				return errors.New("--prefixes and --runs must be positive, and --workers not negative")
 			}
 			kept, err := p.caseOf(c, args[0], seed)
-			if _, missing := os.Stat(args[0]); err != nil && missing != nil {
+			if _, missing := os.Stat(args[0]); err != nil && missing != nil && !namesLink(args[0]) {
 				return explainID(c.OutOrStdout(), args[0], err)
 			}
 			if err == nil && shrink && namesCase(args[0]) {

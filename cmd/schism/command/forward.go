@@ -233,8 +233,8 @@ func ofBuiltInSystem(name string) bool {
 // ones.
 func (p *program) foreignCases(files []string) (foreign error) {
 	for _, file := range files {
-		_, err := p.table.ReadCase(file)
-		if err == nil {
+		kept, err := p.table.ReadCase(file)
+		if err == nil && !isOfPage(kept.Scenario) { // every table opens a case of the page
 			return nil
 		}
 		if _, isUnknown := errors.AsType[*entrypoint.UnknownScenario](err); isUnknown && foreign == nil {

@@ -29,11 +29,11 @@ func (p *program) newRun() *cobra.Command {
 		side = "A name such as " + p.table.Comparisons()[0].Name + " shows the runs of two protocols side by side.\n"
 	}
 	c := &cobra.Command{
-		Use:   "run SCENARIO... | FILE",
+		Use:   "run SCENARIO... | FILE | LINK",
 		Short: "Run a scenario once, and print its timeline and verdict",
 		Long: "Run runs a scenario with one seed, or a case file, and prints a timeline of faults, leaders and\n" +
 			"operations, and then the verdict. The same seed always gives the same run.\n\n" +
-			experimentHelp +
+			experimentHelp + linkHelp +
 			"If you name several scenarios, run prints only the timeline and the verdict of each. In that\n" +
 			"form, finding a scenario's planted bug does not count as a failure.\n" +
 			side +
@@ -48,6 +48,9 @@ func (p *program) newRun() *cobra.Command {
 			}
 			if both, ok := p.comparison(args[0]); ok {
 				return p.compare(c, both, seed, show != display{details: show.details})
+			}
+			if namesLink(args[0]) {
+				return p.runLink(c, args[0], show)
 			}
 			if namesCase(args[0]) {
 				if c.Flags().Changed("seed") {

@@ -25,10 +25,11 @@ type saveOptions struct {
 func (p *program) newSave() *cobra.Command {
 	var o saveOptions
 	c := &cobra.Command{
-		Use:   "save SCENARIO --seed N | FILE -o FILE | FILE|DIR... -o DIR",
+		Use:   "save SCENARIO --seed N | LINK | FILE -o FILE | FILE|DIR... -o DIR",
 		Short: "Save a run as a case file",
 		Long: "Save writes one run of a scenario to a case file. The file is text, and holds the settings, the\n" +
 			"operations, the faults and the expected result.\n\n" +
+			linkHelp +
 			"If you give it a case file, save runs the case and records its current result. Your comments in\n" +
 			"the file are kept. If the case used to fail and now passes, it becomes a regression case. To make\n" +
 			"a regression case from a run that never failed, name a violation with --guards.\n\n" +
@@ -100,11 +101,28 @@ func (o *saveOptions) target(c *cobra.Command, kept *scenarios.Case) caseTarget 
 
 func (o *saveOptions) namesDirectory() bool { return o.output != "-" && isDir(o.output) }
 
-// save saves the case in the file arg, or a run of the scenario arg.
+// save saves the case in the file arg, a run of the scenario arg, or each run of the link arg.
 func (p *program) save(c *cobra.Command, arg string, o saveOptions) error {
-	kept, err := p.caseOf(c, arg, o.seed)
+	all, err := p.casesOf(c, arg, o.seed)
+	if err != nil {
+		return err
+	}
+	if len(all) > 1 && o.output != "" && !o.namesDirectory() {
+		return errTwoRuns("name a directory with --output, or leave out that flag")
+	}
+
+	for _, kept := range all {
+		if err := p.saveCase(c, kept, arg, o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// saveCase saves a case that arg names.
+func (p *program) saveCase(c *cobra.Command, kept *scenarios.Case, arg string, o saveOptions) (err error) {
 	var old []byte
-	if err == nil && namesCase(arg) {
+	if namesCase(arg) {
 		old, err = os.ReadFile(arg)
 	}
 	if err == nil && c.Flags().Changed("guards") {

@@ -20,7 +20,7 @@ func (p *program) newShrink() *cobra.Command {
 	var output string
 	var o scenarios.ShrinkOptions
 	c := &cobra.Command{
-		Use:   "shrink SCENARIO --seed N | FILE",
+		Use:   "shrink SCENARIO --seed N | FILE | LINK",
 		Short: "Make a failing run smaller",
 		Long: "Shrink searches for a smaller run with the same violation. It removes faults, operations, clients\n" +
 			"and servers, and then simplifies the network, the disks and the times. The seed may change.\n" +
