@@ -16,11 +16,19 @@ import { drawWires } from './wires.js';
 /** The least share of the window's height that the stage gets on a phone. */
 const PHONE_SHARE = 0.4;
 
+/**
+ * The least height of the stage beside a panel, in rem. The panel is no higher than the stage, and its tables are made
+ * for this height, which a wide stage has anyway.
+ */
+const PANEL_HEIGHT = 22.1;
+
 /** Returns the height that the stage should fill: the window, without the room for the headline and the text. */
 function roomForStage() {
   // Unlike innerHeight, clientHeight does not change when a phone hides its address bar.
   const { clientHeight } = document.documentElement;
   const isPhone = innerWidth <= 700; // as in style.css
+  const isBesidePanel = view.panel !== '' && innerWidth >= 1000; // likewise
+  if (isBesidePanel) return PANEL_HEIGHT * rem();
   if (!isPhone) return view.opening ? Math.min(clientHeight - 14 * rem(), 32 * rem()) : 0;
   const spare = view.panel ? 0 : clientHeight - (view.opening ? 21 : 25) * rem();
   return Math.ceil(Math.max(PHONE_SHARE * clientHeight, Math.min(spare, 30 * rem())));
