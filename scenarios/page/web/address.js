@@ -1,5 +1,5 @@
 // Links. One names a step of a chapter, or holds an experiment and an instant. In version 2, the experiment has the
-// classroom settings; version 1 has not.
+// classroom settings; version 1 has not. lesson/link.go reads links for the command, and must agree with openLink.
 
 import { openLinkedStep } from './chapter.js';
 import { dialog, field } from './controls.js';
@@ -78,10 +78,18 @@ export function followAddress() {
   following = false;
 }
 
-/** Offers a link to the current view. */
+/**
+ * Quotes a word for a POSIX shell. The address of a file may contain an apostrophe.
+ * @param {string} word
+ */
+const shellWord = (word) => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** Offers a link to the current view, and the command that makes its run. */
 export function share() {
   const link = new URL(fragment(), location.href).href;
   field('link').value = link;
+  field('command').value = `schism run ${shellWord(link)}`;
+  field('command').onfocus = () => field('command').select();
   part('local').hidden = !/^(|localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname);
   part('copied').textContent = 'Copy this link.';
   dialog('share').showModal();
