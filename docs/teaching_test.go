@@ -23,6 +23,7 @@ func TestTeachingExperiments(t *testing.T) {
 		code         int
 		want         string
 	}{
+		{"step=1'", "", 1, `VIOLATION raft-commit-quorum.*split-brain +invalid: n5 acknowledged`},
 		{"12s heal'", "", 0, "has not heard from a quorum.*" + aboutOneSecond},
 		{"no-check-quorum=true", "", 0, `without a success: (9\.[5-9]|10\.[0-4])`},
 		{"20s heal'", "", 0, "n1 leads term 2.*" + aboutOneSecond + `.*zab/zk/calm.*without a success: 18\.`},
