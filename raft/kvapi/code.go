@@ -34,7 +34,8 @@ const (
 	ErrMemberNotFound
 	ErrMemberNotLearner
 	ErrLearnerNotReady
-	// ErrUnhealthy: the change of the membership would lose the quorum, or meets another one.
+	// ErrUnhealthy: the change of the membership would lose the quorum, or meets another one, or the leader has not
+	// yet committed an entry of its term.
 	ErrUnhealthy
 	// ErrBadLeaderTransferee: no such server can lead.
 	ErrBadLeaderTransferee

@@ -374,3 +374,27 @@ func BenchmarkWaiting(b *testing.B) {
 		}
 	}
 }
+
+func TestLogTellsAChangeOfMembersFromItsRefusal(t *testing.T) {
+	for _, s := range []*scenarios.Scenario{raft, zab} {
+		c := steps.Start(t, s)
+		c.Sleep(time.Second)
+		lastOperation := func() string {
+			state := c.State(c.Leader())
+			return state.At(state.Last).Operation
+		}
+		follower := slices.DeleteFunc(c.Servers(), func(n sim.NodeID) bool { return n == c.Leader() })[0]
+		remove := "member-remove node " + follower.String()
+
+		_, err := c.Do(remove)
+		if got := lastOperation(); err != nil || got != "new membership" {
+			t.Errorf("%s: the change has the entry %q and the error %v", s.Name, got, err)
+		}
+		if s == raft {
+			_, err = c.Do(remove)
+			if got := lastOperation(); err == nil || got != "refusal of "+remove {
+				t.Errorf("the second removal has the entry %q and the error %v", got, err)
+			}
+		}
+	}
+}

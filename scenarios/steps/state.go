@@ -33,8 +33,8 @@ type Entry struct {
 	Position checker.Position
 	// Term is the term or the epoch of the leader that has made the entry.
 	Term sim.Reign
-	// Operation is the write in the system's own words, such as "put x 1" or "create /x 1". It is "" for the
-	// protocol's own entries, and if the server does not implement [checker.Described].
+	// Operation is the write in the system's own words, such as "put x 1", "create /x 1" or "new membership". It is ""
+	// for the protocol's own entries, and if the server does not implement [checker.Described].
 	Operation string
 	// Digest is a hash of the contents, so that different entries differ also without an Operation.
 	Digest sim.Digest

@@ -3,6 +3,7 @@ package raftkv
 import (
 	"schism/checker"
 	"schism/raft"
+	"schism/raft/kvapi"
 	"schism/raft/kvserver"
 	"schism/sim"
 )
@@ -87,12 +88,20 @@ func (r raftReplica) Received() (checker.Position, int) {
 // EntryText implements [checker.Described].
 func (r raftReplica) EntryText(p checker.Position) string {
 	e, ok := r.Raft().Log().Entry(raft.Index(p))
+	if ok && e.Type == raft.EntryConfig {
+		return "new membership"
+	}
 	if !ok || e.Type != raft.EntryNormal {
 		return ""
 	}
+
 	c, err := kvserver.DecodeCommand(e.Data)
-	if err != nil || c.Client == 0 {
+	switch {
+	case err != nil || c.Client == 0:
 		return ""
+	case c.Op.Kind >= kvapi.MemberAdd && c.Op.Kind < kvapi.MemberList:
+		// A change that the leader accepts becomes an entry of its own type. Only a refusal is logged as a command.
+		return "refusal of " + c.Op.String()
 	}
 	return c.Op.String()
 }

@@ -133,8 +133,11 @@ func (r zabReplica) EntryText(p checker.Position) string {
 		return ""
 	}
 	t, err := zkapi.DecodeTxn(data)
-	if err != nil {
+	switch {
+	case err != nil:
 		return ""
+	case t.Kind == zkapi.ReconfigTxn:
+		return "new membership"
 	}
 	return t.Request()
 }
