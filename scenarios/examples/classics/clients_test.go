@@ -86,7 +86,7 @@ func TestWatchResumesAfterAPartition(t *testing.T) {
 }
 
 // A watch of ZooKeeper fires once. A client that reconnects within its session is told of a change that it has missed.
-// ZooKeeper §2.1 and §4.4.
+// ZooKeeper §2.1, and "ZooKeeper Watches" in the Programmer's Guide.
 func TestWatchFiresAfterAReconnect(t *testing.T) {
 	on(t, zab, func(t *testing.T, c *steps.Cluster) {
 		var paths []string

@@ -71,7 +71,7 @@ func TestDeposedLeaderLearnsOfTheLaterTerm(t *testing.T) {
 }
 
 // A server votes only for a candidate whose log is at least as recent as its own. So a server that has missed a
-// committed write cannot win. Raft §5.4.1; ZAB §IV.
+// committed write cannot win. Raft §5.4.1; ZAB §V.
 func TestLatestLogWins(t *testing.T) {
 	onBoth(t, 3, func(t *testing.T, c *steps.Cluster) {
 		old, followers := roles(c)
