@@ -98,8 +98,8 @@ func (l *liveRun) boot() error {
 // Close ends the processes of the run.
 func (l *liveRun) Close() { l.runner.world.Close() }
 
-// Now returns the time that the run has reached.
-func (l *liveRun) Now() sim.Time { return l.now }
+// Now returns the time that the run has reached. Within an event, the world is ahead of the field now.
+func (l *liveRun) Now() sim.Time { return max(l.now, l.View().Now()) }
 
 // View returns the present state of the world.
 func (l *liveRun) View() sim.View { return l.runner.world.View() }

@@ -169,6 +169,19 @@ func TestFaultStrikesBeforeTheNextMessage(t *testing.T) {
 	}
 }
 
+func TestNowInACallbackIsTheTimeOfTheMessage(t *testing.T) {
+	c := steps.Start(t, raft)
+	c.Sleep(time.Second)
+	var arrival time.Duration
+	c.OnMessage(func(_, _ sim.NodeID, _ sim.Message) { arrival = c.Now() })
+	c.Until(func() bool {
+		if arrival != 0 && arrival != c.Now() {
+			t.Errorf("a message has arrived at %v, and its callback has seen the time %v", c.Now(), arrival)
+		}
+		return arrival != 0
+	})
+}
+
 func TestConditionThatHoldsForOneEventIsMet(t *testing.T) {
 	c := steps.Start(t, raft)
 	asked := 0
