@@ -61,8 +61,8 @@ const noLeaders = "the servers do not show their leader: a machine must implemen
 //
 //	c.Until(func() bool { return !c.Leads(old) })
 //
-// Until asks the condition after each event. The other events of that instant still happen, but the faults that follow
-// strike before any later message arrives.
+// Until asks the condition after each event, and the faults that follow strike within nanoseconds. Only the other
+// events of that instant happen first, and the messages that are queued right behind one on its link.
 //
 // The condition may call State, Leads, Now and Servers, and takes no step. It may also call Leader, and then does not
 // hold while there is no leader.
@@ -70,6 +70,8 @@ func (c *Cluster) Until(holds func() bool) {
 	r := c.run
 	r.t.Helper()
 	defer r.enter()()
+	r.openUntils++
+	defer func() { r.openUntils-- }()
 
 	hasHeld := false
 	isMet := func() bool {

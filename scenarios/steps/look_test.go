@@ -182,6 +182,35 @@ func TestNowInACallbackIsTheTimeOfTheMessage(t *testing.T) {
 	})
 }
 
+func TestUntilIsOnTimeBesideOtherSteps(t *testing.T) {
+	write := func(c *steps.Cluster) {
+		for range 10 {
+			c.Must(c.Put("x", "1"))
+		}
+	}
+	watch := func(t *testing.T, c *steps.Cluster) {
+		var arrivals []time.Duration
+		c.OnMessage(func(_, _ sim.NodeID, _ sim.Message) { arrivals = append(arrivals, c.Now()) })
+		for range 50 {
+			next := len(arrivals)
+			c.Until(func() bool { return len(arrivals) > next })
+			if late := c.Now() - arrivals[next]; late > time.Microsecond {
+				t.Fatalf("Until has returned %v after its condition held", late)
+			}
+		}
+	}
+
+	steps.Run(t, zab, func(t *testing.T, c *steps.Cluster) {
+		wait := c.Go(func() { write(c) })
+		watch(t, c)
+		wait()
+
+		c.Go(func() { watch(t, c) })
+		c.Go(func() { watch(t, c) })
+		write(c)
+	}, fewSeeds)
+}
+
 func TestConditionThatHoldsForOneEventIsMet(t *testing.T) {
 	c := steps.Start(t, raft)
 	asked := 0

@@ -52,6 +52,8 @@ type run struct {
 	// condition. isAsking and isTorn stay set if a condition, or a function of OnMessage, has not returned.
 	looking                       lookout
 	lacksLeader, isAsking, isTorn bool
+	// openUntils counts the calls of Until that have not returned.
+	openUntils int
 	// abandon ends the steps after a violation, and does not return. If endsAtLimit is set, it also ends them at the
 	// limit of virtual time, and isCut records that.
 	abandon            func()
@@ -118,8 +120,12 @@ func (r *run) parse(text string) nemesis.Entry {
 	return line
 }
 
+// add lets a line happen. No condition is asked meanwhile, so the line must not wait if anyone is in Until.
 func (r *run) add(line nemesis.Entry) {
 	r.t.Helper()
+	if r.openUntils > 0 {
+		r.live.Hurry()
+	}
 	r.simulate(func() error { return r.live.Add(line) })
 }
 
