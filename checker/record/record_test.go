@@ -82,7 +82,7 @@ func TestReadTakesEachFormat(t *testing.T) {
 		"an array of JSON": {`[
   {"client": 1, "call": "2026-01-31T12:00:00Z", "return": "2026-01-31T12:00:00.5Z", "input": "read",
    "output": ["a", "\u00e9\ud83d\ude00\n"]},
-]`, "1:2 read -> [a é😀\n] ok [1 2]\n"},
+]`, `1:2 read -> [a "é😀\n"] ok [1 2]` + "\n"},
 		"nothing": {" \n", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
