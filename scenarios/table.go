@@ -10,6 +10,7 @@ import (
 
 	"schism/scenarios/entrypoint"
 	"schism/scenarios/harness"
+	"schism/scenarios/internal/pagename"
 	"schism/sim/printable"
 )
 
@@ -81,7 +82,10 @@ func (t Table) Find(name string) (*Scenario, error) {
 		compared = append(compared, c.Name)
 	}
 	advice := cmp.Or(printable.Suggest(name, names), printable.Suggest(name, compared))
-	if advice == "" && t.BuiltIn() {
+	if _, isOfPage := pagename.Parse(name); isOfPage {
+		advice = "; it exists only in a link or a saved case of the teaching page, so for other seeds or faults, use " +
+			"raft/kv/calm or zab/zk/calm with --set"
+	} else if advice == "" && t.BuiltIn() {
 		advice = "; see schism list"
 	} else if advice == "" {
 		some := names[:min(len(t), maxNamed)]

@@ -174,8 +174,11 @@ func (r *Report) writeResults(b *strings.Builder, short bool) {
 		fmt.Fprintf(b, "  %-*s %s\n", width, "split-brain", r.SplitBrain)
 	}
 	r.writeRules(b, width)
-	if slices.Contains(r.ChecksOff, insideOff) {
-		fmt.Fprintf(b, "  %-*s %s\n", width, "not checked", insideOff)
+	for _, off := range r.ChecksOff {
+		// A user's system lacks many optional checks, which the summary of a hunt lists once.
+		if off == insideOff || r.Scenario.System.Protocol.Deployment.IsBuiltIn {
+			fmt.Fprintf(b, "  %-*s %s\n", width, "not checked", off)
+		}
 	}
 	passed := 0
 	for _, j := range r.Judgements {

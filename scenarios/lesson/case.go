@@ -45,12 +45,13 @@ func (x *Experiment) Case() (*harness.Case, error) {
 		Switches: slices.Compact(slices.Sorted(slices.Values(x.Switches)))}
 	s := harness.Scenario{Name: name.String(), Doc: "The cluster of the teaching page", Servers: c.Servers,
 		Clients: c.Clients(), HealAt: c.Length, Whole: true, Network: c.Network(), Disk: cluster.Disk}
-	return &harness.Case{Scenario: s.WithSystem(systemOf(c)), Seed: c.Seed, Servers: c.Servers, Network: s.Network,
-		Disk: s.Disk, Schedule: c.Schedule, Workload: slices.Clone(x.Work)}, nil
+	return &harness.Case{Scenario: s.WithSystem(systemOf(c, name.Switches)), Seed: c.Seed, Servers: c.Servers,
+		Network: s.Network, Disk: s.Disk, Schedule: c.Schedule, Workload: slices.Clone(x.Work)}, nil
 }
 
-// systemOf returns the built-in system of a cluster's protocol, with the clients of the page.
-func systemOf(c *cluster.Cluster) harness.System {
+// systemOf returns the built-in system of a cluster's protocol, with the clients of the page. turnedOn names its
+// switches.
+func systemOf(c *cluster.Cluster, turnedOn []string) harness.System {
 	y := storeOf(c)
 	y.HarmOnly = true // a switch breaks a rule on purpose
 	y.Outside = true  // with PastViolations, the run continues after a broken invariant, and reports it
@@ -70,11 +71,20 @@ func systemOf(c *cluster.Cluster) harness.System {
 
 		// An experiment ends at a fixed time, often with a cut in place or a server down, so no recovery is owed.
 		parts.SafetyOnly = true
+		r.CheckOff("recovery after the last fault, and the protocol's rules for each step: the page leaves them out")
+		for _, s := range switches {
+			if c.ZAB && !s.ZAB && slices.Contains(turnedOn, s.Name) {
+				r.Notice("the switch " + s.Name + " is Raft's, and has no effect on ZAB")
+			}
+		}
 		parts.Service = harness.Clients[cluster.Line, any, any]{
 			Draw:  func(none []cluster.Line, _ sim.Chooser, _ sim.NodeID) []cluster.Line { return none },
 			Parse: cluster.ParseLine, Retry: 500 * time.Millisecond,
 			Writes: func(input any) bool { op, ok := input.(interface{ Writes() bool }); return ok && op.Writes() },
 			Machine: func(id sim.NodeID, servers []sim.NodeID, s harness.Script[cluster.Line, any, any]) sim.Machine {
+				if id.Number() > len(c.Work) && c.Classroom && len(s.Ops) > 0 {
+					r.Notice(id.String() + " is the storage that the lock protects, so its operations are left out")
+				}
 				return c.Client(id, servers, s.Ops)
 			},
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"schism/scenarios"
@@ -71,5 +72,31 @@ c2 1378ms put x 2.2
 	}
 	if got, want := c.Digest.String(), "58980c99b8a5554e"; got != want {
 		t.Errorf("got the digest %s, want %s", got, want)
+	}
+}
+
+func TestRunOfThePageSaysWhatItLeavesOut(t *testing.T) {
+	all, err := lesson.ParseLink("v=2&protocol=zab&servers=3&at=0&seconds=3&work=at+2s+put+x+1&switch=lease-reads")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := all[0].Case()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Workload = append(c.Workload, []string{"at 1s put x 2"})
+	r, err := c.Run(scenarios.Options{Story: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, want := range []string{"not checked", "lease-reads is Raft's", "c2 is the storage"} {
+		if !strings.Contains(r.Story(), want) {
+			t.Errorf("the story lacks %q:\n%s", want, r.Story())
+		}
+	}
+	_, err = scenarios.Table{}.Find(c.Scenario.Name)
+	if err == nil || !strings.Contains(err.Error(), "teaching page") {
+		t.Errorf("the name of the scenario has the error %v", err)
 	}
 }

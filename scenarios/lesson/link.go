@@ -9,6 +9,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -54,6 +55,10 @@ func ParseLink(link string) ([]Experiment, error) {
 
 // linkedDigits is the number of digits of a digest that a link records.
 const linkedDigits = 8
+
+// fieldNames lists the fields that any version of the page has written.
+var fieldNames = []string{"v", "protocol", "servers", "seed", "at", "seconds", "schedule", "run", "chapter", "step",
+	"challenge", "panel", "messages", "switch", "work"}
 
 // linkFields maps the name of each field of a link to its values.
 type linkFields map[string][]string
@@ -118,6 +123,13 @@ func (f linkFields) experiment() (Experiment, error) {
 	default:
 		return Experiment{}, fmt.Errorf("it has the version %s, and this schism reads 1 and 2",
 			printable.Excerpt(version))
+	}
+	// The page ignores an unknown field. Here, a misspelled "schedule" would give a pass without its faults.
+	for _, name := range slices.Sorted(maps.Keys(f)) {
+		if !slices.Contains(fieldNames, name) {
+			return Experiment{}, fmt.Errorf("it has the unknown field %s; the fields are %s", printable.Excerpt(name),
+				strings.Join(fieldNames, ", "))
+		}
 	}
 
 	if chapter := f.last("chapter"); chapter != "" {

@@ -101,6 +101,8 @@ var damagedLinks = []struct{ name, link, want string }{
 	{"not quoted in a shell", "quorum.html#v=2", `"protocol" is missing`},
 	{"unknown chapter", "#v=2&chapter=paxos", `no chapter "paxos"`},
 	{"unknown step", "#v=2&chapter=etcd&step=99", `no step "99"`},
+	{"cut within a name", "#v=2&chapter=etcd&ste", `unknown field "ste"`},
+	{"misspelled field", handwrittenLink + "&faults=1s+crash+n1", `unknown field "faults"`},
 	{"unknown protocol", handwrittenLink + "&protocol=paxos", "raft or zab"},
 	{"servers in words", handwrittenLink + "&servers=five", `"servers": want a number`},
 	{"too many servers", handwrittenLink + "&servers=10", "1 to 9 servers"},
