@@ -101,7 +101,8 @@ func trySchism(t *testing.T, args []string) {
 		t.Fatal(err)
 	}
 	scenario := "raft/kv/canary"
-	examples := map[string]string{"FILE": file, "SCENARIO": scenario, "NAME": scenario, "N": "1", "M": "2"}
+	examples := map[string]string{"FILE": file, "SCENARIO": scenario, "NAME": scenario, "N": "1", "M": "2",
+		"LINK": "quorum.html#v=2&chapter=split-brain&step=6"}
 	for i, word := range args {
 		if example, is := examples[word]; is {
 			args[i] = example
