@@ -71,7 +71,7 @@ for (const [name, link, isAccepted] of [
   ['a repeated field', `${SMALL}&servers=4&v=1`, true],
   ['switches in any order', `${SMALL}&switch=no-pre-vote&switch=lease-reads&switch=no-pre-vote`, true],
   ['a lone percent sign', `${SMALL}&schedule=1s+links+n3+->+n2+loss+50%`, true],
-  ['special characters', `${SMALL}&&work=%0Aat%201.5s+put+y+%C3%A9%26%2B=;%0A&unknown`, true],
+  ['special characters', `${SMALL}&&work=%0Aat%201.5s+put+y+%C3%A9%26%2B=;%0A&panel`, true],
   ['a later version', `${SMALL}&v=3`, false],
   ['no instant', SMALL.replace('&at=0', ''), false],
   ['no client', SMALL.replace(/&work.*/, ''), false],
@@ -94,3 +94,14 @@ for (const [name, link, isAccepted] of [
     assert.deepEqual(digestsIn(stdout), (await page.evaluate(() => window.digests)).slice(-runs));
   });
 }
+
+// In the command, a misspelled schedule would give a pass without its faults.
+test('only the command refuses an unknown field', async () => {
+  const link = `${SMALL}&shedule=1s+crash+n1`;
+  await visit(page, link);
+  const { status, stderr } = spawnSync(process.env.SCHISM, ['run', link], options);
+
+  assert.equal(await text(page, '#notice'), '');
+  assert.equal(status, 2, stderr);
+  assert.match(stderr, /the unknown field "shedule"/);
+});
